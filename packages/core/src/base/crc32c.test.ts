@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { KERNEL_INPUT_BYTES } from './crc32c-kernel.ts';
+import { WINDOW_BYTES } from './crc/crc-kernel.ts';
 import { crc32c } from './crc32c.ts';
 
 /** Calculates one bit at a time, directly from the definition. */
@@ -28,7 +28,7 @@ describe('crc32c', () => {
   test.each(['before', 'after'])(
     'equals the bitwise definition %s WebAssembly is compiled, for any split of the input',
     (when) => {
-      if (when === 'after') crc32c(Buffer.alloc(4 * KERNEL_INPUT_BYTES));
+      if (when === 'after') crc32c(Buffer.alloc(16 * WINDOW_BYTES));
       fc.assert(
         fc.property(fc.uint8Array({ maxLength: 700 }), fc.nat(), fc.nat(), (bytes, cutSeed, previousSeed) => {
           const cut = cutSeed % (bytes.length + 1);
@@ -41,13 +41,10 @@ describe('crc32c', () => {
     },
   );
 
-  test.each([-17, -1, 0, 1, 15, 16, 17, KERNEL_INPUT_BYTES + 5])(
+  test.each([-17, -1, 0, 1, 15, 16, 17, WINDOW_BYTES + 5])(
     'handles input beyond one kernel window: one window and %i bytes',
     (extra) => {
-      const bytes = Uint8Array.from(
-        { length: KERNEL_INPUT_BYTES + extra },
-        (_, index) => (index * 2_654_435_761) >>> 13,
-      );
+      const bytes = Uint8Array.from({ length: WINDOW_BYTES + extra }, (_, index) => (index * 2_654_435_761) >>> 13);
       expect(crc32c(bytes, 99)).toBe(bitwiseReference(bytes, 99));
     },
   );

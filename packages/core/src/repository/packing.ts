@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { createReadStream, createWriteStream } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
-import { crc32 } from 'node:zlib';
+import { crc32 } from '../base/crc32.ts';
 import { EtcdOpsError, isEtcdOpsError } from '../base/errors.ts';
 import { readAhead } from '../base/file-copy/copy-with-hash.ts';
 import { crc32Hex, RunChecker, type RunChecksums } from '../base/run-checksums.ts';

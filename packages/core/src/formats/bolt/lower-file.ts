@@ -1,5 +1,5 @@
 import { closeSync, openSync, read, readSync } from 'node:fs';
-import { crc32 } from 'node:zlib';
+import { crc32 } from '../../base/crc32.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import type { SingleRuns } from '../../base/run-checksums.ts';
 

@@ -1,4 +1,4 @@
-import { crc32 } from 'node:zlib';
+import { crc32 } from '../../base/crc32.ts';
 import type { S3Client } from '@aws-sdk/client-s3';
 import { readS3Failure } from './s3-errors.ts';
 

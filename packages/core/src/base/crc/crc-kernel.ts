@@ -1,0 +1,178 @@
+import {
+  at,
+  constant,
+  eachStep,
+  I32_AND,
+  I32_LOAD,
+  I32_LOAD8_U,
+  I32_SHL,
+  I32_SHR_U,
+  I32_XOR,
+  increment,
+  instantiate,
+  LOCAL_GET,
+  LOCAL_SET,
+  POINTER,
+  V128_LOAD,
+  V128_STORE,
+  V128_XOR,
+  type WasmFunction,
+  type WasmInstance,
+} from './wasm-code.ts';
+
+export interface CrcPolynomial {
+  /** Bit 31 is the coefficient of x^0. */
+  reflected: number;
+  /** Exponents of a multiple of the polynomial that has few terms, the highest first. */
+  multiple: readonly [number, ...number[]];
+}
+
+const TABLE_COUNT = 16;
+const WORD_BYTES = 16;
+const WORDS_A_STEP = 4;
+/** Input bytes per call of the module: few enough to stay in the first-level cache between copy and checksum. */
+export const WINDOW_BYTES = 16 * 1024;
+/** The module's memory has the tables, the newest folded words, and from here on the input. */
+const WINDOW = 32 * 1024;
+/** Below this size, the tables alone are faster than folding, which leaves some 4 KiB for them. */
+export const FOLDED_BYTES_MIN = 8 * 1024;
+
+/** The third parameter of `lookUp` and of `fold`. */
+const STATE = 2;
+const EARLIER = 2;
+const FIRST_WORD = 3;
+
+/** `tables[k][b]`: the state after byte b followed by k zero bytes, for all 16 k, in one array. */
+export function buildCrcTables({ reflected }: CrcPolynomial): Uint32Array {
+  const tables = new Uint32Array(TABLE_COUNT * 256);
+  for (let byte = 0; byte < 256; byte++) {
+    let state = byte;
+    for (let bit = 0; bit < 8; bit++) state = state & 1 ? (state >>> 1) ^ reflected : state >>> 1;
+    tables[byte] = state;
+  }
+  for (let index = 256; index < tables.length; index++) {
+    const previous = tables[index - 256]!;
+    tables[index] = tables[previous & 0xff]! ^ (previous >>> 8);
+  }
+  return tables;
+}
+
+/**
+ * Calculates a CRC in WebAssembly, which has no carry-less multiplication.
+ *
+ * Adding a multiple of the polynomial to a message does not change its CRC. Squaring a polynomial over GF(2) doubles its exponents, so a
+ * multiple is still one when they count words of 128 bits instead of bits. Adding it clears a word and changes four or five later ones: a
+ * few XORs fold the message into its last 200 or 300 words, and only those need table lookups (slicing-by-16).
+ */
+export class CrcKernel {
+  readonly #functions: WasmInstance['functions'];
+  readonly #memory: Uint8Array;
+  readonly #words: Int32Array;
+  /** Distance from the first to the last word that the multiple touches. */
+  readonly #spanBytes: number;
+
+  constructor(polynomial: CrcPolynomial, tables = buildCrcTables(polynomial)) {
+    const [degree, ...exponents] = polynomial.multiple;
+    const bytes = WINDOW + WINDOW_BYTES;
+    const { memory, functions } = instantiate([lookUp(), fold(exponents)], bytes) ?? instantiate([lookUp()], bytes)!;
+    this.#functions = functions;
+    this.#memory = new Uint8Array(memory);
+    this.#words = new Int32Array(memory);
+    this.#words.set(tables);
+    this.#spanBytes = degree * WORD_BYTES;
+  }
+
+  /** False on a processor without vector instructions. */
+  get canFold(): boolean {
+    return this.#functions['fold'] !== undefined;
+  }
+
+  /** Takes and returns the raw (not inverted) state. */
+  run(bytes: Uint8Array, state: number): number {
+    if (bytes.length >= FOLDED_BYTES_MIN && this.canFold) return this.#runFolded(bytes, state);
+    for (let offset = 0; offset < bytes.length; offset += WINDOW_BYTES) {
+      const part = bytes.length <= WINDOW_BYTES ? bytes : bytes.subarray(offset, offset + WINDOW_BYTES);
+      this.#memory.set(part, WINDOW);
+      state = this.#functions['lookUp']!(WINDOW, WINDOW + part.length, state);
+    }
+    return state;
+  }
+
+  #runFolded(bytes: Uint8Array, state: number): number {
+    const memory = this.#memory;
+    const foldWords = this.#functions['fold']!;
+    const span = this.#spanBytes;
+    const earlier = WINDOW - span;
+    const step = WORDS_A_STEP * WORD_BYTES;
+    const folded = Math.floor((bytes.length - span) / step) * step;
+    memory.fill(0, earlier, WINDOW);
+    for (let offset = 0; offset < folded; offset += WINDOW_BYTES) {
+      const length = Math.min(WINDOW_BYTES, folded - offset);
+      memory.set(bytes.subarray(offset, offset + length), WINDOW);
+      // A state acts like a change of the first four bytes.
+      if (offset === 0) this.#words[WINDOW / 4]! ^= state;
+      foldWords(WINDOW, WINDOW + length, earlier);
+      memory.copyWithin(earlier, earlier + length, WINDOW + length);
+    }
+    // The last words take what was folded into them, but are not folded themselves: zeros stand in their place.
+    const rest = WINDOW + span + step;
+    memory.fill(0, WINDOW, rest);
+    memory.set(bytes.subarray(folded), rest);
+    foldWords(rest, rest + span + step - 1, earlier);
+    return this.#functions['lookUp']!(rest, rest + bytes.length - folded, 0);
+  }
+}
+
+/** for each word: *pointer ^= the words that lie `exponents` behind `earlier`, which moves along. */
+function fold(exponents: readonly number[]): WasmFunction {
+  const body: number[] = [];
+  for (let word = 0; word < WORDS_A_STEP; word++) {
+    body.push(LOCAL_GET, POINTER, LOCAL_GET, POINTER, ...V128_LOAD, ...at(word * WORD_BYTES));
+    for (const exponent of exponents) {
+      body.push(LOCAL_GET, EARLIER, ...V128_LOAD, ...at((word + exponent) * WORD_BYTES), ...V128_XOR);
+    }
+    body.push(...V128_STORE, ...at(word * WORD_BYTES));
+  }
+  const step = WORDS_A_STEP * WORD_BYTES;
+  return { name: 'fold', locals: 0, code: [...eachStep(step, [...body, ...increment(EARLIER, step)]), ...constant(0)] };
+}
+
+/** Returns the state after the bytes from the pointer to the limit. */
+function lookUp(): WasmFunction {
+  return {
+    name: 'lookUp',
+    locals: 4,
+    code: [...eachStep(16, sixteenBytes()), ...eachStep(1, oneByte()), LOCAL_GET, STATE],
+  };
+}
+
+/** Adds 16 bytes to the state with 16 independent table lookups. */
+function sixteenBytes(): number[] {
+  const loadWords: number[] = [];
+  const lookups: number[] = [];
+  for (let word = 0; word < 4; word++) {
+    loadWords.push(LOCAL_GET, POINTER, I32_LOAD, ...at(word * 4));
+    if (word === 0) loadWords.push(LOCAL_GET, STATE, I32_XOR);
+    loadWords.push(LOCAL_SET, FIRST_WORD + word);
+    for (let byte = 0; byte < 4; byte++) {
+      const table = TABLE_COUNT - 1 - (word * 4 + byte);
+      lookups.push(LOCAL_GET, FIRST_WORD + word, ...byteTimesFour(byte), I32_LOAD, ...at(table * 1024));
+      if (word + byte > 0) lookups.push(I32_XOR);
+    }
+  }
+  return [...loadWords, ...lookups, LOCAL_SET, STATE];
+}
+
+/** state = table0[(state ^ byte) & 255] ^ (state >>> 8) */
+function oneByte(): number[] {
+  return [
+    ...[LOCAL_GET, STATE, LOCAL_GET, POINTER, I32_LOAD8_U, ...at(0), I32_XOR, ...byteTimesFour(0), I32_LOAD, ...at(0)],
+    ...[LOCAL_GET, STATE, ...constant(8), I32_SHR_U, I32_XOR, LOCAL_SET, STATE],
+  ];
+}
+
+/** Replaces the word on the stack by (byte n of it) * 4, the offset of a u32 in a table. */
+function byteTimesFour(byte: number): number[] {
+  const shift = byte === 0 ? [...constant(2), I32_SHL] : [...constant(byte * 8 - 2), I32_SHR_U];
+  return [...shift, ...constant(1020), I32_AND];
+}
