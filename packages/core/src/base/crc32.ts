@@ -19,3 +19,25 @@ export function crc32(bytes: Uint8Array, previous = 0): number {
   if (kernel === undefined && (bytesBefore += bytes.length) >= KERNEL_BYTES_MIN) kernel = new CrcKernel(ISO_3309);
   return kernel?.canFold === true ? ~kernel.run(bytes, ~previous) >>> 0 : crc32OfZlib(bytes, previous);
 }
+
+/** x^(8 * 2^n) for each n so far: the factor for the CRC of a part that 2^n bytes follow. */
+const shifts = [1 << 23];
+
+/** Returns the CRC-32 of two parts, one after the other, from that of each. */
+export function joinCrc32(first: number, second: number, secondBytes: number): number {
+  for (let bit = 0, left = secondBytes; left > 0; bit++, left = Math.floor(left / 2)) {
+    const shift = (shifts[bit] ??= multiply(shifts[bit - 1]!, shifts[bit - 1]!));
+    if (left % 2 === 1) first = multiply(shift, first);
+  }
+  return (first ^ second) >>> 0;
+}
+
+/** Product of two polynomials over GF(2), modulo the CRC's polynomial; bit 31 is the coefficient of x^0. */
+function multiply(left: number, right: number): number {
+  let product = 0;
+  for (let bit = 31; bit >= 0; bit--) {
+    if ((left >>> bit) & 1) product ^= right;
+    right = right & 1 ? (right >>> 1) ^ ISO_3309.reflected : right >>> 1;
+  }
+  return product >>> 0;
+}

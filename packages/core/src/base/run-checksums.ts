@@ -1,4 +1,4 @@
-import { crc32 } from './crc32.ts';
+import { crc32, joinCrc32 } from './crc32.ts';
 import { EtcdOpsError } from './errors.ts';
 
 const RUN_BYTES_MIN = 2 ** 20;
@@ -51,9 +51,8 @@ export class RunSummer {
     this.#sum = 0;
     this.#filled = 0;
     if (this.#sums.length < RUNS_MAX) return;
-    const shift = shiftBy(this.#runBytes);
     this.#sums = Array.from({ length: RUNS_MAX / 2 }, (_, pair) => {
-      return (multiply(shift, this.#sums[2 * pair]!) ^ this.#sums[2 * pair + 1]!) >>> 0;
+      return joinCrc32(this.#sums[2 * pair]!, this.#sums[2 * pair + 1]!, this.#runBytes);
     });
     this.#runBytes *= 2;
   }
@@ -79,6 +78,19 @@ export class RunChecker {
       offset += part.length;
       if (this.#bytes % runBytes === 0) this.#endRun(this.#bytes - runBytes);
     }
+  }
+
+  /** The size of the parts that `addSum` takes, except the last; undefined for runs of a size that no writer of ours uses. */
+  get pieceBytes(): number | undefined {
+    return this.#expected.runBytes % RUN_BYTES_MIN === 0 ? RUN_BYTES_MIN : undefined;
+  }
+
+  /** As `update`, for bytes whose CRC-32 was calculated elsewhere. */
+  addSum(sum: number, bytes: number): void {
+    const { runBytes } = this.#expected;
+    this.#sum = joinCrc32(this.#sum, sum, bytes);
+    this.#bytes += bytes;
+    if (bytes > 0 && this.#bytes % runBytes === 0) this.#endRun(this.#bytes - runBytes);
   }
 
   /** @throws EtcdOpsError OBJECT_DAMAGED when the last bytes differ or bytes are missing. */
@@ -139,25 +151,4 @@ export function crc32Hex(sum: number): string {
 
 function damaged(message: string): EtcdOpsError {
   return new EtcdOpsError('OBJECT_DAMAGED', { message });
-}
-
-/** CRC-32 of ISO 3309, bits reflected: bit 31 is the coefficient of x^0. */
-const POLYNOMIAL = 0xedb88320;
-const X = 1 << 30;
-
-/** Product of two polynomials over GF(2), modulo the CRC's polynomial. */
-function multiply(left: number, right: number): number {
-  let product = 0;
-  for (let bit = 31; bit >= 0; bit--) {
-    if ((left >>> bit) & 1) product ^= right;
-    right = right & 1 ? (right >>> 1) ^ POLYNOMIAL : right >>> 1;
-  }
-  return product >>> 0;
-}
-
-/** Factor for the CRC-32 of a part that is followed by `bytes` more bytes, a power of two: x^(8 * bytes). */
-function shiftBy(bytes: number): number {
-  let power = X;
-  for (let doubled = 1; doubled < 8 * bytes; doubled *= 2) power = multiply(power, power);
-  return power;
 }

@@ -1,136 +1,58 @@
 import { once } from 'node:events';
 import type { FileHandle } from 'node:fs/promises';
+import { availableParallelism } from 'node:os';
 import { extname } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import { writeFully } from '../write-fully.ts';
-import { Yielder } from '../yielding.ts';
-import {
-  FILLED,
-  LENGTHS,
-  newCopyJob,
-  NOT_STARTED,
-  READY,
-  SLOT_BYTES,
-  SLOTS,
-  START,
-  STOPPED,
-  TAKEN,
-  type CopyJob,
-} from './copy-slots.ts';
+import { cancelled } from '../clock.ts';
+import type { CopiedPiece, CopyJob } from './copy-job.ts';
 
 /** Same extension as this file: JavaScript in the bundle, TypeScript in the sources. */
 const THREAD = new URL(`./copy-thread${extname(import.meta.url)}`, import.meta.url);
+/** File systems let one thread write to a file at a time; meanwhile the other one reads and calculates. */
+const THREADS_MAX = 2;
 
 export interface CopyBesideOptions {
+  /** Size of the source. */
+  bytes: number;
+  pieceBytes: number;
+  /** Receives the pieces in the order of the file. What it throws ends the copy. */
+  onPiece: (piece: CopiedPiece) => void;
   signal?: AbortSignal | undefined;
-  /** Maximum bytes that the calling thread copies while the worker starts; default: no limit. */
-  ownBytesMax?: number;
 }
 
 /**
- * Copies a file on a worker thread and yields the very bytes that are written, so that a hash of them is a hash of the copy. Compared with
- * reading and writing from the calling thread, this saves two thirds of the switches between threads. The worker takes some 30 ms to start;
- * until then the calling thread copies.
- *
- * A chunk is valid until the next one is requested. When the generator has finished normally, everything is written, but not synced.
+ * Copies a file on other threads, which calculate the CRC-32 of the very bytes that they write. Does not sync. When it has ended, in any
+ * way, no thread uses the files.
+ * @throws EtcdOpsError CANCELLED, and errors of the system.
  */
-export async function* copyBeside(
-  source: FileHandle,
-  target: FileHandle,
-  { signal, ownBytesMax = Infinity }: CopyBesideOptions = {},
-): AsyncGenerator<Buffer, void, undefined> {
-  const job = newCopyJob(source.fd, target.fd);
-  const worker = new Worker(THREAD, {
-    workerData: job,
-    resourceLimits: { maxYoungGenerationSizeMb: 2, maxOldGenerationSizeMb: 32 },
-  });
-  const ended = once(worker, 'exit');
-  // Avoids an unhandled rejection: the error is thrown at the await below, but may occur earlier.
-  ended.catch(() => undefined);
-  const yielder = new Yielder({ signal });
-  try {
-    const own = copyUntilReady({ source, target, turns: job.turns, bytesMax: ownBytesMax });
-    let ownSlots = 0;
-    for await (const chunk of own) {
-      yield chunk;
-      ownSlots++;
-      await yielder.tick(chunk.length);
-    }
-    begin(job, ownSlots);
-    for (let turn = 0; await isFilled(job, turn, ended); turn++) {
-      const slot = turn % SLOTS;
-      const chunk = Buffer.from(job.slots, slot * SLOT_BYTES, job.turns[LENGTHS + slot]);
-      yield chunk;
-      Atomics.store(job.turns, TAKEN, turn + 1);
-      Atomics.notify(job.turns, TAKEN);
-      // The worker is usually ahead, so this loop would never wait: give the event loop a turn.
-      await yielder.tick(chunk.length);
-    }
-    await ended;
-  } finally {
-    Atomics.store(job.turns, STOPPED, 1);
-    Atomics.notify(job.turns, TAKEN);
-    if (Atomics.load(job.turns, START) === NOT_STARTED) begin(job, 0);
-    // The descriptors must not be used elsewhere, or closed, while the worker uses them.
-    await ended.catch(() => undefined);
-  }
-}
-
-/** Copies slot by slot until the worker is ready; each chunk is written while the caller processes it. */
-async function* copyUntilReady({
-  source,
-  target,
-  turns,
-  bytesMax,
-}: {
-  source: FileHandle;
-  target: FileHandle;
-  turns: CopyJob['turns'];
-  bytesMax: number;
-}): AsyncGenerator<Buffer, void, undefined> {
-  const buffer = Buffer.allocUnsafeSlow(SLOT_BYTES);
-  for (let position = 0; position < bytesMax && Atomics.load(turns, READY) === 0;) {
-    const bytes = await readFully(source, buffer, position);
-    if (bytes === 0) return;
-    const chunk = buffer.subarray(0, bytes);
-    const writing = writeFully(target, chunk, position);
-    // Avoids an unhandled rejection: the error is thrown at the await below, but may occur earlier.
-    writing.catch(() => undefined);
+export async function copyBeside(source: FileHandle, target: FileHandle, options: CopyBesideOptions): Promise<void> {
+  const { bytes, pieceBytes, onPiece, signal } = options;
+  const next = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
+  const job: CopyJob = { source: source.fd, target: target.fd, bytes, pieceBytes, next };
+  const failures: unknown[] = [];
+  const fail = (error: unknown): void => {
+    failures.push(error);
+    Atomics.store(next, 0, Math.ceil(bytes / pieceBytes));
+  };
+  const early = new Map<number, CopiedPiece>();
+  let expected = 0;
+  const take = (piece: CopiedPiece): void => {
+    early.set(piece.index, piece);
     try {
-      yield chunk;
-    } finally {
-      await writing;
+      for (; failures.length === 0 && early.has(expected); early.delete(expected++)) {
+        if (signal?.aborted === true) throw cancelled(signal.reason);
+        onPiece(early.get(expected)!);
+      }
+    } catch (error) {
+      fail(error);
     }
-    position += bytes;
-  }
-}
-
-/** Fills the buffer, or reads up to the end of the file. */
-async function readFully(file: FileHandle, buffer: Buffer, position: number): Promise<number> {
-  let done = 0;
-  while (done < buffer.length) {
-    const { bytesRead } = await file.read(buffer, done, buffer.length - done, position + done);
-    if (bytesRead === 0) break;
-    done += bytesRead;
-  }
-  return done;
-}
-
-/** Starts the worker's copy after the slots that the calling thread has copied. */
-function begin({ turns }: CopyJob, ownSlots: number): void {
-  Atomics.store(turns, START, ownSlots);
-  Atomics.notify(turns, START);
-}
-
-/** Waits for a slot; returns false when the worker has ended without filling it. */
-async function isFilled({ turns }: CopyJob, turn: number, ended: Promise<unknown>): Promise<boolean> {
-  let isOver = false;
-  while (!isOver && Atomics.load(turns, FILLED) <= turn) {
-    const waiting = Atomics.waitAsync(turns, FILLED, turn);
-    if (!waiting.async) continue;
-    // The worker increments the count before it notifies. If the slot is taken in between, the notification wakes the wait for the next
-    // slot.
-    isOver = await Promise.race([waiting.value.then(() => false), ended.then(() => true)]);
-  }
-  return Atomics.load(turns, FILLED) > turn;
+  };
+  const runThread = async (): Promise<void> => {
+    const resourceLimits = { maxYoungGenerationSizeMb: 2, maxOldGenerationSizeMb: 32 };
+    // Node.js delivers all messages of a thread before its exit.
+    await once(new Worker(THREAD, { workerData: job, resourceLimits }).on('message', take), 'exit');
+  };
+  const threads = Math.min(THREADS_MAX, availableParallelism());
+  await Promise.all(Array.from({ length: threads }, () => runThread().catch(fail)));
+  if (failures.length > 0) throw failures[0];
 }

@@ -1,45 +1,39 @@
 import { readSync, writeSync } from 'node:fs';
-import { workerData } from 'node:worker_threads';
-import {
-  FILLED,
-  LENGTHS,
-  NOT_STARTED,
-  READY,
-  SLOT_BYTES,
-  SLOTS,
-  START,
-  STOPPED,
-  TAKEN,
-  type CopyJob,
-} from './copy-slots.ts';
+import { parentPort, workerData } from 'node:worker_threads';
+import { crc32 } from '../crc32.ts';
+import type { CopiedPiece, CopyJob } from './copy-job.ts';
 
-/** Worker thread of `copyBeside`: reads into a slot, publishes it, writes it. Nothing else runs on this thread, so it may block. */
-const { source, target, slots, turns } = workerData as CopyJob;
-const buffers = Array.from({ length: SLOTS }, (_, slot) => Buffer.from(slots, slot * SLOT_BYTES, SLOT_BYTES));
+/** The bytes stay in the processor's cache from the read to the write. */
+const CHUNK_BYTES = 256 * 1024;
+/**
+ * As the kernel's own copy. For larger writes Linux takes larger pieces of memory, which a virtual machine must often first get back from
+ * its host: that doubles the time.
+ */
+const WRITE_BYTES = 64 * 1024;
 
-Atomics.store(turns, READY, 1);
-Atomics.notify(turns, READY);
-Atomics.wait(turns, START, NOT_STARTED);
-let position = Atomics.load(turns, START) * SLOT_BYTES;
-for (let turn = 0; waitForSlot(turn); turn++) {
-  const slot = turn % SLOTS;
-  const bytes = readSync(source, buffers[slot]!, 0, SLOT_BYTES, position);
-  if (bytes === 0) break;
-  turns[LENGTHS + slot] = bytes;
-  Atomics.store(turns, FILLED, turn + 1);
-  Atomics.notify(turns, FILLED);
-  for (let done = 0; done < bytes;) {
-    done += writeSync(target, buffers[slot]!, done, bytes - done, position + done);
-  }
-  position += bytes;
+/** A thread of `copyBeside`: takes the next piece until none is left. Nothing else runs here, so it may block. */
+const { source, target, bytes, pieceBytes, next } = workerData as CopyJob;
+const buffer = Buffer.allocUnsafeSlow(CHUNK_BYTES);
+
+for (let index = Atomics.add(next, 0, 1); index * pieceBytes < bytes; index = Atomics.add(next, 0, 1)) {
+  // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a thread has no origin
+  parentPort!.postMessage(copyPiece(index));
 }
 
-/** Returns false when the copy was cancelled. */
-function waitForSlot(turn: number): boolean {
-  for (;;) {
-    const taken = Atomics.load(turns, TAKEN);
-    if (Atomics.load(turns, STOPPED) !== 0) return false;
-    if (turn - taken < SLOTS) return true;
-    Atomics.wait(turns, TAKEN, taken);
+/** The piece is short if the file ends early. */
+function copyPiece(index: number): CopiedPiece {
+  const start = index * pieceBytes;
+  const end = Math.min(bytes, start + pieceBytes);
+  let sum = 0;
+  let position = start;
+  while (position < end) {
+    const got = readSync(source, buffer, 0, Math.min(CHUNK_BYTES, end - position), position);
+    if (got === 0) break;
+    sum = crc32(buffer.subarray(0, got), sum);
+    for (let done = 0; done < got;) {
+      done += writeSync(target, buffer, done, Math.min(WRITE_BYTES, got - done), position + done);
+    }
+    position += got;
   }
+  return { index, bytes: position - start, crc32: sum };
 }

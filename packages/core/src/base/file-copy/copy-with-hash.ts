@@ -124,8 +124,7 @@ export class WriteBehind implements AsyncDisposable {
   /** Truncates the file at `bytes`. */
   async finish(bytes: number): Promise<void> {
     await this.#pending;
-    await this.#syncing?.settle();
-    this.#syncing?.throwIfFailed();
+    await this.#syncing?.finish();
     if (bytes !== this.#position) await this.#file.truncate(bytes);
   }
 

@@ -1,7 +1,7 @@
-import type { FileHandle } from 'node:fs/promises';
+import { open, type FileHandle } from 'node:fs/promises';
 
 /** Bytes written between two syncs. Larger pieces delay the writes that follow them; smaller ones cost a commit each. */
-const SYNC_BYTES = 16 * 1024 * 1024;
+const SYNC_BYTES = 32 * 1024 * 1024;
 
 /** Syncs a file in pieces while it is written, which leaves little for the final sync. */
 export class SyncBehind {
@@ -12,6 +12,13 @@ export class SyncBehind {
 
   constructor(file: FileHandle) {
     this.#file = file;
+  }
+
+  /** Opens a file that is written through other descriptors. Disposing waits for the sync in flight, and closes it. */
+  static async open(path: string): Promise<SyncBehind & AsyncDisposable> {
+    const file = await open(path, 'r+');
+    const syncing = new SyncBehind(file);
+    return Object.assign(syncing, { [Symbol.asyncDispose]: () => syncing.settle().then(() => file.close()) });
   }
 
   /** Reports the position up to which the file is written. */
@@ -31,8 +38,9 @@ export class SyncBehind {
     await this.#syncing;
   }
 
-  /** The system reports a failed delayed write only once, possibly to one of these syncs instead of the final one. */
-  throwIfFailed(): void {
+  /** Throws if a sync failed: the system reports a failed delayed write only once, possibly to one of these instead of the final one. */
+  async finish(): Promise<void> {
+    await this.#syncing;
     if (this.#failure !== undefined) throw this.#failure;
   }
 }

@@ -34,6 +34,8 @@ export interface DeltaSource {
   /** Size of the object. */
   bytes: number;
   read(offset: number, length: number): Promise<Buffer>;
+  /** Rows are read in parts of about this size, each while the one before is used. Default: larger parts, when they are needed. */
+  readAheadBytes?: number;
 }
 
 export interface RowBlockRange {
@@ -106,14 +108,8 @@ export class DeltaReader {
       (block) => block.lastRevision >= fromRevision && block.firstRevision <= toRevision,
     );
     const yielder = new Yielder({ signal: range.signal });
-    for (const run of runsOf(wanted)) {
-      yielder.throwIfCancelled();
-      const start = run[0]!.offset;
-      const bytes = await readExactly(this.#source, start, blockEnd(run.at(-1)!) - start);
-      for (const location of run) {
-        yield decodeRowsBlock(bytes.subarray(location.offset - start, blockEnd(location) - start), location, { crc });
-        await yielder.tick(location.storedBytes);
-      }
+    for await (const { location, bytes } of readBlocks(this.#source, wanted, yielder)) {
+      yield decodeRowsBlock(bytes, location, { crc });
     }
   }
 
@@ -125,13 +121,8 @@ export class DeltaReader {
     await this.times();
     const unread = this.index.filter((block) => block.lastRevision < fromRevision || block.firstRevision > toRevision);
     const yielder = new Yielder({ signal });
-    for (const run of runsOf(unread)) {
-      const start = run[0]!.offset;
-      const bytes = await readExactly(this.#source, start, blockEnd(run.at(-1)!) - start);
-      for (const location of run) {
-        checkStoredBlock(bytes.subarray(location.offset - start, blockEnd(location) - start), location.offset, 'rows');
-      }
-      await yielder.tick(bytes.length);
+    for await (const { location, bytes } of readBlocks(this.#source, unread, yielder)) {
+      checkStoredBlock(bytes, location.offset, 'rows');
     }
   }
 
@@ -188,11 +179,40 @@ function blockEnd(location: RowsBlockLocation): number {
   return location.offset + BLOCK_HEADER_BYTES + location.storedBytes + paddingAt(location.storedBytes);
 }
 
-/** Splits neighbouring blocks into runs of at most ROWS_READ_BYTES; a larger block is a run of its own. */
-function* runsOf(locations: readonly RowsBlockLocation[]): Generator<RowsBlockLocation[]> {
+/** Yields the stored bytes of blocks. When it has ended, in any way, no read is in flight. */
+async function* readBlocks(
+  source: DeltaSource,
+  locations: readonly RowsBlockLocation[],
+  yielder: Yielder,
+): AsyncGenerator<{ location: RowsBlockLocation; bytes: Buffer }> {
+  const runs = [...runsOf(locations, source.readAheadBytes ?? ROWS_READ_BYTES)];
+  const read = (run: RowsBlockLocation[]): Promise<Buffer> =>
+    readExactly(source, run[0]!.offset, blockEnd(run.at(-1)!) - run[0]!.offset);
+  let ahead: Promise<Buffer> | undefined;
+  try {
+    for (const [index, run] of runs.entries()) {
+      yielder.throwIfCancelled();
+      const bytes = await (ahead ?? read(run));
+      const following = source.readAheadBytes === undefined ? undefined : runs[index + 1];
+      ahead = following && read(following);
+      // Its failure is thrown when its turn comes, if it does.
+      ahead?.catch(() => undefined);
+      const start = run[0]!.offset;
+      for (const location of run) {
+        yield { location, bytes: bytes.subarray(location.offset - start, blockEnd(location) - start) };
+        await yielder.tick(location.storedBytes);
+      }
+    }
+  } finally {
+    await ahead?.catch(() => undefined);
+  }
+}
+
+/** Splits neighbouring blocks into runs of at most `bytesMax`; a larger block is a run of its own. */
+function* runsOf(locations: readonly RowsBlockLocation[], bytesMax: number): Generator<RowsBlockLocation[]> {
   let run: RowsBlockLocation[] = [];
   for (const location of locations) {
-    if (run.length > 0 && blockEnd(location) - run[0]!.offset > ROWS_READ_BYTES) {
+    if (run.length > 0 && blockEnd(location) - run[0]!.offset > bytesMax) {
       yield run;
       run = [];
     }

@@ -4,6 +4,7 @@ import type { Bucket } from '../../formats/bolt/bucket.ts';
 import type { LowerFile } from '../../formats/bolt/lower-file.ts';
 import type { RightEdge } from '../../formats/bolt/right-edge.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
+import type { SyncBehind } from '../../base/file-copy/sync-behind.ts';
 import { rewriteStoreBuckets, type BucketEntry } from '../../formats/datadir/store-buckets.ts';
 import { encodeKeyValue } from '../../formats/mvcc/encode-key-value.ts';
 import type { LeaseRecord } from '../../formats/mvcc/lease-record.ts';
@@ -54,6 +55,8 @@ interface RowsContext {
   settings: RestoreSettings;
   spoolDir: string;
   onBytes: (bytes: number) => void;
+  /** Syncs the rows while more are appended; absent if the file need not be durable. */
+  syncing: SyncBehind | undefined;
 }
 
 /** Brings the rows of the file to the plan's revision: removes those above it, or appends those of the deltas. */
@@ -94,7 +97,7 @@ async function appendPlanned(
   { store, plan, identities, signal }: RestoreOptions,
   context: RowsContext,
 ): Promise<AppendedDeltas> {
-  const { settings, spoolDir, onBytes } = context;
+  const { settings, spoolDir, onBytes, syncing } = context;
   return await appendDeltas({
     deltas: fetchDeltas({
       store,
@@ -107,7 +110,10 @@ async function appendPlanned(
       onBytes,
     }),
     edge,
-    settle: async () => writer.settle(1),
+    settle: async () => {
+      await writer.settle(1);
+      syncing?.reached(writer.fileBytes);
+    },
     after: facts.info.revision,
     upTo: plan.revision,
     clusterId: BigInt(`0x${plan.full.manifest.clusterId}`),

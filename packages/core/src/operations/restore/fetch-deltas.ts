@@ -15,8 +15,8 @@ import { asUnopened, blaming, DamagedObjectError } from '../../base/damaged-obje
 const MEMORY_BYTES_MAX = 16 * 1024 * 1024;
 const HASH_STEP_BYTES = 1024 * 1024;
 const HASH_READ_BYTES = 256 * 1024;
-/** Size of DeltaReader's reads; only a single larger row needs more. */
-const SCRATCH_BYTES = 4 * 1024 * 1024;
+/** Size of the reads of rows from a file; only a single larger row needs more. */
+const SCRATCH_BYTES = 2 * 1024 * 1024;
 
 /**
  * `small`: deltas of at most 256 KiB, where the hash costs less than opening the object. The hash also detects damage in the 32 bytes that
@@ -208,28 +208,33 @@ async function sha256OfFile(file: FileHandle, size: number, signal: AbortSignal)
 export class DeltaMemory {
   /** Limit for all deltas in memory at one time: those fetched ahead and the one in use. */
   readonly bytesMax: number;
-  /** One buffer for all reads of a delta in a file. */
-  scratch: Buffer = Buffer.alloc(0);
+  /** For all reads of deltas in files, by turns: one is used while the other one is filled. */
+  readonly #scratch: Buffer[] = [Buffer.alloc(0), Buffer.alloc(0)];
 
   constructor(bytesMax: number = MEMORY_BYTES_MAX) {
     this.bytesMax = bytesMax;
+  }
+
+  /** Returns room that is valid until the call after the next one. */
+  scratch(length: number): Buffer {
+    const buffers = this.#scratch.reverse();
+    if (buffers[0]!.length < length) buffers[0] = Buffer.allocUnsafeSlow(Math.max(length, SCRATCH_BYTES));
+    return buffers[0]!.subarray(0, length);
   }
 }
 
 /**
  * A delta in a file. The reader keeps the buffers it gets while it opens, so these are allocated separately. Later reads share the scratch
- * buffer, because rows are copied out of it before the next read. A restore of many deltas therefore creates no garbage.
+ * buffers, because rows are copied out of them before they are filled again. A restore of many deltas therefore creates no garbage.
  */
 function fileDeltaSource(file: FileHandle, bytes: number, memory: DeltaMemory): DeltaSource & { opened: () => void } {
   let opened = false;
   return {
     bytes,
+    readAheadBytes: SCRATCH_BYTES,
     opened: () => (opened = true),
     async read(offset, length) {
-      if (opened && memory.scratch.length < length) {
-        memory.scratch = Buffer.allocUnsafeSlow(Math.max(length, SCRATCH_BYTES));
-      }
-      const buffer = opened ? memory.scratch.subarray(0, length) : Buffer.allocUnsafeSlow(length);
+      const buffer = opened ? memory.scratch(length) : Buffer.allocUnsafeSlow(length);
       let done = 0;
       while (done < length) {
         const { bytesRead } = await file.read(buffer, done, length - done, offset + done);

@@ -13,11 +13,11 @@ import { decryptStage } from '../../formats/encryption/age-stream.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
 import type { FullEntry } from '../../repository/inventory.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
-import { SingleRuns } from '../../base/run-checksums.ts';
+import { SingleRuns, type RunChecker } from '../../base/run-checksums.ts';
 import { writeFully } from '../../base/write-fully.ts';
 import { createFullCheck, databaseBytesOf, type FullCheck, type FullCheckOptions } from './full-check.ts';
 
-/** Below this size, starting a thread (30 ms of CPU) costs more than it saves. */
+/** Below this size, starting threads (30 ms of CPU each) costs more than it saves. */
 const COPIED_BESIDE_BYTES = 64 * 1024 * 1024;
 
 export interface FetchFullOptions extends FullCheckOptions {
@@ -107,10 +107,14 @@ async function copyLocalFull(local: string, check: FullCheck, options: FetchFull
   }
   let bytes = 0;
   const isThere = cloned || isLayered;
-  for await (const chunk of isThere ? readAhead(source.file, { signal }) : copied(source.file, size, options)) {
-    if (check.needsBytes) check.addPlain(chunk);
-    bytes += chunk.length;
-    onBytes?.(bytes);
+  if (!isThere && check.runs?.pieceBytes !== undefined && size >= COPIED_BESIDE_BYTES) {
+    bytes = await copyByRuns(source.file, check.runs, options);
+  } else {
+    for await (const chunk of isThere ? readAhead(source.file, { signal }) : copied(source.file, options)) {
+      if (check.needsBytes) check.addPlain(chunk);
+      bytes += chunk.length;
+      onBytes?.(bytes);
+    }
   }
   if (bytes !== size) throw wrongSize(options, bytes);
   return { method: cloned ? 'cloned' : isLayered ? 'layered' : 'copied', bytes };
@@ -127,26 +131,33 @@ function pagesOf(path: string): LowerFile {
   return { path, bytes: file.meta.highWaterMark * file.pageSize };
 }
 
+/** Copies a large file to `path` and checks it by its CRCs. Returns the number of bytes copied. */
+async function copyByRuns(
+  source: FileHandle,
+  runs: RunChecker,
+  { full, path, signal, isDurable = true, onBytes }: FetchFullOptions,
+): Promise<number> {
+  await using target = await openFile(path, 'wx', 0o600);
+  await using syncing = isDurable ? await SyncBehind.open(path) : undefined;
+  let done = 0;
+  await copyBeside(source, target.file, {
+    ...{ bytes: full.manifest.storedBytes, pieceBytes: runs.pieceBytes!, signal },
+    onPiece: ({ crc32, bytes }) => {
+      runs.addSum(crc32, bytes);
+      done += bytes;
+      syncing?.reached(done);
+      onBytes?.(done);
+    },
+  });
+  await syncing?.finish();
+  return done;
+}
+
 /** Copies a file to `path`, and yields the chunks that are written or being written. */
 async function* copied(
   source: FileHandle,
-  size: number,
   { path, signal, isDurable = true }: FetchFullOptions,
 ): AsyncGenerator<Buffer, void, undefined> {
-  if (size >= COPIED_BESIDE_BYTES) {
-    await using target = await openFile(path, 'wx', 0o600);
-    const syncing = isDurable ? new SyncBehind(target.file) : undefined;
-    let bytes = 0;
-    try {
-      for await (const chunk of copyBeside(source, target.file, { signal })) {
-        yield chunk;
-        syncing?.reached((bytes += chunk.length));
-      }
-    } finally {
-      await syncing?.settle();
-    }
-    return syncing?.throwIfFailed();
-  }
   await using target = await WriteBehind.create(path, { syncBehind: isDurable });
   for await (const chunk of readAhead(source, { signal })) {
     await target.write(chunk);

@@ -15,7 +15,7 @@ import { checksumFields, packFile, type Packing, type PlainFile } from '../../re
 import { deltaEntry, fullEntry } from '../../repository/testing/repository-samples.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { appendDeltas } from './append-deltas.ts';
-import { fetchDeltas } from './fetch-deltas.ts';
+import { DeltaMemory, fetchDeltas } from './fetch-deltas.ts';
 import { fetchFull } from './fetch-full.ts';
 
 const SEED = Number(process.env['ETCD_OPS_TEST_SEED'] ?? Date.now() % 1_000_000);
@@ -109,7 +109,7 @@ test.each<{ codec: Codec; isEncrypted?: boolean; isLocal?: boolean; sha256?: boo
 /** Reads a delta like a restore of the revisions 150 to 250, and discards the rows. */
 async function readDelta(bytes: Buffer, entry: DeltaEntry, isLocal: boolean): Promise<void> {
   const spoolDir = directory;
-  const memory = isLocal ? { bytesMax: 0, scratch: Buffer.alloc(0) } : undefined;
+  const memory = isLocal ? new DeltaMemory(0) : undefined;
   await appendDeltas({
     deltas: fetchDeltas({
       ...{ store: storeOf(bytes, isLocal), deltas: [entry], spoolDir, fetchersMax: 1, memory },
@@ -148,4 +148,26 @@ test.each([
     rmSync(target, { force: true });
     await packFile({ ...plain, path }, { target, packing, signal: never });
   });
+});
+
+test.each([2 ** 20, 2 ** 22, 1_000_000])('in a full that threads copy, with runs of %i bytes', async (runBytes) => {
+  const content = Buffer.alloc(65 * 2 ** 20 + 512 + 32, snapshot.subarray(0, 1_000_003));
+  const summer = new RunSummer(runBytes);
+  summer.update(content);
+  const entry = fullEntry({ revision: 5, codec: 'none' });
+  const sizes = { plainBytes: content.length, storedBytes: content.length, plainCrc32: summer.finish() };
+  const full: FullEntry = { ...entry, manifest: { ...entry.manifest, ...sizes } };
+  const path = join(directory, 'restored');
+  const fetch = async (): Promise<unknown> => {
+    rmSync(path, { force: true });
+    const store = storeOf(content, true);
+    return await fetchFull({ store, full, path, verify: true, skipHashCheck: false, isDurable: false });
+  };
+  await fetch();
+  expect(readFileSync(path).equals(content.subarray(0, -32))).toBe(true);
+  for (const at of [random.integer(0, content.length - 1), content.length - 1]) {
+    content[at]! ^= 4;
+    await expect(fetch()).rejects.toThrow(new RegExp(`${full.key}.*bytes ${at - (at % runBytes)} to `));
+    content[at]! ^= 4;
+  }
 });

@@ -18,6 +18,8 @@ export interface FullCheckOptions {
 export interface FullCheck {
   /** False when the check does not need the bytes. */
   readonly needsBytes: boolean;
+  /** Set if the CRCs of the bytes are enough: they can be given to it in place of `addPlain`. */
+  readonly runs?: RunChecker;
   /** Takes the next bytes as stored. Not called for a full that is stored without compression and encryption. */
   addStored(chunk: Buffer): void;
   /** Takes the next bytes of the snapshot file. */
@@ -49,13 +51,13 @@ const TAGS_CHECK: FullCheck = {
 
 class CrcCheck implements FullCheck {
   readonly needsBytes = true;
+  readonly runs: RunChecker;
   readonly #full: FullEntry;
-  readonly #runs: RunChecker;
   #storedSum = 0;
 
   constructor(full: FullEntry, runs: RunChecker) {
     this.#full = full;
-    this.#runs = runs;
+    this.runs = runs;
   }
 
   addStored(chunk: Buffer): void {
@@ -63,11 +65,11 @@ class CrcCheck implements FullCheck {
   }
 
   addPlain(chunk: Buffer): void {
-    this.#runs.update(chunk);
+    this.runs.update(chunk);
   }
 
   finish(): void {
-    this.#runs.finish();
+    this.runs.finish();
     const { storedCrc32 } = this.#full.manifest;
     const found = crc32Hex(this.#storedSum);
     if (storedCrc32 === undefined || storedCrc32 === found) return;

@@ -6,6 +6,7 @@ import { encodeRaftFiles, writeRaftFiles } from '../../formats/datadir/raft-file
 import { hashKV } from '../../formats/mvcc/hash-kv.ts';
 import { checkDatabase, readFullFacts, writeLastKeys, writeRows, writeStoreBuckets } from './build-database.ts';
 import { cloneOrCopy, syncFile } from '../../base/file-copy/clone-file.ts';
+import { SyncBehind } from '../../base/file-copy/sync-behind.ts';
 import { blaming } from '../../base/damaged-object.ts';
 import { fetchFull } from './fetch-full.ts';
 import { MemberStages } from './member-stages.ts';
@@ -65,8 +66,7 @@ async function buildMembers(
   const fetched = await phases.run('full', full.manifest.storedBytes, (onBytes) =>
     fetchFull({ store, full, path, verify, sha256, skipHashCheck, identities, signal, isDurable, isLayered, onBytes }),
   );
-  // Most of the file is final now: start to sync it while rows are appended.
-  const syncing = isDurable ? settled(syncFile(path)) : undefined;
+  await using syncing = isDurable ? await SyncBehind.open(path) : undefined;
   const { lower } = fetched;
   const facts = await readFullFacts(path, options, lower);
 
@@ -74,7 +74,7 @@ async function buildMembers(
   using writer = await blaming(full.key, async () => BoltWriter.open(path, { writeBehind: true, lower }));
   const deltaBytes = deltas.reduce((sum, { bytes }) => sum + bytes, 0);
   const appended = await phases.run('rows', deltaBytes, (onBytes) =>
-    writeRows(writer, facts, options, { settings, spoolDir, onBytes }),
+    writeRows(writer, facts, options, { settings, spoolDir, onBytes, syncing }),
   );
 
   // 3. Write the leases, which watches do not report, and the membership of the new cluster.
@@ -87,7 +87,7 @@ async function buildMembers(
   const databaseBytes = await phases.run('finish', 0, async () => {
     await writer.commitAsync({ sync: false });
     const bytes = checkDatabase({ path, lower }, facts, options, settings);
-    await syncing;
+    await syncing?.finish();
     if (isDurable) await syncFile(path);
     await rm(spoolDir, { recursive: true });
     return bytes;
@@ -180,10 +180,4 @@ class Phases {
     this.elapsedMs[phase] = Math.round(performance.now() - begin);
     return result;
   }
-}
-
-/** Defers a promise's error until its result is awaited, so that it does not count as an unhandled rejection. */
-function settled(work: Promise<void>): Promise<void> {
-  work.catch(() => undefined);
-  return work;
 }

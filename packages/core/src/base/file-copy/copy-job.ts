@@ -1,0 +1,18 @@
+/** What the threads of `copyBeside` share. */
+export interface CopyJob {
+  /** File descriptors. */
+  source: number;
+  target: number;
+  /** Size of the source. */
+  bytes: number;
+  pieceBytes: number;
+  /** One number: the first piece that no thread has taken. */
+  next: Int32Array<SharedArrayBuffer>;
+}
+
+/** A part of the file that is written. All but the last have the same size. */
+export interface CopiedPiece {
+  index: number;
+  bytes: number;
+  crc32: number;
+}
