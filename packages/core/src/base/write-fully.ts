@@ -7,3 +7,13 @@ export async function writeFully(file: FileHandle, bytes: Buffer, position: numb
     done += bytesWritten;
   }
 }
+
+/** As `writeFully`, for parts that follow each other: usually with a single system call. */
+export async function writePartsFully(file: FileHandle, parts: readonly Buffer[], position: number): Promise<void> {
+  let { bytesWritten: written } = await file.writev(parts, position);
+  for (const part of parts) {
+    if (written < part.length) await writeFully(file, part.subarray(written), position + written);
+    written = Math.max(0, written - part.length);
+    position += part.length;
+  }
+}

@@ -1,7 +1,7 @@
 import { createHash, type Hash } from 'node:crypto';
 import { open, type FileHandle } from 'node:fs/promises';
 import { EtcdOpsError } from '../errors.ts';
-import { writeFully } from '../write-fully.ts';
+import { writePartsFully } from '../write-fully.ts';
 import { SyncBehind } from './sync-behind.ts';
 
 const READ_BYTES_DEFAULT = 512 * 1024;
@@ -112,12 +112,12 @@ export class WriteBehind implements AsyncDisposable {
     return this.#position;
   }
 
-  /** Resolves when the previous chunk is written; `chunk` must not change until the call after the next. */
-  async write(chunk: Buffer): Promise<void> {
+  /** Resolves when the previous chunks are written; these must not change until the call after the next. */
+  async write(...chunks: Buffer[]): Promise<void> {
     await this.#pending;
-    this.#pending = writeFully(this.#file, chunk, this.#position);
+    this.#pending = writePartsFully(this.#file, chunks, this.#position);
     this.#pending.catch(() => undefined);
-    this.#position += chunk.length;
+    for (const chunk of chunks) this.#position += chunk.length;
     this.#syncing?.reached(this.#position);
   }
 

@@ -52,6 +52,8 @@ export interface MergedDelta {
 }
 
 const FETCHERS = 4;
+/** Four blocks, each with header and padding: handing a write to another thread costs as much as hashing a block. */
+const PARTS_A_WRITE = 12;
 
 /**
  * Merges several deltas into one: the same rows, leases and times, in an object of the same format. Streams the rows. Keeps the inputs:
@@ -187,7 +189,7 @@ async function writeMerged(
       const reached = Math.max(first - 1, encoder.lastRevision);
       for await (const block of reader.rowBlocks({ fromRevision: reached + 1, toRevision: last, signal })) {
         encoder.addRows(block, block.firstRowAbove(reached), block.firstRowAbove(last));
-        for (const part of parts.splice(0)) await file.write(part);
+        if (parts.length >= PARTS_A_WRITE) await file.write(...parts.splice(0));
         await yielder.tick(block.bytes.length);
       }
       leases.add(await reader.leases());
@@ -200,7 +202,7 @@ async function writeMerged(
   encoder!.addLeases(leases.records);
   const finished = encoder!.finish();
   const { facts } = finished;
-  for (const part of parts.splice(0)) await file.write(part);
+  await file.write(...parts);
   await file.finish(file.bytes);
   if (facts.firstRevision !== first || facts.lastRevision !== last) {
     throw new EtcdOpsError('DELTA_DAMAGED', {

@@ -210,6 +210,7 @@ export class DeltaMemory {
   readonly bytesMax: number;
   /** For all reads of deltas in files, by turns: one is used while the other one is filled. */
   readonly #scratch: Buffer[] = [Buffer.alloc(0), Buffer.alloc(0)];
+  #turn = 0;
 
   constructor(bytesMax: number = MEMORY_BYTES_MAX) {
     this.bytesMax = bytesMax;
@@ -217,9 +218,10 @@ export class DeltaMemory {
 
   /** Returns room that is valid until the call after the next one. */
   scratch(length: number): Buffer {
-    const buffers = this.#scratch.reverse();
-    if (buffers[0]!.length < length) buffers[0] = Buffer.allocUnsafeSlow(Math.max(length, SCRATCH_BYTES));
-    return buffers[0]!.subarray(0, length);
+    const buffers = this.#scratch;
+    const turn = (this.#turn = 1 - this.#turn);
+    if (buffers[turn]!.length < length) buffers[turn] = Buffer.allocUnsafeSlow(Math.max(length, SCRATCH_BYTES));
+    return buffers[turn]!.subarray(0, length);
   }
 }
 
