@@ -119,6 +119,10 @@ export class SingleRuns {
     this.#checked = new Uint8Array(Math.ceil(expected.runs.length / DIGITS));
   }
 
+  get count(): number {
+    return this.#checked.length;
+  }
+
   isChecked(run: number): boolean {
     return this.#checked[run] === 1;
   }

@@ -11,6 +11,9 @@ const THREAD = new URL(`./copy-thread${extname(import.meta.url)}`, import.meta.u
 /** File systems let one thread write to a file at a time; meanwhile the other one reads and calculates. */
 const THREADS_MAX = 2;
 
+/** Below this size, starting threads (30 ms of CPU each) costs more than it saves. */
+export const BESIDE_BYTES_MIN = 64 * 1024 * 1024;
+
 export interface CopyBesideOptions {
   /** Size of the source. */
   bytes: number;
@@ -22,13 +25,17 @@ export interface CopyBesideOptions {
 
 /**
  * Copies a file on other threads, which calculate the CRC-32 of the very bytes that they write. Does not sync. When it has ended, in any
- * way, no thread uses the files.
+ * way, no thread uses the files. Without a target, one thread calculates the CRCs.
  * @throws EtcdOpsError CANCELLED, and errors of the system.
  */
-export async function copyBeside(source: FileHandle, target: FileHandle, options: CopyBesideOptions): Promise<void> {
+export async function copyBeside(
+  source: FileHandle,
+  target: FileHandle | undefined,
+  options: CopyBesideOptions,
+): Promise<void> {
   const { bytes, pieceBytes, onPiece, signal } = options;
   const next = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
-  const job: CopyJob = { source: source.fd, target: target.fd, bytes, pieceBytes, next };
+  const job: CopyJob = { source: source.fd, target: target?.fd, bytes, pieceBytes, next };
   const failures: unknown[] = [];
   const fail = (error: unknown): void => {
     failures.push(error);
@@ -52,7 +59,7 @@ export async function copyBeside(source: FileHandle, target: FileHandle, options
     // Node.js delivers all messages of a thread before its exit.
     await once(new Worker(THREAD, { workerData: job, resourceLimits }).on('message', take), 'exit');
   };
-  const threads = Math.min(THREADS_MAX, availableParallelism());
+  const threads = target === undefined ? 1 : Math.min(THREADS_MAX, availableParallelism());
   await Promise.all(Array.from({ length: threads }, () => runThread().catch(fail)));
   if (failures.length > 0) throw failures[0];
 }

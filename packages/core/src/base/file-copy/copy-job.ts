@@ -1,8 +1,8 @@
 /** What the threads of `copyBeside` share. */
 export interface CopyJob {
-  /** File descriptors. */
+  /** File descriptors. Without a target, the source is only read. */
   source: number;
-  target: number;
+  target: number | undefined;
   /** Size of the source. */
   bytes: number;
   pieceBytes: number;

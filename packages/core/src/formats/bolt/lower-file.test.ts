@@ -1,5 +1,4 @@
 import { closeSync, openSync, readFileSync, truncateSync, writeFileSync, writeSync } from 'node:fs';
-import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, expect, test } from 'vitest';
 import { Random } from '../../base/random.ts';
 import { RunSummer, SingleRuns } from '../../base/run-checksums.ts';
@@ -57,7 +56,7 @@ test('a file without the pages of another one continues it like a copy', () => {
   ).toBe(true);
 });
 
-test('runs that are read ahead are those of the file, and are checked when they are needed', async () => {
+test('runs are those of the file, and are checked when they are needed', () => {
   const runBytes = 4_096;
   const random = new Random(1);
   const bytes = Buffer.from(Array.from({ length: runBytes * 20 + 100 }, () => random.integer(0, 255)));
@@ -66,26 +65,23 @@ test('runs that are read ahead are those of the file, and are checked when they 
   const expected = summer.finish();
   const path = scratch.file();
   writeFileSync(path, bytes);
-  const lower = { path, bytes: bytes.length, readsAhead: true };
-  const readAll = async (pauseMs: (offset: number) => number | undefined): Promise<Buffer> => {
+  const lower = { path, bytes: bytes.length };
+  const readAll = (): Buffer => {
     using reader = new LowerReader({ ...lower, runs: new SingleRuns(expected) });
     const target = Buffer.alloc(bytes.length);
     for (let offset = 0; offset < bytes.length; offset += 1_024) {
       const wanted = Math.min(1_024, bytes.length - offset);
       expect(reader.read(target, offset, wanted, offset)).toBe(wanted);
-      const pause = pauseMs(offset);
-      if (pause !== undefined) await delay(pause);
     }
     return target;
   };
-  // With enough time for each, with too little for some, and without any.
-  for (const pauseMs of [() => 1, (offset: number) => (offset % 3 === 0 ? 0 : undefined), () => undefined]) {
-    expect((await readAll(pauseMs)).equals(bytes)).toBe(true);
-  }
+  expect(readAll().equals(bytes)).toBe(true);
   bytes[runBytes * 7 + 5]! ^= 1;
   writeFileSync(path, bytes);
-  await expect(readAll(() => 1)).rejects.toMatchObject({
-    code: 'OBJECT_DAMAGED',
-    message: expect.stringContaining(`bytes ${runBytes * 7} to ${runBytes * 8 - 1}`),
-  });
+  expect(readAll).toThrow(
+    expect.objectContaining({
+      code: 'OBJECT_DAMAGED',
+      message: expect.stringContaining(`bytes ${runBytes * 7} to ${runBytes * 8 - 1}`),
+    }),
+  );
 });

@@ -1,4 +1,4 @@
-import { closeSync, openSync, read, readSync } from 'node:fs';
+import { closeSync, openSync, readSync } from 'node:fs';
 import { crc32 } from '../../base/crc32.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import type { SingleRuns } from '../../base/run-checksums.ts';
@@ -16,19 +16,6 @@ export interface LowerFile {
   bytes: number;
   /** Runs to check before any of their bytes are used. */
   runs?: SingleRuns | undefined;
-  /**
-   * Reads the next run in the background while the pages of one are used: for a scan in their order that lets the event loop run at least
-   * twice in a run.
-   */
-  readsAhead?: boolean | undefined;
-}
-
-/** What is read in the background, or was. */
-interface Ahead {
-  buffer: Buffer;
-  offset: number;
-  bytes: number;
-  isReading: boolean;
 }
 
 /** Reads a lower file, and checks each run when it is first needed: a scan of pages in their order then reads the file only once. */
@@ -41,18 +28,12 @@ export class LowerReader implements Disposable {
   /** The last part that was checked, and where it begins. */
   #part: Buffer = Buffer.alloc(0);
   #partOffset = 0;
-  readonly #ahead: Ahead | undefined;
-  #isDisposed = false;
 
   /** @throws EtcdOpsError DISK_FAILED */
-  constructor({ path, bytes, runs, readsAhead = false }: LowerFile) {
+  constructor({ path, bytes, runs }: LowerFile) {
     this.bytes = bytes;
     this.#path = path;
     this.#runs = runs;
-    if (readsAhead && runs !== undefined) {
-      const buffer = Buffer.allocUnsafeSlow(Math.min(runs.runBytes, PART_BYTES_MAX));
-      this.#ahead = { buffer, offset: -1, bytes: 0, isReading: false };
-    }
     this.#descriptor = this.#onDisk(() => openSync(path, 'r'));
   }
 
@@ -65,7 +46,7 @@ export class LowerReader implements Disposable {
     if (this.#runs !== undefined) {
       const { runBytes } = this.#runs;
       const run = Math.floor(offset / runBytes);
-      if (!this.#runs.isChecked(run)) this.#check(this.#runs, run);
+      this.check(run);
       const at = offset - this.#partOffset;
       if (at >= 0 && at < this.#part.length) return this.#part.copy(target, start, at, at + length);
       end = Math.min(end, (run + 1) * runBytes);
@@ -74,17 +55,21 @@ export class LowerReader implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    this.#isDisposed = true;
-    // The number of a closed descriptor may already belong to another file.
-    if (this.#ahead?.isReading !== true) closeSync(this.#descriptor);
+    closeSync(this.#descriptor);
   }
 
-  #check(runs: SingleRuns, run: number): void {
+  /**
+   * Reads and checks a run; returns false if that was done before.
+   * @throws EtcdOpsError as `read`.
+   */
+  check(run: number): boolean {
+    const runs = this.#runs;
+    if (runs === undefined || runs.isChecked(run)) return false;
     const end = (run + 1) * runs.runBytes;
     let sum = 0;
     let offset = run * runs.runBytes;
     for (let isAtEnd = false; offset < end && !isAtEnd;) {
-      let got = this.#takeAhead(offset);
+      let got = 0;
       const buffer = (this.#buffer ??= Buffer.allocUnsafeSlow(Math.min(runs.runBytes, PART_BYTES_MAX)));
       const wanted = Math.min(buffer.length, end - offset);
       while (got < wanted && !isAtEnd) {
@@ -98,30 +83,7 @@ export class LowerReader implements Disposable {
       offset += got;
     }
     runs.check(run, sum, offset);
-    if (this.#ahead?.isReading === false) this.#readAhead(this.#ahead, end);
-  }
-
-  /** Makes the bytes at `offset` the current buffer if they are there already, and returns their number. */
-  #takeAhead(offset: number): number {
-    const ahead = this.#ahead;
-    if (ahead === undefined || ahead.isReading || ahead.offset !== offset) return 0;
-    const { buffer } = ahead;
-    ahead.buffer = this.#buffer ?? Buffer.allocUnsafeSlow(buffer.length);
-    ahead.offset = -1;
-    this.#buffer = buffer;
-    return ahead.bytes;
-  }
-
-  #readAhead(ahead: Ahead, offset: number): void {
-    if (offset >= this.bytes) return;
-    ahead.isReading = true;
-    read(this.#descriptor, ahead.buffer, 0, ahead.buffer.length, offset, (error, bytes) => {
-      ahead.isReading = false;
-      // A failure shows again when the bytes are needed.
-      ahead.bytes = error === null ? bytes : 0;
-      ahead.offset = offset;
-      if (this.#isDisposed) closeSync(this.#descriptor);
-    });
+    return true;
   }
 
   #onDisk<Result>(work: () => Result): Result {

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import type { LowerFile } from '../../formats/bolt/lower-file.ts';
+import { scanChecked } from '../../formats/bolt/scan-checked.ts';
 import { buildIndex } from './build-index.ts';
 import { IndexFile } from './index-file.ts';
 
@@ -52,9 +53,10 @@ export async function makeIndexed(
   const file = BoltFile.open(database, { lower });
   try {
     const indexPath = join(folder, INDEX_NAME);
-    const readAhead = lower && { ...lower, readsAhead: true };
-    using scanned = BoltFile.open(database, { lower: readAhead, cacheBytes: SCAN_CACHE_BYTES });
-    await buildIndex(scanned, indexPath, { signal, onProgress: (done, total) => onProgress?.('index', done, total) });
+    await scanChecked(lower, signal, async (below) => {
+      using scanned = BoltFile.open(database, { lower: below, cacheBytes: SCAN_CACHE_BYTES });
+      await buildIndex(scanned, indexPath, { signal, onProgress: (done, total) => onProgress?.('index', done, total) });
+    });
     return indexedFiles(file, IndexFile.open(indexPath));
   } catch (error) {
     file.close();

@@ -56,6 +56,18 @@ async function keysOf(moment: Moment, range = {}): Promise<string[]> {
 }
 
 describe('a moment of a file', () => {
+  test('has the newest version of each key, also of thousands of short keys between some very long ones', async () => {
+    const nameOf = (number: number): string => String(number).padEnd(number % 1_000 === 7 ? 40_000 + number : 0, 'x');
+    const puts = Array.from({ length: 9_000 }, (_, put) => [{ key: nameOf((put * 7) % 4_000), valueBytes: 1 }]);
+    const rows = rowsOfHistory(puts);
+    const path = scratch.file();
+    writeModelStore(path, rows, {});
+    await using opened = await openFileMoment(path, { cache: newCache() });
+    const expected = [...living(rows, Infinity).values()].map(({ userKey, main }) => `${userKey}@${main}`);
+    expect(expected).toHaveLength(4_000);
+    expect((await keysOf(opened)).toSorted()).toEqual(expected.toSorted());
+  });
+
   test('has the keys, ranges and versions of every revision, for any history', async () => {
     await fc.assert(
       fc.asyncProperty(history, fc.nat(), key, async (operations, seed, prefix) => {

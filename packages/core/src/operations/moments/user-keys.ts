@@ -25,12 +25,13 @@ export class UserKeys {
    * Hash table with open addressing. A slot is 0 when free, or has number + 1 in its lower bits, as many as the numbers of the table need,
    * and bits of the hash above them: most other keys are recognized without reading them, which would miss the processor's cache.
    */
-  #slots: Uint32Array;
+  #slots: Int32Array;
+  #likely = new Int32Array(0);
   readonly #hash = new KeyHash();
 
   /** @param expected the number of keys, if it can be estimated: a table that grows looks at each key again. */
   constructor(expected = 0) {
-    this.#slots = new Uint32Array(Math.max(KEYS_MIN * 2, 2 ** Math.ceil(Math.log2(expected * 1.5 + 1))));
+    this.#slots = new Int32Array(Math.max(KEYS_MIN * 2, 2 ** Math.ceil(Math.log2(expected * 1.5 + 1))));
     // Memory that is never written takes no space.
     this.doubles = new Float64Array(Math.max(KEYS_MIN, Math.ceil(expected)) * KEY_DOUBLES);
     this.words = new Uint32Array(this.doubles.buffer);
@@ -40,12 +41,50 @@ export class UserKeys {
   numberOf(bytes: Uint8Array, start: number, end: number): number {
     const hash = this.#hash;
     hash.update(bytes, start, end);
+    return this.numberOfHashed(bytes, start, end, hash.low | 0, hash.high | 0);
+  }
+
+  /**
+   * Brings what lookups of these hashes will read into the processor's cache. A lookup waits for memory three times in a row: for the slot,
+   * the record and the key. Here the reads of one kind do not depend on each other, so the processor waits for many at once.
+   * @param hashes low and high half of each.
+   */
+  prefetch(hashes: Int32Array, count: number): void {
     const slots = this.#slots;
     const mask = slots.length - 1;
-    const mark = (hash.high & ~mask) >>> 0;
-    let slot = hash.low & mask;
+    if (this.#likely.length < count) this.#likely = new Int32Array(count);
+    const likely = this.#likely;
+    for (let index = 0; index < count; index++) likely[index] = slots[hashes[index * 2]! & mask]!;
+    let known = 0;
+    for (let index = 0; index < count; index++) {
+      const mark = hashes[index * 2 + 1]! & ~mask;
+      let slot = hashes[index * 2]! & mask;
+      while (slots[slot] !== 0 && (slots[slot]! & ~mask) !== mark) slot = (slot + 1) & mask;
+      if (slots[slot] !== 0) likely[known++] = (slots[slot]! & mask) - 1;
+    }
+    const { words } = this;
+    let sum = 0;
+    for (let index = 0; index < known; index++) {
+      sum ^= words[likely[index]! * KEY_WORDS]! ^ words[(likely[index]! + 1) * KEY_WORDS - 1]!;
+    }
+    for (let index = 0; index < known; index++) {
+      const number = likely[index]!;
+      const piece = this.#pieceOf(number);
+      const offset = this.#offsetOf(number);
+      sum ^= piece[offset]! ^ piece[offset + this.lengthOf(number) - 1]!;
+    }
+    // Stored, because the compiler leaves out reads whose result is not used.
+    likely[0] = sum;
+  }
+
+  /** As `numberOf`, with the two halves of the key's `KeyHash`. */
+  numberOfHashed(bytes: Uint8Array, start: number, end: number, low: number, high: number): number {
+    const slots = this.#slots;
+    const mask = slots.length - 1;
+    const mark = high & ~mask;
+    let slot = low & mask;
     for (let found = slots[slot]!; found !== 0; found = slots[slot]!) {
-      if ((found & ~mask) >>> 0 === mark && this.#equals((found & mask) - 1, bytes, start, end)) {
+      if ((found & ~mask) === mark && this.#equals((found & mask) - 1, bytes, start, end)) {
         return (found & mask) - 1;
       }
       slot = (slot + 1) & mask;
@@ -59,7 +98,7 @@ export class UserKeys {
 
   /** Frees the hash table once no more keys are looked up. */
   forgetSlots(): void {
-    this.#slots = new Uint32Array(0);
+    this.#slots = new Int32Array(0);
   }
 
   /** Returns a view: the bytes of a key never change. */
@@ -174,7 +213,7 @@ export class UserKeys {
   }
 
   #growSlots(): void {
-    const slots = new Uint32Array(this.#slots.length * 2);
+    const slots = new Int32Array(this.#slots.length * 2);
     const mask = slots.length - 1;
     const hash = this.#hash;
     for (let number = 0; number < this.count; number++) {

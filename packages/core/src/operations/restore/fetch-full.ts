@@ -2,7 +2,7 @@ import { open, stat, truncate, type FileHandle } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
 import { asUnopened, blaming, DamagedObjectError } from '../../base/damaged-object.ts';
 import { tryClone } from '../../base/file-copy/clone-file.ts';
-import { copyBeside } from '../../base/file-copy/copy-beside.ts';
+import { BESIDE_BYTES_MIN, copyBeside } from '../../base/file-copy/copy-beside.ts';
 import { readAhead, WriteBehind } from '../../base/file-copy/copy-with-hash.ts';
 import { SyncBehind } from '../../base/file-copy/sync-behind.ts';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
@@ -16,9 +16,6 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { SingleRuns, type RunChecker } from '../../base/run-checksums.ts';
 import { writeFully } from '../../base/write-fully.ts';
 import { createFullCheck, databaseBytesOf, type FullCheck, type FullCheckOptions } from './full-check.ts';
-
-/** Below this size, starting threads (30 ms of CPU each) costs more than it saves. */
-const COPIED_BESIDE_BYTES = 64 * 1024 * 1024;
 
 export interface FetchFullOptions extends FullCheckOptions {
   store: ObjectStore;
@@ -107,7 +104,7 @@ async function copyLocalFull(local: string, check: FullCheck, options: FetchFull
   }
   let bytes = 0;
   const isThere = cloned || isLayered;
-  if (!isThere && check.runs?.pieceBytes !== undefined && size >= COPIED_BESIDE_BYTES) {
+  if (!isThere && check.runs?.pieceBytes !== undefined && size >= BESIDE_BYTES_MIN) {
     bytes = await copyByRuns(source.file, check.runs, options);
   } else {
     for await (const chunk of isThere ? readAhead(source.file, { signal }) : copied(source.file, options)) {
