@@ -3,6 +3,7 @@ export { Random } from './base/random.ts';
 export { ByteSlice } from './base/byte-slice.ts';
 export { fileDigest } from './base/file-digest.ts';
 export { freeBuffer } from './base/free-buffer.ts';
+export { SyncBehind } from './base/file-copy/sync-behind.ts';
 export { RunSummer, type RunChecksums } from './base/run-checksums.ts';
 export { writeFully } from './base/write-fully.ts';
 export { describeError, EtcdOpsError, isEtcdOpsError, type FailureFacts } from './base/errors.ts';
@@ -181,12 +182,14 @@ export { canOpenNewest, type NewestOpens } from './repository/can-open-newest.ts
 export {
   checksumFields,
   encryptionOfPacking,
+  isStoredAsIs,
   packFile,
   STORED_PLAIN,
   type PackedFile,
   type Packing,
   type PlainFile,
 } from './repository/packing.ts';
+export { readBack } from './repository/read-back.ts';
 export { putDelta } from './repository/put-delta.ts';
 export {
   decodeLeaseObject,

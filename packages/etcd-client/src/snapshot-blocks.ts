@@ -9,12 +9,12 @@ import { EMPTY_REQUEST } from './wire/requests.ts';
 import { SnapshotScanner } from './wire/snapshot-scanner.ts';
 
 export const SNAPSHOT_METHOD: RpcMethod = { service: 'Maintenance', name: 'Snapshot' };
-/** Size of the blocks in which etcd's messages of 32 KiB are combined. */
-const BLOCK_BYTES = 256 * 1024;
+/** Size of the blocks in which etcd's messages of 32 KiB are combined. Each costs its writer two switches between threads. */
+const BLOCK_BYTES = 1024 * 1024;
 /** The first block is small and delivered at once, so that the caller knows when the snapshot began. */
 const FIRST_BLOCK_BYTES = 32 * 1024;
 /** Maximum number of queued blocks: reading continues while the consumer writes. Beyond it etcd is held back. */
-const QUEUE_BLOCKS_MAX = 8;
+const QUEUE_BLOCKS_MAX = 3;
 const TRAILER_BYTES = 32;
 
 export interface SnapshotBlocksOptions {

@@ -4,14 +4,18 @@ import {
   digestFits,
   digestOfRevision,
   EtcdOpsError,
+  readBack,
   readStoreInfo,
   type Revision,
+  type RunChecksums,
   type StoreInfo,
 } from '@etcd-ops/core';
 import type { HistoryAnchor } from './anchor.ts';
 
 export interface FullCheckOptions {
   path: string;
+  /** Compare the file with these checksums, too, in the same pass. */
+  runs: RunChecksums | undefined;
   cluster: string;
   /** The history that the snapshot must belong to. */
   anchor: HistoryAnchor | undefined;
@@ -31,10 +35,11 @@ export interface CheckedFull {
 
 /**
  * Proves that a spooled snapshot is an intact database, new enough, and part of the history under which it will be stored.
- * @throws EtcdOpsError BOLT_DAMAGED, MVCC_DAMAGED, SNAPSHOT_INCOMPLETE (too old: take it again), CLUSTER_FORKED.
+ * @throws EtcdOpsError SPOOL_DAMAGED, BOLT_DAMAGED, MVCC_DAMAGED, SNAPSHOT_INCOMPLETE (too old: take it again), CLUSTER_FORKED.
  */
 export async function checkFull({
   path,
+  runs,
   cluster,
   anchor,
   headRevision,
@@ -45,8 +50,8 @@ export async function checkFull({
   if (anchor?.clusterId !== undefined && anchor.clusterId !== clusterId) {
     throw forked(cluster, anchor, `its id is ${clusterId.toString(16)} and was ${anchor.clusterId.toString(16)}`);
   }
+  await readBack({ path, runs, signal }, (file) => checkBoltFile(file, { signal }));
   using file = BoltFile.open(path);
-  await checkBoltFile(file, { signal });
   const info = readStoreInfo(file);
   if (info.revision < headRevision) {
     throw new EtcdOpsError('SNAPSHOT_INCOMPLETE', {

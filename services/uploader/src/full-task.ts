@@ -1,24 +1,22 @@
 import type { Bus, ClusterSpec, FullTask, TaskContext, TaskOutcome } from '@etcd-ops/bus';
 import {
   BoltFile,
-  checksumFields,
   encodeManifest,
   encryptionOfPacking,
   fullKey,
   isEtcdOpsError,
+  isStoredAsIs,
   manifestKey,
   packFile,
   repositoryHead,
-  sealDigest,
-  type FullManifest,
   type ObjectStore,
-  type PackedFile,
   type Packing,
 } from '@etcd-ops/core';
 import type { EtcdCluster } from '@etcd-ops/etcd-client';
 import { keepSpec, type Clock, type Logger } from '@etcd-ops/service-kit';
 import { findAnchor, type HistoryAnchor } from './anchor.ts';
 import { checkFull, checkFullAgain, forked, type CheckedFull } from './check-full.ts';
+import { manifestOf } from './manifest-of-full.ts';
 import type { UploaderMetrics } from './metrics.ts';
 import { proveEdgeOfFull } from './edge-proof.ts';
 import { storeFileDeltas, type StoredFileDeltas } from './file-deltas.ts';
@@ -30,7 +28,7 @@ import { findLoss, readFullBefore, type FoundLoss } from './lost-keys.ts';
 import { spoolFailure } from './spool-failure.ts';
 import type { SpooledSnapshot } from './spool-snapshot.ts';
 import type { Spool } from './spool.ts';
-import { takeSnapshot, type SnapshotSource } from './take-snapshot.ts';
+import { takeSnapshot } from './take-snapshot.ts';
 
 export interface FullTaskOptions {
   spec: ClusterSpec;
@@ -102,11 +100,16 @@ async function takeFull(
   const { signal, progress } = options.context;
   progress({ phase: 'check', bytesDone: 0, bytesTotal: spooled.bytes });
   const { clusterId, headRevision, stale } = source;
-  const checked = await checkFull({ path: spooled.path, cluster, anchor, headRevision, clusterId, stale, signal });
+  // Compression and encryption compare the bytes that they read themselves.
+  const isReadBack = isStoredAsIs(packing);
+  const file = { path: spooled.path, runs: isReadBack ? spooled.runs : undefined };
+  const checked = await checkFull({ ...file, cluster, anchor, headRevision, clusterId, stale, signal });
   await using packed = spool.file('full.packed');
-  const stored = await packFile(spooled, { target: packed.path, packing, signal }).catch(async (error: unknown) => {
-    throw await spoolFailure(packed.path, error);
-  });
+  const stored = await packFile({ ...spooled, isReadBack }, { target: packed.path, packing, signal }).catch(
+    async (error: unknown) => {
+      throw await spoolFailure(packed.path, error);
+    },
+  );
   progress({ phase: 'store', bytesDone: 0, bytesTotal: stored.bytes });
   // If a new timeline began meanwhile, it is unclear which one the file belongs to.
   const now = await findAnchor(bus, store, cluster, { isWatched });
@@ -122,10 +125,11 @@ async function takeFull(
   if (!stale) await guardFull(anchored, { ...options, clusterId, signal });
   const made = { task, spec, source, spooled, checked, stored, timeline, packing, finishedMs: clock.now() };
   const manifest = await manifestOf(made);
+  const { revision } = manifest;
   const key = fullKey({
     cluster,
     timeline,
-    revision: manifest.revision,
+    revision,
     createdAtMs: spooled.beganMs,
     codec: manifest.codec,
     ...encryptionOfPacking(packing),
@@ -133,14 +137,7 @@ async function takeFull(
   const facts = { cluster, clusterId, atMs: spooled.beganMs };
   const { lastDone } = options.context;
   const loss = findLoss(await readFullBefore(store, cluster, { lastDone, signal }), manifest);
-  await recordBeginning(store, {
-    facts,
-    timeline,
-    revision: manifest.revision,
-    forkedFrom,
-    isFirst: now === undefined,
-    logger,
-  });
+  await recordBeginning(store, { facts, timeline, revision, forkedFrom, isFirst: now === undefined, logger });
   // Runs before the full exists, so that a visible full implies a complete history up to it.
   const caughtUp = await catchUp(task, { spooled, checked, timeline, clusterId }, options);
   const onProgress = (bytesDone: number): void => progress({ phase: 'store', bytesDone, bytesTotal: stored.bytes });
@@ -242,58 +239,4 @@ async function catchUp(
     'Stored revisions that were not captured, using the full snapshot',
   );
   return stored;
-}
-
-interface ManifestInput {
-  task: FullTask;
-  spec: ClusterSpec;
-  source: SnapshotSource;
-  spooled: SpooledSnapshot;
-  checked: CheckedFull;
-  stored: PackedFile;
-  timeline: number;
-  packing: Packing;
-  finishedMs: number;
-}
-
-async function manifestOf({
-  task,
-  spec,
-  source,
-  spooled,
-  checked,
-  stored,
-  timeline,
-  packing,
-  finishedMs,
-}: ManifestInput): Promise<FullManifest> {
-  const { codec, recipients } = packing;
-  const { info } = checked;
-  const digest = info.lastRevisionDigest;
-  return {
-    version: 1,
-    kind: 'full',
-    cluster: spec.name,
-    timeline,
-    revision: info.revision,
-    compactRevision: info.compactRevision,
-    lastRevisionDigest: recipients === undefined || digest === null ? digest : await sealDigest(digest),
-    lastRevisionRows: info.lastRevisionRows,
-    clusterId: source.clusterId.toString(16),
-    memberId: source.memberId.toString(16),
-    etcdVersion: source.version,
-    createdAt: new Date(spooled.beganMs).toISOString(),
-    finishedAt: new Date(finishedMs).toISOString(),
-    codec,
-    ...(recipients === undefined ? {} : { encryption: { format: 'age', recipients: [...recipients.fingerprints] } }),
-    ...checksumFields(spooled, stored, packing),
-    authRevision: Number(info.authRevision),
-    ...(source.keys === undefined ? {} : { keys: source.keys }),
-    ...(source.leasedKeys === undefined ? {} : { leasedKeys: source.leasedKeys }),
-    cause: task.cause,
-    taskId: task.id,
-    ...(task.tick === undefined ? {} : { tick: new Date(task.tick).toISOString() }),
-    ...(source.stale ? { stale: true } : {}),
-    ...(checked.compared ? { proof: { kind: 'edge' } } : {}),
-  };
 }

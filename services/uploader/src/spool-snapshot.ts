@@ -1,4 +1,4 @@
-import { EtcdOpsError, RunSummer, writeFully, type RunChecksums } from '@etcd-ops/core';
+import { EtcdOpsError, RunSummer, SyncBehind, writeFully, type RunChecksums } from '@etcd-ops/core';
 import { createHash, type Hash } from 'node:crypto';
 import { open, type FileHandle } from 'node:fs/promises';
 import { assertRoom, spoolFailure } from './spool-failure.ts';
@@ -53,6 +53,7 @@ async function copyAndHash(
 ): Promise<SpooledSnapshot> {
   const content = createHash('sha256');
   const runs = new RunSummer();
+  await using syncing = await SyncBehind.open(path);
   let beganMs = 0;
   let bytes = 0;
   let held: Buffer = Buffer.alloc(0);
@@ -70,11 +71,13 @@ async function copyAndHash(
     runs.update(blob);
     bytes += blob.length;
     await written;
+    syncing.reached(bytes);
     onProgress(bytes);
   }
   if (held.length < TRAILER_BYTES) throw damaged(`it ended after ${bytes} bytes`);
   const whole = content.copy().update(held);
   if (!content.digest().equals(held)) throw damaged('its trailing SHA-256 does not match its bytes');
+  await syncing.finish();
   await file.sync();
   return { path, bytes, sha256: whole.digest('hex'), runs: runs.finish(), beganMs };
 }

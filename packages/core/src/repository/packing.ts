@@ -3,7 +3,6 @@ import { createReadStream, createWriteStream } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
 import { crc32 } from '../base/crc32.ts';
-import { EtcdOpsError, isEtcdOpsError } from '../base/errors.ts';
 import { readAhead } from '../base/file-copy/copy-with-hash.ts';
 import { crc32Hex, RunChecker, type RunChecksums } from '../base/run-checksums.ts';
 import { compressStream } from '../formats/codec/codec-stream.ts';
@@ -12,6 +11,7 @@ import { encryptStage } from '../formats/encryption/age-stream.ts';
 import type { Recipients } from '../formats/encryption/recipients.ts';
 import type { FullManifest } from './full-manifest.ts';
 import type { Encryption } from './object-key.ts';
+import { asSpoolDamage } from './read-back.ts';
 
 /** Compression and encryption of stored snapshots. */
 export interface Packing {
@@ -32,7 +32,7 @@ export interface PlainFile {
   sha256: string;
   /** Checksums from when the file was written: `packFile` compares the file with them. */
   runs?: RunChecksums | undefined;
-  /** The checksums were computed from the file on disk. */
+  /** The checksums were computed from the file on disk, or compared with it. */
   isReadBack?: boolean | undefined;
 }
 
@@ -46,6 +46,10 @@ export interface PackedFile {
 }
 
 const CHUNK_BYTES = 1024 * 1024;
+
+export function isStoredAsIs({ codec, recipients }: Packing): boolean {
+  return codec === 'none' && recipients === undefined;
+}
 
 /** The encryption as recorded in keys and manifests. */
 export function encryptionOfPacking({ recipients }: Packing): { encryption?: Encryption } {
@@ -80,7 +84,7 @@ export async function packFile(
 ): Promise<PackedFile> {
   const { codec, compressionLevel, recipients } = packing;
   const check = new PlainCheck(file);
-  if (codec === 'none' && recipients === undefined) {
+  if (isStoredAsIs(packing)) {
     if (file.isReadBack !== true) await check.readAll(signal);
     return file;
   }
@@ -143,9 +147,7 @@ class PlainCheck {
     try {
       check();
     } catch (error) {
-      if (!isEtcdOpsError(error, 'OBJECT_DAMAGED')) throw error;
-      const message = `${this.#path} changed after it was written: ${error.message}`;
-      throw new EtcdOpsError('SPOOL_DAMAGED', { message, facts: { path: this.#path }, cause: error });
+      throw asSpoolDamage(this.#path, error);
     }
   }
 }

@@ -1,0 +1,53 @@
+import { EtcdOpsError, isEtcdOpsError } from '../base/errors.ts';
+import { SingleRuns, type RunChecksums } from '../base/run-checksums.ts';
+import { Yielder } from '../base/yielding.ts';
+import { BoltFile } from '../formats/bolt/bolt-file.ts';
+import { LowerReader } from '../formats/bolt/lower-file.ts';
+
+/** Little, so that the pages stay in the processor's cache. */
+const CACHE_BYTES = 256 * 1024;
+
+export interface ReadBackOptions {
+  path: string;
+  /** Checksums from when the file was written; without them it is only inspected. */
+  runs: RunChecksums | undefined;
+  signal?: AbortSignal | undefined;
+}
+
+/**
+ * Lets `inspect` read a spooled snapshot, and compares the whole file with its checksums in the same pass.
+ * @throws EtcdOpsError SPOOL_DAMAGED when the file has changed since it was written, DISK_FAILED, CANCELLED, and what `inspect` throws.
+ */
+export async function readBack(
+  { path, runs: expected, signal }: ReadBackOptions,
+  inspect: (file: BoltFile) => Promise<unknown>,
+): Promise<void> {
+  if (expected === undefined) {
+    using file = BoltFile.open(path);
+    await inspect(file);
+    return;
+  }
+  const runs = new SingleRuns(expected);
+  const lower = { path, bytes: runs.count * runs.runBytes, runs };
+  const yielder = new Yielder({ signal });
+  try {
+    using reader = new LowerReader(lower);
+    // The meta pages are read directly.
+    reader.check(0);
+    using file = BoltFile.open(path, { lower, cacheBytes: CACHE_BYTES });
+    await inspect(file);
+    // Runs that have only free pages, or etcd's hash.
+    for (let run = 0; run < runs.count; run++) {
+      if (reader.check(run)) await yielder.tick(runs.runBytes);
+    }
+  } catch (error) {
+    throw asSpoolDamage(path, error);
+  }
+}
+
+/** Names the spool as the cause of a wrong checksum; returns other errors as they are. */
+export function asSpoolDamage(path: string, error: unknown): unknown {
+  if (!isEtcdOpsError(error, 'OBJECT_DAMAGED')) return error;
+  const message = `${path} changed after it was written: ${error.message}`;
+  return new EtcdOpsError('SPOOL_DAMAGED', { message, facts: { path }, cause: error });
+}

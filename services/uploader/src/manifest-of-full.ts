@@ -1,0 +1,59 @@
+import type { ClusterSpec, FullTask } from '@etcd-ops/bus';
+import { checksumFields, sealDigest, type FullManifest, type PackedFile, type Packing } from '@etcd-ops/core';
+import type { CheckedFull } from './check-full.ts';
+import type { SpooledSnapshot } from './spool-snapshot.ts';
+import type { SnapshotSource } from './take-snapshot.ts';
+
+interface ManifestInput {
+  task: FullTask;
+  spec: ClusterSpec;
+  source: SnapshotSource;
+  spooled: SpooledSnapshot;
+  checked: CheckedFull;
+  stored: PackedFile;
+  timeline: number;
+  packing: Packing;
+  finishedMs: number;
+}
+
+export async function manifestOf({
+  task,
+  spec,
+  source,
+  spooled,
+  checked,
+  stored,
+  timeline,
+  packing,
+  finishedMs,
+}: ManifestInput): Promise<FullManifest> {
+  const { codec, recipients } = packing;
+  const { info } = checked;
+  const digest = info.lastRevisionDigest;
+  return {
+    version: 1,
+    kind: 'full',
+    cluster: spec.name,
+    timeline,
+    revision: info.revision,
+    compactRevision: info.compactRevision,
+    lastRevisionDigest: recipients === undefined || digest === null ? digest : await sealDigest(digest),
+    lastRevisionRows: info.lastRevisionRows,
+    clusterId: source.clusterId.toString(16),
+    memberId: source.memberId.toString(16),
+    etcdVersion: source.version,
+    createdAt: new Date(spooled.beganMs).toISOString(),
+    finishedAt: new Date(finishedMs).toISOString(),
+    codec,
+    ...(recipients === undefined ? {} : { encryption: { format: 'age', recipients: [...recipients.fingerprints] } }),
+    ...checksumFields(spooled, stored, packing),
+    authRevision: Number(info.authRevision),
+    ...(source.keys === undefined ? {} : { keys: source.keys }),
+    ...(source.leasedKeys === undefined ? {} : { leasedKeys: source.leasedKeys }),
+    cause: task.cause,
+    taskId: task.id,
+    ...(task.tick === undefined ? {} : { tick: new Date(task.tick).toISOString() }),
+    ...(source.stale ? { stale: true } : {}),
+    ...(checked.compared ? { proof: { kind: 'edge' } } : {}),
+  };
+}
