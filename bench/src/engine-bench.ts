@@ -1,13 +1,14 @@
 /**
- * Compares the engine with the official programs, `cp` and `sha256sum` in one run:
+ * Compares the engine with the official programs, `cp`, and the checkout of an earlier release in one run:
  *
  *     node bench/src/engine-bench.ts [--runs 5] [--shapes 100mb,1gb,peer,rows300] [--jobs restore,check,...] [--scratch DIR] [--out FILE]
+ *         [--released DIR]
  *
  * Contestants of a job take turns, so that other load on the machine affects all of them. Prints one table of medians and ratios for each
  * kind of CPU (with SHA instructions, and with them hidden), and writes every single run to the file. Needs GNU time. Official programs are
  * searched in `.tools/deb`, gardener's `etcdbrctl` in `.tools/built`, and both on PATH.
  */
-import { appendFile, copyFile, mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { appendFile, mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { cpus, loadavg, tmpdir, totalmem } from 'node:os';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -18,6 +19,7 @@ import { makeData, SHAPES, type BenchData, type ShapeName } from './engine-data.
 import { bytesOf, chainJobs, fullJobs, madeDirectory, type Contestant, type Job, type Tools } from './engine-jobs.ts';
 import { findBuilt, findOfficial, LivingEtcd } from './living-etcd.ts';
 import { median, timedRun, type TimedRun } from './timed-run.ts';
+import { touchMemory } from './touch-memory.ts';
 
 const { values } = parseArgs({
   options: {
@@ -27,6 +29,7 @@ const { values } = parseArgs({
     shapes: { type: 'string', default: '100mb,1gb,peer,rows300' },
     scratch: { type: 'string', default: tmpdir() },
     out: { type: 'string' },
+    released: { type: 'string' },
   },
 });
 const root = join(import.meta.dirname, '..', '..');
@@ -44,6 +47,7 @@ try {
     etcdctl34: findOfficial(root, 'etcdctl', '3.4'),
     etcdctl35: findOfficial(root, 'etcdctl', '3.5'),
     etcdbrctl: findBuilt(root, 'etcdbrctl'),
+    released: values.released,
   };
   // The scripts of this folder get the same compile cache that bin/etcd-ops uses.
   process.env['NODE_COMPILE_CACHE'] ??= join(root, '.tools', 'compile-cache');
@@ -131,16 +135,6 @@ function rotated(count: number, by: number): number[] {
   return Array.from({ length: count }, (_, index) => (index + by) % count);
 }
 
-/**
- * A virtual machine returns memory that has been free for a second or two to its host, and the next process that needs it pays for that: up
- * to a second of system time for a file of 1 GB. So before each run, as much memory as the data need is used and freed.
- */
-async function touchMemory({ fullPath }: BenchData): Promise<void> {
-  const touched = join(scratch, 'touched');
-  await copyFile(fullPath, touched);
-  await rm(touched);
-}
-
 async function runJob(job: Job, data: BenchData, kind: CpuKind): Promise<string[][]> {
   if (!isWanted(job.name)) return [];
   const runs = job.contestants.map((): TimedRun[] => []);
@@ -150,7 +144,7 @@ async function runJob(job: Job, data: BenchData, kind: CpuKind): Promise<string[
     for (const index of rotated(job.contestants.length, round)) {
       const contestant = job.contestants[index]!;
       await contestant.prepare?.();
-      await touchMemory(data);
+      await touchMemory(data.fullBytes + data.deltaBytes, scratch);
       const run = await timedRun(contestant.command, { ...kind.env, ...contestant.env }, contestant.cwd);
       // The first round warms the page cache and the compile cache.
       if (round > 0) runs[index]!.push(run);

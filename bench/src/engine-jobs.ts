@@ -33,6 +33,8 @@ export interface Tools {
   etcdctl35: string | undefined;
   /** gardener's etcd-backup-restore. */
   etcdbrctl: string | undefined;
+  /** A checkout of an earlier release. */
+  released: string | undefined;
 }
 
 const API = { ETCDCTL_API: '3' };
@@ -71,7 +73,6 @@ export function fullJobs(data: BenchData, tools: Tools): Job[] {
         ...official('etcdutl 3.5', tools.etcdutl35, 'snapshot', 'restore', fullPath, '--data-dir', dir),
         ...official('etcdctl 3.4', tools.etcdctl34, 'snapshot', 'restore', fullPath, '--data-dir', dir),
         { name: 'cp, sync', command: ['sh', '-c', `cp '${fullPath}' '${copy}' && sync '${copy}'`], prepare: clean },
-        { name: 'sha256sum', command: ['sha256sum', fullPath] },
       ],
     },
     {
@@ -126,11 +127,6 @@ export function chainJobs(data: BenchData, tools: Tools): Job[] {
       contestants: [
         { name: 'etcd-ops', command: restoreCommand(data, tools, dir), prepare: clean },
         {
-          name: 'engine alone',
-          command: [tools.node, source(tools, 'engine-restore.ts'), bucket, cluster, dir],
-          prepare: clean,
-        },
-        {
           name: 'cp -r, sync',
           // `sync` of a folder does not sync the files in it.
           command: ['sh', '-c', `cp -r '${bucket}' '${copy}' && find '${copy}' -type f -exec sync {} +`],
@@ -157,7 +153,24 @@ export function chainJobs(data: BenchData, tools: Tools): Job[] {
       ],
     },
     verifyJob(data, tools),
+    ...['merge', 'compact'].map((command) => careJob(command, data, tools)),
   ];
+}
+
+/** A command that adds to the repository: each run gets its own, made of hard links. */
+function careJob(command: string, { shape, bucket, cluster }: BenchData, tools: Tools): Job {
+  const linked = join(madeDirectory(tools), 'linked');
+  const args = [command, '--bucket', linked, '--cluster-name', cluster];
+  const prepare = async (): Promise<void> => {
+    await rm(linked, { recursive: true, force: true });
+    await mkdir(madeDirectory(tools), { recursive: true });
+    await timedRun(['cp', '-al', bucket, linked]);
+  };
+  const contestants = [{ name: 'etcd-ops', command: ourCommand(tools, ...args), prepare }];
+  if (tools.released !== undefined) {
+    contestants.push({ name: 'released', command: ourCommand({ ...tools, root: tools.released }, ...args), prepare });
+  }
+  return { name: `${command} deltas`, shape: shape.name, contestants };
 }
 
 /** Creates the same repository as gardener's etcd-backup-restore would have written it, uncompressed; it replays deltas through an etcd. */

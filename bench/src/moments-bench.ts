@@ -14,6 +14,7 @@ import { findBinary, freePorts } from '@etcd-ops/local-servers';
 import { bundledProgram } from './bundle.ts';
 import { makeData } from './engine-data.ts';
 import { median, timedRun, type TimedRun } from './timed-run.ts';
+import { touchMemory } from './touch-memory.ts';
 import { p99, undeleteBesideWriters } from './undelete-beside-writers.ts';
 
 const { values } = parseArgs({
@@ -43,8 +44,8 @@ wait $! || true`;
 const date = new Date().toISOString().slice(0, 10);
 const out = join(import.meta.dirname, '..', 'results', `moments-${date}.txt`);
 const scratch = await mkdtemp(join(resolve(values.scratch), 'etcd-ops-moments-'));
-const program = [process.execPath, await bundledProgram()];
-// As bin/etcd-ops sets it.
+// The flag and the cache are as bin/etcd-ops sets them.
+const program = [process.execPath, '--min-semi-space-size=16', await bundledProgram()];
 process.env['NODE_COMPILE_CACHE'] ??= join(import.meta.dirname, '..', '..', '.tools', 'compile-cache');
 try {
   const jobs = values.jobs.split(',');
@@ -76,7 +77,10 @@ async function measureReads(): Promise<void> {
   // In turns, so that other load affects all of them alike.
   for (let run = 0; run < runs; run++) {
     for (const [name, { args, removes }] of Object.entries(jobs)) {
-      if (removes !== undefined) await rm(removes, { recursive: true, force: true });
+      if (removes !== undefined) {
+        await rm(removes, { recursive: true, force: true });
+        await touchMemory(fullBytes, scratch);
+      }
       seen.set(name, [...(seen.get(name) ?? []), await timedRun([...program, ...args])]);
     }
     const peer = await runPeer(fullPath);

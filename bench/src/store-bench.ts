@@ -1,10 +1,10 @@
 /**
  * Measures the cost of a full snapshot from etcd to the store, for whole processes in one run:
  *
- *     node bench/src/store-bench.ts [--runs 5] [--shape 1gb] [--jobs disk,s3] [--endpoint URL] [--scratch DIR] [--out FILE]
+ *     node bench/src/store-bench.ts [--runs 5] [--shape 1gb] [--jobs disk,codecs,s3] [--endpoint URL] [--scratch DIR] [--out FILE]
  *
- * `disk` compares the product, and its stream alone, with `etcdctl snapshot save`; `s3` compares it with saving, compressing and uploading
- * one after the other. Contestants of a job take turns. An etcd is started on generated data, unless `--endpoint` names one.
+ * `disk` compares the product, and its stream alone, with `etcdctl snapshot save`; `codecs` the product with compression; `s3` compares it
+ * with saving and uploading one after the other. Contestants of a job take turns, on each kind of CPU. An etcd is started on generated data, unless `--endpoint` names one.
  * Needs GNU time, etcdctl 3.5 and, for `s3`, versitygw.
  */
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -13,6 +13,7 @@ import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { findVersitygw, serviceEnvironment, SERVICE_NODE_FLAGS, startVersitygw } from '@etcd-ops/local-servers';
 import { bundledScript } from './bundle.ts';
+import { cpuKinds, type CpuKind } from './cpu-kind.ts';
 import { makeData, SHAPES, type ShapeName } from './engine-data.ts';
 import { findOfficial, LivingEtcd } from './living-etcd.ts';
 import { median, timedRun, type TimedRun } from './timed-run.ts';
@@ -34,7 +35,7 @@ const { values } = parseArgs({
   options: {
     runs: { type: 'string', default: '5' },
     shape: { type: 'string', default: '1gb' },
-    jobs: { type: 'string', default: 'disk,s3' },
+    jobs: { type: 'string', default: 'disk,codecs,s3' },
     endpoint: { type: 'string' },
     scratch: { type: 'string', default: tmpdir() },
     out: { type: 'string' },
@@ -55,8 +56,12 @@ try {
   await using etcd = values.endpoint === undefined ? await startEtcd() : undefined;
   const endpoint = etcd?.endpoint ?? values.endpoint!;
   const jobs = values.jobs.split(',');
-  if (jobs.includes('disk')) await runJob(diskJob(endpoint));
-  if (jobs.includes('s3')) await runS3(endpoint);
+  for (const kind of cpuKinds()) {
+    say(`\n${kind.name}\n`);
+    if (jobs.includes('disk')) await runJob(diskJob(endpoint, kind));
+    if (jobs.includes('codecs')) await runJob(codecsJob(endpoint, kind));
+    if (jobs.includes('s3')) await runS3(endpoint, kind);
+  }
 } finally {
   await rm(scratch, { recursive: true, force: true });
   if (values.out !== undefined) {
@@ -75,25 +80,30 @@ async function startEtcd(): Promise<LivingEtcd> {
   return await LivingEtcd.start(root, dir);
 }
 
-function diskJob(endpoint: string): Job {
-  const local = ['--bucket', bucket];
+function diskJob(endpoint: string, kind: CpuKind): Job {
   return {
     name: 'to disk',
-    env: serviceEnvironment(),
+    env: { ...serviceEnvironment(), ...kind.env },
     contestants: [
       {
         name: 'the stream alone',
         commands: [[process.execPath, ...SERVICE_NODE_FLAGS, streamScript, endpoint, saved]],
       },
-      { name: 'snapshot --once', commands: [once(endpoint, local)] },
-      { name: 'snapshot --once, gzip', commands: [once(endpoint, [...local, ...codec('gzip')])] },
-      { name: 'snapshot --once, zstd', commands: [once(endpoint, [...local, ...codec('zstd')])] },
+      { name: 'snapshot --once', commands: [once(endpoint, ['--bucket', bucket])] },
       { name: 'etcdctl snapshot save', commands: [save(endpoint)] },
     ],
   };
 }
 
-async function runS3(endpoint: string): Promise<void> {
+function codecsJob(endpoint: string, { env }: CpuKind): Job {
+  const contestants = ['gzip', 'zstd'].map((name) => ({
+    name: `snapshot --once, ${name}`,
+    commands: [once(endpoint, ['--bucket', bucket, ...codec(name)])],
+  }));
+  return { name: 'compressed', env, contestants };
+}
+
+async function runS3(endpoint: string, kind: CpuKind): Promise<void> {
   if (findVersitygw() === undefined) throw new Error('no versitygw');
   await using s3 = await startVersitygw([BUCKET]);
   const store = ['--storage-provider', 'S3', '--store-endpoint', s3.endpoint, '--store-region', 'us-east-1'];
@@ -101,6 +111,7 @@ async function runS3(endpoint: string): Promise<void> {
   await runJob({
     name: 'to S3',
     env: {
+      ...kind.env,
       AWS_ACCESS_KEY_ID: s3.accessKeyId,
       AWS_SECRET_ACCESS_KEY: s3.secretAccessKey,
     },
