@@ -85,7 +85,7 @@ test('its text takes one byte per character, because each process keeps it in me
 
 test('worker threads are where the program looks for them', () => {
   const threads = texts.flatMap((text) => [...text.matchAll(/new URL\(`\.\/([\w-]+)\$\{/g)]);
-  expect(new Set(threads.map(([, name]) => name))).toEqual(new Set(['copy-thread', 'sha256-worker']));
+  expect(new Set(threads.map(([, name]) => name))).toEqual(new Set(['copy-thread', 'scan-thread', 'sha256-worker']));
   for (const [, name] of threads) expect(existsSync(join(home, 'lib', `${name}.js`))).toBe(true);
   // A worker whose file is given in another form would not be found.
   expect(texts.flatMap((text) => [...text.matchAll(/new Worker\(([^,)]+)/g)].map(([, what]) => what))).toEqual(

@@ -110,12 +110,12 @@ export class RunChecker {
 /** Checks the runs of a file one by one, in any order. */
 export class SingleRuns {
   readonly runBytes: number;
-  readonly #expected: RunChecksums;
+  readonly expected: RunChecksums;
   readonly #checked: Uint8Array;
 
   constructor(expected: RunChecksums) {
     this.runBytes = expected.runBytes;
-    this.#expected = expected;
+    this.expected = expected;
     this.#checked = new Uint8Array(Math.ceil(expected.runs.length / DIGITS));
   }
 
@@ -132,7 +132,7 @@ export class SingleRuns {
    * @throws EtcdOpsError OBJECT_DAMAGED naming the bytes that differ.
    */
   check(run: number, sum: number, end: number): void {
-    requireSum(this.#expected, { from: run * this.runBytes, end, sum });
+    requireSum(this.expected, { from: run * this.runBytes, end, sum });
     this.#checked[run] = 1;
   }
 }

@@ -25,17 +25,13 @@ export interface CopyBesideOptions {
 
 /**
  * Copies a file on other threads, which calculate the CRC-32 of the very bytes that they write. Does not sync. When it has ended, in any
- * way, no thread uses the files. Without a target, one thread calculates the CRCs.
+ * way, no thread uses the files.
  * @throws EtcdOpsError CANCELLED, and errors of the system.
  */
-export async function copyBeside(
-  source: FileHandle,
-  target: FileHandle | undefined,
-  options: CopyBesideOptions,
-): Promise<void> {
+export async function copyBeside(source: FileHandle, target: FileHandle, options: CopyBesideOptions): Promise<void> {
   const { bytes, pieceBytes, onPiece, signal } = options;
   const next = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
-  const job: CopyJob = { source: source.fd, target: target?.fd, bytes, pieceBytes, next };
+  const job: CopyJob = { source: source.fd, target: target.fd, bytes, pieceBytes, next };
   const failures: unknown[] = [];
   const fail = (error: unknown): void => {
     failures.push(error);
@@ -59,7 +55,7 @@ export async function copyBeside(
     // Node.js delivers all messages of a thread before its exit.
     await once(new Worker(THREAD, { workerData: job, resourceLimits }).on('message', take), 'exit');
   };
-  const threads = target === undefined ? 1 : Math.min(THREADS_MAX, availableParallelism());
+  const threads = Math.min(THREADS_MAX, availableParallelism());
   await Promise.all(Array.from({ length: threads }, () => runThread().catch(fail)));
   if (failures.length > 0) throw failures[0];
 }

@@ -1,8 +1,8 @@
 /** What the threads of `copyBeside` share. */
 export interface CopyJob {
-  /** File descriptors. Without a target, the source is only read. */
+  /** File descriptors. */
   source: number;
-  target: number | undefined;
+  target: number;
   /** Size of the source. */
   bytes: number;
   pieceBytes: number;

@@ -30,14 +30,14 @@ function copyPiece(index: number): CopiedPiece {
     const got = readSync(source, buffer, 0, Math.min(CHUNK_BYTES, end - position), position);
     if (got === 0) break;
     sum = crc32(buffer.subarray(0, got), sum);
-    if (target !== undefined) writeChunk(target, got, position);
+    writeChunk(got, position);
     position += got;
   }
   return { index, bytes: position - start, crc32: sum };
 }
 
-function writeChunk(descriptor: number, length: number, position: number): void {
+function writeChunk(length: number, position: number): void {
   for (let done = 0; done < length;) {
-    done += writeSync(descriptor, buffer, done, Math.min(WRITE_BYTES, length - done), position + done);
+    done += writeSync(target, buffer, done, Math.min(WRITE_BYTES, length - done), position + done);
   }
 }

@@ -18,16 +18,23 @@ export interface LowerFile {
   runs?: SingleRuns | undefined;
 }
 
+interface Part {
+  buffer?: Buffer;
+  offset: number;
+  bytes: number;
+}
+
 /** Reads a lower file, and checks each run when it is first needed: a scan of pages in their order then reads the file only once. */
 export class LowerReader implements Disposable {
   readonly bytes: number;
   readonly #path: string;
   readonly #descriptor: number;
   readonly #runs: SingleRuns | undefined;
-  #buffer: Buffer | undefined;
-  /** The last part that was checked, and where it begins. */
-  #part: Buffer = Buffer.alloc(0);
-  #partOffset = 0;
+  /** The last two parts that were checked, the newest first: a branch lies behind its leaves, and is read before them. */
+  #parts: [Part, Part] = [
+    { offset: 0, bytes: 0 },
+    { offset: 0, bytes: 0 },
+  ];
 
   /** @throws EtcdOpsError DISK_FAILED */
   constructor({ path, bytes, runs }: LowerFile) {
@@ -47,8 +54,10 @@ export class LowerReader implements Disposable {
       const { runBytes } = this.#runs;
       const run = Math.floor(offset / runBytes);
       this.check(run);
-      const at = offset - this.#partOffset;
-      if (at >= 0 && at < this.#part.length) return this.#part.copy(target, start, at, at + length);
+      for (const part of this.#parts) {
+        const at = offset - part.offset;
+        if (at >= 0 && at < part.bytes) return part.buffer!.copy(target, start, at, Math.min(part.bytes, at + length));
+      }
       end = Math.min(end, (run + 1) * runBytes);
     }
     return this.#onDisk(() => readSync(this.#descriptor, target, start, end - offset, offset));
@@ -66,23 +75,26 @@ export class LowerReader implements Disposable {
     const runs = this.#runs;
     if (runs === undefined || runs.isChecked(run)) return false;
     const end = (run + 1) * runs.runBytes;
+    const [newest, part] = this.#parts;
+    this.#parts = [part, newest];
+    part.bytes = 0;
+    const buffer = (part.buffer ??= Buffer.allocUnsafeSlow(Math.min(runs.runBytes, PART_BYTES_MAX)));
     let sum = 0;
     let offset = run * runs.runBytes;
     for (let isAtEnd = false; offset < end && !isAtEnd;) {
       let got = 0;
-      const buffer = (this.#buffer ??= Buffer.allocUnsafeSlow(Math.min(runs.runBytes, PART_BYTES_MAX)));
       const wanted = Math.min(buffer.length, end - offset);
       while (got < wanted && !isAtEnd) {
         const bytes = this.#onDisk(() => readSync(this.#descriptor, buffer, got, wanted - got, offset + got));
         isAtEnd = bytes === 0;
         got += bytes;
       }
-      this.#part = buffer.subarray(0, got);
-      this.#partOffset = offset;
-      sum = crc32(this.#part, sum);
+      part.offset = offset;
+      sum = crc32(buffer.subarray(0, got), sum);
       offset += got;
     }
     runs.check(run, sum, offset);
+    part.bytes = offset - part.offset;
     return true;
   }
 

@@ -1,12 +1,8 @@
 import { EtcdOpsError } from '../../base/errors.ts';
 import { Yielder } from '../../base/yielding.ts';
 import type { BoltFile } from '../../formats/bolt/bolt-file.ts';
-import type { LeafView } from '../../formats/bolt/page.ts';
-import { scanKeyValue } from '../../formats/mvcc/key-value.ts';
-import { isTombstoneRow, rowMain } from '../../formats/mvcc/row-key.ts';
-import { ROW_BUCKET } from '../../formats/mvcc/store-info.ts';
+import type { LowerFile } from '../../formats/bolt/lower-file.ts';
 import { REVISION_KEY_BYTES, TOMBSTONE_KEY_BYTES } from '../../formats/rows/revision.ts';
-import { UserKey } from '../restore/user-key.ts';
 import { AppendFile } from './append-file.ts';
 import {
   HEADER_BYTES,
@@ -22,7 +18,8 @@ import {
   KEY_SUB,
   ROW_BYTES,
 } from './index-format.ts';
-import { PendingRows } from './pending-rows.ts';
+import { scanRowsBeside } from './scan-beside.ts';
+import type { ScannedRows } from './scan-rows.ts';
 import { sortKeys } from './sort-keys.ts';
 import { UserKeys } from './user-keys.ts';
 
@@ -35,25 +32,31 @@ const KEY_DOUBLES = KEY_BYTES / 8;
 const KEY_WORDS = KEY_BYTES / 4;
 /** Row numbers have 32 bits. */
 const ROWS_MAX = 2 ** 32 - 65_536;
-/** The sub revision follows the main one and a separator; only its lower half is ever used. */
-const SUB_OFFSET = 13;
+/** Rows whose keys are looked up together: few enough that their slots, records and keys stay in the processor's cache. */
+const PREFETCHED_ROWS = 128;
 
 /**
  * Reads all rows of a database file once and writes an index by user key to `path`, which must not exist. Memory: the bytes of each key
  * plus about 60, whatever the number of rows.
  * @throws EtcdOpsError BOLT_DAMAGED, MVCC_DAMAGED, DISK_FAILED, LIMIT_EXCEEDED, CANCELLED.
  */
-export async function buildIndex(file: BoltFile, path: string, options: BuildIndexOptions = {}): Promise<void> {
+export async function buildIndex(
+  file: BoltFile,
+  lower: LowerFile | undefined,
+  path: string,
+  options: BuildIndexOptions = {},
+): Promise<void> {
   using output = new AppendFile(path);
   output.append(Buffer.alloc(HEADER_BYTES));
   const rows = new RowsByKey(output, file.meta.highWaterMark);
   const yielder = new Yielder({ signal: options.signal });
   let bytesDone = 0;
   options.onProgress?.(0, file.fileBytes);
-  for (const leaf of file.bucket(ROW_BUCKET)?.leaves() ?? []) {
-    rows.addLeaf(leaf);
-    bytesDone += leaf.byteLength;
-    if (!yielder.due(leaf.byteLength)) continue;
+  for await (const scanned of scanRowsBeside(file, lower)) {
+    for (let from = 0; from < scanned.count; from += PREFETCHED_ROWS) {
+      rows.add(scanned, from, Math.min(scanned.count, from + PREFETCHED_ROWS));
+    }
+    bytesDone += scanned.pageBytes;
     options.onProgress?.(Math.min(bytesDone, file.fileBytes), file.fileBytes);
     await yielder.turn();
   }
@@ -64,8 +67,6 @@ export async function buildIndex(file: BoltFile, path: string, options: BuildInd
 class RowsByKey {
   readonly #output: AppendFile;
   readonly #keys: UserKeys;
-  readonly #userKey = new UserKey();
-  readonly #batch = new PendingRows();
   #rowCount = 0;
 
   constructor(output: AppendFile, pages: number) {
@@ -74,29 +75,12 @@ class RowsByKey {
     this.#output = output;
   }
 
-  addLeaf(leaf: LeafView): void {
-    const batch = this.#batch;
-    for (let entry = 0; entry < leaf.count; entry++) {
-      const main = rowMain(leaf, entry);
-      const valueBytes = leaf.valueLength(entry);
-      // Rows written by --bump-revision belong to no key.
-      if (valueBytes === 0) continue;
-      const row = this.#addKey(leaf, entry);
-      batch.mains[row] = main;
-      batch.subs[row] = leaf.buffer.readUInt32BE(leaf.keyOffset(entry) + SUB_OFFSET);
-      batch.sizes[row] = valueBytes * 2 + (isTombstoneRow(leaf, entry) ? 1 : 0);
-      batch.pages[row] = leaf.id;
-      if (batch.isFull) this.#linkBatch();
-    }
-  }
-
-  #linkBatch(): void {
+  add(batch: ScannedRows, from: number, to: number): void {
     const output = this.#output;
     const keys = this.#keys;
-    const batch = this.#batch;
     const { hashes, keyEnds } = batch;
-    keys.prefetch(hashes, batch.count);
-    for (let row = 0; row < batch.count; row++) {
+    keys.prefetch(hashes.subarray(from * 2, to * 2));
+    for (let row = from; row < to; row++) {
       const number = keys.numberOfHashed(
         batch.keys,
         keyEnds[row]!,
@@ -126,7 +110,6 @@ class RowsByKey {
       words[word + KEY_PAGE] = page;
       words[word + KEY_NEWEST] = ++this.#rowCount;
     }
-    batch.count = 0;
     if (this.#rowCount > ROWS_MAX) {
       throw new EtcdOpsError('LIMIT_EXCEEDED', { message: `More than ${ROWS_MAX} rows cannot be indexed` });
     }
@@ -134,7 +117,6 @@ class RowsByKey {
 
   /** Writes the keys in order, and the header last: a file without a header is not a valid index. */
   finish(): void {
-    this.#linkBatch();
     const output = this.#output;
     const keys = this.#keys;
     const recordsOffset = output.offset;
@@ -161,15 +143,5 @@ class RowsByKey {
       header.writeDoubleLE(value, INDEX_MAGIC.length + index * 8);
     }
     output.writeAt(header, 0);
-  }
-
-  #addKey(leaf: LeafView, entry: number): number {
-    const { buffer } = leaf;
-    const start = leaf.keyOffset(entry) + leaf.keyLength(entry);
-    const userKey = this.#userKey;
-    userKey.find(buffer, start, start + leaf.valueLength(entry));
-    if (userKey.end > userKey.start) return this.#batch.add(buffer, userKey.start, userKey.end);
-    const { key } = scanKeyValue(leaf.value(entry));
-    return this.#batch.add(key, 0, key.length);
   }
 }

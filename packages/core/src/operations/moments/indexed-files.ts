@@ -2,16 +2,12 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import type { LowerFile } from '../../formats/bolt/lower-file.ts';
-import { scanChecked } from '../../formats/bolt/scan-checked.ts';
 import { buildIndex } from './build-index.ts';
 import { IndexFile } from './index-file.ts';
 
 /** File names in the folder of a moment. */
 export const DATABASE_NAME = 'db';
 export const INDEX_NAME = 'keys';
-
-/** What a scan keeps in memory: little, so that it stays in the processor's cache. */
-const SCAN_CACHE_BYTES = 256 * 1024;
 
 export type OpenProgress = (phase: string, bytesDone: number, bytesTotal: number) => void;
 
@@ -53,9 +49,9 @@ export async function makeIndexed(
   const file = BoltFile.open(database, { lower });
   try {
     const indexPath = join(folder, INDEX_NAME);
-    await scanChecked(lower, signal, async (below) => {
-      using scanned = BoltFile.open(database, { lower: below, cacheBytes: SCAN_CACHE_BYTES });
-      await buildIndex(scanned, indexPath, { signal, onProgress: (done, total) => onProgress?.('index', done, total) });
+    await buildIndex(file, lower, indexPath, {
+      signal,
+      onProgress: (done, total) => onProgress?.('index', done, total),
     });
     return indexedFiles(file, IndexFile.open(indexPath));
   } catch (error) {

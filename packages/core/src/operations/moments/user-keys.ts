@@ -49,7 +49,8 @@ export class UserKeys {
    * the record and the key. Here the reads of one kind do not depend on each other, so the processor waits for many at once.
    * @param hashes low and high half of each.
    */
-  prefetch(hashes: Int32Array, count: number): void {
+  prefetch(hashes: Int32Array): void {
+    const count = hashes.length / 2;
     const slots = this.#slots;
     const mask = slots.length - 1;
     if (this.#likely.length < count) this.#likely = new Int32Array(count);
