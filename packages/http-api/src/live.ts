@@ -26,7 +26,7 @@ const atRevision = z.coerce
   .exactOptional()
   .describe('Reads at this revision, as long as etcd has it; absent: the newest');
 
-export const liveTreeQuerySchema = treeQuerySchema.omit({ since: true }).extend({ revision: atRevision });
+export const liveTreeQuerySchema = treeQuerySchema.omit({ since: true, counts: true }).extend({ revision: atRevision });
 export type LiveTreeQuery = z.infer<typeof liveTreeQuerySchema>;
 
 export const liveSearchQuerySchema = searchQuerySchema.extend({ revision: atRevision });

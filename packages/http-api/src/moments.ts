@@ -53,6 +53,7 @@ export const treeQuerySchema = z.object({
   since: momentIdSchema.exactOptional().describe('Counts what changed between the moment and this one'),
   after: z.string().max(400_000).exactOptional().describe('`next` of the page before'),
   limit: z.coerce.number().int().min(1).max(5_000).default(1_000),
+  counts: z.enum(['always', 'if-quick']).exactOptional().describe('`if-quick`: leaves large folders uncounted'),
 });
 export type TreeQuery = z.infer<typeof treeQuerySchema>;
 
@@ -68,7 +69,11 @@ const treeItemSchema = z.object({
 });
 export type TreeItem = z.infer<typeof treeItemSchema>;
 
-export const treePageSchema = z.object({ items: z.array(treeItemSchema), next: z.string().exactOptional() });
+export const treePageSchema = z.object({
+  items: z.array(treeItemSchema),
+  next: z.string().exactOptional(),
+  isUncounted: z.literal(true).exactOptional().describe('The numbers of folders are 0: ask again without `counts`'),
+});
 export type TreePage = z.infer<typeof treePageSchema>;
 
 export const searchQuerySchema = z.object({

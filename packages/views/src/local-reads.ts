@@ -26,10 +26,10 @@ import type {
 } from '@etcd-ops/http-api';
 import { describeHistory } from './keys/describe-history.ts';
 import { fieldChanges } from './keys/field-changes.ts';
-import { keyTree } from './keys/key-tree.ts';
 import { KeptAnswers } from './keys/kept-answers.ts';
 import { measureUsage } from './keys/measure-usage.ts';
-import { objectTree, outlineObjects, REGISTRY_RANGE, type ObjectOutline } from './keys/object-tree.ts';
+import { MomentTrees } from './keys/moment-trees.ts';
+import { REGISTRY_RANGE } from './keys/object-tree.ts';
 import { OpenedMoments } from './keys/opened-moments.ts';
 import { planReturn, writeReturn, type RunningStore } from './keys/plan-return.ts';
 import { searchKeys, searchValues } from './keys/search-keys.ts';
@@ -40,7 +40,6 @@ import { isoTime, type ClusterSource } from './sources/cluster-source.ts';
 import { continuedTimeline, type RunningKeys } from './sources/continued-timeline.ts';
 import { SnapshotFiles, type WantedSnapshot } from './sources/snapshot-files.ts';
 
-const OUTLINES_KEPT = 8;
 const USAGES_KEPT = 32;
 
 /** Reads repositories and files directly, in this process. */
@@ -48,7 +47,7 @@ export class LocalReads implements Reads {
   readonly #sources: Map<string, ClusterSource>;
   readonly #moments: OpenedMoments;
   readonly #snapshots: SnapshotFiles;
-  readonly #outlines = new KeptAnswers<ObjectOutline>(OUTLINES_KEPT);
+  readonly #trees = new MomentTrees();
   readonly #usages = new KeptAnswers<Usage>(USAGES_KEPT);
 
   constructor(sources: readonly ClusterSource[], cache: MomentCacheOptions) {
@@ -93,16 +92,9 @@ export class LocalReads implements Reads {
     });
   }
 
-  async tree(place: MomentPlace, { by, node, separator, since, after, limit }: TreeQuery): Promise<TreePage> {
-    return await this.#withBoth(place, since, async (then, now) => {
-      const options = { now, limit, after: after === undefined ? undefined : Buffer.from(after, 'base64url') };
-      if (by === 'key') return await keyTree(then, { ...options, separator, prefix: Buffer.from(node, 'base64url') });
-      const outline = await this.#outlines.to(
-        `${place.cluster}\n${place.moment}\n${since}`,
-        async () => await outlineObjects(then, now, await loadKubernetes()),
-      );
-      return await objectTree(then, outline, { ...options, node });
-    });
+  async tree(place: MomentPlace, query: TreeQuery): Promise<TreePage> {
+    const name = `${place.cluster}\n${place.moment}\n${query.since}`;
+    return await this.#withBoth(place, query.since, async (...moments) => await this.#trees.page(name, moments, query));
   }
 
   async usage(place: MomentPlace, query: UsageQuery): Promise<Usage> {

@@ -2,9 +2,16 @@
 export class KeptAnswers<Answer> {
   readonly #max: number;
   readonly #answers = new Map<string, Promise<Answer>>();
+  readonly #complete = new WeakSet<Promise<Answer>>();
 
   constructor(max: number) {
     this.#max = max;
+  }
+
+  /** Whether `to` would answer at once. */
+  has(question: string): boolean {
+    const answer = this.#answers.get(question);
+    return answer !== undefined && this.#complete.has(answer);
   }
 
   /** Returns the known answer to a question, or finds it. */
@@ -15,7 +22,9 @@ export class KeptAnswers<Answer> {
     const [oldest] = this.#answers.keys();
     if (this.#answers.size > this.#max) this.#answers.delete(oldest!);
     try {
-      return await answer;
+      const found = await answer;
+      this.#complete.add(answer);
+      return found;
     } catch (error) {
       this.#answers.delete(question);
       throw error;

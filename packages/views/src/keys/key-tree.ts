@@ -106,6 +106,12 @@ function startOf(key: Buffer, prefixLength: number, separator: string): { start:
   return end === -1 ? { start: key, isFolder: false } : { start: key.subarray(0, end + 1), isFolder: true };
 }
 
+/** Returns the first key after the folder below a prefix that holds a key; undefined for a key directly below the prefix. */
+export function endOfFolder(key: Buffer, prefixLength: number, separator = SLASH): Uint8Array | undefined {
+  const { start, isFolder } = startOf(key, prefixLength, separator);
+  return isFolder ? prefixRange(start).to : undefined;
+}
+
 /** Returns the first key after a folder or key; undefined when there can be none. */
 export function endOfChild(start: Buffer, separator = SLASH): Uint8Array | undefined {
   return start.at(-1) === separator.charCodeAt(0) ? prefixRange(start).to : keyAfter(start);

@@ -58,6 +58,19 @@ export async function objectTree(
   return { ...page, items: page.items.filter(({ key }) => key !== undefined) };
 }
 
+/** Whether a node is that of one kind, whose objects are listed without an outline. */
+export function isListOfObjects(node: string): boolean {
+  return node !== '' && (JSON.parse(node) as string[]).length > 1;
+}
+
+/** Returns the first key after the objects of the same kind and namespace; undefined for a key that is no object. */
+export function endOfKind(key: Buffer, { locateIn }: Pick<Kubernetes, 'locateIn'>): Uint8Array | undefined {
+  const location = locateIn(key.toString('latin1'), [REGISTRY]);
+  if (location === undefined) return undefined;
+  const { kindPrefix, namespace } = location;
+  return prefixRange(Buffer.from(namespace === undefined ? kindPrefix : `${kindPrefix}${namespace}/`, 'latin1')).to;
+}
+
 function namespacesOf(outline: ObjectOutline): TreeItem[] {
   const names = [...outline.keys()].toSorted();
   // Objects without a namespace come last.

@@ -35,6 +35,8 @@ export const TEXTS_EN = {
   noAnswerRemedy: 'Check whether `etcd-ops ui` still runs, or start it again.',
   noServiceRemedy: 'Try again. If this lasts, ask those who run this console.',
   loading: 'Reading the backups',
+  loadingKeys: 'Reading the keys',
+  counting: 'counting',
   opening: 'Opening this moment',
   openingWhy: 'It is restored once; later reads are immediate.',
   percent: (value: number) => `${value} %`,
@@ -200,6 +202,8 @@ export const TEXTS_EN = {
     ['Enter', 'Timeline: see the keys'],
     ['↑ ↓', 'Lists and trees: one line'],
     ['← →', 'Trees: close and open'],
+    ['d', 'Value: compare with now'],
+    ['c', 'Value: copy'],
     ['Ctrl+S', 'Editor: save'],
   ] as (readonly [string, string])[],
 };

@@ -34,6 +34,8 @@ export const TEXTS_ZH: Texts = {
   noAnswerRemedy: '请检查 `etcd-ops ui` 是否仍在运行，或重新启动。',
   noServiceRemedy: '请重试。如果持续无响应，请联系此控制台的维护人员。',
   loading: '正在读取备份',
+  loadingKeys: '正在读取 key',
+  counting: '统计中',
   opening: '正在打开该时刻',
   openingWhy: '只需恢复一次，之后立即可读。',
   percent: (value) => `${value}%`,
@@ -196,6 +198,8 @@ export const TEXTS_ZH: Texts = {
     ['Enter', '时间线：查看 key'],
     ['↑ ↓', '列表和树：移动一行'],
     ['← →', '树：收起与展开'],
+    ['d', 'value：与现在比较'],
+    ['c', 'value：复制'],
     ['Ctrl+S', '编辑器：保存'],
   ],
 };

@@ -3,12 +3,12 @@ import { useTree } from '@headless-tree/react';
 import { useVirtualizer } from '@tanstack/react-virtual';
 import { useContext, useEffect, useRef, useState, type ReactNode, type RefObject } from 'react';
 import { usePreferences, useTexts } from '../base/preferences.ts';
-import { Failure } from '../parts/failure.tsx';
+import { Failure, Waiting } from '../parts/failure.tsx';
 import { Icon } from '../parts/icon.tsx';
 import type { Browsing } from './browsing.ts';
 import { ComparedWith } from './compared-with.ts';
 import { readable } from './readable.ts';
-import { loadRows, LOADING, ROOT, type NamedRow, type TreeRow, type TreeSource } from './tree-data.ts';
+import { loadRows, LOADING, ROOT, type NamedRow, type TreePart, type TreeRow, type TreeSource } from './tree-data.ts';
 
 const ROW_PX = 26;
 const ROW_PX_TOUCH = 44;
@@ -56,6 +56,7 @@ function Tree(props: KeyTreeProps & { onRetry: () => void }): ReactNode {
   if (error !== undefined) return <Failure error={error} onRetry={onRetry} />;
   return (
     <div ref={scroll} className="tree-scroll">
+      {!isLoaded && <Waiting>{texts.loadingKeys}</Waiting>}
       {isLoaded && items.length === 0 && (
         <p className="quiet empty">{source.onlyDifferences ? texts.noDifference : texts.noKeys}</p>
       )}
@@ -84,11 +85,23 @@ function useRows(
   const texts = useTexts();
   const [error, setError] = useState<Error>();
   const [isLoaded, setLoaded] = useState(false);
-  const load = async (folder: Parameters<typeof loadRows>[1]): Promise<NamedRow[]> => {
+  const isShown = useIsMounted();
+  const chooseAgain = (rows: readonly NamedRow[]): void => {
+    const again = rows.find(({ data }) => data.node !== undefined && data.node === chosen.current);
+    if (again !== undefined) onFolder(again.data);
+  };
+  const addCounts = async (folder: TreePart): Promise<void> => {
+    const { rows } = await loadRows(source, { ...folder, counts: 'always' }, texts);
+    // The reader has left for another tree, which has the chosen folder now.
+    if (!isShown.current) return;
+    updateRows(tree, folder.parent, rows);
+    chooseAgain(rows);
+  };
+  const load = async (folder: TreePart): Promise<NamedRow[]> => {
     try {
-      const rows = await loadRows(source, folder, texts);
-      const again = rows.find(({ data }) => data.node !== undefined && data.node === chosen.current);
-      if (again !== undefined) onFolder(again.data);
+      const { rows, isUncounted } = await loadRows(source, folder, texts);
+      if (isUncounted) addCounts(folder).catch(setError);
+      chooseAgain(rows);
       return rows;
     } catch (failure) {
       // The next attempt leaves it closed, so that it cannot hide the others again.
@@ -129,6 +142,24 @@ function useRows(
   return { tree, error, isLoaded };
 }
 
+function useIsMounted(): RefObject<boolean> {
+  const isMounted = useRef(true);
+  useEffect(() => {
+    isMounted.current = true;
+    return () => void (isMounted.current = false);
+  }, []);
+  return isMounted;
+}
+
+/** Replaces the data of rows, and adds the folders that only counting has found. */
+function updateRows(tree: TreeInstance<TreeRow>, parentId: string, rows: readonly NamedRow[]): void {
+  const folders = rows.filter(({ data }) => data.node !== undefined);
+  for (const { id, data } of folders) tree.getItemInstance(id).updateCachedData(data, true);
+  const parent = tree.getItemInstance(parentId);
+  const known = parent.getChildren().map((child) => child.getId());
+  parent.updateCachedChildrenIds([...new Set([...known, ...folders.map(({ id }) => id)])]);
+}
+
 interface RowProps {
   item: ItemInstance<TreeRow>;
   top: number;
@@ -165,7 +196,7 @@ function Marks({ row, isFolder }: { row: TreeRow; isFolder: boolean }): ReactNod
   const { language } = usePreferences();
   const isNow = useContext(ComparedWith) === undefined;
   const { keys, gone, changed, added } = row;
-  if (keys === undefined) return null;
+  if (keys === undefined) return isFolder ? <span className="count">{texts.counting}</span> : null;
   const said = [
     ...(gone === 0
       ? []

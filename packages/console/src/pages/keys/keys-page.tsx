@@ -131,15 +131,17 @@ function PickedFoot({ place, browsing }: { place: ClusterPlace; browsing: Browsi
 function FolderFoot({ place, folder }: { place: ClusterPlace; folder: TreeRow }): ReactNode {
   const texts = useTexts();
   const isNow = useContext(ComparedWith) === undefined;
-  const { gone, changed, added } = folder;
+  const { keys, gone, changed, added } = folder;
+  const isCounted = keys !== undefined;
+  const changes =
+    gone + changed + added === 0 ? texts.noDifference : `${texts.gone(gone, isNow)}, ${texts.changed(changed)}`;
   const name = readable(folder.name);
   return (
     <div className="folder-foot">
       <p>
-        <strong>{name}</strong>:{' '}
-        {gone + changed + added === 0 ? texts.noDifference : `${texts.gone(gone, isNow)}, ${texts.changed(changed)}`}
+        <strong>{name}</strong>: {isCounted ? changes : texts.counting}
       </p>
-      {gone + changed > 0 && (
+      {(gone + changed > 0 || !isCounted) && (
         <a className="button" href={hrefOf({ ...place, page: 'return', select: JSON.stringify(folder.select) })}>
           {texts.bringBackAll(name)}
         </a>

@@ -1,9 +1,10 @@
-import type { TreeItem, TreePage } from '@etcd-ops/http-api';
+import type { TreeItem, TreePage, TreeQuery } from '@etcd-ops/http-api';
 import { ask } from '../base/api.ts';
 import type { Texts } from '../base/texts-en.ts';
 
 /** A row of the tree: a folder, a key, or a row that loads the rest of a long folder. */
 export interface TreeRow extends Omit<TreeItem, 'keys'> {
+  /** Undefined: not counted yet. */
   keys: number | undefined;
   /** Set for a row that loads the rest of its folder. */
   more?: { parent: string; after: string };
@@ -29,23 +30,36 @@ export interface NamedRow {
   data: TreeRow;
 }
 
+export interface TreePart {
+  parent: string;
+  after?: string;
+}
+
+/**
+ * Reads a page of a folder.
+ * @returns `isUncounted`: its folders are large, and have their numbers only in a read with `counts: 'always'`.
+ */
 export async function loadRows(
   { path, revision, since, by, separator, onlyDifferences }: TreeSource,
-  { parent, after }: { parent: string; after?: string },
+  { parent, after, counts = onlyDifferences ? 'always' : 'if-quick' }: TreePart & Pick<TreeQuery, 'counts'>,
   texts: Texts,
-): Promise<NamedRow[]> {
+): Promise<{ rows: NamedRow[]; isUncounted: boolean }> {
   const node = parent === ROOT ? '' : parent.slice(FOLDER.length);
-  const { items, next } = await ask<TreePage>(`${path}/tree`, { by, node, separator, since, after, revision });
+  const query = { by, node, separator, since, after, revision, counts };
+  const { items, next, isUncounted = false } = await ask<TreePage>(`${path}/tree`, query);
   const shown = onlyDifferences ? items.filter(({ gone, changed, added }) => gone + changed + added > 0) : items;
-  const rows = shown.map((item) => ({
+  const rows = shown.map((item): NamedRow => ({
     id: item.node === undefined ? `${KEY}${item.key}` : `${FOLDER}${item.node}`,
-    data: item.name === '' ? { ...item, name: texts.clusterWide } : item,
+    data: {
+      ...item,
+      name: item.name === '' ? texts.clusterWide : item.name,
+      keys: isUncounted && item.node !== undefined ? undefined : item.keys,
+    },
   }));
-  if (next === undefined) return rows;
-  return [
-    ...rows,
-    { id: `more/${parent}/${next}`, data: { ...LOADING, name: texts.more, more: { parent, after: next } } },
-  ];
+  if (next !== undefined) {
+    rows.push({ id: `more/${parent}/${next}`, data: { ...LOADING, name: texts.more, more: { parent, after: next } } });
+  }
+  return { rows, isUncounted };
 }
 
 const FOLDER = 'folder/';

@@ -1,0 +1,49 @@
+import { loadKubernetes, type Moment } from '@etcd-ops/core';
+import type { TreePage, TreeQuery } from '@etcd-ops/http-api';
+import { KeptAnswers } from './kept-answers.ts';
+import { endOfFolder, keyTree } from './key-tree.ts';
+import { endOfKind, isListOfObjects, objectTree, outlineObjects, type ObjectOutline } from './object-tree.ts';
+import { quickTree, type ReadPage } from './quick-tree.ts';
+
+const OUTLINES_KEPT = 8;
+/** A page has at most 10,000 items, and usually a few. */
+const PAGES_KEPT = 16;
+
+/** Pages of the trees of moments. Keeps the counts, because they read every key below a folder. */
+export class MomentTrees {
+  readonly #outlines = new KeptAnswers<ObjectOutline>(OUTLINES_KEPT);
+  readonly #pages = new KeptAnswers<TreePage>(PAGES_KEPT);
+
+  /** @param name Identifies the two moments. */
+  async page(name: string, moments: readonly [Moment, Moment | undefined], query: TreeQuery): Promise<TreePage> {
+    const { counts, ...wanted } = query;
+    const { by, node, separator, limit } = wanted;
+    const after = wanted.after === undefined ? undefined : Buffer.from(wanted.after, 'base64url');
+    if (by === 'object')
+      return await this.#objects(name, moments, { node, limit, after, isQuick: counts === 'if-quick' });
+    const prefix = Buffer.from(node, 'base64url');
+    const read: ReadPage = async (then, now) => await keyTree(then, { now, limit, after, separator, prefix });
+    const question = JSON.stringify([name, node, separator, limit, wanted.after]);
+    if (counts !== 'if-quick' || this.#pages.has(question)) {
+      return await this.#pages.to(question, async () => await read(...moments));
+    }
+    return await quickTree(moments, read, { endOfFolder: (key) => endOfFolder(key, prefix.length, separator) });
+  }
+
+  async #objects(
+    name: string,
+    moments: readonly [Moment, Moment | undefined],
+    { isQuick, ...options }: { node: string; limit: number; after: Buffer | undefined; isQuick: boolean },
+  ): Promise<TreePage> {
+    const kubernetes = await loadKubernetes();
+    const [then, now] = moments;
+    if (isListOfObjects(options.node)) return await objectTree(then, new Map(), { ...options, now });
+    if (!isQuick || this.#outlines.has(name)) {
+      const outline = await this.#outlines.to(name, async () => await outlineObjects(then, now, kubernetes));
+      return await objectTree(then, outline, { ...options, now });
+    }
+    const read: ReadPage = async (one, other) =>
+      await objectTree(one, await outlineObjects(one, other, kubernetes), { ...options, now: other });
+    return await quickTree(moments, read, { endOfFolder: (key) => endOfKind(key, kubernetes) });
+  }
+}

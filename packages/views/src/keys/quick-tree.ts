@@ -1,0 +1,63 @@
+import type { KeyRange, Moment } from '@etcd-ops/core';
+import type { TreePage } from '@etcd-ops/http-api';
+import { NO_COUNTS } from './key-tree.ts';
+
+/** Reading this many keys takes about 50 ms, and to count a million takes seconds. */
+const READS_MAX = 30_000;
+
+/** Reads a page of the tree from a moment, and from a later one to compare with. */
+export type ReadPage = (then: Moment, now: Moment | undefined) => Promise<TreePage>;
+
+interface QuickTreeOptions {
+  /** Returns the first key after the folder of a key; undefined for a key that is shown itself. */
+  endOfFolder: (key: Buffer) => Uint8Array | undefined;
+  readsMax?: number;
+}
+
+/** Returns the page with its counts if that takes few reads. Otherwise it reads one key of each folder, and leaves the folders uncounted. */
+export async function quickTree(
+  [then, now]: readonly [Moment, Moment | undefined],
+  read: ReadPage,
+  { endOfFolder, readsMax = READS_MAX }: QuickTreeOptions,
+): Promise<TreePage> {
+  const readBy = async (scan: Scan): Promise<TreePage> => await read(scanned(then, scan), now && scanned(now, scan));
+  let reads = 0;
+  const counted = await readBy(async function* (entries, range) {
+    for await (const entry of entries(range)) {
+      if (++reads > readsMax) return;
+      yield entry;
+    }
+  });
+  if (reads <= readsMax) return counted;
+  const page = await readBy(async function* (entries, range) {
+    let rest: KeyRange | undefined = range;
+    while (rest !== undefined) {
+      const found = entries(rest);
+      rest = undefined;
+      for await (const entry of found) {
+        yield entry;
+        const from = endOfFolder(Buffer.from(entry.key));
+        if (from === undefined) continue;
+        if (range.to === undefined || Buffer.compare(from, range.to) < 0) rest = { ...range, from };
+        break;
+      }
+    }
+  });
+  const items = page.items.map((item) => (item.node === undefined ? item : { ...item, ...NO_COUNTS }));
+  return { ...page, items, isUncounted: true };
+}
+
+type Scan = <Entry extends { key: Uint8Array }>(
+  entries: (range: KeyRange) => AsyncIterable<Entry>,
+  range: KeyRange,
+) => AsyncIterable<Entry>;
+
+/** Returns the moment with its lists of keys passed through `scan`. A tree reads nothing else. */
+function scanned(moment: Moment, scan: Scan): Moment {
+  const lists: Pick<Moment, 'facts' | 'keys' | 'range'> = {
+    facts: moment.facts,
+    keys: (range = {}) => scan((part) => moment.keys(part), range),
+    range: (range = {}) => scan((part) => moment.range(part), range),
+  };
+  return lists as Moment;
+}
