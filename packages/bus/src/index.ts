@@ -204,3 +204,4 @@ export {
   type ConnectionFile,
   type PrivateServer,
 } from './private-server/start-private-server.ts';
+export { isDefiniteRefusal } from './bus-error.ts';

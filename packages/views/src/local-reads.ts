@@ -13,6 +13,7 @@ import type {
   PlanRequest,
   SearchPage,
   SearchQuery,
+  Selection,
   SnapshotPlan,
   SnapshotState,
   Timeline,
@@ -33,6 +34,7 @@ import { REGISTRY_RANGE } from './keys/object-tree.ts';
 import { OpenedMoments } from './keys/opened-moments.ts';
 import { planReturn, writeReturn, type RunningStore } from './keys/plan-return.ts';
 import { searchKeys, searchValues } from './keys/search-keys.ts';
+import { sendPast, type SentPast } from './keys/selected-past.ts';
 import { readValue } from './keys/show-value.ts';
 import { usageLevel } from './keys/usage-level.ts';
 import type { BringBackOptions, BroughtBack, MomentPlace, Reads, SnapshotChoice } from './reads.ts';
@@ -150,6 +152,12 @@ export class LocalReads implements Reads {
       if (other === undefined) throw new EtcdOpsError('USAGE', { message: 'The plan needs `now`: a later moment' });
       return await planReturn(then, other, { ...context, request });
     });
+  }
+
+  /** Returns the selected keys with their values, for a plan that another process makes. */
+  async past(place: MomentPlace, select: Selection): Promise<SentPast> {
+    const kubernetes = await loadKubernetes();
+    return await this.#withBoth(place, undefined, async (then) => await sendPast(then, { select, kubernetes }));
   }
 
   async bringBack(

@@ -42,12 +42,11 @@ test('begins again only once, and not for a request that is refused at once', as
   expect(refused.asked).toHaveLength(1);
 });
 
-test('names what to use for snapshot files and returning keys', async () => {
+test('names what to use for snapshot files', async () => {
   const { reads } = readsOf([]);
   for (const refused of [reads.planSnapshot(), reads.snapshot(), reads.openSnapshot()]) {
     const refusal: unknown = await refused.catch((error: unknown) => error);
     expect(refusal).toMatchObject({ code: 'FILE_OF_RESTORER', facts: { status: 404 } });
     expect((refusal as Refusal).facts.en.remedy).toMatch(/restore page .*`etcd-ops restore --to-file`/);
   }
-  await expect(reads.bringBack()).rejects.toMatchObject({ code: 'RETURN_BY_COMMAND' });
 });

@@ -1,9 +1,10 @@
 import type { Bus, ViewRequest } from '@etcd-ops/bus';
-import { isEtcdOpsError } from '@etcd-ops/core';
+import { isEtcdOpsError, loadKubernetes, type Kubernetes } from '@etcd-ops/core';
 import type {
   Activity,
   ActivityQuery,
   BringBackPlan,
+  BringBackRequest,
   Cluster,
   FindMomentQuery,
   History,
@@ -22,7 +23,19 @@ import type {
   ValueQuery,
   ValueSearchQuery,
 } from '@etcd-ops/http-api';
-import type { MomentPlace, Reads, RunningKeys } from '@etcd-ops/views';
+import {
+  planReturn,
+  receivePast,
+  writeReturn,
+  type BringBackOptions,
+  type BroughtBack,
+  type MomentPlace,
+  type PastMoment,
+  type Reads,
+  type RunningKeys,
+  type RunningStore,
+  type SentPast,
+} from '@etcd-ops/views';
 import { Refusal } from './http/refusal.ts';
 import type { FleetLines } from './fleet/fleet-lines.ts';
 import { packedAnswer, unpack } from './fleet/packed-answer.ts';
@@ -103,7 +116,11 @@ export class RemoteReads implements Reads {
     return isBehind ? undefined : (capture?.timeline ?? durable?.timeline);
   }
 
-  async plan(place: MomentPlace, request: PlanRequest): Promise<BringBackPlan> {
+  async plan(place: MomentPlace, request: PlanRequest, running?: RunningStore): Promise<BringBackPlan> {
+    if (request.now === undefined && running !== undefined) {
+      const [then, context] = await Promise.all([this.#past(place, request), this.#planContext(place)]);
+      return await planReturn(then, running, { ...context, request });
+    }
     // Restorers do not read the running cluster for a plan of the pages; their newest backup is seconds old.
     const now = request.now ?? (await this.#newest(place.cluster));
     const plan = await this.#ask<BringBackPlan>({ ...place, view: 'plan', query: { ...request, now } });
@@ -123,13 +140,26 @@ export class RemoteReads implements Reads {
     throw new Refusal('FILE_OF_RESTORER');
   }
 
-  /** The user of a console in NATS may not order writes to clusters, so the page shows the command for those who may. */
-  async bringBack(): Promise<never> {
-    throw new Refusal('RETURN_BY_COMMAND');
+  /** This process writes, with the keys that a restorer read for it. */
+  async bringBack(
+    place: MomentPlace,
+    request: BringBackRequest,
+    { running, onWritten }: BringBackOptions,
+  ): Promise<BroughtBack> {
+    const [then, context] = await Promise.all([this.#past(place, request), this.#planContext(place)]);
+    return await writeReturn(then, running, { ...context, request, onWritten });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#readers.clear();
+  }
+
+  async #past(place: MomentPlace, { select }: Pick<PlanRequest, 'select'>): Promise<PastMoment> {
+    return receivePast(await this.#ask<SentPast>({ ...place, view: 'past', query: { select } }));
+  }
+
+  async #planContext({ cluster }: MomentPlace): Promise<{ kubernetes: Kubernetes; flags: string[] }> {
+    return { kubernetes: await loadKubernetes(), flags: ['--cluster-name', cluster, ...this.#options.flags] };
   }
 
   async #newest(cluster: string): Promise<string | undefined> {

@@ -18,7 +18,7 @@ import {
   type TestEtcd,
 } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { startEtcdOps } from '../run-etcd-ops.ts';
+import { startUi } from './start-ui.ts';
 
 const WAIT = { timeoutMs: 60_000 };
 
@@ -34,22 +34,12 @@ test('etcd-ops ui reaches an etcd that asks for client certificates and password
     return scratch.file(name);
   };
   const { caFile, certFile, keyFile } = authority.issue('operator');
-  await using ui = startEtcdOps(
-    ...['ui', '--endpoints', etcd.endpoint, '--cacert', caFile, '--cert', certFile, '--key', keyFile],
+  await using ui = await startUi(
+    ...['--endpoints', etcd.endpoint, '--cacert', caFile, '--cert', certFile, '--key', keyFile],
     ...['--etcd-username', 'ann', '--etcd-password-file', passwordFile('ann', 'liest')],
     ...['--write-username', 'bob', '--write-password-file', passwordFile('bob', 'schreibt')],
   );
-  let printed = '';
-  ui.child.stdout!.on('data', (text: string) => (printed += text));
-  const link = await eventually(() => /http:\S+/.exec(printed)?.[0] ?? false, WAIT);
-  const cookie = (await fetch(link, { redirect: 'manual' })).headers.get('set-cookie')!.split(';')[0]!;
-  const send = async (path: string, body?: object): Promise<Response> =>
-    await fetch(`${new URL(link).origin}/api/v1/${path}`, {
-      headers: { cookie, 'content-type': 'application/json' },
-      ...(body === undefined ? {} : { method: 'POST', body: JSON.stringify(body) }),
-    });
-  const ask = async <Answer>(path: string, body?: object): Promise<Answer> =>
-    (await (await send(path, body)).json()) as Answer;
+  const { ask, send } = ui;
 
   const { clusters } = await ask<{ clusters: [Cluster] }>('clusters');
   const live = `clusters/${encodeURIComponent(clusters[0].name)}/live`;

@@ -15,6 +15,7 @@ export const VIEWS = [
   'value',
   'history',
   'plan',
+  'past',
 ] as const;
 export type ViewName = (typeof VIEWS)[number];
 

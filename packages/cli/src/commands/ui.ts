@@ -29,8 +29,8 @@ export const uiCommand = defineCommand({
     }),
     ...accessFlags,
     allowWrites: boolean({
-      en: 'let the pages change the running cluster, with the rights of --etcd-username',
-      zh: '允许页面以 --etcd-username 的权限修改运行中的集群',
+      en: 'let the pages change the running cluster, with the rights of --etcd-username; with --nats and no --endpoints, through the restorers',
+      zh: '允许页面以 --etcd-username 的权限修改运行中的集群；指定 --nats 而无 --endpoints 时由 restorer 写入',
     }),
     ...fileSourceFlags,
     ...cacheFlags,

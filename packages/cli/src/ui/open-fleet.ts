@@ -22,6 +22,8 @@ export interface OpenedFleet {
   fleet: FleetConnection;
   /** The address of NATS, or the state directory. */
   place: string;
+  /** It is a daemon on this machine, which only its own user can ask. */
+  isDaemon: boolean;
 }
 
 /**
@@ -44,7 +46,8 @@ export async function openFleet(options: FleetOptions, opened: AsyncDisposableSt
   await lines.read();
   const place = named === undefined ? stateDir! : [named.url].flat().map(withoutCredentials).join(', ');
   const flags = named === undefined ? flagsOf(repositoryOf(options)) : fleetFlagsOf(options);
-  return { reads: new RemoteReads({ bus, lines, place, flags }), fleet: { bus, lines, flags }, place };
+  const reads = new RemoteReads({ bus, lines, place, flags });
+  return { reads, fleet: { bus, lines, flags }, place, isDaemon: named === undefined };
 }
 
 /** The folder is absolute, because the command may run elsewhere. */

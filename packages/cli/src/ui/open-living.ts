@@ -19,18 +19,22 @@ export interface OpenedLiving {
 
 /**
  * Opens the running cluster that --endpoints names.
+ * @param context `flags`: added to the commands that the pages show.
  * @returns undefined without --endpoints.
  */
 export async function openLiving(
   options: LivingOptions,
-  { signal, opened }: { signal: AbortSignal; opened: AsyncDisposableStack },
+  { signal, opened, flags }: { signal: AbortSignal; opened: AsyncDisposableStack; flags?: readonly string[] },
 ): Promise<OpenedLiving | undefined> {
   if (options.endpoints === undefined) return undefined;
   const read = opened.use(await accessFromFlags(options)).value;
-  const mayWrite = options.allowWrites || options.writeUsername !== undefined;
-  const write = mayWrite ? opened.use(await writerAccess(options)).value : undefined;
+  const write = mayWrite(options) ? opened.use(await writerAccess(options)).value : undefined;
   const failure = await failureOf(read, signal);
-  return { cluster: await LivingCluster.open({ read, write }), endpoints: read.endpoints, failure };
+  return { cluster: await LivingCluster.open({ read, write }, flags), endpoints: read.endpoints, failure };
+}
+
+export function mayWrite({ allowWrites, writeUsername }: LivingOptions): boolean {
+  return allowWrites || writeUsername !== undefined;
 }
 
 /** Finds a wrong address, certificate or password while the terminal where it was typed is in view. */

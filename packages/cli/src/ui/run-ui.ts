@@ -29,6 +29,7 @@ import { auditLog } from './audit-log.ts';
 import { openSignIn } from './open-sign-in.ts';
 import { openFleet, type FleetOptions } from './open-fleet.ts';
 import { openLiving, type LivingOptions, type OpenedLiving } from './open-living.ts';
+import { reachFleet } from './reach-fleet.ts';
 import { sourceFlagsOf } from './source-flags.ts';
 
 export interface UiOptions
@@ -48,10 +49,12 @@ export async function runUi(options: UiOptions): Promise<void> {
   const { signal } = cancel;
   using _heap = startHeapCollector();
   await using opened = new AsyncDisposableStack();
-  const living = await openLiving(options, { signal, opened });
   const fleet = namesFile(options) ? undefined : await openFleet(options, opened);
-  const served = fleet ?? (await openLocal(options, { signal, opened, living }));
-  const clusterName = 'cluster' in served ? served.cluster : options.clusterName;
+  const served =
+    fleet === undefined
+      ? await openLocal(options, { signal, opened })
+      : { ...fleet, ...(await reachFleet(fleet, options, { signal, opened })) };
+  const { living, name = options.clusterName } = served;
   if (living?.failure !== undefined) reportFailure(living.failure, process.stderr);
   const signIn = await openSignIn(options.accessFile, fleet?.fleet.bus, opened);
   const gateway = opened.use(
@@ -60,7 +63,7 @@ export async function runUi(options: UiOptions): Promise<void> {
       audit: auditLog({ hasUsers: signIn !== undefined, bus: fleet?.fleet.bus }),
       reads: served.reads,
       fleet: fleet?.fleet,
-      living: new Map(living === undefined ? [] : [[clusterName, living.cluster]]),
+      living: new Map(living === undefined ? [] : [[name, living.cluster]]),
       version: etcdOpsVersion(),
       pages: consolePages(),
       describeFailure: (language, error) => describeFailureIn(language, error) ?? describeFailure(error),
@@ -83,12 +86,13 @@ export async function runUi(options: UiOptions): Promise<void> {
 
 async function openLocal(
   options: UiOptions,
-  context: Omit<Context, 'cache'>,
-): Promise<{ reads: LocalReads; place: string; cluster: string }> {
+  context: Pick<Context, 'signal' | 'opened'>,
+): Promise<{ reads: LocalReads; place: string; name: string; living: OpenedLiving | undefined }> {
   const cache = momentCacheOf(options);
-  const source = await openClusterSource(options, { ...context, cache });
+  const living = await openLiving(options, context);
+  const source = await openClusterSource(options, { ...context, cache, living });
   const { name, place } = source.facts;
-  return { reads: new LocalReads([source], cache), place: `${name}, ${place}`, cluster: name };
+  return { reads: new LocalReads([source], cache), place: `${name}, ${place}`, name, living };
 }
 
 function printLink(address: string, gateway: Gateway): void {

@@ -11,18 +11,25 @@ import { repositoryFlags } from '../options/repository-options.ts';
 // The name of the user may contain the password.
 const { endpoints, cacert, cert, key: keyFile } = livingFlags;
 
+const ETCD_FLAGS: Flags = { endpoints, cacert, cert, key: keyFile };
+
 const SOURCE_FLAGS: Flags = {
   ...fileSourceFlags,
   ...repositoryFlags,
   ...destinationFlags,
   ...layoutFlags,
   ...identityFlags,
-  ...{ endpoints, cacert, cert, key: keyFile },
+  ...ETCD_FLAGS,
 };
 
 /** Returns the flags with which another command reads the same source. None of them contains a secret. */
 export function sourceFlagsOf(options: Readonly<Record<string, unknown>>): string[] {
   return flagsOf(options, SOURCE_FLAGS);
+}
+
+/** Returns the flags with which another command reaches the same running cluster. None of them contains a secret. */
+export function etcdFlagsOf(options: object): string[] {
+  return flagsOf(options, ETCD_FLAGS);
 }
 
 /** Returns the flags with which another command reaches the same fleet. None of them contains a secret. */

@@ -7,14 +7,13 @@ import {
   type Kubernetes,
   type LivingStore,
   type Moment,
-  type PastWords,
   type UndeletePlan,
 } from '@etcd-ops/core';
-import type { BringBackPlan, BringBackProgress, BringBackRequest, PlanRequest, Selection } from '@etcd-ops/http-api';
+import type { BringBackPlan, BringBackProgress, BringBackRequest, PlanRequest } from '@etcd-ops/http-api';
 import { isoTime } from '../sources/cluster-source.ts';
 import { returnCommand, ReturnSummary } from './return-summary.ts';
+import { REGISTRY_PREFIXES, selectedPast, type PastMoment } from './selected-past.ts';
 
-const REGISTRY_PREFIXES = ['/registry'];
 /** As in the command. */
 const LEASE_UNKNOWN_TTL_SECONDS = 60;
 /** Everyone who may see names of keys gets a plan: a plain hash of its values would confirm guesses of them. */
@@ -37,7 +36,11 @@ interface WantedPlan extends PlanContext {
 }
 
 /** Returns the plan of `etcd-ops undelete`, compared with the running cluster or with a later moment. */
-export async function planReturn(then: Moment, now: Moment | RunningStore, wanted: WantedPlan): Promise<BringBackPlan> {
+export async function planReturn(
+  then: PastMoment,
+  now: Moment | RunningStore,
+  wanted: WantedPlan,
+): Promise<BringBackPlan> {
   const isRunning = 'store' in now;
   using memory = (await loadUndelete()).SERVICE_PLANS.begin();
   const store = isRunning ? now.store : readOnlyStore(now);
@@ -58,7 +61,7 @@ export async function planReturn(then: Moment, now: Moment | RunningStore, wante
  * @throws EtcdOpsError UNDELETE_INCOMPLETE when it does not; nothing was written.
  */
 export async function writeReturn(
-  then: Moment,
+  then: PastMoment,
   { store }: RunningStore,
   options: PlanContext & { request: BringBackRequest; onWritten: (written: number, keys: number) => void },
 ): Promise<Extract<BringBackProgress, { state: 'done' }>> {
@@ -90,14 +93,12 @@ function otherPlan(): EtcdOpsError {
 }
 
 async function undeletePlan(
-  then: Moment,
+  then: PastMoment,
   store: LivingStore,
   { request: { select, overwrite }, kubernetes, memory }: WantedPlan & { memory: { take: (bytes: number) => void } },
 ): Promise<UndeletePlan> {
-  const { collectPast, gatherEvidence, planUndelete, selectPast } = await loadUndelete();
-  // The schema of requests has exactly one way to select.
-  const selected = selectPast({ ...pastWords(select), registryPrefixes: REGISTRY_PREFIXES }, kubernetes)!;
-  const past = await collectPast(then, selected, { memory });
+  const { gatherEvidence, planUndelete } = await loadUndelete();
+  const past = await selectedPast(then, { select, kubernetes, memory });
   const evidence = await gatherEvidence(past, { store, registryPrefixes: REGISTRY_PREFIXES });
   const options = {
     ...{ overwrite, orphans: false, leases: 'renew' as const, accept: [], registryPrefixes: REGISTRY_PREFIXES },
@@ -109,19 +110,13 @@ async function undeletePlan(
 
 function describePlan(
   plan: UndeletePlan,
-  { facts }: Moment,
+  { facts }: PastMoment,
   { request, kubernetes, flags }: WantedPlan,
 ): Omit<BringBackPlan, 'comparedWith'> {
   const summary = new ReturnSummary(kubernetes);
   for (const step of plan.steps) summary.addStep(step);
   for (const one of plan.leftOut) summary.addLeftOut(one);
   return { ...summary.describe(), equal: plan.present.length, command: returnCommand(request, facts, flags) };
-}
-
-function pastWords(select: Selection): Partial<PastWords> {
-  if ('namespace' in select) return { namespaces: [select.namespace] };
-  if ('keys' in select) return { keys: select.keys };
-  return 'key' in select ? { keys: [select.key] } : { prefix: select.prefix };
 }
 
 /** Adapts a moment to the interface of the running cluster. It refuses writes. */

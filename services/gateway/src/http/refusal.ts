@@ -64,13 +64,13 @@ const REFUSALS = {
       message: 'This console does not reach the running cluster',
       why: 'It has only the backups of this cluster.',
       remedy:
-        'Run `etcd-ops undelete` to bring keys back. To see the running cluster here, start `etcd-ops ui` with --endpoints; to change it, also with --allow-writes.',
+        'Run `etcd-ops undelete` to bring keys back. To see the running cluster here, start `etcd-ops ui` with --endpoints, and among several clusters with --cluster-name; to change it, also with --allow-writes.',
     },
     zh: {
       message: '此控制台无法访问运行中的集群',
       why: '它只能读取该集群的备份。',
       remedy:
-        '找回 key 请运行 `etcd-ops undelete`。如需在此查看运行中的集群，请在启动 `etcd-ops ui` 时指定 --endpoints；如需修改，另加 --allow-writes。',
+        '找回 key 请运行 `etcd-ops undelete`。如需在此查看运行中的集群，请在启动 `etcd-ops ui` 时指定 --endpoints（有多个集群时另加 --cluster-name）；如需修改，另加 --allow-writes。',
     },
   },
   WRITER_MISSING: {
@@ -101,19 +101,6 @@ const REFUSALS = {
       why: '它们只读取和修改在 ETCD_OPS_UNDELETE_AUTH_DIR 中有对应目录的集群。',
       remedy:
         '请在其中以集群名创建目录，放入 `endpoints`，以及 etcd 需要的 `username`、`password`、`ca.crt`、`tls.crt` 和 `tls.key`。',
-    },
-  },
-  RETURN_BY_COMMAND: {
-    status: 403,
-    en: {
-      message: 'The console of a fleet brings no keys back',
-      why: 'Its user in NATS may not write to clusters.',
-      remedy: 'Run the command that the plan names: `etcd-ops undelete`.',
-    },
-    zh: {
-      message: '多集群控制台不能找回 key',
-      why: '其 NATS 用户无权写入集群。',
-      remedy: '请运行计划中给出的命令：`etcd-ops undelete`。',
     },
   },
   FILE_OF_RESTORER: {

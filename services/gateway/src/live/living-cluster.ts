@@ -20,25 +20,31 @@ export class LivingCluster implements Living, AsyncDisposable {
   readonly leases: LivingLeases;
   readonly users: LivingUsers;
   readonly #etcd: LivingEtcd;
+  readonly #flags: readonly string[];
 
-  private constructor(etcd: LivingEtcd, owners: KeyOwners, keys: LivingKeys) {
+  private constructor(etcd: LivingEtcd, owners: KeyOwners, keys: LivingKeys, flags: readonly string[]) {
     this.#etcd = etcd;
+    this.#flags = flags;
     this.keys = keys;
     this.writes = new LivingWrites(etcd, owners);
     this.leases = new LivingLeases(etcd, owners);
     this.users = new LivingUsers(etcd);
   }
 
-  /** Connects when the first page asks for something. */
-  static async open(options: LivingEtcdOptions): Promise<LivingCluster> {
+  /**
+   * Connects when the first page asks for something.
+   * @param flags With which a command reaches this cluster, if the flags of its backups do not have them.
+   */
+  static async open(options: LivingEtcdOptions, flags: readonly string[] = []): Promise<LivingCluster> {
     const etcd = new LivingEtcd(options);
     const kubernetes = await loadKubernetes();
     const owners = new KeyOwners(etcd, kubernetes);
-    return new LivingCluster(etcd, owners, new LivingKeys(etcd, owners, kubernetes));
+    return new LivingCluster(etcd, owners, new LivingKeys(etcd, owners, kubernetes), flags);
   }
 
   async plan(reads: Reads, place: MomentPlace, request: PlanRequest): Promise<BringBackPlan> {
-    return await this.#etcd.withStore(async (running) => await reads.plan(place, request, running));
+    const plan = await this.#etcd.withStore(async (running) => await reads.plan(place, request, running));
+    return { ...plan, command: [...plan.command, ...this.#flags] };
   }
 
   async bringBack(reads: Reads, { place, request, onProgress }: BringBackWork): Promise<BroughtBack> {

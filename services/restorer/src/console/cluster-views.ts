@@ -19,7 +19,7 @@ import {
   valueSearchQuerySchema,
 } from '@etcd-ops/http-api';
 import type { ServiceContext } from '@etcd-ops/service-kit';
-import { LocalReads, RepositorySource, type Reads } from '@etcd-ops/views';
+import { LocalReads, RepositorySource } from '@etcd-ops/views';
 import type { z } from 'zod';
 import { specOf } from '../accept-request.ts';
 
@@ -81,7 +81,7 @@ interface Place {
   query: unknown;
 }
 
-const READS: Readonly<Record<ViewName, (reads: Reads, place: Place) => Promise<unknown>>> = {
+const READS: Readonly<Record<ViewName, (reads: LocalReads, place: Place) => Promise<unknown>>> = {
   timeline: async (reads, { cluster }) => await reads.timeline(cluster),
   activity: async (reads, { cluster, query }) => await reads.activity(cluster, parse(activityQuerySchema, query)),
   findMoment: async (reads, { cluster, query }) => await reads.findMoment(cluster, parse(findMomentQuerySchema, query)),
@@ -94,6 +94,7 @@ const READS: Readonly<Record<ViewName, (reads: Reads, place: Place) => Promise<u
     await reads.searchValues(momentOf(place), parse(valueSearchQuerySchema, place.query)),
   value: async (reads, place) => await reads.value(momentOf(place), parse(valueQuerySchema, place.query)),
   plan: async (reads, place) => await reads.plan(momentOf(place), parse(planRequestSchema, place.query)),
+  past: async (reads, place) => await reads.past(momentOf(place), parse(planRequestSchema, place.query).select),
 };
 
 function momentOf({ cluster, moment }: Place): { cluster: string; moment: string } {

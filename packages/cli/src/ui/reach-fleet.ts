@@ -1,0 +1,70 @@
+import { callApi, isDefiniteRefusal, settingsAnswerSchema, viewAnswerSchema, type Bus } from '@etcd-ops/bus';
+import { isEtcdOpsError } from '@etcd-ops/core';
+import { repositoryFlags } from '../options/repository-options.ts';
+import { say } from '../output/say.ts';
+import type { OpenedFleet } from './open-fleet.ts';
+import { mayWrite, openLiving, type LivingOptions, type OpenedLiving } from './open-living.ts';
+import { etcdFlagsOf } from './source-flags.ts';
+
+/**
+ * Gives the console of a fleet or daemon the access to running clusters that the flags ask for.
+ * @returns the cluster to which this process connects itself, if any.
+ */
+export async function reachFleet(
+  { fleet, isDaemon }: OpenedFleet,
+  options: LivingOptions & { clusterName: string },
+  context: { signal: AbortSignal; opened: AsyncDisposableStack },
+): Promise<{ name: string; living: OpenedLiving } | undefined> {
+  if (options.endpoints === undefined && !mayWrite(options)) return undefined;
+  // Any service of a fleet could forge an address on NATS, so no password is sent to one from there.
+  if (options.endpoints === undefined && !isDaemon) {
+    if (options.writeUsername !== undefined) say(USER_WITHOUT_ENDPOINTS);
+    else if (await mayOrderWrites(fleet.bus)) fleet.writer = fleet.bus;
+    else say(WRITES_NOT_PERMITTED);
+    return undefined;
+  }
+  const names = (await fleet.lines.read()).clusters.map(({ cluster }) => cluster);
+  const name = meantCluster(names, options.clusterName);
+  if (name === undefined) {
+    say(NAME_NEEDED);
+    return undefined;
+  }
+  const reached = { ...options, endpoints: options.endpoints ?? (await endpointsOf(fleet.bus, name)) };
+  // `undelete --nats` has the restorers write, and takes no address of etcd.
+  const living = await openLiving(reached, { ...context, flags: isDaemon ? etcdFlagsOf(reached) : [] });
+  return { name, living: living! };
+}
+
+/** Returns the cluster of --cluster-name, or without that flag the only one. The flags have the credentials of one cluster. */
+export function meantCluster(names: readonly string[], clusterName: string): string | undefined {
+  if (names.includes(clusterName)) return clusterName;
+  return clusterName === repositoryFlags.clusterName.defaultValue && names.length === 1 ? names[0] : undefined;
+}
+
+async function endpointsOf(bus: Bus, cluster: string): Promise<string[]> {
+  const { settings } = await callApi(bus, 'settings', { cluster }, { answer: settingsAnswerSchema });
+  return settings.find(({ name }) => name === 'endpoints')!.value.split(', ');
+}
+
+/** Sends an empty request, which restorers refuse as invalid if NATS lets it pass. */
+async function mayOrderWrites(bus: Bus): Promise<boolean> {
+  try {
+    await callApi(bus, 'live', {}, { answer: viewAnswerSchema });
+    return true;
+  } catch (error) {
+    return !(isEtcdOpsError(error) && isDefiniteRefusal(error.cause));
+  }
+}
+
+const NAME_NEEDED = {
+  en: 'the pages show only backups: name one of the clusters with --cluster-name to reach it',
+  zh: '页面仅显示备份：请用 --cluster-name 指定要访问的集群',
+};
+const USER_WITHOUT_ENDPOINTS = {
+  en: 'the pages show only backups: with --nats, --write-username needs --endpoints',
+  zh: '页面仅显示备份：与 --nats 同用时，--write-username 需要 --endpoints',
+};
+const WRITES_NOT_PERMITTED = {
+  en: 'the pages show only backups: this NATS user may not order writes; use operator-ops, or give --endpoints',
+  zh: '页面仅显示备份：该 NATS 用户无权请求写入；请改用 operator-ops，或指定 --endpoints',
+};

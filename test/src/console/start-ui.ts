@@ -1,0 +1,44 @@
+import { eventually } from '@etcd-ops/test-kit';
+import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
+import { startEtcdOps } from '../run-etcd-ops.ts';
+
+export interface RunningUi extends AsyncDisposable {
+  errors(): string;
+  /** Sends a request to the HTTP API; with a body, a POST. */
+  send: (path: string, body?: object) => Promise<Response>;
+  ask: <Answer>(path: string, body?: object) => Promise<Answer>;
+  /** Opens a page, such as `#/restore?cluster=prod`, in a new browser context. */
+  open(browser: Browser, place: string, options?: BrowserContextOptions): Promise<Page>;
+}
+
+/** Starts `etcd-ops ui`, and opens its link. */
+export async function startUi(...flags: readonly string[]): Promise<RunningUi> {
+  await using opened = new AsyncDisposableStack();
+  const ui = opened.use(startEtcdOps('ui', ...flags));
+  let printed = '';
+  ui.child.stdout!.on('data', (text: string) => (printed += text));
+  const link = await eventually(() => /http:\S+\?\S+/.exec(printed)?.[0] ?? false, { timeoutMs: 120_000 });
+  const { origin } = new URL(link);
+  const cookie = (await fetch(link, { redirect: 'manual' })).headers.get('set-cookie')!.split(';')[0]!;
+  const send = async (path: string, body?: object): Promise<Response> =>
+    await fetch(`${origin}/api/v1/${path}`, {
+      headers: { cookie, 'content-type': 'application/json' },
+      ...(body === undefined ? {} : { method: 'POST', body: JSON.stringify(body) }),
+    });
+  const kept = opened.move();
+  return {
+    errors: () => ui.errors(),
+    send,
+    ask: async <Answer>(path: string, body?: object) => (await (await send(path, body)).json()) as Answer,
+    open: async (browser, place, options = {}) => {
+      const context = await browser.newContext({ locale: 'en-GB', timezoneId: 'UTC', ...options });
+      const [name = '', value = ''] = cookie.split('=');
+      await context.addCookies([{ name, value, url: origin }]);
+      const page = await context.newPage();
+      await page.goto(`${origin}/${place}`);
+      await page.getByRole('heading', { level: 1 }).waitFor();
+      return page;
+    },
+    [Symbol.asyncDispose]: async () => await kept.disposeAsync(),
+  };
+}
