@@ -87,6 +87,8 @@ export const newPinSchema = z.strictObject({
 export const pinPathSchema = clusterPathSchema.extend({ pin: z.string().min(1).max(200) });
 export const pinAnsweredSchema = z.object({ id: z.string(), warnings: z.array(z.string()) });
 
+export const clusterTokenSchema = z.string().min(1).max(128);
+
 export const restoreOrderSchema = z.strictObject({
   revision: revisionSchema.min(1).exactOptional().describe('Absent: the newest state'),
   timeline: z.int().min(1).exactOptional(),
@@ -100,6 +102,7 @@ export const restoreOrderSchema = z.strictObject({
     )
     .min(1)
     .max(64),
+  token: clusterTokenSchema.exactOptional().describe('--initial-cluster-token of etcd; absent: a new one'),
   asFile: z
     .literal(true)
     .exactOptional()
@@ -121,6 +124,9 @@ export const restorePlanSchema = z.object({
   databaseBytes: z.number().describe('Of each member'),
   estimatedSeconds: z.number().exactOptional().describe('As long as the last test restore took, for each member'),
   continuesAt: revisionSchema.exactOptional(),
+  token: clusterTokenSchema.describe(
+    'New for each plan, so that members of the old cluster cannot join the restored one',
+  ),
   warnings: z.array(z.string()),
   command: z.array(z.string()).describe('Does the same: the words of a command line'),
 });

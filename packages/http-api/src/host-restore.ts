@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { revisionSchema } from './common.ts';
-import { restoreOrderSchema, restorePlanSchema } from './fleet-cluster.ts';
+import { clusterTokenSchema, restoreOrderSchema, restorePlanSchema } from './fleet-cluster.ts';
 
 const hostSchema = z.strictObject({
   member: z.string().min(1).max(200),
@@ -26,8 +26,9 @@ export const hostRestoreStartSchema = z
     revision: revisionSchema.min(1),
     timeline: z.int().min(1),
     continuesAt: revisionSchema.exactOptional(),
+    token: clusterTokenSchema.exactOptional().describe('Absent: two restores to the same data get the same cluster id'),
     initialCluster: initialClusterSchema,
     host: hostSchema,
   })
-  .describe('One member. All members need the same revision, timeline and `continuesAt`: those of one plan');
+  .describe('One member. All members need the same revision, timeline, `continuesAt` and `token`: those of one plan');
 export type HostRestoreStart = z.infer<typeof hostRestoreStartSchema>;

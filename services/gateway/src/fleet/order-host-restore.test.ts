@@ -15,16 +15,28 @@ test('members with other data belong to another cluster, so that etcd keeps them
 
 test('beside a repository, the command for each host restores its member from there', () => {
   const plan = { revision: 7, timeline: 1, deltas: [], bytesToFetch: 1, expectedDbBytes: 1, warnings: [] };
-  const { commands } = describeHostRestore({ ...plan, bumped: { by: 993, revision: 1000 } } as unknown as PlanAnswer, {
-    ...{ cluster: 'prod', restoreMs: undefined, flags: ['--bucket', '/backups'] },
-    order: { isWatched: true, initialCluster, hosts: [host, { ...host, member: 'b', dataDir: '/restored/b' }] },
-  });
+  const { commands, token } = describeHostRestore(
+    { ...plan, bumped: { by: 993, revision: 1000 } } as unknown as PlanAnswer,
+    {
+      ...{ cluster: 'prod', restoreMs: undefined, flags: ['--bucket', '/backups'] },
+      order: { isWatched: true, initialCluster, hosts: [host, { ...host, member: 'b', dataDir: '/restored/b' }] },
+    },
+  );
   expect(commands.map((words) => words.join(' '))).toEqual(
     ['a', 'b'].map(
       (name) =>
         'etcd-ops restore --bucket /backups --cluster-name prod --revision 7 --timeline 1 --bump-revision 993 --mark-compacted ' +
         `--clear-alarms --name ${name} --data-dir /restored/${name} --initial-cluster ${initialCluster} ` +
-        '--initial-cluster-token etcd-ops-1-7-1000',
+        `--initial-cluster-token ${token}-1-7-1000`,
     ),
   );
+});
+
+test('two restores of the same moment are two clusters', () => {
+  const plan = { revision: 7, timeline: 1, deltas: [], warnings: [] } as unknown as PlanAnswer;
+  const order = { isWatched: false, initialCluster, hosts: [host] };
+  const commands = [1, 2].map(
+    () => describeHostRestore(plan, { cluster: 'prod', order, restoreMs: undefined, flags: [] }).commands[0]!,
+  );
+  expect(commands[0]!.at(-1)).not.toBe(commands[1]!.at(-1));
 });

@@ -1,6 +1,6 @@
 import { hostRestoreRequest, type PlanAnswer } from '@etcd-ops/bus';
 import type { HostRestoreOrder, HostRestorePlan, HostRestoreStart, RestoreHost } from '@etcd-ops/http-api';
-import { factsOf } from './order-restore.ts';
+import { factsOf, newClusterToken } from './order-restore.ts';
 
 /** The request for the plan of one member. It is refused if no restorer serves the pool. */
 export function hostPlanRequest(
@@ -19,11 +19,11 @@ export function hostPlanRequest(
 
 /** The request to the restorer on the host of one member. */
 export function hostStartRequest(cluster: string, start: HostRestoreStart): ReturnType<typeof hostRestoreRequest> {
-  const { revision, timeline, continuesAt, initialCluster, host } = start;
+  const { revision, timeline, continuesAt, token: planned = 'etcd-ops', initialCluster, host } = start;
   const state = { cluster, revision, timeline };
   const bumped = continuesAt === undefined ? {} : { bumped: { by: continuesAt - revision, revision: continuesAt } };
   // The cluster id follows from it. Members with other data get another id, and etcd refuses them.
-  const token = ['etcd-ops', timeline, revision, continuesAt ?? revision].join('-');
+  const token = [planned, timeline, revision, continuesAt ?? revision].join('-');
   return hostRestoreRequest({ ...state, ...bumped }, host, { initialCluster, token });
 }
 
@@ -41,9 +41,10 @@ export function describeHostRestore(plan: PlanAnswer, context: PlanContext): Hos
   // The hosts work at the same time.
   const facts = factsOf(plan, restoreMs);
   const { revision, timeline, continuesAt } = facts;
-  const state = { revision, timeline, ...(continuesAt === undefined ? {} : { continuesAt }) };
+  const token = newClusterToken();
+  const state = { revision, timeline, token, ...(continuesAt === undefined ? {} : { continuesAt }) };
   const commands = hosts.map((host) => commandOf(hostStartRequest(cluster, { ...state, initialCluster, host }), flags));
-  return { ...facts, commands };
+  return { ...facts, token, commands };
 }
 
 /** A fleet is asked over NATS, as the page does; otherwise the command runs on the host and reads the repository. */

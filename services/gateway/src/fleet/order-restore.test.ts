@@ -1,6 +1,6 @@
 import type { PlanAnswer } from '@etcd-ops/bus';
 import { expect, test } from 'vitest';
-import { describeRestore } from './order-restore.ts';
+import { describeRestore, restoreRequest } from './order-restore.ts';
 
 test('the command restores each member into its own directory, also below a folder with the name of one', () => {
   const plan = { revision: 7, timeline: 1, deltas: [], bytesToFetch: 1, expectedDbBytes: 1, warnings: [] };
@@ -13,4 +13,14 @@ test('the command restores each member into its own directory, also below a fold
     flags: ['--bucket', '/backups'],
   });
   expect(command[command.indexOf('--data-dir') + 1]).toBe('/restored/prod-a/{name}');
+});
+
+test('a restore has the token of its plan, and without one a new token', () => {
+  const plan = { revision: 7, timeline: 1, deltas: [], warnings: [] } as unknown as PlanAnswer;
+  const order = { members: [{ name: 'a', peerUrl: 'https://a:2380', dataDir: '/restored/a' }], isWatched: false };
+  const { token, command } = describeRestore(plan, { cluster: 'prod', order, restoreMs: undefined, flags: [] });
+  expect(command.slice(-2)).toEqual(['--initial-cluster-token', token]);
+  expect(restoreRequest('prod', { ...order, token }).token).toBe(token);
+  const others = [1, 2].map(() => restoreRequest('prod', order).token);
+  expect(new Set(['etcd-cluster', token, ...others]).size).toBe(4);
 });

@@ -1,11 +1,18 @@
+import { randomBytes } from 'node:crypto';
 import type { PlanAnswer, RestoreRequest } from '@etcd-ops/bus';
 import type { RestoreOrder, RestorePlan } from '@etcd-ops/http-api';
 
-/** The request to a restorer for what somebody chose on the page. */
-export function restoreRequest(cluster: string, order: RestoreOrder): Omit<RestoreRequest, 'token'> {
-  const { revision, timeline, members, asFile, isWatched } = order;
+/** The cluster id follows from the token and the members. With the old id, a member that still runs would join the restored cluster. */
+export function newClusterToken(): string {
+  return `restored-${randomBytes(4).toString('hex')}`;
+}
+
+/** The request to a restorer for the choices on the page. */
+export function restoreRequest(cluster: string, order: RestoreOrder): RestoreRequest {
+  const { revision, timeline, members, asFile, isWatched, token = newClusterToken() } = order;
   return {
     cluster,
+    token,
     ...(revision === undefined ? {} : { revision }),
     ...(timeline === undefined ? {} : { timeline }),
     initialCluster: initialCluster(order),
@@ -26,14 +33,16 @@ interface PlanContext {
 
 export function describeRestore(plan: PlanAnswer, { cluster, order, restoreMs, flags }: PlanContext): RestorePlan {
   const { revision, timeline } = plan;
+  const { token = newClusterToken() } = order;
   return {
+    token,
     ...factsOf(plan, restoreMs === undefined ? undefined : restoreMs * order.members.length),
     // The revision is fixed, so that the command means the same tomorrow.
-    command: commandOf(cluster, { ...order, revision, timeline }, flags),
+    command: commandOf(cluster, { ...order, revision, timeline, token }, flags),
   };
 }
 
-export function factsOf(plan: PlanAnswer, expectedMs: number | undefined): Omit<RestorePlan, 'command'> {
+export function factsOf(plan: PlanAnswer, expectedMs: number | undefined): Omit<RestorePlan, 'command' | 'token'> {
   const { revision, timeline, deltas, bytesToFetch, expectedDbBytes, latestObserved, bumped, warnings } = plan;
   return {
     ...{ revision, timeline, deltas: deltas.length, bytesToFetch, databaseBytes: expectedDbBytes, warnings },
@@ -44,12 +53,12 @@ export function factsOf(plan: PlanAnswer, expectedMs: number | undefined): Omit<
 }
 
 /** A fleet is asked over NATS, as the page does; beside a daemon, the command reads its repository. */
-function commandOf(cluster: string, order: RestoreOrder, flags: readonly string[]): string[] {
+function commandOf(cluster: string, order: RestoreOrder & { token: string }, flags: readonly string[]): string[] {
   const server = flags[flags.indexOf('--nats') + 1];
   if (flags.includes('--nats') && server !== undefined) {
     return ['nats', '--server', server, 'req', 'etcdops.restore', JSON.stringify(restoreRequest(cluster, order))];
   }
-  const { revision, timeline, members, isWatched } = order;
+  const { revision, timeline, members, isWatched, token } = order;
   const [first] = members;
   const own = members.length === 1 ? ['--name', first!.name] : ['--all-members'];
   return [
@@ -58,7 +67,7 @@ function commandOf(cluster: string, order: RestoreOrder, flags: readonly string[
     ...(isWatched ? ['--safe-bump'] : []),
     ...own,
     ...['--data-dir', members.length === 1 ? first!.dataDir : patternOf(order)],
-    ...['--initial-cluster', initialCluster(order)],
+    ...['--initial-cluster', initialCluster(order), '--initial-cluster-token', token],
   ];
 }
 

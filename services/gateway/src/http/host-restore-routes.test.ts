@@ -49,7 +49,7 @@ test('each member is restored by its own restorer, all to the planned data, and 
 
   const { revision, timeline, continuesAt } = plan;
   for (const host of HOSTS) {
-    const start = { revision, timeline, continuesAt, initialCluster: INITIAL, host };
+    const start = { revision, timeline, continuesAt, token: plan.token, initialCluster: INITIAL, host };
     expect(await post('host-restores', start)).toEqual({ id: 'r1' });
   }
   const restores = asked['etcdops.restore']!;

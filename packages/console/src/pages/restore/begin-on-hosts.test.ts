@@ -12,7 +12,8 @@ test('a member that is refused does not stop the others, and gets the same data 
   const answer = (route: string, body: object): object => {
     asked.push([route, body]);
     // Each plan is made later than the one before it, and continues at a higher revision.
-    if (route === 'host-restore-plan') return { revision: 70, timeline: 2, continuesAt: 1000 * asked.length };
+    if (route === 'host-restore-plan')
+      return { revision: 70, timeline: 2, continuesAt: 1000 * asked.length, token: `t${asked.length}` };
     const { host } = body as { host: { member: string } };
     if (host.member === 'b' && !isServed) throw refusal;
     return { id: `id-${host.member}` };
@@ -28,7 +29,7 @@ test('a member that is refused does not stop the others, and gets the same data 
   isServed = true;
   const after = withStart(begun, await startOn(send, begun, hosts[1]!));
   expect(after.starts.map(({ id }) => id)).toEqual(['id-a', 'id-b']);
-  const state = { revision: 70, timeline: 2, continuesAt: 1000, initialCluster: order.initialCluster };
+  const state = { revision: 70, timeline: 2, continuesAt: 1000, token: 't1', initialCluster: order.initialCluster };
   expect(asked.slice(1)).toEqual([hosts[0], hosts[1], hosts[1]].map((host) => ['host-restores', { ...state, host }]));
 });
 

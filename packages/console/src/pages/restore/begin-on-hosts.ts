@@ -36,8 +36,8 @@ export async function beginOnHosts(
 /** Restores a member to the data of the plan with which all began. */
 export async function startOn(send: Send, begun: Omit<Begun, 'starts'>, host: RestoreHost): Promise<HostStart> {
   const { plan, initialCluster } = begun;
-  const { revision, timeline, continuesAt } = plan;
-  const state = { revision, timeline, ...(continuesAt === undefined ? {} : { continuesAt }) };
+  const { revision, timeline, continuesAt, token } = plan;
+  const state = { revision, timeline, token, ...(continuesAt === undefined ? {} : { continuesAt }) };
   const body: HostRestoreStart = { ...state, initialCluster, host };
   try {
     const { id } = await send<{ id: string }>('host-restores', body);

@@ -27,7 +27,7 @@ export function Directories(props: {
         </p>
       ) : (
         <div className="wide-table" tabIndex={0} role="group" aria-label={texts.directory}>
-          <table className="facts-table">
+          <table className="facts-table stacked">
             <thead>
               <tr>
                 <th scope="col">{texts.member}</th>
@@ -55,7 +55,7 @@ export function Directories(props: {
                       />
                     </td>
                   )}
-                  <td>
+                  <td className="long">
                     <code>{dataDir}</code>
                   </td>
                 </tr>

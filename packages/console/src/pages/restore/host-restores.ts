@@ -6,8 +6,8 @@ import {
   type UseMutationResult,
   type UseQueryResult,
 } from '@tanstack/react-query';
-import { useState } from 'react';
-import { ask, clusterPath } from '../base/api.ts';
+import { ApiProblem, ask, clusterPath } from '../base/api.ts';
+import { useKept } from '../base/use-kept.ts';
 import {
   beginOnHosts,
   type Begun,
@@ -35,8 +35,9 @@ export interface HostRestores {
 
 /** Plans a restore on the hosts of the members whenever it changes, and lets all of them begin. */
 export function useHostRestores(cluster: string, members: RestoreOrder, isReady: boolean): HostRestores {
-  const [pools, setPools] = useState<ReadonlyMap<string, string>>(new Map());
-  const [begun, setBegun] = useState<Begun>();
+  const [typedPools, setPools] = useKept<readonly (readonly [string, string])[]>('pools', []);
+  const pools = new Map(typedPools);
+  const [begun, setBegun] = useKept<Begun | undefined>('hosts', undefined, (kept) => kept && revived(kept));
   const order = hostOrderOf(members, pools);
   const send: Send = async (route, body) => await ask(clusterPath(cluster, route), {}, body);
   const plan = useQuery({
@@ -44,6 +45,8 @@ export function useHostRestores(cluster: string, members: RestoreOrder, isReady:
     queryFn: async () => await planOn(send, order),
     enabled: isReady,
     placeholderData: keepPreviousData,
+    // A later visit must not show the token of this plan again.
+    gcTime: 0,
   });
   const begin = useMutation({
     mutationFn: async (shown: HostRestorePlan) => await beginOnHosts(send, order, shown),
@@ -56,6 +59,16 @@ export function useHostRestores(cluster: string, members: RestoreOrder, isReady:
     replace({ host: corrected });
     replace(await startOn(send, begun, corrected));
   };
-  const setPool = (member: string, pool: string): void => setPools((typed) => new Map(typed).set(member, pool));
+  const setPool = (member: string, pool: string): void => setPools((typed) => [...new Map(typed).set(member, pool)]);
   return { order, pools, setPool, plan, begin, begun, again };
+}
+
+/** JSON keeps only the problem of an error. A request that had no answer before the reload will not get one. */
+function revived(begun: Begun): Begun {
+  const starts = begun.starts.map((start): HostStart => {
+    if (start.id !== undefined) return start;
+    const { problem } = (start.error ?? {}) as Partial<ApiProblem>;
+    return { ...start, error: problem === undefined ? new TypeError('No answer') : new ApiProblem(problem) };
+  });
+  return { ...begun, starts };
 }

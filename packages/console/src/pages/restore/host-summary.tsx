@@ -7,7 +7,7 @@ import type { HostRestores } from './host-restores.ts';
 import { PlanFacts } from './plan-facts.tsx';
 import { useRestoreTexts } from './restore-texts.ts';
 import { SameCommand } from './same-command.tsx';
-import { Course } from './summary.tsx';
+import { AnotherRestore, Course } from './summary.tsx';
 
 /** The plan for all hosts, the button that begins it on each, and how far each is. */
 export function HostSummary(props: {
@@ -17,8 +17,9 @@ export function HostSummary(props: {
   isRunning: boolean;
   /** False while the chosen moment is unknown or the typed members cannot be read: the plan may then be that of other answers. */
   isReady: boolean;
+  onAnother: () => void;
 }): ReactNode {
-  const { cluster, isRunning, isReady } = props;
+  const { cluster, isRunning, isReady, onAnother } = props;
   const { order, plan, begin, begun, again } = props.hosts;
   const texts = useRestoreTexts();
   const shown = begun?.plan ?? plan.data;
@@ -64,6 +65,8 @@ export function HostSummary(props: {
               </>
             )}
             <p className="soft small">{texts.hostsAfter}</p>
+            <p className="soft small">{texts.newCluster}</p>
+            {begun !== undefined && <AnotherRestore onClick={onAnother} />}
           </>
         )}
       </section>

@@ -10,7 +10,7 @@ import { useRestoreTexts } from './restore-texts.ts';
 
 /** Moment, size and time of a restore, before it begins. */
 export function PlanFacts(props: {
-  plan: Omit<RestorePlan, 'command' | 'timeline' | 'time'> & { time?: string | undefined };
+  plan: Omit<RestorePlan, 'command' | 'timeline' | 'time' | 'token'> & { time?: string | undefined };
   /** Says what is written, given its size. */
   write: (bytes: string) => string;
 }): ReactNode {

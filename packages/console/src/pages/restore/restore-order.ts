@@ -96,7 +96,7 @@ export function fileCommand(planned: readonly string[], cluster: string, order: 
 /** Writes data directories instead of a file: the command for the file, with other last words. */
 export function directoriesCommand(
   fileWords: readonly string[],
-  { members, directory }: { members: string; directory: string },
+  { members, directory, token }: { members: string; directory: string; token: string },
 ): string[] {
   const names = members.split(',').map((member) => member.split('=')[0]!.trim());
   const isAlone = new Set(names).size === 1;
@@ -104,6 +104,6 @@ export function directoriesCommand(
     ...fileWords.slice(0, fileWords.indexOf('--to-file')),
     ...(isAlone ? ['--name', names[0]!] : ['--all-members']),
     ...['--data-dir', isAlone ? directory.replaceAll('{name}', names[0]!) : directory],
-    ...['--initial-cluster', members.trim()],
+    ...['--initial-cluster', members.trim(), '--initial-cluster-token', token],
   ];
 }

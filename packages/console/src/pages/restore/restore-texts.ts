@@ -64,6 +64,9 @@ const EN = {
   continues: 'Continues at',
   begin: (count: number) => (count === 1 ? 'Restore one member' : `Restore ${count} members`),
   after: 'Then stop the old members, move each directory to its host, and start etcd from it.',
+  newCluster:
+    'The restored cluster gets a new token and id, so that old members cannot join it. Its first backup reports the new id and pins the state before it: release that pin when all is well.',
+  anotherRestore: 'Plan another restore',
   command: 'The same as a command',
   phases: {
     waiting: 'Waits for a restorer',
@@ -141,6 +144,9 @@ const ZH: RestoreTexts = {
   continues: '继续于',
   begin: (count) => `恢复 ${count} 个成员`,
   after: '随后停止旧成员，将各目录移到对应主机，并由此启动 etcd。',
+  newCluster:
+    '恢复后的集群使用新的 token 和 ID，旧成员无法加入。其首次备份会报告新的 ID 并固定此前的状态：确认无误后请解除该固定。',
+  anotherRestore: '计划另一次恢复',
   command: '等效命令',
   phases: { waiting: '等待 restorer', running: '运行中', retrying: '正在重试', unknown: '没有记录' },
   done: '已恢复',

@@ -3,6 +3,7 @@ import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 import { ask, momentPath } from '../base/api.ts';
 import type { ClusterPlace } from '../base/place.ts';
+import { useKept } from '../base/use-kept.ts';
 import { Field } from '../live/field.tsx';
 import { Failure, NothingRestorable, Waiting } from '../parts/failure.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
@@ -25,19 +26,20 @@ export function StoredRestorePage({ place, timeline, moment }: StoredRestoreProp
   const { cluster, at } = place;
   const texts = useRestoreTexts();
   const nameOf = useMomentName();
-  const [isNewest, setIsNewest] = useState(at === undefined);
-  const [isFile, setIsFile] = useState(true);
-  const [isWatched, setIsWatched] = useState(true);
-  const [members, setMembers] = useState('default=http://localhost:2380');
-  const [directory, setDirectory] = useState(`/srv/restore/${cluster}/{name}`);
+  const [isNewest, setIsNewest] = useKept('isNewest', at === undefined);
+  const [isFile, setIsFile] = useKept('isFile', true);
+  const [isWatched, setIsWatched] = useKept('isWatched', true);
+  const [members, setMembers] = useKept('members', 'default=http://localhost:2380');
+  const [directory, setDirectory] = useKept('directory', `/srv/restore/${cluster}/{name}`);
   /** The newest moment when its file was begun: a later one would begin another file. */
   const [begun, setBegun] = useState<Point>();
+  const [token] = useState(newClusterToken);
   const newest = begun ?? timeline.newest;
   if (newest === undefined) {
     return <NothingRestorable />;
   }
   const shown = isNewest || moment === undefined ? newest : moment;
-  const directories = isFile ? undefined : { members, directory };
+  const directories = isFile ? undefined : { members, directory, token };
   return (
     <main className="page restore">
       <div>
@@ -69,12 +71,16 @@ export function StoredRestorePage({ place, timeline, moment }: StoredRestoreProp
   );
 }
 
+function newClusterToken(): string {
+  return `restored-${crypto.getRandomValues(new Uint32Array(1))[0]!.toString(16).padStart(8, '0')}`;
+}
+
 function Happens(props: {
   cluster: string;
   shown: { revision: number; timeline: number; time?: string | undefined };
   isWatched: boolean;
   /** Undefined: a snapshot file. */
-  directories: { members: string; directory: string } | undefined;
+  directories: { members: string; directory: string; token: string } | undefined;
   /** The reader has the file written. */
   onBegin: () => void;
 }): ReactNode {
@@ -102,7 +108,9 @@ function Happens(props: {
         {directories === undefined ? (
           <SnapshotFile {...{ cluster, at, isWatched, onBegin }} />
         ) : (
-          <p className="soft small">{texts.commandHere}</p>
+          <p className="soft small">
+            {texts.commandHere} {texts.newCluster}
+          </p>
         )}
       </section>
       {data !== undefined && <SameCommand command={command} />}

@@ -1,5 +1,5 @@
-import type { RestoreOrder, RestorePlan, TaskState } from '@etcd-ops/http-api';
-import { useQuery, type UseMutationResult, type UseQueryResult } from '@tanstack/react-query';
+import type { RestoreOrder, TaskState } from '@etcd-ops/http-api';
+import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { ask, clusterPath } from '../base/api.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
@@ -13,15 +13,16 @@ import { PlanFacts } from './plan-facts.tsx';
 import { fileCommand, type Wanted } from './restore-order.ts';
 import { useRestoreTexts } from './restore-texts.ts';
 import { SameCommand } from './same-command.tsx';
+import type { Restore } from './use-restore.ts';
 
 const REFRESH_MS = 1_000;
 
-export interface SummaryProps {
+interface SummaryProps {
   cluster: string;
   order: RestoreOrder;
   wanted: Wanted;
-  plan: UseQueryResult<RestorePlan>;
-  begin: UseMutationResult<{ id: string }, Error, RestorePlan>;
+  restore: Restore;
+  onAnother: () => void;
   /** Another restore of this cluster is running. */
   isRunning: boolean;
   /** False while the chosen moment is unknown or the typed members cannot be read: the plan may then be that of other answers. */
@@ -29,9 +30,12 @@ export interface SummaryProps {
 }
 
 /** The plan, the button that carries it out, and the command that does the same. */
-export function Summary({ cluster, order, wanted, plan, begin, isRunning, isReady }: SummaryProps): ReactNode {
+export function Summary({ cluster, order, wanted, restore, isRunning, isReady, onAnother }: SummaryProps): ReactNode {
   const texts = useRestoreTexts();
-  const { data, error, refetch, isPlaceholderData } = plan;
+  const { plan, begin, begun, reset } = restore;
+  const { refetch, isPlaceholderData } = plan;
+  const data = begun?.plan ?? plan.data;
+  const error = begun === undefined ? plan.error : null;
   const words = wanted === 'file' ? fileCommand(data?.command ?? [], cluster, order) : (data?.command ?? []);
   const command = words.length === 0 ? '' : shellCommand(words);
   return (
@@ -48,8 +52,11 @@ export function Summary({ cluster, order, wanted, plan, begin, isRunning, isRead
                 wanted === 'file' ? texts.fileOf(bytes) : texts.directories(order.members.length, bytes)
               }
             />
-            {begin.data !== undefined ? (
-              <Course cluster={cluster} id={begin.data.id} onAgain={() => begin.reset()} />
+            {begun !== undefined ? (
+              <>
+                <Course cluster={cluster} id={begun.id} onAgain={reset} />
+                <AnotherRestore onClick={onAnother} />
+              </>
             ) : (
               <>
                 {isRunning && (
@@ -69,12 +76,21 @@ export function Summary({ cluster, order, wanted, plan, begin, isRunning, isRead
                 <p className="soft small">{wanted === 'file' ? texts.fileHas : texts.after}</p>
               </>
             )}
+            {wanted !== 'file' && <p className="soft small">{texts.newCluster}</p>}
             {begin.error !== null && <Failure error={begin.error} />}
           </>
         )}
       </section>
       {data !== undefined && <SameCommand command={command} />}
     </aside>
+  );
+}
+
+export function AnotherRestore({ onClick }: { onClick: () => void }): ReactNode {
+  return (
+    <button type="button" className="button" onClick={onClick}>
+      {useRestoreTexts().anotherRestore}
+    </button>
   );
 }
 

@@ -1,0 +1,52 @@
+import type { RestoreOrder, RestorePlan } from '@etcd-ops/http-api';
+import {
+  keepPreviousData,
+  useMutation,
+  useQuery,
+  type UseMutationResult,
+  type UseQueryResult,
+} from '@tanstack/react-query';
+import { ask, clusterPath } from '../base/api.ts';
+import { useKept } from '../base/use-kept.ts';
+
+interface BegunRestore {
+  id: string;
+  plan: RestorePlan;
+  /** JSON of the order. */
+  ordered: string;
+}
+
+export interface Restore {
+  plan: UseQueryResult<RestorePlan>;
+  begin: UseMutationResult<BegunRestore, Error, RestorePlan>;
+  /** The restore of the present order; other answers have their own plan and button. */
+  begun: BegunRestore | undefined;
+  /** Forgets a failed restore, so that it can begin again. */
+  reset: () => void;
+}
+
+/** Plans an order whenever it changes, and carries out a plan. */
+export function useRestore(cluster: string, order: RestoreOrder, isReady: boolean): Restore {
+  const ordered = JSON.stringify(order);
+  const [all, setAll] = useKept<readonly BegunRestore[]>('restores', []);
+  const plan = useQuery({
+    queryKey: ['restore-plan', cluster, ordered],
+    queryFn: async () => await ask<RestorePlan>(clusterPath(cluster, 'restore-plan'), {}, order),
+    enabled: isReady,
+    placeholderData: keepPreviousData,
+    // A later visit must not use the token of this plan again.
+    gcTime: 0,
+  });
+  const begin = useMutation({
+    mutationFn: async (shown: RestorePlan) => {
+      // The moment of the plan, also if the cluster has changed since.
+      const { revision, timeline, token } = shown;
+      const body = { ...order, revision, timeline, token };
+      const { id } = await ask<{ id: string }>(clusterPath(cluster, 'restores'), {}, body);
+      return { id, plan: shown, ordered };
+    },
+    onSuccess: (one) => setAll((others) => [...others, one]),
+  });
+  const begun = all.find((one) => one.ordered === ordered);
+  return { plan, begin, begun, reset: () => setAll(all.filter((one) => one !== begun)) };
+}
