@@ -87,6 +87,10 @@ export const bringBackPlanSchema = z.object({
     )
     .describe('In the order of writing'),
   leftOut: z.array(z.object({ reason: z.string(), keys: z.int(), examples: z.array(z.string()) })),
+  different: z
+    .array(z.object({ key: keySchema, name: z.string() }))
+    .exactOptional()
+    .describe('The first keys that changed since, whether they are overwritten or stay'),
   comparedWith: z.object({ revision: revisionSchema, time: timeSchema.exactOptional() }),
   command: z.array(z.string()).describe('Does the same: the words of a command line'),
   plan: z.string().exactOptional().describe('Confirms this plan; only of a comparison with the running cluster'),

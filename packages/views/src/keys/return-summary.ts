@@ -2,16 +2,18 @@ import { asHex, keyBytes, keyText, type Kubernetes, type MomentFacts, type Undel
 import type { BringBackPlan, PlanRequest, Selection } from '@etcd-ops/http-api';
 
 const EXAMPLES_MAX = 12;
+const DIFFERENT_MAX = 100;
 
 type Step = Pick<UndeletePlan['steps'][number], 'key' | 'object' | 'action'>;
 type LeftOut = Pick<UndeletePlan['leftOut'][number], 'key' | 'object' | 'reason'>;
-type Summed = Pick<BringBackPlan, 'returns' | 'overwritten' | 'changed' | 'groups' | 'leftOut'>;
+type Summed = Pick<BringBackPlan, 'returns' | 'overwritten' | 'changed' | 'groups' | 'leftOut' | 'different'>;
 
 /** Sums up a plan for the pages, key by key, so that a large one need not be in memory. */
 export class ReturnSummary {
   readonly #kubernetes: Kubernetes;
   readonly #groups = new Map<string, Summed['groups'][number]>();
   readonly #leftOut = new Map<string, Summed['leftOut'][number]>();
+  readonly #different: NonNullable<Summed['different']> = [];
 
   constructor(kubernetes: Kubernetes) {
     this.#kubernetes = kubernetes;
@@ -24,6 +26,7 @@ export class ReturnSummary {
     this.#groups.set(name, group);
     group[action === 'create' ? 'returns' : 'overwritten']++;
     if (group.examples.length < EXAMPLES_MAX) group.examples.push(this.#nameOf(step));
+    if (action !== 'create') this.#addDifferent(step);
   }
 
   addLeftOut(one: LeftOut): void {
@@ -32,6 +35,7 @@ export class ReturnSummary {
     this.#leftOut.set(reason, group);
     group.keys++;
     if (group.examples.length < EXAMPLES_MAX) group.examples.push(this.#nameOf(one));
+    if (reason === 'changed') this.#addDifferent(one);
   }
 
   describe(): Summed {
@@ -42,7 +46,13 @@ export class ReturnSummary {
       changed: this.#leftOut.get('changed')?.keys ?? 0,
       groups,
       leftOut: [...this.#leftOut.values()],
+      different: this.#different,
     };
+  }
+
+  #addDifferent(one: Pick<Step, 'key' | 'object'>): void {
+    if (this.#different.length < DIFFERENT_MAX)
+      this.#different.push({ key: keyText(one.key), name: this.#nameOf(one) });
   }
 
   #nameOf({ key, object }: Pick<Step, 'key' | 'object'>): string {

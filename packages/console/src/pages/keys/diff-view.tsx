@@ -10,6 +10,7 @@ export function DiffView({
   after,
   heads,
   isCurrent = false,
+  label,
 }: {
   before: string;
   after: string;
@@ -17,8 +18,11 @@ export function DiffView({
   heads: readonly [ReactNode, ReactNode];
   /** Neither side is a moment of the past. */
   isCurrent?: boolean;
+  /** Tells several of them on one page apart. */
+  label?: string;
 }): ReactNode {
   const texts = useTexts();
+  const laterName = useLaterName();
   const folds = useMemo(() => foldEqual(diffRows(before, after)), [before, after]);
   const [opened, setOpened] = useState<readonly number[]>([]);
   return (
@@ -26,7 +30,7 @@ export function DiffView({
       className={isCurrent ? 'diff current' : 'diff'}
       role="region"
       tabIndex={0}
-      aria-label={texts.compareWith(useLaterName())}
+      aria-label={label ?? texts.compareWith(laterName)}
     >
       <table>
         <colgroup>

@@ -15,6 +15,7 @@ import { Icon } from '../parts/icon.tsx';
 import { Prose } from '../parts/prose.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
 import { BringBack } from './bring-back.tsx';
+import { Differences } from './differences.tsx';
 import { useReturnTexts } from './return-texts.ts';
 import { shellCommand } from './shell-command.ts';
 
@@ -95,6 +96,8 @@ function ReturnPlan({ place, timeline, moment, select }: ReturnProps & { select:
             </p>
             <Sums plan={plan} />
             <Groups plan={plan} />
+            <Differences {...{ plan, cluster }} at={at!} thenName={nameOf(moment)} now={isRunning ? undefined : now} />
+            <LeftOut plan={plan} />
           </>
         )}
       </section>
@@ -152,52 +155,55 @@ function Sums({ plan }: { plan: BringBackPlan }): ReactNode {
   );
 }
 
-function Groups({ plan: { groups, leftOut } }: { plan: BringBackPlan }): ReactNode {
+function Groups({ plan: { groups } }: { plan: BringBackPlan }): ReactNode {
   const texts = useTexts();
   const { language } = usePreferences();
+  if (groups.length === 0) return null;
+  return (
+    <table className="groups">
+      <thead>
+        <tr>
+          <th scope="col">{texts.inOrder}</th>
+          <th scope="col" className="number">
+            {texts.comesBack}
+          </th>
+          <th scope="col" className="number">
+            {texts.overwritten}
+          </th>
+        </tr>
+      </thead>
+      <tbody>
+        {groups.map(({ name, returns, overwritten, examples }) => (
+          <tr key={name}>
+            <td>
+              <Examples name={name} examples={examples} count={returns + overwritten} />
+            </td>
+            <td className="number">{returns.toLocaleString(language)}</td>
+            <td className={overwritten > 0 ? 'number over' : 'number quiet'}>{overwritten.toLocaleString(language)}</td>
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+}
+
+function LeftOut({ plan }: { plan: BringBackPlan }): ReactNode {
+  const texts = useTexts();
+  const { language } = usePreferences();
+  // Changed keys are listed with their differences.
+  const leftOut = plan.leftOut.filter(({ reason }) => reason !== 'changed' || plan.different === undefined);
+  if (leftOut.length === 0) return null;
   return (
     <>
-      {groups.length > 0 && (
-        <table className="groups">
-          <thead>
-            <tr>
-              <th scope="col">{texts.inOrder}</th>
-              <th scope="col" className="number">
-                {texts.comesBack}
-              </th>
-              <th scope="col" className="number">
-                {texts.overwritten}
-              </th>
-            </tr>
-          </thead>
-          <tbody>
-            {groups.map(({ name, returns, overwritten, examples }) => (
-              <tr key={name}>
-                <td>
-                  <Examples name={name} examples={examples} count={returns + overwritten} />
-                </td>
-                <td className="number">{returns.toLocaleString(language)}</td>
-                <td className={overwritten > 0 ? 'number over' : 'number quiet'}>
-                  {overwritten.toLocaleString(language)}
-                </td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      )}
-      {leftOut.length > 0 && (
-        <>
-          <h2>{texts.leftOut}</h2>
-          {leftOut.map(({ reason, keys, examples }) => (
-            <Examples
-              key={reason}
-              name={`${keys.toLocaleString(language)}: ${texts.because[reason] ?? reason}`}
-              {...{ examples }}
-              count={keys}
-            />
-          ))}
-        </>
-      )}
+      <h2>{texts.leftOut}</h2>
+      {leftOut.map(({ reason, keys, examples }) => (
+        <Examples
+          key={reason}
+          name={`${keys.toLocaleString(language)}: ${texts.because[reason] ?? reason}`}
+          {...{ examples }}
+          count={keys}
+        />
+      ))}
     </>
   );
 }

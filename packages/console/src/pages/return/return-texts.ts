@@ -20,6 +20,9 @@ const EN = {
     names.length === 1
       ? `The namespace ${names[0]} is still being deleted. Wait until it is gone: it would delete these keys.`
       : `The namespaces ${names.join(', ')} are still being deleted. Wait until they are gone: they would delete these keys.`,
+  changedSince: 'What changed since, and stays',
+  lostByOverwriting: 'What is overwritten',
+  andMore: (value: number) => `And ${keys(value)} more. The page of keys shows all differences.`,
   sameCommand: 'The same as a command',
   commandOverNats:
     'Run it as the NATS user operator-ops: the restorers write. It compares again with the running cluster, shows its plan, and asks for confirmation.',
@@ -43,6 +46,9 @@ const ZH: ReturnTexts = {
   see: '立即查看',
   compareAgain: '重新比较',
   terminating: (names) => `命名空间 ${names.join('、')} 仍在删除中。请等待删除完成，否则这些 key 会被一并删除。`,
+  changedSince: '此后已更改且保持不变的内容',
+  lostByOverwriting: '将被覆盖的内容',
+  andMore: (value) => `另有 ${number(value)} 个 key。全部差异见 Key 页面。`,
   sameCommand: '等效命令',
   commandOverNats:
     '请以 NATS 用户 operator-ops 运行，由 restorer 写入。它会重新与运行中的集群比较，显示计划并请求确认。',
