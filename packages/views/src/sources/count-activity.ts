@@ -21,6 +21,8 @@ const READ_BYTES_MAX = 32 * 1024 * 1024;
 const BURST_DELETES_MIN = 10;
 const BURST_FACTOR = 8;
 const BURSTS_MAX = 5;
+/** A deleted namespace takes some keys without one along, such as the addresses of its services, and events expire meanwhile. */
+const NAMESPACE_SHARE_MIN = 0.75;
 
 interface Step {
   writes: number;
@@ -30,8 +32,8 @@ interface Step {
   lastMs: number;
   /** Common prefix of its deleted keys. */
   under: Buffer | undefined;
-  /** Namespaces of the deleted objects; '' for other keys. */
-  namespaces: Set<string>;
+  /** Numbers of deleted objects by namespace; '' for other keys. */
+  namespaces: Map<string, number>;
 }
 
 interface Source {
@@ -55,7 +57,7 @@ export async function countActivity(
   const [fromMs, toMs] = [Date.parse(from), Date.parse(to)];
   const steps = Array.from({ length: count }, (): Step => ({
     ...{ writes: 0, deletes: 0, lastMs: 0 },
-    ...{ first: undefined, under: undefined, namespaces: new Set() },
+    ...{ first: undefined, under: undefined, namespaces: new Map() },
   }));
   const stepAt = (timeMs: number): Step | undefined =>
     timeMs < fromMs ? undefined : steps[Math.floor(((timeMs - fromMs) / (toMs - fromMs)) * count)];
@@ -103,7 +105,7 @@ async function countDelta(
       }
       const start = block.offsets[row]! + TOMBSTONE_KEY_BYTES;
       const key = Buffer.from(scanKeyValue(block.data.subarray(start, block.offsets[row + 1])).key);
-      if (step.namespaces.size < 2) step.namespaces.add(namespaceOf(key));
+      addCount(step.namespaces, namespaceOf(key), 1);
       addDelete(step, { key, revision, timeMs });
     }
   }
@@ -114,6 +116,16 @@ function addDelete(step: Step, { key, revision, timeMs }: { key: Buffer; revisio
   step.first ??= { revision, timeMs };
   step.lastMs = timeMs;
   step.under = step.under === undefined ? key : step.under.subarray(0, commonLength(step.under, key));
+}
+
+function addCount(counts: Map<string, number>, name: string, count: number): void {
+  counts.set(name, (counts.get(name) ?? 0) + count);
+}
+
+/** Returns the namespace that most of the deleted keys belonged to, if there is one. */
+export function mainNamespace(deletes: ReadonlyMap<string, number>): string | undefined {
+  const least = deletes.values().reduce((sum, count) => sum + count, 0) * NAMESPACE_SHARE_MIN;
+  return deletes.entries().find(([namespace, count]) => namespace !== '' && count >= least)?.[0];
 }
 
 function commonLength(left: Buffer, right: Buffer): number {
@@ -131,21 +143,21 @@ function burstsOf(steps: readonly Step[], timeline: number): Activity['bursts'] 
     if (step.deletes < least) continue;
     const last = found.at(-1);
     if (last === undefined || last.lastMs !== steps[index - 1]?.lastMs || last.under === undefined) {
-      found.push({ ...step });
+      found.push({ ...step, namespaces: new Map(step.namespaces) });
       continue;
     }
     last.deletes += step.deletes;
     last.lastMs = step.lastMs;
     last.under = last.under.subarray(0, commonLength(last.under, step.under ?? last.under));
-    last.namespaces = new Set([...last.namespaces, ...step.namespaces]);
+    for (const [namespace, count] of step.namespaces) addCount(last.namespaces, namespace, count);
   }
   const largest = found.toSorted((left, right) => right.deletes - left.deletes).slice(0, BURSTS_MAX);
   return largest.map(({ first, lastMs, deletes, under, namespaces }) => {
     const prefix = under?.subarray(0, under.lastIndexOf(0x2f) + 1) ?? Buffer.alloc(0);
-    const [namespace = '', ...others] = namespaces;
+    const namespace = mainNamespace(namespaces);
     return {
       ...{ time: new Date(first!.timeMs).toISOString(), seconds: (lastMs - first!.timeMs) / 1_000, deletes },
-      ...{ under: keyText(prefix), ...(namespace === '' || others.length > 0 ? {} : { namespace }) },
+      ...{ under: keyText(prefix), ...(namespace === undefined ? {} : { namespace }) },
       before: { timeline, revision: first!.revision - 1 },
     };
   });
