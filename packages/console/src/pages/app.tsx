@@ -137,7 +137,7 @@ function ClusterPages(props: { place: ClusterPlace; isFleet: boolean; canRestore
       )}
       {/* Pages that open a moment show its failure themselves. Without an answer from the server, the timeline does. */}
       {moment.error !== null && !hasMoment && (page !== 'timeline' || moment.error instanceof ApiProblem) && (
-        <Failure error={moment.error} />
+        <Failure error={moment.error} onRetry={() => void moment.refetch()} />
       )}
       <StoredPages {...{ place, timeline, browsing, isFleet }} moment={moment.data} isNow={isLive || isUnknown} />
     </>

@@ -5,6 +5,7 @@ import { SESSION_QUERIES } from './access/session.ts';
 import { SignedIn } from './access/signed-in.tsx';
 import { App } from './app.tsx';
 import { ApiProblem } from './base/api.ts';
+import { retryTogether } from './base/retry-together.ts';
 import { keepFocus } from './parts/keep-focus.ts';
 
 const SESSION_CODES = ['SIGN_IN_NEEDED', 'LINK_NEEDED'];
@@ -29,6 +30,8 @@ const queries = new QueryClient({
     },
   },
 });
+
+retryTogether(queries, (error) => error instanceof ApiProblem);
 
 const root = document.querySelector<HTMLElement>('#root')!;
 keepFocus(root);

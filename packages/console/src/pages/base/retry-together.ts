@@ -1,0 +1,19 @@
+import type { QueryClient } from '@tanstack/react-query';
+
+/**
+ * Repeats all requests that had no answer as soon as one of them has one: the server is back. Most are asked only once, so a page would
+ * otherwise stay incomplete.
+ */
+export function retryTogether(queries: QueryClient, isAnswer: (error: unknown) => boolean): void {
+  const unanswered = new Set<string>();
+  queries.getQueryCache().subscribe((event) => {
+    const { queryHash } = event.query;
+    if (event.type === 'removed') unanswered.delete(queryHash);
+    if (event.type !== 'updated') return;
+    if (event.action.type === 'error' && !isAnswer(event.action.error)) unanswered.add(queryHash);
+    if (event.action.type !== 'success' || !unanswered.delete(queryHash)) return;
+    const others = new Set(unanswered);
+    unanswered.clear();
+    void queries.invalidateQueries({ predicate: (query) => others.has(query.queryHash) }, { cancelRefetch: false });
+  });
+}
