@@ -5,7 +5,17 @@ import { age, clockTime, dayTime, shortTime } from '../base/times.ts';
 import { formatBytes } from '../base/sizes.ts';
 import { readable } from '../keys/readable.ts';
 import { Icon } from '../parts/icon.tsx';
-import { barsPath, eventsOf, isInView, marksOf, percentOf, shareOf, type View } from './view.ts';
+import {
+  barsPath,
+  eventsOf,
+  isInView,
+  labelledMarks,
+  LATE_SHARE,
+  marksOf,
+  percentOf,
+  shareOf,
+  type View,
+} from './view.ts';
 import type { Choice } from './use-choice.ts';
 
 interface ChartProps {
@@ -21,6 +31,9 @@ interface ChartProps {
 
 const WRITES_PX = 120;
 const DELETES_PX = 60;
+/** `412 MB, proven` with its signs, and the margins of the chart. */
+const FULL_WORDS_PX = 160;
+const CHART_PX_MAX = 1_720;
 const MINUTE_MS = 60_000;
 
 /** A chart of writes (up), deletions (down), and stored backups. A click, the arrow keys and `[` `]` choose a moment. */
@@ -167,23 +180,36 @@ function Lanes({ view, timeline, activity }: Pick<ChartProps, 'view' | 'timeline
           <Span key={`${of}/${from}`} view={view} from={fromTime} to={toTime} />
         ))}
       </div>
-      <div className="lane fulls">
-        <b>{texts.fulls}</b>
-        {timeline.fulls.map(({ time, bytes, isProven, revision, timeline: of }) => {
-          const timeMs = Date.parse(time ?? '');
-          return isInView(view, timeMs) ? (
-            <span
-              key={`${of}/${revision}/${time}`}
-              className={`full${shareOf(view, timeMs) > 0.8 ? ' end' : ''}`}
-              style={{ left: percentOf(view, timeMs) }}
-            >
-              {isProven && <Icon sign="check" />}
-              <small>{isProven ? `${formatBytes(bytes)}, ${texts.proven}` : formatBytes(bytes)}</small>
-            </span>
-          ) : null;
-        })}
-      </div>
+      <Fulls view={view} fulls={timeline.fulls} />
     </>
+  );
+}
+
+function Fulls({ view, fulls }: { view: View; fulls: Timeline['fulls'] }): ReactNode {
+  const texts = useTexts();
+  const shown = fulls
+    .map((full) => ({ ...full, timeMs: Date.parse(full.time ?? '') }))
+    .filter(({ timeMs }) => isInView(view, timeMs));
+  const shares = shown.map(({ timeMs }) => shareOf(view, timeMs));
+  const hasWords = labelledMarks(shares, FULL_WORDS_PX / Math.min(innerWidth, CHART_PX_MAX));
+  return (
+    <div className="lane fulls">
+      <b>{texts.fulls}</b>
+      {shown.map(({ timeMs, bytes, isProven, revision, timeline: of }, index) => {
+        const words = isProven ? `${formatBytes(bytes)}, ${texts.proven}` : formatBytes(bytes);
+        return (
+          <span
+            key={`${of}/${revision}/${timeMs}`}
+            className={`full${shares[index]! > LATE_SHARE ? ' end' : ''}`}
+            style={{ left: percentOf(view, timeMs) }}
+            title={words}
+          >
+            {isProven && <Icon sign="check" />}
+            {hasWords[index] === true && <small>{words}</small>}
+          </span>
+        );
+      })}
+    </div>
   );
 }
 

@@ -1,13 +1,15 @@
 import type { Point, Timeline } from '@etcd-ops/http-api';
 import type { ReactNode } from 'react';
 import { usePreferences, useTexts } from '../base/preferences.ts';
-import { dayTime } from '../base/times.ts';
+import type { Texts } from '../base/texts-en.ts';
+import { dayTime, shortTime } from '../base/times.ts';
+import { readable } from '../keys/readable.ts';
 import { Icon, type Sign } from '../parts/icon.tsx';
 import { Span } from './chart.tsx';
 import { percentOf, type View } from './view.ts';
 
 const STEPS = 200;
-/** The newest ones; names of more would cover each other. */
+/** The newest ones; a cluster that was often unreachable has hundreds. */
 const GAPS_NAMED = 2;
 
 /** All stored history, with the part that the timeline shows. */
@@ -49,6 +51,15 @@ export function Overview(props: {
         {timeline.fulls.map(({ time, revision }) => (
           <i key={`${revision}/${time}`} className="tick" style={{ left: percentOf(whole, Date.parse(time ?? '')) }} />
         ))}
+        {signsOf(timeline, texts).map(([sign, words, { time, revision, timeline: of }]) => (
+          <i
+            key={`${sign}/${of}/${revision}/${words}`}
+            className="event"
+            style={{ left: percentOf(whole, Date.parse(time ?? '')) }}
+          >
+            <Icon sign={sign} />
+          </i>
+        ))}
         <i
           className="window"
           style={{
@@ -81,11 +92,7 @@ function Signs(props: {
   const { timeline, whole, isLeaving, onChoose } = props;
   const texts = useTexts();
   const { language } = usePreferences();
-  const signs: [Sign, string, Point][] = [
-    ...timeline.pins.map((pin): [Sign, string, Point] => ['flag', pin.reason, pin]),
-    ...timeline.forks.map((fork): [Sign, string, Point] => ['fork', texts.fork, fork]),
-    ...timeline.gaps.slice(-GAPS_NAMED).map(({ after }): [Sign, string, Point] => ['ring', texts.gap, after]),
-  ];
+  const signs = signsOf(timeline, texts);
   return (
     <p className="signs">
       <span>
@@ -94,16 +101,27 @@ function Signs(props: {
       </span>
       {signs.map(([sign, words, { time, revision, timeline: of }]) => (
         <button
-          key={`${sign}/${revision}`}
+          key={`${sign}/${of}/${revision}/${words}`}
           type="button"
           className="sign"
-          style={{ left: percentOf(whole, Date.parse(time ?? '')) }}
           onClick={() => onChoose(`${revision}@${of}`)}
         >
           <Icon sign={sign} />
-          {words}
+          {time !== undefined && <span className="quiet">{shortTime(Date.parse(time), language)}</span>}
+          <span className="words" title={words}>
+            {words}
+          </span>
         </button>
       ))}
     </p>
   );
+}
+
+function signsOf({ pins, forks, gaps }: Timeline, texts: Texts): [Sign, string, Point][] {
+  const signs = [
+    ...pins.map((pin): [Sign, string, Point] => ['flag', readable(pin.reason), pin]),
+    ...forks.map((fork): [Sign, string, Point] => ['fork', texts.fork, fork]),
+    ...gaps.slice(-GAPS_NAMED).map(({ after }): [Sign, string, Point] => ['ring', texts.gap, after]),
+  ];
+  return signs.toSorted(([, , left], [, , right]) => Date.parse(left.time ?? '') - Date.parse(right.time ?? ''));
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { barsPath, isStillInPlace, marksOf, percentOf, viewOf } from './view.ts';
+import { barsPath, isStillInPlace, labelledMarks, marksOf, percentOf, viewOf } from './view.ts';
 
 const newest = Date.UTC(2026, 11, 20, 12);
 const HOUR_MS = 3_600_000;
@@ -33,4 +33,11 @@ test('bars stay while the next ones are read only if the axis has hardly moved',
   expect(isStillInPlace(answer, viewOf('hour', newest + 30_000))).toBe(true);
   expect(isStillInPlace(answer, viewOf('sixHours', newest))).toBe(false);
   expect(isStillInPlace(answer, viewOf('hour', newest, newest - 2 * HOUR_MS))).toBe(false);
+});
+
+test('words of marks cover neither other marks nor each other', () => {
+  expect(labelledMarks([0.1, 0.15, 0.5], 0.1)).toEqual([false, true, true]);
+  // Near the right edge, they stand on the left.
+  expect(labelledMarks([0.95, 0.96], 0.1)).toEqual([true, false]);
+  expect(labelledMarks([0.7, 0.85], 0.1)).toEqual([true, false]);
 });

@@ -97,3 +97,21 @@ export function barsPath(
     })
     .join('');
 }
+
+/** The words of a mark behind this share of the chart stand on its left. */
+export const LATE_SHARE = 0.8;
+
+/**
+ * Returns which marks have room for their words, which may cover neither another mark nor its words.
+ * @param shares Places of the marks, and `width` that of their words, as shares of the chart.
+ */
+export function labelledMarks(shares: readonly number[], width: number): boolean[] {
+  const taken: (readonly [number, number])[] = [];
+  return shares.map((share, index) => {
+    const [from, to] = share > LATE_SHARE ? [share - width, share] : [share, share + width];
+    const coversMark = shares.some((other, at) => at !== index && other >= from && other <= to);
+    if (coversMark || taken.some(([begin, end]) => begin < to && from < end)) return false;
+    taken.push([from, to]);
+    return true;
+  });
+}
