@@ -11,6 +11,7 @@ import { CopyButton } from '../parts/copy-button.tsx';
 import { Failure, Waiting } from '../parts/failure.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Segments } from '../parts/segments.tsx';
+import { useShortcuts } from '../parts/shortcuts.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
 import type { Browsing } from './browsing.ts';
 import { ComparedWith } from './compared-with.ts';
@@ -109,6 +110,7 @@ function Content({
   const forms = formsOf(shown);
   const [form, setForm] = useState<Form>(forms[0] ?? 'hex');
   const [compares, setCompares] = useState(true);
+  useShortcuts({ d: () => setCompares(!compares) });
   const other = useContext(ComparedWith);
   if (value === undefined && (since === undefined || !isPast)) {
     return (
@@ -131,7 +133,7 @@ function Content({
           choices={forms.map((one) => [one, texts.forms[one]])}
           onChoose={setForm}
         />
-        {!shown!.isCut && <CopyButton text={plainTextIn(shown!, form)} />}
+        {!shown!.isCut && <CopyButton text={plainTextIn(shown!, form)} shortcut="c" />}
         <span className="quiet small">{factsOf(shown!, texts)}</span>
         {isPast && value !== undefined && since !== undefined && (
           <label className="check">

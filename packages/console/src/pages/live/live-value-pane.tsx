@@ -211,7 +211,7 @@ function Shown({ cluster, data, compared, older, onReveal, onBack, onEdit }: Sho
           choices={forms.map((one) => [one, texts.forms[one]])}
           onChoose={setForm}
         />
-        {!shown.isCut && <CopyButton text={plainTextIn(shown, form)} />}
+        {!shown.isCut && <CopyButton text={plainTextIn(shown, form)} shortcut="c" />}
         <span className="quiet small">
           {factsOf(shown, texts)}
           {texts.stop}
