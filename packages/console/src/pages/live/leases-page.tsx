@@ -21,6 +21,7 @@ type Lease = LiveLeases['leases'][number];
 /** The leases of the running cluster, and the keys that end with them. */
 export function LeasesPage({ place, canWrite }: { place: ClusterPlace; canWrite: boolean }): ReactNode {
   const texts = useAdminTexts();
+  const { leases: title } = useTexts();
   const { language } = usePreferences();
   const { cluster } = place;
   const acting = useActing();
@@ -37,7 +38,7 @@ export function LeasesPage({ place, canWrite }: { place: ClusterPlace; canWrite:
     if (done !== undefined) setGranted(action.action === 'grant' ? done.id : undefined);
     await refetch();
   };
-  if (data === undefined) return <PendingPage title={texts.lease} error={error} onRetry={() => void refetch()} />;
+  if (data === undefined) return <PendingPage title={title} error={error} onRetry={() => void refetch()} />;
   return (
     <main className="page">
       <h1>{texts.leasesTitle(data.leases.length + data.more)}</h1>
@@ -112,7 +113,7 @@ function LeaseTable({ cluster, canWrite, leases, onRenew, onRevoke }: TableProps
   const spanOf = (seconds: number): string => age(seconds * 1_000, base);
   return (
     <div className="table-scroll" role="region" aria-label={texts.lease} tabIndex={0}>
-      <table className="facts-table">
+      <table className="facts-table stacked">
         <thead>
           <tr>
             <th scope="col">{texts.lease}</th>
@@ -130,7 +131,7 @@ function LeaseTable({ cluster, canWrite, leases, onRenew, onRevoke }: TableProps
               <td>
                 {spanOf(lease.ttl)} <span className="quiet">{texts.of(spanOf(lease.granted))}</span>
               </td>
-              <td>
+              <td className="long">
                 {live.keysIn(lease.keys)}
                 {lease.examples.map((key) => (
                   <a key={key} className="example" href={hrefOf({ page: 'keys', cluster, key })}>

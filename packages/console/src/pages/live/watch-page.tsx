@@ -111,7 +111,7 @@ function ChangeTable({ cluster, changes }: { cluster: string; changes: readonly 
   const { language } = usePreferences();
   return (
     <div className="table-scroll" role="region" aria-label={texts.watchTitle} tabIndex={0}>
-      <table className="facts-table">
+      <table className="facts-table stacked">
         <thead>
           <tr>
             <th scope="col">{texts.revision}</th>
@@ -125,7 +125,7 @@ function ChangeTable({ cluster, changes }: { cluster: string; changes: readonly 
             <tr key={id}>
               <td className="number">{revision.toLocaleString(language)}</td>
               <td className={action}>{texts.actions[action]}</td>
-              <td>
+              <td className="long">
                 <a href={hrefOf({ page: 'keys', cluster, key })}>
                   <code>{readable(key)}</code>
                 </a>

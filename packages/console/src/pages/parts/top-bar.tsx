@@ -33,7 +33,7 @@ export function TopBar(props: {
   useEffect(() => {
     // Its end may lie beside a phone.
     nav.current?.querySelector('[aria-current]')?.scrollIntoView({ block: 'nearest', inline: 'nearest' });
-  }, [current]);
+  }, [current, isLive]);
   const pages = [...(hasBackups ? STORED_PAGES : (['keys', 'usage'] as const)), ...(isLive ? LIVE_PAGES : [])];
   return (
     <header className="top-bar">
@@ -55,7 +55,9 @@ export function TopBar(props: {
           ))}
         </select>
       ) : (
-        <strong className="cluster">{cluster}</strong>
+        <strong className="cluster" title={cluster}>
+          {cluster}
+        </strong>
       )}
       {cluster === undefined ? (
         <nav aria-label="etcd-ops">
