@@ -39,9 +39,12 @@ export async function openConsole(
   return { page, complaints };
 }
 
-/** Expects no violation of the rules for accessible pages, and enough contrast in the other theme, too. */
+/** Expects no violation of the rules for accessible pages, enough contrast in the other theme, too, and no scrolling sideways. */
 export async function checkPage(page: Page, name: string): Promise<void> {
   if (pictures !== undefined) await page.screenshot({ path: `${pictures}/${name}.png`, fullPage: true });
+  expect(await page.evaluate('document.documentElement.scrollWidth'), name).toBeLessThanOrEqual(
+    page.viewportSize()!.width,
+  );
   if ((await page.evaluate('typeof axe')) === 'undefined') await page.evaluate(AXE);
   const [own, other] = (await page.evaluate(`matchMedia('(prefers-color-scheme: dark)').matches`))
     ? (['dark', 'light'] as const)
@@ -91,6 +94,25 @@ export async function tabTo(page: Page, wanted: Locator): Promise<void> {
 export async function pressByKeyboard(page: Page, wanted: Locator, key = 'Enter'): Promise<void> {
   await tabTo(page, wanted);
   await page.keyboard.press(key);
+}
+
+/** Goes to the field with Tab unless it has the focus, and types a text in place of its own. */
+export async function typeByKeyboard(page: Page, field: Locator, text: string): Promise<void> {
+  await field.waitFor();
+  if (!(await hasFocus(page, field))) await tabTo(page, field);
+  await page.keyboard.press('ControlOrMeta+A');
+  await (text === '' ? page.keyboard.press('Backspace') : page.keyboard.type(text));
+}
+
+/** Opens folders and keys of the tree, each below the one before it. */
+export async function openInTree(page: Page, ...names: readonly (string | RegExp)[]): Promise<void> {
+  const items = page.getByRole('treeitem');
+  await page.getByRole('treeitem', { name: names[0]! }).waitFor();
+  if (!(await hasFocus(page, items))) await tabTo(page, items);
+  for (const name of names) {
+    await arrowTo(page, page.getByRole('treeitem', { name }));
+    await page.keyboard.press('Enter');
+  }
 }
 
 /** Presses an arrow key until the element has the focus. */

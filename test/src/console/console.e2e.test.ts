@@ -1,9 +1,20 @@
 import { listenLocally } from '@etcd-ops/gateway';
+import type { Timeline, TreePage } from '@etcd-ops/http-api';
 import { missingServers, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startEtcdOps } from '../run-etcd-ops.ts';
-import { arrowTo, buildPagesTo, checkPage, hasFocus, openConsole, pressByKeyboard, tabTo } from './check-pages.ts';
+import {
+  arrowTo,
+  buildPagesTo,
+  checkPage,
+  hasFocus,
+  openConsole,
+  openInTree,
+  pressByKeyboard,
+  tabTo,
+  typeByKeyboard,
+} from './check-pages.ts';
 import { consoleGateway } from './console-gateway.ts';
 import { missingBrowser, openBrowser } from './open-browser.ts';
 import { MARKUP, RIGHT_TO_LEFT, shopRepository, type ShopRepository } from './shop-repository.ts';
@@ -59,31 +70,29 @@ describe.skipIf(reason !== undefined)('the console in a browser', () => {
     expect(await command.result).toMatchObject({ exitCode: 0 });
   });
 
-  test('leads from a deletion to the keys that were there, and to the command that brings them back', async () => {
+  test('leads by keyboard alone from a deletion to the keys that were there, and to the command that brings them back', async () => {
     const { page, complaints } = await open({ viewport: { width: 1440, height: 900 } });
     const burst = page.getByRole('button', { name: '25 keys deleted' });
-    await burst.click();
+    await pressByKeyboard(page, burst);
     await page.getByText('Just before 25 keys were deleted').waitFor();
     await checkPage(page, 'timeline');
-    await page.getByRole('link', { name: /^See the keys at/ }).click();
+    await pressByKeyboard(page, page.getByRole('link', { name: /^See the keys at/ }));
 
-    await page.getByRole('treeitem', { name: /shop/ }).click();
-    await page.getByRole('treeitem', { name: /deployments/ }).click();
-    await page.getByRole('treeitem', { name: /web-1/ }).click();
+    await openInTree(page, /shop/, /deployments/, /web-1/);
     await page.getByRole('heading', { name: 'Deployment web-1' }).waitFor();
     await page.getByText('image: shop/web:2.14.1').waitFor();
     await page.getByRole('button', { name: /replicas, / }).waitFor();
     await checkPage(page, 'keys');
 
-    await page.getByRole('button', { name: 'Pick', exact: true }).click();
-    await page.getByRole('treeitem', { name: /web-2/ }).click();
+    await pressByKeyboard(page, page.getByRole('button', { name: 'Pick', exact: true }));
+    await openInTree(page, /web-2/);
     await page.getByRole('heading', { name: 'Deployment web-2' }).waitFor();
-    await page.getByRole('button', { name: 'Pick', exact: true }).click();
-    await page.getByRole('link', { name: 'Bring back 2 picked keys…' }).click();
+    await pressByKeyboard(page, page.getByRole('button', { name: 'Pick', exact: true }));
+    await pressByKeyboard(page, page.getByRole('link', { name: 'Bring back 2 picked keys…' }));
     await page.locator('.command', { hasText: /web-1 .*web-2/ }).waitFor();
     await page.goBack();
 
-    await page.getByRole('link', { name: 'Bring back all of deployments…' }).click();
+    await pressByKeyboard(page, page.getByRole('link', { name: 'Bring back all of deployments…' }));
     await page.getByRole('heading', { name: /^Bring back/ }).waitFor();
     const command = page.locator('.command');
     await command.waitFor();
@@ -94,24 +103,24 @@ describe.skipIf(reason !== undefined)('the console in a browser', () => {
     await page.reload();
     await page.getByRole('heading', { name: 'Deployment web-2' }).waitFor();
     // Without access to the running cluster, the newest backup stands for now.
-    await page.getByRole('button', { name: 'Now', exact: true }).click();
+    await pressByKeyboard(page, page.getByRole('button', { name: 'Now', exact: true }));
     await page.getByText('As in the newest backup').waitFor();
-    await page.getByRole('button', { pressed: false, name: /^(?:\w+ )?\d\d:\d\d:\d\d$/ }).click();
+    await pressByKeyboard(page, page.getByRole('button', { pressed: false, name: /^(?:\w+ )?\d\d:\d\d:\d\d$/ }));
     await page.getByRole('heading', { name: 'Deployment web-2' }).waitFor();
 
-    await page.getByRole('link', { name: 'Restore', exact: true }).click();
+    await pressByKeyboard(page, page.getByRole('link', { name: 'Restore', exact: true }));
     await page.getByText('1 file of about').waitFor();
     const downloading = page.waitForEvent('download');
-    await page.getByRole('button', { name: 'Write the snapshot file' }).click();
+    await pressByKeyboard(page, page.getByRole('button', { name: 'Write the snapshot file' }));
     expect((await downloading).suggestedFilename()).toBe(`prod-${shop.before}.db`);
     await page.getByText('SHA-256').waitFor();
     await checkPage(page, 'snapshot-file');
 
-    await page.getByRole('link', { name: 'Usage' }).click();
+    await pressByKeyboard(page, page.getByRole('link', { name: 'Usage' }));
     await page.getByRole('heading', { name: /kB in 85 keys$/ }).waitFor();
     await checkPage(page, 'usage');
-    await page.getByRole('button', { name: 'Now', exact: true }).click();
-    await page.getByRole('textbox', { name: 'Compare with' }).fill(String(shop.before));
+    await pressByKeyboard(page, page.getByRole('button', { name: 'Now', exact: true }));
+    await typeByKeyboard(page, page.getByRole('textbox', { name: 'Compare with' }), String(shop.before));
     await page.keyboard.press('Enter');
     await page.getByRole('heading', { name: /less than at/ }).waitFor();
     await checkPage(page, 'usage-since');
@@ -119,7 +128,10 @@ describe.skipIf(reason !== undefined)('the console in a browser', () => {
   });
 
   test('leads by keyboard alone from a moment to an older version of a key and the way to bring it back', async () => {
-    const { page, complaints } = await open({ viewport: { width: 1024, height: 800 } });
+    const { page, complaints } = await open({
+      viewport: { width: 1024, height: 800 },
+      permissions: ['clipboard-read', 'clipboard-write'],
+    });
     await page.getByRole('button', { name: '25 keys deleted' }).waitFor();
     await tabTo(page, page.getByRole('slider', { name: 'Chosen moment' }));
     await page.keyboard.press('[');
@@ -139,6 +151,11 @@ describe.skipIf(reason !== undefined)('the console in a browser', () => {
     await page.getByRole('cell', { name: '"requests": 100,' }).waitFor();
     // The version that had the focus was replaced with the page.
     expect(await page.locator('main :focus').count()).toBe(1);
+    await page.keyboard.press('d');
+    await page.getByRole('checkbox', { name: /^Compare with now/, checked: false }).waitFor();
+    await page.keyboard.press('c');
+    await page.getByText('Copied').waitFor();
+    expect(await page.evaluate('navigator.clipboard.readText()')).toContain('"requests": 100');
     await tabTo(page, page.getByRole('link', { name: 'Bring back limits…' }));
     await page.keyboard.press('Enter');
     const copy = page.getByRole('button', { name: 'Copy' });
@@ -168,15 +185,36 @@ describe.skipIf(reason !== undefined)('the console in a browser', () => {
 
   test('shows names as the letters that they are, with marks that would turn them round', async () => {
     const { page, complaints } = await open({ viewport: { width: 1024, height: 800 } });
-    await page.getByRole('link', { name: 'Keys', exact: true }).click();
-    await page.getByRole('searchbox').fill('onerror');
-    await page.getByRole('button', { name: MARKUP }).click();
+    await pressByKeyboard(page, page.getByRole('link', { name: 'Keys', exact: true }));
+    await typeByKeyboard(page, page.getByRole('searchbox'), 'onerror');
+    await pressByKeyboard(page, page.getByRole('button', { name: MARKUP }));
     await page.getByRole('heading', { name: MARKUP }).waitFor();
     await checkPage(page, 'markup');
     expect(await page.title()).toBe('prod – etcd-ops');
     await page.goto(`${address}/#/keys?cluster=${shop.cluster}&key=${encodeURIComponent(RIGHT_TO_LEFT)}`);
     await page.getByRole('heading', { name: '⟨U+202E⟩gnp.exe' }).waitFor();
     expect(complaints).toEqual([]);
+  });
+
+  test('shows large folders before they are counted, and keeps the place when their numbers come', async () => {
+    const { page, complaints } = await open();
+    const counted = Promise.withResolvers<void>();
+    await page.route(/\/tree\?/, async (route) => {
+      const json = (await (await route.fetch()).json()) as TreePage;
+      if (!route.request().url().includes('counts=if-quick'))
+        return await counted.promise.then(() => route.fulfill({ json }));
+      const items = json.items.map((item) => ({ ...item, keys: 0, gone: 0, changed: 0, added: 0 }));
+      return await route.fulfill({ json: { items, isUncounted: true } });
+    });
+    await page.goto(`${address}/#/keys?cluster=${shop.cluster}&at=${shop.before}@1`);
+    await openInTree(page, 'shop counting');
+    await page.getByRole('treeitem', { name: 'deployments counting' }).waitFor();
+    counted.resolve();
+    await page.getByRole('treeitem', { name: 'deployments −6' }).waitFor();
+    expect(await hasFocus(page, page.getByRole('treeitem', { name: /^shop −2\d$/ }))).toBe(true);
+    await page.locator('.folder-foot', { hasText: /^shop: 2\d/ }).waitFor();
+    expect(complaints).toEqual([]);
+    await page.unrouteAll({ behavior: 'ignoreErrors' });
   });
 
   test('speaks Chinese, is dark, and fits a phone', async () => {
@@ -193,40 +231,60 @@ describe.skipIf(reason !== undefined)('the console in a browser', () => {
     await page.getByRole('button', { name: 'config/limits' }).tap();
     await page.getByRole('table').first().waitFor();
     await checkPage(page, 'phone-value');
-    const width = async (): Promise<unknown> => await page.evaluate('document.documentElement.scrollWidth');
-    expect(await width()).toBeLessThanOrEqual(390);
     await page.getByRole('link', { name: '用量' }).tap();
     await page.getByRole('rowheader', { name: 'deployments' }).waitFor();
     await checkPage(page, 'phone-usage');
-    expect(await width()).toBeLessThanOrEqual(390);
     await page.getByRole('link', { name: '恢复', exact: true }).tap();
     await page.getByRole('button', { name: '写出快照文件' }).waitFor();
     await checkPage(page, 'phone-snapshot');
-    expect(await width()).toBeLessThanOrEqual(390);
     expect(complaints).toEqual([]);
+  });
+
+  test('names many pins and fulls without words that cover each other or leave a phone', async () => {
+    const { page } = await open({ viewport: { width: 390, height: 800 } });
+    await page.route(/\/timeline\?/, async (route) => {
+      const known = (await (await route.fetch()).json()) as Timeline;
+      const points = [0, 1, 2].map((back) => ({ ...known.newest!, revision: known.newest!.revision - back }));
+      const pins = points.map((point) => ({
+        ...point,
+        id: String(point.revision),
+        reason: 'before the upgrade '.repeat(9),
+      }));
+      const fulls = [...known.fulls, ...points.map((point) => ({ ...point, bytes: 4e8, isProven: true }))];
+      await route.fulfill({ json: { ...known, pins, fulls } });
+    });
+    await page.reload();
+    await page
+      .getByRole('button', { name: /before the upgrade/ })
+      .nth(2)
+      .waitFor();
+    const boxes = await Promise.all((await page.locator('.sign, .full small').all()).map((one) => one.boundingBox()));
+    expect(new Set(boxes.map((box) => `${box!.x}/${box!.y}`)).size).toBe(boxes.length);
+    await checkPage(page, 'phone-pins');
+    await page.unrouteAll({ behavior: 'ignoreErrors' });
   });
 
   test('says what to do when the server is gone, and keeps what was read', async () => {
     const { page } = await open({ viewport: { width: 1600, height: 900 } });
     await page.getByRole('link', { name: 'Keys', exact: true }).waitFor();
     await page.context().setOffline(true);
-    await page.getByRole('link', { name: 'Keys', exact: true }).click();
+    await pressByKeyboard(page, page.getByRole('link', { name: 'Keys', exact: true }));
     await page.getByRole('alert').getByText('The server does not answer').first().waitFor();
     await checkPage(page, 'no-answer');
     await page.context().setOffline(false);
-    await page.getByRole('button', { name: 'Try again' }).click();
+    await pressByKeyboard(page, page.getByRole('button', { name: 'Try again' }));
     await page.getByRole('tree').waitFor();
   });
 
   test('tells why a moment cannot be shown, and leads to others', async () => {
     const { page } = await open();
-    await page.getByLabel('Chosen moment').getByRole('textbox').fill('999999');
+    await typeByKeyboard(page, page.getByLabel('Chosen moment').getByRole('textbox'), '999999');
     await page.keyboard.press('Enter');
     const refusal = page.getByText(/^Revision 999999 cannot be restored/);
     // Its times are those of the reader's zone.
     expect(await refusal.innerText()).not.toMatch(/\dT\d\d:/);
     await page.goto(`${address}/#/keys?cluster=${shop.cluster}&at=999999@1`);
-    await page.getByRole('link', { name: 'Choose another moment' }).click();
+    await pressByKeyboard(page, page.getByRole('link', { name: 'Choose another moment' }));
     await page.getByRole('slider', { name: 'Chosen moment' }).waitFor();
   });
 
@@ -234,11 +292,11 @@ describe.skipIf(reason !== undefined)('the console in a browser', () => {
     const { page } = await open();
     await page.route(/\/timeline\?/, async (route) => await route.abort());
     await page.reload();
-    await page.getByRole('link', { name: 'Keys', exact: true }).click();
+    await pressByKeyboard(page, page.getByRole('link', { name: 'Keys', exact: true }));
     await page.getByRole('alert').getByText('The server does not answer').waitFor();
     await checkPage(page, 'no-timeline');
     await page.unroute(/\/timeline\?/);
-    await page.getByRole('button', { name: 'Try again' }).click();
+    await pressByKeyboard(page, page.getByRole('button', { name: 'Try again' }));
     await page.getByRole('tree').waitFor();
   });
 });

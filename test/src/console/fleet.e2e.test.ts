@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startEtcdOps } from '../run-etcd-ops.ts';
 import { arrowTo, checkPage, pressByKeyboard, tabTo } from './check-pages.ts';
 import { missingBrowser, openBrowser } from './open-browser.ts';
+import { startUi, type RunningUi } from './start-ui.ts';
 
 const reason = missingServers() ?? missingBrowser();
 const WAIT = { timeoutMs: 120_000 };
@@ -22,9 +23,7 @@ describe.skipIf(reason !== undefined)('the console beside a daemon', () => {
   const broken = createServer((socket) => socket.destroy());
   let browser: Browser;
   let daemon: ReturnType<typeof startEtcdOps>;
-  let ui: ReturnType<typeof startEtcdOps>;
-  let link = '';
-  let storage: Awaited<ReturnType<Awaited<ReturnType<Browser['newContext']>>['storageState']>>;
+  let ui: RunningUi;
 
   beforeAll(async () => {
     scratch = tempDir();
@@ -46,10 +45,7 @@ describe.skipIf(reason !== undefined)('the console beside a daemon', () => {
     daemon = startEtcdOps('up', '--config', config, '--restore-root', scratch.file('restored'));
     await eventually(() => existsSync(`${store.bucket}/.etcd-ops/up/nats.json`), WAIT);
     await eventually(() => existsSync(`${store.bucket}/shop`), WAIT);
-    ui = startEtcdOps('ui', '--bucket', store.bucket);
-    let printed = '';
-    ui.child.stdout!.on('data', (text: string) => (printed += text));
-    link = await eventually(() => /http:\S+/.exec(printed)?.[0] ?? false, WAIT);
+    ui = await startUi('--bucket', store.bucket);
   });
   afterAll(async () => {
     await browser?.close();
@@ -59,16 +55,7 @@ describe.skipIf(reason !== undefined)('the console beside a daemon', () => {
     await scratch?.remove();
   });
 
-  /** The link works once, so later pages take over the cookie. */
-  async function open(options: BrowserContextOptions = {}): Promise<Page> {
-    const known = storage === undefined ? {} : { storageState: { ...storage, origins: [] } };
-    const context = await browser.newContext({ locale: 'en-GB', timezoneId: 'UTC', ...known, ...options });
-    const page = await context.newPage();
-    await page.goto(storage === undefined ? link : new URL('/', link).href);
-    await page.getByRole('heading', { level: 1 }).waitFor();
-    storage ??= await context.storageState();
-    return page;
-  }
+  const open = async (options: BrowserContextOptions = {}): Promise<Page> => await ui.open(browser, '', options);
 
   test('leads by keyboard from the worst cluster to a backup, a pin and a restore', async () => {
     const page = await open({ viewport: { width: 1440, height: 900 } });
@@ -113,7 +100,12 @@ describe.skipIf(reason !== undefined)('the console beside a daemon', () => {
       expect(existsSync(scratch.file(`restored/shop/${member}/member/snap/db`))).toBe(true);
     }
 
+    // The answers and the restore outlast a reload; other answers have their own button.
+    const command = await page.locator('.command').textContent();
+    expect(command).toMatch(/--initial-cluster-token restored-/);
     await page.reload();
+    await page.getByText('The directories are complete.').waitFor(WAIT_PAGE);
+    expect(await page.locator('.command').textContent()).toBe(command);
     await tabTo(page, page.getByRole('radio', { name: /^The whole cluster/ }));
     await arrowTo(page, page.getByRole('radio', { name: /^A snapshot file/ }));
     // Until its plan is there, the button does nothing.
@@ -123,7 +115,8 @@ describe.skipIf(reason !== undefined)('the console beside a daemon', () => {
     const folder = readdirSync(scratch.file('restored/shop')).find((name) => name.startsWith('snapshot-'))!;
     const written = readFileSync(scratch.file(`restored/shop/${folder}/snapshot.db`));
     await page.getByText(createHash('sha256').update(written).digest('hex')).waitFor();
-    // A page that is loaded during a restore does not know its id.
+    // Another page does not know the id of a running restore.
+    await pressByKeyboard(page, page.getByRole('button', { name: 'Plan another restore' }));
     await page.route(/\/shop\/state\?/, async (route) => {
       const answer = await route.fetch();
       const state = (await answer.json()) as { tasks: object[] };
@@ -134,6 +127,39 @@ describe.skipIf(reason !== undefined)('the console beside a daemon', () => {
     await page.getByText(/^A restore of this cluster is running/).waitFor(WAIT_PAGE);
     // The page keeps asking: an answer under way when the test ends would be an unhandled error.
     await page.unrouteAll({ behavior: 'ignoreErrors' });
+  });
+
+  test('with --allow-writes, brings keys back with their leases into the cluster that the daemon backs up', async () => {
+    const lease = /lease (\w+) granted/.exec(await etcd.etcdctl('lease', 'grant', '7000'))![1]!;
+    await etcd.etcdctl('put', 'jobs/leased', 'runs', '--lease', lease);
+    const { header } = JSON.parse(await etcd.etcdctl('put', 'jobs/plain', 'waits', '-w', 'json')) as {
+      header: { revision: number };
+    };
+    await using writing = await startUi(
+      '--bucket',
+      scratch.file('backups'),
+      '--cluster-name',
+      'shop',
+      '--allow-writes',
+    );
+    await writing.ask('clusters/shop/tasks', { kind: 'full' });
+    await eventually(async () => (await writing.send(`clusters/shop/moments?revision=${header.revision}`)).ok, WAIT);
+    await etcd.etcdctl('lease', 'revoke', lease);
+    await etcd.etcdctl('del', 'jobs/plain');
+    const place = new URLSearchParams({ cluster: 'shop', at: `${header.revision}@1`, select: '{"prefix":"jobs/"}' });
+    const page = await writing.open(browser, `#/return?${place.toString()}`);
+    await pressByKeyboard(page, page.getByRole('button', { name: 'Bring back 2 keys', disabled: false }));
+    await page.getByText('2 keys are back').waitFor(WAIT_PAGE);
+    expect(await etcd.etcdctl('get', '--prefix', 'jobs/', '--print-value-only')).toBe('runs\nwaits\n');
+    expect(await writing.ask('clusters/shop/live/leases')).toMatchObject({ leases: [{ granted: 7000 }] });
+    // The flags are for one cluster.
+    expect(await writing.ask('clusters/gone/live')).toMatchObject({ state: 'none' });
+    const plan = await writing.ask<{ command: string[] }>(`clusters/shop/moments/${header.revision}@1/plan`, {
+      select: { prefix: 'jobs/' },
+    });
+    expect(plan).toMatchObject({ equal: 2 });
+    expect(plan.command.slice(-2)).toEqual(['--endpoints', etcd.endpoint]);
+    await page.close();
   });
 
   test('speaks Chinese, is dark, and fits a phone', async () => {
@@ -149,7 +175,6 @@ describe.skipIf(reason !== undefined)('the console beside a daemon', () => {
     await page.getByRole('link', { name: 'shop', exact: true }).tap();
     await page.getByRole('cell', { name: '有响应' }).waitFor(WAIT_PAGE);
     await checkPage(page, 'phone-cluster');
-    expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(390);
   });
 
   test('keeps what it showed when the server is gone, and says since when', async () => {

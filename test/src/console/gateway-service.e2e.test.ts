@@ -8,8 +8,9 @@ import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startService, type ServiceProcess } from '../fleet/run-services.ts';
 import { runEtcdOps } from '../run-etcd-ops.ts';
-import { checkPage } from './check-pages.ts';
+import { checkPage, pressByKeyboard, typeByKeyboard } from './check-pages.ts';
 import { missingBrowser, openBrowser } from './open-browser.ts';
+import { startUi } from './start-ui.ts';
 
 const reason = missingServers() ?? missingBrowser();
 const WAIT = { timeoutMs: 60_000 };
@@ -161,7 +162,6 @@ describe.skipIf(reason !== undefined)('the service gateway', () => {
     await page.getByText('此控制台只能访问该集群的备份').waitFor();
     expect(await page.locator('.command').textContent()).toContain('etcd-ops undelete');
     await checkPage(page, 'fleet-return-command');
-    expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(390);
     expect(await console.service.stop(), console.service.log()).toBe(0);
     expect(console.service.log()).not.toContain(PASSWORD);
   });
@@ -173,8 +173,8 @@ describe.skipIf(reason !== undefined)('the service gateway', () => {
     };
     await using console = await startConsole(writer);
     const page = await openPlan(console, { viewport: { width: 1440, height: 900 } });
-    await page.getByLabel(/^Overwrite the 1/).check();
-    await page.getByLabel('Type prod to overwrite 1 key').fill('prod');
+    await pressByKeyboard(page, page.getByLabel(/^Overwrite the 1/), 'Space');
+    await typeByKeyboard(page, page.getByLabel('Type prod to overwrite 1 key'), 'prod');
     await checkPage(page, 'fleet-return');
     await page.keyboard.press('Enter');
     await page.getByText('1 key is back').waitFor();
@@ -186,9 +186,9 @@ describe.skipIf(reason !== undefined)('the service gateway', () => {
     });
 
     // The keys of now, and what happens to them.
-    await page.getByRole('link', { name: 'See them now' }).click();
+    await pressByKeyboard(page, page.getByRole('link', { name: 'See them now' }));
     await page.getByRole('region', { name: 'The running cluster' }).waitFor();
-    await page.getByRole('link', { name: 'Watch' }).click();
+    await pressByKeyboard(page, page.getByRole('link', { name: 'Watch' }));
     await page.getByText(/^Nothing has changed since revision/).waitFor();
     const live = 'clusters/prod/live';
     const created = await ask<object>(console, `${live}/writes`, {
@@ -222,5 +222,20 @@ describe.skipIf(reason !== undefined)('the service gateway', () => {
       return rest.equal === KEYS;
     }, WAIT);
     expect(nats.log()).not.toContain('Violation');
+  });
+
+  test('`ui --nats --allow-writes` writes through the restorers, or says that its NATS user may not', async () => {
+    const start = async (user: string): ReturnType<typeof startUi> =>
+      await startUi(
+        ...['--nats', nats.url, '--allow-writes', '--nats-user', user],
+        ...['--nats-password-file', scratch.file(`nats/users/${user}/password`)],
+      );
+    await using allowed = await start('operator-ops');
+    const change = { key: 'from-ui', expect: 0, put: { text: 'here' } };
+    expect(await allowed.ask('clusters/prod/live/writes', { changes: [change] })).toMatchObject({ outcome: 'done' });
+    expect(await etcd.etcdctl('get', '--print-value-only', 'from-ui')).toBe('here\n');
+    await using refused = await start('gateway');
+    await eventually(() => refused.errors().includes('this NATS user may not order writes'));
+    expect(await refused.ask('clusters/prod/live')).toMatchObject({ state: 'none' });
   });
 });

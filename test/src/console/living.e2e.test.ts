@@ -2,7 +2,17 @@ import { createGateway, listenLocally, LivingCluster, LivingSource, LocalReads, 
 import { eventually, missingServers, startEtcd, tempDir, type TempDir, type TestEtcd } from '@etcd-ops/test-kit';
 import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { arrowTo, buildPagesTo, checkPage, hasFocus, openConsole, pressByKeyboard, tabTo } from './check-pages.ts';
+import {
+  arrowTo,
+  buildPagesTo,
+  checkPage,
+  hasFocus,
+  openConsole,
+  openInTree,
+  pressByKeyboard,
+  tabTo,
+  typeByKeyboard,
+} from './check-pages.ts';
 import { snapshotSource } from './console-gateway.ts';
 import { missingBrowser, openBrowser } from './open-browser.ts';
 import { MARKUP } from './shop-repository.ts';
@@ -69,17 +79,16 @@ describe.skipIf(reason !== undefined)('a running cluster in a browser', () => {
   const valueOf = async (key: string): Promise<string> =>
     (await etcd.etcdctl('get', '--print-value-only', key)).replace(/\n$/, '');
 
-  test('edits a value beside the old one, never over that of another writer, and undoes it', async () => {
+  test('by keyboard alone: edits a value beside the old one, never over that of another writer, and undoes it', async () => {
     const { page, complaints } = await open({ viewport: { width: 1440, height: 900 } });
-    await page.getByRole('button', { name: 'By raw key' }).click();
-    await page.getByRole('treeitem', { name: 'config/' }).click();
-    await page.getByRole('treeitem', { name: 'limits' }).click();
+    await pressByKeyboard(page, page.getByRole('button', { name: 'By raw key' }));
+    await openInTree(page, 'config/', 'limits');
     await page.getByRole('heading', { name: 'limits' }).waitFor();
     await checkPage(page, 'live-value');
 
-    await page.getByRole('button', { name: 'Edit', exact: true }).click();
+    await pressByKeyboard(page, page.getByRole('button', { name: 'Edit', exact: true }));
     const editor = page.getByRole('textbox', { name: 'Value' });
-    await editor.fill('{"requests":250,"note":"欢迎光临"}');
+    await typeByKeyboard(page, editor, '{"requests":250,"note":"欢迎光临"}');
     await page.getByRole('columnheader', { name: 'Your text' }).waitFor();
     await checkPage(page, 'live-edit');
     // Another key is opened only when the reader agrees to lose the text.
@@ -88,23 +97,23 @@ describe.skipIf(reason !== undefined)('a running cluster in a browser', () => {
       question = dialog.message();
       void dialog.dismiss();
     });
-    await page.getByRole('treeitem', { name: 'motd' }).click();
+    await openInTree(page, 'motd');
     await eventually(() => question.includes('not saved'));
     await page.getByRole('heading', { name: 'Edit limits' }).waitFor();
     await etcd.etcdctl('put', 'config/limits', '{"requests":120}');
     await page.getByText(/^Another writer changed this key at revision/).waitFor();
     await checkPage(page, 'live-foreign');
     expect(await page.getByRole('button', { name: 'Save' }).isDisabled()).toBe(true);
-    await page.getByRole('button', { name: 'Compare with my text' }).click();
-    await page.getByRole('button', { name: 'Save' }).click();
+    await pressByKeyboard(page, page.getByRole('button', { name: 'Compare with my text' }));
+    await pressByKeyboard(page, page.getByRole('button', { name: 'Save' }));
     await page.getByText('Saved config/limits').waitFor();
     expect(await valueOf('config/limits')).toBe('{"requests":250,"note":"欢迎光临"}');
     await checkPage(page, 'live-saved');
 
-    await page.getByRole('button', { name: 'Undo' }).click();
+    await pressByKeyboard(page, page.getByRole('button', { name: 'Undo' }));
     await page.getByText(/^Undone/).waitFor();
     expect(await valueOf('config/limits')).toBe('{"requests":120}');
-    await page.getByRole('button', { name: /^revision 11/ }).click();
+    await pressByKeyboard(page, page.getByRole('button', { name: /^revision 11/ }));
     await page.getByRole('button', { name: 'Edit with this value' }).waitFor();
     await checkPage(page, 'live-version');
     expect(complaints).toEqual([]);
@@ -157,13 +166,12 @@ describe.skipIf(reason !== undefined)('a running cluster in a browser', () => {
     expect(complaints).toEqual([]);
   });
 
-  test('changes between now and a backup, and keeps the open folder, the search and the key', async () => {
+  test('by keyboard alone: changes between now and a backup, and keeps the open folder, the search and the key', async () => {
     const { page, complaints } = await open({ viewport: { width: 1440, height: 900 } });
-    await page.getByRole('combobox', { name: 'Cluster' }).selectOption('kept.db');
-    await page.getByRole('link', { name: 'Keys', exact: true }).click();
-    await page.getByRole('button', { name: 'By raw key' }).click();
-    await page.getByRole('treeitem', { name: 'config/' }).click();
-    await page.getByRole('treeitem', { name: 'motd' }).click();
+    await pressByKeyboard(page, page.getByRole('combobox', { name: 'Cluster' }), 'ArrowDown');
+    await pressByKeyboard(page, page.getByRole('link', { name: 'Keys', exact: true }));
+    await pressByKeyboard(page, page.getByRole('button', { name: 'By raw key' }));
+    await openInTree(page, 'config/', 'motd');
     await page.getByRole('heading', { name: 'motd' }).waitFor();
     const [now, then] = [
       page.getByRole('button', { name: 'Now', exact: true }),
@@ -172,24 +180,29 @@ describe.skipIf(reason !== undefined)('a running cluster in a browser', () => {
     const chosen = page.getByRole('treeitem', { name: 'motd', selected: true });
     const search = page.getByRole('searchbox');
 
-    await then.click();
+    await pressByKeyboard(page, then);
     await chosen.waitFor();
     await page.getByRole('region', { name: 'Chosen moment' }).waitFor();
     await page.getByRole('heading', { name: 'motd' }).waitFor();
-    await search.fill('one');
+    await typeByKeyboard(page, search, 'one');
     await page.getByRole('button', { name: 'jobs/one' }).waitFor();
     await checkPage(page, 'switch-then');
 
-    await now.click();
+    await pressByKeyboard(page, now);
     await page.getByRole('region', { name: 'The running cluster' }).waitFor();
     expect(await search.inputValue()).toBe('one');
     await page.getByRole('button', { name: 'jobs/one' }).waitFor();
     await page.getByRole('heading', { name: 'motd' }).waitFor();
-    await search.fill('');
+    await typeByKeyboard(page, search, '');
     await chosen.waitFor();
     await checkPage(page, 'switch-now');
+    const wide = page.viewportSize()!;
+    await page.setViewportSize({ width: 390, height: 800 });
+    await checkPage(page, 'phone-switch-now');
+    await page.setViewportSize(wide);
 
-    await page.getByRole('heading', { name: 'motd' }).click();
+    // In a field, the letter would be text.
+    await tabTo(page, chosen);
     await page.keyboard.press('n');
     await page.getByRole('region', { name: 'Chosen moment' }).waitFor();
     await chosen.waitFor();
@@ -205,6 +218,10 @@ describe.skipIf(reason !== undefined)('a running cluster in a browser', () => {
     await page.goto(`${address}/#/return?${place.toString()}`);
     await page.getByText('compared with the running cluster').waitFor();
     await page.getByRole('button', { name: 'Bring back 1 key' }).waitFor();
+    await pressByKeyboard(page, page.locator('.difference').getByText('config/limits'));
+    const difference = page.getByRole('region', { name: 'config/limits' });
+    await difference.getByRole('cell', { name: 'broken' }).waitFor();
+    await difference.getByRole('cell', { name: /"requests":100/ }).waitFor();
     await pressByKeyboard(page, page.getByLabel(/^Overwrite the 1/), 'Space');
     const name = page.getByLabel('Type kept.db to overwrite 1 key');
     await tabTo(page, name);
@@ -230,14 +247,14 @@ describe.skipIf(reason !== undefined)('a running cluster in a browser', () => {
     expect(complaints.filter((text) => !text.includes('409'))).toEqual([]);
   });
 
-  test('maps what takes the space, down to a single key', async () => {
+  test('by keyboard alone: maps what takes the space, down to a single key', async () => {
     const { page, complaints } = await open({ viewport: { width: 1024, height: 800 } });
-    await page.getByRole('link', { name: 'Usage' }).click();
+    await pressByKeyboard(page, page.getByRole('link', { name: 'Usage' }));
     await page.getByRole('heading', { name: /^\d.* B in \d+ keys$/ }).waitFor();
     await checkPage(page, 'live-usage');
-    await page.getByRole('button', { name: 'Raw key' }).click();
-    await page.getByRole('link', { name: 'config/' }).press('Enter');
-    await page.getByRole('link', { name: 'limits' }).press('Enter');
+    await pressByKeyboard(page, page.getByRole('button', { name: 'Raw key' }));
+    await pressByKeyboard(page, page.getByRole('link', { name: 'config/' }));
+    await pressByKeyboard(page, page.getByRole('link', { name: 'limits' }));
     await page.getByRole('heading', { name: 'limits' }).waitFor();
     expect(complaints).toEqual([]);
   });
@@ -254,24 +271,24 @@ describe.skipIf(reason !== undefined)('a running cluster in a browser', () => {
     expect(await page.getByText('cMOkc3M=').count()).toBe(0);
     await page.getByRole('button', { name: '显示 value' }).tap();
     await page.getByText('password: cMOkc3M=').waitFor();
-    expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(390);
     expect(complaints).toEqual([]);
   });
 
-  test('shows changes as they happen, and what came during a pause', async () => {
+  test('by keyboard alone: shows changes as they happen, and what came during a pause', async () => {
     const { page, complaints } = await open({ viewport: { width: 1024, height: 800 } });
-    await page.getByRole('link', { name: 'Watch' }).click();
-    await page.getByLabel('Keys that begin with').fill('live/');
-    await page.keyboard.press('Enter');
+    await pressByKeyboard(page, page.getByRole('link', { name: 'Watch' }));
+    await typeByKeyboard(page, page.getByLabel('Keys that begin with'), 'live/');
+    // Until then, the page shows the watch of all keys.
+    await Promise.all([page.waitForRequest(/watch\?prefix=live/), page.keyboard.press('Enter')]);
     await page.getByText(/^Nothing has changed since revision/).waitFor();
     await etcd.etcdctl('put', 'live/a', MARKUP);
     await etcd.etcdctl('del', 'live/a');
     await page.getByRole('cell', { name: 'Deleted' }).waitFor();
     await page.getByRole('cell', { name: MARKUP }).waitFor();
     await checkPage(page, 'live-watch');
-    await page.getByRole('button', { name: 'Pause' }).click();
+    await pressByKeyboard(page, page.getByRole('button', { name: 'Pause' }));
     await etcd.etcdctl('put', 'live/b', 'later');
-    await page.getByRole('button', { name: 'Continue with 1 change' }).click();
+    await pressByKeyboard(page, page.getByRole('button', { name: 'Continue with 1 change' }));
     await page.getByRole('cell', { name: 'later' }).waitFor();
     expect(complaints).toEqual([]);
   });

@@ -6,7 +6,7 @@ import { accessConfigSchema, FileUsers, hashPassword, listenFor, type Grant } fr
 import { freePorts, missingServers, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { checkPage, tabTo } from './check-pages.ts';
+import { checkPage, pressByKeyboard, tabTo, typeByKeyboard } from './check-pages.ts';
 import { consoleGateway } from './console-gateway.ts';
 import { missingBrowser, openBrowser } from './open-browser.ts';
 import { shopRepository, type ShopRepository } from './shop-repository.ts';
@@ -83,17 +83,17 @@ describe.skipIf(reason !== undefined)('signing in to the console', () => {
     await page.keyboard.press('Enter');
     await page.getByRole('alert').getByText('Name or password is wrong').waitFor();
     await checkPage(page, 'sign-in-refused');
-    await page.getByLabel('Password').fill(PASSWORD);
+    await typeByKeyboard(page, page.getByLabel('Password'), PASSWORD);
     await page.keyboard.press('Enter');
-    await page.getByRole('link', { name: 'Keys', exact: true }).click();
-    await page.getByRole('searchbox').fill('lim');
+    await pressByKeyboard(page, page.getByRole('link', { name: 'Keys', exact: true }));
+    await typeByKeyboard(page, page.getByRole('searchbox'), 'lim');
 
     const other = await gateway.app.inject({
       ...{ method: 'POST', url: '/api/v1/session', payload: { user: 'ada', password: PASSWORD } },
     });
     const cookie = String(other.headers['set-cookie']).split(';')[0]!;
     await gateway.app.inject({ method: 'DELETE', url: '/api/v1/session?everywhere=true', headers: { cookie } });
-    await page.getByRole('searchbox').fill('limits');
+    await typeByKeyboard(page, page.getByRole('searchbox'), 'limits');
     const over = page.getByRole('dialog', { name: 'Your session is over' });
     await over.waitFor();
     // The reader has not looked up yet.
@@ -108,15 +108,15 @@ describe.skipIf(reason !== undefined)('signing in to the console', () => {
     await page.keyboard.press('Enter');
     await over.waitFor({ state: 'detached' });
     expect(await page.getByRole('searchbox').inputValue()).toBe('limits');
-    await page.getByRole('button', { name: 'config/limits' }).click();
+    await pressByKeyboard(page, page.getByRole('button', { name: 'config/limits' }));
     await page
       .getByText(/requests/)
       .first()
       .waitFor();
 
-    await page.getByRole('button', { name: 'Account: ada' }).click();
+    await pressByKeyboard(page, page.getByRole('button', { name: 'Account: ada' }));
     await checkPage(page, 'account');
-    await page.getByRole('button', { name: 'Sign out', exact: true }).click();
+    await pressByKeyboard(page, page.getByRole('button', { name: 'Sign out', exact: true }));
     await page.getByRole('heading', { name: 'You are signed out' }).waitFor();
     await checkPage(page, 'signed-out');
     await page.goBack();
@@ -135,7 +135,6 @@ describe.skipIf(reason !== undefined)('signing in to the console', () => {
     await page.getByRole('button', { name: 'config/limits' }).click();
     await page.getByText('您的角色只能查看名称，不能查看 value').first().waitFor();
     await checkPage(page, 'phone-values-hidden');
-    expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(390);
 
     const stranger = await open();
     await stranger.getByLabel('User').fill('new');
@@ -147,7 +146,7 @@ describe.skipIf(reason !== undefined)('signing in to the console', () => {
 
   test('at an OpenID Connect provider, whose groups give a role; a foreign answer is refused', async () => {
     const page = await open();
-    await page.getByRole('link', { name: 'Sign in with Example' }).click();
+    await pressByKeyboard(page, page.getByRole('link', { name: 'Sign in with Example' }));
     await page.getByRole('button', { name: 'Account: lin' }).waitFor();
     const session = await page.evaluate(async () => await (await fetch('/api/v1/session')).json());
     expect(session).toMatchObject({ user: 'lin', rights: ['see', 'read', 'operate', 'write'] });

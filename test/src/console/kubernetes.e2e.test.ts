@@ -1,0 +1,140 @@
+import { writeFileSync } from 'node:fs';
+import type { Timeline } from '@etcd-ops/http-api';
+import { eventually, tempDir } from '@etcd-ops/test-kit';
+import type { Browser, Page } from 'playwright-core';
+import { expect, test } from 'vitest';
+import { namespaceObjects, OVENS } from '../kubernetes/namespace-objects.ts';
+import { findApiServer, startKubernetes } from '../kubernetes/start-kubernetes.ts';
+import { startEtcdOps } from '../run-etcd-ops.ts';
+import { checkPage, openInTree, pressByKeyboard, typeByKeyboard } from './check-pages.ts';
+import { missingBrowser, openBrowser } from './open-browser.ts';
+import { MARKUP } from './shop-repository.ts';
+import { startUi, type RunningUi } from './start-ui.ts';
+
+const WAIT = { timeoutMs: 240_000 };
+const SHOP = '/api/v1/namespaces/shop';
+const CLUSTER = `payments-${'eu-central-1-'.repeat(3)}production`;
+const LONG_KEY = `${'a-very-long-name-without-a-break'.repeat(8)}${MARKUP}`;
+const DEPLOYMENT = '/registry/deployments/shop/web';
+const SCREENS = [
+  { locale: 'zh-CN', colorScheme: 'light', viewport: { width: 390, height: 800 } },
+  { locale: 'en-GB', colorScheme: 'dark', viewport: { width: 390, height: 800 } },
+  { locale: 'zh-CN', colorScheme: 'dark', viewport: { width: 1024, height: 800 } },
+  { locale: 'en-GB', colorScheme: 'light', viewport: { width: 1600, height: 900 } },
+] as const;
+
+test('a namespace of a living Kubernetes comes back by keyboard, and every page fits three widths', async (context) => {
+  if (findApiServer() === undefined) context.skip('no kube-apiserver: ETCD_OPS_BUILD_KUBERNETES=1 bin/test builds it');
+  if (missingBrowser() !== undefined) context.skip(missingBrowser());
+  await using scratch = tempDir();
+  await using kubernetes = await startKubernetes();
+  const { call, etcd } = kubernetes;
+  const store = { provider: 'Local', bucket: scratch.file('bak') };
+  const clusters = [{ name: CLUSTER, endpoints: [etcd.endpoint], store, labels: { team: 'payments'.repeat(6) } }];
+  writeFileSync(scratch.file('clusters.yaml'), JSON.stringify({ clusters }));
+  await using daemon = startEtcdOps('up', '--config', scratch.file('clusters.yaml'), '--restore-root', scratch.path);
+  await eventually(() => daemon.errors().includes('A full snapshot was stored'), WAIT);
+  await using ui = await startUi('--bucket', store.bucket, '--allow-writes');
+  const stored = async (): Promise<string> => {
+    const { header } = JSON.parse(await etcd.etcdctl('put', LONG_KEY, LONG_KEY, '-w', 'json')) as {
+      header: { revision: number };
+    };
+    await ui.ask(`clusters/${CLUSTER}/tasks`, { kind: 'delta' });
+    const newest = async (): Promise<number> =>
+      (await ui.ask<Timeline>(`clusters/${CLUSTER}/timeline`)).newest!.revision;
+    await eventually(async () => (await newest()) >= header.revision, WAIT);
+    return `${header.revision}@1`;
+  };
+  await call('POST', OVENS.collection, OVENS.object);
+  await call('POST', '/api/v1/namespaces', { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } });
+  // A new kind is served a moment after its definition.
+  for (const { collection, object } of namespaceObjects('shop'))
+    await eventually(() => call('POST', collection, object), WAIT);
+  const at = await stored();
+  const before = await call('GET', `${SHOP}/configmaps/web`);
+  await call('DELETE', SHOP);
+  await eventually(async () => (await etcd.etcdctl('get', '--keys-only', '/registry/namespaces/shop')) === '', WAIT);
+  await stored();
+
+  await using browser = await openBrowser();
+  const page = await ui.open(browser, `#/timeline?cluster=${CLUSTER}&at=${at}`, SCREENS[3]);
+  await page.getByRole('button', { name: /keys deleted.*namespace shop/ }).waitFor();
+  await pressByKeyboard(page, page.getByRole('link', { name: /^See the keys at/ }));
+  await openInTree(page, /^shop/);
+  await pressByKeyboard(page, page.getByRole('link', { name: 'Bring back all of shop…' }));
+  await pressByKeyboard(page, page.getByRole('button', { name: /^Bring back \d+ keys$/, disabled: false }));
+  await page.getByText(/^\d+ keys are back$/).waitFor();
+  await checkPage(page, 'kubernetes-brought-back');
+  expect(await call('GET', `${SHOP}/configmaps/web`)).toMatchObject({
+    data: before['data'],
+    metadata: { uid: before.metadata.uid },
+  });
+  await pressByKeyboard(page, page.getByRole('link', { name: 'See them now' }));
+  await typeByKeyboard(page, page.getByRole('searchbox'), DEPLOYMENT);
+  await pressByKeyboard(page, page.getByRole('button', { name: DEPLOYMENT, exact: true }));
+  await page.getByText('image: example.invalid/web:1').waitFor();
+  await page.getByText(/kubectl edit deployments\S*web -n shop/).waitFor();
+  expect(await page.getByRole('button', { name: 'Edit', exact: true, disabled: false }).count()).toBe(0);
+  await page.close();
+  await checkEveryPage(browser, ui, at);
+  await checkLostServer(browser, ui, at);
+}, 600_000);
+
+/** Name, page, address, and an element that the complete page has. */
+function pagesAt(at: string): [string, string, Record<string, string>, string][] {
+  return [
+    ['fleet', 'fleet', {}, '.board-row'],
+    ['timeline', 'timeline', { at }, '.cursor'],
+    ['then', 'keys', { at, key: DEPLOYMENT }, '.value-tools'],
+    ['now', 'keys', { key: LONG_KEY }, '.value-tools'],
+    ['return', 'return', { at, select: '{"prefix":""}' }, '.difference'],
+    ['usage', 'usage', {}, 'tbody tr'],
+    ['watch', 'watch', { prefix: LONG_KEY }, 'p.soft'],
+    ['leases', 'leases', {}, 'tbody tr'],
+    ['users', 'users', {}, 'form'],
+    ['members', 'members', {}, 'tbody tr'],
+    ['restore', 'restore', { at }, '.command'],
+  ];
+}
+
+async function goTo(page: Page, path: string, words: Record<string, string>): Promise<void> {
+  const place = `#/${path}?${new URLSearchParams({ cluster: CLUSTER, ...words }).toString()}`;
+  await page.goto(new URL(place, page.url()).href);
+}
+
+async function checkEveryPage(browser: Browser, ui: RunningUi, at: string): Promise<void> {
+  for (const screen of SCREENS) {
+    const page = await ui.open(browser, '', screen);
+    for (const [name, path, words, complete] of pagesAt(at)) {
+      await goTo(page, path, words);
+      // Each page must come back from its address alone.
+      await page.reload();
+      await page.locator(`main ${complete}`).first().waitFor();
+      await checkPage(page, `kubernetes-${name}-${screen.viewport.width}-${screen.locale}`);
+    }
+    await page.close();
+  }
+}
+
+/** Each page is opened when the server is gone. It says so, and is complete once the server is back and the reader has pressed its buttons. */
+async function checkLostServer(browser: Browser, ui: RunningUi, at: string): Promise<void> {
+  for (const [name, path, words, complete] of pagesAt(at)) {
+    const first = name === 'members' ? 'leases' : 'members';
+    const page = await ui.open(browser, `#/${first}?cluster=${CLUSTER}`);
+    await page.locator('main tbody tr').first().waitFor();
+    await page.context().setOffline(true);
+    await goTo(page, path, words);
+    await page
+      .getByText(/does not answer|No answer since|connection/i)
+      .first()
+      .waitFor();
+    await checkPage(page, `kubernetes-lost-${name}`);
+    await page.context().setOffline(false);
+    const again = page.getByRole('button', { name: /^Try (?:again|now)$/ });
+    await eventually(async () => {
+      if ((await again.count()) > 0) await again.first().press('Enter', { timeout: 1_000 });
+      expect(await page.locator(`main ${complete}`).count(), name).toBeGreaterThan(0);
+    });
+    await page.close();
+  }
+}
