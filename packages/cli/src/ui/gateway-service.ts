@@ -1,3 +1,4 @@
+import { setFlagsFromString } from 'node:v8';
 import { consolePages } from '@etcd-ops/console';
 import {
   createGateway,
@@ -27,6 +28,8 @@ import { openSignIn } from './open-sign-in.ts';
 
 /** `etcd-ops service gateway`: serves the console of a fleet to people who sign in. Never returns. */
 export async function runGateway(): Promise<never> {
+  // By default V8 lets the heap double between two collections, which lists of a thousand clusters do within seconds: 20 MB more.
+  setFlagsFromString('--heap-growing-percent=25');
   return await runMain({
     ...{ name: 'gateway', settings: gatewaySettings, create: createGatewayService },
     // Its user sees clusters only through restorers.

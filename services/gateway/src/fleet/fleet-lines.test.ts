@@ -34,3 +34,18 @@ test('answers the last listing while it reads the next one, but no old one', asy
   asked.at(-1)!.reject(new Error('no restorer'));
   await expect(late).rejects.toMatchObject({ code: 'BUS_UNREACHABLE' });
 });
+
+test('reads a thousand clusters less often than a few', async () => {
+  const schedules = { full: '@daily', timezone: 'UTC', deltaPeriodMs: 0, gcPeriodMs: 1 };
+  const line = { cluster: 'prod', last: {}, schedules, failures: [] };
+  const text = JSON.stringify({ at: '2026-12-20T03:00:00Z', total: 1_000, clusters: Array(1_000).fill(line) });
+  const request = vi.fn(async () => ({ string: () => text }));
+  const lines = new FleetLines({ nc: { request } } as unknown as Bus);
+  const asked: number[] = [];
+  for (const pauseMs of [0, 3_000, 2_000]) {
+    vi.advanceTimersByTime(pauseMs);
+    await lines.read();
+    asked.push(request.mock.calls.length);
+  }
+  expect(asked).toEqual([1, 1, 2]);
+});

@@ -2,6 +2,9 @@ import { callApi, fleetAnswerSchema, type Bus, type FleetAnswer, type FleetLine 
 
 /** A listing of this age is read again. All readers of one gateway share it. */
 const FRESH_MS = 2_000;
+/** A large one stays longer: a thousand clusters cost a restorer 0.4 s, and leave megabytes of garbage here. Pages ask every 5 s. */
+const FRESH_MS_EACH = 4;
+const FRESH_MS_MAX = 5_000;
 /** Until this age it is still answered, at once, while the next one is read: for a thousand clusters that takes a second on a busy machine. */
 const USABLE_MS = 10_000;
 
@@ -28,7 +31,8 @@ export class FleetLines {
   /** @throws EtcdOpsError BUS_UNREACHABLE when no restorer answers. */
   async read(): Promise<FleetLinesAnswer> {
     const ageMs = this.#known === undefined ? Infinity : performance.now() - this.#known.readMs;
-    if (ageMs <= FRESH_MS) return this.#known!.answer;
+    const sizeMs = Math.min((this.#known?.answer.clusters.length ?? 0) * FRESH_MS_EACH, FRESH_MS_MAX);
+    if (ageMs <= Math.max(FRESH_MS, sizeMs)) return this.#known!.answer;
     this.#next ??= this.#readNext();
     if (ageMs > USABLE_MS) return (await this.#next).answer;
     // Until then, a failure only means that the listing grows old.
