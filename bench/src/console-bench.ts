@@ -1,27 +1,29 @@
 /**
  * Measures the console of a fleet: memory of the gateway with many readers, and the time to the complete list of clusters.
  *
- *     node bench/src/console-bench.ts [--clusters 1000] [--readers 50] [--seconds 60] [--opens 5] [--live]
+ *     node bench/src/console-bench.ts [--clusters 1000] [--readers 50] [--seconds 15] [--runs 5] [--live]
  *
  * Runs `bin/etcd-ops service gateway` as users do, with a restorer and NATS beside it. Each reader does what an open page does: the list of
  * clusters every 5 s, and keys of a moment. `--live` runs `etcd-ops ui` instead, where each reader also follows the changes of a running
- * etcd. Where Debian's Chromium is installed, it opens the list in new browsers while the readers go on. Needs Linux.
+ * etcd. Where Debian's Chromium is installed, it opens the list in new browsers, before the readers begin and beside them. Needs Linux.
  *
  * To profile the gateway, set ETCD_OPS_BENCH_NODE_OPTIONS, for example to `--cpu-prof --cpu-prof-dir=/tmp/prof`. Appends to
  * bench/results/console-<date>.txt.
  */
-import { appendFile, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { connectBus, ensureConsoleTopology, ensureTopology } from '@etcd-ops/bus';
-import { BusUsers, hashPassword } from '@etcd-ops/gateway';
+import { BusUsers, FleetLines, hashPassword } from '@etcd-ops/gateway';
 import { freePorts, spawnGuarded, startEtcd, tempDir, type GuardedProcess } from '@etcd-ops/local-servers';
 import { missingBrowser, openBrowser } from '@etcd-ops/test';
 import { makeData } from './engine-data.ts';
 import { PageReader, type Timing } from './console/page-reader.ts';
+import { describeLoads, describeTimes } from './console/page-load.ts';
 import { RecordedFleet } from './console/recorded-fleet.ts';
+import { say, TODAY } from './console/report.ts';
 import { ScaleNats } from './scale/nats.ts';
 import { cpuSecondsOf, forgetPeak, memoryOf, until } from './scale/process-facts.ts';
 import { median } from './timed-run.ts';
@@ -30,9 +32,9 @@ const { values } = parseArgs({
   options: {
     clusters: { type: 'string', default: '1000' },
     readers: { type: 'string', default: '50' },
-    seconds: { type: 'string', default: '60' },
-    /** Number of times that a new browser opens the list. */
-    opens: { type: 'string', default: '5' },
+    /** Of each run. */
+    seconds: { type: 'string', default: '15' },
+    runs: { type: 'string', default: '5' },
     live: { type: 'boolean', default: false },
   },
 });
@@ -43,11 +45,11 @@ const SHAPE = { name: 'console', fullRows: 30_000, valueBytes: 1_000, keys: 10_0
 const NO_DELTAS = { deltas: 0, deltaRows: 0, deltaValueBytes: 0 };
 const WRITE_PAUSE_MS = 50;
 const IDLE_MS = 15_000;
+/** Restorers keep a listing for 2 s. */
+const LISTING_PAUSE_MS = 2_200;
 
 const stop = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => stop.abort());
-const date = new Date().toISOString().slice(0, 10);
-const out = join(import.meta.dirname, '..', 'results', `console-${date}.txt`);
 
 await using opened = new AsyncDisposableStack();
 const dir = opened.use(tempDir('etcd-ops-console-'));
@@ -76,7 +78,7 @@ await untilAnswered(`http://127.0.0.1:${restorerPort}/readyz`, restorer);
 const { process: gateway } = opened.use(await startGateway());
 await untilAnswered(`${address}/api/v1/session`, gateway);
 await say(
-  `${date}: ${values.clusters} clusters, ${values.readers} readers${values.live ? ' that also follow changes' : ''}`,
+  `${TODAY}: ${values.clusters} clusters, ${values.readers} readers${values.live ? ' that also follow changes' : ''}`,
 );
 await say(`  started        | ${memory()}`);
 const idle = cpuMeter();
@@ -90,15 +92,16 @@ const readers = users.map(
 for (const reader of readers) await reader.signIn();
 await readers[0]!.openMoment();
 await say(`  signed in      | ${memory()}`);
-forgetPeak(gateway.pid);
+await measurePage('list, alone');
+await measureListing();
 const busy = cpuMeter();
 const reading = Promise.all(readers.map(async (reader) => await reader.read()));
 const following = values.live ? Promise.all(readers.map(async (reader) => await reader.follow())) : undefined;
-await Promise.race([reading, delay(Number(values.seconds) * 1_000, undefined, { signal: stop.signal })]);
+await measurePeaks(reading);
 await say(`  while read     | ${memory()}; ${busy()}; load ${loadavg()[0]!.toFixed(1)}`);
 for (const line of describeTimings(readers.flatMap(({ timings }) => timings))) await say(line);
 if (values.live) await say(`  events sent    | ${readers.reduce((sum, { events }) => sum + events, 0)}`);
-await measurePage();
+await measurePage('list, beside');
 await say(`  after          | ${memory()}`);
 stop.abort();
 await Promise.all([reading, following]);
@@ -184,40 +187,34 @@ function describeTimings(timings: readonly Timing[]): string[] {
   });
 }
 
-/** Opens the list of clusters in new browsers, without a cache, and waits for its rows. The processor time is that of the browser's page. */
-async function measurePage(): Promise<void> {
-  if (Number(values.opens) === 0) return;
+/** Opens the list of clusters in new browsers, and waits for its rows. */
+async function measurePage(what: string): Promise<void> {
   const reason = missingBrowser();
-  if (reason !== undefined) return await say(`  complete page  | not measured: ${reason}`);
+  if (reason !== undefined) return await say(`  ${what.padEnd(14)} | not measured: ${reason}`);
   await using browser = await openBrowser();
-  const times: number[] = [];
-  const cpuTimes: number[] = [];
-  for (let open = 0; open < Number(values.opens); open++) {
-    const context = await browser.newContext({ locale: 'en-GB' });
-    const [name, value] = readers[open % readers.length]!.cookie.split('=') as [string, string];
-    await context.addCookies([{ name, value, url: address }]);
-    const page = await context.newPage();
-    const devtools = await context.newCDPSession(page);
-    await devtools.send('Performance.enable');
-    const cpuNow = async (): Promise<number> => {
-      const { metrics } = await devtools.send('Performance.getMetrics');
-      return metrics.find((metric) => metric.name === 'ProcessTime')?.value ?? NaN;
-    };
-    const cpuBefore = await cpuNow();
-    const openedMs = performance.now();
-    await page.goto(address, { waitUntil: 'commit' });
-    await page.getByRole('row').nth(5).waitFor();
-    times.push(performance.now() - openedMs);
-    cpuTimes.push((await cpuNow()) - cpuBefore);
-    await context.close();
-  }
-  const shown = times.map((ms) => (ms / 1_000).toFixed(2)).join(' ');
-  await say(
-    `  complete page  | median ${(median(times) / 1_000).toFixed(2)} s (${shown}), processor ${median(cpuTimes).toFixed(2)} s; load ${loadavg()[0]!.toFixed(1)}`,
-  );
+  const list = { url: address, cookie: readers[0]!.cookie, usable: '.board-row' };
+  await say(`  ${what.padEnd(14)} | ${await describeLoads(browser, list, Number(values.runs))}`);
 }
 
-async function say(line: string): Promise<void> {
-  process.stdout.write(`${line}\n`);
-  await appendFile(out, `${line}\n`);
+/** The first reader of `ui` after a pause also waits for this: all states are read from NATS again. */
+async function measureListing(): Promise<void> {
+  const times: number[] = [];
+  for (let run = 0; run < Number(values.runs); run++) {
+    await delay(LISTING_PAUSE_MS, undefined, { signal: stop.signal });
+    const beganMs = performance.now();
+    await new FleetLines(bus).read();
+    times.push(performance.now() - beganMs);
+  }
+  await say(`  states anew    | ${describeTimes(times)}`);
+}
+
+/** Measures the peak of the gateway's memory in several periods, one after the other. */
+async function measurePeaks(reading: Promise<unknown>): Promise<void> {
+  const peaks: number[] = [];
+  for (let run = 0; run < Number(values.runs); run++) {
+    forgetPeak(gateway.pid);
+    await Promise.race([reading, delay(Number(values.seconds) * 1_000, undefined, { signal: stop.signal })]);
+    peaks.push(memoryOf(gateway.pid).peakMb);
+  }
+  await say(`  peak RSS       | median ${median(peaks).toFixed(0)} MB (${peaks.map((mb) => mb.toFixed(0)).join(' ')})`);
 }

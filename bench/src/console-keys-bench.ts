@@ -1,0 +1,118 @@
+/**
+ * Measures `etcd-ops ui` over a chain of more than 1 GB: the first load, and pages of keys of a moment that is open.
+ *
+ *     node bench/src/console-keys-bench.ts [--keys 1000000] [--runs 5]
+ *
+ * Every run reads another moment, compared with the newest one as the page does, so no answer comes from a cache. Needs Debian's Chromium.
+ * Appends to bench/results/console-<date>.txt.
+ */
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { spawnGuarded, tempDir } from '@etcd-ops/local-servers';
+import { openBrowser } from '@etcd-ops/test';
+import { describeLoads, describeTimes, loadPage, untilDrawn, type Page } from './console/page-load.ts';
+import { say, TODAY } from './console/report.ts';
+import { makeData } from './engine-data.ts';
+import { until } from './scale/process-facts.ts';
+
+const { values } = parseArgs({
+  options: { keys: { type: 'string', default: '1000000' }, runs: { type: 'string', default: '5' } },
+});
+const [keys, runs] = [Number(values.keys), Number(values.runs)];
+const PROGRAM = join(import.meta.dirname, '..', '..', 'bin', 'etcd-ops');
+const FOLDER = '/registry/bench/';
+const SHAPE = { name: 'keys', keys, fullRows: 1_000_000, valueBytes: 1_000 };
+const DELTAS = { deltas: 10, deltaRows: 50_000, deltaValueBytes: 1_000 };
+/** Between the moments of two runs, and between the first one and the newest state. */
+const STEP_REVISIONS = 5_000;
+const WAIT_MS = 120_000;
+
+await using opened = new AsyncDisposableStack();
+const dir = opened.use(tempDir('etcd-ops-console-'));
+const { bucket, cluster, revision, fullBytes, deltaBytes } = await makeData(dir.path, { ...SHAPE, ...DELTAS });
+const flags = ['--bucket', bucket, '--cluster-name', cluster, '--cache-dir', dir.file('cache')];
+const ui = await spawnGuarded(PROGRAM, ['ui', ...flags], { env: process.env });
+opened.defer(async () => await ui.stop(10_000));
+await until(() => ui.log().includes('?link='), { timeoutMs: WAIT_MS, message: () => ui.log() });
+const link = new URL(/http:\S+/.exec(ui.log())![0]);
+const cookie = (await fetch(link, { redirect: 'manual' })).headers.get('set-cookie')!.split(';')[0]!;
+const browser = opened.use(await openBrowser());
+const newest = `${revision}@1`;
+let moments = 0;
+
+await say(`${TODAY}: ${keys} keys in a chain of ${((fullBytes + deltaBytes) / 1e9).toFixed(2)} GB`);
+await say(
+  `  timeline page  | ${await describeLoads(browser, { url: link.origin, cookie, usable: '[role=slider]' }, runs)}`,
+);
+await say(`  opening        | ${(await timed(async () => await open(newest))).toFixed(0)} ms`);
+const nodeOf = (key: string): string => Buffer.from(key).toString('base64url');
+const middle = `${FOLDER}${String(Math.floor(keys / 2)).padStart(9, '0')}`;
+const counts = 'if-quick';
+await measure('top, by key', 'tree', { by: 'key', counts });
+await measure('top, by object', 'tree', { by: 'object', counts });
+await measure('its counts', 'tree', { by: 'key' });
+await measure('first page', 'tree', { node: nodeOf(FOLDER), counts });
+await measure('middle page', 'tree', { node: nodeOf(FOLDER), after: nodeOf(middle), counts });
+await measure('value', 'value', { key: middle });
+await measureTree();
+
+async function ask(moment: string, path: string): Promise<{ state?: string }> {
+  const answer = await fetch(`${link.origin}/api/v1/clusters/${cluster}/moments/${moment}/${path}`, {
+    headers: { cookie },
+  });
+  if (!answer.ok) throw new Error(await answer.text());
+  return (await answer.json()) as { state?: string };
+}
+
+async function open(moment: string): Promise<void> {
+  const isOpen = async (): Promise<boolean> => (await ask(moment, '')).state === 'open';
+  await until(isOpen, { timeoutMs: WAIT_MS, message: () => `${moment} did not open` });
+}
+
+/** Opens a moment that no run has read yet. */
+async function nextMoment(run: number): Promise<string> {
+  const moment = `${revision - (run + 1) * STEP_REVISIONS - moments++}@1`;
+  await open(moment);
+  return moment;
+}
+
+async function measure(what: string, route: string, query: Record<string, string>): Promise<void> {
+  const path = `${route}?${new URLSearchParams({ ...query, since: newest }).toString()}`;
+  const times: number[] = [];
+  for (let run = 0; run < runs; run++) {
+    const moment = await nextMoment(run);
+    times.push(await timed(async () => await ask(moment, path)));
+  }
+  await say(`  ${what.padEnd(14)} | ${describeTimes(times)}`);
+}
+
+/** From the key that opens the folder of all keys until its rows are drawn. The server is still counting the folders above it. */
+async function measureTree(): Promise<void> {
+  const times: number[] = [];
+  for (let run = 0; run < runs; run++) {
+    const url = `${link.origin}/#/keys?cluster=${cluster}&at=${await nextMoment(run)}`;
+    await using load = await loadPage(browser, { url, cookie, usable: '[role=treeitem]' });
+    const { page } = load;
+    await page.getByRole('button', { name: 'By raw key' }).click();
+    await page.getByRole('treeitem', { name: '/registry/' }).click();
+    await page.getByRole('treeitem', { name: 'bench/' }).focus();
+    const openFolder = async (): Promise<void> => {
+      await page.keyboard.press('Enter');
+      await untilDrawn(page, '[role=treeitem][aria-level="3"]');
+    };
+    times.push(await timed(openFolder));
+    await untilCounted(page);
+  }
+  await say(`  page, drawn    | ${describeTimes(times)}`);
+}
+
+/** The counts of one run must not slow the next one down. */
+async function untilCounted(page: Page): Promise<void> {
+  await page.getByText('counting').first().waitFor({ state: 'detached', timeout: WAIT_MS });
+}
+
+async function timed(work: () => Promise<unknown>): Promise<number> {
+  const beganMs = performance.now();
+  await work();
+  return performance.now() - beganMs;
+}
