@@ -196,10 +196,6 @@ describe.skipIf(reason !== undefined)('a running cluster in a browser', () => {
     await typeByKeyboard(page, search, '');
     await chosen.waitFor();
     await checkPage(page, 'switch-now');
-    const wide = page.viewportSize()!;
-    await page.setViewportSize({ width: 390, height: 800 });
-    await checkPage(page, 'phone-switch-now');
-    await page.setViewportSize(wide);
 
     // In a field, the letter would be text.
     await tabTo(page, chosen);

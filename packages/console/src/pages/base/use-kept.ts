@@ -1,4 +1,5 @@
 import { useEffect, useState, type Dispatch, type SetStateAction } from 'react';
+import { parsePlace } from './place.ts';
 
 /**
  * State that stays with the entry of the browser's history: it survives a reload and the back button, and a link begins without it. The
@@ -10,13 +11,15 @@ export function useKept<Value>(
   initial: Value,
   revive: (kept: Value) => Value = (kept) => kept,
 ): [Value, Dispatch<SetStateAction<Value>>] {
+  // A page may be drawn once more when the address already names another cluster, which must not get its state.
+  const [own] = useState(() => `${parsePlace(location.hash).cluster}/${name}`);
   const [value, setValue] = useState(() => {
-    const kept = keptState()[name];
+    const kept = keptState()[own];
     return kept === undefined ? initial : revive(JSON.parse(kept) as Value);
   });
   const text = JSON.stringify(value);
   const { hash } = location;
-  useEffect(() => history.replaceState({ ...keptState(), [name]: text }, ''), [name, text, hash]);
+  useEffect(() => history.replaceState({ ...keptState(), [own]: text }, ''), [own, text, hash]);
   return [value, setValue];
 }
 
