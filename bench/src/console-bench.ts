@@ -97,7 +97,7 @@ await measureListing();
 const busy = cpuMeter();
 const reading = Promise.all(readers.map(async (reader) => await reader.read()));
 const following = values.live ? Promise.all(readers.map(async (reader) => await reader.follow())) : undefined;
-await measurePeaks(reading);
+await measurePeaks();
 await say(`  while read     | ${memory()}; ${busy()}; load ${loadavg()[0]!.toFixed(1)}`);
 for (const line of describeTimings(readers.flatMap(({ timings }) => timings))) await say(line);
 if (values.live) await say(`  events sent    | ${readers.reduce((sum, { events }) => sum + events, 0)}`);
@@ -209,7 +209,7 @@ async function measureListing(): Promise<void> {
 }
 
 /** Measures the peak of the gateway's memory in several periods, one after the other. */
-async function measurePeaks(reading: Promise<unknown>): Promise<void> {
+async function measurePeaks(): Promise<void> {
   const peaks: number[] = [];
   for (let run = 0; run < Number(values.runs); run++) {
     forgetPeak(gateway.pid);

@@ -201,8 +201,9 @@ describe.skipIf(reason !== undefined)('the console in a browser', () => {
     const counted = Promise.withResolvers<void>();
     await page.route(/\/tree\?/, async (route) => {
       const json = (await (await route.fetch()).json()) as TreePage;
-      if (!route.request().url().includes('counts=if-quick'))
+      if (!route.request().url().includes('counts=if-quick')) {
         return await counted.promise.then(() => route.fulfill({ json }));
+      }
       const items = json.items.map((item) => ({ ...item, keys: 0, gone: 0, changed: 0, added: 0 }));
       return await route.fulfill({ json: { items, isUncounted: true } });
     });

@@ -48,8 +48,9 @@ test('a namespace of a living Kubernetes comes back by keyboard, and every page 
   await call('POST', OVENS.collection, OVENS.object);
   await call('POST', '/api/v1/namespaces', { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } });
   // A new kind is served a moment after its definition.
-  for (const { collection, object } of namespaceObjects('shop'))
+  for (const { collection, object } of namespaceObjects('shop')) {
     await eventually(() => call('POST', collection, object), WAIT);
+  }
   const at = await stored();
   const before = await call('GET', `${SHOP}/configmaps/web`);
   await call('DELETE', SHOP);

@@ -19,8 +19,9 @@ export class MomentTrees {
     const { counts, ...wanted } = query;
     const { by, node, separator, limit } = wanted;
     const after = wanted.after === undefined ? undefined : Buffer.from(wanted.after, 'base64url');
-    if (by === 'object')
+    if (by === 'object') {
       return await this.#objects(name, moments, { node, limit, after, isQuick: counts === 'if-quick' });
+    }
     const prefix = Buffer.from(node, 'base64url');
     const read: ReadPage = async (then, now) => await keyTree(then, { now, limit, after, separator, prefix });
     const question = JSON.stringify([name, node, separator, limit, wanted.after]);

@@ -51,8 +51,9 @@ export class ReturnSummary {
   }
 
   #addDifferent(one: Pick<Step, 'key' | 'object'>): void {
-    if (this.#different.length < DIFFERENT_MAX)
+    if (this.#different.length < DIFFERENT_MAX) {
       this.#different.push({ key: keyText(one.key), name: this.#nameOf(one) });
+    }
   }
 
   #nameOf({ key, object }: Pick<Step, 'key' | 'object'>): string {

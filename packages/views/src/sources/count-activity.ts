@@ -124,8 +124,8 @@ function addCount(counts: Map<string, number>, name: string, count: number): voi
 
 /** Returns the namespace that most of the deleted keys belonged to, if there is one. */
 export function mainNamespace(deletes: ReadonlyMap<string, number>): string | undefined {
-  const least = deletes.values().reduce((sum, count) => sum + count, 0) * NAMESPACE_SHARE_MIN;
-  return deletes.entries().find(([namespace, count]) => namespace !== '' && count >= least)?.[0];
+  const least = [...deletes.values()].reduce((sum, count) => sum + count, 0) * NAMESPACE_SHARE_MIN;
+  return [...deletes].find(([namespace, count]) => namespace !== '' && count >= least)?.[0];
 }
 
 function commonLength(left: Buffer, right: Buffer): number {

@@ -38,8 +38,12 @@ test('answers the last listing while it reads the next one, but no old one', asy
 test('reads a thousand clusters less often than a few', async () => {
   const schedules = { full: '@daily', timezone: 'UTC', deltaPeriodMs: 0, gcPeriodMs: 1 };
   const line = { cluster: 'prod', last: {}, schedules, failures: [] };
-  const text = JSON.stringify({ at: '2026-12-20T03:00:00Z', total: 1_000, clusters: Array(1_000).fill(line) });
-  const request = vi.fn(async () => ({ string: () => text }));
+  const text = JSON.stringify({
+    at: '2026-12-20T03:00:00Z',
+    total: 1_000,
+    clusters: Array.from({ length: 1_000 }, () => line),
+  });
+  const request = vi.fn<() => Promise<object>>(async () => ({ string: () => text }));
   const lines = new FleetLines({ nc: { request } } as unknown as Bus);
   const asked: number[] = [];
   for (const pauseMs of [0, 3_000, 2_000]) {

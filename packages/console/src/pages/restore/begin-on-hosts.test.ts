@@ -12,8 +12,9 @@ test('a member that is refused does not stop the others, and gets the same data 
   const answer = (route: string, body: object): object => {
     asked.push([route, body]);
     // Each plan is made later than the one before it, and continues at a higher revision.
-    if (route === 'host-restore-plan')
+    if (route === 'host-restore-plan') {
       return { revision: 70, timeline: 2, continuesAt: 1000 * asked.length, token: `t${asked.length}` };
+    }
     const { host } = body as { host: { member: string } };
     if (host.member === 'b' && !isServed) throw refusal;
     return { id: `id-${host.member}` };
