@@ -1,6 +1,7 @@
-import { prefixRange } from '@etcd-ops/core';
+import { prefixRange, systemClock } from '@etcd-ops/core';
 import type { EtcdKeys, FoundKey } from '@etcd-ops/etcd-client';
 import type { KeyMapping } from './key-mapping.ts';
+import { FOREGROUND_SHARE, paced } from './paced-pages.ts';
 import { LIMITS_DEFAULT, sizeOf, type TransactionLimits } from './plan-transaction.ts';
 import type { ReadableState } from './source-state.ts';
 
@@ -26,6 +27,7 @@ export interface CompareOptions {
   /** Compares with the target at this revision; default: as it is now, page by page. */
   targetRevision?: number | undefined;
   onKey?: (() => void) | undefined;
+  signal: AbortSignal;
 }
 
 /** Reads both sides in parallel, in key order, and yields the differences. */
@@ -119,8 +121,10 @@ async function* targetPages({
   keys,
   mapping,
   targetRevision = 0,
+  signal,
 }: CompareOptions): AsyncGenerator<FoundKey[], void, undefined> {
-  for await (const page of keys.scan(mapping.toPrefix, { revision: targetRevision })) {
+  const pages = keys.scan(mapping.toPrefix, { revision: targetRevision });
+  for await (const page of paced(pages, { share: FOREGROUND_SHARE, clock: systemClock, signal })) {
     yield page.filter(({ key }) => mapping.contains(key));
   }
 }

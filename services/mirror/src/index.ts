@@ -9,6 +9,7 @@ export { readLeaseRecords, type LeaseRecord } from './lease-records.ts';
 export { LivingSource } from './living-source.ts';
 export { createMirrorMetrics, type MirrorMetrics } from './metrics.ts';
 export { Mirror, type MirrorOptions } from './mirror.ts';
+export { BACKGROUND_SHARE, FOREGROUND_SHARE } from './paced-pages.ts';
 export { RepositorySource } from './repository-source.ts';
 export { keysForMirror } from './restored-target.ts';
 export { MirrorTarget } from './target.ts';

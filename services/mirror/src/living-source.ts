@@ -3,6 +3,7 @@ import type { EtcdKeys, FoundKey, Watch, WatchEnd } from '@etcd-ops/etcd-client'
 import type { Checkpoint } from './checkpoint.ts';
 import { watchedRange, type KeyMapping } from './key-mapping.ts';
 import type { ChangeFeed, FeedOptions } from './live-follower.ts';
+import { FOREGROUND_SHARE, paced } from './paced-pages.ts';
 import type { SourceState } from './source-state.ts';
 import { WatchedRevisions } from './watched-revisions.ts';
 
@@ -62,16 +63,10 @@ export class LivingSource implements ChangeFeed {
     return { clusterId: clusterId.toString(16), revision };
   }
 
-  /** Reads page by page, and at most half of the time, so that other clients notice little of it. */
   async *#range(revision: number, signal: AbortSignal): AsyncGenerator<FoundKey, void, undefined> {
-    let askedMs = performance.now();
-    for await (const page of this.#keys.scan(this.#options.mapping.prefix, { revision })) {
-      const answeredMs = performance.now();
-      yield* page;
-      const restMs = answeredMs - askedMs - (performance.now() - answeredMs);
-      if (restMs > 1) await this.#options.clock.sleep(restMs, signal);
-      askedMs = performance.now();
-    }
+    const { mapping, clock } = this.#options;
+    const pages = this.#keys.scan(mapping.prefix, { revision });
+    for await (const page of paced(pages, { share: FOREGROUND_SHARE, clock, signal })) yield* page;
   }
 
   /**

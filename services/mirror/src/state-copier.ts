@@ -71,7 +71,7 @@ export class StateCopier {
     else if (hasOther) await this.#renewTtls(opened);
     await leases.forgetExpired();
     const isSameLease = (source: bigint, there: bigint): boolean => leases.isSame(source, there);
-    const differences = comparePages({ moment: opened, keys, mapping, isSameLease });
+    const differences = comparePages({ moment: opened, keys, mapping, isSameLease, signal });
     const written = await writeDifferences(differences, {
       limits: this.#limits,
       write: async (batch) => await this.#write(batch, opened),

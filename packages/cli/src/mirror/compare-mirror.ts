@@ -70,7 +70,8 @@ export async function compareMirror(
   const found: { key: string; difference: string }[] = [];
   let compared = 0;
   const onKey = (): void => void compared++;
-  for await (const { key, kind } of compareSides({ moment, keys, mapping, isSameLease, targetRevision, onKey })) {
+  const sides = { moment, keys, mapping, isSameLease, targetRevision, onKey, signal };
+  for await (const { key, kind } of compareSides(sides)) {
     found.push({ key: keyText(key), difference: kind });
   }
   line.clear();

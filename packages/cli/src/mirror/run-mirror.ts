@@ -1,5 +1,5 @@
 import { systemClock } from '@etcd-ops/core';
-import { ComparedCluster, createMirrorMetrics, LivingSource, Mirror, RepositorySource } from '@etcd-ops/mirror';
+import { BACKGROUND_SHARE, ComparedCluster, createMirrorMetrics, LivingSource, Mirror, RepositorySource } from '@etcd-ops/mirror';
 import { createLogger, createMetrics, startHealthServer, type Service } from '@etcd-ops/service-kit';
 import { parseAddress } from '../daemon/run-snapshot.ts';
 import { stateDirectory } from '../daemon/state-directory.ts';
@@ -78,7 +78,7 @@ export async function runMirror(options: MirrorCommandOptions): Promise<void> {
     ...{ keys: target.keys, logger, metrics: mirrorMetrics, periodMs: options.comparePeriod },
     source:
       backups === undefined
-        ? new ComparedCluster(cluster!, { prefix: mapping.prefix, clock: systemClock })
+        ? new ComparedCluster(cluster!, { prefix: mapping.prefix, share: BACKGROUND_SHARE, clock: systemClock })
         : new RepositorySource(backups),
     events: async () => await events?.bus(),
   };

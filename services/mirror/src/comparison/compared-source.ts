@@ -1,9 +1,8 @@
-import { isEtcdOpsError, type Clock, type KeyRange, type KeyVersion, type Moment } from '@etcd-ops/core';
+import { isEtcdOpsError, type KeyRange, type KeyVersion, type Moment } from '@etcd-ops/core';
 import type { EtcdKeys, FoundKey } from '@etcd-ops/etcd-client';
 import { watchedRange } from '../key-mapping.ts';
+import { paced, type Pace } from '../paced-pages.ts';
 
-/** Share of the time in which an etcd reads for a comparison, so that its clients do not notice it. */
-const READING_SHARE = 0.1;
 /** Read at one revision: few enough that etcd has not compacted it by the end. */
 const KEYS_AT_ONCE = 50_000;
 
@@ -30,13 +29,13 @@ export class ComparedCluster implements ComparedSource {
   readonly hidesDeletions = true;
   readonly #keys: EtcdKeys;
   readonly #prefix: Buffer;
-  readonly #clock: Clock;
+  readonly #pace: Omit<Pace, 'signal'>;
 
   /** @param options `prefix`: of the mirrored keys; the user may have no right to read others. */
-  constructor(keys: EtcdKeys, { prefix, clock }: { prefix: Buffer; clock: Clock }) {
+  constructor(keys: EtcdKeys, { prefix, ...pace }: { prefix: Buffer } & Omit<Pace, 'signal'>) {
     this.#keys = keys;
     this.#prefix = prefix;
-    this.#clock = clock;
+    this.#pace = pace;
   }
 
   async find({ revision }: { revision: number }): Promise<{ revision: number } | undefined> {
@@ -61,7 +60,7 @@ export class ComparedCluster implements ComparedSource {
   async *#range(revision: number, { from, to }: KeyRange = {}, signal: AbortSignal): ReturnType<Moment['range']> {
     const first = from === undefined ? {} : { from: Buffer.from(from) };
     const pages = this.#keys.scan(this.#prefix, { revision, ...first });
-    for await (const page of slowly(pages, this.#clock, signal)) {
+    for await (const page of paced(pages, { ...this.#pace, signal })) {
       for (const found of page) {
         if (to !== undefined && found.key.compare(to) >= 0) return;
         yield { ...found, version: 0 };
@@ -77,20 +76,5 @@ export class ComparedCluster implements ComparedSource {
   async #at(key: Uint8Array, revision: number): Promise<FoundKey | undefined> {
     for await (const page of this.#keys.scan(key, { revision })) return page.find((one) => one.key.equals(key));
     return undefined;
-  }
-}
-
-/** Passes pages on, and rests after each for as long as etcd's share of the time demands. */
-export async function* slowly(
-  pages: AsyncIterable<FoundKey[]>,
-  clock: Clock,
-  signal: AbortSignal,
-): AsyncGenerator<FoundKey[], void, undefined> {
-  let begunMs = performance.now();
-  for await (const page of pages) {
-    const readingMs = performance.now() - begunMs;
-    yield page;
-    await clock.sleep(readingMs * (1 / READING_SHARE - 1), signal);
-    begunMs = performance.now();
   }
 }

@@ -13,10 +13,11 @@ import type { Checkpoint, Skip } from '../checkpoint.ts';
 import type { KeyMapping } from '../key-mapping.ts';
 import type { MirrorMetrics } from '../metrics.ts';
 import { readLeaseRecords } from '../lease-records.ts';
+import { BACKGROUND_SHARE, paced } from '../paced-pages.ts';
 import { mayHaveKept, skipsOn, withoutSkipped } from '../skips.ts';
 import { MirrorTarget } from '../target.ts';
 import { NAMED_MAX, readCompared, writeCompared, type Compared } from './compared-record.ts';
-import { slowly, type ComparedSource, type ComparedState } from './compared-source.ts';
+import type { ComparedSource, ComparedState } from './compared-source.ts';
 import { digestOf, hashRanges, unequalRanges, type KeyDigest, type UnequalRange } from './range-hashes.ts';
 
 export interface ScheduledComparisonOptions {
@@ -246,7 +247,7 @@ export class ScheduledComparison {
     const { keys, mapping, clock, signal } = this.#options;
     const first = from === undefined ? {} : { from };
     const pages = keys.scan(mapping.toPrefix, { revision: targetRevision, ...first });
-    for await (const page of slowly(pages, clock, signal)) {
+    for await (const page of paced(pages, { share: BACKGROUND_SHARE, clock, signal })) {
       for (const { key, value, lease } of page) {
         if (end !== undefined && key.compare(end) >= 0) return;
         if (mapping.contains(key)) yield digestOf(key, value, lease);
