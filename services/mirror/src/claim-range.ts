@@ -1,6 +1,6 @@
 import { EtcdOpsError, keyText } from '@etcd-ops/core';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
-import { decodeCheckpoint, nameOfCheckpoint, type Checkpoint } from './checkpoint.ts';
+import { decodeCheckpoint, isRepairOrdered, nameOfCheckpoint, type Checkpoint } from './checkpoint.ts';
 import { KeyMapping, MIRRORS_PREFIX } from './key-mapping.ts';
 import type { MirrorTarget } from './target.ts';
 
@@ -22,10 +22,9 @@ export async function claimRange(target: MirrorTarget, options: ClaimOptions): P
   const { name, foreignWrites, replace } = options;
   const { checkpoint, orders } = target;
   if (orders.promotedMs !== undefined) throw promoted(name);
-  const isOrdered = orders.repair !== undefined && orders.repair !== checkpoint?.repaired;
+  const isOrdered = isRepairOrdered(target);
   if (checkpoint === undefined) {
-    await refuseOverlap(options);
-    if (!replace) await refuseData(options);
+    await refuseOccupied(options);
     return { mustCompare: false };
   }
   refuseOther(checkpoint, options);
@@ -33,6 +32,12 @@ export async function claimRange(target: MirrorTarget, options: ClaimOptions): P
   if (checkpoint.changedKey === undefined) return { mustCompare };
   if (foreignWrites === 'refuse' && !replace && !isOrdered) throw rangeChanged(checkpoint.changedKey);
   return { mustCompare: mustCompare || foreignWrites === 'overwrite' };
+}
+
+/** @throws EtcdOpsError MIRROR_RANGE_OCCUPIED unless a first copy may write the range. */
+export async function refuseOccupied(options: ClaimOptions): Promise<void> {
+  await refuseOverlap(options);
+  if (!options.replace) await refuseData(options);
 }
 
 async function refuseOverlap({ name, keys, mapping }: ClaimOptions): Promise<void> {
@@ -63,7 +68,8 @@ async function refuseData({ keys, mapping }: ClaimOptions): Promise<void> {
   }
 }
 
-function refuseOther({ source, prefix, toPrefix }: Checkpoint, { name, cluster, mapping }: ClaimOptions): void {
+/** @throws EtcdOpsError MIRROR_RANGE_OCCUPIED when the checkpoint is that of another mirror with the same name. */
+export function refuseOther({ source, prefix, toPrefix }: Checkpoint, { name, cluster, mapping }: ClaimOptions): void {
   const known = new KeyMapping(prefix, toPrefix);
   if (known.equals(mapping) && source.cluster === cluster) return;
   throw new EtcdOpsError('MIRROR_RANGE_OCCUPIED', {
@@ -77,6 +83,14 @@ export function rangeChanged(key: string): EtcdOpsError {
   return new EtcdOpsError('MIRROR_RANGE_CHANGED', {
     message: `Another client wrote ${key}, which belongs to the mirror; the mirror stopped`,
     facts: { key },
+  });
+}
+
+export function checkpointGone(): EtcdOpsError {
+  return new EtcdOpsError('MIRROR_RANGE_CHANGED', {
+    message: 'The checkpoint of the mirror is gone: another client deleted it, or the target is now another cluster',
+    facts: { key: MIRRORS_PREFIX },
+    remedy: 'Check --to-endpoints, then start the mirror again. If the range holds data, that needs --replace.',
   });
 }
 

@@ -48,9 +48,10 @@ export class ComparisonNeed {
   }
 
   /** Notes that another client wrote to the range. MUST be called while no transaction is in flight. */
-  async judge(upTo?: number): Promise<void> {
-    if (this.isDue) return;
-    const found = upTo === undefined ? await this.#guard.judge() : await this.#guard.judgeUpTo(upTo);
+  async judge(upTo?: number, { isPatient = false } = {}): Promise<void> {
+    const { isDue } = this;
+    const found =
+      upTo === undefined ? await this.#guard.judge({ isDue }) : await this.#guard.judgeUpTo(upTo, { isDue, isPatient });
     if (found === 'changed') this.isDue = true;
   }
 

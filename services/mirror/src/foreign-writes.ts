@@ -1,8 +1,9 @@
-import { isEtcdOpsError, scanKeyValue, type Clock } from '@etcd-ops/core';
+import { scanKeyValue, type Clock } from '@etcd-ops/core';
 import type { EtcdKeys, Watch } from '@etcd-ops/etcd-client';
 import { watchedRange, type KeyMapping } from './key-mapping.ts';
 
 const REOPEN_MS = 1_000;
+const PROGRESS_MS = 20;
 /** Enough to name; a client that writes more is noticed all the same. */
 const UNCLAIMED_MAX = 10_000;
 
@@ -37,6 +38,8 @@ export class ForeignWrites implements Disposable {
   /** etcd said that it has sent everything up to here. */
   #reached = 0;
   #watch: Watch | undefined;
+  /** Ends the wait of `reach` early. */
+  #onMoved: (() => void) | undefined;
 
   /** @param options `since`: revision of the last own transaction; `head`: the target's revision when that was read. */
   constructor(keys: EtcdKeys, options: { mapping: KeyMapping; since: number; head: number; clock: Clock }) {
@@ -75,12 +78,19 @@ export class ForeignWrites implements Disposable {
   /** Waits until everything up to a revision was looked at, at most for a time. */
   async reach(revision: number, timeoutMs: number): Promise<boolean> {
     const deadline = this.#clock.now() + timeoutMs;
-    while (Math.max(this.#next - 1, this.#reached) < revision && !this.#stop.signal.aborted) {
+    while (!this.#hasReached(revision) && !this.#stop.signal.aborted) {
       if (this.#clock.now() >= deadline) return false;
       this.#watch?.requestProgress();
-      await this.#clock.sleep(20, this.#stop.signal).catch(() => undefined);
+      await new Promise<void>((resolve) => {
+        this.#onMoved = () => void (this.#hasReached(revision) && resolve());
+        this.#clock.sleep(PROGRESS_MS).then(resolve, () => resolve());
+      });
     }
     return true;
+  }
+
+  #hasReached(revision: number): boolean {
+    return Math.max(this.#next - 1, this.#reached) >= revision;
   }
 
   async #run(): Promise<void> {
@@ -94,7 +104,6 @@ export class ForeignWrites implements Disposable {
         this.#next = Math.max(this.#next, end.compactRevision + 1);
         continue;
       }
-      if (end.kind === 'error' && isEtcdOpsError(end.error, 'ETCD_AUTH')) return;
       await this.#clock.sleep(REOPEN_MS, signal).catch(() => undefined);
     }
   }
@@ -123,7 +132,10 @@ export class ForeignWrites implements Disposable {
         // The header's revision is that of the store, which can be ahead of the events.
         batch: () => this.#passed(this.#seen),
         // Before etcd 3.4.25 and 3.5.8 it may overtake events, so it proves nothing about own transactions.
-        progress: (headerRevision) => void (this.#reached = Math.max(this.#reached, headerRevision)),
+        progress: (headerRevision) => {
+          this.#reached = Math.max(this.#reached, headerRevision);
+          this.#onMoved?.();
+        },
       },
     });
   }
@@ -147,6 +159,7 @@ export class ForeignWrites implements Disposable {
     this.#next = Math.max(this.#next, revision + 1);
     for (const own of this.#own) if (own <= revision) this.#own.delete(own);
     for (const last of this.#repeated.keys()) if (last <= revision) this.#repeated.delete(last);
+    this.#onMoved?.();
   }
 }
 

@@ -162,6 +162,7 @@ async function copy(etcd: MemoryEtcd, names: readonly string[]): Promise<void> {
   const copier = new StateCopier({
     ...{ name: 'm', cluster: 'prod', mapping: new KeyMapping('', ''), keys, target, leases, signal },
     ...{ leaseMode: 'keep', leaseUnknownTtlSeconds: 60, isOtherCluster: false, onBegun: () => {} },
+    beforeBegin: () => Promise.resolve(),
   });
   const state = { clusterId: 'a', timeline: 1, revision: 9, observedMs: undefined };
   await copier.copy({ ...state, open: () => Promise.resolve(opened) });

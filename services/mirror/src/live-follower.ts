@@ -29,7 +29,7 @@ export interface LiveFollowerOptions {
   /** Ends there: a revision, or `latest` for the end of the feed. */
   until?: number | 'latest' | undefined;
   onTtl: (lease: bigint, ttlSeconds: number) => void;
-  /** Called between transactions; true ends it as `changed`. */
+  /** Called before each transaction; true ends it as `changed`. */
   mustEnd: () => Promise<boolean>;
   /** Called about once a second while nothing is written. */
   hasNewOrders: () => Promise<boolean>;
@@ -67,12 +67,13 @@ export async function followLive(options: LiveFollowerOptions): Promise<'behind'
   reading.catch(() => {});
   try {
     while (!signal.aborted) {
+      if (await mustEnd()) return 'changed';
       const { arrival } = writer;
       // As of this step: while it waits, more revisions can arrive, the last ones among them.
       const wasBehind = isBehind;
       const hasAll = reached >= last || (isAtEnd && until === 'latest');
       const outcome = await writer.step({ isLast: wasBehind || hasAll });
-      if (outcome === 'changed' || (await mustEnd())) return 'changed';
+      if (outcome === 'changed') return 'changed';
       metrics.behind(reached - writer.position);
       if (outcome === 'done') continue;
       if (wasBehind) return 'behind';

@@ -20,6 +20,17 @@ class MemoryKeys {
   readonly #events: { revision: number; key: Buffer; isDeletion: boolean }[] = [];
   readonly #watches = new Set<WatchOptions>();
   #revision = 1;
+  #isHeld = false;
+
+  /** Watches get nothing until the returned function is called. */
+  holdWatches(): () => void {
+    const from = this.#revision + 1;
+    this.#isHeld = true;
+    return () => {
+      this.#isHeld = false;
+      for (const watch of this.#watches) this.#send(watch, from);
+    };
+  }
 
   read(keys: readonly Buffer[]) {
     return Promise.resolve(keys.flatMap((key) => this.#rows.get(key.toString()) ?? []));
@@ -53,10 +64,12 @@ class MemoryKeys {
     this.#watches.add(options);
     options.signal?.addEventListener('abort', () => this.#watches.delete(options));
     this.#send(options, options.startRevision);
-    return { closed: new Promise(() => {}), requestProgress: () => options.sink.progress(this.#revision) };
+    const requestProgress = (): void => void (this.#isHeld || options.sink.progress(this.#revision));
+    return { closed: new Promise(() => {}), requestProgress };
   }
 
   #send({ sink }: WatchOptions, from: number): void {
+    if (this.#isHeld) return;
     for (const { revision, key, isDeletion } of this.#events.filter((event) => event.revision >= from)) {
       // Field 1 of a KeyValue.
       sink.row(revision, isDeletion, ByteSlice.of(Buffer.from([0x0a, key.length, ...key])), 0n);
@@ -146,6 +159,25 @@ test('lost leases do not hide what other clients put while no mirror ran', async
   await expect(begun).rejects.toMatchObject({ code: 'MIRROR_RANGE_CHANGED', facts: { key: 'copy/b' } });
 });
 
+test('a write of another client is found before the next transaction, also when the watch lags', async () => {
+  const memory = new MemoryKeys();
+  const keys = memory as unknown as EtcdKeys;
+  const target = new MirrorTarget(keys, { name: 'prod', onWritten: (revision) => guard.claim(revision) });
+  const metrics = { foreign: () => {} } as unknown as MirrorMetrics;
+  const logger = { warn: () => {} } as unknown as Logger;
+  const hasLostLeases = (): Promise<boolean> => Promise.resolve(false);
+  using guard = new RangeGuard(target, {
+    ...{ keys, mapping, clock: systemClock, logger, metrics, hasLostLeases, foreignWrites: 'refuse' },
+  });
+  await target.advance([writeOf('copy/a')], CHECKPOINT);
+  guard.watch();
+  const deliver = memory.holdWatches();
+  await keys.write([], [writeOf('copy/b')]);
+  await target.advance([writeOf('copy/a')], { ...CHECKPOINT, revision: 6 });
+  setImmediate(deliver);
+  await expect(guard.judge()).rejects.toMatchObject({ code: 'MIRROR_RANGE_CHANGED', facts: { key: 'copy/b' } });
+});
+
 test('a cluster is not copied into its own range', async () => {
   const keys = new MemoryKeys() as unknown as EtcdKeys;
   await keys.write([], [writeOf('a')]);
@@ -153,7 +185,7 @@ test('a cluster is not copied into its own range', async () => {
   const copier = new StateCopier({
     ...{ name: 'prod', cluster: 'prod', mapping, keys, target, leases: {} as unknown as MirrorLeases },
     ...{ leaseMode: 'none', leaseUnknownTtlSeconds: 60, signal: new AbortController().signal, onBegun: () => {} },
-    isOtherCluster: false,
+    ...{ isOtherCluster: false, beforeBegin: () => Promise.resolve() },
   });
   const source = new LivingSource(keys, { mapping, mayBeOther: false, clock: systemClock });
   await expect(copier.copy(await source.newest(undefined))).rejects.toMatchObject({ code: 'MIRROR_ONTO_SOURCE' });

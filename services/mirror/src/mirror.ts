@@ -1,9 +1,9 @@
-import { EtcdOpsError, isEtcdOpsError, type Clock, type RestoreTarget } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError, retry, type Clock, type RestoreTarget } from '@etcd-ops/core';
 import type { Bus } from '@etcd-ops/bus';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
 import type { Logger } from '@etcd-ops/service-kit';
-import type { Checkpoint } from './checkpoint.ts';
-import { claimRange } from './claim-range.ts';
+import { isRepairOrdered, type Checkpoint } from './checkpoint.ts';
+import { claimRange, refuseOccupied, refuseOther } from './claim-range.ts';
 import { ClusterFollower } from './cluster-follower.ts';
 import { ComparisonNeed } from './comparison-need.ts';
 import { noteReached } from './copy-whole.ts';
@@ -92,6 +92,7 @@ export class Mirror implements Disposable {
     this.#leases = new MirrorLeases(keys, { name, mode: leases, clock, signal, onError, onRenewed });
     const copier = new StateCopier({
       ...{ ...options, target: this.#target, leases: this.#leases, leaseMode: leases },
+      beforeBegin: () => this.#checkRange(),
       onBegun: () => this.#guard.watch(),
     });
     this.#need = new ComparisonNeed(this.#guard, this.#leases, logger);
@@ -170,15 +171,19 @@ export class Mirror implements Disposable {
   async #turn(): Promise<'promoted' | 'wait' | 'again'> {
     const { orders, checkpoint } = this.#target;
     const { metrics, delayMs, clock, signal } = this.#options;
+    // Another mirror can have begun under the same name at the same time.
+    if (checkpoint !== undefined) refuseOther(checkpoint, this.#options);
     if (orders.promotedMs !== undefined) return 'promoted';
+    const position = checkpoint !== undefined && checkpoint.copying !== true ? checkpoint : undefined;
+    const hasEnded = position !== undefined && hasReachedEnd(orders, position);
+    // At the ordered end, clients may have moved to the target already.
+    if (!hasEnded) await this.#need.judge();
     metrics.state(orders.paused === true ? 'paused' : 'following');
     if (orders.paused === true) return 'wait';
     this.#need.noteLostLeases();
-    const position = checkpoint !== undefined && checkpoint.copying !== true ? checkpoint : undefined;
-    if (orders.repair !== undefined && orders.repair !== checkpoint?.repaired) this.#need.isDue = true;
+    if (isRepairOrdered(this.#target)) this.#need.isDue = true;
     // Only a backup has the state before that part.
     if (position !== undefined && this.#backups && mustUndoPart(orders, position)) this.#need.isDue = true;
-    const hasEnded = position !== undefined && hasReachedEnd(orders, position);
     const mustWait = this.#need.isDue && !(hasEnded && this.#need.isOverdue(clock.now()));
     if (position !== undefined && mustWait) return await this.#compareAgain(position);
     // Needs neither NATS nor the repository: the source may be lost.
@@ -204,6 +209,13 @@ export class Mirror implements Disposable {
       throw new OrdersChanged();
     }
     return await this.#states.compareAgain(position);
+  }
+
+  /** Refuses a copy that would overwrite what other clients wrote. */
+  async #checkRange(): Promise<void> {
+    const { signal, clock } = this.#options;
+    if (this.#target.checkpoint === undefined) await retry(() => refuseOccupied(this.#options), { signal, clock });
+    else await this.#need.judge(await this.#target.head(), { isPatient: true });
   }
 
   /** Checks that the range may be written, and starts to watch it. */

@@ -1,7 +1,8 @@
 import { keyText, type Clock } from '@etcd-ops/core';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
 import type { Logger } from '@etcd-ops/service-kit';
-import { rangeChanged } from './claim-range.ts';
+import { isRepairOrdered } from './checkpoint.ts';
+import { checkpointGone, rangeChanged } from './claim-range.ts';
 import { ForeignWrites } from './foreign-writes.ts';
 import type { KeyMapping } from './key-mapping.ts';
 import type { MirrorMetrics } from './metrics.ts';
@@ -10,7 +11,7 @@ import type { MirrorTarget } from './target.ts';
 
 /** How long to wait for etcd to report earlier writes of other clients. */
 const FOREIGN_WAIT_MS = 3_000;
-/** The same at the start: where the target compacted these writes, the names of all its keys are read. */
+/** The same at the start and before a copy: the watch may have to be opened again, or the names of all keys be read. */
 const PAST_WAIT_MS = 60_000;
 
 export interface RangeGuardOptions {
@@ -30,6 +31,8 @@ export class RangeGuard implements Disposable {
   readonly #target: MirrorTarget;
   #foreign: ForeignWrites | undefined;
   #isTakenOver = false;
+  /** `--replace` holds for what other clients wrote until the copy begins. */
+  #isReplacing = false;
 
   constructor(target: MirrorTarget, options: RangeGuardOptions) {
     this.#target = target;
@@ -51,6 +54,7 @@ export class RangeGuard implements Disposable {
     this.#foreign?.[Symbol.dispose]();
     this.#foreign = new ForeignWrites(keys, { mapping, since: this.#target.checkpointRevision, head, clock });
     this.#foreign.start();
+    this.#isReplacing = false;
   }
 
   /**
@@ -59,23 +63,25 @@ export class RangeGuard implements Disposable {
    * @throws as `judge`.
    */
   async begin(head: number, { replace }: { replace: boolean }): Promise<'equal' | 'changed'> {
-    const { checkpoint, orders } = this.#target;
+    const { checkpoint } = this.#target;
     if (checkpoint === undefined || checkpoint.copying === true) return 'equal';
     this.watch(head);
-    const isOrdered = orders.repair !== undefined && orders.repair !== checkpoint.repaired;
-    return replace || isOrdered ? 'equal' : await this.judgeUpTo(head, { isPast: true });
+    this.#isReplacing = replace;
+    return await this.judgeUpTo(head, { isPatient: true, isDue: checkpoint.mustCompare === true });
   }
 
   /**
    * Reads checkpoint and orders again. What another run of this mirror wrote up to its checkpoint is its own, so the range is watched from
    * there on. Returns `changed` when the range has to be compared.
-   * @throws EtcdOpsError MIRROR_RANGE_CHANGED when that run found a write of another client.
+   * @throws EtcdOpsError MIRROR_RANGE_CHANGED when that run found a write of another client, or the checkpoint is gone.
    */
   async reload(): Promise<'equal' | 'changed'> {
     const before = this.#target.checkpointRevision;
     const head = await this.#target.load();
     const { checkpoint, checkpointRevision, isOwn } = this.#target;
-    if (checkpoint === undefined || checkpointRevision === before || isOwn) return 'equal';
+    if (checkpoint === undefined && before > 0) throw checkpointGone();
+    // An older checkpoint of this process is that of a target that was restored.
+    if (checkpoint === undefined || checkpointRevision === before || (isOwn && checkpointRevision > before)) return 'equal';
     this.#isTakenOver = true;
     this.watch(head);
     const { foreignWrites } = this.#options;
@@ -93,24 +99,27 @@ export class RangeGuard implements Disposable {
     return isTakenOver;
   }
 
-  /** Like `judge`, after etcd has reported everything up to a revision. */
-  async judgeUpTo(revision: number, { isPast = false } = {}): Promise<'equal' | 'changed'> {
-    await this.#foreign?.reach(revision, isPast ? PAST_WAIT_MS : FOREIGN_WAIT_MS);
-    return await this.judge({ isPast });
+  /** Like `judgeUpTo`, up to the last own transaction: a watch that lags must not let the mirror write on unwarned. */
+  async judge({ isDue = false } = {}): Promise<'equal' | 'changed'> {
+    return await this.judgeUpTo(this.#target.othersRevision, { isDue });
   }
 
   /**
-   * Returns `changed` when the range has to be compared. MUST be called while no transaction is in flight.
-   * @param options `isPast`: this process has written nothing yet.
+   * Waits until etcd has reported everything up to a revision. Returns `changed` when the range has to be compared. MUST be called while no
+   * transaction is in flight.
+   * @param options `isDue`: a comparison is due already.
    * @throws EtcdOpsError MIRROR_RANGE_CHANGED; OrdersChanged when another run of this mirror wrote.
    */
-  async judge({ isPast = false } = {}): Promise<'equal' | 'changed'> {
+  async judgeUpTo(revision: number, { isPatient = false, isDue = false } = {}): Promise<'equal' | 'changed'> {
     const { foreignWrites, logger, metrics } = this.#options;
+    // An interrupted copy has transactions with an unknown outcome; the next one begins a new watch.
+    if (this.#isReplacing || isRepairOrdered(this.#target) || this.#target.checkpoint?.copying === true) return 'equal';
+    await this.#foreign?.reach(revision, isPatient ? PAST_WAIT_MS : FOREIGN_WAIT_MS);
     const found = this.#foreign?.take() ?? [];
     if (found.length === 0) return 'equal';
-    const hasLost = await this.#options.hasLostLeases();
-    // Lost leases explain deletions. A put can be an own one whose answer was lost, but not before this process wrote anything.
-    const [first, ...more] = hasLost ? found.filter(({ isDeletion }) => isPast && !isDeletion) : found;
+    // Lost leases explain deletions, and can be why a comparison is due.
+    const hasLost = isDue || (await this.#options.hasLostLeases());
+    const [first, ...more] = hasLost ? found.filter(({ isDeletion }) => !isDeletion) : found;
     if (first === undefined) return 'changed';
     if (await this.#target.isTakenOver()) throw new OrdersChanged();
     const key = keyText(first.key);

@@ -88,15 +88,17 @@ export class RepositoryFollower {
       return await copyWhole(repository.stateOf(point), this.#options);
     }
     const writer = newWriter();
+    const drain = async (): Promise<void> => {
+      if ((await writer.drain(() => this.#need.judge())) === 'changed') throw new OrdersChanged();
+    };
     const span = { from: checkpoint!.revision, to: revision, mapping, target: this.#target, signal };
     for await (const { revisions, ttls } of repository.replay(deltas, span)) {
       for (const [lease, ttl] of ttls) known.learn(lease, ttl);
       writer.add(revisions);
-      if (writer.isFull && (await writer.drain()) === 'changed') throw new OrdersChanged();
+      if (writer.isFull) await drain();
     }
-    if ((await writer.drain()) === 'changed') throw new OrdersChanged();
+    await drain();
     logger.info({ timeline, revision }, 'The mirror replayed changes from backups');
-    await this.#need.judge();
   }
 
   /**

@@ -70,9 +70,10 @@ export class RevisionWriter {
     return this.#arrived.promise;
   }
 
-  /** Writes everything in the queue. */
-  async drain(): Promise<'done' | 'changed'> {
+  /** Writes everything in the queue. `before`: called before each transaction. */
+  async drain(before?: () => Promise<void>): Promise<'done' | 'changed'> {
     for (;;) {
+      await before?.();
       const outcome = await this.step({ isLast: true });
       if (outcome === 'idle') return 'done';
       if (outcome === 'changed') return 'changed';

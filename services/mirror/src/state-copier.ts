@@ -32,6 +32,8 @@ export interface StateCopierOptions {
   /** An operator knows that source and target are two clusters. */
   isOtherCluster: boolean;
   signal: AbortSignal;
+  /** Called just before the first write, which can be minutes after the last look at the target. Throws to refuse the copy. */
+  beforeBegin: () => Promise<void>;
   /** Called when no transaction of an earlier process can succeed any more. */
   onBegun: () => void;
 }
@@ -51,7 +53,7 @@ export class StateCopier {
    * @throws OrdersChanged
    */
   async copy(state: SourceState): Promise<number> {
-    const { cluster, mapping, keys, target, leases, leaseMode, signal, onBegun } = this.#options;
+    const { cluster, mapping, keys, target, leases, leaseMode, signal, beforeBegin, onBegun } = this.#options;
     const { clusterId, timeline, revision, observedMs } = state;
     this.#refuseOther(state);
     const hasOther = this.#hasOther(state);
@@ -65,6 +67,7 @@ export class StateCopier {
     await using opened = await state.open(signal);
     const canAsk = await this.#canAsk(state, opened);
     if (!canAsk && mapping.overlapsItself) await refuseSource(state, opened, this.#options);
+    await beforeBegin();
     if ((await target.advance([], { ...next, copying: true })) !== 'done') throw new OrdersChanged();
     onBegun();
     if (canAsk) await this.#refuseItself(opened, before);

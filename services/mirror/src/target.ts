@@ -49,6 +49,9 @@ export class MirrorTarget {
   #orders: Orders = NO_ORDERS;
   #checkpointRevision = 0;
   #ordersRevision = 0;
+  #othersRevision = 0;
+  /** Keys of transactions of which an earlier attempt may have succeeded, until the next success reports them. */
+  readonly #unsure: Uint8Array[] = [];
 
   constructor(keys: EtcdKeys, options: TargetOptions) {
     this.#keys = keys;
@@ -74,6 +77,16 @@ export class MirrorTarget {
     return this.#checkpointRevision;
   }
 
+  /** Last revision of the target between two own checkpoints: it can be a write of another client to the range. 0: none. */
+  get othersRevision(): number {
+    return this.#othersRevision;
+  }
+
+  /** Returns the target's revision. */
+  async head(): Promise<number> {
+    return (await this.#retry(() => this.#keys.readTogether([checkpointKey(this.#options.name)]))).revision;
+  }
+
   /** Whether the checkpoint, as last read, is of this process. */
   get isOwn(): boolean {
     return this.#checkpoint?.writer === this.#writer;
@@ -90,6 +103,8 @@ export class MirrorTarget {
     this.#checkpoint = checkpoint && decodeCheckpoint(checkpoint.key, checkpoint.value);
     this.#id = this.#checkpoint?.id ?? this.#id;
     this.#checkpointRevision = checkpoint?.modRevision ?? 0;
+    // A target that was restored has gone back.
+    this.#othersRevision = Math.min(this.#othersRevision, revision);
     // Until the first run on a restored target deletes them, older orders are those that the source had as a target.
     const isCurrent = orders !== undefined && orders.modRevision >= (this.#checkpoint?.restoredAt ?? 0);
     this.#orders = isCurrent ? decodeOrders(orders.key, orders.value) : NO_ORDERS;
@@ -138,6 +153,7 @@ export class MirrorTarget {
       }
       this.#checkpoint = checkpoint;
       this.#checkpointRevision = written;
+      if (written > before + 1) this.#othersRevision = written - 1;
       if (writes.length > 0) this.#options.onWritten?.(written);
       return 'done';
     });
@@ -157,7 +173,8 @@ export class MirrorTarget {
     const guards = this.#guards();
     return await this.#retry(async (_, attempt) => {
       const { outcome, revision } = await this.#keys.write(guards, writes);
-      if (outcome === 'done') this.#options.onWritten?.(revision, attempt === 1 ? [] : writes.map(({ key }) => key));
+      if (attempt > 1) this.#unsure.push(...writes.map(({ key }) => key));
+      if (outcome === 'done') this.#options.onWritten?.(revision, this.#unsure.splice(0));
       return outcome === 'conflict' ? 'changed' : outcome;
     });
   }
