@@ -188,6 +188,8 @@ describe.skipIf(reason !== undefined)('etcd-ops mirror --from-repository', () =>
       return last?.revision === (await positionOf(target, 'direct')) && last;
     });
     expect(compared).toMatchObject({ differences: 0, named: [] });
+    const asked = await runCli(['mirror', 'compare', ...from, ...where]);
+    expect(asked.stdout, asked.stderr).toMatch(/\d keys compared at revision [\d,]+: all equal/);
     const promoted = await runCli(['mirror', 'promote', ...from, ...where, '-o', 'json']);
     expect(promoted.exitCode, promoted.stderr).toBe(0);
     expect((await follower.ended()).exitCode).toBe(0);

@@ -1,7 +1,7 @@
 export { type Checkpoint, type Orders, type Skip } from './checkpoint.ts';
 export { promoted } from './claim-range.ts';
 export { readCompared, type Compared } from './comparison/compared-record.ts';
-export { ComparedCluster, type ComparedSource } from './comparison/compared-source.ts';
+export { ComparedCluster, type ComparedSource, type ComparedState } from './comparison/compared-source.ts';
 export { ScheduledComparison, type ScheduledComparisonOptions } from './comparison/scheduled-comparison.ts';
 export { compareSides, type Difference } from './copy-state.ts';
 export { KeyMapping } from './key-mapping.ts';

@@ -1,4 +1,4 @@
-import { EtcdOpsError, systemClock } from '@etcd-ops/core';
+import { ByteSlice, EtcdOpsError, systemClock } from '@etcd-ops/core';
 import type { EtcdKeys, WatchOptions } from '@etcd-ops/etcd-client';
 import { expect, test } from 'vitest';
 import type { Checkpoint } from './checkpoint.ts';
@@ -22,6 +22,30 @@ test.each([
   const keys = { readTogether: () => Promise.resolve({ clusterId, revision, found: [] }) } as unknown as EtcdKeys;
   const source = new LivingSource(keys, { mapping, mayBeOther, clock: systemClock });
   expect(await source.newest(known)).toMatchObject({ clusterId: clusterId.toString(16), revision, timeline });
+});
+
+test('an event that the position has passed ends the feed, so that the whole range is compared', async () => {
+  let nowMs = 0;
+  const keys = {
+    watch: ({ sink }: WatchOptions) => {
+      const { promise: closed, resolve } = Promise.withResolvers();
+      setImmediate(() => {
+        for (; nowMs < 5_000; nowMs += 1_000) sink.progress(20);
+        // Field 1 of a KeyValue.
+        sink.row(15, true, ByteSlice.of(Buffer.from([0x0a, 1, 0x61])), 0n);
+        resolve({ kind: 'aborted' });
+      });
+      return { closed, pause: () => {}, resume: () => {}, cancel: () => {} };
+    },
+  } as unknown as EtcdKeys;
+  const clock = { now: () => nowMs, sleep: () => Promise.resolve(stop.abort()) };
+  const stop = new AbortController();
+  const passed: number[] = [];
+  const end = await new LivingSource(keys, { mapping, mayBeOther: false, clock }).follow({
+    ...{ from: { timeline: 1, clusterId: 'a', revision: 10 }, signal: stop.signal, onTtl: () => {} },
+    onRevisions: (revisions) => void passed.push(...revisions.map(({ revision }) => revision)),
+  });
+  expect({ end, passed }).toEqual({ end: 'behind', passed: [20] });
 });
 
 test('a call follows a failed watch, because only a failed call changes to another endpoint', async () => {

@@ -4,11 +4,12 @@ import type { Checkpoint } from './checkpoint.ts';
 import { watchedRange, type KeyMapping } from './key-mapping.ts';
 import type { ChangeFeed, FeedOptions } from './live-follower.ts';
 import { FOREGROUND_SHARE, paced } from './paced-pages.ts';
+import { PROGRESS_MS, QuietRange } from './quiet-range.ts';
+import type { SourceRevision } from './source-revision.ts';
 import type { SourceState } from './source-state.ts';
 import { WatchedRevisions } from './watched-revisions.ts';
 
 const RETRY_MS = 1_000;
-const PROGRESS_MS = 1_000;
 
 export interface LivingSourceOptions {
   mapping: KeyMapping;
@@ -79,6 +80,7 @@ export class LivingSource implements ChangeFeed {
     const position = { ...from };
     while (!signal.aborted) {
       const end = await this.#watch(position, options);
+      if (end === 'late') return 'behind';
       if (end === 'other') {
         // A member can be behind the others for a moment.
         const found = await this.#head();
@@ -95,18 +97,21 @@ export class LivingSource implements ChangeFeed {
     return 'aborted';
   }
 
-  /** Makes one watch and moves the position. `other`: the source has another history. */
-  async #watch(position: FeedOptions['from'], { signal, onRevisions }: FeedOptions): Promise<WatchEnd | 'other'> {
+  /** Makes one watch and moves the position. `other`: the source has another history; `late`: the position has passed an event. */
+  async #watch(position: FeedOptions['from'], { signal, onRevisions }: FeedOptions): Promise<WatchEnd | 'other' | 'late'> {
     const { mapping, clock } = this.#options;
     const revisions = new WatchedRevisions(mapping);
-    let isOther = false;
-    let isQuiet = false;
+    const quiet = new QuietRange();
+    let cancelled: 'other' | 'late' | undefined;
+    const cancel = (why: typeof cancelled): void => {
+      cancelled = why;
+      watch.cancel();
+    };
     /** The last revision continues in the next response. */
     let isSplit = false;
     let room = Promise.resolve();
-    /** `head`: the newest revision of the source. */
-    const deliver = (head: number): void => {
-      const gathered = revisions.take();
+    /** `head`: the newest revision of the source that may have changed the range. */
+    const deliver = (gathered: SourceRevision[], head: number): void => {
       position.revision = gathered.at(-1)?.revision ?? position.revision;
       watch.pause();
       room = Promise.resolve(onRevisions(gathered, Math.max(0, head - position.revision))).then(() => watch.resume());
@@ -119,21 +124,21 @@ export class LivingSource implements ChangeFeed {
       sink: {
         created: (head, clusterId) => {
           this.#connected = true;
-          isOther = clusterId.toString(16) !== position.clusterId || head < position.revision;
-          if (isOther) watch.cancel();
+          if (clusterId.toString(16) !== position.clusterId || head < position.revision) cancel('other');
         },
         row: (revision, isDeletion, value) => {
-          isQuiet = false;
-          revisions.row(revision, isDeletion, value, clock.now());
+          if (quiet.event(revision)) revisions.row(revision, isDeletion, value, clock.now());
+          else cancel('late');
         },
         batch: (isWhole, head) => {
           isSplit = !isWhole;
-          if (isWhole) deliver(head);
+          if (isWhole) deliver(revisions.take(), head);
         },
-        // Before etcd 3.4.25 and 3.5.8 an answer can overtake events, so only a second one without events between them counts.
-        progress: () => {
-          if (isQuiet && !isSplit) deliver(position.revision);
-          isQuiet = true;
+        // The position also moves while only other keys change, because the source compacts old revisions.
+        progress: (head) => {
+          if (isSplit) return;
+          const passed = quiet.answer(head, clock.now());
+          if (quiet.isQuiet) deliver(passed !== undefined && passed.revision > position.revision ? [passed] : [], 0);
         },
       },
     });
@@ -142,6 +147,6 @@ export class LivingSource implements ChangeFeed {
     clearInterval(asking);
     this.#connected = false;
     await room;
-    return isOther ? 'other' : end;
+    return cancelled ?? end;
   }
 }

@@ -164,4 +164,10 @@ describe.skipIf(reason !== undefined)('a mirror between two running clusters', (
     expect(await Promise.race([one.ended, two.ended])).toMatchObject({ code: 'MIRROR_RANGE_OCCUPIED' });
     expect(await copied()).toBe(1);
   });
+
+  test('the checkpoint of a quiet prefix follows the source, which then may compact', async () => {
+    await using _mirror = await following('quiet');
+    const revision = await put(source, 'elsewhere', '1');
+    await eventually(async () => (await recordsOf('quiet')).checkpoint?.revision === revision);
+  });
 });

@@ -1,12 +1,13 @@
-import { EtcdOpsError, isEtcdOpsError, keyText, systemClock } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError, keyText, retry, systemClock } from '@etcd-ops/core';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
-import { compareSides, KeyMapping, readLeaseRecords, RepositorySource, type MirrorTarget } from '@etcd-ops/mirror';
+import { ComparedCluster, compareSides, FOREGROUND_SHARE, KeyMapping, readLeaseRecords, RepositorySource, type Checkpoint, type ComparedState, type MirrorTarget } from '@etcd-ops/mirror';
 import { openRepository } from '../moments/open-repository.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ProgressLine } from '../output/progress-line.ts';
 import { formatCount, formatNumberOf, renderTable } from '../output/table.ts';
 import { backupsOf } from './backups-of.ts';
 import type { MirrorCommandOptions } from './mirror-command-options.ts';
+import { openSource } from './open-target.ts';
 
 const SHOWN_MAX = 40;
 /** A revision is in the backups after the next delta. */
@@ -31,42 +32,22 @@ export async function compareMirror(
   { name, keys, target, targetRevision, signal }: ComparedMirror,
 ): Promise<void> {
   const checkpoint = target.checkpoint!;
-  if (options.fromCluster) {
-    throw new EtcdOpsError('USAGE', {
-      message: 'Only backups have the source as it was at the revision of the mirror, and this mirror reads none',
-      remedy: 'Let the mirror compare, and write what differs: `etcd-ops mirror compare --repair`.',
-    });
-  }
   if (checkpoint.copying === true || checkpoint.part !== undefined) {
     throw new EtcdOpsError('USAGE', {
       message: 'The mirror is between two states',
       remedy: 'Compare again when `mirror status` says that it follows.',
     });
   }
-  const { revision, source, prefix, toPrefix, leases: mode } = checkpoint;
-  await using repository = await openRepository(options, signal);
+  const { revision, prefix, toPrefix, leases: mode } = checkpoint;
+  const mapping = new KeyMapping(prefix, toPrefix);
   const line = new ProgressLine(process.stderr, options.progress);
-  const backups = new RepositorySource({
-    ...backupsOf(repository, options, signal),
-    onProgress: (phase, done, total) => line.update(phase, done, total),
-  });
-  const deadline = systemClock.now() + options.wait;
-  const find = async (): ReturnType<RepositorySource['find']> => {
-    for (;;) {
-      try {
-        return await backups.find({ kind: 'revision', revision, timeline: source.timeline }, { signal });
-      } catch (error) {
-        if (!isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE') || systemClock.now() > deadline) throw error;
-        await systemClock.sleep(STORED_POLL_MS, signal);
-      }
-    }
-  };
-  await using moment = await backups.open(await find(), signal);
+  await using opened = new AsyncDisposableStack();
+  const source = { checkpoint, mapping, line, opened, signal };
+  const moment = opened.use(await (options.fromCluster ? stateOfCluster : stateOfBackups)(options, source));
   const stored = await readLeaseRecords(keys, name, targetRevision);
   const records = new Map(stored.map((lease) => [lease.source, lease.id]));
   const isSameLease = (lease: bigint, there: bigint): boolean =>
     there === (lease === 0n || mode === 'none' ? 0n : records.get(lease));
-  const mapping = new KeyMapping(prefix, toPrefix);
   const found: { key: string; difference: string }[] = [];
   let compared = 0;
   const onKey = (): void => void compared++;
@@ -89,7 +70,45 @@ export async function compareMirror(
   }
   if (found.length === 0) return;
   throw new EtcdOpsError('PROOF_FAILED', {
-    message: `${formatNumberOf(found.length, 'key')} at the target differ from the source`,
+    message: `The target differs from the source in ${formatNumberOf(found.length, 'key')}`,
     remedy: 'Let the mirror write them again: `etcd-ops mirror compare --repair`. Skipped changes differ on purpose.',
+  });
+}
+
+interface WantedState {
+  checkpoint: Checkpoint;
+  mapping: KeyMapping;
+  line: ProgressLine;
+  /** Gets what has to stay open as long as the state. */
+  opened: AsyncDisposableStack;
+  signal: AbortSignal;
+}
+
+async function stateOfBackups(
+  options: MirrorCommandOptions,
+  { checkpoint: { revision, source }, line, opened, signal }: WantedState,
+): Promise<ComparedState> {
+  const backups = new RepositorySource({
+    ...backupsOf(opened.use(await openRepository(options, signal)), options, signal),
+    onProgress: (phase, done, total) => line.update(phase, done, total),
+  });
+  const point = await retry(() => backups.find({ kind: 'revision', revision, timeline: source.timeline }, { signal }), {
+    ...{ signal, deadlineMs: options.wait, delayMsMax: STORED_POLL_MS },
+    shouldRetry: (error) => isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE'),
+  });
+  return await backups.open(point, signal);
+}
+
+async function stateOfCluster(
+  options: MirrorCommandOptions,
+  { checkpoint, mapping: { prefix }, opened, signal }: WantedState,
+): Promise<ComparedState> {
+  const { keys } = opened.use(await openSource(options, signal));
+  const cluster = new ComparedCluster(keys, { prefix, share: FOREGROUND_SHARE, clock: systemClock });
+  const point = await cluster.find(checkpoint);
+  if (point !== undefined) return await cluster.open(point, signal);
+  throw new EtcdOpsError('ETCD_COMPACTED', {
+    message: `The source compacted revision ${checkpoint.revision}, at which the target is`,
+    remedy: 'Start or resume the mirror, and compare when it follows again.',
   });
 }

@@ -1,11 +1,11 @@
 import { lastEvent } from '@etcd-ops/bus';
-import { EtcdOpsError, type Inventory } from '@etcd-ops/core';
-import type { MirrorTarget, Orders } from '@etcd-ops/mirror';
+import { EtcdOpsError, systemClock, type Inventory } from '@etcd-ops/core';
+import { LivingSource, type MirrorTarget, type Orders } from '@etcd-ops/mirror';
 import { stateDirectory } from '../daemon/state-directory.ts';
 import { openRepository } from '../moments/open-repository.ts';
 import { EventSource } from './event-source.ts';
 import type { MirrorCommandOptions } from './mirror-command-options.ts';
-import { openSource, type OpenTarget } from './open-target.ts';
+import { mappingOf, openSource, type OpenTarget } from './open-target.ts';
 
 /** Orders are written while the mirror only reads them, so a conflict can come only from another operator. */
 const ORDER_TRIES_MAX = 5;
@@ -36,28 +36,34 @@ export interface SourceHead {
   revision: number;
 }
 
-/** Finds the head of the source: from itself with --from-cluster, otherwise as captured by the daemon, or else from the backups. */
+/** Finds the head of the source: the live one, or else that of the backups. */
 export async function headOf(context: MirrorContext): Promise<SourceHead | undefined> {
   const { options, signal } = context;
-  const { clusterName } = options;
-  if (options.fromCluster) return await headOfCluster(context);
-  await using events = new EventSource(options, options.stateDir ?? stateDirectory(options));
-  const bus = options.fromRepository ? undefined : await events.bus().catch(() => undefined);
-  const last = bus === undefined ? undefined : await lastEvent(bus, clusterName).catch(() => undefined);
-  if (last !== undefined) return { timeline: last.timeline, revision: last.last };
+  const live = await liveHeadOf(context);
+  if (live !== undefined || options.fromCluster) return live;
   await using repository = await openRepository(options, signal);
   const newest = repository.inventory.timelines.at(-1);
   return newest && { timeline: newest.timeline, revision: endOf(newest) };
 }
 
-/** Undefined while only a part of the keys is mirrored: changes of the others would count, too. */
+/** Asks the source itself with --from-cluster, otherwise its event stream. Returns undefined when that does not answer. */
+export async function liveHeadOf(context: MirrorContext): Promise<SourceHead | undefined> {
+  const { options } = context;
+  if (options.fromRepository) return undefined;
+  if (options.fromCluster) return await headOfCluster(context).catch(() => undefined);
+  await using events = new EventSource(options, options.stateDir ?? stateDirectory(options));
+  const bus = await events.bus().catch(() => undefined);
+  const last = bus === undefined ? undefined : await lastEvent(bus, options.clusterName).catch(() => undefined);
+  return last && { timeline: last.timeline, revision: last.last };
+}
+
 async function headOfCluster({ options, target, signal }: MirrorContext): Promise<SourceHead | undefined> {
   const { checkpoint } = target;
-  if (checkpoint === undefined || checkpoint.prefix !== '') return undefined;
+  if (checkpoint === undefined) return undefined;
   await using source = await openSource(options, signal);
-  // Every answer names the newest revision, also that for a key that does not exist.
-  const { revision } = await source.keys.readTogether([Buffer.of(0)]);
-  return { timeline: checkpoint.source.timeline, revision };
+  const living = new LivingSource(source.keys, { mapping: mappingOf(checkpoint), mayBeOther: true, clock: systemClock });
+  const { timeline, revision } = await living.newest(checkpoint);
+  return { timeline, revision };
 }
 
 type Timeline = Inventory['timelines'][number];

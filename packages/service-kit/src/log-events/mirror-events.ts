@@ -28,7 +28,7 @@ export const MIRROR_EVENTS = {
   'mirror-comparison-waits': [
     'warn',
     'The source compacted the revision that the target has; both sides are compared after the next change',
-    'Nothing in the range has changed for longer than the source keeps its history. `etcd-ops mirror compare --repair` compares at once, and writes what differs.',
+    'The mirror is paused, or further behind than the source keeps its history.',
   ],
   'mirror-foreign-write': [
     'warn',

@@ -149,7 +149,7 @@ export class ScheduledComparison {
     }
   }
 
-  /** A running source has compacted the revision: the checkpoint stays there while no mirrored key changes. */
+  /** A running source has compacted the revision: the checkpoint stays there while the mirror is paused. */
   #tellWait(revision: number): undefined {
     if (this.#isWaitTold) return;
     this.#isWaitTold = true;
