@@ -41,7 +41,12 @@ const skipSchema = z.union([
   /** Without a `timeline`, it is that of the mirror, whichever it follows. */
   z.object({ revision, timeline: timeline.exactOptional() }),
   /** Deletions below this prefix that the source made before the order. */
-  z.object({ deletionsBelow: z.string(), beforeMs: z.number().int().min(0) }),
+  z.object({
+    deletionsBelow: z.string(),
+    beforeMs: z.number().int().min(0),
+    /** Head of the source at the order. Times do not suffice: a change can be observed long after it was made. */
+    upTo: z.object({ timeline, revision }).exactOptional(),
+  }),
 ]);
 export type Skip = z.infer<typeof skipSchema>;
 

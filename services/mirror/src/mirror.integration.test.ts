@@ -165,6 +165,17 @@ describe.skipIf(reason !== undefined)('a mirror between two running clusters', (
     expect(await copied()).toBe(1);
   });
 
+  test('skips deletions that were made before the order, although it reads them later', async () => {
+    await using _mirror = await paused('skip');
+    await put(source, 'skip/a', undefined);
+    await order('skip', { skips: [{ deletionsBelow: 'skip/', beforeMs: Date.now() - 1 }], paused: false });
+    await put(source, 'skip/b', 'later');
+    await eventually(async () => (await valueOf('skip/b')) === 'later');
+    expect(await valueOf('skip/a')).toBe('first');
+    await put(source, 'skip/b', undefined);
+    await eventually(async () => (await valueOf('skip/b')) === undefined);
+  });
+
   test('the checkpoint of a quiet prefix follows the source, which then may compact', async () => {
     await using _mirror = await following('quiet');
     const revision = await put(source, 'elsewhere', '1');

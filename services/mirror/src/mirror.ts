@@ -19,7 +19,7 @@ import { isSameHistory, RepositoryFollower } from './repository-follower.ts';
 import type { RepositorySource } from './repository-source.ts';
 import { loadTarget } from './restored-target.ts';
 import { RevisionWriter } from './revision-writer.ts';
-import { skipsOn } from './skips.ts';
+import { lacksHead, skipsOn } from './skips.ts';
 import { SourceTtls } from './source-ttls.ts';
 import { OrdersChanged, StateCopier } from './state-copier.ts';
 import { MirrorTarget, type NewCheckpoint } from './target.ts';
@@ -178,6 +178,7 @@ export class Mirror implements Disposable {
     const hasEnded = position !== undefined && hasReachedEnd(orders, position);
     // At the ordered end, clients may have moved to the target already.
     if (!hasEnded) await this.#need.judge();
+    if (!hasEnded && (await this.#boundSkips())) return 'again';
     metrics.state(orders.paused === true ? 'paused' : 'following');
     if (orders.paused === true) return 'wait';
     this.#need.noteLostLeases();
@@ -199,6 +200,17 @@ export class Mirror implements Disposable {
     // Without an event stream, the newest backup is the end.
     else if (position !== undefined && orders.promoteAt === 'latest') return await this.#promote();
     return origin === undefined ? 'wait' : 'again';
+  }
+
+  /** A watch tells no times, so the head of a running source says which deletions an order means. Returns whether orders changed. */
+  async #boundSkips(): Promise<boolean> {
+    const { living } = this.#options;
+    const { orders, checkpoint } = this.#target;
+    if (living === undefined || orders.skips?.some(lacksHead) !== true) return false;
+    const { timeline, revision } = await living.newest(checkpoint);
+    const skips = orders.skips.map((skip) => (lacksHead(skip) ? { ...skip, upTo: { timeline, revision } } : skip));
+    await this.#target.order({ ...orders, skips });
+    return true;
   }
 
   /** Stores the need first: opening a backup can take minutes, and the next process would not know of it. */

@@ -6,7 +6,7 @@ import type { KeyMapping } from './key-mapping.ts';
 import { orderedState } from './promotion.ts';
 import type { RepositorySource, SourcePoint } from './repository-source.ts';
 import type { RevisionWriter } from './revision-writer.ts';
-import { skipsOn } from './skips.ts';
+import { liesAhead, skipsOn } from './skips.ts';
 import type { SourceTtls } from './source-ttls.ts';
 import { OrdersChanged } from './state-copier.ts';
 import type { MirrorTarget } from './target.ts';
@@ -117,10 +117,8 @@ export class RepositoryFollower {
   }
 
   /** Whether changes that are still to come will be left out: a difference of two states would contain them. */
-  #hasSkips({ revision, source, observedMs = 0 }: Checkpoint): boolean {
-    return skipsOn(source.timeline, this.#target.orders).some((skip) =>
-      'revision' in skip ? skip.revision > revision : skip.beforeMs > observedMs,
-    );
+  #hasSkips(checkpoint: Checkpoint): boolean {
+    return skipsOn(checkpoint.source.timeline, this.#target.orders).some((skip) => liesAhead(skip, checkpoint));
   }
 }
 

@@ -25,6 +25,14 @@ test('skips a revision, or deletions below a prefix that were made before the or
   expect(left({ deletionsBelow: '/other/', beforeMs: 1_000 })).toHaveLength(3);
 });
 
+test('skips deletions up to the head at the order, on its timeline, also when they were observed later', () => {
+  const leftWith = (upTo: { timeline: number; revision: number }): string[] =>
+    left(...skipsOn(1, { version: 1, skips: [{ deletionsBelow: '/', beforeMs: 999, upTo }] }));
+  expect(leftWith({ timeline: 1, revision: 7 })).toEqual(['/copy/users/2']);
+  expect(leftWith({ timeline: 1, revision: 6 })).toHaveLength(3);
+  expect(leftWith({ timeline: 2, revision: 7 })).toHaveLength(3);
+});
+
 test('maps keys in order, and never those of mirrors', () => {
   expect(mapping.toTarget(Buffer.from('/other'))).toBeUndefined();
   expect(new KeyMapping('', '').toTarget(Buffer.from('/etcd-ops/mirror/x/checkpoint'))).toBeUndefined();

@@ -1,11 +1,26 @@
 import { keyBytes } from '@etcd-ops/core';
-import type { Orders, Skip } from './checkpoint.ts';
+import type { Checkpoint, Orders, Skip } from './checkpoint.ts';
 import { startsWith, type KeyMapping } from './key-mapping.ts';
 import type { SourceRevision } from './source-revision.ts';
 
 /** The skips that concern a timeline. After a fork, the same number is another revision. Older orders name no timeline. */
 export function skipsOn(timeline: number, { skips = [] }: Orders): Skip[] {
-  return skips.filter((skip) => !('revision' in skip) || (skip.timeline ?? timeline) === timeline);
+  return skips.flatMap((skip): Skip[] => {
+    if ('revision' in skip) return (skip.timeline ?? timeline) === timeline ? [skip] : [];
+    const { upTo, ...timed } = skip;
+    return [upTo?.timeline === timeline ? skip : timed];
+  });
+}
+
+/** Whether a skip of deletions lacks the head of the source, because the command that ordered it could not ask for it. */
+export function lacksHead(skip: Skip): boolean {
+  return !('revision' in skip) && skip.upTo === undefined;
+}
+
+/** Whether a skip can leave out changes after a checkpoint. */
+export function liesAhead(skip: Skip, { revision, observedMs = 0 }: Pick<Checkpoint, 'revision' | 'observedMs'>): boolean {
+  if ('revision' in skip) return skip.revision > revision;
+  return skip.beforeMs > observedMs || (skip.upTo?.revision ?? 0) > revision;
 }
 
 /** Whether changes up to a revision may have been left out: the difference of two states would contain them. */
@@ -37,7 +52,7 @@ export function withoutSkipped(
       if (skip.revision === revision.revision) changes = [];
       continue;
     }
-    if (revision.observedMs > skip.beforeMs) continue;
+    if (revision.observedMs > skip.beforeMs && revision.revision > (skip.upTo?.revision ?? 0)) continue;
     const prefix = atTarget(keyBytes(skip.deletionsBelow), mapping);
     if (prefix !== undefined) {
       changes = changes.filter(({ key, value }) => value !== undefined || !startsWith(key, prefix));

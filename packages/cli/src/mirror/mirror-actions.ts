@@ -11,7 +11,7 @@ import { languageOf } from '../text/language.ts';
 import { describeChanges, type ClientChanges } from './client-changes.ts';
 import { compareMirror } from './compare-mirror.ts';
 import type { MirrorCommandOptions } from './mirror-command-options.ts';
-import { headOf, order, timelineOf, type MirrorContext } from './mirror-context.ts';
+import { headOf, liveHeadOf, order, timelineOf, type MirrorContext } from './mirror-context.ts';
 import { openTarget } from './open-target.ts';
 import { orderSkip } from './order-skip.ts';
 import { promoteMirror } from './promote-mirror.ts';
@@ -84,7 +84,9 @@ async function skipOf(context: MirrorContext, detail: string | undefined): Promi
     ]);
   }
   if (revision !== undefined) return { revision, timeline: await timelineOf(context, revision) };
-  return { deletionsBelow: deletionsBelow!, beforeMs: systemClock.now() };
+  const beforeMs = systemClock.now();
+  const upTo = await liveHeadOf(context);
+  return { deletionsBelow: deletionsBelow!, beforeMs, ...(upTo === undefined ? {} : { upTo }) };
 }
 
 /** The revision behind the action, or that of --revision; undefined for neither and for one of the `words`. */

@@ -46,7 +46,7 @@ test('skips a revision that a running mirror passes right after the order, and n
   await expect(orderSkip({ target: late }, skip)).rejects.toThrow('Revision 7 cannot be skipped: the target is at 7');
 });
 
-test('says when the target already has a part of what is skipped', async () => {
+test('says when the target already has all or a part of what is skipped', async () => {
   const note = async (skip: Skip, before: Partial<Checkpoint>): Promise<string | undefined> =>
     (await orderSkip({ target: await targetOf({ before, after: { revision: 9 } }) }, skip))?.en;
   const deletions = { deletionsBelow: '/config/', beforeMs: 1 };
@@ -56,4 +56,7 @@ test('says when the target already has a part of what is skipped', async () => {
   expect(await note({ revision: 8, timeline: 1 }, half)).toBeUndefined();
   expect(await note({ revision: 7, timeline: 2 }, half)).toBeUndefined();
   expect(await note(deletions, { revision: 6 })).toBeUndefined();
+  const untilSeven = { ...deletions, upTo: { timeline: 1, revision: 7 } };
+  expect(await note(untilSeven, { revision: 6 })).toBeUndefined();
+  expect(await note(untilSeven, { revision: 7 })).toContain('nothing is left to skip');
 });

@@ -7,7 +7,7 @@ import { order, type MirrorContext } from './mirror-context.ts';
 const SKIPS_MAX = 1_000;
 
 /**
- * Tells the mirror to leave out a change. Returns what to tell the operator when the target may have a part of it already.
+ * Tells the mirror to leave out a change. Returns what to tell the operator when the target may have all or a part of it already.
  * @throws EtcdOpsError USAGE when the target has it already.
  */
 export async function orderSkip(
@@ -21,7 +21,15 @@ export async function orderSkip(
   // The mirror may have written it just before the order. One that passes it afterwards leaves it out.
   const atOrder = (await target.checkpointAtOrder())!;
   requireAhead(skip, atOrder);
-  return noteOfPart(skip, atOrder);
+  return noteOfLateness(skip, atOrder) ?? noteOfPart(skip, atOrder);
+}
+
+function noteOfLateness(skip: Skip, checkpoint: Checkpoint): LocalizedText | undefined {
+  if ('revision' in skip || skip.upTo === undefined || isAhead(skip.upTo, checkpoint)) return undefined;
+  return {
+    en: 'nothing is left to skip: the target has every change until now; undo deletions at the source with `etcd-ops undelete`: the mirror then follows',
+    zh: '没有可跳过的变更：目标已包含截至目前的所有变更；请在源上用 `etcd-ops undelete` 撤销删除：镜像随后会跟上',
+  };
 }
 
 /** A revision that is too large for one transaction is written in parts, and an order can come between them. */
