@@ -176,6 +176,16 @@ describe.skipIf(reason !== undefined)('a mirror between two running clusters', (
     await eventually(async () => (await valueOf('skip/b')) === undefined);
   });
 
+  test('gives keys their leases when an earlier run wrote them without', async () => {
+    await put(source, 'mode/leased', '1', await source.grantLease(600));
+    await (await following('mode', { leases: 'none' }))[Symbol.asyncDispose]();
+    await using _mirror = start('mode');
+    await put(source, 'mode/a', 'second');
+    await eventually(async () => (await valueOf('mode/a')) === 'second');
+    await eventually(async () => (await recordsOf('mode')).checkpoint?.copying !== true);
+    expect(await target.grantedTtl((await found('mode/leased'))!.lease)).toBe(600);
+  });
+
   test('the checkpoint of a quiet prefix follows the source, which then may compact', async () => {
     await using _mirror = await following('quiet');
     const revision = await put(source, 'elsewhere', '1');

@@ -182,7 +182,7 @@ export class Mirror implements Disposable {
     metrics.state(orders.paused === true ? 'paused' : 'following');
     if (orders.paused === true) return 'wait';
     this.#need.noteLostLeases();
-    if (isRepairOrdered(this.#target)) this.#need.isDue = true;
+    if (isRepairOrdered(this.#target) || this.#hasOtherLeaseMode) this.#need.isDue = true;
     // Only a backup has the state before that part.
     if (position !== undefined && this.#backups && mustUndoPart(orders, position)) this.#need.isDue = true;
     const mustWait = this.#need.isDue && !(hasEnded && this.#need.isOverdue(clock.now()));
@@ -243,10 +243,20 @@ export class Mirror implements Disposable {
     const { version: _, writer: __, changedKey, part, ...rest } = checkpoint;
     // A watch does not number the rows of a revision like the event stream, so a half written one begins again.
     const mustRepeat = part !== undefined && this.#options.living !== undefined;
+    const { leases } = this.#options;
+    const isOtherMode = this.#hasOtherLeaseMode;
+    // Without leases at the target, its keys are as the mode `none` writes them.
+    if (isOtherMode && (leases === 'keep' || [...this.#leases.sources].length > 0)) this.#need.isDue = true;
     const { isDue } = this.#need;
-    if (changedKey === undefined && !mustRepeat && (!isDue || rest.mustCompare === true)) return;
-    const next: NewCheckpoint = { ...rest, ...(part === undefined || mustRepeat ? {} : { part }) };
+    if (changedKey === undefined && !mustRepeat && !isOtherMode && (!isDue || rest.mustCompare === true)) return;
+    const next: NewCheckpoint = { ...rest, leases, ...(part === undefined || mustRepeat ? {} : { part }) };
     await this.#target.advance([], isDue ? { ...next, mustCompare: true } : next);
+  }
+
+  /** Whether the last run wrote keys with leases and this one does not, or the reverse. */
+  get #hasOtherLeaseMode(): boolean {
+    const { leases } = this.#options;
+    return (this.#target.checkpoint?.leases ?? leases) !== leases;
   }
 
   /** What the changes come from; undefined while there are only backups. */
