@@ -15,6 +15,7 @@ import { headOf, liveHeadOf, order, timelineOf, type MirrorContext } from './mir
 import { openTarget } from './open-target.ts';
 import { orderSkip } from './order-skip.ts';
 import { promoteMirror } from './promote-mirror.ts';
+import { refuseStrayFlags } from './refuse-stray-flags.ts';
 import { runMirror } from './run-mirror.ts';
 import { emitMirror } from './show-mirror.ts';
 
@@ -25,6 +26,7 @@ export async function runMirrorCommand(
   detail: string | undefined,
 ): Promise<void> {
   if (detail !== undefined && action !== 'skip' && action !== 'promote') throw unexpected(action, detail);
+  refuseStrayFlags(options, action);
   if (action === 'run') return await runMirror(options);
   using cancel = cancelOnSignal();
   const { signal } = cancel;

@@ -1,0 +1,32 @@
+import type { MirrorAction } from '../options/mirror-options.ts';
+import { UsageError } from '../options/usage-error.ts';
+import type { MirrorCommandOptions } from './mirror-command-options.ts';
+
+type Given = Pick<MirrorCommandOptions, 'revision' | 'time' | 'deletionsBelow' | 'repair' | 'fromRepository' | 'delay'>;
+
+/**
+ * Refuses flags of other actions. Ignoring them would write what the operator meant to keep out, such as the changes after `--time`.
+ * @throws UsageError
+ */
+export function refuseStrayFlags(options: Given, action: MirrorAction): void {
+  const isOnce = action === 'run' && options.fromRepository && options.delay === 0;
+  const hasMoment = isOnce || action === 'promote';
+  const flags: [name: string, isStray: boolean, use: string][] = [
+    ['--revision', options.revision !== undefined && !hasMoment && action !== 'skip', '--from-repository --revision N'],
+    ['--time', options.time !== undefined && !hasMoment, '--from-repository --time TIME'],
+    ['--deletions-below', options.deletionsBelow !== undefined && action !== 'skip', 'skip --deletions-below PREFIX'],
+    ['--repair', options.repair && action !== 'compare', 'compare --repair'],
+  ];
+  const stray = flags.filter(([, isStray]) => isStray);
+  if (stray.length === 0) return;
+  const command = `mirror ${action}${action === 'run' && options.delay > 0 ? ' --delay' : ''}`;
+  throw new UsageError(
+    stray.map(([name, , use]) => ({
+      message: { en: `${name} has no meaning for \`${command}\``, zh: `${name} 不适用于 \`${command}\`` },
+      remedy: {
+        en: `Leave it out, or write \`etcd-ops mirror ${use}\`.`,
+        zh: `请去掉它，或写作 \`etcd-ops mirror ${use}\`。`,
+      },
+    })),
+  );
+}
