@@ -70,7 +70,13 @@ export type Orders = z.infer<typeof ordersSchema>;
 export const NO_ORDERS: Orders = { version: 1 };
 
 /** Whether an operator asked for a comparison that writes, and it is not done yet. */
-export function isRepairOrdered({ orders, checkpoint }: { orders: Orders; checkpoint: Checkpoint | undefined }): boolean {
+export function isRepairOrdered({
+  orders,
+  checkpoint,
+}: {
+  orders: Orders;
+  checkpoint: Checkpoint | undefined;
+}): boolean {
   return orders.repair !== undefined && orders.repair !== checkpoint?.repaired;
 }
 

@@ -98,7 +98,10 @@ export class LivingSource implements ChangeFeed {
   }
 
   /** Makes one watch and moves the position. `other`: the source has another history; `late`: the position has passed an event. */
-  async #watch(position: FeedOptions['from'], { signal, onRevisions }: FeedOptions): Promise<WatchEnd | 'other' | 'late'> {
+  async #watch(
+    position: FeedOptions['from'],
+    { signal, onRevisions }: FeedOptions,
+  ): Promise<WatchEnd | 'other' | 'late'> {
     const { mapping, clock } = this.#options;
     const revisions = new WatchedRevisions(mapping);
     const quiet = new QuietRange();

@@ -8,7 +8,8 @@ import { KeyMapping } from './key-mapping.ts';
 import { readLeaseRecords } from './lease-records.ts';
 import { LivingSource } from './living-source.ts';
 import { createMirrorMetrics } from './metrics.ts';
-import { Mirror, type MirrorOptions } from './mirror.ts';
+import { Mirror } from './mirror.ts';
+import type { MirrorOptions } from './mirror-options.ts';
 import { MirrorTarget } from './target.ts';
 
 const reason = missingServers();
@@ -159,7 +160,8 @@ describe.skipIf(reason !== undefined)('a mirror between two running clusters', (
     await put(source, 'two/a', '2');
     await using one = start('twice', { mapping: new KeyMapping('one/', 'one/') });
     await using two = start('twice', { mapping: new KeyMapping('two/', 'two/') });
-    const copied = async (): Promise<number> => (await target.read(['one/a', 'two/a'].map((key) => Buffer.from(key)))).length;
+    const copied = async (): Promise<number> =>
+      (await target.read(['one/a', 'two/a'].map((key) => Buffer.from(key)))).length;
     await eventually(async () => (await copied()) > 0 && (one.hasEnded() || two.hasEnded()));
     expect(await Promise.race([one.ended, two.ended])).toMatchObject({ code: 'MIRROR_RANGE_OCCUPIED' });
     expect(await copied()).toBe(1);

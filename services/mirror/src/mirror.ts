@@ -1,62 +1,24 @@
-import { EtcdOpsError, isEtcdOpsError, retry, type Clock, type RestoreTarget } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError, retry, type RestoreTarget } from '@etcd-ops/core';
 import type { Bus } from '@etcd-ops/bus';
-import type { EtcdKeys } from '@etcd-ops/etcd-client';
-import type { Logger } from '@etcd-ops/service-kit';
 import { isRepairOrdered, type Checkpoint } from './checkpoint.ts';
 import { claimRange, refuseOccupied, refuseOther } from './claim-range.ts';
 import { ClusterFollower } from './cluster-follower.ts';
 import { ComparisonNeed } from './comparison-need.ts';
 import { noteReached } from './copy-whole.ts';
 import { eventFeed } from './follow-events.ts';
-import type { KeyMapping } from './key-mapping.ts';
 import { followLive } from './live-follower.ts';
 import { LivingSource } from './living-source.ts';
-import type { MirrorMetrics } from './metrics.ts';
 import { MirrorLeases } from './mirror-leases.ts';
-import { endsOnLaterTimeline, hasReachedEnd, mustUndoPart } from './promotion.ts';
+import type { MirrorOptions } from './mirror-options.ts';
+import { endNotStored, endsOnLaterTimeline, hasReachedEnd, mustUndoPart } from './promotion.ts';
 import { RangeGuard } from './range-guard.ts';
 import { isSameHistory, RepositoryFollower } from './repository-follower.ts';
-import type { RepositorySource } from './repository-source.ts';
 import { loadTarget } from './restored-target.ts';
 import { RevisionWriter } from './revision-writer.ts';
 import { lacksHead, skipsOn } from './skips.ts';
 import { SourceTtls } from './source-ttls.ts';
 import { OrdersChanged, StateCopier } from './state-copier.ts';
 import { MirrorTarget, type NewCheckpoint } from './target.ts';
-
-export interface MirrorOptions {
-  /** Name of the mirror at the target. */
-  name: string;
-  /** Name of the source, as in its repository and on NATS. */
-  cluster: string;
-  mapping: KeyMapping;
-  /** The target. */
-  keys: EtcdKeys;
-  /** Undefined: states come from the running source. */
-  repository: RepositorySource | undefined;
-  /** The running source, where neither backups nor the event stream are read. */
-  living?: LivingSource | undefined;
-  /**
-   * Returns the NATS that has the event stream of the source; undefined while there is none. Absent: all changes come from the repository.
-   */
-  events?: (() => Promise<Bus | undefined>) | undefined;
-  leases: 'keep' | 'none';
-  leaseUnknownTtlSeconds: number;
-  /** What to do about keys of the range that other clients wrote. */
-  foreignWrites: 'refuse' | 'overwrite' | 'report';
-  /** Makes a range that holds data equal to the source. */
-  replace: boolean;
-  /** An operator knows that source and target are two clusters. */
-  isOtherCluster: boolean;
-  /** The target stays this far behind. */
-  delayMs: number;
-  /** How often to look for new backups where there is no event stream. */
-  pollMs: number;
-  clock: Clock;
-  logger: Logger;
-  metrics: MirrorMetrics;
-  signal: AbortSignal;
-}
 
 const ORDERS_POLL_MS = 1_000;
 const RETRY_MS = 1_000;
@@ -118,11 +80,13 @@ export class Mirror implements Disposable {
 
   /**
    * Brings the target to a state of the repository, earlier or later than its own. Returns false when it was there already.
+   * In place of the newest state, it carries out a promotion that was ordered.
    * @throws EtcdOpsError USAGE when the mirror is paused and the newest state is wanted.
    */
   async bringTo(restoreTo: RestoreTarget, { allowOlder = false } = {}): Promise<boolean> {
     await this.#begin();
     if (this.#target.orders.paused === true && restoreTo.kind === 'latest') throw paused(this.#options.name);
+    if (this.#target.orders.promoteAt !== undefined && restoreTo.kind === 'latest') return await this.#bringToEnd();
     const point = await this.#options.repository!.find(restoreTo, { signal: this.#options.signal, allowOlder });
     await this.#need.judge(this.#head);
     const { checkpoint } = this.#target;
@@ -134,6 +98,16 @@ export class Mirror implements Disposable {
     // Keys were lost or changed by others meanwhile. The next run would look only at later changes.
     if (this.#need.isDue) await this.#backups!.moveTo(point);
     return true;
+  }
+
+  async #bringToEnd(): Promise<boolean> {
+    const before = this.#target.checkpointRevision;
+    for (;;) {
+      const outcome = await this.#turn();
+      if (outcome === 'promoted') return this.#target.checkpointRevision !== before;
+      if (outcome === 'wait') throw endNotStored(this.#target.orders);
+      await this.#need.reload();
+    }
   }
 
   /** Follows the source until the signal is aborted, or until it is promoted. */

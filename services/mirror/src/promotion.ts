@@ -1,4 +1,4 @@
-import type { RestoreTarget } from '@etcd-ops/core';
+import { EtcdOpsError, type RestoreTarget } from '@etcd-ops/core';
 import type { Checkpoint, Orders } from './checkpoint.ts';
 import { mayHaveSkipped, skipsOn } from './skips.ts';
 
@@ -26,6 +26,15 @@ export function mustUndoPart(orders: Orders, position: Position & Pick<Checkpoin
 /** Whether the ordered end lies on a timeline that only the repository leads to: the event stream has the same number earlier. */
 export function endsOnLaterTimeline({ promoteTimeline = 0 }: Orders, { source }: Position): boolean {
   return promoteTimeline > source.timeline;
+}
+
+/** The backups lack what a single run needs to carry out a promotion. */
+export function endNotStored({ promoteAt }: Orders): EtcdOpsError {
+  return new EtcdOpsError('REVISION_NOT_RESTORABLE', {
+    message: `The mirror is ordered to end at ${typeof promoteAt === 'number' ? `revision ${promoteAt}` : 'the newest state'}, and the backups do not lead there`,
+    remedy:
+      'Run it again after the next backup, promote at another revision, or withdraw the order with `etcd-ops mirror resume`.',
+  });
 }
 
 /** The ordered end as a state of the repository; undefined: there is none, or it is the newest one. */

@@ -18,7 +18,10 @@ export function lacksHead(skip: Skip): boolean {
 }
 
 /** Whether a skip can leave out changes after a checkpoint. */
-export function liesAhead(skip: Skip, { revision, observedMs = 0 }: Pick<Checkpoint, 'revision' | 'observedMs'>): boolean {
+export function liesAhead(
+  skip: Skip,
+  { revision, observedMs = 0 }: Pick<Checkpoint, 'revision' | 'observedMs'>,
+): boolean {
   if ('revision' in skip) return skip.revision > revision;
   return skip.beforeMs > observedMs || (skip.upTo?.revision ?? 0) > revision;
 }

@@ -179,12 +179,12 @@ export class MirrorTarget {
     });
   }
 
-  /** Replaces the orders, if they are still as last read. */
-  async order(orders: Orders): Promise<'done' | 'changed'> {
+  /** Replaces the orders, if they are still as last read; with `isAtCheckpoint`, only if the checkpoint is, too. */
+  async order(orders: Orders, { isAtCheckpoint = false } = {}): Promise<'done' | 'changed'> {
     const key = ordersKey(this.#options.name);
-    const guard = { key, modRevision: this.#ordersRevision };
+    const guards = isAtCheckpoint ? this.#guards() : [{ key, modRevision: this.#ordersRevision }];
     const value = encodeRecord(orders);
-    const { outcome, revision } = await this.#keys.write([guard], [{ key, value, lease: 0n }]);
+    const { outcome, revision } = await this.#keys.write(guards, [{ key, value, lease: 0n }]);
     if (outcome !== 'done') return 'changed';
     this.#orders = orders;
     this.#ordersRevision = revision;

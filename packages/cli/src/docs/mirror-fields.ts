@@ -41,6 +41,7 @@ export const MIRROR_STATUS = {
   'clients.leases': 'that nothing renews any more',
   'clients.leaseSecondsMin': '',
   'clients.isKubernetes': 'true: restore with --safe-bump instead',
+  promoteAt: 'of a promotion that has not arrived: a revision, or latest',
   promotedAt: '',
 };
 

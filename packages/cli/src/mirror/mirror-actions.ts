@@ -36,6 +36,8 @@ export async function runMirrorCommand(
   const targetRevision = await target.load();
   const context: MirrorContext = { options, name, target, keys: opened.keys, signal };
   if (target.checkpoint === undefined && action !== 'status') throw unknownMirror(name);
+  const isOrder = action === 'pause' || action === 'skip' || options.repair;
+  if (isOrder && target.orders.promotedMs !== undefined) throw promoted(name);
   if (action === 'compare') {
     if (!options.repair) return await compareMirror(options, { ...context, targetRevision });
     await order(context, (orders) => ({ ...orders, repair: newRepair() }));
@@ -54,7 +56,7 @@ export async function runMirrorCommand(
 /** Takes a promoted target back only with --replace: what its clients wrote since is then lost. */
 async function resume(context: MirrorContext): Promise<void> {
   const { target, options, name } = context;
-  if (target.orders.promotedMs === undefined) return await order(context, withoutPause);
+  if (target.orders.promotedMs === undefined) return await order(context, withoutHalt);
   if (!options.replace) throw promoted(name);
   await order(context, () => ({ version: 1, repair: newRepair() }));
 }
@@ -63,8 +65,9 @@ function newRepair(): string {
   return randomBytes(8).toString('hex');
 }
 
-function withoutPause(orders: Orders): Orders {
-  const { paused: _, ...others } = orders;
+/** Also withdraws a promotion that has not arrived: until then, it suspends the delay. */
+function withoutHalt(orders: Orders): Orders {
+  const { paused: _, promoteAt: __, promoteTimeline: ___, ...others } = orders;
   return others;
 }
 

@@ -61,7 +61,11 @@ async function headOfCluster({ options, target, signal }: MirrorContext): Promis
   const { checkpoint } = target;
   if (checkpoint === undefined) return undefined;
   await using source = await openSource(options, signal);
-  const living = new LivingSource(source.keys, { mapping: mappingOf(checkpoint), mayBeOther: true, clock: systemClock });
+  const living = new LivingSource(source.keys, {
+    mapping: mappingOf(checkpoint),
+    mayBeOther: true,
+    clock: systemClock,
+  });
   const { timeline, revision } = await living.newest(checkpoint);
   return { timeline, revision };
 }

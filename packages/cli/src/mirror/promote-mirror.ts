@@ -1,21 +1,22 @@
 import { EtcdOpsError, systemClock } from '@etcd-ops/core';
 import { readLeaseRecords, RepositorySource, type Orders } from '@etcd-ops/mirror';
 import { openRepository } from '../moments/open-repository.ts';
+import { awaitPromotion } from './await-promotion.ts';
 import { backupsOf } from './backups-of.ts';
 import { headOf, order, timelineOf, type MirrorContext } from './mirror-context.ts';
 import type { ClientChanges } from './client-changes.ts';
 import { mappingOf } from './open-target.ts';
 
-const PROMOTION_POLL_MS = 500;
 const STORED_POLL_MS = 1_000;
 /** Every Kubernetes has this key. */
 const KUBERNETES_KEY = '/registry/namespaces/kube-system';
 
 type Goal = Pick<Orders, 'promoteAt' | 'promoteTimeline'>;
 
-/** Asks the mirror to end at a moment, and waits until it has. Returns what its clients have to change. */
+/** Asks the mirror to end at a moment, and waits until it has. Returns what its clients have to change, also when it had ended before. */
 export async function promoteMirror(context: MirrorContext, revision: number | undefined): Promise<ClientChanges> {
-  const { target, options, signal, name } = context;
+  const { target } = context;
+  if (target.orders.promotedMs !== undefined) return await changesFor(context);
   const goal = await goalOf(context, revision);
   // The mirror went on while the backups were awaited.
   await target.load();
@@ -34,17 +35,7 @@ export async function promoteMirror(context: MirrorContext, revision: number | u
     const { paused: _, promoteTimeline: __, ...others } = orders;
     return { ...others, ...goal };
   });
-  const deadline = systemClock.now() + options.wait;
-  while (target.orders.promotedMs === undefined) {
-    if (systemClock.now() >= deadline) {
-      throw new EtcdOpsError('ETCD_TIMEOUT', {
-        message: `The mirror ${name} did not arrive within --wait; it is at revision ${target.checkpoint?.revision}`,
-        remedy: `Check that \`etcd-ops mirror\` runs; it is promoted as soon as it arrives. If the source is lost, end it where it is: \`etcd-ops mirror promote ${target.checkpoint?.revision}\`.`,
-      });
-    }
-    await systemClock.sleep(PROMOTION_POLL_MS, signal);
-    await target.load();
-  }
+  await awaitPromotion(context);
   return await changesFor(context);
 }
 

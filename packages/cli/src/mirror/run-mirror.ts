@@ -1,5 +1,12 @@
 import { systemClock } from '@etcd-ops/core';
-import { BACKGROUND_SHARE, ComparedCluster, createMirrorMetrics, LivingSource, Mirror, RepositorySource } from '@etcd-ops/mirror';
+import {
+  BACKGROUND_SHARE,
+  ComparedCluster,
+  createMirrorMetrics,
+  LivingSource,
+  Mirror,
+  RepositorySource,
+} from '@etcd-ops/mirror';
 import { createLogger, createMetrics, startHealthServer, type Service } from '@etcd-ops/service-kit';
 import { parseAddress } from '../daemon/run-snapshot.ts';
 import { stateDirectory } from '../daemon/state-directory.ts';
@@ -19,8 +26,8 @@ const POLLS_PER_DELAY = 20;
 const POLL_MS_MIN = 5_000;
 const POLL_MS_MAX = 60_000;
 
-/** Brings the target to one state, or follows the source until a signal arrives or the mirror is promoted. */
-export async function runMirror(options: MirrorCommandOptions): Promise<void> {
+/** Brings the target to one state, or follows the source until a signal arrives or the mirror is promoted. `isSilent`: the caller prints the result. */
+export async function runMirror(options: MirrorCommandOptions, { isSilent = false } = {}): Promise<void> {
   const { delay, clusterName, mirrorName = clusterName, progress } = options;
   const isOnce = options.fromRepository && delay === 0;
   using cancel = cancelOnSignal();
@@ -63,6 +70,7 @@ export async function runMirror(options: MirrorCommandOptions): Promise<void> {
     const { allowOlder } = options;
     const hasChanged = await mirror.bringTo(targetOf(options, undefined), { allowOlder });
     line.clear();
+    if (isSilent) return;
     return emitMirrored(mirror.checkpoint!, { hasChanged, endpoints: target.endpoints, output: options.output });
   }
   const service: Service = {

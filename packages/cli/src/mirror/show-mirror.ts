@@ -47,6 +47,7 @@ export function emitMirror(mirror: ShownMirror, output: Output): void {
   const skips = (orders.skips ?? []).map((skip) =>
     'revision' in skip ? skip : { deletionsBelow: skip.deletionsBelow, before: new Date(skip.beforeMs).toISOString() },
   );
+  const promoteAt = orders.promotedMs === undefined ? orders.promoteAt : undefined;
   if (output === 'json') {
     return emitJson({
       ...{ name, state, ...(checkpoint === undefined ? {} : positionOf(checkpoint)), leases, skips },
@@ -55,6 +56,7 @@ export function emitMirror(mirror: ShownMirror, output: Output): void {
       ...(lagSeconds === undefined ? {} : { lagSeconds }),
       ...(checkpoint?.changedKey === undefined ? {} : { changedKey: checkpoint.changedKey }),
       ...(compared === undefined ? {} : { compared: comparedFields(compared) }),
+      ...(promoteAt === undefined ? {} : { promoteAt }),
       ...(changes === undefined ? {} : { clients: changes }),
       ...(orders.promotedMs === undefined ? {} : { promotedAt: new Date(orders.promotedMs).toISOString() }),
     });
@@ -70,6 +72,9 @@ export function emitMirror(mirror: ShownMirror, output: Output): void {
   if (behind !== undefined) {
     const age = lagSeconds === undefined ? '' : `, ${formatCount(Math.round(lagSeconds))} s`;
     rows.push(['behind', `${formatNumberOf(behind, 'revision')}${age}`]);
+  }
+  if (promoteAt !== undefined) {
+    rows.push(['ends at', promoteAt === 'latest' ? 'the newest revision' : `revision ${formatCount(promoteAt)}`]);
   }
   if (leases > 0) rows.push(['leases', formatCount(leases)]);
   for (const skip of skips) {

@@ -1,0 +1,74 @@
+import { EtcdOpsError, systemClock } from '@etcd-ops/core';
+import { hasReachedEnd } from '@etcd-ops/mirror';
+import { say } from '../output/say.ts';
+import type { LocalizedText } from '../text/language.ts';
+import { liveHeadOf, type MirrorContext } from './mirror-context.ts';
+import { runMirror } from './run-mirror.ts';
+
+const POLL_MS = 200;
+/** A running mirror reads its orders every second. */
+const UNATTENDED_MS = 5_000;
+
+/**
+ * Returns when the ordered promotion is carried out. That does not need a running mirror, which may be lost with the site of its source:
+ * with --from-repository this process catches up, and a target that is at its end already is promoted as it is.
+ */
+export async function awaitPromotion(context: MirrorContext): Promise<void> {
+  const { target, options, signal, name } = context;
+  if (options.fromRepository) return await promoteFromBackups(context);
+  const deadline = systemClock.now() + options.wait;
+  let moved = { revision: target.checkpointRevision, atMs: systemClock.now(), isJudged: false };
+  while (target.orders.promotedMs === undefined) {
+    const nowMs = systemClock.now();
+    if (target.checkpointRevision !== moved.revision)
+      moved = { revision: target.checkpointRevision, atMs: nowMs, isJudged: false };
+    const isOverdue = nowMs >= deadline;
+    if (nowMs - moved.atMs >= UNATTENDED_MS && (!moved.isJudged || isOverdue)) {
+      moved.isJudged = true;
+      if (await promoteInPlace(context, { isOverdue })) return;
+    }
+    if (isOverdue) {
+      throw new EtcdOpsError('ETCD_TIMEOUT', {
+        message: `The mirror ${name} did not arrive within --wait; it is at revision ${target.checkpoint?.revision}`,
+        remedy: `A running \`etcd-ops mirror\` is promoted as soon as it arrives; without one, add --from-repository. If the source is lost, end it where it is: \`etcd-ops mirror promote ${target.checkpoint?.revision}\`. \`etcd-ops mirror resume\` withdraws the order.`,
+      });
+    }
+    await systemClock.sleep(POLL_MS, signal);
+    await target.load();
+  }
+}
+
+async function promoteFromBackups({ options, target }: MirrorContext): Promise<void> {
+  const { revision: _, time: __, ...others } = options;
+  const { prefix, toPrefix, leases } = target.checkpoint!;
+  await runMirror({ ...others, prefix, toPrefix, leases, delay: 0 }, { isSilent: true });
+  await target.load();
+}
+
+/** Promotes a target that is at the ordered end. One that waits for a comparison gets the whole of --wait for it. */
+async function promoteInPlace(context: MirrorContext, { isOverdue }: { isOverdue: boolean }): Promise<boolean> {
+  const { target } = context;
+  const { checkpoint, orders } = target;
+  if (checkpoint === undefined || checkpoint.copying === true) return false;
+  const head = orders.promoteAt === 'latest' ? await liveHeadOf(context) : undefined;
+  const end = head === undefined ? orders : { ...orders, promoteAt: head.revision, promoteTimeline: head.timeline };
+  const isWhole = checkpoint.mustCompare !== true && checkpoint.part === undefined;
+  if (!hasReachedEnd(end, checkpoint) || !(isWhole || isOverdue)) {
+    if (!isOverdue) say(waiting(checkpoint.revision));
+    return false;
+  }
+  if ((await target.order({ ...orders, promotedMs: systemClock.now() }, { isAtCheckpoint: true })) !== 'done')
+    return false;
+  say({
+    en: `no mirror answered, so the target is promoted as it is: keys whose lease ran out are missing${isWhole ? '' : ', and others may differ from the source'}`,
+    zh: `没有镜像进程响应，目标已按现状提升：租约已过期的 key 不在其中${isWhole ? '' : '，其他 key 也可能与源不一致'}`,
+  });
+  return true;
+}
+
+function waiting(revision: number): LocalizedText {
+  return {
+    en: `the target stands at revision ${revision}; waiting for the mirror. If none runs, add --from-repository, or end it there with \`mirror promote ${revision}\``,
+    zh: `目标停在 revision ${revision}，正在等待镜像。若没有镜像在运行，请加上 --from-repository，或用 \`mirror promote ${revision}\` 在该处结束`,
+  };
+}

@@ -1,0 +1,42 @@
+import type { Clock } from '@etcd-ops/core';
+import type { Bus } from '@etcd-ops/bus';
+import type { EtcdKeys } from '@etcd-ops/etcd-client';
+import type { Logger } from '@etcd-ops/service-kit';
+import type { KeyMapping } from './key-mapping.ts';
+import type { LivingSource } from './living-source.ts';
+import type { MirrorMetrics } from './metrics.ts';
+import type { RepositorySource } from './repository-source.ts';
+
+export interface MirrorOptions {
+  /** Name of the mirror at the target. */
+  name: string;
+  /** Name of the source, as in its repository and on NATS. */
+  cluster: string;
+  mapping: KeyMapping;
+  /** The target. */
+  keys: EtcdKeys;
+  /** Undefined: states come from the running source. */
+  repository: RepositorySource | undefined;
+  /** The running source, where neither backups nor the event stream are read. */
+  living?: LivingSource | undefined;
+  /**
+   * Returns the NATS that has the event stream of the source; undefined while there is none. Absent: all changes come from the repository.
+   */
+  events?: (() => Promise<Bus | undefined>) | undefined;
+  leases: 'keep' | 'none';
+  leaseUnknownTtlSeconds: number;
+  /** What to do about keys of the range that other clients wrote. */
+  foreignWrites: 'refuse' | 'overwrite' | 'report';
+  /** Makes a range that holds data equal to the source. */
+  replace: boolean;
+  /** An operator knows that source and target are two clusters. */
+  isOtherCluster: boolean;
+  /** The target stays this far behind. */
+  delayMs: number;
+  /** How often to look for new backups where there is no event stream. */
+  pollMs: number;
+  clock: Clock;
+  logger: Logger;
+  metrics: MirrorMetrics;
+  signal: AbortSignal;
+}
