@@ -94,6 +94,13 @@ export function checkpointGone(): EtcdOpsError {
   });
 }
 
+export function paused(name: string): EtcdOpsError {
+  return new EtcdOpsError('USAGE', {
+    message: `The mirror ${name} is paused`,
+    remedy: 'Run `etcd-ops mirror resume` first, or name the state to write with --revision or --time.',
+  });
+}
+
 export function promoted(name: string): EtcdOpsError {
   return new EtcdOpsError('MIRROR_PROMOTED', { message: `The mirror ${name} is promoted`, facts: { name } });
 }

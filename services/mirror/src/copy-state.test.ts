@@ -14,7 +14,7 @@ test('a comparison that fails ends only after its writes', async () => {
     await delay(20);
     written.push(...batch.map(({ key }) => key.toString()));
   };
-  const writing = writeDifferences(differences(), { limits: { changes: 1, bytes: 1_000 }, write });
+  const writing = writeDifferences(differences(), { limits: { changes: 1, bytes: 1_000 }, pace: { atOnce: 4 }, write });
   await expect(writing).rejects.toThrow('unreachable');
   expect(written).toEqual(['a']);
 });

@@ -129,11 +129,10 @@ async function* targetPages({
   }
 }
 
-/** Transactions in flight at the target. */
-const WRITES_IN_PARALLEL = 4;
-
 export interface WriteDifferencesOptions {
   limits?: TransactionLimits | undefined;
+  /** How many transactions may be in flight. */
+  pace: { readonly atOnce: number };
   /** Writes one transaction. */
   write: (batch: readonly Difference[]) => Promise<void>;
 }
@@ -141,12 +140,12 @@ export interface WriteDifferencesOptions {
 /** Writes differences in transactions of limited size, several at a time. Returns their number. */
 export async function writeDifferences(
   pages: AsyncIterable<readonly Difference[]>,
-  { limits = LIMITS_DEFAULT, write }: WriteDifferencesOptions,
+  { limits = LIMITS_DEFAULT, pace, write }: WriteDifferencesOptions,
 ): Promise<number> {
   const running = new Set<Promise<void>>();
   let failure: { error: unknown } | undefined;
   const start = async (batch: readonly Difference[]): Promise<void> => {
-    while (running.size >= WRITES_IN_PARALLEL) await Promise.race(running);
+    while (running.size >= pace.atOnce) await Promise.race(running);
     const one: Promise<void> = write(batch)
       .catch((error: unknown) => void (failure ??= { error }))
       .finally(() => running.delete(one));

@@ -48,6 +48,7 @@ export class MirrorLeases {
   readonly #expired = new Set<bigint>();
   /** Leases that ran out while nothing renewed them: etcd deleted their keys. */
   #lost = 0;
+  #grants = 0;
 
   constructor(keys: EtcdKeys, options: MirrorLeasesOptions) {
     this.#keys = keys;
@@ -131,6 +132,11 @@ export class MirrorLeases {
     return this.#bySource.keys();
   }
 
+  /** Number of leases that this process has granted: the record of each is a revision of the target. */
+  get grants(): number {
+    return this.#grants;
+  }
+
   /** Whether keys have leases with an outdated TTL. */
   get mustMove(): boolean {
     return this.#regranted.size + this.#moving.size > 0;
@@ -202,6 +208,7 @@ export class MirrorLeases {
     const now = clock.now();
     const id = await retry(() => this.#keys.grantLease(ttlSeconds), { signal, clock, deadlineMs: RETRY_DEADLINE_MS });
     const lease = { source, id, ttlSeconds, usedMs: now, renewMs: nextRenewal(now, ttlSeconds) };
+    this.#grants++;
     await this.#store(lease);
     this.#bySource.set(source, lease);
     return id;

@@ -1,7 +1,7 @@
-import { EtcdOpsError, isEtcdOpsError, retry, type RestoreTarget } from '@etcd-ops/core';
+import { isEtcdOpsError, retry, type RestoreTarget } from '@etcd-ops/core';
 import type { Bus } from '@etcd-ops/bus';
 import { isRepairOrdered, type Checkpoint } from './checkpoint.ts';
-import { claimRange, refuseOccupied, refuseOther } from './claim-range.ts';
+import { claimRange, paused, refuseOccupied, refuseOther } from './claim-range.ts';
 import { ClusterFollower } from './cluster-follower.ts';
 import { ComparisonNeed } from './comparison-need.ts';
 import { noteReached } from './copy-whole.ts';
@@ -286,13 +286,6 @@ export class Mirror implements Disposable {
       if (await this.#target.hasChanged()) return;
     }
   }
-}
-
-function paused(name: string): EtcdOpsError {
-  return new EtcdOpsError('USAGE', {
-    message: `The mirror ${name} is paused`,
-    remedy: 'Run `etcd-ops mirror resume` first, or name the state to write with --revision or --time.',
-  });
 }
 
 function isWhole({ copying, part }: Checkpoint): boolean {

@@ -1,6 +1,7 @@
-import { EtcdOpsError, keyText, retry } from '@etcd-ops/core';
+import { EtcdOpsError, keyText, retry, systemClock } from '@etcd-ops/core';
 import type { EtcdKeys, KeyWrite } from '@etcd-ops/etcd-client';
 import { checkpointKey, type Checkpoint } from './checkpoint.ts';
+import { CopyPace } from './copy-pace.ts';
 import { comparePages, writeDifferences, type Difference } from './copy-state.ts';
 import type { KeyMapping } from './key-mapping.ts';
 import type { MirrorLeases } from './mirror-leases.ts';
@@ -75,9 +76,10 @@ export class StateCopier {
     await leases.forgetExpired();
     const isSameLease = (source: bigint, there: bigint): boolean => leases.isSame(source, there);
     const differences = comparePages({ moment: opened, keys, mapping, isSameLease, signal });
+    const pace = new CopyPace(target.checkpointRevision - leases.grants, systemClock);
     const written = await writeDifferences(differences, {
-      limits: this.#limits,
-      write: async (batch) => await this.#write(batch, opened),
+      ...{ limits: this.#limits, pace },
+      write: async (batch) => await this.#write(batch, opened, pace),
     });
     const finished: NewCheckpoint = { ...next, ...(repair === undefined ? {} : { repaired: repair }) };
     // Keys of leases that ran out during the copy are missing again.
@@ -138,13 +140,18 @@ export class StateCopier {
     throw copiesItself(mapping);
   }
 
-  async #write(batch: readonly Difference[], state: ReadableState): Promise<void> {
-    const { leases, target, leaseUnknownTtlSeconds } = this.#options;
+  async #write(batch: readonly Difference[], state: ReadableState, pace: CopyPace): Promise<void> {
+    const { leases, target, leaseUnknownTtlSeconds, signal } = this.#options;
     const ttlOf = async (lease: bigint): Promise<number> =>
       (await state.leaseTtlSeconds(lease)) ?? leaseUnknownTtlSeconds;
     const writes: KeyWrite[] = [];
     for (const { key, value, lease } of batch) writes.push({ key, value, lease: await leases.idFor(lease, ttlOf) });
-    const outcome = await target.write(writes);
+    const sentMs = performance.now();
+    pace.sending();
+    const { outcome, revision } = await target.write(writes);
+    // The records of new leases are no writes of other clients.
+    const pauseMs = pace.answered(revision - leases.grants, performance.now() - sentMs);
+    if (pauseMs > 0) await systemClock.sleep(pauseMs, signal);
     if (outcome === 'done') return;
     if (outcome === 'changed') throw new OrdersChanged();
     if (outcome === 'no-lease') await leases.checkLost();
@@ -152,7 +159,7 @@ export class StateCopier {
     // The next batches of this copy are halved again; those of the next one begin smaller.
     else this.#limits = { changes: Math.ceil(batch.length / 2), bytes: Math.ceil(this.#limits.bytes / 2) };
     const half = Math.ceil(batch.length / 2);
-    await this.#write(batch.slice(0, half), state);
-    if (half < batch.length) await this.#write(batch.slice(half), state);
+    await this.#write(batch.slice(0, half), state, pace);
+    if (half < batch.length) await this.#write(batch.slice(half), state, pace);
   }
 }

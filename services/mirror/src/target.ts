@@ -168,14 +168,14 @@ export class MirrorTarget {
   }
 
   /** Writes changes without moving the checkpoint: while whole states are compared, their order does not matter. */
-  async write(writes: readonly KeyWrite[]): Promise<WriteOutcome> {
+  async write(writes: readonly KeyWrite[]): Promise<{ outcome: WriteOutcome; revision: number }> {
     // Not those of a later checkpoint: a repeated write must not reach the next copy.
     const guards = this.#guards();
     return await this.#retry(async (_, attempt) => {
       const { outcome, revision } = await this.#keys.write(guards, writes);
       if (attempt > 1) this.#unsure.push(...writes.map(({ key }) => key));
       if (outcome === 'done') this.#options.onWritten?.(revision, this.#unsure.splice(0));
-      return outcome === 'conflict' ? 'changed' : outcome;
+      return { outcome: outcome === 'conflict' ? 'changed' : outcome, revision };
     });
   }
 
