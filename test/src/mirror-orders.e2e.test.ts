@@ -5,6 +5,7 @@ import { expectFailure, runCli, type CliResult } from './failures/run-cli.ts';
 import { CommandProcess } from './mirror/command-process.ts';
 import { positionOf, readState } from './mirror/mirrored-state.ts';
 
+const CHINESE = { env: { LANG: 'zh_CN.UTF-8' } };
 const reason = missingServers();
 
 test('the servers for these tests are installed', (context) => {
@@ -85,7 +86,8 @@ describe.skipIf(reason !== undefined)('orders for a mirror', () => {
     await write('put', 'cron/a', '1');
     await backUp('cron');
     await runOnce('cron');
-    const tooFar = await runCli(mirrorOf('cron', 'promote', '99999', '--from-repository'));
+    const tooFar = await runCli(mirrorOf('cron', 'promote', '99999', '--from-repository'), CHINESE);
+    expect(tooFar.stderr).toContain('`etcd-ops mirror resume` 可撤回该指令');
     expect(tooFar.stderr).toContain('ordered to end at revision 99999');
     expect(await statusAfter('cron', 'status')).toMatchObject({ promoteAt: 99_999 });
     expect(await statusAfter('cron', 'resume')).not.toHaveProperty('promoteAt');
@@ -105,6 +107,7 @@ describe.skipIf(reason !== undefined)('orders for a mirror', () => {
     const revision = String(await positionOf(target, 'lost'));
     const where = ['--to-endpoints', target.endpoint, '--bucket', scratch.file('gone'), '--cluster-name', 'lost'];
     const { stdout, stderr } = await succeed(['mirror', 'promote', revision, '--wait', '30s', ...where]);
+    expect((await runCli(['mirror', 'status', ...where], CHINESE)).stdout).toMatch(/状态 +已提升/);
     expect(stdout).toMatch(/state +promoted/);
     expect(stderr).toContain('no mirror answered');
   });

@@ -89,7 +89,7 @@ export function rangeChanged(key: string): EtcdOpsError {
 export function checkpointGone(): EtcdOpsError {
   return new EtcdOpsError('MIRROR_RANGE_CHANGED', {
     message: 'The checkpoint of the mirror is gone: another client deleted it, or the target is now another cluster',
-    facts: { key: MIRRORS_PREFIX },
+    facts: { ofMirror: 'checkpoint-gone' },
     remedy: 'Check --to-endpoints, then start the mirror again. If the range holds data, that needs --replace.',
   });
 }
@@ -97,6 +97,7 @@ export function checkpointGone(): EtcdOpsError {
 export function paused(name: string): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: `The mirror ${name} is paused`,
+    facts: { ofMirror: 'paused', name },
     remedy: 'Run `etcd-ops mirror resume` first, or name the state to write with --revision or --time.',
   });
 }

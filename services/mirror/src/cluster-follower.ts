@@ -41,6 +41,7 @@ export class ClusterFollower {
 function compactedTooSoon(revision: number, cause: unknown): EtcdOpsError {
   return new EtcdOpsError('ETCD_COMPACTED', {
     message: `The source compacted revision ${revision} before the mirror had read it, for the ${COPIES_MAX}th time`,
+    facts: { ofMirror: 'copy-compacted' },
     remedy:
       'Compact the source less often until the first copy is done, or copy from a backup: leave out --from-cluster.',
     cause,

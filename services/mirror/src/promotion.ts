@@ -32,6 +32,7 @@ export function endsOnLaterTimeline({ promoteTimeline = 0 }: Orders, { source }:
 export function endNotStored({ promoteAt }: Orders): EtcdOpsError {
   return new EtcdOpsError('REVISION_NOT_RESTORABLE', {
     message: `The mirror is ordered to end at ${typeof promoteAt === 'number' ? `revision ${promoteAt}` : 'the newest state'}, and the backups do not lead there`,
+    facts: { ofMirror: 'end-not-stored' },
     remedy:
       'Run it again after the next backup, promote at another revision, or withdraw the order with `etcd-ops mirror resume`.',
   });

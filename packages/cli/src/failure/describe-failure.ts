@@ -1,6 +1,7 @@
 import { describeError, ERROR_CODES, type EtcdOpsError } from '@etcd-ops/core';
 import type { Language } from '../text/language.ts';
 import { oneLine } from '../output/one-line.ts';
+import { MIRROR_ZH } from './mirror-sentences-zh.ts';
 import { say } from './sentence.ts';
 import { FAILURES_ZH } from './sentences-zh.ts';
 import { systemErrorZh } from '../text/system-errors-zh.ts';
@@ -24,7 +25,7 @@ export function describeFailure(error: EtcdOpsError): FailureDescription {
 /** Describes a failure by its code and facts, after the name of the cluster in a fleet (`ofCluster`); returns undefined for English. */
 export function describeFailureIn(language: Language, error: EtcdOpsError): FailureDescription | undefined {
   if (language === 'en') return undefined;
-  const { what, why, remedy } = FAILURES_ZH[error.code];
+  const { what, why, remedy } = MIRROR_ZH[error.facts['ofMirror'] ?? ''] ?? FAILURES_ZH[error.code];
   const system = systemReason(error);
   const { ofCluster } = error.facts;
   return {

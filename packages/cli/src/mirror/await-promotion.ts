@@ -30,6 +30,7 @@ export async function awaitPromotion(context: MirrorContext): Promise<void> {
     if (isOverdue) {
       throw new EtcdOpsError('ETCD_TIMEOUT', {
         message: `The mirror ${name} did not arrive within --wait; it is at revision ${target.checkpoint?.revision}`,
+        facts: { ofMirror: 'end-not-reached', position: target.checkpoint?.revision },
         remedy: `A running \`etcd-ops mirror\` is promoted as soon as it arrives; without one, add --from-repository. If the source is lost, end it where it is: \`etcd-ops mirror promote ${target.checkpoint?.revision}\`. \`etcd-ops mirror resume\` withdraws the order.`,
       });
     }

@@ -32,7 +32,7 @@ function linesEn(changes: ClientChanges): string[] {
     ...(leases === 0
       ? []
       : [
-          `- leases: ${leases} have new IDs, and nothing renews them now: the first one runs out within ${leaseSecondsMin} s, with its keys. Their clients must register again`,
+          `- leases (${leases}): they have new IDs, and nothing renews them now. The first one runs out within ${leaseSecondsMin} s, with its keys: their clients must register again`,
         ]),
     isKubernetes
       ? '- KUBERNETES: do not point an API server to this etcd. Its watches would miss changes, because revisions differ: restore a backup with --safe-bump instead'

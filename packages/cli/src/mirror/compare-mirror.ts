@@ -14,9 +14,11 @@ import {
 import { openRepository } from '../moments/open-repository.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ProgressLine } from '../output/progress-line.ts';
-import { formatCount, formatNumberOf, renderTable } from '../output/table.ts';
+import { formatNumberOf, renderTable } from '../output/table.ts';
+import { terminalLanguage } from '../text/language-env.ts';
 import { backupsOf } from './backups-of.ts';
 import type { MirrorCommandOptions } from './mirror-command-options.ts';
+import { MIRROR_TEXTS } from './mirror-texts.ts';
 import { openSource } from './open-target.ts';
 
 const SHOWN_MAX = 40;
@@ -45,6 +47,7 @@ export async function compareMirror(
   if (checkpoint.copying === true || checkpoint.part !== undefined) {
     throw new EtcdOpsError('USAGE', {
       message: 'The mirror is between two states',
+      facts: { ofMirror: 'mixed' },
       remedy: 'Compare again when `mirror status` says that it follows.',
     });
   }
@@ -68,20 +71,23 @@ export async function compareMirror(
   line.clear();
   if (options.output === 'json') emitJson({ revision, compared, differences: found });
   else {
-    const rows = found.slice(0, SHOWN_MAX).map(({ key, difference }) => [difference, key]);
+    const texts = MIRROR_TEXTS[terminalLanguage()];
+    const rows = found.slice(0, SHOWN_MAX).map(({ key, difference }) => [texts.word(difference), key]);
     const more = found.length - rows.length;
     emitText(
       [
-        ...(rows.length === 0 ? [] : [renderTable(['at the target', 'key'], rows)]),
-        ...(more > 0 ? [`... and ${formatCount(more)} more; -o json lists all`] : []),
-        `${formatNumberOf(compared, 'key')} compared at revision ${formatCount(revision)}: ${found.length === 0 ? 'all equal' : `${formatCount(found.length)} differ`}.`,
+        ...(rows.length === 0 ? [] : [renderTable([texts.word('at the target'), 'key'], rows)]),
+        ...(more > 0 ? [`${texts.more(more)}; ${texts.word('-o json lists all')}`] : []),
+        texts.compared(compared, revision, found.length),
       ].join('\n'),
     );
   }
   if (found.length === 0) return;
   throw new EtcdOpsError('PROOF_FAILED', {
     message: `The target differs from the source in ${formatNumberOf(found.length, 'key')}`,
-    remedy: 'Let the mirror write them again: `etcd-ops mirror compare --repair`. Skipped changes differ on purpose.',
+    facts: { ofMirror: 'differs', count: found.length },
+    remedy:
+      'Let the mirror write them again: `etcd-ops mirror compare --repair`. That also writes the changes that were skipped.',
   });
 }
 
@@ -119,6 +125,7 @@ async function stateOfCluster(
   if (point !== undefined) return await cluster.open(point, signal);
   throw new EtcdOpsError('ETCD_COMPACTED', {
     message: `The source compacted revision ${checkpoint.revision}, at which the target is`,
+    facts: { ofMirror: 'position-compacted', position: checkpoint.revision },
     remedy: 'Start or resume the mirror, and compare when it follows again.',
   });
 }

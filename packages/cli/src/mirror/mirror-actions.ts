@@ -150,6 +150,7 @@ function unexpected(action: MirrorAction, detail: string): UsageError {
 function unknownMirror(name: string): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: `The target has no mirror named ${name}`,
+    facts: { ofMirror: 'unknown', name },
     remedy:
       'Check --to-endpoints, and --cluster-name or --mirror-name; `etcd-ops mirror` without an action begins one.',
   });

@@ -63,6 +63,7 @@ function requireAhead(skip: Skip, checkpoint: Checkpoint): void {
   if (!('revision' in skip) || isAhead(skip, checkpoint)) return;
   throw new EtcdOpsError('USAGE', {
     message: `Revision ${skip.revision} cannot be skipped: the target is at ${checkpoint.revision} already`,
+    facts: { ofMirror: 'skip-passed', revision: skip.revision, position: checkpoint.revision },
     remedy: 'Undo it at the source, deletions with `etcd-ops undelete`: the mirror then follows.',
   });
 }

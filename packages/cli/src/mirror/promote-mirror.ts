@@ -28,6 +28,7 @@ export async function promoteMirror(context: MirrorContext, revision: number | u
   if (isPast) {
     throw new EtcdOpsError('USAGE', {
       message: `The mirror is at revision ${checkpoint!.revision} already, after ${goal.promoteAt}`,
+      facts: { ofMirror: 'end-passed', revision: goal.promoteAt, position: checkpoint!.revision },
       remedy: 'For an earlier state, run `etcd-ops mirror --from-repository --revision N --replace`.',
     });
   }
@@ -52,12 +53,14 @@ async function goalAt(context: MirrorContext, timeMs: number): Promise<Goal> {
   if (timeMs > systemClock.now()) {
     throw new EtcdOpsError('USAGE', {
       message: `${new Date(timeMs).toISOString()} lies in the future`,
+      facts: { ofMirror: 'end-in-future' },
       remedy: 'Name a time that has passed, or none for the newest state.',
     });
   }
   if (options.fromCluster) {
     throw new EtcdOpsError('USAGE', {
       message: 'Only backups tell which revision belongs to a time, and this mirror reads none',
+      facts: { ofMirror: 'end-without-backups' },
       remedy: 'Name a revision: `etcd-ops mirror promote 184467`.',
     });
   }

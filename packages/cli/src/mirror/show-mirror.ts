@@ -1,9 +1,11 @@
 import type { Checkpoint, Compared, Orders } from '@etcd-ops/mirror';
 import { emitJson, emitText } from '../output/emit.ts';
-import { formatCount, formatNumberOf, renderTable } from '../output/table.ts';
+import { formatCount, renderTable } from '../output/table.ts';
 import { formatAgo, formatReached, formatTime } from '../output/times.ts';
+import { terminalLanguage } from '../text/language-env.ts';
 import type { ClientChanges } from './client-changes.ts';
 import type { SourceHead } from './mirror-context.ts';
+import { MIRROR_TEXTS } from './mirror-texts.ts';
 
 type Output = 'table' | 'json';
 
@@ -15,8 +17,8 @@ export function emitMirrored(
   const { source, revision, observedMs } = checkpoint;
   if (output === 'json') return emitJson({ changed: hasChanged, ...positionOf(checkpoint) });
   const reached = observedMs === undefined ? '' : `, ${formatReached(observedMs)}`;
-  const done = hasChanged ? 'now has' : 'already had';
-  emitText(`${endpoints.join(', ')} ${done} ${source.cluster} as of revision ${formatCount(revision)}${reached}.`);
+  const { mirrored } = MIRROR_TEXTS[terminalLanguage()];
+  emitText(mirrored(endpoints.join(', '), hasChanged, source.cluster, `${formatCount(revision)}${reached}`));
 }
 
 export interface ShownMirror {
@@ -61,41 +63,51 @@ export function emitMirror(mirror: ShownMirror, output: Output): void {
       ...(orders.promotedMs === undefined ? {} : { promotedAt: new Date(orders.promotedMs).toISOString() }),
     });
   }
-  const rows: [string, string][] = [['state', state]];
+  const texts = MIRROR_TEXTS[terminalLanguage()];
+  const { word } = texts;
+  const rows: [string, string][] = [['state', word(state)]];
   if (checkpoint !== undefined) {
     const { source, prefix, toPrefix, revision, observedMs } = checkpoint;
     const reached = observedMs === undefined ? '' : `, ${formatReached(observedMs)}`;
-    rows.push(['source', `${source.cluster}, timeline ${source.timeline}`]);
-    rows.push(['keys', `${prefix === '' ? 'all' : prefix}${prefix === toPrefix ? '' : ` -> ${toPrefix}`}`]);
+    rows.push(['source', texts.source(source.cluster, source.timeline)]);
+    rows.push(['keys', `${prefix === '' ? word('all') : prefix}${prefix === toPrefix ? '' : ` -> ${toPrefix}`}`]);
     rows.push(['revision', `${formatCount(revision)}${reached}`]);
   }
   if (behind !== undefined) {
     const age = lagSeconds === undefined ? '' : `, ${formatCount(Math.round(lagSeconds))} s`;
-    rows.push(['behind', `${formatNumberOf(behind, 'revision')}${age}`]);
+    rows.push(['behind', `${texts.revisions(behind)}${age}`]);
   }
   if (promoteAt !== undefined) {
-    rows.push(['ends at', promoteAt === 'latest' ? 'the newest revision' : `revision ${formatCount(promoteAt)}`]);
+    rows.push(['ends at', promoteAt === 'latest' ? word('the newest revision') : `revision ${formatCount(promoteAt)}`]);
   }
   if (leases > 0) rows.push(['leases', formatCount(leases)]);
   for (const skip of skips) {
-    rows.push(['skips', 'revision' in skip ? `revision ${skip.revision}` : `deletions below ${skip.deletionsBelow}`]);
+    rows.push(['skips', 'revision' in skip ? `revision ${skip.revision}` : texts.deletionsBelow(skip.deletionsBelow)]);
   }
   if (checkpoint?.changedKey !== undefined) rows.push(['written by another client', checkpoint.changedKey]);
   if (compared !== undefined) rows.push(...comparedRows(compared, nowMs));
-  emitText(renderTable([`mirror ${name}`, ''], rows));
+  emitText(
+    renderTable(
+      [`${word('mirror')} ${name}`, ''],
+      rows.map(([label, text]) => [word(label), text]),
+    ),
+  );
 }
 
 const SHOWN_MAX = 10;
 
 function comparedRows({ atMs, keys, differences, named }: Compared, nowMs: number): [string, string][] {
   const at = new Date(atMs).toISOString();
-  const outcome = differences === 0 ? 'all equal' : `${formatCount(differences)} DIFFERED`;
+  const language = terminalLanguage();
+  const { word, outcome, more: andMore } = MIRROR_TEXTS[language];
   const more = differences - Math.min(named.length, SHOWN_MAX);
   return [
-    ['compared', `${formatTime(at)} (${formatAgo(at, nowMs)}): ${formatNumberOf(keys, 'key')}, ${outcome}`],
-    ...named.slice(0, SHOWN_MAX).map(({ key, difference }): [string, string] => [`  ${difference}`, key]),
-    ...(more > 0 && differences > 0 ? [['', `... and ${formatCount(more)} more`] satisfies [string, string]] : []),
-    ...(differences === 0 ? [] : [['  do', '`etcd-ops mirror compare --repair`'] satisfies [string, string]]),
+    ['compared', `${formatTime(at)} (${formatAgo(at, nowMs, language)}): ${outcome(keys, differences)}`],
+    ...named.slice(0, SHOWN_MAX).map(({ key, difference }): [string, string] => [`  ${word(difference)}`, key]),
+    ...(more > 0 && differences > 0 ? [['', andMore(more)] satisfies [string, string]] : []),
+    ...(differences === 0
+      ? []
+      : [[`  ${word('do')}`, '`etcd-ops mirror compare --repair`'] satisfies [string, string]]),
   ];
 }
 
