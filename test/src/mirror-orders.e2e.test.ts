@@ -65,13 +65,19 @@ describe.skipIf(reason !== undefined)('orders for a mirror', () => {
     await eventually(() => runOnce('late'));
     await using mirror = new CommandProcess(mirrorOf('late', '--delay', '1h', '--prefix', 'late/', '--leases', 'none'));
     await mirror.start();
+    const reportedBehind = async (): Promise<number> => {
+      const { stdout } = await succeed(['status', '-o', 'json', ...repository('late')]);
+      const { clusters } = JSON.parse(stdout) as { clusters: { mirrors: { behindRevisions: number }[] }[] };
+      return clusters[0]!.mirrors[0]!.behindRevisions;
+    };
+    await eventually(reportedBehind, { intervalMs: 500 });
     await write('del', '--prefix', 'late/config/');
     const mistake = await write('del', 'late/users/a');
     await write('del', 'late/jobs/a');
     const head = await write('put', 'late/new', '1');
-    await eventually(
-      async () => ((await statusAfter('late', 'status')) as { headRevision: number }).headRevision >= head,
-    );
+    // Reports come every five seconds; the other tests write, too.
+    const behind = head - (await positionOf(target, 'late'));
+    await eventually(async () => (await reportedBehind()) >= behind, { intervalMs: 1_000, timeoutMs: 25_000 });
     expect(await statusAfter('late', 'pause')).toMatchObject({ state: 'paused' });
     await statusAfter('late', 'skip', String(mistake));
     await statusAfter('late', 'skip', '--deletions-below', 'late/config/');

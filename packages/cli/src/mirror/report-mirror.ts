@@ -5,8 +5,6 @@ import type { EtcdKeys } from '@etcd-ops/etcd-client';
 import type { Logger } from '@etcd-ops/service-kit';
 
 const REPORT_MS = 5_000;
-/** Asking how far the source is costs a read of the event stream's end. */
-const BEHIND_MS = 30_000;
 const TARGET_LENGTH_MAX = 2_048;
 
 export interface ReportedMirror {
@@ -29,7 +27,6 @@ export interface ReportedMirror {
  */
 export class MirrorReporter {
   readonly #mirror: ReportedMirror;
-  #behind: { revisions: number; atMs: number } | undefined;
   #isRefused = false;
 
   constructor(mirror: ReportedMirror) {
@@ -86,14 +83,11 @@ export class MirrorReporter {
   /** The distance to the newest captured revision; undefined on another timeline. */
   async #revisionsBehind(bus: Bus, position: Checkpoint | undefined): Promise<number | undefined> {
     if (position === undefined) return undefined;
-    const nowMs = systemClock.now();
-    if (this.#behind !== undefined && nowMs - this.#behind.atMs < BEHIND_MS) return this.#behind.revisions;
     const last = await lastEvent(bus, this.#mirror.cluster).catch((error: unknown) => {
       if (isEtcdOpsError(error)) return undefined;
       throw error;
     });
     if (last === undefined || last.timeline !== position.source.timeline) return undefined;
-    this.#behind = { revisions: Math.max(0, last.last - position.revision), atMs: nowMs };
-    return this.#behind.revisions;
+    return Math.max(0, last.last - position.revision);
   }
 }
