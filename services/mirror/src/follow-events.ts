@@ -2,6 +2,7 @@ import { decodeHeaders, EventAssembler, eventsStream, eventsSubject, followStrea
 import type { KeyMapping } from './key-mapping.ts';
 import type { ChangeFeed, FeedOptions } from './live-follower.ts';
 import { RevisionReader } from './source-revision.ts';
+import { noteTtls } from './source-ttls.ts';
 import type { MirrorTarget } from './target.ts';
 
 export interface FollowEventsOptions extends FeedOptions {
@@ -52,9 +53,7 @@ export async function followEvents(options: FollowEventsOptions): Promise<'behin
       await onRevisions([], pending);
       continue;
     }
-    for (const { id, grantedTtlSeconds } of event?.leases ?? []) {
-      if (grantedTtlSeconds > 0) ttls.set(id, grantedTtlSeconds);
-    }
+    noteTtls(ttls, event?.leases ?? []);
     const rows = event?.rows;
     const reader = new RevisionReader(mapping, target);
     const revisions = rows === undefined ? [] : reader.add(rows, 0, rows.rowCount, event!.observedMs);

@@ -12,6 +12,7 @@ export interface FeedOptions {
   signal: AbortSignal;
   /** Gets complete revisions in their order; waits while it has no room for more. `pending`: 0 when nothing newer is known. */
   onRevisions: (revisions: SourceRevision[], pending: number) => Promise<void> | void;
+  /** A TTL of 0: the lease has ended. */
   onTtl: (lease: bigint, ttlSeconds: number) => void;
 }
 
@@ -57,7 +58,8 @@ export async function followLive(options: LiveFollowerOptions): Promise<'behind'
     ...{ onTtl: options.onTtl, signal: ended },
     from,
     onRevisions: async (revisions, pending) => {
-      writer.add(revisions.filter(({ revision }) => revision <= last));
+      const wanted = revisions.filter(({ revision }) => revision <= last);
+      writer.add(wanted, clock.now());
       reached = Math.max(reached, revisions.at(-1)?.revision ?? 0);
       isAtEnd = pending === 0;
       while (writer.isFull && !ended.aborted) await clock.sleep(FULL_PAUSE_MS, ended).catch(() => undefined);

@@ -1,5 +1,5 @@
 import { retry, type Clock, type RetryFailure } from '@etcd-ops/core';
-import type { EtcdKeys } from '@etcd-ops/etcd-client';
+import type { EtcdKeys, KeyWrite } from '@etcd-ops/etcd-client';
 import { readLeaseRecords, recordKey, recordOf, type LeaseRecord } from './lease-records.ts';
 import type { MirrorTarget } from './target.ts';
 
@@ -104,6 +104,13 @@ export class MirrorLeases {
       if (!this.#bySource.has(source)) await retry(() => this.#forget({ source }), { signal, clock });
       this.#expired.delete(source);
     }
+  }
+
+  /** Returns changes of the source with their leases at the target. New ones are granted together: each takes two writes of etcd. */
+  async writesOf(changes: readonly KeyWrite[], ttlOf: (source: bigint) => Promise<number>): Promise<KeyWrite[]> {
+    const sources = [...new Set(changes.map(({ lease }) => lease))];
+    const ids = new Map(await Promise.all(sources.map(async (one) => [one, await this.idFor(one, ttlOf)] as const)));
+    return changes.map(({ key, value, lease }) => ({ key, value, lease: ids.get(lease)! }));
   }
 
   /** Returns the lease at the target for one of the source, and grants it at its first use. */

@@ -273,7 +273,7 @@ export class Mirror implements Disposable {
     return new RevisionWriter({
       ...{ target: this.#target, leases: this.#leases, mapping, clock },
       skips: skipsOn(this.#target.checkpoint!.source.timeline, this.#target.orders),
-      ttlOf: async (lease) => await this.#ttls.of(lease),
+      ttlOf: (lease, arrivedMs) => this.#ttls.of(lease, arrivedMs),
       onWritten: (transaction) => metrics.written(transaction, clock.now()),
     });
   }

@@ -16,6 +16,7 @@ import {
 import type { KeyMapping } from './key-mapping.ts';
 import { RevisionReader, type SourceRevision } from './source-revision.ts';
 import type { SourceState } from './source-state.ts';
+import { noteTtls } from './source-ttls.ts';
 import type { MirrorTarget } from './target.ts';
 
 /**
@@ -113,9 +114,7 @@ export class RepositorySource {
       const reader = new RevisionReader(mapping, target);
       const delta = await openStoredDelta(store, entry, { identities, signal });
       const ttls = new Map<bigint, number>();
-      for (const { id, grantedTtlSeconds } of await delta.leases()) {
-        if (grantedTtlSeconds > 0) ttls.set(id, grantedTtlSeconds);
-      }
+      noteTtls(ttls, await delta.leases());
       const times = await delta.times();
       for await (const block of delta.rowBlocks({ fromRevision: reached + 1, toRevision: to, signal })) {
         const end = block.firstRowAbove(to);

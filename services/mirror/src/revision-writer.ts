@@ -25,15 +25,15 @@ export interface RevisionWriterOptions {
   mapping: KeyMapping;
   skips: readonly Skip[];
   clock: Clock;
-  /** TTL of a lease of the source, in seconds. */
-  ttlOf: (lease: bigint) => Promise<number>;
+  /** TTL of a lease of the source, in seconds. `arrivedMs`: as given to `add`. */
+  ttlOf: (lease: bigint, arrivedMs: number | undefined) => Promise<number>;
   onWritten?: ((transaction: PlannedTransaction) => void) | undefined;
 }
 
 /** Applies revisions of the source to the target, in order, one transaction after the other. */
 export class RevisionWriter {
   readonly #options: RevisionWriterOptions;
-  readonly #queue: SourceRevision[] = [];
+  readonly #queue: (SourceRevision & { arrivedMs: number | undefined })[] = [];
   #bytes = 0;
   #limits: TransactionLimits = LIMITS_DEFAULT;
   #writtenMs = 0;
@@ -52,10 +52,11 @@ export class RevisionWriter {
     return this.#options.target.checkpoint!.revision;
   }
 
-  add(revisions: readonly SourceRevision[]): void {
+  /** @param arrivedMs the time now, for revisions of a live feed. */
+  add(revisions: readonly SourceRevision[], arrivedMs?: number): void {
     if (revisions.length === 0) return;
     for (const given of revisions) {
-      const revision = withoutSkipped(given, this.#options);
+      const revision = { ...withoutSkipped(given, this.#options), arrivedMs };
       // Of many revisions without mirrored keys, only the last one matters.
       if (revision.changes.length === 0 && this.#queue.at(-1)?.changes.length === 0) this.#queue.pop();
       this.#queue.push(revision);
@@ -82,7 +83,7 @@ export class RevisionWriter {
 
   /** Makes one transaction; `idle`: there was nothing to do. With `isLast`, the checkpoint also moves over revisions without mirrored keys. */
   async step({ isLast = false } = {}): Promise<'done' | 'idle' | 'changed'> {
-    const { target, leases, clock, onWritten } = this.#options;
+    const { target, leases, clock, ttlOf, onWritten } = this.#options;
     // The event that named a new TTL is not read again once the checkpoint has passed it.
     while (leases.mustMove) if ((await leases.moveRegranted(target)) === 'changed') return 'changed';
     const checkpoint = target.checkpoint!;
@@ -97,7 +98,8 @@ export class RevisionWriter {
     if (leases.hasLost && checkpoint.mustCompare !== true) {
       return (await target.advance([], { ...checkpoint, mustCompare: true })) === 'changed' ? 'changed' : 'done';
     }
-    const writes = await this.#writesOf(plan);
+    const { arrivedMs } = this.#queue[Math.max(0, plan.taken - 1)]!;
+    const writes = await leases.writesOf(plan.changes, (lease) => ttlOf(lease, arrivedMs));
     const { part: _, observedMs: __, ...rest } = checkpoint;
     const outcome = await target.advance(writes, {
       ...rest,
@@ -114,15 +116,6 @@ export class RevisionWriter {
       onWritten?.(plan);
     }
     return 'done';
-  }
-
-  async #writesOf({ changes }: PlannedTransaction): Promise<KeyWrite[]> {
-    const { leases, ttlOf } = this.#options;
-    const writes: KeyWrite[] = [];
-    for (const { key, value, lease } of changes) {
-      writes.push({ key, value, lease: lease === 0n ? 0n : await leases.idFor(lease, ttlOf) });
-    }
-    return writes;
   }
 
   /** The server's `--max-txn-ops` or `--max-request-bytes` is below etcd's default, or a value fills a request. */

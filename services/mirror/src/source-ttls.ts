@@ -1,10 +1,10 @@
-import type { Clock } from '@etcd-ops/core';
+import type { Clock, LeaseRecord } from '@etcd-ops/core';
 import type { Logger } from '@etcd-ops/service-kit';
 import type { ReadableState } from './source-state.ts';
 
-/** Time for a watcher's question about the TTL of a new lease. */
-const TTL_WAIT_MS = 3_000;
-const TTL_POLL_MS = 20;
+/** Time for a watcher's question about the TTL of a new lease. All changes wait for it; a later answer moves the keys to another lease. */
+const TTL_WAIT_MS = 500;
+const TTL_POLL_MS = 5;
 /** Number of known TTLs, more than the deltas of one replay have; the oldest are dropped. About 100 MB. */
 const TTLS_MAX = 1_000_000;
 
@@ -18,6 +18,13 @@ export interface SourceTtlsOptions {
   signal: AbortSignal;
 }
 
+/** Adds what a watcher found out about leases, in the form that `SourceTtls.learn` takes. */
+export function noteTtls(ttls: Map<bigint, number>, records: readonly LeaseRecord[]): void {
+  for (const { id, grantedTtlSeconds, source } of records) {
+    if (grantedTtlSeconds > 0 || (source === 'gone' && !ttls.has(id))) ttls.set(id, grantedTtlSeconds);
+  }
+}
+
 /** TTLs of the source's leases. */
 export class SourceTtls {
   readonly #options: SourceTtlsOptions;
@@ -27,9 +34,10 @@ export class SourceTtls {
     this.#options = options;
   }
 
+  /** @param ttlSeconds 0: the lease had ended before the watcher asked, as those of locks often have. */
   learn(lease: bigint, ttlSeconds: number): void {
-    this.#ttls.set(lease, ttlSeconds);
-    this.#options.onLearned?.(lease, ttlSeconds);
+    if (ttlSeconds > 0 || !this.#ttls.has(lease)) this.#ttls.set(lease, ttlSeconds);
+    if (ttlSeconds > 0) this.#options.onLearned?.(lease, ttlSeconds);
     if (this.#ttls.size > TTLS_MAX) this.#ttls.delete(this.#ttls.keys().next().value!);
   }
 
@@ -47,13 +55,17 @@ export class SourceTtls {
     }
   }
 
-  /** The answer to a watcher's question about a new lease can follow its first key. */
-  async of(lease: bigint): Promise<number> {
+  /**
+   * The answer to a watcher's question about a new lease can follow its first key.
+   * @param arrivedMs when that key arrived from the event stream: the waits for a backlog must not add up. Absent: no answer can follow.
+   */
+  async of(lease: bigint, arrivedMs = -Infinity): Promise<number> {
     const { clock, signal, leaseUnknownTtlSeconds, logger, living } = this.#options;
-    const deadline = clock.now() + (living === undefined ? TTL_WAIT_MS : 0);
-    while (!this.#ttls.has(lease) && clock.now() < deadline) await clock.sleep(TTL_POLL_MS, signal);
+    const deadline = Math.min(arrivedMs, clock.now()) + TTL_WAIT_MS;
+    const mayFollow = (): boolean => living === undefined && !this.#ttls.has(lease) && clock.now() < deadline;
+    while (mayFollow()) await clock.sleep(TTL_POLL_MS, signal);
     const known = this.#ttls.get(lease) ?? (await living?.leaseTtlSeconds(lease));
-    if (known !== undefined) return known;
+    if (known !== undefined) return known || leaseUnknownTtlSeconds;
     logger.warn({ lease: lease.toString(16) }, 'The TTL of a lease is unknown; the mirror uses --lease-unknown-ttl');
     return leaseUnknownTtlSeconds;
   }

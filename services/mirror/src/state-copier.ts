@@ -1,5 +1,5 @@
 import { EtcdOpsError, keyText, retry, systemClock } from '@etcd-ops/core';
-import type { EtcdKeys, KeyWrite } from '@etcd-ops/etcd-client';
+import type { EtcdKeys } from '@etcd-ops/etcd-client';
 import { checkpointKey, type Checkpoint } from './checkpoint.ts';
 import { CopyPace } from './copy-pace.ts';
 import { comparePages, writeDifferences, type Difference } from './copy-state.ts';
@@ -144,8 +144,7 @@ export class StateCopier {
     const { leases, target, leaseUnknownTtlSeconds, signal } = this.#options;
     const ttlOf = async (lease: bigint): Promise<number> =>
       (await state.leaseTtlSeconds(lease)) ?? leaseUnknownTtlSeconds;
-    const writes: KeyWrite[] = [];
-    for (const { key, value, lease } of batch) writes.push({ key, value, lease: await leases.idFor(lease, ttlOf) });
+    const writes = await leases.writesOf(batch, ttlOf);
     const sentMs = performance.now();
     pace.sending();
     const { outcome, revision } = await target.write(writes);
