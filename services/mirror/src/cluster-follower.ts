@@ -22,7 +22,7 @@ export class ClusterFollower {
       const state = await this.#living.newest(target.checkpoint);
       const { revision } = state;
       try {
-        await copyWhole(state, this.#options);
+        await copyWhole(state, this.#options, 'source-compacted');
         return true;
       } catch (error) {
         if (!isEtcdOpsError(error, 'ETCD_COMPACTED')) throw error;

@@ -14,12 +14,16 @@ export interface CopyWholeOptions {
   metrics: MirrorMetrics;
 }
 
-/** Makes the target equal to a state of the source, whatever it holds, and says so. */
-export async function copyWhole(state: SourceState, options: CopyWholeOptions): Promise<void> {
+/**
+ * Makes the target equal to a state of the source, whatever it holds, and says so.
+ * @param lacking why the changes up to a later state of the same history are not replayed.
+ */
+export async function copyWhole(state: SourceState, options: CopyWholeOptions, lacking: string): Promise<void> {
   const { target, copier, need, logger, metrics } = options;
   const { timeline, revision } = state;
   metrics.state('copying');
-  logger.info({ timeline, revision }, 'The mirror compares its target with a state of the source');
+  const reason = reasonFor(state, options) ?? lacking;
+  logger.info({ timeline, revision, reason }, 'The mirror compares its target with a state of the source');
   const written = await copier.copy(state);
   need.isDue = false;
   noteReached(target, metrics);
@@ -31,6 +35,15 @@ export async function copyWhole(state: SourceState, options: CopyWholeOptions): 
     );
   }
   await need.judge();
+}
+
+function reasonFor({ timeline, revision }: SourceState, { target, need }: CopyWholeOptions): string | undefined {
+  const { checkpoint } = target;
+  if (checkpoint === undefined) return 'first-copy';
+  if (checkpoint.copying === true) return 'interrupted-copy';
+  if (checkpoint.source.timeline !== timeline) return 'other-timeline';
+  if (need.isDue) return 'repair';
+  return revision <= checkpoint.revision ? 'earlier-state' : undefined;
 }
 
 /** Reports how old the state of the target is. */

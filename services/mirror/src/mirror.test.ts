@@ -199,7 +199,7 @@ function mirrorOf(options: Pick<MirrorOptions, 'keys' | 'repository' | 'foreignW
     ...{ ...options, name: 'prod', cluster: 'prod', mapping, leases: 'none', leaseUnknownTtlSeconds: 60 },
     ...{ replace: false, isOtherCluster: false, delayMs: 0, pollMs: 1_000, clock: systemClock },
     logger: {
-      info: () => {},
+      info: ({ reason }: { reason?: string }) => reason !== undefined && said.push(reason),
       warn: (_: unknown, sentence: string) => said.push(sentence),
     } as unknown as Logger,
     metrics: { state: () => {}, reached: () => {} } as unknown as MirrorMetrics,
@@ -244,5 +244,5 @@ test.each<[string, Skip, boolean]>([
   using mirror = mirrorOf({ keys, repository, foreignWrites: 'refuse' }, said);
   expect(await mirror.bringTo({ kind: 'latest' })).toBe(true);
   expect(String((await keys.read([Buffer.from('copy/a')]))[0]!.value)).toBe('of a skipped change');
-  expect(said).toEqual(isSaid ? [expect.stringContaining('includes skipped changes')] : []);
+  expect(said).toEqual(['deltas-missing', ...(isSaid ? [expect.stringContaining('includes skipped changes')] : [])]);
 });

@@ -11,6 +11,12 @@ import type { SourceTtls } from './source-ttls.ts';
 import { OrdersChanged } from './state-copier.ts';
 import type { MirrorTarget } from './target.ts';
 
+/**
+ * Up to this size, deltas are replayed revision by revision; beyond it, the difference of two states is written, which needs less time than
+ * millions of old versions.
+ */
+const REPLAY_BYTES_MAX = 64 * 1024 * 1024;
+
 export interface RepositoryFollowerOptions extends CopyWholeOptions {
   repository: RepositorySource;
   ttls: SourceTtls;
@@ -81,11 +87,10 @@ export class RepositoryFollower {
     const canReplay =
       checkpoint !== undefined && checkpoint.copying !== true && !this.#need.isDue && isSameHistory(checkpoint, point);
     const isLater = canReplay && checkpoint.revision < revision;
-    const deltas = isLater
-      ? repository.deltasFrom(checkpoint.revision, point, { isLimited: !this.#hasSkips(checkpoint) })
-      : undefined;
-    if (deltas === undefined) {
-      return await copyWhole(repository.stateOf(point), this.#options);
+    const deltas = isLater ? repository.deltasFrom(checkpoint.revision, point) : undefined;
+    if (deltas === undefined) return await copyWhole(repository.stateOf(point), this.#options, 'deltas-missing');
+    if (deltas.reduce((sum, { bytes }) => sum + bytes, 0) > REPLAY_BYTES_MAX && !this.#hasSkips(checkpoint!)) {
+      return await copyWhole(repository.stateOf(point), this.#options, 'deltas-too-large');
     }
     const writer = newWriter();
     const drain = async (): Promise<void> => {

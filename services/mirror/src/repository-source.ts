@@ -19,12 +19,6 @@ import type { SourceState } from './source-state.ts';
 import { noteTtls } from './source-ttls.ts';
 import type { MirrorTarget } from './target.ts';
 
-/**
- * Up to this size, deltas are replayed revision by revision; beyond it, the difference of two states is written, which needs less time than
- * millions of old versions.
- */
-const REPLAY_BYTES_MAX = 64 * 1024 * 1024;
-
 export interface RepositorySourceOptions {
   store: ObjectStore;
   readInventory: (signal: AbortSignal) => Promise<Inventory>;
@@ -88,16 +82,10 @@ export class RepositorySource {
     return await openMoment({ store, inventory, restoreTo, identities, cache, signal, onProgress });
   }
 
-  /** Returns the deltas that lead from a revision to the state; undefined when there are none, or, with `isLimited`, too many. */
-  deltasFrom(
-    revision: number,
-    { plan, inventory }: SourcePoint,
-    { isLimited }: { isLimited: boolean },
-  ): DeltaEntry[] | undefined {
+  /** Returns the deltas that lead from a revision to the state; undefined when some are missing. */
+  deltasFrom(revision: number, { plan, inventory }: SourcePoint): DeltaEntry[] | undefined {
     const timeline = inventory.timelines.find((one) => one.timeline === plan.timeline);
-    const deltas = chooseDeltas(timeline?.deltas ?? [], revision, plan.revision);
-    const bytes = deltas?.reduce((sum, delta) => sum + delta.bytes, 0) ?? Infinity;
-    return bytes <= REPLAY_BYTES_MAX || !isLimited ? deltas : undefined;
+    return chooseDeltas(timeline?.deltas ?? [], revision, plan.revision);
   }
 
   /**
