@@ -40,7 +40,7 @@ export interface MirrorStormReport extends OrderReport {
   settleMs: number;
 }
 
-const SERVICES = { scheduler: 1, watcher: 1, uploader: 1, 'garbage-collector': 0, restorer: 0, maintainer: 0 };
+const SERVICES = { scheduler: 1, watcher: 2, uploader: 1, 'garbage-collector': 0, restorer: 0, maintainer: 0 };
 /** Pause between the beginnings of two faults: shorter than most of them, so that they overlap. */
 const FAULT_EVERY_MS = 700;
 const HOLD_MS_MIN = 300;
@@ -72,6 +72,9 @@ export async function runMirrorStorm(options: MirrorStormOptions): Promise<Mirro
     () => restarted(random, { kill: () => world.etcd.kill(), start: () => world.etcd.restart() }),
     () => restarted(random, { kill: () => etcd.kill(), start: () => etcd.restart() }),
     () => restarted(random, follower),
+    () => partition(world.etcdProxies[0]!, random),
+    // Both, so that the one which captures is among them.
+    async () => void (await Promise.all(world.servicesOf('watcher').map((watcher) => restarted(random, watcher)))),
     () => compactStored(world),
   ];
   try {
@@ -81,7 +84,10 @@ export async function runMirrorStorm(options: MirrorStormOptions): Promise<Mirro
         .map((fault) => ({ fault, at: random.fraction() }))
         .toSorted((left, right) => left.at - right.at);
       for (const { fault } of order) {
-        running.push(fault());
+        const one = fault();
+        // Awaited below; an earlier failure must not count as unhandled.
+        one.catch(() => {});
+        running.push(one);
         await delay(FAULT_EVERY_MS);
       }
       await Promise.all(running);

@@ -5,14 +5,27 @@ import { CommandProcess } from './command-process.ts';
 
 /** `etcd-ops mirror`, which reads the events and the backups of the source. */
 export function etcdOpsMirror({ world, nats, target }: MirrorPlaces): Follower {
-  const mirror = new CommandProcess([
-    ...['mirror', '--bucket', world.bucket, '--cluster-name', world.cluster],
+  return followerOf([
+    ...['--bucket', world.bucket, '--cluster-name', world.cluster],
     ...['--nats', `nats://127.0.0.1:${nats.port}`, '--to-endpoints', target.url],
     ...['--cache-dir', world.scratch.file('moments')],
   ]);
+}
+
+/** The same with only the running source, like `etcdctl make-mirror`. */
+export function etcdOpsMirrorFromCluster({ source, target }: MirrorPlaces): Follower {
+  return followerOf(['--from-cluster', '--endpoints', source.url, '--to-endpoints', target.url]);
+}
+
+function followerOf(flags: readonly string[]): Follower {
+  const mirror = new CommandProcess(['mirror', ...flags]);
   return {
     start: () => mirror.start(),
-    kill: async () => void (await mirror.stop('SIGKILL')),
+    kill: async () => {
+      // Its next start would hide that a fault has ended it.
+      const { exitCode = null, stderr } = (await mirror.stop('SIGKILL')) ?? {};
+      if (exitCode !== null) throw new Error(`The mirror had ended by itself: ${stderr}`);
+    },
     [Symbol.asyncDispose]: () => mirror[Symbol.asyncDispose](),
   };
 }
