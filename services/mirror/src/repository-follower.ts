@@ -66,7 +66,7 @@ export class RepositoryFollower {
         return false;
       }
     }
-    await this.moveTo(point);
+    await this.moveTo(point, { mayEndEarlier: true });
     return true;
   }
 
@@ -79,15 +79,20 @@ export class RepositoryFollower {
     return { kind: 'time', timeMs: clock.now() - delayMs };
   }
 
-  /** Replays the changes up to a state where the deltas allow it, and otherwise writes the difference. */
-  async moveTo(point: SourcePoint): Promise<void> {
+  /**
+   * Replays the changes up to a state where the deltas allow it, and otherwise writes the difference.
+   * @param options `mayEndEarlier`: ends with the deltas. A full snapshot can be ahead of them, while the event stream has what lies between.
+   */
+  async moveTo(point: SourcePoint, { mayEndEarlier = false } = {}): Promise<void> {
     const { repository, ttls: known, newWriter, mapping, signal, logger } = this.#options;
     const { checkpoint } = this.#target;
-    const { timeline, revision } = point.plan;
+    const { timeline } = point.plan;
     const canReplay =
       checkpoint !== undefined && checkpoint.copying !== true && !this.#need.isDue && isSameHistory(checkpoint, point);
+    const revision =
+      canReplay && mayEndEarlier ? repository.deltasEnd(checkpoint.revision, point) : point.plan.revision;
     const isLater = canReplay && checkpoint.revision < revision;
-    const deltas = isLater ? repository.deltasFrom(checkpoint.revision, point) : undefined;
+    const deltas = isLater ? repository.deltasFrom(checkpoint.revision, revision, point) : undefined;
     if (deltas === undefined) return await copyWhole(repository.stateOf(point), this.#options, 'deltas-missing');
     if (deltas.reduce((sum, { bytes }) => sum + bytes, 0) > REPLAY_BYTES_MAX && !this.#hasSkips(checkpoint!)) {
       return await copyWhole(repository.stateOf(point), this.#options, 'deltas-too-large');

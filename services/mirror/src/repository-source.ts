@@ -82,10 +82,20 @@ export class RepositorySource {
     return await openMoment({ store, inventory, restoreTo, identities, cache, signal, onProgress });
   }
 
-  /** Returns the deltas that lead from a revision to the state; undefined when some are missing. */
-  deltasFrom(revision: number, { plan, inventory }: SourcePoint): DeltaEntry[] | undefined {
+  /** Returns the deltas that lead from a revision to another one of the state's timeline; undefined when some are missing. */
+  deltasFrom(revision: number, to: number, { plan, inventory }: SourcePoint): DeltaEntry[] | undefined {
     const timeline = inventory.timelines.find((one) => one.timeline === plan.timeline);
-    return chooseDeltas(timeline?.deltas ?? [], revision, plan.revision);
+    return chooseDeltas(timeline?.deltas ?? [], revision, to);
+  }
+
+  /** Returns the last revision, at most that of the state, to which deltas lead from a revision without a gap. */
+  deltasEnd(revision: number, { plan, inventory }: SourcePoint): number {
+    const { deltas = [] } = inventory.timelines.find((one) => one.timeline === plan.timeline) ?? {};
+    let end = revision;
+    for (const { first, last } of deltas.toSorted((left, right) => left.first - right.first)) {
+      if (first <= end + 1) end = Math.max(end, last);
+    }
+    return Math.min(end, plan.revision);
   }
 
   /**

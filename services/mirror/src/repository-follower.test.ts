@@ -1,0 +1,31 @@
+import { expect, test } from 'vitest';
+import { RepositoryFollower, type RepositoryFollowerOptions } from './repository-follower.ts';
+import { RepositorySource } from './repository-source.ts';
+
+test('replays the deltas that there are before it takes a newer full snapshot: the event stream may have the rest', async () => {
+  const checkpoint = { revision: 5, source: { clusterId: 'c', timeline: 1 } };
+  const deltas = [
+    { first: 4, last: 7, bytes: 1 },
+    { first: 8, last: 9, bytes: 1 },
+    { first: 12, last: 13, bytes: 1 },
+  ];
+  const done: string[] = [];
+  const inventory = { timelines: [{ timeline: 1, deltas }] };
+  const repository = Object.assign(new RepositorySource({} as never), {
+    find: () => Promise.resolve({ plan: { timeline: 1, revision: 20 }, clusterId: 'c', inventory }),
+    async *replay(_: unknown, { from, to }: { from: number; to: number }) {
+      done.push(`replay ${from} to ${to}`);
+      checkpoint.revision = to;
+      yield { revisions: [], ttls: new Map() };
+    },
+  });
+  const follower = new RepositoryFollower({
+    ...{ repository, delayMs: 0, target: { checkpoint, orders: {} }, logger: { info: () => {} } },
+    ...{ need: { isDue: false, judge: () => Promise.resolve() }, metrics: { state: () => {} } },
+    copier: { copy: ({ revision }: { revision: number }) => Promise.resolve(done.push(`copy ${revision}`)) },
+    newWriter: () => ({ add: () => {}, drain: () => Promise.resolve('done') }),
+  } as unknown as RepositoryFollowerOptions);
+  await follower.catchUp();
+  await follower.catchUp();
+  expect(done).toEqual(['replay 5 to 9', 'copy 20']);
+});
