@@ -5,17 +5,17 @@
  *     node bench/src/mirror-bench.ts [--rates 1000,2500,5000] [--seconds 15] [--rounds 3] > bench/results/mirror-<date>.txt
  *
  * They take turns with the same load, each with an empty target. The daemon that backs the source up always runs, and is not counted.
+ * The target and its mirror stand for another host: they get only the CPU time that the source and its client leave.
  */
-import { once } from 'node:events';
-import { cpus, loadavg } from 'node:os';
+import { readdirSync } from 'node:fs';
+import { constants, cpus, loadavg, setPriority } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { Worker } from 'node:worker_threads';
 import { EtcdKeys, type Watch } from '@etcd-ops/etcd-client';
 import { findBinary, spawnGuarded, startEtcd, tempDir, type LocalEtcd } from '@etcd-ops/local-servers';
 import { bundledProgram } from './bundle.ts';
 import { cpuSecondsOf, percentile, until } from './capture-stage.ts';
-import type { PutLoadOptions } from './put-load.ts';
+import { MirrorLoad } from './mirror-load.ts';
 import { median } from './timed-run.ts';
 
 const { values } = parseArgs({
@@ -27,8 +27,10 @@ const { values } = parseArgs({
 });
 const seconds = Number(values.seconds);
 const KEYS = 10_000;
+/** Not measured: the programs compile their code. */
+const WARM_UP_MS = 1_000;
 const START_MS_MAX = 120_000;
-/** What has not arrived this long after the load has ended counts with the age it has then. */
+/** A mirror that needs longer after the load has ended fails the run. */
 const DRAIN_MS_MAX = 60_000;
 
 interface Followed {
@@ -39,20 +41,27 @@ interface Followed {
   /** After the last put until the target had it. */
   drainMs: number;
   sourceP99: number;
+  /** CPU time of the source's etcd for each put, in microseconds. */
+  sourceCpuUs: number;
   /** CPU time of both etcds and the load, in cores. */
   othersCores: number;
 }
 
-/** Collects the age of the values that arrive at the target, in milliseconds: those of every tenth key. */
-function watchArrivals(keys: EtcdKeys, startRevision: number): { watch: Watch; ages: number[] } {
+/** Collects the age of the values that arrive at the target, in milliseconds: those of every tenth key, if sent from `fromMs` on. */
+function watchArrivals(keys: EtcdKeys, startRevision: number, fromMs: number): { watch: Watch; ages: number[] } {
   const ages: number[] = [];
   const row = (_main: number, _isDeletion: boolean, value: { view(): Buffer }): void => {
     const sent = /(\d{13}) v/.exec(value.view().toString('latin1'))?.[1];
-    if (sent !== undefined) ages.push(Date.now() - Number(sent));
+    if (Number(sent) >= fromMs) ages.push(Date.now() - Number(sent));
   };
   const range = { key: Buffer.from('load/0'), rangeEnd: Buffer.from('load/1') };
   const sink = { created: () => {}, batch: () => {}, progress: () => {}, row };
   return { ages, watch: keys.watch({ startRevision, range, sink }) };
+}
+
+/** Linux keeps a priority for each thread; new threads inherit it. */
+function lowerPriority(pid: number): void {
+  for (const thread of readdirSync(`/proc/${pid}/task`)) setPriority(Number(thread), constants.priority.PRIORITY_LOW);
 }
 
 async function follow(
@@ -73,28 +82,33 @@ async function follow(
       START_MS_MAX,
       () => `nothing is copied: ${mirror?.log()}`,
     );
+    for (const { pid } of mirror === undefined ? [target] : [target, mirror]) lowerPriority(pid);
     const { revision } = await keys.readTogether([Buffer.from('probe')]);
-    const { watch, ages } = watchArrivals(keys, revision + 1);
+    const { watch, ages } = watchArrivals(keys, revision + 1, Date.now() + WARM_UP_MS);
     const cpu = (): number => (mirror === undefined ? 0 : cpuSecondsOf(mirror.pid));
     const others = (): number =>
       cpuSecondsOf(source.pid) +
       cpuSecondsOf(target.pid) +
       process.cpuUsage().user / 1e6 +
       process.cpuUsage().system / 1e6;
-    const before = { cpu: cpu(), others: others() };
-    const data: PutLoadOptions = { endpoint: source.endpoint, putsPerSecond, keys: KEYS };
-    const load = new Worker(new URL('put-load.ts', import.meta.url), { workerData: data });
+    const before = { cpu: cpu(), source: cpuSecondsOf(source.pid), others: others() };
+    const load = new MirrorLoad({ endpoint: source.endpoint, putsPerSecond, keys: KEYS });
+    await sleep(WARM_UP_MS);
+    const warming = load.report();
     await sleep(seconds * 1_000);
-    const othersCores = (others() - before.others) / seconds;
-    // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a thread has no origin
-    load.postMessage('end');
-    const [latencies] = (await once(load, 'message')) as [number[]];
+    const othersCores = (others() - before.others) / (seconds + WARM_UP_MS / 1_000);
+    const latencies = await load.end();
+    const puts = warming.length + latencies.length;
     const end = String(Date.now());
     await source.etcdctl('put', 'probe', end);
     const ended = performance.now();
-    while (!(await arrived(end)) && performance.now() - ended < DRAIN_MS_MAX) await sleep(20);
+    await until(
+      () => arrived(end),
+      DRAIN_MS_MAX,
+      () => `the last put does not arrive: ${mirror?.log()}`,
+    );
     const drainMs = performance.now() - ended;
-    const cpuUs = ((cpu() - before.cpu) / latencies.length) * 1e6;
+    const cpuUs = ((cpu() - before.cpu) / puts) * 1e6;
     watch.cancel();
     const ascending = (all: number[]): number[] => all.toSorted((left, right) => left - right);
     const [lags, source99] = [ascending(ages), percentile(ascending(latencies), 0.99)];
@@ -104,6 +118,7 @@ async function follow(
       p99: percentile(lags, 0.99),
       drainMs,
       sourceP99: source99,
+      sourceCpuUs: ((cpuSecondsOf(source.pid) - before.source) / puts) * 1e6,
       othersCores,
     };
   } finally {
@@ -126,6 +141,10 @@ const contestants: Record<string, Parameters<typeof follow>[2]> = {
   'etcd-ops mirror': async (target) => {
     const where = ['--to-endpoints', target, '--cache-dir', scratch.file('cache')];
     return await spawnGuarded(process.execPath, [program, 'mirror', ...repository, ...where]);
+  },
+  'etcd-ops mirror --from-cluster': async (target) => {
+    const from = ['--from-cluster', '--endpoints', source.endpoint];
+    return await spawnGuarded(process.execPath, [program, 'mirror', ...from, '--to-endpoints', target]);
   },
   'etcdctl make-mirror': async (target) => {
     const env = { ...process.env, ETCDCTL_API: '3' };
@@ -153,6 +172,6 @@ function say(what: string, all: readonly Followed[]): void {
   const of = (field: keyof Followed, digits = 0): string => median(all.map((one) => one[field])).toFixed(digits);
   console.log(
     `[load ${loadavg()[0]!.toFixed(1)}] ${what}: ${of('cpuUs')} us CPU a put; put to arrival p50 ${of('p50')}, p99 ${of('p99')} ms; ` +
-      `last one after ${of('drainMs')} ms; writers' p99 ${of('sourceP99', 1)} ms; etcds and load use ${of('othersCores', 1)} cores`,
+      `last one after ${of('drainMs')} ms; writers' p99 ${of('sourceP99', 1)} ms; source's etcd ${of('sourceCpuUs')} us; etcds and load use ${of('othersCores', 1)} cores`,
   );
 }

@@ -1,10 +1,10 @@
 /**
  * The first copy of a mirror, beside a restore of the same backup and the boot of an etcd on it.
  *
- *     node bench/src/mirror-copy-bench.ts [--keys 1000000] [--value-bytes 200] [--rounds 3] [--profile DIR]
+ *     node bench/src/mirror-copy-bench.ts [--keys 1000000] [--value-bytes 200] [--rounds 3] [--clients] [--profile DIR]
  *
  * "plain transactions" is the time in which etcd takes the same keys from a client that has them in memory: no copy through the API can be
- * faster.
+ * faster. `--clients` measures instead what other clients of both clusters notice of a copy.
  */
 import { loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -12,7 +12,8 @@ import { parseArgs } from 'node:util';
 import { EtcdKeys, type KeyWrite } from '@etcd-ops/etcd-client';
 import { findBinary, spawnGuarded, startEtcd, tempDir, type LocalEtcd } from '@etcd-ops/local-servers';
 import { bundledProgram } from './bundle.ts';
-import { cpuSecondsOf } from './capture-stage.ts';
+import { cpuSecondsOf, percentile } from './capture-stage.ts';
+import { MirrorLoad } from './mirror-load.ts';
 import { median, timedRun } from './timed-run.ts';
 
 const { values } = parseArgs({
@@ -20,14 +21,19 @@ const { values } = parseArgs({
     keys: { type: 'string', default: '1000000' },
     'value-bytes': { type: 'string', default: '200' },
     rounds: { type: 'string', default: '3' },
+    clients: { type: 'boolean', default: false },
     profile: { type: 'string' },
   },
 });
 const keyCount = Number(values.keys);
 const KEYS_A_TRANSACTION = 127;
 const WRITERS = 4;
-const MAKE_MIRROR_MS = 10_000;
+const MAKE_MIRROR_MS = 5_000;
+const CLIENT_PUTS_PER_SECOND = 200;
+const WARM_UP_MS = 1_000;
+const ALONE_MS = 3_000;
 const FLAGS = ['--quota-backend-bytes=8589934592'];
+const SERVER = { extraFlags: FLAGS, fsync: true, readyTimeoutMs: 120_000 };
 
 /** Puts all keys in transactions, as fast as etcd takes them. */
 async function fill(endpoint: string): Promise<void> {
@@ -85,7 +91,7 @@ function say(name: string, all: readonly { seconds: number; cpu: number; etcdCpu
 
 const program = await bundledProgram();
 const scratch = tempDir();
-await using source = await startEtcd({ extraFlags: FLAGS });
+await using source = await startEtcd(SERVER);
 await measure(`plain transactions`, async () => {
   await fill(source.endpoint);
   return { etcdCpu: cpuSecondsOf(source.pid) };
@@ -93,35 +99,73 @@ await measure(`plain transactions`, async () => {
 const repository = ['--bucket', scratch.file('bak'), '--cluster-name', 'bench'];
 await timedRun([process.execPath, program, 'snapshot', '--once', '--endpoints', source.endpoint, ...repository]);
 const profiling = values.profile === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${values.profile}`];
+const backupOf = (cache: string): string[] => ['--from-repository', ...repository, '--cache-dir', scratch.file(cache)];
+const CLUSTER = ['--from-cluster', '--endpoints', source.endpoint];
 try {
+  await (values.clients ? measureClients() : measureCopies());
+} finally {
+  await scratch.remove();
+}
+
+/** Prints the p99 of a client of each cluster, before and during a copy. */
+async function measureClients(): Promise<void> {
+  const p99 = (all: number[]): number =>
+    percentile(
+      all.toSorted((left, right) => left - right),
+      0.99,
+    );
+  for (const name of ['backup', 'cluster']) {
+    const rounds: number[][] = [];
+    for (let round = 0; round < Number(values.rounds); round++) {
+      await using target = await startEtcd(SERVER);
+      const loads = [source, target].map(
+        ({ endpoint }) => new MirrorLoad({ endpoint, putsPerSecond: CLIENT_PUTS_PER_SECOND }),
+      );
+      await sleep(WARM_UP_MS);
+      for (const load of loads) load.report();
+      await sleep(ALONE_MS);
+      const alone = loads.map((load) => load.report());
+      const begun = performance.now();
+      await copyTo(target, [...(name === 'backup' ? backupOf(`shared-${round}`) : CLUSTER), '--prefix', 'app/']);
+      const seconds = (performance.now() - begun) / 1_000;
+      const beside = await Promise.all(loads.map((load) => load.end()));
+      rounds.push([seconds, ...[alone[0]!, beside[0]!, alone[1]!, beside[1]!].map(p99)]);
+    }
+    for (const [what, all] of [...rounds.map((one) => ['one round', [one]] as const), ['MEDIAN', rounds] as const]) {
+      const of = (column: number): string => median(all.map((one) => one[column]!)).toFixed(1);
+      console.log(
+        `${what}, from the ${name}: ${of(0)} s; p99 before and during it at the source ${of(1)}, ${of(2)} ms, at the target ${of(3)}, ${of(4)} ms`,
+      );
+    }
+  }
+}
+
+async function measureCopies(): Promise<void> {
   for (let round = 0; round < Number(values.rounds); round++) {
     await measure('restore and boot', async () => {
       const dataDir = scratch.file(`restored-${round}`);
       const { cpuMs } = await timedRun([process.execPath, program, 'restore', ...repository, '--data-dir', dataDir]);
-      await using etcd = await startEtcd({ dataDir, name: 'default', extraFlags: FLAGS, readyTimeoutMs: 120_000 });
+      await using etcd = await startEtcd({ ...SERVER, dataDir, name: 'default' });
       return { cpu: cpuMs / 1_000, etcdCpu: cpuSecondsOf(etcd.pid) };
     });
-    const backup = (cache: string): string[] => [
-      ...['--from-repository', ...repository, '--cache-dir', scratch.file(`${cache}-${round}`)],
-    ];
     await measure('restore --for-mirror, boot and mirror', async () => {
       const dataDir = scratch.file(`standby-${round}`);
       const restoring = [program, 'restore', ...repository, '--data-dir', dataDir, '--for-mirror', 'bench'];
       const { cpuMs } = await timedRun([process.execPath, ...restoring]);
-      await using etcd = await startEtcd({ dataDir, name: 'default', extraFlags: FLAGS, readyTimeoutMs: 120_000 });
-      const mirroring = [program, 'mirror', ...backup('standby'), '--to-endpoints', etcd.endpoint];
+      await using etcd = await startEtcd({ ...SERVER, dataDir, name: 'default' });
+      const mirroring = [program, 'mirror', ...backupOf(`standby-cache-${round}`), '--to-endpoints', etcd.endpoint];
       const mirrored = await timedRun([process.execPath, ...mirroring]);
       return { cpu: (cpuMs + mirrored.cpuMs) / 1_000, etcdCpu: cpuSecondsOf(etcd.pid) };
     });
     for (const [name, from] of Object.entries({
-      'mirror from the backup': backup('empty'),
-      'mirror from the cluster': ['--from-cluster', '--endpoints', source.endpoint],
+      'mirror from the backup': backupOf(`empty-${round}`),
+      'mirror from the cluster': CLUSTER,
     })) {
-      await using target = await startEtcd({ extraFlags: FLAGS });
+      await using target = await startEtcd(SERVER);
       await measure(name, async () => await copyTo(target, from));
     }
   }
-  await using target = await startEtcd({ extraFlags: FLAGS });
+  await using target = await startEtcd(SERVER);
   const env = { ...process.env, ETCDCTL_API: '3' };
   const args = ['--endpoints', source.endpoint, 'make-mirror', target.endpoint];
   const peer = await spawnGuarded(findBinary('etcdctl')!, args, { env });
@@ -133,6 +177,4 @@ try {
     `etcdctl make-mirror copied ${revision - 1} keys in ${MAKE_MIRROR_MS / 1_000} s: ${(((keyCount / revision) * MAKE_MIRROR_MS) / 1_000).toFixed(0)} s for all`,
   );
   for (const [name, all] of seen) say(`MEDIAN, ${name}`, all);
-} finally {
-  await scratch.remove();
 }
