@@ -97,8 +97,9 @@ export class MirrorLoad {
       else if (type === SETTINGS && !isFlagged) this.#socket.write(frame(SETTINGS, ACK, 0));
       else if (type === PING && !isFlagged) this.#socket.write(frame(PING, ACK, 0, payload));
       // Only a put that succeeded has a message before its stream ends.
-      else if (type === DATA || type === RST_STREAM || (type === HEADERS && isFlagged))
+      else if (type === DATA || type === RST_STREAM || (type === HEADERS && isFlagged)) {
         this.#settle(stream, type === DATA);
+      }
       rest = rest.subarray(end);
     }
     this.#unread = rest;

@@ -7,7 +7,7 @@ test('a copy runs at full speed, and at half of the time while another client wr
   const pace = new CopyPace(10, clock);
   const answered = (revision: number, tookMs = 3): number[] => [pace.answered(revision, tookMs), pace.atOnce];
   for (let sent = 0; sent < 3; sent++) pace.sending();
-  expect([answered(13), answered(11), answered(12)]).toEqual(Array(3).fill([0, 4]));
+  expect([answered(13), answered(11), answered(12)].flat()).toEqual([0, 4, 0, 4, 0, 4]);
   pace.sending();
   expect(answered(15)).toEqual([3, 1]);
   pace.sending();

@@ -81,8 +81,8 @@ export class RangeGuard implements Disposable {
     const { checkpoint, checkpointRevision, isOwn } = this.#target;
     if (checkpoint === undefined && before > 0) throw checkpointGone();
     // An older checkpoint of this process is that of a target that was restored.
-    if (checkpoint === undefined || checkpointRevision === before || (isOwn && checkpointRevision > before))
-      return 'equal';
+    const isKnown = checkpointRevision === before || (isOwn && checkpointRevision > before);
+    if (checkpoint === undefined || isKnown) return 'equal';
     this.#isTakenOver = true;
     this.watch(head);
     const { foreignWrites } = this.#options;

@@ -20,8 +20,9 @@ export async function awaitPromotion(context: MirrorContext): Promise<void> {
   let moved = { revision: target.checkpointRevision, atMs: systemClock.now(), isJudged: false };
   while (target.orders.promotedMs === undefined) {
     const nowMs = systemClock.now();
-    if (target.checkpointRevision !== moved.revision)
+    if (target.checkpointRevision !== moved.revision) {
       moved = { revision: target.checkpointRevision, atMs: nowMs, isJudged: false };
+    }
     const isOverdue = nowMs >= deadline;
     if (nowMs - moved.atMs >= UNATTENDED_MS && (!moved.isJudged || isOverdue)) {
       moved.isJudged = true;
@@ -58,8 +59,8 @@ async function promoteInPlace(context: MirrorContext, { isOverdue }: { isOverdue
     if (!isOverdue) say(waiting(checkpoint.revision));
     return false;
   }
-  if ((await target.order({ ...orders, promotedMs: systemClock.now() }, { isAtCheckpoint: true })) !== 'done')
-    return false;
+  const promoted = { ...orders, promotedMs: systemClock.now() };
+  if ((await target.order(promoted, { isAtCheckpoint: true })) !== 'done') return false;
   say({
     en: `no mirror answered, so the target is promoted as it is: keys whose lease ran out are missing${isWhole ? '' : ', and others may differ from the source'}`,
     zh: `没有镜像进程响应，目标已按现状提升：租约已过期的 key 不在其中${isWhole ? '' : '，其他 key 也可能与源不一致'}`,
