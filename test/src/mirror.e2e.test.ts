@@ -243,7 +243,9 @@ describe.skipIf(reason !== undefined)('etcd-ops mirror beside a daemon', () => {
     const reported = await eventually(async () => {
       const { stdout } = await runCli(['status', '-o', 'json', ...repository]);
       const { mirrors } = (JSON.parse(stdout) as { clusters: { mirrors?: MirrorReport[] }[] }).clusters[0]!;
-      return mirrors?.[0]?.behindRevisions === 0 && (mirrors[0].compared?.at ?? '') !== '' && mirrors;
+      const [first] = mirrors ?? [];
+      // A report can be from a copy, after short leases of the load ran out while the target was down.
+      return first?.state === 'following' && first.behindRevisions === 0 && first.compared !== undefined && mirrors;
     });
     expect(reported).toMatchObject([{ name: 'prod', state: 'following', target: target.endpoint }]);
     // A comparison of the last state. The last leases of the load can still run out.
