@@ -10,7 +10,7 @@ const CLUSTER_ID = 'cdf8';
 const CHECKPOINT_KEY = Buffer.from('/etcd-ops/mirror/prod/checkpoint');
 
 /** A NATS whose event stream has one event: a put at revision 7. */
-function busWith(key: Buffer, value: Buffer): Bus {
+function busWith(key: Buffer, value: Buffer, part = '1/1'): Bus {
   // Fields 1 and 5 of a KeyValue, with lengths of two bytes.
   const field = (tag: number, bytes: Buffer): Buffer =>
     Buffer.concat([Buffer.of(tag, (bytes.length & 0x7f) | 0x80, bytes.length >> 7), bytes]);
@@ -22,7 +22,7 @@ function busWith(key: Buffer, value: Buffer): Bus {
   const data = Buffer.concat([length, block]);
   const facts = {
     ...{ Version: 1, Kind: 'rows', Epoch: '0'.repeat(32), Timeline: 1, 'Cluster-Id': CLUSTER_ID, First: 7, Last: 7 },
-    ...{ Rows: 1, Leases: 0, 'Digest-Rows': 0, 'Observed-Ms': 1, Part: '1/1', Bytes: data.length },
+    ...{ Rows: 1, Leases: 0, 'Digest-Rows': 0, 'Observed-Ms': 1, Part: part, Bytes: data.length },
   };
   const headers = new Map(Object.entries(facts).map(([name, text]) => [`Etcdops-${name}`, [String(text)]]));
   const manager = {
@@ -83,4 +83,19 @@ test('a mirror that follows its own target stops, also when an earlier process w
   // A source that is itself the target of a mirror with this name, and ranges without common keys.
   expect(await follow(other.own)).toBe('aborted');
   expect(await follow(own, new KeyMapping('a/', 'b/'))).toBe('aborted');
+});
+
+test.each([
+  { revision: 6, timeline: 1, expected: 'behind' },
+  { revision: 9, timeline: 0, expected: 'behind' },
+  { revision: 7, timeline: 1, expected: 'aborted' },
+])('when a trim left only the last part of revision 7: %j', async ({ revision, timeline, expected }) => {
+  const { target } = await targetAfter('0123456789abcdef');
+  const bus = busWith(Buffer.from('key'), Buffer.from('value'), '2/2');
+  const stop = new AbortController();
+  const end = await eventFeed(bus, target, { cluster: 'prod', mapping: new KeyMapping('', 'copy/') }).follow({
+    ...{ from: { timeline, clusterId: CLUSTER_ID, revision }, signal: stop.signal, onTtl: () => {} },
+    onRevisions: () => stop.abort(),
+  });
+  expect(end).toBe(expected);
 });

@@ -43,9 +43,14 @@ export async function followEvents(options: FollowEventsOptions): Promise<'behin
     const known = Math.max(from.revision, assembler.expected!.revision - 1);
     const payload = Buffer.from(data.buffer, data.byteOffset, data.byteLength);
     const { event, skipped } = assembler.push({ sequence, headers, payload });
-    for (const { reason } of skipped) {
+    for (const { reason, lastSequence } of skipped) {
       if (reason === 'beyond' || reason === 'missing' || reason === 'foreign-cluster') return 'behind';
       if (reason === 'foreign-timeline' && decodeHeaders(headers).timeline > from.timeline) return 'behind';
+      // A trim leaves the last message, which can be a part of an event. On a quiet source, no later one would show what is missing.
+      if (reason === 'incomplete' && lastSequence === sequence) {
+        const { timeline, last } = decodeHeaders(headers);
+        if (timeline === from.timeline ? last > known : timeline > from.timeline) return 'behind';
+      }
     }
     if (event?.kind === 'start') {
       if (event.timeline !== from.timeline || event.revision > known) return 'behind';
