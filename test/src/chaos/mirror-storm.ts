@@ -10,6 +10,8 @@ import { StormLoad } from './world/storm-load.ts';
 export interface Follower extends AsyncDisposable {
   start(): Promise<void>;
   kill(): Promise<void>;
+  /** Ends it, and returns what its last process has logged. */
+  lastLog?(): Promise<string>;
 }
 
 export interface MirrorPlaces {
@@ -38,6 +40,8 @@ export interface MirrorStormReport extends OrderReport {
   values: number;
   leases: number;
   settleMs: number;
+  /** Of the follower and the services; only if both sides did not become equal. */
+  logs?: string;
 }
 
 const SERVICES = { scheduler: 1, watcher: 2, uploader: 1, 'garbage-collector': 0, restorer: 0, maintainer: 0 };
@@ -102,9 +106,11 @@ export async function runMirrorStorm(options: MirrorStormOptions): Promise<Mirro
     const { missing, extra, values, leases } = await compare(world.etcd, etcd);
     return missing + extra + values + leases === 0;
   };
-  await eventually(isEqual, { timeoutMs: settleMsMax, intervalMs: 200 }).catch(() => undefined);
+  const hasSettled = await eventually(isEqual, { timeoutMs: settleMsMax, intervalMs: 200 }).catch(() => false);
   const settleMs = Math.round(performance.now() - begunMs);
-  return { ...(await compare(world.etcd, etcd)), ...(await writes.judge(etcd.endpoint)), settleMs };
+  const report = { ...(await compare(world.etcd, etcd)), ...(await writes.judge(etcd.endpoint)), settleMs };
+  if (hasSettled || follower.lastLog === undefined) return report;
+  return { ...report, logs: `--- follower\n${await follower.lastLog()}\n${world.logs()}` };
 }
 
 /** Nothing passes for a while; then the connections, which are out of step by now, end. */

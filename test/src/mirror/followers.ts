@@ -26,6 +26,7 @@ function followerOf(flags: readonly string[]): Follower {
       const { exitCode = null, stderr } = (await mirror.stop('SIGKILL')) ?? {};
       if (exitCode !== null) throw new Error(`The mirror had ended by itself: ${stderr}`);
     },
+    lastLog: async () => (await mirror.stop('SIGKILL'))?.stderr ?? '',
     [Symbol.asyncDispose]: () => mirror[Symbol.asyncDispose](),
   };
 }
