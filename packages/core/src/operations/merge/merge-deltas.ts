@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { mkdir, open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { EtcdOpsError } from '../../base/errors.ts';
+import { freeBuffer } from '../../base/free-buffer.ts';
 import { Yielder } from '../../base/yielding.ts';
 import type { Codec } from '../../formats/codec/codec.ts';
 import { DeltaEncoder, type FinishedDelta } from '../../formats/delta/delta-encoder.ts';
@@ -170,6 +171,13 @@ async function writeMerged(
   const { inputs: deltas, first, last } = job;
   await using file = await WriteBehind.create(path);
   const parts: Buffer[] = [];
+  let inFlight: Buffer[] = [];
+  const writeParts = async (): Promise<void> => {
+    const written = inFlight;
+    inFlight = parts.splice(0);
+    await file.write(...inFlight);
+    for (const part of written) freeBuffer(part);
+  };
   const yielder = new Yielder({ signal });
   const leases = new MergedLeases();
   const between = await recordsBetween(job, options);
@@ -189,7 +197,7 @@ async function writeMerged(
       const reached = Math.max(first - 1, encoder.lastRevision);
       for await (const block of reader.rowBlocks({ fromRevision: reached + 1, toRevision: last, signal })) {
         encoder.addRows(block, block.firstRowAbove(reached), block.firstRowAbove(last));
-        if (parts.length >= PARTS_A_WRITE) await file.write(...parts.splice(0));
+        if (parts.length >= PARTS_A_WRITE) await writeParts();
         await yielder.tick(block.bytes.length);
       }
       leases.add(await reader.leases());
@@ -202,7 +210,7 @@ async function writeMerged(
   encoder!.addLeases(leases.records);
   const finished = encoder!.finish();
   const { facts } = finished;
-  await file.write(...parts);
+  await writeParts();
   await file.finish(file.bytes);
   if (facts.firstRevision !== first || facts.lastRevision !== last) {
     throw new EtcdOpsError('DELTA_DAMAGED', {
