@@ -78,16 +78,9 @@ class RowsByKey {
   add(batch: ScannedRows, from: number, to: number): void {
     const output = this.#output;
     const keys = this.#keys;
-    const { hashes, keyEnds } = batch;
-    keys.prefetch(hashes.subarray(from * 2, to * 2));
+    const numbers = keys.numbersOf(batch.keys, batch.keyEnds.subarray(from, to + 1));
     for (let row = from; row < to; row++) {
-      const number = keys.numberOfHashed(
-        batch.keys,
-        keyEnds[row]!,
-        keyEnds[row + 1]!,
-        hashes[row * 2]!,
-        hashes[row * 2 + 1]!,
-      );
+      const number = numbers[row - from]!;
       const main = batch.mains[row]!;
       const sub = batch.subs[row]!;
       const size = batch.sizes[row]!;

@@ -1,6 +1,5 @@
 import type { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import type { LeafView } from '../../formats/bolt/page.ts';
-import { KeyHash } from '../../formats/mvcc/key-table.ts';
 import { scanKeyValue } from '../../formats/mvcc/key-value.ts';
 import { isTombstoneRow, rowMain } from '../../formats/mvcc/row-key.ts';
 import { ROW_BUCKET } from '../../formats/mvcc/store-info.ts';
@@ -21,8 +20,6 @@ export interface ScannedRows {
   /** The user key of row i is at [keyEnds[i], keyEnds[i + 1]). */
   keys: Uint8Array<ArrayBuffer>;
   keyEnds: Int32Array<ArrayBuffer>;
-  /** Low and high half of each key's `KeyHash`. */
-  hashes: Int32Array<ArrayBuffer>;
   mains: Float64Array<ArrayBuffer>;
   subs: Uint32Array<ArrayBuffer>;
   /** As in the index: the length of the value, times 2, plus 1 for a tombstone. */
@@ -52,8 +49,8 @@ export function* scanRows(
 }
 
 /** The memory of a batch, to hand it over without a copy. */
-export function buffersOf({ keys, keyEnds, hashes, mains, subs, sizes, pages }: ScannedRows): ArrayBuffer[] {
-  return [keys, keyEnds, hashes, mains, subs, sizes, pages].map(({ buffer }) => buffer);
+export function buffersOf({ keys, keyEnds, mains, subs, sizes, pages }: ScannedRows): ArrayBuffer[] {
+  return [keys, keyEnds, mains, subs, sizes, pages].map(({ buffer }) => buffer);
 }
 
 function newBatch(): ScannedRows {
@@ -62,7 +59,6 @@ function newBatch(): ScannedRows {
     pageBytes: 0,
     keys: new Uint8Array(KEY_BYTES_MAX),
     keyEnds: new Int32Array(ROWS_MAX + 1),
-    hashes: new Int32Array(ROWS_MAX * 2),
     mains: new Float64Array(ROWS_MAX),
     subs: new Uint32Array(ROWS_MAX),
     sizes: new Uint32Array(ROWS_MAX),
@@ -76,7 +72,6 @@ function isFull({ count, keyEnds, pageBytes }: ScannedRows): boolean {
 
 class RowReader {
   readonly #userKey = new UserKey();
-  readonly #hash = new KeyHash();
 
   /** Adds the entries of a leaf until the batch is full. Returns the first one that is left. */
   read(leaf: LeafView, first: number, rows: ScannedRows): number {
@@ -114,9 +109,5 @@ class RowReader {
     // For a key of usual length, this is faster than a call that copies.
     for (let index = start; index < end; index++) keys[at++] = bytes[index]!;
     rows.keyEnds[row + 1] = at;
-    const hash = this.#hash;
-    hash.update(bytes, start, end);
-    rows.hashes[row * 2] = hash.low;
-    rows.hashes[row * 2 + 1] = hash.high;
   }
 }

@@ -26,7 +26,9 @@ export class UserKeys {
    * and bits of the hash above them: most other keys are recognized without reading them, which would miss the processor's cache.
    */
   #slots: Int32Array;
-  #likely = new Int32Array(0);
+  /** Of the keys that `numbersOf` looks up: their numbers, and the low and high half of each hash. */
+  #numbers = new Int32Array(0);
+  #hashes = new Int32Array(0);
   readonly #hash = new KeyHash();
 
   /** @param expected the number of keys, if it can be estimated: a table that grows looks at each key again. */
@@ -41,20 +43,46 @@ export class UserKeys {
   numberOf(bytes: Uint8Array, start: number, end: number): number {
     const hash = this.#hash;
     hash.update(bytes, start, end);
-    return this.numberOfHashed(bytes, start, end, hash.low | 0, hash.high | 0);
+    return this.#numberOfHashed(bytes, start, end, hash.low | 0, hash.high | 0);
+  }
+
+  /** As `numberOf`, but faster, for about a hundred keys: key i is at [ends[i], ends[i + 1]). The result is valid until the next call. */
+  numbersOf(bytes: Uint8Array, ends: Int32Array): Int32Array {
+    const count = ends.length - 1;
+    if (this.#numbers.length < count) {
+      this.#numbers = new Int32Array(count);
+      this.#hashes = new Int32Array(count * 2);
+    }
+    const hash = this.#hash;
+    const hashes = this.#hashes;
+    const numbers = this.#numbers;
+    for (let index = 0; index < count; index++) {
+      hash.update(bytes, ends[index]!, ends[index + 1]!);
+      hashes[index * 2] = hash.low;
+      hashes[index * 2 + 1] = hash.high;
+    }
+    this.#prefetch(count);
+    for (let index = 0; index < count; index++) {
+      numbers[index] = this.#numberOfHashed(
+        bytes,
+        ends[index]!,
+        ends[index + 1]!,
+        hashes[index * 2]!,
+        hashes[index * 2 + 1]!,
+      );
+    }
+    return numbers;
   }
 
   /**
-   * Brings what lookups of these hashes will read into the processor's cache. A lookup waits for memory three times in a row: for the slot,
+   * Brings what lookups of the first hashes will read into the processor's cache. A lookup waits for memory three times in a row: for the slot,
    * the record and the key. Here the reads of one kind do not depend on each other, so the processor waits for many at once.
-   * @param hashes low and high half of each.
    */
-  prefetch(hashes: Int32Array): void {
-    const count = hashes.length / 2;
+  #prefetch(count: number): void {
+    const hashes = this.#hashes;
     const slots = this.#slots;
     const mask = slots.length - 1;
-    if (this.#likely.length < count) this.#likely = new Int32Array(count);
-    const likely = this.#likely;
+    const likely = this.#numbers;
     for (let index = 0; index < count; index++) likely[index] = slots[hashes[index * 2]! & mask]!;
     let known = 0;
     for (let index = 0; index < count; index++) {
@@ -79,7 +107,7 @@ export class UserKeys {
   }
 
   /** As `numberOf`, with the two halves of the key's `KeyHash`. */
-  numberOfHashed(bytes: Uint8Array, start: number, end: number, low: number, high: number): number {
+  #numberOfHashed(bytes: Uint8Array, start: number, end: number, low: number, high: number): number {
     const slots = this.#slots;
     const mask = slots.length - 1;
     const mark = high & ~mask;
