@@ -11,7 +11,6 @@ import { loadavg, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { findBinary, freePorts } from '@etcd-ops/local-servers';
-import { bundledProgram } from './bundle.ts';
 import { makeData } from './engine-data.ts';
 import { median, timedRun, type TimedRun } from './timed-run.ts';
 import { touchMemory } from './touch-memory.ts';
@@ -44,9 +43,7 @@ wait $! || true`;
 const date = new Date().toISOString().slice(0, 10);
 const out = join(import.meta.dirname, '..', 'results', `moments-${date}.txt`);
 const scratch = await mkdtemp(join(resolve(values.scratch), 'etcd-ops-moments-'));
-// The flag and the cache are as bin/etcd-ops sets them.
-const program = [process.execPath, '--min-semi-space-size=16', await bundledProgram()];
-process.env['NODE_COMPILE_CACHE'] ??= join(import.meta.dirname, '..', '..', '.tools', 'compile-cache');
+const program = [join(import.meta.dirname, '..', '..', 'bin', 'etcd-ops')];
 try {
   const jobs = values.jobs.split(',');
   if (jobs.includes('reads')) await measureReads();
