@@ -35,7 +35,15 @@ export type Opening = z.infer<typeof openingSchema>;
 
 /** Selects keys like the flags of `etcd-ops undelete`. */
 export const selectionSchema = z.union([
-  z.strictObject({ namespace: z.string().min(1).max(253) }),
+  z.strictObject({
+    namespace: z.string().min(1).max(253),
+    kinds: z
+      .array(z.string().regex(/^[a-z0-9][a-z0-9.-]{0,316}$/i))
+      .min(1)
+      .max(100)
+      .exactOptional()
+      .describe('Only these kinds, named as for kubectl'),
+  }),
   z.strictObject({ prefix: z.string().max(262_144) }),
   z.strictObject({ key: keySchema }),
   z.strictObject({ keys: z.array(keySchema).min(1).max(1_000) }),

@@ -151,6 +151,8 @@ describe.skipIf(reason !== undefined)('the console in a browser', () => {
     await page.getByRole('cell', { name: '"requests": 100,' }).waitFor();
     // The version that had the focus was replaced with the page.
     expect(await page.locator('main :focus').count()).toBe(1);
+    await page.keyboard.press('.');
+    expect(await page.locator('.diff tr:focus').textContent()).toContain('"requests": 100,');
     await page.keyboard.press('d');
     await page.getByRole('checkbox', { name: /^Compare with now/, checked: false }).waitFor();
     await page.keyboard.press('c');
@@ -180,6 +182,55 @@ describe.skipIf(reason !== undefined)('the console in a browser', () => {
     await pressByKeyboard(page, clusters, 'ArrowDown');
     await page.getByRole('heading', { name: /^Revisions/ }).waitFor();
     expect(await hasFocus(page, clusters)).toBe(true);
+    expect(complaints).toEqual([]);
+  });
+
+  test('finds pages, clusters and keys from anywhere, picks with the space bar, and leaves kinds out of a plan', async () => {
+    const { page, complaints } = await open({ viewport: { width: 1440, height: 900 } });
+    await pressByKeyboard(page, page.getByRole('button', { name: '25 keys deleted' }));
+    await page.getByText('Just before 25 keys were deleted').waitFor();
+    const find = async (text: string, ...keys: string[]): Promise<void> => {
+      await pressByKeyboard(page, page.getByRole('button', { name: 'Find', exact: true }));
+      await page.keyboard.type(text);
+      for (const key of keys) await page.keyboard.press(key);
+    };
+    await page.keyboard.press('/');
+    await page
+      .getByRole('option', { name: /Cluster$/ })
+      .first()
+      .waitFor();
+    await checkPage(page, 'find');
+    await page.keyboard.type('config/lim');
+    await page.keyboard.press('Enter');
+    await page.getByRole('button', { name: 'config/limits' }).waitFor();
+    expect(page.url()).not.toContain('config');
+    await page.keyboard.press('/');
+    await page.keyboard.press('Escape');
+
+    await openInTree(page, /shop/, /deployments/, /web-1/);
+    await page.getByRole('heading', { name: 'Deployment web-1' }).waitFor();
+    await page.keyboard.press('ArrowDown');
+    await page.locator('.row:focus', { hasText: 'web-2' }).waitFor();
+    await page.keyboard.press('Space');
+    await page.getByRole('treeitem', { name: /web-2/, checked: true }).waitFor();
+    await page.getByRole('link', { name: 'Bring back 1 picked key…' }).waitFor();
+    expect(await page.getByRole('heading', { name: 'Deployment web-1' }).count()).toBe(1);
+    await checkPage(page, 'picked');
+
+    await page.goto(page.url().replace('#/keys?', `#/return?select=${encodeURIComponent('{"namespace":"shop"}')}&`));
+    await pressByKeyboard(page, page.getByText('Choose fewer kinds'));
+    await pressByKeyboard(page, page.getByRole('checkbox', { name: 'secrets' }), 'Space');
+    await page.locator('.command', { hasText: '--kind configmaps,deployments,services' }).waitFor();
+    expect(await page.locator('.groups summary').allTextContents()).toEqual([
+      'namespaces',
+      'configmaps',
+      'deployments',
+      'services',
+    ]);
+    await checkPage(page, 'fewer-kinds');
+
+    await find('usa', 'ArrowDown', 'ArrowUp', 'Enter');
+    await page.getByRole('heading', { name: /kB in 85 keys$/ }).waitFor();
     expect(complaints).toEqual([]);
   });
 

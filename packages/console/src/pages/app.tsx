@@ -7,6 +7,7 @@ import { useClusters, useMoment, useTimeline } from './base/queries.ts';
 import { ClusterPage } from './cluster/cluster-page.tsx';
 import { FleetPage } from './fleet/fleet-page.tsx';
 import { useBrowsing, type Browsing } from './keys/browsing.ts';
+import { focusDifference } from './keys/diff-view.tsx';
 import { KeysPage } from './keys/keys-page.tsx';
 import { useLive } from './live/use-live.ts';
 import { Failure, PendingPage } from './parts/failure.tsx';
@@ -102,7 +103,7 @@ function ClusterPages(props: { place: ClusterPlace; isFleet: boolean; canRestore
   lastAt.current = at ?? lastAt.current;
   const last = useMoment(cluster, lastAt.current);
   const { data: live, error: liveError } = useLive(cluster);
-  const browsing = useBrowsing();
+  const browsing = useBrowsing(place);
   const hasMoment = page === 'keys' || page === 'usage';
   const isPresent = hasMoment ? at === undefined && place.since === undefined : LIVE_PAGES.has(page);
   // Without an answer of the server, the page of the backups tells what to do.
@@ -112,6 +113,8 @@ function ClusterPages(props: { place: ClusterPlace; isFleet: boolean; canRestore
     'g t': () => go({ page: 'timeline', cluster, at }),
     ...(isFleet ? { 'g f': () => go({ page: 'fleet' }) } : {}),
     ...(canRestore ? { 'g r': () => go({ page: 'restore', cluster, at }) } : {}),
+    ',': () => focusDifference(-1),
+    '.': () => focusDifference(1),
     'g k': () => go({ page: 'keys', cluster, at }),
     n: () => go(at === undefined || LIVE_PAGES.has(page) ? thenOf(place, lastAt.current) : nowOf(place)),
   });

@@ -21,7 +21,8 @@ export class ReturnSummary {
 
   addStep(step: Step): void {
     const { key, object, action } = step;
-    const name = object?.plural ?? folderOf(key);
+    // The kind as kubectl names it, which also selects it.
+    const name = object === undefined ? folderOf(key) : this.#nameOf(step).split('/')[0]!;
     const group = this.#groups.get(name) ?? { name, returns: 0, overwritten: 0, examples: [] };
     this.#groups.set(name, group);
     group[action === 'create' ? 'returns' : 'overwritten']++;
@@ -77,7 +78,10 @@ export function returnCommand(
 }
 
 function wordsOf(select: Selection): string[] {
-  if ('namespace' in select) return ['--namespace', select.namespace];
+  if ('namespace' in select) {
+    const { namespace, kinds } = select;
+    return ['--namespace', namespace, ...(kinds === undefined ? [] : ['--kind', kinds.join(',')])];
+  }
   if ('keys' in select) return select.keys.map(asWord);
   return 'key' in select ? [asWord(select.key)] : ['--prefix', asWord(select.prefix)];
 }

@@ -89,7 +89,7 @@ export function receivePast({ facts, keys, ttlSeconds }: SentPast): PastMoment {
 }
 
 function pastWords(select: Selection): Partial<PastWords> {
-  if ('namespace' in select) return { namespaces: [select.namespace] };
+  if ('namespace' in select) return { namespaces: [select.namespace], kinds: select.kinds };
   if ('keys' in select) return { keys: select.keys };
   return 'key' in select ? { keys: [select.key] } : { prefix: select.prefix };
 }

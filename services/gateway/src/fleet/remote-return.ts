@@ -82,6 +82,6 @@ function requestOf(place: MomentPlace, { select, overwrite }: Pick<PlanRequest, 
 }
 
 function wordsOf(select: Selection): object {
-  if ('namespace' in select) return { namespace: [select.namespace] };
+  if ('namespace' in select) return { namespace: [select.namespace], ...(select.kinds && { kind: select.kinds }) };
   return 'key' in select ? { keys: [select.key] } : select;
 }

@@ -31,7 +31,7 @@ export interface Place {
   /** On the page of usage: how it is divided, and the part that is open. */
   by?: string | undefined;
   node?: string | undefined;
-  /** On the list of clusters: the words and the state that they must have. */
+  /** On the list of clusters: the words and the state that they must have. On the page of keys: what to search for. */
   find?: string | undefined;
   state?: string | undefined;
 }

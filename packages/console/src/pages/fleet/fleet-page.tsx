@@ -1,6 +1,6 @@
 import type { Fleet, FleetCluster, Urgency } from '@etcd-ops/http-api';
 import { useQuery } from '@tanstack/react-query';
-import { useEffect, useRef, type ReactNode } from 'react';
+import { useEffect, type ReactNode } from 'react';
 import { ask } from '../base/api.ts';
 import { grouped } from '../base/grouped.ts';
 import { adjust, usePlace } from '../base/place.ts';
@@ -10,7 +10,6 @@ import { useRepeated } from '../base/use-repeated.ts';
 import { CopyButton } from '../parts/copy-button.tsx';
 import { PendingPage } from '../parts/failure.tsx';
 import { Segments } from '../parts/segments.tsx';
-import { useShortcuts } from '../parts/shortcuts.tsx';
 import { useFleetTexts } from './use-fleet-texts.ts';
 import { Scoreboard } from './scoreboard.tsx';
 import { matchesWords } from './state-words.ts';
@@ -76,8 +75,6 @@ function Board({ clusters, asOf }: { clusters: readonly FleetCluster[]; asOf: st
   const filter = FILTERS.find((one) => one === state) ?? 'all';
   const show = (words: string, only: Filter): void =>
     adjust({ page: 'fleet', find: words === '' ? undefined : words, state: only === 'all' ? undefined : only });
-  const field = useRef<HTMLInputElement>(null);
-  useShortcuts({ '/': () => field.current?.focus() });
   const matching = clusters.filter((cluster) => matchesWords(cluster, typed, texts.states[cluster.state]));
   const shown = matching.filter(({ urgency }) => filter === 'all' || urgency === filter);
   const count = (wanted: Filter): number =>
@@ -97,7 +94,6 @@ function Board({ clusters, asOf }: { clusters: readonly FleetCluster[]; asOf: st
           onChoose={(only) => show(typed, only)}
         />
         <input
-          ref={field}
           type="search"
           aria-label={texts.filterText}
           placeholder={texts.filterText}

@@ -56,13 +56,26 @@ export function DiffView({
                 </td>
               </tr>
             ) : (
-              rows.map((row) => <Row key={`${row.left?.number}/${row.right?.number}`} row={row} />)
+              rows.map((row, at) => (
+                <Row
+                  isFirst={!row.isEqual && rows[at - 1]?.isEqual !== false}
+                  key={`${row.left?.number}/${row.right?.number}`}
+                  row={row}
+                />
+              ))
             )}
           </tbody>
         ))}
       </table>
     </div>
   );
+}
+
+/** Moves the focus to the next or the previous difference on the page; after the last one comes the first. */
+export function focusDifference(step: 1 | -1): void {
+  const starts = [...document.querySelectorAll<HTMLElement>('.diff tr[tabindex]')];
+  const now = starts.findIndex((start) => start === document.activeElement);
+  starts.at(now === -1 ? Math.min(step, 0) : (now + step) % starts.length)?.focus();
 }
 
 /** The name of a past state above its side. */
@@ -87,9 +100,10 @@ export function NowHead(): ReactNode {
   );
 }
 
-function Row({ row: { left, right, isEqual } }: { row: DiffRow }): ReactNode {
+/** `isFirst`: a difference begins here. */
+function Row({ row: { left, right, isEqual }, isFirst }: { row: DiffRow; isFirst: boolean }): ReactNode {
   return (
-    <tr className={isEqual ? 'equal' : 'different'}>
+    <tr className={isEqual ? 'equal' : 'different'} tabIndex={isFirst ? -1 : undefined}>
       <Side line={left} side={isEqual ? '' : 'then'} />
       <Side line={right} side={isEqual ? '' : 'now'} />
     </tr>

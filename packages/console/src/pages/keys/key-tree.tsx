@@ -1,7 +1,7 @@
 import { asyncDataLoaderFeature, hotkeysCoreFeature, type ItemInstance, type TreeInstance } from '@headless-tree/core';
 import { useTree } from '@headless-tree/react';
 import { useVirtualizer } from '@tanstack/react-virtual';
-import { useContext, useEffect, useRef, useState, type ReactNode, type RefObject } from 'react';
+import { useContext, useEffect, useRef, useState, type KeyboardEvent, type ReactNode, type RefObject } from 'react';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
 import { Icon } from '../parts/icon.tsx';
@@ -13,11 +13,15 @@ import { loadRows, LOADING, ROOT, type NamedRow, type TreePart, type TreeRow, ty
 const ROW_PX = 26;
 const ROW_PX_TOUCH = 44;
 
+type Picking = Pick<Browsing, 'picked' | 'togglePicked'>;
+
 interface KeyTreeProps {
   source: TreeSource;
   selected: string | undefined;
   onKey: (key: string) => void;
   onFolder: (row: TreeRow) => void;
+  /** Where keys can be brought back: the space bar picks one. */
+  picking?: Picking | undefined;
   /** Keeps the open and the chosen folder when the tree is read again, also at another moment. */
   browsing: Pick<Browsing, 'opened' | 'folder'>;
 }
@@ -30,7 +34,7 @@ export function KeyTree(props: KeyTreeProps): ReactNode {
 
 /** Loads one level at a time, and renders only visible rows. */
 function Tree(props: KeyTreeProps & { onRetry: () => void }): ReactNode {
-  const { source, selected, onRetry } = props;
+  const { source, selected, picking, onRetry } = props;
   const texts = useTexts();
   const scroll = useRef<HTMLDivElement>(null);
   const scrollTo = useRef((_index: number): void => undefined);
@@ -64,7 +68,7 @@ function Tree(props: KeyTreeProps & { onRetry: () => void }): ReactNode {
         {virtual.getVirtualItems().map(({ index, start }) => {
           const item = items[index]!;
           const isSelected = selected !== undefined && selected === item.getItemData().key;
-          return <Row key={item.getKey()} item={item} top={start} height={rowPx} isSelected={isSelected} />;
+          return <Row key={item.getKey()} item={item} top={start} height={rowPx} {...{ isSelected, picking }} />;
         })}
       </div>
     </div>
@@ -165,12 +169,20 @@ interface RowProps {
   top: number;
   height: number;
   isSelected: boolean;
+  picking: Picking | undefined;
 }
 
-function Row({ item, top, height, isSelected }: RowProps): ReactNode {
+function Row({ item, top, height, isSelected, picking }: RowProps): ReactNode {
   const { more, key, ...data } = item.getItemData();
   const name = readable(data.name);
   const { level } = item.getItemMeta();
+  const isPicked = key !== undefined && picking?.picked.includes(key) === true;
+  const onSpace = (event: KeyboardEvent): void => {
+    if (event.key !== ' ' || key === undefined || picking === undefined) return;
+    // Some browsers press a button when the key goes down, others when it comes up.
+    event.preventDefault();
+    if (event.type === 'keyup') picking.togglePicked(key);
+  };
   return (
     <button
       type="button"
@@ -178,10 +190,15 @@ function Row({ item, top, height, isSelected }: RowProps): ReactNode {
       // Without a label, screen readers read the content, which has more than the name.
       aria-label={undefined}
       aria-selected={isSelected && key !== undefined}
+      aria-checked={isPicked || undefined}
+      onKeyDown={onSpace}
+      onKeyUp={onSpace}
       className={more === undefined ? 'row' : 'row more'}
       style={{ transform: `translateY(${top}px)`, height, paddingLeft: `calc(var(--gutter) - 16px + ${level * 16}px)` }}
     >
-      <span className={item.isExpanded() ? 'twist open' : 'twist'}>{item.isFolder() && <Icon sign="right" />}</span>
+      <span className={item.isExpanded() ? 'twist open' : 'twist'}>
+        {item.isFolder() ? <Icon sign="right" /> : isPicked && <Icon sign="check" />}
+      </span>
       <span className="name" title={name}>
         {name}
       </span>

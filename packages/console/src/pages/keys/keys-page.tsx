@@ -84,6 +84,7 @@ function OpenKeys({ place, at, now, browsing, hasObjects }: OpenProps): ReactNod
               source={{ path, since, by, separator, onlyDifferences }}
               selected={key}
               onFolder={setFolder}
+              picking={since === undefined ? undefined : browsing}
               {...{ onKey, browsing }}
             />
           ) : (

@@ -1,8 +1,6 @@
-import { useRef, type ReactNode } from 'react';
+import type { ReactNode } from 'react';
 import { useTexts } from '../base/preferences.ts';
 import { Segments } from '../parts/segments.tsx';
-import { useShortcuts } from '../parts/shortcuts.tsx';
-
 import type { Browsing, TreeBy } from './browsing.ts';
 
 const SEPARATORS = ['/', ':', '.', '-', '_', '|'];
@@ -24,12 +22,9 @@ export function TreeTools(props: TreeToolsProps): ReactNode {
   const { browsing, mayRead, hasObjects, label, by, onBy, children } = props;
   const { text, setText, inValues, setInValues } = browsing;
   const texts = useTexts();
-  const search = useRef<HTMLInputElement>(null);
-  useShortcuts({ '/': () => search.current?.focus() });
   return (
     <div className="tree-tools">
       <input
-        ref={search}
         type="search"
         value={text}
         placeholder={inValues ? texts.searchValues : texts.searchKeys}

@@ -25,7 +25,7 @@ interface ValueProps {
   at: string;
   /** Now, if another moment is chosen. */
   since: string | undefined;
-  browsing: Pick<Browsing, 'picked' | 'setPicked'>;
+  browsing: Pick<Browsing, 'picked' | 'togglePicked'>;
   name: string;
 }
 
@@ -68,16 +68,11 @@ export function ValuePane({ place, at, since, browsing, name }: ValueProps): Rea
 function ReturnActions(props: Pick<ValueProps, 'place' | 'browsing' | 'name'> & { lastName: string }): ReactNode {
   const { place, browsing, name, lastName } = props;
   const texts = useTexts();
-  const { picked, setPicked } = browsing;
+  const { picked, togglePicked } = browsing;
   const isPicked = picked.includes(name);
   return (
     <div className="actions">
-      <button
-        type="button"
-        className="button"
-        aria-pressed={isPicked}
-        onClick={() => setPicked(isPicked ? picked.filter((key) => key !== name) : [...picked, name])}
-      >
+      <button type="button" className="button" aria-pressed={isPicked} onClick={() => togglePicked(name)}>
         {isPicked && <Icon sign="check" />}
         {texts.pick}
       </button>

@@ -23,6 +23,12 @@ const SIGNS = {
       <path d="M3 13.5c0-2.5 2-4 5-4s5 1.5 5 4" />
     </>
   ),
+  lens: (
+    <>
+      <circle cx="7" cy="7" r="4.5" />
+      <path d="M10.5 10.5L14 14" />
+    </>
+  ),
   check: <path d="M3 8.5l3.3 3.3L13 5" />,
   copy: <path d="M6 6h7v7H6zM10 6V3H3v7h3" />,
   flag: <path d="M4 14V3h8l-2 2.5L12 8H4" />,

@@ -6,6 +6,8 @@ import { isDark, prefer, usePreferences, useTexts } from '../base/preferences.ts
 import { useFleetTexts } from '../fleet/use-fleet-texts.ts';
 import { useRestoreTexts } from '../restore/restore-texts.ts';
 import icon from '../icon.svg';
+import type { Choice } from './find-choices.ts';
+import { Find } from './find.tsx';
 import { Icon } from './icon.tsx';
 
 const STORED_PAGES = ['timeline', 'keys', 'usage'] as const;
@@ -34,7 +36,11 @@ export function TopBar(props: {
     // Its end may lie beside a phone.
     nav.current?.querySelector('[aria-current]')?.scrollIntoView({ block: 'nearest', inline: 'nearest' });
   }, [current, isLive]);
-  const pages = [...(hasBackups ? STORED_PAGES : (['keys', 'usage'] as const)), ...(isLive ? LIVE_PAGES : [])];
+  const named = [...(hasBackups ? STORED_PAGES : (['keys', 'usage'] as const)), ...(isLive ? LIVE_PAGES : [])];
+  const pages = named.map((page): Choice => ({ name: texts[page], place: { page, cluster, at } }));
+  if (isFleet || source === 'repository') {
+    pages.push({ name: restoreTexts.restore, place: { page: 'restore', cluster, at } });
+  }
   return (
     <header className="top-bar">
       <a className="logo" href={hrefOf(isFleet ? { page: 'fleet' } : { page: 'timeline', cluster })}>
@@ -67,31 +73,26 @@ export function TopBar(props: {
         </nav>
       ) : (
         <nav ref={nav} aria-label={texts.cluster}>
-          {pages.map((page) => (
-            <a key={page} href={hrefOf({ page, cluster, at })} aria-current={page === current ? 'page' : undefined}>
-              {texts[page]}
+          {pages.map(({ name, place: to }) => (
+            <a key={name} href={hrefOf(to)} aria-current={to.page === current ? 'page' : undefined}>
+              {name}
             </a>
           ))}
-          {(isFleet || source === 'repository') && (
-            <a
-              href={hrefOf({ page: 'restore', cluster, at })}
-              aria-current={place.page === 'restore' ? 'page' : undefined}
-            >
-              {restoreTexts.restore}
-            </a>
-          )}
         </nav>
       )}
-      <Tools onShortcuts={props.onShortcuts} />
+      <Tools onShortcuts={props.onShortcuts}>
+        <Find {...{ place, pages }} clusters={clusters.map(({ name }) => name).filter((name) => name !== cluster)} />
+      </Tools>
     </header>
   );
 }
 
-function Tools({ onShortcuts }: { onShortcuts: () => void }): ReactNode {
+function Tools({ onShortcuts, children }: { onShortcuts: () => void; children: ReactNode }): ReactNode {
   const texts = useTexts();
   const preferences = usePreferences();
   return (
     <div className="tools">
+      {children}
       <button type="button" onClick={onShortcuts} aria-label={texts.shortcuts}>
         <Icon sign="keyboard" />
       </button>

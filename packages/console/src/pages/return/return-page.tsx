@@ -16,6 +16,7 @@ import { Prose } from '../parts/prose.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
 import { BringBack } from './bring-back.tsx';
 import { Differences } from './differences.tsx';
+import { KindChoices, useKinds } from './kinds.tsx';
 import { useReturnTexts } from './return-texts.ts';
 import { shellCommand } from './shell-command.ts';
 
@@ -30,7 +31,9 @@ export function ReturnPage(props: ReturnProps): ReactNode {
   const texts = useTexts();
   const { place } = props;
   const select = selectionOf(place.select);
-  if (select !== undefined && place.at !== undefined) return <ReturnPlan {...props} select={select} />;
+  if (select !== undefined && place.at !== undefined) {
+    return <ReturnPlan key={place.select} {...props} whole={select} />;
+  }
   return (
     <main className="page">
       <h1>{texts.chooseKey}</h1>
@@ -52,7 +55,9 @@ function selectionOf(words = '{"prefix":""}'): Selection | undefined {
 }
 
 /** The plan for restoring deleted keys from the chosen moment, and the command that does it. */
-function ReturnPlan({ place, timeline, moment, select }: ReturnProps & { select: Selection }): ReactNode {
+function ReturnPlan({ place, timeline, moment, whole }: ReturnProps & { whole: Selection }): ReactNode {
+  const kinds = useKinds(whole);
+  const { select } = kinds;
   const texts = useTexts();
   const nameOf = useMomentName();
   const now = useNow(timeline);
@@ -96,6 +101,7 @@ function ReturnPlan({ place, timeline, moment, select }: ReturnProps & { select:
             </p>
             <Sums plan={plan} />
             <Groups plan={plan} />
+            <KindChoices {...{ plan, kinds }} />
             <Differences {...{ plan, cluster }} at={at!} thenName={nameOf(moment)} now={isRunning ? undefined : now} />
             <LeftOut plan={plan} />
           </>

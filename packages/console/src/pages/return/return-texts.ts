@@ -23,6 +23,7 @@ const EN = {
   changedSince: 'What changed since, and stays',
   lostByOverwriting: 'What is overwritten',
   andMore: (value: number) => `And ${keys(value)} more. The page of keys shows all differences.`,
+  fewerKinds: 'Choose fewer kinds',
   sameCommand: 'The same as a command',
   commandOverNats:
     'Run it as the NATS user operator-ops: the restorers write. It compares again with the running cluster, shows its plan, and asks for confirmation.',
@@ -49,6 +50,7 @@ const ZH: ReturnTexts = {
   changedSince: '此后已更改且保持不变的内容',
   lostByOverwriting: '将被覆盖的内容',
   andMore: (value) => `另有 ${number(value)} 个 key。全部差异见 Key 页面。`,
+  fewerKinds: '只选部分类型',
   sameCommand: '等效命令',
   commandOverNats:
     '请以 NATS 用户 operator-ops 运行，由 restorer 写入。它会重新与运行中的集群比较，显示计划并请求确认。',

@@ -1,0 +1,16 @@
+import { expect, test } from 'vitest';
+import { findChoices, type Choice } from './find-choices.ts';
+
+const PAGES: Choice[] = [{ name: 'Restore', place: { page: 'restore', cluster: 'prod' } }];
+const namesOf = (text: string, clusters: string[]): string[] =>
+  findChoices(text, PAGES, clusters).map(({ name }) => name);
+
+test('finds pages and clusters by all words, in any case and order', () => {
+  expect(namesOf('STORE', ['store-eu', 'pay'])).toEqual(['Restore', 'store-eu']);
+  expect(namesOf(' eu  store ', ['store-eu', 'store-us'])).toEqual(['store-eu']);
+});
+
+test('lists few of many clusters, and always the one with exactly that name', () => {
+  const clusters = [...Array.from({ length: 1_000 }, (_, index) => `pay-${index}`), 'pay'];
+  expect(namesOf('pay', clusters)).toEqual(['pay', ...clusters.slice(0, 7)]);
+});

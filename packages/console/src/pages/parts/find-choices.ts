@@ -1,0 +1,23 @@
+import type { Place } from '../base/place.ts';
+
+export interface Choice {
+  name: string;
+  place: Place;
+  isCluster?: boolean;
+}
+
+const CLUSTERS_MAX = 8;
+
+/** Returns the pages and the clusters whose names have all the words, a cluster of exactly this name first. */
+export function findChoices(text: string, pages: readonly Choice[], clusters: readonly string[]): Choice[] {
+  const words = text.toLowerCase().split(/\s+/);
+  const matches = (name: string): boolean => words.every((word) => name.toLowerCase().includes(word));
+  const isExact = (name: string): number => Number(name === text.trim());
+  const found = clusters.filter(matches).toSorted((left, right) => isExact(right) - isExact(left));
+  return [
+    ...pages.filter(({ name }) => matches(name)),
+    ...found
+      .slice(0, CLUSTERS_MAX)
+      .map((cluster): Choice => ({ name: cluster, place: { page: 'timeline', cluster }, isCluster: true })),
+  ];
+}

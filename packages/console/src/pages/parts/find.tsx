@@ -1,0 +1,102 @@
+import { useRef, useState, type KeyboardEvent, type ReactNode } from 'react';
+import { go, type Place } from '../base/place.ts';
+import { useTexts } from '../base/preferences.ts';
+import { findChoices, type Choice } from './find-choices.ts';
+import { Icon } from './icon.tsx';
+import { useShortcuts } from './shortcuts.tsx';
+
+interface FindProps {
+  place: Place;
+  pages: readonly Choice[];
+  clusters: readonly string[];
+}
+
+/** Leads to a page, a cluster or the search for keys. Where the page has a field for searching, `/` goes there instead. */
+export function Find(props: FindProps): ReactNode {
+  const texts = useTexts();
+  const dialog = useRef<HTMLDialogElement>(null);
+  const [text, setText] = useState('');
+  const focusField = (): boolean => {
+    const field = document.querySelector<HTMLElement>('main input[type="search"]');
+    field?.focus();
+    return field !== null && field === document.activeElement;
+  };
+  const open = (): void => {
+    // The list of all clusters is itself what would be found.
+    if (props.place.cluster === undefined) return void focusField();
+    setText('');
+    dialog.current?.showModal();
+  };
+  useShortcuts({ '/': () => void (focusField() || open()) });
+  return (
+    <>
+      <button type="button" className="find-button" aria-label={texts.find} onClick={open}>
+        <Icon sign="lens" />
+        <span>{texts.find}</span>
+        <kbd aria-hidden="true">/</kbd>
+      </button>
+      <dialog ref={dialog} className="find" aria-label={texts.find}>
+        <Choices {...props} {...{ text, setText }} onEnd={() => dialog.current?.close()} />
+      </dialog>
+    </>
+  );
+}
+
+function Choices(props: FindProps & { text: string; setText: (text: string) => void; onEnd: () => void }): ReactNode {
+  const { place, pages, clusters, text, setText, onEnd } = props;
+  const texts = useTexts();
+  const [wanted, setWanted] = useState(0);
+  const find = text.trim();
+  const choices = findChoices(text, pages, clusters);
+  const { cluster, at } = place;
+  if (find !== '') choices.push({ name: texts.findInKeys(find), place: { page: 'keys', cluster, at, find } });
+  const active = Math.min(wanted, choices.length - 1);
+  const choose = (choice: Choice): void => {
+    onEnd();
+    go(choice.place);
+  };
+  const onKeyDown = (event: KeyboardEvent): void => {
+    if (event.nativeEvent.isComposing) return;
+    if (event.key === 'Enter') choose(choices[active]!);
+    else if (event.key === 'ArrowDown') setWanted((active + 1) % choices.length);
+    else if (event.key === 'ArrowUp') setWanted((active + choices.length - 1) % choices.length);
+    else return;
+    event.preventDefault();
+  };
+  return (
+    <>
+      <input
+        role="combobox"
+        aria-expanded
+        aria-controls="choices"
+        aria-activedescendant={`choice-${active}`}
+        aria-label={texts.findWhat}
+        placeholder={texts.findWhat}
+        value={text}
+        onFocus={() => setWanted(0)}
+        onKeyDown={onKeyDown}
+        onChange={({ target }) => {
+          setText(target.value);
+          setWanted(0);
+        }}
+      />
+      <div id="choices" role="listbox" aria-label={texts.find}>
+        {choices.map((choice, index) => (
+          <div
+            key={index}
+            id={`choice-${index}`}
+            role="option"
+            aria-selected={index === active}
+            onClick={() => choose(choice)}
+          >
+            <span>{choice.name}</span>
+            {choice.isCluster === true && <span className="soft">{texts.cluster}</span>}
+          </div>
+        ))}
+      </div>
+      <button type="button" className="button" onClick={onEnd}>
+        {texts.close}
+      </button>
+    </>
+  );
+}
