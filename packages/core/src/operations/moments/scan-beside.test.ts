@@ -28,7 +28,14 @@ const expected = Array.from({ length: ROWS }, (_, row) => `${row + 2} ${crc32(na
 function lowerOf(content: Buffer): LowerFile {
   const copy = scratch.file();
   writeFileSync(copy, content);
-  return { path: copy, bytes: original.length, runs: new SingleRuns(summer.finish()) };
+  return { path: copy, bytes: content.length, runs: new SingleRuns(summer.finish()) };
+}
+
+/** The damage lies behind several batches. */
+function damagedLower(): LowerFile {
+  const damaged = Buffer.from(original);
+  damaged[3 * 2 ** 20 + 99]! ^= 1;
+  return lowerOf(damaged);
 }
 
 async function scan(lower: LowerFile, ofThread = lower): Promise<string[]> {
@@ -49,9 +56,7 @@ test('gives every row once and in order, and reads none on this thread', async (
 });
 
 test('names the damaged bytes that the thread met', async () => {
-  const damaged = Buffer.from(original);
-  damaged[3 * 2 ** 20 + 99]! ^= 1;
-  await expect(scan(lowerOf(damaged))).rejects.toMatchObject({
+  await expect(scan(damagedLower())).rejects.toMatchObject({
     code: 'OBJECT_DAMAGED',
     message: expect.stringContaining(`bytes ${3 * 2 ** 20} to `),
   });
@@ -59,6 +64,6 @@ test('names the damaged bytes that the thread met', async () => {
 
 test('continues behind the last batch of a thread that failed', async () => {
   const lower = lowerOf(original);
-  expect(await scan(lower, lowerOf(original.subarray(0, 3 * 2 ** 20)))).toEqual(expected);
+  expect(await scan(lower, damagedLower())).toEqual(expected);
   expect(lower.runs!.isChecked(3)).toBe(true);
 });
