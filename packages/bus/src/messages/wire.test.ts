@@ -87,7 +87,7 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   'verify-answer': { schema: verifyAnswerSchema, hash: '9bd1771c372cd57a' },
   'verify-request': { schema: verifyRequestSchema, hash: '08c62b534336170c' },
   'view-answer': { schema: viewAnswerSchema, hash: '2f0de854c71f63cf' },
-  'view-request': { schema: viewRequestSchema, hash: '31ec5d5777bccaa4' },
+  'view-request': { schema: viewRequestSchema, hash: '3dfbae2d098716d2' },
 };
 
 test.each(Object.keys(WIRE))('the encoding of %s is unchanged', (name) => {
