@@ -35,7 +35,6 @@ export async function* scanRowsBeside(
         if (rows === null) return;
         yield rows;
         done++;
-        // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a thread has no origin
         worker.postMessage(rows, buffersOf(rows));
       }
     } catch {

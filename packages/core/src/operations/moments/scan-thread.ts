@@ -12,16 +12,15 @@ const AHEAD_MAX = 16;
 
 /** The thread of `scanRowsBeside`: sends the batches, and then null. */
 async function sendRows({ path, lower }: ScanJob, port: NonNullable<typeof parentPort>): Promise<void> {
-  const returned = on(port, 'message') as AsyncIterator<[ScannedRows], never>;
+  const returned = on(port, 'message');
   const checked = lower && { ...lower, runs: lower.runs && new SingleRuns(lower.runs) };
   using file = BoltFile.open(path, { lower: checked, cacheBytes: CACHE_BYTES });
   let spare: ScannedRows | undefined;
   let sent = 0;
   for (const rows of scanRows(file, () => spare)) {
     port.postMessage(rows, buffersOf(rows));
-    if (++sent >= AHEAD_MAX) [spare] = (await returned.next()).value;
+    if (++sent >= AHEAD_MAX) [spare] = (await returned.next()).value as [ScannedRows];
   }
-  // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a thread has no origin
   port.postMessage(null);
 }
 
