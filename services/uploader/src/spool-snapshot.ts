@@ -53,7 +53,7 @@ async function copyAndHash(
 ): Promise<SpooledSnapshot> {
   const content = createHash('sha256');
   const runs = new RunSummer();
-  await using syncing = await SyncBehind.open(path);
+  await using syncing = new SyncBehind(file);
   let beganMs = 0;
   let bytes = 0;
   let held: Buffer = Buffer.alloc(0);

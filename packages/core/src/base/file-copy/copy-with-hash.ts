@@ -130,7 +130,7 @@ export class WriteBehind implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#pending.catch(() => undefined);
-    await this.#syncing?.settle();
+    await this.#syncing?.[Symbol.asyncDispose]();
     await this.#file.close();
   }
 }

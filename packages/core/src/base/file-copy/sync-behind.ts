@@ -1,10 +1,10 @@
-import { open, type FileHandle } from 'node:fs/promises';
+import type { FileHandle } from 'node:fs/promises';
 
 /** Bytes written between two syncs. Larger pieces delay the writes that follow them; smaller ones cost a commit each. */
 const SYNC_BYTES = 32 * 1024 * 1024;
 
 /** Syncs a file in pieces while it is written, which leaves little for the final sync. */
-export class SyncBehind {
+export class SyncBehind implements AsyncDisposable {
   readonly #file: FileHandle;
   #syncing: Promise<unknown> | undefined;
   #syncedFrom = 0;
@@ -12,13 +12,6 @@ export class SyncBehind {
 
   constructor(file: FileHandle) {
     this.#file = file;
-  }
-
-  /** Opens a file that is written through other descriptors. Disposing waits for the sync in flight, and closes it. */
-  static async open(path: string): Promise<SyncBehind & AsyncDisposable> {
-    const file = await open(path, 'r+');
-    const syncing = new SyncBehind(file);
-    return Object.assign(syncing, { [Symbol.asyncDispose]: () => syncing.settle().then(() => file.close()) });
   }
 
   /** Reports the position up to which the file is written. */
@@ -34,7 +27,7 @@ export class SyncBehind {
   }
 
   /** Waits for the sync in flight, after which the file may be closed. */
-  async settle(): Promise<void> {
+  async [Symbol.asyncDispose](): Promise<void> {
     await this.#syncing;
   }
 

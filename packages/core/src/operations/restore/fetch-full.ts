@@ -135,7 +135,7 @@ async function copyByRuns(
   { full, path, signal, isDurable = true, onBytes }: FetchFullOptions,
 ): Promise<number> {
   await using target = await openFile(path, 'wx', 0o600);
-  await using syncing = isDurable ? await SyncBehind.open(path) : undefined;
+  await using syncing = isDurable ? new SyncBehind(target.file) : undefined;
   let done = 0;
   await copyBeside(source, target.file, {
     ...{ bytes: full.manifest.storedBytes, pieceBytes: runs.pieceBytes!, signal },

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { mkdir, rm } from 'node:fs/promises';
+import { mkdir, open, rm } from 'node:fs/promises';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import { BoltWriter } from '../../formats/bolt/bolt-writer.ts';
 import { encodeRaftFiles, writeRaftFiles } from '../../formats/datadir/raft-files.ts';
@@ -66,7 +66,8 @@ async function buildMembers(
   const fetched = await phases.run('full', full.manifest.storedBytes, (onBytes) =>
     fetchFull({ store, full, path, verify, sha256, skipHashCheck, identities, signal, isDurable, isLayered, onBytes }),
   );
-  await using syncing = isDurable ? await SyncBehind.open(path) : undefined;
+  await using synced = isDurable ? await open(path, 'r+') : undefined;
+  await using syncing = synced && new SyncBehind(synced);
   const { lower } = fetched;
   const facts = await readFullFacts(path, options, lower);
 
