@@ -1,12 +1,12 @@
 import { createGateway, listenLocally, LivingCluster, LivingSource, LocalReads, type Gateway } from '@etcd-ops/gateway';
 import { eventually, missingServers, startEtcd, tempDir, type TempDir, type TestEtcd } from '@etcd-ops/test-kit';
 import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import {
   arrowTo,
   buildPagesTo,
   checkPage,
-  hasFocus,
+  escapeAndOpenAgain,
   openConsole,
   openInTree,
   pressByKeyboard,
@@ -135,6 +135,7 @@ describe.skipIf(reason !== undefined)('a running cluster in a browser', () => {
     await page.getByRole('heading', { name: 'four' }).waitFor();
     expect(await valueOf('jobs/four')).toBe('new');
     const lease = /lease ([0-9a-f]+)/.exec(await page.getByText(/, lease [0-9a-f]+/).innerText())![1]!;
+    onTestFinished(async () => void (await etcd.etcdctl('lease', 'revoke', lease)));
     await press('Duplicate');
     await page.getByRole('heading', { name: 'Create a key' }).waitFor();
     await page.keyboard.press('Control+A');
@@ -150,9 +151,7 @@ describe.skipIf(reason !== undefined)('a running cluster in a browser', () => {
     const remove = page.getByRole('button', { name: 'Delete all of jobs/…' });
     await pressByKeyboard(page, remove);
     await page.getByLabel('Type 4 to confirm').waitFor();
-    await page.keyboard.press('Escape');
-    expect(await hasFocus(page, remove)).toBe(true);
-    await page.keyboard.press('Enter');
+    await escapeAndOpenAgain(page, remove);
     await page.getByLabel('Type 4 to confirm').waitFor();
     await page.keyboard.type('4');
     await checkPage(page, 'live-delete');
@@ -162,7 +161,6 @@ describe.skipIf(reason !== undefined)('a running cluster in a browser', () => {
     await press('Undo');
     await page.getByText('Undone: 4 keys as before').waitFor();
     expect(await valueOf('jobs/one')).toBe('waits');
-    await etcd.etcdctl('lease', 'revoke', lease);
     expect(complaints).toEqual([]);
   });
 
@@ -301,6 +299,8 @@ describe.skipIf(reason !== undefined)('a running cluster in a browser', () => {
     await checkPage(page, 'live-leases');
     await press('Renew');
     await press('Revoke…');
+    await page.getByLabel('Type 1 to confirm').waitFor();
+    await escapeAndOpenAgain(page, page.getByRole('button', { name: 'Revoke…' }));
     await page.getByLabel('Type 1 to confirm').waitFor();
     await page.keyboard.type('1');
     await page.keyboard.press('Enter');

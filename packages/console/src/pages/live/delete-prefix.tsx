@@ -1,6 +1,6 @@
 import type { LivePrefix, LivePrefixDeleted } from '@etcd-ops/http-api';
 import { useQuery } from '@tanstack/react-query';
-import { useEffect, useRef, useState, type ReactNode } from 'react';
+import { useState, type ReactNode } from 'react';
 import { ask } from '../base/api.ts';
 import { readable } from '../keys/readable.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
@@ -10,6 +10,7 @@ import { Field } from './field.tsx';
 import { useLiveTexts } from './texts/use-live-texts.ts';
 import { useActing } from './use-acting.ts';
 import { livePath } from './use-live.ts';
+import { useModal } from './use-modal.ts';
 import type { Writes } from './use-writes.ts';
 
 interface DeletePrefixProps {
@@ -23,7 +24,7 @@ interface DeletePrefixProps {
 /** Deletes all keys with a prefix after the reader typed their number. */
 export function DeletePrefix({ cluster, prefix, hasBackups, writes, onEnd }: DeletePrefixProps): ReactNode {
   const texts = useLiveTexts();
-  const dialog = useRef<HTMLDialogElement>(null);
+  const { dialog, close } = useModal(onEnd);
   const [typed, setTyped] = useState('');
   const { error: failure, isBusy, run } = useActing();
   const [wasChanged, setChanged] = useState(false);
@@ -32,14 +33,12 @@ export function DeletePrefix({ cluster, prefix, hasBackups, writes, onEnd }: Del
     queryFn: async () => await ask<LivePrefix>(livePath(cluster, '/prefix'), { prefix }),
     gcTime: 0,
   });
-  useEffect(() => dialog.current?.showModal(), []);
   const remove = async ({ revision }: LivePrefix): Promise<void> =>
     await run(async () => {
       const answer = await ask<LivePrefixDeleted>(livePath(cluster, '/prefix-deletions'), {}, { prefix, revision });
       if (answer.outcome === 'done') {
         writes.wrote(answer.revision, { text: texts.deletedKeys(answer.keys, prefix), undo: answer.undo });
-        // Closing returns the focus to where it was.
-        return dialog.current?.close();
+        return close();
       }
       setTyped('');
       setChanged(true);
@@ -47,7 +46,7 @@ export function DeletePrefix({ cluster, prefix, hasBackups, writes, onEnd }: Del
     });
   const lasting = `${texts.cannotUndo} ${hasBackups ? texts.backupsHaveThem : texts.noBackups}`;
   return (
-    <dialog ref={dialog} aria-labelledby="delete-title" onClose={onEnd}>
+    <dialog {...dialog} aria-labelledby="delete-title">
       <h2 id="delete-title">{data === undefined ? texts.remove : texts.deletePrefixTitle(data.keys)}</h2>
       {error !== null && <Failure error={error} onRetry={() => void refetch()} />}
       {data === undefined && error === null && <Waiting>{texts.loading}</Waiting>}
@@ -82,7 +81,7 @@ export function DeletePrefix({ cluster, prefix, hasBackups, writes, onEnd }: Del
                 {texts.deleteCount(data.keys)}
               </button>
             )}
-            <button type="button" className="button" onClick={() => dialog.current?.close()}>
+            <button type="button" className="button" onClick={close}>
               {texts.cancel}
             </button>
           </div>

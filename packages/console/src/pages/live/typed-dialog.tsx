@@ -1,6 +1,7 @@
-import { useEffect, useRef, useState, type ReactNode } from 'react';
+import { useState, type ReactNode } from 'react';
 import { Field } from './field.tsx';
 import { useAdminTexts } from './texts/use-admin-texts.ts';
+import { useModal } from './use-modal.ts';
 
 /** Asks for a word to be typed before something is deleted for good. */
 export function TypedDialog(props: {
@@ -13,18 +14,17 @@ export function TypedDialog(props: {
   onEnd: () => void;
 }): ReactNode {
   const texts = useAdminTexts();
-  const dialog = useRef<HTMLDialogElement>(null);
+  const { dialog, close } = useModal(props.onEnd);
   const [typed, setTyped] = useState('');
-  useEffect(() => dialog.current?.showModal(), []);
   return (
-    <dialog ref={dialog} aria-labelledby="typed-title" onClose={props.onEnd}>
+    <dialog {...dialog} aria-labelledby="typed-title">
       <h2 id="typed-title">{props.title}</h2>
       <form
         onSubmit={(event) => {
           event.preventDefault();
           if (typed !== props.wanted) return;
           props.onConfirm();
-          dialog.current?.close();
+          close();
         }}
       >
         {props.children}
@@ -33,7 +33,7 @@ export function TypedDialog(props: {
           <button type="submit" className="button danger" disabled={typed !== props.wanted}>
             {props.action}
           </button>
-          <button type="button" className="button" onClick={() => dialog.current?.close()}>
+          <button type="button" className="button" onClick={close}>
             {texts.cancel}
           </button>
         </div>
