@@ -1,4 +1,5 @@
 import type { ErrorCode, FailureFacts } from '@etcd-ops/core';
+import { DAMAGED_ZH } from './damage-sentences-zh.ts';
 import { ETCD_ZH } from './etcd-sentences-zh.ts';
 import { at, type FailureSentences } from './sentence.ts';
 import { STORE_ZH } from './store-sentences-zh.ts';
@@ -8,54 +9,12 @@ const restorable = ({ ranges }: FailureFacts): string =>
     ? '用 `etcd-ops list` 查看可恢复的范围。'
     : `可恢复的 revision：${ranges}；详见 \`etcd-ops list\`。`;
 
-const withoutIt =
-  (otherwise: string) =>
-  ({ newest }: FailureFacts): string =>
-    newest === undefined ? otherwise : `不使用该对象时，最新可恢复到 revision ${newest}：加上 --revision ${newest}。`;
-
 const HOST_FILE_PROBLEMS: Readonly<Record<string, string>> = {
   missing: '不存在',
   rights: '当前用户无权读取',
   kind: '不是普通文件',
   size: '过大或过多',
   changing: '一直在变化',
-};
-
-const damagedFile = (what: string, why: string): FailureSentences => ({
-  what: ({ key, path }) => `${what}${at(key, path)}`,
-  why,
-  remedy: withoutIt('改用另一个全量备份；`etcd-ops list` 会列出所有全量备份。'),
-});
-
-const DAMAGED: Pick<
-  Record<ErrorCode, FailureSentences>,
-  | 'BOLT_DAMAGED'
-  | 'MVCC_DAMAGED'
-  | 'SNAPSHOT_HASH_MISMATCH'
-  | 'DELTA_DAMAGED'
-  | 'MANIFEST_DAMAGED'
-  | 'OBJECT_DAMAGED'
-  | 'ROW_BLOCK_DAMAGED'
-  | 'WAL_DAMAGED'
-  | 'RAFT_SNAPSHOT_DAMAGED'
-> = {
-  BOLT_DAMAGED: damagedFile('数据库文件已损坏', '数据库文件违反了 bbolt 格式。'),
-  MVCC_DAMAGED: damagedFile('数据库文件不是完好的 etcd 存储', 'bbolt 格式正确，但内容不是完好的 etcd 数据。'),
-  SNAPSHOT_HASH_MISMATCH: damagedFile('快照的哈希不符', 'etcd 附在快照末尾的 SHA-256 与内容不一致。'),
-  DELTA_DAMAGED: damagedFile('增量备份已损坏', '增量备份不符合格式，或校验和错误。'),
-  MANIFEST_DAMAGED: damagedFile('清单已损坏', '清单的内容与写入时不同。'),
-  OBJECT_DAMAGED: damagedFile('备份对象已损坏', '对象的大小或校验和与清单记录不一致。'),
-  ROW_BLOCK_DAMAGED: damagedFile('数据块已损坏', '数据块不符合格式。'),
-  WAL_DAMAGED: {
-    what: ({ path }) => `预写日志（WAL）已损坏${at(path)}`,
-    why: '日志不符合格式，或 CRC 错误。',
-    remedy: '不要用它启动 etcd；请恢复该成员。',
-  },
-  RAFT_SNAPSHOT_DAMAGED: {
-    what: ({ path }) => `raft 快照文件已损坏${at(path)}`,
-    why: '文件不符合格式，或 CRC 错误。',
-    remedy: '不要用它启动 etcd；请恢复该成员。',
-  },
 };
 
 const REPOSITORY = {
@@ -302,7 +261,7 @@ const HOUSE = {
 
 /** Chinese descriptions of all error codes; the type requires one for each new code. */
 export const FAILURES_ZH: Readonly<Record<ErrorCode, FailureSentences>> = {
-  ...DAMAGED,
+  ...DAMAGED_ZH,
   ...REPOSITORY,
   ...STORE_ZH,
   ...TARGET,
