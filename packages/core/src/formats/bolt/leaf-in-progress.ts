@@ -32,17 +32,14 @@ export class LeafInProgress {
     );
   }
 
-  get firstKeyLength(): number {
-    return this.#keyLengths[0]!;
-  }
-
-  get firstKey(): Buffer {
-    const key = Buffer.allocUnsafe(this.firstKeyLength);
-    for (let index = 0; index < key.length; index++) key[index] = this.data[index]!;
+  /** Copies the first key out of the leaf's data, which begins at `start`. */
+  firstKeyAt(data: Buffer, start: number): Buffer {
+    const key = Buffer.allocUnsafe(this.#keyLengths[0]!);
+    for (let index = 0; index < key.length; index++) key[index] = data[start + index]!;
     return key;
   }
 
-  /** Counts an entry whose data is copied by `copyData`. */
+  /** Counts an entry whose data follows. */
   pushSizes(flags: number, keyLength: number, valueLength: number): void {
     if (this.count === this.#flags.length) this.#growSizes();
     this.#flags[this.count] = flags;

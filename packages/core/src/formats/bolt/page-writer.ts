@@ -11,13 +11,12 @@ import type { Page } from './page.ts';
 const WINDOW_BYTES = 1024 * 1024;
 const READ_CACHE_BYTES = 1024 * 1024;
 
-/** Room for one new page: fill everything from `base + 16` to `base + byteLength`. */
+/** Room for one new page: fill it from `base + 16` to the size that was asked for; zeros follow. */
 export interface NewPage {
   id: number;
   buffer: Buffer;
   view: DataView;
   base: number;
-  byteLength: number;
 }
 
 /**
@@ -74,10 +73,10 @@ export class PageWriter implements PageSource {
       buffer: this.#window.buffer,
       view: this.#window.view,
       base: this.#used,
-      byteLength,
     };
     this.#used += byteLength;
     writeHeader(page.view, page.base, { id: page.id, flags, count, overflow: pageCount - 1 });
+    page.buffer.fill(0, page.base + bytes, this.#used);
     return page;
   }
 

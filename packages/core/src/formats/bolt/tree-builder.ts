@@ -77,8 +77,7 @@ export class TreeBuilder {
         runEnd += rowBytes;
         row++;
       }
-      this.#takeRun(data, runStart, runEnd);
-      if (row < to) this.#writeLeaf();
+      this.#takeRun(data, runStart, runEnd, row < to);
     }
   }
 
@@ -102,8 +101,7 @@ export class TreeBuilder {
         runEnd += keyBytes + valueBytes;
         entry++;
       }
-      this.#takeRun(source.buffer, runStart, runEnd);
-      if (entry < to) this.#writeLeaf();
+      this.#takeRun(source.buffer, runStart, runEnd, entry < to);
     }
   }
 
@@ -132,35 +130,33 @@ export class TreeBuilder {
     throw boltDamaged(this.#pages.path, undefined, `the tree is deeper than ${TREE_DEPTH_MAX} levels`);
   }
 
-  /** A single huge row is not copied: it is written straight from the block. */
-  #takeRun(data: Buffer, start: number, end: number): void {
+  /** Takes the data of the entries whose sizes were pushed. A run that is a whole leaf is written from where it is, as is a huge row. */
+  #takeRun(data: Buffer, start: number, end: number, fillsLeaf: boolean): void {
     const leaf = this.#leaf;
-    if (leaf.used > 0 || this.#pages.fitsWindow(leaf.byteLength + end - start)) {
-      leaf.copyData(data, start, end);
-      return;
-    }
-    const run = data.subarray(start, end);
-    const firstKey = Buffer.from(run.subarray(0, leaf.firstKeyLength));
-    this.addChild(0, firstKey, this.#pages.writeLarge(LEAF_PAGE, leaf.count, this.#elements(), run));
-    leaf.clear();
+    const isWhole = leaf.used === 0 && (fillsLeaf || !this.#pages.fitsWindow(leaf.byteLength + end - start));
+    if (isWhole) return this.#writeLeaf(data, start, end);
+    leaf.copyData(data, start, end);
+    if (fillsLeaf) this.#writeLeaf();
   }
 
-  #writeLeaf(): void {
+  /** Writes the leaf in progress, whose data is at [start, end). */
+  #writeLeaf(data = this.#leaf.data, start = 0, end = this.#leaf.used): void {
     const leaf = this.#leaf;
     if (leaf.count === 0) return;
-    const { byteLength, firstKey } = leaf;
-    if (!this.#pages.fitsWindow(byteLength)) {
-      const data = leaf.data.subarray(0, leaf.used);
-      this.addChild(0, firstKey, this.#pages.writeLarge(LEAF_PAGE, leaf.count, this.#elements(), data));
-      leaf.clear();
-      return;
+    const dataOffset = PAGE_HEADER_BYTES + leaf.count * ELEMENT_BYTES;
+    const byteLength = dataOffset + end - start;
+    const firstKey = leaf.firstKeyAt(data, start);
+    let id: number;
+    if (this.#pages.fitsWindow(byteLength)) {
+      const page = this.#pages.allocate(LEAF_PAGE, leaf.count, byteLength);
+      leaf.writeElements(page.view, page.base + PAGE_HEADER_BYTES);
+      data.copy(page.buffer, page.base + dataOffset, start, end);
+      id = page.id;
+    } else {
+      id = this.#pages.writeLarge(LEAF_PAGE, leaf.count, this.#elements(), data.subarray(start, end));
     }
-    const page = this.#pages.allocate(LEAF_PAGE, leaf.count, byteLength);
-    leaf.writeElements(page.view, page.base + PAGE_HEADER_BYTES);
-    leaf.data.copy(page.buffer, page.base + PAGE_HEADER_BYTES + leaf.count * ELEMENT_BYTES, 0, leaf.used);
-    page.buffer.fill(0, page.base + byteLength, page.base + page.byteLength);
     leaf.clear();
-    this.addChild(0, firstKey, page.id);
+    this.addChild(0, firstKey, id);
   }
 
   #elements(): Buffer {
@@ -170,9 +166,7 @@ export class TreeBuilder {
   }
 
   #writeEmptyLeaf(): number {
-    const page = this.#pages.allocate(LEAF_PAGE, 0, PAGE_HEADER_BYTES);
-    page.buffer.fill(0, page.base + PAGE_HEADER_BYTES, page.base + page.byteLength);
-    return page.id;
+    return this.#pages.allocate(LEAF_PAGE, 0, PAGE_HEADER_BYTES).id;
   }
 
   /** When a level has outgrown one branch: writes the branch over all but the two last children. */
@@ -197,11 +191,10 @@ export class TreeBuilder {
       page.view.setUint32(element, data - element, true);
       page.view.setUint32(element + 4, key.length, true);
       writeUint64(page.view, element + 8, children[index]!);
-      key.copy(page.buffer, data);
+      page.buffer.set(key, data);
       element += ELEMENT_BYTES;
       data += key.length;
     });
-    page.buffer.fill(0, data, page.base + page.byteLength);
     this.addChild(level + 1, keys[0]!, page.id);
   }
 
