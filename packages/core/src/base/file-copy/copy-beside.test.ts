@@ -41,6 +41,13 @@ test.each([0, 1, PIECE_BYTES, PIECE_BYTES + 1, noise.length - 12_345])(
   },
 );
 
+test('checks the bytes behind those that it is to write, and leaves their place alone', async () => {
+  const writtenBytes = PIECE_BYTES + 7;
+  const pieces = await copy(noise, { writtenBytes, busyUntil: new Promise(() => undefined) });
+  expect(pieces.at(-1)).toEqual({ index: 19, bytes: PIECE_BYTES, crc32: crc32(noise.subarray(-PIECE_BYTES)) });
+  expect(readFileSync(targetPath).equals(noise.subarray(0, writtenBytes))).toBe(true);
+});
+
 test('reports short pieces of a source that has become shorter', async () => {
   const pieces = await copy(noise.subarray(0, PIECE_BYTES + 5), { bytes: 3 * PIECE_BYTES });
   expect(pieces.map(({ bytes }) => bytes)).toEqual([PIECE_BYTES, 5, 0]);

@@ -8,8 +8,6 @@ import type { CopiedPiece, CopyJob } from './copy-job.ts';
 
 /** Same extension as this file: JavaScript in the bundle, TypeScript in the sources. */
 const THREAD = new URL(`./copy-thread${extname(import.meta.url)}`, import.meta.url);
-/** File systems let one thread write to a file at a time; meanwhile the other one reads and calculates. */
-const THREADS_MAX = 2;
 
 /** Below this size, starting threads (30 ms of CPU each) costs more than it saves. */
 export const BESIDE_BYTES_MIN = 64 * 1024 * 1024;
@@ -17,9 +15,13 @@ export const BESIDE_BYTES_MIN = 64 * 1024 * 1024;
 export interface CopyBesideOptions {
   /** Size of the source. */
   bytes: number;
+  /** Only so many of its first bytes are written; default: all. The pieces cover all. */
+  writtenBytes?: number | undefined;
   pieceBytes: number;
   /** Receives the pieces in the order of the file. What it throws ends the copy. */
   onPiece: (piece: CopiedPiece) => void;
+  /** The caller needs a core of its own until then. */
+  busyUntil?: Promise<void> | undefined;
   signal?: AbortSignal | undefined;
 }
 
@@ -29,9 +31,9 @@ export interface CopyBesideOptions {
  * @throws EtcdOpsError CANCELLED, and errors of the system.
  */
 export async function copyBeside(source: FileHandle, target: FileHandle, options: CopyBesideOptions): Promise<void> {
-  const { bytes, pieceBytes, onPiece, signal } = options;
+  const { bytes, writtenBytes = bytes, pieceBytes, onPiece, busyUntil, signal } = options;
   const next = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
-  const job: CopyJob = { source: source.fd, target: target.fd, bytes, pieceBytes, next };
+  const job: CopyJob = { source: source.fd, target: target.fd, bytes, writtenBytes, pieceBytes, next };
   const failures: unknown[] = [];
   const fail = (error: unknown): void => {
     failures.push(error);
@@ -55,7 +57,14 @@ export async function copyBeside(source: FileHandle, target: FileHandle, options
     // Node.js delivers all messages of a thread before its exit.
     await once(new Worker(THREAD, { workerData: job, resourceLimits }).on('message', take), 'exit');
   };
-  const threads = Math.min(THREADS_MAX, availableParallelism());
-  await Promise.all(Array.from({ length: threads }, () => runThread().catch(fail)));
+  const start = (): Promise<void> => runThread().catch(fail);
+  const cores = availableParallelism();
+  const threads = [start()];
+  // Threads beyond the cores wait for the file's lock by spinning, often while its holder has no core.
+  if (cores === 2) await Promise.race([busyUntil, ...threads]);
+  const isWorthIt = busyUntil === undefined || bytes - Atomics.load(next, 0) * pieceBytes >= BESIDE_BYTES_MIN;
+  // File systems let one thread write to a file at a time; meanwhile a second one reads and calculates.
+  if (cores > 1 && isWorthIt) threads.push(start());
+  await Promise.all(threads);
   if (failures.length > 0) throw failures[0];
 }

@@ -5,6 +5,8 @@ export interface CopyJob {
   target: number;
   /** Size of the source. */
   bytes: number;
+  /** Bytes from here on are read, but not written. */
+  writtenBytes: number;
   pieceBytes: number;
   /** One number: the first piece that no thread has taken. */
   next: Int32Array<SharedArrayBuffer>;

@@ -12,7 +12,7 @@ const CHUNK_BYTES = 256 * 1024;
 const WRITE_BYTES = 64 * 1024;
 
 /** A thread of `copyBeside`: takes the next piece until none is left. Nothing else runs here, so it may block. */
-const { source, target, bytes, pieceBytes, next } = workerData as CopyJob;
+const { source, target, bytes, writtenBytes, pieceBytes, next } = workerData as CopyJob;
 const buffer = Buffer.allocUnsafeSlow(CHUNK_BYTES);
 
 for (let index = Atomics.add(next, 0, 1); index * pieceBytes < bytes; index = Atomics.add(next, 0, 1)) {
@@ -30,7 +30,7 @@ function copyPiece(index: number): CopiedPiece {
     const got = readSync(source, buffer, 0, Math.min(CHUNK_BYTES, end - position), position);
     if (got === 0) break;
     sum = crc32(buffer.subarray(0, got), sum);
-    writeChunk(got, position);
+    writeChunk(Math.min(got, writtenBytes - position), position);
     position += got;
   }
   return { index, bytes: position - start, crc32: sum };

@@ -2,9 +2,7 @@ import { open, stat, truncate, type FileHandle } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
 import { asUnopened, blaming, DamagedObjectError } from '../../base/damaged-object.ts';
 import { tryClone } from '../../base/file-copy/clone-file.ts';
-import { BESIDE_BYTES_MIN, copyBeside } from '../../base/file-copy/copy-beside.ts';
 import { readAhead, WriteBehind } from '../../base/file-copy/copy-with-hash.ts';
-import { SyncBehind } from '../../base/file-copy/sync-behind.ts';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import type { LowerFile } from '../../formats/bolt/lower-file.ts';
 import { PAGE_SIZE_MAX } from '../../formats/bolt/format.ts';
@@ -13,8 +11,9 @@ import { decryptStage } from '../../formats/encryption/age-stream.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
 import type { FullEntry } from '../../repository/inventory.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
-import { SingleRuns, type RunChecker } from '../../base/run-checksums.ts';
+import { SingleRuns } from '../../base/run-checksums.ts';
 import { writeFully } from '../../base/write-fully.ts';
+import { copyByRuns, isCopiedByRuns } from './copy-by-runs.ts';
 import { createFullCheck, databaseBytesOf, type FullCheck, type FullCheckOptions } from './full-check.ts';
 
 export interface FetchFullOptions extends FullCheckOptions {
@@ -104,8 +103,9 @@ async function copyLocalFull(local: string, check: FullCheck, options: FetchFull
   }
   let bytes = 0;
   const isThere = cloned || isLayered;
-  if (!isThere && check.runs?.pieceBytes !== undefined && size >= BESIDE_BYTES_MIN) {
-    bytes = await copyByRuns(source.file, check.runs, options);
+  if (!isThere && isCopiedByRuns(check, size)) {
+    await using target = await openFile(path, 'wx', 0o600);
+    bytes = await copyByRuns(source.file, target.file, check.runs, { ...options, bytes: size });
   } else {
     for await (const chunk of isThere ? readAhead(source.file, { signal }) : copied(source.file, options)) {
       if (check.needsBytes) check.addPlain(chunk);
@@ -126,28 +126,6 @@ async function copyMetaPages(source: FileHandle, path: string): Promise<void> {
 function pagesOf(path: string): LowerFile {
   using file = BoltFile.open(path);
   return { path, bytes: file.meta.highWaterMark * file.pageSize };
-}
-
-/** Copies a large file to `path` and checks it by its CRCs. Returns the number of bytes copied. */
-async function copyByRuns(
-  source: FileHandle,
-  runs: RunChecker,
-  { full, path, signal, isDurable = true, onBytes }: FetchFullOptions,
-): Promise<number> {
-  await using target = await openFile(path, 'wx', 0o600);
-  await using syncing = isDurable ? new SyncBehind(target.file) : undefined;
-  let done = 0;
-  await copyBeside(source, target.file, {
-    ...{ bytes: full.manifest.storedBytes, pieceBytes: runs.pieceBytes!, signal },
-    onPiece: ({ crc32, bytes }) => {
-      runs.addSum(crc32, bytes);
-      done += bytes;
-      syncing?.reached(done);
-      onBytes?.(done);
-    },
-  });
-  await syncing?.finish();
-  return done;
 }
 
 /** Copies a file to `path`, and yields the chunks that are written or being written. */

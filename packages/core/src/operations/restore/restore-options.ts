@@ -79,6 +79,8 @@ export interface RestoreOptions {
   isDurable?: boolean | undefined;
   /** For a cache: the database may lack pages that a local full has; see `lower` of the report. Such a directory is of no use to etcd. */
   isLayered?: boolean | undefined;
+  /** Gets that full before rows are appended, if the database keeps all of its rows. */
+  onLower?: ((lower: LowerFile) => void) | undefined;
   /** Its id identifies this restore for `isBeingRestored` and `finishKilledRestore`. */
   receipt?: WantedReceipt<BuiltReport> | undefined;
   signal?: AbortSignal | undefined;

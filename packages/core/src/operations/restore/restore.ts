@@ -4,18 +4,28 @@ import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import { BoltWriter } from '../../formats/bolt/bolt-writer.ts';
 import { encodeRaftFiles, writeRaftFiles } from '../../formats/datadir/raft-files.ts';
 import { hashKV } from '../../formats/mvcc/hash-kv.ts';
-import { checkDatabase, readFullFacts, writeLastKeys, writeRows, writeStoreBuckets } from './build-database.ts';
+import {
+  checkDatabase,
+  readFullFacts,
+  writeLastKeys,
+  writeRows,
+  writeStoreBuckets,
+  type FullFacts,
+} from './build-database.ts';
 import { cloneOrCopy, syncFile } from '../../base/file-copy/clone-file.ts';
 import { SyncBehind } from '../../base/file-copy/sync-behind.ts';
 import { blaming } from '../../base/damaged-object.ts';
-import { fetchFull } from './fetch-full.ts';
+import type { AppendedDeltas } from './append-deltas.ts';
+import { beginFull } from './begin-full.ts';
+import type { FetchedFull } from './fetch-full.ts';
+import type { LeasePlan } from './lease-plan.ts';
 import { MemberStages } from './member-stages.ts';
+import { Phases } from './phases.ts';
 import { restoreError } from './restore-error.ts';
 import {
   settleOptions,
   type BuiltReport,
   type RestoreOptions,
-  type RestorePhase,
   type RestoreReport,
   type RestoreSettings,
 } from './restore-options.ts';
@@ -53,52 +63,17 @@ async function buildMembers(
   settings: RestoreSettings,
   phases: Phases,
 ): Promise<BuiltReport> {
-  const { plan, store, identities, signal } = options;
+  const { plan, signal } = options;
   const { full, deltas } = plan;
-  const { verify, sha256, skipHashCheck } = settings;
-  const { isDurable = true, isLayered } = options;
   const first = stages.members[0]!;
-  const path = first.databasePath;
-  const spoolDir = join(first.data.content, 'spool');
-  await mkdir(spoolDir, { mode: 0o700 });
-
-  // 1. The full becomes the database file: check its checksums, and remove etcd's trailing hash.
-  const fetched = await phases.run('full', full.manifest.storedBytes, (onBytes) =>
-    fetchFull({ store, full, path, verify, sha256, skipHashCheck, identities, signal, isDurable, isLayered, onBytes }),
-  );
-  await using synced = isDurable ? await open(path, 'r+') : undefined;
-  await using syncing = synced && new SyncBehind(synced);
+  const built = await buildDatabase(first, options, settings, phases);
+  const { fetched, facts, appended, leases, warnings, databaseBytes } = built;
   const { lower } = fetched;
-  const facts = await readFullFacts(path, options, lower);
-
-  // 2. Remove rows above the requested revision, or append the deltas' rows at the right edge of the bucket `key`.
-  using writer = await blaming(full.key, async () => BoltWriter.open(path, { writeBehind: true, lower }));
-  const deltaBytes = deltas.reduce((sum, { bytes }) => sum + bytes, 0);
-  const appended = await phases.run('rows', deltaBytes, (onBytes) =>
-    writeRows(writer, facts, options, { settings, spoolDir, onBytes, syncing }),
-  );
-
-  // 3. Write the leases, which watches do not report, and the membership of the new cluster.
-  const { leases, warnings } = await phases.run('leases', 0, () =>
-    blaming(full.key, () => writeStoreBuckets(writer, facts, appended, options, settings)),
-  );
-  writeLastKeys(writer, options, settings, leases);
-
-  // 4. The new root becomes valid. Read the file back and sync it.
-  const databaseBytes = await phases.run('finish', 0, async () => {
-    await writer.commitAsync({ sync: false });
-    const bytes = checkDatabase({ path, lower }, facts, options, settings);
-    await syncing?.finish();
-    if (isDurable) await syncFile(path);
-    await rm(spoolDir, { recursive: true });
-    return bytes;
-  });
-
-  // 5. Every member gets the same database; only its raft log identifies it.
+  // Every member gets the same database; only its raft log identifies it.
   await phases.run('members', databaseBytes * (stages.members.length - 1), (onBytes) =>
     writeMembers(stages, settings, { signal, onBytes, databaseBytes }),
   );
-  const hash = options.hashKv === true ? await hashOf(path, signal) : undefined;
+  const hash = options.hashKv === true ? await hashOf(first.databasePath, signal) : undefined;
   return {
     cluster: plan.cluster,
     timeline: plan.timeline,
@@ -118,13 +93,78 @@ async function buildMembers(
     deltas: deltas.length,
     rowsAppended: appended.rows,
     rowBytesAppended: appended.rowBytes,
-    bytesFetched: full.manifest.storedBytes + deltaBytes,
+    bytesFetched: full.manifest.storedBytes + bytesOfDeltas(options),
     databaseBytes,
     leases: { kept: leases.kept, fromDeltas: leases.fromDeltas, unknown: leases.unknown },
     ...(hash === undefined ? {} : { hashKv: hash }),
     ...bumpOf(options, settings),
     warnings: [...plan.warnings, ...warnings],
   };
+}
+
+interface BuiltDatabase {
+  fetched: FetchedFull;
+  facts: FullFacts;
+  appended: AppendedDeltas;
+  leases: LeasePlan;
+  warnings: string[];
+  databaseBytes: number;
+}
+
+async function buildDatabase(
+  first: MemberStages['members'][number],
+  options: RestoreOptions,
+  settings: RestoreSettings,
+  phases: Phases,
+): Promise<BuiltDatabase> {
+  const { plan, store, identities, signal } = options;
+  const { full } = plan;
+  const { verify, sha256, skipHashCheck } = settings;
+  const { isDurable = true, isLayered } = options;
+  const path = first.databasePath;
+  const spoolDir = join(first.data.content, 'spool');
+  await mkdir(spoolDir, { mode: 0o700 });
+
+  // 1. The full becomes the database file: check its checksums, and remove etcd's trailing hash. The copy may go on during step 2.
+  const { onBytes: onCopied, end: onWhole } = phases.begin('full', full.manifest.storedBytes);
+  await using fetched = await beginFull({
+    ...{ store, full, path, verify, sha256, skipHashCheck, identities, signal, isDurable, isLayered },
+    onBytes: onCopied,
+    onWhole,
+  });
+  await using synced = isDurable ? await open(path, 'r+') : undefined;
+  await using syncing = synced && new SyncBehind(synced);
+  const { lower, pages } = fetched;
+  if (lower !== undefined && !plan.cutFull) options.onLower?.(lower);
+  const facts = await readFullFacts(path, options, pages);
+
+  // 2. Remove rows above the requested revision, or append the deltas' rows at the right edge of the bucket `key`.
+  using writer = await blaming(full.key, async () => BoltWriter.open(path, { writeBehind: true, lower: pages }));
+  const appended = await phases.run('rows', bytesOfDeltas(options), (onBytes) =>
+    writeRows(writer, facts, options, { settings, spoolDir, onBytes, syncing }),
+  );
+  await fetched.finish();
+
+  // 3. Write the leases, which watches do not report, and the membership of the new cluster.
+  const { leases, warnings } = await phases.run('leases', 0, () =>
+    blaming(full.key, () => writeStoreBuckets(writer, facts, appended, options, settings)),
+  );
+  writeLastKeys(writer, options, settings, leases);
+
+  // 4. The new root becomes valid. Read the file back and sync it.
+  const databaseBytes = await phases.run('finish', 0, async () => {
+    await writer.commitAsync({ sync: false });
+    const bytes = checkDatabase({ path, lower }, facts, options, settings);
+    await syncing?.finish();
+    if (isDurable) await syncFile(path);
+    await rm(spoolDir, { recursive: true });
+    return bytes;
+  });
+  return { fetched, facts, appended, leases, warnings, databaseBytes };
+}
+
+function bytesOfDeltas({ plan }: RestoreOptions): number {
+  return plan.deltas.reduce((sum, { bytes }) => sum + bytes, 0);
 }
 
 async function writeMembers(
@@ -156,29 +196,4 @@ function bumpOf({ plan }: RestoreOptions, { bumpedRevision }: RestoreSettings): 
 async function hashOf(path: string, signal: AbortSignal | undefined): Promise<NonNullable<RestoreReport['hashKv']>> {
   using file = BoltFile.open(path);
   return await hashKV(file, { signal });
-}
-
-/** Reports the current phase to the caller, and measures each phase. */
-class Phases {
-  readonly elapsedMs: Record<RestorePhase, number> = { full: 0, rows: 0, leases: 0, finish: 0, members: 0, publish: 0 };
-  readonly #options: RestoreOptions;
-
-  constructor(options: RestoreOptions) {
-    this.#options = options;
-  }
-
-  async run<Result>(
-    phase: RestorePhase,
-    bytesTotal: number,
-    work: (onBytes: (bytes: number) => void) => Promise<Result>,
-  ): Promise<Result> {
-    const { signal, onProgress } = this.#options;
-    signal?.throwIfAborted();
-    const begin = performance.now();
-    onProgress?.(phase, 0, bytesTotal);
-    const result = await work((bytes) => onProgress?.(phase, bytes, bytesTotal));
-    onProgress?.(phase, bytesTotal, bytesTotal);
-    this.elapsedMs[phase] = Math.round(performance.now() - begin);
-    return result;
-  }
 }

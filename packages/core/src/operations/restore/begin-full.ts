@@ -1,0 +1,70 @@
+import { open } from 'node:fs/promises';
+import { asUnopened, blaming } from '../../base/damaged-object.ts';
+import type { RunChecker } from '../../base/run-checksums.ts';
+import type { LowerFile } from '../../formats/bolt/lower-file.ts';
+import { copyByRuns, isCopiedByRuns } from './copy-by-runs.ts';
+import { fetchFull, type FetchedFull, type FetchFullOptions } from './fetch-full.ts';
+import { createFullCheck } from './full-check.ts';
+
+export interface BeginFullOptions extends FetchFullOptions {
+  /** Called when the whole full is copied and checked. */
+  onWhole: () => void;
+}
+
+/** Disposing of it ends the copy; no thread uses the file afterwards. */
+export interface BegunFull extends FetchedFull, AsyncDisposable {
+  /** Has the pages that may not be in the file yet. */
+  pages: LowerFile | undefined;
+  /**
+   * Waits for the copy. The meta pages of the file must not be written before.
+   * @throws as `fetchFull`.
+   */
+  finish(): Promise<void>;
+}
+
+/**
+ * As `fetchFull`, but returns as soon as pages can be appended. A writer never changes existing pages, so threads can copy those of a large
+ * local full meanwhile.
+ */
+export async function beginFull(options: BeginFullOptions): Promise<BegunFull> {
+  const { full, signal, onWhole } = options;
+  const check = createFullCheck(full, options);
+  const isLater = options.isLayered !== true && isCopiedByRuns(check, full.manifest.storedBytes);
+  const fetched = await fetchFull(isLater ? { ...options, isLayered: true } : options);
+  const { lower: pages, databaseBytes } = fetched;
+  if (!isLater || pages === undefined) {
+    onWhole();
+    return { ...fetched, pages, finish: async () => undefined, [Symbol.asyncDispose]: async () => undefined };
+  }
+  const stop = new AbortController();
+  const { promise: busyUntil, resolve: rest } = Promise.withResolvers<void>();
+  const copying = { ...options, busyUntil, signal: AbortSignal.any([signal ?? [], stop.signal].flat()) };
+  const whole = blaming(full.key, () => copyPages(pages, check.runs, copying)).then(onWhole);
+  const ended = whole.catch(() => undefined);
+  return {
+    ...{ method: 'copied', databaseBytes, pages },
+    finish: async () => {
+      rest();
+      await whole;
+    },
+    [Symbol.asyncDispose]: async () => {
+      stop.abort();
+      await ended;
+    },
+  };
+}
+
+async function copyPages(
+  pages: LowerFile,
+  runs: RunChecker,
+  options: FetchFullOptions & { busyUntil: Promise<void> },
+): Promise<void> {
+  const { full, path } = options;
+  await using source = await open(pages.path, 'r').catch((error: unknown) => {
+    throw asUnopened(full.key, error);
+  });
+  await using target = await open(path, 'r+');
+  // Behind its pages a snapshot has etcd's SHA-256, which is checked but would overwrite the first appended page.
+  await copyByRuns(source, target, runs, { ...options, bytes: full.manifest.storedBytes, writtenBytes: pages.bytes });
+  runs.finish();
+}

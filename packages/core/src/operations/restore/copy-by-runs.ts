@@ -1,0 +1,38 @@
+import type { FileHandle } from 'node:fs/promises';
+import { BESIDE_BYTES_MIN, copyBeside, type CopyBesideOptions } from '../../base/file-copy/copy-beside.ts';
+import { SyncBehind } from '../../base/file-copy/sync-behind.ts';
+import type { RunChecker } from '../../base/run-checksums.ts';
+import type { FullCheck } from './full-check.ts';
+
+export interface CopyByRunsOptions extends Pick<CopyBesideOptions, 'bytes' | 'writtenBytes' | 'busyUntil' | 'signal'> {
+  /** Start to sync the file while it is written; default: true. */
+  isDurable?: boolean | undefined;
+  onBytes?: ((bytes: number) => void) | undefined;
+}
+
+/** Whether threads can copy and check a file of this size, and are worth starting. */
+export function isCopiedByRuns(check: FullCheck, bytes: number): check is FullCheck & { runs: RunChecker } {
+  return check.runs?.pieceBytes !== undefined && bytes >= BESIDE_BYTES_MIN;
+}
+
+/** Copies a large file on other threads, and checks it by its CRCs, except the last one. Returns the number of bytes read. */
+export async function copyByRuns(
+  source: FileHandle,
+  target: FileHandle,
+  runs: RunChecker,
+  { bytes, writtenBytes, busyUntil, signal, isDurable = true, onBytes }: CopyByRunsOptions,
+): Promise<number> {
+  await using syncing = isDurable ? new SyncBehind(target) : undefined;
+  let done = 0;
+  await copyBeside(source, target, {
+    ...{ bytes, writtenBytes, pieceBytes: runs.pieceBytes!, busyUntil, signal },
+    onPiece: (piece) => {
+      runs.addSum(piece.crc32, piece.bytes);
+      done += piece.bytes;
+      syncing?.reached(done);
+      onBytes?.(done);
+    },
+  });
+  await syncing?.finish();
+  return done;
+}
