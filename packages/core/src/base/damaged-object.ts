@@ -24,6 +24,19 @@ export class DamagedObjectError extends EtcdOpsError {
   }
 }
 
+/**
+ * Runs work that leaves a local full in place. Damage in it shows only when its pages are read: the work is then repeated with a copy,
+ * whose restore checks the full first, and finds a way around it.
+ */
+export async function layeredIfSound<Result>(work: (isLayered: boolean) => Promise<Result>): Promise<Result> {
+  try {
+    return await work(true);
+  } catch (error) {
+    if (!isEtcdOpsError(error, 'OBJECT_DAMAGED') || error instanceof DamagedObjectError) throw error;
+    return await work(false);
+  }
+}
+
 /** Error codes that prove damaged bytes. Other errors (disk, store, cancellation) say nothing about the object. */
 const DAMAGE_CODES: readonly ErrorCode[] = [
   'BOLT_DAMAGED',

@@ -25,6 +25,7 @@ export interface LeafView {
   readonly byteLength: number;
   /** The buffer that the offsets below refer to. */
   readonly buffer: Buffer;
+  readonly view: DataView;
   key(entry: number): Buffer;
   value(entry: number): Buffer;
   keyOffset(entry: number): number;

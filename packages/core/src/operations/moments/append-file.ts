@@ -2,6 +2,8 @@ import { closeSync, openSync, writeSync } from 'node:fs';
 import { EtcdOpsError } from '../../base/errors.ts';
 
 const BUFFER_BYTES = 1024 * 1024;
+/** Up to this length, a loop is faster than a call that copies. */
+const SHORT_BYTES = 64;
 
 /** Appends small records to a file through one buffer. */
 export class AppendFile implements Disposable {
@@ -36,6 +38,11 @@ export class AppendFile implements Disposable {
 
   /** Appends [start, end) of `bytes`, of any length. */
   append(bytes: Buffer, start = 0, end = bytes.length): void {
+    if (end - start <= SHORT_BYTES) {
+      const { buffer } = this;
+      for (let from = start, to = this.reserve(end - start); from < end;) buffer[to++] = bytes[from++]!;
+      return;
+    }
     for (let from = start; from < end;) {
       const length = Math.min(BUFFER_BYTES, end - from);
       const at = this.reserve(length);

@@ -2,13 +2,12 @@ import { EtcdOpsError } from '../../base/errors.ts';
 import { Yielder } from '../../base/yielding.ts';
 import type { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import type { LowerFile } from '../../formats/bolt/lower-file.ts';
-import { REVISION_KEY_BYTES, TOMBSTONE_KEY_BYTES } from '../../formats/rows/revision.ts';
+import { REVISION_KEY_BYTES } from '../../formats/rows/revision.ts';
 import { AppendFile } from './append-file.ts';
 import {
   HEADER_BYTES,
   INDEX_MAGIC,
   KEY_BYTES,
-  KEY_LENGTH,
   KEY_MAIN,
   KEY_NEWEST,
   KEY_PAGE,
@@ -18,17 +17,19 @@ import {
   KEY_SUB,
   ROW_BYTES,
 } from './index-format.ts';
-import { scanRowsBeside } from './scan-beside.ts';
-import type { ScannedRows } from './scan-rows.ts';
+import { PACKED_BYTES, PACKED_LENGTH, wordsFor } from './packed-key.ts';
+import { ScanBeside } from './scan-beside.ts';
+import { SCANNED_KEY, SCANNED_PAGE, SCANNED_SIZE, SCANNED_SUB, scannedMain } from './scan-rows.ts';
 import { sortKeys } from './sort-keys.ts';
 import { UserKeys } from './user-keys.ts';
 
 export interface BuildIndexOptions {
+  /** A scan that may have begun already; the caller disposes of it. */
+  scan?: ScanBeside | undefined;
   signal?: AbortSignal | undefined;
   onProgress?: ((bytesDone: number, bytesTotal: number) => void) | undefined;
 }
 
-const KEY_DOUBLES = KEY_BYTES / 8;
 const KEY_WORDS = KEY_BYTES / 4;
 /** Row numbers have 32 bits. */
 const ROWS_MAX = 2 ** 32 - 65_536;
@@ -37,7 +38,7 @@ const PREFETCHED_ROWS = 128;
 
 /**
  * Reads all rows of a database file once and writes an index by user key to `path`, which must not exist. Memory: the bytes of each key
- * plus about 60, whatever the number of rows.
+ * plus about 64, whatever the number of rows.
  * @throws EtcdOpsError BOLT_DAMAGED, MVCC_DAMAGED, DISK_FAILED, LIMIT_EXCEEDED, CANCELLED.
  */
 export async function buildIndex(
@@ -48,93 +49,102 @@ export async function buildIndex(
 ): Promise<void> {
   using output = new AppendFile(path);
   output.append(Buffer.alloc(HEADER_BYTES));
-  const rows = new RowsByKey(output, file.meta.highWaterMark);
+  // Typical databases have a key for every one to four pages.
+  const keys = new UserKeys(file.meta.highWaterMark, file.fileBytes);
+  const rows = new RowsByKey(output, keys);
   const yielder = new Yielder({ signal: options.signal });
+  await using own = new ScanBeside();
   let bytesDone = 0;
   options.onProgress?.(0, file.fileBytes);
-  for await (const scanned of scanRowsBeside(file, lower)) {
-    for (let from = 0; from < scanned.count; from += PREFETCHED_ROWS) {
-      rows.add(scanned, from, Math.min(scanned.count, from + PREFETCHED_ROWS));
-    }
-    bytesDone += scanned.pageBytes;
+  for await (const { words, end, pageBytes } of (options.scan ?? own).batches(file, lower)) {
+    for (let at = 0; at < end;) at = rows.add(words, at, end);
+    bytesDone += pageBytes;
     options.onProgress?.(Math.min(bytesDone, file.fileBytes), file.fileBytes);
     await yielder.turn();
   }
-  rows.finish();
+  writeKeys(output, keys, rows.count);
 }
 
 /** Links the rows of each key as they are read, newest to oldest. */
 class RowsByKey {
+  count = 0;
   readonly #output: AppendFile;
   readonly #keys: UserKeys;
-  #rowCount = 0;
+  /** Of the rows in hand: where their keys are, and behind them the sum of `prefetch`. */
+  readonly #starts = new Int32Array(PREFETCHED_ROWS + 1);
 
-  constructor(output: AppendFile, pages: number) {
-    // Typical databases have a key for every one to four pages.
-    this.#keys = new UserKeys(pages);
+  constructor(output: AppendFile, keys: UserKeys) {
+    this.#keys = keys;
     this.#output = output;
   }
 
-  add(batch: ScannedRows, from: number, to: number): void {
-    const output = this.#output;
-    const keys = this.#keys;
-    const numbers = keys.numbersOf(batch.keys, batch.keyEnds.subarray(from, to + 1));
-    for (let row = from; row < to; row++) {
-      const number = numbers[row - from]!;
-      const main = batch.mains[row]!;
-      const sub = batch.subs[row]!;
-      const size = batch.sizes[row]!;
-      const page = batch.pages[row]!;
-      const { doubles, words } = keys;
-      const double = number * KEY_DOUBLES;
-      const word = number * KEY_WORDS;
-      const at = output.reserve(ROW_BYTES);
-      const { view } = output;
-      view.setFloat64(at, main, true);
-      view.setUint32(at + 8, sub, true);
-      view.setUint32(at + 12, size, true);
-      view.setUint32(at + 16, page, true);
-      view.setUint32(at + 20, words[word + KEY_NEWEST]!, true);
-      doubles[double + KEY_ROW_BYTES]! += ((size & 1) === 1 ? TOMBSTONE_KEY_BYTES : REVISION_KEY_BYTES) + (size >>> 1);
-      doubles[double + KEY_MAIN] = main;
-      words[word + KEY_ROWS]!++;
-      words[word + KEY_SUB] = sub;
-      words[word + KEY_SIZE] = size;
-      words[word + KEY_PAGE] = page;
-      words[word + KEY_NEWEST] = ++this.#rowCount;
+  /** Adds some of the scanned rows at [from, end). Returns where the others begin. */
+  add(scanned: Int32Array, from: number, end: number): number {
+    const starts = this.#starts;
+    let count = 0;
+    let next = from;
+    while (count < PREFETCHED_ROWS && next < end) {
+      const start = next + SCANNED_KEY;
+      starts[count++] = start;
+      next = start + PACKED_BYTES + wordsFor(scanned[start + PACKED_LENGTH]!);
     }
-    if (this.#rowCount > ROWS_MAX) {
+    starts[PREFETCHED_ROWS] = this.#keys.prefetch(scanned, starts, count);
+    const at = this.#output.reserve(count * ROW_BYTES);
+    for (let row = 0; row < count; row++) this.#link(scanned, starts[row]! - SCANNED_KEY, at + row * ROW_BYTES);
+    if (this.count > ROWS_MAX) {
       throw new EtcdOpsError('LIMIT_EXCEEDED', { message: `More than ${ROWS_MAX} rows cannot be indexed` });
     }
+    return next;
   }
 
-  /** Writes the keys in order, and the header last: a file without a header is not a valid index. */
-  finish(): void {
-    const output = this.#output;
-    const keys = this.#keys;
-    const recordsOffset = output.offset;
-    const bytesOffset = recordsOffset + keys.count * KEY_BYTES;
-    keys.forgetSlots();
-    const order = sortKeys(keys);
-    const { words } = keys;
-    let keyOffset = bytesOffset;
-    for (let index = 0; index < order.length; index++) {
-      const number = order[index]!;
-      const at = output.reserve(KEY_BYTES);
-      const { view } = output;
-      for (let word = 0; word < KEY_WORDS; word++) {
-        view.setUint32(at + word * 4, words[number * KEY_WORDS + word]!, true);
-      }
-      view.setFloat64(at, keyOffset, true);
-      keyOffset += words[number * KEY_WORDS + KEY_LENGTH]!;
-    }
-    for (const number of order) keys.appendKey(number, output);
-    output.flush();
-    const header = Buffer.alloc(HEADER_BYTES);
-    INDEX_MAGIC.copy(header);
-    for (const [index, value] of [keys.count, this.#rowCount, recordsOffset, bytesOffset, output.offset].entries()) {
-      header.writeDoubleLE(value, INDEX_MAGIC.length + index * 8);
-    }
-    output.writeAt(header, 0);
+  #link(scanned: Int32Array, row: number, at: number): void {
+    const place = this.#keys.find(scanned, row + SCANNED_KEY);
+    const { doubles, words } = this.#keys;
+    const { view } = this.#output;
+    const main = scannedMain(scanned, row);
+    const sub = scanned[row + SCANNED_SUB]!;
+    const size = scanned[row + SCANNED_SIZE]!;
+    const page = scanned[row + SCANNED_PAGE]!;
+    view.setFloat64(at, main, true);
+    view.setInt32(at + 8, sub, true);
+    view.setInt32(at + 12, size, true);
+    view.setInt32(at + 16, page, true);
+    view.setInt32(at + 20, words[place + KEY_NEWEST]!, true);
+    // The key of a tombstone has one more byte.
+    doubles[(place >>> 1) + KEY_ROW_BYTES]! += REVISION_KEY_BYTES + (size & 1) + (size >>> 1);
+    doubles[(place >>> 1) + KEY_MAIN] = main;
+    words[place + KEY_ROWS]!++;
+    words[place + KEY_SUB] = sub;
+    words[place + KEY_SIZE] = size;
+    words[place + KEY_PAGE] = page;
+    words[place + KEY_NEWEST] = ++this.count;
   }
+}
+
+/** Writes the keys in order, and the header last: a file without a header is not a valid index. */
+function writeKeys(output: AppendFile, keys: UserKeys, rowCount: number): void {
+  const recordsOffset = output.offset;
+  const bytesOffset = recordsOffset + keys.count * KEY_BYTES;
+  keys.forgetSlots();
+  const order = sortKeys(keys);
+  let keyOffset = bytesOffset;
+  order.forEach((number) => {
+    const place = keys.placeOf(number);
+    const at = output.reserve(KEY_BYTES);
+    const { view } = output;
+    for (let word = 2; word < KEY_WORDS; word++) view.setInt32(at + word * 4, keys.words[place + word]!, true);
+    view.setFloat64(at, keyOffset, true);
+    keyOffset += keys.lengthOf(number);
+  });
+  order.forEach((number) => {
+    const offset = keys.offsetOf(number);
+    output.append(keys.bytes, offset, offset + keys.lengthOf(number));
+  });
+  output.flush();
+  const header = Buffer.alloc(HEADER_BYTES);
+  INDEX_MAGIC.copy(header);
+  for (const [index, value] of [keys.count, rowCount, recordsOffset, bytesOffset, output.offset].entries()) {
+    header.writeDoubleLE(value, INDEX_MAGIC.length + index * 8);
+  }
+  output.writeAt(header, 0);
 }

@@ -4,7 +4,7 @@ import type { RowBlock } from '../../formats/rows/row-block.ts';
 import { chooseDeltas } from '../../repository/choose-deltas.ts';
 import { UserKey } from '../restore/user-key.ts';
 import type { KeyChange } from './changes.ts';
-import { KEY_BYTES, KEY_MAIN, KEY_ROWS, KEY_SIZE } from './index-format.ts';
+import { KEY_MAIN, KEY_ROWS, KEY_SIZE } from './index-format.ts';
 import { keyMatcher } from './key-matcher.ts';
 import type { KeyRange } from './moment.ts';
 import { readDeltaRows, type DeltaSpan } from './read-delta-rows.ts';
@@ -25,8 +25,6 @@ const ABSENT = 1;
 const PRESENT = 2;
 /** Field 2 of a KeyValue, a varint. */
 const CREATE_REVISION_TAG = 0x10;
-const KEY_DOUBLES = KEY_BYTES / 8;
-const KEY_WORDS = KEY_BYTES / 4;
 
 /**
  * Lists what changed between two revisions of one timeline, in key order, from the rows between them alone: reads no full. The first row of
@@ -70,16 +68,16 @@ class ChangedKeys {
       const start = offsets[row]! + (tombstone ? TOMBSTONE_KEY_BYTES : REVISION_KEY_BYTES);
       userKey.find(data, start, offsets[row + 1]!);
       if (!this.#matches(data, userKey.start, userKey.end)) continue;
-      const number = this.#keys.numberOf(data, userKey.start, userKey.end);
+      const place = this.#keys.findBytes(data, userKey.start, userKey.end);
       const { doubles, words } = this.#keys;
       const main = block.main(row);
-      if (words[number * KEY_WORDS + KEY_ROWS] === 0) {
+      if (words[place + KEY_ROWS] === 0) {
         const isNew =
           !tombstone && createRevisionOf(data, { start, keyEnd: userKey.end, end: offsets[row + 1]! }) === main;
-        words[number * KEY_WORDS + KEY_ROWS] = isNew ? ABSENT : PRESENT;
+        words[place + KEY_ROWS] = isNew ? ABSENT : PRESENT;
       }
-      doubles[number * KEY_DOUBLES + KEY_MAIN] = main;
-      words[number * KEY_WORDS + KEY_SIZE] = tombstone ? 0 : offsets[row + 1]! - start;
+      doubles[place / 2 + KEY_MAIN] = main;
+      words[place + KEY_SIZE] = tombstone ? 0 : offsets[row + 1]! - start;
     }
   }
 
@@ -88,11 +86,12 @@ class ChangedKeys {
     this.#keys.forgetSlots();
     const { doubles, words } = this.#keys;
     for (const number of sortKeys(this.#keys)) {
-      const wasThere = words[number * KEY_WORDS + KEY_ROWS] === PRESENT;
-      const storedBytes = words[number * KEY_WORDS + KEY_SIZE]!;
+      const place = this.#keys.placeOf(number);
+      const wasThere = words[place + KEY_ROWS] === PRESENT;
+      const storedBytes = words[place + KEY_SIZE]!;
       if (!wasThere && storedBytes === 0) continue;
       const change = !wasThere ? 'created' : storedBytes === 0 ? 'deleted' : 'changed';
-      const revision = doubles[number * KEY_DOUBLES + KEY_MAIN]!;
+      const revision = doubles[place / 2 + KEY_MAIN]!;
       yield { key: this.#keys.key(number), change, revision, storedBytes };
     }
   }

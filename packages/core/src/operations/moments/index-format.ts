@@ -20,7 +20,6 @@ export const ROW_BYTES = 24;
 export const KEY_BYTES = 48;
 
 /** Offsets in a key record, in doubles and in 32-bit words. */
-export const KEY_START = 0;
 export const KEY_ROW_BYTES = 1;
 export const KEY_MAIN = 2;
 export const KEY_LENGTH = 6;

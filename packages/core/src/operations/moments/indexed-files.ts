@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import type { LowerFile } from '../../formats/bolt/lower-file.ts';
-import { buildIndex } from './build-index.ts';
+import { buildIndex, type BuildIndexOptions } from './build-index.ts';
 import { IndexFile } from './index-file.ts';
 
 /** File names in the folder of a moment. */
@@ -44,12 +44,13 @@ export function openIndexed(
 export async function makeIndexed(
   folder: string,
   { database = join(folder, DATABASE_NAME), lower }: DatabaseFiles,
-  { signal, onProgress }: { signal?: AbortSignal | undefined; onProgress?: OpenProgress | undefined },
+  { scan, signal, onProgress }: Pick<BuildIndexOptions, 'scan' | 'signal'> & { onProgress?: OpenProgress | undefined },
 ): Promise<IndexedFiles> {
   const file = BoltFile.open(database, { lower });
   try {
     const indexPath = join(folder, INDEX_NAME);
     await buildIndex(file, lower, indexPath, {
+      scan,
       signal,
       onProgress: (done, total) => onProgress?.('index', done, total),
     });

@@ -1,8 +1,8 @@
 import { rmSync } from 'node:fs';
 import { mkdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { DamagedObjectError } from '../../base/damaged-object.ts';
-import { describeError, EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
+import { DamagedObjectError, layeredIfSound } from '../../base/damaged-object.ts';
+import { describeError, EtcdOpsError } from '../../base/errors.ts';
 import { SingleRuns, type RunChecksums } from '../../base/run-checksums.ts';
 import type { LowerFile } from '../../formats/bolt/lower-file.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
@@ -26,6 +26,7 @@ import {
   type CachedLower,
   type MomentCacheOptions,
 } from './moment-cache.ts';
+import { ScanBeside } from './scan-beside.ts';
 import { StoreMoment } from './store-moment.ts';
 
 export interface MomentSettings {
@@ -62,7 +63,7 @@ export interface PlannedMoment {
 
 export type RestoreInto = Pick<
   RestoreAroundOptions,
-  'dataDirs' | 'initialCluster' | 'token' | 'isDurable' | 'signal' | 'onProgress'
+  'dataDirs' | 'initialCluster' | 'token' | 'isDurable' | 'signal' | 'onProgress' | 'onLower'
 >;
 
 /** Membership for the restore; no etcd ever starts from it. */
@@ -125,7 +126,8 @@ export async function openPlannedMoment(planned: PlannedMoment, options: MomentS
   );
   const files = known === undefined ? undefined : openEntry(known);
   if (files !== undefined) return momentOf(files, plan, known!);
-  return (await growMoment(planned, cache)) ?? (await makeMoment(planned, cache, options));
+  const grown = await growMoment(planned, cache);
+  return grown ?? (await layeredIfSound((isLayered) => restoreMoment(planned, cache, options, isLayered)));
 }
 
 /** Adds what was captured since to the newest cached moment. */
@@ -189,17 +191,6 @@ class CachedRuns extends SingleRuns {
   }
 }
 
-async function makeMoment(planned: PlannedMoment, cache: MomentCache, settings: MomentSettings): Promise<StoredMoment> {
-  try {
-    return await restoreMoment(planned, cache, settings, true);
-  } catch (error) {
-    // Damage in a full that was left in place shows when its pages are read. A restore that checks it first finds a way around.
-    const isNew = isEtcdOpsError(error, 'OBJECT_DAMAGED') && !(error instanceof DamagedObjectError);
-    if (!isNew) throw error;
-    return await restoreMoment(planned, cache, settings, false);
-  }
-}
-
 async function restoreMoment(
   planned: PlannedMoment,
   cache: MomentCache,
@@ -211,6 +202,7 @@ async function restoreMoment(
   await using scratch = await cache.scratch();
   const dataDir = join(scratch.path, 'restored');
   const { plan, origin } = planned;
+  await using scan = new ScanBeside();
   const target: RestoreInto = {
     dataDirs: [{ member: MEMBER, dataDir }],
     initialCluster: [{ name: MEMBER, peerUrls: [PEER_URL] }],
@@ -218,6 +210,7 @@ async function restoreMoment(
     isDurable: false,
     signal,
     onProgress: (phase, done, total) => onProgress?.(phase, done, total),
+    onLower: (full) => scan.beginWith(full),
   };
   const report = await planned.restore(target, isLayered);
   const folder = join(scratch.path, 'moment');
@@ -228,7 +221,7 @@ async function restoreMoment(
   // The restore no longer holds the full: note its state before it is read, so that a later change is noticed.
   const { key, manifest } = report.plan.full;
   const cachedLower = lower && { ...describeLower(lower), plainCrc32: manifest.plainCrc32 ?? null };
-  const files = await makeIndexed(folder, { lower }, { signal, onProgress });
+  const files = await makeIndexed(folder, { lower }, { scan, signal, onProgress });
   const facts: CachedFacts = {
     ...{ origin, timeline: plan.timeline, revision: plan.revision, full: key, fullSha256: manifest.storedSha256 },
     compactRevision: Math.max(report.compactRevision, 1),

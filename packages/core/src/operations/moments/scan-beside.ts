@@ -5,7 +5,7 @@ import { BESIDE_BYTES_MIN } from '../../base/file-copy/copy-beside.ts';
 import type { RunChecksums } from '../../base/run-checksums.ts';
 import type { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import type { LowerFile } from '../../formats/bolt/lower-file.ts';
-import { buffersOf, scanRows, type ScannedRows } from './scan-rows.ts';
+import { RowScanner, type ScannedRows } from './scan-rows.ts';
 
 /** Same extension as this file: JavaScript in the bundle, TypeScript in the sources. */
 const THREAD = new URL(`./scan-thread${extname(import.meta.url)}`, import.meta.url);
@@ -15,36 +15,71 @@ export interface ScanJob {
   lower: { path: string; bytes: number; runs: RunChecksums | undefined } | undefined;
 }
 
-/**
- * As `scanRows`; a large file is read and checked on another thread while this one uses the rows. A batch is valid until the next one is
- * requested.
- * @param lower what the file was opened with.
- */
-export async function* scanRowsBeside(
-  file: BoltFile,
-  lower: LowerFile | undefined,
-  bytesMin = BESIDE_BYTES_MIN,
-): AsyncGenerator<ScannedRows, void, undefined> {
-  let done = 0;
-  if (file.fileBytes >= bytesMin) {
-    const { path } = file;
-    const job: ScanJob = { path, lower: lower && { path: lower.path, bytes: lower.bytes, runs: lower.runs?.expected } };
-    const worker = new Worker(THREAD, { workerData: job, resourceLimits: { maxYoungGenerationSizeMb: 2 } });
-    try {
-      for await (const [rows] of on(worker, 'message', { close: ['exit'] }) as AsyncIterable<[ScannedRows | null]>) {
-        if (rows === null) return;
-        yield rows;
-        done++;
-        worker.postMessage(rows, buffersOf(rows));
+interface Thread {
+  worker: Worker;
+  messages: AsyncIterable<[ScannedRows | null]>;
+  /** The full that it began with. */
+  full: LowerFile | undefined;
+}
+
+/** One scan of the rows of a database. A large file is read and checked on another thread while this one uses the rows. */
+export class ScanBeside implements AsyncDisposable {
+  readonly #bytesMin: number;
+  readonly #workers: Worker[] = [];
+  #early: Thread | undefined;
+
+  constructor(bytesMin = BESIDE_BYTES_MIN) {
+    this.#bytesMin = bytesMin;
+  }
+
+  /** Begins before the database is complete, with a full of which it keeps every row. Pages of a full never move. */
+  beginWith(full: LowerFile): void {
+    void this.#early?.worker.terminate();
+    this.#early = full.bytes >= this.#bytesMin ? this.#start(full) : undefined;
+  }
+
+  /**
+   * A batch is valid until the next one is requested.
+   * @param lower what the file was opened with.
+   * @throws as `RowScanner`.
+   */
+  async *batches(file: BoltFile, lower: LowerFile | undefined): AsyncGenerator<ScannedRows, void, undefined> {
+    let nextKey: Uint8Array | undefined;
+    if (file.fileBytes >= this.#bytesMin) {
+      const { worker, messages } = lower !== undefined && this.#early?.full === lower ? this.#early : this.#start();
+      try {
+        worker.postMessage(jobOf(file.path, lower), []);
+        for await (const [rows] of messages) {
+          if (rows === null) return;
+          yield rows;
+          ({ nextKey } = rows);
+          worker.postMessage(rows.words, [rows.words.buffer]);
+        }
+      } catch {
+        // An error loses its class between threads. The scan below meets it again, or finishes the work if a file only lost its name.
+      } finally {
+        void worker.terminate();
       }
-    } catch {
-      // An error loses its class between threads. The scan below meets it again, or finishes the work if a file only lost its name.
-    } finally {
-      await worker.on('error', () => undefined).terminate();
+    }
+    const scanner = new RowScanner(nextKey);
+    for (const rows of scanner.batches(file)) {
+      yield rows;
+      scanner.spare = rows.words;
     }
   }
-  let used: ScannedRows | undefined;
-  for (used of scanRows(file, () => used)) {
-    if (done-- <= 0) yield used;
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all(this.#workers.map((worker) => worker.terminate()));
   }
+
+  #start(full?: LowerFile): Thread {
+    const workerData = full && jobOf(full.path, full);
+    const worker = new Worker(THREAD, { workerData, resourceLimits: { maxYoungGenerationSizeMb: 2 } });
+    this.#workers.push(worker.on('error', () => undefined));
+    return { worker, messages: on(worker, 'message', { close: ['exit'] }) as Thread['messages'], full };
+  }
+}
+
+function jobOf(path: string, lower: LowerFile | undefined): ScanJob {
+  return { path, lower: lower && { path: lower.path, bytes: lower.bytes, runs: lower.runs?.expected } };
 }

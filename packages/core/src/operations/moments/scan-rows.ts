@@ -3,111 +3,115 @@ import type { LeafView } from '../../formats/bolt/page.ts';
 import { scanKeyValue } from '../../formats/mvcc/key-value.ts';
 import { isTombstoneRow, rowMain } from '../../formats/mvcc/row-key.ts';
 import { ROW_BUCKET } from '../../formats/mvcc/store-info.ts';
+import { encodeRevisionKey } from '../../formats/rows/revision.ts';
 import { UserKey } from '../restore/user-key.ts';
+import { PACKED_BYTES, packKey, wordsFor } from './packed-key.ts';
+
+/** The words of a scanned row. `SIZE` is as in the index: the length of the value, times 2, plus 1 for a tombstone. */
+const MAIN_HIGH = 0;
+const MAIN_LOW = 1;
+export const SCANNED_SUB = 2;
+export const SCANNED_SIZE = 3;
+export const SCANNED_PAGE = 4;
+/** The packed user key ends the row. */
+export const SCANNED_KEY = 5;
 
 /** A batch ends at the first of these limits. */
-const ROWS_MAX = 4_096;
-const KEY_BYTES_MAX = 256 * 1024;
+const BATCH_WORDS = 64 * 1024;
 const PAGE_BYTES_MAX = 8 * 1024 * 1024;
+/** Room for a last row whose key has a usual length. */
+const SPARE_WORDS = 256;
 /** The sub revision follows the main one and a separator; only its lower half is ever used. */
 const SUB_OFFSET = 13;
+const WORD = 2 ** 32;
 
-/** What the index needs of consecutive rows, in arrays that can be handed to another thread. */
+/** What the index needs of consecutive rows, in memory that can be handed to another thread. */
 export interface ScannedRows {
-  count: number;
+  /** One row after the other, up to `end`. */
+  words: Int32Array<ArrayBuffer>;
+  end: number;
   /** Size of the pages that were read for them. */
   pageBytes: number;
-  /** The user key of row i is at [keyEnds[i], keyEnds[i + 1]). */
-  keys: Uint8Array<ArrayBuffer>;
-  keyEnds: Int32Array<ArrayBuffer>;
-  mains: Float64Array<ArrayBuffer>;
-  subs: Uint32Array<ArrayBuffer>;
-  /** As in the index: the length of the value, times 2, plus 1 for a tombstone. */
-  sizes: Uint32Array<ArrayBuffer>;
-  pages: Uint32Array<ArrayBuffer>;
+  /** Where a scan continues behind them; undefined before the first row. */
+  nextKey: Uint8Array | undefined;
 }
 
-/**
- * Reads all rows of a database file in order. The same file always gives the same batches.
- * @param spare returns a batch that is no longer used, if there is one.
- * @throws EtcdOpsError BOLT_DAMAGED, MVCC_DAMAGED, OBJECT_DAMAGED, DISK_FAILED.
- */
-export function* scanRows(
-  file: BoltFile,
-  spare: () => ScannedRows | undefined,
-): Generator<ScannedRows, void, undefined> {
-  const reader = new RowReader();
-  let rows = newBatch();
-  for (const leaf of file.bucket(ROW_BUCKET)?.leaves() ?? []) {
-    rows.pageBytes += leaf.byteLength;
-    for (let entry = reader.read(leaf, 0, rows); isFull(rows); entry = reader.read(leaf, entry, rows)) {
-      yield rows;
-      rows = Object.assign(spare() ?? newBatch(), { count: 0, pageBytes: 0 });
-    }
-  }
-  yield rows;
+/** The main revision of the row at `at`. */
+export function scannedMain(words: Int32Array, at: number): number {
+  return words[at + MAIN_HIGH]! * WORD + (words[at + MAIN_LOW]! >>> 0);
 }
 
-/** The memory of a batch, to hand it over without a copy. */
-export function buffersOf({ keys, keyEnds, mains, subs, sizes, pages }: ScannedRows): ArrayBuffer[] {
-  return [keys, keyEnds, mains, subs, sizes, pages].map(({ buffer }) => buffer);
-}
-
-function newBatch(): ScannedRows {
-  return {
-    count: 0,
-    pageBytes: 0,
-    keys: new Uint8Array(KEY_BYTES_MAX),
-    keyEnds: new Int32Array(ROWS_MAX + 1),
-    mains: new Float64Array(ROWS_MAX),
-    subs: new Uint32Array(ROWS_MAX),
-    sizes: new Uint32Array(ROWS_MAX),
-    pages: new Uint32Array(ROWS_MAX),
-  };
-}
-
-function isFull({ count, keyEnds, pageBytes }: ScannedRows): boolean {
-  return count === ROWS_MAX || keyEnds[count]! >= KEY_BYTES_MAX || pageBytes >= PAGE_BYTES_MAX;
-}
-
-class RowReader {
+/** Reads the rows of a database in order. A file that has more rows behind the same ones can continue the scan of another. */
+export class RowScanner {
+  /** The memory of a batch that is no longer used, for the next one. */
+  spare: Int32Array<ArrayBuffer> | undefined;
+  #nextKey: Uint8Array | undefined;
   readonly #userKey = new UserKey();
+  #words = new Int32Array(BATCH_WORDS + SPARE_WORDS);
+  #end = 0;
+  /** Where the last row of the batch begins. */
+  #last = 0;
+  #pageBytes = 0;
 
-  /** Adds the entries of a leaf until the batch is full. Returns the first one that is left. */
-  read(leaf: LeafView, first: number, rows: ScannedRows): number {
-    const { buffer } = leaf;
-    const userKey = this.#userKey;
-    let entry = first;
-    for (; entry < leaf.count && !isFull(rows); entry++) {
-      const main = rowMain(leaf, entry);
-      const valueBytes = leaf.valueLength(entry);
-      // Rows written by --bump-revision belong to no key.
-      if (valueBytes === 0) continue;
-      const offset = leaf.keyOffset(entry);
-      const start = offset + leaf.keyLength(entry);
-      userKey.find(buffer, start, start + valueBytes);
-      if (userKey.end > userKey.start) {
-        this.#addKey(rows, buffer, userKey.start, userKey.end);
-      } else {
-        const { key } = scanKeyValue(leaf.value(entry));
-        this.#addKey(rows, key, 0, key.length);
-      }
-      const row = rows.count++;
-      rows.mains[row] = main;
-      rows.subs[row] = buffer.readUInt32BE(offset + SUB_OFFSET);
-      rows.sizes[row] = valueBytes * 2 + (isTombstoneRow(leaf, entry) ? 1 : 0);
-      rows.pages[row] = leaf.id;
-    }
-    return entry;
+  constructor(fromKey?: Uint8Array) {
+    this.#nextKey = fromKey;
   }
 
-  #addKey(rows: ScannedRows, bytes: Uint8Array, start: number, end: number): void {
-    const row = rows.count;
-    let at = rows.keyEnds[row]!;
-    if (at + end - start > rows.keys.length) rows.keys = new Uint8Array(rows.keys.buffer.transfer(at + end - start));
-    const { keys } = rows;
-    // For a key of usual length, this is faster than a call that copies.
-    for (let index = start; index < end; index++) keys[at++] = bytes[index]!;
-    rows.keyEnds[row + 1] = at;
+  /** @throws EtcdOpsError BOLT_DAMAGED, MVCC_DAMAGED, OBJECT_DAMAGED, DISK_FAILED. */
+  *batches(file: BoltFile): Generator<ScannedRows, void, undefined> {
+    const from = this.#nextKey === undefined ? {} : { fromKey: this.#nextKey };
+    for (const leaf of file.bucket(ROW_BUCKET)?.leaves(from) ?? []) {
+      this.#pageBytes += leaf.byteLength;
+      for (let entry = leaf.first; entry < leaf.count; entry++) {
+        this.#add(leaf, entry);
+        if (this.#end >= BATCH_WORDS || this.#pageBytes >= PAGE_BYTES_MAX) yield* this.#hand();
+      }
+    }
+    yield* this.#hand();
+  }
+
+  *#hand(): Generator<ScannedRows, void, undefined> {
+    const words = this.#words;
+    if (this.#end > 0) {
+      this.#nextKey = encodeRevisionKey(scannedMain(words, this.#last), (words[this.#last + SCANNED_SUB]! >>> 0) + 1);
+    }
+    yield { words, end: this.#end, pageBytes: this.#pageBytes, nextKey: this.#nextKey };
+    this.#words = this.spare ?? new Int32Array(BATCH_WORDS + SPARE_WORDS);
+    this.spare = undefined;
+    this.#end = 0;
+    this.#pageBytes = 0;
+  }
+
+  #add(leaf: LeafView, entry: number): void {
+    rowMain(leaf, entry);
+    const valueBytes = leaf.valueLength(entry);
+    // Rows written by --bump-revision belong to no key.
+    if (valueBytes === 0) return;
+    const { view } = leaf;
+    const offset = leaf.keyOffset(entry);
+    const start = offset + leaf.keyLength(entry);
+    const userKey = this.#userKey;
+    userKey.find(leaf.buffer, start, start + valueBytes);
+    const at = this.#end;
+    if (userKey.end > userKey.start) {
+      this.#addKey(view, userKey.start, userKey.end);
+    } else {
+      const { key } = scanKeyValue(leaf.value(entry));
+      this.#addKey(new DataView(key.buffer, key.byteOffset, key.length), 0, key.length);
+    }
+    const words = this.#words;
+    words[at + MAIN_HIGH] = view.getInt32(offset);
+    words[at + MAIN_LOW] = view.getInt32(offset + 4);
+    words[at + SCANNED_SUB] = view.getInt32(offset + SUB_OFFSET);
+    words[at + SCANNED_SIZE] = (valueBytes << 1) | (isTombstoneRow(leaf, entry) ? 1 : 0);
+    words[at + SCANNED_PAGE] = leaf.id;
+    this.#last = at;
+  }
+
+  #addKey(source: DataView, start: number, end: number): void {
+    const at = this.#end + SCANNED_KEY;
+    const needed = at + PACKED_BYTES + wordsFor(end - start);
+    if (needed > this.#words.length) this.#words = new Int32Array(this.#words.buffer.transfer(needed * 4));
+    this.#end = packKey(source, start, end, this.#words, at);
   }
 }

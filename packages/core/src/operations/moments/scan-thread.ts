@@ -2,27 +2,40 @@ import { on } from 'node:events';
 import { parentPort, workerData } from 'node:worker_threads';
 import { SingleRuns } from '../../base/run-checksums.ts';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
+import { ROW_BUCKET } from '../../formats/mvcc/store-info.ts';
 import type { ScanJob } from './scan-beside.ts';
-import { buffersOf, scanRows, type ScannedRows } from './scan-rows.ts';
+import { RowScanner } from './scan-rows.ts';
 
 /** What the scan keeps in memory: little, so that it stays in the processor's cache. */
 const CACHE_BYTES = 256 * 1024;
 /** With this many batches under way, the thread waits until one comes back. */
-const AHEAD_MAX = 16;
+const AHEAD_MAX = 32;
 
-/** The thread of `scanRowsBeside`: sends the batches, and then null. */
-async function sendRows({ path, lower }: ScanJob, port: NonNullable<typeof parentPort>): Promise<void> {
-  const returned = on(port, 'message');
-  const checked = lower && { ...lower, runs: lower.runs && new SingleRuns(lower.runs) };
-  using file = BoltFile.open(path, { lower: checked, cacheBytes: CACHE_BYTES });
-  let spare: ScannedRows | undefined;
+/**
+ * The thread of `ScanBeside`: sends the rows of the full, if it has one, then those of the database behind them, and then null. Its first
+ * message names the database; the later ones return the memory of batches.
+ */
+async function sendRows(full: ScanJob | undefined, port: NonNullable<typeof parentPort>): Promise<void> {
+  const messages = on(port, 'message');
+  const receive = async <Message>(): Promise<Message> => ((await messages.next()).value as [Message])[0];
+  const database = receive<ScanJob>();
+  const scanner = new RowScanner();
   let sent = 0;
-  for (const rows of scanRows(file, () => spare)) {
-    port.postMessage(rows, buffersOf(rows));
-    if (++sent >= AHEAD_MAX) [spare] = (await returned.next()).value as [ScannedRows];
-  }
+  const send = async (job: ScanJob): Promise<void> => {
+    const { path, lower } = job;
+    const checked = lower && { ...lower, runs: lower.runs && new SingleRuns(lower.runs) };
+    using file = BoltFile.open(path, { lower: checked, cacheBytes: CACHE_BYTES });
+    // Rows that a small bucket holds inline have no page of their own, and get one when more are appended.
+    if (job === full && file.bucket(ROW_BUCKET)?.rootPage === 0) return;
+    for (const rows of scanner.batches(file)) {
+      port.postMessage(rows, [rows.words.buffer]);
+      if (++sent >= AHEAD_MAX) scanner.spare = await receive<Int32Array<ArrayBuffer>>();
+    }
+  };
+  if (full !== undefined) await send(full);
+  await send(await database);
   port.postMessage(null);
 }
 
 // A rejection ends the thread with an error.
-void sendRows(workerData as ScanJob, parentPort!);
+void sendRows(workerData as ScanJob | undefined, parentPort!);

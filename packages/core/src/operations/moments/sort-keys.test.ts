@@ -18,9 +18,9 @@ test.each([
   for (let index = 0; index < count; index++) {
     const tail = Array.from({ length: random.integer(0, lengthMax) }, () => LETTERS[random.integer(0, 5)]!);
     const key = Buffer.concat([Buffer.from(prefix), Buffer.from(tail)]);
-    const number = keys.numberOf(Buffer.concat([key, key]), key.length, key.length * 2);
-    expect(seen.get(key.toString('hex')) ?? number).toBe(number);
-    seen.set(key.toString('hex'), number);
+    const place = keys.findBytes(Buffer.concat([key, key]), key.length, key.length * 2);
+    expect(seen.get(key.toString('hex')) ?? place).toBe(place);
+    seen.set(key.toString('hex'), place);
   }
   const sorted = [...sortKeys(keys)].map((number) => keys.key(number).toString('hex'));
   expect(keys.count).toBe(seen.size);

@@ -1,0 +1,42 @@
+import { endianness } from 'node:os';
+
+/**
+ * A user key in 32-bit words, which are hashed, compared and copied four times as fast as bytes:
+ *
+ *     hash | length in bytes | the bytes, filled up with zeros
+ */
+export const PACKED_HASH = 0;
+export const PACKED_LENGTH = 1;
+export const PACKED_BYTES = 2;
+
+const IS_LITTLE_ENDIAN = endianness() === 'LE';
+
+/** The words that hold so many bytes. */
+export function wordsFor(bytes: number): number {
+  return (bytes + 3) >>> 2;
+}
+
+/** Writes the key at [start, end) of `source` to `at` of `words`. Returns the position behind it. */
+export function packKey(source: DataView, start: number, end: number, words: Int32Array, at: number): number {
+  let hash = end - start;
+  let to = at + PACKED_BYTES;
+  let from = start;
+  for (; from + 4 <= end; from += 4) {
+    const word = source.getInt32(from, IS_LITTLE_ENDIAN);
+    words[to++] = word;
+    hash = mix(hash ^ word);
+  }
+  let rest = 0;
+  for (let index = 0; from + index < end; index++) {
+    rest |= source.getUint8(from + index) << (8 * (IS_LITTLE_ENDIAN ? index : 3 - index));
+  }
+  if (from < end) words[to++] = rest;
+  words[at + PACKED_HASH] = mix(mix(hash ^ rest));
+  words[at + PACKED_LENGTH] = end - start;
+  return to;
+}
+
+function mix(value: number): number {
+  const product = Math.imul(value ^ (value >>> 16), 0x21f0_aaad);
+  return product ^ (product >>> 15);
+}
