@@ -1,4 +1,4 @@
-import { LocalStore, openStore, readInventory, readProofs } from '@etcd-ops/core';
+import { BoltFile, encodeManifest, LocalStore, openStore, readInventory, readProofs, RunSummer } from '@etcd-ops/core';
 import {
   findVersitygw,
   missingServers,
@@ -189,6 +189,24 @@ describe.skipIf(reason !== undefined)('etcd-ops verify, merge and compact', () =
     const { report } = await verify(bucket, '--prove');
     expect([report.verdict, report.proofs[0]?.verdict]).toEqual(['sound', 'ok']);
     expect((await runCli(['merge', ...flags])).exitCode).toBe(3);
+  });
+
+  test('compact finds damage in a full that it reads in place, and takes the older chain', async () => {
+    const bucket = await copyOf('damaged-compacted');
+    const [older, newer] = (await readInventory(new LocalStore(bucket), 'prod')).timelines[0]!.fulls;
+    const path = `${bucket}/${newer!.key}`;
+    const bytes = await readFile(path);
+    const runs = new RunSummer(4_096);
+    runs.update(bytes);
+    await writeFile(`${path}.json`, encodeManifest({ ...newer!.manifest, plainCrc32: runs.finish() }));
+    using file = BoltFile.open(path);
+    // Only the compaction reads the first rows.
+    const [leaf] = file.bucket('key')!.leaves();
+    bytes[leaf!.id * file.pageSize + leaf!.byteLength - 1]! ^= 1;
+    await writeFile(path, bytes);
+    const done = await runCli(['compact', '--bucket', bucket, '--cluster-name', 'prod', '-o', 'json']);
+    expect(done.exitCode, done.stderr).toBe(0);
+    expect(JSON.parse(done.stdout)).toMatchObject({ base: older!.key, revision: newer!.revision });
   });
 
   test('compact --keep-history and --revision leave the history above restorable', async () => {

@@ -125,7 +125,7 @@ export { hasPossiblePort } from './base/endpoint-port.ts';
 export { machineId, placeOfPids, processStart } from './base/process-start.ts';
 export { nearestName } from './base/nearest-name.ts';
 export { makeScratch, type ScratchDirectory } from './base/scratch-directory.ts';
-export { DamagedObjectError } from './base/damaged-object.ts';
+export { DamagedObjectError, layeredIfSound } from './base/damaged-object.ts';
 export { restoreAround, type RestoreAroundReport } from './operations/restore/restore-around.ts';
 export {
   LEASE_MODES,

@@ -1,3 +1,4 @@
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   BoltFile,
@@ -6,6 +7,7 @@ import {
   compactStore,
   EtcdOpsError,
   hashKV,
+  layeredIfSound,
   restoreAround,
   type CompactStoreReport,
   type HashKVOptions,
@@ -13,6 +15,7 @@ import {
   type Identities,
   type Inventory,
   type ObjectStore,
+  type RestoreAroundReport,
   type RestorePlan,
 } from '@etcd-ops/core';
 
@@ -44,9 +47,15 @@ const SCRATCH_CLUSTER = [{ name: 'compact', peerUrls: ['http://localhost:2380'] 
 
 /** @throws EtcdOpsError of restore and compaction; PROOF_FAILED when the new file does not hash as the restored rows do. */
 export async function buildCompacted(options: BuildOptions): Promise<BuiltStore> {
+  return await layeredIfSound((isLayered) => build(options, isLayered));
+}
+
+async function build(options: BuildOptions, isLayered: boolean): Promise<BuiltStore> {
   const { store, inventory, plan, compactAt, identities, scratch, signal, onProgress } = options;
-  const dataDir = join(scratch, 'restored');
-  const { plan: used } = await restoreAround({
+  const [dataDir, path] = [join(scratch, 'restored'), join(scratch, 'compacted.db')];
+  // Left by an attempt that met damage.
+  for (const left of [dataDir, path]) await rm(left, { recursive: true, force: true });
+  const { plan: used, lower } = await restoreAround({
     store,
     inventory,
     restoreTo: { kind: 'revision', revision: plan.revision, timeline: plan.timeline },
@@ -55,18 +64,18 @@ export async function buildCompacted(options: BuildOptions): Promise<BuiltStore>
     token: 'etcd-ops-compact',
     identities,
     isDurable: false,
+    isLayered,
     signal,
     onProgress,
   });
   const restored = join(dataDir, 'member', 'snap', 'db');
-  const path = join(scratch, 'compacted.db');
-  const report = await compactStore(restored, path, { revision: compactAt, signal, onProgress });
+  const report = await compactStore(restored, path, { revision: compactAt, lower, signal, onProgress });
   const { revision } = report;
   const range = { revision, compactRevision: compactAt, signal };
   // Compacted at its head, a store holds exactly the rows that HashKV counts: the copy has hashed those of the source, and the check of the
   // new file hashes its own.
   const isAtHead = compactAt === revision;
-  const expected = isAtHead ? report.hash : await hashOf(restored, range);
+  const expected = isAtHead ? report.hash : await hashOf(restored, range, lower);
   using file = BoltFile.open(path);
   const found = isAtHead ? await checkAndHashRows(file, { signal }) : await hashOf(path, range);
   if (found !== expected) {
@@ -79,7 +88,7 @@ export async function buildCompacted(options: BuildOptions): Promise<BuiltStore>
   return { path, plan: used, report, hash: { hash: found, revision, compactRevision: compactAt } };
 }
 
-async function hashOf(path: string, options: HashKVOptions): Promise<number> {
-  using file = BoltFile.open(path);
+async function hashOf(path: string, options: HashKVOptions, lower?: RestoreAroundReport['lower']): Promise<number> {
+  using file = BoltFile.open(path, { lower });
   return (await hashKV(file, options)).hash;
 }

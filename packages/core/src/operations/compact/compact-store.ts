@@ -8,6 +8,7 @@ import { stat } from 'node:fs/promises';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import { BoltWriter } from '../../formats/bolt/bolt-writer.ts';
+import type { LowerFile } from '../../formats/bolt/lower-file.ts';
 import type { Revision } from '../../formats/rows/revision.ts';
 import { readStoreRevisions, ROW_BUCKET, type StoreRevisions } from '../../formats/mvcc/store-info.ts';
 import { markSupersededRows, type SupersededRows } from '../../formats/mvcc/superseded-rows.ts';
@@ -30,6 +31,8 @@ export interface CompactStoreOptions {
   keepHistory?: boolean | undefined;
   /** Accept a snapshot whose trailing SHA-256 is wrong. */
   skipHashCheck?: boolean | undefined;
+  /** Has pages that the source lacks. */
+  lower?: LowerFile | undefined;
   signal?: AbortSignal | undefined;
   /** Reports how many bytes of the source the phase has processed. */
   onProgress?: ((phase: CompactPhase, bytesDone: number, bytesTotal: number) => void) | undefined;
@@ -70,7 +73,7 @@ export async function compactStore(
   targetPath: string,
   options: CompactStoreOptions = {},
 ): Promise<CompactStoreReport> {
-  using source = BoltFile.open(sourcePath, { cacheBytes: CACHE_BYTES });
+  using source = BoltFile.open(sourcePath, { cacheBytes: CACHE_BYTES, lower: options.lower });
   const revisions = readStoreRevisions(source);
   const compactRevision = settleRevision(source.path, revisions, options);
   await using target = await NewFile.create(targetPath);
