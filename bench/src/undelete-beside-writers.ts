@@ -1,7 +1,7 @@
+import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { Worker } from 'node:worker_threads';
 import { EtcdKeys } from '@etcd-ops/etcd-client';
 import { startEtcd } from '@etcd-ops/local-servers';
 import type { PutLoadOptions } from './put-load.ts';
@@ -37,10 +37,14 @@ export async function undeleteBesideWriters(
   const file = join(scratch, 'snapshot.db');
   await etcd.etcdctl('snapshot', 'save', file);
   const data: PutLoadOptions = { endpoint: etcd.endpoint, putsPerSecond: PUTS_PER_SECOND };
-  const load = new Worker(new URL('put-load.ts', import.meta.url), { workerData: data });
+  const load = fork(join(import.meta.dirname, 'put-load-process.ts'), [JSON.stringify(data)], {
+    serialization: 'advanced',
+  });
   const reach = ['--from-file', file, '--cache-dir', join(scratch, 'cache'), '--endpoints', etcd.endpoint];
   const command = [...program, 'undelete', '--prefix', 'gone/', '--revision', '101', ...reach];
   const seen: UndeleteRun[] = [];
+  // The first puts wait for the connection and the compiler.
+  await delay(CALM_MS);
   for (let run = 0; run < runs; run++) {
     await etcd.etcdctl('del', 'gone/', '--prefix');
     await latenciesOf(load);
@@ -51,15 +55,13 @@ export async function undeleteBesideWriters(
     const timed = await timedRun([...command, '--yes']);
     seen.push({ ...timed, calm, plan, busy: await latenciesOf(load) });
   }
-  // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a thread has no origin
-  load.postMessage('end');
+  load.disconnect();
   await once(load, 'exit');
   return seen;
 }
 
-async function latenciesOf(load: Worker): Promise<number[]> {
-  // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a thread has no origin
-  load.postMessage('report');
+async function latenciesOf(load: ChildProcess): Promise<number[]> {
+  load.send('report');
   const [latencies] = (await once(load, 'message')) as [number[]];
   return latencies;
 }
