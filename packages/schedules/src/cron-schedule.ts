@@ -10,6 +10,8 @@ const QUARTER_HOUR_MS = 15 * MINUTE_MS;
 const DAY_MS = 86_400_000;
 /** 29 February on a given day of the week comes every 28 years. */
 const SIGHT_MS = 29 * 366 * DAY_MS;
+/** The largest value of each field, from seconds to the day of the week. */
+const FIELD_MAXIMA = [59, 59, 23, 31, 12, 6];
 
 interface TimeOfDay {
   seconds: readonly number[];
@@ -25,8 +27,9 @@ interface TimeOfDay {
  * @throws EtcdOpsError CONFIG_INVALID naming the wrong field.
  */
 export function cronSchedule(expression: string, timezone = 'UTC'): Schedule {
-  const matchers = variants(expression).map((variant) => createMatcher(variant, timezone, expression));
-  const fields = parse(expression);
+  const plain = withRanges(expression);
+  const matchers = variants(plain).map((variant) => createMatcher(variant, timezone, expression));
+  const fields = parse(plain);
   const times: TimeOfDay = {
     seconds: fields.second.toSorted((left, right) => left - right),
     minutes: new Set(fields.minute),
@@ -81,6 +84,17 @@ function createMatcher(expression: string, timezone: string, shown: string): (da
   } catch (error) {
     throw invalid(shown, error instanceof Error ? error.message : String(error));
   }
+}
+
+/** `7/20` means `7-59/20` in Go tools (github.com/robfig/cron, doc.go, "Slash"); node-cron knows only the range. */
+function withRanges(expression: string): string {
+  const fields = expression.trim().split(/\s+/);
+  const maxima = FIELD_MAXIMA.slice(-fields.length);
+  // A first value that is too large stays, to be refused: node-cron would let its range wrap around.
+  const rangeOf = (first: string, last = 0): string => (Number(first) > last ? first : `${first}-${last}`);
+  return fields
+    .map((field, index) => field.replaceAll(/(?<=^|,)\w+(?=\/)/g, (first) => rangeOf(first, maxima[index])))
+    .join(' ');
 }
 
 /** Separate expressions for "day of month" and "day of week" when both are restricted. */
