@@ -175,7 +175,6 @@ describe('LeaseTracker', () => {
     // Revoked, which took its keys, and granted again.
     living.set(1n, 7);
     tracker.tombstone();
-    tracker.sight(1n);
     advance(1_000);
     await tracker.listIfDue();
     expect(asked).toEqual([1n, 2n]);
@@ -184,6 +183,37 @@ describe('LeaseTracker', () => {
     expect(asked).toEqual([1n, 2n, 1n, 2n]);
     // The other one is as it was: nothing to record.
     expect(tracker.take(9)).toEqual([{ id: 1n, grantedTtlSeconds: 7, askedAtRevision: 9, source: 'ttl' }]);
+  });
+
+  it('detects it also when its last key was written before the next listing', async () => {
+    const { living, asked, tracker, settle, advance } = world();
+    living.set(1n, 60).set(2n, 60);
+    // Without a deletion in between, a second key of a lease is no reason to ask.
+    for (const id of [1n, 2n, 2n]) tracker.sight(id);
+    await settle();
+    tracker.take(9);
+    living.set(1n, 7);
+    tracker.tombstone();
+    for (const id of [1n, 1n]) tracker.sight(id);
+    for (let listing = 0; listing < 2; listing++) {
+      advance(1_000);
+      await tracker.listIfDue();
+      await settle();
+      tracker.tombstone();
+    }
+    expect(asked).toEqual([1n, 2n, 1n]);
+    expect(tracker.take(9)).toEqual([{ id: 1n, grantedTtlSeconds: 7, askedAtRevision: 9, source: 'ttl' }]);
+  });
+
+  it('leaves the question about such an id to the next tracker when it stops', async () => {
+    const { living, tracker, settle } = world();
+    living.set(1n, 60);
+    tracker.sight(1n);
+    await settle();
+    tracker.take(9);
+    tracker.tombstone();
+    tracker.sight(1n);
+    expect(tracker.stop()).toEqual([1n]);
   });
 
   it('keeps its rate, and its queue within its limit', async () => {

@@ -4,15 +4,13 @@ import { KnownLeases } from './known-leases.ts';
 import type { LeaseLimits } from './lease-limits.ts';
 import { LeaseQueue } from './lease-queue.ts';
 import { QuestionPace } from './question-pace.ts';
+import { UnknownLeases } from './unknown-leases.ts';
 import { UnsettledLeases } from './unsettled-leases.ts';
 import type { LeaseSource } from './lease-source.ts';
 
 /** Maximum share of the time for listings: each holds the lessor's lock. */
 const LISTING_SHARE_MAX = 0.01;
 const ASK_TRIES_MAX = 3;
-/** A lease without an answer is recorded as unknown and asked about again after this time; longer while etcd does not answer at all. */
-const UNKNOWN_RETRY_MS = 5_000;
-const UNKNOWN_RETRY_MS_MAX = 60_000;
 /** Maximum number of records waiting to be published; at the limit, no more requests are made. */
 const RECORDS_MAX = 65_536;
 /** Maximum number of known ids waiting for another request. */
@@ -20,8 +18,8 @@ const RECHECKS_MAX = 1_000;
 
 /**
  * Learns the TTL of each lease that a captured put names. Grants send no watch event, so a lease is asked about when it is first seen,
- * beside the capture and without delaying it. After deletions, the tracker rarely lists which known leases still exist. etcd reuses ids, so
- * a lease that is seen again later is asked about again when the queue is empty.
+ * beside the capture and without delaying it. After deletions, the tracker rarely lists which known leases still exist. Clients can grant an id
+ * again, so a lease that is seen again after a deletion is asked about again when the queue is empty, at most once between two listings.
  */
 export class LeaseTracker {
   readonly #source: LeaseSource;
@@ -33,7 +31,9 @@ export class LeaseTracker {
   /** In the order in which they were first seen. */
   readonly #waiting: LeaseQueue;
   readonly #rechecks = new LeaseQueue(RECHECKS_MAX);
-  readonly #unknown: LeaseQueue;
+  /** Seen again after a deletion, but already asked about since the last listing. */
+  readonly #deferred = new Set<bigint>();
+  readonly #unknown: UnknownLeases;
   readonly #unsettled = new UnsettledLeases();
   readonly #records: LeaseRecord[] = [];
   readonly #concurrency: AdaptiveLimit;
@@ -43,10 +43,6 @@ export class LeaseTracker {
   #epoch = 0;
   #tombstonesSeen = false;
   #nextListingMs: number;
-  #nextUnknownMs = 0;
-  /** Already recorded as unknown: another failed attempt needs no further record. */
-  readonly #saidUnknown = new Set<bigint>();
-  #unknownRetryMs = UNKNOWN_RETRY_MS;
   /** Ask about all living leases that are not yet known. */
   #wantsAll = false;
   #nextAllMs = 0;
@@ -69,7 +65,7 @@ export class LeaseTracker {
     this.#onError = options.onError;
     this.#known = new KnownLeases(options.leasesKnownMax);
     this.#waiting = new LeaseQueue(options.leasesKnownMax);
-    this.#unknown = new LeaseQueue(options.leasesKnownMax);
+    this.#unknown = new UnknownLeases(options.leasesKnownMax);
     this.#concurrency = new AdaptiveLimit(options.leaseAsksMax);
     this.#pace = new QuestionPace({
       perSecondMax: options.leaseAsksPerSecondMax,
@@ -119,7 +115,10 @@ export class LeaseTracker {
   sight(id: bigint, revision: Revision = 0): void {
     const known = this.#known.get(id);
     if (known !== undefined) {
-      if (known.epoch === this.#epoch || known.grantedTtlSeconds < 0 || !this.#rechecks.push(id)) return;
+      if (known.epoch === this.#epoch || known.grantedTtlSeconds < 0 || !this.#rechecks.push(id)) {
+        if (this.#tombstonesSeen && this.#deferred.size < RECHECKS_MAX) this.#deferred.add(id);
+        return;
+      }
       known.epoch = this.#epoch;
       this.#unsettled.sighted(id, revision);
     } else if (this.#add(id)) {
@@ -152,11 +151,12 @@ export class LeaseTracker {
    */
   async listIfDue(): Promise<void> {
     const startedMs = this.#now();
-    if (startedMs >= this.#nextUnknownMs) this.#retryUnknown();
+    if (this.#unknown.isDue(startedMs)) this.#retryUnknown();
     await this.#listAll();
     if (this.#listing || !this.#tombstonesSeen || this.#known.size === 0 || startedMs < this.#nextListingMs) return;
     this.#tombstonesSeen = false;
     this.#epoch++;
+    this.#recheckDeferred();
     await this.#list(async () => {
       const living = new Set(await this.#source.leases());
       for (const id of this.#known.ids()) {
@@ -164,6 +164,15 @@ export class LeaseTracker {
       }
       this.#askNext();
     });
+  }
+
+  #recheckDeferred(): void {
+    for (const id of this.#deferred) {
+      const known = this.#known.get(id);
+      if (known !== undefined && this.#rechecks.push(id)) known.epoch = this.#epoch;
+    }
+    this.#deferred.clear();
+    this.#askNext();
   }
 
   #retryUnknown(): void {
@@ -210,9 +219,9 @@ export class LeaseTracker {
   stop(): bigint[] {
     this.#stopped = true;
     this.#pace.stop();
-    this.#rechecks.takeAll();
     const untaken = this.#records.splice(0).map(({ id }) => id);
-    return [...untaken, ...this.#open, ...this.#waiting.takeAll(), ...this.#unknown.takeAll()];
+    const again = [...this.#rechecks.takeAll(), ...this.#deferred];
+    return [...untaken, ...this.#open, ...this.#waiting.takeAll(), ...this.#unknown.takeAll(), ...again];
   }
 
   #askNext(): void {
@@ -251,8 +260,7 @@ export class LeaseTracker {
   }
 
   #answered(id: bigint, answer: { grantedTtlSeconds: number; ttlSeconds: number; revision: number }): void {
-    this.#unknownRetryMs = UNKNOWN_RETRY_MS;
-    this.#saidUnknown.delete(id);
+    this.#unknown.answered(id);
     const gone = answer.ttlSeconds < 0;
     const grantedTtlSeconds = gone ? 0 : answer.grantedTtlSeconds;
     const known = this.#known.get(id);
@@ -268,20 +276,16 @@ export class LeaseTracker {
 
   #unanswered(id: bigint, error: unknown): void {
     const hex = BigInt.asUintN(64, id).toString(16);
-    if (!this.#saidUnknown.has(id)) {
+    if (!this.#unknown.wasReported(id)) {
       this.#onError(new Error(`The TTL of lease ${hex} is not known: ${describeError(error)}`, { cause: error }));
     }
     // A recorded TTL stays valid until another answer comes; only what was never answered is unknown.
     const recorded = this.#known.get(id)?.grantedTtlSeconds ?? -1;
     this.#known.delete(id);
-    if (recorded < 0 && !this.#saidUnknown.has(id)) {
+    if (recorded < 0 && !this.#unknown.wasReported(id)) {
       this.#learned({ id, grantedTtlSeconds: 0, askedAtRevision: 0, source: 'unknown' });
     }
-    if (this.#unknown.size === 0) {
-      this.#nextUnknownMs = this.#now() + this.#unknownRetryMs;
-      this.#unknownRetryMs = Math.min(2 * this.#unknownRetryMs, UNKNOWN_RETRY_MS_MAX);
-    }
-    if (this.#unknown.push(id)) this.#saidUnknown.add(id);
+    this.#unknown.add(id, this.#now());
   }
 
   #learned(record: LeaseRecord): void {
