@@ -87,13 +87,21 @@ describe.skipIf(reason !== undefined)('signing in to the console', () => {
     await page.keyboard.press('Enter');
     await pressByKeyboard(page, page.getByRole('link', { name: 'Keys', exact: true }));
     await typeByKeyboard(page, page.getByRole('searchbox'), 'lim');
+    await page.getByRole('button', { name: 'config/limits' }).waitFor();
 
+    // The first refusal opens the dialog, so requests wait until the word is complete.
+    const typed = Promise.withResolvers<void>();
+    await page.route(
+      '**/api/**',
+      async (route) => await typed.promise.then(() => route.continue()).catch(() => undefined),
+    );
     const other = await gateway.app.inject({
       ...{ method: 'POST', url: '/api/v1/session', payload: { user: 'ada', password: PASSWORD } },
     });
     const cookie = String(other.headers['set-cookie']).split(';')[0]!;
     await gateway.app.inject({ method: 'DELETE', url: '/api/v1/session?everywhere=true', headers: { cookie } });
     await typeByKeyboard(page, page.getByRole('searchbox'), 'limits');
+    typed.resolve();
     const over = page.getByRole('dialog', { name: 'Your session is over' });
     await over.waitFor();
     // The reader has not looked up yet.
