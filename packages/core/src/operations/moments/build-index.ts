@@ -2,7 +2,7 @@ import { EtcdOpsError } from '../../base/errors.ts';
 import { Yielder } from '../../base/yielding.ts';
 import type { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import type { LowerFile } from '../../formats/bolt/lower-file.ts';
-import { REVISION_KEY_BYTES } from '../../formats/rows/revision.ts';
+import { REVISION_KEY_BYTES, TOMBSTONE_KEY_BYTES } from '../../formats/rows/revision.ts';
 import { AppendFile } from './append-file.ts';
 import {
   HEADER_BYTES,
@@ -15,6 +15,7 @@ import {
   KEY_ROWS,
   KEY_SIZE,
   KEY_SUB,
+  KEY_WORDS,
   ROW_BYTES,
 } from './index-format.ts';
 import { PACKED_BYTES, PACKED_LENGTH, wordsFor } from './packed-key.ts';
@@ -30,7 +31,6 @@ export interface BuildIndexOptions {
   onProgress?: ((bytesDone: number, bytesTotal: number) => void) | undefined;
 }
 
-const KEY_WORDS = KEY_BYTES / 4;
 /** Row numbers have 32 bits. */
 const ROWS_MAX = 2 ** 32 - 65_536;
 /** Rows whose keys are looked up together: few enough that their slots, records and keys stay in the processor's cache. */
@@ -110,8 +110,8 @@ class RowsByKey {
     view.setInt32(at + 12, size, true);
     view.setInt32(at + 16, page, true);
     view.setInt32(at + 20, words[place + KEY_NEWEST]!, true);
-    // The key of a tombstone has one more byte.
-    doubles[(place >>> 1) + KEY_ROW_BYTES]! += REVISION_KEY_BYTES + (size & 1) + (size >>> 1);
+    const keyBytes = (size & 1) === 1 ? TOMBSTONE_KEY_BYTES : REVISION_KEY_BYTES;
+    doubles[(place >>> 1) + KEY_ROW_BYTES]! += keyBytes + (size >>> 1);
     doubles[(place >>> 1) + KEY_MAIN] = main;
     words[place + KEY_ROWS]!++;
     words[place + KEY_SUB] = sub;

@@ -18,6 +18,7 @@ export const INDEX_MAGIC = Buffer.from('ETCDMOM1', 'latin1');
 export const HEADER_BYTES = 64;
 export const ROW_BYTES = 24;
 export const KEY_BYTES = 48;
+export const KEY_WORDS = KEY_BYTES / 4;
 
 /** Offsets in a key record, in doubles and in 32-bit words. */
 export const KEY_ROW_BYTES = 1;

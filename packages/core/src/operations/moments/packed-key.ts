@@ -1,7 +1,7 @@
 import { endianness } from 'node:os';
 
 /**
- * A user key in 32-bit words, which are hashed, compared and copied four times as fast as bytes:
+ * A user key in 32-bit words, so that it is hashed, compared and copied four bytes at a time:
  *
  *     hash | length in bytes | the bytes, filled up with zeros
  */

@@ -83,6 +83,7 @@ export class RowScanner {
   }
 
   #add(leaf: LeafView, entry: number): void {
+    // Refuses an entry that is no row.
     rowMain(leaf, entry);
     const valueBytes = leaf.valueLength(entry);
     // Rows written by --bump-revision belong to no key.

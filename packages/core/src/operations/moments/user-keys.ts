@@ -1,9 +1,9 @@
 import { compareBytes } from '../../base/compare-bytes.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
-import { KEY_BYTES, KEY_LENGTH } from './index-format.ts';
+import { freeBuffer } from '../../base/free-buffer.ts';
+import { KEY_BYTES, KEY_LENGTH, KEY_WORDS } from './index-format.ts';
 import { PACKED_BYTES, PACKED_HASH, PACKED_LENGTH, packKey, wordsFor } from './packed-key.ts';
 
-const KEY_WORDS = KEY_BYTES / 4;
 /** In the place of the offset, which a record only has in the index. */
 const HASH = 0;
 const SLOTS_MIN = 2_048;
@@ -212,7 +212,7 @@ export class UserKeys {
     if (end > this.words.length) {
       const larger = new Int32Array(powerOfTwo(end));
       larger.set(this.words.subarray(0, this.#used));
-      this.words.buffer.transfer(0);
+      freeBuffer(this.bytes);
       this.words = larger;
       this.doubles = new Float64Array(larger.buffer);
       this.bytes = Buffer.from(larger.buffer);

@@ -38,7 +38,8 @@ export async function beginFull(options: BeginFullOptions): Promise<BegunFull> {
   }
   const stop = new AbortController();
   const { promise: busyUntil, resolve: rest } = Promise.withResolvers<void>();
-  const copying = { ...options, busyUntil, signal: AbortSignal.any([signal ?? [], stop.signal].flat()) };
+  const stopping = signal === undefined ? stop.signal : AbortSignal.any([signal, stop.signal]);
+  const copying = { ...options, busyUntil, signal: stopping };
   const whole = blaming(full.key, () => copyPages(pages, check.runs, copying)).then(onWhole);
   const ended = whole.catch(() => undefined);
   return {

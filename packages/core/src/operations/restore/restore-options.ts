@@ -77,7 +77,7 @@ export interface RestoreOptions {
   hashKv?: boolean;
   /** Whether the result survives a power failure; default: true. A cache needs no durability, and saves the wait for the disk. */
   isDurable?: boolean | undefined;
-  /** For a cache: the database may lack pages that a local full has; see `lower` of the report. Such a directory is of no use to etcd. */
+  /** For scratch work: the database may lack pages that a local full has; see `lower` of the report. Such a directory is of no use to etcd. */
   isLayered?: boolean | undefined;
   /** Gets that full before rows are appended, if the database keeps all of its rows. */
   onLower?: ((lower: LowerFile) => void) | undefined;
