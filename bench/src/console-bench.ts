@@ -121,7 +121,8 @@ async function startGateway(): Promise<Started> {
   const profiling = process.env['ETCD_OPS_BENCH_NODE_OPTIONS'];
   const own = {
     ...(profiling === undefined ? {} : { NODE_OPTIONS: profiling }),
-    ...{ ETCD_OPS_HTTP_PORT: String(gatewayPort), ETCD_OPS_GATEWAY_ACCESS_FILE: dir.file('access.yaml') },
+    ETCD_OPS_HTTP_PORT: String(gatewayPort),
+    ETCD_OPS_GATEWAY_ACCESS_FILE: dir.file('access.yaml'),
   };
   if (!values.live) return await start('gateway', ['service', 'gateway'], own);
   const etcd = opened.use(await startEtcd());
@@ -145,8 +146,11 @@ async function start(name: string, args: readonly string[], environment: Record<
   const child = await spawnGuarded(PROGRAM, args, {
     env: {
       ...process.env,
-      ...{ ETCD_OPS_NATS_URL: url, ETCD_OPS_HTTP_HOST: '127.0.0.1', ...environment },
-      ...{ ETCD_OPS_STATE_DIR: dir.file(`${name}-state`), ETCD_OPS_SPOOL_DIR: dir.file(`${name}-spool`) },
+      ETCD_OPS_NATS_URL: url,
+      ETCD_OPS_HTTP_HOST: '127.0.0.1',
+      ...environment,
+      ETCD_OPS_STATE_DIR: dir.file(`${name}-state`),
+      ETCD_OPS_SPOOL_DIR: dir.file(`${name}-spool`),
     },
   });
   return { process: child, [Symbol.asyncDispose]: async () => await child.stop(10_000) };

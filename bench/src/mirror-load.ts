@@ -13,8 +13,12 @@ const END_MS_MAX = 30_000;
 /** Literal header fields without indexing (RFC 7541, 6.2.2). */
 const PUT_HEADERS = Buffer.concat(
   Object.entries({
-    ...{ ':method': 'POST', ':scheme': 'http', ':path': '/etcdserverpb.KV/Put', ':authority': 'etcd' },
-    ...{ 'content-type': 'application/grpc', te: 'trailers' },
+    ':method': 'POST',
+    ':scheme': 'http',
+    ':path': '/etcdserverpb.KV/Put',
+    ':authority': 'etcd',
+    'content-type': 'application/grpc',
+    te: 'trailers',
   }).map(([name, value]) => Buffer.from([0, name.length, ...Buffer.from(name), value.length, ...Buffer.from(value)])),
 );
 

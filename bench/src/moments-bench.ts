@@ -28,8 +28,13 @@ const { values } = parseArgs({
 });
 const runs = Number(values.runs);
 const SHAPE = {
-  ...{ name: 'moments', keys: Number(values.keys), fullRows: Number(values.rows) },
-  ...{ valueBytes: Number(values['value-bytes']), deltas: 20, deltaRows: 125_000, deltaValueBytes: 200 },
+  name: 'moments',
+  keys: Number(values.keys),
+  fullRows: Number(values.rows),
+  valueBytes: Number(values['value-bytes']),
+  deltas: 20,
+  deltaRows: 125_000,
+  deltaValueBytes: 200,
 };
 const KEY = '/registry/bench/000000007';
 /** Restores, starts an etcd, and asks until it answers. The time of all programs counts. */
@@ -93,8 +98,15 @@ async function runPeer(full: string): Promise<TimedRun | undefined> {
   const directory = join(scratch, 'peer.etcd');
   try {
     return await timedRun(['sh', '-c', PEER], {
-      ...{ ETCD: etcd, ETCDCTL: etcdctl, ETCDUTL: etcdutl, ETCDCTL_API: '3', FULL: full, DIR: directory, KEY },
-      ...{ CLIENT: `http://127.0.0.1:${client}`, PEER: `http://127.0.0.1:${peer}` },
+      ETCD: etcd,
+      ETCDCTL: etcdctl,
+      ETCDUTL: etcdutl,
+      ETCDCTL_API: '3',
+      FULL: full,
+      DIR: directory,
+      KEY,
+      CLIENT: `http://127.0.0.1:${client}`,
+      PEER: `http://127.0.0.1:${peer}`,
     });
   } finally {
     await rm(directory, { recursive: true, force: true });

@@ -18,8 +18,13 @@ const { values } = parseArgs({
   options: { runs: { type: 'string', default: '15' }, scratch: { type: 'string', default: tmpdir() } },
 });
 const SHAPE = {
-  ...{ name: 'start', keys: 50, fullRows: 100, valueBytes: 100 },
-  ...{ deltas: 2, deltaRows: 100, deltaValueBytes: 50 },
+  name: 'start',
+  keys: 50,
+  fullRows: 100,
+  valueBytes: 100,
+  deltas: 2,
+  deltaRows: 100,
+  deltaValueBytes: 50,
 };
 
 const date = new Date().toISOString().slice(0, 10);

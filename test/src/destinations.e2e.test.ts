@@ -24,8 +24,13 @@ test('two destinations, each with its own retention: an unavailable one delays n
   writeFileSync(scratch.file('keys', 'accessKeyID'), account.accessKeyId);
   writeFileSync(scratch.file('keys', 'secretAccessKey'), account.secretAccessKey);
   const farSpec = {
-    ...{ provider: 'S3' as const, bucket: 'off-site', endpoint: s3.endpoint, region: s3.region, forcePathStyle: true },
-    ...{ credentials: { directory: keys }, retryDeadlineMs: 1_000 },
+    provider: 'S3' as const,
+    bucket: 'off-site',
+    endpoint: s3.endpoint,
+    region: s3.region,
+    forcePathStyle: true,
+    credentials: { directory: keys },
+    retryDeadlineMs: 1_000,
   };
   const everything = { policy: 'KeepAlways', graceMs: 0 };
   const destinations = [
@@ -38,8 +43,12 @@ test('two destinations, each with its own retention: an unavailable one delays n
     { name: 'far', store: farSpec, retention: everything, periodMs: 500 },
   ];
   const cluster = {
-    ...{ name: 'prod', endpoints: [etcd.endpoint], store: { provider: 'Local', bucket: 'first' }, destinations },
-    ...{ snapshots: { schedule: '*/3 * * * * *', deltaPeriodMs: 300 }, retention: everything },
+    name: 'prod',
+    endpoints: [etcd.endpoint],
+    store: { provider: 'Local', bucket: 'first' },
+    destinations,
+    snapshots: { schedule: '*/3 * * * * *', deltaPeriodMs: 300 },
+    retention: everything,
   };
   const file = scratch.file('clusters.yaml');
   writeFileSync(file, JSON.stringify({ stateDir: 'state', nats: { url: nats.url }, clusters: [cluster] }));

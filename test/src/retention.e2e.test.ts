@@ -20,12 +20,22 @@ async function fill(store: LocalStore): Promise<void> {
     const key = fullKey({ ...place, createdAtMs });
     await store.put(key, Buffer.from(body));
     const manifest = encodeManifest({
-      ...{ version: 1, kind: 'full', ...place, compactRevision: revision },
-      ...{ lastRevisionDigest: null, lastRevisionRows: 0, clusterId: 'cdf818194e3a8c32', memberId: '8e9e05c52164694d' },
-      ...{ etcdVersion: '3.5.16', cause: 'schedule' },
+      version: 1,
+      kind: 'full',
+      ...place,
+      compactRevision: revision,
+      lastRevisionDigest: null,
+      lastRevisionRows: 0,
+      clusterId: 'cdf818194e3a8c32',
+      memberId: '8e9e05c52164694d',
+      etcdVersion: '3.5.16',
+      cause: 'schedule',
       createdAt: new Date(createdAtMs).toISOString(),
       finishedAt: new Date(createdAtMs + 1_000).toISOString(),
-      ...{ plainBytes: body.length, plainSha256: sha256(body), storedBytes: body.length, storedSha256: sha256(body) },
+      plainBytes: body.length,
+      plainSha256: sha256(body),
+      storedBytes: body.length,
+      storedSha256: sha256(body),
     });
     await store.put(manifestKey(key), manifest);
     const lastObservedMs = createdAtMs + 5 * HOUR_MS;

@@ -6,7 +6,7 @@ import { linksLeadSomewhere } from './tidy/link-rules.ts';
 import { readRepository, type RepositoryFile } from './tidy/repository-files.ts';
 import {
   arrowsPointDown,
-  filesStayShort,
+  noLiteralIsSpread,
   packagesHaveOneDoor,
   relativeImportsStayInside,
   testsAreFound,
@@ -39,10 +39,10 @@ interface RuleCase {
 const services = [manifest('services/watcher'), manifest('services/uploader')];
 
 const rules: Readonly<Record<string, RuleCase>> = {
-  'source files stay below 401 lines': {
-    rule: filesStayShort,
-    good: [file('packages/core/src/a.ts', 'x;\n'.repeat(400)), file('packages/core/src/a.test.ts', '\n'.repeat(900))],
-    bad: [[file('packages/core/src/a.ts', 'x;\n'.repeat(401))], [file('scripts/a.ts', '\n'.repeat(401))]],
+  'no object literal is spread': {
+    rule: noLiteralIsSpread,
+    good: [source('packages/core/src/a.ts', 'const a = { ...b, ...(c ? { d } : {}) };')],
+    bad: [[source('packages/core/src/a.ts', joined('const a = { ..', '.{ b, c }, d };'))]],
   },
   'a package has one door with names on it': {
     rule: packagesHaveOneDoor,

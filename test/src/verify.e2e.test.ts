@@ -75,8 +75,12 @@ describe.skipIf(reason !== undefined)('etcd-ops verify, merge and compact', () =
     const keys = scratch.file('keys.json');
     await writeFile(keys, JSON.stringify({ accessKeyID: s3.accessKeyId, secretAccessKey: s3.secretAccessKey }));
     const spec = {
-      ...{ provider: 'S3' as const, bucket: 'repositories', endpoint: s3.endpoint, region: 'us-east-1' },
-      ...{ forcePathStyle: true, credentials: { file: keys } },
+      provider: 'S3' as const,
+      bucket: 'repositories',
+      endpoint: s3.endpoint,
+      region: 'us-east-1',
+      forcePathStyle: true,
+      credentials: { file: keys },
     };
     const place = ['--store-endpoint', s3.endpoint, '--store-region', 'us-east-1', '--store-credentials-file', keys];
     const to = ['--storage-provider', 'S3', '--bucket', 'repositories', ...place].map((flag) =>

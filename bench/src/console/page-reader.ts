@@ -109,9 +109,12 @@ export class PageReader {
   async #send(path: string, body?: string): Promise<IncomingMessage> {
     const { address, signal } = this.#options;
     const sent = request(`${address}/api/v1/${path}`, {
-      ...{ method: body === undefined ? 'GET' : 'POST', agent: this.#agent, signal },
+      method: body === undefined ? 'GET' : 'POST',
+      agent: this.#agent,
+      signal,
       headers: {
-        ...{ cookie: this.#cookie, 'accept-encoding': 'gzip, deflate, br' },
+        cookie: this.#cookie,
+        'accept-encoding': 'gzip, deflate, br',
         ...(body === undefined ? {} : { 'content-type': 'application/json' }),
       },
     });

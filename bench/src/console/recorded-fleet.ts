@@ -54,10 +54,17 @@ export class RecordedFleet implements Disposable {
       const at = new Date().toISOString();
       const member = { version: '3.5.21', databaseBytes: 420_000_000, inUseBytes: 310_000_000, latencyMs: 1.2 };
       const members = ['a', 'b', 'c'].map((one) => ({
-        ...{ name: `${name}-${one}`, peerUrl: `https://${name}-${one}.example:2380`, ...member },
+        name: `${name}-${one}`,
+        peerUrl: `https://${name}-${one}.example:2380`,
+        ...member,
       }));
       const capture = {
-        ...{ at, watching: true, timeline: 1, revision: 1_000_000, headRevision: 1_000_000, lagMs: 0 },
+        at,
+        watching: true,
+        timeline: 1,
+        revision: 1_000_000,
+        headRevision: 1_000_000,
+        lagMs: 0,
         etcd: { at, members, alarms: [], quotaBytes: 8_000_000_000 },
         written: Array.from({ length: 24 }, (_, hour) => 1_000 * hour),
       };
@@ -77,7 +84,8 @@ async function recordOne(bus: Bus, name: string, bucket: string): Promise<void> 
   await positions(bus).put(positionKey(name), { version: 1, ...position });
   for (const kind of ['full', 'delta', 'gc'] as const) {
     await lastDone(bus).put(lastDoneKey(kind, name), {
-      ...{ ...done, summary: { bytes: 50_000_000, revision: 900_000, plainBytes: 420_000_000 } },
+      ...done,
+      summary: { bytes: 50_000_000, revision: 900_000, plainBytes: 420_000_000 },
     });
   }
 }

@@ -85,7 +85,11 @@ async function createConsumer(bus: Bus, options: FollowOptions, from: number): P
       const { last_seq: last } = (await jsm.streams.info(stream)).state;
       if (last < from - 1) throw new Error(`it ends at ${last}, and was read to ${from - 1}`);
       return await createReadingConsumer(bus, {
-        ...{ stream, what: `Following ${stream}`, filter, idleMs: CONSUMER_IDLE_MS, signal },
+        stream,
+        what: `Following ${stream}`,
+        filter,
+        idleMs: CONSUMER_IDLE_MS,
+        signal,
         start: { deliver_policy: DeliverPolicy.StartSequence, opt_start_seq: from },
       });
     } catch (error) {

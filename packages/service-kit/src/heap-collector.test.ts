@@ -11,8 +11,15 @@ afterEach(() => void vi.useRealTimers());
 /** A heap of which `live` lives; a collection takes `collectMs` and leaves that, but gives nothing of `resident` back: only a compaction does. */
 function heap({ collectMs = 0 } = {}) {
   const state = {
-    ...{ bytes: 50 * MIB, live: 40 * MIB, empty: 0, resident: 100 * MIB, held: 80 * MIB },
-    ...{ nowMs: 0, cpuMs: 0, collections: 0, compactions: 0 },
+    bytes: 50 * MIB,
+    live: 40 * MIB,
+    empty: 0,
+    resident: 100 * MIB,
+    held: 80 * MIB,
+    nowMs: 0,
+    cpuMs: 0,
+    collections: 0,
+    compactions: 0,
   };
   const collector = startHeapCollector({
     collect: () => {

@@ -34,8 +34,15 @@ export interface NatsOperator {
 const UNLIMITED = { subs: -1, data: -1, payload: -1 };
 const ACCOUNT_LIMITS = {
   ...UNLIMITED,
-  ...{ imports: -1, exports: -1, wildcards: true, conn: -1, leaf: -1 },
-  ...{ mem_storage: -1, disk_storage: -1, streams: -1, consumer: -1 },
+  imports: -1,
+  exports: -1,
+  wildcards: true,
+  conn: -1,
+  leaf: -1,
+  mem_storage: -1,
+  disk_storage: -1,
+  streams: -1,
+  consumer: -1,
 };
 
 /** Source of the format: nats-server's own `github.com/nats-io/jwt/v2`; a JWT signed by an nkey, claims of version 2. */
@@ -78,7 +85,8 @@ export function createNatsOperator({ accounts, shown = [] }: NatsOperatorOptions
         sub: { allow: user.subscribe },
         ...(user.answers === true ? { resp: { max: 4, ttl: 300_000_000_000 } } : {}),
         ...UNLIMITED,
-        ...{ type: 'user', version: 2 },
+        type: 'user',
+        version: 2,
       };
       const exp = expiresInSeconds === undefined ? {} : { exp: nowSeconds() + expiresInSeconds };
       const jwt = signed(pairs.get(user.account)!, { sub: pair.getPublicKey(), name: user.name, ...exp, nats });

@@ -27,7 +27,12 @@ export async function runCopyTask(options: CopyTaskOptions): Promise<TaskOutcome
   const { spec, destination, source, target, collect, clock, logger, context } = options;
   const { name: cluster, timezone: timeZone } = spec;
   const { planned, copied, present, damaged, gone } = await copyRepository({
-    ...{ source, target, cluster, clock, pins: false, signal: context.signal },
+    source,
+    target,
+    cluster,
+    clock,
+    pins: false,
+    signal: context.signal,
     policy: retentionPolicyOf({ ...destination.retention, timeZone }),
     onProgress: ({ bytes, bytesTotal }) => context.progress({ phase: 'copy', bytesDone: bytes, bytesTotal }),
   });
@@ -40,7 +45,10 @@ export async function runCopyTask(options: CopyTaskOptions): Promise<TaskOutcome
   const { kept, changed: _, ...collected } = await collect();
   const summary = {
     destination: destination.name,
-    ...{ planned, copied, present, gone: gone.length },
+    planned,
+    copied,
+    present,
+    gone: gone.length,
     damaged: { count: damaged.length, keys: damaged.slice(0, KEYS_MAX).map(({ key }) => key) },
     retention: { ...collected, kept: { count: kept.count, byKind: kept.byKind, byReason: kept.byReason } },
   };

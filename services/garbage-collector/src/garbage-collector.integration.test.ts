@@ -209,16 +209,15 @@ it('copies to each destination separately and applies its retention; an unavaila
   const first = new LocalStore(dir.file('first'));
   await fillRepository(first, 'my.prod', 5);
   const destination = (name: string, maxBackups: number) => ({
-    ...{ name, store: { provider: 'Local' as const, bucket: dir.file(name) } },
+    name,
+    store: { provider: 'Local' as const, bucket: dir.file(name) },
     retention: { maxBackups, graceMs: 0 },
   });
   const spec = clusterSpecSchema.parse({
-    ...{
-      version: 1,
-      name: 'my.prod',
-      endpoints: ['127.0.0.1:1'],
-      store: { provider: 'Local', bucket: dir.file('first') },
-    },
+    version: 1,
+    name: 'my.prod',
+    endpoints: ['127.0.0.1:1'],
+    store: { provider: 'Local', bucket: dir.file('first') },
     destinations: [destination('near', 2), destination('far', 4)],
   });
   await clusterSpecs(bus).put(clusterKey(spec.name), spec);
@@ -238,8 +237,14 @@ it('copies to each destination separately and applies its retention; an unavaila
   ended.catch(() => undefined);
   const ask = async (name: string, tick: string) =>
     await dispatchTask(bus, {
-      ...{ version: 1, id: `copy-${name}-${tick}`, kind: 'copy', cluster: 'my.prod', cause: 'schedule', tick },
-      ...{ destination: name, createdAt: new Date().toISOString() },
+      version: 1,
+      id: `copy-${name}-${tick}`,
+      kind: 'copy',
+      cluster: 'my.prod',
+      cause: 'schedule',
+      tick,
+      destination: name,
+      createdAt: new Date().toISOString(),
     });
   const last = async (name: string) => (await lastDone(bus).get(lastDoneKey('copy', 'my.prod', name)))?.value;
   const revisions = async (name: string): Promise<number[]> =>

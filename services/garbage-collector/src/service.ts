@@ -106,7 +106,12 @@ class Collector {
     const now = (): number => this.#context.clock.now();
     const at = { cluster, store: store.description };
     const report = await collectGarbage({
-      ...{ store, spec, orphanGraceMs, dryRun, now, signal },
+      store,
+      spec,
+      orphanGraceMs,
+      dryRun,
+      now,
+      signal,
       isOfOthers: async (listed) => {
         const writer = await fleetId(this.#context.bus);
         const [other] = await otherWriters(store, { cluster, writer, nowMs: now(), listed, signal });

@@ -13,8 +13,19 @@ const MIB = 1024 * 1024;
 function fullCluster(endpoint: string): { cluster: EtcdCluster; alarms: EtcdAlarm[] } {
   const alarms: EtcdAlarm[] = [{ memberId: 1n, kind: 'NOSPACE' }];
   const status: MemberStatus = {
-    ...{ clusterId: 9n, memberId: 1n, version: '3.5.16', dbBytes: 8 * MIB, dbInUseBytes: 8 * MIB, leaderId: 1n },
-    ...{ isLeader: true, isLearner: false, raftIndex: 5n, raftAppliedIndex: 5n, raftTerm: 2n, revision: 7, errors: [] },
+    clusterId: 9n,
+    memberId: 1n,
+    version: '3.5.16',
+    dbBytes: 8 * MIB,
+    dbInUseBytes: 8 * MIB,
+    leaderId: 1n,
+    isLeader: true,
+    isLearner: false,
+    raftIndex: 5n,
+    raftAppliedIndex: 5n,
+    raftTerm: 2n,
+    revision: 7,
+    errors: [],
   };
   const member = {
     endpoint,
@@ -43,7 +54,10 @@ test('where nothing can be freed, the alarm is disarmed only if the quota is kno
   const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const options = {
     limits: { reclaimBytesMin: MIB, reclaimRatioMin: 0.2, lagEntriesMax: 1_000 },
-    ...{ defragTimeoutMs: 1_000, recoveryTimeoutMs: 1_000, requestTimeoutMs: 1_000, clock: new ManualClock(0) },
+    defragTimeoutMs: 1_000,
+    recoveryTimeoutMs: 1_000,
+    requestTimeoutMs: 1_000,
+    clock: new ManualClock(0),
     logger: createLogger({ level: 'silent', name: 'test' }),
     signal: new AbortController().signal,
   };

@@ -39,7 +39,12 @@ describe.each(versions)('etcd %s', (version) => {
     const bucket = { provider: 'Local', bucket: dir.file('bucket') };
     const spec = clusterSpecSchema.parse({ version: 1, name: 'prod', endpoints: etcd.endpoints, store: bucket });
     const options: WitnessTaskOptions = {
-      ...{ spec, bus, store, etcd: cluster, logger, metrics: createWitnessMetrics(createMetrics('test')) },
+      spec,
+      bus,
+      store,
+      etcd: cluster,
+      logger,
+      metrics: createWitnessMetrics(createMetrics('test')),
       // A compaction of these few rows ends at once.
       clock: { now: () => systemClock.now(), sleep: async () => undefined },
       signal: new AbortController().signal,

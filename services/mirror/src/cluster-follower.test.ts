@@ -18,7 +18,9 @@ function world(compactions: number) {
     return Promise.resolve(1);
   };
   const options = {
-    ...{ target: { orders: {} }, copier: { copy }, need: { isDue: true, judge: () => Promise.resolve() } },
+    target: { orders: {} },
+    copier: { copy },
+    need: { isDue: true, judge: () => Promise.resolve() },
     logger: { info: () => {}, warn: (_: unknown, sentence: string) => said.push(sentence) } as unknown as Logger,
     metrics: { state: () => {}, reached: () => {} },
   } as unknown as CopyWholeOptions;

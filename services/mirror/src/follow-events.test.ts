@@ -21,8 +21,19 @@ function busWith(key: Buffer, value: Buffer, part = '1/1'): Bus {
   length.writeUInt32LE(block.length);
   const data = Buffer.concat([length, block]);
   const facts = {
-    ...{ Version: 1, Kind: 'rows', Epoch: '0'.repeat(32), Timeline: 1, 'Cluster-Id': CLUSTER_ID, First: 7, Last: 7 },
-    ...{ Rows: 1, Leases: 0, 'Digest-Rows': 0, 'Observed-Ms': 1, Part: part, Bytes: data.length },
+    Version: 1,
+    Kind: 'rows',
+    Epoch: '0'.repeat(32),
+    Timeline: 1,
+    'Cluster-Id': CLUSTER_ID,
+    First: 7,
+    Last: 7,
+    Rows: 1,
+    Leases: 0,
+    'Digest-Rows': 0,
+    'Observed-Ms': 1,
+    Part: part,
+    Bytes: data.length,
   };
   const headers = new Map(Object.entries(facts).map(([name, text]) => [`Etcdops-${name}`, [String(text)]]));
   const manager = {
@@ -31,8 +42,12 @@ function busWith(key: Buffer, value: Buffer, part = '1/1'): Bus {
   };
   let receive: (error: null, message: unknown) => void;
   return {
-    ...{ connected: false, requestTimeoutMs: 1_000, createInbox: () => 'inbox', onStatus: () => () => {} },
-    ...{ whenConnected: () => Promise.resolve(), jsm: () => Promise.resolve(manager) },
+    connected: false,
+    requestTimeoutMs: 1_000,
+    createInbox: () => 'inbox',
+    onStatus: () => () => {},
+    whenConnected: () => Promise.resolve(),
+    jsm: () => Promise.resolve(manager),
     quickJsm: () => Promise.resolve(manager),
     nc: {
       subscribe: (_: string, { callback }: { callback: typeof receive }) => {
@@ -73,7 +88,9 @@ test('a mirror that follows its own target stops, also when an earlier process w
   const follow = async (value: Buffer, mapping = new KeyMapping('', 'copy/')): Promise<string> => {
     const stop = new AbortController();
     return await eventFeed(busWith(CHECKPOINT_KEY, value), target, { cluster: 'prod', mapping }).follow({
-      ...{ from: { timeline: 1, clusterId: CLUSTER_ID, revision: 6 }, signal: stop.signal, onTtl: () => {} },
+      from: { timeline: 1, clusterId: CLUSTER_ID, revision: 6 },
+      signal: stop.signal,
+      onTtl: () => {},
       onRevisions: () => stop.abort(),
     });
   };
@@ -94,7 +111,9 @@ test.each([
   const bus = busWith(Buffer.from('key'), Buffer.from('value'), '2/2');
   const stop = new AbortController();
   const end = await eventFeed(bus, target, { cluster: 'prod', mapping: new KeyMapping('', 'copy/') }).follow({
-    ...{ from: { timeline, clusterId: CLUSTER_ID, revision }, signal: stop.signal, onTtl: () => {} },
+    from: { timeline, clusterId: CLUSTER_ID, revision },
+    signal: stop.signal,
+    onTtl: () => {},
     onRevisions: () => stop.abort(),
   });
   expect(end).toBe(expected);

@@ -80,7 +80,8 @@ class MemoryEtcd {
 
 const LEASE = 7n;
 const put = (revision: number, name: string): SourceRevision => ({
-  ...{ revision, observedMs: 0 },
+  revision,
+  observedMs: 0,
   changes: [{ sub: 0, key: Buffer.from(name), value: Buffer.from(name), lease: LEASE }],
 });
 
@@ -160,8 +161,17 @@ async function copy(etcd: MemoryEtcd, names: readonly string[]): Promise<void> {
     [Symbol.asyncDispose]: () => Promise.resolve(),
   } as unknown as ReadableState;
   const copier = new StateCopier({
-    ...{ name: 'm', cluster: 'prod', mapping: new KeyMapping('', ''), keys, target, leases, signal },
-    ...{ leaseMode: 'keep', leaseUnknownTtlSeconds: 60, isOtherCluster: false, onBegun: () => {} },
+    name: 'm',
+    cluster: 'prod',
+    mapping: new KeyMapping('', ''),
+    keys,
+    target,
+    leases,
+    signal,
+    leaseMode: 'keep',
+    leaseUnknownTtlSeconds: 60,
+    isOtherCluster: false,
+    onBegun: () => {},
     beforeBegin: () => Promise.resolve(),
   });
   const state = { clusterId: 'a', timeline: 1, revision: 9, observedMs: undefined };

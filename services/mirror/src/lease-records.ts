@@ -24,7 +24,8 @@ export function recordOf(
   { source, id, ttlSeconds, before }: LeaseRecord,
 ): KeyWrite & { value: Buffer } {
   const fields = {
-    ...{ id: hex(id), ttlSeconds },
+    id: hex(id),
+    ttlSeconds,
     ...(before === undefined ? {} : { before: { ...before, id: hex(before.id) } }),
   };
   return { key: recordKey(mirror, source), value: Buffer.from(JSON.stringify(fields)), lease: 0n };
@@ -42,7 +43,9 @@ export async function readLeaseRecords(keys: EtcdKeys, name: string, revision = 
     for (const { key, value } of page) {
       const { id, ttlSeconds, before } = recordSchema.parse(JSON.parse(value.toString()));
       records.push({
-        ...{ source: fromHex(key.subarray(prefix.length).toString()), id: fromHex(id), ttlSeconds },
+        source: fromHex(key.subarray(prefix.length).toString()),
+        id: fromHex(id),
+        ttlSeconds,
         ...(before === undefined ? {} : { before: { ...before, id: fromHex(before.id) } }),
       });
     }

@@ -13,9 +13,15 @@ test('looks for writes of other clients before a transaction, which could overwr
   const writer = { position: 1, step } as unknown as RevisionWriter;
   const feed: ChangeFeed = { connected: true, follow: () => Promise.resolve('aborted') };
   const end = await followLive({
-    ...{ feed, writer, from: { timeline: 1, clusterId: 'a', revision: 1 }, onTtl: () => {} },
-    ...{ mustEnd: () => Promise.resolve(true), hasNewOrders: () => Promise.resolve(false) },
-    ...{ clock: systemClock, metrics: {} as MirrorMetrics, signal: new AbortController().signal },
+    feed,
+    writer,
+    from: { timeline: 1, clusterId: 'a', revision: 1 },
+    onTtl: () => {},
+    mustEnd: () => Promise.resolve(true),
+    hasNewOrders: () => Promise.resolve(false),
+    clock: systemClock,
+    metrics: {} as MirrorMetrics,
+    signal: new AbortController().signal,
   });
   expect({ end, steps }).toEqual({ end: 'changed', steps: 0 });
 });

@@ -55,7 +55,8 @@ export async function followLive(options: LiveFollowerOptions): Promise<'behind'
   let isBehind = false;
   let reached = from.revision;
   const feeding = options.feed.follow({
-    ...{ onTtl: options.onTtl, signal: ended },
+    onTtl: options.onTtl,
+    signal: ended,
     from,
     onRevisions: async (revisions, pending) => {
       const wanted = revisions.filter(({ revision }) => revision <= last);

@@ -7,8 +7,13 @@ import { LivingSource } from './living-source.ts';
 
 const mapping = new KeyMapping('', '');
 const known: Checkpoint = {
-  ...{ version: 1, source: { cluster: 'prod', clusterId: 'a', timeline: 1 }, prefix: '', toPrefix: '' },
-  ...{ leases: 'keep', revision: 10, writer: 'w' },
+  version: 1,
+  source: { cluster: 'prod', clusterId: 'a', timeline: 1 },
+  prefix: '',
+  toPrefix: '',
+  leases: 'keep',
+  revision: 10,
+  writer: 'w',
 };
 
 test.each([
@@ -42,7 +47,9 @@ test('an event that the position has passed ends the feed, so that the whole ran
   const stop = new AbortController();
   const passed: number[] = [];
   const end = await new LivingSource(keys, { mapping, mayBeOther: false, clock }).follow({
-    ...{ from: { timeline: 1, clusterId: 'a', revision: 10 }, signal: stop.signal, onTtl: () => {} },
+    from: { timeline: 1, clusterId: 'a', revision: 10 },
+    signal: stop.signal,
+    onTtl: () => {},
     onRevisions: (revisions) => void passed.push(...revisions.map(({ revision }) => revision)),
   });
   expect({ end, passed }).toEqual({ end: 'behind', passed: [20] });

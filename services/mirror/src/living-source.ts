@@ -46,7 +46,9 @@ export class LivingSource implements ChangeFeed {
     const isRestored =
       known !== undefined && (clusterId === known.source.clusterId ? revision < known.revision : mayBeOther);
     return {
-      ...{ clusterId, revision, observedMs: clock.now() },
+      clusterId,
+      revision,
+      observedMs: clock.now(),
       timeline: (known?.source.timeline ?? 1) + (isRestored ? 1 : 0),
       isLive: true,
       open: async (signal) => ({
@@ -122,7 +124,9 @@ export class LivingSource implements ChangeFeed {
     const watch: Watch = this.#keys.watch({
       // Begins with the known revision, which the writer leaves out. Before etcd 3.4.36 and 3.5.18, a watch from exactly the compacted
       // revision lacks its deletions; from the one before it, etcd refuses.
-      ...{ startRevision: Math.max(1, position.revision), fragment: true, signal },
+      startRevision: Math.max(1, position.revision),
+      fragment: true,
+      signal,
       range: watchedRange(mapping.prefix),
       sink: {
         created: (head, clusterId) => {

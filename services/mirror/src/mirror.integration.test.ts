@@ -51,10 +51,22 @@ describe.skipIf(reason !== undefined)('a mirror between two running clusters', (
     const { mapping = new KeyMapping(`${name}/`, `${name}/`) } = options;
     const metrics = createMirrorMetrics(createMetrics('mirror'), name);
     const mirror = new Mirror({
-      ...{ name, cluster: 'prod', mapping, keys: target, repository: undefined, metrics, signal: stop.signal },
+      name,
+      cluster: 'prod',
+      mapping,
+      keys: target,
+      repository: undefined,
+      metrics,
+      signal: stop.signal,
       living: new LivingSource(source, { mapping, mayBeOther: false, clock: systemClock }),
-      ...{ leases: 'keep', leaseUnknownTtlSeconds: 60, foreignWrites: 'refuse', replace: false },
-      ...{ isOtherCluster: false, delayMs: 0, pollMs: 60_000, clock: systemClock },
+      leases: 'keep',
+      leaseUnknownTtlSeconds: 60,
+      foreignWrites: 'refuse',
+      replace: false,
+      isOtherCluster: false,
+      delayMs: 0,
+      pollMs: 60_000,
+      clock: systemClock,
       logger: { info: () => {}, warn: () => {} } as unknown as Logger,
       ...options,
     });
@@ -64,7 +76,9 @@ describe.skipIf(reason !== undefined)('a mirror between two running clusters', (
       .catch((error: unknown) => error)
       .finally(() => void (hasEnded = true));
     return {
-      ...{ ended, hasEnded: () => hasEnded, state: () => metrics.lag().state },
+      ended,
+      hasEnded: () => hasEnded,
+      state: () => metrics.lag().state,
       async [Symbol.asyncDispose]() {
         stop.abort();
         await ended;

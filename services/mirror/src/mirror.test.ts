@@ -81,7 +81,10 @@ class MemoryKeys {
 
 const CHECKPOINT: NewCheckpoint = {
   source: { cluster: 'prod', clusterId: 'cdf8', timeline: 1 },
-  ...{ prefix: '', toPrefix: 'copy/', leases: 'keep', revision: 5 },
+  prefix: '',
+  toPrefix: 'copy/',
+  leases: 'keep',
+  revision: 5,
 };
 const mapping = new KeyMapping('', 'copy/');
 const writeOf = (key: string): KeyWrite => ({ key: Buffer.from(key), value: Buffer.from('1'), lease: 0n });
@@ -94,7 +97,13 @@ test('what another run of the same mirror wrote is not taken for a write of anot
   const logger = { warn: () => {} } as unknown as Logger;
   const hasLostLeases = (): Promise<boolean> => Promise.resolve(false);
   using guard = new RangeGuard(target, {
-    ...{ keys, mapping, clock: systemClock, logger, metrics, hasLostLeases, foreignWrites: 'refuse' },
+    keys,
+    mapping,
+    clock: systemClock,
+    logger,
+    metrics,
+    hasLostLeases,
+    foreignWrites: 'refuse',
   });
   await target.load();
   await target.advance([writeOf('copy/a')], CHECKPOINT);
@@ -129,7 +138,13 @@ test.each([
   const logger = { warn: () => {} } as unknown as Logger;
   const hasLostLeases = (): Promise<boolean> => Promise.resolve(false);
   using guard = new RangeGuard(target, {
-    ...{ keys, mapping, clock: systemClock, logger, metrics, hasLostLeases, foreignWrites },
+    keys,
+    mapping,
+    clock: systemClock,
+    logger,
+    metrics,
+    hasLostLeases,
+    foreignWrites,
   });
   await target.load();
   await target.advance([writeOf('copy/a')], CHECKPOINT);
@@ -148,7 +163,13 @@ test('lost leases do not hide what other clients put while no mirror ran', async
   const logger = { warn: () => {} } as unknown as Logger;
   const hasLostLeases = (): Promise<boolean> => Promise.resolve(true);
   using guard = new RangeGuard(target, {
-    ...{ keys, mapping, clock: systemClock, logger, metrics, hasLostLeases, foreignWrites: 'refuse' },
+    keys,
+    mapping,
+    clock: systemClock,
+    logger,
+    metrics,
+    hasLostLeases,
+    foreignWrites: 'refuse',
   });
   await target.load();
   await target.advance([writeOf('copy/a'), writeOf('copy/b')], CHECKPOINT);
@@ -168,7 +189,13 @@ test('a write of another client is found before the next transaction, also when 
   const logger = { warn: () => {} } as unknown as Logger;
   const hasLostLeases = (): Promise<boolean> => Promise.resolve(false);
   using guard = new RangeGuard(target, {
-    ...{ keys, mapping, clock: systemClock, logger, metrics, hasLostLeases, foreignWrites: 'refuse' },
+    keys,
+    mapping,
+    clock: systemClock,
+    logger,
+    metrics,
+    hasLostLeases,
+    foreignWrites: 'refuse',
   });
   await target.advance([writeOf('copy/a')], CHECKPOINT);
   guard.watch();
@@ -184,9 +211,18 @@ test('a cluster is not copied into its own range', async () => {
   await keys.write([], [writeOf('a')]);
   const target = new MirrorTarget(keys, { name: 'prod' });
   const copier = new StateCopier({
-    ...{ name: 'prod', cluster: 'prod', mapping, keys, target, leases: {} as unknown as MirrorLeases },
-    ...{ leaseMode: 'none', leaseUnknownTtlSeconds: 60, signal: new AbortController().signal, onBegun: () => {} },
-    ...{ isOtherCluster: false, beforeBegin: () => Promise.resolve() },
+    name: 'prod',
+    cluster: 'prod',
+    mapping,
+    keys,
+    target,
+    leases: {} as unknown as MirrorLeases,
+    leaseMode: 'none',
+    leaseUnknownTtlSeconds: 60,
+    signal: new AbortController().signal,
+    onBegun: () => {},
+    isOtherCluster: false,
+    beforeBegin: () => Promise.resolve(),
   });
   const source = new LivingSource(keys, { mapping, mayBeOther: false, clock: systemClock });
   await expect(copier.copy(await source.newest(undefined))).rejects.toMatchObject({ code: 'MIRROR_ONTO_SOURCE' });
@@ -196,8 +232,17 @@ test('a cluster is not copied into its own range', async () => {
 
 function mirrorOf(options: Pick<MirrorOptions, 'keys' | 'repository' | 'foreignWrites'>, said: string[] = []): Mirror {
   return new Mirror({
-    ...{ ...options, name: 'prod', cluster: 'prod', mapping, leases: 'none', leaseUnknownTtlSeconds: 60 },
-    ...{ replace: false, isOtherCluster: false, delayMs: 0, pollMs: 1_000, clock: systemClock },
+    ...options,
+    name: 'prod',
+    cluster: 'prod',
+    mapping,
+    leases: 'none',
+    leaseUnknownTtlSeconds: 60,
+    replace: false,
+    isOtherCluster: false,
+    delayMs: 0,
+    pollMs: 1_000,
+    clock: systemClock,
     logger: {
       info: ({ reason }: { reason?: string }) => reason !== undefined && said.push(reason),
       warn: (_: unknown, sentence: string) => said.push(sentence),
@@ -239,7 +284,9 @@ test.each<[string, Skip, boolean]>([
     [Symbol.asyncDispose]: () => Promise.resolve(),
   };
   const repository = Object.assign(new RepositorySource({} as never), {
-    ...{ find: () => Promise.resolve(point), open: () => Promise.resolve(moment), deltasFrom: () => undefined },
+    find: () => Promise.resolve(point),
+    open: () => Promise.resolve(moment),
+    deltasFrom: () => undefined,
   }) as unknown as RepositorySource;
   using mirror = mirrorOf({ keys, repository, foreignWrites: 'refuse' }, said);
   expect(await mirror.bringTo({ kind: 'latest' })).toBe(true);

@@ -41,7 +41,9 @@ export class Mirror implements Disposable {
     this.#options = options;
     const { keys, name, clock, signal, logger, leases, repository, living } = options;
     this.#target = new MirrorTarget(keys, {
-      ...{ name, signal, onWritten: (revision, repeated) => this.#guard.claim(revision, repeated) },
+      name,
+      signal,
+      onWritten: (revision, repeated) => this.#guard.claim(revision, repeated),
       onRetry: ({ error, delayMs }) => {
         if (delayMs >= RETRY_MS) logger.warn({ error, delayMs }, 'The target of the mirror does not answer; retrying');
       },
@@ -53,7 +55,10 @@ export class Mirror implements Disposable {
     const onRenewed = (source: bigint): void => void this.#ttls.check(source);
     this.#leases = new MirrorLeases(keys, { name, mode: leases, clock, signal, onError, onRenewed });
     const copier = new StateCopier({
-      ...{ ...options, target: this.#target, leases: this.#leases, leaseMode: leases },
+      ...options,
+      target: this.#target,
+      leases: this.#leases,
+      leaseMode: leases,
       beforeBegin: () => this.#checkRange(),
       onBegun: () => this.#guard.watch(),
     });
@@ -63,7 +68,10 @@ export class Mirror implements Disposable {
     this.#backups =
       repository &&
       new RepositoryFollower({
-        ...{ ...options, ...parts, repository, ttls: this.#ttls },
+        ...options,
+        ...parts,
+        repository,
+        ttls: this.#ttls,
         newWriter: () => this.#writer(),
       });
     this.#states = living === undefined ? this.#backups! : new ClusterFollower(living, { ...options, ...parts });
@@ -241,7 +249,10 @@ export class Mirror implements Disposable {
   async #follow(origin: LivingSource | Bus, from: Checkpoint): Promise<'behind' | 'reached' | 'changed'> {
     const { clock, metrics, signal } = this.#options;
     return await followLive({
-      ...{ clock, metrics, signal, writer: this.#writer() },
+      clock,
+      metrics,
+      signal,
+      writer: this.#writer(),
       feed: origin instanceof LivingSource ? origin : eventFeed(origin, this.#target, this.#options),
       from: { ...from.source, revision: from.revision },
       until: this.#target.orders.promoteAt,
@@ -271,7 +282,10 @@ export class Mirror implements Disposable {
   #writer(): RevisionWriter {
     const { mapping, clock, metrics } = this.#options;
     return new RevisionWriter({
-      ...{ target: this.#target, leases: this.#leases, mapping, clock },
+      target: this.#target,
+      leases: this.#leases,
+      mapping,
+      clock,
       skips: skipsOn(this.#target.checkpoint!.source.timeline, this.#target.orders),
       ttlOf: (lease, arrivedMs) => this.#ttls.of(lease, arrivedMs),
       onWritten: (transaction) => metrics.written(transaction, clock.now()),

@@ -80,7 +80,8 @@ describe('planTransaction', () => {
 
   test('keeps every version of a key', () => {
     const put = (revision: number, key: string): SourceRevision => ({
-      ...{ revision, observedMs: revision },
+      revision,
+      observedMs: revision,
       changes: [{ sub: 0, key: Buffer.from(key), value: Buffer.from(`${revision}`), lease: 0n }],
     });
     const plan = planTransaction([put(1, 'a'), put(2, 'b'), put(3, 'a')], { revision: 0, part: 0 }, LIMITS);

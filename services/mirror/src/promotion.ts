@@ -42,7 +42,8 @@ export function endNotStored({ promoteAt }: Orders): EtcdOpsError {
 export function orderedState({ promoteAt, promoteTimeline }: Orders): RestoreTarget | undefined {
   if (typeof promoteAt !== 'number') return undefined;
   return {
-    ...{ kind: 'revision', revision: promoteAt },
+    kind: 'revision',
+    revision: promoteAt,
     ...(promoteTimeline === undefined ? {} : { timeline: promoteTimeline }),
   };
 }

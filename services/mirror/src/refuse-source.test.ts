@@ -26,7 +26,10 @@ async function copyOnto(sides: Sides): Promise<void> {
   const { source, target: there, clusterId = 0xbn, mapping = new KeyMapping('', ''), readable = '' } = sides;
   const rowsOf = (rows: Rows) =>
     Object.entries(rows).map(([key, createRevision]) => ({
-      ...{ key: Buffer.from(key), value: Buffer.from(key), createRevision, lease: 0n },
+      key: Buffer.from(key),
+      value: Buffer.from(key),
+      createRevision,
+      lease: 0n,
     }));
   const keys = {
     readTogether: () => Promise.resolve({ clusterId, revision: 200, found: [] }),

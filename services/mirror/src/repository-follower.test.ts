@@ -20,8 +20,12 @@ test('replays the deltas that there are before it takes a newer full snapshot: t
     },
   });
   const follower = new RepositoryFollower({
-    ...{ repository, delayMs: 0, target: { checkpoint, orders: {} }, logger: { info: () => {} } },
-    ...{ need: { isDue: false, judge: () => Promise.resolve() }, metrics: { state: () => {} } },
+    repository,
+    delayMs: 0,
+    target: { checkpoint, orders: {} },
+    logger: { info: () => {} },
+    need: { isDue: false, judge: () => Promise.resolve() },
+    metrics: { state: () => {} },
     copier: { copy: ({ revision }: { revision: number }) => Promise.resolve(done.push(`copy ${revision}`)) },
     newWriter: () => ({ add: () => {}, drain: () => Promise.resolve('done') }),
   } as unknown as RepositoryFollowerOptions);

@@ -20,8 +20,14 @@ export function keysForMirror(
 ): { key: Uint8Array; value: Uint8Array }[] {
   const { revision, timeline, full } = plan;
   const checkpoint = encodeRecord({
-    ...{ version: 1, source: { cluster, clusterId: full.manifest.clusterId, timeline }, prefix: '', toPrefix: '' },
-    ...{ leases: leases === undefined ? 'none' : 'keep', revision, restoredAt: revision + 1, writer: 'restore' },
+    version: 1,
+    source: { cluster, clusterId: full.manifest.clusterId, timeline },
+    prefix: '',
+    toPrefix: '',
+    leases: leases === undefined ? 'none' : 'keep',
+    revision,
+    restoredAt: revision + 1,
+    writer: 'restore',
     id: createHash('sha256').update(`${clusterId} ${timeline} ${revision} ${name}`).digest('hex').slice(0, ID_DIGITS),
   });
   const records = Array.from(leases ?? [], ([source, ttlSeconds]) =>

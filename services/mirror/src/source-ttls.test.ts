@@ -8,7 +8,9 @@ test('waits for the TTLs of a backlog only once, and not for backups or leases t
   const clock = { now: () => nowMs, sleep: (ms: number) => Promise.resolve(void (nowMs += ms)) };
   const learned: number[] = [];
   const ttls = new SourceTtls({
-    ...{ leaseUnknownTtlSeconds: 60, clock, signal: new AbortController().signal },
+    leaseUnknownTtlSeconds: 60,
+    clock,
+    signal: new AbortController().signal,
     onLearned: (_, ttlSeconds) => learned.push(ttlSeconds),
     logger: createLogger({ level: 'fatal', name: 'mirror' }),
   });
@@ -31,7 +33,9 @@ test('asks the running source again for a lease, and changes nothing without an 
       },
     },
     onLearned: (lease, ttlSeconds) => learned.push([lease, ttlSeconds]),
-    ...{ leaseUnknownTtlSeconds: 60, clock: systemClock, signal: new AbortController().signal },
+    leaseUnknownTtlSeconds: 60,
+    clock: systemClock,
+    signal: new AbortController().signal,
     logger: createLogger({ level: 'fatal', name: 'mirror' }),
   });
   for (let times = 0; times < 3; times++) await ttls.check(7n);

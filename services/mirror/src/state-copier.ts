@@ -60,7 +60,10 @@ export class StateCopier {
     const hasOther = this.#hasOther(state);
     const next: NewCheckpoint = {
       source: { cluster, clusterId, timeline },
-      ...{ prefix: keyText(mapping.prefix), toPrefix: keyText(mapping.toPrefix), leases: leaseMode, revision },
+      prefix: keyText(mapping.prefix),
+      toPrefix: keyText(mapping.toPrefix),
+      leases: leaseMode,
+      revision,
       ...(observedMs === undefined ? {} : { observedMs }),
     };
     const { repair } = target.orders;
@@ -78,7 +81,8 @@ export class StateCopier {
     const differences = comparePages({ moment: opened, keys, mapping, isSameLease, signal });
     const pace = new CopyPace(target.checkpointRevision - leases.grants, systemClock);
     const written = await writeDifferences(differences, {
-      ...{ limits: this.#limits, pace },
+      limits: this.#limits,
+      pace,
       write: async (batch) => await this.#write(batch, opened, pace),
     });
     const finished: NewCheckpoint = { ...next, ...(repair === undefined ? {} : { repaired: repair }) };

@@ -4,8 +4,14 @@ import { checkpointKey, encodeRecord, NO_ORDERS, ordersKey, type Checkpoint } fr
 import { MirrorTarget } from './target.ts';
 
 const RESTORED: Checkpoint = {
-  ...{ version: 1, source: { cluster: 'prod', clusterId: 'c', timeline: 1 }, prefix: '', toPrefix: '' },
-  ...{ leases: 'keep', revision: 9, restoredAt: 10, writer: 'restore' },
+  version: 1,
+  source: { cluster: 'prod', clusterId: 'c', timeline: 1 },
+  prefix: '',
+  toPrefix: '',
+  leases: 'keep',
+  revision: 9,
+  restoredAt: 10,
+  writer: 'restore',
 };
 
 test('a restored target does not obey the orders that its source had, and takes new ones', async () => {

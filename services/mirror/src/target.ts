@@ -214,7 +214,9 @@ export class MirrorTarget {
   ): Promise<Result> {
     const { signal, deadlineMs, onRetry } = this.#options;
     return await retry(attempt, {
-      ...{ signal, delayMsMax: 2_000, ...(deadlineMs === undefined ? {} : { deadlineMs }) },
+      signal,
+      delayMsMax: 2_000,
+      ...(deadlineMs === undefined ? {} : { deadlineMs }),
       ...(onRetry === undefined ? {} : { onRetry }),
     });
   }

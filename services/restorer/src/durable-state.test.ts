@@ -5,7 +5,12 @@ import { durableState } from './durable-state.ts';
 
 const at = (minute: number): string => new Date(Date.UTC(2026, 11, 20, 3, minute)).toISOString();
 const position = (revision: number, minute: number, timeline = 1): Position => ({
-  ...{ version: 1, timeline, revision, digest: null, sequence: 7, updatedAt: at(minute) },
+  version: 1,
+  timeline,
+  revision,
+  digest: null,
+  sequence: 7,
+  updatedAt: at(minute),
 });
 /** A full that began in this minute, and took five. */
 const full = (revision: number, minute: number, timeline = 1): LastDone => {

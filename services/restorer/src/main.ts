@@ -3,6 +3,7 @@ import { createRestorerService } from './service.ts';
 import { restorerSettings } from './settings.ts';
 
 await runMain({
-  ...{ name: 'restorer', settings: restorerSettings },
+  name: 'restorer',
+  settings: restorerSettings,
   create: (context, settings) => createRestorerService(context, settings),
 });

@@ -35,7 +35,8 @@ export async function readDestinations(bus: Bus, spec: ClusterSpec, stored: Stor
           : [{ of, ...failure, at: updatedAt, ...(count > 0 ? { attempts: count } : {}) }];
       const behindMs = behind(last?.value, stored);
       const destination = {
-        ...{ name, store: describeStoreSpec(store) },
+        name,
+        store: describeStoreSpec(store),
         ...(last === undefined ? {} : { last: last.value }),
         ...(behindMs === undefined ? {} : { behindMs }),
       };

@@ -139,8 +139,13 @@ test('the newest revision after a gap is refused, by plan and restore, unless le
   // A delta whose predecessor is missing: more was captured than can be restored.
   const times = { firstObservedMs: 1_000, lastObservedMs: 2_000 };
   const key = deltaKey({
-    ...{ cluster: CLUSTER, timeline: 1, first: revision + 5, last: revision + 9, ...times },
-    ...{ codec: 'none', sha256: '0'.repeat(64) },
+    cluster: CLUSTER,
+    timeline: 1,
+    first: revision + 5,
+    last: revision + 9,
+    ...times,
+    codec: 'none',
+    sha256: '0'.repeat(64),
   });
   await store.put(key, Buffer.alloc(100));
   const request = { cluster: CLUSTER, dataDir: `${root}/m1` };

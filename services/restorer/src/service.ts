@@ -60,7 +60,8 @@ export function createRestorerService(
         reads === undefined
           ? undefined
           : await serveApi(context.ops, {
-              ...{ name: 'etcdops-reads', version: etcdOpsVersion() },
+              name: 'etcdops-reads',
+              version: etcdOpsVersion(),
               description: 'Keys and values of backups, page by page',
               endpoints: readsApi(reads, context, settings),
               onError,
@@ -72,7 +73,8 @@ export function createRestorerService(
         description: 'What the console shows of the clusters under care',
         endpoints: [
           ...createConsoleApi({
-            ...{ context, restoreRoots: settings.restoreRoots },
+            context,
+            restoreRoots: settings.restoreRoots,
             identitiesAtHand: () => identitiesOf(settings),
           }),
           ...(reads === undefined || views === undefined ? [] : createViewsApi(reads, views)),
@@ -102,7 +104,8 @@ async function serveLiving(
   const clusters = opened.use(new LivingClusters({ service: context, credentials, open: openLiving }));
   opened.use(
     await serveApi(context.ops, {
-      ...{ name: 'etcdops-living', version: etcdOpsVersion() },
+      name: 'etcdops-living',
+      version: etcdOpsVersion(),
       description: 'What the console shows and changes in running clusters',
       endpoints: [createLivingApi(reads, clusters)],
       ...options,

@@ -41,7 +41,12 @@ export async function runVerifyTask(task: VerifyTask, options: VerifyTaskOptions
   // Before the listing, so that retention does not remove what is read.
   await using _hold = task.depth === 'quick' ? undefined : await holdObjects(store, { cluster, purpose: 'verify' });
   const report = await verifyRepository({
-    ...{ store, depth: task.depth, scope: task.scope, scratchDir, identities, signal },
+    store,
+    depth: task.depth,
+    scope: task.scope,
+    scratchDir,
+    identities,
+    signal,
     inventory: await readInventory(store, cluster, { signal }),
     scratchBytesMax: spec.proof.scratchBytesMax,
     worker: `${hostname()}-${process.pid}`,
@@ -68,7 +73,12 @@ function summaryOf(report: VerifyReport): Record<string, unknown> {
   const { depth, verdict, fulls, deltas, bytesRead, durationMs, proofs, findings } = report;
   const problems = findings.filter(({ kind }) => kind !== 'note');
   return {
-    ...{ depth, verdict, fulls, deltas, bytesRead, durationMs },
+    depth,
+    verdict,
+    fulls,
+    deltas,
+    bytesRead,
+    durationMs,
     proofs: proofs.slice(-FINDINGS_MAX).map(summaryOfProof),
     findings: problems.slice(0, FINDINGS_MAX).map(({ kind, what, why }) => ({ kind, what, why })),
     ...(problems.length > FINDINGS_MAX ? { moreFindings: problems.length - FINDINGS_MAX } : {}),

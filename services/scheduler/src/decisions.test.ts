@@ -113,17 +113,16 @@ describe('jitterMs', () => {
 
 describe('wantsThirdWitness', () => {
   const full = (verdict: string | undefined, changes: object = {}) => ({
-    ...{
-      version: 1 as const,
-      taskId: 't',
-      kind: 'full',
-      cluster: 'prod',
-      cause: 'schedule',
-      attempt: 1,
-      ok: true,
-      worker: 'w',
-    },
-    ...{ startedAt: '2026-11-20T09:00:00Z', finishedAt: '2026-11-20T09:00:01Z' },
+    version: 1 as const,
+    taskId: 't',
+    kind: 'full',
+    cluster: 'prod',
+    cause: 'schedule',
+    attempt: 1,
+    ok: true,
+    worker: 'w',
+    startedAt: '2026-11-20T09:00:00Z',
+    finishedAt: '2026-11-20T09:00:01Z',
     summary: verdict === undefined ? {} : { edge: { verdict } },
     ...changes,
   });
@@ -140,7 +139,12 @@ describe('copyIsDue', () => {
   const MINUTE = 60_000;
   const at = (minute: number): string => new Date(minute * MINUTE).toISOString();
   const copy = (minute: number, changes: object = {}) => ({
-    ...{ version: 1 as const, taskId: 'x', tick: at(minute), finishedAt: at(minute), ok: true, summary: {} },
+    version: 1 as const,
+    taskId: 'x',
+    tick: at(minute),
+    finishedAt: at(minute),
+    ok: true,
+    summary: {},
     ...changes,
   });
   const none = { lastFullMs: undefined, lastDeltaMs: undefined, lastMergeMs: undefined, lastCopy: undefined };

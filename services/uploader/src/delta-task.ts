@@ -233,7 +233,9 @@ function noteStep(
   if (step.kind === 'start') {
     const { timeline, revision, cause, after, compacted } = step.start;
     summary.starts.push({
-      ...{ cause, timeline, revision },
+      cause,
+      timeline,
+      revision,
       ...(after === undefined ? {} : { after }),
       ...(compacted === undefined ? {} : { compacted }),
     });

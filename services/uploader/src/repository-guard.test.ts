@@ -27,22 +27,34 @@ test('without deltas, a second writer stores only what the history has, until ro
     snapshots: { deltaPeriodMs: 0 },
   });
   const options: GuardedFull = {
-    ...{ spec, bus, store, clock: systemClock, clusterId: 0xabcn },
+    spec,
+    bus,
+    store,
+    clock: systemClock,
+    clusterId: 0xabcn,
     logger: createLogger({ level: 'silent', name: 'test' }),
     signal: new AbortController().signal,
   };
   const rival = new RepositoryClaim({
     store,
     facts: () => ({
-      ...{ cluster: CLUSTER, writer: RIVAL, host: 'other', endpoints: ['http://10.0.0.1:2379'] },
-      ...{ clusterId: 'abc', timeline: 1, seenAt: new Date().toISOString() },
+      cluster: CLUSTER,
+      writer: RIVAL,
+      host: 'other',
+      endpoints: ['http://10.0.0.1:2379'],
+      clusterId: 'abc',
+      timeline: 1,
+      seenAt: new Date().toISOString(),
     }),
     ttlMs: () => 180_000,
     clock: systemClock,
   });
   await rival.take('other-history');
   const full = (revision: number, anchored: number): FullAgainstHistory => ({
-    ...{ timeline: 1, revision, compared: true, isWatched: false },
+    timeline: 1,
+    revision,
+    compared: true,
+    isWatched: false,
     anchor: { timeline: 1, revision: anchored } as HistoryAnchor,
   });
   const writers = async (): Promise<string[]> =>

@@ -24,7 +24,8 @@ const follower = followers.get(values.follower);
 if (follower === undefined) throw new Error(`--follower is one of ${[...followers.keys()].join(', ')}`);
 const seed = values.seed === undefined ? chaosSeed() : Number(values.seed);
 const report = await runMirrorStorm({
-  ...{ seed, rounds: Number(values.rounds) },
+  seed,
+  rounds: Number(values.rounds),
   follower,
   // The other one never becomes equal when it has missed a deletion.
   settleMsMax: follower === makeMirror ? 20_000 : 120_000,

@@ -137,7 +137,10 @@ const SEED_PATH = '/users/operator-ops/user.nk';
 /** An empty port means any free one. */
 function environment(): Record<string, string> {
   return {
-    ...{ ETCD_OPS_IMAGE: IMAGE, ETCD_OPS_S3_IMAGE: S3_IMAGE },
-    ...{ ETCD_OPS_NATS_PORT: '', ETCD_OPS_PROMETHEUS_PORT: '', ETCD_OPS_CONSOLE_PORT: '' },
+    ETCD_OPS_IMAGE: IMAGE,
+    ETCD_OPS_S3_IMAGE: S3_IMAGE,
+    ETCD_OPS_NATS_PORT: '',
+    ETCD_OPS_PROMETHEUS_PORT: '',
+    ETCD_OPS_CONSOLE_PORT: '',
   };
 }

@@ -207,7 +207,11 @@ describe.skipIf(reason !== undefined)('the HTTP API over a repository', () => {
   test('knows the last change of a repository and of a file, by which a running cluster is recognised', async () => {
     const store = new LocalStore(shop.bucket);
     const repository = new RepositorySource({
-      ...{ name: shop.cluster, store, identities: undefined, isTranslated: false, flags: [] },
+      name: shop.cluster,
+      store,
+      identities: undefined,
+      isTranslated: false,
+      flags: [],
       readInventory: async () => await readInventory(store, shop.cluster),
     });
     const cache = { directory: scratch.file('cache'), bytesMax: 1e9, ageMsMax: 3_600_000 };

@@ -20,7 +20,11 @@ export async function consoleGateway(
   const store = new LocalStore(bucket);
   const flags = ['--bucket', bucket, '--cluster-name', cluster];
   const repository = new RepositorySource({
-    ...{ name: cluster, store, identities: undefined, isTranslated: false, flags },
+    name: cluster,
+    store,
+    identities: undefined,
+    isTranslated: false,
+    flags,
     readInventory: async () => await readInventory(store, cluster),
   });
   const faults: unknown[] = [];

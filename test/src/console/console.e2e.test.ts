@@ -271,7 +271,10 @@ describe.skipIf(reason !== undefined)('the console in a browser', () => {
 
   test('speaks Chinese, is dark, and fits a phone', async () => {
     const { page, complaints } = await open({
-      ...{ locale: 'zh-CN', colorScheme: 'dark', hasTouch: true, isMobile: true },
+      locale: 'zh-CN',
+      colorScheme: 'dark',
+      hasTouch: true,
+      isMobile: true,
       viewport: { width: 390, height: 800 },
     });
     await page.getByLabel('选定时刻').getByRole('textbox').fill('before delete /registry/configmaps/shop/');

@@ -59,8 +59,11 @@ describe.skipIf(reason !== undefined)('the HTTP API over a fleet', () => {
     await recordFleet(bus, shop);
     const stop = new AbortController();
     const context = await createServiceContext({
-      ...{ bus, logger: createLogger({ level: 'silent', name: 'test' }), metrics: createMetrics('test') },
-      ...{ stateDir: scratch.file('state'), spoolDir: scratch.file('spool') },
+      bus,
+      logger: createLogger({ level: 'silent', name: 'test' }),
+      metrics: createMetrics('test'),
+      stateDir: scratch.file('state'),
+      spoolDir: scratch.file('spool'),
     });
     const running = createRestorerService(context, restorerSettings.parse({})).run(stop.signal);
     opened.defer(async () => {
@@ -162,7 +165,12 @@ async function recordFleet(bus: Bus, { bucket }: ShopRepository): Promise<void> 
     const isCaptured = name !== 'c0005';
     const members = [member('a'), member('b', name !== 'c0007'), member('c', name !== 'c0007')];
     const capture = {
-      ...{ at: now, watching: isCaptured, timeline: 1, revision: 9, headRevision: 9, lagMs: 0 },
+      at: now,
+      watching: isCaptured,
+      timeline: 1,
+      revision: 9,
+      headRevision: 9,
+      lagMs: 0,
       ...(isCaptured ? {} : { failure }),
       etcd: { at: now, members, alarms: [], quotaBytes: 9_000 },
     };

@@ -81,18 +81,24 @@ describe.skipIf(reason !== undefined)('the service gateway', () => {
     writeFileSync(scratch.file('console.yaml'), `listen: 127.0.0.1:0\nsessionKeyFile: ${scratch.file('key')}\n`);
     writeFileSync(scratch.file('key'), 'the same for every replica of it');
     environment = {
-      ...{ ETCD_OPS_NATS_URL: nats.url, ETCD_OPS_STATE_DIR: scratch.file('state') },
-      ...{ ETCD_OPS_SPOOL_DIR: scratch.file('spool'), ETCD_OPS_GATEWAY_ACCESS_FILE: scratch.file('console.yaml') },
-      ...{ ETCD_OPS_NATS_USER: 'gateway', ETCD_OPS_NATS_PASSWORD_FILE: secretFile('gateway') },
+      ETCD_OPS_NATS_URL: nats.url,
+      ETCD_OPS_STATE_DIR: scratch.file('state'),
+      ETCD_OPS_SPOOL_DIR: scratch.file('spool'),
+      ETCD_OPS_GATEWAY_ACCESS_FILE: scratch.file('console.yaml'),
+      ETCD_OPS_NATS_USER: 'gateway',
+      ETCD_OPS_NATS_PASSWORD_FILE: secretFile('gateway'),
     };
     // Only the restorer has the address and the credential of the running cluster.
     mkdirSync(scratch.file('writers/prod'), { recursive: true });
     writeFileSync(scratch.file('writers/prod/endpoints'), etcd.endpoint);
     opened.use(
       startService('restorer', {
-        ...{ ...environment, ETCD_OPS_UNDELETE_AUTH_DIR: scratch.file('writers') },
-        ...{ ETCD_OPS_NATS_USER: 'restorer', ETCD_OPS_NATS_PASSWORD_FILE: secretFile('restorer') },
-        ...{ ETCD_OPS_NATS_OPS_USER: 'restorer-ops', ETCD_OPS_NATS_OPS_PASSWORD_FILE: secretFile('restorer-ops') },
+        ...environment,
+        ETCD_OPS_UNDELETE_AUTH_DIR: scratch.file('writers'),
+        ETCD_OPS_NATS_USER: 'restorer',
+        ETCD_OPS_NATS_PASSWORD_FILE: secretFile('restorer'),
+        ETCD_OPS_NATS_OPS_USER: 'restorer-ops',
+        ETCD_OPS_NATS_OPS_PASSWORD_FILE: secretFile('restorer-ops'),
       }),
     );
     browser = await openBrowser();
@@ -117,7 +123,8 @@ describe.skipIf(reason !== undefined)('the service gateway', () => {
       WAIT,
     );
     const answer = await fetch(`${address}/api/v1/session`, {
-      ...{ method: 'POST', headers: { 'content-type': 'application/json' } },
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
       body: JSON.stringify({ user: 'ada', password: PASSWORD }),
     });
     expect(await answer.json()).toMatchObject({ isSignedIn: true, user: 'ada' });

@@ -255,7 +255,10 @@ describe.skipIf(reason !== undefined)('a running cluster in a browser', () => {
 
   test('shows a Secret only when asked, and how kubectl changes it; on a phone, dark and in Chinese', async () => {
     const { page, complaints } = await open({
-      ...{ locale: 'zh-CN', colorScheme: 'dark', hasTouch: true, isMobile: true },
+      locale: 'zh-CN',
+      colorScheme: 'dark',
+      hasTouch: true,
+      isMobile: true,
       viewport: { width: 390, height: 800 },
     });
     await page.getByRole('searchbox').fill('secrets');

@@ -22,7 +22,9 @@ const FLEET = {
 test('the OpenAPI document is valid, and has every route with its answer, problems and right', async () => {
   const reads = new Proxy({} as Reads, { get: () => async () => undefined });
   await using gateway = await createGateway({
-    ...{ reads, version: '1.2.3', onFault: () => undefined },
+    reads,
+    version: '1.2.3',
+    onFault: () => undefined,
     fleet: FLEET,
     signIn: { config: accessConfigSchema.parse({}), users: new FileUsers('/nowhere/users.json') },
     describeFailure: (_language, { message, remedy }) => ({ message, why: message, remedy }),
@@ -42,7 +44,8 @@ test('the OpenAPI document is valid, and has every route with its answer, proble
     const operations = document.paths[pathOf(url)] ?? document.paths[`${pathOf(url)}/`]!;
     const operation = operations[method.toLowerCase()]!;
     expect(operation, `${method} ${url}`).toMatchObject({
-      ...{ summary: expect.any(String) as string, 'x-needs': needs },
+      summary: expect.any(String) as string,
+      'x-needs': needs,
       responses: { 200: { content: expect.anything() as object } },
     });
     const problem = operation.responses['default']?.content['application/problem+json'];

@@ -36,10 +36,15 @@ describe.skipIf(reason !== undefined)('signing in to the console', () => {
     provider = await startOidcServer(providerPort, 'secret of the client', `${url}/sign-in/oidc/callback`);
     await writeFile(scratch.file('client-secret'), 'secret of the client\n');
     const config = accessConfigSchema.parse({
-      ...{ listen: `127.0.0.1:${port}`, url, proxies: ['127.0.0.1'] },
+      listen: `127.0.0.1:${port}`,
+      url,
+      proxies: ['127.0.0.1'],
       oidc: {
-        ...{ issuer: provider.issuer, clientId: 'etcd-ops', clientSecretFile: scratch.file('client-secret') },
-        ...{ name: 'Example', grants: [{ groups: ['platform'], role: 'operator' }] },
+        issuer: provider.issuer,
+        clientId: 'etcd-ops',
+        clientSecretFile: scratch.file('client-secret'),
+        name: 'Example',
+        grants: [{ groups: ['platform'], role: 'operator' }],
       },
     });
     const file = scratch.file('users.json');
@@ -96,7 +101,9 @@ describe.skipIf(reason !== undefined)('signing in to the console', () => {
       async (route) => await typed.promise.then(() => route.continue()).catch(() => undefined),
     );
     const other = await gateway.app.inject({
-      ...{ method: 'POST', url: '/api/v1/session', payload: { user: 'ada', password: PASSWORD } },
+      method: 'POST',
+      url: '/api/v1/session',
+      payload: { user: 'ada', password: PASSWORD },
     });
     const cookie = String(other.headers['set-cookie']).split(';')[0]!;
     await gateway.app.inject({ method: 'DELETE', url: '/api/v1/session?everywhere=true', headers: { cookie } });

@@ -38,10 +38,16 @@ interface Workload extends KubernetesObject {
 }
 
 const COLLECTIONS: Record<string, string> = {
-  ...{ Secret: 'api/v1/*/secrets', ConfigMap: 'api/v1/*/configmaps', ServiceAccount: 'api/v1/*/serviceaccounts' },
-  ...{ Service: 'api/v1/*/services', PersistentVolumeClaim: 'api/v1/*/persistentvolumeclaims', Pod: 'api/v1/*/pods' },
-  ...{ Deployment: 'apis/apps/v1/*/deployments', DaemonSet: 'apis/apps/v1/*/daemonsets' },
-  ...{ StatefulSet: 'apis/apps/v1/*/statefulsets', Job: 'apis/batch/v1/*/jobs' },
+  Secret: 'api/v1/*/secrets',
+  ConfigMap: 'api/v1/*/configmaps',
+  ServiceAccount: 'api/v1/*/serviceaccounts',
+  Service: 'api/v1/*/services',
+  PersistentVolumeClaim: 'api/v1/*/persistentvolumeclaims',
+  Pod: 'api/v1/*/pods',
+  Deployment: 'apis/apps/v1/*/deployments',
+  DaemonSet: 'apis/apps/v1/*/daemonsets',
+  StatefulSet: 'apis/apps/v1/*/statefulsets',
+  Job: 'apis/batch/v1/*/jobs',
   PodDisruptionBudget: 'apis/policy/v1/*/poddisruptionbudgets',
   NetworkPolicy: 'apis/networking.k8s.io/v1/*/networkpolicies',
 };
@@ -100,8 +106,12 @@ test('an API server accepts every manifest, and that for control-plane nodes bac
   const nodes = new Map<number, GuardedProcess>();
   for (const port of ports) {
     const here: Record<string, string> = {
-      ...{ endpoints: etcd.endpoint, cacert: tls.caFile, cert: tls.certFile, key: tls.keyFile },
-      ...{ 'state-dir': scratch.file(`state-${port}`), http: `127.0.0.1:${port}` },
+      endpoints: etcd.endpoint,
+      cacert: tls.caFile,
+      cert: tls.certFile,
+      key: tls.keyFile,
+      'state-dir': scratch.file(`state-${port}`),
+      http: `127.0.0.1:${port}`,
     };
     const own = args
       .filter((arg) => !/^--store-(region|credentials-dir)=/.test(arg))

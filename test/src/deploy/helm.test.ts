@@ -115,7 +115,9 @@ test('the chart renders the manifests of deploy/kubernetes, and refuses wrong va
   }
   const oidc = { issuer: 'https://login.example:8443/realms/main', clientId: 'etcd-ops', grants: [] };
   const behindIngress = consoleOf({
-    ...{ tlsSecret: '', oidcSecret: 'client', access: { proxies: ['10.0.0.0/8'], oidc } },
+    tlsSecret: '',
+    oidcSecret: 'client',
+    access: { proxies: ['10.0.0.0/8'], oidc },
     ingress: { enabled: true, className: 'nginx', tlsSecret: 'edge' },
   });
   const [settings] = objectsIn(behindIngress.get('ConfigMap console')!.data!['console.yaml']!);
@@ -135,7 +137,8 @@ test('the chart renders the manifests of deploy/kubernetes, and refuses wrong va
   const writing = consoleOf({ writers: { prod: 'etcd-prod' } });
   const [writer, restorer] = ['gateway', 'restorer'].map((name) => podOf(writing.get(`Deployment ${name}`)!));
   expect(writer!.volumes).toContainEqual({
-    ...{ name: 'nats-gateway-writer', secret: { secretName: 'nats-gateway-writer', defaultMode: 288 } },
+    name: 'nats-gateway-writer',
+    secret: { secretName: 'nats-gateway-writer', defaultMode: 288 },
   });
   expect(restorer!.containers[0]).toMatchObject({
     env: expect.arrayContaining([{ name: 'ETCD_OPS_UNDELETE_AUTH_DIR', value: '/writers' }]),

@@ -21,7 +21,10 @@ test('with minimal permissions an operator rebuilds a fleet and changes its clus
   const bucket = scratch.file('backups');
   const store = new LocalStore(bucket);
   const spec = clusterSpecSchema.parse({
-    ...{ version: 1, name: 'prod', endpoints: ['127.0.0.1:1'], timeouts: { connectMs: 200 } },
+    version: 1,
+    name: 'prod',
+    endpoints: ['127.0.0.1:1'],
+    timeouts: { connectMs: 200 },
     store: { provider: 'Local', bucket: '/moved/away' },
   });
   const at = '2026-11-20T06:00:00.000Z';

@@ -77,7 +77,9 @@ test.for([
   const root = scratch.file('restored');
   mkdirSync(root);
   const spec = {
-    ...{ name: 'prod', endpoints: [etcd.endpoint], snapshots: { deltaPeriodMs: 500, schedule: '*/5 * * * * *' } },
+    name: 'prod',
+    endpoints: [etcd.endpoint],
+    snapshots: { deltaPeriodMs: 500, schedule: '*/5 * * * * *' },
     retention: { gcPeriodMs: 2_000 },
     destinations: [{ name: 'far', store: { provider: 'Local', bucket: scratch.file('far') }, periodMs: 500 }],
   };

@@ -65,7 +65,14 @@ export async function recordDeletions(version: string, scratch: TempDir): Promis
   await etcd.stop();
   // The directory stays; etcd itself has stopped.
   return {
-    ...{ version, base, head, dataDir: scratch.file('data'), newest, beforeKey, beforePrefix, whileRunning },
+    version,
+    base,
+    head,
+    dataDir: scratch.file('data'),
+    newest,
+    beforeKey,
+    beforePrefix,
+    whileRunning,
     older: { ...older, revision: beforePrefix },
   };
 }

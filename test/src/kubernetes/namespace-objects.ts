@@ -94,7 +94,9 @@ export const OVENS: NewObject = {
       names: { kind: 'Oven', plural: 'ovens' },
       versions: [
         {
-          ...{ name: 'v1', served: true, storage: true },
+          name: 'v1',
+          served: true,
+          storage: true,
           schema: { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } },
         },
       ],

@@ -149,7 +149,10 @@ function watcherOf(port: number, started: AsyncDisposableStack): TestKubernetes[
   return (collection) => {
     const events: WatchEvent[] = [];
     const asked = request({
-      ...{ host: '127.0.0.1', port, path: `${collection}?watch=1`, rejectUnauthorized: false },
+      host: '127.0.0.1',
+      port,
+      path: `${collection}?watch=1`,
+      rejectUnauthorized: false,
       headers: { authorization: `Bearer ${TOKEN}` },
     });
     asked.on('error', () => undefined);
@@ -172,7 +175,11 @@ function callerOf(port: number): TestKubernetes['call'] {
     const { promise, resolve, reject } = Promise.withResolvers<{ status: number; text: string }>();
     const asked = request(
       {
-        ...{ host: '127.0.0.1', port, method, path, rejectUnauthorized: false },
+        host: '127.0.0.1',
+        port,
+        method,
+        path,
+        rejectUnauthorized: false,
         headers: {
           authorization: `Bearer ${TOKEN}`,
           'content-type': 'application/json',

@@ -17,7 +17,9 @@ const RECIPIENT = 'age1dkz87g2keu3rt4lnx2aga9yjsh7dj7vzqyzczvu074a790d49d5se3pvl
 
 const programs = ['etcd', 'etcdctl', 'etcdutl'] as const;
 const env: NodeJS.ProcessEnv = {
-  ...{ HOME: '/home/node', ETCDCTL_API: '3', ETCD_OPS_TOOLS_DIR: process.env['ETCD_OPS_TOOLS_DIR'] },
+  HOME: '/home/node',
+  ETCDCTL_API: '3',
+  ETCD_OPS_TOOLS_DIR: process.env['ETCD_OPS_TOOLS_DIR'],
   PATH: [
     join(work, 'bin'),
     join(repository, 'bin'),

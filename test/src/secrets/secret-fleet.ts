@@ -130,7 +130,11 @@ export class SecretFleet implements AsyncDisposable {
       auth: { username: 'reader', passwordFile: this.#scratch.file('reader') },
       maintenanceAuth: { username: 'root', passwordFile: this.#scratch.file('root') },
       store: {
-        ...{ provider: 'S3', bucket: BUCKET, region: this.store.region, forcePathStyle: true, retryDeadlineMs: 1_000 },
+        provider: 'S3',
+        bucket: BUCKET,
+        region: this.store.region,
+        forcePathStyle: true,
+        retryDeadlineMs: 1_000,
         endpoint: `http://${this.storeTraffic.address}`,
         credentials: { directory: this.#scratch.file('s3') },
       },

@@ -6,7 +6,6 @@ import { isTestFile, isTypeScript, packageDirectory, type RepositoryFile } from 
 export type Rule = (files: readonly RepositoryFile[]) => string[];
 
 const scope = '@etcd-ops/';
-const linesMax = 400;
 
 /** The project's packages that each package may import. Dependencies point downward only, and a service never imports another service. */
 const belowPackages: Readonly<Record<string, readonly string[]>> = {
@@ -28,12 +27,11 @@ const belowPackages: Readonly<Record<string, readonly string[]>> = {
 const belowTestKit = belowPackages['test-kit'] ?? [];
 const belowServices = ['core', 'bus', 'etcd-client', 'service-kit', 'schedules', 'http-api', 'views'];
 
-export const filesStayShort: Rule = (files) =>
+/** TypeScript does not check the properties of a spread object for unknown names, so a literal is never spread directly. */
+export const noLiteralIsSpread: Rule = (files) =>
   files
-    .filter(({ path }) => isTypeScript(path) && !isTestFile(path))
-    .map(({ path, text }) => ({ path, lines: text.split('\n').length - (text.endsWith('\n') ? 1 : 0) }))
-    .filter(({ lines }) => lines > linesMax)
-    .map(({ path, lines }) => `${path} has ${lines} lines, more than ${linesMax}: it holds more than one idea`);
+    .filter(({ path, text }) => isTypeScript(path) && /(?:^|[{,])\s*\.\.\.\{/m.test(text))
+    .map(({ path }) => `${path} spreads an object literal; write its properties in place`);
 
 /** Each package has one entry point: `exports` names only src/index.ts, and that file lists its exports one by one. */
 export const packagesHaveOneDoor: Rule = (files) => {

@@ -19,7 +19,10 @@ export async function findResult(
   const what = `Looking for the result of ${task.id}`;
   const signal = task.signal === undefined ? {} : { signal: task.signal };
   const name = await createReadingConsumer(bus, {
-    ...{ stream: HISTORY_STREAM, what, filter: doneSubject(task.kind, task.cluster), idleMs: CONSUMER_IDLE_MS },
+    stream: HISTORY_STREAM,
+    what,
+    filter: doneSubject(task.kind, task.cluster),
+    idleMs: CONSUMER_IDLE_MS,
     start: { deliver_policy: DeliverPolicy.StartTime, opt_start_time: task.since },
     ...signal,
   });

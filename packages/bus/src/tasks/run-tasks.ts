@@ -187,7 +187,9 @@ class TaskLoop<K extends Task['kind']> {
       this.#ensuredAt = { disconnects, ms };
       const { kind, pool = ANY_POOL, ackWaitMs = ACK_WAIT_MS } = this.#options;
       this.#consumer = ensureTaskConsumer(this.#bus, {
-        ...{ kind, pool, ackWaitMs },
+        kind,
+        pool,
+        ackWaitMs,
         onUnreadable: (error) => this.#onEvent({ type: 'tasks-unreadable', error }),
       });
       // The next slot that pulls handles the failure; when all are stopping, it can be ignored.

@@ -24,9 +24,22 @@ async function putFull(agoMs: number, changes: Partial<FullManifest> = {}): Prom
   const name = { cluster: 'prod', timeline: 1, revision: 100, codec: 'none' } as const;
   const key = fullKey({ ...name, createdAtMs });
   const manifest: FullManifest = {
-    ...{ version: 1, kind: 'full', ...name, compactRevision: 100, lastRevisionDigest: null, lastRevisionRows: 0 },
-    ...{ clusterId: '1', memberId: '1', etcdVersion: '3.5.16', createdAt: at, finishedAt: at, cause: 'schedule' },
-    ...{ plainBytes: 4, plainSha256: SHA256, storedBytes: 4, storedSha256: SHA256 },
+    version: 1,
+    kind: 'full',
+    ...name,
+    compactRevision: 100,
+    lastRevisionDigest: null,
+    lastRevisionRows: 0,
+    clusterId: '1',
+    memberId: '1',
+    etcdVersion: '3.5.16',
+    createdAt: at,
+    finishedAt: at,
+    cause: 'schedule',
+    plainBytes: 4,
+    plainSha256: SHA256,
+    storedBytes: 4,
+    storedSha256: SHA256,
     ...changes,
   };
   await store.put(key, Buffer.from('data'));

@@ -6,7 +6,10 @@ const NOW = Date.UTC(2026, 10, 20, 12);
 const HOUR = 3_600_000;
 const opens = { opens: true, full: 'f', encrypted: true, recipients: ['age1abc'], hasIdentity: true };
 const SOUND: BackupFacts = {
-  ...{ cluster: 'prod', nowMs: NOW, gaps: 0, damaged: [] },
+  cluster: 'prod',
+  nowMs: NOW,
+  gaps: 0,
+  damaged: [],
   newestFull: { key: 'prod/f', revision: 100, timeMs: NOW - HOUR, clusterId: 'ab' },
   end: { revision: 120, timeMs: NOW - 60_000 },
   opens,

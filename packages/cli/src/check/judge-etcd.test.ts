@@ -5,21 +5,26 @@ import type { CheckLevel } from './check-finding.ts';
 import { judgeEtcd, type AskedEndpoint, type EtcdFacts } from './judge-etcd.ts';
 
 const status = (facts: Partial<MemberStatus> = {}): MemberStatus => ({
-  ...{ clusterId: 1n, memberId: 1n, version: '3.5.16', dbBytes: 20_480, dbInUseBytes: 20_480, leaderId: 1n },
-  ...{
-    isLeader: true,
-    isLearner: false,
-    raftIndex: 100n,
-    raftAppliedIndex: 100n,
-    raftTerm: 2n,
-    revision: 50,
-    errors: [],
-  },
+  clusterId: 1n,
+  memberId: 1n,
+  version: '3.5.16',
+  dbBytes: 20_480,
+  dbInUseBytes: 20_480,
+  leaderId: 1n,
+  isLeader: true,
+  isLearner: false,
+  raftIndex: 100n,
+  raftAppliedIndex: 100n,
+  raftTerm: 2n,
+  revision: 50,
+  errors: [],
   ...facts,
 });
 const member = (id: bigint, name: string) => ({ id, name }) as MemberInfo;
 const endpoint = (facts: Partial<AskedEndpoint> = {}): AskedEndpoint => ({
-  ...{ endpoint: 'http://a:2379', status: status(), clockAheadMs: 0 },
+  endpoint: 'http://a:2379',
+  status: status(),
+  clockAheadMs: 0,
   ...facts,
 });
 const follower = (facts: Partial<MemberStatus> = {}): AskedEndpoint =>

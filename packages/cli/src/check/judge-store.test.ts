@@ -5,16 +5,30 @@ import { judgeStore, type ProbeFacts, type StoreFacts } from './judge-store.ts';
 
 const denied = new EtcdOpsError('STORE_DENIED', { message: 'AccessDenied' });
 const probe = (facts: Partial<ProbeFacts> = {}): ProbeFacts => ({
-  ...{ key: 'prod/check-1', write: true, read: 'same', list: true, conditional: true, remove: true, clockAheadMs: 0 },
+  key: 'prod/check-1',
+  write: true,
+  read: 'same',
+  list: true,
+  conditional: true,
+  remove: true,
+  clockAheadMs: 0,
   ...facts,
 });
 const bucket = (facts: Partial<BucketFacts> = {}): BucketFacts => ({
-  ...{ versioning: 'off', objectLock: { enabled: false }, lifecycle: [], unreadable: [] },
+  versioning: 'off',
+  objectLock: { enabled: false },
+  lifecycle: [],
+  unreadable: [],
   ...facts,
 });
 const SOUND: StoreFacts = {
-  ...{ description: 'S3 backups', prefix: 'etcd/prod/', list: true, probe: probe(), bucket: bucket() },
-  ...{ freeBytes: 1e12, newestFullBytes: 1e9 },
+  description: 'S3 backups',
+  prefix: 'etcd/prod/',
+  list: true,
+  probe: probe(),
+  bucket: bucket(),
+  freeBytes: 1e12,
+  newestFullBytes: 1e9,
 };
 const rule = (facts: object): Partial<StoreFacts> => ({
   bucket: bucket({ lifecycle: [{ id: 'tidy', prefix: '', ...facts }] }),

@@ -45,9 +45,22 @@ async function putFull(): Promise<void> {
   await store.put(key, Buffer.from('a database'));
   const at = new Date(CREATED_MS).toISOString();
   const manifest = encodeManifest({
-    ...{ version: 1, kind: 'full', ...facts, compactRevision: -1, lastRevisionDigest: SHA256, lastRevisionRows: 1 },
-    ...{ clusterId: '1', memberId: '1', etcdVersion: '3.5.16', createdAt: at, finishedAt: at, cause: 'schedule' },
-    ...{ plainBytes: 10, plainSha256: SHA256, storedBytes: 10, storedSha256: SHA256 },
+    version: 1,
+    kind: 'full',
+    ...facts,
+    compactRevision: -1,
+    lastRevisionDigest: SHA256,
+    lastRevisionRows: 1,
+    clusterId: '1',
+    memberId: '1',
+    etcdVersion: '3.5.16',
+    createdAt: at,
+    finishedAt: at,
+    cause: 'schedule',
+    plainBytes: 10,
+    plainSha256: SHA256,
+    storedBytes: 10,
+    storedSha256: SHA256,
   });
   await store.put(manifestKey(key), manifest);
 }

@@ -6,15 +6,30 @@ const HOUR = 3_600_000;
 const START_MS = Date.UTC(2026, 10, 20, 6);
 
 const full = (revision: number, compactRevision: number, createdAtMs: number): object => ({
-  ...{ key: `prod/${revision}`, timeline: 1, revision, createdAtMs, bytes: 10, modifiedAtMs: createdAtMs },
+  key: `prod/${revision}`,
+  timeline: 1,
+  revision,
+  createdAtMs,
+  bytes: 10,
+  modifiedAtMs: createdAtMs,
   manifest: { compactRevision, plainBytes: 10 },
 });
 const delta = (first: number, last: number, lastObservedMs: number): object => ({
-  ...{ key: `prod/${first}-${last}`, timeline: 1, first, last, lastObservedMs, bytes: 10, modifiedAtMs: 0 },
+  key: `prod/${first}-${last}`,
+  timeline: 1,
+  first,
+  last,
+  lastObservedMs,
+  bytes: 10,
+  modifiedAtMs: 0,
 });
 const inventoryOf = (fulls: object[], deltas: object[]): Inventory =>
   ({
-    ...{ cluster: 'prod', timelines: [{ timeline: 1, fulls, deltas }], foreign: [], incomplete: [], damaged: [] },
+    cluster: 'prod',
+    timelines: [{ timeline: 1, fulls, deltas }],
+    foreign: [],
+    incomplete: [],
+    damaged: [],
   }) as unknown as Inventory;
 
 /** Refuses every read, so that times come from the names of the deltas. */

@@ -21,9 +21,21 @@ async function putFull(createdAtMs: number, more: Pick<FullManifest, 'compactRev
   await store.put(key, Buffer.from('a database'));
   const at = new Date(createdAtMs).toISOString();
   const manifest = encodeManifest({
-    ...{ version: 1, kind: 'full', ...facts, lastRevisionDigest: SHA256, lastRevisionRows: 1 },
-    ...{ clusterId: '1', memberId: '1', etcdVersion: '3.5.16', createdAt: at, finishedAt: at },
-    ...{ plainBytes: 10, plainSha256: SHA256, storedBytes: 10, storedSha256: SHA256, ...more },
+    version: 1,
+    kind: 'full',
+    ...facts,
+    lastRevisionDigest: SHA256,
+    lastRevisionRows: 1,
+    clusterId: '1',
+    memberId: '1',
+    etcdVersion: '3.5.16',
+    createdAt: at,
+    finishedAt: at,
+    plainBytes: 10,
+    plainSha256: SHA256,
+    storedBytes: 10,
+    storedSha256: SHA256,
+    ...more,
   });
   await store.put(manifestKey(key), manifest);
   return key;

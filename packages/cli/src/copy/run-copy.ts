@@ -58,7 +58,13 @@ export async function runCopy(options: CopyOptions): Promise<void> {
   const startedMs = performance.now();
   try {
     const report = await copyRepository({
-      ...{ source, target, cluster: clusterName, scope: scopeOf(options), parallel, dryRun, pins },
+      source,
+      target,
+      cluster: clusterName,
+      scope: scopeOf(options),
+      parallel,
+      dryRun,
+      pins,
       policy: await policyOf(source, options),
       signal: cancel.signal,
       bytesPerSecondMax: bandwidth,

@@ -61,8 +61,12 @@ test('retention flags; the policy KeepRules needs at least one rule', async () =
     ...['--keep-daily', '7', '--keep-within=36h', '--point-in-time-window', '2d', '--garbage-collection-grace', '0'],
   );
   expect(retention).toEqual({
-    ...{ maxBackups: 240, keepDaily: 7, keepWithinMs: 129_600_000, pointInTimeWindowMs: 172_800_000 },
-    ...{ gcPeriodMs: 60_000, graceMs: 0 },
+    maxBackups: 240,
+    keepDaily: 7,
+    keepWithinMs: 129_600_000,
+    pointInTimeWindowMs: 172_800_000,
+    gcPeriodMs: 60_000,
+    graceMs: 0,
   });
   // The flag's name in etcd-backup-restore.
   expect((await clusterOf('--delta-snapshot-retention-period', '24h')).retention).toMatchObject({

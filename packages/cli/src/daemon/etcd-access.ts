@@ -18,7 +18,9 @@ export async function accessFromFlags(
   const password = opened.use(await passwordFileOf(options));
   const spec = clusterSpecSchema.parse({
     // The schema requires a name and a store; neither is used.
-    ...{ version: 1, name: 'given', store: { provider: 'Local', bucket: '/' } },
+    version: 1,
+    name: 'given',
+    store: { provider: 'Local', bucket: '/' },
     ...etcdSpecOf({ ...options, ...password.options }),
     ...(timeouts === undefined ? {} : { timeouts }),
   });

@@ -24,7 +24,8 @@ export async function runService(name: ServiceName): Promise<never> {
     case 'restorer': {
       const { createRestorerService, restorerSettings } = await import('@etcd-ops/restorer');
       return await runMain({
-        ...{ name, settings: restorerSettings },
+        name,
+        settings: restorerSettings,
         create: (context, settings) => createRestorerService(context, settings, openLiving),
       });
     }

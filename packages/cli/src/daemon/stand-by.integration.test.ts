@@ -28,7 +28,11 @@ test('of two daemons one backs the cluster up, and the other takes over when it 
     const stateDir = scratch.file(`state-${port}`);
     ends.push(
       runWhenElected({
-        ...{ cluster, stateDir, http, logger, lookPeriodMs: LOOK_PERIOD_MS },
+        cluster,
+        stateDir,
+        http,
+        logger,
+        lookPeriodMs: LOOK_PERIOD_MS,
         start: () => startDaemon({ stateDir, clusters: [cluster], restoreRoots: [], logger, http }),
         run: async (daemon) => {
           atWork.set(port, daemon);

@@ -111,7 +111,9 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
 
   const stopping = new AbortController();
   const ended = runServices(services, {
-    ...{ logger, signal: stopping.signal, drainTimeoutMs: DRAIN_TIMEOUT_MS },
+    logger,
+    signal: stopping.signal,
+    drainTimeoutMs: DRAIN_TIMEOUT_MS,
     // A single backup ends soon.
     savesMemory: (options.services ?? 'all') === 'all',
   });

@@ -64,7 +64,10 @@ async function carryOut(decision: Decision, state: DataDirState, context: Ensure
   switch (decision.action) {
     case 'leave':
       return {
-        ...{ action: 'left', dataDir, state, movedTo: [] },
+        action: 'left',
+        dataDir,
+        state,
+        movedTo: [],
         warnings: [...decision.warnings, ...besideRestoredWarnings(state, context.options)],
       };
     case 'refuse':

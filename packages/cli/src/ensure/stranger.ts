@@ -51,7 +51,9 @@ export function refuseStranger(
 ): void {
   const configured = computeMembership(initialCluster, token).clusterId.toString(16);
   const reason = strangersBackup(writers, plan.timeline, {
-    ...{ host: hostname(), configured, machine: machineId() },
+    host: hostname(),
+    configured,
+    machine: machineId(),
     nowMs: Date.now(),
   });
   if (reason === undefined) return;

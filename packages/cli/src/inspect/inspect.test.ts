@@ -49,7 +49,11 @@ test('damage appears in the JSON document and in the table', () => {
     ['damage', 'page 3'],
   ]);
   expect(inspectionDocument('p', { kind: 'wal', facts: { entries: 1 }, warnings: [], damages })).toEqual({
-    ...{ path: 'p', kind: 'wal', sound: false, entries: 1, warnings: [] },
+    path: 'p',
+    kind: 'wal',
+    sound: false,
+    entries: 1,
+    warnings: [],
     damages: [{ code: 'BOLT_DAMAGED', message: 'page 3' }],
   });
 });
@@ -85,7 +89,8 @@ test('recognises the documents next to the snapshots of a repository', async () 
   });
   writeFileSync(dir.file('renamed'), leases);
   expect(await inspectFile(dir.file('renamed'), context)).toMatchObject({
-    ...{ kind: 'lease object', damages: [] },
+    kind: 'lease object',
+    damages: [],
     facts: { revision: 5, clusterId: 'ab', leases: 1, gone: 0 },
   });
   // Without its checksum. The damage concerns the pin, and is no reason to look for another full.

@@ -31,7 +31,12 @@ export async function adoptRepository(
     await mkdir(scratchDir);
     const store = new LocalStore(join(scratch.path, 'repository'));
     const adopted = await adoptForRestore({
-      ...{ source, repository, scope, store, scratchDir, signal },
+      source,
+      repository,
+      scope,
+      store,
+      scratchDir,
+      signal,
       cluster: repository.inventory.cluster,
       clusterId: 0n,
       packing: { codec: 'none' },

@@ -64,7 +64,11 @@ async function objectFacts(store: ObjectStore, object: ForeignObject, tempDir: s
   await mkdir(scratchDir);
   const native = new LocalStore(join(scratch.path, 'repository'));
   const target = {
-    ...{ store: native, cluster: 'foreign', clusterId: 0n, packing: { codec: 'none' as const }, scratchDir },
+    store: native,
+    cluster: 'foreign',
+    clusterId: 0n,
+    packing: { codec: 'none' as const },
+    scratchDir,
   };
   if (object.kind === 'full') {
     const full = await adoptFull(store, { ...object, createdAtMs: object.createdSeconds * 1000 }, target);
@@ -76,8 +80,13 @@ async function objectFacts(store: ObjectStore, object: ForeignObject, tempDir: s
       taskId: _t,
       ...facts
     } = fullFacts({
-      ...{ key: full.key, timeline: object.timeline, revision: full.manifest.revision, manifest: full.manifest },
-      ...{ createdAtMs: object.createdSeconds * 1000, bytes: object.bytes, modifiedAtMs: object.modifiedAtMs },
+      key: full.key,
+      timeline: object.timeline,
+      revision: full.manifest.revision,
+      manifest: full.manifest,
+      createdAtMs: object.createdSeconds * 1000,
+      bytes: object.bytes,
+      modifiedAtMs: object.modifiedAtMs,
     });
     return { ...facts, key: object.key, storedBytes: object.bytes, codec: object.codec };
   }

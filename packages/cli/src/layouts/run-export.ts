@@ -66,8 +66,15 @@ export async function runExport(options: ExportOptions): Promise<void> {
   const end = work.at(-1)!.to;
   try {
     const report = await exportChain(work, {
-      ...{ source, timeline, target, folder, layout, identities, signal },
-      ...{ codec: options.codec, deltaBytesMax: options.deltaBytes },
+      source,
+      timeline,
+      target,
+      folder,
+      layout,
+      identities,
+      signal,
+      codec: options.codec,
+      deltaBytesMax: options.deltaBytes,
       onRevision: (revision) => line.update('export', revision, end),
     });
     line.clear();

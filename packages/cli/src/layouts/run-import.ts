@@ -112,7 +112,10 @@ function clusterIdOf({ clusterId = '0' }: ImportOptions): bigint {
 
 function emitPlan(plan: readonly ImportStep[], { output }: ImportOptions): void {
   const steps = plan.map(({ item, action }) => ({
-    ...{ key: item.key, kind: item.kind, timeline: item.timeline, action },
+    key: item.key,
+    kind: item.kind,
+    timeline: item.timeline,
+    action,
     ...(item.last === 0 ? {} : { revision: item.last }),
   }));
   if (output === 'json') return emitJson({ dryRun: true, steps });

@@ -13,7 +13,9 @@ async function read(word: string, answers: ClusterFacts[], timeoutMs = 60_000) {
   let reads = 0;
   const facts = await awaitName(word, {
     read: () => Promise.resolve(answers[Math.min(reads++, answers.length - 1)]!),
-    ...{ timeoutMs, signal: new AbortController().signal, onWaiting: ({ en }) => waits.push(en) },
+    timeoutMs,
+    signal: new AbortController().signal,
+    onWaiting: ({ en }) => waits.push(en),
   });
   return { facts, reads, waits };
 }

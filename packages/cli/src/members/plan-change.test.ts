@@ -70,7 +70,9 @@ describe('add', () => {
     const spec = newMember('m2', ['https://10.0.0.2:2380']);
     const start = planJoin(sampleCluster([{}]), spec, { startDataDir: '/data/{name}' });
     expect(start).toMatchObject({
-      ...{ state: 'existing', dataDir: '/data/m2', advertiseClientUrls: ['https://10.0.0.2:2379'] },
+      state: 'existing',
+      dataDir: '/data/m2',
+      advertiseClientUrls: ['https://10.0.0.2:2379'],
       initialCluster: 'm1=http://10.0.0.1:2380,m2=https://10.0.0.2:2380',
     });
     expect(() => newMember('m2', ['10.0.0.2'])).toThrow('cannot be added');

@@ -11,7 +11,9 @@ export function backupsOf(
   signal: AbortSignal,
 ): ConstructorParameters<typeof RepositorySource>[0] {
   return {
-    ...{ store, identities, cache: momentCacheOf(options) },
+    store,
+    identities,
+    cache: momentCacheOf(options),
     // A converted copy of another tool's backups has a single state.
     readInventory: async () => (isTranslated ? inventory : await readInventory(store, options.clusterName, { signal })),
   };

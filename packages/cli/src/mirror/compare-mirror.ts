@@ -109,7 +109,9 @@ async function stateOfBackups(
     onProgress: (phase, done, total) => line.update(phase, done, total),
   });
   const point = await retry(() => backups.find({ kind: 'revision', revision, timeline: source.timeline }, { signal }), {
-    ...{ signal, deadlineMs: options.wait, delayMsMax: STORED_POLL_MS },
+    signal,
+    deadlineMs: options.wait,
+    delayMsMax: STORED_POLL_MS,
     shouldRetry: (error) => isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE'),
   });
   return await backups.open(point, signal);

@@ -128,7 +128,10 @@ async function show(context: MirrorContext, changes: ClientChanges | undefined):
   await target.load();
   emitMirror(
     {
-      ...{ name, checkpoint: target.checkpoint, orders: target.orders, nowMs: systemClock.now() },
+      name,
+      checkpoint: target.checkpoint,
+      orders: target.orders,
+      nowMs: systemClock.now(),
       head: await headOf(context).catch(() => undefined),
       leases: (await readLeaseRecords(keys, name)).length,
       compared: await readCompared(keys, name),

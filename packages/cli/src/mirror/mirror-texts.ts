@@ -17,18 +17,31 @@ const EN = {
 };
 
 const WORDS_ZH: Readonly<Record<string, string>> = {
-  ...{ mirror: '镜像', state: '状态', source: '源', keys: 'key', behind: '落后', leases: '租约', skips: '跳过' },
-  ...{ 'ends at': '将结束于', 'written by another client': '其他客户端写入', compared: '上次比较', do: '处理' },
-  ...{
-    new: '尚未开始',
-    copying: '复制中',
-    following: '跟随中',
-    paused: '已暂停',
-    stopped: '已停止',
-    promoted: '已提升',
-  },
-  ...{ missing: '缺少', extra: '多出', value: '值不同', lease: '租约不同', 'at the target': '在目标中' },
-  ...{ all: '全部', 'the newest revision': '最新的 revision', '-o json lists all': '-o json 列出全部' },
+  mirror: '镜像',
+  state: '状态',
+  source: '源',
+  keys: 'key',
+  behind: '落后',
+  leases: '租约',
+  skips: '跳过',
+  'ends at': '将结束于',
+  'written by another client': '其他客户端写入',
+  compared: '上次比较',
+  do: '处理',
+  new: '尚未开始',
+  copying: '复制中',
+  following: '跟随中',
+  paused: '已暂停',
+  stopped: '已停止',
+  promoted: '已提升',
+  missing: '缺少',
+  extra: '多出',
+  value: '值不同',
+  lease: '租约不同',
+  'at the target': '在目标中',
+  all: '全部',
+  'the newest revision': '最新的 revision',
+  '-o json lists all': '-o json 列出全部',
 };
 
 const differing = (count: number): string => (count === 0 ? '全部一致' : `${formatCount(count)} 个不一致`);

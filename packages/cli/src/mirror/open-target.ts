@@ -28,8 +28,13 @@ export async function openTarget(options: TargetEtcdOptions, signal: AbortSignal
     ]);
   }
   const named = {
-    ...{ endpoints: toEndpoints, cacert: toCacert, cert: toCert, key: toKey },
-    ...{ etcdUsername: toEtcdUsername, etcdPasswordFile: toEtcdPasswordFile, etcdPassword: toEtcdPassword },
+    endpoints: toEndpoints,
+    cacert: toCacert,
+    cert: toCert,
+    key: toKey,
+    etcdUsername: toEtcdUsername,
+    etcdPasswordFile: toEtcdPasswordFile,
+    etcdPassword: toEtcdPassword,
   };
   const given = Object.fromEntries(Object.entries(named).filter(([, value]) => value !== undefined));
   return { ...(await openSource(given, signal)), endpoints: toEndpoints };

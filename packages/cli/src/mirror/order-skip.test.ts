@@ -4,8 +4,13 @@ import { expect, test } from 'vitest';
 import { orderSkip } from './order-skip.ts';
 
 const CHECKPOINT: Checkpoint = {
-  ...{ version: 1, source: { cluster: 'prod', clusterId: 'c', timeline: 1 }, prefix: '', toPrefix: '' },
-  ...{ leases: 'keep', revision: 5, writer: 'w' },
+  version: 1,
+  source: { cluster: 'prod', clusterId: 'c', timeline: 1 },
+  prefix: '',
+  toPrefix: '',
+  leases: 'keep',
+  revision: 5,
+  writer: 'w',
 };
 const CHECKPOINT_KEY = '/etcd-ops/mirror/prod/checkpoint';
 

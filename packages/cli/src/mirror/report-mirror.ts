@@ -67,7 +67,10 @@ export class MirrorReporter {
     const compared = await readCompared(keys, name);
     const behindRevisions = revisions ?? (await this.#revisionsBehind(bus, position));
     const report: MirrorReport = {
-      ...{ version: 1, name, state, at: new Date().toISOString() },
+      version: 1,
+      name,
+      state,
+      at: new Date().toISOString(),
       target: endpoints.join(',').slice(0, TARGET_LENGTH_MAX),
       ...(position === undefined ? {} : { timeline: position.source.timeline, revision: position.revision }),
       ...(behindRevisions === undefined ? {} : { behindRevisions }),

@@ -37,7 +37,9 @@ export async function runMirror(options: MirrorCommandOptions, { isSilent = fals
   const line = new ProgressLine(process.stderr, progress);
   const isQuiet = isOnce && process.stderr.isTTY;
   const logger = createLogger({
-    ...{ level: options.logLevel ?? (isQuiet ? 'warn' : 'info'), name: 'mirror', pretty: process.stderr.isTTY },
+    level: options.logLevel ?? (isQuiet ? 'warn' : 'info'),
+    name: 'mirror',
+    pretty: process.stderr.isTTY,
     stream: isQuiet ? line.aside() : process.stderr,
   });
   const metrics = createMetrics('mirror');
@@ -55,15 +57,24 @@ export async function runMirror(options: MirrorCommandOptions, { isSilent = fals
   const onProgress = (phase: string, done: number, total: number): void => line.update(phase, done, total);
   const mirror = opened.use(
     new Mirror({
-      ...{ name: mirrorName, cluster: clusterName, mapping, keys: target.keys, living },
+      name: mirrorName,
+      cluster: clusterName,
+      mapping,
+      keys: target.keys,
+      living,
       repository: backups && new RepositorySource({ ...backups, onProgress }),
       events: events && (async () => await events.bus()),
       leases: options.leases ?? (isOnce ? 'none' : 'keep'),
       leaseUnknownTtlSeconds: Math.ceil(options.leaseUnknownTtl / 1_000),
-      ...{ foreignWrites: options.foreignWrites, replace: options.replace, delayMs: delay },
+      foreignWrites: options.foreignWrites,
+      replace: options.replace,
+      delayMs: delay,
       isOtherCluster: options.otherCluster,
       pollMs: Math.min(POLL_MS_MAX, Math.max(POLL_MS_MIN, delay / POLLS_PER_DELAY)),
-      ...{ clock: systemClock, logger, metrics: mirrorMetrics, signal },
+      clock: systemClock,
+      logger,
+      metrics: mirrorMetrics,
+      signal,
     }),
   );
   if (isOnce) {
@@ -82,8 +93,15 @@ export async function runMirror(options: MirrorCommandOptions, { isSilent = fals
   const { port: httpPort } = opened.use(await startHealthServer(health));
   logger.info({ name: mirrorName, endpoints: target.endpoints, httpPort }, 'Mirroring');
   const helpers = {
-    ...{ name: mirrorName, cluster: clusterName, endpoints: target.endpoints, delayMs: delay, mapping },
-    ...{ keys: target.keys, logger, metrics: mirrorMetrics, periodMs: options.comparePeriod },
+    name: mirrorName,
+    cluster: clusterName,
+    endpoints: target.endpoints,
+    delayMs: delay,
+    mapping,
+    keys: target.keys,
+    logger,
+    metrics: mirrorMetrics,
+    periodMs: options.comparePeriod,
     source:
       backups === undefined
         ? new ComparedCluster(cluster!, { prefix: mapping.prefix, share: BACKGROUND_SHARE, clock: systemClock })

@@ -52,7 +52,11 @@ export function emitMirror(mirror: ShownMirror, output: Output): void {
   const promoteAt = orders.promotedMs === undefined ? orders.promoteAt : undefined;
   if (output === 'json') {
     return emitJson({
-      ...{ name, state, ...(checkpoint === undefined ? {} : positionOf(checkpoint)), leases, skips },
+      name,
+      state,
+      ...(checkpoint === undefined ? {} : positionOf(checkpoint)),
+      leases,
+      skips,
       ...(head === undefined ? {} : { headRevision: head.revision }),
       ...(behind === undefined ? {} : { behindRevisions: behind }),
       ...(lagSeconds === undefined ? {} : { lagSeconds }),
@@ -132,7 +136,12 @@ function lagOf(checkpoint: Checkpoint | undefined, behind: number | undefined, n
 
 function positionOf({ source, prefix, toPrefix, revision, observedMs, part }: Checkpoint): object {
   return {
-    ...{ cluster: source.cluster, clusterId: source.clusterId, timeline: source.timeline, prefix, toPrefix, revision },
+    cluster: source.cluster,
+    clusterId: source.clusterId,
+    timeline: source.timeline,
+    prefix,
+    toPrefix,
+    revision,
     ...(observedMs === undefined ? {} : { observedAt: new Date(observedMs).toISOString() }),
     ...(part === undefined ? {} : { part }),
   };

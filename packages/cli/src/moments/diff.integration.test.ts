@@ -38,7 +38,11 @@ test('compares a snapshot file with the live cluster, reads it, and rewrites it 
     const source = ['--from-file', file, '--cache-dir', files.file('cache')];
     const compared = await json('diff', ['latest', 'live', '--values', '--endpoints', etcd.endpoint, ...source]);
     expect(compared).toMatchObject({
-      ...{ from: { revision: 10 }, to: { revision: 14 }, created: 1, changed: 1, deleted: 1 },
+      from: { revision: 10 },
+      to: { revision: 14 },
+      created: 1,
+      changed: 1,
+      deleted: 1,
       changes: [
         { key: '/app/changed', change: 'changed', before: 'b2xk', after: 'bmV3' },
         { key: '/app/created', change: 'created', after: 'bmV3' },

@@ -36,7 +36,9 @@ export async function openRemoteKeys(
     ...(fromKey ? { fromKey } : {}),
   };
   const request = {
-    ...{ ...reader.cluster, ...keys, ...momentFields(options) },
+    ...reader.cluster,
+    ...keys,
+    ...momentFields(options),
     ...(isBare ? { keysOnly: true } : {}),
     ...(countOnly ? { countOnly } : {}),
     ...(limit > 0 && sortBy === 'KEY' && !countOnly ? { limit } : {}),

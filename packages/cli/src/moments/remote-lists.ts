@@ -72,7 +72,10 @@ export async function readRemoteHistory(
       const value = valueOf(one.value) ?? Buffer.alloc(0);
       const reached = time ?? before;
       yield {
-        ...{ revision, key, storedBytes: bytes, isTimeClose: time !== undefined },
+        revision,
+        key,
+        storedBytes: bytes,
+        isTimeClose: time !== undefined,
         reachedMs: reached === undefined ? undefined : Date.parse(reached),
         put:
           one.change === 'delete'

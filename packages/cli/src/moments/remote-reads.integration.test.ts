@@ -77,8 +77,12 @@ test('restorers print what the command reads itself, for users with the right to
   const logger = createLogger({ level: 'silent', name: 'test' });
   const context = stack.use(
     await createServiceContext({
-      ...{ bus: await connectAs('restorer'), ops: await connectAs('restorer-ops'), logger },
-      ...{ metrics: createMetrics('test'), stateDir: dir.file('state'), spoolDir: dir.file('spool') },
+      bus: await connectAs('restorer'),
+      ops: await connectAs('restorer-ops'),
+      logger,
+      metrics: createMetrics('test'),
+      stateDir: dir.file('state'),
+      spoolDir: dir.file('spool'),
     }),
   );
   const writers = dir.file('writers');

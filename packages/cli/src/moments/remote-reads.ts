@@ -92,7 +92,9 @@ export function given(fields: Record<string, unknown>): Record<string, unknown> 
 export function factsOf({ reached, ...moment }: MomentDescription): MomentFacts {
   for (const warning of ownWarnings(moment.warnings)) process.stderr.write(`etcd-ops: ${warning}\n`);
   return {
-    ...{ ...moment, source: `${moment.cluster}, timeline ${moment.timeline}`, leasesUnknown: [] },
+    ...moment,
+    source: `${moment.cluster}, timeline ${moment.timeline}`,
+    leasesUnknown: [],
     ...(reached === undefined ? {} : { observedMs: Date.parse(reached) }),
   };
 }

@@ -57,7 +57,10 @@ async function diffRemotely(
   const { timeline, values } = options;
   await using reader = await connectReader(options);
   const request = {
-    ...{ ...reader.cluster, from: remoteWord(before), to: remoteWord(after), ...keysFields(options) },
+    ...reader.cluster,
+    from: remoteWord(before),
+    to: remoteWord(after),
+    ...keysFields(options),
     ...given({ timeline, allowOlder: options.allowOlder ? true : undefined, values: values ? true : undefined }),
   };
   const { readRemoteChanges } = await import('./remote-lists.ts');
@@ -104,7 +107,12 @@ async function compareInRepository(before: MomentWord, after: MomentWord, contex
   const line = new ProgressLine(process.stderr, options.progress);
   try {
     return await compareStates({
-      ...{ store, inventory, identities, signal, selection, values: options.values },
+      store,
+      inventory,
+      identities,
+      signal,
+      selection,
+      values: options.values,
       before: await planOf(before),
       after: await planOf(after),
       open: async (plan) =>

@@ -67,7 +67,9 @@ export async function runHistory(options: HistoryOptions, argument: string | und
       ? undefined
       : (await resolveTime(store, inventory, timeMs, { timeline: timeline.timeline, identities, signal })).revision;
   const entries = keyHistory(store, timeline, {
-    ...{ ...selection, identities, signal },
+    ...selection,
+    identities,
+    signal,
     after: await at(options.since),
     to: options.revision ?? (await at(options.time)),
     onBytes: (done, total) => onProgress('history', done, total),

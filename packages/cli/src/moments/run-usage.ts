@@ -69,7 +69,10 @@ function documentOf({ report, facts, since }: Usage): object {
   const { databaseBytes = 0, revision, timeline } = facts;
   const withoutBefore = since === undefined;
   return {
-    ...{ revision, timeline, databaseBytes, since },
+    revision,
+    timeline,
+    databaseBytes,
+    since,
     total: countsOf(report.total, withoutBefore),
     prefixes: report.prefixes.map((group) => ({ prefix: keyText(group.prefix), ...countsOf(group, withoutBefore) })),
     busiest: report.busiest.map(({ key, revisions, bytes }) => ({ key: keyText(key), revisions, bytes })),

@@ -74,7 +74,10 @@ test('encrypted repositories, those of other tools and data directories give the
     ]);
   }
   expect(await json('usage', '--revision', '4@1', '--since', '2@1', ...sources.encrypted, ...cache)).toMatchObject({
-    ...{ revision: 4, timeline: 1, since: 2, total: { keys: 2, keysBefore: 1 } },
+    revision: 4,
+    timeline: 1,
+    since: 2,
+    total: { keys: 2, keysBefore: 1 },
   });
   const { changes } = await json('diff', '3', 'latest', ...sources.gardener, ...cache);
   expect(changes).toMatchObject([{ change: 'changed' }, { change: 'deleted' }]);

@@ -56,8 +56,12 @@ describe('on the command line', () => {
   test('a URL sets provider and folder, separately for each store', async () => {
     const line = ['--bucket', 's3://here/a', '--to-bucket', 'oss://there/b'];
     expect(await optionsOf(copyCommand, line)).toMatchObject({
-      ...{ storageProvider: 'S3', bucket: 'here', storeFolder: 'a' },
-      ...{ toStorageProvider: 'OSS', toBucket: 'there', toStoreFolder: 'b' },
+      storageProvider: 'S3',
+      bucket: 'here',
+      storeFolder: 'a',
+      toStorageProvider: 'OSS',
+      toBucket: 'there',
+      toStoreFolder: 'b',
     });
   });
 

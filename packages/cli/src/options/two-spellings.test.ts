@@ -39,7 +39,8 @@ describe('the deletion of all keys with a prefix', () => {
   test('is not selected when the switch is off or has its own meaning', async () => {
     expect(await optionsOf(restoreCommand, '--before-delete a --prefix=false')).toMatchObject({ beforeDelete: 'a' });
     expect(await optionsOf(restoreCommand, '--before-delete-prefix a --prefix prod')).toMatchObject({
-      ...{ beforeDeletePrefix: 'a', clusterName: 'prod' },
+      beforeDeletePrefix: 'a',
+      clusterName: 'prod',
     });
   });
 

@@ -8,8 +8,13 @@ test('members whose data was deleted here are named, with what to do', async () 
   await using scratch = tempDir();
   const record: QuorumRecord = {
     version: 1,
-    ...{ token: 'recovered-1', initialCluster: 'm1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380' },
-    ...{ timeline: 1, revision: 7, startRevision: 7, isOnHosts: false, dataDir: scratch.file('{name}') },
+    token: 'recovered-1',
+    initialCluster: 'm1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380',
+    timeline: 1,
+    revision: 7,
+    startRevision: 7,
+    isOnHosts: false,
+    dataDir: scratch.file('{name}'),
   };
   mkdirSync(scratch.file('m1'));
   expect(membersWithoutData(record)).toEqual(['m2']);

@@ -21,21 +21,25 @@ export async function restoreHere(
   const restore: Omit<RestoreOptions, 'initialClusterToken'> = {
     ...others,
     ...(clientUrls === undefined ? {} : { clientUrls: clientUrls.join(',') }),
-    ...{
-      initialCluster: initialClusterOf(members),
-      startDataDir,
-      name: 'default',
-      allMembers: true,
-      safeBump: true,
-      clearAlarms: true,
-    },
-    ...{ layout: 'auto', leases: 'renew', verify: 'crc' },
-    ...{ markCompacted: false, allowOlder: false, skipHashCheck: false, maxFetchers: 6 },
+    initialCluster: initialClusterOf(members),
+    startDataDir,
+    name: 'default',
+    allMembers: true,
+    safeBump: true,
+    clearAlarms: true,
+    layout: 'auto',
+    leases: 'renew',
+    verify: 'crc',
+    markCompacted: false,
+    allowOlder: false,
+    skipHashCheck: false,
+    maxFetchers: 6,
   };
   await using source = await planSource({ ...restore, plan: options.plan }, signal);
   const { timeline, revision: newest } = source.plan;
   const record = await begin({
-    ...{ timeline, revision: newest },
+    timeline,
+    revision: newest,
     isOnHosts: false,
     // A directory of its own for each recovery.
     dataDirFor: (token) => resolve(options.dataDir ?? `${token}/{name}`),

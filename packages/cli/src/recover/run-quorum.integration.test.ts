@@ -11,8 +11,13 @@ test('once the new cluster runs, the same command compares its members and ends 
   await using etcd = await EtcdStandIn.start({ clusters: 1 });
   const record: QuorumRecord = {
     version: 1,
-    ...{ token: 'recovered-1', initialCluster: 'm1=http://127.0.0.1:2380', dataDir: scratch.file('{name}') },
-    ...{ timeline: 1, revision: 7, startRevision: 7, isOnHosts: false },
+    token: 'recovered-1',
+    initialCluster: 'm1=http://127.0.0.1:2380',
+    dataDir: scratch.file('{name}'),
+    timeline: 1,
+    revision: 7,
+    startRevision: 7,
+    isOnHosts: false,
   };
   Object.assign(etcd.clusters[0]!, { id: clusterIdOf(record) });
   const stateDir = scratch.file('state');

@@ -66,7 +66,9 @@ export async function runRecoverQuorum(given: RecoverQuorumOptions): Promise<voi
     if (!options.plan) await writeRecord(stateDir, record);
   };
   const recovery: QuorumRecovery = {
-    ...{ members, startDataDir: options.startDataDir ?? DATA_DIR, save },
+    members,
+    startDataDir: options.startDataDir ?? DATA_DIR,
+    save,
     begin: async (wanted) => {
       const before = options.plan ? undefined : await readRecord(stateDir);
       const record = continued(before, { ...wanted, initialCluster: initialClusterOf(members) }, options);

@@ -116,7 +116,12 @@ async function defragment(etcd: EtcdCluster, defragTimeoutMs: number, context: C
   try {
     return await defragCluster(etcd, {
       limits: { reclaimBytesMin: RECLAIM_BYTES_MIN, reclaimRatioMin: 0, lagEntriesMax: 1_000 },
-      ...{ defragTimeoutMs, recoveryTimeoutMs: 60_000, requestTimeoutMs: 10_000, clock: systemClock, logger, signal },
+      defragTimeoutMs,
+      recoveryTimeoutMs: 60_000,
+      requestTimeoutMs: 10_000,
+      clock: systemClock,
+      logger,
+      signal,
       onProgress: (phase) => say({ en: phase, zh: phase }),
     });
   } catch (error) {

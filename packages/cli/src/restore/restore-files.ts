@@ -70,7 +70,9 @@ function emitFiles({ key, host }: HostFilesEntry, files: readonly HostFile[], ou
     path: `/${path.toString()}`,
     type,
     mode: mode.toString(8).padStart(4, '0'),
-    ...{ uid, gid, modified: new Date(mtime * 1_000).toISOString() },
+    uid,
+    gid,
+    modified: new Date(mtime * 1_000).toISOString(),
     ...(content === undefined ? {} : { bytes: content.length }),
     ...(target === undefined ? {} : { target: target.toString() }),
   }));

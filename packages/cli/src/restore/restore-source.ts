@@ -102,7 +102,9 @@ async function fromForeign(
     const plan = planRestore(named, targetOf(options, undefined), { allowOlder });
     const warning = 'Based on object names only: no object was read yet.';
     return {
-      ...{ plan: { ...plan, warnings: [...plan.warnings, warning] }, beforeDelete: undefined, safeBump: undefined },
+      plan: { ...plan, warnings: [...plan.warnings, warning] },
+      beforeDelete: undefined,
+      safeBump: undefined,
       run: () => Promise.reject(new Error('a plan is only shown')),
       [Symbol.asyncDispose]: nothing,
     };
@@ -124,7 +126,9 @@ async function fromForeign(
     // The names of all backups show how far the cluster went, not only the converted ones.
     const safeBump = options.safeBump ? planSafeBump(named, { revision, nowMs: Date.now() }) : undefined;
     return {
-      ...{ plan, beforeDelete, safeBump },
+      plan,
+      beforeDelete,
+      safeBump,
       run: async (rest) => {
         const bump = safeBump === undefined ? {} : { bumpRevision: safeBump.by };
         const report = await restore({ ...rest, ...bump, store, plan });

@@ -31,7 +31,9 @@ async function world() {
   await write('old', {});
   const options = (clusterName: string, destination?: string): ChosenStoreOptions =>
     ({
-      ...{ storageProvider: 'Local', bucket, clusterName },
+      storageProvider: 'Local',
+      bucket,
+      clusterName,
       ...(destination === undefined ? {} : { destination }),
     }) as ChosenStoreOptions;
   return { store, options, far, bucket, near: scratch.file('near'), [Symbol.asyncDispose]: () => scratch.remove() };

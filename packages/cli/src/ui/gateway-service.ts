@@ -31,7 +31,9 @@ export async function runGateway(): Promise<never> {
   // By default V8 lets the heap double between two collections, which lists of a thousand clusters do within seconds: 20 MB more.
   setFlagsFromString('--heap-growing-percent=25');
   return await runMain({
-    ...{ name: 'gateway', settings: gatewaySettings, create: createGatewayService },
+    name: 'gateway',
+    settings: gatewaySettings,
+    create: createGatewayService,
     // Its user sees clusters only through restorers.
     readsClusters: false,
   });
@@ -57,8 +59,12 @@ function createGatewayService(
       const { failure } = await addWriter(fleet, connectWriter(settings, connectAs), { signal });
       const create = async (): Promise<Gateway> =>
         await createGateway({
-          ...{ signIn, audit: auditLog({ hasUsers: true, bus }), version: etcdOpsVersion(), pages: consolePages() },
-          ...{ reads: new RemoteReads({ bus, lines, place, flags }), fleet },
+          signIn,
+          audit: auditLog({ hasUsers: true, bus }),
+          version: etcdOpsVersion(),
+          pages: consolePages(),
+          reads: new RemoteReads({ bus, lines, place, flags }),
+          fleet,
           describeFailure: (language, error) => describeFailureIn(language, error) ?? describeFailure(error),
           describeWarning: warningIn,
           onFault: (error) => logger.warn({ error }, 'A request of the console failed'),

@@ -65,7 +65,8 @@ async function openUsers(options: UiUserOptions, opened: AsyncDisposableStack): 
   const access = natsAccess(asked);
   if (access === undefined) return new FileUsers(options.usersFile);
   const bus = await connectBus({
-    ...{ ...access, name: 'etcd-ops ui-user' },
+    ...access,
+    name: 'etcd-ops ui-user',
     inboxPrefix: inboxPrefix(asked.natsUser ?? 'operator-ops'),
   });
   opened.defer(async () => await bus.close());

@@ -141,7 +141,11 @@ async function openRepositorySource(options: UiOptions, { signal, opened }: Cont
   const list = async (): Promise<typeof inventory> =>
     isTranslated ? inventory : await readInventory(store, options.clusterName);
   return new RepositorySource({
-    ...{ name: options.clusterName, store, readInventory: list, identities, isTranslated },
+    name: options.clusterName,
+    store,
+    readInventory: list,
+    identities,
+    isTranslated,
     flags: sourceFlagsOf({ ...options }),
   });
 }

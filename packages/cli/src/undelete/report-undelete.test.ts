@@ -32,10 +32,16 @@ function priorityClass(name: string, fields: JsonObject, unknownFields: string[]
   const [apiVersion, kind] = ['scheduling.k8s.io/v1', 'PriorityClass'];
   const kindPrefix = '/registry/priorityclasses/';
   return {
-    ...{ key: Buffer.from(kindPrefix + name), value: Buffer.from(name), modRevision: 5, lease: 0n },
+    key: Buffer.from(kindPrefix + name),
+    value: Buffer.from(name),
+    modRevision: 5,
+    lease: 0n,
     location: { plural: 'priorityclasses', group: 'scheduling.k8s.io', kind, name, kindPrefix, namespace: undefined },
     stored: {
-      ...{ form: 'protobuf', apiVersion, kind, unknownFields },
+      form: 'protobuf',
+      apiVersion,
+      kind,
+      unknownFields,
       object: { apiVersion, kind, metadata: { name }, ...fields },
     },
   };

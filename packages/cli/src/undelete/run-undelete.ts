@@ -43,8 +43,12 @@ export async function runUndelete(options: UndeleteCommandOptions, keys: readonl
   using living = new EtcdKeys(access.value, { signal });
   const store = livingCluster(living);
   const rules = {
-    ...{ overwrite: options.overwrite, orphans: options.orphans, leases: options.leasedKeys, accept },
-    ...{ generated, registryPrefixes: options.registryPrefix },
+    overwrite: options.overwrite,
+    orphans: options.orphans,
+    leases: options.leasedKeys,
+    accept,
+    generated,
+    registryPrefixes: options.registryPrefix,
   };
   const planNow = async (): Promise<UndeletePlan> =>
     undelete.planUndelete({ past, ...(await undelete.gatherEvidence(past, { store, ...rules })), options: rules });

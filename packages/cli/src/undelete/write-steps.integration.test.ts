@@ -22,7 +22,10 @@ interface Past {
 async function planFor(past: readonly Past[], store: LivingStore, options = OPTIONS): Promise<UndeletePlan> {
   const { gatherEvidence, planUndelete } = await loadUndelete();
   const keys = past.map(({ key, value, lease = 0n }) => ({
-    ...{ key: Buffer.from(key), value: Buffer.from(value as string), modRevision: 1, lease },
+    key: Buffer.from(key),
+    value: Buffer.from(value as string),
+    modRevision: 1,
+    lease,
   }));
   const { living, evidence } = await gatherEvidence(keys, { store, registryPrefixes: options.registryPrefixes });
   return planUndelete({ past: keys, living, evidence, options });

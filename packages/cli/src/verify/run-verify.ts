@@ -72,7 +72,13 @@ export async function runVerify(options: VerifyOptions): Promise<void> {
   const line = new ProgressLine(process.stderr, options.progress);
   try {
     const report = await verifyRepository({
-      ...{ store, inventory, depth, scope: scopeOf(options, adopted?.target), clusterHashes, identities, signal },
+      store,
+      inventory,
+      depth,
+      scope: scopeOf(options, adopted?.target),
+      clusterHashes,
+      identities,
+      signal,
       scratchDir: scratch.path,
       witnessesMax: options.witnesses,
       onProgress: (phase, done, total) => line.update(phase, done, total),

@@ -50,7 +50,10 @@ export function capturedLater(
       lost.reduce((highest, { to }) => Math.max(highest, to), 0),
     );
     return {
-      ...{ timeline, revision, laterTimeline, capturedTo },
+      timeline,
+      revision,
+      laterTimeline,
+      capturedTo,
       ...(deltas.length === 0 ? {} : { resumesAt: deltas[0]!.first }),
       unusable: lost.map(({ key, reason }) => ({ key, reason })),
     };

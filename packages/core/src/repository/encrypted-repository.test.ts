@@ -140,7 +140,10 @@ test('verifies unreadable objects as far as possible, and each finding names its
   const { name } = await putDeltaOf(store, 11, 20, 0);
   const scratchDir = mkdtempSync(join(directory, 'scratch-'));
   const { verdict, findings } = await verifyRepository({
-    ...{ store, inventory: await readInventory(store, cluster), depth: 'prove', scratchDir },
+    store,
+    inventory: await readInventory(store, cluster),
+    depth: 'prove',
+    scratchDir,
   });
   expect(verdict).toBe('partial');
   const [recipient] = (await sampleRecipients(0)).fingerprints;

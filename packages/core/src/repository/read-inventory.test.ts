@@ -247,7 +247,8 @@ test('resolves a time with the times in a delta', async () => {
     [10, 13, 13, 17, 20].map(minute),
   );
   expect(await planRestoreFrom(store, inventory, { kind: 'time', timeMs: minute(30) })).toMatchObject({
-    ...{ revision: 20, latestObservedMs: minute(20) },
+    revision: 20,
+    latestObservedMs: minute(20),
     warnings: [expect.stringContaining('later than the last capture, at 2026-11-20T06:20:00.000Z')],
   });
   // With names alone the result is less precise, and has a warning.

@@ -53,7 +53,8 @@ test('a manifest of version 1 of a derived full', async () => {
 test('a manifest of version 1 with the checksums of its runs', async () => {
   const manifest: FullManifest = {
     ...sampleManifest({ revision: 123_456, compact: 1000, codec: 'zstd' }),
-    ...{ plainBytes: 2_100_000, plainCrc32: { runBytes: 1_048_576, runs: '0123456789abcdeffedcba98' } },
+    plainBytes: 2_100_000,
+    plainCrc32: { runBytes: 1_048_576, runs: '0123456789abcdeffedcba98' },
     storedCrc32: '00c0ffee',
   };
   expect(decodeManifest(await golden('manifest-v1-crc32.json', encodeManifest(manifest)))).toEqual(manifest);

@@ -158,7 +158,10 @@ export interface LeaseTimeToLiveAnswer {
 
 export function decodeLeaseTimeToLive(bytes: Buffer): LeaseTimeToLiveAnswer {
   const answer: LeaseTimeToLiveAnswer = {
-    ...{ header: NO_HEADER, id: 0n, ttlSeconds: 0, grantedTtlSeconds: 0 },
+    header: NO_HEADER,
+    id: 0n,
+    ttlSeconds: 0,
+    grantedTtlSeconds: 0,
     keyCount: 0,
   };
   forEachField(bytes, (field, reader, tag) => {

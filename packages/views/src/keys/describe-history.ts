@@ -21,7 +21,10 @@ export async function describeHistory(
     isSecret ||= shown?.kind === 'Secret';
     const isChange = put !== undefined && put.createRevision !== revision;
     versions.push({
-      ...{ revision, timeline, isTimeClose, ...isoTime(reachedMs) },
+      revision,
+      timeline,
+      isTimeClose,
+      ...isoTime(reachedMs),
       action: put === undefined ? 'deleted' : isChange ? 'changed' : 'created',
       bytes: put === undefined ? 0 : storedBytes,
       changes: isChange && before !== undefined ? fieldChanges(before, fields).slice(0, CHANGES_SHOWN) : [],

@@ -7,7 +7,10 @@ type KeyRows = Parameters<Parameters<StoredMoment['visitRows']>[1]>[0];
 
 const SIZES = { 'a/1': 1, 'a/2': 2, b: 10, 'c/1': 3, 'c/d/1': 4 };
 const rows = Object.entries(SIZES).map(([key, bytes]): KeyRows => ({
-  ...{ key: Buffer.from(key), storedBytes: bytes, rows: 1, rowBytes: bytes },
+  key: Buffer.from(key),
+  storedBytes: bytes,
+  rows: 1,
+  rowBytes: bytes,
 }));
 const moment = {
   async *keys() {

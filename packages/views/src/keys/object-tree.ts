@@ -75,7 +75,8 @@ function namespacesOf(outline: ObjectOutline): TreeItem[] {
   const names = [...outline.keys()].toSorted();
   // Objects without a namespace come last.
   return [...names.filter((name) => name !== ''), ...names.filter((name) => name === '')].map((name) => ({
-    ...{ name, node: JSON.stringify([name]) },
+    name,
+    node: JSON.stringify([name]),
     ...sumOf([...outline.get(name)!.values()]),
     ...(name === '' ? {} : { select: { namespace: name } }),
   }));
@@ -84,7 +85,9 @@ function namespacesOf(outline: ObjectOutline): TreeItem[] {
 function kindsOf(kinds: ReadonlyMap<string, Kind>, namespace: string): TreeItem[] {
   return [...kinds]
     .map(([kindPrefix, { plural, ...counts }]) => ({
-      ...{ name: plural, node: JSON.stringify([namespace, kindPrefix]), ...counts },
+      name: plural,
+      node: JSON.stringify([namespace, kindPrefix]),
+      ...counts,
       select: { prefix: namespace === '' ? kindPrefix : `${kindPrefix}${namespace}/` },
     }))
     .toSorted((left, right) => (left.name < right.name ? -1 : 1));

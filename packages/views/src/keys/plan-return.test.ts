@@ -18,7 +18,8 @@ async function planKeys(count: number): Promise<unknown> {
     get: async () => undefined,
   } as unknown as Moment;
   return await planReturn(moment, moment, {
-    ...{ kubernetes: await loadKubernetes(), flags: [] },
+    kubernetes: await loadKubernetes(),
+    flags: [],
     request: { select: { prefix: '' }, overwrite: false },
   });
 }

@@ -101,7 +101,11 @@ async function undeletePlan(
   const past = await selectedPast(then, { select, kubernetes, memory });
   const evidence = await gatherEvidence(past, { store, registryPrefixes: REGISTRY_PREFIXES });
   const options = {
-    ...{ overwrite, orphans: false, leases: 'renew' as const, accept: [], registryPrefixes: REGISTRY_PREFIXES },
+    overwrite,
+    orphans: false,
+    leases: 'renew' as const,
+    accept: [],
+    registryPrefixes: REGISTRY_PREFIXES,
     // As in the command: keys selected by name are restored even if a controller generates them.
     generated: 'key' in select || 'keys' in select,
   };

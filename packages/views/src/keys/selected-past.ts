@@ -51,8 +51,10 @@ export async function sendPast(then: PastMoment, options: PastOptions): Promise<
     keys: past
       .toSorted((left, right) => Buffer.compare(left.key, right.key))
       .map(({ key, value, modRevision, lease }) => ({
-        ...{ key: key.toString('base64'), value: value.toString('base64') },
-        ...{ modRevision, lease: String(lease) },
+        key: key.toString('base64'),
+        value: value.toString('base64'),
+        modRevision,
+        lease: String(lease),
       })),
     ttlSeconds: Object.fromEntries([...leases].map((lease) => [String(lease), then.leaseTtlSeconds(lease)])),
   };
@@ -61,9 +63,13 @@ export async function sendPast(then: PastMoment, options: PastOptions): Promise<
 /** Returns a moment that has only the keys of `sendPast`. It gives the same plan for the same selection. */
 export function receivePast({ facts, keys, ttlSeconds }: SentPast): PastMoment {
   const pairs = keys.map(({ key, value, modRevision, lease }) => ({
-    ...{ key: Buffer.from(key, 'base64'), value: Buffer.from(value, 'base64'), modRevision, lease: BigInt(lease) },
+    key: Buffer.from(key, 'base64'),
+    value: Buffer.from(value, 'base64'),
+    modRevision,
+    lease: BigInt(lease),
     // A plan reads neither.
-    ...{ createRevision: 0, version: 0 },
+    createRevision: 0,
+    version: 0,
   }));
   const byKey = new Map(pairs.map((pair) => [pair.key.toString('latin1'), pair]));
   /** Returns the index of the first key that is not below a bound. */

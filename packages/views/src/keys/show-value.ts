@@ -21,7 +21,11 @@ export function readValue(pair: KeyValue, kubernetes: Kubernetes): ReadValue {
   return {
     fields,
     shown: {
-      ...{ modRevision, createRevision, version, bytes: value.length, isCut },
+      modRevision,
+      createRevision,
+      version,
+      bytes: value.length,
+      isCut,
       ...(lease === 0n ? {} : { lease: lease.toString(16) }),
       ...form,
       stored: form.stored ?? (text === undefined ? 'binary' : 'text'),

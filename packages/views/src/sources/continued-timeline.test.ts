@@ -12,7 +12,7 @@ function pair(value: string, modRevision: number): KeyValue {
 async function timelineOf(put: KeyValue | undefined, versions: readonly (KeyValue | number)[]): Promise<unknown> {
   const change: HistoryEntry = { revision: 60, key: KEY, put, storedBytes: 0, isTimeClose: true };
   const source = {
-    timeline: async () => ({ ...{ asOf: '', ranges: [], fulls: [], gaps: [], forks: [], pins: [] }, newest }),
+    timeline: async () => ({ asOf: '', ranges: [], fulls: [], gaps: [], forks: [], pins: [], newest }),
     changesAt: async function* () {
       yield change;
     },
@@ -45,7 +45,12 @@ test('after a restore, the same revisions are those of another timeline', async 
 test('a cluster that has compacted the last change counts as the same', async () => {
   const source = {
     timeline: async () => ({
-      ...{ asOf: '', ranges: [], fulls: [], gaps: [], forks: [], pins: [] },
+      asOf: '',
+      ranges: [],
+      fulls: [],
+      gaps: [],
+      forks: [],
+      pins: [],
       newest: { timeline: 2, revision: 60 },
     }),
     changesAt: async function* (): AsyncGenerator<HistoryEntry> {
@@ -62,7 +67,7 @@ test('the last change of a backup is read once', async () => {
   let reads = 0;
   const newest = { timeline: 2, revision: 60 };
   const source = {
-    timeline: async () => ({ ...{ asOf: '', ranges: [], fulls: [], gaps: [], forks: [], pins: [] }, newest }),
+    timeline: async () => ({ asOf: '', ranges: [], fulls: [], gaps: [], forks: [], pins: [], newest }),
     changesAt: async function* (): AsyncGenerator<HistoryEntry> {
       if (++reads === 1) throw new Error('the store does not answer');
       yield { revision: newest.revision, key: KEY, put: pair('250', 60), storedBytes: 0, isTimeClose: true };

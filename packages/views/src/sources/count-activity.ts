@@ -56,8 +56,12 @@ export async function countActivity(
   const source = { ...reading, namespaceOf };
   const [fromMs, toMs] = [Date.parse(from), Date.parse(to)];
   const steps = Array.from({ length: count }, (): Step => ({
-    ...{ writes: 0, deletes: 0, lastMs: 0 },
-    ...{ first: undefined, under: undefined, namespaces: new Map() },
+    writes: 0,
+    deletes: 0,
+    lastMs: 0,
+    first: undefined,
+    under: undefined,
+    namespaces: new Map(),
   }));
   const stepAt = (timeMs: number): Step | undefined =>
     timeMs < fromMs ? undefined : steps[Math.floor(((timeMs - fromMs) / (toMs - fromMs)) * count)];
@@ -71,7 +75,9 @@ export async function countActivity(
     } else await countDelta(delta, stepAt, source);
   }
   return {
-    ...{ from, to, isEstimated },
+    from,
+    to,
+    isEstimated,
     writes: steps.map(({ writes }) => writes),
     deletes: steps.map(({ deletes }) => deletes),
     bursts: burstsOf(steps, timeline?.timeline ?? 0),
@@ -156,8 +162,11 @@ function burstsOf(steps: readonly Step[], timeline: number): Activity['bursts'] 
     const prefix = under?.subarray(0, under.lastIndexOf(0x2f) + 1) ?? Buffer.alloc(0);
     const namespace = mainNamespace(namespaces);
     return {
-      ...{ time: new Date(first!.timeMs).toISOString(), seconds: (lastMs - first!.timeMs) / 1_000, deletes },
-      ...{ under: keyText(prefix), ...(namespace === undefined ? {} : { namespace }) },
+      time: new Date(first!.timeMs).toISOString(),
+      seconds: (lastMs - first!.timeMs) / 1_000,
+      deletes,
+      under: keyText(prefix),
+      ...(namespace === undefined ? {} : { namespace }),
       before: { timeline, revision: first!.revision - 1 },
     };
   });

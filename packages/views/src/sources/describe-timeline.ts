@@ -26,7 +26,8 @@ export function describeTimeline(inventory: Inventory, proofs: Proofs, retention
   );
   const timeOf = timesIn(inventory);
   const pointAt = (timeline: number, revision: number): Point => ({
-    ...{ timeline, revision },
+    timeline,
+    revision,
     ...isoTime(timeOf(timeline, revision)),
   });
   const nowMs = Date.now();
@@ -42,13 +43,18 @@ export function describeTimeline(inventory: Inventory, proofs: Proofs, retention
       ? {}
       : { newest: { timeline: newest.timeline, revision: newest.to, ...isoTime(newest.toTimeMs) } }),
     ranges: ranges.map(({ timeline, from, to, fromTimeMs, toTimeMs }) => ({
-      ...{ timeline, from, to },
+      timeline,
+      from,
+      to,
       ...(fromTimeMs === undefined ? {} : { fromTime: new Date(fromTimeMs).toISOString() }),
       ...(toTimeMs === undefined ? {} : { toTime: new Date(toTimeMs).toISOString() }),
     })),
     fulls: inventory.timelines.flatMap(({ timeline, fulls }) =>
       fulls.map((full) => ({
-        ...{ timeline, revision: full.revision, bytes: full.bytes, isProven: proven.has(full.key) },
+        timeline,
+        revision: full.revision,
+        bytes: full.bytes,
+        isProven: proven.has(full.key),
         ...(leaving.has(full.key) ? { isLeaving: true as const } : {}),
         ...isoTime(seenMsOf(full) ?? full.createdAtMs),
       })),
@@ -76,7 +82,10 @@ function leavingFulls(
   { policy, orphanGraceMs, nowMs, pins }: Retention & { nowMs: number; pins: readonly PinRecord[] },
 ): Set<string> {
   const { remove } = planRetention(inventory, policy, {
-    ...{ nowMs, orphanGraceMs, pins, provenFullKeys: provenChains.map(({ record }) => record.full) },
+    nowMs,
+    orphanGraceMs,
+    pins,
+    provenFullKeys: provenChains.map(({ record }) => record.full),
   });
   return new Set(remove.flatMap(({ keys }) => keys));
 }

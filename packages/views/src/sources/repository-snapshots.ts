@@ -56,7 +56,11 @@ export async function writeRepositorySnapshot(
     signal,
     restore: async (dataDir) =>
       await restoreAround({
-        ...{ store, inventory, identities, signal, onProgress },
+        store,
+        inventory,
+        identities,
+        signal,
+        onProgress,
         restoreTo: { kind: 'revision', revision, timeline },
         safeBump: isWatched,
         dataDirs: [{ member: MEMBER.member, dataDir }],

@@ -6,7 +6,8 @@ import { BusUsers } from './bus-users.ts';
 import type { User } from './users.ts';
 
 const ADA: User = {
-  ...{ password: '$scrypt$...', passwordChangedAt: '2026-11-20T06:00:00Z' },
+  password: '$scrypt$...',
+  passwordChangedAt: '2026-11-20T06:00:00Z',
   grants: [{ role: 'reader', clusters: { env: 'production' } }],
 };
 

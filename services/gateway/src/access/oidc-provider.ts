@@ -37,17 +37,18 @@ export class OidcProvider {
     const client = await import('openid-client');
     const configuration = await this.#configuration();
     const secrets = {
-      ...{ state: client.randomState(), nonce: client.randomNonce(), verifier: client.randomPKCECodeVerifier() },
+      state: client.randomState(),
+      nonce: client.randomNonce(),
+      verifier: client.randomPKCECodeVerifier(),
       expiresMs: Date.now() + SIGN_IN_MS,
     };
     const url = client.buildAuthorizationUrl(configuration, {
       redirect_uri: this.#redirectUri,
       scope: this.#config.scopes,
-      ...{ state: secrets.state, nonce: secrets.nonce },
-      ...{
-        code_challenge: await client.calculatePKCECodeChallenge(secrets.verifier),
-        code_challenge_method: 'S256',
-      },
+      state: secrets.state,
+      nonce: secrets.nonce,
+      code_challenge: await client.calculatePKCECodeChallenge(secrets.verifier),
+      code_challenge_method: 'S256',
     });
     return { url, secrets };
   }
@@ -57,7 +58,10 @@ export class OidcProvider {
     const { authorizationCodeGrant, fetchUserInfo } = await import('openid-client');
     const configuration = await this.#configuration();
     const tokens = await authorizationCodeGrant(configuration, new URL(`${this.#redirectUri}?${query}`), {
-      ...{ expectedState: state, expectedNonce: nonce, pkceCodeVerifier: verifier, idTokenExpected: true },
+      expectedState: state,
+      expectedNonce: nonce,
+      pkceCodeVerifier: verifier,
+      idTokenExpected: true,
     });
     const { userClaim, groupsClaim, grants } = this.#config;
     const identity = tokens.claims()!;

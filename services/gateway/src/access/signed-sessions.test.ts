@@ -10,7 +10,9 @@ const ADA = { way: 'password', user: 'ada', groups: [] } as const;
 function replicas() {
   const state = { nowMs: 1_000_000, grants: [{ role: 'reader' }] as Grant[] | undefined };
   const options = {
-    ...{ idleMs: 30 * MINUTE, lifetimeMs: 120 * MINUTE, ended: new EndedInMemory(120 * MINUTE) },
+    idleMs: 30 * MINUTE,
+    lifetimeMs: 120 * MINUTE,
+    ended: new EndedInMemory(120 * MINUTE),
     grantsOf: async () => state.grants,
     labelsOf: () => undefined,
     now: () => state.nowMs,
@@ -18,7 +20,9 @@ function replicas() {
   const first = new SignedSessions(options);
   const second = new SignedSessions(options);
   return {
-    ...{ state, first, second },
+    state,
+    first,
+    second,
     [Symbol.dispose]: () => {
       first[Symbol.dispose]();
       second[Symbol.dispose]();

@@ -6,7 +6,8 @@ test('reads labels again while they are used, seldom otherwise, and keeps them w
   vi.useFakeTimers({ toFake: ['performance', 'setInterval'] });
   let env = 'lab';
   const read = vi.fn<FleetLines['read']>(async () => ({
-    ...{ atMs: 0, clusters: [{ cluster: 'a', labels: { env } }] as never },
+    atMs: 0,
+    clusters: [{ cluster: 'a', labels: { env } }] as never,
   }));
   try {
     using labels = await ClusterLabels.open({ read });

@@ -9,7 +9,10 @@ test('a mirror that has stopped reporting is silent, whatever its last state was
   const schedules = { timezone: 'UTC', full: '0 * * * *', deltaPeriodMs: 10_000, gcPeriodMs: 60_000 };
   const report = { version: 1, state: 'following', target: 'https://b:2379', behindRevisions: 2, lagMs: 300 } as const;
   const line: FleetLine = {
-    ...{ cluster: 'prod', last: {}, schedules, failures: [] },
+    cluster: 'prod',
+    last: {},
+    schedules,
+    failures: [],
     mirrors: [
       { ...report, name: 'live', at: iso(4), compared: { at: iso(600), differences: 1 } },
       { ...report, name: 'lost', at: iso(90) },

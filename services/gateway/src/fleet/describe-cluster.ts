@@ -45,7 +45,10 @@ function describeMirror(report: MirrorReport, nowMs: number): ClusterMirror {
   const isSilent = nowMs - Date.parse(at) > MIRROR_SILENT_MS;
   const state = isSilent ? undefined : MIRROR_STATES.find((known) => known === report.state);
   return {
-    ...{ name, target, at, state: state ?? 'silent' },
+    name,
+    target,
+    at,
+    state: state ?? 'silent',
     ...(behindRevisions === undefined ? {} : { behindRevisions }),
     ...(lagMs === undefined ? {} : { lagMs }),
     ...(delayMs === undefined ? {} : { delayMs }),

@@ -30,7 +30,10 @@ export function describeLine(line: FleetLine, nowMs: number, describe: Describe)
   const bytes = databaseBytes(capture) ?? last['full']?.plainBytes;
   const next = nextFull(schedules, nowMs);
   return {
-    ...{ name, labels, state, urgency: CLUSTER_STATES[state] },
+    name,
+    labels,
+    state,
+    urgency: CLUSTER_STATES[state],
     ...(since === undefined ? {} : { since }),
     ...(counts === undefined ? {} : { counts }),
     ...(failure === undefined ? {} : { failure: describeStanding(failure, describe) }),

@@ -9,11 +9,19 @@ const member = (name: string, answers = true): NonNullable<Etcd>['members'][numb
   answers ? { name, version: '3.5.21', databaseBytes: 1_000 } : { name };
 type Etcd = NonNullable<FleetLine['capture']>['etcd'];
 const etcd = (fields: Partial<NonNullable<Etcd>> = {}): NonNullable<Etcd> => ({
-  ...{ at: ago(20), members: [member('a'), member('b'), member('c')], alarms: [], quotaBytes: 10_000 },
+  at: ago(20),
+  members: [member('a'), member('b'), member('c')],
+  alarms: [],
+  quotaBytes: 10_000,
   ...fields,
 });
 const capture = (fields: Partial<NonNullable<FleetLine['capture']>> = {}): NonNullable<FleetLine['capture']> => ({
-  ...{ at: ago(3), watching: true, timeline: 1, revision: 500, headRevision: 500, etcd: etcd() },
+  at: ago(3),
+  watching: true,
+  timeline: 1,
+  revision: 500,
+  headRevision: 500,
+  etcd: etcd(),
   ...fields,
 });
 
@@ -29,7 +37,9 @@ const FINE: FleetLine = {
 };
 /** A cluster without deltas, which no watcher captures; its fulls are hourly. */
 const onlyFulls = (seconds: number) => ({
-  ...{ watcher: undefined, capture: undefined, durable: undefined },
+  watcher: undefined,
+  capture: undefined,
+  durable: undefined,
   last: { full: { at: ago(seconds), ok: true } },
   schedules: { ...FINE.schedules, deltaPeriodMs: 0 },
 });

@@ -7,7 +7,7 @@ const initialCluster = 'a=http://a:2380,b=http://b:2380';
 
 test('members with other data belong to another cluster, so that etcd keeps them apart', () => {
   const tokenOf = (state: object): unknown =>
-    hostStartRequest('prod', { ...{ revision: 7, timeline: 1, initialCluster, host }, ...state }).token;
+    hostStartRequest('prod', { revision: 7, timeline: 1, initialCluster, host, ...state }).token;
   expect(tokenOf({ host: { ...host, member: 'b' } })).toBe(tokenOf({}));
   const others = [{ revision: 8 }, { timeline: 2 }, { continuesAt: 1000 }, { continuesAt: 2000 }].map(tokenOf);
   expect(new Set([tokenOf({}), ...others]).size).toBe(5);
@@ -18,7 +18,9 @@ test('beside a repository, the command for each host restores its member from th
   const { commands, token } = describeHostRestore(
     { ...plan, bumped: { by: 993, revision: 1000 } } as unknown as PlanAnswer,
     {
-      ...{ cluster: 'prod', restoreMs: undefined, flags: ['--bucket', '/backups'] },
+      cluster: 'prod',
+      restoreMs: undefined,
+      flags: ['--bucket', '/backups'],
       order: { isWatched: true, initialCluster, hosts: [host, { ...host, member: 'b', dataDir: '/restored/b' }] },
     },
   );

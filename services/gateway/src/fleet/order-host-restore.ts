@@ -10,7 +10,10 @@ export function hostPlanRequest(
 ): object {
   const { revision, timeline, isWatched, initialCluster } = order;
   return {
-    ...{ cluster, pool, initialCluster, dataDirs: [{ member, dataDir }] },
+    cluster,
+    pool,
+    initialCluster,
+    dataDirs: [{ member, dataDir }],
     ...(revision === undefined ? {} : { revision }),
     ...(timeline === undefined ? {} : { timeline }),
     ...(isWatched ? { safeBump: true } : {}),

@@ -45,7 +45,12 @@ export function describeRestore(plan: PlanAnswer, { cluster, order, restoreMs, f
 export function factsOf(plan: PlanAnswer, expectedMs: number | undefined): Omit<RestorePlan, 'command' | 'token'> {
   const { revision, timeline, deltas, bytesToFetch, expectedDbBytes, latestObserved, bumped, warnings } = plan;
   return {
-    ...{ revision, timeline, deltas: deltas.length, bytesToFetch, databaseBytes: expectedDbBytes, warnings },
+    revision,
+    timeline,
+    deltas: deltas.length,
+    bytesToFetch,
+    databaseBytes: expectedDbBytes,
+    warnings,
     ...(latestObserved === undefined ? {} : { time: latestObserved }),
     ...(expectedMs === undefined ? {} : { estimatedSeconds: Math.ceil(expectedMs / 1_000) }),
     ...(bumped === undefined ? {} : { continuesAt: bumped.revision }),

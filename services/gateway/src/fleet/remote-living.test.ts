@@ -79,7 +79,8 @@ test('a change of a user ends without an answer', async () => {
 
 test('a watch of keys that do not change misses nothing when etcd compacts older revisions', async () => {
   const eventAt = (revision: number, isGap = false): object => ({
-    ...{ id: String(revision), data: { revision, changes: [], lost: 0, isGap } },
+    id: String(revision),
+    data: { revision, changes: [], lost: 0, isGap },
   });
   const answers = [
     { events: [eventAt(5)], hasEnded: false },

@@ -6,7 +6,9 @@ import type { Describe } from './describe-fleet.ts';
 import { WrittenFleet } from './written-fleet.ts';
 
 const lineOf = (cluster: string): FleetLine => ({
-  ...{ cluster, last: {}, schedules: { timezone: 'UTC', full: '@daily', deltaPeriodMs: 0, gcPeriodMs: 1 } },
+  cluster,
+  last: {},
+  schedules: { timezone: 'UTC', full: '@daily', deltaPeriodMs: 0, gcPeriodMs: 1 },
   failures: [{ of: 'full', at: '2026-12-20T03:00:00Z', code: 'STORE_DENIED', message: 'no' }],
 });
 

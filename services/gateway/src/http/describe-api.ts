@@ -14,14 +14,17 @@ export async function describeApi(app: FastifyInstance, version: string): Promis
     openapi: {
       openapi: '3.1.0',
       info: {
-        ...{ title: 'etcd-ops', version },
+        title: 'etcd-ops',
+        version,
         description:
           'Shows the backups of etcd clusters at any moment. `x-needs` names the right that a request needs; errors are problem details (RFC 9457).',
       },
       components: {
         securitySchemes: {
           session: {
-            ...{ type: 'apiKey', in: 'cookie', name: '__Host-etcd-ops' },
+            type: 'apiKey',
+            in: 'cookie',
+            name: '__Host-etcd-ops',
             description:
               'The cookie of POST /api/v1/session. Without TLS, and for the link of `etcd-ops ui`, it is named etcd-ops-<port>.',
           },

@@ -108,7 +108,9 @@ beforeAll(async () => {
   await add('staging', { role: 'admin', clusters: { env: 'staging' } });
   await add('keeper', { role: 'reader', secrets: true });
   gateway = await createGateway({
-    ...{ reads, version: '0.0.0', onFault: () => undefined },
+    reads,
+    version: '0.0.0',
+    onFault: () => undefined,
     fleet: FLEET,
     signIn: { config: accessConfigSchema.parse({}), users, labelsOf: (cluster) => ({ env: cluster }) },
     describeFailure: (_language, { message, remedy }) => ({ message, why: message, remedy }),

@@ -10,11 +10,15 @@ const HOST = { host: '127.0.0.1' };
 
 test('shows running clusters as soon as the connection for them is there', async () => {
   const fleet = {
-    ...{ absence: 'WRITER_MISSING', lines: { read: async () => ({ atMs: 0, clusters: [] }) }, flags: [] },
+    absence: 'WRITER_MISSING',
+    lines: { read: async () => ({ atMs: 0, clusters: [] }) },
+    flags: [],
     bus: { nc: { subscribe: () => ({ closed: Promise.resolve(), unsubscribe: () => undefined }) } },
   } as unknown as FleetConnection;
   await using gateway = await createGateway({
-    ...{ version: '0.0.0', onFault: () => undefined, fleet },
+    version: '0.0.0',
+    onFault: () => undefined,
+    fleet,
     reads: { [Symbol.asyncDispose]: async () => undefined } as unknown as Reads,
     describeFailure: (_language, { message, remedy }) => ({ message, why: message, remedy }),
   });

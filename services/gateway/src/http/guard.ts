@@ -34,8 +34,14 @@ export async function guard(app: FastifyInstance, access: Access): Promise<reado
       useDefaults: false,
       directives: {
         defaultSrc: ["'none'"],
-        ...{ scriptSrc: SELF, styleSrc: SELF, imgSrc: SELF, fontSrc: SELF, connectSrc: SELF },
-        ...{ frameAncestors: ["'none'"], baseUri: ["'none'"], formAction: ["'none'"] },
+        scriptSrc: SELF,
+        styleSrc: SELF,
+        imgSrc: SELF,
+        fontSrc: SELF,
+        connectSrc: SELF,
+        frameAncestors: ["'none'"],
+        baseUri: ["'none'"],
+        formAction: ["'none'"],
       },
     },
     // HSTS applies to a host name, so browsers would then use HTTPS for every server on this machine.

@@ -7,8 +7,16 @@ import { createGateway } from './gateway.ts';
 
 const HOST = { host: '127.0.0.1' };
 const PLAN = {
-  ...{ cluster: 'prod', timeline: 2, revision: 70, full: 'f', cutFull: false, deltas: ['d'], bytesToFetch: 5 },
-  ...{ expectedDbBytes: 9, bumped: { by: 930, revision: 1000 }, warnings: [] },
+  cluster: 'prod',
+  timeline: 2,
+  revision: 70,
+  full: 'f',
+  cutFull: false,
+  deltas: ['d'],
+  bytesToFetch: 5,
+  expectedDbBytes: 9,
+  bumped: { by: 930, revision: 1000 },
+  warnings: [],
 };
 const INITIAL = 'm1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380';
 const HOSTS = [
@@ -26,7 +34,9 @@ test('each member is restored by its own restorer, all to the planned data, and 
   const nc = { request, subscribe: () => ({ closed: Promise.resolve(), unsubscribe: () => undefined }) };
   const lines: AuditLine[] = [];
   await using gateway = await createGateway({
-    ...{ version: '0.0.0', onFault: () => undefined, audit: (line: AuditLine) => void lines.push(line) },
+    version: '0.0.0',
+    onFault: () => undefined,
+    audit: (line: AuditLine) => void lines.push(line),
     reads: {
       [Symbol.asyncDispose]: async () => undefined,
       timeline: async () => ({ restoreMs: 3_000 }),

@@ -55,7 +55,9 @@ export class LinkAccess implements Access {
     if (this.#links.delete(request.query.link ?? '')) {
       const secret = newSecret();
       this.#sessions.set(secret, {
-        ...{ user: undefined, can: () => true, roleFor: () => 'admin' },
+        user: undefined,
+        can: () => true,
+        roleFor: () => 'admin',
         ended: this.#ended.signal,
       });
       void reply.setCookie(cookieName(request), secret, { path: '/', httpOnly: true, sameSite: 'strict' });

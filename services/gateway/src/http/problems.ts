@@ -8,7 +8,13 @@ export type DescribeFailure = (language: Language, error: EtcdOpsError) => Failu
 
 /** HTTP status by exit code of the command line: usage, not restorable, no backup, etcd, store, NATS, no key. */
 const STATUS_OF_EXIT: Readonly<Record<number, number>> = {
-  ...{ 2: 400, 5: 409, 6: 404, 8: 502, 9: 502, 10: 503, 13: 403 },
+  2: 400,
+  5: 409,
+  6: 404,
+  8: 502,
+  9: 502,
+  10: 503,
+  13: 403,
 };
 
 /** Returns problem details as in RFC 9457. */

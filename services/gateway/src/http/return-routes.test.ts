@@ -10,7 +10,8 @@ const SELECT = { select: { prefix: '' }, overwrite: false };
 /** Sends a request to a console that reaches no running cluster, as that of a fleet. */
 async function ask(reads: Partial<Reads>, path: string, payload: object): Promise<Problem> {
   await using gateway = await createGateway({
-    ...{ version: '0.0.0', onFault: () => undefined },
+    version: '0.0.0',
+    onFault: () => undefined,
     reads: { [Symbol.asyncDispose]: async () => undefined, ...reads } as Reads,
     describeFailure: (_language, { message, remedy }) => ({ message, why: message, remedy }),
   });

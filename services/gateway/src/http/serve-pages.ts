@@ -48,7 +48,11 @@ export async function servePages(
       return body;
     });
     await pages.register(fastifyStatic, {
-      ...{ root: directory, cacheControl: false, etag: false, lastModified: false, acceptRanges: false },
+      root: directory,
+      cacheControl: false,
+      etag: false,
+      lastModified: false,
+      acceptRanges: false,
       setHeaders: (reply, path) => {
         if (HASHED.test(path)) void reply.header('cache-control', 'private, max-age=31536000, immutable');
       },

@@ -8,7 +8,8 @@ import type { Access } from './guard.ts';
 export function describeSession(session: Session, ways: Access['ways'], cluster?: string): SessionFacts {
   const { user, endsAtMs } = session;
   return {
-    ...{ isSignedIn: session !== STRANGER, ...ways },
+    isSignedIn: session !== STRANGER,
+    ...ways,
     rights: rightSchema.options.filter((right) => session.can(right, cluster)),
     ...(user === undefined ? {} : { user }),
     ...(endsAtMs === undefined ? {} : { endsAt: new Date(endsAtMs).toISOString() }),

@@ -20,7 +20,9 @@ async function serve(config: Partial<AccessConfig> = {}) {
   await users.save('ada', { password, passwordChangedAt: new Date(0).toISOString(), grants: [{ role: 'reader' }] });
   const audit: AuditLine[] = [];
   const gateway = await createGateway({
-    ...{ reads: NO_READS, version: '0.0.0', onFault: () => undefined },
+    reads: NO_READS,
+    version: '0.0.0',
+    onFault: () => undefined,
     signIn: { config: { ...accessConfigSchema.parse({}), ...config }, users },
     audit: (line) => audit.push(line),
     describeFailure: (_language, { message, remedy }) => ({ message, why: message, remedy }),
@@ -35,7 +37,12 @@ async function serve(config: Partial<AccessConfig> = {}) {
   const signIn = async (headers: Record<string, string> = {}, user = 'ada', secret = PASSWORD) =>
     await ask('POST', headers, { user, password: secret });
   return {
-    ...{ gateway, users, scratch, audit, ask, signIn },
+    gateway,
+    users,
+    scratch,
+    audit,
+    ask,
+    signIn,
     [Symbol.asyncDispose]: async () => {
       await gateway[Symbol.asyncDispose]();
       await scratch.remove();
@@ -110,7 +117,9 @@ test('refuses requests that pages of other sites send, and passwords without TLS
   const behindProxy = await signIn({ host: 'console.example', 'x-forwarded-proto': 'https' });
   expect(behindProxy.headers['set-cookie']).toMatch(/^__Host-etcd-ops=.*; Path=\/; HttpOnly; Secure; SameSite=Strict$/);
   const signedOut = await ask('DELETE', {
-    ...{ host: 'console.example', 'x-forwarded-proto': 'https', cookie: cookieOf(behindProxy) },
+    host: 'console.example',
+    'x-forwarded-proto': 'https',
+    cookie: cookieOf(behindProxy),
   });
   // Browsers ignore it without Secure, because of the prefix of the name.
   expect(signedOut.headers['set-cookie']).toMatch(/^__Host-etcd-ops=; .*Path=\/; .*Secure/);
@@ -122,7 +131,8 @@ test('refuses requests that pages of other sites send, and passwords without TLS
 test('the audit says why a provider could not be asked', async () => {
   const [port] = await freePorts(1);
   const { oidc } = accessConfigSchema.parse({
-    ...{ url: 'http://localhost:8080', oidc: { issuer: `http://127.0.0.1:${port}`, clientId: 'x', grants: [] } },
+    url: 'http://localhost:8080',
+    oidc: { issuer: `http://127.0.0.1:${port}`, clientId: 'x', grants: [] },
   });
   await using server = await serve({ url: 'http://localhost:8080', ...(oidc === undefined ? {} : { oidc }) });
   const answer = await server.gateway.app.inject({ url: '/sign-in/oidc', headers: { accept: 'text/html' } });

@@ -58,7 +58,9 @@ export class SignInAccess implements Access {
       ...(oidc === undefined ? {} : { provider: oidc.name }),
     };
     this.#sessions = new SignedSessions({
-      ...{ idleMs: idle, lifetimeMs: lifetime, ended: ended ?? new EndedInMemory(lifetime) },
+      idleMs: idle,
+      lifetimeMs: lifetime,
+      ended: ended ?? new EndedInMemory(lifetime),
       labelsOf: labelsOf ?? (() => undefined),
       grantsOf: async (claims) => await this.#grantsOf(claims, users),
     });
@@ -124,7 +126,8 @@ export class SignInAccess implements Access {
       const limits = [
         app.createRateLimit({ max: ATTEMPTS_BY_ADDRESS, timeWindow: WINDOW_MS, keyGenerator: ({ ip }) => ip }),
         app.createRateLimit({
-          ...{ max: ATTEMPTS_BY_USER, timeWindow: WINDOW_MS },
+          max: ATTEMPTS_BY_USER,
+          timeWindow: WINDOW_MS,
           keyGenerator: ({ body }) => (body as SignIn).user.trim().normalize('NFC'),
         }),
       ];
@@ -173,7 +176,9 @@ export class SignInAccess implements Access {
       return { name: `${name}-oidc`, options: { ...options, sameSite: 'lax' as const } };
     };
     const limit = app.createRateLimit({
-      ...{ max: PROVIDER_ANSWERS_BY_ADDRESS, timeWindow: WINDOW_MS, keyGenerator: ({ ip }) => ip },
+      max: PROVIDER_ANSWERS_BY_ADDRESS,
+      timeWindow: WINDOW_MS,
+      keyGenerator: ({ ip }) => ip,
     });
     app.get(OIDC_PATH, { config: { isAudited: true }, schema: { hide: true } }, async (request, reply) => {
       checkEncrypted(request);

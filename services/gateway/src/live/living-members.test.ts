@@ -3,12 +3,22 @@ import { expect, test } from 'vitest';
 import { describeMembers } from './living-members.ts';
 
 const info = (id: bigint, name: string): MemberInfo => ({
-  ...{ id, name, isLearner: false, peerUrls: [`http://${name}:2380`], clientUrls: [`http://${name}:2379`] },
+  id,
+  name,
+  isLearner: false,
+  peerUrls: [`http://${name}:2380`],
+  clientUrls: [`http://${name}:2379`],
 });
 const status = (memberId: bigint, applied: bigint): MemberStatus =>
   ({
-    ...{ memberId, version: '3.6.4', dbBytes: 9, dbInUseBytes: 5, isLeader: memberId === 1n, raftIndex: applied },
-    ...{ raftAppliedIndex: applied, errors: [] },
+    memberId,
+    version: '3.6.4',
+    dbBytes: 9,
+    dbInUseBytes: 5,
+    isLeader: memberId === 1n,
+    raftIndex: applied,
+    raftAppliedIndex: applied,
+    errors: [],
   }) as unknown as MemberStatus;
 
 test('tells a silent member from one whose address is not known', () => {

@@ -46,7 +46,10 @@ export function describeMembers(
     }
     const { status, latencyMs } = found ?? {};
     members.push({
-      ...{ name: wordOf(id), answers: status !== undefined, isLeader: status?.isLeader === true, isLearner },
+      name: wordOf(id),
+      answers: status !== undefined,
+      isLeader: status?.isLeader === true,
+      isLearner,
       ...(peerUrls[0] === undefined ? {} : { peerUrl: peerUrls[0] }),
       ...(latencyMs === undefined ? {} : { latencyMs }),
       ...(status === undefined ? {} : factsOf(status, newest)),

@@ -44,7 +44,8 @@ export class LivingUsers {
   async act(action: Action): Promise<void> {
     if (!this.#etcd.canWrite) throw new Refusal('WRITES_OFF');
     await this.#etcd.call(action.action, async ({ auth }, options) => await applyTo(auth, action, options), {
-      ...{ writes: true, needs: NEEDS },
+      writes: true,
+      needs: NEEDS,
     });
   }
 

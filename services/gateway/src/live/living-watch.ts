@@ -136,7 +136,9 @@ function changeOf({ type, kv }: IEvent): Change {
   const { key, value, mod_revision: modRevision, create_revision: createRevision } = kv;
   const text = isSecretKey(key) || isSecretValue(value) ? undefined : asText(value.subarray(0, TEXT_MAX));
   return {
-    ...{ revision: Number(modRevision), key: keyText(key), bytes: value.length },
+    revision: Number(modRevision),
+    key: keyText(key),
+    bytes: value.length,
     action: type === 'Delete' ? 'deleted' : modRevision === createRevision ? 'created' : 'changed',
     ...(text === undefined || text === '' ? {} : { text }),
   };

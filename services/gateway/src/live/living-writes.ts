@@ -41,7 +41,10 @@ export class LivingWrites {
     const keys = changes.map(({ key }) => keyBytes(key));
     for (const key of keys) if ((await this.#owners.ownerOf(key)) !== undefined) throw new Refusal('KEY_OWNED');
     const compare = keys.map((key, index): ICompare => ({
-      ...{ key, target: 'Mod', result: 'Equal', mod_revision: changes[index]!.expect },
+      key,
+      target: 'Mod',
+      result: 'Equal',
+      mod_revision: changes[index]!.expect,
     }));
     const success = keys.map((key, index) => operationOf(key, changes[index]!));
     const failure = keys.map((key) => ({ request_range: { key, keys_only: true } }));
@@ -80,7 +83,9 @@ export class LivingWrites {
     for await (const { key } of moment.keys(range)) if (examples.push(key) === EXAMPLES_MAX) break;
     const { revision } = moment.facts;
     return {
-      ...{ revision, keys, examples: examples.map(keyText) },
+      revision,
+      keys,
+      examples: examples.map(keyText),
       isOwned: await this.#owners.ownsSome(bytes, examples[0]),
       canUndo: keys <= UNDO_KEYS_MAX && (await this.#canReturn(bytes, { revision, reveals })),
     };
@@ -128,7 +133,9 @@ function operationOf(key: Buffer, { put, lease, expect }: LiveChange): IRequestO
   const keepsLease = lease === undefined && expect !== 0;
   return {
     request_put: {
-      ...{ key, value, prev_kv: true },
+      key,
+      value,
+      prev_kv: true,
       ...(keepsLease ? { ignore_lease: true } : { lease: BigInt(`0x${lease ?? '0'}`).toString() }),
     },
   };
@@ -142,7 +149,9 @@ function undoOf(
   if (before === undefined || before === null) return { key, expect };
   const previousLease = BigInt(before.lease).toString(16);
   return {
-    ...{ key, expect, put: { base64: before.value.toString('base64') } },
+    key,
+    expect,
+    put: { base64: before.value.toString('base64') },
     // A deleted key has no lease to keep.
     ...(put === undefined || lease !== undefined ? { lease: previousLease } : {}),
   };

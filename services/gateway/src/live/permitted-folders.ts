@@ -25,7 +25,9 @@ export async function permittedFolders(etcd: LivingEtcd): Promise<TreePage> {
     .toSorted((left, right) => Buffer.compare(left, right));
   return {
     items: prefixes.map((prefix) => ({
-      ...{ name: keyText(prefix), node: prefix.toString('base64url'), ...NO_COUNTS },
+      name: keyText(prefix),
+      node: prefix.toString('base64url'),
+      ...NO_COUNTS,
       select: { prefix: keyText(prefix) },
     })),
   };

@@ -79,7 +79,11 @@ async function compare(
   } as unknown as Moment;
   const failures: unknown[] = [];
   await new ScheduledComparison({
-    ...{ name: 'prod', mapping, keys, periodMs: 1_000, signal: stop.signal },
+    name: 'prod',
+    mapping,
+    keys,
+    periodMs: 1_000,
+    signal: stop.signal,
     source: {
       find: () => Promise.resolve({}),
       open: () => Promise.resolve(moment),

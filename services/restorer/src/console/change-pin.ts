@@ -26,7 +26,11 @@ export async function changePin(request: PinRequest, { context, identities, sign
   if (until !== undefined && Date.parse(until) <= nowMs) throw usage(`${until} has passed`);
   const onTimeline = timeline === undefined ? {} : { timeline };
   const { record, warnings } = await createPin(store, {
-    ...{ cluster, reason, nowMs, identities, signal },
+    cluster,
+    reason,
+    nowMs,
+    identities,
+    signal,
     target: revision === undefined ? { kind: 'latest', ...onTimeline } : { kind: 'revision', revision, ...onTimeline },
     untilMs: until === undefined ? undefined : Date.parse(until),
   });

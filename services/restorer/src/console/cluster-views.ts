@@ -63,7 +63,11 @@ export class ClusterViews implements AsyncDisposable {
     const [store, identities] = await Promise.all([service.openStore(spec.store), identitiesAtHand()]);
     this.#reads.add(
       new RepositorySource({
-        ...{ name: cluster, store, identities, isTranslated: false, flags: ['--cluster-name', cluster] },
+        name: cluster,
+        store,
+        identities,
+        isTranslated: false,
+        flags: ['--cluster-name', cluster],
         retention: {
           policy: retentionPolicyOf({ ...spec.retention, timeZone: spec.timezone }),
           orphanGraceMs: ORPHAN_GRACE_MS,

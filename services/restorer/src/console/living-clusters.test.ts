@@ -12,7 +12,8 @@ test('connects once for each credential, anew after a refused login, and not wit
   await using dir = tempDir();
   const events: string[] = [];
   const clusters = new LivingClusters({
-    ...{ service, credentials: dir.path },
+    service,
+    credentials: dir.path,
     open: async ({ endpoints }) => {
       const name = endpoints.join();
       events.push(`open ${name}`);

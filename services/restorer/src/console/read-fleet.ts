@@ -136,7 +136,8 @@ export function finished({ finishedAt, ok, tick, summary }: LastDone): FleetLine
   const lostKeys = lostKeysSchema.safeParse(summary['lostKeys']);
   const failure = failureSchema.safeParse(summary['failure']);
   return {
-    ...{ at: finishedAt, ok },
+    at: finishedAt,
+    ok,
     ...(ok || tick === undefined ? {} : { tick }),
     ...(typeof bytes === 'number' ? { bytes } : {}),
     ...(typeof revision === 'number' ? { revision } : {}),
@@ -164,7 +165,8 @@ function provenOf(done: LastDone | undefined): FleetLine['proven'] {
   if (done === undefined || worst === undefined) return undefined;
   const { verdict = 'open', provenTo, problem } = worst;
   return {
-    ...{ at: done.finishedAt, verdict },
+    at: done.finishedAt,
+    verdict,
     ...(provenTo === undefined ? {} : { revision: provenTo }),
     ...(problem === undefined ? {} : { problem: problem.slice(0, MESSAGE_LENGTH_MAX) }),
   };

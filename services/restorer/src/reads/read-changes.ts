@@ -18,7 +18,12 @@ export async function* readChanges(
   const { signal, onProgress } = context;
   using opened = new DisposableStack();
   const compared = await compareStates({
-    ...{ store, inventory, identities, signal, selection, values },
+    store,
+    inventory,
+    identities,
+    signal,
+    selection,
+    values,
     before: await planRestoreFrom(store, inventory, before, { identities, signal, allowOlder }),
     after: await planRestoreFrom(store, inventory, after, { identities, signal, allowOlder }),
     open: async (plan): Promise<Moment> => opened.use(await openPlanned(repository, plan!, context)).moment,

@@ -73,7 +73,12 @@ export async function openPlanned(
   const name = [store.description, inventory.cluster, timeline, revision, full.key, full.manifest.storedSha256];
   const open = async (report: OnProgress) =>
     await openMoment({
-      ...{ store, inventory, identities, restoreTo, cache, signal },
+      store,
+      inventory,
+      identities,
+      restoreTo,
+      cache,
+      signal,
       onProgress: (phase, bytesDone, bytesTotal) => report({ phase, bytesDone, bytesTotal }),
     });
   return await moments.use(JSON.stringify(name), open, onProgress);
@@ -83,7 +88,11 @@ export async function openPlanned(
 export function describeMoment(facts: MomentFacts): MomentDescription {
   const { cluster = '', timeline = 1, revision, compactRevision, observedMs, databaseBytes, warnings } = facts;
   return {
-    ...{ cluster, timeline, revision, compactRevision, warnings: [...warnings] },
+    cluster,
+    timeline,
+    revision,
+    compactRevision,
+    warnings: [...warnings],
     ...(observedMs === undefined ? {} : { reached: new Date(observedMs).toISOString() }),
     ...(databaseBytes === undefined ? {} : { databaseBytes }),
   };

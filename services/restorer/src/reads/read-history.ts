@@ -25,7 +25,10 @@ export async function* readHistory(
   yield { facts: { timeline } };
   await using scratch = await makeScratch(context.cache.directory);
   const entries = keyHistory(store, found, {
-    ...{ range: spanOf(keys), isSelected: keys.isSelected, identities, signal },
+    range: spanOf(keys),
+    isSelected: keys.isSelected,
+    identities,
+    signal,
     after: await at(since),
     to: revision ?? (await at(time)),
     scratchDir: scratch.path,
@@ -43,7 +46,12 @@ function partOf(entry: HistoryEntry, values: boolean): ListedPart {
   return {
     list: 'history',
     entry: {
-      ...{ ...about, key: keyText(key), change: 'put', bytes: storedBytes, version, createRevision },
+      ...about,
+      key: keyText(key),
+      change: 'put',
+      bytes: storedBytes,
+      version,
+      createRevision,
       ...leaseField(lease),
     },
     bytes: { value: values ? value : undefined },

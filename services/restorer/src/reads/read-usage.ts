@@ -24,7 +24,9 @@ export async function* readUsage(
   const withBefore = before !== undefined;
   yield {
     facts: {
-      ...{ moment: describeMoment(moment.facts), total: countsOf(total, withBefore), prefixCount },
+      moment: describeMoment(moment.facts),
+      total: countsOf(total, withBefore),
+      prefixCount,
       ...(before === undefined ? {} : { since: before.facts.revision }),
     },
   };

@@ -60,7 +60,8 @@ async function planAndWrite(request: UndeleteRequest, context: UndeleteContext):
   const store = livingCluster(living);
   const options = optionsOf(request, registryPrefixes);
   const plan = undelete.planUndelete({
-    ...{ past, options },
+    past,
+    options,
     ...(await undelete.gatherEvidence(past, { store, registryPrefixes })),
   });
   const digest = undelete.digestOfPlan(plan);
@@ -79,7 +80,9 @@ async function planAndWrite(request: UndeleteRequest, context: UndeleteContext):
     report = await recorded(write, { request, moment, plan }, context);
   }
   const facts = {
-    ...{ moment: describeMoment(moment.facts), plan: digest, present: plan.present.length },
+    moment: describeMoment(moment.facts),
+    plan: digest,
+    present: plan.present.length,
     ...(plan.terminatingNamespaces.length === 0 ? {} : { terminating: plan.terminatingNamespaces }),
     ...(report === undefined ? {} : { written: report.written }),
   };
@@ -141,8 +144,17 @@ export async function recorded(
   const id = randomUUID();
   const record = async (ok: boolean, outcome: object, failure?: unknown): Promise<void> =>
     await recordChange(ops, {
-      ...{ version: 1, taskId: id, kind: 'undelete', cluster, cause: 'request', attempt: 1, worker: 'restorer' },
-      ...{ startedAt, finishedAt: new Date().toISOString(), ok, summary: { ...about, ...outcome } },
+      version: 1,
+      taskId: id,
+      kind: 'undelete',
+      cluster,
+      cause: 'request',
+      attempt: 1,
+      worker: 'restorer',
+      startedAt,
+      finishedAt: new Date().toISOString(),
+      ok,
+      summary: { ...about, ...outcome },
       ...(failure === undefined ? {} : { failure: failureOf(failure) }),
     });
   let report: WriteReport;

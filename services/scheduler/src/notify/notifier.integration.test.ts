@@ -141,7 +141,10 @@ describe.each(['2.9', '2.10'])('notifications on nats-server %s', (version) => {
       ).toEqual(['dead-letter', 'failure', 'fork', 'fork', 'gap']),
     );
     expect(told().find(({ what }) => what === 'failure')).toMatchObject({
-      ...{ id: 'failure/prod/full-1', cluster: 'prod', taskKind: 'full', taskId: 'full-1' },
+      id: 'failure/prod/full-1',
+      cluster: 'prod',
+      taskKind: 'full',
+      taskId: 'full-1',
       text: 'The task full of prod was given up after 5 attempts: The bucket refuses the key',
       failure: { code: 'STORE_DENIED' },
     });

@@ -56,7 +56,11 @@ function openWatch(
 ): CaptureWatch {
   const limits = { segmentRevisions: 1_000, segmentsMax: 4, bytesMax: 1_000_000, tailRevisions: 1_000 };
   return new CaptureWatch({
-    ...{ member, anchor, recorded, fragment: false, stalledMsMax: 10_000 },
+    member,
+    anchor,
+    recorded,
+    fragment: false,
+    stalledMsMax: 10_000,
     ...(segments === undefined ? {} : { segments: { headRevision: segments.headRevision, limits } }),
     limits: { frameBytesTarget: 1_000, gatheredBytesMax: 100_000 },
     leases: { tombstone() {}, sight() {} } as unknown as LeaseTracker,
@@ -94,7 +98,10 @@ function toolsOf(member: EtcdMember, clock: Clock = systemClock): SessionTools {
   };
   const memory = { compareRaftIndex: () => 'unknown', rememberRaftIndex() {}, forgetRaftIndexes() {} };
   return {
-    ...{ member, telemetry, memory, settings: watcherSettings.parse({ anchorWaitMs: 100, anchorWaitMsMax: 5_000 }) },
+    member,
+    telemetry,
+    memory,
+    settings: watcherSettings.parse({ anchorWaitMs: 100, anchorWaitMsMax: 5_000 }),
     context: { clock } as ServiceContext,
     writer: { publish: () => Promise.resolve({ sequence: 1 }) },
     takeHead: () => undefined,

@@ -61,7 +61,11 @@ async function watchFrom(
     return { cause: 'gap', timeline, after: revision, compacted: settled.compactRevision ?? revision };
   }
   const facts = {
-    ...{ timeline, revision, source, proven: settled.proven, way: way.way },
+    timeline,
+    revision,
+    source,
+    proven: settled.proven,
+    way: way.way,
     behind: Math.max(0, headRevision - revision),
   };
   // Tells readers of an empty stream which revision its rows follow.

@@ -146,7 +146,14 @@ async function capture(
   const { leaseRecordsPerFrameMax, lingerMs } = settings;
   const publisher = new FramePublisher(
     {
-      ...{ writer, telemetry, leases, trigger, guardBacklogs, leaseRecordsPerFrameMax, lingerMs, clock },
+      writer,
+      telemetry,
+      leases,
+      trigger,
+      guardBacklogs,
+      leaseRecordsPerFrameMax,
+      lingerMs,
+      clock,
       stopping: tools.signal,
       admit: () => tools.claim.admit(tools.signal),
       onLeases: (records, sequence) => memory.ttls.published(records, sequence),

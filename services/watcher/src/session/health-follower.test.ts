@@ -10,9 +10,20 @@ const info = (id: bigint, name: string) => ({
   isLearner: false,
 });
 const status = (id: bigint, fields: Partial<MemberStatus> = {}): MemberStatus => ({
-  ...{ clusterId: 9n, memberId: id, version: '3.5.21', dbBytes: 20, dbInUseBytes: 10, leaderId: 1n },
-  ...{ isLeader: id === 1n, isLearner: false, raftIndex: 50n, raftAppliedIndex: 50n, raftTerm: 2n, revision: 7 },
-  ...{ errors: [], ...fields },
+  clusterId: 9n,
+  memberId: id,
+  version: '3.5.21',
+  dbBytes: 20,
+  dbInUseBytes: 10,
+  leaderId: 1n,
+  isLeader: id === 1n,
+  isLearner: false,
+  raftIndex: 50n,
+  raftAppliedIndex: 50n,
+  raftTerm: 2n,
+  revision: 7,
+  errors: [],
+  ...fields,
 });
 
 test('names the members that answer, those that are down, and their alarms', () => {

@@ -78,7 +78,11 @@ export function describeEtcd(
     const lag = newest > raftAppliedIndex ? Number(newest - raftAppliedIndex) : 0;
     return [
       {
-        ...{ name: wordOf(id), version, databaseBytes: dbBytes, inUseBytes: dbInUseBytes, raftLag: lag },
+        name: wordOf(id),
+        version,
+        databaseBytes: dbBytes,
+        inUseBytes: dbInUseBytes,
+        raftLag: lag,
         ...peerOf(peerUrls),
         ...(isLeader ? { leader: true as const } : {}),
         ...(isLearner ? { learner: true as const } : {}),

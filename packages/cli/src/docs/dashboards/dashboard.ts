@@ -52,7 +52,14 @@ export function dashboardJson({ uid, title, description, variables, rows }: Dash
     y += HEIGHT;
   }
   const model = {
-    ...{ uid, title, description, tags: ['etcd-ops'], editable: true, schemaVersion: 39, version: 1, refresh: '30s' },
+    uid,
+    title,
+    description,
+    tags: ['etcd-ops'],
+    editable: true,
+    schemaVersion: 39,
+    version: 1,
+    refresh: '30s',
     time: { from: 'now-6h', to: 'now' },
     timezone: 'browser',
     graphTooltip: 1,
@@ -80,7 +87,12 @@ function panelJson(panel: Panel, id: number, gridPos: object): unknown {
   const { title, description, type, unit, queries, thresholds, anyScale = false } = panel;
   const isTable = type === 'table';
   return {
-    ...{ id, type, title, description, gridPos, datasource: DATASOURCE },
+    id,
+    type,
+    title,
+    description,
+    gridPos,
+    datasource: DATASOURCE,
     fieldConfig: {
       defaults: {
         unit,
@@ -94,7 +106,9 @@ function panelJson(panel: Panel, id: number, gridPos: object): unknown {
     ...(isTable ? { transformations: columnsJson(queries) } : {}),
     targets: queries.map(([expr, legendFormat], index) => ({
       refId: refIdOf(index),
-      ...{ datasource: DATASOURCE, expr, legendFormat },
+      datasource: DATASOURCE,
+      expr,
+      legendFormat,
       ...(isTable ? { instant: true, range: false, format: 'table' } : {}),
     })),
   };
@@ -175,14 +189,17 @@ function datasourceVariable(): unknown {
 function variableJson({ name, label, metric }: Dashboard['variables'][number]): unknown {
   const query = `label_values(${metric}, ${name})`;
   return {
-    ...{ name, label, type: 'query', datasource: DATASOURCE, definition: query, query: { query, refId: name } },
-    ...{
-      refresh: 2,
-      sort: 1,
-      multi: true,
-      includeAll: true,
-      allValue: '.*',
-      current: { text: 'All', value: '$__all' },
-    },
+    name,
+    label,
+    type: 'query',
+    datasource: DATASOURCE,
+    definition: query,
+    query: { query, refId: name },
+    refresh: 2,
+    sort: 1,
+    multi: true,
+    includeAll: true,
+    allValue: '.*',
+    current: { text: 'All', value: '$__all' },
   };
 }

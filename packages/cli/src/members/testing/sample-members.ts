@@ -14,13 +14,27 @@ export function sampleCluster(samples: readonly SampleMember[], alarms: ClusterF
     const url = `http://10.0.0.${id}`;
     const isLearner = facts.isLearner === true;
     const answer: MemberStatus = {
-      ...{ clusterId: 9n, memberId: id, version: '3.5.16', dbBytes: 2_000_000, dbInUseBytes: 1_000_000, leaderId: 1n },
-      ...{ isLeader: id === 1n, isLearner, raftIndex: 50n, raftAppliedIndex: 50n, raftTerm: 3n, revision: 7 },
+      clusterId: 9n,
+      memberId: id,
+      version: '3.5.16',
+      dbBytes: 2_000_000,
+      dbInUseBytes: 1_000_000,
+      leaderId: 1n,
+      isLeader: id === 1n,
+      isLearner,
+      raftIndex: 50n,
+      raftAppliedIndex: 50n,
+      raftTerm: 3n,
+      revision: 7,
       errors: [],
       ...status,
     };
     return {
-      ...{ id, name: `m${id}`, peerUrls: [`${url}:2380`], clientUrls: [`${url}:2379`], isLearner: false },
+      id,
+      name: `m${id}`,
+      peerUrls: [`${url}:2380`],
+      clientUrls: [`${url}:2379`],
+      isLearner: false,
       endpoint: `${url}:2379`,
       ...(answers ? { status: answer, latencyMs: 1.5 } : {}),
       ...facts,

@@ -48,7 +48,20 @@ export function useBrowsing(place: Place): Browsing {
   const opened = useRef<string[]>([]);
   const folder = useRef<string>(undefined);
   return {
-    ...{ text, setText, inValues, setInValues, by, setBy, separator, setSeparator },
-    ...{ onlyDifferences, setOnlyDifferences, picked, setPicked, togglePicked, opened, folder },
+    text,
+    setText,
+    inValues,
+    setInValues,
+    by,
+    setBy,
+    separator,
+    setSeparator,
+    onlyDifferences,
+    setOnlyDifferences,
+    picked,
+    setPicked,
+    togglePicked,
+    opened,
+    folder,
   };
 }

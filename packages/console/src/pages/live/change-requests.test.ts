@@ -4,7 +4,8 @@ import { requestsOf } from './change-requests.ts';
 
 const changes = (count: number, length: number): LiveChange[] =>
   Array.from({ length: count }, (_, index) => ({
-    ...{ key: `jobs/${index}`, expect: 0 },
+    key: `jobs/${index}`,
+    expect: 0,
     put: { base64: 'A'.repeat(length) },
   }));
 

@@ -7,7 +7,8 @@ const binary: ShownValue = { ...facts, bytes: 3, stored: 'binary', hex: '00ff2f'
 
 test('edits text as it is, and binary values as digits', () => {
   expect(contentOf({ ...facts, bytes: 2, stored: 'text', text: 'a\r\n', hex: '610d0a' })).toEqual({
-    ...{ text: 'a\r\n', isHex: false },
+    text: 'a\r\n',
+    isHex: false,
   });
   const content = contentOf(binary)!;
   expect(content).toEqual({ text: '00 ff 2f', isHex: true });

@@ -93,7 +93,9 @@ function useStoredHistory(cluster: string, { name, hasBackups }: { name: string;
   });
   const { error, refetch } = continued.error === null ? history : continued;
   return {
-    ...{ data: history.data, error, refetch },
+    data: history.data,
+    error,
+    refetch,
     isComing: error === null && (continued.isFetching || history.isFetching),
     isOther: continued.data !== undefined && timeline === undefined,
   };

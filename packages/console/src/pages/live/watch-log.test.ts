@@ -3,7 +3,9 @@ import { expect, test } from 'vitest';
 import { EMPTY_LOG, LOG_MAX, withChanges, withWaiting } from './watch-log.ts';
 
 const changesOf = (revision: number, count = 1): LiveChanges => ({
-  ...{ revision, lost: 0, isGap: false },
+  revision,
+  lost: 0,
+  isGap: false,
   changes: Array.from({ length: count }, () => ({ revision, key: 'a', action: 'changed', bytes: 1 })),
 });
 

@@ -22,7 +22,13 @@ export interface WatchLog {
 /** The page keeps this many changes, shown and waiting each. */
 export const LOG_MAX = 1_000;
 export const EMPTY_LOG: WatchLog = {
-  ...{ shown: [], waiting: [], isPaused: false, revision: undefined, lost: 0, isGap: false, nextId: 0 },
+  shown: [],
+  waiting: [],
+  isPaused: false,
+  revision: undefined,
+  lost: 0,
+  isGap: false,
+  nextId: 0,
 };
 
 export function withChanges(log: WatchLog, { changes, revision, lost, isGap }: LiveChanges): WatchLog {
@@ -31,7 +37,9 @@ export function withChanges(log: WatchLog, { changes, revision, lost, isGap }: L
   const kept = waiting.slice(-LOG_MAX);
   const next = {
     ...log,
-    ...{ revision, isGap: log.isGap || isGap, nextId: log.nextId + fresh.length },
+    revision,
+    isGap: log.isGap || isGap,
+    nextId: log.nextId + fresh.length,
     // Changes that leave the list after they were shown are not lost.
     lost: log.lost + lost + (waiting.length - kept.length),
     waiting: kept,

@@ -11,7 +11,11 @@ import {
 } from './restore-order.ts';
 
 const member = (name: string, isLearner = false): ClusterMember => ({
-  ...{ name, answers: true, isLeader: false, isLearner, peerUrl: `https://${name}:2380` },
+  name,
+  answers: true,
+  isLeader: false,
+  isLearner,
+  peerUrl: `https://${name}:2380`,
 });
 const answers = { moment: undefined, root: '/restored/prod/', isWatched: true } as const;
 
@@ -33,7 +37,10 @@ test('each host restores its member through the pool that was typed, or that has
     ['b', ' host-b '],
   ]);
   expect(hostOrderOf(order, typed)).toEqual({
-    ...{ revision: 7, timeline: 2, isWatched: true, initialCluster: writePeers(peers) },
+    revision: 7,
+    timeline: 2,
+    isWatched: true,
+    initialCluster: writePeers(peers),
     hosts: [
       { member: 'a', pool: 'a', dataDir: '/restored/prod/a' },
       { member: 'b', pool: 'host-b', dataDir: '/restored/prod/b' },

@@ -51,7 +51,8 @@ export function orderOf(
   return {
     ...(moment === undefined ? {} : { revision: moment.revision, timeline: moment.timeline }),
     members: (isWholeCluster(wanted) ? peers : [LONE]).map(({ name, peerUrl }) => ({
-      ...{ name, peerUrl },
+      name,
+      peerUrl,
       dataDir: `${folder}/${wanted === 'file' ? fileFolder : name}`,
     })),
     ...(wanted === 'file' ? { asFile: true } : {}),

@@ -45,7 +45,10 @@ function Wizard({ place, moment, onAnother }: RestoreProps & { onAnother: () => 
   const { data: state, error, refetch } = useClusterState(cluster);
   const [openedAt] = useKept('openedAt', typedTime(Date.now()).replaceAll(/\D+/g, '-'));
   const answers = {
-    ...{ wanted, moment: isNewest ? undefined : moment, isWatched, fileFolder: `snapshot-${openedAt}` },
+    wanted,
+    moment: isNewest ? undefined : moment,
+    isWatched,
+    fileFolder: `snapshot-${openedAt}`,
     // Directories of an earlier attempt have other data than those of the next one, and must not be mixed with them.
     root: wanted === 'hosts' ? `${root.replace(/\/+$/, '')}/restore-${openedAt}` : root,
   };

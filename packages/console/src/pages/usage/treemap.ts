@@ -41,7 +41,11 @@ export function treemap<Item>(items: readonly Item[], sizeOf: (item: Item) => nu
     first += areas.length;
   }
   return boxes.map(({ left, width, top, height, item }) => ({
-    ...{ item, left: (left / ratio) * 100, width: (width / ratio) * 100, top: top * 100, height: height * 100 },
+    item,
+    left: (left / ratio) * 100,
+    width: (width / ratio) * 100,
+    top: top * 100,
+    height: height * 100,
   }));
 }
 

@@ -46,7 +46,11 @@ export class PageWriter implements PageSource {
     if (writeBehind === true) this.#flights = new WindowFlights(path, descriptor);
     const { pageSize, highWaterMark } = meta;
     this.#cache = new BlockCache({
-      ...{ descriptor, lower, path, pageSize, highWaterMark },
+      descriptor,
+      lower,
+      path,
+      pageSize,
+      highWaterMark,
       cacheBytes: READ_CACHE_BYTES,
     });
   }

@@ -85,8 +85,12 @@ describe('values', () => {
     const type = fieldOf(1, fieldOf(1, 'discovery.k8s.io/v1') + fieldOf(2, 'EndpointSlice'));
     const message = fieldOf(2, fieldOf(1, fieldOf(1, 'web')) + fieldOf(4, 'IPv4'));
     expect(objectOf(readStoredObject(Buffer.from(`k8s\0${type}${message}`)))).toEqual({
-      ...{ apiVersion: 'discovery.k8s.io/v1', kind: 'EndpointSlice', metadata: { name: 'web' } },
-      ...{ addressType: 'IPv4', endpoints: null, ports: null },
+      apiVersion: 'discovery.k8s.io/v1',
+      kind: 'EndpointSlice',
+      metadata: { name: 'web' },
+      addressType: 'IPv4',
+      endpoints: null,
+      ports: null,
     });
   });
 

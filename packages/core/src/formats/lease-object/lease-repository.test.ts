@@ -36,7 +36,10 @@ const ttlOf = (id: bigint): number => 1_000 + Number(id);
 async function addLeases(repository: TestRepository, revision: number): Promise<string> {
   const id = BigInt(revision);
   const object = {
-    ...{ clusterId: 1n, timeline: 1, revision, observedMs: START_MS + revision },
+    clusterId: 1n,
+    timeline: 1,
+    revision,
+    observedMs: START_MS + revision,
     records: [{ id, grantedTtlSeconds: ttlOf(id), askedAtRevision: revision, source: 'ttl' as const }],
   };
   const key = nameOfLeases(CLUSTER, object, STORED_PLAIN);

@@ -57,8 +57,10 @@ test('ten backups in the source, one for each day in the target', () => {
   }));
   const source = inventoryOf(fulls, []);
   const policy: RetentionPolicy = {
-    ...{ rules: [{ kind: 'each', period: 'day', count: 30 }], deltaRetention: 'with-base' },
-    ...{ windowMs: 0, timeZone: 'UTC' },
+    rules: [{ kind: 'each', period: 'day', count: 30 }],
+    deltaRetention: 'with-base',
+    windowMs: 0,
+    timeZone: 'UTC',
   };
   const { target } = copied(source, empty(source), policy);
   const days = target.timelines[0]!.fulls.map(({ createdAtMs }) => new Date(createdAtMs).toISOString().slice(0, 10));

@@ -58,8 +58,13 @@ async function putRecords(beganMinute = 0): Promise<void> {
   await world.source.put(
     timelineRecordKey(SAMPLE_CLUSTER, 1),
     encodeTimelineRecord({
-      ...{ version: 1, kind: 'timeline', timeline: 1, clusterId },
-      ...{ startedAtRevision: 0, cause: 'first', startedAt: at },
+      version: 1,
+      kind: 'timeline',
+      timeline: 1,
+      clusterId,
+      startedAtRevision: 0,
+      cause: 'first',
+      startedAt: at,
     }),
   );
 }

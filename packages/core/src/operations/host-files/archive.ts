@@ -25,7 +25,9 @@ export async function packHostFiles(files: readonly HostFile[]): Promise<Buffer>
   for (const { path, type, mode, uid, gid, mtime, content, target } of files) {
     // Numbers in PAX records, because the fields of the header are too short for ids of user namespaces and for parts of seconds.
     const pax = {
-      ...{ uid: String(uid), gid: String(gid), mtime: mtime.toFixed(6) },
+      uid: String(uid),
+      gid: String(gid),
+      mtime: mtime.toFixed(6),
       ...(isText(path) ? {} : { [RAW_PATH]: path.toString('base64') }),
       ...(target === undefined || isText(target) ? {} : { [RAW_LINK]: target.toString('base64') }),
     };
@@ -85,7 +87,9 @@ function fileOf(header: Headers, content: Buffer): HostFile {
   const facts = {
     path: raw(RAW_PATH, name.replace(/\/$/, '')),
     mode: mode & 0o7777,
-    ...{ uid: number('uid'), gid: number('gid'), mtime: number('mtime') },
+    uid: number('uid'),
+    gid: number('gid'),
+    mtime: number('mtime'),
   };
   if (type === 'directory') return { ...facts, type };
   if (type === 'file') return { ...facts, type, content };

@@ -158,7 +158,13 @@ test('existing files are kept unless they may be replaced, and a repeated restor
 
 test('nothing is written outside of the directory', async () => {
   const file = (path: string, more: Partial<HostFile> = {}): HostFile => ({
-    ...{ path: Buffer.from(path), type: 'file', mode: 0o4755, uid: 0, gid: 0, mtime: 1, content: Buffer.from('x') },
+    path: Buffer.from(path),
+    type: 'file',
+    mode: 0o4755,
+    uid: 0,
+    gid: 0,
+    mtime: 1,
+    content: Buffer.from('x'),
     ...more,
   });
   const link = { type: 'symlink', target: Buffer.from(join(home, 'outside')) } as const;

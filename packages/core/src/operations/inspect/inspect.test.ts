@@ -116,7 +116,12 @@ describe('a log file', () => {
     const path = written('0000000000000001-000000000000000a.wal', logOf(3));
     expect(walSegmentOf(path)).toEqual({ path, sequence: 1n, firstIndex: 10 });
     expect(await inspectWal([walSegmentOf(path)])).toMatchObject({
-      ...{ memberId: 5n, clusterId: 6n, entries: 3, configChanges: 1, v2Writes: 1, lastIndex: 3 },
+      memberId: 5n,
+      clusterId: 6n,
+      entries: 3,
+      configChanges: 1,
+      v2Writes: 1,
+      lastIndex: 3,
     });
   });
 

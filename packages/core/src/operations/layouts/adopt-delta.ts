@@ -57,11 +57,18 @@ export async function adoptDelta(
       for await (const _ of readHashed(path, signal));
     });
     const identity = {
-      ...{ clusterId, timeline, epoch: epochOf(object.key), codec: packing.codec },
+      clusterId,
+      timeline,
+      epoch: epochOf(object.key),
+      codec: packing.codec,
       ...(packing.compressionLevel === undefined ? {} : { compressionLevel: packing.compressionLevel }),
     };
     const pieces = eventsToDeltas(readEvents(path, signal), {
-      ...{ identity, first, last, bytesMax: DELTA_BYTES_TARGET, signal },
+      identity,
+      first,
+      last,
+      bytesMax: DELTA_BYTES_TARGET,
+      signal,
     });
     for (;;) {
       const { value: delta, done } = await blaming(object.key, async () => await pieces.next());

@@ -84,7 +84,9 @@ function withNewest(inventory: Inventory, damage: DamagedObjectError): DamagedOb
   try {
     const { revision, timeline } = planRestore(inventory, { kind: 'latest' }, { allowOlder: true });
     return new DamagedObjectError(damage.code, damage.objectKey, {
-      ...{ rule: damage.rule, cause: damage.cause, facts: { newest: revision, timeline } },
+      rule: damage.rule,
+      cause: damage.cause,
+      facts: { newest: revision, timeline },
       remedy: `Without it, revision ${revision} of timeline ${timeline} is the newest that can be restored; ask for it with --revision ${revision} --timeline ${timeline}.`,
     });
   } catch {

@@ -134,7 +134,11 @@ async function storeFull(
   while ((await store.stat(manifestKey(fullKey(taken)))) !== undefined) taken.createdAtMs++;
   const key = fullKey(taken);
   const manifest: FullManifest = {
-    ...{ version: 1, kind: 'full', ...facts, compactRevision, lastRevisionRows },
+    version: 1,
+    kind: 'full',
+    ...facts,
+    compactRevision,
+    lastRevisionRows,
     lastRevisionDigest: recipients === undefined || digest === null ? digest : await sealDigest(digest),
     clusterId: clusterId.toString(16),
     memberId: '0',

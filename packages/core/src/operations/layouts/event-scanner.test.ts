@@ -61,8 +61,12 @@ describe('the events of other tools', () => {
       [true, TIME_MS],
     ]);
     expect(events[0]!.kv).toEqual({
-      ...{ key: Buffer.from('/registry/a'), createRevision: 5, modRevision: 9, version: 2 },
-      ...{ value: Buffer.from('763100ff', 'hex'), lease: 7587870279482933765n },
+      key: Buffer.from('/registry/a'),
+      createRevision: 5,
+      modRevision: 9,
+      version: 2,
+      value: Buffer.from('763100ff', 'hex'),
+      lease: 7587870279482933765n,
     });
     expect(events[2]!.kv).toMatchObject({ key: Buffer.from('/registry/a'), modRevision: 10, version: 0, lease: 0n });
   });

@@ -174,8 +174,11 @@ async function writeRecords(
       timeline === 1
         ? { ...facts, startedAtRevision: 0, cause: 'first' }
         : {
-            ...{ ...facts, startedAtRevision: Math.min(...own.map(({ last }) => last)), cause: 'fork' },
-            ...{ previousTimeline: timeline - 1, previousRevision: previous },
+            ...facts,
+            startedAtRevision: Math.min(...own.map(({ last }) => last)),
+            cause: 'fork',
+            previousTimeline: timeline - 1,
+            previousRevision: previous,
           },
     );
     await putOnce(store, timelineRecordKey(cluster, timeline), bytes, options);

@@ -95,11 +95,18 @@ async function restoredRows(
 ): Promise<{ revision: number; hash: number; damaged: string[] }> {
   const adopting = emptyTarget(new LocalStore(directory()));
   const adopted = await adoptForRestore({
-    ...{ ...adopting, source: tool.store, repository: await foreign(tool), scope },
+    ...adopting,
+    source: tool.store,
+    repository: await foreign(tool),
+    scope,
   });
   const plan = await planRestoreFrom(adopting.store, adopted.inventory, adopted.target);
   const report = await restore({
-    ...{ store: adopting.store, plan, token: 't', target: '3.5', hashKv: true },
+    store: adopting.store,
+    plan,
+    token: 't',
+    target: '3.5',
+    hashKv: true,
     dataDirs: [{ member: 'm1', dataDir: join(directory(), 'm1.etcd') }],
     initialCluster: [{ name: 'm1', peerUrls: ['http://127.0.0.1:1'] }],
   });
@@ -163,7 +170,8 @@ describe.each(['seed', 'gardener'] as const)('a repository written by %s', (layo
     const key = `${place}/Incr-00000021-00000030-${NOW_S + 30}.gz`;
     tool.delta(key, between(LONG, 21, 30), (bytes) => gzipSync(bytes.fill(0x20, 3, 4)));
     await expect(restoredRows(tool, { kind: 'latest' })).rejects.toMatchObject({
-      ...{ code: 'DELTA_DAMAGED', objectKey: key },
+      code: 'DELTA_DAMAGED',
+      objectKey: key,
       remedy: expect.stringContaining('--revision 20') as string,
     });
   });
@@ -211,7 +219,8 @@ test('a gap between deltas is named', async () => {
   await expect(restoredRows(tool, { kind: 'revision', revision: 15 })).resolves.toMatchObject({ revision: 15 });
   await tool.store.delete([`prod/v2/Full-00000000-00000020-${NOW_S + 21}`]);
   await expect(restoredRows(tool, { kind: 'revision', revision: 25 })).rejects.toMatchObject({
-    ...{ code: 'REVISION_NOT_RESTORABLE', message: expect.stringMatching(/11/) as string },
+    code: 'REVISION_NOT_RESTORABLE',
+    message: expect.stringMatching(/11/) as string,
   });
 });
 
@@ -238,7 +247,8 @@ test('detects damage that only the hash shows: a changed letter in a value, a ch
     const tool = sample('gardener');
     tool.delta(delta, rows, (bytes) => gzipSync(change(bytes)));
     await expect(restoredRows(tool, { kind: 'latest' })).rejects.toMatchObject({
-      ...{ code: 'DELTA_DAMAGED', message: expect.stringMatching(/SHA-256/) as string },
+      code: 'DELTA_DAMAGED',
+      message: expect.stringMatching(/SHA-256/) as string,
     });
   }
   const full = `prod/v2/Full-00000000-00000040-${NOW_S + 50}`;
@@ -356,7 +366,11 @@ describe.each(['seed', 'gardener'] as const)('an export to %s', (layout) => {
           const restored = await restoredRows(tool, { kind: 'latest' });
           const plan = planRestore(await native.inventory(), { kind: 'latest' });
           const direct = await restore({
-            ...{ store: native.store, plan, token: 't', target: '3.5', hashKv: true },
+            store: native.store,
+            plan,
+            token: 't',
+            target: '3.5',
+            hashKv: true,
             dataDirs: [{ member: 'm1', dataDir: join(directory(), 'm1.etcd') }],
             initialCluster: [{ name: 'm1', peerUrls: ['http://127.0.0.1:1'] }],
           });

@@ -184,7 +184,12 @@ async function writeMerged(
   let encoder: DeltaEncoder | undefined;
   let clusterId: bigint | undefined;
   const fetched = fetchDeltas({
-    ...{ store, deltas, spoolDir: scratch, fetchersMax: FETCHERS, identities, signal },
+    store,
+    deltas,
+    spoolDir: scratch,
+    fetchersMax: FETCHERS,
+    identities,
+    signal,
     // The CRC of its block protects every row that is used.
     sha256: 'none',
     onBytes: (bytes) => options.onBytes?.(bytes),

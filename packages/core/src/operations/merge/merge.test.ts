@@ -343,7 +343,8 @@ describe('the merge plan', () => {
     const inventory = inventoryOf(
       [{ revision: 1 }],
       Array.from({ length: 12 }, (_, index) => ({
-        ...{ first: index * 10 + 1, last: index * 10 + 10 },
+        first: index * 10 + 1,
+        last: index * 10 + 10,
         lastObservedMs: START_MS + (index + 1) * 20_000,
       })),
     );

@@ -98,7 +98,10 @@ async function comparedStates(
   const cache = { directory: newDirectory(), bytesMax: 1e9, ageMsMax: 3_600_000 };
   await using opened = new AsyncDisposableStack();
   const { changes } = await compareStates({
-    ...{ store, inventory, selection: { ranges: [{}] }, values: false },
+    store,
+    inventory,
+    selection: { ranges: [{}] },
+    values: false,
     before: planRestore(inventory, { kind: 'revision', revision: from }),
     after: planRestore(inventory, { kind: 'revision', revision: to }),
     open: async (plan) => {

@@ -58,9 +58,15 @@ async function compareByDeltas(options: CompareStatesOptions): Promise<Compariso
   if (before.timeline !== after.timeline || before.revision > after.revision) return undefined;
   try {
     const changes = await changesOfDeltas({
-      ...{ store, identities, signal, onBytes, from: before.revision, to: after.revision },
+      store,
+      identities,
+      signal,
+      onBytes,
+      from: before.revision,
+      to: after.revision,
       deltas: deltasNotInDoubt(inventory, before.timeline),
-      ...{ range: spanOf(selection), isSelected: selection.isSelected },
+      range: spanOf(selection),
+      isSelected: selection.isSelected,
     });
     return changes && { before: sideOf(before), after: sideOf(after), changes };
   } catch (error) {

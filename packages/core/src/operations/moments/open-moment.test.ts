@@ -127,7 +127,10 @@ describe('a moment of a repository', () => {
     const phases: string[] = [];
     const open = async (kept: MomentCacheOptions) =>
       await openMoment({
-        ...{ store: repository.store, inventory, restoreTo: { kind: 'latest' }, cache: kept },
+        store: repository.store,
+        inventory,
+        restoreTo: { kind: 'latest' },
+        cache: kept,
         onProgress: (phase) => void phases.push(phase),
       });
     await using grown = await open(cache);
@@ -265,7 +268,10 @@ describe('a moment of a repository', () => {
       if (phase === 'index') rmSync(path, { force: true });
     };
     await using moment = await openMoment({
-      ...{ store: repository.store, inventory, restoreTo: { kind: 'latest' }, cache: newCache() },
+      store: repository.store,
+      inventory,
+      restoreTo: { kind: 'latest' },
+      cache: newCache(),
       onProgress,
     });
     expect(await moment.get(Buffer.from('k4'))).toMatchObject({ modRevision: 4 });

@@ -223,7 +223,11 @@ async function restoreMoment(
   const cachedLower = lower && { ...describeLower(lower), plainCrc32: manifest.plainCrc32 ?? null };
   const files = await makeIndexed(folder, { lower }, { scan, signal, onProgress });
   const facts: CachedFacts = {
-    ...{ origin, timeline: plan.timeline, revision: plan.revision, full: key, fullSha256: manifest.storedSha256 },
+    origin,
+    timeline: plan.timeline,
+    revision: plan.revision,
+    full: key,
+    fullSha256: manifest.storedSha256,
     compactRevision: Math.max(report.compactRevision, 1),
     leasesUnknown: report.leases.unknown.map(String),
     lower: cachedLower,
@@ -255,7 +259,12 @@ function momentOf(
   { compactRevision, revision: newest, leasesUnknown }: CachedFacts,
 ): StoredMoment {
   const facts: MomentFacts = {
-    ...{ source: `${cluster}, timeline ${timeline}`, cluster, timeline, revision, compactRevision, warnings },
+    source: `${cluster}, timeline ${timeline}`,
+    cluster,
+    timeline,
+    revision,
+    compactRevision,
+    warnings,
     leasesUnknown: leasesUnknown.map(BigInt),
     ...(latestObservedMs === undefined ? {} : { observedMs: latestObservedMs }),
   };

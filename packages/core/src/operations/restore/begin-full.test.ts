@@ -20,8 +20,12 @@ beforeEach(() => rmSync(dataDir, { recursive: true, force: true }));
 async function restoreLarge(options: Partial<RestoreAroundOptions> = {}): Promise<RestoreAroundReport> {
   const { repository } = large;
   return await restoreAround({
-    ...{ store: repository.store, inventory: await repository.inventory(), restoreTo: { kind: 'latest' } },
-    ...{ dataDirs: [{ member: 'a', dataDir }], token: 't', isDurable: false },
+    store: repository.store,
+    inventory: await repository.inventory(),
+    restoreTo: { kind: 'latest' },
+    dataDirs: [{ member: 'a', dataDir }],
+    token: 't',
+    isDurable: false,
     initialCluster: [{ name: 'a', peerUrls: ['http://a:2380'] }],
     ...options,
   });

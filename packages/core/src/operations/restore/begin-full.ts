@@ -43,7 +43,9 @@ export async function beginFull(options: BeginFullOptions): Promise<BegunFull> {
   const whole = blaming(full.key, () => copyPages(pages, check.runs, copying)).then(onWhole);
   const ended = whole.catch(() => undefined);
   return {
-    ...{ method: 'copied', databaseBytes, pages },
+    method: 'copied',
+    databaseBytes,
+    pages,
     finish: async () => {
       rest();
       await whole;

@@ -25,7 +25,11 @@ export async function copyByRuns(
   await using syncing = isDurable ? new SyncBehind(target) : undefined;
   let done = 0;
   await copyBeside(source, target, {
-    ...{ bytes, writtenBytes, pieceBytes: runs.pieceBytes!, busyUntil, signal },
+    bytes,
+    writtenBytes,
+    pieceBytes: runs.pieceBytes!,
+    busyUntil,
+    signal,
     onPiece: (piece) => {
       runs.addSum(piece.crc32, piece.bytes);
       done += piece.bytes;

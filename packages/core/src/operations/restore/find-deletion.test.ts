@@ -152,7 +152,10 @@ describe('findDeletion', () => {
 
   test('refuses a request with neither, with both, or with an empty key or prefix', async () => {
     const { repository, inventory } = await store(rowsOfHistory([[{ key: 'a' }], [{ key: 'b' }], [{ key: 'a' }]]), {
-      ...{ fullAt: 0, newerFullAt: undefined, compactAt: 0, deltaRevisions: 5 },
+      fullAt: 0,
+      newerFullAt: undefined,
+      compactAt: 0,
+      deltaRevisions: 5,
     });
     const some = Buffer.from('a');
     for (const options of [{}, { key: some, prefix: some }, { key: Buffer.alloc(0) }]) {

@@ -112,7 +112,11 @@ async function readDelta(bytes: Buffer, entry: DeltaEntry, isLocal: boolean): Pr
   const memory = isLocal ? new DeltaMemory(0) : undefined;
   await appendDeltas({
     deltas: fetchDeltas({
-      ...{ store: storeOf(bytes, isLocal), deltas: [entry], spoolDir, fetchersMax: 1, memory },
+      store: storeOf(bytes, isLocal),
+      deltas: [entry],
+      spoolDir,
+      fetchersMax: 1,
+      memory,
       sha256: 'small',
     }),
     edge: { appendRows: () => undefined } as unknown as RightEdge,

@@ -128,7 +128,16 @@ async function buildDatabase(
   // 1. The full becomes the database file: check its checksums, and remove etcd's trailing hash. The copy may go on during step 2.
   const { onBytes: onCopied, end: onWhole } = phases.begin('full', full.manifest.storedBytes);
   await using fetched = await beginFull({
-    ...{ store, full, path, verify, sha256, skipHashCheck, identities, signal, isDurable, isLayered },
+    store,
+    full,
+    path,
+    verify,
+    sha256,
+    skipHashCheck,
+    identities,
+    signal,
+    isDurable,
+    isLayered,
     onBytes: onCopied,
     onWhole,
   });

@@ -68,8 +68,12 @@ describe('planSafeBump', () => {
     const bump = planSafeBump(inventory, { revision: 80_000, nowMs: START_MS + 130_000 });
     // The first and the second delta share one second: 250,001 for 100 s, twice.
     expect(bump).toMatchObject({
-      ...{ highestCaptured: 350_000, ratePerSecond: 250_001, rateIsAssumed: false, lagMs: 100_000 },
-      ...{ revision: 50_351_000, by: 50_271_000 },
+      highestCaptured: 350_000,
+      ratePerSecond: 250_001,
+      rateIsAssumed: false,
+      lagMs: 100_000,
+      revision: 50_351_000,
+      by: 50_271_000,
     });
     expect(bump.explanation).toContain('Revision 350000 is the highest');
     expect(bump.explanation).toContain('bumped by 50271000');

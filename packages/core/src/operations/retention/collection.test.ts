@@ -132,7 +132,8 @@ describe('removal in two phases', () => {
     await writeProof(
       store,
       sampleChain({
-        ...{ revision: 20, ...provedAt(200) },
+        revision: 20,
+        ...provedAt(200),
         comparisons: [{ with: 'full', key: product.key, revision: 45, ...equal }],
       }),
       full(20),

@@ -57,7 +57,11 @@ export function liveHolds({ holds, damaged }: RetentionRecords, nowMs: number): 
   const unreadable = damaged
     .filter(({ kind, modifiedAtMs }) => kind === 'hold' && nowMs < modifiedAtMs + REFUSED_RETRY_MS)
     .map(({ modifiedAtMs }): HoldRecord => ({
-      ...{ version: 1, kind: 'hold', cluster: 'unknown', purpose: 'a hold that cannot be read', holder: 'unknown' },
+      version: 1,
+      kind: 'hold',
+      cluster: 'unknown',
+      purpose: 'a hold that cannot be read',
+      holder: 'unknown',
       createdAt: new Date(modifiedAtMs).toISOString(),
       ttlMs: REFUSED_RETRY_MS,
     }));

@@ -18,8 +18,14 @@ function forked(keys: readonly (number | undefined)[], { newestKeys = 100, isMan
   const pinned = keys.map((count, index) => fullOf(index, count));
   const pins = pinned.map((full, index) => {
     const record: PinRecord = {
-      ...{ version: 1, kind: 'pin', id: `1795154400000-${String(index).padStart(8, '0')}`, cluster: 'prod' },
-      ...{ timeline: index + 1, revision: 10, full: fullEntry(full).key, reason: 'Last state' },
+      version: 1,
+      kind: 'pin',
+      id: `1795154400000-${String(index).padStart(8, '0')}`,
+      cluster: 'prod',
+      timeline: index + 1,
+      revision: 10,
+      full: fullEntry(full).key,
+      reason: 'Last state',
       createdAt: new Date(START_MS + (index + 1) * DAY_MS).toISOString(),
       ...(isManual ? {} : { endedBy: index + 2 }),
     };

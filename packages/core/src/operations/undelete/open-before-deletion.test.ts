@@ -4,8 +4,13 @@ import { openBeforeDeletion, type PastPoint } from './open-before-deletion.ts';
 import type { SelectedPast } from './past-selection.ts';
 
 const SHOP: SelectedPast = {
-  ...{ by: 'objects', prefixes: [], namespaces: ['shop'], kinds: undefined },
-  ...{ registryPrefixes: ['/registry'], ranges: [], isSelected: () => true },
+  by: 'objects',
+  prefixes: [],
+  namespaces: ['shop'],
+  kinds: undefined,
+  registryPrefixes: ['/registry'],
+  ranges: [],
+  isSelected: () => true,
 };
 
 /** A moment that has only the versions of the namespace, newest first, each being deleted or not. */

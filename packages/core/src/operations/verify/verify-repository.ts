@@ -239,7 +239,14 @@ class Verification {
     const witnesses = await ChainWitnesses.list(store, inventory.cluster, signal);
     for (const target of this.#scoped.targets) {
       const record = await proveChain({
-        ...{ ...target, store, scratchDir, scratchBytesMax, identities, worker, signal, onProgress },
+        ...target,
+        store,
+        scratchDir,
+        scratchBytesMax,
+        identities,
+        worker,
+        signal,
+        onProgress,
         witnesses: [...clusterHashes, ...(await witnesses.of(target, { witnessesMax, signal }))],
       });
       this.#proofs.push(record);

@@ -63,10 +63,25 @@ export class TestRepository {
     sums?.update(bytes);
     const manifest = encodeManifest({
       ...(sums === undefined ? {} : { plainCrc32: sums.finish() }),
-      ...{ version: 1, kind: 'full', cluster: CLUSTER, timeline, revision, compactRevision },
-      ...{ lastRevisionDigest, lastRevisionRows, clusterId: '1', memberId: '1', etcdVersion },
-      ...{ createdAt: at, finishedAt: at, codec: 'none', cause },
-      ...{ plainBytes: bytes.length, plainSha256: sha256, storedBytes: bytes.length, storedSha256: sha256 },
+      version: 1,
+      kind: 'full',
+      cluster: CLUSTER,
+      timeline,
+      revision,
+      compactRevision,
+      lastRevisionDigest,
+      lastRevisionRows,
+      clusterId: '1',
+      memberId: '1',
+      etcdVersion,
+      createdAt: at,
+      finishedAt: at,
+      codec: 'none',
+      cause,
+      plainBytes: bytes.length,
+      plainSha256: sha256,
+      storedBytes: bytes.length,
+      storedSha256: sha256,
     });
     await this.store.put(manifestKey(key), manifest);
     return key;
@@ -86,8 +101,11 @@ export class TestRepository {
     encoder.addTime(encoder.lastRevision, lastObservedMs);
     const { bytes, facts } = encoder.finish();
     const key = deltaKey({
-      ...{ cluster: CLUSTER, timeline, lastObservedMs },
-      ...{ first: facts.firstRevision, last: facts.lastRevision },
+      cluster: CLUSTER,
+      timeline,
+      lastObservedMs,
+      first: facts.firstRevision,
+      last: facts.lastRevision,
     });
     await this.store.put(key, bytes);
     return key;

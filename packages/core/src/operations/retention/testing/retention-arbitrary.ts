@@ -129,8 +129,12 @@ function historyWith(skewMs: fc.Arbitrary<number>): fc.Arbitrary<Inventory> {
         if (!recorded) continue;
         const back = lives.length - timeline.timeline;
         timeline.record = {
-          ...{ version: 1, kind: 'timeline', timeline: timeline.timeline, clusterId: 'cdf818194e3a8c32' },
-          ...{ startedAtRevision: 0, cause: timeline.timeline === 1 ? 'first' : 'fork' },
+          version: 1,
+          kind: 'timeline',
+          timeline: timeline.timeline,
+          clusterId: 'cdf818194e3a8c32',
+          startedAtRevision: 0,
+          cause: timeline.timeline === 1 ? 'first' : 'fork',
           startedAt: new Date(NOW_MS - endBackMs - back * stepMs * 10 - 30 * stepMs).toISOString(),
         };
       }
