@@ -238,6 +238,28 @@ importers:
         specifier: 'catalog:'
         version: 5.1.0(@opentelemetry/api@1.10.0)(@types/node@24.10.1)(vite@8.4.2(@types/node@24.10.1)(yaml@2.9.1))
 
+  packages/actions:
+    dependencies:
+      '@etcd-ops/core':
+        specifier: workspace:*
+        version: link:../core
+      '@etcd-ops/messages':
+        specifier: workspace:*
+        version: link:../messages
+      yaml:
+        specifier: 'catalog:'
+        version: 2.9.1
+    devDependencies:
+      '@etcd-ops/test-kit':
+        specifier: workspace:*
+        version: link:../test-kit
+      '@types/node':
+        specifier: 'catalog:'
+        version: 24.10.1
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.0(@opentelemetry/api@1.10.0)(@types/node@24.10.1)(vite@8.4.2(@types/node@24.10.1)(yaml@2.9.1))
+
   packages/bus:
     dependencies:
       '@etcd-ops/core':
@@ -265,6 +287,9 @@ importers:
 
   packages/cli:
     dependencies:
+      '@etcd-ops/actions':
+        specifier: workspace:*
+        version: link:../actions
       '@etcd-ops/bus':
         specifier: workspace:*
         version: link:../bus
@@ -274,6 +299,12 @@ importers:
       '@etcd-ops/core':
         specifier: workspace:*
         version: link:../core
+      '@etcd-ops/daemon':
+        specifier: workspace:*
+        version: link:../daemon
+      '@etcd-ops/demo':
+        specifier: workspace:*
+        version: link:../demo
       '@etcd-ops/etcd-client':
         specifier: workspace:*
         version: link:../etcd-client
@@ -289,6 +320,9 @@ importers:
       '@etcd-ops/maintainer':
         specifier: workspace:*
         version: link:../../services/maintainer
+      '@etcd-ops/messages':
+        specifier: workspace:*
+        version: link:../messages
       '@etcd-ops/mirror':
         specifier: workspace:*
         version: link:../../services/mirror
@@ -307,6 +341,9 @@ importers:
       '@etcd-ops/uploader':
         specifier: workspace:*
         version: link:../../services/uploader
+      '@etcd-ops/values':
+        specifier: workspace:*
+        version: link:../values
       '@etcd-ops/watcher':
         specifier: workspace:*
         version: link:../../services/watcher
@@ -434,6 +471,110 @@ importers:
         specifier: 'catalog:'
         version: 5.1.0(@opentelemetry/api@1.10.0)(@types/node@24.10.1)(vite@8.4.2(@types/node@24.10.1)(yaml@2.9.1))
 
+  packages/daemon:
+    dependencies:
+      '@etcd-ops/bus':
+        specifier: workspace:*
+        version: link:../bus
+      '@etcd-ops/core':
+        specifier: workspace:*
+        version: link:../core
+      '@etcd-ops/etcd-client':
+        specifier: workspace:*
+        version: link:../etcd-client
+      '@etcd-ops/garbage-collector':
+        specifier: workspace:*
+        version: link:../../services/garbage-collector
+      '@etcd-ops/gateway':
+        specifier: workspace:*
+        version: link:../../services/gateway
+      '@etcd-ops/maintainer':
+        specifier: workspace:*
+        version: link:../../services/maintainer
+      '@etcd-ops/messages':
+        specifier: workspace:*
+        version: link:../messages
+      '@etcd-ops/restorer':
+        specifier: workspace:*
+        version: link:../../services/restorer
+      '@etcd-ops/scheduler':
+        specifier: workspace:*
+        version: link:../../services/scheduler
+      '@etcd-ops/schedules':
+        specifier: workspace:*
+        version: link:../schedules
+      '@etcd-ops/service-kit':
+        specifier: workspace:*
+        version: link:../service-kit
+      '@etcd-ops/uploader':
+        specifier: workspace:*
+        version: link:../../services/uploader
+      '@etcd-ops/values':
+        specifier: workspace:*
+        version: link:../values
+      '@etcd-ops/watcher':
+        specifier: workspace:*
+        version: link:../../services/watcher
+      yaml:
+        specifier: 'catalog:'
+        version: 2.9.1
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+    devDependencies:
+      '@etcd-ops/local-servers':
+        specifier: workspace:*
+        version: link:../local-servers
+      '@etcd-ops/test-kit':
+        specifier: workspace:*
+        version: link:../test-kit
+      '@types/node':
+        specifier: 'catalog:'
+        version: 24.10.1
+      etcd3:
+        specifier: 'catalog:'
+        version: 1.1.2
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.0(@opentelemetry/api@1.10.0)(@types/node@24.10.1)(vite@8.4.2(@types/node@24.10.1)(yaml@2.9.1))
+
+  packages/demo:
+    dependencies:
+      '@etcd-ops/bus':
+        specifier: workspace:*
+        version: link:../bus
+      '@etcd-ops/core':
+        specifier: workspace:*
+        version: link:../core
+      '@etcd-ops/daemon':
+        specifier: workspace:*
+        version: link:../daemon
+      '@etcd-ops/etcd-client':
+        specifier: workspace:*
+        version: link:../etcd-client
+      '@etcd-ops/local-servers':
+        specifier: workspace:*
+        version: link:../local-servers
+      '@etcd-ops/messages':
+        specifier: workspace:*
+        version: link:../messages
+      '@etcd-ops/service-kit':
+        specifier: workspace:*
+        version: link:../service-kit
+      etcd3:
+        specifier: 'catalog:'
+        version: 1.1.2
+      nats:
+        specifier: 'catalog:'
+        version: 2.29.3(patch_hash=af5b4962c9f8eb67c81211b5f006d0648bfb5e1e9fe6d1a82946d051ffa19211)
+      pino:
+        specifier: 'catalog:'
+        version: 10.4.0
+    devDependencies:
+      '@types/node':
+        specifier: 'catalog:'
+        version: 24.10.1
+
   packages/etcd-client:
     dependencies:
       '@etcd-ops/core':
@@ -486,6 +627,22 @@ importers:
       '@types/node':
         specifier: 'catalog:'
         version: 24.10.1
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.0(@opentelemetry/api@1.10.0)(@types/node@24.10.1)(vite@8.4.2(@types/node@24.10.1)(yaml@2.9.1))
+
+  packages/messages:
+    dependencies:
+      '@etcd-ops/core':
+        specifier: workspace:*
+        version: link:../core
+    devDependencies:
+      '@types/node':
+        specifier: 'catalog:'
+        version: 24.10.1
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
       vitest:
         specifier: 'catalog:'
         version: 5.1.0(@opentelemetry/api@1.10.0)(@types/node@24.10.1)(vite@8.4.2(@types/node@24.10.1)(yaml@2.9.1))
@@ -570,6 +727,19 @@ importers:
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.0(@opentelemetry/api@1.10.0)(@types/node@24.10.1)(vite@8.4.2(@types/node@24.10.1)(yaml@2.9.1))
+
+  packages/values:
+    dependencies:
+      '@etcd-ops/messages':
+        specifier: workspace:*
+        version: link:../messages
+    devDependencies:
+      '@types/node':
+        specifier: 'catalog:'
+        version: 24.10.1
       vitest:
         specifier: 'catalog:'
         version: 5.1.0(@opentelemetry/api@1.10.0)(@types/node@24.10.1)(vite@8.4.2(@types/node@24.10.1)(yaml@2.9.1))
@@ -922,6 +1092,12 @@ importers:
       '@apidevtools/swagger-parser':
         specifier: 'catalog:'
         version: 13.1.0(openapi-types@12.1.3)
+      '@etcd-ops/docs':
+        specifier: workspace:*
+        version: link:../tools/docs
+      '@etcd-ops/local-servers':
+        specifier: workspace:*
+        version: link:../packages/local-servers
       '@types/node':
         specifier: 'catalog:'
         version: 24.10.1
@@ -946,6 +1122,64 @@ importers:
       yaml:
         specifier: 'catalog:'
         version: 2.9.1
+
+  tools/docs:
+    dependencies:
+      '@etcd-ops/bus':
+        specifier: workspace:*
+        version: link:../../packages/bus
+      '@etcd-ops/cli':
+        specifier: workspace:*
+        version: link:../../packages/cli
+      '@etcd-ops/core':
+        specifier: workspace:*
+        version: link:../../packages/core
+      '@etcd-ops/garbage-collector':
+        specifier: workspace:*
+        version: link:../../services/garbage-collector
+      '@etcd-ops/gateway':
+        specifier: workspace:*
+        version: link:../../services/gateway
+      '@etcd-ops/maintainer':
+        specifier: workspace:*
+        version: link:../../services/maintainer
+      '@etcd-ops/messages':
+        specifier: workspace:*
+        version: link:../../packages/messages
+      '@etcd-ops/mirror':
+        specifier: workspace:*
+        version: link:../../services/mirror
+      '@etcd-ops/restorer':
+        specifier: workspace:*
+        version: link:../../services/restorer
+      '@etcd-ops/scheduler':
+        specifier: workspace:*
+        version: link:../../services/scheduler
+      '@etcd-ops/service-kit':
+        specifier: workspace:*
+        version: link:../../packages/service-kit
+      '@etcd-ops/uploader':
+        specifier: workspace:*
+        version: link:../../services/uploader
+      '@etcd-ops/watcher':
+        specifier: workspace:*
+        version: link:../../services/watcher
+      yaml:
+        specifier: 'catalog:'
+        version: 2.9.1
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+    devDependencies:
+      '@etcd-ops/local-servers':
+        specifier: workspace:*
+        version: link:../../packages/local-servers
+      '@types/node':
+        specifier: 'catalog:'
+        version: 24.10.1
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.0(@opentelemetry/api@1.10.0)(@types/node@24.10.1)(vite@8.4.2(@types/node@24.10.1)(yaml@2.9.1))
 
 packages:
 

@@ -10,7 +10,7 @@ interface World {
 }
 
 const tests = (suffix: string): string[] => [
-  `{packages,services}/*/src/**/*${suffix}`,
+  `{packages,services,tools}/*/src/**/*${suffix}`,
   `{test,bench}/src/**/*${suffix}`,
   `scripts/**/*${suffix}`,
 ];

@@ -127,7 +127,7 @@ ensure_node() {
 }
 
 manifests() {
-  cd "$root" && cat pnpm-lock.yaml pnpm-workspace.yaml .pnpmfile.cjs package.json packages/*/package.json services/*/package.json test/package.json bench/package.json 2>/dev/null | cksum
+  cd "$root" && cat pnpm-lock.yaml pnpm-workspace.yaml .pnpmfile.cjs package.json packages/*/package.json services/*/package.json tools/*/package.json test/package.json bench/package.json 2>/dev/null | cksum
 }
 
 # ensure_libraries [<option>...]: libraries, as the lockfile names them. The stamp is in node_modules, so that it goes when they go.

@@ -7,7 +7,7 @@ it('fetches nothing for a test of pure functions', () => {
 
 it('finds programs that a helper of the test starts', () => {
   expect(needsOf(['packages/cli/src/completion/completion-script.test.ts'])).toContain('shells');
-  expect(needsOf(['packages/cli/src/docs/observe.test.ts'])).toContain('prometheus');
+  expect(needsOf(['tools/docs/src/observe.test.ts'])).toContain('prometheus');
   expect(needsOf(['test/src/console/console.e2e.test.ts'])).toEqual(['servers', 'browser']);
 });
 

@@ -6,7 +6,7 @@ const ROOT = join(import.meta.dirname, '..', '..');
 /** Places that name the version of the product, each with one expression per spelling. */
 const PLACES: readonly { readonly files: readonly string[]; readonly version: RegExp }[] = [
   {
-    files: ['package.json', '{packages,services}/*/package.json', 'test/package.json', 'bench/package.json'],
+    files: ['package.json', '{packages,services,tools}/*/package.json', 'test/package.json', 'bench/package.json'],
     version: /(?<=^ {2}"version": ")[^"]+/gm,
   },
   { files: ['deploy/**/*.yaml', 'docs/**/*.md'], version: /(?<=\/etcd-ops:|^ +newTag: )\d+\.\d+\.\d+/gm },

@@ -9,7 +9,7 @@ import {
   type TempDir,
   type TestEtcd,
 } from '@etcd-ops/test-kit';
-import { undescribedPaths } from '@etcd-ops/cli';
+import { undescribedPaths } from '@etcd-ops/docs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { CHINESE, expectChineseFailure, expectFailure, runCli, type CliResult } from './failures/run-cli.ts';
 import { recordSnapshots, storeChain } from './restore/recorded-repository.ts';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { etcdVersions, missingBinary, S3Server, tempDir, type TempDir } from '@etcd-ops/test-kit';
-import { undescribedPaths } from '@etcd-ops/cli';
+import { undescribedPaths } from '@etcd-ops/docs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { expectChineseFailure, expectFailure, CHINESE, runCli, type CliResult } from './failures/run-cli.ts';
 import { recordSnapshots, storeChain } from './restore/recorded-repository.ts';

@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { LocalStore, openStore, readInventory, type ObjectStore } from '@etcd-ops/core';
-import { undescribedPaths } from '@etcd-ops/cli';
+import { undescribedPaths } from '@etcd-ops/docs';
 import { eventually, missingServers, S3Server, startEtcd, startNats, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { runEtcdOps, startEtcdOps } from './run-etcd-ops.ts';

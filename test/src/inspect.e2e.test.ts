@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { cp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { undescribedPaths } from '@etcd-ops/cli';
+import { undescribedPaths } from '@etcd-ops/docs';
 import { BoltFile, compressBlock, LocalStore, readLeases, readStoreInfo } from '@etcd-ops/core';
 import { etcdVersions, findBinary, missingBinary, runEtcdutl, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { missingServers, startEtcd, tempDir, type TempDir, type TestEtcd } from '@etcd-ops/test-kit';
-import { undescribedPaths } from '@etcd-ops/cli';
+import { undescribedPaths } from '@etcd-ops/docs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { runCli } from './failures/run-cli.ts';
 import { recordSnapshots, storeChain } from './restore/recorded-repository.ts';

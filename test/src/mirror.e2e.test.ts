@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { MirrorReport } from '@etcd-ops/bus';
-import { undescribedPaths } from '@etcd-ops/cli';
+import { undescribedPaths } from '@etcd-ops/docs';
 import { EtcdKeys } from '@etcd-ops/etcd-client';
 import {
   eventually,

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { undescribedPaths } from '@etcd-ops/cli';
+import { undescribedPaths } from '@etcd-ops/docs';
 import { LocalStore, readInventory } from '@etcd-ops/core';
 import { EtcdMember, type EtcdAccess } from '@etcd-ops/etcd-client';
 import {

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { rmSync } from 'node:fs';
-import { undescribedPaths } from '@etcd-ops/cli';
+import { undescribedPaths } from '@etcd-ops/docs';
 import { deltaKey, encodeManifest, fullKey, LocalStore, manifestKey, readInventory } from '@etcd-ops/core';
 import { tempDir, type TempDir } from '@etcd-ops/test-kit';
 import { afterEach, beforeEach, expect, test } from 'vitest';

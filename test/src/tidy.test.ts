@@ -5,6 +5,7 @@ import { importsOf } from './tidy/imports.ts';
 import { linksLeadSomewhere } from './tidy/link-rules.ts';
 import { readRepository, type RepositoryFile } from './tidy/repository-files.ts';
 import {
+  actionsKnowNoFrontDoor,
   arrowsPointDown,
   noLiteralIsSpread,
   packagesHaveOneDoor,
@@ -99,6 +100,15 @@ const rules: Readonly<Record<string, RuleCase>> = {
       [source('packages/test-kit/src/a.ts', "import { a } from '@etcd-ops/bus';")],
       [manifest('packages/bus', { dependencies: { '@etcd-ops/test-kit': '' } })],
       [...services, manifest('services/watcher', { dependencies: { '@etcd-ops/uploader': '' } })],
+    ],
+  },
+  'actions know no front door': {
+    rule: actionsKnowNoFrontDoor,
+    good: [source('packages/cli/src/a.ts', 'process.stdout.write(a);')],
+    bad: [
+      [source('packages/actions/src/a.ts', 'process.stderr.write(a);')],
+      [source('packages/actions/src/a.ts', "import { a } from 'node:readline/promises';")],
+      [source('packages/actions/src/a.ts', "import type { A } from 'fastify';")],
     ],
   },
   'folders import downward': {

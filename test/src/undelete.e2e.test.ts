@@ -1,5 +1,5 @@
 import { writeFile } from 'node:fs/promises';
-import { undescribedPaths } from '@etcd-ops/cli';
+import { undescribedPaths } from '@etcd-ops/docs';
 import { EtcdKeys } from '@etcd-ops/etcd-client';
 import { eventually, missingServers, startEtcd, tempDir, type TempDir, type TestEtcd } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';

@@ -11,7 +11,7 @@ import {
 } from '@etcd-ops/test-kit';
 import { cp, readFile, writeFile } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { undescribedPaths } from '@etcd-ops/cli';
+import { undescribedPaths } from '@etcd-ops/docs';
 import { runCli } from './failures/run-cli.ts';
 import { putFull } from './restore/recorded-history.ts';
 import { recordSnapshots, storeChain, type RecordedSnapshots } from './restore/recorded-repository.ts';

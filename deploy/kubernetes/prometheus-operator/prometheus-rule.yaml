@@ -1,4 +1,4 @@
-# Made by packages/cli/src/docs/write-docs.ts of deploy/prometheus/alerts.yml. Needs the Prometheus operator.
+# Made by tools/docs/src/write-docs.ts of deploy/prometheus/alerts.yml. Needs the Prometheus operator.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:

@@ -1,2 +1,11 @@
-export { undescribedPaths } from './docs/undescribed-paths.ts';
 export { runProgram } from './program.ts';
+export { COMMANDS } from './commands/command-list.ts';
+export { EXIT_CODES } from './help/exit-codes.ts';
+export { flagRow, usageOf } from './help/render-help.ts';
+export { TEXTS } from './help/texts.ts';
+export { wrapCommand } from './help/wrap-command.ts';
+export { type Command, TASKS, type TaskName } from './options/define-command.ts';
+export { flagsOf, type NamedFlag, writtenDefault } from './options/flag-index.ts';
+export { type SectionName, SECTION_NAMES, SECTIONS } from './options/sections.ts';
+export { version } from './version.ts';
+export { writeNatsConfig, type NatsConfigOptions } from './fleet/write-nats-config.ts';

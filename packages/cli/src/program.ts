@@ -1,8 +1,7 @@
 import { isCommand, loadCommand } from './commands/load-command.ts';
-import { languageOf } from './text/language.ts';
+import { languageOf, localize } from '@etcd-ops/messages';
 import type { Command } from './options/define-command.ts';
 import { respell } from './options/etcdctl-spelling.ts';
-import { localize } from './text/localize.ts';
 import { readCommandLine } from './command-line/command-line.ts';
 import { version } from './version.ts';
 

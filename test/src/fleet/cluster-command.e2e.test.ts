@@ -1,5 +1,5 @@
 import { rmSync, writeFileSync } from 'node:fs';
-import { undescribedPaths } from '@etcd-ops/cli';
+import { undescribedPaths } from '@etcd-ops/docs';
 import { LocalStore, readInventory } from '@etcd-ops/core';
 import { eventually, missingServers, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';

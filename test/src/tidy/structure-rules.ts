@@ -10,13 +10,16 @@ const scope = '@etcd-ops/';
 /** The project's packages that each package may import. Dependencies point downward only, and a service never imports another service. */
 const belowPackages: Readonly<Record<string, readonly string[]>> = {
   core: [],
+  messages: ['core'],
+  values: ['messages'],
   'etcd-client': ['core'],
   bus: ['core'],
   'service-kit': ['core', 'bus', 'etcd-client'],
   schedules: ['core', 'bus'],
   'http-api': [],
-  views: ['core', 'http-api'],
-  console: ['http-api'],
+  views: ['core', 'http-api', 'messages', 'values'],
+  actions: ['core', 'bus', 'etcd-client', 'service-kit', 'schedules', 'http-api', 'views', 'messages', 'values'],
+  console: ['http-api', 'messages', 'values'],
   'imitation-stores': [],
   'local-servers': [],
   'test-kit': ['core', 'imitation-stores', 'local-servers'],
@@ -25,7 +28,7 @@ const belowPackages: Readonly<Record<string, readonly string[]>> = {
  * Tests of these packages cannot use test-kit, which depends on them: turbo refuses the cycle. Their tests with servers are in test/src.
  */
 const belowTestKit = belowPackages['test-kit'] ?? [];
-const belowServices = ['core', 'bus', 'etcd-client', 'service-kit', 'schedules', 'http-api', 'views'];
+const belowServices = [...(belowPackages['actions'] ?? []), 'actions'];
 
 /** TypeScript does not check the properties of a spread object for unknown names, so a literal is never spread directly. */
 export const noLiteralIsSpread: Rule = (files) =>
@@ -102,7 +105,10 @@ function allowedImports(directory: string, serviceNames: readonly string[]): rea
   if (directory.startsWith('services/')) return belowServices;
   if (!directory.startsWith('packages/')) return undefined;
   const name = posix.basename(directory);
-  return name === 'cli' ? [...belowServices, 'console', 'local-servers', ...serviceNames] : (belowPackages[name] ?? []);
+  const belowDaemon = [...belowServices, 'local-servers', ...serviceNames];
+  if (name === 'daemon') return belowDaemon;
+  if (name === 'demo') return [...belowDaemon, 'daemon'];
+  return name === 'cli' ? [...belowDaemon, 'console', 'daemon', 'demo'] : (belowPackages[name] ?? []);
 }
 
 function declared(manifestText: string): { name: string; development: boolean }[] {
@@ -128,5 +134,16 @@ export const relativeImportsStayInside: Rule = (files) =>
 export const testsAreFound: Rule = (files) =>
   files
     .filter(({ path }) => /\.(?:test|spec|integration|e2e|chaos)\.[cm]?[jt]sx?$/.test(path))
-    .filter(({ path }) => !/^(?:(?:(?:packages|services)\/[^/]+|test|bench)\/src|scripts)\/.+\.test\.ts$/.test(path))
+    .filter(
+      ({ path }) => !/^(?:(?:(?:packages|services|tools)\/[^/]+|test|bench)\/src|scripts)\/.+\.test\.ts$/.test(path),
+    )
     .map(({ path }) => `${path} is never run: tests are src/**/name[.integration|.e2e|.chaos].test.ts of a package`);
+
+const FRONT_DOORS =
+  /\bprocess\.(?:stdout|stderr|stdin|exit)|\bconsole\.\w+\(|from '(?:node:(?:readline|tty)[^']*|fastify|@fastify\/[^']+)'/;
+
+/** Every front door calls the same actions, so they know neither a terminal nor an HTTP server. */
+export const actionsKnowNoFrontDoor: Rule = (files) =>
+  files
+    .filter(({ path, text }) => path.startsWith('packages/actions/') && !isTestFile(path) && FRONT_DOORS.test(text))
+    .map(({ path }) => `${path} uses the terminal or HTTP; return a result or report progress instead`);

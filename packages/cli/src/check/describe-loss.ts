@@ -1,5 +1,5 @@
 import type { LostState } from '@etcd-ops/core';
-import { formatCount } from '../output/table.ts';
+import { formatCount } from '@etcd-ops/messages';
 import { formatTime } from '../output/times.ts';
 
 /** Describes what was lost and since when, without a full stop. */

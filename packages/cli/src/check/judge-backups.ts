@@ -1,5 +1,5 @@
 import type { EtcdOpsError, LostState, NewestOpens } from '@etcd-ops/core';
-import { formatCount, formatDuration } from '../output/table.ts';
+import { formatCount, formatDuration } from '@etcd-ops/messages';
 import { describeLoss, remedyOfLoss } from './describe-loss.ts';
 import { fail, ok, skip, warn, type CheckFinding } from './check-finding.ts';
 

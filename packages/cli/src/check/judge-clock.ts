@@ -1,5 +1,5 @@
 import type { ErrorCode } from '@etcd-ops/core';
-import { formatDuration } from '../output/table.ts';
+import { formatDuration } from '@etcd-ops/messages';
 import { fail, ok, skip, warn, type CheckFinding } from './check-finding.ts';
 
 /** Tolerated difference: servers report whole seconds, and a response takes time. */

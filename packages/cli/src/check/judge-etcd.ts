@@ -6,7 +6,7 @@ import {
   type MemberStatus,
   type MissingRight,
 } from '@etcd-ops/etcd-client';
-import { formatBytes, formatCount } from '../output/table.ts';
+import { formatBytes, formatCount } from '@etcd-ops/messages';
 import { fail, ok, skip, warn, type CheckFinding } from './check-finding.ts';
 import { judgeClock } from './judge-clock.ts';
 

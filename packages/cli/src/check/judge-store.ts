@@ -1,5 +1,5 @@
 import type { BucketFacts, EtcdOpsError, LifecycleRule } from '@etcd-ops/core';
-import { formatBytes } from '../output/table.ts';
+import { formatBytes } from '@etcd-ops/messages';
 import { fail, ok, skip, warn, type CheckFinding } from './check-finding.ts';
 import { judgeClock } from './judge-clock.ts';
 

@@ -4,11 +4,10 @@ import { restoreCommand } from '../commands/restore.ts';
 import { serviceCommand } from '../commands/service.ts';
 import { snapshotCommand } from '../commands/snapshot.ts';
 import { COMMANDS } from '../commands/command-list.ts';
-import { localize } from '../text/localize.ts';
+import { localize, UsageError } from '@etcd-ops/messages';
 import { readCommandLine } from './command-line.ts';
 import { type Command, variableName } from '../options/define-command.ts';
 import { flagsByName, flagsOf, spellings } from '../options/flag-index.ts';
-import { UsageError } from '../options/usage-error.ts';
 
 async function optionsOf(command: Command, line: string[], environment = {}): Promise<Record<string, unknown>> {
   const read = await readCommandLine(command, line, environment);

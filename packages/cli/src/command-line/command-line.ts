@@ -1,4 +1,4 @@
-import { languageOf } from '../text/language.ts';
+import { languageOf, UsageError, type UsageProblem } from '@etcd-ops/messages';
 import type { Command } from '../options/define-command.ts';
 import { flagsOf, type NamedFlag, readsConfigFile } from '../options/flag-index.ts';
 import { readArguments, type ReadArguments } from '../options/read-arguments.ts';
@@ -9,7 +9,6 @@ import {
   type ResolvedOptions,
   variablesOf,
 } from '../options/resolve-options.ts';
-import { UsageError, type UsageProblem } from '../options/usage-error.ts';
 
 /**
  * Variables without a flag: set by bin/etcd-ops, the path of a nats-server, and settings of services. Images and environment files set them

@@ -1,14 +1,12 @@
 import { basename } from 'node:path';
 import { readValue } from '@etcd-ops/core';
-import type { LocalizedText } from '../text/language.ts';
+import { type LocalizedText, UsageError, type UsageProblem, ValueError } from '@etcd-ops/messages';
 import { type Command, variableName } from '../options/define-command.ts';
 import { flagsOf, type NamedFlag, settingsByName } from '../options/flag-index.ts';
 import { type FileValue, notPossible } from '../options/resolve-options.ts';
 import { didYouMean, unknownKey } from '../options/unknown-names.ts';
-import { UsageError, type UsageProblem, ValueError } from '../options/usage-error.ts';
 import { isMap, isScalar, isSeq, type LineCounter, type Pair, type Scalar, type YAMLMap } from 'yaml';
-import { readYaml, type YamlFault } from '../config/read-yaml.ts';
-import { readSettingsText } from '../config/settings-text.ts';
+import { readSettingsText, readYaml, type YamlFault } from '@etcd-ops/daemon';
 
 const FILE_BYTES_MAX = 1024 * 1024;
 

@@ -37,7 +37,11 @@ export const demoCommand = defineCommand({
   ],
   exitCodes: [11, 12],
   run: async (options) => {
-    const { runDemo } = await import('../demo/run-demo.ts');
-    await runDemo(options);
+    const { runDemo } = await import('@etcd-ops/demo');
+    const { emitJson, emitText } = await import('../output/emit.ts');
+    await runDemo({
+      ...options,
+      onReport: (report, text) => (options.output === 'json' ? emitJson(report) : emitText(text)),
+    });
   },
 });

@@ -1,4 +1,4 @@
-import { PROCESSES, type ServiceName } from '../daemon/service-names.ts';
+import { PROCESSES } from '@etcd-ops/values';
 import { defineCommand } from '../options/define-command.ts';
 
 /** `etcd-ops service NAME`: runs one service as a separate process, configured by `ETCD_OPS_*` variables. */
@@ -21,12 +21,8 @@ export const serviceCommand = defineCommand({
   ],
   exitCodes: [10],
   run: async (_, name) => {
-    if (name === 'gateway') {
-      const { runGateway } = await import('../ui/gateway-service.ts');
-      return await runGateway();
-    }
-    const { runService } = await import('../daemon/run-service.ts');
+    const { runProcess } = await import('../daemon/run-process.ts');
     // The parser refuses anything but the choices.
-    await runService(name as ServiceName);
+    await runProcess(name as (typeof PROCESSES)[number]);
   },
 });

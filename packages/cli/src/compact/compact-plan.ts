@@ -9,7 +9,7 @@ import {
   type ObjectStore,
   type RestorePlan,
 } from '@etcd-ops/core';
-import { parseDuration } from '../options/values.ts';
+import { parseDuration } from '@etcd-ops/values';
 
 export interface HistoryOptions {
   /** Revision to compact at. */

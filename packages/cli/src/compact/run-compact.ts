@@ -16,7 +16,7 @@ import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ownWarnings } from '../output/own-warnings.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
-import { formatBytes, formatCount, formatDuration, formatNumberOf, renderTable } from '../output/table.ts';
+import { formatBytes, formatCount, formatDuration, formatNumberOf, renderTable } from '@etcd-ops/messages';
 import { storeSpec } from '../store/store-spec.ts';
 import { buildCompacted } from './build-compacted.ts';
 import { planCompaction, type HistoryOptions } from './compact-plan.ts';

@@ -4,7 +4,7 @@ import { clusterCommand } from '../commands/cluster.ts';
 import { snapshotCommand } from '../commands/snapshot.ts';
 import { readCommandLine } from '../command-line/command-line.ts';
 import type { Command } from '../options/define-command.ts';
-import { parseClusters } from '../up/fleet-file.ts';
+import { parseClusters } from '@etcd-ops/daemon';
 import { clusterFromOptions, type ClusterOptions } from './cluster-from-options.ts';
 
 const clusterOf = (...line: string[]) => specOf(snapshotCommand, line);

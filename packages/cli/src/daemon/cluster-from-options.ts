@@ -1,12 +1,12 @@
 import { clusterSpecSchema, type ClusterSpec, type ClusterSpecInput } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { readSpecOrFaults } from './spec-faults.ts';
+import { readSpecOrFaults } from '@etcd-ops/daemon';
 import { etcdSpecOf } from '../options/etcd-spec.ts';
 import { recipientsSpecOf, type PackingOptions } from '../options/packing-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { FLAGS_OF_RETENTION, retentionSpec, type RetentionFlagOptions } from '../options/retention-options.ts';
 import { storeSpec } from '../store/store-spec.ts';
-import { localize } from '../text/localize.ts';
+import { localize } from '@etcd-ops/messages';
 
 /** Flags that describe a backed-up cluster. */
 export interface ClusterOptions extends RepositoryOptions, PackingOptions, RetentionFlagOptions {

@@ -2,7 +2,7 @@ import { join, resolve } from 'node:path';
 import type { ClusterSpec, LastDone } from '@etcd-ops/bus';
 import { emitJson, emitText } from '../output/emit.ts';
 import type { ProgressLine } from '../output/progress-line.ts';
-import { formatBytes, formatCount, formatNumberOf, renderTable } from '../output/table.ts';
+import { formatBytes, formatCount, formatNumberOf, renderTable } from '@etcd-ops/messages';
 import type { StoredHostFiles } from './host-files.ts';
 
 export interface FullAudience {

@@ -1,15 +1,13 @@
 import { clusterPrefix, readValue, type ObjectStore } from '@etcd-ops/core';
 import { processEnvironment } from '@etcd-ops/service-kit';
 import { readStoredSpec } from '../store/stored-specs.ts';
-import { languageOf, type LocalizedText } from '../text/language.ts';
+import { languageOf, type LocalizedText, UsageError, ValueError } from '@etcd-ops/messages';
 import { storeSpec } from '../store/store-spec.ts';
-import { parseEndpoints } from '../options/endpoints.ts';
+import { parseEndpoints, parsePath } from '@etcd-ops/values';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import { ENDPOINTS_DEFAULT } from '../options/etcd-spec.ts';
-import { parsePath } from '../options/paths.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { notPossible } from '../options/resolve-options.ts';
-import { UsageError, ValueError } from '../options/usage-error.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 
 type Reach = Partial<EtcdOptions>;

@@ -26,15 +26,20 @@ import {
 } from '@etcd-ops/core';
 import { EtcdCluster } from '@etcd-ops/etcd-client';
 import { etcdAccess, type Logger } from '@etcd-ops/service-kit';
-import { LOOK_TIMEOUT_MS_MAX } from './check-etcd.ts';
+import {
+  assertSameCluster,
+  type Daemon,
+  flush,
+  isCaptured,
+  leaveRepository,
+  LOOK_TIMEOUT_MS_MAX,
+  type NatsAccess,
+  type ServiceSet,
+  startDaemon,
+  unlessBusy,
+} from '@etcd-ops/daemon';
 import { emitFull, type FullAudience } from './emit-full.ts';
-import { flush } from './final-delta.ts';
 import { followProgress } from './follow-progress.ts';
-import { isCaptured } from './last-writes.ts';
-import { leaveRepository } from './leave-repository.ts';
-import { assertSameCluster } from './same-cluster.ts';
-import { unlessBusy } from './unless-busy.ts';
-import { startDaemon, type Daemon, type NatsAccess, type ServiceSet } from './start-daemon.ts';
 
 const POLL_MS = 50;
 /** While a full is taken, pauses grow with the time it has taken so far: each look costs CPU time here and in NATS. */

@@ -7,18 +7,21 @@ import type { WithFilesOptions } from '../options/host-files-options.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
-import { natsAccess, type NatsOptions } from './nats-access.ts';
-import { checkEtcd } from './check-etcd.ts';
+import {
+  checkEtcd,
+  type Daemon,
+  natsAccess,
+  type NatsOptions,
+  startLastingDaemon,
+  warnOfV2Keys,
+} from '@etcd-ops/daemon';
 import { clusterFromOptions, type ClusterOptions } from './cluster-from-options.ts';
 import { passwordFileOf } from './password-file.ts';
 import { emitFull, type FullAudience } from './emit-full.ts';
 import { HostFilesBackup } from './host-files.ts';
 import { runOnce } from './run-once.ts';
 import { stateDirectory } from './state-directory.ts';
-import { startLastingDaemon } from './lasting-daemon.ts';
 import { runWhenElected } from './stand-by.ts';
-import type { Daemon } from './start-daemon.ts';
-import { warnOfV2Keys } from './v2-keys.ts';
 
 export interface SnapshotOptions extends ClusterOptions, IdentityOptions, WithFilesOptions, NatsOptions {
   /** In clear, like that of `name:password`; `passwordFileOf` turns it into a file, and all other code sees only the file. */

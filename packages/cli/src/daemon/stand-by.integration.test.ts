@@ -3,7 +3,7 @@ import { createLogger } from '@etcd-ops/service-kit';
 import { eventually, freePorts, missingServers, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { runWhenElected } from './stand-by.ts';
-import { startDaemon, type Daemon } from './start-daemon.ts';
+import { startDaemon, type Daemon } from '@etcd-ops/daemon';
 
 const LOOK_PERIOD_MS = 300;
 const WAIT = { timeoutMs: 120_000 };

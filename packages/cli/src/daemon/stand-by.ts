@@ -15,8 +15,7 @@ import {
 import { EtcdCluster } from '@etcd-ops/etcd-client';
 import { createMetrics, etcdAccess, startHealthServer, type Logger, type ServiceHealth } from '@etcd-ops/service-kit';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
-import { LOOK_TIMEOUT_MS_MAX } from './check-etcd.ts';
-import type { Daemon } from './start-daemon.ts';
+import { type Daemon, LOOK_TIMEOUT_MS_MAX } from '@etcd-ops/daemon';
 
 export interface StandbyOptions {
   cluster: ClusterSpec;

@@ -1,7 +1,7 @@
 import type { DataDirFacts, DataDirState, RestoreAroundReport } from '@etcd-ops/core';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ownWarnings } from '../output/own-warnings.ts';
-import { formatCount, renderTable } from '../output/table.ts';
+import { formatCount, renderTable } from '@etcd-ops/messages';
 import type { BackupOrigin } from '../restore/backup-origin.ts';
 import { changeRows, describeObserved, describeReport, originRows } from '../restore/report.ts';
 

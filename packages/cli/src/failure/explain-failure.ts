@@ -1,7 +1,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { decodeClusterName, EtcdOpsError, isEtcdOpsError, isKeyPart, nearestName } from '@etcd-ops/core';
-import { isRepository, shellWord } from '../options/old-places.ts';
+import { isRepository, shellWord } from '@etcd-ops/values';
 
 const NAMES_SHOWN_MAX = 8;
 

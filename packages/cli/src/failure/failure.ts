@@ -1,9 +1,6 @@
 import { ERROR_CODES, EtcdOpsError } from '@etcd-ops/core';
-import type { Language } from '../text/language.ts';
-import { UsageError, type UsageProblem } from '../options/usage-error.ts';
-import { localize } from '../text/localize.ts';
-import { FAILURES_ZH } from './sentences-zh.ts';
-import { describeFailureIn, describeFailure, type FailureDescription } from './describe-failure.ts';
+import { FAILURES_ZH, type Language, localize, UsageError, type UsageProblem } from '@etcd-ops/messages';
+import { describeFailureIn, describeFailure, type FailureDescription } from '@etcd-ops/actions';
 
 const UNEXPECTED_EXIT_CODE = 1;
 

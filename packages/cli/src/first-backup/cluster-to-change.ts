@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
 import { openStore } from '@etcd-ops/core';
 import { withEtcdctlVariables } from '../daemon/etcdctl-variables.ts';
-import type { NatsOptions } from '../daemon/nats-access.ts';
+import type { NatsOptions } from '@etcd-ops/daemon';
 import { passwordFileOf } from '../daemon/password-file.ts';
 import { connectFleet } from '../fleet/fleet-bus.ts';
 import { specOf } from '../fleet/read-specs.ts';

@@ -1,8 +1,13 @@
 import { connectBus, inboxPrefix, type Bus } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { inboxRole, natsAccess, type NatsOptions } from '../daemon/nats-access.ts';
-import { requestOptions, type OpsOptions } from '../daemon/ops-options.ts';
-import type { NatsAccess } from '../daemon/start-daemon.ts';
+import {
+  inboxRole,
+  natsAccess,
+  type NatsAccess,
+  type NatsOptions,
+  type OpsOptions,
+  requestOptions,
+} from '@etcd-ops/daemon';
 
 /**
  * Connects to the services of a fleet that answer operators' requests.

@@ -1,4 +1,4 @@
-import type { LocalizedText } from '../text/language.ts';
+import type { LocalizedText } from '@etcd-ops/messages';
 import type { FirstBackup } from './backup-first.ts';
 
 export function describeBackup({ revision, place }: FirstBackup): LocalizedText {

@@ -1,7 +1,6 @@
 import { clusterSpecSchema } from '@etcd-ops/bus';
 import { expect, test } from 'vitest';
-import { localize } from '../text/localize.ts';
-import { UsageError } from '../options/usage-error.ts';
+import { localize, UsageError } from '@etcd-ops/messages';
 import { editSpec } from './edit-spec.ts';
 
 const SPEC = clusterSpecSchema.parse({

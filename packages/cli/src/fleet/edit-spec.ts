@@ -1,11 +1,7 @@
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
 import { parse } from 'yaml';
-import { UsageError, type UsageProblem } from '../options/usage-error.ts';
-import { withFleetDefaults } from '../up/fleet-defaults.ts';
-import { resolveSpec } from '../up/resolve-spec.ts';
-import { localize } from '../text/localize.ts';
-import { readSpecOrFaults, type ReadSpec } from '../daemon/spec-faults.ts';
-import { readWrittenSpec } from '../up/written-spec.ts';
+import { localize, UsageError, type UsageProblem } from '@etcd-ops/messages';
+import { type ReadSpec, readSpecOrFaults, readWrittenSpec, resolveSpec, withFleetDefaults } from '@etcd-ops/daemon';
 
 export interface SpecEdit {
   /** `snapshots.schedule=0 * * * *`; the value is YAML unless the field is a text. */

@@ -1,7 +1,6 @@
 import { connectBus, inboxPrefix, readConnectionFile, TASKS_STREAM, type Bus } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { localDaemon } from '../daemon/local-daemon.ts';
-import { natsAccess, type NatsOptions } from '../daemon/nats-access.ts';
+import { localDaemon, natsAccess, type NatsOptions } from '@etcd-ops/daemon';
 import { stateDirectory } from '../daemon/state-directory.ts';
 
 export interface FleetBusOptions extends NatsOptions {

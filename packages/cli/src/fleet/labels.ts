@@ -1,5 +1,5 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { UsageError } from '../options/usage-error.ts';
+import { UsageError } from '@etcd-ops/messages';
 
 /** @throws UsageError for text that is not `key=value`. */
 export function labelsOf(written: readonly string[] = []): Record<string, string> {

@@ -1,7 +1,7 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { describeStoreSpec } from '@etcd-ops/core';
 import { stringify } from 'yaml';
-import { formatDuration, renderTable } from '../output/table.ts';
+import { formatDuration, renderTable } from '@etcd-ops/messages';
 import type { ListedSpec, StoredSpec } from './read-specs.ts';
 
 export function renderClusters(clusters: readonly ListedSpec[]): string {

@@ -1,12 +1,18 @@
 import { connectBus, ensureConsoleTopology, ensureTopology, inboxPrefix, type Bus } from '@etcd-ops/bus';
 import { EtcdOpsError, retry } from '@etcd-ops/core';
-import { applyClusters, type ClusterChanges } from '../daemon/apply-clusters.ts';
-import { natsAccess, type NatsOptions } from '../daemon/nats-access.ts';
-import { opsOptions, type OpsOptions } from '../daemon/ops-options.ts';
-import { describeFailure } from '../failure/describe-failure.ts';
+import {
+  applyClusters,
+  type ClusterChanges,
+  type Fleet,
+  natsAccess,
+  type NatsOptions,
+  opsOptions,
+  type OpsOptions,
+  readFleetFile,
+} from '@etcd-ops/daemon';
+import { describeFailure } from '@etcd-ops/actions';
 import { emitJson, emitText } from '../output/emit.ts';
 import { reportCheck } from '../up/check-fleet.ts';
-import { readFleetFile, type Fleet } from '../up/fleet-file.ts';
 import { natsOfFile } from '../up/run-up.ts';
 
 export interface ApplyOptions extends NatsOptions, OpsOptions {

@@ -1,13 +1,18 @@
 import { CLUSTERS_BUCKET, connectBus, ensureTopology, inboxPrefix, type Bus, type ClusterSpec } from '@etcd-ops/bus';
 import { describeStoreSpec, EtcdOpsError } from '@etcd-ops/core';
-import { opsOptions, requestOptions, type OpsOptions } from '../daemon/ops-options.ts';
-import { natsAccess, type NatsOptions } from '../daemon/nats-access.ts';
+import {
+  natsAccess,
+  type NatsOptions,
+  opsOptions,
+  type OpsOptions,
+  requestOptions,
+  sharedEndpoints,
+} from '@etcd-ops/daemon';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
-import { renderTable } from '../output/table.ts';
+import { renderTable } from '@etcd-ops/messages';
 import { storeSpec } from '../store/store-spec.ts';
-import { sharedEndpoints } from '../up/cluster-warnings.ts';
 import { connectFleet } from './fleet-bus.ts';
 import { readSpecs } from './read-specs.ts';
 import { create } from './run-cluster.ts';

@@ -3,8 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { COMMANDS } from '../commands/command-list.ts';
 import { flagsOf } from '../options/flag-index.ts';
 import { EXIT_CODES } from './exit-codes.ts';
-import { type Language, languageOf } from '../text/language.ts';
-import { displayWidth, wrap } from '../text/layout.ts';
+import { displayWidth, type Language, languageOf, wrap } from '@etcd-ops/messages';
 import { renderCommandHelp, renderProgramHelp } from './render-help.ts';
 
 const WIDTH = 100;

@@ -2,8 +2,7 @@ import { type Command, type CommandSpec, TASKS, type TaskName } from '../options
 import { flagsOf, type NamedFlag, writtenDefault } from '../options/flag-index.ts';
 import { SECTION_NAMES, SECTIONS } from '../options/sections.ts';
 import { EXIT_CODES } from './exit-codes.ts';
-import { type Language, languageOf } from '../text/language.ts';
-import { type TwoColumnRow, twoColumns, wrap } from '../text/layout.ts';
+import { type Language, languageOf, type TwoColumnRow, twoColumns, wrap } from '@etcd-ops/messages';
 import { TEXTS } from './texts.ts';
 import { wrapCommand } from './wrap-command.ts';
 

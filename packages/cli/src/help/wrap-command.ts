@@ -1,4 +1,4 @@
-import { displayWidth } from '../text/layout.ts';
+import { displayWidth } from '@etcd-ops/messages';
 
 const WORDS = /(?:[^\s"']+|"[^"]*"|'[^']*')+/g;
 const CONTINUES = ' \\';

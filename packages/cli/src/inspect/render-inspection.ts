@@ -1,4 +1,4 @@
-import { formatBytes, formatCount } from '../output/table.ts';
+import { formatBytes, formatCount } from '@etcd-ops/messages';
 import type { Inspection } from './inspection.ts';
 
 /** Returns the document for `-o json`. */

@@ -7,9 +7,9 @@ import {
   type ForeignRepository,
   type ObjectStore,
 } from '@etcd-ops/core';
-import { shellWord } from '../options/old-places.ts';
+import { shellWord } from '@etcd-ops/values';
 import type { RepositoryOptions } from '../options/repository-options.ts';
-import { formatNumberOf } from '../output/table.ts';
+import { formatNumberOf } from '@etcd-ops/messages';
 import { formatTime } from '../output/times.ts';
 
 export const LAYOUT_NAMES: Record<ForeignLayout, string> = {

@@ -21,7 +21,7 @@ import type { RepositoryOptions, UploadOptions } from '../options/repository-opt
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
-import { formatCount, formatNumberOf, renderTable } from '../output/table.ts';
+import { formatCount, formatNumberOf, renderTable } from '@etcd-ops/messages';
 import { storeSpec } from '../store/store-spec.ts';
 import { listSnapshotFiles, snapshotFileSource } from './snapshot-files.ts';
 import { openGivenStore } from '../store/open-given-store.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { EtcdOpsError } from '@etcd-ops/core';
-import type { LocalizedText } from '../text/language.ts';
+import type { LocalizedText } from '@etcd-ops/messages';
 import { findMember } from './find-member.ts';
 import type { ClusterFacts, MemberFacts } from './member-facts.ts';
 

@@ -1,5 +1,5 @@
 import { describeError } from '@etcd-ops/core';
-import { oneLine } from '../output/one-line.ts';
+import { oneLine } from '@etcd-ops/messages';
 import { agreementOf, alarmsOf, fragmentationOf, lagOf } from './judge-members.ts';
 import { isHealthy, roleOf, votersOf, type NamedCluster } from './member-facts.ts';
 import { quorumOf } from './quorum.ts';

@@ -2,7 +2,7 @@ import type { ClusterSpec } from '@etcd-ops/bus';
 import type { EtcdAccess } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
 import { accessFromFlags } from '../daemon/etcd-access.ts';
-import type { NatsOptions } from '../daemon/nats-access.ts';
+import type { NatsOptions } from '@etcd-ops/daemon';
 import { passwordFileOf } from '../daemon/password-file.ts';
 import { connectFleet } from '../fleet/fleet-bus.ts';
 import { readSpecs, specOf } from '../fleet/read-specs.ts';

@@ -1,7 +1,7 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import { describe, expect, test } from 'vitest';
 import { reportFailure } from '../failure/failure.ts';
-import { displayWidth } from '../text/layout.ts';
+import { displayWidth } from '@etcd-ops/messages';
 import { advertisedEndpoints } from './advertised-endpoints.ts';
 import { agreementOf, divergedMembers, lagOf } from './judge-members.ts';
 import { votersOf } from './member-facts.ts';

@@ -1,5 +1,5 @@
 import { EtcdOpsError } from '@etcd-ops/core';
-import type { LocalizedText } from '../text/language.ts';
+import type { LocalizedText } from '@etcd-ops/messages';
 import { plainEndpoint } from './advertised-endpoints.ts';
 import { findMember, requireMember } from './find-member.ts';
 import { isHealthy, memberName, votersOf, type ClusterFacts, type MemberFacts } from './member-facts.ts';

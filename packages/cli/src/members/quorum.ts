@@ -1,4 +1,4 @@
-import type { LocalizedText } from '../text/language.ts';
+import type { LocalizedText } from '@etcd-ops/messages';
 
 export interface Voters {
   /** Voting members; learners do not count. */

@@ -1,8 +1,6 @@
-import type { Language, LocalizedText } from '../text/language.ts';
-import { describeFailureIn } from '../failure/describe-failure.ts';
-import { oneLine } from '../output/one-line.ts';
+import { formatBytes, formatCount, type Language, type LocalizedText, oneLine } from '@etcd-ops/messages';
+import { describeFailureIn } from '@etcd-ops/actions';
 import { renderFoldedTable } from '../output/folded-table.ts';
-import { formatBytes, formatCount } from '../output/table.ts';
 import { agreementOf, alarmsOf, divergedMembers, fragmentationOf, lagOf } from './judge-members.ts';
 import {
   memberName,

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { processEnvironment } from '@etcd-ops/service-kit';
 import { orError } from '../check/or-error.ts';
-import { languageOf } from '../text/language.ts';
+import { languageOf } from '@etcd-ops/messages';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { describeMembers } from './describe-members.ts';

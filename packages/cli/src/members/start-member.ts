@@ -2,8 +2,7 @@ import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { EtcdOpsError, parseInitialCluster, type MemberSpec } from '@etcd-ops/core';
 import { memberWords } from '@etcd-ops/etcd-client';
-import { fileName } from '../start-files/member-file-name.ts';
-import { planStart, type MemberStart } from '../start-files/start-plan.ts';
+import { fileName, type MemberStart, planStart } from '@etcd-ops/actions';
 import type { ClusterFacts } from './member-facts.ts';
 
 export interface StartMemberOptions {

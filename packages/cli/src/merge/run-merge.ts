@@ -12,11 +12,11 @@ import {
 } from '@etcd-ops/core';
 import { identitiesOf, packingOf, type IdentityOptions, type PackingOptions } from '../options/packing-options.ts';
 import type { RepositoryOptions, UploadOptions } from '../options/repository-options.ts';
-import { parseDuration } from '../options/values.ts';
+import { parseDuration } from '@etcd-ops/values';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
-import { formatBytes, formatCount, formatDuration, renderTable } from '../output/table.ts';
+import { formatBytes, formatCount, formatDuration, renderTable } from '@etcd-ops/messages';
 import { storeSpec } from '../store/store-spec.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 

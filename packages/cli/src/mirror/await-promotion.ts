@@ -1,7 +1,7 @@
 import { EtcdOpsError, systemClock } from '@etcd-ops/core';
 import { hasReachedEnd } from '@etcd-ops/mirror';
 import { say } from '../output/say.ts';
-import type { LocalizedText } from '../text/language.ts';
+import type { LocalizedText } from '@etcd-ops/messages';
 import { liveHeadOf, type MirrorContext } from './mirror-context.ts';
 import { runMirror } from './run-mirror.ts';
 

@@ -1,4 +1,4 @@
-import type { Language } from '../text/language.ts';
+import type { Language } from '@etcd-ops/messages';
 
 /** What clients have to change when they move from the source to a promoted target. */
 export interface ClientChanges {

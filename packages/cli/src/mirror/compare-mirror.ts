@@ -14,8 +14,7 @@ import {
 import { openRepository } from '../moments/open-repository.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ProgressLine } from '../output/progress-line.ts';
-import { formatNumberOf, renderTable } from '../output/table.ts';
-import { terminalLanguage } from '../text/language-env.ts';
+import { formatNumberOf, renderTable, terminalLanguage } from '@etcd-ops/messages';
 import { backupsOf } from './backups-of.ts';
 import type { MirrorCommandOptions } from './mirror-command-options.ts';
 import { MIRROR_TEXTS } from './mirror-texts.ts';

@@ -1,7 +1,6 @@
 import { connectBus, inboxPrefix, type Bus } from '@etcd-ops/bus';
 import { isEtcdOpsError } from '@etcd-ops/core';
-import { localDaemon } from '../daemon/local-daemon.ts';
-import { inboxRole, natsAccess, type NatsOptions } from '../daemon/nats-access.ts';
+import { inboxRole, localDaemon, natsAccess, type NatsOptions } from '@etcd-ops/daemon';
 
 /**
  * The NATS of a fleet, or the private one of the daemon on this host. The latter has a new address and token after each start of the

@@ -1,5 +1,5 @@
 import type { LogLevel } from '@etcd-ops/service-kit';
-import type { NatsOptions } from '../daemon/nats-access.ts';
+import type { NatsOptions } from '@etcd-ops/daemon';
 import type { RepositorySourceOptions } from '../moments/open-repository.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import type { CacheOptions } from '../options/keys-options.ts';

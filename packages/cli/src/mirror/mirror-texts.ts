@@ -1,5 +1,4 @@
-import { formatCount, formatNumberOf } from '../output/table.ts';
-import type { Language } from '../text/language.ts';
+import { formatCount, formatNumberOf, type Language } from '@etcd-ops/messages';
 
 const EN = {
   /** Names of rows, states, kinds of differences and headings. */

@@ -3,7 +3,7 @@ import { KeyMapping } from '@etcd-ops/mirror';
 import { accessFromFlags } from '../daemon/etcd-access.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import type { MirrorFlags, TargetEtcdOptions } from '../options/mirror-options.ts';
-import { UsageError } from '../options/usage-error.ts';
+import { UsageError } from '@etcd-ops/messages';
 
 interface OpenEtcd extends AsyncDisposable {
   keys: EtcdKeys;

@@ -1,6 +1,6 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { Checkpoint, Skip } from '@etcd-ops/mirror';
-import type { LocalizedText } from '../text/language.ts';
+import type { LocalizedText } from '@etcd-ops/messages';
 import { order, type MirrorContext } from './mirror-context.ts';
 
 /** Of the orders' format. */

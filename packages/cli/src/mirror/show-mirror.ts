@@ -1,8 +1,7 @@
 import type { Checkpoint, Compared, Orders } from '@etcd-ops/mirror';
 import { emitJson, emitText } from '../output/emit.ts';
-import { formatCount, renderTable } from '../output/table.ts';
+import { formatCount, renderTable, terminalLanguage } from '@etcd-ops/messages';
 import { formatAgo, formatReached, formatTime } from '../output/times.ts';
-import { terminalLanguage } from '../text/language-env.ts';
 import type { ClientChanges } from './client-changes.ts';
 import type { SourceHead } from './mirror-context.ts';
 import { MIRROR_TEXTS } from './mirror-texts.ts';

@@ -1,6 +1,5 @@
 import { keyAfter, keyBytes, prefixRange, type KeyRange } from '@etcd-ops/core';
-import type { LocalizedText } from '../text/language.ts';
-import { UsageError } from '../options/usage-error.ts';
+import { type LocalizedText, UsageError } from '@etcd-ops/messages';
 
 export interface SelectionOptions {
   /** '' where the flag has no value. */

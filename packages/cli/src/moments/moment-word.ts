@@ -1,6 +1,6 @@
 import type { RestoreTarget } from '@etcd-ops/core';
-import { UsageError, ValueError } from '../options/usage-error.ts';
-import { parseCount, parseTime } from '../options/values.ts';
+import { UsageError, ValueError } from '@etcd-ops/messages';
+import { parseCount, parseTime } from '@etcd-ops/values';
 
 /** A moment as a single argument, for `diff`. */
 export type MomentWord = { kind: 'live' } | Exclude<RestoreTarget, { kind: 'snapshot' }>;

@@ -1,6 +1,6 @@
 import { keyText, type ComparedSide, type KeyChange, type Moment } from '@etcd-ops/core';
 import { ByteOutput } from '../output/byte-output.ts';
-import { formatCount, formatNumberOf } from '../output/table.ts';
+import { formatCount, formatNumberOf } from '@etcd-ops/messages';
 import { formatReached } from '../output/times.ts';
 import { diffText } from './value-diff.ts';
 

@@ -1,6 +1,6 @@
 import { EtcdOpsError, keyText, type HistoryEntry } from '@etcd-ops/core';
 import { ByteOutput } from '../output/byte-output.ts';
-import { formatBytes, formatCount } from '../output/table.ts';
+import { formatBytes, formatCount } from '@etcd-ops/messages';
 import { formatTime } from '../output/times.ts';
 import { diffText } from './value-diff.ts';
 

@@ -1,7 +1,6 @@
 import type { Bus, MomentDescription } from '@etcd-ops/bus';
 import { EtcdOpsError, type MomentFacts } from '@etcd-ops/core';
-import { inboxRole, natsAccess } from '../daemon/nats-access.ts';
-import { requestOptions } from '../daemon/ops-options.ts';
+import { inboxRole, natsAccess, requestOptions } from '@etcd-ops/daemon';
 import type { KubernetesOptions } from '../options/kubernetes-options.ts';
 import type { MomentOptions } from '../options/moment-options.ts';
 import type { RemoteReadOptions } from '../options/nats-options.ts';

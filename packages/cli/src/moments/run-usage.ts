@@ -13,7 +13,7 @@ import type { KubernetesOptions } from '../options/kubernetes-options.ts';
 import type { RemoteReadOptions } from '../options/nats-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
-import { formatBytes, formatCount, formatNumberOf, renderTable } from '../output/table.ts';
+import { formatBytes, formatCount, formatNumberOf, renderTable } from '@etcd-ops/messages';
 import type { SelectionOptions } from './key-selection.ts';
 import { parseMomentWord, type MomentWord } from './moment-word.ts';
 import { openSource, type SourceOptions } from './open-source.ts';

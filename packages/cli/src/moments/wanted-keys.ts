@@ -1,6 +1,6 @@
 import { loadKubernetes, selectionOfObjects, type KeySelection, type Kubernetes } from '@etcd-ops/core';
 import type { KubernetesOptions } from '../options/kubernetes-options.ts';
-import { UsageError } from '../options/usage-error.ts';
+import { UsageError } from '@etcd-ops/messages';
 import { selectKeys, type SelectionOptions } from './key-selection.ts';
 
 export interface WantedOptions extends SelectionOptions, KubernetesOptions {}

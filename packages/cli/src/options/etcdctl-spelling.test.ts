@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { respell } from './etcdctl-spelling.ts';
-import { localize } from '../text/localize.ts';
-import { UsageError } from './usage-error.ts';
+import { localize, UsageError } from '@etcd-ops/messages';
 
 const ours = new Set(['snapshot', 'restore', 'inspect', 'compact']);
 const of = (line: string) => respell(line.split(' '), (name) => ours.has(name));

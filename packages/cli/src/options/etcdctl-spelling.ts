@@ -1,5 +1,4 @@
-import type { LocalizedText } from '../text/language.ts';
-import { UsageError } from './usage-error.ts';
+import { type LocalizedText, UsageError } from '@etcd-ops/messages';
 
 export interface Respelt {
   readonly args: readonly string[];

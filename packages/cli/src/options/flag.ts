@@ -1,20 +1,19 @@
 import type { ValueForm } from '@etcd-ops/core';
-import type { LocalizedText } from '../text/language.ts';
+import { type LocalizedText, ValueError } from '@etcd-ops/messages';
 import type { SectionName } from './sections.ts';
-import { ValueError } from './usage-error.ts';
-import { parseEndpoints } from './endpoints.ts';
-import { parsePath } from './paths.ts';
 import {
   parseBoolean,
   parseBytes,
   parseClusterName,
   parseCount,
   parseDuration,
+  parseEndpoints,
   parseList,
+  parsePath,
   parseText,
   parseTime,
   parseWord,
-} from './values.ts';
+} from '@etcd-ops/values';
 
 /** Description of a flag of any kind; source for help, completion, variables, configuration keys and docs/COMMANDS.md. */
 export interface FlagSpec extends LocalizedText {

@@ -3,14 +3,12 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { tempDir } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
-import { copyCommand } from '../commands/copy.ts';
-import { snapshotCommand } from '../commands/snapshot.ts';
-import { readCommandLine } from '../command-line/command-line.ts';
 import type { Command } from './define-command.ts';
-import { oldBucket } from './old-places.ts';
-import { parsePlace } from './places.ts';
-import { localize } from '../text/localize.ts';
-import { UsageError, ValueError } from './usage-error.ts';
+import { copyCommand } from '../commands/copy.ts';
+import { readCommandLine } from '../command-line/command-line.ts';
+import { snapshotCommand } from '../commands/snapshot.ts';
+import { oldBucket, parsePlace } from '@etcd-ops/values';
+import { localize, UsageError, ValueError } from '@etcd-ops/messages';
 
 test.each([
   ['backups', undefined, { provider: 'Local', bucket: 'backups' }],

@@ -2,7 +2,7 @@ import type { readValue } from '@etcd-ops/core';
 import { variableName } from './define-command.ts';
 import type { NamedFlag } from './flag-index.ts';
 import type { GivenValue } from './read-arguments.ts';
-import { type UsageProblem, ValueError } from './usage-error.ts';
+import { type UsageProblem, ValueError } from '@etcd-ops/messages';
 
 /** A value from the configuration file; a list has several texts. */
 export interface FileValue {

@@ -1,9 +1,8 @@
 import { join, resolve } from 'node:path';
 import type { encodeClusterName } from '@etcd-ops/core';
-import { oldBucket, oldRepository } from './old-places.ts';
-import { parsePlace, type Provider } from './places.ts';
+import { oldBucket, oldRepository, parsePlace, type Provider } from '@etcd-ops/values';
 import { notPossible, type ResolvedOptions } from './resolve-options.ts';
-import { type UsageProblem, ValueError } from './usage-error.ts';
+import { type UsageProblem, ValueError } from '@etcd-ops/messages';
 
 /** Options that together describe a location; a second store has separate ones. */
 const PLACES = [

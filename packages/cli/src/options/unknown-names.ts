@@ -1,9 +1,8 @@
 import { nearestName } from '@etcd-ops/core';
-import type { LocalizedText } from '../text/language.ts';
+import { type LocalizedText, UsageError, type UsageProblem } from '@etcd-ops/messages';
 import type { Command } from './define-command.ts';
 import { flagsByName, flagsOf, type NamedFlag, spellings } from './flag-index.ts';
 import { variablesOf } from './resolve-options.ts';
-import { UsageError, type UsageProblem } from './usage-error.ts';
 
 export function unknownCommand(name: string, commands: readonly Command[]): UsageError {
   if (name.startsWith('-')) {

@@ -1,5 +1,4 @@
-import { displayWidth } from '../text/layout.ts';
-import { renderTable } from './table.ts';
+import { displayWidth, renderTable } from '@etcd-ops/messages';
 
 const GAP_WIDTH = 2;
 /** The last column holds sentences, which wrap within the room that is left. */

@@ -1,5 +1,4 @@
-import { terminalLanguage } from '../text/language-env.ts';
-import { warningIn } from '../text/warnings-zh.ts';
+import { terminalLanguage, warningIn } from '@etcd-ops/messages';
 
 /** Returns warnings about a restore point in the user's language. Only for text: in JSON they are always English. */
 export function ownWarnings(warnings: readonly string[]): string[] {

@@ -1,4 +1,4 @@
-import { formatBytes } from './table.ts';
+import { formatBytes } from '@etcd-ops/messages';
 
 export type ProgressMode = 'auto' | 'plain' | 'json' | 'none';
 

@@ -1,5 +1,4 @@
-import { terminalLanguage } from '../text/language-env.ts';
-import type { LocalizedText } from '../text/language.ts';
+import { type LocalizedText, terminalLanguage } from '@etcd-ops/messages';
 
 /** Prints a line for people, in their language. */
 export function tell(said: LocalizedText): void {

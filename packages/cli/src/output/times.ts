@@ -1,5 +1,4 @@
-import type { Language } from '../text/language.ts';
-import { formatDuration } from './table.ts';
+import { formatDuration, type Language } from '@etcd-ops/messages';
 
 /** `2026-11-20T09:03:11.500Z` -> `2026-11-20 09:03:11Z`; anything but a time stays unchanged. */
 export function formatTime(iso: string): string {

@@ -1,8 +1,6 @@
 import { RECEIPT_NAME, type MemberSpec } from '@etcd-ops/core';
-import type { LocalizedText } from '../text/language.ts';
-import { fileName } from '../start-files/member-file-name.ts';
-import { renderEnvironment } from '../start-files/render.ts';
-import type { MemberStart } from '../start-files/start-plan.ts';
+import type { LocalizedText } from '@etcd-ops/messages';
+import { fileName, type MemberStart, renderEnvironment } from '@etcd-ops/actions';
 
 /**
  * Returns the commands for the host of a member that rejoins. They move the old data aside and never delete it, because it may be the last

@@ -1,6 +1,6 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import { memberWords } from '@etcd-ops/etcd-client';
-import type { LocalizedText } from '../text/language.ts';
+import type { LocalizedText } from '@etcd-ops/messages';
 import { findMember, unknownMember } from '../members/find-member.ts';
 import { agreementOf, areAllEqual, divergedMembers, soundMembers } from '../members/judge-members.ts';
 import { isHealthy, type ClusterFacts } from '../members/member-facts.ts';

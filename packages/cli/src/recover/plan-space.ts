@@ -1,5 +1,5 @@
 import { EtcdOpsError } from '@etcd-ops/core';
-import type { LocalizedText } from '../text/language.ts';
+import type { LocalizedText } from '@etcd-ops/messages';
 import { isHealthy, memberName, type ClusterFacts, type MemberFacts } from '../members/member-facts.ts';
 
 /** In the order of execution. */

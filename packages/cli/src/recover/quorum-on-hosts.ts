@@ -4,7 +4,7 @@ import { connectRequests } from '../first-backup/connect-requests.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ProgressLine } from '../output/progress-line.ts';
 import { say } from '../output/say.ts';
-import { formatCount, renderTable } from '../output/table.ts';
+import { formatCount, renderTable } from '@etcd-ops/messages';
 import type { QuorumRecovery, RecoverQuorumOptions } from './quorum-options.ts';
 import { madeFor, type QuorumRecord } from './quorum-record.ts';
 import { awaitRestores, planNewest, requestRestores } from './restore-on-hosts.ts';

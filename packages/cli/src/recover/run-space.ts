@@ -6,7 +6,7 @@ import type { BackupFirstOptions } from '../first-backup/backup-first.ts';
 import { clusterToChange } from '../first-backup/cluster-to-change.ts';
 import { describeBackup } from '../first-backup/describe-backup.ts';
 import { stateDirectory } from '../daemon/state-directory.ts';
-import { languageOf } from '../text/language.ts';
+import { formatBytes, formatCount, languageOf, renderTable } from '@etcd-ops/messages';
 import { readMembers } from '../members/read-members.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
@@ -14,7 +14,6 @@ import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { say } from '../output/say.ts';
-import { formatBytes, formatCount, renderTable } from '../output/table.ts';
 import { planSpace, safeRevision, type SpacePlan } from './plan-space.ts';
 
 export interface RecoverOptions extends EtcdOptions, RepositoryOptions, Omit<BackupFirstOptions, 'stateDir'> {

@@ -6,7 +6,7 @@ import {
   type ObjectStore,
 } from '@etcd-ops/core';
 import type { MomentOptions } from '../options/moment-options.ts';
-import { formatCount } from '../output/table.ts';
+import { formatCount } from '@etcd-ops/messages';
 
 export type { BeforeDelete };
 

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { BoltFile, describeError, isEtcdOpsError, listWalSegments, replayLog, type ReplayedLog } from '@etcd-ops/core';
-import { formatCount, formatNumberOf } from '../output/table.ts';
+import { formatCount, formatNumberOf } from '@etcd-ops/messages';
 
 /** Writes that are in the log of a database, but not yet in the database. */
 export interface LogBeside {

@@ -8,9 +8,9 @@ import {
 } from '@etcd-ops/core';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ownWarnings } from '../output/own-warnings.ts';
-import { formatBytes, formatCount, formatDuration, formatNumberOf, renderTable } from '../output/table.ts';
+import { formatBytes, formatCount, formatDuration, formatNumberOf, renderTable } from '@etcd-ops/messages';
 import { formatReached } from '../output/times.ts';
-import type { StartFiles } from '../start-files/write-start-files.ts';
+import type { StartFiles } from '@etcd-ops/actions';
 import { describeOrigin, type BackupOrigin } from './backup-origin.ts';
 import { describeBeforeDelete, type BeforeDelete } from './before-delete.ts';
 import { FILE_CLUSTER } from './snapshot-file.ts';

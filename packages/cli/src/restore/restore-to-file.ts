@@ -1,7 +1,7 @@
 import { writeSnapshot, type RestoreAroundReport, type WrittenSnapshot } from '@etcd-ops/core';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ownWarnings } from '../output/own-warnings.ts';
-import { formatBytes, formatCount, renderTable } from '../output/table.ts';
+import { formatBytes, formatCount, renderTable } from '@etcd-ops/messages';
 import type { ProgressLine } from '../output/progress-line.ts';
 import type { BeforeDelete } from './before-delete.ts';
 import { changeRows, describeObserved, describeReport } from './report.ts';

@@ -14,7 +14,7 @@ import type { AdoptingOptions } from '../options/layout-options.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { emitJson, emitText } from '../output/emit.ts';
-import { formatBytes, formatCount, renderTable } from '../output/table.ts';
+import { formatBytes, formatCount, renderTable } from '@etcd-ops/messages';
 import { deltaFacts, fullFacts, iso, type Facts } from '../store/object-facts.ts';
 
 export interface InfoOptions extends RepositoryOptions, AdoptingOptions, IdentityOptions {

@@ -20,7 +20,7 @@ import { describeOther, findForeign, LAYOUT_NAMES, otherLayoutLine } from '../la
 import { readLayout } from '../layouts/read-layout.ts';
 import type { LayoutOptions } from '../options/layout-options.ts';
 import { emitJson, emitText } from '../output/emit.ts';
-import { formatBytes, formatCount, formatNumberOf, renderTable } from '../output/table.ts';
+import { formatBytes, formatCount, formatNumberOf, renderTable } from '@etcd-ops/messages';
 import { formatReached, formatTime } from '../output/times.ts';
 import type { ChosenStoreOptions } from '../store/chosen-store.ts';
 import { describeProofs, proofLines } from './describe-proofs.ts';

@@ -1,3 +1,4 @@
+import { writeStartFiles } from '@etcd-ops/actions';
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import {
@@ -15,9 +16,7 @@ import type { IdentityOptions } from '../options/packing-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
-import { planStart, type MemberStart } from '../start-files/start-plan.ts';
-import type { StartFiles } from '../start-files/write-start-files.ts';
-import { fileName } from '../start-files/member-file-name.ts';
+import { fileName, type MemberStart, planStart, type StartFiles } from '@etcd-ops/actions';
 import { planMemberDirectories, type MemberPlan } from './member-directories.ts';
 import { giveTo, missingParents, parseOwner, type Owner } from './owner.ts';
 import { describeReport, emitFinished, emitPlan, emitReport } from './report.ts';
@@ -223,6 +222,5 @@ function startsOf(
 
 async function writeFiles(starts: readonly MemberStart[], options: RestoreOptions): Promise<StartFiles[]> {
   if (options.startFiles === undefined) return [];
-  const { writeStartFiles } = await import('../start-files/write-start-files.ts');
   return await writeStartFiles(starts, { directory: options.startFiles, image: options.etcdImage });
 }

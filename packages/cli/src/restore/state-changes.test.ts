@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { restoreCommand } from '../commands/restore.ts';
 import { readCommandLine } from '../command-line/command-line.ts';
 import type { ChangeOptions } from '../options/moment-options.ts';
-import { UsageError } from '../options/usage-error.ts';
+import { UsageError } from '@etcd-ops/messages';
 import { describeBeforeDelete } from './before-delete.ts';
 import { stateChangesOf } from './state-changes.ts';
 

@@ -1,9 +1,9 @@
 import { createPin, EtcdOpsError, removePin, type RestoreTarget } from '@etcd-ops/core';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
-import { parseTime } from '../options/values.ts';
+import { parseTime } from '@etcd-ops/values';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ownWarnings } from '../output/own-warnings.ts';
-import { formatBytes, formatCount, formatNumberOf, renderTable } from '../output/table.ts';
+import { formatBytes, formatCount, formatNumberOf, renderTable } from '@etcd-ops/messages';
 import { formatTime } from '../output/times.ts';
 import { openChosenStore, type ChosenStoreOptions } from '../store/chosen-store.ts';
 

@@ -2,7 +2,7 @@ import { findNatsServer } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { askVersion, findBinary } from '@etcd-ops/local-servers';
 import { emitJson, emitText } from '../output/emit.ts';
-import { renderTable } from '../output/table.ts';
+import { renderTable } from '@etcd-ops/messages';
 
 /**
  * Prints the programs that other commands start, and where they were found.

@@ -1,11 +1,7 @@
 import type { LastDone } from '@etcd-ops/bus';
 import { ERROR_CODES, type ErrorCode } from '@etcd-ops/core';
-import { say } from '../failure/sentence.ts';
-import { FAILURES_ZH } from '../failure/sentences-zh.ts';
-import { oneLine } from '../output/one-line.ts';
-import { renderTable } from '../output/table.ts';
+import { FAILURES_ZH, type Language, oneLine, renderTable, say } from '@etcd-ops/messages';
 import { formatAgo, formatAhead, formatTime } from '../output/times.ts';
-import type { Language } from '../text/language.ts';
 import { healthRows } from './health-rows.ts';
 import type { RepositoryStatus } from './repository-status.ts';
 import type { ClusterStatus, Status } from './cluster-status.ts';

@@ -8,15 +8,19 @@ import {
   type StatusAnswer,
 } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { localDaemon } from '../daemon/local-daemon.ts';
-import { natsAccess, type NatsOptions } from '../daemon/nats-access.ts';
-import { requestOptions, type OpsOptions } from '../daemon/ops-options.ts';
-import type { NatsAccess } from '../daemon/start-daemon.ts';
+import {
+  localDaemon,
+  natsAccess,
+  type NatsAccess,
+  type NatsOptions,
+  type OpsOptions,
+  requestOptions,
+} from '@etcd-ops/daemon';
 import { stateDirectory } from '../daemon/state-directory.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { processEnvironment } from '@etcd-ops/service-kit';
-import { languageOf } from '../text/language.ts';
+import { languageOf } from '@etcd-ops/messages';
 import { readEtcdHealth, type EtcdHealth } from './etcd-health.ts';
 import { renderStatus } from './render-status.ts';
 import { readRepositoryStatus } from './repository-status.ts';

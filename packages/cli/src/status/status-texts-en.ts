@@ -1,5 +1,5 @@
 import { describeLoss, remedyOfLoss } from '../check/describe-loss.ts';
-import { formatBytes, formatCount, formatDuration, formatNumberOf } from '../output/table.ts';
+import { formatBytes, formatCount, formatDuration, formatNumberOf } from '@etcd-ops/messages';
 import { formatLag, formatSpan } from '../output/times.ts';
 import type { StatusTexts } from './status-texts.ts';
 

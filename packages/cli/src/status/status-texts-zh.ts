@@ -1,4 +1,4 @@
-import { formatBytes, formatCount, formatDuration } from '../output/table.ts';
+import { formatBytes, formatCount, formatDuration } from '@etcd-ops/messages';
 import { formatLag, formatSpan, formatTime } from '../output/times.ts';
 import type { StatusTexts } from './status-texts.ts';
 

@@ -1,6 +1,6 @@
 import { text } from 'node:stream/consumers';
 import { promptHidden } from '../output/ask-hidden.ts';
-import { UsageError } from '../options/usage-error.ts';
+import { UsageError } from '@etcd-ops/messages';
 
 /** NIST SP 800-63B asks for at least 8, and for 15 where the password is the only factor. */
 const LENGTH_MIN = 12;

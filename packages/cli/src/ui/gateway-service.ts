@@ -20,8 +20,8 @@ import {
   type Service,
   type ServiceContext,
 } from '@etcd-ops/service-kit';
-import { describeFailure, describeFailureIn } from '../failure/describe-failure.ts';
-import { warningIn } from '../text/warnings-zh.ts';
+import { describeFailure, describeFailureIn } from '@etcd-ops/actions';
+import { warningIn } from '@etcd-ops/messages';
 import { addWriter } from './add-writer.ts';
 import { auditLog } from './audit-log.ts';
 import { openSignIn } from './open-sign-in.ts';

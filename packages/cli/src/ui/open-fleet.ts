@@ -1,10 +1,7 @@
 import { resolve } from 'node:path';
 import { connectBus, inboxPrefix, readConnectionFile, withoutCredentials } from '@etcd-ops/bus';
 import { FleetLines, RemoteReads, type FleetConnection } from '@etcd-ops/gateway';
-import { localDaemon } from '../daemon/local-daemon.ts';
-import { inboxRole, natsAccess } from '../daemon/nats-access.ts';
-import { requestOptions } from '../daemon/ops-options.ts';
-import type { NatsAccess } from '../daemon/start-daemon.ts';
+import { inboxRole, localDaemon, natsAccess, type NatsAccess, requestOptions } from '@etcd-ops/daemon';
 import { stateDirectory } from '../daemon/state-directory.ts';
 import type { IdentityOptions } from '../options/packing-options.ts';
 import type { RemoteReadOptions } from '../options/nats-options.ts';

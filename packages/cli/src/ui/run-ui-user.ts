@@ -8,14 +8,11 @@ import {
   type User,
   type Users,
 } from '@etcd-ops/gateway';
-import { natsAccess, type NatsOptions } from '../daemon/nats-access.ts';
-import { requestOptions, type OpsOptions } from '../daemon/ops-options.ts';
+import { natsAccess, type NatsOptions, type OpsOptions, requestOptions } from '@etcd-ops/daemon';
 import { replicasOf } from '../fleet/fleet-bus.ts';
 import { labelsOf } from '../fleet/labels.ts';
-import { UsageError } from '../options/usage-error.ts';
+import { type LocalizedText, renderTable, UsageError } from '@etcd-ops/messages';
 import { emitText } from '../output/emit.ts';
-import { renderTable } from '../output/table.ts';
-import type { LocalizedText } from '../text/language.ts';
 import { askPassword } from './ask-password.ts';
 
 export interface UiUserOptions extends NatsOptions, OpsOptions {

@@ -12,7 +12,7 @@ import {
   type Gateway,
 } from '@etcd-ops/gateway';
 import { etcdOpsVersion, startHeapCollector } from '@etcd-ops/service-kit';
-import { describeFailure, describeFailureIn } from '../failure/describe-failure.ts';
+import { describeFailure, describeFailureIn } from '@etcd-ops/actions';
 import { reportFailure } from '../failure/failure.ts';
 import { momentCacheOf } from '../moments/cache-env.ts';
 import { namesFile, openDatabaseFile } from '../moments/database-file.ts';
@@ -21,10 +21,7 @@ import type { CacheOptions, FileSourceOptions } from '../options/keys-options.ts
 import { repositoryFlags } from '../options/repository-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { ProgressLine } from '../output/progress-line.ts';
-import { terminalLanguage } from '../text/language-env.ts';
-import type { LocalizedText } from '../text/language.ts';
-import { localize } from '../text/localize.ts';
-import { warningIn } from '../text/warnings-zh.ts';
+import { localize, type LocalizedText, terminalLanguage, warningIn } from '@etcd-ops/messages';
 import { auditLog } from './audit-log.ts';
 import { openSignIn } from './open-sign-in.ts';
 import { openFleet, type FleetOptions } from './open-fleet.ts';

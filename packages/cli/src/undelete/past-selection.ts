@@ -1,6 +1,6 @@
 import { loadUndelete, type Kubernetes, type SelectedPast } from '@etcd-ops/core';
 import type { KubernetesOptions } from '../options/kubernetes-options.ts';
-import { UsageError } from '../options/usage-error.ts';
+import { UsageError } from '@etcd-ops/messages';
 
 export interface SelectionOptions extends KubernetesOptions {
   prefix?: string;

@@ -10,7 +10,7 @@ import {
 } from '@etcd-ops/core';
 import { connectReader, factsOf, given, keysFields, momentFields, type RemoteReader } from '../moments/remote-reads.ts';
 import { confirm } from '../output/confirm.ts';
-import { formatNumberOf } from '../output/table.ts';
+import { formatNumberOf } from '@etcd-ops/messages';
 import { withoutTerminating } from './await-namespaces.ts';
 import { emitPlan, emitWritten, type ShownPlan } from './report-undelete.ts';
 import { wantsGenerated, type UndeleteCommandOptions } from './undelete-options.ts';

@@ -13,7 +13,7 @@ import {
 } from '@etcd-ops/core';
 import { emitJson, emitText } from '../output/emit.ts';
 import { joinYaml, renderYaml } from '../output/render-object.ts';
-import { formatCount, formatNumberOf, renderTable } from '../output/table.ts';
+import { formatCount, formatNumberOf, renderTable } from '@etcd-ops/messages';
 import { formatReached } from '../output/times.ts';
 
 /** A plan without the values that it writes. */

@@ -8,10 +8,9 @@ import {
 } from '@etcd-ops/core';
 import { EtcdKeys, livingCluster } from '@etcd-ops/etcd-client';
 import { writerAccess } from '../daemon/writer-access.ts';
-import { UsageError } from '../options/usage-error.ts';
+import { formatNumberOf, UsageError } from '@etcd-ops/messages';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { confirm } from '../output/confirm.ts';
-import { formatNumberOf } from '../output/table.ts';
 import { withoutTerminating } from './await-namespaces.ts';
 import { openPast } from './open-past.ts';
 import { selectedPast } from './past-selection.ts';

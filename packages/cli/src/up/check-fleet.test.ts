@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { createAuthority, missingOpenssl, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { fleetWarnings } from './check-fleet.ts';
-import { parseFleet } from './fleet-file.ts';
+import { parseFleet } from '@etcd-ops/daemon';
 
 const warningsOf = async (directory: string, text: string): Promise<string[]> =>
   await fleetWarnings(parseFleet(text, { name: 'fleet.yaml', directory }));

@@ -1,9 +1,7 @@
 import { describeStoreSpec } from '@etcd-ops/core';
-import { sharedEndpoints } from './cluster-warnings.ts';
-import { clusterFileWarnings, settingsFileWarnings } from './file-warnings.ts';
+import { clusterFileWarnings, type Fleet, settingsFileWarnings, sharedEndpoints } from '@etcd-ops/daemon';
 import { emitJson, emitText } from '../output/emit.ts';
-import { renderTable } from '../output/table.ts';
-import type { Fleet } from './fleet-file.ts';
+import { renderTable } from '@etcd-ops/messages';
 
 /**
  * Prints the result of --check for a valid file: its clusters, and warnings about settings that cannot work on this host or may be

@@ -2,15 +2,20 @@ import { unwatchFile, watchFile } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describeError, encodeClusterName, readRecipients } from '@etcd-ops/core';
 import { createLogger, type Logger, type LogLevel, type MetricsCompat } from '@etcd-ops/service-kit';
-import { natsAccess, type NatsOptions } from '../daemon/nats-access.ts';
-import { startLastingDaemon } from '../daemon/lasting-daemon.ts';
+import {
+  changedSettings,
+  type Daemon,
+  type Fleet,
+  natsAccess,
+  type NatsAccess,
+  type NatsOptions,
+  readFleetFile,
+  startLastingDaemon,
+} from '@etcd-ops/daemon';
 import { parseAddress, runUntilSignal, warnOfPlainText } from '../daemon/run-snapshot.ts';
-import type { Daemon, NatsAccess } from '../daemon/start-daemon.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
-import { UsageError } from '../options/usage-error.ts';
-import { changedSettings } from './changed-settings.ts';
+import { UsageError } from '@etcd-ops/messages';
 import { reportCheck } from './check-fleet.ts';
-import { readFleetFile, type Fleet } from './fleet-file.ts';
 
 const LOOK_PERIOD_MS = 1_000;
 

@@ -3,10 +3,9 @@ import { EtcdKeys, type GuardedPut } from '@etcd-ops/etcd-client';
 import { accessFromFlags } from '../daemon/etcd-access.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import { withEtcdctlReach } from '../daemon/etcdctl-variables.ts';
-import { UsageError } from '../options/usage-error.ts';
+import { formatBytes, formatNumberOf, renderTable, UsageError } from '@etcd-ops/messages';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
-import { formatBytes, formatNumberOf, renderTable } from '../output/table.ts';
 
 export interface V2Options extends Partial<EtcdOptions> {
   walDir?: string;

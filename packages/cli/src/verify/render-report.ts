@@ -1,5 +1,5 @@
 import type { Finding, ProofRecord, VerifyReport } from '@etcd-ops/core';
-import { formatBytes, formatCount, formatDuration, formatNumberOf, renderTable } from '../output/table.ts';
+import { formatBytes, formatCount, formatDuration, formatNumberOf, renderTable } from '@etcd-ops/messages';
 
 const VERDICTS: Readonly<Record<VerifyReport['verdict'], string>> = {
   sound: 'sound',

@@ -26,7 +26,7 @@ import type { RepositoryOptions } from '../options/repository-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
-import { formatNumberOf } from '../output/table.ts';
+import { formatNumberOf } from '@etcd-ops/messages';
 import { hashOfCluster } from './cluster-hash.ts';
 import { renderReport, reportDocument } from './render-report.ts';
 

@@ -1,0 +1,272 @@
+import { basename, dirname, resolve } from 'node:path';
+import { checkClusterSpec, clusterSpecFields, type ClusterSpec } from '@etcd-ops/bus';
+import { isNode, type Document, type LineCounter } from 'yaml';
+import type { z } from 'zod';
+import { readYaml } from '../config/read-yaml.ts';
+import { readSettingsText } from '../config/settings-text.ts';
+import { plainSettings, readWrittenSpec } from './written-spec.ts';
+import { localize, type LocalizedText, UsageError, type UsageProblem } from '@etcd-ops/messages';
+import { isPlain, withFleetDefaults } from './fleet-defaults.ts';
+import { fleetFileSchema, type FleetFile } from './fleet-schema.ts';
+import { NoPlainValue, plainValue } from './plain-value.ts';
+import { resolveSettings } from './resolve-settings.ts';
+import { resolveSpec } from './resolve-spec.ts';
+
+const SECOND_DOCUMENT = {
+  problem: 'a second document begins here, after ---',
+  remedy: 'Write all clusters below one `clusters:`, or a file for each document.',
+};
+const FILE_BYTES_MAX = 16 * 1024 * 1024;
+const CORRECT = 'Correct the value; docs/operations/fleet.md shows a whole file.';
+/** `managedBy` is set by the program that registers a cluster, not by its file. */
+const fileSpecSchema = clusterSpecFields.omit({ managedBy: true }).check(checkClusterSpec);
+
+export interface Fleet {
+  settings: Omit<FleetFile, 'clusters' | 'defaults'>;
+  clusters: ClusterSpec[];
+}
+
+type Path = readonly PropertyKey[];
+
+/**
+ * Reads the clusters of a YAML file. Relative paths in it start at its folder.
+ * @throws UsageError listing every mistake with its line and remedy; EtcdOpsError CONFIG_INVALID when it cannot be read.
+ */
+export async function readFleetFile(path: string): Promise<Fleet> {
+  const text = await readSettingsText(path, {
+    code: 'CONFIG_INVALID',
+    bytesMax: FILE_BYTES_MAX,
+    remedy: 'Name the file of the clusters with --config.',
+  });
+  return parseFleet(text, { name: basename(path), directory: dirname(resolve(path)) });
+}
+
+/** Like readFleetFile, for a text. */
+export function parseFleet(text: string, place: Place): Fleet {
+  return readerOf(text, place).read();
+}
+
+/**
+ * Reads a text with one cluster, or with a whole file of them.
+ * @throws UsageError as readFleetFile.
+ */
+export function parseClusters(text: string, place: Place): ClusterSpec[] {
+  return readerOf(text, place).readClusters();
+}
+
+interface Place {
+  /** Name of the file in messages. */
+  name: string;
+  /** Base folder of relative paths. */
+  directory: string;
+}
+
+function readerOf(text: string, place: Place): FleetReader {
+  if (text.length > FILE_BYTES_MAX) {
+    throw wrongFile(place.name, [{ line: 1, problem: 'the file is too large', remedy: 'Split it.' }]);
+  }
+  const { document, lines, faults } = readYaml(text, { uniqueKeys: true, merge: true });
+  if (faults.length > 0) {
+    throw wrongFile(
+      place.name,
+      faults.map(({ line, code, problem }) =>
+        code === 'MULTIPLE_DOCS' ? { line, ...SECOND_DOCUMENT } : { line, problem, remedy: 'Correct the YAML there.' },
+      ),
+    );
+  }
+  return new FleetReader(document, lines, place);
+}
+
+interface FleetProblem {
+  line: number;
+  problem: string | LocalizedText;
+  remedy: string;
+}
+
+/** Sorts the mistakes by line, the order in which users correct them. */
+function wrongFile(name: string, problems: readonly FleetProblem[]): UsageError {
+  return new UsageError(
+    problems
+      .toSorted((left, right) => left.line - right.line)
+      .map(({ line, problem, remedy }): UsageProblem => {
+        const message = {
+          en: `${name}, line ${line}: ${localize(problem, 'en')}`,
+          zh: `${name} 第 ${line} 行：${localize(problem, 'zh')}`,
+        };
+        return { message, remedy };
+      }),
+  );
+}
+
+class FleetReader {
+  readonly #document: Document.Parsed;
+  readonly #lines: LineCounter;
+  readonly #place: Place;
+  readonly #problems: FleetProblem[] = [];
+
+  constructor(document: Document.Parsed, lines: LineCounter, place: Place) {
+    this.#document = document;
+    this.#lines = lines;
+    this.#place = place;
+  }
+
+  read(): Fleet {
+    const { value, faults } = plainSettings(fleetFileSchema, withoutExtensions(this.#plain()));
+    for (const { path, message } of faults) this.#add(path, named(path.map(String).join('.'), message), CORRECT);
+    const parsed = fleetFileSchema.safeParse(value);
+    // Clusters are checked even if another setting is wrong, so that all mistakes are reported together.
+    if (!parsed.success) this.#addIssues(parsed.error.issues, []);
+    const { clusters: written, defaults, ...settings } = parsed.data ?? clustersAlone(value);
+    const clusters = written.flatMap((cluster, index) => this.#cluster(cluster, defaults, ['clusters', index]));
+    this.#addTwins(written);
+    if (this.#problems.length > 0) throw wrongFile(this.#place.name, this.#problems);
+    return { settings: resolveSettings(settings, this.#place.directory), clusters };
+  }
+
+  readClusters(): ClusterSpec[] {
+    if (this.#has(['clusters'])) return this.read().clusters;
+    const value = this.#plain();
+    if (isPlain(value)) {
+      const clusters = this.#cluster(value, {}, []);
+      if (this.#problems.length === 0) return clusters;
+    } else {
+      this.#add([], 'this is not a cluster', 'Write name, endpoints and store; docs/operations/fleet.md shows it.');
+    }
+    throw wrongFile(this.#place.name, this.#problems);
+  }
+
+  #plain(): unknown {
+    try {
+      return plainValue(this.#document);
+    } catch (error) {
+      if (!(error instanceof NoPlainValue)) throw error;
+      throw wrongFile(this.#place.name, [{ line: 1, problem: error.message, remedy: error.remedy }]);
+    }
+  }
+
+  #cluster(written: Record<string, unknown>, defaults: Record<string, unknown>, prefix: Path): ClusterSpec[] {
+    const merged = withFleetDefaults(written, defaults);
+    const read = readWrittenSpec(fileSpecSchema, merged, { directory: this.#place.directory, isNew: true });
+    if (read.spec !== undefined) return [resolveSpec(read.spec, this.#place.directory)];
+    this.#addIssues(read.issues, prefix, { written, defaults });
+    for (const { path: at, message } of read.schedules) {
+      const path = this.#whereWritten(at, prefix, { written, defaults });
+      this.#add(path, named(`${subject(written)}${at.join('.')}`, message), CORRECT);
+    }
+    return [];
+  }
+
+  /** Reports duplicate names: the name selects the repository, and two clusters in one would destroy each other's history. */
+  #addTwins(written: readonly Record<string, unknown>[]): void {
+    const names = written.map(({ name }) => name);
+    for (const [index, name] of names.entries()) {
+      const first = names.indexOf(name);
+      if (typeof name !== 'string' || first === index) continue;
+      const line = this.#lineOf(['clusters', index, 'name']);
+      this.#problems.push({
+        line,
+        problem: `the cluster ${name} is already defined in line ${this.#lineOf(['clusters', first, 'name'])}`,
+        remedy: 'Give each cluster a name of its own; it is the name of its repository, too.',
+      });
+    }
+  }
+
+  #addIssues(
+    issues: readonly z.core.$ZodIssue[],
+    prefix: Path,
+    merged?: { written: Record<string, unknown>; defaults: Record<string, unknown> },
+  ): void {
+    for (const issue of issues) {
+      if (issue.code === 'unrecognized_keys') {
+        for (const key of issue.keys) this.#addUnknownKey([...issue.path, key], prefix, merged);
+        continue;
+      }
+      const path = this.#whereWritten(issue.path, prefix, merged);
+      const at = issue.path.map(String).join('.');
+      const missing = issue.code === 'invalid_type' && !this.#has(path);
+      const problem = missing ? `${at} is missing` : `${at === '' ? 'the file' : at}: ${issue.message}`;
+      const remedy = missing ? `Add it: ${at}: ...` : remedyOf(issue);
+      this.#add(path, `${subject(merged?.written)}${problem}`, remedy);
+    }
+  }
+
+  #addUnknownKey(
+    issuePath: Path,
+    prefix: Path,
+    merged: { written: Record<string, unknown>; defaults: Record<string, unknown> } | undefined,
+  ): void {
+    const path = this.#whereWritten(issuePath, prefix, merged);
+    const problem = `${subject(merged?.written)}there is no setting '${issuePath.map(String).join('.')}'`;
+    this.#add(path, problem, 'Remove it, or correct its spelling; docs/operations/fleet.md shows a whole file.');
+  }
+
+  /** Reports a wrong line in `defaults` once, not for every cluster. */
+  #add(path: Path, problem: string | LocalizedText, remedy: string): void {
+    const found = { line: this.#lineOf(path), problem, remedy };
+    const inDefaults = path[0] === 'defaults';
+    const key = (text: string | LocalizedText): string =>
+      localize(text, 'en').replace(/^(the cluster .+?|a cluster): /, '');
+    if (inDefaults && this.#problems.some((one) => one.line === found.line && key(one.problem) === key(problem))) {
+      return;
+    }
+    this.#problems.push(found);
+  }
+
+  /** Finds the source of a value: the cluster itself, or the defaults. */
+  #whereWritten(
+    path: Path,
+    prefix: Path,
+    merged: { written: Record<string, unknown>; defaults: Record<string, unknown> } | undefined,
+  ): Path {
+    const own = [...prefix, ...path];
+    if (merged === undefined || this.#has(own)) return own;
+    const inDefaults = ['defaults', ...path];
+    return this.#has(inDefaults) ? inDefaults : own;
+  }
+
+  #has(path: Path): boolean {
+    return this.#document.hasIn(path);
+  }
+
+  /** Returns the line of the value, or of the nearest parent that exists in the file. */
+  #lineOf(path: Path): number {
+    for (let length = path.length; length > 0; length--) {
+      const node: unknown = this.#document.getIn(path.slice(0, length), true);
+      if (isNode(node) && node.range !== null && node.range !== undefined) {
+        return this.#lines.linePos(node.range[0]).line;
+      }
+    }
+    return 1;
+  }
+}
+
+/** Removes keys that begin with `x-`: they hold values for YAML anchors, as in files of compose. */
+function withoutExtensions(value: unknown = {}): unknown {
+  if (!isPlain(value)) return value ?? {};
+  return Object.fromEntries(Object.entries(value).filter(([key]) => !key.startsWith('x-')));
+}
+
+/** Extracts the clusters from a file with mistakes in other places. */
+function clustersAlone(value: unknown): FleetFile {
+  const { clusters, defaults } = isPlain(value) ? value : {};
+  const readable = Array.isArray(clusters) && clusters.every(isPlain);
+  return { version: 1, clusters: readable ? clusters : [], defaults: isPlain(defaults) ? defaults : {} };
+}
+
+/** YAML converts unquoted text that looks like a number or boolean. */
+function remedyOf({ code, message }: z.core.$ZodIssue): string {
+  if (code === 'invalid_type') {
+    if (message.endsWith('expected array, received string')) return 'Write it as a list: [...].';
+    if (/expected string, received (?:number|boolean)$/.test(message)) return 'Write it in quotes.';
+  }
+  return CORRECT;
+}
+
+function named(place: string, message: string | LocalizedText): LocalizedText {
+  return { en: `${place}: ${localize(message, 'en')}`, zh: `${place}: ${localize(message, 'zh')}` };
+}
+
+function subject(written: Record<string, unknown> | undefined): string {
+  if (written === undefined) return '';
+  return typeof written['name'] === 'string' ? `the cluster ${written['name']}: ` : 'a cluster: ';
+}

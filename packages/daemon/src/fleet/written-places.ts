@@ -1,0 +1,51 @@
+import { resolve } from 'node:path';
+import { readValue, STORE_PROVIDERS } from '@etcd-ops/core';
+import { oldBucket, parsePlace } from '@etcd-ops/values';
+import { ValueError } from '@etcd-ops/messages';
+import type { SpecFault } from '../run/spec-faults.ts';
+import { type Path, valueAt, withValueAt } from './value-paths.ts';
+
+/** Splits the bucket text of each store into provider, bucket and prefix: `s3://bucket/folder`, `~/backups`. */
+export function withPlaces(written: unknown, directory: string): { value: unknown; faults: SpecFault[] } {
+  const faults: SpecFault[] = [];
+  const destinations = valueAt(written, ['destinations']);
+  const count = Array.isArray(destinations) ? destinations.length : 0;
+  const paths: Path[] = [['store'], ...Array.from({ length: count }, (_, index) => ['destinations', index, 'store'])];
+  let value = written;
+  for (const path of paths) {
+    const store = valueAt(value, path);
+    if (typeof store !== 'object' || store === null || !('bucket' in store)) continue;
+    const { bucket, ...rest } = store as Record<string, unknown>;
+    if (typeof bucket !== 'string') continue;
+    try {
+      value = withValueAt(value, path, { ...rest, ...placeOf(bucket, rest, directory) });
+    } catch (error) {
+      if (!(error instanceof ValueError)) throw error;
+      faults.push({ path: [...path, 'bucket'], message: error.said });
+    }
+  }
+  return { value, faults };
+}
+
+function placeOf(
+  written: string,
+  { provider: given, prefix }: Record<string, unknown>,
+  directory: string,
+): Record<string, unknown> {
+  const known = STORE_PROVIDERS.find((one) => one.toLowerCase() === String(given).trim().toLowerCase());
+  // An invalid provider is reported as a separate mistake.
+  if (given !== undefined && known === undefined) return { bucket: written };
+  const { provider, bucket, folder } = parsePlace(readValue(written, 'word'), known);
+  const old = provider === 'Local' ? oldBucket(written, resolve(directory, bucket), directory) : undefined;
+  if (old !== undefined) {
+    const { message, remedy } = old;
+    throw new ValueError({ en: `${message.en}. ${remedy.en}`, zh: `${message.zh}。${remedy.zh}` });
+  }
+  if (folder !== undefined && prefix !== undefined) {
+    throw new ValueError({
+      en: `${written} names a folder of the bucket, and so does prefix; keep one of them.`,
+      zh: `${written} 中包含 bucket 内的目录，prefix 也是；请只保留一个。`,
+    });
+  }
+  return { provider, bucket, ...(folder === undefined ? {} : { prefix: folder }) };
+}

@@ -1,0 +1,110 @@
+import type { ClusterSpec } from '@etcd-ops/bus';
+import { encodeClusterName, isEtcdOpsError, readValue } from '@etcd-ops/core';
+import type { z } from 'zod';
+import { parseClusterName, parseEndpoints, parsePath } from '@etcd-ops/values';
+import { ValueError } from '@etcd-ops/messages';
+import { type ReadSpec, readSpecOrFaults, type SpecFault } from '../run/spec-faults.ts';
+import { typedValue } from './typed-value.ts';
+import { mapTexts, type Path, valueAt, withValueAt } from './value-paths.ts';
+import { withPlaces } from './written-places.ts';
+
+/** Free text, in which blanks and quotes may be intended; and in a whole file, the parts that are read cluster by cluster. */
+const VERBATIM = /^(?:labels|notifications|clusters|defaults)(?:\.|$)/;
+/** Fields that name files and folders of the hosts. */
+const PATHS = /(?:File|Files|Dir|Roots)(?:\.\d+)?$|credentials\.(?:file|directory)$/;
+const ROUNDS_MAX = 4;
+
+/**
+ * Reads a spec written by hand, in a file or as `--set`. Values may have the spelling of flags (`10s`, `10 MB`, `yes`, `a:1; b:1`). Reports
+ * all mistakes together. Relative paths start at `directory`.
+ */
+export function readWrittenSpec(
+  schema: z.ZodType<ClusterSpec>,
+  written: Record<string, unknown>,
+  { directory, isNew }: { directory: string; isNew: boolean },
+): ReadSpec {
+  const places = withPlaces(written, directory);
+  // Existing clusters keep their names, even if only earlier versions allowed them.
+  const { value, faults: others } = plainSettings(schema, places.value, isNew ? { name: parseName } : {});
+  const faults = [...places.faults, ...others];
+  const read = readSpecOrFaults(schema, value);
+  if (faults.length === 0) return read;
+  const reported = new Set(faults.map(({ path }) => path.join('.')));
+  const isUnreported = ({ path }: { path: Path }): boolean => !reported.has(path.join('.'));
+  const { issues, schedules } = read.spec === undefined ? read : { issues: [], schedules: [] };
+  return { issues: issues.filter(isUnreported), schedules: [...faults, ...schedules.filter(isUnreported)] };
+}
+
+/** Checks that folders and subjects can contain the name; otherwise the first backup would fail. */
+function parseName(text: string): string {
+  const name = parseClusterName(text);
+  try {
+    encodeClusterName(name);
+    return name;
+  } catch (error) {
+    if (!isEtcdOpsError(error)) throw error;
+    throw new ValueError(error.message);
+  }
+}
+
+export interface PlainSettings {
+  value: unknown;
+  faults: SpecFault[];
+}
+
+/** Converts settings to the types of their schema, each with the parser of the corresponding flag. */
+export function plainSettings(
+  schema: z.ZodType,
+  written: unknown,
+  parsers: Readonly<Record<string, (text: string) => unknown>> = {},
+): PlainSettings {
+  const faults: SpecFault[] = [];
+  const attempt = (path: Path, text: string, parse: (text: string) => unknown): unknown => {
+    try {
+      return parse(text);
+    } catch (error) {
+      if (!(error instanceof ValueError)) throw error;
+      faults.push({ path, message: error.said });
+      return text;
+    }
+  };
+  let value = mapTexts(written, [], (text, path) => {
+    const at = path.join('.');
+    if (VERBATIM.test(at)) return text;
+    const plain = readValue(text, 'word');
+    const parse = parsers[at] ?? (PATHS.test(at) ? parsePath : undefined);
+    return parse === undefined || plain === '' ? plain : attempt(path, plain, parse);
+  });
+  value = withEndpoints(value, attempt);
+  for (let round = 0; round < ROUNDS_MAX; round++) {
+    const { error } = schema.safeParse(value);
+    const wrong = (error?.issues ?? []).filter(({ path }) => typeof valueAt(value, path) === 'string');
+    const before = value;
+    for (const issue of wrong) {
+      const text = valueAt(value, issue.path) as string;
+      const typed = attempt(issue.path, text, (given) => typedValue(issue, readValue(given, 'ascii')));
+      if (typed !== undefined && typed !== text) value = withValueAt(value, issue.path, typed);
+    }
+    if (value === before) break;
+  }
+  return { value, faults: faults.filter((one, index) => faults.findIndex((other) => isSame(one, other)) === index) };
+}
+
+function isSame(one: SpecFault, other: SpecFault): boolean {
+  return one.path.join('.') === other.path.join('.');
+}
+
+/** Accepts one text with all endpoints, or a list. */
+function withEndpoints(
+  value: unknown,
+  attempt: (path: Path, text: string, parse: (text: string) => unknown) => unknown,
+): unknown {
+  const written = valueAt(value, ['endpoints']);
+  const parse = (text: string): unknown => parseEndpoints(readValue(text, 'ascii'));
+  if (typeof written === 'string') return withValueAt(value, ['endpoints'], attempt(['endpoints'], written, parse));
+  if (!Array.isArray(written)) return value;
+  const endpoints = written.flatMap((one: unknown, index) =>
+    typeof one === 'string' ? attempt(['endpoints', index], one, parse) : one,
+  );
+  return withValueAt(value, ['endpoints'], endpoints);
+}

@@ -1,0 +1,73 @@
+import { checkClusterSpec, clusterSpecFields, type ClusterSpec } from '@etcd-ops/bus';
+import { scheduleProblems } from '@etcd-ops/schedules';
+import type { z } from 'zod';
+import type { LocalizedText } from '@etcd-ops/messages';
+
+/** A mistake that a schema cannot detect: an invalid schedule, or a value in no known spelling. */
+export interface SpecFault {
+  path: readonly PropertyKey[];
+  message: string | LocalizedText;
+}
+
+export type ReadSpec =
+  | { spec: ClusterSpec }
+  | { spec?: never; issues: readonly z.core.$ZodIssue[]; schedules: readonly SpecFault[] };
+
+/**
+ * Reads a spec and reports all mistakes together: invalid schedules, and conflicts between fields, are reported even if other fields are
+ * invalid.
+ */
+export function readSpecOrFaults(schema: z.ZodType<ClusterSpec>, value: unknown): ReadSpec {
+  const parsed = schema.safeParse(value);
+  if (parsed.success) {
+    const schedules = scheduleProblems(parsed.data);
+    return schedules.length === 0 ? { spec: parsed.data } : { issues: [], schedules };
+  }
+  const { issues } = parsed.error;
+  const reported = new Set(issues.map(({ path }) => path.join('.')));
+  const isUnreported = ({ path }: { path: readonly PropertyKey[] }): boolean => !reported.has(path.join('.'));
+  return {
+    issues: [...issues, ...joinIssues(value).filter(isUnreported)],
+    schedules: scheduleProblems(schedulesOf(value)).filter(isUnreported),
+  };
+}
+
+type Schedules = Parameters<typeof scheduleProblems>[0];
+
+/** Returns the valid fields of the schedules, with defaults for the others. */
+function schedulesOf(value: unknown): Schedules {
+  const { snapshots, proof, defrag, timezone } = clusterSpecFields.shape;
+  const given = objectOf(value);
+  const part = (name: string, usual: { schedule: string; enabled?: boolean }) => {
+    const { schedule, enabled } = objectOf(given[name]);
+    return {
+      schedule: typeof schedule === 'string' ? schedule : usual.schedule,
+      enabled: typeof enabled === 'boolean' ? enabled : (usual.enabled ?? true),
+    };
+  };
+  return {
+    snapshots: part('snapshots', snapshots.parse(undefined)),
+    proof: part('proof', proof.parse(undefined)),
+    defrag: part('defrag', defrag.parse(undefined)),
+    timezone: timezone.safeParse(given['timezone']).data ?? 'UTC',
+  };
+}
+
+/** Checks conflicts between stores, each of which must be valid by itself. */
+function joinIssues(value: unknown): z.core.$ZodIssue[] {
+  const { shape } = clusterSpecFields;
+  const given = objectOf(value);
+  const store = shape.store.safeParse(given['store']);
+  const destinations = shape.destinations.safeParse(given['destinations']);
+  if (!store.success || !destinations.success || destinations.data === undefined) return [];
+  const context = {
+    value: { store: store.data, destinations: destinations.data },
+    issues: [] as z.core.$ZodRawIssue[],
+  };
+  checkClusterSpec(context);
+  return context.issues.map((issue) => ({ path: [], message: '', ...issue }) as z.core.$ZodIssue);
+}
+
+function objectOf(value: unknown): Record<string, unknown> {
+  return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : {};
+}

@@ -1,0 +1,57 @@
+import { formatDuration } from '@etcd-ops/messages';
+
+/** Prints the steps of the demo: one line per step, with its duration; on a terminal the running step shows its progress. */
+export class Narrator {
+  readonly #output: NodeJS.WriteStream;
+  readonly #startedAtMs = performance.now();
+  #step: { title: string; startedAtMs: number } | undefined;
+
+  constructor(output: NodeJS.WriteStream) {
+    this.#output = output;
+  }
+
+  get elapsedMs(): number {
+    return performance.now() - this.#startedAtMs;
+  }
+
+  /** A heading between steps. */
+  chapter(title: string): void {
+    this.#output.write(`\n${title}\n`);
+  }
+
+  /** Runs one step and prints it with its duration; the result of `conclude` ends the line. */
+  async step<T>(
+    title: string,
+    act: (progress: (words: string) => void) => Promise<T>,
+    conclude?: (result: T) => string,
+  ): Promise<T> {
+    this.#step = { title, startedAtMs: performance.now() };
+    this.#draft('');
+    try {
+      const result = await act((words) => this.#draft(words));
+      this.#finish('✓', conclude?.(result) ?? '');
+      return result;
+    } catch (error) {
+      this.#finish('✗', '');
+      throw error;
+    }
+  }
+
+  line(text: string): void {
+    this.#output.write(`${text}\n`);
+  }
+
+  /** Redraws the running step on a terminal; elsewhere only its end is printed. */
+  #draft(words: string): void {
+    if (!this.#output.isTTY || this.#step === undefined) return;
+    this.#output.write(`\r\u001B[K  … ${this.#step.title}${words === '' ? '' : `  ${words}`}`);
+  }
+
+  #finish(mark: string, words: string): void {
+    const step = this.#step!;
+    this.#step = undefined;
+    const clear = this.#output.isTTY ? '\r\u001B[K' : '';
+    const took = formatDuration(performance.now() - step.startedAtMs);
+    this.#output.write(`${clear}  ${mark} ${step.title}${words === '' ? '' : `: ${words}`} (${took})\n`);
+  }
+}

@@ -1,0 +1,2 @@
+export { natsFiles } from './nats-files.ts';
+export { undescribedPaths } from './undescribed-paths.ts';

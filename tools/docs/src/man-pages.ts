@@ -1,0 +1,128 @@
+import {
+  type Command,
+  EXIT_CODES,
+  flagRow,
+  flagsOf,
+  SECTION_NAMES,
+  SECTIONS,
+  type TaskName,
+  TASKS,
+  TEXTS,
+  usageOf,
+  wrapCommand,
+} from '@etcd-ops/cli';
+import type { Language } from '@etcd-ops/messages';
+
+const HEADINGS = {
+  name: { en: 'NAME', zh: '名称' },
+  synopsis: { en: 'SYNOPSIS', zh: '概要' },
+  description: { en: 'DESCRIPTION', zh: '描述' },
+  seeAlso: { en: 'SEE ALSO', zh: '参见' },
+} as const;
+
+/** Leaves room for the margins of man(1) on 80 columns. */
+const EXAMPLE_COLUMNS = 68;
+
+export interface ManOptions {
+  readonly language: Language;
+  readonly version: string;
+}
+
+/** Returns the manual pages by file name: `etcd-ops.1`, and one per command, made from the tables that `--help` prints. */
+export function manPages(commands: readonly Command[], options: ManOptions): Map<string, string> {
+  const pages = new Map([['etcd-ops.1', programPage(commands, options)]]);
+  for (const command of commands) pages.set(`etcd-ops-${command.name}.1`, commandPage(command, options));
+  return pages;
+}
+
+function programPage(commands: readonly Command[], { language, version }: ManOptions): string {
+  const tasks = (Object.keys(TASKS) as TaskName[]).flatMap((task) => {
+    const members = commands.filter((command) => command.task === task);
+    const rows = members.flatMap((command) => term(`etcd-ops-${command.name}(1)`, command.summary[language]));
+    return members.length === 0 ? [] : [heading(TASKS[task][language]), ...rows];
+  });
+  const codes = Object.entries(EXIT_CODES).flatMap(([code, meaning]) => term(code, meaning[language]));
+  return join([
+    ...head('etcd-ops', { summary: TEXTS.tagline[language], language, version }),
+    roff(`etcd-ops ${TEXTS.command[language]} ${TEXTS.flags[language]}`),
+    heading(HEADINGS.description[language]),
+    roff(TEXTS.more[language]),
+    ...tasks,
+    heading(TEXTS.settings[language]),
+    roff(TEXTS.precedence[language]),
+    heading(TEXTS.exitCodes[language]),
+    ...codes,
+  ]);
+}
+
+function commandPage(command: Command, { language, version }: ManOptions): string {
+  const flags = flagsOf(command).filter(({ flag }) => flag.kind !== 'unneeded');
+  const { argument } = command;
+  const choices = argument?.choices === undefined ? '' : ` (${argument.choices.join(', ')})`;
+  const sections = SECTION_NAMES.flatMap((section) => {
+    const members = flags.filter(({ flag }) => (flag.section ?? 'own') === section);
+    const rows = members
+      .map((named) => flagRow(named, language))
+      .flatMap(({ left, right }) => term(left.trim(), right));
+    return members.length === 0 ? [] : [heading(SECTIONS[section][language]), ...rows];
+  });
+  const codes = (command.exitCodes ?? []).map((code) => `${code} ${EXIT_CODES[code]![language]}`);
+  return join([
+    ...head(`etcd-ops-${command.name}`, { summary: command.summary[language], language, version }),
+    roff(usageOf(command, language)),
+    heading(HEADINGS.description[language]),
+    roff(command.description[language]),
+    ...(argument === undefined ? [] : term(`<${argument.name}>`, `${argument[language]}${choices}`)),
+    heading(TEXTS.examples[language]),
+    ...command.examples.flatMap((example) => [
+      '.PP',
+      roff(example[language]),
+      '.PP',
+      '.nf',
+      ...wrapCommand(example.command, EXAMPLE_COLUMNS).map((line) => `    ${roff(line)}`),
+      '.fi',
+    ]),
+    ...sections,
+    heading(TEXTS.exitCodes[language]),
+    roff([TEXTS.commonExits[language], ...codes].join(language === 'zh' ? '，' : ', ')),
+    heading(HEADINGS.seeAlso[language]),
+    roff('etcd-ops(1)'),
+  ]);
+}
+
+function head(name: string, { summary, language, version }: ManOptions & { summary: string }): string[] {
+  return [
+    `.TH "${roff(name.toUpperCase())}" 1 "" "etcd\\-ops ${version}" "etcd\\-ops"`,
+    // Commands and flags are to be copied: no hyphens at the end of lines, no wide blanks.
+    '.nh',
+    '.ad l',
+    heading(HEADINGS.name[language]),
+    `${roff(name)} \\- ${roff(summary)}`,
+    heading(HEADINGS.synopsis[language]),
+  ];
+}
+
+function heading(text: string): string {
+  return `.SH "${roff(text)}"`;
+}
+
+function term(left: string, right: string): string[] {
+  return ['.TP', `\\fB${roff(left)}\\fR`, roff(right)];
+}
+
+/** Escapes a text for groff_man(7): `-` alone would become a hyphen, which a shell does not take, and a line may not begin with a dot. */
+function roff(text: string): string {
+  return text
+    .replaceAll('\\', '\\e')
+    .replaceAll('-', '\\-')
+    .replaceAll('"', '\\(dq')
+    .replaceAll("'", '\\(aq')
+    .replaceAll('^', '\\(ha')
+    .replaceAll('~', '\\(ti')
+    .replaceAll('`', '\\(ga')
+    .replace(/^\./, '\\&.');
+}
+
+function join(lines: readonly string[]): string {
+  return `${lines.join('\n')}\n`;
+}

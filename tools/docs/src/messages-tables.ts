@@ -1,0 +1,118 @@
+import { MESSAGES, ROLES } from '@etcd-ops/bus';
+import { FieldLists } from './field-list.ts';
+import { fieldsOf, type SchemaField } from './schema-fields.ts';
+
+const BEGIN = '<!-- made by tools/docs/src/write-docs.ts -->';
+const END = '<!-- end of what is made -->';
+/** Other types, such as lists of values, stand beside their field unless a name has the same one at least this often. */
+const USES_MIN = 5;
+/** The API itself has the schemas of its answers; the other documents are written and read only by services. */
+const DESCRIBED_ELSEWHERE = /, answer$|^(?:Task|Owner|Position|Last done|Attempt|Job|User|Ended session)\b/;
+const BASIC_TYPES: ReadonlySet<string> = new Set(['text', 'integer', 'number', 'boolean', 'time']);
+
+/** Fields that several requests have together. */
+const SHARED_FIELDS = {
+  KEYS: 'key, prefix, namespace[], kind[], objectName[], registryPrefix[]',
+  MOMENT: 'revision, time, snapshot, beforeDelete, beforeDeletePrefix, timeline, allowOlder, destination',
+};
+
+/** Returns the part of docs/MESSAGES.md after its marker: the fields of every message, and the permissions of each role. */
+export function messageTables(): string {
+  const lists = new FieldLists();
+  const shown = MESSAGES.filter(({ title }) => !DESCRIBED_ELSEWHERE.test(title));
+  const described = shown.map(({ title, schema }) => ({ title, fields: fieldsOf(schema) }));
+  const usual = usualTypes(described.flatMap(({ fields }) => fields));
+  const messages = described.map(({ title, fields }) => ({ title, fields: markedFields(fields, usual) }));
+  return [
+    BEGIN,
+    '',
+    '## Rights',
+    '',
+    'Each service has a user with minimal rights; `deploy/nats/accounts-nkey.conf` lists every subject.',
+    '',
+    ...[...Map.groupBy(ROLES, ({ account }) => account)].flatMap(([account, roles]) => [
+      `- Account **${account}**`,
+      ...roles.map(({ name, does }) => `  - \`${name}\`: ${does}`),
+    ]),
+    '',
+    '## Fields',
+    '',
+    'As a sender writes them. `!` marks required fields, `x[]` is a list, `x {a, b}` an object, `x.*` one with any keys. `nats micro info etcdops` has JSON Schemas, also of answers (`etcdops-reads`: of keys and values), `packages/bus/src/messages` limits and the documents that only services use, such as tasks.',
+    '',
+    `In requests, \`KEYS\` stands for \`${SHARED_FIELDS.KEYS}\`, and \`MOMENT\` for \`${SHARED_FIELDS.MOMENT}\`.`,
+    '',
+    'Counts, sizes, revisions and `...Ms` are integers (`lagMs` and `delayMs` may have decimals), switches booleans, `version` is 1 unless stated above, and all others text, unless their type is given.',
+    '',
+    ...[...Map.groupBy(messages, ({ title }) => headingOf(title))].flatMap(([heading, members]) => [
+      `### ${heading}`,
+      '',
+      ...members
+        .flatMap(({ title, fields }) => {
+          const label = title.replace(/, request$/, '');
+          const lines = lists.linesOf('messages', { title, fields }, label.replaceAll('`', ''));
+          if (title.startsWith(`${heading},`)) return lines;
+          return typeof lines === 'string'
+            ? [`- ${label}: ${lines}`]
+            : [`- ${label}:`, ...lines.map((line) => `  ${line}`)];
+        })
+        .map(withSharedFields),
+      '',
+    ]),
+    END,
+  ].join('\n');
+}
+
+function withSharedFields(line: string): string {
+  return Object.entries(SHARED_FIELDS).reduce((text, [name, fields]) => text.replaceAll(fields, name), line);
+}
+
+/** Returns the type that fields of the same name have, or have most often. */
+function usualTypes(fields: readonly SchemaField[]): Map<string, string> {
+  const usual = [...Map.groupBy(fields, ({ path }) => nameOf(path))].map(([name, members]) => {
+    const [most = []] = [...Map.groupBy(members, ({ type }) => type).values()].toSorted((a, b) => b.length - a.length);
+    return { name, type: most[0]?.type ?? '', uses: most.length };
+  });
+  const isUsual = ({ type, uses }: (typeof usual)[number]): boolean =>
+    type !== '' && (BASIC_TYPES.has(type) || uses >= USES_MIN);
+  return new Map(usual.filter(isUsual).map(({ name, type }) => [name, type]));
+}
+
+function nameOf(path: string): string {
+  return path.replace(/^.*\./, '').replace('[]', '');
+}
+
+/** Documents that other pages link to have a heading of their own. */
+function headingOf(title: string): string {
+  if (title.endsWith(', request')) return 'Requests';
+  return /^(?:Cluster|Notification)(?=,)/.exec(title)?.[0] ?? 'Progress and results';
+}
+
+/** Appends `!` to the names of required fields and objects, and describes fields by default, and by type unless it is usual. */
+function markedFields(fields: readonly SchemaField[], usual: ReadonlyMap<string, string>): Record<string, string> {
+  const required = new Set(fields.filter((field) => field.required).map(({ path }) => path));
+  const marked = (path: string): string => {
+    const names = path.split('.');
+    return names
+      .map((name, index) => (required.has(names.slice(0, index + 1).join('.')) ? `${name}!` : name))
+      .join('.');
+  };
+  const isUsual = ({ path, type }: SchemaField): boolean => (usual.get(nameOf(path)) ?? 'text') === type;
+  const described = (field: SchemaField): string => {
+    const type = isUsual(field) ? '' : field.type;
+    if (field.defaultValue === '') return type;
+    const usually = `default ${field.defaultValue}`;
+    return type === '' ? usually : `${type}; ${usually}`;
+  };
+  return Object.fromEntries(fields.map((field) => [marked(field.path), described(field)]));
+}
+
+/**
+ * Replaces the tables in the page.
+ * @throws Error when the page has no place for them.
+ */
+export function withMessageTables(page: string): string {
+  const begin = page.indexOf(BEGIN);
+  const end = page.indexOf(END);
+  if (begin < 0 || end < begin) throw new Error(`docs/MESSAGES.md has no part between "${BEGIN}" and "${END}"`);
+  return page.slice(0, begin) + messageTables() + page.slice(end + END.length);
+}

@@ -1,0 +1,47 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+const DIRECTORY = join(import.meta.dirname, '..', '..', '..', 'docs', 'operations');
+
+interface Section {
+  title: string;
+  /** `operations/monitoring.md#seeing-it`. */
+  address: string;
+}
+
+/** The sections by anchor, read once for all log events. */
+let sections: Map<string, Section> | undefined;
+
+/** Returns where docs/ has the section that log events and alerts name: `operations/monitoring.md#seeing-it`. @throws Error when none has it. */
+export function runbookAddress(anchor: string): string {
+  return sectionOf(anchor).address;
+}
+
+/** Returns a link in Markdown to that section. @throws Error when no page has it. */
+export function runbookLink(anchor: string): string {
+  const { title, address } = sectionOf(anchor);
+  return `[${title}](${address})`;
+}
+
+function sectionOf(anchor: string): Section {
+  sections ??= new Map(readdirSync(DIRECTORY).flatMap(sectionsIn));
+  const section = sections.get(anchor);
+  if (section === undefined) throw new Error(`No page of docs/operations has the section ${anchor}`);
+  return section;
+}
+
+function sectionsIn(page: string): [string, Section][] {
+  const text = readFileSync(join(DIRECTORY, page), 'utf8');
+  return [...text.matchAll(/^#+ (.+)$/gm)].map(([, title = '']) => {
+    const anchor = anchorOf(title);
+    return [anchor, { title, address: `operations/${page}#${anchor}` }];
+  });
+}
+
+/** Returns the anchor that GitHub creates for a heading. */
+function anchorOf(title: string): string {
+  return title
+    .toLowerCase()
+    .replaceAll(/[^\p{L}\p{N}\s_-]/gu, '')
+    .replaceAll(' ', '-');
+}

@@ -1,0 +1,64 @@
+import { type Command, flagsOf, type NamedFlag, SECTION_NAMES, SECTIONS } from '@etcd-ops/cli';
+import { flagLines, flagText } from './flag-text.ts';
+
+/** The page says once which commands take these. */
+const EVERYWHERE: ReadonlySet<string> = new Set(['config', 'output', 'progress', 'yes']);
+
+/** Separates the flags that several commands share, by the sections of their help, from those of a single command. */
+export class SharedFlags {
+  readonly #groups: readonly { title: string; flags: readonly NamedFlag[] }[];
+  readonly #shared: ReadonlySet<string>;
+
+  constructor(commands: readonly Command[]) {
+    const all = commands.flatMap((command) => [...new Set(listed(command).map(placeOf))]);
+    const isShared = (place: string): boolean => all.filter((one) => one === place).length > 1;
+    this.#shared = new Set(all.filter(isShared));
+    this.#groups = SECTION_NAMES.filter((section) => section !== 'own').flatMap((section) => {
+      const found = commands.flatMap(listed).filter((named) => named.flag.section === section);
+      const shared = Map.groupBy(
+        found.filter((named) => this.#shared.has(placeOf(named))),
+        ({ name }) => name,
+      );
+      return shared.size === 0 ? [] : [{ title: SECTIONS[section].en, flags: [...shared.values()].map(mostFrequent) }];
+    });
+  }
+
+  /** One item for each section, with its flags below. */
+  get lines(): string[] {
+    return this.#groups.flatMap(({ title, flags }) => [
+      `- **${title}**`,
+      ...flagLines(flags).map((line) => `  ${line}`),
+    ]);
+  }
+
+  /** Returns the other flags of a command, without those that the shared ones describe in the same words. */
+  othersOf(command: Command): NamedFlag[] {
+    const described = new Set(this.#groups.flatMap(({ flags }) => flags.map(flagText)));
+    return listed(command).filter(
+      (named) =>
+        !described.has(flagText(named)) && (named.flag.section === undefined || !this.#shared.has(placeOf(named))),
+    );
+  }
+}
+
+function listed(command: Command): NamedFlag[] {
+  return flagsOf(command).filter(
+    (named) => named.flag.kind !== 'unneeded' && !EVERYWHERE.has(named.name) && !onlyShowsPlan(named),
+  );
+}
+
+/** A few commands say more about a flag that they share. */
+function mostFrequent(flags: readonly NamedFlag[]): NamedFlag {
+  const byText = Map.groupBy(flags, flagText);
+  return [...byText.values()].toSorted((left, right) => right.length - left.length)[0]![0]!;
+}
+
+/** The same name may mean different flags in different sections. */
+function placeOf({ name, flag }: NamedFlag): string {
+  return `${flag.section ?? 'own'} ${name}`;
+}
+
+/** True for `--plan` and `--dry-run`, which mean the same in every command. */
+export function onlyShowsPlan({ name, flag }: NamedFlag): boolean {
+  return (name === 'plan' || name === 'dry-run') && /(?:^|: )(?:only )?show /.test(flag.en);
+}
