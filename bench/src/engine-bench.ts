@@ -17,7 +17,7 @@ import { bundledScript } from './bundle.ts';
 import { cpuKinds, sha256Clock, type CpuKind } from './cpu-kind.ts';
 import { makeData, SHAPES, type BenchData, type ShapeName } from './engine-data.ts';
 import { bytesOf, chainJobs, fullJobs, madeDirectory, type Contestant, type Job, type Tools } from './engine-jobs.ts';
-import { findBuilt, findOfficial, LivingEtcd } from './living-etcd.ts';
+import { findBuilt, findOfficial, LiveEtcd } from './live-etcd.ts';
 import { median, timedRun, type TimedRun } from './timed-run.ts';
 import { touchMemory } from './touch-memory.ts';
 
@@ -60,7 +60,7 @@ try {
     const jobs = data.deltaBytes > 0 ? chainJobs(data, tools) : fullJobs(data, tools);
     for (const { kind, rows } of kinds) {
       for (const job of jobs) rows.push(...(await runJob(job, data, kind)));
-      if (data.deltaBytes === 0) rows.push(...(await runLivingJobs(data, tools, kind)));
+      if (data.deltaBytes === 0) rows.push(...(await runLiveJobs(data, tools, kind)));
     }
     await rm(data.bucket, { recursive: true });
     await rm(madeDirectory(tools), { recursive: true, force: true });
@@ -81,9 +81,9 @@ try {
 }
 
 /** Saving a snapshot, and HashKV as answered by the server, need a running etcd: it is started from our own restore. */
-async function runLivingJobs(data: BenchData, tools: Tools, kind: CpuKind): Promise<string[][]> {
+async function runLiveJobs(data: BenchData, tools: Tools, kind: CpuKind): Promise<string[][]> {
   if (tools.etcdctl35 === undefined || !(isWanted('save') || isWanted('hashkv, asked'))) return [];
-  const dir = join(scratch, 'living');
+  const dir = join(scratch, 'live');
   await timedRun([
     join(root, 'bin', 'etcd-ops'),
     'restore',
@@ -94,7 +94,7 @@ async function runLivingJobs(data: BenchData, tools: Tools, kind: CpuKind): Prom
     '--data-dir',
     dir,
   ]);
-  await using etcd = await LivingEtcd.start(root, dir);
+  await using etcd = await LiveEtcd.start(root, dir);
   const copy = join(scratch, 'saved.db');
   const stream = await bundledScript('engine-save.ts', join(scratch, 'bundle'));
   const prepare = async (): Promise<void> => rm(copy, { force: true });

@@ -15,7 +15,7 @@ import { findVersitygw, serviceEnvironment, SERVICE_NODE_FLAGS, startVersitygw }
 import { bundledScript } from './bundle.ts';
 import { cpuKinds, type CpuKind } from './cpu-kind.ts';
 import { makeData, SHAPES, type ShapeName } from './engine-data.ts';
-import { findOfficial, LivingEtcd } from './living-etcd.ts';
+import { findOfficial, LiveEtcd } from './live-etcd.ts';
 import { median, timedRun, type TimedRun } from './timed-run.ts';
 
 interface Contestant {
@@ -70,14 +70,14 @@ try {
   }
 }
 
-async function startEtcd(): Promise<LivingEtcd> {
+async function startEtcd(): Promise<LiveEtcd> {
   const data = await makeData(scratch, SHAPES[values.shape as ShapeName]);
-  const dir = join(scratch, 'living');
+  const dir = join(scratch, 'live');
   const from = ['--bucket', data.bucket, '--cluster-name', data.cluster];
   await timedRun([join(root, 'bin', 'etcd-ops'), 'restore', ...from, '--data-dir', dir]);
   await rm(data.bucket, { recursive: true });
   say(`shape ${data.shape.name}: ${data.fullBytes} B`);
-  return await LivingEtcd.start(root, dir);
+  return await LiveEtcd.start(root, dir);
 }
 
 function diskJob(endpoint: string, kind: CpuKind): Job {

@@ -212,7 +212,7 @@ describe.skipIf(reason !== undefined)('three members with TLS and passwords, bac
     await Promise.all([etcd.members[0]!.kill(), etcd.members[1]!.kill()]);
     const acknowledged = await writer.stop();
     const refused = await recover(['quorum']);
-    expect(refused.stderr).toContain('stored the last state of the living member');
+    expect(refused.stderr).toContain('stored the last state of the live member');
     expectFailure(refused, { code: 'DATA_DIR_IN_USE', exitCode: 7, remedy: /--initial-cluster m1=\S+,m2=\S+,m3=/ });
     await etcd.kill();
     await rm(plans[0]!.dataDir, { recursive: true });

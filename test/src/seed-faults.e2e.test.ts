@@ -99,12 +99,12 @@ describe.skipIf(reason !== undefined)('the ten faults of the seed', () => {
   test('1: compact never changes a directory that existed before', async () => {
     const { flags, bucket } = await repository();
     mkdirSync(scratch.file('precious', 'default.etcd'), { recursive: true });
-    writeFileSync(scratch.file('precious', 'default.etcd', 'data'), 'of a living etcd');
+    writeFileSync(scratch.file('precious', 'default.etcd', 'data'), 'of a live etcd');
     const data = ['--data-dir', scratch.file('precious', 'default.etcd')];
     const ranges = restorableRanges(await readInventory(new LocalStore(bucket), CLUSTER));
     const result = await runIn(scratch.file('precious'), 'compact', ...flags, ...data, '-o', 'json');
     expect(result.exitCode, result.stderr).toBe(0);
-    expect(readFileSync(scratch.file('precious', 'default.etcd', 'data'), 'utf8')).toBe('of a living etcd');
+    expect(readFileSync(scratch.file('precious', 'default.etcd', 'data'), 'utf8')).toBe('of a live etcd');
     expect(readdirSync(scratch.file('precious'))).toEqual(['default.etcd']);
 
     // There is one more full and nothing is missing; it restores to the same state as the chain.

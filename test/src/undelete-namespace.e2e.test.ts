@@ -32,7 +32,7 @@ async function namesOf({ call }: TestKubernetes, collection: string): Promise<st
   return items.map(({ metadata }) => metadata.name);
 }
 
-test('a deleted namespace comes back under living controllers', async (context) => {
+test('a deleted namespace comes back under live controllers', async (context) => {
   if (findApiServer() === undefined) context.skip('no kube-apiserver: ETCD_OPS_BUILD_KUBERNETES=1 bin/test builds it');
   await using scratch = tempDir();
   await using kubernetes = await startKubernetes();

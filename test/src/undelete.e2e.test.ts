@@ -73,7 +73,7 @@ describe.skipIf(reason !== undefined)('etcd-ops undelete', () => {
     return document;
   }
 
-  async function living(): Promise<Map<string, string>> {
+  async function live(): Promise<Map<string, string>> {
     const found = await keys.read(NAMES.map((name) => Buffer.from(name)));
     return new Map(found.map(({ key, value }) => [key.toString(), value.toString()]));
   }
@@ -82,7 +82,7 @@ describe.skipIf(reason !== undefined)('etcd-ops undelete', () => {
     const plan = await undeleted(['--prefix', 'shop/', '--plan']);
     expect([plan.returns.length, plan.present, plan.written]).toEqual([KEYS, 0, undefined]);
     expectFailure(await undelete(['--prefix', 'shop/']), { code: 'USAGE', exitCode: 2, remedy: /--yes/ });
-    expect((await living()).size).toBe(0);
+    expect((await live()).size).toBe(0);
     expectFailure(await undelete([]), { code: 'USAGE', exitCode: 2, says: /Nothing is selected/ });
     expectFailure(await undelete(['--prefix', 'shop/', '--kind', 'pod']), { code: 'USAGE', exitCode: 2 });
   });
@@ -95,12 +95,12 @@ describe.skipIf(reason !== undefined)('etcd-ops undelete', () => {
     await eventually(async () => (await keys.read([last])).length === 1);
     process.kill(pid, 'SIGKILL');
     expect((await run).exitCode).toBeNull();
-    const before = await living();
+    const before = await live();
     expect(before.size).toBeGreaterThan(KEYS / 5);
     expect(before.size).toBeLessThan(KEYS);
     const rest = await undeleted(['--prefix', 'shop/', '--yes']);
     expect([rest.present, rest.written]).toEqual([before.size, KEYS - before.size]);
-    expect([...(await living())]).toEqual(NAMES.map((name, index) => [name, valueOf(index)]));
+    expect([...(await live())]).toEqual(NAMES.map((name, index) => [name, valueOf(index)]));
     expect(await undeleted(['--prefix', 'shop/', '--yes'])).toMatchObject({ present: KEYS, returns: [] });
   });
 
@@ -123,7 +123,7 @@ describe.skipIf(reason !== undefined)('etcd-ops undelete', () => {
     // Exit code 8 means that the keys changed after the plan, which depends on timing.
     expect([0, 8], result.stderr).toContain(result.exitCode);
     const { leftOut, changedMeanwhile = [] } = JSON.parse(result.stdout) as Undeleted;
-    const now = await living();
+    const now = await live();
     expect(now.size).toBe(KEYS);
     for (const [index, name] of NAMES.entries()) expect(now.get(name)).toBe(written.get(name) ?? valueOf(index));
     for (const name of [...leftOut.map(({ key }) => key), ...changedMeanwhile]) expect(written.has(name)).toBe(true);

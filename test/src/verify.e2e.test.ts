@@ -160,12 +160,12 @@ describe.skipIf(reason !== undefined)('etcd-ops verify, merge and compact', () =
   test('--against-cluster compares with the running cluster', async () => {
     await using etcd = await startEtcd();
     for (let write = 0; write < 30; write++) await etcd.etcdctl('put', `key-${write % 7}`, `value ${write}`);
-    const repository = ['--bucket', scratch.file('living'), '--cluster-name', 'prod', '--endpoints', etcd.endpoint];
+    const repository = ['--bucket', scratch.file('live'), '--cluster-name', 'prod', '--endpoints', etcd.endpoint];
     const taken = await runCli(['snapshot', '--once', ...repository]);
     expect(taken.exitCode, taken.stderr).toBe(0);
     await etcd.etcdctl('put', 'later', 'value');
     const asked = ['--endpoints', etcd.endpoint, '--against-cluster'];
-    const { exitCode, report } = await verify(scratch.file('living'), '--prove', ...asked);
+    const { exitCode, report } = await verify(scratch.file('live'), '--prove', ...asked);
     expect(exitCode).toBe(0);
     const [proof] = report.proofs;
     expect(proof).toMatchObject({ verdict: 'ok', comparisons: [{ with: 'cluster', outcome: 'equal' }] });

@@ -310,7 +310,7 @@ export { openMoment, openPlannedMoment } from './operations/moments/open-moment.
 export { loadKubernetes, type Kubernetes } from './formats/kubernetes/load-kubernetes.ts';
 
 export type { JsonObject, JsonValue } from './formats/kubernetes/stored-object.ts';
-export type { LivingStore } from './operations/undelete/living-store.ts';
+export type { TargetStore } from './operations/undelete/target-store.ts';
 export { loadUndelete } from './operations/undelete/load-undelete.ts';
 export type { PastSelection } from './operations/undelete/collect-past.ts';
 export type { PastPoint } from './operations/undelete/open-before-deletion.ts';

@@ -120,12 +120,12 @@ async function compareHead(stage: Stage, operator: Operator, returned: RunningEt
     initialCluster: parseInitialCluster(stage.initialCluster),
     token: DEMO_TOKEN,
   });
-  const living = await returned.member.hashKV(head);
+  const live = await returned.member.hashKV(head);
   using file = BoltFile.open(join(dataDir, 'member', 'snap', 'db'));
-  const restored = await hashKV(file, { revision: head, compactRevision: living.compactRevision });
-  return restored.hash === living.hash
+  const restored = await hashKV(file, { revision: head, compactRevision: live.compactRevision });
+  return restored.hash === live.hash
     ? []
-    : [`HashKV at revision ${head}: ${living.hash} in the original cluster, ${restored.hash} in the restored file`];
+    : [`HashKV at revision ${head}: ${live.hash} in the original cluster, ${restored.hash} in the restored file`];
 }
 
 async function timelineObjects(stage: Stage, timeline: number): Promise<string[]> {

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { formatDuration } from '@etcd-ops/messages';
-import { compareStates, readLivingState, type Comparison, type LivingState } from './living-state.ts';
+import { compareStates, readLiveState, type Comparison, type LiveState } from './live-state.ts';
 import type { Narrator } from './narrator.ts';
 import type { Operator } from './operator.ts';
 import { DEMO_TOKEN, type RunningEtcd, type Stage } from './stage.ts';
@@ -25,11 +25,11 @@ export async function restoreAndCompare(scene: {
   operator: Operator;
   title: string;
   name: string;
-  living: LivingState;
+  live: LiveState;
   /** Default: the newest state. */
   revision?: number;
 }): Promise<RestoreResult> {
-  const { stage, narrator, operator, living, title } = scene;
+  const { stage, narrator, operator, live, title } = scene;
   const dataDir = join(stage.restored, scene.name);
   const begunAtMs = performance.now();
   await narrator.step(`Restore ${title}`, () =>
@@ -46,7 +46,7 @@ export async function restoreAndCompare(scene: {
     async () => {
       const running = await stage.startElsewhere(dataDir);
       try {
-        return await askTheSame(running, living);
+        return await askTheSame(running, live);
       } finally {
         await running.close();
       }
@@ -72,24 +72,24 @@ export async function restoreAndCompare(scene: {
 
 async function askTheSame(
   { client, member }: RunningEtcd,
-  living: LivingState,
-): Promise<{ restored: LivingState; comparison: Comparison }> {
+  live: LiveState,
+): Promise<{ restored: LiveState; comparison: Comparison }> {
   const { revision } = await member.linearizableRead();
-  if (revision < living.revision) {
+  if (revision < live.revision) {
     const restored = { revision, compactRevision: -1, hash: 0, keys: new Map(), leases: new Map() };
     return {
       restored,
       comparison: {
         equal: false,
-        differences: [`revision: ${living.revision} in the original cluster, ${revision} in the restored one`],
+        differences: [`revision: ${live.revision} in the original cluster, ${revision} in the restored one`],
         endedLeases: 0,
       },
     };
   }
   // The live cluster may have been compacted after the full that the restore began with. HashKV covers what a compaction leaves, so the
   // restored cluster is compacted at the same revision before the comparison.
-  const { compactRevision } = await member.hashKV(living.revision);
-  if (compactRevision < living.compactRevision) await member.compact(living.compactRevision);
-  const restored = await readLivingState(client, member, living.revision);
-  return { restored, comparison: compareStates(living, restored) };
+  const { compactRevision } = await member.hashKV(live.revision);
+  if (compactRevision < live.compactRevision) await member.compact(live.compactRevision);
+  const restored = await readLiveState(client, member, live.revision);
+  return { restored, comparison: compareStates(live, restored) };
 }

@@ -6,7 +6,7 @@ import { findBinary, toolsDirectory } from '@etcd-ops/local-servers';
 import { CaptureMeter } from './capture-meter.ts';
 import { proveFork, type ForkResult } from './fork.ts';
 import { Load } from './load.ts';
-import { readLivingState, type LivingState } from './living-state.ts';
+import { readLiveState, type LiveState } from './live-state.ts';
 import { Narrator } from './narrator.ts';
 import { Operator } from './operator.ts';
 import { DEMO_CLUSTER, Stage, type RunningEtcd } from './stage.ts';
@@ -34,8 +34,8 @@ const STREAMING_MS = 3_500;
 
 /** State of the live cluster, recorded before its loss. */
 interface Testimony {
-  beforeMistake: LivingState;
-  newest: LivingState;
+  beforeMistake: LiveState;
+  newest: LiveState;
   deleted: number;
 }
 
@@ -77,19 +77,19 @@ function interruption(): { happened: Promise<never>; forget(): void } {
 
 /** Runs all steps. Resolves to the daemon that runs at the end. */
 async function tell(stage: Stage, narrator: Narrator, options: DemoOptions): Promise<Daemon> {
-  const living = await narrator.step(
+  const live = await narrator.step(
     'A real etcd starts',
     () => stage.startAtHome(),
     ({ etcd }) => `etcd ${etcd.version}`,
   );
-  const load = new Load(living.client, options.seed);
+  const load = new Load(live.client, options.seed);
 
   narrator.chapter('Capture');
-  const { daemon, meter, operator } = await capture(stage, narrator, living, load);
-  const testimony = await makeTheMistake(narrator, living, load);
+  const { daemon, meter, operator } = await capture(stage, narrator, live, load);
+  const testimony = await makeTheMistake(narrator, live, load);
 
   narrator.chapter('Loss');
-  await loseTheCluster(narrator, stage, living, meter, testimony);
+  await loseTheCluster(narrator, stage, live, meter, testimony);
   await narrator.step('The captured events become a last delta', () =>
     operator.flushDeltas(1, testimony.newest.revision),
   );
@@ -102,7 +102,7 @@ async function tell(stage: Stage, narrator: Narrator, options: DemoOptions): Pro
       operator,
       title: 'the newest state',
       name: 'newest',
-      living: testimony.newest,
+      live: testimony.newest,
     }),
     await restoreAndCompare({
       stage,
@@ -110,7 +110,7 @@ async function tell(stage: Stage, narrator: Narrator, options: DemoOptions): Pro
       operator,
       title: 'the moment before the mistake',
       name: 'before',
-      living: testimony.beforeMistake,
+      live: testimony.beforeMistake,
       revision: testimony.beforeMistake.revision,
     }),
   ];
@@ -134,7 +134,7 @@ async function tell(stage: Stage, narrator: Narrator, options: DemoOptions): Pro
   );
 
   const report: DemoReport = {
-    etcdVersion: living.etcd.version,
+    etcdVersion: live.etcd.version,
     seed: options.seed,
     load: load.totals,
     lag,
@@ -152,7 +152,7 @@ async function tell(stage: Stage, narrator: Narrator, options: DemoOptions): Pro
 async function capture(
   stage: Stage,
   narrator: Narrator,
-  living: RunningEtcd,
+  live: RunningEtcd,
   load: Load,
 ): Promise<{ daemon: Daemon; meter: CaptureMeter; operator: Operator }> {
   await narrator.step(
@@ -208,11 +208,11 @@ async function streamFor(ms: number, load: Load): Promise<void> {
   }
 }
 
-async function makeTheMistake(narrator: Narrator, living: RunningEtcd, load: Load): Promise<Testimony> {
+async function makeTheMistake(narrator: Narrator, live: RunningEtcd, load: Load): Promise<Testimony> {
   const revision = load.totals.revision;
   const beforeMistake = await narrator.step(
     'The state of the running cluster is read',
-    () => readLivingState(living.client, living.member, revision),
+    () => readLiveState(live.client, live.member, revision),
     (state) => `${formatCount(state.keys.size)} keys, ${state.leases.size} leases, HashKV ${state.hash}`,
   );
   const mistake = await narrator.step(
@@ -228,7 +228,7 @@ async function makeTheMistake(narrator: Narrator, living: RunningEtcd, load: Loa
   await load.run({ requests: REQUESTS_AFTER, newLeases: false });
   const newest = await narrator.step(
     'Clients keep writing for a moment; the state is read again',
-    () => readLivingState(living.client, living.member, load.totals.revision),
+    () => readLiveState(live.client, live.member, load.totals.revision),
     (state) => `${formatCount(state.keys.size)} keys, HashKV ${state.hash}`,
   );
   return { beforeMistake, newest, deleted: mistake.deleted };
@@ -237,15 +237,15 @@ async function makeTheMistake(narrator: Narrator, living: RunningEtcd, load: Loa
 async function loseTheCluster(
   narrator: Narrator,
   stage: Stage,
-  living: RunningEtcd,
+  live: RunningEtcd,
   meter: CaptureMeter,
   { newest }: Testimony,
 ): Promise<void> {
   await narrator.step('The last events reach the stream', () => meter.reached(newest.revision));
   await narrator.step('etcd is killed with SIGKILL and its data removed', async () => {
-    await living.etcd.kill();
+    await live.etcd.kill();
     await rm(stage.home.dataDir, { recursive: true });
-    living.client.close();
+    live.client.close();
   });
 }
 

@@ -91,10 +91,10 @@ test('the configuration of a stale full replaces none, and is stored only if the
     await keepSpec(one, { store, isStale, clock: new ManualClock(1_000), logger, signal });
     return decodeClusterRecord(await store.get(KEY)).spec;
   };
-  const living = { ...spec('@daily'), endpoints: ['b:2379'] };
-  expect(await kept(living, true)).toEqual(living);
+  const live = { ...spec('@daily'), endpoints: ['b:2379'] };
+  expect(await kept(live, true)).toEqual(live);
   expect(await kept(spec('@daily'), false)).toEqual(spec('@daily'));
-  expect(await kept(living, true)).toEqual(spec('@daily'));
+  expect(await kept(live, true)).toEqual(spec('@daily'));
 });
 
 test('a store that refuses is tried once, an unavailable one is tried again', async () => {

@@ -18,7 +18,7 @@ export interface KeepSpecOptions {
   /** The previous task of the same kind: a configuration that it kept is not checked again. Absent: always checked. */
   lastDone?: LastDone | undefined;
   /**
-   * True after a full of a cluster without a quorum. Its configuration may be for that full alone, with only the living endpoints, so it
+   * True after a full of a cluster without a quorum. Its configuration may be for that full alone, with only the live endpoints, so it
    * replaces no stored one.
    */
   isStale?: boolean;

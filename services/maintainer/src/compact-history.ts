@@ -55,8 +55,8 @@ export async function compactHistory(
   if (compaction === undefined) return undefined;
   const { signal, logger } = options;
   const { member, head } = await cluster.chooseForWatch({ signal });
-  const living = { member, head: head.revision, clusterId: cluster.clusterId.toString(16) };
-  const stored = await storedRevision(living, spec, options);
+  const live = { member, head: head.revision, clusterId: cluster.clusterId.toString(16) };
+  const stored = await storedRevision(live, spec, options);
   if (stored === undefined) return undefined;
   const aged = compaction.keepMs === undefined ? undefined : await agedRevision(spec, compaction.keepMs, options);
   const target = compactionTarget({ head: head.revision, stored, aged }, compaction);

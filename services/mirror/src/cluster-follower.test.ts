@@ -3,7 +3,7 @@ import type { Logger } from '@etcd-ops/service-kit';
 import { expect, test } from 'vitest';
 import { ClusterFollower } from './cluster-follower.ts';
 import type { CopyWholeOptions } from './copy-whole.ts';
-import type { LivingSource } from './living-source.ts';
+import type { LiveSource } from './live-source.ts';
 import type { SourceState } from './source-state.ts';
 
 /** Copies of a source that compacts the revision being copied a number of times. */
@@ -11,7 +11,7 @@ function world(compactions: number) {
   const copied: number[] = [];
   const said: string[] = [];
   let revision = 10;
-  const living = { newest: () => Promise.resolve({ revision: revision++, timeline: 1 }) };
+  const live = { newest: () => Promise.resolve({ revision: revision++, timeline: 1 }) };
   const copy = ({ revision: wanted }: SourceState): Promise<number> => {
     copied.push(wanted);
     if (copied.length <= compactions) return Promise.reject(new EtcdOpsError('ETCD_COMPACTED', { message: 'gone' }));
@@ -24,7 +24,7 @@ function world(compactions: number) {
     logger: { info: () => {}, warn: (_: unknown, sentence: string) => said.push(sentence) } as unknown as Logger,
     metrics: { state: () => {}, reached: () => {} },
   } as unknown as CopyWholeOptions;
-  return { copied, said, follower: new ClusterFollower(living as unknown as LivingSource, options) };
+  return { copied, said, follower: new ClusterFollower(live as unknown as LiveSource, options) };
 }
 
 test('a copy whose revision is compacted begins again at a newer one, and says why', async () => {

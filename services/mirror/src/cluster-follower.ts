@@ -1,17 +1,17 @@
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { copyWhole, type CopyWholeOptions } from './copy-whole.ts';
-import type { LivingSource } from './living-source.ts';
+import type { LiveSource } from './live-source.ts';
 
 /** A copy that takes longer than the source keeps old revisions is begun again: what the target has by then is only compared. */
 const COPIES_MAX = 5;
 
 /** Brings the target to the newest state of the running source. */
 export class ClusterFollower {
-  readonly #living: LivingSource;
+  readonly #live: LiveSource;
   readonly #options: CopyWholeOptions;
 
-  constructor(living: LivingSource, options: CopyWholeOptions) {
-    this.#living = living;
+  constructor(live: LiveSource, options: CopyWholeOptions) {
+    this.#live = live;
     this.#options = options;
   }
 
@@ -19,7 +19,7 @@ export class ClusterFollower {
   async catchUp(): Promise<boolean> {
     const { target, logger } = this.#options;
     for (let copy = 1; ; copy++) {
-      const state = await this.#living.newest(target.checkpoint);
+      const state = await this.#live.newest(target.checkpoint);
       const { revision } = state;
       try {
         await copyWhole(state, this.#options, 'source-compacted');

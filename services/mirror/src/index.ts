@@ -6,7 +6,7 @@ export { ScheduledComparison, type ScheduledComparisonOptions } from './comparis
 export { compareSides, type Difference } from './copy-state.ts';
 export { KeyMapping } from './key-mapping.ts';
 export { readLeaseRecords, type LeaseRecord } from './lease-records.ts';
-export { LivingSource } from './living-source.ts';
+export { LiveSource } from './live-source.ts';
 export { createMirrorMetrics, type MirrorMetrics } from './metrics.ts';
 export { Mirror } from './mirror.ts';
 export { type MirrorOptions } from './mirror-options.ts';

@@ -3,7 +3,7 @@ import type { Bus } from '@etcd-ops/bus';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
 import type { Logger } from '@etcd-ops/service-kit';
 import type { KeyMapping } from './key-mapping.ts';
-import type { LivingSource } from './living-source.ts';
+import type { LiveSource } from './live-source.ts';
 import type { MirrorMetrics } from './metrics.ts';
 import type { RepositorySource } from './repository-source.ts';
 
@@ -18,7 +18,7 @@ export interface MirrorOptions {
   /** Undefined: states come from the running source. */
   repository: RepositorySource | undefined;
   /** The running source, where neither backups nor the event stream are read. */
-  living?: LivingSource | undefined;
+  live?: LiveSource | undefined;
   /**
    * Returns the NATS that has the event stream of the source; undefined while there is none. Absent: all changes come from the repository.
    */

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Orders } from './checkpoint.ts';
 import { KeyMapping } from './key-mapping.ts';
 import { readLeaseRecords } from './lease-records.ts';
-import { LivingSource } from './living-source.ts';
+import { LiveSource } from './live-source.ts';
 import { createMirrorMetrics } from './metrics.ts';
 import { Mirror } from './mirror.ts';
 import type { MirrorOptions } from './mirror-options.ts';
@@ -58,7 +58,7 @@ describe.skipIf(reason !== undefined)('a mirror between two running clusters', (
       repository: undefined,
       metrics,
       signal: stop.signal,
-      living: new LivingSource(source, { mapping, mayBeOther: false, clock: systemClock }),
+      live: new LiveSource(source, { mapping, mayBeOther: false, clock: systemClock }),
       leases: 'keep',
       leaseUnknownTtlSeconds: 60,
       foreignWrites: 'refuse',
@@ -159,8 +159,8 @@ describe.skipIf(reason !== undefined)('a mirror between two running clusters', (
     proxy.faults.refuse = true;
     using keys = new EtcdKeys({ endpoints: [proxy.url] });
     const mapping = new KeyMapping('late/', 'late/');
-    const living = new LivingSource(keys, { mapping, mayBeOther: false, clock: systemClock });
-    await using mirror = start('late', { living });
+    const live = new LiveSource(keys, { mapping, mayBeOther: false, clock: systemClock });
+    await using mirror = start('late', { live });
     await eventually(() => mirror.state() !== undefined);
     await put(target, 'late/new', 'of a client');
     proxy.faults.refuse = false;

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { checkpointKey, type Skip } from './checkpoint.ts';
 import { claimRange } from './claim-range.ts';
 import { KeyMapping } from './key-mapping.ts';
-import { LivingSource } from './living-source.ts';
+import { LiveSource } from './live-source.ts';
 import type { MirrorMetrics } from './metrics.ts';
 import { Mirror } from './mirror.ts';
 import type { MirrorOptions } from './mirror-options.ts';
@@ -224,7 +224,7 @@ test('a cluster is not copied into its own range', async () => {
     isOtherCluster: false,
     beforeBegin: () => Promise.resolve(),
   });
-  const source = new LivingSource(keys, { mapping, mayBeOther: false, clock: systemClock });
+  const source = new LiveSource(keys, { mapping, mayBeOther: false, clock: systemClock });
   await expect(copier.copy(await source.newest(undefined))).rejects.toMatchObject({ code: 'MIRROR_ONTO_SOURCE' });
   // Nor does the checkpoint stay, with which a copy from an older backup would pass for one that goes on.
   expect(await keys.read([Buffer.from('copy/a'), checkpointKey('prod')])).toEqual([]);

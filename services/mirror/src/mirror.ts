@@ -7,7 +7,7 @@ import { ComparisonNeed } from './comparison-need.ts';
 import { noteReached } from './copy-whole.ts';
 import { eventFeed } from './follow-events.ts';
 import { followLive } from './live-follower.ts';
-import { LivingSource } from './living-source.ts';
+import { LiveSource } from './live-source.ts';
 import { MirrorLeases } from './mirror-leases.ts';
 import type { MirrorOptions } from './mirror-options.ts';
 import { endNotStored, endsOnLaterTimeline, hasReachedEnd, mustUndoPart } from './promotion.ts';
@@ -39,7 +39,7 @@ export class Mirror implements Disposable {
 
   constructor(options: MirrorOptions) {
     this.#options = options;
-    const { keys, name, clock, signal, logger, leases, repository, living } = options;
+    const { keys, name, clock, signal, logger, leases, repository, live } = options;
     this.#target = new MirrorTarget(keys, {
       name,
       signal,
@@ -74,7 +74,7 @@ export class Mirror implements Disposable {
         ttls: this.#ttls,
         newWriter: () => this.#writer(),
       });
-    this.#states = living === undefined ? this.#backups! : new ClusterFollower(living, { ...options, ...parts });
+    this.#states = live === undefined ? this.#backups! : new ClusterFollower(live, { ...options, ...parts });
   }
 
   /** Position at the target. */
@@ -186,10 +186,10 @@ export class Mirror implements Disposable {
 
   /** A watch tells no times, so the head of a running source says which deletions an order means. Returns whether orders changed. */
   async #boundSkips(): Promise<boolean> {
-    const { living } = this.#options;
+    const { live } = this.#options;
     const { orders, checkpoint } = this.#target;
-    if (living === undefined || orders.skips?.some(lacksHead) !== true) return false;
-    const { timeline, revision } = await living.newest(checkpoint);
+    if (live === undefined || orders.skips?.some(lacksHead) !== true) return false;
+    const { timeline, revision } = await live.newest(checkpoint);
     const skips = orders.skips.map((skip) => (lacksHead(skip) ? { ...skip, upTo: { timeline, revision } } : skip));
     await this.#target.order({ ...orders, skips });
     return true;
@@ -224,7 +224,7 @@ export class Mirror implements Disposable {
     noteReached(this.#target, this.#options.metrics);
     const { version: _, writer: __, changedKey, part, ...rest } = checkpoint;
     // A watch does not number the rows of a revision like the event stream, so a half written one begins again.
-    const mustRepeat = part !== undefined && this.#options.living !== undefined;
+    const mustRepeat = part !== undefined && this.#options.live !== undefined;
     const { leases } = this.#options;
     const isOtherMode = this.#hasOtherLeaseMode;
     // Without leases at the target, its keys are as the mode `none` writes them.
@@ -242,18 +242,18 @@ export class Mirror implements Disposable {
   }
 
   /** What the changes come from; undefined while there are only backups. */
-  async #origin(): Promise<LivingSource | Bus | undefined> {
-    return this.#options.living ?? (await this.#options.events?.());
+  async #origin(): Promise<LiveSource | Bus | undefined> {
+    return this.#options.live ?? (await this.#options.events?.());
   }
 
-  async #follow(origin: LivingSource | Bus, from: Checkpoint): Promise<'behind' | 'reached' | 'changed'> {
+  async #follow(origin: LiveSource | Bus, from: Checkpoint): Promise<'behind' | 'reached' | 'changed'> {
     const { clock, metrics, signal } = this.#options;
     return await followLive({
       clock,
       metrics,
       signal,
       writer: this.#writer(),
-      feed: origin instanceof LivingSource ? origin : eventFeed(origin, this.#target, this.#options),
+      feed: origin instanceof LiveSource ? origin : eventFeed(origin, this.#target, this.#options),
       from: { ...from.source, revision: from.revision },
       until: this.#target.orders.promoteAt,
       onTtl: (lease, ttlSeconds) => this.#ttls.learn(lease, ttlSeconds),

@@ -26,7 +26,7 @@ test('asks the running source again for a lease, and changes nothing without an 
   const answers = [300, undefined, new Error('no answer')];
   const learned: [bigint, number][] = [];
   const ttls = new SourceTtls({
-    living: {
+    live: {
       leaseTtlSeconds: () => {
         const answer = answers.shift();
         return answer instanceof Error ? Promise.reject(answer) : Promise.resolve(answer);

@@ -11,7 +11,7 @@ const TTLS_MAX = 1_000_000;
 export interface SourceTtlsOptions {
   leaseUnknownTtlSeconds: number;
   /** The running source, if it can be asked. */
-  living?: Pick<ReadableState, 'leaseTtlSeconds'> | undefined;
+  live?: Pick<ReadableState, 'leaseTtlSeconds'> | undefined;
   onLearned?: ((lease: bigint, ttlSeconds: number) => void) | undefined;
   clock: Clock;
   logger: Logger;
@@ -46,9 +46,9 @@ export class SourceTtls {
    * nothing changes.
    */
   async check(lease: bigint): Promise<void> {
-    const { living, onLearned } = this.#options;
+    const { live, onLearned } = this.#options;
     try {
-      const ttlSeconds = await living?.leaseTtlSeconds(lease);
+      const ttlSeconds = await live?.leaseTtlSeconds(lease);
       if (ttlSeconds !== undefined) onLearned?.(lease, ttlSeconds);
     } catch {
       // Asked again with the next renewal.
@@ -60,11 +60,11 @@ export class SourceTtls {
    * @param arrivedMs when that key arrived from the event stream: the waits for a backlog must not add up. Absent: no answer can follow.
    */
   async of(lease: bigint, arrivedMs = -Infinity): Promise<number> {
-    const { clock, signal, leaseUnknownTtlSeconds, logger, living } = this.#options;
+    const { clock, signal, leaseUnknownTtlSeconds, logger, live } = this.#options;
     const deadline = Math.min(arrivedMs, clock.now()) + TTL_WAIT_MS;
-    const mayFollow = (): boolean => living === undefined && !this.#ttls.has(lease) && clock.now() < deadline;
+    const mayFollow = (): boolean => live === undefined && !this.#ttls.has(lease) && clock.now() < deadline;
     while (mayFollow()) await clock.sleep(TTL_POLL_MS, signal);
-    const known = this.#ttls.get(lease) ?? (await living?.leaseTtlSeconds(lease));
+    const known = this.#ttls.get(lease) ?? (await live?.leaseTtlSeconds(lease));
     if (known !== undefined) return known || leaseUnknownTtlSeconds;
     logger.warn({ lease: lease.toString(16) }, 'The TTL of a lease is unknown; the mirror uses --lease-unknown-ttl');
     return leaseUnknownTtlSeconds;

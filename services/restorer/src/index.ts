@@ -1,4 +1,4 @@
 export { createProofMetrics } from './proof-metrics.ts';
-export { type LivingPages, type OpenLiving } from './console/living-clusters.ts';
+export { type LiveHandlers, type OpenLive } from './console/live-clusters.ts';
 export { createRestorerService } from './service.ts';
 export { restorerSettings, type RestorerSettings } from './settings.ts';

@@ -10,8 +10,8 @@ import {
 } from '@etcd-ops/service-kit';
 import { createApi } from './api.ts';
 import { ClusterViews, type ClusterViewsOptions } from './console/cluster-views.ts';
-import { createConsoleApi, createLivingApi, createViewsApi } from './console/console-api.ts';
-import { LivingClusters, type OpenLiving } from './console/living-clusters.ts';
+import { createConsoleApi, createLiveApi, createViewsApi } from './console/console-api.ts';
+import { LiveClusters, type OpenLive } from './console/live-clusters.ts';
 import { FailedMerges } from './failed-merges.ts';
 import { runMergeTask } from './merge-task.ts';
 import { ProgressMemory } from './progress-memory.ts';
@@ -28,12 +28,12 @@ const READ_CACHE_AGE_MS = 24 * 3_600_000;
 
 /**
  * Answers requests over NATS, restores into directories below its roots, verifies repositories and merges deltas.
- * @param openLiving For the console's requests to running clusters; without it, they are not served.
+ * @param openLive For the console's requests to running clusters; without it, they are not served.
  */
 export function createRestorerService(
   context: ServiceContext,
   settings: RestorerSettings,
-  openLiving?: OpenLiving,
+  openLive?: OpenLive,
 ): Service {
   const metrics = createProofMetrics(context.metrics);
   // Separate loops, so that a restore never waits for a proof.
@@ -81,33 +81,33 @@ export function createRestorerService(
         ],
         onError,
       });
-      await using _living = await serveLiving(reads, { context, settings, openLiving, onError });
+      await using _live = await serveLive(reads, { context, settings, openLive, onError });
       await loops.run(signal);
     },
     health: () => loops.health(),
   };
 }
 
-interface LivingOptions extends Pick<ServeApiOptions, 'onError'> {
+interface LiveOptions extends Pick<ServeApiOptions, 'onError'> {
   context: ServiceContext;
   settings: RestorerSettings;
-  openLiving: OpenLiving | undefined;
+  openLive: OpenLive | undefined;
 }
 
 /** Serves the console's requests to running clusters if there are credentials for them. Apart, for the same reason as those to backups. */
-async function serveLiving(
+async function serveLive(
   reads: ReadSessions | undefined,
-  { context, settings: { undeleteAuthDir: credentials }, openLiving, ...options }: LivingOptions,
+  { context, settings: { undeleteAuthDir: credentials }, openLive, ...options }: LiveOptions,
 ): Promise<AsyncDisposable | undefined> {
-  if (reads === undefined || credentials === undefined || openLiving === undefined) return undefined;
+  if (reads === undefined || credentials === undefined || openLive === undefined) return undefined;
   await using opened = new AsyncDisposableStack();
-  const clusters = opened.use(new LivingClusters({ service: context, credentials, open: openLiving }));
+  const clusters = opened.use(new LiveClusters({ service: context, credentials, open: openLive }));
   opened.use(
     await serveApi(context.ops, {
-      name: 'etcdops-living',
+      name: 'etcdops-live',
       version: etcdOpsVersion(),
       description: 'What the console shows and changes in running clusters',
-      endpoints: [createLivingApi(reads, clusters)],
+      endpoints: [createLiveApi(reads, clusters)],
       ...options,
     }),
   );

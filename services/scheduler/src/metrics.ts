@@ -93,7 +93,7 @@ function historyMetrics(metrics: Metrics) {
       help: 'Last full that found most keys missing, or another cluster.',
       labels: { ...labels, what: LOSSES },
     }),
-    keys: metrics.gauge({ name: 'last_keys', help: 'Living keys at the last full.', labels }),
+    keys: metrics.gauge({ name: 'last_keys', help: 'Live keys at the last full.', labels }),
     proof: metrics.gauge({
       name: 'last_proof_timestamp_seconds',
       help: 'Last proof of a chain, by verdict.',

@@ -29,7 +29,7 @@ export function startsOf({ kind, ok, summary }: TaskResult): StartFact[] {
 }
 
 export interface LossFacts {
-  /** Set when more than half of the keys are gone: living keys in the previous full and in this one. */
+  /** Set when more than half of the keys are gone: live keys in the previous full and in this one. */
   keys?: { before: number; now: number };
   /** Ids, where another cluster than before answered. */
   cluster?: { before: string; now: string };

@@ -11,8 +11,8 @@ describe('Spool', () => {
     const { namespace } = await thisOwner();
     const here = `uploader-${namespace}`;
     const dead = [`${here}-${2 ** 22 + 5}-100-abc`, `${here}-${process.pid}-100-abc`];
-    const living = [`${here}-${process.ppid}-100-abc`, 'foreign'];
-    for (const name of [...dead, ...living]) {
+    const live = [`${here}-${process.ppid}-100-abc`, 'foreign'];
+    for (const name of [...dead, ...live]) {
       mkdirSync(dir.file(name));
       writeFileSync(dir.file(name, 'x'), 'x');
     }
@@ -22,7 +22,7 @@ describe('Spool', () => {
     expect(existsSync(first.directory) && existsSync(second.directory)).toBe(true);
     const left = readdirSync(dir.path);
     expect(left).toHaveLength(4);
-    expect(left).toEqual(expect.arrayContaining(living));
+    expect(left).toEqual(expect.arrayContaining(live));
   });
 
   it('on a volume shared by containers, keeps directories that others touch, whatever their process ids', async () => {

@@ -47,7 +47,7 @@ export function createWatcherService(context: ServiceContext, settings: WatcherS
       });
       const slots = new OpeningSlots({ slots: OPENING_MAX, lentMsMax: OPENING_MS_MAX });
       const later = new Pace({ periodMs: LATER_PERIOD_MS, clock });
-      const living = fleet.run(signal);
+      const running = fleet.run(signal);
       const { claimOf, isLast } = claimsOf({ context, settings, fleet, share, signal });
       await runClusterJobs({
         registry: context.clusters,
@@ -91,7 +91,7 @@ export function createWatcherService(context: ServiceContext, settings: WatcherS
       stopCounting();
       // All clusters were given back: tell the other watchers, so that they need not wait for the timeout.
       await fleet.depart();
-      await living;
+      await running;
     },
     health: () => healthOf(captures),
   };

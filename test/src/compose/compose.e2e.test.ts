@@ -73,9 +73,9 @@ async function liveThrough(project: ComposeProject, { observed, withS3 }: Extras
 
   // Runs a restore, and checks it with etcd's own hash of the running cluster.
   await restoredMeanwhile(project, { cluster: 'lone', revision, dataDir: '/restored/lone' });
-  const living = await hashOfLiving(project, 'etcd-lone', revision);
+  const live = await hashOfLive(project, 'etcd-lone', revision);
   const rebuilt = await project.exec('restorer', 'etcd-ops', 'hash', '/restored/lone', '-o', 'json');
-  expect(JSON.parse(rebuilt)).toMatchObject({ hash: living.hash, revision });
+  expect(JSON.parse(rebuilt)).toMatchObject({ hash: live.hash, revision });
 
   await everyServiceStopsByItself(project);
 }
@@ -140,7 +140,7 @@ async function askForRestore(project: ComposeProject, request: object): Promise<
   return (await callApi(operator, 'restore', request, { answer: restoreAnswerSchema })).id;
 }
 
-async function hashOfLiving(project: ComposeProject, member: string, revision: number): Promise<{ hash: number }> {
+async function hashOfLive(project: ComposeProject, member: string, revision: number): Promise<{ hash: number }> {
   const answer = await project.exec(member, 'etcdctl', 'endpoint', 'hashkv', '--rev', String(revision), '-w', 'json');
   return (JSON.parse(answer) as [{ HashKV: { hash: number } }])[0].HashKV;
 }

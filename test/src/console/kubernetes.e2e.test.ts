@@ -23,7 +23,7 @@ const SCREENS = [
   { locale: 'en-GB', colorScheme: 'light', viewport: { width: 1600, height: 900 } },
 ] as const;
 
-test('a namespace of a living Kubernetes comes back by keyboard, and every page fits three widths', async (context) => {
+test('a namespace of a live Kubernetes comes back by keyboard, and every page fits three widths', async (context) => {
   if (findApiServer() === undefined) context.skip('no kube-apiserver: ETCD_OPS_BUILD_KUBERNETES=1 bin/test builds it');
   if (missingBrowser() !== undefined) context.skip(missingBrowser());
   await using scratch = tempDir();

@@ -187,7 +187,7 @@ async function careForCluster(): Promise<void> {
   await next('etcd-ops recover member m3');
   await joined;
   await stop(third, fourth);
-  // DATA_DIR_IN_USE: the backup is stored, and the living member is still to be stopped.
+  // DATA_DIR_IN_USE: the backup is stored, and the live member is still to be stopped.
   await next('etcd-ops recover quorum', [first], 7);
   await stop(first);
   const recovered = next('etcd-ops recover quorum');

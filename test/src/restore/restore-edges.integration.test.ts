@@ -354,7 +354,7 @@ test('leases of deltas are restored with their TTLs, unknown ones with the defau
   const after = await putFull(without, snapshots.first, { etcdVersion: snapshots.version });
   await putDeltas(without, snapshots.second, { after, revisionsEach: 1_000, leaseRecords: false });
   using source = BoltFile.open(snapshots.second);
-  const living = readLeases(source);
+  const live = readLeases(source);
   const known = await restore({ store, plan: await planFor(store), ...into(join(scratch, 'a')) });
   const unknown = await restore({
     store: without,
@@ -365,8 +365,8 @@ test('leases of deltas are restored with their TTLs, unknown ones with the defau
   using first = BoltFile.open(join(scratch, 'a/member/snap/db'));
   using second = BoltFile.open(join(scratch, 'b/member/snap/db'));
   const [withTtl, assumed] = [readLeases(first), readLeases(second)];
-  for (const [id, { ttlSeconds }] of living) expect(withTtl.get(id)?.ttlSeconds).toBe(ttlSeconds);
-  expect(known.leases.unknown.some((id) => living.has(id))).toBe(false);
+  for (const [id, { ttlSeconds }] of live) expect(withTtl.get(id)?.ttlSeconds).toBe(ttlSeconds);
+  expect(known.leases.unknown.some((id) => live.has(id))).toBe(false);
   expect(unknown.leases.unknown.length).toBeGreaterThan(known.leases.unknown.length);
   for (const id of unknown.leases.unknown) expect(assumed.get(id)?.ttlSeconds).toBe(77);
 });

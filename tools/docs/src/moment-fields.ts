@@ -71,8 +71,8 @@ function sideFields(side: string): Record<string, string> {
 
 function countFields(of: string): Record<string, string> {
   return {
-    [`${of}.keys`]: 'living keys, and their bytes',
-    [`${of}.liveBytes`]: 'living keys, and their bytes',
+    [`${of}.keys`]: 'live keys, and their bytes',
+    [`${of}.liveBytes`]: 'live keys, and their bytes',
     [`${of}.revisions`]: 'all revisions in the database, including deletions, and their bytes',
     [`${of}.bytes`]: 'all revisions in the database, including deletions, and their bytes',
     [`${of}.keysBefore`]: 'the same at --since',

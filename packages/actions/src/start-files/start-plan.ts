@@ -17,7 +17,7 @@ export interface MemberStart {
   /** Version of the etcd that wrote the backup, as far as known: `3.5.16` or `3.5`. */
   etcdVersion: string;
   owner: string | undefined;
-  /** `existing`: the member joins a living cluster, with an empty data directory. */
+  /** `existing`: the member joins a live cluster, with an empty data directory. */
   state: 'new' | 'existing';
 }
 

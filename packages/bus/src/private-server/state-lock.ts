@@ -30,7 +30,7 @@ export async function lockStateDir(stateDir: string): Promise<StateLock> {
   }
   const content = JSON.stringify({ pid: process.pid, start });
   for (let attempt = 1; attempt <= TRIES_MAX; attempt++) {
-    const highest = await livingOrHighest(stateDir);
+    const highest = await liveOrHighest(stateDir);
     const mine = highest + 1;
     if (!(await createExclusively(stateDir, mine, content))) continue;
     const after = (await lockNumbers(stateDir)).filter((number) => number !== mine);
@@ -48,7 +48,7 @@ export async function lockStateDir(stateDir: string): Promise<StateLock> {
  * Returns the highest lock number, 0 for none.
  * @throws STATE_DIR_LOCKED when one of the locks is held.
  */
-async function livingOrHighest(stateDir: string): Promise<number> {
+async function liveOrHighest(stateDir: string): Promise<number> {
   const numbers = await lockNumbers(stateDir);
   for (const number of numbers) {
     const holder = await readHolder(lockPath(stateDir, number));

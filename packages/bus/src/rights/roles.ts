@@ -54,8 +54,8 @@ const READS = ['get', 'history', 'diff', 'usage', 'page.>', 'view', 'view.>'].ma
 /** Orders that write neither to a cluster nor over existing data. */
 const BACKUP_ORDERS = ['restore', 'snapshot', 'verify', 'pin'].map(apiSubject);
 /** Requests that restorers carry out in a running cluster, with a credential that may write to it. */
-const LIVING_ORDERS = ['undelete', 'live'].map(apiSubject);
-const ORDERS = [...BACKUP_ORDERS, ...LIVING_ORDERS];
+const LIVE_ORDERS = ['undelete', 'live'].map(apiSubject);
+const ORDERS = [...BACKUP_ORDERS, ...LIVE_ORDERS];
 const FINDS_SERVICES = '$SRV.>';
 const PROGRESS = 'etcdops.progress.>';
 const RESULTS = ['etcdops.done.>', 'etcdops.dead.>'];
@@ -210,7 +210,7 @@ export const ROLES: readonly Role[] = [
     name: 'gateway-writer',
     account: 'OPS',
     does: 'shows and changes running clusters for users of the console; only used if the service `gateway` has its secret',
-    publish: [...LIVING_ORDERS, apiSubject('page.>')],
+    publish: [...LIVE_ORDERS, apiSubject('page.>')],
     subscribe: [own('gateway-writer')],
   },
   {

@@ -12,7 +12,7 @@ const TIMEOUT_MS_MAX = 10_000;
 export interface FoundEtcd {
   facts: EtcdFacts;
   /** Set when the cluster answered. */
-  living?: { headRevision: number; clusterId: string };
+  live?: { headRevision: number; clusterId: string };
 }
 
 /**
@@ -41,7 +41,7 @@ export async function readEtcdFacts(spec: ClusterSpec, signal: AbortSignal): Pro
     ]);
     const facts = { endpoints, head, members, alarms, rights };
     if (typeof head !== 'number') return { facts };
-    return { facts, living: { headRevision: head, clusterId: cluster.clusterId.toString(16) } };
+    return { facts, live: { headRevision: head, clusterId: cluster.clusterId.toString(16) } };
   } catch (error) {
     if (!isEtcdOpsError(error) || error.code === 'CANCELLED' || error.code === 'CONFIG_INVALID') throw error;
     return { facts: { endpoints, head: error, members: error, alarms: error, rights: error } };

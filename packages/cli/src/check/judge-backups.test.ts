@@ -14,7 +14,7 @@ const SOUND: BackupFacts = {
   end: { revision: 120, timeMs: NOW - 60_000 },
   opens,
   proven: { full: 'prod/f', to: 900, timeMs: NOW - 10 * HOUR },
-  living: { headRevision: 120, clusterId: 'ab' },
+  live: { headRevision: 120, clusterId: 'ab' },
 };
 
 test('intact backups pass every check', () => {
@@ -32,7 +32,7 @@ const LOST: NonNullable<BackupFacts['lost']>[number] = {
 };
 
 type Case = [string, Partial<BackupFacts>, AgeLimits, string, CheckLevel, RegExp];
-const behind = { living: { headRevision: 150, clusterId: 'ab' } };
+const behind = { live: { headRevision: 150, clusterId: 'ab' } };
 const quiet = { end: { revision: 120, timeMs: NOW - 100 * HOUR } };
 const CASES: Case[] = [
   ['none at all', { newestFull: undefined }, {}, 'backup.full', 'fail', /there is none of prod/],
@@ -44,7 +44,7 @@ const CASES: Case[] = [
   ['a cluster without writes', quiet, { maxDeltaAgeMs: 1000 }, 'backup.end', 'ok', /all that etcd holds/],
   [
     'old, and etcd cannot be asked',
-    { ...quiet, living: undefined },
+    { ...quiet, live: undefined },
     { maxDeltaAgeMs: HOUR },
     'backup.end',
     'fail',
@@ -69,7 +69,7 @@ const CASES: Case[] = [
     /end at revision 120, but more was captured: revisions 121 to 130 are missing/,
   ],
   ['damage', { damaged: [{ key: 'prod/x', reason: 'torn' }] }, {}, 'backup.whole', 'fail', /prod\/x: torn/],
-  ['another cluster', { living: { headRevision: 120, clusterId: 'cd' } }, {}, 'backup.origin', 'fail', /ab, .* cd/],
+  ['another cluster', { live: { headRevision: 120, clusterId: 'cd' } }, {}, 'backup.origin', 'fail', /ab, .* cd/],
   ['most keys gone at once', { lost: [LOST] }, {}, 'backup.loss', 'fail', /most keys are gone: 1 are left of 8/],
   ['the wrong key', { opens: { ...opens, opens: false, reason: 'none fits' } }, {}, 'backup.key', 'fail', /none fits/],
   ['no key', { opens: { ...opens, opens: false, hasIdentity: false } }, {}, 'backup.key', 'skip', /age1abc/],

@@ -22,7 +22,7 @@ export interface BackupFacts {
   /** The newest failed proof of a full, unless a newer proof of it succeeded. */
   failedProof?: { full: string; problem: string } | undefined;
   /** State of the live cluster, if it was asked and answered. */
-  living?: { headRevision: number; clusterId: string } | undefined;
+  live?: { headRevision: number; clusterId: string } | undefined;
   /** States that the cluster lost at once; see `lostStates`. */
   lost?: LostState[];
 }
@@ -75,11 +75,11 @@ function judgeFull(
 }
 
 /** An idle cluster makes no deltas, so their age has no limit while etcd reports nothing that is missing. */
-function judgeEnd({ end, nowMs, living }: BackupFacts, maxAgeMs: number | undefined): CheckFinding {
+function judgeEnd({ end, nowMs, live }: BackupFacts, maxAgeMs: number | undefined): CheckFinding {
   const about = { id: 'backup.end', what: 'newest change' };
   if (end === undefined) return skip({ ...about, why: 'nothing can be restored' });
   const at = `up to revision ${formatCount(end.revision)}`;
-  const missing = living === undefined ? undefined : living.headRevision - end.revision;
+  const missing = live === undefined ? undefined : live.headRevision - end.revision;
   if (missing !== undefined && missing <= 0) return ok({ ...about, why: `${at}: all that etcd holds` });
   const age = end.timeMs === 0 ? undefined : Math.max(0, nowMs - end.timeMs);
   const old = age === undefined ? 'at an unknown time' : `${formatDuration(age)} ago`;
@@ -123,14 +123,14 @@ function judgeWhole({ gaps, damaged, later, end }: BackupFacts): CheckFinding {
   });
 }
 
-function judgeOrigin({ living }: BackupFacts, { clusterId }: NonNullable<BackupFacts['newestFull']>): CheckFinding[] {
-  if (living === undefined) return [];
+function judgeOrigin({ live }: BackupFacts, { clusterId }: NonNullable<BackupFacts['newestFull']>): CheckFinding[] {
+  if (live === undefined) return [];
   const about = { id: 'backup.origin', what: 'cluster of the backups' };
-  if (living.clusterId === clusterId) return [ok({ ...about, why: `is the one at the endpoints, ${clusterId}` })];
+  if (live.clusterId === clusterId) return [ok({ ...about, why: `is the one at the endpoints, ${clusterId}` })];
   return [
     fail({
       ...about,
-      why: `the newest full is of the cluster ${clusterId}, at the endpoints is ${living.clusterId}`,
+      why: `the newest full is of the cluster ${clusterId}, at the endpoints is ${live.clusterId}`,
       remedy: 'Check --endpoints and --cluster-name; give each cluster a repository of its own.',
       code: 'ETCD_WRONG_CLUSTER',
     }),

@@ -41,7 +41,7 @@ export async function runCheck(options: CheckOptions): Promise<void> {
     ...(etcd === undefined
       ? [skip({ id: 'etcd', what: 'etcd', why: 'not asked (--no-etcd)' })]
       : judgeEtcd(etcd.facts)),
-    ...(await checkStore(options, etcd?.living, signal)),
+    ...(await checkStore(options, etcd?.live, signal)),
   ];
   emit(findings, options);
 }
@@ -57,7 +57,7 @@ async function checkEtcd(given: CheckOptions, signal: AbortSignal): Promise<Foun
 
 async function checkStore(
   options: CheckOptions,
-  living: FoundEtcd['living'],
+  live: FoundEtcd['live'],
   signal: AbortSignal,
 ): Promise<CheckFinding[]> {
   const { clusterName: cluster, probe } = options;
@@ -76,7 +76,7 @@ async function checkStore(
     };
     return [
       ...judgeStore({ ...facts, newestFullBytes }),
-      ...(isFound(found) ? judgeBackups({ ...found.facts, living }, limits) : unknownBackups(found)),
+      ...(isFound(found) ? judgeBackups({ ...found.facts, live }, limits) : unknownBackups(found)),
     ];
   } finally {
     await store.close?.();

@@ -18,7 +18,7 @@ export const compactCommand = defineCommand({
   task: 'care',
   summary: { en: 'combine the newest full and its deltas into a new full', zh: '将多个增量备份合并为一个全量备份' },
   description: {
-    en: 'Works on backups; the history of a living etcd is compacted by `recover space`. Restores the newest state in scratch space, compacts it (at the newest revision, --revision, or as --keep-history allows), removes free pages, checks its HashKV and stores it as an additional full. Needs no etcd and removes nothing. Exit code 3: nothing to do.',
+    en: 'Works on backups; the history of a live etcd is compacted by `recover space`. Restores the newest state in scratch space, compacts it (at the newest revision, --revision, or as --keep-history allows), removes free pages, checks its HashKV and stores it as an additional full. Needs no etcd and removes nothing. Exit code 3: nothing to do.',
     zh: '处理的是备份；压缩运行中 etcd 的历史请用 `recover space`。在临时目录中恢复最新状态，压缩到最新 revision（或 --revision、--keep-history 指定的位置），重写并去除碎片，用 HashKV 校验后保存为一个新的全量备份。不需要 etcd；不删除任何备份，也不改动任何已有目录。无事可做时退出码为 3。',
   },
   flags: {

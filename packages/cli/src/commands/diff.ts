@@ -5,7 +5,7 @@ import { outputFlags, progressFlags } from '../options/general-flags.ts';
 import { cacheFlags, fileSourceFlags, keysFlags, repositoryFlagsBesideKeys } from '../options/keys-options.ts';
 import { kubernetesFlags } from '../options/kubernetes-options.ts';
 import { adoptingFlags } from '../options/layout-options.ts';
-import { livingFlags } from '../options/live-options.ts';
+import { liveFlags } from '../options/live-options.ts';
 import { remoteReadFlags } from '../options/nats-options.ts';
 import { identityFlags } from '../options/packing-options.ts';
 
@@ -43,7 +43,7 @@ export const diffCommand = defineCommand({
     ...fileSourceFlags,
     ...remoteReadFlags,
     ...cacheFlags,
-    ...livingFlags,
+    ...liveFlags,
     ...identityFlags,
     ...repositoryFlagsBesideKeys,
     ...destinationFlags,

@@ -4,7 +4,7 @@ import { boolean, choice, count, directory, duration, text, time } from '../opti
 import { LOG_LEVELS, outputFlags, progressFlags } from '../options/general-flags.ts';
 import { cacheFlags, repositoryFlagsBesideKeys } from '../options/keys-options.ts';
 import { adoptingFlags } from '../options/layout-options.ts';
-import { livingFlags } from '../options/live-options.ts';
+import { liveFlags } from '../options/live-options.ts';
 import { MIRROR_ACTIONS, mirrorFlags, targetEtcdFlags, type MirrorAction } from '../options/mirror-options.ts';
 import { OLDER_WILL_DO } from '../options/moment-options.ts';
 import { natsFlags } from '../options/nats-options.ts';
@@ -71,7 +71,7 @@ export const mirrorCommand = defineCommand({
       zh: '与 --from-repository 或 promote 同用：不晚于该时间的最后一个 revision',
     }),
     allowOlder: boolean({ section: 'point', conflicts: ['revision', 'time'], ...OLDER_WILL_DO }),
-    ...livingFlags,
+    ...liveFlags,
     ...targetEtcdFlags,
     ...repositoryFlagsBesideKeys,
     ...destinationFlags,

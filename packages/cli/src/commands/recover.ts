@@ -7,7 +7,7 @@ import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
 import { identityFlags } from '../options/packing-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 
-/** `etcd-ops recover space|member|quorum`: repairs a living cluster, or one that lost its majority. */
+/** `etcd-ops recover space|member|quorum`: repairs a live cluster, or one that lost its majority. */
 export const recoverCommand = defineCommand({
   name: 'recover',
   task: 'recover',
@@ -16,7 +16,7 @@ export const recoverCommand = defineCommand({
     zh: '修复集群：数据库已满、成员丢失、失去法定人数',
   },
   description: {
-    en: 'Repairs a running etcd; `compact` works on backups. space, when the database is full: takes a full, compacts the history that is in the backups, defragments each member, disarms the alarm and tests a write. member <name>: replaces a lost or damaged member, and prints the commands for its host. quorum, when most members are lost: backs up what a living member still has and, once all old members are stopped, restores the newest state for all members of a new cluster, through the restorers on their hosts or here, and compares them once they run. Shows its plan first, and continues after an interruption. Backups are compressed and encrypted as before. Needs an etcd user with the role root. Exit code 3: nothing to do.',
+    en: 'Repairs a running etcd; `compact` works on backups. space, when the database is full: takes a full, compacts the history that is in the backups, defragments each member, disarms the alarm and tests a write. member <name>: replaces a lost or damaged member, and prints the commands for its host. quorum, when most members are lost: backs up what a live member still has and, once all old members are stopped, restores the newest state for all members of a new cluster, through the restorers on their hosts or here, and compares them once they run. Shows its plan first, and continues after an interruption. Backups are compressed and encrypted as before. Needs an etcd user with the role root. Exit code 3: nothing to do.',
     zh: '修复运行中的 etcd；`compact` 处理的是备份。space（数据库已满）：先做全量备份，再压缩备份中已有的历史，逐个成员进行碎片整理，解除告警并测试写入。member <名称>：更换丢失或损坏的成员，并给出要在其主机上执行的命令。quorum（多数成员丢失）：先备份存活成员的最后状态；所有旧成员停止后，把最新状态恢复为包含全部成员的新集群（由各主机上的 restorer 或在本机进行），并在其运行后比较数据。执行前先显示计划；中断后重复执行同一命令即可继续。压缩与加密方式与已有备份相同。需要具有 root 角色的 etcd 用户。无事可做时退出码为 3。',
   },
   argument: {
@@ -50,7 +50,7 @@ export const recoverCommand = defineCommand({
     initialCluster: text({
       section: 'member',
       value: 'members',
-      defaultText: { en: 'as a living member reports them', zh: '存活成员给出的成员列表' },
+      defaultText: { en: 'as a live member reports them', zh: '存活成员给出的成员列表' },
       en: 'quorum: all members of the new cluster: name=peer-url,...',
       zh: 'quorum：新集群的全部成员：name=peer-url,...',
     }),

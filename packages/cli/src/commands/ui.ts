@@ -5,7 +5,7 @@ import { boolean, count, directory } from '../options/flag.ts';
 import { progressFlags } from '../options/general-flags.ts';
 import { cacheFlags, fileSourceFlags } from '../options/keys-options.ts';
 import { adoptingFlags } from '../options/layout-options.ts';
-import { livingFlags } from '../options/live-options.ts';
+import { liveFlags } from '../options/live-options.ts';
 import { remoteReadFlags } from '../options/nats-options.ts';
 import { identityFlags } from '../options/packing-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
@@ -51,7 +51,7 @@ export const uiCommand = defineCommand({
       en: 'show all clusters of the fleet on this NATS, as nats://host:4222; the user gateway has the rights for it',
       zh: '显示该 NATS 上的全部集群，如 nats://host:4222；用户 gateway 拥有所需权限',
     },
-    ...livingFlags,
+    ...liveFlags,
     ...writerFlags,
     ...progressFlags,
   },

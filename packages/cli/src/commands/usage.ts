@@ -20,7 +20,7 @@ export const usageCommand = defineCommand({
   task: 'look',
   summary: { en: 'show what fills an etcd, by prefix', zh: '按前缀统计 etcd 的空间占用' },
   description: {
-    en: 'Adds up bytes, keys and revisions by prefix, and lists the keys written most often, from backups, a snapshot file or a stopped data directory. Separates living data from what a compaction and a defragmentation would free. --since adds the growth.',
+    en: 'Adds up bytes, keys and revisions by prefix, and lists the keys written most often, from backups, a snapshot file or a stopped data directory. Separates live data from what a compaction and a defragmentation would free. --since adds the growth.',
     zh: '按前缀统计字节数、key 数与 revision 数，并列出写入最频繁的 key；数据来自备份、快照文件或已停止的数据目录。区分存活数据、压缩可清除的部分与碎片整理可释放的部分。加 --since 可查看增长。',
   },
   flags: {

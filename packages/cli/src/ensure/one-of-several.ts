@@ -1,7 +1,7 @@
 import { EtcdOpsError, type DataDirState, type RestorePlan, type RestoreTarget } from '@etcd-ops/core';
 import type { MemberPlan } from '../restore/member-directories.ts';
 import { wasRestored } from './decide.ts';
-import { livingPeers } from './living-peers.ts';
+import { livePeers } from './live-peers.ts';
 
 export interface SeveralOptions {
   name: string;
@@ -35,11 +35,11 @@ export async function refuseAlone(
   if (members.initialCluster.length === 1) return;
   const path = members.members[0]!.dataDir;
   if (!options.allMembersLost) {
-    const living = await livingPeers(members.initialCluster, options.name);
+    const live = await livePeers(members.initialCluster, options.name);
     const others =
-      living.length === 0
+      live.length === 0
         ? 'the other members do not answer, and their data may still exist'
-        : `other members answer at ${living.join(', ')}`;
+        : `other members answer at ${live.join(', ')}`;
     throw new EtcdOpsError('MEMBER_ALONE', {
       message: `${path}: ${reason}; but ${others}`,
       remedy:

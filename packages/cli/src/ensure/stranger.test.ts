@@ -45,7 +45,7 @@ test.each([
     [writer(1, 'x'), writer(2, 'x', { clusterId: 'other' })],
     /timeline 1 is that of this host/,
   ],
-  ['a living daemon backs up its own host', [writer(2, 'two', {}, 1_000)], /the daemon on two still/],
+  ['a live daemon backs up its own host', [writer(2, 'two', {}, 1_000)], /the daemon on two still/],
   [
     'the daemon had moved to another host, and its cluster forked there',
     [writer(1, 'one'), writer(2, 'two', { firstTimeline: 1 })],
@@ -62,7 +62,7 @@ test.each([
     undefined,
   ],
   [
-    'a living daemon backs up etcds elsewhere',
+    'a live daemon backs up etcds elsewhere',
     [writer(2, 'two', { endpoints: ['http://10.0.0.1:2379'] }, 1_000)],
     undefined,
   ],

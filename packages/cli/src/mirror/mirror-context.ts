@@ -1,6 +1,6 @@
 import { lastEvent } from '@etcd-ops/bus';
 import { EtcdOpsError, systemClock, type Inventory } from '@etcd-ops/core';
-import { LivingSource, type MirrorTarget, type Orders } from '@etcd-ops/mirror';
+import { LiveSource, type MirrorTarget, type Orders } from '@etcd-ops/mirror';
 import { stateDirectory } from '../daemon/state-directory.ts';
 import { openRepository } from '../moments/open-repository.ts';
 import { EventSource } from './event-source.ts';
@@ -61,12 +61,12 @@ async function headOfCluster({ options, target, signal }: MirrorContext): Promis
   const { checkpoint } = target;
   if (checkpoint === undefined) return undefined;
   await using source = await openSource(options, signal);
-  const living = new LivingSource(source.keys, {
+  const liveSource = new LiveSource(source.keys, {
     mapping: mappingOf(checkpoint),
     mayBeOther: true,
     clock: systemClock,
   });
-  const { timeline, revision } = await living.newest(checkpoint);
+  const { timeline, revision } = await liveSource.newest(checkpoint);
   return { timeline, revision };
 }
 

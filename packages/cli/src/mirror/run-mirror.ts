@@ -3,7 +3,7 @@ import {
   BACKGROUND_SHARE,
   ComparedCluster,
   createMirrorMetrics,
-  LivingSource,
+  LiveSource,
   Mirror,
   RepositorySource,
 } from '@etcd-ops/mirror';
@@ -52,7 +52,7 @@ export async function runMirror(options: MirrorCommandOptions, { isSilent = fals
   const mapping = mappingOf(options);
   const repository = options.fromCluster ? undefined : opened.use(await openRepository(options, signal));
   const cluster = options.fromCluster ? opened.use(await openSource(options, signal)).keys : undefined;
-  const living = cluster && new LivingSource(cluster, { mapping, mayBeOther: options.replace, clock: systemClock });
+  const live = cluster && new LiveSource(cluster, { mapping, mayBeOther: options.replace, clock: systemClock });
   const backups = repository && backupsOf(repository, options, signal);
   const onProgress = (phase: string, done: number, total: number): void => line.update(phase, done, total);
   const mirror = opened.use(
@@ -61,7 +61,7 @@ export async function runMirror(options: MirrorCommandOptions, { isSilent = fals
       cluster: clusterName,
       mapping,
       keys: target.keys,
-      living,
+      live,
       repository: backups && new RepositorySource({ ...backups, onProgress }),
       events: events && (async () => await events.bus()),
       leases: options.leases ?? (isOnce ? 'none' : 'keep'),

@@ -73,7 +73,7 @@ export function remoteWord(word: MomentWord): string {
   if (word.kind === 'time') return isoTime(word.timeMs)!;
   if (word.kind === 'revision') return `${word.revision}${word.timeline === undefined ? '' : `@${word.timeline}`}`;
   throw new EtcdOpsError('USAGE', {
-    message: 'Restorers compare backups only, not the living cluster',
+    message: 'Restorers compare backups only, not the live cluster',
     remedy: 'Leave --nats away to compare with `live`, and name the repository.',
   });
 }

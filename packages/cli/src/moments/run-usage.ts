@@ -108,7 +108,7 @@ function countsOf(
 function renderGroups({ prefixes: groups, prefixCount }: UsageReport, withGrowth: boolean): string {
   const left = prefixCount - groups.length;
   const table = renderTable(
-    ['size', 'living', 'keys', 'revisions', ...(withGrowth ? ['keys grew by', 'living grew by'] : []), 'prefix'],
+    ['size', 'live', 'keys', 'revisions', ...(withGrowth ? ['keys grew by', 'live grew by'] : []), 'prefix'],
     groups.map((group) => [
       formatBytes(group.bytes),
       formatBytes(group.liveBytes),

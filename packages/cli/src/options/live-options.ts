@@ -4,7 +4,7 @@ import { boolean, type FlagSpec } from './flag.ts';
 const { endpoints, cacert, cert, key, insecureTransport, etcdUsername, etcdPasswordFile, etcdPassword } = etcdFlags;
 
 /** How the running cluster is reached by commands that only read it. */
-export const livingFlags = {
+export const liveFlags = {
   endpoints,
   cacert,
   cert,
@@ -17,5 +17,5 @@ export const livingFlags = {
 
 /** A switch that includes the running cluster. */
 export function liveFlag(spec: Pick<FlagSpec, 'en' | 'zh' | 'conflicts'>) {
-  return { live: boolean({ section: 'point', ...spec }), ...livingFlags };
+  return { live: boolean({ section: 'point', ...spec }), ...liveFlags };
 }

@@ -19,7 +19,7 @@ export interface LastState {
 }
 
 /**
- * Backs up the living members, if any answers.
+ * Backs up the live members, if any answers.
  * @throws EtcdOpsError NOTHING_TO_DO while there is a quorum; USAGE when the members are not known; as `backupFirst`.
  */
 export async function saveLastState(
@@ -43,14 +43,14 @@ export async function saveLastState(
     });
   }
   const members = membersOf(options, facts);
-  const living = facts.members.filter(({ status }) => status !== undefined);
-  const answering = living.flatMap(({ peerUrls }) => peerUrls);
+  const live = facts.members.filter(({ status }) => status !== undefined);
+  const answering = live.flatMap(({ peerUrls }) => peerUrls);
   if (options.plan) return { members, answering };
   const { backupFirst } = await import('../first-backup/backup-first.ts');
-  const endpoints = living.flatMap(({ endpoint }) => endpoint ?? []);
+  const endpoints = live.flatMap(({ endpoint }) => endpoint ?? []);
   const { revision } = await backupFirst({ ...cluster, endpoints }, { ...options, stateDir, allowStale: true }, signal);
   say({
-    en: `stored the last state of the living member: revision ${revision}`,
+    en: `stored the last state of the live member: revision ${revision}`,
     zh: `已保存存活成员的最后状态：revision ${revision}`,
   });
   return { members, answering };

@@ -3,7 +3,7 @@ import { EtcdOpsError, isEtcdOpsError, type MemberSpec } from '@etcd-ops/core';
 import { EtcdMember, type EtcdTlsAccess, type MemberStatus } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
 import { orError } from '../check/or-error.ts';
-import { livingPeers } from '../ensure/living-peers.ts';
+import { livePeers } from '../ensure/live-peers.ts';
 import { agreementOf, divergedMembers } from '../members/judge-members.ts';
 import { isHealthy, memberName, votersOf, type ClusterFacts, type MemberFacts } from '../members/member-facts.ts';
 import { quorumOf } from '../members/quorum.ts';
@@ -84,7 +84,7 @@ async function stateByPeers(
   { clusterId, members }: NewCluster,
   tls: EtcdTlsAccess | undefined,
 ): Promise<NewClusterState> {
-  const running = await livingPeers(members);
+  const running = await livePeers(members);
   if (running.length === 0) return 'absent';
   const answers = await Promise.all(running.map(async (url) => await clusterOfPeer(url, tls)));
   const known = answers.filter((answer) => answer !== undefined);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { PeerAnswer } from '../ensure/living-peers.ts';
+import type { PeerAnswer } from '../ensure/live-peers.ts';
 import { refuseRunning, type OldMembers } from './refuse-running.ts';
 
 const members = ['m1', 'm2', 'm3'].map((name) => ({ name, peerUrls: [`http://${name}:2380`] }));

@@ -1,5 +1,5 @@
 import { EtcdOpsError, type MemberSpec } from '@etcd-ops/core';
-import type { PeerAnswer } from '../ensure/living-peers.ts';
+import type { PeerAnswer } from '../ensure/live-peers.ts';
 
 export interface OldMembers {
   members: readonly MemberSpec[];

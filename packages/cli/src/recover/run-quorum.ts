@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { parseInitialCluster } from '@etcd-ops/core';
 import { stateDirectory } from '../daemon/state-directory.ts';
-import { askPeers } from '../ensure/living-peers.ts';
+import { askPeers } from '../ensure/live-peers.ts';
 import { clusterToChange, type ClusterToChange } from '../first-backup/cluster-to-change.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { confirm } from '../output/confirm.ts';
@@ -33,7 +33,7 @@ interface Context {
 }
 
 /**
- * Rebuilds a cluster that lost its quorum. The first call backs up the last state of a living member, and fails until every old member is
+ * Rebuilds a cluster that lost its quorum. The first call backs up the last state of a live member, and fails until every old member is
  * stopped. The next call restores the newest state for all members: through the restorers on their hosts (--nats), or here. Then it waits
  * until they run, and compares them. A call after an interruption continues with the same token.
  * @throws EtcdOpsError NOTHING_TO_DO, DATA_DIR_IN_USE while an old member runs, NO_BACKUP, USAGE, ETCD_UNREACHABLE when members are not

@@ -144,7 +144,7 @@ async function finish({ access, signal }: Context): Promise<void> {
 
 function stillFull(cause: unknown): EtcdOpsError {
   return new EtcdOpsError('DEFRAG_REFUSED', {
-    message: 'Living keys fill the database, so neither compaction nor defragmentation frees space',
+    message: 'Live keys fill the database, so neither compaction nor defragmentation frees space',
     cause,
     remedy:
       'Find what fills it with `etcd-ops usage`; delete it, or raise --quota-backend-bytes on all members; then run this again.',

@@ -3,7 +3,7 @@ import { isEtcdOpsError } from '@etcd-ops/core';
 import { repositoryFlags } from '../options/repository-options.ts';
 import { say } from '../output/say.ts';
 import type { OpenedFleet } from './open-fleet.ts';
-import { mayWrite, openLiving, type LivingOptions, type OpenedLiving } from './open-living.ts';
+import { mayWrite, openLive, type LiveOptions, type OpenedLive } from './open-live.ts';
 import { etcdFlagsOf } from './source-flags.ts';
 
 /**
@@ -12,9 +12,9 @@ import { etcdFlagsOf } from './source-flags.ts';
  */
 export async function reachFleet(
   { fleet, isDaemon }: OpenedFleet,
-  options: LivingOptions & { clusterName: string },
+  options: LiveOptions & { clusterName: string },
   context: { signal: AbortSignal; opened: AsyncDisposableStack },
-): Promise<{ name: string; living: OpenedLiving } | undefined> {
+): Promise<{ name: string; live: OpenedLive } | undefined> {
   if (options.endpoints === undefined && !mayWrite(options)) return undefined;
   // Any service of a fleet could forge an address on NATS, so no password is sent to one from there.
   if (options.endpoints === undefined && !isDaemon) {
@@ -31,8 +31,8 @@ export async function reachFleet(
   }
   const reached = { ...options, endpoints: options.endpoints ?? (await endpointsOf(fleet.bus, name)) };
   // `undelete --nats` has the restorers write, and takes no address of etcd.
-  const living = await openLiving(reached, { ...context, flags: isDaemon ? etcdFlagsOf(reached) : [] });
-  return { name, living: living! };
+  const live = await openLive(reached, { ...context, flags: isDaemon ? etcdFlagsOf(reached) : [] });
+  return { name, live: live! };
 }
 
 /** Returns the cluster of --cluster-name, or without that flag the only one. The flags have the credentials of one cluster. */

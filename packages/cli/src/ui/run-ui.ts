@@ -5,7 +5,7 @@ import {
   FileSource,
   listenFor,
   listenLocally,
-  LivingSource,
+  LiveSource,
   LocalReads,
   RepositorySource,
   type ClusterSource,
@@ -25,12 +25,12 @@ import { localize, type LocalizedText, terminalLanguage, warningIn } from '@etcd
 import { auditLog } from './audit-log.ts';
 import { openSignIn } from './open-sign-in.ts';
 import { openFleet, type FleetOptions } from './open-fleet.ts';
-import { openLiving, type LivingOptions, type OpenedLiving } from './open-living.ts';
+import { openLive, type LiveOptions, type OpenedLive } from './open-live.ts';
 import { reachFleet } from './reach-fleet.ts';
 import { sourceFlagsOf } from './source-flags.ts';
 
 export interface UiOptions
-  extends RepositorySourceOptions, FileSourceOptions, CacheOptions, LivingOptions, Omit<FleetOptions, 'layout'> {
+  extends RepositorySourceOptions, FileSourceOptions, CacheOptions, LiveOptions, Omit<FleetOptions, 'layout'> {
   port: number;
   accessFile?: string;
 }
@@ -51,8 +51,8 @@ export async function runUi(options: UiOptions): Promise<void> {
     fleet === undefined
       ? await openLocal(options, { signal, opened })
       : { ...fleet, ...(await reachFleet(fleet, options, { signal, opened })) };
-  const { living, name = options.clusterName } = served;
-  if (living?.failure !== undefined) reportFailure(living.failure, process.stderr);
+  const { live, name = options.clusterName } = served;
+  if (live?.failure !== undefined) reportFailure(live.failure, process.stderr);
   const signIn = await openSignIn(options.accessFile, fleet?.fleet.bus, opened);
   const gateway = opened.use(
     await createGateway({
@@ -60,7 +60,7 @@ export async function runUi(options: UiOptions): Promise<void> {
       audit: auditLog({ hasUsers: signIn !== undefined, bus: fleet?.fleet.bus }),
       reads: served.reads,
       fleet: fleet?.fleet,
-      living: new Map(living === undefined ? [] : [[name, living.cluster]]),
+      live: new Map(live === undefined ? [] : [[name, live.cluster]]),
       version: etcdOpsVersion(),
       pages: consolePages(),
       describeFailure: (language, error) => describeFailureIn(language, error) ?? describeFailure(error),
@@ -84,12 +84,12 @@ export async function runUi(options: UiOptions): Promise<void> {
 async function openLocal(
   options: UiOptions,
   context: Pick<Context, 'signal' | 'opened'>,
-): Promise<{ reads: LocalReads; place: string; name: string; living: OpenedLiving | undefined }> {
+): Promise<{ reads: LocalReads; place: string; name: string; live: OpenedLive | undefined }> {
   const cache = momentCacheOf(options);
-  const living = await openLiving(options, context);
-  const source = await openClusterSource(options, { ...context, cache, living });
+  const live = await openLive(options, context);
+  const source = await openClusterSource(options, { ...context, cache, live });
   const { name, place } = source.facts;
-  return { reads: new LocalReads([source], cache), place: `${name}, ${place}`, name, living };
+  return { reads: new LocalReads([source], cache), place: `${name}, ${place}`, name, live };
 }
 
 function printLink(address: string, gateway: Gateway): void {
@@ -107,7 +107,7 @@ interface Context {
   cache: MomentCacheOptions;
   signal: AbortSignal;
   opened: AsyncDisposableStack;
-  living: OpenedLiving | undefined;
+  live: OpenedLive | undefined;
 }
 
 async function openClusterSource(options: UiOptions, context: Context): Promise<ClusterSource> {
@@ -115,10 +115,10 @@ async function openClusterSource(options: UiOptions, context: Context): Promise<
   try {
     return await openRepositorySource(options, context);
   } catch (error) {
-    const { living } = context;
-    if (living === undefined || namesRepository(options) || !isMissing(error)) throw error;
-    if (living.failure !== undefined) throw living.failure;
-    return new LivingSource(living.endpoints[0]!.replace(/^https?:\/\//, ''), living.endpoints);
+    const { live } = context;
+    if (live === undefined || namesRepository(options) || !isMissing(error)) throw error;
+    if (live.failure !== undefined) throw live.failure;
+    return new LiveSource(live.endpoints[0]!.replace(/^https?:\/\//, ''), live.endpoints);
   }
 }
 

@@ -3,13 +3,13 @@ import { flagName, type Flags } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
 import { fileSourceFlags } from '../options/keys-options.ts';
 import { layoutFlags } from '../options/layout-options.ts';
-import { livingFlags } from '../options/live-options.ts';
+import { liveFlags } from '../options/live-options.ts';
 import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
 import { identityFlags } from '../options/packing-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 
 // The name of the user may contain the password.
-const { endpoints, cacert, cert, key: keyFile } = livingFlags;
+const { endpoints, cacert, cert, key: keyFile } = liveFlags;
 
 const ETCD_FLAGS: Flags = { endpoints, cacert, cert, key: keyFile };
 

@@ -93,7 +93,7 @@ export async function emitManifests(
   // Planned against an empty cluster, so that objects that a controller recreates are left out here, too.
   const plan = planUndelete({
     past,
-    living: new Map(),
+    live: new Map(),
     evidence: NO_EVIDENCE,
     options: { ...options, registryPrefixes: [''] },
   });

@@ -6,7 +6,7 @@ import {
   type AcceptedRisk,
   type UndeletePlan,
 } from '@etcd-ops/core';
-import { EtcdKeys, livingCluster } from '@etcd-ops/etcd-client';
+import { EtcdKeys, liveCluster } from '@etcd-ops/etcd-client';
 import { writerAccess } from '../daemon/writer-access.ts';
 import { formatNumberOf, UsageError } from '@etcd-ops/messages';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
@@ -39,8 +39,8 @@ export async function runUndelete(options: UndeleteCommandOptions, keys: readonl
   if (options.output === 'yaml') return await emitManifests(past, { kubernetes, generated });
 
   await using access = await writerAccess(options);
-  using living = new EtcdKeys(access.value, { signal });
-  const store = livingCluster(living);
+  using live = new EtcdKeys(access.value, { signal });
+  const store = liveCluster(live);
   const rules = {
     overwrite: options.overwrite,
     orphans: options.orphans,

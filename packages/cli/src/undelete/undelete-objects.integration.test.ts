@@ -31,8 +31,8 @@ test('objects that would be collected or could not be decrypted return only on r
     'configmaps/shop/plain': configMap('plain'),
     'configmaps/shop/owned': configMap('owned', { ownerReferences: [owner] }),
     'secrets/shop/lost-key': 'k8s:enc:aescbc:v1:old:0123456789abcdef',
-    'secrets/shop/living': 'k8s:enc:aescbc:v1:new:0123456789abcdef',
-    'configmaps/shop/living': configMap('living'),
+    'secrets/shop/live': 'k8s:enc:aescbc:v1:new:0123456789abcdef',
+    'configmaps/shop/live': configMap('live'),
   };
   for (const [key, value] of Object.entries(stored)) await etcd.etcdctl('put', `/registry/${key}`, '--', value);
   const file = dir.file('snapshot.db');

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { loadUndelete, type LivingStore, type UndeleteOptions, type UndeletePlan } from '@etcd-ops/core';
-import { EtcdKeys, livingCluster, openEtcd3 } from '@etcd-ops/etcd-client';
+import { loadUndelete, type TargetStore, type UndeleteOptions, type UndeletePlan } from '@etcd-ops/core';
+import { EtcdKeys, liveCluster, openEtcd3 } from '@etcd-ops/etcd-client';
 import { etcdVersions, faultProxy, startEtcd, type TestEtcd } from '@etcd-ops/test-kit';
 
 const OPTIONS: UndeleteOptions = {
@@ -19,7 +19,7 @@ interface Past {
   lease?: bigint;
 }
 
-async function planFor(past: readonly Past[], store: LivingStore, options = OPTIONS): Promise<UndeletePlan> {
+async function planFor(past: readonly Past[], store: TargetStore, options = OPTIONS): Promise<UndeletePlan> {
   const { gatherEvidence, planUndelete } = await loadUndelete();
   const keys = past.map(({ key, value, lease = 0n }) => ({
     key: Buffer.from(key),
@@ -27,8 +27,8 @@ async function planFor(past: readonly Past[], store: LivingStore, options = OPTI
     modRevision: 1,
     lease,
   }));
-  const { living, evidence } = await gatherEvidence(keys, { store, registryPrefixes: options.registryPrefixes });
-  return planUndelete({ past: keys, living, evidence, options });
+  const { live, evidence } = await gatherEvidence(keys, { store, registryPrefixes: options.registryPrefixes });
+  return planUndelete({ past: keys, live, evidence, options });
 }
 
 const many = (prefix: string, count: number): Past[] =>
@@ -40,11 +40,11 @@ const many = (prefix: string, count: number): Past[] =>
 describe.each(etcdVersions())('undelete into etcd %s', (version) => {
   let etcd: TestEtcd;
   let keys: EtcdKeys;
-  let store: LivingStore;
+  let store: TargetStore;
   beforeAll(async () => {
     etcd = await startEtcd({ version });
     keys = new EtcdKeys({ endpoints: etcd.endpoints });
-    store = livingCluster(keys);
+    store = liveCluster(keys);
   });
   afterAll(async () => {
     keys[Symbol.dispose]();
@@ -124,7 +124,7 @@ describe.each(etcdVersions())('undelete into etcd %s', (version) => {
     const { writeSteps } = await loadUndelete();
     await using proxy = await faultProxy(etcd.endpoint);
     using behind = new EtcdKeys({ endpoints: [proxy.url] }, { timeoutMs: 2_000 });
-    const shaky = livingCluster(behind);
+    const shaky = liveCluster(behind);
     const past = many('lost/', 500);
     const plan = await planFor(past, shaky);
     let calls = 0;

@@ -76,8 +76,8 @@ async function migrate(keys: readonly V2Key[], options: V2Options): Promise<Migr
   await using access = await accessFromFlags(withEtcdctlReach(options));
   using client = new EtcdKeys(access.value);
   const nowMs = Date.now();
-  const living = keys.filter(({ expiresMs = Infinity }) => expiresMs > nowMs);
-  const named = living.map((one) => ({ ...one, name: Buffer.from(`${options.toPrefix ?? ''}${one.key}`) }));
+  const live = keys.filter(({ expiresMs = Infinity }) => expiresMs > nowMs);
+  const named = live.map((one) => ({ ...one, name: Buffer.from(`${options.toPrefix ?? ''}${one.key}`) }));
   const found = await client.read(named.map(({ name }) => name));
   const there = new Map(found.map(({ key, value }) => [key.toString(), value.toString()]));
   const missing = named.filter(({ name }) => !there.has(name.toString()));
@@ -90,7 +90,7 @@ async function migrate(keys: readonly V2Key[], options: V2Options): Promise<Migr
     written: 0,
     present: same.length,
     different: different.map(({ name }) => name.toString()),
-    expired: keys.length - living.length,
+    expired: keys.length - live.length,
   };
   for (const { name, value, expiresMs } of missing) {
     const outcome = options.plan

@@ -48,8 +48,8 @@ test('the directory exists within the scope and is removed afterwards', async ()
   expect(readdirSync(join(root, 'deep', 'er'))).toEqual([]);
 });
 
-test('the directory of a living process is kept, that of a killed one is removed', async () => {
-  const living = await other();
+test('the directory of a live process is kept, that of a killed one is removed', async () => {
+  const live = await other();
   try {
     {
       await using _scratch = await makeScratch(root);
@@ -57,7 +57,7 @@ test('the directory of a living process is kept, that of a killed one is removed
     }
     expect(readdirSync(root)).toHaveLength(1);
   } finally {
-    await living.kill();
+    await live.kill();
   }
   expect(readdirSync(root)).toHaveLength(1);
   await using scratch = await makeScratch(root);

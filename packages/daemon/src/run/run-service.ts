@@ -1,4 +1,4 @@
-import type { OpenLiving } from '@etcd-ops/restorer';
+import type { OpenLive } from '@etcd-ops/restorer';
 import { runMain } from '@etcd-ops/service-kit';
 import type { ServiceName } from '@etcd-ops/values';
 
@@ -26,7 +26,7 @@ export async function runService(name: ServiceName): Promise<never> {
       return await runMain({
         name,
         settings: restorerSettings,
-        create: (context, settings) => createRestorerService(context, settings, openLiving),
+        create: (context, settings) => createRestorerService(context, settings, openLive),
       });
     }
     case 'maintainer': {
@@ -37,4 +37,4 @@ export async function runService(name: ServiceName): Promise<never> {
 }
 
 /** Loaded with the first request: most restorers never get one. */
-const openLiving: OpenLiving = async (access) => await (await import('@etcd-ops/gateway')).openLivingPages(access);
+const openLive: OpenLive = async (access) => await (await import('@etcd-ops/gateway')).openLivePages(access);

@@ -5,7 +5,7 @@ import {
   loadUndelete,
   prefixRange,
   type Kubernetes,
-  type LivingStore,
+  type TargetStore,
   type Moment,
   type UndeletePlan,
 } from '@etcd-ops/core';
@@ -21,7 +21,7 @@ const CONFIRMATION_KEY = randomBytes(32);
 
 /** The running cluster, as far as keys are brought back into it. */
 export interface RunningStore {
-  store: LivingStore;
+  store: TargetStore;
   /** The newest when the plan is made. */
   revision: number;
 }
@@ -94,7 +94,7 @@ function otherPlan(): EtcdOpsError {
 
 async function undeletePlan(
   then: PastMoment,
-  store: LivingStore,
+  store: TargetStore,
   { request: { select, overwrite }, kubernetes, memory }: WantedPlan & { memory: { take: (bytes: number) => void } },
 ): Promise<UndeletePlan> {
   const { gatherEvidence, planUndelete } = await loadUndelete();
@@ -124,7 +124,7 @@ function describePlan(
 }
 
 /** Adapts a moment to the interface of the running cluster. It refuses writes. */
-function readOnlyStore(moment: Moment): LivingStore {
+function readOnlyStore(moment: Moment): TargetStore {
   const refuse = (): never => {
     throw new Error('a plan writes nothing');
   };

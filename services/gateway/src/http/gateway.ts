@@ -5,8 +5,8 @@ import { serializerCompiler, validatorCompiler } from 'fastify-type-provider-zod
 import type { Reads } from '@etcd-ops/views';
 import { ClusterLabels } from '../fleet/cluster-labels.ts';
 import { PlanSeal } from '../fleet/plan-seal.ts';
-import { RemoteLiving } from '../fleet/remote-living.ts';
-import type { LivingCluster } from '../live/living-cluster.ts';
+import { RemoteLive } from '../fleet/remote-live.ts';
+import type { LiveCluster } from '../live/live-cluster.ts';
 import { recordActions, type Audit } from './audit.ts';
 import { describeApi } from './describe-api.ts';
 import { clusterRoutes } from './cluster-routes.ts';
@@ -15,7 +15,7 @@ import { guard, type Access } from './guard.ts';
 import { LinkAccess } from './link-access.ts';
 import { followTlsFiles, readTlsPair } from './listen.ts';
 import { liveAdminRoutes } from './live-admin-routes.ts';
-import { liveRoutes, type LivingClusters } from './live-routes.ts';
+import { liveRoutes, type LiveClusters } from './live-routes.ts';
 import { translateWarnings, type DescribeWarning } from './local-warnings.ts';
 import { languageOf, problemOf, problemPage, type DescribeFailure } from './problems.ts';
 import { Refusal } from './refusal.ts';
@@ -32,7 +32,7 @@ export interface GatewayOptions {
   /** The running fleet that `reads` asks; undefined for repositories and files. */
   fleet?: FleetConnection | undefined;
   /** Running clusters that this process connects to; closed with the server. */
-  living?: ReadonlyMap<string, LivingCluster>;
+  live?: ReadonlyMap<string, LiveCluster>;
   version: string;
   /** Directory of the built pages; without it, only the API is served. */
   pages?: string | undefined;
@@ -62,7 +62,7 @@ const SECRET_BYTES = 32;
 
 /** Creates the server without listening. It logs no requests, because addresses contain keys. */
 export async function createGateway(options: GatewayOptions): Promise<Gateway> {
-  const { reads, fleet, living: own = new Map(), version, pages, signIn, audit, describeFailure, onFault } = options;
+  const { reads, fleet, live: own = new Map(), version, pages, signIn, audit, describeFailure, onFault } = options;
   await using opened = new AsyncDisposableStack();
   opened.use(reads);
   for (const cluster of own.values()) opened.use(cluster);
@@ -73,7 +73,7 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
     signIn === undefined
       ? links
       : opened.use(await SignInAccess.open({ labelsOf: (cluster) => labels?.of(cluster), ...signIn }));
-  const living = livingClusters(own, fleet, access.secret);
+  const live = liveClusters(own, fleet, access.secret);
   const app = await createApp(signIn?.config, { opened, onFailure: options.onCertificateFailure });
   app.decorateRequest('problemOf', function (this: FastifyRequest, error: unknown) {
     const problem = problemOf(error, languageOf(this.headers['accept-language']), describeFailure);
@@ -103,14 +103,14 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
   await app.register(sessionRoutes(access, fleet?.lines), { prefix: '/api/v1' });
   await app.register(routes(reads), { prefix: '/api/v1' });
   await app.register(snapshotRoutes(reads), { prefix: '/api/v1/clusters/:cluster/moments/:moment' });
-  await app.register(returnRoutes(reads, living), { prefix: '/api/v1/clusters/:cluster/moments/:moment' });
+  await app.register(returnRoutes(reads, live), { prefix: '/api/v1/clusters/:cluster/moments/:moment' });
   if (fleet !== undefined) {
     const ofFleet = { ...fleet, reads, describeFailure };
     await app.register(fleetRoutes(ofFleet), { prefix: '/api/v1' });
     await app.register(clusterRoutes(ofFleet), { prefix: '/api/v1/clusters/:cluster' });
   }
-  await app.register(liveRoutes(living, reads), { prefix: '/api/v1/clusters/:cluster/live' });
-  await app.register(liveAdminRoutes(living), { prefix: '/api/v1/clusters/:cluster/live' });
+  await app.register(liveRoutes(live, reads), { prefix: '/api/v1/clusters/:cluster/live' });
+  await app.register(liveAdminRoutes(live), { prefix: '/api/v1/clusters/:cluster/live' });
   if (pages !== undefined) {
     await servePages(app, pages, ['/api/v1/session?', fleet === undefined ? '/api/v1/clusters?' : '/api/v1/fleet?']);
   }
@@ -127,16 +127,16 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
  * Clusters of a fleet that this process does not connect to are reached through its restorers, if that was allowed. The connection for it
  * may be added to `fleet` later.
  */
-function livingClusters(
-  own: ReadonlyMap<string, LivingCluster>,
+function liveClusters(
+  own: ReadonlyMap<string, LiveCluster>,
   fleet: FleetConnection | undefined,
   secret = randomBytes(SECRET_BYTES).toString('hex'),
-): LivingClusters {
+): LiveClusters {
   const { flags = [], absence = 'CLUSTER_NOT_REACHED' } = fleet ?? {};
   const seal = new PlanSeal(secret);
-  const remote = (cluster: string): RemoteLiving | undefined => {
+  const remote = (cluster: string): RemoteLive | undefined => {
     const writer = fleet?.writer;
-    return writer === undefined ? undefined : new RemoteLiving(cluster, { writer, seal, flags });
+    return writer === undefined ? undefined : new RemoteLive(cluster, { writer, seal, flags });
   };
   return { get: (cluster) => own.get(cluster) ?? remote(cluster), absence };
 }

@@ -12,7 +12,7 @@ import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { z } from 'zod';
 import { clusterAnswer } from './answers.ts';
 import { sendEvents } from './event-stream.ts';
-import { livingIn, type LivingClusters } from './live-routes.ts';
+import { liveIn, type LiveClusters } from './live-routes.ts';
 
 const EVENTS = {
   description: 'Server-sent events, with positions to continue from',
@@ -20,7 +20,7 @@ const EVENTS = {
 };
 
 /** Routes of `/api/v1/clusters/{cluster}/live` for changes as they happen, leases, users and roles. */
-export function liveAdminRoutes(clusters: LivingClusters): FastifyPluginAsyncZod {
+export function liveAdminRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
   return async (app) => {
     app.get(
       '/watch',
@@ -33,8 +33,8 @@ export function liveAdminRoutes(clusters: LivingClusters): FastifyPluginAsyncZod
         },
       },
       (request, reply) => {
-        const living = livingIn(clusters, request.params);
-        sendEvents(request, reply, (start) => living.watch({ ...start, prefix: request.query.prefix }));
+        const live = liveIn(clusters, request.params);
+        sendEvents(request, reply, (start) => live.watch({ ...start, prefix: request.query.prefix }));
       },
     );
     app.get(
@@ -43,7 +43,7 @@ export function liveAdminRoutes(clusters: LivingClusters): FastifyPluginAsyncZod
         config: { needs: 'see' },
         schema: clusterAnswer('Members with their state, and alarms', liveMembersSchema),
       },
-      async ({ params }) => await livingIn(clusters, params).members(),
+      async ({ params }) => await liveIn(clusters, params).members(),
     );
     app.get(
       '/leases',
@@ -51,7 +51,7 @@ export function liveAdminRoutes(clusters: LivingClusters): FastifyPluginAsyncZod
         config: { needs: 'see' },
         schema: clusterAnswer('The leases that end first, with their keys', liveLeasesSchema),
       },
-      async ({ params }) => await livingIn(clusters, params).leases.list(),
+      async ({ params }) => await liveIn(clusters, params).leases.list(),
     );
     app.post(
       '/leases',
@@ -62,13 +62,13 @@ export function liveAdminRoutes(clusters: LivingClusters): FastifyPluginAsyncZod
       async (request) => {
         const { params, body } = request;
         request.auditFacts = body;
-        return await livingIn(clusters, params).leases.act(body);
+        return await liveIn(clusters, params).leases.act(body);
       },
     );
     app.get(
       '/users',
       { config: { needs: 'admin' }, schema: clusterAnswer('Users and roles of etcd', liveUsersSchema) },
-      async ({ params }) => await livingIn(clusters, params).users.list(),
+      async ({ params }) => await liveIn(clusters, params).users.list(),
     );
     app.post(
       '/users',
@@ -83,7 +83,7 @@ export function liveAdminRoutes(clusters: LivingClusters): FastifyPluginAsyncZod
         const { params, body } = request;
         const { password: _password, ...facts } = { password: undefined, ...body };
         request.auditFacts = facts;
-        const { users } = livingIn(clusters, params);
+        const { users } = liveIn(clusters, params);
         await users.act(body);
         return await users.list();
       },

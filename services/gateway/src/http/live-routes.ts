@@ -23,15 +23,15 @@ import type { FastifyRequest } from 'fastify';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { clusterAnswer } from './answers.ts';
 import type { Session } from '../access/session.ts';
-import type { Living } from '../live/living.ts';
+import type { Live } from '../live/live.ts';
 import { Refusal, type RefusalCode } from './refusal.ts';
 
 /** etcd takes 1.5 MiB by default, which base64 and JSON lengthen. */
 const WRITE_BYTES_MAX = 4 * 1024 * 1024;
 
 /** The running clusters that this server reaches. */
-export interface LivingClusters {
-  get(cluster: string): Living | undefined;
+export interface LiveClusters {
+  get(cluster: string): Live | undefined;
   /** Why there is no access to the others. */
   absence: RefusalCode;
 }
@@ -40,14 +40,14 @@ export interface LivingClusters {
  * Returns the running cluster of a route.
  * @throws Refusal with the code of `absence`
  */
-export function livingIn(clusters: LivingClusters, { cluster }: { cluster: string }): Living {
-  const living = clusters.get(cluster);
-  if (living === undefined) throw new Refusal(clusters.absence);
-  return living;
+export function liveIn(clusters: LiveClusters, { cluster }: { cluster: string }): Live {
+  const live = clusters.get(cluster);
+  if (live === undefined) throw new Refusal(clusters.absence);
+  return live;
 }
 
 /** Routes of `/api/v1/clusters/{cluster}/live` for the keys of a running cluster. */
-export function liveRoutes(clusters: LivingClusters, reads: Pick<Reads, 'continuedTimeline'>): FastifyPluginAsyncZod {
+export function liveRoutes(clusters: LiveClusters, reads: Pick<Reads, 'continuedTimeline'>): FastifyPluginAsyncZod {
   return async (app) => {
     app.get(
       '/',
@@ -63,7 +63,7 @@ export function liveRoutes(clusters: LivingClusters, reads: Pick<Reads, 'continu
         config: { needs: 'see' },
         schema: { ...clusterAnswer('One level of the tree of keys', treePageSchema), querystring: liveTreeQuerySchema },
       },
-      async ({ params, query }) => await livingIn(clusters, params).keys.tree(query),
+      async ({ params, query }) => await liveIn(clusters, params).keys.tree(query),
     );
     app.get(
       '/keys',
@@ -71,7 +71,7 @@ export function liveRoutes(clusters: LivingClusters, reads: Pick<Reads, 'continu
         config: { needs: 'see' },
         schema: { ...clusterAnswer('Keys that contain a text', searchPageSchema), querystring: liveSearchQuerySchema },
       },
-      async ({ params, query }) => await livingIn(clusters, params).keys.search(query),
+      async ({ params, query }) => await liveIn(clusters, params).keys.search(query),
     );
     app.get(
       '/value',
@@ -82,7 +82,7 @@ export function liveRoutes(clusters: LivingClusters, reads: Pick<Reads, 'continu
           querystring: liveValueQuerySchema,
         },
       },
-      async ({ params, query }) => await livingIn(clusters, params).keys.value(query, { reveals: false }),
+      async ({ params, query }) => await liveIn(clusters, params).keys.value(query, { reveals: false }),
     );
     app.get(
       '/secret-value',
@@ -93,7 +93,7 @@ export function liveRoutes(clusters: LivingClusters, reads: Pick<Reads, 'continu
           querystring: liveValueQuerySchema,
         },
       },
-      async ({ params, query }) => await livingIn(clusters, params).keys.value(query, { reveals: true }),
+      async ({ params, query }) => await liveIn(clusters, params).keys.value(query, { reveals: true }),
     );
     await app.register(historyRoutes(clusters, reads));
     await app.register(wholeRoutes(clusters));
@@ -101,7 +101,7 @@ export function liveRoutes(clusters: LivingClusters, reads: Pick<Reads, 'continu
   };
 }
 
-function historyRoutes(clusters: LivingClusters, reads: Pick<Reads, 'continuedTimeline'>): FastifyPluginAsyncZod {
+function historyRoutes(clusters: LiveClusters, reads: Pick<Reads, 'continuedTimeline'>): FastifyPluginAsyncZod {
   return async (app) => {
     app.get(
       '/history',
@@ -112,7 +112,7 @@ function historyRoutes(clusters: LivingClusters, reads: Pick<Reads, 'continuedTi
           querystring: liveValueQuerySchema.pick({ key: true }),
         },
       },
-      async ({ params, query }) => await livingIn(clusters, params).keys.history(query),
+      async ({ params, query }) => await liveIn(clusters, params).keys.history(query),
     );
     app.get(
       '/timeline',
@@ -121,7 +121,7 @@ function historyRoutes(clusters: LivingClusters, reads: Pick<Reads, 'continuedTi
         schema: clusterAnswer('Which backups the running cluster continues', liveTimelineSchema),
       },
       async ({ params }) => {
-        const timeline = await reads.continuedTimeline(params.cluster, livingIn(clusters, params).running);
+        const timeline = await reads.continuedTimeline(params.cluster, liveIn(clusters, params).running);
         return timeline === undefined ? {} : { timeline };
       },
     );
@@ -130,11 +130,11 @@ function historyRoutes(clusters: LivingClusters, reads: Pick<Reads, 'continuedTi
 
 /** Without access to the cluster, the pages show its backups, and what would allow more. */
 async function stateIn(
-  clusters: LivingClusters,
+  clusters: LiveClusters,
   request: Pick<FastifyRequest, 'problemOf'> & { params: { cluster: string } },
 ): Promise<LiveState> {
   try {
-    const state = await livingIn(clusters, request.params).keys.state();
+    const state = await liveIn(clusters, request.params).keys.state();
     if (state.state === 'none' || state.canWrite) return state;
     return { ...state, hindrance: request.problemOf(new Refusal('WRITES_OFF')) };
   } catch (error) {
@@ -144,7 +144,7 @@ async function stateIn(
 }
 
 /** Routes that read all keys or values. */
-function wholeRoutes(clusters: LivingClusters): FastifyPluginAsyncZod {
+function wholeRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
   return async (app) => {
     app.get(
       '/usage',
@@ -152,7 +152,7 @@ function wholeRoutes(clusters: LivingClusters): FastifyPluginAsyncZod {
         config: { needs: 'see' },
         schema: { ...clusterAnswer('What takes the space', usageSchema), querystring: liveUsageQuerySchema },
       },
-      async ({ params, query }) => await livingIn(clusters, params).keys.usage(query),
+      async ({ params, query }) => await liveIn(clusters, params).keys.usage(query),
     );
     // A part of a value must not be in an address, which proxies log.
     app.post(
@@ -168,7 +168,7 @@ function wholeRoutes(clusters: LivingClusters): FastifyPluginAsyncZod {
         },
       },
       async ({ params, body, session }) =>
-        await livingIn(clusters, params).keys.searchValues({
+        await liveIn(clusters, params).keys.searchValues({
           ...body,
           secrets: session.can('read-secrets', params.cluster),
         }),
@@ -180,7 +180,7 @@ function undoOptionsOf({ session, params }: { session: Session; params: { cluste
   return { reveals: session.can('read-secrets', params.cluster) };
 }
 
-function writeRoutes(clusters: LivingClusters): FastifyPluginAsyncZod {
+function writeRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
   return async (app) => {
     app.post(
       '/writes',
@@ -197,7 +197,7 @@ function writeRoutes(clusters: LivingClusters): FastifyPluginAsyncZod {
         const keysOf = (isPut: boolean): string[] =>
           body.changes.filter(({ put }) => (put !== undefined) === isPut).map(({ key }) => key);
         request.auditFacts = { puts: keysOf(true), deletes: keysOf(false) };
-        const answer = await livingIn(clusters, params).writes.write(body.changes, undoOptionsOf(request));
+        const answer = await liveIn(clusters, params).writes.write(body.changes, undoOptionsOf(request));
         request.auditFacts = { ...request.auditFacts, result: answer.outcome };
         return answer;
       },
@@ -212,7 +212,7 @@ function writeRoutes(clusters: LivingClusters): FastifyPluginAsyncZod {
         },
       },
       async (request) =>
-        await livingIn(clusters, request.params).writes.prefix(request.query.prefix, undoOptionsOf(request)),
+        await liveIn(clusters, request.params).writes.prefix(request.query.prefix, undoOptionsOf(request)),
     );
     app.post(
       '/prefix-deletions',
@@ -226,7 +226,7 @@ function writeRoutes(clusters: LivingClusters): FastifyPluginAsyncZod {
       async (request) => {
         const { params, body } = request;
         request.auditFacts = body;
-        const answer = await livingIn(clusters, params).writes.deletePrefix(body, undoOptionsOf(request));
+        const answer = await liveIn(clusters, params).writes.deletePrefix(body, undoOptionsOf(request));
         request.auditFacts = { ...body, result: answer.outcome };
         return answer;
       },

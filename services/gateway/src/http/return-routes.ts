@@ -15,7 +15,7 @@ import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { z } from 'zod';
 import { answer } from './answers.ts';
 import type { AuditFacts } from './audit.ts';
-import { livingIn, type LivingClusters } from './live-routes.ts';
+import { liveIn, type LiveClusters } from './live-routes.ts';
 import { refuseFor } from './refusal.ts';
 
 const PROGRESS = {
@@ -24,7 +24,7 @@ const PROGRESS = {
 };
 
 /** Routes of a moment that bring its keys back into the running cluster. */
-export function returnRoutes(reads: Reads, clusters: LivingClusters): FastifyPluginAsyncZod {
+export function returnRoutes(reads: Reads, clusters: LiveClusters): FastifyPluginAsyncZod {
   return async (app) => {
     const ofMoment = { params: momentPathSchema };
     app.post(
@@ -38,9 +38,9 @@ export function returnRoutes(reads: Reads, clusters: LivingClusters): FastifyPlu
         },
       },
       async ({ params, body }) => {
-        const living = body.now === undefined ? clusters.get(params.cluster) : undefined;
+        const live = body.now === undefined ? clusters.get(params.cluster) : undefined;
         // Without a running cluster, a fleet compares with the newest backup.
-        const plan = living === undefined ? reads.plan(params, body) : living.plan(reads, params, body);
+        const plan = live === undefined ? reads.plan(params, body) : live.plan(reads, params, body);
         return await plan
           .catch(refuseFor('LIMIT_EXCEEDED', 'PLAN_TOO_LARGE'))
           .catch(refuseFor('PLANS_BUSY', 'PLANS_BUSY'));
@@ -60,7 +60,7 @@ export function returnRoutes(reads: Reads, clusters: LivingClusters): FastifyPlu
       async (request, reply) => {
         const { params, body } = request;
         request.auditFacts = factsOf(body);
-        const living = livingIn(clusters, params);
+        const live = liveIn(clusters, params);
         const lines = new PassThrough();
         const begun = Promise.withResolvers<void>();
         // It goes on when the browser leaves: half of a namespace would be worse than all of it.
@@ -68,7 +68,7 @@ export function returnRoutes(reads: Reads, clusters: LivingClusters): FastifyPlu
           send(lines, progress);
           begun.resolve();
         };
-        const work = living
+        const work = live
           .bringBack(reads, { place: params, request: body, user: request.session.user, onProgress })
           .catch(refuseFor('UNDELETE_INCOMPLETE', 'PLAN_OUTDATED'))
           .catch(refuseFor('PLANS_BUSY', 'PLANS_BUSY'));

@@ -1,7 +1,7 @@
 import { EtcdOpsError, loadKubernetes, type KeyRange } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
 import { KeyOwners } from './key-owner.ts';
-import type { LivingEtcd } from './living-etcd.ts';
+import type { LiveEtcd } from './live-etcd.ts';
 
 const OBJECT = 'k8s\0\n';
 const CONTENT: Readonly<Record<string, string>> = {
@@ -16,7 +16,7 @@ const CONTENT: Readonly<Record<string, string>> = {
 };
 
 /** An etcd with this content, whose user may not read the keys in `denied`. */
-function etcdWith(content: Readonly<Record<string, string>>, denied: readonly string[] = []): LivingEtcd {
+function etcdWith(content: Readonly<Record<string, string>>, denied: readonly string[] = []): LiveEtcd {
   const names = Object.keys(content).toSorted();
   const within = ({ from, to }: KeyRange): Buffer[] =>
     names
@@ -31,7 +31,7 @@ function etcdWith(content: Readonly<Record<string, string>>, denied: readonly st
     for (const key of within(range)) yield { key };
   };
   const moment = async (): Promise<object> => ({ keys, count: async (range: KeyRange) => within(range).length });
-  return { read, moment, user: undefined } as unknown as LivingEtcd;
+  return { read, moment, user: undefined } as unknown as LiveEtcd;
 }
 
 test('keys of an API server are known under any prefix', async () => {

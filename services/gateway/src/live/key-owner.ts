@@ -1,6 +1,6 @@
 import { isEtcdOpsError, type Kubernetes } from '@etcd-ops/core';
 import type { LiveValue } from '@etcd-ops/http-api';
-import type { LivingEtcd } from './living-etcd.ts';
+import type { LiveEtcd } from './live-etcd.ts';
 import { OtherRegistries } from './other-registries.ts';
 
 /** `--etcd-prefix` of API servers: the default, and the two of OpenShift. */
@@ -10,12 +10,12 @@ const KNOWN_MS = 60_000;
 
 /** Tells which keys belong to API servers of Kubernetes. They cache, validate and encode objects, so a raw write can break them. */
 export class KeyOwners {
-  readonly #etcd: LivingEtcd;
+  readonly #etcd: LiveEtcd;
   readonly #kubernetes: Kubernetes;
   readonly #others: OtherRegistries;
   #found: { atMs: number; registries: Promise<string[]> } | undefined;
 
-  constructor(etcd: LivingEtcd, kubernetes: Kubernetes) {
+  constructor(etcd: LiveEtcd, kubernetes: Kubernetes) {
     this.#etcd = etcd;
     this.#kubernetes = kubernetes;
     this.#others = new OtherRegistries(etcd);

@@ -1,6 +1,6 @@
 import { isEtcdOpsError } from '@etcd-ops/core';
-import type { LivingEtcd } from './living-etcd.ts';
-import { livingTree } from './living-tree.ts';
+import type { LiveEtcd } from './live-etcd.ts';
+import { liveTree } from './live-tree.ts';
 
 const SLASH = 0x2f;
 /** How long a folder counts as one with or without objects. */
@@ -16,10 +16,10 @@ const NAMESPACE = /^k8s\W|^\{.*"kind":\s*"Namespace"/s;
 
 /** Finds API servers of Kubernetes with any `--etcd-prefix`, by their namespace `default`, which always exists. */
 export class OtherRegistries {
-  readonly #etcd: Pick<LivingEtcd, 'read' | 'moment'>;
+  readonly #etcd: Pick<LiveEtcd, 'read' | 'moment'>;
   readonly #known = new Map<string, { atMs: number; isRegistry: Promise<boolean> }>();
 
-  constructor(etcd: Pick<LivingEtcd, 'read' | 'moment'>) {
+  constructor(etcd: Pick<LiveEtcd, 'read' | 'moment'>) {
     this.#etcd = etcd;
   }
 
@@ -34,7 +34,7 @@ export class OtherRegistries {
   async below(prefix: Uint8Array): Promise<string | undefined> {
     if (prefix.length > 0 && prefix[0] !== SLASH) return undefined;
     const wanted = { prefix: Buffer.from(prefix), after: undefined, limit: FOLDERS_MAX };
-    const { items } = await livingTree(await this.#etcd.moment(), wanted, { pageMsMax: SEARCH_MS_MAX });
+    const { items } = await liveTree(await this.#etcd.moment(), wanted, { pageMsMax: SEARCH_MS_MAX });
     const folders = items.flatMap(({ node }) =>
       node === undefined ? [] : [Buffer.from(node, 'base64url').toString('latin1').slice(0, -1)],
     );

@@ -1,10 +1,10 @@
 import { keyText, prefixRange } from '@etcd-ops/core';
 import type { TreePage } from '@etcd-ops/http-api';
 import { NO_COUNTS } from '@etcd-ops/views';
-import type { LivingEtcd } from './living-etcd.ts';
+import type { LiveEtcd } from './live-etcd.ts';
 
 /** Returns the prefixes that the user may read, for a user who may not read all keys. etcd tells each user about their own roles. */
-export async function permittedFolders(etcd: LivingEtcd): Promise<TreePage> {
+export async function permittedFolders(etcd: LiveEtcd): Promise<TreePage> {
   const { user } = etcd;
   if (user === undefined) return { items: [] };
   const { roles } = await etcd.call(

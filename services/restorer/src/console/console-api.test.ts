@@ -1,7 +1,7 @@
 import { expect, test, vi } from 'vitest';
 import { ReadSessions, type ReadSessionsOptions } from '../reads/read-sessions.ts';
-import { createLivingApi } from './console-api.ts';
-import type { LivingClusters } from './living-clusters.ts';
+import { createLiveApi } from './console-api.ts';
+import type { LiveClusters } from './live-clusters.ts';
 
 /** Asks for a late answer from a running cluster, and for the same page again, as after a lost message. */
 async function askTwice(call: 'write' | 'tree'): Promise<PromiseSettledResult<object>[]> {
@@ -10,9 +10,9 @@ async function askTwice(call: 'write' | 'tree'): Promise<PromiseSettledResult<ob
     const ops = { maxPayloadBytes: 64 * 1024 };
     await using sessions = new ReadSessions({ ops, concurrencyMax: 1 } as unknown as ReadSessionsOptions);
     const late = Promise.withResolvers<object>();
-    const clusters = { answer: () => late.promise } as unknown as LivingClusters;
+    const clusters = { answer: () => late.promise } as unknown as LiveClusters;
     const { signal } = new AbortController();
-    const begun = createLivingApi(sessions, clusters).handler({ cluster: 'prod', call }, { signal, subject: 'live' });
+    const begun = createLiveApi(sessions, clusters).handler({ cluster: 'prod', call }, { signal, subject: 'live' });
     await vi.advanceTimersByTimeAsync(3_000);
     const [id = '', number] = ((await begun) as { next: string }).next.split('.').slice(-2);
     late.resolve({ answer: 'done' });

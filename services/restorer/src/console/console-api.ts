@@ -23,7 +23,7 @@ import type { ReadSessions } from '../reads/read-sessions.ts';
 import { changePin } from './change-pin.ts';
 import type { ClusterViews } from './cluster-views.ts';
 import { listSettings } from './list-settings.ts';
-import { isChange, type LivingClusters } from './living-clusters.ts';
+import { isChange, type LiveClusters } from './live-clusters.ts';
 import { memberPools } from './member-pools.ts';
 import { FleetReader } from './read-fleet.ts';
 
@@ -90,7 +90,7 @@ export function createViewsApi(sessions: ReadSessions, views: ClusterViews): Api
 }
 
 /** `etcdops.live`: running clusters as the pages show and change them. */
-export function createLivingApi(sessions: ReadSessions, clusters: LivingClusters): ApiEndpoint {
+export function createLiveApi(sessions: ReadSessions, clusters: LiveClusters): ApiEndpoint {
   async function* partsOf(request: LiveRequest, signal: AbortSignal): AsyncGenerator<ReadPart, void, undefined> {
     yield await packed(await clusters.answer(request, signal));
   }

@@ -55,9 +55,9 @@ async function planAndWrite(request: UndeleteRequest, context: UndeleteContext):
   const past = await undelete.collectPast(moment, selected, { memory });
   if (past.length === 0) throw nothingThere(moment.facts.revision);
 
-  const { EtcdKeys, livingCluster } = await import('@etcd-ops/etcd-client');
-  using living = new EtcdKeys(access, { signal: context.signal });
-  const store = livingCluster(living);
+  const { EtcdKeys, liveCluster } = await import('@etcd-ops/etcd-client');
+  using live = new EtcdKeys(access, { signal: context.signal });
+  const store = liveCluster(live);
   const options = optionsOf(request, registryPrefixes);
   const plan = undelete.planUndelete({
     past,

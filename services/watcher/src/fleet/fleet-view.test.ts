@@ -65,7 +65,7 @@ describe('FleetView', () => {
     speak([OWN, OTHER], 0, 30_000);
     expect(isFree(HELD_MS)).toBe(false);
     expect(isFree(HELD_MS + 1)).toBe(true);
-    // A living owner's key is not replaced: who asks has to create it.
+    // A live owner's key is not replaced: who asks has to create it.
     expect(view.abandoned('a')).toBeUndefined();
   });
 

@@ -136,7 +136,7 @@ export class FleetView {
     return this.#lastSeenMs.delete(watcher);
   }
 
-  /** A key left by an earlier process of this watcher has no living owner either. */
+  /** A key left by an earlier process of this watcher has no live owner either. */
   #isGone(watcher: string): boolean {
     return !this.#lastSeenMs.has(watcher);
   }

@@ -61,7 +61,7 @@ export class Fleet {
     this.#view = new FleetView({ own: watcherKey(options.watcher), silenceMs: WATCHER_SILENCE_MS });
   }
 
-  /** Number of living watchers, this one included. */
+  /** Number of live watchers, this one included. */
   get size(): number {
     return this.#view.others + 1;
   }

@@ -5,10 +5,10 @@ import type { LeaseSource } from './lease-source.ts';
 
 const LIMITS = { leaseAsksMax: 2, leaseAsksPerSecondMax: 1_000, leasesKnownMax: 4, leaseListPeriodMs: 1_000 };
 
-/** Living leases with their TTLs, and a clock that advances with each listing. */
+/** Live leases with their TTLs, and a clock that advances with each listing. */
 function world(options: { listingMs?: number; failing?: boolean } & Partial<LeaseLimits> = {}) {
   let failing = options.failing ?? false;
-  const living = new Map<bigint, number>();
+  const live = new Map<bigint, number>();
   const asked: bigint[] = [];
   let now = 0;
   let open = 0;
@@ -21,13 +21,13 @@ function world(options: { listingMs?: number; failing?: boolean } & Partial<Leas
       await new Promise((resolve) => setImmediate(resolve));
       open--;
       if (failing) throw new Error('no answer');
-      const ttl = living.get(id);
+      const ttl = live.get(id);
       return { grantedTtlSeconds: ttl ?? 0, ttlSeconds: ttl ?? -1, revision: 9 };
     },
     leases() {
       listings++;
       now += options.listingMs ?? 0;
-      return Promise.resolve([...living.keys()]);
+      return Promise.resolve([...live.keys()]);
     },
   };
   const errors: unknown[] = [];
@@ -43,7 +43,7 @@ function world(options: { listingMs?: number; failing?: boolean } & Partial<Leas
     while (tracker.pendingCount > 0) await new Promise((resolve) => setImmediate(resolve));
   };
   return {
-    living,
+    live,
     asked,
     tracker,
     settle,
@@ -66,8 +66,8 @@ async function eventuallyStill(read: () => number): Promise<void> {
 
 describe('LeaseTracker', () => {
   it('queries each lease once at first sight, with bounded concurrency', async () => {
-    const { living, asked, tracker, settle, openMax } = world();
-    for (const id of [1n, -2n, 3n]) living.set(id, 60);
+    const { live, asked, tracker, settle, openMax } = world();
+    for (const id of [1n, -2n, 3n]) live.set(id, 60);
     for (const id of [1n, -2n, 1n, 3n, -2n]) tracker.sight(id);
     await settle();
     expect(asked).toEqual([1n, -2n, 3n]);
@@ -80,11 +80,11 @@ describe('LeaseTracker', () => {
   });
 
   it('queries an id again that was gone, because ids are reused', async () => {
-    const { living, tracker, settle } = world();
+    const { live, tracker, settle } = world();
     tracker.sight(5n);
     await settle();
     expect(tracker.take(9)).toEqual([{ id: 5n, grantedTtlSeconds: 0, askedAtRevision: 9, source: 'gone' }]);
-    living.set(5n, 7);
+    live.set(5n, 7);
     tracker.sight(5n);
     await settle();
     expect(tracker.take(9)).toEqual([{ id: 5n, grantedTtlSeconds: 7, askedAtRevision: 9, source: 'ttl' }]);
@@ -100,13 +100,13 @@ describe('LeaseTracker', () => {
   });
 
   it('lists only after tombstones, and marks as gone only leases that the TTL answer confirms', async () => {
-    const { living, tracker, settle, listings, advance } = world();
-    living.set(1n, 60).set(2n, 60);
+    const { live, tracker, settle, listings, advance } = world();
+    live.set(1n, 60).set(2n, 60);
     tracker.sight(1n);
     tracker.sight(2n);
     await settle();
     tracker.take(9);
-    living.delete(2n);
+    live.delete(2n);
     advance(1_000);
     await tracker.listIfDue();
     expect(listings()).toBe(0);
@@ -118,8 +118,8 @@ describe('LeaseTracker', () => {
   });
 
   it('spends at most a hundredth of the time on listings', async () => {
-    const { living, tracker, settle, listings, advance } = world({ listingMs: 50 });
-    living.set(1n, 60);
+    const { live, tracker, settle, listings, advance } = world({ listingMs: 50 });
+    live.set(1n, 60);
     tracker.sight(1n);
     await settle();
     advance(1_000);
@@ -132,8 +132,8 @@ describe('LeaseTracker', () => {
   });
 
   it('drops the oldest above its limit', async () => {
-    const { living, asked, tracker, settle } = world();
-    for (const id of [1n, 2n, 3n, 4n, 5n]) living.set(id, 60);
+    const { live, asked, tracker, settle } = world();
+    for (const id of [1n, 2n, 3n, 4n, 5n]) live.set(id, 60);
     for (const id of [1n, 2n, 3n, 4n, 4n, 1n]) tracker.sight(id);
     await settle();
     for (const id of [5n, 5n, 2n]) tracker.sight(id);
@@ -142,8 +142,8 @@ describe('LeaseTracker', () => {
   });
 
   it('repeats queries without an answer, and corrects the record', async () => {
-    const { living, tracker, settle, heal, advance } = world({ failing: true });
-    living.set(5n, 60);
+    const { live, tracker, settle, heal, advance } = world({ failing: true });
+    live.set(5n, 60);
     tracker.sight(5n);
     await settle();
     expect(tracker.take(9)).toMatchObject([{ source: 'unknown' }]);
@@ -166,14 +166,14 @@ describe('LeaseTracker', () => {
   });
 
   it('detects an id that was granted again between two listings, when it is seen again', async () => {
-    const { living, asked, tracker, settle, advance } = world();
-    living.set(1n, 60);
-    living.set(2n, 60);
+    const { live, asked, tracker, settle, advance } = world();
+    live.set(1n, 60);
+    live.set(2n, 60);
     for (const id of [1n, 2n]) tracker.sight(id);
     await settle();
     tracker.take(9);
     // Revoked, which took its keys, and granted again.
-    living.set(1n, 7);
+    live.set(1n, 7);
     tracker.tombstone();
     advance(1_000);
     await tracker.listIfDue();
@@ -186,13 +186,13 @@ describe('LeaseTracker', () => {
   });
 
   it('detects it also when its last key was written before the next listing', async () => {
-    const { living, asked, tracker, settle, advance } = world();
-    living.set(1n, 60).set(2n, 60);
+    const { live, asked, tracker, settle, advance } = world();
+    live.set(1n, 60).set(2n, 60);
     // Without a deletion in between, a second key of a lease is no reason to ask.
     for (const id of [1n, 2n, 2n]) tracker.sight(id);
     await settle();
     tracker.take(9);
-    living.set(1n, 7);
+    live.set(1n, 7);
     tracker.tombstone();
     for (const id of [1n, 1n]) tracker.sight(id);
     for (let listing = 0; listing < 2; listing++) {
@@ -206,8 +206,8 @@ describe('LeaseTracker', () => {
   });
 
   it('leaves the question about such an id to the next tracker when it stops', async () => {
-    const { living, tracker, settle } = world();
-    living.set(1n, 60);
+    const { live, tracker, settle } = world();
+    live.set(1n, 60);
     tracker.sight(1n);
     await settle();
     tracker.take(9);
@@ -217,9 +217,9 @@ describe('LeaseTracker', () => {
   });
 
   it('keeps its rate, and its queue within its limit', async () => {
-    const { living, asked, tracker, settle } = world({ leaseAsksPerSecondMax: 100, leasesKnownMax: 10 });
+    const { live, asked, tracker, settle } = world({ leaseAsksPerSecondMax: 100, leasesKnownMax: 10 });
     for (let id = 1n; id <= 15n; id++) {
-      living.set(id, 60);
+      live.set(id, 60);
       tracker.sight(id);
     }
     // One is on its way, ten wait.
@@ -234,8 +234,8 @@ describe('LeaseTracker', () => {
   });
 
   it('reports the revision up to which all were queried, and the answers taken', async () => {
-    const { living, tracker, settle } = world();
-    living.set(1n, 60).set(2n, 60);
+    const { live, tracker, settle } = world();
+    live.set(1n, 60).set(2n, 60);
     tracker.sight(1n, 10);
     tracker.sight(2n, 11);
     expect(tracker.askedTo(20)).toBe(9);
@@ -248,8 +248,8 @@ describe('LeaseTracker', () => {
   });
 
   it('does not treat silence as an answer', async () => {
-    const { living, tracker, settle, heal, advance } = world({ failing: true });
-    living.set(5n, 60);
+    const { live, tracker, settle, heal, advance } = world({ failing: true });
+    live.set(5n, 60);
     tracker.sight(5n, 10);
     await settle();
     expect(tracker.take(9)).toMatchObject([{ source: 'unknown' }]);
@@ -263,8 +263,8 @@ describe('LeaseTracker', () => {
   });
 
   it('queries the leases that a previous watcher missed: by id, or all live ones', async () => {
-    const { living, asked, tracker, settle, listings } = world();
-    for (const id of [1n, 2n, 3n]) living.set(id, 60);
+    const { live, asked, tracker, settle, listings } = world();
+    for (const id of [1n, 2n, 3n]) live.set(id, 60);
     tracker.doubt(5);
     tracker.sight(3n, 30);
     tracker.missed([1n, 3n]);
@@ -285,8 +285,8 @@ describe('LeaseTracker', () => {
   });
 
   it('finds leases that did not fit into its queue among the live ones', async () => {
-    const { living, asked, tracker, settle, advance } = world({ leasesKnownMax: 8, leaseAsksPerSecondMax: 100_000 });
-    for (let id = 1n; id <= 12n; id++) living.set(id, 60);
+    const { live, asked, tracker, settle, advance } = world({ leasesKnownMax: 8, leaseAsksPerSecondMax: 100_000 });
+    for (let id = 1n; id <= 12n; id++) live.set(id, 60);
     for (let id = 1n; id <= 12n; id++) tracker.sight(id, Number(id));
     expect(tracker.skippedCount).toBeGreaterThan(0);
     // The clock of the tracker stands, and moves on so that it may ask.
@@ -309,8 +309,8 @@ describe('LeaseTracker', () => {
   });
 
   it('reports nothing after it was stopped', async () => {
-    const { living, tracker, settle } = world();
-    living.set(1n, 60);
+    const { live, tracker, settle } = world();
+    live.set(1n, 60);
     tracker.sight(1n);
     tracker.stop();
     await settle();

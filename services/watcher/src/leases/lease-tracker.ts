@@ -43,7 +43,7 @@ export class LeaseTracker {
   #epoch = 0;
   #tombstonesSeen = false;
   #nextListingMs: number;
-  /** Ask about all living leases that are not yet known. */
+  /** Ask about all live leases that are not yet known. */
   #wantsAll = false;
   #nextAllMs = 0;
   #listing = false;
@@ -106,7 +106,7 @@ export class LeaseTracker {
     this.#askNext();
   }
 
-  /** Asks about every living lease as soon as the queue is empty. */
+  /** Asks about every live lease as soon as the queue is empty. */
   askAll(): void {
     this.#wantsAll = true;
   }
@@ -124,7 +124,7 @@ export class LeaseTracker {
     } else if (this.#add(id)) {
       this.#unsettled.sighted(id, revision);
     } else {
-      // It is found among the living leases when the queue is empty again.
+      // It is found among the live leases when the queue is empty again.
       this.#unsettled.doubt(revision - 1);
       this.#wantsAll = true;
     }
@@ -146,7 +146,7 @@ export class LeaseTracker {
   }
 
   /**
-   * Lists the living leases when that is due. Known leases that are missing in the list are asked about, and only the answer marks them as
+   * Lists the live leases when that is due. Known leases that are missing in the list are asked about, and only the answer marks them as
    * ended.
    */
   async listIfDue(): Promise<void> {
@@ -158,9 +158,9 @@ export class LeaseTracker {
     this.#epoch++;
     this.#recheckDeferred();
     await this.#list(async () => {
-      const living = new Set(await this.#source.leases());
+      const live = new Set(await this.#source.leases());
       for (const id of this.#known.ids()) {
-        if (!living.has(id)) this.#waiting.push(id);
+        if (!live.has(id)) this.#waiting.push(id);
       }
       this.#askNext();
     });
@@ -183,9 +183,9 @@ export class LeaseTracker {
   async #listAll(): Promise<void> {
     if (!this.#wantsAll || this.#listing || this.#waiting.size > 0 || this.#now() < this.#nextAllMs) return;
     await this.#list(async () => {
-      const living = await this.#source.leases();
+      const live = await this.#source.leases();
       this.#wantsAll = false;
-      this.missed(living.filter((id) => this.#known.get(id) === undefined));
+      this.missed(live.filter((id) => this.#known.get(id) === undefined));
     });
   }
 

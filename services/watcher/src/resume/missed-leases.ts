@@ -2,12 +2,12 @@ import { isAlarming, readEvents, streamFacts, type Bus, type LastEvent } from '@
 import { describeError, scanKeyValue, type Revision } from '@etcd-ops/core';
 import type { SessionTools } from './session-tools.ts';
 
-/** A longer stream is not read again; all living leases are listed instead. */
+/** A longer stream is not read again; all live leases are listed instead. */
 const READ_BYTES_MAX = 32 * 1024 * 1024;
 
 /**
  * Asks, beside the capture, about leases that were named up to L and whose answers may have been lost with the previous watcher: those that
- * the stream still names, else all living ones.
+ * the stream still names, else all live ones.
  */
 export async function askMissedLeases(
   last: LastEvent | undefined,

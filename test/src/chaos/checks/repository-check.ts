@@ -76,12 +76,12 @@ export async function checkHash(world: ChaosWorld, plan: RestorePlan): Promise<v
     const { revision } = plan;
     for (const member of world.direct.members()) {
       await member.linearizableRead();
-      const living = await member.hashKV(revision);
-      const { hash } = await hashKV(file, { revision, compactRevision: living.compactRevision });
-      if (hash !== living.hash) {
-        const what = `revision ${revision}, compacted at ${living.compactRevision}`;
+      const live = await member.hashKV(revision);
+      const { hash } = await hashKV(file, { revision, compactRevision: live.compactRevision });
+      if (hash !== live.hash) {
+        const what = `revision ${revision}, compacted at ${live.compactRevision}`;
         throw new Error(
-          `HashKV of the restored store (${hash}) is not that of ${member.endpoint} (${living.hash}): ${what}`,
+          `HashKV of the restored store (${hash}) is not that of ${member.endpoint} (${live.hash}): ${what}`,
         );
       }
     }

@@ -168,7 +168,7 @@ export const TEXTS_EN = {
     terminating: 'still being deleted',
     lease: 'had a lease',
     generated: 'recreated by controllers',
-    ephemeral: 'only a living process can renew it',
+    ephemeral: 'only a live process can renew it',
     event: 'events only record the past',
     allocation: 'repaired by the API server',
     'deleted-then': 'its deletion had begun',

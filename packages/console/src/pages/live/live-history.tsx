@@ -28,7 +28,7 @@ export function LiveHistoryPane(props: LiveHistoryProps): ReactNode {
   const { place, name, current, compared, hasBackups, onCompare } = props;
   const { cluster } = place;
   const texts = useTexts();
-  const live = useLiveTexts();
+  const liveTexts = useLiveTexts();
   const { data, error, refetch } = useQuery({
     queryKey: ['live-history', cluster, name, current],
     queryFn: async () => await ask<LiveHistory>(livePath(cluster, '/history'), { key: name }),
@@ -44,10 +44,10 @@ export function LiveHistoryPane(props: LiveHistoryProps): ReactNode {
     go({ ...place, at: `${version.revision}@${version.timeline}` });
   };
   return (
-    <section className="history-pane living" aria-labelledby="history-title">
+    <section className="history-pane live" aria-labelledby="history-title">
       <h2 id="history-title">{texts.history}</h2>
       {error !== null && <Failure error={error} onRetry={() => void refetch()} />}
-      {data === undefined && error === null && <Waiting>{live.loading}</Waiting>}
+      {data === undefined && error === null && <Waiting>{liveTexts.loading}</Waiting>}
       <ol>
         {versions.map((version) => (
           <VersionRow
@@ -59,9 +59,9 @@ export function LiveHistoryPane(props: LiveHistoryProps): ReactNode {
         ))}
       </ol>
       {data !== undefined && backups.data === undefined && !backups.isComing && (
-        <p className="quiet small">{versions.length === 0 ? live.noHistory : live.begins[data.begins]}</p>
+        <p className="quiet small">{versions.length === 0 ? liveTexts.noHistory : liveTexts.begins[data.begins]}</p>
       )}
-      {backups.isOther && <p className="quiet small">{live.otherTimeline}</p>}
+      {backups.isOther && <p className="quiet small">{liveTexts.otherTimeline}</p>}
       {backups.error !== null && <Failure error={backups.error} onRetry={() => void backups.refetch()} />}
       {backups.data !== undefined && <p className="quiet small">{texts.allVersions(versions.length)}</p>}
     </section>
@@ -102,8 +102,8 @@ function useStoredHistory(cluster: string, { name, hasBackups }: { name: string;
 }
 
 /** The backups know the times, so their entry is shown where both have a version. Newest first. */
-export function mergeVersions(living: readonly Version[], stored: readonly Version[]): Version[] {
+export function mergeVersions(live: readonly Version[], stored: readonly Version[]): Version[] {
   const known = new Set(stored.map(({ revision }) => revision));
-  const all = [...living.filter(({ revision }) => !known.has(revision)), ...stored];
+  const all = [...live.filter(({ revision }) => !known.has(revision)), ...stored];
   return all.toSorted((left, right) => right.revision - left.revision);
 }

@@ -11,29 +11,29 @@ import { LiveValuePanes } from './live-value-pane.tsx';
 import { NoWrites } from './no-writes.tsx';
 import { NoticeBar } from './notice-bar.tsx';
 import { NowStrip } from './now-strip.tsx';
-import { type Living } from './use-live.ts';
+import { type Live } from './use-live.ts';
 import { useWrites } from './use-writes.ts';
 
 interface LiveKeysProps {
   place: ClusterPlace;
-  living: Living;
+  live: Live;
   browsing: Browsing;
   timeline: Timeline | undefined;
   last: Moment | undefined;
 }
 
 /** The keys of the running cluster. The tree stays at one revision until the reader refreshes it; the open value follows the cluster. */
-export function LiveKeysPage({ place, living, browsing, timeline, last }: LiveKeysProps): ReactNode {
+export function LiveKeysPage({ place, live, browsing, timeline, last }: LiveKeysProps): ReactNode {
   const texts = useTexts();
   const { cluster, key } = place;
-  const { canWrite } = living;
+  const { canWrite } = live;
   const writes = useWrites(cluster);
-  const [read, setRead] = useState(() => ({ revision: living.revision, atMs: Date.now() }));
+  const [read, setRead] = useState(() => ({ revision: live.revision, atMs: Date.now() }));
   const [begins, setBegins] = useState<NewKey>();
   const [deletes, setDeletes] = useState<string>();
   // What was written here appears in the tree at once.
   if (writes.revision > read.revision) setRead({ revision: writes.revision, atMs: Date.now() });
-  const refresh = (): void => setRead({ revision: Math.max(living.revision, writes.revision), atMs: Date.now() });
+  const refresh = (): void => setRead({ revision: Math.max(live.revision, writes.revision), atMs: Date.now() });
   const onKey = (chosen: string): void => {
     // A new key is not in the address, which asks by itself.
     if (begins !== undefined && !mayLeave()) return;
@@ -46,11 +46,11 @@ export function LiveKeysPage({ place, living, browsing, timeline, last }: LiveKe
   const hasBackups = timeline?.newest !== undefined;
   return (
     <>
-      <NowStrip {...{ place, timeline, last }} shown={read} newest={living.revision} onRefresh={refresh} />
+      <NowStrip {...{ place, timeline, last }} shown={read} newest={live.revision} onRefresh={refresh} />
       <NoticeBar writes={writes} />
       <main className={key === undefined || begins !== undefined ? 'keys' : 'keys has-key'}>
         <LiveTreePane
-          {...{ cluster, living, browsing, onKey }}
+          {...{ cluster, live, browsing, onKey }}
           revision={read.revision}
           selected={key}
           isBeside={begins !== undefined}

@@ -35,12 +35,12 @@ export function LivePages(props: {
     );
   }
   const canWrite = data.canWrite && !isLimited;
-  const living = { ...data, canWrite };
-  if (place.page === 'keys') return <LiveKeysPage {...{ place, living, timeline, last, browsing }} />;
+  const live = { ...data, canWrite };
+  if (place.page === 'keys') return <LiveKeysPage {...{ place, live, timeline, last, browsing }} />;
   return (
     <>
       {strip}
-      {place.page === 'usage' && <UsagePage {...{ place, timeline }} live={living} />}
+      {place.page === 'usage' && <UsagePage {...{ place, timeline }} live={live} />}
       {place.page === 'members' && <MembersPage place={place} />}
       {place.page === 'watch' && <WatchPage place={place} />}
       {place.page === 'leases' && <LeasesPage {...{ place, canWrite }} />}

@@ -8,11 +8,11 @@ import { SearchResults } from '../keys/search-results.tsx';
 import type { TreeRow } from '../keys/tree-data.ts';
 import { TreeTools } from '../keys/tree-tools.tsx';
 import { useLiveTexts } from './texts/use-live-texts.ts';
-import { livePath, type Living } from './use-live.ts';
+import { livePath, type Live } from './use-live.ts';
 
 interface LiveTreeProps {
   cluster: string;
-  living: Living;
+  live: Live;
   browsing: Browsing;
   /** At which the keys are read. */
   revision: number;
@@ -27,12 +27,12 @@ interface LiveTreeProps {
 
 /** The tree of keys in the running cluster, with search and what can be done with a folder. */
 export function LiveTreePane(props: LiveTreeProps): ReactNode {
-  const { cluster, living, browsing, revision, selected, onKey, onCreate } = props;
+  const { cluster, live, browsing, revision, selected, onKey, onCreate } = props;
   const texts = useTexts();
-  const live = useLiveTexts();
+  const liveTexts = useLiveTexts();
   const { text, inValues, separator } = browsing;
   const mayRead = !useRoleLimit('read', cluster).isLimited;
-  const by = living.hasObjects ? (browsing.by ?? 'object') : 'key';
+  const by = live.hasObjects ? (browsing.by ?? 'object') : 'key';
   const [chosen, setChosen] = useState<{ row: TreeRow; revision: number }>();
   // Its number of keys is that of one revision.
   const folder = chosen?.revision === revision ? chosen.row : undefined;
@@ -44,18 +44,18 @@ export function LiveTreePane(props: LiveTreeProps): ReactNode {
   return (
     <section className={props.isBeside ? 'tree-pane beside' : 'tree-pane'} aria-label={texts.keys}>
       <TreeTools
-        label={live.runningCluster}
-        hasObjects={living.hasObjects}
+        label={liveTexts.runningCluster}
+        hasObjects={live.hasObjects}
         onBy={choose}
         {...{ browsing, mayRead, by }}
       >
         <button
           type="button"
           className="button"
-          disabled={!living.canWrite}
+          disabled={!live.canWrite}
           onClick={() => onCreate(prefixOf(folder) ?? '')}
         >
-          {live.newKey}
+          {liveTexts.newKey}
         </button>
       </TreeTools>
       {text.trim() === '' ? (
@@ -69,7 +69,7 @@ export function LiveTreePane(props: LiveTreeProps): ReactNode {
         <SearchResults {...{ path, revision, text, selected, onKey }} inValues={inValues && mayRead} />
       )}
       {folder !== undefined && (
-        <FolderFoot folder={folder} cluster={cluster} canWrite={living.canWrite} onDelete={props.onDelete} />
+        <FolderFoot folder={folder} cluster={cluster} canWrite={live.canWrite} onDelete={props.onDelete} />
       )}
     </section>
   );
@@ -82,19 +82,19 @@ function FolderFoot(props: {
   onDelete: (prefix: string) => void;
 }): ReactNode {
   const { folder, cluster, canWrite, onDelete } = props;
-  const live = useLiveTexts();
+  const liveTexts = useLiveTexts();
   const prefix = prefixOf(folder);
   if (prefix === undefined) return null;
   return (
     <div className="folder-foot">
       <p>
-        <strong>{folder.name}</strong>: {live.keysIn(folder.keys ?? 0)}
+        <strong>{folder.name}</strong>: {liveTexts.keysIn(folder.keys ?? 0)}
       </p>
       <a className="button" href={hrefOf({ page: 'watch', cluster, prefix })}>
-        {live.watchAll}
+        {liveTexts.watchAll}
       </a>
       <button type="button" className="button" disabled={!canWrite} onClick={() => onDelete(prefix)}>
-        {live.deleteAll(folder.name)}
+        {liveTexts.deleteAll(folder.name)}
       </button>
     </div>
   );

@@ -21,7 +21,7 @@ export function NowStrip(props: {
 }): ReactNode {
   const { place, timeline, last, shown, newest = 0 } = props;
   const texts = useTexts();
-  const live = useLiveTexts();
+  const liveTexts = useLiveTexts();
   const { language } = usePreferences();
   const nowMs = useClock();
   const nameOf = useMomentName();
@@ -29,7 +29,7 @@ export function NowStrip(props: {
   const then = last?.id ?? (backup === undefined ? undefined : `${backup.revision}@${backup.timeline}`);
   const newer = shown === undefined ? 0 : newest - shown.revision;
   return (
-    <section className="when living" aria-label={live.runningCluster}>
+    <section className="when live" aria-label={liveTexts.runningCluster}>
       {then === undefined ? (
         <p className="direction">
           <span className="now-dot" />
@@ -38,7 +38,7 @@ export function NowStrip(props: {
       ) : (
         <MomentSwitch
           value="now"
-          then={last === undefined ? live.newestBackup : nameOf(last)}
+          then={last === undefined ? liveTexts.newestBackup : nameOf(last)}
           onThen={() => go({ ...place, page: place.page === 'usage' ? 'usage' : 'keys', at: then })}
         />
       )}
@@ -46,15 +46,15 @@ export function NowStrip(props: {
         {shown !== undefined && (
           <>
             <code>{texts.revision(shown.revision.toLocaleString(language))}</code>
-            <span>{live.readAgo(age(nowMs - shown.atMs, texts))}</span>
+            <span>{liveTexts.readAgo(age(nowMs - shown.atMs, texts))}</span>
           </>
         )}
       </p>
       {props.onRefresh !== undefined && (
         <p className="facts">
-          {newer > 0 && <span>{live.newerRevisions(newer)}</span>}
+          {newer > 0 && <span>{liveTexts.newerRevisions(newer)}</span>}
           <button type="button" className="button" onClick={props.onRefresh}>
-            {live.refresh}
+            {liveTexts.refresh}
           </button>
         </p>
       )}

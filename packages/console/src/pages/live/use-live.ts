@@ -7,7 +7,7 @@ import { askAgainMs } from './ask-again.ts';
 /** How often the page looks for changes in the running cluster. */
 export const LIVE_MS = 4_000;
 
-export type Living = Extract<LiveState, { state: 'live' }>;
+export type Live = Extract<LiveState, { state: 'live' }>;
 
 export function livePath(cluster: string, rest = ''): string {
   return clusterPath(cluster, `live${rest}`);

@@ -66,7 +66,7 @@ export function StoredNowStrip(props: { place: Place; newest: Point; last: Momen
   const nameOf = useMomentName();
   const toThen = (): void => go(last === undefined ? { ...place, page: 'timeline' } : { ...place, at: last.id });
   return (
-    <section className="when living" aria-label={texts.chosenMoment}>
+    <section className="when live" aria-label={texts.chosenMoment}>
       <MomentSwitch value="now" then={last === undefined ? texts.chooseMoment : nameOf(last)} onThen={toThen} />
       <p className="facts">
         <span>{texts.asStored}</span>

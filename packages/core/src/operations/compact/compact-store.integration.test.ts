@@ -34,7 +34,7 @@ describe.each(versions)('compactStore of a store of etcd %s', (version) => {
       await store.compact(revision);
       expect(report.targetBytes - 32).toBeLessThanOrEqual(await store.defragment());
       const middle = load.revisions[230]!;
-      const living = await Promise.all([store.range(last), store.range(middle), store.leases()]);
+      const live = await Promise.all([store.range(last), store.range(middle), store.leases()]);
       await expectEqualHashes(store, target, [revision + 1, middle, last]);
 
       // etcd starts from it, computes the same hashes, and has the same keys at every tested revision.
@@ -43,7 +43,7 @@ describe.each(versions)('compactStore of a store of etcd %s', (version) => {
       // Older servers refuse HashKV at the compact revision itself.
       const hashesItself = !version.startsWith('3.4');
       await expectEqualHashes(store, target, [...(hashesItself ? [revision] : []), revision + 1, middle, last]);
-      expect(await Promise.all([store.range(last), store.range(middle), store.leases()])).toEqual(living);
+      expect(await Promise.all([store.range(last), store.range(middle), store.leases()])).toEqual(live);
 
       // It can be written to, compacted, defragmented and restarted like any other store.
       const later = await hardLoad(store, new Randomness(13), 80);

@@ -47,7 +47,7 @@ const history = fc.array(fc.uniqueArray(operation, { minLength: 1, maxLength: 4,
   size: 'max',
 });
 
-function living(rows: readonly ModelRow[], revision: number): Map<string, ModelRow> {
+function live(rows: readonly ModelRow[], revision: number): Map<string, ModelRow> {
   const newest = new Map<string, ModelRow>();
   for (const row of rows) if (row.main <= revision) newest.set(row.userKey, row);
   for (const [name, row] of newest) if (row.tombstone) newest.delete(name);
@@ -55,7 +55,7 @@ function living(rows: readonly ModelRow[], revision: number): Map<string, ModelR
 }
 
 function expectedChanges(rows: readonly ModelRow[], from: number, to: number): string[] {
-  const [before, after] = [living(rows, from), living(rows, to)];
+  const [before, after] = [live(rows, from), live(rows, to)];
   return [...new Set([...before.keys(), ...after.keys()])]
     .toSorted((left, right) => Buffer.from(left).compare(Buffer.from(right)))
     .flatMap((name) => {
@@ -236,9 +236,9 @@ test('the usage covers all rows, and separates keys directly below a prefix from
   const byPrefix = new PrefixGroups(2);
   const added = (await allOf(usageItems(moment, moment.at(2), {}))).flatMap((item) => byPrefix.add(item));
   const groups = [...added, ...byPrefix.rest()];
-  const shown = groups.map(({ prefix, keys: living_, revisions, keysBefore }) => [
+  const shown = groups.map(({ prefix, keys: live_, revisions, keysBefore }) => [
     prefix.toString(),
-    living_,
+    live_,
     revisions,
     keysBefore,
   ]);

@@ -43,9 +43,9 @@ describe.each(versions)('moments of etcd %s', (version) => {
     expect(opened.facts).toMatchObject({ revision: later.revisions.at(-1), compactRevision: revisions[150] });
     let keys = 0;
     for (const revision of [...revisions.slice(150), ...later.revisions].filter((_, index) => index % 5 === 0)) {
-      const living = await store.range(revision);
+      const live = await store.range(revision);
       const found = await rangeOf(opened.at(revision));
-      expect(found, `revision ${revision}`).toEqual(living);
+      expect(found, `revision ${revision}`).toEqual(live);
       keys += found.length;
     }
     expect(keys).toBeGreaterThan(5000);

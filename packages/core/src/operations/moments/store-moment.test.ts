@@ -38,7 +38,7 @@ const history = fc.array(fc.uniqueArray(operation, { minLength: 1, maxLength: 4,
 });
 
 /** The existing keys at a revision, from the rows alone. */
-function living(rows: readonly ModelRow[], revision: number): Map<string, ModelRow> {
+function live(rows: readonly ModelRow[], revision: number): Map<string, ModelRow> {
   const newest = new Map<string, ModelRow>();
   for (const row of rows) if (row.main <= revision) newest.set(row.userKey, row);
   for (const [name, row] of newest) if (row.tombstone) newest.delete(name);
@@ -63,7 +63,7 @@ describe('a moment of a file', () => {
     const path = scratch.file();
     writeModelStore(path, rows, {});
     await using opened = await openFileMoment(path, { cache: newCache() });
-    const expected = [...living(rows, Infinity).values()].map(({ userKey, main }) => `${userKey}@${main}`);
+    const expected = [...live(rows, Infinity).values()].map(({ userKey, main }) => `${userKey}@${main}`);
     expect(expected).toHaveLength(4_000);
     expect((await keysOf(opened)).toSorted()).toEqual(expected.toSorted());
   });
@@ -79,7 +79,7 @@ describe('a moment of a file', () => {
         expect(opened.facts).toMatchObject({ revision: newest, compactRevision: 1 });
         for (const revision of new Set([newest, 1, 1 + (seed % newest), Math.ceil(newest / 2)])) {
           const moment = opened.at(revision);
-          const expected = [...living(rows, revision).values()].toSorted((left, right) =>
+          const expected = [...live(rows, revision).values()].toSorted((left, right) =>
             Buffer.from(left.userKey).compare(Buffer.from(right.userKey)),
           );
           const names = expected.map(({ userKey, main }) => `${userKey}@${main}`);
@@ -94,7 +94,7 @@ describe('a moment of a file', () => {
             expected.map(({ userKey }) => userKey),
           );
           for (const name of new Set([prefix, ...rows.map(({ userKey }) => userKey)])) {
-            const row = living(rows, revision).get(name);
+            const row = live(rows, revision).get(name);
             const found = await moment.get(Buffer.from(name));
             expect(found?.modRevision).toBe(row?.main);
             const versions = await allOf(moment.versions(Buffer.from(name)));

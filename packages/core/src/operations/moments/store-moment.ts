@@ -47,13 +47,13 @@ export class StoreMoment implements StoredMoment {
   }
 
   async *keys(range: KeyRange = {}): AsyncGenerator<MomentKey, void, undefined> {
-    for await (const { key, row } of this.#living(range)) {
+    for await (const { key, row } of this.#live(range)) {
       yield { key, modRevision: row.main, storedBytes: row.valueBytes };
     }
   }
 
   async *range(range: KeyRange = {}): AsyncGenerator<KeyValue, void, undefined> {
-    for await (const { row } of this.#living(range)) yield this.#read(row);
+    for await (const { row } of this.#live(range)) yield this.#read(row);
   }
 
   async *versions(key: Uint8Array): AsyncGenerator<KeyVersion, void, undefined> {
@@ -96,7 +96,7 @@ export class StoreMoment implements StoredMoment {
     }
   }
 
-  async *#living(range: KeyRange): AsyncGenerator<{ key: Buffer; row: IndexedRow }, void, undefined> {
+  async *#live(range: KeyRange): AsyncGenerator<{ key: Buffer; row: IndexedRow }, void, undefined> {
     for await (const { key, newest } of this.#indexed(range)) {
       const row = this.#atRevision(newest);
       if (row !== undefined && !row.tombstone) yield { key, row };

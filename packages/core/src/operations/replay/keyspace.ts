@@ -11,7 +11,7 @@ import type { KeySpan } from './key-span.ts';
 import type { WantedKeys } from './wanted-keys.ts';
 
 /** The newest state of an existing key. */
-export interface LivingKey {
+export interface LiveKey {
   createRevision: number;
   modRevision: number;
   version: number;
@@ -25,16 +25,16 @@ export interface LivingKey {
 /** The part of a store that the requests of its log touch: first as stored, then as the requests change it. */
 export class Keyspace {
   readonly #file: BoltFile;
-  readonly #living: Map<string, LivingKey>;
+  readonly #live: Map<string, LiveKey>;
   /** Every key that exists or may be created, in order. Computed once, so that range queries are cheap. */
   readonly #order: string[];
   readonly #keysOfLease = new Map<bigint, Set<string>>();
 
-  private constructor(file: BoltFile, living: Map<string, LivingKey>, written: ReadonlySet<string>) {
+  private constructor(file: BoltFile, live: Map<string, LiveKey>, written: ReadonlySet<string>) {
     this.#file = file;
-    this.#living = living;
-    this.#order = [...new Set([...living.keys(), ...written])].sort(byBytes);
-    for (const [key, { lease }] of living) this.#attach(key, lease);
+    this.#live = live;
+    this.#order = [...new Set([...live.keys(), ...written])].sort(byBytes);
+    for (const [key, { lease }] of live) this.#attach(key, lease);
   }
 
   /**
@@ -42,20 +42,20 @@ export class Keyspace {
    * @throws EtcdOpsError MVCC_DAMAGED, CANCELLED.
    */
   static async load(file: BoltFile, wanted: WantedKeys, signal?: AbortSignal): Promise<Keyspace> {
-    const living = new Map<string, LivingKey>();
+    const live = new Map<string, LiveKey>();
     const yielder = new Yielder({ signal });
     const hash = new KeyHash();
     for (const leaf of file.bucket(ROW_BUCKET)!.leaves()) {
       for (let entry = 0; entry < leaf.count; entry++) {
-        if (isWanted(leaf, entry, hash, wanted)) takeRow(leaf, entry, living);
+        if (isWanted(leaf, entry, hash, wanted)) takeRow(leaf, entry, live);
       }
       if (yielder.due(leaf.byteLength)) await yielder.turn();
     }
-    return new Keyspace(file, living, wanted.written);
+    return new Keyspace(file, live, wanted.written);
   }
 
-  get(key: string): LivingKey | undefined {
-    return this.#living.get(key);
+  get(key: string): LiveKey | undefined {
+    return this.#live.get(key);
   }
 
   /** Existing keys of a span, in order. */
@@ -70,7 +70,7 @@ export class Keyspace {
     for (let at = low; at < this.#order.length; at++) {
       const key = this.#order[at]!;
       if (to !== undefined && key >= to) break;
-      if (this.#living.has(key)) found.push(key);
+      if (this.#live.has(key)) found.push(key);
     }
     return found;
   }
@@ -80,7 +80,7 @@ export class Keyspace {
     return [...(this.#keysOfLease.get(lease) ?? [])].sort(byBytes);
   }
 
-  valueOf({ value, modRevision, sub }: LivingKey): Uint8Array {
+  valueOf({ value, modRevision, sub }: LiveKey): Uint8Array {
     if (value !== undefined) return value;
     const cursor = this.#file.bucket(ROW_BUCKET)!.cursor();
     const wanted = encodeRevisionKey(modRevision, sub);
@@ -88,15 +88,15 @@ export class Keyspace {
     return Buffer.from(scanKeyValue(cursor.value).value);
   }
 
-  put(key: string, state: LivingKey): void {
+  put(key: string, state: LiveKey): void {
     this.#detach(key);
-    this.#living.set(key, state);
+    this.#live.set(key, state);
     this.#attach(key, state.lease);
   }
 
   delete(key: string): void {
     this.#detach(key);
-    this.#living.delete(key);
+    this.#live.delete(key);
   }
 
   #attach(key: string, lease: bigint): void {
@@ -107,7 +107,7 @@ export class Keyspace {
   }
 
   #detach(key: string): void {
-    this.#keysOfLease.get(this.#living.get(key)?.lease ?? 0n)?.delete(key);
+    this.#keysOfLease.get(this.#live.get(key)?.lease ?? 0n)?.delete(key);
   }
 }
 
@@ -120,16 +120,16 @@ function isWanted(leaf: LeafView, entry: number, hash: KeyHash, wanted: WantedKe
   return isOfLease || (wanted.hasSpans && wanted.inSpan(keyOf(leaf.value(entry))));
 }
 
-function takeRow(leaf: LeafView, entry: number, living: Map<string, LivingKey>): void {
+function takeRow(leaf: LeafView, entry: number, live: Map<string, LiveKey>): void {
   const row = scanKeyValue(leaf.value(entry));
   const key = latin1(row.key);
   if (isTombstoneRow(leaf, entry)) {
-    living.delete(key);
+    live.delete(key);
     return;
   }
   const { createRevision, version, lease } = row;
   const { main, sub } = decodeRevisionKey(leaf.key(entry));
-  living.set(key, { createRevision, modRevision: main, version, lease, value: undefined, sub });
+  live.set(key, { createRevision, modRevision: main, version, lease, value: undefined, sub });
 }
 
 function keyOf(value: Uint8Array): string {

@@ -104,7 +104,7 @@ describe('findDeletion', () => {
       fc.asyncProperty(history, layout, async (rows, parts) => {
         const { repository, inventory } = await store(rows, parts);
         const found = await findDeletion(repository.store, inventory, { prefix: Buffer.from('p/') });
-        const counts = livingCounts(rows, 'p/');
+        const counts = liveCounts(rows, 'p/');
         const lost = counts.some((count, index) => counts.slice(index + 1).some((later) => later * 2 < count));
         expect(found !== undefined).toBe(lost);
         if (found === undefined) return;
@@ -165,16 +165,16 @@ describe('findDeletion', () => {
 });
 
 /** Number of existing keys of a prefix, by revision. */
-function livingCounts(rows: readonly ModelRow[], prefix: string): number[] {
-  const living = new Set<string>();
+function liveCounts(rows: readonly ModelRow[], prefix: string): number[] {
+  const live = new Set<string>();
   const counts: number[] = [];
   for (const { main, userKey, tombstone } of rows) {
-    while (counts.length < main) counts.push(living.size);
+    while (counts.length < main) counts.push(live.size);
     if (!userKey.startsWith(prefix)) continue;
-    if (tombstone) living.delete(userKey);
-    else living.add(userKey);
+    if (tombstone) live.delete(userKey);
+    else live.add(userKey);
   }
-  counts.push(living.size);
+  counts.push(live.size);
   return counts;
 }
 

@@ -10,7 +10,7 @@ import type { DeltaEntry, FullEntry, Inventory, TimelineInventory } from '../../
 import { timelinesFor } from '../../repository/plan-restore.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { asDamageOf } from '../../base/damaged-object.ts';
-import { LivingKeys } from './living-keys.ts';
+import { LiveKeys } from './live-keys.ts';
 import { rowsOfFull } from './rows-of-full.ts';
 import { UserKey } from './user-key.ts';
 
@@ -141,7 +141,7 @@ async function newestDeletion(
 }
 
 async function findLoss(search: Search, { full, deltas, from, to }: Span): Promise<Found | undefined> {
-  const living = new LivingKeys();
+  const live = new LiveKeys();
   const ends: { objectKey: string; last: Revision }[] = [{ objectKey: full.key, last: full.revision }];
   let seen = 0;
   const count = async (rows: AsyncIterable<RowBlock>): Promise<void> => {
@@ -150,7 +150,7 @@ async function findLoss(search: Search, { full, deltas, from, to }: Span): Promi
       // Deltas may overlap rows that were counted already.
       if (revision <= after || revision > to) return;
       seen = revision;
-      living.row(revision, tombstone, bytes, key.start, key.end);
+      live.row(revision, tombstone, bytes, key.start, key.end);
     });
   };
   await count(rowsOfFull(search.store, full, search.options));
@@ -160,8 +160,8 @@ async function findLoss(search: Search, { full, deltas, from, to }: Span): Promi
     seen = Math.max(seen, entry.last);
     ends.push({ objectKey: entry.key, last: entry.last });
   }
-  const loss = living.newestLoss(from, to, search.lowestLater);
-  search.lowestLater = Math.min(search.lowestLater ?? Infinity, living.lowest(from));
+  const loss = live.newestLoss(from, to, search.lowestLater);
+  search.lowestLater = Math.min(search.lowestLater ?? Infinity, live.lowest(from));
   if (loss === undefined) return undefined;
   return { ...loss, objectKey: (ends.find(({ last }) => last > loss.revision) ?? ends.at(-1)!).objectKey };
 }

@@ -5,7 +5,7 @@ export interface ClusterEvidence {
   /** uid of existing owners. */
   ownerUids: ReadonlySet<string>;
   /** Prefix of a kind's keys -> how its existing objects are stored. No entry: none exists. */
-  formsByKind: ReadonlyMap<string, LivingForms>;
+  formsByKind: ReadonlyMap<string, LiveForms>;
   /** Versions such as `apps/v1` that the API server serves, and can therefore decode. */
   servedVersions: ReadonlySet<string>;
   /** At least one existing object is encrypted at rest. */
@@ -22,7 +22,7 @@ export const NO_EVIDENCE: ClusterEvidence = {
   takenAddresses: new Map(),
 };
 
-export interface LivingForms {
+export interface LiveForms {
   encryptions: ReadonlySet<string>;
   apiVersions: ReadonlySet<string>;
 }

@@ -9,20 +9,20 @@ import {
 import { normalPrefix } from '../../formats/kubernetes/object-key.ts';
 import { readStoredObject } from '../../formats/kubernetes/read-stored-object.ts';
 import { pluralsOf, resourceNamed } from '../../formats/kubernetes/resources.ts';
-import { formOf, PLAIN, type ClusterEvidence, type LivingForms } from './cluster-evidence.ts';
-import type { LivingStore } from './living-store.ts';
+import { formOf, PLAIN, type ClusterEvidence, type LiveForms } from './cluster-evidence.ts';
+import type { TargetStore } from './target-store.ts';
 import type { PastObject, ReadPastKey } from './read-past.ts';
-import { nameOfKey, type LivingKey } from './undelete-types.ts';
+import { nameOfKey, type LiveKey } from './undelete-types.ts';
 
 export interface Gathered {
-  living: Map<string, LivingKey>;
+  live: Map<string, LiveKey>;
   evidence: ClusterEvidence;
 }
 
 /** Reads the facts for a plan from the running cluster: the same keys, and what their return depends on. */
 export async function gatherEvidence(
   past: readonly ReadPastKey[],
-  { store, registryPrefixes }: { store: LivingStore; registryPrefixes: readonly string[] },
+  { store, registryPrefixes }: { store: TargetStore; registryPrefixes: readonly string[] },
 ): Promise<Gathered> {
   const questions = past.filter((one) => one.location !== undefined);
   const roots = registryPrefixes.map(normalPrefix);
@@ -30,12 +30,12 @@ export async function gatherEvidence(
   const namespaceKeys = roots.flatMap((root) =>
     [...namespaces].map((name) => Buffer.from(`${root}/namespaces/${name}`)),
   );
-  const living = await store.read([...past.map(({ key }) => key), ...namespaceKeys]);
+  const live = await store.read([...past.map(({ key }) => key), ...namespaceKeys]);
   const formsByKind = await readForms(questions, store);
   return {
-    living,
+    live,
     evidence: {
-      ownerUids: await readOwners(questions, { living, store, roots }),
+      ownerUids: await readOwners(questions, { live, store, roots }),
       formsByKind,
       servedVersions: await readServedVersions(questions, { store, roots, past }),
       encryptsAtRest: await encryptsAtRest({ store, roots, formsByKind }),
@@ -45,14 +45,14 @@ export async function gatherEvidence(
 }
 
 /** Reads the existing objects of each kind until all storage forms of the returning objects have been found. */
-async function readForms(questions: readonly PastObject[], store: LivingStore): Promise<Map<string, LivingForms>> {
+async function readForms(questions: readonly PastObject[], store: TargetStore): Promise<Map<string, LiveForms>> {
   const wanted = new Map<string, Set<string>>();
   for (const { location, stored } of questions) {
     const { encryption, apiVersion } = formOf(stored);
     const forms = wanted.get(location.kindPrefix) ?? new Set();
     wanted.set(location.kindPrefix, forms.add(encryption).add(apiVersion ?? encryption));
   }
-  const found = new Map<string, LivingForms>();
+  const found = new Map<string, LiveForms>();
   for (const [kindPrefix, missing] of wanted) {
     const encryptions = new Set<string>();
     const apiVersions = new Set<string>();
@@ -72,7 +72,7 @@ async function readForms(questions: readonly PastObject[], store: LivingStore): 
 }
 
 interface Scope {
-  store: LivingStore;
+  store: TargetStore;
   roots: readonly string[];
 }
 
@@ -81,7 +81,7 @@ async function encryptsAtRest({
   store,
   roots,
   formsByKind,
-}: Scope & { formsByKind: ReadonlyMap<string, LivingForms> }): Promise<boolean> {
+}: Scope & { formsByKind: ReadonlyMap<string, LiveForms> }): Promise<boolean> {
   const isCipher = (encryption: string): boolean => encryption !== PLAIN;
   if ([...formsByKind.values()].some(({ encryptions }) => [...encryptions].some(isCipher))) return true;
   for (const kindPrefix of roots.flatMap((root) => [`${root}/secrets/`, `${root}/configmaps/`])) {
@@ -131,16 +131,16 @@ async function readServedVersions(
 
 async function readOwners(
   questions: readonly PastObject[],
-  { living, store, roots }: Scope & { living: ReadonlyMap<string, LivingKey> },
+  { live, store, roots }: Scope & { live: ReadonlyMap<string, LiveKey> },
 ): Promise<Set<string>> {
   const uids = new Set<string>();
-  const addLiving = ({ value }: LivingKey): void => {
+  const addLive = ({ value }: LiveKey): void => {
     const stored = readStoredObject(value);
     if (!('object' in stored)) return;
     const { uid, isBeingDeleted } = factsOf(stored.object);
     if (!isBeingDeleted) uids.add(uid);
   };
-  for (const today of living.values()) addLiving(today);
+  for (const today of live.values()) addLive(today);
   const keys = new Set<string>();
   const pluralsByGroup = new Map<string, readonly string[]>();
   for (const { location, stored } of questions) {
@@ -154,7 +154,7 @@ async function readOwners(
       }
     }
   }
-  for (const owner of (await store.read([...keys].map((key) => Buffer.from(key)))).values()) addLiving(owner);
+  for (const owner of (await store.read([...keys].map((key) => Buffer.from(key)))).values()) addLive(owner);
   return uids;
 }
 
@@ -164,7 +164,7 @@ async function readOwners(
  */
 async function pathsOf(
   { apiVersion, kind }: OwnerReference,
-  { root, store, pluralsByGroup }: { root: string; store: LivingStore; pluralsByGroup: Map<string, readonly string[]> },
+  { root, store, pluralsByGroup }: { root: string; store: TargetStore; pluralsByGroup: Map<string, readonly string[]> },
 ): Promise<readonly string[]> {
   const group = apiVersion.includes('/') ? apiVersion.slice(0, apiVersion.indexOf('/')) : '';
   const builtIn = resourceNamed(pluralsOf(kind).at(-1)!);
@@ -180,7 +180,7 @@ async function pathsOf(
 }
 
 /** Reads the addresses of all existing services, but only when a service is to return. */
-async function readAddresses(questions: readonly PastObject[], store: LivingStore): Promise<Map<string, string>> {
+async function readAddresses(questions: readonly PastObject[], store: TargetStore): Promise<Map<string, string>> {
   const taken = new Map<string, string>();
   const kindPrefixes = new Set(
     questions.filter(({ location }) => location.kind === 'Service').map(({ location }) => location.kindPrefix),

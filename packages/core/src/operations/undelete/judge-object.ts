@@ -35,14 +35,14 @@ export function judgeObject(
 
 function firstRisk(past: PastObject, evidence: ClusterEvidence, accept: readonly AcceptedRisk[]): Refusal | undefined {
   const { encryption, apiVersion } = formOf(past.stored);
-  const living = evidence.formsByKind.get(past.location.kindPrefix);
+  const live = evidence.formsByKind.get(past.location.kindPrefix);
   // If no object of the kind exists, plain text is readable in a cluster that encrypts nothing.
-  const opens = living?.encryptions.has(encryption) ?? (encryption === PLAIN && !evidence.encryptsAtRest);
+  const opens = live?.encryptions.has(encryption) ?? (encryption === PLAIN && !evidence.encryptsAtRest);
   if (!opens && !accept.includes('encryption-key')) return { reason: 'encryption-key', detail: encryption };
   const decodes =
     apiVersion === undefined
       ? past.stored.form === 'encrypted'
-      : living?.apiVersions.has(apiVersion) === true || evidence.servedVersions.has(apiVersion);
+      : live?.apiVersions.has(apiVersion) === true || evidence.servedVersions.has(apiVersion);
   if (!decodes && !accept.includes('api-version')) {
     return {
       reason: 'api-version',

@@ -2,21 +2,21 @@ import { expect, test, describe } from 'vitest';
 import type { ClusterEvidence } from './cluster-evidence.ts';
 import { planUndelete } from './plan-undelete.ts';
 import type { ReadPastKey } from './read-past.ts';
-import { evidenceOf, livingForms, livingOf, OPTIONS, ownedBy, pastKey, pastObject } from './testing/past-objects.ts';
-import type { LivingKey, UndeleteOptions, UndeletePlan } from './undelete-types.ts';
+import { evidenceOf, liveForms, liveOf, OPTIONS, ownedBy, pastKey, pastObject } from './testing/past-objects.ts';
+import type { LiveKey, UndeleteOptions, UndeletePlan } from './undelete-types.ts';
 
 /** The plan as short text: `create 0 key`, and the reasons for keys left out. */
 function plan(
   past: readonly ReadPastKey[],
   given: {
-    living?: Map<string, LivingKey>;
+    live?: Map<string, LiveKey>;
     evidence?: Partial<ClusterEvidence>;
     options?: Partial<UndeleteOptions>;
   } = {},
 ): UndeletePlan & { shown: { steps: string[]; leftOut: Record<string, string> } } {
   const planned = planUndelete({
     past,
-    living: given.living ?? new Map(),
+    live: given.live ?? new Map(),
     evidence: evidenceOf(given.evidence),
     options: { ...OPTIONS, ...given.options },
   });
@@ -35,17 +35,17 @@ function plan(
 
 describe('any keys', () => {
   const past = [pastKey('a', '1'), pastKey('b', '1'), pastKey('c', '1')];
-  const living = livingOf(['a', '1'], ['b', '2', 12]);
+  const live = liveOf(['a', '1'], ['b', '2', 12]);
 
   test('restores missing keys, recognises equal ones, and leaves changed ones alone', () => {
-    const { shown, steps, present } = plan(past, { living });
+    const { shown, steps, present } = plan(past, { live });
     expect(shown).toEqual({ steps: ['create 0 c'], leftOut: { b: 'changed' } });
     expect(steps[0]).toMatchObject({ expectedModRevision: 0, value: Buffer.from('1') });
     expect(present).toEqual([Buffer.from('a')]);
   });
 
   test('reverts changed keys on request, from the revision that was read', () => {
-    const { shown, steps } = plan(past, { living, options: { overwrite: true } });
+    const { shown, steps } = plan(past, { live, options: { overwrite: true } });
     expect(shown).toEqual({ steps: ['revert 0 b', 'create 0 c'], leftOut: {} });
     expect(steps[0]).toMatchObject({ expectedModRevision: 12 });
   });
@@ -59,7 +59,7 @@ describe('any keys', () => {
 
 describe('Kubernetes objects', () => {
   const namespace = pastObject('namespaces/shop', { kind: 'Namespace' });
-  const shop = livingOf(['/registry/namespaces/shop', '{"apiVersion":"v1","kind":"Namespace"}']);
+  const shop = liveOf(['/registry/namespaces/shop', '{"apiVersion":"v1","kind":"Namespace"}']);
 
   test('come back in order: the namespace, then what others need, and owners before what they own', () => {
     const deployment = pastObject('deployments/shop/web', { kind: 'Deployment' });
@@ -138,18 +138,18 @@ describe('Kubernetes objects', () => {
   test('are left out when their namespace is missing or being deleted, or when they were being deleted', () => {
     const config = pastObject('configmaps/shop/a', { kind: 'ConfigMap' });
     expect(plan([config]).shown.leftOut).toEqual({ 'configmaps/shop/a': 'no-namespace: shop' });
-    const going = livingOf([
+    const going = liveOf([
       '/registry/namespaces/shop',
       '{"apiVersion":"v1","kind":"Namespace","metadata":{"deletionTimestamp":"x"}}',
     ]);
-    const waiting = plan([namespace, config], { living: going });
+    const waiting = plan([namespace, config], { live: going });
     expect(waiting.terminatingNamespaces).toEqual(['shop']);
     expect(waiting.shown).toEqual({
       steps: [],
       leftOut: { 'namespaces/shop': 'terminating', 'configmaps/shop/a': 'terminating: namespace shop' },
     });
     const gone = pastObject('configmaps/shop/b', { kind: 'ConfigMap', metadata: { deletionTimestamp: 'x' } });
-    expect(plan([gone], { living: shop }).shown.leftOut).toEqual({ 'configmaps/shop/b': 'deleted-then' });
+    expect(plan([gone], { live: shop }).shown.leftOut).toEqual({ 'configmaps/shop/b': 'deleted-then' });
   });
 
   test('without an owner would be garbage-collected: they are left out, or orphaned', () => {
@@ -157,19 +157,19 @@ describe('Kubernetes objects', () => {
       kind: 'ConfigMap',
       metadata: ownedBy('Deployment', 'deployments/shop/web'),
     });
-    expect(plan([owned], { living: shop }).shown.leftOut).toEqual({ 'configmaps/shop/a': 'no-owner: Deployment web' });
+    expect(plan([owned], { live: shop }).shown.leftOut).toEqual({ 'configmaps/shop/a': 'no-owner: Deployment web' });
     const alive = { ownerUids: new Set(['uid of deployments/shop/web']) };
-    expect(plan([owned], { living: shop, evidence: alive }).shown.steps).toEqual(['create 0 configmaps/shop/a']);
-    const [orphan] = plan([owned], { living: shop, options: { orphans: true } }).steps;
+    expect(plan([owned], { live: shop, evidence: alive }).shown.steps).toEqual(['create 0 configmaps/shop/a']);
+    const [orphan] = plan([owned], { live: shop, options: { orphans: true } }).steps;
     expect(orphan?.isOrphaned).toBe(true);
     expect(JSON.parse(orphan!.value.toString())).toEqual({
       apiVersion: 'v1',
       kind: 'ConfigMap',
       metadata: { name: 'a', uid: 'uid of configmaps/shop/a' },
     });
-    const returned = livingOf(['/registry/configmaps/shop/a', orphan!.value]);
+    const returned = liveOf(['/registry/configmaps/shop/a', orphan!.value]);
     const again = plan([owned], {
-      living: new Map([...shop, ...returned]),
+      live: new Map([...shop, ...returned]),
       options: { orphans: true, overwrite: true },
     });
     expect([again.steps, again.present.map(String)]).toEqual([[], ['/registry/configmaps/shop/a']]);
@@ -182,7 +182,7 @@ describe('Kubernetes objects', () => {
         metadata: ownedBy('ConfigMap', `configmaps/shop/${name === 'a' ? 'b' : 'a'}`),
       }),
     );
-    expect(plan(pair, { living: shop }).shown.steps).toEqual([
+    expect(plan(pair, { live: shop }).shown.steps).toEqual([
       'create 0 configmaps/shop/a',
       'create 0 configmaps/shop/b',
     ]);
@@ -192,30 +192,30 @@ describe('Kubernetes objects', () => {
         metadata: index === 0 ? {} : ownedBy('ConfigMap', `configmaps/shop/${index - 1}`),
       }),
     ).toReversed();
-    expect(plan(chain, { living: shop }).steps.at(-1)?.stage).toBe(19_999);
+    expect(plan(chain, { live: shop }).steps.at(-1)?.stage).toBe(19_999);
   });
 
   test('that the API server could not decrypt or decode are left out, unless that risk is accepted', () => {
     const sealed = pastKey('/registry/secrets/shop/db', 'k8s:enc:aescbc:v1:old:xyz');
     const old = pastObject('deployments/shop/web', { kind: 'Deployment', apiVersion: 'extensions/v1beta1' });
     const past = [sealed, old];
-    const kinds = new Map([['/registry/secrets/', livingForms('aescbc:v1:new')]]);
-    const refused = plan(past, { living: shop, evidence: { formsByKind: kinds } });
+    const kinds = new Map([['/registry/secrets/', liveForms('aescbc:v1:new')]]);
+    const refused = plan(past, { live: shop, evidence: { formsByKind: kinds } });
     expect(refused.shown.leftOut).toEqual({
       'secrets/shop/db': 'encryption-key: aescbc:v1:old',
       'deployments/shop/web': 'api-version: extensions/v1beta1',
     });
-    const same = new Map([['/registry/secrets/', livingForms('aescbc:v1:new', 'aescbc:v1:old')]]);
-    expect(plan([sealed], { living: shop, evidence: { formsByKind: same } }).shown.steps).toHaveLength(1);
-    const accepted = plan(past, { living: shop, options: { accept: ['encryption-key', 'api-version'] } });
+    const same = new Map([['/registry/secrets/', liveForms('aescbc:v1:new', 'aescbc:v1:old')]]);
+    expect(plan([sealed], { live: shop, evidence: { formsByKind: same } }).shown.steps).toHaveLength(1);
+    const accepted = plan(past, { live: shop, options: { accept: ['encryption-key', 'api-version'] } });
     expect(accepted.shown.steps).toHaveLength(2);
     // Plain text is a separate storage form: an API server that only decrypts cannot read it.
     const plain = pastObject('secrets/shop/open', { kind: 'Secret' });
-    expect(plan([plain], { living: shop, evidence: { formsByKind: kinds } }).shown.leftOut).toEqual({
+    expect(plan([plain], { live: shop, evidence: { formsByKind: kinds } }).shown.leftOut).toEqual({
       'secrets/shop/open': 'encryption-key: plain',
     });
-    expect(plan([plain], { living: shop }).shown.steps).toHaveLength(1);
-    expect(plan([plain], { living: shop, evidence: { encryptsAtRest: true } }).shown.steps).toHaveLength(0);
+    expect(plan([plain], { live: shop }).shown.steps).toHaveLength(1);
+    expect(plan([plain], { live: shop, evidence: { encryptsAtRest: true } }).shown.steps).toHaveLength(0);
   });
 
   test('are left out when another service now uses their service IP or node port', () => {
@@ -224,12 +224,12 @@ describe('Kubernetes objects', () => {
       spec: { clusterIP: '10.0.0.5', ports: [{ nodePort: 30080 }] },
     });
     const taken = (owner: string): Partial<ClusterEvidence> => ({ takenAddresses: new Map([['TCP/30080', owner]]) });
-    expect(plan([service], { living: shop, evidence: taken('till/web') }).shown.leftOut).toEqual({
+    expect(plan([service], { live: shop, evidence: taken('till/web') }).shown.leftOut).toEqual({
       'services/specs/shop/web': 'address: TCP/30080 by till/web',
     });
-    expect(plan([service], { living: shop, evidence: taken('shop/web') }).shown.steps).toHaveLength(1);
+    expect(plan([service], { live: shop, evidence: taken('shop/web') }).shown.steps).toHaveLength(1);
     expect(
-      plan([service], { living: shop, evidence: taken('till/web'), options: { accept: ['address'] } }).shown.steps,
+      plan([service], { live: shop, evidence: taken('till/web'), options: { accept: ['address'] } }).shown.steps,
     ).toHaveLength(1);
   });
 });

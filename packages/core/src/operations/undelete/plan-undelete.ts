@@ -9,7 +9,7 @@ import { resolveOwners } from './resolve-owners.ts';
 import {
   nameOfKey,
   type LeftOutKey,
-  type LivingKey,
+  type LiveKey,
   type UndeleteOptions,
   type UndeletePlan,
   type UndeleteStep,
@@ -19,18 +19,18 @@ export interface PlanInput {
   /** The selected keys at the chosen moment, and the objects of their namespaces. */
   past: readonly ReadPastKey[];
   /** By {@link nameOfKey}: the current state of the same keys; absent keys have no entry. */
-  living: ReadonlyMap<string, LivingKey>;
+  live: ReadonlyMap<string, LiveKey>;
   evidence: ClusterEvidence;
   options: UndeleteOptions;
 }
 
 /** Compares the chosen moment with the running cluster and orders the necessary writes. Pure: reads and writes nothing. */
-export function planUndelete({ past, living, evidence, options }: PlanInput): UndeletePlan {
+export function planUndelete({ past, live, evidence, options }: PlanInput): UndeletePlan {
   const plan: UndeletePlan = { steps: [], present: [], leftOut: [], terminatingNamespaces: [] };
-  const namespaces = new NamespaceStates(past, living, options.registryPrefixes);
+  const namespaces = new NamespaceStates(past, live, options.registryPrefixes);
   const wanted: PastObject[] = [];
   for (const one of past) {
-    const today = living.get(nameOfKey(one.key));
+    const today = live.get(nameOfKey(one.key));
     if (today !== undefined && isThere(one, today, options)) {
       plan.present.push(one.key);
       continue;
@@ -43,7 +43,7 @@ export function planUndelete({ past, living, evidence, options }: PlanInput): Un
   const owned = resolveOwners(wanted, { evidence, orphans: options.orphans });
   plan.leftOut.push(...owned.leftOut);
   for (const { object, value, isOrphaned, stage } of owned.returning) {
-    const today = living.get(nameOfKey(object.key));
+    const today = live.get(nameOfKey(object.key));
     plan.steps.push({ ...stepOf({ ...object, value }, { today, stage }), isOrphaned });
   }
   plan.steps.sort(inOrder);
@@ -52,13 +52,13 @@ export function planUndelete({ past, living, evidence, options }: PlanInput): Un
 }
 
 /** An orphan of an earlier call counts, too: it came back without its ownerReferences. */
-function isThere(past: ReadPastKey, today: LivingKey, { orphans }: UndeleteOptions): boolean {
+function isThere(past: ReadPastKey, today: LiveKey, { orphans }: UndeleteOptions): boolean {
   if (past.value.equals(today.value)) return true;
   return orphans && past.location !== undefined && removeOwnerReferences(past.value)?.equals(today.value) === true;
 }
 
 interface Circumstances {
-  today: LivingKey | undefined;
+  today: LiveKey | undefined;
   namespaces: NamespaceStates;
   evidence: ClusterEvidence;
   options: UndeleteOptions;
@@ -71,17 +71,17 @@ function refuse(past: ReadPastKey, { today, namespaces, evidence, options }: Cir
   if (past.lease !== 0n && options.leases === 'leave-out') return { reason: 'lease' };
   if (past.location === undefined) return undefined;
   const { namespace } = past.location;
-  const state = namespace === undefined ? 'living' : namespaces.stateOf(namespace);
+  const state = namespace === undefined ? 'live' : namespaces.stateOf(namespace);
   if (state === 'terminating') return { reason: 'terminating', detail: `namespace ${namespace}` };
   if (state === 'absent') return { reason: 'no-namespace', detail: namespace };
   return judgeObject(past, { evidence, options });
 }
 
-function isGoing({ value }: LivingKey): boolean {
+function isGoing({ value }: LiveKey): boolean {
   return isBeingDeleted(readStoredObject(value));
 }
 
-function stepOf(past: ReadPastKey, { today, stage }: { today: LivingKey | undefined; stage: number }): UndeleteStep {
+function stepOf(past: ReadPastKey, { today, stage }: { today: LiveKey | undefined; stage: number }): UndeleteStep {
   return {
     action: today === undefined ? 'create' : 'revert',
     key: past.key,
@@ -109,25 +109,21 @@ function rankOf({ object }: UndeleteStep): number {
   return rank === -1 ? FIRST_KINDS.length : rank;
 }
 
-type NamespaceState = 'living' | 'returning' | 'terminating' | 'absent';
+type NamespaceState = 'live' | 'returning' | 'terminating' | 'absent';
 
 /** Existing namespaces, and those that return with this plan. By name, because OpenShift stores their objects under several prefixes. */
 class NamespaceStates {
   readonly #states = new Map<string, NamespaceState>();
 
-  constructor(
-    past: readonly ReadPastKey[],
-    living: ReadonlyMap<string, LivingKey>,
-    registryPrefixes: readonly string[],
-  ) {
+  constructor(past: readonly ReadPastKey[], live: ReadonlyMap<string, LiveKey>, registryPrefixes: readonly string[]) {
     for (const { location, stored } of past) {
       if (location?.kind !== 'Namespace' || stored === undefined) continue;
       this.#states.set(location.name, isBeingDeleted(stored) ? 'absent' : 'returning');
     }
-    for (const [key, today] of living) {
+    for (const [key, today] of live) {
       const location = locateIn(key, registryPrefixes);
       if (location?.kind !== 'Namespace') continue;
-      this.#states.set(location.name, isGoing(today) ? 'terminating' : 'living');
+      this.#states.set(location.name, isGoing(today) ? 'terminating' : 'live');
     }
   }
 

@@ -10,7 +10,7 @@ export interface PastKey {
 }
 
 /** A key in the running cluster. */
-export interface LivingKey {
+export interface LiveKey {
   value: Buffer;
   modRevision: number;
   lease: bigint;

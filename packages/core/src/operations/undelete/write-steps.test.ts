@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { EtcdOpsError } from '../../base/errors.ts';
-import type { LivingStore } from './living-store.ts';
+import type { TargetStore } from './target-store.ts';
 import type { UndeleteStep } from './undelete-types.ts';
 import { writeSteps } from './write-steps.ts';
 
@@ -12,7 +12,7 @@ test('a transaction that fails during a pause ends the run with its error, not t
     return { action: 'create', key, value: key, ...numbers, object: undefined, isOrphaned: false };
   });
   let calls = 0;
-  const store: Pick<LivingStore, 'putAll'> = {
+  const store: Pick<TargetStore, 'putAll'> = {
     putAll: async () => {
       // A distant etcd, for which several transactions are under way at one time.
       if (++calls === 1) await delay(30);
@@ -21,7 +21,7 @@ test('a transaction that fails during a pause ends the run with its error, not t
     },
   };
   // An unhandled rejection would fail the test run.
-  await expect(writeSteps(steps, { store: store as LivingStore, ttlOf: () => 60 })).rejects.toMatchObject({
+  await expect(writeSteps(steps, { store: store as TargetStore, ttlOf: () => 60 })).rejects.toMatchObject({
     code: 'ETCD_AUTH',
   });
   expect(calls).toBe(2);

@@ -1,7 +1,7 @@
 import { cancelled, systemClock, type Clock } from '../../base/clock.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { retry } from '../../base/retry.ts';
-import type { ConditionalPut, LivingStore } from './living-store.ts';
+import type { ConditionalPut, TargetStore } from './target-store.ts';
 import { nameOfKey, type UndeleteStep } from './undelete-types.ts';
 import { WritePace } from './write-pace.ts';
 
@@ -13,7 +13,7 @@ const STAGE_PAUSE_MS = 1_000;
 const RETRY_DEADLINE_MS = 60_000;
 
 export interface WriteOptions {
-  store: LivingStore;
+  store: TargetStore;
   /** TTL that a lease was granted with, in seconds. */
   ttlOf: (lease: bigint) => number;
   signal?: AbortSignal | undefined;
@@ -161,7 +161,7 @@ class StepWriter {
    */
   async #writeRest(batch: readonly UndeleteStep[]): Promise<void> {
     const { store, signal, clock = systemClock } = this.#options;
-    const living = await retry(() => store.read(batch.map(({ key }) => key)), {
+    const live = await retry(() => store.read(batch.map(({ key }) => key)), {
       signal,
       clock,
       deadlineMs: RETRY_DEADLINE_MS,
@@ -169,7 +169,7 @@ class StepWriter {
     const rest: UndeleteStep[] = [];
     const done: UndeleteStep[] = [];
     for (const step of batch) {
-      const today = living.get(nameOfKey(step.key));
+      const today = live.get(nameOfKey(step.key));
       if ((today?.modRevision ?? 0) === step.expectedModRevision) rest.push(step);
       else if (today !== undefined && step.value.equals(today.value)) done.push(step);
       else this.#report.changedMeanwhile.push(step.key);

@@ -1,7 +1,7 @@
 import type { JsonObject } from '../../../formats/kubernetes/stored-object.ts';
 import { NO_EVIDENCE, PLAIN, type ClusterEvidence } from '../cluster-evidence.ts';
 import { readPastKey, type ReadPastKey } from '../read-past.ts';
-import { nameOfKey, type LivingKey, type UndeleteOptions } from '../undelete-types.ts';
+import { nameOfKey, type LiveKey, type UndeleteOptions } from '../undelete-types.ts';
 
 export const OPTIONS: UndeleteOptions = {
   overwrite: false,
@@ -34,9 +34,9 @@ export function ownedBy(kind: string, key: string, controller = true): JsonObjec
   return { ownerReferences: [{ apiVersion: 'v1', kind, name, uid: `uid of ${key}`, controller }] };
 }
 
-export function livingOf(
+export function liveOf(
   ...keys: readonly (readonly [key: string, value: string | Buffer, modRevision?: number])[]
-): Map<string, LivingKey> {
+): Map<string, LiveKey> {
   return new Map(
     keys.map(([key, value, modRevision = 9]) => [
       nameOfKey(Buffer.from(key)),
@@ -50,7 +50,7 @@ export function evidenceOf(evidence: Partial<ClusterEvidence> = {}): ClusterEvid
   return { ...NO_EVIDENCE, servedVersions: new Set(['v1']), ...evidence };
 }
 
-export const livingForms = (...encryptions: string[]): { encryptions: Set<string>; apiVersions: Set<string> } => ({
+export const liveForms = (...encryptions: string[]): { encryptions: Set<string>; apiVersions: Set<string> } => ({
   encryptions: new Set(encryptions.length === 0 ? [PLAIN] : encryptions),
   apiVersions: new Set(['v1']),
 });

@@ -1,0 +1,49 @@
+import { isEtcdOpsError, type EtcdOpsError } from '@etcd-ops/core';
+import { EtcdCluster, type EtcdAccess } from '@etcd-ops/etcd-client';
+import { LiveCluster } from '@etcd-ops/gateway';
+import { accessFromFlags } from '../daemon/etcd-access.ts';
+import { writerAccess } from '../daemon/writer-access.ts';
+import type { EtcdOptions } from '../options/etcd-options.ts';
+import type { WriterOptions } from '../options/writer-options.ts';
+
+export interface LiveOptions extends Partial<EtcdOptions>, WriterOptions {
+  allowWrites: boolean;
+}
+
+export interface OpenedLive {
+  cluster: LiveCluster;
+  endpoints: readonly string[];
+  /** Why it cannot be reached now. Its backups are needed most then. */
+  failure: EtcdOpsError | undefined;
+}
+
+/**
+ * Opens the running cluster that --endpoints names.
+ * @param context `flags`: added to the commands that the pages show.
+ * @returns undefined without --endpoints.
+ */
+export async function openLive(
+  options: LiveOptions,
+  { signal, opened, flags }: { signal: AbortSignal; opened: AsyncDisposableStack; flags?: readonly string[] },
+): Promise<OpenedLive | undefined> {
+  if (options.endpoints === undefined) return undefined;
+  const read = opened.use(await accessFromFlags(options)).value;
+  const write = mayWrite(options) ? opened.use(await writerAccess(options)).value : undefined;
+  const failure = await failureOf(read, signal);
+  return { cluster: await LiveCluster.open({ read, write }, flags), endpoints: read.endpoints, failure };
+}
+
+export function mayWrite({ allowWrites, writeUsername }: LiveOptions): boolean {
+  return allowWrites || writeUsername !== undefined;
+}
+
+/** Finds a wrong address, certificate or password while the terminal where it was typed is in view. */
+async function failureOf(access: EtcdAccess, signal: AbortSignal): Promise<EtcdOpsError | undefined> {
+  try {
+    await using _cluster = await EtcdCluster.connect(access, { signal });
+    return undefined;
+  } catch (error) {
+    if (isEtcdOpsError(error) && error.code !== 'CANCELLED') return error;
+    throw error;
+  }
+}

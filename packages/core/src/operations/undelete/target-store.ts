@@ -1,0 +1,34 @@
+import type { LiveKey } from './undelete-types.ts';
+
+export interface ConditionalPut {
+  key: Buffer;
+  value: Buffer;
+  /** 0: the key must not exist. */
+  expectedModRevision: number;
+  /** 0n: none. */
+  lease: bigint;
+}
+
+/**
+ * - `done`: all were written, in one revision.
+ * - `conflict`: none was written, because a key is no longer at its expected revision.
+ * - `too-large`: none was written, because the server's limits (`--max-txn-ops`, `--max-request-bytes`) are lower.
+ * - `no-lease`: none was written, because a lease expired.
+ */
+export type PutOutcome = 'done' | 'conflict' | 'too-large' | 'no-lease';
+
+/**
+ * Access to the running cluster for undelete. Every read is linearizable. Failures are EtcdOpsError, marked retriable where a retry helps.
+ */
+export interface TargetStore {
+  /** By `nameOfKey`; absent keys have no entry. */
+  read(keys: readonly Buffer[]): Promise<Map<string, LiveKey>>;
+  /** Everything below a prefix, in pages, in order. */
+  scan(prefix: Buffer): AsyncIterable<ReadonlyMap<string, LiveKey>>;
+  /** Keys below a prefix, without values. */
+  names(prefix: Buffer): Promise<Buffer[]>;
+  /** One transaction: all or nothing. */
+  putAll(puts: readonly ConditionalPut[]): Promise<PutOutcome>;
+  /** @returns the id of a new lease. */
+  grantLease(ttlSeconds: number): Promise<bigint>;
+}

@@ -1,0 +1,49 @@
+import { systemClock, type Clock, type TargetStore } from '@etcd-ops/core';
+import type { EtcdKeys } from './etcd-keys.ts';
+import type { FoundKey } from './wire/key-responses.ts';
+
+type LiveKeys = Awaited<ReturnType<TargetStore['read']>>;
+
+/** As between the transactions of undelete: requests to a distant etcd are far enough apart anyway. */
+const REST_MS_MAX = 5;
+
+/** Adapts the live cluster to the interface that the steps of undelete use. */
+export function liveCluster(keys: EtcdKeys, clock: Clock = systemClock): TargetStore {
+  return {
+    read: async (wanted) => {
+      const found: FoundKey[] = [];
+      for await (const page of rested(keys.readPages(wanted), clock)) found.push(...page);
+      return byName(found);
+    },
+    scan: async function* (prefix) {
+      for await (const page of rested(keys.scan(prefix), clock)) yield byName(page);
+    },
+    names: async (prefix) => {
+      const names: Buffer[] = [];
+      for await (const page of rested(keys.scan(prefix, { keysOnly: true }), clock)) {
+        names.push(...page.map(({ key }) => key));
+      }
+      return names;
+    },
+    putAll: (puts) => keys.putAll(puts),
+    grantLease: (ttlSeconds) => keys.grantLease(ttlSeconds),
+  };
+}
+
+/** Leaves at least as much time between two requests as the first one took, so that other clients keep most of etcd. */
+async function* rested<Page>(pages: AsyncIterable<Page>, clock: Clock): AsyncGenerator<Page, void, undefined> {
+  let asked = clock.now();
+  for await (const page of pages) {
+    const answered = clock.now();
+    yield page;
+    const restMs = Math.min(answered - asked, REST_MS_MAX) - (clock.now() - answered);
+    if (restMs > 0) await clock.sleep(restMs);
+    asked = clock.now();
+  }
+}
+
+function byName(found: readonly FoundKey[]): LiveKeys {
+  return new Map(
+    found.map(({ key, value, modRevision, lease }) => [key.toString('latin1'), { value, modRevision, lease }]),
+  );
+}

@@ -1,0 +1,161 @@
+import {
+  isEtcdOpsError,
+  keyAfter,
+  type KeyRange,
+  type KeyValue,
+  type KeyVersion,
+  type Moment,
+  type MomentFacts,
+  type MomentKey,
+} from '@etcd-ops/core';
+import type { CallOptions } from '@grpc/grpc-js';
+import type { Etcd3, IKeyValue, IRangeRequest } from 'etcd3';
+import { etcd3Failure } from './etcd3-failure.ts';
+import { PageScope } from './page-scope.ts';
+
+/** Approximate size of one request, so that the cluster's other clients are not delayed. */
+const PAGE_BYTES = 2 * 1024 * 1024;
+const PAGE_KEYS_FIRST = 16;
+const PAGE_KEYS_MAX = 5_000;
+/** When etcd counted more keys for a page, the next pages ask for a smaller range. */
+const COUNTED_KEYS_MAX = 50_000;
+const ZERO = Buffer.alloc(1);
+
+export interface LiveMomentOptions {
+  /** Longest time for one call; default: none. */
+  callTimeoutMs?: number;
+}
+
+/** A live cluster at one revision, read page by page. Never writes. */
+export class LiveMoment implements Moment {
+  readonly facts: MomentFacts;
+  readonly #client: Etcd3;
+  readonly #options: LiveMomentOptions;
+
+  /** Closes the client when it is disposed. */
+  constructor(client: Etcd3, facts: MomentFacts, options: LiveMomentOptions = {}) {
+    this.#client = client;
+    this.facts = facts;
+    this.#options = options;
+  }
+
+  async get(key: Uint8Array): Promise<KeyValue | undefined> {
+    return (await this.#page({ key: Buffer.from(key) })).pairs[0];
+  }
+
+  /** Returns the number of keys in the range, without reading them. */
+  async count({ from, to }: KeyRange = {}): Promise<number> {
+    return (await this.#page({ ...requestOf(from, to), count_only: true })).count;
+  }
+
+  async *keys(range: KeyRange = {}): AsyncGenerator<MomentKey, void, undefined> {
+    for await (const { key, modRevision } of this.#pages(range, true)) {
+      yield { key: Buffer.from(key), modRevision, storedBytes: 0 };
+    }
+  }
+
+  async *range(range: KeyRange = {}): AsyncGenerator<KeyValue, void, undefined> {
+    yield* this.#pages(range, false);
+  }
+
+  /** Returns the versions since the key was last created, newest first, as far back as etcd still has them. */
+  async *versions(key: Uint8Array): AsyncGenerator<KeyVersion, void, undefined> {
+    try {
+      let put = await this.get(key);
+      while (put !== undefined) {
+        yield { revision: put.modRevision, sub: 0, put };
+        put = put.version === 1 ? undefined : await this.at(put.modRevision - 1).get(key);
+      }
+    } catch (error) {
+      if (!isEtcdOpsError(error) || error.code !== 'ETCD_COMPACTED') throw error;
+    }
+  }
+
+  leaseTtlSeconds(): undefined {
+    return undefined;
+  }
+
+  at(revision: number): LiveMoment {
+    return new LiveMoment(this.#client, { ...this.facts, revision }, this.#options);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#client.close();
+  }
+
+  async *#pages(range: KeyRange, keysOnly: boolean): AsyncGenerator<KeyValue, void, undefined> {
+    if (range.descending !== true) return yield* this.#ascending(range, keysOnly);
+    // etcd reads the whole range for each page in descending order, so the keys are turned round here.
+    const keys: Buffer[] = [];
+    const found: KeyValue[] = [];
+    for await (const pair of this.#ascending(range, true)) {
+      if (keysOnly) found.push(pair);
+      else keys.push(Buffer.from(pair.key));
+    }
+    if (keysOnly) return yield* found.toReversed();
+    for (let end = keys.length; end > 0; end -= PAGE_KEYS_FIRST) {
+      const part = keys.slice(Math.max(0, end - PAGE_KEYS_FIRST), end);
+      const pairs: KeyValue[] = [];
+      const to = keyAfter(part.at(-1)!);
+      for await (const pair of this.#ascending({ from: part[0], to }, false)) pairs.push(pair);
+      yield* pairs.toReversed();
+    }
+  }
+
+  async *#ascending({ from, to }: KeyRange, keysOnly: boolean): AsyncGenerator<KeyValue, void, undefined> {
+    let next = from;
+    let limit = keysOnly ? PAGE_KEYS_MAX : PAGE_KEYS_FIRST;
+    const scope = new PageScope(to);
+    for (;;) {
+      const { pairs, more, count } = await this.#page({ ...requestOf(next, scope.to), limit, keys_only: keysOnly });
+      yield* pairs;
+      const last = pairs.at(-1);
+      if (!more || last === undefined) {
+        next = scope.to;
+        if (!scope.widen({ wasEmpty: last === undefined })) return;
+        continue;
+      }
+      next = keyAfter(last.key);
+      if (count > COUNTED_KEYS_MAX) scope.narrow(pairs[0]!.key, last.key);
+      const bytes = pairs.reduce((sum, pair) => sum + pair.key.length + pair.value.length, 1);
+      limit = Math.max(1, Math.min(PAGE_KEYS_MAX, limit * 4, Math.floor((pairs.length * PAGE_BYTES) / bytes)));
+    }
+  }
+
+  async #page(request: IRangeRequest): Promise<Page> {
+    const { source, revision } = this.facts;
+    const { callTimeoutMs } = this.#options;
+    const options: CallOptions = callTimeoutMs === undefined ? {} : { deadline: Date.now() + callTimeoutMs };
+    try {
+      const { kvs, more, count } = await this.#client.kv.range({ ...request, revision }, options);
+      return { more, count: Number(count), pairs: kvs.map(keyValueOf) };
+    } catch (cause) {
+      throw etcd3Failure({ endpoint: source, call: `Reading at revision ${revision}` }, cause);
+    }
+  }
+}
+
+interface Page {
+  pairs: KeyValue[];
+  more: boolean;
+  /** All keys in the requested range. */
+  count: number;
+}
+
+function requestOf(from: Uint8Array | undefined, to: Uint8Array | undefined): { key: Buffer; range_end: Buffer } {
+  return {
+    key: from === undefined || from.length === 0 ? ZERO : Buffer.from(from),
+    range_end: to === undefined ? ZERO : Buffer.from(to),
+  };
+}
+
+export function keyValueOf(kv: IKeyValue): KeyValue {
+  return {
+    key: kv.key,
+    createRevision: Number(kv.create_revision),
+    modRevision: Number(kv.mod_revision),
+    version: Number(kv.version),
+    value: kv.value,
+    lease: BigInt(kv.lease),
+  };
+}

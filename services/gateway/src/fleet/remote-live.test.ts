@@ -1,0 +1,98 @@
+import { gzipSync } from 'node:zlib';
+import type { Bus, LiveRequest } from '@etcd-ops/bus';
+import { EtcdOpsError, loadKubernetes } from '@etcd-ops/core';
+import { noResponders } from '@etcd-ops/test-kit';
+import type { Reads } from '@etcd-ops/views';
+import { expect, test } from 'vitest';
+import { PlanSeal } from './plan-seal.ts';
+import { RemoteLive } from './remote-live.ts';
+
+const STATE = { state: 'live', revision: 7 };
+
+/** A running cluster whose restorers send these outcomes. Each call makes a new object, as each request of a browser does. */
+function liveWith(outcomeOf: (request: LiveRequest) => object): () => RemoteLive {
+  const request = async (_subject: string, body: string): Promise<object> => {
+    const json = gzipSync(JSON.stringify(outcomeOf(JSON.parse(body) as LiveRequest))).toString('base64');
+    return { string: () => JSON.stringify({ read: 'view', parts: [{ json }] }) };
+  };
+  const writer = { maxPayloadBytes: 1_000_000, nc: { request } } as unknown as Bus;
+  return () => new RemoteLive('prod', { writer, seal: new PlanSeal('one'), flags: [] });
+}
+
+test('restorers that stop answering are restarting, not without credentials', async () => {
+  let isServed = false;
+  const live = liveWith(() => {
+    if (!isServed) throw noResponders();
+    return { answer: STATE };
+  });
+  await expect(live().keys.state()).rejects.toMatchObject({ code: 'NO_CREDENTIAL' });
+  isServed = true;
+  expect(await live().keys.state()).toEqual(STATE);
+  isServed = false;
+  await expect(live().keys.state()).rejects.toMatchObject({ code: 'BUS_UNREACHABLE' });
+});
+
+test('a plan for a cluster without a credential always has the same refusal', async () => {
+  await loadKubernetes();
+  const json = gzipSync(JSON.stringify({ refused: 'NO_CREDENTIAL' })).toString('base64');
+  const request = async (subject: string): Promise<object> => {
+    if (subject === 'etcdops.undelete') throw new EtcdOpsError('ETCD_AUTH', { message: 'no credential' });
+    // The restorer refuses both requests, and the other answer would come first.
+    await new Promise((resolve) => setTimeout(resolve, 100));
+    return { string: () => JSON.stringify({ read: 'view', parts: [{ json }] }) };
+  };
+  const writer = { maxPayloadBytes: 1_000_000, nc: { request } } as unknown as Bus;
+  const live = new RemoteLive('prod', { writer, seal: new PlanSeal('one'), flags: [] });
+  const plan = live.plan({} as Reads, { cluster: 'prod', moment: '5@1' }, { select: { prefix: '' }, overwrite: false });
+  await expect(plan).rejects.toMatchObject({ code: 'NO_CREDENTIAL' });
+});
+
+test('keys are brought back in the name of the user', async () => {
+  const asked: unknown[] = [];
+  const request = async (_subject: string, body: string): Promise<object> => {
+    asked.push(JSON.parse(body));
+    const answer = { read: 'undelete', returns: [], leftOut: [], changedMeanwhile: [], written: 1 };
+    return { string: () => JSON.stringify(answer) };
+  };
+  const seal = new PlanSeal('one');
+  const writer = { maxPayloadBytes: 1_000_000, nc: { request } } as unknown as Bus;
+  const live = new RemoteLive('prod', { writer, seal, flags: [] });
+  const write = 'ab'.repeat(32);
+  const done = await live.bringBack({} as Reads, {
+    place: { cluster: 'prod', moment: '5@1' },
+    request: { select: { prefix: 'a' }, overwrite: false, plan: seal.close(write) },
+    user: 'ada',
+    onProgress: () => undefined,
+  });
+  expect(done).toMatchObject({ written: 1 });
+  expect(asked).toEqual([{ cluster: 'prod', revision: 5, timeline: 1, prefix: 'a', write, user: 'ada' }]);
+});
+
+test('a change of a user ends without an answer', async () => {
+  const live = liveWith(() => ({ answer: undefined }));
+  await expect(live().users.act({ action: 'delete-user', user: 'ada' })).resolves.toBeUndefined();
+});
+
+test('a watch of keys that do not change misses nothing when etcd compacts older revisions', async () => {
+  const eventAt = (revision: number, isGap = false): object => ({
+    id: String(revision),
+    data: { revision, changes: [], lost: 0, isGap },
+  });
+  const answers = [
+    { events: [eventAt(5)], hasEnded: false },
+    { events: [], quietUntil: '90', hasEnded: false },
+    { events: [eventAt(100, true)], hasEnded: false },
+    { events: [eventAt(95)], hasEnded: false },
+    { events: [eventAt(200, true)], hasEnded: true },
+  ];
+  const asked: unknown[] = [];
+  const live = liveWith(({ query }) => {
+    asked.push(query?.after);
+    return { answer: answers.shift() };
+  });
+  const { signal } = new AbortController();
+  const events: object[] = [];
+  for await (const event of live().watch({ prefix: 'a', after: undefined, signal })) events.push(event);
+  expect(events).toEqual([eventAt(5), eventAt(95), eventAt(200, true)]);
+  expect(asked).toEqual([undefined, '5', '5', '90', '95']);
+});

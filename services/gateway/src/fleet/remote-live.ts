@@ -1,0 +1,128 @@
+import { isNotServed, liveOutcomeSchema, type Bus, type LiveCall } from '@etcd-ops/bus';
+import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import type { BringBackPlan, LiveMembers, PlanRequest } from '@etcd-ops/http-api';
+import type { BroughtBack, MomentPlace, Reads, RunningKeys } from '@etcd-ops/views';
+import type { EventStreamStart } from '../http/event-stream.ts';
+import { isRefusalCode, Refusal } from '../http/refusal.ts';
+import type { BringBackWork, ChangesEvent, Live } from '../live/live.ts';
+import type { WatchedChanges } from '../live/live-pages.ts';
+import { packedAnswer, unpack } from './packed-answer.ts';
+import { RemoteReturn, type RemoteReturnOptions } from './remote-return.ts';
+
+/** Room for the subjects and headers of a message. */
+const OVERHEAD_BYTES = 4 * 1024;
+/** Connections over which a restorer has answered. If none does later, they are restarting: they do have credentials. */
+const answered = new WeakSet<Bus>();
+
+/** A running cluster of a fleet, which restorers read and change with their credential. */
+export class RemoteLive implements Live {
+  readonly #cluster: string;
+  readonly #options: RemoteReturnOptions;
+
+  constructor(cluster: string, options: RemoteReturnOptions) {
+    this.#cluster = cluster;
+    this.#options = options;
+  }
+
+  readonly keys: Live['keys'] = {
+    state: async () => await this.#ask('state'),
+    tree: async (query) => await this.#ask('tree', query),
+    usage: async (query) => await this.#ask('usage', query),
+    search: async (query) => await this.#ask('search', query),
+    searchValues: async (query) => await this.#ask('searchValues', query),
+    value: async (query, options) => await this.#ask('value', { ...query, ...options }),
+    history: async (query) => await this.#ask('history', query),
+  };
+
+  readonly writes: Live['writes'] = {
+    write: async (changes, options) => await this.#ask('write', { changes, ...options }),
+    prefix: async (prefix, options) => await this.#ask('prefix', { prefix, ...options }),
+    deletePrefix: async (deletion, options) => await this.#ask('deletePrefix', { ...deletion, ...options }),
+  };
+
+  readonly leases: Live['leases'] = {
+    list: async () => await this.#ask('leases'),
+    act: async (action) => await this.#ask('changeLease', action),
+  };
+
+  readonly users: Live['users'] = {
+    list: async () => await this.#ask('users'),
+    act: async (action) => await this.#ask('changeUsers', action),
+  };
+
+  async members(): Promise<LiveMembers> {
+    return await this.#ask('members');
+  }
+
+  /** Restorers keep no watch open between requests: each one continues where the last answer ended. */
+  async *watch({ prefix, after, signal }: EventStreamStart & { prefix: string }): AsyncGenerator<ChangesEvent> {
+    let position = after;
+    let quietUntil: string | undefined;
+    while (!signal.aborted) {
+      let changes: WatchedChanges;
+      try {
+        changes = await this.#ask('watch', { prefix, ...(position === undefined ? {} : { after: position }) });
+      } catch (error) {
+        if (position === undefined || !isEtcdOpsError(error) || error.code === 'ETCD_AUTH') throw error;
+        // The browser connects again until a restorer answers.
+        return;
+      }
+      if (quietUntil !== undefined && changes.events[0]?.data.isGap === true) {
+        // Only revisions without changes below the prefix were compacted.
+        position = quietUntil;
+        quietUntil = undefined;
+        continue;
+      }
+      quietUntil = changes.quietUntil;
+      for (const event of changes.events) {
+        yield event;
+        position = event.id;
+      }
+      if (changes.hasEnded) return;
+    }
+  }
+
+  readonly running: RunningKeys = {
+    revision: async () => await this.#revision(),
+    // In a fleet, the watcher of the cluster has compared its keys with the backups.
+    readAt: () => Promise.reject(new Error('Restorers do not read single keys at old revisions')),
+  };
+
+  async plan(_reads: Reads, place: MomentPlace, request: PlanRequest): Promise<BringBackPlan> {
+    // First, because it says clearly what is missing when the restorers have no credential.
+    const revision = await this.#revision();
+    const plan = await new RemoteReturn(this.#options).plan(place, request);
+    return { ...plan, comparedWith: { revision, time: new Date().toISOString() } };
+  }
+
+  async bringBack(_reads: Reads, work: BringBackWork): Promise<BroughtBack> {
+    return await new RemoteReturn(this.#options).write(work);
+  }
+
+  async #revision(): Promise<number> {
+    const state = await this.keys.state();
+    return state.state === 'live' ? state.revision : 0;
+  }
+
+  /** The HTTP API checks the answer. */
+  async #ask<Answer>(call: LiveCall, query: object = {}): Promise<Answer> {
+    const { writer } = this.#options;
+    const request = { cluster: this.#cluster, call, query };
+    if (Buffer.byteLength(JSON.stringify(request)) > writer.maxPayloadBytes - OVERHEAD_BYTES) throw tooLarge();
+    try {
+      const outcome = liveOutcomeSchema.parse(await unpack(await packedAnswer(writer, { endpoint: 'live', request })));
+      answered.add(writer);
+      if (!('refused' in outcome)) return outcome.answer as Answer;
+      throw new Refusal(isRefusalCode(outcome.refused) ? outcome.refused : 'FAULT');
+    } catch (error) {
+      throw isNotServed(error) && !answered.has(writer) ? new Refusal('NO_CREDENTIAL') : error;
+    }
+  }
+}
+
+function tooLarge(): EtcdOpsError {
+  return new EtcdOpsError('LIMIT_EXCEEDED', {
+    message: 'This change is larger than a message of NATS; nothing was written',
+    remedy: 'Raise max_payload of the NATS servers, or write the value with etcdctl.',
+  });
+}

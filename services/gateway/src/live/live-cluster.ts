@@ -1,0 +1,74 @@
+import { loadKubernetes } from '@etcd-ops/core';
+import type { BringBackPlan, LiveMembers, PlanRequest } from '@etcd-ops/http-api';
+import type { BroughtBack, MomentPlace, Reads, RunningKeys } from '@etcd-ops/views';
+import type { EventStreamStart } from '../http/event-stream.ts';
+import { Refusal } from '../http/refusal.ts';
+import { KeyOwners } from './key-owner.ts';
+import type { BringBackWork, ChangesEvent, Live } from './live.ts';
+import { LiveEtcd, type LiveEtcdOptions } from './live-etcd.ts';
+import { LiveKeys } from './live-keys.ts';
+import { LeaseAdmin } from './live-leases.ts';
+import { liveMembers } from './live-members.ts';
+import { UserAdmin } from './live-users.ts';
+import { watchKeys } from './live-watch.ts';
+import { LiveWrites } from './live-writes.ts';
+
+/** A running cluster that this process connects to. */
+export class LiveCluster implements Live, AsyncDisposable {
+  readonly keys: LiveKeys;
+  readonly writes: LiveWrites;
+  readonly leases: LeaseAdmin;
+  readonly users: UserAdmin;
+  readonly #etcd: LiveEtcd;
+  readonly #flags: readonly string[];
+
+  private constructor(etcd: LiveEtcd, owners: KeyOwners, keys: LiveKeys, flags: readonly string[]) {
+    this.#etcd = etcd;
+    this.#flags = flags;
+    this.keys = keys;
+    this.writes = new LiveWrites(etcd, owners);
+    this.leases = new LeaseAdmin(etcd, owners);
+    this.users = new UserAdmin(etcd);
+  }
+
+  /**
+   * Connects when the first page asks for something.
+   * @param flags With which a command reaches this cluster, if the flags of its backups do not have them.
+   */
+  static async open(options: LiveEtcdOptions, flags: readonly string[] = []): Promise<LiveCluster> {
+    const etcd = new LiveEtcd(options);
+    const kubernetes = await loadKubernetes();
+    const owners = new KeyOwners(etcd, kubernetes);
+    return new LiveCluster(etcd, owners, new LiveKeys(etcd, owners, kubernetes), flags);
+  }
+
+  async plan(reads: Reads, place: MomentPlace, request: PlanRequest): Promise<BringBackPlan> {
+    const plan = await this.#etcd.withStore(async (running) => await reads.plan(place, request, running));
+    return { ...plan, command: [...plan.command, ...this.#flags] };
+  }
+
+  async bringBack(reads: Reads, { place, request, onProgress }: BringBackWork): Promise<BroughtBack> {
+    if (!this.#etcd.canWrite) throw new Refusal('WRITES_OFF');
+    const onWritten = (written: number, keys: number): void => onProgress({ state: 'writing', written, keys });
+    return await this.#etcd.withStore(async (running) => await reads.bringBack(place, request, { running, onWritten }));
+  }
+
+  get running(): RunningKeys {
+    return {
+      revision: async () => await this.#etcd.revision(),
+      readAt: async (key, revision) => (await this.#etcd.read(key, revision)).pair,
+    };
+  }
+
+  async members(): Promise<LiveMembers> {
+    return await liveMembers(this.#etcd.access);
+  }
+
+  watch(start: EventStreamStart & { prefix: string }): AsyncIterable<ChangesEvent> {
+    return watchKeys(this.#etcd, start);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#etcd[Symbol.asyncDispose]();
+  }
+}

@@ -1,0 +1,120 @@
+import { EtcdOpsError, type KeyValue } from '@etcd-ops/core';
+import {
+  etcd3Failure,
+  EtcdKeys,
+  keyValueOf,
+  liveCluster,
+  LiveMoment,
+  openEtcd3,
+  type EtcdAccess,
+} from '@etcd-ops/etcd-client';
+import type { RunningStore } from '@etcd-ops/views';
+import type { CallOptions } from '@grpc/grpc-js';
+import type { Etcd3 } from 'etcd3';
+
+export interface LiveEtcdOptions {
+  read: EtcdAccess;
+  /** Access for writing; absent: nothing can be written. */
+  write?: EtcdAccess | undefined;
+}
+
+export interface CallChoice {
+  /** Uses the access for writing. */
+  writes?: boolean;
+  /** The right that etcd requires, for messages. */
+  needs?: string;
+  timeoutMs?: number;
+}
+
+const TIMEOUT_MS = 10_000;
+
+/** Connections to a running cluster: one for reading, and one for writing if it is allowed. They are opened when they are first used. */
+export class LiveEtcd implements AsyncDisposable {
+  readonly endpoints: readonly string[];
+  readonly canWrite: boolean;
+  readonly user: string | undefined;
+  readonly #options: LiveEtcdOptions;
+  readonly #clients = new Map<EtcdAccess, Promise<Etcd3>>();
+
+  constructor(options: LiveEtcdOptions) {
+    this.#options = options;
+    this.endpoints = options.read.endpoints;
+    this.canWrite = options.write !== undefined;
+    this.user = (options.read.auth ?? options.read.maintenanceAuth)?.username;
+  }
+
+  /** For reading. */
+  get access(): EtcdAccess {
+    return this.#options.read;
+  }
+
+  /** @throws EtcdOpsError ETCD_... */
+  async call<Answer>(
+    name: string,
+    ask: (client: Etcd3, options: CallOptions) => Promise<Answer>,
+    { writes = false, needs, timeoutMs = TIMEOUT_MS }: CallChoice = {},
+  ): Promise<Answer> {
+    const access = writes ? this.#options.write : this.#options.read;
+    if (access === undefined) {
+      throw new EtcdOpsError('ETCD_AUTH', { message: 'There is no credential for writing', remedy: 'Give one.' });
+    }
+    const user = (access.auth ?? access.maintenanceAuth)?.username;
+    try {
+      return await ask(await this.client(access), { deadline: Date.now() + timeoutMs });
+    } catch (error) {
+      const place = { endpoint: access.endpoints.join(', '), call: name };
+      throw etcd3Failure({ ...place, ...(user === undefined ? {} : { user }), ...(needs && { needs }) }, error);
+    }
+  }
+
+  /** Returns the newest revision. Needs no right to any key. */
+  async revision(): Promise<number> {
+    const { header } = await this.call('Txn', async ({ kv }, options) => await kv.txn({}, options));
+    return Number(header.revision);
+  }
+
+  /** Reads one key, and returns the cluster's revision with it. */
+  async read(key: Buffer, at = 0): Promise<{ pair: KeyValue | undefined; revision: number }> {
+    const { kvs, header } = await this.call(
+      'Range',
+      async ({ kv }, options) => await kv.range({ key, revision: at }, options),
+      { needs: 'read access to this key' },
+    );
+    return { pair: kvs[0] === undefined ? undefined : keyValueOf(kvs[0]), revision: Number(header.revision) };
+  }
+
+  /** Returns the keys at a revision; default: the newest. */
+  async moment(revision?: number): Promise<LiveMoment> {
+    const at = revision ?? (await this.revision());
+    const facts = {
+      source: this.endpoints.join(', '),
+      revision: at,
+      compactRevision: 1,
+      leasesUnknown: [],
+      warnings: [],
+    };
+    return new LiveMoment(await this.client(), facts, { callTimeoutMs: TIMEOUT_MS });
+  }
+
+  /** Calls `work` with what bringing back keys needs: the access for writing if there is one, as only that may read all of them. */
+  async withStore<Result>(work: (running: RunningStore) => Promise<Result>): Promise<Result> {
+    const { read, write = read } = this.#options;
+    using keys = new EtcdKeys(write);
+    return await work({ store: liveCluster(keys), revision: await this.revision() });
+  }
+
+  async client(access: EtcdAccess = this.#options.read): Promise<Etcd3> {
+    const known = this.#clients.get(access);
+    if (known !== undefined) return await known;
+    const client = openEtcd3(access);
+    this.#clients.set(access, client);
+    client.catch(() => this.#clients.delete(access));
+    return await client;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const client of await Promise.allSettled(this.#clients.values())) {
+      if (client.status === 'fulfilled') client.value.close();
+    }
+  }
+}

@@ -1,0 +1,137 @@
+import { isEtcdOpsError, keyBytes, loadKubernetes, type HistoryEntry, type Kubernetes } from '@etcd-ops/core';
+import type {
+  LiveHistory,
+  LiveSearchQuery,
+  LiveState,
+  LiveTreeQuery,
+  LiveUsageQuery,
+  LiveValue,
+  LiveValueQuery,
+  SearchPage,
+  TreePage,
+  Usage,
+} from '@etcd-ops/http-api';
+import {
+  describeHistory,
+  isSecretKey,
+  type ObjectOutline,
+  objectTree,
+  outlineObjects,
+  readValue,
+  searchKeys,
+  searchValues,
+  usageLevel,
+} from '@etcd-ops/views';
+import type { KeyOwners } from './key-owner.ts';
+import type { LiveEtcd } from './live-etcd.ts';
+import { liveTree } from './live-tree.ts';
+import { liveUsage } from './live-usage.ts';
+import { permittedFolders } from './permitted-folders.ts';
+
+const VERSIONS_MAX = 100;
+/** The form of `--etcd-prefix` that the tree of objects understands. */
+const REGISTRY = '/registry';
+
+/** Reads the keys of a running cluster. */
+export class LiveKeys {
+  readonly #etcd: LiveEtcd;
+  readonly #owners: KeyOwners;
+  readonly #kubernetes: Kubernetes;
+  #outline: { revision: number; objects: Promise<ObjectOutline> } | undefined;
+  /** Measurements in progress. */
+  readonly #usages = new Map<string, Promise<Usage>>();
+
+  constructor(etcd: LiveEtcd, owners: KeyOwners, kubernetes: Kubernetes) {
+    this.#etcd = etcd;
+    this.#owners = owners;
+    this.#kubernetes = kubernetes;
+  }
+
+  async state(): Promise<LiveState> {
+    const [revision, registries] = await Promise.all([this.#etcd.revision(), this.#owners.registries()]);
+    const { endpoints, canWrite } = this.#etcd;
+    const hasObjects = registries.includes(REGISTRY);
+    return { state: 'live', revision, endpoints: [...endpoints], hasObjects, canWrite };
+  }
+
+  async tree({ by, node, separator, revision, after, limit }: LiveTreeQuery): Promise<TreePage> {
+    const moment = await this.#etcd.moment(revision);
+    const from = after === undefined ? undefined : Buffer.from(after, 'base64url');
+    if (by === 'object') {
+      const at = moment.facts.revision;
+      if (this.#outline?.revision !== at) {
+        const objects = outlineObjects(moment, undefined, await loadKubernetes());
+        this.#outline = { revision: at, objects };
+        objects.catch(() => (this.#outline = undefined));
+      }
+      return await objectTree(moment, await this.#outline.objects, { node, after: from, limit, now: undefined });
+    }
+    try {
+      return await liveTree(moment, { prefix: Buffer.from(node, 'base64url'), separator, after: from, limit });
+    } catch (error) {
+      if (node !== '' || !isEtcdOpsError(error) || error.code !== 'ETCD_AUTH') throw error;
+      const permitted = await permittedFolders(this.#etcd);
+      if (permitted.items.length === 0) throw error;
+      return permitted;
+    }
+  }
+
+  /** Readers who ask the same share one measurement: it reads the names of all keys, also when a browser has left. */
+  async usage(query: LiveUsageQuery): Promise<Usage> {
+    const question = JSON.stringify(query);
+    const running = this.#usages.get(question) ?? this.#measure(query).finally(() => this.#usages.delete(question));
+    this.#usages.set(question, running);
+    return await running;
+  }
+
+  async search({ revision, ...query }: LiveSearchQuery): Promise<SearchPage> {
+    return await searchKeys(await this.#etcd.moment(revision), query);
+  }
+
+  async searchValues({ revision, ...query }: LiveSearchQuery & { secrets: boolean }): Promise<SearchPage> {
+    return await searchValues(await this.#etcd.moment(revision), query);
+  }
+
+  /** Returns a value; that of a Secret only if `reveals` is true. */
+  async value({ key, revision }: LiveValueQuery, { reveals }: { reveals: boolean }): Promise<LiveValue> {
+    const bytes = keyBytes(key);
+    const { pair, revision: read } = await this.#etcd.read(bytes, revision);
+    const owner = await this.#owners.ownerOf(bytes);
+    const facts = { revision: read, ...(owner === undefined ? {} : { owner }) };
+    if (pair === undefined) return { ...facts, isHidden: false };
+    const { shown } = readValue(pair, this.#kubernetes);
+    if (reveals || !(isSecretKey(bytes) || shown.kind === 'Secret')) {
+      return { ...facts, value: shown, isHidden: false };
+    }
+    const { text: _text, json: _json, yaml: _yaml, ...rest } = shown;
+    return { ...facts, value: { ...rest, hex: '' }, isHidden: true };
+  }
+
+  /** Returns the versions of a key since its creation that etcd has not compacted. */
+  async history({ key }: { key: string }): Promise<LiveHistory> {
+    const bytes = keyBytes(key);
+    const moment = await this.#etcd.moment();
+    const entries: HistoryEntry[] = [];
+    for await (const { revision, put } of moment.versions(bytes)) {
+      entries.push({ revision, put, key: bytes, storedBytes: put?.value.length ?? 0, isTimeClose: false });
+      if (entries.length === VERSIONS_MAX) break;
+    }
+    const oldest = entries.at(-1)?.put;
+    const { versions, isSecret = isSecretKey(bytes) } = await describeHistory(oldestFirst(entries), {
+      timeline: 0,
+      kubernetes: this.#kubernetes,
+    });
+    const begins =
+      oldest === undefined || oldest.version === 1 ? 'created' : entries.length === VERSIONS_MAX ? 'cut' : 'compacted';
+    return { begins, versions: isSecret ? versions.map((version) => ({ ...version, changes: [] })) : versions };
+  }
+
+  async #measure(query: LiveUsageQuery): Promise<Usage> {
+    const moment = await this.#etcd.moment();
+    return await liveUsage(moment, await usageLevel(moment, query, this.#kubernetes), query.limit);
+  }
+}
+
+async function* oldestFirst(entries: readonly HistoryEntry[]): AsyncGenerator<HistoryEntry> {
+  yield* entries.toReversed();
+}

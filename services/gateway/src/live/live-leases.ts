@@ -1,0 +1,132 @@
+import { once } from 'node:events';
+import { keyText } from '@etcd-ops/core';
+import type { LeaseAction, LiveLeases } from '@etcd-ops/http-api';
+import type { ILeaseKeepAliveResponse } from 'etcd3';
+import { Refusal } from '../http/refusal.ts';
+import type { KeyOwners } from './key-owner.ts';
+import type { LiveEtcd } from './live-etcd.ts';
+
+const LEASES_MAX = 500;
+const EXAMPLES_MAX = 5;
+/** A listing needs a call to etcd for each lease. All pages share it for this long per lease, so etcd gets at most 25 calls a second. */
+const FRESH_MS_PER_LEASE = 40;
+
+/** Leases of a running cluster. */
+export class LeaseAdmin {
+  readonly #etcd: LiveEtcd;
+  readonly #owners: KeyOwners;
+  #listed: { untilMs: number; leases: Promise<LiveLeases> } | undefined;
+
+  constructor(etcd: LiveEtcd, owners: KeyOwners) {
+    this.#etcd = etcd;
+    this.#owners = owners;
+  }
+
+  /** Returns the leases that end first, as they were at `asOf`. */
+  async list(): Promise<LiveLeases> {
+    const known = this.#listed;
+    if (known !== undefined && Date.now() < known.untilMs) return await known.leases;
+    const listed = { untilMs: Infinity, leases: this.#read() };
+    this.#listed = listed;
+    try {
+      const answer = await listed.leases;
+      listed.untilMs = Date.now() + answer.leases.length * FRESH_MS_PER_LEASE;
+      return answer;
+    } catch (error) {
+      listed.untilMs = 0;
+      throw error;
+    }
+  }
+
+  async act(action: LeaseAction): Promise<{ id: string }> {
+    try {
+      return await this.#act(action);
+    } finally {
+      this.#listed = undefined;
+    }
+  }
+
+  async #read(): Promise<LiveLeases> {
+    const asOf = new Date().toISOString();
+    const { leases } = await this.#etcd.call(
+      'LeaseLeases',
+      async ({ leaseClient }, options) => await leaseClient.leaseLeases(options),
+    );
+    const found: LiveLeases['leases'] = [];
+    for (const { ID } of leases.slice(0, LEASES_MAX)) {
+      const { TTL, grantedTTL, keys } = await this.#facts(ID);
+      // It ended after it was listed.
+      if (Number(TTL) < 0) continue;
+      const examples = keys.slice(0, EXAMPLES_MAX).map(keyText);
+      found.push({ id: hexOf(ID), ttl: Number(TTL), granted: Number(grantedTTL), keys: keys.length, examples });
+    }
+    return {
+      asOf,
+      leases: found.toSorted((left, right) => left.ttl - right.ttl),
+      more: Math.max(0, leases.length - LEASES_MAX),
+    };
+  }
+
+  async #act(action: LeaseAction): Promise<{ id: string }> {
+    if (!this.#etcd.canWrite) throw new Refusal('WRITES_OFF');
+    const choice = { writes: true, needs: 'write access to the keys of the lease' };
+    if (action.action === 'grant') {
+      const { ID } = await this.#etcd.call(
+        'LeaseGrant',
+        async ({ leaseClient }, options) => await leaseClient.leaseGrant({ TTL: action.ttl }, options),
+        choice,
+      );
+      return { id: hexOf(ID) };
+    }
+    const ID = BigInt(`0x${action.id}`).toString();
+    if (action.action === 'renew') {
+      await this.#renew(ID);
+      return { id: action.id };
+    }
+    const { TTL, keys } = await this.#facts(ID);
+    // For a lease that has ended, etcd says so when it is revoked.
+    const hasEnded = Number(TTL) < 0;
+    if (action.keys !== undefined && action.keys !== keys.length && !hasEnded) throw new Refusal('LEASE_CHANGED');
+    for (const key of keys) {
+      if ((await this.#owners.ownerOf(key)) !== undefined) throw new Refusal('KEY_OWNED');
+    }
+    await this.#etcd.call(
+      'LeaseRevoke',
+      async ({ leaseClient }, options) => await leaseClient.leaseRevoke({ ID }, options),
+      choice,
+    );
+    return { id: action.id };
+  }
+
+  async #facts(ID: string): Promise<{ TTL: string; grantedTTL: string; keys: Buffer[] }> {
+    return await this.#etcd.call(
+      'LeaseTimeToLive',
+      async ({ leaseClient }, options) => await leaseClient.leaseTimeToLive({ ID, keys: true }, options),
+      { needs: 'read access to the keys of the lease' },
+    );
+  }
+
+  /** Renews a lease once; the stream that etcd has for it stays open only for the answer. */
+  async #renew(ID: string): Promise<void> {
+    await this.#etcd.call(
+      'LeaseKeepAlive',
+      async ({ leaseClient }, options) => {
+        const stream = await leaseClient.leaseKeepAlive(options);
+        try {
+          const answered = once(stream as unknown as NodeJS.EventEmitter, 'data') as Promise<[ILeaseKeepAliveResponse]>;
+          stream.write({ ID });
+          const [{ TTL }] = await answered;
+          // Only here does etcd answer for a lease that has ended; other calls fail with this text.
+          if (Number(TTL) <= 0) throw new Error('5 NOT_FOUND: etcdserver: requested lease not found');
+        } finally {
+          stream.end();
+        }
+      },
+      { writes: true },
+    );
+  }
+}
+
+function hexOf(id: string): string {
+  return BigInt.asUintN(64, BigInt(id)).toString(16);
+}

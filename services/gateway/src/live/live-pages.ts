@@ -1,0 +1,101 @@
+import type { LiveCall, LiveOutcome } from '@etcd-ops/bus';
+import type { EtcdAccess } from '@etcd-ops/etcd-client';
+import {
+  leaseActionSchema,
+  livePrefixDeletionSchema,
+  livePrefixQuerySchema,
+  liveSearchQuerySchema,
+  liveTreeQuerySchema,
+  liveUsageQuerySchema,
+  liveValueQuerySchema,
+  liveWatchQuerySchema,
+  liveWriteRequestSchema,
+  userActionSchema,
+} from '@etcd-ops/http-api';
+import { z } from 'zod';
+import { Refusal } from '../http/refusal.ts';
+import type { ChangesEvent, Live } from './live.ts';
+import { LiveCluster } from './live-cluster.ts';
+
+/** How long a request for changes waits for one: below the time in which restorers answer with a page. */
+const WATCH_MS = 2_500;
+
+const reveals = { reveals: z.boolean() };
+const watchSchema = liveWatchQuerySchema.extend({ after: z.string().max(32).exactOptional() });
+
+/** Changes after a position. */
+export interface WatchedChanges {
+  events: ChangesEvent[];
+  /** Without events: where a watch may continue, although etcd may have compacted the revision of the last change by then. */
+  quietUntil?: string;
+  /** etcd ended the watch. */
+  hasEnded: boolean;
+}
+
+const CALLS: Readonly<Record<LiveCall, (live: Live, query: unknown, signal: AbortSignal) => Promise<unknown>>> = {
+  state: async ({ keys }) => await keys.state(),
+  tree: async ({ keys }, query) => await keys.tree(liveTreeQuerySchema.parse(query)),
+  usage: async ({ keys }, query) => await keys.usage(liveUsageQuerySchema.parse(query)),
+  search: async ({ keys }, query) => await keys.search(liveSearchQuerySchema.parse(query)),
+  searchValues: async ({ keys }, query) =>
+    await keys.searchValues(liveSearchQuerySchema.extend({ secrets: z.boolean() }).parse(query)),
+  value: async ({ keys }, query) => {
+    const parsed = liveValueQuerySchema.extend(reveals).parse(query);
+    return await keys.value(parsed, parsed);
+  },
+  history: async ({ keys }, query) => await keys.history(liveValueQuerySchema.parse(query)),
+  members: async (live) => await live.members(),
+  watch: async (live, query, signal) => await changesOf(live, watchSchema.parse(query), signal),
+  leases: async ({ leases }) => await leases.list(),
+  users: async ({ users }) => await users.list(),
+  write: async ({ writes }, query) => {
+    const parsed = liveWriteRequestSchema.extend(reveals).parse(query);
+    return await writes.write(parsed.changes, parsed);
+  },
+  prefix: async ({ writes }, query) => {
+    const parsed = livePrefixQuerySchema.extend(reveals).parse(query);
+    return await writes.prefix(parsed.prefix, parsed);
+  },
+  deletePrefix: async ({ writes }, query) => {
+    const parsed = livePrefixDeletionSchema.extend(reveals).parse(query);
+    return await writes.deletePrefix(parsed, parsed);
+  },
+  changeLease: async ({ leases }, query) => await leases.act(leaseActionSchema.parse(query)),
+  changeUsers: async ({ users }, query) => await users.act(userActionSchema.parse(query)),
+};
+
+/** The other end of `RemoteLive`: carries out its calls in a running cluster. */
+interface AnsweredLive extends AsyncDisposable {
+  answer(call: LiveCall, query: object, signal: AbortSignal): Promise<LiveOutcome>;
+}
+
+/** Connects to a running cluster for consoles that reach it only over NATS. */
+export async function openLivePages(access: EtcdAccess): Promise<AnsweredLive> {
+  const live = await LiveCluster.open({ read: access, write: access });
+  return {
+    async answer(call, query, signal) {
+      try {
+        return { answer: await CALLS[call](live, query, signal) };
+      } catch (error) {
+        if (error instanceof Refusal) return { refused: error.code };
+        throw error;
+      }
+    },
+    [Symbol.asyncDispose]: async () => await live[Symbol.asyncDispose](),
+  };
+}
+
+/** Returns the first changes after a position, or none after a while. Without a position: where the watch begins. */
+async function changesOf(
+  live: Live,
+  { prefix, after }: z.output<typeof watchSchema>,
+  signal: AbortSignal,
+): Promise<WatchedChanges> {
+  const quietUntil = String(await live.running.revision());
+  const ends = AbortSignal.any([signal, AbortSignal.timeout(WATCH_MS)]);
+  for await (const event of live.watch({ prefix, after, signal: ends })) {
+    const { changes, isGap } = event.data;
+    if (after === undefined || changes.length > 0 || isGap) return { events: [event], hasEnded: false };
+  }
+  return { events: [], quietUntil, hasEnded: !ends.aborted };
+}

@@ -1,0 +1,45 @@
+import { EtcdOpsError, type HistoryEntry, type StoredMoment } from '@etcd-ops/core';
+import type { Activity, ActivityQuery, Cluster, Moment, Timeline } from '@etcd-ops/http-api';
+import { type ClusterSource } from '@etcd-ops/views';
+
+/** A cluster without backups: it has no moments, only a present. */
+export class LiveSource implements ClusterSource {
+  readonly facts: Cluster;
+  readonly flags: readonly string[] = [];
+
+  constructor(name: string, endpoints: readonly string[]) {
+    this.facts = { name, source: 'etcd', place: endpoints.join(', ') };
+  }
+
+  async timeline(): Promise<Timeline> {
+    return { asOf: new Date().toISOString(), ranges: [], fulls: [], gaps: [], forks: [], pins: [] };
+  }
+
+  async activity({ from, to, steps }: ActivityQuery): Promise<Activity> {
+    const none = Array.from({ length: steps }, () => 0);
+    return { from, to, writes: none, deletes: none, isEstimated: false, bursts: [] };
+  }
+
+  async findMoment(): Promise<Moment> {
+    throw this.#noBackup();
+  }
+
+  async open(): Promise<StoredMoment> {
+    throw this.#noBackup();
+  }
+
+  history(): AsyncIterable<HistoryEntry> {
+    throw this.#noBackup();
+  }
+
+  changesAt(): AsyncIterable<HistoryEntry> {
+    throw this.#noBackup();
+  }
+
+  #noBackup(): EtcdOpsError {
+    return new EtcdOpsError('NO_BACKUP', {
+      message: `No backups of ${this.facts.name} are given`,
+      remedy: 'Start `etcd-ops ui` with --bucket and --cluster-name, too.',
+    });
+  }
+}

@@ -1,0 +1,52 @@
+import { keyAfter, prefixRange, type KeyRange } from '@etcd-ops/core';
+import type { TreePage } from '@etcd-ops/http-api';
+import { type Child, childOf, endOfChild, itemOf, type TreeOptions } from '@etcd-ops/views';
+
+/** After this many keys of one folder, etcd counts the rest. */
+const READ_OF_FOLDER_MAX = 5_000;
+/** After this time, a page is returned with the folders found so far. */
+const PAGE_MS_MAX = 2_500;
+
+/** The reads that a level of the tree needs. */
+export interface CountableKeys {
+  keys(range: KeyRange): AsyncIterable<{ key: Buffer }>;
+  count(range: KeyRange): Promise<number>;
+}
+
+/** Returns one level of the key tree of a running cluster. Reads few keys of large folders. */
+export async function liveTree(
+  moment: CountableKeys,
+  { prefix, separator, after, limit }: Omit<TreeOptions, 'now'>,
+  { pageMsMax = PAGE_MS_MAX } = {},
+): Promise<TreePage> {
+  const { from: start, to } = prefixRange(prefix);
+  const endsMs = Date.now() + pageMsMax;
+  const children: Child[] = [];
+  let from = after === undefined ? start : endOfChild(after, separator);
+  while (from !== undefined) {
+    let next: Uint8Array | undefined;
+    for await (const { key } of moment.keys({ from, to })) {
+      let child = children.at(-1);
+      if (child === undefined || !holds(child, key)) {
+        if (child !== undefined && (children.length === limit || Date.now() > endsMs)) {
+          return { ...pageOf(children, prefix), next: child.start.toString('base64url') };
+        }
+        children.push((child = childOf(key, prefix.length, separator)));
+      }
+      if (++child.keys < READ_OF_FOLDER_MAX || !child.isFolder) continue;
+      next = endOfChild(child.start, separator);
+      child.keys += await moment.count({ from: keyAfter(key), to: next });
+      break;
+    }
+    from = next;
+  }
+  return pageOf(children, prefix);
+}
+
+function holds({ start, isFolder }: Child, key: Buffer): boolean {
+  return isFolder && key.subarray(0, start.length).equals(start);
+}
+
+function pageOf(children: readonly Child[], prefix: Buffer): TreePage {
+  return { items: children.map((child) => itemOf(child, prefix.length)) };
+}

@@ -1,0 +1,130 @@
+import type { KeyRange, KeyValue } from '@etcd-ops/core';
+import type { Usage } from '@etcd-ops/http-api';
+import type { LevelPart, UsageLevel } from '@etcd-ops/views';
+import { EvenSample } from './even-sample.ts';
+
+/** Values that are read at most. etcd tells the size of a value only with the value, and reading all would burden it. */
+const VALUES_READ_MAX = 6_000;
+/** Of each part, however many there are. */
+const VALUES_OF_PART_MIN = 4;
+const SAMPLE_OF_PART_MAX = 1_000;
+/** Keys in the samples of all parts, which are in memory: with many parts, each has a smaller sample. */
+const SAMPLED_KEYS_MAX = 200_000;
+/** Folders that are kept, those with the most keys: there may be millions, and only so many values are read. */
+const FOLDERS_MAX = VALUES_READ_MAX;
+const READS_AT_ONCE = 50;
+
+/** The reads that the map needs. */
+export interface MeasurableKeys {
+  keys(range: KeyRange): AsyncIterable<{ key: Buffer }>;
+  get(key: Buffer): Promise<KeyValue | undefined>;
+}
+
+/**
+ * Tells what the keys of a level take in a running cluster. Counts all keys, and reads the values of an even sample of each part: of a few
+ * thousand keys, these are all.
+ */
+export async function liveUsage(moment: MeasurableKeys, level: UsageLevel, limit: number): Promise<Usage> {
+  const { groups, rest } = await countKeys(moment, level);
+  const ofRest = await sizesOf(moment, rest.sample.list(SAMPLE_OF_PART_MAX));
+  let valuesRead = ofRest.length;
+  let bytesRead = sumOf(ofRest);
+  /** Mean size of what was read so far, for parts that are not read any more. */
+  const mean = (): number => bytesRead / Math.max(1, valuesRead);
+  const total = { keys: rest.keys, bytes: Math.round(mean() * rest.keys) };
+  const parts: Usage['parts'] = [];
+  let isEstimated = ofRest.length < rest.keys;
+  for (const [index, group] of groups.entries()) {
+    const { count } = group.sample;
+    const valuesLeft = VALUES_READ_MAX - valuesRead;
+    const share = Math.max(VALUES_OF_PART_MIN, Math.floor(valuesLeft / (groups.length - index)));
+    const chosen = valuesLeft <= 0 ? [] : group.sample.list(share);
+    const sizes = await sizesOf(
+      moment,
+      chosen.map(({ key }) => key),
+    );
+    const read = sumOf(sizes);
+    valuesRead += sizes.length;
+    bytesRead += read;
+    const bytes = Math.round((sizes.length === 0 ? mean() : read / sizes.length) * count);
+    isEstimated ||= chosen.length < count;
+    total.keys += count;
+    total.bytes += bytes;
+    if (group.part.isKey) {
+      parts.push(...chosen.map(({ part }, at) => ({ ...part.describe(), keys: 1, bytes: sizes[at]! })));
+    } else parts.push({ ...group.part.describe(), keys: count, bytes });
+  }
+  const all = groups.reduce((sum, { part, sample }) => sum + (part.isKey ? sample.count : 1), rest.folders);
+  const shown = parts.toSorted((left, right) => right.bytes - left.bytes).slice(0, limit);
+  return { path: level.path, total, parts: shown, more: all - shown.length, isEstimated };
+}
+
+interface Group {
+  part: LevelPart;
+  sample: EvenSample<{ key: Buffer; part: LevelPart }>;
+}
+
+type Groups = Map<LevelPart | 'keys', Group>;
+
+/** Folders with few keys that are only summed up. */
+interface Rest {
+  folders: number;
+  keys: number;
+  sample: EvenSample<Buffer>;
+}
+
+/** Returns the parts of a level, those with few keys first, so that they leave their share of the reads to larger ones. */
+export async function countKeys(
+  moment: MeasurableKeys,
+  { range, partOf, isInOrder }: UsageLevel,
+): Promise<{ groups: Group[]; rest: Rest }> {
+  const groups: Groups = new Map();
+  const rest: Rest = { folders: 0, keys: 0, sample: new EvenSample(SAMPLE_OF_PART_MAX) };
+  let sampleMax = SAMPLE_OF_PART_MAX;
+  let keys = 0;
+  for await (const { key } of moment.keys(range)) {
+    const part = partOf(key);
+    if (part === undefined) continue;
+    // Single keys are sampled together.
+    const name = part.isKey ? 'keys' : part;
+    let group = groups.get(name);
+    if (group === undefined) {
+      // All folders before this one are complete.
+      if (isInOrder && groups.size > 2 * FOLDERS_MAX) sumUpSmallest(groups, rest);
+      group = { part, sample: new EvenSample(part.isKey ? VALUES_READ_MAX : sampleMax) };
+      groups.set(name, group);
+    }
+    group.sample.add({ key, part });
+    keys++;
+    const mayHold = Math.min(keys, groups.size * sampleMax);
+    if (mayHold > SAMPLED_KEYS_MAX && sampleMax > VALUES_OF_PART_MIN) {
+      sampleMax = Math.max(VALUES_OF_PART_MIN, Math.floor(sampleMax / 2));
+      for (const one of groups.values()) if (!one.part.isKey) one.sample.shrink(sampleMax);
+    }
+  }
+  return { groups: [...groups.values()].toSorted((left, right) => left.sample.count - right.sample.count), rest };
+}
+
+function sumUpSmallest(groups: Groups, rest: Rest): void {
+  const folders = [...groups].filter(([, { part }]) => !part.isKey);
+  const smallest = folders.toSorted(([, left], [, right]) => right.sample.count - left.sample.count).slice(FOLDERS_MAX);
+  for (const [name, { sample }] of smallest) {
+    groups.delete(name);
+    rest.folders++;
+    rest.keys += sample.count;
+    for (const { key } of sample.list(SAMPLE_OF_PART_MAX)) rest.sample.add(key);
+  }
+}
+
+function sumOf(sizes: readonly number[]): number {
+  return sizes.reduce((sum, size) => sum + size, 0);
+}
+
+async function sizesOf(moment: MeasurableKeys, keys: readonly Buffer[]): Promise<number[]> {
+  const sizes: number[] = [];
+  for (let from = 0; from < keys.length; from += READS_AT_ONCE) {
+    const pairs = await Promise.all(keys.slice(from, from + READS_AT_ONCE).map(async (key) => await moment.get(key)));
+    sizes.push(...pairs.map((pair) => (pair === undefined ? 0 : pair.key.length + pair.value.length)));
+  }
+  return sizes;
+}

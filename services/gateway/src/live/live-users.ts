@@ -1,0 +1,108 @@
+import { isEtcdOpsError, keyBytes, keyText, prefixRange } from '@etcd-ops/core';
+import type { LivePermission, LiveUsers, userActionSchema } from '@etcd-ops/http-api';
+import type { CallOptions } from '@grpc/grpc-js';
+import type { Etcd3, IPermission } from 'etcd3';
+import type { z } from 'zod';
+import { Refusal } from '../http/refusal.ts';
+import type { LiveEtcd } from './live-etcd.ts';
+
+type Action = z.output<typeof userActionSchema>;
+type Auth = Etcd3['auth'];
+
+const NEEDS = 'the role root';
+const NO_END = Buffer.alloc(1);
+
+/** Users, roles and permissions of a running cluster. */
+export class UserAdmin {
+  readonly #etcd: LiveEtcd;
+
+  constructor(etcd: LiveEtcd) {
+    this.#etcd = etcd;
+  }
+
+  async list(): Promise<LiveUsers> {
+    const isEnforced = await this.#isEnforced();
+    const { users } = await this.#read('UserList', async (auth, options) => await auth.userList(options));
+    const { roles } = await this.#read('RoleList', async (auth, options) => await auth.roleList(options));
+    return {
+      ...(isEnforced === undefined ? {} : { isEnforced }),
+      users: await Promise.all(
+        users.map(async (name) => {
+          const found = await this.#read('UserGet', async (auth, options) => await auth.userGet({ name }, options));
+          return { name, roles: found.roles };
+        }),
+      ),
+      roles: await Promise.all(
+        roles.map(async (role) => {
+          const { perm } = await this.#read('RoleGet', async (auth, options) => await auth.roleGet({ role }, options));
+          return { name: role, permissions: perm.map(permissionOf) };
+        }),
+      ),
+    };
+  }
+
+  async act(action: Action): Promise<void> {
+    if (!this.#etcd.canWrite) throw new Refusal('WRITES_OFF');
+    await this.#etcd.call(action.action, async ({ auth }, options) => await applyTo(auth, action, options), {
+      writes: true,
+      needs: NEEDS,
+    });
+  }
+
+  async #isEnforced(): Promise<boolean | undefined> {
+    try {
+      return (await this.#read('AuthStatus', async (auth, options) => await auth.authStatus(options))).enabled;
+    } catch (error) {
+      // etcd 3.4 does not have this call.
+      if (isEtcdOpsError(error) && error.code === 'ETCD_FAILED') return undefined;
+      throw error;
+    }
+  }
+
+  async #read<Answer>(name: string, ask: (auth: Auth, options: CallOptions) => Promise<Answer>): Promise<Answer> {
+    return await this.#etcd.call(name, async ({ auth }, options) => await ask(auth, options), { needs: NEEDS });
+  }
+}
+
+async function applyTo(auth: Auth, action: Action, options: CallOptions): Promise<unknown> {
+  switch (action.action) {
+    case 'add-user': {
+      const { user: name, password } = action;
+      return await auth.userAdd({ name, password, options: { no_password: password === '' } }, options);
+    }
+    case 'set-password':
+      return await auth.userChangePassword({ name: action.user, password: action.password }, options);
+    case 'delete-user':
+      return await auth.userDelete({ name: action.user }, options);
+    case 'give-role':
+      return await auth.userGrantRole({ user: action.user, role: action.role }, options);
+    case 'take-role':
+      return await auth.userRevokeRole({ name: action.user, role: action.role }, options);
+    case 'add-role':
+      return await auth.roleAdd({ name: action.role }, options);
+    case 'delete-role':
+      return await auth.roleDelete({ role: action.role }, options);
+    case 'permit': {
+      const perm = { permType: action.access, ...rangeOf(action) };
+      return await auth.roleGrantPermission({ name: action.role, perm }, options);
+    }
+    case 'forbid':
+      return await auth.roleRevokePermission({ role: action.role, ...rangeOf(action) }, options);
+  }
+}
+
+/** etcd writes "no end" as one zero byte, and "only this key" as nothing. */
+function rangeOf({ key, kind, end }: Pick<LivePermission, 'key' | 'kind' | 'end'>): { key: Buffer; range_end: Buffer } {
+  const bytes = keyBytes(key);
+  const from = bytes.length === 0 ? NO_END : bytes;
+  if (kind === 'key') return { key: from, range_end: Buffer.alloc(0) };
+  if (kind === 'range') return { key: from, range_end: end === '' ? NO_END : keyBytes(end) };
+  return { key: from, range_end: Buffer.from(prefixRange(bytes).to ?? NO_END) };
+}
+
+export function permissionOf({ permType: access, key, range_end: end }: IPermission): LivePermission {
+  if (end.length === 0) return { access, key: keyText(key), kind: 'key', end: '' };
+  if (key.equals(NO_END) && end.equals(NO_END)) return { access, key: '', kind: 'prefix', end: '' };
+  if (end.equals(prefixRange(key).to ?? NO_END)) return { access, key: keyText(key), kind: 'prefix', end: '' };
+  return { access, key: keyText(key), kind: 'range', end: end.equals(NO_END) ? '' : keyText(end) };
+}

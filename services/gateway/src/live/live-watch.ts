@@ -1,0 +1,145 @@
+import { once } from 'node:events';
+import { asText, isEtcdOpsError, keyBytes, keyText, prefixRange } from '@etcd-ops/core';
+import type { LiveChanges } from '@etcd-ops/http-api';
+import type { IEvent, IWatchResponse, Watcher } from 'etcd3';
+import { isSecretKey, isSecretValue } from '@etcd-ops/views';
+import type { EventStreamStart } from '../http/event-stream.ts';
+import type { ChangesEvent } from './live.ts';
+import type { LiveEtcd } from './live-etcd.ts';
+
+/** Changes that wait for a slow reader; later ones are counted, not kept. */
+const WAITING_MAX = 2_000;
+const TEXT_MAX = 300;
+
+type Change = LiveChanges['changes'][number];
+
+/**
+ * Yields the changes below a prefix as they happen, from now on or from where the browser stopped. Ends when etcd closes the connection:
+ * the browser then connects again and names the last revision that it has.
+ */
+export async function* watchKeys(
+  etcd: LiveEtcd,
+  { prefix, after, signal }: EventStreamStart & { prefix: string },
+): AsyncGenerator<ChangesEvent> {
+  const range = rangeOf(prefix);
+  let newest: number;
+  try {
+    newest = await readableRevision(etcd, range);
+  } catch (error) {
+    if (after === undefined || isEtcdOpsError(error, 'ETCD_AUTH')) throw error;
+    // The browser connects again until etcd answers.
+    return;
+  }
+  let isGap = false;
+  let from = (after === undefined ? newest : Number(after)) + 1;
+  yield eventOf({ revision: from - 1, changes: [], lost: 0, isGap });
+  while (!signal.aborted) {
+    const queue = new ChangeQueue();
+    const watcher = await openWatcher(etcd, { range, from }, queue);
+    try {
+      while (!signal.aborted && queue.end === undefined) {
+        const changes = await queue.take(signal);
+        if (changes !== undefined) yield eventOf({ ...changes, isGap });
+        isGap = false;
+      }
+    } finally {
+      void watcher.cancel().catch(() => undefined);
+    }
+    if (queue.end !== 'compacted') return;
+    from = (await etcd.revision()) + 1;
+    isGap = true;
+    yield eventOf({ revision: from - 1, changes: [], lost: 0, isGap });
+  }
+}
+
+function eventOf(data: LiveChanges): ChangesEvent {
+  return { id: String(data.revision), data };
+}
+
+interface WatchedRange {
+  start: Buffer;
+  end: Buffer;
+}
+
+function rangeOf(prefix: string): WatchedRange {
+  const key = keyBytes(prefix);
+  return { start: key.length === 0 ? Buffer.alloc(1) : key, end: Buffer.from(prefixRange(key).to ?? [0]) };
+}
+
+/**
+ * Returns the newest revision if the user may read all keys of the range. Reads none of them: etcd checks the rights for both branches of
+ * a transaction, and never takes the second one of this.
+ * @throws EtcdOpsError ETCD_...
+ */
+async function readableRevision(etcd: LiveEtcd, { start: key, end }: WatchedRange): Promise<number> {
+  const failure = [{ request_range: { key, range_end: end, serializable: true } }];
+  const { header } = await etcd.call('Watch', async ({ kv }, options) => await kv.txn({ failure }, options), {
+    needs: 'read access to all these keys',
+  });
+  return Number(header.revision);
+}
+
+async function openWatcher(
+  etcd: LiveEtcd,
+  { range, from }: { range: WatchedRange; from: number },
+  queue: ChangeQueue,
+): Promise<Watcher> {
+  // A namespace has a stream of its own. On a shared one, a watch that etcd refuses would block all later ones.
+  const keys = (await etcd.client()).namespace('');
+  const watcher = keys.watch().inRange(range).startRevision(String(from)).watcher();
+  watcher.on('data', (response) => queue.add(response));
+  watcher.on('disconnected', () => queue.finish('closed'));
+  // Only for compacted revisions does etcd cancel a watch without a reason, which would follow the colon.
+  watcher.on('error', ({ message }) => queue.finish(/compacted|canceled: $/.test(message) ? 'compacted' : 'closed'));
+  return watcher;
+}
+
+/** Changes between etcd and a browser. */
+class ChangeQueue {
+  end: 'closed' | 'compacted' | undefined;
+  #changes: Change[] = [];
+  #revision = 0;
+  #lost = 0;
+  #wake = new AbortController();
+
+  add({ events }: IWatchResponse): void {
+    const last = events.at(-1);
+    if (last === undefined) return;
+    // The header has the newest revision of etcd, also while older changes are still to come.
+    this.#revision = Number(last.kv.mod_revision);
+    for (const event of events) {
+      if (this.#changes.length < WAITING_MAX) this.#changes.push(changeOf(event));
+      else this.#lost++;
+    }
+    this.#wake.abort();
+  }
+
+  finish(end: 'closed' | 'compacted'): void {
+    this.end ??= end;
+    this.#wake.abort();
+  }
+
+  /** Waits for changes; undefined when the watch has ended without one. */
+  async take(signal: AbortSignal): Promise<Omit<LiveChanges, 'isGap'> | undefined> {
+    const either = AbortSignal.any([signal, this.#wake.signal]);
+    if (!either.aborted) await once(either, 'abort');
+    this.#wake = new AbortController();
+    if (this.#changes.length === 0) return undefined;
+    const taken = { revision: this.#revision, changes: this.#changes, lost: this.#lost };
+    this.#changes = [];
+    this.#lost = 0;
+    return taken;
+  }
+}
+
+function changeOf({ type, kv }: IEvent): Change {
+  const { key, value, mod_revision: modRevision, create_revision: createRevision } = kv;
+  const text = isSecretKey(key) || isSecretValue(value) ? undefined : asText(value.subarray(0, TEXT_MAX));
+  return {
+    revision: Number(modRevision),
+    key: keyText(key),
+    bytes: value.length,
+    action: type === 'Delete' ? 'deleted' : modRevision === createRevision ? 'created' : 'changed',
+    ...(text === undefined || text === '' ? {} : { text }),
+  };
+}

@@ -1,0 +1,158 @@
+import { keyBytes, keyText, prefixRange } from '@etcd-ops/core';
+import {
+  CHANGES_MAX,
+  type LiveChange,
+  type LivePrefix,
+  type LivePrefixDeleted,
+  type LivePrefixDeletion,
+  type LiveWriteAnswer,
+} from '@etcd-ops/http-api';
+import type { ICompare, IKeyValue, IRequestOp } from 'etcd3';
+import { isSecretKey, isSecretValue } from '@etcd-ops/views';
+import { Refusal } from '../http/refusal.ts';
+import type { KeyOwners } from './key-owner.ts';
+import type { LiveEtcd } from './live-etcd.ts';
+
+const EXAMPLES_MAX = 5;
+/** A deleted prefix can be undone if its keys fit into a few requests. */
+const UNDO_KEYS_MAX = 10 * CHANGES_MAX;
+const UNDO_BYTES_MAX = 4_000_000;
+/** Deleting a million keys takes etcd some seconds. */
+const DELETION_MS_MAX = 120_000;
+
+/** Undoing needs the old values. Without `reveals`, those of Secrets are not returned, so that nobody reads them by writing. */
+interface UndoOptions {
+  reveals: boolean;
+}
+
+/** Writes keys of a running cluster, each only if it is still as the user saw it. */
+export class LiveWrites {
+  readonly #etcd: LiveEtcd;
+  readonly #owners: KeyOwners;
+
+  constructor(etcd: LiveEtcd, owners: KeyOwners) {
+    this.#etcd = etcd;
+    this.#owners = owners;
+  }
+
+  /** Applies all changes in one transaction, or none. */
+  async write(changes: readonly LiveChange[], { reveals }: UndoOptions): Promise<LiveWriteAnswer> {
+    this.#requireWriter();
+    const keys = changes.map(({ key }) => keyBytes(key));
+    for (const key of keys) if ((await this.#owners.ownerOf(key)) !== undefined) throw new Refusal('KEY_OWNED');
+    const compare = keys.map((key, index): ICompare => ({
+      key,
+      target: 'Mod',
+      result: 'Equal',
+      mod_revision: changes[index]!.expect,
+    }));
+    const success = keys.map((key, index) => operationOf(key, changes[index]!));
+    const failure = keys.map((key) => ({ request_range: { key, keys_only: true } }));
+    const answer = await this.#etcd.call(
+      'Txn',
+      async ({ kv }, options) => await kv.txn({ compare, success, failure }, options),
+      { writes: true, needs: 'write access to these keys' },
+    );
+    if (!answer.succeeded) {
+      const found = answer.responses.map(({ response_range: range }) => Number(range.kvs[0]?.mod_revision ?? 0));
+      return {
+        outcome: 'changed',
+        keys: changes.filter(({ expect }, index) => found[index] !== expect).map(({ key }) => key),
+      };
+    }
+    const revision = Number(answer.header.revision);
+    const previous = answer.responses.map(
+      (response) => response.response_put?.prev_kv ?? response.response_delete_range?.prev_kvs[0],
+    );
+    const hasSecret = keys.some(isSecretKey) || previous.some((pair) => pair && isSecretValue(pair.value));
+    if (!reveals && hasSecret) return { outcome: 'done', revision, undo: [] };
+    return {
+      outcome: 'done',
+      revision,
+      undo: previous.map((before, index) => undoOf(changes[index]!, { before, revision })),
+    };
+  }
+
+  /** Returns what deleting a prefix would delete. */
+  async prefix(prefix: string, { reveals }: UndoOptions): Promise<LivePrefix> {
+    const bytes = keyBytes(prefix);
+    const moment = await this.#etcd.moment();
+    const range = prefixRange(bytes);
+    const keys = await moment.count(range);
+    const examples: Buffer[] = [];
+    for await (const { key } of moment.keys(range)) if (examples.push(key) === EXAMPLES_MAX) break;
+    const { revision } = moment.facts;
+    return {
+      revision,
+      keys,
+      examples: examples.map(keyText),
+      isOwned: await this.#owners.ownsSome(bytes, examples[0]),
+      canUndo: keys <= UNDO_KEYS_MAX && (await this.#canReturn(bytes, { revision, reveals })),
+    };
+  }
+
+  /** Deletes all keys with a prefix, if none of them was written after the revision that the user saw. */
+  async deletePrefix({ prefix, revision }: LivePrefixDeletion, options: UndoOptions): Promise<LivePrefixDeleted> {
+    this.#requireWriter();
+    const { isOwned, canUndo } = await this.prefix(prefix, options);
+    if (isOwned) throw new Refusal('KEY_OWNED');
+    const key = keyBytes(prefix);
+    const range = { key, range_end: Buffer.from(prefixRange(key).to ?? [0]) };
+    const compare: ICompare[] = [{ ...range, target: 'Mod', result: 'Less', mod_revision: revision + 1 }];
+    // Only the answer tells what was deleted: others may have deleted some of the keys since the user saw them.
+    const success: IRequestOp[] = [{ request_delete_range: { ...range, prev_kv: canUndo } }];
+    const answer = await this.#etcd.call('Txn', async ({ kv }, call) => await kv.txn({ compare, success }, call), {
+      writes: true,
+      needs: 'write access to these keys',
+      timeoutMs: DELETION_MS_MAX,
+    });
+    if (!answer.succeeded) return { outcome: 'changed' };
+    const { deleted, prev_kvs: previous } = answer.responses[0]!.response_delete_range;
+    const undo = previous.map((pair) => undoOf({ key: keyText(pair.key), expect: 0 }, { before: pair, revision }));
+    return { outcome: 'done', revision: Number(answer.header.revision), keys: Number(deleted), undo };
+  }
+
+  /** Returns whether the keys of a prefix may be sent back with their values, and are small enough for it. */
+  async #canReturn(prefix: Uint8Array, { revision, reveals }: UndoOptions & { revision: number }): Promise<boolean> {
+    let bytes = 0;
+    for await (const { key, value } of (await this.#etcd.moment(revision)).range(prefixRange(prefix))) {
+      bytes += key.length + value.length;
+      if (bytes > UNDO_BYTES_MAX || (!reveals && (isSecretKey(key) || isSecretValue(value)))) return false;
+    }
+    return true;
+  }
+
+  #requireWriter(): void {
+    if (!this.#etcd.canWrite) throw new Refusal('WRITES_OFF');
+  }
+}
+
+function operationOf(key: Buffer, { put, lease, expect }: LiveChange): IRequestOp {
+  if (put === undefined) return { request_delete_range: { key, prev_kv: true } };
+  const value = 'text' in put ? Buffer.from(put.text) : Buffer.from(put.base64, 'base64');
+  const keepsLease = lease === undefined && expect !== 0;
+  return {
+    request_put: {
+      key,
+      value,
+      prev_kv: true,
+      ...(keepsLease ? { ignore_lease: true } : { lease: BigInt(`0x${lease ?? '0'}`).toString() }),
+    },
+  };
+}
+
+function undoOf(
+  { key, put, lease }: LiveChange,
+  { before, revision }: { before: IKeyValue | null | undefined; revision: number },
+): LiveChange {
+  const expect = put === undefined ? 0 : revision;
+  if (before === undefined || before === null) return { key, expect };
+  const previousLease = BigInt(before.lease).toString(16);
+  return {
+    key,
+    expect,
+    put: { base64: before.value.toString('base64') },
+    // A deleted key has no lease to keep.
+    ...(put === undefined || lease !== undefined ? { lease: previousLease } : {}),
+  };
+}

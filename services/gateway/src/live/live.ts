@@ -1,0 +1,47 @@
+import type {
+  BringBackPlan,
+  BringBackProgress,
+  BringBackRequest,
+  LiveChanges,
+  LiveMembers,
+  PlanRequest,
+} from '@etcd-ops/http-api';
+import type { BroughtBack, MomentPlace, Reads, RunningKeys } from '@etcd-ops/views';
+import type { EventStreamStart, StreamEvent } from '../http/event-stream.ts';
+import type { LiveKeys } from './live-keys.ts';
+import type { LeaseAdmin } from './live-leases.ts';
+import type { UserAdmin } from './live-users.ts';
+import type { LiveWrites } from './live-writes.ts';
+
+/** The members of a class that others may call. */
+type PublicOf<Class> = Pick<Class, keyof Class>;
+
+export interface ChangesEvent extends StreamEvent {
+  id: string;
+  data: LiveChanges;
+}
+
+export interface BringBackWork {
+  place: MomentPlace;
+  request: BringBackRequest;
+  /** For the audit trail of a fleet. */
+  user: string | undefined;
+  onProgress: (progress: BringBackProgress) => void;
+}
+
+/** What the pages do with a running cluster, which this process reaches itself or through the restorers of a fleet. */
+export interface Live {
+  readonly keys: PublicOf<LiveKeys>;
+  readonly writes: PublicOf<LiveWrites>;
+  readonly leases: PublicOf<LeaseAdmin>;
+  readonly users: PublicOf<UserAdmin>;
+  members(): Promise<LiveMembers>;
+  /** Yields the changes below a prefix as they happen. */
+  watch(start: EventStreamStart & { prefix: string }): AsyncIterable<ChangesEvent>;
+  /** For comparisons with its backups. */
+  readonly running: RunningKeys;
+  /** Compares keys of a moment with the cluster; writes nothing. */
+  plan(reads: Reads, place: MomentPlace, request: PlanRequest): Promise<BringBackPlan>;
+  /** Writes keys of a moment into the cluster, as planned. */
+  bringBack(reads: Reads, work: BringBackWork): Promise<BroughtBack>;
+}

@@ -1,0 +1,75 @@
+import { ByteSlice, EtcdOpsError, systemClock } from '@etcd-ops/core';
+import type { EtcdKeys, WatchOptions } from '@etcd-ops/etcd-client';
+import { expect, test } from 'vitest';
+import type { Checkpoint } from './checkpoint.ts';
+import { KeyMapping } from './key-mapping.ts';
+import { LiveSource } from './live-source.ts';
+
+const mapping = new KeyMapping('', '');
+const known: Checkpoint = {
+  version: 1,
+  source: { cluster: 'prod', clusterId: 'a', timeline: 1 },
+  prefix: '',
+  toPrefix: '',
+  leases: 'keep',
+  revision: 10,
+  writer: 'w',
+};
+
+test.each([
+  ['the same cluster, ahead', 0xan, 11, false, 1],
+  ['the same cluster, restored to an earlier revision', 0xan, 9, false, 2],
+  // On the known timeline, the copy refuses another cluster.
+  ['another cluster with fewer revisions', 0xbn, 9, false, 1],
+  ['another cluster with more revisions', 0xbn, 11, false, 1],
+  ['another cluster that --replace allows', 0xbn, 11, true, 2],
+])('%s', async (_, clusterId, revision, mayBeOther, timeline) => {
+  const keys = { readTogether: () => Promise.resolve({ clusterId, revision, found: [] }) } as unknown as EtcdKeys;
+  const source = new LiveSource(keys, { mapping, mayBeOther, clock: systemClock });
+  expect(await source.newest(known)).toMatchObject({ clusterId: clusterId.toString(16), revision, timeline });
+});
+
+test('an event that the position has passed ends the feed, so that the whole range is compared', async () => {
+  let nowMs = 0;
+  const keys = {
+    watch: ({ sink }: WatchOptions) => {
+      const { promise: closed, resolve } = Promise.withResolvers();
+      setImmediate(() => {
+        for (; nowMs < 5_000; nowMs += 1_000) sink.progress(20);
+        // Field 1 of a KeyValue.
+        sink.row(15, true, ByteSlice.of(Buffer.from([0x0a, 1, 0x61])), 0n);
+        resolve({ kind: 'aborted' });
+      });
+      return { closed, pause: () => {}, resume: () => {}, cancel: () => {} };
+    },
+  } as unknown as EtcdKeys;
+  const clock = { now: () => nowMs, sleep: () => Promise.resolve(stop.abort()) };
+  const stop = new AbortController();
+  const passed: number[] = [];
+  const end = await new LiveSource(keys, { mapping, mayBeOther: false, clock }).follow({
+    from: { timeline: 1, clusterId: 'a', revision: 10 },
+    signal: stop.signal,
+    onTtl: () => {},
+    onRevisions: (revisions) => void passed.push(...revisions.map(({ revision }) => revision)),
+  });
+  expect({ end, passed }).toEqual({ end: 'behind', passed: [20] });
+});
+
+test('a call follows a failed watch, because only a failed call changes to another endpoint', async () => {
+  const started: number[] = [];
+  const keys = {
+    watch: ({ startRevision }: WatchOptions) => {
+      started.push(startRevision);
+      const error = new EtcdOpsError('ETCD_FAILED', { message: 'gone' });
+      return { closed: Promise.resolve({ kind: 'error', error }) };
+    },
+    readTogether: () => Promise.reject(new EtcdOpsError('ETCD_FAILED', { message: 'gone' })),
+  } as unknown as EtcdKeys;
+  const clock = { now: () => 0, sleep: () => Promise.resolve() };
+  const source = new LiveSource(keys, { mapping, mayBeOther: false, clock });
+  const from = { timeline: 1, clusterId: 'a', revision: 10 };
+  const options = { from, signal: new AbortController().signal, onRevisions: () => {}, onTtl: () => {} };
+  await expect(source.follow(options)).rejects.toMatchObject({ code: 'ETCD_FAILED' });
+  // The known revision itself: see LiveSource.
+  expect(started).toEqual([10]);
+});

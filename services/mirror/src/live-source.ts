@@ -1,0 +1,159 @@
+import { isEtcdOpsError, type Clock } from '@etcd-ops/core';
+import type { EtcdKeys, FoundKey, Watch, WatchEnd } from '@etcd-ops/etcd-client';
+import type { Checkpoint } from './checkpoint.ts';
+import { watchedRange, type KeyMapping } from './key-mapping.ts';
+import type { ChangeFeed, FeedOptions } from './live-follower.ts';
+import { FOREGROUND_SHARE, paced } from './paced-pages.ts';
+import { PROGRESS_MS, QuietRange } from './quiet-range.ts';
+import type { SourceRevision } from './source-revision.ts';
+import type { SourceState } from './source-state.ts';
+import { WatchedRevisions } from './watched-revisions.ts';
+
+const RETRY_MS = 1_000;
+
+export interface LiveSourceOptions {
+  mapping: KeyMapping;
+  /** Takes a source with another cluster id for the same one, after a restore. */
+  mayBeOther: boolean;
+  clock: Clock;
+}
+
+/** The running source itself, for a mirror without backups and without an event stream. It is only read. */
+export class LiveSource implements ChangeFeed {
+  readonly #keys: EtcdKeys;
+  readonly #options: LiveSourceOptions;
+  #connected = false;
+
+  constructor(keys: EtcdKeys, options: LiveSourceOptions) {
+    this.#keys = keys;
+    this.#options = options;
+  }
+
+  get connected(): boolean {
+    return this.#connected;
+  }
+
+  /** TTL that a lease was granted with; undefined when it does not exist (any more). */
+  async leaseTtlSeconds(lease: bigint): Promise<number | undefined> {
+    return (await this.#keys.grantedTtl(lease)) || undefined;
+  }
+
+  /** The newest state. A source that was restored has another history: that gets the next timeline. */
+  async newest(known: Checkpoint | undefined): Promise<SourceState> {
+    const { mayBeOther, clock } = this.#options;
+    const { clusterId, revision } = await this.#head();
+    // Without `mayBeOther`, another cluster stays on the known timeline, where the copy refuses it.
+    const isRestored =
+      known !== undefined && (clusterId === known.source.clusterId ? revision < known.revision : mayBeOther);
+    return {
+      clusterId,
+      revision,
+      observedMs: clock.now(),
+      timeline: (known?.source.timeline ?? 1) + (isRestored ? 1 : 0),
+      isLive: true,
+      open: async (signal) => ({
+        range: () => this.#range(revision, signal),
+        get: async (key) => (await this.#keys.read([Buffer.from(key)]))[0],
+        leaseTtlSeconds: (lease) => this.leaseTtlSeconds(lease),
+        [Symbol.asyncDispose]: () => Promise.resolve(),
+      }),
+    };
+  }
+
+  async #head(): Promise<{ clusterId: string; revision: number }> {
+    const { prefix } = this.#options.mapping;
+    const { clusterId, revision } = await this.#keys.readTogether([watchedRange(prefix).key]);
+    return { clusterId: clusterId.toString(16), revision };
+  }
+
+  async *#range(revision: number, signal: AbortSignal): AsyncGenerator<FoundKey, void, undefined> {
+    const { mapping, clock } = this.#options;
+    const pages = this.#keys.scan(mapping.prefix, { revision });
+    for await (const page of paced(pages, { share: FOREGROUND_SHARE, clock, signal })) yield* page;
+  }
+
+  /**
+   * Watches the source from a position, until the signal is aborted. Ends early (`behind`) when the next revision is compacted, or when the
+   * source has another history.
+   * @throws EtcdOpsError when the source does not answer.
+   */
+  async follow(options: FeedOptions): Promise<'behind' | 'aborted'> {
+    const { from, signal } = options;
+    const position = { ...from };
+    while (!signal.aborted) {
+      const end = await this.#watch(position, options);
+      if (end === 'late') return 'behind';
+      if (end === 'other') {
+        // A member can be behind the others for a moment.
+        const found = await this.#head();
+        if (found.clusterId !== from.clusterId || found.revision < position.revision) return 'behind';
+      } else if (end.kind === 'canceled' && end.compactRevision !== undefined) return 'behind';
+      else if (end.kind === 'error') {
+        if (isEtcdOpsError(end.error, 'ETCD_AUTH')) throw end.error;
+        // A watch uses the endpoint of the last call, and only a failed call changes to the next one. Its error also ends this feed: the
+        // mirror logs it and begins again.
+        await this.#head();
+      }
+      await this.#options.clock.sleep(RETRY_MS, signal).catch(() => undefined);
+    }
+    return 'aborted';
+  }
+
+  /** Makes one watch and moves the position. `other`: the source has another history; `late`: the position has passed an event. */
+  async #watch(
+    position: FeedOptions['from'],
+    { signal, onRevisions }: FeedOptions,
+  ): Promise<WatchEnd | 'other' | 'late'> {
+    const { mapping, clock } = this.#options;
+    const revisions = new WatchedRevisions(mapping);
+    const quiet = new QuietRange();
+    let cancelled: 'other' | 'late' | undefined;
+    const cancel = (why: typeof cancelled): void => {
+      cancelled = why;
+      watch.cancel();
+    };
+    /** The last revision continues in the next response. */
+    let isSplit = false;
+    let room = Promise.resolve();
+    /** `head`: the newest revision of the source that may have changed the range. */
+    const deliver = (gathered: SourceRevision[], head: number): void => {
+      position.revision = gathered.at(-1)?.revision ?? position.revision;
+      watch.pause();
+      room = Promise.resolve(onRevisions(gathered, Math.max(0, head - position.revision))).then(() => watch.resume());
+    };
+    const watch: Watch = this.#keys.watch({
+      // Begins with the known revision, which the writer leaves out. Before etcd 3.4.36 and 3.5.18, a watch from exactly the compacted
+      // revision lacks its deletions; from the one before it, etcd refuses.
+      startRevision: Math.max(1, position.revision),
+      fragment: true,
+      signal,
+      range: watchedRange(mapping.prefix),
+      sink: {
+        created: (head, clusterId) => {
+          this.#connected = true;
+          if (clusterId.toString(16) !== position.clusterId || head < position.revision) cancel('other');
+        },
+        row: (revision, isDeletion, value) => {
+          if (quiet.event(revision)) revisions.row(revision, isDeletion, value, clock.now());
+          else cancel('late');
+        },
+        batch: (isWhole, head) => {
+          isSplit = !isWhole;
+          if (isWhole) deliver(revisions.take(), head);
+        },
+        // The position also moves while only other keys change, because the source compacts old revisions.
+        progress: (head) => {
+          if (isSplit) return;
+          const passed = quiet.answer(head, clock.now());
+          if (quiet.isQuiet) deliver(passed !== undefined && passed.revision > position.revision ? [passed] : [], 0);
+        },
+      },
+    });
+    const asking = setInterval(() => watch.requestProgress(), PROGRESS_MS);
+    const end = await watch.closed;
+    clearInterval(asking);
+    this.#connected = false;
+    await room;
+    return cancelled ?? end;
+  }
+}

@@ -1,0 +1,102 @@
+import type { LiveCall, LiveOutcome, LiveRequest } from '@etcd-ops/bus';
+import { isEtcdOpsError } from '@etcd-ops/core';
+import type { EtcdAccess } from '@etcd-ops/etcd-client';
+import type { ServiceContext } from '@etcd-ops/service-kit';
+import { specOf } from '../accept-request.ts';
+import { writerAccess } from '../reads/writer-access.ts';
+
+/** A running cluster as the pages of the console use it. */
+export interface LiveHandlers extends AsyncDisposable {
+  answer(call: LiveCall, query: object, signal: AbortSignal): Promise<LiveOutcome>;
+}
+
+/** Connects to a running cluster. The program that runs this service has it, because the pages belong to another one. */
+export type OpenLive = (access: EtcdAccess) => Promise<LiveHandlers>;
+
+export interface LiveClustersOptions {
+  service: Pick<ServiceContext, 'clusters' | 'logger'>;
+  /** Directory with credentials for each cluster. */
+  credentials: string;
+  open: OpenLive;
+}
+
+interface Connected {
+  pages: Promise<LiveHandlers>;
+  /** Calls in progress. */
+  running: number;
+  usedMs: number;
+}
+
+const IDLE_MS = 5 * 60_000;
+const CHANGES: readonly LiveCall[] = ['write', 'deletePrefix', 'changeLease', 'changeUsers'];
+
+export function isChange(call: LiveCall): boolean {
+  return CHANGES.includes(call);
+}
+
+/** Connections to running clusters, made when a page asks for one. */
+export class LiveClusters implements AsyncDisposable {
+  readonly #options: LiveClustersOptions;
+  /** By cluster and access, so that a changed credential leads to a new connection. */
+  readonly #connected = new Map<string, Connected>();
+  readonly #tidying = setInterval(() => this.#closeIdle(), IDLE_MS / 5).unref();
+
+  constructor(options: LiveClustersOptions) {
+    this.#options = options;
+  }
+
+  /** @throws EtcdOpsError USAGE for an unknown cluster, or what the call throws. */
+  async answer({ cluster, call, query = {} }: LiveRequest, signal: AbortSignal): Promise<LiveOutcome> {
+    const { service, credentials } = this.#options;
+    const { name } = specOf(service, cluster);
+    let access: EtcdAccess;
+    try {
+      access = await writerAccess(name, credentials);
+    } catch (error) {
+      if (isEtcdOpsError(error, 'ETCD_AUTH')) return { refused: 'NO_CREDENTIAL' };
+      throw error;
+    }
+    // Never the query, which has values and passwords. The audit of the console has the user and the keys.
+    if (isChange(call)) service.logger.info({ cluster, call }, 'A change of a running cluster was requested');
+    const key = JSON.stringify([name, access]);
+    const connected = this.#connected.get(key) ?? this.#connect(key, access);
+    connected.running++;
+    try {
+      return await (await connected.pages).answer(call, query, signal);
+    } catch (error) {
+      // The password may have changed in its file.
+      if (isEtcdOpsError(error, 'ETCD_AUTH')) this.#connected.delete(key);
+      throw error;
+    } finally {
+      connected.running--;
+      connected.usedMs = Date.now();
+      if (this.#connected.get(key) !== connected && connected.running === 0) void close(connected);
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    clearInterval(this.#tidying);
+    const all = [...this.#connected.values()];
+    this.#connected.clear();
+    await Promise.all(all.map(close));
+  }
+
+  #connect(key: string, access: EtcdAccess): Connected {
+    const connected = { pages: this.#options.open(access), running: 0, usedMs: 0 };
+    this.#connected.set(key, connected);
+    connected.pages.catch(() => this.#connected.delete(key));
+    return connected;
+  }
+
+  #closeIdle(): void {
+    for (const [key, connected] of this.#connected) {
+      if (connected.running > 0 || Date.now() - connected.usedMs < IDLE_MS) continue;
+      this.#connected.delete(key);
+      void close(connected);
+    }
+  }
+}
+
+async function close({ pages }: Connected): Promise<void> {
+  await pages.then(async (one) => await one[Symbol.asyncDispose]()).catch(() => undefined);
+}
