@@ -21,7 +21,7 @@ export const serviceCommand = defineCommand({
   ],
   exitCodes: [10],
   run: async (_, name) => {
-    const { runProcess } = await import('../daemon/run-process.ts');
+    const { runProcess } = await import('../ui/run-process.ts');
     // The parser refuses anything but the choices.
     await runProcess(name as (typeof PROCESSES)[number]);
   },
