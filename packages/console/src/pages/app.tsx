@@ -64,9 +64,9 @@ function FrameOfCluster({ place: wanted, clusters }: ClusterProps): ReactNode {
   const canRestore = canRestoreFrom(clusters.find(({ name }) => name === cluster)?.source);
   return (
     <>
-      <TopBar {...{ place, clusters, isLive }} onShortcuts={showShortcuts} />
-      <ClusterPages key={cluster} {...{ place, isFleet, canRestore }} />
-      <ShortcutList {...{ dialog, isFleet, canRestore }} />
+      <TopBar place={place} clusters={clusters} isLive={isLive} onShortcuts={showShortcuts} />
+      <ClusterPages key={cluster} place={place} isFleet={isFleet} canRestore={canRestore} />
+      <ShortcutList dialog={dialog} isFleet={isFleet} canRestore={canRestore} />
     </>
   );
 }
@@ -123,7 +123,7 @@ function ClusterPages(props: { place: ClusterPlace; isFleet: boolean; canRestore
     <>
       {isLive && (
         <Suspense fallback={<PendingPage title={cluster} error={null} />}>
-          <LivePages {...{ place, timeline, browsing }} last={last.data} />
+          <LivePages place={place} timeline={timeline} browsing={browsing} last={last.data} />
         </Suspense>
       )}
       {page !== 'timeline' && page !== 'restore' && !isLive && moment.data !== undefined && (
@@ -142,7 +142,14 @@ function ClusterPages(props: { place: ClusterPlace; isFleet: boolean; canRestore
       {moment.error !== null && !hasMoment && (page !== 'timeline' || moment.error instanceof ApiProblem) && (
         <Failure error={moment.error} onRetry={() => void moment.refetch()} />
       )}
-      <StoredPages {...{ place, timeline, browsing, isFleet }} moment={moment.data} isNow={isLive || isUnknown} />
+      <StoredPages
+        place={place}
+        timeline={timeline}
+        browsing={browsing}
+        isFleet={isFleet}
+        moment={moment.data}
+        isNow={isLive || isUnknown}
+      />
     </>
   );
 }
@@ -165,15 +172,15 @@ function StoredPages(props: {
   const { place, timeline, moment, browsing, isFleet, isNow } = props;
   const { page } = place;
   const Overview = isFleet ? ClusterPage : TimelinePage;
-  if (page === 'timeline') return <Overview {...{ place, timeline, moment }} />;
-  if (page === 'restore' && isFleet) return <RestorePage {...{ place, moment }} />;
+  if (page === 'timeline') return <Overview place={place} timeline={timeline} moment={moment} />;
+  if (page === 'restore' && isFleet) return <RestorePage place={place} moment={moment} />;
   if (timeline === undefined || isNow) return null;
   return (
     <Suspense fallback={<PendingPage title={place.cluster} error={null} />}>
-      {page === 'restore' && <StoredRestorePage {...{ place, timeline, moment }} />}
-      {page === 'keys' && <KeysPage {...{ place, timeline, browsing }} />}
-      {page === 'usage' && <UsagePage {...{ place, timeline }} />}
-      {page === 'return' && <ReturnPage {...{ place, timeline, moment }} />}
+      {page === 'restore' && <StoredRestorePage place={place} timeline={timeline} moment={moment} />}
+      {page === 'keys' && <KeysPage place={place} timeline={timeline} browsing={browsing} />}
+      {page === 'usage' && <UsagePage place={place} timeline={timeline} />}
+      {page === 'return' && <ReturnPage place={place} timeline={timeline} moment={moment} />}
     </Suspense>
   );
 }

@@ -16,7 +16,8 @@ export function ClusterPage(props: {
   const isAnswered = data !== undefined || error !== null;
   return (
     <TimelinePage
-      {...{ place, moment }}
+      place={place}
+      moment={moment}
       timeline={isAnswered ? timeline : undefined}
       restorableTo={data?.cluster.restorableTo}
       notice={data !== undefined && <Trouble details={data} />}

@@ -13,7 +13,7 @@ export function Health({ details }: { details: ClusterDetails }): ReactNode {
     <section aria-labelledby="health">
       <h2 id="health">{texts.health}</h2>
       {members.length === 0 ? <p className="soft">{texts.notSeen}</p> : <MemberTable members={members} />}
-      <Sizes {...{ members, alarms }} databaseBytes={databaseBytes} quotaBytes={quotaBytes} />
+      <Sizes members={members} alarms={alarms} databaseBytes={databaseBytes} quotaBytes={quotaBytes} />
     </section>
   );
 }

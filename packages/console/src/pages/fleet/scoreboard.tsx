@@ -79,7 +79,7 @@ export function Scoreboard({ clusters }: { clusters: readonly FleetCluster[] }):
               cluster={row.cluster}
               isCurrent={row.cluster.name === current}
               onFocus={() => setCurrent(row.cluster.name)}
-              {...{ place }}
+              place={place}
             />
           );
         })}

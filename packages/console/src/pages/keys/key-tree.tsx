@@ -68,7 +68,9 @@ function Tree(props: KeyTreeProps & { onRetry: () => void }): ReactNode {
         {virtual.getVirtualItems().map(({ index, start }) => {
           const item = items[index]!;
           const isSelected = selected !== undefined && selected === item.getItemData().key;
-          return <Row key={item.getKey()} item={item} top={start} height={rowPx} {...{ isSelected, picking }} />;
+          return (
+            <Row key={item.getKey()} item={item} top={start} height={rowPx} isSelected={isSelected} picking={picking} />
+          );
         })}
       </div>
     </div>

@@ -31,7 +31,14 @@ export function KeysPage(props: { place: ClusterPlace; timeline: Timeline; brows
     <Opened cluster={place.cluster} moments={[now, place.since ?? now, at]}>
       {({ hasObjects }) => (
         // The tree keeps what it has loaded, and that includes the changes since the later moment.
-        <OpenKeys key={`${at}/${place.since ?? now}`} {...{ place, at, now, browsing, hasObjects }} />
+        <OpenKeys
+          key={`${at}/${place.since ?? now}`}
+          place={place}
+          at={at}
+          now={now}
+          browsing={browsing}
+          hasObjects={hasObjects}
+        />
       )}
     </Opened>
   );
@@ -65,7 +72,14 @@ function OpenKeys({ place, at, now, browsing, hasObjects }: OpenProps): ReactNod
     <ComparedWith value={laterName}>
       <main className={key === undefined ? 'keys' : 'keys has-key'}>
         <section className="tree-pane" aria-label={texts.keys}>
-          <TreeTools label={texts.treeOf} onBy={setBy} {...{ browsing, mayRead, hasObjects, by }}>
+          <TreeTools
+            label={texts.treeOf}
+            onBy={setBy}
+            browsing={browsing}
+            mayRead={mayRead}
+            hasObjects={hasObjects}
+            by={by}
+          >
             {since !== undefined && (
               <label className="check">
                 <input
@@ -76,7 +90,7 @@ function OpenKeys({ place, at, now, browsing, hasObjects }: OpenProps): ReactNod
                 {texts.onlyDifferences}
               </label>
             )}
-            <CompareTools {...{ place, at }} since={other} />
+            <CompareTools place={place} at={at} since={other} />
           </TreeTools>
           {text.trim() === '' ? (
             <KeyTree
@@ -85,12 +99,13 @@ function OpenKeys({ place, at, now, browsing, hasObjects }: OpenProps): ReactNod
               selected={key}
               onFolder={setFolder}
               picking={since === undefined ? undefined : browsing}
-              {...{ onKey, browsing }}
+              onKey={onKey}
+              browsing={browsing}
             />
           ) : (
-            <SearchResults {...{ path, text, onKey }} inValues={inValues && mayRead} selected={key} />
+            <SearchResults path={path} text={text} onKey={onKey} inValues={inValues && mayRead} selected={key} />
           )}
-          {since !== undefined && <PickedFoot {...{ place, browsing }} />}
+          {since !== undefined && <PickedFoot place={place} browsing={browsing} />}
           {since !== undefined && folder?.select !== undefined && text.trim() === '' && (
             <FolderFoot place={place} folder={folder} />
           )}
@@ -102,8 +117,8 @@ function OpenKeys({ place, at, now, browsing, hasObjects }: OpenProps): ReactNod
           </section>
         ) : (
           <>
-            <ValuePane key={`value ${key}`} {...{ place, at, since, browsing }} name={key} />
-            <HistoryPane key={`history ${key}`} {...{ place, at }} name={key} />
+            <ValuePane key={`value ${key}`} place={place} at={at} since={since} browsing={browsing} name={key} />
+            <HistoryPane key={`history ${key}`} place={place} at={at} name={key} />
           </>
         )}
       </main>

@@ -54,7 +54,7 @@ export function ValuePane({ place, at, since, browsing, name }: ValueProps): Rea
           </code>
         </div>
         {since !== undefined && data?.value !== undefined && data.value.modRevision !== data.since?.modRevision && (
-          <ReturnActions {...{ place, browsing, name, lastName }} />
+          <ReturnActions place={place} browsing={browsing} name={name} lastName={lastName} />
         )}
       </header>
       {error !== null && <Failure error={error} onRetry={() => void refetch()} />}

@@ -50,7 +50,8 @@ export function LeasesPage({ place, canWrite }: { place: ClusterPlace; canWrite:
       {(acting.error ?? error) && <Failure error={(acting.error ?? error)!} />}
       {data.leases.length > 0 && (
         <LeaseTable
-          {...{ cluster, canWrite }}
+          cluster={cluster}
+          canWrite={canWrite}
           leases={data.leases}
           onRenew={({ id }) => void act({ action: 'renew', id })}
           onRevoke={setRevoked}

@@ -46,11 +46,14 @@ export function LiveKeysPage({ place, live, browsing, timeline, last }: LiveKeys
   const hasBackups = timeline?.newest !== undefined;
   return (
     <>
-      <NowStrip {...{ place, timeline, last }} shown={read} newest={live.revision} onRefresh={refresh} />
+      <NowStrip place={place} timeline={timeline} last={last} shown={read} newest={live.revision} onRefresh={refresh} />
       <NoticeBar writes={writes} />
       <main className={key === undefined || begins !== undefined ? 'keys' : 'keys has-key'}>
         <LiveTreePane
-          {...{ cluster, live, browsing, onKey }}
+          cluster={cluster}
+          live={live}
+          browsing={browsing}
+          onKey={onKey}
           revision={read.revision}
           selected={key}
           isBeside={begins !== undefined}
@@ -62,7 +65,8 @@ export function LiveKeysPage({ place, live, browsing, timeline, last }: LiveKeys
           <CreatePane
             key={key}
             begin={begins}
-            {...{ cluster, writes }}
+            cluster={cluster}
+            writes={writes}
             onOpen={onKey}
             onEnd={() => setBegins(undefined)}
           />
@@ -73,11 +77,25 @@ export function LiveKeysPage({ place, live, browsing, timeline, last }: LiveKeys
             {!canWrite && <NoWrites cluster={cluster} />}
           </section>
         ) : (
-          <LiveValuePanes key={key} {...{ place, canWrite, hasBackups, writes }} name={key} onCopy={setBegins} />
+          <LiveValuePanes
+            key={key}
+            place={place}
+            canWrite={canWrite}
+            hasBackups={hasBackups}
+            writes={writes}
+            name={key}
+            onCopy={setBegins}
+          />
         )}
       </main>
       {deletes !== undefined && (
-        <DeletePrefix {...{ cluster, hasBackups, writes }} prefix={deletes} onEnd={() => setDeletes(undefined)} />
+        <DeletePrefix
+          cluster={cluster}
+          hasBackups={hasBackups}
+          writes={writes}
+          prefix={deletes}
+          onEnd={() => setDeletes(undefined)}
+        />
       )}
     </>
   );

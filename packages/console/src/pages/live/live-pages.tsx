@@ -25,7 +25,7 @@ export function LivePages(props: {
   const texts = useTexts();
   const { isLimited } = useRoleLimit('write', place.cluster);
   const { data, error, refetch } = useLive(place.cluster);
-  const strip = <NowStrip {...{ place, timeline, last }} />;
+  const strip = <NowStrip place={place} timeline={timeline} last={last} />;
   if (data?.state !== 'live') {
     return (
       <>
@@ -36,15 +36,16 @@ export function LivePages(props: {
   }
   const canWrite = data.canWrite && !isLimited;
   const live = { ...data, canWrite };
-  if (place.page === 'keys') return <LiveKeysPage {...{ place, live, timeline, last, browsing }} />;
+  if (place.page === 'keys')
+    return <LiveKeysPage place={place} live={live} timeline={timeline} last={last} browsing={browsing} />;
   return (
     <>
       {strip}
-      {place.page === 'usage' && <UsagePage {...{ place, timeline }} live={live} />}
+      {place.page === 'usage' && <UsagePage place={place} timeline={timeline} live={live} />}
       {place.page === 'members' && <MembersPage place={place} />}
       {place.page === 'watch' && <WatchPage place={place} />}
-      {place.page === 'leases' && <LeasesPage {...{ place, canWrite }} />}
-      {place.page === 'users' && <UsersPage {...{ place, canWrite }} />}
+      {place.page === 'leases' && <LeasesPage place={place} canWrite={canWrite} />}
+      {place.page === 'users' && <UsersPage place={place} canWrite={canWrite} />}
     </>
   );
 }

@@ -47,7 +47,9 @@ export function LiveTreePane(props: LiveTreeProps): ReactNode {
         label={liveTexts.runningCluster}
         hasObjects={live.hasObjects}
         onBy={choose}
-        {...{ browsing, mayRead, by }}
+        browsing={browsing}
+        mayRead={mayRead}
+        by={by}
       >
         <button
           type="button"
@@ -63,10 +65,19 @@ export function LiveTreePane(props: LiveTreeProps): ReactNode {
           key={`${by}/${separator}/${revision}`}
           source={{ path, revision, since: undefined, by, separator, onlyDifferences: false }}
           onFolder={(row) => setChosen({ row, revision })}
-          {...{ selected, onKey, browsing }}
+          selected={selected}
+          onKey={onKey}
+          browsing={browsing}
         />
       ) : (
-        <SearchResults {...{ path, revision, text, selected, onKey }} inValues={inValues && mayRead} />
+        <SearchResults
+          path={path}
+          revision={revision}
+          text={text}
+          selected={selected}
+          onKey={onKey}
+          inValues={inValues && mayRead}
+        />
       )}
       {folder !== undefined && (
         <FolderFoot folder={folder} cluster={cluster} canWrite={live.canWrite} onDelete={props.onDelete} />

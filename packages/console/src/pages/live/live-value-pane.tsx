@@ -57,7 +57,11 @@ export function LiveValuePanes({ place, name, canWrite, hasBackups, writes, onCo
           {texts.backToKeys}
         </a>
         <ValueHead
-          {...{ name, data, canWrite, writes, onCopy }}
+          name={name}
+          data={data}
+          canWrite={canWrite}
+          writes={writes}
+          onCopy={onCopy}
           cluster={place.cluster}
           isEditing={editing !== undefined}
           onEdit={() => setEditing({ begin: undefined })}
@@ -65,11 +69,12 @@ export function LiveValuePanes({ place, name, canWrite, hasBackups, writes, onCo
         {error !== null && <Failure error={error} onRetry={() => void refetch()} />}
         {data === undefined && error === null && <Waiting>{live.loading}</Waiting>}
         {data !== undefined && editing !== undefined && (
-          <EditPane {...{ name, writes }} latest={data} begin={editing.begin} onEnd={endEdit} />
+          <EditPane name={name} writes={writes} latest={data} begin={editing.begin} onEnd={endEdit} />
         )}
         {data !== undefined && editing === undefined && (
           <Shown
-            {...{ data, compared }}
+            data={data}
+            compared={compared}
             cluster={place.cluster}
             older={older.data?.value}
             onReveal={() => setReveals(true)}
@@ -80,7 +85,10 @@ export function LiveValuePanes({ place, name, canWrite, hasBackups, writes, onCo
         {older.error !== null && <Failure error={older.error} onRetry={() => void older.refetch()} />}
       </section>
       <LiveHistoryPane
-        {...{ place, name, compared, hasBackups }}
+        place={place}
+        name={name}
+        compared={compared}
+        hasBackups={hasBackups}
         current={data?.value?.modRevision}
         onCompare={setCompared}
       />
@@ -199,7 +207,7 @@ function Shown({ cluster, data, compared, older, onReveal, onBack, onEdit }: Sho
   const shown = value ?? older;
   const forms = formsOf(shown);
   const [chosen, setForm] = useState(forms[0]);
-  if (shown === undefined || isHidden) return <NotShown {...{ cluster, value, onReveal }} />;
+  if (shown === undefined || isHidden) return <NotShown cluster={cluster} value={value} onReveal={onReveal} />;
   // The value may change while it is shown, and with it the formats that it has.
   const form = chosen !== undefined && forms.includes(chosen) ? chosen : (forms[0] ?? 'hex');
   return (

@@ -30,7 +30,7 @@ export function MembersPage({ place }: { place: ClusterPlace }): ReactNode {
       {error !== null && <Failure error={error} onRetry={() => void refetch()} />}
       <MemberTable members={members} />
       {unasked.length > 0 && <p className="quiet small">{texts.unasked(unasked.join(', '))}</p>}
-      <Sizes {...{ members, alarms, databaseBytes, quotaBytes }} />
+      <Sizes members={members} alarms={alarms} databaseBytes={databaseBytes} quotaBytes={quotaBytes} />
     </main>
   );
 }

@@ -28,7 +28,7 @@ export function RoleTable({ roles, isDisabled, act }: ActProps & { roles: readon
             </thead>
             <tbody>
               {roles.map((role) => (
-                <RoleRow key={role.name} {...{ role, isDisabled, act }} />
+                <RoleRow key={role.name} role={role} isDisabled={isDisabled} act={act} />
               ))}
             </tbody>
           </table>
@@ -47,7 +47,7 @@ export function RoleTable({ roles, isDisabled, act }: ActProps & { roles: readon
           {texts.newRole}
         </button>
       </form>
-      {roles.length > 0 && <Permit {...{ isDisabled, act }} roles={roles.map((role) => role.name)} />}
+      {roles.length > 0 && <Permit isDisabled={isDisabled} act={act} roles={roles.map((role) => role.name)} />}
     </section>
   );
 }

@@ -46,8 +46,8 @@ export function UsersPage({ place, canWrite }: { place: ClusterPlace; canWrite: 
       )}
       {!canWrite && <NoWrites cluster={place.cluster} />}
       {acting.error !== undefined && <Failure error={acting.error} />}
-      <UserTable {...{ data, isDisabled, act }} />
-      <RoleTable roles={data.roles} {...{ isDisabled, act }} />
+      <UserTable data={data} isDisabled={isDisabled} act={act} />
+      <RoleTable roles={data.roles} isDisabled={isDisabled} act={act} />
       {removed !== undefined && (
         <TypedDialog
           title={texts.removeNamed(name)}
@@ -82,13 +82,19 @@ function UserTable({ data, isDisabled, act }: ActProps & { data: LiveUsers }): R
             </thead>
             <tbody>
               {data.users.map((user) => (
-                <UserRow key={user.name} {...{ user, isDisabled, act }} roles={data.roles.map(({ name }) => name)} />
+                <UserRow
+                  key={user.name}
+                  user={user}
+                  isDisabled={isDisabled}
+                  act={act}
+                  roles={data.roles.map(({ name }) => name)}
+                />
               ))}
             </tbody>
           </table>
         </div>
       )}
-      <NewUser {...{ isDisabled, act }} />
+      <NewUser isDisabled={isDisabled} act={act} />
     </section>
   );
 }
@@ -114,7 +120,7 @@ function UserRow(props: ActProps & { user: LiveUsers['users'][number]; roles: re
             </button>
           </span>
         ))}
-        {free.length > 0 && <GiveRole {...{ isDisabled, act }} user={user.name} roles={free} />}
+        {free.length > 0 && <GiveRole isDisabled={isDisabled} act={act} user={user.name} roles={free} />}
       </td>
       <td className="row-actions">
         <button

@@ -36,7 +36,7 @@ export function Find(props: FindProps): ReactNode {
         <kbd aria-hidden="true">/</kbd>
       </button>
       <dialog ref={dialog} className="find" aria-label={texts.find}>
-        <Choices {...props} {...{ text, setText }} onEnd={() => dialog.current?.close()} />
+        <Choices {...props} text={text} setText={setText} onEnd={() => dialog.current?.close()} />
       </dialog>
     </>
   );

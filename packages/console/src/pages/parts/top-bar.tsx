@@ -81,7 +81,11 @@ export function TopBar(props: {
         </nav>
       )}
       <Tools onShortcuts={props.onShortcuts}>
-        <Find {...{ place, pages }} clusters={clusters.map(({ name }) => name).filter((name) => name !== cluster)} />
+        <Find
+          place={place}
+          pages={pages}
+          clusters={clusters.map(({ name }) => name).filter((name) => name !== cluster)}
+        />
       </Tools>
     </header>
   );

@@ -40,7 +40,7 @@ export function HostSummary(props: {
                   <strong>{texts.onHost(host.member, host.pool)}</strong>
                   <code className="sum">{host.dataDir}</code>
                   {begun !== undefined && (
-                    <HostCourse {...{ cluster, host, ...outcome }} onAgain={() => void again(host)} />
+                    <HostCourse cluster={cluster} host={host} {...outcome} onAgain={() => void again(host)} />
                   )}
                 </li>
               ))}
@@ -85,5 +85,5 @@ function HostCourse({
   const texts = useRestoreTexts();
   if (error !== undefined) return <Failure error={error} onRetry={onAgain} />;
   if (id === undefined) return <Waiting>{texts.phases['waiting']}</Waiting>;
-  return <Course {...{ cluster, id, onAgain }} member={host.member} />;
+  return <Course cluster={cluster} id={id} onAgain={onAgain} member={host.member} />;
 }

@@ -70,7 +70,9 @@ function Wizard({ place, moment, onAnother }: RestoreProps & { onAnother: () => 
         <h1>{texts.title(cluster)}</h1>
         <p className="soft">{texts.promise}</p>
         <WhichMoment
-          {...{ place, moment, isNewest }}
+          place={place}
+          moment={moment}
+          isNewest={isNewest}
           newest={texts.newest}
           setIsNewest={(isIt) => setPassedOver(isIt ? at : undefined)}
         />
@@ -92,14 +94,22 @@ function Wizard({ place, moment, onAnother }: RestoreProps & { onAnother: () => 
               {peers === undefined && <p className="plan-warning">{texts.membersWrong}</p>}
             </div>
           )}
-          <Directories {...{ order, root }} onRoot={setRoot} hosts={wanted === 'hosts' ? hosts : undefined} />
+          <Directories order={order} root={root} onRoot={setRoot} hosts={wanted === 'hosts' ? hosts : undefined} />
         </Question>
-        <WhoWatches {...{ isWatched, setIsWatched }} />
+        <WhoWatches isWatched={isWatched} setIsWatched={setIsWatched} />
       </div>
       {wanted === 'hosts' ? (
-        <HostSummary {...{ cluster, hosts, isRunning, isReady, onAnother }} />
+        <HostSummary cluster={cluster} hosts={hosts} isRunning={isRunning} isReady={isReady} onAnother={onAnother} />
       ) : (
-        <Summary {...{ cluster, order, wanted, restore, isRunning, isReady, onAnother }} />
+        <Summary
+          cluster={cluster}
+          order={order}
+          wanted={wanted}
+          restore={restore}
+          isRunning={isRunning}
+          isReady={isReady}
+          onAnother={onAnother}
+        />
       )}
     </main>
   );

@@ -117,7 +117,7 @@ function Ready(props: {
         {texts.download(name, formatBytes(bytes))}
       </a>
       <div>
-        <FileSum {...{ sha256, name }} />
+        <FileSum sha256={sha256} name={name} />
       </div>
     </>
   );

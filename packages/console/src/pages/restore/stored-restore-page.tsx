@@ -46,7 +46,9 @@ export function StoredRestorePage({ place, timeline, moment }: StoredRestoreProp
         <h1>{texts.title(cluster)}</h1>
         <p className="soft">{texts.promise}</p>
         <WhichMoment
-          {...{ place, moment, setIsNewest }}
+          place={place}
+          moment={moment}
+          setIsNewest={setIsNewest}
           newest={`${texts.newest}: ${nameOf(newest)}`}
           isNewest={shown === newest}
         />
@@ -64,9 +66,15 @@ export function StoredRestorePage({ place, timeline, moment }: StoredRestoreProp
             </div>
           )}
         </Question>
-        <WhoWatches {...{ isWatched, setIsWatched }} />
+        <WhoWatches isWatched={isWatched} setIsWatched={setIsWatched} />
       </div>
-      <Happens {...{ cluster, isWatched, shown, directories }} onBegin={() => setBegun(newest)} />
+      <Happens
+        cluster={cluster}
+        isWatched={isWatched}
+        shown={shown}
+        directories={directories}
+        onBegin={() => setBegun(newest)}
+      />
     </main>
   );
 }
@@ -106,7 +114,7 @@ function Happens(props: {
         {data === undefined && error === null && <Waiting>{texts.planning}</Waiting>}
         {data !== undefined && <PlanFacts plan={data} write={directories === undefined ? texts.fileOf : texts.dirOf} />}
         {directories === undefined ? (
-          <SnapshotFile {...{ cluster, at, isWatched, onBegin }} />
+          <SnapshotFile cluster={cluster} at={at} isWatched={isWatched} onBegin={onBegin} />
         ) : (
           <p className="soft small">
             {texts.commandHere} {texts.newCluster}

@@ -78,7 +78,7 @@ export function BringBack({ place, plan, request, isOld, onCompare }: BringBackP
     setTyped('');
     onCompare();
   };
-  if (course?.state === 'done') return <Done {...{ place, course }} onCompare={compare} />;
+  if (course?.state === 'done') return <Done place={place} course={course} onCompare={compare} />;
   const isConfirmed = overwritten === 0 || typed === cluster;
   const submit = (event: FormEvent): void => {
     event.preventDefault();

@@ -60,7 +60,7 @@ function BothValues({ label, thenName, ...props }: KeyProps & { label: string })
   const [then, now] = data;
   const form = formsOf(then).find((one) => now === undefined || formsOf(now).includes(one)) ?? 'hex';
   const heads = [<ThenHead name={thenName} />, <NowHead />] as const;
-  return <DiffView before={textIn(then, form)} after={textIn(now, form)} {...{ heads, label }} />;
+  return <DiffView before={textIn(then, form)} after={textIn(now, form)} heads={heads} label={label} />;
 }
 
 async function readBoth(props: Omit<KeyProps, 'thenName'>): Promise<(ShownValue | undefined)[]> {

@@ -101,17 +101,30 @@ function ReturnPlan({ place, timeline, moment, whole }: ReturnProps & { whole: S
             </p>
             <Sums plan={plan} />
             <Groups plan={plan} />
-            <KindChoices {...{ plan, kinds }} />
-            <Differences {...{ plan, cluster }} at={at!} thenName={nameOf(moment)} now={isRunning ? undefined : now} />
+            <KindChoices plan={plan} kinds={kinds} />
+            <Differences
+              plan={plan}
+              cluster={cluster}
+              at={at!}
+              thenName={nameOf(moment)}
+              now={isRunning ? undefined : now}
+            />
             <LeftOut plan={plan} />
           </>
         )}
       </section>
       {plan !== undefined && (hasWork(plan) || isHere) && (
-        <Deed {...{ plan, overwrite, setOverwrite, isHere }} hindrance={isLimited ? undefined : live?.hindrance}>
+        <Deed
+          plan={plan}
+          overwrite={overwrite}
+          setOverwrite={setOverwrite}
+          isHere={isHere}
+          hindrance={isLimited ? undefined : live?.hindrance}
+        >
           {isHere ? (
             <BringBack
-              {...{ place, plan }}
+              place={place}
+              plan={plan}
               request={{ select, overwrite }}
               isOld={isPlaceholderData || isFetching}
               onCompare={() => void refetch()}
@@ -206,7 +219,7 @@ function LeftOut({ plan }: { plan: BringBackPlan }): ReactNode {
         <Examples
           key={reason}
           name={`${keys.toLocaleString(language)}: ${texts.because[reason] ?? reason}`}
-          {...{ examples }}
+          examples={examples}
           count={keys}
         />
       ))}

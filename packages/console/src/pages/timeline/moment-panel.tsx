@@ -34,7 +34,7 @@ export function MomentPanel({ place, timeline, moment, choice, bursts }: PanelPr
   const canRestore = source === 'fleet' || source === 'repository';
   return (
     <section className="moment-panel" aria-label={texts.chosenMoment}>
-      <MomentField {...{ moment, choice, hasTimes }} />
+      <MomentField moment={moment} choice={choice} hasTimes={hasTimes} />
       <div className="what">
         <GapEdges timeline={timeline} choice={choice} />
         {moment === undefined ? (
@@ -43,7 +43,7 @@ export function MomentPanel({ place, timeline, moment, choice, bursts }: PanelPr
             <p>{hasTimes ? texts.chooseMomentWhy : texts.chooseRevisionWhy}</p>
           </>
         ) : (
-          <MomentFacts {...{ moment, timeline, bursts }} />
+          <MomentFacts moment={moment} timeline={timeline} bursts={bursts} />
         )}
       </div>
       {canRestore && (

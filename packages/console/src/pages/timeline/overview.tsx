@@ -77,7 +77,7 @@ export function Overview(props: {
           onChange={({ target }) => onShow(firstMs + (Number(target.value) / STEPS) * (whole.toMs - firstMs))}
         />
       </div>
-      <Signs {...{ timeline, whole, onChoose }} isLeaving={leavingMs.length > 0} />
+      <Signs timeline={timeline} whole={whole} onChoose={onChoose} isLeaving={leavingMs.length > 0} />
     </div>
   );
 }

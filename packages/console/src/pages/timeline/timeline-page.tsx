@@ -121,15 +121,20 @@ function Travel({ place, timeline, moment }: TimelineProps & { timeline: Timelin
             />
           </div>
           <Chart
-            {...{ view, timeline, activity: activity.data, moment, choice, zoom }}
+            view={view}
+            timeline={timeline}
+            activity={activity.data}
+            moment={moment}
+            choice={choice}
+            zoom={zoom}
             onTime={choose}
             onSeeKeys={choice.seeKeys}
           />
           {activity.error !== null && <Failure error={activity.error} onRetry={() => void activity.refetch()} />}
-          <Overview {...{ timeline, view }} onShow={setShownMs} onChoose={choice.byId} />
+          <Overview timeline={timeline} view={view} onShow={setShownMs} onChoose={choice.byId} />
         </>
       )}
-      <MomentPanel {...{ place, timeline, moment, choice, bursts }} />
+      <MomentPanel place={place} timeline={timeline} moment={moment} choice={choice} bursts={bursts} />
     </section>
   );
 }

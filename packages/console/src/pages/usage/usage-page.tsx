@@ -32,7 +32,9 @@ export function UsagePage({ place, timeline, live }: UsageProps): ReactNode {
   const now = useNow(timeline);
   const at = place.at ?? now;
   if (live !== undefined) {
-    return <Level {...{ place, timeline }} path={clusterPath(cluster, 'live/usage')} hasObjects={live.hasObjects} />;
+    return (
+      <Level place={place} timeline={timeline} path={clusterPath(cluster, 'live/usage')} hasObjects={live.hasObjects} />
+    );
   }
   if (at === undefined || now === undefined) {
     return <NothingRestorable />;
@@ -40,7 +42,13 @@ export function UsagePage({ place, timeline, live }: UsageProps): ReactNode {
   return (
     <Opened cluster={cluster} moments={[now, since ?? now, at]}>
       {({ hasObjects, moment }) => (
-        <Level {...{ place, timeline, hasObjects }} shown={moment} path={momentPath(cluster, at, '/usage')} />
+        <Level
+          place={place}
+          timeline={timeline}
+          hasObjects={hasObjects}
+          shown={moment}
+          path={momentPath(cluster, at, '/usage')}
+        />
       )}
     </Opened>
   );
@@ -79,7 +87,8 @@ function Level({ place, timeline, path, hasObjects, shown }: LevelProps): ReactN
         )}
         {newest !== undefined && (
           <SinceTools
-            {...{ cluster, since }}
+            cluster={cluster}
+            since={since}
             shownMs={shownTime === undefined ? undefined : Date.parse(shownTime)}
             onSince={(id) => go({ ...place, since: id })}
           />
@@ -171,7 +180,8 @@ function Parts({ place, usage, compares }: { place: ClusterPlace; usage: Usage; 
       {compares && parts.length > 0 && <p className="quiet small">{hasMap ? texts.changeMap : texts.nothingChanged}</p>}
       {hasMap && (
         <UsageMap
-          {...{ parts, nameOf }}
+          parts={parts}
+          nameOf={nameOf}
           sizeOf={compares ? change : sizeNow}
           isLess={(part) => growthOf(part) < 0}
           describe={(part) => (compares ? signedBytes(growthOf(part)) : formatBytes(part.bytes))}
@@ -180,7 +190,7 @@ function Parts({ place, usage, compares }: { place: ClusterPlace; usage: Usage; 
           }}
         />
       )}
-      {parts.length > 0 && <UsageTable {...{ usage, compares, nameOf }} hrefOf={insideOf} />}
+      {parts.length > 0 && <UsageTable usage={usage} compares={compares} nameOf={nameOf} hrefOf={insideOf} />}
       {more > 0 && <p className="quiet small">{texts.more(more)}</p>}
     </>
   );
