@@ -240,15 +240,39 @@ importers:
 
   packages/actions:
     dependencies:
+      '@etcd-ops/bus':
+        specifier: workspace:*
+        version: link:../bus
       '@etcd-ops/core':
         specifier: workspace:*
         version: link:../core
+      '@etcd-ops/etcd-client':
+        specifier: workspace:*
+        version: link:../etcd-client
+      '@etcd-ops/http-api':
+        specifier: workspace:*
+        version: link:../http-api
       '@etcd-ops/messages':
         specifier: workspace:*
         version: link:../messages
+      '@etcd-ops/service-kit':
+        specifier: workspace:*
+        version: link:../service-kit
+      '@etcd-ops/values':
+        specifier: workspace:*
+        version: link:../values
+      '@etcd-ops/views':
+        specifier: workspace:*
+        version: link:../views
+      etcd3:
+        specifier: 'catalog:'
+        version: 1.1.2
       yaml:
         specifier: 'catalog:'
         version: 2.9.1
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
     devDependencies:
       '@etcd-ops/test-kit':
         specifier: workspace:*
@@ -390,6 +414,9 @@ importers:
       '@etcd-ops/http-api':
         specifier: workspace:*
         version: link:../http-api
+      '@etcd-ops/messages':
+        specifier: workspace:*
+        version: link:../messages
       '@headless-tree/core':
         specifier: 'catalog:'
         version: 1.7.0
@@ -796,6 +823,9 @@ importers:
 
   services/gateway:
     dependencies:
+      '@etcd-ops/actions':
+        specifier: workspace:*
+        version: link:../../packages/actions
       '@etcd-ops/bus':
         specifier: workspace:*
         version: link:../../packages/bus
@@ -808,6 +838,9 @@ importers:
       '@etcd-ops/http-api':
         specifier: workspace:*
         version: link:../../packages/http-api
+      '@etcd-ops/messages':
+        specifier: workspace:*
+        version: link:../../packages/messages
       '@etcd-ops/schedules':
         specifier: workspace:*
         version: link:../../packages/schedules
@@ -866,6 +899,9 @@ importers:
 
   services/maintainer:
     dependencies:
+      '@etcd-ops/actions':
+        specifier: workspace:*
+        version: link:../../packages/actions
       '@etcd-ops/bus':
         specifier: workspace:*
         version: link:../../packages/bus
@@ -928,6 +964,9 @@ importers:
 
   services/restorer:
     dependencies:
+      '@etcd-ops/actions':
+        specifier: workspace:*
+        version: link:../../packages/actions
       '@etcd-ops/bus':
         specifier: workspace:*
         version: link:../../packages/bus
@@ -940,6 +979,9 @@ importers:
       '@etcd-ops/http-api':
         specifier: workspace:*
         version: link:../../packages/http-api
+      '@etcd-ops/messages':
+        specifier: workspace:*
+        version: link:../../packages/messages
       '@etcd-ops/service-kit':
         specifier: workspace:*
         version: link:../../packages/service-kit
@@ -1061,6 +1103,9 @@ importers:
 
   test:
     dependencies:
+      '@etcd-ops/actions':
+        specifier: workspace:*
+        version: link:../packages/actions
       '@etcd-ops/bus':
         specifier: workspace:*
         version: link:../packages/bus

@@ -10,3 +10,4 @@ export { systemErrorZh } from './system-errors-zh.ts';
 export { formatCount, formatDuration, formatBytes, renderTable, formatNumberOf } from './table.ts';
 export { UsageError, type UsageProblem, ValueError } from './usage-error.ts';
 export { warningIn } from './warnings-zh.ts';
+export { shellCommand, shellLine, shellWord } from './shell-command.ts';

@@ -144,7 +144,6 @@ test('the newest revision after a gap is refused, by plan and restore, unless le
     first: revision + 5,
     last: revision + 9,
     ...times,
-    sha256: '0'.repeat(64),
   });
   await store.put(key, Buffer.alloc(100));
   const request = { cluster: CLUSTER, dataDir: `${root}/m1` };

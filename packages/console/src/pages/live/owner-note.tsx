@@ -1,7 +1,7 @@
 import type { LiveValue } from '@etcd-ops/http-api';
 import type { ReactNode } from 'react';
 import { CopyButton } from '../parts/copy-button.tsx';
-import { shellCommand } from '../return/shell-command.ts';
+import { shellCommand } from '@etcd-ops/messages';
 import { useLiveTexts } from './texts/use-live-texts.ts';
 
 /** How to change an object of Kubernetes, whose key is not written here. */

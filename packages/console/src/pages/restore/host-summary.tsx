@@ -1,7 +1,7 @@
 import type { ReactNode } from 'react';
 import { Failure, Waiting } from '../parts/failure.tsx';
 import { Icon } from '../parts/icon.tsx';
-import { shellCommand } from '../return/shell-command.ts';
+import { shellCommand } from '@etcd-ops/messages';
 import type { HostStart } from './begin-on-hosts.ts';
 import type { HostRestores } from './host-restores.ts';
 import { PlanFacts } from './plan-facts.tsx';

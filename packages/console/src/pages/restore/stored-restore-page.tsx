@@ -7,7 +7,7 @@ import { useKept } from '../base/use-kept.ts';
 import { Field } from '../live/field.tsx';
 import { Failure, NothingRestorable, Waiting } from '../parts/failure.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
-import { shellCommand } from '../return/shell-command.ts';
+import { shellCommand } from '@etcd-ops/messages';
 import { PlanFacts } from './plan-facts.tsx';
 import { Choice, Question, WhichMoment, WhoWatches } from './question.tsx';
 import { directoriesCommand } from './restore-order.ts';

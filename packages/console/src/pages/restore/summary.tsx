@@ -7,7 +7,7 @@ import { formatBytes } from '../base/sizes.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Prose } from '../parts/prose.tsx';
-import { shellCommand } from '../return/shell-command.ts';
+import { shellCommand } from '@etcd-ops/messages';
 import { FileSum } from './file-sum.tsx';
 import { PlanFacts } from './plan-facts.tsx';
 import { fileCommand, type Wanted } from './restore-order.ts';

@@ -18,7 +18,7 @@ import { BringBack } from './bring-back.tsx';
 import { Differences } from './differences.tsx';
 import { KindChoices, useKinds } from './kinds.tsx';
 import { useReturnTexts } from './return-texts.ts';
-import { shellCommand } from './shell-command.ts';
+import { shellCommand } from '@etcd-ops/messages';
 
 interface ReturnProps {
   place: ClusterPlace;
