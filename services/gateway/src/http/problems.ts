@@ -1,3 +1,4 @@
+import { LiveRefusal } from '../live/live-refusal.ts';
 import { isEtcdOpsError, type EtcdOpsError } from '@etcd-ops/core';
 import type { Problem } from '@etcd-ops/http-api';
 import type { FastifyError } from 'fastify';
@@ -23,6 +24,7 @@ export function problemOf(error: unknown, language: Language, describe: Describe
     const status = error.code === 'ETCD_AUTH' ? 403 : (STATUS_OF_EXIT[error.exitCode] ?? 500);
     return problem(error.code, status, describe(language, error));
   }
+  if (error instanceof LiveRefusal) return problemOf(new Refusal(error.code), language, describe);
   const { statusCode = 500, message } = error as FastifyError;
   if (!(error instanceof Refusal) && statusCode >= 400 && statusCode < 500) {
     const remedy = { en: '/api/v1/openapi.json describes all requests.', zh: '各请求的格式见 /api/v1/openapi.json。' };

@@ -1,10 +1,9 @@
 import { loadKubernetes } from '@etcd-ops/core';
 import type { BringBackPlan, LiveMembers, PlanRequest } from '@etcd-ops/http-api';
 import type { BroughtBack, MomentPlace, Reads, RunningKeys } from '@etcd-ops/views';
-import type { EventStreamStart } from '../http/event-stream.ts';
-import { Refusal } from '../http/refusal.ts';
+import { LiveRefusal } from './live-refusal.ts';
 import { KeyOwners } from './key-owner.ts';
-import type { BringBackWork, ChangesEvent, Live } from './live.ts';
+import type { BringBackWork, ChangesEvent, Live, WatchStart } from './live.ts';
 import { LiveEtcd, type LiveEtcdOptions } from './live-etcd.ts';
 import { LiveKeys } from './live-keys.ts';
 import { LeaseAdmin } from './live-leases.ts';
@@ -48,7 +47,7 @@ export class LiveCluster implements Live, AsyncDisposable {
   }
 
   async bringBack(reads: Reads, { place, request, onProgress }: BringBackWork): Promise<BroughtBack> {
-    if (!this.#etcd.canWrite) throw new Refusal('WRITES_OFF');
+    if (!this.#etcd.canWrite) throw new LiveRefusal('WRITES_OFF');
     const onWritten = (written: number, keys: number): void => onProgress({ state: 'writing', written, keys });
     return await this.#etcd.withStore(async (running) => await reads.bringBack(place, request, { running, onWritten }));
   }
@@ -64,7 +63,7 @@ export class LiveCluster implements Live, AsyncDisposable {
     return await liveMembers(this.#etcd.access);
   }
 
-  watch(start: EventStreamStart & { prefix: string }): AsyncIterable<ChangesEvent> {
+  watch(start: WatchStart): AsyncIterable<ChangesEvent> {
     return watchKeys(this.#etcd, start);
   }
 

@@ -13,7 +13,7 @@ import {
   userActionSchema,
 } from '@etcd-ops/http-api';
 import { z } from 'zod';
-import { Refusal } from '../http/refusal.ts';
+import { LiveRefusal } from './live-refusal.ts';
 import type { ChangesEvent, Live } from './live.ts';
 import { LiveCluster } from './live-cluster.ts';
 
@@ -77,7 +77,7 @@ export async function openLivePages(access: EtcdAccess): Promise<AnsweredLive> {
       try {
         return { answer: await CALLS[call](live, query, signal) };
       } catch (error) {
-        if (error instanceof Refusal) return { refused: error.code };
+        if (error instanceof LiveRefusal) return { refused: error.code };
         throw error;
       }
     },

@@ -3,8 +3,7 @@ import { asText, isEtcdOpsError, keyBytes, keyText, prefixRange } from '@etcd-op
 import type { LiveChanges } from '@etcd-ops/http-api';
 import type { IEvent, IWatchResponse, Watcher } from 'etcd3';
 import { isSecretKey, isSecretValue } from '@etcd-ops/views';
-import type { EventStreamStart } from '../http/event-stream.ts';
-import type { ChangesEvent } from './live.ts';
+import type { ChangesEvent, WatchStart } from './live.ts';
 import type { LiveEtcd } from './live-etcd.ts';
 
 /** Changes that wait for a slow reader; later ones are counted, not kept. */
@@ -19,7 +18,7 @@ type Change = LiveChanges['changes'][number];
  */
 export async function* watchKeys(
   etcd: LiveEtcd,
-  { prefix, after, signal }: EventStreamStart & { prefix: string },
+  { prefix, after, signal }: WatchStart,
 ): AsyncGenerator<ChangesEvent> {
   const range = rangeOf(prefix);
   let newest: number;

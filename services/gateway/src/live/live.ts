@@ -7,7 +7,6 @@ import type {
   PlanRequest,
 } from '@etcd-ops/http-api';
 import type { BroughtBack, MomentPlace, Reads, RunningKeys } from '@etcd-ops/views';
-import type { EventStreamStart, StreamEvent } from '../http/event-stream.ts';
 import type { LiveKeys } from './live-keys.ts';
 import type { LeaseAdmin } from './live-leases.ts';
 import type { UserAdmin } from './live-users.ts';
@@ -16,7 +15,15 @@ import type { LiveWrites } from './live-writes.ts';
 /** The members of a class that others may call. */
 type PublicOf<Class> = Pick<Class, keyof Class>;
 
-export interface ChangesEvent extends StreamEvent {
+export interface WatchStart {
+  prefix: string;
+  /** The `id` of the last event that the reader has. */
+  after: string | undefined;
+  signal: AbortSignal;
+}
+
+export interface ChangesEvent {
+  /** Position to continue from. */
   id: string;
   data: LiveChanges;
 }
@@ -37,7 +44,7 @@ export interface Live {
   readonly users: PublicOf<UserAdmin>;
   members(): Promise<LiveMembers>;
   /** Yields the changes below a prefix as they happen. */
-  watch(start: EventStreamStart & { prefix: string }): AsyncIterable<ChangesEvent>;
+  watch(start: WatchStart): AsyncIterable<ChangesEvent>;
   /** For comparisons with its backups. */
   readonly running: RunningKeys;
   /** Compares keys of a moment with the cluster; writes nothing. */
