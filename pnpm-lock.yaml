@@ -264,6 +264,9 @@ importers:
       '@etcd-ops/views':
         specifier: workspace:*
         version: link:../views
+      '@grpc/grpc-js':
+        specifier: 'catalog:'
+        version: 1.14.7
       etcd3:
         specifier: 'catalog:'
         version: 1.1.2
@@ -865,12 +868,6 @@ importers:
       '@fastify/swagger':
         specifier: 'catalog:'
         version: 9.9.3
-      '@grpc/grpc-js':
-        specifier: 'catalog:'
-        version: 1.14.7
-      etcd3:
-        specifier: 'catalog:'
-        version: 1.1.2
       fastify:
         specifier: 'catalog:'
         version: 5.12.8

@@ -23,7 +23,3 @@ export { type FleetConnection } from './http/fleet-routes.ts';
 export { gatewaySettings, type GatewaySettings } from './settings.ts';
 export { RemoteReads } from './remote-reads.ts';
 export { type DescribeFailure } from './http/problems.ts';
-export { LiveCluster } from './live/live-cluster.ts';
-export { type LiveEtcdOptions } from './live/live-etcd.ts';
-export { openLivePages } from './live/live-pages.ts';
-export { LiveSource } from './live/live-source.ts';

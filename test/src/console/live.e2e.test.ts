@@ -1,4 +1,5 @@
-import { createGateway, listenLocally, LiveCluster, LiveSource, LocalReads, type Gateway } from '@etcd-ops/gateway';
+import { createGateway, listenLocally, LocalReads, type Gateway } from '@etcd-ops/gateway';
+import { LiveCluster, LiveSource } from '@etcd-ops/actions';
 import { eventually, missingServers, startEtcd, tempDir, type TempDir, type TestEtcd } from '@etcd-ops/test-kit';
 import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';

@@ -1,6 +1,6 @@
 import { isEtcdOpsError, type EtcdOpsError } from '@etcd-ops/core';
 import { EtcdCluster, type EtcdAccess } from '@etcd-ops/etcd-client';
-import { LiveCluster } from '@etcd-ops/gateway';
+import { LiveCluster } from '@etcd-ops/actions';
 import { accessFromFlags } from '../daemon/etcd-access.ts';
 import { writerAccess } from '../daemon/writer-access.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';

@@ -5,14 +5,13 @@ import {
   FileSource,
   listenFor,
   listenLocally,
-  LiveSource,
   LocalReads,
   RepositorySource,
   type ClusterSource,
   type Gateway,
 } from '@etcd-ops/gateway';
+import { describeFailure, describeFailureIn, LiveSource } from '@etcd-ops/actions';
 import { etcdOpsVersion, startHeapCollector } from '@etcd-ops/service-kit';
-import { describeFailure, describeFailureIn } from '@etcd-ops/actions';
 import { reportFailure } from '../failure/failure.ts';
 import { momentCacheOf } from '../moments/cache-env.ts';
 import { namesFile, openDatabaseFile } from '../moments/database-file.ts';

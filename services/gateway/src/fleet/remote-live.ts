@@ -4,8 +4,7 @@ import type { BringBackPlan, LiveMembers, PlanRequest } from '@etcd-ops/http-api
 import type { BroughtBack, MomentPlace, Reads, RunningKeys } from '@etcd-ops/views';
 import type { EventStreamStart } from '../http/event-stream.ts';
 import { isRefusalCode, Refusal } from '../http/refusal.ts';
-import type { BringBackWork, ChangesEvent, Live } from '../live/live.ts';
-import type { WatchedChanges } from '../live/live-pages.ts';
+import type { BringBackWork, ChangesEvent, Live, WatchedChanges } from '@etcd-ops/actions';
 import { packedAnswer, unpack } from './packed-answer.ts';
 import { RemoteReturn, type RemoteReturnOptions } from './remote-return.ts';
 

@@ -3,7 +3,7 @@ import { EtcdOpsError, keyBytes, leftOutReason, loadKubernetes } from '@etcd-ops
 import type { BringBackPlan, PlanRequest, Selection } from '@etcd-ops/http-api';
 import { parseMomentId, returnCommand, ReturnSummary, type BroughtBack, type MomentPlace } from '@etcd-ops/views';
 import { Refusal } from '../http/refusal.ts';
-import type { BringBackWork } from '../live/live.ts';
+import type { BringBackWork } from '@etcd-ops/actions';
 import type { PlanSeal } from './plan-seal.ts';
 
 const REGISTRY_PREFIXES = ['/registry'];

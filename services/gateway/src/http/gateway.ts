@@ -6,7 +6,7 @@ import type { Reads } from '@etcd-ops/views';
 import { ClusterLabels } from '../fleet/cluster-labels.ts';
 import { PlanSeal } from '../fleet/plan-seal.ts';
 import { RemoteLive } from '../fleet/remote-live.ts';
-import type { LiveCluster } from '../live/live-cluster.ts';
+import type { LiveCluster } from '@etcd-ops/actions';
 import { recordActions, type Audit } from './audit.ts';
 import { describeApi } from './describe-api.ts';
 import { clusterRoutes } from './cluster-routes.ts';

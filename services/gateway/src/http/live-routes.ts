@@ -23,7 +23,7 @@ import type { FastifyRequest } from 'fastify';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { clusterAnswer } from './answers.ts';
 import type { Session } from '../access/session.ts';
-import type { Live } from '../live/live.ts';
+import type { Live } from '@etcd-ops/actions';
 import { Refusal, type RefusalCode } from './refusal.ts';
 
 /** etcd takes 1.5 MiB by default, which base64 and JSON lengthen. */

@@ -1,4 +1,4 @@
-import { LiveRefusal } from '../live/live-refusal.ts';
+import { LiveRefusal } from '@etcd-ops/actions';
 import { isEtcdOpsError, type EtcdOpsError } from '@etcd-ops/core';
 import type { Problem } from '@etcd-ops/http-api';
 import type { FastifyError } from 'fastify';

@@ -16,10 +16,7 @@ type Change = LiveChanges['changes'][number];
  * Yields the changes below a prefix as they happen, from now on or from where the browser stopped. Ends when etcd closes the connection:
  * the browser then connects again and names the last revision that it has.
  */
-export async function* watchKeys(
-  etcd: LiveEtcd,
-  { prefix, after, signal }: WatchStart,
-): AsyncGenerator<ChangesEvent> {
+export async function* watchKeys(etcd: LiveEtcd, { prefix, after, signal }: WatchStart): AsyncGenerator<ChangesEvent> {
   const range = rangeOf(prefix);
   let newest: number;
   try {
