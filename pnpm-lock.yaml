@@ -515,9 +515,6 @@ importers:
       '@etcd-ops/garbage-collector':
         specifier: workspace:*
         version: link:../../services/garbage-collector
-      '@etcd-ops/gateway':
-        specifier: workspace:*
-        version: link:../../services/gateway
       '@etcd-ops/maintainer':
         specifier: workspace:*
         version: link:../../services/maintainer

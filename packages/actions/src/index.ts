@@ -3,8 +3,10 @@ export { renderEnvironment } from './start-files/render.ts';
 export { type MemberStart, planStart } from './start-files/start-plan.ts';
 export { writeStartFiles, type StartFiles } from './start-files/write-start-files.ts';
 export { describeFailureIn, describeFailure, type FailureDescription } from './failures/describe-failure.ts';
+
+// Live keys
 export { LiveCluster } from './live/live-cluster.ts';
-export type { WatchedChanges } from './live/live-pages.ts';
+export { openLivePages, type LiveHandlers, type WatchedChanges } from './live/live-pages.ts';
 export { LiveRefusal } from './live/live-refusal.ts';
 export { LiveSource } from './live/live-source.ts';
 export type { BringBackWork, ChangesEvent, Live } from './live/live.ts';

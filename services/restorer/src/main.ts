@@ -2,8 +2,4 @@ import { runMain } from '@etcd-ops/service-kit';
 import { createRestorerService } from './service.ts';
 import { restorerSettings } from './settings.ts';
 
-await runMain({
-  name: 'restorer',
-  settings: restorerSettings,
-  create: (context, settings) => createRestorerService(context, settings),
-});
+await runMain({ name: 'restorer', settings: restorerSettings, create: createRestorerService });

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { openLivePages } from '@etcd-ops/actions';
 import { serveApi, storeOf, type ApiEndpoint, type ClusterSpec, type ServeApiOptions } from '@etcd-ops/bus';
 import { EtcdOpsError, Identities, makeScratch, readRecipients } from '@etcd-ops/core';
 import {
@@ -11,7 +12,7 @@ import {
 import { createApi } from './api.ts';
 import { ClusterViews, type ClusterViewsOptions } from './console/cluster-views.ts';
 import { createConsoleApi, createLiveApi, createViewsApi } from './console/console-api.ts';
-import { LiveClusters, type OpenLive } from './console/live-clusters.ts';
+import { LiveClusters } from './console/live-clusters.ts';
 import { FailedMerges } from './failed-merges.ts';
 import { runMergeTask } from './merge-task.ts';
 import { ProgressMemory } from './progress-memory.ts';
@@ -26,15 +27,8 @@ import { runVerifyTask } from './verify-task.ts';
 /** Opened moments that are not read for this long are removed. */
 const READ_CACHE_AGE_MS = 24 * 3_600_000;
 
-/**
- * Answers requests over NATS, restores into directories below its roots, verifies repositories and merges deltas.
- * @param openLive For the console's requests to running clusters; without it, they are not served.
- */
-export function createRestorerService(
-  context: ServiceContext,
-  settings: RestorerSettings,
-  openLive?: OpenLive,
-): Service {
+/** Answers requests over NATS, restores into directories below its roots, verifies repositories and merges deltas. */
+export function createRestorerService(context: ServiceContext, settings: RestorerSettings): Service {
   const metrics = createProofMetrics(context.metrics);
   // Separate loops, so that a restore never waits for a proof.
   const loops = joinServices('restorer', [
@@ -81,7 +75,7 @@ export function createRestorerService(
         ],
         onError,
       });
-      await using _live = await serveLive(reads, { context, settings, openLive, onError });
+      await using _live = await serveLive(reads, { context, settings, onError });
       await loops.run(signal);
     },
     health: () => loops.health(),
@@ -91,17 +85,16 @@ export function createRestorerService(
 interface LiveOptions extends Pick<ServeApiOptions, 'onError'> {
   context: ServiceContext;
   settings: RestorerSettings;
-  openLive: OpenLive | undefined;
 }
 
 /** Serves the console's requests to running clusters if there are credentials for them. Apart, for the same reason as those to backups. */
 async function serveLive(
   reads: ReadSessions | undefined,
-  { context, settings: { undeleteAuthDir: credentials }, openLive, ...options }: LiveOptions,
+  { context, settings: { undeleteAuthDir: credentials }, ...options }: LiveOptions,
 ): Promise<AsyncDisposable | undefined> {
-  if (reads === undefined || credentials === undefined || openLive === undefined) return undefined;
+  if (reads === undefined || credentials === undefined) return undefined;
   await using opened = new AsyncDisposableStack();
-  const clusters = opened.use(new LiveClusters({ service: context, credentials, open: openLive }));
+  const clusters = opened.use(new LiveClusters({ service: context, credentials, open: openLivePages }));
   opened.use(
     await serveApi(context.ops, {
       name: 'etcdops-live',

@@ -65,12 +65,12 @@ const CALLS: Readonly<Record<LiveCall, (live: Live, query: unknown, signal: Abor
 };
 
 /** The other end of `RemoteLive`: carries out its calls in a running cluster. */
-interface AnsweredLive extends AsyncDisposable {
+export interface LiveHandlers extends AsyncDisposable {
   answer(call: LiveCall, query: object, signal: AbortSignal): Promise<LiveOutcome>;
 }
 
 /** Connects to a running cluster for consoles that reach it only over NATS. */
-export async function openLivePages(access: EtcdAccess): Promise<AnsweredLive> {
+export async function openLivePages(access: EtcdAccess): Promise<LiveHandlers> {
   const live = await LiveCluster.open({ read: access, write: access });
   return {
     async answer(call, query, signal) {

@@ -1,4 +1,3 @@
-import type { OpenLive } from '@etcd-ops/restorer';
 import { runMain } from '@etcd-ops/service-kit';
 import type { ServiceName } from '@etcd-ops/values';
 
@@ -23,11 +22,7 @@ export async function runService(name: ServiceName): Promise<never> {
     }
     case 'restorer': {
       const { createRestorerService, restorerSettings } = await import('@etcd-ops/restorer');
-      return await runMain({
-        name,
-        settings: restorerSettings,
-        create: (context, settings) => createRestorerService(context, settings, openLive),
-      });
+      return await runMain({ name, settings: restorerSettings, create: createRestorerService });
     }
     case 'maintainer': {
       const { createMaintainerService, maintainerSettings } = await import('@etcd-ops/maintainer');
@@ -35,6 +30,3 @@ export async function runService(name: ServiceName): Promise<never> {
     }
   }
 }
-
-/** Loaded with the first request: most restorers never get one. */
-const openLive: OpenLive = async (access) => await (await import('@etcd-ops/gateway')).openLivePages(access);

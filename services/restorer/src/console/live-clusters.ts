@@ -1,3 +1,4 @@
+import type { LiveHandlers } from '@etcd-ops/actions';
 import type { LiveCall, LiveOutcome, LiveRequest } from '@etcd-ops/bus';
 import { isEtcdOpsError } from '@etcd-ops/core';
 import type { EtcdAccess } from '@etcd-ops/etcd-client';
@@ -5,19 +6,11 @@ import type { ServiceContext } from '@etcd-ops/service-kit';
 import { specOf } from '../accept-request.ts';
 import { writerAccess } from '../reads/writer-access.ts';
 
-/** A running cluster as the pages of the console use it. */
-export interface LiveHandlers extends AsyncDisposable {
-  answer(call: LiveCall, query: object, signal: AbortSignal): Promise<LiveOutcome>;
-}
-
-/** Connects to a running cluster. The program that runs this service has it, because the pages belong to another one. */
-export type OpenLive = (access: EtcdAccess) => Promise<LiveHandlers>;
-
 export interface LiveClustersOptions {
   service: Pick<ServiceContext, 'clusters' | 'logger'>;
   /** Directory with credentials for each cluster. */
   credentials: string;
-  open: OpenLive;
+  open: (access: EtcdAccess) => Promise<LiveHandlers>;
 }
 
 interface Connected {
