@@ -9,5 +9,5 @@ test('all packages, images and the newest part of CHANGELOG.md name one version'
   expect(all.length).toBeGreaterThan(15);
   expect(all.filter((place) => place.version !== version)).toEqual([]);
   const changes = readFileSync(join(import.meta.dirname, '..', '..', 'CHANGELOG.md'), 'utf8');
-  expect(/^## (\S+)/m.exec(changes)?.[1]).toBe(version);
+  expect(/^## (\d\S+)/m.exec(changes)?.[1]).toBe(version);
 });

@@ -139,6 +139,14 @@ export { backedUpDigest } from './operations/restore/backed-up-digest.ts';
 export { findBeforeDelete, type BeforeDelete } from './operations/restore/before-delete.ts';
 export { planSafeBump, type SafeBump } from './operations/restore/safe-bump.ts';
 export { settleChanges, type ChangeName, type StateChanges } from './operations/restore/state-changes.ts';
+export {
+  distinctWarnings,
+  sendWarnings,
+  Warning,
+  type SentWarnings,
+  type WarningFacts,
+  type WarningId,
+} from './base/warnings.ts';
 export { sameRevisionHint } from './operations/restore/same-revision-hint.ts';
 export { writtenLeases } from './operations/restore/written-leases.ts';
 export { restore } from './operations/restore/restore.ts';

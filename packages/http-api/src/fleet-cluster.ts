@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { clusterPathSchema, revisionSchema, timeSchema } from './common.ts';
 import { describedFailureSchema, fleetClusterSchema } from './fleet.ts';
+import { warningsShape } from './warnings-shape.ts';
 
 export const memberSchema = z.object({
   name: z.string(),
@@ -85,7 +86,7 @@ export const newPinSchema = z.strictObject({
   reason: z.string().min(1).max(1_000),
 });
 export const pinPathSchema = clusterPathSchema.extend({ pin: z.string().min(1).max(200) });
-export const pinAnsweredSchema = z.object({ id: z.string(), warnings: z.array(z.string()) });
+export const pinAnsweredSchema = z.object({ id: z.string(), ...warningsShape });
 
 export const clusterTokenSchema = z.string().min(1).max(128);
 
@@ -127,7 +128,7 @@ export const restorePlanSchema = z.object({
   token: clusterTokenSchema.describe(
     'New for each plan, so that members of the old cluster cannot join the restored one',
   ),
-  warnings: z.array(z.string()),
+  ...warningsShape,
   command: z.array(z.string()).describe('Does the same: the words of a command line'),
 });
 export type RestorePlan = z.infer<typeof restorePlanSchema>;

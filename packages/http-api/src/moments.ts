@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { keySchema, momentIdSchema, revisionSchema, timeSchema } from './common.ts';
+import { warningsShape } from './warnings-shape.ts';
 
 /** Selects a moment by revision, by time, or as the last one before a deletion. */
 export const findMomentQuerySchema = z.object({
@@ -15,7 +16,7 @@ export const momentSchema = z.object({
   timeline: z.int().min(0),
   revision: revisionSchema,
   time: timeSchema.exactOptional(),
-  warnings: z.array(z.string()),
+  ...warningsShape,
 });
 export type Moment = z.infer<typeof momentSchema>;
 

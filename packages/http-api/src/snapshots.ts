@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { revisionSchema } from './common.ts';
+import { warningsShape } from './warnings-shape.ts';
 
 export const snapshotQuerySchema = z.object({
   watched: z
@@ -17,7 +18,7 @@ export const snapshotPlanSchema = z.object({
   databaseBytes: z.number().describe('About the size of the file'),
   estimatedSeconds: z.number().exactOptional().describe('As long as the last test restore took'),
   continuesAt: revisionSchema.exactOptional(),
-  warnings: z.array(z.string()),
+  ...warningsShape,
   command: z.array(z.string()).describe('Writes the same file: the words of a command line'),
 });
 export type SnapshotPlan = z.infer<typeof snapshotPlanSchema>;

@@ -9,5 +9,5 @@ export { oneLine } from './one-line.ts';
 export { systemErrorZh } from './system-errors-zh.ts';
 export { formatCount, formatDuration, formatBytes, renderTable, formatNumberOf } from './table.ts';
 export { UsageError, type UsageProblem, ValueError } from './usage-error.ts';
-export { warningIn } from './warnings-zh.ts';
+export { sentWarningsIn, warningIn } from './warnings-zh.ts';
 export { shellCommand, shellLine, shellWord } from './shell-command.ts';

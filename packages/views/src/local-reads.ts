@@ -1,4 +1,11 @@
-import { EtcdOpsError, keyBytes, loadKubernetes, type MomentCacheOptions, type StoredMoment } from '@etcd-ops/core';
+import {
+  EtcdOpsError,
+  keyBytes,
+  loadKubernetes,
+  type MomentCacheOptions,
+  sendWarnings,
+  type StoredMoment,
+} from '@etcd-ops/core';
 import type {
   Activity,
   ActivityQuery,
@@ -89,7 +96,7 @@ export class LocalReads implements Reads {
       return {
         state: 'open',
         hasObjects: first.done !== true,
-        moment: { id: place.moment, timeline, revision, ...isoTime(observedMs), warnings: [...warnings] },
+        moment: { id: place.moment, timeline, revision, ...isoTime(observedMs), ...sendWarnings(warnings) },
       };
     });
   }

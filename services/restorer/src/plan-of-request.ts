@@ -1,5 +1,5 @@
 import { storeOf, type PlanAnswer, type PlanRequest } from '@etcd-ops/bus';
-import { planRestoreFrom, planSafeBump, readInventory, type Identities } from '@etcd-ops/core';
+import { type Identities, planRestoreFrom, planSafeBump, readInventory, sendWarnings } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { checkedTask, specOf } from './accept-request.ts';
 import { describeChosen } from './chosen.ts';
@@ -45,6 +45,6 @@ export async function planOfRequest(
       safeBump,
       bumped: by === undefined ? undefined : { by, revision: revision + by },
     }),
-    warnings,
+    ...sendWarnings(warnings),
   };
 }

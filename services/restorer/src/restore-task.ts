@@ -105,7 +105,7 @@ async function restoreInto(
           isNamed: ['revision', 'snapshot'].includes(task.to.kind),
           ask: `"revision":${report.revision},"timeline":${report.timeline}`,
         }),
-      ],
+      ].map(String),
     };
   };
   let settled: { revision?: number; timeline?: number } = {};

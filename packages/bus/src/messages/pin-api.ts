@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { isoTimeSchema, nameSchema, revisionSchema, timelineSchema } from './task-base.ts';
+import { warningsShape } from './warnings-shape.ts';
 
 /** `etcdops.pin`: keeps a restore point regardless of retention, or releases a pin. */
 export const pinRequestSchema = z.strictObject({
@@ -19,6 +20,6 @@ export const pinAnswerSchema = z.object({
   id: z.string(),
   timeline: timelineSchema.exactOptional(),
   revision: revisionSchema.exactOptional(),
-  warnings: z.array(z.string()),
+  ...warningsShape,
 });
 export type PinAnswer = z.infer<typeof pinAnswerSchema>;

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { restoreRequestSchema } from './restore-api.ts';
 import { restoreChosenShape } from './restore-chosen.ts';
 import { nameSchema, revisionSchema, timelineSchema } from './task-base.ts';
+import { warningsShape } from './warnings-shape.ts';
 
 /**
  * `etcdops.plan`: returns what a restore would fetch and choose, without doing it. Takes the same request as the restore; directories are
@@ -20,6 +21,6 @@ export const planAnswerSchema = z.object({
   bytesToFetch: z.number().int().min(0),
   expectedDbBytes: z.number().int().min(0),
   ...restoreChosenShape,
-  warnings: z.array(z.string()),
+  ...warningsShape,
 });
 export type PlanAnswer = z.infer<typeof planAnswerSchema>;

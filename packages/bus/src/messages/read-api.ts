@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { keySchema } from './restore-target.ts';
 import { isoTimeSchema, nameSchema, revisionSchema, timelineSchema } from './task-base.ts';
+import { warningsShape } from './warnings-shape.ts';
 
 /** A key: text, or all its bytes as `\x2f` if they are not text. As in `etcdctl get --hex`, and in the JSON of the commands. */
 export const keyTextSchema = z.string().max(4 * 65_536);
@@ -42,7 +43,7 @@ export const momentFactsSchema = z.object({
   /** Time by which the revision had been reached. */
   reached: isoTimeSchema.exactOptional(),
   databaseBytes: z.number().int().min(0).exactOptional(),
-  warnings: z.array(z.string()),
+  ...warningsShape,
 });
 export type MomentDescription = z.infer<typeof momentFactsSchema>;
 

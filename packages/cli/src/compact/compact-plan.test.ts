@@ -57,7 +57,10 @@ test('compacts an older state than the captured one only with allowOlder', async
   const context = { store, inventory, identities: undefined, nowMs: START_MS, signal: new AbortController().signal };
   await expect(planCompaction({}, context)).rejects.toMatchObject({ code: 'NEWEST_NOT_RESTORABLE' });
   const { plan } = await planCompaction({ allowOlder: true }, context);
-  expect(plan).toMatchObject({ revision: 20, warnings: [expect.stringContaining('revisions 21 to 30 are missing')] });
+  expect(plan).toMatchObject({
+    revision: 20,
+    warnings: [{ text: expect.stringContaining('revisions 21 to 30 are missing') }],
+  });
 });
 
 test('keeps all history after a gap', async () => {

@@ -3,11 +3,12 @@ import {
   carryHostFiles,
   completeHostFiles,
   EtcdOpsError,
-  readInventory,
   type FullManifest,
-  type Packing,
-  type RestorePlan,
   makeScratch,
+  type Packing,
+  readInventory,
+  type RestorePlan,
+  type Warning,
 } from '@etcd-ops/core';
 import { stateDirectory } from '../daemon/state-directory.ts';
 import { identitiesOf, packingOf, type IdentityOptions, type PackingOptions } from '../options/packing-options.ts';
@@ -39,7 +40,7 @@ interface Compacted {
   rowsDropped: number;
   bytesBefore: number;
   durationMs: number;
-  warnings: string[];
+  warnings: Warning[];
 }
 
 /**

@@ -1,4 +1,4 @@
-import { digestFits, type DataDirFacts, type DataDirState, type RestorePlan } from '@etcd-ops/core';
+import { type DataDirFacts, type DataDirState, digestFits, type RestorePlan, type Warning } from '@etcd-ops/core';
 import { isForeign, type KnownClusters } from './known-cluster.ts';
 
 /** The newest restorable state of the repository; undefined when it holds no backup. */
@@ -9,7 +9,7 @@ export interface NewestBackup {
 }
 
 export type Decision =
-  | { action: 'leave'; warnings: string[] }
+  | { action: 'leave'; warnings: (Warning | string)[] }
   | { action: 'restore'; reason: string; moveAside: boolean }
   /** No data and no backup: etcd begins a new cluster, if the caller allows that. */
   | { action: 'begin' }
@@ -37,7 +37,7 @@ export function decide(state: DataDirState, backup: NewestBackup | undefined, kn
 }
 
 function decideHealthy(
-  { facts, warnings }: { facts: DataDirFacts; warnings: string[] },
+  { facts, warnings }: { facts: DataDirFacts; warnings: (Warning | string)[] },
   backup: NewestBackup | undefined,
   known: KnownClusters,
 ): Decision {

@@ -1,4 +1,4 @@
-import type { DataDirFacts, DataDirState, RestoreAroundReport } from '@etcd-ops/core';
+import type { DataDirFacts, DataDirState, RestoreAroundReport, Warning } from '@etcd-ops/core';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ownWarnings } from '../output/own-warnings.ts';
 import { formatCount, renderTable } from '@etcd-ops/messages';
@@ -16,7 +16,7 @@ export interface Ensured {
   report?: RestoreAroundReport;
   /** Origin of the restored data. */
   origin?: BackupOrigin;
-  warnings: string[];
+  warnings: (Warning | string)[];
 }
 
 const SAID = {

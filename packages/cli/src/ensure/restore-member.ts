@@ -2,13 +2,15 @@ import { statSync } from 'node:fs';
 import { rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
+  type DataDirState,
+  distinctWarnings,
   EtcdOpsError,
+  type MovedAside,
   planRestore,
   restoreAround,
-  type DataDirState,
-  type MovedAside,
   type RestoreAroundReport,
   type RestoreTarget,
+  Warning,
 } from '@etcd-ops/core';
 import { adoptRepository } from '../layouts/adopted-repository.ts';
 import { identitiesOf } from '../options/packing-options.ts';
@@ -71,7 +73,7 @@ export async function restoreMember(
     }
     const movedTo = moved.map(({ to }) => to);
     const older = olderStateWarnings(report, context.backup?.plan);
-    const known = [...new Set([...older, ...warnings, ...report.warnings])];
+    const known = [...older, ...distinctWarnings(warnings, report.warnings)];
     const restored = { action: 'restored', dataDir, state, reason, movedTo, report, warnings: known } as const;
     return origin === undefined ? restored : { ...restored, origin };
   } catch (error) {
@@ -90,7 +92,7 @@ async function restoreWanted(context: EnsureContext): Promise<RestoreAroundRepor
   await using adopted = await adoptRepository(store, foreign, { scope, tempDir, progress, signal });
   const { inventory, target, damaged } = adopted;
   const report = await restoreNative({ ...context, store: adopted.store }, target, inventory);
-  const around = damaged.map(({ key, problem }) => `${key} is damaged and was not used: ${problem}`);
+  const around = damaged.map(({ key, problem }) => new Warning('damagedNotUsed', { key, problem }));
   const full = { ...report.full, key: adopted.foreignKeyOf(report.full.key) };
   return { ...report, full, warnings: [...around, ...report.warnings], damaged };
 }

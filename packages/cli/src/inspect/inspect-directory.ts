@@ -63,7 +63,7 @@ function describe({ state, store, wal, snapshot, damages }: InspectedMember, dat
     warnings: [
       ...new Set([
         // The log's own warnings already report its torn end.
-        ...(state.kind === 'healthy' ? state.warnings.filter((warning) => !warning.includes('etcd cuts it off')) : []),
+        ...(state.kind === 'healthy' ? state.warnings.filter(({ id }) => id !== 'logEndTorn').map(String) : []),
         ...(store === undefined ? [] : storeWarnings(store)),
         ...(wal === undefined ? [] : walWarnings(wal)),
         ...(snapshot === undefined ? [] : snapWarnings(snapshot)),

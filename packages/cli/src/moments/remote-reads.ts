@@ -1,10 +1,10 @@
 import type { Bus, MomentDescription } from '@etcd-ops/bus';
 import { EtcdOpsError, type MomentFacts } from '@etcd-ops/core';
 import { inboxRole, natsAccess, requestOptions } from '@etcd-ops/daemon';
+import { sentWarningsIn, terminalLanguage } from '@etcd-ops/messages';
 import type { KubernetesOptions } from '../options/kubernetes-options.ts';
 import type { MomentOptions } from '../options/moment-options.ts';
 import type { RemoteReadOptions } from '../options/nats-options.ts';
-import { ownWarnings } from '../output/own-warnings.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
 import type { MomentWord } from './moment-word.ts';
 
@@ -88,12 +88,14 @@ export function given(fields: Record<string, unknown>): Record<string, unknown> 
 }
 
 /** The facts of a moment that a restorer opened. Prints its warnings, as for a local one. */
-export function factsOf({ reached, ...moment }: MomentDescription): MomentFacts {
-  for (const warning of ownWarnings(moment.warnings)) process.stderr.write(`etcd-ops: ${warning}\n`);
+export function factsOf({ reached, warnings, warningFacts, ...moment }: MomentDescription): MomentFacts {
+  for (const warning of sentWarningsIn(terminalLanguage(), { warnings, warningFacts }))
+    process.stderr.write(`etcd-ops: ${warning}\n`);
   return {
     ...moment,
     source: `${moment.cluster}, timeline ${moment.timeline}`,
     leasesUnknown: [],
+    warnings: [],
     ...(reached === undefined ? {} : { observedMs: Date.parse(reached) }),
   };
 }

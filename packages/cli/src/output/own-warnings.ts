@@ -1,7 +1,8 @@
 import { terminalLanguage, warningIn } from '@etcd-ops/messages';
+import type { Warning } from '@etcd-ops/core';
 
 /** Returns warnings about a restore point in the user's language. Only for text: in JSON they are always English. */
-export function ownWarnings(warnings: readonly string[]): string[] {
+export function ownWarnings(warnings: readonly (Warning | string)[]): string[] {
   const language = terminalLanguage();
-  return warnings.map((warning) => warningIn(language, warning));
+  return warnings.map((warning) => (typeof warning === 'string' ? warning : warningIn(language, warning)));
 }

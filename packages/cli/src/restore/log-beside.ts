@@ -1,14 +1,21 @@
 import { statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { BoltFile, describeError, isEtcdOpsError, listWalSegments, replayLog, type ReplayedLog } from '@etcd-ops/core';
-import { formatCount, formatNumberOf } from '@etcd-ops/messages';
+import {
+  BoltFile,
+  describeError,
+  isEtcdOpsError,
+  listWalSegments,
+  type ReplayedLog,
+  replayLog,
+  Warning,
+} from '@etcd-ops/core';
 
 /** Writes that are in the log of a database, but not yet in the database. */
 export interface LogBeside {
   walDir: string;
   delta: ReplayedLog['delta'];
   /** What was done with the log, or what is missing. */
-  notes: string[];
+  notes: Warning[];
 }
 
 /**
@@ -18,35 +25,25 @@ export interface LogBeside {
 export async function readLogBeside(databasePath: string, signal: AbortSignal): Promise<LogBeside> {
   const snapDir = dirname(databasePath);
   const walDir = join(dirname(snapDir), 'wal');
-  const without = (why: string): LogBeside => ({
-    walDir,
-    delta: undefined,
-    notes: [
-      `${why}: if this etcd was killed, the writes of its last moments are in its log alone, and they are missing here. To have them, restore from \`member/snap/db\` in a copy of the whole \`member\` directory, with the log of a separate --wal-dir as \`member/wal\`.`,
-    ],
-  });
+  const without = (why: Warning): LogBeside => ({ walDir, delta: undefined, notes: [why] });
   if (basename(snapDir) !== 'snap' || statSync(walDir, { throwIfNoEntry: false })?.isDirectory() !== true) {
-    return without('No log was found beside the file');
+    return without(new Warning('logMissing', {}));
   }
   try {
     const segments = listWalSegments(walDir);
-    if (segments.length === 0) return without(`${walDir} holds no log`);
+    if (segments.length === 0) return without(new Warning('logEmpty', { walDir }));
     using file = BoltFile.open(databasePath);
     const { delta, entries, revision, authChanges } = await replayLog(file, segments, signal);
-    const notes = [];
+    const notes: Warning[] = [];
     if (delta !== undefined) {
-      notes.push(
-        `The log beside the file held ${formatNumberOf(entries, 'request')} more than the database: they were applied, up to revision ${formatCount(revision)}.`,
-      );
+      notes.push(new Warning('logApplied', { requests: entries, revision }));
     }
     if (authChanges > 0) {
-      notes.push(
-        `${formatNumberOf(authChanges, 'change')} of users or roles in the log could not be applied: check them.`,
-      );
+      notes.push(new Warning('logAuthChangesLost', { count: authChanges }));
     }
     return { walDir, delta, notes };
   } catch (error) {
     if (!isEtcdOpsError(error) || error.code === 'CANCELLED') throw error;
-    return without(`The log beside the file could not be used (${describeError(error)})`);
+    return without(new Warning('logUnusable', { problem: describeError(error) }));
   }
 }

@@ -1,10 +1,11 @@
 import {
-  writtenLeases,
   type BuiltReport,
+  distinctWarnings,
   type LeaseMode,
   type RestoreAroundReport,
   type RestorePlan,
   type SafeBump,
+  writtenLeases,
 } from '@etcd-ops/core';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ownWarnings } from '../output/own-warnings.ts';
@@ -90,7 +91,7 @@ export function emitReport(
   report: RestoreAroundReport,
   context: Context & { startFiles: readonly StartFiles[] },
 ): void {
-  const warnings = [...new Set([...context.plan.warnings, ...report.warnings])];
+  const warnings = distinctWarnings(context.plan.warnings, report.warnings);
   if (context.output === 'json') {
     emitJson({
       ...describeReport(

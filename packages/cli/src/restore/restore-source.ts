@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import {
+  distinctWarnings,
   EtcdOpsError,
   inspectStore,
   planRestore,
@@ -12,6 +13,7 @@ import {
   type RestorePlan,
   type RestoreTarget,
   type SafeBump,
+  Warning,
 } from '@etcd-ops/core';
 import { adoptRepository } from '../layouts/adopted-repository.ts';
 import { orOtherLayout } from '../layouts/other-layout.ts';
@@ -100,7 +102,7 @@ async function fromForeign(
   const isDeletion = options.beforeDelete !== undefined || options.beforeDeletePrefix !== undefined;
   if (options.plan === true && !isDeletion && !options.safeBump) {
     const plan = planRestore(named, targetOf(options, undefined), { allowOlder });
-    const warning = 'Based on object names only: no object was read yet.';
+    const warning = new Warning('plannedByNames', {});
     return {
       plan: { ...plan, warnings: [...plan.warnings, warning] },
       beforeDelete: undefined,
@@ -120,8 +122,8 @@ async function fromForeign(
     const beforeDelete = await findBeforeDelete(store, inventory, options, { signal });
     const wanted = beforeDelete === undefined ? adopted.target : targetOf(options, beforeDelete);
     const found = await planRestoreFrom(store, inventory, wanted, { signal });
-    const around = damaged.map(({ key, problem }) => `${key} is damaged and was not used: ${problem}`);
-    const plan = { ...found, warnings: [...new Set([...warned, ...around, ...found.warnings])] };
+    const around = damaged.map(({ key, problem }) => new Warning('damagedNotUsed', { key, problem }));
+    const plan = { ...found, warnings: distinctWarnings(warned, around, found.warnings) };
     const { revision } = plan;
     // The names of all backups show how far the cluster went, not only the converted ones.
     const safeBump = options.safeBump ? planSafeBump(named, { revision, nowMs: Date.now() }) : undefined;

@@ -1,4 +1,4 @@
-import { writeSnapshot, type RestoreAroundReport, type WrittenSnapshot } from '@etcd-ops/core';
+import { distinctWarnings, type RestoreAroundReport, writeSnapshot, type WrittenSnapshot } from '@etcd-ops/core';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ownWarnings } from '../output/own-warnings.ts';
 import { formatBytes, formatCount, renderTable } from '@etcd-ops/messages';
@@ -31,7 +31,7 @@ export async function restoreToFile(
       }),
   });
   line.clear();
-  const warnings = [...new Set([...source.plan.warnings, ...report.warnings])];
+  const warnings = distinctWarnings(source.plan.warnings, report.warnings);
   if (output === 'json') emitJson(documentOf({ ...report, warnings }, file, source.beforeDelete));
   else emitText(tableOf({ ...report, warnings }, file, source.beforeDelete));
 }

@@ -25,6 +25,7 @@ import { formatReached, formatTime } from '../output/times.ts';
 import type { ChosenStoreOptions } from '../store/chosen-store.ts';
 import { describeProofs, proofLines } from './describe-proofs.ts';
 import { formerNameLines } from './former-name.ts';
+import { ownWarnings } from '../output/own-warnings.ts';
 
 const SHOWN_MAX = 20;
 const NO_PROOFS: Proofs = { chains: [], edges: [], provenChains: [], damaged: [] };
@@ -122,7 +123,7 @@ export function renderInventory(inventory: Inventory, terminalWidth?: number): s
     .reduce((sum, { bytes }) => sum + bytes, 0);
   const shown = fulls.slice(-SHOWN_MAX);
   return [
-    ...formerNameLines(inventory).flatMap((said) => [said, '']),
+    ...ownWarnings(formerNameLines(inventory)).flatMap((said) => [said, '']),
     'Restorable',
     renderTable(['timeline', 'from revision', 'to revision', 'from time', 'to time'], ranges, terminalWidth),
     '',

@@ -3,12 +3,13 @@ import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import {
   EtcdOpsError,
-  finishKilledRestore,
-  sameRevisionHint,
   type EtcdTarget,
+  finishKilledRestore,
   type RestoreOptions as CoreRestoreOptions,
   type RestorePlan,
+  sameRevisionHint,
   type StateChanges,
+  Warning,
 } from '@etcd-ops/core';
 import type { ChangeOptions, MomentOptions } from '../options/moment-options.ts';
 import type { AdoptingOptions } from '../options/layout-options.ts';
@@ -172,7 +173,10 @@ function withWordForOthers(
       ...plan,
       warnings: [
         ...warnings,
-        `Every other member must be restored from the same ${plan.deltas.length === 0 ? 'file' : 'file and log'}, to the same revision: --from-file ${options.fromFile}${options.skipHashCheck ? ' --skip-hash-check' : ''} --revision ${revision}`,
+        new Warning('sameFileForOthers', {
+          hasLog: plan.deltas.length > 0,
+          ask: `--from-file ${options.fromFile}${options.skipHashCheck ? ' --skip-hash-check' : ''} --revision ${revision}`,
+        }),
       ],
     };
   }

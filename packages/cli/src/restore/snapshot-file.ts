@@ -2,17 +2,18 @@ import { createReadStream, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import {
   BoltFile,
-  EtcdOpsError,
-  readStoreInfo,
-  recogniseFile,
-  targetOfStore,
-  transferDamage,
   type DeltaEntry,
+  EtcdOpsError,
   type EtcdTarget,
   type FullEntry,
   type ObjectStore,
+  readStoreInfo,
+  recogniseFile,
   type RestorePlan,
   type StoreInfo,
+  targetOfStore,
+  transferDamage,
+  Warning,
 } from '@etcd-ops/core';
 import { readLogBeside, type LogBeside } from './log-beside.ts';
 
@@ -62,7 +63,7 @@ export async function planSnapshotFile(
     });
   }
   const full = entryOf(path, { bytes, info });
-  const unchecked = options.skipHashCheck ? ['No hash was checked, only the structure of the file.'] : [];
+  const unchecked = options.skipHashCheck ? [new Warning('hashNotChecked', {})] : [];
   const deltas = revision > info.revision ? deltasOf(log) : [];
   const plan: RestorePlan = {
     cluster: full.manifest.cluster,

@@ -21,7 +21,6 @@ import {
   type ServiceContext,
 } from '@etcd-ops/service-kit';
 import { describeFailure, describeFailureIn } from '@etcd-ops/actions';
-import { warningIn } from '@etcd-ops/messages';
 import { addWriter } from './add-writer.ts';
 import { auditLog } from './audit-log.ts';
 import { openSignIn } from './open-sign-in.ts';
@@ -66,7 +65,6 @@ function createGatewayService(
           reads: new RemoteReads({ bus, lines, place, flags }),
           fleet,
           describeFailure: (language, error) => describeFailureIn(language, error) ?? describeFailure(error),
-          describeWarning: warningIn,
           onFault: (error) => logger.warn({ error }, 'A request of the console failed'),
           onCertificateFailure: (error) =>
             logger.warn({ error }, 'Could not use the renewed certificate of the console; the old one stays in use'),

@@ -20,7 +20,7 @@ import type { CacheOptions, FileSourceOptions } from '../options/keys-options.ts
 import { repositoryFlags } from '../options/repository-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { ProgressLine } from '../output/progress-line.ts';
-import { localize, type LocalizedText, terminalLanguage, warningIn } from '@etcd-ops/messages';
+import { localize, type LocalizedText, terminalLanguage } from '@etcd-ops/messages';
 import { auditLog } from './audit-log.ts';
 import { openSignIn } from './open-sign-in.ts';
 import { openFleet, type FleetOptions } from './open-fleet.ts';
@@ -63,7 +63,6 @@ export async function runUi(options: UiOptions): Promise<void> {
       version: etcdOpsVersion(),
       pages: consolePages(),
       describeFailure: (language, error) => describeFailureIn(language, error) ?? describeFailure(error),
-      describeWarning: warningIn,
       onFault: (error) => void reportFailure(error, process.stderr),
       onCertificateFailure: (error) => void reportFailure(error, process.stderr),
     }),

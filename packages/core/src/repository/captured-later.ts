@@ -1,6 +1,7 @@
 import { EtcdOpsError } from '../base/errors.ts';
 import type { Inventory, TimelineInventory } from './inventory.ts';
 import { parseObjectKey } from './object-key.ts';
+import { Warning } from '../base/warnings.ts';
 
 /** What was captured after the newest restorable revision, according to the listing. */
 export interface CapturedLater {
@@ -72,6 +73,18 @@ export function describeLater(later: CapturedLater): string {
   }
   if (resumesAt === undefined) return `objects that reach revision ${capturedTo} cannot be used${named}`;
   return `revisions ${revision + 1} to ${resumesAt - 1} are missing, though deltas behind them reach ${capturedTo}${named}`;
+}
+
+/** Warns that a plan for the newest state ends before what was captured. */
+export function laterWarning(later: CapturedLater): Warning {
+  const { timeline, revision, laterTimeline, capturedTo, resumesAt, unusable } = later;
+  const gap = resumesAt === undefined ? {} : { gapFirst: revision + 1, gapLast: resumesAt - 1 };
+  return new Warning('moreCaptured', {
+    description: describeLater(later),
+    capturedTo,
+    unusable: unusable[0] === undefined ? '' : `${unusable[0].key} (${unusable[0].reason})`,
+    ...(laterTimeline === timeline ? gap : { laterTimeline }),
+  });
 }
 
 /** Error for a request of the newest state when an older one is the newest restorable state. */

@@ -208,9 +208,11 @@ test('refuses the newest state when more was captured, unless an older one is ac
   expect(planRestore(inventory, { kind: 'latest' }, { allowOlder: true })).toMatchObject({
     revision: 20,
     latestObservedMs: minute(20),
-    warnings: ['More was captured than this: revisions 21 to 21 are missing, though deltas behind them reach 30.'],
+    warnings: [
+      { text: 'More was captured than this: revisions 21 to 21 are missing, though deltas behind them reach 30.' },
+    ],
   });
-  expect(planRestore(inventory, { kind: 'revision', revision: 20 }).warnings).toEqual([]);
+  expect(planRestore(inventory, { kind: 'revision', revision: 20 }).warnings.map(String)).toEqual([]);
 });
 
 test.each([
@@ -264,7 +266,10 @@ test('after a fork uses the newest timeline, and names the others', () => {
   expect(planRestore(inventory, { kind: 'revision', revision: 12 })).toMatchObject({
     timeline: 2,
     cutFull: true,
-    warnings: [expect.stringContaining('Timeline 1 holds a revision 12 too'), expect.stringContaining('is cut at 12')],
+    warnings: [
+      { text: expect.stringContaining('Timeline 1 holds a revision 12 too') },
+      { text: expect.stringContaining('is cut at 12') },
+    ],
   });
   expect(planRestore(inventory, { kind: 'revision', revision: 12, timeline: 1 })).toMatchObject({
     timeline: 1,
@@ -280,7 +285,7 @@ test('after a fork uses the newest timeline, and names the others', () => {
   expect(planRestore(inventory, { kind: 'latest' })).toMatchObject({
     timeline: 2,
     revision: 15,
-    warnings: [expect.stringContaining('Timeline 3 has begun')],
+    warnings: [{ text: expect.stringContaining('Timeline 3 has begun') }],
   });
   expect(() => planRestore(inventory, { kind: 'latest', timeline: 3 })).toThrow(
     expect.objectContaining({ code: 'NO_BACKUP', message: expect.stringContaining('timeline 3') }),
@@ -327,10 +332,12 @@ test('a time between known ones gives the state before it; a time in a gap is re
   expect(at(999)).toMatchObject({
     latestObservedMs: minute(60),
     warnings: [
-      '2026-11-20T22:39:00.000Z is later than the last capture, at 2026-11-20T07:00:00.000Z: this is the state at that capture; later changes are not in the backups.',
+      {
+        text: '2026-11-20T22:39:00.000Z is later than the last capture, at 2026-11-20T07:00:00.000Z: this is the state at that capture; later changes are not in the backups.',
+      },
     ],
   });
-  expect(at(19).warnings).toEqual([
+  expect(at(19).warnings.map(String)).toEqual([
     expect.stringContaining(
       'revisions 11 to 20 is known only to lie between 2026-11-20T06:10:00.000Z and 2026-11-20T06:20:00.000Z',
     ),
@@ -380,13 +387,13 @@ test('a time before a fork belongs to the timeline that was active then', () => 
   expect(at(25)).toMatchObject({
     timeline: 1,
     revision: 20,
-    warnings: [expect.stringContaining('later than the last capture')],
+    warnings: [{ text: expect.stringContaining('later than the last capture') }],
   });
   expect(at(45)).toMatchObject({ timeline: 2, revision: 15 });
   expect(at(35)).toMatchObject({
     timeline: 1,
     revision: 20,
-    warnings: [expect.stringContaining('Timeline 2 had begun by then')],
+    warnings: [{ text: expect.stringContaining('Timeline 2 had begun by then') }],
   });
 });
 

@@ -1,5 +1,5 @@
 import { EtcdOpsError } from '../base/errors.ts';
-import { capturedLater, describeLater, newestNotRestorable } from './captured-later.ts';
+import { capturedLater, laterWarning, newestNotRestorable } from './captured-later.ts';
 import { chains, rangesOf } from './coverage.ts';
 import { chooseDeltas } from './choose-deltas.ts';
 import { reachedMsOf } from './full-times.ts';
@@ -7,10 +7,11 @@ import type { DeltaEntry, FullEntry, Inventory, LeaseEntry, TimelineInventory } 
 import { noBackup, revisionNotRestorable } from './not-restorable.ts';
 import { parseObjectKey } from './object-key.ts';
 import { plannedLeases } from './planned-leases.ts';
-import { groupDoubts } from './proof-doubts.ts';
+import { doubtsByReason } from './proof-doubts.ts';
 import { markedKeys } from './read-retention-records.ts';
 import { describeTimeBehindEnd } from './time-behind-end.ts';
 import { describeResolved, resolveTimeByPoints } from './time-points.ts';
+import { Warning } from '../base/warnings.ts';
 
 const NOTHING: TimelineInventory = { timeline: 0, fulls: [], deltas: [] };
 
@@ -37,7 +38,7 @@ export interface RestorePlan {
   /** An estimate: the full's file and all bytes of the deltas. */
   expectedDbBytes: number;
   /** What the operator should know before the restore. */
-  warnings: string[];
+  warnings: Warning[];
   /**
    * Time by which `revision` had certainly been reached: the earliest known time of it, or of a later one. Absent when no time is known.
    */
@@ -79,10 +80,10 @@ function roundMarks(inventory: Inventory, plan: RestorePlan, { isFixed }: { isFi
   const { revision } = plan;
   const isPossible = rangesOf(timeline ?? NOTHING).some(({ from, to }) => from <= revision && revision <= to);
   if (timeline === undefined || !isPossible || isFixed) {
-    const warning = `${hit.length} of the objects that this needs are marked for removal, ${hit[0]!.key} among them: pin the revision if it is to stay.`;
+    const warning = new Warning('markedForRemoval', { count: hit.length, key: hit[0]!.key });
     return { ...plan, warnings: [...plan.warnings, warning] };
   }
-  const others = plan.warnings.filter((warning) => warning !== cutFullWarning(plan.full, revision));
+  const others = plan.warnings.filter(({ id }) => id !== 'fullCut');
   return planAt(inventory, [timeline], timeline, revision, others);
 }
 
@@ -100,13 +101,11 @@ function roundDoubts(inventory: Inventory, plan: RestorePlan, { isFixed }: { isF
   const { revision } = plan;
   const isPossible = rangesOf(timeline ?? NOTHING).some(({ from, to }) => from <= revision && revision <= to);
   if (timeline !== undefined && isPossible && !isFixed) {
-    const round = groupDoubts(hit).map(({ key, reason }) => `${key} was not used: ${reason}.`);
-    const others = plan.warnings.filter((warning) => warning !== cutFullWarning(plan.full, revision));
+    const round = doubtsByReason(hit).map((facts) => new Warning('doubtedNotUsed', facts));
+    const others = plan.warnings.filter(({ id }) => id !== 'fullCut');
     return planAt(sound, [timeline], timeline, revision, [...others, ...round]);
   }
-  const warnings = groupDoubts(hit).map(
-    ({ key, reason }) => `IN DOUBT: this plan needs ${key}, and ${reason}. \`verify --prove\` tells more.`,
-  );
+  const warnings = doubtsByReason(hit).map((facts) => new Warning('doubtedNeeded', facts));
   return { ...plan, warnings: [...plan.warnings, ...warnings] };
 }
 
@@ -126,7 +125,7 @@ function planOf(
       const later = capturedLater(inventory, place, { only: target.timeline !== undefined });
       if (later !== undefined && allowOlder !== true) throw newestNotRestorable(later);
       const begun = target.timeline === undefined ? begunWarnings(usable, timeline) : [];
-      const warnings = later === undefined ? begun : [`More was captured than this: ${describeLater(later)}.`];
+      const warnings = later === undefined ? begun : [laterWarning(later)];
       return planAt(usable, timelines, timeline, revision, warnings);
     }
     case 'revision':
@@ -170,7 +169,11 @@ function planRevision(inventory: Inventory, timelines: readonly TimelineInventor
   );
   if (able.length === 0) throw revisionNotRestorable(timelines, revision);
   const others = able.slice(1).map(({ timeline }) => timeline);
-  const warning = `Timeline ${others.join(', ')} holds a revision ${revision} too; this is that of timeline ${able[0]!.timeline}, the newest.`;
+  const warning = new Warning('revisionInOtherTimelines', {
+    others: others.join(', '),
+    revision,
+    timeline: able[0]!.timeline,
+  });
   return planAt(inventory, timelines, able[0]!, revision, others.length === 0 ? [] : [warning]);
 }
 
@@ -179,7 +182,7 @@ function planAt(
   timelines: readonly TimelineInventory[],
   timeline: TimelineInventory,
   revision: number,
-  warnings: readonly string[],
+  warnings: readonly Warning[],
 ): RestorePlan {
   const all = chains(timeline);
   // A full below the revision comes first, because deltas know the leases granted or ended in between; a cut full does not.
@@ -193,11 +196,10 @@ function planAt(
   }
   const cut = all.find(({ full, from }) => from <= revision && revision < full.revision);
   if (cut === undefined) throw revisionNotRestorable(timelines, revision);
-  return buildPlan(inventory, timeline, cut.full, [], revision, [...warnings, cutFullWarning(cut.full, revision)]);
-}
-
-function cutFullWarning(full: FullEntry, revision: number): string {
-  return `The full of revision ${full.revision} is cut at ${revision}: leases that ended between them are unknown, auth is that of ${full.revision}.`;
+  return buildPlan(inventory, timeline, cut.full, [], revision, [
+    ...warnings,
+    new Warning('fullCut', { full: cut.full.revision, revision }),
+  ]);
 }
 
 function planSnapshot(inventory: Inventory, key: string): RestorePlan {
@@ -228,7 +230,7 @@ function buildPlan(
   full: FullEntry,
   deltas: DeltaEntry[],
   revision: number,
-  warnings: readonly string[],
+  warnings: readonly Warning[],
 ): RestorePlan {
   const deltaBytes = deltas.reduce((sum, delta) => sum + delta.bytes, 0);
   const lastDelta = deltas.at(-1);
@@ -266,11 +268,8 @@ function earliestBehind({ fulls, deltas }: TimelineInventory, revision: number):
 }
 
 /** Warns about newer timelines that are still empty. */
-function begunWarnings(inventory: Inventory, { timeline }: TimelineInventory): string[] {
+function begunWarnings(inventory: Inventory, { timeline }: TimelineInventory): Warning[] {
   return inventory.timelines
     .filter((found) => found.timeline > timeline)
-    .map(
-      (found) =>
-        `Timeline ${found.timeline} has begun, but holds nothing yet: this is the end of timeline ${timeline}.`,
-    );
+    .map((found) => new Warning('newerTimelineEmpty', { newer: found.timeline, timeline }));
 }

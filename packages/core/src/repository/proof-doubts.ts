@@ -44,10 +44,15 @@ export function doubtsOf(edges: readonly ProofRecord[], deltas: readonly HeldRev
  * others.
  */
 export function groupDoubts(doubts: readonly Doubt[]): Doubt[] {
-  return [...Map.groupBy(doubts, ({ reason }) => reason)].map(([reason, [first, ...others]]) => {
-    const more = others.length === 0 ? '' : ` and ${others.length} more`;
-    return { key: `${first!.key}${more}`, reason };
-  });
+  return doubtsByReason(doubts).map(({ key, others, reason }) => ({
+    key: others === 0 ? key : `${key} and ${others} more`,
+    reason,
+  }));
+}
+
+export function doubtsByReason(doubts: readonly Doubt[]): (Doubt & { others: number })[] {
+  const groups = [...Map.groupBy(doubts, ({ reason }) => reason).values()];
+  return groups.map((group) => ({ key: group[0]!.key, reason: group[0]!.reason, others: group.length - 1 }));
 }
 
 /** The deltas of a timeline without those in doubt, which may lack changes or have wrong ones. */

@@ -211,21 +211,21 @@ test('a plan avoids objects in doubt where possible, and otherwise warns', () =>
   // The deltas are in doubt: the full, truncated, gives the same revision.
   const cut = at(180, [delta]);
   expect([cut.full.key, cut.cutFull]).toEqual([full, true]);
-  expect(cut.warnings).toContainEqual(expect.stringContaining(`${delta} was not used`));
+  expect(cut.warnings.map(String)).toContainEqual(expect.stringContaining(`${delta} was not used`));
   // The full is in doubt: the deltas give the revision without it.
   const past = at(230, [full]);
   expect(past.full.revision).toBe(100);
   expect(past.deltas).toHaveLength(3);
-  expect(past.warnings).toEqual([expect.stringContaining(`${full} was not used`)]);
+  expect(past.warnings.map(String)).toEqual([expect.stringContaining(`${full} was not used`)]);
   // Both are in doubt: the plan uses them, with a warning for each.
   const doubted = at(230, [full, delta]);
   expect(doubted.full.key).toBe(full);
-  expect(doubted.warnings).toEqual([expect.stringContaining('IN DOUBT')]);
-  expect(at(140, [full, delta]).warnings).toEqual([]);
+  expect(doubted.warnings.map(String)).toEqual([expect.stringContaining('IN DOUBT')]);
+  expect(at(140, [full, delta]).warnings.map(String)).toEqual([]);
   // This full was requested by name.
   const named = planRestore(
     { ...inventory, doubts: [{ key: full, reason: 'it differs' }] },
     { kind: 'snapshot', key: full },
   );
-  expect(named.warnings).toEqual([expect.stringContaining('IN DOUBT')]);
+  expect(named.warnings.map(String)).toEqual([expect.stringContaining('IN DOUBT')]);
 });

@@ -249,11 +249,11 @@ test('resolves a time with the times in a delta', async () => {
   expect(await planRestoreFrom(store, inventory, { kind: 'time', timeMs: minute(30) })).toMatchObject({
     revision: 20,
     latestObservedMs: minute(20),
-    warnings: [expect.stringContaining('later than the last capture, at 2026-11-20T06:20:00.000Z')],
+    warnings: [{ text: expect.stringContaining('later than the last capture, at 2026-11-20T06:20:00.000Z') }],
   });
   // With names alone the result is less precise, and has a warning.
   const coarse = planRestore(inventory, { kind: 'time', timeMs: minute(16) });
-  expect(coarse).toMatchObject({ revision: 10, warnings: [expect.stringContaining('revisions 11 to 20')] });
+  expect(coarse).toMatchObject({ revision: 10, warnings: [{ text: expect.stringContaining('revisions 11 to 20') }] });
 });
 
 test('also resolves times before the oldest kept full, when a full covers them', async () => {

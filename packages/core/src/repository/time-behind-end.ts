@@ -3,6 +3,7 @@ import { rangesOf } from './coverage.ts';
 import type { Inventory, TimelineInventory } from './inventory.ts';
 import { timeNotRestorable } from './not-restorable.ts';
 import type { ResolvedTime } from './time-points.ts';
+import { Warning } from '../base/warnings.ts';
 
 /**
  * Describes a time that was resolved to the end of what can be restored. `timelines`: those that were searched for the time.
@@ -13,7 +14,7 @@ export function describeTimeBehindEnd(
   timelines: readonly TimelineInventory[],
   resolved: ResolvedTime,
   { timeMs, only }: { timeMs: number; only: boolean },
-): string[] {
+): Warning[] {
   const { timeline, revision } = resolved;
   const end = rangesOf(timelines.find((found) => found.timeline === timeline)!).at(-1)!;
   if (revision < end.to) return [];
@@ -29,7 +30,5 @@ export function describeTimeBehindEnd(
   }
   const lastMs = end.toTimeMs ?? resolved.observedMs;
   if (timeMs <= lastMs || resolved.fellBackFrom !== undefined) return [];
-  return [
-    `${time} is later than the last capture, at ${new Date(lastMs).toISOString()}: this is the state at that capture; later changes are not in the backups.`,
-  ];
+  return [new Warning('timeAfterLastCapture', { time, last: new Date(lastMs).toISOString() })];
 }

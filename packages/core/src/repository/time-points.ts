@@ -4,6 +4,7 @@ import { gapsOf, rangesOf, type Gap, type RestorableRange } from './coverage.ts'
 import { reachedMsOf } from './full-times.ts';
 import type { DeltaEntry, TimelineInventory } from './inventory.ts';
 import { describeGap, timeNotRestorable } from './not-restorable.ts';
+import { Warning } from '../base/warnings.ts';
 
 /** A revision that had certainly been reached at a time. */
 export interface TimePoint {
@@ -85,22 +86,23 @@ export function deltaToLookInto(timeline: TimelineInventory, timeMs: number): De
 }
 
 /** Warnings for the plan about a time that could not be matched exactly. */
-export function describeResolved(resolved: ResolvedTime): string[] {
-  const warnings: string[] = [];
+export function describeResolved(resolved: ResolvedTime): Warning[] {
+  const warnings: Warning[] = [];
   if (resolved.fellBackFrom !== undefined) {
-    warnings.push(
-      `Timeline ${resolved.fellBackFrom} had begun by then, but holds nothing known to be that old: this is timeline ${resolved.timeline}.`,
-    );
+    warnings.push(new Warning('newerTimelineTooYoung', { newer: resolved.fellBackFrom, timeline: resolved.timeline }));
   }
   for (const key of resolved.notLookedInto ?? []) {
-    warnings.push(
-      `The times inside of ${key} are encrypted: with --identity-file, this time may mean a later revision.`,
-    );
+    warnings.push(new Warning('timesEncrypted', { key }));
   }
   if (resolved.uncertainTo !== undefined) {
     const { revision, timeMs } = resolved.uncertainTo;
     warnings.push(
-      `The time of the revisions ${resolved.revision + 1} to ${revision} is known only to lie between ${iso(resolved.observedMs)} and ${iso(timeMs)}: this is the state before all of them.`,
+      new Warning('timeUncertain', {
+        first: resolved.revision + 1,
+        last: revision,
+        from: iso(resolved.observedMs),
+        to: iso(timeMs),
+      }),
     );
   }
   return warnings;

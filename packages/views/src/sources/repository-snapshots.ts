@@ -1,11 +1,12 @@
 import {
-  planRestoreFrom,
-  planSafeBump,
-  restoreAround,
-  writeSnapshot,
   type Identities,
   type Inventory,
   type ObjectStore,
+  planRestoreFrom,
+  planSafeBump,
+  restoreAround,
+  sendWarnings,
+  writeSnapshot,
 } from '@etcd-ops/core';
 import type { SnapshotPlan } from '@etcd-ops/http-api';
 import type { SnapshotOptions, StateId } from './cluster-source.ts';
@@ -37,7 +38,7 @@ export async function planRepositorySnapshot(
     databaseBytes: plan.expectedDbBytes,
     ...(restoreMs === undefined ? {} : { estimatedSeconds: Math.ceil(restoreMs / 1_000) }),
     ...(bump === undefined ? {} : { continuesAt: bump.revision }),
-    warnings: plan.warnings,
+    ...sendWarnings(plan.warnings),
     command: [
       ...['etcd-ops', 'restore', ...flags, '--revision', String(revision), '--timeline', String(timeline)],
       ...(isWatched ? ['--safe-bump'] : []),

@@ -1,18 +1,19 @@
 import {
   findBeforeDelete,
-  keyAfter,
-  keyHistory,
-  openMoment,
-  planRestoreFrom,
-  readProofs,
-  noBackup,
   type HistoryEntry,
   type Identities,
   type Inventory,
+  keyAfter,
+  keyHistory,
   type KeyHistoryOptions,
+  noBackup,
   type ObjectStore,
+  openMoment,
+  planRestoreFrom,
   type Proofs,
+  readProofs,
   type RestoreTarget,
+  sendWarnings,
   type StoredMoment,
 } from '@etcd-ops/core';
 import type { Activity, ActivityQuery, Cluster, FindMomentQuery, Moment, Timeline } from '@etcd-ops/http-api';
@@ -84,7 +85,7 @@ export class RepositorySource implements ClusterSource {
             : { kind: 'latest', ...only };
     const plan = await planRestoreFrom(store, inventory, target, { identities, allowOlder: true });
     const place = { timeline: plan.timeline, revision: plan.revision };
-    return { id: momentId(place), ...place, ...isoTime(plan.latestObservedMs), warnings: plan.warnings };
+    return { id: momentId(place), ...place, ...isoTime(plan.latestObservedMs), ...sendWarnings(plan.warnings) };
   }
 
   async open({ revision, timeline }: StateId, options: OpenOptions): Promise<StoredMoment> {

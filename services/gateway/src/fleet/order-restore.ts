@@ -51,6 +51,7 @@ export function factsOf(plan: PlanAnswer, expectedMs: number | undefined): Omit<
     bytesToFetch,
     databaseBytes: expectedDbBytes,
     warnings,
+    warningFacts: plan.warningFacts,
     ...(latestObserved === undefined ? {} : { time: latestObserved }),
     ...(expectedMs === undefined ? {} : { estimatedSeconds: Math.ceil(expectedMs / 1_000) }),
     ...(bumped === undefined ? {} : { continuesAt: bumped.revision }),

@@ -16,7 +16,7 @@ import { LinkAccess } from './link-access.ts';
 import { followTlsFiles, readTlsPair } from './listen.ts';
 import { liveAdminRoutes } from './live-admin-routes.ts';
 import { liveRoutes, type LiveClusters } from './live-routes.ts';
-import { translateWarnings, type DescribeWarning } from './local-warnings.ts';
+import { translateWarnings } from './local-warnings.ts';
 import { languageOf, problemOf, problemPage, type DescribeFailure } from './problems.ts';
 import { Refusal } from './refusal.ts';
 import type { RouteRight } from './rights.ts';
@@ -40,8 +40,6 @@ export interface GatewayOptions {
   signIn?: SignInOptions | undefined;
   audit?: Audit | undefined;
   describeFailure: DescribeFailure;
-  /** Default: warnings stay as they are. */
-  describeWarning?: DescribeWarning;
   /** Called for failures that are bugs of this program. */
   onFault: (error: unknown) => void;
   /** Called when a renewed certificate cannot be used, once per cause. */
@@ -95,7 +93,7 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
   app.setNotFoundHandler(() => {
     throw new Refusal('NOT_FOUND');
   });
-  if (options.describeWarning !== undefined) translateWarnings(app, options.describeWarning);
+  translateWarnings(app);
   recordActions(app, audit ?? (() => undefined));
   const rights = await guard(app, access);
   await describeApi(app, version);

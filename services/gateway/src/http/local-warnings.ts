@@ -1,21 +1,19 @@
+import type { SentWarnings } from '@etcd-ops/core';
+import { sentWarningsIn, type Language } from '@etcd-ops/messages';
 import type { FastifyInstance } from 'fastify';
-import type { Language } from './failure-description.ts';
 import { languageOf } from './problems.ts';
 
-/** Returns a warning about a restore point in a language. Thrown errors and warnings are English. */
-export type DescribeWarning = (language: Language, warning: string) => string;
-
 /** Translates the warnings of all answers, which are about a moment, or contain one. */
-export function translateWarnings(app: FastifyInstance, describeWarning: DescribeWarning): void {
+export function translateWarnings(app: FastifyInstance): void {
   app.addHook('preSerialization', async ({ headers }, _reply, payload) => {
     const language = languageOf(headers['accept-language']);
-    return language === 'en' ? payload : withWarnings(payload, (warning) => describeWarning(language, warning));
+    return language === 'en' ? payload : translated(payload, language);
   });
 }
 
-function withWarnings(answer: unknown, describe: (warning: string) => string): unknown {
+function translated(answer: unknown, language: Language): unknown {
   if (typeof answer !== 'object' || answer === null) return answer;
-  const { warnings, moment } = answer as { warnings?: readonly string[]; moment?: unknown };
-  if (warnings !== undefined) return { ...answer, warnings: warnings.map(describe) };
-  return moment === undefined ? answer : { ...answer, moment: withWarnings(moment, describe) };
+  const { warnings, warningFacts, moment } = answer as Partial<SentWarnings> & { moment?: unknown };
+  if (warnings !== undefined) return { ...answer, warnings: sentWarningsIn(language, { warnings, warningFacts }) };
+  return moment === undefined ? answer : { ...answer, moment: translated(moment, language) };
 }

@@ -1,5 +1,5 @@
 import type { PinAnswer, PinRequest } from '@etcd-ops/bus';
-import { createPin, EtcdOpsError, removePin, type Identities } from '@etcd-ops/core';
+import { createPin, EtcdOpsError, type Identities, removePin, sendWarnings } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { specOf } from '../accept-request.ts';
 
@@ -35,7 +35,7 @@ export async function changePin(request: PinRequest, { context, identities, sign
     untilMs: until === undefined ? undefined : Date.parse(until),
   });
   context.logger.info({ cluster, pin: record.id, revision: record.revision }, 'A restore point was pinned');
-  return { id: record.id, ...placeOf(record), warnings };
+  return { id: record.id, ...placeOf(record), ...sendWarnings(warnings) };
 }
 
 function placeOf(record: { timeline: number; revision: number } | undefined): Pick<PinAnswer, 'timeline' | 'revision'> {

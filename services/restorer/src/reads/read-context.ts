@@ -1,15 +1,16 @@
 import { storeOf, type MomentDescription } from '@etcd-ops/bus';
 import {
-  openMoment,
-  planRestoreFrom,
-  readInventory,
   type Identities,
   type Inventory,
   type MomentCacheOptions,
   type MomentFacts,
   type ObjectStore,
+  openMoment,
+  planRestoreFrom,
+  readInventory,
   type RestorePlan,
   type RestoreTarget,
+  sendWarnings,
 } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { specOf } from '../accept-request.ts';
@@ -92,7 +93,7 @@ export function describeMoment(facts: MomentFacts): MomentDescription {
     timeline,
     revision,
     compactRevision,
-    warnings: [...warnings],
+    ...sendWarnings(warnings),
     ...(observedMs === undefined ? {} : { reached: new Date(observedMs).toISOString() }),
     ...(databaseBytes === undefined ? {} : { databaseBytes }),
   };

@@ -14,6 +14,7 @@ import { beyondPolicy } from './beyond-policy.ts';
 import { COPIED_WHOLE_BYTES_MAX, copyObject, SourceProblem, type CopyObjectOptions } from './copy-object.ts';
 import { planCopy, type CopyItem, type CopyPlan, type CopyPlanOptions, type CopySides } from './copy-plan.ts';
 import type { CopyScope } from './copy-scope.ts';
+import type { Warning } from '../../base/warnings.ts';
 
 const PARALLEL_DEFAULT = 4;
 
@@ -68,7 +69,7 @@ export interface CopyReport {
   /** Number of foreign files in the source, not copied. */
   foreign: number;
   /** Warnings about the newest state that was requested. */
-  warnings: string[];
+  warnings: Warning[];
   /** Why the source did not accept a hold: then only the grace period of its retention protects the objects being read. */
   holdProblem?: string;
 }
@@ -118,7 +119,7 @@ export async function copyRepository(options: CopyOptions): Promise<CopyReport> 
  * Warns about revisions behind a gap: they are not copied, so the copy would not show that they were captured.
  * @throws EtcdOpsError NEWEST_NOT_RESTORABLE
  */
-function warningsOfNewest(inventory: Inventory, scope: CopyScope): string[] {
+function warningsOfNewest(inventory: Inventory, scope: CopyScope): Warning[] {
   if (scope.kind !== 'newest') return [];
   return planRestore(inventory, { kind: 'latest' }, { allowOlder: scope.allowOlder }).warnings;
 }

@@ -200,7 +200,7 @@ describe('a part', () => {
     await expect(copy({ scope: { kind: 'newest' } })).rejects.toMatchObject({ code: 'NEWEST_NOT_RESTORABLE' });
     expect((await contentOf(world.target)).size).toBe(0);
     const { warnings } = await copy({ scope: { kind: 'newest', allowOlder: true } });
-    expect(warnings).toEqual([expect.stringContaining('revisions 41 to 45 are missing')]);
+    expect(warnings.map(String)).toEqual([expect.stringContaining('revisions 41 to 45 are missing')]);
     expect(await revisions(world.target)).toEqual({ fulls: [30], deltas: ['31-35', '36-40'] });
   });
 

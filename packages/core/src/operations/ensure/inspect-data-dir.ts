@@ -12,6 +12,7 @@ import { findLockHolder } from './file-locks.ts';
 import { listSnapFiles, type SnapFile } from './snap-files.ts';
 import { scanWal, type WalSummary } from '../../formats/datadir/scan-wal.ts';
 import { listWalSegments, type WalSegment } from '../../formats/datadir/wal-segments.ts';
+import { Warning } from '../../base/warnings.ts';
 
 /** Facts about a valid data directory. */
 export interface DataDirFacts {
@@ -41,7 +42,7 @@ export type DataDirState =
   | { kind: 'foreign'; reason: string }
   | { kind: 'running'; path: string; pid: number | undefined }
   | { kind: 'broken'; reason: string; clusterId: bigint | undefined }
-  | { kind: 'healthy'; facts: DataDirFacts; warnings: string[] };
+  | { kind: 'healthy'; facts: DataDirFacts; warnings: Warning[] };
 
 export interface InspectOptions {
   dataDir: string;
@@ -103,9 +104,9 @@ async function inspectMember(
   options: InspectOptions,
 ): Promise<DataDirState> {
   const { snapDir, databasePath, wal } = found;
-  const warnings: string[] = [];
+  const warnings: Warning[] = [];
   if (wal.torn !== undefined) {
-    warnings.push(`${wal.torn.path}: the last record was not written whole (${wal.torn.rule}); etcd cuts it off`);
+    warnings.push(new Warning('logEndTorn', { path: wal.torn.path, rule: wal.torn.rule }));
   }
   if (!isFile(databasePath)) throw new Broken(`${databasePath} is missing`);
   using file = BoltFile.open(databasePath);
@@ -150,7 +151,7 @@ async function inspectMember(
 function startOf(
   wal: WalSummary,
   snapDir: string,
-  { info, etcdVersion, warnings }: { info: StoreInfo; etcdVersion: string | undefined; warnings: string[] },
+  { info, etcdVersion, warnings }: { info: StoreInfo; etcdVersion: string | undefined; warnings: Warning[] },
 ): { index: number; term: number } {
   const commit = wal.hardState?.commit ?? 0;
   const marks = wal.snapshots.filter(({ index }) => index <= commit);
@@ -159,7 +160,7 @@ function startOf(
   const snaps: { usable: SnapFile[]; damaged: { path: string; rule: string }[] } = isDirectory(snapDir)
     ? listSnapFiles(snapDir)
     : { usable: [], damaged: [] };
-  warnings.push(...snaps.damaged.map(({ path, rule }) => `${path} is damaged (${rule}); etcd takes the one before`));
+  warnings.push(...snaps.damaged.map(({ path, rule }) => new Warning('raftSnapshotDamaged', { path, rule })));
   const isRecorded = (snap: SnapFile): boolean =>
     marks.some(({ index, term }) => index === snap.index && term === snap.term);
   return snaps.usable.find(isRecorded) ?? beginning;

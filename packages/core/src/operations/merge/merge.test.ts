@@ -188,7 +188,7 @@ describe('a concurrent restore', () => {
       token: 't',
     });
     using file = BoltFile.open(`${dataDir}/member/snap/db`);
-    return { hash: (await hashKV(file)).hash, warnings: report.warnings };
+    return { hash: (await hashKV(file)).hash, warnings: report.warnings.map(String) };
   }
 
   test('gets the same rows from any mix of small and merged deltas', async () => {

@@ -1,5 +1,6 @@
 import type { KeyValue } from '../../formats/mvcc/key-value.ts';
 import type { Revision } from '../../formats/rows/revision.ts';
+import type { Warning } from '../../base/warnings.ts';
 
 /** Keys from `from` (inclusive) to `to` (exclusive), bytewise. Default: from the first key to the last. */
 export interface KeyRange {
@@ -51,7 +52,7 @@ export interface MomentFacts {
   observedMs?: number;
   /** Leases that keys refer to and whose TTL is in no backup. */
   leasesUnknown: readonly bigint[];
-  warnings: readonly string[];
+  warnings: readonly Warning[];
 }
 
 /**

@@ -28,6 +28,7 @@ import {
 } from './moment-cache.ts';
 import { ScanBeside } from './scan-beside.ts';
 import { StoreMoment } from './store-moment.ts';
+import { Warning } from '../../base/warnings.ts';
 
 export interface MomentSettings {
   cache: MomentCacheOptions;
@@ -232,7 +233,7 @@ async function restoreMoment(
     leasesUnknown: report.leases.unknown.map(String),
     lower: cachedLower,
   };
-  const damaged = report.damaged.map(({ key: name, problem }) => `${name} is damaged and was not used: ${problem}`);
+  const damaged = report.damaged.map(({ key: name, problem }) => new Warning('damagedNotUsed', { key: name, problem }));
   const warned = { ...plan, warnings: [...plan.warnings, ...damaged] };
   const mayStay = cache.isInMemory || !isEncrypted(report.plan);
   if (mayStay) await cache.keep(folder, facts);

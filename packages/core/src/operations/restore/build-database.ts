@@ -18,6 +18,7 @@ import { fetchDeltas } from './fetch-deltas.ts';
 import { planLeases, type LeasePlan } from './lease-plan.ts';
 import { readLeaseHints, readLeaseRecords } from './lease-hints.ts';
 import type { RestoreOptions, RestoreSettings } from './restore-options.ts';
+import { Warning } from '../../base/warnings.ts';
 
 const SCHEDULED_COMPACT = 'scheduledCompactRev';
 
@@ -129,7 +130,7 @@ export async function writeStoreBuckets(
   appended: AppendedDeltas,
   options: RestoreOptions,
   settings: RestoreSettings,
-): Promise<{ leases: LeasePlan; warnings: string[] }> {
+): Promise<{ leases: LeasePlan; warnings: Warning[] }> {
   const { revision } = options.plan;
   const input = {
     revision,
@@ -160,7 +161,7 @@ export async function writeStoreBuckets(
     dropAlarms,
   });
   if (settings.leases === 'drop' && leases.ttlSeconds.size > 0) {
-    warnings.push(`${leases.ttlSeconds.size} leases were dropped: keys that had one of them will not expire.`);
+    warnings.push(new Warning('leasesDropped', { count: leases.ttlSeconds.size }));
   } else if (leases.unknown.length > 0) warnings.push(unknownTtlWarning(leases.unknown.length, settings));
   return { leases, warnings };
 }
@@ -183,15 +184,13 @@ export function writeLastKeys(
   edge.finish();
 }
 
-function unknownTtlWarning(count: number, { leaseUnknownTtlSeconds: seconds }: RestoreSettings): string {
-  const leases = count === 1 ? 'The TTL of 1 lease is' : `The TTLs of ${count} leases are`;
-  return `${leases} in no backup: ${seconds} s were assumed, and their keys expire after that unless a client keeps the lease alive. --lease-unknown-ttl sets another time.`;
+function unknownTtlWarning(count: number, { leaseUnknownTtlSeconds: seconds }: RestoreSettings): Warning {
+  return new Warning('leaseTtlsUnknown', { count, seconds });
 }
 
 /** The alarms belong to members that no longer exist, but etcd still honours them. */
-function alarmWarning({ alarms }: StoreInfo): string {
-  const names = [...new Set(alarms.map(({ alarm }) => alarm))].join(' and ');
-  return `The backup holds the alarm ${names}: the new cluster refuses writes, and /health fails, until \`etcdctl alarm disarm\`. --clear-alarms removes the alarms.`;
+function alarmWarning({ alarms }: StoreInfo): Warning {
+  return new Warning('alarmsRestored', { alarms: [...new Set(alarms.map(({ alarm }) => alarm))] });
 }
 
 function leaseRows(leases: LeasePlan, facts: FullFacts, settings: RestoreSettings): BucketEntry[] {

@@ -113,9 +113,9 @@ test('warns about an alarm in the full, or drops it on request', async () => {
   // etcdserverpb.AlarmMember: member 9, NOSPACE.
   const alarm = [{ key: Buffer.from([0x08, 9, 0x10, 1]), value: Buffer.alloc(0) }];
   const kept = await restored(30, {}, alarm);
-  expect(kept.report.warnings).toEqual([expect.stringMatching(/alarm NOSPACE: .*--clear-alarms/)]);
+  expect(kept.report.warnings.map(String)).toEqual([expect.stringMatching(/alarm NOSPACE: .*--clear-alarms/)]);
   const cleared = await restored(30, { dropAlarms: true }, alarm);
-  expect(cleared.report.warnings).toEqual([]);
+  expect(cleared.report.warnings.map(String)).toEqual([]);
   using file = BoltFile.open(cleared.path);
   expect(readStoreInfo(file).alarms).toEqual([]);
 });
@@ -149,6 +149,6 @@ describe('restore of leases', () => {
     using file = BoltFile.open(path);
     const found = [...readLeases(file)].map(([id, lease]) => [id, lease.ttlSeconds, lease.remainingTtlSeconds]);
     expect(found).toEqual(expected);
-    expect(report.warnings.some((warning) => warning.includes('leases were dropped'))).toBe(leases === 'drop');
+    expect(report.warnings.some(({ id }) => id === 'leasesDropped')).toBe(leases === 'drop');
   });
 });

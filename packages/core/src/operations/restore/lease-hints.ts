@@ -4,6 +4,7 @@ import { readAllLeases } from '../../repository/stored-leases.ts';
 import type { DeltaEntry, LeaseEntry } from '../../repository/inventory.ts';
 import { openStoredDelta, type OpenDeltaOptions } from '../../repository/delta-source.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
+import { Warning } from '../../base/warnings.ts';
 
 /** Maximum number of objects of each kind that are searched for TTLs: an assumed TTL is better than a slow restore. */
 const HINT_OBJECTS_MAX = 200;
@@ -23,10 +24,10 @@ export async function readLeaseHints(
   { deltas, leases }: LeaseHintSources,
   wanted: ReadonlySet<bigint>,
   options: OpenDeltaOptions = {},
-): Promise<{ records: LeaseRecord[]; warnings: string[] }> {
+): Promise<{ records: LeaseRecord[]; warnings: Warning[] }> {
   const missing = new Set(wanted);
   const records: LeaseRecord[] = [];
-  const warnings: string[] = [];
+  const warnings: Warning[] = [];
   const take = (found: readonly LeaseRecord[]): void => {
     for (const record of found) {
       if (!missing.has(record.id) || record.grantedTtlSeconds === 0) continue;
@@ -43,7 +44,7 @@ export async function readLeaseHints(
       take(await leaseRecordsOf(store, entry, options));
     } catch (error) {
       if (options.signal?.aborted === true || !isEtcdOpsError(error)) throw error;
-      warnings.push(`${entry.key} could not be searched for lease TTLs: ${describeError(error)}`);
+      warnings.push(new Warning('leaseSearchFailed', { key: entry.key, problem: describeError(error) }));
     }
   }
   return { records, warnings };
@@ -54,13 +55,13 @@ export async function readLeaseRecords(
   store: ObjectStore,
   entries: readonly LeaseEntry[],
   options: OpenDeltaOptions = {},
-): Promise<{ records: LeaseRecord[]; warnings: string[] }> {
-  const warnings: string[] = [];
+): Promise<{ records: LeaseRecord[]; warnings: Warning[] }> {
+  const warnings: Warning[] = [];
   const objects = await readAllLeases(store, entries, {
     ...options,
     onError: ({ key }, error) => {
       if (options.signal?.aborted === true || !isEtcdOpsError(error)) throw error;
-      warnings.push(`${key} could not be searched for lease TTLs: ${describeError(error)}`);
+      warnings.push(new Warning('leaseSearchFailed', { key, problem: describeError(error) }));
     },
   });
   return { records: objects.flatMap(({ records }) => [...records]), warnings };

@@ -10,6 +10,7 @@ import { writeReceipt, type Receipt } from '../../formats/datadir/receipt.ts';
 import { directoriesOf } from './restore-options.ts';
 import type { StageMarker } from './stage-marker.ts';
 import { StagedDirectory } from './staged-directory.ts';
+import { Warning } from '../../base/warnings.ts';
 
 /** The directories of one member during the restore. */
 export interface MemberStage {
@@ -92,13 +93,13 @@ export class MemberStages {
   }
 
   /** Removes the working directories of published members; returns what could not be removed. */
-  async close(): Promise<string[]> {
-    const warnings: string[] = [];
+  async close(): Promise<Warning[]> {
+    const warnings: Warning[] = [];
     for (const stage of this.#stages()) {
       await stage
         .close()
         .catch((error: unknown) =>
-          warnings.push(`Temporary files beside ${stage.target} could not be removed: ${describeError(error)}`),
+          warnings.push(new Warning('temporaryFilesLeft', { path: stage.target, problem: describeError(error) })),
         );
     }
     return warnings;

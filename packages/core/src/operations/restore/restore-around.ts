@@ -9,6 +9,7 @@ import type { WantedReceipt } from '../../formats/datadir/receipt.ts';
 import { restore } from './restore.ts';
 import type { BuiltReport, RestoreOptions, RestoreReport } from './restore-options.ts';
 import { planSafeBump, type SafeBump } from './safe-bump.ts';
+import { Warning } from '../../base/warnings.ts';
 
 export interface RestoreAroundOptions extends Omit<
   RestoreOptions,
@@ -87,7 +88,7 @@ export async function restoreAround(options: RestoreAroundOptions): Promise<Rest
     const used = held.plan;
     plan = used;
     const withChoices = <Report extends BuiltReport>(report: Report) => {
-      const warnings = damaged.map(({ key, problem }) => `${key} is damaged and was not used: ${problem}`);
+      const warnings = damaged.map(({ key, problem }) => new Warning('damagedNotUsed', { key, problem }));
       const chosen = safeBump === undefined ? {} : { safeBump };
       return { ...report, ...chosen, warnings: [...warnings, ...report.warnings], plan: used, damaged };
     };

@@ -12,6 +12,7 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
 import type { WantedReceipt } from '../../formats/datadir/receipt.ts';
 import type { FetchMethod } from './fetch-full.ts';
 import { checkPlaces } from './target-places.ts';
+import type { Warning } from '../../base/warnings.ts';
 
 /** Phases of a restore, in order. */
 export const RESTORE_PHASES = ['full', 'rows', 'leases', 'finish', 'members', 'publish'] as const;
@@ -114,7 +115,7 @@ export interface RestoreReport {
   bumped?: { by: number; revision: Revision };
   hashKv?: { hash: number; revision: Revision; compactRevision: Revision };
   phaseMs: Record<RestorePhase, number>;
-  warnings: string[];
+  warnings: Warning[];
 }
 
 /** The facts that are known before the directories appear. */

@@ -29,6 +29,7 @@ import {
   type RestoreReport,
   type RestoreSettings,
 } from './restore-options.ts';
+import type { Warning } from '../../base/warnings.ts';
 
 /**
  * Restores a plan into data directories that etcd can start from. Needs no etcd: appends rows to the database file. Each directory appears
@@ -107,7 +108,7 @@ interface BuiltDatabase {
   facts: FullFacts;
   appended: AppendedDeltas;
   leases: LeasePlan;
-  warnings: string[];
+  warnings: Warning[];
   databaseBytes: number;
 }
 

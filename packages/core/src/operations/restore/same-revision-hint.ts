@@ -1,3 +1,5 @@
+import { Warning } from '../../base/warnings.ts';
+
 /**
  * Hint for members that are restored separately: backups grow meanwhile, and members that start with different revisions are never equal
  * again. Empty when all members are restored at once, or when the request named the restore point in a way that also works for the other
@@ -9,8 +11,8 @@ export function sameRevisionHint(options: {
   isNamed: boolean;
   /** How to request the same revision for the others. */
   ask: string;
-}): string[] {
+}): Warning[] {
   const { restored, members, isNamed, ask } = options;
   if (isNamed || restored >= members) return [];
-  return [`Every other member must get the same revision: ${ask}, also if there are newer backups by then.`];
+  return [new Warning('sameRevisionForOthers', { ask })];
 }

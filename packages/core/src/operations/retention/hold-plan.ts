@@ -3,6 +3,7 @@ import { planRestore, type RestorePlan } from '../../repository/plan-restore.ts'
 import { markedKeys, readRetentionRecords } from '../../repository/read-retention-records.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { holdObjects, type Hold } from './hold.ts';
+import { distinctWarnings } from '../../base/warnings.ts';
 
 export interface HeldPlan extends Hold {
   readonly plan: RestorePlan;
@@ -45,7 +46,7 @@ export async function holdPlan(
     if (![full, ...plan.deltas].some(({ key }) => marked.has(key))) return held(plan);
     const again = planRestore({ ...inventory, retention }, { kind: 'revision', revision, timeline }, { exclude });
     // Other objects give the same revision, so the warnings about the requested restore point still apply.
-    return held({ ...again, warnings: [...new Set([...plan.warnings, ...again.warnings])] });
+    return held({ ...again, warnings: distinctWarnings(plan.warnings, again.warnings) });
   } catch (error) {
     await release();
     throw error;

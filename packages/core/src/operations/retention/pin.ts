@@ -10,6 +10,7 @@ import { retentionRecordId, retentionRecordKey } from '../../repository/retentio
 import { encodePin, type PinRecord } from '../../repository/retention-records.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { holdObjects } from './hold.ts';
+import { Warning } from '../../base/warnings.ts';
 
 export interface PinOptions {
   cluster: string;
@@ -32,7 +33,7 @@ export interface CreatedPin {
   record: PinRecord;
   /** The objects that the pin keeps. */
   plan: RestorePlan;
-  warnings: string[];
+  warnings: Warning[];
 }
 
 /**
@@ -69,7 +70,7 @@ export async function createPin(store: ObjectStore, options: PinOptions): Promis
   try {
     const plan = planStillThere(await readInventory(store, cluster, { signal }), planned);
     const marked = await countMarked(store, cluster, plan, signal);
-    const warning = `${marked} of its objects had been marked for removal; a garbage collection that runs just now may have counted on that. Run \`list\` in a minute to check that the revision is still restorable.`;
+    const warning = new Warning('pinnedWhileMarked', { count: marked });
     return { record, plan, warnings: marked === 0 ? planned.warnings : [...planned.warnings, warning] };
   } catch (error) {
     await store.delete([key]).catch(() => undefined);

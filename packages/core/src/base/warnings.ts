@@ -1,0 +1,114 @@
+/** Objects that are in doubt for one reason: the first of them, and the number of others. */
+type DoubtFacts = { key: string; others: number; reason: string };
+
+/** What was captured after the newest restorable revision. `unusable` names the first object that cannot be used, with the reason. */
+type LaterFacts = { capturedTo: number; unusable: string };
+
+const andMore = ({ key, others }: DoubtFacts): string => (others === 0 ? key : `${key} and ${others} more`);
+
+const counted = (count: number, noun: string): string =>
+  `${count.toLocaleString('en-US')} ${noun}${count === 1 ? '' : 's'}`;
+
+const WITHOUT_LOG =
+  'if this etcd was killed, the writes of its last moments are in its log alone, and they are missing here. To have them, restore from `member/snap/db` in a copy of the whole `member` directory, with the log of a separate --wal-dir as `member/wal`.';
+
+/** The English text of each warning. `@etcd-ops/messages` has the Chinese ones. Ids and facts are sent over NATS, so they never change. */
+const TEXTS = {
+  markedForRemoval: ({ count, key }: { count: number; key: string }) =>
+    `${count} of the objects that this needs are marked for removal, ${key} among them: pin the revision if it is to stay.`,
+  pinnedWhileMarked: ({ count }: { count: number }) =>
+    `${count} of its objects had been marked for removal; a garbage collection that runs just now may have counted on that. Run \`list\` in a minute to check that the revision is still restorable.`,
+  damagedNotUsed: ({ key, problem }: { key: string; problem: string }) =>
+    `${key} is damaged and was not used: ${problem}`,
+  doubtedNotUsed: (facts: DoubtFacts) => `${andMore(facts)} was not used: ${facts.reason}.`,
+  doubtedNeeded: (facts: DoubtFacts) =>
+    `IN DOUBT: this plan needs ${andMore(facts)}, and ${facts.reason}. \`verify --prove\` tells more.`,
+  moreCaptured: ({
+    description,
+  }: LaterFacts & { description: string; laterTimeline?: number; gapFirst?: number; gapLast?: number }) =>
+    `More was captured than this: ${description}.`,
+  revisionInOtherTimelines: ({ others, revision, timeline }: { others: string; revision: number; timeline: number }) =>
+    `Timeline ${others} holds a revision ${revision} too; this is that of timeline ${timeline}, the newest.`,
+  fullCut: ({ full, revision }: { full: number; revision: number }) =>
+    `The full of revision ${full} is cut at ${revision}: leases that ended between them are unknown, auth is that of ${full}.`,
+  newerTimelineEmpty: ({ newer, timeline }: { newer: number; timeline: number }) =>
+    `Timeline ${newer} has begun, but holds nothing yet: this is the end of timeline ${timeline}.`,
+  newerTimelineTooYoung: ({ newer, timeline }: { newer: number; timeline: number }) =>
+    `Timeline ${newer} had begun by then, but holds nothing known to be that old: this is timeline ${timeline}.`,
+  timesEncrypted: ({ key }: { key: string }) =>
+    `The times inside of ${key} are encrypted: with --identity-file, this time may mean a later revision.`,
+  timeUncertain: ({ first, last, from, to }: { first: number; last: number; from: string; to: string }) =>
+    `The time of the revisions ${first} to ${last} is known only to lie between ${from} and ${to}: this is the state before all of them.`,
+  timeAfterLastCapture: ({ time, last }: { time: string; last: string }) =>
+    `${time} is later than the last capture, at ${last}: this is the state at that capture; later changes are not in the backups.`,
+  leasesDropped: ({ count }: { count: number }) =>
+    `${count} leases were dropped: keys that had one of them will not expire.`,
+  leaseTtlsUnknown: ({ count, seconds }: { count: number; seconds: number }) =>
+    `${count === 1 ? 'The TTL of 1 lease is' : `The TTLs of ${count} leases are`} in no backup: ${seconds} s were assumed, and their keys expire after that unless a client keeps the lease alive. --lease-unknown-ttl sets another time.`,
+  leaseSearchFailed: ({ key, problem }: { key: string; problem: string }) =>
+    `${key} could not be searched for lease TTLs: ${problem}`,
+  alarmsRestored: ({ alarms }: { alarms: readonly string[] }) =>
+    `The backup holds the alarm ${alarms.join(' and ')}: the new cluster refuses writes, and /health fails, until \`etcdctl alarm disarm\`. --clear-alarms removes the alarms.`,
+  temporaryFilesLeft: ({ path, problem }: { path: string; problem: string }) =>
+    `Temporary files beside ${path} could not be removed: ${problem}`,
+  sameRevisionForOthers: ({ ask }: { ask: string }) =>
+    `Every other member must get the same revision: ${ask}, also if there are newer backups by then.`,
+  formerName: ({ former, cluster }: { former: string; cluster: string }) =>
+    `These are backups of ${former}: their folder was copied or renamed to ${cluster}.`,
+  plannedByNames: (_: Record<string, never>) => 'Based on object names only: no object was read yet.',
+  logEndTorn: ({ path, rule }: { path: string; rule: string }) =>
+    `${path}: the last record was not written whole (${rule}); etcd cuts it off`,
+  raftSnapshotDamaged: ({ path, rule }: { path: string; rule: string }) =>
+    `${path} is damaged (${rule}); etcd takes the one before`,
+  hashNotChecked: (_: Record<string, never>) => 'No hash was checked, only the structure of the file.',
+  sameFileForOthers: ({ hasLog, ask }: { hasLog: boolean; ask: string }) =>
+    `Every other member must be restored from the same ${hasLog ? 'file and log' : 'file'}, to the same revision: ${ask}`,
+  logMissing: (_: Record<string, never>) => `No log was found beside the file: ${WITHOUT_LOG}`,
+  logEmpty: ({ walDir }: { walDir: string }) => `${walDir} holds no log: ${WITHOUT_LOG}`,
+  logUnusable: ({ problem }: { problem: string }) =>
+    `The log beside the file could not be used (${problem}): ${WITHOUT_LOG}`,
+  logApplied: ({ requests, revision }: { requests: number; revision: number }) =>
+    `The log beside the file held ${counted(requests, 'request')} more than the database: they were applied, up to revision ${revision.toLocaleString('en-US')}.`,
+  logAuthChangesLost: ({ count }: { count: number }) =>
+    `${counted(count, 'change')} of users or roles in the log could not be applied: check them.`,
+};
+
+export type WarningId = keyof typeof TEXTS;
+export type WarningFacts<Id extends WarningId> = Parameters<(typeof TEXTS)[Id]>[0];
+
+/** Something that the operator should know, as an id with facts. In JSON and in template strings it is its English text. */
+export class Warning<Id extends WarningId = WarningId> {
+  readonly id: Id;
+  readonly facts: WarningFacts<Id>;
+  readonly text: string;
+
+  constructor(id: Id, facts: WarningFacts<Id>) {
+    this.id = id;
+    this.facts = facts;
+    this.text = (TEXTS[id] as (facts: WarningFacts<Id>) => string)(facts);
+  }
+
+  toString(): string {
+    return this.text;
+  }
+
+  toJSON(): string {
+    return this.text;
+  }
+}
+
+/** Joins lists of warnings, each warning once. */
+export function distinctWarnings(...lists: (readonly Warning[])[]): Warning[] {
+  return [...new Map(lists.flat().map((warning) => [warning.text, warning])).values()];
+}
+
+/** Warnings as messages and answers carry them: English texts, and for each its id and facts, from which the receiver translates. */
+export interface SentWarnings {
+  warnings: string[];
+  warningFacts?: { id: string; facts: Record<string, unknown> }[] | undefined;
+}
+
+export function sendWarnings(warnings: readonly Warning[]): SentWarnings {
+  if (warnings.length === 0) return { warnings: [] };
+  return { warnings: warnings.map(({ text }) => text), warningFacts: warnings.map(({ id, facts }) => ({ id, facts })) };
+}
