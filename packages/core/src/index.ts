@@ -184,6 +184,14 @@ export { type ExpectedHash } from './operations/verify/hash-comparison.ts';
 export { verifyRepository } from './operations/verify/verify-repository.ts';
 export { type Finding, type VerifyDepth, type VerifyReport } from './operations/verify/verify-report.ts';
 export { type VerifyScope } from './operations/verify/verify-scope.ts';
+export {
+  describeQuota,
+  readClusterFacts,
+  storedQuota,
+  type ClusterFacts,
+  type MemberSettings,
+} from './repository/cluster-facts.ts';
+export { encodeFacts, FACT_SAMPLES_MAX, type FactSample, type FactsRecord } from './repository/facts-record.ts';
 export { decodeWitness, type WitnessRecord } from './repository/witness-record.ts';
 export { openStoredDelta, readDeltaEnd } from './repository/delta-source.ts';
 export { canOpenNewest, type NewestOpens } from './repository/can-open-newest.ts';

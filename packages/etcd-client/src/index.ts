@@ -7,6 +7,8 @@ export { type MissingRight } from './rights-check.ts';
 export { type CallOptions } from './grpc/connection.ts';
 export { changeMembers, disarm, proveWrite } from './member-changes.ts';
 export { quotaOf } from './quota.ts';
+export { findCompactRevision } from './compact-revision.ts';
+export { readMemberQuota, readMemberSettings, TUNING_FLAGS } from './member-settings.ts';
 export { openEtcd3 } from './open-etcd3.ts';
 export { etcd3Failure } from './etcd3-failure.ts';
 export { keyValueOf, LiveMoment } from './live-moment.ts';

@@ -1,5 +1,12 @@
 import type { ClusterSpec, FullTask } from '@etcd-ops/bus';
-import { checksumFields, sealDigest, type FullManifest, type PackedFile, type Packing } from '@etcd-ops/core';
+import {
+  checksumFields,
+  sealDigest,
+  storedQuota,
+  type FullManifest,
+  type PackedFile,
+  type Packing,
+} from '@etcd-ops/core';
 import type { CheckedFull } from './check-full.ts';
 import type { SpooledSnapshot } from './spool-snapshot.ts';
 import type { SnapshotSource } from './take-snapshot.ts';
@@ -50,6 +57,7 @@ export async function manifestOf({
     authRevision: Number(info.authRevision),
     ...(source.keys === undefined ? {} : { keys: source.keys }),
     ...(source.leasedKeys === undefined ? {} : { leasedKeys: source.leasedKeys }),
+    member: { ...storedQuota(source.member), ...(source.member.settings && { flags: source.member.settings }) },
     cause: task.cause,
     taskId: task.id,
     ...(task.tick === undefined ? {} : { tick: new Date(task.tick).toISOString() }),

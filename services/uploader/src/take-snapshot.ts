@@ -1,7 +1,7 @@
 import type { ClusterSpec, TaskContext } from '@etcd-ops/bus';
-import { EtcdOpsError } from '@etcd-ops/core';
-import type { EtcdCluster } from '@etcd-ops/etcd-client';
-import type { Clock, Logger } from '@etcd-ops/service-kit';
+import { EtcdOpsError, type MemberSettings } from '@etcd-ops/core';
+import { readMemberSettings, type EtcdCluster } from '@etcd-ops/etcd-client';
+import { etcdAccess, type Clock, type Logger } from '@etcd-ops/service-kit';
 import type { HistoryAnchor } from './anchor.ts';
 import { forked } from './check-full.ts';
 import { countKeys, type KeyCounts } from './count-keys.ts';
@@ -12,6 +12,7 @@ export interface SnapshotSource extends KeyCounts {
   clusterId: bigint;
   memberId: bigint;
   version: string;
+  member: MemberSettings;
   /** The member's revision before the snapshot: the file must reach it. */
   headRevision: number;
   /** The member had no quorum: only the file itself shows how new it is. */
@@ -49,6 +50,7 @@ export async function takeSnapshot(
     throw forked(spec.name, anchor, `it has only ${headRevision} revisions`);
   }
   const limited = AbortSignal.any([signal, AbortSignal.timeout(spec.timeouts.snapshotMs)]);
+  const settings = readMemberSettings(member.endpoint, etcdAccess(spec), status);
   const counts = await countKeys(member, limited);
   try {
     const spooled = await spoolSnapshot(member.snapshot({ signal: limited, recycle: true }), {
@@ -59,7 +61,10 @@ export async function takeSnapshot(
       onProgress: (bytesDone) => progress({ phase: 'snapshot', bytesDone, bytesTotal: Math.max(dbBytes, bytesDone) }),
       signal: limited,
     });
-    return { source: { clusterId, memberId, version, headRevision, stale, ...counts }, spooled };
+    return {
+      source: { clusterId, memberId, version, member: await settings, headRevision, stale, ...counts },
+      spooled,
+    };
   } catch (error) {
     if (!limited.aborted || signal.aborted) throw error;
     throw new EtcdOpsError('ETCD_TIMEOUT', {

@@ -67,6 +67,7 @@ export async function storeFull(options: StoreFullOptions): Promise<{ key: strin
     ...checksumFields(plain, stored, packing),
     authRevision: Number(info.authRevision),
     ...(base.stale === true && plan.deltas.length === 0 ? { stale: true } : {}),
+    ...(base.member === undefined ? {} : { member: base.member }),
     cause: 'compact',
     proof: { kind: 'hashkv', hash: built.hash.hash, base: plan.full.key, deltas: plan.deltas.length },
   };

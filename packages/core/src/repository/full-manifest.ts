@@ -13,6 +13,7 @@ import {
   timelineField,
 } from '../base/document-fields.ts';
 import { lazily } from '../base/lazily.ts';
+import { quotaField } from './facts-record.ts';
 
 const CRC32_DIGITS = 8;
 
@@ -75,6 +76,10 @@ export const fullManifestSchema = lazily(() =>
       keys: countField().exactOptional(),
       /** How many of them were attached to leases, estimated where there are many leases: they expire by themselves. */
       leasedKeys: countField().exactOptional(),
+      /** What the member revealed of its configuration. Absent: written by a version or tool that records no facts. */
+      member: z
+        .object({ quotaBytes: quotaField().exactOptional(), flags: z.record(z.string(), z.string()).exactOptional() })
+        .exactOptional(),
       /** Taken without a quorum, from a member that could not prove that it was up to date: the cluster may have been ahead. */
       stale: z.literal(true).exactOptional(),
       /** Why it was taken: `schedule`, `start`, `gap`, `fork`, ... */

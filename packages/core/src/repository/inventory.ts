@@ -1,3 +1,4 @@
+import type { FactsEntry } from './facts-record.ts';
 import type { FullManifest } from './full-manifest.ts';
 import type { HostFilesKeyFacts } from './host-files-key.ts';
 import type { Encryption } from './object-key.ts';
@@ -100,6 +101,8 @@ export interface Inventory {
   retention?: RetentionRecords;
   /** Records of writers, as listed. Absent: not listed. */
   writers?: ListedWriter[];
+  /** Records of facts, by key. Absent: none. */
+  facts?: FactsEntry[];
 }
 
 /** An object that a proof puts in doubt: plans avoid it where possible, and otherwise warn. */

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { codecOfSuffix, codecSuffix, type Codec } from '../formats/codec/codec.ts';
 import { decodeClusterName, encodeClusterName } from './cluster-name.ts';
 import { parseEvidenceKey, type ParsedEvidenceKey } from './evidence-key.ts';
+import { parseFactsKey, type ParsedFactsKey } from './facts-record.ts';
 import { parseHostFilesKey, type HostFilesKeyFacts } from './host-files-key.ts';
 import { digits, REVISION_DIGITS, TIME_DIGITS, TIMELINE_DIGITS } from './key-digits.ts';
 import { parseRetentionKey, type RetentionKeyFacts } from './retention-key.ts';
@@ -54,7 +55,7 @@ type RepositoryKey =
   | ({ kind: 'leases' } & LeaseObjectKeyFacts)
   | ({ kind: 'host-files' } & HostFilesKeyFacts);
 
-export type ParsedKey = RepositoryKey | ParsedEvidenceKey | RetentionKeyFacts | WriterKeyFacts;
+export type ParsedKey = RepositoryKey | ParsedEvidenceKey | ParsedFactsKey | RetentionKeyFacts | WriterKeyFacts;
 
 /** `<cluster>/`, the folder with everything about one cluster. */
 export function clusterPrefix(cluster: string): string {
@@ -115,7 +116,7 @@ export function parseObjectKey(key: string): ParsedKey | undefined {
   // Fast path for listings of 100,000 names: identify each form by its end before parsing it.
   if (key.endsWith('.json')) {
     const parsed = key.includes('/full/') ? parseManifestKey(key) : parseRecordKey(key);
-    return parsed ?? parseEvidenceKey(key) ?? parseRetentionKey(key) ?? parseWriterKey(key);
+    return parsed ?? parseEvidenceKey(key) ?? parseFactsKey(key) ?? parseRetentionKey(key) ?? parseWriterKey(key);
   }
   if (key.includes('/delta/')) return parseDeltaKey(key);
   return key.includes('/lease/') ? parseLeaseObjectKey(key) : (parseFullKey(key) ?? parseHostFilesKey(key));

@@ -3,6 +3,7 @@ import { DELTA_BYTES_MIN } from '../formats/delta/delta-format.ts';
 import type { ObjectInfo, ObjectStore } from '../storage/common/object-store.ts';
 import { DOCUMENT_BYTES_MAX } from '../base/checked-json.ts';
 import { attachHostFiles, hostFilesEntry } from './attach-host-files.ts';
+import type { FactsEntry } from './facts-record.ts';
 import { decodeManifest, type FullManifest } from './full-manifest.ts';
 import {
   clusterPrefix,
@@ -34,6 +35,7 @@ interface Listing {
   proofs: string[];
   retentionRecords: ObjectInfo[];
   writers: ListedWriter[];
+  facts: FactsEntry[];
   foreign: string[];
 }
 
@@ -73,6 +75,7 @@ export async function readInventory(
     ...found,
     retention,
     ...(listing.writers.length === 0 ? {} : { writers: listing.writers }),
+    ...(listing.facts.length === 0 ? {} : { facts: listing.facts }),
     damaged: [...found.damaged, ...damagedRecords].toSorted(compareKeys),
     ...(strayHostFiles.length === 0 ? {} : { strayHostFiles }),
     ...(doubts.length === 0 ? {} : { doubts }),
@@ -95,6 +98,7 @@ export async function listCluster(
     proofs: [],
     retentionRecords: [],
     writers: [],
+    facts: [],
     foreign: [],
   };
   for await (const found of store.list(clusterPrefix(cluster), signal === undefined ? {} : { signal })) {
@@ -108,6 +112,7 @@ export async function listCluster(
     else if (parsed.kind === 'proof') listing.proofs.push(found.key);
     else if (['pin', 'hold', 'mark'].includes(parsed.kind)) listing.retentionRecords.push(found);
     else if (parsed.kind === 'writer') listing.writers.push({ ...found, writer: parsed.writer });
+    else if (parsed.kind === 'facts') listing.facts.push({ ...parsed, key: found.key });
     else if (parsed.kind === 'timeline') listing.timelineRecords.set(parsed.timeline, found.key);
   }
   return listing;

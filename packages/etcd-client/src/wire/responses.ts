@@ -56,7 +56,7 @@ export interface StatusAnswer {
   raftTerm: bigint;
   isLearner: boolean;
   errors: string[];
-  /** `--quota-backend-bytes`; only etcd 3.6 and newer report it. */
+  /** `--quota-backend-bytes`; only etcd 3.6 and newer report it. Negative: switched off. */
   quotaBytes?: number;
 }
 
@@ -106,7 +106,7 @@ export function decodeStatus(bytes: Buffer): StatusAnswer {
         answer.isLearner = reader.boolean();
         break;
       case 12:
-        answer.quotaBytes = reader.number();
+        answer.quotaBytes = reader.signedNumber();
         break;
       default:
         reader.skip(tag);

@@ -70,6 +70,8 @@ export const CAPTURE_EVENTS = {
     'Check why uploaders do not store deltas.',
   ],
   'members-unseen': ['debug', 'Could not read the state of the members'],
+  'facts-unseen': ['debug', 'Could not read the compact revision and size of the member'],
+  'facts-not-stored': ['debug', 'Could not store the compact revision and size of the member'],
   'durability-unseen': ['debug', 'Could not check whether captured rows become durable'],
   'owner-other': ['info', 'Another watcher owns the cluster now'],
   'owner-given-back': ['info', 'Released the cluster to a watcher with fewer clusters'],

@@ -23,6 +23,8 @@ export interface PublisherOptions {
   telemetry: CaptureTelemetry;
   leases: LeaseTracker;
   trigger: DeltaTrigger;
+  /** Called with the bytes of each frame of rows that the bus acknowledged. */
+  onRows?: (bytes: number) => void;
   leaseRecordsPerFrameMax: number;
   /** At most one frame per interval, unless more than one frame is waiting. */
   lingerMs: number;
@@ -153,6 +155,7 @@ export class FramePublisher {
     telemetry.metrics.rows.add(labels, frame.rowCount);
     telemetry.metrics.bytes.add(labels, rowBytes);
     if (leases.length > 0) this.#options.onLeases?.(leases.length, sequence);
+    if (frame.rowCount > 0) this.#options.onRows?.(rowBytes);
     trigger.published(rowBytes, sequence);
   }
 

@@ -81,6 +81,11 @@ export class ClusterClaim {
     return this.#lost.signal;
   }
 
+  /** Whether this fleet may write to the repository now. */
+  get isHeld(): boolean {
+    return this.#claim?.isHeld === true;
+  }
+
   /** etcd answered. */
   noteSeen(): void {
     this.#seenAtMs = this.#options.context.clock.now();

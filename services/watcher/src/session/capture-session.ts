@@ -18,6 +18,7 @@ import type { CaptureTelemetry } from '../metrics.ts';
 import { askMissedLeases, leaveLeases } from '../resume/missed-leases.ts';
 import { isBaseMissing, type RepositoryPoint } from '../resume/resume-point.ts';
 import type { NewHistory, OpenWatch, SessionTools, WatchInSegments } from '../resume/session-tools.ts';
+import { recordFacts } from './record-facts.ts';
 import { SideWork } from './side-work.ts';
 import { WatchGauge } from '../capture/watch-gauge.ts';
 import { whereCaptureEnds, type StreamTail } from '../resume/where-capture-ends.ts';
@@ -144,6 +145,7 @@ async function capture(
   });
   const guardBacklogs = backlogNeedsGuard(open.version ?? (await versionOf(member)));
   const { leaseRecordsPerFrameMax, lingerMs } = settings;
+  const facts = recordFacts(open.point, tools);
   const publisher = new FramePublisher(
     {
       writer,
@@ -157,6 +159,7 @@ async function capture(
       stopping: tools.signal,
       admit: () => tools.claim.admit(tools.signal),
       onLeases: (records, sequence) => memory.ttls.published(records, sequence),
+      onRows: (bytes) => facts.published(bytes),
       signal: flush,
     },
     open.point,
@@ -182,6 +185,7 @@ async function capture(
     const revisionCount = watch.assembler.lastCompleted - open.point.revision;
     memory.capturedRevision = publisher.point.revision;
     memory.rememberRows({ revisionCount, rowCount, rowBytes });
+    await facts.end({ isWatched: tools.signal.aborted });
   }
 }
 

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
 import { DELTA_SHA256_BYTES } from '../../formats/delta/delta-format.ts';
 import { DOCUMENT_BYTES_MAX } from '../../base/checked-json.ts';
+import { decodeFacts } from '../../repository/facts-record.ts';
 import { decodeManifest } from '../../repository/full-manifest.ts';
 import { parseObjectKey } from '../../repository/object-key.ts';
 import { decodeProofRecord } from '../../repository/proof-record.ts';
@@ -173,6 +174,8 @@ function decodeDocument(key: string, body: Buffer): void {
       return void decodeProofRecord(body);
     case 'witness':
       return void decodeWitness(body);
+    case 'facts':
+      return void decodeFacts(body);
     case 'pin':
       return void decodePin(body);
     default:

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { EtcdOpsError } from '../../base/errors.ts';
+import { factsOfRestorable } from '../../repository/cluster-facts.ts';
 import { fullId } from '../../repository/host-files-key.ts';
 import type { FullEntry, Inventory } from '../../repository/inventory.ts';
 import { clusterRecordKey, manifestKey, parseObjectKey, timelineRecordKey } from '../../repository/object-key.ts';
@@ -107,7 +108,7 @@ function addTimeline(planner: CopyPlanner, { fulls, deltas, leases }: CopiedTime
   planner.addStage(leases.map(({ key }) => ({ kind: 'leases', key })));
 }
 
-/** Records of the timelines and of the cluster, proofs and witnesses of what is copied, and pins. */
+/** Records of the timelines and of the cluster, proofs, witnesses and facts of what is copied, and pins. */
 function documentsOf({ source }: CopySides, timelines: readonly CopiedTimeline[], options: CopyPlanOptions): string[] {
   const { cluster, retention } = source.inventory;
   const copiedTimelines = new Set(timelines.map(({ timeline }) => timeline));
@@ -123,7 +124,8 @@ function documentsOf({ source }: CopySides, timelines: readonly CopiedTimeline[]
     return livePins.has(key);
   });
   const records = [...copiedTimelines].map((timeline) => timelineRecordKey(cluster, timeline));
-  return [...records, clusterRecordKey(cluster), ...wanted].filter((key) => source.objects.has(key));
+  const facts = timelines.flatMap((timeline) => factsOfRestorable(source.inventory, timeline)).map(({ key }) => key);
+  return [...records, clusterRecordKey(cluster), ...wanted, ...facts].filter((key) => source.objects.has(key));
 }
 
 class CopyPlanner {

@@ -1,4 +1,6 @@
-import { lowestRevision } from '../../repository/coverage.ts';
+import { factsOfRestorable } from '../../repository/cluster-facts.ts';
+import { lowestRevision, rangesOf } from '../../repository/coverage.ts';
+import type { FactsEntry } from '../../repository/facts-record.ts';
 import type { Inventory } from '../../repository/inventory.ts';
 import { listProofs, listWitnesses } from '../../repository/read-proofs.ts';
 import type { ProofEntry, WitnessEntry } from '../../repository/evidence-key.ts';
@@ -10,9 +12,10 @@ const WITNESSES_MAX = 10_000;
 const PROOFS_MAX = 5;
 
 /**
- * Finds proofs and witnesses that are no longer of use. Pure.
+ * Finds proofs, witnesses and records of facts that are no longer of use. Pure.
  *
  * - Witnesses from before the oldest restorable revision, and all but the newest 10,000 of each timeline.
+ * - Facts that describe no restorable revision.
  * - Proofs of removed fulls, and all but the newest few of each full; `open` proofs displace only `open` ones. If an edge failed, all edges
  *   of the timeline are kept, because each of them may help to resolve the doubt.
  */
@@ -46,7 +49,17 @@ export function obsoleteEvidence(
     const kept = new Set(useful);
     return entries.filter((entry) => !kept.has(entry));
   });
-  return [...oldProofs, ...oldWitnesses].map(({ key }) => key).toSorted();
+  return [...oldProofs, ...oldWitnesses, ...obsoleteFacts(inventory)].map(({ key }) => key).toSorted();
+}
+
+function obsoleteFacts(inventory: Inventory): FactsEntry[] {
+  const kept = new Set(inventory.timelines.flatMap((timeline) => factsOfRestorable(inventory, timeline)));
+  const newest = inventory.timelines.findLast(({ fulls }) => fulls.length > 0);
+  const end = newest === undefined ? 0 : rangesOf(newest).at(-1)!.to;
+  // Facts may be stored before the deltas or the first full that they describe.
+  const isAhead = ({ timeline, last }: FactsEntry): boolean =>
+    timeline > (newest?.timeline ?? 0) || (timeline === newest?.timeline && last >= end);
+  return (inventory.facts ?? []).filter((entry) => !kept.has(entry) && !isAhead(entry));
 }
 
 /**

@@ -1,0 +1,134 @@
+import { DOCUMENT_BYTES_MAX } from '../base/checked-json.ts';
+import { isEtcdOpsError } from '../base/errors.ts';
+import type { ObjectStore } from '../storage/common/object-store.ts';
+import { rangesOf } from './coverage.ts';
+import { decodeFacts, type FactsEntry, type FactsRecord } from './facts-record.ts';
+import { isOfCluster } from './full-origin.ts';
+import type { FullEntry, Inventory, TimelineInventory } from './inventory.ts';
+
+/** How a member was configured. An absent field is unknown, not etcd's default. */
+export interface MemberSettings {
+  quotaBytes?: number;
+  /** `--quota-backend-bytes` was negative. */
+  isQuotaOff?: true;
+  /** Tuning flags of etcd, without dashes, with their values as on a command line. */
+  settings?: Record<string, string>;
+}
+
+/** The cluster's store when it was at one revision. An absent field is unknown. */
+export interface ClusterFacts extends MemberSettings {
+  /** The cluster was compacted at least this far; -1: no compaction was seen. */
+  compactRevision?: number;
+  /** The cluster was compacted at most this far. Equal to `compactRevision` when no compaction came between two samples. */
+  compactRevisionMax?: number;
+  /** Size of the member's file: the smaller of the samples before and after the revision. */
+  dbSizeBytes?: number;
+}
+
+interface Sample {
+  revision: number;
+  atMs: number;
+  compactRevision: number;
+  databaseBytes: number;
+  quotaBytes: number | undefined;
+  /** False for a full of a version that recorded no facts: nothing describes the revisions after it. */
+  isFollowed: boolean;
+}
+
+/**
+ * Reads what the backups say about the cluster at a revision, from the samples and fulls around it. Returns nothing for backups of versions
+ * and tools that record no facts. Skips a record that is damaged or gone, because a restore is exact without it.
+ * @throws EtcdOpsError STORE_FAILED, CANCELLED.
+ */
+export async function readClusterFacts(
+  store: ObjectStore,
+  inventory: Inventory,
+  { timeline, revision }: { timeline: number; revision: number },
+  { signal }: { signal?: AbortSignal | undefined } = {},
+): Promise<ClusterFacts> {
+  const fulls = inventory.timelines.find((found) => found.timeline === timeline)?.fulls ?? [];
+  const entries = factsAround(inventory, { timeline, from: revision, to: revision });
+  const records = await Promise.all(entries.map(async ({ key }) => await readRecord(store, key, signal)));
+  const samples = [
+    ...records.flatMap((record) => (record === undefined ? [] : samplesOfRecord(record))),
+    ...fulls.filter(isOfCluster).map(sampleOfFull),
+  ].toSorted((left, right) => left.revision - right.revision || left.atMs - right.atMs);
+  const before = samples.findLast((sample) => sample.revision <= revision);
+  const after = samples.find((sample) => sample.revision > revision);
+  const member = nearestMember(fulls, revision);
+  const settings = member?.flags === undefined ? {} : { settings: member.flags };
+  if (before?.isFollowed !== true) return { ...describeQuota(member?.quotaBytes), ...settings };
+  const bound = before.revision === revision ? before : after;
+  const isBounded = bound !== undefined && bound.compactRevision <= revision;
+  return {
+    compactRevision: before.compactRevision,
+    ...(isBounded ? { compactRevisionMax: Math.max(bound.compactRevision, before.compactRevision) } : {}),
+    dbSizeBytes: Math.min(before.databaseBytes, bound?.databaseBytes ?? Infinity),
+    ...describeQuota(before.quotaBytes ?? member?.quotaBytes),
+    ...settings,
+  };
+}
+
+/** Returns the records that a restore from these fulls and deltas may read. */
+export function factsOfRestorable(inventory: Pick<Inventory, 'facts'>, timeline: TimelineInventory): FactsEntry[] {
+  return [...new Set(rangesOf(timeline).flatMap((range) => factsAround(inventory, range)))];
+}
+
+/** Returns the records that describe the revisions `from` to `to`: those with samples among them, and the nearest on either side. */
+function factsAround(
+  { facts = [] }: Pick<Inventory, 'facts'>,
+  { timeline, from, to }: { timeline: number; from: number; to: number },
+): FactsEntry[] {
+  // Listed by key, and so by their first revision.
+  const own = facts.filter((entry) => entry.timeline === timeline);
+  const before = own.findLast(({ last }) => last < from);
+  const after = own.find(({ first }) => first > to);
+  return own.filter((entry) => entry === before || entry === after || (entry.last >= from && entry.first <= to));
+}
+
+/** Converts a quota as stored, where -1 means switched off. */
+export function describeQuota(stored: number | undefined): Pick<MemberSettings, 'quotaBytes' | 'isQuotaOff'> {
+  if (stored === undefined) return {};
+  return stored < 0 ? { isQuotaOff: true } : { quotaBytes: stored };
+}
+
+/** Converts a quota for a manifest or a record of facts. */
+export function storedQuota({ quotaBytes, isQuotaOff }: MemberSettings): { quotaBytes?: number } {
+  if (isQuotaOff === true) return { quotaBytes: -1 };
+  return quotaBytes === undefined ? {} : { quotaBytes };
+}
+
+function nearestMember(fulls: readonly FullEntry[], revision: number): FullEntry['manifest']['member'] {
+  const known = fulls.filter(({ manifest }) => manifest.member !== undefined);
+  return (known.findLast((full) => full.revision <= revision) ?? known[0])?.manifest.member;
+}
+
+function samplesOfRecord({ samples, quotaBytes }: FactsRecord): Sample[] {
+  return samples.map(({ at, ...sample }) => ({ ...sample, atMs: Date.parse(at), quotaBytes, isFollowed: true }));
+}
+
+function sampleOfFull({ revision, createdAtMs, manifest }: FullEntry): Sample {
+  const { compactRevision, plainBytes, member } = manifest;
+  return {
+    revision,
+    atMs: createdAtMs,
+    compactRevision,
+    databaseBytes: plainBytes,
+    quotaBytes: member?.quotaBytes,
+    isFollowed: member !== undefined,
+  };
+}
+
+async function readRecord(
+  store: ObjectStore,
+  key: string,
+  signal: AbortSignal | undefined,
+): Promise<FactsRecord | undefined> {
+  try {
+    return decodeFacts(await store.get(key, { bytesMax: DOCUMENT_BYTES_MAX, ...(signal && { signal }) }));
+  } catch (error) {
+    const unusable = ['STORE_NOT_FOUND', 'MANIFEST_DAMAGED', 'LIMIT_EXCEEDED'];
+    if (isEtcdOpsError(error) && unusable.includes(error.code)) return undefined;
+    throw error;
+  }
+}

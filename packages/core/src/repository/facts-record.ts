@@ -1,0 +1,90 @@
+import { z } from 'zod';
+import { decodeDocument, encodeDocument, type DocumentKind } from '../base/checked-json.ts';
+import { countField, idField, revisionField, timeField, timelineField } from '../base/document-fields.ts';
+import { lazily } from '../base/lazily.ts';
+import { decodeClusterName, encodeClusterName } from './cluster-name.ts';
+import { digits, REVISION_DIGITS, TIME_DIGITS, TIMELINE_DIGITS } from './key-digits.ts';
+
+/** Keeps a record far below the size limit of documents. */
+export const FACT_SAMPLES_MAX = 2_000;
+
+/** `--quota-backend-bytes` in effect; -1: the quota is switched off. */
+export const quotaField = lazily(() => z.union([z.literal(-1), z.int().min(1).max(Number.MAX_SAFE_INTEGER)]));
+
+/** Samples of one member's store over time: what the rows alone do not say about the cluster. */
+export const factsRecordSchema = lazily(() =>
+  z.object({
+    version: z.literal(1),
+    kind: z.literal('facts'),
+    cluster: z.string().min(1).max(200),
+    timeline: timelineField(),
+    memberId: idField(),
+    /** Absent: the member did not report it. */
+    quotaBytes: quotaField().exactOptional(),
+    /** Oldest first. */
+    samples: z
+      .array(
+        z
+          .object({
+            at: timeField(),
+            revision: revisionField(),
+            /** -1: the member was never compacted. */
+            compactRevision: z.union([z.literal(-1), countField()]),
+            databaseBytes: countField(),
+          })
+          .refine((sample) => sample.compactRevision <= sample.revision, 'compactRevision is above revision'),
+      )
+      .min(1)
+      .max(FACT_SAMPLES_MAX),
+  }),
+);
+export type FactsRecord = z.infer<ReturnType<typeof factsRecordSchema>>;
+export type FactSample = FactsRecord['samples'][number];
+
+const KIND: DocumentKind<FactsRecord> = {
+  name: 'record of facts',
+  version: 1,
+  schema: factsRecordSchema,
+  damage: 'MANIFEST_DAMAGED',
+};
+
+/** Returns the key and the bytes of a record. The same record gives the same object. */
+export function encodeFacts(record: FactsRecord): { key: string; body: Buffer } {
+  const body = encodeDocument(KIND, record);
+  const [first, last] = [record.samples[0]!, record.samples.at(-1)!];
+  const name = [
+    digits(first.revision, REVISION_DIGITS),
+    digits(last.revision, REVISION_DIGITS),
+    digits(Date.parse(last.at), TIME_DIGITS),
+  ].join('-');
+  const folder = `${encodeClusterName(record.cluster)}/t${digits(record.timeline, TIMELINE_DIGITS)}/facts`;
+  return { key: `${folder}/${name}.json`, body };
+}
+
+/** @throws EtcdOpsError MANIFEST_DAMAGED naming the rule. */
+export function decodeFacts(bytes: Uint8Array): FactsRecord {
+  return decodeDocument(KIND, bytes);
+}
+
+/** A record of facts as its name describes it. */
+export interface FactsEntry {
+  key: string;
+  timeline: number;
+  /** Revisions of the first and the last sample. */
+  first: number;
+  last: number;
+}
+
+export type ParsedFactsKey = { kind: 'facts'; cluster: string } & Omit<FactsEntry, 'key'>;
+
+const FACTS = /^([^/]+)\/t(\d{8})\/facts\/(\d{20})-(\d{20})-\d{13}\.json$/;
+
+/** Parses `<cluster>/t<timeline>/facts/<first>-<last>-<ms of the last sample>.json`; undefined for every other key. */
+export function parseFactsKey(key: string): ParsedFactsKey | undefined {
+  const found = FACTS.exec(key);
+  if (found === null) return undefined;
+  const cluster = decodeClusterName(found[1]!);
+  const [timeline, first, last] = [Number(found[2]), Number(found[3]), Number(found[4])];
+  const isPossible = timeline > 0 && first > 0 && first <= last && last <= Number.MAX_SAFE_INTEGER;
+  return cluster === undefined || !isPossible ? undefined : { kind: 'facts', cluster, timeline, first, last };
+}

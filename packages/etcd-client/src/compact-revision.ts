@@ -1,0 +1,40 @@
+import { isEtcdOpsError } from '@etcd-ops/core';
+import type { EtcdMember } from './etcd-member.ts';
+import type { CallOptions } from './grpc/connection.ts';
+import { encodeRange, LOWEST_KEY } from './wire/requests.ts';
+import { decodeResponseHeader } from './wire/responses.ts';
+
+/**
+ * Finds where a member is compacted, and its revision at that instant. No call of etcd returns this cheaply: HashKV reads all rows, and so
+ * does a watch from a revision that is not compacted. But a read below the compact revision fails (`rangeKeys` in mvcc/kvstore_txn.go), so
+ * reads of one key find it by bisection. Needs one read when nothing has changed since `known`, and about 20 for a million revisions.
+ * @returns -1 for a member that was never compacted, or only at revision 1, which removes nothing.
+ */
+export async function findCompactRevision(
+  member: Pick<EtcdMember, 'request'>,
+  known: number,
+  options: CallOptions = {},
+): Promise<{ compactRevision: number; revision: number }> {
+  /** Returns the member's revision; undefined when `revision` is compacted. */
+  const readAt = async (revision: number): Promise<number | undefined> => {
+    const request = encodeRange({ key: LOWEST_KEY, countOnly: true, serializable: true, revision });
+    try {
+      return decodeResponseHeader(await member.request({ service: 'KV', name: 'Range' }, request, options)).revision;
+    } catch (error) {
+      if (isEtcdOpsError(error, 'ETCD_COMPACTED')) return undefined;
+      throw error;
+    }
+  };
+  // Repeats only when another compaction came during the search.
+  for (let lowest = Math.max(1, known); ;) {
+    const revision = await readAt(lowest);
+    if (revision !== undefined) return { compactRevision: lowest === 1 ? -1 : lowest, revision };
+    let highest = (await readAt(0)) ?? lowest;
+    lowest++;
+    while (lowest < highest) {
+      const middle = Math.floor((lowest + highest) / 2);
+      if ((await readAt(middle)) === undefined) lowest = middle + 1;
+      else highest = middle;
+    }
+  }
+}

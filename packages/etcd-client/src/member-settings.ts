@@ -1,0 +1,111 @@
+import { describeQuota, type MemberSettings } from '@etcd-ops/core';
+import type { EtcdTlsAccess } from './access.ts';
+import { bodyOf, getFromEtcd } from './etcd-http.ts';
+import type { MemberStatus } from './etcd-member.ts';
+import { quotaOf } from './quota.ts';
+
+/** Flags that are true without a value, so that the next word is not theirs. */
+const SWITCHES = [
+  'pre-vote',
+  'strict-reconfig-check',
+  'initial-election-tick-advance',
+  'experimental-initial-corrupt-check',
+  'experimental-compact-hash-check-enabled',
+  'experimental-enable-lease-checkpoint',
+  'experimental-enable-lease-checkpoint-persist',
+];
+
+/** Flags that etcd 3.6 renamed by dropping `experimental-`. */
+const GRADUATED = [
+  'corrupt-check-time',
+  'compact-hash-check-time',
+  'compaction-batch-limit',
+  'compaction-sleep-interval',
+  'watch-progress-notify-interval',
+  'warning-apply-duration',
+  'max-learners',
+  'snapshot-catchup-entries',
+  'backend-bbolt-freelist-type',
+];
+
+/** Flags of etcd that members of a cluster normally share. None holds a path, an address or a secret. */
+export const TUNING_FLAGS: ReadonlySet<string> = new Set([
+  'quota-backend-bytes',
+  'auto-compaction-mode',
+  'auto-compaction-retention',
+  'heartbeat-interval',
+  'election-timeout',
+  'snapshot-count',
+  'max-snapshots',
+  'max-wals',
+  'max-request-bytes',
+  'max-txn-ops',
+  'max-concurrent-streams',
+  'backend-batch-interval',
+  'backend-batch-limit',
+  'grpc-keepalive-min-time',
+  'grpc-keepalive-interval',
+  'grpc-keepalive-timeout',
+  'auth-token-ttl',
+  'bcrypt-cost',
+  'feature-gates',
+  ...SWITCHES,
+  ...GRADUATED.flatMap((name) => [name, `experimental-${name}`]),
+]);
+
+/** Numbers, durations, words and lists of feature gates: safe in any file that a value is written to. */
+const VALUE = /^[\w.,=+-]{1,1024}$/;
+
+/** Reads a member's quota: from its status (3.6 and newer), else from its metrics. Empty when neither has it. */
+export async function readMemberQuota(
+  endpoint: string,
+  access: { tls?: EtcdTlsAccess | undefined },
+  status?: Pick<MemberStatus, 'quotaBytes'>,
+): Promise<Omit<MemberSettings, 'settings'>> {
+  // The first releases of 3.6 report 0 for the default.
+  const quota = status?.quotaBytes || (await quotaOf(endpoint, access));
+  return describeQuota(quota === 0 || !Number.isSafeInteger(quota) ? undefined : quota);
+}
+
+/**
+ * Reads what a running member reveals of its configuration. Its command line is in `/debug/vars` (Go's expvar, served by etcd's
+ * `etcdhttp.HandleDebug`); settings from variables or a file are not, so an absent flag is unknown. Never fails.
+ */
+export async function readMemberSettings(
+  endpoint: string,
+  access: { tls?: EtcdTlsAccess | undefined },
+  status?: Pick<MemberStatus, 'quotaBytes'>,
+): Promise<MemberSettings> {
+  const [quota, words] = await Promise.all([
+    readMemberQuota(endpoint, access, status),
+    readCommandLine(endpoint, access.tls),
+  ]);
+  const settings = tuningFlags(words);
+  if (quota.isQuotaOff === true) settings['quota-backend-bytes'] = '-1';
+  if (quota.quotaBytes !== undefined) settings['quota-backend-bytes'] = String(quota.quotaBytes);
+  return Object.keys(settings).length === 0 ? quota : { ...quota, settings };
+}
+
+/** Picks the tuning flags from the arguments of etcd, in the spellings of Go's `flag`: one or two dashes, `=` or a second word. */
+export function tuningFlags(words: readonly string[]): Record<string, string> {
+  const flags: Record<string, string> = {};
+  for (const [index, word] of words.entries()) {
+    const [, name = '', inline] = /^--?([a-z][a-z0-9-]*)(?:=(.*))?$/s.exec(word) ?? [];
+    // With a configuration file, etcd ignores all other flags.
+    if (name === 'config-file' && inline !== '') return {};
+    const value = inline ?? (SWITCHES.includes(name) ? 'true' : words[index + 1]);
+    if (TUNING_FLAGS.has(name) && value !== undefined && VALUE.test(value)) flags[name] = value;
+  }
+  return flags;
+}
+
+async function readCommandLine(endpoint: string, tls: EtcdTlsAccess | undefined): Promise<string[]> {
+  try {
+    const body = await getFromEtcd({ endpoint, tls, path: '/debug/vars' }, bodyOf);
+    // Only this line is parsed: etcd publishes other variables that are not always valid JSON.
+    const words: unknown = JSON.parse(/^"cmdline": (\[.*\]),?$/m.exec(body)?.[1] ?? '[]');
+    return Array.isArray(words) ? words.slice(1).map(String) : [];
+  } catch {
+    return [];
+  }
+}

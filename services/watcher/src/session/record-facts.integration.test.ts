@@ -1,0 +1,21 @@
+import { readClusterFacts, readInventory } from '@etcd-ops/core';
+import { distinctEtcdVersions, eventually, startEtcd } from '@etcd-ops/test-kit';
+import { expect, test } from 'vitest';
+import { CLUSTER, put, World } from '../testing/world.ts';
+
+// The oldest version has its quota only in its metrics.
+test.each(distinctEtcdVersions().slice(0, 1))('records the facts of etcd %s up to the stop', async (version) => {
+  await using etcd = await startEtcd({ version, extraFlags: ['--quota-backend-bytes=40000000'] });
+  await using world = await World.open(etcd);
+  {
+    await using watcher = await world.startWatcher();
+    await watcher.watching();
+    await put(etcd, 5);
+    await eventually(async () => (await world.capturedRevision()) === 6);
+    await etcd.etcdctl('compact', '4');
+  }
+  const inventory = await readInventory(world.store, CLUSTER);
+  const facts = await readClusterFacts(world.store, inventory, { timeline: 1, revision: 6 });
+  expect(facts).toMatchObject({ compactRevision: 4, compactRevisionMax: 4, quotaBytes: 40_000_000 });
+  expect(facts.dbSizeBytes).toBeGreaterThan(0);
+});
