@@ -10,3 +10,7 @@ export { openLivePages, type LiveHandlers, type WatchedChanges } from './live/li
 export { LiveRefusal } from './live/live-refusal.ts';
 export { LiveSource } from './live/live-source.ts';
 export type { BringBackWork, ChangesEvent, Live } from './live/live.ts';
+export { buildCompacted } from './compact/build-compacted.ts';
+export { planCompaction, type HistoryOptions } from './compact/compact-plan.ts';
+export { refuseDoubts } from './compact/refuse-doubts.ts';
+export { storeFull } from './compact/store-full.ts';

@@ -19,10 +19,7 @@ import { ownWarnings } from '../output/own-warnings.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
 import { formatBytes, formatCount, formatDuration, formatNumberOf, renderTable } from '@etcd-ops/messages';
 import { storeSpec } from '../store/store-spec.ts';
-import { buildCompacted } from './build-compacted.ts';
-import { planCompaction, type HistoryOptions } from './compact-plan.ts';
-import { refuseDoubts } from './refuse-doubts.ts';
-import { storeFull } from './store-full.ts';
+import { buildCompacted, type HistoryOptions, planCompaction, refuseDoubts, storeFull } from '@etcd-ops/actions';
 import { openGivenStore } from '../store/open-given-store.ts';
 
 export interface CompactOptions extends RepositoryOptions, PackingOptions, IdentityOptions, HistoryOptions {
