@@ -14,3 +14,6 @@ export { buildCompacted } from './compact/build-compacted.ts';
 export { planCompaction, type HistoryOptions } from './compact/compact-plan.ts';
 export { refuseDoubts } from './compact/refuse-doubts.ts';
 export { storeFull } from './compact/store-full.ts';
+export { NoPlainValue, plainValue } from './settings/plain-value.ts';
+export { readYaml, type YamlFault } from './settings/read-yaml.ts';
+export { readSettingsText } from './settings/settings-text.ts';

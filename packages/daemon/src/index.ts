@@ -1,5 +1,3 @@
-export { readYaml, type YamlFault } from './config/read-yaml.ts';
-export { readSettingsText } from './config/settings-text.ts';
 export { changedSettings } from './fleet/changed-settings.ts';
 export { etcdWarnings, sharedEndpoints } from './fleet/cluster-warnings.ts';
 export { clusterFileWarnings, settingsFileWarnings } from './fleet/file-warnings.ts';

@@ -6,7 +6,7 @@ import { flagsOf, type NamedFlag, settingsByName } from '../options/flag-index.t
 import { type FileValue, notPossible } from '../options/resolve-options.ts';
 import { didYouMean, unknownKey } from '../options/unknown-names.ts';
 import { isMap, isScalar, isSeq, type LineCounter, type Pair, type Scalar, type YAMLMap } from 'yaml';
-import { readSettingsText, readYaml, type YamlFault } from '@etcd-ops/daemon';
+import { readSettingsText, readYaml, type YamlFault } from '@etcd-ops/actions';
 
 const FILE_BYTES_MAX = 1024 * 1024;
 

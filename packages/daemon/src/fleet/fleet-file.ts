@@ -2,13 +2,11 @@ import { basename, dirname, resolve } from 'node:path';
 import { checkClusterSpec, clusterSpecFields, type ClusterSpec } from '@etcd-ops/bus';
 import { isNode, type Document, type LineCounter } from 'yaml';
 import type { z } from 'zod';
-import { readYaml } from '../config/read-yaml.ts';
-import { readSettingsText } from '../config/settings-text.ts';
+import { NoPlainValue, plainValue, readSettingsText, readYaml } from '@etcd-ops/actions';
 import { plainSettings, readWrittenSpec } from './written-spec.ts';
 import { localize, type LocalizedText, UsageError, type UsageProblem } from '@etcd-ops/messages';
 import { isPlain, withFleetDefaults } from './fleet-defaults.ts';
 import { fleetFileSchema, type FleetFile } from './fleet-schema.ts';
-import { NoPlainValue, plainValue } from './plain-value.ts';
 import { resolveSettings } from './resolve-settings.ts';
 import { resolveSpec } from './resolve-spec.ts';
 
