@@ -195,7 +195,7 @@ export {
   type TlsFiles,
 } from './rights/render-config.ts';
 export { createUserKey, publicKeyOf } from './rights/user-key.ts';
-export { inboxPrefix, ROLES, SHOWN_IN_CORE, SHOWN_IN_OPS, type Role } from './rights/roles.ts';
+export { inboxPrefix, ROLES, ROLES_OF_FIRST_VERSION, SHOWN_IN_CORE, SHOWN_IN_OPS, type Role } from './rights/roles.ts';
 
 export { findNatsServer } from './private-server/find-nats-server.ts';
 export {

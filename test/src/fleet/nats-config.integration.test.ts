@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { ROLES } from '@etcd-ops/bus';
+import { ROLES, ROLES_OF_FIRST_VERSION } from '@etcd-ops/bus';
 import { findBinary, missingBinary, NATS_VERSIONS, tempDir } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { natsFiles } from '@etcd-ops/docs';
@@ -45,6 +45,29 @@ describe.each(NATS_VERSIONS)('nats-server %s', (version) => {
     check(join(DEPLOY, 'nats-server.conf'), environment);
     // Shows that the file was really read: it is refused without the passwords.
     expect(() => check(join(DEPLOY, 'nats-server.conf'))).toThrow(/variable reference/);
+  });
+
+  test('accepts them with the environment of 0.1, and has exactly the users whose secret is set', async (context) => {
+    if (binary === undefined) return context.skip(missingBinary('nats-server', version));
+    const secrets = (roles: Iterable<string>): Record<string, string> =>
+      Object.fromEntries(
+        [...roles].map((role) => [`ETCD_OPS_NATS_PASSWORD_${role.toUpperCase().replaceAll('-', '_')}`, '"secret"']),
+      );
+    check(join(DEPLOY, 'nats-server.conf'), secrets(ROLES_OF_FIRST_VERSION));
+    await using dir = tempDir();
+    cpSync(DEPLOY, dir.path, { recursive: true });
+    const accounts = dir.file('accounts-password.conf');
+    const enable = (roles: readonly string[]): void => {
+      const env = { PATH: process.env['PATH'], ...secrets(roles) };
+      execFileSync(dir.file('enable-roles.sh'), [accounts], { env, stdio: 'pipe' });
+    };
+    for (const roles of [ROLES.map(({ name }) => name), ['watcher', 'gateway'], ['mirror']]) {
+      enable(roles);
+      check(dir.file('nats-server.conf'), secrets(roles));
+      const users = [...readFileSync(accounts, 'utf8').matchAll(/^ +user: "(.+)"$/gm)].map(([, name]) => name);
+      expect(new Set(users)).toEqual(new Set(roles));
+    }
+    expect(() => enable([])).toThrow(/No secret of any role/);
   });
 });
 

@@ -1,10 +1,23 @@
-import { renderAccounts, renderServer, ROLES, type Role } from '@etcd-ops/bus';
+import { renderAccounts, renderServer, ROLES, ROLES_OF_FIRST_VERSION, type Role } from '@etcd-ops/bus';
 
 /** `garbage-collector` -> `ETCD_OPS_NATS_PASSWORD_GARBAGE_COLLECTOR`. */
 function variable(what: string, { name }: Role): string {
   return `ETCD_OPS_NATS_${what}_${name.replaceAll('-', '_').toUpperCase()}`;
 }
 
+/**
+ * nats-server refuses a configuration with a variable that is not set, and has no defaults or conditions (conf/parse.go, lookupVariable). So
+ * each user stands between marks for enable-roles.sh, and those that 0.1 did not have are comments until it has run.
+ */
+function switchable(what: string): (role: Role, lines: string[]) => string[] {
+  return (role, lines) => [
+    `      # if ${variable(what, role)}`,
+    ...(ROLES_OF_FIRST_VERSION.has(role.name) ? lines : lines.map((line) => `#off${line}`)),
+    '      # end',
+  ];
+}
+
+const ENABLE = 'enable-roles.sh switches on the users whose variable is set, and switches off the others.';
 const MADE = 'Made by tools/docs/src/write-docs.ts; the rights are in packages/bus/src/rights/roles.ts.';
 const NODES = ['n1', 'n2', 'n3'];
 const TLS = {
@@ -19,11 +32,13 @@ export function natsFiles(): Record<string, string> {
   return {
     'accounts-password.conf': renderAccounts({
       credentialOf: (role) => ({ password: `$${variable('PASSWORD', role)}` }),
-      comment: [MADE, 'Passwords come from the environment of nats-server.'],
+      around: switchable('PASSWORD'),
+      comment: [MADE, 'Passwords come from the environment of nats-server.', ENABLE],
     }),
     'accounts-nkey.conf': renderAccounts({
       credentialOf: (role) => ({ nkey: `$${variable('NKEY', role)}` }),
-      comment: [MADE, 'Public keys come from the environment of nats-server.'],
+      around: switchable('NKEY'),
+      comment: [MADE, 'Public keys come from the environment of nats-server.', ENABLE],
     }),
     'nats-server.conf': renderServer({ name: 'nats', ...server, accountsFile: 'accounts-password.conf' }),
     ...Object.fromEntries(
@@ -44,6 +59,7 @@ export function natsFiles(): Record<string, string> {
     ),
     'roles.env.example': [
       '# nats-server reads these as values of its configuration, so the inner quotes are required.',
+      '# Leave out the roles that you do not use, and run enable-roles.sh with this environment.',
       ...ROLES.map((role) => `${variable('PASSWORD', role)}='"change-me"'`),
       '',
     ].join('\n'),

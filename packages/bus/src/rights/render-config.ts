@@ -6,6 +6,8 @@ export type Credential = { password: string } | { nkey: string };
 export interface AccountsOptions {
   /** Roles without a credential get no user. */
   credentialOf: (role: Role) => Credential | undefined;
+  /** Changes the lines of a role's user. */
+  around?: (role: Role, lines: string[]) => string[];
   /** Comment lines at the top of the file. */
   comment?: readonly string[];
 }
@@ -14,14 +16,14 @@ export interface AccountsOptions {
 const RESPONSES_MAX = 4;
 
 /** Renders the accounts and their users in the syntax of nats-server 2.9 and newer. */
-export function renderAccounts({ credentialOf, comment = [] }: AccountsOptions): string {
+export function renderAccounts({ credentialOf, around = (_, user) => user, comment = [] }: AccountsOptions): string {
   const lines = comment.map((line) => `# ${line}`.trimEnd());
   lines.push('accounts {');
   for (const account of ACCOUNTS) {
     lines.push(`  ${account} {`, '    jetstream: enabled', ...indent(2, sharing(account)), '    users: [');
     for (const role of ROLES.filter((one) => one.account === account)) {
       const credential = credentialOf(role);
-      if (credential !== undefined) lines.push(...indent(3, renderUser(role, credential)));
+      if (credential !== undefined) lines.push(...around(role, indent(3, renderUser(role, credential))));
     }
     lines.push('    ]', '  }');
   }

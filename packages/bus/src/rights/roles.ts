@@ -262,3 +262,21 @@ function worksOffEveryPool(kind: 'restore'): string[] {
 function own(role: string): string {
   return `${inboxPrefix(role)}.>`;
 }
+
+/**
+ * Installations of 0.1 have secrets only for these roles: variables of nats-server, or volumes of compose. A later role without a secret gets
+ * no user, instead of keeping NATS from starting after an update.
+ */
+export const ROLES_OF_FIRST_VERSION: ReadonlySet<string> = new Set([
+  'scheduler',
+  'watcher',
+  'uploader',
+  'garbage-collector',
+  'maintainer',
+  'restorer',
+  'restorer-ops',
+  'operator',
+  'operator-ops',
+  'observer',
+  'observer-ops',
+]);
