@@ -66,6 +66,8 @@ async function bundledFiles(): Promise<Map<string, string>> {
     // Only scripts can be loaded with a code cache of all their functions: see packages/cli/src/bundled.ts.
     format: 'cjs',
     strict: true,
+    // `import()` in a script makes Node print a warning about an experimental loader.
+    dynamicImportInCjs: false,
     codeSplitting: { groups: [{ name: 'options', test: BASE }] },
     entryFileNames: 'lib/[name].js',
     chunkFileNames: 'lib/[name]-[hash].js',
