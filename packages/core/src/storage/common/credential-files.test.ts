@@ -56,3 +56,10 @@ test('a code page is refused without quoting the secret', async () => {
     message: expect.stringMatching(/accessKeySecret, line 1: it is neither valid UTF-8 nor UTF-16$/),
   });
 });
+
+test('a full-width letter in the id is named, because it would fail like a broken network', () => {
+  const files = new CredentialFiles({ file: 'keys.json' });
+  expect(() => files.require({ accessKeyID: 'ｔest' }, ['accessKeyID'])).toThrow(
+    /accessKeyID holds the character U\+FF54/,
+  );
+});

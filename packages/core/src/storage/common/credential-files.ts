@@ -52,11 +52,23 @@ export class CredentialFiles {
   /** @throws EtcdOpsError STORE_CREDENTIALS naming the values that are missing. */
   require(values: CredentialValues, names: readonly string[]): void {
     const missing = names.filter((name) => values[name] === undefined || values[name] === '');
-    if (missing.length === 0) return;
+    if (missing.length === 0) return this.#refuseOddLetters(values);
     throw new EtcdOpsError('STORE_CREDENTIALS', {
       message: `In ${this.path}, ${missing.join(' and ')} ${missing.length === 1 ? 'is' : 'are'} missing`,
       remedy: `It must hold ${names.join(', ')}.`,
     });
+  }
+
+  /** These values are sent in a header of HTTP, where any other letter fails the request like a broken network. */
+  #refuseOddLetters(values: CredentialValues): void {
+    for (const name of ['accessKeyID', 'sessionToken', 'securityToken']) {
+      const code = /[^\x20-\x7e]/u.exec(values[name] ?? '')?.[0].codePointAt(0);
+      if (code === undefined) continue;
+      throw new EtcdOpsError('STORE_CREDENTIALS', {
+        message: `In ${this.path}, ${name} holds the character U+${code.toString(16).toUpperCase().padStart(4, '0')}, which is not ASCII`,
+        remedy: 'Type it again with an English keyboard: full-width and invisible characters look like plain ones.',
+      });
+    }
   }
 }
 
