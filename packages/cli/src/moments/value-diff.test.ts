@@ -48,3 +48,9 @@ test('built-in objects of Kubernetes, which are binary, are compared as YAML', a
 function field(number: number, content: Buffer | string): string {
   return String.fromCharCode(number * 8 + 2, content.length) + content.toString();
 }
+
+test('one changed line of a long value is shown as one change', async () => {
+  const lines = Array.from({ length: 5_000 }, (_, index) => `line ${index}`);
+  const changed = await diffValues(Buffer.from(lines.join('\n')), Buffer.from(lines.with(2_500, 'new').join('\n')));
+  expect(changed.filter((line) => !line.startsWith('  '))).toEqual(['- line 2500', '+ new']);
+});

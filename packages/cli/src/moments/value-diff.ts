@@ -1,9 +1,10 @@
 import { asText, loadKubernetes } from '@etcd-ops/core';
+import { diffArrays } from 'diff';
 import { forTerminal } from './shown-bytes.ts';
 import { withoutManagers } from './shown-object.ts';
 
-/** Maximum number of cells of the comparison table; longer values are shown whole. */
-const CELLS_MAX = 4_000_000;
+/** The comparison takes time in the square of the changed lines; values with more are shown whole. */
+const CHANGED_LINES_MAX = 2_000;
 /** How an API server stores built-in objects, and custom ones. */
 const OBJECT_STARTS = ['k8s\0', '{"apiVersion":"', '{"kind":"'].map((start) => Buffer.from(start));
 
@@ -19,38 +20,11 @@ export async function diffText(before: Uint8Array | undefined, after: Uint8Array
 export async function diffValues(before: Uint8Array | undefined, after: Uint8Array | undefined): Promise<string[]> {
   const old = (await objectLines(before)) ?? linesOf(before);
   const fresh = (await objectLines(after)) ?? linesOf(after);
-  if ((old.length + 1) * (fresh.length + 1) > CELLS_MAX) {
-    return [...old.map((line) => `- ${line}`), ...fresh.map((line) => `+ ${line}`)];
-  }
-  const common = commonLengths(old, fresh);
-  const width = fresh.length + 1;
-  const lines: string[] = [];
-  let [at, to] = [0, 0];
-  while (at < old.length || to < fresh.length) {
-    const isOld = at < old.length;
-    if (isOld && to < fresh.length && old[at] === fresh[to]) {
-      lines.push(`  ${old[at++]}`);
-      to++;
-    } else if (to === fresh.length || (isOld && common[(at + 1) * width + to]! >= common[at * width + to + 1]!)) {
-      lines.push(`- ${old[at++]}`);
-    } else lines.push(`+ ${fresh[to++]}`);
-  }
-  return lines;
-}
-
-/** Returns the length of the longest common subsequence of lines from each pair of positions on. */
-function commonLengths(old: readonly string[], fresh: readonly string[]): Uint32Array {
-  const width = fresh.length + 1;
-  const lengths = new Uint32Array((old.length + 1) * width);
-  for (let at = old.length - 1; at >= 0; at--) {
-    for (let to = fresh.length - 1; to >= 0; to--) {
-      lengths[at * width + to] =
-        old[at] === fresh[to]
-          ? lengths[(at + 1) * width + to + 1]! + 1
-          : Math.max(lengths[(at + 1) * width + to]!, lengths[at * width + to + 1]!);
-    }
-  }
-  return lengths;
+  const parts = diffArrays(old, fresh, { maxEditLength: CHANGED_LINES_MAX });
+  if (parts === undefined) return [...old.map((line) => `- ${line}`), ...fresh.map((line) => `+ ${line}`)];
+  return parts.flatMap(({ added, removed, value }) =>
+    value.map((line) => `${added ? '+' : removed ? '-' : ' '} ${line}`),
+  );
 }
 
 async function objectLines(value: Uint8Array | undefined): Promise<string[] | undefined> {
