@@ -1,33 +1,37 @@
-import type { Document } from 'yaml';
+import { isAlias, isCollection, isNode, isPair, type Document } from 'yaml';
 
 /** Explains why a valid YAML document cannot be converted to data; for users. */
 export class NoPlainValue extends Error {
   readonly remedy = 'Write the value out where it is needed, instead of *alias and &anchor.';
 }
 
+/** Far more than a file of 10,000 clusters holds. The limit of the library counts uses of an anchor instead, and ends at 100. */
+const VALUES_MAX = 5_000_000;
+
 /**
  * Converts the document to data, with its aliases resolved.
  * @throws NoPlainValue for aliases that are undefined, circular, or would exceed the size limit.
  */
 export function plainValue(document: Document.Parsed): unknown {
-  let value: unknown;
-  try {
-    value = document.toJS();
-  } catch (error) {
-    if (!(error instanceof ReferenceError)) throw error;
-    const unresolved = /^Unresolved alias.*: (\S+)$/.exec(error.message)?.[1];
-    if (unresolved !== undefined) throw new NoPlainValue(`*${unresolved} has no anchor before it`);
+  if (sizeOf(document.contents, new Map()) > VALUES_MAX) {
     throw new NoPlainValue('its aliases multiply each other to an enormous size');
   }
-  if (isCircular(value, new Set())) throw new NoPlainValue('an alias refers to the value that contains it');
-  return value;
+  return document.toJS({ maxAliasCount: -1 });
 }
 
-function isCircular(value: unknown, around: Set<unknown>): boolean {
-  if (typeof value !== 'object' || value === null) return false;
-  if (around.has(value)) return true;
-  around.add(value);
-  const found = Object.values(value).some((inner) => isCircular(inner, around));
-  around.delete(value);
-  return found;
+/** Counts the values of a node with its aliases written out. `anchors` has the size of each; undefined while it is being counted. */
+function sizeOf(node: unknown, anchors: Map<string, number | undefined>): number {
+  if (isPair(node)) return sizeOf(node.key, anchors) + sizeOf(node.value, anchors);
+  if (isAlias(node)) {
+    if (!anchors.has(node.source)) throw new NoPlainValue(`*${node.source} has no anchor before it`);
+    const size = anchors.get(node.source);
+    if (size === undefined) throw new NoPlainValue('an alias refers to the value that contains it');
+    return size;
+  }
+  if (!isNode(node)) return 1;
+  if (node.anchor !== undefined) anchors.set(node.anchor, undefined);
+  const items: readonly unknown[] = isCollection(node) ? node.items : [];
+  const size = items.reduce((sum: number, item) => sum + sizeOf(item, anchors), 1);
+  if (node.anchor !== undefined) anchors.set(node.anchor, size);
+  return size;
 }

@@ -1,19 +1,31 @@
 import { decodeLines, EtcdOpsError, NotTextError, readBounded, TEXT_REMEDY } from '@etcd-ops/core';
 import { localize, type LocalizedText, systemErrorZh, UsageError, type UsageProblem } from '@etcd-ops/messages';
+import { CST, Lexer } from 'yaml';
 
 const TEXT_REMEDY_ZH = '请将文件另存为 UTF-8，或转换：`iconv -f <其编码> -t UTF-8`。';
 
+interface SettingsFile {
+  code: 'USAGE' | 'CONFIG_INVALID';
+  bytesMax: number;
+  remedy: string | LocalizedText;
+  mayBeEmpty?: boolean;
+  /** What the path `-` stands for. */
+  openInput?: () => AsyncIterable<Buffer>;
+}
+
 /**
- * Reads the text of a settings file in any encoding that editors save; `-` is standard input.
- * @throws UsageError when it is neither UTF-8 nor UTF-16, or is empty, because the defaults may point to another cluster. When it cannot be
- * read, the error with `code`.
+ * Reads the text of a settings file in any encoding that editors save.
+ * @throws UsageError when more than its comments is neither UTF-8 nor UTF-16, or when it is empty and may not be. When it cannot be read,
+ * the error with `code`.
  */
 export async function readSettingsText(
   path: string,
-  { code, bytesMax, remedy }: { code: 'USAGE' | 'CONFIG_INVALID'; bytesMax: number; remedy: string | LocalizedText },
+  { code, bytesMax, remedy, mayBeEmpty = false, openInput }: SettingsFile,
 ): Promise<string> {
-  const text = await (path === '-' ? readInput(bytesMax) : readBounded(path, bytesMax))
-    .then(decodeLines)
+  const text = await (
+    path === '-' && openInput !== undefined ? readInput(openInput(), bytesMax) : readBounded(path, bytesMax)
+  )
+    .then(decodeYaml)
     .catch((cause: unknown) => {
       if (code === 'USAGE' || cause instanceof NotTextError) throw new UsageError([problemOf(path, cause, remedy)]);
       throw new EtcdOpsError(code, {
@@ -23,14 +35,33 @@ export async function readSettingsText(
       });
     });
   // An empty device means that no file is wanted.
-  if (text.trim() !== '' || path === '/dev/null') return text;
+  if (mayBeEmpty || text.trim() !== '' || path === '/dev/null') return text;
   throw new UsageError([{ message: { en: `The file ${path} is empty`, zh: `文件 ${path} 是空的` }, remedy }]);
 }
 
-async function readInput(bytesMax: number): Promise<Buffer> {
+/** Comments mean nothing to the program, so they may be in any code page. */
+function decodeYaml(bytes: Buffer): string {
+  try {
+    return decodeLines(bytes);
+  } catch (error) {
+    if (!(error instanceof NotTextError) || bytes.includes(0)) throw error;
+    const text = decodeLines(Buffer.from(bytes.toString('utf8')));
+    let [line, previous] = [1, ''];
+    for (const token of new Lexer().lex(text)) {
+      const isComment = token.startsWith('#') && previous !== CST.SCALAR;
+      const broken = isComment ? -1 : token.indexOf('\uFFFD');
+      line += (broken < 0 ? token : token.slice(0, broken)).split('\n').length - 1;
+      if (broken >= 0) throw new NotTextError(line, error.message);
+      previous = token;
+    }
+    return text;
+  }
+}
+
+async function readInput(input: AsyncIterable<Buffer>, bytesMax: number): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let total = 0;
-  for await (const chunk of process.stdin as AsyncIterable<Buffer>) {
+  for await (const chunk of input) {
     total += chunk.length;
     if (total > bytesMax) throw new Error(`it has more than ${bytesMax} bytes`);
     chunks.push(chunk);

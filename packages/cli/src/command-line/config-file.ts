@@ -13,6 +13,7 @@ const FILE_BYTES_MAX = 1024 * 1024;
 export interface ConfigFile {
   readonly values: readonly FileValue[];
   readonly problems: readonly UsageProblem[];
+  readonly warning?: LocalizedText;
 }
 
 /**
@@ -26,11 +27,21 @@ export async function readConfigFile(path: string, command: Command): Promise<Co
   const text = await readSettingsText(path, {
     code: 'USAGE',
     bytesMax: FILE_BYTES_MAX,
+    openInput: () => process.stdin,
+    mayBeEmpty: true,
     remedy: {
       en: 'Check the path given with --config or ETCD_OPS_CONFIG, and its permissions.',
       zh: '请检查 --config 或 ETCD_OPS_CONFIG 给出的路径及其读权限。',
     },
   });
+  // An empty device means that no file is wanted.
+  if (text.trim() === '' && path !== '/dev/null') {
+    const warning = {
+      en: `The file ${path} is empty: only flags, variables and defaults apply`,
+      zh: `文件 ${path} 是空的：只使用参数、环境变量与默认值`,
+    };
+    return { values: [], problems: [], warning };
+  }
   return parseConfigFile(text, { name: basename(path), command, commands: COMMANDS });
 }
 

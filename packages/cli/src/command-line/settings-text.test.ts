@@ -1,25 +1,33 @@
 import { writeFileSync } from 'node:fs';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { readConfigFile } from './config-file.ts';
+import { readConfigFile, type ConfigFile } from './config-file.ts';
 import { snapshotCommand } from '../commands/snapshot.ts';
 
+async function read(bytes: Buffer): Promise<ConfigFile> {
+  await using dir = tempDir();
+  writeFileSync(dir.file('settings.yaml'), bytes);
+  return await readConfigFile(dir.file('settings.yaml'), snapshotCommand);
+}
+
+test.each(['', '\uFEFF \r\n\r\n'])('--config with the empty file %j is accepted with a warning', async (text) => {
+  const { values, problems, warning } = await read(Buffer.from(text));
+  expect([values, problems]).toEqual([[], []]);
+  expect(warning?.en).toMatch(/settings\.yaml is empty/);
+});
+
+test('comments may be in any code page', async () => {
+  const { values } = await read(Buffer.from('# Z\xFCrich\r\nbucket: /b # \xB1\xB8\xB7\xDD\r\n', 'latin1'));
+  expect(values).toMatchObject([{ key: 'bucket', texts: ['/b'] }]);
+});
+
 test.each([
-  ['an empty file', Buffer.alloc(0), /settings\.yaml is empty/],
-  ['blank lines', Buffer.from('\uFEFF \r\n\r\n'), /settings\.yaml is empty/],
-  [
-    'a code page',
-    Buffer.from('bucket: /b\ncluster-name: Jos\xE9\n', 'latin1'),
-    /settings\.yaml, line 2: .*neither valid/,
-  ],
-])(
-  '--config with %s is refused by that name, because the defaults may be another cluster',
-  async (_, bytes, reason) => {
-    await using dir = tempDir();
-    writeFileSync(dir.file('settings.yaml'), bytes);
-    await expect(readConfigFile(dir.file('settings.yaml'), snapshotCommand)).rejects.toThrow(reason);
-  },
-);
+  ['# Z\xFCrich\ncluster-name: Jos\xE9\n', 2],
+  ['cluster-name: "a # Jos\xE9"\n', 1],
+  ['cluster-name: |\n  a\n  # Jos\xE9\n', 3],
+])('a code page in a value is refused with its line: %j', async (text, line) => {
+  await expect(read(Buffer.from(text, 'latin1'))).rejects.toThrow(`settings.yaml, line ${line}: it is neither valid`);
+});
 
 test('an empty device means that no file is wanted', async () => {
   expect(await readConfigFile('/dev/null', snapshotCommand)).toEqual({ values: [], problems: [] });

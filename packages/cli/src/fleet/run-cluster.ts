@@ -103,6 +103,7 @@ async function readClusters(path: string): Promise<ClusterSpec[]> {
   const text = await readSettingsText(path, {
     code: 'CONFIG_INVALID',
     bytesMax: FILE_BYTES_MAX,
+    openInput: () => process.stdin,
     remedy: 'Name a file of one cluster, or of many as `up` has them, with --file; - is standard input.',
   });
   if (path === '-') return parseClusters(text, { name: 'standard input', directory: '.' });

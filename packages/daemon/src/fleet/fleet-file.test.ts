@@ -154,6 +154,15 @@ test('accepts a document with one cluster, and a whole file', () => {
   expect(() => parseClusters('- a\n', place)).toThrow(/this is not a cluster/);
 });
 
+test('a thousand clusters may share one anchor, and a number may stand in quotes', () => {
+  const cluster = (_: unknown, index: number): string => `  - { name: c${index}, endpoints: [e${index}], <<: *all }`;
+  const shared = 'x-all: &all { store: { provider: Local, bucket: b }, snapshots: { deltaPeriodMs: "10000" } }';
+  const text = [shared, 'clusters:', ...Array.from({ length: 1_000 }, cluster)].join('\n');
+  const { clusters } = parseFleet(text, { name: 'fleet.yaml', directory: '/' });
+  expect(clusters).toHaveLength(1_000);
+  expect(clusters.at(-1)).toMatchObject({ store: { bucket: '/b' }, snapshots: { deltaPeriodMs: 10_000 } });
+});
+
 describe('valid YAML that cannot be converted to data', () => {
   test('aliases that expand without limit', () => {
     const bomb = ['a: &a [x, x, x, x, x, x, x, x, x]'];

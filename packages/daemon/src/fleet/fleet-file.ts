@@ -34,6 +34,7 @@ export async function readFleetFile(path: string): Promise<Fleet> {
   const text = await readSettingsText(path, {
     code: 'CONFIG_INVALID',
     bytesMax: FILE_BYTES_MAX,
+    openInput: () => process.stdin,
     remedy: 'Name the file of the clusters with --config.',
   });
   return parseFleet(text, { name: basename(path), directory: dirname(resolve(path)) });

@@ -17,7 +17,7 @@ export function typedValue(issue: z.core.$ZodIssue, text: string): unknown {
       return sameWord(issue.values, text);
     case 'invalid_union':
       if (key === 'provider') return sameWord(STORE_PROVIDERS, text);
-      return key.endsWith('Ms') ? parseDuration(text) : undefined;
+      return key.endsWith('Ms') ? numberOf(key, text) : undefined;
     default:
       return undefined;
   }

@@ -3,7 +3,7 @@ import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { readAccessConfig } from './access-config.ts';
 
-test('an empty file has defaults, and paths are relative to it', async () => {
+test('a file of comments has defaults, and paths are relative to it', async () => {
   await using scratch = tempDir();
   const path = scratch.file('access.yaml');
   await writeFile(path, '# nothing yet\n');
@@ -32,4 +32,13 @@ test('every mistake is named, with its place', async () => {
   await expect(readAccessConfig(path)).rejects.toThrow('url is needed for oidc');
   await writeFile(path, 'listen: [');
   await expect(readAccessConfig(path)).rejects.toThrow('are not valid');
+});
+
+test('an empty file is refused, and odd blanks are read as in other settings files', async () => {
+  await using scratch = tempDir();
+  const path = scratch.file('access.yaml');
+  await writeFile(path, '');
+  await expect(readAccessConfig(path)).rejects.toThrow('is empty');
+  await writeFile(path, 'listen:\u00A0127.0.0.1:25620\nidle：2h\n');
+  expect(await readAccessConfig(path)).toMatchObject({ listen: '127.0.0.1:25620', idle: 7_200_000 });
 });

@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { dirname, resolve } from 'node:path';
+import { NoPlainValue, plainValue, readSettingsText, readYaml } from '@etcd-ops/actions';
 import { SESSION_AGE_MS_MAX } from '@etcd-ops/bus';
-import { decodeLines, durationMs, EtcdOpsError, readBounded } from '@etcd-ops/core';
-import { parse } from 'yaml';
+import { durationMs, EtcdOpsError } from '@etcd-ops/core';
 import { z } from 'zod';
 import { grantSchema } from './grants.ts';
 
@@ -62,19 +62,14 @@ function isNetwork(text: string): boolean {
 }
 
 const FILE_BYTES_MAX = 1024 * 1024;
+const REMEDY = 'docs/operations/console.md lists the settings.';
 
 /**
  * Reads the settings of a console with users. Paths in it are relative to its directory.
- * @throws EtcdOpsError CONFIG_INVALID listing every mistake.
+ * @throws EtcdOpsError CONFIG_INVALID listing every mistake; UsageError for a file that is empty or not text.
  */
 export async function readAccessConfig(path: string): Promise<AccessConfig> {
-  let written: unknown;
-  try {
-    written = parse(decodeLines(await readBounded(path, FILE_BYTES_MAX)));
-  } catch (cause) {
-    throw invalid(path, cause instanceof Error ? cause.message.split('\n')[0]! : String(cause));
-  }
-  const { data, error } = accessConfigSchema.safeParse(written ?? {});
+  const { data, error } = accessConfigSchema.safeParse(await readSettings(path));
   if (error !== undefined) {
     throw invalid(path, error.issues.map(({ path: at, message }) => `${at.join('.')} ${message}`.trim()).join('; '));
   }
@@ -89,6 +84,19 @@ export async function readAccessConfig(path: string): Promise<AccessConfig> {
   };
 }
 
+async function readSettings(path: string): Promise<unknown> {
+  const text = await readSettingsText(path, { code: 'CONFIG_INVALID', bytesMax: FILE_BYTES_MAX, remedy: REMEDY });
+  const { document, faults } = readYaml(text, { uniqueKeys: true });
+  if (faults.length > 0) {
+    throw invalid(path, faults.map(({ line, problem }) => `line ${line}: ${problem.en}`).join('; '));
+  }
+  try {
+    return plainValue(document) ?? {};
+  } catch (error) {
+    throw error instanceof NoPlainValue ? invalid(path, error.message) : error;
+  }
+}
+
 function withSecretNear(oidc: OidcConfig, near: (file: string) => string): OidcConfig {
   return oidc.clientSecretFile === undefined ? oidc : { ...oidc, clientSecretFile: near(oidc.clientSecretFile) };
 }
@@ -96,7 +104,7 @@ function withSecretNear(oidc: OidcConfig, near: (file: string) => string): OidcC
 function invalid(path: string, reason: string): EtcdOpsError {
   return new EtcdOpsError('CONFIG_INVALID', {
     message: `The access settings in ${path} are not valid: ${reason}`,
-    remedy: 'docs/operations/console.md lists the settings.',
+    remedy: REMEDY,
   });
 }
 
