@@ -374,6 +374,9 @@ importers:
       '@etcd-ops/watcher':
         specifier: workspace:*
         version: link:../../services/watcher
+      diff:
+        specifier: 'catalog:'
+        version: 9.0.0
       etcd3:
         specifier: 'catalog:'
         version: 1.1.2
@@ -420,6 +423,9 @@ importers:
       '@etcd-ops/messages':
         specifier: workspace:*
         version: link:../messages
+      '@etcd-ops/values':
+        specifier: workspace:*
+        version: link:../values
       '@headless-tree/core':
         specifier: 'catalog:'
         version: 1.7.0
@@ -503,6 +509,9 @@ importers:
 
   packages/daemon:
     dependencies:
+      '@etcd-ops/actions':
+        specifier: workspace:*
+        version: link:../actions
       '@etcd-ops/bus':
         specifier: workspace:*
         version: link:../bus
@@ -767,6 +776,9 @@ importers:
       '@types/node':
         specifier: 'catalog:'
         version: 24.10.1
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
       vitest:
         specifier: 'catalog:'
         version: 5.1.0(@opentelemetry/api@1.10.0)(@types/node@24.10.1)(vite@8.4.2(@types/node@24.10.1)(yaml@2.9.1))
@@ -874,9 +886,6 @@ importers:
       openid-client:
         specifier: 'catalog:'
         version: 6.9.1
-      yaml:
-        specifier: 'catalog:'
-        version: 2.9.1
       zod:
         specifier: 'catalog:'
         version: 4.6.7
@@ -979,6 +988,9 @@ importers:
       '@etcd-ops/service-kit':
         specifier: workspace:*
         version: link:../../packages/service-kit
+      '@etcd-ops/values':
+        specifier: workspace:*
+        version: link:../../packages/values
       '@etcd-ops/views':
         specifier: workspace:*
         version: link:../../packages/views

@@ -3,10 +3,12 @@ export { isRepository, shellWord, oldBucket, oldRepository } from './old-places.
 export { parsePath } from './paths.ts';
 export { parsePlace, type Provider } from './places.ts';
 export { PROCESSES, type ServiceName } from './service-names.ts';
+export { parseMomentWord, withNewestRevision, type MomentWord } from './times/moment-word.ts';
+export { describeTime, parseTime, type TimeContext, type TypedTime } from './times/parse-time.ts';
+export { TimeError } from './times/time-error.ts';
 export {
   parseDuration,
   parseCount,
-  parseTime,
   parseBoolean,
   parseBytes,
   parseClusterName,

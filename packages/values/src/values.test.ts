@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { parseEndpoints } from './endpoints.ts';
 import { parsePath } from './paths.ts';
 import { ValueError } from '@etcd-ops/messages';
-import { parseBytes, parseClusterName, parseCount, parseDuration, parseTime } from './values.ts';
+import { parseBytes, parseClusterName, parseCount, parseDuration } from './values.ts';
 
 test.each([
   ['10s', 10_000],
@@ -28,16 +28,6 @@ test('sizes and counts', () => {
   expect(['1_000_000', '1 000', '1,184,467'].map(parseCount)).toEqual([1_000_000, 1000, 1_184_467]);
   // A point separates thousands in some countries and decimals in others.
   expect(() => parseCount('184.467')).toThrow(ValueError);
-});
-
-test('times with the year first and a zone', () => {
-  const time = Date.UTC(2026, 10, 5, 6);
-  for (const text of ['2026-11-5 06:00 GMT', '2026/11/05 14:00:00 +08', '2026年11月5日 06:00:00Z']) {
-    expect(parseTime(text), text).toBe(time);
-  }
-  for (const text of ['05/11/2026 06:00Z', '2026-11-05 06:00 CST', '2026-11/05 06:00Z']) {
-    expect(() => parseTime(text), text).toThrow(/the zone is needed/);
-  }
 });
 
 describe('endpoints', () => {

@@ -60,32 +60,6 @@ export function parseCount(text: string): number {
   return Number(digits);
 }
 
-const TIME =
-  /^(\d{4})([-/])(\d\d?)\2(\d\d?)[T ]+(\d\d:\d\d)(:\d\d(?:[.,]\d+)?)? *(?:(Z|UTC|GMT)|([+-]\d\d)(?::?(\d\d))?)$/i;
-
-/**
- * Parses a day, a time and a zone: RFC 3339, and the formats of our tables, `date` and `journalctl`. The year must come first: 11-12 alone
- * is a different day in other countries. Returns milliseconds since the epoch.
- */
-export function parseTime(text: string): number {
-  const plain = text.replace(/^(\d{4}) ?年 ?(\d\d?) ?月 ?(\d\d?) ?日/, '$1-$2-$3 ');
-  const [, year, , month = '', date = '', minutes, seconds = ':00', utc, hours, rest = '00'] = TIME.exec(plain) ?? [];
-  const day = `${year}-${month.padStart(2, '0')}-${date.padStart(2, '0')}`;
-  const zone = utc === undefined ? `${hours}:${rest}` : 'Z';
-  const timeMs = Date.parse(`${day}T${minutes}${seconds.replace(',', '.')}${zone}`);
-  if (Number.isNaN(timeMs)) {
-    throw new ValueError({
-      en: 'A time looks like 2026-11-20T06:00:00Z or 2026-11-20T14:00:00+08:00; the zone is needed.',
-      zh: '时间写作 2026-11-20T06:00:00Z 或 2026-11-20T14:00:00+08:00；必须带时区。',
-    });
-  }
-  // `Date.parse` reads the 31st of November as the 1st of December.
-  if (new Date(`${day}T00:00:00Z`).toISOString().slice(0, 10) !== day) {
-    throw new ValueError({ en: `There is no day ${day}.`, zh: `不存在 ${day} 这一天。` });
-  }
-  return timeMs;
-}
-
 /** Accepts the notations of Go and YAML. */
 export function parseBoolean(text: string): boolean {
   if (/^(true|t|yes|y|on|1)$/i.test(text)) return true;

@@ -111,6 +111,18 @@ describe('a value', () => {
     expect(await options('9')).not.toHaveProperty('timeline');
   });
 
+  test('of a time is repeated as the instant that was understood, except to a program that wrote an exact one', async () => {
+    const read = async (...line: string[]) => await readCommandLine(restoreCommand, line, {});
+    expect(await read('--time', '2026/11/20 14:00 Asia/Shanghai')).toMatchObject({
+      options: { time: Date.UTC(2026, 10, 20, 6) },
+      notes: [
+        '--time "2026/11/20 14:00 Asia/Shanghai" is 2026-11-20 14:00:00 +08:00 (Asia/Shanghai, 2026-11-20T06:00:00Z)',
+      ],
+    });
+    expect(await read('--time', '2026-11-20T06:00:00Z', '-o', 'json')).toMatchObject({ notes: [] });
+    expect(await read('--time', '-10m', '-o', 'json')).toMatchObject({ notes: [expect.stringMatching(/"-10m" is 2/)] });
+  });
+
   test('is parsed according to the kind of its flag', async () => {
     const options = await optionsOf(snapshotCommand, [
       '--delta-snapshot-period=1m30s',
@@ -126,10 +138,10 @@ describe('a value', () => {
 
   test.each([
     { line: ['--revision', 'nine'], says: '--revision is "nine", which is not possible | A whole number is needed.' },
-    { line: ['--time', '2026-11-20 06:00'], says: 'the zone is needed' },
+    { line: ['--time', '2026-11-20 06:00 CST'], says: 'CST is ambiguous' },
     { line: ['--time', '2026-11-31T06:00:00Z'], says: 'There is no day 2026-11-31.' },
-    { line: ['--time', '11-12-2026 06:00Z'], says: 'A time looks like 2026-11-20T06:00:00Z' },
-    { line: ['--time', '2026-11-20T25:00:00Z'], says: 'A time looks like 2026-11-20T06:00:00Z' },
+    { line: ['--time', '11-12-2026 06:00Z'], says: '11-12 is ambiguous' },
+    { line: ['--time', '2026-11-20T25:00:00Z'], says: 'A time of day lies between' },
     { line: ['--target', '2.3'], says: 'It is one of 3.4, 3.5, 3.6' },
     { line: ['--data-dir', ''], says: 'It must not be empty.' },
     { line: ['--data-dir'], says: '--data-dir needs a value | Write --data-dir <path>' },

@@ -2,13 +2,9 @@ import { languageOf, UsageError, type UsageProblem } from '@etcd-ops/messages';
 import type { Command } from '../options/define-command.ts';
 import { flagsOf, type NamedFlag, readsConfigFile } from '../options/flag-index.ts';
 import { readArguments, type ReadArguments } from '../options/read-arguments.ts';
-import {
-  type FileValue,
-  type OptionSources,
-  resolveOptions,
-  type ResolvedOptions,
-  variablesOf,
-} from '../options/resolve-options.ts';
+import { type OptionSources, resolveOptions, type ResolvedOptions, variablesOf } from '../options/resolve-options.ts';
+import { understoodTime } from '../options/understood-time.ts';
+import type { ConfigFile } from './config-file.ts';
 
 /**
  * Variables without a flag: set by bin/etcd-ops, the path of a nats-server, and settings of services. Images and environment files set them
@@ -62,7 +58,9 @@ export async function readCommandLine(
   }
   const argument = readPositional(command, read, problems);
   const sources = { flags, given: read.given, environment, ...(await valueReader(read, environment)) };
-  const file = readsConfigFile(command) ? await readFileValues(command, sources, problems) : [];
+  const config = readsConfigFile(command) ? await readConfig(command, sources) : undefined;
+  const file = config?.values ?? [];
+  problems.push(...(config?.problems ?? []));
   const resolved = resolveOptions({ ...sources, file });
   problems.push(...resolved.problems);
   if (resolved.used.size > 0) {
@@ -79,7 +77,11 @@ export async function readCommandLine(
     options: resolved.options,
     argument,
     more: read.positional.slice(1),
-    notes: [...notesOf(resolved, environment), ...(await misspeltVariables(environment, flags))],
+    notes: [
+      ...(config?.warning === undefined ? [] : [config.warning[languageOf(environment)]]),
+      ...notesOf(resolved, environment),
+      ...(await misspeltVariables(environment, flags)),
+    ],
   };
 }
 
@@ -130,24 +132,19 @@ async function valueReader({ given }: ReadArguments, environment: Environment): 
   return { read: readValue };
 }
 
-async function readFileValues(
-  command: Command,
-  sources: Omit<OptionSources, 'file'>,
-  problems: UsageProblem[],
-): Promise<readonly FileValue[]> {
+async function readConfig(command: Command, sources: Omit<OptionSources, 'file'>): Promise<ConfigFile | undefined> {
   const config = sources.flags.filter(({ key }) => key === 'config');
   const { options } = resolveOptions({ ...sources, flags: config, file: [] });
   const path = options['config'];
-  if (typeof path !== 'string') return [];
+  if (typeof path !== 'string') return undefined;
   const { readConfigFile } = await import('./config-file.ts');
-  const result = await readConfigFile(path, command);
-  problems.push(...result.problems);
-  return result.values;
+  return await readConfigFile(path, command);
 }
 
 function notesOf({ options, used }: ResolvedOptions, environment: Environment): string[] {
   const language = languageOf(environment);
-  return [...used.values()].flatMap(({ named: { key, flag }, origin }) => {
+  return [...used.values()].flatMap(({ named: { key, flag }, origin, written, time }) => {
+    if (time !== undefined) return understoodTime(`${origin} "${written}"`, time, options)?.[language] ?? [];
     if (flag.kind === 'unneeded') {
       return [
         language === 'zh'

@@ -27,8 +27,9 @@ export const pinCommand = defineCommand({
       zh: '原因，供日后查看；必填',
     }),
     until: time({
-      en: 'expiry of the pin; default: never',
-      zh: 'pin 自动失效的时间；不指定则一直有效',
+      direction: 'future',
+      en: 'expiry of the pin, such as 30d or 2026-12-01; default: never',
+      zh: 'pin 自动失效的时间，如 30d 或 2026-12-01；不指定则一直有效',
     }),
     timeline: count({ value: 'number', en: 'timeline to use', zh: '选择时间线' }),
     ...repositoryFlags,

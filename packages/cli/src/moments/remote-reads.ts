@@ -6,7 +6,7 @@ import type { KubernetesOptions } from '../options/kubernetes-options.ts';
 import type { MomentOptions } from '../options/moment-options.ts';
 import type { RemoteReadOptions } from '../options/nats-options.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
-import type { MomentWord } from './moment-word.ts';
+import type { MomentWord } from '@etcd-ops/values';
 
 export interface RemoteOptions extends RemoteReadOptions {
   clusterName: string;
@@ -89,8 +89,9 @@ export function given(fields: Record<string, unknown>): Record<string, unknown> 
 
 /** The facts of a moment that a restorer opened. Prints its warnings, as for a local one. */
 export function factsOf({ reached, warnings, warningFacts, ...moment }: MomentDescription): MomentFacts {
-  for (const warning of sentWarningsIn(terminalLanguage(), { warnings, warningFacts }))
+  for (const warning of sentWarningsIn(terminalLanguage(), { warnings, warningFacts })) {
     process.stderr.write(`etcd-ops: ${warning}\n`);
+  }
   return {
     ...moment,
     source: `${moment.cluster}, timeline ${moment.timeline}`,

@@ -17,7 +17,8 @@ import { ProgressLine } from '../output/progress-line.ts';
 import { momentCacheOf } from './cache-env.ts';
 import { namesFile } from './database-file.ts';
 import type { SelectionOptions } from './key-selection.ts';
-import { parseMomentWord, type MomentWord } from './moment-word.ts';
+import type { MomentWord } from '@etcd-ops/values';
+import { readMomentWord } from '../store/read-moment-word.ts';
 import { openRepository, type ReadableRepository } from './open-repository.ts';
 import { openSource, type SourceOptions } from './open-source.ts';
 import { printChanges, valuesIn } from './print-changes.ts';
@@ -34,7 +35,7 @@ export interface DiffOptions
 /** Prints which keys were created, changed and deleted between two moments. */
 export async function runDiff(options: DiffOptions, from: string, to = 'latest'): Promise<void> {
   const selection = await wantedOrAll(options);
-  const [before, after] = [parseMomentWord(from), parseMomentWord(to)];
+  const [before, after] = [await readMomentWord(from, options), await readMomentWord(to, options)];
   using cancel = cancelOnSignal();
   const { signal } = cancel;
   if (options.nats !== undefined) return await diffRemotely(before, after, options, signal);

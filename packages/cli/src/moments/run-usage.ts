@@ -15,7 +15,8 @@ import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { formatBytes, formatCount, formatNumberOf, renderTable } from '@etcd-ops/messages';
 import type { SelectionOptions } from './key-selection.ts';
-import { parseMomentWord, type MomentWord } from './moment-word.ts';
+import type { MomentWord } from '@etcd-ops/values';
+import { readMomentWord } from '../store/read-moment-word.ts';
 import { openSource, type SourceOptions } from './open-source.ts';
 import { connectReader, given, keysFields, momentFields, remoteWord } from './remote-reads.ts';
 import { wantedOrAll } from './wanted-keys.ts';
@@ -38,7 +39,7 @@ interface Usage {
 
 /** Prints how much space each prefix takes, and the most frequently written keys. */
 export async function runUsage(options: UsageOptions): Promise<void> {
-  const earlier = options.since === undefined ? undefined : parseEarlier(options.since);
+  const earlier = options.since === undefined ? undefined : await readEarlier(options.since, options);
   using cancel = cancelOnSignal();
   const usage = await (options.nats === undefined ? readUsage : askForUsage)(options, earlier, cancel.signal);
   if (options.output === 'json') emitJson(documentOf(usage));
@@ -146,8 +147,8 @@ async function openEarlier(
 }
 
 /** @throws UsageError, EtcdOpsError USAGE for `latest` and `live`, which are never the earlier moment. */
-function parseEarlier(since: string): EarlierWord {
-  const word = parseMomentWord(since);
+async function readEarlier(since: string, options: UsageOptions): Promise<EarlierWord> {
+  const word = await readMomentWord(since, options);
   if (word.kind === 'time' || word.kind === 'revision') return word;
   throw new EtcdOpsError('USAGE', {
     message: `--since ${since} names no earlier moment`,

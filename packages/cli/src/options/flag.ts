@@ -13,6 +13,8 @@ import {
   parseText,
   parseTime,
   parseWord,
+  type TimeContext,
+  type TypedTime,
 } from '@etcd-ops/values';
 
 /** Description of a flag of any kind; source for help, completion, variables, configuration keys and docs/COMMANDS.md. */
@@ -64,6 +66,8 @@ export interface Flag<Value = unknown> extends FlagSpec {
   readonly defaultValue?: Value;
   /** @throws ValueError that describes a valid value. */
   parse(text: string): Value;
+  /** Of a time: returns it with the zone that it was read in. */
+  readonly readTime?: (text: string) => TypedTime;
 }
 
 type Defaulted<Value> = FlagSpec & { readonly default: Value };
@@ -137,9 +141,11 @@ export function duration(spec: FlagSpec & { readonly default?: string }): Flag<n
   return flagOf<number | undefined>({ value: 'duration', form: 'ascii', ...rest, ...shown }, 'value', parseDuration);
 }
 
-/** Value in milliseconds since the epoch. */
-export function time(spec: FlagSpec): Flag<number | undefined> {
-  return flagOf<number | undefined>({ value: 'time', form: 'ascii', ...spec }, 'value', parseTime);
+/** Value in milliseconds since the epoch. `direction`: where `10m` and `14:03` lie; by default in the past. */
+export function time({ direction, ...spec }: FlagSpec & Pick<TimeContext, 'direction'>): Flag<number | undefined> {
+  const read = (given: string): TypedTime => parseTime(given, { nowMs: Date.now(), direction });
+  const parse = (given: string): number => read(given).timeMs;
+  return { ...flagOf<number | undefined>({ value: 'time', form: 'ascii', ...spec }, 'value', parse), readTime: read };
 }
 
 export function choice<const Choice extends string>(

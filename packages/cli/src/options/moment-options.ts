@@ -24,8 +24,8 @@ export const momentFlags = {
   time: time({
     section: 'point',
     conflicts: others('time'),
-    en: 'the last revision certain to be no later than this time, such as 2026-11-20T06:00:00Z',
-    zh: '恢复到不晚于该时间的最后一个 revision，如 2026-11-20T06:00:00Z',
+    en: 'the last revision certain to be no later than this time, such as 10m, "yesterday 14:00" or 2026-11-20T06:00:00Z',
+    zh: '恢复到不晚于该时间的最后一个 revision，如 10分钟前、“昨天 14:00” 或 2026-11-20T06:00:00Z',
   }),
   snapshot: text({
     section: 'point',

@@ -1,4 +1,5 @@
 import type { readValue } from '@etcd-ops/core';
+import type { TypedTime } from '@etcd-ops/values';
 import { variableName } from './define-command.ts';
 import type { NamedFlag } from './flag-index.ts';
 import type { GivenValue } from './read-arguments.ts';
@@ -26,6 +27,8 @@ export interface UsedFlag {
   readonly origin: string;
   /** The value as given, including quotes and blanks around it. */
   readonly written: string;
+  /** The value of a time, with its zone. */
+  readonly time?: TypedTime;
 }
 
 export interface ResolvedOptions {
@@ -53,6 +56,11 @@ export function resolveOptions({ flags, ...sources }: OptionSources): ResolvedOp
       // Repeated lists are joined; for any other flag the last value counts.
       const value = named.flag.kind === 'list' ? values.flat() : values.at(-1);
       if (value !== undefined) options[named.key] = value;
+      const time = named.flag.readTime?.(source.texts.at(-1)!);
+      if (time === undefined) continue;
+      // A time that counts from now differs with each reading: the one that is shown must be the one that is used.
+      options[named.key] = time.timeMs;
+      used.set(named.key, { ...used.get(named.key)!, time });
     } catch (error) {
       if (!(error instanceof ValueError)) throw error;
       problems.push(notPossible(source.origin, source.texts, error));

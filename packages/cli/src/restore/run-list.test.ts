@@ -78,5 +78,5 @@ test('a listed time selects its revision when given to --time', () => {
     200,
   );
   const [shown] = /2026-11-20 06:00:\d\dZ/.exec(text) ?? [];
-  expect(parseTime(shown!)).toBeGreaterThanOrEqual(START_MS + 700);
+  expect(parseTime(shown!, { nowMs: START_MS }).timeMs).toBeGreaterThanOrEqual(START_MS + 700);
 });

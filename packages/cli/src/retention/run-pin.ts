@@ -1,11 +1,11 @@
 import { createPin, EtcdOpsError, removePin, type RestoreTarget } from '@etcd-ops/core';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
-import { parseTime } from '@etcd-ops/values';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ownWarnings } from '../output/own-warnings.ts';
 import { formatBytes, formatCount, formatNumberOf, renderTable } from '@etcd-ops/messages';
 import { formatTime } from '../output/times.ts';
 import { openChosenStore, type ChosenStoreOptions } from '../store/chosen-store.ts';
+import { readMomentWord } from '../store/read-moment-word.ts';
 
 interface PinOptions extends ChosenStoreOptions, IdentityOptions {
   reason?: string;
@@ -28,7 +28,7 @@ export async function runPin(options: PinOptions, point: string): Promise<void> 
     throw new EtcdOpsError('USAGE', { message: `--until ${new Date(until).toISOString()} has passed` });
   }
   const [store, identities] = [await openChosenStore(options), await identitiesOf(options)];
-  const target = targetOf(point, options.timeline);
+  const target = await targetOf(point, options);
   const pinning = { cluster, target, reason, untilMs: until, nowMs, identities };
   const { record, plan, warnings } = await createPin(store, pinning);
   const bytes = plan.bytesToFetch;
@@ -63,16 +63,18 @@ export async function runUnpin(options: ChosenStoreOptions & { output: 'table' |
   emitText(`The pin ${removed.id} was removed${what}. The retention policy applies again.`);
 }
 
-/** Digits are a revision, a text with a time zone is a time, and anything else names a full. */
-function targetOf(point: string, timeline: number | undefined): RestoreTarget {
-  const chosen = timeline === undefined ? {} : { timeline };
-  if (/^\d{1,15}$/.test(point)) return { kind: 'revision', revision: Number(point), ...chosen };
-  if (/^\d{4}-\d\d-\d\d[T ]/.test(point)) {
-    try {
-      return { kind: 'time', timeMs: parseTime(point), ...chosen };
-    } catch (error) {
-      throw new EtcdOpsError('USAGE', { message: `${point} is not a time`, cause: error });
-    }
-  }
-  return { kind: 'snapshot', key: point };
+/** The names of fulls have a long run of digits behind letters, or an extension, which no time has. */
+const NAME_OF_FULL = /(?:^|\/)t\d{8}|full|\.[a-z]{2,4}$|\d{20}/i;
+
+async function targetOf(point: string, options: PinOptions): Promise<RestoreTarget> {
+  const chosen = options.timeline === undefined ? {} : { timeline: options.timeline };
+  if (NAME_OF_FULL.test(point)) return { kind: 'snapshot', key: point };
+  const word = await readMomentWord(point, options);
+  if (word.kind === 'time') return { kind: 'time', timeMs: word.timeMs, ...chosen };
+  if (word.kind === 'revision') return { ...chosen, ...word };
+  if (word.kind === 'latest') return { kind: 'latest', ...chosen };
+  throw new EtcdOpsError('USAGE', {
+    message: 'Only backups can be pinned, not the live cluster',
+    remedy: 'Write latest for the newest state that is backed up.',
+  });
 }

@@ -1,26 +1,29 @@
 import type { RestoreTarget } from '@etcd-ops/core';
+import { parseMomentWord, TimeError, type MomentWord } from '@etcd-ops/values';
 import { usage } from './requested-keys.ts';
 
-const REVISION = /^(\d{1,15})(?:@t?(\d{1,8}))?$/;
-
 /**
- * Parses `latest`, a time, a revision, or one of a timeline (`184467@2`), as `etcd-ops diff` does.
+ * Parses `latest`, a time, a revision, or one of a timeline (`184467@2`), as `etcd-ops diff` does. A time without a zone is in that of this
+ * host.
  * @throws EtcdOpsError USAGE
  */
-export function momentOfWord(word: string, timeline?: number): Exclude<RestoreTarget, { kind: 'snapshot' }> {
+export function momentOfWord(typed: string, timeline?: number): Exclude<RestoreTarget, { kind: 'snapshot' }> {
   const onTimeline = timeline === undefined ? {} : { timeline };
-  if (word === 'latest') return { kind: 'latest', ...onTimeline };
-  const [, revision, named] = REVISION.exec(word) ?? [];
-  if (revision !== undefined) {
-    return {
-      kind: 'revision',
-      revision: Number(revision),
-      ...(named === undefined ? onTimeline : { timeline: Number(named) }),
-    };
+  const word = parseWord(typed);
+  if (word.kind === 'live') throw noMoment(typed);
+  if (word.kind === 'time') return { kind: 'time', timeMs: word.timeMs, ...onTimeline };
+  return { ...onTimeline, ...word };
+}
+
+function parseWord(typed: string): MomentWord {
+  try {
+    return parseMomentWord(typed, { nowMs: Date.now() });
+  } catch (error) {
+    if (!(error instanceof TimeError)) throw error;
+    throw noMoment(typed, error.isTimeLike ? error.message : undefined);
   }
-  const timeMs = /^\d{4}-\d\d-\d\dT/.test(word) ? Date.parse(word) : Number.NaN;
-  if (!Number.isNaN(timeMs)) return { kind: 'time', timeMs, ...onTimeline };
-  throw usage(
-    `${JSON.stringify(word)} is no moment: write a time, a revision, one of a timeline (184467@2), or latest`,
-  );
+}
+
+function noMoment(typed: string, why = 'write a time, a revision, one of a timeline (184467@2), or latest'): Error {
+  return usage(`${JSON.stringify(typed)} is no moment: ${why}`);
 }

@@ -2,9 +2,9 @@ import type { FindMomentQuery, Moment } from '@etcd-ops/http-api';
 import { useEffect, useState, type ReactNode } from 'react';
 import { ApiProblem } from '../base/api.ts';
 import { parseMoment, type MomentWords } from '../base/moment-words.ts';
-import { useTexts } from '../base/preferences.ts';
+import { usePreferences, useTexts } from '../base/preferences.ts';
 import type { Texts } from '../base/texts-en.ts';
-import { typedTime } from '../base/times.ts';
+import { typedTime, zonedTime } from '../base/times.ts';
 import { Prose } from './prose.tsx';
 import type { FoundMoment } from './use-found-moment.ts';
 
@@ -15,8 +15,9 @@ export function OtherMoment(props: { label: string; shown: Moment | undefined; f
   const text = typedMoment(shown);
   const [typed, setTyped] = useState(text);
   useEffect(() => setTyped(text), [text]);
-  const words = parseMoment(typed, Date.now());
-  const isWrong = typed.trim() !== '' && words === undefined;
+  const { language } = usePreferences();
+  const { words, cause } = parseMoment(typed, { nowMs: Date.now(), language, revision: shown?.revision });
+  const isWrong = typed.trim() !== '' && typed !== text && words === undefined;
   const { error } = found;
   return (
     <form
@@ -36,9 +37,12 @@ export function OtherMoment(props: { label: string; shown: Moment | undefined; f
         onChange={({ target }) => setTyped(target.value)}
       />
       <p className="wrong small" role="status">
-        {isWrong && texts.notUnderstood}
+        {isWrong && (cause ?? texts.notUnderstood)}
         {!isWrong && error !== null && <Prose text={refusalOf(error, texts)} />}
       </p>
+      {typed !== text && words?.kind === 'time' && (
+        <p className="quiet small">{`${texts.understood.time} ${zonedTime(words.timeMs, language)} ↵`}</p>
+      )}
     </form>
   );
 }

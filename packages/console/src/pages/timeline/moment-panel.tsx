@@ -5,7 +5,7 @@ import { hrefOf, type ClusterPlace } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { useClusters } from '../base/queries.ts';
 import type { Texts } from '../base/texts-en.ts';
-import { age, shortTime } from '../base/times.ts';
+import { age, zonedTime } from '../base/times.ts';
 import { useClock } from '../base/use-clock.ts';
 import { Icon } from '../parts/icon.tsx';
 import { refusalOf, typedMoment } from '../parts/other-moment.tsx';
@@ -130,8 +130,8 @@ function MomentField(props: { moment: Moment | undefined; choice: Choice; hasTim
   /** What was typed for the latest request. */
   const [asked, setAsked] = useState<string>();
   // Not up to the newest backup: in a quiet cluster, that is the state of now, but hours old.
-  const words = parseMoment(typed, Date.now());
-  const isWrong = typed.trim() !== '' && words === undefined;
+  const { words, cause } = parseMoment(typed, { nowMs: Date.now(), language, revision: moment?.revision });
+  const isWrong = typed.trim() !== '' && typed !== shown && words === undefined;
   const submit = (event: FormEvent): void => {
     event.preventDefault();
     if (words === undefined) return;
@@ -163,7 +163,7 @@ function MomentField(props: { moment: Moment | undefined; choice: Choice; hasTim
       </div>
       <p id="moment-hint" aria-live="polite" className={isWrong || isRefused ? 'wrong' : 'quiet'}>
         {isRefused && <Prose text={refusalOf(error, texts)} />}
-        {isWrong && texts.notUnderstood}
+        {isWrong && (cause ?? texts.notUnderstood)}
         {isEdited && words !== undefined && `${saidOf(words, texts, language)} ↵`}
         {!isEdited && error === null && (hasTimes ? texts.momentHint : texts.revisionHint)}
       </p>
@@ -172,7 +172,7 @@ function MomentField(props: { moment: Moment | undefined; choice: Choice; hasTim
 }
 
 function saidOf(words: MomentWords, { understood }: Texts, language: 'en' | 'zh'): string {
-  if (words.kind === 'time') return `${understood.time} ${shortTime(words.timeMs, language)}`;
+  if (words.kind === 'time') return `${understood.time} ${zonedTime(words.timeMs, language)}`;
   if (words.kind === 'revision') return `${understood.revision} ${words.revision.toLocaleString(language)}`;
   return `${understood.beforeDelete} ${words.prefix}`;
 }

@@ -1,0 +1,58 @@
+import { readInventory } from '@etcd-ops/core';
+import { UsageError } from '@etcd-ops/messages';
+import { parseMomentWord, TimeError, withNewestRevision, type MomentWord } from '@etcd-ops/values';
+import { understoodTime } from '../options/understood-time.ts';
+import { say } from '../output/say.ts';
+import { openChosenStore, type ChosenStoreOptions } from './chosen-store.ts';
+
+interface MomentWordOptions extends ChosenStoreOptions {
+  nats?: string[];
+  fromFile?: string;
+  dataDir?: string;
+  output?: string;
+  progress?: string;
+}
+
+/**
+ * Reads an argument that names a moment, and says which instant a time was read as.
+ * @throws UsageError
+ */
+export async function readMomentWord(typed: string, options: MomentWordOptions): Promise<MomentWord> {
+  let word = parseWord(typed);
+  if (word.kind === 'revision' && word.unixTime !== undefined) {
+    word = withNewestRevision(word, await newestRevision(options));
+  }
+  const note = word.kind === 'time' ? understoodTime(`"${typed}"`, word, options) : undefined;
+  if (note !== undefined) say(note);
+  return word;
+}
+
+function parseWord(typed: string): MomentWord {
+  try {
+    return parseMomentWord(typed, { nowMs: Date.now() });
+  } catch (error) {
+    if (!(error instanceof TimeError)) throw error;
+    const general = {
+      en: 'Write a time (10m, "yesterday 14:00", 2026-11-20T06:00:00Z), a revision (184467), one of a timeline (184467@2), latest or live.',
+      zh: '请写时间（10分钟前、“昨天 14:00”、2026-11-20T06:00:00Z）、revision（184467）、某时间线的 revision（184467@2）、latest 或 live。',
+    };
+    const message = { en: `"${typed}" is not a moment`, zh: `"${typed}" 不是一个时刻` };
+    throw new UsageError([{ message, remedy: error.isTimeLike ? error.said : general }]);
+  }
+}
+
+/** Infinity where no repository of etcd-ops is read here: a number then stays a revision. */
+async function newestRevision(options: MomentWordOptions): Promise<number> {
+  if ((options.nats ?? options.fromFile ?? options.dataDir) !== undefined) return Infinity;
+  const store = await openChosenStore(options);
+  try {
+    const { timelines } = await readInventory(store, options.clusterName);
+    const revisions = timelines.flatMap(({ fulls, deltas }) => [
+      ...fulls.map(({ revision }) => revision),
+      ...deltas.map(({ last }) => last),
+    ]);
+    return revisions.length === 0 ? Infinity : revisions.reduce((most, revision) => Math.max(most, revision));
+  } finally {
+    await store.close?.();
+  }
+}

@@ -1,0 +1,43 @@
+import type { Phrase } from './phrase.ts';
+import { notATime, TimeError } from './time-error.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from './zones.ts';
+
+/** Hours, minutes, seconds and their fraction. A sign before the hours begins an offset. */
+const WITH_COLONS = /(?<![\d+:.-])(\d\d?):(\d\d)(?::(\d\d)(?:[.,](\d+))?)?(?![\d:])/;
+const CHINESE = /(?<!\d)(\d\d?) ?[点时][钟整]?(?: ?(\d\d?|半)(?!\d) ?分?(?: ?(\d\d?) ?秒)?)?/;
+const HOUR_ALONE = /(?<![\d:.])(\d\d?)(?= ?(?:[ap]\.?m\b|o'clock))/;
+
+/**
+ * Takes the time of day, in milliseconds since midnight.
+ * @throws TimeError for one that no clock shows.
+ */
+export function takeClock(phrase: Phrase): number | undefined {
+  if (phrase.take(/\bnoon\b/) !== undefined) return 12 * HOUR_MS;
+  const parts = phrase.take(WITH_COLONS) ?? phrase.take(CHINESE) ?? phrase.take(HOUR_ALONE);
+  if (parts === undefined) return undefined;
+  const [hour, minute = '0', second = '0', fraction = ''] = parts;
+  const [minutes, seconds] = [minute === '半' ? 30 : Number(minute), Number(second)];
+  const ms = Number(fraction.padEnd(3, '0').slice(0, 3));
+  const clockMs = takeHalfOfDay(phrase, Number(hour)) * HOUR_MS + minutes * MINUTE_MS + seconds * 1_000 + ms;
+  // ISO 8601 has 24:00 for the end of a day.
+  if (minutes < 60 && seconds < 60 && clockMs <= DAY_MS) return clockMs;
+  throw new TimeError({
+    en: 'A time of day lies between 00:00:00 and 24:00:00.',
+    zh: '时刻应在 00:00:00 与 24:00:00 之间。',
+  });
+}
+
+/** Returns the hour from 0 to 23. */
+function takeHalfOfDay(phrase: Phrase, hour: number): number {
+  if (phrase.take(/中午/) !== undefined) return hour <= 2 ? hour + 12 : hour;
+  if (phrase.take(/\ba\.?m\b\.?|凌晨|早上|早晨|上午/) !== undefined) {
+    if (hour > 12) throw notATime();
+    return hour % 12;
+  }
+  if (phrase.take(/晚上|傍晚/) !== undefined) {
+    // "One o'clock at night" is on the next day for some speakers, and on the same day for others.
+    if (hour < 5 || hour === 12) throw notATime();
+    return (hour % 12) + 12;
+  }
+  return phrase.take(/\bp\.?m\b\.?|下午/) === undefined || hour >= 12 ? hour : hour + 12;
+}

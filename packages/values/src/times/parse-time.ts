@@ -1,0 +1,140 @@
+import { takeClock } from './clock.ts';
+import { daysOfDate, daysOfWeekday, takeDaysFromToday, takeJoinedDate, takeNamedDate, takeWeekday } from './days.ts';
+import { Phrase } from './phrase.ts';
+import { plainWords } from './plain-words.ts';
+import { parseFromNow, refuseCapitalM } from './spans.ts';
+import { notATime, TimeError } from './time-error.ts';
+import {
+  DAY_MS,
+  formatOffset,
+  formatWall,
+  instantOf,
+  LOCAL_ZONE,
+  namedZone,
+  takeAbbreviation,
+  takeOffset,
+  takeZoneName,
+  type Zone,
+} from './zones.ts';
+
+export interface TimeContext {
+  nowMs: number;
+  /** IANA name of the zone of times that name none. Default: that of this host or browser. */
+  zone?: string | undefined;
+  /** Where `10m`, `14:03` and `Friday` lie. Default: in the past. */
+  direction?: 'past' | 'future' | undefined;
+}
+
+export interface TypedTime {
+  timeMs: number;
+  /** The zone that the text was read in. */
+  zone: Zone;
+  /** The text has a year and a zone, so it means the same for every reader at every time. */
+  isAbsolute: boolean;
+}
+
+const TEXT_LENGTH_MAX = 200;
+const YEAR_10000_MS = Date.UTC(10_000, 0, 1);
+/** Unix times from 2001 to 2286 have 10 digits in seconds, 13 in milliseconds, 16 in microseconds and 19 in nanoseconds. */
+const UNIX = /^@?(\d{10})(?:\.(\d+)|(\d{3}|\d{6}|\d{9}))?$/;
+/** The basic format of ISO 8601, as in the names of files. */
+const COMPACT = /^(20\d\d)(\d\d)(\d\d)(?:[t _-]?(\d\d)(\d\d)(\d\d)?)?(?![\d:])/;
+
+/**
+ * Parses a time as people type it and programs print it, in English or Chinese. Every part of the text must be understood.
+ * chrono-node does not fit: it reads neither `10分钟前` nor IANA zones, and guesses at `03/04` and at what it does not understand.
+ * @throws TimeError when it names no instant, or could name several.
+ */
+export function parseTime(typed: string, context: TimeContext): TypedTime {
+  if (typed.length > TEXT_LENGTH_MAX) throw notATime();
+  refuseCapitalM(typed);
+  const text = plainWords(typed);
+  const zone = context.zone === undefined ? LOCAL_ZONE : namedZone(context.zone);
+  const timeMs = parseUnix(text) ?? parseRelative(text, context);
+  const time = timeMs === undefined ? parseCalendar(text, zone, context) : { timeMs, zone, isAbsolute: false };
+  if (!(time.timeMs >= 0 && time.timeMs < YEAR_10000_MS) && !time.isAbsolute) throw notATime();
+  return time;
+}
+
+/** `2026-11-20 14:00:00 +08:00 (Asia/Shanghai, 2026-11-20T06:00:00Z)`, or `2026-11-20 06:00:00 UTC`. */
+export function describeTime({ timeMs, zone }: Pick<TypedTime, 'timeMs' | 'zone'>): string {
+  const offsetMs = zone.offsetMs(timeMs);
+  if (offsetMs === 0) return `${formatWall(timeMs)} UTC`;
+  const also = [zone.name(), `${formatWall(timeMs).replace(' ', 'T')}Z`].filter((part) => part !== undefined);
+  return `${formatWall(timeMs + offsetMs)} ${formatOffset(offsetMs)} (${also.join(', ')})`;
+}
+
+function parseUnix(text: string): number | undefined {
+  const [, seconds, fraction, finer] = UNIX.exec(text) ?? [];
+  if (seconds === undefined) return undefined;
+  if (/^20[2-9]\d(?:0[1-9]|1[0-2])[0-3]\d[0-2]\d$/.test(text)) {
+    throw new TimeError({
+      en: `${text} is ambiguous: it can be a date with an hour, or Unix seconds. Write the date with hyphens, or @${text}.`,
+      zh: `${text} 有歧义：可能是日期加小时，也可能是 Unix 秒数。请用连字符书写日期，或写 @${text}。`,
+    });
+  }
+  return Number(seconds) * 1_000 + Number((fraction ?? finer ?? '').padEnd(3, '0').slice(0, 3));
+}
+
+function parseRelative(text: string, { nowMs, direction }: TimeContext): number | undefined {
+  return /^(?:now|现在)$/.test(text) ? nowMs : parseFromNow(text, nowMs, direction === 'future' ? 1 : -1);
+}
+
+function parseCalendar(text: string, local: Zone, { nowMs, direction }: TimeContext): TypedTime {
+  const phrase = new Phrase(expanded(text));
+  const named = takeZoneName(phrase);
+  const joinedDate = takeJoinedDate(phrase);
+  const daysFromToday = joinedDate === undefined ? takeDaysFromToday(phrase) : undefined;
+  const clockMs = takeClock(phrase);
+  const offset = (clockMs === undefined ? undefined : takeOffset(phrase)) ?? takeAbbreviation(phrase, named, local);
+  const date = joinedDate ?? (daysFromToday === undefined ? takeNamedDate(phrase) : undefined);
+  const weekday = takeWeekday(phrase);
+  phrase.end();
+  if ((date ?? daysFromToday ?? weekday ?? clockMs) === undefined) throw notATime();
+
+  const zone = offset ?? named ?? local;
+  const wallNowMs = nowMs + zone.offsetMs(nowMs);
+  const todayMs = Math.floor(wallNowMs / DAY_MS) * DAY_MS;
+  let days = [todayMs - DAY_MS, todayMs, todayMs + DAY_MS];
+  if (date !== undefined) days = daysOfDate(date, todayMs);
+  else if (daysFromToday !== undefined) days = [todayMs + daysFromToday * DAY_MS];
+  else if (weekday !== undefined) days = daysOfWeekday(weekday, todayMs);
+  const dayMs = nearest(days, wallNowMs - (clockMs ?? 0), direction);
+  if (weekday !== undefined && new Date(dayMs).getUTCDay() !== weekday.index) throw otherWeekday(dayMs);
+
+  const timeMs = instantOf(dayMs + (clockMs ?? 0), zone);
+  if (named !== undefined && named.offsetMs(timeMs) !== zone.offsetMs(timeMs)) throw otherOffset(named, timeMs);
+  return { timeMs, zone: named ?? zone, isAbsolute: date?.year !== undefined && zone !== local };
+}
+
+/** Writes out the forms that join two parts in one word. */
+function expanded(text: string): string {
+  return text
+    .replace(COMPACT, (...[, year, month, day, hour, minute, second = '00']: (string | undefined)[]) =>
+      hour === undefined ? `${year}-${month}-${day}` : `${year}-${month}-${day} ${hour}:${minute}:${second}`,
+    )
+    .replace(/([昨今])晚上?/, '$1天 晚上')
+    .replace(/([昨今])[早晨]上?/, '$1天 早上');
+}
+
+/** Returns the last of some ascending days up to a limit, or for the future the first beyond it. */
+function nearest(days: readonly number[], limitMs: number, direction: TimeContext['direction']): number {
+  if (direction === 'future') return days.find((dayMs) => dayMs > limitMs) ?? days.at(-1)!;
+  return days.findLast((dayMs) => dayMs <= limitMs) ?? days[0]!;
+}
+
+function otherWeekday(dayMs: number): TimeError {
+  const day = formatWall(dayMs).slice(0, 10);
+  return new TimeError({
+    en: `${day} is another day of the week; correct the date, or leave the weekday out.`,
+    zh: `${day} 与所写的星期不符；请更正日期，或去掉星期。`,
+  });
+}
+
+function otherOffset(zone: Zone, timeMs: number): TimeError {
+  const offset = formatOffset(zone.offsetMs(timeMs));
+  return new TimeError({
+    en: `${zone.name()} has the offset ${offset} at that time; write one zone only.`,
+    zh: `${zone.name()} 当时的偏移是 ${offset}；请只写一个时区。`,
+  });
+}

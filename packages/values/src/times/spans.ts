@@ -1,0 +1,73 @@
+import { TimeError } from './time-error.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from './zones.ts';
+
+/** A length of time. Months are counted apart, because they differ in length. */
+interface Span {
+  ms: number;
+  months: number;
+}
+
+const UNITS: readonly (readonly [RegExp, Span])[] = [
+  [/^(?:ms|msecs?|milliseconds?|毫秒)$/, { ms: 1, months: 0 }],
+  [/^(?:s|secs?|seconds?|秒钟?)$/, { ms: 1_000, months: 0 }],
+  [/^(?:m|mins?|minutes?|分钟?)$/, { ms: MINUTE_MS, months: 0 }],
+  [/^刻钟$/, { ms: 15 * MINUTE_MS, months: 0 }],
+  [/^(?:h|hrs?|hours?|个?小时|个?钟头)$/, { ms: HOUR_MS, months: 0 }],
+  [/^(?:d|days?|天)$/, { ms: DAY_MS, months: 0 }],
+  [/^(?:w|wks?|weeks?|周|个?星期|个?礼拜)$/, { ms: 7 * DAY_MS, months: 0 }],
+  [/^(?:mo|months?|个月)$/, { ms: 0, months: 1 }],
+  [/^(?:y|yrs?|years?|年)$/, { ms: 0, months: 12 }],
+];
+const PART = /(\d+(?:\.\d+)?) ?([a-z]+|\p{sc=Han}+)/gu;
+const PAST = /^(?:now ?)?- ?(.+)$|^(.+?) ?(?:ago|earlier|[以之]?前)$/;
+const FUTURE = /^(?:(?:now ?)?\+ ?|in )(.+)$|^(.+?) ?(?:from now|later|[以之]?后)$/;
+
+/**
+ * Parses a time that counts from now: `10m`, `1h30m`, `-10m`, `now-1h`, `half an hour ago`, `10分钟前`, `in 3 days`.
+ * @param sign of a span that has no word for its direction.
+ * @returns undefined for any other text.
+ */
+export function parseFromNow(text: string, nowMs: number, sign: 1 | -1): number | undefined {
+  const [past, future] = [PAST, FUTURE].map((pattern) => pattern.exec(text)?.slice(1).join(''));
+  const span = parseSpan(past ?? future ?? text);
+  if (span === undefined) return undefined;
+  const direction = past === undefined ? (future === undefined ? sign : 1) : -1;
+  return Math.round(addMonths(nowMs, direction * span.months) + direction * span.ms);
+}
+
+/** @throws TimeError for `10M`, which is minutes for some programs and months for others. */
+export function refuseCapitalM(typed: string): void {
+  if (!/\dM(?![A-Za-z])/.test(typed)) return;
+  throw new TimeError({
+    en: 'M is ambiguous; write m for minutes, or the word months.',
+    zh: 'M 有歧义；分钟请写 m，月请写“个月”。',
+  });
+}
+
+function parseSpan(written: string): Span | undefined {
+  const text = written
+    .replace(/\bhalf (?:an? )?(?=[a-z])/, '0.5 ')
+    .replaceAll(/\ban? (?=[a-z])/g, '1 ')
+    .replace(/(\d+) ?个半/, '$1.5个')
+    .replace(/^半/, '0.5');
+  const parts = [...text.matchAll(PART)];
+  if (parts.length === 0 || text.replaceAll(PART, '').replaceAll(/\band\b|[ ,]/g, '') !== '') return undefined;
+  const sum = { ms: 0, months: 0 };
+  for (const [, count, word] of parts) {
+    const unit = UNITS.find(([pattern]) => pattern.test(word!))?.[1];
+    // A year in four digits is part of a date.
+    if (unit === undefined || (unit.months > 0 && count!.length >= 4)) return undefined;
+    sum.ms += Number(count) * unit.ms;
+    sum.months += Number(count) * unit.months;
+  }
+  return Number.isInteger(sum.months) ? sum : undefined;
+}
+
+/** A month before 31 March is the last day of February. */
+function addMonths(timeMs: number, months: number): number {
+  const time = new Date(timeMs);
+  const day = time.getUTCDate();
+  time.setUTCMonth(time.getUTCMonth() + months);
+  if (time.getUTCDate() !== day) time.setUTCDate(0);
+  return time.getTime();
+}
