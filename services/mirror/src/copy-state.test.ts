@@ -1,7 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { compareSides, writeDifferences, type CompareOptions, type Difference } from './copy-state.ts';
+import { compareSides, type CompareOptions, type Difference } from './compare-sides.ts';
+import { writeDifferences } from './copy-state.ts';
 import { KeyMapping } from './key-mapping.ts';
 
 test('a comparison that fails ends only after its writes', async () => {

@@ -3,7 +3,7 @@ export { promoted } from './claim-range.ts';
 export { readCompared, type Compared } from './comparison/compared-record.ts';
 export { ComparedCluster, type ComparedSource, type ComparedState } from './comparison/compared-source.ts';
 export { ScheduledComparison, type ScheduledComparisonOptions } from './comparison/scheduled-comparison.ts';
-export { compareSides, type Difference } from './copy-state.ts';
+export { compareSides, type Difference } from './compare-sides.ts';
 export { KeyMapping } from './key-mapping.ts';
 export { readLeaseRecords, type LeaseRecord } from './lease-records.ts';
 export { LiveSource } from './live-source.ts';

@@ -10,7 +10,7 @@ import {
   type PlannedTransaction,
   type TransactionLimits,
 } from './plan-transaction.ts';
-import { withoutSkipped } from './skips.ts';
+import { withoutSkipped } from './applied-changes.ts';
 import type { SourceRevision } from './source-revision.ts';
 import { tooLarge, type MirrorTarget } from './target.ts';
 

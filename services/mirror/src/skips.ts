@@ -1,7 +1,6 @@
 import { keyBytes } from '@etcd-ops/core';
 import type { Checkpoint, Orders, Skip } from './checkpoint.ts';
 import { startsWith, type KeyMapping } from './key-mapping.ts';
-import type { SourceRevision } from './source-revision.ts';
 
 /** The skips that concern a timeline. After a fork, the same number is another revision. Older orders name no timeline. */
 export function skipsOn(timeline: number, { skips = [] }: Orders): Skip[] {
@@ -44,28 +43,8 @@ export function mayHaveKept(
   });
 }
 
-/** Returns a revision without the changes that an operator wants to skip. */
-export function withoutSkipped(
-  revision: SourceRevision,
-  { skips, mapping }: { skips: readonly Skip[]; mapping: KeyMapping },
-): SourceRevision {
-  let { changes } = revision;
-  for (const skip of skips) {
-    if ('revision' in skip) {
-      if (skip.revision === revision.revision) changes = [];
-      continue;
-    }
-    if (revision.observedMs > skip.beforeMs && revision.revision > (skip.upTo?.revision ?? 0)) continue;
-    const prefix = atTarget(keyBytes(skip.deletionsBelow), mapping);
-    if (prefix !== undefined) {
-      changes = changes.filter(({ key, value }) => value !== undefined || !startsWith(key, prefix));
-    }
-  }
-  return changes === revision.changes ? revision : { ...revision, changes };
-}
-
-/** The keys below a prefix of the source, as far as they are mirrored, as a prefix at the target. */
-function atTarget(prefix: Buffer, { prefix: from, toPrefix }: KeyMapping): Buffer | undefined {
+/** Translates a prefix of the source to the target. Returns undefined when no key below it is mirrored. */
+export function atTarget(prefix: Buffer, { prefix: from, toPrefix }: KeyMapping): Buffer | undefined {
   if (startsWith(prefix, from)) return Buffer.concat([toPrefix, prefix.subarray(from.length)]);
   return startsWith(from, prefix) ? toPrefix : undefined;
 }

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { KeyMapping } from './key-mapping.ts';
-import { skipsOn, withoutSkipped } from './skips.ts';
+import { withoutSkipped } from './applied-changes.ts';
+import { skipsOn } from './skips.ts';
 import type { SourceRevision } from './source-revision.ts';
 
 const mapping = new KeyMapping('/app/', '/copy/');

@@ -1,0 +1,129 @@
+import { prefixRange, systemClock } from '@etcd-ops/core';
+import type { EtcdKeys, FoundKey } from '@etcd-ops/etcd-client';
+import type { KeyMapping } from './key-mapping.ts';
+import { FOREGROUND_SHARE, paced } from './paced-pages.ts';
+import type { ReadableState } from './source-state.ts';
+
+/** A key that differs between the source and the target. */
+export interface Difference {
+  /** At the target. */
+  key: Buffer;
+  /** `missing` and `extra` are seen from the target. */
+  kind: 'missing' | 'extra' | 'value' | 'lease';
+  /** The value at the source; undefined for `extra`. */
+  value: Buffer | undefined;
+  /** The lease at the source. */
+  lease: bigint;
+}
+
+export interface CompareOptions {
+  /** The source at one revision. */
+  moment: Pick<ReadableState, 'range'>;
+  keys: EtcdKeys;
+  mapping: KeyMapping;
+  /** Whether a lease of the target belongs to that of the source. Default: leases are not compared. */
+  isSameLease?: ((source: bigint, target: bigint) => boolean) | undefined;
+  /** Compares with the target at this revision; default: as it is now, page by page. */
+  targetRevision?: number | undefined;
+  onKey?: (() => void) | undefined;
+  signal: AbortSignal;
+}
+
+/** Reads both sides in parallel, in key order, and yields the differences. */
+export async function* compareSides(options: CompareOptions): AsyncGenerator<Difference, void, undefined> {
+  for await (const differences of comparePages(options)) yield* differences;
+}
+
+/** The same, page by page: a promise for each of millions of keys takes longer than the comparison itself. */
+export async function* comparePages(options: CompareOptions): AsyncGenerator<Difference[], void, undefined> {
+  const { isSameLease = () => true, onKey } = options;
+  const left = new PageCursor(sourcePages(options));
+  const right = new PageCursor(targetPages(options));
+  while ((await Promise.all([left.fill(), right.fill()])).some((hasMore) => hasMore)) {
+    const differences: Difference[] = [];
+    while (left.isKnown && right.isKnown) {
+      const [here, there] = [left.current, right.current];
+      if (here === undefined && there === undefined) break;
+      onKey?.();
+      const order = here === undefined ? 1 : there === undefined ? -1 : here.key.compare(there.key);
+      if (order > 0) differences.push({ key: there!.key, kind: 'extra', value: undefined, lease: 0n });
+      else if (order < 0) differences.push({ ...here!, kind: 'missing' });
+      else if (!here!.value.equals(there!.value)) differences.push({ ...here!, kind: 'value' });
+      else if (!isSameLease(here!.lease, there!.lease)) differences.push({ ...here!, kind: 'lease' });
+      if (order <= 0) left.advance();
+      if (order >= 0) right.advance();
+    }
+    if (differences.length > 0) yield differences;
+  }
+}
+
+/** A place in a sequence of pages. */
+class PageCursor<Item> {
+  readonly #pages: AsyncIterator<Item[]>;
+  #page: Item[] = [];
+  #at = 0;
+  #hasEnded = false;
+
+  constructor(pages: AsyncIterable<Item[]>) {
+    this.#pages = pages[Symbol.asyncIterator]();
+  }
+
+  /** Undefined at the end of the page, and of the sequence. */
+  get current(): Item | undefined {
+    return this.#page[this.#at];
+  }
+
+  /** Whether `current` can be trusted: false at the end of a page that others may follow. */
+  get isKnown(): boolean {
+    return this.#hasEnded || this.#at < this.#page.length;
+  }
+
+  advance(): void {
+    this.#at++;
+  }
+
+  /** Reads the next page if this one is done. Returns false at the end of the sequence. */
+  async fill(): Promise<boolean> {
+    while (!this.isKnown) {
+      const { done, value } = await this.#pages.next();
+      this.#hasEnded = done === true;
+      this.#page = done === true ? [] : value;
+      this.#at = 0;
+    }
+    return !this.#hasEnded;
+  }
+}
+
+type SourceKey = Pick<Difference, 'key' | 'lease'> & { value: Buffer };
+
+/** A page ends with whichever comes first: values can be as large as a request. */
+const PAGE_KEYS = 512;
+const PAGE_BYTES = 1024 * 1024;
+
+async function* sourcePages({ moment, mapping }: CompareOptions): AsyncGenerator<SourceKey[], void, undefined> {
+  let page: SourceKey[] = [];
+  let bytes = 0;
+  for await (const { key, value, lease } of moment.range(prefixRange(mapping.prefix))) {
+    const mapped = mapping.toTarget(key);
+    if (mapped === undefined) continue;
+    page.push({ key: mapped, value: Buffer.from(value.buffer, value.byteOffset, value.length), lease });
+    bytes += value.length;
+    if (page.length < PAGE_KEYS && bytes < PAGE_BYTES) continue;
+    yield page;
+    page = [];
+    bytes = 0;
+  }
+  yield page;
+}
+
+async function* targetPages({
+  keys,
+  mapping,
+  targetRevision = 0,
+  signal,
+}: CompareOptions): AsyncGenerator<FoundKey[], void, undefined> {
+  const pages = keys.scan(mapping.toPrefix, { revision: targetRevision });
+  for await (const page of paced(pages, { share: FOREGROUND_SHARE, clock: systemClock, signal })) {
+    yield page.filter(({ key }) => mapping.contains(key));
+  }
+}
