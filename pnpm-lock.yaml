@@ -936,6 +936,9 @@ importers:
 
   services/mirror:
     dependencies:
+      '@etcd-ops/actions':
+        specifier: workspace:*
+        version: link:../../packages/actions
       '@etcd-ops/bus':
         specifier: workspace:*
         version: link:../../packages/bus

@@ -17,3 +17,29 @@ export { storeFull } from './compact/store-full.ts';
 export { NoPlainValue, plainValue } from './settings/plain-value.ts';
 export { readYaml, type YamlFault } from './settings/read-yaml.ts';
 export { readSettingsText } from './settings/settings-text.ts';
+export {
+  type Checkpoint,
+  type Orders,
+  type Skip,
+  decodeCheckpoint,
+  isRepairOrdered,
+  nameOfCheckpoint,
+  checkpointKey,
+  encodeRecord,
+  ordersKey,
+} from './mirror/records/checkpoint.ts';
+export { compareSides, type CompareOptions, type Difference, comparePages } from './mirror/records/compare-sides.ts';
+export { readCompared, type Compared, NAMED_MAX, writeCompared } from './mirror/records/compared-record.ts';
+export { KeyMapping, startsWith, MIRRORS_PREFIX, watchedRange, isReserved } from './mirror/records/key-mapping.ts';
+export { readLeaseRecords, recordKey, recordOf, type LeaseRecord } from './mirror/records/lease-records.ts';
+export { FOREGROUND_SHARE, BACKGROUND_SHARE, paced, type Pace } from './mirror/records/paced-pages.ts';
+export {
+  hasReachedEnd,
+  endNotStored,
+  endsOnLaterTimeline,
+  mustUndoPart,
+  orderedState,
+} from './mirror/records/promotion.ts';
+export { skipsOn, atTarget, mayHaveKept, mayHaveSkipped, lacksHead, liesAhead } from './mirror/records/skips.ts';
+export type { SourceState, ReadableState } from './mirror/records/source-state.ts';
+export { MirrorTarget, type NewCheckpoint, tooLarge } from './mirror/records/target.ts';

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
-import { KeyMapping } from './key-mapping.ts';
+import { KeyMapping, skipsOn } from '@etcd-ops/actions';
 import { withoutSkipped } from './applied-changes.ts';
-import { skipsOn } from './skips.ts';
 import type { SourceRevision } from './source-revision.ts';
 
 const mapping = new KeyMapping('/app/', '/copy/');

@@ -1,7 +1,5 @@
 import { keyBytes } from '@etcd-ops/core';
-import type { Skip } from './checkpoint.ts';
-import { startsWith, type KeyMapping } from './key-mapping.ts';
-import { atTarget } from './skips.ts';
+import { atTarget, type KeyMapping, type Skip, startsWith } from '@etcd-ops/actions';
 import type { SourceRevision } from './source-revision.ts';
 
 /** Returns a revision without the changes that an operator wants to skip. */

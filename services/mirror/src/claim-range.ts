@@ -1,8 +1,14 @@
 import { EtcdOpsError, keyText } from '@etcd-ops/core';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
-import { decodeCheckpoint, isRepairOrdered, nameOfCheckpoint, type Checkpoint } from './checkpoint.ts';
-import { KeyMapping, MIRRORS_PREFIX } from './key-mapping.ts';
-import type { MirrorTarget } from './target.ts';
+import {
+  type Checkpoint,
+  decodeCheckpoint,
+  isRepairOrdered,
+  KeyMapping,
+  MIRRORS_PREFIX,
+  type MirrorTarget,
+  nameOfCheckpoint,
+} from '@etcd-ops/actions';
 
 export interface ClaimOptions {
   name: string;

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { ClusterFollower } from './cluster-follower.ts';
 import type { CopyWholeOptions } from './copy-whole.ts';
 import type { LiveSource } from './live-source.ts';
-import type { SourceState } from './source-state.ts';
+import type { SourceState } from '@etcd-ops/actions';
 
 /** Copies of a source that compacts the revision being copied a number of times. */
 function world(compactions: number) {

@@ -1,9 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { compareSides, type CompareOptions, type Difference } from './compare-sides.ts';
+import { type CompareOptions, compareSides, type Difference, KeyMapping } from '@etcd-ops/actions';
 import { writeDifferences } from './copy-state.ts';
-import { KeyMapping } from './key-mapping.ts';
 
 test('a comparison that fails ends only after its writes', async () => {
   async function* differences(): AsyncGenerator<Difference[]> {

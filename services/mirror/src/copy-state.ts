@@ -1,4 +1,4 @@
-import type { Difference } from './compare-sides.ts';
+import type { Difference } from '@etcd-ops/actions';
 import { LIMITS_DEFAULT, sizeOf, type TransactionLimits } from './plan-transaction.ts';
 
 export interface WriteDifferencesOptions {

@@ -1,10 +1,8 @@
 import type { Logger } from '@etcd-ops/service-kit';
 import type { ComparisonNeed } from './comparison-need.ts';
 import type { MirrorMetrics } from './metrics.ts';
-import { mayHaveSkipped, skipsOn } from './skips.ts';
-import type { SourceState } from './source-state.ts';
+import { mayHaveSkipped, type MirrorTarget, skipsOn, type SourceState } from '@etcd-ops/actions';
 import type { StateCopier } from './state-copier.ts';
-import type { MirrorTarget } from './target.ts';
 
 export interface CopyWholeOptions {
   target: MirrorTarget;

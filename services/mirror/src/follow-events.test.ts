@@ -3,8 +3,7 @@ import { RowBlockBuilder } from '@etcd-ops/core';
 import type { EtcdKeys, KeyWrite } from '@etcd-ops/etcd-client';
 import { expect, test } from 'vitest';
 import { eventFeed } from './follow-events.ts';
-import { KeyMapping } from './key-mapping.ts';
-import { MirrorTarget } from './target.ts';
+import { KeyMapping, MirrorTarget } from '@etcd-ops/actions';
 
 const CLUSTER_ID = 'cdf8';
 const CHECKPOINT_KEY = Buffer.from('/etcd-ops/mirror/prod/checkpoint');

@@ -1,9 +1,8 @@
 import { decodeHeaders, EventAssembler, eventsStream, eventsSubject, followStream, type Bus } from '@etcd-ops/bus';
-import type { KeyMapping } from './key-mapping.ts';
+import type { KeyMapping, MirrorTarget } from '@etcd-ops/actions';
 import type { ChangeFeed, FeedOptions } from './live-follower.ts';
 import { RevisionReader } from './source-revision.ts';
 import { noteTtls } from './source-ttls.ts';
-import type { MirrorTarget } from './target.ts';
 
 export interface FollowEventsOptions extends FeedOptions {
   bus: Bus;

@@ -1,17 +1,9 @@
-export { type Checkpoint, type Orders, type Skip } from './checkpoint.ts';
 export { promoted } from './claim-range.ts';
-export { readCompared, type Compared } from './comparison/compared-record.ts';
 export { ComparedCluster, type ComparedSource, type ComparedState } from './comparison/compared-source.ts';
 export { ScheduledComparison, type ScheduledComparisonOptions } from './comparison/scheduled-comparison.ts';
-export { compareSides, type Difference } from './compare-sides.ts';
-export { KeyMapping } from './key-mapping.ts';
-export { readLeaseRecords, type LeaseRecord } from './lease-records.ts';
 export { LiveSource } from './live-source.ts';
 export { createMirrorMetrics, type MirrorMetrics } from './metrics.ts';
 export { Mirror } from './mirror.ts';
 export { type MirrorOptions } from './mirror-options.ts';
-export { BACKGROUND_SHARE, FOREGROUND_SHARE } from './paced-pages.ts';
-export { hasReachedEnd } from './promotion.ts';
 export { RepositorySource } from './repository-source.ts';
 export { keysForMirror } from './restored-target.ts';
-export { MirrorTarget } from './target.ts';

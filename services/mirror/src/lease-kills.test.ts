@@ -1,13 +1,11 @@
 import { systemClock } from '@etcd-ops/core';
 import type { EtcdKeys, KeyWrite } from '@etcd-ops/etcd-client';
 import { expect, test } from 'vitest';
-import { KeyMapping } from './key-mapping.ts';
+import { KeyMapping, MirrorTarget, type ReadableState } from '@etcd-ops/actions';
 import { MirrorLeases } from './mirror-leases.ts';
 import { RevisionWriter } from './revision-writer.ts';
 import type { SourceRevision } from './source-revision.ts';
-import type { ReadableState } from './source-state.ts';
 import { StateCopier } from './state-copier.ts';
-import { MirrorTarget } from './target.ts';
 
 class Killed extends Error {}
 

@@ -1,12 +1,16 @@
 import { isEtcdOpsError, type Clock } from '@etcd-ops/core';
 import type { EtcdKeys, FoundKey, Watch, WatchEnd } from '@etcd-ops/etcd-client';
-import type { Checkpoint } from './checkpoint.ts';
-import { watchedRange, type KeyMapping } from './key-mapping.ts';
+import {
+  type Checkpoint,
+  FOREGROUND_SHARE,
+  type KeyMapping,
+  paced,
+  type SourceState,
+  watchedRange,
+} from '@etcd-ops/actions';
 import type { ChangeFeed, FeedOptions } from './live-follower.ts';
-import { FOREGROUND_SHARE, paced } from './paced-pages.ts';
 import { PROGRESS_MS, QuietRange } from './quiet-range.ts';
 import type { SourceRevision } from './source-revision.ts';
-import type { SourceState } from './source-state.ts';
 import { WatchedRevisions } from './watched-revisions.ts';
 
 const RETRY_MS = 1_000;

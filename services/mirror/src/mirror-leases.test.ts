@@ -3,7 +3,7 @@ import type { EtcdKeys } from '@etcd-ops/etcd-client';
 import { ManualClock } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { MirrorLeases } from './mirror-leases.ts';
-import type { MirrorTarget } from './target.ts';
+import type { MirrorTarget } from '@etcd-ops/actions';
 
 function leasesOf(alive: Set<bigint>, records: Record<string, string> = {}, clock: Clock = systemClock): MirrorLeases {
   let granted = 0n;

@@ -1,7 +1,6 @@
 import { retry, type Clock, type RetryFailure } from '@etcd-ops/core';
 import type { EtcdKeys, KeyWrite } from '@etcd-ops/etcd-client';
-import { readLeaseRecords, recordKey, recordOf, type LeaseRecord } from './lease-records.ts';
-import type { MirrorTarget } from './target.ts';
+import { type LeaseRecord, type MirrorTarget, readLeaseRecords, recordKey, recordOf } from '@etcd-ops/actions';
 
 /** Renews this often within a TTL. */
 const RENEWALS_PER_TTL = 3;

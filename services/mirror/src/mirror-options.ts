@@ -2,7 +2,7 @@ import type { Clock } from '@etcd-ops/core';
 import type { Bus } from '@etcd-ops/bus';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
 import type { Logger } from '@etcd-ops/service-kit';
-import type { KeyMapping } from './key-mapping.ts';
+import type { KeyMapping } from '@etcd-ops/actions';
 import type { LiveSource } from './live-source.ts';
 import type { MirrorMetrics } from './metrics.ts';
 import type { RepositorySource } from './repository-source.ts';

@@ -3,14 +3,11 @@ import { EtcdKeys } from '@etcd-ops/etcd-client';
 import { createMetrics, type Logger } from '@etcd-ops/service-kit';
 import { eventually, faultProxy, missingServers, startEtcd, type TestEtcd } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { Orders } from './checkpoint.ts';
-import { KeyMapping } from './key-mapping.ts';
-import { readLeaseRecords } from './lease-records.ts';
+import { KeyMapping, MirrorTarget, type Orders, readLeaseRecords } from '@etcd-ops/actions';
 import { LiveSource } from './live-source.ts';
 import { createMirrorMetrics } from './metrics.ts';
 import { Mirror } from './mirror.ts';
 import type { MirrorOptions } from './mirror-options.ts';
-import { MirrorTarget } from './target.ts';
 
 const reason = missingServers();
 const STOPPED = { code: 'MIRROR_RANGE_CHANGED' };

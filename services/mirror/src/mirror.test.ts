@@ -2,9 +2,8 @@ import { ByteSlice, systemClock } from '@etcd-ops/core';
 import type { EtcdKeys, KeyWrite, WatchOptions } from '@etcd-ops/etcd-client';
 import type { Logger } from '@etcd-ops/service-kit';
 import { expect, test } from 'vitest';
-import { checkpointKey, type Skip } from './checkpoint.ts';
+import { checkpointKey, KeyMapping, MirrorTarget, type NewCheckpoint, type Skip } from '@etcd-ops/actions';
 import { claimRange } from './claim-range.ts';
-import { KeyMapping } from './key-mapping.ts';
 import { LiveSource } from './live-source.ts';
 import type { MirrorMetrics } from './metrics.ts';
 import { Mirror } from './mirror.ts';
@@ -13,7 +12,6 @@ import type { MirrorLeases } from './mirror-leases.ts';
 import { RangeGuard } from './range-guard.ts';
 import { RepositorySource } from './repository-source.ts';
 import { OrdersChanged, StateCopier } from './state-copier.ts';
-import { MirrorTarget, type NewCheckpoint } from './target.ts';
 
 /** The keys of an etcd, with watches, in memory. */
 class MemoryKeys {

@@ -1,6 +1,17 @@
 import { isEtcdOpsError, retry, type RestoreTarget } from '@etcd-ops/core';
 import type { Bus } from '@etcd-ops/bus';
-import { isRepairOrdered, type Checkpoint } from './checkpoint.ts';
+import {
+  type Checkpoint,
+  endNotStored,
+  endsOnLaterTimeline,
+  hasReachedEnd,
+  isRepairOrdered,
+  lacksHead,
+  MirrorTarget,
+  mustUndoPart,
+  type NewCheckpoint,
+  skipsOn,
+} from '@etcd-ops/actions';
 import { claimRange, paused, refuseOccupied, refuseOther } from './claim-range.ts';
 import { ClusterFollower } from './cluster-follower.ts';
 import { ComparisonNeed } from './comparison-need.ts';
@@ -10,15 +21,12 @@ import { followLive } from './live-follower.ts';
 import { LiveSource } from './live-source.ts';
 import { MirrorLeases } from './mirror-leases.ts';
 import type { MirrorOptions } from './mirror-options.ts';
-import { endNotStored, endsOnLaterTimeline, hasReachedEnd, mustUndoPart } from './promotion.ts';
 import { RangeGuard } from './range-guard.ts';
 import { isSameHistory, RepositoryFollower } from './repository-follower.ts';
 import { loadTarget } from './restored-target.ts';
 import { RevisionWriter } from './revision-writer.ts';
-import { lacksHead, skipsOn } from './skips.ts';
 import { SourceTtls } from './source-ttls.ts';
 import { OrdersChanged, StateCopier } from './state-copier.ts';
-import { MirrorTarget, type NewCheckpoint } from './target.ts';
 
 const ORDERS_POLL_MS = 1_000;
 const RETRY_MS = 1_000;

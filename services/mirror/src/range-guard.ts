@@ -1,13 +1,11 @@
 import { keyText, type Clock } from '@etcd-ops/core';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
 import type { Logger } from '@etcd-ops/service-kit';
-import { isRepairOrdered } from './checkpoint.ts';
+import { isRepairOrdered, type KeyMapping, type MirrorTarget } from '@etcd-ops/actions';
 import { checkpointGone, rangeChanged } from './claim-range.ts';
 import { ForeignWrites } from './foreign-writes.ts';
-import type { KeyMapping } from './key-mapping.ts';
 import type { MirrorMetrics } from './metrics.ts';
 import { OrdersChanged } from './state-copier.ts';
-import type { MirrorTarget } from './target.ts';
 
 /** How long to wait for etcd to report earlier writes of other clients. */
 const FOREIGN_WAIT_MS = 3_000;

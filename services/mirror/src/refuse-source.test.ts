@@ -1,11 +1,8 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
 import { expect, test } from 'vitest';
-import { checkpointKey } from './checkpoint.ts';
-import { KeyMapping } from './key-mapping.ts';
+import { checkpointKey, KeyMapping, MirrorTarget, type ReadableState, type SourceState } from '@etcd-ops/actions';
 import { refuseSource } from './refuse-source.ts';
-import type { ReadableState, SourceState } from './source-state.ts';
-import { MirrorTarget } from './target.ts';
 
 /** Create revision by key. */
 type Rows = Record<string, number>;

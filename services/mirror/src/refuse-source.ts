@@ -1,9 +1,13 @@
 import { EtcdOpsError, isEtcdOpsError, keyText } from '@etcd-ops/core';
 import type { EtcdKeys, FoundKey } from '@etcd-ops/etcd-client';
-import { checkpointKey } from './checkpoint.ts';
-import { isReserved, type KeyMapping } from './key-mapping.ts';
-import type { ReadableState, SourceState } from './source-state.ts';
-import type { MirrorTarget } from './target.ts';
+import {
+  checkpointKey,
+  isReserved,
+  type KeyMapping,
+  type MirrorTarget,
+  type ReadableState,
+  type SourceState,
+} from '@etcd-ops/actions';
 
 /** Number of the target's keys that are looked up at the source. */
 const COMPARED_KEYS = 100;

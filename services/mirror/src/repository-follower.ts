@@ -1,15 +1,18 @@
 import { isEtcdOpsError, type Clock, type RestoreTarget } from '@etcd-ops/core';
-import type { Checkpoint } from './checkpoint.ts';
+import {
+  type Checkpoint,
+  type KeyMapping,
+  liesAhead,
+  type MirrorTarget,
+  orderedState,
+  skipsOn,
+} from '@etcd-ops/actions';
 import type { ComparisonNeed } from './comparison-need.ts';
 import { copyWhole, type CopyWholeOptions } from './copy-whole.ts';
-import type { KeyMapping } from './key-mapping.ts';
-import { orderedState } from './promotion.ts';
 import type { RepositorySource, SourcePoint } from './repository-source.ts';
 import type { RevisionWriter } from './revision-writer.ts';
-import { liesAhead, skipsOn } from './skips.ts';
 import type { SourceTtls } from './source-ttls.ts';
 import { OrdersChanged } from './state-copier.ts';
-import type { MirrorTarget } from './target.ts';
 
 /**
  * Up to this size, deltas are replayed revision by revision; beyond it, the difference of two states is written, which needs less time than

@@ -13,11 +13,9 @@ import {
   type RestorePlan,
   type RestoreTarget,
 } from '@etcd-ops/core';
-import type { KeyMapping } from './key-mapping.ts';
+import type { KeyMapping, MirrorTarget, SourceState } from '@etcd-ops/actions';
 import { RevisionReader, type SourceRevision } from './source-revision.ts';
-import type { SourceState } from './source-state.ts';
 import { noteTtls } from './source-ttls.ts';
-import type { MirrorTarget } from './target.ts';
 
 export interface RepositorySourceOptions {
   store: ObjectStore;

@@ -1,10 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { RestoredStore, RestorePlan } from '@etcd-ops/core';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
-import { checkpointKey, encodeRecord } from './checkpoint.ts';
-import { MIRRORS_PREFIX } from './key-mapping.ts';
-import { recordOf } from './lease-records.ts';
-import type { MirrorTarget } from './target.ts';
+import { checkpointKey, encodeRecord, MIRRORS_PREFIX, type MirrorTarget, recordOf } from '@etcd-ops/actions';
 
 /** Of the ID of a mirror. */
 const ID_DIGITS = 16;

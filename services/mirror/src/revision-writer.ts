@@ -1,7 +1,6 @@
 import type { Clock } from '@etcd-ops/core';
 import type { KeyWrite } from '@etcd-ops/etcd-client';
-import type { Skip } from './checkpoint.ts';
-import type { KeyMapping } from './key-mapping.ts';
+import { type KeyMapping, type MirrorTarget, type Skip, tooLarge } from '@etcd-ops/actions';
 import type { MirrorLeases } from './mirror-leases.ts';
 import {
   LIMITS_DEFAULT,
@@ -12,7 +11,6 @@ import {
 } from './plan-transaction.ts';
 import { withoutSkipped } from './applied-changes.ts';
 import type { SourceRevision } from './source-revision.ts';
-import { tooLarge, type MirrorTarget } from './target.ts';
 
 /** Memory for changes that wait for their transaction. */
 const QUEUE_BYTES_MAX = 16 * 1024 * 1024;

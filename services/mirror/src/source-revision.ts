@@ -1,7 +1,6 @@
 import { scanKeyValue, type RowBlock } from '@etcd-ops/core';
-import { isReserved, type KeyMapping } from './key-mapping.ts';
+import { isReserved, type KeyMapping, type MirrorTarget } from '@etcd-ops/actions';
 import { copiesItself } from './refuse-source.ts';
-import type { MirrorTarget } from './target.ts';
 
 /** One row of the source: a put, or, without a value, a deletion. */
 export interface SourceChange {

@@ -1,15 +1,22 @@
 import { EtcdOpsError, keyText, retry, systemClock } from '@etcd-ops/core';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
-import { checkpointKey, type Checkpoint } from './checkpoint.ts';
+import {
+  type Checkpoint,
+  checkpointKey,
+  comparePages,
+  type Difference,
+  type KeyMapping,
+  type MirrorTarget,
+  type NewCheckpoint,
+  type ReadableState,
+  type SourceState,
+  tooLarge,
+} from '@etcd-ops/actions';
 import { CopyPace } from './copy-pace.ts';
-import { comparePages, type Difference } from './compare-sides.ts';
 import { writeDifferences } from './copy-state.ts';
-import type { KeyMapping } from './key-mapping.ts';
 import type { MirrorLeases } from './mirror-leases.ts';
 import { LIMITS_DEFAULT, type TransactionLimits } from './plan-transaction.ts';
 import { copiesItself, refuseSource, unlessDenied } from './refuse-source.ts';
-import type { ReadableState, SourceState } from './source-state.ts';
-import { tooLarge, type MirrorTarget, type NewCheckpoint } from './target.ts';
 
 /** Another process changed the orders or the checkpoint: both have to be read again. */
 export class OrdersChanged extends EtcdOpsError {

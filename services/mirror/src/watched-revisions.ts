@@ -1,5 +1,5 @@
 import { scanKeyValue, type ByteSlice } from '@etcd-ops/core';
-import type { KeyMapping } from './key-mapping.ts';
+import type { KeyMapping } from '@etcd-ops/actions';
 import type { SourceRevision } from './source-revision.ts';
 
 /** Groups the events of a watch by revision. */

@@ -1,5 +1,5 @@
 import { EtcdOpsError, systemClock } from '@etcd-ops/core';
-import { hasReachedEnd } from '@etcd-ops/mirror';
+import { hasReachedEnd } from '@etcd-ops/actions';
 import { say } from '../output/say.ts';
 import type { LocalizedText } from '@etcd-ops/messages';
 import { liveHeadOf, type MirrorContext } from './mirror-context.ts';

@@ -1,16 +1,14 @@
 import { EtcdOpsError, isEtcdOpsError, keyText, retry, systemClock } from '@etcd-ops/core';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
+import { ComparedCluster, RepositorySource, type ComparedState } from '@etcd-ops/mirror';
 import {
-  ComparedCluster,
   compareSides,
   FOREGROUND_SHARE,
   KeyMapping,
   readLeaseRecords,
-  RepositorySource,
   type Checkpoint,
-  type ComparedState,
   type MirrorTarget,
-} from '@etcd-ops/mirror';
+} from '@etcd-ops/actions';
 import { openRepository } from '../moments/open-repository.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ProgressLine } from '../output/progress-line.ts';

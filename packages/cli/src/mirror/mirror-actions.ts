@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { EtcdOpsError, systemClock } from '@etcd-ops/core';
-import { MirrorTarget, promoted, readCompared, readLeaseRecords, type Orders, type Skip } from '@etcd-ops/mirror';
+import { MirrorTarget, readCompared, readLeaseRecords, type Orders, type Skip } from '@etcd-ops/actions';
+import { promoted } from '@etcd-ops/mirror';
 import { processEnvironment } from '@etcd-ops/service-kit';
 import type { MirrorAction } from '../options/mirror-options.ts';
 import { languageOf, UsageError } from '@etcd-ops/messages';

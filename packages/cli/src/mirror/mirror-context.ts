@@ -1,6 +1,7 @@
 import { lastEvent } from '@etcd-ops/bus';
 import { EtcdOpsError, systemClock, type Inventory } from '@etcd-ops/core';
-import { LiveSource, type MirrorTarget, type Orders } from '@etcd-ops/mirror';
+import { LiveSource } from '@etcd-ops/mirror';
+import type { MirrorTarget, Orders } from '@etcd-ops/actions';
 import { stateDirectory } from '../daemon/state-directory.ts';
 import { openRepository } from '../moments/open-repository.ts';
 import { EventSource } from './event-source.ts';

@@ -1,5 +1,5 @@
 import { EtcdKeys } from '@etcd-ops/etcd-client';
-import { KeyMapping } from '@etcd-ops/mirror';
+import { KeyMapping } from '@etcd-ops/actions';
 import { accessFromFlags } from '../daemon/etcd-access.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import type { MirrorFlags, TargetEtcdOptions } from '../options/mirror-options.ts';

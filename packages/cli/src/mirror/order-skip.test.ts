@@ -1,5 +1,5 @@
 import type { EtcdKeys, KeyWrite } from '@etcd-ops/etcd-client';
-import { MirrorTarget, type Checkpoint, type Skip } from '@etcd-ops/mirror';
+import { MirrorTarget, type Checkpoint, type Skip } from '@etcd-ops/actions';
 import { expect, test } from 'vitest';
 import { orderSkip } from './order-skip.ts';
 

@@ -1,5 +1,5 @@
 import { EtcdOpsError } from '@etcd-ops/core';
-import type { Checkpoint, Skip } from '@etcd-ops/mirror';
+import type { Checkpoint, Skip } from '@etcd-ops/actions';
 import type { LocalizedText } from '@etcd-ops/messages';
 import { order, type MirrorContext } from './mirror-context.ts';
 

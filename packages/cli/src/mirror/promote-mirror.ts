@@ -1,5 +1,6 @@
 import { EtcdOpsError, systemClock } from '@etcd-ops/core';
-import { readLeaseRecords, RepositorySource, type Orders } from '@etcd-ops/mirror';
+import { readLeaseRecords, type Orders } from '@etcd-ops/actions';
+import { RepositorySource } from '@etcd-ops/mirror';
 import { openRepository } from '../moments/open-repository.ts';
 import { awaitPromotion } from './await-promotion.ts';
 import { backupsOf } from './backups-of.ts';

@@ -1,6 +1,7 @@
 import { lastEvent, mirrorKey, mirrorReports, type Bus, type MirrorReport } from '@etcd-ops/bus';
 import { isEtcdOpsError, systemClock } from '@etcd-ops/core';
-import { readCompared, type Checkpoint, type MirrorMetrics } from '@etcd-ops/mirror';
+import { readCompared, type Checkpoint } from '@etcd-ops/actions';
+import type { MirrorMetrics } from '@etcd-ops/mirror';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
 import type { Logger } from '@etcd-ops/service-kit';
 

@@ -1,12 +1,6 @@
 import { systemClock } from '@etcd-ops/core';
-import {
-  BACKGROUND_SHARE,
-  ComparedCluster,
-  createMirrorMetrics,
-  LiveSource,
-  Mirror,
-  RepositorySource,
-} from '@etcd-ops/mirror';
+import { BACKGROUND_SHARE } from '@etcd-ops/actions';
+import { ComparedCluster, createMirrorMetrics, LiveSource, Mirror, RepositorySource } from '@etcd-ops/mirror';
 import { createLogger, createMetrics, startHealthServer, type Service } from '@etcd-ops/service-kit';
 import { parseAddress } from '../daemon/run-snapshot.ts';
 import { stateDirectory } from '../daemon/state-directory.ts';

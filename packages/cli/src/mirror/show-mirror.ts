@@ -1,4 +1,4 @@
-import type { Checkpoint, Compared, Orders } from '@etcd-ops/mirror';
+import type { Checkpoint, Compared, Orders } from '@etcd-ops/actions';
 import { emitJson, emitText } from '../output/emit.ts';
 import { formatCount, renderTable, terminalLanguage } from '@etcd-ops/messages';
 import { formatAgo, formatReached, formatTime } from '../output/times.ts';

@@ -2,10 +2,16 @@ import { EtcdOpsError, Random, type KeyRange, type Moment } from '@etcd-ops/core
 import type { EtcdKeys, KeyWrite } from '@etcd-ops/etcd-client';
 import type { Logger } from '@etcd-ops/service-kit';
 import { expect, test } from 'vitest';
-import { checkpointKey, encodeRecord, ordersKey, type Skip } from '../checkpoint.ts';
-import { KeyMapping } from '../key-mapping.ts';
+import {
+  checkpointKey,
+  type Compared,
+  encodeRecord,
+  KeyMapping,
+  ordersKey,
+  readCompared,
+  type Skip,
+} from '@etcd-ops/actions';
 import type { ComparedSource } from './compared-source.ts';
-import { readCompared, type Compared } from './compared-record.ts';
 import { ScheduledComparison } from './scheduled-comparison.ts';
 
 interface Row {

@@ -9,15 +9,23 @@ import {
 } from '@etcd-ops/core';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
 import type { Logger } from '@etcd-ops/service-kit';
-import type { Checkpoint, Skip } from '../checkpoint.ts';
-import type { KeyMapping } from '../key-mapping.ts';
+import {
+  BACKGROUND_SHARE,
+  type Checkpoint,
+  type Compared,
+  type KeyMapping,
+  mayHaveKept,
+  MirrorTarget,
+  NAMED_MAX,
+  paced,
+  readCompared,
+  readLeaseRecords,
+  type Skip,
+  skipsOn,
+  writeCompared,
+} from '@etcd-ops/actions';
 import type { MirrorMetrics } from '../metrics.ts';
-import { readLeaseRecords } from '../lease-records.ts';
-import { BACKGROUND_SHARE, paced } from '../paced-pages.ts';
 import { withoutSkipped } from '../applied-changes.ts';
-import { mayHaveKept, skipsOn } from '../skips.ts';
-import { MirrorTarget } from '../target.ts';
-import { NAMED_MAX, readCompared, writeCompared, type Compared } from './compared-record.ts';
 import type { ComparedSource, ComparedState } from './compared-source.ts';
 import { digestOf, hashRanges, unequalRanges, type KeyDigest, type UnequalRange } from './range-hashes.ts';
 

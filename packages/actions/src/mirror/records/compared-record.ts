@@ -1,6 +1,6 @@
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
 import { z } from 'zod';
-import { MIRRORS_PREFIX } from '../key-mapping.ts';
+import { MIRRORS_PREFIX } from './key-mapping.ts';
 
 /** Names of differing keys in the record; their number counts all. */
 export const NAMED_MAX = 100;
