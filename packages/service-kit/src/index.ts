@@ -35,3 +35,4 @@ export { createTaskMetrics, createTaskService } from './task-service.ts';
 export { whenAborted } from './when-aborted.ts';
 export { joinServices } from './join-services.ts';
 export { writerFacts } from './writer-facts.ts';
+export { packingOf } from './packing-of.ts';

@@ -1,9 +1,8 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { createTaskService, keepSpec, type Service, type ServiceContext } from '@etcd-ops/service-kit';
+import { createTaskService, keepSpec, packingOf, type Service, type ServiceContext } from '@etcd-ops/service-kit';
 import { runDeltaTask } from './delta-task.ts';
 import { runFullTask } from './full-task.ts';
-import { packingOf } from './packing-of.ts';
 import { pauseBehindFull } from './full-pause.ts';
 import { createUploaderMetrics, type UploaderMetrics } from './metrics.ts';
 import type { UploaderSettings } from './settings.ts';

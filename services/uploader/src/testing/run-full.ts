@@ -1,13 +1,12 @@
 import type { FullTask } from '@etcd-ops/bus';
 import type { ObjectStore } from '@etcd-ops/core';
 import type { EtcdCluster } from '@etcd-ops/etcd-client';
-import { systemClock } from '@etcd-ops/service-kit';
+import { packingOf, systemClock } from '@etcd-ops/service-kit';
 import { randomUUID } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { runFullTask } from '../full-task.ts';
 import { createUploaderMetrics } from '../metrics.ts';
-import { packingOf } from '../packing-of.ts';
 import { Spool } from '../spool.ts';
 import { CLUSTER, logger, type World } from './world.ts';
 
