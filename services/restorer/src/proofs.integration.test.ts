@@ -3,6 +3,8 @@ import {
   BoltFile,
   DeltaEncoder,
   deltaKey,
+  encodeFacts,
+  manifestKey,
   readInventory,
   readProofs,
   rowsAbove,
@@ -105,5 +107,28 @@ describe('a restorer proves and merges', () => {
     await world.store.put(fulls[1]!.key, bytes);
     const damaged = await run(world, task({ kind: 'verify', depth: 'read', scope: { kind: 'all' } }));
     expect(damaged).toMatchObject({ verdict: 'damaged', findings: [{ kind: 'damaged', what: fulls[1]!.key }] });
+  });
+
+  it('a chain into an interim full with the history of the cluster, or says why not', async (ctx) => {
+    need(ctx, 'etcd', 'nats-server');
+    await using etcd = await startEtcd();
+    await using world = await openWorld(etcd.endpoints);
+    const base = await storeFull(world, etcd);
+    for (let write = 0; write < 9; write++) await etcd.etcdctl('put', 'key', `value ${write}`);
+    const next = await storeFull(world, etcd);
+    await storeDeltas(world, base.revision, next);
+    const readFulls = async () => (await readInventory(world.store, CLUSTER)).timelines[0]!.fulls;
+    const { key: later } = (await readFulls())[1]!;
+    await world.store.delete([manifestKey(later), later]);
+    const interim = { kind: 'merge', interim: true };
+    expect(await run(world, task(interim))).toEqual({ reason: 'no compaction of the cluster is recorded' });
+
+    const samples = [{ at: new Date().toISOString(), revision: 8, compactRevision: 6, databaseBytes: 20_480 }];
+    const facts = encodeFacts({ version: 1, kind: 'facts', cluster: CLUSTER, timeline: 1, memberId: '1', samples });
+    await world.store.put(facts.key, facts.body);
+    const summary = await run(world, task(interim));
+    const { key, manifest } = (await readFulls())[1]!;
+    expect(summary).toMatchObject({ base: { key, revision: 10, plainBytes: manifest.plainBytes } });
+    expect(manifest).toMatchObject({ cause: 'compact', interim: true, compactRevision: 6 });
   });
 });

@@ -1,11 +1,12 @@
 import { join } from 'node:path';
 import { openLivePages } from '@etcd-ops/actions';
 import { serveApi, storeOf, type ApiEndpoint, type ClusterSpec, type ServeApiOptions } from '@etcd-ops/bus';
-import { EtcdOpsError, Identities, makeScratch, readRecipients } from '@etcd-ops/core';
+import { EtcdOpsError, Identities, makeScratch } from '@etcd-ops/core';
 import {
   createTaskService,
   etcdOpsVersion,
   joinServices,
+  packingOf,
   type Service,
   type ServiceContext,
 } from '@etcd-ops/service-kit';
@@ -14,6 +15,7 @@ import { ClusterViews, type ClusterViewsOptions } from './console/cluster-views.
 import { createConsoleApi, createLiveApi, createViewsApi } from './console/console-api.ts';
 import { LiveClusters } from './console/live-clusters.ts';
 import { FailedMerges } from './failed-merges.ts';
+import { runInterimTask } from './interim-task.ts';
 import { runMergeTask } from './merge-task.ts';
 import { ProgressMemory } from './progress-memory.ts';
 import { createProofMetrics, type ProofMetrics } from './proof-metrics.ts';
@@ -182,10 +184,10 @@ function createMergeLoop(context: ServiceContext, settings: RestorerSettings, me
     ackWaitMs: settings.taskAckWaitMs,
     async handler(task, taskContext) {
       const work = await ownWork(context, settings, { cluster: task.cluster, metrics, taskContext });
-      const { encryption } = work.spec;
-      const recipients = encryption === undefined ? undefined : await readRecipients(encryption);
+      const packing = await packingOf(work.spec);
       await using scratch = await makeScratch(work.scratchRoot);
-      return await runMergeTask({ ...work, recipients, failed, scratchDir: scratch.path });
+      if (task.interim === true) return await runInterimTask({ ...work, packing, scratchDir: scratch.path });
+      return await runMergeTask({ ...work, recipients: packing.recipients, failed, scratchDir: scratch.path });
     },
   });
 }

@@ -1,14 +1,55 @@
 import type { TaskResult } from '@etcd-ops/bus';
-import type { ChainGrowth } from './decisions.ts';
-import { numberOf } from './result-facts.ts';
+import { chainIsTooLong, type ChainGrowth } from './decisions.ts';
+import { numberOf, recordOf } from './result-facts.ts';
 
-export interface Growth extends ChainGrowth {
-  /** Id of the full's task. */
+/** Begins the id of a task for an interim full. A result does not repeat its task, so only this shows what was asked for. */
+export const INTERIM_TASK_NAME = 'interim';
+/** Deltas that are remembered, because those stored while a base was being made belong to its chain. */
+const RECENT_MAX = 32;
+
+interface StoredDeltas {
+  revision: number;
+  objects: number;
+  storedBytes: number;
+  plainBytes: number;
+}
+
+export interface Growth {
+  /** Id of the task of the newest full, interim or not. */
   base: string;
+  /** Of the deltas since that full. */
   deltas: number;
+  storedBytes: number;
   baseRevision: number;
   /** Revision of the newest delta, or of the full when there is none. */
   revision: number;
+  /** Before compression, since that full: the work of a restore. */
+  plain: ChainGrowth;
+  /** In the store, since the newest full that is not interim. */
+  stored: ChainGrowth;
+  /** A restorer was asked for an interim full of this chain, and made none. */
+  isMergeRefused: boolean;
+  recent: StoredDeltas[];
+}
+
+export type DueBase =
+  | { kind: 'full'; cause: 'delta-bytes'; isInterim: boolean }
+  | { kind: 'merge'; cause: 'request'; isInterim: true };
+
+/**
+ * Decides how a long chain ends. Once its rows outweigh the full, a restore takes twice as long as that of the full alone, and an interim
+ * full is due: from the backups, so that etcd is not read, or from etcd where no restorer makes one before the chain has doubled again.
+ * Once the deltas outweigh the full in the store too, an ordinary full is due, which lets retention remove older ones.
+ */
+export function dueBase(
+  { plain, stored, isMergeRefused }: Growth,
+  { mayMerge, ...limits }: { deltaBytesMin: number; deltaRatio: number; mayMerge: boolean },
+): DueBase | undefined {
+  if (chainIsTooLong(stored, limits)) return { kind: 'full', cause: 'delta-bytes', isInterim: false };
+  if (!chainIsTooLong(plain, limits)) return undefined;
+  const isOverdue = chainIsTooLong({ ...plain, deltaBytes: plain.deltaBytes / 2 }, limits);
+  if (mayMerge && !isMergeRefused && !isOverdue) return { kind: 'merge', cause: 'request', isInterim: true };
+  return { kind: 'full', cause: 'delta-bytes', isInterim: true };
 }
 
 /** Growth of each cluster's chain since its newest full, counted from the history of finished tasks. */
@@ -17,17 +58,19 @@ export class ChainGrowths {
 
   /** Takes one line of the history. Lines MUST come in order; a repeated full only restarts the count. */
   note(result: TaskResult): void {
-    if (!result.ok) return;
-    if (result.kind === 'full') {
-      const revision = numberOf(result.summary['revision']) ?? 0;
-      const grown = { deltaBytes: 0, deltas: 0, baseRevision: revision, revision };
-      this.#growths.set(result.cluster, { ...grown, fullBytes: bytesOf(result), base: result.taskId });
-    } else if (result.kind === 'delta') {
-      const growth = this.#growths.get(result.cluster);
-      if (growth === undefined) return;
-      growth.deltaBytes += bytesOf(result) ?? 0;
-      growth.deltas += numberOf(result.summary['objects']) ?? 0;
-      growth.revision = Math.max(growth.revision, numberOf(result.summary['revision']) ?? 0);
+    const { kind, ok, cluster, taskId, summary } = result;
+    const growth = this.#growths.get(cluster);
+    if (kind === 'full' && ok) this.#begin(result, summary, summary['interim'] === true);
+    if (growth === undefined) return;
+    if (kind === 'delta' && ok) {
+      const deltas = { revision: revisionIn(summary), objects: numberOf(summary['objects']) ?? 0, ...sizesIn(summary) };
+      growth.stored.deltaBytes += deltas.storedBytes;
+      addDeltas(growth, deltas);
+    } else if (kind === 'merge' && taskId.startsWith(`${INTERIM_TASK_NAME}-`)) {
+      const base = recordOf(summary['base']);
+      if (base['key'] === undefined) growth.isMergeRefused = true;
+      // Otherwise a newer full was stored meanwhile.
+      else if (revisionIn(base) >= growth.baseRevision) this.#begin(result, base, true);
     }
   }
 
@@ -43,9 +86,43 @@ export class ChainGrowths {
   clear(): void {
     this.#growths.clear();
   }
+
+  #begin({ cluster, taskId, kind }: TaskResult, full: Record<string, unknown>, isInterim: boolean): void {
+    const before = this.#growths.get(cluster);
+    const revision = revisionIn(full);
+    const { storedBytes, plainBytes } = sizesIn(full);
+    const growth: Growth = {
+      base: taskId,
+      deltas: 0,
+      storedBytes: 0,
+      baseRevision: revision,
+      revision,
+      plain: { deltaBytes: 0, fullBytes: plainBytes },
+      stored: isInterim && before !== undefined ? before.stored : { deltaBytes: 0, fullBytes: storedBytes },
+      isMergeRefused: false,
+      recent: [],
+    };
+    // Not after a full of the cluster: it may begin a timeline, and then higher revisions are those of the old one.
+    const later = kind === 'merge' ? before?.recent.filter((deltas) => deltas.revision > revision) : [];
+    for (const deltas of later ?? []) addDeltas(growth, deltas);
+    this.#growths.set(cluster, growth);
+  }
 }
 
-/** Size in the store: of the full, or of the delta. */
-function bytesOf({ summary }: TaskResult): number | undefined {
-  return numberOf(summary['storedBytes'] ?? summary['bytes']);
+function addDeltas(growth: Growth, deltas: StoredDeltas): void {
+  growth.deltas += deltas.objects;
+  growth.storedBytes += deltas.storedBytes;
+  growth.plain.deltaBytes += deltas.plainBytes;
+  growth.revision = Math.max(growth.revision, deltas.revision);
+  if (growth.recent.push(deltas) > RECENT_MAX) growth.recent.shift();
+}
+
+function revisionIn(summary: Record<string, unknown>): number {
+  return numberOf(summary['revision']) ?? 0;
+}
+
+/** Uploaders of 0.2 do not report the plain bytes of deltas. */
+function sizesIn(summary: Record<string, unknown>): { storedBytes: number; plainBytes: number } {
+  const storedBytes = numberOf(summary['storedBytes'] ?? summary['bytes']) ?? 0;
+  return { storedBytes, plainBytes: numberOf(summary['plainBytes']) ?? storedBytes };
 }

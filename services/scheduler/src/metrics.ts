@@ -120,6 +120,11 @@ function chainMetrics(metrics: Metrics) {
       help: 'Deltas since the newest full, not counting merges.',
       labels,
     }),
+    chainPlainBytes: metrics.gauge({
+      name: 'chain_delta_plain_bytes',
+      help: 'Bytes of deltas since the newest full before compression.',
+      labels,
+    }),
     chainBytes: metrics.gauge({ name: 'chain_delta_bytes', help: 'Bytes of deltas since the newest full.', labels }),
     chainRevisions: metrics.gauge({
       name: 'chain_delta_revisions',

@@ -1,10 +1,10 @@
 import { queueDepths, type TaskKind, type TaskResult } from '@etcd-ops/bus';
 import { isEtcdOpsError } from '@etcd-ops/core';
 import { retry, runClusterJobs, type Service, type ServiceContext, type ServiceHealth } from '@etcd-ops/service-kit';
-import { ChainGrowths } from './chain-growth.ts';
+import { ChainGrowths, dueBase } from './chain-growth.ts';
 import { runClusterSchedule } from './cluster-schedule.ts';
 import { DestinationLags } from './destination-lags.ts';
-import { chainIsTooLong, wantsThirdWitness } from './decisions.ts';
+import { wantsThirdWitness } from './decisions.ts';
 import { followHistory } from './history-follower.ts';
 import { noteResult } from './history-metrics.ts';
 import { createSchedulerMetrics, type SchedulerMetrics } from './metrics.ts';
@@ -134,19 +134,17 @@ class SchedulerService implements Service {
     };
     const judge = (cluster: string): void => {
       const growth = growths.of(cluster);
-      if (growth === undefined || clusters.get(cluster) === undefined) return;
-      gauges.chainBytes.set({ cluster }, growth.deltaBytes);
+      const spec = clusters.get(cluster);
+      if (growth === undefined || spec === undefined) return;
+      gauges.chainBytes.set({ cluster }, growth.storedBytes);
+      gauges.chainPlainBytes.set({ cluster }, growth.plain.deltaBytes);
       gauges.chainDeltas.set({ cluster }, growth.deltas);
       gauges.chainRevisions.set({ cluster }, growth.revision - growth.baseRevision);
-      if (!chainIsTooLong(growth, limits)) return;
-      // The base is part of the id: one full for each long chain, however many deltas and schedulers see it.
-      const wish = {
-        kind: 'full' as const,
-        cluster,
-        cause: 'delta-bytes' as const,
-        occasion: `after-${growth.base}`,
-        deadlineMs: CHAIN_DISPATCH_DEADLINE_MS,
-      };
+      const mayMerge = spec.merging.enabled && spec.snapshots.deltaPeriodMs > 0;
+      const due = dueBase(growth, { ...limits, mayMerge });
+      if (due === undefined) return;
+      // The base is part of the id: one task for each long chain, however many deltas and schedulers see it.
+      const wish = { ...due, cluster, occasion: `after-${growth.base}`, deadlineMs: CHAIN_DISPATCH_DEADLINE_MS };
       void dispatcher.dispatch(wish, signal).catch((error: unknown) => {
         if (isEtcdOpsError(error, 'CANCELLED')) return;
         logger.error({ error, cluster }, 'Could not request a full snapshot for a long chain of deltas');

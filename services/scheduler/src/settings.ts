@@ -22,7 +22,7 @@ function jsonSetting<T extends z.ZodType>(schema: T) {
 
 /** Settings with the same description share a line in docs/SETTINGS.md. */
 const CHAIN =
-  'A new full is due once the deltas since the last one have this many bytes, and this percentage of the size of that full.';
+  'A new chain begins once the deltas since the last full have this many bytes before compression, and this percentage of the size of that full.';
 
 /**
  * Settings of this process; schedules, time zones and periods are in each cluster's spec. All schedulers of a fleet should have the same.
@@ -32,7 +32,7 @@ export const schedulerSettings = z.object({
     'Spread of full snapshots, garbage collections and defragmentations of a fleet after their ticks.',
   ),
   schedulerChainBytesMin: integerSetting({ min: 1, max: Number.MAX_SAFE_INTEGER, default: 256 * MIB }).describe(CHAIN),
-  schedulerChainPercent: integerSetting({ min: 1, max: 10_000, default: 20 }).describe(CHAIN),
+  schedulerChainPercent: integerSetting({ min: 1, max: 10_000, default: 100 }).describe(CHAIN),
   schedulerGcRestsEveryMs: integerSetting({ min: 60_000, max: 31 * 86_400_000, default: 6 * 3_600_000 }).describe(
     'Interval of garbage collections without a new full, and of merges without a new delta.',
   ),

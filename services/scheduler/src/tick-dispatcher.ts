@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { DispatchOutcome, TaskInput, TaskOf } from '@etcd-ops/bus';
 import { isEtcdOpsError } from '@etcd-ops/core';
 import { isRetriable, retry, type Clock, type Logger, type Metrics } from '@etcd-ops/service-kit';
+import { INTERIM_TASK_NAME } from './chain-growth.ts';
 import type { DispatchedKind } from './dispatched-kinds.ts';
 import { createSchedulerMetrics } from './metrics.ts';
 import type { SchedulerPort } from './scheduler-port.ts';
@@ -20,6 +21,8 @@ export interface TaskWish<K extends DispatchedKind> {
   destination?: string | undefined;
   /** For deltas. */
   cutSequence?: number;
+  /** For fulls and merges: the task shortens a long chain. */
+  isInterim?: boolean;
   /** How long a failing bus is retried; a later tick makes this one obsolete. */
   deadlineMs: number;
 }
@@ -47,7 +50,8 @@ export class TickDispatcher {
     signal: AbortSignal,
   ): Promise<DispatchOutcome | 'failed'> {
     const { kind, cluster, cause, destination } = wish;
-    const what = destination === undefined ? kind : `${kind}-${destination}`;
+    const name = wish.isInterim === true ? INTERIM_TASK_NAME : kind;
+    const what = destination === undefined ? name : `${name}-${destination}`;
     const tick = wish.tickMs === undefined ? undefined : new Date(wish.tickMs).toISOString();
     const occasion = tick ?? wish.occasion ?? randomUUID();
     const task = {
@@ -60,6 +64,7 @@ export class TickDispatcher {
       ...(tick === undefined ? {} : { tick }),
       ...(destination === undefined ? {} : { destination }),
       ...(wish.cutSequence === undefined ? {} : { cutSequence: wish.cutSequence }),
+      ...(wish.isInterim === true ? { interim: true } : {}),
       ...(kind === 'verify' ? SCHEDULED_PROOF : {}),
       // The shape follows from `kind`, which the compiler cannot see through the parameter; the bus checks it.
     } as TaskInput;

@@ -39,7 +39,7 @@ const RACES_MAX = 20;
  * events create the same object again, and everything a position covers is durable before the position is updated.
  */
 export async function runDeltaTask(task: DeltaTask, options: DeltaTaskOptions): Promise<TaskOutcome> {
-  const summary: DeltaSummary = { deltas: [], leases: 0, starts: [], bytes: 0, revision: 0 };
+  const summary: DeltaSummary = { deltas: [], leases: 0, starts: [], bytes: 0, plainBytes: 0, revision: 0 };
   let before: Recorded | undefined;
   for (let race = 0; race < RACES_MAX; race++) {
     const recorded = await readRecorded(task.cluster, options);
@@ -61,6 +61,8 @@ interface DeltaSummary {
   /** Histories that began: operators may have to know about them. */
   starts: { cause: string; timeline: number; revision: number; after?: number; compacted?: number }[];
   bytes: number;
+  /** Bytes of the rows before compression: the work of a restore. */
+  plainBytes: number;
   revision: number;
 }
 
@@ -249,18 +251,20 @@ function noteStep(
     return;
   }
   summary.deltas.push(step.key);
+  summary.plainBytes += step.delta.facts.rowBytes;
   summary.bytes += storedBytes;
   metrics.deltas.add({ cluster });
   metrics.deltaBytes.add({ cluster }, storedBytes);
 }
 
-function outcomeOf({ deltas, leases, starts, bytes, revision }: DeltaSummary): TaskOutcome {
+function outcomeOf({ deltas, leases, starts, bytes, plainBytes, revision }: DeltaSummary): TaskOutcome {
   // The line in the history must stay small, however many objects were created after a long outage.
   const summary = {
     objects: deltas.length,
     deltas: deltas.slice(-8),
     ...(leases === 0 ? {} : { leases }),
     bytes,
+    plainBytes,
     revision,
   };
   return {

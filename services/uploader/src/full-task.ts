@@ -201,8 +201,20 @@ async function recordBeginning(
 
 function summaryOf({ key, manifest }: FullOfTask): Record<string, unknown> {
   const { timeline, revision, compactRevision, storedBytes: bytes, plainBytes, authRevision } = manifest;
-  const { clusterId, keys, leasedKeys } = manifest;
-  return { key, timeline, revision, compactRevision, bytes, plainBytes, authRevision, clusterId, keys, leasedKeys };
+  const { clusterId, keys, leasedKeys, interim } = manifest;
+  return {
+    key,
+    timeline,
+    revision,
+    compactRevision,
+    bytes,
+    plainBytes,
+    authRevision,
+    clusterId,
+    keys,
+    leasedKeys,
+    ...(interim && { interim }),
+  };
 }
 
 async function nextTimeline(store: ObjectStore, { timeline }: HistoryAnchor, cluster: string): Promise<number> {

@@ -59,6 +59,7 @@ export async function manifestOf({
     ...(source.leasedKeys === undefined ? {} : { leasedKeys: source.leasedKeys }),
     member: { ...storedQuota(source.member), ...(source.member.settings && { flags: source.member.settings }) },
     cause: task.cause,
+    ...(task.interim === true ? { interim: true } : {}),
     taskId: task.id,
     ...(task.tick === undefined ? {} : { tick: new Date(task.tick).toISOString() }),
     ...(source.stale ? { stale: true } : {}),

@@ -28,6 +28,7 @@ export interface StoreFullOptions {
   store: ObjectStore;
   built: BuiltStore;
   packing: Packing;
+  isInterim?: boolean;
   scratch: string;
   signal: AbortSignal;
   onProgress: (phase: string, bytesDone: number, bytesTotal: number) => void;
@@ -69,6 +70,7 @@ export async function storeFull(options: StoreFullOptions): Promise<{ key: strin
     ...(base.stale === true && plan.deltas.length === 0 ? { stale: true } : {}),
     ...(base.member === undefined ? {} : { member: base.member }),
     cause: 'compact',
+    ...(options.isInterim === true ? { interim: true } : {}),
     proof: { kind: 'hashkv', hash: built.hash.hash, base: plan.full.key, deltas: plan.deltas.length },
   };
   const encoded = encodeManifest(manifest);

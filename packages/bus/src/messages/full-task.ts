@@ -11,5 +11,7 @@ export const fullTaskSchema = z.object({
    * compacted beyond L.
    */
   after: revisionSchema.exactOptional(),
+  /** The full only shortens a long chain, and its manifest says so. */
+  interim: z.literal(true).exactOptional(),
 });
 export type FullTask = z.infer<typeof fullTaskSchema>;

@@ -1,11 +1,9 @@
 import { tmpdir } from 'node:os';
 import {
-  carryHostFiles,
   completeHostFiles,
   EtcdOpsError,
   type FullManifest,
   makeScratch,
-  type Packing,
   readInventory,
   type RestorePlan,
   type Warning,
@@ -19,7 +17,7 @@ import { ownWarnings } from '../output/own-warnings.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
 import { formatBytes, formatCount, formatDuration, formatNumberOf, renderTable } from '@etcd-ops/messages';
 import { storeSpec } from '../store/store-spec.ts';
-import { buildCompacted, type HistoryOptions, planCompaction, refuseDoubts, storeFull } from '@etcd-ops/actions';
+import { planCompaction, storeCompacted, type HistoryOptions } from '@etcd-ops/actions';
 import { openGivenStore } from '../store/open-given-store.ts';
 
 export interface CompactOptions extends RepositoryOptions, PackingOptions, IdentityOptions, HistoryOptions {
@@ -41,8 +39,7 @@ interface Compacted {
 }
 
 /**
- * Combines the newest full and its deltas into a new full: restores them in scratch space, compacts at the head, writes a file without free
- * pages, proves and stores it. Removes nothing, and changes no existing directory.
+ * Combines the newest full and its deltas into a new full, and prints the report.
  * @throws EtcdOpsError NO_BACKUP, NEWEST_NOT_RESTORABLE; NOTHING_TO_DO when the newest full is already at the head and compacted there;
  * REVISION_NOT_RESTORABLE, TIME_NOT_RESTORABLE and USAGE for the revision to compact at; PROOF_FAILED when an object that it would be made
  * from is in doubt.
@@ -62,17 +59,13 @@ export async function runCompact(options: CompactOptions): Promise<void> {
   const context = { store, inventory: all, identities, nowMs: Date.now(), signal };
   const { inventory, plan, compactAt } = await planCompaction(options, context);
   requireWork(plan, compactAt);
-  refuseDoubts(plan, inventory);
-  refusePlainCopy(plan, packing);
   await using directory = await makeScratch(scratchRoot(options));
   const scratch = directory.path;
   const progress = new ProgressLine(process.stderr, options.progress);
   try {
     const onProgress = (phase: string, done: number, total: number): void => progress.update(phase, done, total);
-    const built = await buildCompacted({ store, inventory, plan, compactAt, identities, scratch, signal, onProgress });
-    const stored = await storeFull({ store, built, packing, scratch, signal, onProgress });
-    const { plan: used, report } = built;
-    await carryHostFiles(store, used.full, stored.key);
+    const work = { store, inventory, plan, compactAt, identities, packing, scratch, signal, onProgress };
+    const { plan: used, report, ...stored } = await storeCompacted(work);
     progress.clear();
     emit(
       {
@@ -90,17 +83,6 @@ export async function runCompact(options: CompactOptions): Promise<void> {
   } finally {
     progress.clear();
   }
-}
-
-/** Prevents a forgotten flag from storing encrypted data a second time in clear. */
-function refusePlainCopy({ full, deltas, cluster }: RestorePlan, { recipients }: Packing): void {
-  const encrypted = full.manifest.encryption !== undefined || deltas.some(({ encryption }) => encryption !== undefined);
-  if (!encrypted || recipients !== undefined) return;
-  const to = full.manifest.encryption?.recipients.join(' and ') ?? 'recipients named in its deltas';
-  throw new EtcdOpsError('USAGE', {
-    message: `The newest backup of ${cluster} is encrypted to ${to}, and the new full would be stored unencrypted`,
-    remedy: 'Name the recipients, as for backing up: --encryption-recipients or --encryption-recipients-file.',
-  });
 }
 
 /** Compacting again at the same revision would give the same rows. */

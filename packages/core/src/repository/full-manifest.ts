@@ -84,6 +84,8 @@ export const fullManifestSchema = lazily(() =>
       stale: z.literal(true).exactOptional(),
       /** Why it was taken: `schedule`, `start`, `gap`, `fork`, ... */
       cause: textField(),
+      /** Made only to shorten restores from a long chain: the rules of retention do not count it. */
+      interim: z.literal(true).exactOptional(),
       /** The task that requested it, and its scheduled time: a repeated task finds its full by this. */
       taskId: textField().exactOptional(),
       tick: timeField().exactOptional(),

@@ -2,6 +2,7 @@ import { EtcdOpsError } from '../base/errors.ts';
 import { capturedLater, laterWarning, newestNotRestorable } from './captured-later.ts';
 import { chains, rangesOf } from './coverage.ts';
 import { chooseDeltas } from './choose-deltas.ts';
+import { isOfCluster } from './full-origin.ts';
 import { reachedMsOf } from './full-times.ts';
 import type { DeltaEntry, FullEntry, Inventory, LeaseEntry, TimelineInventory } from './inventory.ts';
 import { noBackup, revisionNotRestorable } from './not-restorable.ts';
@@ -187,7 +188,8 @@ function planAt(
   const all = chains(timeline);
   // A full below the revision comes first, because deltas know the leases granted or ended in between; a cut full does not.
   // Fulls are sorted by revision, then time: the last match is the nearest, and the newest of several at one revision.
-  const base = all.findLast(({ full, to }) => full.revision <= revision && revision <= to);
+  const leading = all.filter(({ full, to }) => full.revision <= revision && revision <= to);
+  const base = leading.findLast(({ full }) => !missesAuthChange(full, leading));
   if (base !== undefined) {
     const deltas = chooseDeltas(timeline.deltas, base.full.revision, revision);
     // The end of the chain was computed from the same deltas that are chosen from here.
@@ -200,6 +202,16 @@ function planAt(
     ...warnings,
     new Warning('fullCut', { full: cut.full.revision, revision }),
   ]);
+}
+
+/**
+ * Deltas hold no users and roles. An interim full that was merged while a full with newer ones was still being stored lies above that full,
+ * and has the old ones.
+ */
+function missesAuthChange({ manifest }: FullEntry, leading: readonly { full: FullEntry }[]): boolean {
+  if (manifest.interim !== true || isOfCluster({ manifest })) return false;
+  const real = leading.findLast(({ full }) => isOfCluster(full))?.full.manifest;
+  return real?.authRevision !== undefined && real.authRevision !== manifest.authRevision;
 }
 
 function planSnapshot(inventory: Inventory, key: string): RestorePlan {

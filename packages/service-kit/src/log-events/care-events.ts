@@ -23,6 +23,12 @@ export const CARE_EVENTS = {
     'copies-copy',
   ],
   merged: ['info', 'Deltas were merged'],
+  'interim-stored': ['info', 'A long chain was merged into an interim full'],
+  'interim-failed': [
+    'warn',
+    'Could not merge a long chain into an interim full',
+    'A full snapshot of the cluster is taken instead.',
+  ],
   'merge-failed': [
     'warn',
     'Could not merge the deltas of a window',

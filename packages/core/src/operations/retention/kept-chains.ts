@@ -32,10 +32,13 @@ export function keptChains(
   const lastBased = inventory.timelines.findLast(({ fulls }) => fulls.length > 0);
   const newestChain = chainsOf.get(lastBased?.timeline ?? 0)?.at(-1);
   const clock = clockOf(newestChain, lastBased?.deltas ?? [], options.nowMs);
-  const wanted = wantedFulls(all, policy, clock);
+  // Interim fulls must not push out others, or a busy cluster would lose history that a calm one keeps.
+  const counted = all.filter(({ manifest }) => manifest.interim !== true);
+  const wanted = wantedFulls(counted, policy, clock);
   const keys = new Set(all.map(({ key }) => key));
   const held: Held = {
     newest: newestChain?.full.key,
+    newestCounted: counted.at(-1)?.key,
     proven: options.provenFullKeys?.find((key) => keys.has(key)),
     wanted,
     hosts: newestHostFiles(all),
@@ -59,6 +62,8 @@ export function keptChains(
 
 interface Held {
   newest: string | undefined;
+  /** The newest full that is not interim. */
+  newestCounted: string | undefined;
   proven: string | undefined;
   wanted: ReadonlyMap<string, string>;
   hosts: ReadonlyMap<string, readonly string[]>;
@@ -74,7 +79,7 @@ function newestHostFiles(fulls: readonly FullEntry[]): Map<string, string[]> {
 
 function keptOf(
   own: readonly Chain[],
-  { newest, proven, wanted, hosts }: Held,
+  { newest, newestCounted, proven, wanted, hosts }: Held,
   { window, pins, withBase }: { window: WindowNeed | undefined; pins: readonly PinnedPoint[]; withBase: boolean },
 ): Pick<KeptChains, 'fulls' | 'spans'> {
   const fulls = new Map<string, { code: RetentionCode; reason: string }>();
@@ -86,8 +91,9 @@ function keptOf(
   };
   const byKey = new Map(own.map((chain) => [chain.full.key, chain]));
   const find = (key: string | undefined): Chain | undefined => (key === undefined ? undefined : byKey.get(key));
-  const newestChain = find(newest);
-  if (newestChain !== undefined) keep(newestChain, 'newest', 'the newest chain');
+  for (const chain of [find(newest), find(newestCounted)]) {
+    if (chain !== undefined) keep(chain, 'newest', 'the newest chain');
+  }
   const provenChain = find(proven);
   if (provenChain !== undefined) keep(provenChain, 'proven', 'the last chain that was proved');
   for (const pin of pins) {
@@ -97,6 +103,12 @@ function keptOf(
   for (const chain of own) {
     const reason = wanted.get(chain.full.key);
     if (reason !== undefined) keep(chain, 'rule', reason, withBase ? chain.to : chain.full.revision);
+  }
+  const oldestWithDeltas = own.find(({ full }) => full.key === newestCounted || (withBase && wanted.has(full.key)));
+  for (const chain of own.filter(({ full }) => full.manifest.interim === true)) {
+    const { revision } = chain.full;
+    if (revision >= (oldestWithDeltas?.full.revision ?? Infinity)) keep(chain, 'rule', 'shortens a chain that is kept');
+    else if (revision >= (window?.from ?? Infinity)) keep(chain, 'window', 'shortens a chain in the window', revision);
   }
   const inWindow = 'inside of the point-in-time window';
   for (const chain of own) {

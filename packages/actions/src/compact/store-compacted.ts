@@ -1,0 +1,41 @@
+import { carryHostFiles, EtcdOpsError, type FullManifest, type Packing, type RestorePlan } from '@etcd-ops/core';
+import { buildCompacted, type BuildOptions, type BuiltStore } from './build-compacted.ts';
+import { refuseDoubts } from './refuse-doubts.ts';
+import { storeFull } from './store-full.ts';
+
+export interface StoreCompactedOptions extends BuildOptions {
+  packing: Packing;
+  /** The full only shortens a chain: see `interim` in the manifest. */
+  isInterim?: boolean;
+}
+
+export interface CompactedFull extends Pick<BuiltStore, 'plan' | 'report'> {
+  key: string;
+  manifest: FullManifest;
+}
+
+/**
+ * Combines a full and its deltas into a new full: restores them in scratch space, compacts, writes a file without free pages, proves and
+ * stores it. Removes nothing.
+ * @throws EtcdOpsError of restore, compaction and the store; PROOF_FAILED when an object that it would be made from is in doubt; USAGE
+ * when encrypted backups would be stored unencrypted.
+ */
+export async function storeCompacted(options: StoreCompactedOptions): Promise<CompactedFull> {
+  refuseDoubts(options.plan, options.inventory);
+  refusePlainCopy(options.plan, options.packing);
+  const built = await buildCompacted(options);
+  const stored = await storeFull({ ...options, built });
+  await carryHostFiles(options.store, built.plan.full, stored.key);
+  return { ...stored, plan: built.plan, report: built.report };
+}
+
+/** Prevents a forgotten flag from storing encrypted data a second time in clear. */
+function refusePlainCopy({ full, deltas, cluster }: RestorePlan, { recipients }: Packing): void {
+  const encrypted = full.manifest.encryption !== undefined || deltas.some(({ encryption }) => encryption !== undefined);
+  if (!encrypted || recipients !== undefined) return;
+  const to = full.manifest.encryption?.recipients.join(' and ') ?? 'recipients named in its deltas';
+  throw new EtcdOpsError('USAGE', {
+    message: `The newest backup of ${cluster} is encrypted to ${to}, and the new full would be stored unencrypted`,
+    remedy: 'Name the recipients, as for backing up: --encryption-recipients or --encryption-recipients-file.',
+  });
+}

@@ -1,0 +1,75 @@
+import { storeCompacted } from '@etcd-ops/actions';
+import type { ClusterSpec, TaskContext, TaskOutcome } from '@etcd-ops/bus';
+import {
+  describeError,
+  holdObjects,
+  isEtcdOpsError,
+  planRestore,
+  readClusterFacts,
+  readInventory,
+  type FullEntry,
+  type Identities,
+  type ObjectStore,
+  type Packing,
+} from '@etcd-ops/core';
+import type { Logger } from '@etcd-ops/service-kit';
+
+export interface InterimTaskOptions {
+  spec: ClusterSpec;
+  store: ObjectStore;
+  scratchDir: string;
+  identities: Identities | undefined;
+  packing: Packing;
+  logger: Logger;
+  context: Pick<TaskContext, 'signal' | 'progress'>;
+}
+
+/**
+ * Merges the newest full and its deltas into an interim full, with the history that the cluster had. Whatever prevents this is an outcome
+ * without `base`, not a failure: the scheduler then has the full taken from etcd, which is sooner than any retry.
+ */
+export async function runInterimTask(options: InterimTaskOptions): Promise<TaskOutcome> {
+  try {
+    return { summary: await mergeChain(options) };
+  } catch (error) {
+    if (isEtcdOpsError(error, 'CANCELLED')) throw error;
+    const reason = describeError(error);
+    options.logger.warn({ cluster: options.spec.name, reason }, 'Could not merge a long chain into an interim full');
+    return { summary: { reason } };
+  }
+}
+
+async function mergeChain(options: InterimTaskOptions): Promise<Record<string, unknown>> {
+  const { spec, store, scratchDir: scratch, identities, packing, logger } = options;
+  const { signal, progress } = options.context;
+  const cluster = spec.name;
+  // Keeping the keys away from the services is the recommended set-up, so it is no reason for a warning.
+  if (packing.recipients !== undefined && identities === undefined) return { reason: 'the backups are encrypted' };
+  // Before the listing, so that retention does not remove what is read.
+  await using _hold = await holdObjects(store, { cluster, purpose: 'compact' });
+  const inventory = await readInventory(store, cluster, { signal });
+  const plan = planRestore(inventory, { kind: 'latest' });
+  if (plan.deltas.length === 0) return { base: describeBase(plan.full) };
+  const { compactRevision = -1 } = await readClusterFacts(store, inventory, plan, { signal });
+  // The result would be marked as compacted, which the cluster was not.
+  if (compactRevision < 1) return { reason: 'no compaction of the cluster is recorded' };
+  const stored = await storeCompacted({
+    store,
+    inventory,
+    plan,
+    compactAt: Math.max(compactRevision, plan.full.manifest.compactRevision),
+    identities,
+    packing,
+    isInterim: true,
+    scratch,
+    signal,
+    onProgress: (phase, bytesDone, bytesTotal) => progress({ phase, bytesDone, bytesTotal }),
+  });
+  const base = describeBase(stored);
+  logger.info({ cluster, ...base, deltas: plan.deltas.length }, 'A long chain was merged into an interim full');
+  return { base };
+}
+
+function describeBase({ key, manifest }: Pick<FullEntry, 'key' | 'manifest'>) {
+  return { key, revision: manifest.revision, bytes: manifest.storedBytes, plainBytes: manifest.plainBytes };
+}
