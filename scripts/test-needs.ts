@@ -11,6 +11,7 @@ const NEEDS = {
   prometheus: /findBinary\(\s*'prom/,
   shells: /\bfindShell\b/,
   browser: /\bopenBrowser\b/,
+  kubernetes: /findBinary\(\s*'(?:kube-apiserver|helm)'/,
 } as const;
 export type Need = keyof typeof NEEDS;
 

@@ -5,6 +5,7 @@ import { runCli } from './failures/run-cli.ts';
 import { namespaceObjects, OVENS } from './kubernetes/namespace-objects.ts';
 import {
   findApiServer,
+  NO_API_SERVER,
   startKubernetes,
   type KubernetesObject,
   type TestKubernetes,
@@ -33,7 +34,7 @@ async function namesOf({ call }: TestKubernetes, collection: string): Promise<st
 }
 
 test('a deleted namespace comes back under live controllers', async (context) => {
-  if (findApiServer() === undefined) context.skip('no kube-apiserver: ETCD_OPS_BUILD_KUBERNETES=1 bin/test builds it');
+  if (findApiServer() === undefined) context.skip(NO_API_SERVER);
   await using scratch = tempDir();
   await using kubernetes = await startKubernetes();
   const { call, etcd } = kubernetes;

@@ -4,7 +4,7 @@ import { eventually, tempDir } from '@etcd-ops/test-kit';
 import type { Browser, Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { namespaceObjects, OVENS } from '../kubernetes/namespace-objects.ts';
-import { findApiServer, startKubernetes } from '../kubernetes/start-kubernetes.ts';
+import { findApiServer, NO_API_SERVER, startKubernetes } from '../kubernetes/start-kubernetes.ts';
 import { startEtcdOps } from '../run-etcd-ops.ts';
 import { checkPage, openInTree, pressByKeyboard, typeByKeyboard } from './check-pages.ts';
 import { missingBrowser, openBrowser } from './open-browser.ts';
@@ -24,7 +24,7 @@ const SCREENS = [
 ] as const;
 
 test('a namespace of a live Kubernetes comes back by keyboard, and every page fits three widths', async (context) => {
-  if (findApiServer() === undefined) context.skip('no kube-apiserver: ETCD_OPS_BUILD_KUBERNETES=1 bin/test builds it');
+  if (findApiServer() === undefined) context.skip(NO_API_SERVER);
   if (missingBrowser() !== undefined) context.skip(missingBrowser());
   await using scratch = tempDir();
   await using kubernetes = await startKubernetes();

@@ -18,7 +18,12 @@ import {
 import { test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { runCli } from '../failures/run-cli.ts';
-import { findApiServer, startKubernetes, type KubernetesObject } from '../kubernetes/start-kubernetes.ts';
+import {
+  findApiServer,
+  NO_API_SERVER,
+  startKubernetes,
+  type KubernetesObject,
+} from '../kubernetes/start-kubernetes.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..', '..');
 const FOLDER = join(ROOT, 'deploy', 'kubernetes');
@@ -62,7 +67,7 @@ async function objectsOf(file: string): Promise<KubernetesObject[]> {
 }
 
 test('an API server accepts every manifest, and that for control-plane nodes backs its etcd up', async (context) => {
-  if (findApiServer() === undefined) context.skip('no kube-apiserver: ETCD_OPS_BUILD_KUBERNETES=1 bin/test builds it');
+  if (findApiServer() === undefined) context.skip(NO_API_SERVER);
   if (findVersitygw() === undefined) context.skip(missingBinary('versitygw', '1'));
   const reason = missingServers() ?? missingOpenssl();
   if (reason !== undefined) context.skip(reason);

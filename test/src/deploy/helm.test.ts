@@ -30,7 +30,7 @@ const manifest = (name: string): Rendered[] =>
 
 test('the chart renders the manifests of deploy/kubernetes, and refuses wrong values', async (context) => {
   const helm = findBinary('helm', '3');
-  if (helm === undefined) return context.skip('no helm: ETCD_OPS_BUILD_KUBERNETES=1 bin/test builds it');
+  if (helm === undefined) return context.skip('no helm 3: bin/test fetches it where micromamba is installed');
   await using scratch = tempDir();
   const run = (command: string[], values: object) => {
     const file = scratch.file('values.yaml');

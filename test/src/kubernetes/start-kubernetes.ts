@@ -39,7 +39,10 @@ export interface WatchEvent {
   object: KubernetesObject;
 }
 
-/** Built on request: see bin/build-with-go.sh. */
+/** The reason for skipping a test. */
+export const NO_API_SERVER = 'no kube-apiserver: bin/test fetches it where micromamba is installed';
+
+/** From conda-forge (bin/fetch-kubernetes.sh), or a newer one that was built on request (bin/build-with-go.sh). */
 export function findApiServer(): string | undefined {
   return findBinary('kube-apiserver', '1');
 }
