@@ -48,6 +48,9 @@ catalogs:
     '@headless-tree/react':
       specifier: 1.7.0
       version: 1.7.0
+    '@noble/ciphers':
+      specifier: 2.4.0
+      version: 2.4.0
     '@smithy/core':
       specifier: 3.41.0
       version: 3.41.0
@@ -78,6 +81,9 @@ catalogs:
     axe-core:
       specifier: 4.14.1
       version: 4.14.1
+    cborg:
+      specifier: 6.1.5
+      version: 6.1.5
     diff:
       specifier: 9.0.0
       version: 9.0.0
@@ -472,6 +478,9 @@ importers:
       '@aws-sdk/credential-provider-web-identity':
         specifier: 'catalog:'
         version: 3.972.90
+      '@noble/ciphers':
+        specifier: 'catalog:'
+        version: 2.4.0
       '@smithy/core':
         specifier: 'catalog:'
         version: 3.41.0
@@ -481,6 +490,9 @@ importers:
       ali-oss:
         specifier: 'catalog:'
         version: 6.23.0
+      cborg:
+        specifier: 'catalog:'
+        version: 6.1.5
       tar-stream:
         specifier: 'catalog:'
         version: 3.1.7
@@ -2350,6 +2362,10 @@ packages:
 
   call-me-maybe@1.0.2:
     resolution: {integrity: sha512-HpX65o1Hnr9HH25ojC1YGs7HCQLq0GCOibSaWER0eNpgJ/Z1MZv2mTc7+xh6WOPxbRVcmgbv4hGU+uSQ/2xFZQ==}
+
+  cborg@6.1.5:
+    resolution: {integrity: sha512-1aoxfkckZmul5tFUL0p1+VRiZrXUGMxk6JQVpVv42yD21K7fh86L5WlyYgzsNv4w6Nm9ysQI9c6yDemom24HUQ==}
+    hasBin: true
 
   chai@6.3.0:
     resolution: {integrity: sha512-XWAtwJ6OHO+tj0EKCs0Y2UamnyOxseZWltU4x2U2wh8g4AigdjwvtUjvLP2tqkA/avxHEtzxNaqGq/YGNwckKg==}
@@ -4429,6 +4445,8 @@ snapshots:
       get-intrinsic: 1.3.1
 
   call-me-maybe@1.0.2: {}
+
+  cborg@6.1.5: {}
 
   chai@6.3.0: {}
 

@@ -19,6 +19,7 @@ catalog:
   '@grpc/grpc-js': 1.14.7
   '@headless-tree/core': 1.7.0
   '@headless-tree/react': 1.7.0
+  '@noble/ciphers': 2.4.0
   '@smithy/core': 3.41.0
   '@tanstack/react-query': 5.108.4
   '@tanstack/react-virtual': 3.14.28
@@ -29,6 +30,7 @@ catalog:
   age-encryption: 0.3.1
   ali-oss: 6.23.0
   axe-core: 4.14.1
+  cborg: 6.1.5
   diff: 9.0.0
   etcd3: 1.1.2
   fast-check: 4.10.2

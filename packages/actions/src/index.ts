@@ -14,6 +14,7 @@ export { openLivePages, type LiveHandlers, type WatchedChanges } from './live/li
 export { LiveRefusal } from './live/live-refusal.ts';
 export { LiveSource } from './live/live-source.ts';
 export type { BringBackWork, ChangesEvent, Live } from './live/live.ts';
+export { readEncryptionConfig } from './settings/encryption-config-files.ts';
 export { NoPlainValue, plainValue } from './settings/plain-value.ts';
 export { readYaml, type YamlFault } from './settings/read-yaml.ts';
 export { readSettingsText } from './settings/settings-text.ts';

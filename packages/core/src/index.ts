@@ -323,6 +323,9 @@ export {
 export { MomentCache, type MomentCacheOptions } from './operations/moments/moment-cache.ts';
 export { openFileMoment } from './operations/moments/open-file-moment.ts';
 export { openMoment, openPlannedMoment } from './operations/moments/open-moment.ts';
+export type { EncryptionConfig, EncryptionRule } from './formats/kubernetes/encryption-config.ts';
+export type { RulesFault } from './formats/kubernetes/encryption-rules.ts';
+export { loadEncryption } from './formats/kubernetes/load-encryption.ts';
 export { loadKubernetes, type Kubernetes } from './formats/kubernetes/load-kubernetes.ts';
 
 export type { JsonObject, JsonValue } from './formats/kubernetes/stored-object.ts';
@@ -331,12 +334,18 @@ export { loadUndelete } from './operations/undelete/load-undelete.ts';
 export type { PastSelection } from './operations/undelete/collect-past.ts';
 export type { PastPoint } from './operations/undelete/open-before-deletion.ts';
 export type { PastWords, SelectedPast } from './operations/undelete/past-selection.ts';
+export type { ManifestCaveat, ManifestNote, ManifestOmission } from './operations/undelete/plan-manifests.ts';
 export type { ReadPastKey } from './operations/undelete/read-past.ts';
 export {
   ACCEPTABLE,
+  CLAIM_DATA,
+  isAcceptedRisk,
+  isDataLost,
   LEFT_OUT,
   leftOutReason,
   type AcceptedRisk,
+  type ClaimData,
+  type ClaimVolume,
   type LeftOutKey,
   type LeftOutReason,
   type UndeleteOptions,

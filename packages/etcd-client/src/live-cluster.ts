@@ -43,7 +43,5 @@ async function* rested<Page>(pages: AsyncIterable<Page>, clock: Clock): AsyncGen
 }
 
 function byName(found: readonly FoundKey[]): LiveKeys {
-  return new Map(
-    found.map(({ key, value, modRevision, lease }) => [key.toString('latin1'), { value, modRevision, lease }]),
-  );
+  return new Map(found.map(({ key, ...state }) => [key.toString('latin1'), state]));
 }

@@ -14,7 +14,9 @@ export const undeleteRequestSchema = z.strictObject({
   overwrite: z.boolean().exactOptional(),
   generated: z.boolean().exactOptional(),
   orphans: z.boolean().exactOptional(),
-  accept: z.array(z.enum(ACCEPTABLE)).exactOptional(),
+  accept: z
+    .array(z.union([z.enum(ACCEPTABLE), z.templateLiteral(['encryption-key=', z.string().min(1)])]))
+    .exactOptional(),
   leasedKeys: z.enum(['renew', 'leave-out']).exactOptional(),
   leaseUnknownTtlSeconds: z.number().int().min(1).max(9_000_000_000).exactOptional(),
   /** The `plan` of an earlier answer: writes it, if the cluster still gives the same plan. Without it, nothing is written. */

@@ -3,7 +3,7 @@ import { destinationFlags } from '../options/destination-option.ts';
 import { boolean, count } from '../options/flag.ts';
 import { outputFlags, progressFlags } from '../options/general-flags.ts';
 import { cacheFlags, fileSourceFlags, keysFlags, repositoryFlagsBesideKeys } from '../options/keys-options.ts';
-import { kubernetesFlags } from '../options/kubernetes-options.ts';
+import { encryptionAtRestFlags, kubernetesFlags } from '../options/kubernetes-options.ts';
 import { adoptingFlags } from '../options/layout-options.ts';
 import { liveFlags } from '../options/live-options.ts';
 import { remoteReadFlags } from '../options/nats-options.ts';
@@ -28,6 +28,7 @@ export const diffCommand = defineCommand({
   flags: {
     ...keysFlags,
     ...kubernetesFlags,
+    ...encryptionAtRestFlags,
     values: boolean({ en: 'show what changed in each value', zh: '显示每个 value 的变化' }),
     timeline: count({
       section: 'point',

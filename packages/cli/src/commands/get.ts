@@ -10,7 +10,7 @@ import {
   readMomentFlags,
   repositoryFlagsBesideKeys,
 } from '../options/keys-options.ts';
-import { kubernetesFlags } from '../options/kubernetes-options.ts';
+import { encryptionAtRestFlags, kubernetesFlags } from '../options/kubernetes-options.ts';
 import { adoptingFlags } from '../options/layout-options.ts';
 import { liveFlag } from '../options/live-options.ts';
 import { remoteReadFlags } from '../options/nats-options.ts';
@@ -35,6 +35,7 @@ export const getCommand = defineCommand({
   flags: {
     ...keysFlags,
     ...kubernetesFlags,
+    ...encryptionAtRestFlags,
     fromKey: boolean({ section: 'keys', en: 'this key and all keys after it', zh: '该 key 及其后的所有 key' }),
     keysOnly: boolean({ en: 'omit values', zh: '只输出 key' }),
     countOnly: boolean({ en: 'print only the number of keys', zh: '只输出 key 的数量' }),

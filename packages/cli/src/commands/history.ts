@@ -3,7 +3,7 @@ import { destinationFlags } from '../options/destination-option.ts';
 import { boolean, count, time } from '../options/flag.ts';
 import { outputFlags, progressFlags } from '../options/general-flags.ts';
 import { fileSourceFlags, keysFlags, repositoryFlagsBesideKeys } from '../options/keys-options.ts';
-import { kubernetesFlags } from '../options/kubernetes-options.ts';
+import { encryptionAtRestFlags, kubernetesFlags } from '../options/kubernetes-options.ts';
 import { adoptingFlags } from '../options/layout-options.ts';
 import { liveFlag } from '../options/live-options.ts';
 import { remoteReadFlags } from '../options/nats-options.ts';
@@ -22,6 +22,7 @@ export const historyCommand = defineCommand({
   flags: {
     ...keysFlags,
     ...kubernetesFlags,
+    ...encryptionAtRestFlags,
     diff: boolean({ en: 'show what changed in the value', zh: '显示 value 的变化' }),
     since: time({ section: 'point', en: 'changes after this time', zh: '只列出该时间之后的修改' }),
     time: time({ section: 'point', conflicts: ['revision'], en: 'changes up to this time', zh: '只列到该时间' }),

@@ -10,7 +10,7 @@ import {
   readMomentFlags,
   repositoryFlagsBesideKeys,
 } from '../options/keys-options.ts';
-import { kubernetesFlags } from '../options/kubernetes-options.ts';
+import { encryptionAtRestFlags, kubernetesFlags } from '../options/kubernetes-options.ts';
 import { adoptingFlags } from '../options/layout-options.ts';
 import { remoteReadFlags } from '../options/nats-options.ts';
 import { identityFlags } from '../options/packing-options.ts';
@@ -54,8 +54,8 @@ export const undeleteCommand = defineCommand({
       zh: '同时恢复此后被修改过的 key 的原值',
     }),
     generated: boolean({
-      en: 'include what controllers recreate (pods, replica sets, endpoint slices), events and leases; --kind or naming the keys includes them, too',
-      zh: '同时恢复控制器会重新生成的对象（Pod、ReplicaSet、EndpointSlice）以及事件和租约；指定 --kind 或 key 时同样如此',
+      en: 'include what controllers recreate (pods, endpoint slices, jobs of cron jobs), events and leases; --kind or naming the keys includes them, too',
+      zh: '同时恢复控制器会重新生成的对象（Pod、EndpointSlice、CronJob 的 Job）以及事件和租约；指定 --kind 或 key 时同样如此',
     }),
     orphans: boolean({
       en: 'restore objects whose owner is gone without ownerReferences; by default they are left out, because Kubernetes would delete them',
@@ -63,8 +63,8 @@ export const undeleteCommand = defineCommand({
     }),
     accept: list({
       value: 'risks',
-      en: 'restore despite a risk: encryption-key, api-version (an unreadable value breaks listing its whole kind), address (a service IP or node port now used by another service)',
-      zh: '仍然恢复：encryption-key 与 api-version（API server 可能无法读取该值，导致该类型的列表整体失败）、address（Service IP 或 NodePort 已被占用）',
+      en: 'restore despite a risk: encryption-key=<key name>, api-version (an unreadable value breaks listing its whole kind), address (a service IP or node port now used by another service)',
+      zh: '仍然恢复：encryption-key=<密钥名称> 与 api-version（API server 可能无法读取该值，导致该类型的列表整体失败）、address（Service IP 或 NodePort 已被占用）',
     }),
     leasedKeys: choice(['renew', 'leave-out'], {
       default: 'renew',
@@ -91,6 +91,7 @@ export const undeleteCommand = defineCommand({
     }),
     ...keysFlags,
     ...kubernetesFlags,
+    ...encryptionAtRestFlags,
     ...readMomentFlags,
     ...fileSourceFlags,
     ...remoteReadFlags,

@@ -2,6 +2,8 @@ import { keyText, type ComparedSide, type KeyChange, type Moment } from '@etcd-o
 import { ByteOutput } from '../output/byte-output.ts';
 import { formatCount, formatNumberOf } from '@etcd-ops/messages';
 import { formatReached } from '../output/times.ts';
+import type { EncryptionAtRestOptions } from '../options/kubernetes-options.ts';
+import { openDecryption } from './open-decryption.ts';
 import { diffText } from './value-diff.ts';
 
 /** The value of a key on both sides. */
@@ -18,7 +20,7 @@ interface Printed<Change extends KeyChange> {
   valuesOf?: ((change: Change) => ValuesOfChange | Promise<ValuesOfChange>) | undefined;
 }
 
-interface PrintChangesOptions {
+interface PrintChangesOptions extends EncryptionAtRestOptions {
   output: 'table' | 'json';
 }
 
@@ -29,6 +31,7 @@ export async function printChanges<Change extends KeyChange>(
   compared: Printed<Change>,
   options: PrintChangesOptions,
 ): Promise<void> {
+  const decryption = await openDecryption(options);
   const output = new ByteOutput(process.stdout);
   const isJson = options.output === 'json';
   const { before, after, changes, valuesOf } = compared;
@@ -46,7 +49,9 @@ export async function printChanges<Change extends KeyChange>(
     for (const change of changes) if (output.add(textOf(change)) && !(await output.flush())) return;
   } else {
     for await (const change of changes) {
-      const values = await valuesOf?.(change);
+      const stored = await valuesOf?.(change);
+      const plain = (value: Uint8Array | undefined) => value && (decryption?.value(change.key, value) ?? value);
+      const values = stored && { before: plain(stored.before), after: plain(stored.after) };
       const diff = isJson || values === undefined ? '' : await diffText(values.before, values.after);
       if (!(await output.write(textOf(change, values) + diff))) return;
     }
@@ -59,6 +64,7 @@ export async function printChanges<Change extends KeyChange>(
     await output.write(total === 0 ? 'No key differs.\n' : `\n${formatNumberOf(total, 'key')}: ${sum}\n`);
   }
   await output.flush();
+  decryption?.assertAllDecrypted();
 }
 
 /** Reads the values from the two open moments. */

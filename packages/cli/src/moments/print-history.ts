@@ -2,9 +2,11 @@ import { EtcdOpsError, keyText, type HistoryEntry } from '@etcd-ops/core';
 import { ByteOutput } from '../output/byte-output.ts';
 import { formatBytes, formatCount } from '@etcd-ops/messages';
 import { formatTime } from '../output/times.ts';
+import type { EncryptionAtRestOptions } from '../options/kubernetes-options.ts';
+import { openDecryption } from './open-decryption.ts';
 import { diffText } from './value-diff.ts';
 
-interface HistoryPrintOptions {
+interface HistoryPrintOptions extends EncryptionAtRestOptions {
   diff: boolean;
   output: 'table' | 'json';
 }
@@ -17,13 +19,16 @@ const HELD_BYTES_MAX = 512 * 1024 * 1024;
 export async function printHistory(
   entries: AsyncIterable<HistoryEntry>,
   of: { cluster?: string; timeline?: number },
-  { diff, output: format }: HistoryPrintOptions,
+  options: HistoryPrintOptions,
 ): Promise<void> {
+  const { diff, output: format } = options;
+  const decryption = diff ? await openDecryption(options) : undefined;
   const output = new ByteOutput(process.stdout);
   const values = new LastValues();
   let count = 0;
   if (format === 'json') await output.write(documentStart(of));
-  for await (const entry of entries) {
+  for await (const stored of entries) {
+    const entry = decryption && stored.put ? { ...stored, put: decryption.pair(stored.put) } : stored;
     const before = diff ? values.replace(entry) : undefined;
     if (format === 'table' && count === 0) await output.write(HEAD);
     const text =
@@ -36,6 +41,7 @@ export async function printHistory(
   if (format === 'json') await output.write('\n]}\n');
   else if (count === 0) await output.write('No stored revision changed it.\n');
   await output.flush();
+  decryption?.assertAllDecrypted();
 }
 
 /** The value of each key after its last entry. */

@@ -20,7 +20,9 @@ export function objectPrinter(
       const stored = readStoredObject(pair.value);
       if (stored.form === 'encrypted') {
         const { provider, keyName } = stored.encryption;
-        tell(`${keyText(pair.key)} is encrypted at rest (${provider}, key ${keyName}): only the API server opens it`);
+        tell(
+          `${keyText(pair.key)} is encrypted at rest (${provider}, key ${keyName}): ${provider === 'kms' ? 'only the API server opens it' : 'see --encryption-config'}`,
+        );
         return [];
       }
       if (stored.form === 'unreadable') {

@@ -10,7 +10,7 @@ import {
   type RestorePlan,
 } from '@etcd-ops/core';
 import type { EtcdOptions } from '../options/etcd-options.ts';
-import type { KubernetesOptions } from '../options/kubernetes-options.ts';
+import type { EncryptionAtRestOptions, KubernetesOptions } from '../options/kubernetes-options.ts';
 import type { RemoteReadOptions } from '../options/nats-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { ProgressLine } from '../output/progress-line.ts';
@@ -27,7 +27,13 @@ import { connectReader, given, keysFields, remoteWord } from './remote-reads.ts'
 import { wantedOrAll } from './wanted-keys.ts';
 
 export interface DiffOptions
-  extends SourceOptions, SelectionOptions, KubernetesOptions, RemoteReadOptions, Partial<EtcdOptions> {
+  extends
+    SourceOptions,
+    SelectionOptions,
+    KubernetesOptions,
+    EncryptionAtRestOptions,
+    RemoteReadOptions,
+    Partial<EtcdOptions> {
   values: boolean;
   output: 'table' | 'json';
 }

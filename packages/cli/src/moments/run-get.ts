@@ -10,6 +10,7 @@ import { ByteOutput } from '../output/byte-output.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import type { GetOptions } from './get-options.ts';
 import { withDeletion } from './key-selection.ts';
+import { openDecryption } from './open-decryption.ts';
 import { openSource } from './open-source.ts';
 import { pairPrinter, type PairPrinter } from './print-pairs.ts';
 import type { RemoteKeysOptions } from './remote-keys.ts';
@@ -26,6 +27,7 @@ export async function runGet(
 ): Promise<void> {
   const wanted = await wantedKeys(options, argument, end);
   const kubernetes = options.output === 'yaml' ? await loadKubernetes() : wanted.kubernetes;
+  const decryption = await openDecryption(options);
   using cancel = cancelOnSignal();
   const { signal } = cancel;
   const settled = withDeletion(options, wanted);
@@ -36,11 +38,17 @@ export async function runGet(
   const output = new ByteOutput(process.stdout);
   if (options.countOnly && options.output === 'simple') await output.write(`${await countKeys(source)}\n`);
   else {
-    const printed = await printPairs(source, { options, output, printer: await printerOf(options, kubernetes) });
+    const plain = await printerOf(options, kubernetes);
+    const printer: PairPrinter =
+      decryption === undefined
+        ? plain
+        : { ...plain, pair: (pair, isFirst) => plain.pair(decryption.pair(pair), isFirst) };
+    const printed = await printPairs(source, { options, output, printer });
     // kubectl says so, too; etcdctl prints nothing for keys.
     if (printed === 0 && wanted.kubernetes !== undefined) tell(`No such object at revision ${source.facts.revision}`);
   }
   await output.flush();
+  decryption?.assertAllDecrypted();
 }
 
 function tell(text: string): void {

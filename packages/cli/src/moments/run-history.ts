@@ -10,7 +10,7 @@ import {
 } from '@etcd-ops/core';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import type { FileSourceOptions } from '../options/keys-options.ts';
-import type { KubernetesOptions } from '../options/kubernetes-options.ts';
+import type { EncryptionAtRestOptions, KubernetesOptions } from '../options/kubernetes-options.ts';
 import type { RemoteReadOptions } from '../options/nats-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { ProgressLine } from '../output/progress-line.ts';
@@ -27,6 +27,7 @@ export interface HistoryOptions
     FileSourceOptions,
     SelectionOptions,
     KubernetesOptions,
+    EncryptionAtRestOptions,
     RemoteReadOptions,
     Partial<EtcdOptions> {
   /** Continue with what the running cluster has beyond the backups. */

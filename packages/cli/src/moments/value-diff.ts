@@ -5,8 +5,10 @@ import { withoutManagers } from './shown-object.ts';
 
 /** The comparison takes time in the square of the changed lines; values with more are shown whole. */
 const CHANGED_LINES_MAX = 2_000;
-/** How an API server stores built-in objects, and custom ones. */
-const OBJECT_STARTS = ['k8s\0', '{"apiVersion":"', '{"kind":"'].map((start) => Buffer.from(start));
+/** How an API server stores built-in objects, and custom ones as JSON or CBOR. */
+const OBJECT_STARTS = ['k8s\0', '{"apiVersion":"', '{"kind":"', '\u00d9\u00d9\u00f7'].map((start) =>
+  Buffer.from(start, 'latin1'),
+);
 
 /** Returns the changes of a value as text below the line of its key. */
 export async function diffText(before: Uint8Array | undefined, after: Uint8Array | undefined): Promise<string> {

@@ -1,5 +1,5 @@
 import type { OptionsOf } from './define-command.ts';
-import { list } from './flag.ts';
+import { files, list } from './flag.ts';
 
 /** Selects keys as Kubernetes objects: the same flags on every command that reads a moment. */
 export const kubernetesFlags = {
@@ -33,3 +33,15 @@ export const kubernetesFlags = {
 };
 
 export type KubernetesOptions = OptionsOf<typeof kubernetesFlags>;
+
+/** For the commands that show or judge the values of objects. */
+export const encryptionAtRestFlags = {
+  encryptionConfig: files({
+    section: 'kubernetes',
+    aliases: ['encryption-provider-config'],
+    en: 'EncryptionConfiguration of the API server, to read values encrypted at rest (aescbc, aesgcm, secretbox); further files add retired keys',
+    zh: 'API server 的 EncryptionConfiguration，用于读取静态加密的值（aescbc、aesgcm、secretbox）；其后的文件提供已停用的密钥',
+  }),
+};
+
+export type EncryptionAtRestOptions = Partial<OptionsOf<typeof encryptionAtRestFlags>>;

@@ -2,17 +2,14 @@ import {
   ACCEPTABLE,
   keyText,
   LEFT_OUT,
-  loadUndelete,
   type Kubernetes,
   type LeftOutKey,
   type LeftOutReason,
   type MomentFacts,
-  type ReadPastKey,
   type UndeleteStep,
   type WriteReport,
 } from '@etcd-ops/core';
 import { emitJson, emitText } from '../output/emit.ts';
-import { joinYaml, renderYaml } from '../output/render-object.ts';
 import { formatCount, formatNumberOf, renderTable } from '@etcd-ops/messages';
 import { formatReached } from '../output/times.ts';
 
@@ -33,8 +30,6 @@ interface PlanContext {
 /** Maximum number of rows in a table; -o json lists all. */
 const SHOWN_MAX = 40;
 const EXAMPLES_MAX = 3;
-/** In JSON: the number in place of a name, which no name in a built-in object looks like. */
-const UNKNOWN_FIELD = /"(\?\d+)":\[/;
 
 type Named = Pick<UndeleteStep, 'key' | 'object'>;
 
@@ -81,59 +76,6 @@ export function emitWritten(
   if (context.output === 'json') {
     emitJson({ ...describePlan(plan, context), written, changedMeanwhile: changedMeanwhile.map(keyText) });
   } else emitText(`${formatNumberOf(written, 'key')} written.`);
-}
-
-/** Prints clean manifests of the objects, as one file for `kubectl apply`. */
-export async function emitManifests(
-  past: readonly ReadPastKey[],
-  { kubernetes, generated }: { kubernetes: Kubernetes; generated: boolean },
-): Promise<void> {
-  const { planUndelete, NO_EVIDENCE } = await loadUndelete();
-  const options = { overwrite: false, orphans: true, leases: 'renew' as const, generated, accept: ACCEPTABLE };
-  // Planned against an empty cluster, so that objects that a controller recreates are left out here, too.
-  const plan = planUndelete({
-    past,
-    live: new Map(),
-    evidence: NO_EVIDENCE,
-    options: { ...options, registryPrefixes: [''] },
-  });
-  const read = new Map(past.map((one) => [one.key, one.stored]));
-  const manifests = plan.steps.flatMap(({ key }) => {
-    const stored = read.get(key);
-    return stored !== undefined && 'object' in stored ? [manifestOf(key, stored, kubernetes)] : [];
-  });
-  const hidden = plan.steps.length - manifests.length;
-  if (hidden > 0) {
-    process.stderr.write(
-      `etcd-ops: ${formatNumberOf(hidden, 'key')} left out: encrypted at rest, or not a Kubernetes object\n`,
-    );
-  }
-  const refused = manifests.filter(({ unknownField }) => unknownField !== undefined);
-  const [first] = refused;
-  if (first !== undefined) {
-    process.stderr.write(
-      `etcd-ops: kubectl will refuse ${formatNumberOf(refused.length, 'manifest')}, with fields that this version of etcd-ops knows only by number, such as ${first.unknownField} in ${keyText(first.key)}. Remove these fields, or run undelete without -o yaml: it restores all fields.\n`,
-    );
-  }
-  process.stdout.write(joinYaml(manifests.map(({ text }) => text)));
-}
-
-interface Manifest {
-  key: Buffer;
-  text: string;
-  /** `?99`: a field of a newer Kubernetes. */
-  unknownField: string | undefined;
-}
-
-function manifestOf(
-  key: Buffer,
-  { object, unknownFields }: Extract<ReadPastKey['stored'], { object: unknown }>,
-  { cleanManifest, formatJson }: Kubernetes,
-): Manifest {
-  const manifest = cleanManifest(object);
-  // Most unknown fields are in the status, which a manifest does not have.
-  const [, unknownField] = (unknownFields.length > 0 && UNKNOWN_FIELD.exec(formatJson(manifest))) || [];
-  return { key, text: renderYaml(manifest), unknownField };
 }
 
 function describePlan({ steps, present, leftOut }: ShownPlan, { moment }: PlanContext): Record<string, unknown> {

@@ -1,11 +1,13 @@
 import {
   ACCEPTABLE,
   EtcdOpsError,
+  isAcceptedRisk,
   loadKubernetes,
   loadUndelete,
   type AcceptedRisk,
   type UndeletePlan,
 } from '@etcd-ops/core';
+import { readEncryptionConfig } from '@etcd-ops/actions';
 import { EtcdKeys, liveCluster } from '@etcd-ops/etcd-client';
 import { writerAccess } from '../daemon/writer-access.ts';
 import { formatNumberOf, UsageError } from '@etcd-ops/messages';
@@ -15,7 +17,8 @@ import { withoutTerminating } from './await-namespaces.ts';
 import { openPast } from './open-past.ts';
 import { selectedPast } from './past-selection.ts';
 import { undeleteRemotely } from './remote-undelete.ts';
-import { emitManifests, emitPlan, emitWritten } from './report-undelete.ts';
+import { emitManifests } from './emit-manifests.ts';
+import { emitPlan, emitWritten } from './report-undelete.ts';
 import { wantsGenerated, type UndeleteCommandOptions } from './undelete-options.ts';
 
 /** Reads the moment, plans against the live cluster, asks for confirmation, and writes. */
@@ -23,6 +26,7 @@ export async function runUndelete(options: UndeleteCommandOptions, keys: readonl
   const kubernetes = await loadKubernetes();
   const selected = await selectedPast(keys, options, kubernetes);
   const accept = risksOf(options.accept ?? []);
+  const encryption = await readEncryptionConfig(options.encryptionConfig);
   using cancel = cancelOnSignal();
   const { signal } = cancel;
   if (options.nats !== undefined) {
@@ -33,10 +37,10 @@ export async function runUndelete(options: UndeleteCommandOptions, keys: readonl
   await using opened = new AsyncDisposableStack();
   const moment = await openPast(options, selected, { signal, opened });
   const undelete = await loadUndelete();
-  const past = await undelete.collectPast(moment, selected);
+  const past = await undelete.collectPast(moment, selected, { encryption });
   if (past.length === 0) throw nothingThere(moment.facts.revision);
   const generated = wantsGenerated(options, keys);
-  if (options.output === 'yaml') return await emitManifests(past, { kubernetes, generated });
+  if (options.output === 'yaml') return await emitManifests(past, { generated });
 
   await using access = await writerAccess(options);
   using live = new EtcdKeys(access.value, { signal });
@@ -48,9 +52,14 @@ export async function runUndelete(options: UndeleteCommandOptions, keys: readonl
     accept,
     generated,
     registryPrefixes: options.registryPrefix,
+    encryption,
   };
   const planNow = async (): Promise<UndeletePlan> =>
-    undelete.planUndelete({ past, ...(await undelete.gatherEvidence(past, { store, ...rules })), options: rules });
+    undelete.planUndelete({
+      past,
+      ...(await undelete.gatherEvidence(past, { store, moment, ...rules })),
+      options: rules,
+    });
   const plan = await withoutTerminating(planNow, options, signal);
   const context = { moment: moment.facts, kubernetes, output: options.output };
   const shown = { ...plan, present: plan.present.length };
@@ -59,13 +68,14 @@ export async function runUndelete(options: UndeleteCommandOptions, keys: readonl
   requireWriter(options);
   await confirm({ what: questionOf(plan, options), yes: options.yes });
   const ttlOf = (lease: bigint): number => moment.leaseTtlSeconds(lease) ?? Math.ceil(options.leaseUnknownTtl / 1_000);
+  await undelete.reserveNodePorts(plan.steps, { store, ...rules });
   const report = await undelete.writeSteps(plan.steps, { store, ttlOf, signal });
   emitWritten(shown, report, context);
   if (report.changedMeanwhile.length > 0) throw changedMeanwhile(report.changedMeanwhile);
 }
 
 function risksOf(accept: readonly string[]): AcceptedRisk[] {
-  const unknown = accept.find((risk) => !ACCEPTABLE.some((one) => one === risk));
+  const unknown = accept.find((risk) => !isAcceptedRisk(risk));
   if (unknown === undefined) return accept as AcceptedRisk[];
   const known = ACCEPTABLE.join(', ');
   throw new UsageError([

@@ -57,7 +57,7 @@ test('objects that would be collected or could not be decrypted return only on r
   ]);
   expect(await read('configmaps/shop/plain')).toBe(stored['configmaps/shop/plain']);
 
-  const second = await undelete('--orphans', '--accept', 'encryption-key');
+  const second = await undelete('--orphans', '--accept', 'encryption-key=old');
   expect(second.returns.map(({ name, orphaned }) => `${name} ${orphaned}`).toSorted()).toEqual([
     'lost-key false',
     'owned true',

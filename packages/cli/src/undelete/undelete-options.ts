@@ -1,10 +1,11 @@
 import type { SourceOptions } from '../moments/open-source.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
+import type { EncryptionAtRestOptions } from '../options/kubernetes-options.ts';
 import type { RemoteReadOptions } from '../options/nats-options.ts';
 import type { SelectionOptions } from './past-selection.ts';
 
 export interface UndeleteCommandOptions
-  extends SourceOptions, SelectionOptions, RemoteReadOptions, Partial<EtcdOptions> {
+  extends SourceOptions, SelectionOptions, EncryptionAtRestOptions, RemoteReadOptions, Partial<EtcdOptions> {
   plan: boolean;
   overwrite: boolean;
   generated: boolean;

@@ -5,6 +5,7 @@ import { stringify } from 'yaml';
 const TEXT_BYTES_MAX = 1_000_000;
 const HEX_BYTES_MAX = 4_096;
 const OBJECT_PREFIX = 'k8s\0';
+const CBOR_PREFIX = '\u00d9\u00d9\u00f7';
 
 /** A value in every format that the page offers. */
 export interface ReadValue {
@@ -51,13 +52,15 @@ interface Form {
 function formOf(value: Uint8Array, { readStoredObject, parseJson }: Kubernetes): Form {
   if (value.length > TEXT_BYTES_MAX) return {};
   const head = Buffer.from(value.subarray(0, OBJECT_PREFIX.length)).toString('latin1');
-  if (head.startsWith('k8s') || head.startsWith('{')) {
+  if (head.startsWith('k8s') || head.startsWith('{') || head.startsWith(CBOR_PREFIX)) {
     const object = readStoredObject(Buffer.from(value));
     if (object.form === 'encrypted') {
       const { provider, keyName } = object.encryption;
       return { stored: 'encrypted', encryption: `${provider}, ${keyName}` };
     }
-    if ('object' in object) return { stored: object.form, kind: object.kind, fields: object.object };
+    if ('object' in object) {
+      return { stored: object.form === 'cbor' ? 'binary' : object.form, kind: object.kind, fields: object.object };
+    }
   }
   if (!/^\s*[[{]/.test(Buffer.from(value.subarray(0, 64)).toString('latin1'))) return {};
   try {

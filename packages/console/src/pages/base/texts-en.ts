@@ -165,6 +165,12 @@ export const TEXTS_EN = {
   leftOut: 'Left out',
   because: {
     changed: 'changed since',
+    recreated: 'created anew since, with other content',
+    identity: 'created anew since, and cannot take the old content',
+    volume: 'existing claims and volumes are never overwritten',
+    'no-definition': 'its CustomResourceDefinition does not exist',
+    outside: 'part of a Helm release, but of no namespace',
+    'address-unknown': 'a newer, encrypted service may use its address',
     terminating: 'still being deleted',
     lease: 'had a lease',
     generated: 'recreated by controllers',

@@ -161,6 +161,12 @@ export const TEXTS_ZH: Texts = {
   leftOut: '不找回',
   because: {
     changed: '此后已更改',
+    recreated: '此后已重新创建，内容不同',
+    identity: '此后已重新创建，无法套用旧内容',
+    volume: '现有的 PVC 和 PV 绝不会被覆盖',
+    'no-definition': '其 CustomResourceDefinition 不存在',
+    outside: '属于 Helm release，但不属于任何命名空间',
+    'address-unknown': '其地址可能已被较新的加密 Service 占用',
     terminating: '仍在删除中',
     lease: '绑定了租约',
     generated: '控制器会重新生成',

@@ -1,5 +1,6 @@
 import { formatJson } from './json-text.ts';
 import { listIn, objectIn, textIn } from './object-facts.ts';
+import { toServedVersion } from './served-version.ts';
 import type { JsonObject, JsonValue } from './stored-object.ts';
 
 /** Set by the API server, or true of the old object alone. */
@@ -23,24 +24,28 @@ const MACHINE_ANNOTATIONS = [
   'kubernetes.io/service-account.uid',
   'pv.kubernetes.io/bind-completed',
   'pv.kubernetes.io/bound-by-controller',
+  'volume.kubernetes.io/selected-node',
 ];
 const JOB_LABELS = ['batch.kubernetes.io/controller-uid', 'batch.kubernetes.io/job-name', 'controller-uid', 'job-name'];
 /** Admission puts them there again. */
 const OWN_FINALIZER = /^([a-z]+\.)?kubernetes(\.io)?(\/|$)/;
 const TOKEN_VOLUME = /^kube-api-access-/;
+export const TOKEN_SECRET = 'kubernetes.io/service-account-token';
 
 /**
  * An object as a person would write it, for `kubectl apply` or a Git repository: without status, identity and what the API server or a
  * controller assigned. Fields that data depends on stay: the volume of a claim, and a cluster IP or node port that a user chose.
  */
 export function cleanManifest(object: JsonObject): JsonObject {
-  const { status: _status, ...manifest } = structuredClone(object);
+  const { status: _status, ...manifest } = toServedVersion(structuredClone(object));
   const metadata = objectIn(manifest['metadata']);
   const chosen = formatJson(metadata['managedFields'] ?? []);
   drop(metadata, SERVER_METADATA);
   dropWithin(metadata, 'annotations', MACHINE_ANNOTATIONS);
   keepWithin(metadata, 'finalizers', (finalizer) => !OWN_FINALIZER.test(textIn(finalizer)));
-  const clean = CLEANERS[textIn(manifest['kind'])];
+  // Custom kinds can have the name of a built-in one, such as Knative's Service. The groups of these kinds have no dot.
+  const isBuiltIn = !textIn(manifest['apiVersion']).includes('.');
+  const clean = isBuiltIn ? CLEANERS[textIn(manifest['kind'])] : undefined;
   const spec = objectIn(manifest['spec']);
   clean?.({ manifest, metadata, spec, isChosen: (field) => chosen.includes(`"f:${field}"`) });
   if (Object.keys(spec).length === 0) delete manifest['spec'];
@@ -64,6 +69,15 @@ const CLEANERS: Readonly<Record<string, ((cleaning: Cleaning) => void) | undefin
     if (spec['clusterIP'] !== 'None' && !isChosen('clusterIP')) drop(spec, ['clusterIP', 'clusterIPs']);
     if (!isChosen('healthCheckNodePort')) drop(spec, ['healthCheckNodePort']);
     if (!isChosen('nodePort')) for (const port of listIn(spec['ports'])) drop(objectIn(port), ['nodePort']);
+  },
+  Secret: ({ manifest }) => {
+    // The token names the uid of its service account. A controller issues a new one into an empty Secret.
+    if (manifest['type'] === TOKEN_SECRET) drop(manifest, ['data']);
+  },
+  PersistentVolume: ({ spec }) => {
+    // Empty, not absent: `kubectl apply` must clear the uid of the deleted claim in a Released volume, or it binds to no new claim.
+    const claim = objectIn(spec['claimRef']);
+    if ('name' in claim) Object.assign(claim, { uid: '', resourceVersion: '' });
   },
   Job: ({ metadata, spec }) => {
     if (spec['manualSelector'] === true) return;

@@ -25,7 +25,6 @@ export function readEnvelope(value: Uint8Array): Envelope | undefined {
   return envelope;
 }
 
-export const ENVELOPE_MAGIC_BYTES = MAGIC.length;
 const TYPE_TAG = (1 << 3) | 2;
 const MESSAGE_TAG = (2 << 3) | 2;
 const API_VERSION_TAG = (1 << 3) | 2;

@@ -6,7 +6,7 @@ import { formatJson, parseJson } from './json-text.ts';
 import { addressesOf, factsOf } from './object-facts.ts';
 import { describeLocation, locateIn, locateObject } from './object-key.ts';
 import { readStoredObject } from './read-stored-object.ts';
-import { removeOwnerReferences } from './remove-owners.ts';
+import { removeOwnerReferences } from './edit-stored.ts';
 import { selectObjects } from './select-objects.ts';
 import type { JsonObject, StoredObject } from './stored-object.ts';
 
@@ -247,16 +247,16 @@ describe('owners and manifests', () => {
     expect(removeOwnerReferences(sampleOf('Service').value)).toEqual(sampleOf('Service').value);
     expect(removeOwnerReferences(Buffer.from('k8s:enc:aescbc:v1:k:x'))).toBeUndefined();
     const json = removeOwnerReferences(
-      Buffer.from('{"metadata":{"name":"a","ownerReferences":[{}]},"n":9007199254740993}'),
+      Buffer.from('{"apiVersion":"v1","kind":"A","metadata":{"name":"a","ownerReferences":[{}]},"n":9007199254740993}'),
     );
-    expect(json?.toString()).toBe('{"metadata":{"name":"a"},"n":9007199254740993}\n');
+    expect(json?.toString()).toBe('{"apiVersion":"v1","kind":"A","metadata":{"name":"a"},"n":9007199254740993}\n');
   });
 
   test('finds the addresses that a service occupies', () => {
-    expect(addressesOf(sampleOf('Service').object)).toEqual({ clusterIps: ['10.96.0.77'], nodePorts: ['TCP/30777'] });
+    expect(addressesOf(sampleOf('Service').object)).toEqual({ clusterIps: ['10.96.0.77'], nodePorts: [30777] });
     expect(addressesOf({ spec: { clusterIP: 'None', healthCheckNodePort: 31000 } })).toEqual({
       clusterIps: [],
-      nodePorts: ['TCP/31000'],
+      nodePorts: [31000],
     });
   });
 

@@ -47,22 +47,29 @@ function ownerOf(value: JsonValue): OwnerReference {
 /** Addresses that only one service of a cluster can have. */
 export interface ServiceAddresses {
   clusterIps: readonly string[];
-  /** `TCP/30080`. */
-  nodePorts: readonly string[];
+  /** An API server allocates a number for all protocols at once. */
+  nodePorts: readonly number[];
 }
 
 export function addressesOf(service: JsonObject): ServiceAddresses {
   const spec = objectIn(service['spec']);
   const ips = [textIn(spec['clusterIP']), ...listIn(spec['clusterIPs']).map(textIn)];
-  const ports = listIn(spec['ports']).map(objectIn);
-  const nodePorts = ports.flatMap(({ protocol, nodePort }) =>
-    typeof nodePort === 'number' && nodePort > 0 ? [`${textIn(protocol) || 'TCP'}/${nodePort}`] : [],
-  );
-  const health = spec['healthCheckNodePort'];
+  const ports = [...listIn(spec['ports']).map((port) => objectIn(port)['nodePort']), spec['healthCheckNodePort']];
   return {
     clusterIps: [...new Set(ips)].filter((ip) => ip !== '' && ip !== 'None'),
-    nodePorts: typeof health === 'number' && health > 0 ? [...nodePorts, `TCP/${health}`] : nodePorts,
+    nodePorts: [...new Set(ports)].filter((port): port is number => typeof port === 'number' && port > 0),
   };
+}
+
+/** Splits `apps/v1`; the core group is `''`. */
+export function splitApiVersion(apiVersion: string): { group: string; version: string } {
+  const slash = apiVersion.indexOf('/');
+  return { group: apiVersion.slice(0, Math.max(slash, 0)), version: apiVersion.slice(slash + 1) };
+}
+
+/** Returns the value at a path of field names. */
+export function fieldAt(object: JsonObject, ...path: readonly string[]): JsonValue | undefined {
+  return path.reduce<JsonValue | undefined>((value, name) => objectIn(value)[name], object);
 }
 
 export function objectIn(value: JsonValue | undefined): JsonObject {

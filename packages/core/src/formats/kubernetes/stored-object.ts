@@ -7,7 +7,7 @@ export interface JsonObject {
 /** The value of one key below the registry. */
 export type StoredObject =
   | {
-      form: 'protobuf' | 'json';
+      form: 'protobuf' | 'json' | 'cbor';
       apiVersion: string;
       kind: string;
       /** With apiVersion and kind. Without `resourceVersion`: that is the key's mod revision and is never stored. */
@@ -26,4 +26,6 @@ export interface EncryptionAtRest {
   version: string;
   /** Name of the key or of the KMS plugin in the EncryptionConfiguration. */
   keyName: string;
+  /** Of KMS v2: the plugin's id of the key, which changes with each rotation. */
+  keyId?: string;
 }

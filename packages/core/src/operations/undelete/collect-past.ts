@@ -1,11 +1,12 @@
 import { EtcdOpsError } from '../../base/errors.ts';
+import type { EncryptionConfig } from '../../formats/kubernetes/encryption-config.ts';
 import { isBeingDeleted } from '../../formats/kubernetes/object-facts.ts';
-import { normalPrefix } from '../../formats/kubernetes/object-key.ts';
 import { readStoredObject } from '../../formats/kubernetes/read-stored-object.ts';
 import type { KeyValue } from '../../formats/mvcc/key-value.ts';
 import type { KeyRange, Moment } from '../moments/moment.ts';
+import { relatedKeys } from './collect-related.ts';
 import type { PlanShare } from './plan-memory.ts';
-import { readPastKey, type ReadPastKey } from './read-past.ts';
+import { readPastKey, type PastRole, type ReadPastKey } from './read-past.ts';
 import { nameOfKey } from './undelete-types.ts';
 
 /** Limit for the selected keys and values, which are all held in memory. */
@@ -24,39 +25,43 @@ export interface PastSelection {
   registryPrefixes: readonly string[];
 }
 
+interface CollectOptions {
+  /** For a process that also serves other requests. */
+  memory?: Pick<PlanShare, 'take'> | undefined;
+  encryption?: EncryptionConfig | undefined;
+}
+
 /**
- * Reads the selected keys of a moment, each object as it was before its deletion began, and the objects of their namespaces.
- * @param options `memory`: for a process that also serves other requests.
+ * Reads the selected keys of a moment, each object as it was before its deletion began, and the objects related to them.
  * @throws EtcdOpsError LIMIT_EXCEEDED or PLANS_BUSY when they do not fit into memory.
  */
 export async function collectPast(
   moment: PastMoment,
   selection: PastSelection,
-  { memory }: { memory?: Pick<PlanShare, 'take'> | undefined } = {},
+  { memory, encryption }: CollectOptions = {},
 ): Promise<ReadPastKey[]> {
   const { ranges, isSelected, registryPrefixes } = selection;
   const past = new Map<string, ReadPastKey>();
   let bytes = 0;
-  const add = async (found: KeyValue): Promise<void> => {
+  const read = ({ key, value, modRevision, lease }: KeyValue): ReadPastKey =>
+    readPastKey({ key: bufferOf(key), value: bufferOf(value), modRevision, lease }, registryPrefixes, encryption);
+  const add = async (found: KeyValue, role?: PastRole): Promise<void> => {
     bytes += found.key.length + found.value.length;
     if (bytes > PAST_BYTES_MAX) throw tooMuch();
-    const one = read(found, registryPrefixes);
+    const one = read(found);
     const valueMemory = found.value.length * (one.stored === undefined ? 1 : OBJECT_MEMORY_FACTOR);
     memory?.take(KEY_MEMORY + found.key.length + valueMemory);
-    past.set(nameOfKey(found.key), await beforeDeletion(one, moment, registryPrefixes));
+    const version = await beforeDeletion(one, moment, read);
+    past.set(nameOfKey(found.key), role === undefined ? version : { ...version, role });
   };
   for (const range of ranges) {
     for await (const found of moment.range(range)) if (isSelected(nameOfKey(found.key))) await add(found);
   }
-  for (const key of namespaceKeys(past.values(), registryPrefixes)) {
-    const found = past.has(key) ? undefined : await moment.get(Buffer.from(key, 'latin1'));
-    if (found !== undefined) await add(found);
+  const objects = [...past.values()].filter((one) => one.location !== undefined);
+  for await (const [found, role] of relatedKeys(objects, { moment, registryPrefixes, read })) {
+    if (!past.has(nameOfKey(found.key))) await add(found, role);
   }
   return [...past.values()];
-}
-
-function read({ key, value, modRevision, lease }: KeyValue, registryPrefixes: readonly string[]): ReadPastKey {
-  return readPastKey({ key: bufferOf(key), value: bufferOf(value), modRevision, lease }, registryPrefixes);
 }
 
 function bufferOf(bytes: Uint8Array): Buffer {
@@ -70,13 +75,13 @@ function bufferOf(bytes: Uint8Array): Buffer {
 async function beforeDeletion(
   past: ReadPastKey,
   moment: PastMoment,
-  registryPrefixes: readonly string[],
+  read: (found: KeyValue) => ReadPastKey,
 ): Promise<ReadPastKey> {
   if (past.stored === undefined || !isBeingDeleted(past.stored)) return past;
   for await (const { put } of moment.versions(past.key)) {
     // An earlier version belongs to another object of the same name.
     if (put === undefined) break;
-    const older = read(put, registryPrefixes);
+    const older = read(put);
     if (older.stored !== undefined && !isBeingDeleted(older.stored)) return older;
   }
   return past;
@@ -97,13 +102,6 @@ export async function deletionBegan(
     began = revision;
   }
   return began;
-}
-
-function namespaceKeys(past: Iterable<ReadPastKey>, registryPrefixes: readonly string[]): Set<string> {
-  const names = new Set([...past].flatMap(({ location }) => location?.namespace ?? []));
-  return new Set(
-    registryPrefixes.flatMap((prefix) => [...names].map((name) => `${normalPrefix(prefix)}/namespaces/${name}`)),
-  );
 }
 
 function tooMuch(): EtcdOpsError {

@@ -1,160 +1,127 @@
+import type { EncryptionConfig } from '../../formats/kubernetes/encryption-config.ts';
 import {
   addressesOf,
   factsOf,
-  listIn,
-  objectIn,
-  textIn,
+  fieldAt,
+  splitApiVersion,
   type OwnerReference,
 } from '../../formats/kubernetes/object-facts.ts';
 import { normalPrefix } from '../../formats/kubernetes/object-key.ts';
-import { readStoredObject } from '../../formats/kubernetes/read-stored-object.ts';
 import { pluralsOf, resourceNamed } from '../../formats/kubernetes/resources.ts';
-import { formOf, PLAIN, type ClusterEvidence, type LiveForms } from './cluster-evidence.ts';
+import type { Moment } from '../moments/moment.ts';
+import { volumeKeyOf } from './claim-volumes.ts';
+import type { ClusterEvidence } from './cluster-evidence.ts';
+import { DEFINITIONS_PATH, definitionKeyOf, isCustom } from './definitions.ts';
+import { gatherForms, isAsThen, type Scope } from './gather-forms.ts';
+import { openValue, type PastObject, type ReadPastKey } from './read-past.ts';
 import type { TargetStore } from './target-store.ts';
-import type { PastObject, ReadPastKey } from './read-past.ts';
 import { nameOfKey, type LiveKey } from './undelete-types.ts';
+
+const API_SERVICES_PATH = 'apiregistration.k8s.io/apiservices';
 
 export interface Gathered {
   live: Map<string, LiveKey>;
   evidence: ClusterEvidence;
 }
 
+export interface GatherOptions {
+  store: TargetStore;
+  registryPrefixes: readonly string[];
+  encryption?: EncryptionConfig | undefined;
+  /** Where `past` was read. Without it, a key name is trusted to stand for the same secret as then. */
+  moment?: Pick<Moment, 'get'> | undefined;
+}
+
 /** Reads the facts for a plan from the running cluster: the same keys, and what their return depends on. */
 export async function gatherEvidence(
   past: readonly ReadPastKey[],
-  { store, registryPrefixes }: { store: TargetStore; registryPrefixes: readonly string[] },
+  { store, registryPrefixes, encryption, moment }: GatherOptions,
 ): Promise<Gathered> {
-  const questions = past.filter((one) => one.location !== undefined);
   const roots = registryPrefixes.map(normalPrefix);
-  const namespaces = new Set(questions.flatMap(({ location }) => location.namespace ?? []));
-  const namespaceKeys = roots.flatMap((root) =>
-    [...namespaces].map((name) => Buffer.from(`${root}/namespaces/${name}`)),
-  );
-  const live = await store.read([...past.map(({ key }) => key), ...namespaceKeys]);
-  const formsByKind = await readForms(questions, store);
+  const scope = { store, roots, encryption, moment };
+  const objects = past
+    .filter((one) => one.location !== undefined)
+    .filter(({ role }) => role === undefined || role === 'implied');
+  const needed = new Set(objects.flatMap((one) => neededKeys(one, roots)));
+  if (needed.size > 0) for (const { key } of past) needed.delete(nameOfKey(key));
+  const live = await store.read([...past.map(({ key }) => key), ...keysOf(needed)]);
   return {
     live,
     evidence: {
-      ownerUids: await readOwners(questions, { live, store, roots }),
-      formsByKind,
-      servedVersions: await readServedVersions(questions, { store, roots, past }),
-      encryptsAtRest: await encryptsAtRest({ store, roots, formsByKind }),
-      takenAddresses: await readAddresses(questions, store),
+      ownerUids: await readOwners(objects, live, scope),
+      ...(await gatherForms(objects, scope)),
+      ...(await readServed(objects, scope)),
+      ...(await readAddresses(objects, scope)),
     },
   };
 }
 
-/** Reads the existing objects of each kind until all storage forms of the returning objects have been found. */
-async function readForms(questions: readonly PastObject[], store: TargetStore): Promise<Map<string, LiveForms>> {
-  const wanted = new Map<string, Set<string>>();
-  for (const { location, stored } of questions) {
-    const { encryption, apiVersion } = formOf(stored);
-    const forms = wanted.get(location.kindPrefix) ?? new Set();
-    wanted.set(location.kindPrefix, forms.add(encryption).add(apiVersion ?? encryption));
-  }
-  const found = new Map<string, LiveForms>();
-  for (const [kindPrefix, missing] of wanted) {
-    const encryptions = new Set<string>();
-    const apiVersions = new Set<string>();
-    for await (const page of store.scan(Buffer.from(kindPrefix, 'latin1'))) {
-      for (const { value } of page.values()) {
-        const { encryption, apiVersion } = formOf(readStoredObject(value));
-        encryptions.add(encryption);
-        if (apiVersion !== undefined) apiVersions.add(apiVersion);
-        missing.delete(encryption);
-        missing.delete(apiVersion ?? encryption);
-      }
-      if (missing.size === 0) break;
-    }
-    if (encryptions.size > 0) found.set(kindPrefix, { encryptions, apiVersions });
-  }
-  return found;
+function keysOf(names: Iterable<string>): Buffer[] {
+  return [...names].map((name) => Buffer.from(name, 'latin1'));
 }
 
-interface Scope {
-  store: TargetStore;
-  roots: readonly string[];
+/** Returns the keys of an object's namespace, definition and volume. */
+function neededKeys(object: PastObject, roots: readonly string[]): string[] {
+  const { namespace } = object.location;
+  const namespaces = namespace === undefined ? [] : roots.map((root) => `${root}/namespaces/${namespace}`);
+  return [...namespaces, definitionKeyOf(object.location), volumeKeyOf(object)].filter((key) => key !== undefined);
 }
 
-/** Clusters typically encrypt secrets and config maps, and every cluster has some of them. */
-async function encryptsAtRest({
-  store,
-  roots,
-  formsByKind,
-}: Scope & { formsByKind: ReadonlyMap<string, LiveForms> }): Promise<boolean> {
-  const isCipher = (encryption: string): boolean => encryption !== PLAIN;
-  if ([...formsByKind.values()].some(({ encryptions }) => [...encryptions].some(isCipher))) return true;
-  for (const kindPrefix of roots.flatMap((root) => [`${root}/secrets/`, `${root}/configmaps/`])) {
-    for await (const page of store.scan(Buffer.from(kindPrefix))) {
-      if ([...page.values()].some(({ value }) => isCipher(formOf(readStoredObject(value)).encryption))) return true;
-      break;
+/** An API server keeps an APIService for each version that it serves (`v1.apps`, `v1.` for the core group). */
+async function readServed(
+  objects: readonly PastObject[],
+  { store, roots, encryption }: Scope,
+): Promise<Pick<ClusterEvidence, 'servedVersions' | 'extensionGroups'>> {
+  const customGroups = new Set(objects.flatMap(({ location }) => (isCustom(location) ? [location.group] : [])));
+  const servedVersions = new Set<string>();
+  const groupsByKey = new Map<string, string>();
+  for (const prefix of objects.length === 0 ? [] : roots.map((root) => `${root}/${API_SERVICES_PATH}/`)) {
+    for (const key of (await store.names(Buffer.from(prefix))).map(nameOfKey)) {
+      const [version = '', ...labels] = key.slice(prefix.length).split('.');
+      const group = labels.join('.');
+      servedVersions.add(group === '' ? version : `${group}/${version}`);
+      if (customGroups.has(group)) groupsByKey.set(key, group);
     }
   }
-  return false;
-}
-
-/**
- * An API server keeps an APIService for each version that it serves itself (`v1.apps`, `v1.` for the core group), and a
- * CustomResourceDefinition lists the versions of its kind. Definitions that return with the plan count, too.
- */
-async function readServedVersions(
-  questions: readonly PastObject[],
-  { store, roots, past }: Scope & { past: readonly ReadPastKey[] },
-): Promise<Set<string>> {
-  const served = new Set<string>();
-  const asked = new Map<string, string>();
-  for (const { location, stored } of questions) {
-    const { apiVersion } = formOf(stored);
-    if (apiVersion === undefined) continue;
-    const [version = '', group = ''] = apiVersion.split('/').toReversed();
-    for (const root of roots) {
-      const witness =
-        location.kind === undefined
-          ? `apiextensions.k8s.io/customresourcedefinitions/${location.plural}.${group}`
-          : `apiregistration.k8s.io/apiservices/${version}.${group}`;
-      asked.set(`${root}/${witness}`, apiVersion);
-    }
+  const extensionGroups = new Set<string>();
+  for (const [key, { value }] of await store.read(keysOf(groupsByKey.keys()))) {
+    const { stored } = openValue(key, value, encryption);
+    const service = 'object' in stored ? fieldAt(stored.object, 'spec', 'service', 'name') : undefined;
+    if (service !== undefined) extensionGroups.add(groupsByKey.get(key)!);
   }
-  const returning = past.filter(({ key }) => asked.has(nameOfKey(key)));
-  const found = [...(await store.read([...asked.keys()].map((key) => Buffer.from(key))))];
-  for (const [key, { value }] of [...found, ...returning.map((one) => [nameOfKey(one.key), one] as const)]) {
-    const stored = readStoredObject(value);
-    if (!('object' in stored)) continue;
-    if (stored.kind === 'APIService') served.add(asked.get(key)!);
-    const spec = objectIn(stored.object['spec']);
-    for (const version of listIn(spec['versions'])) {
-      served.add(`${textIn(spec['group'])}/${textIn(objectIn(version)['name'])}`);
-    }
-  }
-  return served;
+  return { servedVersions, extensionGroups };
 }
 
 async function readOwners(
-  questions: readonly PastObject[],
-  { live, store, roots }: Scope & { live: ReadonlyMap<string, LiveKey> },
+  objects: readonly PastObject[],
+  live: ReadonlyMap<string, LiveKey>,
+  scope: Scope,
 ): Promise<Set<string>> {
-  const uids = new Set<string>();
-  const addLive = ({ value }: LiveKey): void => {
-    const stored = readStoredObject(value);
-    if (!('object' in stored)) return;
-    const { uid, isBeingDeleted } = factsOf(stored.object);
-    if (!isBeingDeleted) uids.add(uid);
-  };
-  for (const today of live.values()) addLive(today);
-  const keys = new Set<string>();
+  const { store, roots, encryption } = scope;
+  const wanted = new Map<string, Set<string>>();
   const pluralsByGroup = new Map<string, readonly string[]>();
-  for (const { location, stored } of questions) {
-    if (!('object' in stored)) continue;
-    for (const owner of factsOf(stored.object).owners.filter(({ uid }) => !uids.has(uid))) {
+  for (const { location, stored } of objects) {
+    for (const owner of 'object' in stored ? factsOf(stored.object).owners : []) {
       for (const root of roots) {
-        const paths = await pathsOf(owner, { root, store, pluralsByGroup });
-        for (const path of paths) {
-          keys.add(`${root}/${path}/${location.namespace}/${owner.name}`).add(`${root}/${path}/${owner.name}`);
+        for (const path of await pathsOf(owner, { root, store, pluralsByGroup })) {
+          for (const key of [`${root}/${path}/${location.namespace}/${owner.name}`, `${root}/${path}/${owner.name}`]) {
+            wanted.set(key, (wanted.get(key) ?? new Set()).add(owner.uid));
+          }
         }
       }
     }
   }
-  for (const owner of (await store.read([...keys].map((key) => Buffer.from(key)))).values()) addLive(owner);
+  const others = await store.read(keysOf([...wanted.keys()].filter((key) => !live.has(key))));
+  const uids = new Set<string>();
+  for (const [key, named] of wanted) {
+    const owner = live.get(key) ?? others.get(key);
+    if (owner === undefined) continue;
+    const { stored } = openValue(key, owner.value, encryption);
+    // The uid of an encrypted owner is unknown. If it is another one, the dependent vanishes again, which reading back reports.
+    if (stored.form === 'encrypted') for (const uid of named) uids.add(uid);
+    const facts = 'object' in stored ? factsOf(stored.object) : undefined;
+    if (facts?.isBeingDeleted === false) uids.add(facts.uid);
+  }
   return uids;
 }
 
@@ -166,34 +133,41 @@ async function pathsOf(
   { apiVersion, kind }: OwnerReference,
   { root, store, pluralsByGroup }: { root: string; store: TargetStore; pluralsByGroup: Map<string, readonly string[]> },
 ): Promise<readonly string[]> {
-  const group = apiVersion.includes('/') ? apiVersion.slice(0, apiVersion.indexOf('/')) : '';
+  const { group } = splitApiVersion(apiVersion);
   const builtIn = resourceNamed(pluralsOf(kind).at(-1)!);
   if (builtIn?.groups.includes(group) === true) return [builtIn.path];
-  const definitions = `${root}/apiextensions.k8s.io/customresourcedefinitions/`;
+  const definitions = `${root}/${DEFINITIONS_PATH}/`;
   let plurals = pluralsByGroup.get(root + group);
   if (plurals === undefined) {
     const names = (await store.names(Buffer.from(definitions))).map((key) => nameOfKey(key).slice(definitions.length));
     plurals = names.filter((name) => name.endsWith(`.${group}`)).map((name) => name.slice(0, -group.length - 1));
     pluralsByGroup.set(root + group, plurals);
   }
-  return plurals.map((plural) => `${group}/${plural}`);
+  const guessed = plurals.filter((plural) => pluralsOf(kind).includes(plural));
+  return (guessed.length > 0 ? guessed : plurals).map((plural) => `${group}/${plural}`);
 }
 
 /** Reads the addresses of all existing services, but only when a service is to return. */
-async function readAddresses(questions: readonly PastObject[], store: TargetStore): Promise<Map<string, string>> {
-  const taken = new Map<string, string>();
-  const kindPrefixes = new Set(
-    questions.filter(({ location }) => location.kind === 'Service').map(({ location }) => location.kindPrefix),
-  );
-  for (const kindPrefix of kindPrefixes) {
+async function readAddresses(
+  objects: readonly PastObject[],
+  scope: Scope,
+): Promise<Pick<ClusterEvidence, 'takenAddresses' | 'hasHiddenAddresses'>> {
+  const { store, encryption } = scope;
+  const takenAddresses = new Map<string, string>();
+  let hasHiddenAddresses = false;
+  const services = objects.filter(({ location }) => location.kind === 'Service');
+  for (const kindPrefix of new Set(services.map(({ location }) => location.kindPrefix))) {
     for await (const page of store.scan(Buffer.from(kindPrefix))) {
       for (const [key, { value }] of page) {
-        const stored = readStoredObject(value);
+        const { stored } = openValue(key, value, encryption);
+        if (stored.form === 'encrypted') hasHiddenAddresses ||= !(await isAsThen(key, value, scope));
         if (!('object' in stored)) continue;
         const { clusterIps, nodePorts } = addressesOf(stored.object);
-        for (const address of [...clusterIps, ...nodePorts]) taken.set(address, key.slice(kindPrefix.length));
+        for (const address of [...clusterIps, ...nodePorts]) {
+          takenAddresses.set(String(address), key.slice(kindPrefix.length));
+        }
       }
     }
   }
-  return taken;
+  return { takenAddresses, hasHiddenAddresses };
 }

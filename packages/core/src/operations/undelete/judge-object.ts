@@ -1,95 +1,65 @@
-import { addressesOf, factsOf, objectIn, textIn } from '../../formats/kubernetes/object-facts.ts';
-import type { JsonObject } from '../../formats/kubernetes/stored-object.ts';
-import { formOf, PLAIN, type ClusterEvidence } from './cluster-evidence.ts';
+import { addressesOf, splitApiVersion } from '../../formats/kubernetes/object-facts.ts';
+import type { ClusterEvidence } from './cluster-evidence.ts';
 import type { PastObject } from './read-past.ts';
-import type { AcceptedRisk, LeftOutKey, UndeleteOptions } from './undelete-types.ts';
+import type { AcceptedRisk, Refusal } from './undelete-types.ts';
 
-type Refusal = Pick<LeftOutKey, 'reason' | 'detail'>;
+/** API servers store their own two JSON kinds in these versions, which none has served since 1.22. */
+const ALWAYS_DECODED = new Set(['apiextensions.k8s.io/v1beta1', 'apiregistration.k8s.io/v1beta1']);
+const VERSION = /^v(\d+)(?:(alpha|beta)(\d+))?$/;
+
+interface Circumstances {
+  evidence: ClusterEvidence;
+  accept: readonly AcceptedRisk[];
+  /** Of a custom resource: the versions of its definition; `unknown` if that is encrypted. */
+  versions: readonly string[] | 'unknown' | undefined;
+}
+
+/** Returns the risk of an object that the user has not accepted: a version that cannot be decoded, or an address in use. */
+export function firstRisk(past: PastObject, circumstances: Circumstances): Refusal | undefined {
+  const { accept } = circumstances;
+  const { stored } = past;
+  if (stored.form !== 'encrypted' && !accept.includes('api-version')) {
+    const { apiVersion } = stored;
+    if (apiVersion === undefined || !isDecoded(past, apiVersion, circumstances)) {
+      return { reason: 'api-version', detail: apiVersion ?? ('problem' in stored ? stored.problem : undefined) };
+    }
+  }
+  if (past.location.kind !== 'Service' || accept.includes('address')) return undefined;
+  return addressRisk(past, circumstances);
+}
+
+function isDecoded({ location }: PastObject, apiVersion: string, { evidence, versions }: Circumstances): boolean {
+  if (versions !== undefined) return versions === 'unknown' || versions.includes(apiVersion);
+  if (ALWAYS_DECODED.has(apiVersion) || evidence.servedVersions.has(apiVersion)) return true;
+  if (evidence.formsByKind.get(location.kindPrefix)?.apiVersions.has(apiVersion) === true) return true;
+  return [...evidence.servedVersions].some((served) => succeeds(served, apiVersion));
+}
 
 /**
- * Shared tables of service IPs and node ports: an old table would release addresses that are in use. The API server repairs them from the
- * services.
+ * A stored version need not be served: 1.34 stores resource.k8s.io/v1beta2 and serves v1. An API server keeps decoding the beta and stable
+ * versions before those that it serves (Kubernetes Deprecation Policy, note to rule 4a); alpha versions are removed.
  */
-const ALLOCATIONS = ['ranges', 'ipaddresses'];
-/** Heartbeats of API servers. */
-const HEARTBEATS = ['masterleases', 'peerserverleases'];
-
-/** Returns the reason not to restore an object, judged on its own; its owners are checked separately. Undefined: no reason. */
-export function judgeObject(
-  past: PastObject,
-  { evidence, options }: { evidence: ClusterEvidence; options: UndeleteOptions },
-): Refusal | undefined {
-  const { location, stored } = past;
-  if (ALLOCATIONS.includes(location.plural)) return { reason: 'allocation' };
-  if (HEARTBEATS.includes(location.plural)) return { reason: 'ephemeral' };
-  if (!options.generated) {
-    if (location.kind === 'Lease' || location.kind === 'LeaseCandidate') return { reason: 'ephemeral' };
-    if (location.kind === 'Event') return { reason: 'event' };
-  }
-  if ('object' in stored) {
-    if (factsOf(stored.object).isBeingDeleted) return { reason: 'deleted-then' };
-    if (!options.generated && isGenerated(location.kind, stored.object)) return { reason: 'generated' };
-  }
-  return firstRisk(past, evidence, options.accept);
+function succeeds(served: string, stored: string): boolean {
+  const [newer, older] = [splitApiVersion(served), splitApiVersion(stored)];
+  const [high, low] = [rankOf(newer.version), rankOf(older.version)];
+  return newer.group === older.group && high !== undefined && low !== undefined && high > low;
 }
 
-function firstRisk(past: PastObject, evidence: ClusterEvidence, accept: readonly AcceptedRisk[]): Refusal | undefined {
-  const { encryption, apiVersion } = formOf(past.stored);
-  const live = evidence.formsByKind.get(past.location.kindPrefix);
-  // If no object of the kind exists, plain text is readable in a cluster that encrypts nothing.
-  const opens = live?.encryptions.has(encryption) ?? (encryption === PLAIN && !evidence.encryptsAtRest);
-  if (!opens && !accept.includes('encryption-key')) return { reason: 'encryption-key', detail: encryption };
-  const decodes =
-    apiVersion === undefined
-      ? past.stored.form === 'encrypted'
-      : live?.apiVersions.has(apiVersion) === true || evidence.servedVersions.has(apiVersion);
-  if (!decodes && !accept.includes('api-version')) {
-    return {
-      reason: 'api-version',
-      detail: apiVersion ?? ('problem' in past.stored ? past.stored.problem : undefined),
-    };
-  }
-  const taken =
-    past.location.kind === 'Service' && 'object' in past.stored
-      ? takenBy(past, past.stored.object, evidence)
-      : undefined;
-  return taken === undefined || accept.includes('address') ? undefined : { reason: 'address', detail: taken };
+function rankOf(version: string): number | undefined {
+  const [, major, stage, minor] = VERSION.exec(version) ?? [];
+  if (major === undefined || stage === 'alpha') return undefined;
+  return Number(major) * 1_000 + (stage === undefined ? 999 : Number(minor));
 }
 
-function takenBy(
-  { location }: PastObject,
-  service: JsonObject,
-  { takenAddresses }: ClusterEvidence,
-): string | undefined {
-  const { clusterIps, nodePorts } = addressesOf(service);
-  const own = `${location.namespace}/${location.name}`;
+function addressRisk({ location, stored }: PastObject, { evidence }: Circumstances): Refusal | undefined {
+  if (evidence.hasHiddenAddresses) return { reason: 'address-unknown' };
+  if (!('object' in stored)) return undefined;
+  const { clusterIps, nodePorts } = addressesOf(stored.object);
   for (const address of [...clusterIps, ...nodePorts]) {
-    const owner = takenAddresses.get(address);
-    if (owner !== undefined && owner !== own) return `${address} by ${owner}`;
+    const owner = evidence.takenAddresses.get(String(address));
+    if (owner !== undefined && owner !== `${location.namespace}/${location.name}`) {
+      return { reason: 'address', detail: `${address} by ${owner}` };
+    }
   }
   return undefined;
-}
-
-/** True for objects that a Kubernetes controller creates from another object, and creates again when that one returns. */
-function isGenerated(kind: string | undefined, object: JsonObject): boolean {
-  const { owners, labels } = factsOf(object);
-  const maker = owners.find(({ isController }) => isController)?.kind;
-  const annotations = objectIn(objectIn(object['metadata'])['annotations']);
-  switch (kind) {
-    case 'ControllerRevision':
-    case 'Pod':
-    case 'ReplicaSet':
-      return maker !== undefined;
-    case 'Job':
-      return maker === 'CronJob';
-    case 'EndpointSlice':
-      return textIn(labels['endpointslice.kubernetes.io/managed-by']).endsWith('controller.k8s.io');
-    case 'Endpoints':
-      return (
-        'endpoints.kubernetes.io/managed-by' in labels ||
-        'endpoints.kubernetes.io/last-change-trigger-time' in annotations
-      );
-    default:
-      return false;
-  }
 }

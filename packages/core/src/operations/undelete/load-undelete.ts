@@ -1,26 +1,28 @@
 /** The steps of undelete. Loaded on demand, together with the tables for decoding objects. */
 export async function loadUndelete() {
   const [
-    { NO_EVIDENCE },
     { collectPast },
     { gatherEvidence },
     { openBeforeDeletion },
     { selectPast },
     { digestOfPlan },
+    { planManifests },
     { SERVICE_PLANS },
     { planUndelete },
+    { reserveNodePorts },
     { writeSteps },
   ] = await Promise.all([
-    import('./cluster-evidence.ts'),
     import('./collect-past.ts'),
     import('./gather-evidence.ts'),
     import('./open-before-deletion.ts'),
     import('./past-selection.ts'),
     import('./plan-digest.ts'),
+    import('./plan-manifests.ts'),
     import('./plan-memory.ts'),
     import('./plan-undelete.ts'),
+    import('./reserve-node-ports.ts'),
     import('./write-steps.ts'),
   ]);
-  const reading = { NO_EVIDENCE, SERVICE_PLANS, collectPast, gatherEvidence, openBeforeDeletion, selectPast };
-  return { ...reading, digestOfPlan, planUndelete, writeSteps };
+  const reading = { SERVICE_PLANS, collectPast, gatherEvidence, openBeforeDeletion, selectPast };
+  return { ...reading, digestOfPlan, planManifests, planUndelete, reserveNodePorts, writeSteps };
 }

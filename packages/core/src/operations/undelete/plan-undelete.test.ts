@@ -127,7 +127,7 @@ describe('Kubernetes objects', () => {
       },
     });
     const all = plan(made, { options: { generated: true } }).shown;
-    expect(all.steps).toContain('create 2 pods/shop/web-1');
+    expect(all.steps).toContain('create 3 pods/shop/web-1');
     expect(Object.keys(all.leftOut)).toEqual([
       'ranges/servicenodeports',
       'masterleases/10.0.0.1',
@@ -135,7 +135,7 @@ describe('Kubernetes objects', () => {
     ]);
   });
 
-  test('are left out when their namespace is missing or being deleted, or when they were being deleted', () => {
+  test('need their namespace, wait while it is being deleted, and stay out if they were being deleted', () => {
     const config = pastObject('configmaps/shop/a', { kind: 'ConfigMap' });
     expect(plan([config]).shown.leftOut).toEqual({ 'configmaps/shop/a': 'no-namespace: shop' });
     const going = liveOf([
@@ -145,8 +145,8 @@ describe('Kubernetes objects', () => {
     const waiting = plan([namespace, config], { live: going });
     expect(waiting.terminatingNamespaces).toEqual(['shop']);
     expect(waiting.shown).toEqual({
-      steps: [],
-      leftOut: { 'namespaces/shop': 'terminating', 'configmaps/shop/a': 'terminating: namespace shop' },
+      steps: ['create 0 namespaces/shop', 'create 0 configmaps/shop/a'],
+      leftOut: {},
     });
     const gone = pastObject('configmaps/shop/b', { kind: 'ConfigMap', metadata: { deletionTimestamp: 'x' } });
     expect(plan([gone], { live: shop }).shown.leftOut).toEqual({ 'configmaps/shop/b': 'deleted-then' });
@@ -215,7 +215,7 @@ describe('Kubernetes objects', () => {
       'secrets/shop/open': 'encryption-key: plain',
     });
     expect(plan([plain], { live: shop }).shown.steps).toHaveLength(1);
-    expect(plan([plain], { live: shop, evidence: { encryptsAtRest: true } }).shown.steps).toHaveLength(0);
+    expect(plan([plain], { live: shop, evidence: { standInsByKind: kinds } }).shown.steps).toHaveLength(0);
   });
 
   test('are left out when another service now uses their service IP or node port', () => {
@@ -223,9 +223,9 @@ describe('Kubernetes objects', () => {
       kind: 'Service',
       spec: { clusterIP: '10.0.0.5', ports: [{ nodePort: 30080 }] },
     });
-    const taken = (owner: string): Partial<ClusterEvidence> => ({ takenAddresses: new Map([['TCP/30080', owner]]) });
+    const taken = (owner: string): Partial<ClusterEvidence> => ({ takenAddresses: new Map([['30080', owner]]) });
     expect(plan([service], { live: shop, evidence: taken('till/web') }).shown.leftOut).toEqual({
-      'services/specs/shop/web': 'address: TCP/30080 by till/web',
+      'services/specs/shop/web': 'address: 30080 by till/web',
     });
     expect(plan([service], { live: shop, evidence: taken('shop/web') }).shown.steps).toHaveLength(1);
     expect(

@@ -1,137 +1,233 @@
-import { isBeingDeleted } from '../../formats/kubernetes/object-facts.ts';
-import { locateIn } from '../../formats/kubernetes/object-key.ts';
+import { removeOwnerReferences } from '../../formats/kubernetes/edit-stored.ts';
+import { factsOf, isBeingDeleted } from '../../formats/kubernetes/object-facts.ts';
 import { readStoredObject } from '../../formats/kubernetes/read-stored-object.ts';
-import { removeOwnerReferences } from '../../formats/kubernetes/remove-owners.ts';
-import type { ClusterEvidence } from './cluster-evidence.ts';
-import { judgeObject } from './judge-object.ts';
-import type { PastObject, ReadPastKey } from './read-past.ts';
-import { resolveOwners } from './resolve-owners.ts';
+import { chooseSealing, seal, type Sealing } from './choose-encryption.ts';
+import { judgeClaim, volumeKeyOf } from './claim-volumes.ts';
+import { encryptionOf, type ClusterEvidence } from './cluster-evidence.ts';
+import { compareWithLive } from './compare-live.ts';
+import { Containers, isContainer } from './containers.ts';
+import { adopterOf, GeneratedObjects, internalReason, isHistory, isPublishedCa } from './generated-objects.ts';
+import { firstRisk } from './judge-object.ts';
+import { openValue, plainValue, type PastObject, type ReadPastKey } from './read-past.ts';
+import { resolveOwners, type Candidate, type Returning } from './resolve-owners.ts';
 import {
   nameOfKey,
-  type LeftOutKey,
+  type ClaimVolume,
   type LiveKey,
+  type PastKey,
+  type Refusal,
   type UndeleteOptions,
   type UndeletePlan,
   type UndeleteStep,
 } from './undelete-types.ts';
+import { earliestEncrypted, putInOrder, WORKLOADS } from './write-order.ts';
 
 export interface PlanInput {
-  /** The selected keys at the chosen moment, and the objects of their namespaces. */
+  /** The selected keys at the chosen moment, and the objects related to them. */
   past: readonly ReadPastKey[];
-  /** By {@link nameOfKey}: the current state of the same keys; absent keys have no entry. */
+  /** By {@link nameOfKey}: the current state of the same keys, and of the objects that they need; absent keys have no entry. */
   live: ReadonlyMap<string, LiveKey>;
   evidence: ClusterEvidence;
   options: UndeleteOptions;
 }
 
-/** Compares the chosen moment with the running cluster and orders the necessary writes. Pure: reads and writes nothing. */
-export function planUndelete({ past, live, evidence, options }: PlanInput): UndeletePlan {
-  const plan: UndeletePlan = { steps: [], present: [], leftOut: [], terminatingNamespaces: [] };
-  const namespaces = new NamespaceStates(past, live, options.registryPrefixes);
-  const wanted: PastObject[] = [];
-  for (const one of past) {
-    const today = live.get(nameOfKey(one.key));
-    if (today !== undefined && isThere(one, today, options)) {
-      plan.present.push(one.key);
-      continue;
-    }
-    const refusal = refuse(one, { today, namespaces, evidence, options });
-    if (refusal !== undefined) plan.leftOut.push({ key: one.key, object: one.location, ...refusal });
-    else if (one.location !== undefined) wanted.push(one);
-    else plan.steps.push(stepOf(one, { today, stage: 0 }));
-  }
-  const owned = resolveOwners(wanted, { evidence, orphans: options.orphans });
-  plan.leftOut.push(...owned.leftOut);
-  for (const { object, value, isOrphaned, stage } of owned.returning) {
-    const today = live.get(nameOfKey(object.key));
-    plan.steps.push({ ...stepOf({ ...object, value }, { today, stage }), isOrphaned });
-  }
-  plan.steps.sort(inOrder);
-  plan.terminatingNamespaces = namespaces.terminating();
-  return plan;
-}
-
-/** An orphan of an earlier call counts, too: it came back without its ownerReferences. */
-function isThere(past: ReadPastKey, today: LiveKey, { orphans }: UndeleteOptions): boolean {
-  if (past.value.equals(today.value)) return true;
-  return orphans && past.location !== undefined && removeOwnerReferences(past.value)?.equals(today.value) === true;
-}
-
-interface Circumstances {
+interface Wanted extends Candidate {
+  past: PastObject;
   today: LiveKey | undefined;
-  namespaces: NamespaceStates;
-  evidence: ClusterEvidence;
-  options: UndeleteOptions;
+  sealing: Sealing;
+  isGenerated: boolean;
 }
 
-type Refusal = Pick<LeftOutKey, 'reason' | 'detail'>;
-
-function refuse(past: ReadPastKey, { today, namespaces, evidence, options }: Circumstances): Refusal | undefined {
-  if (today !== undefined && !options.overwrite) return { reason: isGoing(today) ? 'terminating' : 'changed' };
-  if (past.lease !== 0n && options.leases === 'leave-out') return { reason: 'lease' };
-  if (past.location === undefined) return undefined;
-  const { namespace } = past.location;
-  const state = namespace === undefined ? 'live' : namespaces.stateOf(namespace);
-  if (state === 'terminating') return { reason: 'terminating', detail: `namespace ${namespace}` };
-  if (state === 'absent') return { reason: 'no-namespace', detail: namespace };
-  return judgeObject(past, { evidence, options });
+/** Compares the chosen moment with the running cluster and orders the necessary writes. Pure: reads and writes nothing. */
+export function planUndelete(input: PlanInput): UndeletePlan {
+  const ownerless = new Set<PastObject>();
+  for (;;) {
+    // A namespace or definition can turn out to have lost its owner. Its content is then planned again.
+    const known = ownerless.size;
+    const plan = new Planner(input, ownerless).plan();
+    if (ownerless.size === known) return plan;
+  }
 }
 
-function isGoing({ value }: LiveKey): boolean {
-  return isBeingDeleted(readStoredObject(value));
+class Planner {
+  readonly #input: PlanInput;
+  readonly #ownerless: Set<PastObject>;
+  readonly #containers: Containers;
+  readonly #generated: GeneratedObjects;
+  readonly #plan: UndeletePlan = { steps: [], present: [], leftOut: [], claims: [], terminatingNamespaces: [] };
+
+  constructor(input: PlanInput, ownerless: Set<PastObject>) {
+    this.#input = input;
+    this.#ownerless = ownerless;
+    this.#containers = new Containers(input.live, input.options);
+    this.#generated = new GeneratedObjects(input.past);
+  }
+
+  plan(): UndeletePlan {
+    const { past, evidence, options } = this.#input;
+    const objects: PastObject[] = [];
+    for (const one of past) {
+      if (one.location === undefined) this.#planKey(one);
+      else if (one.role !== 'context') objects.push(one);
+    }
+    const inTurn = [...objects.filter(isContainer), ...objects.filter((one) => !isContainer(one))];
+    const wanted = this.#withHistory(inTurn.flatMap((one) => this.#consider(one) ?? []));
+    const { returning, leftOut } = resolveOwners(wanted, { evidence, orphans: options.orphans });
+    for (const { candidate, ...refusal } of leftOut) {
+      if (isContainer(candidate.past)) this.#ownerless.add(candidate.past);
+      this.#leaveOut(candidate.past, this.#isUnasked(candidate) ? { reason: 'generated' } : refusal);
+    }
+    const created = createdUids(returning.map(({ candidate }) => candidate));
+    for (const one of returning) this.#plan.steps.push(this.#stepOf(one, created));
+    putInOrder(this.#plan.steps);
+    this.#plan.claims = this.#claimsOf(objects);
+    this.#plan.terminatingNamespaces = this.#containers.terminatingNamespaces();
+    return this.#plan;
+  }
+
+  #planKey(past: PastKey): void {
+    const { live, options } = this.#input;
+    const today = live.get(nameOfKey(past.key));
+    if (today?.value.equals(past.value) === true) this.#plan.present.push(past.key);
+    else if (today !== undefined && !options.overwrite) this.#leaveOut(past, { reason: 'changed' });
+    else if (past.lease !== 0n && options.leases === 'leave-out') this.#leaveOut(past, { reason: 'lease' });
+    else this.#plan.steps.push(stepOf(past, today));
+  }
+
+  #leaveOut({ key, location }: ReadPastKey, refusal: Refusal): void {
+    this.#plan.leftOut.push({ key, object: location, ...refusal });
+  }
+
+  /** Judges an object on its own; its owners are checked afterwards. */
+  #consider(past: PastObject): Wanted | undefined {
+    const today = this.#containers.outlastingKey(past);
+    if (past.role === 'outside') {
+      if (today === undefined) this.#leaveOut(past, { reason: 'outside' });
+      return undefined;
+    }
+    const verdict = this.#judge(past, today);
+    if (verdict === 'present') this.#plan.present.push(past.key);
+    else if ('reason' in verdict) this.#leaveOut(past, verdict);
+    else {
+      if (!this.#ownerless.has(past)) this.#containers.add(verdict);
+      return verdict;
+    }
+    return undefined;
+  }
+
+  #judge(past: PastObject, today: LiveKey | undefined): Wanted | Refusal | 'present' {
+    const { evidence, options } = this.#input;
+    if (today?.value.equals(past.value) === true && !isBeingDeleted(past.stored)) return 'present';
+    const unwanted = this.#unwanted(past, today);
+    if (unwanted !== undefined) return { reason: unwanted };
+    const compared = today === undefined ? { plain: plainValue(past) } : compareWithLive(past, today, options);
+    if (compared === 'present' || 'reason' in compared) return compared;
+    if (past.lease !== 0n && options.leases === 'leave-out') return { reason: 'lease' };
+    const place = this.#containers.placeOf(past, evidence);
+    if ('reason' in place) return place;
+    if (isBeingDeleted(past.stored)) return { reason: 'deleted-then' };
+    const sealing = chooseSealing(past, evidence, options);
+    if (sealing === undefined) return { reason: 'encryption-key', detail: encryptionOf(past.value) };
+    const { accept } = options;
+    const risk = firstRisk(past, { evidence, accept, versions: place.versions });
+    if (risk !== undefined) return risk;
+    const { plain } = compared;
+    const { location } = past;
+    const stored = plain === plainValue(past) ? past.stored : readStoredObject(plain);
+    // An API server serves a kind a moment after it has seen its definition.
+    const earliest = stored.form === 'encrypted' ? earliestEncrypted(location) : Number(place.isNew);
+    const isGenerated = this.#generated.reasonOf(past) !== undefined || isPublishedCa(location);
+    return { past, today, sealing, isGenerated, location, plain, stored, earliest };
+  }
+
+  #unwanted(past: PastObject, today: LiveKey | undefined): Refusal['reason'] | undefined {
+    const { location } = past;
+    const internal = internalReason(location);
+    if (internal !== undefined || this.#isAsked(past)) return internal;
+    if (today === undefined) return isHistory(location) ? undefined : this.#generated.reasonOf(past);
+    return isPublishedCa(location) ? 'generated' : this.#generated.reasonOf(past);
+  }
+
+  #isAsked({ role }: PastObject): boolean {
+    return this.#input.options.generated && role === undefined;
+  }
+
+  #isUnasked({ past, isGenerated }: Wanted): boolean {
+    return isGenerated && isHistory(past.location) && !this.#isAsked(past);
+  }
+
+  /**
+   * Keeps the revisions of workloads that return; an existing workload has moved on. Workloads then follow their revisions and claims by
+   * one stage, because their controllers would create new ones first.
+   */
+  #withHistory(wanted: readonly Wanted[]): Wanted[] {
+    const created = createdUids(wanted);
+    const hasEncryptedWorkloads = wanted.some(isNewEncryptedWorkload);
+    const kept = wanted.filter((one) => {
+      if (!this.#isUnasked(one)) return true;
+      const hasOwner = one.stored.form === 'encrypted' ? hasEncryptedWorkloads : created.has(adopterOf(one.past) ?? '');
+      if (!hasOwner) this.#leaveOut(one.past, { reason: 'generated' });
+      return hasOwner;
+    });
+    if (kept.some(({ location }) => isHistory(location) || location.kind === 'PersistentVolumeClaim')) {
+      for (const one of kept) if (WORKLOADS.has(one.location.kind)) one.earliest = Math.max(one.earliest, 1);
+    }
+    return kept;
+  }
+
+  /**
+   * An object that its returning owner will adopt is written first, without ownerReferences. With them, the garbage collector would
+   * delete it before the owner arrives; after the owner, a new one would have taken its name.
+   */
+  #stepOf({ candidate, plain, isOrphaned, stage }: Returning<Wanted>, created: ReadonlySet<string>): UndeleteStep {
+    const { past, today, sealing, isGenerated, location } = candidate;
+    const isAdopted = today === undefined && created.has(adopterOf(past) ?? '');
+    const value = seal(
+      past,
+      isAdopted ? removeOwnerReferences(plain)! : plain,
+      sealing,
+      this.#input.options.encryption,
+    );
+    return { ...stepOf(past, today), value, stage: isAdopted ? 0 : stage, object: location, isOrphaned, isGenerated };
+  }
+
+  #claimsOf(objects: readonly PastObject[]): ClaimVolume[] {
+    const claims = objects.filter(({ location }) => location.kind === 'PersistentVolumeClaim');
+    if (claims.length === 0) return [];
+    const { live, options } = this.#input;
+    const present = new Set(this.#plan.present.map(nameOfKey));
+    const written = new Set(this.#plan.steps.map(({ key }) => nameOfKey(key)));
+    const missing = claims.filter(({ key }) => !present.has(nameOfKey(key)));
+    return missing.map((claim) => {
+      const key = volumeKeyOf(claim) ?? '';
+      const volume = live.get(key);
+      if (volume === undefined) return judgeClaim(claim, written.has(key) ? 'returning' : undefined);
+      return judgeClaim(claim, openValue(key, volume.value, options.encryption).stored);
+    });
+  }
 }
 
-function stepOf(past: ReadPastKey, { today, stage }: { today: LiveKey | undefined; stage: number }): UndeleteStep {
+function isNewEncryptedWorkload({ stored, location, today }: Wanted): boolean {
+  return stored.form === 'encrypted' && today === undefined && WORKLOADS.has(location.kind);
+}
+
+function createdUids(wanted: readonly Wanted[]): Set<string> {
+  return new Set(
+    wanted.flatMap(({ today, stored, location }) =>
+      today === undefined && 'object' in stored && WORKLOADS.has(location.kind) ? [factsOf(stored.object).uid] : [],
+    ),
+  );
+}
+
+function stepOf({ key, value, lease }: PastKey, today: LiveKey | undefined): UndeleteStep {
   return {
     action: today === undefined ? 'create' : 'revert',
-    key: past.key,
-    value: past.value,
+    key,
+    value,
     expectedModRevision: today?.modRevision ?? 0,
-    lease: past.lease,
-    stage,
-    object: past.location,
+    lease,
+    stage: 0,
+    object: undefined,
     isOrphaned: false,
   };
-}
-
-/**
- * Order within a stage: kinds that others need come first, so that they are written in one transaction with the namespace. Otherwise, a
- * controller creates a default service account with another uid before ours returns, which invalidates its tokens.
- */
-const FIRST_KINDS = ['CustomResourceDefinition', 'Namespace', 'ServiceAccount', 'ConfigMap', 'Secret'];
-
-function inOrder(left: UndeleteStep, right: UndeleteStep): number {
-  return left.stage - right.stage || rankOf(left) - rankOf(right) || Buffer.compare(left.key, right.key);
-}
-
-function rankOf({ object }: UndeleteStep): number {
-  const rank = FIRST_KINDS.indexOf(object?.kind ?? '');
-  return rank === -1 ? FIRST_KINDS.length : rank;
-}
-
-type NamespaceState = 'live' | 'returning' | 'terminating' | 'absent';
-
-/** Existing namespaces, and those that return with this plan. By name, because OpenShift stores their objects under several prefixes. */
-class NamespaceStates {
-  readonly #states = new Map<string, NamespaceState>();
-
-  constructor(past: readonly ReadPastKey[], live: ReadonlyMap<string, LiveKey>, registryPrefixes: readonly string[]) {
-    for (const { location, stored } of past) {
-      if (location?.kind !== 'Namespace' || stored === undefined) continue;
-      this.#states.set(location.name, isBeingDeleted(stored) ? 'absent' : 'returning');
-    }
-    for (const [key, today] of live) {
-      const location = locateIn(key, registryPrefixes);
-      if (location?.kind !== 'Namespace') continue;
-      this.#states.set(location.name, isGoing(today) ? 'terminating' : 'live');
-    }
-  }
-
-  stateOf(namespace: string): NamespaceState {
-    return this.#states.get(namespace) ?? 'absent';
-  }
-
-  terminating(): string[] {
-    return [...this.#states].filter(([, state]) => state === 'terminating').map(([name]) => name);
-  }
 }

@@ -1,94 +1,106 @@
-import { factsOf, type OwnerReference } from '../../formats/kubernetes/object-facts.ts';
-import { removeOwnerReferences } from '../../formats/kubernetes/remove-owners.ts';
+import { removeOwnerReferences } from '../../formats/kubernetes/edit-stored.ts';
+import { factsOf, splitApiVersion, type OwnerReference } from '../../formats/kubernetes/object-facts.ts';
+import type { ObjectLocation } from '../../formats/kubernetes/object-key.ts';
+import type { StoredObject } from '../../formats/kubernetes/stored-object.ts';
 import type { ClusterEvidence } from './cluster-evidence.ts';
-import type { PastObject } from './read-past.ts';
-import type { LeftOutKey } from './undelete-types.ts';
+import type { Refusal } from './undelete-types.ts';
 
-export interface ReturningObject {
-  object: PastObject;
-  /** The old value; without ownerReferences when it is orphaned. */
-  value: Buffer;
+/** An object that returns unless its owners are gone. */
+export interface Candidate {
+  location: ObjectLocation;
+  /** What would be written, before encryption, and the same decoded. */
+  plain: Buffer;
+  stored: StoredObject;
+  /** The lowest stage in which it may be written. */
+  earliest: number;
+}
+
+export interface Returning<One extends Candidate> {
+  candidate: One;
+  /** Without ownerReferences when it is orphaned. */
+  plain: Buffer;
   isOrphaned: boolean;
-  /** 0 for objects without an owner among the returning ones; otherwise above the highest stage of their owners. */
+  /** Above the highest stage of its returning owners. */
   stage: number;
 }
 
-export interface ResolvedOwners {
-  returning: ReturningObject[];
-  leftOut: LeftOutKey[];
+export interface ResolvedOwners<One extends Candidate> {
+  returning: Returning<One>[];
+  leftOut: (Refusal & { candidate: One })[];
 }
 
-interface Member {
-  object: PastObject;
+interface Member<One extends Candidate> {
+  candidate: One;
   owners: readonly OwnerReference[];
-  /** Number of owners among the returning objects that are not decided yet. */
+  /** Its owners among the candidates, and the candidates that it owns. */
+  above: Member<One>[];
+  below: Member<One>[];
+  /** Number of those above that are not decided yet. */
   undecided: number;
+  /** Set once it is known to return. */
+  stage?: number;
 }
 
 /**
  * The garbage collector deletes an object when none of its owners exists. An object can therefore return together with an owner, to an
  * existing owner, or without ownerReferences.
  */
-export function resolveOwners(
-  objects: readonly PastObject[],
+export function resolveOwners<One extends Candidate>(
+  candidates: readonly One[],
   { evidence, orphans }: { evidence: ClusterEvidence; orphans: boolean },
-): ResolvedOwners {
-  const members = objects.map(memberOf);
-  const uids = new Set(members.map(uidOf));
-  const owned = new Map<string, Member[]>();
-  for (const member of members) {
-    const inside = member.owners.filter(({ uid }) => uids.has(uid));
-    member.undecided = inside.length;
-    for (const { uid } of inside) {
-      const others = owned.get(uid);
-      if (others === undefined) owned.set(uid, [member]);
-      else others.push(member);
-    }
-  }
-  const stages = new Map<string, number>();
-  const result: ResolvedOwners = { returning: [], leftOut: [] };
-  const decide = (member: Member): void => {
-    const decision = decideOne(member, { stages, evidence, orphans });
-    if ('reason' in decision) return void result.leftOut.push(decision);
-    result.returning.push(decision);
-    stages.set(uidOf(member), decision.stage);
-  };
+): ResolvedOwners<One> {
+  const members = linkMembers(candidates);
+  const result: ResolvedOwners<One> = { returning: [], leftOut: [] };
   const ready = members.filter(({ undecided }) => undecided === 0);
-  const decided = new Set<Member>();
   for (const member of ready) {
-    decide(member);
-    decided.add(member);
-    for (const next of owned.get(uidOf(member)) ?? []) if (--next.undecided === 0) ready.push(next);
+    const { candidate, owners, above } = member;
+    const stages = above.flatMap(({ stage }) => stage ?? []);
+    const [first] = owners;
+    const isOrphaned =
+      first !== undefined && stages.length === 0 && !owners.some(({ uid }) => evidence.ownerUids.has(uid));
+    if (isOrphaned && !orphans) {
+      result.leftOut.push({ candidate, reason: 'no-owner', detail: `${first.kind} ${first.name}` });
+    } else {
+      member.stage = Math.max(candidate.earliest, ...stages.map((stage) => stage + 1));
+      const plain = isOrphaned ? removeOwnerReferences(candidate.plain)! : candidate.plain;
+      result.returning.push({ candidate, plain, isOrphaned, stage: member.stage });
+    }
+    for (const next of member.below) if (--next.undecided === 0) ready.push(next);
   }
   // The remaining objects own each other in a cycle, or depend on one: they all return together, after everything else.
-  const last = result.returning.reduce((highest, { stage }) => Math.max(highest, stage), -1) + 1;
-  const circle = members.filter((member) => !decided.has(member));
-  result.returning.push(
-    ...circle.map(({ object }) => ({ object, value: object.value, isOrphaned: false, stage: last })),
+  const circle = members.filter(({ undecided }) => undecided > 0).map(({ candidate }) => candidate);
+  const stage = circle.reduce(
+    (lowest, { earliest }) => Math.max(lowest, earliest),
+    result.returning.reduce((highest, one) => Math.max(highest, one.stage), -1) + 1,
   );
+  for (const candidate of circle) {
+    result.returning.push({ candidate, plain: candidate.plain, isOrphaned: false, stage });
+  }
   return result;
 }
 
-function memberOf(object: PastObject): Member {
-  const owners = 'object' in object.stored ? factsOf(object.stored.object).owners : [];
-  return { object, owners, undecided: 0 };
+function linkMembers<One extends Candidate>(candidates: readonly One[]): Member<One>[] {
+  const members = candidates.map((candidate): Member<One> => {
+    const owners = 'object' in candidate.stored ? factsOf(candidate.stored.object).owners : [];
+    return { candidate, owners, above: [], below: [], undecided: 0 };
+  });
+  const byIdentity = Map.groupBy(members, ({ candidate }) => identityOf(candidate));
+  for (const member of members) {
+    const identities = member.owners.flatMap((owner) => identitiesOf(owner, member.candidate.location));
+    member.above = identities.flatMap((identity) => byIdentity.get(identity) ?? []);
+    member.undecided = member.above.length;
+    for (const owner of member.above) owner.below.push(member);
+  }
+  return members;
 }
 
-/** Without a uid (a ciphertext), it is unknown what an object owns. */
-function uidOf({ object }: Member): string {
-  return 'object' in object.stored ? factsOf(object.stored.object).uid : '';
+/** The uid; of an encrypted object what its key tells. The key of a custom resource does not tell its kind. */
+function identityOf({ stored, location: { kind, group, namespace = '', name } }: Candidate): string {
+  return 'object' in stored ? factsOf(stored.object).uid : `${kind ?? group}/${namespace}/${name}`;
 }
 
-function decideOne(
-  { object, owners }: Member,
-  { stages, evidence, orphans }: { stages: ReadonlyMap<string, number>; evidence: ClusterEvidence; orphans: boolean },
-): ReturningObject | LeftOutKey {
-  const returning = owners.flatMap(({ uid }) => stages.get(uid) ?? []);
-  const hasOwner = owners.length === 0 || returning.length > 0 || owners.some(({ uid }) => evidence.ownerUids.has(uid));
-  const { key, value, location } = object;
-  if (hasOwner) return { object, value, isOrphaned: false, stage: Math.max(-1, ...returning) + 1 };
-  const freed = orphans ? removeOwnerReferences(value) : undefined;
-  if (freed !== undefined) return { object, value: freed, isOrphaned: true, stage: 0 };
-  const [{ kind, name }] = owners as [OwnerReference];
-  return { key, object: location, reason: 'no-owner', detail: `${kind} ${name}` };
+function identitiesOf({ uid, kind, apiVersion, name }: OwnerReference, { namespace }: ObjectLocation): string[] {
+  const places = namespace === undefined ? [''] : [namespace, ''];
+  const { group } = splitApiVersion(apiVersion);
+  return [uid, ...[kind, group].flatMap((type) => places.map((place) => `${type}/${place}/${name}`))];
 }

@@ -1,3 +1,4 @@
+import type { EncryptionConfig } from '../../formats/kubernetes/encryption-config.ts';
 import type { ObjectLocation } from '../../formats/kubernetes/object-key.ts';
 
 /** A key as it was at the chosen moment. */
@@ -13,6 +14,8 @@ export interface PastKey {
 export interface LiveKey {
   value: Buffer;
   modRevision: number;
+  /** Tells whether an encrypted object was deleted and created again. */
+  createRevision?: number;
   lease: bigint;
 }
 
@@ -24,6 +27,9 @@ export function nameOfKey(key: Uint8Array): string {
 /** Why a key of the chosen moment is not written. Those in {@link ACCEPTABLE} can be restored anyway. */
 export const LEFT_OUT = {
   changed: 'it was changed since',
+  recreated: 'it was created anew since, with other content',
+  identity: 'it was created anew since, and cannot take the old content',
+  volume: 'claims and volumes that exist are never overwritten',
   terminating: 'it is still being deleted',
   lease: 'it had a lease',
   generated: 'controllers recreate it',
@@ -32,10 +38,13 @@ export const LEFT_OUT = {
   allocation: 'the API server repairs it',
   'deleted-then': 'its deletion had begun, and no older value is in the backup',
   'no-namespace': 'its namespace does not exist and is not in the backup',
+  'no-definition': 'its CustomResourceDefinition does not exist',
+  outside: 'it belongs to a selected Helm release, but to no namespace',
   'no-owner': 'its owner no longer exists, so Kubernetes would delete it',
-  'encryption-key': 'no existing object of its kind is encrypted with the same key',
-  'api-version': 'no existing object of its kind is stored in the same API version',
+  'encryption-key': 'nothing shows that the API server still has its encryption key',
+  'api-version': 'nothing shows that the API server still reads its API version',
   address: 'its service IP or node port is now used by another service',
+  'address-unknown': 'a newer, encrypted service may use its service IP or node port',
 } as const;
 export type LeftOutReason = keyof typeof LEFT_OUT;
 
@@ -46,7 +55,12 @@ export function leftOutReason(word: string): LeftOutReason {
 
 /** Risks that a user can accept. */
 export const ACCEPTABLE = ['encryption-key', 'api-version', 'address'] as const;
-export type AcceptedRisk = (typeof ACCEPTABLE)[number];
+/** `encryption-key=key1` accepts the objects that are encrypted with this key. */
+export type AcceptedRisk = (typeof ACCEPTABLE)[number] | `encryption-key=${string}`;
+
+export function isAcceptedRisk(text: string): text is AcceptedRisk {
+  return ACCEPTABLE.some((risk) => risk === text) || /^encryption-key=./.test(text);
+}
 
 export interface UndeleteStep {
   action: 'create' | 'revert';
@@ -61,6 +75,8 @@ export interface UndeleteStep {
   object: ObjectLocation | undefined;
   /** Its ownerReferences were removed. */
   isOrphaned: boolean;
+  /** Controllers make and remove such objects: it is no failure if they replace this one. */
+  isGenerated?: boolean;
 }
 
 export interface LeftOutKey {
@@ -71,12 +87,39 @@ export interface LeftOutKey {
   object: ObjectLocation | undefined;
 }
 
+export type Refusal = Pick<LeftOutKey, 'reason' | 'detail'>;
+
+/**
+ * What became of the data of a PersistentVolumeClaim, as far as its PersistentVolume tells.
+ * - `kept`: the volume exists, and is free for this claim.
+ * - `deleting`: the volume exists, but Kubernetes is deleting it.
+ * - `gone`, `taken`: the volume was deleted, or belongs to another claim. The claim returns as Lost.
+ * - `unbound`: the claim had no volume.
+ * - `unknown`: one of the two is encrypted, or the plan restores the object of the volume, which says nothing about its disk.
+ */
+export const CLAIM_DATA = ['kept', 'deleting', 'gone', 'taken', 'unbound', 'unknown'] as const;
+export type ClaimData = (typeof CLAIM_DATA)[number];
+
+export interface ClaimVolume {
+  key: Buffer;
+  object: ObjectLocation;
+  /** Name of the PersistentVolume that it had. */
+  volume: string | undefined;
+  data: ClaimData;
+}
+
+export function isDataLost({ data }: Pick<ClaimVolume, 'data'>): boolean {
+  return data === 'gone' || data === 'taken';
+}
+
 export interface UndeletePlan {
   steps: UndeleteStep[];
-  /** Keys that already exist with the same value. */
+  /** Keys that already exist with the same value; of objects, with the same content. */
   present: Buffer[];
   leftOut: LeftOutKey[];
-  /** Namespaces being deleted: they would delete returning objects, so wait until they are gone and plan again. */
+  /** For each claim that is not present. */
+  claims: ClaimVolume[];
+  /** Namespaces being deleted. The steps are for the time after that: write nothing, wait until they are gone, and plan again. */
   terminatingNamespaces: string[];
 }
 
@@ -92,4 +135,6 @@ export interface UndeleteOptions {
   accept: readonly AcceptedRisk[];
   /** Default: `/registry`. */
   registryPrefixes: readonly string[];
+  /** The API server's keys: values are decrypted for all checks, and encrypted with its current key. */
+  encryption?: EncryptionConfig | undefined;
 }

@@ -1,5 +1,5 @@
 import type { JsonObject } from '../../../formats/kubernetes/stored-object.ts';
-import { NO_EVIDENCE, PLAIN, type ClusterEvidence } from '../cluster-evidence.ts';
+import { NO_EVIDENCE, type ClusterEvidence, type LiveForms } from '../cluster-evidence.ts';
 import { readPastKey, type ReadPastKey } from '../read-past.ts';
 import { nameOfKey, type LiveKey, type UndeleteOptions } from '../undelete-types.ts';
 
@@ -45,12 +45,17 @@ export function liveOf(
   );
 }
 
-/** A cluster that serves v1, encrypts nothing and has existing objects of the given kinds. */
+/** A cluster that serves v1, has an extension server for the group a.io, and encrypts nothing. */
 export function evidenceOf(evidence: Partial<ClusterEvidence> = {}): ClusterEvidence {
-  return { ...NO_EVIDENCE, servedVersions: new Set(['v1']), ...evidence };
+  return { ...NO_EVIDENCE, servedVersions: new Set(['v1']), extensionGroups: new Set(['a.io']), ...evidence };
 }
 
-export const liveForms = (...encryptions: string[]): { encryptions: Set<string>; apiVersions: Set<string> } => ({
-  encryptions: new Set(encryptions.length === 0 ? [PLAIN] : encryptions),
-  apiVersions: new Set(['v1']),
-});
+/** Existing objects in these forms, each of which was there at the moment. */
+export function liveForms(...encryptions: string[]): LiveForms {
+  return {
+    encryptions: new Map(encryptions.map((form) => [form, 9])),
+    unchanged: new Set(encryptions),
+    keys: new Map(),
+    apiVersions: new Set(['v1']),
+  };
+}

@@ -1,6 +1,6 @@
-import { loadKubernetes, type JsonObject, type ReadPastKey } from '@etcd-ops/core';
+import type { JsonObject, ReadPastKey } from '@etcd-ops/core';
 import { afterEach, expect, test, vi } from 'vitest';
-import { emitManifests } from './report-undelete.ts';
+import { emitManifests } from './emit-manifests.ts';
 
 afterEach(() => void vi.restoreAllMocks());
 
@@ -12,19 +12,16 @@ test('warns of manifests with fields that only a newer Kubernetes knows', async 
       return true;
     });
   }
-  const kubernetes = await loadKubernetes();
   const past = [
     priorityClass('known', {}, []),
     priorityClass('status', { status: { '?7': [0] } }, ['status.?7']),
     priorityClass('newer', { '?9': [0] }, ['?9']),
   ];
-  await emitManifests(past, { kubernetes, generated: false });
+  await emitManifests(past, { generated: false });
   expect(written.stdout.match(/^ {2}name: .+$/gm)).toEqual(['  name: known', '  name: newer', '  name: status']);
-  expect(written.stderr).toMatch(
-    /^etcd-ops: kubectl will refuse 1 manifest, .* \?9 in \/registry\/priorityclasses\/newer\./,
-  );
+  expect(written.stderr).toMatch(/^etcd-ops: kubectl will refuse these, .*\n {2}priorityclasses\/newer \(\?9\)\n$/);
   written.stderr = '';
-  await emitManifests(past.slice(0, 2), { kubernetes, generated: false });
+  await emitManifests(past.slice(0, 2), { generated: false });
   expect(written.stderr).toBe('');
 });
 

@@ -1,0 +1,49 @@
+import { keyText, type EncryptionConfig, type KeyValue } from '@etcd-ops/core';
+import { readEncryptionConfig } from '@etcd-ops/actions';
+import { formatCount, formatNumberOf, UsageError } from '@etcd-ops/messages';
+
+const ENCRYPTED = Buffer.from('k8s:enc:');
+
+/** Decrypts values with `--encryption-config` as they are printed, and counts those that stay encrypted. */
+export class DecryptedValues {
+  readonly #config: EncryptionConfig;
+  #failed: { first: string; count: number } | undefined;
+
+  /** @throws UsageError for a file that is not valid. */
+  static async open(paths: readonly string[]): Promise<DecryptedValues> {
+    return new DecryptedValues((await readEncryptionConfig(paths))!);
+  }
+
+  private constructor(config: EncryptionConfig) {
+    this.#config = config;
+  }
+
+  value(key: Uint8Array, value: Uint8Array): Uint8Array {
+    if (!ENCRYPTED.equals(value.subarray(0, ENCRYPTED.length))) return value;
+    const plain = this.#config.open(key, value);
+    if (plain === undefined) (this.#failed ??= { first: keyText(key), count: 0 }).count++;
+    return plain ?? value;
+  }
+
+  pair(pair: KeyValue): KeyValue {
+    return { ...pair, value: this.value(pair.key, pair.value) };
+  }
+
+  /** @throws UsageError when a value stayed encrypted. */
+  assertAllDecrypted(): void {
+    if (this.#failed === undefined) return;
+    const { first, count } = this.#failed;
+    throw new UsageError([
+      {
+        message: {
+          en: `No key of --encryption-config decrypts ${formatNumberOf(count, 'value')}, such as that of ${first}`,
+          zh: `--encryption-config 中没有密钥能解密 ${formatCount(count)} 个值，如 ${first}`,
+        },
+        remedy: {
+          en: 'After a rotation, add the old file with a second --encryption-config. Only the API server decrypts values of KMS.',
+          zh: '密钥轮换后，请再用一个 --encryption-config 提供旧文件。KMS 加密的值只有 API server 能解密。',
+        },
+      },
+    ]);
+  }
+}

@@ -1,0 +1,83 @@
+import {
+  EtcdOpsError,
+  keyText,
+  loadKubernetes,
+  loadUndelete,
+  type ManifestCaveat,
+  type ManifestNote,
+  type ManifestOmission,
+  type ReadPastKey,
+} from '@etcd-ops/core';
+import { formatNumberOf, oneLine, terminalLanguage, type LocalizedText } from '@etcd-ops/messages';
+import { joinYaml, renderYaml } from '../output/render-object.ts';
+
+const OMITTED: Readonly<Record<ManifestOmission, LocalizedText>> = {
+  generated: { en: 'Omitted, because Kubernetes makes them itself', zh: '已省略，Kubernetes 会自行生成' },
+  finished: {
+    en: 'Omitted, because they had finished and would run again',
+    zh: '已省略，它们已运行结束，应用后会再次运行',
+  },
+  'deleted-then': { en: 'Omitted, because their deletion had begun', zh: '已省略，当时已开始删除' },
+  encrypted: {
+    en: 'Omitted, because they are encrypted at rest (see --encryption-config)',
+    zh: '已省略，它们已静态加密（参见 --encryption-config）',
+  },
+  unreadable: {
+    en: 'Omitted, because they are no readable Kubernetes objects',
+    zh: '已省略，它们不是可读取的 Kubernetes 对象',
+  },
+  outside: {
+    en: 'Omitted, because these parts of a Helm release belong to no namespace (select them with --kind)',
+    zh: '已省略，Helm release 的这些部分不属于任何命名空间（可用 --kind 选择）',
+  },
+};
+
+const CAVEATS: Readonly<Record<ManifestCaveat, LocalizedText>> = {
+  token: { en: 'Without their old token; Kubernetes issues a new one', zh: '不含旧 token，Kubernetes 会签发新 token' },
+  'volume-retained': {
+    en: 'With a manifest that binds their volume again; remove it if the volume now serves another claim or its disk is gone',
+    zh: '附带重新绑定其卷的清单；若该卷已被其他 PVC 使用或磁盘已不存在，请删除该清单',
+  },
+  'volume-deleted': {
+    en: 'Without their volume, whose policy was Delete: they get a new, empty one',
+    zh: '不含原来的卷（其回收策略为 Delete）：将获得新的空卷',
+  },
+  'unknown-field': {
+    en: 'kubectl will refuse these, because this etcd-ops knows a field only by number; remove it, or run undelete without -o yaml',
+    zh: 'kubectl 会拒绝这些清单，因为当前 etcd-ops 只知道某个字段的编号；请删除该字段，或不带 -o yaml 运行 undelete',
+  },
+  'old-version': {
+    en: 'In the version in which they were stored, which the cluster may not serve',
+    zh: '使用存储时的 API 版本，集群可能不提供该版本',
+  },
+};
+
+/**
+ * Prints the objects as one file for `kubectl apply`, and on stderr all that it omits or changes.
+ * @throws EtcdOpsError UNDELETE_INCOMPLETE, after printing, when an object could not be read.
+ */
+export async function emitManifests(past: readonly ReadPastKey[], options: { generated: boolean }): Promise<void> {
+  const [{ planManifests }, { describeLocation }] = await Promise.all([loadUndelete(), loadKubernetes()]);
+  const { manifests, omitted, caveats } = planManifests(past, options);
+  const language = terminalLanguage();
+  const lineOf = ({ key, object, detail }: ManifestNote<string>): string => {
+    const name = object === undefined ? keyText(key) : describeLocation(object);
+    const place = object?.namespace === undefined ? '' : `${object.namespace} `;
+    return `  ${oneLine(place + name + (detail === undefined ? '' : ` (${detail})`))}\n`;
+  };
+  const tell = <Reason extends string>(notes: ManifestNote<Reason>[], texts: Record<Reason, LocalizedText>): void => {
+    for (const [reason, group] of Map.groupBy(notes, (note) => note.reason)) {
+      const colon = language === 'zh' ? '：' : ':';
+      process.stderr.write(`etcd-ops: ${texts[reason][language]}${colon}\n${group.map(lineOf).join('')}`);
+    }
+  };
+  process.stdout.write(joinYaml(manifests.map(renderYaml)));
+  tell(omitted, OMITTED);
+  tell(caveats, CAVEATS);
+  const unread = omitted.filter(({ reason }) => reason === 'encrypted' || reason === 'unreadable');
+  if (unread.length === 0) return;
+  throw new EtcdOpsError('UNDELETE_INCOMPLETE', {
+    message: `The manifests lack ${formatNumberOf(unread.length, 'key')} that could not be read`,
+    remedy: "Give the API server's keys with --encryption-config, or run undelete without -o yaml.",
+  });
+}

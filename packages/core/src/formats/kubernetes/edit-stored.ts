@@ -1,0 +1,155 @@
+import { readEnvelope } from './envelope.ts';
+import { messageOfKind, messageType } from './field-types.ts';
+import { formatJson } from './json-text.ts';
+import { objectIn } from './object-facts.ts';
+import { readStoredObject } from './read-stored-object.ts';
+import type { JsonObject } from './stored-object.ts';
+
+const MAGIC_BYTES = 4;
+/** Field numbers: the object in runtime.Unknown, its metadata, and fields of ObjectMeta. */
+const OBJECT = 2;
+const METADATA = 1;
+const GENERATION = 7;
+const LABELS = 11;
+const ANNOTATIONS = 12;
+const OWNER_REFERENCES = 13;
+
+/**
+ * The stored value without its ownerReferences, all else byte for byte (protobuf) or value for value (JSON, CBOR).
+ * @returns undefined for values that cannot be opened: encrypted or of an unknown form.
+ */
+export function removeOwnerReferences(value: Uint8Array): Buffer | undefined {
+  const stored = readStoredObject(value);
+  if (!('object' in stored)) return undefined;
+  if (stored.form === 'protobuf') {
+    return editObject(value, (message) =>
+      editField(message, METADATA, (metadata) => pick(metadata, (field) => field !== OWNER_REFERENCES)),
+    );
+  }
+  delete objectIn(stored.object['metadata'])['ownerReferences'];
+  return jsonValue(stored.object);
+}
+
+/**
+ * Gives a live object the content, labels and annotations of an old one, as an update through the API server would: uid, owners,
+ * finalizers and status stay, and the generation rises.
+ * @returns undefined unless both can be opened and are stored in the same form and version.
+ */
+export function replaceContent(live: Uint8Array, old: Uint8Array): Buffer | undefined {
+  const [today, then] = [readStoredObject(live), readStoredObject(old)];
+  if (!('object' in today && 'object' in then) || today.apiVersion !== then.apiVersion) return undefined;
+  if ((today.form === 'protobuf') !== (then.form === 'protobuf')) return undefined;
+  const { labels: _labels, annotations: _annotations, ...metadata } = objectIn(today.object['metadata']);
+  const { generation } = metadata;
+  const next = typeof generation === 'number' ? generation + 1 : undefined;
+  if (today.form === 'protobuf') return replaceFields(live, old, next);
+  const { status: _status, ...object } = then.object;
+  for (const name of ['labels', 'annotations']) copyField(name, objectIn(then.object['metadata']), metadata);
+  if (next !== undefined) metadata['generation'] = next;
+  copyField('status', today.object, object);
+  return jsonValue({ ...object, metadata });
+}
+
+function copyField(name: string, from: JsonObject, to: JsonObject): void {
+  if (from[name] !== undefined) to[name] = from[name];
+}
+
+/** An API server ends what it stores as JSON with a newline. It reads JSON also where it writes CBOR. */
+function jsonValue(object: JsonObject): Buffer {
+  return Buffer.from(`${formatJson(object)}\n`);
+}
+
+function replaceFields(live: Uint8Array, old: Uint8Array, generation: number | undefined): Buffer {
+  const { apiVersion, kind, message: then } = readEnvelope(old)!;
+  const { fields } = messageType(messageOfKind(apiVersion, kind)!);
+  const isLive = (field: number): boolean => field === METADATA || fields.get(field)?.jsonName === 'status';
+  const isOld = (field: number): boolean => field === LABELS || field === ANNOTATIONS;
+  const oldMetadata = fieldsOf(then).find(({ number }) => number === METADATA)?.content ?? new Uint8Array();
+  const raised = generation === undefined ? [] : [encodeVarint(GENERATION * 8), encodeVarint(generation)];
+  const mergeMetadata = (metadata: Uint8Array): Buffer =>
+    Buffer.concat([
+      pick(metadata, (field) => !isOld(field) && field !== GENERATION),
+      ...raised,
+      pick(oldMetadata, isOld),
+    ]);
+  return editObject(live, (message) =>
+    Buffer.concat([editField(pick(message, isLive), METADATA, mergeMetadata), pick(then, (field) => !isLive(field))]),
+  );
+}
+
+/** Replaces a field of bytes at the top of a stored protobuf object, or adds it. */
+export function withBytesField(value: Uint8Array, field: number, content: Uint8Array): Buffer {
+  return editObject(value, (message) =>
+    Buffer.concat([pick(message, (number) => number !== field), bytesField(field, content)]),
+  );
+}
+
+type Edit = (message: Uint8Array) => Uint8Array;
+
+function editObject(value: Uint8Array, edit: Edit): Buffer {
+  return Buffer.concat([value.subarray(0, MAGIC_BYTES), editField(value.subarray(MAGIC_BYTES), OBJECT, edit)]);
+}
+
+function editField(message: Uint8Array, field: number, edit: Edit): Buffer {
+  return Buffer.concat(
+    fieldsOf(message).map(({ number, bytes, content }) =>
+      number === field && content !== undefined ? bytesField(field, edit(content)) : bytes,
+    ),
+  );
+}
+
+function bytesField(field: number, content: Uint8Array): Buffer {
+  return Buffer.concat([encodeVarint(field * 8 + 2), encodeVarint(content.length), content]);
+}
+
+function pick(message: Uint8Array, isKept: (field: number) => boolean): Buffer {
+  return Buffer.concat(fieldsOf(message).flatMap(({ number, bytes }) => (isKept(number) ? [bytes] : [])));
+}
+
+interface Field {
+  number: number;
+  /** With its tag. */
+  bytes: Uint8Array;
+  /** Of a field with a length. */
+  content: Uint8Array | undefined;
+}
+
+/** The message was read before: its lengths fit. */
+function fieldsOf(message: Uint8Array): Field[] {
+  const fields: Field[] = [];
+  for (let offset = 0; offset < message.length;) {
+    const tag = readVarint(message, offset);
+    const length = tag.value % 8 === 2 ? readVarint(message, tag.end) : undefined;
+    const end = length === undefined ? endOfScalar(message, tag) : length.end + length.value;
+    const content = length === undefined ? undefined : message.subarray(length.end, end);
+    fields.push({ number: Math.floor(tag.value / 8), bytes: message.subarray(offset, end), content });
+    offset = end;
+  }
+  return fields;
+}
+
+interface Varint {
+  value: number;
+  end: number;
+}
+
+function readVarint(bytes: Uint8Array, start: number): Varint {
+  let value = 0;
+  let end = start;
+  for (let scale = 1; ; scale *= 128) {
+    const byte = bytes[end++] ?? 0;
+    value += (byte & 0x7f) * scale;
+    if (byte < 0x80) return { value, end };
+  }
+}
+
+function endOfScalar(bytes: Uint8Array, { value, end }: Varint): number {
+  if (value % 8 === 1) return end + 8;
+  return value % 8 === 5 ? end + 4 : readVarint(bytes, end).end;
+}
+
+function encodeVarint(value: number): Uint8Array {
+  const bytes: number[] = [];
+  for (; value >= 0x80; value = Math.floor(value / 128)) bytes.push((value & 0x7f) | 0x80);
+  return Uint8Array.of(...bytes, value);
+}

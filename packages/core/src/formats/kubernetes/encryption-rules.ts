@@ -1,0 +1,60 @@
+import { z } from 'zod';
+import type { Provider } from './ciphers.ts';
+import type { EncryptionRule, Transformer } from './encryption-config.ts';
+
+/** What is wrong with an EncryptionConfiguration. It never holds a value of the file, which could be a secret. */
+export interface RulesFault {
+  fault: 'kind' | 'field' | 'secret';
+  path: readonly PropertyKey[];
+}
+
+const PROVIDERS = ['aescbc', 'aesgcm', 'secretbox'] as const satisfies Provider[];
+
+function keysSchema(lengths: readonly number[]) {
+  // Go's decoder of base64 skips line ends.
+  const secret = z
+    .string()
+    .transform((text) => text.replaceAll(/\s/g, ''))
+    .pipe(z.base64())
+    .transform((text) => Buffer.from(text, 'base64'))
+    .refine(({ length }) => lengths.includes(length));
+  return z.object({ keys: z.array(z.object({ name: z.string().min(1), secret })).min(1) }).nullish();
+}
+
+const providerSchema = z
+  .object({
+    aescbc: keysSchema([16, 24, 32]),
+    aesgcm: keysSchema([16, 24, 32]),
+    secretbox: keysSchema([32]),
+    kms: z.unknown().optional(),
+    identity: z.unknown().optional(),
+  })
+  .refine((provider) => Object.values(provider).filter((one) => one !== undefined && one !== null).length === 1);
+
+const configSchema = z.object({
+  // API servers before 1.13 called it EncryptionConfig.
+  kind: z.enum(['EncryptionConfiguration', 'EncryptionConfig']),
+  resources: z
+    .array(z.object({ resources: z.array(z.string()).min(1), providers: z.array(providerSchema).min(1) }))
+    .min(1),
+});
+
+/** Reads the parsed YAML or JSON of an API server's `--encryption-provider-config`. */
+export function readEncryptionRules(document: unknown): EncryptionRule[] | RulesFault {
+  const parsed = configSchema.safeParse(document);
+  if (parsed.success) {
+    return parsed.data.resources.map(({ resources, providers }) => ({
+      resources,
+      transformers: providers.flatMap(transformersOf),
+    }));
+  }
+  const { path } = parsed.error.issues[0]!;
+  if (path.length === 0 || path[0] === 'kind') return { fault: 'kind', path };
+  return { fault: path.at(-1) === 'secret' ? 'secret' : 'field', path };
+}
+
+function transformersOf(given: z.infer<typeof providerSchema>): Transformer[] {
+  const keys = PROVIDERS.flatMap((provider) => given[provider]?.keys.map((key) => ({ provider, ...key })) ?? []);
+  if (keys.length > 0) return keys;
+  return [(given.kms ?? undefined) === undefined ? 'plain' : 'kms'];
+}

@@ -1,0 +1,77 @@
+import { fieldAt, textIn } from '../../formats/kubernetes/object-facts.ts';
+import { normalPrefix } from '../../formats/kubernetes/object-key.ts';
+import type { KeyValue } from '../../formats/mvcc/key-value.ts';
+import { prefixRange, type Moment } from '../moments/moment.ts';
+import { volumeKeyOf } from './claim-volumes.ts';
+import { DEFINITIONS_PATH, resourcesPrefixOf } from './definitions.ts';
+import { rootOf, type PastObject, type PastRole, type ReadPastKey } from './read-past.ts';
+
+/** Helm names the Secret of a release `sh.helm.release.v1.<release>.v<revision>`. */
+const RELEASE_SECRET = /^sh\.helm\.release\.v1\.(.+)\.v\d+$/;
+/** The cluster-wide kinds that charts install. */
+const CHART_PATHS = [
+  'clusterroles',
+  'clusterrolebindings',
+  'csidrivers',
+  'ingressclasses',
+  'mutatingwebhookconfigurations',
+  'persistentvolumes',
+  'priorityclasses',
+  'runtimeclasses',
+  'storageclasses',
+  'validatingadmissionpolicies',
+  'validatingadmissionpolicybindings',
+  'validatingwebhookconfigurations',
+  'apiregistration.k8s.io/apiservices',
+  DEFINITIONS_PATH,
+];
+
+interface Collecting {
+  moment: Pick<Moment, 'get' | 'range'>;
+  registryPrefixes: readonly string[];
+  read: (found: KeyValue) => ReadPastKey;
+}
+
+/** Finds what the selected objects need or bring along: their namespaces, the resources of definitions, volumes, and parts of releases. */
+export async function* relatedKeys(
+  selected: readonly PastObject[],
+  collecting: Collecting,
+): AsyncGenerator<[KeyValue, PastRole], void, undefined> {
+  const { moment } = collecting;
+  const roots = collecting.registryPrefixes.map(normalPrefix);
+  const namespaces = new Set(selected.flatMap(({ location }) => location.namespace ?? []));
+  const single = new Map<string, PastRole>();
+  for (const root of roots) for (const name of namespaces) single.set(`${root}/namespaces/${name}`, 'implied');
+  for (const prefix of selected.flatMap(({ location }) => resourcesPrefixOf(location) ?? [])) {
+    for await (const found of moment.range(prefixRange(Buffer.from(prefix, 'latin1')))) yield [found, 'implied'];
+  }
+  for await (const found of partsOfReleases(selected, roots, collecting)) yield [found, 'outside'];
+  for (const key of selected.flatMap((one) => volumeKeyOf(one) ?? [])) single.set(key, 'context');
+  for (const [key, role] of single) {
+    const found = await moment.get(Buffer.from(key, 'latin1'));
+    if (found !== undefined) yield [found, role];
+  }
+}
+
+async function* partsOfReleases(
+  selected: readonly PastObject[],
+  roots: readonly string[],
+  { moment, read }: Collecting,
+): AsyncGenerator<KeyValue, void, undefined> {
+  const secrets = selected.filter(({ location: { kind, name } }) => kind === 'Secret' && RELEASE_SECRET.test(name));
+  const releases = new Set(
+    secrets.map(({ location }) => `${location.namespace}/${RELEASE_SECRET.exec(location.name)![1]}`),
+  );
+  const prefixes = [...new Set(secrets.map(({ location }) => rootOf(location, roots)))].flatMap((root) =>
+    CHART_PATHS.map((path) => `${root}/${path}/`),
+  );
+  for (const prefix of prefixes) {
+    for await (const found of moment.range(prefixRange(Buffer.from(prefix)))) {
+      const { stored } = read(found);
+      if (stored === undefined || !('object' in stored)) continue;
+      const mark = (name: string): string =>
+        textIn(fieldAt(stored.object, 'metadata', 'annotations', `meta.helm.sh/release-${name}`));
+      if (releases.has(`${mark('namespace')}/${mark('name')}`)) yield found;
+    }
+  }
+}
