@@ -44,3 +44,9 @@ export {
 export { skipsOn, atTarget, mayHaveKept, mayHaveSkipped, lacksHead, liesAhead } from './mirror/records/skips.ts';
 export type { SourceState, ReadableState } from './mirror/records/source-state.ts';
 export { MirrorTarget, type NewCheckpoint, tooLarge } from './mirror/records/target.ts';
+export { type BackupOrigin, originOf, writersOf, describeOrigin, writerOf } from './restore/backup-origin.ts';
+export { describeChosen } from './restore/chosen.ts';
+export { formerNameLines } from './restore/former-name.ts';
+export { type MemberPlan, planMemberDirectories, placeFor } from './restore/member-directories.ts';
+export { settleMoment } from './restore/settle-moment.ts';
+export { FILE_CLUSTER, planSnapshotFile } from './restore/snapshot-file.ts';

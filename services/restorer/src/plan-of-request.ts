@@ -2,9 +2,8 @@ import { storeOf, type PlanAnswer, type PlanRequest } from '@etcd-ops/bus';
 import { type Identities, planRestoreFrom, planSafeBump, readInventory, sendWarnings } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { checkedTask, specOf } from './accept-request.ts';
-import { describeChosen } from './chosen.ts';
+import { describeChosen, settleMoment } from '@etcd-ops/actions';
 import { settleRequest } from './restore-request.ts';
-import { settleMoment } from './settle-moment.ts';
 import type { RestorerSettings } from './settings.ts';
 import { changesOf } from './wanted-changes.ts';
 

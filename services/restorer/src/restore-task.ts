@@ -14,9 +14,8 @@ import {
   type ObjectStore,
   type RestoreAroundReport,
 } from '@etcd-ops/core';
-import { describeChosen } from './chosen.ts';
+import { describeChosen, settleMoment } from '@etcd-ops/actions';
 import { withPinnedTargets, type Target } from './pinned-targets.ts';
-import { settleMoment } from './settle-moment.ts';
 import { changesOf } from './wanted-changes.ts';
 
 const SNAPSHOT_NAME = 'snapshot.db';

@@ -1,6 +1,5 @@
 import type { LostState } from '@etcd-ops/core';
-import { formatCount } from '@etcd-ops/messages';
-import { formatTime } from '../output/times.ts';
+import { formatCount, formatTime } from '@etcd-ops/messages';
 
 /** Describes what was lost and since when, without a full stop. */
 export function describeLoss({ what, before, now }: LostState): string {

@@ -4,7 +4,7 @@ import type { ChangeOptions } from '../options/moment-options.ts';
 import type { IdentityOptions } from '../options/packing-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import type { ProgressMode } from '../output/progress-line.ts';
-import type { MemberPlan } from '../restore/member-directories.ts';
+import type { MemberPlan } from '@etcd-ops/actions';
 import type { Owner } from '../restore/owner.ts';
 import type { NewestBackup } from './decide.ts';
 

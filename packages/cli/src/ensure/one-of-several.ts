@@ -1,5 +1,5 @@
 import { EtcdOpsError, type DataDirState, type RestorePlan, type RestoreTarget } from '@etcd-ops/core';
-import type { MemberPlan } from '../restore/member-directories.ts';
+import type { MemberPlan } from '@etcd-ops/actions';
 import { wasRestored } from './decide.ts';
 import { livePeers } from './live-peers.ts';
 

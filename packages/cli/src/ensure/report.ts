@@ -2,7 +2,7 @@ import type { DataDirFacts, DataDirState, RestoreAroundReport, Warning } from '@
 import { emitJson, emitText } from '../output/emit.ts';
 import { ownWarnings } from '../output/own-warnings.ts';
 import { formatCount, renderTable } from '@etcd-ops/messages';
-import type { BackupOrigin } from '../restore/backup-origin.ts';
+import type { BackupOrigin } from '@etcd-ops/actions';
 import { changeRows, describeObserved, describeReport, originRows } from '../restore/report.ts';
 
 /** Result of checking a data directory before its etcd starts. */

@@ -16,7 +16,7 @@ import { adoptRepository } from '../layouts/adopted-repository.ts';
 import { identitiesOf } from '../options/packing-options.ts';
 import { confirm } from '../output/confirm.ts';
 import { ProgressLine } from '../output/progress-line.ts';
-import { originOf, writersOf } from '../restore/backup-origin.ts';
+import { originOf, writersOf } from '@etcd-ops/actions';
 import { giveTo, missingParents, type Owner } from '../restore/owner.ts';
 import type { Decision } from './decide.ts';
 import type { EnsureContext } from './ensure-options.ts';

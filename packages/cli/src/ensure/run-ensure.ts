@@ -8,7 +8,7 @@ import {
 } from '@etcd-ops/core';
 import { identitiesOf } from '../options/packing-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
-import { planMemberDirectories } from '../restore/member-directories.ts';
+import { planMemberDirectories } from '@etcd-ops/actions';
 import { parseOwner } from '../restore/owner.ts';
 import { stateChangesOf } from '../restore/state-changes.ts';
 import { decide, type Decision } from './decide.ts';

@@ -9,8 +9,7 @@ import {
 } from '@etcd-ops/core';
 import { shellWord } from '@etcd-ops/values';
 import type { RepositoryOptions } from '../options/repository-options.ts';
-import { formatNumberOf } from '@etcd-ops/messages';
-import { formatTime } from '../output/times.ts';
+import { formatNumberOf, formatTime } from '@etcd-ops/messages';
 
 export const LAYOUT_NAMES: Record<ForeignLayout, string> = {
   seed: 'the older etcd-ops',

@@ -1,7 +1,6 @@
 import type { Checkpoint, Compared, Orders } from '@etcd-ops/actions';
 import { emitJson, emitText } from '../output/emit.ts';
-import { formatCount, renderTable, terminalLanguage } from '@etcd-ops/messages';
-import { formatAgo, formatReached, formatTime } from '../output/times.ts';
+import { formatAgo, formatCount, formatReached, formatTime, renderTable, terminalLanguage } from '@etcd-ops/messages';
 import type { ClientChanges } from './client-changes.ts';
 import type { SourceHead } from './mirror-context.ts';
 import { MIRROR_TEXTS } from './mirror-texts.ts';

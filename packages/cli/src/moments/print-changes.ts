@@ -1,7 +1,6 @@
 import { keyText, type ComparedSide, type KeyChange, type Moment } from '@etcd-ops/core';
 import { ByteOutput } from '../output/byte-output.ts';
-import { formatCount, formatNumberOf } from '@etcd-ops/messages';
-import { formatReached } from '../output/times.ts';
+import { formatCount, formatNumberOf, formatReached } from '@etcd-ops/messages';
 import type { EncryptionAtRestOptions } from '../options/kubernetes-options.ts';
 import { openDecryption } from './open-decryption.ts';
 import { diffText } from './value-diff.ts';

@@ -1,7 +1,6 @@
 import { EtcdOpsError, keyText, type HistoryEntry } from '@etcd-ops/core';
 import { ByteOutput } from '../output/byte-output.ts';
-import { formatBytes, formatCount } from '@etcd-ops/messages';
-import { formatTime } from '../output/times.ts';
+import { formatBytes, formatCount, formatTime } from '@etcd-ops/messages';
 import type { EncryptionAtRestOptions } from '../options/kubernetes-options.ts';
 import { openDecryption } from './open-decryption.ts';
 import { diffText } from './value-diff.ts';

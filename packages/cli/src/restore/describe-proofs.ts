@@ -1,6 +1,5 @@
 import { chains, groupDoubts, type Inventory, type ProofRecord, type Proofs } from '@etcd-ops/core';
-import { formatCount, formatDuration } from '@etcd-ops/messages';
-import { formatTime } from '../output/times.ts';
+import { formatCount, formatDuration, formatTime } from '@etcd-ops/messages';
 
 /** Describes the proofs: `restorable to ..., proven ..., restore takes ...`, and the problem of a failed one. */
 export function proofLines(inventory: Inventory, proofs: Proofs): string[] {

@@ -9,13 +9,16 @@ import {
 } from '@etcd-ops/core';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ownWarnings } from '../output/own-warnings.ts';
-import { formatBytes, formatCount, formatDuration, formatNumberOf, renderTable } from '@etcd-ops/messages';
-import { formatReached } from '../output/times.ts';
-import type { StartFiles } from '@etcd-ops/actions';
-import { describeOrigin, type BackupOrigin } from './backup-origin.ts';
+import {
+  formatBytes,
+  formatCount,
+  formatDuration,
+  formatNumberOf,
+  formatReached,
+  renderTable,
+} from '@etcd-ops/messages';
+import { type BackupOrigin, describeOrigin, FILE_CLUSTER, type MemberPlan, type StartFiles } from '@etcd-ops/actions';
 import { describeBeforeDelete, type BeforeDelete } from './before-delete.ts';
-import { FILE_CLUSTER } from './snapshot-file.ts';
-import type { MemberPlan } from './member-directories.ts';
 
 type Output = 'table' | 'json';
 

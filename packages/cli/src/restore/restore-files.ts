@@ -11,8 +11,7 @@ import {
 } from '@etcd-ops/core';
 import { readLayout } from '../layouts/read-layout.ts';
 import { emitJson, emitText } from '../output/emit.ts';
-import { formatBytes, formatCount, formatNumberOf, renderTable } from '@etcd-ops/messages';
-import { formatTime } from '../output/times.ts';
+import { formatBytes, formatCount, formatNumberOf, formatTime, renderTable } from '@etcd-ops/messages';
 import { identitiesOf } from '../options/packing-options.ts';
 import { targetOf, type SourceOptions } from './restore-source.ts';
 

@@ -18,14 +18,12 @@ import {
 import { adoptRepository } from '../layouts/adopted-repository.ts';
 import { orOtherLayout } from '../layouts/other-layout.ts';
 import { readLayout, type ReadLayout } from '../layouts/read-layout.ts';
-import { formerNameLines } from './former-name.ts';
+import { type BackupOrigin, formerNameLines, originOf, planSnapshotFile, writersOf } from '@etcd-ops/actions';
 import type { AdoptingOptions } from '../options/layout-options.ts';
 import type { MomentOptions } from '../options/moment-options.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
-import { originOf, writersOf, type BackupOrigin } from './backup-origin.ts';
 import { findBeforeDelete, type BeforeDelete } from './before-delete.ts';
-import { planSnapshotFile } from './snapshot-file.ts';
 import type { ProgressMode } from '../output/progress-line.ts';
 
 export interface SourceOptions extends RepositoryOptions, AdoptingOptions, IdentityOptions, MomentOptions {

@@ -20,11 +20,10 @@ import { describeOther, findForeign, LAYOUT_NAMES, otherLayoutLine } from '../la
 import { readLayout } from '../layouts/read-layout.ts';
 import type { LayoutOptions } from '../options/layout-options.ts';
 import { emitJson, emitText } from '../output/emit.ts';
-import { formatBytes, formatCount, formatNumberOf, renderTable } from '@etcd-ops/messages';
-import { formatReached, formatTime } from '../output/times.ts';
+import { formatBytes, formatCount, formatNumberOf, formatReached, formatTime, renderTable } from '@etcd-ops/messages';
 import type { ChosenStoreOptions } from '../store/chosen-store.ts';
 import { describeProofs, proofLines } from './describe-proofs.ts';
-import { formerNameLines } from './former-name.ts';
+import { formerNameLines } from '@etcd-ops/actions';
 import { ownWarnings } from '../output/own-warnings.ts';
 
 const SHOWN_MAX = 20;

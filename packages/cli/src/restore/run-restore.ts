@@ -1,4 +1,12 @@
-import { writeStartFiles } from '@etcd-ops/actions';
+import {
+  fileName,
+  type MemberPlan,
+  type MemberStart,
+  planMemberDirectories,
+  planStart,
+  type StartFiles,
+  writeStartFiles,
+} from '@etcd-ops/actions';
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import {
@@ -17,8 +25,6 @@ import type { IdentityOptions } from '../options/packing-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
-import { fileName, type MemberStart, planStart, type StartFiles } from '@etcd-ops/actions';
-import { planMemberDirectories, type MemberPlan } from './member-directories.ts';
 import { giveTo, missingParents, parseOwner, type Owner } from './owner.ts';
 import { describeReport, emitFinished, emitPlan, emitReport } from './report.ts';
 import { planSource, type RestoreSource } from './restore-source.ts';

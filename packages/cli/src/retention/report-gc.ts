@@ -10,8 +10,7 @@ import {
   type RetentionDecision,
 } from '@etcd-ops/core';
 import { emitJson, emitText } from '../output/emit.ts';
-import { formatBytes, formatCount, renderTable } from '@etcd-ops/messages';
-import { formatReached, formatTime } from '../output/times.ts';
+import { formatBytes, formatCount, formatReached, formatTime, renderTable } from '@etcd-ops/messages';
 import { describePolicy, describeSettings } from './describe-policy.ts';
 
 interface GcContext {

@@ -2,8 +2,7 @@ import { createPin, EtcdOpsError, removePin, type RestoreTarget } from '@etcd-op
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ownWarnings } from '../output/own-warnings.ts';
-import { formatBytes, formatCount, formatNumberOf, renderTable } from '@etcd-ops/messages';
-import { formatTime } from '../output/times.ts';
+import { formatBytes, formatCount, formatNumberOf, formatTime, renderTable } from '@etcd-ops/messages';
 import { openChosenStore, type ChosenStoreOptions } from '../store/chosen-store.ts';
 import { readMomentWord } from '../store/read-moment-word.ts';
 

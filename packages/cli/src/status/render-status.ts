@@ -1,7 +1,15 @@
 import type { LastDone } from '@etcd-ops/bus';
 import { ERROR_CODES, type ErrorCode } from '@etcd-ops/core';
-import { FAILURES_ZH, type Language, oneLine, renderTable, say } from '@etcd-ops/messages';
-import { formatAgo, formatAhead, formatTime } from '../output/times.ts';
+import {
+  FAILURES_ZH,
+  formatAgo,
+  formatAhead,
+  formatTime,
+  type Language,
+  oneLine,
+  renderTable,
+  say,
+} from '@etcd-ops/messages';
 import { healthRows } from './health-rows.ts';
 import type { RepositoryStatus } from './repository-status.ts';
 import type { ClusterStatus, Status } from './cluster-status.ts';

@@ -1,6 +1,5 @@
 import { describeLoss, remedyOfLoss } from '../check/describe-loss.ts';
-import { formatBytes, formatCount, formatDuration, formatNumberOf } from '@etcd-ops/messages';
-import { formatLag, formatSpan } from '../output/times.ts';
+import { formatBytes, formatCount, formatDuration, formatLag, formatNumberOf, formatSpan } from '@etcd-ops/messages';
 import type { StatusTexts } from './status-texts.ts';
 
 /** Consequences of a missing service. */

@@ -1,5 +1,4 @@
-import { formatBytes, formatCount, formatDuration } from '@etcd-ops/messages';
-import { formatLag, formatSpan, formatTime } from '../output/times.ts';
+import { formatBytes, formatCount, formatDuration, formatLag, formatSpan, formatTime } from '@etcd-ops/messages';
 import type { StatusTexts } from './status-texts.ts';
 
 /** Consequences of a missing service. */

@@ -10,8 +10,7 @@ import {
   type WriteReport,
 } from '@etcd-ops/core';
 import { emitJson, emitText } from '../output/emit.ts';
-import { formatCount, formatNumberOf, renderTable } from '@etcd-ops/messages';
-import { formatReached } from '../output/times.ts';
+import { formatCount, formatNumberOf, renderTable, formatReached } from '@etcd-ops/messages';
 
 /** A plan without the values that it writes. */
 export interface ShownPlan {

@@ -15,7 +15,7 @@ import {
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { specOf } from '../accept-request.ts';
 import { targetOfRequest } from '../restore-request.ts';
-import { settleMoment } from '../settle-moment.ts';
+import { settleMoment } from '@etcd-ops/actions';
 import type { OnProgress, OpenMoments, UsedMoment } from './open-moments.ts';
 
 /** What all reads of a restorer share. */

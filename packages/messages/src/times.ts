@@ -1,4 +1,5 @@
-import { formatDuration, type Language } from '@etcd-ops/messages';
+import { formatDuration } from './table.ts';
+import type { Language } from './language.ts';
 
 /** `2026-11-20T09:03:11.500Z` -> `2026-11-20 09:03:11Z`; anything but a time stays unchanged. */
 export function formatTime(iso: string): string {

@@ -6,7 +6,7 @@ import {
   type MemberSpec,
   type RestoreMember,
 } from '@etcd-ops/core';
-import { fileName } from '@etcd-ops/actions';
+import { fileName } from '../start-files/member-file-name.ts';
 
 /** etcd's documentation advises against more than seven members: they make a cluster slower, not safer. */
 const ALL_MEMBERS_MAX = 7;
