@@ -44,9 +44,21 @@ export {
 export { skipsOn, atTarget, mayHaveKept, mayHaveSkipped, lacksHead, liesAhead } from './mirror/records/skips.ts';
 export type { SourceState, ReadableState } from './mirror/records/source-state.ts';
 export { MirrorTarget, type NewCheckpoint, tooLarge } from './mirror/records/target.ts';
-export { type BackupOrigin, originOf, writersOf, describeOrigin, writerOf } from './restore/backup-origin.ts';
+
+// Restore
+export { adoptRepository, type AdoptedRepository } from './restore/adopted-repository.ts';
+export { applyClusterRestore, applyRestoreToFile, type RestorePlace } from './restore/apply-restore.ts';
+export { type BackupOrigin, describeOrigin, originOf, writerOf, writersOf } from './restore/backup-origin.ts';
 export { describeChosen } from './restore/chosen.ts';
+export { describeRestore, describeRestorePlan } from './restore/describe-restore.ts';
 export { formerNameLines } from './restore/former-name.ts';
-export { type MemberPlan, planMemberDirectories, placeFor } from './restore/member-directories.ts';
+export { type MemberPlan, placeFor, planMemberDirectories } from './restore/member-directories.ts';
+export { giveTo, missingParents, type Owner, parseOwner } from './restore/owner.ts';
+export { beforeDeleteInFile, planClusterRestore, type PlannedRestore } from './restore/plan-restore.ts';
+export { type SayChange, settleChanges, type StateChanges, type WantedChanges } from './restore/restore-changes.ts';
+export type { RestoreBackups, RestoreContext, RestoreWish } from './restore/restore-request.ts';
+export { restorePlanSchema, restoreResultSchema } from './restore/restore-result.ts';
 export { settleMoment } from './restore/settle-moment.ts';
+export { snapshotDownloads } from './restore/snapshot-downloads.ts';
 export { FILE_CLUSTER, planSnapshotFile } from './restore/snapshot-file.ts';
+export type { AccountFiles } from './restore/owner.ts';

@@ -126,7 +126,11 @@ export { machineId, placeOfPids, processStart } from './base/process-start.ts';
 export { nearestName } from './base/nearest-name.ts';
 export { makeScratch, type ScratchDirectory } from './base/scratch-directory.ts';
 export { DamagedObjectError, layeredIfSound } from './base/damaged-object.ts';
-export { restoreAround, type RestoreAroundReport } from './operations/restore/restore-around.ts';
+export {
+  restoreAround,
+  type RestoreAroundOptions,
+  type RestoreAroundReport,
+} from './operations/restore/restore-around.ts';
 export {
   LEASE_MODES,
   type BuiltReport,
@@ -138,7 +142,6 @@ export {
 export { backedUpDigest } from './operations/restore/backed-up-digest.ts';
 export { findBeforeDelete, type BeforeDelete } from './operations/restore/before-delete.ts';
 export { planSafeBump, type SafeBump } from './operations/restore/safe-bump.ts';
-export { settleChanges, type ChangeName, type StateChanges } from './operations/restore/state-changes.ts';
 export {
   distinctWarnings,
   sendWarnings,

@@ -1,11 +1,12 @@
 export { MIRROR_ZH } from './failures/mirror-sentences-zh.ts';
 export { say } from './failures/sentence.ts';
 export { FAILURES_ZH } from './failures/sentences-zh.ts';
-export { terminalLanguage } from './language-env.ts';
+export { ownText, terminalLanguage } from './language-env.ts';
 export { languageOf, type LocalizedText, type Language } from './language.ts';
 export { displayWidth, wrap, type TwoColumnRow, twoColumns } from './layout.ts';
 export { localize } from './localize.ts';
 export { oneLine } from './one-line.ts';
+export { restoreCommandWords } from './restore-command.ts';
 export { systemErrorZh } from './system-errors-zh.ts';
 export { formatCount, formatDuration, formatBytes, renderTable, formatNumberOf } from './table.ts';
 export { UsageError, type UsageProblem, ValueError } from './usage-error.ts';

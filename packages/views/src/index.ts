@@ -14,3 +14,4 @@ export { usageLevel, type LevelPart, type UsageLevel } from './keys/usage-level.
 export { isSecretKey, isSecretValue } from './keys/secret-keys.ts';
 export { searchKeys, searchValues } from './keys/search-keys.ts';
 export { readValue } from './keys/show-value.ts';
+export type { SnapshotSource, SnapshotWriter, StateId } from './sources/cluster-source.ts';

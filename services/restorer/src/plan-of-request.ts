@@ -1,11 +1,10 @@
 import { storeOf, type PlanAnswer, type PlanRequest } from '@etcd-ops/bus';
-import { type Identities, planRestoreFrom, planSafeBump, readInventory, sendWarnings } from '@etcd-ops/core';
+import { type Identities, readInventory, sendWarnings } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { checkedTask, specOf } from './accept-request.ts';
-import { describeChosen, settleMoment } from '@etcd-ops/actions';
+import { describeChosen, planClusterRestore } from '@etcd-ops/actions';
 import { settleRequest } from './restore-request.ts';
 import type { RestorerSettings } from './settings.ts';
-import { changesOf } from './wanted-changes.ts';
 
 /** What the same request to `etcdops.restore` would do. Refuses what that would refuse. */
 export async function planOfRequest(
@@ -16,19 +15,13 @@ export async function planOfRequest(
 ): Promise<PlanAnswer> {
   const spec = specOf(context, request.cluster);
   if (request.dataDir !== undefined || request.dataDirs !== undefined) await checkedTask(request, context, settings);
-  const { to } = settleRequest(request);
-  const changes = changesOf(request);
+  const { to, options } = settleRequest(request);
   const store = await context.openStore(storeOf(spec, request.destination));
   const inventory = await readInventory(store, spec.name, { signal });
-  const { restoreTo, beforeDelete } = await settleMoment(store, inventory, to, { identities, signal });
-  const plan = await planRestoreFrom(store, inventory, restoreTo, {
-    identities,
-    signal,
-    allowOlder: request.allowOlder,
-  });
+  const backups = { kind: 'repository', store, inventory, identities } as const;
+  await using planned = await planClusterRestore({ to, ...options }, { backups, signal, nowMs: context.clock.now() });
+  const { plan } = planned;
   const { cluster, timeline, revision, full, cutFull, deltas, bytesToFetch, expectedDbBytes, warnings } = plan;
-  const safeBump = changes.safeBump ? planSafeBump(inventory, { revision, nowMs: context.clock.now() }) : undefined;
-  const by = safeBump?.by ?? changes.bumpRevision;
   return {
     cluster,
     timeline,
@@ -38,12 +31,7 @@ export async function planOfRequest(
     deltas: deltas.map(({ key }) => key),
     bytesToFetch,
     expectedDbBytes,
-    ...describeChosen({
-      latestObservedMs: plan.latestObservedMs,
-      beforeDelete,
-      safeBump,
-      bumped: by === undefined ? undefined : { by, revision: revision + by },
-    }),
+    ...describeChosen({ ...planned, latestObservedMs: plan.latestObservedMs }),
     ...sendWarnings(warnings),
   };
 }

@@ -1,13 +1,14 @@
 import {
-  versionOfRestore,
+  restoreOptionsShape,
   type RestoreRequest,
   type RestoreTarget,
   type RestoreTask,
   type VerifyRequest,
   type VerifyTask,
+  versionOfRestore,
 } from '@etcd-ops/bus';
 import { durationMs, EtcdOpsError, parseInitialCluster } from '@etcd-ops/core';
-import { changesOf } from './wanted-changes.ts';
+import { settleChanges } from '@etcd-ops/actions';
 
 /** Member name for a request without members: etcd's own default. */
 const DEFAULT_MEMBER = 'default';
@@ -16,21 +17,10 @@ const DEFAULT_PEER_URL = 'http://localhost:2380';
 const START_WITHIN_MS = 15 * 60_000;
 const REMEDY = 'docs/MESSAGES.md lists the fields of each request.';
 
+const { dataDirs: _, initialCluster: __, ...taskOptionsShape } = restoreOptionsShape;
+type TaskOptions = Pick<RestoreTask, keyof typeof taskOptionsShape>;
 /** Options that a task takes over unchanged. */
-const OPTIONS = [
-  'target',
-  'destination',
-  'allowOlder',
-  'skipHashCheck',
-  'maxFetchers',
-  'leases',
-  'bumpRevision',
-  'markCompacted',
-  'safeBump',
-  'clearAlarms',
-  'snapshotFile',
-] as const satisfies (keyof RestoreRequest & keyof RestoreTask)[];
-type TaskOptions = Pick<RestoreTask, (typeof OPTIONS)[number] | 'token' | 'leaseUnknownTtlSeconds'>;
+const OPTIONS = Object.keys(taskOptionsShape) as (keyof TaskOptions)[];
 
 type Moment = Pick<
   RestoreRequest,
@@ -116,7 +106,7 @@ export function taskOfRequest(request: RestoreRequest, id: string, createdAtMs: 
  */
 export function settleRequest(request: RestoreRequest): { to: RestoreTarget; options: TaskOptions } {
   const to = targetOfRequest(request);
-  const { leaseUnknownTtlSeconds } = changesOf(request);
+  const { leaseUnknownTtlSeconds } = settleChanges(request);
   const options: TaskOptions = { token: request.token };
   for (const name of OPTIONS) if (request[name] !== undefined) Object.assign(options, { [name]: request[name] });
   return { to, options: { ...options, ...(leaseUnknownTtlSeconds === undefined ? {} : { leaseUnknownTtlSeconds }) } };
@@ -125,9 +115,9 @@ export function settleRequest(request: RestoreRequest): { to: RestoreTarget; opt
 function dataDirsOf({ dataDir, dataDirs }: RestoreRequest, members: ReadonlySet<string>): RestoreTask['dataDirs'] {
   if (dataDirs !== undefined && dataDir !== undefined) throw usage('Name dataDir or dataDirs, not both');
   if (dataDirs !== undefined) {
-    const stranger = dataDirs.find(({ member }) => !members.has(member));
-    if (stranger === undefined) return dataDirs;
-    throw usage(`dataDirs names ${stranger.member}, and initialCluster has ${[...members].join(', ')}`);
+    const foreign = dataDirs.find(({ member }) => !members.has(member));
+    if (foreign === undefined) return dataDirs;
+    throw usage(`dataDirs names ${foreign.member}, and initialCluster has ${[...members].join(', ')}`);
   }
   if (dataDir === undefined) throw usage('Name the data directory to restore into');
   const [member] = members;

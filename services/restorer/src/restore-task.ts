@@ -6,7 +6,6 @@ import {
   isBeingRestored,
   parseInitialCluster,
   readInventory,
-  restoreAround,
   sameRevisionHint,
   writeSignedSnapshot,
   writtenLeases,
@@ -14,9 +13,8 @@ import {
   type ObjectStore,
   type RestoreAroundReport,
 } from '@etcd-ops/core';
-import { describeChosen, settleMoment } from '@etcd-ops/actions';
+import { applyClusterRestore, describeChosen, planClusterRestore } from '@etcd-ops/actions';
 import { withPinnedTargets, type Target } from './pinned-targets.ts';
-import { changesOf } from './wanted-changes.ts';
 
 const SNAPSHOT_NAME = 'snapshot.db';
 
@@ -76,11 +74,13 @@ async function restoreInto(
   { signal, progress }: RestoreTaskOptions['context'],
 ): Promise<Record<string, unknown>> {
   progress({ phase: 'plan', bytesDone: 0 });
-  const { allowOlder, skipHashCheck, target, maxFetchers } = task;
-  const changes = changesOf(task);
   const initialCluster = parseInitialCluster(task.initialCluster);
   const inventory = await readInventory(store, task.cluster, { signal });
-  const { restoreTo, beforeDelete } = await settleMoment(store, inventory, task.to, { identities, signal });
+  await using planned = await planClusterRestore(task, {
+    backups: { kind: 'repository', store, inventory, identities },
+    signal,
+  });
+  const { beforeDelete, changes, plan } = planned;
   const summaryOf = (report: Omit<RestoreAroundReport, 'phaseMs'>): Record<string, unknown> => {
     const leases = writtenLeases(report.leases, changes.leases);
     return {
@@ -107,27 +107,16 @@ async function restoreInto(
       ].map(String),
     };
   };
-  let settled: { revision?: number; timeline?: number } = {};
-  const options = {
-    ...changes,
-    store,
-    inventory,
-    restoreTo,
-    allowOlder,
-    initialCluster,
-    token: task.token,
-    identities,
-    ...(target === undefined ? {} : { target }),
-    ...(maxFetchers === undefined ? {} : { fetchersMax: maxFetchers }),
-    ...(skipHashCheck === undefined ? {} : { skipHashCheck }),
+  const members = { initialCluster, token: task.token };
+  const context = {
     signal,
-    onPlan: ({ revision, timeline }: { revision: number; timeline: number }) => (settled = { revision, timeline }),
     onProgress: (phase: string, bytesDone: number, bytesTotal: number) =>
-      progress({ phase, bytesDone, bytesTotal, ...settled }),
+      progress({ phase, bytesDone, bytesTotal, revision: plan.revision, timeline: plan.timeline }),
   };
   const file = snapshotFileOf(task, dataDirs);
   if (file === undefined) {
-    return summaryOf(await restoreAround({ ...options, dataDirs, receipt: { id: task.id, resultOf: summaryOf } }));
+    const receipt = { id: task.id, resultOf: summaryOf };
+    return summaryOf(await applyClusterRestore(planned, { ...members, dataDirs, receipt }, context));
   }
   const { member } = dataDirs[0]!;
   // Users know the path that they asked for, not the pinned one.
@@ -135,7 +124,8 @@ async function restoreInto(
   return await writeSignedSnapshot(file, {
     id: task.id,
     signal,
-    restore: async (dataDir) => await restoreAround({ ...options, dataDirs: [{ member, dataDir }] }),
+    restore: async (dataDir) =>
+      await applyClusterRestore(planned, { ...members, dataDirs: [{ member, dataDir }] }, context),
     resultOf: (report, written) => ({ ...summaryOf(report), file: { path, ...written } }),
   });
 }

@@ -20,6 +20,7 @@ import type {
 } from '@etcd-ops/http-api';
 import { eventually, missingServers, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { snapshotDownloads } from '@etcd-ops/actions';
 import { consoleGateway, snapshotSource } from './console-gateway.ts';
 import { MARKUP, RIGHT_TO_LEFT, shopRepository, type ShopRepository } from './shop-repository.ts';
 
@@ -207,6 +208,7 @@ describe.skipIf(reason !== undefined)('the HTTP API over a repository', () => {
   test('knows the last change of a repository and of a file, by which a running cluster is recognised', async () => {
     const store = new LocalStore(shop.bucket);
     const repository = new RepositorySource({
+      snapshotWriter: snapshotDownloads,
       name: shop.cluster,
       store,
       identities: undefined,

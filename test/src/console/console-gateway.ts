@@ -9,6 +9,7 @@ import {
   type SignInOptions,
 } from '@etcd-ops/gateway';
 import type { TempDir } from '@etcd-ops/test-kit';
+import { snapshotDownloads } from '@etcd-ops/actions';
 import type { ShopRepository } from './shop-repository.ts';
 
 /** The server of `etcd-ops ui` in this process, over the repository and its snapshot file. */
@@ -20,6 +21,7 @@ export async function consoleGateway(
   const store = new LocalStore(bucket);
   const flags = ['--bucket', bucket, '--cluster-name', cluster];
   const repository = new RepositorySource({
+    snapshotWriter: snapshotDownloads,
     name: cluster,
     store,
     identities: undefined,

@@ -6,7 +6,7 @@ import {
   type RestorePlan,
   type WriterEntry,
 } from '@etcd-ops/core';
-import { formatTime } from '@etcd-ops/messages';
+import { formatTime, type Language } from '@etcd-ops/messages';
 
 /** Origin of the data in a backup, for users to check before they start etcd on it. */
 export interface BackupOrigin {
@@ -56,14 +56,19 @@ export function originOf(
 }
 
 /** `cluster cdf818194e3a8c32, members a and b, last seen 2026-12-20 10:56:17Z from the host db-1`. */
-export function describeOrigin({ clusterId, members = [], host, lastSeen }: BackupOrigin): string {
+export function describeOrigin(
+  { clusterId, members = [], host, lastSeen }: BackupOrigin,
+  language: Language = 'en',
+): string {
+  const zh = language === 'zh';
+  // 0: an import without a known id.
   const parts = [
-    // 0: an import without a known id.
-    clusterId === '0' ? 'an unknown cluster' : `cluster ${clusterId}`,
-    ...(members.length === 0 ? [] : [`members ${members.join(', ')}`]),
-    ...(lastSeen === undefined
-      ? []
-      : [`last seen ${formatTime(lastSeen)}${host === undefined ? '' : ` from the host ${host}`}`]),
+    clusterId === '0' ? (zh ? '未知集群' : 'an unknown cluster') : `${zh ? '集群' : 'cluster'} ${clusterId}`,
   ];
-  return parts.join(', ');
+  if (members.length > 0) parts.push(zh ? `成员 ${members.join('、')}` : `members ${members.join(', ')}`);
+  if (lastSeen !== undefined) {
+    const from = host === undefined ? '' : zh ? `（主机 ${host}）` : ` from the host ${host}`;
+    parts.push(`${zh ? '最后见于' : 'last seen'} ${formatTime(lastSeen)}${from}`);
+  }
+  return parts.join(zh ? '，' : ', ');
 }

@@ -22,7 +22,7 @@ export interface LogBeside {
  * Reads the log that belongs to a `member/snap/db`. etcd acknowledges a write when it is in the log, and writes the database up to 100 ms
  * later: without the log, the last writes before etcd was killed are missing. A missing or unusable log is reported, and is not an error.
  */
-export async function readLogBeside(databasePath: string, signal: AbortSignal): Promise<LogBeside> {
+export async function readLogBeside(databasePath: string, signal: AbortSignal | undefined): Promise<LogBeside> {
   const snapDir = dirname(databasePath);
   const walDir = join(dirname(snapDir), 'wal');
   const without = (why: Warning): LogBeside => ({ walDir, delta: undefined, notes: [why] });

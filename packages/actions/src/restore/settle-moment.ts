@@ -19,10 +19,16 @@ export async function settleMoment(
   store: ObjectStore,
   inventory: Inventory,
   target: RestoreTarget,
-  options: { identities?: Identities | undefined; signal: AbortSignal },
+  options: { identities?: Identities | undefined; signal?: AbortSignal | undefined },
 ): Promise<SettledMoment> {
-  if (target.kind !== 'before-delete' && target.kind !== 'before-delete-prefix') return { restoreTo: target };
+  if (!isBeforeDelete(target)) return { restoreTo: target };
   const beforeDelete = (await findBeforeDelete(store, inventory, target, options))!;
   const { revision, timeline } = beforeDelete;
   return { restoreTo: { kind: 'revision', revision, timeline }, beforeDelete };
+}
+
+export function isBeforeDelete(
+  target: RestoreTarget,
+): target is Extract<RestoreTarget, { kind: `before-delete${string}` }> {
+  return target.kind.startsWith('before-delete');
 }

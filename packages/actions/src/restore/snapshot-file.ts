@@ -36,7 +36,7 @@ export interface SnapshotFile {
  */
 export async function planSnapshotFile(
   file: string,
-  options: { revision?: number | undefined; skipHashCheck: boolean; signal: AbortSignal },
+  options: { revision?: number | undefined; skipHashCheck: boolean; signal: AbortSignal | undefined },
 ): Promise<SnapshotFile> {
   const path = resolve(file);
   const bytes = sizeOf(path);

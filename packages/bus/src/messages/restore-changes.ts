@@ -19,3 +19,15 @@ export const restoreChangesShape = {
   /** Omits alarms: NOSPACE would keep the new cluster read-only. */
   clearAlarms: z.boolean().exactOptional(),
 };
+export const restoreChangesSchema = z.strictObject(restoreChangesShape);
+export type RestoreChanges = z.infer<typeof restoreChangesSchema>;
+
+/** The version of a restore task whose workers know each change. An older worker would skip the field, and restore something else. */
+export const CHANGES_SINCE = {
+  leases: 2,
+  leaseUnknownTtlSeconds: 1,
+  bumpRevision: 2,
+  markCompacted: 2,
+  safeBump: 2,
+  clearAlarms: 2,
+} as const satisfies Record<keyof RestoreChanges, number>;

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { restoreOptionsShape } from './restore-options.ts';
 import { restoreTargetSchema } from './restore-target.ts';
 import { isoTimeSchema, nameSchema, taskBaseShape } from './task-base.ts';
+import { CHANGES_SINCE, type RestoreChanges } from './restore-changes.ts';
 
 /**
  * The highest version of a restore task. Readers skip unknown fields, and a worker that skipped `leases: drop` would restore something
@@ -25,9 +26,12 @@ export type RestoreTask = z.infer<typeof restoreTaskSchema>;
 
 /** Returns the lowest version whose workers do what the task says. */
 export function versionOfRestore(task: Omit<RestoreTask, 'version'>): RestoreTask['version'] {
-  const { to, leases, bumpRevision, markCompacted, safeBump, clearAlarms, destination, snapshotFile } = task;
-  if (snapshotFile === true) return RESTORE_TASK_VERSION;
+  const { to, destination, snapshotFile } = task;
   const isNewMoment = to.kind.startsWith('before-delete') || (to.kind === 'latest' && to.timeline !== undefined);
-  const changes = [leases, bumpRevision, markCompacted, safeBump, clearAlarms, destination];
-  return isNewMoment || changes.some((value) => value !== undefined) ? 2 : 1;
+  const changes = (Object.keys(CHANGES_SINCE) as (keyof RestoreChanges)[]).filter((name) => task[name] !== undefined);
+  return Math.max(
+    snapshotFile === true ? 3 : 1,
+    isNewMoment || destination !== undefined ? 2 : 1,
+    ...changes.map((name) => CHANGES_SINCE[name]),
+  ) as RestoreTask['version'];
 }

@@ -35,7 +35,16 @@ export function hostRestoreRequest(
   { member, pool, dataDir }: HostRestore,
   { initialCluster, token }: { initialCluster: string; token: string },
 ): z.input<typeof restoreRequestSchema> {
-  const state = { revision, timeline, clearAlarms: true };
   const bump = bumped === undefined ? {} : { bumpRevision: bumped.by, markCompacted: true };
-  return { cluster, pool, initialCluster, token, ...state, ...bump, dataDirs: [{ member, dataDir }] };
+  return {
+    cluster,
+    pool,
+    initialCluster,
+    token,
+    revision,
+    timeline,
+    ...bump,
+    clearAlarms: true,
+    dataDirs: [{ member, dataDir }],
+  };
 }

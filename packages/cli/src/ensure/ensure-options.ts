@@ -1,11 +1,10 @@
-import type { EtcdTarget, ForeignRepository, Inventory, ObjectStore, StateChanges } from '@etcd-ops/core';
+import type { EtcdTarget, ForeignRepository, Inventory, ObjectStore } from '@etcd-ops/core';
+import type { MemberPlan, Owner, WantedChanges } from '@etcd-ops/actions';
 import type { AdoptingOptions } from '../options/layout-options.ts';
 import type { ChangeOptions } from '../options/moment-options.ts';
 import type { IdentityOptions } from '../options/packing-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import type { ProgressMode } from '../output/progress-line.ts';
-import type { MemberPlan } from '@etcd-ops/actions';
-import type { Owner } from '../restore/owner.ts';
 import type { NewestBackup } from './decide.ts';
 
 export interface EnsureOptions extends RepositoryOptions, AdoptingOptions, IdentityOptions, ChangeOptions {
@@ -41,5 +40,5 @@ export interface EnsureContext {
   backup: NewestBackup | undefined;
   signal: AbortSignal;
   owner: Owner | undefined;
-  changes: StateChanges;
+  changes: WantedChanges;
 }

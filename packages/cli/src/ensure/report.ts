@@ -2,8 +2,8 @@ import type { DataDirFacts, DataDirState, RestoreAroundReport, Warning } from '@
 import { emitJson, emitText } from '../output/emit.ts';
 import { ownWarnings } from '../output/own-warnings.ts';
 import { formatCount, renderTable } from '@etcd-ops/messages';
-import type { BackupOrigin } from '@etcd-ops/actions';
-import { changeRows, describeObserved, describeReport, originRows } from '../restore/report.ts';
+import { type BackupOrigin, describeRestore } from '@etcd-ops/actions';
+import { changeRows, describeObserved, originRows } from '../restore/report.ts';
 
 /** Result of checking a data directory before its etcd starts. */
 export interface Ensured {
@@ -35,7 +35,7 @@ export function emitEnsured(ensured: Ensured, output: 'table' | 'json'): void {
       found: describeState(state),
       ...(reason === undefined ? {} : { reason }),
       movedTo,
-      ...(report === undefined ? {} : { restored: { ...describeReport(report), origin } }),
+      ...(report === undefined ? {} : { restored: { ...describeRestore(report), origin } }),
       warnings,
     });
     return;

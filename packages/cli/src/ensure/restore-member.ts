@@ -7,17 +7,21 @@ import {
   EtcdOpsError,
   type MovedAside,
   planRestore,
-  restoreAround,
   type RestoreAroundReport,
-  type RestoreTarget,
-  Warning,
 } from '@etcd-ops/core';
-import { adoptRepository } from '../layouts/adopted-repository.ts';
 import { identitiesOf } from '../options/packing-options.ts';
 import { confirm } from '../output/confirm.ts';
-import { ProgressLine } from '../output/progress-line.ts';
-import { originOf, writersOf } from '@etcd-ops/actions';
-import { giveTo, missingParents, type Owner } from '../restore/owner.ts';
+import { withProgress } from '../output/progress-line.ts';
+import {
+  applyClusterRestore,
+  giveTo,
+  missingParents,
+  originOf,
+  type Owner,
+  planClusterRestore,
+  type RestoreBackups,
+  writersOf,
+} from '@etcd-ops/actions';
 import type { Decision } from './decide.ts';
 import type { EnsureContext } from './ensure-options.ts';
 import { moveBoth } from './move-both.ts';
@@ -85,44 +89,18 @@ export async function restoreMember(
 }
 
 async function restoreWanted(context: EnsureContext): Promise<RestoreAroundReport> {
-  const { options, store, foreign, signal } = context;
-  const scope = wantedMoment(options);
-  if (foreign === undefined) return await restoreNative(context, scope);
-  const { tempDir, progress = 'auto' } = options;
-  await using adopted = await adoptRepository(store, foreign, { scope, tempDir, progress, signal });
-  const { inventory, target, damaged } = adopted;
-  const report = await restoreNative({ ...context, store: adopted.store }, target, inventory);
-  const around = damaged.map(({ key, problem }) => new Warning('damagedNotUsed', { key, problem }));
-  const full = { ...report.full, key: adopted.foreignKeyOf(report.full.key) };
-  return { ...report, full, warnings: [...around, ...report.warnings], damaged };
-}
-
-async function restoreNative(
-  { options, members, store, inventory: captured, signal, changes }: EnsureContext,
-  restoreTo: RestoreTarget,
-  inventory = captured,
-): Promise<RestoreAroundReport> {
-  const progress = new ProgressLine(process.stderr, options.progress);
-  try {
-    return await restoreAround({
-      store,
-      inventory,
-      restoreTo,
-      allowOlder: options.allowOlder,
-      dataDirs: members.members,
-      initialCluster: members.initialCluster,
-      token: members.token,
-      identities: await identitiesOf(options),
-      target: options.target,
-      ...changes,
-      // The names of all backups show how far the cluster went, not only the translated ones.
-      safeBump: changes.safeBump && { captured },
-      signal,
-      onProgress: (phase, done, total) => progress.update(phase, done, total),
-    });
-  } finally {
-    progress.clear();
-  }
+  const { options, members, store, inventory, foreign, signal, changes } = context;
+  const { target, allowOlder, tempDir } = options;
+  const backups: RestoreBackups =
+    foreign === undefined
+      ? { kind: 'repository', store, inventory, identities: await identitiesOf(options) }
+      : { kind: 'foreign', store, repository: foreign, tempDir };
+  const place = { dataDirs: members.members, initialCluster: members.initialCluster, token: members.token };
+  return await withProgress(options.progress, async (onProgress) => {
+    const wish = { to: wantedMoment(options), target, allowOlder, ...changes };
+    await using planned = await planClusterRestore(wish, { backups, signal, onProgress });
+    return await applyClusterRestore(planned, place, { signal, onProgress });
+  });
 }
 
 /** Returns the owner of the replaced directory, so that the new one gets the same owner. Only root can change owners. */

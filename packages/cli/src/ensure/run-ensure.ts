@@ -8,9 +8,8 @@ import {
 } from '@etcd-ops/core';
 import { identitiesOf } from '../options/packing-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
-import { planMemberDirectories } from '@etcd-ops/actions';
-import { parseOwner } from '../restore/owner.ts';
-import { stateChangesOf } from '../restore/state-changes.ts';
+import { parseOwner, planMemberDirectories } from '@etcd-ops/actions';
+import { wantedChangesOf } from '../restore/state-changes.ts';
 import { decide, type Decision } from './decide.ts';
 import type { EnsureContext, EnsureOptions } from './ensure-options.ts';
 import { knownClusters } from './known-cluster.ts';
@@ -29,7 +28,7 @@ const BACKUP_EXIT_CODES: readonly number[] = [ERROR_CODES.STORE_FAILED.exit, ERR
  */
 export async function runEnsure(options: EnsureOptions): Promise<void> {
   const owner = options.owner === undefined ? undefined : parseOwner(options.owner);
-  const changes = stateChangesOf(options);
+  const changes = wantedChangesOf(options);
   const members = planMemberDirectories(options);
   const { dataDir, walDir } = members.members[0]!;
   using cancel = cancelOnSignal();

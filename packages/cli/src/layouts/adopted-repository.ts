@@ -1,52 +1,15 @@
-import { mkdir } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import {
-  adoptForRestore,
-  LocalStore,
-  type Adopted,
-  type AdoptScope,
-  type ForeignRepository,
-  type ObjectStore,
-  makeScratch,
-} from '@etcd-ops/core';
-import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
+import { adoptRepository, type AdoptedRepository } from '@etcd-ops/actions';
+import type { AdoptScope, ForeignRepository, ObjectStore } from '@etcd-ops/core';
+import { withProgress, type ProgressMode } from '../output/progress-line.ts';
 
-export interface AdoptedRepository extends Adopted, AsyncDisposable {
-  /** A native repository in scratch space, removed with the scope. */
-  store: ObjectStore;
-}
-
-/** Converts the needed part of a foreign repository to a native one in scratch space. */
-export async function adoptRepository(
+/** Converts the needed part of a foreign repository, and shows the progress. */
+export async function adoptWithProgress(
   source: ObjectStore,
   repository: ForeignRepository,
-  options: { scope: AdoptScope; tempDir?: string | undefined; progress: ProgressMode; signal: AbortSignal },
+  {
+    progress,
+    ...options
+  }: { scope: AdoptScope; tempDir?: string | undefined; progress: ProgressMode; signal: AbortSignal },
 ): Promise<AdoptedRepository> {
-  const { scope, tempDir, progress, signal } = options;
-  const line = new ProgressLine(process.stderr, progress);
-  const scratch = await makeScratch(resolve(tempDir ?? tmpdir()));
-  try {
-    const scratchDir = join(scratch.path, 'work');
-    await mkdir(scratchDir);
-    const store = new LocalStore(join(scratch.path, 'repository'));
-    const adopted = await adoptForRestore({
-      source,
-      repository,
-      scope,
-      store,
-      scratchDir,
-      signal,
-      cluster: repository.inventory.cluster,
-      clusterId: 0n,
-      packing: { codec: 'none' },
-      onObject: (done, total) => line.update('translate', done, total),
-    });
-    return { ...adopted, store, [Symbol.asyncDispose]: async () => await scratch[Symbol.asyncDispose]() };
-  } catch (error) {
-    await scratch[Symbol.asyncDispose]();
-    throw error;
-  } finally {
-    line.clear();
-  }
+  return await withProgress(progress, (onProgress) => adoptRepository(source, repository, { ...options, onProgress }));
 }

@@ -1,5 +1,5 @@
 import type { Identities, Inventory, ObjectStore } from '@etcd-ops/core';
-import { adoptRepository } from '../layouts/adopted-repository.ts';
+import { adoptWithProgress } from '../layouts/adopted-repository.ts';
 import { readLayout } from '../layouts/read-layout.ts';
 import type { DestinationOptions } from '../options/destination-option.ts';
 import type { AdoptingOptions } from '../options/layout-options.ts';
@@ -40,7 +40,7 @@ export async function openRepository(
   }
   const { timeline, tempDir, progress } = options;
   const scope = { kind: 'timeline' as const, ...(timeline === undefined ? {} : { timeline }) };
-  const adopted = await adoptRepository(store, foreign, { scope, tempDir, progress, signal });
+  const adopted = await adoptWithProgress(store, foreign, { scope, tempDir, progress, signal });
   return {
     store: adopted.store,
     inventory: adopted.inventory,

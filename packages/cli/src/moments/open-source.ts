@@ -5,6 +5,7 @@ import {
   type MomentCacheOptions,
   type StoredMoment,
 } from '@etcd-ops/core';
+import { beforeDeleteInFile } from '@etcd-ops/actions';
 import { readLayout } from '../layouts/read-layout.ts';
 import type { DestinationOptions } from '../options/destination-option.ts';
 import type { CacheOptions, FileSourceOptions } from '../options/keys-options.ts';
@@ -15,7 +16,7 @@ import type { RepositoryOptions } from '../options/repository-options.ts';
 import { ownWarnings } from '../output/own-warnings.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
 import { findBeforeDelete } from '../restore/before-delete.ts';
-import { beforeDeleteInFile, planSource, targetOf } from '../restore/restore-source.ts';
+import { planSource, targetOf, wantedMomentOf } from '../restore/restore-source.ts';
 import { momentCacheOf } from './cache-env.ts';
 import { namesFile, openDatabaseFile } from './database-file.ts';
 
@@ -68,7 +69,7 @@ async function openRepository(options: SourceOptions, context: Context): Promise
 /** Converts, restores and caches the moment like any other. */
 async function openForeign(options: SourceOptions, context: Context, store: string): Promise<StoredMoment> {
   const { fromFile: _, ...rest } = options;
-  await using source = await planSource({ ...rest, skipHashCheck: false, safeBump: false }, context.signal);
+  await using source = await planSource({ ...rest, skipHashCheck: false }, context.signal);
   const { plan } = source;
   return await openPlannedMoment(
     {
@@ -85,8 +86,7 @@ async function openFile(options: SourceOptions, context: Context): Promise<Store
   const { signal } = context;
   // An open file stays readable after its removal, so the unpacked copy may be deleted once it is open.
   await using file = await openDatabaseFile(options, context);
-  const deletion = { ...options, skipHashCheck: true, safeBump: false };
-  const beforeDelete = await beforeDeleteInFile(file.path, deletion, signal);
+  const beforeDelete = await beforeDeleteInFile(file.path, wantedMomentOf(options), { skipHashCheck: true, signal });
   const revision = beforeDelete?.revision ?? options.revision;
   return await openFileMoment(file.path, { ...context, revision, isTemporary: file.isTemporary });
 }

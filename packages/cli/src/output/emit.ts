@@ -1,3 +1,5 @@
+import { ownText, renderTable, type LocalizedText } from '@etcd-ops/messages';
+
 /**
  * Prints data for programs: one JSON document on standard output. Ids are already hex strings; any remaining bigint becomes decimal text.
  */
@@ -9,4 +11,21 @@ export function emitJson(data: unknown): void {
 
 export function emitText(text: string): void {
   process.stdout.write(`${text}\n`);
+}
+
+export type FactRow = readonly (string | LocalizedText)[];
+
+/** Prints a table in the language of the terminal. */
+export function emitTable(headings: FactRow, rows: readonly FactRow[]): void {
+  emitText(
+    renderTable(
+      headings.map(ownText),
+      rows.map((row) => row.map(ownText)),
+    ),
+  );
+}
+
+/** Prints a table of names and values. */
+export function emitFacts(heading: string | LocalizedText, rows: readonly FactRow[]): void {
+  emitTable([{ en: 'what', zh: '项目' }, heading], rows);
 }

@@ -108,3 +108,16 @@ function formatClock(seconds: number): string {
   const shown = parts[0] === 0 ? parts.slice(1) : parts;
   return shown.map((part, index) => (index === 0 ? String(part) : String(part).padStart(2, '0'))).join(':');
 }
+
+/** Shows the progress of some work on standard error, and clears the line when the work ends. */
+export async function withProgress<Result>(
+  mode: ProgressMode | undefined,
+  work: (onProgress: (phase: string, done: number, total: number) => void) => Promise<Result>,
+): Promise<Result> {
+  const line = new ProgressLine(process.stderr, mode);
+  try {
+    return await work((phase, done, total) => line.update(phase, done, total));
+  } finally {
+    line.clear();
+  }
+}

@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
-import { restoreCommand } from '../commands/restore.ts';
 import { readCommandLine } from '../command-line/command-line.ts';
-import { giveTo, parseOwner, type AccountFiles } from './owner.ts';
-import { runRestore, type RestoreOptions } from './run-restore.ts';
+import { restoreCommand } from '../commands/restore.ts';
+import { type RestoreOptions, runRestore } from './run-restore.ts';
+import { giveTo, parseOwner, type AccountFiles } from '@etcd-ops/actions';
 
 let directory: string;
 let files: AccountFiles;

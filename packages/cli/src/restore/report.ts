@@ -1,143 +1,116 @@
 import {
-  type BuiltReport,
-  distinctWarnings,
-  type LeaseMode,
-  type RestoreAroundReport,
-  type RestorePlan,
-  type SafeBump,
+  describeOrigin,
+  describeRestore,
+  describeRestorePlan,
+  FILE_CLUSTER,
+  type BackupOrigin,
+  type MemberPlan,
+  type PlannedRestore,
+  type StartFiles,
+} from '@etcd-ops/actions';
+import {
   writtenLeases,
+  type RestoreAroundReport,
+  type SafeBump,
+  type Warning,
+  type WrittenSnapshot,
 } from '@etcd-ops/core';
-import { emitJson, emitText } from '../output/emit.ts';
-import { ownWarnings } from '../output/own-warnings.ts';
 import {
   formatBytes,
   formatCount,
   formatDuration,
   formatNumberOf,
   formatReached,
-  renderTable,
+  ownText,
+  terminalLanguage,
+  type LocalizedText,
 } from '@etcd-ops/messages';
-import { type BackupOrigin, describeOrigin, FILE_CLUSTER, type MemberPlan, type StartFiles } from '@etcd-ops/actions';
+import { emitFacts, emitJson, type FactRow } from '../output/emit.ts';
+import { ownWarnings } from '../output/own-warnings.ts';
 import { describeBeforeDelete, type BeforeDelete } from './before-delete.ts';
 
 type Output = 'table' | 'json';
 
-interface Context {
-  plan: RestorePlan;
-  origin: BackupOrigin | undefined;
-  beforeDelete: BeforeDelete | undefined;
-  leases: LeaseMode;
-  output: Output;
-}
+const DATABASE = { en: 'database', zh: '数据库' };
+const REVISION = 'revision';
+const FOR_ETCD = { en: 'for etcd', zh: '适用 etcd' };
 
-interface PlanContext extends Context {
-  members: MemberPlan;
-  safeBump: SafeBump | undefined;
-  bumpRevision: number | undefined;
-}
-
-export function emitPlan(context: PlanContext): void {
-  const {
-    plan,
-    members: { members },
-    beforeDelete,
-    safeBump,
-    output,
-  } = context;
-  const by = context.bumpRevision;
-  const bumped = by === undefined ? undefined : { by, revision: plan.revision + by };
-  const directories = members.map(({ member, dataDir, walDir }) => ({
-    name: member,
-    dataDir,
-    ...(walDir === undefined ? {} : { walDir }),
-  }));
-  if (output === 'json') {
-    emitJson({
-      cluster: plan.cluster,
-      origin: context.origin,
-      timeline: plan.timeline,
-      revision: plan.revision,
-      latestObserved: isoTime(plan.latestObservedMs),
-      full: plan.full.key,
-      cutFull: plan.cutFull,
-      deltas: plan.deltas.map(({ key }) => key),
-      bytesToFetch: plan.bytesToFetch,
-      expectedDbBytes: plan.expectedDbBytes,
-      beforeDelete,
-      bumped,
-      safeBump: describeSafeBump(safeBump),
-      members: directories,
-      warnings: plan.warnings,
-    });
-    return;
-  }
-  emitText(
-    renderTable(
-      ['what', 'plan'],
-      [
-        ...originRows(context.origin),
-        ['revision', `${formatCount(plan.revision)} of timeline ${plan.timeline}`],
-        ['observed', describeObserved(plan.latestObservedMs)],
-        ...changeRows({ beforeDelete, bumped, safeBump }),
-        ['full', `${plan.full.key}${plan.cutFull ? ' (without its rows above the revision)' : ''}`],
-        ['deltas', formatCount(plan.deltas.length)],
-        ['to fetch', formatBytes(plan.bytesToFetch)],
-        ['database', `about ${formatBytes(plan.expectedDbBytes)}`],
-        ...directories.map(({ name, dataDir }) => [name, dataDir]),
-        ...ownWarnings(plan.warnings).map((warning) => ['note', warning]),
-      ],
-    ),
-  );
+export function emitPlan(planned: PlannedRestore, { members }: MemberPlan, output: Output): void {
+  if (output === 'json') return emitJson(describeRestorePlan(planned, members));
+  const { plan } = planned;
+  const cut = plan.cutFull
+    ? ownText({ en: ' (without its rows above the revision)', zh: '（不含高于该 revision 的行）' })
+    : '';
+  const size = formatBytes(plan.expectedDbBytes);
+  emitFacts({ en: 'plan', zh: '计划' }, [
+    ...originRows(planned.origin),
+    ...stateRows(plan),
+    ...changeRows(planned),
+    [{ en: 'full', zh: '全量备份' }, `${plan.full.key}${cut}`],
+    [{ en: 'deltas', zh: '增量备份' }, formatCount(plan.deltas.length)],
+    [{ en: 'to fetch', zh: '需读取' }, formatBytes(plan.bytesToFetch)],
+    [DATABASE, { en: `about ${size}`, zh: `约 ${size}` }],
+    ...members.map(({ member, dataDir }) => [member, dataDir]),
+    ...noteRows(plan.warnings),
+  ]);
 }
 
 export function emitReport(
   report: RestoreAroundReport,
-  context: Context & { startFiles: readonly StartFiles[] },
+  planned: PlannedRestore,
+  { startFiles, output }: { startFiles: readonly StartFiles[]; output: Output },
 ): void {
-  const warnings = distinctWarnings(context.plan.warnings, report.warnings);
-  if (context.output === 'json') {
-    emitJson({
-      ...describeReport(
-        { ...report, warnings, leases: writtenLeases(report.leases, context.leases) },
-        context.startFiles,
-      ),
-      origin: context.origin,
-      beforeDelete: context.beforeDelete,
-    });
-    return;
+  if (output === 'json') {
+    return emitJson({ ...describeRestore(report, planned), ...(startFiles.length === 0 ? {} : { startFiles }) });
   }
   const tookMs = Object.values(report.phaseMs).reduce((sum, ms) => sum + ms, 0);
-  const { bumped, safeBump } = report;
-  const { kept, fromDeltas, unknown, dropped } = writtenLeases(report.leases, context.leases);
-  emitText(
-    renderTable(
-      ['what', 'restored'],
-      [
-        ...originRows(context.origin),
-        ['revision', `${formatCount(report.revision)} of timeline ${report.timeline}`],
-        ['observed', describeObserved(report.latestObservedMs)],
-        ...changeRows({ beforeDelete: context.beforeDelete, bumped, safeBump }),
-        ['from', sourceOf(report)],
-        ['rows appended', formatCount(report.rowsAppended)],
-        [
-          'leases',
-          dropped === undefined
-            ? `${kept} kept, ${fromDeltas} from deltas, ${unknown.length} of unknown TTL`
-            : `${dropped} dropped`,
-        ],
-        ['database', formatBytes(report.databaseBytes)],
-        ['for etcd', report.target],
-        ['cluster id', report.clusterId.toString(16)],
-        ...report.members.map((member) => [member.name, member.dataDir]),
-        ...context.startFiles.map(({ name, directory }) => [`start ${name}`, directory]),
-        ['time', formatDuration(tookMs)],
-        ...ownWarnings(warnings).map((warning) => ['note', warning]),
-      ],
-    ),
-  );
+  const { kept, fromDeltas, unknown, dropped } = writtenLeases(report.leases, planned.changes.leases);
+  const leases =
+    dropped === undefined
+      ? {
+          en: `${kept} kept, ${fromDeltas} from deltas, ${unknown.length} of unknown TTL`,
+          zh: `保留 ${kept} 个，来自增量备份 ${fromDeltas} 个，TTL 未知 ${unknown.length} 个`,
+        }
+      : { en: `${dropped} dropped`, zh: `已丢弃 ${dropped} 个` };
+  emitFacts({ en: 'restored', zh: '恢复结果' }, [
+    ...originRows(planned.origin),
+    ...stateRows(report),
+    ...changeRows({ ...report, beforeDelete: planned.beforeDelete }),
+    [{ en: 'from', zh: '来源' }, sourceOf(report)],
+    [{ en: 'rows appended', zh: '追加的行数' }, formatCount(report.rowsAppended)],
+    [{ en: 'leases', zh: '租约' }, leases],
+    [DATABASE, formatBytes(report.databaseBytes)],
+    [FOR_ETCD, report.target],
+    [{ en: 'cluster id', zh: '集群 ID' }, report.clusterId.toString(16)],
+    ...memberRows(report.members, startFiles),
+    [{ en: 'time', zh: '用时' }, formatDuration(tookMs)],
+    ...noteRows(report.warnings),
+  ]);
 }
 
-/** Reports the restore of an interrupted call from its receipt, which `describeReport` made. */
+/** Reports `restore --to-file`. */
+export function emitFile(
+  { file, report }: { file: WrittenSnapshot; report: RestoreAroundReport },
+  planned: PlannedRestore,
+  output: Output,
+): void {
+  if (output === 'json') {
+    // Members and ids are set when the file is restored.
+    const { members: _, clusterId: __, ...rest } = describeRestore(report, planned);
+    return emitJson({ ...rest, file });
+  }
+  emitFacts({ en: 'written', zh: '写入结果' }, [
+    ...stateRows(report),
+    ...changeRows({ ...report, beforeDelete: planned.beforeDelete }),
+    [{ en: 'file', zh: '文件' }, file.path],
+    [{ en: 'size', zh: '大小' }, formatBytes(file.bytes)],
+    ['sha-256', file.sha256],
+    [FOR_ETCD, report.target],
+    ...noteRows(report.warnings),
+  ]);
+}
+
+/** Reports the restore of an interrupted call from its receipt, which `describeRestore` made. */
 export function emitFinished(
   finished: Readonly<Record<string, unknown>>,
   startFiles: readonly StartFiles[],
@@ -145,27 +118,55 @@ export function emitFinished(
 ): void {
   if (output === 'json') return emitJson({ ...finished, ...(startFiles.length === 0 ? {} : { startFiles }) });
   const { revision, members } = finished as Pick<RestoreAroundReport, 'revision' | 'members'>;
-  emitText(
-    renderTable(
-      ['what', 'restored before'],
-      [
-        ['revision', formatCount(revision)],
-        ...members.map(({ name, dataDir }) => [name, dataDir]),
-        ...startFiles.map(({ name, directory }) => [`start ${name}`, directory]),
-      ],
-    ),
-  );
+  emitFacts({ en: 'restored before', zh: '此前已恢复' }, [
+    [REVISION, formatCount(revision)],
+    ...memberRows(members, startFiles),
+  ]);
+}
+
+function stateRows({
+  revision,
+  timeline,
+  latestObservedMs,
+}: {
+  revision: number;
+  timeline: number;
+  latestObservedMs?: number;
+}): FactRow[] {
+  const count = formatCount(revision);
+  return [
+    [REVISION, { en: `${count} of timeline ${timeline}`, zh: `${count}（时间线 ${timeline}）` }],
+    [{ en: 'observed', zh: '对应时间' }, describeObserved(latestObservedMs)],
+  ];
+}
+
+function memberRows(
+  members: readonly { name: string; dataDir: string }[],
+  startFiles: readonly StartFiles[],
+): FactRow[] {
+  return [
+    ...members.map(({ name, dataDir }) => [name, dataDir]),
+    ...startFiles.map(({ name, directory }) => [{ en: `start ${name}`, zh: `启动 ${name}` }, directory]),
+  ];
+}
+
+export function noteRows(warnings: readonly (Warning | string)[]): string[][] {
+  return ownWarnings(warnings).map((warning) => [ownText({ en: 'note', zh: '注意' }), warning]);
 }
 
 /** A file has no deltas: anything beyond its own data comes from the log next to it. */
-function sourceOf({ cluster, full, deltas }: RestoreAroundReport): string {
-  if (cluster === FILE_CLUSTER) return deltas === 0 ? full.key : `${full.key} and the log beside it`;
-  return `${full.key} and ${formatNumberOf(deltas, 'delta')}`;
+function sourceOf({ cluster, full: { key }, deltas }: RestoreAroundReport): LocalizedText | string {
+  if (cluster !== FILE_CLUSTER) {
+    return { en: `${key} and ${formatNumberOf(deltas, 'delta')}`, zh: `${key} 及 ${formatCount(deltas)} 个增量备份` };
+  }
+  return deltas === 0 ? key : { en: `${key} and the log beside it`, zh: `${key} 及其旁边的日志` };
 }
 
 /** Rows that describe the origin of the restored data. */
 export function originRows(origin: BackupOrigin | undefined): string[][] {
-  return origin === undefined ? [] : [['data of', describeOrigin(origin)]];
+  return origin === undefined
+    ? []
+    : [[ownText({ en: 'data of', zh: '数据来自' }), describeOrigin(origin, terminalLanguage())]];
 }
 
 /** Rows that describe changes made during the restore, and their reasons. */
@@ -175,50 +176,29 @@ export function changeRows(changes: {
   safeBump?: SafeBump | undefined;
 }): string[][] {
   const { beforeDelete, bumped, safeBump } = changes;
-  return [
-    ...(beforeDelete === undefined ? [] : [['before delete', describeBeforeDelete(beforeDelete)]]),
-    ...(bumped === undefined
-      ? []
-      : [
-          [
-            'raised',
-            `by ${formatCount(bumped.by)} to ${formatCount(bumped.revision)}, compacted there when etcd starts`,
-          ],
-        ]),
-    ...(safeBump === undefined ? [] : [['why so far', safeBump.explanation]]),
-  ];
+  const rows: FactRow[] = [];
+  if (beforeDelete !== undefined) {
+    rows.push([{ en: 'before delete', zh: '删除之前' }, describeBeforeDelete(beforeDelete)]);
+  }
+  if (bumped !== undefined) {
+    const [by, to] = [formatCount(bumped.by), formatCount(bumped.revision)];
+    rows.push([
+      { en: 'raised', zh: '已提高' },
+      { en: `by ${by} to ${to}, compacted there when etcd starts`, zh: `提高 ${by} 至 ${to}，etcd 启动时压缩到该处` },
+    ]);
+  }
+  if (safeBump !== undefined) rows.push([{ en: 'why so far', zh: '提高的依据' }, explainBump(safeBump)]);
+  return rows.map((row) => row.map(ownText));
+}
+
+function explainBump({ explanation, highestCaptured, ratePerSecond, lagMs, revision }: SafeBump): LocalizedText {
+  return {
+    en: explanation,
+    zh: `备份过的最高 revision 是 ${highestCaptured}；旧集群此后最多又运行了 ${Math.ceil(lagMs / 1000)} 秒，按每秒 ${ratePerSecond} 个 revision 并加倍计算，任何 watch 都不可能超过 ${revision}。`,
+  };
 }
 
 /** Formats the time at which the revision had certainly been reached. */
 export function describeObserved(timeMs: number | undefined): string {
-  return timeMs === undefined ? 'at an unknown time' : formatReached(timeMs);
-}
-
-function isoTime(timeMs: number | undefined): string | undefined {
-  return timeMs === undefined ? undefined : new Date(timeMs).toISOString();
-}
-
-function describeSafeBump(bump: SafeBump | undefined): Record<string, unknown> | undefined {
-  if (bump === undefined) return undefined;
-  const { highestCapturedMs, ...rest } = bump;
-  const seen =
-    highestCapturedMs === undefined ? {} : { highestCapturedTime: new Date(highestCapturedMs).toISOString() };
-  return { ...rest, ...seen };
-}
-
-/** Returns the report for JSON, with ids in hex. */
-export function describeReport(
-  report: BuiltReport & Partial<RestoreAroundReport>,
-  startFiles: readonly StartFiles[] = [],
-): object {
-  const { plan: _, safeBump, latestObservedMs, ...rest } = report;
-  return {
-    ...rest,
-    latestObserved: isoTime(latestObservedMs),
-    ...(safeBump === undefined ? {} : { safeBump: describeSafeBump(safeBump) }),
-    clusterId: report.clusterId.toString(16),
-    members: report.members.map((member) => ({ ...member, id: member.id.toString(16) })),
-    leases: { ...report.leases, unknown: report.leases.unknown.map((id) => BigInt.asUintN(64, id).toString(16)) },
-    ...(startFiles.length === 0 ? {} : { startFiles }),
-  };
+  return timeMs === undefined ? ownText({ en: 'at an unknown time', zh: '时间未知' }) : formatReached(timeMs);
 }

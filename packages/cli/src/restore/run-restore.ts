@@ -1,8 +1,16 @@
 import {
+  applyClusterRestore,
+  applyRestoreToFile,
+  describeRestore,
   fileName,
+  giveTo,
   type MemberPlan,
   type MemberStart,
+  missingParents,
+  type Owner,
+  parseOwner,
   planMemberDirectories,
+  type PlannedRestore,
   planStart,
   type StartFiles,
   writeStartFiles,
@@ -16,7 +24,6 @@ import {
   type RestoreOptions as CoreRestoreOptions,
   type RestorePlan,
   sameRevisionHint,
-  type StateChanges,
   Warning,
 } from '@etcd-ops/core';
 import type { ChangeOptions, MomentOptions } from '../options/moment-options.ts';
@@ -24,11 +31,9 @@ import type { AdoptingOptions } from '../options/layout-options.ts';
 import type { IdentityOptions } from '../options/packing-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
-import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
-import { giveTo, missingParents, parseOwner, type Owner } from './owner.ts';
-import { describeReport, emitFinished, emitPlan, emitReport } from './report.ts';
-import { planSource, type RestoreSource } from './restore-source.ts';
-import { stateChangesOf } from './state-changes.ts';
+import { withProgress, type ProgressMode } from '../output/progress-line.ts';
+import { emitFile, emitFinished, emitPlan, emitReport } from './report.ts';
+import { planSource } from './restore-source.ts';
 
 export interface RestoreOptions
   extends RepositoryOptions, AdoptingOptions, IdentityOptions, MomentOptions, ChangeOptions {
@@ -65,18 +70,22 @@ export interface RestoreOptions
  * Plans a restore, prints the plan, restores and reports. A signal cancels it and removes everything written.
  * @param planned The result of `planSource` with the same options, if the caller needed it before; the caller disposes of it.
  */
-export async function runRestore(options: RestoreOptions, planned?: RestoreSource): Promise<void> {
+export async function runRestore(options: RestoreOptions, planned?: PlannedRestore): Promise<void> {
   const owner = options.owner === undefined ? undefined : parseOwner(options.owner);
-  const { safeBump: _, ...changes } = stateChangesOf(options);
   const members = planMemberDirectories(options);
   using cancel = cancelOnSignal();
   await using opened = new AsyncDisposableStack();
   const source = planned ?? opened.use(await planSource(options, cancel.signal));
-  const { beforeDelete, safeBump, origin } = source;
-  if (options.toFile !== undefined) {
-    return await writeFile(options.toFile, source, { changes, options, signal: cancel.signal });
+  const { signal } = cancel;
+  const { toFile, output } = options;
+  if (toFile !== undefined) {
+    const written = await withProgress(options.progress, (onProgress) =>
+      applyRestoreToFile(source, toFile, { signal, onProgress }),
+    );
+    return emitFile(written, source, output);
   }
   const plan = withWordForOthers(source.plan, members, options);
+  const restoring = { ...source, plan };
   const { receiptId } = options;
   const finished = receiptId === undefined ? undefined : await finishKilledRestore(members.members, receiptId);
   const starts = startsOf(members, plan, options, { isContinued: finished !== undefined });
@@ -85,43 +94,28 @@ export async function runRestore(options: RestoreOptions, planned?: RestoreSourc
     await giveMembersTo(owner, members.members);
     return emitFinished(finished, await writeFiles(starts, options), options.output);
   }
-  const context = { plan, origin, beforeDelete, leases: options.leases, output: options.output };
-  if (options.plan === true) {
-    return emitPlan({ ...context, members, safeBump, bumpRevision: safeBump?.by ?? changes.bumpRevision });
-  }
+  if (options.plan === true) return emitPlan(restoring, members, output);
 
   const parents = missingParents(members.members.flatMap(({ dataDir, walDir = dataDir }) => [dataDir, walDir]));
-  const progress = new ProgressLine(process.stderr, options.progress);
-  try {
-    const report = await source.run({
-      ...changes,
-      ...(options.forMirror === undefined ? {} : { lastKeys: await lastKeysFor(options.forMirror, source, options) }),
-      dataDirs: members.members,
-      initialCluster: members.initialCluster,
-      token: members.token,
-      target: options.target,
-      skipHashCheck: options.skipHashCheck,
-      sha256: options.verify === 'sha256',
-      fetchersMax: options.maxFetchers,
-      ...(receiptId === undefined
-        ? {}
-        : { receipt: { id: receiptId, resultOf: (built) => ({ ...describeReport(built) }) } }),
-      signal: cancel.signal,
-      onProgress: (phase, done, total) => progress.update(phase, done, total),
-    });
-    await giveMembersTo(owner, report.members, parents);
-    const startFiles = await writeFiles(starts, options);
-    progress.clear();
-    emitReport(report, { ...context, startFiles });
-  } finally {
-    progress.clear();
-  }
+  const place = {
+    dataDirs: members.members,
+    initialCluster: members.initialCluster,
+    token: members.token,
+    sha256: options.verify === 'sha256',
+    lastKeys: options.forMirror === undefined ? undefined : await lastKeysFor(options.forMirror, source, options),
+    receipt: receiptId === undefined ? undefined : { id: receiptId, resultOf: describeRestore },
+  };
+  const report = await withProgress(options.progress, (onProgress) =>
+    applyClusterRestore(restoring, place, { signal, onProgress }),
+  );
+  await giveMembersTo(owner, report.members, parents);
+  emitReport(report, restoring, { startFiles: await writeFiles(starts, options), output });
 }
 
 /** A mirror of this name continues from the restored state. */
 async function lastKeysFor(
   name: string,
-  { plan }: RestoreSource,
+  { plan }: PlannedRestore,
   { clusterName: cluster }: RestoreOptions,
 ): Promise<CoreRestoreOptions['lastKeys']> {
   const { keysForMirror } = await import('@etcd-ops/mirror');
@@ -138,32 +132,6 @@ async function giveMembersTo(
     await giveTo(owner, dataDir, madeParents);
     const isSeparate = walDir !== undefined && !walDir.startsWith(join(dataDir, '/'));
     if (isSeparate) await giveTo(owner, walDir, madeParents);
-  }
-}
-
-async function writeFile(
-  path: string,
-  source: RestoreSource,
-  {
-    changes,
-    options,
-    signal,
-  }: { changes: Omit<StateChanges, 'safeBump'>; options: RestoreOptions; signal: AbortSignal },
-): Promise<void> {
-  const { restoreToFile } = await import('./restore-to-file.ts');
-  const line = new ProgressLine(process.stderr, options.progress);
-  const run = {
-    ...changes,
-    target: options.target,
-    skipHashCheck: options.skipHashCheck,
-    fetchersMax: options.maxFetchers,
-    signal,
-    onProgress: (phase: string, done: number, total: number) => line.update(phase, done, total),
-  };
-  try {
-    await restoreToFile(path, source, { run, line, output: options.output });
-  } finally {
-    line.clear();
   }
 }
 

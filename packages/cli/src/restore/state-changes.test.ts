@@ -1,16 +1,16 @@
-import { EtcdOpsError, type StateChanges } from '@etcd-ops/core';
+import { EtcdOpsError } from '@etcd-ops/core';
+import { settleChanges, type StateChanges } from '@etcd-ops/actions';
 import { describe, expect, test } from 'vitest';
 import { restoreCommand } from '../commands/restore.ts';
 import { readCommandLine } from '../command-line/command-line.ts';
-import type { ChangeOptions } from '../options/moment-options.ts';
 import { UsageError } from '@etcd-ops/messages';
 import { describeBeforeDelete } from './before-delete.ts';
-import { stateChangesOf } from './state-changes.ts';
+import { wantedChangesOf } from './state-changes.ts';
 
 async function changesOf(...line: string[]): Promise<StateChanges> {
   const read = await readCommandLine(restoreCommand, line, {});
   if (read.kind === 'help') throw new Error('help was asked for');
-  return stateChangesOf(read.options as unknown as ChangeOptions);
+  return settleChanges(wantedChangesOf(read.options));
 }
 
 describe('changes to the restored state', () => {

@@ -1,20 +1,26 @@
-import { settleChanges, type ChangeName, type StateChanges } from '@etcd-ops/core';
+import { settleChanges, type SayChange, type WantedChanges } from '@etcd-ops/actions';
+import type { RestoreChanges } from '@etcd-ops/bus';
+import { flagName } from '../options/define-command.ts';
 import type { ChangeOptions } from '../options/moment-options.ts';
 
-const FLAGS: Record<ChangeName, string> = {
-  leases: '--leases',
-  leaseUnknownTtl: '--lease-unknown-ttl',
-  bumpRevision: '--bump-revision',
-  markCompacted: '--mark-compacted',
-  safeBump: '--safe-bump',
-};
+const asFlag: SayChange = (name, value) => `--${flagName(name)}${value === undefined ? '' : ` ${value}`}`;
 
 /**
- * Converts the flags of `restore` that change the restored state to the core's options.
+ * Converts the flags that change the restored state to the fields of a request.
  * @throws EtcdOpsError USAGE for flags that contradict each other.
  */
-export function stateChangesOf({ leaseUnknownTtl, ...options }: ChangeOptions): StateChanges {
-  return settleChanges({ ...options, leaseUnknownTtlMs: leaseUnknownTtl }, (name, value) =>
-    value === undefined ? FLAGS[name] : `${FLAGS[name]} ${value}`,
-  );
+export function wantedChangesOf(options: Partial<ChangeOptions>): WantedChanges {
+  const { leases, leaseUnknownTtl, bumpRevision, markCompacted, safeBump, clearAlarms } = options;
+  const leaseUnknownTtlSeconds = leaseUnknownTtl === undefined ? undefined : leaseUnknownTtl / 1000;
+  // Every field of a request has its flag.
+  const wanted = {
+    leases,
+    leaseUnknownTtlSeconds,
+    bumpRevision,
+    markCompacted,
+    safeBump,
+    clearAlarms,
+  } satisfies Record<keyof RestoreChanges, unknown>;
+  settleChanges(wanted, asFlag);
+  return wanted;
 }

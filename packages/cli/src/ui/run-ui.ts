@@ -10,7 +10,7 @@ import {
   type ClusterSource,
   type Gateway,
 } from '@etcd-ops/gateway';
-import { describeFailure, describeFailureIn, LiveSource } from '@etcd-ops/actions';
+import { describeFailure, describeFailureIn, LiveSource, snapshotDownloads } from '@etcd-ops/actions';
 import { etcdOpsVersion, startHeapCollector } from '@etcd-ops/service-kit';
 import { reportFailure } from '../failure/failure.ts';
 import { momentCacheOf } from '../moments/cache-env.ts';
@@ -136,6 +136,7 @@ async function openRepositorySource(options: UiOptions, { signal, opened }: Cont
   const list = async (): Promise<typeof inventory> =>
     isTranslated ? inventory : await readInventory(store, options.clusterName);
   return new RepositorySource({
+    snapshotWriter: snapshotDownloads,
     name: options.clusterName,
     store,
     readInventory: list,

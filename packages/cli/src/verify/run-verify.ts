@@ -17,7 +17,7 @@ import {
   type VerifyScope,
   makeScratch,
 } from '@etcd-ops/core';
-import { adoptRepository, type AdoptedRepository } from '../layouts/adopted-repository.ts';
+import { adoptWithProgress } from '../layouts/adopted-repository.ts';
 import { readLayout, type ReadLayout } from '../layouts/read-layout.ts';
 import type { LayoutOptions } from '../options/layout-options.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
@@ -27,6 +27,7 @@ import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
 import { formatNumberOf } from '@etcd-ops/messages';
+import type { AdoptedRepository } from '@etcd-ops/actions';
 import { hashOfCluster } from './cluster-hash.ts';
 import { renderReport, reportDocument } from './render-report.ts';
 
@@ -123,7 +124,7 @@ async function adoptedFor(
       : revision !== undefined
         ? { kind: 'revision', revision, ...(timeline === undefined ? {} : { timeline }) }
         : { kind: newest ? 'latest' : 'timeline', ...(timeline === undefined ? {} : { timeline }) };
-  return await adoptRepository(store, foreign, { scope, tempDir, progress, signal });
+  return await adoptWithProgress(store, foreign, { scope, tempDir, progress, signal });
 }
 
 /** Adds objects that could not be converted. */

@@ -7,7 +7,14 @@ import type {
   SnapshotPlan,
   Timeline,
 } from '@etcd-ops/http-api';
-import type { HistoryEntry, MomentCacheOptions, StoredMoment } from '@etcd-ops/core';
+import type {
+  HistoryEntry,
+  Identities,
+  Inventory,
+  MomentCacheOptions,
+  ObjectStore,
+  StoredMoment,
+} from '@etcd-ops/core';
 
 export interface StateId {
   revision: number;
@@ -23,6 +30,22 @@ export interface OpenOptions {
 export interface SnapshotOptions extends Pick<OpenOptions, 'signal' | 'onProgress'> {
   /** Revisions continue above all that clients may have seen. */
   isWatched: boolean;
+}
+
+export interface SnapshotSource {
+  name: string;
+  store: ObjectStore;
+  inventory: Inventory;
+  identities: Identities | undefined;
+  flags: readonly string[];
+  /** Duration of the last test restore. */
+  restoreMs?: number | undefined;
+}
+
+/** Writes states of a repository as snapshot files; the restore action implements it. */
+export interface SnapshotWriter {
+  plan(state: StateId, isWatched: boolean, source: SnapshotSource): Promise<SnapshotPlan>;
+  write(path: string, state: StateId, options: SnapshotOptions & SnapshotSource): Promise<{ bytes: number }>;
 }
 
 /** Source of the moments of one cluster: a repository or a file. */

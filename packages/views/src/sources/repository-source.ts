@@ -17,9 +17,15 @@ import {
   type StoredMoment,
 } from '@etcd-ops/core';
 import type { Activity, ActivityQuery, Cluster, FindMomentQuery, Moment, Timeline } from '@etcd-ops/http-api';
-import { isoTime, momentId, type ClusterSource, type OpenOptions, type StateId } from './cluster-source.ts';
+import {
+  type ClusterSource,
+  isoTime,
+  momentId,
+  type OpenOptions,
+  type SnapshotWriter,
+  type StateId,
+} from './cluster-source.ts';
 import { countActivity } from './count-activity.ts';
-import { planRepositorySnapshot, writeRepositorySnapshot } from './repository-snapshots.ts';
 import { describeTimeline, type Retention } from './describe-timeline.ts';
 
 export interface RepositorySourceOptions {
@@ -33,6 +39,8 @@ export interface RepositorySourceOptions {
   flags: readonly string[];
   /** Marks what it removes next. */
   retention?: Retention;
+  /** Without it, no snapshot files are offered. */
+  snapshotWriter?: SnapshotWriter;
 }
 
 /** Reuses a listing for this long, for the several requests of one page. */
@@ -43,14 +51,7 @@ const NO_PROOFS: Proofs = { chains: [], edges: [], provenChains: [], damaged: []
 export class RepositorySource implements ClusterSource {
   readonly facts: Cluster;
   readonly flags: readonly string[];
-  readonly snapshots: NonNullable<ClusterSource['snapshots']> = {
-    plan: async (state, isWatched) => {
-      const [source, { restoreMs }] = await Promise.all([this.#snapshotSource(), this.#proofs()]);
-      return await planRepositorySnapshot(state, isWatched, { ...source, restoreMs });
-    },
-    write: async (path, state, options) =>
-      await writeRepositorySnapshot(path, state, { ...options, ...(await this.#snapshotSource()) }),
-  };
+  readonly snapshots?: NonNullable<ClusterSource['snapshots']>;
   readonly #options: RepositorySourceOptions;
   #listing: { atMs: number; inventory: Promise<Inventory> } | undefined;
 
@@ -58,6 +59,16 @@ export class RepositorySource implements ClusterSource {
     this.#options = options;
     this.facts = { name: options.name, source: 'repository', place: options.store.description };
     this.flags = options.flags;
+    const writer = options.snapshotWriter;
+    if (writer === undefined) return;
+    this.snapshots = {
+      plan: async (state, isWatched) => {
+        const [source, { restoreMs }] = await Promise.all([this.#snapshotSource(), this.#proofs()]);
+        return await writer.plan(state, isWatched, { ...source, restoreMs });
+      },
+      write: async (path, state, wanted) =>
+        await writer.write(path, state, { ...wanted, ...(await this.#snapshotSource()) }),
+    };
   }
 
   async timeline(): Promise<Timeline> {

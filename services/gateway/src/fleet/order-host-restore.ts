@@ -1,6 +1,6 @@
 import { hostRestoreRequest, type PlanAnswer } from '@etcd-ops/bus';
 import type { HostRestoreOrder, HostRestorePlan, HostRestoreStart, RestoreHost } from '@etcd-ops/http-api';
-import { factsOf, newClusterToken } from './order-restore.ts';
+import { commandOf, factsOf, newClusterToken } from './order-restore.ts';
 
 /** The request for the plan of one member. It is refused if no restorer serves the pool. */
 export function hostPlanRequest(
@@ -48,20 +48,4 @@ export function describeHostRestore(plan: PlanAnswer, context: PlanContext): Hos
   const state = { revision, timeline, token, ...(continuesAt === undefined ? {} : { continuesAt }) };
   const commands = hosts.map((host) => commandOf(hostStartRequest(cluster, { ...state, initialCluster, host }), flags));
   return { ...facts, token, commands };
-}
-
-/** A fleet is asked over NATS, as the page does; otherwise the command runs on the host and reads the repository. */
-function commandOf(request: ReturnType<typeof hostRestoreRequest>, flags: readonly string[]): string[] {
-  const server = flags[flags.indexOf('--nats') + 1];
-  if (flags.includes('--nats') && server !== undefined) {
-    return ['nats', '--server', server, 'req', 'etcdops.restore', JSON.stringify(request)];
-  }
-  const { cluster, revision, timeline, bumpRevision, dataDirs = [], initialCluster = '', token = '' } = request;
-  return [
-    ...['etcd-ops', 'restore', ...flags, '--cluster-name', cluster],
-    ...['--revision', String(revision), '--timeline', String(timeline)],
-    ...(bumpRevision === undefined ? [] : ['--bump-revision', String(bumpRevision), '--mark-compacted']),
-    ...['--clear-alarms', '--name', dataDirs[0]!.member, '--data-dir', dataDirs[0]!.dataDir],
-    ...['--initial-cluster', initialCluster, '--initial-cluster-token', token],
-  ];
 }

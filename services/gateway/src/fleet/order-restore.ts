@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { PlanAnswer, RestoreRequest } from '@etcd-ops/bus';
 import type { RestoreOrder, RestorePlan } from '@etcd-ops/http-api';
+import { restoreCommandWords } from '@etcd-ops/messages';
 
 /** The cluster id follows from the token and the members. With the old id, a member that still runs would join the restored cluster. */
 export function newClusterToken(): string {
@@ -38,7 +39,7 @@ export function describeRestore(plan: PlanAnswer, { cluster, order, restoreMs, f
     token,
     ...factsOf(plan, restoreMs === undefined ? undefined : restoreMs * order.members.length),
     // The revision is fixed, so that the command means the same tomorrow.
-    command: commandOf(cluster, { ...order, revision, timeline, token }, flags),
+    command: commandOf(restoreRequest(cluster, { ...order, revision, timeline, token }), flags),
   };
 }
 
@@ -59,30 +60,12 @@ export function factsOf(plan: PlanAnswer, expectedMs: number | undefined): Omit<
 }
 
 /** A fleet is asked over NATS, as the page does; beside a daemon, the command reads its repository. */
-function commandOf(cluster: string, order: RestoreOrder & { token: string }, flags: readonly string[]): string[] {
+export function commandOf(request: Parameters<typeof restoreCommandWords>[1], flags: readonly string[]): string[] {
   const server = flags[flags.indexOf('--nats') + 1];
   if (flags.includes('--nats') && server !== undefined) {
-    return ['nats', '--server', server, 'req', 'etcdops.restore', JSON.stringify(restoreRequest(cluster, order))];
+    return ['nats', '--server', server, 'req', 'etcdops.restore', JSON.stringify(request)];
   }
-  const { revision, timeline, members, isWatched, token } = order;
-  const [first] = members;
-  const own = members.length === 1 ? ['--name', first!.name] : ['--all-members'];
-  return [
-    ...['etcd-ops', 'restore', ...flags, '--cluster-name', cluster],
-    ...['--revision', String(revision), '--timeline', String(timeline)],
-    ...(isWatched ? ['--safe-bump'] : []),
-    ...own,
-    ...['--data-dir', members.length === 1 ? first!.dataDir : patternOf(order)],
-    ...['--initial-cluster', initialCluster(order), '--initial-cluster-token', token],
-  ];
-}
-
-/** `{name}` stands for the member: `/srv/restore/{name}`. */
-function patternOf({ members }: RestoreOrder): string {
-  const { name, dataDir } = members[0]!;
-  // Folders above may contain the name, too: /srv/prod-a/a.
-  const at = dataDir.lastIndexOf(name);
-  return at < 0 ? dataDir : `${dataDir.slice(0, at)}{name}${dataDir.slice(at + name.length)}`;
+  return restoreCommandWords(flags, request);
 }
 
 function initialCluster({ members }: RestoreOrder): string {

@@ -1,4 +1,5 @@
 import type { ClusterMember, HostRestoreOrder, Moment, RestoreOrder } from '@etcd-ops/http-api';
+import { restoreCommandWords } from '@etcd-ops/messages';
 
 /** `hosts`: the whole cluster, each member on its own host. */
 export type Wanted = 'all' | 'hosts' | 'one' | 'file';
@@ -85,13 +86,14 @@ export function hostOrderOf(order: RestoreOrder, pools: ReadonlyMap<string, stri
 export function fileCommand(planned: readonly string[], cluster: string, order: RestoreOrder): string[] {
   const bucket = planned.indexOf('--bucket');
   const { revision, timeline } = order;
-  return [
-    ...['etcd-ops', 'restore', ...(bucket < 0 ? [] : planned.slice(bucket, bucket + 2)), '--cluster-name', cluster],
-    ...(revision === undefined ? [] : ['--revision', String(revision)]),
-    ...(timeline === undefined ? [] : ['--timeline', String(timeline)]),
-    ...(order.isWatched ? ['--safe-bump'] : []),
-    ...['--to-file', `${cluster}.db`],
-  ];
+  const place = bucket < 0 ? [] : planned.slice(bucket, bucket + 2);
+  return restoreCommandWords(place, {
+    cluster,
+    revision,
+    timeline,
+    safeBump: order.isWatched,
+    toFile: `${cluster}.db`,
+  });
 }
 
 /** Writes data directories instead of a file: the command for the file, with other last words. */
@@ -100,11 +102,10 @@ export function directoriesCommand(
   { members, directory, token }: { members: string; directory: string; token: string },
 ): string[] {
   const names = members.split(',').map((member) => member.split('=')[0]!.trim());
-  const isAlone = new Set(names).size === 1;
-  return [
-    ...fileWords.slice(0, fileWords.indexOf('--to-file')),
-    ...(isAlone ? ['--name', names[0]!] : ['--all-members']),
-    ...['--data-dir', isAlone ? directory.replaceAll('{name}', names[0]!) : directory],
-    ...['--initial-cluster', members.trim(), '--initial-cluster-token', token],
-  ];
+  const dataDirs = [...new Set(names)].map((member, _, all) => ({
+    member,
+    dataDir: all.length === 1 ? directory.replaceAll('{name}', member) : directory,
+  }));
+  const [, , ...state] = fileWords.slice(0, fileWords.indexOf('--to-file'));
+  return restoreCommandWords(state, { dataDirs, initialCluster: members.trim(), token });
 }

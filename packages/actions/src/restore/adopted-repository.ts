@@ -1,0 +1,49 @@
+import { mkdir } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import {
+  adoptForRestore,
+  LocalStore,
+  type Adopted,
+  type AdoptScope,
+  type ForeignRepository,
+  type ObjectStore,
+  makeScratch,
+} from '@etcd-ops/core';
+import type { RestoreContext } from './restore-request.ts';
+
+export interface AdoptedRepository extends Adopted, AsyncDisposable {
+  /** A native repository in scratch space, removed with the scope. */
+  store: ObjectStore;
+}
+
+/** Converts the needed part of a foreign repository to a native one in scratch space. */
+export async function adoptRepository(
+  source: ObjectStore,
+  repository: ForeignRepository,
+  options: { scope: AdoptScope; tempDir?: string | undefined } & Pick<RestoreContext, 'signal' | 'onProgress'>,
+): Promise<AdoptedRepository> {
+  const { scope, tempDir, onProgress, signal } = options;
+  const scratch = await makeScratch(resolve(tempDir ?? tmpdir()));
+  try {
+    const scratchDir = join(scratch.path, 'work');
+    await mkdir(scratchDir);
+    const store = new LocalStore(join(scratch.path, 'repository'));
+    const adopted = await adoptForRestore({
+      source,
+      repository,
+      scope,
+      store,
+      scratchDir,
+      signal,
+      cluster: repository.inventory.cluster,
+      clusterId: 0n,
+      packing: { codec: 'none' },
+      onObject: (done, total) => onProgress?.('translate', done, total),
+    });
+    return { ...adopted, store, [Symbol.asyncDispose]: async () => await scratch[Symbol.asyncDispose]() };
+  } catch (error) {
+    await scratch[Symbol.asyncDispose]();
+    throw error;
+  }
+}

@@ -1,0 +1,60 @@
+import { distinctWarnings, writeSnapshot, type RestoreAroundReport, type WrittenSnapshot } from '@etcd-ops/core';
+import type { PlannedRestore, RunOptions } from './plan-restore.ts';
+import type { RestoreContext } from './restore-request.ts';
+
+/** The members to write, and what else only the place of a restore decides. */
+export type RestorePlace = Pick<
+  RunOptions,
+  'dataDirs' | 'initialCluster' | 'token' | 'receipt' | 'lastKeys' | 'sha256'
+>;
+type ApplyContext = Pick<RestoreContext, 'signal' | 'onProgress'>;
+
+/** Placeholder membership in a snapshot file; every restore of the file writes a new one. */
+const FILE_MEMBER = { name: 'default', peerUrls: ['http://localhost:2380'] };
+
+/**
+ * Writes the data directories of a planned restore. They appear whole or not at all. The report has the warnings of the plan, too.
+ * @throws EtcdOpsError as `restoreAround`.
+ */
+export async function applyClusterRestore(
+  planned: PlannedRestore,
+  { receipt, ...place }: RestorePlace,
+  { signal, onProgress }: ApplyContext = {},
+): Promise<RestoreAroundReport> {
+  const { safeBump: _, ...changes } = planned.changes;
+  const { target, skipHashCheck = false, maxFetchers } = planned.wish;
+  const withPlan = <Report extends Pick<RestoreAroundReport, 'warnings'>>(report: Report): Report => ({
+    ...report,
+    warnings: distinctWarnings(planned.plan.warnings, report.warnings),
+  });
+  const report = await planned.run({
+    ...changes,
+    ...place,
+    target,
+    skipHashCheck,
+    ...(maxFetchers === undefined ? {} : { fetchersMax: maxFetchers }),
+    receipt: receipt && { id: receipt.id, resultOf: (built) => receipt.resultOf(withPlan(built)) },
+    signal,
+    onProgress: (phase, done, total) => onProgress?.(phase, done, total),
+  });
+  return withPlan(report);
+}
+
+/** Writes a planned restore as a file like that of `etcdctl snapshot save`. */
+export async function applyRestoreToFile(
+  planned: PlannedRestore,
+  path: string,
+  context: ApplyContext = {},
+): Promise<{ file: WrittenSnapshot; report: RestoreAroundReport }> {
+  const { name } = FILE_MEMBER;
+  return await writeSnapshot(path, {
+    signal: context.signal,
+    onProgress: (done) => context.onProgress?.('hash', done, 0),
+    restore: async (dataDir) =>
+      await applyClusterRestore(
+        planned,
+        { dataDirs: [{ member: name, dataDir }], initialCluster: [FILE_MEMBER], token: name },
+        context,
+      ),
+  });
+}

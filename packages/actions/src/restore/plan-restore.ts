@@ -1,0 +1,206 @@
+import { resolve } from 'node:path';
+import {
+  distinctWarnings,
+  EtcdOpsError,
+  inspectStore,
+  planRestore,
+  planRestoreFrom,
+  planSafeBump,
+  restore,
+  restoreAround,
+  Warning,
+  type BeforeDelete,
+  type Inventory,
+  type RestoreAroundOptions,
+  type RestoreAroundReport,
+  type RestoreOptions,
+  type RestorePlan,
+  type RestoreTarget,
+  type SafeBump,
+} from '@etcd-ops/core';
+import { adoptRepository } from './adopted-repository.ts';
+import { originOf, writersOf, type BackupOrigin } from './backup-origin.ts';
+import { formerNameLines } from './former-name.ts';
+import { settleChanges, type StateChanges } from './restore-changes.ts';
+import type { RestoreBackups, RestoreContext, RestoreWish } from './restore-request.ts';
+import { isBeforeDelete, settleMoment } from './settle-moment.ts';
+import { planSnapshotFile } from './snapshot-file.ts';
+
+/** Options of the engine that the plan leaves open. */
+export type RunOptions = Omit<RestoreOptions, 'store' | 'plan' | 'receipt'> & Pick<RestoreAroundOptions, 'receipt'>;
+
+/** The backups with the objects that give the wanted state. */
+interface Found extends AsyncDisposable {
+  plan: RestorePlan;
+  beforeDelete: BeforeDelete | undefined;
+  /** Origin of the data; absent for a file and for backups of other tools. */
+  origin?: BackupOrigin;
+  /** All that was captured; it shows how far the cluster went. Absent for a file. */
+  captured?: Inventory;
+  run(options: RunOptions): Promise<RestoreAroundReport>;
+}
+
+/** A restore that is ready to be applied. Disposing of it removes converted backups. */
+export interface PlannedRestore extends Omit<Found, 'captured'> {
+  wish: RestoreWish;
+  changes: StateChanges;
+  /** The bump that would be chosen now. */
+  safeBump: SafeBump | undefined;
+  bumped: { by: number; revision: number } | undefined;
+}
+
+/**
+ * Resolves the wanted moment to a revision, and chooses the objects. Writes nothing but converted backups of other tools.
+ * @throws EtcdOpsError USAGE, NO_BACKUP, REVISION_NOT_RESTORABLE, TIME_NOT_RESTORABLE, NEWEST_NOT_RESTORABLE, and what reading throws.
+ */
+export async function planClusterRestore(wish: RestoreWish, context: RestoreContext): Promise<PlannedRestore> {
+  const changes = settleChanges(wish);
+  const { backups, nowMs = Date.now() } = context;
+  const { captured, ...found } = await (backups.kind === 'repository'
+    ? inRepository(wish, backups, context)
+    : backups.kind === 'foreign'
+      ? inForeign(wish, backups, context)
+      : inFile(wish, backups.path, context));
+  const { revision } = found.plan;
+  const safeBump = changes.safeBump && captured !== undefined ? planSafeBump(captured, { revision, nowMs }) : undefined;
+  const by = safeBump?.by ?? changes.bumpRevision;
+  return { ...found, wish, changes, safeBump, bumped: by === undefined ? undefined : { by, revision: revision + by } };
+}
+
+type Backups<Kind> = Extract<RestoreBackups, { kind: Kind }>;
+
+async function inRepository(
+  { to, allowOlder, safeBump }: RestoreWish,
+  { store, inventory, identities }: Backups<'repository'>,
+  { signal }: RestoreContext,
+): Promise<Found> {
+  const { restoreTo, beforeDelete } = await settleMoment(store, inventory, to, { identities, signal });
+  const found = await planRestoreFrom(store, inventory, restoreTo, { identities, signal, allowOlder });
+  const plan = { ...found, warnings: [...formerNameLines(inventory), ...found.warnings] };
+  return {
+    plan,
+    beforeDelete,
+    origin: originOf(plan, await writersOf(store, inventory, signal)),
+    captured: inventory,
+    run: (options) =>
+      restoreAround({ ...options, store, inventory, identities, safeBump, restoreTo: fixed(restoreTo, plan) }),
+    [Symbol.asyncDispose]: nothing,
+  };
+}
+
+/** The revision of the plan, whatever damage is bypassed later. A full snapshot that was named has no replacement. */
+function fixed(target: RestoreTarget, { revision, timeline }: RestorePlan): RestoreTarget {
+  return target.kind === 'snapshot' ? target : { kind: 'revision', revision, timeline };
+}
+
+/** Converts the needed part first, so that revisions, times and deletions inside its deltas can be selected as in ours. */
+async function inForeign(
+  { to, allowOlder, safeBump = false }: RestoreWish,
+  { store: source, repository, tempDir }: Backups<'foreign'>,
+  { signal, onProgress, isPreview }: RestoreContext,
+): Promise<Found> {
+  // The names of all backups show what was captured, not only the converted ones.
+  const captured = repository.inventory;
+  if (isPreview === true && !isBeforeDelete(to) && !safeBump) {
+    const plan = planRestore(captured, to, { allowOlder });
+    return {
+      plan: { ...plan, warnings: [...plan.warnings, new Warning('plannedByNames', {})] },
+      beforeDelete: undefined,
+      run: () => Promise.reject(new Error('a preview is only shown')),
+      [Symbol.asyncDispose]: nothing,
+    };
+  }
+  const warned = to.kind === 'latest' ? planRestore(captured, to, { allowOlder }).warnings : [];
+  const scope = isBeforeDelete(to) ? { kind: 'timeline' as const, timeline: to.timeline } : to;
+  const adopted = await adoptRepository(source, repository, { scope, tempDir, onProgress, signal });
+  try {
+    const { store, inventory, damaged } = adopted;
+    const { restoreTo, beforeDelete } = await settleMoment(store, inventory, isBeforeDelete(to) ? to : adopted.target, {
+      signal,
+    });
+    const found = await planRestoreFrom(store, inventory, restoreTo, { signal });
+    const bypassed = damaged.map(({ key, problem }) => new Warning('damagedNotUsed', { key, problem }));
+    const plan = { ...found, warnings: distinctWarnings(warned, bypassed, found.warnings) };
+    return {
+      plan,
+      beforeDelete,
+      captured,
+      run: async (options) => {
+        const bump = { safeBump: safeBump && { captured } };
+        const report = await restoreAround({
+          ...options,
+          ...bump,
+          store,
+          inventory,
+          restoreTo: fixed(restoreTo, plan),
+        });
+        const full = { ...report.full, key: adopted.foreignKeyOf(report.full.key) };
+        return { ...report, full, damaged: [...damaged, ...report.damaged] };
+      },
+      [Symbol.asyncDispose]: async () => await adopted[Symbol.asyncDispose](),
+    };
+  } catch (error) {
+    await adopted[Symbol.asyncDispose]();
+    throw error;
+  }
+}
+
+async function inFile(wish: RestoreWish, path: string, { signal }: RestoreContext): Promise<Found> {
+  const { to, skipHashCheck = false } = wish;
+  if (to.kind === 'time' || to.kind === 'snapshot' || to.timeline !== undefined) {
+    throw new EtcdOpsError('USAGE', {
+      message: 'A file has neither times nor timelines nor other snapshots in it',
+      remedy:
+        'With --from-file, --revision and --before-delete choose a moment; omit --time, --snapshot and --timeline.',
+    });
+  }
+  if (wish.safeBump === true) {
+    throw new EtcdOpsError('USAGE', {
+      message: 'A file does not show how far its cluster has advanced since, so no safe bump can be computed',
+      remedy: 'Name one that is large enough: --bump-revision 1000000000 --mark-compacted.',
+    });
+  }
+  // Without a hash to verify the bytes, check every page, row and lease, as `inspect` does.
+  if (skipHashCheck) await inspectStore(resolve(path), { checkHash: false, signal });
+  const beforeDelete = await beforeDeleteInFile(path, to, { skipHashCheck, signal });
+  const revision = beforeDelete?.revision ?? (to.kind === 'revision' ? to.revision : undefined);
+  const { store, plan, target } = await planSnapshotFile(path, { revision, skipHashCheck, signal });
+  return {
+    plan,
+    beforeDelete,
+    run: async ({ receipt, ...options }) => {
+      const whole = { plan, damaged: [] };
+      const signed = receipt && {
+        id: receipt.id,
+        resultOf: (built: Built) => receipt.resultOf({ ...built, ...whole }),
+      };
+      const report = await restore({
+        ...options,
+        store,
+        plan,
+        receipt: signed,
+        target: options.target ?? target,
+        verify: false,
+      });
+      return { ...report, ...whole };
+    },
+    [Symbol.asyncDispose]: nothing,
+  };
+}
+
+type Built = Omit<RestoreAroundReport, 'phaseMs' | 'plan' | 'damaged'>;
+
+/** Treats the file as a repository with one full snapshot, and the writes that only the log next to it holds as deltas. */
+export async function beforeDeleteInFile(
+  path: string,
+  to: RestoreWish['to'],
+  options: { skipHashCheck: boolean; signal: AbortSignal | undefined },
+): Promise<BeforeDelete | undefined> {
+  if (!isBeforeDelete(to)) return undefined;
+  const { store, plan } = await planSnapshotFile(path, options);
+  const timelines = [{ timeline: plan.timeline, fulls: [plan.full], deltas: plan.deltas }];
+  const inventory = { cluster: plan.cluster, timelines, foreign: [], incomplete: [], damaged: [] };
+  return (await settleMoment(store, inventory, to, { signal: options.signal })).beforeDelete;
+}
+
+async function nothing(): Promise<void> {}

@@ -1,0 +1,29 @@
+import type { RestoreTask } from '@etcd-ops/bus';
+import type { ForeignRepository, Identities, Inventory, ObjectStore } from '@etcd-ops/core';
+import type { WantedChanges } from './restore-changes.ts';
+
+type Options = Pick<RestoreTask, 'target' | 'allowOlder' | 'skipHashCheck' | 'maxFetchers'>;
+
+/** What to restore, and what to change in it. The fields are those of `restoreTaskSchema`, which is the one schema of a restore. */
+export type RestoreWish = Pick<RestoreTask, 'to'> & {
+  [Name in keyof Options]?: Options[Name] | undefined;
+} & WantedChanges;
+
+/** The backups that a restore reads. */
+export type RestoreBackups =
+  | { kind: 'repository'; store: ObjectStore; inventory: Inventory; identities?: Identities | undefined }
+  /** The repository of another tool. The needed part is converted in `tempDir`. */
+  | { kind: 'foreign'; store: ObjectStore; repository: ForeignRepository; tempDir?: string | undefined }
+  /** A file of `etcdctl snapshot save`, or with `skipHashCheck` a copied database. */
+  | { kind: 'file'; path: string };
+
+export type OnRestoreProgress = (phase: string, done: number, total: number) => void;
+
+export interface RestoreContext {
+  backups: RestoreBackups;
+  signal?: AbortSignal | undefined;
+  onProgress?: OnRestoreProgress | undefined;
+  /** The plan is only shown. Backups of other tools are then not converted, if their names tell enough. */
+  isPreview?: boolean | undefined;
+  nowMs?: number | undefined;
+}

@@ -1,0 +1,87 @@
+import { z } from 'zod';
+
+const origin = z.object({
+  clusterId: z.string(),
+  members: z.array(z.string()).optional(),
+  endpoints: z.array(z.string()).optional(),
+  host: z.string().optional(),
+  lastSeen: z.string().optional(),
+});
+
+const beforeDelete = z.object({
+  key: z.string().optional(),
+  prefix: z.string().optional(),
+  timeline: z.int(),
+  revision: z.int().describe('last revision before the deletion'),
+  objectKey: z.string(),
+  recreatedAt: z.int().optional(),
+  keysBefore: z.int().optional(),
+  keysAfter: z.int().optional(),
+});
+
+const safeBump = z.object({
+  by: z.int(),
+  revision: z.int(),
+  highestCaptured: z.int(),
+  highestCapturedTime: z.string().optional(),
+  ratePerSecond: z.number(),
+  rateIsAssumed: z.boolean().describe('true: the minimum, because nothing captured was faster'),
+  lagMs: z.number().describe('time that the old cluster may have run uncaptured'),
+  explanation: z.string(),
+});
+
+const stateShape = {
+  origin: origin.optional(),
+  cluster: z.string(),
+  timeline: z.int(),
+  revision: z.int(),
+  latestObserved: z.string().optional(),
+  beforeDelete: beforeDelete.optional(),
+  bumped: z.object({ by: z.int(), revision: z.int() }).optional(),
+  safeBump: safeBump.optional(),
+  warnings: z.array(z.string()),
+};
+
+export const restorePlanSchema = z.object({
+  ...stateShape,
+  full: z.string(),
+  cutFull: z.boolean().describe('true: without its rows above the revision'),
+  deltas: z.array(z.string()),
+  bytesToFetch: z.int(),
+  expectedDbBytes: z.int(),
+  members: z.array(z.object({ name: z.string(), dataDir: z.string(), walDir: z.string().optional() })),
+});
+export type RestorePlanDocument = z.infer<typeof restorePlanSchema>;
+
+export const restoreResultSchema = z.object({
+  ...stateShape,
+  compactRevision: z.int(),
+  target: z.string().describe('etcd version'),
+  clusterId: z.string().optional(),
+  members: z.array(z.object({ name: z.string(), id: z.string(), dataDir: z.string(), walDir: z.string() })).optional(),
+  full: z.object({
+    key: z.string(),
+    method: z.string().describe('cloned by the file system, copied, or streamed through decompression'),
+    cut: z.boolean().describe('true: without the rows above the revision'),
+  }),
+  deltas: z.int(),
+  rowsAppended: z.int(),
+  rowBytesAppended: z.int(),
+  bytesFetched: z.int(),
+  databaseBytes: z.int(),
+  leases: z.object({
+    kept: z.int(),
+    fromDeltas: z.int(),
+    unknown: z.array(z.string()).describe('without a recorded TTL'),
+    dropped: z.int().optional().describe('with --leases drop'),
+  }),
+  hashKv: z.object({ hash: z.int(), revision: z.int(), compactRevision: z.int() }).optional(),
+  phaseMs: z.record(z.string(), z.number()).optional(),
+  damaged: z.array(z.object({ key: z.string(), problem: z.string() })).optional(),
+  file: z
+    .object({ path: z.string(), bytes: z.int(), sha256: z.string() })
+    .optional()
+    .describe('with --to-file, in place of members and clusterId'),
+  startFiles: z.array(z.object({ name: z.string(), directory: z.string(), files: z.array(z.string()) })).optional(),
+});
+export type RestoreResultDocument = z.infer<typeof restoreResultSchema>;

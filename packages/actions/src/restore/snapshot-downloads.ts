@@ -1,0 +1,38 @@
+import { sendWarnings } from '@etcd-ops/core';
+import { restoreCommandWords } from '@etcd-ops/messages';
+import type { SnapshotSource, SnapshotWriter, StateId } from '@etcd-ops/views';
+import { applyRestoreToFile } from './apply-restore.ts';
+import { planClusterRestore, type PlannedRestore } from './plan-restore.ts';
+
+/** The console's downloads of snapshot files: the same as `etcd-ops restore --to-file`. */
+export const snapshotDownloads: SnapshotWriter = {
+  async plan(state, isWatched, source) {
+    const { name, flags, restoreMs } = source;
+    await using planned = await planState(state, isWatched, source);
+    const { plan, bumped } = planned;
+    return {
+      deltas: plan.deltas.length,
+      bytesToFetch: plan.bytesToFetch,
+      databaseBytes: plan.expectedDbBytes,
+      ...(restoreMs === undefined ? {} : { estimatedSeconds: Math.ceil(restoreMs / 1_000) }),
+      ...(bumped === undefined ? {} : { continuesAt: bumped.revision }),
+      ...sendWarnings(plan.warnings),
+      command: restoreCommandWords(flags, { ...state, safeBump: isWatched, toFile: `${name}-${state.revision}.db` }),
+    };
+  },
+
+  async write(path, state, options) {
+    await using planned = await planState(state, options.isWatched, options);
+    const { file } = await applyRestoreToFile(planned, path, options);
+    return { bytes: file.bytes };
+  },
+};
+
+async function planState(
+  { revision, timeline }: StateId,
+  safeBump: boolean,
+  { store, inventory, identities }: SnapshotSource,
+): Promise<PlannedRestore> {
+  const backups = { kind: 'repository', store, inventory, identities } as const;
+  return await planClusterRestore({ to: { kind: 'revision', revision, timeline }, safeBump }, { backups });
+}

@@ -1,0 +1,50 @@
+type Value = string | number | boolean | undefined;
+
+/** A request to `etcdops.restore`, whose fields are named like the flags; `toFile` stands for a snapshot file on this host. */
+export interface RestoreCommandRequest {
+  cluster?: string;
+  revision?: number | undefined;
+  timeline?: number | undefined;
+  dataDirs?: readonly { member: string; dataDir: string }[];
+  initialCluster?: string;
+  token?: string | undefined;
+  toFile?: string;
+  [option: string]: Value | readonly object[];
+}
+
+/**
+ * Returns the words of the `etcd-ops restore` that does the same as a request. `placeFlags` name the backups: `--bucket`, `/backups`.
+ * Options need no entry here, because a field has the name of its flag.
+ */
+export function restoreCommandWords(placeFlags: readonly string[], request: RestoreCommandRequest): string[] {
+  const { cluster, revision, timeline, dataDirs = [], initialCluster, token, toFile, ...rest } = request;
+  // These say which restorer does the work, and what it writes into its directory.
+  const { pool: _, startWithin: __, snapshotFile: ___, leaseUnknownTtlSeconds: seconds, ...options } = rest;
+  const leaseUnknownTtl = typeof seconds === 'number' ? { leaseUnknownTtl: `${seconds}s` } : {};
+  const members =
+    dataDirs.length > 1
+      ? { allMembers: true, dataDir: patternOf(dataDirs[0]!) }
+      : { name: dataDirs[0]?.member, dataDir: dataDirs[0]?.dataDir };
+  const place = toFile === undefined ? { ...members, initialCluster, initialClusterToken: token } : { toFile };
+  const flags = { clusterName: cluster, revision, timeline, ...options, ...leaseUnknownTtl, ...place };
+  return [
+    'etcd-ops',
+    'restore',
+    ...placeFlags,
+    ...Object.entries(flags).flatMap(([name, value]) => flagWords(name, value)),
+  ];
+}
+
+function flagWords(name: string, value: Value): string[] {
+  if (value === undefined || value === false) return [];
+  const flag = `--${name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+  return value === true ? [flag] : [flag, String(value)];
+}
+
+/** `{name}` stands for the member: `/srv/restore/{name}`. */
+function patternOf({ member, dataDir }: { member: string; dataDir: string }): string {
+  if (dataDir.includes('{name}')) return dataDir;
+  // Folders above may contain the name, too: /srv/prod-a/a.
+  const at = dataDir.lastIndexOf(member);
+  return at < 0 ? dataDir : `${dataDir.slice(0, at)}{name}${dataDir.slice(at + member.length)}`;
+}
