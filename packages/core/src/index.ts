@@ -139,6 +139,12 @@ export {
   type RestoreOptions,
   type RestoredStore,
 } from './operations/restore/restore-options.ts';
+export { forecastDatabase, type DatabaseForecast } from './operations/restore/history/forecast-database.ts';
+export {
+  DEFAULT_QUOTA_BYTES,
+  type DatabaseOutcome,
+  type KeepHistory,
+} from './operations/restore/history/keep-history.ts';
 export { backedUpDigest } from './operations/restore/backed-up-digest.ts';
 export { findBeforeDelete, type BeforeDelete } from './operations/restore/before-delete.ts';
 export { planSafeBump, type SafeBump } from './operations/restore/safe-bump.ts';

@@ -5,11 +5,23 @@ const objects = ({ key, others }: { key: string; others: number }): string =>
   others === 0 ? key : `${key} 等 ${others + 1} 个对象`;
 
 function later({ laterTimeline, capturedTo, gapFirst, gapLast }: WarningFacts<'moreCaptured'>): string {
-  if (laterTimeline !== undefined)
+  if (laterTimeline !== undefined) {
     return `时间线 ${laterTimeline} 的数据已到 revision ${capturedTo}，但没有可用的全量备份`;
+  }
   if (gapLast === undefined) return `直到 revision ${capturedTo} 的对象无法使用`;
   return `缺少 revision ${gapFirst} 至 ${gapLast}，其后的增量备份已到 ${capturedTo}`;
 }
+
+const megabytes = (bytes: number): string =>
+  `${(bytes / 1e6).toLocaleString('en-US', { maximumFractionDigits: 1 })} MB`;
+
+const droppedHistory = ({ revision, rows, bytes }: WarningFacts<'historyCutToSize'>): string =>
+  `revision ${revision} 之前的历史不写入数据库（${rows.toLocaleString('en-US')} 行，${megabytes(bytes)}）`;
+
+const STILL_IN_BACKUPS = '这些历史仍在备份中，`get`、`diff` 和 `undelete` 均可读取；--keep-history all 会一并恢复。';
+
+const quotaOf = ({ quotaBytes, isQuotaAssumed }: WarningFacts<'historyOverQuota'>): string =>
+  `${isQuotaAssumed ? ' etcd 的默认配额' : '配额'} ${megabytes(quotaBytes)}`;
 
 const WITHOUT_LOG =
   '如果该 etcd 是被强制终止的，最后时刻的写入只存在于日志中，此处没有。要找回它们，请复制整个 `member` 目录（单独的 --wal-dir 放到 `member/wal`），再从其中的 `member/snap/db` 恢复。';
@@ -43,6 +55,13 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>) => st
   leaseSearchFailed: ({ key, problem }) => `无法在 ${key} 中查找租约的 TTL：${problem}`,
   alarmsRestored: ({ alarms }) =>
     `备份中有告警 ${alarms.join('、')}：执行 \`etcdctl alarm disarm\` 之前，新集群拒绝写入，/health 也会失败。--clear-alarms 可清除告警。`,
+  historyCutToSize: (facts) =>
+    `${droppedHistory(facts)}，以使数据库保持备份所示的大小：备份没有记录集群在该 revision 时压缩到了何处。${STILL_IN_BACKUPS}`,
+  historyCutToQuota: (facts) => `${droppedHistory(facts)}，以便在配额之内留出写入空间。${STILL_IN_BACKUPS}`,
+  historyOverQuota: (facts) =>
+    `数据库为 ${megabytes(facts.bytes)}，超过了${quotaOf(facts)}，etcd 将拒绝写入。请少保留一些历史（--keep-history），或用 --quota-backend-bytes=${facts.neededBytes} 启动 etcd。`,
+  liveKeysOverQuota: (facts) =>
+    `仅现存的 key 就占 ${megabytes(facts.bytes)}，超过了${quotaOf(facts)}。除非以更高的配额启动，否则 etcd 将拒绝写入：--quota-backend-bytes=${facts.neededBytes}。`,
   temporaryFilesLeft: ({ path, problem }) => `无法删除 ${path} 旁的临时文件：${problem}`,
   sameRevisionForOthers: ({ ask }) => `其他成员都必须恢复到相同的 revision：${ask}，即使届时已有更新的备份。`,
   formerName: ({ former, cluster }) => `这些是 ${former} 的备份：其目录被复制或改名为 ${cluster}。`,

@@ -62,6 +62,7 @@ async function build(options: BuildOptions, isLayered: boolean): Promise<BuiltSt
     dataDirs: [{ member: 'compact', dataDir }],
     initialCluster: SCRATCH_CLUSTER,
     token: 'etcd-ops-compact',
+    keepHistory: { kind: 'needed', from: compactAt },
     identities,
     isDurable: false,
     isLayered,

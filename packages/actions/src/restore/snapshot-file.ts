@@ -159,7 +159,8 @@ function fileStore(path: string, log: LogBeside | undefined): ObjectStore {
     putFile: refuse,
     putStream: refuse,
     delete: refuse,
-    get: (key) => (key === log?.walDir ? Promise.resolve(log.delta!.bytes) : refuse()),
+    get: (key, { offset = 0, length = Infinity } = {}) =>
+      key === log?.walDir ? Promise.resolve(log.delta!.bytes.subarray(offset, offset + length)) : refuse(),
     async *stream(key) {
       if (key === log?.walDir) yield log.delta!.bytes;
       else yield* createReadStream(path);

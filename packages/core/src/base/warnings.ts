@@ -4,6 +4,24 @@ type DoubtFacts = { key: string; others: number; reason: string };
 /** What was captured after the newest restorable revision. `unusable` names the first object that cannot be used, with the reason. */
 type LaterFacts = { capturedTo: number; unusable: string };
 
+/** The history below `revision` that a restore left out. */
+type DroppedFacts = { revision: number; rows: number; bytes: number };
+
+/** A database of `bytes` that does not fit its quota; `neededBytes` is a quota that leaves room. */
+type QuotaFacts = { bytes: number; quotaBytes: number; isQuotaAssumed: boolean; neededBytes: number };
+
+const megabytes = (bytes: number): string =>
+  `${(bytes / 1e6).toLocaleString('en-US', { maximumFractionDigits: 1 })} MB`;
+
+const droppedHistory = ({ revision, rows, bytes }: DroppedFacts): string =>
+  `History before revision ${revision} is left out (${counted(rows, 'row')}, ${megabytes(bytes)})`;
+
+const STILL_IN_BACKUPS =
+  'It stays in the backups for `get`, `diff` and `undelete`; --keep-history all restores it too.';
+
+const quotaOf = ({ quotaBytes, isQuotaAssumed }: QuotaFacts): string =>
+  `${isQuotaAssumed ? "etcd's default quota" : 'the quota'} of ${megabytes(quotaBytes)}`;
+
 const andMore = ({ key, others }: DoubtFacts): string => (others === 0 ? key : `${key} and ${others} more`);
 
 const counted = (count: number, noun: string): string =>
@@ -49,6 +67,14 @@ const TEXTS = {
     `${key} could not be searched for lease TTLs: ${problem}`,
   alarmsRestored: ({ alarms }: { alarms: readonly string[] }) =>
     `The backup holds the alarm ${alarms.join(' and ')}: the new cluster refuses writes, and /health fails, until \`etcdctl alarm disarm\`. --clear-alarms removes the alarms.`,
+  historyCutToSize: (facts: DroppedFacts) =>
+    `${droppedHistory(facts)}, so that the database keeps the size that the backups show: they do not record how far the cluster was compacted at this revision. ${STILL_IN_BACKUPS}`,
+  historyCutToQuota: (facts: DroppedFacts) =>
+    `${droppedHistory(facts)}, so that the database has room for writes below the quota. ${STILL_IN_BACKUPS}`,
+  historyOverQuota: (facts: QuotaFacts) =>
+    `The database of ${megabytes(facts.bytes)} exceeds ${quotaOf(facts)}, so etcd will refuse writes. Keep less history (--keep-history), or start etcd with --quota-backend-bytes=${facts.neededBytes}.`,
+  liveKeysOverQuota: (facts: QuotaFacts) =>
+    `The live keys alone take ${megabytes(facts.bytes)} and exceed ${quotaOf(facts)}, so etcd will refuse writes unless it is started with a higher one: --quota-backend-bytes=${facts.neededBytes}.`,
   temporaryFilesLeft: ({ path, problem }: { path: string; problem: string }) =>
     `Temporary files beside ${path} could not be removed: ${problem}`,
   sameRevisionForOthers: ({ ask }: { ask: string }) =>

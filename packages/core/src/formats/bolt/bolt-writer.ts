@@ -9,7 +9,7 @@ import { boltDamaged, BUCKET_ELEMENT, ELEMENT_BYTES, LEAF_PAGE, PAGE_HEADER_BYTE
 import { LowerReader, type LowerFile } from './lower-file.ts';
 import { encodeMetaPage, readMetaPages, type BoltMeta } from './meta.ts';
 import { PageWriter } from './page-writer.ts';
-import { RightEdge } from './right-edge.ts';
+import { RightEdge, type RightEdgeOptions } from './right-edge.ts';
 import { TreeBuilder } from './tree-builder.ts';
 
 const fsyncLater = promisify(fsync);
@@ -120,13 +120,13 @@ export class BoltWriter implements Disposable {
    * Prepares appending after the last key of a bucket; a missing bucket begins empty. With `dropFrom`, every key >= it is removed first.
    * Takes effect with `finish` and then `commit`.
    */
-  rightEdge(name: string, options: { dropFrom?: Uint8Array | undefined } = {}): RightEdge {
+  rightEdge(name: string, options: Pick<RightEdgeOptions, 'dropFrom' | 'isDense'> = {}): RightEdge {
     assert(!this.#unfinished.has(name), `bucket ${name} has an unfinished right edge`);
     const bucket = this.bucket(name);
     const edge = new RightEdge({
       pages: this.#pages,
       bucket,
-      dropFrom: options.dropFrom,
+      ...options,
       onFinish: (rootPage) => {
         this.#root.set(rootKey(name), encodeBucketHeader(rootPage, bucket?.sequence ?? 0n));
         this.#unfinished.delete(name);

@@ -51,7 +51,7 @@ export class LeafInProgress {
   copyData(source: Uint8Array, start: number, end: number): void {
     const needed = this.used + end - start;
     if (needed > this.data.length) {
-      const larger = Buffer.allocUnsafeSlow(needed);
+      const larger = Buffer.allocUnsafeSlow(Math.max(needed, Math.min(this.data.length * 2, KEPT_BYTES_MAX)));
       this.data.copy(larger, 0, 0, this.used);
       this.data = larger;
     }

@@ -13,6 +13,8 @@ export interface RightEdgeOptions {
   bucket: Bucket | undefined;
   /** Every key >= this is removed. */
   dropFrom?: Uint8Array | undefined;
+  /** Let leaves of `appendRows` and `appendEntries` span several pages where that saves space. */
+  isDense?: boolean | undefined;
   /** Called with the new root page at the end. */
   onFinish: (rootPage: number) => void;
 }
@@ -27,7 +29,7 @@ export class RightEdge {
 
   constructor(options: RightEdgeOptions) {
     this.#path = options.pages.path;
-    this.#builder = new TreeBuilder(options.pages);
+    this.#builder = new TreeBuilder(options.pages, options);
     this.#onFinish = options.onFinish;
     if (options.bucket === undefined) return;
     this.#lastKey = lastKeyBefore(options.bucket, options.dropFrom);

@@ -16,6 +16,13 @@ import type { PageWriter } from './page-writer.ts';
 /** bbolt's rebalancing panics on a branch with one child, long after the file was opened. */
 const BRANCH_CHILDREN_MIN = 2;
 
+/**
+ * The most that a leaf of a dense tree leaves unused. One row of 2.1 kB for each page would waste half of the file; a dense leaf takes
+ * overflow pages instead, as bbolt's own leaves with large values do, until its last page is full enough. So the size of a tree is known
+ * beforehand.
+ */
+export const DENSE_SLACK_SHARE = 1 / 16;
+
 /** Pages of one height without a parent. */
 interface Level {
   keys: Buffer[];
@@ -46,8 +53,10 @@ export class TreeBuilder {
   readonly #pages: PageWriter;
   readonly #leaf: LeafInProgress;
   readonly #levels: Level[] = [];
+  readonly #isDense: boolean;
 
-  constructor(pages: PageWriter) {
+  constructor(pages: PageWriter, { isDense = false }: { isDense?: boolean | undefined } = {}) {
+    this.#isDense = isDense;
     this.#pages = pages;
     this.#leaf = new LeafInProgress(pages.pageSize);
   }
@@ -67,13 +76,13 @@ export class TreeBuilder {
     for (let row = from; row < to;) {
       const runStart = offsets[row]!;
       let runEnd = runStart;
-      let room = this.#pages.pageSize - leaf.byteLength;
+      let leafBytes = leaf.byteLength;
       while (row < to) {
         const rowBytes = offsets[row + 1]! - runEnd;
-        if (room < ELEMENT_BYTES + rowBytes && leaf.count > 0) break;
+        if (this.#endsBefore(leafBytes, ELEMENT_BYTES + rowBytes)) break;
         const keyBytes = block.isTombstone(row) ? TOMBSTONE_KEY_BYTES : REVISION_KEY_BYTES;
         leaf.pushSizes(0, keyBytes, rowBytes - keyBytes);
-        room -= ELEMENT_BYTES + rowBytes;
+        leafBytes += ELEMENT_BYTES + rowBytes;
         runEnd += rowBytes;
         row++;
       }
@@ -91,13 +100,13 @@ export class TreeBuilder {
     for (let entry = from; entry < to;) {
       const runStart = source.keyOffset(entry);
       let runEnd = runStart;
-      let room = this.#pages.pageSize - leaf.byteLength;
+      let leafBytes = leaf.byteLength;
       while (entry < to) {
         const keyBytes = source.keyLength(entry);
         const valueBytes = source.valueLength(entry);
-        if (room < ELEMENT_BYTES + keyBytes + valueBytes && leaf.count > 0) break;
+        if (this.#endsBefore(leafBytes, ELEMENT_BYTES + keyBytes + valueBytes)) break;
         leaf.pushSizes(0, keyBytes, valueBytes);
-        room -= ELEMENT_BYTES + keyBytes + valueBytes;
+        leafBytes += ELEMENT_BYTES + keyBytes + valueBytes;
         runEnd += keyBytes + valueBytes;
         entry++;
       }
@@ -128,6 +137,15 @@ export class TreeBuilder {
       this.#writeBranch(level, waiting.pages.length);
     }
     throw boltDamaged(this.#pages.path, undefined, `the tree is deeper than ${TREE_DEPTH_MAX} levels`);
+  }
+
+  /** Whether a leaf of `leafBytes` is written before the next entry is added. */
+  #endsBefore(leafBytes: number, entryBytes: number): boolean {
+    const { pageSize } = this.#pages;
+    if (leafBytes + entryBytes <= pageSize || this.#leaf.count === 0) return false;
+    if (!this.#isDense) return true;
+    const allocated = Math.ceil(leafBytes / pageSize) * pageSize;
+    return leafBytes + entryBytes > allocated && allocated - leafBytes <= allocated * DENSE_SLACK_SHARE;
   }
 
   /** Takes the data of the entries whose sizes were pushed. A run that is a whole leaf is written from where it is, as is a huge row. */

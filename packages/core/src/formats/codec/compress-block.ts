@@ -1,7 +1,18 @@
-import { deflateSync, gunzipSync, gzipSync, inflateSync, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
+import {
+  constants,
+  deflateSync,
+  gunzipSync,
+  gzipSync,
+  inflateSync,
+  zstdCompressSync,
+  zstdDecompressSync,
+} from 'node:zlib';
 import { EtcdOpsError } from '../../base/errors.ts';
 import type { Codec } from './codec.ts';
 import { deflateOptions, zstdOptions } from './compression-level.ts';
+
+/** The most that a forged length can allocate. */
+const CHUNK_BYTES_MAX = 1024 * 1024;
 
 /** Compresses a block held in memory, by default at level 1. `none` returns the given bytes themselves. */
 export function compressBlock(codec: Codec, bytes: Buffer, level?: number): Buffer {
@@ -34,7 +45,12 @@ export function decompressBlock(codec: Codec, bytes: Buffer, plainBytes: number)
 
 function inflate(codec: Exclude<Codec, 'none'>, bytes: Buffer, plainBytes: number): Buffer {
   // zlib refuses a limit of 0, but an empty block has an encoding, too.
-  const options = { maxOutputLength: Math.max(plainBytes, 1) };
+  const maxOutputLength = Math.max(plainBytes, 1);
+  // A chunk with a byte to spare takes the whole block, which then needs no second copy.
+  const options = {
+    maxOutputLength,
+    chunkSize: Math.min(Math.max(plainBytes + 1, constants.Z_MIN_CHUNK), CHUNK_BYTES_MAX),
+  };
   try {
     if (codec === 'gzip') return gunzipSync(bytes, options);
     if (codec === 'zlib') return inflateSync(bytes, options);

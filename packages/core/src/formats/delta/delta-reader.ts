@@ -36,6 +36,8 @@ export interface DeltaSource {
   read(offset: number, length: number): Promise<Buffer>;
   /** Rows are read in parts of about this size, each while the one before is used. Default: larger parts, when they are needed. */
   readAheadBytes?: number;
+  /** How many such parts are read at a time; default: 1. */
+  readsAhead?: number;
 }
 
 export interface RowBlockRange {
@@ -103,12 +105,20 @@ export class DeltaReader {
    * (`RowBlock.firstRowAbove` cuts them).
    */
   async *rowBlocks(range: RowBlockRange = {}): AsyncGenerator<RowBlock> {
-    const { fromRevision = 0, toRevision = Infinity, crc = true } = range;
+    const { fromRevision = 0, toRevision = Infinity } = range;
     const wanted = this.index.filter(
       (block) => block.lastRevision >= fromRevision && block.firstRevision <= toRevision,
     );
-    const yielder = new Yielder({ signal: range.signal });
-    for await (const { location, bytes } of readBlocks(this.#source, wanted, yielder)) {
+    yield* this.blocksAt(wanted, range);
+  }
+
+  /** The blocks at these locations of `index`, which must ascend. */
+  async *blocksAt(
+    locations: readonly RowsBlockLocation[],
+    { crc = true, signal }: Pick<RowBlockRange, 'crc' | 'signal'> = {},
+  ): AsyncGenerator<RowBlock> {
+    const yielder = new Yielder({ signal });
+    for await (const { location, bytes } of readBlocks(this.#source, locations, yielder)) {
       yield decodeRowsBlock(bytes, location, { crc });
     }
   }
@@ -188,15 +198,18 @@ async function* readBlocks(
   const runs = [...runsOf(locations, source.readAheadBytes ?? ROWS_READ_BYTES)];
   const read = (run: RowsBlockLocation[]): Promise<Buffer> =>
     readExactly(source, run[0]!.offset, blockEnd(run.at(-1)!) - run[0]!.offset);
-  let ahead: Promise<Buffer> | undefined;
+  const readsAhead = source.readAheadBytes === undefined ? 0 : (source.readsAhead ?? 1);
+  const ahead: Promise<Buffer>[] = [];
   try {
     for (const [index, run] of runs.entries()) {
       yielder.throwIfCancelled();
-      const bytes = await (ahead ?? read(run));
-      const following = source.readAheadBytes === undefined ? undefined : runs[index + 1];
-      ahead = following && read(following);
-      // Its failure is thrown when its turn comes, if it does.
-      ahead?.catch(() => undefined);
+      const bytes = await (ahead.shift() ?? read(run));
+      for (const following of runs.slice(index + 1 + ahead.length, index + 1 + readsAhead)) {
+        const reading = read(following);
+        // Its failure is thrown when its turn comes, if it does.
+        reading.catch(() => undefined);
+        ahead.push(reading);
+      }
       const start = run[0]!.offset;
       for (const location of run) {
         yield { location, bytes: bytes.subarray(location.offset - start, blockEnd(location) - start) };
@@ -204,7 +217,7 @@ async function* readBlocks(
       }
     }
   } finally {
-    await ahead?.catch(() => undefined);
+    await Promise.allSettled(ahead);
   }
 }
 

@@ -1,4 +1,5 @@
 import type { LeafView } from '../bolt/page.ts';
+import { compareBytes } from '../../base/compare-bytes.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { REVISION_KEY_BYTES, readMain, TOMBSTONE_KEY_BYTES, type Revision } from '../rows/revision.ts';
 
@@ -25,4 +26,23 @@ export function rowMain(leaf: LeafView, entry: number): Revision {
 
 export function isTombstoneRow(leaf: LeafView, entry: number): boolean {
   return leaf.keyLength(entry) === TOMBSTONE_KEY_BYTES;
+}
+
+/** Checks the order within a leaf; the scan checks the order between leaves. */
+export function requireRowsInOrder(leaf: LeafView): void {
+  const { buffer } = leaf;
+  let previous = 0;
+  let previousBytes = 0;
+  for (let entry = 0; entry < leaf.count; entry++) {
+    rowMain(leaf, entry);
+    const offset = leaf.keyOffset(entry);
+    const bytes = leaf.keyLength(entry);
+    if (entry > 0 && compareBytes(buffer, previous, previous + previousBytes, buffer, offset, offset + bytes) >= 0) {
+      throw new EtcdOpsError('MVCC_DAMAGED', {
+        message: `Bucket key, page ${leaf.id}: row ${entry} does not come after the row before it`,
+      });
+    }
+    previous = offset;
+    previousBytes = bytes;
+  }
 }

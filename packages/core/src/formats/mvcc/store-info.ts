@@ -124,24 +124,26 @@ function readUint64(bucket: Bucket, name: string): bigint | undefined {
   return value.readBigUInt64BE();
 }
 
-/** The key of an alarm is etcdserverpb.AlarmMember {1: member id, 2: alarm}. Source: etcd server/etcdserver/api/v3alarm. */
 function readAlarms(file: BoltFile): StoredAlarm[] {
   const alarms: StoredAlarm[] = [];
   const cursor = file.bucket('alarm')?.cursor();
   if (cursor === undefined) return alarms;
-  for (let found = cursor.first(); found; found = cursor.next()) {
-    const alarm: StoredAlarm = { memberId: 0n, alarm: 'NONE' };
-    const scanner = new ProtoScanner(cursor.key);
-    while (scanner.nextField()) {
-      if (scanner.tag === 1 << 3) alarm.memberId = scanner.takeBigInt();
-      else if (scanner.tag === 2 << 3) {
-        const type = scanner.takeNumber();
-        alarm.alarm = ALARM_NAMES[type] ?? String(type);
-      } else scanner.skip();
-    }
-    alarms.push(alarm);
-  }
+  for (let found = cursor.first(); found; found = cursor.next()) alarms.push(decodeAlarm(cursor.key));
   return alarms;
+}
+
+/** The key of an alarm is etcdserverpb.AlarmMember {1: member id, 2: alarm}. Source: etcd server/etcdserver/api/v3alarm. */
+export function decodeAlarm(key: Buffer): StoredAlarm {
+  const alarm: StoredAlarm = { memberId: 0n, alarm: 'NONE' };
+  const scanner = new ProtoScanner(key);
+  while (scanner.nextField()) {
+    if (scanner.tag === 1 << 3) alarm.memberId = scanner.takeBigInt();
+    else if (scanner.tag === 2 << 3) {
+      const type = scanner.takeNumber();
+      alarm.alarm = ALARM_NAMES[type] ?? String(type);
+    } else scanner.skip();
+  }
+  return alarm;
 }
 
 function damaged(message: string): EtcdOpsError {

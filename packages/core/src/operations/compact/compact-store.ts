@@ -12,7 +12,7 @@ import type { LowerFile } from '../../formats/bolt/lower-file.ts';
 import type { Revision } from '../../formats/rows/revision.ts';
 import { readStoreRevisions, ROW_BUCKET, type StoreRevisions } from '../../formats/mvcc/store-info.ts';
 import { markSupersededRows, type SupersededRows } from '../../formats/mvcc/superseded-rows.ts';
-import { copyBucket, writeCompactedMeta } from './copy-buckets.ts';
+import { copyOtherBuckets } from './copy-buckets.ts';
 import { copyRows } from './copy-rows.ts';
 import { NewFile } from './new-file.ts';
 import { PhaseProgress } from './phase-progress.ts';
@@ -154,12 +154,7 @@ async function write(
   const edge = writer.rightEdge(ROW_BUCKET);
   const counts = await copyRows(source, edge, dropped, begin('rows', settle));
   edge.finish();
-  const buckets = begin('buckets', settle);
-  for (const name of source.bucketNames()) {
-    if (name === ROW_BUCKET) continue;
-    if (name === 'meta' && compactRevision !== undefined) writeCompactedMeta(source, writer, compactRevision);
-    else await copyBucket(source, writer, name, buckets);
-  }
+  await copyOtherBuckets(source, writer, compactRevision, begin('buckets', settle));
   await writer.commitAsync({ sync: work.sync });
   return counts;
 }

@@ -2,6 +2,7 @@ import type { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import type { BoltWriter } from '../../formats/bolt/bolt-writer.ts';
 import { ELEMENT_BYTES, PAGE_HEADER_BYTES } from '../../formats/bolt/format.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
+import { ROW_BUCKET } from '../../formats/mvcc/store-info.ts';
 import { encodeRevisionKey, type Revision } from '../../formats/rows/revision.ts';
 import type { PhaseProgress } from './phase-progress.ts';
 
@@ -14,13 +15,22 @@ interface Entry {
 const COMPACT_KEYS = ['finishedCompactRev', 'scheduledCompactRev'];
 const META = 'meta';
 
-/** Copies a bucket entry by entry: inline when bbolt would store it inline, otherwise as a separate tree. Memory is bounded. */
-export async function copyBucket(
+/** Copies all buckets but that of the rows; with `compactRevision`, records a finished compaction in `meta`. */
+export async function copyOtherBuckets(
   source: BoltFile,
   writer: BoltWriter,
-  name: string,
+  compactRevision: Revision | undefined,
   progress: PhaseProgress,
 ): Promise<void> {
+  for (const name of source.bucketNames()) {
+    if (name === ROW_BUCKET) continue;
+    if (name === META && compactRevision !== undefined) writeCompactedMeta(source, writer, compactRevision);
+    else await copyBucket(source, writer, name, progress);
+  }
+}
+
+/** Copies a bucket entry by entry: inline when bbolt would store it inline, otherwise as a separate tree. Memory is bounded. */
+async function copyBucket(source: BoltFile, writer: BoltWriter, name: string, progress: PhaseProgress): Promise<void> {
   const small = smallBucket(source, name);
   if (small !== undefined) return writer.replaceBucket(name, small);
   const edge = writer.rightEdge(name);
@@ -35,7 +45,7 @@ export async function copyBucket(
 }
 
 /** Writes the bucket `meta` with the new compact revision. */
-export function writeCompactedMeta(source: BoltFile, writer: BoltWriter, revision: Revision): void {
+function writeCompactedMeta(source: BoltFile, writer: BoltWriter, revision: Revision): void {
   const kept = entriesOf(source, META, Infinity)!.filter(({ key }) => !COMPACT_KEYS.includes(key.toString('latin1')));
   const compacted = COMPACT_KEYS.map((key) => ({ key: Buffer.from(key), value: encodeRevisionKey(revision) }));
   writer.replaceBucket(

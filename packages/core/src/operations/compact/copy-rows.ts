@@ -1,11 +1,9 @@
 import { crc32c } from '../../base/crc32c.ts';
-import { EtcdOpsError } from '../../base/errors.ts';
 import type { BoltFile } from '../../formats/bolt/bolt-file.ts';
-import { compareBytes } from '../../base/compare-bytes.ts';
 import type { LeafView } from '../../formats/bolt/page.ts';
 import type { RightEdge } from '../../formats/bolt/right-edge.ts';
 import { hashEntries } from '../../formats/mvcc/hash-kv.ts';
-import { rowMain } from '../../formats/mvcc/row-key.ts';
+import { requireRowsInOrder } from '../../formats/mvcc/row-key.ts';
 import { ROW_BUCKET } from '../../formats/mvcc/store-info.ts';
 import type { SupersededRows } from '../../formats/mvcc/superseded-rows.ts';
 import type { PhaseProgress } from './phase-progress.ts';
@@ -44,23 +42,4 @@ export async function copyRows(
     if (progress.due(leaf.byteLength)) await progress.turn();
   }
   return { rowsKept: ordinal - rowsDropped, rowsDropped, hash };
-}
-
-/** Checks the order within a leaf; the scan checks the order between leaves. */
-function requireRowsInOrder(leaf: LeafView): void {
-  const { buffer } = leaf;
-  let previous = 0;
-  let previousBytes = 0;
-  for (let entry = 0; entry < leaf.count; entry++) {
-    rowMain(leaf, entry);
-    const offset = leaf.keyOffset(entry);
-    const bytes = leaf.keyLength(entry);
-    if (entry > 0 && compareBytes(buffer, previous, previous + previousBytes, buffer, offset, offset + bytes) >= 0) {
-      throw new EtcdOpsError('MVCC_DAMAGED', {
-        message: `Bucket key, page ${leaf.id}: row ${entry} does not come after the row before it`,
-      });
-    }
-    previous = offset;
-    previousBytes = bytes;
-  }
 }

@@ -5,7 +5,12 @@ import type { ObservedTime } from '../../formats/delta/delta-format.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
 import { scanKeyValue, type KeyValue } from '../../formats/mvcc/key-value.ts';
 import { rowsAbove } from '../../formats/mvcc/rows-above.ts';
-import { REVISION_KEY_BYTES, TOMBSTONE_KEY_BYTES, type Revision } from '../../formats/rows/revision.ts';
+import {
+  decodeRevisionKey,
+  REVISION_KEY_BYTES,
+  TOMBSTONE_KEY_BYTES,
+  type Revision,
+} from '../../formats/rows/revision.ts';
 import type { RowBlock } from '../../formats/rows/row-block.ts';
 import { openStoredDelta } from '../../repository/delta-source.ts';
 import { reachedMsOf } from '../../repository/full-times.ts';
@@ -32,6 +37,11 @@ export interface HistoryEntry {
   isTimeClose: boolean;
 }
 
+export interface StoredHistoryEntry extends HistoryEntry {
+  /** Position of the row in its revision. */
+  sub: number;
+}
+
 export interface KeyHistoryOptions {
   range: KeyRange;
   /** Filters the keys in the range; gets the key's bytes as latin1 text. */
@@ -54,7 +64,7 @@ export async function* keyHistory(
   store: ObjectStore,
   timeline: TimelineInventory,
   options: KeyHistoryOptions,
-): AsyncGenerator<HistoryEntry, void, undefined> {
+): AsyncGenerator<StoredHistoryEntry, void, undefined> {
   const steps = planHistory(timeline, options);
   const total = steps.reduce((sum, { entry }) => sum + entry.bytes, 0);
   let done = 0;
@@ -72,7 +82,7 @@ export async function* keyHistory(
 export async function* historyOfFile(
   path: string,
   options: KeyHistoryOptions,
-): AsyncGenerator<HistoryEntry, void, undefined> {
+): AsyncGenerator<StoredHistoryEntry, void, undefined> {
   using file = BoltFile.open(path);
   const span = { after: options.after ?? 0, to: options.to ?? Infinity };
   yield* matching(rowsAbove(file, span.after), span, options, () => ({ isTimeClose: false }));
@@ -82,7 +92,7 @@ async function* historyOfFull(
   store: ObjectStore,
   step: Extract<HistoryStep, { kind: 'full' }>,
   options: KeyHistoryOptions,
-): AsyncGenerator<HistoryEntry, void, undefined> {
+): AsyncGenerator<StoredHistoryEntry, void, undefined> {
   const { entry } = step;
   const reachedMs = reachedMsOf(entry);
   // The time belongs to the last revision only; all others were reached earlier.
@@ -94,7 +104,7 @@ async function* historyOfDelta(
   store: ObjectStore,
   step: Extract<HistoryStep, { kind: 'delta' }>,
   options: KeyHistoryOptions,
-): AsyncGenerator<HistoryEntry, void, undefined> {
+): AsyncGenerator<StoredHistoryEntry, void, undefined> {
   const { signal } = options;
   const reader = await openStoredDelta(store, step.entry, options);
   const times = await reader.times();
@@ -128,7 +138,7 @@ async function* matching(
   { after, to }: { after: Revision; to: Revision },
   { range, isSelected, signal }: KeyHistoryOptions,
   timeOf: (revision: Revision) => TimeOfRevision,
-): AsyncGenerator<HistoryEntry, void, undefined> {
+): AsyncGenerator<StoredHistoryEntry, void, undefined> {
   const matches = keyMatcher(range, isSelected);
   const userKey = new UserKey();
   const yielder = new Yielder({ signal });
@@ -144,6 +154,7 @@ async function* matching(
       const revision = block.main(row);
       yield {
         revision,
+        sub: decodeRevisionKey(block.key(row)).sub,
         key: Buffer.from(data.subarray(userKey.start, userKey.end)),
         put: tombstone ? undefined : scanKeyValue(value),
         storedBytes: value.length,

@@ -14,6 +14,7 @@ import { planRestoreFrom } from '../../repository/resolve-time.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { restoreAround, type RestoreAroundOptions, type RestoreAroundReport } from '../restore/restore-around.ts';
 import { checkPlaces } from '../restore/target-places.ts';
+import { DroppedVersions, type VersionSource } from './dropped-versions.ts';
 import { GrownMoment } from './grown-moment.ts';
 import { DATABASE_NAME, makeIndexed, openIndexed, type IndexedFiles, type OpenProgress } from './indexed-files.ts';
 import { LaterRows } from './later-rows.ts';
@@ -55,6 +56,8 @@ export interface PlannedMoment {
   isCurrent(entry: CachedFacts): boolean;
   /** Reads the rows from an older cached moment up to the plan's revision; undefined when that is impossible, or not worth it. */
   readLater?: ((entry: CachedFacts) => Promise<LaterRows | undefined>) | undefined;
+  /** Has the plan's objects as long as the moment is open, for versions of keys that its database leaves out. */
+  source?: VersionSource | undefined;
   /** `isLayered`: as for `restore`, if the store's files outlive the call. */
   restore(
     target: RestoreInto,
@@ -64,7 +67,7 @@ export interface PlannedMoment {
 
 export type RestoreInto = Pick<
   RestoreAroundOptions,
-  'dataDirs' | 'initialCluster' | 'token' | 'isDurable' | 'signal' | 'onProgress' | 'onLower'
+  'dataDirs' | 'initialCluster' | 'token' | 'quotaBytes' | 'isDurable' | 'signal' | 'onProgress' | 'onLower'
 >;
 
 /** Membership for the restore; no etcd ever starts from it. */
@@ -72,8 +75,8 @@ const MEMBER = 'moment';
 const PEER_URL = 'http://localhost:2380';
 
 /**
- * Opens a moment of a repository: restores it into the cache and indexes it by key, so that it opens immediately the next time. A cached
- * moment serves every revision it contains. The data of an encrypted repository never stays on a disk: it is cached only if the cache is in
+ * Opens a moment of a repository: restores it into the cache and indexes it by key, so that it opens immediately the next time. It holds the
+ * history that the cluster had, and serves every revision in that. The data of an encrypted repository never stays on a disk: it is cached only if the cache is in
  * memory.
  * @throws EtcdOpsError as `restoreAround`, and DISK_FAILED, CONFIG_INVALID for the cache.
  */
@@ -101,6 +104,7 @@ export async function openMoment(options: OpenMomentOptions): Promise<StoredMome
   return await openPlannedMoment(
     {
       plan,
+      source: { store, identities },
       origin: JSON.stringify([store.description, inventory.cluster]),
       isCurrent: ({ full, fullSha256 }) =>
         (restoreTo.kind !== 'snapshot' || full === base.key) &&
@@ -126,7 +130,7 @@ export async function openPlannedMoment(planned: PlannedMoment, options: MomentS
       planned.isCurrent(entry),
   );
   const files = known === undefined ? undefined : openEntry(known);
-  if (files !== undefined) return momentOf(files, plan, known!);
+  if (files !== undefined) return momentOf(files, planned, known!);
   const grown = await growMoment(planned, cache);
   return grown ?? (await layeredIfSound((isLayered) => restoreMoment(planned, cache, options, isLayered)));
 }
@@ -145,7 +149,7 @@ async function growMoment(planned: PlannedMoment, cache: MomentCache): Promise<S
   const later = older === undefined ? undefined : await readLater(older);
   const files = later === undefined ? undefined : openEntry(older!);
   if (files === undefined) return undefined;
-  const base = momentOf(files, { ...plan, revision: older!.revision }, older!);
+  const base = momentOf(files, { ...planned, plan: { ...plan, revision: older!.revision } }, older!);
   const facts = { ...base.facts, revision: plan.revision };
   const span = { baseNewest: older!.revision, newest: plan.revision };
   return new GrownMoment(base, later!, { span, facts });
@@ -208,6 +212,8 @@ async function restoreMoment(
     dataDirs: [{ member: MEMBER, dataDir }],
     initialCluster: [{ name: MEMBER, peerUrls: [PEER_URL] }],
     token: MEMBER,
+    // No etcd starts from it, so only the size of the cluster's file bounds its history.
+    quotaBytes: Infinity,
     isDurable: false,
     signal,
     onProgress: (phase, done, total) => onProgress?.(phase, done, total),
@@ -234,10 +240,15 @@ async function restoreMoment(
     lower: cachedLower,
   };
   const damaged = report.damaged.map(({ key: name, problem }) => new Warning('damagedNotUsed', { key: name, problem }));
-  const warned = { ...plan, warnings: [...plan.warnings, ...damaged] };
+  const warned = {
+    ...plan,
+    full: report.plan.full,
+    deltas: report.plan.deltas,
+    warnings: [...plan.warnings, ...damaged],
+  };
   const mayStay = cache.isInMemory || !isEncrypted(report.plan);
   if (mayStay) await cache.keep(folder, facts);
-  return momentOf(files, warned, facts);
+  return momentOf(files, { ...planned, plan: warned }, facts);
 }
 
 /** @throws EtcdOpsError OBJECT_DAMAGED when it is gone, so that another full is used. */
@@ -256,9 +267,10 @@ function isEncrypted({ full, deltas }: RestorePlan): boolean {
 
 function momentOf(
   files: IndexedFiles,
-  { cluster, timeline, revision, latestObservedMs, warnings }: RestorePlan,
+  { plan, source }: PlannedMoment,
   { compactRevision, revision: newest, leasesUnknown }: CachedFacts,
 ): StoredMoment {
+  const { cluster, timeline, revision, latestObservedMs, warnings } = plan;
   const facts: MomentFacts = {
     source: `${cluster}, timeline ${timeline}`,
     cluster,
@@ -269,5 +281,7 @@ function momentOf(
     leasesUnknown: leasesUnknown.map(BigInt),
     ...(latestObservedMs === undefined ? {} : { observedMs: latestObservedMs }),
   };
-  return new StoreMoment(files, newest, facts);
+  const hasDropped = source !== undefined && compactRevision > Math.max(plan.full.manifest.compactRevision, 1);
+  const dropped = hasDropped ? new DroppedVersions(source, plan, compactRevision) : undefined;
+  return new StoreMoment(files, newest, facts, dropped);
 }

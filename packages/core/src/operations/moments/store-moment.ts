@@ -4,6 +4,7 @@ import { scanKeyValue, type KeyValue } from '../../formats/mvcc/key-value.ts';
 import { readLeases, type StoredLease } from '../../formats/mvcc/leases.ts';
 import { ROW_BUCKET } from '../../formats/mvcc/store-info.ts';
 import { encodeRevisionKey, type Revision } from '../../formats/rows/revision.ts';
+import type { DroppedVersions } from './dropped-versions.ts';
 import type { IndexedKey } from './index-file.ts';
 import type { IndexedRow } from './index-format.ts';
 import type { IndexedFiles } from './indexed-files.ts';
@@ -31,9 +32,11 @@ export class StoreMoment implements StoredMoment {
   readonly #newest: Revision;
   readonly #rootPage: number;
   readonly #page: RowPage;
+  readonly #dropped: DroppedVersions | undefined;
   #leases: Map<bigint, StoredLease> | undefined;
 
-  constructor(store: IndexedFiles, newest: Revision, facts: MomentFacts) {
+  constructor(store: IndexedFiles, newest: Revision, facts: MomentFacts, dropped?: DroppedVersions) {
+    this.#dropped = dropped;
     this.#store = store;
     this.#newest = newest;
     this.facts = { ...facts, databaseBytes: store.file.fileBytes };
@@ -58,9 +61,12 @@ export class StoreMoment implements StoredMoment {
 
   async *versions(key: Uint8Array): AsyncGenerator<KeyVersion, void, undefined> {
     const { index } = this.#store;
+    let oldest = Infinity;
     for (let row = this.#newestOf(key); row !== undefined; row = index.before(row)) {
+      oldest = row.main;
       yield { revision: row.main, sub: row.sub, put: row.tombstone ? undefined : this.#read(row) };
     }
+    if (this.#dropped !== undefined) yield* this.#dropped.of(Buffer.from(key), oldest, this);
   }
 
   leaseTtlSeconds(lease: bigint): number | undefined {
@@ -76,7 +82,7 @@ export class StoreMoment implements StoredMoment {
       throw revisionMissing(this.facts.source, { lowest: compactRevision, newest, wanted: revision });
     }
     const { observedMs: _, ...facts } = this.facts;
-    return new StoreMoment(this.#store, newest, { ...facts, revision });
+    return new StoreMoment(this.#store, newest, { ...facts, revision }, this.#dropped);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -1,3 +1,4 @@
+import { EtcdOpsError } from '../../base/errors.ts';
 import { Yielder } from '../../base/yielding.ts';
 import type { RightEdge } from '../../formats/bolt/right-edge.ts';
 import type { LeaseRecord } from '../../formats/mvcc/lease-record.ts';
@@ -48,9 +49,7 @@ export async function appendDeltas(options: AppendDeltasOptions): Promise<Append
     referencedLeases: new Map(),
   };
   for await (const { entry, reader } of options.deltas) {
-    if (reader.facts.clusterId !== options.clusterId || reader.facts.timeline !== options.timeline) {
-      throw new DamagedObjectError('DELTA_DAMAGED', entry.key, { rule: 'it belongs to another cluster or timeline' });
-    }
+    requireOfChain({ entry, reader }, options);
     // A revision may continue in the next block of its delta, never in the next delta.
     const clipAt = appended.lastRevision;
     try {
@@ -58,7 +57,8 @@ export async function appendDeltas(options: AppendDeltasOptions): Promise<Append
       for await (const block of reader.rowBlocks({ fromRevision: clipAt + 1, toRevision: upTo, signal })) {
         const from = block.firstRowAbove(clipAt);
         const to = block.firstRowAbove(upTo);
-        appended.lastRevision = scanRows(block, from, to, appended, entry.key);
+        appended.lastRevision = requireContiguous(block, from, to, appended.lastRevision, entry.key);
+        countRows(block, from, to, appended);
         edge.appendRows(block, from, to);
         await options.settle?.();
         await yielder.tick(block.bytes.length);
@@ -72,28 +72,52 @@ export async function appendDeltas(options: AppendDeltasOptions): Promise<Append
   return appended;
 }
 
-/** Checks the rows before they are appended: whether they are contiguous, and which leases they refer to. */
-function scanRows(block: RowBlock, from: number, to: number, appended: AppendedDeltas, objectKey: string): Revision {
-  const { data, offsets } = block;
-  let revision = appended.lastRevision;
+/** @throws DamagedObjectError */
+export function requireOfChain({ entry, reader }: FetchedDelta, chain: { clusterId: bigint; timeline: number }): void {
+  if (reader.facts.clusterId === chain.clusterId && reader.facts.timeline === chain.timeline) return;
+  throw new DamagedObjectError('DELTA_DAMAGED', entry.key, { rule: 'it belongs to another cluster or timeline' });
+}
+
+/**
+ * Checks that the rows [from, to) continue the revision `reached` without a gap; returns the last revision.
+ * @throws DamagedObjectError
+ */
+export function requireContiguous(
+  block: RowBlock,
+  from: number,
+  to: number,
+  reached: Revision,
+  objectKey: string,
+): Revision {
+  let revision = reached;
   for (let row = from; row < to; row++) {
     const main = block.main(row);
-    if (main !== revision) {
-      if (main !== revision + 1) {
-        throw new DamagedObjectError('DELTA_DAMAGED', objectKey, {
-          rule: `revision ${main} follows ${revision}: there is a hole`,
-        });
-      }
-      revision = main;
+    if (main !== revision && main !== revision + 1) {
+      throw new DamagedObjectError('DELTA_DAMAGED', objectKey, {
+        rule: `revision ${main} follows ${revision}: there is a hole`,
+      });
     }
+    revision = main;
+  }
+  return revision;
+}
+
+/** Counts rows that are appended, and notes the leases that they refer to. */
+export function countRows(block: RowBlock, from: number, to: number, appended: AppendedDeltas): void {
+  if (to <= from) return;
+  const { data, offsets } = block;
+  for (let row = from; row < to; row++) {
     // A tombstone has an 18th byte in its key and never a lease in its value.
     if (block.isTombstone(row)) continue;
     const lease = leaseOfRow(data, offsets[row]! + REVISION_KEY_BYTES, offsets[row + 1]!);
-    if (lease !== 0n) appended.referencedLeases.set(lease, main);
+    if (lease !== 0n) appended.referencedLeases.set(lease, block.main(row));
   }
-  if (to > from) {
-    appended.rows += to - from;
-    appended.rowBytes += offsets[to]! - offsets[from]!;
-  }
-  return revision;
+  appended.rows += to - from;
+  appended.rowBytes += offsets[to]! - offsets[from]!;
+}
+
+export function endsEarly(reached: Revision, wanted: Revision): EtcdOpsError {
+  return new EtcdOpsError('REVISION_NOT_RESTORABLE', {
+    message: `The planned objects end at revision ${reached}, not at ${wanted}`,
+  });
 }

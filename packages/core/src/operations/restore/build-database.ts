@@ -2,9 +2,7 @@ import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import type { BoltWriter } from '../../formats/bolt/bolt-writer.ts';
 import type { Bucket } from '../../formats/bolt/bucket.ts';
 import type { LowerFile } from '../../formats/bolt/lower-file.ts';
-import type { RightEdge } from '../../formats/bolt/right-edge.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
-import type { SyncBehind } from '../../base/file-copy/sync-behind.ts';
 import { rewriteStoreBuckets, type BucketEntry } from '../../formats/datadir/store-buckets.ts';
 import { encodeKeyValue } from '../../formats/mvcc/encode-key-value.ts';
 import type { LeaseRecord } from '../../formats/mvcc/lease-record.ts';
@@ -12,9 +10,8 @@ import { encodeLeaseRow, readLeases, type StoredLease } from '../../formats/mvcc
 import { leasesOfLiveKeys } from '../../formats/mvcc/live-leases.ts';
 import { encodeRevisionKey, type Revision } from '../../formats/rows/revision.ts';
 import { readStoreInfo, ROW_BUCKET, type StoreInfo } from '../../formats/mvcc/store-info.ts';
-import { appendDeltas, type AppendedDeltas } from './append-deltas.ts';
-import { blaming, DamagedObjectError } from '../../base/damaged-object.ts';
-import { fetchDeltas } from './fetch-deltas.ts';
+import type { AppendedDeltas } from './append-deltas.ts';
+import { DamagedObjectError } from '../../base/damaged-object.ts';
 import { planLeases, type LeasePlan } from './lease-plan.ts';
 import { readLeaseHints, readLeaseRecords } from './lease-hints.ts';
 import type { RestoreOptions, RestoreSettings } from './restore-options.ts';
@@ -31,96 +28,22 @@ export interface FullFacts {
 }
 
 /** Reads the facts of a fetched full, and compares them with its manifest and the plan. */
-export async function readFullFacts(path: string, options: RestoreOptions, lower?: LowerFile): Promise<FullFacts> {
+export async function readFullFacts(file: BoltFile, options: RestoreOptions): Promise<FullFacts> {
   const { full, revision, cutFull } = options.plan;
-  return await blaming(full.key, async () => {
-    using file = BoltFile.open(path, { lower });
-    const info = readStoreInfo(file);
-    const { manifest } = full;
-    if (info.revision !== manifest.revision || info.compactRevision !== manifest.compactRevision) {
-      const rule = `it holds the revision ${info.revision}, compacted at ${info.compactRevision}; its manifest says ${manifest.revision}, ${manifest.compactRevision}`;
-      throw new DamagedObjectError('OBJECT_DAMAGED', full.key, { rule });
-    }
-    if (revision < info.compactRevision || revision < info.revision !== cutFull) {
-      throw new EtcdOpsError('REVISION_NOT_RESTORABLE', {
-        message: `The plan asks ${full.key} for revision ${revision}, which it cannot give`,
-      });
-    }
-    const leases = readLeases(file);
-    const live = cutFull ? await leasesOfLiveKeys(file, revision, { signal: options.signal }) : [];
-    return { info, leases, referencedLeases: new Map([...live].map((id) => [id, revision])) };
-  });
-}
-
-interface RowsContext {
-  settings: RestoreSettings;
-  spoolDir: string;
-  onBytes: (bytes: number) => void;
-  /** Syncs the rows while more are appended; absent if the file need not be durable. */
-  syncing: SyncBehind | undefined;
-}
-
-/** Brings the rows of the file to the plan's revision: removes those above it, or appends those of the deltas. */
-export async function writeRows(
-  writer: BoltWriter,
-  facts: FullFacts,
-  options: RestoreOptions,
-  context: RowsContext,
-): Promise<AppendedDeltas> {
-  const { plan } = options;
-  const nothing: AppendedDeltas = {
-    lastRevision: plan.revision,
-    rows: 0,
-    rowBytes: 0,
-    leaseRecords: [],
-    referencedLeases: facts.referencedLeases,
-  };
-  const bumped = context.settings.bumpedRevision;
-  if (!plan.cutFull && plan.deltas.length === 0 && bumped === undefined) return nothing;
-  const dropFrom = plan.cutFull ? encodeRevisionKey(plan.revision + 1) : undefined;
-  const edge = await blaming(plan.full.key, async () => writer.rightEdge(ROW_BUCKET, { dropFrom }));
-  const appended = plan.deltas.length === 0 ? nothing : await appendPlanned(edge, writer, facts, options, context);
-  // Source: etcdutl/snapshot/v3_snapshot.go, modifyLatestRevision: a row without a value.
-  if (bumped !== undefined) edge.append(encodeRevisionKey(bumped), Buffer.alloc(0));
-  await blaming(plan.full.key, async () => edge.finish());
-  if (appended.lastRevision !== plan.revision) {
+  const info = readStoreInfo(file);
+  const { manifest } = full;
+  if (info.revision !== manifest.revision || info.compactRevision !== manifest.compactRevision) {
+    const rule = `it holds the revision ${info.revision}, compacted at ${info.compactRevision}; its manifest says ${manifest.revision}, ${manifest.compactRevision}`;
+    throw new DamagedObjectError('OBJECT_DAMAGED', full.key, { rule });
+  }
+  if (revision < info.compactRevision || revision < info.revision !== cutFull) {
     throw new EtcdOpsError('REVISION_NOT_RESTORABLE', {
-      message: `The planned objects end at revision ${appended.lastRevision}, not at ${plan.revision}`,
+      message: `The plan asks ${full.key} for revision ${revision}, which it cannot give`,
     });
   }
-  return appended;
-}
-
-async function appendPlanned(
-  edge: RightEdge,
-  writer: BoltWriter,
-  facts: FullFacts,
-  { store, plan, identities, signal }: RestoreOptions,
-  context: RowsContext,
-): Promise<AppendedDeltas> {
-  const { settings, spoolDir, onBytes, syncing } = context;
-  return await appendDeltas({
-    deltas: fetchDeltas({
-      store,
-      deltas: plan.deltas,
-      spoolDir,
-      fetchersMax: settings.fetchersMax,
-      sha256: settings.sha256 ? 'all' : 'small',
-      identities,
-      signal,
-      onBytes,
-    }),
-    edge,
-    settle: async () => {
-      await writer.settle(1);
-      syncing?.reached(writer.fileBytes);
-    },
-    after: facts.info.revision,
-    upTo: plan.revision,
-    clusterId: BigInt(`0x${plan.full.manifest.clusterId}`),
-    timeline: plan.timeline,
-    signal,
-  });
+  const leases = readLeases(file);
+  const live = cutFull ? await leasesOfLiveKeys(file, revision, { signal: options.signal }) : [];
+  return { info, leases, referencedLeases: new Map([...live].map((id) => [id, revision])) };
 }
 
 /** Selects the leases, and writes the new membership into the store. */
@@ -214,7 +137,7 @@ function storedEntries(writer: BoltWriter, name: string, bumped: Revision | unde
 /** Reads the finished file back: it must have the plan's revision, and the raft index that the log will have. */
 export function checkDatabase(
   { path, lower }: { path: string; lower?: LowerFile | undefined },
-  facts: FullFacts,
+  compactRevision: Revision,
   options: RestoreOptions,
   settings: RestoreSettings,
 ): number {
@@ -222,8 +145,7 @@ export function checkDatabase(
   const info = readStoreInfo(file);
   const { bumpedRevision } = settings;
   const revision = bumpedRevision ?? options.plan.revision + (options.lastKeys === undefined ? 0 : 1);
-  const compactRevision = bumpedRevision ?? facts.info.compactRevision;
-  const expected = [revision, compactRevision, settings.membership.members.length];
+  const expected = [revision, bumpedRevision ?? compactRevision, settings.membership.members.length];
   const found = [info.revision, info.compactRevision, Number(info.consistentIndex)];
   if (found.some((value, index) => value !== expected[index])) {
     throw new EtcdOpsError('PROOF_FAILED', {

@@ -7,6 +7,7 @@ import { DELTA_SHA256_BYTES } from '../../formats/delta/delta-format.ts';
 import { decryptBuffer } from '../../formats/encryption/age-buffer.ts';
 import { decryptStage } from '../../formats/encryption/age-stream.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
+import { plainDeltaSource } from '../../repository/delta-source.ts';
 import type { DeltaEntry } from '../../repository/inventory.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { readAhead, WriteBehind } from '../../base/file-copy/copy-with-hash.ts';
@@ -17,6 +18,8 @@ const HASH_STEP_BYTES = 1024 * 1024;
 const HASH_READ_BYTES = 256 * 1024;
 /** Size of the reads of rows from a file; only a single larger row needs more. */
 const SCRATCH_BYTES = 2 * 1024 * 1024;
+/** Size of the reads of rows from a store. */
+const RANGE_BYTES = 3 * 1024 * 1024;
 
 /**
  * `small`: deltas of at most 256 KiB, where the hash costs less than opening the object. The hash also detects damage in the 32 bytes that
@@ -35,6 +38,10 @@ export interface FetchDeltasOptions {
   fetchersMax: number;
   /** For callers that fetch deltas one by one in separate calls: reuses the buffers of the previous call. */
   memory?: DeltaMemory | undefined;
+  /** Stored bytes of deltas that were fetched before, by key. */
+  held?: ReadonlyMap<string, Buffer> | undefined;
+  /** Read a large delta from the store by ranges, instead of copying it to the spool. Its SHA-256 needs the copy. */
+  isRanged?: boolean | undefined;
   /** Keys to decrypt deltas. */
   identities?: Identities | undefined;
   /** Which deltas are checked by SHA-256 before their rows are read, in addition to the CRCs of all blocks that are read. Default: all. */
@@ -98,7 +105,8 @@ async function openDelta(options: FetchDeltasOptions, position: number, context:
   const entry = options.deltas[position]!;
   return await blaming(entry.key, async () => {
     if (entry.bytes <= memory.bytesMax / (options.fetchersMax + 1)) {
-      const stored = await options.store.get(entry.key, { signal, bytesMax: entry.bytes });
+      const stored =
+        options.held?.get(entry.key) ?? (await options.store.get(entry.key, { signal, bytesMax: entry.bytes }));
       if (stored.length !== entry.bytes) throw wrongSize(entry, stored.length);
       const isPlain = entry.encryption === undefined;
       const bytes = isPlain ? stored : await decryptBuffer(entry.key, stored, options.identities);
@@ -123,6 +131,11 @@ async function openLargeDelta(
   const { store, spoolDir, identities } = options;
   const entry = options.deltas[position]!;
   const local = entry.encryption === undefined ? store.localPath?.(entry.key) : undefined;
+  if (local === undefined && options.isRanged === true && !isHashed(options, entry.bytes)) {
+    const source = await plainDeltaSource(store, entry, { identities, signal });
+    const ranged = { ...source, readAheadBytes: RANGE_BYTES, readsAhead: options.fetchersMax };
+    return { reader: await checkedReader(entry, ranged, undefined), [Symbol.asyncDispose]: async () => undefined };
+  }
   const spool = join(spoolDir, `${position}.delta`);
   if (local === undefined) await spoolObject(store, entry, spool, { identities, signal });
   const file = await open(local ?? spool, 'r').catch((cause: unknown) => {

@@ -32,7 +32,7 @@ export interface FetchFullOptions extends FullCheckOptions {
    */
   isLayered?: boolean | undefined;
   /** Called with the number of stored bytes read so far. */
-  onBytes?: (bytes: number) => void;
+  onBytes?: ((bytes: number) => void) | undefined;
 }
 
 export type FetchMethod = 'cloned' | 'copied' | 'layered' | 'streamed';

@@ -97,7 +97,7 @@ export async function restoreAround(options: RestoreAroundOptions): Promise<Rest
         receipt: { id: receipt.id, resultOf: (built: BuiltReport) => receipt.resultOf(withChoices(built)) },
       };
       const hints = leaseHintsFor(used, inventory, exclude);
-      return withChoices(await restore({ ...rest, ...bump, plan: used, ...hints, ...signed }));
+      return withChoices(await restore({ ...rest, ...bump, inventory, plan: used, ...hints, ...signed }));
     } catch (error) {
       if (
         !(error instanceof DamagedObjectError) ||

@@ -6,11 +6,12 @@ import { ETCD_TARGETS, targetOfVersion, type EtcdTarget } from '../../formats/da
 import type { LowerFile } from '../../formats/bolt/lower-file.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
 import type { Revision } from '../../formats/rows/revision.ts';
-import type { DeltaEntry, LeaseEntry } from '../../repository/inventory.ts';
+import type { DeltaEntry, Inventory, LeaseEntry } from '../../repository/inventory.ts';
 import type { RestorePlan } from '../../repository/plan-restore.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import type { WantedReceipt } from '../../formats/datadir/receipt.ts';
 import type { FetchMethod } from './fetch-full.ts';
+import type { DatabaseOutcome, KeepHistory } from './history/keep-history.ts';
 import { checkPlaces } from './target-places.ts';
 import type { Warning } from '../../base/warnings.ts';
 
@@ -37,6 +38,12 @@ export interface RestoredStore {
 export interface RestoreOptions {
   store: ObjectStore;
   plan: RestorePlan;
+  /** The repository of the plan. It has what was recorded of the cluster, and the times for `keepHistory`. */
+  inventory?: Inventory | undefined;
+  /** Default: as the cluster had it. */
+  keepHistory?: KeepHistory | undefined;
+  /** The quota that etcd will be started with; Infinity: none. Default: the recorded one, or etcd's default. */
+  quotaBytes?: number | undefined;
   /** Keys to decrypt objects; without them, a plan that needs one fails with IDENTITY_MISSING. */
   identities?: Identities | undefined;
   /** The members whose directories are created here; the others are restored on their own hosts. */
@@ -106,10 +113,12 @@ export interface RestoreReport {
   /** Has the pages that the database lacks. */
   lower?: LowerFile | undefined;
   deltas: number;
+  /** Rows of the deltas that the database holds. */
   rowsAppended: number;
   rowBytesAppended: number;
   bytesFetched: number;
   databaseBytes: number;
+  database: DatabaseOutcome;
   leases: { kept: number; fromDeltas: number; unknown: bigint[] };
   /** Revision of the store after the bump, which is also its compact revision. */
   bumped?: { by: number; revision: Revision };
@@ -136,7 +145,7 @@ export interface RestoreSettings {
   skipHashCheck: boolean;
 }
 
-const FETCHERS_DEFAULT = 4;
+export const FETCHERS_DEFAULT = 4;
 const FETCHERS_MAX = 64;
 const LEASE_TTL_SECONDS_MAX = 9_000_000_000;
 

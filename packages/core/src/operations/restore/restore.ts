@@ -1,23 +1,16 @@
 import { join } from 'node:path';
-import { mkdir, open, rm } from 'node:fs/promises';
+import { mkdir, rm } from 'node:fs/promises';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
-import { BoltWriter } from '../../formats/bolt/bolt-writer.ts';
 import { encodeRaftFiles, writeRaftFiles } from '../../formats/datadir/raft-files.ts';
 import { hashKV } from '../../formats/mvcc/hash-kv.ts';
-import {
-  checkDatabase,
-  readFullFacts,
-  writeLastKeys,
-  writeRows,
-  writeStoreBuckets,
-  type FullFacts,
-} from './build-database.ts';
+import { checkDatabase, writeLastKeys, writeStoreBuckets } from './build-database.ts';
 import { cloneOrCopy, syncFile } from '../../base/file-copy/clone-file.ts';
-import { SyncBehind } from '../../base/file-copy/sync-behind.ts';
 import { blaming } from '../../base/damaged-object.ts';
-import type { AppendedDeltas } from './append-deltas.ts';
-import { beginFull } from './begin-full.ts';
-import type { FetchedFull } from './fetch-full.ts';
+import { appendToFull } from './append-to-full.ts';
+import { outcomeOf, outcomeWarnings } from './history/database-outcome.ts';
+import type { DatabaseOutcome } from './history/keep-history.ts';
+import { planHistory } from './history/plan-history.ts';
+import { keepLastingAlarms } from './lasting-alarms.ts';
 import type { LeasePlan } from './lease-plan.ts';
 import { MemberStages } from './member-stages.ts';
 import { Phases } from './phases.ts';
@@ -30,11 +23,13 @@ import {
   type RestoreSettings,
 } from './restore-options.ts';
 import type { Warning } from '../../base/warnings.ts';
+import { rewriteRows } from './rewrite-rows.ts';
+import { bytesOfDeltas, type WrittenRows } from './written-rows.ts';
 
 /**
  * Restores a plan into data directories that etcd can start from. Needs no etcd: appends rows to the database file. Each directory appears
- * complete and durable, or not at all; refuses a target that contains data. Memory is bounded (about 100 MB), whatever the size of the
- * database.
+ * complete and durable, or not at all; refuses a target that contains data. Memory is about 100 MB; where history is dropped, also 60 bytes and the
+ * length of each live key.
  *
  * @throws EtcdOpsError USAGE, TARGET_OCCUPIED, DISK_FAILED, CANCELLED, what the store throws, and DamagedObjectError naming an object that
  * must not be used: plan again without it (restoreAround does).
@@ -68,7 +63,8 @@ async function buildMembers(
   const { full, deltas } = plan;
   const first = stages.members[0]!;
   const built = await buildDatabase(first, options, settings, phases);
-  const { fetched, facts, appended, leases, warnings, databaseBytes } = built;
+  const { fetched, appended, leases, warnings, database } = built;
+  const databaseBytes = database.bytes;
   const { lower } = fetched;
   // Every member gets the same database; only its raft log identifies it.
   await phases.run('members', databaseBytes * (stages.members.length - 1), (onBytes) =>
@@ -80,7 +76,7 @@ async function buildMembers(
     timeline: plan.timeline,
     revision: plan.revision,
     ...(plan.latestObservedMs === undefined ? {} : { latestObservedMs: plan.latestObservedMs }),
-    compactRevision: settings.bumpedRevision ?? facts.info.compactRevision,
+    compactRevision: settings.bumpedRevision ?? database.compactRevision,
     target: settings.target,
     clusterId: settings.membership.clusterId,
     members: stages.members.map(({ member, data, wal }) => ({
@@ -96,6 +92,7 @@ async function buildMembers(
     rowBytesAppended: appended.rowBytes,
     bytesFetched: full.manifest.storedBytes + bytesOfDeltas(options),
     databaseBytes,
+    database,
     leases: { kept: leases.kept, fromDeltas: leases.fromDeltas, unknown: leases.unknown },
     ...(hash === undefined ? {} : { hashKv: hash }),
     ...bumpOf(options, settings),
@@ -103,13 +100,10 @@ async function buildMembers(
   };
 }
 
-interface BuiltDatabase {
-  fetched: FetchedFull;
-  facts: FullFacts;
-  appended: AppendedDeltas;
+interface BuiltDatabase extends Pick<WrittenRows, 'fetched' | 'appended'> {
   leases: LeasePlan;
   warnings: Warning[];
-  databaseBytes: number;
+  database: DatabaseOutcome;
 }
 
 async function buildDatabase(
@@ -118,63 +112,39 @@ async function buildDatabase(
   settings: RestoreSettings,
   phases: Phases,
 ): Promise<BuiltDatabase> {
-  const { plan, store, identities, signal } = options;
-  const { full } = plan;
-  const { verify, sha256, skipHashCheck } = settings;
-  const { isDurable = true, isLayered } = options;
   const path = first.databasePath;
   const spoolDir = join(first.data.content, 'spool');
   await mkdir(spoolDir, { mode: 0o700 });
+  await using opened = new AsyncDisposableStack();
 
-  // 1. The full becomes the database file: check its checksums, and remove etcd's trailing hash. The copy may go on during step 2.
-  const { onBytes: onCopied, end: onWhole } = phases.begin('full', full.manifest.storedBytes);
-  await using fetched = await beginFull({
-    store,
-    full,
-    path,
-    verify,
-    sha256,
-    skipHashCheck,
-    identities,
-    signal,
-    isDurable,
-    isLayered,
-    onBytes: onCopied,
-    onWhole,
-  });
-  await using synced = isDurable ? await open(path, 'r+') : undefined;
-  await using syncing = synced && new SyncBehind(synced);
-  const { lower, pages } = fetched;
-  if (lower !== undefined && !plan.cutFull) options.onLower?.(lower);
-  const facts = await readFullFacts(path, options, pages);
+  // 1. Write the rows of the plan's revision, with as much history as the database may have.
+  const history = await planHistory(options);
+  const job = { options, settings, history, phases, path, spoolDir, opened };
+  const written = await (history.isAppended ? appendToFull(job) : rewriteRows(job));
+  const { writer, syncing, fetched, facts, appended, compaction } = written;
 
-  // 2. Remove rows above the requested revision, or append the deltas' rows at the right edge of the bucket `key`.
-  using writer = await blaming(full.key, async () => BoltWriter.open(path, { writeBehind: true, lower: pages }));
-  const appended = await phases.run('rows', bytesOfDeltas(options), (onBytes) =>
-    writeRows(writer, facts, options, { settings, spoolDir, onBytes, syncing }),
-  );
-  await fetched.finish();
-
-  // 3. Write the leases, which watches do not report, and the membership of the new cluster.
+  // 2. Write the leases, which watches do not report, and the membership of the new cluster.
+  const alarms = keepLastingAlarms(written, history.limits);
   const { leases, warnings } = await phases.run('leases', 0, () =>
-    blaming(full.key, () => writeStoreBuckets(writer, facts, appended, options, settings)),
+    blaming(options.plan.full.key, () =>
+      writeStoreBuckets(writer, { ...facts, info: { ...facts.info, alarms } }, appended, options, settings),
+    ),
   );
   writeLastKeys(writer, options, settings, leases);
 
-  // 4. The new root becomes valid. Read the file back and sync it.
-  const databaseBytes = await phases.run('finish', 0, async () => {
+  // 3. The new root becomes valid. Read the file back and sync it.
+  const bytes = await phases.run('finish', 0, async () => {
     await writer.commitAsync({ sync: false });
-    const bytes = checkDatabase({ path, lower }, facts, options, settings);
-    await syncing?.finish();
-    if (isDurable) await syncFile(path);
+    // Before the sync, so that a full in the spool is never written back.
     await rm(spoolDir, { recursive: true });
-    return bytes;
+    const compactRevision = compaction?.revision ?? facts.info.compactRevision;
+    const fileBytes = checkDatabase({ path, lower: fetched.lower }, compactRevision, options, settings);
+    await syncing?.finish();
+    if (options.isDurable !== false) await syncFile(path);
+    return fileBytes;
   });
-  return { fetched, facts, appended, leases, warnings, databaseBytes };
-}
-
-function bytesOfDeltas({ plan }: RestoreOptions): number {
-  return plan.deltas.reduce((sum, { bytes }) => sum + bytes, 0);
+  const database = outcomeOf(bytes, compaction, history.limits, options);
+  return { fetched, appended, leases, warnings: [...warnings, ...outcomeWarnings(database)], database };
 }
 
 async function writeMembers(

@@ -121,6 +121,7 @@ async function rebuildAndCompare(
     dataDirs: [{ member: MEMBER, dataDir }],
     initialCluster: CLUSTER,
     token: 'etcd-ops-proof',
+    keepHistory: { kind: 'all' },
     target: targetOfVersion(full.manifest.etcdVersion) ?? '3.5',
     signal,
     onProgress: (phase, done, total) => onProgress?.(phase, done, total),

@@ -4,18 +4,20 @@ import { copyFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { RunSummer } from '../../../base/run-checksums.ts';
 import { BoltFile } from '../../../formats/bolt/bolt-file.ts';
+import type { Codec } from '../../../formats/codec/codec.ts';
 import { DeltaEncoder } from '../../../formats/delta/delta-encoder.ts';
 import type { LeaseRecord } from '../../../formats/mvcc/lease-record.ts';
 import { RowBlock, RowBlockBuilder } from '../../../formats/rows/row-block.ts';
 import { readStoreInfo } from '../../../formats/mvcc/store-info.ts';
-import { encodeManifest } from '../../../repository/full-manifest.ts';
+import { encodeFacts, type FactSample } from '../../../repository/facts-record.ts';
+import { encodeManifest, type FullManifest } from '../../../repository/full-manifest.ts';
 import type { Inventory } from '../../../repository/inventory.ts';
 import { readInventory } from '../../../repository/read-inventory.ts';
 import { deltaKey, fullKey, manifestKey } from '../../../repository/object-key.ts';
 import { LocalStore } from '../../../storage/local/local-store.ts';
 
 const CLUSTER = 'test';
-const CREATED_MS = Date.UTC(2026, 10, 20);
+export const CREATED_MS = Date.UTC(2026, 10, 20);
 const EPOCH = '0'.repeat(31) + '1';
 
 export interface TestRow {
@@ -45,6 +47,8 @@ export class TestRepository {
       cause?: string;
       /** Record the CRC-32 of runs of this size, too. */
       runBytes?: number;
+      /** Marks it as a full of a version that records facts. */
+      member?: FullManifest['member'];
     } = {},
   ): Promise<string> {
     const { timeline = 1, etcdVersion = '3.5.16', createdAtMs = CREATED_MS, cause = 'test' } = options;
@@ -63,6 +67,7 @@ export class TestRepository {
     sums?.update(bytes);
     const manifest = encodeManifest({
       ...(sums === undefined ? {} : { plainCrc32: sums.finish() }),
+      ...(options.member === undefined ? {} : { member: options.member }),
       version: 1,
       kind: 'full',
       cluster: CLUSTER,
@@ -90,10 +95,10 @@ export class TestRepository {
   /** Stores complete, contiguous revisions. */
   async addDelta(
     rows: readonly TestRow[],
-    options: { timeline?: number; leases?: LeaseRecord[]; lastObservedMs?: number } = {},
+    options: { timeline?: number; leases?: LeaseRecord[]; lastObservedMs?: number; codec?: Codec } = {},
   ): Promise<string> {
-    const { timeline = 1, leases = [], lastObservedMs = CREATED_MS + 10_000 } = options;
-    const encoder = new DeltaEncoder({ clusterId: 1n, timeline, epoch: EPOCH });
+    const { timeline = 1, codec = 'none', leases = [], lastObservedMs = CREATED_MS + 10_000 } = options;
+    const encoder = new DeltaEncoder({ clusterId: 1n, timeline, epoch: EPOCH, codec });
     const builder = new RowBlockBuilder();
     for (const { main, sub, tombstone, value } of rows) builder.append(main, sub, tombstone, value);
     encoder.addRows(RowBlock.parse(builder.take()));
@@ -109,6 +114,20 @@ export class TestRepository {
     });
     await this.store.put(key, bytes);
     return key;
+  }
+
+  /** Records what the cluster was like at some revisions of the first timeline. */
+  async addFacts(samples: readonly Omit<FactSample, 'at'>[], quotaBytes?: number): Promise<void> {
+    const { key, body } = encodeFacts({
+      version: 1,
+      kind: 'facts',
+      cluster: CLUSTER,
+      timeline: 1,
+      memberId: '1',
+      ...(quotaBytes === undefined ? {} : { quotaBytes }),
+      samples: samples.map((sample) => ({ ...sample, at: new Date(CREATED_MS + sample.revision).toISOString() })),
+    });
+    await this.store.put(key, body);
   }
 
   async inventory(): Promise<Inventory> {

@@ -1,0 +1,185 @@
+import { KeyHash } from './key-table.ts';
+
+/** Records are addressed in units of 8 bytes: the chunk in the upper bits, the place in it in the lower 17. */
+const UNIT_BYTES = 8;
+const CHUNK_SHIFT = 17;
+const CHUNK_UNITS = 1 << CHUNK_SHIFT;
+/** A record is `position f64 | row bytes u32 | key bytes u32 | key`. */
+const HEADER_UNITS = 2;
+/** Larger records are rounded up to one of eight sizes for each power of two, so that a freed one is likely to be used again. */
+const EXACT_UNITS_MAX = 32;
+const FIRST_SLOTS = 1024;
+/** A slot is `address + 1 (0: free) | hash`. */
+const SLOT_WORDS = 2;
+
+interface Chunk {
+  bytes: Uint8Array;
+  words: Uint32Array;
+  doubles: Float64Array;
+}
+
+/** Where the bytes of a key are in a buffer. */
+export interface KeySpan {
+  start: number;
+  end: number;
+}
+
+/**
+ * The newest row of each live key, while rows are read in order: the rows that a compaction keeps. Keys are compared by their bytes, because
+ * a collision of hashes would drop a live key. A deleted key gives its memory back: at most 50 bytes and the length of each live key.
+ */
+export class LiveRows {
+  /** Number of live keys. */
+  size = 0;
+  /** Sum of the sizes of their rows. */
+  bytes = 0;
+  #slots = new Uint32Array(FIRST_SLOTS * SLOT_WORDS);
+  readonly #hash = new KeyHash();
+  readonly #chunks: Chunk[] = [];
+  #usedUnits = CHUNK_UNITS;
+  /** By size, the address + 1 of a free record; its first word links to the next one. */
+  readonly #free = new Map<number, number>();
+
+  /** `position` identifies the row, and `rowBytes` is its size. */
+  put(buffer: Uint8Array, key: KeySpan, position: number, rowBytes: number): void {
+    let slot = this.#find(buffer, key);
+    if (this.#slots[slot] === 0) slot = this.#insert(buffer, key, slot);
+    const address = this.#slots[slot]! - 1;
+    const { words, doubles } = this.#chunks[address >>> CHUNK_SHIFT]!;
+    const unit = address & (CHUNK_UNITS - 1);
+    this.bytes += rowBytes - words[unit * 2 + 2]!;
+    doubles[unit] = position;
+    words[unit * 2 + 2] = rowBytes;
+  }
+
+  delete(buffer: Uint8Array, key: KeySpan): void {
+    const slot = this.#find(buffer, key);
+    if (this.#slots[slot] === 0) return;
+    const address = this.#slots[slot]! - 1;
+    const { words } = this.#chunks[address >>> CHUNK_SHIFT]!;
+    const word = (address & (CHUNK_UNITS - 1)) * 2;
+    const units = unitsOf(key.end - key.start);
+    this.bytes -= words[word + 2]!;
+    this.size--;
+    words[word] = this.#free.get(units) ?? 0;
+    this.#free.set(units, address + 1);
+    this.#vacate(slot);
+  }
+
+  /** The positions of the live rows, ascending. */
+  positions(): Float64Array {
+    const positions = new Float64Array(this.size);
+    let count = 0;
+    for (let slot = 0; slot < this.#slots.length; slot += SLOT_WORDS) {
+      const address = this.#slots[slot]! - 1;
+      if (address >= 0) {
+        positions[count++] = this.#chunks[address >>> CHUNK_SHIFT]!.doubles[address & (CHUNK_UNITS - 1)]!;
+      }
+    }
+    return positions.sort();
+  }
+
+  /** Returns the slot of the key, or the free one where it would be. */
+  #find(buffer: Uint8Array, key: KeySpan): number {
+    this.#hash.update(buffer, key.start, key.end);
+    const hash = this.#hash.low;
+    const slots = this.#slots;
+    const mask = slots.length - 1;
+    let slot = (hash * SLOT_WORDS) & mask;
+    while (slots[slot] !== 0 && (slots[slot + 1] !== hash || !this.#holds(slots[slot]! - 1, buffer, key))) {
+      slot = (slot + SLOT_WORDS) & mask;
+    }
+    return slot;
+  }
+
+  #holds(address: number, buffer: Uint8Array, { start, end }: KeySpan): boolean {
+    const { bytes, words } = this.#chunks[address >>> CHUNK_SHIFT]!;
+    const unit = address & (CHUNK_UNITS - 1);
+    if (words[unit * 2 + 3] !== end - start) return false;
+    for (let from = start, at = (unit + HEADER_UNITS) * UNIT_BYTES; from < end; from++, at++) {
+      if (bytes[at] !== buffer[from]) return false;
+    }
+    return true;
+  }
+
+  /** Adds the key that `#find` just missed; returns its slot. */
+  #insert(buffer: Uint8Array, key: KeySpan, freeSlot: number): number {
+    let slot = freeSlot;
+    // At most four fifths of the slots are used.
+    if ((this.size + 1) * SLOT_WORDS * 5 > this.#slots.length * 4) {
+      this.#grow();
+      slot = this.#find(buffer, key);
+    }
+    const address = this.#allocate(unitsOf(key.end - key.start));
+    const { bytes, words } = this.#chunks[address >>> CHUNK_SHIFT]!;
+    const unit = address & (CHUNK_UNITS - 1);
+    words[unit * 2 + 2] = 0;
+    words[unit * 2 + 3] = key.end - key.start;
+    for (let from = key.start, at = (unit + HEADER_UNITS) * UNIT_BYTES; from < key.end; from++, at++) {
+      bytes[at] = buffer[from]!;
+    }
+    this.#slots[slot] = address + 1;
+    this.#slots[slot + 1] = this.#hash.low;
+    this.size++;
+    return slot;
+  }
+
+  #allocate(units: number): number {
+    const freed = (this.#free.get(units) ?? 0) - 1;
+    if (freed >= 0) {
+      this.#free.set(units, this.#chunks[freed >>> CHUNK_SHIFT]!.words[(freed & (CHUNK_UNITS - 1)) * 2]!);
+      return freed;
+    }
+    if (this.#usedUnits + units > CHUNK_UNITS) {
+      // A record that is larger than a chunk gets a longer one to itself.
+      const memory = new ArrayBuffer(Math.max(units, CHUNK_UNITS) * UNIT_BYTES);
+      this.#chunks.push({
+        bytes: new Uint8Array(memory),
+        words: new Uint32Array(memory),
+        doubles: new Float64Array(memory),
+      });
+      this.#usedUnits = 0;
+    }
+    const address = (this.#chunks.length - 1) * CHUNK_UNITS + this.#usedUnits;
+    this.#usedUnits += units;
+    return address;
+  }
+
+  /** Frees a slot and moves later entries of its run back, so that no search ends early. Source: Knuth, TAOCP 6.4, algorithm R. */
+  #vacate(first: number): void {
+    const slots = this.#slots;
+    const mask = slots.length - 1;
+    let hole = first;
+    for (let slot = (hole + SLOT_WORDS) & mask; slots[slot] !== 0; slot = (slot + SLOT_WORDS) & mask) {
+      const home = (slots[slot + 1]! * SLOT_WORDS) & mask;
+      if (((slot - home) & mask) < ((slot - hole) & mask)) continue;
+      slots[hole] = slots[slot]!;
+      slots[hole + 1] = slots[slot + 1]!;
+      hole = slot;
+    }
+    slots[hole] = 0;
+  }
+
+  #grow(): void {
+    const old = this.#slots;
+    const slots = new Uint32Array(old.length * 2);
+    const mask = slots.length - 1;
+    for (let from = 0; from < old.length; from += SLOT_WORDS) {
+      if (old[from] === 0) continue;
+      let slot = (old[from + 1]! * SLOT_WORDS) & mask;
+      while (slots[slot] !== 0) slot = (slot + SLOT_WORDS) & mask;
+      slots[slot] = old[from]!;
+      slots[slot + 1] = old[from + 1]!;
+    }
+    this.#slots = slots;
+    // The garbage collector would free it much later.
+    old.buffer.transfer(0);
+  }
+}
+
+function unitsOf(keyBytes: number): number {
+  const units = HEADER_UNITS + Math.ceil(keyBytes / UNIT_BYTES);
+  if (units <= EXACT_UNITS_MAX) return units;
+  const step = 1 << (28 - Math.clz32(units));
+  return Math.ceil(units / step) * step;
+}

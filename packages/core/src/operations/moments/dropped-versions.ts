@@ -1,0 +1,83 @@
+import type { Identities } from '../../formats/encryption/identities.ts';
+import type { Revision } from '../../formats/rows/revision.ts';
+import type { RestorePlan } from '../../repository/plan-restore.ts';
+import type { ObjectStore } from '../../storage/common/object-store.ts';
+import { keyHistory, type StoredHistoryEntry } from './key-history.ts';
+import { keyAfter, type KeyVersion, type Moment } from './moment.ts';
+
+/** Memory for the versions of one reading; older ones are read again when they are asked for. */
+const READ_BYTES_MAX = 16 * 1024 * 1024;
+const VERSION_OVERHEAD_BYTES = 300;
+/** Callers ask in key order, so one reading also serves the next keys: at most so many, with so many bytes of current values. */
+const KEYS_MAX = 1024;
+const VALUE_BYTES_MAX = 2 * 1024 * 1024;
+
+export interface VersionSource {
+  store: ObjectStore;
+  identities?: Identities | undefined;
+}
+
+/** The newest versions of a key that were read, oldest first. */
+interface Versions {
+  entries: StoredHistoryEntry[];
+  bytes: number;
+  hasOlder: boolean;
+}
+
+/** The versions that the database of a moment left out. They are read from the chain on demand, so they take no space in the cache. */
+export class DroppedVersions {
+  readonly #source: VersionSource;
+  readonly #plan: RestorePlan;
+  readonly #compactRevision: Revision;
+  #lastRead = new Map<string, Versions>();
+
+  constructor(source: VersionSource, plan: RestorePlan, compactRevision: Revision) {
+    this.#source = source;
+    this.#plan = plan;
+    this.#compactRevision = compactRevision;
+  }
+
+  /** Yields the versions of a key below the revision `below` that are not above the compaction, newest first. */
+  async *of(key: Buffer, below: Revision, moment: Pick<Moment, 'keys'>): AsyncGenerator<KeyVersion, void, undefined> {
+    const name = key.toString('latin1');
+    let read = this.#lastRead;
+    if (!read.has(name)) read = this.#lastRead = await this.#read(await keysFrom(key, moment), this.#compactRevision);
+    for (let versions = read.get(name)!; ;) {
+      const { entries, hasOlder } = versions;
+      for (const { revision, sub, put } of entries.toReversed()) if (revision < below) yield { revision, sub, put };
+      if (!hasOlder) return;
+      versions = (await this.#read([key], entries[0]!.revision - 1)).get(name)!;
+    }
+  }
+
+  async #read(keys: readonly Buffer[], to: Revision): Promise<Map<string, Versions>> {
+    const { store, identities } = this.#source;
+    const { timeline, full, deltas } = this.#plan;
+    const read = new Map<string, Versions>(
+      keys.map((key) => [key.toString('latin1'), { entries: [], bytes: 0, hasOlder: false }]),
+    );
+    const range = { from: keys[0], to: keyAfter(keys.at(-1)!) };
+    for await (const entry of keyHistory(store, { timeline, fulls: [full], deltas }, { range, to, identities })) {
+      const versions = read.get(entry.key.toString('latin1'));
+      if (versions === undefined) continue;
+      versions.entries.push(entry);
+      versions.bytes += entry.storedBytes + VERSION_OVERHEAD_BYTES;
+      while (versions.bytes > READ_BYTES_MAX / keys.length && versions.entries.length > 2) {
+        versions.bytes -= versions.entries.shift()!.storedBytes + VERSION_OVERHEAD_BYTES;
+        versions.hasOlder = true;
+      }
+    }
+    return read;
+  }
+}
+
+async function keysFrom(first: Buffer, moment: Pick<Moment, 'keys'>): Promise<Buffer[]> {
+  const keys = [first];
+  let bytes = 0;
+  for await (const { key, storedBytes } of moment.keys({ from: keyAfter(first) })) {
+    bytes += storedBytes;
+    if (keys.length === KEYS_MAX || bytes > VALUE_BYTES_MAX) break;
+    keys.push(key);
+  }
+  return keys;
+}

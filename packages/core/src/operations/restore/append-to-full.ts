@@ -1,0 +1,80 @@
+import { blaming } from '../../base/damaged-object.ts';
+import { BoltFile } from '../../formats/bolt/bolt-file.ts';
+import { BoltWriter } from '../../formats/bolt/bolt-writer.ts';
+import { ROW_BUCKET } from '../../formats/mvcc/store-info.ts';
+import { encodeRevisionKey } from '../../formats/rows/revision.ts';
+import { appendDeltas, type AppendedDeltas } from './append-deltas.ts';
+import { beginFull } from './begin-full.ts';
+import { readFullFacts, type FullFacts } from './build-database.ts';
+import { fetchDeltas } from './fetch-deltas.ts';
+import { bytesOfDeltas, finishRows, settling, syncBehind, type RowsJob, type WrittenRows } from './written-rows.ts';
+
+/**
+ * The way of a short chain: the full becomes the database file, and its rows are brought to the plan's revision. Those above it are removed,
+ * or those of the deltas are appended at the right edge of the bucket `key`, while the full may still be copied.
+ */
+export async function appendToFull(job: RowsJob): Promise<WrittenRows> {
+  const { options, settings, phases, path, opened } = job;
+  const { plan, store, identities, signal, isDurable, isLayered } = options;
+  const { full } = plan;
+  const { verify, sha256, skipHashCheck } = settings;
+  const { onBytes: onCopied, end: onWhole } = phases.begin('full', full.manifest.storedBytes);
+  const checks = { verify, sha256, skipHashCheck };
+  const place = { path, isDurable, isLayered };
+  const fetched = opened.use(
+    await beginFull({ store, full, identities, signal, ...checks, ...place, onBytes: onCopied, onWhole }),
+  );
+  const syncing = await syncBehind(job);
+  const { lower, pages } = fetched;
+  if (lower !== undefined && !plan.cutFull) options.onLower?.(lower);
+  const facts = await blaming(full.key, async () => {
+    using file = BoltFile.open(path, { lower: pages });
+    return await readFullFacts(file, options);
+  });
+  const writer = opened.use(
+    await blaming(full.key, async () => BoltWriter.open(path, { writeBehind: true, lower: pages })),
+  );
+  const appended = await phases.run('rows', bytesOfDeltas(options), (onBytes) =>
+    appendRows(writer, facts, job, { onBytes, settle: settling(writer, syncing) }),
+  );
+  await fetched.finish();
+  return { writer, syncing, fetched, facts, appended };
+}
+
+async function appendRows(
+  writer: BoltWriter,
+  facts: FullFacts,
+  job: RowsJob,
+  { onBytes, settle }: { onBytes: (bytes: number) => void; settle: () => Promise<void> },
+): Promise<AppendedDeltas> {
+  const { options, settings, history, spoolDir } = job;
+  const { store, plan, identities, signal } = options;
+  const { full, deltas, revision, cutFull, timeline } = plan;
+  let appended: AppendedDeltas = {
+    lastRevision: revision,
+    rows: 0,
+    rowBytes: 0,
+    leaseRecords: [],
+    referencedLeases: facts.referencedLeases,
+  };
+  if (!cutFull && deltas.length === 0 && settings.bumpedRevision === undefined) return appended;
+  const dropFrom = cutFull ? encodeRevisionKey(revision + 1) : undefined;
+  const edge = await blaming(full.key, async () => writer.rightEdge(ROW_BUCKET, { dropFrom, isDense: true }));
+  if (deltas.length > 0) {
+    const { fetchersMax } = settings;
+    const sha256 = settings.sha256 ? 'all' : 'small';
+    const { held } = history.sizes;
+    appended = await appendDeltas({
+      deltas: fetchDeltas({ store, deltas, spoolDir, fetchersMax, sha256, held, identities, signal, onBytes }),
+      edge,
+      settle,
+      after: facts.info.revision,
+      upTo: revision,
+      clusterId: BigInt(`0x${full.manifest.clusterId}`),
+      timeline,
+      signal,
+    });
+  }
+  await blaming(full.key, async () => finishRows(edge, appended, job));
+  return appended;
+}

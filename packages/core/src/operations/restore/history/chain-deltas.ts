@@ -1,0 +1,115 @@
+import { asDamageOf } from '../../../base/damaged-object.ts';
+import type { DeltaReader } from '../../../formats/delta/delta-reader.ts';
+import type { LeaseRecord } from '../../../formats/mvcc/lease-record.ts';
+import type { Revision } from '../../../formats/rows/revision.ts';
+import type { RowBlock } from '../../../formats/rows/row-block.ts';
+import type { DeltaEntry } from '../../../repository/inventory.ts';
+import type { RestorePlan } from '../../../repository/plan-restore.ts';
+import { requireOfChain } from '../append-deltas.ts';
+import { fetchDeltas, type FetchDeltasOptions } from '../fetch-deltas.ts';
+
+/** A delta of a plan, with the revisions that it contributes: those after `after`, up to `to`. */
+export interface ChainLink {
+  entry: DeltaEntry;
+  after: Revision;
+  to: Revision;
+}
+
+export function linksOf({ full, deltas, revision }: RestorePlan): ChainLink[] {
+  let reached = full.revision;
+  return deltas.map((entry) => {
+    const after = reached;
+    reached = Math.max(after, Math.min(entry.last, revision));
+    return { entry, after, to: reached };
+  });
+}
+
+/** The rows [from, to) of a block. Row `row` has the position `first + row`; positions ascend through the full and all deltas. */
+export interface ChainBlock {
+  block: RowBlock;
+  from: number;
+  to: number;
+  first: number;
+  objectKey: string;
+}
+
+/** A delta or a block: the positions [first, end), and the last revision among them. */
+export type IsWanted = (first: number, end: number, lastRevision: Revision) => boolean;
+
+type Fetching = Omit<FetchDeltasOptions, 'deltas' | 'onBytes'>;
+
+/** Reads the rows of a plan's deltas, any number of times. The first reading of a delta checks all of it, and takes its lease records. */
+export class ChainDeltas {
+  /** Of the deltas that were read so far, in order. */
+  readonly leaseRecords: LeaseRecord[] = [];
+  readonly #plan: RestorePlan;
+  readonly #links: ChainLink[];
+  readonly #fetching: Fetching;
+  readonly #onBytes: ((bytes: number) => void) | undefined;
+  /** The first position of each delta that was opened, and of the one after them. */
+  readonly #firsts: number[];
+  #bytesOpened = 0;
+
+  /** `first`: a position above those of the full's rows. `onBytes` gets the size of the deltas that were opened so far. */
+  constructor(plan: RestorePlan, first: number, fetching: Fetching, onBytes?: (bytes: number) => void) {
+    this.#plan = plan;
+    this.#links = linksOf(plan);
+    this.#firsts = [first];
+    this.#fetching = fetching;
+    this.#onBytes = onBytes;
+  }
+
+  /**
+   * Yields the wanted blocks in order; each is valid until the next one. `isWanted` must accept every block that was not yielded before.
+   * @throws DamagedObjectError naming the delta; EtcdOpsError IDENTITY_MISSING, STORE_FAILED, CANCELLED.
+   */
+  async *blocks(isWanted: IsWanted = () => true): AsyncGenerator<ChainBlock, void, undefined> {
+    const firsts = this.#firsts;
+    const wanted = [...this.#links.entries()].filter(
+      ([index, { to }]) => index + 1 >= firsts.length || isWanted(firsts[index]!, firsts[index + 1]!, to),
+    );
+    let next = 0;
+    for await (const { entry, reader } of fetchDeltas({
+      ...this.#fetching,
+      deltas: wanted.map(([, one]) => one.entry),
+    })) {
+      const [index, link] = wanted[next++]!;
+      try {
+        if (index + 1 === firsts.length) await this.#takeFirst(link, reader);
+        yield* this.#blocksOf(link, reader, firsts[index]!, isWanted);
+      } catch (error) {
+        throw asDamageOf(entry.key, error);
+      }
+    }
+  }
+
+  async #takeFirst({ entry, after, to }: ChainLink, reader: DeltaReader): Promise<void> {
+    const { full, timeline } = this.#plan;
+    requireOfChain({ entry, reader }, { clusterId: BigInt(`0x${full.manifest.clusterId}`), timeline });
+    for (const record of await reader.leases()) this.leaseRecords.push(record);
+    await reader.checkUnread({ fromRevision: after + 1, toRevision: to, signal: this.#fetching.signal });
+    this.#firsts.push(this.#firsts.at(-1)! + reader.index.reduce((sum, { rowCount }) => sum + rowCount, 0));
+    this.#onBytes?.((this.#bytesOpened += entry.bytes));
+  }
+
+  async *#blocksOf(
+    { entry, after, to }: ChainLink,
+    reader: DeltaReader,
+    firstOfDelta: number,
+    isWanted: IsWanted,
+  ): AsyncGenerator<ChainBlock, void, undefined> {
+    let end = firstOfDelta;
+    const wanted = reader.index.flatMap((location) => {
+      const first = end;
+      end += location.rowCount;
+      const isOfLink = location.lastRevision > after && location.firstRevision <= to;
+      return isOfLink && isWanted(first, end, location.lastRevision) ? [{ location, first }] : [];
+    });
+    const locations = wanted.map(({ location }) => location);
+    let next = 0;
+    for await (const block of reader.blocksAt(locations, { signal: this.#fetching.signal })) {
+      const { first } = wanted[next++]!;
+      yield { block, from: block.firstRowAbove(after), to: block.firstRowAbove(to), first, objectKey: entry.key };
+    }
+  }
+}

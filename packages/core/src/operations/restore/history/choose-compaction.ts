@@ -1,0 +1,137 @@
+import { LiveRows } from '../../../formats/mvcc/live-rows.ts';
+import type { Revision } from '../../../formats/rows/revision.ts';
+import { UserKey } from '../user-key.ts';
+import { fileBytesMax } from './file-size.ts';
+import { targetBytes, toleratedBytes, type HistoryLimits } from './history-limits.ts';
+import type { KeptBy } from './keep-history.ts';
+
+/** A compaction, and the rows at or below it that stay. All later rows stay too. Sizes are those of entries in leaves. */
+export interface Compaction {
+  revision: Revision;
+  keptBy: KeptBy;
+  /** Positions of the newest row of each key that is alive at the revision, ascending. */
+  survivors: Float64Array;
+  /** Whether the deletions of that very revision stay. */
+  keepsTombstones: boolean;
+  /** Size of all entries of the database. */
+  entryBytes: number;
+  /** The same without any history; only if all rows were read. */
+  liveEntryBytes?: number;
+  dropped: { rows: number; bytes: number };
+}
+
+export interface ChainSizes {
+  /** Size of the rows that have not been read yet and lie above `lowest`, or in a delta. */
+  unreadBytes: number;
+  /** Size of the buckets other than that of the rows. */
+  otherBytes: number;
+}
+
+/**
+ * Finds the lowest compaction at which a database stays within its limits, while its rows are read in order. Compacted at C, it holds the
+ * rows that are alive at C and those above C, whose total is known beforehand. So the reading stops at C, and memory is that of the live
+ * keys.
+ */
+export class CompactionChooser {
+  readonly #limits: HistoryLimits;
+  readonly #sizes: ChainSizes;
+  readonly #keepsTombstones: boolean;
+  readonly #live = new LiveRows();
+  readonly #key = new UserKey();
+  readonly #read = { rows: 0, bytes: 0 };
+  /** The deletions of the last revision that was read. */
+  readonly #tombstones = { rows: 0, bytes: 0 };
+  #revision: Revision = -1;
+  #exceeded: KeptBy | undefined;
+  #atLowest: Compaction | undefined;
+
+  constructor(limits: HistoryLimits, sizes: ChainSizes, { keepsTombstones }: { keepsTombstones: boolean }) {
+    this.#limits = limits;
+    this.#sizes = { ...sizes };
+    this.#keepsTombstones = keepsTombstones;
+  }
+
+  /** Call before each row. Returns the compaction once it is found: no further row is needed. */
+  reach(main: Revision): Compaction | undefined {
+    if (main === this.#revision) return undefined;
+    if (main > this.#limits.lowest) {
+      const found = this.#judge(Math.max(this.#revision, this.#limits.lowest));
+      if (found !== undefined) return found;
+    }
+    this.#revision = main;
+    this.#tombstones.rows = 0;
+    this.#tombstones.bytes = 0;
+    return undefined;
+  }
+
+  /** Takes the row whose stored KeyValue is at [start, end). A deletion has no position. */
+  take(buffer: Buffer, start: number, end: number, entryBytes: number, position: number | undefined): void {
+    this.#key.find(buffer, start, end);
+    this.#read.rows++;
+    this.#read.bytes += entryBytes;
+    if (position !== undefined) return this.#live.put(buffer, this.#key, position, entryBytes);
+    this.#live.delete(buffer, this.#key);
+    if (!this.#keepsTombstones) return;
+    this.#tombstones.rows++;
+    this.#tombstones.bytes += entryBytes;
+  }
+
+  /** Counts a row of `unreadBytes` as read. */
+  pass(entryBytes: number): void {
+    this.#sizes.unreadBytes -= entryBytes;
+  }
+
+  /** Call after the last row. */
+  finish(): Compaction {
+    const revision = Math.max(this.#revision, this.#limits.lowest);
+    this.#sizes.unreadBytes = 0;
+    const liveEntryBytes = this.#live.bytes + this.#sizes.otherBytes;
+    const found = this.#judge(revision);
+    // The cluster's file held at least its live keys, whatever its size was before.
+    const atLowest = this.#atLowest;
+    const bytesMax = Math.min(toleratedBytes(liveEntryBytes), this.#limits.roomBytes);
+    if (atLowest !== undefined && fileBytesMax(atLowest.entryBytes) <= bytesMax) return { ...atLowest, liveEntryBytes };
+    const { lowest, lowestBy } = this.#limits;
+    return {
+      ...(found ?? this.#compaction(revision, revision === lowest ? lowestBy : this.#exceeded!, false)),
+      liveEntryBytes,
+    };
+  }
+
+  #judge(revision: Revision): Compaction | undefined {
+    const { lowest, lowestBy, highest, clusterBytes, roomBytes } = this.#limits;
+    const keepsTombstones = this.#keepsTombstones && revision === this.#revision;
+    const bytes = fileBytesMax(this.#entryBytes(keepsTombstones));
+    const bytesMax = revision === lowest ? toleratedBytes(clusterBytes) : targetBytes(clusterBytes);
+    const exceeded = revision < highest && bytes > bytesMax ? 'size' : bytes > roomBytes ? 'quota' : undefined;
+    if (exceeded === undefined) {
+      const keptBy = revision === lowest ? lowestBy : revision === highest ? 'cluster' : this.#exceeded!;
+      return this.#compaction(revision, keptBy, keepsTombstones);
+    }
+    if (revision === lowest && bytes <= roomBytes) {
+      this.#atLowest = this.#compaction(revision, lowestBy, keepsTombstones);
+    }
+    this.#exceeded = exceeded;
+    return undefined;
+  }
+
+  #entryBytes(keepsTombstones: boolean): number {
+    const { unreadBytes, otherBytes } = this.#sizes;
+    return this.#live.bytes + (keepsTombstones ? this.#tombstones.bytes : 0) + unreadBytes + otherBytes;
+  }
+
+  #compaction(revision: Revision, keptBy: KeptBy, keepsTombstones: boolean): Compaction {
+    const tombstones = keepsTombstones ? this.#tombstones : { rows: 0, bytes: 0 };
+    return {
+      revision,
+      keptBy,
+      survivors: this.#live.positions(),
+      keepsTombstones,
+      entryBytes: this.#entryBytes(keepsTombstones),
+      dropped: {
+        rows: this.#read.rows - this.#live.size - tombstones.rows,
+        bytes: this.#read.bytes - this.#live.bytes - tombstones.bytes,
+      },
+    };
+  }
+}

@@ -1,0 +1,131 @@
+import assert from 'node:assert/strict';
+import { blaming } from '../../../base/damaged-object.ts';
+import { Yielder } from '../../../base/yielding.ts';
+import type { BoltFile } from '../../../formats/bolt/bolt-file.ts';
+import type { RightEdge } from '../../../formats/bolt/right-edge.ts';
+import { isTombstoneRow, requireRowsInOrder, rowMain } from '../../../formats/mvcc/row-key.ts';
+import { ROW_BUCKET } from '../../../formats/mvcc/store-info.ts';
+import type { Revision } from '../../../formats/rows/revision.ts';
+import { countRows, requireContiguous, type AppendedDeltas } from '../append-deltas.ts';
+import type { ChainBlock } from './chain-deltas.ts';
+import type { Compaction } from './choose-compaction.ts';
+import type { HistoryOptions } from './history-limits.ts';
+import type { Chain } from './scan-chain.ts';
+
+/** Bytes of the full between two calls of `settle`: the size of a write. */
+const SETTLE_BYTES = 1024 * 1024;
+
+export interface RowTarget {
+  edge: RightEdge;
+  /** Awaited now and then: limits the amount of unwritten data. */
+  settle: () => Promise<void>;
+}
+
+/**
+ * The second pass: appends the rows that a compaction keeps to an empty bucket. Does not read the deltas and blocks that have none of them.
+ * @throws DamagedObjectError naming the full or the delta.
+ */
+export async function copyKeptRows(
+  chain: Chain,
+  compaction: Compaction,
+  target: RowTarget,
+  { plan, signal }: HistoryOptions,
+): Promise<AppendedDeltas> {
+  const kept = new KeptRows(compaction);
+  const { full, revision } = plan;
+  if (kept.hasAny(0, full.manifest.plainBytes, full.revision)) {
+    const yielder = new Yielder({ signal, bytesBetween: SETTLE_BYTES });
+    await blaming(full.key, () => copyOfFull(chain.full, kept, { ...target, upTo: revision, yielder }));
+  }
+  const appended: AppendedDeltas = {
+    lastRevision: Math.max(compaction.revision, Math.min(full.revision, revision)),
+    rows: 0,
+    rowBytes: 0,
+    leaseRecords: chain.deltas.leaseRecords,
+    referencedLeases: new Map(),
+  };
+  const yielder = new Yielder({ signal });
+  for await (const rows of chain.deltas.blocks((first, end, last) => kept.hasAny(first, end, last))) {
+    copyOfBlock(rows, kept, target.edge, appended);
+    await target.settle();
+    await yielder.tick(rows.block.bytes.length);
+  }
+  assert(kept.isExhausted, 'a row that is alive was not copied');
+  return appended;
+}
+
+/** Decides on rows that are presented in order. */
+class KeptRows {
+  readonly compaction: Compaction;
+  #next = 0;
+
+  constructor(compaction: Compaction) {
+    this.compaction = compaction;
+  }
+
+  get isExhausted(): boolean {
+    return this.#next === this.compaction.survivors.length;
+  }
+
+  /** Whether the positions [first, end), whose last revision is given, may have a row that stays. */
+  hasAny(first: number, end: number, lastRevision: Revision): boolean {
+    const { survivors, revision } = this.compaction;
+    if (lastRevision >= revision) return true;
+    let low = 0;
+    for (let high = survivors.length; low < high;) {
+      const middle = (low + high) >>> 1;
+      if (survivors[middle]! < first) low = middle + 1;
+      else high = middle;
+    }
+    return low < survivors.length && survivors[low]! < end;
+  }
+
+  takes(position: number, main: Revision, isTombstone: boolean): boolean {
+    const { survivors, revision, keepsTombstones } = this.compaction;
+    if (main > revision) return true;
+    if (isTombstone) return keepsTombstones && main === revision;
+    if (this.isExhausted || survivors[this.#next] !== position) return false;
+    this.#next++;
+    return true;
+  }
+}
+
+async function copyOfFull(
+  file: BoltFile,
+  kept: KeptRows,
+  { edge, settle, upTo, yielder }: RowTarget & { upTo: Revision; yielder: Yielder },
+): Promise<void> {
+  let position = 0;
+  for (const leaf of file.bucket(ROW_BUCKET)!.leaves()) {
+    requireRowsInOrder(leaf);
+    let runStart = 0;
+    for (let entry = 0; entry < leaf.count; entry++, position++) {
+      const main = rowMain(leaf, entry);
+      if (main > upTo) return edge.appendEntries(leaf, runStart, entry);
+      if (kept.takes(position, main, isTombstoneRow(leaf, entry))) continue;
+      edge.appendEntries(leaf, runStart, entry);
+      runStart = entry + 1;
+    }
+    edge.appendEntries(leaf, runStart, leaf.count);
+    if (!yielder.due(leaf.byteLength)) continue;
+    await settle();
+    await yielder.turn();
+  }
+}
+
+function copyOfBlock(rows: ChainBlock, kept: KeptRows, edge: RightEdge, appended: AppendedDeltas): void {
+  const { block, from, to, first, objectKey } = rows;
+  const copy = (start: number, end: number): void => {
+    countRows(block, start, end, appended);
+    edge.appendRows(block, start, end);
+  };
+  const judged = Math.max(from, Math.min(to, block.firstRowAbove(kept.compaction.revision)));
+  appended.lastRevision = requireContiguous(block, judged, to, appended.lastRevision, objectKey);
+  let runStart = from;
+  for (let row = from; row < judged; row++) {
+    if (kept.takes(first + row, block.main(row), block.isTombstone(row))) continue;
+    copy(runStart, row);
+    runStart = row + 1;
+  }
+  copy(runStart, to);
+}

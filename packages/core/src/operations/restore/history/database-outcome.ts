@@ -1,0 +1,51 @@
+import { Warning } from '../../../base/warnings.ts';
+import type { Compaction } from './choose-compaction.ts';
+import { fileBytesExpected } from './file-size.ts';
+import type { HistoryLimits, HistoryOptions } from './history-limits.ts';
+import type { DatabaseOutcome } from './keep-history.ts';
+
+/** etcd refuses a write when its file and the request together reach the quota, and its start alone adds some pages. */
+const FIRST_WRITE_BYTES = 64 * 1024;
+
+/** `compaction`: undefined when the deltas were appended to the full. */
+export function outcomeOf(
+  bytes: number,
+  compaction: Omit<Compaction, 'survivors'> | undefined,
+  limits: HistoryLimits,
+  { plan }: Pick<HistoryOptions, 'plan'>,
+): DatabaseOutcome {
+  const { quotaBytes, quotaSource } = limits;
+  const isOver = (size: number): boolean => size + FIRST_WRITE_BYTES >= (quotaBytes ?? Infinity);
+  const isWithoutHistory = compaction?.revision === plan.revision;
+  const liveEntryBytes = compaction?.liveEntryBytes;
+  const liveBytes = isWithoutHistory ? bytes : liveEntryBytes && Math.min(bytes, fileBytesExpected(liveEntryBytes));
+  return {
+    bytes,
+    quotaBytes,
+    quotaSource,
+    compactRevision: compaction?.revision ?? plan.full.manifest.compactRevision,
+    keptBy: compaction?.keptBy ?? 'all',
+    dropped: compaction?.dropped ?? { rows: 0, bytes: 0 },
+    ...(liveBytes === undefined ? {} : { liveBytes }),
+    ...(isOver(bytes) ? { overQuota: isOver(liveBytes ?? 0) ? 'live-keys' : 'history' } : {}),
+  };
+}
+
+/** Says what was dropped that the cluster may still have had, and when etcd would refuse writes. */
+export function outcomeWarnings(outcome: DatabaseOutcome): Warning[] {
+  const { bytes, quotaBytes = 0, compactRevision: revision, keptBy, dropped, liveBytes = bytes, overQuota } = outcome;
+  const warnings: Warning[] = [];
+  if (dropped !== undefined && (keptBy === 'size' || keptBy === 'quota')) {
+    const id = keptBy === 'size' ? 'historyCutToSize' : 'historyCutToQuota';
+    warnings.push(new Warning(id, { revision, ...dropped }));
+  }
+  if (overQuota === undefined) return warnings;
+  const id = overQuota === 'history' ? 'historyOverQuota' : 'liveKeysOverQuota';
+  const facts = { quotaBytes, isQuotaAssumed: outcome.quotaSource === 'default', neededBytes: quotaFor(bytes) };
+  return [...warnings, new Warning(id, { bytes: overQuota === 'history' ? bytes : liveBytes, ...facts })];
+}
+
+/** A quota with room to grow: the next power of two that is at least half as much again. */
+function quotaFor(bytes: number): number {
+  return 2 ** Math.ceil(Math.log2(bytes * 1.5));
+}

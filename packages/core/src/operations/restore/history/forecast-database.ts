@@ -1,0 +1,51 @@
+import { tmpdir } from 'node:os';
+import { makeScratch } from '../../../base/scratch-directory.ts';
+import type { Warning } from '../../../base/warnings.ts';
+import { FETCHERS_DEFAULT, type RestoreOptions } from '../restore-options.ts';
+import { outcomeOf, outcomeWarnings } from './database-outcome.ts';
+import { fileBytesExpected } from './file-size.ts';
+import type { HistoryOptions } from './history-limits.ts';
+import type { DatabaseOutcome } from './keep-history.ts';
+import { openChain } from './open-chain.ts';
+import { appendedBytesOf, planHistory, type HistoryPlan } from './plan-history.ts';
+import { scanChain } from './scan-chain.ts';
+
+export interface ForecastOptions extends HistoryOptions, Pick<RestoreOptions, 'verify' | 'skipHashCheck'> {
+  /**
+   * Reads a long chain as its restore would, so that the compaction and the size of the live keys are known. A full that is not a plain
+   * local file is unpacked below `scratchDir` (default: the system's temporary directory).
+   */
+  exact?: { scratchDir?: string | undefined } | undefined;
+}
+
+export type DatabaseForecast = DatabaseOutcome & { warnings: Warning[] };
+
+/**
+ * Predicts the database that a restore with these options gives, and writes none. Without `exact` it reads only the ends of the deltas and
+ * needs no key: for a long chain the size is then that of the cluster's file, and the compaction is the lowest possible one.
+ * @throws EtcdOpsError USAGE, STORE_FAILED, CANCELLED; with `exact` also as `restore`.
+ */
+export async function forecastDatabase(options: ForecastOptions): Promise<DatabaseForecast> {
+  const history = await planHistory(options);
+  const outcome = history.isAppended
+    ? outcomeOf(await appendedBytesOf(history, options), undefined, history.limits, options)
+    : await (options.exact === undefined ? estimate : scan)(history, options);
+  return { ...outcome, warnings: outcomeWarnings(outcome) };
+}
+
+async function estimate(history: HistoryPlan, options: ForecastOptions): Promise<DatabaseOutcome> {
+  const { quotaBytes, quotaSource, lowest, lowestBy, clusterBytes, roomBytes } = history.limits;
+  const { plainBytes } = options.plan.full.manifest;
+  const likely = clusterBytes === 0 ? plainBytes : clusterBytes;
+  const bytes = Math.floor(Math.min(await appendedBytesOf(history, options), likely, roomBytes));
+  return { bytes, quotaBytes, quotaSource, compactRevision: lowest, keptBy: lowestBy === 'all' ? 'size' : lowestBy };
+}
+
+async function scan({ limits, sizes }: HistoryPlan, options: ForecastOptions): Promise<DatabaseOutcome> {
+  const { verify = true, skipHashCheck = false } = options;
+  await using scratch = await makeScratch(options.exact?.scratchDir ?? tmpdir());
+  const settings = { verify, skipHashCheck, sha256: false, fetchersMax: FETCHERS_DEFAULT };
+  using chain = await openChain({ ...options, settings, sizes, spoolDir: scratch.path });
+  const compaction = await scanChain(chain, limits, options);
+  return outcomeOf(fileBytesExpected(compaction.entryBytes), compaction, limits, options);
+}

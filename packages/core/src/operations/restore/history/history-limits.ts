@@ -1,0 +1,144 @@
+import { EtcdOpsError, isEtcdOpsError } from '../../../base/errors.ts';
+import type { Revision } from '../../../formats/rows/revision.ts';
+import { readClusterFacts, type ClusterFacts } from '../../../repository/cluster-facts.ts';
+import type { Inventory } from '../../../repository/inventory.ts';
+import { resolveTime } from '../../../repository/resolve-time.ts';
+import type { RestoreOptions } from '../restore-options.ts';
+import { DEFAULT_QUOTA_BYTES, type KeepHistory, type KeptBy, type Quota } from './keep-history.ts';
+
+/** A restored file may be this much larger than the cluster's was, so that a short chain is simply appended to its full. */
+const GROWTH_MAX = 1.25;
+const SLACK_BYTES = 4_000_000;
+/** A restored file has no free pages, so every write enlarges it until the first compaction: a tenth of the quota stays free for that. */
+const QUOTA_SHARE = 0.9;
+
+export type HistoryOptions = Pick<
+  RestoreOptions,
+  'store' | 'plan' | 'inventory' | 'identities' | 'keepHistory' | 'quotaBytes' | 'bumpRevision' | 'isLayered' | 'signal'
+>;
+
+/** The bounds within which the compaction of a restored database is chosen. */
+export interface HistoryLimits extends Quota {
+  /** The deltas are appended to the full, and nothing is dropped, if the file stays within this size. */
+  appendedBytesMax: number;
+  /** Otherwise the database is compacted at least here; never below the full's own compaction. */
+  lowest: Revision;
+  lowestBy: KeptBy;
+  /** The cluster certainly had the rows after this revision, so only the quota compacts further. Infinity: unknown. */
+  highest: Revision;
+  /** Size of the cluster's file, as far as it is known. */
+  clusterBytes: number;
+  /** The share of the quota that the file may take. */
+  roomBytes: number;
+}
+
+/** The largest file that still counts as having the size of a cluster's file. */
+export function toleratedBytes(clusterBytes: number): number {
+  return clusterBytes * GROWTH_MAX + SLACK_BYTES;
+}
+
+/** The size to which history is cut when a file would be larger than tolerated. */
+export function targetBytes(clusterBytes: number): number {
+  return Math.max(clusterBytes, SLACK_BYTES);
+}
+
+export function roomOf({ quotaBytes = Infinity }: Quota): number {
+  return quotaBytes * QUOTA_SHARE;
+}
+
+/**
+ * Derives the limits from the request and from what the backups recorded of the cluster. They depend on neither the clock nor the host, so
+ * that members restored one by one get the same compaction.
+ * @throws EtcdOpsError USAGE, STORE_FAILED, CANCELLED.
+ */
+export async function readHistoryLimits(options: HistoryOptions): Promise<HistoryLimits> {
+  const { store, plan, inventory, signal, keepHistory = { kind: 'cluster' } } = options;
+  const facts = inventory === undefined ? {} : await readClusterFacts(store, inventory, plan, { signal });
+  const quota = quotaOf(options, facts);
+  if (keepHistory.kind === 'cluster') return limitsOfCluster(options, facts, quota);
+  const { compactRevision, plainBytes } = plan.full.manifest;
+  const lowest = Math.min(await requestedRevision(keepHistory, options), plan.revision);
+  // Revision 1 is the empty store: no row is older.
+  const dropsNothing = lowest <= Math.max(compactRevision, 1);
+  const appendedBytesMax = keepHistory.kind === 'needed' ? toleratedBytes(plainBytes) : 0;
+  return {
+    ...quota,
+    appendedBytesMax: dropsNothing ? Infinity : appendedBytesMax,
+    lowest,
+    lowestBy: 'request',
+    highest: lowest,
+    clusterBytes: Infinity,
+    roomBytes: Infinity,
+  };
+}
+
+function limitsOfCluster(options: HistoryOptions, facts: ClusterFacts, quota: Quota): HistoryLimits {
+  const { plan, bumpRevision, isLayered = false } = options;
+  const { compactRevision, plainBytes } = plan.full.manifest;
+  // A later full says nothing about the size at an earlier revision. A layered one takes no space.
+  const clusterBytes = facts.dbSizeBytes ?? (plan.cutFull && !isLayered ? 0 : plainBytes);
+  const roomBytes = roomOf(quota);
+  const sizes = { clusterBytes, roomBytes, appendedBytesMax: Math.min(toleratedBytes(clusterBytes), roomBytes) };
+  // After a bump etcd compacts all history when it starts.
+  if (bumpRevision !== undefined) {
+    return { ...quota, ...sizes, lowest: plan.revision, lowestBy: 'request', highest: plan.revision };
+  }
+  const lowest = Math.max(compactRevision, facts.compactRevision ?? -1);
+  const isLastKnown = plan.deltas.length === 0;
+  const highest = Math.max(lowest, facts.compactRevisionMax ?? (isLastKnown ? lowest : Infinity));
+  return { ...quota, ...sizes, lowest, lowestBy: lowest > compactRevision ? 'cluster' : 'all', highest };
+}
+
+function quotaOf({ quotaBytes: given }: HistoryOptions, facts: ClusterFacts): Quota {
+  if (given !== undefined) {
+    if (!(given > 0)) throw new EtcdOpsError('USAGE', { message: `quotaBytes must be above 0, not ${given}` });
+    return { quotaBytes: given === Infinity ? undefined : given, quotaSource: 'given' };
+  }
+  if (facts.isQuotaOff === true) return { quotaBytes: undefined, quotaSource: 'recorded' };
+  if (facts.quotaBytes !== undefined) return { quotaBytes: facts.quotaBytes, quotaSource: 'recorded' };
+  return { quotaBytes: DEFAULT_QUOTA_BYTES, quotaSource: 'default' };
+}
+
+async function requestedRevision(
+  keep: Exclude<KeepHistory, { kind: 'cluster' }>,
+  options: HistoryOptions,
+): Promise<Revision> {
+  const { revision } = options.plan;
+  switch (keep.kind) {
+    case 'all':
+      return -1;
+    case 'none':
+      return revision;
+    case 'needed':
+      return keep.from;
+    case 'revisions':
+      return revision - whole('The number of revisions to keep', keep.count);
+    case 'duration':
+      return keep.ms === 0 ? revision : await revisionBefore(whole('The time of history to keep', keep.ms), options);
+  }
+}
+
+/** The revision that the cluster had reached `ms` before the restored one; -1 if the backups know no time that early. */
+async function revisionBefore(ms: number, options: HistoryOptions): Promise<Revision> {
+  const { store, plan, identities, signal } = options;
+  const { cluster, timeline, full, deltas, latestObservedMs } = plan;
+  if (latestObservedMs === undefined) return -1;
+  const inventory: Inventory = options.inventory ?? {
+    cluster,
+    timelines: [{ timeline, fulls: [full], deltas }],
+    foreign: [],
+    incomplete: [],
+    damaged: [],
+  };
+  try {
+    return (await resolveTime(store, inventory, latestObservedMs - ms, { timeline, identities, signal })).revision;
+  } catch (error) {
+    if (isEtcdOpsError(error, 'TIME_NOT_RESTORABLE')) return -1;
+    throw error;
+  }
+}
+
+function whole(name: string, value: number): number {
+  if (Number.isFinite(value) && value >= 0) return Math.ceil(value);
+  throw new EtcdOpsError('USAGE', { message: `${name} must not be negative, and is ${value}` });
+}

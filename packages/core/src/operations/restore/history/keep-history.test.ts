@@ -1,0 +1,327 @@
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from 'vitest';
+import { Random } from '../../../base/random.ts';
+import { BoltFile } from '../../../formats/bolt/bolt-file.ts';
+import { BoltWriter } from '../../../formats/bolt/bolt-writer.ts';
+import { checkBoltFile } from '../../../formats/bolt/check.ts';
+import { describeEntries, scannedEntries, Scratch } from '../../../formats/bolt/testing/scratch.ts';
+import { readLeases } from '../../../formats/mvcc/leases.ts';
+import { readStoreInfo } from '../../../formats/mvcc/store-info.ts';
+import {
+  rowsOfHistory,
+  writeModelStore,
+  type ModelRow,
+  type Operation,
+} from '../../../formats/mvcc/testing/model-store.ts';
+import { planRestore } from '../../../repository/plan-restore.ts';
+import type { ObjectStore } from '../../../storage/common/object-store.ts';
+import { restoreAround, type RestoreAroundOptions, type RestoreAroundReport } from '../restore-around.ts';
+import { compacted, repositoryOfRows, rewrites } from '../testing/busy-cluster.ts';
+import { TestRepository } from '../testing/repository-of.ts';
+import { forecastDatabase } from './forecast-database.ts';
+
+const scratch = new Scratch();
+afterAll(() => scratch[Symbol.dispose]());
+
+type Restored = RestoreAroundReport & { path: string };
+
+async function restored(repository: TestRepository, options: Partial<RestoreAroundOptions> = {}): Promise<Restored> {
+  const dataDir = scratch.file();
+  const report = await restoreAround({
+    store: repository.store,
+    inventory: await repository.inventory(),
+    restoreTo: { kind: 'latest' },
+    dataDirs: [{ member: 'default', dataDir }],
+    initialCluster: [{ name: 'default', peerUrls: ['http://localhost:2380'] }],
+    token: 'token',
+    isDurable: false,
+    ...options,
+  });
+  return { ...report, path: join(dataDir, 'member', 'snap', 'db') };
+}
+
+/** The file is sound, and holds exactly the rows that etcd has after the reported compaction. */
+async function expectCompacted(report: Restored, rows: readonly ModelRow[], keepsTombstones = true): Promise<void> {
+  const { revision, compactRevision, database } = report;
+  using file = BoltFile.open(report.path);
+  await checkBoltFile(file);
+  expect(readStoreInfo(file)).toMatchObject({
+    revision,
+    finishedCompact: compactRevision,
+    scheduledCompact: compactRevision,
+  });
+  const expected = compacted(rows, report, { keepsTombstones });
+  const found = scannedEntries(file.bucket('key')!);
+  expect(describeEntries(found)).toEqual(describeEntries(expected));
+  expect(found.every(({ value }, index) => value.equals(expected[index]!.value))).toBe(true);
+  expect(database).toMatchObject({ bytes: statSync(report.path).size, compactRevision });
+}
+
+const idsOf = ({ warnings }: Pick<Restored, 'warnings'>): string[] => warnings.map(({ id }) => id);
+
+/** Hides that the objects are local files. */
+function remote(store: ObjectStore): ObjectStore {
+  return new Proxy(store, {
+    get: (target, name) => {
+      const value: unknown = name === 'localPath' ? undefined : Reflect.get(target, name);
+      return typeof value === 'function' ? (value.bind(target) as unknown) : value;
+    },
+  });
+}
+
+/** 20 MB of changes to 1 MB of keys; the full has 6 MB. */
+const busy = rewrites();
+const BUSY = { fullRevision: 301 };
+
+describe('with what was recorded of the cluster', () => {
+  test('compacts where the cluster had, at each revision', async () => {
+    const repository = await repositoryOfRows(scratch, busy, BUSY);
+    const at = (revision: number, compactRevision: number) => ({ revision, compactRevision, databaseBytes: 7e6 });
+    await repository.addFacts([at(700, 500), at(790, 500), at(800, 750), at(1_001, 750)], 40e6);
+    for (const [revision, compactRevision] of [
+      [745, 500],
+      [1_001, 750],
+    ] as const) {
+      const report = await restored(repository, { restoreTo: { kind: 'revision', revision } });
+      expect(report.database).toMatchObject({ compactRevision, keptBy: 'cluster', quotaBytes: 40e6 });
+      expect(report.warnings).toEqual([]);
+      await expectCompacted(report, busy);
+    }
+  });
+
+  test('keeps the size when the last sample is older than a compaction', async () => {
+    const repository = await repositoryOfRows(scratch, busy, BUSY);
+    await repository.addFacts([{ revision: 400, compactRevision: 200, databaseBytes: 5e6 }]);
+    const report = await restored(repository);
+    expect(report.databaseBytes).toBeLessThanOrEqual(5e6);
+    expect(idsOf(report)).toEqual(['historyCutToSize']);
+    await expectCompacted(report, busy);
+  });
+
+  test('drops nothing that the cluster certainly had, even if its recorded size is too small', async () => {
+    const repository = await repositoryOfRows(scratch, busy, BUSY);
+    await repository.addFacts([
+      { revision: 302, compactRevision: -1, databaseBytes: 6e6 },
+      { revision: 1_001, compactRevision: -1, databaseBytes: 21e6 },
+    ]);
+    const report = await restored(repository, { restoreTo: { kind: 'revision', revision: 950 } });
+    expect(report.database).toMatchObject({ compactRevision: -1, keptBy: 'all', dropped: { rows: 0, bytes: 0 } });
+    await expectCompacted(report, busy);
+  });
+
+  test('drops more to leave room below the quota, and with it the alarm', async () => {
+    const repository = new TestRepository(scratch.file());
+    const path = scratch.file();
+    writeModelStore(path, busy.slice(0, 300), { pageSize: 4_096 });
+    {
+      using writer = BoltWriter.open(path);
+      // etcdserverpb.AlarmMember of member 9: NOSPACE and CORRUPT.
+      const alarms = [1, 2].map((type) => ({ key: Buffer.from([0x08, 9, 0x10, type]), value: Buffer.alloc(0) }));
+      writer.replaceBucket('alarm', alarms);
+      writer.commit({ sync: false });
+    }
+    await repository.addFull(path, { member: { quotaBytes: 6e6 } });
+    const report = await restored(repository);
+    expect(report.databaseBytes).toBeLessThanOrEqual(5.4e6);
+    expect(report.databaseBytes).toBeGreaterThan(4.8e6);
+    expect(report.warnings.map(({ id, facts }) => [id, facts])).toMatchObject([
+      ['alarmsRestored', { alarms: ['CORRUPT'] }],
+      ['historyCutToQuota', { revision: report.compactRevision }],
+    ]);
+    using file = BoltFile.open(report.path);
+    expect(readStoreInfo(file).alarms).toEqual([{ memberId: 9n, alarm: 'CORRUPT' }]);
+    await expectCompacted(report, busy);
+  });
+});
+
+describe('without such facts', () => {
+  test('keeps the newest history that fits the size of the full, and says what was dropped', async () => {
+    const report = await restored(await repositoryOfRows(scratch, busy, BUSY));
+    const { plainBytes } = report.plan.full.manifest;
+    expect(report.databaseBytes).toBeLessThanOrEqual(plainBytes);
+    expect(report.databaseBytes).toBeGreaterThan(plainBytes * 0.9);
+    const rows = busy.length - compacted(busy, report).length;
+    expect(report.warnings.map(String)).toEqual([
+      expect.stringContaining(`History before revision ${report.compactRevision} is left out (${rows} rows, 14.4 MB)`),
+    ]);
+    await expectCompacted(report, busy);
+  });
+
+  test('appends a short chain to its full', async () => {
+    const repository = await repositoryOfRows(scratch, busy, BUSY);
+    const report = await restored(repository, { restoreTo: { kind: 'revision', revision: 510 } });
+    expect(report).toMatchObject({ compactRevision: -1, rowsAppended: 209, warnings: [] });
+    const full = readFileSync(repository.store.localPath(report.full.key)!).subarray(8_192, -32);
+    expect(
+      readFileSync(report.path)
+        .subarray(8_192, 8_192 + full.length)
+        .equals(full),
+    ).toBe(true);
+  });
+
+  test('keeps the history of a cluster that grew by new keys', async () => {
+    const rows = rewrites({ revisions: 500, keys: 450 });
+    const report = await restored(await repositoryOfRows(scratch, rows, { fullRevision: 10 }));
+    expect(report).toMatchObject({ compactRevision: -1, warnings: [] });
+    await expectCompacted(report, rows);
+  });
+
+  test('a revision before the full does not get the size of the full', async () => {
+    const repository = await repositoryOfRows(scratch, busy, { fullRevision: 1_001 });
+    const report = await restored(repository, { restoreTo: { kind: 'revision', revision: 30 } });
+    expect(report.databaseBytes).toBeLessThan(700_000);
+    await expectCompacted(report, busy);
+  });
+
+  test('the compaction does not depend on how the deltas were cut, packed or stored', async () => {
+    const deltas = [
+      [250, 620],
+      [600, 640],
+      [641, 1_001],
+    ] as const;
+    const restoreTo = { kind: 'revision', revision: 930 } as const;
+    const merged = await repositoryOfRows(scratch, busy, { ...BUSY, deltas });
+    const reports = [
+      await restored(await repositoryOfRows(scratch, busy, { ...BUSY, codec: 'zstd' }), { restoreTo }),
+      await restored(merged, { restoreTo }),
+      await restored(merged, { restoreTo, store: remote(merged.store) }),
+    ];
+    for (const report of reports) expect(readFileSync(report.path).equals(readFileSync(reports[0]!.path))).toBe(true);
+  });
+
+  test('dropped rows are written nowhere', async () => {
+    const repository = await repositoryOfRows(scratch, busy, { fullRevision: 51, deltas: [[52, 1_001]] });
+    const parent = scratch.file();
+    let bytesMax = 0;
+    const measure = (): void => {
+      const files = readdirSync(parent, { recursive: true, withFileTypes: true }).filter((one) => one.isFile());
+      const bytes = files.reduce((sum, one) => sum + statSync(join(one.parentPath, one.name)).blocks * 512, 0);
+      bytesMax = Math.max(bytesMax, bytes);
+    };
+    const dataDirs = [{ member: 'default', dataDir: join(parent, 'data') }];
+    await restored(repository, { store: remote(repository.store), dataDirs, onProgress: measure });
+    expect(bytesMax).toBeGreaterThan(3e6);
+    expect(bytesMax).toBeLessThan(5.5e6);
+  });
+
+  test.each(['full', 'delta'])('damage in rows of a %s that would be dropped is reported', async (kind) => {
+    const repository = await repositoryOfRows(scratch, busy, BUSY);
+    const plan = planRestore(await repository.inventory(), { kind: 'latest' });
+    const { key } = kind === 'full' ? plan.full : plan.deltas[0]!;
+    const path = repository.store.localPath(key)!;
+    const bytes = readFileSync(path);
+    bytes[1_000_000]! ^= 1;
+    writeFileSync(path, bytes);
+    await expect(restored(repository)).rejects.toMatchObject({ objectKey: key });
+  });
+});
+
+describe('on request', () => {
+  test.each([
+    [{ kind: 'all' }, -1],
+    [{ kind: 'none' }, 1_001],
+    [{ kind: 'revisions', count: 900 }, 101],
+    [{ kind: 'revisions', count: 5_000 }, -1],
+    [{ kind: 'duration', ms: 200_000 }, 801],
+    [{ kind: 'duration', ms: 5_000_000 }, -1],
+    [{ kind: 'needed', from: 555 }, 555],
+  ] as const)('%j compacts at %i', async (keepHistory, compactRevision) => {
+    const report = await restored(await repositoryOfRows(scratch, busy, BUSY), { keepHistory });
+    expect(report).toMatchObject({ compactRevision, warnings: [] });
+    await expectCompacted(report, busy);
+  });
+
+  test('history above the quota is restored with a warning, and live keys above it name the flag', async () => {
+    const repository = await repositoryOfRows(scratch, busy, BUSY);
+    const all = await restored(repository, { keepHistory: { kind: 'all' }, quotaBytes: 10e6 });
+    expect(all.warnings.map(String)).toEqual([expect.stringMatching(/exceeds the quota of 10 MB.*--keep-history/)]);
+    const live = await restored(repository, { quotaBytes: 800_000 });
+    expect(live.database).toMatchObject({ overQuota: 'live-keys', compactRevision: 1_001 });
+    expect(live.warnings.at(-1)!.text).toMatch(/live keys alone take 1 MB.*--quota-backend-bytes=2097152/);
+  });
+
+  test('a bump leaves no history for etcd to compact', async () => {
+    const report = await restored(await repositoryOfRows(scratch, busy, BUSY), { bumpRevision: 1_000 });
+    using file = BoltFile.open(report.path);
+    expect(readStoreInfo(file)).toMatchObject({ revision: 2_001, scheduledCompact: 2_001, finishedCompact: 1_001 });
+    expect(scannedEntries(file.bucket('key')!)).toHaveLength(51);
+  });
+});
+
+test('the forecast agrees with the restore', async () => {
+  const repository = await repositoryOfRows(scratch, busy, { ...BUSY, codec: 'zstd' });
+  const inventory = await repository.inventory();
+  for (const [revision, quotaBytes] of [[400], [1_001], [1_001, 3e6], [1_001, 800_000]] as const) {
+    const restoreTo = { kind: 'revision', revision } as const;
+    const request = { store: repository.store, inventory, plan: planRestore(inventory, restoreTo), quotaBytes };
+    const report = await restored(repository, { restoreTo, quotaBytes });
+    const exact = await forecastDatabase({ ...request, exact: {} });
+    const { bytes, liveBytes: _, ...decided } = report.database;
+    expect(exact).toMatchObject(decided);
+    expect(idsOf(exact)).toEqual(idsOf(report));
+    expect(Math.abs(exact.bytes / bytes - 1)).toBeLessThan(0.05);
+    if (decided.overQuota === undefined) {
+      expect(Math.abs((await forecastDatabase(request)).bytes / bytes - 1)).toBeLessThan(0.15);
+    }
+  }
+});
+
+function randomRows(random: Random): ModelRow[] {
+  const sizes = random.pick([
+    [0, 300],
+    [800, 1_500],
+    [2_040, 2_060],
+    [4_000, 4_200],
+    [0, 70_000],
+  ] as const);
+  const operation = (key: number): Operation =>
+    random.integer(0, 3) === 0
+      ? { key: `k${key}`, deleted: true }
+      : { key: `k${key}`, valueBytes: random.integer(sizes[0], sizes[1]), lease: BigInt(random.integer(0, 5)) };
+  const transaction = (): Operation[] => {
+    const first = random.integer(0, 60);
+    return Array.from({ length: random.pick([1, 1, 2, 12]) }, (_, index) => operation(first + index));
+  };
+  return rowsOfHistory(Array.from({ length: 150 }, transaction));
+}
+
+test.each(Array.from({ length: 24 }, (_, seed) => seed))('random chain %i equals the model', async (seed) => {
+  const random = new Random(seed);
+  const rows = randomRows(random);
+  const last = rows.at(-1)!.main;
+  const fullRevision = random.integer(2, last);
+  const fullCompactRevision = random.integer(1, fullRevision);
+  const deltas: [number, number][] = [];
+  for (let reached = fullRevision; reached < last; reached = deltas.at(-1)![1]) {
+    deltas.push([Math.max(2, reached + 1 - random.pick([0, 0, 9])), Math.min(last, reached + random.integer(1, 40))]);
+  }
+  const etcdVersion = random.pick(['3.4.23', '3.6.1']);
+  const shape = {
+    fullRevision,
+    fullCompactRevision,
+    deltas,
+    etcdVersion,
+    codec: random.pick(['none', 'zstd'] as const),
+  };
+  const repository = await repositoryOfRows(scratch, rows, shape);
+  const revision = random.integer(fullCompactRevision, last);
+  const restoreTo = { kind: 'revision', revision } as const;
+  const all = await restored(repository, { restoreTo, keepHistory: { kind: 'all' } });
+  const quotaBytes = Math.ceil(all.databaseBytes * random.fraction()) + 1;
+  const count = random.integer(0, revision - fullCompactRevision);
+  const wish = seed % 2 === 0 ? { quotaBytes } : { keepHistory: { kind: 'revisions', count } as const };
+  const report = await restored(repository, { restoreTo, ...wish });
+  const { compactRevision, keptBy } = report.database;
+  const isAppended = 'keepHistory' in wish && compactRevision === fullCompactRevision;
+  const hasNoRoom = 'quotaBytes' in wish && compactRevision === revision;
+  if ('keepHistory' in wish) expect(compactRevision).toBe(revision - count);
+  else if (!hasNoRoom) expect(report.databaseBytes, keptBy).toBeLessThanOrEqual(quotaBytes * 0.9);
+  using file = BoltFile.open(report.path);
+  // Where even the live keys are too many, the deletions of the last revision go as well.
+  const isStripped = hasNoRoom && !scannedEntries(file.bucket('key')!).some(({ key }) => key.length === 18);
+  await expectCompacted(report, rows, isAppended || (etcdVersion !== '3.4.23' && !isStripped));
+  const leases = readLeases(file);
+  const live = compacted(rows, { revision, compactRevision: revision }).filter(({ main }) => main > fullRevision);
+  expect(live.filter(({ lease }) => lease !== 0n && !leases.has(lease))).toEqual([]);
+});

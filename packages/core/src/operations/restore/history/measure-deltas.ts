@@ -1,0 +1,110 @@
+import { asDamageOf, DamagedObjectError } from '../../../base/damaged-object.ts';
+import { isEtcdOpsError } from '../../../base/errors.ts';
+import { ELEMENT_BYTES } from '../../../formats/bolt/format.ts';
+import { readDeltaFooter } from '../../../formats/delta/delta-footer.ts';
+import { DELTA_TAIL_BYTES } from '../../../formats/delta/delta-format.ts';
+import { bufferDeltaSource, DeltaReader, type DeltaSource } from '../../../formats/delta/delta-reader.ts';
+import type { Revision } from '../../../formats/rows/revision.ts';
+import { ROW_BLOCK_COUNT_BYTES, ROW_ENTRY_BYTES } from '../../../formats/rows/row-block.ts';
+import { openDeltaSource, storedDeltaSource } from '../../../repository/delta-source.ts';
+import type { DeltaEntry } from '../../../repository/inventory.ts';
+import { linksOf, type ChainLink } from './chain-deltas.ts';
+import type { HistoryOptions } from './history-limits.ts';
+
+/** A delta up to this size costs no more to fetch whole than its footer. It is held for the restore while there is room. */
+const HELD_BYTES_MAX = 64 * 1024;
+const HELD_TOTAL_BYTES_MAX = 8 * 1024 * 1024;
+const READERS = 16;
+
+/**
+ * Measures the rows of a plan's deltas as entries of a leaf, from their footers. A delta that cannot be read counts with its stored size:
+ * the restore reports it when it gets there, and a plan needs no key.
+ */
+export class DeltaSizes {
+  /** Stored bytes of small deltas by key, so that they are fetched only once. */
+  readonly held = new Map<string, Buffer>();
+  readonly #options: HistoryOptions;
+  readonly #links: ChainLink[];
+  readonly #wholeBytes = new Map<ChainLink, number>();
+  #heldBytes = 0;
+
+  constructor(options: HistoryOptions) {
+    this.#options = options;
+    this.#links = linksOf(options.plan);
+  }
+
+  /** An upper bound: includes the rows that the first and the last delta have outside the plan. */
+  async atMost(): Promise<number> {
+    return await this.#sum((link) => this.#whole(link));
+  }
+
+  /** Also reads rows of the deltas that reach outside the plan, so the result does not depend on how deltas were cut or merged. */
+  async exactly(): Promise<number> {
+    return await this.#sum(async (link) => {
+      const { entry, after, to } = link;
+      if (entry.first > after && entry.last <= to) return await this.#whole(link);
+      const reader = await DeltaReader.open(await this.#source(entry));
+      if ((to - after) * 2 < entry.last - entry.first) return await this.#between(reader, after, to);
+      const outside = (await this.#between(reader, 0, after)) + (await this.#between(reader, to, entry.last));
+      return (await this.#whole(link)) - outside;
+    });
+  }
+
+  async #sum(bytesOf: (link: ChainLink) => Promise<number>): Promise<number> {
+    const links = this.#links.values();
+    const read = async (): Promise<number> => {
+      let sum = 0;
+      for (const link of links) {
+        this.#options.signal?.throwIfAborted();
+        sum += await bytesOf(link).catch((error: unknown) => sizeOfUnreadable(link.entry, error));
+      }
+      return sum;
+    };
+    // No read may outlive a failure.
+    const outcomes = await Promise.allSettled(Array.from({ length: READERS }, read));
+    return outcomes.reduce((sum, outcome) => {
+      if (outcome.status === 'rejected') throw outcome.reason;
+      return sum + outcome.value;
+    }, 0);
+  }
+
+  async #whole(link: ChainLink): Promise<number> {
+    const known = this.#wholeBytes.get(link);
+    if (known !== undefined) return known;
+    const source = await this.#source(link.entry);
+    const length = Math.min(source.bytes, DELTA_TAIL_BYTES);
+    const tail = await source.read(source.bytes - length, length);
+    const { rowBytes, rowCount, rowsBlocks } = readDeltaFooter(tail, source.bytes);
+    const bytes = rowBytes - rowsBlocks * ROW_BLOCK_COUNT_BYTES + rowCount * (ELEMENT_BYTES - ROW_ENTRY_BYTES);
+    this.#wholeBytes.set(link, bytes);
+    return bytes;
+  }
+
+  async #between(reader: DeltaReader, after: Revision, to: Revision): Promise<number> {
+    let bytes = 0;
+    if (after >= to) return bytes;
+    const { signal } = this.#options;
+    for await (const block of reader.rowBlocks({ fromRevision: after + 1, toRevision: to, signal })) {
+      const [from, end] = [block.firstRowAbove(after), block.firstRowAbove(to)];
+      bytes += block.offsets[end]! - block.offsets[from]! + (end - from) * ELEMENT_BYTES;
+    }
+    return bytes;
+  }
+
+  async #source(entry: DeltaEntry): Promise<DeltaSource> {
+    const { store, identities, signal } = this.#options;
+    const { key, bytes } = entry;
+    if (!this.held.has(key) && bytes <= HELD_BYTES_MAX && this.#heldBytes + bytes <= HELD_TOTAL_BYTES_MAX) {
+      this.#heldBytes += bytes;
+      this.held.set(key, await store.get(key, { bytesMax: bytes, ...(signal && { signal }) }));
+    }
+    const held = this.held.get(key);
+    const stored = held === undefined ? storedDeltaSource(store, entry, signal) : bufferDeltaSource(held);
+    return entry.encryption === undefined ? stored : await openDeltaSource(key, stored, identities);
+  }
+}
+
+function sizeOfUnreadable({ key, bytes }: DeltaEntry, error: unknown): number {
+  if (asDamageOf(key, error) instanceof DamagedObjectError || isEtcdOpsError(error, 'IDENTITY_MISSING')) return bytes;
+  throw error;
+}

@@ -1,0 +1,77 @@
+import { join } from 'node:path';
+import { blaming } from '../../../base/damaged-object.ts';
+import { Yielder } from '../../../base/yielding.ts';
+import { BoltFile } from '../../../formats/bolt/bolt-file.ts';
+import { LowerReader, type LowerFile } from '../../../formats/bolt/lower-file.ts';
+import { fetchFull, type FetchedFull } from '../fetch-full.ts';
+import type { RestoreSettings } from '../restore-options.ts';
+import { ChainDeltas } from './chain-deltas.ts';
+import type { HistoryOptions } from './history-limits.ts';
+import type { DeltaSizes } from './measure-deltas.ts';
+import type { Chain } from './scan-chain.ts';
+
+/** Leaves are read once in each pass, so a larger cache would not help. */
+const CACHE_BYTES = 2 * 1024 * 1024;
+
+export interface OpenChainOptions extends HistoryOptions {
+  settings: Pick<RestoreSettings, 'verify' | 'sha256' | 'skipHashCheck' | 'fetchersMax'>;
+  sizes: DeltaSizes;
+  /** An existing directory, which the caller removes. */
+  spoolDir: string;
+  onFullBytes?: (bytes: number) => void;
+  onDeltaBytes?: (bytes: number) => void;
+}
+
+export interface OpenedChain extends Chain, Disposable {
+  fetched: FetchedFull;
+}
+
+/**
+ * Opens the objects of a plan for reading. A plain local full is read in place. Any other is unpacked into the spool, because the pages of a
+ * tree lie in no order; that copy is never synced.
+ * @throws as `fetchFull`.
+ */
+export async function openChain(options: OpenChainOptions): Promise<OpenedChain> {
+  const { store, plan, identities, signal, settings, sizes, spoolDir } = options;
+  const { full } = plan;
+  const { verify, sha256, skipHashCheck, fetchersMax } = settings;
+  const path = join(spoolDir, 'full.db');
+  const checks = { verify, sha256, skipHashCheck };
+  const place = { path, isDurable: false, isLayered: true };
+  const fetched = await fetchFull({
+    store,
+    full,
+    identities,
+    signal,
+    ...checks,
+    ...place,
+    onBytes: options.onFullBytes,
+  });
+  const { lower } = fetched;
+  const deltaBytes = await sizes.exactly();
+  const deltas = new ChainDeltas(
+    plan,
+    full.manifest.plainBytes,
+    {
+      store,
+      spoolDir,
+      fetchersMax,
+      identities,
+      signal,
+      sha256: sha256 ? 'all' : 'small',
+      held: sizes.held,
+      isRanged: true,
+    },
+    options.onDeltaBytes,
+  );
+  const file = await blaming(full.key, async () => BoltFile.open(path, { lower, cacheBytes: CACHE_BYTES }));
+  return { full: file, deltas, deltaBytes, fetched, [Symbol.dispose]: () => file.close() };
+}
+
+/** Checks the parts of a full in place that no pass has read: a restore reports damage anywhere in an object. */
+export async function checkUnreadRuns(lower: LowerFile | undefined, signal: AbortSignal | undefined): Promise<void> {
+  if (lower?.runs === undefined) return;
+  const yielder = new Yielder({ signal });
+  using reader = new LowerReader(lower);
+  for (let run = 0; run < lower.runs.count; run++) if (reader.check(run)) await yielder.tick(lower.runs.runBytes);
+}

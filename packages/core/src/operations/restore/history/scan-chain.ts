@@ -1,0 +1,134 @@
+import { blaming } from '../../../base/damaged-object.ts';
+import { Yielder } from '../../../base/yielding.ts';
+import type { BoltFile } from '../../../formats/bolt/bolt-file.ts';
+import { ELEMENT_BYTES } from '../../../formats/bolt/format.ts';
+import type { LeafView } from '../../../formats/bolt/page.ts';
+import { isTombstoneRow, rowMain } from '../../../formats/mvcc/row-key.ts';
+import { ROW_BUCKET } from '../../../formats/mvcc/store-info.ts';
+import {
+  encodeRevisionKey,
+  REVISION_KEY_BYTES,
+  TOMBSTONE_KEY_BYTES,
+  type Revision,
+} from '../../../formats/rows/revision.ts';
+import { endsEarly, requireContiguous } from '../append-deltas.ts';
+import type { ChainBlock, ChainDeltas } from './chain-deltas.ts';
+import { CompactionChooser, type Compaction } from './choose-compaction.ts';
+import type { HistoryLimits, HistoryOptions } from './history-limits.ts';
+
+/** The rows of a plan, ready to be read twice. */
+export interface Chain {
+  full: BoltFile;
+  deltas: ChainDeltas;
+  /** Size of the rows that the deltas contribute. */
+  deltaBytes: number;
+}
+
+/**
+ * The first pass of a restore that drops history: reads the chain up to the compaction that it chooses, and writes nothing. A row of the full
+ * has its number as its position.
+ * @throws DamagedObjectError naming the full or the delta.
+ */
+export async function scanChain(chain: Chain, limits: HistoryLimits, options: HistoryOptions): Promise<Compaction> {
+  const { plan, signal } = options;
+  const yielder = new Yielder({ signal });
+  const span = { after: limits.lowest, to: plan.revision };
+  const { chooser, found } = await blaming(plan.full.key, async () => {
+    const unreadBytes = chain.deltaBytes + (await bytesOfRows(chain.full, span, yielder));
+    const sizes = { unreadBytes, otherBytes: bytesOfOtherBuckets(chain.full) };
+    const keepsTombstones = keepsTombstonesAtCompaction(plan.full.manifest.etcdVersion);
+    const begun = new CompactionChooser(limits, sizes, { keepsTombstones });
+    return { chooser: begun, found: await scanFull(chain.full, begun, span, yielder) };
+  });
+  if (found !== undefined) return found;
+  let reached = plan.full.revision;
+  for await (const rows of chain.deltas.blocks()) {
+    reached = requireContiguous(rows.block, rows.from, rows.to, reached, rows.objectKey);
+    const inDelta = scanBlock(rows, chooser);
+    if (inDelta !== undefined) return inDelta;
+    await yielder.tick(rows.block.bytes.length);
+  }
+  if (reached < plan.revision) throw endsEarly(reached, plan.revision);
+  return chooser.finish();
+}
+
+interface Span {
+  after: Revision;
+  to: Revision;
+}
+
+async function scanFull(
+  file: BoltFile,
+  chooser: CompactionChooser,
+  { after, to }: Span,
+  yielder: Yielder,
+): Promise<Compaction | undefined> {
+  let position = 0;
+  for (const leaf of file.bucket(ROW_BUCKET)!.leaves()) {
+    for (let entry = 0; entry < leaf.count; entry++, position++) {
+      const main = rowMain(leaf, entry);
+      if (main > to) return undefined;
+      const found = chooser.reach(main);
+      if (found !== undefined) return found;
+      const start = leaf.keyOffset(entry) + leaf.keyLength(entry);
+      const bytes = bytesOfEntry(leaf, entry);
+      const kept = isTombstoneRow(leaf, entry) ? undefined : position;
+      chooser.take(leaf.buffer, start, start + leaf.valueLength(entry), bytes, kept);
+      if (main > after) chooser.pass(bytes);
+    }
+    if (yielder.due(leaf.byteLength)) await yielder.turn();
+  }
+  return undefined;
+}
+
+function scanBlock(rows: ChainBlock, chooser: CompactionChooser): Compaction | undefined {
+  const { block, from, to, first } = rows;
+  const { data, offsets } = block;
+  for (let row = from; row < to; row++) {
+    const found = chooser.reach(block.main(row));
+    if (found !== undefined) return found;
+    const isTombstone = block.isTombstone(row);
+    const start = offsets[row]! + (isTombstone ? TOMBSTONE_KEY_BYTES : REVISION_KEY_BYTES);
+    const bytes = offsets[row + 1]! - offsets[row]! + ELEMENT_BYTES;
+    chooser.take(data, start, offsets[row + 1]!, bytes, isTombstone ? undefined : first + row);
+    chooser.pass(bytes);
+  }
+  return undefined;
+}
+
+async function bytesOfRows(file: BoltFile, { after, to }: Span, yielder: Yielder): Promise<number> {
+  let bytes = 0;
+  for (const leaf of file.bucket(ROW_BUCKET)!.leaves({ fromKey: encodeRevisionKey(after + 1) })) {
+    for (let entry = leaf.first; entry < leaf.count; entry++) {
+      if (rowMain(leaf, entry) > to) return bytes;
+      bytes += bytesOfEntry(leaf, entry);
+    }
+    if (yielder.due(leaf.byteLength)) await yielder.turn();
+  }
+  return bytes;
+}
+
+function bytesOfOtherBuckets(file: BoltFile): number {
+  let bytes = 0;
+  // The membership and the raft index are replaced, and differ between the fulls of one revision.
+  for (const name of file.bucketNames().filter((one) => one === 'lease' || one.startsWith('auth'))) {
+    for (const leaf of file.bucket(name)!.leaves()) {
+      for (let entry = 0; entry < leaf.count; entry++) bytes += bytesOfEntry(leaf, entry);
+    }
+  }
+  return bytes;
+}
+
+function bytesOfEntry(leaf: LeafView, entry: number): number {
+  return ELEMENT_BYTES + leaf.keyLength(entry) + leaf.valueLength(entry);
+}
+
+/**
+ * Since 3.4.34 and 3.5.16 a compaction keeps the deletions of its own revision, so that a watch from that revision sees them. Source: etcd
+ * server/storage/mvcc/hash.go and key_index.go.
+ */
+function keepsTombstonesAtCompaction(etcdVersion: string): boolean {
+  const [, minor, patch] = /^v?3\.(\d+)\.(\d+)/.exec(etcdVersion)?.map(Number) ?? [];
+  if (minor === undefined || patch === undefined) return false;
+  return minor > 5 || (minor === 5 && patch >= 16) || (minor === 4 && patch >= 34);
+}

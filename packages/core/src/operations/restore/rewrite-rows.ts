@@ -1,0 +1,43 @@
+import { blaming } from '../../base/damaged-object.ts';
+import { BoltWriter } from '../../formats/bolt/bolt-writer.ts';
+import { ROW_BUCKET } from '../../formats/mvcc/store-info.ts';
+import { copyOtherBuckets } from '../compact/copy-buckets.ts';
+import { PhaseProgress } from '../compact/phase-progress.ts';
+import { readFullFacts } from './build-database.ts';
+import { copyKeptRows } from './history/copy-kept-rows.ts';
+import { checkUnreadRuns, openChain } from './history/open-chain.ts';
+import { scanChain } from './history/scan-chain.ts';
+import { bytesOfDeltas, finishRows, settling, syncBehind, type RowsJob, type WrittenRows } from './written-rows.ts';
+
+/**
+ * The way of a long chain: one pass chooses a compaction and finds the rows that survive it, and a second one writes only these and the later
+ * rows into a new file. That is what etcd has after the same compaction and a defragmentation.
+ */
+export async function rewriteRows(job: RowsJob): Promise<WrittenRows> {
+  const { options, settings, history, phases, path, spoolDir, opened } = job;
+  const { full } = options.plan;
+  const { signal } = options;
+  const fetching = phases.begin('full', full.manifest.storedBytes);
+  const reading = phases.begin('rows', bytesOfDeltas(options));
+  const progress = { onFullBytes: fetching.onBytes, onDeltaBytes: reading.onBytes };
+  using chain = await openChain({ ...options, settings, sizes: history.sizes, spoolDir, ...progress });
+  fetching.end();
+  const facts = await blaming(full.key, () => readFullFacts(chain.full, options));
+  const compaction = await scanChain(chain, history.limits, options);
+
+  const writer = opened.use(BoltWriter.create(path, { pageSize: chain.full.pageSize, writeBehind: true }));
+  const syncing = await syncBehind(job);
+  const settle = settling(writer, syncing);
+  const edge = writer.rightEdge(ROW_BUCKET, { isDense: true });
+  const appended = await copyKeptRows(chain, compaction, { edge, settle }, options);
+  for (const [id, revision] of facts.referencedLeases) appended.referencedLeases.set(id, revision);
+  finishRows(edge, appended, job);
+  await blaming(full.key, async () => {
+    const compactRevision = compaction.revision > 0 ? compaction.revision : undefined;
+    await copyOtherBuckets(chain.full, writer, compactRevision, new PhaseProgress({ signal, settle }));
+    await checkUnreadRuns(chain.fetched.lower, signal);
+  });
+  reading.end();
+  const method = chain.fetched.method === 'streamed' ? 'streamed' : 'copied';
+  return { writer, syncing, fetched: { method }, facts, appended, compaction };
+}

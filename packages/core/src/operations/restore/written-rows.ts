@@ -1,0 +1,62 @@
+import { open } from 'node:fs/promises';
+import { SyncBehind } from '../../base/file-copy/sync-behind.ts';
+import type { BoltWriter } from '../../formats/bolt/bolt-writer.ts';
+import type { RightEdge } from '../../formats/bolt/right-edge.ts';
+import { encodeRevisionKey } from '../../formats/rows/revision.ts';
+import { endsEarly, type AppendedDeltas } from './append-deltas.ts';
+import type { FullFacts } from './build-database.ts';
+import type { FetchedFull } from './fetch-full.ts';
+import type { Compaction } from './history/choose-compaction.ts';
+import type { HistoryPlan } from './history/plan-history.ts';
+import type { Phases } from './phases.ts';
+import type { RestoreOptions, RestoreSettings } from './restore-options.ts';
+
+/** What both ways to the rows of a database need: `appendToFull` and `rewriteRows`. */
+export interface RowsJob {
+  options: RestoreOptions;
+  settings: RestoreSettings;
+  history: HistoryPlan;
+  phases: Phases;
+  /** The database file to create. */
+  path: string;
+  spoolDir: string;
+  /** Takes what has to stay open until the database is finished. */
+  opened: AsyncDisposableStack;
+}
+
+/** A database with the rows of the plan's revision, and the other buckets of its full. Not yet committed. */
+export interface WrittenRows {
+  writer: BoltWriter;
+  syncing: SyncBehind | undefined;
+  fetched: Pick<FetchedFull, 'method' | 'lower'>;
+  facts: FullFacts;
+  appended: AppendedDeltas;
+  /** Absent: the database has all rows of its backups. */
+  compaction?: Compaction;
+}
+
+/** Syncs the file while more is written to it; undefined if it need not be durable. */
+export async function syncBehind({ options, path, opened }: RowsJob): Promise<SyncBehind | undefined> {
+  if (options.isDurable === false) return undefined;
+  return opened.use(new SyncBehind(opened.use(await open(path, 'r+'))));
+}
+
+/** The function to await after each block of rows: it limits the amount of unwritten data. */
+export function settling(writer: BoltWriter, syncing: SyncBehind | undefined): () => Promise<void> {
+  return async () => {
+    await writer.settle(1);
+    syncing?.reached(writer.fileBytes);
+  };
+}
+
+/** Ends the rows, with that of a bump. */
+export function finishRows(edge: RightEdge, { lastRevision }: AppendedDeltas, { options, settings }: RowsJob): void {
+  if (lastRevision !== options.plan.revision) throw endsEarly(lastRevision, options.plan.revision);
+  // Source: etcdutl/snapshot/v3_snapshot.go, modifyLatestRevision: a row without a value.
+  if (settings.bumpedRevision !== undefined) edge.append(encodeRevisionKey(settings.bumpedRevision), Buffer.alloc(0));
+  edge.finish();
+}
+
+export function bytesOfDeltas({ plan }: RestoreOptions): number {
+  return plan.deltas.reduce((sum, { bytes }) => sum + bytes, 0);
+}
