@@ -12,10 +12,10 @@ import type { LowerFile } from '../../formats/bolt/lower-file.ts';
 import type { Revision } from '../../formats/rows/revision.ts';
 import { readStoreRevisions, ROW_BUCKET, type StoreRevisions } from '../../formats/mvcc/store-info.ts';
 import { markSupersededRows, type SupersededRows } from '../../formats/mvcc/superseded-rows.ts';
-import { copyOtherBuckets } from './copy-buckets.ts';
+import { copyOtherBuckets } from '../../formats/mvcc/copy-buckets.ts';
 import { copyRows } from './copy-rows.ts';
 import { NewFile } from './new-file.ts';
-import { PhaseProgress } from './phase-progress.ts';
+import { PhaseProgress } from '../../base/phase-progress.ts';
 import { appendSnapshotHash, checkSnapshotHash } from './snapshot-hash.ts';
 
 /** Pages are read in file order, or nearly so: a larger cache would not help. */

@@ -6,7 +6,7 @@ import { hashEntries } from '../../formats/mvcc/hash-kv.ts';
 import { requireRowsInOrder } from '../../formats/mvcc/row-key.ts';
 import { ROW_BUCKET } from '../../formats/mvcc/store-info.ts';
 import type { SupersededRows } from '../../formats/mvcc/superseded-rows.ts';
-import type { PhaseProgress } from './phase-progress.ts';
+import type { PhaseProgress } from '../../base/phase-progress.ts';
 
 /**
  * Copies the rows that are not dropped, in runs within a leaf. Checks the order of rows inside each leaf. `hash` is CRC-32C over the bucket's

@@ -3,7 +3,7 @@ import { dirname, join, resolve } from 'node:path';
 import { makeScratch } from '../../base/scratch-directory.ts';
 import { SNAPSHOT_TRAILER_BYTES } from '../../formats/bolt/format.ts';
 import { NewFile } from './new-file.ts';
-import { PhaseProgress } from './phase-progress.ts';
+import { PhaseProgress } from '../../base/phase-progress.ts';
 import { appendSnapshotHash } from './snapshot-hash.ts';
 
 export interface WrittenSnapshot {

@@ -1,10 +1,10 @@
-import type { BoltFile } from '../../formats/bolt/bolt-file.ts';
-import type { BoltWriter } from '../../formats/bolt/bolt-writer.ts';
-import { ELEMENT_BYTES, PAGE_HEADER_BYTES } from '../../formats/bolt/format.ts';
+import type { BoltFile } from '../bolt/bolt-file.ts';
+import type { BoltWriter } from '../bolt/bolt-writer.ts';
+import { ELEMENT_BYTES, PAGE_HEADER_BYTES } from '../bolt/format.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
-import { ROW_BUCKET } from '../../formats/mvcc/store-info.ts';
-import { encodeRevisionKey, type Revision } from '../../formats/rows/revision.ts';
-import type { PhaseProgress } from './phase-progress.ts';
+import { ROW_BUCKET } from './store-info.ts';
+import { encodeRevisionKey, type Revision } from '../rows/revision.ts';
+import type { PhaseProgress } from '../../base/phase-progress.ts';
 
 interface Entry {
   key: Buffer;

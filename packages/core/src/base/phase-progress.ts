@@ -1,4 +1,4 @@
-import { Yielder } from '../../base/yielding.ts';
+import { Yielder } from './yielding.ts';
 
 export interface PhaseProgressOptions {
   signal?: AbortSignal | undefined;
