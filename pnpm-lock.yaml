@@ -618,6 +618,9 @@ importers:
       pino:
         specifier: 'catalog:'
         version: 10.4.0
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
     devDependencies:
       '@types/node':
         specifier: 'catalog:'
@@ -1191,6 +1194,9 @@ importers:
 
   tools/docs:
     dependencies:
+      '@etcd-ops/actions':
+        specifier: workspace:*
+        version: link:../../packages/actions
       '@etcd-ops/bus':
         specifier: workspace:*
         version: link:../../packages/bus

@@ -9,3 +9,4 @@ export { flagsOf, type NamedFlag, writtenDefault } from './options/flag-index.ts
 export { type SectionName, SECTION_NAMES, SECTIONS } from './options/sections.ts';
 export { version } from './version.ts';
 export { writeNatsConfig, type NatsConfigOptions } from './fleet/write-nats-config.ts';
+export { JSON_DOCUMENTS } from './commands/json-documents.ts';

@@ -1,1 +1,2 @@
 export { runDemo } from './run-demo.ts';
+export { demoSchema } from './demo-document.ts';

@@ -15,6 +15,7 @@ interface JsonSchema {
   enum?: unknown[];
   format?: string;
   pattern?: string;
+  description?: string;
   default?: unknown;
   properties?: Record<string, JsonSchema>;
   required?: string[];
@@ -27,6 +28,24 @@ interface JsonSchema {
 /** Returns the fields that a sender may write, one line each: `dataDirs[].member`. */
 export function fieldsOf(schema: z.ZodType): SchemaField[] {
   return fields(z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' }) as JsonSchema, '');
+}
+
+/** Returns the paths of a document that a command prints, each with its description. */
+export function resultFields(schema: z.ZodType): Record<string, string> {
+  const walk = (one: JsonSchema, path: string): [string, string][] => {
+    const { properties, items, additionalProperties: values, description = '' } = one;
+    const inner = [
+      ...Object.entries(properties ?? {}).flatMap(([name, value]) =>
+        walk(value, path === '' ? name : `${path}.${name}`),
+      ),
+      ...(items === undefined ? [] : walk({ description, ...items }, `${path}[]`)),
+      ...(typeof values === 'object' ? walk({ description, ...values }, path === '' ? '*' : `${path}.*`) : []),
+      ...(one.oneOf ?? one.anyOf ?? []).flatMap((variant) => walk({ description, ...variant }, path)),
+    ];
+    const isListed = inner.length === 0 || (properties !== undefined && description !== '');
+    return isListed ? [[path, description], ...inner] : inner;
+  };
+  return Object.fromEntries(walk(z.toJSONSchema(schema, { unrepresentable: 'any' }) as JsonSchema, ''));
 }
 
 function fields(schema: JsonSchema, prefix: string): SchemaField[] {

@@ -18,7 +18,7 @@ export function jsonPaths(document: unknown, parents: ReadonlySet<string>, path 
   ];
 }
 
-/** Returns paths that a command prints but no table describes. */
+/** Returns paths that a command prints but no schema describes, or describes with another type. */
 export function undescribedPaths(command: string, document: unknown): string[] {
   const described = new Set((JSON_FIELDS[command] ?? []).flatMap(({ fields }) => Object.keys(fields)));
   const parents = new Set(
@@ -26,7 +26,29 @@ export function undescribedPaths(command: string, document: unknown): string[] {
   );
   // Anything may follow `summary.*`.
   const open = [...described].filter((path) => path.endsWith('.*')).map((path) => path.slice(0, -1));
-  return jsonPaths(document, parents).filter(
+  const unknown = jsonPaths(document, parents).filter(
     (path) => !described.has(path) && !open.some((start) => path.startsWith(start)),
   );
+  return [...unknown, ...mistypedPaths(command, document)];
+}
+
+/** A command may print several documents with the same names: a value is mistyped if every one that has its path says so. */
+function mistypedPaths(command: string, document: unknown): string[] {
+  const documents = (JSON_FIELDS[command] ?? []).map(({ fields, schema }) => {
+    const issues = schema?.safeParse(document, { reportInput: true }).error?.issues ?? [];
+    const wrong = issues
+      .filter(({ code, input }) => code === 'invalid_type' && input !== undefined)
+      .map(({ path }) =>
+        path
+          .map((part) => (typeof part === 'number' ? '[]' : `.${String(part)}`))
+          .join('')
+          .slice(1),
+      );
+    return { paths: Object.keys(fields), wrong: new Set(wrong) };
+  });
+  const has = (paths: string[], path: string): boolean =>
+    paths.some((one) => one === path || one.startsWith(`${path}.`) || one.startsWith(`${path}[`));
+  return [...new Set(documents.flatMap(({ wrong }) => [...wrong]))]
+    .filter((path) => documents.every(({ paths, wrong }) => wrong.has(path) || !has(paths, path)))
+    .map((path) => `${path} has another type`);
 }

@@ -1,0 +1,59 @@
+import { z } from 'zod';
+
+/** `apply -o json`. */
+export const applySchema = z.object({
+  added: z.array(z.string()),
+  changed: z.array(z.string()),
+  removed: z.array(z.string()),
+});
+
+/** `cluster list -o json`. */
+export const clusterListSchema = z.object({
+  clusters: z.array(
+    z.object({
+      name: z.string(),
+      revision: z.int().describe('of the configuration, for --revision').optional(),
+      spec: z.record(z.string(), z.unknown().describe('see MESSAGES.md')).optional(),
+      unknown: z.array(z.object({ path: z.array(z.union([z.string(), z.number()])), value: z.string() })).optional(),
+      problem: z.string().optional(),
+    }),
+  ),
+});
+
+/** `cluster show -o json`. */
+export const clusterShownSchema = z.object({
+  name: z.string(),
+  revision: z.int().describe('of the configuration, for --revision'),
+  spec: z.record(z.string(), z.unknown().describe('see MESSAGES.md')),
+  unknown: z.array(z.object({ path: z.array(z.union([z.string(), z.number()])), value: z.string() })).optional(),
+});
+
+/** `cluster add|edit|remove -o json`. */
+export const clusterChangesSchema = z.object({
+  dryRun: z.boolean(),
+  changes: z.array(
+    z.object({
+      cluster: z.string(),
+      action: z.string(),
+      revision: z.int().describe('of the configuration, for --revision').optional(),
+      backups: z.string().describe('where they stay when the cluster is removed'),
+      warnings: z.array(z.string()),
+    }),
+  ),
+});
+
+/** `fleet rebuild -o json`. */
+export const rebuildSchema = z.object({
+  dryRun: z.boolean(),
+  clusters: z.array(
+    z.object({
+      cluster: z.string(),
+      action: z
+        .string()
+        .describe('add (also with --dry-run); known: already in NATS, unchanged; unreadable: add it by hand'),
+      spec: z.record(z.string(), z.unknown().describe('see MESSAGES.md')).optional(),
+      specAt: z.string().optional(),
+      warnings: z.array(z.string()),
+    }),
+  ),
+});

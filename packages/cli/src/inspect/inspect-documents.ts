@@ -1,0 +1,164 @@
+import { z } from 'zod';
+
+const anything = z.object({
+  path: z.string(),
+  kind: z
+    .string()
+    .describe('full, delta, manifest, cluster record, timeline record, wal, raft snapshot or data directory'),
+  sound: z.boolean().describe('if false, the exit code is not 0'),
+  bytes: z.int(),
+  warnings: z.array(z.string()),
+  damages: z.array(
+    z.object({
+      code: z.string(),
+      message: z.string(),
+    }),
+  ),
+});
+
+const packing = z.object({
+  encryption: z.object({
+    format: z.string(),
+    recipients: z.array(z.string().describe('first letters of each public key')),
+  }),
+  codec: z.string(),
+});
+
+const database = z.object({
+  revision: z.int(),
+  compactRevision: z.int(),
+  firstRevision: z.int().optional(),
+  unfinishedCompaction: z.int().optional(),
+  rows: z.int(),
+  tombstones: z.int(),
+  rowBytes: z.int(),
+  leases: z.int(),
+  hashKv: z.object({
+    hash: z.int(),
+    revision: z.int(),
+    compactRevision: z.int(),
+  }),
+  lastRevisionDigest: z.string(),
+  storageVersion: z.string().optional(),
+  clusterVersion: z.string().optional(),
+  consistentIndex: z.int(),
+  term: z.int(),
+  members: z.array(
+    z.object({
+      id: z.string(),
+      name: z.string(),
+      peerUrls: z.array(z.string()),
+    }),
+  ),
+  authEnabled: z.boolean(),
+  authRevision: z.int(),
+  alarms: z.array(
+    z.object({
+      memberId: z.string(),
+      alarm: z.string(),
+    }),
+  ),
+  databaseBytes: z.int(),
+  pageSize: z.int(),
+  pages: z.int(),
+  freePages: z.int(),
+});
+
+const full = z.object({
+  trailingHash: z.string().describe('right: the SHA-256 appended by snapshot save matches; absent: a copied db'),
+  manifest: z.string().describe('fits, or absent when none is beside the file; all but trailingHash is from it'),
+  cluster: z.string(),
+  timeline: z.int(),
+  clusterId: z.string(),
+  memberId: z.string(),
+  etcdVersion: z.string(),
+  createdAt: z.string(),
+});
+
+const delta = z.object({
+  timeline: z.int(),
+  firstRevision: z.int().optional(),
+  lastRevision: z.int(),
+  rows: z.int(),
+  rowBytes: z.int(),
+  rowBlocks: z.int(),
+  leases: z.int(),
+  firstObserved: z.string(),
+  lastObserved: z.string(),
+  clusterId: z.string(),
+  epoch: z.int(),
+  lastRevisionDigest: z.string(),
+  sha256: z.string(),
+});
+
+const leaseObject = z.object({
+  timeline: z.int(),
+  revision: z.int().describe('last captured revision when its records were learned'),
+  observed: z.string(),
+  clusterId: z.string(),
+  leases: z.int(),
+  gone: z.int(),
+});
+
+const record = z
+  .object({
+    full: z.string().describe('of a manifest: its full is present, absent or of another size'),
+  })
+  .catchall(z.unknown().describe('its own fields, see FORMAT.md'));
+
+const wal = z.object({
+  memberId: z.string(),
+  clusterId: z.string(),
+  segments: z.int(),
+  logBytes: z.int(),
+  entries: z.int().describe('also overwritten ones'),
+  firstIndex: z.int().describe('range of entries without a gap'),
+  lastIndex: z.int().describe('range of entries without a gap'),
+  term: z.int(),
+  commit: z.int(),
+  configChanges: z.int(),
+  snapshots: z.array(
+    z.object({
+      index: z.int(),
+      term: z.int(),
+    }),
+  ),
+  v2Writes: z.int(),
+});
+
+const raftSnapshot = z.object({
+  index: z.int(),
+  term: z.int(),
+  members: z.array(
+    z.object({
+      id: z.string(),
+      peerUrls: z.array(z.string()),
+    }),
+  ),
+  voters: z.array(z.string()),
+  v2Keys: z.int().describe('which no v3 backup includes'),
+  v2Examples: z.array(z.string()),
+});
+
+const dataDirectory = z.object({
+  memberId: z.string(),
+  clusterId: z.string(),
+  entriesAhead: z.int().describe('of the log, not yet in the database'),
+  startRevision: z.int().describe('after etcd has applied them; absent where that cannot be computed').optional(),
+  wal,
+  raftSnapshot,
+});
+
+/** The JSON of `inspect` depends on what it finds. */
+export const INSPECT_DOCUMENTS = {
+  '`-o json` of anything': anything,
+  'Also of a full, a delta or a lease object': packing,
+  'Also of a full or a data directory': database,
+  'Also of a full': full,
+  'Also of a delta': delta,
+  'Also of a lease object': leaseObject,
+  'Also of a document of the repository': record,
+  'Also of a log': wal,
+  'Also of a raft snapshot': raftSnapshot,
+  'Also of a data directory': dataDirectory,
+};

@@ -1,0 +1,91 @@
+import { z } from 'zod';
+
+const LIVE = 'live keys, and their bytes';
+const ALL = 'all revisions in the database, including deletions, and their bytes';
+const counts = z.object({
+  keys: z.int().describe(LIVE),
+  liveBytes: z.int().describe(LIVE),
+  revisions: z.int().describe(ALL),
+  bytes: z.int().describe(ALL),
+  keysBefore: z.int().describe('the same at --since').optional(),
+  liveBytesBefore: z.int().describe('the same at --since').optional(),
+});
+
+const side = z.object({ revision: z.int(), timeline: z.int().optional(), reached: z.string().optional() });
+
+/** `usage -o json`. */
+export const usageSchema = z.object({
+  revision: z.int(),
+  timeline: z.int().optional(),
+  databaseBytes: z.int(),
+  since: z.int().describe('the revision compared with').optional(),
+  total: counts,
+  prefixes: z.array(z.object({ prefix: z.string(), ...counts.shape })),
+  busiest: z.array(
+    z.object({ key: z.string(), revisions: z.int(), bytes: z.int() }).describe('keys with the most revisions'),
+  ),
+});
+
+/** `get -w json`, as etcdctl prints it: names with underscores, and 64-bit numbers where other commands have hex strings. */
+export const getSchema = z.object({
+  header: z.object({
+    revision: z.int(),
+    cluster: z.string(),
+    timeline: z.int(),
+    reached: z.string().optional(),
+  }),
+  kvs: z.array(
+    z.object({
+      key: z.string().describe('in base64'),
+      create_revision: z.int(),
+      mod_revision: z.int(),
+      version: z.int(),
+      value: z.string().describe('in base64').optional(),
+      lease: z.number().describe('decimal').optional(),
+    }),
+  ),
+  more: z.boolean().describe('true: --limit left keys out').optional(),
+  count: z.int().describe('of all keys in the range'),
+});
+
+/** `history -o json`. */
+export const historySchema = z.object({
+  cluster: z.string(),
+  timeline: z.int(),
+  history: z.array(
+    z.object({
+      revision: z.int(),
+      time: z.string().optional(),
+      before: z
+        .string()
+        .describe('instead of time, if only a full holds the revision: it is older than this')
+        .optional(),
+      key: z.string(),
+      change: z.string(),
+      bytes: z.int(),
+      version: z.int(),
+      createRevision: z.int().optional(),
+      lease: z.string().optional(),
+      value: z.string().describe('in base64').optional(),
+    }),
+  ),
+});
+
+/** `diff -o json`. */
+export const diffSchema = z.object({
+  from: side,
+  to: side,
+  changes: z.array(
+    z.object({
+      key: z.string(),
+      change: z.string(),
+      revision: z.int().describe('last one that touched the key; absent where a deletion left no trace'),
+      bytes: z.int(),
+      before: z.string().describe('in base64').optional(),
+      after: z.string().describe('in base64').optional(),
+    }),
+  ),
+  created: z.int(),
+  changed: z.int(),
+  deleted: z.int(),
+});

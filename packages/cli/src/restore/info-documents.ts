@@ -1,0 +1,36 @@
+import { z } from 'zod';
+
+/** `info -o json` of a repository. */
+export const repositoryInfoSchema = z.object({
+  kind: z.string().describe('repository'),
+  layout: z.string().optional(),
+  cluster: z.string(),
+  store: z.string(),
+  clusterId: z.string().optional(),
+  etcdVersion: z.string().optional(),
+  timelines: z.int(),
+  fulls: z.int(),
+  fullBytes: z.int(),
+  deltas: z.int(),
+  deltaBytes: z.int(),
+  headRevision: z.int().optional(),
+  newestTime: z.string().optional(),
+  newestFull: z.string().optional(),
+  incomplete: z.int(),
+  damaged: z.int(),
+  foreign: z.int(),
+});
+
+/** `info -o json` of an object. */
+export const objectInfoSchema = z
+  .object({
+    kind: z.string().describe('full or delta'),
+    key: z.string(),
+  })
+  .catchall(
+    z
+      .unknown()
+      .describe(
+        'the manifest, or the footer of a delta (encrypted, without a key: its unencrypted part); see FORMAT.md',
+      ),
+  );

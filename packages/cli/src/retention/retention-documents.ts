@@ -1,0 +1,102 @@
+import { z } from 'zod';
+
+const decision = z.object({
+  kind: z.string().describe('full, delta, orphan (half of a full) or damaged'),
+  keys: z.array(z.string()),
+  timeline: z.int().optional(),
+  revision: z.int().optional(),
+  createdAt: z.string().optional(),
+  first: z.int().optional(),
+  last: z.int().optional(),
+  bytes: z.int(),
+  code: z.string(),
+  reason: z.string(),
+});
+
+const total = z.object({ things: z.int(), objects: z.int(), bytes: z.int() });
+
+export const rangeSchema = z.object({
+  timeline: z.int(),
+  from: z.int(),
+  to: z.int(),
+  fromTime: z.string().optional(),
+  toTime: z.string().optional(),
+});
+const losses = {
+  unrestorable: z.array(rangeSchema).describe('lost once all of it is removed'),
+  restorable: z.array(rangeSchema),
+};
+
+export const listedPinSchema = z.object({
+  id: z.string(),
+  timeline: z.int(),
+  revision: z.int(),
+  full: z.string(),
+  time: z.string().describe('if pinned by time').optional(),
+  reason: z.string(),
+  createdAt: z.string(),
+  until: z.string().optional(),
+});
+
+/** `gc plan -o json`. */
+export const gcPlanSchema = z.object({
+  cluster: z.string(),
+  policy: z.object({
+    deltaRetention: z.string(),
+    pointInTimeWindowMs: z.number(),
+    timeZone: z.string(),
+    graceMs: z.number(),
+    name: z.string(),
+    maxBackups: z.int().optional(),
+    keepLast: z.int().optional(),
+    keepHourly: z.int().optional(),
+    keepDaily: z.int().optional(),
+    keepWeekly: z.int().optional(),
+    keepMonthly: z.int().optional(),
+    keepYearly: z.int().optional(),
+    keepWithinMs: z.int().optional(),
+  }),
+  keep: z.array(decision),
+  remove: z.array(
+    decision
+      .extend({
+        stage: z
+          .string()
+          .describe(
+            'mark: next apply marks it; waiting: marked, not due; remove: due; held: in use by a reader; refused: the store would not delete it',
+          ),
+        due: z.string().describe('of waiting and refused: earliest removal').optional(),
+        heldBy: z.string().describe('of held: the reader').optional(),
+      })
+      .describe('in order of removal'),
+  ),
+  kept: total,
+  removed: total,
+  ...losses,
+});
+
+/** `gc apply -o json`. */
+export const gcAppliedSchema = z.object({
+  cluster: z.string(),
+  marked: total.extend({ keys: z.array(z.string()) }).describe('now, to be removed by a later run'),
+  removed: total.extend({ keys: z.array(z.string()) }),
+  waiting: total.describe('marked, not due'),
+  held: total.describe('due, but in use by a reader'),
+  refused: z.array(z.object({ key: z.string(), problem: z.string() })),
+  untried: z.int().describe('skipped because the store refused one after another'),
+  pinnedMeanwhile: z.boolean().describe('true: a pin was made during the run; the next run does the rest'),
+  swept: z.int().describe('leftovers of crashed writers'),
+  graceMs: z.number(),
+  ...losses,
+});
+
+/** `pin -o json`. */
+export const pinSchema = listedPinSchema.extend({
+  cluster: z.string(),
+  deltas: z.int(),
+  bytes: z.int(),
+  warnings: z.array(z.string()),
+});
+
+/** `unpin -o json`. */
+export const unpinSchema = z.object({ timeline: z.int().optional(), revision: z.int().optional(), id: z.string() });

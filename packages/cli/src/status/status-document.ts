@@ -1,0 +1,188 @@
+import { z } from 'zod';
+
+/** `status -o json`. */
+export const statusSchema = z.object({
+  daemon: z.object({
+    running: z.boolean().describe('false: no daemon or fleet answered, and only clusters[].repository is there'),
+    stateDir: z.string().optional(),
+  }),
+  services: z.record(z.string(), z.unknown()).optional(),
+  clusters: z.array(
+    z.object({
+      cluster: z.string(),
+      last: z.record(z.string(), z.unknown()),
+      destinations: z
+        .array(
+          z.object({
+            name: z.string(),
+            store: z.string(),
+            last: z
+              .object({
+                version: z.int(),
+                taskId: z.string(),
+                finishedAt: z.string(),
+                ok: z.boolean(),
+                summary: z.record(z.string(), z.unknown()),
+                tick: z.string().optional(),
+              })
+              .describe('last copy; its tick is that of the last good one: everything stored earlier is copied')
+              .optional(),
+            behindMs: z.number().describe("from that tick to the newest object in the cluster's own store").optional(),
+          }),
+        )
+        .optional(),
+      owner: z
+        .object({
+          version: z.int(),
+          watcher: z.string(),
+          since: z.string(),
+          capture: z
+            .object({
+              at: z.string(),
+              watching: z.boolean(),
+              waitsFor: z.string().optional(),
+              timeline: z.int().optional(),
+              revision: z.int().describe('in NATS or already in the repository').optional(),
+              headRevision: z.int().optional(),
+              lagMs: z.number().optional(),
+              ttlsAsked: z.int().optional(),
+              ttlsWaiting: z.int().describe('not yet durable').optional(),
+              etcd: z.record(z.string(), z.unknown()).optional(),
+              written: z
+                .array(z.int().nullable().describe('in each of the last 24 hours; null: not watched'))
+                .optional(),
+              failure: z.record(z.string(), z.unknown()).optional(),
+            })
+            .optional(),
+        })
+        .optional(),
+      position: z
+        .object({
+          version: z.int(),
+          timeline: z.int(),
+          revision: z.int(),
+          digest: z.string().nullable(),
+          sequence: z.int(),
+          updatedAt: z.string(),
+          clusterId: z.string().optional(),
+          deltaKey: z.string().optional(),
+        })
+        .describe('where the next delta begins')
+        .optional(),
+      durable: z
+        .object({ timeline: z.int(), revision: z.int(), at: z.string().describe('every earlier change is stored') })
+        .describe('newest state in the repository')
+        .optional(),
+      events: z
+        .object({ messages: z.int(), bytes: z.int(), lastSequence: z.int() })
+        .describe('the event stream; its last message always stays')
+        .optional(),
+      mirrors: z
+        .array(
+          z.object({
+            version: z.int(),
+            name: z.string(),
+            at: z.string(),
+            state: z.string().describe('copying, following or paused'),
+            target: z.string(),
+            timeline: z.int().optional(),
+            revision: z.int().describe('the target is complete up to here').optional(),
+            behindRevisions: z.int().optional(),
+            lagMs: z.number().optional(),
+            delayMs: z.number().optional(),
+            compared: z.object({ at: z.string(), differences: z.int() }).optional(),
+          }),
+        )
+        .optional(),
+      schedules: z
+        .object({
+          timezone: z.string(),
+          full: z.string(),
+          deltaPeriodMs: z.number(),
+          gcPeriodMs: z.number(),
+          defrag: z.string().optional(),
+        })
+        .optional(),
+      lag: z.object({ revisions: z.int(), seconds: z.number() }).optional(),
+      backlog: z.object({ messages: z.int() }).optional(),
+      next: z
+        .object({
+          full: z.string().optional(),
+          delta: z.string().optional(),
+          gc: z.string().optional(),
+          defrag: z.string().optional(),
+        })
+        .optional(),
+      etcd: z
+        .object({
+          alarms: z.array(z.object({ kind: z.string(), member: z.string() })),
+          databaseBytes: z.int().describe('of the largest member'),
+          quotaBytes: z.int().optional(),
+        })
+        .describe('only from a daemon on this host, while etcd answers')
+        .optional(),
+      failures: z.array(
+        z
+          .object({
+            code: z.string(),
+            message: z.string(),
+            of: z.string().describe('capture, or a kind of task'),
+            at: z.string(),
+            remedy: z.string(),
+            attempts: z.int().optional(),
+          })
+          .describe('unresolved failures, newest first'),
+      ),
+      repository: z
+        .object({
+          store: z.string(),
+          restorable: z
+            .object({ timeline: z.int(), from: z.int(), to: z.int(), toTime: z.string().optional() })
+            .optional(),
+          fulls: z.int(),
+          deltas: z.int(),
+          bytes: z.int(),
+          newestFull: z
+            .object({
+              key: z.string(),
+              timeline: z.int(),
+              revision: z.int(),
+              bytes: z.int(),
+              time: z.string().optional(),
+            })
+            .optional(),
+          newestDelta: z
+            .object({
+              key: z.string(),
+              timeline: z.int(),
+              revision: z.int(),
+              bytes: z.int(),
+              time: z.string().optional(),
+            })
+            .optional(),
+          gaps: z.int(),
+          incomplete: z.int(),
+          damaged: z.int(),
+          lost: z
+            .array(
+              z.object({
+                what: z.string().describe('keys: more than half disappeared at once; cluster: another cluster answers'),
+                before: z.record(z.string(), z.unknown().describe('the fulls before and after the loss')),
+                now: z.record(z.string(), z.unknown().describe('the fulls before and after the loss')),
+                pin: z.string().describe('keeps the state before; unpin ends the alarm').optional(),
+              }),
+            )
+            .optional(),
+          proven: z
+            .object({ timeline: z.int(), from: z.int(), to: z.int(), provedAt: z.string() })
+            .describe('newest proven chain; to: last revision confirmed by the cluster')
+            .optional(),
+          restoreMs: z.number().optional(),
+          failedProofs: z.array(z.object({ full: z.string(), provedAt: z.string(), problem: z.string() })),
+        })
+        .describe('only of the cluster of --cluster-name')
+        .optional(),
+      repositoryError: z.record(z.string(), z.unknown()).optional(),
+    }),
+  ),
+});
