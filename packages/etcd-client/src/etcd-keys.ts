@@ -20,13 +20,14 @@ import {
   type RangeAnswer,
 } from './wire/key-responses.ts';
 import {
+  ALARM_LIST_REQUEST,
   encodeLeaseRevoke,
   encodeLeaseTimeToLive,
   encodeRange,
   LOWEST_KEY,
   type RangeQuestion,
 } from './wire/requests.ts';
-import { decodeKeysOfLease, decodeLeaseTimeToLive } from './wire/responses.ts';
+import { decodeAlarms, decodeKeysOfLease, decodeLeaseTimeToLive, type EtcdAlarm } from './wire/responses.ts';
 
 /** Keys per request, below etcd's default `--max-txn-ops` of 128. Halved while an answer is too large. */
 const KEYS_A_REQUEST = 100;
@@ -152,18 +153,26 @@ export class EtcdKeys implements Disposable {
         return { outcome: 'too-large', revision: 0 };
       }
       if (LEASE_GONE.test(error.message)) return { outcome: 'no-lease', revision: 0 };
-      if (!NO_SPACE.test(error.message)) throw error;
-      throw new EtcdOpsError('LIMIT_EXCEEDED', {
-        message: 'etcd takes no writes: its database is full (alarm NOSPACE)',
-        remedy: 'Make room with `etcd-ops recover space`, and run the same command again.',
-        cause: error,
-      });
+      throw explainFull(error);
     }
   }
 
   /** @returns the id of a new lease. */
   async grantLease(ttlSeconds: number): Promise<bigint> {
-    return decodeLeaseGrant(await this.#call('Lease', 'LeaseGrant', encodeLeaseGrant(ttlSeconds)));
+    try {
+      return decodeLeaseGrant(await this.#call('Lease', 'LeaseGrant', encodeLeaseGrant(ttlSeconds)));
+    } catch (error) {
+      throw explainFull(error);
+    }
+  }
+
+  /** Ends a lease, and deletes its keys. `options` replace those of this client. */
+  async revokeLease(id: bigint, options?: CallOptions): Promise<void> {
+    await this.#call('Lease', 'LeaseRevoke', encodeLeaseRevoke(id), options);
+  }
+
+  async alarms(): Promise<EtcdAlarm[]> {
+    return decodeAlarms(await this.#call('Maintenance', 'Alarm', ALARM_LIST_REQUEST));
   }
 
   /**
@@ -213,13 +222,23 @@ export class EtcdKeys implements Disposable {
     }
   }
 
-  async #call(service: RpcMethod['service'], name: string, request: Buffer): Promise<Buffer> {
+  async #call(service: RpcMethod['service'], name: string, request: Buffer, options = this.#options): Promise<Buffer> {
     const connection = this.#connections[this.#current]!;
     try {
-      return await connection.unary({ service, name }, request, { ...this.#options, ...REQUIRE_LEADER });
+      return await connection.unary({ service, name }, request, { ...options, ...REQUIRE_LEADER });
     } catch (error) {
       if (isEtcdOpsError(error) && error.retriable) this.#current = (this.#current + 1) % this.#connections.length;
       throw error;
     }
   }
+}
+
+/** A full database needs a person, so its failure must not be one that is retried. Returns others unchanged. */
+function explainFull(error: unknown): unknown {
+  if (!isEtcdOpsError(error) || !NO_SPACE.test(error.message)) return error;
+  return new EtcdOpsError('LIMIT_EXCEEDED', {
+    message: 'etcd takes no writes: its database is full (alarm NOSPACE)',
+    remedy: 'Make room with `etcd-ops recover space`, and run the same command again.',
+    cause: error,
+  });
 }

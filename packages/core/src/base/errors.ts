@@ -11,6 +11,8 @@ export interface ErrorDetails {
   /** `key`, `path`, `revision`, `endpoint` and other parameters that translated sentences need; never a secret. */
   facts?: FailureFacts;
   cause?: unknown;
+  /** The same call would fail again, although errors with this code can usually be retried. */
+  isFinal?: boolean;
 }
 
 /**
@@ -22,17 +24,19 @@ export class EtcdOpsError extends Error {
   readonly code: ErrorCode;
   readonly remedy: string;
   readonly facts: FailureFacts;
+  readonly #isFinal: boolean;
 
   constructor(code: ErrorCode, details: ErrorDetails) {
     super(details.message, details.cause === undefined ? undefined : { cause: details.cause });
     this.code = code;
     this.remedy = details.remedy ?? ERROR_CODES[code].remedy;
     this.facts = details.facts ?? {};
+    this.#isFinal = details.isFinal ?? false;
   }
 
   /** True when the same call may succeed later without any change by a person. */
   get retriable(): boolean {
-    return ERROR_CODES[this.code].retriable;
+    return !this.#isFinal && ERROR_CODES[this.code].retriable;
   }
 
   /** The documented exit code of the command line for this error code. */

@@ -56,6 +56,7 @@ export function etcdFailure(place: CallPlace, failure: CallStatus): EtcdOpsError
   return new EtcdOpsError(code, {
     message: `${place.call} at ${place.endpoint}: ${explanation === undefined ? said : `${explanation} (etcd: ${said})`}`,
     facts: { endpoint: place.endpoint, user: place.user, needs: place.needs },
+    isFinal: code === 'ETCD_FAILED' && failure.code === status.INVALID_ARGUMENT,
   });
 }
 
