@@ -18,7 +18,24 @@ export { readEncryptionConfig } from './settings/encryption-config-files.ts';
 export { NoPlainValue, plainValue } from './settings/plain-value.ts';
 export { readYaml, type YamlFault } from './settings/read-yaml.ts';
 export { readSettingsText } from './settings/settings-text.ts';
+
+// Mirrors
+export { compareMirror } from './mirror/compare-mirror.ts';
+export type { MirrorContext, MirrorSource } from './mirror/mirror-context.ts';
+export { mirrorOrderSchema, type MirrorOrder, type NamedRevision } from './mirror/mirror-request.ts';
 export {
+  mirrorComparisonSchema,
+  mirroredSchema,
+  mirrorStatusSchema,
+  type ClientChanges,
+  type MirrorComparison,
+  type MirrorStatus,
+} from './mirror/mirror-result.ts';
+export { mirrorPosition, readMirrorStatus } from './mirror/mirror-status.ts';
+export { applyMirrorOrder, mirrorIsPromoted, planMirrorOrder } from './mirror/order-mirror.ts';
+export { signOfLifePrefix, type SignOfLife } from './mirror/records/sign-of-life.ts';
+export {
+  SKIPS_MAX,
   type Checkpoint,
   type Orders,
   type Skip,
@@ -31,7 +48,14 @@ export {
 } from './mirror/records/checkpoint.ts';
 export { compareSides, type CompareOptions, type Difference, comparePages } from './mirror/records/compare-sides.ts';
 export { readCompared, type Compared, NAMED_MAX, writeCompared } from './mirror/records/compared-record.ts';
-export { KeyMapping, startsWith, MIRRORS_PREFIX, watchedRange, isReserved } from './mirror/records/key-mapping.ts';
+export {
+  KeyMapping,
+  refusePattern,
+  startsWith,
+  MIRRORS_PREFIX,
+  watchedRange,
+  isReserved,
+} from './mirror/records/key-mapping.ts';
 export { readLeaseRecords, recordKey, recordOf, type LeaseRecord } from './mirror/records/lease-records.ts';
 export { FOREGROUND_SHARE, BACKGROUND_SHARE, paced, type Pace } from './mirror/records/paced-pages.ts';
 export {

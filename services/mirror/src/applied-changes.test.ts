@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { KeyMapping, skipsOn } from '@etcd-ops/actions';
-import { withoutSkipped } from './applied-changes.ts';
-import type { SourceRevision } from './source-revision.ts';
+import { withLastChanges, withoutSkipped } from './applied-changes.ts';
+import type { SourceChange, SourceRevision } from './source-revision.ts';
 
 const mapping = new KeyMapping('/app/', '/copy/');
 const revision: SourceRevision = {
@@ -46,4 +46,12 @@ test('a skipped revision is that of one timeline, unless older orders name none'
   const skips = [{ revision: 7, timeline: 1 }, { revision: 7, timeline: 2 }, { revision: 8 }, below];
   expect(skipsOn(2, { version: 1, skips })).toEqual([{ revision: 7, timeline: 2 }, { revision: 8 }, below]);
   expect(skipsOn(3, { version: 1, skips })).toEqual([{ revision: 8 }, below]);
+});
+
+test('keeps the last change of a key that one revision holds twice, in the order of its rows', () => {
+  const [gone, put, other] = revision.changes as [SourceChange, SourceChange, SourceChange];
+  const again = { ...put, key: gone.key, sub: 3 };
+  const deleted = { ...gone, key: put.key, sub: 4 };
+  const { changes } = withLastChanges({ ...revision, changes: [gone, put, other, again, deleted] });
+  expect(changes).toEqual([other, again, deleted]);
 });

@@ -21,3 +21,15 @@ export function withoutSkipped(
   }
   return changes === revision.changes ? revision : { ...revision, changes };
 }
+
+/**
+ * Keeps only the last change of each key. One transaction of the source can delete a key and put it, because etcd's check for duplicates
+ * (`checkIntervals`) misses a deletion up to the end of all keys. Named one by one, the same changes would be refused by the target.
+ */
+export function withLastChanges(revision: SourceRevision): SourceRevision {
+  const { changes } = revision;
+  if (changes.length < 2) return revision;
+  const last = new Map(changes.map((change) => [change.key.toString('latin1'), change]));
+  if (last.size === changes.length) return revision;
+  return { ...revision, changes: [...last.values()].toSorted((left, right) => left.sub - right.sub) };
+}

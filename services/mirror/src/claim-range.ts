@@ -4,6 +4,7 @@ import {
   type Checkpoint,
   decodeCheckpoint,
   isRepairOrdered,
+  mirrorIsPromoted,
   KeyMapping,
   MIRRORS_PREFIX,
   type MirrorTarget,
@@ -27,7 +28,7 @@ export interface ClaimOptions {
 export async function claimRange(target: MirrorTarget, options: ClaimOptions): Promise<{ mustCompare: boolean }> {
   const { name, foreignWrites, replace } = options;
   const { checkpoint, orders } = target;
-  if (orders.promotedMs !== undefined) throw promoted(name);
+  if (orders.promotedMs !== undefined) throw mirrorIsPromoted(name);
   const isOrdered = isRepairOrdered(target);
   if (checkpoint === undefined) {
     await refuseOccupied(options);
@@ -106,8 +107,4 @@ export function paused(name: string): EtcdOpsError {
     facts: { ofMirror: 'paused', name },
     remedy: 'Run `etcd-ops mirror resume` first, or name the state to write with --revision or --time.',
   });
-}
-
-export function promoted(name: string): EtcdOpsError {
-  return new EtcdOpsError('MIRROR_PROMOTED', { message: `The mirror ${name} is promoted`, facts: { name } });
 }

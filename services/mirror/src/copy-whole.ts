@@ -22,11 +22,15 @@ export async function copyWhole(state: SourceState, options: CopyWholeOptions, l
   metrics.state('copying');
   const reason = reasonFor(state, options) ?? lacking;
   logger.info({ timeline, revision, reason }, 'The mirror compares its target with a state of the source');
+  // A new timeline can continue the old one after what was skipped there.
+  const skips = [timeline, target.checkpoint?.source.timeline ?? timeline].flatMap((one) =>
+    skipsOn(one, target.orders),
+  );
   const written = await copier.copy(state);
   need.isDue = false;
   noteReached(target, metrics);
   logger.info({ timeline, revision, written }, 'The target of the mirror is equal to a state of the source');
-  if (mayHaveSkipped(skipsOn(timeline, target.orders), revision)) {
+  if (mayHaveSkipped(skips, revision)) {
     logger.warn(
       { timeline, revision },
       'The mirror wrote the difference of two states, which includes skipped changes',

@@ -34,6 +34,8 @@ export interface LiveFollowerOptions {
   mustEnd: () => Promise<boolean>;
   /** Called about once a second while nothing is written. */
   hasNewOrders: () => Promise<boolean>;
+  /** Called about once a second while nothing waits. */
+  onCaughtUp?: (() => void) | undefined;
   clock: Clock;
   metrics: MirrorMetrics;
   signal: AbortSignal;
@@ -81,7 +83,10 @@ export async function followLive(options: LiveFollowerOptions): Promise<'behind'
       if (outcome === 'done') continue;
       if (wasBehind) return 'behind';
       if (hasAll) return 'reached';
-      if (options.feed.connected) metrics.caughtUp();
+      if (options.feed.connected) {
+        metrics.caughtUp();
+        options.onCaughtUp?.();
+      }
       const wait = new AbortController();
       const pause = clock.sleep(IDLE_MS, wait.signal).then(
         () => true,

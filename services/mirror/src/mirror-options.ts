@@ -3,6 +3,7 @@ import type { Bus } from '@etcd-ops/bus';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
 import type { Logger } from '@etcd-ops/service-kit';
 import type { KeyMapping } from '@etcd-ops/actions';
+import type { Heartbeat } from './heartbeat.ts';
 import type { LiveSource } from './live-source.ts';
 import type { MirrorMetrics } from './metrics.ts';
 import type { RepositorySource } from './repository-source.ts';
@@ -35,6 +36,8 @@ export interface MirrorOptions {
   delayMs: number;
   /** How often to look for new backups where there is no event stream. */
   pollMs: number;
+  /** The caller disposes of it. */
+  heartbeat?: Heartbeat | undefined;
   clock: Clock;
   logger: Logger;
   metrics: MirrorMetrics;

@@ -25,6 +25,7 @@ import { RangeGuard } from './range-guard.ts';
 import { isSameHistory, RepositoryFollower } from './repository-follower.ts';
 import { loadTarget } from './restored-target.ts';
 import { RevisionWriter } from './revision-writer.ts';
+import { SourceSurvey } from './source-survey.ts';
 import { SourceTtls } from './source-ttls.ts';
 import { OrdersChanged, StateCopier } from './state-copier.ts';
 
@@ -39,6 +40,7 @@ export class Mirror implements Disposable {
   readonly #guard: RangeGuard;
   readonly #need: ComparisonNeed;
   readonly #ttls: SourceTtls;
+  readonly #survey: SourceSurvey;
   /** Only with a repository. */
   readonly #backups: RepositoryFollower | undefined;
   readonly #states: Pick<RepositoryFollower, 'catchUp' | 'compareAgain'>;
@@ -47,12 +49,14 @@ export class Mirror implements Disposable {
 
   constructor(options: MirrorOptions) {
     this.#options = options;
-    const { keys, name, clock, signal, logger, leases, repository, live } = options;
+    const { keys, name, clock, signal, logger, leases, repository, live, mapping, heartbeat } = options;
+    this.#survey = new SourceSurvey(mapping, logger);
     this.#target = new MirrorTarget(keys, {
       name,
       signal,
       onWritten: (revision, repeated) => this.#guard.claim(revision, repeated),
       onRetry: ({ error, delayMs }) => {
+        heartbeat?.failed(error);
         if (delayMs >= RETRY_MS) logger.warn({ error, delayMs }, 'The target of the mirror does not answer; retrying');
       },
     });
@@ -67,7 +71,12 @@ export class Mirror implements Disposable {
       target: this.#target,
       leases: this.#leases,
       leaseMode: leases,
-      beforeBegin: () => this.#checkRange(),
+      beforeBegin: async (state) => {
+        if (this.#target.checkpoint === undefined) await this.#survey.beforeFirstCopy(state);
+        await this.#checkRange();
+        await heartbeat?.start();
+      },
+      onPlanned: (differences) => this.#surveyAll(differences),
       onBegun: () => this.#guard.watch(),
     });
     this.#need = new ComparisonNeed(this.#guard, this.#leases, logger);
@@ -108,6 +117,7 @@ export class Mirror implements Disposable {
     const { checkpoint } = this.#target;
     const isThere = checkpoint !== undefined && isWhole(checkpoint) && !this.#need.isDue;
     if (isThere && checkpoint.revision === point.plan.revision && isSameHistory(checkpoint, point)) return false;
+    if (checkpoint !== undefined) await this.#options.heartbeat?.start();
     await this.#backups!.moveTo(point);
     await this.#need.judge(this.#target.checkpointRevision);
     this.#need.noteLostLeases();
@@ -128,8 +138,9 @@ export class Mirror implements Disposable {
 
   /** Follows the source until the signal is aborted, or until it is promoted. */
   async run(): Promise<'promoted' | 'stopped'> {
-    const { signal, logger, clock } = this.#options;
+    const { signal, logger, clock, heartbeat } = this.#options;
     await this.#begin();
+    if (this.#target.checkpoint !== undefined) await heartbeat?.start();
     const ended = new AbortController();
     const renewing = this.#leases.run(AbortSignal.any([signal, ended.signal]));
     try {
@@ -146,6 +157,7 @@ export class Mirror implements Disposable {
             continue;
           }
           if (!isOutage(error)) throw error;
+          heartbeat?.failed(error);
           logger.warn({ error }, 'The source of the mirror does not answer; retrying');
           await clock.sleep(RETRY_MS, signal).catch(() => undefined);
         }
@@ -160,7 +172,7 @@ export class Mirror implements Disposable {
   /** One step of `run`: what to do depends on checkpoint and orders. */
   async #turn(): Promise<'promoted' | 'wait' | 'again'> {
     const { orders, checkpoint } = this.#target;
-    const { metrics, delayMs, clock, signal } = this.#options;
+    const { metrics, delayMs, clock, signal, heartbeat } = this.#options;
     // Another mirror can have begun under the same name at the same time.
     if (checkpoint !== undefined) refuseOther(checkpoint, this.#options);
     if (orders.promotedMs !== undefined) return 'promoted';
@@ -170,7 +182,10 @@ export class Mirror implements Disposable {
     if (!hasEnded) await this.#need.judge();
     if (!hasEnded && (await this.#boundSkips())) return 'again';
     metrics.state(orders.paused === true ? 'paused' : 'following');
-    if (orders.paused === true) return 'wait';
+    if (orders.paused === true) {
+      heartbeat?.progress();
+      return 'wait';
+    }
     this.#need.noteLostLeases();
     if (isRepairOrdered(this.#target) || this.#hasOtherLeaseMode) this.#need.isDue = true;
     // Only a backup has the state before that part.
@@ -185,7 +200,10 @@ export class Mirror implements Disposable {
       if (end === 'reached') return await this.#promote();
       if (end === 'changed') return 'again';
     }
-    if (await this.#states.catchUp()) return 'again';
+    const hasMoved = await this.#states.catchUp();
+    // Without a delay, backups that have nothing newer do not show that the source has not.
+    if (hasMoved || delayMs > 0) heartbeat?.progress();
+    if (hasMoved) return 'again';
     if (origin !== undefined) await clock.sleep(RETRY_MS, signal);
     // Without an event stream, the newest backup is the end.
     else if (position !== undefined && orders.promoteAt === 'latest') return await this.#promote();
@@ -210,7 +228,9 @@ export class Mirror implements Disposable {
     if (!isStored && (await this.#target.advance([], { ...rest, mustCompare: true })) !== 'done') {
       throw new OrdersChanged();
     }
-    return await this.#states.compareAgain(position);
+    const outcome = await this.#states.compareAgain(position);
+    if (outcome === 'again') this.#options.heartbeat?.progress();
+    return outcome;
   }
 
   /** Refuses a copy that would overwrite what other clients wrote. */
@@ -265,6 +285,7 @@ export class Mirror implements Disposable {
       from: { ...from.source, revision: from.revision },
       until: this.#target.orders.promoteAt,
       onTtl: (lease, ttlSeconds) => this.#ttls.learn(lease, ttlSeconds),
+      onCaughtUp: () => this.#options.heartbeat?.progress(),
       mustEnd: async () => {
         await this.#need.judge();
         return this.#need.isDue || this.#leases.hasLost;
@@ -296,8 +317,16 @@ export class Mirror implements Disposable {
       clock,
       skips: skipsOn(this.#target.checkpoint!.source.timeline, this.#target.orders),
       ttlOf: (lease, arrivedMs) => this.#ttls.of(lease, arrivedMs),
-      onWritten: (transaction) => metrics.written(transaction, clock.now()),
+      onPlanned: ({ changes }) => this.#surveyAll(changes),
+      onWritten: (transaction) => {
+        metrics.written(transaction, clock.now());
+        this.#options.heartbeat?.progress();
+      },
     });
+  }
+
+  #surveyAll(changes: readonly { key: Buffer; value: Buffer | undefined }[]): void {
+    for (const { key, value } of changes) this.#survey.see(key, value);
   }
 
   /** Returns early when there are new orders. */

@@ -1,4 +1,4 @@
-import { isEtcdOpsError, type Clock, type RestoreTarget } from '@etcd-ops/core';
+import { isEtcdOpsError, type Clock, type DeltaEntry, type RestoreTarget } from '@etcd-ops/core';
 import {
   type Checkpoint,
   type KeyMapping,
@@ -29,6 +29,13 @@ export interface RepositoryFollowerOptions extends CopyWholeOptions {
   delayMs: number;
   clock: Clock;
   signal: AbortSignal;
+}
+
+/** The deltas that lead from one revision to another. */
+interface Changes {
+  deltas: DeltaEntry[];
+  from: number;
+  to: number;
 }
 
 /** Brings the target to states that the repository has. */
@@ -87,31 +94,63 @@ export class RepositoryFollower {
    * @param options `mayEndEarlier`: ends with the deltas. A full snapshot can be ahead of them, while the event stream has what lies between.
    */
   async moveTo(point: SourcePoint, { mayEndEarlier = false } = {}): Promise<void> {
-    const { repository, ttls: known, newWriter, mapping, signal, logger } = this.#options;
+    const { repository } = this.#options;
     const { checkpoint } = this.#target;
-    const { timeline } = point.plan;
     const canReplay =
       checkpoint !== undefined && checkpoint.copying !== true && !this.#need.isDue && isSameHistory(checkpoint, point);
-    const revision =
-      canReplay && mayEndEarlier ? repository.deltasEnd(checkpoint.revision, point) : point.plan.revision;
-    const isLater = canReplay && checkpoint.revision < revision;
-    const deltas = isLater ? repository.deltasFrom(checkpoint.revision, revision, point) : undefined;
-    if (deltas === undefined) return await copyWhole(repository.stateOf(point), this.#options, 'deltas-missing');
-    if (deltas.reduce((sum, { bytes }) => sum + bytes, 0) > REPLAY_BYTES_MAX && !this.#hasSkips(checkpoint!)) {
+    const changesAfter = (from: number): Changes | undefined => {
+      const to = mayEndEarlier ? repository.deltasEnd(from, point) : point.plan.revision;
+      const deltas = from < to ? repository.deltasFrom(from, to, point) : undefined;
+      return deltas && { deltas, from, to };
+    };
+    const changes = canReplay ? changesAfter(checkpoint.revision) : undefined;
+    if (changes !== undefined) {
+      const bytes = changes.deltas.reduce((sum, delta) => sum + delta.bytes, 0);
+      if (bytes <= REPLAY_BYTES_MAX || this.#hasSkips(checkpoint!)) return await this.#replay(changes);
       return await copyWhole(repository.stateOf(point), this.#options, 'deltas-too-large');
     }
+    // A copy would include what is to be skipped, so it ends just before that.
+    const before = await this.#beforeFirstSkip(point);
+    const rest = before && changesAfter(before.plan.revision);
+    await copyWhole(repository.stateOf(rest === undefined ? point : before!), this.#options, 'deltas-missing');
+    if (rest !== undefined) await this.#replay(rest);
+  }
+
+  /** The state before the first revision up to a point that is to be skipped, and that the target has not passed. */
+  async #beforeFirstSkip({ plan: { timeline, revision } }: SourcePoint): Promise<SourcePoint | undefined> {
+    const { repository, signal } = this.#options;
+    const { checkpoint, orders } = this.#target;
+    if (checkpoint === undefined) return undefined;
+    const ahead = skipsOn(timeline, orders).flatMap((skip) => {
+      if (!('revision' in skip) || skip.revision > revision) return [];
+      const isAhead =
+        checkpoint.source.timeline === timeline ? liesAhead(skip, checkpoint) : skip.timeline === timeline;
+      return isAhead ? skip.revision : [];
+    });
+    if (ahead.length === 0) return undefined;
+    try {
+      return await repository.find({ kind: 'revision', revision: Math.min(...ahead) - 1, timeline }, { signal });
+    } catch (error) {
+      if (isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE')) return undefined;
+      throw error;
+    }
+  }
+
+  async #replay({ deltas, from, to }: Changes): Promise<void> {
+    const { repository, ttls: known, newWriter, mapping, signal, logger } = this.#options;
+    const { timeline } = this.#target.checkpoint!.source;
     const writer = newWriter();
     const drain = async (): Promise<void> => {
       if ((await writer.drain(() => this.#need.judge())) === 'changed') throw new OrdersChanged();
     };
-    const span = { from: checkpoint!.revision, to: revision, mapping, target: this.#target, signal };
+    const span = { from, to, mapping, target: this.#target, signal };
     for await (const { revisions, ttls } of repository.replay(deltas, span)) {
       for (const [lease, ttl] of ttls) known.learn(lease, ttl);
       writer.add(revisions);
       if (writer.isFull) await drain();
     }
     await drain();
-    logger.info({ timeline, revision }, 'The mirror replayed changes from backups');
+    logger.info({ timeline, revision: to }, 'The mirror replayed changes from backups');
   }
 
   /**

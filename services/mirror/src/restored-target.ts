@@ -24,6 +24,7 @@ export function keysForMirror(
     leases: leases === undefined ? 'none' : 'keep',
     revision,
     restoredAt: revision + 1,
+    givesSigns: true,
     writer: 'restore',
     id: createHash('sha256').update(`${clusterId} ${timeline} ${revision} ${name}`).digest('hex').slice(0, ID_DIGITS),
   });

@@ -9,7 +9,7 @@ import {
   type PlannedTransaction,
   type TransactionLimits,
 } from './plan-transaction.ts';
-import { withoutSkipped } from './applied-changes.ts';
+import { withLastChanges, withoutSkipped } from './applied-changes.ts';
 import type { SourceRevision } from './source-revision.ts';
 
 /** Memory for changes that wait for their transaction. */
@@ -25,6 +25,8 @@ export interface RevisionWriterOptions {
   clock: Clock;
   /** TTL of a lease of the source, in seconds. `arrivedMs`: as given to `add`. */
   ttlOf: (lease: bigint, arrivedMs: number | undefined) => Promise<number>;
+  /** Called before each transaction. */
+  onPlanned?: ((transaction: PlannedTransaction) => void) | undefined;
   onWritten?: ((transaction: PlannedTransaction) => void) | undefined;
 }
 
@@ -54,7 +56,7 @@ export class RevisionWriter {
   add(revisions: readonly SourceRevision[], arrivedMs?: number): void {
     if (revisions.length === 0) return;
     for (const given of revisions) {
-      const revision = { ...withoutSkipped(given, this.#options), arrivedMs };
+      const revision = { ...withLastChanges(withoutSkipped(given, this.#options)), arrivedMs };
       // Of many revisions without mirrored keys, only the last one matters.
       if (revision.changes.length === 0 && this.#queue.at(-1)?.changes.length === 0) this.#queue.pop();
       this.#queue.push(revision);
@@ -81,7 +83,7 @@ export class RevisionWriter {
 
   /** Makes one transaction; `idle`: there was nothing to do. With `isLast`, the checkpoint also moves over revisions without mirrored keys. */
   async step({ isLast = false } = {}): Promise<'done' | 'idle' | 'changed'> {
-    const { target, leases, clock, ttlOf, onWritten } = this.#options;
+    const { target, leases, clock, ttlOf, onPlanned, onWritten } = this.#options;
     // The event that named a new TTL is not read again once the checkpoint has passed it.
     while (leases.mustMove) if ((await leases.moveRegranted(target)) === 'changed') return 'changed';
     const checkpoint = target.checkpoint!;
@@ -96,6 +98,7 @@ export class RevisionWriter {
     if (leases.hasLost && checkpoint.mustCompare !== true) {
       return (await target.advance([], { ...checkpoint, mustCompare: true })) === 'changed' ? 'changed' : 'done';
     }
+    onPlanned?.(plan);
     const { arrivedMs } = this.#queue[Math.max(0, plan.taken - 1)]!;
     const writes = await leases.writesOf(plan.changes, (lease) => ttlOf(lease, arrivedMs));
     const { part: _, observedMs: __, ...rest } = checkpoint;

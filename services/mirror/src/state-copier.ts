@@ -42,7 +42,9 @@ export interface StateCopierOptions {
   isOtherCluster: boolean;
   signal: AbortSignal;
   /** Called just before the first write, which can be minutes after the last look at the target. Throws to refuse the copy. */
-  beforeBegin: () => Promise<void>;
+  beforeBegin: (state: ReadableState) => Promise<void>;
+  /** Called before each transaction. */
+  onPlanned?: ((differences: readonly Difference[]) => void) | undefined;
   /** Called when no transaction of an earlier process can succeed any more. */
   onBegun: () => void;
 }
@@ -79,7 +81,7 @@ export class StateCopier {
     await using opened = await state.open(signal);
     const canAsk = await this.#canAsk(state, opened);
     if (!canAsk && mapping.overlapsItself) await refuseSource(state, opened, this.#options);
-    await beforeBegin();
+    await beforeBegin(opened);
     if ((await target.advance([], { ...next, copying: true })) !== 'done') throw new OrdersChanged();
     onBegun();
     if (canAsk) await this.#refuseItself(opened, before);
@@ -156,6 +158,7 @@ export class StateCopier {
     const { leases, target, leaseUnknownTtlSeconds, signal } = this.#options;
     const ttlOf = async (lease: bigint): Promise<number> =>
       (await state.leaseTtlSeconds(lease)) ?? leaseUnknownTtlSeconds;
+    this.#options.onPlanned?.(batch);
     const writes = await leases.writesOf(batch, ttlOf);
     const sentMs = performance.now();
     pace.sending();

@@ -13,7 +13,11 @@ export const MIRRORED = { changed: 'false: the target was there already', ...POS
 
 export const MIRROR_STATUS = {
   name: '',
-  state: 'new, copying, following, paused, stopped (by a write of another client) or promoted',
+  state: 'new, copying, following, stalled, paused, stopped, promoted or unknown',
+  reason: '',
+  failure: '',
+  isRunning: '',
+  headTimeline: '',
   ...POSITION,
   leases: '',
   'skips[]': '',

@@ -63,6 +63,7 @@ export async function readCommandLine(
   problems.push(...(config?.problems ?? []));
   const resolved = resolveOptions({ ...sources, file });
   problems.push(...resolved.problems);
+  problems.push(...(command.check?.({ ...sources, file, options: resolved.options, argument }) ?? []));
   if (resolved.used.size > 0) {
     const [{ settlePlaces }, { encodeClusterName }] = await Promise.all([
       import('../options/settle-places.ts'),

@@ -78,10 +78,10 @@ export function parseConfigFile(
   const section = reader.sections.get(command.name);
   const flags = settingsByName(flagsOf(command));
   const values = [...top, ...(section ?? [])].flatMap((setting) => {
-    const named = flags.get(setting.name);
+    const named = setting.claimed ?? flags.get(setting.name);
     return named === undefined
       ? []
-      : [{ key: named.key, texts: setting.texts, where: `${setting.name} (${setting.where})` }];
+      : [{ key: named.key, name: setting.name, texts: setting.texts, where: `${setting.name} (${setting.where})` }];
   });
   return { values, problems: reader.problems };
 }
@@ -90,6 +90,8 @@ interface Setting {
   name: string;
   texts: string[];
   where: string;
+  /** The flag that it means, if that is not the usual one of its name. */
+  claimed: NamedFlag | undefined;
 }
 
 class SectionReader {
@@ -120,7 +122,8 @@ class SectionReader {
         this.sections.set(child.name, this.#read(pair.value, child));
         continue;
       }
-      const named = this.#find(key, section);
+      const claimed = section && claimant(section, key, textsOf(pair.value));
+      const named = claimed ?? this.#find(key, section);
       if (named === undefined) {
         this.problems.push(this.#unknown(key, where, section));
         continue;
@@ -138,7 +141,7 @@ class SectionReader {
         continue;
       }
       const texts = this.#texts(pair, { key, where, named });
-      if (texts !== undefined) settings.push({ name: key, texts, where });
+      if (texts !== undefined) settings.push({ name: key, texts, where, claimed });
     }
     return settings;
   }
@@ -208,6 +211,10 @@ class SectionReader {
     const offset = isScalar(key) ? (key.range?.[0] ?? 0) : 0;
     return `${this.#name}, line ${this.#lines.linePos(offset).line}`;
   }
+}
+
+function claimant(command: Command, key: string, texts: readonly string[] = []): NamedFlag | undefined {
+  return flagsOf(command).find(({ name, flag }) => name === key && texts.some((text) => flag.claims?.(text)));
 }
 
 function notYaml(name: string, { line, code, problem }: YamlFault): LocalizedText {

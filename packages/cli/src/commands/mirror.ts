@@ -6,6 +6,7 @@ import { cacheFlags, repositoryFlagsBesideKeys } from '../options/keys-options.t
 import { adoptingFlags } from '../options/layout-options.ts';
 import { liveFlags } from '../options/live-options.ts';
 import { MIRROR_ACTIONS, mirrorFlags, targetEtcdFlags, type MirrorAction } from '../options/mirror-options.ts';
+import { checkMirrorPrefixes } from '../options/mirror-prefix.ts';
 import { OLDER_WILL_DO } from '../options/moment-options.ts';
 import { natsFlags } from '../options/nats-options.ts';
 import { identityFlags } from '../options/packing-options.ts';
@@ -26,9 +27,9 @@ export const mirrorCommand = defineCommand({
     name: 'action',
     required: false,
     choices: MIRROR_ACTIONS,
-    more: 1,
-    en: 'run (the default); status; pause and resume; skip REVISION; promote [REVISION]: end there, or at --time, by default at the newest one; compare: name keys that differ',
-    zh: 'run（默认）；status；pause 与 resume；skip REVISION：跳过该 revision；promote [REVISION]：到该处或 --time（默认最新）后结束；compare：列出不一致的 key',
+    more: 1_000,
+    en: 'run (the default); status; pause and resume; skip REVISION...; promote [REVISION]: end there, or at --time, by default at the newest one; compare: name keys that differ',
+    zh: 'run（默认）；status；pause 与 resume；skip REVISION...：跳过这些 revision；promote [REVISION]：到该处或 --time（默认最新）后结束；compare：列出不一致的 key',
   },
   flags: {
     fromRepository: boolean({
@@ -135,9 +136,10 @@ export const mirrorCommand = defineCommand({
       zh: '在误操作到达之前将其跳过',
     },
   ],
+  check: checkMirrorPrefixes,
   exitCodes: [4, 5, 6, 7, 8, 9, 10, 11, 12, 13],
-  run: async (options, action, [detail]) => {
+  run: async (options, action, words) => {
     const { runMirrorCommand } = await import('../mirror/mirror-actions.ts');
-    await runMirrorCommand(options, (action ?? 'run') as MirrorAction, detail);
+    await runMirrorCommand(options, (action ?? 'run') as MirrorAction, words);
   },
 });

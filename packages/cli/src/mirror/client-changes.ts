@@ -1,21 +1,5 @@
+import type { ClientChanges } from '@etcd-ops/actions';
 import type { Language } from '@etcd-ops/messages';
-
-/** What clients have to change when they move from the source to a promoted target. */
-export interface ClientChanges {
-  endpoints: readonly string[];
-  /** Only if keys have another prefix at the target. */
-  prefix?: string;
-  toPrefix?: string;
-  /** The state of the source at which the mirror ended. */
-  sourceRevision: number;
-  /** A watch from this revision of the target misses nothing after that state. */
-  watchFrom: number;
-  leases: number;
-  /** Shortest TTL of the leases. */
-  leaseSecondsMin?: number;
-  /** The target holds the objects of a Kubernetes cluster. */
-  isKubernetes: boolean;
-}
 
 /** A line for each change. */
 export function describeChanges(changes: ClientChanges, language: Language): string {

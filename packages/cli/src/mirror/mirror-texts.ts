@@ -1,11 +1,64 @@
+import type { MirrorStatus } from '@etcd-ops/actions';
 import { formatCount, formatNumberOf, type Language } from '@etcd-ops/messages';
 
 const EN = {
-  /** Names of rows, states, kinds of differences and headings. */
-  word: (word: string): string => word,
+  labels: {
+    mirror: 'mirror',
+    state: 'state',
+    why: '  why',
+    do: '  do',
+    source: 'source',
+    keys: 'keys',
+    revision: 'revision',
+    behind: 'behind',
+    endsAt: 'ends at',
+    leases: 'leases',
+    skips: 'skips',
+    foreign: 'written by another client',
+    compared: 'compared',
+    atTarget: 'at the target',
+  },
+  states: {
+    new: 'new',
+    copying: 'copying',
+    following: 'following',
+    stalled: 'stalled',
+    paused: 'paused',
+    stopped: 'stopped',
+    promoted: 'promoted',
+    unknown: 'unknown',
+  } satisfies Record<MirrorStatus['state'], string>,
+  /** Why, and what to do. */
+  reasons: {
+    'foreign-write': [
+      'another client wrote to its range',
+      'start it with --replace, which restores the values of the source',
+    ],
+    'not-running': [
+      'no process of this mirror runs',
+      'start `etcd-ops mirror`; if it ended by itself, its log says why',
+    ],
+    'target-full': [
+      'no process of this mirror runs, and the target takes no writes (alarm NOSPACE)',
+      'run `etcd-ops recover space` with the endpoints of the target, then start the mirror again',
+    ],
+    'no-progress': [
+      'it runs, but gets no changes or cannot write them',
+      'check its source, the daemon that backs it up, and its log',
+    ],
+    'older-version': [
+      'an older etcd-ops wrote its position, and gives no sign of life',
+      'look whether its process runs, or upgrade it',
+    ],
+  } satisfies Record<NonNullable<MirrorStatus['reason']>, string[]>,
+  differences: { missing: 'missing', extra: 'extra', value: 'value', lease: 'lease' },
+  all: 'all',
+  newest: 'the newest revision',
+  jsonListsAll: '-o json lists all',
   mirrored: (endpoints: string, hasChanged: boolean, cluster: string, revision: string): string =>
     `${endpoints} ${hasChanged ? 'now has' : 'already had'} ${cluster} as of revision ${revision}.`,
-  source: (cluster: string, timeline: number): string => `${cluster}, timeline ${timeline}`,
+  onTimeline: (what: string, timeline: number): string => `${what}, timeline ${timeline}`,
+  forked: (timeline: number): string => `the source has begun timeline ${timeline}`,
   revisions: (count: number): string => formatNumberOf(count, 'revision'),
   deletionsBelow: (prefix: string): string => `deletions below ${prefix}`,
   outcome: (keys: number, differences: number): string =>
@@ -15,41 +68,55 @@ const EN = {
     `${formatNumberOf(keys, 'key')} compared at revision ${formatCount(revision)}: ${differences === 0 ? 'all equal' : `${formatCount(differences)} differ`}.`,
 };
 
-const WORDS_ZH: Readonly<Record<string, string>> = {
-  mirror: '镜像',
-  state: '状态',
-  source: '源',
-  keys: 'key',
-  behind: '落后',
-  leases: '租约',
-  skips: '跳过',
-  'ends at': '将结束于',
-  'written by another client': '其他客户端写入',
-  compared: '上次比较',
-  do: '处理',
-  new: '尚未开始',
-  copying: '复制中',
-  following: '跟随中',
-  paused: '已暂停',
-  stopped: '已停止',
-  promoted: '已提升',
-  missing: '缺少',
-  extra: '多出',
-  value: '值不同',
-  lease: '租约不同',
-  'at the target': '在目标中',
-  all: '全部',
-  'the newest revision': '最新的 revision',
-  '-o json lists all': '-o json 列出全部',
-};
+export type MirrorTexts = typeof EN;
 
 const differing = (count: number): string => (count === 0 ? '全部一致' : `${formatCount(count)} 个不一致`);
 
-const ZH: typeof EN = {
-  word: (word) => WORDS_ZH[word] ?? word,
+const ZH: MirrorTexts = {
+  labels: {
+    mirror: '镜像',
+    state: '状态',
+    why: '  原因',
+    do: '  处理',
+    source: '源',
+    keys: 'key',
+    revision: 'revision',
+    behind: '落后',
+    endsAt: '将结束于',
+    leases: '租约',
+    skips: '跳过',
+    foreign: '其他客户端写入',
+    compared: '上次比较',
+    atTarget: '在目标中',
+  },
+  states: {
+    new: '尚未开始',
+    copying: '复制中',
+    following: '跟随中',
+    stalled: '停滞',
+    paused: '已暂停',
+    stopped: '已停止',
+    promoted: '已提升',
+    unknown: '未知',
+  },
+  reasons: {
+    'foreign-write': ['其他客户端写入了镜像范围', '加上 --replace 启动镜像，以恢复为源的值'],
+    'not-running': ['该镜像没有进程在运行', '启动 `etcd-ops mirror`；若它是自行退出的，原因见其日志'],
+    'target-full': [
+      '该镜像没有进程在运行，且目标不接受写入（告警 NOSPACE）',
+      '对目标的 endpoints 运行 `etcd-ops recover space`，然后重新启动镜像',
+    ],
+    'no-progress': ['镜像在运行，但收不到变更或无法写入', '检查源、备份它的守护进程，以及镜像的日志'],
+    'older-version': ['同步位置由旧版 etcd-ops 写入，旧版不报告存活状态', '确认其进程是否在运行，或将其升级'],
+  },
+  differences: { missing: '缺少', extra: '多出', value: '值不同', lease: '租约不同' },
+  all: '全部',
+  newest: '最新的 revision',
+  jsonListsAll: '-o json 列出全部',
   mirrored: (endpoints, hasChanged, cluster, revision) =>
     `${endpoints} ${hasChanged ? '现已' : '此前已'}与 ${cluster} 一致，截至 revision ${revision}。`,
-  source: (cluster, timeline) => `${cluster}，时间线 ${timeline}`,
+  onTimeline: (what, timeline) => `${what}，时间线 ${timeline}`,
+  forked: (timeline) => `源已开始时间线 ${timeline}`,
   revisions: (count) => `${formatCount(count)} 个 revision`,
   deletionsBelow: (prefix) => `${prefix} 下的删除`,
   outcome: (keys, differences) => `${formatCount(keys)} 个 key，${differing(differences)}`,
@@ -59,4 +126,4 @@ const ZH: typeof EN = {
 };
 
 /** What the actions of `etcd-ops mirror` print for people. */
-export const MIRROR_TEXTS: Readonly<Record<Language, typeof EN>> = { en: EN, zh: ZH };
+export const MIRROR_TEXTS: Readonly<Record<Language, MirrorTexts>> = { en: EN, zh: ZH };

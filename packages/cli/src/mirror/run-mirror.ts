@@ -1,6 +1,13 @@
 import { systemClock } from '@etcd-ops/core';
 import { BACKGROUND_SHARE } from '@etcd-ops/actions';
-import { ComparedCluster, createMirrorMetrics, LiveSource, Mirror, RepositorySource } from '@etcd-ops/mirror';
+import {
+  ComparedCluster,
+  createMirrorMetrics,
+  Heartbeat,
+  LiveSource,
+  Mirror,
+  RepositorySource,
+} from '@etcd-ops/mirror';
 import { createLogger, createMetrics, startHealthServer, type Service } from '@etcd-ops/service-kit';
 import { parseAddress } from '../daemon/run-snapshot.ts';
 import { stateDirectory } from '../daemon/state-directory.ts';
@@ -49,6 +56,11 @@ export async function runMirror(options: MirrorCommandOptions, { isSilent = fals
   const live = cluster && new LiveSource(cluster, { mapping, mayBeOther: options.replace, clock: systemClock });
   const backups = repository && backupsOf(repository, options, signal);
   const onProgress = (phase: string, done: number, total: number): void => line.update(phase, done, total);
+  const pollMs = Math.min(POLL_MS_MAX, Math.max(POLL_MS_MIN, delay / POLLS_PER_DELAY));
+  const isCopying = (): boolean => mirrorMetrics.lag().state === 'copying';
+  const heartbeat = opened.use(
+    new Heartbeat({ name: mirrorName, keys: target.keys, pollMs, isCopying, clock: systemClock }),
+  );
   const mirror = opened.use(
     new Mirror({
       name: mirrorName,
@@ -64,7 +76,8 @@ export async function runMirror(options: MirrorCommandOptions, { isSilent = fals
       replace: options.replace,
       delayMs: delay,
       isOtherCluster: options.otherCluster,
-      pollMs: Math.min(POLL_MS_MAX, Math.max(POLL_MS_MIN, delay / POLLS_PER_DELAY)),
+      pollMs,
+      heartbeat,
       clock: systemClock,
       logger,
       metrics: mirrorMetrics,

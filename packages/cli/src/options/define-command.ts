@@ -1,4 +1,4 @@
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText, UsageProblem } from '@etcd-ops/messages';
 import type { Flag } from './flag.ts';
 
 /** Keyed by the name that the command uses (`dataDir`); the flag is the same in kebab case (`--data-dir`). */
@@ -39,6 +39,16 @@ export const TASKS = {
 
 export type TaskName = keyof typeof TASKS;
 
+/** The options of a call, and all that they were chosen from. */
+export interface ResolvedCall {
+  readonly options: Readonly<Record<string, unknown>>;
+  readonly argument: string | undefined;
+  readonly given: readonly { named: { key: string }; spelling: string; text: string }[];
+  readonly environment: Readonly<Record<string, string | undefined>>;
+  readonly file: readonly { name?: string; where: string; texts: readonly string[] }[];
+  readonly read?: (text: string, form: 'word') => string;
+}
+
 export interface CommandSpec<F extends Flags = Flags> {
   readonly name: string;
   readonly task: TaskName;
@@ -51,6 +61,8 @@ export interface CommandSpec<F extends Flags = Flags> {
   readonly examples: readonly Example[];
   /** Specific exit codes of this command, in addition to 0, 1, 2 and 130. */
   readonly exitCodes?: readonly number[];
+  /** Finds mistakes that the options no longer show, such as a value that another one has replaced. */
+  readonly check?: (call: ResolvedCall) => UsageProblem[];
   /** Loads its dependencies with `import()` when it is called, so that help and completion stay fast. */
   run(options: OptionsOf<F>, argument: string | undefined, more: readonly string[]): Promise<void>;
 }

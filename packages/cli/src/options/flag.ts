@@ -49,6 +49,8 @@ export interface FlagSpec extends LocalizedText {
   readonly notInFile?: boolean;
   /** Accepted on the command line only: in variables and configuration files its name means another flag. */
   readonly lineOnly?: boolean;
+  /** Despite `lineOnly`, its name below the command's own section of a file means this flag for these values. */
+  readonly claims?: (text: string) => boolean;
   /** Names in variables and configuration files that have another meaning on the command line of this command. */
   readonly settingNames?: readonly string[];
   /** Value when none follows: `--flag` at the end of the line or before another flag. */

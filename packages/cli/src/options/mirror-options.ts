@@ -1,6 +1,7 @@
 import type { OptionsOf } from './define-command.ts';
 import { boolean, choice, duration, endpoints, file, text } from './flag.ts';
 import { keysFlags } from './keys-options.ts';
+import { looksLikeKeys } from './mirror-prefix.ts';
 
 export const MIRROR_ACTIONS = ['run', 'status', 'pause', 'resume', 'skip', 'promote', 'compare'] as const;
 export type MirrorAction = (typeof MIRROR_ACTIONS)[number];
@@ -57,6 +58,7 @@ export const targetEtcdFlags = {
 export const mirrorFlags = {
   prefix: {
     ...keysFlags.prefix,
+    claims: looksLikeKeys,
     en: 'mirror only keys with this prefix',
     zh: '只镜像以此开头的 key',
     defaultText: { en: 'every key', zh: '所有 key' },

@@ -8,6 +8,8 @@ import { type UsageProblem, ValueError } from '@etcd-ops/messages';
 /** A value from the configuration file; a list has several texts. */
 export interface FileValue {
   readonly key: string;
+  /** As the file spells it. */
+  readonly name?: string;
   readonly texts: readonly string[];
   /** Position in the file: `etcd-ops.yaml, line 3`. */
   readonly where: string;

@@ -1,5 +1,7 @@
 import type { FailureSentences } from './sentence.ts';
 
+const END_BEFORE = '若要阻止它到达目标，可在它之前结束镜像：`etcd-ops mirror promote REVISION`。';
+
 /**
  * Failures of `etcd-ops mirror` whose code is a general one, by their fact `ofMirror`: the remedy of the code is about backups, and would
  * mislead.
@@ -25,6 +27,36 @@ export const MIRROR_ZH: Readonly<Record<string, FailureSentences>> = {
     what: ({ revision, position }) => `无法跳过 revision ${revision}：目标已到达 ${position}`,
     why: '该变更已写入目标。',
     remedy: '请在源上撤销它（删除用 `etcd-ops undelete`）：镜像随后会跟上。',
+  },
+  'skip-forked': {
+    what: ({ newest }) => `无法跳过：源已开始时间线 ${newest}`,
+    why: '镜像通过复制某个状态进入新的时间线，该状态可能已包含此变更。',
+    remedy: `有备份时可以跳过新时间线上的单个 revision，\`etcd-ops history\` 可查看它们。${END_BEFORE}`,
+  },
+  'skip-no-timeline': {
+    what: ({ timeline, newest }) => `源没有时间线 ${timeline}：已知最新的是 ${newest}`,
+    why: '@ 之后的数字表示时间线。',
+    remedy: '请只给出 `etcd-ops history` 显示的 revision。',
+  },
+  'skip-not-stored': {
+    what: ({ newest }) => `源已开始时间线 ${newest}，但它还没有全量备份`,
+    why: '目前无法确定能否跳过该变更。',
+    remedy: '请运行 `etcd-ops mirror pause`，待 `etcd-ops list` 显示该时间线后重试。',
+  },
+  'skip-not-replayed': {
+    what: '无法跳过：镜像得不到逐条的变更',
+    why: '镜像只能复制之后的某个状态，其中已包含此变更。',
+    remedy: `请在源上撤销它（删除用 \`etcd-ops undelete\`）。${END_BEFORE}`,
+  },
+  'skips-too-many': {
+    what: ({ count }) => `一个镜像最多保存 ${count} 条尚未经过的跳过指令`,
+    why: '所有指令保存在目标的同一个 key 中。',
+    remedy: '请用 --deletions-below 按前缀跳过删除。',
+  },
+  pattern: {
+    what: ({ prefix }) => `没有以 "${prefix}" 开头的 key`,
+    why: '前缀是 key 的开头，不支持通配符。',
+    remedy: ({ flag, plain }) => `请写 ${flag} ${plain}。`,
   },
   'end-passed': {
     what: ({ revision, position }) => `镜像已到达 revision ${position}，晚于 ${revision}`,

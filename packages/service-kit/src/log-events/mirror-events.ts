@@ -45,6 +45,16 @@ export const MIRROR_EVENTS = {
     'Leases ran out while no mirror renewed them; their keys are written again',
     'The mirror was stopped for longer than their TTL.',
   ],
+  'mirror-prefix-empty': [
+    'warn',
+    'The source has no key with the prefix of the mirror',
+    'Before the first copy. Check `prefix` for a typing error; keys that come later are mirrored.',
+  ],
+  'mirror-values-bound': [
+    'warn',
+    'Values that Kubernetes encrypted are bound to their key, and will be unreadable under the prefix of --to-prefix',
+    '`key` names the first one, encrypted with aesgcm or KMS. No API server can read them under another prefix; mirrored back to their old keys, they are readable again.',
+  ],
   'mirror-ttl-unknown': [
     'warn',
     'The TTL of a lease is unknown; the mirror uses --lease-unknown-ttl',

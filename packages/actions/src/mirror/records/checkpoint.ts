@@ -30,6 +30,8 @@ const checkpointSchema = z.object({
   id: z.string().exactOptional(),
   /** Revision of the target at which a restore wrote the first checkpoint. Older records of mirrors are those of the source. */
   restoredAt: revision.exactOptional(),
+  /** Its writer shows a sign of life while it runs. Version 0.2 does not, so nothing is known about its process. */
+  givesSigns: z.literal(true).exactOptional(),
   /** The process that wrote it: distinguishes its own transactions from those of another mirror. */
   writer: z.string(),
 });
@@ -50,10 +52,12 @@ const skipSchema = z.union([
 ]);
 export type Skip = z.infer<typeof skipSchema>;
 
+export const SKIPS_MAX = 1_000;
+
 const ordersSchema = z.object({
   version: z.literal(1),
   paused: z.boolean().exactOptional(),
-  skips: z.array(skipSchema).max(1_000).exactOptional(),
+  skips: z.array(skipSchema).max(SKIPS_MAX).exactOptional(),
   /** Asks for a comparison of the whole range, which writes the differences. A new value asks again. */
   repair: z.string().exactOptional(),
   /** The mirror ends at this revision, or at the newest one. */

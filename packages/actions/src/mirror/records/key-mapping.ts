@@ -1,4 +1,5 @@
-import { keyBytes, keyText, prefixRange } from '@etcd-ops/core';
+import { EtcdOpsError, keyBytes, keyText, prefixRange } from '@etcd-ops/core';
+import { shellWord } from '@etcd-ops/messages';
 
 /** Everything below it belongs to mirrors: their checkpoints, orders and lease records. It is never copied, nor compared. */
 export const MIRRORS_PREFIX = '/etcd-ops/mirror/';
@@ -50,6 +51,21 @@ export class KeyMapping {
   toString(): string {
     return `${keyText(this.prefix)} -> ${keyText(this.toPrefix)}`;
   }
+}
+
+/**
+ * For a prefix that no key has. With a wildcard, it was meant as a pattern.
+ * @throws EtcdOpsError USAGE
+ */
+export function refusePattern(prefix: string, flag: string): void {
+  const wildcard = prefix.search(/\.?\*|\?/);
+  if (wildcard < 0) return;
+  const plain = shellWord(prefix.slice(0, wildcard).replace(/^\^/, ''));
+  throw new EtcdOpsError('USAGE', {
+    message: `No key begins with "${prefix}": ${flag} takes the beginning of keys, and no pattern`,
+    facts: { ofMirror: 'pattern', prefix, flag, plain },
+    remedy: `Write ${flag} ${plain}.`,
+  });
 }
 
 export function isReserved(key: Uint8Array): boolean {

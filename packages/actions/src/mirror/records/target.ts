@@ -137,7 +137,7 @@ export class MirrorTarget {
 
   /** Writes changes and the position after them in one transaction. */
   async advance(writes: readonly KeyWrite[], next: NewCheckpoint): Promise<WriteOutcome> {
-    const checkpoint: Checkpoint = { version: 1, ...next, id: this.#id, writer: this.#writer };
+    const checkpoint: Checkpoint = { version: 1, ...next, givesSigns: true, id: this.#id, writer: this.#writer };
     const value = encodeRecord(checkpoint);
     const key = checkpointKey(this.#options.name);
     const before = this.#checkpointRevision;

@@ -1,27 +1,24 @@
 import { EtcdOpsError } from '@etcd-ops/core';
-import type { Checkpoint, Skip } from '@etcd-ops/actions';
 import type { LocalizedText } from '@etcd-ops/messages';
-import { order, type MirrorContext } from './mirror-context.ts';
-
-/** Of the orders' format. */
-const SKIPS_MAX = 1_000;
+import { changeOrders } from './mirror-context.ts';
+import { SKIPS_MAX, type Checkpoint, type Skip } from './records/checkpoint.ts';
+import type { MirrorTarget } from './records/target.ts';
 
 /**
- * Tells the mirror to leave out a change. Returns what to tell the operator when the target may have all or a part of it already.
- * @throws EtcdOpsError USAGE when the target has it already.
+ * Tells the mirror to leave out changes. Returns what to tell the operator when the target may have all or a part of one already.
+ * @throws EtcdOpsError USAGE when the target has one already; LIMIT_EXCEEDED.
  */
-export async function orderSkip(
-  context: Pick<MirrorContext, 'target'>,
-  skip: Skip,
-): Promise<LocalizedText | undefined> {
-  const { target } = context;
+export async function orderSkips(target: MirrorTarget, added: readonly Skip[]): Promise<LocalizedText[]> {
   const checkpoint = target.checkpoint!;
-  requireAhead(skip, checkpoint);
-  await order(context, ({ skips = [], ...orders }) => ({ ...orders, skips: withSkip(skips, skip, checkpoint) }));
+  for (const skip of added) requireAhead(skip, checkpoint);
+  await changeOrders(target, ({ skips = [], ...orders }) => ({
+    ...orders,
+    skips: withSkips(skips, added, checkpoint),
+  }));
   // The mirror may have written it just before the order. One that passes it afterwards leaves it out.
   const atOrder = (await target.checkpointAtOrder())!;
-  requireAhead(skip, atOrder);
-  return noteOfLateness(skip, atOrder) ?? noteOfPart(skip, atOrder);
+  for (const skip of added) requireAhead(skip, atOrder);
+  return added.flatMap((skip) => noteOfLateness(skip, atOrder) ?? noteOfPart(skip, atOrder) ?? []);
 }
 
 function noteOfLateness(skip: Skip, checkpoint: Checkpoint): LocalizedText | undefined {
@@ -45,21 +42,28 @@ function noteOfPart(skip: Skip, { revision, part, source }: Checkpoint): Localiz
 }
 
 /**
- * Adds a skip. Those whose revision has passed stay, because comparisons do not count what they left out; only above the limit, the oldest of
+ * Adds skips. Those whose revision has passed stay, because comparisons do not count what they left out; only above the limit, the oldest of
  * them go.
  */
-function withSkip(skips: readonly Skip[], skip: Skip, checkpoint: Checkpoint): Skip[] {
-  const passed = skips.filter((one) => 'revision' in one && !isAhead(one, checkpoint));
-  const dropped = new Set(passed.slice(0, Math.max(0, skips.length + 1 - SKIPS_MAX)));
-  return [...skips.filter((one) => !dropped.has(one)), skip];
+function withSkips(skips: readonly Skip[], added: readonly Skip[], checkpoint: Checkpoint): Skip[] {
+  const all = [...new Map([...skips, ...added].map((skip) => [JSON.stringify(skip), skip])).values()];
+  const passed = all.filter((one) => 'revision' in one && !isAhead(one, checkpoint));
+  const dropped = new Set(passed.slice(0, Math.max(0, all.length - SKIPS_MAX)));
+  if (all.length - dropped.size <= SKIPS_MAX) return all.filter((one) => !dropped.has(one));
+  throw new EtcdOpsError('LIMIT_EXCEEDED', {
+    message: `A mirror holds at most ${SKIPS_MAX} skips that it has not passed`,
+    facts: { ofMirror: 'skips-too-many', count: SKIPS_MAX },
+    remedy: 'Skip deletions by their prefix, with --deletions-below.',
+  });
 }
 
 function isAhead(skip: Extract<Skip, { revision: number }>, { revision, source }: Checkpoint): boolean {
-  return (skip.timeline ?? source.timeline) > source.timeline || skip.revision > revision;
+  const { timeline = source.timeline } = skip;
+  return timeline === source.timeline ? skip.revision > revision : timeline > source.timeline;
 }
 
 /** @throws EtcdOpsError when the target has the revision already: it cannot be left out any more. */
-function requireAhead(skip: Skip, checkpoint: Checkpoint): void {
+export function requireAhead(skip: Skip, checkpoint: Checkpoint): void {
   if (!('revision' in skip) || isAhead(skip, checkpoint)) return;
   throw new EtcdOpsError('USAGE', {
     message: `Revision ${skip.revision} cannot be skipped: the target is at ${checkpoint.revision} already`,

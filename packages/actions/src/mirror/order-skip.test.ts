@@ -1,7 +1,8 @@
 import type { EtcdKeys, KeyWrite } from '@etcd-ops/etcd-client';
-import { MirrorTarget, type Checkpoint, type Skip } from '@etcd-ops/actions';
 import { expect, test } from 'vitest';
-import { orderSkip } from './order-skip.ts';
+import { orderSkips } from './order-skip.ts';
+import type { Checkpoint, Skip } from './records/checkpoint.ts';
+import { MirrorTarget } from './records/target.ts';
 
 const CHECKPOINT: Checkpoint = {
   version: 1,
@@ -44,16 +45,16 @@ async function targetOf({ before, after }: Record<'before' | 'after', Partial<Ch
 test('skips a revision that a running mirror passes right after the order, and none that it wrote before', async () => {
   const skip = { revision: 7, timeline: 1 };
   const target = await targetOf({ before: { revision: 6 }, after: { revision: 9 } });
-  await orderSkip({ target }, skip);
+  await orderSkips(target, [skip]);
   await target.load();
   expect(target.orders.skips).toEqual([skip]);
   const late = await targetOf({ before: { revision: 7 }, after: { revision: 9 } });
-  await expect(orderSkip({ target: late }, skip)).rejects.toThrow('Revision 7 cannot be skipped: the target is at 7');
+  await expect(orderSkips(late, [skip])).rejects.toThrow('Revision 7 cannot be skipped: the target is at 7');
 });
 
 test('says when the target already has all or a part of what is skipped', async () => {
   const note = async (skip: Skip, before: Partial<Checkpoint>): Promise<string | undefined> =>
-    (await orderSkip({ target: await targetOf({ before, after: { revision: 9 } }) }, skip))?.en;
+    (await orderSkips(await targetOf({ before, after: { revision: 9 } }), [skip]))[0]?.en;
   const deletions = { deletionsBelow: '/config/', beforeMs: 1 };
   const half = { revision: 6, part: 127 };
   expect(await note(deletions, half)).toContain('already had a part of revision 7');

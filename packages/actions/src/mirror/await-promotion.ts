@@ -1,9 +1,7 @@
 import { EtcdOpsError, systemClock } from '@etcd-ops/core';
-import { hasReachedEnd } from '@etcd-ops/actions';
-import { say } from '../output/say.ts';
 import type { LocalizedText } from '@etcd-ops/messages';
-import { liveHeadOf, type MirrorContext } from './mirror-context.ts';
-import { runMirror } from './run-mirror.ts';
+import type { LoadedMirror } from './mirror-context.ts';
+import { hasReachedEnd } from './records/promotion.ts';
 
 const POLL_MS = 200;
 /** A running mirror reads its orders every second. */
@@ -11,12 +9,15 @@ const UNATTENDED_MS = 5_000;
 
 /**
  * Returns when the ordered promotion is carried out. That does not need a running mirror, which may be lost with the site of its source:
- * with --from-repository this process catches up, and a target that is at its end already is promoted as it is.
+ * with `source.catchUp` this process catches up, and a target that is at its end already is promoted as it is.
  */
-export async function awaitPromotion(context: MirrorContext): Promise<void> {
-  const { target, options, signal, name } = context;
-  if (options.fromRepository) return await promoteFromBackups(context);
-  const deadline = systemClock.now() + options.wait;
+export async function awaitPromotion(context: LoadedMirror): Promise<void> {
+  const { target, source, waitMs, signal, name } = context;
+  if (source.catchUp !== undefined) {
+    await source.catchUp(target.checkpoint!);
+    return void (await target.load());
+  }
+  const deadline = systemClock.now() + waitMs;
   let moved = { revision: target.checkpointRevision, atMs: systemClock.now(), isJudged: false };
   while (target.orders.promotedMs === undefined) {
     const nowMs = systemClock.now();
@@ -40,28 +41,21 @@ export async function awaitPromotion(context: MirrorContext): Promise<void> {
   }
 }
 
-async function promoteFromBackups({ options, target }: MirrorContext): Promise<void> {
-  const { revision: _, time: __, ...others } = options;
-  const { prefix, toPrefix, leases } = target.checkpoint!;
-  await runMirror({ ...others, prefix, toPrefix, leases, delay: 0 }, { isSilent: true });
-  await target.load();
-}
-
 /** Promotes a target that is at the ordered end. One that waits for a comparison gets the whole of --wait for it. */
-async function promoteInPlace(context: MirrorContext, { isOverdue }: { isOverdue: boolean }): Promise<boolean> {
-  const { target } = context;
+async function promoteInPlace(context: LoadedMirror, { isOverdue }: { isOverdue: boolean }): Promise<boolean> {
+  const { target, source, onProgress } = context;
   const { checkpoint, orders } = target;
   if (checkpoint === undefined || checkpoint.copying === true) return false;
-  const head = orders.promoteAt === 'latest' ? await liveHeadOf(context) : undefined;
+  const head = orders.promoteAt === 'latest' ? await source.liveHead(checkpoint) : undefined;
   const end = head === undefined ? orders : { ...orders, promoteAt: head.revision, promoteTimeline: head.timeline };
   const isWhole = checkpoint.mustCompare !== true && checkpoint.part === undefined;
   if (!hasReachedEnd(end, checkpoint) || !(isWhole || isOverdue)) {
-    if (!isOverdue) say(waiting(checkpoint.revision));
+    if (!isOverdue) onProgress?.(waiting(checkpoint.revision));
     return false;
   }
   const promoted = { ...orders, promotedMs: systemClock.now() };
   if ((await target.order(promoted, { isAtCheckpoint: true })) !== 'done') return false;
-  say({
+  onProgress?.({
     en: `no mirror answered, so the target is promoted as it is: keys whose lease ran out are missing${isWhole ? '' : ', and others may differ from the source'}`,
     zh: `没有镜像进程响应，目标已按现状提升：租约已过期的 key 不在其中${isWhole ? '' : '，其他 key 也可能与源不一致'}`,
   });

@@ -1,0 +1,58 @@
+import { EtcdOpsError, isEtcdOpsError, keyText, retry } from '@etcd-ops/core';
+import { loadBegunMirror, type MirrorContext } from './mirror-context.ts';
+import type { MirrorComparison } from './mirror-result.ts';
+import { compareSides } from './records/compare-sides.ts';
+import { KeyMapping } from './records/key-mapping.ts';
+import { readLeaseRecords } from './records/lease-records.ts';
+
+/** A revision is in the backups after the next delta. */
+const STORED_POLL_MS = 1_000;
+
+/**
+ * Compares the target with the source at the revision of its checkpoint, while the mirror goes on: the target is read at one revision of its
+ * own. Never writes.
+ */
+export async function compareMirror(context: MirrorContext): Promise<MirrorComparison> {
+  const { name, keys, source, target, targetRevision, waitMs, signal } = await loadBegunMirror(context);
+  const checkpoint = target.checkpoint!;
+  if (checkpoint.copying === true || checkpoint.part !== undefined) {
+    throw new EtcdOpsError('USAGE', {
+      message: 'The mirror is between two states',
+      facts: { ofMirror: 'mixed' },
+      remedy: 'Compare again when `mirror status` says that it follows.',
+    });
+  }
+  const { revision, prefix, toPrefix, leases: mode } = checkpoint;
+  await using moment = await retry(() => source.open(checkpoint), {
+    signal,
+    deadlineMs: waitMs,
+    delayMsMax: STORED_POLL_MS,
+    shouldRetry: (error) => isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE'),
+  });
+  if (moment === undefined) {
+    throw new EtcdOpsError('ETCD_COMPACTED', {
+      message: `The source compacted revision ${revision}, at which the target is`,
+      facts: { ofMirror: 'position-compacted', position: revision },
+      remedy: 'Start or resume the mirror, and compare when it follows again.',
+    });
+  }
+  const stored = await readLeaseRecords(keys, name, targetRevision);
+  const records = new Map(stored.map((lease) => [lease.source, lease.id]));
+  const isSameLease = (lease: bigint, there: bigint): boolean =>
+    there === (lease === 0n || mode === 'none' ? 0n : records.get(lease));
+  const comparison: MirrorComparison = { revision, compared: 0, differences: [] };
+  const onKey = (): void => void comparison.compared++;
+  const mapping = new KeyMapping(prefix, toPrefix);
+  for await (const { key, kind } of compareSides({
+    moment,
+    keys,
+    mapping,
+    isSameLease,
+    targetRevision,
+    onKey,
+    signal,
+  })) {
+    comparison.differences.push({ key: keyText(key), difference: kind });
+  }
+  return comparison;
+}

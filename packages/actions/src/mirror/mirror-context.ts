@@ -1,0 +1,117 @@
+import { EtcdOpsError, type Inventory, type RestorePlan, type RestoreTarget } from '@etcd-ops/core';
+import type { EtcdKeys } from '@etcd-ops/etcd-client';
+import type { LocalizedText } from '@etcd-ops/messages';
+import type { Checkpoint, Orders } from './records/checkpoint.ts';
+import type { ReadableState } from './records/source-state.ts';
+import { MirrorTarget } from './records/target.ts';
+
+/** Orders are written while the mirror only reads them, so a conflict can come only from another operator. */
+const ORDER_TRIES_MAX = 5;
+const TARGET_DEADLINE_MS = 10_000;
+
+/** Newest revision of the source, and its timeline. */
+export interface SourceHead {
+  timeline: number;
+  revision: number;
+}
+
+export interface MirrorBackups {
+  inventory(): Promise<Inventory>;
+  find(target: RestoreTarget): Promise<RestorePlan>;
+}
+
+/** The source of a mirror, as far as the caller reaches it. */
+export interface MirrorSource {
+  /** Undefined for a mirror that reads the running cluster. */
+  backups: MirrorBackups | undefined;
+  /** Asks the running cluster, or its event stream. Returns undefined when that does not answer. */
+  liveHead(known: Checkpoint): Promise<SourceHead | undefined>;
+  /**
+   * Opens the state at a checkpoint. The caller closes it.
+   * @returns undefined when the running cluster has compacted it.
+   * @throws EtcdOpsError REVISION_NOT_RESTORABLE when the backups lack it.
+   */
+  open(checkpoint: Checkpoint): Promise<(Pick<ReadableState, 'range'> & AsyncDisposable) | undefined>;
+  /** Carries out the orders in this process, in place of a running mirror. */
+  catchUp?: ((checkpoint: Checkpoint) => Promise<void>) | undefined;
+}
+
+/** What the actions on a mirror work with. Only the target is needed: the mirror itself reads its orders there. */
+export interface MirrorContext {
+  name: string;
+  keys: EtcdKeys;
+  /** Of the target. */
+  endpoints: readonly string[];
+  source: MirrorSource;
+  /** How long to wait for the backups to have a revision, and for the mirror to arrive. */
+  waitMs: number;
+  signal: AbortSignal;
+  onProgress?: ((note: LocalizedText) => void) | undefined;
+}
+
+/** A mirror whose checkpoint and orders were read. */
+export interface LoadedMirror extends MirrorContext {
+  target: MirrorTarget;
+  /** At which they were read. */
+  targetRevision: number;
+}
+
+export async function loadMirror(context: MirrorContext): Promise<LoadedMirror> {
+  const { keys, name, signal } = context;
+  const target = new MirrorTarget(keys, { name, signal, deadlineMs: TARGET_DEADLINE_MS });
+  return { ...context, target, targetRevision: await target.load() };
+}
+
+/** @throws EtcdOpsError USAGE when the target has no such mirror. */
+export async function loadBegunMirror(context: MirrorContext): Promise<LoadedMirror> {
+  const mirror = await loadMirror(context);
+  if (mirror.target.checkpoint !== undefined) return mirror;
+  throw new EtcdOpsError('USAGE', {
+    message: `The target has no mirror named ${context.name}`,
+    facts: { ofMirror: 'unknown', name: context.name },
+    remedy:
+      'Check --to-endpoints, and --cluster-name or --mirror-name; `etcd-ops mirror` without an action begins one.',
+  });
+}
+
+export async function changeOrders(target: MirrorTarget, change: (orders: Orders) => Orders): Promise<void> {
+  for (let attempt = 1; attempt <= ORDER_TRIES_MAX; attempt++) {
+    if ((await target.order(change(target.orders))) === 'done') return;
+    await target.load();
+  }
+  throw new EtcdOpsError('ETCD_FAILED', { message: 'Other orders for this mirror are written all the time' });
+}
+
+/** Finds the head of the source: the live one, or else that of the backups. */
+export async function sourceHead(mirror: LoadedMirror): Promise<SourceHead | undefined> {
+  const { checkpoint } = mirror.target;
+  const live = checkpoint && (await mirror.source.liveHead(checkpoint));
+  if (live !== undefined) return live;
+  const newest = (await storedTimelines(mirror))?.at(-1);
+  return newest && { timeline: newest.timeline, revision: storedEnd(newest) };
+}
+
+export type StoredTimeline = Inventory['timelines'][number];
+
+/** Returns undefined when there are no backups to read: they can be lost with the source. */
+export async function storedTimelines({
+  source,
+  signal,
+}: MirrorContext): Promise<readonly StoredTimeline[] | undefined> {
+  try {
+    return (await source.backups?.inventory())?.timelines;
+  } catch (error) {
+    if (signal.aborted || !(error instanceof EtcdOpsError)) throw error;
+    return undefined;
+  }
+}
+
+export function storedEnd({ fulls, deltas }: Pick<StoredTimeline, 'fulls' | 'deltas'>): number {
+  const ofDeltas = deltas.reduce((end, { last }) => Math.max(end, last), 0);
+  return fulls.reduce((end, { revision }) => Math.max(end, revision), ofDeltas);
+}
+
+/** Whether a timeline had begun by a revision: after a fork of the source, the same number is another revision. */
+export function hasBegun({ fulls, deltas }: StoredTimeline, revision: number): boolean {
+  return fulls.some((full) => full.revision <= revision) || deltas.some(({ first }) => first <= revision);
+}

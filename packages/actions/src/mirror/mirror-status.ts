@@ -1,0 +1,82 @@
+import { systemClock } from '@etcd-ops/core';
+import { loadMirror, sourceHead, type LoadedMirror, type MirrorContext } from './mirror-context.ts';
+import type { MirrorPosition, MirrorStatus } from './mirror-result.ts';
+import type { Checkpoint } from './records/checkpoint.ts';
+import { readCompared } from './records/compared-record.ts';
+import { readLeaseRecords } from './records/lease-records.ts';
+import { readSignsOfLife } from './records/sign-of-life.ts';
+
+export async function readMirrorStatus(context: MirrorContext): Promise<MirrorStatus> {
+  const { keys, name } = context;
+  const mirror = await loadMirror(context);
+  const { checkpoint, orders } = mirror.target;
+  const { skips = [], promoteAt, promotedMs } = orders;
+  const head = await sourceHead(mirror);
+  // After a fork of the source, revisions of both timelines cannot be subtracted.
+  const behindRevisions =
+    checkpoint === undefined || head?.timeline !== checkpoint.source.timeline
+      ? undefined
+      : Math.max(0, head.revision - checkpoint.revision);
+  const compared = await readCompared(keys, name);
+  return {
+    name,
+    ...(await observeState(mirror)),
+    ...(checkpoint && mirrorPosition(checkpoint)),
+    leases: (await readLeaseRecords(keys, name)).length,
+    skips: skips.map((skip) =>
+      'revision' in skip ? skip : { deletionsBelow: skip.deletionsBelow, before: isoTime(skip.beforeMs) },
+    ),
+    headRevision: head?.revision,
+    headTimeline: head?.timeline,
+    behindRevisions,
+    lagSeconds: behindRevisions === 0 ? 0 : ageSeconds(checkpoint?.observedMs),
+    changedKey: checkpoint?.changedKey,
+    compared: compared && {
+      at: isoTime(compared.atMs),
+      revision: compared.revision,
+      keys: compared.keys,
+      differences: compared.differences,
+      named: compared.named,
+    },
+    promoteAt: promotedMs === undefined ? promoteAt : undefined,
+    promotedAt: promotedMs === undefined ? undefined : isoTime(promotedMs),
+  };
+}
+
+export function mirrorPosition({ source, prefix, toPrefix, revision, observedMs, part }: Checkpoint): MirrorPosition {
+  const observedAt = observedMs === undefined ? undefined : isoTime(observedMs);
+  return { ...source, prefix, toPrefix, revision, observedAt, part };
+}
+
+/** A checkpoint only says where a mirror was. That it follows needs a process that runs, and makes progress. */
+async function observeState(
+  mirror: LoadedMirror,
+): Promise<Pick<MirrorStatus, 'state' | 'reason' | 'failure' | 'isRunning'>> {
+  const { keys, name } = mirror;
+  const { checkpoint, orders } = mirror.target;
+  if (orders.promotedMs !== undefined) return { state: 'promoted' };
+  if (checkpoint === undefined) return { state: 'new' };
+  const signs = await readSignsOfLife(keys, name);
+  const isRunning = signs.length > 0 || (checkpoint.givesSigns === true ? false : undefined);
+  if (checkpoint.changedKey !== undefined) return { state: 'stopped', reason: 'foreign-write', isRunning };
+  if (orders.paused === true) return { state: 'paused', isRunning };
+  if (isRunning === undefined) return { state: 'unknown', reason: 'older-version' };
+  if (!isRunning) {
+    // Only an explanation, for which the user of the target may lack the right.
+    const alarms = await keys.alarms().catch(() => []);
+    const reason = alarms.some(({ kind }) => kind === 'NOSPACE') ? 'target-full' : 'not-running';
+    return { state: 'stopped', reason, isRunning };
+  }
+  if (signs.every(({ isStalled }) => isStalled)) {
+    return { state: 'stalled', reason: 'no-progress', failure: signs[0]!.failure, isRunning };
+  }
+  return { state: checkpoint.copying === true ? 'copying' : 'following', isRunning };
+}
+
+function ageSeconds(timeMs: number | undefined): number | undefined {
+  return timeMs === undefined ? undefined : Math.max(0, systemClock.now() - timeMs) / 1_000;
+}
+
+function isoTime(timeMs: number): string {
+  return new Date(timeMs).toISOString();
+}

@@ -1,0 +1,72 @@
+import { randomBytes } from 'node:crypto';
+import { EtcdOpsError } from '@etcd-ops/core';
+import type { LocalizedText } from '@etcd-ops/messages';
+import { changeOrders, loadBegunMirror, type LoadedMirror, type MirrorContext } from './mirror-context.ts';
+import type { MirrorOrder } from './mirror-request.ts';
+import type { MirrorStatus } from './mirror-result.ts';
+import { readMirrorStatus } from './mirror-status.ts';
+import { orderSkips } from './order-skip.ts';
+import { planSkips, type SkipPlan } from './plan-skips.ts';
+import { clientChanges, planPromotion, promote, type PromotionPlan } from './promote-mirror.ts';
+import type { Orders } from './records/checkpoint.ts';
+
+/** An order whose revisions have their timelines. `take-back` resumes a promoted mirror. */
+export type MirrorOrderPlan = { kind: 'pause' | 'resume' | 'take-back' | 'repair' } | SkipPlan | PromotionPlan;
+
+export interface MirrorOrderResult {
+  status: MirrorStatus;
+  /** Where the order does less than it says. */
+  notes: LocalizedText[];
+}
+
+/**
+ * Checks that the mirror can carry out an order. Writes nothing.
+ * @throws EtcdOpsError USAGE when it cannot; MIRROR_PROMOTED.
+ */
+export async function planMirrorOrder(order: MirrorOrder, context: MirrorContext): Promise<MirrorOrderPlan> {
+  const mirror = await loadBegunMirror(context);
+  if (order.kind === 'promote') return await planPromotion(order, mirror);
+  if (order.kind === 'resume' && order.replace === true && isPromoted(mirror)) return { kind: 'take-back' };
+  if (isPromoted(mirror)) throw mirrorIsPromoted(context.name);
+  return order.kind === 'skip' || order.kind === 'skip-deletions'
+    ? await planSkips(order, mirror)
+    : { kind: order.kind };
+}
+
+/** Writes an order to the target, where the mirror reads it, and waits for a promotion to arrive. */
+export async function applyMirrorOrder(plan: MirrorOrderPlan, context: MirrorContext): Promise<MirrorOrderResult> {
+  const mirror = await loadBegunMirror(context);
+  const { target } = mirror;
+  if (plan.kind === 'promote') {
+    if (!isPromoted(mirror)) await promote(plan, mirror);
+    return { status: { ...(await readMirrorStatus(context)), clients: await clientChanges(mirror) }, notes: [] };
+  }
+  if (isPromoted(mirror) && plan.kind !== 'take-back') throw mirrorIsPromoted(context.name);
+  const notes: LocalizedText[] = [];
+  if (plan.kind === 'skip') notes.push(...plan.notes, ...(await orderSkips(target, plan.skips)));
+  else await changeOrders(target, CHANGES[plan.kind]);
+  return { status: await readMirrorStatus(context), notes };
+}
+
+const CHANGES = {
+  pause: (orders) => ({ ...orders, paused: true }),
+  // Also withdraws a promotion that has not arrived: until then, it suspends the delay.
+  resume: (orders) => {
+    const { paused: _, promoteAt: __, promoteTimeline: ___, ...others } = orders;
+    return others;
+  },
+  'take-back': () => ({ version: 1, repair: newRepair() }),
+  repair: (orders) => ({ ...orders, repair: newRepair() }),
+} satisfies Record<string, (orders: Orders) => Orders>;
+
+function newRepair(): string {
+  return randomBytes(8).toString('hex');
+}
+
+function isPromoted({ target }: LoadedMirror): boolean {
+  return target.orders.promotedMs !== undefined;
+}
+
+export function mirrorIsPromoted(name: string): EtcdOpsError {
+  return new EtcdOpsError('MIRROR_PROMOTED', { message: `The mirror ${name} is promoted`, facts: { name } });
+}

@@ -1,0 +1,171 @@
+import { chooseDeltas, EtcdOpsError, keyBytes, systemClock } from '@etcd-ops/core';
+import type { LocalizedText } from '@etcd-ops/messages';
+import {
+  hasBegun,
+  storedEnd,
+  storedTimelines,
+  type LoadedMirror,
+  type SourceHead,
+  type StoredTimeline,
+} from './mirror-context.ts';
+import type { MirrorOrder, NamedRevision } from './mirror-request.ts';
+import { requireAhead } from './order-skip.ts';
+import { isRepairOrdered, type Checkpoint, type Skip } from './records/checkpoint.ts';
+import { KeyMapping, refusePattern } from './records/key-mapping.ts';
+import { atTarget } from './records/skips.ts';
+
+export interface SkipPlan {
+  kind: 'skip';
+  skips: Skip[];
+  notes: LocalizedText[];
+}
+
+/** What is known of the way from the mirror's position to the head of its source. */
+export interface Way {
+  checkpoint: Checkpoint;
+  live: SourceHead | undefined;
+  /** Undefined: no backups can be read. */
+  timelines: readonly StoredTimeline[] | undefined;
+}
+
+/**
+ * A mirror can leave out only changes that it gets one by one. Where it writes the difference of two states, that includes them.
+ * @throws EtcdOpsError USAGE when the order would have no effect.
+ */
+export async function planSkips(
+  order: Extract<MirrorOrder, { kind: 'skip' | 'skip-deletions' }>,
+  mirror: LoadedMirror,
+): Promise<SkipPlan> {
+  const checkpoint = mirror.target.checkpoint!;
+  const beforeMs = systemClock.now();
+  const way = { checkpoint, live: await mirror.source.liveHead(checkpoint), timelines: await storedTimelines(mirror) };
+  const skips: Skip[] =
+    order.kind === 'skip'
+      ? order.revisions.map((named) => skipOfRevision(named, way))
+      : [skipOfDeletions(order.prefix, beforeMs, way)];
+  if (mirror.source.backups === undefined && !(await watchesOn(mirror, way))) throw notReplayed();
+  const notes = order.kind === 'skip' ? notesOfFuture(order.revisions, way) : await notesOfPrefix(order.prefix, mirror);
+  if (way.live === undefined && (way.timelines?.length ?? 0) === 0) notes.push(unchecked(checkpoint.source.timeline));
+  return { kind: 'skip', skips, notes };
+}
+
+/** @throws EtcdOpsError USAGE */
+export function skipOfRevision({ revision, timeline: named }: NamedRevision, way: Way): Skip {
+  const { checkpoint, timelines } = way;
+  const own = checkpoint.source.timeline;
+  const newest = newestTimeline(way);
+  const stored = timelines?.find(({ timeline }) => timeline === newest);
+  const isOnNewest = newest === own || stored === undefined || hasBegun(stored, revision - 1);
+  const skip = { revision, timeline: named ?? (isOnNewest ? newest : own) };
+  requireAhead(skip, checkpoint);
+  if (skip.timeline > newest) throw noTimeline(skip.timeline, newest);
+  if (skip.timeline < newest) throw forked(own, newest);
+  if (newest > own && (stored?.fulls.length ?? 0) === 0) {
+    throw timelines === undefined ? forked(own, newest) : notStored(newest);
+  }
+  if (stored === undefined || revision > replayedEnd(stored, way)) return skip;
+  // The mirror gets to the revision before it by the changes since its position, or by a copy of that state.
+  const starts = [...stored.fulls.map((full) => full.revision), ...(newest === own ? [checkpoint.revision] : [])];
+  const start = starts.reduce((latest, one) => (one < revision ? Math.max(latest, one) : latest), -1);
+  if (start < 0 || chooseDeltas(stored.deltas, start, replayedEnd(stored, way)) === undefined) throw notReplayed();
+  return skip;
+}
+
+/** @throws EtcdOpsError USAGE */
+export function skipOfDeletions(deletionsBelow: string, beforeMs: number, way: Way): Skip {
+  const { checkpoint, live, timelines } = way;
+  const own = checkpoint.source.timeline;
+  if (newestTimeline(way) > own) throw forked(own, newestTimeline(way));
+  const stored = timelines?.find(({ timeline }) => timeline === own);
+  const isReplayed =
+    stored === undefined || chooseDeltas(stored.deltas, checkpoint.revision, replayedEnd(stored, way)) !== undefined;
+  if (!isReplayed) throw notReplayed();
+  return { deletionsBelow, beforeMs, ...(live === undefined ? {} : { upTo: live }) };
+}
+
+function newestTimeline({ checkpoint, live, timelines }: Way): number {
+  return Math.max(checkpoint.source.timeline, live?.timeline ?? 0, timelines?.at(-1)?.timeline ?? 0);
+}
+
+/** Up to here, changes have to come from deltas. A full snapshot can be ahead of them, while the event stream has what lies between. */
+function replayedEnd(stored: StoredTimeline, { live }: Way): number {
+  return storedEnd(live?.timeline === stored.timeline ? { fulls: [], deltas: stored.deltas } : stored);
+}
+
+/** Whether a mirror of a running cluster continues with a watch, and not with a copy of its newest state. */
+async function watchesOn({ source, target }: LoadedMirror, { checkpoint, live }: Way): Promise<boolean> {
+  if (checkpoint.mustCompare === true || isRepairOrdered(target)) return false;
+  if (live === undefined) return true;
+  await using state = await source.open(checkpoint);
+  return state !== undefined;
+}
+
+function notesOfFuture(revisions: readonly NamedRevision[], { live }: Way): LocalizedText[] {
+  const future = revisions
+    .map(({ revision }) => revision)
+    .filter((revision) => revision > (live?.revision ?? Infinity));
+  if (future.length === 0) return [];
+  return [
+    {
+      en: `the source is only at revision ${live!.revision}: whatever it writes as ${future.join(', ')} will be left out`,
+      zh: `源目前只到 revision ${live!.revision}：它之后写为 ${future.join('、')} 的任何内容都会被跳过`,
+    },
+  ];
+}
+
+/** @throws EtcdOpsError USAGE for a pattern. */
+async function notesOfPrefix(prefix: string, { keys, target }: LoadedMirror): Promise<LocalizedText[]> {
+  const { checkpoint } = target;
+  const there = atTarget(keyBytes(prefix), new KeyMapping(checkpoint!.prefix, checkpoint!.toPrefix));
+  const hasKeys = there !== undefined && (await keys.scan(there, { keysOnly: true }).next()).done !== true;
+  if (hasKeys) return [];
+  refusePattern(prefix, '--deletions-below');
+  return [
+    {
+      en: `the mirror has no key below ${prefix} at the target; the prefix is one of the source`,
+      zh: `镜像在目标中没有 ${prefix} 下的 key；该前缀应为源中的前缀`,
+    },
+  ];
+}
+
+function unchecked(timeline: number): LocalizedText {
+  return {
+    en: `neither the source nor its backups could be read, so the order was not checked: it holds for timeline ${timeline}, and not after a restore of the source`,
+    zh: `无法读取源及其备份，因此未能核对该指令：它只对时间线 ${timeline} 有效，源被恢复后不再适用`,
+  };
+}
+
+const END_BEFORE = 'To keep the change from the target, end the mirror before it: `etcd-ops mirror promote REVISION`.';
+
+function forked(timeline: number, newest: number): EtcdOpsError {
+  return new EtcdOpsError('USAGE', {
+    message: `This cannot be skipped: the source has begun timeline ${newest}, and the mirror gets there from timeline ${timeline} by copying a state`,
+    facts: { ofMirror: 'skip-forked', timeline, newest },
+    remedy: `With backups, single revisions of the new timeline can be skipped; \`etcd-ops history\` shows them. ${END_BEFORE}`,
+  });
+}
+
+function noTimeline(timeline: number, newest: number): EtcdOpsError {
+  return new EtcdOpsError('USAGE', {
+    message: `The source has no timeline ${timeline}: the newest known one is ${newest}`,
+    facts: { ofMirror: 'skip-no-timeline', timeline, newest },
+    remedy: 'Name the revision alone, as `etcd-ops history` shows it.',
+  });
+}
+
+function notStored(newest: number): EtcdOpsError {
+  return new EtcdOpsError('USAGE', {
+    message: `The source has begun timeline ${newest}, which has no full snapshot yet, so it is unknown whether this can be skipped`,
+    facts: { ofMirror: 'skip-not-stored', newest },
+    remedy: 'Run `etcd-ops mirror pause`, and repeat the order when `etcd-ops list` shows that timeline.',
+  });
+}
+
+function notReplayed(): EtcdOpsError {
+  return new EtcdOpsError('USAGE', {
+    message:
+      'This cannot be skipped: the single changes are not available to the mirror, so it copies a later state, which includes them',
+    facts: { ofMirror: 'skip-not-replayed' },
+    remedy: `Undo it at the source, deletions with \`etcd-ops undelete\`. ${END_BEFORE}`,
+  });
+}

@@ -1,0 +1,109 @@
+import { EtcdOpsError, systemClock } from '@etcd-ops/core';
+import { awaitPromotion } from './await-promotion.ts';
+import { changeOrders, hasBegun, sourceHead, storedTimelines, type LoadedMirror } from './mirror-context.ts';
+import type { MirrorOrder } from './mirror-request.ts';
+import type { ClientChanges } from './mirror-result.ts';
+import type { Orders } from './records/checkpoint.ts';
+import { KeyMapping } from './records/key-mapping.ts';
+import { readLeaseRecords } from './records/lease-records.ts';
+
+const STORED_POLL_MS = 1_000;
+/** Every Kubernetes has this key. */
+const KUBERNETES_KEY = '/registry/namespaces/kube-system';
+
+type Goal = Pick<Orders, 'promoteAt' | 'promoteTimeline'>;
+
+export interface PromotionPlan {
+  kind: 'promote';
+  goal: Goal;
+}
+
+export async function planPromotion(
+  { at, timeMs }: Extract<MirrorOrder, { kind: 'promote' }>,
+  mirror: LoadedMirror,
+): Promise<PromotionPlan> {
+  const kind = 'promote';
+  if (mirror.target.orders.promotedMs !== undefined) return { kind, goal: {} };
+  if (timeMs !== undefined) return { kind, goal: await goalAt(mirror, timeMs) };
+  if (at === undefined) return { kind, goal: { promoteAt: 'latest' } };
+  return {
+    kind,
+    goal: { promoteAt: at.revision, promoteTimeline: at.timeline ?? (await timelineOf(mirror, at.revision)) },
+  };
+}
+
+/** Asks the mirror to end, and waits until it has. */
+export async function promote({ goal }: PromotionPlan, mirror: LoadedMirror): Promise<void> {
+  const { target } = mirror;
+  const { revision: position, source } = target.checkpoint!;
+  const { promoteAt, promoteTimeline = source.timeline } = goal;
+  const isPast =
+    typeof promoteAt === 'number' &&
+    (promoteTimeline === source.timeline ? promoteAt < position : promoteTimeline < source.timeline);
+  if (isPast) {
+    throw new EtcdOpsError('USAGE', {
+      message: `The mirror is at revision ${position} already, after ${promoteAt}`,
+      facts: { ofMirror: 'end-passed', revision: promoteAt, position },
+      remedy: 'For an earlier state, run `etcd-ops mirror --from-repository --revision N --replace`.',
+    });
+  }
+  await changeOrders(target, (orders) => {
+    const { paused: _, promoteTimeline: __, ...others } = orders;
+    return { ...others, ...goal };
+  });
+  await awaitPromotion(mirror);
+}
+
+/** The newest timeline that has begun by a revision, which `etcd-ops history` shows, too. Without backups it is that of the mirror. */
+async function timelineOf(mirror: LoadedMirror, revision: number): Promise<number> {
+  const position = mirror.target.checkpoint!;
+  if (revision === position.revision) return position.source.timeline;
+  const found = (await storedTimelines(mirror))?.findLast((stored) => hasBegun(stored, revision));
+  return Math.max(found?.timeline ?? 0, position.source.timeline);
+}
+
+/** Finds the last revision that is certain to be no later than a time, as soon as the backups reach that far. */
+async function goalAt(mirror: LoadedMirror, timeMs: number): Promise<Goal> {
+  const { source, waitMs, signal } = mirror;
+  const { backups } = source;
+  if (timeMs > systemClock.now()) {
+    throw new EtcdOpsError('USAGE', {
+      message: `${new Date(timeMs).toISOString()} lies in the future`,
+      facts: { ofMirror: 'end-in-future' },
+      remedy: 'Name a time that has passed, or none for the newest state.',
+    });
+  }
+  if (backups === undefined) {
+    throw new EtcdOpsError('USAGE', {
+      message: 'Only backups tell which revision belongs to a time, and this mirror reads none',
+      facts: { ofMirror: 'end-without-backups' },
+      remedy: 'Name a revision: `etcd-ops mirror promote 184467`.',
+    });
+  }
+  const deadline = systemClock.now() + waitMs;
+  for (;;) {
+    const newest = await backups.find({ kind: 'latest' });
+    const hasAll =
+      (newest.latestObservedMs ?? 0) >= timeMs || newest.revision >= ((await sourceHead(mirror))?.revision ?? 0);
+    if (hasAll || systemClock.now() >= deadline) break;
+    await systemClock.sleep(STORED_POLL_MS, signal);
+  }
+  const plan = await backups.find({ kind: 'time', timeMs });
+  return { promoteAt: plan.revision, promoteTimeline: plan.timeline };
+}
+
+export async function clientChanges({ endpoints, target, keys, name }: LoadedMirror): Promise<ClientChanges> {
+  const { prefix, toPrefix, revision } = target.checkpoint!;
+  const leases = await readLeaseRecords(keys, name);
+  const kubernetes = new KeyMapping(prefix, toPrefix).toTarget(Buffer.from(KUBERNETES_KEY));
+  return {
+    endpoints,
+    ...(prefix === toPrefix ? {} : { prefix, toPrefix }),
+    sourceRevision: revision,
+    // Clients of the target may have written since; what they watch from here on is complete.
+    watchFrom: target.checkpointRevision + 1,
+    leases: leases.length,
+    ...(leases.length === 0 ? {} : { leaseSecondsMin: Math.min(...leases.map(({ ttlSeconds }) => ttlSeconds)) }),
+    isKubernetes: kubernetes !== undefined && (await keys.read([kubernetes])).length > 0,
+  };
+}

@@ -1,0 +1,38 @@
+import type { EtcdKeys } from '@etcd-ops/etcd-client';
+import { z } from 'zod';
+import { MIRRORS_PREFIX } from './key-mapping.ts';
+
+const signSchema = z.object({
+  version: z.literal(1),
+  isStalled: z.boolean(),
+  /** The last failure of a stalled mirror. */
+  failure: z.string().optional(),
+});
+
+/**
+ * Shows that a process of a mirror runs: a key at the target with a lease that the process renews. It needs no clocks that agree and no
+ * revisions, and it also vanishes from a target that takes no more writes.
+ */
+export type SignOfLife = z.infer<typeof signSchema>;
+
+export function signOfLifePrefix(name: string): string {
+  return `${MIRRORS_PREFIX}${name}/alive/`;
+}
+
+/** Returns one for each process that runs. */
+export async function readSignsOfLife(keys: EtcdKeys, name: string): Promise<SignOfLife[]> {
+  const signs: SignOfLife[] = [];
+  for await (const page of keys.scan(Buffer.from(signOfLifePrefix(name)))) {
+    for (const { value, lease } of page) if (lease !== 0n) signs.push(decode(value));
+  }
+  return signs;
+}
+
+/** A sign of a later version still shows that its process runs. */
+function decode(value: Buffer): SignOfLife {
+  try {
+    return signSchema.parse(JSON.parse(value.toString()));
+  } catch {
+    return { version: 1, isStalled: false };
+  }
+}

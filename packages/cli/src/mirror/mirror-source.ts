@@ -1,0 +1,80 @@
+import { FOREGROUND_SHARE, type MirrorSource } from '@etcd-ops/actions';
+import { lastEvent } from '@etcd-ops/bus';
+import { systemClock } from '@etcd-ops/core';
+import { ComparedCluster, LiveSource, RepositorySource } from '@etcd-ops/mirror';
+import { stateDirectory } from '../daemon/state-directory.ts';
+import { openRepository } from '../moments/open-repository.ts';
+import type { ProgressLine } from '../output/progress-line.ts';
+import { backupsOf } from './backups-of.ts';
+import { EventSource } from './event-source.ts';
+import type { MirrorCommandOptions } from './mirror-command-options.ts';
+import { mappingOf, openSource } from './open-target.ts';
+import { runMirror } from './run-mirror.ts';
+
+interface SourceScope {
+  /** Gets what has to be closed. */
+  opened: AsyncDisposableStack;
+  line: ProgressLine;
+  signal: AbortSignal;
+}
+
+/** The source that the flags name. It is opened at its first use, because orders also work when it is lost. */
+export function mirrorSource(options: MirrorCommandOptions, scope: SourceScope): MirrorSource {
+  return options.fromCluster ? runningSource(options, scope) : storedSource(options, scope);
+}
+
+function runningSource(options: MirrorCommandOptions, { opened, signal }: SourceScope): MirrorSource {
+  const keys = once(async () => opened.use(await openSource(options, signal)).keys);
+  return {
+    backups: undefined,
+    async liveHead(known) {
+      try {
+        const live = new LiveSource(await keys(), { mapping: mappingOf(known), mayBeOther: true, clock: systemClock });
+        const { timeline, revision } = await live.newest(known);
+        return { timeline, revision };
+      } catch {
+        return undefined;
+      }
+    },
+    async open(checkpoint) {
+      const { prefix } = mappingOf(checkpoint);
+      const cluster = new ComparedCluster(await keys(), { prefix, share: FOREGROUND_SHARE, clock: systemClock });
+      const point = await cluster.find(checkpoint);
+      return point && (await cluster.open(point, signal));
+    },
+  };
+}
+
+function storedSource(options: MirrorCommandOptions, { opened, line, signal }: SourceScope): MirrorSource {
+  const backups = once(async () => backupsOf(opened.use(await openRepository(options, signal)), options, signal));
+  const onProgress = (phase: string, done: number, total: number): void => line.update(phase, done, total);
+  const repository = once(async () => new RepositorySource({ ...(await backups()), onProgress }));
+  const { revision: _, time: __, ...others } = options;
+  return {
+    backups: {
+      inventory: async () => await (await backups()).readInventory(signal),
+      find: async (target) =>
+        (await (await repository()).find(target, { signal, allowOlder: target.kind === 'latest' })).plan,
+    },
+    async liveHead() {
+      if (options.fromRepository) return undefined;
+      await using events = new EventSource(options, options.stateDir ?? stateDirectory(options));
+      const bus = await events.bus().catch(() => undefined);
+      const last = bus && (await lastEvent(bus, options.clusterName).catch(() => undefined));
+      return last && { timeline: last.timeline, revision: last.last };
+    },
+    async open({ revision, source: { timeline } }) {
+      const source = await repository();
+      return await source.open(await source.find({ kind: 'revision', revision, timeline }, { signal }), signal);
+    },
+    catchUp: options.fromRepository
+      ? ({ prefix, toPrefix, leases }) =>
+          runMirror({ ...others, prefix, toPrefix, leases, delay: 0 }, { isSilent: true })
+      : undefined,
+  };
+}
+
+function once<Value>(open: () => Promise<Value>): () => Promise<Value> {
+  let opening: Promise<Value> | undefined;
+  return () => (opening ??= open());
+}

@@ -1,0 +1,50 @@
+import { expect, test } from 'vitest';
+import { readOrder, refuseTwoReadings } from './read-order.ts';
+
+const NO_FLAGS = { repair: false, replace: false };
+
+test.each([
+  [['47'], [47]],
+  [['47,48'], [47, 48]],
+  [
+    ['47', '48'],
+    [47, 48],
+  ],
+  [
+    ['47,', '48'],
+    [47, 48],
+  ],
+  [['47, 48'], [47, 48]],
+  [['４７，４８'], [47, 48]],
+  [['47-49,52'], [47, 48, 49, 52]],
+  [['184,467'], [184_467]],
+  [
+    ['184,467', '184,470'],
+    [184_467, 184_470],
+  ],
+  [['184467,184470'], [184_467, 184_470]],
+])('skip %j', (words, revisions) => {
+  const order = readOrder(NO_FLAGS, 'skip', words);
+  expect(order).toEqual({ kind: 'skip', revisions: revisions.map((revision) => ({ revision })) });
+});
+
+test('a revision can name its timeline', () => {
+  expect(readOrder(NO_FLAGS, 'skip', ['47@2'])).toEqual({ kind: 'skip', revisions: [{ revision: 47, timeline: 2 }] });
+  expect(readOrder(NO_FLAGS, 'promote', ['1,047@t2'])).toMatchObject({ at: { revision: 1_047, timeline: 2 } });
+});
+
+test.each([',', '', '4x', '-1', '1.5', '49-47', '1-99999999', '99999999999999999999', '47@0'])('refuses %j', (word) => {
+  expect(() => readOrder(NO_FLAGS, 'skip', [word])).toThrow('is not a revision');
+});
+
+test('a promotion takes one revision, and other actions none', () => {
+  expect(() => readOrder(NO_FLAGS, 'promote', ['47,48'])).toThrow('names several');
+  expect(readOrder(NO_FLAGS, 'promote', ['latest'])).toEqual({ kind: 'promote' });
+  expect(() => readOrder(NO_FLAGS, 'pause', ['47'])).toThrow('takes no "47"');
+});
+
+test('refuses a number with commas only while its parts can be revisions to skip, too', async () => {
+  await expect(refuseTwoReadings(['147,148'], async () => 140)).rejects.toThrow('can be one revision or several');
+  await expect(refuseTwoReadings(['147,148'], async () => 147_000)).resolves.toBeUndefined();
+  await expect(refuseTwoReadings(['147,048', '47,48'], async () => 1)).resolves.toBeUndefined();
+});

@@ -1,0 +1,118 @@
+import { SKIPS_MAX, type MirrorOrder, type NamedRevision } from '@etcd-ops/actions';
+import { UsageError, type LocalizedText } from '@etcd-ops/messages';
+import type { MirrorAction } from '../options/mirror-options.ts';
+import type { MirrorCommandOptions } from './mirror-command-options.ts';
+
+type Given = Pick<MirrorCommandOptions, 'revision' | 'time' | 'deletionsBelow' | 'repair' | 'replace'>;
+
+/** A number as our tables print it. */
+const GROUPED = /^[1-9]\d{0,2}(?:,\d{3})+(?:@t?\d+)?$/;
+/** A revision, or a range of them, with a timeline as in `restore --revision`. */
+const REVISIONS = /^(\d{1,15})(?:(?:-|\.\.)(\d{1,15}))?(?:@t?0*([1-9]\d{0,8}))?$/;
+
+/**
+ * Returns the order that a command line gives; undefined for an action that gives none.
+ * @throws UsageError
+ */
+export function readOrder(given: Given, action: MirrorAction, words: readonly string[]): MirrorOrder | undefined {
+  if (action === 'skip') return readSkip(given, words);
+  if (action === 'promote') {
+    const [at, ...more] = namedRevisions(given, words.length === 1 && words[0] === 'latest' ? [] : words);
+    if (more.length === 0) return { kind: 'promote', at, timeMs: given.time };
+    throw usage(
+      {
+        en: `A mirror ends at one revision, and "${words.join(' ')}" names several`,
+        zh: `镜像只能在一个 revision 结束，而 "${words.join(' ')}" 给出了多个`,
+      },
+      { en: 'Write one number, such as 184467.', zh: '请只写一个数字，如 184467。' },
+    );
+  }
+  if (words.length > 0) {
+    throw usage(
+      { en: `mirror ${action} takes no "${words[0]}"`, zh: `mirror ${action} 不接受 "${words[0]}"` },
+      { en: 'Leave it out.', zh: '请去掉它。' },
+    );
+  }
+  if (action === 'pause') return { kind: 'pause' };
+  if (action === 'resume') return { kind: 'resume', replace: given.replace };
+  return given.repair ? { kind: 'repair' } : undefined;
+}
+
+/**
+ * `147,148` is one number, unless the mirror has neither 147 nor 148 yet: then it can be both.
+ * @param position Reads the revision at which the mirror is.
+ * @throws UsageError
+ */
+export async function refuseTwoReadings(
+  words: readonly string[],
+  position: () => Promise<number | undefined>,
+): Promise<void> {
+  for (const word of words.map(plain).filter((one) => GROUPED.test(one) && !one.includes(',0'))) {
+    const reached = (await position()) ?? Infinity;
+    if (word.split(',').some((part) => Number.parseInt(part, 10) <= reached)) continue;
+    const [one, several] = [word.replaceAll(',', ''), word.replaceAll(',', ' ')];
+    throw usage(
+      { en: `"${word}" can be one revision or several`, zh: `"${word}" 既可能是一个 revision，也可能是多个` },
+      {
+        en: `Write \`mirror skip ${one}\` or \`mirror skip ${several}\`.`,
+        zh: `请写 \`mirror skip ${one}\` 或 \`mirror skip ${several}\`。`,
+      },
+    );
+  }
+}
+
+function readSkip(given: Given, words: readonly string[]): MirrorOrder {
+  const { deletionsBelow: prefix } = given;
+  const revisions = namedRevisions(given, words);
+  if (revisions.length > 0 && prefix === undefined) return { kind: 'skip', revisions };
+  if (revisions.length === 0 && prefix !== undefined) return { kind: 'skip-deletions', prefix };
+  throw usage(
+    { en: 'skip needs a revision, or --deletions-below', zh: 'skip 需要一个 revision 或 --deletions-below' },
+    {
+      en: 'Write `mirror skip 184467`, or `mirror skip --deletions-below /config/`. `etcd-ops history` shows revisions.',
+      zh: '请写 `mirror skip 184467` 或 `mirror skip --deletions-below /config/`；`etcd-ops history` 可查看 revision。',
+    },
+  );
+}
+
+/** The revisions behind the action, or that of --revision. */
+function namedRevisions({ revision, time }: Given, words: readonly string[]): NamedRevision[] {
+  if (words.length === 0) return revision === undefined ? [] : [{ revision }];
+  if (revision !== undefined || time !== undefined) {
+    throw usage(
+      { en: 'Two moments are named', zh: '给出了两个时刻' },
+      { en: `Leave out either "${words.join(' ')}" or the flag.`, zh: `请去掉 "${words.join(' ')}" 或该选项。` },
+    );
+  }
+  const parts = words
+    .flatMap((word) => plain(word).split(/[\s、;]+/))
+    .map((word) => word.replace(/,$/, ''))
+    .flatMap((word) => (GROUPED.test(word) ? word.replaceAll(',', '') : word.split(',')))
+    .filter((part) => part !== '');
+  return (parts.length === 0 ? [words.join(' ')] : parts).flatMap(readRevisions);
+}
+
+function readRevisions(text: string): NamedRevision[] {
+  const [, first, last = first, timeline] = REVISIONS.exec(text) ?? [];
+  const length = Number(last) - Number(first) + 1;
+  if (length >= 1 && length <= SKIPS_MAX) {
+    const named = timeline === undefined ? {} : { timeline: Number(timeline) };
+    return Array.from({ length }, (_, index) => ({ revision: Number(first) + index, ...named }));
+  }
+  throw usage(
+    { en: `"${text}" is not a revision`, zh: `"${text}" 不是 revision` },
+    {
+      en: `Write a number, such as 184467. skip also takes several: 47 48, or a range of up to ${SKIPS_MAX}: 47-50.`,
+      zh: `请写一个数字，如 184467。skip 也接受多个（47 48），或最多 ${SKIPS_MAX} 个的范围（47-50）。`,
+    },
+  );
+}
+
+/** Turns full-width digits and commas into ASCII. */
+function plain(word: string): string {
+  return word.normalize('NFKC').trim();
+}
+
+function usage(message: LocalizedText, remedy: LocalizedText): UsageError {
+  return new UsageError([{ message, remedy }]);
+}

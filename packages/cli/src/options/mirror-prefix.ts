@@ -1,0 +1,60 @@
+import { shellWord, type UsageProblem } from '@etcd-ops/messages';
+import type { ResolvedCall } from './define-command.ts';
+
+/** Names of clusters have slashes only inside. */
+export function looksLikeKeys(text: string): boolean {
+  return text.startsWith('/') || text.endsWith('/');
+}
+
+/**
+ * Refuses prefixes that a mirror could misread. With a wider range than was meant, `--replace` would delete keys outside of it.
+ * As a setting, `prefix` is also a name of `cluster-name`, which other commands read from the same file and environment.
+ */
+export function checkMirrorPrefixes(call: ResolvedCall): UsageProblem[] {
+  const isRun = (call.argument ?? 'run') === 'run';
+  return [...repeated(call, 'prefix'), ...repeated(call, 'toPrefix'), ...(isRun ? twoMeanings(call) : [])];
+}
+
+function repeated(call: ResolvedCall, key: string): UsageProblem[] {
+  const given = call.given.filter(({ named }) => named.key === key);
+  const texts = [...new Set(given.map(({ text }) => `"${text}"`))];
+  if (texts.length < 2) return [];
+  const { spelling } = given[0]!;
+  return [
+    {
+      message: {
+        en: `A mirror has one ${spelling}, and ${texts.join(' and ')} are given`,
+        zh: `一个镜像只能有一个 ${spelling}，但给出了 ${texts.join(' 和 ')}`,
+      },
+      remedy: {
+        en: 'Run a mirror for each prefix, each with a --mirror-name of its own.',
+        zh: '请为每个前缀各运行一个镜像，并分别指定 --mirror-name。',
+      },
+    },
+  ];
+}
+
+function twoMeanings({ options, environment, file, read = (text) => text }: ResolvedCall): UsageProblem[] {
+  if (options['prefix'] !== undefined) return [];
+  const settings = [
+    { where: 'ETCD_OPS_PREFIX', text: environment['ETCD_OPS_PREFIX'] ?? '' },
+    ...file.filter(({ name }) => name === 'prefix').map(({ where, texts }) => ({ where, text: texts[0] ?? '' })),
+  ];
+  return settings.flatMap(({ where, text: written }) => {
+    const text = read(written, 'word');
+    // Taken for the name of backups, a prefix of keys finds none, and nothing is written.
+    const isName = !looksLikeKeys(text) && options['fromCluster'] !== true && options['clusterName'] === text;
+    if (text === '' || isName) return [];
+    const word = shellWord(text);
+    return {
+      message: {
+        en: `${where} is "${text}", which can mean the keys to mirror or the name of the cluster`,
+        zh: `${where} 的值 "${text}" 既可能指要镜像的 key，也可能指集群名称`,
+      },
+      remedy: {
+        en: `For the keys, remove it and write --prefix ${word}. For the cluster, call it cluster-name (ETCD_OPS_CLUSTER_NAME), or add --prefix '' for all keys.`,
+        zh: `若指 key，请去掉它并写 --prefix ${word}。若指集群，请改用 cluster-name（ETCD_OPS_CLUSTER_NAME），或加上 --prefix '' 表示全部 key。`,
+      },
+    };
+  });
+}

@@ -1,0 +1,104 @@
+import { randomBytes } from 'node:crypto';
+import { signOfLifePrefix, type SignOfLife } from '@etcd-ops/actions';
+import { describeError, type Clock } from '@etcd-ops/core';
+import type { EtcdKeys } from '@etcd-ops/etcd-client';
+
+/** A killed mirror counts as running for at most this long. */
+const TTL_SECONDS = 10;
+const BEAT_MS = 2_000;
+/** A mirror that follows a feed makes progress every second, also while its source is quiet. */
+const STALL_MS = 15_000;
+/** The same after a failure. */
+const FAILING_MS = 4_000;
+const FAILURE_LENGTH_MAX = 500;
+const REVOKE_MS_MAX = 2_000;
+
+export interface HeartbeatOptions {
+  /** Of the mirror. */
+  name: string;
+  /** The target. */
+  keys: Pick<EtcdKeys, 'grantLease' | 'renewLease' | 'revokeLease' | 'write'>;
+  /** Time between two looks at the backups. */
+  pollMs: number;
+  /** A copy can read for minutes before it writes. */
+  isCopying: () => boolean;
+  clock: Clock;
+}
+
+/** Keeps the sign of life of this process at the target, and marks it while the mirror makes no progress. */
+export class Heartbeat implements AsyncDisposable {
+  readonly #options: HeartbeatOptions;
+  readonly #key: Buffer;
+  readonly #stop = new AbortController();
+  #progressMs: number;
+  #failure: string | undefined;
+  #lease = 0n;
+  #written = '';
+  #beating: Promise<void> | undefined;
+
+  constructor(options: HeartbeatOptions) {
+    this.#options = options;
+    this.#key = Buffer.from(`${signOfLifePrefix(options.name)}${randomBytes(8).toString('hex')}`);
+    this.#progressMs = options.clock.now();
+  }
+
+  /** MUST be called only once the mirror may write to its target. Further calls have no effect. */
+  async start(): Promise<void> {
+    if (this.#beating !== undefined) return;
+    this.progress();
+    const first = this.#beat();
+    this.#beating = first.then(async () => await this.#run());
+    await first;
+  }
+
+  /** The mirror wrote changes, or has seen that none are due. */
+  progress(): void {
+    this.#progressMs = this.#options.clock.now();
+    this.#failure = undefined;
+  }
+
+  failed(error: unknown): void {
+    this.#failure = describeError(error).slice(0, FAILURE_LENGTH_MAX);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#stop.abort();
+    await this.#beating;
+    if (this.#lease === 0n) return;
+    // Without the signal of the mirror, which is aborted by now. If this fails, the lease runs out.
+    const options = { signal: AbortSignal.timeout(REVOKE_MS_MAX) };
+    await this.#options.keys.revokeLease(this.#lease, options).catch(() => undefined);
+  }
+
+  async #run(): Promise<void> {
+    const { signal } = this.#stop;
+    for (;;) {
+      await this.#options.clock.sleep(BEAT_MS, signal).catch(() => undefined);
+      if (signal.aborted) return;
+      await this.#beat();
+    }
+  }
+
+  async #beat(): Promise<void> {
+    const { keys } = this.#options;
+    try {
+      if (this.#lease === 0n || (await keys.renewLease(this.#lease)) <= 0) {
+        this.#lease = await keys.grantLease(TTL_SECONDS);
+        this.#written = '';
+      }
+      const sign = JSON.stringify(this.#sign());
+      if (sign === this.#written) return;
+      const { outcome } = await keys.write([], [{ key: this.#key, value: Buffer.from(sign), lease: this.#lease }]);
+      if (outcome === 'done') this.#written = sign;
+    } catch {
+      // The mirror itself reports a target that fails. The next beat tries again.
+    }
+  }
+
+  #sign(): SignOfLife {
+    const { clock, pollMs, isCopying } = this.#options;
+    const limitMs = this.#failure === undefined ? STALL_MS + pollMs : FAILING_MS;
+    const isStalled = !isCopying() && clock.now() - this.#progressMs > limitMs;
+    return { version: 1, isStalled, failure: isStalled ? this.#failure : undefined };
+  }
+}

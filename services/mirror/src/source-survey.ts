@@ -1,0 +1,61 @@
+import { refusePattern, type KeyMapping, type ReadableState } from '@etcd-ops/actions';
+import { keyText, prefixRange } from '@etcd-ops/core';
+import type { Logger } from '@etcd-ops/service-kit';
+
+/**
+ * Kubernetes passes the key in etcd to AES-GCM as authenticated data (`authenticatedDataString` in apiserver's etcd3 store), so such a value
+ * cannot be decrypted under another key. KMS v2 always uses AES-GCM, KMS v1 from Kubernetes 1.25 on; aescbc and secretbox ignore that data.
+ */
+const BOUND_TO_KEY = /^k8s:enc:(aesgcm|kms:v[12]):/;
+const OF_KUBERNETES = /^(?:k8s|\{"(?:apiVersion|kind)"|\xd9\xd9\xf7)/;
+const HEAD_BYTES = 16;
+/** A source without a Kubernetes object among so many keys is not read to its end before the copy. */
+const OTHER_KEYS_MAX = 1_000;
+
+/** Tells the operator when the prefixes of a mirror will not do what was meant. */
+export class SourceSurvey {
+  readonly #mapping: KeyMapping;
+  readonly #logger: Logger;
+  /** Until it has warned once. */
+  #looksForBound: boolean;
+
+  constructor(mapping: KeyMapping, logger: Logger) {
+    this.#mapping = mapping;
+    this.#logger = logger;
+    this.#looksForBound = !mapping.prefix.equals(mapping.toPrefix);
+  }
+
+  /**
+   * Looks at the source before the first copy writes anything.
+   * @throws EtcdOpsError USAGE for a prefix that is a pattern.
+   */
+  async beforeFirstCopy(state: Pick<ReadableState, 'range'>): Promise<void> {
+    const { prefix } = this.#mapping;
+    let count = 0;
+    let isKubernetes = false;
+    for await (const { key, value } of state.range(prefixRange(prefix))) {
+      isKubernetes ||= OF_KUBERNETES.test(head(value));
+      this.see(this.#mapping.toTarget(key), value);
+      if (!this.#looksForBound || (++count >= OTHER_KEYS_MAX && !isKubernetes)) return;
+    }
+    if (count > 0 || prefix.length === 0) return;
+    refusePattern(keyText(prefix), '--prefix');
+    this.#logger.warn({ prefix: keyText(prefix) }, 'The source has no key with the prefix of the mirror');
+  }
+
+  /** Looks at a value that is about to be written under a key of the target: encryption can be turned on later. */
+  see(key: Buffer | undefined, value: Uint8Array | undefined): void {
+    if (!this.#looksForBound || key === undefined || value?.[0] !== 0x6b) return;
+    const provider = BOUND_TO_KEY.exec(head(value))?.[1];
+    if (provider === undefined) return;
+    this.#looksForBound = false;
+    this.#logger.warn(
+      { key: keyText(this.#mapping.toSource(key)), provider },
+      'Values that Kubernetes encrypted are bound to their key, and will be unreadable under the prefix of --to-prefix',
+    );
+  }
+}
+
+function head(value: Uint8Array): string {
+  return Buffer.from(value.subarray(0, HEAD_BYTES)).toString('latin1');
+}
