@@ -103,19 +103,21 @@ fetch_env() {
   if [ -w "${HOME:-/nonexistent}" ]; then "$@"; else HOME=$tools/home "$@"; fi >>"$log" 2>&1 </dev/null
 }
 
-# Node and pnpm as plain npm packages of the platform: no install script runs, no shim, no corepack.
+# Node and pnpm as plain npm packages of the platform: no install script runs, no shim, no corepack. An installed package
+# needs no pnpm, and empties $pnpm_version.
 ensure_node() {
-  node_stamp="$node_package@$node_version pnpm@$pnpm_version"
+  node_stamp="$node_package@$node_version${pnpm_version:+ pnpm@$pnpm_version}"
   ! has_stamp "$tools/js/stamp" "$node_stamp" || return 0
   lock
   if ! has_stamp "$tools/js/stamp" "$node_stamp"; then
     command -v npm >/dev/null 2>&1 || unavailable "npm is not on PATH, and Node $node_version is fetched with it; install Node 18 or newer with npm and run this again"
-    say "fetching Node $node_version and pnpm $pnpm_version (one time) ..."
+    fetched="Node $node_version${pnpm_version:+ and pnpm $pnpm_version}" are=${pnpm_version:+are}
+    say "fetching $fetched (one time) ..."
     part=$tools/js.part.$$
     mkdir "$part"
     fetch_env npm install --prefix "$part" --no-save --no-package-lock --no-audit --no-fund --ignore-scripts --no-update-notifier --loglevel=error \
       --fetch-retries=2 --fetch-retry-mintimeout=1000 --fetch-retry-maxtimeout=4000 \
-      "$node_package@$node_version" "@pnpm/exe.$platform@$pnpm_version" || unavailable "Node $node_version and pnpm $pnpm_version are missing and could not be fetched: $(cause)"
+      "$node_package@$node_version" ${pnpm_version:+"@pnpm/exe.$platform@$pnpm_version"} || unavailable "$fetched ${are:-is} missing and could not be fetched: $(cause)"
     [ "$("$part/node_modules/$node_package/bin/node" --version 2>>"$log")" = "v$node_version" ] ||
       unavailable "Node $node_version was fetched but does not run here (it needs glibc 2.28 and a filesystem that may hold programs): $(cause)"
     echo "$node_stamp" >"$part/stamp"

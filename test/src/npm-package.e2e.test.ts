@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { homedir, tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { findBinary, missingServers, startEtcd } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -23,9 +23,13 @@ interface Call {
   readonly path?: readonly string[];
 }
 
+/** PATH of the machine, with its own Node, whatever the version. */
+const bare = (process.env['PATH'] ?? '')
+  .split(delimiter)
+  .filter((directory) => !directory.startsWith(ROOT) && !directory.includes('/.tools/'));
+
 /** As a user's shell calls it: nothing of this checkout is in the environment. */
 function call(words: readonly string[], { program = command, env = {}, path = [] }: Call = {}) {
-  const bare = (process.env['PATH'] ?? '').split(delimiter).filter((directory) => !directory.startsWith(ROOT));
   const kept = Object.entries(process.env).filter(([name]) => !/^(ETCD_OPS_|NODE_|npm_|XDG_)/i.test(name));
   const PATH = [...path, offline, dirname(process.execPath), ...bare].join(delimiter);
   return spawnSync(program, words, {
@@ -42,6 +46,7 @@ function packAndInstall(): void {
       'install',
       '--global',
       '--offline',
+      '--engine-strict',
       '--prefix',
       prefix,
       join(parent, `etcd-ops-${String(manifest['version'])}.tgz`),
@@ -55,7 +60,14 @@ function packAndInstall(): void {
 
 function npm(words: readonly string[], { cwd = ROOT, env = {} }: { cwd?: string; env?: Record<string, string> } = {}) {
   const kept = Object.entries(process.env).filter(([name]) => !/^(ETCD_OPS_|NODE_ENV|npm_)/i.test(name));
-  return spawnSync('npm', words, { cwd, encoding: 'utf8', env: { ...Object.fromEntries(kept), ...env } });
+  const PATH = bare.join(delimiter);
+  return spawnSync('npm', words, { cwd, encoding: 'utf8', env: { ...Object.fromEntries(kept), PATH, ...env } });
+}
+
+/** Calls an installed command with nothing but the machine's Node and npm, and the user's settings of npm. */
+function callOnMachine(program: string, words: readonly string[]) {
+  const env = { HOME: homedir(), XDG_CACHE_HOME: join(parent, 'cache'), PATH: bare.join(delimiter) };
+  return call(words, { program, env });
 }
 
 beforeAll(() => {
@@ -93,22 +105,33 @@ test('it backs up, lists and restores a real etcd without network', async (conte
   expect(readFileSync(join(elsewhere, 'restored/member/snap/db')).includes('hello')).toBe(true);
 });
 
-test('a Node that is too old is told in one sentence', () => {
+test("it runs with the machine's own Node, and from then on without network", (context) => {
+  const first = callOnMachine(command, ['version']);
+  context.skip(/cannot be reached/.test(first.stderr), 'no network to fetch from');
+  expect(first).toMatchObject({ status: 0, stdout: `etcd-ops ${String(manifest['version'])}\n` });
+  const env = { XDG_CACHE_HOME: join(parent, 'cache'), PATH: [offline, ...bare].join(delimiter) };
+  expect(call(['version'], { env })).toMatchObject({ status: 0, stderr: '' });
+});
+
+test('a Node is fetched only if that of PATH is too old, and a failure to fetch it is told in one sentence', () => {
   const old = join(parent, 'old');
   mkdirSync(old);
-  const [, major, minor] = /^>=(\d+)\.(\d+)$/.exec((manifest['engines'] as { node: string }).node)!;
-  const withNode = (version: string) => {
-    writeFileSync(join(old, 'node'), `#!/bin/sh\necho v${version}\n`, { mode: 0o755 });
-    return call(['version'], { path: [old] });
+  const withNode = (version: string, env: Call['env'] = {}) => {
+    writeFileSync(join(old, 'node'), `#!/bin/sh\necho ${version}\n`, { mode: 0o755 });
+    return call(['version'], { path: [old], env });
   };
-  for (const version of ['12.22.12', `${major}.${Number(minor) - 1}.9`]) {
-    expect(withNode(version)).toMatchObject({
-      status: 69,
-      stdout: '',
-      stderr: `etcd-ops: needs Node ${major}.${minor} or newer, but ${join(old, 'node')} is ${version}; install a newer one (https://nodejs.org) and put it first on PATH\n`,
-    });
+  for (const version of ['v20.20.2', 'v24.11.9', 'no version is selected']) {
+    const { status, stderr } = withNode(version);
+    expect(status).toBe(69);
+    expect(stderr).toMatch(
+      /^etcd-ops: fetching Node [\d.]+ \(one time\) ...\netcd-ops: Node [\d.]+ is missing and could not be fetched: the package server cannot be reached[^\n]*\n$/,
+    );
   }
-  for (const version of [`${major}.${minor}.0`, `${Number(major) + 1}.0.0`]) expect(withNode(version).status).toBe(0);
+  expect(withNode('v22.1.0', { XDG_CACHE_HOME: '/proc/none' })).toMatchObject({
+    status: 69,
+    stderr: expect.stringMatching(/^etcd-ops: PATH has no Node 24.12 or newer[^\n]*XDG_CACHE_HOME[^\n]*\n$/),
+  });
+  for (const version of ['v24.12.0', 'v25.0.0']) expect(withNode(version)).toMatchObject({ status: 0, stderr: '' });
 });
 
 test('a missing nats-server is named, with the package that has it', (context) => {
@@ -124,7 +147,7 @@ test('a missing nats-server is named, with the package that has it', (context) =
 });
 
 test(
-  'npm installs it from a git URL',
+  "npm installs it from a git URL, with the machine's own Node",
   (context) => {
     if (!existsSync(join(ROOT, '.git'))) context.skip('this is no clone');
     const own = join(parent, 'from git');
@@ -133,7 +156,9 @@ test(
     const installed = npm(['install', '--global', '--prefix', own, `git+file://${ROOT}`], { cwd: elsewhere, env });
     context.skip(/cannot be reached/.test(installed.stderr), 'no network to fetch from');
     expect(installed.status, installed.stderr).toBe(0);
-    expect(call(['version'], { program: join(own, 'bin', 'etcd-ops') })).toMatchObject({ status: 0, stderr: '' });
+    const { status, stdout, stderr } = callOnMachine(join(own, 'bin', 'etcd-ops'), ['version']);
+    expect(status, stderr).toBe(0);
+    expect(stdout).toMatch(/^etcd-ops \d/);
   },
   GIT_MS_MAX,
 );
