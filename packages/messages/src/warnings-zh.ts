@@ -76,6 +76,8 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>) => st
   logUnusable: ({ problem }) => `无法使用文件旁的日志（${problem}）：${WITHOUT_LOG}`,
   logApplied: ({ requests, revision }) =>
     `文件旁的日志比数据库多 ${requests} 个请求：已全部应用，直到 revision ${revision}。`,
+  logTxnsInDoubt: ({ count }) =>
+    `日志中有 ${count} 个事务，该 etcd 较早的补丁版本会接受，较新的会拒绝。文件中没有记录补丁版本，因此可能已被确认的写入均已应用。`,
   logAuthChangesLost: ({ count }) => `日志中有 ${count} 处用户或角色的更改无法应用：请检查。`,
 };
 

@@ -33,7 +33,7 @@ export async function readLogBeside(databasePath: string, signal: AbortSignal | 
     const segments = listWalSegments(walDir);
     if (segments.length === 0) return without(new Warning('logEmpty', { walDir }));
     using file = BoltFile.open(databasePath);
-    const { delta, entries, revision, authChanges } = await replayLog(file, segments, signal);
+    const { delta, entries, revision, authChanges, doubtfulTxns } = await replayLog(file, segments, signal);
     const notes: Warning[] = [];
     if (delta !== undefined) {
       notes.push(new Warning('logApplied', { requests: entries, revision }));
@@ -41,6 +41,7 @@ export async function readLogBeside(databasePath: string, signal: AbortSignal | 
     if (authChanges > 0) {
       notes.push(new Warning('logAuthChangesLost', { count: authChanges }));
     }
+    if (doubtfulTxns > 0) notes.push(new Warning('logTxnsInDoubt', { count: doubtfulTxns }));
     return { walDir, delta, notes };
   } catch (error) {
     if (!isEtcdOpsError(error) || error.code === 'CANCELLED') throw error;

@@ -95,6 +95,8 @@ const TEXTS = {
     `The log beside the file could not be used (${problem}): ${WITHOUT_LOG}`,
   logApplied: ({ requests, revision }: { requests: number; revision: number }) =>
     `The log beside the file held ${counted(requests, 'request')} more than the database: they were applied, up to revision ${revision.toLocaleString('en-US')}.`,
+  logTxnsInDoubt: ({ count }: { count: number }) =>
+    `The log holds ${counted(count, 'transaction')} that earlier patch releases of this etcd accept and later ones refuse. The files do not name the release, so what may have been acknowledged was applied.`,
   logAuthChangesLost: ({ count }: { count: number }) =>
     `${counted(count, 'change')} of users or roles in the log could not be applied: check them.`,
 };

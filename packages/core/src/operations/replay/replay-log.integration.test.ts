@@ -9,7 +9,7 @@ import { hardLoad } from '../../formats/mvcc/testing/hard-load.ts';
 import { LiveStore } from '../../formats/mvcc/testing/live-store.ts';
 import { Randomness } from '../../formats/mvcc/testing/randomness.ts';
 import { listWalSegments } from '../../formats/datadir/wal-segments.ts';
-import { replayLog } from './replay-log.ts';
+import { replayLog, type ReplayedLog } from './replay-log.ts';
 
 /** etcd does not write its database before it exits: after a kill, only the log has the changes of a test. */
 const LATE_DATABASE = ['--backend-batch-interval=1h', '--backend-batch-limit=100000000'];
@@ -70,7 +70,23 @@ test.each(versions)('etcd %s refuses the same writes for lack of permission', as
   await expect(limited('del', 'own/', 'shared')).rejects.toThrow(/permission denied/);
   await limited('del', '--prefix', 'own/');
   await limited('put', 'own/2', 'allowed');
-  const { authChanges } = await expectSameRows(etcd);
+  // Whether etcd accepts these two depends on its patch release.
+  const lease = /[0-9a-f]{16}/.exec(await etcd.etcdctl(root, 'lease', 'grant', '600'))![0];
+  await etcd.etcdctl(root, 'put', 'shared', 'leased', `--lease=${lease}`);
+  const login = { method: 'POST', body: JSON.stringify({ name: 'limited', password: 'l' }) };
+  const { token } = (await (await fetch(`${etcd.endpoint}/v3/auth/authenticate`, login)).json()) as { token: string };
+  const inner = { request_txn: { success: [{ request_put: { key: encode('foreign') } }] } };
+  for (const op of [{ request_put: { key: encode('own/3'), lease: BigInt(`0x${lease}`).toString() } }, inner]) {
+    const body = JSON.stringify({ success: [op] });
+    const answer = await fetch(`${etcd.endpoint}/v3/kv/txn`, {
+      method: 'POST',
+      headers: { authorization: token },
+      body,
+    });
+    expect(await answer.text()).toMatch(/"succeeded":true|permission denied/);
+  }
+  const { authChanges, withoutVersion } = await expectSameRows(etcd);
+  expect(withoutVersion.doubtfulTxns).toBe(etcd.version.startsWith('3.7') ? 0 : 2);
   // The last change of users is in the database, because enabling authentication writes it.
   expect(authChanges).toBe(0);
 });
@@ -97,16 +113,16 @@ test('reports a log that does not continue from the database', async (context) =
 });
 
 /** Kills it, applies its log here, lets etcd do the same, and compares every row and lease. */
-async function expectSameRows(etcd: LocalEtcd): Promise<{ authChanges: number }> {
+async function expectSameRows(etcd: LocalEtcd): Promise<{ authChanges: number; withoutVersion: ReplayedLog }> {
   const files = tempDir('etcd-ops-replay-');
   try {
     await etcd.kill();
     cpSync(join(etcd.dataDir, 'member'), files.file('member'), { recursive: true });
     using killed = BoltFile.open(files.file('member', 'snap', 'db'));
-    const { revision, entries, delta, authChanges } = await replayLog(
-      killed,
-      listWalSegments(files.file('member', 'wal')),
-    );
+    const segments = listWalSegments(files.file('member', 'wal'));
+    const { revision, entries, delta, authChanges } = await replayLog(killed, segments, undefined, etcd.version);
+    const withoutVersion = await replayLog(killed, segments);
+    expect(withoutVersion.revision).toBeGreaterThanOrEqual(revision);
     expect(entries).toBeGreaterThan(0);
     const { rowBlocks, leases } = await decodeDelta(delta!.bytes);
     const appended = rowBlocks.flatMap(({ data, offsets, rowCount }) =>
@@ -124,7 +140,7 @@ async function expectSameRows(etcd: LocalEtcd): Promise<{ authChanges: number }>
       else known.add(id);
     }
     expect(known).toEqual(new Set(readLeases(applied).keys()));
-    return { authChanges };
+    return { authChanges, withoutVersion };
   } finally {
     await files.remove();
   }

@@ -22,6 +22,8 @@ export interface ReplayedLog {
   entries: number;
   /** Changes of users, roles and permissions among them. They create no rows and are not in the delta. */
   authChanges: number;
+  /** Transactions that were applied although only some patch releases of this etcd accept them; 0 when `etcdVersion` names one. */
+  doubtfulTxns: number;
   /** The rows that the entries create; undefined when they create none. */
   delta: FinishedDelta | undefined;
 }
@@ -42,6 +44,8 @@ export async function replayLog(
   file: BoltFile,
   segments: readonly WalSegment[],
   signal?: AbortSignal,
+  /** The etcd that wrote the log, such as `3.5.16`; default: the release line that the database records. */
+  etcdVersion?: string,
 ): Promise<ReplayedLog> {
   const info = readStoreInfo(file);
   const { entries } = await readLogTail(segments, Number(info.consistentIndex), signal);
@@ -51,14 +55,22 @@ export async function replayLog(
   for (const request of requests) wanted.add(request, rules.isEnabled);
   const keyspace = await Keyspace.load(file, wanted, signal);
   const rows = new DeltaRows();
-  const applier = new RequestApplier({ info, keyspace, rules, leases: readLeases(file).keys(), onRow: rows.add });
+  const applier = new RequestApplier({
+    info,
+    keyspace,
+    rules,
+    leases: readLeases(file).keys(),
+    onRow: rows.add,
+    // The patch release of a cluster version is always 0.
+    etcdVersion: etcdVersion ?? info.clusterVersion?.replace(/\.0$/, ''),
+  });
   const yielder = new Yielder({ signal });
   for (const [position, request] of requests.entries()) {
     applier.apply(request);
     await yielder.tick(entries[position]!.data.length);
   }
-  const { revision, authChanges, leaseRecords } = applier;
-  return { revision, entries: entries.length, authChanges, delta: rows.finish(leaseRecords) };
+  const { revision, authChanges, doubtfulTxns, leaseRecords } = applier;
+  return { revision, entries: entries.length, authChanges, doubtfulTxns, delta: rows.finish(leaseRecords) };
 }
 
 /** Builds one delta from rows. It has no cluster id, because it is only read together with its database. */

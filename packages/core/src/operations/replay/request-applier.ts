@@ -6,6 +6,7 @@ import type { AuthRules } from './auth-rules.ts';
 import { spanOf } from './key-span.ts';
 import type { Keyspace } from './keyspace.ts';
 import type { Caller, Compare, DeleteOp, PutOp, RaftRequest, RangeOp, RequestOp, TxnOp } from './raft-request.ts';
+import { txnChecksOf, type TxnChecks } from './txn-checks.ts';
 
 /** Receives the rows that etcd would write, in order. A tombstone has only a key. */
 export type RowSink = (row: KeyValue, sub: number, isTombstone: boolean) => void;
@@ -23,6 +24,8 @@ export interface ApplierOptions {
   rules: AuthRules;
   leases: Iterable<bigint>;
   onRow: RowSink;
+  /** The etcd that wrote the log: `3.5.16`, or `3.5` where the patch release is unknown. */
+  etcdVersion: string | undefined;
 }
 
 /**
@@ -36,6 +39,8 @@ export class RequestApplier {
   readonly leaseRecords: LeaseRecord[] = [];
   /** Number of changes of users, roles or permissions. They are counted, not applied. */
   authChanges = 0;
+  /** Transactions that were applied although a later patch release of this etcd refuses them. */
+  doubtfulTxns = 0;
   #compactRevision: Revision;
   /** Number of rows in the revision being written. */
   #changes = 0;
@@ -44,8 +49,10 @@ export class RequestApplier {
   readonly #keyspace: Keyspace;
   readonly #rules: AuthRules;
   readonly #onRow: RowSink;
+  readonly #checks: ReturnType<typeof txnChecksOf>;
 
-  constructor({ info, keyspace, rules, leases, onRow }: ApplierOptions) {
+  constructor({ info, keyspace, rules, leases, onRow, etcdVersion }: ApplierOptions) {
+    this.#checks = txnChecksOf(etcdVersion);
     this.revision = info.revision;
     this.#compactRevision = info.compactRevision;
     this.#alarms = new Set(
@@ -100,8 +107,9 @@ export class RequestApplier {
     // After a restart etcd drops read-only operations: removeNeedlessRangeReqs.
     const isWrite = ({ kind }: RequestOp): boolean => kind !== 'range';
     const request = { ...txn, success: txn.success.filter(isWrite), failure: txn.failure.filter(isWrite) };
-    const putsAny = [...request.success, ...request.failure].some(({ kind }) => kind === 'put');
-    if ((this.#hasAlarm(NO_SPACE) && putsAny) || !this.#mayTxn(caller, request)) return;
+    // In doubt it is applied, because its client may have received an acknowledgement.
+    if (this.#refuses(caller, request, this.#checks.certain)) return;
+    const isInDoubt = this.#refuses(caller, request, this.#checks.possible);
     // All comparisons and checks use the state before the transaction.
     const chosen = this.#choose(request);
     if (!chosen.every((op) => this.#canDo(op))) return;
@@ -109,6 +117,11 @@ export class RequestApplier {
       if (op.kind === 'put') this.#put(op);
       else if (op.kind === 'delete') this.#delete(op);
     }
+    if (isInDoubt && this.#changes > 0) this.doubtfulTxns++;
+  }
+
+  #refuses(caller: Caller, txn: TxnOp, checks: TxnChecks): boolean {
+    return (this.#hasAlarm(NO_SPACE) && putsAny(txn, checks)) || !this.#mayTxn(caller, txn, checks);
   }
 
   /** Returns the operations that the comparisons select, with nested transactions replaced by their selected operations. */
@@ -212,13 +225,15 @@ export class RequestApplier {
   }
 
   /** The caller needs permissions for both branches, whichever is taken. */
-  #mayTxn(caller: Caller, { compares, success, failure }: TxnOp): boolean {
+  #mayTxn(caller: Caller, { compares, success, failure }: TxnOp, checks: TxnChecks): boolean {
     return (
       compares.every(({ key, rangeEnd }) => this.#rules.allows(caller, 'read', key, rangeEnd)) &&
       [...success, ...failure].every((op) => {
-        if (op.kind === 'put') return this.#mayPut(caller, op);
+        if (op.kind === 'put')
+          return checks.putRights ? this.#mayPut(caller, op) : this.#rules.allows(caller, 'write', op.key);
         if (op.kind === 'delete') return this.#mayDelete(caller, op);
-        return op.kind === 'txn' ? this.#mayTxn(caller, op) : this.#rules.allows(caller, 'read', op.key, op.rangeEnd);
+        if (op.kind === 'txn') return !checks.nestedRights || this.#mayTxn(caller, op, checks);
+        return this.#rules.allows(caller, 'read', op.key, op.rangeEnd);
       })
     );
   }
@@ -228,6 +243,12 @@ export class RequestApplier {
     if (lease === 0n || this.#rules.isRoot(caller)) return true;
     return this.#keyspace.keysOfLease(lease).every((key) => this.#rules.allows(caller, 'write', key));
   }
+}
+
+function putsAny({ success, failure }: TxnOp, checks: TxnChecks): boolean {
+  return [...success, ...failure].some(
+    (op) => op.kind === 'put' || (op.kind === 'txn' && checks.nestedPuts && putsAny(op, checks)),
+  );
 }
 
 /** Source: etcdserverpb.Compare.CompareResult. */

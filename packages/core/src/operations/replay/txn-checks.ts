@@ -1,0 +1,36 @@
+/** Checks of a transaction that etcd gained in patch releases. An earlier etcd acknowledges what a later one refuses. */
+export interface TxnChecks {
+  /** Permissions for the operations of a nested transaction (CVE-2026-33343). */
+  nestedRights: boolean;
+  /** Permissions for the lease and the previous value of a put; outside of transactions etcd always checked them. */
+  putRights: boolean;
+  /** The alarm NOSPACE also refuses puts of a nested transaction. */
+  nestedPuts: boolean;
+}
+
+/**
+ * The first patch release with each check, by minor version of etcd 3. Source: checkTxnReqsPermission and costTxnReq at etcd's release
+ * tags, and its CHANGELOG.
+ */
+const FIRST_PATCH: Readonly<Record<keyof TxnChecks, Readonly<Record<number, number>>>> = {
+  nestedRights: { 4: 42, 5: 28, 6: 9, 7: 0 },
+  putRights: { 4: 44, 5: 30, 6: 11, 7: 0 },
+  nestedPuts: { 4: Infinity, 5: 33, 6: 14, 7: 1 },
+};
+const OLDEST_MINOR = 4;
+
+/**
+ * Returns the checks that an etcd makes for certain, and those that it may make. They differ when only the release line is known (`3.5`),
+ * and a data directory records no more than that.
+ */
+export function txnChecksOf(version: string | undefined): { certain: TxnChecks; possible: TxnChecks } {
+  const [, minor, patch] = /^v?3\.(\d+)(?:\.(\d+))?/.exec(version ?? '') ?? [];
+  const at = (line: number, release: number): TxnChecks => {
+    const has = (check: keyof TxnChecks): boolean => line >= OLDEST_MINOR && release >= (FIRST_PATCH[check][line] ?? 0);
+    return { nestedRights: has('nestedRights'), putRights: has('putRights'), nestedPuts: has('nestedPuts') };
+  };
+  return {
+    certain: at(Number(minor ?? 0), Number(patch ?? 0)),
+    possible: at(Number(minor ?? Infinity), Number(patch ?? Number.MAX_SAFE_INTEGER)),
+  };
+}
