@@ -14,6 +14,7 @@ import {
   encodeMemberList,
   encodeMoveLeader,
   encodeRange,
+  encodeTxnWithoutKey,
   LOWEST_KEY,
 } from './wire/requests.ts';
 import {
@@ -113,6 +114,25 @@ export class EtcdMember implements Disposable {
     const request = encodeRange({ key: LOWEST_KEY, countOnly: true });
     const answer = await this.#call('KV', 'Range', request, { ...options, ...REQUIRE_LEADER });
     return this.#header(answer);
+  }
+
+  /**
+   * Refuses a gRPC proxy with `--namespace`, which strips its prefix from watches and passes snapshots unchanged. etcd rejects a comparison
+   * without a key (v3rpc/key.go, checkTxnRequest); such a proxy makes its prefix the key (client/v3/namespace/kv.go), and gets an answer.
+   * Writes nothing, and works on an empty cluster.
+   * @throws EtcdOpsError ETCD_NAMESPACED; ETCD_UNREACHABLE and the like when there is no verdict.
+   */
+  async requireWholeKeySpace(options: CallOptions = {}): Promise<void> {
+    try {
+      await this.#call('KV', 'Txn', encodeTxnWithoutKey(), options);
+    } catch (error) {
+      if (isEtcdOpsError(error, 'ETCD_FAILED')) return;
+      throw error;
+    }
+    throw new EtcdOpsError('ETCD_NAMESPACED', {
+      message: `${this.endpoint} is a gRPC proxy with --namespace: its watches lose the prefix that the keys have in its snapshots, so a restore would mix two key spaces`,
+      facts: { endpoint: this.endpoint },
+    });
   }
 
   /** Number of live keys, as far as this member knows. */

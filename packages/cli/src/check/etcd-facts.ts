@@ -52,7 +52,12 @@ export async function readEtcdFacts(spec: ClusterSpec, signal: AbortSignal): Pro
 async function askEndpoint(endpoint: string, access: EtcdAccess, signal: AbortSignal): Promise<AskedEndpoint> {
   const status = await orError(async () => {
     await using one = await EtcdCluster.connect({ ...access, endpoints: [endpoint] }, { signal });
-    return await one.members()[0]!.status({ signal });
+    const member = one.members()[0]!;
+    await member.requireWholeKeySpace({ signal }).catch((error: unknown) => {
+      // A learner refuses the question; other faults have findings of their own.
+      if (isEtcdOpsError(error, 'ETCD_NAMESPACED')) throw error;
+    });
+    return await member.status({ signal });
   });
   if (status instanceof EtcdOpsError) return { endpoint, failure: status };
   return { endpoint, status, clockAheadMs: await clockAheadOf(endpoint, access.tls) };

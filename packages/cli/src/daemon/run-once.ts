@@ -204,7 +204,9 @@ async function readHead(cluster: ClusterSpec, signal: AbortSignal): Promise<numb
   const othersMsMax = Math.min(cluster.timeouts.connectMs, LOOK_TIMEOUT_MS_MAX);
   await using etcd = await EtcdCluster.connect(access, { signal, othersMsMax });
   try {
-    return (await etcd.chooseForWatch({ signal })).head.revision;
+    const { member, head } = await etcd.chooseForWatch({ signal });
+    if (cluster.snapshots.deltaPeriodMs > 0) await member.requireWholeKeySpace({ signal });
+    return head.revision;
   } catch (error) {
     if (cluster.snapshots.allowStale === true && isEtcdOpsError(error) && error.retriable) return undefined;
     throw error;

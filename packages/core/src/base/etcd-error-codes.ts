@@ -59,6 +59,12 @@ export const ETCD_ERROR_CODES = {
     remedy: 'List only endpoints of one cluster.',
     retriable: false,
   },
+  ETCD_NAMESPACED: {
+    exit: 8,
+    cause: 'The endpoint is a gRPC proxy with --namespace: its watches show other keys than its snapshots.',
+    remedy: 'Name the client URLs of the members themselves, or of a proxy without --namespace.',
+    retriable: false,
+  },
   ETCD_TIMEOUT: {
     exit: 8,
     cause: 'etcd did not answer in time.',

@@ -24,6 +24,8 @@ export async function checkEtcd(spec: ClusterSpec): Promise<EtcdOpsError | undef
     for (const { calls, error } of await cluster.checkRights()) {
       if (calls.some((call) => NEEDED_CALLS.includes(call))) throw error;
     }
+    // Without deltas nothing is watched, and a snapshot passes such a proxy unchanged.
+    if (spec.snapshots.deltaPeriodMs > 0) await (await cluster.pickForWatch()).requireWholeKeySpace();
     await cluster.pickForSnapshot();
     return undefined;
   } catch (error) {

@@ -134,3 +134,8 @@ export function encodeCompact(revision: number, physical: boolean): Buffer {
 export function encodeAuthenticate(username: string, password: string): Buffer {
   return new ByteWriter().bytes(1, username).bytes(2, password).finish();
 }
+
+/** A transaction without operations, whose only comparison has no key. */
+export function encodeTxnWithoutKey(): Buffer {
+  return new ByteWriter().message(1, EMPTY_REQUEST).finish();
+}

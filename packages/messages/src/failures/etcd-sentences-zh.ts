@@ -38,6 +38,11 @@ export const ETCD_ZH = {
     'learner 不提供快照，也不提供一致性读取。',
     '请改用有投票权的成员的 endpoints；`etcdctl member list` 会列出它们。',
   ),
+  ETCD_NAMESPACED: remote(
+    '该 endpoint 是带 --namespace 的 gRPC 代理',
+    '经由它的 watch 只能看到去掉前缀的部分 key，而快照包含完整的 key，两者无法合成正确的备份。',
+    '请改用成员自身的客户端 URL，或不带 --namespace 的代理。',
+  ),
   ETCD_CORRUPT: remote(
     'etcd 报告数据损坏（CORRUPT）',
     'etcd 发现各成员的数据不一致，并发出了 CORRUPT 告警。',

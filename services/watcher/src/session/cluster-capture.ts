@@ -127,6 +127,7 @@ export class ClusterCapture {
     try {
       await using loan = await context.etcd.borrow(spec, { signal });
       const { member, head } = await loan.cluster.chooseForWatch({ signal });
+      await member.requireWholeKeySpace({ signal });
       using _head = this.#followHead(member);
       const end = await runCaptureSession({
         spec,
