@@ -11,14 +11,14 @@ const full = (revision: number, keys: number, more: Partial<SampleFull> = {}, cl
 });
 const anew = { timeline: 2, createdAtMs: minute(100) };
 
-function pinned(inventory: Inventory, of: SampleFull, endedBy?: number): Inventory {
+function pinned(inventory: Inventory, of: SampleFull, endedBy?: number, revision = of.revision): Inventory {
   const record: PinRecord = {
     version: 1,
     kind: 'pin',
     id: '1795154400000-0123abcd',
     cluster: 'prod',
     timeline: 1,
-    revision: of.revision,
+    revision,
     full: fullEntry(of).key,
     reason: 'Last state',
     createdAt: '2026-11-20T07:00:00.000Z',
@@ -74,4 +74,11 @@ test('a sudden loss of most keys raises an alarm until they are back; a slow dec
   expect(lostStates(inventoryOf([...fulls, full(30, 30)], []))).toHaveLength(1);
   expect(lostStates(inventoryOf([...fulls, full(30, 400)], []))).toEqual([]);
   expect(lostStates(inventoryOf([full(10, 500), full(20, 300), full(30, 160), full(40, 90)], []))).toEqual([]);
+});
+
+test('the state before is the pinned end of the old timeline, not its last full', () => {
+  const old = full(10, 500);
+  const inventory = inventoryOf([old, full(2, 0, anew)], [{ first: 11, last: 40, lastObservedMs: minute(90) }]);
+  const time = new Date(minute(90)).toISOString();
+  expect(lostStates(pinned(inventory, old, 2, 40))).toMatchObject([{ before: { timeline: 1, revision: 40, time } }]);
 });

@@ -1,3 +1,4 @@
+import { restorableRanges } from './coverage.ts';
 import type { FullManifest } from './full-manifest.ts';
 import type { FullEntry, Inventory } from './inventory.ts';
 
@@ -5,7 +6,7 @@ import type { FullEntry, Inventory } from './inventory.ts';
 export interface LostState {
   /** `keys`: more than half of the keys are gone; `cluster`: a different cluster responds at the endpoints. */
   what: 'keys' | 'cluster';
-  /** The last full before the loss, and the newest one. */
+  /** The pinned last state of the old timeline, otherwise the last full before the loss; and the newest full. `keys` are those of a full. */
   before: { timeline: number; revision: number; clusterId: string; keys?: number; time: string };
   now: { timeline: number; revision: number; clusterId: string; keys?: number; time: string };
   /** The pin that keeps the old state; removing it ends the alarm. Absent: the state is kept as long as the retention rules keep it. */
@@ -49,7 +50,13 @@ export function lostStates(inventory: Inventory): LostState[] {
       : isOtherCluster(before.manifest.clusterId, newest.manifest.clusterId)
         ? 'cluster'
         : undefined;
-    return what === undefined ? [] : [{ what, before: factsOf(before), now: factsOf(newest), pin: record.id }];
+    if (what === undefined) return [];
+    const { timeline, revision } = record;
+    const endMs = restorableRanges(inventory).find(
+      (range) => range.timeline === timeline && range.to === revision,
+    )?.toTimeMs;
+    const time = endMs === undefined ? before.manifest.createdAt : new Date(endMs).toISOString();
+    return [{ what, before: { ...factsOf(before), revision, time }, now: factsOf(newest), pin: record.id }];
   });
   const drop = suddenDrop(inventory.timelines.find(({ timeline }) => timeline === newest.timeline)?.fulls ?? []);
   return drop === undefined ? forks : [...forks, { what: 'keys', before: factsOf(drop), now: factsOf(newest) }];
