@@ -14,8 +14,20 @@ export function formatReached(timeMs: number): string {
   return formatTime(new Date(Math.ceil(timeMs / 1_000) * 1_000).toISOString());
 }
 
-/** `34 s ago`, `5 min ago`, `3 h ago`, `2 days ago`. */
+/** Clocks of hosts may differ by this much; `check` fails a larger difference, too. */
+const SKEW_MS_MAX = 60_000;
+
+/** Whether a recorded time is so far ahead that a clock is or was wrong. Its age is then unknown. */
+export function isInFuture(timeMs: number, nowMs: number): boolean {
+  return timeMs - nowMs > SKEW_MS_MAX;
+}
+
+/** `34 s ago`, `5 min ago`, `3 h ago`, `2 days ago`; `2 days IN THE FUTURE`. */
 export function formatAgo(iso: string, nowMs: number, language: Language = 'en'): string {
+  if (isInFuture(Date.parse(iso), nowMs)) {
+    const ahead = formatSpan(Date.parse(iso) - nowMs, language);
+    return language === 'zh' ? `在未来 ${ahead}，时钟有误` : `${ahead} IN THE FUTURE`;
+  }
   const span = formatSpan(nowMs - Date.parse(iso), language);
   return language === 'zh' ? `${span}前` : `${span} ago`;
 }

@@ -11,6 +11,7 @@ import {
   type StatusAnswer,
 } from '@etcd-ops/bus';
 import { describeStoreSpec } from '@etcd-ops/core';
+import { refusedDeletions } from './refused-deletions.ts';
 import { readable } from './readable.ts';
 
 export interface DestinationsStatus {
@@ -59,7 +60,8 @@ function behind(copy: LastDone | undefined, stored: Stored): number | undefined 
 }
 
 function givenUp(of: string, last: LastDone | undefined): StandingFailure[] {
-  if (last === undefined || last.ok) return [];
+  if (last === undefined) return [];
+  if (last.ok) return refusedDeletions(of, last.summary['retention'], last.finishedAt);
   const failure = failureSchema.safeParse(last.summary['failure']);
   return failure.success ? [{ of, ...failure.data, at: last.finishedAt }] : [];
 }

@@ -24,6 +24,7 @@ import {
 import { durableState } from './durable-state.ts';
 import { readDestinations } from './read-destinations.ts';
 import { knownMirrors } from './known-mirrors.ts';
+import { refusedDeletions } from './refused-deletions.ts';
 import { readable } from './readable.ts';
 
 type ClusterStatus = StatusAnswer['clusters'][number];
@@ -126,10 +127,11 @@ export function standingAttempt(kind: TaskKind, { failure, attempts: count, upda
   return [{ of: kind, ...failure, at: updatedAt, ...(count > 0 ? { attempts: count } : {}) }];
 }
 
-/** Tasks that failed for good and have not succeeded since. */
+/** Tasks that failed for good and have not succeeded since, and collections that ended with deletions refused. */
 export function endedFailures(last: Done): StandingFailure[] {
   return last.flatMap(([kind, done]) => {
-    if (done === undefined || done.ok) return [];
+    if (done === undefined) return [];
+    if (done.ok) return kind === 'gc' ? refusedDeletions(kind, done.summary, done.finishedAt) : [];
     const failure = failureSchema.safeParse(done.summary['failure']);
     return failure.success ? [{ of: kind, ...failure.data, at: done.finishedAt }] : [];
   });

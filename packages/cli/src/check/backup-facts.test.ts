@@ -85,3 +85,20 @@ test('an unknown age exceeds every limit', async () => {
   await putFull(1_000, { stale: true });
   expect(await judged()).toMatchObject({ full: 'fail', end: 'fail' });
 });
+
+test('a full that is dated in the future is a finding, and hides no missing backup', async () => {
+  const findings = async () => {
+    const options = { cluster: 'prod', identities: undefined, nowMs: NOW_MS, signal: new AbortController().signal };
+    const { facts } = await readBackupFacts(store, options);
+    const found = judgeBackups(facts, { maxAgeMs: HOUR_MS, maxDeltaAgeMs: HOUR_MS });
+    return Object.fromEntries(found.map(({ id, level }) => [id, level]));
+  };
+  const stale = { 'backup.full': 'fail', 'backup.end': 'fail', 'backup.clock': 'warn' };
+  await putFull(-365 * 24 * HOUR_MS);
+  expect(await findings()).toMatchObject(stale);
+  await putFull(2 * HOUR_MS);
+  expect(await findings()).toMatchObject(stale);
+  // A clock that is a few seconds ahead is no finding.
+  await putFull(-5_000);
+  expect(await findings()).toMatchObject({ 'backup.full': 'ok', 'backup.end': 'ok', 'backup.clock': 'warn' });
+});

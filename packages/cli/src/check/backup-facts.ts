@@ -16,6 +16,7 @@ import {
 } from '@etcd-ops/core';
 import type { BackupFacts } from './judge-backups.ts';
 import { misnamedDeltas } from './misnamed-deltas.ts';
+import { newestSeen, splitByDate } from './newest-seen.ts';
 
 export interface BackupFactsOptions {
   cluster: string;
@@ -38,7 +39,8 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
   const inventory = await readInventory(store, cluster, { signal });
   const { chains, proven } = await readProofs(store, cluster, { signal });
   const timeline = inventory.timelines.findLast(({ fulls }) => fulls.length > 0);
-  const newest = timeline === undefined ? undefined : newestSeen(timeline);
+  const newest = timeline === undefined ? undefined : newestSeen([timeline], nowMs);
+  const { dated, future = [] } = timeline === undefined ? {} : splitByDate(timeline, nowMs);
   const end = restorableRanges(inventory).findLast((range) => range.timeline === timeline?.timeline);
   const later = end === undefined ? undefined : capturedLater(inventory, { timeline: end.timeline, revision: end.to });
   const misnamed = await misnamedDeltas(store, inventory, signal);
@@ -50,8 +52,12 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
     gaps: gaps(inventory).filter((gap) => gap.timeline === timeline?.timeline).length,
     damaged: [...inventory.damaged, ...misnamed],
     lost: lostStates(inventory),
+    future,
+    refusedDeletions: (inventory.retention?.marks ?? []).flatMap(({ record }) => record.refused ?? []).length,
     ...(later === undefined ? {} : { later: describeLater(later) }),
-    ...(end === undefined ? {} : { end: { revision: end.to, timeMs: end.toTimeMs ?? 0 } }),
+    ...(end === undefined
+      ? {}
+      : { end: { revision: end.to, timeMs: future.length === 0 ? (end.toTimeMs ?? 0) : lastSeenMs(dated!, end) } }),
     ...(proven === undefined ? {} : { proven: provenOf(proven) }),
   };
   if (failed !== undefined) {
@@ -74,10 +80,11 @@ function provenOf({ record, provenTo }: ProvenChain): NonNullable<BackupFacts['p
   return { full: record.full, to: provenTo, timeMs: Date.parse(record.provedAt) };
 }
 
-/** A full is as old as the state that it holds: another full of the same state, or one from a member without a quorum, is not newer. */
-function newestSeen(timeline: TimelineInventory): { full: FullEntry; timeMs: number } | undefined {
-  return timeline.fulls
-    .map((full) => ({ full, timeMs: seenMsAtOrBelow(full, timeline) ?? 0 }))
-    .toSorted((left, right) => left.timeMs - right.timeMs)
-    .at(-1);
+/** The last credible time at which the cluster was seen in a range; 0 when there is none. */
+function lastSeenMs(dated: TimelineInventory, { from, to }: { from: number; to: number }): number {
+  const times = [
+    ...dated.fulls.map((full) => ({ revision: full.revision, timeMs: seenMsAtOrBelow(full, dated) ?? 0 })),
+    ...dated.deltas.map(({ last, lastObservedMs }) => ({ revision: last, timeMs: lastObservedMs })),
+  ].filter(({ revision }) => from <= revision && revision <= to);
+  return times.reduce((latest, { timeMs }) => Math.max(latest, timeMs), 0);
 }

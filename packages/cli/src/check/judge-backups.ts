@@ -1,5 +1,6 @@
 import type { EtcdOpsError, LostState, NewestOpens } from '@etcd-ops/core';
-import { formatCount, formatDuration } from '@etcd-ops/messages';
+import { formatCount, formatDuration, formatNumberOf } from '@etcd-ops/messages';
+import { formatSpan, isInFuture } from '../output/times.ts';
 import { describeLoss, remedyOfLoss } from './describe-loss.ts';
 import { fail, ok, skip, warn, type CheckFinding } from './check-finding.ts';
 
@@ -25,6 +26,10 @@ export interface BackupFacts {
   live?: { headRevision: number; clusterId: string } | undefined;
   /** States that the cluster lost at once; see `lostStates`. */
   lost?: LostState[];
+  /** Objects of the newest timeline that are dated in the future. */
+  future?: { key: string; timeMs: number }[];
+  /** Expired objects that the store refused to delete. */
+  refusedDeletions?: number;
 }
 
 export interface AgeLimits {
@@ -49,11 +54,48 @@ export function judgeBackups(facts: BackupFacts, limits: AgeLimits): CheckFindin
   return [
     judgeFull(facts, newestFull, limits.maxAgeMs),
     judgeEnd(facts, limits.maxDeltaAgeMs),
+    ...judgeDates(facts),
     judgeWhole(facts),
+    ...judgeRetention(facts),
     ...judgeOrigin(facts, newestFull),
     ...judgeLoss(facts),
     ...judgeKey(facts),
     judgeProof(facts, limits.maxProofAgeMs),
+  ];
+}
+
+/** Undefined when the time is unknown, or cannot be true. */
+function ageOf(timeMs: number, nowMs: number): number | undefined {
+  return timeMs === 0 || isInFuture(timeMs, nowMs) ? undefined : Math.max(0, nowMs - timeMs);
+}
+
+function judgeDates({ future = [], nowMs }: BackupFacts): CheckFinding[] {
+  const [first] = future;
+  if (first === undefined) return [];
+  const others = future.length === 1 ? '' : ` (and ${formatCount(future.length - 1)} more)`;
+  return [
+    warn({
+      id: 'backup.clock',
+      what: 'dates of backups',
+      why: `${first.key} is dated ${formatSpan(first.timeMs - nowMs, 'en')} in the future${others}; such dates do not count for any age`,
+      remedy:
+        'Correct the clock of this host or of the one that backs up (NTP). Restore these backups by --revision, not by --time.',
+      code: 'STORE_CLOCK_SKEW',
+    }),
+  ];
+}
+
+function judgeRetention({ refusedDeletions = 0 }: BackupFacts): CheckFinding[] {
+  if (refusedDeletions === 0) return [];
+  return [
+    warn({
+      id: 'backup.retention',
+      what: 'retention',
+      why: `the store refused to delete ${formatNumberOf(refusedDeletions, 'expired object')}`,
+      remedy:
+        'Give the credentials of the daemon the right to delete, or wait until a lock ends; `etcd-ops gc plan` names them.',
+      code: 'STORE_DENIED',
+    }),
   ];
 }
 
@@ -63,12 +105,13 @@ function judgeFull(
   maxAgeMs: number | undefined,
 ): CheckFinding {
   const about = { id: 'backup.full', what: 'newest full' };
-  const age = timeMs === 0 ? 'of an unknown age' : `${formatDuration(Math.max(0, nowMs - timeMs))} old`;
+  const ageMs = ageOf(timeMs, nowMs);
+  const age = ageMs === undefined ? 'of an unknown age' : `${formatDuration(ageMs)} old`;
   const why = `${age}, revision ${formatCount(revision)}: ${key}`;
-  if (maxAgeMs === undefined || nowMs - timeMs <= maxAgeMs) return ok({ ...about, why });
+  if (maxAgeMs === undefined || (ageMs !== undefined && ageMs <= maxAgeMs)) return ok({ ...about, why });
   return fail({
     ...about,
-    why: timeMs === 0 ? why : `${why}; older than ${formatDuration(maxAgeMs)}`,
+    why: ageMs === undefined ? why : `${why}; older than ${formatDuration(maxAgeMs)}`,
     remedy: 'Look at `etcd-ops status`: it shows whether the daemon runs, and its last error.',
     code: 'BACKUP_STALE',
   });
@@ -81,7 +124,7 @@ function judgeEnd({ end, nowMs, live }: BackupFacts, maxAgeMs: number | undefine
   const at = `up to revision ${formatCount(end.revision)}`;
   const missing = live === undefined ? undefined : live.headRevision - end.revision;
   if (missing !== undefined && missing <= 0) return ok({ ...about, why: `${at}: all that etcd holds` });
-  const age = end.timeMs === 0 ? undefined : Math.max(0, nowMs - end.timeMs);
+  const age = ageOf(end.timeMs, nowMs);
   const old = age === undefined ? 'at an unknown time' : `${formatDuration(age)} ago`;
   const behind = missing === undefined ? '' : `; etcd is ${formatCount(missing)} revisions further`;
   const why = `${at}, captured ${old}${behind}`;
@@ -186,8 +229,12 @@ function judgeProof({ proven, failedProof, nowMs }: BackupFacts, maxAgeMs: numbe
     };
     return maxAgeMs === undefined ? warn(found) : fail(found);
   }
-  const age = Math.max(0, nowMs - proven.timeMs);
-  const why = `the chain of ${proven.full} was proven to revision ${formatCount(proven.to)}, ${formatDuration(age)} ago`;
+  const age = ageOf(proven.timeMs, nowMs);
+  const why = `the chain of ${proven.full} was proven to revision ${formatCount(proven.to)}, ${age === undefined ? 'at a date in the future' : `${formatDuration(age)} ago`}`;
+  if (age === undefined) {
+    const remedy = 'Correct the clocks (NTP), and prove it again: `etcd-ops verify --prove --newest --record`.';
+    return (maxAgeMs === undefined ? warn : fail)({ ...about, why, remedy, code: 'BACKUP_STALE' });
+  }
   if (maxAgeMs === undefined || age <= maxAgeMs) return ok({ ...about, why });
   return fail({
     ...about,

@@ -114,7 +114,8 @@ function judgeRemove(remove: true | EtcdOpsError, key: string): CheckFinding {
   return warn({
     ...about,
     why: `${key} could not be deleted: ${message}`,
-    remedy: 'Retention needs the right to delete; without it, delete the probe and old backups by other means.',
+    remedy:
+      'Retention needs the right to delete; without it, delete the probes (check-*) and old backups by other means.',
     code,
   });
 }

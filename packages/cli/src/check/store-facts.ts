@@ -97,7 +97,8 @@ async function honoursConditions(store: ObjectStore, key: string): Promise<boole
     await store.put(other, Buffer.from('probe'), { ifAbsent: true });
     return store.capabilities.conditionalPut;
   } finally {
-    await store.delete([other]);
+    // A refusal is no fault of the conditional put: the deletion of the first object reports it.
+    await store.delete([other]).catch(() => undefined);
   }
 }
 

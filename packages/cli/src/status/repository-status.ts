@@ -6,12 +6,12 @@ import {
   readInventory,
   readProofs,
   restorableRanges,
-  seenMsAtOrBelow,
   type Inventory,
   type LostState,
   type Proofs,
   type ProvenChain,
 } from '@etcd-ops/core';
+import { newestSeen } from '../check/newest-seen.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { storeSpec } from '../store/store-spec.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
@@ -70,11 +70,9 @@ export async function readRepositoryStatus(options: RepositoryOptions): Promise<
 }
 
 export function statusOf(inventory: Inventory): Omit<RepositoryStatus, 'store' | 'failedProofs'> {
-  const fulls = inventory.timelines.flatMap((timeline) =>
-    timeline.fulls.map((full) => ({ ...full, seenMs: seenMsAtOrBelow(full, timeline) ?? 0 })),
-  );
+  const fulls = inventory.timelines.flatMap((timeline) => timeline.fulls);
   const deltas = inventory.timelines.flatMap((timeline) => timeline.deltas);
-  const full = newest(fulls, ({ seenMs }) => seenMs);
+  const { full, timeMs } = newestSeen(inventory.timelines, Date.now()) ?? {};
   const delta = deltas.at(-1);
   const range = restorableRanges(inventory).at(-1);
   const lost = lostStates(inventory);
@@ -83,7 +81,7 @@ export function statusOf(inventory: Inventory): Omit<RepositoryStatus, 'store' |
     fulls: fulls.length,
     deltas: deltas.length,
     bytes: [...fulls, ...deltas].reduce((sum, { bytes }) => sum + bytes, 0),
-    ...(full === undefined ? {} : { newestFull: { ...object(full), revision: full.revision, ...timeOf(full.seenMs) } }),
+    ...(full === undefined ? {} : { newestFull: { ...object(full), revision: full.revision, ...timeOf(timeMs) } }),
     ...(delta === undefined
       ? {}
       : { newestDelta: { ...object(delta), revision: delta.last, ...timeOf(delta.lastObservedMs) } }),
@@ -126,11 +124,4 @@ function object({ key, timeline, bytes }: { key: string; timeline: number; bytes
 
 function timeOf(ms: number | undefined): { time?: string } {
   return ms === undefined || ms === 0 ? {} : { time: new Date(ms).toISOString() };
-}
-
-function newest<T>(items: readonly T[], rank: (item: T) => number): T | undefined {
-  return items.reduce<T | undefined>(
-    (best, item) => (best === undefined || rank(item) >= rank(best) ? item : best),
-    undefined,
-  );
 }

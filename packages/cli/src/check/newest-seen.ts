@@ -1,0 +1,36 @@
+import { seenMsAtOrBelow, type FullEntry, type TimelineInventory } from '@etcd-ops/core';
+import { isInFuture } from '../output/times.ts';
+
+export interface SeenFull {
+  full: FullEntry;
+  /** When the cluster was in that state; 0 when unknown. */
+  timeMs: number;
+}
+
+/**
+ * Returns the full with the newest state. Another full of the same state, or one from a member without a quorum, is not newer. One that is
+ * dated in the future counts only if there is no other: it would stay the newest until that date.
+ */
+export function newestSeen(timelines: readonly TimelineInventory[], nowMs: number): SeenFull | undefined {
+  const fulls = timelines
+    .flatMap((timeline) => timeline.fulls.map((full) => ({ full, timeMs: seenMsAtOrBelow(full, timeline) ?? 0 })))
+    .toSorted((left, right) => left.timeMs - right.timeMs);
+  return fulls.findLast(({ timeMs }) => !isInFuture(timeMs, nowMs)) ?? fulls.at(-1);
+}
+
+/** Splits a timeline into the objects whose dates can be true, and those that are dated in the future. */
+export function splitByDate(
+  timeline: TimelineInventory,
+  nowMs: number,
+): { dated: TimelineInventory; future: { key: string; timeMs: number }[] } {
+  const future = [
+    ...timeline.fulls.map((full) => ({ key: full.key, timeMs: seenMsAtOrBelow(full, timeline) ?? 0 })),
+    ...timeline.deltas.map(({ key, lastObservedMs }) => ({ key, timeMs: lastObservedMs })),
+  ].filter(({ timeMs }) => isInFuture(timeMs, nowMs));
+  const keys = new Set(future.map(({ key }) => key));
+  const isDated = ({ key }: { key: string }): boolean => !keys.has(key);
+  return {
+    dated: { ...timeline, fulls: timeline.fulls.filter(isDated), deltas: timeline.deltas.filter(isDated) },
+    future,
+  };
+}

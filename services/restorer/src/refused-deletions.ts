@@ -1,0 +1,29 @@
+import type { StandingFailure } from '@etcd-ops/bus';
+import { z } from 'zod';
+
+const MESSAGE_LENGTH_MAX = 4_096;
+
+/** The part of a collection's summary that counts refusals. `problems` has only those of that run; `count` includes earlier ones. */
+const summarySchema = z.object({
+  refused: z.object({ count: z.number().min(1), problems: z.array(z.object({ problem: z.string() })) }),
+});
+
+/** A collection goes on when the store refuses a deletion, and ends as done; the repository still grows until that is resolved. */
+export function refusedDeletions(of: string, summary: unknown, at: string): StandingFailure[] {
+  const { count, problems } = summarySchema.safeParse(summary).data?.refused ?? {};
+  if (count === undefined) return [];
+  const why = problems?.[0] === undefined ? '' : `: ${problems[0].problem}`;
+  return [
+    {
+      of,
+      at,
+      code: 'STORE_DENIED',
+      message: `The store refused to delete ${count} expired ${count === 1 ? 'backup' : 'backups'}${why}`.slice(
+        0,
+        MESSAGE_LENGTH_MAX,
+      ),
+      remedy:
+        'Give the credentials the right to delete (s3:DeleteObject), or wait until a lock ends; later runs try it again.',
+    },
+  ];
+}
