@@ -1206,6 +1206,9 @@ importers:
       '@etcd-ops/core':
         specifier: workspace:*
         version: link:../../packages/core
+      '@etcd-ops/daemon':
+        specifier: workspace:*
+        version: link:../../packages/daemon
       '@etcd-ops/garbage-collector':
         specifier: workspace:*
         version: link:../../services/garbage-collector

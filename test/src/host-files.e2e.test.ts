@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { eventually, missingServers, startEtcd, tempDir } from '@etcd-ops/test-kit';
+import { eventually, freePorts, missingServers, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { runEtcdOps, startEtcdOps, type CommandResult } from './run-etcd-ops.ts';
 
@@ -58,4 +58,34 @@ test('the files of two control-plane hosts are backed up with the cluster, and r
   await ok(...restore, ...key, '--files-host', 'cp2');
   const restored = scratch.file('restored', pki, 'ca.key');
   expect([readFileSync(restored, 'utf8'), statSync(restored).mode & 0o777]).toEqual([SECRET, 0o600]);
+});
+
+test('a file that cannot be backed up raises an alert, and etcd is backed up all the same', async (context) => {
+  const reason = missingServers();
+  if (reason !== undefined) return context.skip(reason);
+  await using scratch = tempDir();
+  await using etcd = await startEtcd();
+  const log = scratch.file('kubernetes/audit.log');
+  mkdirSync(scratch.file('kubernetes'));
+  writeFileSync(log, Buffer.alloc(17 * 1024 * 1024));
+  const where = ['--bucket', scratch.file('bak'), '--cluster-name', 'prod', '--state-dir', scratch.file('state')];
+  const files = ['--with-files', scratch.file('kubernetes'), '--files-recipients', RECIPIENT];
+  const snapshot = ['snapshot', '--endpoints', etcd.endpoint, ...where, ...files];
+  const once = await runEtcdOps(...snapshot, '--once', '-o', 'json');
+  expect(once.exitCode).toBe(12);
+  expect(once.stdout).toContain('"revision": 1');
+  expect(once.stderr).toContain('--files-exclude');
+  expect((await runEtcdOps(...snapshot, '--once', '--files-exclude', '*.log')).exitCode).toBe(0);
+
+  const [port] = await freePorts(1);
+  await using daemon = startEtcdOps(...snapshot, '--http', `127.0.0.1:${port}`, '--delta-snapshot-period', '1s');
+  await etcd.etcdctl('put', 'key', 'value');
+  await eventually(async () => /restorable +revisions 1 to 2/.test((await runEtcdOps('status', ...where)).stdout), {
+    timeoutMs: 120_000,
+  });
+  expect((await runEtcdOps('status', ...where)).stdout).toMatch(/ERROR +host files.*audit\.log/);
+  expect(await (await fetch(`http://127.0.0.1:${port}/metrics`)).text()).toContain(
+    'etcdops_host_files_failing{cluster="prod"} 1',
+  );
+  expect(daemon.errors()).toContain('host-files-failed');
 });

@@ -179,6 +179,15 @@ spec:
             summary: The store refuses to delete expired backups of {{ $labels.cluster }}
             description: Objects are locked, or the credentials have no permission to delete.
             runbook_url: docs/operations/retention.md#what-is-kept
+        - alert: EtcdOpsHostFilesFail
+          expr: etcdops_host_files_failing == 1
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: The files of the host {{ $labels.instance }} of {{ $labels.cluster }} are not backed up
+            description: The backups of etcd continue. `etcd-ops status` on that host names the file.
+            runbook_url: docs/operations/kubernetes.md#files-of-hosts
         - alert: EtcdOpsSpoolShort
           expr: etcdops_spool_free_bytes < 2147483648 or etcdops_spool_free_bytes < on () group_left () (2 * max(etcdops_last_bytes{kind="full"}))
           for: 10m

@@ -311,6 +311,16 @@ tests:
         }
   - interval: 1m
     input_series:
+      - { series: 'etcdops_host_files_failing{cluster="prod"}', values: '0x5 1x20' }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertname="EtcdOpsHostFilesFail",alertstate="firing"}', eval_time: 8m, exp_samples: [] }
+      - expr: 'ALERTS{alertname="EtcdOpsHostFilesFail",alertstate="firing"}'
+        eval_time: 15m
+        exp_samples:
+          - labels: 'ALERTS{alertname="EtcdOpsHostFilesFail",alertstate="firing",cluster="prod",severity="warning"}'
+            value: 1
+  - interval: 1m
+    input_series:
       - { series: 'etcdops_spool_free_bytes{instance="a"}', values: '9e9x5 3e9x20' }
       - { series: 'etcdops_last_bytes{cluster="prod",kind="full"}', values: '2e9x25' }
     promql_expr_test:

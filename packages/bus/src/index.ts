@@ -161,6 +161,7 @@ export {
 export {
   statusAnswerSchema,
   statusRequestSchema,
+  standingFailureSchema,
   type StandingFailure,
   type StatusAnswer,
 } from './messages/status-api.ts';

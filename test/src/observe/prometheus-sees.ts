@@ -6,7 +6,7 @@ import { queriesOfAlerts, queriesOfDashboards, selectorsOf, variablesOfDashboard
 const WAIT = { timeoutMs: 60_000, intervalMs: 500 };
 
 /** Series that do not exist in a new, healthy fleet. */
-const NEVER_HAPPENED = /^etcdops_defrag_duration_seconds_/;
+const NEVER_HAPPENED = /^etcdops_(?:defrag_duration_seconds_|host_files_)/;
 
 /** Panels that are empty in such a fleet although their series exist; each with the reason. */
 const EMPTY_WHILE_WELL: Readonly<Record<string, string>> = {

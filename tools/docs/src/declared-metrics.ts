@@ -1,3 +1,4 @@
+import { createHostFilesMetrics } from '@etcd-ops/daemon';
 import { createGcMetrics } from '@etcd-ops/garbage-collector';
 import { createDefragMetrics, createWitnessMetrics } from '@etcd-ops/maintainer';
 import { createMirrorMetrics } from '@etcd-ops/mirror';
@@ -38,6 +39,7 @@ export function declaredMetrics(): DeclaredMetrics[] {
     declare('Garbage collector', createGcMetrics),
     declare('Maintainer', createDefragMetrics, createWitnessMetrics),
     declare('Restorer', createProofMetrics),
+    declare('A daemon with --with-files', createHostFilesMetrics),
     declare('Mirror', createMirrorMetrics),
   ];
 }

@@ -45,5 +45,5 @@ test('files are backed up only to recipients whose keys no service holds', async
     await expect(opened).rejects.toMatchObject({ code: 'CONFIG_INVALID', message: expect.stringContaining(message) });
   }
   const missing = open({ withFiles: [join(home, 'missing')], filesRecipients: [OWN] });
-  await expect(missing).rejects.toMatchObject({ code: 'HOST_FILES_REFUSED' });
+  await expect(missing).resolves.toBeInstanceOf(HostFilesBackup);
 });

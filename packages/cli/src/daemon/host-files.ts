@@ -17,6 +17,7 @@ import {
   type ObjectStore,
   type Recipients,
 } from '@etcd-ops/core';
+import type { HostFilesAlert } from '@etcd-ops/daemon';
 import { EtcdCluster } from '@etcd-ops/etcd-client';
 import { etcdAccess, type Logger } from '@etcd-ops/service-kit';
 import type { WithFilesOptions } from '../options/host-files-options.ts';
@@ -44,23 +45,28 @@ export interface HostFilesContext {
 
 /** Backs up the files of this host beside the fulls of a cluster. Only this process reads them: services and NATS never see them. */
 export class HostFilesBackup {
-  readonly #paths: readonly string[];
+  readonly #read: () => Promise<HostFile[]>;
   readonly #host: string;
   readonly #recipients: Recipients;
   readonly #context: HostFilesContext;
   readonly #stopping = new AbortController();
   #store: ObjectStore | undefined;
 
-  private constructor(paths: readonly string[], host: string, recipients: Recipients, context: HostFilesContext) {
-    this.#paths = paths;
+  private constructor(
+    read: () => Promise<HostFile[]>,
+    host: string,
+    recipients: Recipients,
+    context: HostFilesContext,
+  ) {
+    this.#read = read;
     this.#host = host;
     this.#recipients = recipients;
     this.#context = context;
   }
 
   /**
-   * Returns undefined when no files were named. Reads them once, so that a wrong path is reported at the start.
-   * @throws EtcdOpsError CONFIG_INVALID, HOST_FILES_REFUSED.
+   * Returns undefined when no files were named. Reads none of them, because no file may stop the backups of etcd.
+   * @throws EtcdOpsError CONFIG_INVALID.
    */
   static async open(options: WithFilesOptions, context: HostFilesContext): Promise<HostFilesBackup | undefined> {
     const { withFiles: paths = [], filesHost: host = hostname() } = options;
@@ -72,15 +78,14 @@ export class HostFilesBackup {
       });
     }
     const recipients = await ownRecipients(options, context);
-    await readHostFiles(paths);
-    return new HostFilesBackup(paths, host, recipients, context);
+    return new HostFilesBackup(() => readHostFiles(paths, options.filesExclude), host, recipients, context);
   }
 
   /** Stores the files beside this full. */
   async storeBeside(fullKey: string): Promise<StoredHostFiles> {
     const full = parseObjectKey(fullKey);
     if (full?.kind !== 'full') throw new Error(`${fullKey} is no full`);
-    const files: HostFile[] = await readHostFiles(this.#paths);
+    const files = await this.#read();
     const host = this.#host;
     const store = await this.#openStore();
     const stored = await storeHostFiles(store, full, { host, files, recipients: this.#recipients });
@@ -88,13 +93,18 @@ export class HostFilesBackup {
   }
 
   /** Stores the files beside each new full, whichever host takes it, until this object is disposed. */
-  async follow({ lookPeriodMs = LOOK_PERIOD_MS }: { lookPeriodMs?: number } = {}): Promise<void> {
+  async follow(
+    alert: HostFilesAlert,
+    { lookPeriodMs = LOOK_PERIOD_MS }: { lookPeriodMs?: number } = {},
+  ): Promise<void> {
     const { cluster, logger } = this.#context;
     let fulls: FullFollower | undefined;
     let reported = '';
     let pauseMs = lookPeriodMs;
-    while (!this.#stopping.signal.aborted) {
+    for (let isFirst = true; !this.#stopping.signal.aborted; isFirst = false) {
       try {
+        // A wrong path, and its correction, show at once and not only at the next full.
+        if (isFirst || alert.isRaised) await this.#read();
         fulls ??= new FullFollower(await this.#openStore(), cluster.name);
         const full = await fulls.newest();
         pauseMs = full === undefined ? Math.min(FIRST_LOOKS_MS, lookPeriodMs) : lookPeriodMs;
@@ -102,8 +112,11 @@ export class HostFilesBackup {
           const { key, count, bytes } = await this.storeBeside(full.key);
           logger.info({ cluster: cluster.name, key, count, bytes }, 'Stored the files of this host');
         }
+        if (alert.isRaised) await alert.clear();
         reported = '';
       } catch (error) {
+        if (this.#stopping.signal.aborted) return;
+        await alert.raise(error);
         const reason = describeError(error);
         if (reason !== reported) {
           logger.error({ cluster: cluster.name, error }, 'Could not back up the files of this host; retrying');

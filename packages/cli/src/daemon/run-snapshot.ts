@@ -8,6 +8,7 @@ import { identitiesOf, type IdentityOptions } from '../options/packing-options.t
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
 import {
+  HostFilesAlert,
   checkEtcd,
   type Daemon,
   natsAccess,
@@ -71,7 +72,11 @@ export async function runSnapshot(given: SnapshotOptions): Promise<void> {
   if (waitsFor !== undefined) {
     logger.warn({ error: waitsFor }, 'etcd cannot be backed up yet; the daemon starts and retries until it can');
   }
-  void hostFiles?.follow();
+  const alert = new HostFilesAlert(cluster.name, stateDir);
+  // An earlier daemon may have left one.
+  await alert.clear();
+  void hostFiles?.follow(alert);
+  const addMetrics = hostFiles === undefined ? undefined : alert.addTo;
   const start = (): Promise<Daemon> =>
     startLastingDaemon({
       stateDir,
@@ -79,17 +84,18 @@ export async function runSnapshot(given: SnapshotOptions): Promise<void> {
       restoreRoots: options.restoreRoot ?? [],
       identityFiles: options.identityFile,
       metricsCompat: options.metricsCompat,
+      addMetrics,
       logger,
       http,
       nats,
     });
   const run = (daemon: Daemon): Promise<void> =>
     runUntilSignal(daemon, { logger, announce: { cluster: cluster.name, endpoints: cluster.endpoints } });
-  if (options.standby === true) await runWhenElected({ cluster, stateDir, http, logger, start, run });
+  if (options.standby === true) await runWhenElected({ cluster, stateDir, http, logger, addMetrics, start, run });
   else await run(await start());
 }
 
-/** With files of the host, the result is printed only when they are stored, too. */
+/** With files of the host, the result is printed after they are stored. If they cannot be, it names the full alone, and the command fails. */
 function withFiles(
   cluster: ClusterSpec,
   hostFiles: HostFilesBackup | undefined,
@@ -101,7 +107,10 @@ function withFiles(
     ...audience,
     report: (full) => (summary = full),
     finish: async () => {
-      const files = await hostFiles.storeBeside(String(summary['key']));
+      const files = await hostFiles.storeBeside(String(summary['key'])).catch((error: unknown) => {
+        emitFull(cluster, { summary }, audience);
+        throw error;
+      });
       emitFull(cluster, { summary: { ...summary, hostFiles: files } }, audience);
     },
   };

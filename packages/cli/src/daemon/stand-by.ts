@@ -15,13 +15,14 @@ import {
 import { EtcdCluster } from '@etcd-ops/etcd-client';
 import { createMetrics, etcdAccess, startHealthServer, type Logger, type ServiceHealth } from '@etcd-ops/service-kit';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
-import { type Daemon, LOOK_TIMEOUT_MS_MAX } from '@etcd-ops/daemon';
+import { type Daemon, type DaemonOptions, LOOK_TIMEOUT_MS_MAX } from '@etcd-ops/daemon';
 
 export interface StandbyOptions {
   cluster: ClusterSpec;
   stateDir: string;
   http: { host: string; port: number };
   logger: Logger;
+  addMetrics?: DaemonOptions['addMetrics'];
   start: () => Promise<Daemon>;
   /** Runs a started daemon until it ends or is stopped. */
   run: (daemon: Daemon) => Promise<void>;
@@ -56,6 +57,7 @@ async function waitForTurn(options: StandbyOptions): Promise<boolean> {
   let health: ServiceHealth = { live: true, ready: true, detail: 'looking for another daemon' };
   const service = { name: 'standby', run: () => Promise.resolve(), health: () => health };
   const metrics = createMetrics('etcd-ops');
+  options.addMetrics?.(metrics);
   await using _server = await startHealthServer({ ...http, services: [service], metrics, logger });
   const own = await readFile(join(stateDir, OWN_WRITER), 'utf8').catch(() => '');
   let reported = '';

@@ -19,6 +19,12 @@ export const withFilesFlags = {
     en: 'back up these files and folders of this host with each full: certificates, keys, manifests',
     zh: '随每次全量备份一并备份本机的这些文件和目录：证书、密钥、清单',
   }),
+  filesExclude: list({
+    section: 'files',
+    value: 'patterns',
+    en: "leave these out of the folders of --with-files: names, paths or patterns such as *.log; copies of etcd's data are always left out",
+    zh: '从 --with-files 的目录中排除这些内容：名称、路径或 *.log 之类的模式；etcd 数据的副本总是被排除',
+  }),
   filesRecipients: list({
     section: 'files',
     value: 'recipients',

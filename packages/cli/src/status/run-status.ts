@@ -9,6 +9,7 @@ import {
 } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import {
+  readHostFilesFailures,
   localDaemon,
   natsAccess,
   type NatsAccess,
@@ -47,7 +48,10 @@ export async function runStatus(options: StatusOptions): Promise<void> {
   const nowMs = Date.now();
   const reported = 'answer' in asked ? asked.answer.clusters : [];
   const health = 'answer' in asked ? asked.health : new Map<string, EtcdHealth>();
-  const clusters = reported.map((one) => {
+  const ofHost = await readHostFilesFailures(stateDir);
+  const clusters = reported.map((given) => {
+    const isOfHost = given.cluster === clusterName || reported.length === 1;
+    const one = isOfHost ? { ...given, failures: [...ofHost, ...(given.failures ?? [])] } : given;
     const etcd = health.get(one.cluster);
     const described = describeCluster(one, nowMs, one.cluster === clusterName ? repository : {});
     return etcd === undefined ? described : { ...described, etcd };

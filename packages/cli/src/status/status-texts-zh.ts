@@ -40,6 +40,7 @@ export const STATUS_TEXTS_ZH: StatusTexts = {
     full: '全量备份',
     delta: '增量备份',
     gc: '备份清理',
+    'host files': '主机文件',
     defrag: '碎片整理',
     verify: '验证',
     merge: '合并',

@@ -250,7 +250,7 @@ export const ERROR_CODES = {
   HOST_FILES_REFUSED: {
     exit: 12,
     cause: 'A file named with --with-files is missing, unreadable, too large or no ordinary file.',
-    remedy: 'Correct --with-files.',
+    remedy: 'Correct --with-files, or leave the file out with --files-exclude. The backups of etcd continue.',
     retriable: false,
   },
   SPOOL_FULL: {

@@ -15,6 +15,7 @@ import {
   serveCompatMetrics,
   startHealthServer,
   type Logger,
+  type Metrics,
   type MetricsCompat,
   type Service,
   type ServiceContext,
@@ -48,6 +49,8 @@ export interface DaemonOptions {
   notifications?: Notifications | undefined;
   /** The tool whose metric names are served in addition to our own. */
   metricsCompat?: MetricsCompat | undefined;
+  /** Adds metrics of the process that are not those of a service. */
+  addMetrics?: ((metrics: Metrics) => void) | undefined;
   logger: Logger;
   /** Address that serves /livez, /readyz and /metrics; port 0 takes a free one. */
   http: { host: string; port: number };
@@ -94,6 +97,7 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   await apply(options.clusters);
 
   const metrics = createMetrics('etcd-ops');
+  options.addMetrics?.(metrics);
   serveCompatMetrics(metrics, options.metricsCompat ?? 'off');
   const context = await createServiceContext({ bus, logger, metrics, stateDir, spoolDir: join(stateDir, 'spool') });
   starting.use(context);

@@ -244,7 +244,8 @@ const HOUSE = {
   HOST_FILES_REFUSED: {
     what: ({ path, problem }) => `无法备份主机文件${at(path)}：${HOST_FILE_PROBLEMS[String(problem)] ?? '无法读取'}`,
     why: '--with-files 中的文件必须存在、可读、静止，并且是普通文件、目录或符号链接：单个不超过 16 MiB，总共不超过 32 MiB 和 10000 个。',
-    remedy: '请修改 --with-files，只指定证书、密钥、配置和清单；必要时以 root 运行。',
+    remedy:
+      '请修改 --with-files，只指定证书、密钥、配置和清单，或用 --files-exclude 排除该文件；必要时以 root 运行。etcd 的备份不受影响。',
   },
   SPOOL_FULL: {
     what: ({ path }) => `快照暂存目录空间不足${at(path)}`,

@@ -2,6 +2,7 @@ import { constants, type BigIntStats } from 'node:fs';
 import { lstat, open, readdir, readlink, realpath } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { isEtcdData, isExcluded } from './left-out.ts';
 import {
   HOST_FILE_BYTES_MAX,
   HOST_FILES_BYTES_MAX,
@@ -34,20 +35,21 @@ class ChangedError extends Error {
 
 /**
  * Reads files, and folders with all their content, as they were at one moment: if anything changes meanwhile, all of it is read again.
- * Symbolic links stay links; of a link that is named itself, the target is read, too.
+ * Symbolic links stay links; of a link that is named itself, the target is read, too. Inside of folders, it leaves out copies of
+ * etcd's data and what `exclude` matches.
  * @throws EtcdOpsError HOST_FILES_REFUSED naming the path.
  */
-export async function readHostFiles(paths: readonly string[]): Promise<HostFile[]> {
+export async function readHostFiles(paths: readonly string[], exclude: readonly string[] = []): Promise<HostFile[]> {
   for (let attempt = 1; ; attempt++) {
     try {
-      const reader = new Reader();
+      const reader = new Reader(exclude);
       for (const path of paths) await reader.addNamed(path);
       await reader.assertUnchanged();
       return reader.files;
     } catch (error) {
       if (!(error instanceof ChangedError)) throw error;
       if (attempt === ATTEMPTS_MAX) {
-        const remedy = 'Name only files that are at rest, not logs or databases.';
+        const remedy = 'Name only files that are at rest; leave logs and databases out with --files-exclude.';
         throw refusedFile(error.path, { problem: 'changing', why: 'it keeps changing', remedy });
       }
       await delay(PAUSE_MS * attempt);
@@ -59,7 +61,12 @@ class Reader {
   readonly files: HostFile[] = [];
   readonly #seen = new Map<string, { path: Buffer; stats: string }>();
   readonly #beganMs = Date.now();
+  readonly #exclude: readonly string[];
   #bytes = 0;
+
+  constructor(exclude: readonly string[]) {
+    this.#exclude = exclude;
+  }
 
   async addNamed(given: string): Promise<void> {
     const path = Buffer.from(resolve(given));
@@ -107,7 +114,7 @@ class Reader {
       this.files.push({ ...facts, type: 'file', content: await this.#read(path, stats) });
     } else {
       const why = `it is a ${kindOf(stats)}`;
-      throw refusedFile(shown(path), { problem: 'kind', why, remedy: 'Name the files beside it one by one.' });
+      throw refusedFile(shown(path), { problem: 'kind', why, remedy: 'Leave it out with --files-exclude.' });
     }
   }
 
@@ -117,6 +124,7 @@ class Reader {
     });
     for (const name of names.toSorted((one, two) => one.compare(two))) {
       const inside = Buffer.concat(path.length === 1 ? [SLASH, name] : [path, SLASH, name]);
+      if (isExcluded(inside.toString(), this.#exclude) || (await isEtcdData(inside))) continue;
       const stats = await lstat(inside, { bigint: true }).catch(() => {
         throw new ChangedError(shown(inside));
       });
@@ -168,7 +176,7 @@ function shown(path: Buffer): string {
 }
 
 function tooMuch(path: Buffer, why: string): Error {
-  const remedy = "Name only certificates, keys, configuration and manifests; etcd's data is in the backup anyway.";
+  const remedy = 'Name only certificates, keys, configuration and manifests; leave the rest out with --files-exclude.';
   return refusedFile(shown(path), { problem: 'size', why, remedy });
 }
 

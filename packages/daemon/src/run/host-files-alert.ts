@@ -1,0 +1,62 @@
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { failureOf, standingFailureSchema, type StandingFailure } from '@etcd-ops/bus';
+import type { Metrics } from '@etcd-ops/service-kit';
+
+/** In the state directory. Only the process on the host knows of its files, so the failure does not go through NATS. */
+const FAILURE_FILE = 'host-files-failure.json';
+
+export function createHostFilesMetrics(metrics: Metrics) {
+  return {
+    failing: metrics.gauge({
+      name: 'host_files_failing',
+      help: '1 while the files of --with-files cannot be backed up; the backups of etcd continue.',
+      labels: { cluster: 'cluster' },
+    }),
+  };
+}
+
+/** Tells Prometheus and `status` that the files of this host cannot be backed up. */
+export class HostFilesAlert {
+  readonly #cluster: string;
+  readonly #stateDir: string;
+  #isRaised = false;
+
+  constructor(cluster: string, stateDir: string) {
+    this.#cluster = cluster;
+    this.#stateDir = stateDir;
+  }
+
+  get isRaised(): boolean {
+    return this.#isRaised;
+  }
+
+  /** A daemon has new metrics after each restart, and while it stands by. */
+  readonly addTo = (metrics: Metrics): void => {
+    const { failing } = createHostFilesMetrics(metrics);
+    metrics.onScrape(() => Promise.resolve(failing.set({ cluster: this.#cluster }, this.#isRaised ? 1 : 0)));
+  };
+
+  /** Never throws: the log and the metric report the failure where the state directory cannot be written. */
+  async raise(error: unknown): Promise<void> {
+    this.#isRaised = true;
+    const failure: StandingFailure = { of: 'host files', at: new Date().toISOString(), ...failureOf(error) };
+    await mkdir(this.#stateDir, { recursive: true, mode: 0o700 })
+      .then(() => writeFile(join(this.#stateDir, FAILURE_FILE), JSON.stringify(failure)))
+      .catch(() => undefined);
+  }
+
+  async clear(): Promise<void> {
+    this.#isRaised = false;
+    await rm(join(this.#stateDir, FAILURE_FILE), { force: true }).catch(() => undefined);
+  }
+}
+
+/** Returns the standing failure of the daemon of a state directory, if it has one. */
+export async function readHostFilesFailures(stateDir: string): Promise<StandingFailure[]> {
+  try {
+    return [standingFailureSchema.parse(JSON.parse(await readFile(join(stateDir, FAILURE_FILE), 'utf8')))];
+  } catch {
+    return [];
+  }
+}
