@@ -38,7 +38,7 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>) => st
   moreCaptured: (facts) =>
     `备份中还有更新的内容：${later(facts)}${facts.unusable === '' ? '' : `：${facts.unusable}`}。`,
   revisionInOtherTimelines: ({ others, revision, timeline }) =>
-    `时间线 ${others} 也有 revision ${revision}；此处为最新的时间线 ${timeline} 中的那个。`,
+    `时间线 ${others} 也有 revision ${revision}；此处为最新的时间线 ${timeline} 中的那个。可用 --timeline 指定其他时间线。`,
   fullCut: ({ full, revision }) =>
     `revision ${full} 的全量备份截取到 ${revision}：其间结束的租约未知，用户与权限为 ${full} 时的状态。`,
   newerTimelineEmpty: ({ newer, timeline }) => `时间线 ${newer} 已开始，但尚无内容：这是时间线 ${timeline} 的末尾。`,

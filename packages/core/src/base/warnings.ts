@@ -46,7 +46,7 @@ const TEXTS = {
   }: LaterFacts & { description: string; laterTimeline?: number; gapFirst?: number; gapLast?: number }) =>
     `More was captured than this: ${description}.`,
   revisionInOtherTimelines: ({ others, revision, timeline }: { others: string; revision: number; timeline: number }) =>
-    `Timeline ${others} holds a revision ${revision} too; this is that of timeline ${timeline}, the newest.`,
+    `Timeline ${others} holds a revision ${revision} too; this is that of timeline ${timeline}, the newest. --timeline names another.`,
   fullCut: ({ full, revision }: { full: number; revision: number }) =>
     `The full of revision ${full} is cut at ${revision}: leases that ended between them are unknown, auth is that of ${full}.`,
   newerTimelineEmpty: ({ newer, timeline }: { newer: number; timeline: number }) =>

@@ -59,8 +59,8 @@ function codeOfDamage(
   return newest === 'full' ? 'OBJECT_DAMAGED' : 'MANIFEST_DAMAGED';
 }
 
-/** Error that names the nearest restorable revisions and, within a gap, the gap. */
-export function revisionNotRestorable(timelines: readonly TimelineInventory[], revision: number): EtcdOpsError {
+/** Error that names the nearest restorable revisions and, within a gap, the gap. `all` includes the timelines that were not searched. */
+export function revisionNotRestorable(timelines: readonly TimelineInventory[], revision: number, all = timelines): EtcdOpsError {
   const ranges = timelines.flatMap(rangesOf);
   const gap = timelines
     .flatMap((timeline) => gapsOf(timeline, rangesOf(timeline)))
@@ -77,13 +77,16 @@ export function revisionNotRestorable(timelines: readonly TimelineInventory[], r
     below === undefined ? undefined : `before it ${below.to}${inTimeline(below.timeline, timelines)}`,
     above === undefined ? undefined : `after it ${above.from}${inTimeline(above.timeline, timelines)}`,
   ].filter((text) => text !== undefined);
+  const holder = all.flatMap(rangesOf).findLast(({ from, to }) => from <= revision && revision <= to)?.timeline;
   const why = gap === undefined ? '' : ` It lies in a gap: ${describeGap(gap)}.`;
   const message = `Revision ${revision} cannot be restored.${why} The nearest restorable: ${neighbours.join(', ')}`;
   return new EtcdOpsError('REVISION_NOT_RESTORABLE', {
     message,
-    remedy: `Restorable: ${describeRanges(ranges)}.`,
+    remedy: `Restorable: ${describeRanges(ranges)}.${adviseTimeline(revision, holder, all)}`,
     facts: {
       revision,
+      heldBy: holder,
+      timelines: all.length,
       below: below?.to,
       above: above?.from,
       ranges: shortRanges(ranges),
@@ -92,6 +95,11 @@ export function revisionNotRestorable(timelines: readonly TimelineInventory[], r
         : { gapFirst: gap.after + 1, gapLast: gap.before === undefined ? undefined : gap.before - 1 }),
     },
   });
+}
+
+function adviseTimeline(revision: number, holder: number | undefined, all: readonly TimelineInventory[]): string {
+  if (holder !== undefined) return ` Timeline ${holder} has a revision ${revision}: --timeline ${holder}.`;
+  return all.length > 1 ? ' --timeline chooses among the timelines.' : '';
 }
 
 export function timeNotRestorable(

@@ -168,7 +168,7 @@ function planRevision(inventory: Inventory, timelines: readonly TimelineInventor
   const able = timelines.filter((timeline) =>
     rangesOf(timeline).some(({ from, to }) => from <= revision && revision <= to),
   );
-  if (able.length === 0) throw revisionNotRestorable(timelines, revision);
+  if (able.length === 0) throw revisionNotRestorable(timelines, revision, inventory.timelines);
   const others = able.slice(1).map(({ timeline }) => timeline);
   const warning = new Warning('revisionInOtherTimelines', {
     others: others.join(', '),

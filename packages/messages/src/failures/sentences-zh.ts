@@ -27,7 +27,11 @@ const REPOSITORY = {
         ...(above === undefined ? [] : [`之后最近可恢复的是 ${above}`]),
       ].join('；'),
     why: '没有任何备份链覆盖该 revision。',
-    remedy: restorable,
+    remedy: (facts) => {
+      const { heldBy, timelines } = facts;
+      if (heldBy !== undefined) return `${restorable(facts)}时间线 ${heldBy} 有该 revision：--timeline ${heldBy}。`;
+      return `${restorable(facts)}${timelines === 1 ? '' : '恢复之前的 revision 属于较早的时间线，请用 --timeline 指定。'}`;
+    },
   },
   TIME_NOT_RESTORABLE: {
     what: ({ time }) => (time === undefined ? '该时间无法恢复' : `无法恢复到 ${time} 时的状态`),

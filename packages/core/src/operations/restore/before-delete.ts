@@ -47,6 +47,6 @@ export async function findBeforeDelete(
         ? `The restorable revisions of this timeline contain no loss of more than half of the keys below ${prefix}`
         : `The restorable revisions of this timeline contain no deletion of ${key}`,
     remedy:
-      'Check the spelling: keys are compared byte by byte (one that is no text is given as `etcdctl get --hex` prints it). If the backups reach not far enough back, or it was deleted on another timeline, `etcd-ops list` shows both.',
+      'Check the spelling: keys are compared byte by byte (one that is no text is given as `etcdctl get --hex` prints it). If the backups reach not far enough back, or it was deleted before a restore, `etcd-ops list` shows the timelines: name one with --timeline.',
   });
 }
