@@ -111,6 +111,12 @@ describe.skipIf(reason !== undefined)('etcd-ops check', () => {
     expect(finding(ruled, 'store.clock')).toMatchObject({ level: 'ok' });
     expect(bucket.keys()).toEqual([]);
     bucket.lifecycle = [];
+    const refusal = { kind: 'refuse', status: 403, code: 'AccessDenied' } as const;
+    for (const operation of ['DeleteObject', 'DeleteObjects'] as const)
+      s3.faults.add({ operation, times: 20, effect: refusal });
+    const kept = await check(...onS3, '--no-etcd', '-o', 'json');
+    expect(finding(kept, 'store.conditional')).toMatchObject({ level: 'ok' });
+    expect(finding(kept, 'store.delete')).toMatchObject({ level: 'warn', code: 'STORE_DENIED' });
     s3.faults.add({ operation: 'PutObject', times: 20, effect: { kind: 'refuse', status: 403, code: 'AccessDenied' } });
     const denied = await check(...onS3, '--no-etcd', '-o', 'json');
     s3.faults.clear();

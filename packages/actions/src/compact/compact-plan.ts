@@ -70,6 +70,7 @@ async function compactRevisionOf(
     if (revision >= 1 && revision <= head) return revision;
     throw new EtcdOpsError('REVISION_NOT_RESTORABLE', {
       message: `Revision ${revision} is not one of 1 to ${head}, which the backups hold`,
+      remedy: `Only timeline ${timeline}, the newest, is compacted. \`restore --timeline\` reaches the revisions of earlier ones.`,
     });
   }
   if (keepHistory === undefined) return head;

@@ -24,6 +24,7 @@ import { openSource, type SourceOptions } from './open-source.ts';
 import { printChanges, valuesIn } from './print-changes.ts';
 import type { RemoteChange } from './remote-lists.ts';
 import { connectReader, given, keysFields, remoteWord } from './remote-reads.ts';
+import { noteOtherTimelines, noteRestoreBetween } from './timeline-notes.ts';
 import { wantedOrAll } from './wanted-keys.ts';
 
 export interface DiffOptions
@@ -53,6 +54,7 @@ export async function runDiff(options: DiffOptions, from: string, to = 'latest')
   const { moments } = compared;
   const isWithValues = options.values && moments !== undefined;
   await printChanges({ ...compared, ...(isWithValues ? { valuesOf: (one) => valuesIn(moments, one) } : {}) }, options);
+  if (after.kind === 'latest') noteRestoreBetween(compared);
 }
 
 async function diffRemotely(
@@ -73,6 +75,7 @@ async function diffRemotely(
   const { readRemoteChanges } = await import('./remote-lists.ts');
   const compared = await readRemoteChanges(reader, request, signal);
   await printChanges<RemoteChange>({ ...compared, ...(values ? { valuesOf: (one) => one.values } : {}) }, options);
+  if (after.kind === 'latest') noteRestoreBetween(compared);
 }
 
 interface Context {
@@ -107,9 +110,14 @@ async function compareInRepository(before: MomentWord, after: MomentWord, contex
   const { store, inventory, identities } = repository;
   const planOf = async (word: MomentWord): Promise<RestorePlan | undefined> => {
     if (word.kind === 'live') return undefined;
-    const target =
-      word.kind === 'revision' || options.timeline === undefined ? word : { ...word, timeline: options.timeline };
-    return await planRestoreFrom(store, inventory, target, { identities, signal, allowOlder: options.allowOlder });
+    const target = options.timeline === undefined ? word : { timeline: options.timeline, ...word };
+    const plan = await planRestoreFrom(store, inventory, target, {
+      identities,
+      signal,
+      allowOlder: options.allowOlder,
+    });
+    noteOtherTimelines(plan);
+    return plan;
   };
   const line = new ProgressLine(process.stderr, options.progress);
   try {

@@ -19,6 +19,7 @@ import { openRepository, type RepositorySourceOptions } from './open-repository.
 import { namesFile, openDatabaseFile } from './database-file.ts';
 import { printHistory } from './print-history.ts';
 import { connectReader, given, isoTime, keysFields } from './remote-reads.ts';
+import { noteEarlierTimeline } from './timeline-notes.ts';
 import { wantedKeys } from './wanted-keys.ts';
 
 export interface HistoryOptions
@@ -78,6 +79,7 @@ export async function runHistory(options: HistoryOptions, argument: string | und
   const captured = Math.max(...timeline.fulls.map((full) => full.revision), ...timeline.deltas.map(({ last }) => last));
   const all = options.live ? withLive(entries, options, { selection: wanted, after: captured, signal }) : entries;
   await printHistory(clearing(all, line), { cluster: inventory.cluster, timeline: timeline.timeline }, options);
+  if (options.timeline === undefined) noteEarlierTimeline(timeline.timeline, inventory.timelines.at(-2)?.timeline);
 }
 
 async function historyRemotely(

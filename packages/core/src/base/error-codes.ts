@@ -27,7 +27,8 @@ export const ERROR_CODES = {
   REVISION_NOT_RESTORABLE: {
     exit: 5,
     cause: 'No chain of snapshots covers that revision.',
-    remedy: '`list` shows the restorable ranges. Revisions from before a restore belong to an earlier timeline: name it with --timeline.',
+    remedy:
+      '`list` shows the restorable ranges. Revisions from before a restore belong to an earlier timeline: name it with --timeline.',
     retriable: false,
   },
   TIME_NOT_RESTORABLE: {

@@ -60,7 +60,11 @@ function codeOfDamage(
 }
 
 /** Error that names the nearest restorable revisions and, within a gap, the gap. `all` includes the timelines that were not searched. */
-export function revisionNotRestorable(timelines: readonly TimelineInventory[], revision: number, all = timelines): EtcdOpsError {
+export function revisionNotRestorable(
+  timelines: readonly TimelineInventory[],
+  revision: number,
+  all = timelines,
+): EtcdOpsError {
   const ranges = timelines.flatMap(rangesOf);
   const gap = timelines
     .flatMap((timeline) => gapsOf(timeline, rangesOf(timeline)))

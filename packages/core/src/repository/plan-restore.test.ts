@@ -271,6 +271,9 @@ test('after a fork uses the newest timeline, and names the others', () => {
       { text: expect.stringContaining('is cut at 12') },
     ],
   });
+  expect(() => planRestore(inventory, { kind: 'revision', revision: 18, timeline: 2 })).toThrow(
+    expect.objectContaining({ remedy: expect.stringContaining('Timeline 1 has a revision 18: --timeline 1.') }),
+  );
   expect(planRestore(inventory, { kind: 'revision', revision: 12, timeline: 1 })).toMatchObject({
     timeline: 1,
     cutFull: false,
