@@ -112,8 +112,9 @@ describe.skipIf(reason !== undefined)('etcd-ops check', () => {
     expect(bucket.keys()).toEqual([]);
     bucket.lifecycle = [];
     const refusal = { kind: 'refuse', status: 403, code: 'AccessDenied' } as const;
-    for (const operation of ['DeleteObject', 'DeleteObjects'] as const)
+    for (const operation of ['DeleteObject', 'DeleteObjects'] as const) {
       s3.faults.add({ operation, times: 20, effect: refusal });
+    }
     const kept = await check(...onS3, '--no-etcd', '-o', 'json');
     expect(finding(kept, 'store.conditional')).toMatchObject({ level: 'ok' });
     expect(finding(kept, 'store.delete')).toMatchObject({ level: 'warn', code: 'STORE_DENIED' });

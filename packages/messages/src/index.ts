@@ -12,4 +12,4 @@ export { formatCount, formatDuration, formatBytes, renderTable, formatNumberOf }
 export { UsageError, type UsageProblem, ValueError } from './usage-error.ts';
 export { sentWarningsIn, warningIn } from './warnings-zh.ts';
 export { shellCommand, shellLine, shellWord } from './shell-command.ts';
-export { formatTime, formatAgo, formatReached, formatAhead, formatLag, formatSpan } from './times.ts';
+export { formatTime, formatAgo, formatReached, formatAhead, formatLag, formatSpan, isInFuture } from './times.ts';

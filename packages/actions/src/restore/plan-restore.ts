@@ -1,5 +1,7 @@
 import { resolve } from 'node:path';
 import {
+  readClusterFacts,
+  type MemberSettings,
   distinctWarnings,
   EtcdOpsError,
   inspectStore,
@@ -37,6 +39,8 @@ interface Found extends AsyncDisposable {
   origin?: BackupOrigin;
   /** All that was captured; it shows how far the cluster went. Absent for a file. */
   captured?: Inventory;
+  /** Reads the settings that the cluster had; absent for a file and for backups of other tools. */
+  readSettings?: () => Promise<MemberSettings>;
   run(options: RunOptions): Promise<RestoreAroundReport>;
 }
 
@@ -82,6 +86,7 @@ async function inRepository(
     beforeDelete,
     origin: originOf(plan, await writersOf(store, inventory, signal)),
     captured: inventory,
+    readSettings: () => readClusterFacts(store, inventory, plan, { signal }),
     run: (options) =>
       restoreAround({ ...options, store, inventory, identities, safeBump, restoreTo: fixed(restoreTo, plan) }),
     [Symbol.asyncDispose]: nothing,

@@ -1,5 +1,8 @@
+import { oneLine } from '@etcd-ops/messages';
 import { stringify } from 'yaml';
-import type { MemberStart } from './start-plan.ts';
+import { ETCD_SETTINGS, typedValue } from './etcd-settings.ts';
+import { settingsNotes } from './settings-notes.ts';
+import type { MemberStart } from './member-start.ts';
 
 const CONFIG_PATH = '/etc/etcd/etcd.conf.yml';
 
@@ -24,29 +27,33 @@ export function etcdFlags(start: MemberStart): [name: string, value: string][] {
     ['peer-key-file', start.peerTls?.keyFile],
     ['peer-trusted-ca-file', start.peerTls?.caFile],
     ['peer-client-cert-auth', start.peerTls === undefined ? undefined : 'true'],
+    ...Object.entries(start.settings),
   ];
   return flags.filter((flag): flag is [string, string] => flag[1] !== undefined);
 }
 
 /** Renders a file for `etcd --config-file`. */
 export function renderConfig(start: MemberStart): string {
-  const tls = ['cert-file', 'key-file', 'trusted-ca-file', 'client-cert-auth'];
-  const entries = Object.fromEntries(etcdFlags(start));
-  const section = (prefix: string): Record<string, unknown> | undefined => {
-    if (entries[`${prefix}cert-file`] === undefined) return undefined;
-    return Object.fromEntries(
-      tls.map((name) => [name, name === 'client-cert-auth' ? true : entries[`${prefix}${name}`]]),
-    );
-  };
-  const plain = Object.entries(entries).filter(
-    ([name]) => !/^(?:peer-)?(?:cert|key|trusted-ca)-file$|cert-auth$/.test(name),
-  );
-  const document = {
-    ...Object.fromEntries(plain),
-    ...(start.clientTls === undefined ? {} : { 'client-transport-security': section('') }),
-    ...(start.peerTls === undefined ? {} : { 'peer-transport-security': section('peer-') }),
-  };
-  return `# ${start.name}: etcd --config-file ${CONFIG_PATH}\n${stringify(document, { lineWidth: 0 })}`;
+  const document: Record<string, unknown> = {};
+  const keyless: string[] = [];
+  for (const [name, text] of etcdFlags(start)) {
+    const { type = 'text', section, key = name } = ETCD_SETTINGS.get(name) ?? {};
+    if (type === 'flag' || type === 'flag path') {
+      keyless.push(`# etcd cannot read ${name} from this file: start it with etcd.env or the pod if it needs that.\n`);
+      continue;
+    }
+    const place = section === undefined ? document : ((document[section] ??= {}) as Record<string, unknown>);
+    place[key] = typedValue(type, text) ?? text;
+  }
+  // etcd reads YAML 1.1, in which a member named `no` or `on` needs quotes.
+  const body = stringify(document, { lineWidth: 0, version: '1.1' });
+  return `# ${start.name}: etcd --config-file ${CONFIG_PATH}\n${comments(start)}${keyless.join('')}${body}`;
+}
+
+function comments(start: MemberStart): string {
+  return settingsNotes(start)
+    .map(({ en }) => `# ${oneLine(en)}\n`)
+    .join('');
 }
 
 /** Renders a file for `EnvironmentFile=`: etcd reads each flag from `ETCD_<NAME>`. */
@@ -54,7 +61,7 @@ export function renderEnvironment(start: MemberStart): string {
   const lines = etcdFlags(start).map(
     ([name, value]) => `ETCD_${name.toUpperCase().replaceAll('-', '_')}=${quoted(value)}`,
   );
-  return `# ${start.name}: EnvironmentFile of etcd.service\n${lines.join('\n')}\n`;
+  return `# ${start.name}: EnvironmentFile of etcd.service\n${comments(start)}${lines.join('\n')}\n`;
 }
 
 export function renderUnit(start: MemberStart): string {
@@ -121,13 +128,16 @@ export function renderPod(start: MemberStart, image: string): string {
       volumes: volumes.map(({ name, path, type }) => ({ name, hostPath: { path, type } })),
     },
   };
-  return `# ${start.name}: /etc/kubernetes/manifests/etcd.yaml\n# Images that this host has: crictl images | grep etcd\n${stringify(pod, { lineWidth: 0 })}`;
+  return `# ${start.name}: /etc/kubernetes/manifests/etcd.yaml\n# Images that this host has: crictl images | grep etcd\n${comments(start)}${stringify(pod, { lineWidth: 0 })}`;
 }
 
 function volumesOf(start: MemberStart): { name: string; path: string; type: string }[] {
   const directories = new Map<string, string>([[start.dataDir, 'etcd-data']]);
   if (start.walDir !== undefined) directories.set(start.walDir, 'etcd-wal');
-  const tls = [start.clientTls, start.peerTls].flatMap((files) => (files === undefined ? [] : Object.values(files)));
+  const tls = etcdFlags(start).flatMap(([name, value]) => {
+    if (name === 'auth-token') return [...value.matchAll(/-key=([^,]+)/g)].map(([, path]) => path!);
+    return ETCD_SETTINGS.get(name)?.type.endsWith('path') === true ? [value] : [];
+  });
   let number = 0;
   for (const file of tls) {
     const directory = file.slice(0, Math.max(1, file.lastIndexOf('/')));

@@ -4,7 +4,8 @@ import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { etcdImage } from './etcd-image.ts';
 import { etcdFlags, renderConfig, renderEnvironment, renderPod, renderUnit } from './render.ts';
-import { planStart, type MemberStart, type StartOptions } from './start-plan.ts';
+import type { MemberStart } from './member-start.ts';
+import { planStart, type StartOptions } from './start-plan.ts';
 import { writeStartFiles } from './write-start-files.ts';
 
 function start(initialCluster: string, options: StartOptions = {}): MemberStart[] {

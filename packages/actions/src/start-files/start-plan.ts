@@ -1,31 +1,8 @@
-import { EtcdOpsError, parseInitialCluster, type MemberSpec } from '@etcd-ops/core';
-
-/** Start settings of a member: the single source for the unit, the configuration file, the environment file and the pod. */
-export interface MemberStart {
-  name: string;
-  dataDir: string;
-  /** Set when the log is in another directory. */
-  walDir: string | undefined;
-  listenPeerUrls: string[];
-  listenClientUrls: string[];
-  advertisePeerUrls: string[];
-  advertiseClientUrls: string[];
-  initialCluster: string;
-  token: string;
-  clientTls: TlsFiles | undefined;
-  peerTls: TlsFiles | undefined;
-  /** Version of the etcd that wrote the backup, as far as known: `3.5.16` or `3.5`. */
-  etcdVersion: string;
-  owner: string | undefined;
-  /** `existing`: the member joins a live cluster, with an empty data directory. */
-  state: 'new' | 'existing';
-}
-
-export interface TlsFiles {
-  caFile: string;
-  certFile: string;
-  keyFile: string;
-}
+import { EtcdOpsError, parseInitialCluster, type MemberSettings, type MemberSpec } from '@etcd-ops/core';
+import { carrySettings, isSecure } from './carry-settings.ts';
+import { readMemberConfig, type MemberConfig } from './member-config.ts';
+import type { MemberStart, PlannedStart, TlsFiles } from './member-start.ts';
+import { fileName } from './member-file-name.ts';
 
 export interface StartOptions {
   /** `m1=https://10.0.0.1:2379,...`; default: port 2379 of each member's first peer host. */
@@ -35,6 +12,8 @@ export interface StartOptions {
   cert?: string | undefined;
   key?: string | undefined;
   owner?: string | undefined;
+  /** Path of a member's own configuration; `{name}` stands for each member. */
+  memberConfig?: string | undefined;
 }
 
 const CLIENT_PORT = 2379;
@@ -43,7 +22,7 @@ const KUBEADM_PKI = '/etc/kubernetes/pki/etcd';
 /**
  * Determines the start settings of each member. A member's URLs follow from the initial cluster. etcd listens on addresses only, so a host
  * name becomes 0.0.0.0.
- * @throws EtcdOpsError USAGE when two members would serve the same client URL, or --client-urls lacks one.
+ * @throws EtcdOpsError USAGE when two members would serve the same client URL, or --client-urls lacks one; UsageError for a configuration that cannot be read.
  */
 export function planStart(
   input: {
@@ -52,6 +31,10 @@ export function planStart(
     members: readonly { spec: MemberSpec; dataDir: string; walDir?: string | undefined }[];
     etcdVersion: string;
     state?: MemberStart['state'];
+    /** What the cluster or its backup reveals. */
+    learned?: MemberSettings | undefined;
+    /** Places that are only defaults: those of the member's own configuration replace them. */
+    assumed?: { dataDir: boolean; clientUrls: boolean };
   },
   options: StartOptions,
 ): MemberStart[] {
@@ -59,9 +42,12 @@ export function planStart(
   const initialCluster = input.initialCluster
     .flatMap(({ name, peerUrls }) => peerUrls.map((url) => `${name}=${url}`))
     .join(',');
+  const { learned = {}, assumed = { dataDir: false, clientUrls: options.clientUrls === undefined } } = input;
+  const certificates = (options.cacert ?? options.cert ?? options.key) !== undefined;
+  const given = { dataDir: !assumed.dataDir, clientUrls: !assumed.clientUrls, certificates };
   return input.members.map(({ spec, dataDir, walDir }) => {
     const advertiseClientUrls = clientUrls.get(spec.name)!;
-    return {
+    const planned: PlannedStart = {
       name: spec.name,
       dataDir,
       walDir,
@@ -77,7 +63,20 @@ export function planStart(
       owner: options.owner,
       state: input.state ?? 'new',
     };
+    return carrySettings(planned, { learned, config: readConfigOfMember(spec.name, options), given });
   });
+}
+
+/**
+ * Reads the configuration that the options name for a member. Call it before the cluster is changed, too.
+ * @throws UsageError
+ */
+export function readConfigOfMember(
+  name: string,
+  { memberConfig }: Pick<StartOptions, 'memberConfig'>,
+): (MemberConfig & { path: string }) | undefined {
+  const path = memberConfig?.replaceAll('{name}', fileName(name));
+  return path === undefined ? undefined : { ...readMemberConfig(path), path };
 }
 
 function clientUrlsOf(members: readonly MemberSpec[], given: string | undefined): Map<string, string[]> {
@@ -123,10 +122,6 @@ function withLoopback(urls: readonly string[]): string[] {
   return isThere || !first.protocol.startsWith('http')
     ? [...urls]
     : [...urls, `${first.protocol}//127.0.0.1:${first.port}`];
-}
-
-function isSecure(urls: readonly string[]): boolean {
-  return urls.some((url) => /^(?:https|unixs):/.test(url));
 }
 
 function tlsFiles(kind: 'server' | 'peer', { cacert, cert, key }: StartOptions): TlsFiles {

@@ -4,7 +4,7 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import { fileName } from './member-file-name.ts';
 import { etcdImage } from './etcd-image.ts';
 import { renderConfig, renderEnvironment, renderPod, renderUnit } from './render.ts';
-import type { MemberStart } from './start-plan.ts';
+import type { MemberStart } from './member-start.ts';
 
 export interface StartFiles {
   name: string;

@@ -1,6 +1,5 @@
 import type { EtcdOpsError, LostState, NewestOpens } from '@etcd-ops/core';
-import { formatCount, formatDuration, formatNumberOf } from '@etcd-ops/messages';
-import { formatSpan, isInFuture } from '../output/times.ts';
+import { formatSpan, isInFuture, formatCount, formatDuration, formatNumberOf } from '@etcd-ops/messages';
 import { describeLoss, remedyOfLoss } from './describe-loss.ts';
 import { fail, ok, skip, warn, type CheckFinding } from './check-finding.ts';
 

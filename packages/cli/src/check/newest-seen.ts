@@ -1,5 +1,5 @@
+import { isInFuture } from '@etcd-ops/messages';
 import { seenMsAtOrBelow, type FullEntry, type TimelineInventory } from '@etcd-ops/core';
-import { isInFuture } from '../output/times.ts';
 
 export interface SeenFull {
   full: FullEntry;

@@ -6,7 +6,7 @@ import { flagsOf, type NamedFlag, settingsByName } from '../options/flag-index.t
 import { type FileValue, notPossible } from '../options/resolve-options.ts';
 import { didYouMean, unknownKey } from '../options/unknown-names.ts';
 import { isMap, isScalar, isSeq, type LineCounter, type Pair, type Scalar, type YAMLMap } from 'yaml';
-import { readSettingsText, readYaml, type YamlFault } from '@etcd-ops/actions';
+import { refuseEtcdConfig, withEtcdConfigRefused, readSettingsText, readYaml, type YamlFault } from '@etcd-ops/actions';
 
 const FILE_BYTES_MAX = 1024 * 1024;
 
@@ -42,7 +42,10 @@ export async function readConfigFile(path: string, command: Command): Promise<Co
     };
     return { values: [], problems: [], warning };
   }
-  return parseConfigFile(text, { name: basename(path), command, commands: COMMANDS });
+  const name = basename(path);
+  const file = withEtcdConfigRefused(name, text, () => parseConfigFile(text, { name, command, commands: COMMANDS }));
+  if (file.problems.length > 0) refuseEtcdConfig(name, text);
+  return file;
 }
 
 export function parseConfigFile(

@@ -33,6 +33,7 @@ const startFlags = {
     en: 'client URLs for --start-files: name=client-url,...',
     zh: '启动文件中各成员的客户端地址：name=client-url,...',
   }),
+  memberConfig: joinFlags.memberConfig,
   etcdImage: joinFlags.etcdImage,
   cacert: file({
     section: 'member',

@@ -13,7 +13,14 @@ import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { say } from '../output/say.ts';
-import { type MemberStart, renderEnvironment, type StartFiles, writeStartFiles } from '@etcd-ops/actions';
+import {
+  learnSettings,
+  settingsNotes,
+  type MemberStart,
+  renderEnvironment,
+  type StartFiles,
+  writeStartFiles,
+} from '@etcd-ops/actions';
 import { awaitName } from './await-name.ts';
 import { memberName, type ClusterFacts } from './member-facts.ts';
 import { findTargets, type Target, type TargetOptions } from './members-targets.ts';
@@ -74,7 +81,9 @@ export async function runChange(given: ChangeOptions, action: ChangeAction, word
       : await read();
   const plan = planChange(facts, change);
   const spec = change.kind === 'add' ? newMember(change.name, change.peerUrls) : undefined;
-  const start = spec === undefined ? undefined : planJoin(facts, spec, options);
+  const start =
+    spec === undefined ? undefined : planJoin(facts, spec, options, await learnSettings(facts.members, access));
+  if (start !== undefined) for (const note of settingsNotes(start)) say(note);
   if (options.plan) return report({ action, plan, isPlan: true, start }, options, language);
   // After the member was added, the files of an interrupted call may exist.
   if (spec !== undefined && plan.steps.length > 0) refuseExistingFiles(spec, options);

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { EtcdOpsError, parseInitialCluster, type MemberSpec } from '@etcd-ops/core';
+import { type MemberSettings, EtcdOpsError, parseInitialCluster, type MemberSpec } from '@etcd-ops/core';
 import { memberWords } from '@etcd-ops/etcd-client';
 import { fileName, type MemberStart, planStart } from '@etcd-ops/actions';
 import type { ClusterFacts } from './member-facts.ts';
@@ -10,6 +10,7 @@ export interface StartMemberOptions {
   startDataDir?: string;
   clientUrls?: string[];
   owner?: string;
+  memberConfig?: string;
 }
 
 const DATA_DIR = '/var/lib/etcd';
@@ -28,7 +29,12 @@ export function newMember(name: string, peerUrls: readonly string[]): MemberSpec
 }
 
 /** Returns how to start etcd on the host of a new member: with an empty data directory, joining the existing cluster. */
-export function planJoin({ members }: ClusterFacts, spec: MemberSpec, options: StartMemberOptions): MemberStart {
+export function planJoin(
+  { members }: ClusterFacts,
+  spec: MemberSpec,
+  options: StartMemberOptions,
+  learned?: MemberSettings,
+): MemberStart {
   const others = members.filter(({ peerUrls }) => !peerUrls.some((url) => spec.peerUrls.includes(url)));
   // A member that joins compares only peer URLs with the cluster, but needs distinct names.
   const wordOf = memberWords([...others, { id: 0n, name: spec.name }]);
@@ -44,10 +50,13 @@ export function planJoin({ members }: ClusterFacts, spec: MemberSpec, options: S
       members: [{ spec, dataDir: options.startDataDir?.replaceAll('{name}', fileName(spec.name)) ?? DATA_DIR }],
       etcdVersion: members.find(({ status }) => status !== undefined)?.status?.version ?? '3.5',
       state: 'existing',
+      learned,
+      assumed: { dataDir: options.startDataDir === undefined, clientUrls: options.clientUrls === undefined },
     },
     {
       clientUrls: clientUrls.flatMap(({ name, peerUrls }) => peerUrls.map((url) => `${name}=${url}`)).join(','),
       owner: options.owner,
+      memberConfig: options.memberConfig,
     },
   );
   return start!;

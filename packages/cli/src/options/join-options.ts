@@ -1,4 +1,4 @@
-import { directory, list, text } from './flag.ts';
+import { file, directory, list, text } from './flag.ts';
 
 /** Flags for starting a member that joins a running cluster. */
 export const joinFlags = {
@@ -13,6 +13,11 @@ export const joinFlags = {
     defaultText: { en: '/var/lib/etcd', zh: '/var/lib/etcd' },
     en: 'data directory of the new member, for --start-files; {name} is the member',
     zh: '新成员主机上的数据目录；{name} 代表成员名',
+  }),
+  memberConfig: file({
+    section: 'member',
+    en: "a member's etcd.conf.yml, environment file or static pod, for the settings that the cluster does not reveal; {name} is the member",
+    zh: '成员的 etcd.conf.yml、环境变量文件或静态 Pod 清单，用于补全无法从集群得知的设置；{name} 代表成员名',
   }),
   clientUrls: list({
     section: 'member',

@@ -17,7 +17,7 @@ import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { say, tell } from '../output/say.ts';
-import { writeStartFiles } from '@etcd-ops/actions';
+import { learnSettings, readConfigOfMember, settingsNotes, writeStartFiles } from '@etcd-ops/actions';
 import { hostCommands } from './host-commands.ts';
 import { planMember, type MemberRecovery } from './plan-member.ts';
 import type { RecoverOptions } from './run-space.ts';
@@ -57,6 +57,7 @@ export async function runRecoverMember(given: RecoverMemberOptions, name: string
   if (options.plan) return emit(plan, true, options.output, language);
   const spec = newMember(plan.name, plan.peerUrls);
   // After the member was added, the files of an interrupted call may exist.
+  readConfigOfMember(spec.name, options);
   if (plan.steps.includes('add')) refuseExistingFiles(spec, options);
   const run = new MemberRun({ options, access, signal, plan, spec });
   say(plan.why);
@@ -138,8 +139,10 @@ class MemberRun {
 
   /** Prints the commands for the host of the member. */
   async showStart(): Promise<void> {
-    const { options, spec } = this.#context;
-    const start = planJoin(await this.#read(), spec, options);
+    const { options, spec, access } = this.#context;
+    const facts = await this.#read();
+    const start = planJoin(facts, spec, options, await learnSettings(facts.members, access));
+    for (const note of settingsNotes(start)) say(note);
     const files =
       options.startFiles === undefined
         ? []

@@ -1,4 +1,5 @@
 import {
+  settingsNotes,
   applyClusterRestore,
   applyRestoreToFile,
   describeRestore,
@@ -32,6 +33,7 @@ import type { IdentityOptions } from '../options/packing-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { withProgress, type ProgressMode } from '../output/progress-line.ts';
+import { say } from '../output/say.ts';
 import { emitFile, emitFinished, emitPlan, emitReport } from './report.ts';
 import { planSource } from './restore-source.ts';
 
@@ -51,6 +53,7 @@ export interface RestoreOptions
   startFiles?: string;
   startDataDir?: string;
   clientUrls?: string;
+  memberConfig?: string;
   etcdImage?: string;
   cacert?: string;
   cert?: string;
@@ -88,7 +91,9 @@ export async function runRestore(options: RestoreOptions, planned?: PlannedResto
   const restoring = { ...source, plan };
   const { receiptId } = options;
   const finished = receiptId === undefined ? undefined : await finishKilledRestore(members.members, receiptId);
-  const starts = startsOf(members, plan, options, { isContinued: finished !== undefined });
+  const starts = await startsOf(members, restoring, options, { isContinued: finished !== undefined });
+  // Members mostly share their notes.
+  for (const note of new Map(starts.flatMap(settingsNotes).map((one) => [one.en, one])).values()) say(note);
   if (finished !== undefined) {
     // The interrupted call may have been killed before it changed the owner.
     await giveMembersTo(owner, members.members);
@@ -166,13 +171,21 @@ function withWordForOthers(
 }
 
 /** Determined before anything is restored, so that a wrong flag leaves no files behind. */
-function startsOf(
+async function startsOf(
   members: MemberPlan,
-  plan: RestorePlan,
+  { plan, readSettings }: PlannedRestore,
   options: RestoreOptions,
   { isContinued }: { isContinued: boolean },
-): MemberStart[] {
-  if (options.startFiles === undefined) return [];
+): Promise<MemberStart[]> {
+  if (options.startFiles === undefined) {
+    if (options.memberConfig !== undefined) {
+      say({
+        en: '--member-config has no effect without --start-files',
+        zh: '没有 --start-files 时，--member-config 不起作用',
+      });
+    }
+    return [];
+  }
   const directory = resolve(options.startFiles);
   for (const { spec } of members.members) {
     const taken = join(directory, fileName(spec.name));
@@ -193,6 +206,7 @@ function startsOf(
         walDir,
       })),
       etcdVersion,
+      learned: await readSettings?.(),
     },
     options,
   );

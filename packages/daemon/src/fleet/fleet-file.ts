@@ -2,7 +2,7 @@ import { basename, dirname, resolve } from 'node:path';
 import { checkClusterSpec, clusterSpecFields, type ClusterSpec } from '@etcd-ops/bus';
 import { isNode, type Document, type LineCounter } from 'yaml';
 import type { z } from 'zod';
-import { NoPlainValue, plainValue, readSettingsText, readYaml } from '@etcd-ops/actions';
+import { withEtcdConfigRefused, NoPlainValue, plainValue, readSettingsText, readYaml } from '@etcd-ops/actions';
 import { plainSettings, readWrittenSpec } from './written-spec.ts';
 import { localize, type LocalizedText, UsageError, type UsageProblem } from '@etcd-ops/messages';
 import { isPlain, withFleetDefaults } from './fleet-defaults.ts';
@@ -37,7 +37,8 @@ export async function readFleetFile(path: string): Promise<Fleet> {
     openInput: () => process.stdin,
     remedy: 'Name the file of the clusters with --config.',
   });
-  return parseFleet(text, { name: basename(path), directory: dirname(resolve(path)) });
+  const name = basename(path);
+  return withEtcdConfigRefused(name, text, () => parseFleet(text, { name, directory: dirname(resolve(path)) }));
 }
 
 /** Like readFleetFile, for a text. */

@@ -229,8 +229,9 @@ export class RequestApplier {
     return (
       compares.every(({ key, rangeEnd }) => this.#rules.allows(caller, 'read', key, rangeEnd)) &&
       [...success, ...failure].every((op) => {
-        if (op.kind === 'put')
+        if (op.kind === 'put') {
           return checks.putRights ? this.#mayPut(caller, op) : this.#rules.allows(caller, 'write', op.key);
+        }
         if (op.kind === 'delete') return this.#mayDelete(caller, op);
         if (op.kind === 'txn') return !checks.nestedRights || this.#mayTxn(caller, op, checks);
         return this.#rules.allows(caller, 'read', op.key, op.rangeEnd);

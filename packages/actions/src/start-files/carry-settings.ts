@@ -1,0 +1,130 @@
+import type { MemberSettings } from '@etcd-ops/core';
+import { ETCD_SETTINGS, spellSettings, typedValue } from './etcd-settings.ts';
+import { isUnresolved, MEMBER_FLAGS, type MemberConfig } from './member-config.ts';
+import type { MemberStart, PlannedStart, SettingSources } from './member-start.ts';
+
+export interface CarryOptions {
+  learned: MemberSettings;
+  config: (MemberConfig & { path: string }) | undefined;
+  /** What the operator has named, which no file overrides. */
+  given: { dataDir: boolean; clientUrls: boolean; certificates: boolean };
+}
+
+/** A member that differs from the others in these stops their writes, causes elections, or refuses their clients. */
+const SHARED = [
+  'quota-backend-bytes',
+  'auto-compaction-mode',
+  'auto-compaction-retention',
+  'heartbeat-interval',
+  'election-timeout',
+  'snapshot-count',
+  'max-request-bytes',
+  'max-txn-ops',
+  'auth-token',
+  'cipher-suites',
+];
+
+/** How the old member once found its cluster: with these, the new one would found another. */
+const BOOTSTRAP = /^(?:force-new-cluster|discovery.*|proxy.*)$/;
+const OWN_ADDRESSES = ['listen-metrics-urls', 'listen-client-http-urls'];
+const ANY_HOST = /^\w+:\/\/(?:localhost|127\.[\d.]+|0\.0\.0\.0|\[::1?\]):/;
+
+/** Adds the settings of the cluster to a planned start, and then the others of a member's configuration. */
+export function carrySettings(planned: PlannedStart, { learned, config, given }: CarryOptions): MemberStart {
+  const quota = learned.isQuotaOff === true ? -1 : learned.quotaBytes;
+  const known = { ...learned.settings, ...(quota === undefined ? {} : { 'quota-backend-bytes': String(quota) }) };
+  const ofCluster = spellSettings(Object.entries(known).filter(isValid), planned.etcdVersion);
+  const { start, offered, leftOut } = offerOf(planned, config, given);
+  const ofFile = spellSettings(offered, planned.etcdVersion);
+  const settings = new Map([...ofFile.spelled, ...ofCluster.spelled]);
+  const taken = [...ofFile.spelled.keys()].filter((name) => !ofCluster.spelled.has(name));
+  const differing = [...ofCluster.spelled].flatMap(([name, written]) => {
+    const inFile = ofFile.spelled.get(name);
+    return inFile === undefined || isSame(name, inFile, written) ? [] : [{ name, written, inFile }];
+  });
+  // The flag has this default, but the configuration file of 3.4 and 3.5 has none, and etcd then fails.
+  if (settings.has('auto-compaction-retention') && !settings.has('auto-compaction-mode')) {
+    settings.set('auto-compaction-mode', 'periodic');
+  }
+  // What a configuration leaves out has its default, unless it is elsewhere.
+  const isComplete = config !== undefined && !config.flags.has('config-file');
+  const sources: SettingSources = {
+    learned: [...ofCluster.spelled.keys()],
+    file: config === undefined ? undefined : { path: config.path, taken },
+    differing,
+    leftOut: [...new Set([...ofCluster.refused, ...ofFile.refused, ...leftOut])],
+    unknown: isComplete ? [] : SHARED.filter((name) => !settings.has(name)),
+  };
+  return { ...start, settings: Object.fromEntries(settings), sources };
+}
+
+/** Takes places and certificates from the configuration, as far as they fit this member, and returns its other settings. */
+function offerOf(
+  planned: PlannedStart,
+  config: MemberConfig | undefined,
+  given: CarryOptions['given'],
+): { start: PlannedStart; offered: [string, string][]; leftOut: string[] } {
+  const all = [...(config?.flags ?? [])].filter(([name]) => !BOOTSTRAP.test(name));
+  const leftOut = all.filter(([, value]) => isUnresolved(value)).map(([name]) => name);
+  const flags = new Map(all.filter(([, value]) => !isUnresolved(value)));
+  const urls = (name: string): string[] | undefined =>
+    flags
+      .get(name)
+      ?.split(',')
+      .map((url) => url.trim());
+  const isSameHost =
+    urls('initial-advertise-peer-urls')?.some((url) => planned.advertisePeerUrls.includes(url)) === true;
+  const start = { ...planned };
+  if (!given.dataDir && (isSameHost || flags.get('name') === planned.name)) {
+    start.dataDir = flags.get('data-dir') ?? start.dataDir;
+  }
+  // The log of the old member may still lie there.
+  if (flags.has('wal-dir') && start.walDir === undefined) leftOut.push('wal-dir');
+  if (isSameHost) start.listenPeerUrls = urls('listen-peer-urls') ?? start.listenPeerUrls;
+  const advertised = urls('advertise-client-urls');
+  if (
+    isSameHost &&
+    advertised !== undefined &&
+    (!given.clientUrls || advertised.join() === start.advertiseClientUrls.join())
+  ) {
+    start.advertiseClientUrls = advertised;
+    start.listenClientUrls = urls('listen-client-urls') ?? start.listenClientUrls;
+  }
+  if (!isSecure([...start.listenClientUrls, ...start.advertiseClientUrls])) start.clientTls = undefined;
+  const hasOwnTls = (prefix: string, used: readonly string[]): boolean =>
+    !given.certificates &&
+    isSecure(used) &&
+    (flags.has(`${prefix}cert-file`) || typedValue('boolean', flags.get(`${prefix}auto-tls`) ?? '') === true);
+  const ownTls = {
+    'client-transport-security': hasOwnTls('', start.listenClientUrls),
+    'peer-transport-security': hasOwnTls('peer-', start.listenPeerUrls),
+  };
+  if (ownTls['client-transport-security']) start.clientTls = undefined;
+  if (ownTls['peer-transport-security']) start.peerTls = undefined;
+  const offered = [...flags].filter(([name, value]) => {
+    const section = ETCD_SETTINGS.get(name)?.section;
+    if (MEMBER_FLAGS.has(name)) return false;
+    if (section !== undefined) return ownTls[section];
+    const isElsewhere =
+      OWN_ADDRESSES.includes(name) && !isSameHost && !value.split(',').every((url) => ANY_HOST.test(url));
+    if (isElsewhere) leftOut.push(name);
+    return !isElsewhere;
+  });
+  return { start, offered, leftOut };
+}
+
+export function isSecure(urls: readonly string[]): boolean {
+  return urls.some((url) => /^(?:https|unixs):/.test(url));
+}
+
+/** A backup is a file, too, and may hold anything. */
+function isValid([name, value]: [string, string]): boolean {
+  return typedValue(ETCD_SETTINGS.get(name)?.type ?? 'text', value) !== undefined;
+}
+
+/** A quota of 0 means the default, which the cluster reports in bytes. */
+function isSame(name: string, inFile: string, written: string): boolean {
+  const { type } = ETCD_SETTINGS.get(name)!;
+  const meant = name === 'quota-backend-bytes' && inFile === '0' ? String(2 ** 31) : inFile;
+  return typedValue(type, meant) === typedValue(type, written);
+}

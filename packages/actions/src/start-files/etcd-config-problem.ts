@@ -1,0 +1,51 @@
+import { UsageError, type UsageProblem } from '@etcd-ops/messages';
+import { ETCD_SETTINGS } from './etcd-settings.ts';
+import { parseMemberConfig } from './member-config.ts';
+
+/** Only a server has these; many other keys of etcd, such as `name` and `data-dir`, are flags of etcd-ops as well. */
+const OF_A_SERVER = ['listen-peer-urls', 'listen-client-urls', 'advertise-client-urls'];
+/** One or two settings of etcd among ours are mistakes of their own. */
+const SETTINGS_MIN = 3;
+
+const FORMS = {
+  configuration: { en: 'a configuration file of etcd itself', zh: ' etcd 自身的配置文件' },
+  environment: { en: 'an environment file of etcd itself', zh: ' etcd 自身的环境变量文件' },
+  pod: { en: "the manifest of etcd's static pod", zh: ' etcd 静态 Pod 的清单' },
+};
+
+/** Reads a `--config`. If it is refused and is a file of etcd itself, one sentence replaces the error for each line. */
+export function withEtcdConfigRefused<Settings>(name: string, text: string, read: () => Settings): Settings {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof UsageError) refuseEtcdConfig(name, text);
+    throw error;
+  }
+}
+
+/** @throws UsageError when a `--config` with mistakes is a file of etcd itself. */
+export function refuseEtcdConfig(name: string, text: string): void {
+  const problem = etcdConfigProblem(name, text);
+  if (problem !== undefined) throw new UsageError([problem]);
+}
+
+export function etcdConfigProblem(name: string, text: string): UsageProblem | undefined {
+  const config = parseMemberConfig(text);
+  if (config === undefined) return undefined;
+  const names = [...config.flags.keys()];
+  const isOfServer =
+    names.some((one) => OF_A_SERVER.includes(one)) ||
+    names.filter((one) => ETCD_SETTINGS.has(one)).length >= SETTINGS_MIN;
+  if (config.form === 'configuration' && !isOfServer) return undefined;
+  const { en, zh } = FORMS[config.form];
+  return {
+    message: {
+      en: `${name} is ${en}, and --config takes settings of etcd-ops`,
+      zh: `${name} 是${zh}，而 --config 需要的是 etcd-ops 的设置`,
+    },
+    remedy: {
+      en: 'To carry its settings into --start-files, give it as --member-config. To reach this etcd, give --endpoints.',
+      zh: '要把其中的设置带入 --start-files，请用 --member-config 指定它。要连接该 etcd，请用 --endpoints。',
+    },
+  };
+}

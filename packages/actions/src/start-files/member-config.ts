@@ -1,0 +1,193 @@
+import { readFileSync, statSync } from 'node:fs';
+import { parseEnv } from 'node:util';
+import { decodeLines, describeError } from '@etcd-ops/core';
+import { systemErrorZh, UsageError, type LocalizedText } from '@etcd-ops/messages';
+import { parseDocument } from 'yaml';
+import { durationText, ETCD_SETTINGS, typedValue } from './etcd-settings.ts';
+
+const FILE_BYTES_MAX = 1024 * 1024;
+
+/** The settings of an etcd as its flags, without dashes, whichever form the file has. */
+export interface MemberConfig {
+  form: 'configuration' | 'environment' | 'pod';
+  flags: Map<string, string>;
+}
+
+/** Keys of etcd's configuration file that say which member it is, and where. */
+export const MEMBER_FLAGS: ReadonlySet<string> = new Set([
+  'name',
+  'data-dir',
+  'wal-dir',
+  'listen-peer-urls',
+  'listen-client-urls',
+  'advertise-client-urls',
+  'initial-advertise-peer-urls',
+  'initial-cluster',
+  'initial-cluster-state',
+  'initial-cluster-token',
+]);
+
+/** Variables of a shell or a unit that hold flags, as in Debian's /etc/default/etcd. */
+const ARGUMENT_VARIABLES = ['DAEMON_ARGS', 'ETCD_ARGS', 'ETCD_OPTS'];
+
+/**
+ * Reads etcd's configuration file, an environment file, or the manifest of a static pod.
+ * @throws UsageError naming the file and the cause.
+ */
+export function readMemberConfig(path: string): MemberConfig {
+  const config = parseMemberConfig(readText(path));
+  if (config === undefined) {
+    throw refused(path, {
+      en: 'holds no settings of etcd, or is not valid YAML',
+      zh: '中没有 etcd 的设置，或不是合法的 YAML',
+    });
+  }
+  for (const [name, value] of config.flags) {
+    const type = ETCD_SETTINGS.get(name)?.type ?? (MEMBER_FLAGS.has(name) ? 'text' : undefined);
+    if (type === undefined || isUnresolved(value) || typedValue(type, value) !== undefined) continue;
+    const shown = JSON.stringify(value);
+    throw refused(path, {
+      en: `sets ${name} to ${shown}, which etcd refuses`,
+      zh: `把 ${name} 设为 ${shown}，etcd 不接受该值`,
+    });
+  }
+  return config;
+}
+
+/** Whether a value refers to a variable of the pod or the shell, which only that host can resolve. */
+export function isUnresolved(value: string): boolean {
+  return /\$[({A-Za-z_]/.test(value);
+}
+
+/** Returns undefined for a text that is none of the three forms. */
+export function parseMemberConfig(text: string): MemberConfig | undefined {
+  const document = parseYaml(text);
+  if (isRecord(document)) {
+    if (document['kind'] === 'Pod') return configOfPod(document);
+    const flags = flagsOfFile(document);
+    if ([...flags.keys()].some(isSetting)) return { form: 'configuration', flags };
+  }
+  const flags = flagsOfVariables(parseEnv(text.replaceAll(/\\\r?\n/g, ' ')));
+  // Debian's file as it is installed has each variable in a comment.
+  const isEnvironment = [...flags.keys()].some(isSetting) || (document === null && /^#\s*ETCD_NAME=/m.test(text));
+  return isEnvironment ? { form: 'environment', flags } : undefined;
+}
+
+function isSetting(name: string): boolean {
+  return ETCD_SETTINGS.has(name) || MEMBER_FLAGS.has(name);
+}
+
+/** etcd and the kubelet read YAML 1.1, in which `yes` and `off` are booleans. */
+function parseYaml(text: string): unknown {
+  try {
+    const document = parseDocument(text, { version: '1.1', intAsBigInt: true, uniqueKeys: false });
+    return document.errors.length === 0 ? document.toJS() : undefined;
+  } catch {
+    // An alias without an anchor, or too many of them.
+    return undefined;
+  }
+}
+
+function flagsOfFile(document: Record<string, unknown>): Map<string, string> {
+  const flags = new Map<string, string>();
+  const add = (name: string, value: unknown): void => {
+    const isDuration = typeof value === 'bigint' && ETCD_SETTINGS.get(name)?.type === 'duration';
+    const text = isDuration
+      ? durationText(value)
+      : isRecord(value)
+        ? JSON.stringify(Object.keys(value))
+        : textOf(value);
+    if (text !== '') flags.set(name, text);
+  };
+  for (const [key, value] of Object.entries(document)) {
+    if (!key.endsWith('-transport-security')) add(key, value);
+    else if (isRecord(value)) {
+      for (const [inner, innerValue] of Object.entries(value)) {
+        const found = [...ETCD_SETTINGS].find(([, setting]) => setting.section === key && setting.key === inner);
+        add(found?.[0] ?? `${key}.${inner}`, innerValue);
+      }
+    }
+  }
+  return flags;
+}
+
+function configOfPod({ spec }: Record<string, unknown>): MemberConfig | undefined {
+  for (const container of listOf(isRecord(spec) ? spec['containers'] : []).filter(isRecord)) {
+    const words = [...listOf(container['command']), ...listOf(container['args'])].map(textOf);
+    if (container['name'] !== 'etcd' && !/(?:^|\/)etcd$/.test(words[0] ?? '')) continue;
+    const variables = listOf(container['env'])
+      .filter(isRecord)
+      .map(({ name, value, valueFrom }) => [
+        textOf(name),
+        valueFrom === undefined ? textOf(value) : `$(${textOf(name)})`,
+      ]);
+    const flags = new Map([...flagsOfVariables(Object.fromEntries(variables)), ...flagsOfWords(words)]);
+    return flags.size === 0 ? undefined : { form: 'pod', flags };
+  }
+  return undefined;
+}
+
+function flagsOfVariables(variables: Record<string, string | undefined>): Map<string, string> {
+  const flags = new Map<string, string>();
+  for (const [variable, value = ''] of Object.entries(variables)) {
+    if (ARGUMENT_VARIABLES.includes(variable)) {
+      const words = (value.match(/(?:[^\s"']|"[^"]*"|'[^']*')+/g) ?? []).map((word) => word.replaceAll(/["']/g, ''));
+      for (const [name, text] of flagsOfWords(words)) flags.set(name, text);
+    } else if (/^ETCD_(?!OPS_)/.test(variable) && value !== '') {
+      flags.set(variable.slice('ETCD_'.length).toLowerCase().replaceAll('_', '-'), value);
+    }
+  }
+  return flags;
+}
+
+/** Reads `--name=value`, `--name value` and `--switch`, with one dash or two, as Go does. */
+function flagsOfWords(words: readonly string[]): Map<string, string> {
+  const flags = new Map<string, string>();
+  for (const [index, word] of words.entries()) {
+    const [, name, joined] = /^--?([a-z][\w-]*)(?:=(.*))?$/s.exec(word) ?? [];
+    if (name === undefined) continue;
+    const next = words[index + 1];
+    const value = joined ?? (next === undefined || /^--?[a-z]/.test(next) ? 'true' : next);
+    if (value !== '') flags.set(name, value);
+  }
+  return flags;
+}
+
+function readText(path: string): string {
+  let problem: LocalizedText;
+  try {
+    const stats = statSync(path);
+    // It is read before the cluster is changed, and again afterwards, which a pipe would not allow.
+    if (stats.isFile() && stats.size <= FILE_BYTES_MAX) return decodeLines(readFileSync(path));
+    problem = { en: 'is not an ordinary file of at most 1 MiB', zh: '不是普通文件，或超过 1 MiB' };
+  } catch (error) {
+    const reason = describeError(error);
+    problem = { en: `cannot be read: ${reason}`, zh: `无法读取：${systemErrorZh(error) ?? reason}` };
+  }
+  throw refused(path, problem);
+}
+
+function refused(path: string, problem: LocalizedText): UsageError {
+  return new UsageError([
+    {
+      message: { en: `--member-config ${path} ${problem.en}`, zh: `--member-config ${path} ${problem.zh}` },
+      remedy: {
+        en: "Name a copy of the member's etcd.conf.yml, of its file of ETCD_ variables, or of kubeadm's etcd.yaml.",
+        zh: '请指定该成员的 etcd.conf.yml、含 ETCD_ 变量的环境文件，或 kubeadm 的 etcd.yaml 的副本。',
+      },
+    },
+  ]);
+}
+
+function textOf(value: unknown): string {
+  if (Array.isArray(value)) return value.map(textOf).join(',');
+  return ['string', 'number', 'bigint', 'boolean'].includes(typeof value) ? String(value) : '';
+}
+
+function listOf(value: unknown): unknown[] {
+  return Array.isArray(value) ? value : [];
+}
+
+function isRecord(value: unknown): value is Record<string, unknown> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
