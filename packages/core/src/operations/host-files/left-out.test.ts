@@ -11,7 +11,7 @@ test.each([
   ['*.log', '/etc/kubernetes/today.log.conf', false],
   ['tmp/', '/etc/kubernetes/tmp', true],
   ['tmp', '/etc/kubernetes/not-tmp', false],
-  ['./pki/old-*', '/root/.kube/pki/old-ca.key', true],
+  ['./pki/old-*', '/srv/.kube/pki/old-ca.key', true],
   ['/etc/kubernetes/tmp', '/etc/kubernetes/tmp', true],
   ['/tmp', '/etc/kubernetes/tmp', false],
   ['/etc/**/*.bak', '/etc/kubernetes/pki/ca.bak', true],
