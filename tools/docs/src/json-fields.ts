@@ -2,7 +2,6 @@ import { restorePlanSchema, restoreResultSchema } from '@etcd-ops/actions';
 import { JSON_DOCUMENTS } from '@etcd-ops/cli';
 import type { JsonDocument } from './json-document.ts';
 import { MEMBERS, MEMBERS_CHANGED } from './members-fields.ts';
-import { MIRROR_COMPARED, MIRROR_STATUS, MIRRORED } from './mirror-fields.ts';
 import { COMPARED, MEMBER_RECOVERED, ON_HOSTS, SPACE_RECOVERED } from './recover-fields.ts';
 import { resultFields } from './schema-fields.ts';
 import { UNDELETED } from './undelete-fields.ts';
@@ -18,12 +17,6 @@ export const JSON_FIELDS: Readonly<Record<string, readonly JsonDocument[]>> = {
     ]),
   ),
   undelete: [{ title: '`-o json`', fields: UNDELETED }],
-
-  mirror: [
-    { title: '`mirror --from-repository -o json`', fields: MIRRORED },
-    { title: '`mirror status|pause|resume|skip|promote -o json`', fields: MIRROR_STATUS },
-    { title: '`mirror compare -o json`', fields: MIRROR_COMPARED },
-  ],
 
   recover: [
     { title: '`recover space -o json`', fields: SPACE_RECOVERED },

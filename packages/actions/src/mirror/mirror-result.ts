@@ -40,7 +40,7 @@ export const mirrorStatusSchema = z.object({
   name: z.string().describe('of the mirror'),
   state: z
     .enum(['new', 'copying', 'following', 'stalled', 'paused', 'stopped', 'promoted', 'unknown'])
-    .describe('new, copying, following, stalled (runs, and makes no progress), paused, stopped, promoted or unknown'),
+    .describe('new, copying, following, stalled (runs without progress), paused, stopped, promoted or unknown'),
   reason: z
     .enum(['foreign-write', 'not-running', 'target-full', 'no-progress', 'older-version'])
     .optional()

@@ -1,4 +1,10 @@
-import { restorePlanSchema, restoreResultSchema } from '@etcd-ops/actions';
+import {
+  mirrorComparisonSchema,
+  mirroredSchema,
+  mirrorStatusSchema,
+  restorePlanSchema,
+  restoreResultSchema,
+} from '@etcd-ops/actions';
 import { demoSchema } from '@etcd-ops/demo';
 import { z } from 'zod';
 import { checkSchema } from '../check/check-document.ts';
@@ -53,6 +59,11 @@ export const JSON_DOCUMENTS: Readonly<Record<string, Readonly<Record<string, z.Z
   inspect: INSPECT_DOCUMENTS,
   list: { [OUTPUT]: listSchema },
   merge: { [OUTPUT]: mergeSchema },
+  mirror: {
+    '`mirror --from-repository -o json`': mirroredSchema,
+    '`mirror status|pause|resume|skip|promote -o json`': mirrorStatusSchema,
+    '`mirror compare -o json`': mirrorComparisonSchema,
+  },
   pin: { [OUTPUT]: pinSchema },
   restore: {
     [OUTPUT]: restoreResultSchema,
