@@ -90,3 +90,6 @@ export { settleMoment } from './restore/settle-moment.ts';
 export { snapshotDownloads } from './restore/snapshot-downloads.ts';
 export { FILE_CLUSTER, planSnapshotFile } from './restore/snapshot-file.ts';
 export type { AccountFiles } from './restore/owner.ts';
+export { readClusterView, type MemberView } from './defrag/cluster-view.ts';
+export { NOSPACE_RECLAIM_BYTES_MIN, reclaimableBytes } from './defrag/defrag-plan.ts';
+export { defragCluster, type DefragReport, type DefragOptions } from './defrag/defrag.ts';

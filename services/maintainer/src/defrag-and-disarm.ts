@@ -1,7 +1,6 @@
 import { isEtcdOpsError } from '@etcd-ops/core';
 import { disarm, quotaOf, type EtcdCluster, type EtcdTlsAccess } from '@etcd-ops/etcd-client';
-import { defragCluster, type DefragOptions, type DefragReport } from './defrag.ts';
-import { NOSPACE_RECLAIM_BYTES_MIN } from './defrag-plan.ts';
+import { defragCluster, type DefragOptions, type DefragReport, NOSPACE_RECLAIM_BYTES_MIN } from '@etcd-ops/actions';
 
 type DisarmOptions = Pick<DefragOptions, 'signal'> & { tls?: EtcdTlsAccess | undefined };
 

@@ -30,11 +30,8 @@ import {
   type TestEtcd,
 } from '@etcd-ops/test-kit';
 import { describe, expect, it } from 'vitest';
-import { readClusterView } from './cluster-view.ts';
-import type { DefragOptions, DefragReport } from './defrag.ts';
+import { defragCluster, type DefragOptions, type DefragReport, readClusterView, reclaimableBytes } from '@etcd-ops/actions';
 import { defragAndDisarm } from './defrag-and-disarm.ts';
-import { defragCluster } from './defrag.ts';
-import { reclaimableBytes } from './defrag-plan.ts';
 import { createMaintainerService } from './service.ts';
 
 const logger = createLogger({ level: 'silent', name: 'test' });

@@ -1,4 +1,4 @@
-import type { MemberView } from './cluster-view.ts';
+import type { MemberView } from '@etcd-ops/actions';
 
 /** Which members may be asked for a hash now. */
 export type WitnessPlan =

@@ -18,7 +18,7 @@ import {
 } from '@etcd-ops/core';
 import type { CallOptions, EtcdCluster, EtcdMember } from '@etcd-ops/etcd-client';
 import type { Clock, Logger, Metrics } from '@etcd-ops/service-kit';
-import { readClusterView, type MemberView } from './cluster-view.ts';
+import { readClusterView, type MemberView } from '@etcd-ops/actions';
 import { compactRevisionOf } from './compact-revision.ts';
 import { compareHistory, type HistoryOutcome } from './compare-history.ts';
 import { planWitness, type WitnessPlan } from './witness-plan.ts';

@@ -1,6 +1,6 @@
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { disarm, EtcdCluster, proveWrite, type EtcdAccess } from '@etcd-ops/etcd-client';
-import { defragCluster, type DefragReport } from '@etcd-ops/maintainer';
+import { defragCluster, type DefragReport } from '@etcd-ops/actions';
 import { createLogger, etcdAccess, processEnvironment, systemClock, type Logger } from '@etcd-ops/service-kit';
 import type { BackupFirstOptions } from '../first-backup/backup-first.ts';
 import { clusterToChange } from '../first-backup/cluster-to-change.ts';
