@@ -1099,6 +1099,9 @@ importers:
 
   services/watcher:
     dependencies:
+      '@etcd-ops/actions':
+        specifier: workspace:*
+        version: link:../../packages/actions
       '@etcd-ops/bus':
         specifier: workspace:*
         version: link:../../packages/bus

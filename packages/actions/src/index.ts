@@ -11,6 +11,33 @@ export { describeFailureIn, describeFailure, type FailureDescription } from './f
 // Compacting backups
 export { planCompaction, type HistoryOptions } from './compact/compact-plan.ts';
 export { storeCompacted } from './compact/store-compacted.ts';
+// Defragmentation
+export { readClusterView, type MemberView } from './defrag/cluster-view.ts';
+export { NOSPACE_RECLAIM_BYTES_MIN, reclaimableBytes } from './defrag/defrag-plan.ts';
+export { defragCluster, type DefragReport, type DefragOptions } from './defrag/defrag.ts';
+
+// Health
+export { NO_ANSWER } from './health/advice.ts';
+export { orError } from './health/ask-endpoint.ts';
+export { assessCluster, LAG_ENTRIES_MAX, QUOTA_SHARE_HIGH } from './health/assess-cluster.ts';
+export type { Advice, AssessedMember, Assessment, Fact, MemberState, Problem, WayOut } from './health/assessment.ts';
+export {
+  fragmentationOf,
+  healthResult,
+  lowestQuota,
+  membersResultSchema,
+  roleOf,
+  verdictResult,
+  verdictResultSchema,
+  type Role,
+  type VerdictResult,
+} from './health/health-result.ts';
+export { memberName, type ClusterFacts, type EndpointFacts } from './health/member-facts.ts';
+export { accessFailureOf, wayOutOf } from './health/need-facts.ts';
+export { MemberReader, readMembers, type HashMode } from './health/read-members.ts';
+export { hashed, sampleCluster, type SampleMember } from './health/testing/sample-members.ts';
+export { describeVotes } from './health/votes.ts';
+export { describeAdvice, describeWayOut, Refusal } from './health/way-out.ts';
 
 // Live keys
 export { LiveCluster } from './live/live-cluster.ts';
@@ -90,6 +117,3 @@ export { settleMoment } from './restore/settle-moment.ts';
 export { snapshotDownloads } from './restore/snapshot-downloads.ts';
 export { FILE_CLUSTER, planSnapshotFile } from './restore/snapshot-file.ts';
 export type { AccountFiles } from './restore/owner.ts';
-export { readClusterView, type MemberView } from './defrag/cluster-view.ts';
-export { NOSPACE_RECLAIM_BYTES_MIN, reclaimableBytes } from './defrag/defrag-plan.ts';
-export { defragCluster, type DefragReport, type DefragOptions } from './defrag/defrag.ts';

@@ -30,16 +30,16 @@ export interface WatchChoice {
   head: ResponseHeader;
 }
 
-/** The members behind the given endpoints. Each is connected to directly: an endpoint is a member, never a load balancer. */
+/** Connections to the given endpoints of one cluster. Which member answers at which is for `MemberReader` in actions to find out. */
 export class EtcdCluster implements AsyncDisposable {
   readonly clusterId: bigint;
+  readonly access: EtcdAccess;
   readonly #members: readonly EtcdMember[];
-  readonly #access: EtcdAccess;
 
   private constructor(clusterId: bigint, members: readonly EtcdMember[], access: EtcdAccess) {
     this.clusterId = clusterId;
     this.#members = members;
-    this.#access = access;
+    this.access = access;
   }
 
   /**
@@ -197,11 +197,11 @@ export class EtcdCluster implements AsyncDisposable {
 
   /** The other members stay in use: one endpoint that now belongs to another cluster must not stop the backup of this one. */
   #warnOfStranger(error: unknown): void {
-    if (isEtcdOpsError(error, 'ETCD_WRONG_CLUSTER')) this.#access.onWarning?.(error);
+    if (isEtcdOpsError(error, 'ETCD_WRONG_CLUSTER')) this.access.onWarning?.(error);
   }
 
   #withTimeout(options: CallOptions): CallOptions {
-    return { timeoutMs: this.#access.connectTimeoutMs ?? CONNECT_TIMEOUT_DEFAULT_MS, ...options };
+    return { timeoutMs: this.access.connectTimeoutMs ?? CONNECT_TIMEOUT_DEFAULT_MS, ...options };
   }
 
   async #firstOf<T>(ask: (member: EtcdMember, options: CallOptions) => Promise<T>, options: CallOptions): Promise<T> {

@@ -7,12 +7,21 @@ const TIMEOUT_MS = 5_000;
 /** Response limit. etcd's metrics take some 100 kB. */
 const BODY_BYTES_MAX = 8 * 1024 * 1024;
 
+export interface EtcdGet {
+  endpoint: string;
+  tls: EtcdTlsAccess | undefined;
+  path: string;
+  body?: string;
+  timeoutMs?: number;
+  signal?: AbortSignal | undefined;
+}
+
 /**
  * Sends a GET request to the HTTP side of a member, which needs no password. `read` receives the response, which is closed when `read`
  * returns.
  */
 export async function getFromEtcd<Answer>(
-  { endpoint, tls, path }: { endpoint: string; tls: EtcdTlsAccess | undefined; path: string },
+  { endpoint, tls, path, body, timeoutMs = TIMEOUT_MS, signal }: EtcdGet,
   read: (answer: IncomingMessage) => Promise<Answer> | Answer,
 ): Promise<Answer> {
   const { target, secure } = parseEndpoint(endpoint, tls);
@@ -21,7 +30,9 @@ export async function getFromEtcd<Answer>(
   const [ca, cert, key] = await Promise.all([file(tls?.caFile), file(tls?.certFile), file(tls?.keyFile)]);
   const options = {
     method: 'GET',
-    timeout: TIMEOUT_MS,
+    timeout: timeoutMs,
+    signal,
+    headers: body === undefined ? {} : { 'content-length': Buffer.byteLength(body) },
     agent: false as const,
     ...(secure ? { ca, cert, key, rejectUnauthorized: tls?.insecureSkipVerify !== true } : {}),
   };
@@ -34,7 +45,7 @@ export async function getFromEtcd<Answer>(
     });
     asked.on('timeout', () => asked.destroy(new Error('no answer')));
     asked.on('error', reject);
-    asked.end();
+    asked.end(body);
   });
 }
 

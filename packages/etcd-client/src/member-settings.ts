@@ -2,7 +2,7 @@ import { describeQuota, type MemberSettings } from '@etcd-ops/core';
 import type { EtcdTlsAccess } from './access.ts';
 import { bodyOf, getFromEtcd } from './etcd-http.ts';
 import type { MemberStatus } from './etcd-member.ts';
-import { quotaOf } from './quota.ts';
+import { quotaOf } from './member-metrics.ts';
 
 /** Flags that are true without a value, so that the next word is not theirs. */
 const SWITCHES = [

@@ -6,6 +6,8 @@ import { warningsShape } from './warnings-shape.ts';
 export const memberSchema = z.object({
   name: z.string(),
   answers: z.boolean(),
+  state: z.string().exactOptional().describe('healthy, waiting, cut-off, behind, unreachable, lost or unstarted'),
+  differs: z.literal(true).exactOptional().describe('Its data is not that of the majority'),
   isLeader: z.boolean(),
   isLearner: z.boolean(),
   version: z.string().exactOptional(),

@@ -101,7 +101,11 @@ export type LiveChanges = z.infer<typeof liveChangesSchema>;
 
 export const liveMembersSchema = z.object({
   members: z.array(memberSchema),
-  unasked: z.array(z.string()).describe('Members whose address the server was not given'),
+  unasked: z.array(z.string()).describe('Members of which the server knows no address that it may use'),
+  advice: z
+    .array(z.object({ problem: z.string(), en: z.string(), zh: z.string() }))
+    .exactOptional()
+    .describe('What is wrong and what to do, the most urgent first'),
   alarms: z.array(z.object({ kind: z.string(), member: z.string().exactOptional() })),
   quotaBytes: z.number().exactOptional(),
 });

@@ -29,15 +29,16 @@ function fullCluster(endpoint: string): { cluster: EtcdCluster; alarms: EtcdAlar
   };
   const member = {
     endpoint,
-    status: () => Promise.resolve(status),
-    linearizableRead: () => Promise.resolve({}),
+    status: () => Promise.resolve({ ...status, errors: alarms.map(() => 'memberID:1 alarm:NOSPACE ') }),
+    linearizableRead: () => Promise.resolve({ memberId: 1n, revision: 7 }),
+    memberList: () => Promise.resolve([info]),
     // The only request is the one that disarms the alarm.
     request: () => Promise.resolve(alarms.splice(0)),
   };
   const info: MemberInfo = { id: 1n, name: 'm1', isLearner: false, peerUrls: [], clientUrls: [] };
   const cluster = {
+    access: { endpoints: [endpoint] },
     members: () => [member],
-    memberList: () => Promise.resolve([info]),
     alarms: () => Promise.resolve([...alarms]),
     pickForWatch: () => Promise.resolve(member),
   } as unknown as EtcdCluster;

@@ -1,18 +1,19 @@
 import { isEtcdOpsError } from '@etcd-ops/core';
-import { disarm, quotaOf, type EtcdCluster, type EtcdTlsAccess } from '@etcd-ops/etcd-client';
-import { defragCluster, type DefragOptions, type DefragReport, NOSPACE_RECLAIM_BYTES_MIN } from '@etcd-ops/actions';
-
-type DisarmOptions = Pick<DefragOptions, 'signal'> & { tls?: EtcdTlsAccess | undefined };
+import { disarm, type EtcdCluster } from '@etcd-ops/etcd-client';
+import {
+  defragCluster,
+  readMembers,
+  type DefragOptions,
+  type DefragReport,
+  NOSPACE_RECLAIM_BYTES_MIN,
+} from '@etcd-ops/actions';
 
 /**
  * Defragments a cluster, and disarms its NOSPACE alarm if there is room again: from this run, from an earlier one that was interrupted, or
  * from a higher quota.
  * @throws EtcdOpsError as `defragCluster`.
  */
-export async function defragAndDisarm(
-  cluster: EtcdCluster,
-  options: DefragOptions & DisarmOptions,
-): Promise<DefragReport> {
+export async function defragAndDisarm(cluster: EtcdCluster, options: DefragOptions): Promise<DefragReport> {
   const { logger } = options;
   let report: DefragReport;
   try {
@@ -33,7 +34,7 @@ export async function defragAndDisarm(
   return report;
 }
 
-interface RoomOptions extends DisarmOptions {
+interface RoomOptions extends Pick<DefragOptions, 'signal'> {
   /** Size and quota of every member must be known. */
   isProofNeeded?: boolean;
 }
@@ -52,18 +53,11 @@ async function disarmIfRoom(cluster: EtcdCluster, options: RoomOptions): Promise
  * A member without room would raise the alarm again at its next write. Unless proof is needed, one that does not answer, or its quota, is
  * left to that check.
  */
-async function hasRoom(cluster: EtcdCluster, { tls, signal, isProofNeeded }: RoomOptions): Promise<boolean> {
-  const rooms = new Map<bigint, number>();
-  await Promise.all(
-    cluster.members().map(async (member) => {
-      const status = await member.status({ signal }).catch(() => undefined);
-      if (status === undefined) return;
-      const quotaBytes = status.quotaBytes ?? (await quotaOf(member.endpoint, { tls }));
-      if (quotaBytes === undefined) return;
-      // A quota below 0 is none.
-      rooms.set(status.memberId, quotaBytes <= 0 ? Infinity : quotaBytes - status.dbBytes);
-    }),
-  );
-  if (isProofNeeded === true && (await cluster.memberList({ signal })).some(({ id }) => !rooms.has(id))) return false;
-  return [...rooms.values()].every((bytes) => bytes >= NOSPACE_RECLAIM_BYTES_MIN);
+async function hasRoom(cluster: EtcdCluster, { signal, isProofNeeded }: RoomOptions): Promise<boolean> {
+  const { members } = await readMembers(cluster, { signal, hash: 'never' });
+  return members.every(({ status, quotaBytes }) => {
+    if (status === undefined || quotaBytes === undefined) return isProofNeeded !== true;
+    // A quota below 0 is none.
+    return quotaBytes <= 0 || quotaBytes - status.dbBytes >= NOSPACE_RECLAIM_BYTES_MIN;
+  });
 }

@@ -30,7 +30,14 @@ import {
   type TestEtcd,
 } from '@etcd-ops/test-kit';
 import { describe, expect, it } from 'vitest';
-import { defragCluster, type DefragOptions, type DefragReport, readClusterView, reclaimableBytes } from '@etcd-ops/actions';
+import {
+  defragCluster,
+  type DefragOptions,
+  type DefragReport,
+  MemberReader,
+  readClusterView,
+  reclaimableBytes,
+} from '@etcd-ops/actions';
 import { defragAndDisarm } from './defrag-and-disarm.ts';
 import { createMaintainerService } from './service.ts';
 
@@ -62,7 +69,7 @@ async function makeHoles(etcd: TestEtcd): Promise<void> {
   await eventually(async () => {
     // Pages that a transaction frees are free for others only once the next one has begun.
     await etcd.etcdctl('put', 'k2', 'x');
-    const view = await readClusterView(cluster);
+    const view = await readClusterView(new MemberReader(cluster));
     for (const member of view.members) expect(reclaimableBytes(member)).toBeGreaterThan(1_000 * KIB);
   });
 }
@@ -73,7 +80,7 @@ describe.skipIf(versions.length === 0).each(versions)('etcd %s', (version) => {
     await using etcd = await startEtcd({ version, members: 3, extraFlags: ['--election-timeout=5000'] });
     await makeHoles(etcd);
     await using cluster = await EtcdCluster.connect({ endpoints: etcd.endpoints });
-    const before = await readClusterView(cluster);
+    const before = await readClusterView(new MemberReader(cluster));
     const leader = before.members.find(({ status }) => status?.isLeader === true)!;
     // Once the window is over, no further member is begun.
     const late = { ms: 0 };
@@ -92,7 +99,7 @@ describe.skipIf(versions.length === 0).each(versions)('etcd %s', (version) => {
     expect(all.at(-1)!.name).toBe(leader.name);
     expect(new Set(all.map(({ name }) => name)).size).toBe(3);
     for (const { bytesBefore, bytesAfter } of all) expect(bytesAfter).toBeLessThan(bytesBefore);
-    const after = await readClusterView(cluster);
+    const after = await readClusterView(new MemberReader(cluster));
     expect(after.members.find(({ status }) => status?.isLeader === true)!.id).not.toBe(leader.id);
     expect(cut.reclaimedBytes + report.reclaimedBytes).toBeGreaterThan(3_000 * KIB);
 
@@ -102,7 +109,9 @@ describe.skipIf(versions.length === 0).each(versions)('etcd %s', (version) => {
     expect(again.leaderMoves).toEqual([]);
 
     // A member that is not well stops everything.
-    const leads = (await readClusterView(cluster)).members.find(({ status }) => status?.isLeader === true)!;
+    const leads = (await readClusterView(new MemberReader(cluster))).members.find(
+      ({ status }) => status?.isLeader === true,
+    )!;
     // The leader of all: until there is another one, not even the question for alarms is answered.
     await etcd.members.find(({ name }) => name === leads.name)!.kill();
     await expect(defragCluster(cluster, options({ requestTimeoutMs: 500 }))).rejects.toMatchObject({

@@ -2,7 +2,6 @@ import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import {
   createTaskService,
-  etcdAccess,
   joinServices,
   type Metrics,
   type Service,
@@ -71,7 +70,6 @@ function createDefragLoop(context: ServiceContext, settings: MaintainerSettings)
           reclaimRatioMin: minReclaimPercent / 100,
           lagEntriesMax: settings.maintainerLagEntriesMax,
         },
-        tls: etcdAccess(spec).tls,
         startBeforeMs: windowEndOf(task, spec.defrag),
         defragTimeoutMs: spec.timeouts.defragMs,
         recoveryTimeoutMs: settings.maintainerRecoveryTimeoutMs,

@@ -18,7 +18,7 @@ import {
 } from '@etcd-ops/core';
 import type { CallOptions, EtcdCluster, EtcdMember } from '@etcd-ops/etcd-client';
 import type { Clock, Logger, Metrics } from '@etcd-ops/service-kit';
-import { readClusterView, type MemberView } from '@etcd-ops/actions';
+import { MemberReader, readClusterView, type MemberView } from '@etcd-ops/actions';
 import { compactRevisionOf } from './compact-revision.ts';
 import { compareHistory, type HistoryOutcome } from './compare-history.ts';
 import { planWitness, type WitnessPlan } from './witness-plan.ts';
@@ -66,7 +66,13 @@ export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskO
   const call: CallOptions = { signal, timeoutMs: spec.timeouts.requestMs };
   // The result of the previous task saves a listing of the store.
   const known = knownWitnesses(options.lastDone, timeline);
-  const { members } = await readClusterView(etcd, call);
+  using reader = new MemberReader(etcd, {
+    timeoutMs: spec.timeouts.requestMs,
+    electionMs: 0,
+    isGivenOnly: true,
+    quotas: false,
+  });
+  const { members } = await readClusterView(reader, signal);
   const first = members.find(
     ({ status, failure, isLearner }) => status !== undefined && failure === undefined && !isLearner,
   );

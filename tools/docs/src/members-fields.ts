@@ -1,41 +1,7 @@
-const MEMBER = 'clusters[].members[]';
+import { membersResultSchema } from '@etcd-ops/actions';
+import { resultFields } from './schema-fields.ts';
 
-export const MEMBERS = {
-  at: '',
-  'clusters[].cluster': '',
-  'clusters[].clusterId': '',
-  'clusters[].failure': '',
-  'clusters[].failure.code': '',
-  'clusters[].failure.message': '',
-  'clusters[].quorum.voters': 'including stopped ones',
-  'clusters[].quorum.healthy': '',
-  'clusters[].quorum.needed': 'votes needed for a write',
-  'clusters[].quorum.mayFail': 'further failures tolerated; negative: no quorum',
-  'clusters[].hashes': 'equal, different, or unknown: not compared',
-  [`${MEMBER}.name`]: '',
-  [`${MEMBER}.id`]: '',
-  [`${MEMBER}.role`]: 'leader, follower, learner, unstarted, or silent: no answer',
-  [`${MEMBER}.isHealthy`]: 'true: it answers and, with a quorum, served a consistent read',
-  [`${MEMBER}.endpoint`]: '',
-  [`${MEMBER}.peerUrls[]`]: '',
-  [`${MEMBER}.clientUrls[]`]: '',
-  [`${MEMBER}.version`]: '',
-  [`${MEMBER}.databaseBytes`]: '',
-  [`${MEMBER}.inUseBytes`]: '',
-  [`${MEMBER}.fragmentation`]: 'share of free pages, 0 to 1',
-  [`${MEMBER}.quotaBytes`]: '',
-  [`${MEMBER}.revision`]: '',
-  [`${MEMBER}.term`]: '',
-  [`${MEMBER}.index`]: '',
-  [`${MEMBER}.lag`]: 'raft entries still to apply',
-  [`${MEMBER}.latencyMs`]: '',
-  [`${MEMBER}.hash`]: '',
-  [`${MEMBER}.hash.hash`]: '',
-  [`${MEMBER}.hash.revision`]: '',
-  [`${MEMBER}.hash.compactRevision`]: '',
-  [`${MEMBER}.alarms[]`]: '',
-  [`${MEMBER}.errors[]`]: '',
-};
+export const MEMBERS = resultFields(membersResultSchema);
 
 export const MEMBERS_CHANGED = {
   action: '',

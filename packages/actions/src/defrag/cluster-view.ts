@@ -1,59 +1,42 @@
-import { describeError, isEtcdOpsError } from '@etcd-ops/core';
-import type { AlarmKind, CallOptions, EtcdCluster, EtcdMember, MemberStatus } from '@etcd-ops/etcd-client';
+import { describeError } from '@etcd-ops/core';
+import type { EtcdAlarm, MemberStatus } from '@etcd-ops/etcd-client';
+import { assessCluster } from '../health/assess-cluster.ts';
+import type { MemberReader } from '../health/read-members.ts';
 
-/** One member of the cluster's member list, with its own Status answer. */
+/** What maintenance needs of the assessment of one member. */
 export interface MemberView {
   id: bigint;
   name: string;
   isLearner: boolean;
-  /** Undefined when none of the spec's endpoints leads to it. */
-  endpoint: string | undefined;
   /** Undefined when it did not answer. */
+  endpoint: string | undefined;
   status: MemberStatus | undefined;
-  /** Why it did not answer, or did not prove that it is up to date. */
+  /** Why it is not known to be healthy. */
   failure: string | undefined;
 }
 
 export interface ClusterView {
   members: MemberView[];
-  alarms: { memberId: bigint; kind: AlarmKind }[];
+  alarms: EtcdAlarm[];
+  /** Set when the members are proven to hold different data. */
+  difference?: string;
 }
 
-interface Asked {
-  member: EtcdMember;
-  status: MemberStatus | undefined;
-  failure: string | undefined;
-}
-
-/** Asks every member directly, including for a linearizable read, because a lagging member does not know that it lags. */
-export async function readClusterView(cluster: EtcdCluster, options: CallOptions = {}): Promise<ClusterView> {
-  const [list, alarms, asked] = await Promise.all([
-    cluster.memberList(options),
-    cluster.alarms(options),
-    Promise.all(cluster.members().map((member) => ask(member, options))),
-  ]);
-  const members = list.map(({ id, name, isLearner }): MemberView => {
-    const answer = asked.find(({ status }) => status?.memberId === id);
-    const base = { id, name, isLearner };
-    if (answer !== undefined) {
-      return { ...base, endpoint: answer.member.endpoint, status: answer.status, failure: answer.failure };
-    }
-    const silent = asked.filter(({ status }) => status === undefined).map(({ failure }) => failure);
-    const failure = silent.length === 0 ? 'none of the endpoints reaches it' : silent.join('; ');
-    return { ...base, endpoint: undefined, status: undefined, failure };
-  });
-  return { members, alarms };
-}
-
-async function ask(member: EtcdMember, options: CallOptions): Promise<Asked> {
-  let status: MemberStatus | undefined;
-  try {
-    status = await member.status(options);
-    // Learners serve no linearizable reads.
-    if (!status.isLearner) await member.linearizableRead(options);
-    return { member, status, failure: undefined };
-  } catch (error) {
-    if (isEtcdOpsError(error, 'CANCELLED')) throw error;
-    return { member, status, failure: describeError(error) };
-  }
+/** @throws EtcdOpsError when the member list cannot be read. */
+export async function readClusterView(reader: MemberReader, signal?: AbortSignal): Promise<ClusterView> {
+  const facts = await reader.look({ signal, hash: 'never' });
+  if (facts.listFailure !== undefined) throw facts.listFailure;
+  const { members, equal } = assessCluster(facts);
+  return {
+    members: members.map(({ id, name, isLearner, endpoint, status, failure, state }) => ({
+      id,
+      name,
+      isLearner,
+      endpoint: status && endpoint,
+      status,
+      failure: state === 'healthy' ? undefined : failure === undefined ? `it is ${state}` : describeError(failure),
+    })),
+    alarms: facts.alarms,
+    ...(equal.value === 'no' ? { difference: equal.reason.en } : {}),
+  };
 }

@@ -14,7 +14,7 @@ export const NOSPACE_RECLAIM_BYTES_MIN = 1024 * 1024;
 
 export type DefragStep =
   | { kind: 'finished'; left: LeftAlone[] }
-  | { kind: 'refuse'; reasons: string[] }
+  | { kind: 'refuse'; reasons: string[]; isFull?: boolean }
   | { kind: 'defragment'; member: MemberView; reclaimBytes: number }
   | { kind: 'move-leader'; from: MemberView; to: MemberView };
 
@@ -35,7 +35,7 @@ export function nextDefragStep(view: ClusterView, done: ReadonlySet<bigint>, lim
   const open = view.members.filter((member) => !done.has(member.id));
   const wanted = open.filter((member) => refusalOf(member, isFull, limits) === undefined);
   if (wanted.length === 0) {
-    if (isFull && done.size === 0) return { kind: 'refuse', reasons: [noSpaceReason(view)] };
+    if (isFull && done.size === 0) return { kind: 'refuse', reasons: [noSpaceReason(view)], isFull };
     return {
       kind: 'finished',
       left: open.map((member) => ({ member, reason: refusalOf(member, isFull, limits) ?? '' })),
@@ -51,7 +51,7 @@ export function nextDefragStep(view: ClusterView, done: ReadonlySet<bigint>, lim
 
 /** Why no member of this cluster may be taken offline now; empty when all are healthy. */
 export function healthProblems(view: ClusterView, lagEntriesMax: number): string[] {
-  const problems: string[] = [];
+  const problems = view.difference === undefined ? [] : [`the members hold different data (${view.difference})`];
   for (const { memberId, kind } of view.alarms) {
     if (kind !== 'NOSPACE' && kind !== 'NONE') {
       problems.push(`member ${shownId(memberId)} has raised the alarm ${kind}`);

@@ -1,6 +1,7 @@
 import { describeError, EtcdOpsError } from '@etcd-ops/core';
-import type { EtcdCluster, EtcdMember } from '@etcd-ops/etcd-client';
+import type { EtcdAccess, EtcdCluster } from '@etcd-ops/etcd-client';
 import { isRetriable, type Clock, type Logger } from '@etcd-ops/service-kit';
+import { MemberReader } from '../health/read-members.ts';
 import { readClusterView, type ClusterView, type MemberView } from './cluster-view.ts';
 import { hasNoSpace, healthProblems, nextDefragStep, shown, type DefragLimits } from './defrag-plan.ts';
 
@@ -44,22 +45,23 @@ const POLL_MS = 250;
 
 /**
  * Defragments members one at a time where it pays, and stops at the first sign of trouble.
- * @throws EtcdOpsError DEFRAG_REFUSED before or between members, naming what was done so far; ETCD_* of the call that failed; CANCELLED.
+ * @throws EtcdOpsError DEFRAG_REFUSED before or between members, naming what was done so far (with the fact `isFull` where NOSPACE
+ * is raised and nothing can be freed); ETCD_* of the call that failed; CANCELLED.
  */
-export async function defragCluster(cluster: EtcdCluster, options: DefragOptions): Promise<DefragReport> {
-  const run = new DefragRun(cluster, options);
-  return run.toEnd();
+export async function defragCluster(cluster: EtcdCluster | EtcdAccess, options: DefragOptions): Promise<DefragReport> {
+  using reader = new MemberReader(cluster, { timeoutMs: options.requestTimeoutMs, electionMs: 0, quotas: false });
+  return await new DefragRun(reader, options).toEnd();
 }
 
 class DefragRun {
-  readonly #cluster: EtcdCluster;
+  readonly #reader: MemberReader;
   readonly #options: DefragOptions;
   readonly #done = new Set<bigint>();
   readonly #results: MemberResult[] = [];
   readonly #leaderMoves: { from: string; to: string }[] = [];
 
-  constructor(cluster: EtcdCluster, options: DefragOptions) {
-    this.#cluster = cluster;
+  constructor(reader: MemberReader, options: DefragOptions) {
+    this.#reader = reader;
     this.#options = options;
   }
 
@@ -78,7 +80,7 @@ class DefragRun {
       }
       switch (step.kind) {
         case 'refuse':
-          throw this.#refused(step.reasons);
+          throw this.#refused(step.reasons, step.isFull);
         case 'finished':
           for (const { member, reason } of step.left) this.#results.push(leftAlone(member, reason));
           return this.#report(view);
@@ -102,7 +104,7 @@ class DefragRun {
     onProgress?.(`defragmenting ${shown(member)}`);
     const startedMs = clock.now();
     // Without the signal: giving up the call would not stop etcd, and we must know when it has finished.
-    await this.#clientOf(member).defragment({ timeoutMs: defragTimeoutMs });
+    await this.#reader.clientOf(member).defragment({ timeoutMs: defragTimeoutMs });
     const durationMs = clock.now() - startedMs;
     this.#done.add(member.id);
     const view = await this.#untilWell(`after defragmenting ${shown(member)}`, () => true);
@@ -124,7 +126,7 @@ class DefragRun {
       throw this.#refused([`the leadership came back to ${shown(from)}`]);
     }
     this.#options.onProgress?.(`moving the leadership from ${shown(from)} to ${shown(to)}`);
-    await this.#clientOf(from).moveLeader(to.id, {
+    await this.#reader.clientOf(from).moveLeader(to.id, {
       timeoutMs: this.#options.requestTimeoutMs,
       signal: this.#options.signal,
     });
@@ -153,22 +155,12 @@ class DefragRun {
   /** A cluster that does not answer counts as unhealthy; it may recover in a moment. */
   async #judge(lagEntriesMax: number): Promise<{ view?: ClusterView; problems: string[] }> {
     try {
-      const view = await this.#view();
+      const view = await readClusterView(this.#reader, this.#options.signal);
       return { view, problems: healthProblems(view, lagEntriesMax) };
     } catch (error) {
       if (!isRetriable(error)) throw error;
       return { problems: [describeError(error)] };
     }
-  }
-
-  #view(): Promise<ClusterView> {
-    return readClusterView(this.#cluster, { timeoutMs: this.#options.requestTimeoutMs, signal: this.#options.signal });
-  }
-
-  #clientOf(member: MemberView): EtcdMember {
-    const client = this.#cluster.members().find(({ endpoint }) => endpoint === member.endpoint);
-    if (client === undefined) throw new Error(`No client for ${shown(member)}`);
-    return client;
   }
 
   #report(view: ClusterView): DefragReport {
@@ -183,9 +175,10 @@ class DefragRun {
     };
   }
 
-  #refused(reasons: string[]): EtcdOpsError {
+  #refused(reasons: string[], isFull = false): EtcdOpsError {
     return new EtcdOpsError('DEFRAG_REFUSED', {
       message: `No member may be defragmented now: ${reasons.join('; ')}; ${this.#soFar()}`,
+      facts: isFull ? { isFull: 1 } : {},
     });
   }
 

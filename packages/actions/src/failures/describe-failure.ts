@@ -22,11 +22,11 @@ export function describeFailureIn(language: Language, error: EtcdOpsError): Fail
   if (language === 'en') return undefined;
   const { what, why, remedy } = MIRROR_ZH[error.facts['ofMirror'] ?? ''] ?? FAILURES_ZH[error.code];
   const system = systemReason(error);
-  const { ofCluster } = error.facts;
+  const { ofCluster, messageZh, remedyZh } = error.facts;
   return {
-    message: `${ofCluster === undefined ? '' : `${ofCluster}：`}${say(what, error.facts)}`,
+    message: `${ofCluster === undefined ? '' : `${ofCluster}：`}${messageZh ?? say(what, error.facts)}`,
     why: system === undefined ? why : `${why.replace(/。$/, '')}：${system}。`,
-    remedy: say(remedy, error.facts),
+    remedy: String(remedyZh ?? say(remedy, error.facts)),
   };
 }
 

@@ -1,64 +1,43 @@
-import {
-  askHealth,
-  EtcdCluster,
-  memberWords,
-  namedAlarms,
-  quotaOf,
-  type CallOptions,
-  type EtcdAccess,
-  type MemberHealth,
-  type MemberInfo,
-  type MemberStatus,
-} from '@etcd-ops/etcd-client';
+import type { EtcdAccess } from '@etcd-ops/etcd-client';
 import type { ClusterMember, LiveMembers } from '@etcd-ops/http-api';
+import { assessCluster } from '../health/assess-cluster.ts';
+import type { AssessedMember, Assessment } from '../health/assessment.ts';
+import { lowestQuota } from '../health/health-result.ts';
+import { readMembers } from '../health/read-members.ts';
+import { describeAdvice } from '../health/way-out.ts';
 
-const CALL: CallOptions = { timeoutMs: 5_000 };
-
-/** Asks every member whose address is known for its state. */
+/** Assesses the cluster for the console. The page asks every few seconds, so the members are compared by revision only. */
 export async function liveMembers(access: EtcdAccess): Promise<LiveMembers> {
-  await using cluster = await EtcdCluster.connect(access);
-  const [list, asked] = await Promise.all([
-    cluster.memberList(CALL),
-    Promise.all(cluster.members().map((member) => askHealth(member, CALL))),
-  ]);
-  const first = asked.find(({ status }) => status !== undefined);
-  const quotaBytes =
-    first?.status?.quotaBytes ?? (first === undefined ? undefined : await quotaOf(first.endpoint, access));
-  return { ...describeMembers(list, asked), ...(quotaBytes === undefined || quotaBytes === 0 ? {} : { quotaBytes }) };
+  return describeMembers(assessCluster(await readMembers(access, { hash: 'never' })));
 }
 
-export function describeMembers(
-  list: readonly MemberInfo[],
-  asked: readonly MemberHealth[],
-): Pick<LiveMembers, 'members' | 'unasked' | 'alarms'> {
-  const statuses = asked.flatMap(({ status }) => status ?? []);
-  const newest = statuses.reduce((most, { raftIndex }) => (raftIndex > most ? raftIndex : most), 0n);
-  const wordOf = memberWords(list);
-  const silent = new Set(asked.filter(({ status }) => status === undefined).map(({ endpoint }) => endpoint));
-  const members: ClusterMember[] = [];
-  const unasked: string[] = [];
-  for (const { id, isLearner, clientUrls, peerUrls } of list) {
-    const found = asked.find(({ status }) => status?.memberId === id);
-    const isSilent = clientUrls.some((url) => silent.has(url));
-    if (found?.status === undefined && !isSilent) {
-      unasked.push(wordOf(id));
-      continue;
-    }
-    const { status, latencyMs } = found ?? {};
-    members.push({
-      name: wordOf(id),
-      answers: status !== undefined,
-      isLeader: status?.isLeader === true,
-      isLearner,
-      ...(peerUrls[0] === undefined ? {} : { peerUrl: peerUrls[0] }),
-      ...(latencyMs === undefined ? {} : { latencyMs }),
-      ...(status === undefined ? {} : factsOf(status, newest)),
-    });
-  }
-  return { members, unasked, alarms: namedAlarms(statuses, wordOf) };
+export function describeMembers(cluster: Assessment): LiveMembers {
+  const isUnasked = ({ endpoint, state }: AssessedMember): boolean => endpoint === undefined && state === 'unreachable';
+  return {
+    members: cluster.members.filter((member) => !isUnasked(member)).map(describeMember),
+    unasked: cluster.members.filter(isUnasked).map(({ word }) => word),
+    alarms: cluster.alarms,
+    advice: cluster.advice.map((advice) => ({ problem: advice.problem, ...describeAdvice(advice) })),
+    ...lowestQuota(cluster),
+  };
 }
 
-function factsOf({ version, dbBytes, dbInUseBytes, raftAppliedIndex }: MemberStatus, newest: bigint) {
-  const raftLag = newest > raftAppliedIndex ? Number(newest - raftAppliedIndex) : 0;
-  return { version, databaseBytes: dbBytes, inUseBytes: dbInUseBytes, raftLag };
+function describeMember(member: AssessedMember): ClusterMember {
+  const { word, status, isLearner, peerUrls, latencyMs, lag = 0, state, sound } = member;
+  return {
+    name: word,
+    answers: status !== undefined,
+    state,
+    isLeader: status?.isLeader === true,
+    isLearner,
+    ...(sound.value === 'no' ? { differs: true } : {}),
+    ...(peerUrls[0] === undefined ? {} : { peerUrl: peerUrls[0] }),
+    ...(latencyMs === undefined ? {} : { latencyMs }),
+    ...(status && {
+      version: status.version,
+      databaseBytes: status.dbBytes,
+      inUseBytes: status.dbInUseBytes,
+      raftLag: lag,
+    }),
+  };
 }

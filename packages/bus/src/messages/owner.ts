@@ -13,6 +13,10 @@ const etcdFactsSchema = z.object({
         peerUrl: z.string().max(2_048).exactOptional(),
         /** Absent: it does not answer. */
         version: z.string().max(64).exactOptional(),
+        /** As in `members -o json`. */
+        state: z.string().max(64).exactOptional(),
+        /** Its data is not that of the majority. */
+        differs: z.literal(true).exactOptional(),
         leader: z.literal(true).exactOptional(),
         learner: z.literal(true).exactOptional(),
         databaseBytes: z.number().int().min(0).exactOptional(),
@@ -27,6 +31,15 @@ const etcdFactsSchema = z.object({
   alarms: z.array(z.object({ kind: z.string().max(64), member: z.string().max(200).exactOptional() })).max(64),
   /** The lowest quota of the members. */
   quotaBytes: z.number().int().min(0).exactOptional(),
+  /** Facts of the assessment, each `yes`, `no` or `unknown`. Absent from watchers up to 0.2. */
+  verdict: z
+    .object({
+      quorum: z.string().max(64),
+      equal: z.string().max(64),
+      room: z.string().max(64),
+      voters: z.number().int().min(0),
+    })
+    .exactOptional(),
 });
 export type EtcdFacts = z.infer<typeof etcdFactsSchema>;
 

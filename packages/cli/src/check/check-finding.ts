@@ -1,4 +1,6 @@
-import type { ErrorCode } from '@etcd-ops/core';
+import { describeFailureIn } from '@etcd-ops/actions';
+import type { ErrorCode, EtcdOpsError } from '@etcd-ops/core';
+import type { Language, LocalizedText } from '@etcd-ops/messages';
 
 /** `skip`: could not be checked; it is reported but does not affect the result. */
 export const CHECK_LEVELS = ['ok', 'skip', 'warn', 'fail'] as const;
@@ -17,22 +19,44 @@ export interface CheckFinding {
   remedy?: string;
   /** Determines the exit code; set for warnings and failures. */
   code?: ErrorCode;
+  /** The same texts in Chinese; not in the JSON. */
+  zh?: { what: string; why: string; remedy?: string };
 }
 
-type Facts = Pick<CheckFinding, 'id' | 'what' | 'why'>;
+/** A plain string is the same in every language. */
+type Text = LocalizedText | string;
 
-export function ok(facts: Facts): CheckFinding {
-  return { level: 'ok', ...facts };
+interface Facts {
+  id: string;
+  what: Text;
+  why: Text;
+  zh?: CheckFinding['zh'];
 }
 
-export function skip(facts: Facts): CheckFinding {
-  return { level: 'skip', ...facts };
+interface Trouble extends Facts {
+  remedy: Text;
+  code: ErrorCode;
 }
 
-export function warn(facts: Facts & { remedy: string; code: ErrorCode }): CheckFinding {
-  return { level: 'warn', ...facts };
+export const ok = (facts: Facts): CheckFinding => finding('ok', facts);
+export const skip = (facts: Facts): CheckFinding => finding('skip', facts);
+export const warn = (facts: Trouble): CheckFinding => finding('warn', facts);
+export const fail = (facts: Trouble): CheckFinding => finding('fail', facts);
+
+function finding(level: CheckLevel, { id, what, why, remedy, code, zh }: Facts & Partial<Trouble>): CheckFinding {
+  const texts = (language: Language): NonNullable<CheckFinding['zh']> => {
+    const say = (text: Text): string => (typeof text === 'string' ? text : text[language]);
+    return { what: say(what), why: say(why), ...(remedy === undefined ? {} : { remedy: say(remedy) }) };
+  };
+  return { level, id, ...texts('en'), ...(code === undefined ? {} : { code }), zh: zh ?? texts('zh') };
 }
 
-export function fail(facts: Facts & { remedy: string; code: ErrorCode }): CheckFinding {
-  return { level: 'fail', ...facts };
+/** Returns what a failure says, and what to do about it, in both languages. */
+export function failureTexts(failure: EtcdOpsError): { why: LocalizedText; remedy: LocalizedText; code: ErrorCode } {
+  const { message, remedy } = describeFailureIn('zh', failure)!;
+  return {
+    why: { en: failure.message, zh: `${message}（${failure.message}）` },
+    remedy: { en: failure.remedy, zh: remedy },
+    code: failure.code,
+  };
 }

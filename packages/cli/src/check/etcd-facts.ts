@@ -1,10 +1,10 @@
+import { assessCluster, MemberReader, orError, type ClusterFacts, type EndpointFacts } from '@etcd-ops/actions';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
-import { EtcdCluster, type EtcdAccess } from '@etcd-ops/etcd-client';
+import { isEtcdOpsError, type EtcdOpsError } from '@etcd-ops/core';
+import { EtcdCluster, EtcdMember, type EtcdAccess } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
 import { clockAheadOf } from './http-clock.ts';
-import type { AskedEndpoint, EtcdFacts } from './judge-etcd.ts';
-import { orError } from './or-error.ts';
+import type { EtcdFacts } from './judge-etcd.ts';
 
 /** Long enough for a busy etcd, and short enough for an interactive check. */
 const TIMEOUT_MS_MAX = 10_000;
@@ -16,49 +16,54 @@ export interface FoundEtcd {
 }
 
 /**
- * Queries every endpoint, and the cluster behind them.
+ * Assesses the cluster, and tests the rights of the user and the clocks of the endpoints.
  * @throws EtcdOpsError CANCELLED, CONFIG_INVALID.
  */
 export async function readEtcdFacts(spec: ClusterSpec, signal: AbortSignal): Promise<FoundEtcd> {
-  const access = etcdAccess(spec);
-  const short: EtcdAccess = {
-    ...access,
-    connectTimeoutMs: Math.min(access.connectTimeoutMs ?? TIMEOUT_MS_MAX, TIMEOUT_MS_MAX),
-    requestTimeoutMs: Math.min(access.requestTimeoutMs ?? TIMEOUT_MS_MAX, TIMEOUT_MS_MAX),
-  };
-  const endpoints = await Promise.all(
-    [...new Set(short.endpoints)].map(async (endpoint) => await askEndpoint(endpoint, short, signal)),
-  );
-  try {
-    await using cluster = await EtcdCluster.connect(short, { signal });
-    const timeoutMs = short.requestTimeoutMs ?? TIMEOUT_MS_MAX;
-    const options = { signal, timeoutMs };
-    const [head, members, alarms, rights] = await Promise.all([
-      orError(async () => (await cluster.chooseForWatch(options)).head.revision),
-      orError(async () => await cluster.memberList(options)),
-      orError(async () => await cluster.alarms(options)),
-      orError(async () => await cluster.checkRights(options)),
-    ]);
-    const facts = { endpoints, head, members, alarms, rights };
-    if (typeof head !== 'number') return { facts };
-    return { facts, live: { headRevision: head, clusterId: cluster.clusterId.toString(16) } };
-  } catch (error) {
-    if (!isEtcdOpsError(error) || error.code === 'CANCELLED' || error.code === 'CONFIG_INVALID') throw error;
-    return { facts: { endpoints, head: error, members: error, alarms: error, rights: error } };
-  }
+  const given = etcdAccess(spec);
+  const timeoutMs = Math.min(given.requestTimeoutMs ?? TIMEOUT_MS_MAX, TIMEOUT_MS_MAX);
+  const connectTimeoutMs = Math.min(given.connectTimeoutMs ?? TIMEOUT_MS_MAX, TIMEOUT_MS_MAX);
+  const access: EtcdAccess = { ...given, connectTimeoutMs, requestTimeoutMs: timeoutMs };
+  using reader = new MemberReader(access, { timeoutMs: Math.min(timeoutMs, connectTimeoutMs) });
+  const found = await orError(async () => await reader.look({ signal, hash: 'auto' }));
+  if (isEtcdOpsError(found, 'CONFIG_INVALID')) throw found;
+  const seen = isEtcdOpsError(found) ? unusable(access, found) : found;
+  const heads = [...seen.endpoints, ...seen.members].flatMap(({ readRevision }) => readRevision ?? []);
+  const answering = seen.endpoints.filter(({ status }) => status !== undefined);
+  const [namespaced, rights, clocks] = await Promise.all([
+    Promise.all(answering.map(async ({ endpoint }) => await findNamespace(endpoint, access, signal))),
+    seen.failure !== undefined && heads.length === 0
+      ? seen.failure
+      : orError(async () => {
+          await using cluster = await EtcdCluster.connect(access, { signal });
+          return await cluster.checkRights({ signal, timeoutMs });
+        }),
+    Promise.all(
+      answering.map(async ({ endpoint }) => ({ endpoint, aheadMs: await clockAheadOf(endpoint, access.tls) })),
+    ),
+  ]);
+  const facts = { cluster: assessCluster(seen), rights, clocks, namespaced: namespaced.flat() };
+  if (heads.length === 0 || seen.failure !== undefined) return { facts };
+  return { facts, live: { headRevision: Math.max(...heads), clusterId: seen.clusterId.toString(16) } };
 }
 
-/** Queries each endpoint separately, so that a wrong one is named and does not hide the others. */
-async function askEndpoint(endpoint: string, access: EtcdAccess, signal: AbortSignal): Promise<AskedEndpoint> {
-  const status = await orError(async () => {
-    await using one = await EtcdCluster.connect({ ...access, endpoints: [endpoint] }, { signal });
-    const member = one.members()[0]!;
-    await member.requireWholeKeySpace({ signal }).catch((error: unknown) => {
-      // A learner refuses the question; other faults have findings of their own.
-      if (isEtcdOpsError(error, 'ETCD_NAMESPACED')) throw error;
-    });
-    return await member.status({ signal });
-  });
-  if (status instanceof EtcdOpsError) return { endpoint, failure: status };
-  return { endpoint, status, clockAheadMs: await clockAheadOf(endpoint, access.tls) };
+/** A learner refuses the question; other faults have findings of their own. */
+async function findNamespace(endpoint: string, access: EtcdAccess, signal: AbortSignal): Promise<EndpointFacts[]> {
+  using member = new EtcdMember(endpoint, access);
+  const failure = await orError(async () => await member.requireWholeKeySpace({ signal }));
+  return isEtcdOpsError(failure, 'ETCD_NAMESPACED') ? [{ endpoint, failure }] : [];
+}
+
+/** The TLS files cannot be read, so nothing was asked. */
+function unusable({ endpoints }: EtcdAccess, failure: EtcdOpsError): ClusterFacts {
+  return {
+    atMs: Date.now(),
+    clusterId: 0n,
+    endpoints: endpoints.map((endpoint) => ({ endpoint, failure })),
+    members: [],
+    alarms: [],
+    isHashed: false,
+    listFailure: failure,
+    failure,
+  };
 }

@@ -1,5 +1,5 @@
 import type { ErrorCode } from '@etcd-ops/core';
-import { formatDuration } from '@etcd-ops/messages';
+import { formatDuration, type LocalizedText } from '@etcd-ops/messages';
 import { fail, ok, skip, warn, type CheckFinding } from './check-finding.ts';
 
 /** Tolerated difference: servers report whole seconds, and a response takes time. */
@@ -13,16 +13,22 @@ const WRONG_MS = 60_000;
 /** Compares the clock of another machine with ours. */
 export function judgeClock(given: {
   id: string;
-  what: string;
+  what: LocalizedText | string;
   /** Positive: the other clock is ahead of ours. */
   aheadMs: number | undefined;
   code: ErrorCode;
 }): CheckFinding {
   const { id, what, aheadMs, code } = given;
-  if (aheadMs === undefined) return skip({ id, what, why: 'its time is unknown' });
+  if (aheadMs === undefined) return skip({ id, what, why: { en: 'its time is unknown', zh: '其时间未知' } });
   const off = Math.abs(aheadMs);
-  if (off < UNREMARKABLE_MS) return ok({ id, what, why: 'agrees with that of this host' });
-  const why = `it is ${formatDuration(off)} ${aheadMs > 0 ? 'ahead of' : 'behind'} that of this host`;
-  const remedy = 'Synchronise both clocks (NTP): restores by time and retention depend on them.';
+  if (off < UNREMARKABLE_MS) return ok({ id, what, why: { en: 'agrees with that of this host', zh: '与本机一致' } });
+  const why = {
+    en: `it is ${formatDuration(off)} ${aheadMs > 0 ? 'ahead of' : 'behind'} that of this host`,
+    zh: `比本机${aheadMs > 0 ? '快' : '慢'} ${formatDuration(off)}`,
+  };
+  const remedy = {
+    en: 'Synchronise both clocks (NTP): restores by time and retention depend on them.',
+    zh: '请同步两边的时钟（NTP）：按时间恢复和保留策略都依赖它们。',
+  };
   return off < WRONG_MS ? warn({ id, what, why, remedy, code }) : fail({ id, what, why, remedy, code });
 }

@@ -1,145 +1,83 @@
+import { assessCluster, hashed, sampleCluster, type SampleMember } from '@etcd-ops/actions';
 import { EtcdOpsError } from '@etcd-ops/core';
-import type { MemberInfo, MemberStatus } from '@etcd-ops/etcd-client';
 import { expect, test } from 'vitest';
 import type { CheckLevel } from './check-finding.ts';
-import { judgeEtcd, type AskedEndpoint, type EtcdFacts } from './judge-etcd.ts';
+import { judgeEtcd, type EtcdFacts } from './judge-etcd.ts';
 
-const status = (facts: Partial<MemberStatus> = {}): MemberStatus => ({
-  clusterId: 1n,
-  memberId: 1n,
-  version: '3.5.16',
-  dbBytes: 20_480,
-  dbInUseBytes: 20_480,
-  leaderId: 1n,
-  isLeader: true,
-  isLearner: false,
-  raftIndex: 100n,
-  raftAppliedIndex: 100n,
-  raftTerm: 2n,
-  revision: 50,
-  errors: [],
-  ...facts,
-});
-const member = (id: bigint, name: string) => ({ id, name }) as MemberInfo;
-const endpoint = (facts: Partial<AskedEndpoint> = {}): AskedEndpoint => ({
-  endpoint: 'http://a:2379',
-  status: status(),
-  clockAheadMs: 0,
-  ...facts,
-});
-const follower = (facts: Partial<MemberStatus> = {}): AskedEndpoint =>
-  endpoint({ endpoint: 'http://b:2379', status: status({ memberId: 2n, isLeader: false, ...facts }) });
-const lost = (error: EtcdOpsError): AskedEndpoint => ({ endpoint: 'http://b:2379', failure: error });
 const failed = new EtcdOpsError('ETCD_UNREACHABLE', { message: 'no answer' });
 const denied = new EtcdOpsError('ETCD_AUTH', { message: 'permission denied' });
+const noLeader = new EtcdOpsError('ETCD_NO_LEADER', { message: 'no leader' });
+const badCa = new EtcdOpsError('ETCD_TLS', { message: 'bad CA' });
+const sound: SampleMember = { ...hashed(1), quotaBytes: 9_000_000 };
+const away: SampleMember = { answers: false, failure: failed };
 
 const SOUND: EtcdFacts = {
-  endpoints: [endpoint(), follower()],
-  head: 50,
-  members: [member(1n, 'a'), member(2n, 'b')],
-  alarms: [],
+  cluster: sampleCluster([sound, sound, sound]),
   rights: [],
+  clocks: [{ endpoint: 'a:1', aheadMs: 0 }],
 };
+const of = (...samples: SampleMember[]) => ({ cluster: sampleCluster(samples) });
+const changed = (facts: object) => ({ cluster: assessCluster({ ...SOUND.cluster.facts, ...facts }) });
+const alarm = (memberId: bigint, kind: string) => changed({ alarms: [{ memberId, kind }] });
+const clock = (aheadMs: number | undefined) => ({ clocks: [{ endpoint: 'a:1', aheadMs }] });
+const lacks = (call: string): Partial<EtcdFacts> => ({
+  rights: [{ credential: 'maintenance', calls: [call], error: denied }],
+});
 
 test('a healthy cluster passes every check', () => {
   const findings = judgeEtcd(SOUND);
   expect(findings.filter(({ level }) => level !== 'ok')).toEqual([]);
-  expect([...new Set(findings.map(({ id }) => id))]).toEqual(
-    ['endpoint', 'quorum', 'version', 'lag', 'members', 'alarms', 'rights', 'clock'].map((name) => `etcd.${name}`),
+  expect([...new Set(findings.map(({ id }) => id.replace('etcd.', '')))].join(' ')).toBe(
+    'endpoint quorum version lag members data space alarms rights clock',
   );
 });
 
 const CASES: [string, Partial<EtcdFacts>, string, CheckLevel, RegExp][] = [
-  ['one endpoint is away', { endpoints: [endpoint(), lost(failed)] }, 'etcd.endpoint', 'warn', /no answer/],
-  ['all are away', { endpoints: [lost(failed)] }, 'etcd.endpoint', 'fail', /no answer/],
-  [
-    'one has a wrong certificate',
-    { endpoints: [endpoint(), lost(new EtcdOpsError('ETCD_TLS', { message: 'bad CA' }))] },
-    'etcd.endpoint',
-    'fail',
-    /bad CA/,
-  ],
-  [
-    'no quorum',
-    { head: new EtcdOpsError('ETCD_NO_LEADER', { message: 'no leader' }) },
-    'etcd.quorum',
-    'fail',
-    /no leader/,
-  ],
-  [
-    'two versions',
-    { endpoints: [endpoint(), follower({ version: '3.4.23' })] },
-    'etcd.version',
-    'warn',
-    /3\.5\.16, 3\.4\.23/,
-  ],
-  [
-    'an old version',
-    { endpoints: [endpoint({ status: status({ version: '3.3.27' }) })] },
-    'etcd.version',
-    'warn',
-    /older/,
-  ],
+  ['one endpoint is away', of({}, {}, away), 'endpoint', 'warn', /no answer/],
+  ['all are away', of(away), 'endpoint', 'fail', /no answer/],
+  ['one has a wrong certificate', of({}, {}, { answers: false, failure: badCa }), 'endpoint', 'fail', /bad CA/],
+  ['no quorum', of({}, away, away), 'quorum', 'fail', /no leader/],
+  ['two versions', of({}, { status: { version: '3.4.23' } }), 'version', 'warn', /3\.5\.16, 3\.4\.23/],
+  ['an old version', of({ status: { version: '3.3.27' } }), 'version', 'warn', /older/],
   [
     'a follower lags',
-    { endpoints: [endpoint({ status: status({ raftIndex: 9_000n }) }), follower()] },
-    'etcd.lag',
+    of({ status: { raftIndex: 9_000n, raftAppliedIndex: 9_000n } }, {}),
+    'lag',
     'warn',
-    /8900 entries/,
+    /8950 entries/,
   ],
   [
     'a member without a leader',
-    { endpoints: [endpoint(), follower({ leaderId: 0n })] },
-    'etcd.lag',
+    of({}, {}, { status: { leaderId: 0n }, failure: noLeader }),
+    'lag',
     'fail',
     /no leader/,
   ],
-  ['a member that no endpoint names', { endpoints: [endpoint()] }, 'etcd.members', 'warn', /1 of 2 .*: b$/],
-  ['no list of members', { members: denied }, 'etcd.members', 'skip', /permission denied/],
-  ['an alarm', { alarms: [{ memberId: 2n, kind: 'NOSPACE' }] }, 'etcd.alarms', 'fail', /NOSPACE at b/],
-  ['a corrupt member', { alarms: [{ memberId: 2n, kind: 'CORRUPT' }] }, 'etcd.alarms', 'fail', /CORRUPT at b/],
-  ['an alarm of no member', { alarms: [{ memberId: 0n, kind: 'CORRUPT' }] }, 'etcd.alarms', 'fail', /^CORRUPT$/],
-  ['alarms that the credentials may not read', { alarms: denied }, 'etcd.alarms', 'skip', /permission denied/],
   [
-    'no right to snapshots',
-    { rights: [{ credential: 'maintenance', calls: ['Snapshot'], error: denied }] },
-    'etcd.rights',
-    'fail',
-    /permission denied/,
-  ],
-  [
-    'no right to the auth status',
-    { rights: [{ credential: 'maintenance', calls: ['AuthStatus'], error: denied }] },
-    'etcd.rights',
+    'members that no endpoint names',
+    changed({ endpoints: SOUND.cluster.facts.endpoints.slice(0, 2) }),
+    'members',
     'warn',
-    /permission denied/,
+    /1 of 3 .*: m3$/,
   ],
-  ['rights that cannot be tried', { rights: failed }, 'etcd.rights', 'skip', /no answer/],
-  [
-    'a clock that is off',
-    { endpoints: [endpoint({ clockAheadMs: 20_000 }), follower()] },
-    'etcd.clock',
-    'warn',
-    /20.* ahead of/,
-  ],
-  [
-    'a clock that is wrong',
-    { endpoints: [endpoint({ clockAheadMs: -200_000 }), follower()] },
-    'etcd.clock',
-    'fail',
-    /behind/,
-  ],
-  [
-    'a clock that is not told',
-    { endpoints: [endpoint({ clockAheadMs: undefined }), follower()] },
-    'etcd.clock',
-    'skip',
-    /time is unknown/,
-  ],
+  ['no list of members', changed({ members: [], listFailure: denied }), 'members', 'skip', /permission denied/],
+  ['a member with fewer revisions', of({}, {}, { status: { revision: 2 } }), 'data', 'fail', /m3: it has revision 2/],
+  ['a comparison that failed', of(sound, sound, { hashFailure: failed }), 'data', 'skip', /m3: HashKV failed/],
+  ['a database that is almost full', of({ quotaBytes: 2_500_000 }), 'space', 'warn', /80 %/],
+  ['an alarm', alarm(2n, 'NOSPACE'), 'alarms', 'fail', /NOSPACE at m2/],
+  ['a corrupt member', alarm(2n, 'CORRUPT'), 'alarms', 'fail', /CORRUPT at m2/],
+  ['an alarm of no member', alarm(0n, 'CORRUPT'), 'alarms', 'fail', /^CORRUPT$/],
+  ['alarms that the credentials may not read', changed({ failure: denied }), 'alarms', 'skip', /permission denied/],
+  ['no right to snapshots', lacks('Snapshot'), 'rights', 'fail', /permission denied/],
+  ['no right to the auth status', lacks('AuthStatus'), 'rights', 'warn', /permission denied/],
+  ['rights that cannot be tried', { rights: failed }, 'rights', 'skip', /no answer/],
+  ['a clock that is off', clock(20_000), 'clock', 'warn', /20.* ahead of/],
+  ['a clock that is wrong', clock(-200_000), 'clock', 'fail', /behind/],
+  ['a clock that is not told', clock(undefined), 'clock', 'skip', /time is unknown/],
 ];
 
 test.each(CASES)('%s', (_name, facts, id, level, why) => {
-  const found = judgeEtcd({ ...SOUND, ...facts }).filter((finding) => finding.id === id && finding.level === level);
+  const found = judgeEtcd({ ...SOUND, ...facts }).filter((one) => one.id === `etcd.${id}` && one.level === level);
   expect(found[0]?.why).toMatch(why);
   for (const finding of found) expect(finding.remedy !== undefined).toBe(['warn', 'fail'].includes(level));
 });

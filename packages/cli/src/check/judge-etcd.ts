@@ -1,101 +1,112 @@
-import type { EtcdOpsError } from '@etcd-ops/core';
 import {
-  memberWords,
-  type EtcdAlarm,
-  type MemberInfo,
-  type MemberStatus,
-  type MissingRight,
-} from '@etcd-ops/etcd-client';
-import { formatBytes, formatCount } from '@etcd-ops/messages';
-import { fail, ok, skip, warn, type CheckFinding } from './check-finding.ts';
+  accessFailureOf,
+  describeWayOut,
+  LAG_ENTRIES_MAX,
+  wayOutOf,
+  type Assessment,
+  type EndpointFacts,
+  type Problem,
+} from '@etcd-ops/actions';
+import type { EtcdOpsError } from '@etcd-ops/core';
+import type { MissingRight } from '@etcd-ops/etcd-client';
+import { formatBytes, formatCount, type LocalizedText } from '@etcd-ops/messages';
+import { fail, failureTexts, ok, skip, warn, type CheckFinding } from './check-finding.ts';
 import { judgeClock } from './judge-clock.ts';
 
-/** An endpoint, and the response of the member behind it. */
-export interface AskedEndpoint {
-  endpoint: string;
-  status?: MemberStatus;
-  failure?: EtcdOpsError;
-  /** How far its clock is ahead of ours; undefined when unknown. */
-  clockAheadMs?: number | undefined;
-}
-
-/** Results of the requests to etcd; an error takes the place of a result that could not be read. */
 export interface EtcdFacts {
-  endpoints: AskedEndpoint[];
-  /** The revision of a linearizable read. */
-  head: number | EtcdOpsError;
-  members: MemberInfo[] | EtcdOpsError;
-  alarms: EtcdAlarm[] | EtcdOpsError;
+  cluster: Assessment;
   rights: MissingRight[] | EtcdOpsError;
+  /** How far the clock of each endpoint that answers is ahead of ours; undefined when unknown. */
+  clocks: { endpoint: string; aheadMs: number | undefined }[];
+  /** Endpoints that show only a part of the keys. */
+  namespaced?: EndpointFacts[];
 }
 
 /** Backups are impossible without these calls. */
 const NEEDED_CALLS = ['Range', 'Watch', 'Snapshot'];
-/** Number of entries that a healthy follower may lag behind while the cluster is written to. */
-const LAG_ENTRIES_MAX = 5_000n;
 const OLDEST_VERSION = [3, 4];
 
-export function judgeEtcd(facts: EtcdFacts): CheckFinding[] {
-  const reached = facts.endpoints.flatMap(({ status }) => (status === undefined ? [] : [status]));
+export function judgeEtcd({ cluster, rights, clocks, namespaced = [] }: EtcdFacts): CheckFinding[] {
+  const { endpoints } = cluster.facts;
+  const isReached = endpoints.some(({ status }) => status !== undefined);
   return [
-    ...facts.endpoints.map((one) => judgeEndpoint(one, reached.length)),
-    judgeQuorum(facts.head),
-    ...(reached.length === 0 ? [] : [judgeVersions(reached), judgeLag(facts.endpoints)]),
-    judgeMembers(facts.members, facts.endpoints),
-    judgeAlarms(facts.alarms, facts.members),
-    ...judgeRights(facts.rights),
-    ...facts.endpoints
-      .filter(({ status }) => status !== undefined)
-      .map(({ endpoint, clockAheadMs }) =>
-        judgeClock({ id: 'etcd.clock', what: `clock of ${endpoint}`, aheadMs: clockAheadMs, code: 'ETCD_FAILED' }),
-      ),
+    ...endpoints.map((one) =>
+      judgeEndpoint(namespaced.find(({ endpoint }) => endpoint === one.endpoint) ?? one, isReached),
+    ),
+    judgeQuorum(cluster),
+    ...(isReached ? [judgeVersions(cluster), judgeLag(cluster)] : []),
+    judgeMembers(cluster),
+    ...(isReached ? [judgeData(cluster), judgeSpace(cluster)] : []),
+    judgeAlarms(cluster),
+    ...judgeRights(rights),
+    ...clocks.map(({ endpoint, aheadMs }) => {
+      const what = { en: `clock of ${endpoint}`, zh: `${endpoint} 的时钟` };
+      return judgeClock({ id: 'etcd.clock', what, aheadMs, code: 'ETCD_FAILED' });
+    }),
   ];
 }
 
-function judgeEndpoint({ endpoint, status, failure }: AskedEndpoint, reached: number): CheckFinding {
+function remedyFor(cluster: Assessment, ...problems: Problem[]): LocalizedText {
+  const remedy = describeWayOut(wayOutOf(cluster, ...problems, 'no-quorum', 'quorum-unknown'));
+  return remedy.en === '' ? { en: 'Look at `etcd-ops members`.', zh: '请用 `etcd-ops members` 查看。' } : remedy;
+}
+
+function judgeEndpoint({ endpoint, status, failure }: EndpointFacts, isReached: boolean): CheckFinding {
   const about = { id: 'etcd.endpoint', what: endpoint };
   if (status !== undefined) {
     const { version, dbBytes, isLeader, isLearner, revision } = status;
     const part = isLearner ? 'learner' : isLeader ? 'leader' : 'follower';
-    const size = formatBytes(dbBytes);
-    return ok({ ...about, why: `etcd ${version}, ${part}, revision ${formatCount(revision)}, database of ${size}` });
+    const [size, head] = [formatBytes(dbBytes), formatCount(revision)];
+    const why = {
+      en: `etcd ${version}, ${part}, revision ${head}, database of ${size}`,
+      zh: `etcd ${version}，${part}，revision ${head}，数据库 ${size}`,
+    };
+    return ok({ ...about, why });
   }
-  const found = {
-    ...about,
-    why: failure?.message ?? 'it did not answer',
-    remedy: failure?.remedy ?? 'Check that etcd runs there.',
-    code: failure?.code ?? ('ETCD_UNREACHABLE' as const),
-  };
   // Backups continue over the other endpoints. But an endpoint with a permanent error is a misconfiguration that causes an outage later.
-  return reached === 0 || failure?.retriable === false ? fail(found) : warn(found);
+  return (isReached && failure!.retriable ? warn : fail)({ ...about, ...failureTexts(failure!) });
 }
 
-function judgeQuorum(head: EtcdFacts['head']): CheckFinding {
-  const about = { id: 'etcd.quorum', what: 'quorum' };
-  if (typeof head === 'number') {
-    return ok({ ...about, why: `a linearizable read succeeds, at revision ${formatCount(head)}` });
+function judgeQuorum(cluster: Assessment): CheckFinding {
+  const about = { id: 'etcd.quorum', what: { en: 'quorum', zh: '法定人数' } };
+  const { quorum, facts, members } = cluster;
+  const heads = [...facts.endpoints, ...members].flatMap(({ readRevision }) => readRevision ?? []);
+  if (quorum.value === 'yes' && facts.failure?.code !== 'ETCD_WRONG_CLUSTER') {
+    const head = formatCount(Math.max(...heads));
+    const why = { en: `a linearizable read succeeds, at revision ${head}`, zh: `一致性读成功，revision ${head}` };
+    return ok({ ...about, why });
   }
-  const { message, remedy, code } = head;
-  return fail({ ...about, why: `no linearizable read: ${message}`, remedy, code });
+  const cause = facts.failure ?? accessFailureOf(cluster);
+  const { why, ...rest } =
+    cause === undefined
+      ? { why: quorum.reason, remedy: remedyFor(cluster), code: 'ETCD_NO_LEADER' as const }
+      : failureTexts(cause);
+  return fail({ ...about, ...rest, why: { en: `no linearizable read: ${why.en}`, zh: `无法完成一致性读：${why.zh}` } });
 }
 
-function judgeVersions(reached: readonly MemberStatus[]): CheckFinding {
-  const about = { id: 'etcd.version', what: 'versions' };
-  const versions = [...new Set(reached.map(({ version }) => version))];
+function judgeVersions({ facts, members }: Assessment): CheckFinding {
+  const about = { id: 'etcd.version', what: { en: 'versions', zh: '版本' } };
+  const versions = [...new Set([...facts.endpoints, ...members].flatMap(({ status }) => status?.version ?? []))];
   const old = versions.find((version) => isOlder(version));
   if (old !== undefined) {
     return warn({
       ...about,
-      why: `etcd ${old} is older than what etcd-ops is tested with (3.4)`,
-      remedy: 'Upgrade it to 3.4 or newer.',
+      why: {
+        en: `etcd ${old} is older than what etcd-ops is tested with (3.4)`,
+        zh: `etcd ${old} 低于 etcd-ops 测试过的版本（3.4）`,
+      },
+      remedy: { en: 'Upgrade it to 3.4 or newer.', zh: '请升级到 3.4 或更高版本。' },
       code: 'ETCD_FAILED',
     });
   }
-  if (versions.length === 1) return ok({ ...about, why: `all members that answer run ${versions[0]}` });
+  if (versions.length === 1) {
+    const why = { en: `all members that answer run ${versions[0]}`, zh: `有响应的成员均为 ${versions[0]}` };
+    return ok({ ...about, why });
+  }
   return warn({
     ...about,
-    why: `members differ: ${versions.join(', ')}`,
-    remedy: 'Complete the running upgrade.',
+    why: { en: `members differ: ${versions.join(', ')}`, zh: `各成员版本不同：${versions.join('、')}` },
+    remedy: { en: 'Complete the running upgrade.', zh: '请完成正在进行的升级。' },
     code: 'ETCD_FAILED',
   });
 }
@@ -105,66 +116,119 @@ function isOlder(version: string): boolean {
   return major < OLDEST_VERSION[0]! || (major === OLDEST_VERSION[0] && minor < OLDEST_VERSION[1]!);
 }
 
-function judgeLag(endpoints: readonly AskedEndpoint[]): CheckFinding {
-  const about = { id: 'etcd.lag', what: 'followers' };
-  const known = endpoints.flatMap(({ endpoint, status }) => (status === undefined ? [] : [{ endpoint, status }]));
-  const lost = known.find(({ status }) => status.leaderId === 0n);
-  if (lost !== undefined) {
-    return fail({
-      ...about,
-      why: `${lost.endpoint} sees no leader`,
-      remedy: 'Check the network between the members, and their logs.',
-      code: 'ETCD_NO_LEADER',
-    });
+function judgeLag(cluster: Assessment): CheckFinding {
+  const about = { id: 'etcd.lag', what: { en: 'followers', zh: 'follower' } };
+  const { members, listed } = cluster;
+  if (listed.value !== 'yes') return skip({ ...about, why: listed.reason });
+  const alone = members.find(({ status }) => status?.leaderId === 0n);
+  if (alone !== undefined) {
+    const why = { en: `${alone.endpoint} sees no leader`, zh: `${alone.endpoint} 没有 leader` };
+    return fail({ ...about, why, remedy: remedyFor(cluster, 'member-cut-off'), code: 'ETCD_NO_LEADER' });
   }
-  const newest = known.reduce((most, { status }) => (status.raftIndex > most ? status.raftIndex : most), 0n);
-  const late = known.find(({ status }) => newest - status.raftAppliedIndex > LAG_ENTRIES_MAX);
-  if (late === undefined) return ok({ ...about, why: 'no member lags' });
+  const late = members.find(({ state, lag = 0 }) => state === 'behind' || lag > LAG_ENTRIES_MAX);
+  if (late === undefined) return ok({ ...about, why: { en: 'no member lags', zh: '没有成员落后' } });
   return warn({
     ...about,
-    why: `${late.endpoint} has ${newest - late.status.raftAppliedIndex} entries still to apply`,
-    remedy: 'Check its disk and its load; meanwhile, snapshots come from other members.',
+    why: {
+      en: `${late.endpoint} is not up to date, and has ${late.lag} entries still to apply`,
+      zh: `${late.endpoint} 的数据未跟上，还有 ${late.lag} 条日志待应用`,
+    },
+    remedy: {
+      en: 'Check its disk and its load; meanwhile, snapshots come from other members.',
+      zh: '请检查其磁盘和负载；在此期间快照取自其他成员。',
+    },
     code: 'ETCD_FAILED',
   });
 }
 
-function judgeMembers(members: EtcdFacts['members'], endpoints: readonly AskedEndpoint[]): CheckFinding {
-  const about = { id: 'etcd.members', what: 'members' };
-  if (!Array.isArray(members)) return skip({ ...about, why: `their list cannot be read: ${members.message}` });
-  const answered = new Set(endpoints.map(({ status }) => status?.memberId));
-  const missing = members.filter(({ id }) => !answered.has(id));
-  if (missing.length === 0) return ok({ ...about, why: `all ${members.length} answer at the endpoints given` });
-  const names = missing.map(({ id, name }) => (name === '' ? id.toString(16) : name)).join(', ');
+function judgeMembers(cluster: Assessment): CheckFinding {
+  const about = { id: 'etcd.members', what: { en: 'members', zh: '成员' } };
+  const { members, listed, facts, advice } = cluster;
+  if (listed.value !== 'yes') {
+    const why = { en: `their list cannot be read: ${listed.reason.en}`, zh: listed.reason.zh };
+    // The only list that fails in this way is that of a proxy.
+    if (facts.failure !== undefined || facts.listFailure?.code !== 'ETCD_FAILED') return skip({ ...about, why });
+    return warn({ ...about, why, remedy: remedyFor(cluster, 'not-listed'), code: 'ETCD_FAILED' });
+  }
+  const answered = new Set(facts.endpoints.map(({ status }) => status?.memberId));
+  const isBalanced = members.some(({ isShared }) => isShared === true);
+  const missing = members.filter(({ id, status }) => !answered.has(id) && !(isBalanced && status !== undefined));
+  if (missing.length === 0) {
+    const why = {
+      en: `all ${members.length} answer at the endpoints given`,
+      zh: `全部 ${members.length} 个成员均有响应`,
+    };
+    return ok({ ...about, why });
+  }
+  const words = missing.map(({ word }) => word);
+  const isLost = advice.some(({ problem }) => problem === 'member-lost');
   return warn({
     ...about,
-    why: `${missing.length} of ${members.length} did not answer at any endpoint: ${names}`,
-    remedy: 'Give --endpoints of all members, so that backups continue when one is lost.',
+    why: {
+      en: `${missing.length} of ${members.length} did not answer at any endpoint: ${words.join(', ')}`,
+      zh: `${members.length} 个成员中有 ${missing.length} 个未在任何 endpoint 上响应：${words.join('、')}`,
+    },
+    remedy: isLost
+      ? remedyFor(cluster, 'member-lost')
+      : {
+          en: 'Give --endpoints of all members, so that backups continue when one is lost.',
+          zh: '请用 --endpoints 给出全部成员，这样丢失一个成员时备份仍可继续。',
+        },
     code: 'ETCD_UNREACHABLE',
   });
 }
 
-function judgeAlarms(alarms: EtcdFacts['alarms'], members: EtcdFacts['members']): CheckFinding {
-  const about = { id: 'etcd.alarms', what: 'alarms' };
-  if (!Array.isArray(alarms)) return skip({ ...about, why: `they cannot be read: ${alarms.message}` });
-  if (alarms.length === 0) return ok({ ...about, why: 'none' });
-  const wordOf = memberWords(Array.isArray(members) ? members : []);
+function judgeData(cluster: Assessment): CheckFinding {
+  const { value, reason } = cluster.equal;
+  const about = { id: 'etcd.data', what: { en: 'data of the members', zh: '各成员的数据' } };
+  if (value === 'yes') return ok({ ...about, why: reason });
+  if (value === 'unknown') {
+    return skip({ ...about, why: { en: `not compared: ${reason.en}`, zh: `未比较：${reason.zh}` } });
+  }
+  const why = { en: `it differs: ${reason.en}`, zh: `不一致：${reason.zh}` };
+  return fail({ ...about, why, remedy: remedyFor(cluster, 'member-differs', 'members-differ'), code: 'PROOF_FAILED' });
+}
+
+function judgeSpace(cluster: Assessment): CheckFinding {
+  const { value, reason: why } = cluster.room;
+  const about = { id: 'etcd.space', what: { en: 'quota', zh: '配额' }, why };
+  if (value !== 'no') return value === 'yes' ? ok(about) : skip(about);
+  return warn({ ...about, remedy: remedyFor(cluster, 'no-space', 'almost-full'), code: 'ETCD_FAILED' });
+}
+
+function judgeAlarms(cluster: Assessment): CheckFinding {
+  const about = { id: 'etcd.alarms', what: { en: 'alarms', zh: '告警' } };
+  const { alarms, facts } = cluster;
+  if (facts.failure !== undefined) {
+    const { en, zh } = failureTexts(facts.failure).why;
+    return skip({ ...about, why: { en: `they cannot be read: ${en}`, zh: `无法读取：${zh}` } });
+  }
+  if (alarms.length === 0) return ok({ ...about, why: { en: 'none', zh: '无' } });
+  const isCorrupt = alarms.some(({ kind }) => kind === 'CORRUPT');
   return fail({
     ...about,
-    why: alarms.map(({ kind, memberId }) => (memberId === 0n ? kind : `${kind} at ${wordOf(memberId)}`)).join(', '),
-    remedy: alarms.some(({ kind }) => kind === 'CORRUPT')
-      ? 'Find the damaged member with `etcd-ops members --hash`, and replace it with `etcd-ops recover member`.'
-      : 'NOSPACE: `etcd-ops recover space` frees space; until then the cluster takes no writes.',
+    why: {
+      en: alarms.map(({ kind, member }) => (member === undefined ? kind : `${kind} at ${member}`)).join(', '),
+      zh: alarms.map(({ kind, member }) => (member === undefined ? kind : `${member} 的 ${kind}`)).join('、'),
+    },
+    remedy: isCorrupt
+      ? remedyFor(cluster, 'member-differs', 'members-differ', 'corrupt-alarm')
+      : remedyFor(cluster, 'no-space'),
     code: 'ETCD_FAILED',
   });
 }
 
 function judgeRights(rights: EtcdFacts['rights']): CheckFinding[] {
-  const about = { id: 'etcd.rights', what: 'rights' };
-  if (!Array.isArray(rights)) return [skip({ ...about, why: `they could not be checked: ${rights.message}` })];
-  if (rights.length === 0) return [ok({ ...about, why: 'read, watch, leases, snapshot, HashKV, status' })];
-  return rights.map(({ calls, error }) => {
-    const { message, remedy, code } = error;
-    const found = { ...about, why: message, remedy, code };
-    return calls.some((call) => NEEDED_CALLS.includes(call)) ? fail(found) : warn(found);
-  });
+  const about = { id: 'etcd.rights', what: { en: 'rights', zh: '权限' } };
+  if (!Array.isArray(rights)) {
+    const { en, zh } = failureTexts(rights).why;
+    return [skip({ ...about, why: { en: `they could not be checked: ${en}`, zh: `无法检查：${zh}` } })];
+  }
+  if (rights.length === 0) {
+    const why = { en: 'read, watch, leases, snapshot, HashKV, status', zh: '读取、watch、租约、快照、HashKV、状态' };
+    return [ok({ ...about, why })];
+  }
+  return rights.map(({ calls, error }) =>
+    (calls.some((call) => NEEDED_CALLS.includes(call)) ? fail : warn)({ ...about, ...failureTexts(error) }),
+  );
 }

@@ -8,7 +8,7 @@ import { identitiesOf, type IdentityOptions } from '../options/packing-options.t
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
-import { renderTable } from '@etcd-ops/messages';
+import { renderTable, terminalLanguage, type Language } from '@etcd-ops/messages';
 import { storeSpec } from '../store/store-spec.ts';
 import { CHECK_LEVELS, skip, type CheckFinding, type CheckLevel } from './check-finding.ts';
 import { judgeBackups, unknownBackups } from './judge-backups.ts';
@@ -96,8 +96,9 @@ function emit(findings: readonly CheckFinding[], { output, strict, clusterName }
   const counts = Object.fromEntries(
     CHECK_LEVELS.map((level) => [level, findings.filter((finding) => finding.level === level).length]),
   ) as Record<CheckLevel, number>;
-  if (output === 'json') emitJson({ cluster: clusterName, counts, findings });
-  else emitText(render(findings));
+  if (output === 'json') {
+    emitJson({ cluster: clusterName, counts, findings: findings.map((finding) => ({ ...finding, zh: undefined })) });
+  } else emitText(render(findings, terminalLanguage()));
   const bad = findings.filter(({ level }) => level === 'fail' || (strict && level === 'warn'));
   const first = bad.find(({ level }) => level === 'fail') ?? bad[0];
   if (first === undefined) return;
@@ -108,11 +109,15 @@ function emit(findings: readonly CheckFinding[], { output, strict, clusterName }
   });
 }
 
-export function render(findings: readonly CheckFinding[]): string {
-  const rows = findings.map(({ level, what, why, remedy }) => [
-    level.toUpperCase(),
-    what,
-    remedy === undefined ? why : `${why}. ${remedy}`,
-  ]);
-  return renderTable(['', 'what', 'found'], rows);
+export function render(findings: readonly CheckFinding[], language: Language = 'en'): string {
+  const isChinese = language === 'zh';
+  const rows = findings.map((finding) => {
+    const { what, why, remedy } = (isChinese ? finding.zh : undefined) ?? finding;
+    return [
+      finding.level.toUpperCase(),
+      what,
+      remedy === undefined ? why : `${why}${isChinese ? '。' : '. '}${remedy}`,
+    ];
+  });
+  return renderTable(isChinese ? ['', '项目', '结果'] : ['', 'what', 'found'], rows);
 }

@@ -3,7 +3,7 @@ import { statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { clusterPrefix, type ObjectStore, type StoreSpec } from '@etcd-ops/core';
 import type { ProbeFacts, StoreFacts } from './judge-store.ts';
-import { orError } from './or-error.ts';
+import { orError } from '@etcd-ops/actions';
 
 export interface LookOptions {
   cluster: string;

@@ -1,16 +1,16 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { isEtcdOpsError } from '@etcd-ops/core';
+import { isEtcdOpsError, type EtcdOpsError } from '@etcd-ops/core';
 import {
   alarmsInStatus,
-  askHealth,
   EtcdCluster,
   EtcdMember,
   quotaOf,
   type EtcdAccess,
-  type MemberHealth,
+  type CallOptions,
+  type MemberStatus,
   type MemberInfo,
 } from '@etcd-ops/etcd-client';
-import { orError } from '../check/or-error.ts';
+import { orError } from '@etcd-ops/actions';
 import { advertisedEndpoints, plainEndpoint } from './advertised-endpoints.ts';
 import { agreementOf } from './judge-members.ts';
 import { memberName, type ClusterFacts, type MemberFacts } from './member-facts.ts';
@@ -149,4 +149,33 @@ async function hashAll(
     else if (hash.code === 'ETCD_AUTH') hashed.set(member.id, { ...member, hashRefused: true });
   }
   return members.map((member) => hashed.get(member.id) ?? member);
+}
+
+/** What a member answers. One that is cut off from the leader has both a status and a failure. */
+interface MemberHealth {
+  endpoint: string;
+  status?: MemberStatus;
+  /** Duration of a linearizable read through the member. Learners serve no such reads: for them, of a status request. */
+  latencyMs?: number;
+  failure?: EtcdOpsError;
+}
+
+/**
+ * Asks a member for its status, and whether it serves linearizable reads.
+ * @throws EtcdOpsError CANCELLED; every other failure is part of the answer.
+ */
+async function askHealth(member: EtcdMember, options: CallOptions): Promise<MemberHealth> {
+  const health: MemberHealth = { endpoint: member.endpoint };
+  try {
+    health.status = await member.status(options);
+    // Not counted: the first request also opened the connection.
+    const startedMs = performance.now();
+    if (health.status.isLearner) await member.status(options);
+    else await member.linearizableRead(options);
+    health.latencyMs = Math.round((performance.now() - startedMs) * 10) / 10;
+  } catch (error) {
+    if (!isEtcdOpsError(error) || error.code === 'CANCELLED') throw error;
+    health.failure = error;
+  }
+  return health;
 }

@@ -1,17 +1,26 @@
 import { formatBytes, formatCount, type Language, type LocalizedText, oneLine } from '@etcd-ops/messages';
-import { describeFailureIn } from '@etcd-ops/actions';
-import { renderFoldedTable } from '../output/folded-table.ts';
-import { agreementOf, alarmsOf, divergedMembers, fragmentationOf, lagOf } from './judge-members.ts';
 import {
+  describeAdvice,
+  describeFailureIn,
+  describeVotes,
+  fragmentationOf,
   memberName,
   roleOf,
-  votersOf,
-  type ClusterFacts,
-  type MemberFacts,
-  type NamedCluster,
+  type AssessedMember,
+  type Assessment,
   type Role,
-} from './member-facts.ts';
-import { describeQuorum } from './quorum.ts';
+} from '@etcd-ops/actions';
+import type { EtcdOpsError } from '@etcd-ops/core';
+import { renderFoldedTable } from '../output/folded-table.ts';
+
+/** A cluster and its assessment, or why its members cannot be read. */
+export interface NamedCluster {
+  cluster?: string;
+  /** Words that lead a printed command to this cluster. */
+  flags?: readonly string[];
+  assessment?: Assessment;
+  failure?: EtcdOpsError;
+}
 
 const HEADINGS: readonly LocalizedText[] = [
   { en: 'cluster', zh: '集群' },
@@ -40,6 +49,8 @@ const ROLES: Readonly<Record<Role, LocalizedText>> = {
   silent: { en: 'no answer', zh: '无响应' },
 };
 
+const UNKNOWN_ROLE: LocalizedText = { en: 'unknown', zh: '未知' };
+
 const NO_CLUSTER: LocalizedText = {
   en: 'No cluster is managed, or none has these labels.',
   zh: '没有受管理的集群，或没有集群带有这些标签。',
@@ -59,34 +70,32 @@ export function renderMembers(
     rows.map((row) => row.slice(from)),
     { keys: isFleet ? 2 : 1, terminalWidth },
   );
-  const notes = clusters.flatMap(({ cluster, facts }) => {
-    if (facts === undefined) return [];
-    const said = notesOf(facts).map((note) => note[language]);
+  const notes = clusters.flatMap(({ cluster, assessment, flags }) => {
+    if (assessment === undefined) return [];
+    const said = notesOf(assessment, flags).map((note) => note[language]);
     if (cluster === undefined) return said;
-    return said.length === 1 && votersOf(facts.members).healthy === votersOf(facts.members).voters
-      ? []
-      : said.map((note) => `${cluster}${language === 'zh' ? '：' : ': '}${note}`);
+    return said.length === 1 ? [] : said.map((note) => `${cluster}${language === 'zh' ? '：' : ': '}${note}`);
   });
-  return [table, ...(notes.length === 0 ? [] : [notes.join('\n')])].join('\n\n');
+  return [...(rows.length === 0 ? [] : [table]), ...(notes.length === 0 ? [] : [notes.join('\n')])].join('\n\n');
 }
 
-function rowsOf({ cluster = '', facts, failure }: NamedCluster, language: Language): string[][] {
-  if (facts === undefined) {
+function rowsOf({ cluster = '', assessment, failure }: NamedCluster, language: Language): string[][] {
+  if (assessment === undefined) {
     const row = HEADINGS.map(() => '');
     row[0] = cluster;
     row[row.length - 1] =
       failure === undefined ? '' : (describeFailureIn(language, failure)?.message ?? oneLine(failure.message));
     return [row];
   }
-  return facts.members.map((member) => {
-    const { status, endpoint, clientUrls, latencyMs, quotaBytes, hash } = member;
+  return assessment.members.map((member) => {
+    const { status, endpoint, clientUrls, latencyMs, quotaBytes, hash, lag, state } = member;
     const fragmentation = fragmentationOf(member);
-    const lag = lagOf(member, facts.members);
+    const role = roleOf(member);
     return [
       cluster,
       memberName(member),
       member.id.toString(16),
-      ROLES[roleOf(member)][language],
+      (role === 'silent' && state === 'unreachable' ? UNKNOWN_ROLE : ROLES[role])[language],
       endpoint ?? clientUrls[0] ?? '',
       status?.version ?? '',
       status === undefined ? '' : formatBytes(status.dbBytes),
@@ -97,60 +106,35 @@ function rowsOf({ cluster = '', facts, failure }: NamedCluster, language: Langua
         : `${Math.floor((status.dbBytes / quotaBytes) * 100)} % / ${formatBytes(quotaBytes)}`,
       status === undefined ? '' : status.raftTerm.toString(),
       status === undefined ? '' : formatCount(Number(status.raftAppliedIndex)),
-      lag === undefined ? '' : formatCount(Number(lag)),
+      lag === undefined ? '' : formatCount(lag),
       latencyMs === undefined ? '' : `${latencyMs.toFixed(1)} ms`,
       hash === undefined ? '' : hash.hash.toString(16).padStart(8, '0'),
-      troublesOf(member, facts, language).join('; '),
+      troublesOf(member, language).join('; '),
     ];
   });
 }
 
-function troublesOf(member: MemberFacts, facts: ClusterFacts, language: Language): string[] {
-  const { status, failure } = member;
+function troublesOf(member: AssessedMember, language: Language): string[] {
+  const { status, failure, alarms, sound } = member;
   const reported = (status?.errors ?? []).filter((error) => !/alarm:/.test(error));
   // Without a leader, the failed read would only repeat that.
   const isNew = failure !== undefined && !(failure.code === 'ETCD_NO_LEADER' && reported.length > 0);
   return [
-    ...alarmsOf(member, facts),
+    ...alarms,
+    ...(sound.value === 'no' ? [{ en: 'data differs', zh: '数据不一致' }[language]] : []),
     ...reported,
     ...(isNew ? [describeFailureIn(language, failure)?.message ?? oneLine(failure.message)] : []),
   ];
 }
 
-function notesOf(facts: ClusterFacts): LocalizedText[] {
-  const notes = [describeQuorum(votersOf(facts.members))];
-  if (agreementOf(facts.members) === 'different') {
-    const [damaged, ...more] = divergedMembers(facts.members);
-    const names = [damaged, ...more].join(', ');
-    notes.push(
-      damaged === undefined
-        ? {
-            en: 'The members hold different data, and no majority shows which one is damaged.',
-            zh: '各成员的数据不一致，且没有多数成员能表明哪一个已损坏。',
-          }
-        : {
-            en: `The members hold different data: ${names} differs from the majority. Replace it with \`etcd-ops recover member ${damaged}\`, and restore nothing from it.`,
-            zh: `各成员的数据不一致：${names} 与多数成员不同。请用 \`etcd-ops recover member ${damaged}\` 更换它，且不要用它的数据恢复。`,
-          },
-    );
-  }
-  if (facts.alarms.some(({ kind }) => kind === 'NOSPACE')) {
-    notes.push({
-      en: 'NOSPACE: etcd refuses writes. Make room with `etcd-ops recover space`.',
-      zh: 'NOSPACE：etcd 拒绝写入。请用 `etcd-ops recover space` 释放空间。',
-    });
-  }
-  if (facts.alarms.some(({ kind }) => kind === 'CORRUPT')) {
-    notes.push({
-      en: 'CORRUPT: etcd refuses writes, because its members held different data. `etcd-ops recover member` replaces the damaged one and disarms the alarm.',
-      zh: 'CORRUPT：各成员的数据曾不一致，etcd 拒绝写入。请用 `etcd-ops recover member` 更换损坏的成员并解除告警。',
-    });
-  }
-  if (facts.members.some(({ hashRefused }) => hashRefused === true)) {
-    notes.push({
-      en: 'HashKV was not compared: it needs an etcd user with the role root.',
-      zh: '未比较 HashKV：需要具有 root 角色的 etcd 用户。',
-    });
-  }
-  return notes;
+function notesOf(cluster: Assessment, flags: readonly string[] | undefined): LocalizedText[] {
+  const { equal, facts, advice, members } = cluster;
+  const { en, zh } = equal.reason;
+  const hasFailed =
+    facts.isHashed && equal.value === 'unknown' && members.some(({ hash, hashFailure }) => hash ?? hashFailure);
+  return [
+    describeVotes(cluster),
+    ...advice.map((one) => describeAdvice(one, flags)),
+    ...(hasFailed ? [{ en: `Not all members were compared (${en}).`, zh: `未能比较全部成员（${zh}）。` }] : []),
+  ];
 }

@@ -1,17 +1,25 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { processEnvironment } from '@etcd-ops/service-kit';
-import { orError } from '../check/or-error.ts';
+import {
+  accessFailureOf,
+  assessCluster,
+  describeFailureIn,
+  describeVotes,
+  healthResult,
+  NO_ANSWER,
+  orError,
+  readMembers,
+  Refusal,
+  wayOutOf,
+  type HashMode,
+} from '@etcd-ops/actions';
 import { languageOf } from '@etcd-ops/messages';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
-import { describeMembers } from './describe-members.ts';
-import { agreementOf, divergedMembers } from './judge-members.ts';
-import { votersOf, type NamedCluster } from './member-facts.ts';
 import { findTargets, type Target, type TargetOptions } from './members-targets.ts';
-import { describeQuorum, quorumOf } from './quorum.ts';
-import { readMembers, type HashMode } from './read-members.ts';
-import { renderMembers } from './render-members.ts';
+import { reachFlags } from './reach-flags.ts';
+import { renderMembers, type NamedCluster } from './render-members.ts';
 
 export interface MembersOptions extends TargetOptions {
   watch?: number;
@@ -25,7 +33,7 @@ const CLEAR_SCREEN = '\u001B[H\u001B[2J';
 
 /**
  * Prints the members of one cluster, or of all clusters of a fleet; with --watch until it is interrupted.
- * @throws EtcdOpsError after printing, when a cluster does not answer, has no quorum, or its members hold different data.
+ * @throws EtcdOpsError after printing, when a cluster does not answer, has no proven quorum, or its members hold different data.
  */
 export async function runMembers(options: MembersOptions): Promise<void> {
   using cancel = cancelOnSignal();
@@ -42,15 +50,19 @@ export async function runMembers(options: MembersOptions): Promise<void> {
           ? new EtcdOpsError('CONFIG_INVALID', { message: problem ?? 'Its configuration cannot be read' })
           : await orError(async () => await readMembers(access, { signal, hash, quotas }));
       const named = cluster === undefined ? {} : { cluster };
-      return facts instanceof EtcdOpsError ? { ...named, failure: facts } : { ...named, facts };
+      const isNamed = cluster === undefined || options.clusterName !== undefined;
+      const flags = [...reachFlags(), ...(isNamed ? [] : ['--cluster-name', cluster])];
+      return facts instanceof EtcdOpsError
+        ? { ...named, failure: facts }
+        : { ...named, flags, assessment: assessCluster(facts) };
     });
   if (options.watch !== undefined) return await repeat(read, options.watch, { options, signal });
   const clusters = await read();
   // A single cluster that does not answer has no table, only its error.
-  if (clusters.length === 1 && clusters[0]?.failure !== undefined) throw clusters[0].failure;
+  if (clusters.length === 1 && clusters[0]?.failure !== undefined) throw withWayOut(clusters[0].failure);
   if (options.output === 'json') emitJson({ clusters: clusters.map(describeMembers) });
   else emitText(renderMembers(clusters, { language: languageOf(processEnvironment()) }));
-  const troubles = clusters.flatMap((one) => troubleOf(one) ?? []);
+  const troubles = clusters.flatMap((one) => troubleOf(one, hash) ?? []);
   if (troubles.length > 0) throw troubles[0]!;
 }
 
@@ -88,32 +100,63 @@ async function repeat(
   }
 }
 
-export function troubleOf({ cluster, facts, failure }: NamedCluster): EtcdOpsError | undefined {
-  const named = cluster === undefined ? {} : { ofCluster: cluster };
-  if (facts === undefined) {
-    if (cluster === undefined || failure === undefined) return failure;
-    const { code, message, remedy, cause } = failure;
+/** Returns the facts for `-o json`. */
+function describeMembers({ cluster, assessment, failure, flags = [] }: NamedCluster): object {
+  const name = cluster === undefined ? {} : { cluster };
+  if (assessment !== undefined) return { ...name, ...healthResult(assessment, { nowMs: Date.now(), flags }) };
+  return { ...name, failure: { code: failure?.code, message: failure?.message }, members: [] };
+}
+
+function withWayOut(failure: EtcdOpsError): EtcdOpsError {
+  if (failure.code !== 'ETCD_UNREACHABLE') return failure;
+  const message = { en: failure.message, zh: describeFailureIn('zh', failure)!.message };
+  return new Refusal(
+    failure.code,
+    { message, wayOut: NO_ANSWER, facts: failure.facts, cause: failure.cause },
+    reachFlags(),
+  );
+}
+
+export function troubleOf(
+  { cluster, assessment, failure, flags }: NamedCluster,
+  hash: HashMode,
+): EtcdOpsError | undefined {
+  const facts = cluster === undefined ? {} : { ofCluster: cluster };
+  const named = (error: EtcdOpsError | undefined): EtcdOpsError | undefined => {
+    if (cluster === undefined || error === undefined) return error;
+    const { code, message, remedy, cause } = error;
     return new EtcdOpsError(code, {
       message: `${cluster}: ${message}`,
-      facts: { ...failure.facts, ...named },
+      facts: { ...error.facts, ...facts },
       remedy,
       cause,
     });
-  }
+  };
+  if (assessment === undefined) return named(failure);
+  const refused = accessFailureOf(assessment);
+  if (refused !== undefined) return named(refused);
+  const { quorum, equal, members } = assessment;
   const name = cluster === undefined ? 'The cluster' : `The cluster ${cluster}`;
-  const voters = votersOf(facts.members);
-  if (quorumOf(voters).mayFail < 0) {
-    const message = `${name} has no quorum: ${describeQuorum(voters).en}`;
-    return new EtcdOpsError('ETCD_NO_LEADER', { message, facts: named });
+  if (quorum.value !== 'yes') {
+    const votes = describeVotes(assessment).en;
+    const message =
+      quorum.value === 'no'
+        ? { en: `${name} has no quorum: ${votes}`, zh: '集群没有 leader' }
+        : { en: `${name} has no proven quorum: ${votes}`, zh: '无法确定集群是否达到法定人数' };
+    const wayOut = wayOutOf(assessment, 'no-quorum', 'quorum-unknown');
+    return new Refusal('ETCD_NO_LEADER', { message, wayOut, facts }, flags);
   }
-  if (agreementOf(facts.members) !== 'different') return undefined;
-  const names = divergedMembers(facts.members);
-  return new EtcdOpsError('PROOF_FAILED', {
-    message: `${name} has members with different data${names.length === 0 ? '' : `: ${names.join(', ')}`}`,
-    facts: named,
-    remedy:
-      names[0] === undefined
-        ? 'Start all members, so that a majority shows which one is damaged.'
-        : `Replace it with \`etcd-ops recover member ${names[0]}\`, which first takes a full from a sound one.`,
-  });
+  if (equal.value === 'no') {
+    const words = members.flatMap(({ word, sound }) => (sound.value === 'no' ? [word] : []));
+    const message = {
+      en: `${name} has members with different data${words.length === 0 ? '' : `: ${words.join(', ')}`}`,
+      zh: `各成员的数据不一致${words.length === 0 ? '' : `：${words.join('、')}`}`,
+    };
+    const wayOut = wayOutOf(assessment, 'member-differs', 'members-differ');
+    return new Refusal('PROOF_FAILED', { message, wayOut, facts }, flags);
+  }
+  const unhashed = members.find(
+    ({ hashFailure, state, isLearner }) => hashFailure && state === 'healthy' && !isLearner,
+  );
+  return hash === 'always' ? named(unhashed?.hashFailure) : undefined;
 }

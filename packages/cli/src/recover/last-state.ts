@@ -1,7 +1,7 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, isEtcdOpsError, parseInitialCluster, type MemberSpec } from '@etcd-ops/core';
 import { etcdAccess } from '@etcd-ops/service-kit';
-import { orError } from '../check/or-error.ts';
+import { orError } from '@etcd-ops/actions';
 import type { ClusterToChange } from '../first-backup/cluster-to-change.ts';
 import { votersOf, type ClusterFacts } from '../members/member-facts.ts';
 import { describeQuorum, quorumOf } from '../members/quorum.ts';

@@ -2,7 +2,7 @@ import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, isEtcdOpsError, type MemberSpec } from '@etcd-ops/core';
 import { EtcdMember, type EtcdTlsAccess, type MemberStatus } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
-import { orError } from '../check/or-error.ts';
+import { orError } from '@etcd-ops/actions';
 import { livePeers } from '../ensure/live-peers.ts';
 import { agreementOf, divergedMembers } from '../members/judge-members.ts';
 import { isHealthy, memberName, votersOf, type ClusterFacts, type MemberFacts } from '../members/member-facts.ts';

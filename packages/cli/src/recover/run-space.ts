@@ -124,7 +124,7 @@ async function defragment(etcd: EtcdCluster, defragTimeoutMs: number, context: C
       onProgress: (phase) => say({ en: phase, zh: phase }),
     });
   } catch (error) {
-    if (!isEtcdOpsError(error, 'DEFRAG_REFUSED') || !/would gain nothing/.test(error.message)) throw error;
+    if (!isEtcdOpsError(error, 'DEFRAG_REFUSED') || error.facts['isFull'] === undefined) throw error;
     throw stillFull(error);
   }
 }

@@ -1,42 +1,51 @@
+import {
+  assessCluster,
+  describeAdvice,
+  lowestQuota,
+  readMembers,
+  verdictResult,
+  type Assessment,
+  type VerdictResult,
+} from '@etcd-ops/actions';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { EtcdCluster, quotaOf, type EtcdAccess } from '@etcd-ops/etcd-client';
+import type { Language } from '@etcd-ops/messages';
 import { etcdAccess } from '@etcd-ops/service-kit';
 
-/** Conditions that stop an etcd from accepting writes: its alarms, and a database that reaches its quota. */
-export interface EtcdHealth {
+/** The assessment of a cluster, as far as `status` shows it. */
+export interface EtcdHealth extends Partial<VerdictResult> {
   alarms: { kind: string; member: string }[];
   /** Size of the largest member database. */
   databaseBytes: number;
   /** The lowest quota of the members; missing when none reports it. */
   quotaBytes?: number;
+  /** A sentence for each problem that is not one of alarms or space. */
+  notes?: string[];
 }
 
 /** Short, because `status` is interactive: an etcd that does not respond in time is reported in the rows about capture. */
 const TIMEOUT_MS = 3_000;
+const SHOWN_ELSEWHERE = ['no-space', 'almost-full', 'corrupt-alarm'];
 
 /** Queries the cluster itself; returns undefined when it does not respond in time. */
-export async function readEtcdHealth(spec: ClusterSpec): Promise<EtcdHealth | undefined> {
-  const options = { signal: AbortSignal.timeout(TIMEOUT_MS), timeoutMs: TIMEOUT_MS };
-  const access: EtcdAccess = { ...etcdAccess(spec), connectTimeoutMs: TIMEOUT_MS, requestTimeoutMs: TIMEOUT_MS };
-  try {
-    await using cluster = await EtcdCluster.connect(access, options);
-    const [alarms, members, statuses, quotas] = await Promise.all([
-      cluster.alarms(options),
-      cluster.memberList(options).catch(() => []),
-      Promise.all(cluster.members().map((member) => member.status(options).catch(() => undefined))),
-      Promise.all(spec.endpoints.map((endpoint) => quotaOf(endpoint, access))),
-    ]);
-    const nameOf = (id: bigint): string => members.find((member) => member.id === id)?.name || id.toString(16);
-    const known = quotas.filter((quota) => quota !== undefined && quota > 0) as number[];
-    return {
-      alarms: alarms.map(({ kind, memberId }) => ({
-        kind,
-        member: memberId === 0n ? 'one of the members' : nameOf(memberId),
-      })),
-      databaseBytes: Math.max(0, ...statuses.map((status) => status?.dbBytes ?? 0)),
-      ...(known.length === 0 ? {} : { quotaBytes: Math.min(...known) }),
-    };
-  } catch {
-    return undefined;
-  }
+export async function readEtcdHealth(spec: ClusterSpec, language: Language = 'en'): Promise<EtcdHealth | undefined> {
+  const look = { hash: 'never', timeoutMs: TIMEOUT_MS, electionMs: 0, isGivenOnly: true } as const;
+  const facts = await readMembers(etcdAccess(spec), look).catch(() => undefined);
+  return facts && describeHealth(assessCluster(facts), language);
+}
+
+function describeHealth(cluster: Assessment, language: Language): EtcdHealth {
+  const { alarms, facts, advice } = cluster;
+  // Members whose endpoints the daemon was not given are not asked.
+  const isAllAnswered = facts.endpoints.every(({ failure }) => failure === undefined);
+  const told = advice.filter(({ problem }) => problem !== 'member-unreachable' || !isAllAnswered);
+  return {
+    alarms: alarms.map(({ kind, member = { en: 'one of the members', zh: '某个成员' }[language] }) => ({
+      kind,
+      member,
+    })),
+    databaseBytes: Math.max(0, ...facts.endpoints.map(({ status }) => status?.dbBytes ?? 0)),
+    ...lowestQuota(cluster),
+    ...verdictResult({ ...cluster, advice: told }, { nowMs: Date.now(), language }),
+    notes: told.filter(({ problem }) => !SHOWN_ELSEWHERE.includes(problem)).map((one) => describeAdvice(one)[language]),
+  };
 }

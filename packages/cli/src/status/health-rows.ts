@@ -1,12 +1,10 @@
+import { QUOTA_SHARE_HIGH } from '@etcd-ops/actions';
 import type { EtcdHealth } from './etcd-health.ts';
 import type { StatusTexts } from './status-texts.ts';
 
-/** Share of the quota from which on a warning is shown: etcd refuses writes when the quota is reached. */
-const QUOTA_SHARE_HIGH = 0.8;
-
 export function healthRows(etcd: EtcdHealth | undefined, texts: StatusTexts): [what: string, value: string][] {
   if (etcd === undefined) return [];
-  const { alarms, databaseBytes, quotaBytes } = etcd;
+  const { alarms, databaseBytes, quotaBytes, notes = [] } = etcd;
   const share = quotaBytes === undefined ? 0 : databaseBytes / quotaBytes;
   const space = {
     bytes: databaseBytes,
@@ -16,6 +14,7 @@ export function healthRows(etcd: EtcdHealth | undefined, texts: StatusTexts): [w
   };
   return [
     ...alarms.map(({ kind, member }): [string, string] => [texts.rows.ALARM, texts.alarm(kind, member)]),
+    ...notes.map((note): [string, string] => [texts.rows.members, note]),
     [texts.rows['etcd database'], texts.space(space)],
   ];
 }

@@ -21,7 +21,7 @@ import { stateDirectory } from '../daemon/state-directory.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { processEnvironment } from '@etcd-ops/service-kit';
-import { languageOf } from '@etcd-ops/messages';
+import { languageOf, type Language } from '@etcd-ops/messages';
 import { readEtcdHealth, type EtcdHealth } from './etcd-health.ts';
 import { renderStatus } from './render-status.ts';
 import { readRepositoryStatus } from './repository-status.ts';
@@ -44,7 +44,8 @@ export async function runStatus(options: StatusOptions): Promise<void> {
   const { clusterName } = options;
   const stateDir = options.stateDir ?? stateDirectory(options);
   const nats = natsAccess(requestOptions(options));
-  const [asked, repository] = await Promise.all([ask(nats, stateDir), readRepositoryStatus(options)]);
+  const language = options.output === 'json' ? 'en' : languageOf(processEnvironment());
+  const [asked, repository] = await Promise.all([ask(nats, stateDir, language), readRepositoryStatus(options)]);
   const nowMs = Date.now();
   const reported = 'answer' in asked ? asked.answer.clusters : [];
   const health = 'answer' in asked ? asked.health : new Map<string, EtcdHealth>();
@@ -70,7 +71,7 @@ export async function runStatus(options: StatusOptions): Promise<void> {
   };
   if (options.output === 'json') emitJson(status);
   else if ('answer' in asked || clusters.length > 0) {
-    emitText(renderStatus(status, nowMs, languageOf(processEnvironment())));
+    emitText(renderStatus(status, nowMs, language));
   }
   if ('failure' in asked) throw asked.failure;
 }
@@ -80,7 +81,7 @@ function knows(clusters: readonly ReportedCluster[], name: string): boolean {
 }
 
 /** Queries the etcds of the clusters that a daemon on this host backs up. */
-async function healthOf({ clusters }: StatusAnswer, bus: Bus): Promise<Map<string, EtcdHealth>> {
+async function healthOf({ clusters }: StatusAnswer, bus: Bus, language: Language): Promise<Map<string, EtcdHealth>> {
   const health = new Map<string, EtcdHealth>();
   await Promise.all(
     clusters.slice(0, ASKED_MAX).map(async ({ cluster }) => {
@@ -89,7 +90,7 @@ async function healthOf({ clusters }: StatusAnswer, bus: Bus): Promise<Map<strin
           .get(clusterKey(cluster))
           .catch(() => undefined)
       )?.value;
-      const found = spec === undefined ? undefined : await readEtcdHealth(spec);
+      const found = spec === undefined ? undefined : await readEtcdHealth(spec, language);
       if (found !== undefined) health.set(cluster, found);
     }),
   );
@@ -99,6 +100,7 @@ async function healthOf({ clusters }: StatusAnswer, bus: Bus): Promise<Map<strin
 async function ask(
   nats: NatsAccess | undefined,
   stateDir: string,
+  language: Language,
 ): Promise<{ answer: StatusAnswer; health: Map<string, EtcdHealth> } | { failure: EtcdOpsError }> {
   try {
     const connection = nats ?? (await localDaemon(stateDir));
@@ -106,7 +108,7 @@ async function ask(
     try {
       const answer = await callApi(bus, 'status', {}, { answer: statusAnswerSchema });
       // The clusters of a fleet may be unreachable from here, and there may be a thousand of them.
-      return { answer, health: nats === undefined ? await healthOf(answer, bus) : new Map() };
+      return { answer, health: nats === undefined ? await healthOf(answer, bus, language) : new Map() };
     } finally {
       await bus.close();
     }

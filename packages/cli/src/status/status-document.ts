@@ -1,3 +1,4 @@
+import { verdictResultSchema } from '@etcd-ops/actions';
 import { z } from 'zod';
 
 /** `status -o json`. */
@@ -118,6 +119,8 @@ export const statusSchema = z.object({
           alarms: z.array(z.object({ kind: z.string(), member: z.string() })),
           databaseBytes: z.int().describe('of the largest member'),
           quotaBytes: z.int().optional(),
+          ...verdictResultSchema.shape,
+          notes: z.array(z.string()).describe('the advice as sentences, except on alarms and space'),
         })
         .describe('only from a daemon on this host, while etcd answers')
         .optional(),

@@ -37,6 +37,7 @@ export const STATUS_TEXTS_EN: StatusTexts = {
     'PROOF FAILED': 'PROOF FAILED',
     BEWARE: 'BEWARE',
     ALARM: 'ALARM',
+    members: 'members',
     'etcd database': 'etcd database',
   },
   kinds: {},

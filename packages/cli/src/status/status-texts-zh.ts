@@ -34,6 +34,7 @@ export const STATUS_TEXTS_ZH: StatusTexts = {
     'PROOF FAILED': '验证失败',
     BEWARE: '注意',
     ALARM: '告警',
+    members: '成员',
     'etcd database': 'etcd 数据库',
   },
   kinds: {

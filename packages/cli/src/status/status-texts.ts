@@ -75,4 +75,5 @@ export type RowName =
   | 'PROOF FAILED'
   | 'BEWARE'
   | 'ALARM'
+  | 'members'
   | 'etcd database';

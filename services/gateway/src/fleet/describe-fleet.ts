@@ -4,7 +4,7 @@ import { EtcdOpsError, ERROR_CODES, type ErrorCode } from '@etcd-ops/core';
 import { CLUSTER_STATES, type DescribedFailure, type Fleet, type FleetCluster } from '@etcd-ops/http-api';
 import type { FailureDescription } from '../http/failure-description.ts';
 import type { FleetLinesAnswer } from './fleet-lines.ts';
-import { byUrgency, databaseBytes, judgeCluster, restorableMs } from './judge-cluster.ts';
+import { byUrgency, databaseBytes, isAlmostFull, judgeCluster, restorableMs } from './judge-cluster.ts';
 import { nextFull } from './next-full.ts';
 
 /** Describes an error in the language of the reader. */
@@ -42,6 +42,7 @@ export function describeLine(line: FleetLine, nowMs: number, describe: Describe)
     ...(revision === undefined || headRevision === undefined ? {} : { behind: Math.max(0, headRevision - revision) }),
     ...(bytes === undefined ? {} : { databaseBytes: bytes }),
     ...(capture?.etcd?.quotaBytes === undefined ? {} : { quotaBytes: capture.etcd.quotaBytes }),
+    ...(isAlmostFull(capture) ? { isAlmostFull: true } : {}),
     ...(capture?.written === undefined ? {} : { written: capture.written }),
     ...(last['full'] === undefined ? {} : { lastFull: { at: last['full'].at, ok: last['full'].ok } }),
     ...(next === undefined ? {} : { nextFull: next }),

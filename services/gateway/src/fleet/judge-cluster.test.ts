@@ -45,6 +45,12 @@ const onlyFulls = (seconds: number) => ({
 });
 const failure = (of: string, seconds: number) => ({ of, at: ago(seconds), code: 'STORE_DENIED', message: 'no' });
 
+const seenThroughOne = (verdict: object) =>
+  etcd({
+    members: [member('a'), { name: 'b', state: 'unreachable' }, { name: 'c', state: 'unreachable' }],
+    verdict: { quorum: 'yes', equal: 'unknown', room: 'yes', voters: 3, ...verdict },
+  });
+
 describe('the state of a cluster', () => {
   test.for<[string, { [Field in keyof FleetLine]?: FleetLine[Field] | undefined }, object]>([
     ['nothing is wrong', {}, { state: 'fine' }],
@@ -59,6 +65,17 @@ describe('the state of a cluster', () => {
       },
       { state: 'no-quorum', counts: [1, 3] },
     ],
+    [
+      'members that the watcher cannot reach are not down',
+      { capture: capture({ etcd: seenThroughOne({ quorum: 'yes' }) }) },
+      { state: 'fine' },
+    ],
+    [
+      'an unknown quorum',
+      { capture: capture({ etcd: seenThroughOne({ quorum: 'unknown' }) }) },
+      { state: 'quorum-unknown' },
+    ],
+    ['members that differ', { capture: capture({ etcd: seenThroughOne({ equal: 'no' }) }) }, { state: 'corrupt' }],
     [
       'a learner does not vote',
       { capture: capture({ etcd: etcd({ members: [member('a'), { name: 'l', learner: true }] }) }) },

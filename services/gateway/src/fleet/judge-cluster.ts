@@ -1,4 +1,5 @@
-import type { FleetLine } from '@etcd-ops/bus';
+import { QUOTA_SHARE_HIGH } from '@etcd-ops/actions';
+import type { EtcdFacts, FleetLine } from '@etcd-ops/bus';
 import { CLUSTER_STATES, type ClusterState, type FleetCluster } from '@etcd-ops/http-api';
 import { parseSchedule } from '@etcd-ops/schedules';
 
@@ -21,8 +22,6 @@ const UNSTORED_MS = 5 * MINUTE_MS;
 const FULL_LATE_MS = 120 * MINUTE_MS;
 /** By default, backups are proven once a day. */
 const UNPROVEN_MS = 3 * DAY_MS;
-/** At 100 %, etcd refuses writes. */
-const QUOTA_SHARE_HIGH = 0.8;
 const BACKUP_KINDS = ['full', 'delta'];
 
 /** Returns the most urgent fact about a cluster, with what explains it. */
@@ -39,7 +38,12 @@ function judgeEtcd({ capture, last }: FleetLine, nowMs: number): Judgement | und
   const etcd = capture?.etcd;
   if (etcd !== undefined && nowMs - Date.parse(etcd.at) < 5 * MINUTE_MS) {
     const { voters, answering } = votersOf(etcd);
-    if (answering <= voters / 2) return { state: 'no-quorum', since: etcd.at, counts: [answering, voters] };
+    // Watchers up to 0.2 send no verdict.
+    const { quorum = answering > voters / 2 ? 'yes' : 'no', equal } = etcd.verdict ?? {};
+    if (quorum !== 'yes') {
+      return { state: quorum === 'no' ? 'no-quorum' : 'quorum-unknown', since: etcd.at, counts: [answering, voters] };
+    }
+    if (equal === 'no') return { state: 'corrupt' };
     const alarm = etcd.alarms.find(({ kind }) => kind === 'CORRUPT') ?? etcd.alarms[0];
     if (alarm !== undefined) return { state: alarm.kind === 'CORRUPT' ? 'corrupt' : 'refuses-writes' };
   }
@@ -85,13 +89,9 @@ function judgeRest({ capture, proven, failures }: FleetLine, nowMs: number): Jud
   if (proven?.verdict === 'failed') return { state: 'proof-failed', since: proven.at };
   const etcd = capture?.etcd;
   if (etcd !== undefined) {
-    const { voters, answering } = votersOf(etcd);
-    if (answering < voters) return { state: 'member-down', counts: [answering, voters] };
-    const bytes = databaseBytes(capture);
-    const { quotaBytes } = etcd;
-    if (bytes !== undefined && quotaBytes !== undefined && bytes >= QUOTA_SHARE_HIGH * quotaBytes) {
-      return { state: 'almost-full', counts: [bytes, quotaBytes] };
-    }
+    const { voters, down } = votersOf(etcd);
+    if (down > 0) return { state: 'member-down', counts: [voters - down, voters] };
+    if (isAlmostFull(capture)) return { state: 'almost-full', counts: [databaseBytes(capture)!, etcd.quotaBytes!] };
   }
   const [failure] = failures;
   if (failure !== undefined) return { state: 'task-fails', since: failure.at, failure };
@@ -99,12 +99,24 @@ function judgeRest({ capture, proven, failures }: FleetLine, nowMs: number): Jud
   return isOld ? { state: 'not-proven', since: proven.at } : undefined;
 }
 
-export function votersOf({ members }: NonNullable<NonNullable<FleetLine['capture']>['etcd']>): {
-  voters: number;
-  answering: number;
-} {
+/** A member that the watcher cannot reach is not down. */
+function votersOf({ members, verdict }: EtcdFacts): { voters: number; answering: number; down: number } {
   const voters = members.filter(({ learner }) => learner !== true);
-  return { voters: voters.length, answering: voters.filter(({ version }) => version !== undefined).length };
+  const down = voters.filter(({ version, state }) =>
+    state === undefined ? version === undefined : ['lost', 'cut-off', 'unstarted'].includes(state),
+  );
+  return {
+    voters: verdict?.voters ?? voters.length,
+    answering: voters.filter(({ version }) => version !== undefined).length,
+    down: down.length,
+  };
+}
+
+export function isAlmostFull(capture: FleetLine['capture']): boolean {
+  const bytes = databaseBytes(capture);
+  const { quotaBytes, verdict } = capture?.etcd ?? {};
+  if (bytes === undefined || quotaBytes === undefined) return false;
+  return verdict === undefined ? bytes >= QUOTA_SHARE_HIGH * quotaBytes : verdict.room === 'no';
 }
 
 /** Size of the largest member. */

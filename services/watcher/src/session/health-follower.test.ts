@@ -1,68 +1,33 @@
-import type { MemberStatus } from '@etcd-ops/etcd-client';
+import { sampleCluster } from '@etcd-ops/actions';
 import { expect, test } from 'vitest';
 import { describeEtcd } from './health-follower.ts';
 
-const info = (id: bigint, name: string) => ({
-  id,
-  name,
-  peerUrls: [`http://${name}:2380`],
-  clientUrls: [],
-  isLearner: false,
-});
-const status = (id: bigint, fields: Partial<MemberStatus> = {}): MemberStatus => ({
-  clusterId: 9n,
-  memberId: id,
-  version: '3.5.21',
-  dbBytes: 20,
-  dbInUseBytes: 10,
-  leaderId: 1n,
-  isLeader: id === 1n,
-  isLearner: false,
-  raftIndex: 50n,
-  raftAppliedIndex: 50n,
-  raftTerm: 2n,
-  revision: 7,
-  errors: [],
-  ...fields,
-});
-
-test('names the members that answer, those that are down, and their alarms', () => {
-  const list = [info(1n, 'a'), info(2n, 'b'), info(3n, 'c')];
-  const late = status(2n, { raftAppliedIndex: 44n, errors: ['memberID:3 alarm:NOSPACE '] });
-  const asked = [{ status: status(1n), latencyMs: 2 }, { status: late }, {}];
-  expect(describeEtcd(list, asked)).toEqual({
+test('names the members that answer, those that are down, their alarms, and the verdict', () => {
+  const samples = [{ quotaBytes: 9_000_000 }, { status: { raftAppliedIndex: 44n } }, { answers: false }];
+  const sizes = { version: '3.5.16', databaseBytes: 2_000_000, inUseBytes: 1_000_000, latencyMs: 1.5 };
+  expect(describeEtcd(sampleCluster(samples, [{ memberId: 3n, kind: 'NOSPACE' }]))).toEqual({
+    at: '1970-01-01T00:00:00.000Z',
     members: [
-      {
-        name: 'a',
-        version: '3.5.21',
-        databaseBytes: 20,
-        inUseBytes: 10,
-        raftLag: 0,
-        leader: true,
-        latencyMs: 2,
-        peerUrl: 'http://a:2380',
-      },
-      { name: 'b', version: '3.5.21', databaseBytes: 20, inUseBytes: 10, raftLag: 6, peerUrl: 'http://b:2380' },
-      { name: 'c', peerUrl: 'http://c:2380' },
+      { name: 'm1', state: 'healthy', ...sizes, raftLag: 0, leader: true, peerUrl: 'http://10.0.0.1:2380' },
+      { name: 'm2', state: 'healthy', ...sizes, raftLag: 6, peerUrl: 'http://10.0.0.2:2380' },
+      { name: 'm3', state: 'lost', peerUrl: 'http://10.0.0.3:2380' },
     ],
-    alarms: [{ kind: 'NOSPACE', member: 'c' }],
+    alarms: [{ kind: 'NOSPACE', member: 'm3' }],
+    quotaBytes: 9_000_000,
+    verdict: { quorum: 'yes', equal: 'unknown', room: 'no', voters: 3 },
   });
 });
 
 test('members of one name are told apart by their ids', () => {
   // Restarted without --name.
-  const list = [info(10n, 'default'), info(11n, 'default'), info(12n, 'c')];
-  const errors = ['memberID:10 alarm:NOSPACE ', 'memberID:11 alarm:NOSPACE '];
-  const asked = [10n, 11n, 12n].map((id) => ({ status: status(id, { errors }) }));
-  const { members, alarms } = describeEtcd(list, asked);
-  expect(members.map(({ name }) => name)).toEqual(['a', 'b', 'c']);
-  expect(alarms).toEqual([
-    { kind: 'NOSPACE', member: 'a' },
-    { kind: 'NOSPACE', member: 'b' },
-  ]);
+  const cluster = sampleCluster([{ name: 'default' }, { name: 'default' }, {}], [{ memberId: 2n, kind: 'NOSPACE' }]);
+  const { members, alarms } = describeEtcd(cluster);
+  expect(members.map(({ name }) => name)).toEqual(['1', '2', 'm3']);
+  expect(alarms).toEqual([{ kind: 'NOSPACE', member: '2' }]);
 });
 
-test('leaves out members whose address it does not have', () => {
-  const list = [info(1n, 'a'), info(2n, 'b')];
-  expect(describeEtcd(list, [{ status: status(1n) }]).members.map(({ name }) => name)).toEqual(['a']);
+test('leaves out a member that was not asked', () => {
+  const cluster = sampleCluster([{}, {}, { answers: false, isConnected: true }]);
+  delete cluster.members[2]!.endpoint;
+  expect(describeEtcd(cluster).members.map(({ name }) => name)).toEqual(['m1', 'm2']);
 });

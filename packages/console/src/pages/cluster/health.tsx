@@ -1,4 +1,4 @@
-import type { ClusterDetails } from '@etcd-ops/http-api';
+import type { ClusterDetails, ClusterMember, Urgency } from '@etcd-ops/http-api';
 import type { ReactNode } from 'react';
 import { usePreferences } from '../base/preferences.ts';
 import { formatBytes } from '../base/sizes.ts';
@@ -35,28 +35,53 @@ export function MemberTable({ members }: Pick<ClusterDetails, 'members'>): React
           </tr>
         </thead>
         <tbody>
-          {members.map(({ name, answers, isLeader, isLearner, databaseBytes, raftLag, latencyMs, version }) => (
-            <tr key={name}>
-              <th scope="row">
-                {name}
-                {isLeader && <small className="tag">{texts.leader}</small>}
-                {isLearner && <small className="tag">{texts.learner}</small>}
-              </th>
-              <td>
-                <span className={`state-word ${answers ? 'fine' : 'bad'}`}>
-                  <Icon sign={answers ? 'dot' : 'bad'} />
-                  {answers ? texts.answers : texts.silent}
-                </span>
-              </td>
-              <td>{databaseBytes === undefined ? '–' : formatBytes(databaseBytes)}</td>
-              <td>{raftLag?.toLocaleString(language) ?? '–'}</td>
-              <td>{latencyMs === undefined ? '–' : texts.milliseconds(latencyMs.toLocaleString(language))}</td>
-              <td>{version ?? '–'}</td>
-            </tr>
-          ))}
+          {members.map(
+            ({ name, answers, state, differs, isLeader, isLearner, databaseBytes, raftLag, latencyMs, version }) => (
+              <tr key={name}>
+                <th scope="row">
+                  {name}
+                  {isLeader && <small className="tag">{texts.leader}</small>}
+                  {isLearner && <small className="tag">{texts.learner}</small>}
+                </th>
+                <td>
+                  <MemberState answers={answers} state={state} differs={differs} />
+                </td>
+                <td>{databaseBytes === undefined ? '–' : formatBytes(databaseBytes)}</td>
+                <td>{raftLag?.toLocaleString(language) ?? '–'}</td>
+                <td>{latencyMs === undefined ? '–' : texts.milliseconds(latencyMs.toLocaleString(language))}</td>
+                <td>{version ?? '–'}</td>
+              </tr>
+            ),
+          )}
         </tbody>
       </table>
     </div>
+  );
+}
+
+interface MemberStateProps {
+  answers: boolean;
+  state: ClusterMember['state'];
+  differs: ClusterMember['differs'];
+}
+
+function MemberState({ answers, state = '', differs }: MemberStateProps): ReactNode {
+  const texts = useClusterTexts();
+  const shown: Partial<Record<string, [Urgency, string]>> = {
+    waiting: ['bad', texts.waiting],
+    'cut-off': ['bad', texts.cutOff],
+    behind: ['look', texts.notUpToDate],
+    unreachable: ['look', texts.unreachable],
+    unstarted: ['look', texts.unstarted],
+  };
+  const [urgency, word]: [Urgency, string] = differs
+    ? ['bad', texts.differs]
+    : (shown[state] ?? (answers ? ['fine', texts.answers] : ['bad', texts.silent]));
+  return (
+    <span className={`state-word ${urgency}`}>
+      <Icon sign={({ fine: 'dot', look: 'warn', bad: 'bad' } as const)[urgency]} />
+      {word}
+    </span>
   );
 }
 

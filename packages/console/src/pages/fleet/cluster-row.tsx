@@ -24,7 +24,6 @@ export const COLUMNS = [
   'step',
 ] as const;
 const LATE_MS = 5 * 60_000;
-const QUOTA_SHARE_HIGH = 0.8;
 const SIGNS = { bad: 'bad', look: 'warn', fine: 'dot' } as const;
 
 interface RowPlace {
@@ -131,7 +130,7 @@ function Restorable({ cluster: { restorableTo } }: { cluster: FleetCluster }): R
   );
 }
 
-function Size({ cluster: { databaseBytes, quotaBytes } }: { cluster: FleetCluster }): ReactNode {
+function Size({ cluster: { databaseBytes, quotaBytes, isAlmostFull } }: { cluster: FleetCluster }): ReactNode {
   const texts = useFleetTexts();
   if (databaseBytes === undefined) {
     return (
@@ -144,7 +143,7 @@ function Size({ cluster: { databaseBytes, quotaBytes } }: { cluster: FleetCluste
   return (
     <span role="cell" className="cell c-size">
       {share !== undefined && (
-        <i className={`meter${share >= QUOTA_SHARE_HIGH ? ' high' : ''}`} aria-hidden="true">
+        <i className={`meter${isAlmostFull === true ? ' high' : ''}`} aria-hidden="true">
           <i style={{ width: `${Math.min(100, share * 100)}%` }} />
         </i>
       )}

@@ -18,6 +18,7 @@ export function reasonOf(cluster: Told, texts: FleetTexts, language: Language): 
     'not-captured': () => failure?.title ?? texts.noWatcher,
     'not-stored': () => failure?.title ?? texts.waitsForStore,
     'backup-fails': () => failure?.title,
+    'quorum-unknown': () => texts.membersAnswer(some, all),
     'no-answer': () => texts.shownOf(time),
     'proof-failed': () => texts.proofDiffers,
     'member-down': () => texts.membersAnswer(some, all),

@@ -1,0 +1,238 @@
+import type { LocalizedText } from '@etcd-ops/messages';
+import {
+  type MANUAL_STEPS,
+  PROBLEMS,
+  type Advice,
+  type AssessedMember,
+  type Assessment,
+  type Problem,
+  type WayOut,
+} from './assessment.ts';
+import { isAccessFailure } from './member-facts.ts';
+
+type Assessed = Omit<Assessment, 'advice'>;
+
+/** Returns a diagnosis for each problem, in the order in which they can be solved. Pure. */
+export function adviceFor(cluster: Assessed): Advice[] {
+  const hasQuorum = cluster.quorum.value === 'yes';
+  const found = [
+    accessAdvice(cluster),
+    hasQuorum ? listAdvice(cluster) : quorumAdvice(cluster),
+    // Without a quorum, no member can be changed, and no alarm disarmed.
+    ...(hasQuorum ? [...memberAdvice(cluster), ...dataAdvice(cluster), spaceAdvice(cluster)] : []),
+  ].filter((advice) => advice !== undefined);
+  return found.toSorted((left, right) => PROBLEMS.indexOf(left.problem) - PROBLEMS.indexOf(right.problem));
+}
+
+function named(members: readonly AssessedMember[]): LocalizedText & { words: string[] } {
+  const words = members.map(({ word }) => word);
+  return { en: words.join(', '), zh: words.join('、'), words };
+}
+
+const manual = (id: (typeof MANUAL_STEPS)[number], en: string, zh: string): NonNullable<WayOut['manual']> => ({
+  id,
+  text: { en, zh },
+});
+
+export function runCommand(words: string[], en: string, zh: string): NonNullable<WayOut['command']> {
+  return { lead: { en, zh }, words };
+}
+
+export const GIVE_ENDPOINTS = manual(
+  'give-endpoints',
+  'Give an address of each member with --endpoints, or run this where their client URLs can be reached.',
+  '请用 --endpoints 给出每个成员的地址，或在能访问其客户端 URL 的主机上执行。',
+);
+
+const REBUILD = runCommand(
+  ['recover', 'quorum'],
+  'If a majority is lost for good, rebuild the cluster',
+  '若多数成员已无法恢复，请重建集群',
+);
+
+/** For a cluster of which no endpoint answers. */
+export const NO_ANSWER: WayOut = {
+  manual: manual(
+    'check-hosts',
+    'Check the endpoints, the network and whether etcd runs.',
+    '请检查 endpoint、网络以及 etcd 是否在运行。',
+  ),
+  command: REBUILD,
+};
+
+function accessAdvice({ facts: { endpoints }, members }: Assessed): Advice | undefined {
+  const failure = [...endpoints, ...members].map((one) => one.failure).find(isAccessFailure);
+  if (failure === undefined) return undefined;
+  return {
+    problem: 'access',
+    members: named(members.filter((member) => isAccessFailure(member.failure))).words,
+    message: { en: `${failure.message.replace(/\.$/, '')}.`, zh: `证书或登录被拒绝（${failure.message}）。` },
+    manual: manual('fix-access', failure.remedy, '请检查 CA、证书、私钥、用户和密码。'),
+  };
+}
+
+function listAdvice({ listed }: Assessed): Advice | undefined {
+  if (listed.value === 'yes') return undefined;
+  const { en, zh } = listed.reason;
+  return { problem: 'not-listed', members: [], message: { en: `${en}.`, zh: `${zh}。` }, manual: GIVE_ENDPOINTS };
+}
+
+function quorumAdvice(cluster: Assessed): Advice {
+  const { quorum, members } = cluster;
+  const { en, zh } = quorum.reason;
+  const voters = members.filter(({ isLearner }) => !isLearner);
+  const away = voters.filter(({ status }) => status === undefined);
+  const who = named(away.length === 0 ? voters : away);
+  if (quorum.value === 'unknown') {
+    const message = { en: `The quorum is unknown: ${en}.`, zh: `无法确定法定人数：${zh}。` };
+    if (voters.length === 0) return { problem: 'quorum-unknown', members: [], message, manual: GIVE_ENDPOINTS };
+    const check = manual(
+      'check-hosts',
+      `Find out on the hosts of ${who.en} whether etcd runs, hangs, or is only hidden from here.`,
+      `请在 ${who.zh} 的主机上确认 etcd 是在运行、已卡住，还是仅仅无法从本机访问。`,
+    );
+    return { problem: 'quorum-unknown', members: who.words, message, manual: check, command: REBUILD };
+  }
+  const message = { en: `There is no quorum: ${en}.`, zh: `不足法定人数：${zh}。` };
+  const step = away.length === 0 ? fixNetwork(who) : startMembers(who);
+  return { problem: 'no-quorum', members: who.words, message, manual: step, command: REBUILD };
+}
+
+function startMembers({ en, zh }: LocalizedText): NonNullable<WayOut['manual']> {
+  return manual('start-members', `Start etcd on the host of ${en}.`, `请在 ${zh} 的主机上启动 etcd。`);
+}
+
+function fixNetwork({ en, zh }: LocalizedText): NonNullable<WayOut['manual']> {
+  return manual(
+    'fix-network',
+    `Check the network, the peer URLs and the peer certificates of ${en}.`,
+    `请检查 ${zh} 的网络、peer URL 和 peer 证书。`,
+  );
+}
+
+function memberAdvice({ members }: Assessed): (Advice | undefined)[] {
+  const about = (
+    problem: Problem,
+    some: readonly AssessedMember[],
+    say: (who: ReturnType<typeof named>) => Omit<Advice, 'problem' | 'members'>,
+  ): Advice | undefined =>
+    some.length === 0 ? undefined : { problem, members: named(some).words, ...say(named(some)) };
+  const inState = (state: AssessedMember['state']): AssessedMember[] => members.filter((one) => one.state === state);
+  const isJoining = ({ isLearner, state, sound }: AssessedMember): boolean =>
+    isLearner && (state === 'healthy' || state === 'unreachable') && sound.value !== 'no';
+  const lost = inState('lost');
+  return [
+    ...members.filter(isJoining).map((member) =>
+      about('learner', [member], ({ en, zh, words }) => ({
+        message: { en: `${en} is a learner, and has no vote.`, zh: `${zh} 是 learner，没有投票权。` },
+        command: runCommand(['members', 'promote', ...words], 'Let it vote', '让其参与投票'),
+      })),
+    ),
+    ...inState('unstarted').map((member) =>
+      about('member-unstarted', [member], ({ en, zh, words }) => ({
+        message: {
+          en: `${en} was added at ${member.peerUrls.join(', ')}, and has not been started.`,
+          zh: `${zh} 已添加（${member.peerUrls.join('、')}），但尚未启动。`,
+        },
+        command: runCommand(
+          ['recover', 'member', ...words],
+          'Get its settings, and let it join',
+          '获取其设置并让其加入',
+        ),
+      })),
+    ),
+    about('member-lost', lost, (who) => ({
+      message: { en: `The cluster has lost ${who.en}.`, zh: `集群已与 ${who.zh} 失去联系。` },
+      manual: lost.every(({ peer }) => peer === 'refuses')
+        ? startMembers(who)
+        : manual(
+            'check-hosts',
+            `Find out on the host of ${who.en} whether etcd is stopped, hangs, or is cut off.`,
+            `请在 ${who.zh} 的主机上确认 etcd 是已停止、已卡住，还是网络中断。`,
+          ),
+      command: runCommand(['recover', 'member', ...who.words], 'If the data there is gone', '若其数据已丢失'),
+    })),
+    about('member-cut-off', inState('cut-off'), (who) => ({
+      message: { en: `No leader reaches ${who.en}.`, zh: `leader 无法联系到 ${who.zh}。` },
+      manual: fixNetwork(who),
+    })),
+    about('member-behind', inState('behind'), ({ en, zh }) => ({
+      message: { en: `Not up to date: ${en}.`, zh: `${zh} 的数据尚未跟上。` },
+      manual: manual(
+        'wait',
+        'Wait; if it lasts, check the disk and the load there.',
+        '请稍候；若持续如此，请检查其磁盘和负载。',
+      ),
+    })),
+    about(
+      'member-unreachable',
+      inState('unreachable').filter(({ isLearner, failure }) => !isLearner && !isAccessFailure(failure)),
+      ({ en, zh }) => ({
+        message: {
+          en: `${en} cannot be reached from here, which is no sign of a failure.`,
+          zh: `无法从本机访问 ${zh}，但这不表示其已故障。`,
+        },
+        manual: GIVE_ENDPOINTS,
+      }),
+    ),
+  ];
+}
+
+function dataAdvice({ members, equal, alarms }: Assessed): Advice[] {
+  const diverged = members.filter(({ sound }) => sound.value === 'no');
+  const { en, zh } = equal.reason;
+  if (diverged.length > 0) {
+    const { words } = named(diverged);
+    const message = { en: `The members hold different data. ${en}.`, zh: `各成员的数据不一致。${zh}。` };
+    const command = runCommand(
+      ['recover', 'member', ...words],
+      'Restore nothing from there, and replace it',
+      '不要用它的数据恢复，请更换它',
+    );
+    return [{ problem: 'member-differs', members: words, message, command }];
+  }
+  if (equal.value === 'no') {
+    const message = { en: `The members hold different data, and ${en}.`, zh: `各成员的数据不一致，且${zh}。` };
+    const choose = manual(
+      'choose-data',
+      'Start the members that are down, so that a majority decides. Otherwise stop all members, and rebuild the cluster from the backups with `etcd-ops recover quorum`.',
+      '请启动已停止的成员，由多数成员来判定。否则请停止所有成员，并用 `etcd-ops recover quorum` 从备份重建集群。',
+    );
+    return [{ problem: 'members-differ', members: named(members).words, message, manual: choose }];
+  }
+  const alarm = alarms.find(({ kind }) => kind === 'CORRUPT');
+  const voters = members.filter(({ isLearner }) => !isLearner);
+  const word = (voters.find((one) => one.word === alarm?.member) ?? voters[0])?.word;
+  if (alarm === undefined || word === undefined) return [];
+  const words = ['recover', 'member', word];
+  return [
+    {
+      problem: 'corrupt-alarm',
+      members: [word],
+      message: {
+        en: 'CORRUPT: etcd refuses writes, because its members held different data.',
+        zh: 'CORRUPT：各成员的数据曾不一致，etcd 拒绝写入。',
+      },
+      command:
+        voters.length === 1
+          ? runCommand(words, 'Compare it with the backups, and disarm the alarm', '将其与备份比较并解除告警')
+          : runCommand(words, 'Compare them, and disarm the alarm', '比较各成员并解除告警'),
+    },
+  ];
+}
+
+function spaceAdvice({ room, alarms, listed }: Assessed): Advice | undefined {
+  if (room.value !== 'no') return undefined;
+  const isFull = alarms.some(({ kind }) => kind === 'NOSPACE');
+  const { en, zh } = room.reason;
+  return {
+    problem: isFull ? 'no-space' : 'almost-full',
+    members: [],
+    message: isFull
+      ? { en: 'NOSPACE: etcd refuses writes.', zh: 'NOSPACE：etcd 拒绝写入。' }
+      : { en: `${en}; at 100 % etcd refuses writes.`, zh: `${zh}；达到 100 % 时 etcd 将拒绝写入。` },
+    ...(listed.value === 'yes'
+      ? { command: runCommand(['recover', 'space'], 'Make room', '释放空间') }
+      : { manual: GIVE_ENDPOINTS }),
+  };
+}

@@ -1,0 +1,62 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { isEtcdOpsError, type EtcdOpsError } from '@etcd-ops/core';
+import type { CallOptions, EtcdMember } from '@etcd-ops/etcd-client';
+import type { EndpointFacts } from './member-facts.ts';
+
+const ELECTION_PAUSE_MS = 250;
+
+/** A connection, and what it answered. */
+export interface Link {
+  client: EtcdMember;
+  facts: EndpointFacts;
+}
+
+/** Returns a failure as a value; only cancellation and bugs are thrown. */
+export async function orError<T>(work: () => Promise<T>): Promise<T | EtcdOpsError> {
+  try {
+    return await work();
+  } catch (error) {
+    if (isEtcdOpsError(error) && error.code !== 'CANCELLED') return error;
+    throw error;
+  }
+}
+
+/** Asks for a status and a consistent read. No member serves reads during an election, so they are repeated for `electionMs`. */
+export async function askEndpoint(client: EtcdMember, call: CallOptions, electionMs: number): Promise<Link> {
+  const deadline = performance.now() + electionMs;
+  for (;;) {
+    const facts = await askOnce(client, call);
+    if (facts.failure?.code !== 'ETCD_NO_LEADER' || performance.now() >= deadline) return { client, facts };
+    await delay(ELECTION_PAUSE_MS);
+  }
+}
+
+async function askOnce(client: EtcdMember, call: CallOptions): Promise<EndpointFacts> {
+  const { endpoint } = client;
+  const status = await orError(async () => await client.status(call));
+  if (isEtcdOpsError(status)) {
+    // Some versions give their status only to the role root; a read needs less.
+    const read = status.code === 'ETCD_AUTH' ? await orError(async () => await client.linearizableRead(call)) : status;
+    return { endpoint, failure: status, ...(isEtcdOpsError(read) ? {} : { readRevision: read.revision }) };
+  }
+  // The first request is not timed, because it also opened the connection.
+  const startedMs = performance.now();
+  const read = await orError(
+    async () => await (status.isLearner ? client.status(call) : client.linearizableRead(call)),
+  );
+  const latencyMs = Math.round((performance.now() - startedMs) * 10) / 10;
+  if (isEtcdOpsError(read)) {
+    // It may have lost its leader while the read waited.
+    const later = read.code === 'ETCD_TIMEOUT' ? await orError(async () => await client.status(call)) : status;
+    return { endpoint, status: isEtcdOpsError(later) ? status : later, failure: read };
+  }
+  // After the read it has applied the end of an alarm, too.
+  const current = status.errors.length === 0 ? status : await orError(async () => await client.status(call));
+  return {
+    endpoint,
+    status: isEtcdOpsError(current) || current.memberId !== status.memberId ? status : current,
+    latencyMs,
+    ...(status.isLearner ? {} : { readRevision: read.revision }),
+    ...(read.memberId === status.memberId ? {} : { isMixed: true }),
+  };
+}

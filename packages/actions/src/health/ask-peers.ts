@@ -1,0 +1,79 @@
+import { connect } from 'node:net';
+import { bodyOf, getFromEtcd, type EtcdTlsAccess } from '@etcd-ops/etcd-client';
+import { z } from 'zod';
+
+const CONNECT_TIMEOUT_MS = 2_000;
+
+/** `silent`: neither accepted nor refused. The host is down, or a firewall hides an etcd that runs. */
+export type PeerAnswer = 'listens' | 'refuses' | 'silent';
+
+export interface AskAddressOptions {
+  /** A connection that is closed within this time counts as refused: a TCP balancer without a running member accepts it first. */
+  holdMs?: number;
+  dial?: typeof connect;
+}
+
+/** Returns how each URL answers a connection. */
+export async function askAddresses(
+  urls: readonly string[],
+  options: AskAddressOptions = {},
+): Promise<Map<string, PeerAnswer>> {
+  const ask = async (url: string): Promise<[string, PeerAnswer]> => [url, await askAddress(url, options)];
+  return new Map(await Promise.all([...new Set(urls)].map(ask)));
+}
+
+/** Returns the URLs that accept connections. */
+export async function listeningAddresses(urls: readonly string[], options?: AskAddressOptions): Promise<string[]> {
+  return [...(await askAddresses(urls, options))].flatMap(([url, answer]) => (answer === 'listens' ? [url] : []));
+}
+
+async function askAddress(url: string, { holdMs = 0, dial = connect }: AskAddressOptions): Promise<PeerAnswer> {
+  const { hostname, port, protocol } = new URL(url.includes('://') ? url : `http://${url}`);
+  if (!protocol.startsWith('http')) return 'refuses';
+  const host = hostname.replace(/^\[(.*)\]$/, '$1');
+  return await new Promise((resolve) => {
+    const socket = dial({ host, port: Number(port === '' ? (protocol === 'https:' ? 443 : 80) : port) });
+    let held: NodeJS.Timeout | undefined;
+    const end = (answer: PeerAnswer): void => {
+      clearTimeout(held);
+      socket.destroy();
+      resolve(answer);
+    };
+    socket.setTimeout(CONNECT_TIMEOUT_MS, () => end('silent'));
+    socket.once('connect', () => {
+      if (holdMs === 0) return end('listens');
+      held = setTimeout(() => end('listens'), holdMs);
+      socket.once('end', () => end('refuses')).resume();
+    });
+    // Firewalls that reject a connection report an unreachable host.
+    socket.once('error', ({ code }: NodeJS.ErrnoException) =>
+      end(code === 'ECONNREFUSED' || held !== undefined ? 'refuses' : 'silent'),
+    );
+  });
+}
+
+export interface PeerCluster {
+  clusterId: bigint;
+  /** The cluster had a quorum once, so it may have taken writes. */
+  hadQuorum: boolean;
+}
+
+/** A member publishes its client URLs through raft as soon as there is a quorum; restored data has none. */
+const membersSchema = z.array(z.object({ clientURLs: z.array(z.string()).optional() }));
+
+/**
+ * Asks an etcd for its cluster on a peer URL, where it answers even while it waits for a quorum (etcd
+ * server/etcdserver/api/etcdhttp/peer.go).
+ * @returns undefined without an answer: it still reads its data, or accepts only the certificates of members.
+ */
+export async function clusterOfPeer(peerUrl: string, tls: EtcdTlsAccess | undefined): Promise<PeerCluster | undefined> {
+  try {
+    return await getFromEtcd({ endpoint: peerUrl, tls, path: '/members' }, async (answer) => {
+      const clusterId = BigInt(`0x${String(answer.headers['x-etcd-cluster-id'])}`);
+      const members = membersSchema.parse(JSON.parse(await bodyOf(answer)));
+      return { clusterId, hadQuorum: members.some(({ clientURLs = [] }) => clientURLs.length > 0) };
+    });
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,191 @@
+import { memberWords } from '@etcd-ops/etcd-client';
+import { adviceFor } from './advice.ts';
+import type { AssessedMember, Assessment, Fact, MemberState } from './assessment.ts';
+import { compareMembers, revisionsDiffer, type Comparison } from './compare-members.ts';
+import { isAccessFailure, type ClusterFacts, type MemberFacts } from './member-facts.ts';
+import { countVotes } from './votes.ts';
+
+/** From this share of the quota on, a database counts as almost full. Below it, a disarmed alarm does not soon return. */
+export const QUOTA_SHARE_HIGH = 0.8;
+/** Raft entries that a healthy follower may lag behind while the cluster is written to. etcd refuses proposals above this gap. */
+export const LAG_ENTRIES_MAX = 5_000;
+
+type Judged = Omit<Fact, 'atMs'>;
+
+/** Turns observations into the verdict that every command, service and page shows. Pure. */
+export function assessCluster(facts: ClusterFacts): Assessment {
+  const dated = (judged: Judged): Fact => ({ ...judged, atMs: facts.atMs });
+  const wordOf = memberWords(facts.members);
+  const quorum = judgeQuorum(facts);
+  const comparison = compareMembers(facts.members);
+  // Members are asked at different moments, so a follower may be ahead of the leader's answer.
+  const newest = Math.max(0, ...facts.members.map(({ status }) => Number(status?.raftIndex ?? 0)));
+  const members = facts.members.map((member): AssessedMember => {
+    const { id, status, quotaBytes } = member;
+    const lag = status === undefined ? undefined : Math.max(0, newest - Number(status.raftAppliedIndex));
+    // Member id 0 means all members: etcd's periodic check finds a difference, but not which member is damaged.
+    const alarms = facts.alarms.filter(({ memberId }) => memberId === id || memberId === 0n).map(({ kind }) => kind);
+    return {
+      ...member,
+      word: wordOf(id),
+      state: stateOf(member, quorum.value === 'yes', lag),
+      sound: dated(judgeData(member, comparison, facts)),
+      alarms: [...new Set(alarms)],
+      ...(lag === undefined ? {} : { lag }),
+      // A quota below 0 is none.
+      ...(status === undefined || !quotaBytes ? {} : { quotaShare: Math.max(0, status.dbBytes / quotaBytes) }),
+    };
+  });
+  const assessed = {
+    facts,
+    members,
+    votes: countVotes(members, quorum.value),
+    majority: members.filter(({ id }) => comparison.majority.some((member) => member.id === id)),
+    alarms: facts.alarms.map(({ kind, memberId }) => (memberId === 0n ? { kind } : { kind, member: wordOf(memberId) })),
+    listed: dated(judgeList(facts)),
+    quorum: dated(quorum),
+    leader: dated(judgeLeader(facts, quorum)),
+    equal: dated(judgeEqual(members, comparison, facts)),
+    room: dated(judgeRoom(members, facts)),
+    writable: dated(judgeWrites(facts, quorum)),
+  };
+  return { ...assessed, advice: adviceFor(assessed) };
+}
+
+const yes = (en: string, zh: string): Judged => ({ value: 'yes', reason: { en, zh } });
+const no = (en: string, zh: string): Judged => ({ value: 'no', reason: { en, zh } });
+const unknown = (en: string, zh: string): Judged => ({ value: 'unknown', reason: { en, zh } });
+const NOT_LISTED = unknown('the members are not known', '成员列表未知');
+
+function judgeList({ listFailure }: ClusterFacts): Judged {
+  if (listFailure === undefined) return yes('a member has listed them', '已从成员处获得列表');
+  return unknown(listFailure.message, `无法获得成员列表（${listFailure.message}）`);
+}
+
+/** A member without a leader shows only that it is in no quorum itself: the members that cannot be asked may have one. */
+function judgeQuorum({ endpoints, members }: ClusterFacts): Judged {
+  const served = [...endpoints, ...members].find(({ readRevision }) => readRevision !== undefined);
+  if (served !== undefined) {
+    return yes(`${served.endpoint} served a consistent read`, `${served.endpoint} 完成了一致性读`);
+  }
+  const refused = [...endpoints, ...members].map(({ failure }) => failure).find(isAccessFailure);
+  const voters = members.filter(({ isLearner }) => !isLearner);
+  const open = voters.filter((member) =>
+    member.status === undefined ? !isStopped(member) : member.status.leaderId !== 0n,
+  );
+  if (voters.length > 0 && open.length * 2 <= voters.length) {
+    const out = voters.length - open.length;
+    return no(
+      `${out} of ${voters.length} voting members are stopped or know no leader`,
+      `${voters.length} 个投票成员中有 ${out} 个已停止或没有 leader`,
+    );
+  }
+  if (refused !== undefined) return unknown(refused.message, `访问被拒绝（${refused.message}）`);
+  const wordOf = memberWords(members);
+  const words = open.map(({ id }) => wordOf(id));
+  return words.length === 0
+    ? unknown('no endpoint served a consistent read', '没有 endpoint 完成一致性读')
+    : unknown(
+        `no member served a consistent read here, but ${words.join(', ')} may have a quorum`,
+        `本机未能通过任何成员完成一致性读，但 ${words.join('、')} 可能仍构成法定人数`,
+      );
+}
+
+/** Its host refuses connections to the peer port, and nothing has answered on the client port. */
+export function isStopped({ status, peer, failure }: MemberFacts): boolean {
+  return status === undefined && peer === 'refuses' && (failure === undefined || failure.code === 'ETCD_UNREACHABLE');
+}
+
+function stateOf(member: MemberFacts, hasQuorum: boolean, lag = 0): MemberState {
+  const { name, status, failure, isConnected, isLearner } = member;
+  if (status === undefined) {
+    if (name === '') return 'unstarted';
+    return (isConnected ?? !isStopped(member)) ? 'unreachable' : 'lost';
+  }
+  if (isAccessFailure(failure)) return 'unreachable';
+  if (!hasQuorum) return 'waiting';
+  if (member.readRevision !== undefined) return 'healthy';
+  if (status.leaderId === 0n) return 'cut-off';
+  return isLearner && failure === undefined && lag <= LAG_ENTRIES_MAX ? 'healthy' : 'behind';
+}
+
+function judgeLeader({ endpoints, members }: ClusterFacts, quorum: Judged): Judged {
+  if (quorum.value !== 'yes') return quorum;
+  const id = [...members, ...endpoints].find(
+    ({ readRevision, status }) => readRevision !== undefined && status?.leaderId,
+  )?.status?.leaderId;
+  const word = id === undefined ? undefined : memberWords(members)(id);
+  return word === undefined ? quorum : yes(`${word} leads`, `${word} 是 leader`);
+}
+
+function judgeData(member: MemberFacts, { sound, majority, diverged }: Comparison, facts: ClusterFacts): Judged {
+  if (diverged.includes(member)) {
+    const other = majority.find((one) => revisionsDiffer(member, one));
+    if (other === undefined) return no('its HashKV differs from that of the majority', '其 HashKV 与多数成员不同');
+    const [own, theirs] = [member.readRevision, other.readRevision];
+    return no(
+      `it has revision ${own} at the raft index at which the majority has ${theirs}`,
+      `在同一 raft index 上，其 revision 为 ${own}，多数成员为 ${theirs}`,
+    );
+  }
+  if (sound.includes(member)) return yes('its HashKV is that of the majority', '其 HashKV 与多数成员相同');
+  const { hash, hashFailure } = member;
+  if (hashFailure?.code === 'ETCD_AUTH') {
+    return unknown('HashKV needs an etcd user with the role root', 'HashKV 需要具有 root 角色的 etcd 用户');
+  }
+  if (hashFailure !== undefined) {
+    return unknown(`HashKV failed: ${hashFailure.message}`, `HashKV 失败（${hashFailure.message}）`);
+  }
+  if (!facts.isHashed) return unknown('HashKV was not asked for', '未请求 HashKV');
+  if (hash === undefined) return unknown('it does not answer here', '无法从本机访问');
+  return sound.length === 0
+    ? unknown('no majority of the members has one HashKV', '没有多数成员具有相同的 HashKV')
+    : unknown('it is compacted to another revision than the majority', '其压缩到的 revision 与多数成员不同');
+}
+
+function judgeEqual(members: readonly AssessedMember[], { isDifferent }: Comparison, facts: ClusterFacts): Judged {
+  if (members.length === 0) return NOT_LISTED;
+  const explain = (some: readonly AssessedMember[]): [string, string] => [
+    some.map(({ word, sound }) => `${word}: ${sound.reason.en}`).join('; '),
+    some.map(({ word, sound }) => `${word}：${sound.reason.zh}`).join('；'),
+  ];
+  if (isDifferent) {
+    const diverged = members.filter(({ sound }) => sound.value === 'no');
+    return diverged.length > 0
+      ? no(...explain(diverged))
+      : no('no majority shows which member is damaged', '没有多数成员能表明哪一个已损坏');
+  }
+  const voters = members.filter(({ isLearner }) => !isLearner);
+  const open = voters.filter(({ sound }) => sound.value !== 'yes');
+  if (open.length === 0) {
+    const { revision } = voters[0]!.hash!;
+    return voters.length === 1
+      ? yes('there is only one voting member', '只有一个投票成员')
+      : yes(`all have the same HashKV at revision ${revision}`, `各成员在 revision ${revision} 的 HashKV 相同`);
+  }
+  const unhashed = open.filter(({ hash }) => hash === undefined);
+  const isAlike = new Set(open.map(({ sound }) => sound.reason.en)).size === 1 && open.length === voters.length;
+  if (isAlike || !facts.isHashed) return { value: 'unknown', reason: open[0]!.sound.reason };
+  return unknown(...explain(unhashed.length > 0 ? unhashed : open));
+}
+
+function judgeRoom(members: readonly AssessedMember[], { alarms }: ClusterFacts): Judged {
+  if (alarms.some(({ kind }) => kind === 'NOSPACE')) return no('NOSPACE is raised', '存在 NOSPACE 告警');
+  const [fullest] = members.toSorted((left, right) => (right.quotaShare ?? -1) - (left.quotaShare ?? -1));
+  if (fullest === undefined) return NOT_LISTED;
+  const percent = Math.floor((fullest.quotaShare ?? 0) * 100);
+  const fills = [`${fullest.word} fills ${percent} % of its quota`, `${fullest.word} 已用配额的 ${percent} %`] as const;
+  if ((fullest.quotaShare ?? 0) >= QUOTA_SHARE_HIGH) return no(...fills);
+  const open = members.filter(({ quotaShare, state }) => quotaShare === undefined && state !== 'unstarted');
+  if (open.length === 0) return yes(...fills);
+  const words = open.map(({ word }) => word);
+  return unknown(`size or quota of ${words.join(', ')} is not known`, `${words.join('、')} 的大小或配额未知`);
+}
+
+function judgeWrites({ alarms, failure }: ClusterFacts, quorum: Judged): Judged {
+  const [alarm] = alarms;
+  if (quorum.value !== 'yes') return quorum;
+  if (alarm !== undefined) return no(`${alarm.kind} is raised`, `存在 ${alarm.kind} 告警`);
+  if (failure !== undefined) return unknown('the alarms are not known', '告警未知');
+  return yes('there is a quorum, and no alarm', '达到法定人数，且没有告警');
+}

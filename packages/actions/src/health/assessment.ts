@@ -1,0 +1,119 @@
+import type { AlarmKind } from '@etcd-ops/etcd-client';
+import type { LocalizedText } from '@etcd-ops/messages';
+import type { ClusterFacts, MemberFacts } from './member-facts.ts';
+
+export const FACT_VALUES = ['yes', 'no', 'unknown'] as const;
+
+export interface Fact {
+  value: (typeof FACT_VALUES)[number];
+  reason: LocalizedText;
+  /** When it was observed. */
+  atMs: number;
+}
+
+/**
+ * - `waiting`: answers, while no quorum is proven
+ * - `cut-off`: answers, and knows no leader, while the others have a quorum
+ * - `behind`: knows the leader, and lags or serves no consistent read
+ * - `unreachable`: cannot be asked from here, which says nothing about the member
+ * - `lost`: the others are not connected to it, or nothing listens on its host
+ * - `unstarted`: added, but never seen
+ */
+export const MEMBER_STATES = ['healthy', 'waiting', 'cut-off', 'behind', 'unreachable', 'lost', 'unstarted'] as const;
+export type MemberState = (typeof MEMBER_STATES)[number];
+
+export interface AssessedMember extends MemberFacts {
+  /** Its name in commands: the id where it has no name, or shares it. */
+  word: string;
+  state: MemberState;
+  /** It holds the data of a majority. */
+  sound: Fact;
+  /** Raft entries that it still has to apply. */
+  lag?: number;
+  /** Size of its file as a share of its quota. */
+  quotaShare?: number;
+  alarms: AlarmKind[];
+}
+
+/** The facts of which an action may need some. */
+export interface ClusterVerdict {
+  /** The member list is known. */
+  listed: Fact;
+  quorum: Fact;
+  leader: Fact;
+  /** All voting members hold the same data, and no learner is known to differ. */
+  equal: Fact;
+  /** No alarm NOSPACE, and no member is almost full. */
+  room: Fact;
+  /** A quorum, and no alarm. */
+  writable: Fact;
+}
+
+export interface Assessment extends ClusterVerdict {
+  facts: ClusterFacts;
+  members: AssessedMember[];
+  votes: Votes;
+  /** The members that agree with a majority, by hash or else by revision. */
+  majority: AssessedMember[];
+  /** `member` is absent when the alarm names none. */
+  alarms: { kind: AlarmKind; member?: string }[];
+  /** What to do, the most urgent first; empty when all is well. */
+  advice: Advice[];
+}
+
+export interface Votes {
+  /** Voting members, including stopped ones; learners do not count. */
+  voters: number;
+  /** Those that answer, are not known to differ and, if there is a quorum, are up to date. */
+  healthy: number;
+  /** Those that cannot be asked from here. */
+  unknown: number;
+  /** Votes required for a write. */
+  needed: number;
+  /** Further members that are known to be able to fail before writes stop; negative when no quorum is proven. */
+  mayFail: number;
+}
+
+export const PROBLEMS = [
+  'access',
+  'no-quorum',
+  'quorum-unknown',
+  'not-listed',
+  'members-differ',
+  'learner',
+  'member-unstarted',
+  'member-lost',
+  'member-cut-off',
+  'member-behind',
+  'member-differs',
+  'corrupt-alarm',
+  'member-unreachable',
+  'no-space',
+  'almost-full',
+] as const;
+export type Problem = (typeof PROBLEMS)[number];
+
+export const MANUAL_STEPS = [
+  'fix-access',
+  'give-endpoints',
+  'start-members',
+  'check-hosts',
+  'fix-network',
+  'choose-data',
+  'wait',
+] as const;
+
+/** The way out of a state. Where it has both parts, the command is for the case that the manual step is impossible. */
+export interface WayOut {
+  /** What only a person can do. */
+  manual?: { id: (typeof MANUAL_STEPS)[number]; text: LocalizedText };
+  /** `words` follow `etcd-ops`; `lead` is the sentence before them. */
+  command?: { lead: LocalizedText; words: string[] };
+}
+
+export interface Advice extends WayOut {
+  problem: Problem;
+  /** The members concerned, as commands name them. */
+  members: string[];
+  message: LocalizedText;
+}

@@ -1,0 +1,108 @@
+import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import { hashOfPeer, type EtcdAccess, type EtcdMember, type HashKv } from '@etcd-ops/etcd-client';
+import { orError } from './ask-endpoint.ts';
+import { memberName, type MemberFacts } from './member-facts.ts';
+import { urlsFromHere } from './member-urls.ts';
+
+export interface HashOptions {
+  clients: ReadonlyMap<bigint, EtcdMember>;
+  access: EtcdAccess;
+  clusterId: bigint;
+  signal: AbortSignal | undefined;
+}
+
+/** A compaction between two answers makes them incomparable; the next round is at a newer revision. */
+const ROUNDS_MAX = 3;
+
+/** Adds to each member its HashKV at one revision, or the reason why it gave none. */
+export async function withHashes(members: readonly MemberFacts[], options: HashOptions): Promise<MemberFacts[]> {
+  for (let round = 1; ; round++) {
+    const hashed = await hashRound(members, options);
+    const ranges = new Set(hashed.flatMap(({ hash }) => (hash === undefined ? [] : [hashRange(hash)])));
+    const isCompacted = hashed.some(({ hashFailure }) => hashFailure?.code === 'ETCD_COMPACTED');
+    if ((ranges.size <= 1 && !isCompacted) || round === ROUNDS_MAX) return hashed;
+  }
+}
+
+/** Hashes can be compared only if they cover the same revisions. */
+export function hashRange({ revision, compactRevision }: HashKv): string {
+  return `${revision} ${compactRevision}`;
+}
+
+/** One member after another, so that a quorum keeps serving writes. The first answer decides the revision. */
+async function hashRound(members: readonly MemberFacts[], options: HashOptions): Promise<MemberFacts[]> {
+  const answers = new Map<bigint, HashKv | EtcdOpsError>();
+  let revision: number | undefined;
+  for (const member of inOrder(members)) {
+    const answer = await orError(async () => await hashOf(member, revision, options));
+    if (answer === undefined) continue;
+    answers.set(member.id, answer);
+    if (!isEtcdOpsError(answer)) revision ??= answer.revision;
+  }
+  return members.map((member) => {
+    const answer = answers.get(member.id);
+    if (answer === undefined) return member;
+    return isEtcdOpsError(answer) ? { ...member, hashFailure: answer } : { ...member, hash: answer };
+  });
+}
+
+/**
+ * With a quorum, the member with the median revision is first: every sound one has its revision after a consistent read, while the others may
+ * have compacted that of a member that lags or has lost revisions. Without a quorum nothing catches up, so the lowest is first.
+ */
+function inOrder(members: readonly MemberFacts[]): MemberFacts[] {
+  const voters = members
+    .filter(({ status }) => status?.isLearner === false)
+    .toSorted(
+      (left, right) => (left.readRevision ?? left.status!.revision) - (right.readRevision ?? right.status!.revision),
+    );
+  const served = voters.filter(({ readRevision }) => readRevision !== undefined);
+  const first = served[Math.floor((served.length - 1) / 2)] ?? voters[0];
+  return first === undefined ? [] : [...new Set([first, ...voters, ...members])];
+}
+
+async function hashOf(
+  member: MemberFacts,
+  revision: number | undefined,
+  options: HashOptions,
+): Promise<HashKv | undefined> {
+  const { clients, access, clusterId, signal } = options;
+  const { id, status, readRevision, peer, peerUrls } = member;
+  if (status?.isLearner === false) {
+    const client = clients.get(id)!;
+    const head = readRevision === undefined ? status : await client.linearizableRead({ signal });
+    const hash = await hashAt(revision, head.revision, async (at) => await client.hashKV(at, { signal }));
+    if (hash.memberId === id) return hash;
+    throw new EtcdOpsError('ETCD_FAILED', {
+      message: `${client.endpoint} led to another member than ${memberName(member)}`,
+    });
+  }
+  // A learner refuses HashKV to clients, but answers on its peer URL, as does a member whose client URL cannot be reached.
+  const [peerUrl] = urlsFromHere(peerUrls, access.endpoints);
+  const runs = status !== undefined || (peer === 'listens' && member.isConnected !== false);
+  if (!runs || revision === undefined || peerUrl === undefined) return undefined;
+  const ask = async (at: number): Promise<HashKv> => ({
+    ...(await hashOfPeer({ peerUrl, clusterId, revision: at, tls: access.tls, signal })),
+    memberId: id,
+  });
+  return await hashAt(revision, status?.revision ?? revision, ask);
+}
+
+/**
+ * Asks for the newest revision where that is the wanted one. Asked by number for the revision of a compaction, etcd answers with the hash that
+ * it kept from before that compaction, which shows no later damage, and which a member that has restarted no longer has
+ * (server/storage/mvcc/hash.go).
+ */
+async function hashAt(
+  revision: number | undefined,
+  head: number,
+  ask: (revision: number) => Promise<HashKv>,
+): Promise<HashKv> {
+  if (revision !== undefined && head > revision) return await ask(revision);
+  const newest = await ask(0);
+  if (revision === undefined || newest.revision === revision) return newest;
+  if (newest.revision > revision) return await ask(revision);
+  throw new EtcdOpsError('ETCD_FAILED', {
+    message: `it has only revision ${newest.revision}, and the others were hashed at ${revision}`,
+  });
+}

@@ -1,0 +1,196 @@
+import { describeError } from '@etcd-ops/core';
+import { oneLine, type Language } from '@etcd-ops/messages';
+import { z } from 'zod';
+import {
+  FACT_VALUES,
+  MANUAL_STEPS,
+  MEMBER_STATES,
+  PROBLEMS,
+  type AssessedMember,
+  type Assessment,
+  type Fact,
+} from './assessment.ts';
+import { isHealthy } from './votes.ts';
+
+const factSchema = z.object({
+  value: z.enum(FACT_VALUES).describe('yes, no or unknown'),
+  reason: z.string(),
+  ageMs: z.int().describe('time since the members were asked'),
+});
+
+export const verdictResultSchema = z.object({
+  verdict: z.object({
+    at: z.iso.datetime(),
+    listed: factSchema.describe('the member list is known; not so behind a gRPC proxy'),
+    quorum: factSchema.describe('yes: a member has served a consistent read'),
+    leader: factSchema,
+    equal: factSchema.describe('all voting members hold the same data'),
+    room: factSchema.describe('no alarm NOSPACE, and every member is below 80 % of its quota'),
+    writable: factSchema.describe('a quorum, and no alarm'),
+  }),
+  advice: z
+    .array(
+      z.object({
+        problem: z.enum(PROBLEMS).describe(PROBLEMS.join(', ')),
+        members: z.array(z.string()),
+        message: z.string(),
+        manual: z
+          .object({ id: z.enum(MANUAL_STEPS).describe(MANUAL_STEPS.join(', ')), text: z.string() })
+          .optional()
+          .describe('what only a person can do'),
+        command: z
+          .array(z.string())
+          .optional()
+          .describe('the words after etcd-ops; beside manual: if that is impossible'),
+      }),
+    )
+    .describe('the most urgent first; empty when all is well'),
+});
+export type VerdictResult = z.infer<typeof verdictResultSchema>;
+
+export const ROLES = ['leader', 'follower', 'learner', 'unstarted', 'silent'] as const;
+export type Role = (typeof ROLES)[number];
+
+const memberResultSchema = z.object({
+  name: z.string(),
+  id: z.string(),
+  role: z.enum(ROLES).describe('leader, follower, learner, unstarted, or silent: no answer'),
+  state: z.enum(MEMBER_STATES).describe(MEMBER_STATES.join(', ')),
+  isHealthy: z
+    .boolean()
+    .describe('true: it answers, is not known to differ and, with a quorum, served a consistent read'),
+  sound: factSchema.describe('it holds the data of a majority'),
+  endpoint: z.string().optional(),
+  peerUrls: z.array(z.string()),
+  clientUrls: z.array(z.string()),
+  version: z.string().optional(),
+  databaseBytes: z.int().optional(),
+  inUseBytes: z.int().optional(),
+  fragmentation: z.number().optional().describe('share of free pages, 0 to 1'),
+  quotaBytes: z.number().optional(),
+  revision: z.int().optional(),
+  term: z.int().optional(),
+  index: z.int().optional(),
+  lag: z.int().optional().describe('raft entries still to apply'),
+  latencyMs: z.number().optional(),
+  hash: z.object({ hash: z.int(), revision: z.int(), compactRevision: z.int() }).optional(),
+  alarms: z.array(z.string()),
+  errors: z.array(z.string()),
+});
+
+const healthResultSchema = z.object({
+  clusterId: z.string(),
+  quorum: z.object({
+    voters: z.int().describe('including stopped ones'),
+    healthy: z.int(),
+    unknown: z.int().describe('cannot be asked from here'),
+    needed: z.int().describe('votes needed for a write'),
+    mayFail: z.int().describe('further failures tolerated; negative: no quorum is proven'),
+  }),
+  hashes: z.enum(['equal', 'different', 'unknown']).describe('equal, different, or unknown: not all were compared'),
+  members: z.array(memberResultSchema),
+  ...verdictResultSchema.shape,
+});
+export type HealthResult = z.infer<typeof healthResultSchema>;
+
+export const membersResultSchema = z.object({
+  at: z.iso.datetime().optional().describe('with --watch'),
+  clusters: z.array(
+    z.object({
+      cluster: z.string().optional(),
+      failure: z.object({ code: z.string(), message: z.string() }).optional(),
+      ...healthResultSchema.partial().shape,
+    }),
+  ),
+});
+
+export interface ResultOptions {
+  nowMs: number;
+  /** As for `describeWayOut`. */
+  flags?: readonly string[];
+  language?: Language;
+}
+
+export function verdictResult(cluster: Assessment, options: ResultOptions): VerdictResult {
+  const { flags = [], language = 'en' } = options;
+  const fact = (one: Fact): z.infer<typeof factSchema> => factResult(one, options);
+  return {
+    verdict: {
+      at: new Date(cluster.facts.atMs).toISOString(),
+      listed: fact(cluster.listed),
+      quorum: fact(cluster.quorum),
+      leader: fact(cluster.leader),
+      equal: fact(cluster.equal),
+      room: fact(cluster.room),
+      writable: fact(cluster.writable),
+    },
+    advice: cluster.advice.map(({ problem, members, message, manual, command }) => ({
+      problem,
+      members,
+      message: message[language],
+      manual: manual && { id: manual.id, text: manual.text[language] },
+      command: command && [...command.words, ...flags],
+    })),
+  };
+}
+
+export function healthResult(cluster: Assessment, options: ResultOptions): HealthResult {
+  const { facts, votes, equal, members } = cluster;
+  const isCompared = equal.value === 'yes' && votes.voters > 1;
+  return {
+    clusterId: facts.clusterId.toString(16),
+    quorum: votes,
+    hashes: equal.value === 'no' ? 'different' : isCompared ? 'equal' : 'unknown',
+    members: members.map((member) => memberResult(member, options)),
+    ...verdictResult(cluster, options),
+  };
+}
+
+function factResult({ value, reason, atMs }: Fact, { nowMs, language = 'en' }: ResultOptions) {
+  return { value, reason: reason[language], ageMs: Math.max(0, nowMs - atMs) };
+}
+
+function memberResult(member: AssessedMember, options: ResultOptions): z.infer<typeof memberResultSchema> {
+  const { status, hash, failure } = member;
+  return {
+    name: member.name,
+    id: member.id.toString(16),
+    role: roleOf(member),
+    state: member.state,
+    isHealthy: isHealthy(member) && member.sound.value !== 'no',
+    sound: factResult(member.sound, options),
+    endpoint: member.endpoint,
+    peerUrls: [...member.peerUrls],
+    clientUrls: [...member.clientUrls],
+    version: status?.version,
+    databaseBytes: status?.dbBytes,
+    inUseBytes: status?.dbInUseBytes,
+    fragmentation: fragmentationOf(member),
+    quotaBytes: member.quotaBytes,
+    revision: status?.revision,
+    term: status && Number(status.raftTerm),
+    index: status && Number(status.raftAppliedIndex),
+    lag: member.lag,
+    latencyMs: member.latencyMs,
+    hash: hash && { hash: hash.hash, revision: hash.revision, compactRevision: hash.compactRevision },
+    alarms: member.alarms,
+    errors: [...(status?.errors ?? []), ...(failure === undefined ? [] : [oneLine(describeError(failure))])],
+  };
+}
+
+export function roleOf({ name, status, isLearner }: AssessedMember): Role {
+  if (status === undefined) return name === '' ? 'unstarted' : isLearner ? 'learner' : 'silent';
+  return isLearner ? 'learner' : status.isLeader ? 'leader' : 'follower';
+}
+
+/** Share of the file that a defragmentation would free, from 0 to 1. */
+export function fragmentationOf({ status }: AssessedMember): number | undefined {
+  if (status === undefined || status.dbBytes === 0) return undefined;
+  return Math.max(0, status.dbBytes - status.dbInUseBytes) / status.dbBytes;
+}
+
+/** Returns the lowest quota of the members, if any reports one. */
+export function lowestQuota({ members }: Assessment): { quotaBytes?: number } {
+  const quotas = members.flatMap(({ quotaBytes = 0 }) => (quotaBytes > 0 ? [quotaBytes] : []));
+  return quotas.length === 0 ? {} : { quotaBytes: Math.min(...quotas) };
+}

@@ -1,0 +1,60 @@
+import type { EtcdOpsError } from '@etcd-ops/core';
+import type { EtcdAlarm, HashKv, MemberInfo, MemberStatus } from '@etcd-ops/etcd-client';
+import type { PeerAnswer } from './ask-peers.ts';
+
+/** What an address answered. It may lead to one member, or to several: a load balancer or a proxy. */
+export interface EndpointFacts {
+  endpoint: string;
+  status?: MemberStatus;
+  /** Revision of a consistent read through it. */
+  readRevision?: number;
+  /** Duration of that read. Learners serve no such reads: for them, duration of a status request. */
+  latencyMs?: number;
+  /** Why it gave no status, or served no consistent read. */
+  failure?: EtcdOpsError;
+  /** Two requests on one connection were answered by different members. */
+  isMixed?: boolean;
+}
+
+/** One entry of the cluster's member list, with what was observed of that member. */
+export interface MemberFacts extends MemberInfo, Partial<Omit<EndpointFacts, 'isMixed'>> {
+  /** A new connection to `endpoint` may lead to another member. */
+  isShared?: boolean;
+  /** Revision of a second consistent read, begun after the first reads of all members had ended. */
+  laterRevision?: number;
+  /** For a member without a status: whether a member of the quorum is connected to it. */
+  isConnected?: boolean;
+  /** For a member without a status: how its peer URL answers a connection from here. */
+  peer?: PeerAnswer;
+  quotaBytes?: number;
+  hash?: HashKv;
+  /** Why it gave no hash when it was asked. */
+  hashFailure?: EtcdOpsError;
+}
+
+/** The observations of one look at a cluster. `assessCluster` says what they mean. */
+export interface ClusterFacts {
+  /** When the look began. */
+  atMs: number;
+  clusterId: bigint;
+  /** The given endpoints. */
+  endpoints: EndpointFacts[];
+  /** Empty when `listFailure` is set. */
+  members: MemberFacts[];
+  alarms: EtcdAlarm[];
+  /** The members were asked for their HashKV. */
+  isHashed: boolean;
+  listFailure?: EtcdOpsError;
+  /** Set when no endpoint gave a status, or they belong to different clusters. */
+  failure?: EtcdOpsError;
+}
+
+/** A member has no name until its first start. */
+export function memberName({ name, id }: Pick<MemberInfo, 'name' | 'id'>): string {
+  return name === '' ? id.toString(16) : name;
+}
+
+/** A refused certificate or login says nothing about the cluster. */
+export function isAccessFailure(failure: EtcdOpsError | undefined): failure is EtcdOpsError {
+  return failure?.code === 'ETCD_TLS' || failure?.code === 'ETCD_AUTH';
+}

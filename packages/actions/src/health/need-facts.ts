@@ -1,0 +1,38 @@
+import type { ErrorCode, EtcdOpsError } from '@etcd-ops/core';
+import type { LocalizedText } from '@etcd-ops/messages';
+import type { Assessment, Problem, WayOut } from './assessment.ts';
+import { isAccessFailure } from './member-facts.ts';
+import { describeVotes } from './votes.ts';
+import { Refusal } from './way-out.ts';
+
+/** Returns the way out of the most urgent of these problems that the cluster has. */
+export function wayOutOf({ advice }: Assessment, ...problems: Problem[]): WayOut {
+  return advice.find(({ problem }) => problems.includes(problem)) ?? {};
+}
+
+/** Returns the certificate or login that a given endpoint has refused. */
+export function accessFailureOf({ facts }: Assessment): EtcdOpsError | undefined {
+  return facts.endpoints.map(({ failure }) => failure).find(isAccessFailure);
+}
+
+/**
+ * Stops an action that needs a quorum and the member list, unless both are proven.
+ * @param what What cannot be done: `No member can be changed`.
+ * @throws EtcdOpsError ETCD_TLS or ETCD_AUTH where that is the cause; else `code`, with the way out.
+ */
+export function needQuorum(cluster: Assessment, code: ErrorCode, what: LocalizedText): void {
+  const { quorum, listed, facts } = cluster;
+  if (quorum.value !== 'yes') {
+    const { en, zh } = describeVotes(cluster);
+    const message = {
+      en: `${what.en} without a quorum: ${en.replace(/\.$/, '')}`,
+      zh: `没有法定人数时${what.zh}：${zh.replace(/。$/, '')}`,
+    };
+    const wayOut = wayOutOf(cluster, 'no-quorum', 'quorum-unknown');
+    throw accessFailureOf(cluster) ?? new Refusal(code, { message, wayOut });
+  }
+  if (listed.value === 'yes') return;
+  if (isAccessFailure(facts.listFailure)) throw facts.listFailure;
+  const message = { en: `${what.en}: ${listed.reason.en}`, zh: `${what.zh}：${listed.reason.zh}` };
+  throw new Refusal(code, { message, wayOut: wayOutOf(cluster, 'not-listed') });
+}

@@ -1,0 +1,314 @@
+import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import {
+  alarmsInStatus,
+  connectionsOf,
+  EtcdMember,
+  noMember,
+  quotaOf,
+  type CallOptions,
+  type EtcdAccess,
+  type EtcdCluster,
+  type MemberInfo,
+} from '@etcd-ops/etcd-client';
+import { askEndpoint, orError, type Link } from './ask-endpoint.ts';
+import { askAddresses } from './ask-peers.ts';
+import { withHashes } from './hash-members.ts';
+import { memberName, type ClusterFacts, type MemberFacts } from './member-facts.ts';
+import { isAmong, ownClientUrls, urlsFromHere, usableUrls } from './member-urls.ts';
+
+/** `auto`: only databases that are hashed quickly. */
+export const HASH_MODES = ['auto', 'always', 'never'] as const;
+export type HashMode = (typeof HASH_MODES)[number];
+
+export interface ReaderOptions {
+  /** For each request; default: that of the access, at most 5 s. */
+  timeoutMs?: number;
+  /** How long a member without a leader is asked again; default 3 s. */
+  electionMs?: number;
+  /** For frequent looks: members are sought at the given endpoints only, and missing ones explained only if an endpoint fails. */
+  isGivenOnly?: boolean;
+  /** Quotas by endpoint, reused by later looks, because the metrics that contain them are large. False: they are not read from there. */
+  quotas?: Map<string, number | undefined> | false;
+}
+
+export interface LookOptions {
+  signal?: AbortSignal | undefined;
+  hash: HashMode;
+}
+
+/** Long enough for a busy member, and short enough for an interactive command. */
+const TIMEOUT_MS_MAX = 5_000;
+/** An election takes one to two seconds with etcd's defaults. */
+const ELECTION_MS = 3_000;
+/** `auto` hashes databases up to this size: a member serves no writes meanwhile, some tenths of a second. */
+const HASHED_BYTES_MAX = 100_000_000;
+/** New connections to an address before it is taken for that of one member. */
+const DIALS_TO_TELL = 4;
+/** New connections to a load balancer for each member: one that chooses at random then misses a member once in 3,000 looks. */
+const DIALS_PER_MEMBER = 8;
+
+/**
+ * Reads the member list and queries each member, also those missing in the given endpoints.
+ * @throws EtcdOpsError when no endpoint answers.
+ */
+export async function readMembers(
+  access: EtcdAccess | EtcdCluster,
+  options: ReaderOptions & LookOptions,
+): Promise<ClusterFacts> {
+  using reader = new MemberReader(access, options);
+  return await reader.read(options);
+}
+
+/**
+ * The one reader of a cluster's members. It keeps its connections: behind a TCP load balancer, only an open connection leads to a known
+ * member.
+ */
+export class MemberReader implements Disposable {
+  readonly #access: EtcdAccess;
+  readonly #options: ReaderOptions;
+  readonly #timeoutMs: number;
+  readonly #opened = new Set<EtcdMember>();
+  readonly #byUrl = new Map<string, EtcdMember>();
+  /** Endpoints at which several members have answered. */
+  readonly #shared = new Set<string>();
+  #clients = new Map<bigint, EtcdMember>();
+  #clusterId: bigint | undefined;
+
+  /** Of a connected cluster, the connections are used and left open. */
+  constructor(source: EtcdAccess | EtcdCluster, options: ReaderOptions = {}) {
+    const access = 'endpoints' in source ? source : source.access;
+    const timeoutMs = options.timeoutMs ?? Math.min(access.requestTimeoutMs ?? TIMEOUT_MS_MAX, TIMEOUT_MS_MAX);
+    const connectTimeoutMs = Math.min(access.connectTimeoutMs ?? timeoutMs, timeoutMs);
+    this.#access = { ...access, connectTimeoutMs, requestTimeoutMs: timeoutMs };
+    this.#options = options;
+    this.#timeoutMs = timeoutMs;
+    if (!('endpoints' in source)) for (const client of source.members()) this.#byUrl.set(client.endpoint, client);
+  }
+
+  [Symbol.dispose](): void {
+    for (const client of this.#opened) client[Symbol.dispose]();
+  }
+
+  /** Returns the connection on which that member answered in the last look. */
+  clientOf({ id }: Pick<MemberInfo, 'id'>): EtcdMember {
+    const client = this.#clients.get(id);
+    if (client !== undefined) return client;
+    throw new EtcdOpsError('ETCD_UNREACHABLE', { message: `The member ${id.toString(16)} does not answer here` });
+  }
+
+  /** @throws EtcdOpsError when no endpoint answers, or they belong to different clusters. */
+  async read(options: LookOptions): Promise<ClusterFacts> {
+    const facts = await this.look(options);
+    if (facts.failure !== undefined) throw facts.failure;
+    return facts;
+  }
+
+  /**
+   * As `read`, with the failure among the facts.
+   * @throws EtcdOpsError CONFIG_INVALID, ETCD_TLS for files that cannot be read, CANCELLED.
+   */
+  async look({ signal, hash }: LookOptions): Promise<ClusterFacts> {
+    const atMs = Date.now();
+    const call = { signal, timeoutMs: this.#timeoutMs };
+    const urls = [...new Set(this.#access.endpoints)];
+    if (urls.length === 0) throw new EtcdOpsError('CONFIG_INVALID', { message: 'No etcd endpoint is given' });
+    const given = await Promise.all(urls.map((url) => this.#at(url)).map((client) => this.#ask(client, call)));
+    const failure = failureOf(given);
+    if (failure === undefined) this.#expect(given.find(({ facts }) => facts.status !== undefined)!);
+    const list = failure?.code === 'ETCD_WRONG_CLUSTER' ? failure : await listOf(given, call);
+    const found = isEtcdOpsError(list) ? [] : await this.#observe(list, given, call);
+    const clusterId = this.#clusterId ?? 0n;
+    const isHashed =
+      hash === 'always' ||
+      (hash === 'auto' && found.every(({ status }) => (status?.dbInUseBytes ?? 0) <= HASHED_BYTES_MAX));
+    const members = isHashed
+      ? await withHashes(found, { clients: this.#clients, access: this.#access, clusterId, signal })
+      : found;
+    const endpoints = given.map(({ facts }) => facts);
+    const answers = [...members, ...endpoints].filter(({ status }) => status !== undefined);
+    // A member that is cut off still names alarms that have ended.
+    const current = answers.filter(({ readRevision }) => readRevision !== undefined);
+    return {
+      atMs,
+      clusterId,
+      endpoints,
+      members: members.toSorted((left, right) =>
+        memberName(left).localeCompare(memberName(right), 'en', { numeric: true }),
+      ),
+      alarms: alarmsInStatus((current.length > 0 ? current : answers).map(({ status }) => status!)),
+      isHashed,
+      ...(isEtcdOpsError(list) ? { listFailure: list } : {}),
+      ...(failure === undefined ? {} : { failure }),
+    };
+  }
+
+  async #observe(list: readonly MemberInfo[], given: readonly Link[], call: CallOptions): Promise<MemberFacts[]> {
+    const links = await this.#locate(list, given, call);
+    this.#clients = new Map(
+      [...links].flatMap(([id, { client, facts }]) => (facts.status === undefined ? [] : [[id, client] as const])),
+    );
+    const members = list.map((info): MemberFacts => {
+      const facts = links.get(info.id)?.facts;
+      return { ...info, ...facts, ...(this.#shared.has(facts?.endpoint ?? '') ? { isShared: true } : {}) };
+    });
+    const served = members.filter(({ readRevision }) => readRevision !== undefined);
+    const isExplained =
+      members.some(({ status }) => status === undefined) &&
+      (this.#options.isGivenOnly !== true || given.some(({ facts }) => facts.failure !== undefined));
+    const connected = isExplained ? this.#connected(served) : Promise.resolve(undefined);
+    return await Promise.all(
+      members.map(async (member): Promise<MemberFacts> => {
+        if (member.status === undefined) {
+          if (!isExplained) return member;
+          const [peer, ids] = await Promise.all([this.#askPeer(member), connected]);
+          return { ...member, ...peer, ...(ids === undefined ? {} : { isConnected: ids.includes(member.id) }) };
+        }
+        const later = served.length > 1 && served.includes(member) ? await this.#readAgain(member, call) : {};
+        const quotaBytes = await this.#quota(member);
+        return { ...member, ...later, ...(quotaBytes === undefined ? {} : { quotaBytes }) };
+      }),
+    );
+  }
+
+  /** Finds a connection to each member, at best at an address that only this member advertises; else the one that failed. */
+  async #locate(list: readonly MemberInfo[], given: readonly Link[], call: CallOptions): Promise<Map<bigint, Link>> {
+    const isOf = ({ facts }: Link, id: bigint): boolean => facts.status?.memberId === id && facts.isMixed !== true;
+    const isCovered = list.every(({ id }) => given.some((link) => isOf(link, id)));
+    const isFollowed = !isCovered && this.#options.isGivenOnly !== true;
+    const links = new Map<bigint, Link>();
+    await Promise.all(
+      list.map(async (info) => {
+        const own = ownClientUrls(info, list);
+        const tried = given.filter(({ client }) => isAmong(client.endpoint, own));
+        if (isFollowed && !tried.some((link) => isOf(link, info.id))) {
+          const open = usableUrls(own, this.#access.endpoints).filter(
+            (url) => !tried.some(({ client }) => isAmong(client.endpoint, [url])),
+          );
+          tried.push(...(await Promise.all(open.map((url) => this.#ask(this.#at(url), call)))));
+        }
+        const link =
+          [...tried, ...given].find((one) => isOf(one, info.id)) ??
+          tried.find(({ facts }) => facts.status === undefined);
+        if (link !== undefined) links.set(info.id, link);
+      }),
+    );
+    if (!isFollowed) return links;
+    const owned = list.flatMap((info) => ownClientUrls(info, list));
+    for (const link of given) {
+      if (link.facts.status === undefined || link.facts.isMixed === true) continue;
+      if (!isAmong(link.client.endpoint, owned)) await this.#dialFor(list, link, links, call);
+    }
+    return links;
+  }
+
+  /** Connects again and again to an address that may be a load balancer, until each member has answered on some connection. */
+  async #dialFor(list: readonly MemberInfo[], first: Link, links: Map<bigint, Link>, call: CallOptions): Promise<void> {
+    const { endpoint } = first.client;
+    const isMissing = (id: bigint | undefined): boolean =>
+      list.some((info) => info.id === id && info.name !== '' && links.get(id)?.facts.status === undefined);
+    if (list.filter(({ clientUrls }) => isAmong(endpoint, clientUrls)).length > 1) this.#shared.add(endpoint);
+    const earlier = [...this.#clients].filter(([id, client]) => client.endpoint === endpoint && isMissing(id));
+    // A frozen member costs a timeout each time that the balancer chooses it.
+    const deadline = performance.now() + 2 * this.#timeoutMs;
+    for (let dials = 0; list.some(({ id }) => isMissing(id)) && performance.now() < deadline; dials++) {
+      if (dials >= (this.#shared.has(endpoint) ? DIALS_PER_MEMBER * list.length : DIALS_TO_TELL)) return;
+      const client = earlier.pop()?.[1] ?? this.#open(endpoint);
+      const status = await orError(async () => await client.status(call));
+      const id = isEtcdOpsError(status) ? undefined : status.memberId;
+      if (id !== undefined && id !== first.facts.status!.memberId) this.#shared.add(endpoint);
+      const link = isMissing(id) ? await this.#ask(client, call) : undefined;
+      if (link !== undefined && link.facts.status?.memberId === id && link.facts.isMixed !== true) links.set(id!, link);
+      else if (client !== first.client && this.#opened.delete(client)) client[Symbol.dispose]();
+    }
+  }
+
+  /** Returns the members to which one of the quorum is connected, at best the leader; undefined when its metrics are not served. */
+  async #connected(served: readonly MemberFacts[]): Promise<bigint[] | undefined> {
+    const asked = served.find(({ status }) => status?.isLeader === true) ?? served[0];
+    const found = asked === undefined ? undefined : await connectionsOf(asked.endpoint!, this.#access);
+    return served.some(({ id }) => id === found?.memberId) ? found?.connected : undefined;
+  }
+
+  async #askPeer({ peerUrls }: MemberInfo): Promise<Pick<MemberFacts, 'peer'>> {
+    const urls = urlsFromHere(peerUrls, this.#access.endpoints);
+    const answers = [...(await askAddresses(urls)).values()];
+    const peer = (['listens', 'silent', 'refuses'] as const).find((answer) => answers.includes(answer));
+    return peer === undefined ? {} : { peer };
+  }
+
+  async #readAgain(member: MemberFacts, call: CallOptions): Promise<Pick<MemberFacts, 'laterRevision'>> {
+    const read = await orError(async () => await this.clientOf(member).linearizableRead(call));
+    return isEtcdOpsError(read) || read.memberId !== member.id ? {} : { laterRevision: read.revision };
+  }
+
+  async #quota({ endpoint = '', status }: MemberFacts): Promise<number | undefined> {
+    const { quotas } = this.#options;
+    // The first releases of 3.6 report 0 for the default.
+    if (status?.quotaBytes || quotas === false) return status?.quotaBytes || undefined;
+    if (quotas?.has(endpoint) === true) return quotas.get(endpoint);
+    const quota = await quotaOf(endpoint, this.#access);
+    quotas?.set(endpoint, quota);
+    return quota;
+  }
+
+  #ask(client: EtcdMember, call: CallOptions): Promise<Link> {
+    return askEndpoint(client, call, this.#options.electionMs ?? ELECTION_MS);
+  }
+
+  /** From now on, an address that leads to another cluster fails. */
+  #expect({ facts: { endpoint, status } }: Link): void {
+    this.#clusterId ??= status!.clusterId;
+    for (const client of this.#opened) client.expectCluster(this.#clusterId, endpoint);
+  }
+
+  #at(url: string): EtcdMember {
+    const client = this.#byUrl.get(url) ?? this.#open(url);
+    this.#byUrl.set(url, client);
+    return client;
+  }
+
+  #open(url: string): EtcdMember {
+    const client = new EtcdMember(url, this.#access);
+    if (this.#clusterId !== undefined) client.expectCluster(this.#clusterId);
+    this.#opened.add(client);
+    return client;
+  }
+}
+
+function failureOf(given: readonly Link[]): EtcdOpsError | undefined {
+  const all = given.map(({ facts }) => facts);
+  const reached = all.flatMap(({ endpoint, status }) => (status === undefined ? [] : [{ endpoint, status }]));
+  if (reached.length === 0) {
+    return noMember(
+      'no endpoint can be used',
+      all.map(({ failure }) => failure),
+    );
+  }
+  if (new Set(reached.map(({ status }) => status.clusterId)).size === 1) return undefined;
+  const found = reached.map(({ endpoint, status }) => `${endpoint} is of cluster ${status.clusterId.toString(16)}`);
+  return new EtcdOpsError('ETCD_WRONG_CLUSTER', {
+    message: `The endpoints belong to different clusters: ${found.join(', ')}`,
+    facts: { endpoint: all.map(({ endpoint }) => endpoint).join(', ') },
+  });
+}
+
+/** The list of a member that has just served a consistent read is current; that of one that is cut off may be old. */
+async function listOf(given: readonly Link[], call: CallOptions): Promise<MemberInfo[] | EtcdOpsError> {
+  const served = given.filter(({ facts }) => facts.readRevision !== undefined);
+  const failures: EtcdOpsError[] = [];
+  for (const { client } of new Set([...served, ...given.filter(({ facts }) => facts.status !== undefined)])) {
+    const list = await orError(async () => await client.memberList(call));
+    // etcd's gRPC proxy lists itself, without an id (server/proxy/grpcproxy/cluster.go).
+    if (!isEtcdOpsError(list) && list.length > 0 && list.every(({ id }) => id !== 0n)) return list;
+    failures.push(isEtcdOpsError(list) ? list : behindProxy(client.endpoint));
+  }
+  return failures[0] ?? failureOf(given)!;
+}
+
+function behindProxy(endpoint: string): EtcdOpsError {
+  return new EtcdOpsError('ETCD_FAILED', {
+    message: `${endpoint} is a gRPC proxy, which does not list the members`,
+    remedy: 'Give the client URL of a member with --endpoints.',
+    facts: { endpoint },
+  });
+}

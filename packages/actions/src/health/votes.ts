@@ -1,0 +1,54 @@
+import type { LocalizedText } from '@etcd-ops/messages';
+import type { AssessedMember, Fact, Votes } from './assessment.ts';
+
+/** A majority of all voting members, including stopped ones. */
+export function votesNeeded(voters: number): number {
+  return Math.floor(voters / 2) + 1;
+}
+
+/** True for a member that answers and, if there is a quorum, is up to date. */
+export function isHealthy({ state }: AssessedMember): boolean {
+  return state === 'healthy' || state === 'waiting';
+}
+
+/** True when its vote can be counted on. As for etcd's own checks of a change, a connection to the others is enough. */
+export function hasVote(member: AssessedMember): boolean {
+  return !member.isLearner && (isHealthy(member) || (member.state === 'unreachable' && member.isConnected === true));
+}
+
+export function countVotes(members: readonly AssessedMember[], quorum: Fact['value']): Votes {
+  const voters = members.filter(({ isLearner }) => !isLearner);
+  const needed = votesNeeded(voters.length);
+  const spare = voters.filter(hasVote).length - needed;
+  return {
+    voters: voters.length,
+    healthy: voters.filter((member) => isHealthy(member) && member.sound.value !== 'no').length,
+    unknown: voters.filter(({ state }) => state === 'unreachable').length,
+    needed,
+    mayFail: quorum === 'yes' ? Math.max(0, spare) : Math.min(-1, spare),
+  };
+}
+
+/** Returns a sentence: `3 voting members, 2 healthy; a quorum is 2: one more failure stops all writes.` */
+export function describeVotes({ votes, quorum }: { votes: Votes; quorum: Fact }): LocalizedText {
+  const { voters, healthy, unknown, needed } = votes;
+  const { en, zh } = consequence(votes, quorum);
+  if (voters === 0) return { en: `The members are not known: ${en}`, zh: `成员未知：${zh}` };
+  const members = voters === 1 ? '1 voting member' : `${voters} voting members`;
+  return {
+    en: `${members}, ${healthy} healthy${unknown === 0 ? '' : `, ${unknown} not reachable from here`}; a quorum is ${needed}: ${en}`,
+    zh: `${voters} 个投票成员，${healthy} 个健康${unknown === 0 ? '' : `，${unknown} 个无法从本机访问`}；法定人数为 ${needed}：${zh}`,
+  };
+}
+
+function consequence({ voters, mayFail, unknown }: Votes, { value }: Fact): LocalizedText {
+  if (value === 'no') return { en: 'the cluster takes no writes.', zh: '集群无法写入。' };
+  if (value === 'unknown') {
+    return { en: 'it is not known whether there is a quorum.', zh: '无法确定是否达到法定人数。' };
+  }
+  if (mayFail > 0) return { en: `${mayFail} more may fail.`, zh: `还可以再故障 ${mayFail} 个。` };
+  if (unknown > 0 || voters === 0) {
+    return { en: 'a consistent read proves a quorum.', zh: '一致性读证明已达到法定人数。' };
+  }
+  return { en: 'one more failure stops all writes.', zh: '再有一个成员故障就无法写入。' };
+}

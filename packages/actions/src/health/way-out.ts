@@ -1,0 +1,48 @@
+import { EtcdOpsError, type ErrorCode, type FailureFacts } from '@etcd-ops/core';
+import { shellLine, type LocalizedText } from '@etcd-ops/messages';
+import type { Advice, WayOut } from './assessment.ts';
+
+/**
+ * Renders what to do.
+ * @param flags Words with which the user has reached the cluster and its backups; the command gets them, too.
+ */
+export function describeWayOut({ manual, command }: WayOut, flags: readonly string[] = []): LocalizedText {
+  const line = command === undefined ? '' : `\`${shellLine(['etcd-ops', ...command.words, ...flags])}\``;
+  return {
+    en: [manual?.text.en, command && `${command.lead.en}: ${line}.`].filter(Boolean).join(' '),
+    zh: [manual?.text.zh, command && `${command.lead.zh}：${line}。`].filter(Boolean).join(''),
+  };
+}
+
+export function describeAdvice(advice: Advice, flags: readonly string[] = []): LocalizedText {
+  const { en, zh } = describeWayOut(advice, flags);
+  return { en: `${advice.message.en} ${en}`, zh: `${advice.message.zh}${zh}` };
+}
+
+export interface RefusalDetails {
+  message: LocalizedText;
+  wayOut: WayOut;
+  facts?: FailureFacts;
+  cause?: unknown;
+}
+
+/** A failure that knows its way out, so that a front door can add the user's flags to the command. */
+export class Refusal extends EtcdOpsError {
+  readonly details: RefusalDetails;
+
+  constructor(code: ErrorCode, details: RefusalDetails, flags: readonly string[] = []) {
+    const { message, wayOut, facts, cause } = details;
+    const remedy = describeWayOut(wayOut, flags);
+    super(code, {
+      message: message.en,
+      ...(remedy.en === '' ? {} : { remedy: remedy.en }),
+      facts: { ...facts, messageZh: message.zh, ...(remedy.zh === '' ? {} : { remedyZh: remedy.zh }) },
+      cause,
+    });
+    this.details = details;
+  }
+
+  withFlags(flags: readonly string[]): Refusal {
+    return new Refusal(this.code, this.details, flags);
+  }
+}
