@@ -39,12 +39,41 @@ export { hashed, sampleCluster, type SampleMember } from './health/testing/sampl
 export { describeVotes } from './health/votes.ts';
 export { describeAdvice, describeWayOut, Refusal } from './health/way-out.ts';
 
+// Undelete
+export { fileAsRepository } from './restore/snapshot-file.ts';
+export { applyUndelete, assertWritable } from './undelete/apply-undelete.ts';
+export { withoutTerminating } from './undelete/await-namespaces.ts';
+export { confirmedPlan } from './undelete/confirm-plan.ts';
+export {
+  pastForPage,
+  planAgainstBackup,
+  reportProgress,
+  requestOfPage,
+  type UndeleteWork,
+} from './undelete/console-undelete.ts';
+export { PlanSeal } from './undelete/plan-seal.ts';
+export { planUndelete } from './undelete/plan-undelete.ts';
+export { assertHasKeys, describePast, readPast, type Past, type PastDescription } from './undelete/read-past.ts';
+export { undeleteOverNats } from './undelete/remote-undelete.ts';
+export { isHarmless, missingOf, shortfallOf } from './undelete/shortfall.ts';
+export { namerOf, summarizeOutcome, summarizePlan } from './undelete/summarize-plan.ts';
+export { TargetCluster } from './undelete/target-cluster.ts';
+export type { BackupRepository, UndeleteBackups } from './undelete/undelete-backups.ts';
+export { undeleteCommand } from './undelete/undelete-command.ts';
+export { wantsGenerated, type MomentPoint, type UndeleteRequest } from './undelete/undelete-request.ts';
+export {
+  undeleteResultSchema,
+  type ReportedDeletion,
+  type UndeleteProgress,
+  type UndeleteResult,
+} from './undelete/undelete-result.ts';
+
 // Live keys
 export { LiveCluster } from './live/live-cluster.ts';
 export { openLivePages, type LiveHandlers, type WatchedChanges } from './live/live-pages.ts';
 export { LiveRefusal } from './live/live-refusal.ts';
 export { LiveSource } from './live/live-source.ts';
-export type { BringBackWork, ChangesEvent, Live } from './live/live.ts';
+export type { ChangesEvent, Live } from './live/live.ts';
 export { readEncryptionConfig } from './settings/encryption-config-files.ts';
 export { NoPlainValue, plainValue } from './settings/plain-value.ts';
 export { readYaml, type YamlFault } from './settings/read-yaml.ts';

@@ -208,3 +208,4 @@ export {
   type PrivateServer,
 } from './private-server/start-private-server.ts';
 export { isDefiniteRefusal } from './bus-error.ts';
+export { undeleteReportShape } from './messages/undelete-report.ts';

@@ -146,7 +146,7 @@ export {
   type KeepHistory,
 } from './operations/restore/history/keep-history.ts';
 export { backedUpDigest } from './operations/restore/backed-up-digest.ts';
-export { findBeforeDelete, type BeforeDelete } from './operations/restore/before-delete.ts';
+export { findBeforeDelete, type BeforeDelete } from './operations/deletions/before-delete.ts';
 export { planSafeBump, type SafeBump } from './operations/restore/safe-bump.ts';
 export {
   distinctWarnings,
@@ -338,10 +338,28 @@ export { loadEncryption } from './formats/kubernetes/load-encryption.ts';
 export { loadKubernetes, type Kubernetes } from './formats/kubernetes/load-kubernetes.ts';
 
 export type { JsonObject, JsonValue } from './formats/kubernetes/stored-object.ts';
+export type { ObjectLocation } from './formats/kubernetes/object-key.ts';
 export type { TargetStore } from './operations/undelete/target-store.ts';
 export { loadUndelete } from './operations/undelete/load-undelete.ts';
 export type { PastSelection } from './operations/undelete/collect-past.ts';
-export type { PastPoint } from './operations/undelete/open-before-deletion.ts';
+export { loadDeletions } from './operations/deletions/load-deletions.ts';
+export type { BackupHistory } from './operations/deletions/backup-history.ts';
+export {
+  DELETION_KINDS,
+  type DeletedKey,
+  type Deletion,
+  type DeletionScope,
+  type HistoryRow,
+  type HistorySegment,
+  type RevisionTime,
+  type TargetDeletions,
+} from './operations/deletions/deletion-types.ts';
+export {
+  isStoredNamespace,
+  OPENSHIFT_PREFIXES,
+  REGISTRY_PREFIX,
+  REGISTRY_WITNESS,
+} from './formats/kubernetes/registry-prefixes.ts';
 export type { PastWords, SelectedPast } from './operations/undelete/past-selection.ts';
 export type { ManifestCaveat, ManifestNote, ManifestOmission } from './operations/undelete/plan-manifests.ts';
 export type { ReadPastKey } from './operations/undelete/read-past.ts';
@@ -351,7 +369,6 @@ export {
   isAcceptedRisk,
   isDataLost,
   LEFT_OUT,
-  leftOutReason,
   type AcceptedRisk,
   type ClaimData,
   type ClaimVolume,

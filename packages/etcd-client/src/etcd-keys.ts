@@ -67,18 +67,18 @@ export class EtcdKeys implements Disposable {
     for (const connection of this.#connections) connection[Symbol.dispose]();
   }
 
-  /** Returns those of the keys that exist. */
-  async read(keys: readonly Uint8Array[]): Promise<FoundKey[]> {
+  /** Returns those of the keys that exist, now or at a revision. */
+  async read(keys: readonly Uint8Array[], revision = 0): Promise<FoundKey[]> {
     const found: FoundKey[] = [];
-    for await (const page of this.readPages(keys)) found.push(...page);
+    for await (const page of this.readPages(keys, revision)) found.push(...page);
     return found;
   }
 
   /** As `read`, one request at a time. */
-  async *readPages(keys: readonly Uint8Array[]): AsyncGenerator<FoundKey[], void, undefined> {
+  async *readPages(keys: readonly Uint8Array[], revision = 0): AsyncGenerator<FoundKey[], void, undefined> {
     let sizeMax = KEYS_A_REQUEST;
     for (let start = 0, size = sizeMax; start < keys.length;) {
-      const questions = keys.slice(start, start + size).map((key) => ({ key }));
+      const questions = keys.slice(start, start + size).map((key) => ({ key, revision }));
       const answer = await this.#smaller(() => this.#call('KV', 'Txn', encodeRanges(questions)), size);
       if (answer === undefined) {
         size = sizeMax = Math.ceil(size / 2);

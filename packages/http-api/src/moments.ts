@@ -7,7 +7,11 @@ export const findMomentQuerySchema = z.object({
   revision: z.coerce.number().int().min(1).exactOptional(),
   timeline: z.coerce.number().int().min(0).exactOptional(),
   time: timeSchema.exactOptional().describe('The last revision surely not later'),
-  beforeDelete: z.string().min(1).exactOptional().describe('The last revision before most keys of this prefix went'),
+  beforeDelete: z
+    .string()
+    .min(1)
+    .exactOptional()
+    .describe('The last revision before the newest deletion below this prefix'),
 });
 export type FindMomentQuery = z.infer<typeof findMomentQuerySchema>;
 

@@ -68,10 +68,19 @@ export const planRequestSchema = z.strictObject({
   select: selectionSchema,
   now: momentIdSchema.exactOptional().describe('The state that it is compared with; absent: the running cluster'),
   overwrite: z.boolean().default(false),
+  generated: z.boolean().exactOptional().describe('Includes what controllers recreate'),
+  orphans: z.boolean().exactOptional().describe('Writes objects whose owner is gone without their ownerReferences'),
+  leasedKeys: z.enum(['renew', 'leave-out']).exactOptional(),
+  registryPrefix: z
+    .array(z.string().min(1).max(1_024))
+    .min(1)
+    .max(100)
+    .exactOptional()
+    .describe('Default: as found in the data'),
 });
 export type PlanRequest = z.infer<typeof planRequestSchema>;
 
-export const bringBackPlanSchema = z.object({
+export const undeleteSummarySchema = z.object({
   returns: z.int().describe('Keys that are not there now'),
   overwritten: z.int().describe('Keys that are written over what changed since'),
   changed: z.int().describe('Keys that changed since and stay as they are'),
@@ -98,26 +107,46 @@ export const bringBackPlanSchema = z.object({
     .array(z.string())
     .exactOptional()
     .describe('Namespaces that are still being deleted: nothing is written until they are gone'),
+  otherCluster: z
+    .object({ backups: z.string(), live: z.string() })
+    .exactOptional()
+    .describe('The backups are of another cluster than the live one: writing needs `allowOtherCluster`'),
+  notFound: z.array(z.string()).exactOptional().describe('Named keys that neither the moment nor the cluster has'),
 });
-export type BringBackPlan = z.infer<typeof bringBackPlanSchema>;
+export type UndeleteSummary = z.infer<typeof undeleteSummarySchema>;
 
-export const bringBackRequestSchema = planRequestSchema.omit({ now: true }).extend({
+export const undeleteOrderSchema = planRequestSchema.omit({ now: true }).extend({
   plan: z
     .string()
     .regex(/^[\w-]{64,100}$/)
     .describe('Of the plan that was confirmed: nothing is written if the cluster gives another one by now'),
+  allowOtherCluster: z.boolean().exactOptional(),
 });
-export type BringBackRequest = z.infer<typeof bringBackRequestSchema>;
+export type UndeleteOrder = z.infer<typeof undeleteOrderSchema>;
 
 /** One line of the answer while keys are written. The last line is `done` or `failed`. */
-export const bringBackProgressSchema = z.discriminatedUnion('state', [
+export const undeleteLineSchema = z.discriminatedUnion('state', [
   z.object({ state: z.literal('opening').describe('The moment is being opened again') }),
   z.object({ state: z.literal('writing'), written: z.int(), keys: z.int() }),
   z.object({
     state: z.literal('done'),
     written: z.int(),
     changedMeanwhile: z.array(keySchema).describe('Another writer changed these after the plan, so they were left'),
+    verified: z.int().exactOptional().describe('Written keys that were still there when they were read back'),
+    vanished: z
+      .array(
+        z.object({
+          key: keySchema,
+          reason: z.string(),
+          detail: z.string().exactOptional(),
+          generated: z.boolean().exactOptional(),
+        }),
+      )
+      .exactOptional()
+      .describe('Written, and gone again'),
+    missing: z.int().exactOptional().describe('Number of keys that were asked for and are not back'),
   }),
   z.object({ state: z.literal('failed'), problem: problemSchema }),
 ]);
-export type BringBackProgress = z.infer<typeof bringBackProgressSchema>;
+export type UndeleteLine = z.infer<typeof undeleteLineSchema>;
+export type UndeleteDone = Extract<UndeleteLine, { state: 'done' }>;

@@ -1,5 +1,5 @@
 export { LocalReads } from './local-reads.ts';
-export { type BringBackOptions, type BroughtBack, type MomentPlace, type Reads } from './reads.ts';
+export { type LocalPasts, type MomentPlace, type Reads, type RemotePasts } from './reads.ts';
 export { parseMomentId, type ClusterSource } from './sources/cluster-source.ts';
 export { type RunningKeys } from './sources/continued-timeline.ts';
 export { FileSource, type FileSourceOptions } from './sources/file-source.ts';
@@ -7,9 +7,6 @@ export { RepositorySource, type RepositorySourceOptions } from './sources/reposi
 export { describeHistory } from './keys/describe-history.ts';
 export { childOf, endOfChild, itemOf, NO_COUNTS, type Child, type TreeOptions } from './keys/key-tree.ts';
 export { objectTree, outlineObjects, type ObjectOutline } from './keys/object-tree.ts';
-export { planReturn, writeReturn, type RunningStore } from './keys/plan-return.ts';
-export { receivePast, type PastMoment, type SentPast } from './keys/selected-past.ts';
-export { returnCommand, ReturnSummary } from './keys/return-summary.ts';
 export { usageLevel, type LevelPart, type UsageLevel } from './keys/usage-level.ts';
 export { isSecretKey, isSecretValue } from './keys/secret-keys.ts';
 export { searchKeys, searchValues } from './keys/search-keys.ts';

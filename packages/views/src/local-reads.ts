@@ -9,18 +9,14 @@ import {
 import type {
   Activity,
   ActivityQuery,
-  BringBackPlan,
-  BringBackRequest,
   Cluster,
   FindMomentQuery,
   History,
   HistoryQuery,
   Moment,
   Opening,
-  PlanRequest,
   SearchPage,
   SearchQuery,
-  Selection,
   SnapshotPlan,
   SnapshotState,
   Timeline,
@@ -39,12 +35,10 @@ import { measureUsage } from './keys/measure-usage.ts';
 import { MomentTrees } from './keys/moment-trees.ts';
 import { REGISTRY_RANGE } from './keys/object-tree.ts';
 import { OpenedMoments } from './keys/opened-moments.ts';
-import { planReturn, writeReturn, type RunningStore } from './keys/plan-return.ts';
 import { searchKeys, searchValues } from './keys/search-keys.ts';
-import { sendPast, type SentPast } from './keys/selected-past.ts';
 import { readValue } from './keys/show-value.ts';
 import { usageLevel } from './keys/usage-level.ts';
-import type { BringBackOptions, BroughtBack, MomentPlace, Reads, SnapshotChoice } from './reads.ts';
+import type { LocalPasts, MomentPlace, Reads, SnapshotChoice } from './reads.ts';
 import { isoTime, type ClusterSource } from './sources/cluster-source.ts';
 import { continuedTimeline, type RunningKeys } from './sources/continued-timeline.ts';
 import { SnapshotFiles, type WantedSnapshot } from './sources/snapshot-files.ts';
@@ -58,6 +52,12 @@ export class LocalReads implements Reads {
   readonly #snapshots: SnapshotFiles;
   readonly #trees = new MomentTrees();
   readonly #usages = new KeptAnswers<Usage>(USAGES_KEPT);
+
+  readonly pasts: LocalPasts = {
+    kind: 'local',
+    use: async (place, now, read) =>
+      await this.#withBoth(place, now, (moment, later) => read({ moment, later, source: this.#source(place.cluster) })),
+  };
 
   constructor(sources: readonly ClusterSource[], cache: MomentCacheOptions) {
     this.#sources = new Map(sources.map((source) => [source.facts.name, source]));
@@ -152,34 +152,6 @@ export class LocalReads implements Reads {
     return await continuedTimeline(this.#source(cluster), running);
   }
 
-  async plan(place: MomentPlace, request: PlanRequest, running?: RunningStore): Promise<BringBackPlan> {
-    const context = await this.#planContext(place);
-    return await this.#withBoth(place, request.now, async (then, now) => {
-      const other = now ?? running;
-      if (other === undefined) throw new EtcdOpsError('USAGE', { message: 'The plan needs `now`: a later moment' });
-      return await planReturn(then, other, { ...context, request });
-    });
-  }
-
-  /** Returns the selected keys with their values, for a plan that another process makes. */
-  async past(place: MomentPlace, select: Selection): Promise<SentPast> {
-    const kubernetes = await loadKubernetes();
-    return await this.#withBoth(place, undefined, async (then) => await sendPast(then, { select, kubernetes }));
-  }
-
-  async bringBack(
-    place: MomentPlace,
-    request: BringBackRequest,
-    { running, onWritten }: BringBackOptions,
-  ): Promise<BroughtBack> {
-    const context = await this.#planContext(place);
-    return await this.#withBoth(
-      place,
-      undefined,
-      async (then) => await writeReturn(then, running, { ...context, request, onWritten }),
-    );
-  }
-
   async planSnapshot(place: MomentPlace, choice: SnapshotChoice): Promise<SnapshotPlan> {
     return await this.#snapshots.plan(this.#wanted(place, choice));
   }
@@ -199,10 +171,6 @@ export class LocalReads implements Reads {
 
   #wanted({ cluster, moment }: MomentPlace, choice: SnapshotChoice): WantedSnapshot {
     return { source: this.#source(cluster), moment, ...choice };
-  }
-
-  async #planContext({ cluster }: MomentPlace) {
-    return { kubernetes: await loadKubernetes(), flags: this.#source(cluster).flags };
   }
 
   #source(cluster: string): ClusterSource {

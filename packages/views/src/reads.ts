@@ -1,10 +1,9 @@
 import type { Readable } from 'node:stream';
+import type { Moment as OpenedMoment } from '@etcd-ops/core';
 import type {
   Activity,
   ActivityQuery,
-  BringBackPlan,
-  BringBackProgress,
-  BringBackRequest,
+  UndeleteSummary,
   Cluster,
   FindMomentQuery,
   History,
@@ -25,7 +24,7 @@ import type {
   ValueQuery,
   ValueSearchQuery,
 } from '@etcd-ops/http-api';
-import type { RunningStore } from './keys/plan-return.ts';
+import type { ClusterSource } from './sources/cluster-source.ts';
 import type { RunningKeys } from './sources/continued-timeline.ts';
 
 export interface SnapshotChoice {
@@ -33,12 +32,27 @@ export interface SnapshotChoice {
   isWatched: boolean;
 }
 
-export interface BringBackOptions {
-  running: RunningStore;
-  onWritten: (written: number, keys: number) => void;
+/** Opens moments for undelete in this process. */
+export interface LocalPasts {
+  kind: 'local';
+  /** Keeps the moment, and a later one, open until `read` has ended. */
+  use<Result>(
+    place: MomentPlace,
+    later: string | undefined,
+    read: (opened: { moment: OpenedMoment; later: OpenedMoment | undefined; source: ClusterSource }) => Promise<Result>,
+  ): Promise<Result>;
 }
 
-export type BroughtBack = Extract<BringBackProgress, { state: 'done' }>;
+/** Asks the restorers of a fleet, which have the backups. */
+export interface RemotePasts {
+  kind: 'remote';
+  /** Returns the selected keys with their values. */
+  past(place: MomentPlace, request: PlanRequest): Promise<unknown>;
+  /** Compares the moment with a later one, by default the newest. */
+  plan(place: MomentPlace, request: PlanRequest): Promise<UndeleteSummary>;
+  /** With which a command reaches the backups of a cluster. */
+  flags(cluster: string): string[];
+}
 
 /** A moment of a cluster, such as `48210377@2`. */
 export interface MomentPlace {
@@ -69,16 +83,10 @@ export interface Reads extends AsyncDisposable {
   history(cluster: string, query: HistoryQuery): Promise<History>;
   /** The timeline that the running cluster continues; undefined: none of the backups. */
   continuedTimeline(cluster: string, running: RunningKeys): Promise<number | undefined>;
-  /**
-   * Plans only; writes nothing.
-   * @param running What a request without `now` is compared with.
-   */
-  plan(place: MomentPlace, request: PlanRequest, running?: RunningStore): Promise<BringBackPlan>;
+  readonly pasts: LocalPasts | RemotePasts;
   planSnapshot(place: MomentPlace, choice: SnapshotChoice): Promise<SnapshotPlan>;
   /** Begins to write the moment as a snapshot file, and returns the progress. */
   snapshot(place: MomentPlace, choice: SnapshotChoice): Promise<SnapshotState>;
   /** @throws EtcdOpsError STORE_NOT_FOUND before the file is complete. */
   openSnapshot(place: MomentPlace, choice: SnapshotChoice): Promise<{ name: string; bytes: number; content: Readable }>;
-  /** Writes keys of the moment into the running cluster, as planned. */
-  bringBack(place: MomentPlace, request: BringBackRequest, options: BringBackOptions): Promise<BroughtBack>;
 }

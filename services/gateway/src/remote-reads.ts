@@ -1,17 +1,15 @@
 import type { Bus, ViewRequest } from '@etcd-ops/bus';
-import { isEtcdOpsError, loadKubernetes, type Kubernetes } from '@etcd-ops/core';
+import { isEtcdOpsError } from '@etcd-ops/core';
 import type {
   Activity,
   ActivityQuery,
-  BringBackPlan,
-  BringBackRequest,
+  UndeleteSummary,
   Cluster,
   FindMomentQuery,
   History,
   HistoryQuery,
   Moment,
   Opening,
-  PlanRequest,
   SearchPage,
   SearchQuery,
   Timeline,
@@ -23,19 +21,7 @@ import type {
   ValueQuery,
   ValueSearchQuery,
 } from '@etcd-ops/http-api';
-import {
-  planReturn,
-  receivePast,
-  writeReturn,
-  type BringBackOptions,
-  type BroughtBack,
-  type MomentPlace,
-  type PastMoment,
-  type Reads,
-  type RunningKeys,
-  type RunningStore,
-  type SentPast,
-} from '@etcd-ops/views';
+import type { MomentPlace, Reads, RemotePasts, RunningKeys } from '@etcd-ops/views';
 import { Refusal } from './http/refusal.ts';
 import type { FleetLines } from './fleet/fleet-lines.ts';
 import { packedAnswer, unpack } from './fleet/packed-answer.ts';
@@ -54,6 +40,19 @@ export class RemoteReads implements Reads {
   readonly #options: RemoteReadsOptions;
   /** By cluster: the restorer that has its moments open. */
   readonly #readers = new Map<string, string>();
+
+  readonly pasts: RemotePasts = {
+    kind: 'remote',
+    past: async (place, { select, generated, registryPrefix }) =>
+      await this.#ask({ ...place, view: 'past', query: { select, generated, registryPrefix } }),
+    plan: async (place, request) => {
+      // Restorers do not read the live cluster for this plan; their newest backup is seconds old.
+      const now = request.now ?? (await this.#newest(place.cluster));
+      const plan = await this.#ask<UndeleteSummary>({ ...place, view: 'plan', query: { ...request, now } });
+      return { ...plan, command: [...plan.command, ...this.#options.flags] };
+    },
+    flags: (cluster) => ['--cluster-name', cluster, ...this.#options.flags],
+  };
 
   constructor(options: RemoteReadsOptions) {
     this.#options = options;
@@ -116,17 +115,6 @@ export class RemoteReads implements Reads {
     return isBehind ? undefined : (capture?.timeline ?? durable?.timeline);
   }
 
-  async plan(place: MomentPlace, request: PlanRequest, running?: RunningStore): Promise<BringBackPlan> {
-    if (request.now === undefined && running !== undefined) {
-      const [then, context] = await Promise.all([this.#past(place, request), this.#planContext(place)]);
-      return await planReturn(then, running, { ...context, request });
-    }
-    // Restorers do not read the running cluster for a plan of the pages; their newest backup is seconds old.
-    const now = request.now ?? (await this.#newest(place.cluster));
-    const plan = await this.#ask<BringBackPlan>({ ...place, view: 'plan', query: { ...request, now } });
-    return { ...plan, command: [...plan.command, ...this.#options.flags] };
-  }
-
   /** Restorers write the files of a fleet, below their own directories. */
   async planSnapshot(): Promise<never> {
     throw new Refusal('FILE_OF_RESTORER');
@@ -140,26 +128,8 @@ export class RemoteReads implements Reads {
     throw new Refusal('FILE_OF_RESTORER');
   }
 
-  /** This process writes, with the keys that a restorer read for it. */
-  async bringBack(
-    place: MomentPlace,
-    request: BringBackRequest,
-    { running, onWritten }: BringBackOptions,
-  ): Promise<BroughtBack> {
-    const [then, context] = await Promise.all([this.#past(place, request), this.#planContext(place)]);
-    return await writeReturn(then, running, { ...context, request, onWritten });
-  }
-
   async [Symbol.asyncDispose](): Promise<void> {
     this.#readers.clear();
-  }
-
-  async #past(place: MomentPlace, { select }: Pick<PlanRequest, 'select'>): Promise<PastMoment> {
-    return receivePast(await this.#ask<SentPast>({ ...place, view: 'past', query: { select } }));
-  }
-
-  async #planContext({ cluster }: MomentPlace): Promise<{ kubernetes: Kubernetes; flags: string[] }> {
-    return { kubernetes: await loadKubernetes(), flags: ['--cluster-name', cluster, ...this.#options.flags] };
   }
 
   async #newest(cluster: string): Promise<string | undefined> {

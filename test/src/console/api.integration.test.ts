@@ -4,7 +4,7 @@ import { LocalStore, openFileMoment, readInventory } from '@etcd-ops/core';
 import { RepositorySource } from '@etcd-ops/gateway';
 import type {
   Activity,
-  BringBackPlan,
+  UndeleteSummary,
   History,
   Moment,
   Opening,
@@ -228,7 +228,7 @@ describe.skipIf(reason !== undefined)('the HTTP API over a repository', () => {
 
   test('plans what comes back, with the command that writes it', async () => {
     const now = `${shop.newest}@1`;
-    const plan = await ask<BringBackPlan>(`${at(shop.before)}/plan`, {}, { select: { namespace: 'shop' }, now });
+    const plan = await ask<UndeleteSummary>(`${at(shop.before)}/plan`, {}, { select: { namespace: 'shop' }, now });
     expect(plan).toMatchObject({ returns: 25, overwritten: 0, equal: 0, leftOut: [] });
     expect(plan.groups.map(({ name, returns }) => [name, returns])).toEqual([
       ...[
@@ -243,7 +243,7 @@ describe.skipIf(reason !== undefined)('the HTTP API over a repository', () => {
       `etcd-ops undelete --namespace shop --bucket ${shop.bucket} --cluster-name prod --revision ${shop.before} --timeline 1`,
     );
     const select = { key: 'config/limits' };
-    const changed = await ask<BringBackPlan>(`${at(shop.before)}/plan`, {}, { select, now, overwrite: true });
+    const changed = await ask<UndeleteSummary>(`${at(shop.before)}/plan`, {}, { select, now, overwrite: true });
     expect(changed).toMatchObject({ returns: 0, overwritten: 1 });
   });
 
@@ -285,7 +285,7 @@ describe.skipIf(reason !== undefined)('the HTTP API over a repository', () => {
     });
     expect(named(items, 'shop')).toMatchObject({ keys: 24, gone: 24 });
     const request = { select: { prefix: '-x' }, now: `${shop.newest}@0` };
-    const { command } = await ask<BringBackPlan>(`second.db/moments/${shop.before}@0/plan`, {}, request);
+    const { command } = await ask<UndeleteSummary>(`second.db/moments/${shop.before}@0/plan`, {}, request);
     expect(command.slice(1)).toEqual([
       ...[
         'undelete',

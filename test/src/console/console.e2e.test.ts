@@ -88,16 +88,16 @@ describe.skipIf(reason !== undefined)('the console in a browser', () => {
     await openInTree(page, /web-2/);
     await page.getByRole('heading', { name: 'Deployment web-2' }).waitFor();
     await pressByKeyboard(page, page.getByRole('button', { name: 'Pick', exact: true }));
-    await pressByKeyboard(page, page.getByRole('link', { name: 'Bring back 2 picked keys…' }));
+    await pressByKeyboard(page, page.getByRole('link', { name: 'Undelete 2 picked keys…' }));
     await page.locator('.command', { hasText: /web-1 .*web-2/ }).waitFor();
     await page.goBack();
 
-    await pressByKeyboard(page, page.getByRole('link', { name: 'Bring back all of deployments…' }));
-    await page.getByRole('heading', { name: /^Bring back/ }).waitFor();
+    await pressByKeyboard(page, page.getByRole('link', { name: 'Undelete all of deployments…' }));
+    await page.getByRole('heading', { name: /^Undelete/ }).waitFor();
     const command = page.locator('.command');
     await command.waitFor();
     expect(await command.textContent()).toContain(`--revision ${shop.before}`);
-    await checkPage(page, 'return');
+    await checkPage(page, 'undelete');
 
     await page.goBack();
     await page.reload();
@@ -158,7 +158,7 @@ describe.skipIf(reason !== undefined)('the console in a browser', () => {
     await page.keyboard.press('c');
     await page.getByText('Copied').waitFor();
     expect(await page.evaluate('navigator.clipboard.readText()')).toContain('"requests": 100');
-    await tabTo(page, page.getByRole('link', { name: 'Bring back limits…' }));
+    await tabTo(page, page.getByRole('link', { name: 'Undelete limits…' }));
     await page.keyboard.press('Enter');
     const copy = page.getByRole('button', { name: 'Copy' });
     await copy.waitFor();
@@ -213,11 +213,11 @@ describe.skipIf(reason !== undefined)('the console in a browser', () => {
     await page.locator('.row:focus', { hasText: 'web-2' }).waitFor();
     await page.keyboard.press('Space');
     await page.getByRole('treeitem', { name: /web-2/, checked: true }).waitFor();
-    await page.getByRole('link', { name: 'Bring back 1 picked key…' }).waitFor();
+    await page.getByRole('link', { name: 'Undelete 1 picked key…' }).waitFor();
     expect(await page.getByRole('heading', { name: 'Deployment web-1' }).count()).toBe(1);
     await checkPage(page, 'picked');
 
-    await page.goto(page.url().replace('#/keys?', `#/return?select=${encodeURIComponent('{"namespace":"shop"}')}&`));
+    await page.goto(page.url().replace('#/keys?', `#/undelete?select=${encodeURIComponent('{"namespace":"shop"}')}&`));
     await pressByKeyboard(page, page.getByText('Choose fewer kinds'));
     await pressByKeyboard(page, page.getByRole('checkbox', { name: 'secrets' }), 'Space');
     await page.locator('.command', { hasText: '--kind configmaps,deployments,services' }).waitFor();

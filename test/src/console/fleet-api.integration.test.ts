@@ -14,7 +14,7 @@ import {
 } from '@etcd-ops/bus';
 import { createGateway, FleetLines, RemoteReads, type Gateway } from '@etcd-ops/gateway';
 import type {
-  BringBackPlan,
+  UndeleteSummary,
   Cluster,
   Fleet,
   Opening,
@@ -141,7 +141,7 @@ describe.skipIf(reason !== undefined)('the HTTP API over a fleet', () => {
     });
     expect(packed.headers).toMatchObject({ 'content-encoding': 'gzip', 'cache-control': 'no-store' });
     expect(JSON.parse(gunzipSync(packed.rawPayload).toString())).toEqual(await ask(local, `${at}/tree?${since}`));
-    const plan = await ask<BringBackPlan>(remote, `${at}/plan`, {
+    const plan = await ask<UndeleteSummary>(remote, `${at}/plan`, {
       select: { namespace: 'shop' },
       now: `${shop.newest}@1`,
     });

@@ -147,8 +147,8 @@ describe.skipIf(reason !== undefined)('the console beside a daemon', () => {
     await etcd.etcdctl('lease', 'revoke', lease);
     await etcd.etcdctl('del', 'jobs/plain');
     const place = new URLSearchParams({ cluster: 'shop', at: `${header.revision}@1`, select: '{"prefix":"jobs/"}' });
-    const page = await writing.open(browser, `#/return?${place.toString()}`);
-    await pressByKeyboard(page, page.getByRole('button', { name: 'Bring back 2 keys', disabled: false }));
+    const page = await writing.open(browser, `#/undelete?${place.toString()}`);
+    await pressByKeyboard(page, page.getByRole('button', { name: 'Undelete 2 keys', disabled: false }));
     await page.getByText('2 keys are back').waitFor(WAIT_PAGE);
     expect(await etcd.etcdctl('get', '--prefix', 'jobs/', '--print-value-only')).toBe('runs\nwaits\n');
     expect(await writing.ask('clusters/shop/live/leases')).toMatchObject({ leases: [{ granted: 7000 }] });

@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { AUDIT_STREAM, connectBus, inboxPrefix, type Bus } from '@etcd-ops/bus';
 import { EtcdKeys } from '@etcd-ops/etcd-client';
 import { BusUsers, hashPassword } from '@etcd-ops/gateway';
-import type { BringBackPlan, Fleet, LiveState } from '@etcd-ops/http-api';
+import type { UndeleteSummary, Fleet, LiveState } from '@etcd-ops/http-api';
 import { eventually, missingServers, startEtcd, startNats, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -150,7 +150,7 @@ describe.skipIf(reason !== undefined)('the service gateway', () => {
     const page = await context.newPage();
     const select = JSON.stringify({ prefix: 'config/' });
     const place = new URLSearchParams({ cluster: 'prod', at: WHOLE, select });
-    await page.goto(`${at.address}/#/return?${place.toString()}`);
+    await page.goto(`${at.address}/#/undelete?${place.toString()}`);
     return page;
   }
 
@@ -213,7 +213,7 @@ describe.skipIf(reason !== undefined)('the service gateway', () => {
 
     const path = `clusters/prod/moments/${WHOLE}`;
     const choice = { select: { prefix: 'shop/' }, overwrite: false };
-    const planAt = async (at: Console): Promise<BringBackPlan> => await ask(at, `${path}/plan`, choice);
+    const planAt = async (at: Console): Promise<UndeleteSummary> => await ask(at, `${path}/plan`, choice);
     const { returns, plan } = await planAt(console);
     expect(returns).toBe(KEYS);
     const cut = send(console, `${path}/return`, { ...choice, plan }).then(async (answer) => await answer.text());

@@ -62,10 +62,10 @@ test('a namespace of a live Kubernetes comes back by keyboard, and every page fi
   await page.getByRole('button', { name: /keys deleted.*namespace shop/ }).waitFor();
   await pressByKeyboard(page, page.getByRole('link', { name: /^See the keys at/ }));
   await openInTree(page, /^shop/);
-  await pressByKeyboard(page, page.getByRole('link', { name: 'Bring back all of shop…' }));
-  await pressByKeyboard(page, page.getByRole('button', { name: /^Bring back \d+ keys$/, disabled: false }));
+  await pressByKeyboard(page, page.getByRole('link', { name: 'Undelete all of shop…' }));
+  await pressByKeyboard(page, page.getByRole('button', { name: /^Undelete \d+ keys$/, disabled: false }));
   await page.getByText(/^\d+ keys are back$/).waitFor();
-  await checkPage(page, 'kubernetes-brought-back');
+  await checkPage(page, 'kubernetes-undeleted');
   expect(await call('GET', `${SHOP}/configmaps/web`)).toMatchObject({
     data: before['data'],
     metadata: { uid: before.metadata.uid },
@@ -88,7 +88,7 @@ function pagesAt(at: string): [string, string, Record<string, string>, string][]
     ['timeline', 'timeline', { at }, '.cursor'],
     ['then', 'keys', { at, key: DEPLOYMENT }, '.value-tools'],
     ['now', 'keys', { key: LONG_KEY }, '.value-tools'],
-    ['return', 'return', { at, select: '{"prefix":""}' }, '.difference'],
+    ['undelete', 'undelete', { at, select: '{"prefix":""}' }, '.difference'],
     ['usage', 'usage', {}, 'tbody tr'],
     ['watch', 'watch', { prefix: LONG_KEY }, 'p.soft'],
     ['leases', 'leases', {}, 'tbody tr'],

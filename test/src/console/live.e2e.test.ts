@@ -210,9 +210,9 @@ describe.skipIf(reason !== undefined)('a running cluster in a browser', () => {
     await etcd.etcdctl('put', 'config/limits', 'broken');
     const select = JSON.stringify({ prefix: 'config/' });
     const place = new URLSearchParams({ cluster: 'kept.db', at: `${kept}@0`, select });
-    await page.goto(`${address}/#/return?${place.toString()}`);
+    await page.goto(`${address}/#/undelete?${place.toString()}`);
     await page.getByText('compared with the running cluster').waitFor();
-    await page.getByRole('button', { name: 'Bring back 1 key' }).waitFor();
+    await page.getByRole('button', { name: 'Undelete 1 key' }).waitFor();
     await pressByKeyboard(page, page.locator('.difference').getByText('config/limits'));
     const difference = page.getByRole('region', { name: 'config/limits' });
     await difference.getByRole('cell', { name: 'broken' }).waitFor();
@@ -221,10 +221,10 @@ describe.skipIf(reason !== undefined)('a running cluster in a browser', () => {
     const name = page.getByLabel('Type kept.db to overwrite 1 key');
     await tabTo(page, name);
     await page.keyboard.type('kept');
-    expect(await page.getByRole('button', { name: 'Bring back 2 keys' }).isDisabled()).toBe(true);
+    expect(await page.getByRole('button', { name: 'Undelete 2 keys' }).isDisabled()).toBe(true);
     await page.keyboard.type('.db');
-    await page.getByRole('button', { name: 'Bring back 2 keys', disabled: false }).waitFor();
-    await checkPage(page, 'bring-back');
+    await page.getByRole('button', { name: 'Undelete 2 keys', disabled: false }).waitFor();
+    await checkPage(page, 'undelete-form');
     // The plan that was confirmed is no longer true.
     await etcd.etcdctl('put', 'config/limits', 'broken again');
     await page.keyboard.press('Enter');
@@ -233,10 +233,10 @@ describe.skipIf(reason !== undefined)('a running cluster in a browser', () => {
     await pressByKeyboard(page, page.getByRole('button', { name: 'Compare again' }));
     await tabTo(page, name);
     await page.keyboard.type('kept.db');
-    await page.getByRole('button', { name: 'Bring back 2 keys', disabled: false }).waitFor();
+    await page.getByRole('button', { name: 'Undelete 2 keys', disabled: false }).waitFor();
     await page.keyboard.press('Enter');
     await page.getByText('2 keys are back').waitFor();
-    await checkPage(page, 'brought-back');
+    await checkPage(page, 'undeleted');
     expect(await valueOf('config/limits')).toContain('欢迎光临');
     expect(await valueOf('config/motd')).toContain('Welcome');
     expect(complaints.filter((text) => !text.includes('409'))).toEqual([]);

@@ -37,6 +37,7 @@ const FOLDERS: Readonly<Record<string, readonly string[]>> = {
     'operations/v2-store',
     'operations/inspect',
     'operations/undelete',
+    'operations/deletions',
   ],
   'packages/cli/src': [
     'options',

@@ -4,7 +4,6 @@ import type { JsonDocument } from './json-document.ts';
 import { MEMBERS, MEMBERS_CHANGED } from './members-fields.ts';
 import { COMPARED, MEMBER_RECOVERED, ON_HOSTS, SPACE_RECOVERED } from './recover-fields.ts';
 import { resultFields } from './schema-fields.ts';
-import { UNDELETED } from './undelete-fields.ts';
 
 const RESTORED = resultFields(restoreResultSchema);
 
@@ -16,7 +15,6 @@ export const JSON_FIELDS: Readonly<Record<string, readonly JsonDocument[]>> = {
       Object.entries(documents).map(([title, schema]) => ({ title, schema, fields: resultFields(schema) })),
     ]),
   ),
-  undelete: [{ title: '`-o json`', fields: UNDELETED }],
 
   recover: [
     { title: '`recover space -o json`', fields: SPACE_RECOVERED },

@@ -1,10 +1,10 @@
-import { isEtcdOpsError, type Kubernetes } from '@etcd-ops/core';
+import { isEtcdOpsError, type Kubernetes, OPENSHIFT_PREFIXES, REGISTRY_PREFIX } from '@etcd-ops/core';
 import type { LiveValue } from '@etcd-ops/http-api';
 import type { LiveEtcd } from './live-etcd.ts';
 import { OtherRegistries } from './other-registries.ts';
 
 /** `--etcd-prefix` of API servers: the default, and the two of OpenShift. */
-const REGISTRIES = ['/registry', '/kubernetes.io', '/openshift.io'];
+const REGISTRIES = [REGISTRY_PREFIX, ...OPENSHIFT_PREFIXES];
 /** How long a cluster counts as one with or without Kubernetes. */
 const KNOWN_MS = 60_000;
 

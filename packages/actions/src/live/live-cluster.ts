@@ -1,9 +1,10 @@
 import { loadKubernetes } from '@etcd-ops/core';
-import type { BringBackPlan, LiveMembers, PlanRequest } from '@etcd-ops/http-api';
-import type { BroughtBack, MomentPlace, Reads, RunningKeys } from '@etcd-ops/views';
+import type { UndeleteDone, UndeleteSummary, LiveMembers, PlanRequest } from '@etcd-ops/http-api';
+import type { MomentPlace, Reads, RunningKeys } from '@etcd-ops/views';
 import { LiveRefusal } from './live-refusal.ts';
 import { KeyOwners } from './key-owner.ts';
-import type { BringBackWork, ChangesEvent, Live, WatchStart } from './live.ts';
+import { planForPage, undeleteForPage, type UndeleteWork } from '../undelete/console-undelete.ts';
+import type { ChangesEvent, Live, WatchStart } from './live.ts';
 import { LiveEtcd, type LiveEtcdOptions } from './live-etcd.ts';
 import { LiveKeys } from './live-keys.ts';
 import { LeaseAdmin } from './live-leases.ts';
@@ -41,15 +42,16 @@ export class LiveCluster implements Live, AsyncDisposable {
     return new LiveCluster(etcd, owners, new LiveKeys(etcd, owners, kubernetes), flags);
   }
 
-  async plan(reads: Reads, place: MomentPlace, request: PlanRequest): Promise<BringBackPlan> {
-    const plan = await this.#etcd.withStore(async (running) => await reads.plan(place, request, running));
+  async plan(reads: Reads, place: MomentPlace, request: PlanRequest): Promise<UndeleteSummary> {
+    using cluster = this.#etcd.undeleteTarget();
+    const plan = await planForPage(reads, { place, body: request, cluster });
     return { ...plan, command: [...plan.command, ...this.#flags] };
   }
 
-  async bringBack(reads: Reads, { place, request, onProgress }: BringBackWork): Promise<BroughtBack> {
+  async undelete(reads: Reads, work: UndeleteWork): Promise<UndeleteDone> {
     if (!this.#etcd.canWrite) throw new LiveRefusal('WRITES_OFF');
-    const onWritten = (written: number, keys: number): void => onProgress({ state: 'writing', written, keys });
-    return await this.#etcd.withStore(async (running) => await reads.bringBack(place, request, { running, onWritten }));
+    using cluster = this.#etcd.undeleteTarget();
+    return await undeleteForPage(reads, work, cluster);
   }
 
   get running(): RunningKeys {

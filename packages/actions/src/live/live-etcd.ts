@@ -1,16 +1,8 @@
 import { EtcdOpsError, type KeyValue } from '@etcd-ops/core';
-import {
-  etcd3Failure,
-  EtcdKeys,
-  keyValueOf,
-  liveCluster,
-  LiveMoment,
-  openEtcd3,
-  type EtcdAccess,
-} from '@etcd-ops/etcd-client';
-import type { RunningStore } from '@etcd-ops/views';
+import { etcd3Failure, keyValueOf, LiveMoment, openEtcd3, type EtcdAccess } from '@etcd-ops/etcd-client';
 import type { CallOptions } from '@grpc/grpc-js';
 import type { Etcd3 } from 'etcd3';
+import { TargetCluster } from '../undelete/target-cluster.ts';
 
 export interface LiveEtcdOptions {
   read: EtcdAccess;
@@ -96,11 +88,9 @@ export class LiveEtcd implements AsyncDisposable {
     return new LiveMoment(await this.client(), facts, { callTimeoutMs: TIMEOUT_MS });
   }
 
-  /** Calls `work` with what bringing back keys needs: the access for writing if there is one, as only that may read all of them. */
-  async withStore<Result>(work: (running: RunningStore) => Promise<Result>): Promise<Result> {
-    const { read, write = read } = this.#options;
-    using keys = new EtcdKeys(write);
-    return await work({ store: liveCluster(keys), revision: await this.revision() });
+  /** Connects for undelete: with the access for writing if there is one, as only that may read all keys that it writes. */
+  undeleteTarget(): TargetCluster {
+    return new TargetCluster(this.#options.write ?? this.#options.read);
   }
 
   async client(access: EtcdAccess = this.#options.read): Promise<Etcd3> {

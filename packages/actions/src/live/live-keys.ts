@@ -1,4 +1,11 @@
-import { isEtcdOpsError, keyBytes, loadKubernetes, type HistoryEntry, type Kubernetes } from '@etcd-ops/core';
+import {
+  isEtcdOpsError,
+  keyBytes,
+  loadKubernetes,
+  type HistoryEntry,
+  type Kubernetes,
+  REGISTRY_PREFIX,
+} from '@etcd-ops/core';
 import type {
   LiveHistory,
   LiveSearchQuery,
@@ -30,7 +37,6 @@ import { permittedFolders } from './permitted-folders.ts';
 
 const VERSIONS_MAX = 100;
 /** The form of `--etcd-prefix` that the tree of objects understands. */
-const REGISTRY = '/registry';
 
 /** Reads the keys of a running cluster. */
 export class LiveKeys {
@@ -50,7 +56,7 @@ export class LiveKeys {
   async state(): Promise<LiveState> {
     const [revision, registries] = await Promise.all([this.#etcd.revision(), this.#owners.registries()]);
     const { endpoints, canWrite } = this.#etcd;
-    const hasObjects = registries.includes(REGISTRY);
+    const hasObjects = registries.includes(REGISTRY_PREFIX);
     return { state: 'live', revision, endpoints: [...endpoints], hasObjects, canWrite };
   }
 

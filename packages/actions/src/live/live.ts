@@ -1,12 +1,6 @@
-import type {
-  BringBackPlan,
-  BringBackProgress,
-  BringBackRequest,
-  LiveChanges,
-  LiveMembers,
-  PlanRequest,
-} from '@etcd-ops/http-api';
-import type { BroughtBack, MomentPlace, Reads, RunningKeys } from '@etcd-ops/views';
+import type { LiveChanges, LiveMembers, PlanRequest, UndeleteDone, UndeleteSummary } from '@etcd-ops/http-api';
+import type { MomentPlace, Reads, RunningKeys } from '@etcd-ops/views';
+import type { UndeleteWork } from '../undelete/console-undelete.ts';
 import type { LiveKeys } from './live-keys.ts';
 import type { LeaseAdmin } from './live-leases.ts';
 import type { UserAdmin } from './live-users.ts';
@@ -28,14 +22,6 @@ export interface ChangesEvent {
   data: LiveChanges;
 }
 
-export interface BringBackWork {
-  place: MomentPlace;
-  request: BringBackRequest;
-  /** For the audit trail of a fleet. */
-  user: string | undefined;
-  onProgress: (progress: BringBackProgress) => void;
-}
-
 /** What the pages do with a running cluster, which this process reaches itself or through the restorers of a fleet. */
 export interface Live {
   readonly keys: PublicOf<LiveKeys>;
@@ -48,7 +34,7 @@ export interface Live {
   /** For comparisons with its backups. */
   readonly running: RunningKeys;
   /** Compares keys of a moment with the cluster; writes nothing. */
-  plan(reads: Reads, place: MomentPlace, request: PlanRequest): Promise<BringBackPlan>;
+  plan(reads: Reads, place: MomentPlace, request: PlanRequest): Promise<UndeleteSummary>;
   /** Writes keys of a moment into the cluster, as planned. */
-  bringBack(reads: Reads, work: BringBackWork): Promise<BroughtBack>;
+  undelete(reads: Reads, work: UndeleteWork): Promise<UndeleteDone>;
 }

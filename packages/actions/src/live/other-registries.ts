@@ -1,4 +1,4 @@
-import { isEtcdOpsError } from '@etcd-ops/core';
+import { isEtcdOpsError, isStoredNamespace, REGISTRY_WITNESS } from '@etcd-ops/core';
 import type { LiveEtcd } from './live-etcd.ts';
 import { liveTree } from './live-tree.ts';
 
@@ -11,8 +11,6 @@ const DEPTH_MAX = 4;
 /** Limits of a search below a prefix. */
 const FOLDERS_MAX = 100;
 const SEARCH_MS_MAX = 1_000;
-/** Begins values that API servers store as protobuf or encrypted; namespaces may also be stored as JSON. */
-const NAMESPACE = /^k8s\W|^\{.*"kind":\s*"Namespace"/s;
 
 /** Finds API servers of Kubernetes with any `--etcd-prefix`, by their namespace `default`, which always exists. */
 export class OtherRegistries {
@@ -59,8 +57,8 @@ export class OtherRegistries {
 
   async #hasNamespace(folder: string): Promise<boolean> {
     try {
-      const { pair } = await this.#etcd.read(Buffer.from(`${folder}/namespaces/default`, 'latin1'));
-      return pair !== undefined && NAMESPACE.test(Buffer.from(pair.value).toString('latin1'));
+      const { pair } = await this.#etcd.read(Buffer.from(folder + REGISTRY_WITNESS, 'latin1'));
+      return pair !== undefined && isStoredNamespace(pair.value);
     } catch (error) {
       // Users may write their own folder without the right to read what is beside it.
       if (isEtcdOpsError(error, 'ETCD_AUTH')) return false;

@@ -1,4 +1,4 @@
-import { EtcdOpsError, systemClock } from '@etcd-ops/core';
+import { EtcdOpsError, systemClock, REGISTRY_PREFIX } from '@etcd-ops/core';
 import { awaitPromotion } from './await-promotion.ts';
 import { changeOrders, hasBegun, sourceHead, storedTimelines, type LoadedMirror } from './mirror-context.ts';
 import type { MirrorOrder } from './mirror-request.ts';
@@ -9,7 +9,7 @@ import { readLeaseRecords } from './records/lease-records.ts';
 
 const STORED_POLL_MS = 1_000;
 /** Every Kubernetes has this key. */
-const KUBERNETES_KEY = '/registry/namespaces/kube-system';
+const KUBERNETES_KEY = `${REGISTRY_PREFIX}/namespaces/kube-system`;
 
 type Goal = Pick<Orders, 'promoteAt' | 'promoteTimeline'>;
 

@@ -26,7 +26,7 @@ import { formerNameLines } from './former-name.ts';
 import { settleChanges, type StateChanges } from './restore-changes.ts';
 import type { RestoreBackups, RestoreContext, RestoreWish } from './restore-request.ts';
 import { isBeforeDelete, settleMoment } from './settle-moment.ts';
-import { planSnapshotFile } from './snapshot-file.ts';
+import { fileAsRepository, planSnapshotFile } from './snapshot-file.ts';
 
 /** Options of the engine that the plan leaves open. */
 export type RunOptions = Omit<RestoreOptions, 'store' | 'plan' | 'receipt'> & Pick<RestoreAroundOptions, 'receipt'>;
@@ -195,16 +195,13 @@ async function inFile(wish: RestoreWish, path: string, { signal }: RestoreContex
 
 type Built = Omit<RestoreAroundReport, 'phaseMs' | 'plan' | 'damaged'>;
 
-/** Treats the file as a repository with one full snapshot, and the writes that only the log next to it holds as deltas. */
 export async function beforeDeleteInFile(
   path: string,
   to: RestoreWish['to'],
   options: { skipHashCheck: boolean; signal: AbortSignal | undefined },
 ): Promise<BeforeDelete | undefined> {
   if (!isBeforeDelete(to)) return undefined;
-  const { store, plan } = await planSnapshotFile(path, options);
-  const timelines = [{ timeline: plan.timeline, fulls: [plan.full], deltas: plan.deltas }];
-  const inventory = { cluster: plan.cluster, timelines, foreign: [], incomplete: [], damaged: [] };
+  const { store, inventory } = await fileAsRepository(path, options);
   return (await settleMoment(store, inventory, to, { signal: options.signal })).beforeDelete;
 }
 

@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import {
   BoltFile,
   type DeltaEntry,
+  type Inventory,
   EtcdOpsError,
   type EtcdTarget,
   type FullEntry,
@@ -77,6 +78,16 @@ export async function planSnapshotFile(
     warnings: [...unchecked, ...(log?.notes ?? [])],
   };
   return { store: fileStore(path, log), plan, target: targetOfStore(info) };
+}
+
+/** Treats a file as a repository with one full, and the writes that only the log next to it holds as deltas. */
+export async function fileAsRepository(
+  path: string,
+  options: { skipHashCheck: boolean; signal: AbortSignal | undefined },
+): Promise<{ store: ObjectStore; inventory: Inventory }> {
+  const { store, plan } = await planSnapshotFile(path, options);
+  const timelines = [{ timeline: plan.timeline, fulls: [plan.full], deltas: plan.deltas }];
+  return { store, inventory: { cluster: plan.cluster, timelines, foreign: [], incomplete: [], damaged: [] } };
 }
 
 /** Represents the writes that only the log holds as a delta named after the log's directory. */

@@ -4,6 +4,7 @@ import {
   mirrorStatusSchema,
   restorePlanSchema,
   restoreResultSchema,
+  undeleteResultSchema,
 } from '@etcd-ops/actions';
 import { demoSchema } from '@etcd-ops/demo';
 import { z } from 'zod';
@@ -75,6 +76,7 @@ export const JSON_DOCUMENTS: Readonly<Record<string, Readonly<Record<string, z.Z
   snapshot: { '`--once -o json`': snapshotSchema },
   status: { [OUTPUT]: statusSchema },
   unpin: { [OUTPUT]: unpinSchema },
+  undelete: { [OUTPUT]: undeleteResultSchema },
   usage: { [OUTPUT]: usageSchema },
   v2: { '`v2 export -o json`': v2ExportedSchema, '`v2 migrate -o json`': v2MigratedSchema },
   verify: { [OUTPUT]: verifySchema },

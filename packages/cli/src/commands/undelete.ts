@@ -29,12 +29,12 @@ export const undeleteCommand = defineCommand({
   name: 'undelete',
   task: 'recover',
   summary: {
-    en: 'bring deleted keys or Kubernetes objects back into the running cluster',
+    en: 'undo the deletion of keys or Kubernetes objects in the live cluster',
     zh: '把已删除的 key 或 Kubernetes 对象恢复到运行中的集群',
   },
   description: {
-    en: 'Compares a past moment, by default the one before the deletion, with the running cluster, shows what would return, and writes it after confirmation. Newer values are overwritten only with --overwrite. After an interruption, run the same command again.',
-    zh: '将某个时刻与运行中的集群比较，列出将恢复的内容，确认后写入。除非指定 --overwrite，否则绝不覆盖此后写入的内容。未指定时刻时，自动查找删除之前的时刻。中断后重新执行同一命令即可完成。',
+    en: 'Compares a past moment, by default the one before the newest deletion, with the live cluster, shows the plan, writes it after confirmation, and reads it back. Exit code 8 means that something is not back. Newer values are overwritten only with --overwrite. After an interruption, run the same command again.',
+    zh: '将某个时刻与运行中的集群比较，列出将恢复的内容，确认后写入并回读。退出码 8 表示有内容未能恢复。除非指定 --overwrite，否则绝不覆盖此后写入的内容。未指定时刻时，自动查找删除之前的时刻。中断后重新执行同一命令即可完成。',
   },
   argument: {
     name: 'key',
@@ -46,7 +46,7 @@ export const undeleteCommand = defineCommand({
   flags: {
     plan: boolean({
       aliases: ['dry-run'],
-      en: 'show what would return',
+      en: 'show the plan, and write nothing',
       zh: '只显示将恢复的内容，不写入',
     }),
     overwrite: boolean({
@@ -65,6 +65,15 @@ export const undeleteCommand = defineCommand({
       value: 'risks',
       en: 'restore despite a risk: encryption-key=<key name>, api-version (an unreadable value breaks listing its whole kind), address (a service IP or node port now used by another service)',
       zh: '仍然恢复：encryption-key=<密钥名称> 与 api-version（API server 可能无法读取该值，导致该类型的列表整体失败）、address（Service IP 或 NodePort 已被占用）',
+    }),
+    allowOtherCluster: boolean({
+      lineOnly: true,
+      en: 'write although the backups are of another cluster; --yes does not confirm that',
+      zh: '即使备份属于另一个集群也写入；--yes 不包含此项确认',
+    }),
+    showAll: boolean({
+      en: 'list every key that is written or left out',
+      zh: '逐一列出所有将写入和不写入的 key',
     }),
     leasedKeys: choice(['renew', 'leave-out'], {
       default: 'renew',
@@ -113,7 +122,7 @@ export const undeleteCommand = defineCommand({
   examples: [
     {
       command: 'etcd-ops undelete --namespace shop --cluster-name prod --endpoints https://10.0.0.1:2379 --plan',
-      en: 'show what would return of a deleted namespace',
+      en: 'show the plan for a deleted namespace',
       zh: '命名空间被误删：能恢复什么？',
     },
     {

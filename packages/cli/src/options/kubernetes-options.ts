@@ -1,3 +1,4 @@
+import type { REGISTRY_PREFIX } from '@etcd-ops/core';
 import type { OptionsOf } from './define-command.ts';
 import { files, list } from './flag.ts';
 
@@ -26,7 +27,8 @@ export const kubernetesFlags = {
   registryPrefix: list({
     section: 'kubernetes',
     value: 'prefixes',
-    default: ['/registry'],
+    // Only its type is imported, because --help does not load core.
+    default: ['/registry' satisfies typeof REGISTRY_PREFIX],
     en: '--etcd-prefix of the API servers; OpenShift uses /kubernetes.io,/openshift.io',
     zh: 'API server 的 --etcd-prefix；OpenShift 有两个：/kubernetes.io,/openshift.io',
   }),

@@ -48,8 +48,8 @@ export const momentFlags = {
     form: 'verbatim',
     value: 'prefix',
     conflicts: others('before-delete-prefix'),
-    en: 'the last revision before the newest deletion of more than half of the keys with this prefix',
-    zh: '恢复到该前缀下过半的 key 最近一次被删除之前的最后一个 revision',
+    en: 'the last revision before the newest deletion of keys with this prefix',
+    zh: '恢复到该前缀下最近一次删除之前的最后一个 revision',
   }),
   timeline: count({ section: 'point', value: 'number', en: 'timeline to use', zh: '选择时间线' }),
   allowOlder: boolean({

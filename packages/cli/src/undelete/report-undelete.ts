@@ -1,128 +1,213 @@
 import {
-  ACCEPTABLE,
-  keyText,
-  LEFT_OUT,
-  type Kubernetes,
-  type LeftOutKey,
-  type LeftOutReason,
-  type MomentFacts,
-  type UndeleteStep,
-  type WriteReport,
-} from '@etcd-ops/core';
-import { emitJson, emitText } from '../output/emit.ts';
-import { formatCount, formatNumberOf, renderTable, formatReached } from '@etcd-ops/messages';
+  isHarmless,
+  namerOf,
+  type PastDescription,
+  type ReportedDeletion,
+  type UndeleteResult,
+} from '@etcd-ops/actions';
+import { loadKubernetes, loadUndelete, REGISTRY_PREFIX, type LeftOutReason } from '@etcd-ops/core';
+import { formatAgo, formatCount, formatTime, renderTable, type Language } from '@etcd-ops/messages';
+import { UNDELETE_TEXTS, type UndeleteTexts } from './undelete-texts.ts';
 
-/** A plan without the values that it writes. */
-export interface ShownPlan {
-  steps: readonly Pick<UndeleteStep, 'key' | 'action' | 'object' | 'isOrphaned'>[];
-  /** Number of keys that are there already. */
-  present: number;
-  leftOut: readonly LeftOutKey[];
+export interface ReportStyle {
+  language: Language;
+  /** Lists every key. */
+  showAll: boolean;
+  nowMs: number;
 }
 
-interface PlanContext {
-  moment: MomentFacts;
-  kubernetes: Kubernetes;
-  output: 'table' | 'json' | 'yaml';
-}
-
-/** Maximum number of rows in a table; -o json lists all. */
-const SHOWN_MAX = 40;
+const ROWS_MAX = 40;
 const EXAMPLES_MAX = 3;
-
-type Named = Pick<UndeleteStep, 'key' | 'object'>;
-
-export function emitPlan(plan: ShownPlan, context: PlanContext): void {
-  if (context.output === 'json') return emitJson(describePlan(plan, context));
-  const { steps, present, leftOut } = plan;
-  const { revision, observedMs } = context.moment;
-  const reached = observedMs === undefined ? '' : `, ${formatReached(observedMs)}`;
-  const shown = steps.slice(0, SHOWN_MAX);
-  const hasNamespaces = shown.some(({ object }) => object?.namespace !== undefined);
-  const rows = shown.map((step) => [
-    step.action === 'create' ? 'returns' : 'is reverted',
-    ...(hasNamespaces ? [step.object?.namespace ?? ''] : []),
-    nameOf(step, context) + (step.isOrphaned ? ' (without its owner)' : ''),
-  ]);
-  const headings = ['', ...(hasNamespaces ? ['namespace'] : []), 'key'];
-  const more = steps.length - rows.length;
-  const total = [
-    `${formatNumberOf(steps.length, 'key')} ${steps.length === 1 ? 'returns' : 'return'}`,
-    `${formatCount(present)} already there`,
-    `${formatCount(leftOut.length)} left out`,
-  ];
-  emitText(
-    [
-      `As of revision ${formatCount(revision)}${reached}`,
-      ...(steps.length === 0 ? [] : ['', renderTable(headings, rows)]),
-      ...(more > 0 ? [`... and ${formatCount(more)} more; -o json lists all`] : []),
-      ...(leftOut.length === 0
-        ? []
-        : ['', 'Left out', renderTable(['keys', 'because', 'such as'], leftOutRows(plan, context))]),
-      ...acceptHint(plan),
-      '',
-      `${total.join(', ')}.`,
-    ].join('\n'),
-  );
-}
-
-export function emitWritten(
-  plan: ShownPlan,
-  report: Pick<WriteReport, 'written' | 'changedMeanwhile'>,
-  context: PlanContext,
-): void {
-  const { written, changedMeanwhile } = report;
-  if (context.output === 'json') {
-    emitJson({ ...describePlan(plan, context), written, changedMeanwhile: changedMeanwhile.map(keyText) });
-  } else emitText(`${formatNumberOf(written, 'key')} written.`);
-}
-
-function describePlan({ steps, present, leftOut }: ShownPlan, { moment }: PlanContext): Record<string, unknown> {
-  const describe = ({ key, object }: Named): Record<string, unknown> => ({
-    key: keyText(key),
-    kind: object?.kind ?? object?.plural,
-    namespace: object?.namespace,
-    name: object?.name,
-  });
-  return {
-    revision: moment.revision,
-    timeline: moment.timeline,
-    returns: steps.map((step) => ({ ...describe(step), action: step.action, orphaned: step.isOrphaned })),
-    present,
-    leftOut: leftOut.map((one) => ({ ...describe(one), reason: one.reason, detail: one.detail })),
-  };
-}
-
-function leftOutRows({ leftOut }: ShownPlan, context: PlanContext): string[][] {
-  const byReason = Map.groupBy(leftOut, ({ reason }) => reason);
-  return [...byReason].map(([reason, keys]) => {
-    const examples = keys
-      .slice(0, EXAMPLES_MAX)
-      .map((one) => nameOf(one, context) + (one.detail === undefined ? '' : ` (${one.detail})`));
-    return [
-      formatCount(keys.length),
-      LEFT_OUT[reason],
-      examples.join(', ') + (keys.length > EXAMPLES_MAX ? ', ...' : ''),
-    ];
-  });
-}
-
-/** Flags that change the decision to leave a key out. */
-const HINTS: Partial<Record<LeftOutReason, string>> = {
-  changed: '--overwrite also restores keys changed since.',
-  generated: '--generated also restores what controllers recreate.',
-  'no-owner': '--orphans restores objects without their owner.',
+const DELETIONS_MAX = 5;
+/** By reason for leaving a key out: the value of --accept that has it written. */
+const RISKS: Readonly<Record<string, string>> = {
+  'encryption-key': 'encryption-key',
+  'api-version': 'api-version',
+  address: 'address',
+  'address-unknown': 'address',
 };
 
-function acceptHint({ leftOut }: ShownPlan): string[] {
-  const reasons = new Set(leftOut.map(({ reason }) => reason));
-  const risks = ACCEPTABLE.filter((risk) => reasons.has(risk));
+type LeftOut = UndeleteResult['leftOut'][number];
+
+interface Report extends ReportStyle {
+  texts: UndeleteTexts;
+  /** `deployments/web` */
+  nameOf: (key: string) => string;
+  /** `deployments/web -n shop` */
+  fullNameOf: (key: string) => string;
+}
+
+async function reportOf(about: PastDescription, style: ReportStyle): Promise<Report> {
+  const nameOf = await namerOf(about);
+  const { locateIn } = await loadKubernetes();
+  const fullNameOf = (key: string): string => {
+    const namespace = locateIn(key, about.registryPrefixes ?? [REGISTRY_PREFIX])?.namespace;
+    return namespace === undefined ? nameOf(key) : `${nameOf(key)} -n ${namespace}`;
+  };
+  return { ...style, texts: UNDELETE_TEXTS[style.language], nameOf, fullNameOf };
+}
+
+/** Says which moment it is, how long ago, and why this one. */
+export async function renderMoment(about: PastDescription, style: ReportStyle): Promise<string> {
+  const report = await reportOf(about, style);
+  const { texts, showAll } = report;
+  const { deletions, registryPrefixes = [REGISTRY_PREFIX] } = about;
+  const shown = showAll ? (deletions ?? []) : (deletions?.slice(0, DELETIONS_MAX) ?? []);
+  const hidden = (deletions?.length ?? 0) - shown.length;
   return [
-    ...[...reasons].flatMap((reason) => HINTS[reason] ?? []),
-    ...(risks.length === 0 ? [] : [`--accept ${risks.join(',')} restores them at your own risk.`]),
+    ...(deletions === undefined ? [texts.named(when(about, report), formatCount(about.revision))] : []),
+    ...shown.flatMap((deletion) => deletionLines(deletion, report)),
+    ...(hidden > 0 ? [texts.moreDeletions(hidden)] : []),
+    ...(registryPrefixes.join() === REGISTRY_PREFIX ? [] : [texts.registry(registryPrefixes.join(', '))]),
+  ].join('\n');
+}
+
+function deletionLines(deletion: ReportedDeletion, report: Report): string[] {
+  const { texts, fullNameOf } = report;
+  const what = ({ kind, keys, firstKey }: ReportedDeletion['earlier'][number]): string =>
+    texts.deletion[kind](keys, fullNameOf(firstKey));
+  const { revision, isGuessed, expiredSince, earlier } = deletion;
+  return [
+    texts.before(when(deletion, report), formatCount(revision), what(deletion)),
+    ...(isGuessed === true ? [texts.guessed] : []),
+    ...(expiredSince === undefined ? [] : [texts.expiredSince(expiredSince)]),
+    ...(earlier.length === 0 ? [] : [texts.earlier]),
+    ...earlier.map((one) => texts.earlierLine(when(one, report), String(one.revision), what(one))),
   ];
 }
 
-function nameOf({ key, object }: Named, { kubernetes }: PlanContext): string {
-  return object === undefined ? keyText(key) : kubernetes.describeLocation(object);
+function when(
+  { time, before, isAfterBackups }: Pick<ReportedDeletion, 'time' | 'before' | 'isAfterBackups'>,
+  report: Report,
+): string {
+  const { texts, nowMs, language } = report;
+  const known = time ?? before;
+  if (known === undefined) return isAfterBackups === true ? texts.justNow : texts.noTime;
+  return (time === undefined ? texts.atLatest : texts.at)(formatTime(known), formatAgo(known, nowMs, language));
+}
+
+export async function renderPlan(result: UndeleteResult, style: ReportStyle): Promise<string> {
+  const report = await reportOf(result, style);
+  const { texts } = report;
+  const { returns, present, leftOut, otherCluster, terminating, notFound } = result;
+  const warnings = [
+    ...(otherCluster === undefined ? [] : [texts.otherCluster(otherCluster.backups, otherCluster.live)]),
+    ...(terminating === undefined ? [] : [texts.terminating(terminating.join(', '))]),
+    ...(notFound === undefined ? [] : [texts.notFound(notFound.join(', '))]),
+  ];
+  return paragraphs([
+    [await renderMoment(result, style)],
+    warnings,
+    stepLines(returns, report),
+    harmlessLines(leftOut.filter(isHarmless), report),
+    missingLines(
+      leftOut.filter((one) => !isHarmless(one)),
+      report,
+    ),
+    await hintLines(leftOut, texts),
+    claimLines(result, report),
+    [texts.total(returns.length, present, leftOut.length)],
+  ]);
+}
+
+export async function renderOutcome(result: UndeleteResult, style: ReportStyle): Promise<string> {
+  const report = await reportOf(result, style);
+  const { texts, fullNameOf } = report;
+  const { written = 0, verified, changedMeanwhile = [], changedAgain = [], vanished = [], leftOut } = result;
+  const rows = [
+    ...leftOut.filter(({ reason }) => reason === 'busy').map(({ key }) => [fullNameOf(key), texts.because.busy]),
+    ...changedMeanwhile.map((key) => [fullNameOf(key), texts.changedMeanwhile]),
+    ...changedAgain.map(({ key }) => [fullNameOf(key), texts.changedAgain]),
+    ...vanished.map(({ key, reason, detail }) => [fullNameOf(key), withDetail(texts.vanished[reason], detail)]),
+  ];
+  return paragraphs([
+    [verified === undefined ? texts.written(written) : texts.verified(written, verified)],
+    tableLines([texts.headings.key, texts.headings.because], rows, report),
+  ]);
+}
+
+function stepLines(returns: UndeleteResult['returns'], report: Report): string[] {
+  const { texts, nameOf, showAll } = report;
+  const shown = showAll ? returns : returns.slice(0, ROWS_MAX);
+  const hasNamespaces = shown.some(({ namespace }) => namespace !== undefined);
+  const columns = <Cell>(action: Cell, namespace: Cell, key: Cell): Cell[] =>
+    hasNamespaces ? [action, namespace, key] : [action, key];
+  const rows = shown.map(({ action, namespace = '', key, orphaned }) =>
+    columns(texts.action[action], namespace, nameOf(key) + (orphaned === true ? texts.withoutOwner : '')),
+  );
+  const { action, namespace, key } = texts.headings;
+  return tableLines(columns(action, namespace, key), rows, report, returns.length);
+}
+
+/** Keys that exist, or that need not come back, are summed up. */
+function harmlessLines(leftOut: readonly LeftOut[], report: Report): string[] {
+  const { texts, nameOf, showAll } = report;
+  if (leftOut.length === 0) return [];
+  if (showAll) return [texts.notNeeded, ...eachKey(leftOut, report)];
+  const groups = [...Map.groupBy(leftOut, ({ reason }) => reason)];
+  const rows = groups.map(([reason, keys]) => [
+    formatCount(keys.length),
+    because(reason, texts),
+    [...keys.slice(0, EXAMPLES_MAX).map(({ key }) => nameOf(key)), ...(keys.length > EXAMPLES_MAX ? ['...'] : [])].join(
+      ', ',
+    ),
+  ]);
+  const isCut = groups.some(([, keys]) => keys.length > EXAMPLES_MAX);
+  const { count, because: why, suchAs } = texts.headings;
+  return [texts.notNeeded, renderTable([count, why, suchAs], rows), ...(isCut ? [texts.listsAll] : [])];
+}
+
+/** Each key that was asked for and does not come back is named. Those that --accept would write are never cut off. */
+function missingLines(leftOut: readonly LeftOut[], report: Report): string[] {
+  if (leftOut.length === 0) return [];
+  const showAll = report.showAll || leftOut.some(({ reason }) => Object.hasOwn(RISKS, reason));
+  return [report.texts.leftOut, ...eachKey(leftOut, { ...report, showAll })];
+}
+
+function eachKey(leftOut: readonly LeftOut[], report: Report): string[] {
+  const { texts, fullNameOf } = report;
+  const rows = leftOut.map(({ key, reason, detail }) => [fullNameOf(key), withDetail(because(reason, texts), detail)]);
+  return tableLines([texts.headings.key, texts.headings.because], rows, report);
+}
+
+async function hintLines(leftOut: readonly LeftOut[], texts: UndeleteTexts): Promise<string[]> {
+  const { keyNameOf } = await loadUndelete();
+  const riskOf = ({ reason, detail }: LeftOut): string | undefined =>
+    reason === 'encryption-key' && detail !== undefined ? `${reason}=${keyNameOf(detail)}` : RISKS[reason];
+  const reasons = new Set(leftOut.map(({ reason }) => reason as LeftOutReason));
+  const risks = new Set(leftOut.flatMap((one) => riskOf(one) ?? []));
+  return [
+    ...[...reasons].flatMap((reason) => texts.hints[reason] ?? []),
+    ...(risks.size === 0 ? [] : [texts.accept([...risks].join(','))]),
+  ];
+}
+
+function claimLines({ claims = [] }: UndeleteResult, report: Report): string[] {
+  const { texts, fullNameOf } = report;
+  if (claims.length === 0) return [];
+  const rows = claims.map(({ key, volume = '', data }) => [fullNameOf(key), volume, texts.claimData[data]]);
+  const { claim, volume, data } = texts.headings;
+  return [texts.claims, renderTable([claim, volume, data], rows)];
+}
+
+/** A newer restorer may know more reasons. */
+function because(reason: string, texts: UndeleteTexts): string {
+  return Object.hasOwn(texts.because, reason) ? texts.because[reason as LeftOutReason] : reason;
+}
+
+function withDetail(text: string, detail: string | undefined): string {
+  return detail === undefined ? text : `${text} (${detail})`;
+}
+
+function tableLines(headings: string[], rows: string[][], { texts, showAll }: Report, count = rows.length): string[] {
+  if (count === 0) return [];
+  const shown = showAll ? rows : rows.slice(0, ROWS_MAX);
+  return [renderTable(headings, shown), ...(count > shown.length ? [texts.more(count - shown.length)] : [])];
+}
+
+function paragraphs(parts: readonly string[][]): string {
+  return parts
+    .filter((lines) => lines.length > 0)
+    .map((lines) => lines.join('\n'))
+    .join('\n\n');
 }

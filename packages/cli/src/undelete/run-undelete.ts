@@ -1,89 +1,155 @@
 import {
-  ACCEPTABLE,
-  EtcdOpsError,
-  isAcceptedRisk,
-  loadKubernetes,
-  loadUndelete,
-  type AcceptedRisk,
-  type UndeletePlan,
-} from '@etcd-ops/core';
-import { readEncryptionConfig } from '@etcd-ops/actions';
-import { EtcdKeys, liveCluster } from '@etcd-ops/etcd-client';
+  applyUndelete,
+  assertHasKeys,
+  assertWritable,
+  describePast,
+  planUndelete,
+  readEncryptionConfig,
+  readPast,
+  shortfallOf,
+  TargetCluster,
+  undeleteOverNats,
+  wantsGenerated,
+  withoutTerminating,
+  type UndeleteProgress,
+  type UndeleteRequest,
+  type UndeleteResult,
+} from '@etcd-ops/actions';
+import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import { terminalLanguage } from '@etcd-ops/messages';
 import { writerAccess } from '../daemon/writer-access.ts';
-import { formatNumberOf, UsageError } from '@etcd-ops/messages';
+import { connectReader, factsOf } from '../moments/remote-reads.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { confirm } from '../output/confirm.ts';
-import { withoutTerminating } from './await-namespaces.ts';
-import { openPast } from './open-past.ts';
-import { selectedPast } from './past-selection.ts';
-import { undeleteRemotely } from './remote-undelete.ts';
+import { emitJson, emitText } from '../output/emit.ts';
 import { emitManifests } from './emit-manifests.ts';
-import { emitPlan, emitWritten } from './report-undelete.ts';
-import { wantsGenerated, type UndeleteCommandOptions } from './undelete-options.ts';
+import { backupsOfFlags } from './flag-backups.ts';
+import { renderMoment, renderOutcome, renderPlan } from './report-undelete.ts';
+import { requestOf, type UndeleteCommandOptions } from './undelete-options.ts';
+import { UNDELETE_TEXTS } from './undelete-texts.ts';
 
-/** Reads the moment, plans against the live cluster, asks for confirmation, and writes. */
-export async function runUndelete(options: UndeleteCommandOptions, keys: readonly string[]): Promise<void> {
-  const kubernetes = await loadKubernetes();
-  const selected = await selectedPast(keys, options, kubernetes);
-  const accept = risksOf(options.accept ?? []);
-  const encryption = await readEncryptionConfig(options.encryptionConfig);
-  using cancel = cancelOnSignal();
-  const { signal } = cancel;
-  if (options.nats !== undefined) {
-    const changed = await undeleteRemotely(options, keys, { kubernetes, signal });
-    if (changed.length > 0) throw changedMeanwhile(changed);
-    return;
-  }
-  await using opened = new AsyncDisposableStack();
-  const moment = await openPast(options, selected, { signal, opened });
-  const undelete = await loadUndelete();
-  const past = await undelete.collectPast(moment, selected, { encryption });
-  if (past.length === 0) throw nothingThere(moment.facts.revision);
-  const generated = wantsGenerated(options, keys);
-  if (options.output === 'yaml') return await emitManifests(past, { generated });
-
-  await using access = await writerAccess(options);
-  using live = new EtcdKeys(access.value, { signal });
-  const store = liveCluster(live);
-  const rules = {
-    overwrite: options.overwrite,
-    orphans: options.orphans,
-    leases: options.leasedKeys,
-    accept,
-    generated,
-    registryPrefixes: options.registryPrefix,
-    encryption,
-  };
-  const planNow = async (): Promise<UndeletePlan> =>
-    undelete.planUndelete({
-      past,
-      ...(await undelete.gatherEvidence(past, { store, moment, ...rules })),
-      options: rules,
-    });
-  const plan = await withoutTerminating(planNow, options, signal);
-  const context = { moment: moment.facts, kubernetes, output: options.output };
-  const shown = { ...plan, present: plan.present.length };
-  if (options.plan || plan.steps.length === 0) return emitPlan(shown, context);
-  if (options.output === 'table') emitPlan(shown, context);
-  requireWriter(options);
-  await confirm({ what: questionOf(plan, options), yes: options.yes });
-  const ttlOf = (lease: bigint): number => moment.leaseTtlSeconds(lease) ?? Math.ceil(options.leaseUnknownTtl / 1_000);
-  await undelete.reserveNodePorts(plan.steps, { store, ...rules });
-  const report = await undelete.writeSteps(plan.steps, { store, ttlOf, signal });
-  emitWritten(shown, report, context);
-  if (report.changedMeanwhile.length > 0) throw changedMeanwhile(report.changedMeanwhile);
+/** A plan that this process or a restorer has made, and the way to have it written. */
+interface Planned {
+  result: UndeleteResult;
+  /** @param request The plan's, with what the user has confirmed since. */
+  apply: (request: UndeleteRequest) => Promise<UndeleteResult>;
 }
 
-function risksOf(accept: readonly string[]): AcceptedRisk[] {
-  const unknown = accept.find((risk) => !isAcceptedRisk(risk));
-  if (unknown === undefined) return accept as AcceptedRisk[];
-  const known = ACCEPTABLE.join(', ');
-  throw new UsageError([
-    {
-      message: { en: `--accept has no value "${unknown}"`, zh: `--accept 不支持 "${unknown}"` },
-      remedy: { en: `It takes ${known}.`, zh: `可用的值：${known}。` },
+interface Door {
+  /** Where keys are written, for the question. */
+  target: string;
+  plan: () => Promise<Planned>;
+}
+
+interface Run {
+  options: UndeleteCommandOptions;
+  request: UndeleteRequest;
+  opened: AsyncDisposableStack;
+  signal: AbortSignal;
+}
+
+/** Shows the plan, asks for confirmation, and reports what is back. */
+export async function runUndelete(options: UndeleteCommandOptions, keys: readonly string[]): Promise<void> {
+  const request = requestOf(options, keys);
+  using cancel = cancelOnSignal();
+  await using opened = new AsyncDisposableStack();
+  const run = { options, request, opened, signal: cancel.signal };
+  if (options.output === 'yaml') return await printManifests(run);
+  const door = await (options.nats === undefined ? localDoor : natsDoor)(run);
+  const waitMs = options.plan ? 0 : options.wait;
+  const planned = await withoutTerminating(door.plan, { waitMs, signal: run.signal, onProgress });
+  let { result } = planned;
+  const style = { language: terminalLanguage(), showAll: options.showAll, nowMs: Date.now() };
+  if (options.output === 'table') emitText(await renderPlan(result, style));
+  if (!options.plan && (result.returns.length > 0 || result.terminating !== undefined)) {
+    result = await planned.apply(await confirmed(result, door.target, run));
+    if (options.output === 'table') emitText(await renderOutcome(result, style));
+  }
+  if (options.output === 'json') emitJson(result);
+  const shortfall = options.plan ? undefined : shortfallOf(result);
+  if (shortfall !== undefined) throw shortfall;
+}
+
+/** Another cluster has a question of its own, which --yes does not answer. */
+async function confirmed(result: UndeleteResult, target: string, { options, request }: Run): Promise<UndeleteRequest> {
+  const texts = UNDELETE_TEXTS[terminalLanguage()];
+  const { otherCluster, returns } = result;
+  const canAsk = !options.yes && process.stdin.isTTY && process.stderr.isTTY;
+  const asks = otherCluster !== undefined && !options.allowOtherCluster && canAsk;
+  if (asks) await confirm({ what: texts.otherCluster(otherCluster.backups, otherCluster.live), yes: false });
+  const allowed = asks ? { ...request, allowOtherCluster: true } : request;
+  assertWritable({ request: allowed, result });
+  if (options.nats === undefined) requireWriter(options);
+  const reverted = returns.filter(({ action }) => action === 'revert').length;
+  await confirm({ what: texts.question(returns.length, reverted, target), yes: options.yes });
+  return allowed;
+}
+
+async function localDoor({ options, request, opened, signal }: Run): Promise<Door> {
+  const encryption = await readEncryptionConfig(options.encryptionConfig);
+  const access = opened.use(await writerAccess(options)).value;
+  const cluster = opened.use(new TargetCluster(access, signal));
+  const context = { backups: backupsOfFlags(options, opened, signal), cluster, encryption, signal, onProgress };
+  const past = await readPast(request, context);
+  assertHasKeys(past);
+  return {
+    target: access.endpoints.join(', '),
+    plan: async () => {
+      const plan = await planUndelete(request, past, context);
+      return { result: plan.result, apply: (allowed) => applyUndelete({ ...plan, request: allowed }, context) };
     },
-  ]);
+  };
+}
+
+async function natsDoor({ options, request, opened, signal }: Run): Promise<Door> {
+  if (options.encryptionConfig !== undefined) {
+    throw new EtcdOpsError('USAGE', {
+      message: 'The keys of --encryption-config are never sent to restorers',
+      remedy: 'Leave --nats away, and name the repository and the endpoints.',
+    });
+  }
+  const reader = opened.use(await connectReader(options));
+  const context = { bus: reader.bus, cluster: options.clusterName, signal, onOpening: reader.onProgress, onProgress };
+  const ask = async (asked: UndeleteRequest, write?: string) => {
+    try {
+      return await undeleteOverNats(asked, { ...context, write });
+    } catch (error) {
+      throw isEtcdOpsError(error, 'BUS_UNREACHABLE') ? notServed(error) : error;
+    } finally {
+      reader.clearProgress();
+    }
+  };
+  return {
+    target: options.clusterName,
+    plan: async () => {
+      const { moment, result, confirmation } = await ask(request);
+      factsOf(moment);
+      return { result, apply: async (allowed) => (await ask(allowed, confirmation)).result };
+    },
+  };
+}
+
+async function printManifests({ options, request, opened, signal }: Run): Promise<void> {
+  if (options.nats !== undefined) {
+    throw new EtcdOpsError('USAGE', {
+      message: 'Restorers do not write manifests',
+      remedy: 'Leave --nats away, or see the objects with `etcd-ops get -o yaml`.',
+    });
+  }
+  const encryption = await readEncryptionConfig(options.encryptionConfig);
+  const past = await readPast(request, { backups: backupsOfFlags(options, opened, signal), encryption, signal });
+  assertHasKeys(past);
+  const style = { language: terminalLanguage(), showAll: options.showAll, nowMs: Date.now() };
+  process.stderr.write(`${await renderMoment(describePast(past), style)}\n`);
+  await emitManifests(past.keys, { generated: wantsGenerated(request) });
+}
+
+function onProgress(progress: UndeleteProgress): void {
+  const texts = UNDELETE_TEXTS[terminalLanguage()];
+  if (progress.phase === 'await-backups') process.stderr.write(`etcd-ops: ${texts.awaitBackups}\n`);
+  if (progress.phase === 'await-namespaces') {
+    process.stderr.write(`etcd-ops: ${texts.awaitNamespaces(progress.namespaces.join(', '))}\n`);
+  }
 }
 
 function requireWriter({ writeUsername, etcdUsername }: UndeleteCommandOptions): void {
@@ -94,24 +160,10 @@ function requireWriter({ writeUsername, etcdUsername }: UndeleteCommandOptions):
   });
 }
 
-function questionOf({ steps }: UndeletePlan, { endpoints = ['127.0.0.1:2379'] }: UndeleteCommandOptions): string {
-  const reverted = steps.filter(({ action }) => action === 'revert').length;
-  const revert = reverted === 0 ? '' : `, ${reverted} of them over what was written since`;
-  return `${formatNumberOf(steps.length, 'key')} will be written to ${endpoints.join(', ')}${revert}.`;
-}
-
-function nothingThere(revision: number): EtcdOpsError {
-  return new EtcdOpsError('USAGE', {
-    message: `At revision ${revision} none of these keys existed`,
-    remedy: 'Check the spelling, or name another moment with --time or --revision.',
-  });
-}
-
-function changedMeanwhile(keys: readonly Buffer[]): EtcdOpsError {
-  const [first] = keys.map(String);
-  const more = keys.length > 1 ? ` and ${keys.length - 1} more` : '';
-  return new EtcdOpsError('UNDELETE_INCOMPLETE', {
-    message: `${first}${more} was changed by another writer meanwhile, and was left unchanged`,
-    remedy: 'Run the same command again: it shows what is different now.',
+function notServed(cause: EtcdOpsError): EtcdOpsError {
+  return new EtcdOpsError('BUS_UNREACHABLE', {
+    message: cause.message,
+    remedy: 'Restorers write to clusters only with ETCD_OPS_UNDELETE_AUTH_DIR, and only for operators (operator-ops).',
+    cause,
   });
 }

@@ -1,16 +1,22 @@
+import type { MomentPoint, UndeleteRequest } from '@etcd-ops/actions';
+import { ACCEPTABLE, isAcceptedRisk, type AcceptedRisk } from '@etcd-ops/core';
+import { UsageError } from '@etcd-ops/messages';
 import type { SourceOptions } from '../moments/open-source.ts';
+import { given, momentFields } from '../moments/remote-reads.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
-import type { EncryptionAtRestOptions } from '../options/kubernetes-options.ts';
+import type { EncryptionAtRestOptions, KubernetesOptions } from '../options/kubernetes-options.ts';
 import type { RemoteReadOptions } from '../options/nats-options.ts';
-import type { SelectionOptions } from './past-selection.ts';
 
 export interface UndeleteCommandOptions
-  extends SourceOptions, SelectionOptions, EncryptionAtRestOptions, RemoteReadOptions, Partial<EtcdOptions> {
+  extends SourceOptions, KubernetesOptions, EncryptionAtRestOptions, RemoteReadOptions, Partial<EtcdOptions> {
+  prefix?: string;
   plan: boolean;
   overwrite: boolean;
   generated: boolean;
   orphans: boolean;
   accept?: string[];
+  allowOtherCluster: boolean;
+  showAll: boolean;
   leasedKeys: 'renew' | 'leave-out';
   leaseUnknownTtl: number;
   wait: number;
@@ -20,7 +26,57 @@ export interface UndeleteCommandOptions
   yes: boolean;
 }
 
-/** Explicitly named kinds and keys are restored even if a controller generates them. */
-export function wantsGenerated({ generated, kind }: UndeleteCommandOptions, keys: readonly string[]): boolean {
-  return generated || kind !== undefined || keys.length > 0;
+/**
+ * Returns the request of a command line. Switches that are off are left out, because older restorers refuse fields that they do not know.
+ * @throws UsageError
+ */
+export function requestOf(options: UndeleteCommandOptions, words: readonly string[]): UndeleteRequest {
+  const { namespace, kind, objectName, registryPrefix, destination, leasedKeys } = options;
+  // `KEY --prefix`, as in etcdctl.
+  const isPrefix = options.prefix === '' && words.length === 1;
+  const prefix = isPrefix ? words[0] : options.prefix;
+  const keys = isPrefix || words.length === 0 ? undefined : [...words];
+  if ([keys, prefix, namespace ?? kind ?? objectName].filter((way) => way !== undefined).length !== 1) {
+    throw ambiguous();
+  }
+  const request = {
+    keys,
+    prefix,
+    namespace,
+    kind,
+    objectName,
+    registryPrefix,
+    destination,
+    overwrite: options.overwrite || undefined,
+    generated: options.generated || undefined,
+    orphans: options.orphans || undefined,
+    allowOtherCluster: options.allowOtherCluster || undefined,
+    accept: options.accept?.map(riskOf),
+    leasedKeys,
+    leaseUnknownTtlSeconds: Math.max(1, Math.ceil(options.leaseUnknownTtl / 1_000)),
+  } satisfies Record<Exclude<keyof UndeleteRequest, keyof MomentPoint>, unknown>;
+  return { ...given(request), ...momentFields(options) };
+}
+
+function riskOf(word: string): AcceptedRisk {
+  if (isAcceptedRisk(word)) return word;
+  const known = ACCEPTABLE.join(', ');
+  throw new UsageError([
+    {
+      message: { en: `--accept has no value "${word}"`, zh: `--accept 不支持 "${word}"` },
+      remedy: { en: `It takes ${known}.`, zh: `可用的值：${known}。` },
+    },
+  ]);
+}
+
+function ambiguous(): UsageError {
+  return new UsageError([
+    {
+      message: { en: 'Nothing is selected to undelete', zh: '未明确要恢复的内容' },
+      remedy: {
+        en: 'Name keys, or --prefix P, or objects by --namespace, --kind and --object-name.',
+        zh: '请给出 key，或 --prefix P，或用 --namespace、--kind、--object-name 指定对象。',
+      },
+    },
+  ]);
 }

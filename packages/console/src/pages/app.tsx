@@ -16,7 +16,7 @@ import { ShortcutList, useShortcuts } from './parts/shortcuts.tsx';
 import { TopBar } from './parts/top-bar.tsx';
 import { nowOf, StoredNowStrip, WhenStrip } from './parts/when-strip.tsx';
 import { RestorePage } from './restore/restore-page.tsx';
-import { ReturnPage } from './return/return-page.tsx';
+import { UndeletePage } from './undelete/undelete-page.tsx';
 import { TimelinePage } from './timeline/timeline-page.tsx';
 
 /** They show the running cluster; the page of keys shows it, too, unless a moment is chosen. */
@@ -73,7 +73,7 @@ function FrameOfCluster({ place: wanted, clusters }: ClusterProps): ReactNode {
 
 /** The wanted page, or the first one if the cluster has no such page: the address may be that of another cluster. */
 function pageOf(wanted: Page, source: Cluster['source'] | undefined): Page {
-  if (source === 'etcd') return ['timeline', 'fleet', 'restore', 'return'].includes(wanted) ? 'keys' : wanted;
+  if (source === 'etcd') return ['timeline', 'fleet', 'restore', 'undelete'].includes(wanted) ? 'keys' : wanted;
   return wanted === 'fleet' || (wanted === 'restore' && !canRestoreFrom(source)) ? 'timeline' : wanted;
 }
 
@@ -180,7 +180,7 @@ function StoredPages(props: {
       {page === 'restore' && <StoredRestorePage place={place} timeline={timeline} moment={moment} />}
       {page === 'keys' && <KeysPage place={place} timeline={timeline} browsing={browsing} />}
       {page === 'usage' && <UsagePage place={place} timeline={timeline} />}
-      {page === 'return' && <ReturnPage place={place} timeline={timeline} moment={moment} />}
+      {page === 'undelete' && <UndeletePage place={place} timeline={timeline} moment={moment} />}
     </Suspense>
   );
 }

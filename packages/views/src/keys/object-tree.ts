@@ -1,11 +1,10 @@
-import { prefixRange, type Kubernetes, type Moment } from '@etcd-ops/core';
+import { prefixRange, type Kubernetes, type Moment, REGISTRY_PREFIX } from '@etcd-ops/core';
 import type { TreeItem, TreePage } from '@etcd-ops/http-api';
 import { countedChanges, keyTree, NO_COUNTS, type Counts, type TreeOptions } from './key-tree.ts';
 import { onceForFolder } from './once-for-folder.ts';
 
 /** The prefix of the keys of Kubernetes' objects. */
-export const REGISTRY = '/registry';
-export const REGISTRY_RANGE = prefixRange(Buffer.from(`${REGISTRY}/`));
+export const REGISTRY_RANGE = prefixRange(Buffer.from(`${REGISTRY_PREFIX}/`));
 
 interface Kind extends Counts {
   plural: string;
@@ -22,7 +21,7 @@ export async function outlineObjects(
 ): Promise<ObjectOutline> {
   const outline = new Map<string, Map<string, Kind>>();
   const find = (key: Buffer): Kind | undefined => {
-    const location = locateIn(key.toString('latin1'), [REGISTRY]);
+    const location = locateIn(key.toString('latin1'), [REGISTRY_PREFIX]);
     if (location === undefined) return undefined;
     const { namespace = '', kindPrefix, plural } = location;
     const kinds = outline.get(namespace) ?? new Map<string, Kind>();
@@ -65,7 +64,7 @@ export function isListOfObjects(node: string): boolean {
 
 /** Returns the first key after the objects of the same kind and namespace; undefined for a key that is no object. */
 export function endOfKind(key: Buffer, { locateIn }: Pick<Kubernetes, 'locateIn'>): Uint8Array | undefined {
-  const location = locateIn(key.toString('latin1'), [REGISTRY]);
+  const location = locateIn(key.toString('latin1'), [REGISTRY_PREFIX]);
   if (location === undefined) return undefined;
   const { kindPrefix, namespace } = location;
   return prefixRange(Buffer.from(namespace === undefined ? kindPrefix : `${kindPrefix}${namespace}/`, 'latin1')).to;

@@ -1,7 +1,13 @@
-import { EtcdOpsError, prefixRange, type KeyRange, type Kubernetes, type Moment } from '@etcd-ops/core';
+import {
+  EtcdOpsError,
+  prefixRange,
+  type KeyRange,
+  type Kubernetes,
+  type Moment,
+  REGISTRY_PREFIX,
+} from '@etcd-ops/core';
 import type { Usage, UsagePart, UsageQuery } from '@etcd-ops/http-api';
 import { childOf, itemOf } from './key-tree.ts';
-import { REGISTRY } from './object-tree.ts';
 import { onceForFolder } from './once-for-folder.ts';
 
 export type PartName = Pick<UsagePart, 'name' | 'node' | 'key'>;
@@ -109,9 +115,9 @@ function levelOfObjects(
   return {
     path,
     isInOrder: false,
-    range: first === undefined ? {} : prefixRange(Buffer.from(by === 'kind' ? first : `${REGISTRY}/`, 'latin1')),
+    range: first === undefined ? {} : prefixRange(Buffer.from(by === 'kind' ? first : `${REGISTRY_PREFIX}/`, 'latin1')),
     partOf: onceForFolder((key) => {
-      const location = locateIn(key.toString('latin1'), [REGISTRY]);
+      const location = locateIn(key.toString('latin1'), [REGISTRY_PREFIX]);
       if (location === undefined) return first === undefined ? others : undefined;
       const { kindPrefix, namespace = '' } = location;
       const names = by === 'kind' ? [kindPrefix, namespace] : [namespace, kindPrefix];
@@ -135,7 +141,7 @@ function levelOfObjects(
 const OTHERS = '…';
 
 function kindName(kindPrefix: string, locateIn: Kubernetes['locateIn']): string {
-  const { plural = kindPrefix, group = '', kind } = locateIn(`${kindPrefix}x`, [REGISTRY]) ?? {};
+  const { plural = kindPrefix, group = '', kind } = locateIn(`${kindPrefix}x`, [REGISTRY_PREFIX]) ?? {};
   return kind === undefined && group !== '' ? `${plural}.${group}` : plural;
 }
 

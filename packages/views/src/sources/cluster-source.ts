@@ -58,6 +58,8 @@ export interface ClusterSource {
   };
   /** Flags with which a command reads the same source: `--bucket`, `/backups`, ... */
   readonly flags: readonly string[];
+  /** Returns the objects of a repository in our own format. */
+  repository?(): Promise<Pick<SnapshotSource, 'store' | 'inventory' | 'identities'> | undefined>;
   timeline(): Promise<Timeline>;
   activity(query: ActivityQuery): Promise<Activity>;
   findMoment(query: FindMomentQuery): Promise<Moment>;

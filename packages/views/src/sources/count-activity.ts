@@ -7,6 +7,7 @@ import {
   type Identities,
   type Inventory,
   type ObjectStore,
+  REGISTRY_PREFIX,
 } from '@etcd-ops/core';
 import type { Activity, ActivityQuery } from '@etcd-ops/http-api';
 
@@ -50,7 +51,7 @@ export async function countActivity(
 ): Promise<Activity> {
   const { locateIn } = await loadKubernetes();
   const namespaceOf = (key: Buffer): string => {
-    const location = locateIn(key.toString('latin1'), ['/registry']);
+    const location = locateIn(key.toString('latin1'), [REGISTRY_PREFIX]);
     return (location?.kind === 'Namespace' ? location.name : location?.namespace) ?? '';
   };
   const source = { ...reading, namespaceOf };

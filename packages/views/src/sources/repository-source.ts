@@ -71,6 +71,11 @@ export class RepositorySource implements ClusterSource {
     };
   }
 
+  async repository(): ReturnType<NonNullable<ClusterSource['repository']>> {
+    const { store, identities, isTranslated } = this.#options;
+    return isTranslated ? undefined : { store, identities, inventory: await this.#inventory() };
+  }
+
   async timeline(): Promise<Timeline> {
     const [inventory, proofs] = await Promise.all([this.#inventory(), this.#proofs()]);
     return describeTimeline(inventory, proofs, this.#options.retention);

@@ -4,7 +4,7 @@ import { EtcdOpsError, loadKubernetes } from '@etcd-ops/core';
 import { noResponders } from '@etcd-ops/test-kit';
 import type { Reads } from '@etcd-ops/views';
 import { expect, test } from 'vitest';
-import { PlanSeal } from './plan-seal.ts';
+import { PlanSeal } from '@etcd-ops/actions';
 import { RemoteLive } from './remote-live.ts';
 
 const STATE = { state: 'live', revision: 7 };
@@ -47,18 +47,27 @@ test('a plan for a cluster without a credential always has the same refusal', as
   await expect(plan).rejects.toMatchObject({ code: 'NO_CREDENTIAL' });
 });
 
-test('keys are brought back in the name of the user', async () => {
+test('keys are undeleted in the name of the user', async () => {
   const asked: unknown[] = [];
   const request = async (_subject: string, body: string): Promise<object> => {
     asked.push(JSON.parse(body));
-    const answer = { read: 'undelete', returns: [], leftOut: [], changedMeanwhile: [], written: 1 };
+    const moment = { cluster: 'prod', timeline: 1, revision: 5, compactRevision: 1, warnings: [] };
+    const answer = {
+      read: 'undelete',
+      moment,
+      plan: 'ab'.repeat(32),
+      returns: [],
+      leftOut: [],
+      changedMeanwhile: [],
+      written: 1,
+    };
     return { string: () => JSON.stringify(answer) };
   };
   const seal = new PlanSeal('one');
   const writer = { maxPayloadBytes: 1_000_000, nc: { request } } as unknown as Bus;
   const live = new RemoteLive('prod', { writer, seal, flags: [] });
   const write = 'ab'.repeat(32);
-  const done = await live.bringBack({} as Reads, {
+  const done = await live.undelete({} as Reads, {
     place: { cluster: 'prod', moment: '5@1' },
     request: { select: { prefix: 'a' }, overwrite: false, plan: seal.close(write) },
     user: 'ada',

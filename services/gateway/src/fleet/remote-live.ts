@@ -1,24 +1,43 @@
 import { isNotServed, liveOutcomeSchema, type Bus, type LiveCall } from '@etcd-ops/bus';
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
-import type { BringBackPlan, LiveMembers, PlanRequest } from '@etcd-ops/http-api';
-import type { BroughtBack, MomentPlace, Reads, RunningKeys } from '@etcd-ops/views';
+import type { UndeleteDone, UndeleteSummary, LiveMembers, PlanRequest } from '@etcd-ops/http-api';
+import type { MomentPlace, Reads, RunningKeys } from '@etcd-ops/views';
 import type { EventStreamStart } from '../http/event-stream.ts';
 import { isRefusalCode, Refusal } from '../http/refusal.ts';
-import type { BringBackWork, ChangesEvent, Live, WatchedChanges } from '@etcd-ops/actions';
+import {
+  reportProgress,
+  requestOfPage,
+  summarizeOutcome,
+  summarizePlan,
+  undeleteCommand,
+  undeleteOverNats,
+  type ChangesEvent,
+  type Live,
+  type PlanSeal,
+  type UndeleteWork,
+  type WatchedChanges,
+} from '@etcd-ops/actions';
 import { packedAnswer, unpack } from './packed-answer.ts';
-import { RemoteReturn, type RemoteReturnOptions } from './remote-return.ts';
 
 /** Room for the subjects and headers of a message. */
 const OVERHEAD_BYTES = 4 * 1024;
 /** Connections over which a restorer has answered. If none does later, they are restarting: they do have credentials. */
 const answered = new WeakSet<Bus>();
 
+export interface RemoteLiveOptions {
+  /** Connection of a user who may order writes to live clusters. */
+  writer: Bus;
+  seal: PlanSeal;
+  /** Flags with which a command reaches the same NATS. */
+  flags: readonly string[];
+}
+
 /** A running cluster of a fleet, which restorers read and change with their credential. */
 export class RemoteLive implements Live {
   readonly #cluster: string;
-  readonly #options: RemoteReturnOptions;
+  readonly #options: RemoteLiveOptions;
 
-  constructor(cluster: string, options: RemoteReturnOptions) {
+  constructor(cluster: string, options: RemoteLiveOptions) {
     this.#cluster = cluster;
     this.#options = options;
   }
@@ -87,15 +106,35 @@ export class RemoteLive implements Live {
     readAt: () => Promise.reject(new Error('Restorers do not read single keys at old revisions')),
   };
 
-  async plan(_reads: Reads, place: MomentPlace, request: PlanRequest): Promise<BringBackPlan> {
+  async plan(_reads: Reads, place: MomentPlace, request: PlanRequest): Promise<UndeleteSummary> {
     // First, because it says clearly what is missing when the restorers have no credential.
     const revision = await this.#revision();
-    const plan = await new RemoteReturn(this.#options).plan(place, request);
-    return { ...plan, comparedWith: { revision, time: new Date().toISOString() } };
+    const { writer: bus, seal, flags } = this.#options;
+    const asked = requestOfPage(place, request);
+    const { result, confirmation } = await undeleteOverNats(asked, { bus, cluster: place.cluster });
+    const found = result.registryPrefixes === undefined ? {} : { registryPrefix: result.registryPrefixes };
+    return {
+      ...(await summarizePlan(result)),
+      comparedWith: { revision, time: new Date().toISOString() },
+      command: undeleteCommand({ ...asked, ...found }, ['--cluster-name', place.cluster, ...flags]),
+      plan: seal.close(confirmation),
+    };
   }
 
-  async bringBack(_reads: Reads, work: BringBackWork): Promise<BroughtBack> {
-    return await new RemoteReturn(this.#options).write(work);
+  async undelete(_reads: Reads, { place, request, user, onProgress }: UndeleteWork): Promise<UndeleteDone> {
+    const { writer: bus, seal } = this.#options;
+    const write = seal.open(request.plan);
+    if (write === undefined) throw new Refusal('PLAN_OUTDATED');
+    // Begins the answer, and with it the audit: the restorer writes also if this process ends.
+    onProgress({ state: 'opening' });
+    const { result } = await undeleteOverNats(requestOfPage(place, request), {
+      bus,
+      cluster: place.cluster,
+      write,
+      user,
+      onProgress: (progress) => reportProgress(progress, onProgress),
+    });
+    return summarizeOutcome(result);
   }
 
   async #revision(): Promise<number> {

@@ -4,7 +4,7 @@ import fastify, { type FastifyInstance, type FastifyRequest } from 'fastify';
 import { serializerCompiler, validatorCompiler } from 'fastify-type-provider-zod';
 import type { Reads } from '@etcd-ops/views';
 import { ClusterLabels } from '../fleet/cluster-labels.ts';
-import { PlanSeal } from '../fleet/plan-seal.ts';
+import { PlanSeal } from '@etcd-ops/actions';
 import { RemoteLive } from '../fleet/remote-live.ts';
 import type { LiveCluster } from '@etcd-ops/actions';
 import { recordActions, type Audit } from './audit.ts';
@@ -20,7 +20,7 @@ import { translateWarnings } from './local-warnings.ts';
 import { languageOf, problemOf, problemPage, type DescribeFailure } from './problems.ts';
 import { Refusal } from './refusal.ts';
 import type { RouteRight } from './rights.ts';
-import { returnRoutes } from './return-routes.ts';
+import { undeleteRoutes } from './undelete-routes.ts';
 import { routes } from './routes.ts';
 import { servePages } from './serve-pages.ts';
 import { sessionRoutes } from './session-routes.ts';
@@ -101,7 +101,7 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
   await app.register(sessionRoutes(access, fleet?.lines), { prefix: '/api/v1' });
   await app.register(routes(reads), { prefix: '/api/v1' });
   await app.register(snapshotRoutes(reads), { prefix: '/api/v1/clusters/:cluster/moments/:moment' });
-  await app.register(returnRoutes(reads, live), { prefix: '/api/v1/clusters/:cluster/moments/:moment' });
+  await app.register(undeleteRoutes(reads, live), { prefix: '/api/v1/clusters/:cluster/moments/:moment' });
   if (fleet !== undefined) {
     const ofFleet = { ...fleet, reads, describeFailure };
     await app.register(fleetRoutes(ofFleet), { prefix: '/api/v1' });

@@ -64,7 +64,7 @@ const REFUSALS = {
       message: 'This console does not reach the running cluster',
       why: 'It has only the backups of this cluster.',
       remedy:
-        'Run `etcd-ops undelete` to bring keys back. To see the running cluster here, start `etcd-ops ui` with --endpoints, and among several clusters with --cluster-name; to change it, also with --allow-writes.',
+        'Run `etcd-ops undelete` to undelete keys. To see the running cluster here, start `etcd-ops ui` with --endpoints, and among several clusters with --cluster-name; to change it, also with --allow-writes.',
     },
     zh: {
       message: '此控制台无法访问运行中的集群',
@@ -79,7 +79,7 @@ const REFUSALS = {
       message: 'This console reaches only the backups of this cluster',
       why: 'The console of a fleet reads and changes running clusters only if that was allowed.',
       remedy:
-        'Run `etcd-ops undelete` to bring keys back. To do it here, give the service `gateway` the NATS user `gateway-writer` (ETCD_OPS_GATEWAY_WRITER_NKEY_FILE), and the restorers credentials of etcd (ETCD_OPS_UNDELETE_AUTH_DIR). If `gateway` has that user already, its log says why NATS does not accept it.',
+        'Run `etcd-ops undelete` to undelete keys. To do it here, give the service `gateway` the NATS user `gateway-writer` (ETCD_OPS_GATEWAY_WRITER_NKEY_FILE), and the restorers credentials of etcd (ETCD_OPS_UNDELETE_AUTH_DIR). If `gateway` has that user already, its log says why NATS does not accept it.',
     },
     zh: {
       message: '此控制台只能访问该集群的备份',

@@ -1,3 +1,4 @@
+import { pastForPage, planAgainstBackup } from '@etcd-ops/actions';
 import type { ViewName, ViewRequest } from '@etcd-ops/bus';
 import {
   EtcdOpsError,
@@ -97,8 +98,8 @@ const READS: Readonly<Record<ViewName, (reads: LocalReads, place: Place) => Prom
   searchValues: async (reads, place) =>
     await reads.searchValues(momentOf(place), parse(valueSearchQuerySchema, place.query)),
   value: async (reads, place) => await reads.value(momentOf(place), parse(valueQuerySchema, place.query)),
-  plan: async (reads, place) => await reads.plan(momentOf(place), parse(planRequestSchema, place.query)),
-  past: async (reads, place) => await reads.past(momentOf(place), parse(planRequestSchema, place.query).select),
+  plan: async (reads, place) => await planAgainstBackup(reads, momentOf(place), parse(planRequestSchema, place.query)),
+  past: async (reads, place) => await pastForPage(reads.pasts, momentOf(place), parse(planRequestSchema, place.query)),
 };
 
 function momentOf({ cluster, moment }: Place): { cluster: string; moment: string } {

@@ -84,7 +84,7 @@ export function createReadsApi(sessions: ReadSessions): ApiEndpoint[] {
 export function createUndeleteApi(sessions: ReadSessions, writing: WritingContext): ApiEndpoint {
   return readEndpoint(sessions, {
     name: 'undelete',
-    description: 'Brings deleted keys back into the running cluster',
+    description: 'Undeletes keys in the live cluster',
     request: undeleteRequestSchema,
     answer: undeleteAnswerSchema,
     read: (request, context) => undeleteKeys(request, { ...context, ...writing }),

@@ -1,20 +1,29 @@
 import { randomUUID } from 'node:crypto';
-import { failureOf, recordChange, type Bus, type UndeleteRequest } from '@etcd-ops/bus';
 import {
-  EtcdOpsError,
-  keyText,
-  loadKubernetes,
-  loadUndelete,
-  type Moment,
-  type UndeleteOptions,
-  type UndeletePlan,
-  type WriteReport,
-} from '@etcd-ops/core';
+  applyUndelete,
+  assertHasKeys,
+  assertWritable,
+  confirmedPlan,
+  missingOf,
+  planUndelete,
+  readPast,
+  TargetCluster,
+  type UndeleteBackups,
+  type UndeleteProgress,
+  type UndeleteResult,
+} from '@etcd-ops/actions';
+import { failureOf, recordChange, type Bus, type UndeleteRequest } from '@etcd-ops/bus';
+import { loadUndelete } from '@etcd-ops/core';
 import type { Logger } from '@etcd-ops/service-kit';
 import { specOf } from '../accept-request.ts';
-import { describeMoment, openRepository, openRequested, type MomentRequest, type ReadContext } from './read-context.ts';
+import {
+  describeMoment,
+  openRepository,
+  openRequested,
+  type ReadContext,
+  type ReadRepository,
+} from './read-context.ts';
 import type { ReadPart } from './read-parts.ts';
-import { usage } from './requested-keys.ts';
 import { writerAccess } from './writer-access.ts';
 
 /** Context of restorers that may write. */
@@ -27,9 +36,6 @@ export interface WritingContext {
 
 type UndeleteContext = ReadContext & WritingContext;
 
-const LEASE_UNKNOWN_TTL_SECONDS = 60;
-const REGISTRY_PREFIXES = ['/registry'];
-
 /** Implements `etcdops.undelete`: yields the plan and, with `write`, the result. */
 export async function* undeleteKeys(
   request: UndeleteRequest,
@@ -40,106 +46,96 @@ export async function* undeleteKeys(
 }
 
 async function planAndWrite(request: UndeleteRequest, context: UndeleteContext): Promise<ReadPart[]> {
-  const [kubernetes, undelete] = [await loadKubernetes(), await loadUndelete()];
-  const { keys, prefix, namespace: namespaces, kind: kinds, objectName: names } = request;
-  const registryPrefixes = request.registryPrefix ?? REGISTRY_PREFIXES;
-  const selected = undelete.selectPast({ keys, prefix, namespaces, kinds, names, registryPrefixes }, kubernetes);
-  if (selected === undefined) throw usage('Name keys, a prefix, or objects by namespace, kind and objectName');
+  const { signal } = context;
   const access = await writerAccess(specOf(context.service, request.cluster).name, context.credentials);
-  const repository = await openRepository(request, context);
+  using cluster = new TargetCluster(access, signal);
   using opened = new DisposableStack();
-  const open = async (point: MomentRequest): Promise<Moment> =>
-    opened.use(await openRequested(repository, point, context)).moment;
-  const moment = namesMoment(request) ? await open(request) : await undelete.openBeforeDeletion(selected, open);
-  using memory = undelete.SERVICE_PLANS.begin();
-  const past = await undelete.collectPast(moment, selected, { memory });
-  if (past.length === 0) throw nothingThere(moment.facts.revision);
-
-  const { EtcdKeys, liveCluster } = await import('@etcd-ops/etcd-client');
-  using live = new EtcdKeys(access, { signal: context.signal });
-  const store = liveCluster(live);
-  const options = optionsOf(request, registryPrefixes);
-  const plan = undelete.planUndelete({
-    past,
-    options,
-    ...(await undelete.gatherEvidence(past, { store, registryPrefixes })),
-  });
-  const digest = undelete.digestOfPlan(plan);
-  let report: WriteReport | undefined;
-  if (request.write !== undefined) {
-    assertWritable(plan, digest, request.write);
-    const ttlOf = (lease: bigint): number =>
-      moment.leaseTtlSeconds(lease) ?? request.leaseUnknownTtlSeconds ?? LEASE_UNKNOWN_TTL_SECONDS;
-    const { steps } = plan;
-    const total = { bytesTotal: steps.reduce((sum, { value }) => sum + value.length, 0), keysTotal: steps.length };
-    let bytesDone = 0;
-    const onProgress = (keysDone: number, bytes: number): void =>
-      context.onProgress({ phase: 'write', bytesDone: (bytesDone += bytes), ...total, keysDone });
-    onProgress(0, 0);
-    const write = () => undelete.writeSteps(steps, { store, ttlOf, signal: context.signal, onProgress });
-    report = await recorded(write, { request, moment, plan }, context);
-  }
-  const facts = {
-    moment: describeMoment(moment.facts),
-    plan: digest,
-    present: plan.present.length,
-    ...(plan.terminatingNamespaces.length === 0 ? {} : { terminating: plan.terminatingNamespaces }),
-    ...(report === undefined ? {} : { written: report.written }),
+  using memory = (await loadUndelete()).SERVICE_PLANS.begin();
+  let listed: ReadRepository | undefined;
+  const list = async (): Promise<ReadRepository> => (listed = await openRepository(request, context));
+  const backups: UndeleteBackups = {
+    repository: async (isForSearch) => (isForSearch ? undefined : listed) ?? (await list()),
+    open: async (point) => opened.use(await openRequested(listed ?? (await list()), point, context)).moment,
   };
-  return [{ facts }, ...partsOf(plan, report)];
-}
-
-function* partsOf(plan: UndeletePlan, report: WriteReport | undefined): Generator<ReadPart, void, undefined> {
-  for (const { key, action, isOrphaned } of plan.steps) {
-    yield { list: 'returns', entry: { key: keyText(key), action, ...(isOrphaned ? { orphaned: true } : {}) } };
+  const onProgress = (progress: UndeleteProgress): void =>
+    context.onProgress(progress.phase === 'write' ? progress : { phase: progress.phase, bytesDone: 0, bytesTotal: 0 });
+  const past = await readPast(request, { backups, cluster, memory, signal, onProgress });
+  assertHasKeys(past);
+  const plan = await planUndelete(request, past, { cluster, signal });
+  let { result } = plan;
+  if (request.write !== undefined) {
+    assertWritable(plan);
+    const confirmed = await confirmedPlan(plan, request.write, cluster);
+    const write = () => applyUndelete(confirmed, { cluster, signal, onProgress });
+    result = await recorded(write, { request, planned: confirmed.result }, context);
   }
-  for (const { key, reason, detail } of plan.leftOut) {
-    yield { list: 'leftOut', entry: { key: keyText(key), reason, ...(detail === undefined ? {} : { detail }) } };
-  }
-  for (const key of report?.changedMeanwhile ?? []) yield { list: 'changedMeanwhile', entry: { key: keyText(key) } };
+  const moment = describeMoment({ ...past.moment.facts, cluster: request.cluster });
+  return [{ facts: { moment, plan: plan.confirmation } }, ...partsOf(result)];
 }
 
-function namesMoment({ revision, time, snapshot, beforeDelete, beforeDeletePrefix }: UndeleteRequest): boolean {
-  return [revision, time, snapshot, beforeDelete, beforeDeletePrefix].some((one) => one !== undefined);
-}
-
-/** Explicitly named kinds and keys are restored even if a controller generates them. */
-function optionsOf(request: UndeleteRequest, registryPrefixes: readonly string[]): UndeleteOptions {
-  const { overwrite = false, orphans = false, generated = false, leasedKeys: leases = 'renew', accept = [] } = request;
-  const isWanted = generated || request.kind !== undefined || request.keys !== undefined;
-  return { overwrite, orphans, leases, accept, registryPrefixes, generated: isWanted };
-}
-
-/** @throws EtcdOpsError UNDELETE_INCOMPLETE; nothing was written. */
-function assertWritable({ terminatingNamespaces }: UndeletePlan, digest: string, confirmed: string): void {
-  if (terminatingNamespaces.length > 0) {
-    throw new EtcdOpsError('UNDELETE_INCOMPLETE', {
-      message: `The namespace ${terminatingNamespaces.join(', ')} is still being deleted; nothing was written`,
-      remedy: 'Repeat the request once it is gone, because it would delete restored objects.',
-    });
-  }
-  if (digest === confirmed) return;
-  throw new EtcdOpsError('UNDELETE_INCOMPLETE', {
-    message: 'The cluster has changed since the plan was made; nothing was written',
-    remedy: 'Ask for the plan again, and confirm that one.',
-  });
+/** Lists continue from page to page. Clients derive the names of objects from the keys. */
+function partsOf({
+  revision: _revision,
+  timeline: _timeline,
+  returns,
+  leftOut,
+  changedMeanwhile = [],
+  ...rest
+}: UndeleteResult): ReadPart[] {
+  const { deletions, claims, vanished, changedAgain, ...facts } = rest;
+  const listed = (list: string, entries: readonly Record<string, unknown>[] = []): ReadPart[] =>
+    entries.map((entry) => ({ list, entry }));
+  const bare = <Entry extends UndeleteResult['returns' | 'leftOut'][number]>({
+    kind: _kind,
+    namespace: _namespace,
+    name: _name,
+    ...entry
+  }: Entry) => entry;
+  return [
+    { facts: { ...facts, ...(facts.verified === undefined ? {} : { vanished: [], changedAgain: [] }) } },
+    ...listed('deletions', deletions),
+    ...listed(
+      'returns',
+      returns.map(bare).map(({ orphaned, ...entry }) => (orphaned === true ? { ...entry, orphaned } : entry)),
+    ),
+    ...listed('leftOut', leftOut.map(bare)),
+    ...listed('claims', claims),
+    ...listed(
+      'changedMeanwhile',
+      changedMeanwhile.map((key) => ({ key })),
+    ),
+    ...listed('vanished', vanished),
+    ...listed(
+      'changedAgain',
+      changedAgain?.map((key) => ({ key })),
+    ),
+  ];
 }
 
 interface Change {
   request: UndeleteRequest;
-  moment: Pick<Moment, 'facts'>;
-  plan: Pick<UndeletePlan, 'steps'>;
+  planned: UndeleteResult;
 }
 
 /** Writes, and always adds a line to the audit trail: the user, the selection and counts, never a value. */
 export async function recorded(
-  write: () => Promise<WriteReport>,
-  { request, moment, plan }: Change,
+  write: () => Promise<UndeleteResult>,
+  { request, planned }: Change,
   { ops, logger }: Pick<UndeleteContext, 'ops' | 'logger'>,
-): Promise<WriteReport> {
+): Promise<UndeleteResult> {
   const { cluster, keys, prefix, namespace, kind, objectName, user } = request;
-  const { revision, timeline } = moment.facts;
-  const about = { revision, timeline, planned: plan.steps.length, keys, prefix, namespace, kind, objectName, user };
+  const { revision, timeline } = planned;
+  const about = {
+    revision,
+    timeline,
+    planned: planned.returns.length,
+    keys,
+    prefix,
+    namespace,
+    kind,
+    objectName,
+    user,
+  };
   const startedAt = new Date().toISOString();
   const id = randomUUID();
   const record = async (ok: boolean, outcome: object, failure?: unknown): Promise<void> =>
@@ -157,22 +153,20 @@ export async function recorded(
       summary: { ...about, ...outcome },
       ...(failure === undefined ? {} : { failure: failureOf(failure) }),
     });
-  let report: WriteReport;
+  let report: UndeleteResult;
   try {
     report = await write();
   } catch (error) {
     await record(false, {}, error);
     throw error;
   }
-  const { written, changedMeanwhile } = report;
-  await record(true, { written, changedMeanwhile: changedMeanwhile.length });
+  const { written, changedMeanwhile = [], verified } = report;
+  await record(true, {
+    written,
+    changedMeanwhile: changedMeanwhile.length,
+    verified,
+    missing: missingOf(report).length,
+  });
   logger.info({ cluster, taskId: id, revision, keys: written }, 'Deleted keys were written back');
   return report;
-}
-
-function nothingThere(revision: number): EtcdOpsError {
-  return new EtcdOpsError('USAGE', {
-    message: `At revision ${revision} none of these keys was there`,
-    remedy: 'Check the spelling, or name another moment.',
-  });
 }

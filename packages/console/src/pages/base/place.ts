@@ -5,7 +5,7 @@ const PAGES = [
   'timeline',
   'keys',
   'usage',
-  'return',
+  'undelete',
   'fleet',
   'restore',
   'watch',
@@ -55,7 +55,8 @@ export function parsePlace(hash: string): Place {
   const [path = '', query = ''] = hash.replace(/^#\/?/, '').split('?');
   const words = new URLSearchParams(query);
   const word = (name: string): string | undefined => words.get(name) ?? undefined;
-  const page = PAGES.find((one) => one === path) ?? 'timeline';
+  // Links from 0.2 call that page `return`.
+  const page = path === 'return' ? 'undelete' : (PAGES.find((one) => one === path) ?? 'timeline');
   return { page, ...Object.fromEntries(WORDS.map((name) => [name, word(name)])) };
 }
 

@@ -19,7 +19,7 @@ export interface Browsing {
   setSeparator: (separator: string) => void;
   onlyDifferences: boolean;
   setOnlyDifferences: (only: boolean) => void;
-  /** Keys that are to be brought back together. */
+  /** Keys that are to be undeleted together. */
   picked: readonly string[];
   setPicked: (keys: readonly string[]) => void;
   togglePicked: (key: string) => void;

@@ -20,7 +20,7 @@ interface KeyTreeProps {
   selected: string | undefined;
   onKey: (key: string) => void;
   onFolder: (row: TreeRow) => void;
-  /** Where keys can be brought back: the space bar picks one. */
+  /** Where keys can be undeleted: the space bar picks one. */
   picking?: Picking | undefined;
   /** Keeps the open and the chosen folder when the tree is read again, also at another moment. */
   browsing: Pick<Browsing, 'opened' | 'folder'>;

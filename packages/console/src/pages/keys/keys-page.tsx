@@ -126,15 +126,15 @@ function OpenKeys({ place, at, now, browsing, hasObjects }: OpenProps): ReactNod
   );
 }
 
-/** The keys that were picked, and the way to bring them back together. */
+/** The keys that were picked, and the way to undelete them together. */
 function PickedFoot({ place, browsing }: { place: ClusterPlace; browsing: Browsing }): ReactNode {
   const texts = useTexts();
   const { picked, setPicked } = browsing;
   if (picked.length === 0) return null;
   return (
     <div className="folder-foot">
-      <a className="button" href={hrefOf({ ...place, page: 'return', select: JSON.stringify({ keys: picked }) })}>
-        {texts.bringBack(texts.keysPicked(picked.length))}
+      <a className="button" href={hrefOf({ ...place, page: 'undelete', select: JSON.stringify({ keys: picked }) })}>
+        {texts.undelete(texts.keysPicked(picked.length))}
       </a>
       <button type="button" className="button" onClick={() => setPicked([])}>
         {texts.pickNone}
@@ -158,8 +158,8 @@ function FolderFoot({ place, folder }: { place: ClusterPlace; folder: TreeRow })
         <strong>{name}</strong>: {isCounted ? changes : texts.counting}
       </p>
       {(gone + changed > 0 || !isCounted) && (
-        <a className="button" href={hrefOf({ ...place, page: 'return', select: JSON.stringify(folder.select) })}>
-          {texts.bringBackAll(name)}
+        <a className="button" href={hrefOf({ ...place, page: 'undelete', select: JSON.stringify(folder.select) })}>
+          {texts.undeleteAll(name)}
         </a>
       )}
     </div>

@@ -64,7 +64,7 @@ export function ValuePane({ place, at, since, browsing, name }: ValueProps): Rea
   );
 }
 
-/** Brings the key back, alone or with others. */
+/** Undeletes the key, alone or with others. */
 function ReturnActions(props: Pick<ValueProps, 'place' | 'browsing' | 'name'> & { lastName: string }): ReactNode {
   const { place, browsing, name, lastName } = props;
   const texts = useTexts();
@@ -78,9 +78,9 @@ function ReturnActions(props: Pick<ValueProps, 'place' | 'browsing' | 'name'> & 
       </button>
       <a
         className="button main past"
-        href={hrefOf({ ...place, page: 'return', select: JSON.stringify({ key: name }) })}
+        href={hrefOf({ ...place, page: 'undelete', select: JSON.stringify({ key: name }) })}
       >
-        {texts.bringBack(lastName)}
+        {texts.undelete(lastName)}
       </a>
     </div>
   );

@@ -27,7 +27,7 @@ export function TopBar(props: {
   const texts = useTexts();
   const fleetTexts = useFleetTexts();
   const restoreTexts = useRestoreTexts();
-  const current = place.page === 'return' ? 'keys' : place.page;
+  const current = place.page === 'undelete' ? 'keys' : place.page;
   const isFleet = cluster === undefined || clusters.some(({ source }) => source === 'fleet');
   const source = clusters.find(({ name }) => name === cluster)?.source;
   const hasBackups = source !== 'etcd';
@@ -53,7 +53,7 @@ export function TopBar(props: {
           aria-label={texts.cluster}
           value={cluster}
           onChange={(event) =>
-            go({ page: place.page === 'return' ? 'timeline' : place.page, cluster: event.target.value })
+            go({ page: place.page === 'undelete' ? 'timeline' : place.page, cluster: event.target.value })
           }
         >
           {clusters.map(({ name }) => (

@@ -18,7 +18,7 @@ export function useMomentName(): (moment: { revision: number; time?: string | un
 
 /** The same page about now. Keys of now are those of the running cluster, which is compared with nothing. */
 export function nowOf(place: Place): Place {
-  const page = place.page === 'return' ? 'keys' : place.page;
+  const page = place.page === 'undelete' ? 'keys' : place.page;
   return { ...place, page, at: undefined, since: page === 'usage' ? place.since : undefined };
 }
 
@@ -33,7 +33,7 @@ export function WhenStrip(props: { place: Place; moment: Moment; timeline: Timel
   const toNow = (): void => go(nowOf(place));
   return (
     <section className="when" aria-label={texts.chosenMoment}>
-      {place.page === 'return' ? (
+      {place.page === 'undelete' ? (
         <p className="direction">
           <span className="chip">
             <Icon sign="clock" />

@@ -1,7 +1,5 @@
+import { REGISTRY_PREFIX } from './registry-prefixes.ts';
 import { resourceAt } from './resources.ts';
-
-/** Default of kube-apiserver's `--etcd-prefix`. */
-export const REGISTRY_PREFIX = '/registry';
 
 /** The object that a key belongs to. */
 export interface ObjectLocation {

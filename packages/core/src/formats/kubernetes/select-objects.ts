@@ -1,4 +1,5 @@
-import { locateIn, normalPrefix, REGISTRY_PREFIX, type ObjectLocation } from './object-key.ts';
+import { locateIn, normalPrefix, type ObjectLocation } from './object-key.ts';
+import { REGISTRY_PREFIX } from './registry-prefixes.ts';
 import { pluralsOf, resourceNamed } from './resources.ts';
 
 /** `--namespace`, `--kind` and `--name`; what is not given does not restrict. */

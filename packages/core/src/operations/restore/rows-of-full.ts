@@ -10,27 +10,36 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { asDamageOf } from '../../base/damaged-object.ts';
 import { fetchFull, isStoredPlain } from './fetch-full.ts';
 
-/** Yields the rows of a full, oldest first: from the store's own file if it is local and plain, otherwise from a copy. */
-export async function* rowsOfFull(
+interface FullOptions {
+  scratchDir?: string | undefined;
+  identities?: Identities | undefined;
+  signal?: AbortSignal | undefined;
+}
+
+/** Yields the rows of a full, oldest first. */
+export async function* rowsOfFull(store: ObjectStore, full: FullEntry, options: FullOptions): AsyncGenerator<RowBlock> {
+  await using file = await fileOfFull(store, full, options);
+  yield* rowsOfFile(file.path, full.key);
+}
+
+/** Returns the database of a full: the store's own file if it is local and plain, otherwise a copy, which disposing removes. */
+export async function fileOfFull(
   store: ObjectStore,
   full: FullEntry,
-  options: {
-    scratchDir?: string | undefined;
-    identities?: Identities | undefined;
-    signal?: AbortSignal | undefined;
-  },
-): AsyncGenerator<RowBlock> {
+  { scratchDir = tmpdir(), identities, signal }: FullOptions,
+): Promise<{ path: string } & AsyncDisposable> {
   const local = isStoredPlain(full) ? store.localPath?.(full.key) : undefined;
-  if (local !== undefined) return yield* rowsOfFile(local, full.key);
-  const directory = await mkdtemp(join(options.scratchDir ?? tmpdir(), 'etcd-ops-full-'));
+  if (local !== undefined) return { path: local, [Symbol.asyncDispose]: async () => undefined };
+  const directory = await mkdtemp(join(scratchDir, 'etcd-ops-full-'));
+  const remove = async (): Promise<void> => await rm(directory, { recursive: true, force: true });
+  const path = join(directory, 'db');
   try {
-    const path = join(directory, 'db');
-    const { identities, signal } = options;
     await fetchFull({ store, full, path, verify: true, skipHashCheck: false, identities, signal });
-    yield* rowsOfFile(path, full.key);
-  } finally {
-    await rm(directory, { recursive: true, force: true });
+  } catch (error) {
+    await remove();
+    throw error;
   }
+  return { path, [Symbol.asyncDispose]: remove };
 }
 
 function* rowsOfFile(path: string, objectKey: string): Generator<RowBlock> {

@@ -1,7 +1,6 @@
 import { EtcdOpsError } from '../../base/errors.ts';
 import type { EncryptionConfig } from '../../formats/kubernetes/encryption-config.ts';
 import { isBeingDeleted } from '../../formats/kubernetes/object-facts.ts';
-import { readStoredObject } from '../../formats/kubernetes/read-stored-object.ts';
 import type { KeyValue } from '../../formats/mvcc/key-value.ts';
 import type { KeyRange, Moment } from '../moments/moment.ts';
 import { relatedKeys } from './collect-related.ts';
@@ -85,23 +84,6 @@ async function beforeDeletion(
     if (older.stored !== undefined && !isBeingDeleted(older.stored)) return older;
   }
   return past;
-}
-
-/**
- * Returns the revision at which the deletion of an object began, as far back as the moment has its versions: a finalizer can delay a
- * deletion for a long time.
- * @returns undefined when it was not being deleted.
- */
-export async function deletionBegan(
-  moment: Pick<PastMoment, 'versions'>,
-  key: Uint8Array,
-): Promise<number | undefined> {
-  let began: number | undefined;
-  for await (const { revision, put } of moment.versions(key)) {
-    if (put !== undefined && !isBeingDeleted(readStoredObject(put.value))) break;
-    began = revision;
-  }
-  return began;
 }
 
 function tooMuch(): EtcdOpsError {

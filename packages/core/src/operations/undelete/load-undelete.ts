@@ -1,28 +1,30 @@
 /** The steps of undelete. Loaded on demand, together with the tables for decoding objects. */
 export async function loadUndelete() {
   const [
+    { keyNameOf },
     { collectPast },
     { gatherEvidence },
-    { openBeforeDeletion },
+    { findRegistries, settleRegistries },
     { selectPast },
-    { digestOfPlan },
+    { readPastKey },
     { planManifests },
     { SERVICE_PLANS },
     { planUndelete },
     { reserveNodePorts },
     { writeSteps },
   ] = await Promise.all([
+    import('./cluster-evidence.ts'),
     import('./collect-past.ts'),
     import('./gather-evidence.ts'),
-    import('./open-before-deletion.ts'),
+    import('./find-registries.ts'),
     import('./past-selection.ts'),
-    import('./plan-digest.ts'),
+    import('./read-past.ts'),
     import('./plan-manifests.ts'),
     import('./plan-memory.ts'),
     import('./plan-undelete.ts'),
     import('./reserve-node-ports.ts'),
     import('./write-steps.ts'),
   ]);
-  const reading = { SERVICE_PLANS, collectPast, gatherEvidence, openBeforeDeletion, selectPast };
-  return { ...reading, digestOfPlan, planManifests, planUndelete, reserveNodePorts, writeSteps };
+  const reading = { SERVICE_PLANS, collectPast, gatherEvidence, findRegistries, settleRegistries, selectPast };
+  return { ...reading, keyNameOf, readPastKey, planManifests, planUndelete, reserveNodePorts, writeSteps };
 }

@@ -24,6 +24,7 @@ export type SelectedPast = PastSelection &
         prefixes: readonly string[];
         namespaces: readonly string[] | undefined;
         kinds: readonly string[] | undefined;
+        names: readonly string[] | undefined;
       }
   );
 
@@ -42,5 +43,5 @@ export function selectPast(
   }
   const selector = selectObjects({ namespaces, kinds, names, registryPrefixes, withNamespaceObjects: true });
   const { ranges, isSelected = () => true } = selectionOfObjects(selector);
-  return { by: 'objects', prefixes: selector.prefixes, namespaces, kinds, registryPrefixes, ranges, isSelected };
+  return { by: 'objects', prefixes: selector.prefixes, namespaces, kinds, names, registryPrefixes, ranges, isSelected };
 }

@@ -30,6 +30,7 @@ export const LEFT_OUT = {
   recreated: 'it was created anew since, with other content',
   identity: 'it was created anew since, and cannot take the old content',
   volume: 'claims and volumes that exist are never overwritten',
+  busy: 'another writer keeps changing it',
   terminating: 'it is still being deleted',
   lease: 'it had a lease',
   generated: 'controllers recreate it',
@@ -47,11 +48,6 @@ export const LEFT_OUT = {
   'address-unknown': 'a newer, encrypted service may use its service IP or node port',
 } as const;
 export type LeftOutReason = keyof typeof LEFT_OUT;
-
-/** Reads a reason in the answer of a restorer. A newer one may know more reasons. */
-export function leftOutReason(word: string): LeftOutReason {
-  return Object.keys(LEFT_OUT).find((one): one is LeftOutReason => one === word) ?? 'changed';
-}
 
 /** Risks that a user can accept. */
 export const ACCEPTABLE = ['encryption-key', 'api-version', 'address'] as const;

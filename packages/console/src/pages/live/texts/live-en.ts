@@ -71,7 +71,7 @@ export const LIVE_EN = {
   andMore: (value: number) => `and ${value.toLocaleString('en')} more`,
   canUndo: 'This can be undone with one click.',
   cannotUndo: 'Too many or too large to undo here.',
-  backupsHaveThem: 'The backups have them: `etcd-ops undelete` brings them back.',
+  backupsHaveThem: 'The backups have them: `etcd-ops undelete` restores them.',
   noBackups: 'No backups are given to this console.',
   ownedPrefix: 'Some of these keys belong to the API server of Kubernetes. Delete the objects with kubectl.',
   typeCount: (value: number) => `Type ${value} to confirm`,

@@ -2,7 +2,9 @@ import { BoltWriter } from '../../bolt/bolt-writer.ts';
 import { encodeRevisionKey } from '../../rows/revision.ts';
 
 /** One operation of a model history; the operations of one array are one revision. */
-export type Operation = { key: string; lease?: bigint; valueBytes?: number } | { key: string; deleted: true };
+export type Operation =
+  | { key: string; lease?: bigint; valueBytes?: number; value?: Buffer }
+  | { key: string; deleted: true };
 
 export interface ModelRow {
   main: number;
@@ -38,7 +40,9 @@ export function rowsOfHistory(history: readonly (readonly Operation[])[]): Model
             ...state,
             main,
             lease,
-            value: Buffer.alloc(('valueBytes' in operation && operation.valueBytes) || 0, 120),
+            value:
+              ('value' in operation && operation.value) ||
+              Buffer.alloc(('valueBytes' in operation && operation.valueBytes) || 0, 120),
           });
       rows.push({ main, sub, userKey, tombstone, lease, key: encodeRevisionKey(main, sub, tombstone), value });
       sub++;

@@ -1,0 +1,64 @@
+import { EtcdOpsError, keyText, loadUndelete, type UndeleteOptions } from '@etcd-ops/core';
+import type { UndeletePlan } from './undelete-plan.ts';
+import { isRecreatedByControllers, readBack } from './read-back.ts';
+import type { TargetCluster } from './target-cluster.ts';
+import { LEASE_UNKNOWN_TTL_SECONDS } from './undelete-request.ts';
+import type { OnUndeleteProgress, UndeleteResult } from './undelete-result.ts';
+
+export interface ApplyContext {
+  cluster: TargetCluster;
+  encryption?: UndeleteOptions['encryption'];
+  signal?: AbortSignal | undefined;
+  onProgress?: OnUndeleteProgress | undefined;
+}
+
+/**
+ * Writes a plan, and reads back what has stayed. `shortfallOf` says whether the result is all that was asked for.
+ * @throws EtcdOpsError as `assertWritable`, and ETCD_... with some keys written.
+ */
+export async function applyUndelete(
+  plan: UndeletePlan,
+  { cluster, encryption, signal, onProgress }: ApplyContext,
+): Promise<UndeleteResult> {
+  assertWritable(plan);
+  const { request, past, steps } = plan;
+  const { store } = cluster;
+  const total = { keysTotal: steps.length, bytesTotal: steps.reduce((sum, { value }) => sum + value.length, 0) };
+  let bytesDone = 0;
+  const onWritten = (keysDone: number, bytes: number): void =>
+    onProgress?.({ phase: 'write', keysDone, bytesDone: (bytesDone += bytes), ...total });
+  onWritten(0, 0);
+  const ttlOf = (lease: bigint): number =>
+    past.leaseTtls.get(lease) ?? request.leaseUnknownTtlSeconds ?? LEASE_UNKNOWN_TTL_SECONDS;
+  const { reserveNodePorts, writeSteps } = await loadUndelete();
+  await reserveNodePorts(steps, { store, registryPrefixes: past.registryPrefixes, encryption });
+  const report = await writeSteps(steps, { store, ttlOf, signal, onProgress: onWritten });
+  onProgress?.({ phase: 'read-back' });
+  const skipped = new Set(report.changedMeanwhile);
+  const written = steps.filter(({ key }) => !skipped.has(key));
+  return {
+    ...plan.result,
+    written: report.written,
+    changedMeanwhile: steps
+      .filter((step) => skipped.has(step.key) && !isRecreatedByControllers(step))
+      .map(({ key }) => keyText(key)),
+    ...(await readBack(written, { cluster, past, signal })),
+  };
+}
+
+/** @throws EtcdOpsError UNDELETE_INCOMPLETE for a namespace that is still being deleted; ETCD_WRONG_CLUSTER. */
+export function assertWritable({ request, result }: Pick<UndeletePlan, 'request' | 'result'>): void {
+  const { terminating, otherCluster } = result;
+  if (otherCluster !== undefined && request.allowOtherCluster !== true) {
+    throw new EtcdOpsError('ETCD_WRONG_CLUSTER', {
+      message: `The backups are of the cluster ${otherCluster.backups}, but the endpoints belong to ${otherCluster.live}; nothing was written`,
+      remedy:
+        'Check --endpoints and --cluster-name. To write into another cluster on purpose, add --allow-other-cluster.',
+    });
+  }
+  if (terminating === undefined) return;
+  throw new EtcdOpsError('UNDELETE_INCOMPLETE', {
+    message: `The namespace ${terminating.join(', ')} is still being deleted; nothing was written`,
+    remedy: `See what blocks it with \`kubectl get namespace ${terminating.join(' ')} -o yaml\` (finalizers), or wait longer with --wait.`,
+  });
+}

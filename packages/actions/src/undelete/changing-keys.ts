@@ -1,0 +1,35 @@
+import { isEtcdOpsError, systemClock, type TargetStore, type UndeleteStep } from '@etcd-ops/core';
+import type { TargetCluster } from './target-cluster.ts';
+
+/** How long keys are observed before they are overwritten. */
+const OBSERVED_MS = 1_000;
+/** A key that was written this often since the moment has a writer that goes on. */
+const HEARTBEAT_WRITES = 3;
+
+/** Returns the steps whose keys change while they are observed: to revert them would be in vain. */
+export async function keysThatChange(
+  steps: readonly UndeleteStep[],
+  { store, signal }: { store: TargetStore; signal: AbortSignal | undefined },
+): Promise<UndeleteStep[]> {
+  if (steps.length === 0) return [];
+  await systemClock.sleep(OBSERVED_MS, signal);
+  const live = await store.read(steps.map(({ key }) => key));
+  return steps.filter(
+    ({ key, expectedModRevision }) => live.get(key.toString('latin1'))?.modRevision !== expectedModRevision,
+  );
+}
+
+/** Tells a slow heartbeat from a single edit, by the cluster's history. */
+export async function keepsChanging(step: UndeleteStep, since: number, { keys }: TargetCluster): Promise<boolean> {
+  let revision = step.expectedModRevision;
+  try {
+    for (let writes = 1; writes < HEARTBEAT_WRITES; writes++) {
+      const [before] = await keys.read([step.key], revision - 1);
+      if (before === undefined || before.modRevision <= since) return false;
+      revision = before.modRevision;
+    }
+  } catch (error) {
+    if (!isEtcdOpsError(error, 'ETCD_COMPACTED')) throw error;
+  }
+  return true;
+}

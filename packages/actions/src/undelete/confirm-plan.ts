@@ -1,0 +1,58 @@
+import { createHash } from 'node:crypto';
+import { EtcdOpsError, keyText } from '@etcd-ops/core';
+import { keepsChanging } from './changing-keys.ts';
+import type { UndeletePlan } from './undelete-plan.ts';
+import type { TargetCluster } from './target-cluster.ts';
+
+/** A confirmation has 64 hex digits: a hash, then the cluster's revision when the plan was made. */
+const HASH_DIGITS = 48;
+const REVISION_DIGITS = 16;
+
+/** Keys to overwrite are not hashed, because one heartbeat among them would outdate every plan. The revision tells which have changed. */
+export function confirmationOf(
+  { request, past, steps }: Pick<UndeletePlan, 'request' | 'past' | 'steps'>,
+  liveRevision: number,
+): string {
+  const { overwrite = false, orphans = false, accept = [] } = request;
+  const hash = createHash('sha256').update(JSON.stringify([overwrite, orphans, accept]));
+  // Lengths separate the fields, so that different plans never hash the same bytes.
+  for (const { key, value, lease } of past.keys) {
+    hash.update(`${lease} ${key.length} ${value.length} `).update(key).update(value);
+  }
+  for (const { action, key } of steps) if (action === 'create') hash.update(`create ${key.length} `).update(key);
+  return hash.digest('hex').slice(0, HASH_DIGITS) + liveRevision.toString(16).padStart(REVISION_DIGITS, '0');
+}
+
+/**
+ * Checks that a plan made just now is the one that a client has confirmed, and returns it without the heartbeats that went on meanwhile.
+ * @throws EtcdOpsError UNDELETE_INCOMPLETE when it is another one.
+ */
+export async function confirmedPlan(
+  plan: UndeletePlan,
+  confirmation: string,
+  cluster: TargetCluster,
+): Promise<UndeletePlan> {
+  if (plan.confirmation.slice(0, HASH_DIGITS) !== confirmation.slice(0, HASH_DIGITS)) throw planOutdated();
+  const seen = Number.parseInt(confirmation.slice(HASH_DIGITS), 16);
+  const changed = plan.steps.filter(({ expectedModRevision }) => expectedModRevision > seen);
+  for (const step of changed) {
+    if (!(await keepsChanging(step, plan.result.revision, cluster))) throw planOutdated();
+  }
+  const skipped = new Set(changed.map(({ key }) => keyText(key)));
+  const { returns, leftOut } = plan.result;
+  const busy = returns
+    .filter(({ key }) => skipped.has(key))
+    .map(({ key, kind, namespace, name }) => ({ key, kind, namespace, name, reason: 'busy' }));
+  return {
+    ...plan,
+    steps: plan.steps.filter(({ expectedModRevision }) => expectedModRevision <= seen),
+    result: { ...plan.result, returns: returns.filter(({ key }) => !skipped.has(key)), leftOut: [...leftOut, ...busy] },
+  };
+}
+
+export function planOutdated(): EtcdOpsError {
+  return new EtcdOpsError('UNDELETE_INCOMPLETE', {
+    message: 'The cluster has changed since the plan was made; nothing was written',
+    remedy: 'Ask for the plan again, and confirm that one.',
+  });
+}

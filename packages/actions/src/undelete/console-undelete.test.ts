@@ -1,0 +1,34 @@
+import type { Moment } from '@etcd-ops/core';
+import type { ClusterSource, LocalPasts } from '@etcd-ops/views';
+import { expect, test } from 'vitest';
+import { planAgainstBackup } from './console-undelete.ts';
+
+/** The keys share one value, which takes no more memory than one. */
+const VALUE = Buffer.alloc(64 * 1024 ** 2);
+
+async function planKeys(count: number): Promise<unknown> {
+  const moment = {
+    facts: { revision: 5, observedMs: 0 },
+    async *range({ to }: { to?: Uint8Array }) {
+      // Everything is selected; the plan also looks for objects of Kubernetes, and there are none.
+      if (to !== undefined) return;
+      for (let index = 0; index < count; index++) {
+        yield { key: Buffer.from(`k${index}`), value: VALUE, modRevision: 2, lease: 0n };
+      }
+    },
+    async *keys() {},
+    get: async () => undefined,
+  } as unknown as Moment;
+  const source = { flags: [] } as unknown as ClusterSource;
+  const pasts: LocalPasts = { kind: 'local', use: (_place, _later, read) => read({ moment, later: moment, source }) };
+  const body = { select: { prefix: '' }, overwrite: false, now: '5@1' };
+  return await planAgainstBackup({ pasts }, { cluster: 'prod', moment: '5@1' }, body);
+}
+
+test('refuses plans that would take most of the memory of a restorer, alone or together', async () => {
+  await expect(planKeys(5)).rejects.toMatchObject({ code: 'LIMIT_EXCEEDED' });
+  const together = await Promise.allSettled([planKeys(3), planKeys(3)]);
+  expect(together.map(({ status }) => status).toSorted()).toEqual(['fulfilled', 'rejected']);
+  expect(together).toContainEqual({ status: 'rejected', reason: expect.objectContaining({ code: 'PLANS_BUSY' }) });
+  await expect(planKeys(3)).resolves.toMatchObject({ returns: 3 });
+});

@@ -1,0 +1,106 @@
+import {
+  keyBytes,
+  keyText,
+  loadKubernetes,
+  loadUndelete,
+  type ObjectLocation,
+  type TargetStore,
+  type UndeleteOptions,
+} from '@etcd-ops/core';
+import { keysThatChange } from './changing-keys.ts';
+import { confirmationOf } from './confirm-plan.ts';
+import { describePast, type Past } from './read-past.ts';
+import type { TargetCluster } from './target-cluster.ts';
+import type { UndeletePlan } from './undelete-plan.ts';
+import { optionsOf, type UndeleteRequest } from './undelete-request.ts';
+import type { UndeleteResult } from './undelete-result.ts';
+
+export interface PlanContext {
+  /** The live cluster, or for a plan that is only shown a later moment. */
+  cluster: TargetCluster | { store: TargetStore };
+  encryption?: UndeleteOptions['encryption'];
+  signal?: AbortSignal | undefined;
+}
+
+/** Compares the past with the cluster; writes nothing. */
+export async function planUndelete(
+  request: UndeleteRequest,
+  past: Past,
+  { cluster, encryption, signal }: PlanContext,
+): Promise<UndeletePlan> {
+  const core = await loadUndelete();
+  const { store } = cluster;
+  const { keys, registryPrefixes, moment } = past;
+  // Before the keys are read: whatever changes later has a higher revision.
+  const head = 'head' in cluster ? await cluster.head() : undefined;
+  const options = { ...optionsOf(request, registryPrefixes), encryption };
+  const gathered = await core.gatherEvidence(keys, { store, registryPrefixes, encryption, moment });
+  const plan = core.planUndelete({ past: keys, ...gathered, options });
+  const reverts = plan.steps.filter(({ action }) => action === 'revert');
+  const busy = new Set(head === undefined ? [] : await keysThatChange(reverts, { store, signal }));
+  const steps = plan.steps.filter((step) => !busy.has(step));
+  const leftOut = [
+    ...plan.leftOut,
+    ...[...busy].map(({ key, object }) => ({ key, object, reason: 'busy', detail: undefined })),
+  ];
+  const notFound = await namesNotFound(request, past, store);
+  const claims = plan.claims.map(({ key, volume, data }) => ({
+    key: keyText(key),
+    ...(volume === undefined ? {} : { volume }),
+    data,
+  }));
+  const isOther = head !== undefined && past.clusterIds.length > 0 && !past.clusterIds.includes(head.clusterId);
+  const result: UndeleteResult = {
+    ...describePast(past),
+    ...(isOther ? { otherCluster: { backups: past.clusterIds[0]!, live: head.clusterId } } : {}),
+    ...(plan.terminatingNamespaces.length === 0 ? {} : { terminating: plan.terminatingNamespaces }),
+    returns: steps.map((step) => ({ ...describeKey(step), action: step.action, orphaned: step.isOrphaned })),
+    present: plan.present.length,
+    leftOut: leftOut.map(({ reason, detail, ...one }) => ({
+      ...describeKey(one),
+      reason,
+      ...(detail === undefined ? {} : { detail }),
+    })),
+    ...(claims.length === 0 ? {} : { claims }),
+    ...(notFound.length === 0 ? {} : { notFound }),
+  };
+  return { request, past, steps, result, confirmation: confirmationOf({ request, past, steps }, head?.revision ?? 0) };
+}
+
+export function describeKey({ key, object }: { key: Buffer; object: ObjectLocation | undefined }) {
+  return { key: keyText(key), kind: object?.kind ?? object?.plural, namespace: object?.namespace, name: object?.name };
+}
+
+/** Returns the keys, objects and namespaces that the request names, and that neither the past nor the cluster has. */
+async function namesNotFound(request: UndeleteRequest, past: Past, store: TargetStore): Promise<string[]> {
+  if (request.keys !== undefined) {
+    const found = new Set(past.keys.map(({ key }) => key.toString('latin1')));
+    const absent = [...new Set(request.keys)].map(keyBytes).filter((key) => !found.has(key.toString('latin1')));
+    const live = await store.read(absent);
+    return absent.filter((key) => !live.has(key.toString('latin1'))).map(keyText);
+  }
+  const { selectObjects } = await loadKubernetes();
+  const each = (words: readonly string[] | undefined): (string[] | undefined)[] =>
+    words?.map((word) => [word]) ?? [undefined];
+  const pairs = request.kind?.every((kind) => kind.includes('/')) === true ? request.kind : undefined;
+  const named = each(request.namespace).flatMap((namespaces) =>
+    each(request.objectName).flatMap((names) => each(pairs).map((pair) => ({ namespaces, names, pair }))),
+  );
+  const notFound: string[] = [];
+  for (const { namespaces, names, pair } of request.prefix === undefined && named.length > 1 ? named : []) {
+    const kinds = pair ?? request.kind;
+    const withNamespaceObjects = (kinds ?? names) === undefined;
+    const selector = selectObjects({
+      namespaces,
+      kinds,
+      names,
+      registryPrefixes: past.registryPrefixes,
+      withNamespaceObjects,
+    });
+    const matches = (key: Buffer): boolean => selector.select(key.toString('latin1')) !== undefined;
+    let isFound = past.keys.some(({ key }) => matches(key));
+    for (const prefix of selector.prefixes) isFound ||= (await store.names(Buffer.from(prefix))).some(matches);
+    if (!isFound) notFound.push([namespaces, pair, names].flatMap((words) => words ?? []).join('/'));
+  }
+  return notFound;
+}

@@ -1,0 +1,76 @@
+import { keyText, loadDeletions, retry, systemClock, type UndeleteStep } from '@etcd-ops/core';
+import type { Past } from './read-past.ts';
+import type { TargetCluster } from './target-cluster.ts';
+import type { UndeleteResult, VanishedKey } from './undelete-result.ts';
+
+/** Kubernetes' garbage collector and namespace controller act on a watch event. Objects are observed until none has gone for this long. */
+const SETTLED_MS = 3_000;
+const SETTLE_MS_MAX = 15_000;
+const RETRY_DEADLINE_MS = 60_000;
+
+interface ReadBackContext {
+  cluster: TargetCluster;
+  past: Past;
+  signal: AbortSignal | undefined;
+}
+
+/** Reads the written keys again, after the controllers have had time for the objects among them. */
+export async function readBack(
+  steps: readonly UndeleteStep[],
+  { cluster, past, signal }: ReadBackContext,
+): Promise<Pick<UndeleteResult, 'verified' | 'vanished' | 'changedAgain'>> {
+  const { hasDeletionTimestamp, readLifecycle } = await loadDeletions();
+  const hasObjects = steps.some(({ object }) => object !== undefined);
+  const endsMs = Date.now() + SETTLE_MS_MAX;
+  const gone = new Set<UndeleteStep>();
+  const changedAgain: { key: string }[] = [];
+  for (let known = -1; known < gone.size;) {
+    known = gone.size;
+    if (hasObjects) await systemClock.sleep(SETTLED_MS, signal);
+    const read = () => cluster.store.read(steps.map(({ key }) => key));
+    const live = await retry(read, { signal, deadlineMs: RETRY_DEADLINE_MS });
+    changedAgain.length = 0;
+    for (const step of steps) {
+      const value = live.get(step.key.toString('latin1'))?.value;
+      if (value === undefined || (step.object !== undefined && hasDeletionTimestamp(value))) gone.add(step);
+      // Controllers write to objects all the time; another uid means that ours was deleted.
+      else if (step.object !== undefined && readLifecycle(value)?.uid !== readLifecycle(step.value)?.uid) {
+        gone.add(step);
+      } else if (step.object === undefined && !value.equals(step.value)) changedAgain.push({ key: keyText(step.key) });
+    }
+    if (!hasObjects || Date.now() >= endsMs) break;
+  }
+  const vanished = await explain([...gone], { cluster, past });
+  return { verified: steps.length - gone.size - changedAgain.length, vanished, changedAgain };
+}
+
+async function explain(
+  gone: readonly UndeleteStep[],
+  { cluster, past }: Omit<ReadBackContext, 'signal'>,
+): Promise<VanishedKey[]> {
+  const { containerKeys, hasDeletionTimestamp, ownersOf } = await loadDeletions();
+  const containersOf = ({ object }: UndeleteStep): string[] =>
+    object === undefined ? [] : containerKeys(object, past.registryPrefixes);
+  const live = await cluster.store.read(
+    [...new Set(gone.flatMap(containersOf))].map((key) => Buffer.from(key, 'latin1')),
+  );
+  const written = new Set(gone.map(({ key }) => key.toString('latin1')));
+  const isGoing = (key: string): boolean =>
+    written.has(key) || (live.has(key) && hasDeletionTimestamp(live.get(key)!.value));
+  return gone.map((step) => {
+    const container = containersOf(step).find(isGoing);
+    const owners = step.object === undefined ? [] : ownersOf(step.value);
+    const why =
+      container !== undefined
+        ? { reason: 'container' as const, detail: container }
+        : owners.length > 0
+          ? { reason: 'owner' as const, detail: owners.join(', ') }
+          : { reason: step.lease === 0n ? ('deleted' as const) : ('lease' as const) };
+    return { key: keyText(step.key), ...why, ...(isRecreatedByControllers(step) ? { generated: true } : {}) };
+  });
+}
+
+/** A controller makes the default service account of a new namespace, and may be quicker than undelete. */
+export function isRecreatedByControllers({ object, isGenerated }: UndeleteStep): boolean {
+  return isGenerated === true || (object?.kind === 'ServiceAccount' && object.name === 'default');
+}

@@ -1,0 +1,315 @@
+import {
+  EtcdOpsError,
+  keyAfter,
+  keyText,
+  loadDeletions,
+  loadKubernetes,
+  loadUndelete,
+  type BackupHistory,
+  type DeletedKey,
+  type Deletion,
+  type Moment,
+  type MomentFacts,
+  type PastSelection,
+  type ReadPastKey,
+  type RevisionTime,
+  type TargetDeletions,
+  type UndeleteOptions,
+} from '@etcd-ops/core';
+import { searchDeletions, selectionOf, type FoundDeletions, type SearchContext } from './search-deletions.ts';
+import { clusterIdsOf } from './undelete-backups.ts';
+import { namesMoment, wantsGenerated, type UndeleteRequest } from './undelete-request.ts';
+import type { ReportedDeletion, UndeleteResult } from './undelete-result.ts';
+
+/** The selected keys as they were, with all that a plan needs to know of the backups. */
+export interface Past {
+  /** The moment; the newest one if the keys come from several. */
+  moment: Pick<Moment, 'get' | 'facts'>;
+  keys: readonly ReadPastKey[];
+  registryPrefixes: readonly string[];
+  /** When the moment had been reached. */
+  time: RevisionTime | undefined;
+  /** Why it is this moment; undefined when the request named it. */
+  deletions: ReportedDeletion[] | undefined;
+  /** In seconds; no entry where no backup has it. */
+  leaseTtls: ReadonlyMap<bigint, number>;
+  /** As `clusterIdsOf` returns them. */
+  clusterIds: readonly string[];
+}
+
+export interface ReadPastContext extends SearchContext {
+  /** For a process that also serves other requests. */
+  memory?: { take: (bytes: number) => void } | undefined;
+  /** The keys of the API server. */
+  encryption?: UndeleteOptions['encryption'];
+}
+
+/**
+ * Reads the selected keys at the moment that a request names, or each as it was before its newest deletion.
+ * @throws EtcdOpsError as `searchDeletions`, and what opening a moment throws.
+ */
+export async function readPast(request: UndeleteRequest, context: ReadPastContext): Promise<Past> {
+  await using opened = new AsyncDisposableStack();
+  return await (namesMoment(request) ? readNamedMoment : readBeforeDeletions)(request, context, opened);
+}
+
+export type PastDescription = Pick<
+  UndeleteResult,
+  'revision' | 'timeline' | 'time' | 'before' | 'deletions' | 'registryPrefixes'
+>;
+
+/** Returns the fields of a result that say which moment it is, and why. */
+export function describePast({ moment, time, deletions, registryPrefixes }: Past): PastDescription {
+  const { revision, timeline } = moment.facts;
+  return {
+    revision,
+    timeline,
+    ...timeFields(time),
+    ...(deletions && { deletions }),
+    registryPrefixes: [...registryPrefixes],
+  };
+}
+
+/** @throws EtcdOpsError USAGE when the moment has none of the selected keys. */
+export function assertHasKeys({ keys, moment }: Past): void {
+  if (keys.length > 0) return;
+  throw new EtcdOpsError('USAGE', {
+    message: `At revision ${moment.facts.revision} none of these keys existed`,
+    remedy: 'Check the spelling, or name another moment with --time or --revision.',
+  });
+}
+
+async function readNamedMoment(
+  request: UndeleteRequest,
+  { backups, memory, encryption, signal }: ReadPastContext,
+  opened: AsyncDisposableStack,
+): Promise<Past> {
+  const { collectPast, findRegistries } = await loadUndelete();
+  const moment = await backups.open(request);
+  const { revision, timeline, observedMs } = moment.facts;
+  const selected = await selectionOf(request, () => findRegistries(moment));
+  const keys = await collectPast(moment, selected, { memory, encryption });
+  const repository = await backups.repository(false);
+  const { BackupHistory: History } = await loadDeletions();
+  const history =
+    repository &&
+    opened.use(
+      new History(repository.store, repository.inventory, { timeline, identities: repository.identities, signal }),
+    );
+  const leaseTtls = new Map<bigint, number>();
+  await addTtls(leaseTtls, leasesOf(keys, request), { moment, history });
+  return {
+    moment,
+    keys,
+    registryPrefixes: selected.registryPrefixes,
+    time: (await history?.timeOf(revision)) ?? (observedMs ? { ms: observedMs, isClose: false } : undefined),
+    deletions: undefined,
+    leaseTtls,
+    clusterIds: repository === undefined ? [] : clusterIdsOf(repository, timeline),
+  };
+}
+
+async function readBeforeDeletions(
+  request: UndeleteRequest,
+  context: ReadPastContext,
+  opened: AsyncDisposableStack,
+): Promise<Past> {
+  const found = await searchDeletions(request, context, opened);
+  const { repository, history, selected, byTarget } = found;
+  const reader = new DeletedKeysReader(request, found, context);
+  const targets = [...byTarget].toSorted(([, left], [, right]) => right.newest.revision - left.newest.revision);
+  const { newest } = targets[0]![1];
+  const moment = await reader.momentAt(newest.revision);
+  for (const [target, deletions] of targets) await reader.addTarget(target, deletions.newest);
+  await reader.addSingleKeys(targets.map(([, deletions]) => deletions.newest));
+  const hasTimes = repository.isImitated !== true || history.timeline.deltas.length > 0;
+  return {
+    moment,
+    keys: [...reader.keys.values()],
+    registryPrefixes: selected.registryPrefixes,
+    time: hasTimes ? newest.time : undefined,
+    deletions: targets.map(([target, deletions]) =>
+      reportOf(target, deletions, { hasTimes, backedUp: history.newest }),
+    ),
+    leaseTtls: reader.leaseTtls,
+    clusterIds: clusterIdsOf(repository, history.timeline.timeline),
+  };
+}
+
+/** Collects the keys of deletions, each from its own moment. */
+class DeletedKeysReader {
+  readonly keys = new Map<string, ReadPastKey>();
+  readonly leaseTtls = new Map<bigint, number>();
+  readonly #request: UndeleteRequest;
+  readonly #found: FoundDeletions;
+  readonly #context: ReadPastContext;
+  readonly #opened: Moment[] = [];
+
+  constructor(request: UndeleteRequest, found: FoundDeletions, context: ReadPastContext) {
+    this.#request = request;
+    this.#found = found;
+    this.#context = context;
+  }
+
+  /** A later moment usually contains the earlier ones, so ask for it first. */
+  async momentAt(revision: number): Promise<Moment> {
+    const { history } = this.#found;
+    const { timeline } = history.timeline;
+    if (revision > history.newest) return await this.#context.cluster!.moment(revision, timeline);
+    const holds = ({ compactRevision, revision: last }: MomentFacts): boolean =>
+      compactRevision <= revision && revision <= last;
+    const known = this.#opened.find(({ facts }) => holds(facts));
+    if (known !== undefined) return known.facts.revision === revision ? known : known.at(revision);
+    this.#opened.push(await this.#context.backups.open({ revision, timeline }));
+    return this.#opened.at(-1)!;
+  }
+
+  /** Adds all that a prefix or namespace had before its deletion, including what a named namespace contained. */
+  async addTarget(target: string, { revision, members }: Deletion): Promise<void> {
+    const { selected, scope } = this.#found;
+    if (!scope.isNamed) {
+      const isSelected = (key: string): boolean => scope.targetOf(key) === target;
+      return await this.#addWhole(revision, { ...selected, isSelected });
+    }
+    if (selected.by !== 'objects') return;
+    const [{ selectPast }, kubernetes] = [await loadUndelete(), await loadKubernetes()];
+    const { registryPrefixes } = selected;
+    for (const member of members) {
+      const object = kubernetes.locateIn(member.key, registryPrefixes);
+      if (object?.kind !== 'Namespace') continue;
+      const content = selectPast({ namespaces: [object.name], registryPrefixes }, kubernetes)!;
+      await this.#addWhole(member.revision, content, { isImplied: true });
+    }
+  }
+
+  /** Adds named keys, keys that were written while their deletion was under way, and dependents. */
+  async addSingleKeys(deletions: readonly Deletion[]): Promise<void> {
+    const { selected, scope } = this.#found;
+    const members = deletions.flatMap((one) =>
+      one.members.filter(({ revision }) => scope.isNamed || revision !== one.revision),
+    );
+    await this.#addKeys(members, { isImplied: false });
+    const dependents = selected.by === 'objects' ? deletions.flatMap((one) => one.dependents) : [];
+    await this.#addKeys(
+      dependents.filter(({ key }) => !this.keys.has(key)),
+      { isImplied: true },
+    );
+  }
+
+  async #addWhole(revision: number, selection: PastSelection, { isImplied = false } = {}): Promise<void> {
+    const { hasDeletionTimestamp } = await loadDeletions();
+    const moment = await this.momentAt(revision);
+    const isLive = revision > this.#found.history.newest && this.#found.selected.by === 'objects';
+    const collected = await this.#collect(moment, isLive ? await keyByKey(moment, selection) : selection);
+    for (const one of collected) {
+      const name = one.key.toString('latin1');
+      if (one.role !== undefined) this.#addRelated(name, one);
+      // An object that was waiting for its finalizers already belongs to an earlier deletion.
+      else if (one.location === undefined || !hasDeletionTimestamp((await moment.get(one.key))!.value)) {
+        this.keys.set(name, isImplied ? implied(one) : one);
+      }
+    }
+  }
+
+  async #addKeys(keys: readonly DeletedKey[], { isImplied }: { isImplied: boolean }): Promise<void> {
+    const { registryPrefixes } = this.#found.selected;
+    const byRevision = [...Map.groupBy(keys, ({ revision }) => revision)].toSorted(([left], [right]) => right - left);
+    for (const [revision, own] of byRevision) {
+      const names = new Set(own.map(({ key }) => key));
+      const ranges = [...names].map((name) => rangeOfKey(Buffer.from(name, 'latin1')));
+      const selection = { ranges, registryPrefixes, isSelected: () => true };
+      for (const one of await this.#collect(await this.momentAt(revision), selection)) {
+        const name = one.key.toString('latin1');
+        if (names.has(name)) this.keys.set(name, isImplied ? implied(one) : one);
+        else this.#addRelated(name, one);
+      }
+    }
+  }
+
+  #addRelated(name: string, one: ReadPastKey): void {
+    if (!this.keys.has(name)) this.keys.set(name, one);
+  }
+
+  async #collect(moment: Moment, selection: PastSelection): Promise<ReadPastKey[]> {
+    const { memory, encryption, cluster } = this.#context;
+    const keys = await (await loadUndelete()).collectPast(moment, selection, { memory, encryption });
+    const leases = leasesOf(keys, this.#request);
+    const { history, repository } = this.#found;
+    for (const lease of moment.facts.revision > history.newest ? leases : []) {
+      const ttlSeconds = await cluster!.keys.grantedTtl(lease);
+      if (ttlSeconds > 0) this.leaseTtls.set(lease, ttlSeconds);
+    }
+    await addTtls(this.leaseTtls, leases, { moment, history: repository.isImitated === true ? undefined : history });
+    return keys;
+  }
+}
+
+function implied(one: ReadPastKey): ReadPastKey {
+  return { ...one, role: 'implied' };
+}
+
+/** The live cluster is asked only for the values of selected objects. */
+async function keyByKey(moment: Moment, selection: PastSelection): Promise<PastSelection> {
+  const ranges: PastSelection['ranges'][number][] = [];
+  for (const range of selection.ranges) {
+    for await (const { key } of moment.keys(range)) {
+      if (selection.isSelected(key.toString('latin1'))) ranges.push(rangeOfKey(key));
+    }
+  }
+  return { ...selection, ranges };
+}
+
+function rangeOfKey(key: Buffer): { from: Buffer; to: Buffer } {
+  return { from: key, to: keyAfter(key) };
+}
+
+/** Of objects, only events and heartbeats have leases, and these are seldom written. */
+function leasesOf(keys: readonly ReadPastKey[], request: UndeleteRequest): Set<bigint> {
+  const leased = keys.filter(
+    ({ lease, location }) => lease !== 0n && (location?.kind !== 'Event' || wantsGenerated(request)),
+  );
+  return new Set(leased.map(({ lease }) => lease));
+}
+
+/** The records come first: a cached moment may have the leases of a later revision, whose ids may have been granted again. */
+async function addTtls(
+  ttls: Map<bigint, number>,
+  leases: ReadonlySet<bigint>,
+  { moment, history }: { moment: Moment; history: BackupHistory | undefined },
+): Promise<void> {
+  const wanted = new Set([...leases].filter((lease) => !ttls.has(lease)));
+  if (wanted.size === 0) return;
+  const recorded = await history?.leaseTtls(wanted, moment.facts.revision);
+  for (const lease of wanted) {
+    const ttlSeconds = recorded?.get(lease) ?? moment.leaseTtlSeconds(lease);
+    if (ttlSeconds !== undefined) ttls.set(lease, ttlSeconds);
+  }
+}
+
+function reportOf(
+  target: string,
+  { newest, earlier, expiredSince }: TargetDeletions,
+  { hasTimes, backedUp }: { hasTimes: boolean; backedUp: number },
+): ReportedDeletion {
+  const textOf = (name: string): string => keyText(Buffer.from(name, 'latin1'));
+  const describe = ({ kind, revision, time, firstKey, members }: Deletion) => ({
+    kind,
+    revision,
+    ...(hasTimes ? timeFields(time) : {}),
+    firstKey: textOf(firstKey),
+    keys: members.length,
+  });
+  return {
+    target: textOf(target),
+    ...describe(newest),
+    ...(newest.isGuessed ? { isGuessed: true } : {}),
+    ...(newest.lastRevision > backedUp ? { isAfterBackups: true } : {}),
+    ...(expiredSince === 0 ? {} : { expiredSince }),
+    earlier: earlier.map(describe),
+  };
+}
+
+/** `before`, as in the JSON of `history`: it may have been long before. */
+function timeFields(time: RevisionTime | undefined): { time?: string; before?: string } {
+  return time === undefined ? {} : { [time.isClose ? 'time' : 'before']: new Date(time.ms).toISOString() };
+}

@@ -1,0 +1,78 @@
+import { readPages, undeleteAnswerSchema, type Bus, type MomentDescription } from '@etcd-ops/bus';
+import { EtcdOpsError, keyBytes, loadKubernetes, REGISTRY_PREFIX } from '@etcd-ops/core';
+import { describeKey } from './plan-undelete.ts';
+import type { UndeleteRequest } from './undelete-request.ts';
+import type { OnUndeleteProgress, UndeleteResult } from './undelete-result.ts';
+
+export interface RemoteUndelete {
+  moment: MomentDescription;
+  result: UndeleteResult;
+  confirmation: string;
+}
+
+export interface RemoteContext {
+  /** Connection of a user who may order writes to live clusters. */
+  bus: Bus;
+  cluster: string;
+  /** The `confirmation` of an earlier answer: the restorer writes that plan, and goes on if this process ends. */
+  write?: string | undefined;
+  /** For the audit trail. */
+  user?: string | undefined;
+  signal?: AbortSignal | undefined;
+  onOpening?: ((phase: string, bytesDone: number, bytesTotal: number) => void) | undefined;
+  onProgress?: OnUndeleteProgress | undefined;
+}
+
+/** Has a restorer plan a request, and with `write` apply it, with the restorer's own credential for etcd. */
+export async function undeleteOverNats(request: UndeleteRequest, context: RemoteContext): Promise<RemoteUndelete> {
+  const { bus, cluster, write, user, signal, onOpening, onProgress } = context;
+  const pages = readPages(
+    bus,
+    'undelete',
+    { cluster, ...request, write, user },
+    {
+      answer: undeleteAnswerSchema,
+      ...(signal === undefined ? {} : { signal }),
+      onProgress: (phase, bytesDone, bytesTotal, { keysDone, keysTotal }) => {
+        if (phase === 'await-backups' || phase === 'read-back') onProgress?.({ phase });
+        else if (keysDone === undefined || keysTotal === undefined) onOpening?.(phase, bytesDone, bytesTotal);
+        else onProgress?.({ phase: 'write', keysDone, keysTotal, bytesDone, bytesTotal });
+      },
+    },
+  );
+  const { read: _read, next: _next, progress: _progress, ...answer } = await joined(pages);
+  const { moment, plan: confirmation, present = 0, returns, leftOut, changedMeanwhile, ...rest } = answer;
+  if (moment === undefined || confirmation === undefined) {
+    throw new EtcdOpsError('BUS_MESSAGE_INVALID', { message: 'The answer has no plan' });
+  }
+  const { locateIn } = await loadKubernetes();
+  // Restorers of 0.2 use the prefixes of the request, and do not name them.
+  const registryPrefixes = rest.registryPrefixes ?? request.registryPrefix ?? [REGISTRY_PREFIX];
+  const described = <Entry extends { key: string }>(entry: Entry) => {
+    const key = keyBytes(entry.key);
+    return { ...describeKey({ key, object: locateIn(key.toString('latin1'), registryPrefixes) }), ...entry };
+  };
+  const result: UndeleteResult = {
+    revision: moment.revision,
+    timeline: moment.timeline,
+    ...rest,
+    registryPrefixes,
+    returns: returns.map((entry) => ({ ...described(entry), orphaned: entry.orphaned ?? false })),
+    present,
+    leftOut: leftOut.map(described),
+    ...(write === undefined ? {} : { changedMeanwhile: changedMeanwhile.map(({ key }) => key) }),
+  };
+  return { moment, result, confirmation };
+}
+
+/** Lists continue from page to page; every other field is on one of them. */
+async function joined<Page extends object>(pages: AsyncIterable<Page>): Promise<Page> {
+  const fields: Record<string, unknown> = {};
+  for await (const page of pages) {
+    for (const [name, value] of Object.entries(page)) {
+      const before = fields[name];
+      fields[name] = Array.isArray(before) ? before.concat(value) : value;
+    }
+  }
+  return fields as Page;
+}

@@ -1,0 +1,154 @@
+import {
+  EtcdOpsError,
+  keyText,
+  loadDeletions,
+  loadKubernetes,
+  loadUndelete,
+  systemClock,
+  type BackupHistory,
+  type DeletionScope,
+  type SelectedPast,
+  type TargetDeletions,
+} from '@etcd-ops/core';
+import type { TargetCluster } from './target-cluster.ts';
+import { clusterIdsOf, type BackupRepository, type UndeleteBackups } from './undelete-backups.ts';
+import { wordsOf, type UndeleteRequest } from './undelete-request.ts';
+import type { OnUndeleteProgress } from './undelete-result.ts';
+
+/** A little more than the default period of deltas. */
+const BACKUPS_WAIT_MS = 25_000;
+const BACKUPS_POLL_MS = 1_000;
+
+export interface SearchContext {
+  backups: UndeleteBackups;
+  /** Absent: only the backups are searched. */
+  cluster?: TargetCluster | undefined;
+  signal?: AbortSignal | undefined;
+  onProgress?: OnUndeleteProgress | undefined;
+}
+
+export interface FoundDeletions {
+  repository: BackupRepository;
+  history: BackupHistory;
+  selected: SelectedPast;
+  scope: DeletionScope;
+  byTarget: Map<string, TargetDeletions>;
+}
+
+/**
+ * Finds the newest deletions of the selected keys. The backups are seconds behind the cluster, and their newest deletion may not be the
+ * one that the user means. So what followed them is read from the cluster itself; where that does not tell, this waits for the backups.
+ * @throws EtcdOpsError REVISION_NOT_RESTORABLE or USAGE when there is no deletion; NEWEST_NOT_RESTORABLE when it is in no backup.
+ */
+export async function searchDeletions(
+  request: UndeleteRequest,
+  context: SearchContext,
+  opened: AsyncDisposableStack,
+): Promise<FoundDeletions> {
+  const head = await context.cluster?.head();
+  let { found, unsettled } = await searchOnce(request, { ...context, head }, opened);
+  if (unsettled !== undefined && (await backupsReach(head!.revision, found, context))) {
+    ({ found, unsettled } = await searchOnce(request, { ...context, head }, opened));
+  }
+  const { history, repository, byTarget } = found;
+  if (unsettled?.missing !== undefined) throw deletedAfterBackups(unsettled.missing, history.newest);
+  if (byTarget.size > 0) return found;
+  throw (await loadDeletions()).noDeletion(wordsOf(request), repository.inventory, history.timeline.timeline);
+}
+
+interface Search {
+  found: FoundDeletions;
+  /** Newer backups would give a better answer. `missing`: a key that went in a deletion of which nothing is known. */
+  unsettled?: { missing?: Buffer } | undefined;
+}
+
+async function searchOnce(
+  request: UndeleteRequest,
+  { backups, cluster, head, signal }: SearchContext & { head: { clusterId: string; revision: number } | undefined },
+  opened: AsyncDisposableStack,
+): Promise<Search> {
+  const { BackupHistory: History, findDeletions, scopeOf } = await loadDeletions();
+  const repository = (await backups.repository(true))!;
+  const { store, inventory, identities } = repository;
+  const history = opened.use(new History(store, inventory, { timeline: request.timeline, identities, signal }));
+  const selected = await selectionOf(request, () => history.registries());
+  const scope = scopeOf(selected);
+  const { timeline } = history.timeline;
+  const isContinued =
+    cluster !== undefined &&
+    head !== undefined &&
+    inventory.timelines.findLast(({ fulls }) => fulls.length > 0)?.timeline === timeline &&
+    clusterIdsOf(repository, timeline).includes(head.clusterId);
+  const isAhead = isContinued && head.revision > history.newest;
+  const later = isAhead ? await cluster.history(history.newest, head.revision, scope.range) : undefined;
+  const isLeaseLive = isContinued ? async (lease: bigint) => (await cluster.keys.grantedTtl(lease)) > 0 : undefined;
+  const byTarget = await findDeletions(history, scope, { later, isLeaseLive });
+  const found = { repository, history, selected, scope, byTarget };
+  if (!isAhead) return { found };
+  if (later === undefined) {
+    const missing = await firstMissing(found, { backups, cluster });
+    return { found, unsettled: missing && { missing } };
+  }
+  // The cluster's history has no times.
+  const isGuessed = [...byTarget.values()].some(
+    ({ newest }) => newest.isGuessed && newest.lastRevision > history.newest,
+  );
+  return { found, unsettled: isGuessed ? {} : undefined };
+}
+
+/**
+ * Returns what a request selects, below the registry prefixes that it names or that the data has.
+ * @throws EtcdOpsError USAGE unless it selects in exactly one way.
+ */
+export async function selectionOf(request: UndeleteRequest, find: () => Promise<string[]>): Promise<SelectedPast> {
+  const [{ selectPast, settleRegistries }, kubernetes] = [await loadUndelete(), await loadKubernetes()];
+  const words = wordsOf(request);
+  if (selectPast(words, kubernetes) === undefined) {
+    throw new EtcdOpsError('USAGE', { message: 'Name keys, a prefix, or objects by namespace, kind and objectName' });
+  }
+  return selectPast({ ...words, registryPrefixes: await settleRegistries(words, find) }, kubernetes)!;
+}
+
+/** Returns a key of the newest backup that the cluster no longer has, other than those that go by themselves. */
+async function firstMissing(
+  { history, selected, scope }: FoundDeletions,
+  { backups, cluster }: { backups: UndeleteBackups; cluster: TargetCluster },
+): Promise<Buffer | undefined> {
+  const { goesByItself } = await loadDeletions();
+  const moment = await backups.open({ revision: history.newest, timeline: history.timeline.timeline });
+  const keys: Buffer[] = [];
+  for (const range of selected.ranges) {
+    for await (const { key } of moment.keys(range)) {
+      if (scope.targetOf(key.toString('latin1')) !== undefined) keys.push(key);
+    }
+  }
+  const live = await cluster.store.read(keys);
+  for (const key of keys.filter((one) => !live.has(one.toString('latin1')))) {
+    if (scope.isNamed || !goesByItself((await moment.get(key))!, scope.registryPrefixes)) return key;
+  }
+  return undefined;
+}
+
+/** Waits until the backups have a revision; false when they do not soon. */
+async function backupsReach(
+  revision: number,
+  { history }: FoundDeletions,
+  { backups, signal, onProgress }: SearchContext,
+): Promise<boolean> {
+  // Without deltas, no daemon is at work.
+  if (history.timeline.deltas.length === 0) return false;
+  onProgress?.({ phase: 'await-backups' });
+  for (const endsMs = Date.now() + BACKUPS_WAIT_MS; Date.now() < endsMs;) {
+    await systemClock.sleep(BACKUPS_POLL_MS, signal);
+    const newest = (await backups.repository(true))!.inventory.timelines.at(-1)!;
+    if (newest.deltas.some(({ last }) => last >= revision)) return true;
+  }
+  return false;
+}
+
+function deletedAfterBackups(key: Buffer, newest: number): EtcdOpsError {
+  return new EtcdOpsError('NEWEST_NOT_RESTORABLE', {
+    message: `${keyText(key)} was deleted after the newest backup, of revision ${newest}, and its last value is unknown`,
+    remedy: `Check that the backups are running, and try again. --revision ${newest} takes the values of that backup.`,
+  });
+}

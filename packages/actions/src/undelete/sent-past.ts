@@ -1,0 +1,84 @@
+import { EtcdOpsError, loadUndelete, REGISTRY_PREFIX, type ReadPastKey } from '@etcd-ops/core';
+import type { Past } from './read-past.ts';
+
+/** The answer is in memory three times while a restorer encodes it. */
+const SENT_BYTES_MAX = 64 * 1024 ** 2;
+
+/** A past as JSON, its keys in ascending order. Keys and values are in base64, ids of leases in decimal digits. */
+export interface SentPast {
+  facts: { revision: number; timeline?: number };
+  keys: { key: string; value: string; modRevision: number; lease: string; role?: ReadPastKey['role'] }[];
+  /** By lease; absent where no backup has the TTL. */
+  ttlSeconds: Record<string, number | undefined>;
+  /** Restorers of 0.2 send none of these. */
+  registryPrefixes?: readonly string[];
+  clusterIds?: readonly string[];
+  time?: Past['time'];
+}
+
+/**
+ * Encodes a past for a console that reaches the live cluster, but not the backups.
+ * @throws EtcdOpsError LIMIT_EXCEEDED
+ */
+export function sendPast({ moment, keys, leaseTtls, registryPrefixes, clusterIds, time }: Past): SentPast {
+  if (keys.reduce((sum, { key, value }) => sum + key.length + value.length, 0) > SENT_BYTES_MAX) throw tooLarge();
+  const { revision, timeline } = moment.facts;
+  return {
+    facts: { revision, ...(timeline === undefined ? {} : { timeline }) },
+    keys: keys
+      .toSorted((left, right) => Buffer.compare(left.key, right.key))
+      .map(({ key, value, modRevision, lease, role }) => ({
+        key: key.toString('base64'),
+        value: value.toString('base64'),
+        modRevision,
+        lease: String(lease),
+        role,
+      })),
+    ttlSeconds: Object.fromEntries([...leaseTtls].map(([lease, seconds]) => [String(lease), seconds])),
+    registryPrefixes,
+    clusterIds,
+    time,
+  };
+}
+
+/** Decodes it. Its moment has only the keys that were sent. */
+export async function receivePast(sent: SentPast): Promise<Past> {
+  const { readPastKey } = await loadUndelete();
+  const { registryPrefixes = [REGISTRY_PREFIX], clusterIds = [], time } = sent;
+  const keys = sent.keys.map(({ key, value, modRevision, lease, role }): ReadPastKey => {
+    const pair = {
+      key: Buffer.from(key, 'base64'),
+      value: Buffer.from(value, 'base64'),
+      modRevision,
+      lease: BigInt(lease),
+    };
+    return { ...readPastKey(pair, registryPrefixes), ...(role === undefined ? {} : { role }) };
+  });
+  const byKey = new Map(keys.map((one) => [one.key.toString('latin1'), { ...one, createRevision: 0, version: 0 }]));
+  const facts = {
+    ...sent.facts,
+    source: 'a restorer',
+    compactRevision: sent.facts.revision,
+    leasesUnknown: [],
+    warnings: [],
+  };
+  const ttls = Object.entries(sent.ttlSeconds).flatMap(([lease, seconds]) =>
+    seconds === undefined ? [] : [[BigInt(lease), seconds] as const],
+  );
+  return {
+    moment: { facts, get: async (key) => byKey.get(Buffer.from(key).toString('latin1')) },
+    keys,
+    registryPrefixes,
+    time,
+    deletions: undefined,
+    leaseTtls: new Map(ttls),
+    clusterIds,
+  };
+}
+
+function tooLarge(): EtcdOpsError {
+  return new EtcdOpsError('LIMIT_EXCEEDED', {
+    message: `The selected keys have more than ${SENT_BYTES_MAX / 1024 ** 2} MiB, the limit for sending them to a console`,
+    remedy: 'Choose a namespace or a longer prefix, or run `etcd-ops undelete`.',
+  });
+}

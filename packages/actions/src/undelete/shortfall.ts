@@ -1,0 +1,41 @@
+import { EtcdOpsError, isDataLost } from '@etcd-ops/core';
+import type { UndeleteResult } from './undelete-result.ts';
+
+/** Keys left out for these reasons are not missing: they exist, controllers recreate them, or the request said to leave them out. */
+const HARMLESS = new Set(['changed', 'generated', 'ephemeral', 'event', 'allocation', 'lease']);
+const NAMED_MAX = 3;
+
+export function isHarmless({ reason }: { reason: string }): boolean {
+  return HARMLESS.has(reason);
+}
+
+/** Returns the keys and names that were asked for and are not back. */
+export function missingOf({
+  leftOut,
+  notFound = [],
+  changedMeanwhile = [],
+  vanished = [],
+  changedAgain = [],
+  claims = [],
+}: UndeleteResult): string[] {
+  return [
+    ...leftOut.filter((one) => !isHarmless(one)).map(({ key }) => key),
+    ...claims.filter(isDataLost).map(({ key }) => key),
+    ...notFound,
+    ...changedMeanwhile,
+    ...vanished.filter(({ generated }) => generated !== true).map(({ key }) => key),
+    ...changedAgain.map(({ key }) => key),
+  ];
+}
+
+/** Returns the failure with which a run ends if something that was asked for is not back. */
+export function shortfallOf(result: UndeleteResult): EtcdOpsError | undefined {
+  const missing = missingOf(result);
+  if (missing.length === 0) return undefined;
+  const more = missing.length > NAMED_MAX ? ` and ${missing.length - NAMED_MAX} more` : '';
+  return new EtcdOpsError('UNDELETE_INCOMPLETE', {
+    message: `Not as it was before: ${missing.slice(0, NAMED_MAX).join(', ')}${more}`,
+    remedy:
+      'The report says why for each. Remove the cause and run the same command again: it continues with what is missing.',
+  });
+}

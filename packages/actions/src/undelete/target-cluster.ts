@@ -1,0 +1,111 @@
+import {
+  isEtcdOpsError,
+  keyMatcher,
+  scanKeyValue,
+  type HistoryRow,
+  type HistorySegment,
+  type KeyRange,
+  type Moment,
+  type TargetStore,
+} from '@etcd-ops/core';
+import { EtcdKeys, liveCluster, LiveMoment, openEtcd3, type EtcdAccess, type WatchSink } from '@etcd-ops/etcd-client';
+import type { Etcd3 } from 'etcd3';
+
+/** Limits of reading what the cluster has done since the newest backup. */
+const LATER_BYTES_MAX = 64 * 1024 ** 2;
+const LATER_MS_MAX = 20_000;
+
+/** The live cluster that undelete compares with and writes to. */
+export class TargetCluster implements Disposable {
+  readonly store: TargetStore;
+  readonly keys: EtcdKeys;
+  readonly #access: EtcdAccess;
+  readonly #signal: AbortSignal | undefined;
+  #client: Etcd3 | undefined;
+
+  constructor(access: EtcdAccess, signal?: AbortSignal) {
+    this.keys = new EtcdKeys(access, signal === undefined ? {} : { signal });
+    this.store = liveCluster(this.keys);
+    this.#access = access;
+    this.#signal = signal;
+  }
+
+  /** Needs no right to any key. */
+  async head(): Promise<{ clusterId: string; revision: number }> {
+    const { clusterId, revision } = await this.keys.readTogether([]);
+    return { clusterId: clusterId.toString(16), revision };
+  }
+
+  /** @param timeline The one that the cluster continues. */
+  async moment(revision: number, timeline: number): Promise<Moment> {
+    this.#client ??= await openEtcd3(this.#access);
+    const source = this.#access.endpoints.join(', ');
+    const facts = { source, timeline, revision, compactRevision: revision, leasesUnknown: [], warnings: [] };
+    return new LiveMoment(this.#client, facts);
+  }
+
+  /**
+   * Reads the cluster's own history. Only a watch of all keys shows when it has reached a revision.
+   * @returns undefined when that history is compacted or too long, or the user may not read all keys.
+   */
+  async history(after: number, to: number, range: KeyRange): Promise<HistorySegment | undefined> {
+    try {
+      await this.keys.read([range.from?.length ? range.from : Buffer.of(0)], after);
+    } catch (error) {
+      if (isEtcdOpsError(error, 'ETCD_COMPACTED') || isEtcdOpsError(error, 'ETCD_AUTH')) return undefined;
+      throw error;
+    }
+    const rows = await this.#watch(after, to, range);
+    if (rows === undefined) return undefined;
+    return {
+      after,
+      to,
+      changes: async (_range, visit) => rows.forEach((row) => visit(row)),
+      lives: async (_range, keys, visit) => {
+        const before = await this.keys.read(
+          [...keys].map((key) => Buffer.from(key, 'latin1')),
+          after,
+        );
+        for (const found of before.toSorted((left, right) => left.modRevision - right.modRevision)) {
+          const put = () => ({ ...found, version: 0 });
+          visit({ revision: found.modRevision, key: found.key.toString('latin1'), isTombstone: false, put });
+        }
+        rows.forEach((row) => visit(row));
+      },
+    };
+  }
+
+  [Symbol.dispose](): void {
+    this.keys[Symbol.dispose]();
+    this.#client?.close();
+  }
+
+  async #watch(after: number, to: number, range: KeyRange): Promise<HistoryRow[] | undefined> {
+    const matches = keyMatcher(range);
+    const rows: HistoryRow[] = [];
+    const stop = new AbortController();
+    let [reached, bytesHeld, isWhole] = [after, 0, false];
+    const sink: WatchSink = {
+      created: () => undefined,
+      progress: () => undefined,
+      row: (revision, isTombstone, { bytes, start, end }) => {
+        reached = revision;
+        // A copy, because the slice is valid only during the call.
+        const put = scanKeyValue(Buffer.from(bytes.subarray(start, end)));
+        const key = Buffer.from(put.key);
+        if (revision > to || !matches(key, 0, key.length)) return;
+        rows.push({ revision, key: key.toString('latin1'), isTombstone, put: () => put });
+        bytesHeld += end - start;
+      },
+      batch: (isComplete) => {
+        isWhole ||= isComplete && reached >= to;
+        if (isWhole || bytesHeld > LATER_BYTES_MAX) stop.abort();
+      },
+    };
+    const timer = setTimeout(() => stop.abort(), LATER_MS_MAX);
+    const signal = AbortSignal.any([stop.signal, ...(this.#signal === undefined ? [] : [this.#signal])]);
+    await this.keys.watch({ startRevision: after + 1, sink, signal }).closed;
+    clearTimeout(timer);
+    return isWhole ? rows : undefined;
+  }
+}

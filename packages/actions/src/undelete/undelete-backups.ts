@@ -1,0 +1,32 @@
+import type { Identities, Inventory, Moment, ObjectStore } from '@etcd-ops/core';
+import type { MomentPoint } from './undelete-request.ts';
+
+export interface BackupRepository {
+  store: ObjectStore;
+  inventory: Inventory;
+  identities: Identities | undefined;
+  /** A file or the backups of another tool, made to look like a repository: it has no ids of clusters, and it does not grow. */
+  isImitated?: boolean;
+}
+
+/** How a front door reaches the backups of one cluster. It closes what it has opened when the request has ended. */
+export interface UndeleteBackups {
+  open(point: MomentPoint): Promise<Moment>;
+  /**
+   * Lists the backups again with each call.
+   * @param isForSearch false: returns undefined rather than imitate a repository, which is costly.
+   */
+  repository(isForSearch: boolean): Promise<BackupRepository | undefined>;
+}
+
+/**
+ * Returns the clusters that the backups of a timeline may be written to without a further confirmation: the one that they were taken of,
+ * and the one that is backed up now, which differs after a restore. Empty: the backups do not say.
+ */
+export function clusterIdsOf({ inventory, isImitated }: BackupRepository, timeline: number | undefined): string[] {
+  if (isImitated === true) return [];
+  const timelines = inventory.timelines.filter(({ fulls }) => fulls.length > 0);
+  const fulls = [timelines.at(-1), timelines.find((one) => one.timeline === timeline)].map((one) => one?.fulls.at(-1));
+  // Imported backups have the id 0.
+  return [...new Set(fulls.flatMap((full) => full?.manifest.clusterId ?? []))].filter((id) => id !== '0');
+}

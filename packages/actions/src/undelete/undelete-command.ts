@@ -1,0 +1,62 @@
+import { asHex, keyBytes, REGISTRY_PREFIX } from '@etcd-ops/core';
+import type { UndeleteRequest } from './undelete-request.ts';
+
+type Words<Value> = (value: Value) => string[];
+
+const flag =
+  (name: string): Words<string | number> =>
+  (value) => [name, String(value)];
+const list =
+  (name: string): Words<readonly string[]> =>
+  (values) =>
+    values.length === 0 ? [] : [name, values.join(',')];
+const toggle =
+  (name: string): Words<boolean> =>
+  (isOn) =>
+    isOn ? [name] : [];
+
+/** Writes a key that begins like a flag as bytes (`\x2d...`). */
+const asWord = (key: string): string => (key.startsWith('-') ? asHex(keyBytes(key)) : key);
+
+type WordsOfFields<Name extends keyof UndeleteRequest> = { [Field in Name]: Words<Required<UndeleteRequest>[Field]> };
+
+const SELECTION = {
+  keys: (keys) => keys.map(asWord),
+  prefix: (prefix) => ['--prefix', asWord(prefix)],
+  namespace: list('--namespace'),
+  kind: list('--kind'),
+  objectName: list('--object-name'),
+  registryPrefix: (prefixes) => (prefixes.join() === REGISTRY_PREFIX ? [] : list('--registry-prefix')(prefixes)),
+} satisfies Partial<WordsOfFields<keyof UndeleteRequest>>;
+
+/** A field of the request that is in neither table fails to compile. */
+const CHOICES: WordsOfFields<Exclude<keyof UndeleteRequest, keyof typeof SELECTION>> = {
+  revision: flag('--revision'),
+  time: flag('--time'),
+  snapshot: flag('--snapshot'),
+  beforeDelete: (key) => ['--before-delete', asWord(key)],
+  beforeDeletePrefix: (prefix) => ['--before-delete-prefix', asWord(prefix)],
+  timeline: flag('--timeline'),
+  allowOlder: toggle('--allow-older'),
+  destination: flag('--destination'),
+  overwrite: toggle('--overwrite'),
+  generated: toggle('--generated'),
+  orphans: toggle('--orphans'),
+  accept: list('--accept'),
+  leasedKeys: flag('--leased-keys'),
+  leaseUnknownTtlSeconds: (seconds) => ['--lease-unknown-ttl', `${seconds}s`],
+  allowOtherCluster: toggle('--allow-other-cluster'),
+};
+
+/**
+ * Returns the words of the command that makes this request.
+ * @param flags With which it reaches the backups.
+ */
+export function undeleteCommand(request: UndeleteRequest, flags: readonly string[]): string[] {
+  const render = (table: object): string[] =>
+    Object.entries(table).flatMap(([field, words]: [string, Words<unknown>]) => {
+      const value = request[field as keyof UndeleteRequest];
+      return value === undefined ? [] : words(value);
+    });
+  return ['etcd-ops', 'undelete', ...render(SELECTION), ...flags, ...render(CHOICES)];
+}

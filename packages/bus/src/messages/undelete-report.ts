@@ -1,0 +1,95 @@
+import { CLAIM_DATA, DELETION_KINDS } from '@etcd-ops/core';
+import { z } from 'zod';
+import { keyTextSchema } from './read-api.ts';
+import { isoTimeSchema, revisionSchema } from './task-base.ts';
+
+const count = z.number().int().min(0);
+
+const timeShape = {
+  time: isoTimeSchema.exactOptional().describe('when it was captured'),
+  before: isoTimeSchema.exactOptional().describe('instead of `time`, if it may have been long before'),
+};
+
+const deletionShape = {
+  kind: z.enum(DELETION_KINDS).describe('transaction, series, lease or object'),
+  revision: revisionSchema.describe('the last one before it'),
+  ...timeShape,
+  firstKey: keyTextSchema.describe('the key or object that it began with'),
+  keys: count.describe('number of selected keys that it removed'),
+};
+
+/** What a plan of undelete says, and after writing its outcome. Restorers of 0.2 send only some of these fields. */
+export const undeleteReportShape = {
+  ...timeShape,
+  deletions: z
+    .array(
+      z.object({
+        target: keyTextSchema.describe('the key, object, prefix or namespace that it is the newest deletion of'),
+        ...deletionShape,
+        isGuessed: z
+          .boolean()
+          .exactOptional()
+          .describe('no times were recorded, so its extent was judged by revisions'),
+        isAfterBackups: z.boolean().exactOptional().describe('read from the history of the live cluster'),
+        expiredSince: count.exactOptional().describe('keys that went with their leases after it'),
+        earlier: z.array(z.object(deletionShape)).describe('some deletions before it, which are not undone'),
+      }),
+    )
+    .exactOptional()
+    .describe('the reason for the moment; absent if it was named'),
+  registryPrefixes: z.array(z.string()).exactOptional().describe('as named, or as found in the data'),
+  otherCluster: z
+    .object({ backups: z.string(), live: z.string() })
+    .exactOptional()
+    .describe('ids of the clusters, if they differ'),
+  terminating: z
+    .array(z.string())
+    .exactOptional()
+    .describe('namespaces that are still being deleted: nothing is written until they are gone'),
+  returns: z.array(
+    z.object({
+      key: keyTextSchema,
+      action: z.enum(['create', 'revert']).describe('create, or revert a key that was changed since'),
+      orphaned: z.boolean().exactOptional().describe('without ownerReferences'),
+    }),
+  ),
+  present: count.exactOptional(),
+  leftOut: z.array(
+    z.object({
+      key: keyTextSchema,
+      reason: z.string().max(64).describe('such as changed, generated or no-owner; UNDELETE.md lists all'),
+      detail: z.string().exactOptional().describe('such as the owner, key name or address'),
+    }),
+  ),
+  claims: z
+    .array(
+      z.object({
+        key: keyTextSchema,
+        volume: z.string().exactOptional().describe('the PersistentVolume that it had'),
+        data: z.enum(CLAIM_DATA).describe(CLAIM_DATA.join(', ')),
+      }),
+    )
+    .exactOptional()
+    .describe('what became of the data of each PersistentVolumeClaim'),
+  notFound: z.array(z.string()).exactOptional().describe('named, but neither in the backups nor in the cluster'),
+  written: count.exactOptional(),
+  changedMeanwhile: z.array(z.object({ key: keyTextSchema })),
+  verified: count.exactOptional().describe('written keys that were still there when they were read back'),
+  vanished: z
+    .array(
+      z.object({
+        key: keyTextSchema,
+        reason: z
+          .enum(['container', 'owner', 'lease', 'deleted'])
+          .describe('container (its namespace or definition), owner, lease or deleted'),
+        detail: z.string().exactOptional(),
+        generated: z.boolean().exactOptional().describe('controllers recreate it'),
+      }),
+    )
+    .exactOptional()
+    .describe('written, and gone again'),
+  changedAgain: z
+    .array(z.object({ key: keyTextSchema }))
+    .exactOptional()
+    .describe('written, and overwritten by another writer'),
+};

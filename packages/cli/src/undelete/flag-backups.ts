@@ -1,0 +1,41 @@
+import { fileAsRepository, type BackupRepository, type UndeleteBackups } from '@etcd-ops/actions';
+import { namesFile, openDatabaseFile } from '../moments/database-file.ts';
+import { readLayout } from '../layouts/read-layout.ts';
+import { openRepository } from '../moments/open-repository.ts';
+import { openSource, type SourceOptions } from '../moments/open-source.ts';
+import { identitiesOf } from '../options/packing-options.ts';
+
+/**
+ * Returns the repository, file or data directory that the flags name.
+ * @param opened Closes all that is opened on the way.
+ */
+export function backupsOfFlags(
+  options: SourceOptions,
+  opened: AsyncDisposableStack,
+  signal: AbortSignal,
+): UndeleteBackups {
+  const { beforeDelete, ...rest } = options;
+  // Without a value, --before-delete means the selected keys, which is the default here.
+  const source = beforeDelete === '' ? rest : options;
+  let imitated: BackupRepository | undefined;
+  const imitate = async (): Promise<BackupRepository> => {
+    if (!namesFile(options)) return { ...opened.use(await openRepository(options, signal)), isImitated: true };
+    const { path } = opened.use(await openDatabaseFile(options, { signal, onProgress: () => undefined }));
+    return {
+      ...(await fileAsRepository(path, { skipHashCheck: true, signal })),
+      identities: undefined,
+      isImitated: true,
+    };
+  };
+  return {
+    open: async ({ revision, timeline }) =>
+      opened.use(await openSource({ ...source, ...(revision && { revision }), ...(timeline && { timeline }) }, signal)),
+    repository: async (isForSearch) => {
+      const layout = namesFile(options) || imitated !== undefined ? undefined : await readLayout(options, signal);
+      if (layout === undefined || layout.foreign !== undefined) {
+        return isForSearch ? (imitated ??= await imitate()) : undefined;
+      }
+      return { store: layout.store, inventory: layout.inventory, identities: await identitiesOf(options) };
+    },
+  };
+}

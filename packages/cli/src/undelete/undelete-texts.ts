@@ -1,0 +1,193 @@
+import type { ReportedDeletion, UndeleteResult } from '@etcd-ops/actions';
+import { LEFT_OUT, type ClaimData, type LeftOutReason } from '@etcd-ops/core';
+import { formatCount, formatNumberOf, type Language } from '@etcd-ops/messages';
+
+type Vanished = NonNullable<UndeleteResult['vanished']>[number]['reason'];
+
+const keys = (count: number): string => formatNumberOf(count, 'key');
+
+const EN = {
+  at: (time: string, age: string) => `${time} (${age})`,
+  atLatest: (time: string, age: string) => `${time} (${age}) or earlier`,
+  noTime: 'an unrecorded time',
+  justNow: 'a time after the newest backup',
+  named: (when: string, revision: string) => `As of ${when}, revision ${revision}: the moment that was named.`,
+  before: (when: string, revision: string, what: string) => `As of ${when}, revision ${revision}: just before ${what}.`,
+  deletion: {
+    transaction: (count, first) =>
+      count === 1 ? `${first} was deleted` : `one transaction deleted ${keys(count)}, the first being ${first}`,
+    series: (count, first) => `${keys(count)} were deleted in quick succession, the first being ${first}`,
+    lease: (count, first) => `${keys(count)} with a lease went, the first being ${first}`,
+    object: (count, first) => `${first} was deleted${count > 1 ? `, and ${keys(count)} in all` : ''}`,
+  } satisfies Record<ReportedDeletion['kind'], (count: number, first: string) => string>,
+  guessed: 'No times were recorded there, so the start of this deletion was judged by revisions. Check the list below.',
+  expiredSince: (count: number) => `Later, ${keys(count)} went with a lease, which does not count as a deletion.`,
+  earlier: 'Earlier deletions are not undone; --revision goes back to before one:',
+  earlierLine: (when: string, revision: string, what: string) => `  --revision ${revision}: at ${when}, ${what}`,
+  moreDeletions: (count: number) => `... and ${formatNumberOf(count, 'other deletion')}; --show-all lists all`,
+  registry: (prefixes: string) => `Kubernetes objects are below ${prefixes}.`,
+  otherCluster: (backups: string, live: string) =>
+    `These are the backups of ANOTHER CLUSTER: they were taken of ${backups}, and the endpoints belong to ${live}.`,
+  terminating: (names: string) =>
+    `The namespace ${names} is still being deleted. This is the plan for when it is gone.`,
+  action: { create: 'undelete', revert: 'revert' },
+  withoutOwner: ' (without its owner)',
+  headings: {
+    action: 'action',
+    namespace: 'namespace',
+    key: 'key',
+    count: 'keys',
+    because: 'because',
+    suchAs: 'such as',
+    claim: 'claim',
+    volume: 'volume',
+    data: 'data',
+  },
+  more: (count: number) => `... and ${formatCount(count)} more; --show-all lists all`,
+  leftOut: 'Left out',
+  notNeeded: 'Left as they are',
+  listsAll: '--show-all lists each of them.',
+  because: LEFT_OUT as Record<LeftOutReason, string>,
+  notFound: (names: string) => `Neither the backups nor the cluster have ${names}.`,
+  hints: {
+    changed: '--overwrite also reverts keys that were changed since.',
+    recreated: '--overwrite gives recreated objects their old content.',
+    generated: '--generated also undeletes what controllers recreate.',
+    'no-owner': '--orphans undeletes objects without their owner.',
+    'no-definition': 'Undelete the definition first: --kind crd --object-name NAME.',
+    outside: 'Undelete those of a Helm release by --kind and --object-name.',
+    'encryption-key': '--encryption-config FILE checks the keys, and encrypts with the current one.',
+    'address-unknown': '--encryption-config FILE shows the addresses of encrypted services.',
+  } as Partial<Record<LeftOutReason, string>>,
+  accept: (risks: string) => `--accept ${risks} writes them at your own risk.`,
+  claims: 'Undelete writes the objects of claims, not the data on their disks',
+  claimData: {
+    kept: 'the volume still exists',
+    deleting: 'Kubernetes is deleting the volume',
+    gone: 'LOST: the volume was deleted',
+    taken: 'LOST: the volume belongs to another claim',
+    unbound: 'it had no volume',
+    unknown: 'unknown: check the disk in your storage system',
+  } satisfies Record<ClaimData, string>,
+  total: (steps: number, present: number, leftOut: number) =>
+    `${keys(steps)} to write, ${formatCount(present)} already there, ${formatCount(leftOut)} left out.`,
+  question: (steps: number, reverted: number, target: string) =>
+    `${keys(steps)} will be written to ${target}${reverted === 0 ? '' : `, ${formatCount(reverted)} of them over what was written since`}.`,
+  awaitBackups: 'waiting for the backups to reach the newest changes of the cluster',
+  awaitNamespaces: (names: string) =>
+    `waiting until ${names} is deleted: until then, Kubernetes deletes what is written`,
+  written: (count: number) => `${keys(count)} written.`,
+  verified: (written: number, there: number) =>
+    `${keys(written)} written, ${formatCount(there)} still there when read back.`,
+  changedMeanwhile: 'not written: another writer changed it meanwhile',
+  changedAgain: 'another writer has overwritten it',
+  vanished: {
+    container: 'gone again with its namespace or definition',
+    owner: 'gone again, probably removed for its owner',
+    lease: 'gone again: its lease has ended',
+    deleted: 'another client has deleted it again',
+  } satisfies Record<Vanished, string>,
+};
+
+const ZH: typeof EN = {
+  at: (time, age) => `${time}（${age}）`,
+  atLatest: (time, age) => `${time}（${age}）或更早`,
+  noTime: '未记录的时间',
+  justNow: '最新备份之后的时间',
+  named: (when, revision) => `恢复到 ${when}，revision ${revision}：所指定的时刻。`,
+  before: (when, revision, what) => `恢复到 ${when}，revision ${revision}：此后紧接着 ${what}。`,
+  deletion: {
+    transaction: (count, first) =>
+      count === 1 ? `${first} 被删除` : `一个事务删除了 ${formatCount(count)} 个 key，第一个是 ${first}`,
+    series: (count, first) => `${formatCount(count)} 个 key 被接连删除，第一个是 ${first}`,
+    lease: (count, first) => `${formatCount(count)} 个绑定租约的 key 消失，第一个是 ${first}`,
+    object: (count, first) => `${first} 被删除${count > 1 ? `，共涉及 ${formatCount(count)} 个 key` : ''}`,
+  },
+  guessed: '此处没有时间记录，这次删除的起点是按 revision 推断的。请核对下面的列表。',
+  expiredSince: (count) => `此后有 ${formatCount(count)} 个 key 随租约消失，这不算删除。`,
+  earlier: '更早的删除不会撤销；可用 --revision 回到某次删除之前：',
+  earlierLine: (when, revision, what) => `  --revision ${revision}：${when}，${what}`,
+  moreDeletions: (count) => `……另有 ${formatCount(count)} 次删除；--show-all 列出全部`,
+  registry: (prefixes) => `Kubernetes 对象位于 ${prefixes} 之下。`,
+  otherCluster: (backups, live) => `这些备份属于【另一个集群】：备份来自 ${backups}，而 endpoints 属于 ${live}。`,
+  terminating: (names) => `命名空间 ${names} 仍在删除中。以下是删除完成后的计划。`,
+  action: { create: '找回', revert: '还原' },
+  withoutOwner: '（去除属主）',
+  headings: {
+    action: '操作',
+    namespace: '命名空间',
+    key: 'key',
+    count: '数量',
+    because: '原因',
+    suchAs: '例如',
+    claim: 'PVC',
+    volume: '卷',
+    data: '数据',
+  },
+  more: (count) => `……另有 ${formatCount(count)} 个；--show-all 列出全部`,
+  leftOut: '不找回',
+  notNeeded: '保持现状',
+  listsAll: '--show-all 可逐一列出。',
+  because: {
+    changed: '此后已更改',
+    recreated: '此后已重新创建，内容不同',
+    identity: '此后已重新创建，无法套用旧内容',
+    volume: '现有的 PVC 和 PV 绝不会被覆盖',
+    busy: '其他写入者在持续修改它',
+    terminating: '仍在删除中',
+    lease: '绑定了租约',
+    generated: '控制器会重新生成',
+    ephemeral: '只有运行中的进程能续期',
+    event: '事件仅记录过去',
+    allocation: '由 API server 修复',
+    'deleted-then': '当时已开始删除，备份中没有更早的值',
+    'no-namespace': '其命名空间不存在，备份中也没有',
+    'no-definition': '其 CustomResourceDefinition 不存在',
+    outside: '属于所选的 Helm release，但不属于任何命名空间',
+    'no-owner': '其属主已不存在，Kubernetes 会将其删除',
+    'encryption-key': '无法确认 API server 仍持有其加密密钥',
+    'api-version': '无法确认 API server 仍能读取其 API 版本',
+    address: '其 Service IP 或 NodePort 已被其他 Service 占用',
+    'address-unknown': '其地址可能已被较新的加密 Service 占用',
+  },
+  notFound: (names) => `备份和集群中都没有 ${names}。`,
+  hints: {
+    changed: '--overwrite 可同时还原此后被修改的 key。',
+    recreated: '--overwrite 可让重新创建的对象恢复旧内容。',
+    generated: '--generated 可同时找回控制器会重新生成的对象。',
+    'no-owner': '--orphans 可在去除属主后找回对象。',
+    'no-definition': '请先找回其定义：--kind crd --object-name NAME。',
+    outside: 'Helm release 的这些对象可用 --kind 和 --object-name 找回。',
+    'encryption-key': '--encryption-config FILE 可校验密钥，并用当前密钥重新加密。',
+    'address-unknown': '--encryption-config FILE 可读出加密 Service 的地址。',
+  },
+  accept: (risks) => `--accept ${risks} 可强制写入，风险自负。`,
+  claims: 'undelete 写入的是 PVC 对象，而不是磁盘上的数据',
+  claimData: {
+    kept: '卷仍然存在',
+    deleting: 'Kubernetes 正在删除该卷',
+    gone: '已丢失：卷已被删除',
+    taken: '已丢失：卷已属于其他 PVC',
+    unbound: '原本没有卷',
+    unknown: '未知：请在存储系统中检查磁盘',
+  },
+  total: (steps, present, leftOut) =>
+    `将写入 ${formatCount(steps)} 个 key，${formatCount(present)} 个已存在，${formatCount(leftOut)} 个不写入。`,
+  question: (steps, reverted, target) =>
+    `将向 ${target} 写入 ${formatCount(steps)} 个 key${reverted === 0 ? '' : `，其中 ${formatCount(reverted)} 个会覆盖此后写入的内容`}。`,
+  awaitBackups: '正在等待备份追上集群的最新变更',
+  awaitNamespaces: (names) => `正在等待 ${names} 删除完成：在此之前，Kubernetes 会删除写入的对象`,
+  written: (count) => `已写入 ${formatCount(count)} 个 key。`,
+  verified: (written, there) => `已写入 ${formatCount(written)} 个 key，回读时 ${formatCount(there)} 个仍然存在。`,
+  changedMeanwhile: '未写入：期间被其他写入者修改',
+  changedAgain: '已被其他写入者覆盖',
+  vanished: {
+    container: '已随其命名空间或定义再次消失',
+    owner: '已再次消失，很可能因其属主而被删除',
+    lease: '已再次消失：租约已结束',
+    deleted: '已被其他客户端再次删除',
+  },
+};
+
+export type UndeleteTexts = typeof EN;
+export const UNDELETE_TEXTS: Record<Language, UndeleteTexts> = { en: EN, zh: ZH };

@@ -1,0 +1,73 @@
+import type { UndeleteSummary, LiveValue, ShownValue, Value } from '@etcd-ops/http-api';
+import { useQuery } from '@tanstack/react-query';
+import { useState, type ReactNode } from 'react';
+import { ask, momentPath } from '../base/api.ts';
+import { useTexts } from '../base/preferences.ts';
+import { DiffView, NowHead, ThenHead } from '../keys/diff-view.tsx';
+import { readable } from '../keys/readable.ts';
+import { formsOf, textIn } from '../keys/value-forms.ts';
+import { livePath } from '../live/use-live.ts';
+import { Failure, Waiting } from '../parts/failure.tsx';
+import { useUndeleteTexts } from './undelete-texts.ts';
+
+interface Sides {
+  cluster: string;
+  at: string;
+  /** Name of the chosen moment. */
+  thenName: string;
+  /** The newest backup; undefined: the running cluster. */
+  now: string | undefined;
+}
+
+/** The keys of a plan that changed since. Values are read when one is opened, so the rights to values and their audit apply. */
+export function Differences({ plan, ...sides }: Sides & { plan: UndeleteSummary }): ReactNode {
+  const texts = useUndeleteTexts();
+  const { different = [], overwritten, changed, comparedWith } = plan;
+  if (different.length === 0) return null;
+  const others = overwritten + changed - different.length;
+  return (
+    <>
+      <h2>{overwritten > 0 ? texts.lostByOverwriting : texts.changedSince}</h2>
+      {different.map(({ key, name }) => (
+        <Difference key={key} {...sides} name={name} keyName={key} revision={comparedWith.revision} />
+      ))}
+      {others > 0 && <p className="quiet small">{texts.andMore(others)}</p>}
+    </>
+  );
+}
+
+type KeyProps = Sides & { keyName: string; revision: number };
+
+function Difference({ name, ...props }: KeyProps & { name: string }): ReactNode {
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <details className="difference" onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
+      <summary>{readable(name)}</summary>
+      {isOpen && <BothValues {...props} label={readable(name)} />}
+    </details>
+  );
+}
+
+function BothValues({ label, thenName, ...props }: KeyProps & { label: string }): ReactNode {
+  const texts = useTexts();
+  const { data, error, refetch } = useQuery({
+    queryKey: ['plan-values', props],
+    queryFn: async () => await readBoth(props),
+    staleTime: Infinity,
+  });
+  if (error !== null) return <Failure error={error} onRetry={() => void refetch()} />;
+  if (data === undefined) return <Waiting>{texts.loading}</Waiting>;
+  const [then, now] = data;
+  const form = formsOf(then).find((one) => now === undefined || formsOf(now).includes(one)) ?? 'hex';
+  const heads = [<ThenHead name={thenName} />, <NowHead />] as const;
+  return <DiffView before={textIn(then, form)} after={textIn(now, form)} heads={heads} label={label} />;
+}
+
+async function readBoth(props: Omit<KeyProps, 'thenName'>): Promise<(ShownValue | undefined)[]> {
+  const { cluster, at, now, keyName: key, revision } = props;
+  const { value, since } = await ask<Value>(momentPath(cluster, at, '/value'), { key, since: now });
+  if (now !== undefined) return [value, since];
+  const live = await ask<LiveValue>(livePath(cluster, '/value'), { key, revision });
+  if (!live.isHidden) return [value, live.value];
+  return [value, (await ask<LiveValue>(livePath(cluster, '/secret-value'), { key, revision })).value];
+}

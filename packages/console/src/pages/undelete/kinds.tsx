@@ -1,0 +1,53 @@
+import type { UndeleteSummary, Selection } from '@etcd-ops/http-api';
+import { useState, type ReactNode } from 'react';
+import { readable } from '../keys/readable.ts';
+import { useUndeleteTexts } from './undelete-texts.ts';
+
+/** The object of the namespace comes back with any choice. */
+const ALWAYS = 'namespaces';
+
+interface KindChoice {
+  /** The kinds of the plan for the whole namespace. */
+  all: readonly string[];
+  kept: readonly string[];
+}
+
+interface Kinds {
+  /** The selection, narrowed to the chosen kinds. */
+  select: Selection;
+  choice: KindChoice | undefined;
+  setChoice: (choice: KindChoice) => void;
+}
+
+export function useKinds(whole: Selection): Kinds {
+  const [choice, setChoice] = useState<KindChoice>();
+  const select = choice !== undefined && 'namespace' in whole ? { ...whole, kinds: [...choice.kept] } : whole;
+  return { select, choice, setChoice };
+}
+
+/** Lets the reader leave kinds of a namespace out of its plan. */
+export function KindChoices({ plan, kinds }: { plan: UndeleteSummary; kinds: Kinds }): ReactNode {
+  const texts = useUndeleteTexts();
+  const { select, choice, setChoice } = kinds;
+  const all = choice?.all ?? plan.groups.map(({ name }) => name).filter((name) => name !== ALWAYS);
+  if (!('namespace' in select) || all.length < 2) return null;
+  const kept = choice?.kept ?? all;
+  const toggle = (kind: string): void =>
+    setChoice({ all, kept: all.filter((one) => kept.includes(one) !== (one === kind)) });
+  return (
+    <details className="kinds">
+      <summary>{texts.fewerKinds}</summary>
+      {all.map((kind) => (
+        <label key={kind} className="check">
+          <input
+            type="checkbox"
+            checked={kept.includes(kind)}
+            disabled={kept.length === 1 && kept[0] === kind}
+            onChange={() => toggle(kind)}
+          />
+          {readable(kind)}
+        </label>
+      ))}
+    </details>
+  );
+}

@@ -1,0 +1,186 @@
+import type { UndeleteDone, UndeleteSummary, UndeleteLine, UndeleteOrder } from '@etcd-ops/http-api';
+import { useQueryClient } from '@tanstack/react-query';
+import { useState, type FormEvent, type ReactNode } from 'react';
+import { ApiProblem, askLines, momentPath } from '../base/api.ts';
+import { hrefOf, type ClusterPlace } from '../base/place.ts';
+import { useTexts } from '../base/preferences.ts';
+import { readable } from '../keys/readable.ts';
+import { Field } from '../live/field.tsx';
+import { refreshLive } from '../live/use-live.ts';
+import { Failure } from '../parts/failure.tsx';
+import { Icon } from '../parts/icon.tsx';
+import { useUndeleteTexts } from './undelete-texts.ts';
+
+const EXAMPLES_MAX = 20;
+
+interface UndeleteFormProps {
+  place: ClusterPlace;
+  plan: UndeleteSummary;
+  request: Omit<UndeleteOrder, 'plan'>;
+  /** The plan is that of an older choice. */
+  isOld: boolean;
+  /** Makes a new plan. */
+  onCompare: () => void;
+}
+
+type Course = UndeleteLine | undefined;
+
+interface Writing {
+  course: Course;
+  error: Error | undefined;
+  isBusy: boolean;
+  write: (request: UndeleteOrder) => Promise<void>;
+  /** Forgets how the last one ended. */
+  forget: () => void;
+}
+
+/** Has the server write the keys, and follows it. */
+function useWriting({ cluster, at }: ClusterPlace): Writing {
+  const queries = useQueryClient();
+  const [course, setCourse] = useState<Course>();
+  const [error, setError] = useState<Error>();
+  const [isBusy, setBusy] = useState(false);
+  const write = async (request: UndeleteOrder): Promise<void> => {
+    setBusy(true);
+    setError(undefined);
+    let last: Course;
+    try {
+      const lines = askLines<UndeleteLine>(momentPath(cluster, at!, '/return'), request);
+      for await (const line of lines) setCourse((last = line));
+      if (last?.state === 'failed') throw new ApiProblem(last.problem);
+      if (last?.state !== 'done') throw new TypeError('The answer ended before the work did');
+      void queries.invalidateQueries({ queryKey: ['plan', cluster] });
+    } catch (failure) {
+      setCourse(undefined);
+      setError(failure as Error);
+    } finally {
+      setBusy(false);
+      refreshLive(queries);
+    }
+  };
+  const forget = (): void => {
+    setCourse(undefined);
+    setError(undefined);
+  };
+  return { course, error, isBusy, write, forget };
+}
+
+/** The button that writes the keys, its confirmation, and how far it is. */
+export function UndeleteForm({ place, plan, request, isOld, onCompare }: UndeleteFormProps): ReactNode {
+  const texts = useUndeleteTexts();
+  const common = useTexts();
+  const { cluster } = place;
+  const { returns, overwritten, terminating = [], otherCluster } = plan;
+  const [typed, setTyped] = useState('');
+  const [allowOtherCluster, setAllowOtherCluster] = useState(false);
+  const { course, error, isBusy, write, forget } = useWriting(place);
+  const compare = (): void => {
+    forget();
+    setTyped('');
+    onCompare();
+  };
+  if (course?.state === 'done') return <Done place={place} course={course} onCompare={compare} />;
+  const isConfirmed = (overwritten === 0 || typed === cluster) && (otherCluster === undefined || allowOtherCluster);
+  const submit = (event: FormEvent): void => {
+    event.preventDefault();
+    if (isConfirmed && !isBusy && !isOld) {
+      void write({ ...request, plan: plan.plan!, ...(allowOtherCluster && { allowOtherCluster }) });
+    }
+  };
+  return (
+    <form className="undelete-form" onSubmit={submit}>
+      {otherCluster !== undefined && (
+        <label className="overwrite">
+          <input
+            type="checkbox"
+            checked={allowOtherCluster}
+            onChange={() => setAllowOtherCluster(!allowOtherCluster)}
+          />
+          <strong>{texts.otherCluster(otherCluster.backups, otherCluster.live)}</strong>
+        </label>
+      )}
+      {overwritten > 0 && (
+        <Field label={texts.typeName(cluster, overwritten)} value={typed} onChange={(text) => setTyped(text.trim())} />
+      )}
+      {terminating.length > 0 && (
+        <>
+          <p className="plan-warning">{texts.terminating(terminating)}</p>
+          <button type="button" className="button" disabled={isOld} onClick={compare}>
+            {texts.compareAgain}
+          </button>
+        </>
+      )}
+      <button
+        type="submit"
+        className="button main past"
+        disabled={!isConfirmed || isBusy || isOld || terminating.length > 0 || returns + overwritten === 0}
+      >
+        {texts.button(returns + overwritten)}
+      </button>
+      <div role="status">
+        {course?.state === 'opening' && <p>{common.opening}</p>}
+        {course?.state === 'writing' && (
+          <>
+            <p>{texts.writing(course.written, course.keys)}</p>
+            <progress value={course.written} max={course.keys} aria-label={texts.title} />
+          </>
+        )}
+        {isBusy && <p className="soft small">{texts.goesOn}</p>}
+      </div>
+      {error !== undefined && (
+        <>
+          <Failure error={error} />
+          {!(error instanceof ApiProblem) && <p>{texts.lost}</p>}
+          <button type="button" className="button" onClick={compare}>
+            {texts.compareAgain}
+          </button>
+        </>
+      )}
+      {!isBusy && <p className="soft small">{`${texts.how} ${texts.undo}`}</p>}
+    </form>
+  );
+}
+
+function Done(props: { place: ClusterPlace; course: UndeleteDone; onCompare: () => void }): ReactNode {
+  const { place, course, onCompare } = props;
+  const { written, verified = written, changedMeanwhile, vanished = [], missing = 0 } = course;
+  const texts = useUndeleteTexts();
+  return (
+    <div className="undelete-form" role="status">
+      <p className={missing === 0 ? 'restored' : undefined}>
+        {missing === 0 && <Icon sign="check" />}
+        <strong>{texts.done(verified)}</strong>
+      </p>
+      {missing > 0 && <p className="plan-warning">{texts.missing(missing)}</p>}
+      <KeyList title={texts.meanwhile(changedMeanwhile.length)} lines={changedMeanwhile.map((key) => readable(key))} />
+      <KeyList
+        title={texts.vanished(vanished.length)}
+        lines={vanished.map(({ key, reason }) => `${readable(key)} (${texts.vanishedWith[reason] ?? reason})`)}
+      />
+      <a
+        className="button main past"
+        href={hrefOf({ ...place, page: 'keys', at: undefined, since: undefined, select: undefined })}
+      >
+        {texts.see}
+      </a>
+      <button type="button" className="button" onClick={onCompare}>
+        {texts.compareAgain}
+      </button>
+    </div>
+  );
+}
+
+function KeyList({ title, lines }: { title: string; lines: readonly string[] }): ReactNode {
+  if (lines.length === 0) return null;
+  return (
+    <>
+      <p>{title}</p>
+      <ul className="examples">
+        {lines.slice(0, EXAMPLES_MAX).map((line) => (
+          <li key={line}>{line}</li>
+        ))}
+        {lines.length > EXAMPLES_MAX && <li>+ {lines.length - EXAMPLES_MAX}</li>}
+      </ul>
+    </>
+  );
+}

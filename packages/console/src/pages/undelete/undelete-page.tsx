@@ -1,0 +1,304 @@
+import type { UndeleteSummary, Moment, Problem, Selection, Timeline } from '@etcd-ops/http-api';
+import { keepPreviousData, useQuery } from '@tanstack/react-query';
+import { useState, type ReactNode } from 'react';
+import { useRoleLimit } from '../access/use-role-limit.tsx';
+import { ask, momentPath } from '../base/api.ts';
+import { hrefOf, type ClusterPlace } from '../base/place.ts';
+import { usePreferences, useTexts } from '../base/preferences.ts';
+import { useNow } from '../base/queries.ts';
+import { useLive } from '../live/use-live.ts';
+import type { Texts } from '../base/texts-en.ts';
+import { readable } from '../keys/readable.ts';
+import { CopyButton } from '../parts/copy-button.tsx';
+import { Failure, Waiting } from '../parts/failure.tsx';
+import { Icon } from '../parts/icon.tsx';
+import { Prose } from '../parts/prose.tsx';
+import { useMomentName } from '../parts/when-strip.tsx';
+import { UndeleteForm } from './undelete-form.tsx';
+import { Differences } from './differences.tsx';
+import { KindChoices, useKinds } from './kinds.tsx';
+import { useUndeleteTexts } from './undelete-texts.ts';
+import { shellCommand } from '@etcd-ops/messages';
+
+interface UndeleteProps {
+  place: ClusterPlace;
+  timeline: Timeline;
+  moment: Moment | undefined;
+}
+
+/** Shows a plan, unless the address was cut off where it names the keys. */
+export function UndeletePage(props: UndeleteProps): ReactNode {
+  const texts = useTexts();
+  const { place } = props;
+  const select = selectionOf(place.select);
+  if (select !== undefined && place.at !== undefined) {
+    return <UndeletePlan key={place.select} {...props} whole={select} />;
+  }
+  return (
+    <main className="page">
+      <h1>{texts.chooseKey}</h1>
+      <a className="button" href={hrefOf({ ...place, page: 'keys', select: undefined })}>
+        {texts.backToKeys}
+      </a>
+    </main>
+  );
+}
+
+/** `words`: JSON; absent: every key. */
+function selectionOf(words = '{"prefix":""}'): Selection | undefined {
+  try {
+    const parsed: unknown = JSON.parse(words);
+    return typeof parsed === 'object' && parsed !== null ? (parsed as Selection) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** The plan for restoring deleted keys from the chosen moment, and the command that does it. */
+function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whole: Selection }): ReactNode {
+  const kinds = useKinds(whole);
+  const { select } = kinds;
+  const texts = useTexts();
+  const nameOf = useMomentName();
+  const now = useNow(timeline);
+  const undeleteTexts = useUndeleteTexts();
+  const [overwrite, setOverwrite] = useState(false);
+  const { data: live, error: liveError } = useLive(place.cluster);
+  const isRunning = live?.state === 'live';
+  const { isLimited, note } = useRoleLimit('write', place.cluster);
+  const { cluster, at } = place;
+  const {
+    data: plan,
+    error,
+    refetch,
+    isPlaceholderData,
+    isFetching,
+  } = useQuery({
+    queryKey: ['plan', cluster, at, isRunning ? 'running' : now, select, overwrite],
+    queryFn: async () => {
+      const request = { select, overwrite, ...(isRunning ? {} : { now }) };
+      return await ask<UndeleteSummary>(momentPath(cluster, at!, '/plan'), {}, request);
+    },
+    enabled: at !== undefined && now !== undefined && (live !== undefined || liveError !== null),
+    placeholderData: keepPreviousData,
+    // A running cluster changes: its plan is made again whenever the page is opened. Stored moments stay as they are.
+    staleTime: isRunning ? 0 : Infinity,
+  });
+  const isHere = isRunning && live.canWrite && !isLimited && plan?.plan !== undefined;
+  const what = readable(nameOfSelection(select, texts));
+  return (
+    <main className="undelete">
+      <section aria-labelledby="undelete-title">
+        <h1 id="undelete-title">{texts.undeleteTitle(what)}</h1>
+        {error !== null && <Failure error={error} onRetry={() => void refetch()} />}
+        {plan === undefined && error === null && <Waiting>{texts.loading}</Waiting>}
+        {plan !== undefined && moment !== undefined && (
+          <>
+            <p className="soft">
+              {plan.plan !== undefined
+                ? undeleteTexts.withCluster(nameOf(moment))
+                : texts.asItWas(nameOf(moment), nameOf(plan.comparedWith))}
+            </p>
+            <Sums plan={plan} />
+            <Groups plan={plan} />
+            <KindChoices plan={plan} kinds={kinds} />
+            <Differences
+              plan={plan}
+              cluster={cluster}
+              at={at!}
+              thenName={nameOf(moment)}
+              now={isRunning ? undefined : now}
+            />
+            <LeftOut plan={plan} />
+          </>
+        )}
+      </section>
+      {plan !== undefined && (hasWork(plan) || isHere) && (
+        <Deed
+          plan={plan}
+          overwrite={overwrite}
+          setOverwrite={setOverwrite}
+          isHere={isHere}
+          hindrance={isLimited ? undefined : live?.hindrance}
+        >
+          {isHere ? (
+            <UndeleteForm
+              place={place}
+              plan={plan}
+              request={{ select, overwrite }}
+              isOld={isPlaceholderData || isFetching}
+              onCompare={() => void refetch()}
+            />
+          ) : (
+            note
+          )}
+        </Deed>
+      )}
+    </main>
+  );
+}
+
+function hasWork({ returns, overwritten, changed }: UndeleteSummary): boolean {
+  return returns + overwritten + changed > 0;
+}
+
+function nameOfSelection(select: Selection, texts: Texts): string {
+  if ('namespace' in select) return texts.ofNamespace(select.namespace);
+  if ('keys' in select) return texts.keysPicked(select.keys.length);
+  return ('key' in select ? select.key : select.prefix) || texts.everything;
+}
+
+/** Proportional bars, each with its number and label. */
+function Sums({ plan }: { plan: UndeleteSummary }): ReactNode {
+  const texts = useTexts();
+  const { language } = usePreferences();
+  const { returns, overwritten, changed, equal } = plan;
+  if (!hasWork(plan)) return <p className="nothing-to-do">{texts.nothingToDo}</p>;
+  const sums = [
+    ['returns', returns, texts.areUndeleted],
+    ['overwritten', overwritten, texts.areOverwritten],
+    ['changed', changed, texts.stayChanged],
+    ['equal', equal, texts.areEqual],
+  ] as const;
+  return (
+    <dl className="sums">
+      {sums
+        .filter(([, count]) => count > 0)
+        .map(([name, count, words]) => (
+          <div key={name} className={name} style={{ flexGrow: count }}>
+            <dd>{count.toLocaleString(language)}</dd>
+            <dt>{words}</dt>
+          </div>
+        ))}
+    </dl>
+  );
+}
+
+function Groups({ plan: { groups } }: { plan: UndeleteSummary }): ReactNode {
+  const texts = useTexts();
+  const { language } = usePreferences();
+  if (groups.length === 0) return null;
+  return (
+    <table className="groups">
+      <thead>
+        <tr>
+          <th scope="col">{texts.inOrder}</th>
+          <th scope="col" className="number">
+            {texts.undeleted}
+          </th>
+          <th scope="col" className="number">
+            {texts.overwritten}
+          </th>
+        </tr>
+      </thead>
+      <tbody>
+        {groups.map(({ name, returns, overwritten, examples }) => (
+          <tr key={name}>
+            <td>
+              <Examples name={name} examples={examples} count={returns + overwritten} />
+            </td>
+            <td className="number">{returns.toLocaleString(language)}</td>
+            <td className={overwritten > 0 ? 'number over' : 'number quiet'}>{overwritten.toLocaleString(language)}</td>
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+}
+
+function LeftOut({ plan }: { plan: UndeleteSummary }): ReactNode {
+  const texts = useTexts();
+  const { language } = usePreferences();
+  // Changed keys are listed with their differences.
+  const leftOut = plan.leftOut.filter(({ reason }) => reason !== 'changed' || plan.different === undefined);
+  if (leftOut.length === 0) return null;
+  return (
+    <>
+      <h2>{texts.leftOut}</h2>
+      {leftOut.map(({ reason, keys, examples }) => (
+        <Examples
+          key={reason}
+          name={`${keys.toLocaleString(language)}: ${texts.because[reason] ?? reason}`}
+          examples={examples}
+          count={keys}
+        />
+      ))}
+    </>
+  );
+}
+
+function Examples({ name, examples, count }: { name: string; examples: readonly string[]; count: number }): ReactNode {
+  return (
+    <details>
+      <summary>{readable(name)}</summary>
+      <ul>
+        {examples.map((example) => (
+          <li key={example}>{readable(example)}</li>
+        ))}
+        {count > examples.length && <li className="quiet">+ {count - examples.length}</li>}
+      </ul>
+    </details>
+  );
+}
+
+interface DeedProps {
+  plan: UndeleteSummary;
+  overwrite: boolean;
+  setOverwrite: (is: boolean) => void;
+  /** The button below it writes the keys. Otherwise only the command does. */
+  isHere: boolean;
+  /** Why there is no button. */
+  hindrance: Problem | undefined;
+  children: ReactNode;
+}
+
+function Deed({ plan, overwrite, setOverwrite, isHere, hindrance, children }: DeedProps): ReactNode {
+  const texts = useTexts();
+  const undeleteTexts = useUndeleteTexts();
+  const command = shellCommand(plan.command);
+  const different = plan.changed + plan.overwritten;
+  return (
+    <aside aria-labelledby="deed-title">
+      <h2 id="deed-title">{isHere ? undeleteTexts.title : texts.commandTitle}</h2>
+      {different > 0 && (
+        <label className="overwrite">
+          <input type="checkbox" checked={overwrite} onChange={() => setOverwrite(!overwrite)} />
+          <span>
+            <strong>{texts.overwriteToo(different)}</strong>
+            {texts.overwriteWhy}
+          </span>
+        </label>
+      )}
+      {children}
+      {isHere && <h3>{undeleteTexts.sameCommand}</h3>}
+      <pre className="command" tabIndex={0}>
+        {command}
+      </pre>
+      <CopyButton text={command} />
+      <p className="soft small">{plan.command.includes('--nats') ? undeleteTexts.commandOverNats : texts.commandWhy}</p>
+      {!isHere && (
+        <ul className="promises">
+          {texts.promises.map((promise) => (
+            <li key={promise}>
+              <Icon sign="check" />
+              {promise}
+            </li>
+          ))}
+        </ul>
+      )}
+      {!isHere && hindrance !== undefined && <Hindrance {...hindrance} />}
+    </aside>
+  );
+}
+
+/** Why the page has only the command, and what gives it a button. */
+function Hindrance({ title, detail, remedy }: Problem): ReactNode {
+  return (
+    <section className="hindrance">
+      <h3>{title}</h3>
+      <p className="soft small">
+        <Prose text={`${detail} ${remedy}`} />
+      </p>
+    </section>
+  );
+}

@@ -1,0 +1,16 @@
+/** Default of kube-apiserver's `--etcd-prefix`. */
+export const REGISTRY_PREFIX = '/registry';
+
+/** OpenShift stores the kinds of Kubernetes below the first, and its own below the second, which has no namespaces. */
+export const OPENSHIFT_PREFIXES: readonly string[] = ['/kubernetes.io', '/openshift.io'];
+
+/** Every API server creates this namespace and refuses to delete it, so its key shows the prefix. */
+export const REGISTRY_WITNESS = '/namespaces/default';
+
+/** The start of a namespace as protobuf, encrypted, as CBOR (its self-describing tag), or as JSON. */
+const STORED_NAMESPACE = /^k8s\W|^\u00D9\u00D9\u00F7|^\{.*"kind":\s*"Namespace"/s;
+
+/** Whether the value of a {@link REGISTRY_WITNESS} was written by an API server. */
+export function isStoredNamespace(value: Uint8Array): boolean {
+  return STORED_NAMESPACE.test(Buffer.from(value).toString('latin1'));
+}

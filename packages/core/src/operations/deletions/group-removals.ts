@@ -1,0 +1,132 @@
+import type { Revision } from '../../formats/rows/revision.ts';
+import type { DeletedKey, Deletion, Removal, RevisionTime } from './deletion-types.ts';
+import { DELETION_GAP_MS } from './revision-times.ts';
+
+/** Without times: the most revisions of other writers between two removals of one deletion. */
+const UNTIMED_GAP_REVISIONS = 100;
+
+/** A selected removal, with the one that a command asked for: itself, or its namespace, definition or owner. */
+export interface CausedRemoval {
+  removal: Removal;
+  root: Removal;
+}
+
+/** The selected keys that went because of one revision. */
+export interface Strike {
+  revision: Revision;
+  removals: CausedRemoval[];
+}
+
+export type TimeOf = (revision: Revision) => Promise<RevisionTime | undefined>;
+
+/** Newest first. */
+export function strikesOf(removals: readonly CausedRemoval[]): Strike[] {
+  return [...Map.groupBy(removals, ({ root }) => root.began)]
+    .map(([revision, found]) => ({ revision, removals: found }))
+    .toSorted((left, right) => right.revision - left.revision);
+}
+
+/** Returns the lease whose end would have had this effect: etcd removes all keys of a lease in one transaction. */
+export function endedLease({ removals }: Strike): bigint | undefined {
+  const { lease } = removals[0]!.root;
+  return lease !== 0n && removals.every(({ root }) => root.lease === lease && root.object === undefined)
+    ? lease
+    : undefined;
+}
+
+/** A deletion that grows backwards in time, from its last strike. */
+export class DeletionBuilder {
+  readonly #timeOf: TimeOf;
+  /** Newest first. */
+  readonly #strikes: Strike[] = [];
+  readonly #keys = new Set<string>();
+  #lastCreated = 0;
+  #lastWritten = 0;
+  #isGuessed = false;
+
+  constructor(last: Strike, timeOf: TimeOf) {
+    this.#timeOf = timeOf;
+    this.#add(last);
+  }
+
+  get first(): Strike {
+    return this.#strikes.at(-1)!;
+  }
+
+  /** Adds the strike before the first one, if the same command made it. */
+  async takes(earlier: Strike): Promise<boolean> {
+    // A command removes what existed when it began, and each key once.
+    if (this.#lastCreated > earlier.revision) return false;
+    if (earlier.removals.some(({ removal }) => this.#keys.has(removal.key))) return false;
+    const isSame = (await this.#isCloseInTime(earlier)) ?? this.#guess(earlier);
+    if (isSame) this.#add(earlier);
+    return isSame;
+  }
+
+  async finish(dependentsOf: (removal: Removal) => readonly Removal[]): Promise<Deletion> {
+    const { first } = this;
+    const revision = first.revision - 1;
+    const members: DeletedKey[] = [];
+    const dependents = new Map<string, DeletedKey>();
+    let lastRevision = 0;
+    for (const { removal, root } of this.#strikes.flatMap(({ removals }) => removals)) {
+      // What controllers write while they take an object down is not worth having back.
+      const deleted = ({ key, written }: Removal): DeletedKey => ({
+        key,
+        revision: written > revision ? root.began - 1 : revision,
+      });
+      members.push(deleted(removal));
+      for (const dependent of dependentsOf(removal)) dependents.set(dependent.key, deleted(dependent));
+      lastRevision = Math.max(lastRevision, removal.ended ?? removal.began);
+    }
+    return {
+      kind: this.#kind(),
+      revision,
+      lastRevision,
+      time: await this.#timeOf(first.revision),
+      firstKey: first.removals[0]!.root.key,
+      members,
+      dependents: [...dependents.values()],
+      isGuessed: this.#isGuessed,
+    };
+  }
+
+  #kind(): Deletion['kind'] {
+    if (this.#strikes.every((strike) => endedLease(strike) !== undefined)) return 'lease';
+    if (this.#strikes.length > 1) return 'series';
+    return rootCount(this.first) === 1 && this.first.removals[0]!.root.object !== undefined ? 'object' : 'transaction';
+  }
+
+  #add(strike: Strike): void {
+    this.#strikes.push(strike);
+    for (const { removal, root } of strike.removals) {
+      this.#keys.add(removal.key);
+      this.#lastCreated = Math.max(this.#lastCreated, root.created);
+      this.#lastWritten = Math.max(this.#lastWritten, root.written);
+    }
+  }
+
+  /** Undefined when the recorded times do not tell. */
+  async #isCloseInTime({ revision }: Strike): Promise<boolean | undefined> {
+    const later = await this.#timeOf(this.first.revision);
+    const earlier = await this.#timeOf(revision);
+    if (later?.isClose !== true || earlier === undefined) return undefined;
+    if (later.ms - earlier.ms > DELETION_GAP_MS) return false;
+    return earlier.isClose ? true : undefined;
+  }
+
+  /** A loop removes one key at a time, soon after each other, and nothing edits those keys meanwhile. */
+  #guess(earlier: Strike): boolean {
+    if (this.first.revision - earlier.revision > UNTIMED_GAP_REVISIONS) return false;
+    this.#isGuessed = true;
+    return this.#lastWritten < earlier.revision && [earlier, this.first].every(isSingle);
+  }
+}
+
+function rootCount({ removals }: Strike): number {
+  return new Set(removals.map(({ root }) => root)).size;
+}
+
+function isSingle(strike: Strike): boolean {
+  return rootCount(strike) === 1 && strike.removals[0]!.root.object?.location.kind !== 'Namespace';
+}

@@ -1,0 +1,30 @@
+import { EtcdOpsError } from '../../base/errors.ts';
+import type { Inventory } from '../../repository/inventory.ts';
+import type { PastWords } from '../undelete/past-selection.ts';
+
+/** The failure of a search that found no deletion. */
+export function noDeletion(words: Partial<PastWords>, { timelines }: Inventory, timeline: number): EtcdOpsError {
+  const older = timelines.findLast((one) => one.timeline < timeline && one.fulls.length > 0)?.timeline;
+  const isByKey = words.prefix !== undefined || (words.keys?.length ?? 0) > 0;
+  // Released exit codes: objects without a deletion are a matter of usage, unless they are of one kind.
+  const code = isByKey || words.kinds?.length === 1 ? 'REVISION_NOT_RESTORABLE' : 'USAGE';
+  const remedy = [
+    ...(older === undefined ? [] : [`If it was deleted before the cluster was restored, add --timeline ${older}.`]),
+    isByKey
+      ? 'Check the spelling: keys are compared byte by byte (one that is no text is given as `etcdctl get --hex` prints it).'
+      : 'Check the spelling.',
+    'To go back to an earlier state without a deletion, name it with --time or --revision; `etcd-ops list` shows how far the backups reach.',
+  ];
+  return new EtcdOpsError(code, {
+    message: `The backups of timeline ${timeline} contain no deletion of ${describeSelection(words)}`,
+    remedy: remedy.join(' '),
+  });
+}
+
+function describeSelection({ keys = [], prefix, namespaces, kinds, names }: Partial<PastWords>): string {
+  if (prefix !== undefined) return `keys below ${prefix}`;
+  if (keys.length > 0) return keys.join(', ');
+  const named = names === undefined ? '' : ` named ${names.join(', ')}`;
+  const within = namespaces === undefined ? '' : ` in the namespace ${namespaces.join(', ')}`;
+  return `${kinds?.join(', ') ?? 'objects'}${named}${within}`;
+}

@@ -1,0 +1,190 @@
+import { locateIn, type ObjectLocation } from '../../formats/kubernetes/object-key.ts';
+import { hasDeletionTimestamp, readLifecycle } from '../../formats/kubernetes/object-lifecycle.ts';
+import type { KeyValue } from '../../formats/mvcc/key-value.ts';
+import type { Revision } from '../../formats/rows/revision.ts';
+import type { DeletionScope, HistoryRow, HistorySegment, Removal, RemovedObject, VisitRow } from './deletion-types.ts';
+
+/** Built-in resources that come and go by themselves, and own nothing. */
+const TRANSIENT = new Set(['events', 'leases', 'leasecandidates', 'masterleases', 'peerserverleases']);
+/** Those that follow a Service. */
+const DERIVED = new Set(['endpoints', 'endpointslices', 'ipaddresses']);
+/** Those that their controllers replace. */
+const REPLACED = new Set(['pods', 'replicasets', 'controllerrevisions', 'jobs']);
+
+interface ReadOptions {
+  /** Keys to follow although the segment may have no selected removal: possible causes of removals in later segments. */
+  causes: ReadonlySet<string>;
+  /** Gets the rows in the range of the scope: of the segment's revisions, and of the keys' whole lives if those are read. */
+  onChange?: VisitRow | undefined;
+  onLife?: VisitRow | undefined;
+}
+
+/**
+ * Returns the removals of selected keys in a segment, and those of objects that may be their causes or dependents. Reads the segment's
+ * full only if there are any.
+ */
+export async function readRemovals(
+  segment: HistorySegment,
+  scope: DeletionScope,
+  { causes, onChange, onLife }: ReadOptions,
+): Promise<Removal[]> {
+  const { range, registryPrefixes, targetOf } = scope;
+  const tombstones: Removal[] = [];
+  // Named keys that are no objects need nothing but their tombstones.
+  const needsLives = !scope.isNamed || registryPrefixes.length > 0;
+  const selected = new Set<string>();
+  const others = new Map<string, ObjectLocation>();
+  const isInRegistry = (key: string): boolean => registryPrefixes.some((prefix) => key.startsWith(`${prefix}/`));
+  await segment.changes(range, (row) => {
+    onChange?.(row);
+    const { key, revision, isTombstone } = row;
+    if (!isTombstone && !(isInRegistry(key) && hasDeletionTimestamp(row.put().value))) return;
+    if (targetOf(key) === undefined) {
+      const location = locateIn(key, registryPrefixes);
+      if (location !== undefined && !isTransient(location)) others.set(key, location);
+    } else if (needsLives) selected.add(key);
+    else tombstones.push({ key, began: revision, ended: revision, created: 0, written: 0, lease: 0n });
+  });
+  if (selected.size === 0 && causes.size === 0) return tombstones;
+  const keys = withRelated(selected, others, registryPrefixes);
+  for (const key of causes) keys.add(key);
+  const lives = new Lives(registryPrefixes, segment.after);
+  await segment.lives(range, keys, (row) => {
+    onLife?.(row);
+    if (keys.has(row.key)) lives.add(row);
+  });
+  return lives.removals();
+}
+
+/** Owners are in the namespace of their dependents, or in none. A namespace or definition may have been marked before the segment. */
+function withRelated(
+  selected: ReadonlySet<string>,
+  others: ReadonlyMap<string, ObjectLocation>,
+  registryPrefixes: readonly string[],
+): Set<string> {
+  const keys = new Set(selected);
+  const namespaces = new Set<string | undefined>();
+  for (const key of selected) {
+    const location = locateIn(key, registryPrefixes);
+    if (location === undefined) continue;
+    namespaces.add(location.namespace);
+    for (const container of containerKeys(location, registryPrefixes)) keys.add(container);
+  }
+  for (const [key, { namespace }] of others) {
+    if (namespace === undefined || namespaces.has(namespace) || namespaces.has(undefined)) keys.add(key);
+  }
+  return keys;
+}
+
+/** Returns the possible keys of the object's namespace and of its CustomResourceDefinition: it goes with either. */
+export function containerKeys(
+  { namespace, kind, plural, group }: ObjectLocation,
+  registryPrefixes: readonly string[],
+): string[] {
+  return registryPrefixes.flatMap((prefix) => [
+    ...(namespace === undefined ? [] : [`${prefix}/namespaces/${namespace}`]),
+    ...(kind === undefined ? [`${prefix}/apiextensions.k8s.io/customresourcedefinitions/${plural}.${group}`] : []),
+  ]);
+}
+
+function isTransient({ plural, group, kind }: ObjectLocation): boolean {
+  return (kind !== undefined || group === '') && TRANSIENT.has(plural);
+}
+
+/** Whether a key is removed without a command: by its lease, or by a controller. */
+export function goesByItself({ key, value, lease }: KeyValue, registryPrefixes: readonly string[]): boolean {
+  const location = locateIn(Buffer.from(key).toString('latin1'), registryPrefixes);
+  if (location === undefined) return lease !== 0n;
+  const { hasController = false, isBeingDeleted = false } = readLifecycle(value) ?? {};
+  return isBeingDeleted || isRoutineObject(location, hasController);
+}
+
+/** Whether controllers remove such an object in the ordinary course of things. */
+function isRoutineObject(location: ObjectLocation, hasController: boolean): boolean {
+  const { kind, plural } = location;
+  return (
+    isTransient(location) || (kind !== undefined && (DERIVED.has(plural) || (hasController && REPLACED.has(plural))))
+  );
+}
+
+interface Life {
+  created: Revision;
+  written: Revision;
+  marked: Revision | undefined;
+  lease: bigint;
+  location: ObjectLocation | undefined;
+  /** Of an object: its last value before the deletion began. */
+  value: Buffer | undefined;
+}
+
+/** Follows keys from row to row. */
+class Lives {
+  readonly #registryPrefixes: readonly string[];
+  readonly #after: Revision;
+  readonly #lives = new Map<string, Life>();
+  readonly #removals: Removal[] = [];
+  /** By namespace: the last write of its object, now and when its default service account went. */
+  readonly #namespaceWrites = new Map<string, { last: Revision; beforeEmptied?: Revision }>();
+
+  constructor(registryPrefixes: readonly string[], after: Revision) {
+    this.#registryPrefixes = registryPrefixes;
+    this.#after = after;
+  }
+
+  add(row: HistoryRow): void {
+    const { key, revision } = row;
+    const known = this.#lives.get(key);
+    if (row.isTombstone) {
+      this.#lives.delete(key);
+      if (revision > this.#after) this.#end(key, known, revision);
+      return;
+    }
+    const { createRevision, lease, value } = row.put();
+    const location = known === undefined ? locateIn(key, this.#registryPrefixes) : known.location;
+    const life = known ?? { created: createRevision, written: 0, marked: undefined, lease, location, value: undefined };
+    this.#lives.set(key, life);
+    if (location?.kind === 'Namespace') {
+      this.#namespaceWrites.set(location.name, {
+        ...(known && this.#namespaceWrites.get(location.name)),
+        last: revision,
+      });
+    }
+    if (location !== undefined && hasDeletionTimestamp(value)) {
+      life.marked ??= revision;
+      life.value ??= Buffer.from(value);
+      return;
+    }
+    // Only undelete takes a deletionTimestamp away.
+    life.marked = undefined;
+    life.written = revision;
+    life.lease = lease;
+    if (location !== undefined) life.value = Buffer.from(value);
+  }
+
+  /** Ends the reading: objects that still wait for finalizers count, too. */
+  removals(): Removal[] {
+    for (const [key, life] of this.#lives) if (life.marked !== undefined) this.#end(key, life, undefined);
+    return this.#removals;
+  }
+
+  #end(key: string, life: Life | undefined, ended: Revision | undefined): void {
+    const { created = 0, written = 0, lease = 0n, marked } = life ?? {};
+    const object = life && removedObject(life);
+    const { kind, name = '', namespace = '' } = object?.location ?? {};
+    if (kind === 'ServiceAccount' && name === 'default') {
+      const writes = this.#namespaceWrites.get(namespace);
+      if (writes !== undefined) writes.beforeEmptied = writes.last;
+    }
+    // An encrypted namespace hides its deletionTimestamp. That was set by its last write before it was emptied.
+    const isHidden = kind === 'Namespace' && object?.uid === undefined;
+    const guessed = isHidden ? this.#namespaceWrites.get(name)?.beforeEmptied : undefined;
+    const began = marked ?? (guessed !== undefined && guessed > created ? guessed : ended!);
+    this.#removals.push({ key, began, ended, created, written: written < began ? written : 0, lease, object });
+  }
+}
+
+function removedObject({ location, value }: Life): RemovedObject | undefined {
+  if (location === undefined || value === undefined) return undefined;
+  const { uid, ownerUids = [], hasController = false } = readLifecycle(value) ?? {};
+  return { location, uid, ownerUids, isRoutine: isRoutineObject(location, hasController) };
+}

@@ -1,0 +1,46 @@
+import type { Removal } from './deletion-types.ts';
+import { containerKeys } from './read-removals.ts';
+
+/** Says why Kubernetes removed an object: its namespace, its definition or its owner was deleted. */
+export class RemovalCauses {
+  readonly #registryPrefixes: readonly string[];
+  readonly #containers: Map<string, Removal[]>;
+  readonly #owners: Map<string | undefined, Removal[]>;
+  readonly #known = new Map<Removal, Removal | undefined>();
+
+  constructor(removals: readonly Removal[], registryPrefixes: readonly string[]) {
+    const objects = removals.filter(({ object }) => object !== undefined);
+    this.#registryPrefixes = registryPrefixes;
+    this.#containers = Map.groupBy(objects, ({ key }) => key);
+    this.#owners = Map.groupBy(objects, ({ object }) => object?.uid);
+  }
+
+  /** Returns the causes of a removal, from the nearest to the one that a command asked for. Each began before the one before it. */
+  chainOf(removal: Removal): Removal[] {
+    const chain: Removal[] = [];
+    for (let cause = this.#causeOf(removal); cause !== undefined; cause = this.#causeOf(cause)) chain.push(cause);
+    return chain;
+  }
+
+  #causeOf(removal: Removal): Removal | undefined {
+    if (removal.object === undefined) return undefined;
+    if (!this.#known.has(removal)) this.#known.set(removal, this.#containerOf(removal) ?? this.#ownerOf(removal));
+    return this.#known.get(removal);
+  }
+
+  /** A namespace or definition stays until its content is gone. */
+  #containerOf({ object, began }: Removal): Removal | undefined {
+    return containerKeys(object!.location, this.#registryPrefixes)
+      .flatMap((key) => this.#containers.get(key) ?? [])
+      .find((container) => container.began < began && began < (container.ended ?? Infinity));
+  }
+
+  /** The garbage collector waits for the last owner. Undelete keeps uids, so an owner's removal counts only within the object's life. */
+  #ownerOf({ object, began, created }: Removal): Removal | undefined {
+    const owners = object!.ownerUids.map((uid) =>
+      this.#owners.get(uid)?.find((owner) => created < owner.began && owner.began < began),
+    );
+    if (!owners.every((owner) => owner !== undefined)) return undefined;
+    return owners.toSorted((left, right) => right.began - left.began)[0];
+  }
+}

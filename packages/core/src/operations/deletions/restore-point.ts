@@ -1,0 +1,80 @@
+import { EtcdOpsError } from '../../base/errors.ts';
+import { selectObjects } from '../../formats/kubernetes/select-objects.ts';
+import type { Revision } from '../../formats/rows/revision.ts';
+import type { Inventory } from '../../repository/inventory.ts';
+import type { ObjectStore } from '../../storage/common/object-store.ts';
+import { settleRegistries } from '../undelete/find-registries.ts';
+import { selectPast, type PastWords } from '../undelete/past-selection.ts';
+import { BackupHistory } from './backup-history.ts';
+import type { BeforeDelete, BeforeDeleteOptions, WantedDeletion } from './before-delete.ts';
+import { scopeOf } from './deletion-scope.ts';
+import type { Deletion, HistorySegment } from './deletion-types.ts';
+import { findDeletions, type FindOptions } from './find-deletions.ts';
+import { KeyCounts } from './key-counts.ts';
+import { noDeletion } from './no-deletion.ts';
+
+/** Implements `findBeforeDelete`. */
+export async function findRestorePoint(
+  store: ObjectStore,
+  inventory: Inventory,
+  { key, prefix, namespace, objects, timeline }: WantedDeletion,
+  options: BeforeDeleteOptions,
+): Promise<BeforeDelete> {
+  const words: Partial<PastWords> = {
+    keys: key === undefined ? undefined : [key],
+    prefix,
+    namespaces: namespace === undefined ? undefined : [namespace],
+    ...objects,
+  };
+  await using history = new BackupHistory(store, inventory, { ...options, timeline });
+  const registryPrefixes = await settleRegistries(words, () => history.registries());
+  const selected = selectPast({ ...words, registryPrefixes }, { selectObjects });
+  if (selected === undefined || [key, prefix, namespace].includes('')) {
+    throw new EtcdOpsError('USAGE', { message: 'One key, prefix or namespace, of one byte or more, must be named' });
+  }
+  const scope = scopeOf(selected);
+  const counted: { segment: HistorySegment; counts: KeyCounts }[] = [];
+  const creations: Revision[] = [];
+  const observe: FindOptions['observe'] = (segment) => {
+    if (scope.isNamed) {
+      return {
+        onChange: (row) => {
+          if (row.isTombstone || scope.targetOf(row.key) === undefined) return;
+          if (row.put().createRevision === row.revision) creations.push(row.revision);
+        },
+      };
+    }
+    const counts = new KeyCounts();
+    counted.push({ segment, counts });
+    return { onLife: (row) => void (scope.targetOf(row.key) !== undefined && counts.add(row)) };
+  };
+  const found = [...(await findDeletions(history, scope, { observe })).values()].map(({ newest }) => newest);
+  if (found.length === 0) throw noDeletion(words, inventory, history.timeline.timeline);
+  const revision = commonRevision(found);
+  const lastRevision = Math.max(...found.map((one) => one.lastRevision));
+  const countAt = (wanted: Revision, inSegmentOf: Revision): number =>
+    (counted.find(({ segment }) => segment.after < inSegmentOf) ?? counted.at(-1))?.counts.at(wanted) ?? 0;
+  const [recreatedAt] = creations.filter((one) => one > lastRevision).toSorted((left, right) => left - right);
+  return {
+    ...(key === undefined ? {} : { key }),
+    ...(prefix === undefined ? {} : { prefix }),
+    ...(namespace === undefined ? {} : { namespace }),
+    timeline: history.timeline.timeline,
+    revision,
+    objectKey: history.objectKeyOf(revision + 1),
+    ...(recreatedAt === undefined ? {} : { recreatedAt }),
+    ...(scope.isNamed
+      ? {}
+      : { keysBefore: countAt(revision, revision + 1), keysAfter: countAt(lastRevision, lastRevision) }),
+  };
+}
+
+/** @throws EtcdOpsError USAGE when the selected objects went in several deletions: no single state is the one before each. */
+function commonRevision(deletions: readonly Deletion[]): Revision {
+  const revisions = [...new Set(deletions.map(({ revision }) => revision))].toSorted((left, right) => left - right);
+  if (revisions.length === 1) return revisions[0]!;
+  throw new EtcdOpsError('USAGE', {
+    message: `The selected objects went in ${revisions.length} deletions, after the revisions ${revisions.join(', ')}`,
+    remedy: 'Select one object or namespace at a time, or name one of these revisions with --revision.',
+  });
+}

@@ -1,0 +1,58 @@
+import type { ObservedTime } from '../../formats/delta/delta-format.ts';
+import type { Revision } from '../../formats/rows/revision.ts';
+import { openStoredDelta, type OpenDeltaOptions } from '../../repository/delta-source.ts';
+import { reachedMsOf } from '../../repository/full-times.ts';
+import type { DeltaEntry, TimelineInventory } from '../../repository/inventory.ts';
+import type { ObjectStore } from '../../storage/common/object-store.ts';
+import type { RevisionTime } from './deletion-types.ts';
+
+/** Removals that follow each other within this time are one deletion: a loop or a tool is quicker, a person at a prompt slower. */
+export const DELETION_GAP_MS = 2_500;
+
+/** Looks up when revisions were reached. Neighbouring revisions cost one read. */
+export class RevisionTimes {
+  readonly #store: ObjectStore;
+  readonly #timeline: TimelineInventory;
+  readonly #options: OpenDeltaOptions;
+  #last: { delta: DeltaEntry; times: readonly ObservedTime[] } | undefined;
+
+  constructor(store: ObjectStore, timeline: TimelineInventory, options: OpenDeltaOptions) {
+    this.#store = store;
+    this.#timeline = timeline;
+    this.#options = options;
+  }
+
+  async of(revision: Revision): Promise<RevisionTime | undefined> {
+    const times = await this.#timesAround(revision);
+    let [low, high] = [1, times.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (times[middle]!.revision < revision) low = middle + 1;
+      else high = middle;
+    }
+    const [before, seen] = [times[low - 1], times[low]];
+    if (before === undefined || seen === undefined) return this.#timeOfFull(revision);
+    // Several revisions that are first seen after a pause were caught up with, for example after a restart of the watcher.
+    const isClose = seen.revision - before.revision === 1 || seen.observedMs - before.observedMs <= DELETION_GAP_MS;
+    return { ms: seen.observedMs, isClose };
+  }
+
+  /** Returns the times in the delta of the revision, after the last one that is known before that delta. */
+  async #timesAround(revision: Revision): Promise<readonly ObservedTime[]> {
+    const has = ({ first, last }: DeltaEntry): boolean => first <= revision && revision <= last;
+    if (this.#last !== undefined && has(this.#last.delta)) return this.#last.times;
+    const { deltas } = this.#timeline;
+    const delta = deltas.findLast(has);
+    if (delta === undefined) return [];
+    const own = await (await openStoredDelta(this.#store, delta, this.#options)).times();
+    const observedMs = deltas.findLast(({ last }) => last < delta.first)?.lastObservedMs ?? 0;
+    this.#last = { delta, times: [{ revision: delta.first - 1, observedMs }, ...own] };
+    return this.#last.times;
+  }
+
+  #timeOfFull(revision: Revision): RevisionTime | undefined {
+    const full = this.#timeline.fulls.find((one) => one.revision >= revision);
+    const ms = full === undefined ? 0 : reachedMsOf(full);
+    return ms > 0 ? { ms, isClose: false } : undefined;
+  }
+}

@@ -1,0 +1,53 @@
+import { EtcdOpsError } from '@etcd-ops/core';
+import type { Problem } from '@etcd-ops/http-api';
+import type { Reads, RemotePasts } from '@etcd-ops/views';
+import { expect, test } from 'vitest';
+import { createGateway } from './gateway.ts';
+
+const HOST = { host: '127.0.0.1' };
+const SELECT = { select: { prefix: '' }, overwrite: false };
+
+/** Sends a request to a console that reaches no running cluster, as that of a fleet. */
+async function ask(pasts: Partial<RemotePasts>, path: string, payload: object): Promise<Problem> {
+  await using gateway = await createGateway({
+    version: '0.0.0',
+    onFault: () => undefined,
+    reads: { [Symbol.asyncDispose]: async () => undefined, pasts: { kind: 'remote', ...pasts } } as unknown as Reads,
+    describeFailure: (_language, { message, remedy }) => ({ message, why: message, remedy }),
+  });
+  const { headers } = await gateway.app.inject({ url: gateway.newLink(), headers: HOST });
+  const cookie = String(headers['set-cookie']).split(';')[0]!;
+  const url = `/api/v1/clusters/prod/moments/5@1${path}`;
+  return (await gateway.app.inject({ method: 'POST', url, payload, headers: { ...HOST, cookie } })).json<Problem>();
+}
+
+test('tells what to do when the keys are too large for a plan', async () => {
+  const plan = async (): Promise<never> => {
+    throw new EtcdOpsError('LIMIT_EXCEEDED', { message: 'too much' });
+  };
+  const problem = await ask({ plan }, '/plan', { ...SELECT, now: '9@1' });
+  expect(problem).toMatchObject({ status: 422, code: 'PLAN_TOO_LARGE' });
+  expect(problem.remedy).toContain('longer prefix, or run `etcd-ops undelete`');
+});
+
+test('tells to try again while plans of others take the memory', async () => {
+  const plan = async (): Promise<never> => {
+    throw new EtcdOpsError('PLANS_BUSY', { message: 'others' });
+  };
+  const problem = await ask({ plan }, '/plan', { ...SELECT, now: '9@1' });
+  expect(problem).toMatchObject({ status: 503, code: 'PLANS_BUSY' });
+  expect(problem.remedy).toContain('Try again in a minute');
+});
+
+test('a fleet plans against its newest backup, and names the command that undeletes keys', async () => {
+  const asked: unknown[] = [];
+  const plan = async (...[, request]: Parameters<RemotePasts['plan']>): Promise<never> => {
+    asked.push(request);
+    throw new EtcdOpsError('USAGE', { message: 'the test ends here' });
+  };
+  expect(await ask({ plan }, '/plan', SELECT)).toMatchObject({ code: 'USAGE', title: 'the test ends here' });
+  expect(asked).toEqual([SELECT]);
+  const problem = await ask({}, '/return', { ...SELECT, plan: '0'.repeat(64) });
+  expect(problem).toMatchObject({ status: 404, code: 'CLUSTER_NOT_REACHED' });
+  expect(problem.remedy).toContain('`etcd-ops undelete`');
+});
