@@ -135,6 +135,7 @@ export { applyClusterRestore, applyRestoreToFile, type RestorePlace } from './re
 export { type BackupOrigin, describeOrigin, originOf, writerOf, writersOf } from './restore/backup-origin.ts';
 export { describeChosen } from './restore/chosen.ts';
 export { describeRestore, describeRestorePlan } from './restore/describe-restore.ts';
+export { forecastRestore, type ForecastRestore } from './restore/forecast-restore.ts';
 export { formerNameLines } from './restore/former-name.ts';
 export { type MemberPlan, placeFor, planMemberDirectories } from './restore/member-directories.ts';
 export { giveTo, missingParents, type Owner, parseOwner } from './restore/owner.ts';

@@ -150,7 +150,7 @@ export {
 export { type RestoreTarget } from './messages/restore-target.ts';
 export { restoreChangesSchema, type RestoreChanges } from './messages/restore-changes.ts';
 export { restoreOptionsShape } from './messages/restore-options.ts';
-export { type RestoreChosen } from './messages/restore-chosen.ts';
+export { databaseOutcomeSchema, type RestoreChosen } from './messages/restore-chosen.ts';
 export { restoreTaskSchema, versionOfRestore, type RestoreTask } from './messages/restore-task.ts';
 export {
   snapshotAnswerSchema,

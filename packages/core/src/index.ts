@@ -139,7 +139,11 @@ export {
   type RestoreOptions,
   type RestoredStore,
 } from './operations/restore/restore-options.ts';
-export { forecastDatabase, type DatabaseForecast } from './operations/restore/history/forecast-database.ts';
+export {
+  forecastDatabase,
+  type DatabaseForecast,
+  type ForecastOptions,
+} from './operations/restore/history/forecast-database.ts';
 export {
   DEFAULT_QUOTA_BYTES,
   type DatabaseOutcome,

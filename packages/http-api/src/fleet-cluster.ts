@@ -93,6 +93,10 @@ export const pinAnsweredSchema = z.object({ id: z.string(), ...warningsShape });
 export const clusterTokenSchema = z.string().min(1).max(128);
 
 export const restoreOrderSchema = z.strictObject({
+  changes: z
+    .record(z.string(), z.union([z.string(), z.number(), z.boolean()]))
+    .exactOptional()
+    .describe('Changes to the restored state, named as in the request `etcdops.restore`: `keepHistory`, `leases`, ...'),
   revision: revisionSchema.min(1).exactOptional().describe('Absent: the newest state'),
   timeline: z.int().min(1).exactOptional(),
   members: z
@@ -125,6 +129,7 @@ export const restorePlanSchema = z.object({
   deltas: z.int(),
   bytesToFetch: z.number(),
   databaseBytes: z.number().describe('Of each member'),
+  quotaBytes: z.number().optional().describe('With which etcd will start; absent: unknown or turned off'),
   estimatedSeconds: z.number().exactOptional().describe('As long as the last test restore took, for each member'),
   continuesAt: revisionSchema.exactOptional(),
   token: clusterTokenSchema.describe(

@@ -12,7 +12,7 @@ export type RestoreHost = z.infer<typeof hostSchema>;
 const initialClusterSchema = z.string().min(1).max(65_536).describe('All members, as for --initial-cluster of etcd');
 
 export const hostRestoreOrderSchema = restoreOrderSchema
-  .pick({ revision: true, timeline: true, isWatched: true })
+  .pick({ revision: true, timeline: true, isWatched: true, changes: true })
   .extend({ initialCluster: initialClusterSchema, hosts: z.array(hostSchema).min(1).max(64) });
 export type HostRestoreOrder = z.infer<typeof hostRestoreOrderSchema>;
 
@@ -29,6 +29,7 @@ export const hostRestoreStartSchema = z
     token: clusterTokenSchema.exactOptional().describe('Absent: two restores to the same data get the same cluster id'),
     initialCluster: initialClusterSchema,
     host: hostSchema,
+    changes: restoreOrderSchema.shape.changes,
   })
   .describe('One member. All members need the same revision, timeline, `continuesAt` and `token`: those of one plan');
 export type HostRestoreStart = z.infer<typeof hostRestoreStartSchema>;

@@ -16,6 +16,7 @@ export const snapshotPlanSchema = z.object({
   deltas: z.int(),
   bytesToFetch: z.number(),
   databaseBytes: z.number().describe('About the size of the file'),
+  quotaBytes: z.number().optional().describe('With which etcd will start; absent: unknown or turned off'),
   estimatedSeconds: z.number().exactOptional().describe('As long as the last test restore took'),
   continuesAt: revisionSchema.exactOptional(),
   ...warningsShape,

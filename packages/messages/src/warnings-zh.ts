@@ -79,6 +79,7 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>) => st
   logTxnsInDoubt: ({ count }) =>
     `日志中有 ${count} 个事务，该 etcd 较早的补丁版本会接受，较新的会拒绝。文件中没有记录补丁版本，因此可能已被确认的写入均已应用。`,
   logAuthChangesLost: ({ count }) => `日志中有 ${count} 处用户或角色的更改无法应用：请检查。`,
+  sizeUncertain: ({ problem }) => `数据库大小只是估计值，因为无法读取所需的备份：${problem}`,
 };
 
 function chinese({ id, facts }: { id: string; facts: object }): string | undefined {

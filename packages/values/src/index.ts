@@ -16,3 +16,4 @@ export {
   parseText,
   parseWord,
 } from './values.ts';
+export { historyOfAutoCompaction, parseHistory, parseQuota } from './history.ts';

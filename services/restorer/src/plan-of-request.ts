@@ -2,7 +2,7 @@ import { storeOf, type PlanAnswer, type PlanRequest } from '@etcd-ops/bus';
 import { type Identities, readInventory, sendWarnings } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { checkedTask, specOf } from './accept-request.ts';
-import { describeChosen, planClusterRestore } from '@etcd-ops/actions';
+import { describeChosen, forecastRestore, planClusterRestore } from '@etcd-ops/actions';
 import { settleRequest } from './restore-request.ts';
 import type { RestorerSettings } from './settings.ts';
 
@@ -20,7 +20,8 @@ export async function planOfRequest(
   const inventory = await readInventory(store, spec.name, { signal });
   const backups = { kind: 'repository', store, inventory, identities } as const;
   await using planned = await planClusterRestore({ to, ...options }, { backups, signal, nowMs: context.clock.now() });
-  const { plan } = planned;
+  const forecast = await forecastRestore(planned, { signal });
+  const { plan } = forecast;
   const { cluster, timeline, revision, full, cutFull, deltas, bytesToFetch, expectedDbBytes, warnings } = plan;
   return {
     cluster,
@@ -31,7 +32,7 @@ export async function planOfRequest(
     deltas: deltas.map(({ key }) => key),
     bytesToFetch,
     expectedDbBytes,
-    ...describeChosen({ ...planned, latestObservedMs: plan.latestObservedMs }),
+    ...describeChosen({ ...forecast, latestObservedMs: plan.latestObservedMs }),
     ...sendWarnings(warnings),
   };
 }

@@ -1,5 +1,5 @@
 import type { RestoreChosen } from '@etcd-ops/bus';
-import type { BeforeDelete, SafeBump } from '@etcd-ops/core';
+import type { BeforeDelete, DatabaseOutcome, SafeBump } from '@etcd-ops/core';
 
 /** The moment that was chosen where the request left it open, for answers and results. */
 export function describeChosen({
@@ -7,7 +7,9 @@ export function describeChosen({
   beforeDelete,
   bumped,
   safeBump,
+  database,
 }: {
+  database?: DatabaseOutcome | undefined;
   latestObservedMs?: number | undefined;
   beforeDelete?: BeforeDelete | undefined;
   bumped?: { by: number; revision: number } | undefined;
@@ -16,6 +18,7 @@ export function describeChosen({
   return {
     ...(latestObservedMs === undefined ? {} : { latestObserved: new Date(latestObservedMs).toISOString() }),
     ...(beforeDelete === undefined ? {} : { beforeDelete }),
+    ...(database === undefined ? {} : { database }),
     ...(bumped === undefined ? {} : { bumped }),
     ...(safeBump === undefined ? {} : { safeBump: describeSafeBump(safeBump) }),
   };

@@ -2,8 +2,9 @@ import { writtenLeases, type BuiltReport, type RestoreAroundReport, type SafeBum
 import type { MemberPlan } from './member-directories.ts';
 import type { PlannedRestore } from './plan-restore.ts';
 import type { RestorePlanDocument, RestoreResultDocument } from './restore-result.ts';
+import type { ForecastRestore } from './forecast-restore.ts';
 
-export function describeRestorePlan(planned: PlannedRestore, members: MemberPlan['members']): RestorePlanDocument {
+export function describeRestorePlan(planned: ForecastRestore, members: MemberPlan['members']): RestorePlanDocument {
   const { plan, origin, beforeDelete, bumped, safeBump } = planned;
   return {
     cluster: plan.cluster,
@@ -16,6 +17,7 @@ export function describeRestorePlan(planned: PlannedRestore, members: MemberPlan
     deltas: plan.deltas.map(({ key }) => key),
     bytesToFetch: plan.bytesToFetch,
     expectedDbBytes: plan.expectedDbBytes,
+    database: planned.database,
     beforeDelete,
     bumped,
     safeBump: safeBump && describeSafeBump(safeBump),

@@ -2,23 +2,26 @@ import { resolve } from 'node:path';
 import {
   readClusterFacts,
   type MemberSettings,
+  type BeforeDelete,
+  type DatabaseForecast,
   distinctWarnings,
   EtcdOpsError,
+  forecastDatabase,
+  type ForecastOptions,
   inspectStore,
+  type Inventory,
   planRestore,
   planRestoreFrom,
   planSafeBump,
   restore,
   restoreAround,
-  Warning,
-  type BeforeDelete,
-  type Inventory,
   type RestoreAroundOptions,
   type RestoreAroundReport,
   type RestoreOptions,
   type RestorePlan,
   type RestoreTarget,
   type SafeBump,
+  Warning,
 } from '@etcd-ops/core';
 import { adoptRepository } from './adopted-repository.ts';
 import { originOf, writersOf, type BackupOrigin } from './backup-origin.ts';
@@ -41,6 +44,8 @@ interface Found extends AsyncDisposable {
   captured?: Inventory;
   /** Reads the settings that the cluster had; absent for a file and for backups of other tools. */
   readSettings?: () => Promise<MemberSettings>;
+  /** Absent for a plan by the names of objects alone. */
+  forecast?(options: Omit<ForecastOptions, 'store' | 'plan'>): Promise<DatabaseForecast>;
   run(options: RunOptions): Promise<RestoreAroundReport>;
 }
 
@@ -87,6 +92,7 @@ async function inRepository(
     origin: originOf(plan, await writersOf(store, inventory, signal)),
     captured: inventory,
     readSettings: () => readClusterFacts(store, inventory, plan, { signal }),
+    forecast: (options) => forecastDatabase({ ...options, store, inventory, identities, plan }),
     run: (options) =>
       restoreAround({ ...options, store, inventory, identities, safeBump, restoreTo: fixed(restoreTo, plan) }),
     [Symbol.asyncDispose]: nothing,
@@ -130,6 +136,7 @@ async function inForeign(
       plan,
       beforeDelete,
       captured,
+      forecast: (options) => forecastDatabase({ ...options, store, inventory, plan }),
       run: async (options) => {
         const bump = { safeBump: safeBump && { captured } };
         const report = await restoreAround({
@@ -173,6 +180,7 @@ async function inFile(wish: RestoreWish, path: string, { signal }: RestoreContex
   return {
     plan,
     beforeDelete,
+    forecast: (options) => forecastDatabase({ ...options, store, plan, verify: false }),
     run: async ({ receipt, ...options }) => {
       const whole = { plan, damaged: [] };
       const signed = receipt && {

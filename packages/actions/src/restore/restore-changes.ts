@@ -1,5 +1,7 @@
 import type { RestoreChanges } from '@etcd-ops/bus';
-import { durationMs, EtcdOpsError, type RestoreOptions } from '@etcd-ops/core';
+import { DEFAULT_QUOTA_BYTES, durationMs, EtcdOpsError, type RestoreOptions } from '@etcd-ops/core';
+import { ValueError } from '@etcd-ops/messages';
+import { parseHistory } from '@etcd-ops/values';
 
 /** `leaseUnknownTtl` is `leaseUnknownTtlSeconds` in the syntax of the flag, as requests over NATS may have it. */
 export type WantedChanges = { [Name in keyof RestoreChanges]?: RestoreChanges[Name] | undefined } & {
@@ -7,7 +9,10 @@ export type WantedChanges = { [Name in keyof RestoreChanges]?: RestoreChanges[Na
 };
 
 /** The same changes as options of the engine. */
-export type StateChanges = Pick<RestoreOptions, 'bumpRevision' | 'leases' | 'leaseUnknownTtlSeconds' | 'dropAlarms'> & {
+export type StateChanges = Pick<
+  RestoreOptions,
+  'bumpRevision' | 'leases' | 'leaseUnknownTtlSeconds' | 'dropAlarms' | 'keepHistory' | 'quotaBytes'
+> & {
   safeBump: boolean;
 };
 
@@ -28,6 +33,8 @@ export function settleChanges(wanted: WantedChanges, say: SayChange = asField): 
     markCompacted: {},
     safeBump: { safeBump: wanted.safeBump ?? false },
     clearAlarms: { dropAlarms: wanted.clearAlarms ?? false },
+    keepHistory: history(wanted, say),
+    quotaBackendBytes: quota(wanted),
   };
   return Object.assign({}, ...Object.values(settled)) as StateChanges;
 }
@@ -74,6 +81,22 @@ function unknownTtl(wanted: WantedChanges, say: SayChange): Pick<StateChanges, '
     );
   }
   return { leaseUnknownTtlSeconds: seconds };
+}
+
+function history({ keepHistory }: WantedChanges, say: SayChange): Pick<StateChanges, 'keepHistory'> {
+  if (keepHistory === undefined) return {};
+  try {
+    return { keepHistory: parseHistory(String(keepHistory)) };
+  } catch (error) {
+    if (!(error instanceof ValueError)) throw error;
+    throw usage(`${say('keepHistory', keepHistory)} is not possible`, error.message);
+  }
+}
+
+/** Source: etcd server/storage/quota.go, NewBackendQuota. */
+function quota({ quotaBackendBytes: bytes }: WantedChanges): Pick<StateChanges, 'quotaBytes'> {
+  if (bytes === undefined) return {};
+  return { quotaBytes: bytes < 0 ? Infinity : bytes === 0 ? DEFAULT_QUOTA_BYTES : bytes };
 }
 
 function usage(message: string, remedy: string): EtcdOpsError {

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { databaseOutcomeSchema } from '@etcd-ops/bus';
 
 const origin = z.object({
   clusterId: z.string(),
@@ -39,6 +40,7 @@ const stateShape = {
   beforeDelete: beforeDelete.optional(),
   bumped: z.object({ by: z.int(), revision: z.int() }).optional(),
   safeBump: safeBump.optional(),
+  database: databaseOutcomeSchema.optional(),
   warnings: z.array(z.string()),
 };
 

@@ -3,17 +3,19 @@ import { restoreCommandWords } from '@etcd-ops/messages';
 import type { SnapshotSource, SnapshotWriter, StateId } from '@etcd-ops/views';
 import { applyRestoreToFile } from './apply-restore.ts';
 import { planClusterRestore, type PlannedRestore } from './plan-restore.ts';
+import { forecastRestore } from './forecast-restore.ts';
 
 /** The console's downloads of snapshot files: the same as `etcd-ops restore --to-file`. */
 export const snapshotDownloads: SnapshotWriter = {
   async plan(state, isWatched, source) {
     const { name, flags, restoreMs } = source;
     await using planned = await planState(state, isWatched, source);
-    const { plan, bumped } = planned;
+    const { plan, bumped, database } = await forecastRestore(planned);
     return {
       deltas: plan.deltas.length,
       bytesToFetch: plan.bytesToFetch,
       databaseBytes: plan.expectedDbBytes,
+      quotaBytes: database?.quotaBytes,
       ...(restoreMs === undefined ? {} : { estimatedSeconds: Math.ceil(restoreMs / 1_000) }),
       ...(bumped === undefined ? {} : { continuesAt: bumped.revision }),
       ...sendWarnings(plan.warnings),

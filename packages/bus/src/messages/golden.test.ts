@@ -124,8 +124,8 @@ test('a restore that a version 1 worker would do differently has version 2, and 
   const versionMax = taskVersionMax('restore');
   expect(readTolerantly(taskSchema, restore, 'The task', { versionMax })).toEqual({ value: restore, unknown: [] });
   expect(() => readTolerantly(taskSchema, restore, 'The task')).toThrow('The task has version 2');
-  expect(() => readTolerantly(taskSchema, { ...restore, version: 4 }, 'The task', { versionMax })).toThrow(
-    'The task has version 4, and this etcd-ops reads version 3',
+  expect(() => readTolerantly(taskSchema, { ...restore, version: 5 }, 'The task', { versionMax })).toThrow(
+    'The task has version 5, and this etcd-ops reads version 4',
   );
 });
 

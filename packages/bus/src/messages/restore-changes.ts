@@ -18,6 +18,10 @@ export const restoreChangesShape = {
   safeBump: z.boolean().exactOptional(),
   /** Omits alarms: NOSPACE would keep the new cluster read-only. */
   clearAlarms: z.boolean().exactOptional(),
+  /** History in the restored database: `cluster` (default: as the cluster had it), `all`, `none`, a duration, or a number of revisions. */
+  keepHistory: z.union([z.string().min(1).max(64), z.number().int().min(0)]).exactOptional(),
+  /** The quota with which etcd will start; default: the one that the backups record. As for etcd, 0 is its default and -1 is none. */
+  quotaBackendBytes: z.number().int().min(-1).exactOptional(),
 };
 export const restoreChangesSchema = z.strictObject(restoreChangesShape);
 export type RestoreChanges = z.infer<typeof restoreChangesSchema>;
@@ -30,4 +34,6 @@ export const CHANGES_SINCE = {
   markCompacted: 2,
   safeBump: 2,
   clearAlarms: 2,
+  keepHistory: 4,
+  quotaBackendBytes: 4,
 } as const satisfies Record<keyof RestoreChanges, number>;

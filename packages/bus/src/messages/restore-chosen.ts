@@ -1,6 +1,21 @@
 import { z } from 'zod';
 import { isoTimeSchema, revisionSchema, timelineSchema } from './task-base.ts';
 
+/** A restored database, or the one that a plan expects, beside the quota that etcd will apply to it. */
+export const databaseOutcomeSchema = z.object({
+  bytes: z.number().int().min(0),
+  quotaBytes: z.number().int().min(0).optional().describe('absent: turned off'),
+  quotaSource: z.string().describe("given, recorded in the backups, or etcd's default"),
+  compactRevision: z.number().int().describe('history begins here; -1: never compacted'),
+  keptBy: z.string().describe('what decided the history: all (nothing is left out), cluster, size, quota or request'),
+  dropped: z
+    .object({ rows: z.number().int(), bytes: z.number().int() })
+    .optional()
+    .describe('rows of the backups that are left out'),
+  liveBytes: z.number().int().optional().describe('size with the live keys alone'),
+  overQuota: z.string().optional().describe('history or live-keys: etcd will refuse writes'),
+});
+
 /** Choices made where the request left them open; part of a plan's answer and of a restore's result. */
 export const restoreChosenShape = {
   /** Time by which the revision had certainly been reached; absent when it was not recorded. */
@@ -19,6 +34,7 @@ export const restoreChosenShape = {
       keysAfter: z.number().int().min(0).exactOptional(),
     })
     .exactOptional(),
+  database: databaseOutcomeSchema.exactOptional(),
   /** The revision was raised by `by`, to `revision`. */
   bumped: z.object({ by: z.number().int().min(1), revision: revisionSchema }).exactOptional(),
   /** How the size of a safe bump was calculated. */

@@ -6,15 +6,15 @@ import { CHANGES_SINCE, type RestoreChanges } from './restore-changes.ts';
 
 /**
  * The highest version of a restore task. Readers skip unknown fields, and a worker that skipped `leases: drop` would restore something
- * else. A task that uses fields added after version 1 therefore has version 2 or, for a snapshot file, 3; older workers leave it to newer
- * ones.
+ * else. A task that uses fields added after version 1 therefore has a higher version (`versionOfRestore`); older workers leave it to
+ * newer ones.
  */
-export const RESTORE_TASK_VERSION = 3;
+export const RESTORE_TASK_VERSION = 4;
 
 /** Restores into data directories below the worker's configured roots. Contains names only: the store comes from the spec. */
 export const restoreTaskSchema = z.object({
   ...taskBaseShape,
-  version: z.literal([1, 2, RESTORE_TASK_VERSION]),
+  version: z.literal([1, 2, 3, RESTORE_TASK_VERSION]),
   kind: z.literal('restore'),
   requestId: nameSchema,
   to: restoreTargetSchema,

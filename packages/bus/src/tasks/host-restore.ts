@@ -4,6 +4,7 @@ import type { Bus } from '../connection.ts';
 import type { PlanAnswer } from '../messages/plan-api.ts';
 import type { restoreRequestSchema } from '../messages/restore-api.ts';
 import { isPoolServed } from './served-pools.ts';
+import type { RestoreChanges } from '../messages/restore-changes.ts';
 
 /** The restorer on the host of one member, and the directory that it creates there. */
 export interface HostRestore {
@@ -33,8 +34,9 @@ export async function poolsWithoutRestorer(bus: Bus, pools: readonly string[]): 
 export function hostRestoreRequest(
   { cluster, revision, timeline, bumped }: Pick<PlanAnswer, 'cluster' | 'revision' | 'timeline' | 'bumped'>,
   { member, pool, dataDir }: HostRestore,
-  { initialCluster, token }: { initialCluster: string; token: string },
+  { initialCluster, token, changes = {} }: { initialCluster: string; token: string; changes?: RestoreChanges },
 ): z.input<typeof restoreRequestSchema> {
+  const { safeBump: _, ...common } = changes;
   const bump = bumped === undefined ? {} : { bumpRevision: bumped.by, markCompacted: true };
   return {
     cluster,
@@ -45,6 +47,7 @@ export function hostRestoreRequest(
     timeline,
     ...bump,
     clearAlarms: true,
+    ...common,
     dataDirs: [{ member, dataDir }],
   };
 }

@@ -245,15 +245,7 @@ describe('spellings of other tools', () => {
   test('flags for an embedded etcd are accepted without effect and reported in one line', async () => {
     const read = await readCommandLine(
       restoreCommand,
-      [
-        '--max-txn-ops',
-        '1024',
-        '--auto-compaction-mode=periodic',
-        '--embedded-etcd-quota-bytes',
-        '8589934592',
-        '--data-dir',
-        'd',
-      ],
+      ['--max-txn-ops', '1024', '--etcd-defrag-timeout=8m', '--max-request-bytes', '10485760', '--data-dir', 'd'],
       {},
     );
     if (read.kind === 'help') throw new Error('help was asked for');

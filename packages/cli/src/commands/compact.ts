@@ -4,7 +4,7 @@ import { outputFlags, progressFlags } from '../options/general-flags.ts';
 import { OLDER_WILL_DO } from '../options/moment-options.ts';
 import { identityFlags, packingFlags } from '../options/packing-options.ts';
 import { repositoryFlags, uploadFlags } from '../options/repository-options.ts';
-import { embeddedEtcdFlags } from '../options/unneeded-flags.ts';
+import { autoCompactionFlags, embeddedEtcdFlags } from '../options/unneeded-flags.ts';
 
 const NO_MEMBER = {
   en: 'compact works in a scratch directory of its own and makes no member',
@@ -55,6 +55,7 @@ export const compactCommand = defineCommand({
     skipHashCheck: unneeded({ en: 'what is compacted is always checked', zh: '合并时始终校验' }),
     maxFetchers: unneeded({ en: 'deltas are fetched ahead as they are needed', zh: '增量备份按需预取' }),
     defrag: unneeded({ en: 'the new file never has free pages', zh: '新文件没有碎片' }),
+    ...autoCompactionFlags,
     ...embedded,
   },
   examples: [

@@ -1,11 +1,16 @@
 import { defineCommand } from '../options/define-command.ts';
 import { etcdFlags } from '../options/etcd-options.ts';
-import { boolean, directory, duration, list, text } from '../options/flag.ts';
+import { boolean, directory, duration, type Flag, list, text } from '../options/flag.ts';
 import { outputFlags, progressFlags, yesFlags } from '../options/general-flags.ts';
 import { joinFlags } from '../options/join-options.ts';
 import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
 import { identityFlags } from '../options/packing-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
+import { historyFlags } from '../options/history-options.ts';
+
+function forQuorum<Value>({ section: _, en, zh, ...flag }: Flag<Value>): Flag<Value> {
+  return { ...flag, en: `quorum: ${en}`, zh: `quorum：${zh}` };
+}
 
 /** `etcd-ops recover space|member|quorum`: repairs a live cluster, or one that lost its majority. */
 export const recoverCommand = defineCommand({
@@ -75,6 +80,8 @@ export const recoverCommand = defineCommand({
       zh: 'quorum 配合 --nats：各成员主机上 restorer 的 ETCD_OPS_RESTORE_POOL',
       notInFile: true,
     }),
+    keepHistory: forQuorum(historyFlags.keepHistory),
+    quotaBackendBytes: forQuorum(historyFlags.quotaBackendBytes),
     ...identityFlags,
     ...etcdFlags,
     ...repositoryFlags,

@@ -1,5 +1,6 @@
 import type { OptionsOf } from './define-command.ts';
 import { boolean, choice, count, duration, text, time } from './flag.ts';
+import { historyFlags } from './history-options.ts';
 
 /** Each of these flags selects one moment; `others` returns those that it excludes. */
 const MOMENTS = ['revision', 'time', 'snapshot', 'before-delete', 'before-delete-prefix'] as const;
@@ -61,6 +62,7 @@ export const momentFlags = {
 
 /** Changes to the restored state. */
 export const changeFlags = {
+  ...historyFlags,
   bumpRevision: count({
     section: 'change',
     value: 'revisions',

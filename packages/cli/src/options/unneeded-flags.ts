@@ -9,9 +9,6 @@ const NO_CHUNKS: LocalizedText = { en: 'restore uploads nothing', zh: '恢复不
 
 /** Flags of tools that replay deltas through an embedded etcd. */
 export const embeddedEtcdFlags = {
-  autoCompactionMode: unneeded(NO_EMBEDDED_ETCD),
-  autoCompactionRetention: unneeded(NO_EMBEDDED_ETCD),
-  embeddedEtcdQuotaBytes: unneeded(NO_EMBEDDED_ETCD),
   maxTxnOps: unneeded(NO_EMBEDDED_ETCD),
   maxCallSendMessageSize: unneeded(NO_EMBEDDED_ETCD),
   maxRequestBytes: unneeded(NO_EMBEDDED_ETCD),
@@ -23,6 +20,15 @@ export const embeddedEtcdFlags = {
     en: 'deltas are read from the store as they are written, nothing is kept in between',
     zh: '增量边读边写，无需临时目录',
   }),
+};
+
+const NO_HISTORY: LocalizedText = { en: 'the new full snapshot keeps no history', zh: '新的全量备份不保留历史' };
+
+/** These decide the history of a restore. */
+export const autoCompactionFlags = {
+  autoCompactionMode: unneeded(NO_HISTORY),
+  autoCompactionRetention: unneeded(NO_HISTORY),
+  embeddedEtcdQuotaBytes: unneeded(NO_HISTORY),
 };
 
 export const chunkFlags = {

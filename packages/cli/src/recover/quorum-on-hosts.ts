@@ -8,6 +8,7 @@ import { formatCount, renderTable } from '@etcd-ops/messages';
 import type { QuorumRecovery, RecoverQuorumOptions } from './quorum-options.ts';
 import { madeFor, type QuorumRecord } from './quorum-record.ts';
 import { awaitRestores, planNewest, requestRestores } from './restore-on-hosts.ts';
+import { wantedHistoryOf } from '../options/history-options.ts';
 
 /**
  * Restores the newest state through the restorers on the members' hosts.
@@ -36,7 +37,8 @@ export async function restoreThroughServices(
     });
     return undefined;
   }
-  const plan = await planNewest(bus, cluster);
+  const changes = wantedHistoryOf(options);
+  const plan = await planNewest(bus, cluster, changes);
   const { timeline, revision } = plan;
   const dataDirFor = (token: string): string => options.dataDir ?? `${startDataDir}/${token}`;
   let record = await begin({ timeline, revision, isOnHosts: true, dataDirFor });
@@ -59,7 +61,7 @@ export async function restoreThroughServices(
     const progress = new ProgressLine(process.stderr, options.progress);
     try {
       if (ids === undefined) await save({ ...record, requested });
-      const accepted = ids ?? (await requestRestores(bus, hostsOf(record), chosen, record));
+      const accepted = ids ?? (await requestRestores(bus, hostsOf(record), chosen, { ...record, changes }));
       await save({ ...record, requested: { ...requested, ids: accepted } });
       await awaitRestores(bus, accepted, { progress, signal });
     } catch (error) {

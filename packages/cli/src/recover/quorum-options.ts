@@ -2,8 +2,9 @@ import type { MemberSpec } from '@etcd-ops/core';
 import type { IdentityOptions } from '../options/packing-options.ts';
 import type { QuorumRecord } from './quorum-record.ts';
 import type { RecoverOptions } from './run-space.ts';
+import type { HistoryOptions } from '../options/history-options.ts';
 
-export interface RecoverQuorumOptions extends RecoverOptions, IdentityOptions {
+export interface RecoverQuorumOptions extends HistoryOptions, RecoverOptions, IdentityOptions {
   initialCluster?: string;
   /** Members that gave no answer, and are off. */
   stopped?: string[];

@@ -1,11 +1,12 @@
 import {
+  type Bus,
   callApi,
+  type HostRestore,
   hostRestoreRequest,
+  type PlanAnswer,
   planAnswerSchema,
   restoreAnswerSchema,
-  type Bus,
-  type HostRestore,
-  type PlanAnswer,
+  type RestoreChanges,
 } from '@etcd-ops/bus';
 import { awaitJob } from '../first-backup/await-job.ts';
 import type { ProgressLine } from '../output/progress-line.ts';
@@ -13,8 +14,8 @@ import type { ProgressLine } from '../output/progress-line.ts';
 const PLAN_TIMEOUT_MS = 70_000;
 
 /** Returns what a restore of the newest state would choose. */
-export async function planNewest(bus: Bus, cluster: string): Promise<PlanAnswer> {
-  const request = { cluster, safeBump: true };
+export async function planNewest(bus: Bus, cluster: string, changes: RestoreChanges): Promise<PlanAnswer> {
+  const request = { cluster, ...changes, safeBump: true };
   return await callApi(bus, 'plan', request, { answer: planAnswerSchema, timeoutMs: PLAN_TIMEOUT_MS });
 }
 
@@ -26,7 +27,7 @@ export async function requestRestores(
   bus: Bus,
   hosts: readonly HostRestore[],
   plan: PlanAnswer,
-  membership: { initialCluster: string; token: string },
+  membership: { initialCluster: string; token: string; changes: RestoreChanges },
 ): Promise<string[]> {
   return await Promise.all(
     hosts.map(async (host) => {

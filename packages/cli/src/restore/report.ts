@@ -1,18 +1,20 @@
 import {
+  type BackupOrigin,
   describeOrigin,
   describeRestore,
   describeRestorePlan,
   FILE_CLUSTER,
-  type BackupOrigin,
+  type ForecastRestore,
   type MemberPlan,
   type PlannedRestore,
   type StartFiles,
 } from '@etcd-ops/actions';
 import {
-  writtenLeases,
+  type DatabaseOutcome,
   type RestoreAroundReport,
   type SafeBump,
   type Warning,
+  writtenLeases,
   type WrittenSnapshot,
 } from '@etcd-ops/core';
 import {
@@ -35,7 +37,7 @@ const DATABASE = { en: 'database', zh: '数据库' };
 const REVISION = 'revision';
 const FOR_ETCD = { en: 'for etcd', zh: '适用 etcd' };
 
-export function emitPlan(planned: PlannedRestore, { members }: MemberPlan, output: Output): void {
+export function emitPlan(planned: ForecastRestore, { members }: MemberPlan, output: Output): void {
   if (output === 'json') return emitJson(describeRestorePlan(planned, members));
   const { plan } = planned;
   const cut = plan.cutFull
@@ -50,6 +52,7 @@ export function emitPlan(planned: PlannedRestore, { members }: MemberPlan, outpu
     [{ en: 'deltas', zh: '增量备份' }, formatCount(plan.deltas.length)],
     [{ en: 'to fetch', zh: '需读取' }, formatBytes(plan.bytesToFetch)],
     [DATABASE, { en: `about ${size}`, zh: `约 ${size}` }],
+    ...outcomeRows(planned.database),
     ...members.map(({ member, dataDir }) => [member, dataDir]),
     ...noteRows(plan.warnings),
   ]);
@@ -80,6 +83,7 @@ export function emitReport(
     [{ en: 'rows appended', zh: '追加的行数' }, formatCount(report.rowsAppended)],
     [{ en: 'leases', zh: '租约' }, leases],
     [DATABASE, formatBytes(report.databaseBytes)],
+    ...outcomeRows(report.database),
     [FOR_ETCD, report.target],
     [{ en: 'cluster id', zh: '集群 ID' }, report.clusterId.toString(16)],
     ...memberRows(report.members, startFiles),
@@ -104,6 +108,7 @@ export function emitFile(
     ...changeRows({ ...report, beforeDelete: planned.beforeDelete }),
     [{ en: 'file', zh: '文件' }, file.path],
     [{ en: 'size', zh: '大小' }, formatBytes(file.bytes)],
+    ...outcomeRows(report.database),
     ['sha-256', file.sha256],
     [FOR_ETCD, report.target],
     ...noteRows(report.warnings),
@@ -138,6 +143,39 @@ function stateRows({
     [REVISION, { en: `${count} of timeline ${timeline}`, zh: `${count}（时间线 ${timeline}）` }],
     [{ en: 'observed', zh: '对应时间' }, describeObserved(latestObservedMs)],
   ];
+}
+
+const QUOTA_SOURCES: Record<DatabaseOutcome['quotaSource'], LocalizedText> = {
+  given: { en: 'as given', zh: '由参数指定' },
+  recorded: { en: "the cluster's", zh: '集群的配额' },
+  default: { en: "etcd's default; the backups record none", zh: 'etcd 的默认值；备份中没有记录' },
+};
+
+const KEPT_BY: Record<DatabaseOutcome['keptBy'], LocalizedText> = {
+  all: { en: 'all that the backups hold', zh: '备份中的全部历史' },
+  cluster: { en: 'as the cluster had it', zh: '与集群当时一致' },
+  size: { en: "as much as fits the size of the cluster's file", zh: '以集群数据库文件的大小为限' },
+  quota: { en: 'as much as fits the quota', zh: '以配额为限' },
+  request: { en: 'as requested', zh: '按要求保留' },
+};
+
+/** The quota and the history of a database, for below its size. */
+export function outcomeRows(database: DatabaseOutcome | undefined): string[][] {
+  if (database === undefined) return [];
+  const { quotaBytes, quotaSource, compactRevision, keptBy } = database;
+  const [source, kept, from] = [QUOTA_SOURCES[quotaSource], KEPT_BY[keptBy], formatCount(Math.max(compactRevision, 1))];
+  const size = quotaBytes === undefined ? { en: 'none', zh: '无' } : formatBytes(quotaBytes);
+  const rows: FactRow[] = [
+    [
+      { en: 'quota', zh: '配额' },
+      { en: `${ownText(size)} (${source.en})`, zh: `${ownText(size)}（${source.zh}）` },
+    ],
+    [
+      { en: 'history', zh: '历史' },
+      { en: `from revision ${from} (${kept.en})`, zh: `自 revision ${from} 起（${kept.zh}）` },
+    ],
+  ];
+  return rows.map((row) => row.map(ownText));
 }
 
 function memberRows(

@@ -4,6 +4,7 @@ import {
   applyRestoreToFile,
   describeRestore,
   fileName,
+  forecastRestore,
   giveTo,
   type MemberPlan,
   type MemberStart,
@@ -27,6 +28,7 @@ import {
   sameRevisionHint,
   Warning,
 } from '@etcd-ops/core';
+import { shellWord } from '@etcd-ops/messages';
 import type { ChangeOptions, MomentOptions } from '../options/moment-options.ts';
 import type { AdoptingOptions } from '../options/layout-options.ts';
 import type { IdentityOptions } from '../options/packing-options.ts';
@@ -36,6 +38,7 @@ import { withProgress, type ProgressMode } from '../output/progress-line.ts';
 import { say } from '../output/say.ts';
 import { emitFile, emitFinished, emitPlan, emitReport } from './report.ts';
 import { planSource } from './restore-source.ts';
+import { wantedHistoryOf } from '../options/history-options.ts';
 
 export interface RestoreOptions
   extends RepositoryOptions, AdoptingOptions, IdentityOptions, MomentOptions, ChangeOptions {
@@ -99,7 +102,13 @@ export async function runRestore(options: RestoreOptions, planned?: PlannedResto
     await giveMembersTo(owner, members.members);
     return emitFinished(finished, await writeFiles(starts, options), options.output);
   }
-  if (options.plan === true) return emitPlan(restoring, members, output);
+  if (options.plan === true) {
+    return emitPlan(
+      await forecastRestore(restoring, { isExact: true, tempDir: options.tempDir, signal }),
+      members,
+      output,
+    );
+  }
 
   const parents = missingParents(members.members.flatMap(({ dataDir, walDir = dataDir }) => [dataDir, walDir]));
   const place = {
@@ -161,11 +170,13 @@ function withWordForOthers(
   }
   // It adds keys, which all members must have.
   const forMirror = options.forMirror === undefined ? '' : ` --for-mirror ${options.forMirror}`;
+  const { keepHistory } = wantedHistoryOf(options);
+  const history = keepHistory === undefined ? '' : ` --keep-history ${shellWord(keepHistory)}`;
   const word = sameRevisionHint({
     restored: members.length,
     members: initialCluster.length,
     isNamed: options.revision !== undefined || options.snapshot !== undefined,
-    ask: `--revision ${revision} --timeline ${timeline}${forMirror}`,
+    ask: `--revision ${revision} --timeline ${timeline}${history}${forMirror}`,
   });
   return word.length === 0 ? plan : { ...plan, warnings: [...warnings, ...word] };
 }
@@ -195,6 +206,8 @@ async function startsOf(
       remedy: 'Name another directory with --start-files; nothing is replaced.',
     });
   }
+  // The database was made to fit this quota.
+  const quotaBytes = options.quotaBackendBytes;
   const etcdVersion = options.target ?? plan.full.manifest.etcdVersion;
   return planStart(
     {
@@ -206,7 +219,10 @@ async function startsOf(
         walDir,
       })),
       etcdVersion,
-      learned: await readSettings?.(),
+      learned: {
+        ...(await readSettings?.()),
+        ...(quotaBytes === undefined ? {} : { quotaBytes, isQuotaOff: quotaBytes < 0 }),
+      },
     },
     options,
   );

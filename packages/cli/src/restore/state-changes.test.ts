@@ -21,6 +21,16 @@ describe('changes to the restored state', () => {
     { line: ['--safe-bump'], is: { safeBump: true, bumpRevision: undefined } },
     { line: ['--safe-bump', '--mark-compacted'], is: { safeBump: true } },
     { line: ['--leases', 'drop', '--clear-alarms'], is: { leases: 'drop', dropAlarms: true } },
+    { line: ['--keep-history', '2h'], is: { keepHistory: { kind: 'duration', ms: 7_200_000 } } },
+    { line: ['--auto-compaction-retention', '1'], is: { keepHistory: { kind: 'duration', ms: 3_600_000 } } },
+    {
+      line: ['--auto-compaction-mode', 'revision', '--auto-compaction-retention', '9'],
+      is: { keepHistory: { kind: 'revisions', count: 9 } },
+    },
+    { line: ['--auto-compaction-retention', '30m', '--keep-history', 'all'], is: { keepHistory: { kind: 'all' } } },
+    { line: ['--embedded-etcd-quota-bytes', '8589934592'], is: { quotaBytes: 2 ** 33 } },
+    { line: ['--quota-backend-bytes', '0'], is: { quotaBytes: 2 ** 31 } },
+    { line: ['--quota-backend-bytes=-1'], is: { quotaBytes: Infinity } },
     { line: ['--lease-unknown-ttl', '1m30s'], is: { leaseUnknownTtlSeconds: 90 } },
   ])('$line', async ({ line, is }) => {
     expect(await changesOf(...line)).toMatchObject(is);

@@ -2,6 +2,7 @@ import { settleChanges, type SayChange, type WantedChanges } from '@etcd-ops/act
 import type { RestoreChanges } from '@etcd-ops/bus';
 import { flagName } from '../options/define-command.ts';
 import type { ChangeOptions } from '../options/moment-options.ts';
+import { wantedHistoryOf } from '../options/history-options.ts';
 
 const asFlag: SayChange = (name, value) => `--${flagName(name)}${value === undefined ? '' : ` ${value}`}`;
 
@@ -12,6 +13,7 @@ const asFlag: SayChange = (name, value) => `--${flagName(name)}${value === undef
 export function wantedChangesOf(options: Partial<ChangeOptions>): WantedChanges {
   const { leases, leaseUnknownTtl, bumpRevision, markCompacted, safeBump, clearAlarms } = options;
   const leaseUnknownTtlSeconds = leaseUnknownTtl === undefined ? undefined : leaseUnknownTtl / 1000;
+  const { keepHistory, quotaBackendBytes } = wantedHistoryOf(options);
   // Every field of a request has its flag.
   const wanted = {
     leases,
@@ -20,6 +22,8 @@ export function wantedChangesOf(options: Partial<ChangeOptions>): WantedChanges 
     markCompacted,
     safeBump,
     clearAlarms,
+    keepHistory,
+    quotaBackendBytes,
   } satisfies Record<keyof RestoreChanges, unknown>;
   settleChanges(wanted, asFlag);
   return wanted;

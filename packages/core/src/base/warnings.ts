@@ -81,15 +81,15 @@ const TEXTS = {
     `Every other member must get the same revision: ${ask}, also if there are newer backups by then.`,
   formerName: ({ former, cluster }: { former: string; cluster: string }) =>
     `These are backups of ${former}: their folder was copied or renamed to ${cluster}.`,
-  plannedByNames: (_: Record<string, never>) => 'Based on object names only: no object was read yet.',
+  plannedByNames: (_facts: Record<string, never>) => 'Based on object names only: no object was read yet.',
   logEndTorn: ({ path, rule }: { path: string; rule: string }) =>
     `${path}: the last record was not written whole (${rule}); etcd cuts it off`,
   raftSnapshotDamaged: ({ path, rule }: { path: string; rule: string }) =>
     `${path} is damaged (${rule}); etcd takes the one before`,
-  hashNotChecked: (_: Record<string, never>) => 'No hash was checked, only the structure of the file.',
+  hashNotChecked: (_facts: Record<string, never>) => 'No hash was checked, only the structure of the file.',
   sameFileForOthers: ({ hasLog, ask }: { hasLog: boolean; ask: string }) =>
     `Every other member must be restored from the same ${hasLog ? 'file and log' : 'file'}, to the same revision: ${ask}`,
-  logMissing: (_: Record<string, never>) => `No log was found beside the file: ${WITHOUT_LOG}`,
+  logMissing: (_facts: Record<string, never>) => `No log was found beside the file: ${WITHOUT_LOG}`,
   logEmpty: ({ walDir }: { walDir: string }) => `${walDir} holds no log: ${WITHOUT_LOG}`,
   logUnusable: ({ problem }: { problem: string }) =>
     `The log beside the file could not be used (${problem}): ${WITHOUT_LOG}`,
@@ -99,6 +99,8 @@ const TEXTS = {
     `The log holds ${counted(count, 'transaction')} that earlier patch releases of this etcd accept and later ones refuse. The files do not name the release, so what may have been acknowledged was applied.`,
   logAuthChangesLost: ({ count }: { count: number }) =>
     `${counted(count, 'change')} of users or roles in the log could not be applied: check them.`,
+  sizeUncertain: ({ problem }: { problem: string }) =>
+    `The size of the database is only an estimate, because the backups could not be read for it: ${problem}`,
 };
 
 export type WarningId = keyof typeof TEXTS;

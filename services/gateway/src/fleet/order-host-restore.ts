@@ -1,6 +1,6 @@
 import { hostRestoreRequest, type PlanAnswer } from '@etcd-ops/bus';
 import type { HostRestoreOrder, HostRestorePlan, HostRestoreStart, RestoreHost } from '@etcd-ops/http-api';
-import { commandOf, factsOf, newClusterToken } from './order-restore.ts';
+import { changesOf, commandOf, factsOf, newClusterToken } from './order-restore.ts';
 
 /** The request for the plan of one member. It is refused if no restorer serves the pool. */
 export function hostPlanRequest(
@@ -12,6 +12,7 @@ export function hostPlanRequest(
   return {
     cluster,
     pool,
+    ...changesOf(order),
     initialCluster,
     dataDirs: [{ member, dataDir }],
     ...(revision === undefined ? {} : { revision }),
@@ -27,7 +28,7 @@ export function hostStartRequest(cluster: string, start: HostRestoreStart): Retu
   const bumped = continuesAt === undefined ? {} : { bumped: { by: continuesAt - revision, revision: continuesAt } };
   // The cluster id follows from it. Members with other data get another id, and etcd refuses them.
   const token = [planned, timeline, revision, continuesAt ?? revision].join('-');
-  return hostRestoreRequest({ ...state, ...bumped }, host, { initialCluster, token });
+  return hostRestoreRequest({ ...state, ...bumped }, host, { initialCluster, token, changes: changesOf(start) });
 }
 
 interface PlanContext {
@@ -45,7 +46,13 @@ export function describeHostRestore(plan: PlanAnswer, context: PlanContext): Hos
   const facts = factsOf(plan, restoreMs);
   const { revision, timeline, continuesAt } = facts;
   const token = newClusterToken();
-  const state = { revision, timeline, token, ...(continuesAt === undefined ? {} : { continuesAt }) };
+  const state = {
+    revision,
+    timeline,
+    token,
+    changes: order.changes ?? {},
+    ...(continuesAt === undefined ? {} : { continuesAt }),
+  };
   const commands = hosts.map((host) => commandOf(hostStartRequest(cluster, { ...state, initialCluster, host }), flags));
   return { ...facts, token, commands };
 }

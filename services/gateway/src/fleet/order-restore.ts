@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto';
-import type { PlanAnswer, RestoreRequest } from '@etcd-ops/bus';
+import { type PlanAnswer, type RestoreChanges, restoreChangesSchema, type RestoreRequest } from '@etcd-ops/bus';
 import type { RestoreOrder, RestorePlan } from '@etcd-ops/http-api';
 import { restoreCommandWords } from '@etcd-ops/messages';
+import { EtcdOpsError } from '@etcd-ops/core';
 
 /** The cluster id follows from the token and the members. With the old id, a member that still runs would join the restored cluster. */
 export function newClusterToken(): string {
@@ -14,6 +15,7 @@ export function restoreRequest(cluster: string, order: RestoreOrder): RestoreReq
   return {
     cluster,
     token,
+    ...changesOf(order),
     ...(revision === undefined ? {} : { revision }),
     ...(timeline === undefined ? {} : { timeline }),
     initialCluster: initialCluster(order),
@@ -22,6 +24,17 @@ export function restoreRequest(cluster: string, order: RestoreOrder): RestoreReq
     // Watching clients would miss changes if revisions began again below those they remember. It also marks the old ones compacted.
     ...(isWatched ? { safeBump: true } : {}),
   };
+}
+
+/** @throws EtcdOpsError USAGE for anything but a change to the restored state. */
+export function changesOf({ changes = {} }: Pick<RestoreOrder, 'changes'>): RestoreChanges {
+  const { data, error } = restoreChangesSchema.safeParse(changes);
+  if (data !== undefined) return data;
+  const problems = error.issues.map(({ path, message }) => `${['changes', ...path].join('.')}: ${message}`);
+  throw new EtcdOpsError('USAGE', {
+    message: problems.join('; '),
+    remedy: 'docs/MESSAGES.md lists the fields of a restore.',
+  });
 }
 
 interface PlanContext {
@@ -51,6 +64,7 @@ export function factsOf(plan: PlanAnswer, expectedMs: number | undefined): Omit<
     deltas: deltas.length,
     bytesToFetch,
     databaseBytes: expectedDbBytes,
+    quotaBytes: plan.database?.quotaBytes,
     warnings,
     warningFacts: plan.warningFacts,
     ...(latestObserved === undefined ? {} : { time: latestObserved }),

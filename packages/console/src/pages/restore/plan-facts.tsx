@@ -24,6 +24,7 @@ export function PlanFacts(props: {
     [texts.moment, `${nameOf(plan)}${common.comma}${common.revision(revision.toLocaleString(language))}`],
     [texts.read, texts.objects(deltas, formatBytes(bytesToFetch))],
     [texts.write, write(formatBytes(databaseBytes))],
+    ...(plan.quotaBytes === undefined ? [] : [[texts.quota, formatBytes(plan.quotaBytes)]]),
     [
       texts.time,
       estimatedSeconds === undefined ? texts.unknownTime : texts.about(age(estimatedSeconds * 1_000, common)),

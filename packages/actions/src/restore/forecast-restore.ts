@@ -1,0 +1,47 @@
+import { describeError, isEtcdOpsError, Warning, type DatabaseOutcome } from '@etcd-ops/core';
+import type { PlannedRestore } from './plan-restore.ts';
+
+export interface ForecastRestore extends Pick<
+  PlannedRestore,
+  'plan' | 'origin' | 'beforeDelete' | 'bumped' | 'safeBump'
+> {
+  /** Absent when the backups could not be read for it; a warning then says why. */
+  database: DatabaseOutcome | undefined;
+}
+
+/**
+ * Adds the expected database, beside its quota, to a plan that is shown. `isExact` reads a long chain as the restore would, so that the
+ * size of the live keys is known. A plan needs neither a key nor sound objects, so a forecast that fails is only a warning.
+ */
+export async function forecastRestore(
+  planned: PlannedRestore,
+  {
+    isExact = false,
+    tempDir,
+    signal,
+  }: { isExact?: boolean; tempDir?: string | undefined; signal?: AbortSignal | undefined } = {},
+): Promise<ForecastRestore> {
+  const { plan, changes, wish, bumped } = planned;
+  const { keepHistory, quotaBytes } = changes;
+  const options = {
+    keepHistory,
+    quotaBytes,
+    bumpRevision: bumped?.by,
+    skipHashCheck: wish.skipHashCheck ?? false,
+    signal,
+  };
+  const problems: Warning[] = [];
+  for (const exact of isExact ? [{ scratchDir: tempDir }, undefined] : [undefined]) {
+    try {
+      const forecast = await planned.forecast?.({ ...options, exact });
+      if (forecast === undefined) break;
+      const { warnings, ...database } = forecast;
+      const expected = { expectedDbBytes: database.bytes, warnings: [...plan.warnings, ...warnings, ...problems] };
+      return { ...planned, plan: { ...plan, ...expected }, database };
+    } catch (error) {
+      if (!isEtcdOpsError(error) || error.code === 'CANCELLED' || error.code === 'USAGE') throw error;
+      if (problems.length === 0) problems.push(new Warning('sizeUncertain', { problem: describeError(error) }));
+    }
+  }
+  return { ...planned, plan: { ...plan, warnings: [...plan.warnings, ...problems] }, database: undefined };
+}

@@ -1,0 +1,77 @@
+import { UsageError, ValueError } from '@etcd-ops/messages';
+import { historyOfAutoCompaction, parseHistory, parseQuota } from '@etcd-ops/values';
+import type { OptionsOf } from './define-command.ts';
+import { bytes, choice, text, type Flag } from './flag.ts';
+
+const keepHistory: Flag<string | undefined> = {
+  ...text({
+    section: 'change',
+    value: 'all|none|duration|revisions',
+    form: 'ascii',
+    defaultText: { en: 'what the cluster had', zh: '与集群当时一致' },
+    en: 'history that the restored database keeps, such as 2h or 10000; all may exceed the quota',
+    zh: '恢复出的数据库保留多少历史，如 2h 或 10000；all 可能超出配额',
+  }),
+  parse: (given) => {
+    parseHistory(given);
+    return given;
+  },
+};
+
+const quotaBackendBytes: Flag<number | undefined> = {
+  ...bytes({
+    section: 'change',
+    aliases: ['embedded-etcd-quota-bytes'],
+    defaultText: { en: "the cluster's, else 2 GiB", zh: '集群的配额，未知时为 2 GiB' },
+    en: 'quota with which the restored etcd will start; history is left out to stay below it',
+    zh: '恢复出的 etcd 启动时的配额；为不超出配额，会略去较早的历史',
+  }),
+  parse: parseQuota,
+};
+
+/** How much history a restored database keeps. The flags for auto compaction are those of etcd and of gardener's tool. */
+export const historyFlags = {
+  keepHistory,
+  autoCompactionMode: choice(['periodic', 'revision'], {
+    section: 'change',
+    defaultText: { en: 'periodic', zh: 'periodic' },
+    en: 'unit of --auto-compaction-retention',
+    zh: '--auto-compaction-retention 的单位',
+  }),
+  autoCompactionRetention: text({
+    section: 'change',
+    value: 'amount',
+    form: 'ascii',
+    en: 'like --keep-history, as etcd writes it: a duration or hours, or revisions; 0 keeps all',
+    zh: '作用同 --keep-history，写法与 etcd 相同：时长、小时数或 revision 个数；0 表示全部保留',
+  }),
+  quotaBackendBytes,
+};
+export type HistoryOptions = OptionsOf<typeof historyFlags>;
+
+/**
+ * Returns these flags as the fields of a request. `--keep-history` overrides the flags for auto compaction.
+ * @throws UsageError for a retention that does not fit its mode.
+ */
+export function wantedHistoryOf(options: HistoryOptions): { keepHistory?: string; quotaBackendBytes?: number } {
+  const {
+    autoCompactionMode: mode = 'periodic',
+    autoCompactionRetention: retention,
+    quotaBackendBytes: quota,
+  } = options;
+  try {
+    const kept =
+      options.keepHistory ?? (retention === undefined ? undefined : historyOfAutoCompaction(mode, retention));
+    return {
+      ...(kept === undefined ? {} : { keepHistory: kept }),
+      ...(quota === undefined ? {} : { quotaBackendBytes: quota }),
+    };
+  } catch (error) {
+    if (!(error instanceof ValueError)) throw error;
+    const message = {
+      en: `--auto-compaction-retention ${retention} is not possible in mode ${mode}`,
+      zh: `${mode} 模式下 --auto-compaction-retention 不能是 ${retention}`,
+    };
+    throw new UsageError([{ message, remedy: error.said }]);
+  }
+}
