@@ -258,6 +258,9 @@ importers:
       '@etcd-ops/http-api':
         specifier: workspace:*
         version: link:../http-api
+      '@etcd-ops/local-servers':
+        specifier: workspace:*
+        version: link:../local-servers
       '@etcd-ops/messages':
         specifier: workspace:*
         version: link:../messages

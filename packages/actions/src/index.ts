@@ -68,6 +68,10 @@ export {
   type UndeleteResult,
 } from './undelete/undelete-result.ts';
 
+// Rehearsing a recovery
+export { findEtcds } from './verify/installed-etcd.ts';
+export { rehearseRecovery } from './verify/rehearse-recovery.ts';
+
 // Live keys
 export { LiveCluster } from './live/live-cluster.ts';
 export { openLivePages, type LiveHandlers, type WatchedChanges } from './live/live-pages.ts';

@@ -56,7 +56,7 @@ export { checkMemberSpecs, parseInitialCluster, type MemberSpec } from './format
 export { computeMembership } from './formats/datadir/membership.ts';
 export { RECEIPT_NAME } from './formats/datadir/receipt.ts';
 export { readRaftSnapshot } from './formats/datadir/raft-snapshot-reader.ts';
-export { ETCD_TARGETS, type EtcdTarget } from './formats/datadir/store-buckets.ts';
+export { ETCD_TARGETS, targetOfVersion, type EtcdTarget } from './formats/datadir/store-buckets.ts';
 export { FIRST_WAL_NAME } from './formats/datadir/wal-format.ts';
 export { readWal } from './formats/datadir/wal-reader.ts';
 export { type Codec } from './formats/codec/codec.ts';
@@ -192,6 +192,8 @@ export { mergeDeltas, type MergedDelta } from './operations/merge/merge-deltas.t
 export { planMerges, windowName, type MergeDoubts, type MergeJob } from './operations/merge/plan-merges.ts';
 export { proveEdge } from './operations/verify/prove-edge.ts';
 export { proveStoredEdge } from './operations/verify/prove-stored-edge.ts';
+export type { Rehearsal, RehearsedRestore } from './operations/verify/prove-outcome.ts';
+export type { ProofComparison, ProofOutcome } from './repository/proof-record.ts';
 export { removeObsoleteEvidence } from './operations/verify/obsolete-evidence.ts';
 export { type ExpectedHash } from './operations/verify/hash-comparison.ts';
 export { verifyRepository } from './operations/verify/verify-repository.ts';

@@ -47,6 +47,10 @@ export const timelineSchema = z.object({
   forks: z.array(pointSchema.extend({ cause: z.string() })).describe('Where the cluster did not go on as captured'),
   pins: z.array(pointSchema.extend({ id: z.string(), reason: z.string() })),
   restoreMs: z.number().exactOptional().describe('Duration of the last test restore'),
+  recoveryMs: z
+    .number()
+    .exactOptional()
+    .describe('Time from the start of the last test restore until an etcd on it took a write'),
   provedAt: timeSchema.exactOptional().describe('When a restore was last proven equal to the cluster'),
 });
 export type Timeline = z.infer<typeof timelineSchema>;

@@ -2,10 +2,12 @@ export {
   askVersion,
   distinctEtcdVersions,
   etcdVersions,
+  findBinaries,
   findBinary,
   missingBinary,
   MissingBinaryError,
   toolsDirectory,
+  type Binary,
 } from './binaries.ts';
 export { runEtcdctl, runEtcdutl } from './etcdctl.ts';
 export { type EtcdMemberPlan } from './etcd-member.ts';

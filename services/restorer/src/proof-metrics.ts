@@ -38,12 +38,20 @@ export function createProofMetrics(metrics: Metrics) {
     help: 'Duration of the newest test restore.',
     labels,
   });
+  const recoverySeconds = metrics.gauge({
+    name: 'chain_recovery_seconds',
+    help: 'Time from the start of the newest test restore until an etcd on it took a write; 0 after one that took none.',
+    labels,
+  });
   const merged = metrics.counter({ name: 'merged_deltas_total', help: 'Merged deltas created.', labels });
   const mergedBytes = metrics.counter({ name: 'merged_delta_bytes_total', help: 'Bytes of merged deltas.', labels });
   return {
-    noteProof({ cluster, verdict, to, provenTo = to, provedAt, restoreMs }: ProofRecord): void {
+    noteProof({ cluster, verdict, to, provenTo = to, provedAt, restoreMs, outcome }: ProofRecord): void {
       proofs.add({ cluster, verdict });
       if (restoreMs !== undefined) restoreSeconds.set({ cluster }, restoreMs / 1_000);
+      if (outcome?.recovery !== undefined || outcome?.failure !== undefined) {
+        recoverySeconds.set({ cluster }, (outcome.recovery?.recoveryMs ?? 0) / 1_000);
+      }
       if (verdict !== 'ok') return;
       provenAt.set({ cluster }, Date.parse(provedAt) / 1_000);
       provenRevision.set({ cluster }, provenTo);

@@ -83,9 +83,10 @@ describe('a restorer proves and merges', () => {
       findings: [],
       proofs: [{ verdict: 'open' }, { verdict: 'ok', equal: 1 }],
     });
-    const { proven: record, restoreMs } = await readProofs(world.store, CLUSTER);
+    const { proven: record, restoreMs, recovery } = await readProofs(world.store, CLUSTER);
     expect(record?.record).toMatchObject({ proof: 'chain', from: 1, to: next.revision });
     expect(restoreMs).toBeGreaterThanOrEqual(0);
+    expect(recovery?.recoveryMs).toBeGreaterThan(0);
 
     const merged = await run(world, task({ kind: 'merge' }));
     expect(merged).toMatchObject({ inputs: small.length });

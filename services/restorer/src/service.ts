@@ -22,6 +22,7 @@ import { createProofMetrics, type ProofMetrics } from './proof-metrics.ts';
 import { ReadSessions } from './reads/read-sessions.ts';
 import { createReadsApi, createUndeleteApi } from './reads/reads-api.ts';
 import { findUnreportedRestore, runRestoreTask, type RestoreSource } from './restore-task.ts';
+import { scheduledRehearsal } from './scheduled-rehearsal.ts';
 import type { RestorerSettings } from './settings.ts';
 import { assertStillExpected } from './start-deadline.ts';
 import { runVerifyTask } from './verify-task.ts';
@@ -168,7 +169,8 @@ function createVerifyLoop(context: ServiceContext, settings: RestorerSettings, m
     async handler(task, taskContext) {
       const work = await ownWork(context, settings, { cluster: task.cluster, metrics, taskContext });
       await using scratch = await makeScratch(work.scratchRoot);
-      return await runVerifyTask(task, { ...work, scratchDir: scratch.path });
+      const rehearse = task.depth === 'prove' ? scheduledRehearsal(settings) : undefined;
+      return await runVerifyTask(task, { ...work, rehearse, scratchDir: scratch.path });
     },
   });
 }

@@ -41,6 +41,20 @@ export const restorerSettings = z.object({
     .describe(
       'Credentials with which `undelete` over NATS and the console read and change running clusters; without it, such requests are not served. docs/UNDELETE.md says who can use them.',
     ),
+  proofEtcd: z
+    .string()
+    .min(1)
+    .max(4_096)
+    .optional()
+    .describe(
+      'The etcd that proofs start on a restore, as `verify --boot` does; default: the installed one, if any. `none` starts none.',
+    ),
+  proofCommand: z
+    .string()
+    .min(1)
+    .max(4_096)
+    .optional()
+    .describe('Your own check of that etcd, as with `verify --then`. It has 30 minutes, and its output is discarded.'),
   scratchDir: z
     .string()
     .min(1)

@@ -9,6 +9,7 @@ import {
   type Identities,
   type ObjectStore,
   type ProofRecord,
+  type Rehearsal,
   type VerifyReport,
 } from '@etcd-ops/core';
 import type { Clock, Logger } from '@etcd-ops/service-kit';
@@ -21,6 +22,8 @@ export interface VerifyTaskOptions {
   scratchDir: string;
   /** Keys for encrypted backups; without them, only the outside is checked. */
   identities?: Identities | undefined;
+  /** Absent: no etcd is started. */
+  rehearse?: Rehearsal | undefined;
   logger: Logger;
   metrics: ProofMetrics;
   clock: Clock;
@@ -48,6 +51,7 @@ export async function runVerifyTask(task: VerifyTask, options: VerifyTaskOptions
     identities,
     signal,
     inventory: await readInventory(store, cluster, { signal }),
+    rehearse: options.rehearse,
     scratchBytesMax: spec.proof.scratchBytesMax,
     worker: `${hostname()}-${process.pid}`,
     onProgress: (phase, bytesDone, bytesTotal) => progress({ phase, bytesDone, bytesTotal }),
@@ -60,7 +64,14 @@ export async function runVerifyTask(task: VerifyTask, options: VerifyTaskOptions
       if (full?.kind === 'full') await writeProof(store, record, full, { signal });
       metrics.noteProof(record);
       logger[record.verdict === 'failed' ? 'error' : 'info'](
-        { cluster, full: record.full, to: record.to, verdict: record.verdict, problem: record.problem },
+        {
+          cluster,
+          full: record.full,
+          to: record.to,
+          verdict: record.verdict,
+          problem: record.problem,
+          outcome: record.outcome,
+        },
         "Rebuilt a chain and compared it with the cluster's hashes",
       );
     },
@@ -85,8 +96,9 @@ function summaryOf(report: VerifyReport): Record<string, unknown> {
   };
 }
 
-function summaryOfProof({ full, to, provenTo, verdict, restoreMs, problem, comparisons = [] }: ProofRecord): unknown {
-  const equal = comparisons.filter(({ outcome }) => outcome === 'equal').length;
+function summaryOfProof(record: ProofRecord): unknown {
+  const { full, to, provenTo, verdict, restoreMs, problem, outcome, comparisons = [] } = record;
+  const equal = comparisons.filter((comparison) => comparison.outcome === 'equal').length;
   const reached = provenTo === undefined ? {} : { provenTo };
-  return { full, to, ...reached, verdict, equal, restoreMs, ...(problem === undefined ? {} : { problem }) };
+  return { full, to, ...reached, verdict, equal, restoreMs, outcome, ...(problem === undefined ? {} : { problem }) };
 }

@@ -53,10 +53,18 @@ export function edgeVerdict({ kind, ok, summary }: TaskResult): unknown {
   return kind === 'full' && ok ? recordOf(summary['edge'])['verdict'] : undefined;
 }
 
-/** The chains that a verification rebuilt. */
-export function chainProofs({ kind, ok, summary }: TaskResult): { verdict: unknown; to: number | undefined }[] {
+/** The chains that a verification rebuilt. `unusable`: why no working cluster starts from one whose rows are right. */
+export function chainProofs({
+  kind,
+  ok,
+  summary,
+}: TaskResult): { verdict: unknown; to: number | undefined; unusable: unknown }[] {
   if (kind !== 'verify' || !ok) return [];
-  return recordsOf(summary['proofs']).map(({ verdict, to }) => ({ verdict, to: numberOf(to) }));
+  return recordsOf(summary['proofs']).map(({ verdict, to, outcome }) => ({
+    verdict,
+    to: numberOf(to),
+    unusable: recordOf(recordOf(outcome)['failure'])['problem'],
+  }));
 }
 
 export function numberOf(value: unknown): number | undefined {

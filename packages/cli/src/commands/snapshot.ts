@@ -4,6 +4,7 @@ import { etcdFlags } from '../options/etcd-options.ts';
 import { onceLogFlags, outputFlags, progressFlags } from '../options/general-flags.ts';
 import { withFilesFlags } from '../options/host-files-options.ts';
 import { identityFlags, packingFlags } from '../options/packing-options.ts';
+import { rehearsalFlags } from '../options/rehearsal-options.ts';
 import { restoreRootFlags } from '../options/restore-root-options.ts';
 import { metricsFlags } from '../options/metrics-options.ts';
 import { natsFlags } from '../options/nats-options.ts';
@@ -70,6 +71,7 @@ export const snapshotCommand = defineCommand({
     }),
     ...metricsFlags,
     ...restoreRootFlags,
+    ...rehearsalFlags,
     ...natsFlags,
     ...onceLogFlags,
     ...outputFlags,

@@ -2,6 +2,7 @@ import { defineCommand } from '../options/define-command.ts';
 import { boolean, directory, file, text } from '../options/flag.ts';
 import { logFlags } from '../options/general-flags.ts';
 import { identityFlags } from '../options/packing-options.ts';
+import { rehearsalFlags } from '../options/rehearsal-options.ts';
 import { restoreRootFlags } from '../options/restore-root-options.ts';
 import { metricsFlags } from '../options/metrics-options.ts';
 import { natsFlags } from '../options/nats-options.ts';
@@ -47,6 +48,7 @@ export const upCommand = defineCommand({
     ...metricsFlags,
     ...identityFlags,
     ...restoreRootFlags,
+    ...rehearsalFlags,
     ...natsFlags,
     ...logFlags,
   },

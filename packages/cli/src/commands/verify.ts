@@ -1,6 +1,6 @@
 import { defineCommand } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
-import { boolean, count, directory, text } from '../options/flag.ts';
+import { boolean, bytes, count, directory, text } from '../options/flag.ts';
 import { etcdFlags } from '../options/etcd-options.ts';
 import { outputFlags, progressFlags } from '../options/general-flags.ts';
 import { identityFlags } from '../options/packing-options.ts';
@@ -13,8 +13,8 @@ export const verifyCommand = defineCommand({
   task: 'look',
   summary: { en: 'check that backups are sound, and prove what they restore', zh: '校验备份是否完好，并验证其可恢复' },
   description: {
-    en: 'Reads every byte: checksums, the structure of fulls and deltas, and that neighbours hold the same rows. --quick reads only the listing and manifests. --prove also restores chains in scratch space and compares their HashKV with the next full and with witnesses: hashes that members of the cluster reported. Needs only the store. Exit codes: 0 sound, 4 damaged, 11 two things that must be equal differ, 5 not everything can be restored, or read here.',
-    zh: '默认读取全部字节：校验和、全量备份的结构、每个增量备份，以及相邻备份的行是否一致。--quick 只看列表和清单。--prove 像恢复一样在临时目录重建，并将 HashKV 与下一个全量备份以及集群给出的见证（witness）比较。只需要存储。每个问题一行：对象、原因、处理方法。退出码：0 完好，4 损坏，11 应当一致的内容不一致，5 完好但不能全部恢复（或在此处无法读取）。',
+    en: 'Reads every byte: checksums, the structure of fulls and deltas, and that neighbours hold the same rows. --quick reads only the listing and manifests. --prove also restores chains in scratch space and compares their HashKV with the next full and with witnesses: hashes that members of the cluster reported. It fails, too, if the restored database would not fit the quota. --boot also starts an etcd on the result and writes to it. Needs only the store. Exit codes: 0 sound, 4 damaged, 11 a proof failed, 5 not everything can be restored, or read here.',
+    zh: '默认读取全部字节：校验和、全量备份的结构、每个增量备份，以及相邻备份的行是否一致。--quick 只看列表和清单。--prove 像恢复一样在临时目录重建，并将 HashKV 与下一个全量备份以及集群给出的见证（witness）比较。恢复出的数据库超出配额时验证同样失败。--boot 还会在恢复结果上启动 etcd 并写入。只需要存储。每个问题一行：对象、原因、处理方法。退出码：0 完好，4 损坏，11 验证失败，5 完好但不能全部恢复（或在此处无法读取）。',
   },
   flags: {
     quick: boolean({
@@ -26,6 +26,33 @@ export const verifyCommand = defineCommand({
       conflicts: ['quick'],
       en: 'also rebuild every chain and compare it with what the cluster held; needs space for the largest database',
       zh: '同时重建每条链并与集群当时的内容比较；需要容纳最大数据库的空间',
+    }),
+    boot: boolean({
+      conflicts: ['quick'],
+      en: "also restore the last state, start an etcd on it with the cluster's quota, read, write, and report the time until that write; without --prove, proves only the newest chains",
+      zh: '同时恢复最后的状态，以集群的配额在其上启动 etcd，读取并写入，报告到该次写入为止的耗时；不带 --prove 时只验证最新的链',
+    }),
+    // oxlint-disable-next-line unicorn/no-thenable -- the name of the flag; its value is no function
+    then: text({
+      value: 'command',
+      conflicts: ['quick'],
+      en: 'as --boot, and run this shell command while that etcd runs; ETCDCTL_ENDPOINTS and related variables lead to it, and an exit code other than 0 fails the proof',
+      zh: '同 --boot，并在该 etcd 运行期间执行此 shell 命令；ETCDCTL_ENDPOINTS 等环境变量指向它，退出码非 0 则验证失败',
+    }),
+    etcdBinary: text({
+      value: 'program',
+      defaultText: {
+        en: 'the installed one nearest to the version of the backup',
+        zh: '已安装且与备份版本最接近的 etcd',
+      },
+      en: 'the etcd that --boot starts',
+      zh: '--boot 启动的 etcd 程序',
+    }),
+    quotaBackendBytes: bytes({
+      value: 'size',
+      defaultText: { en: "the cluster's", zh: '集群的配额' },
+      en: 'with --prove or --boot: the quota that the restored database must fit',
+      zh: '与 --prove 或 --boot 一起使用：恢复出的数据库不得超过的配额',
     }),
     snapshot: text({
       section: 'point',
@@ -86,6 +113,12 @@ export const verifyCommand = defineCommand({
       command: 'etcd-ops verify --prove --newest --bucket /var/backups/etcd --cluster-name prod',
       en: 'test a restore of the newest state',
       zh: '现在恢复能否得到集群当时的内容？',
+    },
+    {
+      command:
+        "etcd-ops verify --boot --then 'etcdctl get /config | grep -q .' --bucket /var/backups/etcd --cluster-name prod",
+      en: 'measure the time until a restored cluster takes writes, and check its content',
+      zh: '测量恢复出的集群多久可以写入，并检查其内容',
     },
     {
       command: 'etcd-ops verify --prove --revision 123456 --bucket /var/backups/etcd --cluster-name prod',

@@ -15,9 +15,10 @@ import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ownWarnings } from '../output/own-warnings.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
-import { formatBytes, formatCount, formatDuration, formatNumberOf, renderTable } from '@etcd-ops/messages';
+import { formatBytes, formatDuration, renderTable, terminalLanguage } from '@etcd-ops/messages';
 import { storeSpec } from '../store/store-spec.ts';
 import { planCompaction, storeCompacted, type HistoryOptions } from '@etcd-ops/actions';
+import { COMPACT_TEXTS } from './compact-texts.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 
 export interface CompactOptions extends RepositoryOptions, PackingOptions, IdentityOptions, HistoryOptions {
@@ -106,15 +107,16 @@ function emit(compacted: Compacted, output: 'table' | 'json'): void {
     const facts = { key, timeline, revision, compactRevision, storedBytes, plainBytes };
     return emitJson({ ...facts, base, deltas, rowsKept, rowsDropped, bytesBefore, durationMs, warnings });
   }
+  const texts = COMPACT_TEXTS[terminalLanguage()];
   const rows = [
-    ['full', key],
-    ['revision', `${formatCount(revision)} of timeline ${timeline}, compacted at ${formatCount(compactRevision)}`],
-    ['made of', `${base} and ${formatNumberOf(deltas, 'delta')}`],
-    ['rows', `${formatCount(rowsKept)} kept, ${formatCount(rowsDropped)} of older revisions left out`],
-    ['database', `${formatBytes(bytesBefore)} before, ${formatBytes(plainBytes)} now`],
-    ['stored', formatBytes(storedBytes)],
-    ['time', formatDuration(durationMs)],
-    ...ownWarnings(warnings).map((warning) => ['note', warning]),
+    [texts.rows.full, key],
+    [texts.rows.revision, texts.revision(manifest)],
+    [texts.rows.base, texts.base(base, deltas)],
+    [texts.rows.rows, texts.kept(rowsKept, rowsDropped)],
+    [texts.rows.database, texts.database(formatBytes(bytesBefore), formatBytes(plainBytes))],
+    [texts.rows.stored, formatBytes(storedBytes)],
+    [texts.rows.time, formatDuration(durationMs)],
+    ...ownWarnings(warnings).map((warning) => [texts.rows.note, warning]),
   ];
-  emitText(renderTable(['what', 'compacted'], rows));
+  emitText(renderTable(texts.header, rows));
 }

@@ -5,6 +5,7 @@ import { createLogger, listenForSignals, type Logger, type LogLevel, type Metric
 import { withEtcdctlVariables } from './etcdctl-variables.ts';
 import type { WithFilesOptions } from '../options/host-files-options.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
+import type { RehearsalOptions } from '../options/rehearsal-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
 import {
@@ -24,7 +25,8 @@ import { runOnce } from './run-once.ts';
 import { stateDirectory } from './state-directory.ts';
 import { runWhenElected } from './stand-by.ts';
 
-export interface SnapshotOptions extends ClusterOptions, IdentityOptions, WithFilesOptions, NatsOptions {
+export interface SnapshotOptions
+  extends RehearsalOptions, ClusterOptions, IdentityOptions, WithFilesOptions, NatsOptions {
   /** In clear, like that of `name:password`; `passwordFileOf` turns it into a file, and all other code sees only the file. */
   etcdPassword?: string;
   stateDir?: string;
@@ -83,6 +85,8 @@ export async function runSnapshot(given: SnapshotOptions): Promise<void> {
       clusters: [cluster],
       restoreRoots: options.restoreRoot ?? [],
       identityFiles: options.identityFile,
+      proofEtcd: options.proofEtcd,
+      proofCommand: options.proofCommand,
       metricsCompat: options.metricsCompat,
       addMetrics,
       logger,

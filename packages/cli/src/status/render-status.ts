@@ -191,13 +191,21 @@ class StatusRows {
     ];
   }
 
-  #proofs({ proven, restoreMs, failedProofs }: RepositoryStatus): Row[] {
-    const { rows, range, restoreTakes, comma, colon } = this.#texts;
+  #proofs({ proven, restoreMs, recovery, failedProofs }: RepositoryStatus): Row[] {
+    const { rows, range, restoreTakes, recoveryTakes, comma, colon } = this.#texts;
     const takes = restoreMs === undefined ? '' : restoreTakes(restoreMs);
     return [
       ...(proven === undefined
         ? []
         : [[rows.proven, `${range(proven)}${comma}${this.#at(proven.provedAt)}${takes}`] satisfies Row]),
+      ...(recovery === undefined
+        ? []
+        : [
+            [
+              rows.recovery,
+              `${recoveryTakes(recovery.recoveryMs)}${comma}${this.#at(recovery.measuredAt)}`,
+            ] satisfies Row,
+          ]),
       ...failedProofs.map(({ full, provedAt, problem }): Row => {
         return [rows['PROOF FAILED'], `${full}${comma}${this.#at(provedAt)}${colon}${problem}`];
       }),

@@ -44,6 +44,8 @@ export interface RepositoryStatus {
   proven?: { timeline: number; from: number; to: number; provedAt: string };
   /** Duration of the newest such restore. */
   restoreMs?: number;
+  /** Time from the start of a test restore until an etcd on it took a write. */
+  recovery?: NonNullable<Proofs['recovery']>;
   /** The newest failed proof of each full. */
   failedProofs: { full: string; provedAt: string; problem: string }[];
 }
@@ -95,12 +97,14 @@ export function statusOf(inventory: Inventory): Omit<RepositoryStatus, 'store' |
 function provenOf({
   proven,
   restoreMs,
+  recovery,
   chains,
-}: Proofs): Pick<RepositoryStatus, 'proven' | 'restoreMs' | 'failedProofs'> {
+}: Proofs): Pick<RepositoryStatus, 'proven' | 'restoreMs' | 'recovery' | 'failedProofs'> {
   const failed = chains.filter(({ record }) => record.verdict === 'failed');
   return {
     ...(proven === undefined ? {} : { proven: factsOf(proven) }),
     ...(restoreMs === undefined ? {} : { restoreMs }),
+    ...(recovery === undefined ? {} : { recovery }),
     failedProofs: failed.map(({ record: { full, provedAt, problem = 'the log of the restorer has the details' } }) => {
       return { full, provedAt, problem };
     }),

@@ -181,6 +181,10 @@ export const statusSchema = z.object({
             .describe('newest proven chain; to: last revision confirmed by the cluster')
             .optional(),
           restoreMs: z.number().optional(),
+          recovery: z
+            .object({ recoveryMs: z.number(), measuredAt: z.string() })
+            .describe('from the start of the newest test restore until an etcd on it took a write')
+            .optional(),
           failedProofs: z.array(z.object({ full: z.string(), provedAt: z.string(), problem: z.string() })),
         })
         .describe('only of the cluster of --cluster-name')

@@ -33,6 +33,7 @@ export const STATUS_TEXTS_EN: StatusTexts = {
     repository: 'repository',
     restorable: 'restorable',
     proven: 'proven',
+    recovery: 'recovery',
     stored: 'stored',
     'PROOF FAILED': 'PROOF FAILED',
     BEWARE: 'BEWARE',
@@ -94,6 +95,7 @@ export const STATUS_TEXTS_EN: StatusTexts = {
   unreadable: (message) => `CANNOT BE READ: ${message}`,
   nothingRestorable: 'NOTHING',
   range: ({ from, to, timeline }) => `revisions ${formatCount(from)} to ${formatCount(to)} of timeline ${timeline}`,
+  recoveryTakes: (ms) => `${formatDuration(ms)} from the start of a test restore to the first write`,
   restoreTakes: (ms) => `; a restore takes ${formatDuration(ms)}`,
   stored: ({ fulls, deltas, bytes, store }) =>
     `${formatNumberOf(fulls, 'full')}, ${formatNumberOf(deltas, 'delta')}, ${formatBytes(bytes)} in ${store}`,

@@ -30,6 +30,7 @@ export const STATUS_TEXTS_ZH: StatusTexts = {
     repository: '仓库',
     restorable: '可恢复',
     proven: '已验证',
+    recovery: '恢复时间',
     stored: '已保存',
     'PROOF FAILED': '验证失败',
     BEWARE: '注意',
@@ -104,6 +105,7 @@ export const STATUS_TEXTS_ZH: StatusTexts = {
   unreadable: (message) => `无法读取：${message}`,
   nothingRestorable: '没有可恢复的内容',
   range: ({ from, to, timeline }) => `时间线 ${timeline} 的 revision ${formatCount(from)} 至 ${formatCount(to)}`,
+  recoveryTakes: (ms) => `从开始试恢复到首次写入用时 ${formatDuration(ms)}`,
   restoreTakes: (ms) => `；恢复耗时 ${formatDuration(ms)}`,
   stored: ({ fulls, deltas, bytes, store }) =>
     `${formatCount(fulls)} 个全量备份，${formatCount(deltas)} 个增量备份，共 ${formatBytes(bytes)}，位于 ${store}`,

@@ -41,6 +41,7 @@ export interface StatusTexts {
   readonly unreadable: (message: string) => string;
   readonly nothingRestorable: string;
   readonly range: (facts: { from: number; to: number; timeline: number }) => string;
+  readonly recoveryTakes: (ms: number) => string;
   readonly restoreTakes: (ms: number) => string;
   readonly stored: (facts: { fulls: number; deltas: number; bytes: number; store: string }) => string;
   readonly troubles: (facts: { gaps: number; damaged: number; incomplete: number }) => string;
@@ -71,6 +72,7 @@ export type RowName =
   | 'repository'
   | 'restorable'
   | 'proven'
+  | 'recovery'
   | 'stored'
   | 'PROOF FAILED'
   | 'BEWARE'

@@ -13,13 +13,14 @@ import {
   startLastingDaemon,
 } from '@etcd-ops/daemon';
 import { parseAddress, runUntilSignal, warnOfPlainText } from '../daemon/run-snapshot.ts';
+import type { RehearsalOptions } from '../options/rehearsal-options.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 import { UsageError } from '@etcd-ops/messages';
 import { reportCheck } from './check-fleet.ts';
 
 const LOOK_PERIOD_MS = 1_000;
 
-export interface UpOptions extends IdentityOptions, NatsOptions {
+export interface UpOptions extends RehearsalOptions, IdentityOptions, NatsOptions {
   config: string;
   stateDir?: string;
   http?: string;
@@ -52,6 +53,8 @@ export async function runUp(options: UpOptions): Promise<void> {
     restoreRoots: options.restoreRoot ?? settings.restoreRoots ?? [],
     identityFiles,
     notifications: settings.notifications,
+    proofEtcd: options.proofEtcd,
+    proofCommand: options.proofCommand,
     metricsCompat: options.metricsCompat ?? settings.metricsCompat,
     logger,
     http,

@@ -1,59 +1,62 @@
-import type { Finding, ProofRecord, VerifyReport } from '@etcd-ops/core';
-import { formatBytes, formatCount, formatDuration, formatNumberOf, renderTable } from '@etcd-ops/messages';
+import type { ProofOutcome, ProofRecord, VerifyReport } from '@etcd-ops/core';
+import { formatBytes, formatCount, formatDuration, renderTable, type Language } from '@etcd-ops/messages';
+import { VERIFY_TEXTS, type VerifyTexts } from './verify-texts.ts';
 
-const VERDICTS: Readonly<Record<VerifyReport['verdict'], string>> = {
-  sound: 'sound',
-  partial: 'sound, but not all of it can be restored or read here',
-  failed: 'FAILED: things that must be equal differ',
-  damaged: 'DAMAGED',
-};
-const DEPTHS: Readonly<Record<VerifyReport['depth'], string>> = {
-  quick: 'listing and manifests',
-  read: 'every byte',
-  prove: 'every byte, and rebuilt',
-};
-
-export function reportDocument({ restorable, ...report }: VerifyReport): unknown {
+export function reportDocument({ restorable, findings, ...report }: VerifyReport): unknown {
   return {
     ...report,
+    findings: findings.map(({ kind, what, why, remedy }) => ({ kind, what, why, remedy })),
     restorable: restorable.map(({ timeline, from, to }) => ({ timeline, from, to })),
   };
 }
 
-export function renderReport(report: VerifyReport, terminalWidth?: number): string {
-  const { cluster, verdict, depth, fulls, deltas, bytesRead, durationMs, restorable, proofs, findings } = report;
-  const ranges = restorable.map(({ timeline, from, to }) => {
-    return `${formatCount(from)} to ${formatCount(to)} (timeline ${timeline})`;
-  });
+export function renderReport(report: VerifyReport, language: Language): string {
+  const texts = VERIFY_TEXTS[language];
+  const { cluster, verdict, depth, bytesRead, durationMs, restorable, proofs, findings } = report;
+  const ranges = restorable.map(({ timeline, from, to }) =>
+    texts.ofTimeline(texts.range(formatCount(from), formatCount(to)), timeline),
+  );
+  const outcome = proofs.find((proof) => proof.outcome !== undefined)?.outcome;
+  const failures = findings.filter(({ kind }) => kind === 'failed').length;
+  const isOnlyUnusable = verdict === 'failed' && failures === 1 && outcome?.failure !== undefined;
   const rows = [
-    ['cluster', cluster],
-    ['verdict', VERDICTS[verdict]],
-    ['looked at', `${formatNumberOf(fulls, 'full')}, ${formatNumberOf(deltas, 'delta')}: ${DEPTHS[depth]}`],
-    ...(depth === 'quick' ? [] : [['read', `${formatBytes(bytesRead)} in ${formatDuration(durationMs)}`]]),
-    ['restorable', ranges.length === 0 ? 'nothing' : ranges.join(', ')],
+    [texts.rows.cluster, cluster],
+    [texts.rows.verdict, texts.verdicts[isOnlyUnusable ? 'unusable' : verdict]],
+    [texts.rows.objects, texts.objects(report)],
+    ...(depth === 'quick' ? [] : [[texts.rows.read, texts.read(formatBytes(bytesRead), formatDuration(durationMs))]]),
+    [texts.rows.restorable, ranges.length === 0 ? texts.nothing : ranges.join(texts.comma)],
+    ...(outcome === undefined ? [] : outcomeRows(outcome, texts)),
   ];
   return [
-    renderTable(['what', 'verified'], rows, terminalWidth),
-    ...(proofs.length === 0 ? [] : ['', 'Chains that were rebuilt', renderProofs(proofs, terminalWidth)]),
-    ...(findings.length === 0 ? [] : ['', ...findings.map(findingText)]),
+    renderTable(texts.header, rows),
+    ...(proofs.length === 0 ? [] : ['', texts.chains, renderProofs(proofs, texts)]),
+    ...(findings.length === 0 ? [] : ['', ...findings.map(texts.finding)]),
   ].join('\n');
 }
 
-function renderProofs(proofs: readonly ProofRecord[], terminalWidth: number | undefined): string {
+function outcomeRows(outcome: ProofOutcome, texts: VerifyTexts): string[][] {
+  const { revision, databaseBytes, quotaBytes, isQuotaAssumed: isAssumed = false, recovery, failure } = outcome;
+  const quota = quotaBytes === undefined ? undefined : formatBytes(quotaBytes);
+  const database = { size: formatBytes(databaseBytes), revision: formatCount(revision), quota, isAssumed };
+  const rows = [[texts.rows.database, texts.database(database)]];
+  if (recovery === undefined) return rows;
+  const [total, restore] = [formatDuration(recovery.recoveryMs), formatDuration(recovery.restoreMs)];
+  rows.push([texts.rows.recovery, texts.recovery({ total, restore, version: recovery.etcdVersion })]);
+  if (recovery.isChecked === true) rows.push([texts.rows.check, texts.passed]);
+  if (failure?.step === 'check') rows.push([texts.rows.check, texts.failed]);
+  return rows;
+}
+
+function renderProofs(proofs: readonly ProofRecord[], texts: VerifyTexts): string {
   const rows = proofs.map(({ verdict, full, from, to, provenTo = to, restoreMs, comparisons = [] }) => {
     const equal = comparisons.filter(({ outcome }) => outcome === 'equal');
-    const proved = equal.map(({ with: other, revision }) => `${other} at ${formatCount(revision)}`).join(', ');
     return [
-      { ok: `proven to ${formatCount(provenTo)}`, failed: 'FAILED', open: 'sound, unproven' }[verdict],
-      `${formatCount(from)} to ${formatCount(to)}`,
-      proved,
+      { ok: texts.provenTo(formatCount(provenTo)), failed: texts.failed, open: texts.unproven }[verdict],
+      texts.range(formatCount(from), formatCount(to)),
+      equal.map(({ with: other, revision }) => texts.equalTo(other, formatCount(revision))).join(texts.comma),
       restoreMs === undefined ? '' : formatDuration(restoreMs),
       full,
     ];
   });
-  return renderTable(['outcome', 'revisions', 'equal to', 'restore took', 'full'], rows, terminalWidth);
-}
-
-function findingText({ kind, what, why, remedy }: Finding): string {
-  return `${kind}: ${what}: ${why}. ${remedy}`.replaceAll('..', '.');
+  return renderTable(texts.chainHeader, rows);
 }

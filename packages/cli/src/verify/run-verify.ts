@@ -26,14 +26,17 @@ import type { RepositoryOptions } from '../options/repository-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
-import { formatNumberOf } from '@etcd-ops/messages';
 import type { AdoptedRepository } from '@etcd-ops/actions';
+import { formatNumberOf, terminalLanguage } from '@etcd-ops/messages';
 import { hashOfCluster } from './cluster-hash.ts';
+import { openRehearsal, type BootOptions } from './open-rehearsal.ts';
 import { renderReport, reportDocument } from './render-report.ts';
 
-export interface VerifyOptions extends RepositoryOptions, LayoutOptions, EtcdOptions, IdentityOptions {
+export interface VerifyOptions extends RepositoryOptions, LayoutOptions, EtcdOptions, IdentityOptions, BootOptions {
   quick: boolean;
   prove: boolean;
+  boot: boolean;
+  quotaBackendBytes?: number;
   snapshot?: string;
   revision?: number;
   newest: boolean;
@@ -51,11 +54,14 @@ export interface VerifyOptions extends RepositoryOptions, LayoutOptions, EtcdOpt
  * @throws EtcdOpsError of `verifyRepository`, of the store and of the cluster; OBJECT_DAMAGED, PROOF_FAILED or REVISION_NOT_RESTORABLE for
  * any verdict but `sound`.
  */
-export async function runVerify(options: VerifyOptions): Promise<void> {
+export async function runVerify(given: VerifyOptions): Promise<void> {
+  const options = withImplied(given);
   const depth = depthOf(options);
   using cancel = cancelOnSignal();
   const { signal } = cancel;
   const read = await readLayout(options, signal);
+  const line = new ProgressLine(process.stderr, options.progress);
+  const rehearse = options.boot ? await openRehearsal(options, read.store, line) : undefined;
   const identities = await identitiesOf(options);
   await using adopted = await adoptedFor(read, options, signal);
   const { store } = adopted ?? read;
@@ -70,7 +76,6 @@ export async function runVerify(options: VerifyOptions): Promise<void> {
     : (adopted ?? read);
   const clusterHashes = options.againstCluster ? [await hashOfCluster(options, inventory, signal)] : [];
   await using scratch = await makeScratch(resolve(options.tempDir ?? tmpdir()));
-  const line = new ProgressLine(process.stderr, options.progress);
   try {
     const report = await verifyRepository({
       store,
@@ -79,6 +84,8 @@ export async function runVerify(options: VerifyOptions): Promise<void> {
       scope: scopeOf(options, adopted?.target),
       clusterHashes,
       identities,
+      rehearse,
+      quotaBytes: options.quotaBackendBytes,
       signal,
       scratchDir: scratch.path,
       witnessesMax: options.witnesses,
@@ -92,6 +99,14 @@ export async function runVerify(options: VerifyOptions): Promise<void> {
   } finally {
     line.clear();
   }
+}
+
+/** Proving all chains takes long, and is not what one who asks for a boot waits for. */
+function withImplied(options: VerifyOptions): VerifyOptions {
+  if (!options.boot && options.then === undefined) return options;
+  if (options.then?.trim() === '') throw new EtcdOpsError('USAGE', { message: '--then needs a command' });
+  const newest = options.newest || (!options.prove && options.timeline === undefined);
+  return { ...options, boot: true, prove: true, newest };
 }
 
 function depthOf({ quick, prove, againstCluster, record }: VerifyOptions): VerifyDepth {
@@ -132,7 +147,7 @@ function withDamage(report: VerifyReport, damaged: readonly { key: string; probl
   if (damaged.length === 0) return report;
   const findings = damaged.map(({ key, problem }): Finding => {
     const remedy = 'Restores avoid it where another chain allows; take a full snapshot to begin a new chain.';
-    return { kind: 'damaged', what: key, why: problem, remedy };
+    return { id: 'damaged', kind: 'damaged', what: key, why: problem, remedy };
   });
   return { ...report, verdict: 'damaged', findings: [...findings, ...report.findings] };
 }
@@ -156,10 +171,22 @@ const FAILURES = {
   damaged: { code: 'OBJECT_DAMAGED', what: 'holds damaged objects' },
 } as const;
 
-function emit(report: VerifyReport, { output }: VerifyOptions): void {
-  const { verdict, findings, cluster } = report;
+function emit(report: VerifyReport, { output, boot }: VerifyOptions): void {
+  const { verdict, findings, cluster, proofs } = report;
+  const outcome = proofs.find((proof) => proof.outcome !== undefined)?.outcome;
   if (output === 'json') emitJson(reportDocument(report));
-  else emitText(renderReport(report));
+  else emitText(renderReport(report, terminalLanguage()));
+  if (verdict === 'failed' && outcome?.failure !== undefined) {
+    throw new EtcdOpsError('PROOF_FAILED', {
+      message: `The test restore of ${cluster} failed. ${outcome.failure.problem}`,
+      remedy: 'Each finding above says what to do.',
+      facts: { step: outcome.failure.step },
+    });
+  }
+  if (verdict === 'sound' && boot && outcome === undefined) {
+    const message = `No etcd was started, because retention removed backups of ${cluster} while they were read`;
+    throw new EtcdOpsError('REVISION_NOT_RESTORABLE', { message, remedy: 'Run the command again.' });
+  }
   if (verdict === 'sound') return;
   const { code, what } = FAILURES[verdict];
   const count = findings.filter(({ kind }) => kind !== 'note').length;

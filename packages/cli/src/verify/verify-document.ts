@@ -8,7 +8,7 @@ export const verifySchema = z.object({
   verdict: z
     .string()
     .describe(
-      'sound; partial: not all can be restored, or read here; failed: two things that must be equal differ; damaged',
+      'sound; partial: not all can be restored, or read here; failed: two things that must be equal differ, or a test restore did not pass; damaged',
     ),
   fulls: z.int(),
   deltas: z.int(),

@@ -211,7 +211,7 @@ export const ERROR_CODES = {
 
   PROOF_FAILED: {
     exit: 11,
-    cause: 'Two things that must be equal differ.',
+    cause: 'Two things that must be equal differ, or a test restore did not pass.',
     remedy: 'Do not rely on the object named; take a full and check the cluster.',
     retriable: false,
   },

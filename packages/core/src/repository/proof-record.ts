@@ -55,6 +55,31 @@ const differenceField = lazily(() =>
 );
 export type ProofDifference = z.infer<ReturnType<typeof differenceField>>;
 
+/** What a restore with default options gives, and whether a cluster can start from it. */
+const outcomeField = lazily(() =>
+  z.object({
+    revision: revisionField(),
+    databaseBytes: countField(),
+    /** Absent: switched off. */
+    quotaBytes: countField().exactOptional(),
+    /** The backups record no quota, so this is etcd's default. */
+    isQuotaAssumed: z.literal(true).exactOptional(),
+    /** An etcd started from the database and took a write. */
+    recovery: z
+      .object({
+        etcdVersion: textField(),
+        restoreMs: countField(),
+        /** From the start of the restore until the first write succeeded. */
+        recoveryMs: countField(),
+        /** The operator's own check passed. */
+        isChecked: z.literal(true).exactOptional(),
+      })
+      .exactOptional(),
+    failure: z.object({ step: z.enum(['quota', 'boot', 'write', 'check']), problem: reasonField() }).exactOptional(),
+  }),
+);
+export type ProofOutcome = z.infer<ReturnType<typeof outcomeField>>;
+
 /** The result of one proof. Written once, in a separate object, because manifests never change. */
 export const proofRecordSchema = lazily(() =>
   z.object({
@@ -82,6 +107,10 @@ export const proofRecordSchema = lazily(() =>
     comparisons: z.array(comparisonField()).max(1_000).exactOptional(),
     /** For a chain that is `ok`: the highest revision that the cluster confirmed. Absent in older records. */
     provenTo: revisionField().exactOptional(),
+    /** For the chain of the last state that was verified. Its failure fails the proof. */
+    outcome: outcomeField().exactOptional(),
+    /** For an open chain: it could not be read here, such as without a key. */
+    isUnreadable: z.literal(true).exactOptional(),
     /** For a failed edge. */
     difference: differenceField().exactOptional(),
     /** For a failed edge: the deltas that were compared. */

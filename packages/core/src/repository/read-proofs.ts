@@ -45,6 +45,8 @@ export interface Proofs {
   proven?: ProvenChain;
   /** Duration of the newest restore in scratch space, whatever the result of its proof. */
   restoreMs?: number;
+  /** Time from the start of a restore until etcd took a write, in the newest proof that started one. Absent after a later failure. */
+  recovery?: { recoveryMs: number; measuredAt: string };
   /** Records that cannot be read. */
   damaged: DamagedRecord[];
 }
@@ -88,7 +90,11 @@ export async function readProofs(store: ObjectStore, cluster: string, options: R
   };
   const isOfClusterFull = fullsOfCluster(store, options);
   const wanted = newestOfEachFull(entries, 'chain').slice(0, CHAINS_READ_MAX);
-  const chains = await read(wanted, async (record) => await vouched(record, isOfClusterFull));
+  const all = await read(wanted, async (record) => await vouched(record, isOfClusterFull));
+  const outcomes = all.filter(({ record }) => record.outcome !== undefined);
+  // An outcome is about the cluster, not about one full: a newer one replaces its failure.
+  const chains = all.filter((proof) => proof.record.outcome?.failure === undefined || proof === outcomes[0]);
+  const recovery = newestRecovery(outcomes);
   const edges = await read(bearingOnDoubts(entries).toSorted(byTimeOfProof));
   const provenChains = await provenChainsOf(entries, wanted, { readOne, isOfClusterFull });
   const restoreMs = chains.find(({ record }) => record.restoreMs !== undefined)?.record.restoreMs;
@@ -98,8 +104,18 @@ export async function readProofs(store: ObjectStore, cluster: string, options: R
     provenChains,
     ...(provenChains[0] === undefined ? {} : { proven: provenChains[0] }),
     ...(restoreMs === undefined ? {} : { restoreMs }),
+    ...(recovery === undefined ? {} : { recovery }),
     damaged,
   };
+}
+
+function newestRecovery(outcomes: readonly StoredProof[]): Proofs['recovery'] {
+  for (const { record } of outcomes) {
+    const { recovery, failure } = record.outcome ?? {};
+    if (recovery !== undefined) return { recoveryMs: recovery.recoveryMs, measuredAt: record.provedAt };
+    if (failure !== undefined) break;
+  }
+  return undefined;
 }
 
 /** Reads the manifest of each full at most once. A full that is gone or damaged confirms nothing. */

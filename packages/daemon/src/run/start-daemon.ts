@@ -45,6 +45,9 @@ export interface DaemonOptions {
   restoreRoots: readonly string[];
   /** age identities that open encrypted backups for restores, proofs and merges. */
   identityFiles?: readonly string[] | undefined;
+  /** What scheduled proofs do with the restored database: the restorer's settings of these names. */
+  proofEtcd?: string | undefined;
+  proofCommand?: string | undefined;
   /** Receivers of notifications about failures. */
   notifications?: Notifications | undefined;
   /** The tool whose metric names are served in addition to our own. */
@@ -176,6 +179,8 @@ async function servicesOf(context: ServiceContext, finalDelta: Service, options:
       ...restorerSettings.parse({}),
       restoreRoots: [...restoreRoots],
       identityFile: [...identityFiles],
+      proofEtcd: options.proofEtcd,
+      proofCommand: options.proofCommand,
     }),
     finalDelta,
     watcher,

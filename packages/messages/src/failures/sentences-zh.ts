@@ -212,9 +212,10 @@ const HOUSE = {
   },
   BUS_FAILED: { what: 'JetStream 出错', why: 'JetStream 拒绝了请求或发生故障。', remedy: '请查看服务器的信息。' },
   PROOF_FAILED: {
-    what: '校验失败：应当一致的内容不一致',
-    why: '两份应当相同的内容不一致。',
-    remedy: '不要依赖所指的对象；请重新做全量备份并检查集群。',
+    what: ({ step }) => (step === undefined ? '校验失败：应当一致的内容不一致' : '试恢复未通过'),
+    why: '两份应当相同的内容不一致，或试恢复未通过。',
+    remedy: ({ step }) =>
+      step === undefined ? '不要依赖所指的对象；请重新做全量备份并检查集群。' : '处理方法见上面的各条结果。',
   },
   IDENTITY_MISSING: {
     what: ({ key }) => `没有可用于解密的密钥${at(key)}`,

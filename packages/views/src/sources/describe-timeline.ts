@@ -71,6 +71,7 @@ export function describeTimeline(inventory: Inventory, proofs: Proofs, retention
     ),
     pins: pins.map(({ id, timeline, revision, reason }) => ({ ...pointAt(timeline, revision), id, reason })),
     ...(proofs.restoreMs === undefined ? {} : { restoreMs: proofs.restoreMs }),
+    ...(proofs.recovery === undefined ? {} : { recoveryMs: proofs.recovery.recoveryMs }),
     ...(lastProven === undefined ? {} : { provedAt: lastProven.record.provedAt }),
   };
 }

@@ -93,7 +93,11 @@ function proofsThatFailed(result: TaskResult): string[] {
   if (result.kind !== 'verify') return [];
   const chains = chainProofs(result)
     .filter(({ verdict }) => verdict === 'failed')
-    .map(({ to }) => `A chain of ${cluster} up to revision ${to} differs from the hash that the cluster gave`);
+    .map(({ to, unusable }) =>
+      typeof unusable === 'string'
+        ? `A test restore of ${cluster} failed. ${unusable}`
+        : `A chain of ${cluster} up to revision ${to} differs from the hash that the cluster gave`,
+    );
   if (chains.length > 0) return chains;
   const { verdict } = summary;
   if (verdict !== 'failed' && verdict !== 'damaged') return [];

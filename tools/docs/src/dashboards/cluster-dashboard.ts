@@ -132,10 +132,13 @@ export const CLUSTER_DASHBOARD: Dashboard = {
         },
         {
           title: 'Duration of a restore',
-          description: 'As measured by the newest test restore of a chain.',
+          description: 'As measured by the newest test restore; recovery lasts until an etcd on it took a write.',
           type: 'timeseries',
           unit: 's',
-          queries: [['max by (cluster) (etcdops_chain_restore_seconds{cluster=~"$cluster"} > 0)', '{{cluster}}']],
+          queries: [
+            ['max by (cluster) (etcdops_chain_restore_seconds{cluster=~"$cluster"} > 0)', '{{cluster}}'],
+            ['max by (cluster) (etcdops_chain_recovery_seconds{cluster=~"$cluster"} > 0)', '{{cluster}} recovery'],
+          ],
         },
       ],
     },

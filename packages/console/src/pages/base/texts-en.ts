@@ -47,6 +47,7 @@ export const TEXTS_EN = {
   anySince: (time: string, gaps: number) =>
     gaps === 0 ? `Every change since ${time}.` : `Every change since ${time}, except in ${count(gaps, 'gap')}.`,
   provenAt: (time: string) => `Last proven ${time}.`,
+  recoveryTook: (duration: string) => `A test restore took writes after ${duration}.`,
   neverProven: 'Never proven by a restore.',
   fileHolds: (from: string, to: string) => `Revisions ${from} to ${to}`,
   fileHoldsWhy: 'A file records no times: choose a revision.',

@@ -45,6 +45,7 @@ export const TEXTS_ZH: Texts = {
   nothingRestorableWhy: '没有完整的全量备份。',
   anySince: (time, gaps) => (gaps === 0 ? `${time} 以来的每次更改。` : `${time} 以来的每次更改，${gaps} 处缺口除外。`),
   provenAt: (time) => `上次验证：${time}。`,
+  recoveryTook: (duration) => `试恢复在 ${duration} 后即可写入。`,
   neverProven: '尚未通过恢复验证。',
   fileHolds: (from, to) => `Revision ${from} 至 ${to}`,
   fileHoldsWhy: '文件不记录时间，请选择 revision。',

@@ -1,4 +1,5 @@
 import type { Activity, Moment, Timeline } from '@etcd-ops/http-api';
+import { formatDuration } from '@etcd-ops/messages';
 import { useQuery } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 import { ask, clusterPath } from '../base/api.ts';
@@ -58,7 +59,7 @@ function Headline(props: { timeline: Timeline; restorableTo: string | undefined 
   const texts = useTexts();
   const { language } = usePreferences();
   const nowMs = useClock();
-  const { newest, ranges, gaps, provedAt } = timeline;
+  const { newest, ranges, gaps, provedAt, recoveryMs } = timeline;
   const [first] = ranges;
   if (newest === undefined || first === undefined) {
     return <Lead title={texts.nothingRestorable}>{texts.nothingRestorableWhy}</Lead>;
@@ -72,6 +73,7 @@ function Headline(props: { timeline: Timeline; restorableTo: string | undefined 
   return (
     <Lead title={texts.restorableTo(texts.ago(age(nowMs - Date.parse(restorableTo ?? newest.time), texts)))}>
       {texts.anySince(since, gaps.length)} {proof}
+      {recoveryMs !== undefined && ` ${texts.recoveryTook(formatDuration(recoveryMs))}`}
     </Lead>
   );
 }

@@ -13,35 +13,48 @@ export function listingFindings(inventory: Inventory, timeline?: number): Findin
   return [
     ...inventory.damaged.map(({ key, reason }): Finding => {
       const remedy = 'Restores avoid it; what can still be restored is shown. Keep it until you know the cause.';
-      return { kind: 'damaged', what: key, why: reason, remedy };
+      return { id: 'unusable', kind: 'damaged', what: key, why: reason, remedy };
     }),
     ...inventory.incomplete.map(({ key, missing }): Finding => {
       if (missing === 'data') {
         const remedy = 'Look for what deleted it: nothing of etcd-ops removes data before its manifest.';
-        return { kind: 'damaged', what: key, why: 'its full is gone', remedy };
+        return { id: 'full-gone', kind: 'damaged', what: key, why: 'its full is gone', remedy };
       }
       const why = 'it has no manifest: an upload that is running, or was interrupted';
-      return { kind: 'note', what: key, why, remedy: 'The garbage collector removes it when it is old enough.' };
+      return {
+        id: 'no-manifest',
+        kind: 'note',
+        what: key,
+        why,
+        remedy: 'The garbage collector removes it when it is old enough.',
+      };
     }),
     ...groupDoubts(inventory.doubts ?? []).map(({ key, reason }): Finding => {
       const remedy = 'Restores avoid it where they can. See "A proof failed" in docs/operations/retention.md.';
-      return { kind: 'failed', what: key, why: reason, remedy };
+      return { id: 'in-doubt', kind: 'failed', what: key, why: reason, remedy };
     }),
     ...gaps(seen).map((gap): Finding => {
       const remedy =
         'Nothing brings it back; restore to a revision on either side. The history says why it was not captured.';
-      return { kind: 'partial', what: `timeline ${gap.timeline}`, why: describeGap(gap), remedy };
+      return { id: 'gap', kind: 'partial', what: `timeline ${gap.timeline}`, why: describeGap(gap), remedy };
     }),
     ...seen.timelines
       .filter(({ fulls }) => fulls.length === 0)
       .map((found): Finding => {
         const remedy = 'For a managed cluster, a full snapshot of it follows by itself; otherwise take one.';
-        return { kind: 'partial', what: `timeline ${found.timeline}`, why: 'it has no full yet', remedy };
+        return {
+          id: 'no-full',
+          kind: 'partial',
+          what: `timeline ${found.timeline}`,
+          why: 'it has no full yet',
+          remedy,
+        };
       }),
     ...(inventory.foreign.length === 0
       ? []
       : [
           {
+            id: 'foreign' as const,
             kind: 'note' as const,
             what: `${inventory.foreign.length} other files`,
             why: `they are not etcd-ops': ${inventory.foreign.slice(0, 3).join(', ')}`,

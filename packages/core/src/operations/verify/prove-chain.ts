@@ -91,7 +91,7 @@ export async function proveChain(options: ProveChainOptions): Promise<ProofRecor
   };
 }
 
-type ChainOutcome = Pick<ProofRecord, 'verdict' | 'problem' | 'comparisons' | 'provenTo'> & {
+type ChainOutcome = Pick<ProofRecord, 'verdict' | 'problem' | 'comparisons' | 'provenTo' | 'isUnreadable'> & {
   report?: RestoreReport;
   restoreMs?: number;
 };
@@ -121,7 +121,8 @@ async function rebuildAndCompare(
     dataDirs: [{ member: MEMBER, dataDir }],
     initialCluster: CLUSTER,
     token: 'etcd-ops-proof',
-    keepHistory: { kind: 'all' },
+    // Older history is in none of the hashes, and a day of it may be many times the database.
+    keepHistory: { kind: 'needed', from: Math.min(to, ...usable.map(({ compactRevision }) => compactRevision)) },
     target: targetOfVersion(full.manifest.etcdVersion) ?? '3.5',
     signal,
     onProgress: (phase, done, total) => onProgress?.(phase, done, total),
@@ -218,7 +219,9 @@ async function outcomeOfFailure(
   error: unknown,
   { store, timeline, full, signal }: ProveChainOptions,
 ): Promise<ChainOutcome> {
-  if (isUnreadableHere(error)) return { verdict: 'open', problem: `Not provable here: ${describeError(error)}` };
+  if (isUnreadableHere(error)) {
+    return { verdict: 'open', problem: `Not provable here: ${describeError(error)}`, isUnreadable: true };
+  }
   if (await wasRemovedMeanwhile(error, { store, cluster: full.manifest.cluster, timeline, signal })) {
     return {
       verdict: 'open',

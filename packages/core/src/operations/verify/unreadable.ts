@@ -12,7 +12,13 @@ export function isUnreadableHere(error: unknown): boolean {
 }
 
 export function unreadableFinding(key: string, error: unknown): Finding {
-  return { kind: 'partial', what: key, why: asIt(key, describeError(error)), remedy: UNREADABLE_REMEDY };
+  return {
+    id: 'unreadable',
+    kind: 'partial',
+    what: key,
+    why: asIt(key, describeError(error)),
+    remedy: UNREADABLE_REMEDY,
+  };
 }
 
 /** Formats a statement about an object for a line that begins with its name. */

@@ -15,7 +15,32 @@ export type VerifyDepth = (typeof VERIFY_DEPTHS)[number];
 export const FINDING_KINDS = ['damaged', 'failed', 'partial', 'note'] as const;
 export type FindingKind = (typeof FINDING_KINDS)[number];
 
+/** What was found, for texts in other languages. The last four are the steps of an outcome that can fail. */
+export type FindingId =
+  | 'unusable'
+  | 'full-gone'
+  | 'no-manifest'
+  | 'in-doubt'
+  | 'gap'
+  | 'no-full'
+  | 'foreign'
+  | 'damaged'
+  | 'gone'
+  | 'leases-damaged'
+  | 'removed'
+  | 'unreadable'
+  | 'left'
+  | 'differs'
+  | 'unproven'
+  | 'not-comparable'
+  | 'default-quota'
+  | 'quota'
+  | 'boot'
+  | 'write'
+  | 'check';
+
 export interface Finding {
+  id: FindingId;
   kind: FindingKind;
   /** The key of an object, or another subject. */
   what: string;

@@ -5,7 +5,7 @@ import type { Identities } from '../../formats/encryption/identities.ts';
 import { restorableRanges } from '../../repository/coverage.ts';
 import { readStoredLeases } from '../../repository/stored-leases.ts';
 import type { DeltaEntry, Inventory, LeaseEntry } from '../../repository/inventory.ts';
-import { without } from '../../repository/plan-restore.ts';
+import { without, type RestorePlan } from '../../repository/plan-restore.ts';
 import type { ProofRecord } from '../../repository/proof-record.ts';
 import { DamagedObjectError } from '../../base/damaged-object.ts';
 import { DeltaMemory } from '../restore/fetch-deltas.ts';
@@ -20,6 +20,7 @@ import { leftFinding } from './left-finding.ts';
 import { listingFindings } from './listing-findings.ts';
 import { PROOF_REMEDY, proofFindings } from './proof-findings.ts';
 import { proveChain } from './prove-chain.ts';
+import { outcomeFindings, planOutcome, proveOutcome, withOutcome, type Rehearsal } from './prove-outcome.ts';
 import { wasRemovedMeanwhile } from './removed-meanwhile.ts';
 import { SharedRevisions, type Disagreement } from './shared-revisions.ts';
 import { isUnreadableHere, unreadableFinding } from './unreadable.ts';
@@ -40,6 +41,10 @@ export interface VerifyOptions {
   clusterHashes?: readonly ExpectedHash[];
   /** Number of stored witnesses to compare with each chain; default: 3. */
   witnessesMax?: number | undefined;
+  /** With `prove`: starts an etcd on a restore of the last state in the scope. Without it, only the size of that restore is judged. */
+  rehearse?: Rehearsal | undefined;
+  /** The quota to judge by, instead of the recorded one. */
+  quotaBytes?: number | undefined;
   worker?: string | undefined;
   signal?: AbortSignal | undefined;
   onProgress?: ((phase: string, bytesDone: number, bytesTotal: number) => void) | undefined;
@@ -168,12 +173,13 @@ class Verification {
     } else if (error.code === 'STORE_NOT_FOUND') {
       const why = 'it was removed meanwhile';
       this.#note({
+        id: 'removed',
         kind: 'note',
         what,
         why,
         remedy: 'Nothing: a larger delta holds its records, or nothing needs them.',
       });
-    } else this.#note({ kind: 'damaged', what, why: error.rule, remedy: LEASES_REMEDY });
+    } else this.#note({ id: 'leases-damaged', kind: 'damaged', what, why: error.rule, remedy: LEASES_REMEDY });
   }
 
   /** Returns the spans for which it differs from a delta that was read before it, ascending. */
@@ -211,7 +217,7 @@ class Verification {
 
   #noteDiffering({ key: what }: DeltaEntry, revision: number, other: string): void {
     const why = `its rows of revision ${revision} are not those of ${other}`;
-    this.#note({ kind: 'failed', what, why, remedy: PROOF_REMEDY });
+    this.#note({ id: 'differs', kind: 'failed', what, why, remedy: PROOF_REMEDY });
   }
 
   async #withSpool(work: (directory: string) => Promise<void>): Promise<void> {
@@ -237,8 +243,9 @@ class Verification {
     } = this.#options;
     const { onProgress, onProof, witnessesMax = WITNESSES_DEFAULT } = this.#options;
     const witnesses = await ChainWitnesses.list(store, inventory.cluster, signal);
+    const last = planOutcome(inventory, this.#options.scope ?? { kind: 'all' }, this.#scoped.targets);
     for (const target of this.#scoped.targets) {
-      const record = await proveChain({
+      const chain = await proveChain({
         ...target,
         store,
         scratchDir,
@@ -249,13 +256,33 @@ class Verification {
         onProgress,
         witnesses: [...clusterHashes, ...(await witnesses.of(target, { witnessesMax, signal }))],
       });
+      for (const finding of proofFindings(chain)) this.#note(finding);
+      const isRebuilt = chain.verdict !== 'failed' && chain.restoreMs !== undefined;
+      const record = target === last.target && isRebuilt ? await this.#proveOutcome(chain, last.plan) : chain;
       this.#proofs.push(record);
-      for (const finding of proofFindings(record)) this.#note(finding);
       await onProof?.(record);
     }
     for (const { key, reason } of witnesses.damaged) {
-      this.#note({ kind: 'note', what: key, why: `it is no witness any more: ${reason}`, remedy: 'Nothing needs it.' });
+      this.#note({
+        id: 'not-comparable',
+        kind: 'note',
+        what: key,
+        why: `it is no witness any more: ${reason}`,
+        remedy: 'Nothing needs it.',
+      });
     }
+  }
+
+  async #proveOutcome(chain: ProofRecord, plan: RestorePlan): Promise<ProofRecord> {
+    const { store, inventory, identities, quotaBytes, scratchDir, signal, onProgress, rehearse } = this.#options;
+    const restore = { store, inventory, plan, identities, quotaBytes, scratchDir, signal, onProgress };
+    let record = chain;
+    await this.#judging(plan.full, async () => {
+      const outcome = await proveOutcome(restore, rehearse);
+      for (const finding of outcomeFindings(outcome)) this.#note(finding);
+      record = withOutcome(chain, outcome);
+    });
+    return record;
   }
 
   /** Checks one object and converts its problems to findings. */
@@ -267,11 +294,17 @@ class Verification {
         this.#note(unreadableFinding(key, error));
       } else if (await this.#wasRemoved(error, timeline)) {
         const why = 'it was removed meanwhile, and nothing needs it any more';
-        this.#note({ kind: 'note', what: key, why, remedy: 'Nothing: retention did it.' });
+        this.#note({ id: 'removed', kind: 'note', what: key, why, remedy: 'Nothing: retention did it.' });
       } else if (error instanceof DamagedObjectError) {
         this.#damagedKeys.add(key);
         const remedy = error.code === 'STORE_NOT_FOUND' ? GONE_REMEDY : DAMAGE_REMEDY;
-        this.#note({ kind: 'damaged', what: key, why: error.rule, remedy });
+        this.#note({
+          id: error.code === 'STORE_NOT_FOUND' ? 'gone' : 'damaged',
+          kind: 'damaged',
+          what: key,
+          why: error.rule,
+          remedy,
+        });
       } else throw error;
     }
   }

@@ -1,0 +1,28 @@
+import { EtcdOpsError } from '@etcd-ops/core';
+import { askVersion, findBinaries, type Binary } from '@etcd-ops/local-servers';
+
+/**
+ * Returns the programs that a rehearsal may start: the named one, or all that are installed, which may be none.
+ * @throws EtcdOpsError BINARY_MISSING when the named one does not run.
+ */
+export function findEtcds(named: string | undefined): Binary[] {
+  const paths = named === undefined ? findBinaries('etcd', { withBuilt: true }).map(({ path }) => path) : [named];
+  // Asked anew each time, because a service outlives upgrades of etcd.
+  const found = paths.flatMap((path) => {
+    const version = askVersion('etcd', path);
+    return version === undefined ? [] : [{ path, version }];
+  });
+  if (named === undefined || found.length > 0) return found;
+  throw new EtcdOpsError('BINARY_MISSING', {
+    message: `${named} does not run as an etcd: it prints no version`,
+    remedy: 'Name the program etcd itself, not its folder.',
+    facts: { path: named },
+  });
+}
+
+/** Chooses the etcd whose minor version is nearest to that of the backup; of two, the newer one. */
+export function nearestEtcd(etcds: readonly Binary[], backupVersion: string): Binary {
+  const minorOf = (version: string): number => Number(version.split('.')[1] ?? Number.NaN);
+  const distance = ({ version }: Binary): number => Math.abs(minorOf(version) - minorOf(backupVersion)) || 0;
+  return etcds.reduce((best, etcd) => (distance(etcd) <= distance(best) ? etcd : best));
+}

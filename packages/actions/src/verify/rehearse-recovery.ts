@@ -1,0 +1,152 @@
+import { randomUUID } from 'node:crypto';
+import { join } from 'node:path';
+import {
+  describeError,
+  isEtcdOpsError,
+  makeScratch,
+  restoreAround,
+  systemClock,
+  targetOfVersion,
+  type DatabaseOutcome,
+  type ProofOutcome,
+  type Rehearsal,
+  type RehearsedRestore,
+} from '@etcd-ops/core';
+import { EtcdKeys, EtcdMember, type EtcdAccess } from '@etcd-ops/etcd-client';
+import type { Binary, GuardedProcess } from '@etcd-ops/local-servers';
+import { nearestEtcd } from './installed-etcd.ts';
+import { runCheck, type Check } from './run-check.ts';
+import { reserveAddress, SCRATCH_MEMBER, spawnScratchEtcd } from './scratch-etcd.ts';
+
+/** etcd reads all rows before it serves: minutes for the largest databases on slow disks. */
+const BOOT_MS_MAX = 30 * 60_000;
+/** Interval between attempts to read; also the precision of the measured time. */
+const POLL_MS = 25;
+/** A write waits for the disk, which the restore has just kept busy. */
+const REQUEST_TIMEOUT_MS = 60_000;
+const PROBLEM_LENGTH_MAX = 1_000;
+
+export interface RehearsalOptions {
+  /** At least one. */
+  etcds: readonly Binary[];
+  /** The backed-up cluster serves all without TLS or password, so the restored one may, too. */
+  isOpen: boolean;
+  check?: Check | undefined;
+}
+
+type Failure = NonNullable<ProofOutcome['failure']>;
+
+/**
+ * Returns the rehearsal of a recovery: a restore with default options, the start of a real etcd with the cluster's quota, a read, a write,
+ * and the operator's check. What goes wrong after the restore is its result, not an error.
+ */
+export function rehearseRecovery(options: RehearsalOptions): Rehearsal {
+  return async (restore) => await rehearse(restore, options);
+}
+
+async function rehearse(
+  { plan, scratchDir, ...restore }: RehearsedRestore,
+  { etcds, isOpen, check }: RehearsalOptions,
+): ReturnType<Rehearsal> {
+  const { revision, timeline } = plan;
+  const { signal, onProgress, inventory } = restore;
+  const { path, version: etcdVersion } = nearestEtcd(etcds, plan.full.manifest.etcdVersion);
+  await using scratch = await makeScratch(scratchDir);
+  const address = await reserveAddress(scratch.path, { isOpen });
+  const access = { ...address.access, requestTimeoutMs: REQUEST_TIMEOUT_MS };
+  const dataDir = join(scratch.path, 'restored');
+  // Without later fulls, so that the planned one is used.
+  const timelines = inventory.timelines.map((one) => ({
+    ...one,
+    fulls: one.fulls.filter((full) => full.revision <= plan.full.revision || full.revision > revision),
+  }));
+  const beganMs = performance.now();
+  const elapsedMs = (): number => Math.round(performance.now() - beganMs);
+  const { database } = await restoreAround({
+    ...restore,
+    inventory: { ...inventory, timelines },
+    restoreTo: { kind: 'revision', revision, timeline },
+    dataDirs: [{ member: SCRATCH_MEMBER, dataDir }],
+    initialCluster: [{ name: SCRATCH_MEMBER, peerUrls: [address.peerUrl] }],
+    token: `etcd-ops-${randomUUID()}`,
+    target: targetOfVersion(etcdVersion),
+    onProgress: (phase, done, total) => onProgress?.(phase, done, total),
+  });
+  const restoreMs = elapsedMs();
+  onProgress?.('boot', 0, 0);
+  const etcd = await spawnScratchEtcd(path, address, { dataDir, quotaBytes: quotaToStartWith(database) });
+  try {
+    const notServed = await awaitRead(etcd, access, { revision, signal });
+    if (notServed !== undefined) return { database, failure: failure('boot', `etcd ${etcdVersion} ${notServed}`) };
+    const written = await writeKey(access, elapsedMs, signal);
+    if ('step' in written) return { database, failure: written };
+    const recovery = { etcdVersion, restoreMs, recoveryMs: written.atMs };
+    if (check === undefined) return { database, recovery };
+    const problem = await runCheck(check, { access, revision, signal });
+    if (problem !== undefined) return { database, recovery, failure: failure('check', problem) };
+    return { database, recovery: { ...recovery, isChecked: true } };
+  } finally {
+    await etcd.kill();
+  }
+}
+
+/** A database above a quota that is only assumed comes from a cluster with a larger one. */
+function quotaToStartWith({ quotaBytes, quotaSource, overQuota }: DatabaseOutcome): number {
+  return quotaBytes === undefined || (quotaSource === 'default' && overQuota !== undefined) ? -1 : quotaBytes;
+}
+
+/** Waits for the first linearizable read. Returns what etcd did instead of serving the restored revision; undefined when it serves it. */
+async function awaitRead(
+  etcd: GuardedProcess,
+  access: EtcdAccess,
+  { revision, signal }: { revision: number; signal: AbortSignal | undefined },
+): Promise<string | undefined> {
+  const deadlineMs = performance.now() + BOOT_MS_MAX;
+  for (;;) {
+    try {
+      // A new connection each time: one that was refused waits a second before it tries again.
+      using member = new EtcdMember(access.endpoints[0]!, access);
+      // Above it if leases have already expired.
+      const { revision: served } = await member.linearizableRead({ signal });
+      return served >= revision ? undefined : `serves revision ${served} instead of ${revision}`;
+    } catch (error) {
+      if (!isEtcdOpsError(error) || error.code === 'CANCELLED') throw error;
+      if (!etcd.running) return `did not start: ${await describeEnd(etcd)}`;
+      if (error.code === 'ETCD_AUTH' || performance.now() > deadlineMs) {
+        return `does not serve: ${describeError(error)}`;
+      }
+    }
+    await systemClock.sleep(POLL_MS, signal);
+  }
+}
+
+/** Writes a key, reads it, and deletes it again so that a check finds only the restored keys. */
+async function writeKey(
+  access: EtcdAccess,
+  elapsedMs: () => number,
+  signal: AbortSignal | undefined,
+): Promise<{ atMs: number } | Failure> {
+  using keys = new EtcdKeys(access, { signal });
+  const key = Buffer.from(`/etcd-ops/rehearsal/${randomUUID()}`);
+  try {
+    await keys.write([], [{ key, value: key, lease: 0n }]);
+    const atMs = elapsedMs();
+    if ((await keys.read([key])).length === 0) return failure('write', 'A key written to the restored etcd is missing');
+    await keys.write([], [{ key, value: undefined, lease: 0n }]);
+    return { atMs };
+  } catch (error) {
+    if (!isEtcdOpsError(error) || error.code === 'CANCELLED') throw error;
+    return failure('write', `The restored etcd refuses writes: ${describeError(error)}`);
+  }
+}
+
+/** Quotes only the message of etcd's log, because its other fields may hold keys, and proofs are stored unencrypted. */
+async function describeEnd(etcd: GuardedProcess): Promise<string> {
+  const { code, signal } = await etcd.exited;
+  const message = /"level":"(?:fatal|panic)".*?"msg":"([^"]*)"/.exec(etcd.log())?.[1];
+  return `${signal ?? `exit code ${code}`}${message === undefined ? '' : `, ${message}`}`;
+}
+
+function failure(step: Failure['step'], problem: string): Failure {
+  return { step, problem: problem.slice(0, PROBLEM_LENGTH_MAX) };
+}

@@ -1,0 +1,72 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { cancelled } from '@etcd-ops/core';
+import type { EtcdAccess } from '@etcd-ops/etcd-client';
+import { processEnvironment } from '@etcd-ops/service-kit';
+
+/** An operator's own check of a restored cluster. */
+export interface Check {
+  /** For `sh -c`. */
+  command: string;
+  /** Receives its standard output and error. */
+  onOutput?: ((chunk: Buffer) => void) | undefined;
+  /** Default: no limit. */
+  timeoutMs?: number | undefined;
+}
+
+/** Time for the last output of a check to arrive. */
+const OUTPUT_GRACE_MS = 2_000;
+/** Variables by which etcdctl and etcd-ops reach a cluster. Inherited, they would lead a check to the live one. */
+const CLUSTER_VARIABLES =
+  /^(?:ETCDCTL_|ETCD_OPS_(?:ENDPOINTS|(?:CACERT|CERT|KEY|USER|PASSWORD)$|(?:CA|CERT|KEY)_FILE$|INSECURE_|ETCD_|MAINTENANCE_))/;
+
+/**
+ * Runs a check against the etcd of a rehearsal. Returns why it failed; undefined when it passed. Ends whatever it left running.
+ * @throws EtcdOpsError CANCELLED
+ */
+export async function runCheck(
+  { command, onOutput, timeoutMs }: Check,
+  { access, revision, signal }: { access: EtcdAccess; revision: number; signal: AbortSignal | undefined },
+): Promise<string | undefined> {
+  const { endpoints, tls } = access;
+  const address = { ENDPOINTS: endpoints[0], CACERT: tls?.caFile, CERT: tls?.certFile, KEY: tls?.keyFile };
+  const env = Object.fromEntries([
+    ...Object.entries(processEnvironment()).filter(([name]) => !CLUSTER_VARIABLES.test(name)),
+    ...Object.entries(address).flatMap(([name, value]) =>
+      ['ETCDCTL_', 'ETCD_OPS_'].map((prefix) => [`${prefix}${name}`, value] as const),
+    ),
+    ['RESTORED_REVISION', String(revision)] as const,
+  ]);
+  // In a process group of its own, so that its children can be ended with it.
+  const child = spawn('/bin/sh', ['-c', command], { env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => onOutput?.(chunk));
+  const closed = Promise.withResolvers<void>();
+  child.once('close', () => closed.resolve());
+  const timeout = timeoutMs === undefined ? undefined : AbortSignal.timeout(timeoutMs);
+  try {
+    const limit = AbortSignal.any([signal, timeout].filter((one) => one !== undefined));
+    const [code, killedBy] = (await once(child, 'exit', { signal: limit })) as [number | null, string | null];
+    if (code === 0) return undefined;
+    return code === null ? `The check was ended by ${killedBy}` : `The check ended with exit code ${code}`;
+  } catch (error) {
+    if (signal?.aborted === true) throw cancelled(signal.reason);
+    if (timeout?.aborted === true) return `The check did not end within ${timeoutMs} ms`;
+    throw error;
+  } finally {
+    killGroup(child.pid);
+    // A process that left the group may hold the pipes open.
+    const timer = setTimeout(closed.resolve, OUTPUT_GRACE_MS);
+    await closed.promise;
+    clearTimeout(timer);
+    child.stdout.destroy();
+    child.stderr.destroy();
+  }
+}
+
+function killGroup(pid: number | undefined): void {
+  try {
+    if (pid !== undefined) process.kill(-pid, 'SIGKILL');
+  } catch {
+    // Nothing of it is left.
+  }
+}

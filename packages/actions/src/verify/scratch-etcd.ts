@@ -1,0 +1,66 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { EtcdAccess } from '@etcd-ops/etcd-client';
+import { freePorts, spawnGuarded, type GuardedProcess } from '@etcd-ops/local-servers';
+import { processEnvironment } from '@etcd-ops/service-kit';
+import { makeThrowawayCertificate } from './throwaway-certificate.ts';
+
+export const SCRATCH_MEMBER = 'rehearsal';
+
+/** Where the etcd of a rehearsal listens, and how it is reached. */
+export interface ScratchAddress {
+  access: EtcdAccess;
+  peerUrl: string;
+}
+
+/**
+ * Reserves two ports of 127.0.0.1. Every user of the host can connect to those, so unless `isOpen` both demand a certificate whose key is
+ * only in `directory`.
+ */
+export async function reserveAddress(directory: string, { isOpen }: { isOpen: boolean }): Promise<ScratchAddress> {
+  const [client, peer] = (await freePorts(2)).map((port) => `${isOpen ? 'http' : 'https'}://127.0.0.1:${port}`);
+  const endpoints = [client!];
+  if (isOpen) return { access: { endpoints }, peerUrl: peer! };
+  const { certificate, key } = makeThrowawayCertificate();
+  const [certFile, keyFile] = [join(directory, 'root.crt'), join(directory, 'root.key')];
+  await writeFile(certFile, certificate, { mode: 0o600 });
+  await writeFile(keyFile, key, { mode: 0o600 });
+  return { access: { endpoints, tls: { caFile: certFile, certFile, keyFile } }, peerUrl: peer! };
+}
+
+/** Starts etcd on a restored directory of one member. `quotaBytes`: negative for none. It ends with this process at the latest. */
+export async function spawnScratchEtcd(
+  path: string,
+  { access: { endpoints, tls }, peerUrl }: ScratchAddress,
+  { dataDir, quotaBytes }: { dataDir: string; quotaBytes: number },
+): Promise<GuardedProcess> {
+  const secured = (side: string): string[] =>
+    tls === undefined
+      ? []
+      : [
+          `--${side}cert-file=${tls.certFile}`,
+          `--${side}key-file=${tls.keyFile}`,
+          `--${side}trusted-ca-file=${tls.caFile}`,
+          `--${side}client-cert-auth`,
+        ];
+  const flags = [
+    `--name=${SCRATCH_MEMBER}`,
+    `--data-dir=${dataDir}`,
+    `--listen-client-urls=${endpoints[0]}`,
+    `--advertise-client-urls=${endpoints[0]}`,
+    `--listen-peer-urls=${peerUrl}`,
+    `--initial-advertise-peer-urls=${peerUrl}`,
+    `--initial-cluster=${SCRATCH_MEMBER}=${peerUrl}`,
+    `--quota-backend-bytes=${quotaBytes}`,
+    '--logger=zap',
+    '--log-outputs=stderr',
+    '--log-level=warn',
+    ...secured(''),
+    ...secured('peer-'),
+  ];
+  // No other variables: ETCD_CONFIG_FILE or ETCD_WAL_DIR of the host's own member would lead to that member's files. etcd 3.4 starts on
+  // arm64 only with this one, and ignores it elsewhere.
+  return await spawnGuarded(path, flags, {
+    env: { PATH: processEnvironment()['PATH'], ETCD_UNSUPPORTED_ARCH: process.arch },
+  });
+}

@@ -1,0 +1,51 @@
+import { formatCount, formatNumberOf, type Language } from '@etcd-ops/messages';
+
+interface CompactTexts {
+  readonly header: readonly [string, string];
+  readonly rows: Readonly<
+    Record<'full' | 'revision' | 'base' | 'rows' | 'database' | 'stored' | 'time' | 'note', string>
+  >;
+  readonly revision: (facts: { revision: number; timeline: number; compactRevision: number }) => string;
+  readonly base: (key: string, deltas: number) => string;
+  readonly kept: (kept: number, dropped: number) => string;
+  readonly database: (before: string, now: string) => string;
+}
+
+export const COMPACT_TEXTS: Readonly<Record<Language, CompactTexts>> = {
+  en: {
+    header: ['what', 'compacted'],
+    rows: {
+      full: 'full',
+      revision: 'revision',
+      base: 'made of',
+      rows: 'rows',
+      database: 'database',
+      stored: 'stored',
+      time: 'time',
+      note: 'note',
+    },
+    revision: ({ revision, timeline, compactRevision }) =>
+      `${formatCount(revision)} of timeline ${timeline}, compacted at ${formatCount(compactRevision)}`,
+    base: (key, deltas) => `${key} and ${formatNumberOf(deltas, 'delta')}`,
+    kept: (kept, dropped) => `${formatCount(kept)} kept, ${formatCount(dropped)} of older revisions left out`,
+    database: (before, now) => `${before} before, ${now} now`,
+  },
+  zh: {
+    header: ['项目', '压缩结果'],
+    rows: {
+      full: '全量备份',
+      revision: 'revision',
+      base: '来源',
+      rows: '行',
+      database: '数据库',
+      stored: '存储大小',
+      time: '用时',
+      note: '提示',
+    },
+    revision: ({ revision, timeline, compactRevision }) =>
+      `时间线 ${timeline} 的 ${formatCount(revision)}，压缩至 ${formatCount(compactRevision)}`,
+    base: (key, deltas) => `${key} 及 ${formatCount(deltas)} 个增量备份`,
+    kept: (kept, dropped) => `保留 ${formatCount(kept)} 行，略去较早 revision 的 ${formatCount(dropped)} 行`,
+    database: (before, now) => `之前 ${before}，现在 ${now}`,
+  },
+};

@@ -1,0 +1,40 @@
+import { findEtcds, rehearseRecovery } from '@etcd-ops/actions';
+import type { ClusterSpec } from '@etcd-ops/bus';
+import { EtcdOpsError, type ObjectStore, type Rehearsal } from '@etcd-ops/core';
+import type { ProgressLine } from '../output/progress-line.ts';
+import { readStoredSpec } from '../store/stored-specs.ts';
+
+export interface BootOptions {
+  clusterName: string;
+  etcdBinary?: string;
+  then?: string;
+}
+
+/**
+ * Prepares `--boot` before anything is read. The output of `--then` goes to standard error, which leaves standard output to the report.
+ * @throws EtcdOpsError BINARY_MISSING
+ */
+export async function openRehearsal(options: BootOptions, store: ObjectStore, line: ProgressLine): Promise<Rehearsal> {
+  const etcds = findEtcds(options.etcdBinary);
+  if (etcds.length === 0) {
+    throw new EtcdOpsError('BINARY_MISSING', {
+      message: '--boot starts an etcd, and there is none on PATH',
+      remedy: 'Install etcd, or name it with --etcd-binary.',
+    });
+  }
+  const stored = await readStoredSpec(store, options.clusterName);
+  const onOutput = (chunk: Buffer): void => {
+    line.clear();
+    process.stderr.write(chunk);
+  };
+  return rehearseRecovery({
+    etcds,
+    isOpen: stored?.spec !== undefined && isOpen(stored.spec),
+    check: options.then === undefined ? undefined : { command: options.then, onOutput },
+  });
+}
+
+function isOpen({ endpoints, tls, auth, maintenanceAuth, encryption }: ClusterSpec): boolean {
+  const hasSecrets = [tls, auth, maintenanceAuth, encryption].some((setting) => setting !== undefined);
+  return !hasSecrets && !endpoints.some((endpoint) => endpoint.startsWith('https:'));
+}

@@ -1,0 +1,101 @@
+import type { Inventory } from '../../repository/inventory.ts';
+import { planRestore, type RestorePlan, type RestoreTarget } from '../../repository/plan-restore.ts';
+import type { ProofOutcome, ProofRecord } from '../../repository/proof-record.ts';
+import { forecastDatabase } from '../restore/history/forecast-database.ts';
+import type { DatabaseOutcome } from '../restore/history/keep-history.ts';
+import type { RestoreOptions } from '../restore/restore-options.ts';
+import type { Finding } from './verify-report.ts';
+import type { ChainTarget, VerifyScope } from './verify-scope.ts';
+
+/** What a rehearsal needs to restore as an operator would. */
+export interface RehearsedRestore extends Pick<
+  RestoreOptions,
+  'store' | 'plan' | 'identities' | 'quotaBytes' | 'signal'
+> {
+  inventory: Inventory;
+  /** Private; a rehearsal removes what it writes there. */
+  scratchDir: string;
+  onProgress?: ((phase: string, bytesDone: number, bytesTotal: number) => void) | undefined;
+}
+
+/** Restores, starts an etcd on the result and writes to it. This is not done here, because core knows no etcd. */
+export type Rehearsal = (
+  restore: RehearsedRestore,
+) => Promise<{ database: DatabaseOutcome } & Pick<ProofOutcome, 'recovery' | 'failure'>>;
+
+/** Plans the restore whose outcome is proved: of the last state in the scope. `target`: the chain whose record gets the outcome. */
+export function planOutcome(
+  inventory: Inventory,
+  scope: VerifyScope,
+  targets: readonly ChainTarget[],
+): { plan: RestorePlan; target: ChainTarget } {
+  const timeline = Math.max(...targets.map(({ full }) => full.timeline));
+  const own = targets.filter(({ full }) => full.timeline === timeline);
+  const revision = scope.kind === 'revision' ? scope.revision : Math.max(...own.map(({ to }) => to));
+  const restoreTo: RestoreTarget = { kind: 'revision', revision, timeline };
+  // Of a snapshot's chain, even if a later full is nearer.
+  const timelines = scope.kind === 'snapshot' ? [{ ...own[0]!.timeline, fulls: [own[0]!.full] }] : inventory.timelines;
+  const plan = planRestore({ ...inventory, timelines }, restoreTo);
+  return { plan, target: own.find(({ full }) => full.key === plan.full.key) ?? own.at(-1)! };
+}
+
+/**
+ * Judges the database that a restore with default options gives: equal rows are of no use in a cluster that refuses writes. Without a
+ * rehearsal, only its size is computed, and nothing is written.
+ */
+export async function proveOutcome(restore: RehearsedRestore, rehearse: Rehearsal | undefined): Promise<ProofOutcome> {
+  const { onProgress: _, scratchDir, ...forecast } = restore;
+  const { database, ...rehearsed }: Awaited<ReturnType<Rehearsal>> =
+    rehearse === undefined
+      ? { database: await forecastDatabase({ ...forecast, exact: { scratchDir } }) }
+      : await rehearse(restore);
+  const { bytes, quotaBytes, quotaSource, overQuota } = database;
+  const isAssumed = quotaSource === 'default';
+  const problem = `The restored database has ${bytes} bytes, so etcd would refuse writes with the quota of ${quotaBytes} bytes`;
+  return {
+    revision: restore.plan.revision,
+    databaseBytes: bytes,
+    ...(quotaBytes === undefined ? {} : { quotaBytes }),
+    ...(isAssumed ? { isQuotaAssumed: true } : {}),
+    ...rehearsed,
+    ...(overQuota === undefined || isAssumed ? {} : { failure: { step: 'quota', problem } }),
+  };
+}
+
+/** Adds the outcome to the proof of a chain that was rebuilt without a difference. */
+export function withOutcome(record: ProofRecord, outcome: ProofOutcome): ProofRecord {
+  if (outcome.failure === undefined) return { ...record, outcome };
+  const { provenTo: _, ...unproven } = record;
+  return { ...unproven, verdict: 'failed', problem: outcome.failure.problem, outcome };
+}
+
+export function outcomeFindings({
+  revision,
+  databaseBytes,
+  quotaBytes,
+  isQuotaAssumed,
+  failure,
+}: ProofOutcome): Finding[] {
+  const what = `the restore of revision ${revision}`;
+  if (failure !== undefined) {
+    return [{ id: failure.step, kind: 'failed', what, why: failure.problem, remedy: REMEDIES[failure.step] }];
+  }
+  if (isQuotaAssumed !== true || databaseBytes <= (quotaBytes ?? Infinity)) return [];
+  const why = `its ${databaseBytes} bytes exceed etcd's default quota, and the backups do not record the cluster's`;
+  return [
+    {
+      id: 'default-quota',
+      kind: 'note',
+      what,
+      why,
+      remedy: 'Start the restored members with a larger --quota-backend-bytes.',
+    },
+  ];
+}
+
+const REMEDIES: Readonly<Record<NonNullable<ProofOutcome['failure']>['step'], string>> = {
+  quota: 'Raise --quota-backend-bytes of the cluster, or delete keys; a restored cluster needs the larger quota, too.',
+  boot: 'Restore into a folder and start etcd there to see its whole log.',
+  write: 'An alarm of the cluster is restored with it: see `etcd-ops members`, and `restore --clear-alarms`.',
+  check: 'The restored cluster works, but does not hold what your check expects.',
+};
