@@ -210,6 +210,61 @@ groups:
           summary: 'Members of {{ $labels.cluster }} hold different data'
           description: 'They gave different hashes for one revision: one of them is corrupt. Find it with `etcdctl endpoint hashkv --cluster` before you restore or compact anything.'
           runbook_url: docs/operations/retention.md#a-proof-failed
+  - name: etcd-ops-clusters
+    rules:
+      - alert: EtcdOpsNoLeader
+        expr: 'max by (cluster) (etcdops_cluster_has_leader) == 0'
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.cluster }} has no leader'
+          description: 'It takes no writes. `etcd-ops members` names the members that are missing, and the way out.'
+          runbook_url: docs/operations/monitoring.md#health-of-the-clusters
+      - alert: EtcdOpsClusterUnknown
+        expr: 'max by (cluster) (etcdops_cluster_assessed) == 0'
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The state of {{ $labels.cluster }} is unknown'
+          description: 'Too few members can be asked to tell whether it has a leader, so the other alerts of its health may stay silent. Run `etcd-ops members`.'
+          runbook_url: docs/operations/monitoring.md#health-of-the-clusters
+      - alert: EtcdOpsAlarmRaised
+        expr: 'max by (cluster, alarm) (etcdops_cluster_alarm) == 1'
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.cluster }} has the alarm {{ $labels.alarm }}'
+          description: 'etcd refuses writes until it is disarmed. `etcd-ops members` names the command that repairs the cause.'
+          runbook_url: docs/operations/monitoring.md#health-of-the-clusters
+      - alert: EtcdOpsQuotaFills
+        expr: 'max by (cluster) (etcdops_cluster_quota_used_ratio) >= 0.8'
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.cluster }} uses {{ $value | humanizePercentage }} of its quota'
+          description: 'At the quota etcd refuses writes. `etcd-ops recover space` compacts and defragments; `etcd-ops usage` shows what takes the space.'
+          runbook_url: docs/operations/monitoring.md#health-of-the-clusters
+      - alert: EtcdOpsMembersDiffer
+        # Revisions can be compared only while members are at the same index, so the series has gaps.
+        expr: 'max by (cluster) (max_over_time(etcdops_cluster_members_differ[15m])) == 1'
+        labels: { severity: critical }
+        annotations:
+          summary: 'Members of {{ $labels.cluster }} have different revisions'
+          description: 'One of them has lost writes. `etcd-ops members --hash` finds it, and names the command that replaces it.'
+          runbook_url: docs/operations/monitoring.md#health-of-the-clusters
+      - alert: EtcdOpsCertificateExpires
+        expr: 'min by (cluster, certificate, endpoint) (etcdops_cluster_certificate_expiry_days) < 30'
+        labels: { severity: warning }
+        annotations:
+          summary: 'The {{ $labels.certificate }} certificate of {{ $labels.cluster }} {{ $labels.endpoint }} expires in {{ $value | printf "%.0f" }} days'
+          description: 'Renew it. etcd-ops reads replaced files by itself.'
+          runbook_url: docs/operations/monitoring.md#health-of-the-clusters
+      - alert: EtcdOpsCertificateEnds
+        expr: 'min by (cluster, certificate, endpoint) (etcdops_cluster_certificate_expiry_days) < 7'
+        labels: { severity: critical }
+        annotations:
+          summary: 'The {{ $labels.certificate }} certificate of {{ $labels.cluster }} {{ $labels.endpoint }} has less than a week left, or has expired'
+          description: 'Without it nothing connects, and nothing is backed up. Renew it now.'
+          runbook_url: docs/operations/monitoring.md#health-of-the-clusters
   - name: etcd-ops-services
     rules:
       - alert: EtcdOpsAbsent

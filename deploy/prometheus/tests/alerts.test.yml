@@ -523,3 +523,76 @@ tests:
               },
             ],
         }
+  - interval: 1m
+    input_series:
+      - { series: 'etcdops_cluster_has_leader{cluster="prod"}', values: '1x5 0x20' }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertname="EtcdOpsNoLeader",alertstate="firing"}', eval_time: 5m, exp_samples: [] }
+      - expr: 'ALERTS{alertname="EtcdOpsNoLeader",alertstate="firing"}'
+        eval_time: 10m
+        exp_samples:
+          - labels: 'ALERTS{alertname="EtcdOpsNoLeader",alertstate="firing",cluster="prod",severity="critical"}'
+            value: 1
+  - interval: 1m
+    input_series:
+      - { series: 'etcdops_cluster_assessed{cluster="prod"}', values: '1x5 0x20' }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertname="EtcdOpsClusterUnknown",alertstate="firing"}', eval_time: 10m, exp_samples: [] }
+      - expr: 'ALERTS{alertname="EtcdOpsClusterUnknown",alertstate="firing"}'
+        eval_time: 20m
+        exp_samples:
+          - labels: 'ALERTS{alertname="EtcdOpsClusterUnknown",alertstate="firing",cluster="prod",severity="warning"}'
+            value: 1
+  - interval: 1m
+    input_series:
+      - { series: 'etcdops_cluster_alarm{cluster="prod",alarm="NOSPACE"}', values: '0x5 1x20' }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertname="EtcdOpsAlarmRaised",alertstate="firing"}', eval_time: 4m, exp_samples: [] }
+      - expr: 'ALERTS{alertname="EtcdOpsAlarmRaised",alertstate="firing"}'
+        eval_time: 10m
+        exp_samples:
+          - labels: 'ALERTS{alertname="EtcdOpsAlarmRaised",alertstate="firing",cluster="prod",alarm="NOSPACE",severity="critical"}'
+            value: 1
+  - interval: 1m
+    input_series:
+      - { series: 'etcdops_cluster_quota_used_ratio{cluster="prod"}', values: '0.79x20 0.85x20' }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertname="EtcdOpsQuotaFills",alertstate="firing"}', eval_time: 20m, exp_samples: [] }
+      - expr: 'ALERTS{alertname="EtcdOpsQuotaFills",alertstate="firing"}'
+        eval_time: 40m
+        exp_samples:
+          - labels: 'ALERTS{alertname="EtcdOpsQuotaFills",alertstate="firing",cluster="prod",severity="warning"}'
+            value: 1
+  - interval: 1m
+    input_series:
+      - { series: 'etcdops_cluster_members_differ{cluster="prod"}', values: '0x5 1 stale' }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertname="EtcdOpsMembersDiffer",alertstate="firing"}', eval_time: 4m, exp_samples: [] }
+      - expr: 'ALERTS{alertname="EtcdOpsMembersDiffer",alertstate="firing"}'
+        eval_time: 15m
+        exp_samples:
+          - labels: 'ALERTS{alertname="EtcdOpsMembersDiffer",alertstate="firing",cluster="prod",severity="critical"}'
+            value: 1
+  - interval: 1m
+    input_series:
+      - { series: 'etcdops_cluster_certificate_expiry_days{cluster="prod",certificate="client"}', values: '31x5 29x20' }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertname="EtcdOpsCertificateExpires",alertstate="firing"}', eval_time: 4m, exp_samples: [] }
+      - expr: 'ALERTS{alertname="EtcdOpsCertificateExpires",alertstate="firing"}'
+        eval_time: 10m
+        exp_samples:
+          - labels: 'ALERTS{alertname="EtcdOpsCertificateExpires",alertstate="firing",cluster="prod",certificate="client",severity="warning"}'
+            value: 1
+  - interval: 1m
+    input_series:
+      - {
+          series: 'etcdops_cluster_certificate_expiry_days{cluster="prod",certificate="server",endpoint="https://a:2379"}',
+          values: '8x5 -1x20',
+        }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertname="EtcdOpsCertificateEnds",alertstate="firing"}', eval_time: 4m, exp_samples: [] }
+      - expr: 'ALERTS{alertname="EtcdOpsCertificateEnds",alertstate="firing"}'
+        eval_time: 10m
+        exp_samples:
+          - labels: 'ALERTS{alertname="EtcdOpsCertificateEnds",alertstate="firing",cluster="prod",certificate="server",endpoint="https://a:2379",severity="critical"}'
+            value: 1

@@ -6,10 +6,10 @@ import { etcdOpsVersion } from './version.ts';
 export const METRICS_PREFIX = 'etcdops_';
 
 /**
- * Possible values of a label. `cluster` stands for the clusters of the fleet and `destination` for those of a cluster's spec; both change
- * over time. A metric with `destination` is set anew at each scrape, after a `reset`.
+ * Possible values of a label. `cluster` stands for the clusters of the fleet, `destination` and `endpoint` for those of a cluster's spec; all
+ * change over time. A metric with one of the last two is set anew at each scrape, after a `reset`.
  */
-export type LabelValues = readonly string[] | 'cluster' | 'destination';
+export type LabelValues = readonly string[] | 'cluster' | 'destination' | 'endpoint';
 export type Labels = Readonly<Record<string, LabelValues>>;
 export type LabelsOf<L extends Labels> = {
   [Name in keyof L]: L[Name] extends readonly string[] ? L[Name][number] : string;

@@ -1,4 +1,5 @@
 import type { Logger, Metrics } from '@etcd-ops/service-kit';
+import { HealthMetrics } from './health-metrics.ts';
 
 export type CaptureMetrics = ReturnType<typeof createCaptureMetrics>;
 
@@ -10,6 +11,7 @@ const zeros = 'expected';
 export function createCaptureMetrics(metrics: Metrics) {
   return {
     ...captureCounters(metrics),
+    health: new HealthMetrics(metrics),
     capturedRevision: metrics.gauge({
       name: 'watcher_captured_revision',
       help: 'Last revision acknowledged by NATS.',

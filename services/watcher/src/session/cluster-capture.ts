@@ -89,9 +89,9 @@ export class ClusterCapture {
     const beside = AbortSignal.any([signal, stop.signal]);
     const keeping = claim.keep(beside);
     const auth = followAuth({ spec, context, telemetry: this.#telemetry, settings, signal: beside });
-    const { logger } = this.#telemetry;
+    const { logger, metrics } = this.#telemetry;
     const onFacts = (facts: EtcdFacts): void => void (this.#etcd = facts);
-    const health = followHealth({ spec, context, logger, signal: beside, onFacts });
+    const health = followHealth({ spec, context, logger, metrics: metrics.health, signal: beside, onFacts });
     try {
       await this.#sessions(signal);
     } finally {

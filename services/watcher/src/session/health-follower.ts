@@ -1,7 +1,9 @@
 import type { ClusterSpec, EtcdFacts } from '@etcd-ops/bus';
 import { describeError } from '@etcd-ops/core';
 import { assessCluster, lowestQuota, readMembers, type Assessment } from '@etcd-ops/actions';
-import type { Logger, ServiceContext } from '@etcd-ops/service-kit';
+import { certificateEnds } from '@etcd-ops/etcd-client';
+import { etcdAccess, type Logger, type ServiceContext } from '@etcd-ops/service-kit';
+import type { HealthMetrics } from '../health-metrics.ts';
 
 /** A capture that begins has more urgent requests. */
 const FIRST_LOOK_MS = 5_000;
@@ -10,27 +12,37 @@ const LOOK_MS = 60_000;
 const TROUBLE_LOOK_MS = 10_000;
 /** Before 3.6, the quota is only in the metrics, which are large. */
 const QUOTA_MS = 3_600_000;
+const CERTIFICATES_MS = 600_000;
 const TIMEOUT_MS = 5_000;
 
 export interface HealthFollowerOptions {
   spec: ClusterSpec;
   context: ServiceContext;
   logger: Logger;
+  metrics: HealthMetrics;
   signal: AbortSignal;
   onFacts: (facts: EtcdFacts) => void;
 }
 
-/** Asks every member for its state, beside the capture: for the pages and commands that show the cluster. */
-export async function followHealth({ spec, context, logger, signal, onFacts }: HealthFollowerOptions): Promise<void> {
+/** Asks every member for its state, beside the capture: for the pages, commands and metrics that show the cluster. */
+export async function followHealth(options: HealthFollowerOptions): Promise<void> {
+  const { spec, context, logger, metrics, signal, onFacts } = options;
+  using _ = { [Symbol.dispose]: () => metrics.forget(spec.name) };
   const { clock, etcd } = context;
   const quotas = new Map<string, number | undefined>();
   let quotasAtMs = clock.now();
+  let certificatesAtMs = -Infinity;
   let pauseMs = FIRST_LOOK_MS;
   while (!signal.aborted) {
     // The random part spreads the clusters of a watcher that takes over a hundred of them at once.
     await clock.sleep(pauseMs * (1 + Math.random()), signal).catch(() => undefined);
     if (signal.aborted) return;
     try {
+      // First, because no member can be asked once they have expired.
+      if (clock.now() - certificatesAtMs >= CERTIFICATES_MS) {
+        certificatesAtMs = clock.now();
+        metrics.certificates(spec.name, await certificateEnds(etcdAccess(spec), signal));
+      }
       await using loan = await etcd.borrow(spec, { signal });
       if (clock.now() - quotasAtMs >= QUOTA_MS) {
         quotas.clear();
@@ -38,11 +50,13 @@ export async function followHealth({ spec, context, logger, signal, onFacts }: H
       }
       const look = { signal, hash: 'never', timeoutMs: TIMEOUT_MS, isGivenOnly: true, quotas } as const;
       const cluster = assessCluster({ ...(await readMembers(loan.cluster, look)), atMs: clock.now() });
+      metrics.assessed(spec.name, cluster);
       onFacts(describeEtcd(cluster));
       const isWell = cluster.writable.value === 'yes' && cluster.facts.endpoints.every(({ failure }) => !failure);
       pauseMs = isWell ? LOOK_MS : TROUBLE_LOOK_MS;
     } catch (error) {
       if (signal.aborted) return;
+      metrics.assessed(spec.name, undefined);
       // Outages are reported by the capture.
       logger.debug({ reason: describeError(error) }, 'Could not read the state of the members');
       pauseMs = TROUBLE_LOOK_MS;

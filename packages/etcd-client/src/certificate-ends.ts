@@ -1,0 +1,57 @@
+import { X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
+import { isEtcdOpsError } from '@etcd-ops/core';
+import { CONNECT_TIMEOUT_DEFAULT_MS, parseEndpoint, type EtcdAccess, type EtcdAddress } from './access.ts';
+import { openTls } from './grpc/open-socket.ts';
+import { readTlsFiles, TlsFiles, type TlsMaterial } from './grpc/tls-files.ts';
+
+export interface CertificateEnd {
+  /** `ca`: the first to expire of those that vouch for the server's. */
+  certificate: 'client' | 'server' | 'ca';
+  /** Empty for the client's. */
+  endpoint: string;
+  endMs: number;
+}
+
+/** Returns when the certificates of an access expire, also those that have. Leaves out what cannot be read now. */
+export async function certificateEnds(access: EtcdAccess, signal: AbortSignal): Promise<CertificateEnd[]> {
+  const { endpoints, tls = {}, connectTimeoutMs = CONNECT_TIMEOUT_DEFAULT_MS } = access;
+  const secure = endpoints.map((endpoint) => parseEndpoint(endpoint, tls)).filter((address) => address.secure);
+  if (secure.length === 0) return [];
+  try {
+    const { cert } = readTlsFiles(tls);
+    const material = new TlsFiles(tls).newest;
+    const limited = AbortSignal.any([signal, AbortSignal.timeout(connectTimeoutMs)]);
+    const served = (await Promise.all(secure.map((address) => servedEnds(address, material, limited)))).flat();
+    if (cert === undefined) return served;
+    return [{ certificate: 'client', endpoint: '', endMs: endOf(new X509Certificate(cert)) }, ...served];
+  } catch (error) {
+    if (isEtcdOpsError(error)) return [];
+    throw error;
+  }
+}
+
+/** Only shakes hands, and without verifying: an expired certificate has to be read, too. */
+async function servedEnds(address: EtcdAddress, material: TlsMaterial, signal: AbortSignal): Promise<CertificateEnd[]> {
+  const { endpoint } = address;
+  const socket = openTls(address, { material, verify: false });
+  try {
+    await once(socket, 'secureConnect', { signal });
+    // Node.js completes the chain from the trusted CAs. A root is its own issuer.
+    const chain = [socket.getPeerCertificate(true)];
+    for (let next = chain[0]!.issuerCertificate; next && !chain.includes(next); next = next.issuerCertificate) {
+      chain.push(next);
+    }
+    const [server, ...issuers] = chain.map(({ raw }) => endOf(new X509Certificate(raw)));
+    const ends: CertificateEnd[] = [{ certificate: 'server', endpoint, endMs: server! }];
+    return issuers.length === 0 ? ends : [...ends, { certificate: 'ca', endpoint, endMs: Math.min(...issuers) }];
+  } catch {
+    return [];
+  } finally {
+    socket.on('error', () => {}).destroy();
+  }
+}
+
+function endOf({ validToDate }: X509Certificate): number {
+  return validToDate.getTime();
+}

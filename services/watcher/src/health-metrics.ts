@@ -1,0 +1,112 @@
+import type { Assessment } from '@etcd-ops/actions';
+import type { CertificateEnd } from '@etcd-ops/etcd-client';
+import type { Metrics } from '@etcd-ops/service-kit';
+
+const ALARMS = ['NOSPACE', 'CORRUPT'] as const;
+const DAY_MS = 86_400_000;
+
+/** What the gauges show of an assessment; undefined is unknown. A whole assessment for each of a thousand clusters would take much memory. */
+interface Health {
+  hasLeader: boolean | undefined;
+  membersDiffer: boolean | undefined;
+  quotaShare: number | undefined;
+  alarms: string[] | undefined;
+}
+
+/** The state of the clusters that this process captures. What is unknown has no series: neither 0 nor an old value would be true. */
+export class HealthMetrics {
+  readonly #health = new Map<string, Health | undefined>();
+  readonly #certificates = new Map<string, readonly CertificateEnd[]>();
+
+  constructor(metrics: Metrics) {
+    const gauges = declare(metrics);
+    metrics.onScrape(() => this.#collect(gauges));
+  }
+
+  /** `assessment` is undefined when the cluster could not be asked. */
+  assessed(cluster: string, assessment: Assessment | undefined): void {
+    this.#health.set(cluster, assessment && healthOf(assessment));
+  }
+
+  certificates(cluster: string, ends: readonly CertificateEnd[]): void {
+    this.#certificates.set(cluster, ends);
+  }
+
+  /** This process no longer looks at the cluster. */
+  forget(cluster: string): void {
+    this.#health.delete(cluster);
+    this.#certificates.delete(cluster);
+  }
+
+  #collect(gauges: ReturnType<typeof declare>): void {
+    for (const gauge of Object.values(gauges)) gauge.reset();
+    for (const [cluster, health] of this.#health) {
+      const { hasLeader, membersDiffer, quotaShare, alarms } = health ?? {};
+      gauges.assessed.set({ cluster }, Number(hasLeader !== undefined));
+      if (hasLeader !== undefined) gauges.hasLeader.set({ cluster }, Number(hasLeader));
+      if (membersDiffer !== undefined) gauges.membersDiffer.set({ cluster }, Number(membersDiffer));
+      if (quotaShare !== undefined) gauges.quotaUsed.set({ cluster }, quotaShare);
+      if (alarms === undefined) continue;
+      for (const alarm of ALARMS) gauges.alarm.set({ cluster, alarm }, Number(alarms.includes(alarm)));
+    }
+    for (const [cluster, ends] of this.#certificates) {
+      for (const { endMs, ...labels } of ends) gauges.expiry.set({ cluster, ...labels }, (endMs - Date.now()) / DAY_MS);
+    }
+  }
+}
+
+function healthOf({ leader, equal, members, majority, alarms }: Assessment): Health {
+  const shares = members.flatMap(({ quotaShare }) => quotaShare ?? []);
+  // Without hashes the verdict on all data stays unknown, also where all revisions agree.
+  const agree = majority.length > 0 && members.every((member) => member.isLearner || majority.includes(member));
+  return {
+    hasLeader: leader.value === 'unknown' ? undefined : leader.value === 'yes',
+    membersDiffer: equal.value === 'no' || (agree ? false : undefined),
+    quotaShare: shares.length === 0 ? undefined : Math.max(...shares),
+    // Every member lists the alarms in its status.
+    alarms: members.some(({ status }) => status !== undefined) ? alarms.map(({ kind }) => kind) : undefined,
+  };
+}
+
+function declare(metrics: Metrics) {
+  const labels = { cluster: 'cluster' } as const;
+  const zeros = 'expected';
+  return {
+    assessed: metrics.gauge({
+      name: 'cluster_assessed',
+      help: '1 if the last look at the members showed whether they have a leader. A fact that is unknown has no series.',
+      labels,
+      zeros,
+    }),
+    hasLeader: metrics.gauge({
+      name: 'cluster_has_leader',
+      help: '0 if the cluster is known to have no leader.',
+      labels,
+      zeros,
+    }),
+    membersDiffer: metrics.gauge({
+      name: 'cluster_members_differ',
+      help: '1 if members have different revisions at the same raft index. Hashes are compared by proofs.',
+      labels,
+      zeros,
+    }),
+    quotaUsed: metrics.gauge({
+      name: 'cluster_quota_used_ratio',
+      help: 'Database file of the fullest member as a share of its quota.',
+      labels,
+      zeros,
+    }),
+    alarm: metrics.gauge({
+      name: 'cluster_alarm',
+      help: '1 while this alarm of etcd is raised.',
+      labels: { ...labels, alarm: ALARMS },
+      zeros,
+    }),
+    expiry: metrics.gauge({
+      name: 'cluster_certificate_expiry_days',
+      help: 'Days until a certificate expires, negative afterwards: that of etcd-ops, that of each endpoint, and its CA.',
+      labels: { ...labels, certificate: ['client', 'server', 'ca'], endpoint: 'endpoint' },
+      zeros,
+    }),
+  };
+}
