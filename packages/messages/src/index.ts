@@ -1,3 +1,4 @@
+export { fullsAndDeltas, numberOf, revisionOfTimeline, revisionRange } from './counts.ts';
 export { MIRROR_ZH } from './failures/mirror-sentences-zh.ts';
 export { say } from './failures/sentence.ts';
 export { FAILURES_ZH } from './failures/sentences-zh.ts';

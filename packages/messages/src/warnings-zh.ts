@@ -80,6 +80,18 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>) => st
     `日志中有 ${count} 个事务，该 etcd 较早的补丁版本会接受，较新的会拒绝。文件中没有记录补丁版本，因此可能已被确认的写入均已应用。`,
   logAuthChangesLost: ({ count }) => `日志中有 ${count} 处用户或角色的更改无法应用：请检查。`,
   sizeUncertain: ({ problem }) => `数据库大小只是估计值，因为无法读取所需的备份：${problem}`,
+  metaPageInvalid: () => '两个 meta 页中有一个无效：某次提交被中断。etcd 仍能打开该文件。',
+  alarmHeld: ({ alarm, member }) => `其中有成员 ${member} 的告警 ${alarm}；\`restore --clear-alarms\` 可清除告警。`,
+  logRecordTorn: ({ path, offset, rule }) =>
+    `${path}：第 ${offset} 字节处的最后一条记录未写完整（${rule}）；etcd 会将其截掉。`,
+  v2WritesInLog: ({ count }) =>
+    `日志中有 ${count} 次 v2 API 的写入：v3 备份不包含这些数据；可用 etcd-ops v2 export 读取。`,
+  v2KeysStored: ({ count, examples }) =>
+    `v2 存储中有用户的 ${count} 个 key（${examples}）：v3 备份不包含这些数据；可用 etcd-ops v2 export 读取。`,
+  noTrailingHash: () =>
+    '文件末尾没有 SHA-256，与从数据目录拷贝的 db 文件相同：只能检查其结构，恢复时需加 --skip-hash-check。',
+  fullOfManifestUnusable: ({ full, bytes }) =>
+    `对应的全量备份 ${full} ${bytes === undefined ? '不存在' : `大小不符：${bytes} 字节`}。`,
 };
 
 function chinese({ id, facts }: { id: string; facts: object }): string | undefined {

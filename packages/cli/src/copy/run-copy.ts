@@ -16,7 +16,7 @@ import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ownWarnings } from '../output/own-warnings.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
-import { formatBytes, formatCount, formatDuration, formatNumberOf } from '@etcd-ops/messages';
+import { formatBytes, formatCount, formatDuration, formatNumberOf, numberOf, ownText } from '@etcd-ops/messages';
 import { chosenStoreSpec, type ChosenStoreOptions } from '../store/chosen-store.ts';
 import { storeSpec } from '../store/store-spec.ts';
 import { retentionZone } from '../retention/retention-zone.ts';
@@ -147,20 +147,47 @@ function render(
   dryRun: boolean,
 ): string {
   const amount = ({ objects, bytes }: { objects: number; bytes: number }): string =>
-    `${formatCount(objects)} ${objects === 1 ? 'object' : 'objects'}, ${formatBytes(bytes)}`;
+    `${ownText(numberOf(objects, 'object'))}${ownText({ en: ', ', zh: '，' })}${formatBytes(bytes)}`;
   const lines = [
     `${from} -> ${to}`,
-    dryRun ? `would be copied: ${amount(planned)}` : `copied: ${amount(copied)}, in ${formatDuration(durationMs)}`,
-    `already there: ${amount(present)}`,
-    ...damaged.slice(0, SHOWN_MAX).map(({ key, reason }) => `damaged, not copied: ${key}: ${reason}`),
-    ...incomplete.slice(0, SHOWN_MAX).map(({ key, missing }) => `without its ${missing}, not copied: ${key}`),
-    ...gone.slice(0, SHOWN_MAX).map((key) => `removed by retention during the copy: ${key}`),
+    dryRun
+      ? ownText({ en: `would be copied: ${amount(planned)}`, zh: `将复制：${amount(planned)}` })
+      : ownText({
+          en: `copied: ${amount(copied)}, in ${formatDuration(durationMs)}`,
+          zh: `已复制：${amount(copied)}，用时 ${formatDuration(durationMs)}`,
+        }),
+    ownText({ en: `already there: ${amount(present)}`, zh: `已存在：${amount(present)}` }),
+    ...damaged
+      .slice(0, SHOWN_MAX)
+      .map(({ key, reason }) =>
+        ownText({ en: `damaged, not copied: ${key}: ${reason}`, zh: `已损坏，未复制：${key}：${reason}` }),
+      ),
+    ...incomplete.slice(0, SHOWN_MAX).map(({ key, missing }) =>
+      ownText({
+        en: `without its ${missing}, not copied: ${key}`,
+        zh: `缺少${missing === 'data' ? '数据' : '清单'}，未复制：${key}`,
+      }),
+    ),
+    ...gone
+      .slice(0, SHOWN_MAX)
+      .map((key) =>
+        ownText({ en: `removed by retention during the copy: ${key}`, zh: `复制期间被保留策略删除：${key}` }),
+      ),
   ];
-  lines.push(...ownWarnings(warnings).map((warning) => `note: ${warning}`));
-  if (foreign > 0) lines.push(`not written by etcd-ops, not copied: ${formatNumberOf(foreign, 'file')}`);
+  lines.push(...ownWarnings(warnings).map((warning) => ownText({ en: `note: ${warning}`, zh: `注意：${warning}` })));
+  if (foreign > 0)
+    lines.push(
+      ownText({
+        en: `not written by etcd-ops, not copied: ${formatNumberOf(foreign, 'file')}`,
+        zh: `并非 etcd-ops 写入，未复制：${formatCount(foreign)} 个文件`,
+      }),
+    );
   if (holdProblem !== undefined) {
     lines.push(
-      `no hold could be placed on the source (${holdProblem}): only the grace period of its retention protects the objects while they are copied`,
+      ownText({
+        en: `no hold could be placed on the source (${holdProblem}): only the grace period of its retention protects the objects while they are copied`,
+        zh: `无法在源端登记占用（${holdProblem}）：复制期间只有保留策略的宽限期保护这些对象`,
+      }),
     );
   }
   return lines.join('\n');

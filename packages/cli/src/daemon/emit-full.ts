@@ -1,8 +1,8 @@
 import { join, resolve } from 'node:path';
 import type { ClusterSpec, LastDone } from '@etcd-ops/bus';
-import { emitJson, emitText } from '../output/emit.ts';
+import { emitFacts, emitJson, emitText } from '../output/emit.ts';
 import type { ProgressLine } from '../output/progress-line.ts';
-import { formatBytes, formatCount, formatNumberOf, renderTable } from '@etcd-ops/messages';
+import { formatBytes, formatCount, formatNumberOf, ownText, revisionOfTimeline } from '@etcd-ops/messages';
 import type { StoredHostFiles } from './host-files.ts';
 
 export interface FullAudience {
@@ -22,21 +22,30 @@ export function emitFull(
   if (output === 'json') return emitJson({ cluster, full: summary });
   const { key, revision, timeline, bytes } = summary;
   const files = summary['hostFiles'] as StoredHostFiles | undefined;
-  const filesOfHost = files === undefined ? '' : `${formatNumberOf(files.count, 'file')} of ${files.host}, encrypted`;
+  const filesOfHost =
+    files === undefined
+      ? ''
+      : ownText({
+          en: `${formatNumberOf(files.count, 'file')} of ${files.host}, encrypted`,
+          zh: `${files.host} 的 ${formatCount(files.count)} 个文件，已加密`,
+        });
   if (process.stdout.isTTY) {
     progress.clear();
     const size = formatBytes(Number(bytes));
     return emitText(
-      `Stored revision ${formatCount(Number(revision))} of ${cluster} (${size}): ${placeOf(store, String(key))}${files === undefined ? '' : `\nand beside it ${filesOfHost}`}`,
+      ownText({
+        en: `Stored revision ${formatCount(Number(revision))} of ${cluster} (${size}): ${placeOf(store, String(key))}${files === undefined ? '' : `\nand beside it ${filesOfHost}`}`,
+        zh: `已保存 ${cluster} 的 revision ${formatCount(Number(revision))}（${size}）：${placeOf(store, String(key))}${files === undefined ? '' : `\n同时保存了 ${filesOfHost}`}`,
+      }),
     );
   }
   const rows = [
-    ['full', String(key)],
-    ['revision', `${formatCount(Number(revision))} of timeline ${String(timeline)}`],
-    ['stored', formatBytes(Number(bytes))],
-    ...(files === undefined ? [] : [['beside it', filesOfHost]]),
+    [{ en: 'full', zh: '全量备份' }, String(key)],
+    ['revision', revisionOfTimeline(Number(revision), Number(timeline))],
+    [{ en: 'stored', zh: '存储大小' }, formatBytes(Number(bytes))],
+    ...(files === undefined ? [] : [[{ en: 'beside it', zh: '同时保存' }, filesOfHost]]),
   ];
-  emitText(renderTable(['what', cluster], rows));
+  emitFacts(cluster, rows);
 }
 
 /** As file managers and the storage's own tools name it. */

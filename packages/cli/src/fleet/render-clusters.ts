@@ -1,11 +1,11 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { describeStoreSpec } from '@etcd-ops/core';
 import { stringify } from 'yaml';
-import { formatDuration, renderTable } from '@etcd-ops/messages';
+import { formatDuration, ownText, renderTable } from '@etcd-ops/messages';
 import type { ListedSpec, StoredSpec } from './read-specs.ts';
 
 export function renderClusters(clusters: readonly ListedSpec[]): string {
-  if (clusters.length === 0) return 'No cluster is managed.';
+  if (clusters.length === 0) return ownText({ en: 'No cluster is managed.', zh: '尚未管理任何集群。' });
   const rows = clusters.map(({ name, revision, spec, problem }) =>
     spec === undefined
       ? [name, problem ?? '', '', '', '', '', '']
@@ -14,12 +14,25 @@ export function renderClusters(clusters: readonly ListedSpec[]): string {
           spec.endpoints.join(','),
           describeStoreSpec(spec.store),
           spec.snapshots.schedule,
-          spec.snapshots.deltaPeriodMs === 0 ? 'never' : formatDuration(spec.snapshots.deltaPeriodMs),
+          spec.snapshots.deltaPeriodMs === 0
+            ? ownText({ en: 'never', zh: '从不' })
+            : formatDuration(spec.snapshots.deltaPeriodMs),
           spec.managedBy ?? 'file',
           `${labelsOf(spec)}${labelsOf(spec) === '' ? '' : '; '}revision ${revision ?? 0}`,
         ],
   );
-  return renderTable(['cluster', 'endpoints', 'store', 'full', 'delta', 'managed by', 'more'], rows);
+  return renderTable(
+    [
+      { en: 'cluster', zh: '集群' },
+      'endpoints',
+      { en: 'store', zh: '存储' },
+      { en: 'full', zh: '全量备份' },
+      { en: 'delta', zh: '增量备份' },
+      { en: 'managed by', zh: '管理方式' },
+      { en: 'more', zh: '其他' },
+    ].map(ownText),
+    rows,
+  );
 }
 
 /** Returns the spec in the format of a file for `edit --file`. */

@@ -11,6 +11,7 @@ import {
   readFleetFile,
 } from '@etcd-ops/daemon';
 import { describeFailure } from '@etcd-ops/actions';
+import { numberOf, ownText } from '@etcd-ops/messages';
 import { emitJson, emitText } from '../output/emit.ts';
 import { reportCheck } from '../up/check-fleet.ts';
 import { natsOfFile } from '../up/run-up.ts';
@@ -88,10 +89,13 @@ function opsAccess(options: ApplyOptions, { settings: { nats } }: Fleet): NatsOp
 
 function describe({ added, changed, removed }: ClusterChanges, { clusters }: Fleet): string {
   const parts = [
-    added.length === 0 ? '' : `new: ${added.join(', ')}`,
-    changed.length === 0 ? '' : `changed: ${changed.join(', ')}`,
-    removed.length === 0 ? '' : `no longer managed: ${removed.join(', ')}`,
+    added.length === 0 ? '' : ownText({ en: `new: ${added.join(', ')}`, zh: `新增：${added.join('、')}` }),
+    changed.length === 0 ? '' : ownText({ en: `changed: ${changed.join(', ')}`, zh: `已更改：${changed.join('、')}` }),
+    removed.length === 0
+      ? ''
+      : ownText({ en: `no longer managed: ${removed.join(', ')}`, zh: `不再管理：${removed.join('、')}` }),
   ].filter((part) => part !== '');
-  const count = `${clusters.length} ${clusters.length === 1 ? 'cluster' : 'clusters'}`;
-  return parts.length === 0 ? `${count}, nothing to change` : `${count}; ${parts.join('; ')}`;
+  const count = ownText(numberOf(clusters.length, 'cluster'));
+  if (parts.length === 0) return ownText({ en: `${count}, nothing to change`, zh: `${count}，无需更改` });
+  return [count, ...parts].join(ownText({ en: '; ', zh: '；' }));
 }

@@ -6,7 +6,7 @@ import { etcdWarnings, type NatsOptions, parseClusters, sharedEndpoints } from '
 import { readSettingsText } from '@etcd-ops/actions';
 import { clusterFromOptions, type ClusterOptions } from '../daemon/cluster-from-options.ts';
 import { withEtcdctlVariables } from '../daemon/etcdctl-variables.ts';
-import { UsageError } from '@etcd-ops/messages';
+import { ownText, UsageError } from '@etcd-ops/messages';
 import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { checkSpec, editSpec } from './edit-spec.ts';
@@ -242,6 +242,13 @@ function placeOf({ store, name }: ClusterSpec): string {
   return `${describeStoreSpec(store)}, repository ${name}`;
 }
 
+const ACTIONS_ZH: Record<Changed['action'], string> = {
+  added: '添加',
+  edited: '修改',
+  removed: '移除',
+  unchanged: '未改变',
+};
+
 function tell(changes: readonly Changed[], { output, dryRun }: ClusterCommandOptions): void {
   for (const { cluster, warnings } of changes) {
     for (const warning of warnings) process.stderr.write(`etcd-ops: ${cluster}: ${warning}\n`);
@@ -250,7 +257,10 @@ function tell(changes: readonly Changed[], { output, dryRun }: ClusterCommandOpt
   const lines = changes.map(({ cluster, action, revision, backups }) => {
     const said = dryRun && action !== 'unchanged' ? `would be ${action}` : action;
     const at = revision === undefined ? '' : ` (revision ${revision})`;
-    return `${cluster}: ${said}${at}; backups in ${backups}`;
+    return ownText({
+      en: `${cluster}: ${said}${at}; backups in ${backups}`,
+      zh: `${cluster}：${action === 'unchanged' ? '' : dryRun ? '将' : '已'}${ACTIONS_ZH[action]}${at}；备份位于 ${backups}`,
+    });
   });
   emitText(lines.join('\n'));
 }

@@ -11,7 +11,7 @@ import {
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
-import { renderTable } from '@etcd-ops/messages';
+import { ownText, renderTable } from '@etcd-ops/messages';
 import { storeSpec } from '../store/store-spec.ts';
 import { connectFleet } from './fleet-bus.ts';
 import { readSpecs } from './read-specs.ts';
@@ -77,7 +77,12 @@ export async function runRebuild(options: RebuildOptions): Promise<void> {
   }
   if (options.output === 'json') return emitJson({ dryRun: options.dryRun, clusters: steps });
   const said = options.dryRun ? 'would be registered' : 'registered';
-  emitText(`${toAdd.length} of ${steps.length} ${steps.length === 1 ? 'repository' : 'repositories'} ${said}`);
+  emitText(
+    ownText({
+      en: `${toAdd.length} of ${steps.length} ${steps.length === 1 ? 'repository' : 'repositories'} ${said}`,
+      zh: `共 ${steps.length} 个备份仓库，${options.dryRun ? '将' : '已'}注册 ${toAdd.length} 个`,
+    }),
+  );
 }
 
 function stepOf(
@@ -131,7 +136,19 @@ function render(steps: readonly Step[]): string {
     spec?.endpoints.join(',') ?? '',
     spec === undefined ? '' : describeStoreSpec(spec.store),
     spec?.snapshots.schedule ?? '',
-    [specAt === undefined ? '' : `as of ${specAt}`, ...warnings].filter((said) => said !== '').join('; '),
+    [specAt === undefined ? '' : ownText({ en: `as of ${specAt}`, zh: `配置记录于 ${specAt}` }), ...warnings]
+      .filter((said) => said !== '')
+      .join('; '),
   ]);
-  return renderTable(['cluster', 'what', 'endpoints', 'store', 'full', 'remark'], rows);
+  return renderTable(
+    [
+      { en: 'cluster', zh: '集群' },
+      { en: 'what', zh: '操作' },
+      'endpoints',
+      { en: 'store', zh: '存储' },
+      { en: 'full', zh: '全量备份' },
+      { en: 'remark', zh: '备注' },
+    ].map(ownText),
+    rows,
+  );
 }

@@ -13,6 +13,7 @@ import {
   type TlsFiles,
 } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
+import { ownText } from '@etcd-ops/messages';
 import { emitText } from '../output/emit.ts';
 
 export interface NatsConfigOptions {
@@ -60,7 +61,12 @@ export async function writeNatsConfig(options: NatsConfigOptions): Promise<void>
       credentials.set(role, await credentialOf(directory, auth, rotate.includes(role.name)));
     } catch (error) {
       if (!isReadOnly(error) || ROLES_OF_FIRST_VERSION.has(role.name)) throw error;
-      process.stderr.write(`etcd-ops: no user ${role.name}: ${directory} cannot be written; mount a volume there\n`);
+      process.stderr.write(
+        ownText({
+          en: `etcd-ops: no user ${role.name}: ${directory} cannot be written; mount a volume there\n`,
+          zh: `etcd-ops: 未创建用户 ${role.name}：无法写入 ${directory}；请在该处挂载卷\n`,
+        }),
+      );
     }
   }
   const accounts = renderAccounts({ credentialOf: (role) => credentials.get(role), comment: COMMENT });
@@ -79,7 +85,10 @@ export async function writeNatsConfig(options: NatsConfigOptions): Promise<void>
     await write(join(dir, nodes.length === 1 ? 'nats-server.conf' : `${node.name}.conf`), server, 0o644);
   }
   emitText(
-    `${dir}: ${nodes.length === 1 ? 'one server' : `${nodes.length} servers`}, ${credentials.size} users (${auth})`,
+    ownText({
+      en: `${dir}: ${nodes.length === 1 ? 'one server' : `${nodes.length} servers`}, ${credentials.size} users (${auth})`,
+      zh: `${dir}：${nodes.length} 个服务器，${credentials.size} 个用户（${auth}）`,
+    }),
   );
 }
 

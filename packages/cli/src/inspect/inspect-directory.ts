@@ -1,12 +1,13 @@
 import { readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import {
+  distinctWarnings,
   EtcdOpsError,
+  type InspectedMember,
   inspectMember,
   inspectWal,
   isEtcdOpsError,
   listWalSegments,
-  type InspectedMember,
 } from '@etcd-ops/core';
 import { hex, type InspectContext, type Inspection } from './inspection.ts';
 import { snapFacts, snapWarnings, storeFacts, storeWarnings, walFacts, walWarnings } from './store-facts.ts';
@@ -60,15 +61,13 @@ function describe({ state, store, wal, snapshot, damages }: InspectedMember, dat
       ...(wal === undefined ? {} : { wal: walFacts(wal) }),
       ...(snapshot === undefined ? {} : { raftSnapshot: snapFacts(snapshot) }),
     },
-    warnings: [
-      ...new Set([
-        // The log's own warnings already report its torn end.
-        ...(state.kind === 'healthy' ? state.warnings.filter(({ id }) => id !== 'logEndTorn').map(String) : []),
-        ...(store === undefined ? [] : storeWarnings(store)),
-        ...(wal === undefined ? [] : walWarnings(wal)),
-        ...(snapshot === undefined ? [] : snapWarnings(snapshot)),
-      ]),
-    ],
+    warnings: distinctWarnings([
+      // The log's own warnings already report its torn end.
+      ...(state.kind === 'healthy' ? state.warnings.filter(({ id }) => id !== 'logEndTorn') : []),
+      ...(store === undefined ? [] : storeWarnings(store)),
+      ...(wal === undefined ? [] : walWarnings(wal)),
+      ...(snapshot === undefined ? [] : snapWarnings(snapshot)),
+    ]),
     damages: [...damages, ...judged],
   };
 }

@@ -16,17 +16,18 @@ import {
   decryptBuffer,
   DELTA_BYTES_MAX,
   EtcdOpsError,
+  type FullManifest,
+  type InspectedStore,
   inspectRaftSnapshot,
   inspectStore,
   inspectWal,
   isEtcdOpsError,
   readSourceFacts,
+  type RecognisedFile,
   recogniseFile,
   transferDamage,
   walSegmentOf,
-  type FullManifest,
-  type InspectedStore,
-  type RecognisedFile,
+  Warning,
 } from '@etcd-ops/core';
 import { iso, type InspectContext, type Inspection } from './inspection.ts';
 import { plainDatabase } from './plain-database.ts';
@@ -116,8 +117,7 @@ async function inspectFull(
   if (manifest !== undefined) checkRevisions(path, store, manifest);
   const { cluster, timeline, clusterId, memberId, etcdVersion, createdAt } = manifest ?? {};
   const known = { cluster, timeline, clusterId, memberId, etcdVersion, createdAt };
-  const noHash =
-    'It does not end with the SHA-256 that `snapshot save` appends: it is probably a copied db file. Only its structure can be checked.';
+  const noHash = new Warning('noTrailingHash', {});
   return {
     facts: {
       codec,
@@ -229,7 +229,7 @@ function inspectDocument(path: string, bytes: number): Part {
   const full = join(dirname(path), basename(path).replace(/\.json$/, ''));
   const found = statSync(full, { throwIfNoEntry: false })?.size;
   const state = found === undefined ? 'absent' : found === manifest.storedBytes ? 'present' : 'of another size';
-  const warning = `Its full ${full} is ${state}${found === undefined ? '' : `: ${found} bytes`}.`;
+  const warning = new Warning('fullOfManifestUnusable', { full, state, bytes: found });
   return { kind: 'manifest', facts: { ...manifest, full: state }, warnings: state === 'present' ? [] : [warning] };
 }
 

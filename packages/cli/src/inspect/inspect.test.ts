@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs';
-import { encodeLeaseObject, EtcdOpsError } from '@etcd-ops/core';
+import { encodeLeaseObject, EtcdOpsError, Warning } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/local-servers';
 import { expect, test } from 'vitest';
 import { renderTable } from '@etcd-ops/messages';
@@ -21,7 +21,7 @@ const inspection: Inspection = {
     voters: ['a1', 'b2'],
     raftSnapshot: { v2Keys: 2 },
   },
-  warnings: ['Know this.'],
+  warnings: [new Warning('metaPageInvalid', {})],
   damages: [],
 };
 
@@ -37,7 +37,7 @@ test('the table begins with the soundness, and formats all numbers except hashes
     ['auth enabled', 'no'],
     ['voters', 'a1, b2'],
     ['raft snapshot v2 keys', '2'],
-    ['note', 'Know this.'],
+    ['note', expect.stringContaining('meta pages') as string],
   ]);
   expect(renderTable(['what', 'full'], inspectionRows('/x/db', inspection))).toContain('sound');
 });

@@ -1,10 +1,10 @@
-import type { EtcdOpsError, Identities } from '@etcd-ops/core';
+import type { EtcdOpsError, Identities, Warning } from '@etcd-ops/core';
 
 /** Result of `inspect` for any path. Unknown facts are left out. */
 export interface Inspection {
   kind: string;
   facts: Record<string, unknown>;
-  warnings: string[];
+  warnings: Warning[];
   /** Reasons why it is damaged or unreadable. */
   damages: EtcdOpsError[];
 }

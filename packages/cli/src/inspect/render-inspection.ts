@@ -1,5 +1,7 @@
-import { formatBytes, formatCount } from '@etcd-ops/messages';
+import { ownText } from '@etcd-ops/messages';
 import type { Inspection } from './inspection.ts';
+import { factLabel, factValue } from './fact-labels.ts';
+import { noteRows } from '../output/own-warnings.ts';
 
 /** Returns the document for `-o json`. */
 export function inspectionDocument(path: string, { kind, facts, warnings, damages }: Inspection): unknown {
@@ -16,11 +18,14 @@ export function inspectionDocument(path: string, { kind, facts, warnings, damage
 /** Returns the rows of the table: the most important facts first, and one row for each item of a list or part. */
 export function inspectionRows(path: string, { facts, warnings, damages }: Inspection): string[][] {
   return [
-    ['path', path],
-    ['sound', { true: 'yes', false: 'no', null: 'not known' }[`${soundnessOf(damages)}`]],
-    ...damages.map(({ code, message }) => [code === 'IDENTITY_MISSING' ? 'locked' : 'damage', message]),
+    [factLabel('path'), path],
+    [factLabel('sound'), factValue('sound', soundnessOf(damages) ?? ownText({ en: 'not known', zh: '未知' }))],
+    ...damages.map(({ code, message }) => [
+      code === 'IDENTITY_MISSING' ? ownText({ en: 'locked', zh: '已加密' }) : ownText({ en: 'damage', zh: '损坏' }),
+      message,
+    ]),
     ...factRows(facts),
-    ...warnings.map((warning) => ['note', warning]),
+    ...noteRows(warnings),
   ];
 }
 
@@ -32,11 +37,11 @@ function soundnessOf(damages: Inspection['damages']): boolean | null {
 
 function factRows(facts: Readonly<Record<string, unknown>>, before = ''): string[][] {
   return Object.entries(facts).flatMap(([name, value]): string[][] => {
-    const label = `${before}${words(name)}`;
+    const label = `${before}${factLabel(name)}`;
     if (value === undefined || value === null) return [];
     if (Array.isArray(value)) return listRows(label, value);
     if (typeof value === 'object') return factRows({ ...value }, `${label} `);
-    return [[label, show(name, value)]];
+    return [[label, factValue(name, value)]];
   });
 }
 
@@ -50,21 +55,4 @@ function listRows(label: string, values: readonly unknown[]): string[][] {
       .filter((part) => part !== '')
       .join(' '),
   ]);
-}
-
-/** `firstRevision` -> `first revision`. */
-function words(name: string): string {
-  return name
-    .replace('hashKv', 'HashKV')
-    .replace('v2', 'v2 ')
-    .replaceAll(/(?<=[a-z0-9])[A-Z](?=[a-z])/g, (letter) => ` ${letter.toLowerCase()}`)
-    .replaceAll(/ +([A-Z])(?=[a-z])/g, (_, letter: string) => ` ${letter.toLowerCase()}`);
-}
-
-function show(name: string, value: unknown): string {
-  if (typeof value === 'boolean') return value ? 'yes' : 'no';
-  if (typeof value !== 'number') return String(value);
-  // No digit grouping, so that users can compare the hash with the output of etcdctl.
-  if (name === 'hash') return String(value);
-  return /bytes$/i.test(name) ? formatBytes(value) : formatCount(value);
 }

@@ -14,7 +14,7 @@ import { identitiesOf, type IdentityOptions } from '../options/packing-options.t
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
-import { renderTable } from '@etcd-ops/messages';
+import { ownText, renderTable } from '@etcd-ops/messages';
 import { asDiskFailure } from './disk-failure.ts';
 import { plainDatabase } from './plain-database.ts';
 
@@ -113,5 +113,10 @@ function emit(path: string, result: HashKVResult, output: 'table' | 'json'): voi
   const { hash, revision, compactRevision } = result;
   if (output === 'json') return emitJson({ path, hash, revision, compactRevision });
   const row = [String(hash), String(revision), String(compactRevision)];
-  emitText(renderTable(['hash', 'revision', 'compact revision'], [row]));
+  emitText(
+    renderTable(
+      [{ en: 'hash', zh: '哈希' }, 'revision', { en: 'compact revision', zh: '压缩 revision' }].map(ownText),
+      [row],
+    ),
+  );
 }

@@ -3,14 +3,14 @@ import { statSync } from 'node:fs';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
-import { emitJson, emitText } from '../output/emit.ts';
+import { emitFacts, emitJson } from '../output/emit.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
-import { renderTable } from '@etcd-ops/messages';
 import { asDiskFailure } from './disk-failure.ts';
 import { inspectDirectory } from './inspect-directory.ts';
 import { inspectFile } from './inspect-file.ts';
 import type { Inspection } from './inspection.ts';
 import { inspectionDocument, inspectionRows } from './render-inspection.ts';
+import { kindLabel } from './fact-labels.ts';
 
 export interface InspectOptions extends IdentityOptions {
   walDir?: string;
@@ -24,7 +24,7 @@ export async function runInspect(options: InspectOptions, file: string): Promise
   const path = resolve(file);
   const inspection = await inspectWithProgress(path, options);
   if (options.output === 'json') emitJson(inspectionDocument(path, inspection));
-  else emitText(renderTable(['what', inspection.kind], inspectionRows(path, inspection)));
+  else emitFacts(kindLabel(inspection.kind), inspectionRows(path, inspection));
   const [damage] = inspection.damages;
   if (damage !== undefined) throw damage;
 }

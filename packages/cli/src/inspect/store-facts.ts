@@ -1,4 +1,4 @@
-import type { InspectedRaftSnapshot, InspectedStore, InspectedWal } from '@etcd-ops/core';
+import { type InspectedRaftSnapshot, type InspectedStore, type InspectedWal, Warning } from '@etcd-ops/core';
 import { hex } from './inspection.ts';
 
 export function storeFacts({ info, rows, pages, hash, ...store }: InspectedStore): Record<string, unknown> {
@@ -29,15 +29,10 @@ export function storeFacts({ info, rows, pages, hash, ...store }: InspectedStore
   };
 }
 
-export function storeWarnings({ info, pages }: InspectedStore): string[] {
+export function storeWarnings({ info, pages }: InspectedStore): Warning[] {
   return [
-    ...(pages.validMetaPages < 2
-      ? ['One of the two meta pages is not valid: a commit was interrupted. etcd can open the file.']
-      : []),
-    ...info.alarms.map(
-      ({ memberId, alarm }) =>
-        `It holds the alarm ${alarm} of member ${hex(memberId)}; \`restore --clear-alarms\` removes the alarms.`,
-    ),
+    ...(pages.validMetaPages < 2 ? [new Warning('metaPageInvalid', {})] : []),
+    ...info.alarms.map(({ memberId, alarm }) => new Warning('alarmHeld', { alarm, member: hex(memberId) })),
   ];
 }
 
@@ -58,18 +53,12 @@ export function walFacts(wal: InspectedWal): Record<string, unknown> {
   };
 }
 
-export function walWarnings({ torn, v2Writes }: InspectedWal): string[] {
+export function walWarnings({ torn, v2Writes }: InspectedWal): Warning[] {
   return [
     ...(torn === undefined
       ? []
-      : [
-          `${torn.path}: the last record, at byte ${torn.offset}, was not written whole (${torn.rule}); etcd cuts it off.`,
-        ]),
-    ...(v2Writes === 0
-      ? []
-      : [
-          `The log holds ${counted(v2Writes, 'write')} of the v2 API: no v3 backup carries that data; etcd-ops v2 export reads it.`,
-        ]),
+      : [new Warning('logRecordTorn', { path: torn.path, offset: torn.offset, rule: torn.rule })]),
+    ...(v2Writes === 0 ? [] : [new Warning('v2WritesInLog', { count: v2Writes })]),
   ];
 }
 
@@ -84,14 +73,8 @@ export function snapFacts({ index, term, members, voters, v2 }: InspectedRaftSna
   };
 }
 
-export function snapWarnings({ v2 }: InspectedRaftSnapshot): string[] {
+export function snapWarnings({ v2 }: InspectedRaftSnapshot): Warning[] {
   if (v2.keys === 0) return [];
   const examples = `${v2.examples.join(', ')}${v2.keys > v2.examples.length ? ', ...' : ''}`;
-  return [
-    `The v2 store holds ${counted(v2.keys, 'key')} of users (${examples}): no v3 backup carries that data; etcd-ops v2 export reads it.`,
-  ];
-}
-
-function counted(count: number, what: string): string {
-  return `${count} ${what}${count === 1 ? '' : 's'}`;
+  return [new Warning('v2KeysStored', { count: v2.keys, examples })];
 }

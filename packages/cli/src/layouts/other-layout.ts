@@ -9,11 +9,11 @@ import {
 } from '@etcd-ops/core';
 import { shellWord } from '@etcd-ops/values';
 import type { RepositoryOptions } from '../options/repository-options.ts';
-import { formatNumberOf, formatTime } from '@etcd-ops/messages';
+import { formatTime, fullsAndDeltas, type LocalizedText } from '@etcd-ops/messages';
 
-export const LAYOUT_NAMES: Record<ForeignLayout, string> = {
-  seed: 'the older etcd-ops',
-  gardener: 'gardener etcd-backup-restore',
+export const LAYOUT_NAMES: Record<ForeignLayout, LocalizedText> = {
+  seed: { en: 'the older etcd-ops', zh: '旧版 etcd-ops' },
+  gardener: { en: 'gardener etcd-backup-restore', zh: 'gardener etcd-backup-restore' },
 };
 const NOT_THERE: readonly ErrorCode[] = ['NO_BACKUP', 'TIME_NOT_RESTORABLE', 'REVISION_NOT_RESTORABLE'];
 
@@ -56,10 +56,17 @@ export function describeOther(options: RepositoryOptions, { layout, objects }: F
   };
 }
 
-export function otherLayoutLine({ layout, fulls, deltas, fromTime, toTime, command }: OtherLayout): string {
-  const count = `${formatNumberOf(fulls, 'full')} and ${formatNumberOf(deltas, 'delta')}`;
-  const tool = LAYOUT_NAMES[layout].replace(/^the/, 'The');
-  return `${tool} has backups of this cluster, too: ${count}, ${formatTime(fromTime)} to ${formatTime(toTime)}. Restore them with ${command}`;
+export function otherLayoutLine({ layout, fulls, deltas, fromTime, toTime, command }: OtherLayout): LocalizedText {
+  const [count, tool, from, to] = [
+    fullsAndDeltas(fulls, deltas),
+    LAYOUT_NAMES[layout],
+    formatTime(fromTime),
+    formatTime(toTime),
+  ];
+  return {
+    en: `${tool.en.replace(/^the/, 'The')} has backups of this cluster, too: ${count.en}, ${from} to ${to}. Restore them with ${command}`,
+    zh: `${tool.zh} 也有该集群的备份：${count.zh}，${from} 至 ${to}。恢复命令：${command}`,
+  };
 }
 
 /** When our own backups do not reach the requested point, adds any backups of a previous tool to the error. */
@@ -74,7 +81,7 @@ export async function orOtherLayout<T>(
     const foreign = await findForeign(store, options.clusterName, signal);
     if (foreign === undefined) throw error;
     const { code, message, facts, cause, remedy } = error;
-    const said = otherLayoutLine(describeOther(options, foreign));
+    const said = otherLayoutLine(describeOther(options, foreign)).en;
     throw new EtcdOpsError(code, {
       message,
       facts,

@@ -18,7 +18,7 @@ import type { RepositoryOptions, UploadOptions } from '../options/repository-opt
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
-import { formatBytes, formatCount, formatNumberOf, renderTable } from '@etcd-ops/messages';
+import { formatBytes, formatCount, fullsAndDeltas, ownText, renderTable, revisionRange } from '@etcd-ops/messages';
 import { openChosenStore } from '../store/chosen-store.ts';
 import { storeSpec } from '../store/store-spec.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
@@ -80,8 +80,12 @@ export async function runExport(options: ExportOptions): Promise<void> {
     line.clear();
     if (options.output === 'json') return emitJson({ dryRun: false, layout, revision: end, ...report });
     const { fulls, deltas, bytes } = report;
+    const written = fullsAndDeltas(fulls, deltas);
     emitText(
-      `Wrote ${formatNumberOf(fulls, 'full')} and ${formatNumberOf(deltas, 'delta')}, ${formatBytes(bytes)}, up to revision ${formatCount(end)} into ${folder}/ in ${target.description}`,
+      ownText({
+        en: `Wrote ${written.en}, ${formatBytes(bytes)}, up to revision ${formatCount(end)} into ${folder}/ in ${target.description}`,
+        zh: `已向 ${target.description} 的 ${folder}/ 写入 ${written.zh}，共 ${formatBytes(bytes)}，直到 revision ${formatCount(end)}`,
+      }),
     );
   } finally {
     line.clear();
@@ -124,8 +128,17 @@ function emitPlan(links: readonly ExportLink[], { output }: ExportOptions): void
   if (output === 'json') return emitJson({ dryRun: true, links: planned });
   const rows = planned.map(({ full, writesFull, deltasFrom, deltasTo }) => [
     full,
-    writesFull ? 'would be written' : 'is there',
-    deltasFrom === undefined ? '' : `${formatCount(deltasFrom)} to ${formatCount(deltasTo)}`,
+    writesFull ? ownText({ en: 'would be written', zh: '将写入' }) : ownText({ en: 'is there', zh: '已存在' }),
+    deltasFrom === undefined ? '' : ownText(revisionRange(deltasFrom, deltasTo)),
   ]);
-  emitText(renderTable(['full', 'export', 'revisions as deltas'], rows));
+  emitText(
+    renderTable(
+      [
+        { en: 'full', zh: '全量备份' },
+        { en: 'export', zh: '导出' },
+        { en: 'revisions as deltas', zh: '作为增量备份的 revision' },
+      ].map(ownText),
+      rows,
+    ),
+  );
 }

@@ -21,7 +21,7 @@ import type { RepositoryOptions, UploadOptions } from '../options/repository-opt
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
-import { formatCount, formatNumberOf, renderTable } from '@etcd-ops/messages';
+import { formatCount, formatNumberOf, fullsAndDeltas, ownText, renderTable } from '@etcd-ops/messages';
 import { storeSpec } from '../store/store-spec.ts';
 import { listSnapshotFiles, snapshotFileSource } from './snapshot-files.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
@@ -123,21 +123,41 @@ function emitPlan(plan: readonly ImportStep[], { output }: ImportOptions): void 
     String(timeline),
     kind,
     revision === undefined ? '' : formatCount(revision),
-    action === 'there' ? 'is there' : 'would be imported',
+    action === 'there' ? ownText({ en: 'is there', zh: '已存在' }) : ownText({ en: 'would be imported', zh: '将导入' }),
     key,
   ]);
-  emitText(renderTable(['timeline', 'kind', 'to revision', 'import', 'snapshot'], rows));
+  emitText(
+    renderTable(
+      [
+        { en: 'timeline', zh: '时间线' },
+        { en: 'kind', zh: '类型' },
+        { en: 'to revision', zh: '直到 revision' },
+        { en: 'import', zh: '导入' },
+        { en: 'snapshot', zh: '快照' },
+      ].map(ownText),
+      rows,
+    ),
+  );
 }
 
 function emitReport(report: ImportReport, { output, clusterName }: ImportOptions, store: ObjectStore): void {
   const { fulls, deltas, there, rows, damaged } = report;
   if (output === 'json') emitJson({ dryRun: false, ...report });
   else {
-    const was = there === 0 ? '' : `, ${formatCount(there)} were there`;
+    const imported = fullsAndDeltas(fulls, deltas);
+    const was =
+      there === 0
+        ? ''
+        : ownText({ en: `, ${formatCount(there)} were there`, zh: `；另有 ${formatCount(there)} 个此前已导入` });
     emitText(
       [
-        `Imported ${formatNumberOf(fulls, 'full')} and ${formatNumberOf(deltas, 'delta')} of ${formatNumberOf(rows, 'row')} into ${clusterName} in ${store.description}${was}`,
-        ...damaged.map(({ key, problem }) => `Left out, damaged: ${key}: ${problem}`),
+        ownText({
+          en: `Imported ${imported.en} of ${formatNumberOf(rows, 'row')} into ${clusterName} in ${store.description}${was}`,
+          zh: `已向 ${store.description} 的 ${clusterName} 导入 ${imported.zh}，共 ${formatCount(rows)} 行${was}`,
+        }),
+        ...damaged.map(({ key, problem }) =>
+          ownText({ en: `Left out, damaged: ${key}: ${problem}`, zh: `已损坏，未导入：${key}：${problem}` }),
+        ),
       ].join('\n'),
     );
   }

@@ -16,7 +16,7 @@ import { parseDuration } from '@etcd-ops/values';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
-import { formatBytes, formatCount, formatDuration, renderTable } from '@etcd-ops/messages';
+import { formatBytes, formatCount, formatDuration, ownText, renderTable, revisionRange } from '@etcd-ops/messages';
 import { storeSpec } from '../store/store-spec.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 
@@ -88,10 +88,22 @@ function emit(jobs: readonly MergeJob[], merged: readonly MergedDelta[], { outpu
   const rows = windows.map(({ timeline, windowMs, first, last, inputs, bytes, mergedBytes }) => [
     String(timeline),
     formatDuration(windowMs),
-    `${formatCount(first)} to ${formatCount(last)}`,
+    ownText(revisionRange(first, last)),
     formatCount(inputs),
     formatBytes(bytes),
-    mergedBytes === undefined ? 'would be merged' : formatBytes(mergedBytes),
+    mergedBytes === undefined ? ownText({ en: 'would be merged', zh: '将合并' }) : formatBytes(mergedBytes),
   ]);
-  emitText(renderTable(['timeline', 'window', 'revisions', 'deltas', 'their size', 'merged'], rows));
+  emitText(
+    renderTable(
+      [
+        { en: 'timeline', zh: '时间线' },
+        { en: 'window', zh: '窗口' },
+        { en: 'revisions', zh: 'revision' },
+        { en: 'deltas', zh: '增量备份' },
+        { en: 'their size', zh: '原大小' },
+        { en: 'merged', zh: '合并后' },
+      ].map(ownText),
+      rows,
+    ),
+  );
 }

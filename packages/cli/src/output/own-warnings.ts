@@ -1,8 +1,13 @@
-import { terminalLanguage, warningIn } from '@etcd-ops/messages';
+import { ownText, terminalLanguage, warningIn } from '@etcd-ops/messages';
 import type { Warning } from '@etcd-ops/core';
 
 /** Returns warnings about a restore point in the user's language. Only for text: in JSON they are always English. */
 export function ownWarnings(warnings: readonly (Warning | string)[]): string[] {
   const language = terminalLanguage();
   return warnings.map((warning) => (typeof warning === 'string' ? warning : warningIn(language, warning)));
+}
+
+/** Returns warnings as the last rows of a table of names and values. */
+export function noteRows(warnings: readonly (Warning | string)[]): string[][] {
+  return ownWarnings(warnings).map((warning) => [ownText({ en: 'note', zh: '注意' }), warning]);
 }

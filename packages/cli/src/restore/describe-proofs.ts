@@ -1,5 +1,5 @@
 import { chains, groupDoubts, type Inventory, type ProofRecord, type Proofs } from '@etcd-ops/core';
-import { formatCount, formatDuration, formatTime } from '@etcd-ops/messages';
+import { formatCount, formatDuration, formatTime, ownText } from '@etcd-ops/messages';
 
 /** Describes the proofs: `restorable to ..., proven ..., restore takes ...`, and the problem of a failed one. */
 export function proofLines(inventory: Inventory, proofs: Proofs): string[] {
@@ -8,19 +8,29 @@ export function proofLines(inventory: Inventory, proofs: Proofs): string[] {
   const to = Math.max(...chains(timeline).map((chain) => chain.to));
   const { proven, restoreMs } = proofs;
   const parts = [
-    `Restorable to revision ${formatCount(to)}`,
+    ownText({ en: `Restorable to revision ${formatCount(to)}`, zh: `可恢复到 revision ${formatCount(to)}` }),
     proven === undefined
-      ? 'never proven'
-      : `proven to ${formatCount(proven.provenTo)} at ${formatTime(proven.record.provedAt)}`,
-    ...(restoreMs === undefined ? [] : [`a restore takes ${formatDuration(restoreMs)}`]),
+      ? ownText({ en: 'never proven', zh: '从未验证' })
+      : ownText({
+          en: `proven to ${formatCount(proven.provenTo)} at ${formatTime(proven.record.provedAt)}`,
+          zh: `${formatTime(proven.record.provedAt)} 已验证到 ${formatCount(proven.provenTo)}`,
+        }),
+    ...(restoreMs === undefined
+      ? []
+      : [ownText({ en: `a restore takes ${formatDuration(restoreMs)}`, zh: `恢复用时 ${formatDuration(restoreMs)}` })]),
   ];
   const isOlder = proven !== undefined && proven.record.timeline !== timeline.timeline;
   return [
-    `${parts.join(', ')}${isOlder ? ` (proven: timeline ${proven.record.timeline})` : ''}`,
+    `${parts.join(ownText({ en: ', ', zh: '，' }))}${isOlder ? ownText({ en: ` (proven: timeline ${proven.record.timeline})`, zh: `（已验证的是时间线 ${proven.record.timeline}）` }) : ''}`,
     ...failedOf(proofs).map(({ proof, full, problem, provedAt }) => {
-      return `PROOF FAILED at ${formatTime(provedAt)}: ${proof} of ${full}: ${problem ?? ''}`;
+      return ownText({
+        en: `PROOF FAILED at ${formatTime(provedAt)}: ${proof} of ${full}: ${problem ?? ''}`,
+        zh: `验证失败（${formatTime(provedAt)}，${proof}）：${full}：${problem ?? ''}`,
+      });
     }),
-    ...groupDoubts(inventory.doubts ?? []).map(({ key, reason }) => `In doubt: ${key}: ${reason}`),
+    ...groupDoubts(inventory.doubts ?? []).map(({ key, reason }) =>
+      ownText({ en: `In doubt: ${key}: ${reason}`, zh: `存疑：${key}：${reason}` }),
+    ),
   ];
 }
 

@@ -13,7 +13,6 @@ import {
   type DatabaseOutcome,
   type RestoreAroundReport,
   type SafeBump,
-  type Warning,
   writtenLeases,
   type WrittenSnapshot,
 } from '@etcd-ops/core';
@@ -23,12 +22,13 @@ import {
   formatDuration,
   formatNumberOf,
   formatReached,
-  ownText,
-  terminalLanguage,
   type LocalizedText,
+  ownText,
+  revisionOfTimeline,
+  terminalLanguage,
 } from '@etcd-ops/messages';
 import { emitFacts, emitJson, type FactRow } from '../output/emit.ts';
-import { ownWarnings } from '../output/own-warnings.ts';
+import { noteRows } from '../output/own-warnings.ts';
 import { describeBeforeDelete, type BeforeDelete } from './before-delete.ts';
 
 type Output = 'table' | 'json';
@@ -138,9 +138,8 @@ function stateRows({
   timeline: number;
   latestObservedMs?: number;
 }): FactRow[] {
-  const count = formatCount(revision);
   return [
-    [REVISION, { en: `${count} of timeline ${timeline}`, zh: `${count}（时间线 ${timeline}）` }],
+    [REVISION, revisionOfTimeline(revision, timeline)],
     [{ en: 'observed', zh: '对应时间' }, describeObserved(latestObservedMs)],
   ];
 }
@@ -186,10 +185,6 @@ function memberRows(
     ...members.map(({ name, dataDir }) => [name, dataDir]),
     ...startFiles.map(({ name, directory }) => [{ en: `start ${name}`, zh: `启动 ${name}` }, directory]),
   ];
-}
-
-export function noteRows(warnings: readonly (Warning | string)[]): string[][] {
-  return ownWarnings(warnings).map((warning) => [ownText({ en: 'note', zh: '注意' }), warning]);
 }
 
 /** A file has no deltas: anything beyond its own data comes from the log next to it. */

@@ -11,7 +11,7 @@ import {
 } from '@etcd-ops/core';
 import { readLayout } from '../layouts/read-layout.ts';
 import { emitJson, emitText } from '../output/emit.ts';
-import { formatBytes, formatCount, formatNumberOf, formatTime, renderTable } from '@etcd-ops/messages';
+import { formatBytes, formatCount, formatNumberOf, formatTime, ownText, renderTable } from '@etcd-ops/messages';
 import { identitiesOf } from '../options/packing-options.ts';
 import { targetOf, type SourceOptions } from './restore-source.ts';
 
@@ -45,15 +45,34 @@ export async function runRestoreFiles(options: RestoreFilesOptions): Promise<voi
   if (output === 'json') return emitJson({ key, host, revision, createdAt, directory, written, unchanged });
   emitText(
     renderTable(
-      ['what', 'restored'],
+      [
+        { en: 'what', zh: '项目' },
+        { en: 'restored', zh: '恢复结果' },
+      ].map(ownText),
       [
         [
-          'files',
-          `${formatNumberOf(written, 'file')} of ${host}${unchanged === 0 ? '' : `, ${formatCount(unchanged)} already there`}`,
+          ownText({ en: 'files', zh: '文件' }),
+          ownText({
+            en: `${formatNumberOf(written, 'file')} of ${host}${unchanged === 0 ? '' : `, ${formatCount(unchanged)} already there`}`,
+            zh: `${host} 的 ${formatCount(written)} 个文件${unchanged === 0 ? '' : `，另有 ${formatCount(unchanged)} 个已存在`}`,
+          }),
         ],
-        ['directory', directory],
-        ['beside', `the full of ${formatTime(createdAt)}, revision ${formatCount(revision)}`],
-        ...(process.geteuid?.() === 0 ? [] : [['note', 'only root can restore the owners of files']]),
+        [ownText({ en: 'directory', zh: '目录' }), directory],
+        [
+          ownText({ en: 'beside', zh: '对应' }),
+          ownText({
+            en: `the full of ${formatTime(createdAt)}, revision ${formatCount(revision)}`,
+            zh: `${formatTime(createdAt)} 的全量备份，revision ${formatCount(revision)}`,
+          }),
+        ],
+        ...(process.geteuid?.() === 0
+          ? []
+          : [
+              [
+                ownText({ en: 'note', zh: '注意' }),
+                ownText({ en: 'only root can restore the owners of files', zh: '只有 root 才能恢复文件的属主' }),
+              ],
+            ]),
       ],
     ),
   );
@@ -83,5 +102,16 @@ function emitFiles({ key, host }: HostFilesEntry, files: readonly HostFile[], ou
     formatTime(modified),
     target === undefined ? shown(path) : `${shown(path)} -> ${shown(target)}`,
   ]);
-  emitText(renderTable(['mode', 'owner', 'size', 'modified', `files of ${host}`], rows));
+  emitText(
+    renderTable(
+      [
+        { en: 'mode', zh: '权限' },
+        { en: 'owner', zh: '属主' },
+        { en: 'size', zh: '大小' },
+        { en: 'modified', zh: '修改时间' },
+        { en: `files of ${host}`, zh: `${host} 的文件` },
+      ].map(ownText),
+      rows,
+    ),
+  );
 }

@@ -13,9 +13,9 @@ import { readLayout } from '../layouts/read-layout.ts';
 import type { AdoptingOptions } from '../options/layout-options.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
-import { emitJson, emitText } from '../output/emit.ts';
-import { formatBytes, formatCount, renderTable } from '@etcd-ops/messages';
+import { emitFacts, emitJson } from '../output/emit.ts';
 import { deltaFacts, fullFacts, iso, type Facts } from '../store/object-facts.ts';
+import { factLabel, factValue, kindLabel } from '../inspect/fact-labels.ts';
 
 export interface InfoOptions extends RepositoryOptions, AdoptingOptions, IdentityOptions {
   output: 'table' | 'json';
@@ -40,7 +40,7 @@ export async function runInfo(options: InfoOptions, object: string | undefined):
 
 function emit(facts: Facts, { output }: InfoOptions): void {
   if (output === 'json') return emitJson(facts);
-  emitText(renderTable(['what', String(facts['kind'])], rowsOf(facts)));
+  emitFacts(kindLabel(String(facts['kind'])), rowsOf(facts));
 }
 
 async function repositoryFacts(store: ObjectStore, inventory: Inventory): Promise<Facts> {
@@ -108,17 +108,7 @@ function isNamed(key: string, object: string): boolean {
 function rowsOf(facts: Facts): string[][] {
   return Object.entries(facts)
     .filter(([name, value]) => name !== 'kind' && value !== undefined && value !== null)
-    .map(([name, value]) => [words(name), show(name, value)]);
-}
-
-/** `firstRevision` -> `first revision`. */
-function words(name: string): string {
-  return name.replaceAll(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
-}
-
-function show(name: string, value: unknown): string {
-  if (typeof value === 'number') return /bytes$/i.test(name) ? formatBytes(value) : formatCount(value);
-  return typeof value === 'string' ? value : JSON.stringify(value);
+    .map(([name, value]) => [factLabel(name), factValue(name, value)]);
 }
 
 function sum(entries: readonly { bytes: number }[]): number {

@@ -20,7 +20,16 @@ import { describeOther, findForeign, LAYOUT_NAMES, otherLayoutLine } from '../la
 import { readLayout } from '../layouts/read-layout.ts';
 import type { LayoutOptions } from '../options/layout-options.ts';
 import { emitJson, emitText } from '../output/emit.ts';
-import { formatBytes, formatCount, formatNumberOf, formatReached, formatTime, renderTable } from '@etcd-ops/messages';
+import {
+  formatBytes,
+  formatCount,
+  formatNumberOf,
+  formatReached,
+  formatTime,
+  fullsAndDeltas,
+  ownText,
+  renderTable,
+} from '@etcd-ops/messages';
 import type { ChosenStoreOptions } from '../store/chosen-store.ts';
 import { describeProofs, proofLines } from './describe-proofs.ts';
 import { formerNameLines } from '@etcd-ops/actions';
@@ -42,7 +51,7 @@ export async function runList(
   else if (foreign !== undefined) emitText([...foreignLines(foreign), renderInventory(inventory)].join('\n'));
   // Empty tables would only distract from the message below.
   else if (holdsAnything(inventory)) {
-    const behind = other === undefined ? [] : ['', otherLayoutLine(other)];
+    const behind = other === undefined ? [] : ['', ownText(otherLayoutLine(other))];
     emitText([renderInventory(inventory), ...proofLines(inventory, proofs), ...behind].join('\n'));
   }
   if (inventory.timelines.every(({ fulls }) => fulls.length === 0)) {
@@ -56,7 +65,13 @@ function holdsAnything({ timelines, incomplete, damaged, foreign }: Inventory): 
 
 /** The names guarantee only one revision of each full, although it may hold more history. */
 function foreignLines({ layout }: ForeignRepository): string[] {
-  return [`Written by ${LAYOUT_NAMES[layout]}; listed by object names only. Fulls may hold older revisions, too.`, ''];
+  return [
+    ownText({
+      en: `Written by ${LAYOUT_NAMES[layout].en}; listed by object names only. Fulls may hold older revisions, too.`,
+      zh: `由 ${LAYOUT_NAMES[layout].zh} 写入；仅按对象名称列出。全量备份中可能还有更早的 revision。`,
+    }),
+    '',
+  ];
 }
 
 function describe(inventory: Inventory, proofs: Proofs): Record<string, unknown> {
@@ -120,31 +135,74 @@ export function renderInventory(inventory: Inventory, terminalWidth?: number): s
   const fullBytes = inventory.timelines
     .flatMap((timeline) => timeline.fulls)
     .reduce((sum, { bytes }) => sum + bytes, 0);
+  const [stored, size] = [fullsAndDeltas(fulls.length, deltas.length), formatBytes(fullBytes + deltaBytes)];
   const shown = fulls.slice(-SHOWN_MAX);
   return [
     ...ownWarnings(formerNameLines(inventory)).flatMap((said) => [said, '']),
-    'Restorable',
-    renderTable(['timeline', 'from revision', 'to revision', 'from time', 'to time'], ranges, terminalWidth),
+    ownText({ en: 'Restorable', zh: '可恢复的范围' }),
+    renderTable(
+      [
+        { en: 'timeline', zh: '时间线' },
+        { en: 'from revision', zh: '起始 revision' },
+        { en: 'to revision', zh: '结束 revision' },
+        { en: 'from time', zh: '起始时间' },
+        { en: 'to time', zh: '结束时间' },
+      ].map(ownText),
+      ranges,
+      terminalWidth,
+    ),
     '',
-    fulls.length > shown.length ? `Fulls (the newest ${shown.length} of ${fulls.length})` : 'Fulls',
-    renderTable(['timeline', 'revision', 'taken', 'size', 'deltas behind it', 'note', 'key'], shown, terminalWidth),
+    fulls.length > shown.length
+      ? ownText({
+          en: `Fulls (the newest ${shown.length} of ${fulls.length})`,
+          zh: `全量备份（共 ${fulls.length} 个，显示最新的 ${shown.length} 个）`,
+        })
+      : ownText({ en: 'Fulls', zh: '全量备份' }),
+    renderTable(
+      [
+        { en: 'timeline', zh: '时间线' },
+        'revision',
+        { en: 'taken', zh: '备份时间' },
+        { en: 'size', zh: '大小' },
+        { en: 'deltas behind it', zh: '其后的增量备份' },
+        { en: 'note', zh: '备注' },
+        { en: 'key', zh: '对象' },
+      ].map(ownText),
+      shown,
+      terminalWidth,
+    ),
     '',
-    `${formatNumberOf(fulls.length, 'full')} and ${formatNumberOf(deltas.length, 'delta')}, ${formatBytes(fullBytes + deltaBytes)}`,
+    ownText({ en: `${stored.en}, ${size}`, zh: `共 ${stored.zh}，${size}` }),
     ...inventory.timelines.flatMap(forkLine),
     ...gaps(inventory).map(gapLine),
     ...pinsOf(inventory).map(pinLine),
     ...markedLines(inventory),
-    ...inventory.incomplete.map(({ key, missing }) => `Incomplete: ${key} has no ${missing}`),
-    ...inventory.damaged.map(({ key, reason }) => `Damaged: ${key}: ${reason}`),
+    ...inventory.incomplete.map(({ key, missing }) =>
+      ownText({
+        en: `Incomplete: ${key} has no ${missing}`,
+        zh: `不完整：${key} 缺少${missing === 'data' ? '数据' : '清单'}`,
+      }),
+    ),
+    ...inventory.damaged.map(({ key, reason }) =>
+      ownText({ en: `Damaged: ${key}: ${reason}`, zh: `已损坏：${key}：${reason}` }),
+    ),
     ...(inventory.foreign.length === 0
       ? []
-      : [`Files not written by etcd-ops, left alone: ${inventory.foreign.length}`]),
+      : [
+          ownText({
+            en: `Files not written by etcd-ops, left alone: ${inventory.foreign.length}`,
+            zh: `并非 etcd-ops 写入、不会改动的文件：${inventory.foreign.length} 个`,
+          }),
+        ]),
   ].join('\n');
 }
 
 function gapLine({ timeline, after, before }: Gap): string {
-  const end = before === undefined ? 'onwards' : `to ${formatCount(before - 1)}`;
-  return `Gap: timeline ${timeline}, revisions ${formatCount(after + 1)} ${end} cannot be restored`;
+  const [first, last] = [formatCount(after + 1), before === undefined ? undefined : formatCount(before - 1)];
+  return ownText({
+    en: `Gap: timeline ${timeline}, revisions ${first} ${last === undefined ? 'onwards' : `to ${last}`} cannot be restored`,
+    zh: `缺口：时间线 ${timeline} 的 revision ${first} ${last === undefined ? '起' : `至 ${last} `}无法恢复`,
+  });
 }
 
 function describePin({ id, timeline, revision, full, time, reason, createdAt, until }: PinRecord): unknown {
@@ -160,21 +218,32 @@ function pinsOf({ retention }: Inventory): PinRecord[] {
 
 function pinLine({ id, timeline, revision, reason, until }: PinRecord): string {
   const end = until === undefined ? '' : ` until ${formatTime(until)}`;
-  return `Pinned${end}: revision ${formatCount(revision)} of timeline ${timeline}: ${reason} (${id})`;
+  return ownText({
+    en: `Pinned${end}: revision ${formatCount(revision)} of timeline ${timeline}: ${reason} (${id})`,
+    zh: `已固定${until === undefined ? '' : `至 ${formatTime(until)}`}：时间线 ${timeline} 的 revision ${formatCount(revision)}：${reason}（${id}）`,
+  });
 }
 
 function markedLines({ retention }: Inventory): string[] {
   const count = retention?.marks.flatMap(markedKeys).length ?? 0;
   return count === 0
     ? []
-    : [`Marked for removal: ${formatNumberOf(count, 'object')}; \`etcd-ops gc plan\` shows the reasons`];
+    : [
+        ownText({
+          en: `Marked for removal: ${formatNumberOf(count, 'object')}; \`etcd-ops gc plan\` shows the reasons`,
+          zh: `已标记为待删除：${formatCount(count)} 个对象；原因见 \`etcd-ops gc plan\``,
+        }),
+      ];
 }
 
 /** Reports a cluster that did not continue from the captured state, so that users notice it at once. */
 function forkLine({ timeline, record }: TimelineInventory): string[] {
   if (record === undefined || record.cause === 'first') return [];
   return [
-    `Timeline ${timeline}: begun at revision ${formatCount(record.startedAtRevision)}, because the cluster did not continue from what was captured (${record.cause})`,
+    ownText({
+      en: `Timeline ${timeline}: begun at revision ${formatCount(record.startedAtRevision)}, because the cluster did not continue from what was captured (${record.cause})`,
+      zh: `时间线 ${timeline}：始于 revision ${formatCount(record.startedAtRevision)}，因为集群没有接续已备份的历史（${record.cause}）`,
+    }),
   ];
 }
 
@@ -185,14 +254,26 @@ function withNotes(fulls: readonly FullEntry[]): { full: FullEntry; isSuperseded
 
 /** Hosts whose files are beside the full. */
 function hostsOf({ hostFiles = [] }: FullEntry): string[] {
-  return hostFiles.length === 0 ? [] : [`files of ${hostFiles.map(({ host }) => host).join(' and ')}`];
+  return hostFiles.length === 0
+    ? []
+    : [
+        ownText({
+          en: `files of ${hostFiles.map(({ host }) => host).join(' and ')}`,
+          zh: `含 ${hostFiles.map(({ host }) => host).join('、')} 的文件`,
+        }),
+      ];
 }
 
 function notesOf({ cause, stale }: FullManifest, isSuperseded: boolean): string[] {
-  const made: Record<string, string> = { compact: 'compacted', import: 'imported' };
-  return [made[cause], stale === true ? 'stale' : undefined, isSuperseded ? 'superseded' : undefined].filter(
-    (note) => note !== undefined,
-  );
+  const made: Record<string, string> = {
+    compact: ownText({ en: 'compacted', zh: '由压缩生成' }),
+    import: ownText({ en: 'imported', zh: '导入' }),
+  };
+  return [
+    made[cause],
+    stale === true ? ownText({ en: 'stale', zh: '可能过时' }) : undefined,
+    isSuperseded ? ownText({ en: 'superseded', zh: '已被取代' }) : undefined,
+  ].filter((note) => note !== undefined);
 }
 
 /** Returns the deltas that follow this full and no later one. */

@@ -23,6 +23,7 @@ import {
   EtcdOpsError,
   type EtcdTarget,
   finishKilledRestore,
+  type MemberSettings,
   type RestoreOptions as CoreRestoreOptions,
   type RestorePlan,
   sameRevisionHint,
@@ -206,8 +207,6 @@ async function startsOf(
       remedy: 'Name another directory with --start-files; nothing is replaced.',
     });
   }
-  // The database was made to fit this quota.
-  const quotaBytes = options.quotaBackendBytes;
   const etcdVersion = options.target ?? plan.full.manifest.etcdVersion;
   return planStart(
     {
@@ -219,13 +218,17 @@ async function startsOf(
         walDir,
       })),
       etcdVersion,
-      learned: {
-        ...(await readSettings?.()),
-        ...(quotaBytes === undefined ? {} : { quotaBytes, isQuotaOff: quotaBytes < 0 }),
-      },
+      learned: withQuota(await readSettings?.(), options.quotaBackendBytes),
     },
     options,
   );
+}
+
+/** A quota that was given replaces the cluster's, because the database was made to fit it. */
+function withQuota(learned: MemberSettings = {}, quotaBytes: number | undefined): MemberSettings {
+  if (quotaBytes === undefined) return learned;
+  const { isQuotaOff: _, ...others } = learned;
+  return { ...others, quotaBytes };
 }
 
 async function writeFiles(starts: readonly MemberStart[], options: RestoreOptions): Promise<StartFiles[]> {

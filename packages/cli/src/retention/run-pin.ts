@@ -1,8 +1,8 @@
 import { createPin, EtcdOpsError, removePin, type RestoreTarget } from '@etcd-ops/core';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
-import { emitJson, emitText } from '../output/emit.ts';
-import { ownWarnings } from '../output/own-warnings.ts';
-import { formatBytes, formatCount, formatNumberOf, formatTime, renderTable } from '@etcd-ops/messages';
+import { emitFacts, emitJson, emitText } from '../output/emit.ts';
+import { noteRows } from '../output/own-warnings.ts';
+import { formatBytes, formatCount, formatTime, numberOf, ownText, revisionOfTimeline } from '@etcd-ops/messages';
 import { openChosenStore, type ChosenStoreOptions } from '../store/chosen-store.ts';
 import { readMomentWord } from '../store/read-moment-word.ts';
 
@@ -37,15 +37,21 @@ export async function runPin(options: PinOptions, point: string): Promise<void> 
     emitJson({ ...facts, deltas: plan.deltas.length, bytes, warnings });
     return;
   }
-  const rows = [
+  const [deltas, size] = [numberOf(plan.deltas.length, 'delta'), formatBytes(bytes)];
+  emitFacts({ en: 'pinned', zh: '已固定' }, [
     ['pin', record.id],
-    ['revision', `${formatCount(record.revision)} of timeline ${record.timeline}`],
-    ['kept by', `${plan.full.key} and ${formatNumberOf(plan.deltas.length, 'delta')}, ${formatBytes(bytes)}`],
-    ['until', record.until === undefined ? 'unpin releases it' : formatTime(record.until)],
-    ['reason', record.reason],
-    ...ownWarnings(warnings).map((warning) => ['note', warning]),
-  ];
-  emitText(renderTable(['what', 'pinned'], rows));
+    ['revision', revisionOfTimeline(record.revision, record.timeline)],
+    [
+      { en: 'kept by', zh: '保留的对象' },
+      { en: `${plan.full.key} and ${deltas.en}, ${size}`, zh: `${plan.full.key} 及 ${deltas.zh}，${size}` },
+    ],
+    [
+      { en: 'until', zh: '期限' },
+      record.until === undefined ? { en: 'unpin releases it', zh: '直到用 unpin 解除' } : formatTime(record.until),
+    ],
+    [{ en: 'reason', zh: '原因' }, record.reason],
+    ...noteRows(warnings),
+  ]);
 }
 
 /** @throws EtcdOpsError STORE_NOT_FOUND listing the existing pins. */
@@ -59,7 +65,12 @@ export async function runUnpin(options: ChosenStoreOptions & { output: 'table' |
     return;
   }
   const what = record === undefined ? '' : `: revision ${formatCount(record.revision)} (${record.reason})`;
-  emitText(`The pin ${removed.id} was removed${what}. The retention policy applies again.`);
+  emitText(
+    ownText({
+      en: `The pin ${removed.id} was removed${what}. The retention policy applies again.`,
+      zh: `已解除固定 ${removed.id}${what}。保留策略重新生效。`,
+    }),
+  );
 }
 
 /** The names of fulls have a long run of digits behind letters, or an extension, which no time has. */

@@ -2,7 +2,7 @@ import { findNatsServer } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { askVersion, findBinary } from '@etcd-ops/local-servers';
 import { emitJson, emitText } from '../output/emit.ts';
-import { renderTable } from '@etcd-ops/messages';
+import { ownText, renderTable } from '@etcd-ops/messages';
 
 /**
  * Prints the programs that other commands start, and where they were found.
@@ -17,7 +17,11 @@ export async function runSetup(output: 'table' | 'json'): Promise<void> {
   if (output === 'json') return emitJson({ programs });
   emitText(
     renderTable(
-      ['program', 'version', 'path'],
+      [
+        { en: 'program', zh: '程序' },
+        { en: 'version', zh: '版本' },
+        { en: 'path', zh: '路径' },
+      ].map(ownText),
       programs.map(({ name, version, path }) => [name, version, path]),
     ),
   );

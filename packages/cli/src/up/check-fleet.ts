@@ -1,7 +1,7 @@
 import { describeStoreSpec } from '@etcd-ops/core';
 import { clusterFileWarnings, type Fleet, settingsFileWarnings, sharedEndpoints } from '@etcd-ops/daemon';
 import { emitJson, emitText } from '../output/emit.ts';
-import { renderTable } from '@etcd-ops/messages';
+import { ownText, renderTable } from '@etcd-ops/messages';
 
 /**
  * Prints the result of --check for a valid file: its clusters, and warnings about settings that cannot work on this host or may be
@@ -20,7 +20,14 @@ export async function reportCheck(fleet: Fleet, output: 'table' | 'json' = 'tabl
     describeStoreSpec(spec.store),
     spec.snapshots.schedule,
   ]);
-  emitText(renderTable(['cluster', 'endpoints', 'store', 'full'], rows));
+  emitText(
+    renderTable(
+      [{ en: 'cluster', zh: '集群' }, 'endpoints', { en: 'store', zh: '存储' }, { en: 'full', zh: '全量备份' }].map(
+        ownText,
+      ),
+      rows,
+    ),
+  );
 }
 
 /** Returns all warnings. A file that several clusters name is reported once for each setting that names it. */

@@ -3,7 +3,7 @@ import { EtcdKeys, type GuardedPut } from '@etcd-ops/etcd-client';
 import { accessFromFlags } from '../daemon/etcd-access.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import { withEtcdctlReach } from '../daemon/etcdctl-variables.ts';
-import { formatBytes, formatNumberOf, renderTable, UsageError } from '@etcd-ops/messages';
+import { formatBytes, formatNumberOf, ownText, renderTable, UsageError } from '@etcd-ops/messages';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 
@@ -52,7 +52,10 @@ export async function runV2(
   else {
     const verb = done.isPlan ? 'would be written' : 'written';
     emitText(
-      `${formatNumberOf(done.written, 'key')} ${verb}, ${done.present} present, ${done.different.length} with another value, ${done.expired} expired`,
+      ownText({
+        en: `${formatNumberOf(done.written, 'key')} ${verb}, ${done.present} present, ${done.different.length} with another value, ${done.expired} expired`,
+        zh: `${done.isPlan ? '将' : '已'}写入 ${done.written} 个 key，已存在 ${done.present} 个，值不同 ${done.different.length} 个，已过期 ${done.expired} 个`,
+      }),
     );
   }
   if (done.different.length === 0) return;
@@ -69,7 +72,7 @@ function print(keys: readonly V2Key[], output: 'table' | 'json'): void {
     return emitJson({ keys: keys.map((one) => ({ key: one.key, value: one.value, expiresAt: expiresAt(one) })) });
   }
   const rows = keys.map((one) => [formatBytes(Buffer.byteLength(one.value)), expiresAt(one) ?? '', one.key]);
-  emitText(renderTable(['size', 'expires', 'key'], rows));
+  emitText(renderTable([{ en: 'size', zh: '大小' }, { en: 'expires', zh: '过期时间' }, 'key'].map(ownText), rows));
 }
 
 async function migrate(keys: readonly V2Key[], options: V2Options): Promise<Migrated> {

@@ -1,0 +1,35 @@
+import type { LocalizedText } from './language.ts';
+import { formatCount, formatNumberOf } from './table.ts';
+
+const NOUNS_ZH = {
+  full: '全量备份',
+  delta: '增量备份',
+  object: '对象',
+  file: '文件',
+  row: '行',
+  key: ' key',
+  cluster: '集群',
+} as const;
+
+/** `2 deltas`, `2 个增量备份`. */
+export function numberOf(count: number, noun: keyof typeof NOUNS_ZH): LocalizedText {
+  const measure = noun === 'row' ? '' : '个';
+  return { en: formatNumberOf(count, noun), zh: `${formatCount(count)} ${measure}${NOUNS_ZH[noun]}` };
+}
+
+/** `1 full and 2 deltas`. */
+export function fullsAndDeltas(fulls: number, deltas: number): LocalizedText {
+  const [first, second] = [numberOf(fulls, 'full'), numberOf(deltas, 'delta')];
+  return { en: `${first.en} and ${second.en}`, zh: `${first.zh}和 ${second.zh}` };
+}
+
+/** `1,200 of timeline 2`. */
+export function revisionOfTimeline(revision: number, timeline: number): LocalizedText {
+  const count = formatCount(revision);
+  return { en: `${count} of timeline ${timeline}`, zh: `${count}（时间线 ${timeline}）` };
+}
+
+/** `5 to 1,200`. */
+export function revisionRange(first: number, last: number): LocalizedText {
+  return { en: `${formatCount(first)} to ${formatCount(last)}`, zh: `${formatCount(first)} 至 ${formatCount(last)}` };
+}
