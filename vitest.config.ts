@@ -37,6 +37,8 @@ const reportDirectory = process.env['ETCD_OPS_TEST_REPORT_DIR'];
 export default defineConfig({
   test: {
     pool: 'forks',
+    // Daemons cannot register there, so a command of one test does not find the cluster of another.
+    env: { XDG_STATE_HOME: '/dev/null' },
     allowOnly: false,
     passWithNoTests: false,
     teardownTimeout: 30_000,

@@ -1,14 +1,19 @@
 import { isCommand, loadCommand } from './commands/load-command.ts';
-import { languageOf, localize } from '@etcd-ops/messages';
+import { languageOf, localize, type LocalizedText } from '@etcd-ops/messages';
 import type { Command } from './options/define-command.ts';
 import { respell } from './options/etcdctl-spelling.ts';
-import { readCommandLine } from './command-line/command-line.ts';
+import { readCommandLine, type CommandLine } from './command-line/command-line.ts';
+import { secretMask } from './options/hide-secrets.ts';
+import type { ServiceFolders } from './target/installed-service.ts';
+import type { Target } from './target/resolve-target.ts';
 import { version } from './version.ts';
 
 export interface ProgramContext {
   environment: Readonly<Record<string, string | undefined>>;
   stdout: { write(text: string): unknown; columns?: number };
-  stderr: { write(text: string): unknown };
+  stderr: { write(text: string): unknown; isTTY?: boolean };
+  /** Default: the folders of the Debian package. */
+  service?: ServiceFolders;
   /** Removes secrets from the process list. */
   hideArguments?(command: Command, args: readonly string[]): void;
 }
@@ -22,7 +27,9 @@ export async function runProgram(args: readonly string[], context: ProgramContex
     // Loaded only here: it needs the core, which help and completion do not load.
     const { reportFailure } = await import('./failure/failure.ts');
     const language = languageOf(context.environment);
-    return reportFailure(error, context.stderr, { language, format: formatOf(args, context.environment) });
+    const mask = secretMask(args, context.environment);
+    const output = { write: (text: string) => context.stderr.write(mask(text)) };
+    return reportFailure(error, output, { language, format: formatOf(args, context.environment) });
   }
 }
 
@@ -41,12 +48,30 @@ async function dispatch(args: readonly string[], context: ProgramContext): Promi
   if (line.kind === 'help') return await printHelp(command, context);
   const said = note === undefined ? [] : [localize(note, languageOf(context.environment))];
   for (const told of [...said, ...line.notes]) context.stderr.write(`etcd-ops: ${told}\n`);
+  await using target = await targetOf(command, line, context);
   try {
-    await command.run(line.options, line.argument, line.more);
+    await command.run(target.options, line.argument, line.more);
   } catch (error) {
     const { explainFailure } = await import('./failure/explain-failure.ts');
-    throw explainFailure(error, line.options);
+    throw explainFailure(error, target.options);
   }
+}
+
+/** The folders of the units in deploy/systemd. */
+const SERVICE: ServiceFolders = { settings: '/etc/etcd-ops', state: '/var/lib/etcd-ops' };
+
+async function targetOf(
+  command: Command,
+  { options, argument, more, used }: Extract<CommandLine, { kind: 'run' }>,
+  { environment, stderr, service = SERVICE }: ProgramContext,
+): Promise<Target> {
+  // These need no cluster, and must start as quickly as help.
+  if (command.task === 'shell') return { options, [Symbol.asyncDispose]: async () => undefined };
+  const { resolveTarget } = await import('./target/resolve-target.ts');
+  const tell = (note: LocalizedText): void => void stderr.write(`etcd-ops: ${note[languageOf(environment)]}\n`);
+  const words = argument === undefined ? [] : [argument, ...more];
+  const host = { environment, service, tell, isTerminal: stderr.isTTY === true };
+  return await resolveTarget(command, { options, words, used }, host);
 }
 
 /** Prints the page of a command, or the first page. */
@@ -61,6 +86,7 @@ async function printHelp(command: Command | undefined, { environment, stdout }: 
 /** Detects the output format even for an invalid command line, so that a program that requested JSON also gets errors as JSON. */
 function formatOf(args: readonly string[], environment: ProgramContext['environment']): 'text' | 'json' {
   const spellings = ['-o', '-w', '--output', '--write-out'];
+  if (args.includes('-ojson') || args.includes('-wjson')) return 'json';
   const given = args.findLast((argument, index) => {
     const [spelling = '', inline] = argument.split('=', 2);
     return spellings.includes(inline === undefined ? (args[index - 1] ?? '') : spelling);

@@ -7,6 +7,7 @@ export { resolveSpec } from './fleet/resolve-spec.ts';
 export { readWrittenSpec } from './fleet/written-spec.ts';
 export { applyClusters, type ClusterChanges } from './run/apply-clusters.ts';
 export { LOOK_TIMEOUT_MS_MAX, checkEtcd } from './run/check-etcd.ts';
+export { registerDaemon, registeredDaemons, type RegisteredDaemon } from './run/daemon-register.ts';
 export { createFinalDelta, flush } from './run/final-delta.ts';
 export { isCaptured } from './run/last-writes.ts';
 export { startLastingDaemon } from './run/lasting-daemon.ts';

@@ -43,6 +43,7 @@ export async function runCli(args: readonly string[], options: CliOptions = {}):
     env: {
       PATH: process.env['PATH'] ?? '',
       HOME: '/nonexistent',
+      XDG_STATE_HOME: '/dev/null',
       ETCD_OPS_TOOLS_DIR: tools,
       NODE_COMPILE_CACHE: join(tools, 'compile-cache'),
       ...options.env,

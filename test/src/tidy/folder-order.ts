@@ -71,6 +71,7 @@ const FOLDERS: Readonly<Record<string, readonly string[]>> = {
     'ui',
     'commands',
     'command-line',
+    'target',
   ],
   'services/watcher/src': ['leases', 'capture', 'resume', 'session', 'fleet'],
 };

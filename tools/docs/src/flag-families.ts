@@ -62,6 +62,12 @@ export const FLAG_FAMILIES: readonly FlagFamily[] = [
     text: 'CA of NATS, client certificate, and its key (PEM)',
   },
   {
+    section: 'finding',
+    flags:
+      '--nats-token-file <file>, --nats-user <text>, --nats-password-file, --nats-nkey, --nats-creds, --nats-cacert, --nats-cert, --nats-key <file>',
+    text: 'how to sign in to that NATS, as for the other commands',
+  },
+  {
     section: 'ops',
     flags: '--nats-ops-user <text>, --nats-ops-password-file, --nats-ops-nkey, --nats-ops-creds <file>',
     text: 'how to sign in to this account',

@@ -35,6 +35,8 @@ export type CommandLine =
       readonly argument: string | undefined;
       /** Further arguments, for commands that take several. */
       readonly more: readonly string[];
+      /** The options that a flag, a variable or the file sets. */
+      readonly used: ResolvedOptions['used'];
       /** Notes for the user before the command starts: one line each, for standard error. */
       readonly notes: readonly string[];
     };
@@ -78,6 +80,7 @@ export async function readCommandLine(
     options: resolved.options,
     argument,
     more: read.positional.slice(1),
+    used: resolved.used,
     notes: [
       ...(config?.warning === undefined ? [] : [config.warning[languageOf(environment)]]),
       ...notesOf(resolved, environment),

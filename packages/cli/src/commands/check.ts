@@ -3,6 +3,7 @@ import { boolean, duration } from '../options/flag.ts';
 import { etcdFlags } from '../options/etcd-options.ts';
 import { outputFlags } from '../options/general-flags.ts';
 import { identityFlags } from '../options/packing-options.ts';
+import { findingFlags } from '../options/nats-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 
 /** `etcd-ops check`: checks that everything is in place, and that the backups are recent enough. */
@@ -39,6 +40,7 @@ export const checkCommand = defineCommand({
     strict: boolean({ en: 'treat warnings as failures', zh: '警告也视为失败' }),
     ...identityFlags,
     ...repositoryFlags,
+    ...findingFlags,
     ...etcdFlags,
     ...outputFlags,
   },

@@ -3,6 +3,7 @@ import { boolean, count, directory, text, unneeded } from '../options/flag.ts';
 import { outputFlags, progressFlags } from '../options/general-flags.ts';
 import { OLDER_WILL_DO } from '../options/moment-options.ts';
 import { identityFlags, packingFlags } from '../options/packing-options.ts';
+import { findingFlags } from '../options/nats-options.ts';
 import { repositoryFlags, uploadFlags } from '../options/repository-options.ts';
 import { autoCompactionFlags, embeddedEtcdFlags } from '../options/unneeded-flags.ts';
 
@@ -44,6 +45,7 @@ export const compactCommand = defineCommand({
     ...packingFlags,
     ...identityFlags,
     ...repositoryFlags,
+    ...findingFlags,
     ...uploadFlags,
     ...outputFlags,
     ...progressFlags,

@@ -3,6 +3,7 @@ import { destinationFlags } from '../options/destination-option.ts';
 import { boolean, bytes, count, text, time } from '../options/flag.ts';
 import { OLDER_WILL_DO } from '../options/moment-options.ts';
 import { outputFlags, progressFlags } from '../options/general-flags.ts';
+import { findingFlags } from '../options/nats-options.ts';
 import { repositoryFlags, uploadFlags } from '../options/repository-options.ts';
 import { retentionFlags, retentionZoneFlag } from '../options/retention-options.ts';
 import { targetFlags } from '../options/target-options.ts';
@@ -59,6 +60,7 @@ export const copyCommand = defineCommand({
     }),
     bandwidth: bytes({ en: 'maximum read rate in bytes per second', zh: '每秒最多读取的字节数' }),
     ...repositoryFlags,
+    ...findingFlags,
     ...destinationFlags,
     ...targetFlags,
     ...partFlags,

@@ -5,8 +5,8 @@ import { outputFlags, progressFlags } from '../options/general-flags.ts';
 import { cacheFlags, fileSourceFlags, keysFlags, repositoryFlagsBesideKeys } from '../options/keys-options.ts';
 import { encryptionAtRestFlags, kubernetesFlags } from '../options/kubernetes-options.ts';
 import { adoptingFlags } from '../options/layout-options.ts';
-import { liveFlags } from '../options/live-options.ts';
-import { remoteReadFlags } from '../options/nats-options.ts';
+import { liveReadFlags } from '../options/live-options.ts';
+import { findingDaemonFlags, remoteReadFlags } from '../options/nats-options.ts';
 import { identityFlags } from '../options/packing-options.ts';
 
 /** `etcd-ops diff`: shows what changed between two moments, or between one and the live cluster. */
@@ -44,9 +44,10 @@ export const diffCommand = defineCommand({
     ...fileSourceFlags,
     ...remoteReadFlags,
     ...cacheFlags,
-    ...liveFlags,
+    ...liveReadFlags,
     ...identityFlags,
     ...repositoryFlagsBesideKeys,
+    ...findingDaemonFlags,
     ...destinationFlags,
     ...adoptingFlags,
     ...outputFlags,

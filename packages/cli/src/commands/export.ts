@@ -3,6 +3,7 @@ import { destinationFlags } from '../options/destination-option.ts';
 import { boolean, bytes, choice, clusterName, count, directory, place } from '../options/flag.ts';
 import { outputFlags, progressFlags } from '../options/general-flags.ts';
 import { identityFlags } from '../options/packing-options.ts';
+import { findingFlags } from '../options/nats-options.ts';
 import { repositoryFlags, uploadFlags } from '../options/repository-options.ts';
 
 /** `etcd-ops export`: writes a timeline in the format of another tool. */
@@ -73,6 +74,7 @@ export const exportCommand = defineCommand({
     dryRun: boolean({ en: 'show what would be written', zh: '只显示将要写出的内容' }),
     ...identityFlags,
     ...repositoryFlags,
+    ...findingFlags,
     ...destinationFlags,
     ...uploadFlags,
     ...outputFlags,

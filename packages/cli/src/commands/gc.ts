@@ -1,6 +1,7 @@
 import { defineCommand } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
 import { outputFlags, yesFlags } from '../options/general-flags.ts';
+import { findingFlags } from '../options/nats-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 import { retentionFlags, retentionZoneFlag } from '../options/retention-options.ts';
 
@@ -22,6 +23,7 @@ export const gcCommand = defineCommand({
   },
   flags: {
     ...repositoryFlags,
+    ...findingFlags,
     ...destinationFlags,
     ...retentionFlags,
     ...retentionZoneFlag,

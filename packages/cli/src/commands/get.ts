@@ -13,7 +13,7 @@ import {
 import { encryptionAtRestFlags, kubernetesFlags } from '../options/kubernetes-options.ts';
 import { adoptingFlags } from '../options/layout-options.ts';
 import { liveFlag } from '../options/live-options.ts';
-import { remoteReadFlags } from '../options/nats-options.ts';
+import { findingDaemonFlags, remoteReadFlags } from '../options/nats-options.ts';
 import { identityFlags } from '../options/packing-options.ts';
 
 /** `etcd-ops get`: reads keys and values of any moment, with the flags and formats of `etcdctl get`. */
@@ -75,6 +75,7 @@ export const getCommand = defineCommand({
     ...cacheFlags,
     ...identityFlags,
     ...repositoryFlagsBesideKeys,
+    ...findingDaemonFlags,
     ...destinationFlags,
     ...adoptingFlags,
     ...pairOutputFlags,

@@ -6,7 +6,7 @@ import { fileSourceFlags, keysFlags, repositoryFlagsBesideKeys } from '../option
 import { encryptionAtRestFlags, kubernetesFlags } from '../options/kubernetes-options.ts';
 import { adoptingFlags } from '../options/layout-options.ts';
 import { liveFlag } from '../options/live-options.ts';
-import { remoteReadFlags } from '../options/nats-options.ts';
+import { findingDaemonFlags, remoteReadFlags } from '../options/nats-options.ts';
 import { identityFlags } from '../options/packing-options.ts';
 
 /** `etcd-ops history`: lists every revision that changed a key. */
@@ -50,6 +50,7 @@ export const historyCommand = defineCommand({
     ...remoteReadFlags,
     ...identityFlags,
     ...repositoryFlagsBesideKeys,
+    ...findingDaemonFlags,
     ...destinationFlags,
     ...adoptingFlags,
     ...outputFlags,

@@ -3,6 +3,7 @@ import { destinationFlags } from '../options/destination-option.ts';
 import { outputFlags } from '../options/general-flags.ts';
 import { identityFlags } from '../options/packing-options.ts';
 import { adoptingFlags } from '../options/layout-options.ts';
+import { findingFlags } from '../options/nats-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 
 /** `etcd-ops info`: describes one object, or summarizes the repository. */
@@ -20,7 +21,14 @@ export const infoCommand = defineCommand({
     en: 'key of a full, manifest or delta, as `list -o json` names it',
     zh: '全量、清单或增量的键名（见 list -o json）',
   },
-  flags: { ...identityFlags, ...repositoryFlags, ...destinationFlags, ...adoptingFlags, ...outputFlags },
+  flags: {
+    ...identityFlags,
+    ...repositoryFlags,
+    ...findingFlags,
+    ...destinationFlags,
+    ...adoptingFlags,
+    ...outputFlags,
+  },
   examples: [
     {
       command: 'etcd-ops info --bucket /var/backups/etcd --cluster-name prod',

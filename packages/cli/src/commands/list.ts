@@ -2,6 +2,7 @@ import { defineCommand } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
 import { outputFlags } from '../options/general-flags.ts';
 import { layoutFlags } from '../options/layout-options.ts';
+import { findingFlags } from '../options/nats-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 
 /** `etcd-ops list`: shows what is stored, and what can be restored from it. */
@@ -13,7 +14,7 @@ export const listCommand = defineCommand({
     en: 'Shows the fulls, deltas, restorable ranges and gaps of a repository. Needs only the store.',
     zh: '列出仓库中的全量备份、增量备份、可恢复的 revision 与时间范围以及缺口。只读取存储。',
   },
-  flags: { ...repositoryFlags, ...destinationFlags, ...layoutFlags, ...outputFlags },
+  flags: { ...repositoryFlags, ...findingFlags, ...destinationFlags, ...layoutFlags, ...outputFlags },
   examples: [
     {
       command: 'etcd-ops list --bucket /var/backups/etcd --cluster-name prod',

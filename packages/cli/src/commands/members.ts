@@ -52,7 +52,7 @@ export const membersCommand = defineCommand({
   argument: {
     name: 'action',
     required: false,
-    choices: ACTIONS,
+    choices: ['list', ...ACTIONS],
     more: 1,
     en: 'add, promote, remove, update or move-leader, then the member; without it, the members are shown',
     zh: '操作及成员：add、promote、remove、update 或 move-leader；不给出时显示成员',
@@ -125,7 +125,7 @@ export const membersCommand = defineCommand({
   ],
   exitCodes: [7, 8, 10, 11],
   run: async (options, action, [member]) => {
-    if (action !== undefined) {
+    if (action !== undefined && action !== 'list') {
       const { runChange } = await import('../members/run-change.ts');
       return await runChange(options, action as (typeof ACTIONS)[number], member);
     }

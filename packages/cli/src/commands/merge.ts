@@ -2,6 +2,7 @@ import { defineCommand } from '../options/define-command.ts';
 import { boolean, bytes, directory, duration, list } from '../options/flag.ts';
 import { outputFlags, progressFlags } from '../options/general-flags.ts';
 import { identityFlags, packingFlags } from '../options/packing-options.ts';
+import { findingFlags } from '../options/nats-options.ts';
 import { repositoryFlags, uploadFlags } from '../options/repository-options.ts';
 
 /** `etcd-ops merge`: merges small deltas on demand, as the schedule does. */
@@ -39,6 +40,7 @@ export const mergeCommand = defineCommand({
     ...packingFlags,
     ...identityFlags,
     ...repositoryFlags,
+    ...findingFlags,
     ...uploadFlags,
     ...outputFlags,
     ...progressFlags,

@@ -3,6 +3,7 @@ import { destinationFlags } from '../options/destination-option.ts';
 import { count, text, time } from '../options/flag.ts';
 import { outputFlags } from '../options/general-flags.ts';
 import { identityFlags } from '../options/packing-options.ts';
+import { findingFlags } from '../options/nats-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 
 /** `etcd-ops pin`: keeps a restore point regardless of the retention policy. */
@@ -33,6 +34,7 @@ export const pinCommand = defineCommand({
     }),
     timeline: count({ value: 'number', en: 'timeline to use', zh: '选择时间线' }),
     ...repositoryFlags,
+    ...findingFlags,
     ...destinationFlags,
     ...identityFlags,
     ...outputFlags,

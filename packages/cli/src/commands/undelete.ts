@@ -12,7 +12,7 @@ import {
 } from '../options/keys-options.ts';
 import { encryptionAtRestFlags, kubernetesFlags } from '../options/kubernetes-options.ts';
 import { adoptingFlags } from '../options/layout-options.ts';
-import { remoteReadFlags } from '../options/nats-options.ts';
+import { findingDaemonFlags, remoteReadFlags } from '../options/nats-options.ts';
 import { identityFlags } from '../options/packing-options.ts';
 import { writerFlags } from '../options/writer-options.ts';
 
@@ -112,6 +112,7 @@ export const undeleteCommand = defineCommand({
     ...cacheFlags,
     ...identityFlags,
     ...repositoryFlagsBesideKeys,
+    ...findingDaemonFlags,
     ...destinationFlags,
     ...adoptingFlags,
     ...readerFlags,

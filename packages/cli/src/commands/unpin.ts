@@ -1,6 +1,7 @@
 import { defineCommand } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
 import { outputFlags } from '../options/general-flags.ts';
+import { findingFlags } from '../options/nats-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 
 /** `etcd-ops unpin`: removes a pin. */
@@ -18,7 +19,7 @@ export const unpinCommand = defineCommand({
     en: 'the id of the pin as `list` shows it, or its last eight letters',
     zh: 'list 显示的 pin id，或其最后八位',
   },
-  flags: { ...repositoryFlags, ...destinationFlags, ...outputFlags },
+  flags: { ...repositoryFlags, ...findingFlags, ...destinationFlags, ...outputFlags },
   examples: [
     {
       command: 'etcd-ops unpin 1795154400000-0123abcd --bucket /var/backups/etcd --cluster-name prod',

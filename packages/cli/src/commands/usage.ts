@@ -11,7 +11,7 @@ import {
 } from '../options/keys-options.ts';
 import { kubernetesFlags } from '../options/kubernetes-options.ts';
 import { adoptingFlags } from '../options/layout-options.ts';
-import { remoteReadFlags } from '../options/nats-options.ts';
+import { findingDaemonFlags, remoteReadFlags } from '../options/nats-options.ts';
 import { identityFlags } from '../options/packing-options.ts';
 
 /** `etcd-ops usage`: shows which keys take up the space of an etcd. */
@@ -43,6 +43,7 @@ export const usageCommand = defineCommand({
     ...cacheFlags,
     ...identityFlags,
     ...repositoryFlagsBesideKeys,
+    ...findingDaemonFlags,
     ...destinationFlags,
     ...adoptingFlags,
     ...outputFlags,

@@ -5,6 +5,7 @@ import { etcdFlags } from '../options/etcd-options.ts';
 import { outputFlags, progressFlags } from '../options/general-flags.ts';
 import { identityFlags } from '../options/packing-options.ts';
 import { layoutFlags } from '../options/layout-options.ts';
+import { findingFlags } from '../options/nats-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 
 /** `etcd-ops verify`: checks that the stored backups are intact, complete, and equal to what the cluster held. */
@@ -97,6 +98,7 @@ export const verifyCommand = defineCommand({
     }),
     ...identityFlags,
     ...repositoryFlags,
+    ...findingFlags,
     ...destinationFlags,
     ...layoutFlags,
     ...etcdFlags,

@@ -5,7 +5,7 @@ import { languageOf, type LocalizedText, UsageError, ValueError } from '@etcd-op
 import { storeSpec } from '../store/store-spec.ts';
 import { parseEndpoints, parsePath } from '@etcd-ops/values';
 import type { EtcdOptions } from '../options/etcd-options.ts';
-import { ENDPOINTS_DEFAULT } from '../options/etcd-spec.ts';
+import { addressOf, ENDPOINTS_DEFAULT } from '../options/etcd-spec.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { notPossible } from '../options/resolve-options.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
@@ -72,6 +72,11 @@ export function withEtcdctlReach<Options extends Reach>(
   const taken = namesOf(Object.keys(found));
   if (taken !== '') tell(usedSentence(taken, environment));
   return { ...options, ...found };
+}
+
+/** Returns the options that etcdctl's variables add. */
+export function etcdctlOptions(options: Reach, environment: NonNullable<EtcdctlContext['environment']>): Found {
+  return variablesFor(options, environment, true);
 }
 
 function usedSentence(names: string, environment: NonNullable<EtcdctlContext['environment']>): string {
@@ -159,13 +164,6 @@ function otherCluster(cluster: string, of: string): UsageError {
 async function isBegun(store: ObjectStore, cluster: string): Promise<boolean> {
   for await (const _ of store.list(clusterPrefix(cluster))) return true;
   return false;
-}
-
-function addressOf(endpoint: string): string {
-  return endpoint
-    .replace(/^https?:\/\//i, '')
-    .replace(/\/+$/, '')
-    .toLowerCase();
 }
 
 function namesOf(keys: readonly string[]): string {

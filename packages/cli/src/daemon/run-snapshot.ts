@@ -1,8 +1,14 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, readRecipients } from '@etcd-ops/core';
 import { parseEndpoint } from '@etcd-ops/etcd-client';
-import { createLogger, listenForSignals, type Logger, type LogLevel, type MetricsCompat } from '@etcd-ops/service-kit';
-import { withEtcdctlVariables } from './etcdctl-variables.ts';
+import {
+  createLogger,
+  listenForSignals,
+  processEnvironment,
+  type Logger,
+  type LogLevel,
+  type MetricsCompat,
+} from '@etcd-ops/service-kit';
 import type { WithFilesOptions } from '../options/host-files-options.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 import type { RehearsalOptions } from '../options/rehearsal-options.ts';
@@ -13,12 +19,12 @@ import {
   checkEtcd,
   type Daemon,
   natsAccess,
+  registerDaemon,
   type NatsOptions,
   startLastingDaemon,
   warnOfV2Keys,
 } from '@etcd-ops/daemon';
 import { clusterFromOptions, type ClusterOptions } from './cluster-from-options.ts';
-import { passwordFileOf } from './password-file.ts';
 import { emitFull, type FullAudience } from './emit-full.ts';
 import { HostFilesBackup } from './host-files.ts';
 import { runOnce } from './run-once.ts';
@@ -27,8 +33,6 @@ import { runWhenElected } from './stand-by.ts';
 
 export interface SnapshotOptions
   extends RehearsalOptions, ClusterOptions, IdentityOptions, WithFilesOptions, NatsOptions {
-  /** In clear, like that of `name:password`; `passwordFileOf` turns it into a file, and all other code sees only the file. */
-  etcdPassword?: string;
   stateDir?: string;
   http: string;
   restoreRoot?: string[];
@@ -41,10 +45,8 @@ export interface SnapshotOptions
 }
 
 /** Runs the daemon until SIGTERM or SIGINT; a second signal forces the exit. */
-export async function runSnapshot(given: SnapshotOptions): Promise<void> {
-  const options = await withEtcdctlVariables(given);
-  await using password = await passwordFileOf(options);
-  const cluster = clusterFromOptions({ ...options, ...password.options });
+export async function runSnapshot(options: SnapshotOptions): Promise<void> {
+  const cluster = clusterFromOptions(options);
   const { output = 'table', progress = 'auto', once = false } = options;
   const line = new ProgressLine(process.stderr, progress);
   const isInteractive = once && process.stderr.isTTY;
@@ -79,6 +81,7 @@ export async function runSnapshot(given: SnapshotOptions): Promise<void> {
   await alert.clear();
   void hostFiles?.follow(alert);
   const addMetrics = hostFiles === undefined ? undefined : alert.addTo;
+  using _register = registerDaemon({ stateDir, nats, identityFiles: options.identityFile }, processEnvironment());
   const start = (): Promise<Daemon> =>
     startLastingDaemon({
       stateDir,

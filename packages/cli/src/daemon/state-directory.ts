@@ -6,9 +6,12 @@ import type { RepositoryOptions } from '../options/repository-options.ts';
  * Next to the repositories: users need one flag fewer, a stale directory is found again, and a full can be renamed from the spool into the
  * repository instead of copied.
  */
-export function stateDirectory(options: Pick<RepositoryOptions, 'storageProvider' | 'bucket' | 'clusterName'>): string {
+export function stateDirectory(
+  options: Pick<RepositoryOptions, 'storageProvider' | 'bucket' | 'clusterName'>,
+  workingDirectory = '.',
+): string {
   const cluster = encodeClusterName(options.clusterName);
   if (options.storageProvider === 'Local') return join(resolve(options.bucket), '.etcd-ops', cluster);
   // A bucket is not a local folder. The store's naming rules, checked before this, exclude names that lead to another path.
-  return join(resolve('.etcd-ops'), encodeClusterName(options.bucket), cluster);
+  return join(resolve(workingDirectory, '.etcd-ops'), encodeClusterName(options.bucket), cluster);
 }

@@ -27,7 +27,7 @@ export async function readLiveHistory(
   options: Partial<EtcdOptions>,
   { selection, after, signal }: LiveHistoryOptions,
 ): Promise<HistoryEntry[]> {
-  await using access = await accessFromFlags(options);
+  await using access = await accessFromFlags(options, { timeouts: { connectMs: options.etcdConnectionTimeout } });
   await using cluster = await EtcdCluster.connect(access.value, { signal });
   const { member, head } = await cluster.chooseForWatch({ signal });
   const entries: HistoryEntry[] = [];

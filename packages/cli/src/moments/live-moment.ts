@@ -7,7 +7,7 @@ import type { EtcdOptions } from '../options/etcd-options.ts';
  * @throws EtcdOpsError ETCD_...
  */
 export async function openLiveMoment(options: Partial<EtcdOptions>, signal: AbortSignal): Promise<LiveMoment> {
-  await using reach = await accessFromFlags(options);
+  await using reach = await accessFromFlags(options, { timeouts: { connectMs: options.etcdConnectionTimeout } });
   const access = reach.value;
   // This connection reports problems with addresses, certificates and users in plain words.
   await using cluster = await EtcdCluster.connect(access, { signal });

@@ -7,6 +7,15 @@ type EtcdSpec = Pick<ClusterSpecInput, 'endpoints' | 'tls' | 'auth' | 'maintenan
 
 export const ENDPOINTS_DEFAULT: readonly string[] = ['127.0.0.1:2379'];
 
+/** Returns an endpoint without what may differ between two ways to write it. */
+export function addressOf(endpoint: string): string {
+  return endpoint
+    .toLowerCase()
+    .replace(/^https?:\/\//, '')
+    .replace(/^localhost(?=:|$)/, '127.0.0.1')
+    .replace(/\/+$/, '');
+}
+
 /** Some commands that connect to etcd have only a part of the flags. */
 type EtcdReach = Partial<EtcdOptions>;
 
@@ -73,7 +82,7 @@ function credential(
   if (username === undefined) return undefined;
   if (passwordFile !== undefined) return { username, passwordFile: resolve(passwordFile) };
   throw new EtcdOpsError('CONFIG_INVALID', {
-    message: `The user ${username} has no password`,
+    message: `The user ${username.split(':', 1)[0]} has no password`,
     remedy: `Give ${flag}; a password on the command line would be visible to everybody on the host.`,
   });
 }

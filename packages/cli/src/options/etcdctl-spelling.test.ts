@@ -15,6 +15,8 @@ test.each([
   ['snapshot --once', 'snapshot --once'],
   ['restore --snapshot restore', 'restore --snapshot restore'],
   ['compact', 'compact'],
+  ['--bucket=b --name compact restore --plan', 'restore --plan --bucket=b --name compact'],
+  ['member list -w json', 'members list -w json'],
 ])('%s is read as %s', (line, expected) => {
   expect(of(line).args.join(' ')).toBe(expected);
 });

@@ -34,7 +34,9 @@ export function respell(args: readonly string[], isOurs: (name: string) => boole
     (argument, index) => argument === 'snapshot' && /^(save|restore|status)$/.test(args[index + 1] ?? ''),
   );
   if (at >= 0) return respellSnapshot(args, at);
-  const [first] = args;
+  const [first, ...rest] = args;
+  if (first === 'member' && rest[0] === 'list') return { args: ['members', ...rest] };
+  if (first?.startsWith('-') === true) return withCommandFirst(args, isOurs);
   if (first === undefined || isOurs(first) || !THEIR_COMMANDS.has(first)) return { args };
   const ours = OURS_FOR_THEIRS[first];
   throw new UsageError([
@@ -46,6 +48,17 @@ export function respell(args: readonly string[], isOurs: (name: string) => boole
       },
     },
   ]);
+}
+
+/** etcdctl and kubectl take flags before the command. A word after a flag may be its value, so one that follows none is preferred. */
+function withCommandFirst(args: readonly string[], isOurs: (name: string) => boolean): Respelt {
+  if (/^(?:-[hv]|--help|--version)$/.test(args[0]!)) return { args };
+  const commands = [...args.keys()].filter((index) => isOurs(args[index]!) || args[index] === 'member');
+  const at = commands.find((index) => !/^-[^=]*$/.test(args[index - 1]!)) ?? commands[0];
+  if (at === undefined) return { args };
+  // The arguments stay before the flags, because a flag such as --prefix may take the next word.
+  const end = args.includes('--') ? args.indexOf('--') : args.length;
+  return at > end ? { args } : respell([...args.slice(at, end), ...args.slice(0, at), ...args.slice(end)], isOurs);
 }
 
 function respellSnapshot(args: readonly string[], at: number): Respelt {

@@ -1,16 +1,18 @@
 import { boolean, choice, file } from './flag.ts';
 
-/** For every command that prints data. */
+const formats = choice(['table', 'json'], {
+  short: 'o',
+  otherShort: 'w',
+  aliases: ['write-out'],
+  section: 'general',
+  default: 'table',
+  en: 'output format; docs/COMMANDS.md describes the json fields',
+  zh: '数据输出格式；json 字段见 docs/COMMANDS.md',
+});
+
+/** For every command that prints data. etcdctl's `simple` and kubectl's `wide` are tables, too. */
 export const outputFlags = {
-  output: choice(['table', 'json'], {
-    short: 'o',
-    otherShort: 'w',
-    aliases: ['write-out'],
-    section: 'general',
-    default: 'table',
-    en: 'output format; docs/COMMANDS.md describes the json fields',
-    zh: '数据输出格式；json 字段见 docs/COMMANDS.md',
-  }),
+  output: { ...formats, parse: (given: string) => formats.parse(/^(?:simple|wide)$/i.test(given) ? 'table' : given) },
 };
 
 /** For every command that transfers much data. `ProgressLine` takes the value. */

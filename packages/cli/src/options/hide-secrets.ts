@@ -32,3 +32,40 @@ function masked(value: string, secret: 'whole' | 'behind-colon'): string {
   const colon = value.indexOf(':');
   return colon < 0 ? value : `${value.slice(0, colon)}:${MASK}`;
 }
+
+/** Removes `user:password@` and `token@` from the addresses in a text. */
+export function withoutUserinfo(text: string): string {
+  return text.replaceAll(/(?<=\w:\/\/)[^\s/,]*@/g, '');
+}
+
+/**
+ * Returns a function that masks the passwords of a call in the text of its failure. Messages repeat the values that they refuse, also those
+ * of unknown and misplaced flags, so this goes by the names of flags and variables and not by a command.
+ */
+export function secretMask(
+  args: readonly string[],
+  environment: Readonly<Record<string, string | undefined>>,
+): (text: string) => string {
+  const ofFlags = args.map((argument, index): [string, string | undefined] => {
+    const [, name = argument, value = args[index + 1]] = /^(-[^=]*)=(.*)$/s.exec(argument) ?? [];
+    return [name, value];
+  });
+  const masks = [...ofFlags, ...Object.entries(environment)].flatMap(([name, value = '']) => {
+    if (!/^(?:-|ETCD)/.test(name) || value === '') return [];
+    if (/user(?:name)?$/i.test(name) && /:./s.test(value)) {
+      return [{ secret: value, shown: masked(value, 'behind-colon') }];
+    }
+    // A password alone may be a word like `root`, so it is masked only where it is quoted or follows its flag.
+    if (!/password$/i.test(name)) return [];
+    return [
+      { secret: `"${value}"`, shown: `"${MASK}"` },
+      { secret: `${name}=${value}`, shown: `${name}=${MASK}` },
+    ];
+  });
+  const inJson = (text: string): string => JSON.stringify(text).slice(1, -1);
+  return (text) =>
+    masks.reduce(
+      (rest, { secret, shown }) => rest.replaceAll(inJson(secret), () => inJson(shown)).replaceAll(secret, () => shown),
+      withoutUserinfo(text),
+    );
+}

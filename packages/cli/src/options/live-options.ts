@@ -1,5 +1,5 @@
 import { etcdFlags } from './etcd-options.ts';
-import { boolean, type FlagSpec } from './flag.ts';
+import { boolean, duration, unneeded, type FlagSpec } from './flag.ts';
 
 const { endpoints, cacert, cert, key, insecureTransport, etcdUsername, etcdPasswordFile, etcdPassword } = etcdFlags;
 
@@ -15,7 +15,18 @@ export const liveFlags = {
   etcdPassword,
 };
 
+/** The same with the further flags that users of `etcdctl get` type. */
+export const liveReadFlags = {
+  ...liveFlags,
+  insecureSkipTlsVerify: etcdFlags.insecureSkipTlsVerify,
+  etcdConnectionTimeout: duration({ ...etcdFlags.etcdConnectionTimeout, default: '10s' }),
+  commandTimeout: unneeded({
+    en: 'keys are read in pages, each with its own timeout',
+    zh: 'key 分页读取，每页各有超时',
+  }),
+};
+
 /** A switch that includes the running cluster. */
 export function liveFlag(spec: Pick<FlagSpec, 'en' | 'zh' | 'conflicts'>) {
-  return { live: boolean({ section: 'point', ...spec }), ...liveFlags };
+  return { live: boolean({ section: 'point', ...spec }), ...liveReadFlags };
 }

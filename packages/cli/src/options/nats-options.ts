@@ -1,5 +1,5 @@
 import type { OptionsOf } from './define-command.ts';
-import { file, list, text } from './flag.ts';
+import { directory, file, list, text, type Flag } from './flag.ts';
 
 /**
  * Connects to an existing NATS instead of a private one. The aliases match the settings of the services, so that one environment works for
@@ -86,3 +86,38 @@ export const remoteReadFlags = {
 } satisfies typeof natsFlags & typeof natsOpsFlags;
 
 export type RemoteReadOptions = OptionsOf<typeof remoteReadFlags>;
+
+const ofFinding = <Value>(flag: Flag<Value>): Flag<Value> => ({ ...flag, section: 'finding' });
+
+/** For commands that ask a daemon only where the cluster is. */
+export const findingDaemonFlags = {
+  stateDir: directory({
+    section: 'finding',
+    defaultText: {
+      en: 'your running daemons, and the installed service',
+      zh: '本用户运行中的守护进程，以及已安装的服务',
+    },
+    en: 'without --bucket: take store, endpoints and certificates from the daemon of this state directory',
+    zh: '未给出 --bucket 时：从该状态目录的守护进程获取存储、endpoints 与证书',
+  }),
+};
+
+/** The same for a fleet, too. */
+export const findingFlags = {
+  ...findingDaemonFlags,
+  nats: list({
+    section: 'finding',
+    aliases: ['nats-url'],
+    value: 'urls',
+    en: 'without --bucket: take them from the fleet of this NATS, such as nats://host:4222',
+    zh: '未给出 --bucket 时：从该 NATS 上的多集群配置获取，如 nats://host:4222',
+  }),
+  natsTokenFile: ofFinding(natsFlags.natsTokenFile),
+  natsUser: ofFinding(natsFlags.natsUser),
+  natsPasswordFile: ofFinding(natsFlags.natsPasswordFile),
+  natsNkey: ofFinding(natsFlags.natsNkey),
+  natsCreds: ofFinding(natsFlags.natsCreds),
+  natsCacert: ofFinding(natsFlags.natsCacert),
+  natsCert: ofFinding(natsFlags.natsCert),
+  natsKey: ofFinding(natsFlags.natsKey),
+};

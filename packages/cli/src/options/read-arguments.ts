@@ -73,6 +73,12 @@ class ArgumentReader implements ReadArguments {
     const equals = argument.indexOf('=');
     const spelling = equals < 0 ? argument : argument.slice(0, equals);
     const inline = equals < 0 ? undefined : argument.slice(equals + 1);
+    // `-oyaml`, `-lapp=web`, as in kubectl. `-endpoints` is a misspelt long flag instead.
+    const joined = /^-[a-zA-Z][^=]/.test(argument) ? this.#byShort.get(argument[1]!) : undefined;
+    if (joined !== undefined && joined.flag.kind !== 'boolean' && !this.#byName.has(spelling.slice(1))) {
+      this.#readValue(joined, { spelling: argument.slice(0, 2), inline: argument.slice(2) });
+      return;
+    }
     if (spelling === '--help' || spelling === '-h') {
       this.helpAsked = true;
       return;

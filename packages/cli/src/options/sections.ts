@@ -12,6 +12,7 @@ export const SECTIONS = {
   etcd: { en: 'etcd cluster', zh: 'etcd 集群' },
   write: { en: 'Writing keys', zh: '写入 key' },
   repository: { en: 'Backup location', zh: '备份存放位置' },
+  finding: { en: 'Finding the cluster', zh: '查找集群' },
   target: { en: 'Copy target', zh: '复制目标' },
   store: { en: 'Object storage (S3, OSS)', zh: '对象存储（S3、OSS）' },
   upload: { en: 'Uploads (S3, OSS)', zh: '上传（S3、OSS）' },

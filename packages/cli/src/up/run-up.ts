@@ -1,12 +1,19 @@
 import { unwatchFile, watchFile } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describeError, encodeClusterName, readRecipients } from '@etcd-ops/core';
-import { createLogger, type Logger, type LogLevel, type MetricsCompat } from '@etcd-ops/service-kit';
+import {
+  createLogger,
+  processEnvironment,
+  type Logger,
+  type LogLevel,
+  type MetricsCompat,
+} from '@etcd-ops/service-kit';
 import {
   changedSettings,
   type Daemon,
   type Fleet,
   natsAccess,
+  registerDaemon,
   type NatsAccess,
   type NatsOptions,
   readFleetFile,
@@ -47,8 +54,10 @@ export async function runUp(options: UpOptions): Promise<void> {
     stream: process.stderr,
   });
   for (const cluster of clusters) warnOfPlainText(cluster, logger);
+  const stateDir = options.stateDir ?? settings.stateDir ?? defaultStateDir(fleet);
+  using _register = registerDaemon({ stateDir, nats, identityFiles }, processEnvironment());
   const daemon = await startLastingDaemon({
-    stateDir: options.stateDir ?? settings.stateDir ?? defaultStateDir(fleet),
+    stateDir,
     clusters: fleet.clusters,
     restoreRoots: options.restoreRoot ?? settings.restoreRoots ?? [],
     identityFiles,

@@ -2,7 +2,6 @@ import { EtcdOpsError, readV2Keys, type V2Key } from '@etcd-ops/core';
 import { EtcdKeys, type GuardedPut } from '@etcd-ops/etcd-client';
 import { accessFromFlags } from '../daemon/etcd-access.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
-import { withEtcdctlReach } from '../daemon/etcdctl-variables.ts';
 import { formatBytes, formatNumberOf, ownText, renderTable, UsageError } from '@etcd-ops/messages';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
@@ -76,7 +75,7 @@ function print(keys: readonly V2Key[], output: 'table' | 'json'): void {
 }
 
 async function migrate(keys: readonly V2Key[], options: V2Options): Promise<Migrated> {
-  await using access = await accessFromFlags(withEtcdctlReach(options));
+  await using access = await accessFromFlags(options);
   using client = new EtcdKeys(access.value);
   const nowMs = Date.now();
   const live = keys.filter(({ expiresMs = Infinity }) => expiresMs > nowMs);

@@ -1,7 +1,6 @@
 import { EtcdOpsError, restorableRanges, type ExpectedHash, type Inventory } from '@etcd-ops/core';
 import { EtcdCluster } from '@etcd-ops/etcd-client';
 import { accessFromFlags } from '../daemon/etcd-access.ts';
-import { withEtcdctlVariables } from '../daemon/etcdctl-variables.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 
@@ -15,7 +14,7 @@ export async function hashOfCluster(
   inventory: Inventory,
   signal: AbortSignal,
 ): Promise<ExpectedHash> {
-  await using access = await accessFromFlags(await withEtcdctlVariables(given));
+  await using access = await accessFromFlags(given);
   const end = restorableRanges(inventory).at(-1);
   if (end === undefined) {
     throw new EtcdOpsError('NO_BACKUP', { message: 'There is nothing to compare with the cluster' });

@@ -1,5 +1,5 @@
 import { realpathSync } from 'node:fs';
-import { mkdir, realpath } from 'node:fs/promises';
+import { lchown, mkdir, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { syncDirectory } from '../../base/atomic-file.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
@@ -87,6 +87,7 @@ export class DirectoryMaker {
   async #makeOne(path: string): Promise<void> {
     try {
       await mkdir(path, { mode: DIRECTORY_MODE });
+      await inheritOwner(path);
     } catch (error) {
       if (systemErrorCode(error) !== 'EEXIST') throw error;
     }
@@ -97,4 +98,15 @@ export class DirectoryMaker {
 export function parentOf(relative: string): string {
   const slash = relative.lastIndexOf('/');
   return slash === -1 ? '' : relative.slice(0, slash);
+}
+
+/**
+ * Gives what root has created to the owner of its directory. Only their owner can read objects, so after `sudo etcd-ops pin` the service
+ * could not read its own repository. Where root may not, as on NFS with root_squash, the file stays as it is.
+ */
+export async function inheritOwner(path: string): Promise<void> {
+  if (process.getuid?.() !== 0) return;
+  await stat(dirname(path))
+    .then(async ({ uid, gid }) => (uid === 0 ? undefined : await lchown(path, uid, gid)))
+    .catch(() => undefined);
 }

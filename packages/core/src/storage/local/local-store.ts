@@ -18,7 +18,14 @@ import {
   type OpenObject,
 } from './local-files.ts';
 import { listDirectory } from './local-list.ts';
-import { checkedDirectory, checkedDirectorySync, DirectoryMaker, parentOf, TEMPORARY_PREFIX } from './local-paths.ts';
+import {
+  checkedDirectory,
+  checkedDirectorySync,
+  DirectoryMaker,
+  inheritOwner,
+  parentOf,
+  TEMPORARY_PREFIX,
+} from './local-paths.ts';
 import { sweepDirectory } from './local-sweep.ts';
 import type {
   ObjectInfo,
@@ -195,14 +202,20 @@ export class LocalStore implements ObjectStore {
   /** Returns false when the file is on another device and must be copied. */
   async #move(path: string, key: string): Promise<boolean> {
     const directory = await this.#directories.make(parentOf(key));
-    return await renameOnDevice(path, join(directory, basename(key)));
+    const target = join(directory, basename(key));
+    const isMoved = await renameOnDevice(path, target);
+    if (isMoved) await inheritOwner(target);
+    return isMoved;
   }
 
   async #withTemporary<T>(key: string, write: (temporary: string, target: string) => Promise<T>): Promise<T> {
     const directory = await this.#directories.make(parentOf(key));
     const temporary = join(directory, `${TEMPORARY_PREFIX}${process.pid}-${randomBytes(9).toString('base64url')}`);
     try {
-      return await write(temporary, join(directory, basename(key)));
+      const target = join(directory, basename(key));
+      const result = await write(temporary, target);
+      await inheritOwner(target);
+      return result;
     } finally {
       // After a rename the temporary file no longer exists. An error here must not hide an error of the write.
       await rm(temporary, { force: true }).catch(() => undefined);

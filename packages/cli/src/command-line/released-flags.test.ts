@@ -1,0 +1,46 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { loadCommand } from '../commands/load-command.ts';
+import { flagsOf, settingsByName } from '../options/flag-index.ts';
+import { readArguments } from '../options/read-arguments.ts';
+
+/**
+ * A line of a fixture is a command of a release, with its actions, and then its flags. A flag is its spellings, `$name` for a name that only
+ * variables and files have, `!` if only the command line has it, and `=` with the choices if it takes a value.
+ */
+function released(version: string): { name: string; actions: string[]; flags: string[] }[] {
+  const text = readFileSync(join(import.meta.dirname, 'fixtures', `flags-${version}.txt`), 'utf8');
+  return text
+    .trimEnd()
+    .split('\n')
+    .map((line) => {
+      const [command = '', ...flags] = line.split(' ');
+      const [name = '', actions] = command.split('=');
+      return { name, actions: actions?.split('|') ?? [], flags };
+    });
+}
+
+describe.each(['0.1', '0.2'])('what %s accepted is still accepted', (version) => {
+  test.each(released(version))('etcd-ops $name', async ({ name, actions, flags }) => {
+    const command = await loadCommand(name);
+    expect(command.argument?.choices ?? []).toEqual(expect.arrayContaining(actions));
+    const named = flagsOf(command);
+    const settings = settingsByName(named);
+    for (const flag of flags) {
+      const [names = '', choices] = flag.split('=');
+      const spellings = names.replace('!', '').split(',');
+      const read = spellings
+        .filter((spelling) => spelling.startsWith('-'))
+        .map((spelling) => readArguments(choices === undefined ? [spelling] : [spelling, 'value'], named));
+      for (const one of read) expect(one, flag).toMatchObject({ unknown: [], problems: [], positional: [] });
+      const [meant, ...others] = new Set(read.map(({ given }) => given[0]!.named));
+      expect(others, `${flag} is one option`).toEqual([]);
+      for (const choice of choices?.split('|').filter(Boolean) ?? []) expect(meant!.flag.parse(choice)).toBe(choice);
+      if (names.endsWith('!')) continue;
+      for (const setting of spellings.filter((spelling) => /^(?:--|\$)/.test(spelling))) {
+        expect(settings.get(setting.replace(/^(?:--|\$)/, '')), `${setting} as a variable and in files`).toBe(meant);
+      }
+    }
+  });
+});

@@ -1,0 +1,209 @@
+import type { LocalizedText } from '@etcd-ops/messages';
+import type { SectionName } from '../options/sections.ts';
+
+export type Options = Readonly<Record<string, unknown>>;
+
+/** What one call of a command works on. */
+export interface Uses {
+  /** `finds`: the only known cluster will do. `named`: a known cluster only by its name. `creates`: only flags and defaults count. */
+  repository?: 'finds' | 'named' | 'creates' | undefined;
+  /**
+   * `alone`: the running cluster, whatever the backups hold. `of-backups`: the one that the repository belongs to, so that etcdctl's variables
+   * cannot name another one. `if-named`: the same, but never at the default address.
+   */
+  etcd?: 'alone' | 'of-backups' | 'if-named' | undefined;
+  /** `reads`: with --nats, restorers do the work. `asks`: the command asks the fleet or daemon for the cluster. `shows`: or for all of them. */
+  fleet?: 'reads' | 'asks' | 'shows' | undefined;
+  /** What it changes: one of the above, or the place in the first of these options that is set. */
+  writes?: 'repository' | 'etcd' | 'fleet' | { options: readonly string[]; otherwise?: string } | undefined;
+  /** Its standard error is a log for programs, unless it is a terminal. */
+  logs?: boolean;
+  idle?: readonly IdleFlags[];
+}
+
+/** Flags that have no effect in this call. */
+export interface IdleFlags {
+  sections?: readonly SectionName[];
+  options?: readonly string[];
+  because: LocalizedText;
+}
+
+const STORE: readonly SectionName[] = ['repository', 'store'];
+const CACHE = ['cacheDir', 'cacheSize', 'cacheAge'];
+
+const isOn = (options: Options, ...keys: string[]): boolean =>
+  keys.some((key) => options[key] !== undefined && options[key] !== false);
+const when = <Value>(condition: boolean, value: Value): Value | undefined => (condition ? value : undefined);
+const idleIf = (condition: boolean, idle: IdleFlags): IdleFlags[] => (condition ? [idle] : []);
+
+const without = (flag: string, sections: readonly SectionName[] = ['etcd']): IdleFlags => ({
+  sections,
+  because: {
+    en: `without ${flag}, only backups are read, not the running cluster`,
+    zh: `未指定 ${flag} 时只读取备份，不访问运行中的集群`,
+  },
+});
+
+/** For the commands that read moments from a repository, a file or the restorers of a fleet. */
+function readsMoments(options: Options, uses: Uses = {}): Uses {
+  const isFile = isOn(options, 'fromFile', 'dataDir');
+  const isRemote = isOn(options, 'nats');
+  const idle = [
+    ...(uses.idle ?? []),
+    ...idleIf(isFile, {
+      sections: STORE,
+      because: { en: 'a file is read, not a repository', zh: '读取的是文件，而不是仓库' },
+    }),
+    ...idleIf(isRemote, {
+      sections: ['store', 'etcd', 'write', 'encryption'],
+      options: ['bucket', 'storageProvider', ...CACHE],
+      because: {
+        en: 'with --nats, the restorers use their own settings',
+        zh: '使用 --nats 时，restorer 使用自己的设置',
+      },
+    }),
+  ];
+  if (isRemote) return { fleet: 'reads', writes: uses.writes, idle };
+  return { ...uses, repository: when(!isFile, 'finds'), etcd: isFile ? uses.etcd && 'alone' : uses.etcd, idle };
+}
+
+function readsLive(options: Options, isLive: boolean, flag: string): Uses {
+  return readsMoments(options, isLive ? { etcd: 'alone' } : { idle: idleIf(!isOn(options, 'nats'), without(flag)) });
+}
+
+function get(options: Options): Uses {
+  const uses: Uses = isOn(options, 'live') ? { etcd: 'alone' } : readsLive(options, false, '--live');
+  const idle = [
+    ...(uses.idle ?? []),
+    ...idleIf(isOn(options, 'live'), {
+      options: [...CACHE, 'destination', 'layout', 'identityFile'],
+      because: { en: '--live reads no backups', zh: '--live 不读取备份' },
+    }),
+    ...idleIf(isOn(options, 'countOnly'), {
+      options: ['keysOnly', 'printValueOnly', 'hex', 'limit', 'sortBy', 'order'],
+      because: { en: '--count-only prints no keys', zh: '--count-only 不输出 key' },
+    }),
+    ...idleIf(options['output'] !== 'simple', {
+      options: ['printValueOnly'],
+      because: { en: 'it belongs to the format simple', zh: '它只适用于 simple 格式' },
+    }),
+  ];
+  return { ...uses, idle };
+}
+
+function undelete(options: Options): Uses {
+  if (options['output'] !== 'yaml') {
+    return readsMoments(options, { etcd: 'of-backups', writes: when(!isOn(options, 'plan'), 'etcd') });
+  }
+  const because = { en: '-o yaml only prints manifests', zh: '-o yaml 只输出清单' };
+  return readsMoments(options, { idle: [{ sections: ['etcd', 'write'], options: ['overwrite', 'yes'], because }] });
+}
+
+function restore(options: Options): Uses {
+  const places = { options: ['toFile', 'dataDir'], otherwise: `${String(options['name'])}.etcd` };
+  const isAll = isOn(options, 'allMembers') && !isOn(options, 'dataDir');
+  return {
+    repository: when(!isOn(options, 'fromFile'), 'finds'),
+    writes: when(!isOn(options, 'plan'), isAll ? { options: [], otherwise: '{name}.etcd' } : places),
+  };
+}
+
+function check(options: Options): Uses {
+  const because = { en: '--no-etcd leaves the running cluster out', zh: '--no-etcd 不检查运行中的集群' };
+  const isWithEtcd = isOn(options, 'etcd');
+  return {
+    repository: 'finds',
+    etcd: when(isWithEtcd, 'of-backups'),
+    idle: idleIf(!isWithEtcd, { sections: ['etcd'], because }),
+  };
+}
+
+function mirror(options: Options, [action = 'run']: readonly string[]): Uses {
+  const isFromCluster = isOn(options, 'fromCluster');
+  const isWriting = action !== 'status' && (action !== 'compare' || isOn(options, 'repair'));
+  return {
+    // The orders to a running mirror go to its target, and need no source.
+    repository: when(!isFromCluster && ['run', 'compare'].includes(action), 'finds'),
+    etcd: when(isFromCluster, 'of-backups'),
+    writes: when(isWriting, { options: ['toEndpoints'] }),
+    logs: action === 'run',
+  };
+}
+
+const reads = (): Uses => ({ repository: 'finds' });
+const changesBackups = (options: Options): Uses => ({
+  repository: 'finds',
+  writes: when(!isOn(options, 'dryRun'), 'repository'),
+});
+
+/** By the name of the command; `words` are its arguments. Commands that work on nothing of this kind are absent. */
+export const COMMAND_USES: Readonly<Record<string, (options: Options, words: readonly string[]) => Uses>> = {
+  apply: (options) => ({ writes: when(!isOn(options, 'check'), 'fleet') }),
+  check,
+  cluster: (options, [action]) => ({
+    fleet: 'shows',
+    writes: when(action !== 'list' && action !== 'show' && !isOn(options, 'check', 'dryRun'), 'fleet'),
+  }),
+  compact: changesBackups,
+  copy: (options) => ({ repository: 'finds', writes: when(!isOn(options, 'dryRun'), { options: ['toBucket'] }) }),
+  diff: (options, words) =>
+    readsLive(
+      options,
+      words.slice(0, 2).some((word) => word.toLowerCase() === 'live'),
+      'live',
+    ),
+  // It runs unattended before etcd starts, so it must not take the backups of whichever cluster is known.
+  ensure: (options) => ({ repository: 'named', writes: when(!isOn(options, 'check'), { options: ['dataDir'] }) }),
+  export: (options) => ({
+    repository: 'finds',
+    writes: when(!isOn(options, 'dryRun'), { options: ['toDir', 'toBucket'] }),
+  }),
+  fleet: (options) => ({ writes: when(!isOn(options, 'dryRun'), 'fleet') }),
+  gc: (_, [action]) => ({ repository: 'finds', writes: when(action === 'apply', 'repository') }),
+  get,
+  history: (options) => readsLive(options, isOn(options, 'live'), '--live'),
+  import: (options) => ({ repository: 'creates', writes: when(!isOn(options, 'dryRun'), 'repository') }),
+  info: reads,
+  list: reads,
+  members: (options, [action = 'list']) => ({
+    etcd: 'alone',
+    fleet: 'shows',
+    writes: when(action !== 'list' && !isOn(options, 'plan'), 'etcd'),
+  }),
+  merge: changesBackups,
+  mirror,
+  'nats-config': () => ({ writes: { options: ['dir'] } }),
+  pin: changesBackups,
+  recover: (options) => ({
+    repository: 'finds',
+    etcd: 'of-backups',
+    fleet: 'asks',
+    writes: when(!isOn(options, 'plan'), 'etcd'),
+  }),
+  restore,
+  snapshot: () => ({ repository: 'creates', etcd: 'of-backups', writes: 'repository', logs: true }),
+  status: () => ({ repository: 'finds', fleet: 'shows' }),
+  ui: (options) => {
+    if (isOn(options, 'nats')) return { fleet: 'shows' };
+    const isFile = isOn(options, 'fromFile', 'dataDir');
+    // A console for other people shows a running cluster only if its own flags say so.
+    return { repository: when(!isFile, 'finds'), etcd: when(!isOn(options, 'accessFile'), 'if-named'), fleet: 'shows' };
+  },
+  'ui-user': (options, [action]) => ({
+    writes: when(action !== 'list', isOn(options, 'nats') ? 'fleet' : { options: ['usersFile'] }),
+  }),
+  undelete,
+  unpin: changesBackups,
+  usage: (options) => readsMoments(options),
+  v2: (options, [action]) => {
+    if (action === 'migrate') return { etcd: 'alone', writes: when(!isOn(options, 'plan'), 'etcd') };
+    const because = { en: 'export reads only the data directory', zh: 'export 只读取数据目录' };
+    return { idle: [{ sections: ['etcd'], because }] };
+  },
+  verify: (options) => ({
+    repository: 'finds',
+    etcd: when(isOn(options, 'againstCluster'), 'of-backups'),
+    writes: when(isOn(options, 'record'), 'repository'),
+    idle: idleIf(!isOn(options, 'againstCluster'), without('--against-cluster')),
+  }),
+};

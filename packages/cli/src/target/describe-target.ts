@@ -1,0 +1,77 @@
+import { resolve } from 'node:path';
+import type { LocalizedText } from '@etcd-ops/messages';
+import { ENDPOINTS_DEFAULT } from '../options/etcd-spec.ts';
+import { withoutUserinfo } from '../options/hide-secrets.ts';
+import type { Options, Uses } from './command-uses.ts';
+import type { KnownCluster } from './known-cluster.ts';
+import { describeStore } from './places.ts';
+
+/** Says what a call is going to change; undefined when it changes nothing, or its options do not say. */
+export function describeTarget(options: Options, uses: Uses): LocalizedText | undefined {
+  const { writes } = uses;
+  if (writes === undefined) return undefined;
+  const target =
+    typeof writes === 'string' ? { repository, etcd, fleet }[writes](options, uses) : place(options, writes);
+  return target && { en: `Target: ${target.en}`, zh: `目标：${target.zh}` };
+}
+
+/** Says which cluster was found, and where. */
+export function describeFound({ name, source, store, etcd: { endpoints } }: KnownCluster): LocalizedText {
+  const [at, backups] = [[endpoints].flat().join(', '), describeStore(store)];
+  return {
+    en: `Cluster ${name}, known from ${source.en}: etcd at ${at}, backups in ${backups}`,
+    zh: `集群 ${name}（来自 ${source.zh}）：etcd 位于 ${at}，备份位于 ${backups}`,
+  };
+}
+
+function repository(options: Options): LocalizedText {
+  const { clusterName, destination } = options;
+  const [name, store] = [String(clusterName), describeStore(options)];
+  if (typeof destination !== 'string') {
+    return { en: `the backups of ${name} in ${store}`, zh: `${store} 中 ${name} 的备份` };
+  }
+  return {
+    en: `the backups of ${name} in its destination ${destination}`,
+    zh: `${name} 在副本位置 ${destination} 中的备份`,
+  };
+}
+
+function etcd(options: Options, uses: Uses): LocalizedText {
+  const { endpoints, clusterName, nats, stateDir } = options;
+  if (endpoints === undefined || uses.fleet === 'reads') {
+    const name = typeof clusterName === 'string' ? ` ${clusterName}` : '';
+    if (nats !== undefined || (uses.fleet === 'shows' && stateDir !== undefined)) {
+      const { en, zh } = fleet(options);
+      return { en: `the cluster${name} of ${en}`, zh: `${zh}中的集群${name}` };
+    }
+    // The command takes the endpoints from the record in the repository.
+    if (uses.fleet === 'asks') {
+      const store = describeStore(options);
+      return { en: `the cluster${name}, whose backups are in ${store}`, zh: `集群${name}（备份位于 ${store}）` };
+    }
+  }
+  const at = ((endpoints as string[] | undefined) ?? ENDPOINTS_DEFAULT).join(', ');
+  return { en: `etcd at ${at}`, zh: `位于 ${at} 的 etcd` };
+}
+
+function fleet({ nats, stateDir }: Options): LocalizedText {
+  if (nats !== undefined) {
+    const at = withoutUserinfo((nats as string[]).join(', '));
+    return { en: `the fleet at ${at}`, zh: `${at} 的多集群配置` };
+  }
+  if (typeof stateDir !== 'string') {
+    return { en: 'the fleet or daemon of these settings', zh: '这些设置所指的多集群配置或守护进程' };
+  }
+  return { en: `the daemon of ${resolve(stateDir)}`, zh: `${resolve(stateDir)} 的守护进程` };
+}
+
+function place(options: Options, writes: Exclude<Uses['writes'], string | undefined>): LocalizedText | undefined {
+  const key = writes.options.find((one) => options[one] !== undefined);
+  const value = key === undefined ? writes.otherwise : options[key];
+  if (value === undefined) return undefined;
+  if (key === 'toEndpoints') return etcd({ endpoints: value }, {});
+  const storageProvider = key === 'toBucket' ? (options['toStorageProvider'] ?? options['storageProvider']) : 'Local';
+  const text =
+    value === '-' ? '-' : describeStore({ storageProvider, bucket: value, storeFolder: options['toStoreFolder'] });
+  return { en: text, zh: text };
+}

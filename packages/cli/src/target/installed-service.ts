@@ -1,0 +1,101 @@
+import { readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { parseEnv } from 'node:util';
+import { readFleetFile } from '@etcd-ops/daemon';
+import { readCommandLine } from '../command-line/command-line.ts';
+import { snapshotCommand } from '../commands/snapshot.ts';
+import { etcdctlOptions } from '../daemon/etcdctl-variables.ts';
+import { stateDirectory } from '../daemon/state-directory.ts';
+import { etcdFlags } from '../options/etcd-options.ts';
+import { ENDPOINTS_DEFAULT } from '../options/etcd-spec.ts';
+import { flagsOf } from '../options/flag-index.ts';
+import { repositoryFlags, type RepositoryOptions } from '../options/repository-options.ts';
+import type { Options } from './command-uses.ts';
+import { knownBySpec, type KnownCluster } from './known-cluster.ts';
+import { holdsRepository } from './places.ts';
+
+/** The folders of the units in deploy/systemd. */
+export interface ServiceFolders {
+  settings: string;
+  state: string;
+}
+
+/** Only these are taken from the environment of a service: credentials of stores. */
+const STORE_VARIABLE = /^(?:AWS|ALICLOUD|ALIBABA_CLOUD|OSS)_/;
+
+/**
+ * Returns the cluster of etcd-ops-snapshot.service, whether or not it runs. The package installs its file on every host, so with a local
+ * store it counts only once there are backups.
+ * @throws UsageError for a wrong setting; Error of the system.
+ */
+export async function clusterOfSnapshotService({ settings, state }: ServiceFolders): Promise<KnownCluster[]> {
+  const file = join(settings, 'snapshot.env');
+  // A variable of EnvironmentFile= overrides that of Environment=. Source: systemd.exec(5).
+  const environment = { ETCD_OPS_BUCKET: join(state, 'backups'), ...readVariables(file) };
+  const line = await readCommandLine(snapshotCommand, [], environment);
+  if (line.kind === 'help') return [];
+  const options = withAbsolutePaths({ ...etcdctlOptions(line.options, environment), ...line.options }, state);
+  const name = String(options['clusterName']);
+  const isLocal = options['storageProvider'] === 'Local';
+  if (isLocal && !holdsRepository(String(options['bucket']), name)) return [];
+  const stateDir = (options['stateDir'] as string | undefined) ?? stateDirectory(options as RepositoryOptions, state);
+  const { clusterName: _, ...store } = picked(options, repositoryFlags);
+  return [
+    {
+      name,
+      source: { en: file, zh: file },
+      store,
+      etcd: { endpoints: ENDPOINTS_DEFAULT, ...picked(options, etcdFlags) },
+      stateDir: options['nats'] === undefined ? stateDir : undefined,
+      identityFile: options['identityFile'] as string[] | undefined,
+      variables: storeVariables(environment),
+    },
+  ];
+}
+
+/**
+ * Returns the clusters of etcd-ops-up.service, whether or not it runs.
+ * @throws UsageError for a wrong setting; EtcdOpsError CONFIG_INVALID.
+ */
+export async function clustersOfUpService({ settings, state }: ServiceFolders): Promise<KnownCluster[]> {
+  const file = join(settings, 'clusters.yaml');
+  const environment = readVariables(join(settings, 'up.env'));
+  const fleet = await readFleetFile(file);
+  const isPrivate =
+    (fleet.settings.nats ?? environment['ETCD_OPS_NATS'] ?? environment['ETCD_OPS_NATS_URL']) === undefined;
+  const about = {
+    source: { en: file, zh: file },
+    stateDir: isPrivate ? (environment['ETCD_OPS_STATE_DIR'] ?? join(state, 'up')) : undefined,
+    identityFile: environment['ETCD_OPS_IDENTITY_FILE']?.split(',') ?? fleet.settings.identityFiles,
+    variables: storeVariables(environment),
+  };
+  return fleet.clusters.map((spec) => knownBySpec(spec, about));
+}
+
+/** Reads an EnvironmentFile of systemd; one that is missing sets nothing. */
+export function readVariables(path: string): Record<string, string> {
+  try {
+    return parseEnv(readFileSync(path, 'utf8').replaceAll(/^\s*;.*$/gm, '')) as Record<string, string>;
+  } catch (error) {
+    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return {};
+    throw error;
+  }
+}
+
+function storeVariables(environment: Record<string, string>): Record<string, string> {
+  return Object.fromEntries(Object.entries(environment).filter(([name]) => STORE_VARIABLE.test(name)));
+}
+
+/** Relative paths of a service begin at its working directory. */
+function withAbsolutePaths(options: Options, directory: string): Options {
+  const isPath = ({ key, flag }: ReturnType<typeof flagsOf>[number]): boolean =>
+    key === 'bucket' ? options['storageProvider'] === 'Local' : flag.completes !== undefined || flag.value === 'files';
+  const absolute = (path: unknown): unknown =>
+    Array.isArray(path) ? path.map(absolute) : resolve(directory, String(path));
+  const paths = flagsOf(snapshotCommand).filter((named) => options[named.key] !== undefined && isPath(named));
+  return { ...options, ...Object.fromEntries(paths.map(({ key }) => [key, absolute(options[key])])) };
+}
+
+function picked(options: Options, flags: object): Options {
+  return Object.fromEntries(Object.entries(options).filter(([key]) => key in flags));
+}

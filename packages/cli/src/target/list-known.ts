@@ -1,0 +1,92 @@
+import { accessSync, constants, existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { describeError, isEtcdOpsError, readValue } from '@etcd-ops/core';
+import { registeredDaemons, type NatsOptions } from '@etcd-ops/daemon';
+import { UsageError, type LocalizedText } from '@etcd-ops/messages';
+import { flagsOf } from '../options/flag-index.ts';
+import { natsFlags } from '../options/nats-options.ts';
+import { resolveOptions } from '../options/resolve-options.ts';
+import type { FleetPlace } from './ask-fleet.ts';
+import type { ServiceFolders } from './installed-service.ts';
+import type { KnownCluster } from './known-cluster.ts';
+import { describeStore } from './places.ts';
+
+export interface Host {
+  environment: Readonly<Record<string, string | undefined>>;
+  service: ServiceFolders;
+  tell: (note: LocalizedText) => void;
+}
+
+export interface KnownClusters {
+  clusters: KnownCluster[];
+  /** False when a source could not be read, so that there may be more. */
+  isComplete: boolean;
+}
+
+type Source = { name: string; read: () => Promise<KnownCluster[]> };
+
+/** Returns the clusters of one fleet or daemon. Its code is loaded only where there is one. */
+export async function askFleet(place: FleetPlace): Promise<KnownCluster[]> {
+  return await (await import('./ask-fleet.ts')).clustersOfFleet(place);
+}
+
+/**
+ * Returns the clusters that this host knows: by the running daemons of this user, and by the installed services. `withFleet`: where there
+ * are none, by the fleet that the environment names.
+ */
+export async function listKnown(host: Host, { withFleet }: { withFleet: boolean }): Promise<KnownClusters> {
+  const daemons = registeredDaemons(host.environment).map(({ stateDir, nats, identityFiles }) => ({
+    name: stateDir,
+    read: () => askFleet({ stateDir, access: nats, identityFile: identityFiles }),
+  }));
+  const local = await readAll([...daemons, ...installedServices(host.service)], host);
+  const options = withFleet && local.clusters.length === 0 ? fleetOfEnvironment(host) : undefined;
+  if (options === undefined) return local;
+  const fleet = await readAll([{ name: 'ETCD_OPS_NATS_URL', read: () => askFleet({ options }) }], host);
+  return { clusters: fleet.clusters, isComplete: local.isComplete && fleet.isComplete };
+}
+
+function installedServices(folders: ServiceFolders): Source[] {
+  const load = async () => {
+    // The state belongs to the user of the service; others would take its backups for missing.
+    if (existsSync(folders.state)) accessSync(folders.state, constants.R_OK | constants.X_OK);
+    return await import('./installed-service.ts');
+  };
+  const [snapshot, up] = [join(folders.settings, 'snapshot.env'), join(folders.settings, 'clusters.yaml')];
+  const sources: Source[] = [];
+  if (existsSync(snapshot) || existsSync(join(folders.state, 'backups'))) {
+    sources.push({ name: snapshot, read: async () => await (await load()).clusterOfSnapshotService(folders) });
+  }
+  if (existsSync(up)) sources.push({ name: up, read: async () => await (await load()).clustersOfUpService(folders) });
+  return sources;
+}
+
+function fleetOfEnvironment({ environment }: Host): NatsOptions | undefined {
+  const flags = flagsOf({ flags: natsFlags });
+  const { options } = resolveOptions({ flags, given: [], environment, file: [], read: readValue });
+  return options['nats'] === undefined ? undefined : options;
+}
+
+async function readAll(sources: readonly Source[], { tell }: Host): Promise<KnownClusters> {
+  const found = new Map<string, KnownCluster>();
+  let isComplete = true;
+  for (const { name, read } of sources) {
+    try {
+      // A standby daemon, or a service that also runs, knows the same repository again.
+      for (const cluster of await read()) {
+        const repository = `${describeStore(cluster.store)}\n${cluster.name}`;
+        if (!found.has(repository)) found.set(repository, cluster);
+      }
+    } catch (error) {
+      const isOfSystem = error instanceof Error && 'syscall' in error;
+      if (!isOfSystem && !isEtcdOpsError(error) && !(error instanceof UsageError)) throw error;
+      isComplete = false;
+      const [cause, sudo] = [describeError(error), isOfSystem && 'code' in error && error.code === 'EACCES'];
+      tell({
+        en: `The clusters of ${name} are not known${sudo ? ' without sudo' : `: ${cause}`}`,
+        zh: sudo ? `需要 sudo 才能得知 ${name} 的集群` : `无法得知 ${name} 的集群：${cause}`,
+      });
+    }
+  }
+  return { clusters: [...found.values()], isComplete };
+}

@@ -1,0 +1,31 @@
+import { readdirSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { decodeClusterName } from '@etcd-ops/core';
+import { isRepository } from '@etcd-ops/values';
+import type { Options } from './command-uses.ts';
+
+/** Returns the clusters with backups in a local bucket; none where it cannot be read. */
+export function repositoriesIn(bucket: string): string[] {
+  try {
+    const folders = readdirSync(bucket).filter((name) => isRepository(join(bucket, name)));
+    return folders.map((name) => decodeClusterName(name) ?? name);
+  } catch {
+    return [];
+  }
+}
+
+/** Returns whether a local bucket has anything under the name of a cluster, in any layout. */
+export function holdsRepository(bucket: string, cluster: string): boolean {
+  try {
+    return readdirSync(bucket).some((name) => name === cluster.split('/')[0] || decodeClusterName(name) === cluster);
+  } catch {
+    return false;
+  }
+}
+
+/** `/var/backups/etcd`, `s3://backups/etcd`. */
+export function describeStore({ storageProvider, bucket, storeFolder }: Options): string {
+  if (storageProvider === 'Local') return resolve(String(bucket));
+  const folder = typeof storeFolder === 'string' ? `/${storeFolder.replace(/\/$/, '')}` : '';
+  return `${String(storageProvider).toLowerCase()}://${String(bucket)}${folder}`;
+}

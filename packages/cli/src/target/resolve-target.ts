@@ -1,0 +1,159 @@
+import { existsSync } from 'node:fs';
+import { UsageError } from '@etcd-ops/messages';
+import type { Command } from '../options/define-command.ts';
+import { addressOf } from '../options/etcd-spec.ts';
+import type { UsedFlag } from '../options/resolve-options.ts';
+import { isForPrograms } from '../options/understood-time.ts';
+import { COMMAND_USES, type Options, type Uses } from './command-uses.ts';
+import { describeFound, describeTarget } from './describe-target.ts';
+import { findCluster, type Call, type Found } from './find-cluster.ts';
+import type { KnownCluster } from './known-cluster.ts';
+import type { Host } from './list-known.ts';
+import { offerStoreVariables } from './store-env.ts';
+
+export interface GivenCall {
+  options: Options;
+  words: readonly string[];
+  used: ReadonlyMap<string, UsedFlag>;
+}
+
+export interface TargetHost extends Host {
+  isTerminal: boolean;
+}
+
+/** The options of a call. Its password file may be temporary, so they end with the scope. */
+export interface Target extends AsyncDisposable {
+  readonly options: Options;
+}
+
+/** These belong together: one that is given replaces the whole group of a known cluster. */
+const ETCD_GROUPS = [
+  ['cacert', 'insecureSkipTlsVerify'],
+  ['cert', 'key'],
+  ['etcdUsername', 'etcdPassword', 'etcdPasswordFile', 'maintenanceUsername', 'maintenancePasswordFile'],
+];
+
+/**
+ * Completes the options that say where a command works, in the same way for all of them: flags, variables and the file come first, then
+ * etcdctl's variables, then what a daemon, the installed service or a fleet knows, and last the defaults. Says which flags have no effect,
+ * and what the command is going to change.
+ * @throws UsageError; EtcdOpsError of a store, fleet or daemon that the options name.
+ */
+export async function resolveTarget(command: Command, given: GivenCall, host: TargetHost): Promise<Target> {
+  const uses = COMMAND_USES[command.name]?.(given.options, given.words) ?? {};
+  tellIdleFlags(uses, given, host);
+  const call = { options: given.options, uses, isSet: (key: string) => given.used.has(key) };
+  const isNamedByEtcdctl = uses.repository === undefined && !call.isSet('clusterName') && namesEndpoints(host);
+  const found = uses.etcd === 'alone' && isNamedByEtcdctl ? {} : await findCluster(call, host);
+  let options = withFound(command, call, found);
+  if (uses.etcd !== undefined) options = await withVariables({ ...call, options }, found.cluster, host);
+  // The user of the backups never writes keys, but one that is named as for etcdctl is the person at the terminal.
+  const isPerson =
+    options['etcdUsername'] !== undefined && (given.used.get('etcdUsername')?.origin ?? '--user') === '--user';
+  if (uses.etcd !== undefined) options = withKnownEtcd(options, found.cluster, call);
+  const hasGained = ['bucket', 'clusterName', 'endpoints'].some((key) => options[key] !== given.options[key]);
+  if (found.cluster !== undefined && hasGained) host.tell(describeFound(found.cluster));
+  else if (found.name !== undefined && hasGained) {
+    host.tell({ en: `Cluster ${found.name}, the only one there`, zh: `集群 ${found.name}（该处唯一的集群）` });
+  }
+  const target = describeTarget(options, uses);
+  if (target !== undefined && !isForPrograms(options) && (uses.logs !== true || host.isTerminal)) host.tell(target);
+  if (uses.etcd === undefined) return { options, [Symbol.asyncDispose]: async () => undefined };
+  return await withPasswordFile(options, { isWriter: isPerson && command.name === 'undelete' });
+}
+
+function tellIdleFlags({ idle = [] }: Uses, { used }: GivenCall, { tell }: Host): void {
+  // Variables and files serve many commands, so only what was typed for this one is expected to count.
+  const typed = [...used.values()].filter(({ origin }) => origin.startsWith('-'));
+  for (const { sections = [], options = [], because } of idle) {
+    const flags = typed
+      .filter(({ named: { key, flag } }) => options.includes(key) || sections.includes(flag.section ?? 'own'))
+      .map(({ origin }) => origin);
+    if (flags.length === 0) continue;
+    tell({
+      en: `${flags.join(', ')} ${flags.length === 1 ? 'has' : 'have'} no effect: ${because.en}.`,
+      zh: `${flags.join('、')} 不起作用：${because.zh}。`,
+    });
+  }
+}
+
+function namesEndpoints({ environment }: Host): boolean {
+  return (environment['ETCDCTL_ENDPOINTS'] ?? '').trim() !== '';
+}
+
+function withFound(command: Command, { options, uses, isSet }: Call, { cluster, name, stateDir }: Found): Options {
+  const known = {
+    ...cluster?.store,
+    clusterName: cluster?.name ?? name,
+    identityFile: cluster?.identityFile,
+    stateDir: cluster?.stateDir ?? stateDir,
+  };
+  const isOpen = ([key, value]: [string, unknown]): boolean =>
+    value !== undefined && key in command.flags && !isSet(key);
+  // `cluster` takes the store and the name as the settings of a cluster to add or remove.
+  const offered = uses.repository === undefined && uses.etcd === undefined ? { stateDir: known.stateDir } : known;
+  if (cluster?.variables !== undefined) offerStoreVariables(cluster.variables);
+  const completed: Record<string, unknown> = {
+    ...options,
+    ...Object.fromEntries(Object.entries(offered).filter(isOpen)),
+  };
+  // Where these flags only find the cluster, they have done their work.
+  if (command.flags['nats']?.section === 'finding') delete completed['nats'];
+  return completed;
+}
+
+/** Adds etcdctl's variables. Their code reads stores, so it is loaded only where one is set. */
+async function withVariables({ options, uses }: Call, known: KnownCluster | undefined, host: Host): Promise<Options> {
+  const { environment, tell } = host;
+  const isAskedOfFleet = uses.fleet !== undefined && options['nats'] !== undefined;
+  const isAskedOfDaemon = uses.etcd === 'alone' && uses.fleet !== undefined && options['stateDir'] !== undefined;
+  const isManaged = isAskedOfFleet || (isAskedOfDaemon && known === undefined);
+  if (!Object.keys(environment).some((name) => name.startsWith('ETCDCTL_'))) return options;
+  if (isManaged && options['endpoints'] === undefined) return options;
+  const { withEtcdctlReach, withEtcdctlVariables } = await import('../daemon/etcdctl-variables.ts');
+  const context = { environment, tell: (line: string) => tell({ en: line, zh: line }) };
+  if (isManaged || (uses.etcd === 'alone' && known === undefined)) return withEtcdctlReach(options, context);
+  try {
+    return await withEtcdctlVariables(options as Parameters<typeof withEtcdctlVariables>[0], context);
+  } catch (error) {
+    // Where the cluster is known or not needed, variables that name another one are only left out.
+    if (!(error instanceof UsageError) || (uses.etcd !== 'if-named' && known === undefined)) throw error;
+    tell({
+      en: 'Not used: ETCDCTL_ENDPOINTS, which names another cluster',
+      zh: '未使用 ETCDCTL_ENDPOINTS：它指向另一个集群',
+    });
+    return options;
+  }
+}
+
+/** Certificates and passwords go only to the cluster that they belong to, and only if their files are on this host. */
+function withKnownEtcd(options: Options, known: KnownCluster | undefined, { uses, isSet }: Call): Options {
+  if (known === undefined || (uses.etcd === 'if-named' && options['endpoints'] === undefined)) return options;
+  const { etcd } = known;
+  const addresses = new Set((etcd['endpoints'] as string[]).map(addressOf));
+  const endpoints = (options['endpoints'] ?? etcd['endpoints']) as string[];
+  if (!endpoints.every((endpoint) => addresses.has(addressOf(endpoint)))) return options;
+  const isOpen = (key: string): boolean => !isSet(key) && (options[key] === undefined || options[key] === false);
+  const isLost = (key: string): boolean => key.endsWith('File') && !existsSync(String(etcd[key]));
+  const keys = ETCD_GROUPS.filter((group) => group.every(isOpen))
+    .map((group) => group.filter((key) => etcd[key] !== undefined))
+    .filter((group) => !group.some(isLost));
+  const insecureTransport =
+    etcd['insecureTransport'] === false && !isSet('insecureTransport') ? ['insecureTransport'] : [];
+  const taken = [...keys.flat(), ...insecureTransport].map((key) => [key, etcd[key]]);
+  return { ...options, ...Object.fromEntries(taken), endpoints };
+}
+
+/** From here on the password is a file, and the name of the user is only a name. */
+async function withPasswordFile(options: Options, { isWriter }: { isWriter: boolean }): Promise<Target> {
+  if (options['etcdUsername'] === undefined) return { options, [Symbol.asyncDispose]: async () => undefined };
+  const { passwordFileOf } = await import('../daemon/password-file.ts');
+  const password = await passwordFileOf(options);
+  const { etcdPassword: _, ...others } = options;
+  const completed: Record<string, unknown> = { ...others, ...password.options };
+  if (isWriter && options['writeUsername'] === undefined) {
+    completed['writeUsername'] = completed['etcdUsername'];
+    completed['writePasswordFile'] = completed['etcdPasswordFile'];
+  }
+  return { options: completed, [Symbol.asyncDispose]: () => password[Symbol.asyncDispose]() };
+}
