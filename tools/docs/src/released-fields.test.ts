@@ -1,0 +1,27 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { JSON_FIELDS } from './json-fields.ts';
+
+/** True when a path is a field today, holds fields, or lies in an object with any keys. */
+function isKept(path: string, today: readonly string[]): boolean {
+  const own = path.replace(/\.\*$/, '');
+  return today.some(
+    (one) =>
+      one === own ||
+      one.startsWith(`${own}.`) ||
+      one.startsWith(`${own}[`) ||
+      (one.endsWith('.*') && own.startsWith(one.slice(0, -1))),
+  );
+}
+
+test.each(['0.1', '0.2'])('every JSON field that the manual of %s lists is still in its schema', (release) => {
+  const file = join(import.meta.dirname, 'fixtures', `json-fields-${release}.json`);
+  const released = JSON.parse(readFileSync(file, 'utf8')) as Record<string, string>;
+  const lost = Object.entries(released).flatMap(([command, paths]) => {
+    const today = (JSON_FIELDS[command] ?? []).flatMap(({ fields }) => Object.keys(fields));
+    return paths.split(' ').flatMap((path) => (isKept(path, today) ? [] : [`${command}: ${path}`]));
+  });
+  expect(Object.keys(released)).toContain('restore');
+  expect(lost).toEqual([]);
+});
