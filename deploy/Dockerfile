@@ -28,7 +28,7 @@ RUN --mount=type=cache,id=etcd-ops-pnpm,target=/pnpm \
 
 FROM ${BASE_IMAGE}
 LABEL org.opencontainers.image.title="etcd-ops" \
-      org.opencontainers.image.description="Continuous backup, exact restore and daily care of fleets of etcd" \
+      org.opencontainers.image.description="Continuous backup, exact restore and maintenance of fleets of etcd" \
       org.opencontainers.image.licenses="Apache-2.0"
 ENV NODE_ENV=production \
     # What runs for months gives freed memory back (docs/operations/monitoring.md, Memory).

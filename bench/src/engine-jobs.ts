@@ -153,12 +153,12 @@ export function chainJobs(data: BenchData, tools: Tools): Job[] {
       ],
     },
     verifyJob(data, tools),
-    ...['merge', 'compact'].map((command) => careJob(command, data, tools)),
+    ...['merge', 'compact'].map((command) => maintenanceJob(command, data, tools)),
   ];
 }
 
 /** A command that adds to the repository: each run gets its own, made of hard links. */
-function careJob(command: string, { shape, bucket, cluster }: BenchData, tools: Tools): Job {
+function maintenanceJob(command: string, { shape, bucket, cluster }: BenchData, tools: Tools): Job {
   const linked = join(madeDirectory(tools), 'linked');
   const args = [command, '--bucket', linked, '--cluster-name', cluster];
   const prepare = async (): Promise<void> => {

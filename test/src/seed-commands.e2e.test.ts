@@ -36,7 +36,7 @@ describe.skipIf(reason !== undefined)('typed as in the README and the runbooks o
     await scratch?.remove();
   });
 
-  /** Runs a command as typed for the seed tool. Its default etcd is replaced by that of the test through variables. */
+  /** Runs a command as typed for the older etcd-ops. Its default etcd is replaced by that of the test through variables. */
   function type(line: string, options: CliOptions = {}): Promise<CliResult> {
     const env = { ETCD_OPS_ENDPOINTS: etcd.endpoint, ...options.env };
     return runCli(line.trim().split(/\s+/).slice(1), { cwd: scratch.path, ...options, env });

@@ -19,7 +19,7 @@ const reason =
       ? missingBinary('nats-server')
       : undefined;
 const account = { accessKeyId: 'AKIDOFTHETESTS', secretAccessKey: 'the-secret-of-this-test' };
-/** The calls that a daemon makes while it cares for backups; the one that stores them is last. */
+/** The calls that a daemon makes while it maintains backups; the one that stores them is last. */
 const OPERATIONS = ['GetObject', 'ListObjectsV2', 'DeleteObjects', 'PutObject'];
 /** Attempts until a request is given up, so that its task fails as well. */
 const ATTEMPTS = 3;

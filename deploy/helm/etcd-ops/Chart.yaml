@@ -1,6 +1,6 @@
 apiVersion: v2
 name: etcd-ops
-description: Continuous backup, exact restore and daily care of etcd
+description: Continuous backup, exact restore and maintenance of etcd
 type: application
 version: 0.2.0
 appVersion: 0.2.0

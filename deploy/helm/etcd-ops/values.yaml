@@ -1,7 +1,7 @@
 # Two uses, alone or together:
 # - controlPlane: backs up the etcd of this kubeadm cluster from its control-plane nodes. Needs nothing else.
 #     helm install etcd-ops ... --namespace kube-system --set controlPlane.flags.bucket=... --set controlPlane.store.existingSecret=...
-# - fleet: the services that care for many clusters, over a NATS of your own. Before the installation, make these secrets in its namespace:
+# - fleet: the services that back up and maintain many clusters, over a NATS of your own. Before the installation, make these secrets in its namespace:
 #     store (accessKeyID, secretAccessKey), etcd-client (ca.crt, tls.crt, tls.key), and for each user of `etcd-ops nats-config`
 #     nats-scheduler, nats-watcher, nats-uploader, nats-garbage-collector, nats-maintainer, nats-restorer, nats-restorer-ops,
 #     nats-operator and nats-operator-ops (user.nk).

@@ -132,7 +132,7 @@ export { type Job } from './messages/job.ts';
 export { type LastDone } from './messages/last-done.ts';
 export { listAnswerSchema, listRequestSchema, type ListAnswer } from './messages/list-api.ts';
 export { MESSAGES } from './messages/message-list.ts';
-export { HAPPENINGS, notificationSchema, type Happening, type Notification } from './messages/notification.ts';
+export { NOTIFIED_EVENTS, notificationSchema, type NotifiedEvent, type Notification } from './messages/notification.ts';
 export { type CaptureFacts, type EtcdFacts, type Owner } from './messages/owner.ts';
 export { planAnswerSchema, planRequestSchema, type PlanAnswer, type PlanRequest } from './messages/plan-api.ts';
 export { undeleteAnswerSchema, undeleteRequestSchema, type UndeleteRequest } from './messages/undelete-api.ts';

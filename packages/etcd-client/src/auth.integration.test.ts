@@ -61,10 +61,10 @@ describe.each(etcdVersions())('auth of etcd %s', (version) => {
     const { endpoint, endpoints } = etcd;
     using wrong = new EtcdMember(endpoint, { endpoints, auth: { username: 'root', password: 'falsch' } });
     await expect(wrong.linearizableRead()).rejects.toThrow(code('ETCD_AUTH'));
-    using stranger = new EtcdMember(endpoint, { endpoints });
-    await expect(stranger.linearizableRead()).rejects.toThrow(code('ETCD_AUTH'));
-    await expect(stranger.hashKV()).rejects.toThrow(code('ETCD_AUTH'));
-    expect(await stranger.watch({ startRevision: 1, sink: new WatchRows() }).closed).toMatchObject({
+    using foreign = new EtcdMember(endpoint, { endpoints });
+    await expect(foreign.linearizableRead()).rejects.toThrow(code('ETCD_AUTH'));
+    await expect(foreign.hashKV()).rejects.toThrow(code('ETCD_AUTH'));
+    expect(await foreign.watch({ startRevision: 1, sink: new WatchRows() }).closed).toMatchObject({
       kind: 'error',
       error: { code: 'ETCD_AUTH' },
     });

@@ -108,9 +108,9 @@ test('an endpoint that later belongs to another cluster is named, and the others
   const [other, mine] = cluster.members();
   await expect(other!.linearizableRead()).rejects.toThrow(code('ETCD_UNREACHABLE'));
 
-  const plan = { name: 'stranger', clientPort, peerPort, dataDir: dir.file('stranger.etcd') };
-  await using stranger = await startEtcd({ token: 'stranger', members: [plan] });
-  await using its = await EtcdCluster.connect({ endpoints: stranger.endpoints });
+  const plan = { name: 'foreign', clientPort, peerPort, dataDir: dir.file('foreign.etcd') };
+  await using foreign = await startEtcd({ token: 'foreign', members: [plan] });
+  await using its = await EtcdCluster.connect({ endpoints: foreign.endpoints });
   const named = expect.objectContaining({
     code: 'ETCD_WRONG_CLUSTER',
     message: `${endpoint} belongs to cluster ${its.clusterId.toString(16)}, but ${own.endpoint} to cluster ${cluster.clusterId.toString(16)}`,

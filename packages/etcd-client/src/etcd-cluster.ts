@@ -106,7 +106,7 @@ export class EtcdCluster implements AsyncDisposable {
     for (const answer of answers) {
       if (answer.status === 'fulfilled') continue;
       failures.push(answer.reason);
-      this.#warnOfStranger(answer.reason);
+      this.#warnOfForeignCluster(answer.reason);
     }
     const reached = answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
     const alarms = await this.#alarmsAmong(reached, callOptions);
@@ -158,7 +158,7 @@ export class EtcdCluster implements AsyncDisposable {
           try {
             return { member, head: await member.linearizableRead(callOptions) };
           } catch (error) {
-            this.#warnOfStranger(error);
+            this.#warnOfForeignCluster(error);
             throw error;
           }
         }),
@@ -196,7 +196,7 @@ export class EtcdCluster implements AsyncDisposable {
   }
 
   /** The other members stay in use: one endpoint that now belongs to another cluster must not stop the backup of this one. */
-  #warnOfStranger(error: unknown): void {
+  #warnOfForeignCluster(error: unknown): void {
     if (isEtcdOpsError(error, 'ETCD_WRONG_CLUSTER')) this.access.onWarning?.(error);
   }
 
@@ -207,7 +207,7 @@ export class EtcdCluster implements AsyncDisposable {
   async #firstOf<T>(ask: (member: EtcdMember, options: CallOptions) => Promise<T>, options: CallOptions): Promise<T> {
     const failures: unknown[] = [];
     const onFailure = (error: unknown): void => {
-      this.#warnOfStranger(error);
+      this.#warnOfForeignCluster(error);
       if (!isEtcdOpsError(error) || !(error.retriable || OF_ONE_MEMBER.includes(error.code))) throw error;
       failures.push(error);
     };

@@ -116,7 +116,7 @@ describe('a snapshot', () => {
     await using dir = tempDir();
     const authority = createAuthority(dir.path, 'good');
     const good = authority.issue('member');
-    const stranger = createAuthority(dir.path, 'stranger').issue('client');
+    const foreign = createAuthority(dir.path, 'foreign').issue('client');
     await using etcd = await startEtcd({ tls: { ...good, clientCertAuth: true } });
     const snapshotOf = async (endpoint: string, tls: object) => {
       using member = new EtcdMember(endpoint, { endpoints: [], tls });
@@ -129,9 +129,9 @@ describe('a snapshot', () => {
     const plain = etcd.endpoint.replace('https', 'http');
     for (const [endpoint, tls, text] of [
       [etcd.endpoint, { certFile, keyFile }, 'give the CA file'],
-      [etcd.endpoint, { ...good, caFile: stranger.caFile }, `is not signed by a CA in ${stranger.caFile}`],
+      [etcd.endpoint, { ...good, caFile: foreign.caFile }, `is not signed by a CA in ${foreign.caFile}`],
       [etcd.endpoint, { caFile }, 'the server asks for a client certificate'],
-      [etcd.endpoint, { ...stranger, caFile }, stranger.certFile],
+      [etcd.endpoint, { ...foreign, caFile }, foreign.certFile],
       [plain, {}, 'use https://'],
     ] as const) {
       await expect(snapshotOf(endpoint, tls)).rejects.toThrow(

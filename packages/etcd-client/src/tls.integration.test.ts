@@ -29,7 +29,7 @@ describe.each(etcdVersions())('TLS of etcd %s', (version) => {
     await using dir = tempDir();
     const authority = createAuthority(dir.path, 'good');
     const good = authority.issue('member');
-    const stranger = createAuthority(dir.path, 'stranger').issue('member');
+    const foreign = createAuthority(dir.path, 'foreign').issue('member');
     const old = authority.issue('old', { expired: true });
     await using etcd = await startEtcd({ version, tls: { ...good, clientCertAuth: true } });
     const connect = (tls: EtcdTlsAccess) => EtcdCluster.connect({ endpoints: etcd.endpoints, tls });
@@ -55,19 +55,19 @@ describe.each(etcdVersions())('TLS of etcd %s', (version) => {
     expect(unverified.clusterId).toBe(cluster.clusterId);
 
     await expect(connect({ certFile, keyFile })).rejects.toThrow(says('ETCD_TLS', 'give the CA file'));
-    await expect(connect({ ...good, caFile: stranger.caFile })).rejects.toThrow(
-      says('ETCD_TLS', `is not signed by a CA in ${stranger.caFile}`),
+    await expect(connect({ ...good, caFile: foreign.caFile })).rejects.toThrow(
+      says('ETCD_TLS', `is not signed by a CA in ${foreign.caFile}`),
     );
     await expect(connect({ caFile })).rejects.toThrow(says('ETCD_TLS', 'the server asks for a client certificate'));
-    await expect(connect({ ...stranger, caFile })).rejects.toThrow(says('ETCD_TLS', stranger.certFile));
+    await expect(connect({ ...foreign, caFile })).rejects.toThrow(says('ETCD_TLS', foreign.certFile));
     await expect(connect({ ...old, caFile })).rejects.toThrow(says('ETCD_TLS', old.certFile));
     await expect(EtcdCluster.connect({ endpoints: [plain] })).rejects.toThrow(says('ETCD_TLS', 'use https://'));
 
     await expect(connect({ caFile: dir.file('none') })).rejects.toThrow(
       says('ETCD_TLS', `${dir.file('none')} cannot be read`),
     );
-    await expect(connect({ caFile, certFile, keyFile: stranger.keyFile })).rejects.toThrow(
-      says('ETCD_TLS', `The TLS key ${stranger.keyFile} does not belong to the certificate ${certFile}`),
+    await expect(connect({ caFile, certFile, keyFile: foreign.keyFile })).rejects.toThrow(
+      says('ETCD_TLS', `The TLS key ${foreign.keyFile} does not belong to the certificate ${certFile}`),
     );
     await writeFile(dir.file('noise'), 'noise');
     await expect(connect({ caFile: dir.file('noise') })).rejects.toThrow(

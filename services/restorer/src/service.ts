@@ -48,7 +48,7 @@ export function createRestorerService(context: ServiceContext, settings: Restore
       await using reads = openReads(context, settings);
       await using _api = await serveApi(context.ops, {
         version: etcdOpsVersion(),
-        description: 'Restores, snapshots and facts of the clusters under care',
+        description: 'Restores, snapshots and facts of the managed clusters',
         endpoints: createApi(context, settings, memory, () => identitiesOf(settings)),
         onError,
       });
@@ -67,7 +67,7 @@ export function createRestorerService(context: ServiceContext, settings: Restore
       await using _console = await serveApi(context.ops, {
         name: 'etcdops-console',
         version: etcdOpsVersion(),
-        description: 'What the console shows of the clusters under care',
+        description: 'What the console shows of the managed clusters',
         endpoints: [
           ...createConsoleApi({
             context,

@@ -18,5 +18,5 @@ export interface ClusterScheduleOptions {
   /** Clusters in the fleet now. */
   fleetSize: () => number;
   /** Until when this schedule covered all ticks under an earlier spec; undefined at first. */
-  caredForUntilMs: number | undefined;
+  managedUntilMs: number | undefined;
 }

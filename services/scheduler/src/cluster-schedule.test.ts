@@ -87,7 +87,7 @@ interface Setup {
   spec?: ClusterSpec;
   port?: FakePort;
   clock?: ManualClock;
-  caredForUntilMs?: number;
+  managedUntilMs?: number;
   fleet?: () => number;
 }
 
@@ -95,7 +95,7 @@ function start({
   spec = makeSpec(),
   port = new FakePort(),
   clock = new ManualClock(START),
-  caredForUntilMs,
+  managedUntilMs,
   fleet = () => 1,
 }: Setup = {}) {
   const stop = new AbortController();
@@ -104,7 +104,7 @@ function start({
   const gauges = createSchedulerMetrics(metrics);
   const settings = schedulerSettings.parse({});
   const options = { spec, settings, port, dispatcher, gauges, clock, logger, signal: stop.signal };
-  const ended = runClusterSchedule({ ...options, fleetSize: fleet, caredForUntilMs });
+  const ended = runClusterSchedule({ ...options, fleetSize: fleet, managedUntilMs });
   return {
     port,
     clock,
@@ -172,7 +172,7 @@ describe('fulls', () => {
   it('does not count the ticks of a changed schedule as missed', async () => {
     const port = new FakePort();
     port.finish('full', '2026-11-20T00:10:00.000Z');
-    const { clock, end } = start({ port, caredForUntilMs: START - 10_000 });
+    const { clock, end } = start({ port, managedUntilMs: START - 10_000 });
     await clock.advance(1_000);
     expect(port.accepted).toEqual([]);
     await end();

@@ -59,7 +59,7 @@ async function fulls(options: ClusterScheduleOptions): Promise<void> {
 /** Decides what to do about missed ticks, and returns the time up to which all ticks are settled. */
 async function startOfFulls(schedule: Schedule, options: ClusterScheduleOptions): Promise<number> {
   const { spec, port, dispatcher, clock, signal, logger } = options;
-  if (options.caredForUntilMs !== undefined) return options.caredForUntilMs;
+  if (options.managedUntilMs !== undefined) return options.managedUntilMs;
   const last = await retry(() => port.lastDone('full', spec.name), {
     signal,
     clock,
@@ -158,7 +158,7 @@ async function defragmentations(options: ClusterScheduleOptions): Promise<void> 
   const { spec, clock } = options;
   if (!spec.defrag.enabled) return;
   const schedule = parseSchedule(spec.defrag.schedule, spec.timezone);
-  const afterMs = options.caredForUntilMs ?? clock.now();
+  const afterMs = options.managedUntilMs ?? clock.now();
   for await (const tickMs of kindTicks('defrag', schedule, afterMs, options)) {
     await dispatchTick('defrag', 'schedule', tickMs, schedule, options);
   }
@@ -169,7 +169,7 @@ async function proofs(options: ClusterScheduleOptions): Promise<void> {
   const { spec } = options;
   if (!spec.proof.enabled) return;
   const schedule = parseSchedule(spec.proof.schedule, spec.timezone);
-  const afterMs = options.caredForUntilMs ?? (await startOfProofs(schedule, options));
+  const afterMs = options.managedUntilMs ?? (await startOfProofs(schedule, options));
   for await (const tickMs of kindTicks('verify', schedule, afterMs, options)) {
     await dispatchTick('verify', 'schedule', tickMs, schedule, options);
   }
@@ -196,7 +196,7 @@ async function merges(options: ClusterScheduleOptions): Promise<void> {
   const { enabled, periodMs, windowsMs, settleMs } = spec.merging;
   if (!enabled || spec.snapshots.deltaPeriodMs === 0) return;
   const schedule = periodSchedule(periodMs);
-  const afterMs = options.caredForUntilMs ?? clock.now();
+  const afterMs = options.managedUntilMs ?? clock.now();
   for await (const tickMs of kindTicks('merge', schedule, afterMs, options)) {
     try {
       const [full, delta, lastMerge] = await Promise.all(
@@ -219,7 +219,7 @@ async function witnesses(options: ClusterScheduleOptions): Promise<void> {
   const { spec, clock } = options;
   if (spec.proof.witnesses === 'off' && spec.compaction === undefined) return;
   const schedule = periodSchedule(spec.proof.witnessPeriodMs);
-  const afterMs = options.caredForUntilMs ?? clock.now();
+  const afterMs = options.managedUntilMs ?? clock.now();
   for await (const tickMs of kindTicks('witness', schedule, afterMs, options)) {
     await dispatchTick('witness', 'schedule', tickMs, schedule, options);
   }

@@ -50,7 +50,7 @@ class SchedulerService implements Service {
     });
     const dispatcher = new TickDispatcher({ port, clock, logger, metrics });
     /** Survives a change of the spec, so that the new schedule does not count the old one's ticks as missed. */
-    const caredForUntilMs = new Map<string, number>();
+    const managedUntilMs = new Map<string, number>();
     const schedules = runClusterJobs({
       registry: clusters,
       logger,
@@ -71,11 +71,11 @@ class SchedulerService implements Service {
           await runClusterSchedule({
             ...options,
             fleetSize: () => clusters.size,
-            caredForUntilMs: caredForUntilMs.get(spec.name),
+            managedUntilMs: managedUntilMs.get(spec.name),
           });
         } finally {
-          if (clusters.get(spec.name) === undefined) caredForUntilMs.delete(spec.name);
-          else caredForUntilMs.set(spec.name, clock.now());
+          if (clusters.get(spec.name) === undefined) managedUntilMs.delete(spec.name);
+          else managedUntilMs.set(spec.name, clock.now());
         }
       },
     });

@@ -21,7 +21,7 @@ import type { UploaderMetrics } from './metrics.ts';
 import { proveEdgeOfFull } from './edge-proof.ts';
 import { storeFileDeltas, type StoredFileDeltas } from './file-deltas.ts';
 import { findFullOfTask, type FullOfTask } from './full-of-task.ts';
-import { guardFull, refusalOfStranger } from './repository-guard.ts';
+import { guardFull, refusalOfForeignCluster } from './repository-guard.ts';
 import { recordCluster, recordTimeline } from './repository-records.ts';
 import { reportPin } from './durable-step.ts';
 import { findLoss, readFullBefore, type FoundLoss } from './lost-keys.ts';
@@ -68,7 +68,7 @@ export async function runFullTask(task: FullTask, options: FullTaskOptions): Pro
     return await takeFull(task, options, { isWatched, anchor });
   } catch (error) {
     if (!isEtcdOpsError(error, 'CLUSTER_FORKED')) throw error;
-    const refusal = await refusalOfStranger({ ...options, clusterId: options.etcd.clusterId, signal });
+    const refusal = await refusalOfForeignCluster({ ...options, clusterId: options.etcd.clusterId, signal });
     if (refusal !== undefined) throw refusal;
     if (isWatched || anchor === undefined) throw error;
     logger.warn(

@@ -62,7 +62,7 @@ export async function guardFull(full: FullAgainstHistory, options: GuardedFull):
 }
 
 /** Returns the error for a full that does not continue the recorded history, when that history belongs to another active writer. */
-export async function refusalOfStranger(options: GuardedFull): Promise<Error | undefined> {
+export async function refusalOfForeignCluster(options: GuardedFull): Promise<Error | undefined> {
   try {
     const rivals = await rivalsOf(options, { returning: true });
     return rivals.length === 0 ? undefined : refused(rivals, options);

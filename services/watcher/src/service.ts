@@ -56,7 +56,7 @@ export function createWatcherService(context: ServiceContext, settings: WatcherS
         signal,
         job: async (spec, jobSignal) => {
           const claim = claimOf(spec);
-          if (!isCaptured(spec)) return await careWithoutDeltas({ spec, claim, context, fleet, isLast }, jobSignal);
+          if (!isCaptured(spec)) return await manageWithoutDeltas({ spec, claim, context, fleet, isLast }, jobSignal);
           await holdOwnership({
             key: createOwnerKey({
               bus: context.bus,
@@ -124,7 +124,7 @@ function claimsOf(options: {
  * Without deltas, the uploader claims the repository with the first full. Afterwards, only the renewed record shows that this writer is
  * alive.
  */
-async function careWithoutDeltas(
+async function manageWithoutDeltas(
   job: { spec: ClusterSpec; claim: ClusterClaim; context: ServiceContext; fleet: Fleet; isLast: () => boolean },
   signal: AbortSignal,
 ): Promise<void> {

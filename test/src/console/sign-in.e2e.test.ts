@@ -151,12 +151,12 @@ describe.skipIf(reason !== undefined)('signing in to the console', () => {
     await page.getByText('您的角色只能查看名称，不能查看 value').first().waitFor();
     await checkPage(page, 'phone-values-hidden');
 
-    const stranger = await open();
-    await stranger.getByLabel('User').fill('new');
-    await stranger.getByLabel('Password').fill(PASSWORD);
-    await stranger.keyboard.press('Enter');
-    await stranger.getByRole('heading', { name: 'You have no role yet' }).waitFor();
-    await checkPage(stranger, 'no-role');
+    const anonymous = await open();
+    await anonymous.getByLabel('User').fill('new');
+    await anonymous.getByLabel('Password').fill(PASSWORD);
+    await anonymous.keyboard.press('Enter');
+    await anonymous.getByRole('heading', { name: 'You have no role yet' }).waitFor();
+    await checkPage(anonymous, 'no-role');
   });
 
   test('at an OpenID Connect provider, whose groups give a role; a foreign answer is refused', async () => {

@@ -165,7 +165,7 @@ async function fill(): Promise<void> {
   throw new Error('etcd did not notice its quota');
 }
 
-async function careForCluster(): Promise<void> {
+async function maintainCluster(): Promise<void> {
   await next('etcd-ops members ');
   await next('etcd-ops members add m4');
   await startFrom(fourth, 'm4');
@@ -282,7 +282,7 @@ const files = `--with-files /etc/kubernetes/pki --files-recipients ${RECIPIENT} 
 await works(first, `etcd-ops snapshot --once ${ENDPOINT} --bucket /var/backups/etcd --cluster-name prod ${files}`);
 const revision = await serves();
 try {
-  await careForCluster();
+  await maintainCluster();
   await replaceCluster();
   await restoreControlPlane();
   await restoreDistributions(revision);

@@ -6,13 +6,13 @@ import { isoTimeSchema, nameSchema } from './task-base.ts';
  * Events that trigger a notification: a task given up, lost revisions, a cluster that went back to an older state, a failed proof, an
  * undecodable task.
  */
-export const HAPPENINGS = ['failure', 'gap', 'fork', 'proof', 'dead-letter'] as const;
-export type HappeningKind = (typeof HAPPENINGS)[number];
+export const NOTIFIED_EVENTS = ['failure', 'gap', 'fork', 'proof', 'dead-letter'] as const;
+export type NotifiedEventKind = (typeof NOTIFIED_EVENTS)[number];
 
-export const happeningSchema = z.object({
+export const notifiedEventSchema = z.object({
   /** Stable id: repeated notifications of the same event carry the same id. */
   id: z.string().min(1).max(1024),
-  what: z.enum(HAPPENINGS),
+  what: z.enum(NOTIFIED_EVENTS),
   at: isoTimeSchema,
   cluster: nameSchema.exactOptional(),
   /** One sentence for people. */
@@ -21,13 +21,13 @@ export const happeningSchema = z.object({
   taskKind: nameSchema.exactOptional(),
   failure: failureSchema.exactOptional(),
 });
-export type Happening = z.infer<typeof happeningSchema>;
+export type NotifiedEvent = z.infer<typeof notifiedEventSchema>;
 
 /** Body of the webhook request, and standard input of the command. */
 export const notificationSchema = z.object({
   version: z.literal(1),
   /** Id of this set of events; also sent as the header `Idempotency-Key`. */
   id: z.string().length(32),
-  happenings: z.array(happeningSchema).min(1).max(100),
+  happenings: z.array(notifiedEventSchema).min(1).max(100),
 });
 export type Notification = z.infer<typeof notificationSchema>;

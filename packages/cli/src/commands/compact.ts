@@ -16,7 +16,7 @@ const { restoreTempSnapshotsDir: _, ...embedded } = embeddedEtcdFlags;
 /** `etcd-ops compact`: combines the newest full and its deltas into a new full. */
 export const compactCommand = defineCommand({
   name: 'compact',
-  task: 'care',
+  task: 'maintain',
   summary: { en: 'combine the newest full and its deltas into a new full', zh: '将多个增量备份合并为一个全量备份' },
   description: {
     en: 'Works on backups; the history of a live etcd is compacted by `recover space`. Restores the newest state in scratch space, compacts it (at the newest revision, --revision, or as --keep-history allows), removes free pages, checks its HashKV and stores it as an additional full. Needs no etcd and removes nothing. Exit code 3: nothing to do.',

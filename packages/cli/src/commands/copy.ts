@@ -14,7 +14,7 @@ const { garbageCollectionGrace: __, ...policyFlags } = retentionFlags;
 /** `etcd-ops copy`: copies a repository, or a part of it, into another store. */
 export const copyCommand = defineCommand({
   name: 'copy',
-  task: 'care',
+  task: 'maintain',
   summary: { en: 'copy backups into another store', zh: '将备份复制到另一个存储' },
   description: {
     en: 'Copies the missing backups of a cluster into another store of any kind: all, one chain, or all needed since a time. Can be interrupted, repeated and scheduled; the target is restorable throughout. Damaged objects are listed instead of copied (exit code 4). Deletes nothing and never overwrites a different object (exit code 9). Encrypted backups need no key. Exit code 0 also when nothing was missing.',

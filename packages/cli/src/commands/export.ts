@@ -9,7 +9,7 @@ import { repositoryFlags, uploadFlags } from '../options/repository-options.ts';
 /** `etcd-ops export`: writes a timeline in the format of another tool. */
 export const exportCommand = defineCommand({
   name: 'export',
-  task: 'care',
+  task: 'maintain',
   summary: { en: 'write backups in the format of another tool', zh: '以其他工具的格式导出备份' },
   description: {
     en: 'Writes the fulls and deltas of a timeline exactly like older etcd-ops or gardener etcd-backup-restore, so that their restore accepts them: a way back during a migration. Writes only what is missing, so it can run on a schedule, and removes nothing. Their restore, unlike ours, drops leases and replays through an etcd. Exit code 3: nothing new.',

@@ -8,7 +8,7 @@ import { retentionFlags, retentionZoneFlag } from '../options/retention-options.
 /** `etcd-ops gc plan|apply`: shows what retention would remove and why, or removes it; works on a repository without a daemon. */
 export const gcCommand = defineCommand({
   name: 'gc',
-  task: 'care',
+  task: 'maintain',
   summary: { en: 'show what retention would remove, or remove it', zh: '预览或执行备份清理' },
   description: {
     en: 'plan shows each decision with its reason, and what would become unrestorable. apply marks backups for removal, and removes those marked at least the grace period ago. The newest chain, the last proven chain, pinned revisions and locked objects always stay. Needs only the store. Pass the same policy flags as to the daemon, best in a configuration file.',

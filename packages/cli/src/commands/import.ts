@@ -7,7 +7,7 @@ import { repositoryFlags, uploadFlags } from '../options/repository-options.ts';
 /** `etcd-ops import`: converts backups of another tool into a repository of etcd-ops. */
 export const importCommand = defineCommand({
   name: 'import',
-  task: 'care',
+  task: 'maintain',
   summary: { en: 'import the backups of another tool', zh: '导入其他工具的备份' },
   description: {
     en: 'Copies backups of older etcd-ops, gardener etcd-backup-restore, `etcdctl snapshot save` or k3s into a repository, with leases, and each history in its own timeline. Checks SHA-256, every page, and that no revision is missing; lists and skips damaged snapshots (exit code 4). Never changes the source, overwrites nothing, and continues after an interruption. The repository must be empty or contain only imports, so start capture afterwards. Exit code 3: already imported.',

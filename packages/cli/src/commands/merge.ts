@@ -8,7 +8,7 @@ import { repositoryFlags, uploadFlags } from '../options/repository-options.ts';
 /** `etcd-ops merge`: merges small deltas on demand, as the schedule does. */
 export const mergeCommand = defineCommand({
   name: 'merge',
-  task: 'care',
+  task: 'maintain',
   summary: { en: 'merge small deltas into larger ones', zh: '将小的增量备份合并为大的' },
   description: {
     en: 'Merges the deltas of each past five minutes, then hour, then day into one, so that restores read fewer objects. Needs no etcd. Removes nothing: garbage collection deletes the merged deltas after its grace period. Safe during restores and when run twice at once. Exit code 3: nothing to merge.',

@@ -9,7 +9,7 @@ import { repositoryFlags } from '../options/repository-options.ts';
 /** `etcd-ops pin`: keeps a restore point regardless of the retention policy. */
 export const pinCommand = defineCommand({
   name: 'pin',
-  task: 'care',
+  task: 'maintain',
   summary: { en: 'keep a restore point regardless of retention', zh: '固定一个恢复点，不受保留策略影响' },
   description: {
     en: 'Keeps the full and deltas of a restore point until the pin expires or `unpin` removes it. A time is converted to a revision now. Pins are small objects in the repository, shown by `list`.',

@@ -13,7 +13,7 @@ import { retentionFlags } from '../options/retention-options.ts';
 import { gcPeriodFlag, scheduleFlags } from '../options/schedule-options.ts';
 import { serviceEndpointFlags } from '../options/unneeded-flags.ts';
 
-/** `etcd-ops snapshot`: backs up one cluster until it is stopped. Flags and defaults are those of the seed tool's README. */
+/** `etcd-ops snapshot`: backs up one cluster until it is stopped. Flags and defaults are those of the README of the older etcd-ops. */
 export const snapshotCommand = defineCommand({
   name: 'snapshot',
   task: 'backup',

@@ -7,7 +7,7 @@ import { repositoryFlags } from '../options/repository-options.ts';
 /** `etcd-ops unpin`: removes a pin. */
 export const unpinCommand = defineCommand({
   name: 'unpin',
-  task: 'care',
+  task: 'maintain',
   summary: { en: 'remove a pin', zh: '取消固定' },
   description: {
     en: 'Removes a pin, so that retention decides about its backups again. Removes no backup itself.',

@@ -1,6 +1,9 @@
 /** The fixed texts of the help pages. */
 export const TEXTS = {
-  tagline: { en: 'continuous backup, exact restore and daily care of etcd', zh: 'etcd 的持续备份、精确恢复与日常维护' },
+  tagline: {
+    en: 'continuous backup, exact restore and maintenance of etcd',
+    zh: 'etcd 的持续备份、精确恢复与日常维护',
+  },
   usage: { en: 'Usage: ', zh: '用法：' },
   command: { en: '<command>', zh: '<子命令>' },
   flags: { en: '[flags]', zh: '[参数]' },

@@ -32,7 +32,7 @@ export const TASKS = {
   backup: { en: 'Back up', zh: '备份' },
   recover: { en: 'Recover', zh: '恢复' },
   look: { en: 'Inspect', zh: '查看' },
-  care: { en: 'Maintain backups', zh: '维护备份' },
+  maintain: { en: 'Maintain backups', zh: '维护备份' },
   fleet: { en: 'Run a fleet', zh: '多集群管理' },
   shell: { en: 'This program', zh: '其他' },
 } as const satisfies Record<string, LocalizedText>;

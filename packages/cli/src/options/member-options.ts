@@ -1,7 +1,7 @@
 import type { OptionsOf } from './define-command.ts';
 import { choice, directory, list, text } from './flag.ts';
 
-/** Names and locations of restored members: etcdctl's flags, with the seed tool's defaults. */
+/** Names and locations of restored members: etcdctl's flags, with the defaults of the older etcd-ops. */
 export const memberFlags = {
   dataDir: directory({
     section: 'member',

@@ -1,7 +1,7 @@
 import type { OptionsOf } from './define-command.ts';
 import { boolean, bytes, choice, clusterName, count, directory, file, place, text } from './flag.ts';
 
-/** Location of the backups: the same flags on every command that reads or writes them, with the seed tool's names and defaults. */
+/** Location of the backups: the same flags on every command that reads or writes them, with the names and defaults of the older etcd-ops. */
 export const repositoryFlags = {
   storageProvider: choice(['Local', 'S3', 'OSS'], {
     section: 'repository',

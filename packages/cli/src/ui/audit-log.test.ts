@@ -12,7 +12,7 @@ function auditInto(stored: unknown[], field: 'outcome' | 'about'): Audit {
   return auditLog({ hasUsers: true, bus: { js: { publish }, requestTimeoutMs: 1 } as unknown as Bus });
 }
 
-test('stores what users do and wrong passwords, but no other refusals of strangers', () => {
+test('stores what users do and wrong passwords, but no other refusals of anonymous callers', () => {
   const stored: unknown[] = [];
   const audit = auditInto(stored, 'outcome');
   audit({ action, user: 'ada', outcome: 'ok', address: '10.0.0.1' });

@@ -175,7 +175,7 @@ export class RepositoryClaim {
     );
   }
 
-  /** Returns the writers at work that may care for another cluster. */
+  /** Returns the writers at work that may back up another cluster. */
   #rivalsIn(entries: readonly WriterEntry[], kinship: Kinship): WriterEntry[] {
     const own = this.#options.facts();
     return entries.filter(

@@ -17,7 +17,7 @@ export const fleetFileSchema = z.strictObject({
   identityFiles: z.array(pathSchema).max(64).exactOptional(),
   /** Receivers of notifications about failures. */
   notifications: notificationsSchema.exactOptional(),
-  /** Serves the metrics of the seed tool or of gardener's etcd-backup-restore in addition to our own. */
+  /** Serves the metrics of the older etcd-ops or of gardener's etcd-backup-restore in addition to our own. */
   metricsCompat: z.enum(METRICS_COMPAT).exactOptional(),
   nats: z
     .strictObject({

@@ -1,5 +1,5 @@
 import { CAPTURE_EVENTS } from './capture-events.ts';
-import { CARE_EVENTS } from './care-events.ts';
+import { MAINTENANCE_EVENTS } from './maintenance-events.ts';
 import type { LogEvents } from './log-event.ts';
 import { MIRROR_EVENTS } from './mirror-events.ts';
 import { PROCESS_EVENTS } from './process-events.ts';
@@ -12,7 +12,7 @@ export const LOG_EVENTS: Readonly<Record<string, LogEvents>> = {
   'Tasks, schedules and notifications': TASK_EVENTS,
   Watcher: CAPTURE_EVENTS,
   Uploader: STORE_EVENTS,
-  'Garbage collector, maintainer, restorer': CARE_EVENTS,
+  'Garbage collector, maintainer, restorer': MAINTENANCE_EVENTS,
   Mirror: MIRROR_EVENTS,
 };
 

@@ -1,7 +1,7 @@
 import { type LogEvents } from './log-event.ts';
 
 /** Garbage collectors, maintainers and restorers. */
-export const CARE_EVENTS = {
+export const MAINTENANCE_EVENTS = {
   removed: ['info', 'Removed by retention'],
   removable: ['info', 'Would be removed by retention'],
   'retention-left': [

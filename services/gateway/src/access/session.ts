@@ -14,7 +14,7 @@ export interface Session {
 }
 
 /** A request without a session. */
-export const STRANGER: Session = {
+export const ANONYMOUS: Session = {
   user: undefined,
   can: () => false,
   roleFor: () => undefined,

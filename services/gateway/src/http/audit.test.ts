@@ -1,12 +1,12 @@
 import fastify from 'fastify';
 import { expect, test } from 'vitest';
-import { STRANGER } from '../access/session.ts';
+import { ANONYMOUS } from '../access/session.ts';
 import { recordActions, type AuditLine } from './audit.ts';
 
 test('records what was changed, with long names cut', async () => {
   const lines: AuditLine[] = [];
   await using app = fastify();
-  app.addHook('onRequest', async (request) => void (request.session = STRANGER));
+  app.addHook('onRequest', async (request) => void (request.session = ANONYMOUS));
   recordActions(app, (line) => void lines.push(line));
   app.post('/clusters/:cluster', { config: { needs: 'write' } }, async (request) => {
     request.auditFacts = { puts: ['config/limits', 'x'.repeat(600)], revision: 7 };
@@ -20,7 +20,7 @@ test('records what was changed, with long names cut', async () => {
 test('records how work ended that went on after its answer had begun', async () => {
   const lines: AuditLine[] = [];
   await using app = fastify();
-  app.addHook('onRequest', async (request) => void (request.session = STRANGER));
+  app.addHook('onRequest', async (request) => void (request.session = ANONYMOUS));
   recordActions(app, (line) => void lines.push(line));
   const ended = Promise.withResolvers<void>();
   app.post('/clusters/:cluster', { config: { needs: 'write' } }, async (request) => {

@@ -6,14 +6,14 @@ import type { Problem } from '@etcd-ops/http-api';
 import { eventually } from '@etcd-ops/test-kit';
 import fastify, { type FastifyReply, type FastifyRequest } from 'fastify';
 import { expect, test, vi } from 'vitest';
-import { STRANGER, type Session } from '../access/session.ts';
+import { ANONYMOUS, type Session } from '../access/session.ts';
 import { sendEvents, type EventStreamStart, type StreamEvent } from './event-stream.ts';
 
 /** Serves one stream to real connections, because back pressure needs a socket. */
 async function serve(read: (start: EventStreamStart) => AsyncIterable<StreamEvent>, heartbeatMs = 60_000) {
   const app = fastify({ forceCloseConnections: true });
   const over = new AbortController();
-  const session: Session = { ...STRANGER, ended: over.signal };
+  const session: Session = { ...ANONYMOUS, ended: over.signal };
   app.decorateRequest('problemOf', (error) => ({ code: (error as Error).message }) as Problem);
   app.addHook('onRequest', async (request) => void (request.session = session));
   app.get('/events', (request, reply) => sendEvents(request, reply, read, { heartbeatMs }));
@@ -102,7 +102,7 @@ test('refuses more streams than a session may have, until one ends', async () =>
 });
 
 test('a browser that left before its stream began takes no place', () => {
-  const request = { session: STRANGER, headers: {} } as FastifyRequest;
+  const request = { session: ANONYMOUS, headers: {} } as FastifyRequest;
   const reply: FastifyReply = { raw: { destroyed: true }, hijack: () => reply } as unknown as FastifyReply;
   const read = vi.fn<() => AsyncIterable<StreamEvent>>();
   for (let count = 0; count < 30; count += 1) expect(sendEvents(request, reply, read)).toBe(reply);

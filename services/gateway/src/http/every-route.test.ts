@@ -157,10 +157,10 @@ test('every request of the OpenAPI document has a decided right, and is answered
     const foreign = await ask('admin', route, { site: 'cross-site' });
     expect(foreign.json(), `${name} from a page of another site`).toMatchObject({ code: 'CROSS_SITE' });
     if (needs === 'nothing') continue;
-    const stranger = await ask(undefined, route);
-    expect(stranger.statusCode, `${name} as a stranger`).toBe(401);
-    expect(stranger.headers['cache-control']).toBe('no-store');
-    expect(stranger.headers['etag']).toBeUndefined();
+    const anonymous = await ask(undefined, route);
+    expect(anonymous.statusCode, `${name} without a session`).toBe(401);
+    expect(anonymous.headers['cache-control']).toBe('no-store');
+    expect(anonymous.headers['etag']).toBeUndefined();
     for (const role of ['viewer', 'reader', 'operator', 'admin'] as const) {
       const { statusCode } = await ask(role, route);
       const expected = ALLOWED[role].includes(needs) ? expect.not.toBeOneOf([401, 403]) : 403;

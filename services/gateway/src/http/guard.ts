@@ -2,7 +2,7 @@ import cookie from '@fastify/cookie';
 import helmet from '@fastify/helmet';
 import type { SessionFacts } from '@etcd-ops/http-api';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { STRANGER, type Session } from '../access/session.ts';
+import { ANONYMOUS, type Session } from '../access/session.ts';
 import { Refusal, type RefusalCode } from './refusal.ts';
 import { checkRight, requireRights, type RouteRight } from './rights.ts';
 
@@ -51,7 +51,7 @@ export async function guard(app: FastifyInstance, access: Access): Promise<reado
   // A form of another site can send text, but not JSON.
   app.removeContentTypeParser('text/plain');
   app.addHook('onRequest', async (request, reply) => {
-    request.session = STRANGER;
+    request.session = ANONYMOUS;
     // Keys and values must not stay in the browser's cache.
     void reply.header('cache-control', 'no-store');
     access.checkOrigin(request);

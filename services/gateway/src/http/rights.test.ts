@@ -1,7 +1,7 @@
 import type { Right } from '@etcd-ops/http-api';
 import fastify, { type FastifyInstance } from 'fastify';
 import { expect, test } from 'vitest';
-import { STRANGER } from '../access/session.ts';
+import { ANONYMOUS } from '../access/session.ts';
 import { checkRight, requireRights } from './rights.ts';
 
 function appFor(rights: readonly Right[]): FastifyInstance {
@@ -9,7 +9,7 @@ function appFor(rights: readonly Right[]): FastifyInstance {
   requireRights(app);
   app.addHook('onRequest', async (request) => {
     const can = (right: Right, cluster = 'prod'): boolean => cluster === 'prod' && rights.includes(right);
-    request.session = { ...STRANGER, can };
+    request.session = { ...ANONYMOUS, can };
     checkRight(request);
   });
   return app;

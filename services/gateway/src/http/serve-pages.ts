@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import fastifyStatic from '@fastify/static';
 import type { FastifyInstance } from 'fastify';
-import { STRANGER } from '../access/session.ts';
+import { ANONYMOUS } from '../access/session.ts';
 import { acceptsGzip } from './accepts-gzip.ts';
 
 /** The build puts a hash of the content into these names, so that a browser may keep them. They hold no data of clusters. */
@@ -41,7 +41,7 @@ export async function servePages(
       if (!(payload instanceof ReadStream) || !TEXT.test(String(reply.getHeader('content-type')))) return payload;
       void reply.header('vary', 'accept-encoding');
       const isDocument = String(reply.getHeader('content-type')).startsWith('text/html');
-      if (isDocument && preloads !== '' && request.session !== STRANGER) void reply.header('link', preloads);
+      if (isDocument && preloads !== '' && request.session !== ANONYMOUS) void reply.header('link', preloads);
       if (!acceptsGzip(request)) return payload;
       const body = await readCompressed(payload);
       void reply.header('content-encoding', 'gzip').header('content-length', body.length);

@@ -1,6 +1,6 @@
 import { rightSchema, sessionQuerySchema, sessionSchema, type SessionFacts } from '@etcd-ops/http-api';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
-import { STRANGER, type Session } from '../access/session.ts';
+import { ANONYMOUS, type Session } from '../access/session.ts';
 import type { FleetLines } from '../fleet/fleet-lines.ts';
 import { answer } from './answers.ts';
 import type { Access } from './guard.ts';
@@ -8,7 +8,7 @@ import type { Access } from './guard.ts';
 export function describeSession(session: Session, ways: Access['ways'], cluster?: string): SessionFacts {
   const { user, endsAtMs } = session;
   return {
-    isSignedIn: session !== STRANGER,
+    isSignedIn: session !== ANONYMOUS,
     ...ways,
     rights: rightSchema.options.filter((right) => session.can(right, cluster)),
     ...(user === undefined ? {} : { user }),
@@ -30,7 +30,7 @@ export function sessionRoutes({ ways }: Access, lines: Pick<FleetLines, 'read'> 
       },
       async ({ session, query }) => {
         // The page asks for them next, and restorers need some time to list a thousand clusters.
-        if (session !== STRANGER) lines?.read().catch(() => undefined);
+        if (session !== ANONYMOUS) lines?.read().catch(() => undefined);
         const facts = describeSession(session, ways, query.cluster);
         return lines === undefined ? facts : { ...facts, hasFleet: true as const };
       },

@@ -8,7 +8,7 @@ import { EndedInMemory, type EndedSessions } from '../access/ended-sessions.ts';
 import type { Grant, Labels } from '../access/grants.ts';
 import { OidcProvider, signInSecretsSchema, type SignInSecrets } from '../access/oidc-provider.ts';
 import { PasswordCheck } from '../access/password-check.ts';
-import { STRANGER, type Session } from '../access/session.ts';
+import { ANONYMOUS, type Session } from '../access/session.ts';
 import { SignedSessions, type Claims, type Identity } from '../access/signed-sessions.ts';
 import type { Users } from '../access/users.ts';
 import type { Access } from './guard.ts';
@@ -203,7 +203,7 @@ export class SignInAccess implements Access {
   async #begin(request: FastifyRequest, reply: FastifyReply, identity: Identity): Promise<void> {
     const content = this.#sessions.begin(identity);
     this.#give(request, reply, content);
-    request.session = (await this.#sessions.find(content))?.session ?? STRANGER;
+    request.session = (await this.#sessions.find(content))?.session ?? ANONYMOUS;
   }
 
   async #read(request: FastifyRequest): ReturnType<SignedSessions['find']> {

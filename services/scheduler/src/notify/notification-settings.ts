@@ -1,4 +1,4 @@
-import { HAPPENINGS } from '@etcd-ops/bus';
+import { NOTIFIED_EVENTS } from '@etcd-ops/bus';
 import { z } from 'zod';
 
 const pathSchema = z.string().min(1).max(4_096);
@@ -18,9 +18,9 @@ export const notificationsSchema = z
     /** A program with its arguments. It gets the JSON on standard input, without a shell. */
     command: z.array(z.string().min(1).max(4_096)).min(1).max(64).exactOptional(),
     on: z
-      .array(z.enum(HAPPENINGS))
+      .array(z.enum(NOTIFIED_EVENTS))
       .min(1)
-      .default([...HAPPENINGS]),
+      .default([...NOTIFIED_EVENTS]),
     /** Minimum interval between calls; events in between are sent together. */
     intervalMs: z.number().int().min(0).max(3_600_000).default(10_000),
     timeoutMs: z.number().int().min(100).max(60_000).default(10_000),

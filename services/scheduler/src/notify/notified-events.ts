@@ -3,13 +3,13 @@ import {
   deadLetterSchema,
   taskResultSchema,
   taskSchema,
-  type Happening,
+  type NotifiedEvent,
   type TaskResult,
 } from '@etcd-ops/bus';
 import { chainProofs, edgeVerdict, lossOf, startsOf, type LossFacts, type StartFact } from '../result-facts.ts';
 
 /** The notifications that a line of the history causes. Their ids follow from the line alone, so a repeated line causes the same ones. */
-export function happeningsOfResult(text: string): Happening[] {
+export function eventsOfResult(text: string): NotifiedEvent[] {
   const parsed = taskResultSchema.safeParse(parse(text));
   if (!parsed.success) return [];
   const result = parsed.data;
@@ -18,26 +18,26 @@ export function happeningsOfResult(text: string): Happening[] {
   if (!result.ok) {
     const why = failure === undefined ? '' : `: ${failure.message}`;
     const said = `The task ${taskKind} of ${cluster} was given up after ${result.attempt} attempts${why}`;
-    const happening = { ...base, id: `failure/${cluster}/${taskId}`, what: 'failure' as const, text: cut(said) };
-    return [failure === undefined ? happening : { ...happening, failure }];
+    const event = { ...base, id: `failure/${cluster}/${taskId}`, what: 'failure' as const, text: cut(said) };
+    return [failure === undefined ? event : { ...event, failure }];
   }
   return [
-    ...startsOf(result).flatMap((start) => happeningOfStart(start, base)),
+    ...startsOf(result).flatMap((start) => eventOfStart(start, base)),
     ...proofsThatFailed(result).map((said, index) => ({
       ...base,
       id: `proof/${cluster}/${taskId}/${index}`,
       what: 'proof' as const,
       text: cut(said),
     })),
-    ...happeningsOfLoss(lossOf(result), base),
+    ...eventsOfLoss(lossOf(result), base),
   ];
 }
 
 /** Tasks that were given up appear in the history; only unreadable ones are reported here. */
-export function happeningsOfDead(
+export function eventsOfDead(
   text: string,
   { subject, sequence }: { subject: string; sequence: number },
-): Happening[] {
+): NotifiedEvent[] {
   const letter = deadLetterSchema.safeParse(parse(text)).data;
   if (letter === undefined || taskSchema.safeParse(letter.task).success) return [];
   const cluster = clusterOfTask(subject);
@@ -53,7 +53,7 @@ export function happeningsOfDead(
   ];
 }
 
-function happeningsOfLoss({ keys, cluster: ids }: LossFacts, base: Base): Happening[] {
+function eventsOfLoss({ keys, cluster: ids }: LossFacts, base: Base): NotifiedEvent[] {
   const { cluster, taskId } = base;
   const stays = 'What was backed up before stays restorable: see `etcd-ops check`';
   return [
@@ -71,9 +71,9 @@ function happeningsOfLoss({ keys, cluster: ids }: LossFacts, base: Base): Happen
   ].map(({ id, text }) => ({ ...base, id: `loss/${id}/${cluster}/${taskId}`, what: 'fork' as const, text }));
 }
 
-type Base = Pick<Happening, 'at' | 'taskId' | 'taskKind'> & { cluster: string };
+type Base = Pick<NotifiedEvent, 'at' | 'taskId' | 'taskKind'> & { cluster: string };
 
-function happeningOfStart({ cause, timeline, revision, after, compacted }: StartFact, base: Base): Happening[] {
+function eventOfStart({ cause, timeline, revision, after, compacted }: StartFact, base: Base): NotifiedEvent[] {
   const id = `${cause}/${base.cluster}/${timeline}/${revision}`;
   if (cause === 'gap') {
     const until = compacted === undefined ? '' : `; etcd had compacted up to revision ${compacted}`;

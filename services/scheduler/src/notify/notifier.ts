@@ -8,14 +8,14 @@ import {
   NOTIFY_DURABLE,
   readBatch,
   type Bus,
-  type Happening,
+  type NotifiedEvent,
   type Notification,
 } from '@etcd-ops/bus';
 import { describeError } from '@etcd-ops/core';
 import { retry, retryDelayMs, type Clock, type Logger } from '@etcd-ops/service-kit';
 import type { SchedulerMetrics } from '../metrics.ts';
 import { channelsOf, DeliveryError, type Channel } from './deliver.ts';
-import { happeningsOfDead, happeningsOfResult } from './happenings.ts';
+import { eventsOfDead, eventsOfResult } from './notified-events.ts';
 import type { Notifications } from './notification-settings.ts';
 
 const LINES_MAX = 100;
@@ -34,12 +34,12 @@ export interface NotifierOptions {
   signal: AbortSignal;
 }
 
-type Reading = { stream: string; filter: string; read: (text: string, at: Line) => Happening[] };
+type Reading = { stream: string; filter: string; read: (text: string, at: Line) => NotifiedEvent[] };
 type Line = { subject: string; sequence: number };
 
 const READINGS: readonly Reading[] = [
-  { stream: HISTORY_STREAM, filter: DONE_SUBJECTS, read: happeningsOfResult },
-  { stream: DEAD_STREAM, filter: DEAD_SUBJECTS, read: happeningsOfDead },
+  { stream: HISTORY_STREAM, filter: DONE_SUBJECTS, read: eventsOfResult },
+  { stream: DEAD_STREAM, filter: DEAD_SUBJECTS, read: eventsOfDead },
 ];
 
 /**
@@ -59,14 +59,14 @@ async function follow(reading: Reading, teller: Teller, options: NotifierOptions
     while (!signal.aborted) {
       const batch = await readBatch(bus, { ...reader, linesMax: LINES_MAX, waitMs: WAIT_MS, signal });
       const oldestMs = clock.now() - AGE_MS_MAX;
-      const happenings = batch.lines
+      const events = batch.lines
         .flatMap(({ text, ...at }) => reading.read(text, at))
         .filter(({ what, at }) => settings.on.includes(what) && Date.parse(at) >= oldestMs);
       // One line can cause several notifications.
-      for (let from = 0; from < happenings.length && !signal.aborted; from += LINES_MAX) {
-        await teller.tell(happenings.slice(from, from + LINES_MAX));
+      for (let from = 0; from < events.length && !signal.aborted; from += LINES_MAX) {
+        await teller.tell(events.slice(from, from + LINES_MAX));
       }
-      if (signal.aborted && happenings.length > 0) batch.giveBack();
+      if (signal.aborted && events.length > 0) batch.giveBack();
       else await batch.settle();
     }
   };
@@ -92,22 +92,22 @@ class Teller {
     this.#channels = channelsOf(options.settings);
   }
 
-  async tell(happenings: Happening[]): Promise<void> {
-    const turn = this.#before.then(async () => await this.#tellNow(happenings));
+  async tell(events: NotifiedEvent[]): Promise<void> {
+    const turn = this.#before.then(async () => await this.#tellNow(events));
     this.#before = turn.catch(() => undefined);
     await turn;
   }
 
-  async #tellNow(happenings: Happening[]): Promise<void> {
+  async #tellNow(events: NotifiedEvent[]): Promise<void> {
     const { clock, signal, settings, metrics } = this.#options;
     const pauseMs = this.#lastMs + settings.intervalMs - clock.now();
     if (pauseMs > 0) await clock.sleep(pauseMs, signal).catch(() => undefined);
     if (signal.aborted) return;
     this.#lastMs = clock.now();
-    const notification: Notification = { version: 1, id: idOf(happenings), happenings };
+    const notification: Notification = { version: 1, id: idOf(events), happenings: events };
     const told = await Promise.all(this.#channels.map(async (channel) => await this.#send(channel, notification)));
     if (signal.aborted) return;
-    metrics.notifications.add({ result: told.every(Boolean) ? 'told' : 'dropped' }, happenings.length);
+    metrics.notifications.add({ result: told.every(Boolean) ? 'told' : 'dropped' }, events.length);
   }
 
   async #send({ name, send }: { name: string; send: Channel }, notification: Notification): Promise<boolean> {
@@ -134,7 +134,7 @@ class Teller {
   }
 }
 
-function idOf(happenings: readonly Happening[]): string {
-  const ids = JSON.stringify(happenings.map(({ id }) => id));
+function idOf(events: readonly NotifiedEvent[]): string {
+  const ids = JSON.stringify(events.map(({ id }) => id));
   return createHash('sha256').update(ids).digest('hex').slice(0, 32);
 }

@@ -52,7 +52,7 @@ const END_TIMEOUT_MS = 3_000;
 
 /**
  * Keeps the record by which others see that this fleet writes to the cluster's repository, and keeps the capture back while another writer
- * is at work there that may care for another cluster. The protocol is that of `RepositoryClaim`.
+ * is at work there that may back up another cluster. The protocol is that of `RepositoryClaim`.
  */
 export class ClusterClaim {
   readonly #options: ClusterClaimOptions;
@@ -129,7 +129,7 @@ export class ClusterClaim {
     if (wasHeld && isNewTimeline) await this.#claim?.renew(signal);
   }
 
-  /** @throws EtcdOpsError REPOSITORY_IN_USE while another writer is at work that may care for another cluster. */
+  /** @throws EtcdOpsError REPOSITORY_IN_USE while another writer is at work that may back up another cluster. */
   async admit(signal: AbortSignal): Promise<void> {
     if (this.#claim?.isHeld !== true) await this.#take('unproven', signal);
   }

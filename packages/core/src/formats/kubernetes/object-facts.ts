@@ -5,7 +5,7 @@ export interface OwnerReference {
   kind: string;
   name: string;
   uid: string;
-  /** The owner made the object and cares for it. */
+  /** The owner made the object and manages it. */
   isController: boolean;
 }
 

@@ -9,7 +9,7 @@ import { systemErrorCode } from './local-errors.ts';
 const FILE_BYTES_MAX = 1024 * 1024;
 const FILES_MAX = 100;
 
-/** Values under the names used by the seed tool and gardener's tools: `accessKeyID`, `region`, ... */
+/** Values under the names used by the older etcd-ops and gardener's tools: `accessKeyID`, `region`, ... */
 export type CredentialValues = Readonly<Record<string, string>>;
 
 /** A folder with one file per value, or one JSON file. */

@@ -14,7 +14,7 @@ export type StoreProvider = (typeof STORE_PROVIDERS)[number];
 export const OSS_ADDRESSING = ['virtual', 'path', 'cname'] as const;
 export type OssAddressing = (typeof OSS_ADDRESSING)[number];
 
-/** The smallest part that S3 accepts; also the seed tool's default. */
+/** The smallest part that S3 accepts; also the default of the older etcd-ops. */
 export const PART_BYTES_MIN = 5 * 1024 * 1024;
 const PART_BYTES_MAX = 512 * 1024 * 1024;
 export const PARTS_IN_FLIGHT_MAX_DEFAULT = 5;
