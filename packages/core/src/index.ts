@@ -207,6 +207,14 @@ export {
   type MemberSettings,
 } from './repository/cluster-facts.ts';
 export { encodeFacts, FACT_SAMPLES_MAX, type FactSample, type FactsRecord } from './repository/facts-record.ts';
+export {
+  describeRoom,
+  guardReserve,
+  readDiskRoom,
+  requireRoom,
+  withinReserve,
+  type ReserveRefusal,
+} from './base/disk-reserve.ts';
 export { decodeWitness, type WitnessRecord } from './repository/witness-record.ts';
 export { openStoredDelta, readDeltaEnd } from './repository/delta-source.ts';
 export { canOpenNewest, type NewestOpens } from './repository/can-open-newest.ts';

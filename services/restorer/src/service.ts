@@ -1,7 +1,15 @@
 import { join } from 'node:path';
 import { openLivePages } from '@etcd-ops/actions';
-import { serveApi, storeOf, type ApiEndpoint, type ClusterSpec, type ServeApiOptions } from '@etcd-ops/bus';
-import { EtcdOpsError, Identities, makeScratch } from '@etcd-ops/core';
+import {
+  serveApi,
+  storeOf,
+  type ApiEndpoint,
+  type ClusterSpec,
+  type ServeApiOptions,
+  type TaskContext,
+  type TaskOutcome,
+} from '@etcd-ops/bus';
+import { EtcdOpsError, guardReserve, Identities, makeScratch } from '@etcd-ops/core';
 import {
   createTaskService,
   etcdOpsVersion,
@@ -168,9 +176,8 @@ function createVerifyLoop(context: ServiceContext, settings: RestorerSettings, m
     ackWaitMs: settings.taskAckWaitMs,
     async handler(task, taskContext) {
       const work = await ownWork(context, settings, { cluster: task.cluster, metrics, taskContext });
-      await using scratch = await makeScratch(work.scratchRoot);
       const rehearse = task.depth === 'prove' ? scheduledRehearsal(settings) : undefined;
-      return await runVerifyTask(task, { ...work, rehearse, scratchDir: scratch.path });
+      return await inScratch(work, (scratch) => runVerifyTask(task, { ...work, ...scratch, rehearse }));
     },
   });
 }
@@ -187,9 +194,11 @@ function createMergeLoop(context: ServiceContext, settings: RestorerSettings, me
     async handler(task, taskContext) {
       const work = await ownWork(context, settings, { cluster: task.cluster, metrics, taskContext });
       const packing = await packingOf(work.spec);
-      await using scratch = await makeScratch(work.scratchRoot);
-      if (task.interim === true) return await runInterimTask({ ...work, packing, scratchDir: scratch.path });
-      return await runMergeTask({ ...work, recipients: packing.recipients, failed, scratchDir: scratch.path });
+      return await inScratch(work, (scratch) =>
+        task.interim === true
+          ? runInterimTask({ ...work, ...scratch, packing })
+          : runMergeTask({ ...work, ...scratch, recipients: packing.recipients, failed }),
+      );
     },
   });
 }
@@ -208,6 +217,19 @@ async function ownWork<Context>(
   const scratchRoot = join(settings.scratchDir ?? context.spoolDir, 'restorer');
   const identities = await identitiesOf(settings);
   return { spec, store, scratchRoot, identities, logger, metrics, clock, context: taskContext };
+}
+
+type TaskControl = Pick<TaskContext, 'signal' | 'progress'>;
+
+/** Runs a task in a scratch directory of its own, and ends it before it takes from the reserve of that disk. */
+async function inScratch(
+  { scratchRoot, context }: { scratchRoot: string; context: TaskControl },
+  run: (scratch: { scratchDir: string; context: TaskControl }) => Promise<TaskOutcome>,
+): Promise<TaskOutcome> {
+  await using scratch = await makeScratch(scratchRoot);
+  return await guardReserve(scratch.path, context.signal, (signal) =>
+    run({ scratchDir: scratch.path, context: { signal, progress: context.progress } }),
+  );
 }
 
 /** @throws EtcdOpsError CONFIG_INVALID for an unreadable file, which must not look like a missing key. */

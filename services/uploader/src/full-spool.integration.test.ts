@@ -26,7 +26,7 @@ it('a full without room in the spool is reported, and taken once there is room',
   expect(failure).toMatchObject({
     code: 'SPOOL_FULL',
     message: expect.stringMatching(
-      /^The spool .*\/spool\/\S+ has \d+ free bytes, and the snapshot needs 4503599627370496$/,
+      /^The spool .*\/spool\/\S+ has \d+ free bytes and a reserve of \d+ \S+, and the snapshot needs 4503599627370496$/,
     ),
   });
   isVast = false;

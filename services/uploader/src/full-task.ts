@@ -25,7 +25,7 @@ import { guardFull, refusalOfForeignCluster } from './repository-guard.ts';
 import { recordCluster, recordTimeline } from './repository-records.ts';
 import { reportPin } from './durable-step.ts';
 import { findLoss, readFullBefore, type FoundLoss } from './lost-keys.ts';
-import { spoolFailure } from './spool-failure.ts';
+import { spoolFailure, spoolRefusal } from './spool-failure.ts';
 import type { SpooledSnapshot } from './spool-snapshot.ts';
 import type { Spool } from './spool.ts';
 import { takeSnapshot } from './take-snapshot.ts';
@@ -105,11 +105,10 @@ async function takeFull(
   const file = { path: spooled.path, runs: isReadBack ? spooled.runs : undefined };
   const checked = await checkFull({ ...file, cluster, anchor, headRevision, clusterId, stale, signal });
   await using packed = spool.file('full.packed');
-  const stored = await packFile({ ...spooled, isReadBack }, { target: packed.path, packing, signal }).catch(
-    async (error: unknown) => {
-      throw await spoolFailure(packed.path, error);
-    },
-  );
+  const target = { target: packed.path, packing, signal, refuse: spoolRefusal(packed.path) };
+  const stored = await packFile({ ...spooled, isReadBack }, target).catch(async (error: unknown) => {
+    throw await spoolFailure(packed.path, error);
+  });
   progress({ phase: 'store', bytesDone: 0, bytesTotal: stored.bytes });
   // If a new timeline began meanwhile, it is unclear which one the file belongs to.
   const now = await findAnchor(bus, store, cluster, { isWatched });

@@ -1,13 +1,12 @@
-import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import { describeRoom, EtcdOpsError, isEtcdOpsError, type ReserveRefusal } from '@etcd-ops/core';
 import { statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 const FULL = ['ENOSPC', 'EDQUOT'];
 
-/** @throws EtcdOpsError SPOOL_FULL when the disk of `path` has less free space than `bytes`. */
-export async function assertRoom(path: string, bytes: number): Promise<void> {
-  const free = await freeBytesAt(path);
-  if (free < bytes) throw spoolFull(path, `${free} free bytes, and the snapshot needs ${bytes}`);
+/** Returns the refusal of a snapshot that would take from the reserve of the spool's disk. `bytes`: its size, if known. */
+export function spoolRefusal(path: string, bytes?: number): ReserveRefusal {
+  return (room) => spoolFull(path, `${describeRoom(room)}, and the snapshot needs ${bytes ?? 'more'}`);
 }
 
 /** Returns the error for a failed write to the spool; other errors are returned unchanged. */

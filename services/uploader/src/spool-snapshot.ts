@@ -1,7 +1,16 @@
-import { EtcdOpsError, RunSummer, SyncBehind, writeFully, type RunChecksums } from '@etcd-ops/core';
+import {
+  EtcdOpsError,
+  requireRoom,
+  RunSummer,
+  SyncBehind,
+  withinReserve,
+  writeFully,
+  type RunChecksums,
+} from '@etcd-ops/core';
 import { createHash, type Hash } from 'node:crypto';
 import { open, type FileHandle } from 'node:fs/promises';
-import { assertRoom, spoolFailure } from './spool-failure.ts';
+import { dirname } from 'node:path';
+import { spoolFailure, spoolRefusal } from './spool-failure.ts';
 
 /** etcd ends a snapshot with the SHA-256 of everything before. Source: etcd server/etcdserver/api/v3rpc/maintenance.go. */
 const TRAILER_BYTES = 32;
@@ -35,12 +44,12 @@ export interface SpoolOptions {
 export async function spoolSnapshot(blobs: AsyncIterable<Buffer>, options: SpoolOptions): Promise<SpooledSnapshot> {
   const { path, expectedBytes, bytesMax } = options;
   if (expectedBytes > bytesMax) throw tooLarge(path, expectedBytes, bytesMax);
-  await assertRoom(path, expectedBytes);
+  await requireRoom(dirname(path), expectedBytes, spoolRefusal(path, expectedBytes));
   const file = await open(path, 'wx', 0o600).catch(async (cause: unknown) => {
     throw await spoolFailure(path, cause);
   });
   try {
-    return await copyAndHash(blobs, file, options);
+    return await copyAndHash(withinReserve(blobs, dirname(path), spoolRefusal(path)), file, options);
   } finally {
     await file.close();
   }

@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import { statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { clusterPrefix, type ObjectStore, type StoreSpec } from '@etcd-ops/core';
+import { readDiskRoom, clusterPrefix, type ObjectStore, type StoreSpec } from '@etcd-ops/core';
 import type { ProbeFacts, StoreFacts } from './judge-store.ts';
 import { orError } from '@etcd-ops/actions';
 
@@ -108,12 +107,12 @@ function aheadOf(modifiedAtMs: number, startedMs: number, endedMs: number): numb
   return modifiedAtMs + 1000 < startedMs ? modifiedAtMs + 1000 - startedMs : 0;
 }
 
-/** Free space of the file system that holds the folder, or will hold it. */
+/** Free space beside the reserve of the file system that holds the folder, or will hold it. */
 async function freeBytesOf(directory: string): Promise<number | undefined> {
   for (let path = directory; ; path = dirname(path)) {
     try {
-      const { bavail, bsize } = await statfs(path);
-      return bavail * bsize;
+      const { freeBytes, reserveBytes } = await readDiskRoom(path);
+      return freeBytes === Infinity ? undefined : Math.max(0, freeBytes - reserveBytes);
     } catch {
       if (path === dirname(path)) return undefined;
     }

@@ -1,7 +1,9 @@
 import { createHash } from 'node:crypto';
 import { createReadStream, createWriteStream } from 'node:fs';
 import { open } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { pipeline } from 'node:stream/promises';
+import { withinReserve, type ReserveRefusal } from '../base/disk-reserve.ts';
 import { crc32 } from '../base/crc32.ts';
 import { readAhead } from '../base/file-copy/copy-with-hash.ts';
 import { crc32Hex, RunChecker, type RunChecksums } from '../base/run-checksums.ts';
@@ -75,12 +77,17 @@ export function checksumFields(
 
 /**
  * Writes a file to `target` in its stored form, compressed and then encrypted, and syncs it. Returns the file itself when it needs neither.
- * Memory: a few MiB.
+ * Memory: a few MiB. With `refuse`, leaves the reserve of the disk free.
  * @throws EtcdOpsError SPOOL_DAMAGED when the file has changed since it was written.
  */
 export async function packFile(
   file: PlainFile,
-  { target, packing, signal }: { target: string; packing: Packing; signal: AbortSignal },
+  {
+    target,
+    packing,
+    signal,
+    refuse,
+  }: { target: string; packing: Packing; signal: AbortSignal; refuse?: ReserveRefusal },
 ): Promise<PackedFile> {
   const { codec, compressionLevel, recipients } = packing;
   const check = new PlainCheck(file);
@@ -93,7 +100,7 @@ export async function packFile(
   let sum = 0;
   let bytes = 0;
   async function* measure(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
-    for await (const chunk of chunks) {
+    for await (const chunk of refuse === undefined ? chunks : withinReserve(chunks, dirname(target), refuse)) {
       hash.update(chunk);
       if (hasCrc) sum = crc32(chunk, sum);
       bytes += chunk.length;

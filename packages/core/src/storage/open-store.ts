@@ -19,7 +19,7 @@ async function openPlain(spec: StoreSpec, options: OpenStoreOptions): Promise<Ob
   switch (provider) {
     case 'Local': {
       const { LocalStore } = await import('./local/local-store.ts');
-      return new LocalStore(spec.bucket);
+      return new LocalStore(spec.bucket, { keepsReserve: true });
     }
     case 'S3': {
       const [{ S3Bucket }, { remoteStoreOf }] = await Promise.all([

@@ -3,6 +3,7 @@ import { lstatSync } from 'node:fs';
 import { lstat, open, rm } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { syncDirectory } from '../../base/atomic-file.ts';
+import { describeRoom, requireRoom, withinReserve, type ReserveRefusal } from '../../base/disk-reserve.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { assertKey, assertPrefix } from '../common/key-rules.ts';
 import { copyIntoFile, syncFile, writeStream } from './local-copy.ts';
@@ -50,9 +51,14 @@ export class LocalStore implements ObjectStore {
   /** Absolute path of the bucket directory. The first write creates it. */
   readonly root: string;
   readonly #directories: DirectoryMaker;
+  readonly #keepsReserve: boolean;
 
-  /** A relative bucket path is resolved from the working directory. */
-  constructor(bucket: string) {
+  /**
+   * A relative bucket path is resolved from the working directory. `keepsReserve`: refuses data that would take from the reserve of the
+   * disk; not for the scratch space of a restore, which may need all of it.
+   */
+  constructor(bucket: string, { keepsReserve = false } = {}) {
+    this.#keepsReserve = keepsReserve;
     this.root = resolve(bucket);
     this.#directories = new DirectoryMaker(this.root);
   }
@@ -68,6 +74,7 @@ export class LocalStore implements ObjectStore {
   ): Promise<'created' | 'exists'> {
     return await this.#run('Writing', key, options.signal, async () => {
       return await this.#withTemporary(key, async (temporary, target) => {
+        await this.#requireRoom(key, temporary, body.length);
         const file = await open(temporary, 'wx', FILE_MODE);
         try {
           await file.writeFile(body, { signal: options.signal });
@@ -89,6 +96,7 @@ export class LocalStore implements ObjectStore {
       const bytes = await syncFile(path, options.move === true ? FILE_MODE : undefined);
       if (options.move === true && (await this.#move(path, key))) return options.onProgress?.(bytes);
       await this.#withTemporary(key, async (temporary, target) => {
+        await this.#requireRoom(key, temporary, bytes);
         await copyIntoFile(path, temporary, FILE_MODE, options);
         throwIfAborted(options.signal, 'Writing', key);
         return await replaceFile(temporary, target);
@@ -101,7 +109,8 @@ export class LocalStore implements ObjectStore {
     return await this.#run('Writing', key, options.signal, async () => {
       let bytes = 0;
       await this.#withTemporary(key, async (temporary, target) => {
-        bytes = await writeStream(source, temporary, FILE_MODE, options);
+        const chunks = this.#keepsReserve ? withinReserve(source, dirname(temporary), refusal(key)) : source;
+        bytes = await writeStream(chunks, temporary, FILE_MODE, options);
         throwIfAborted(options.signal, 'Writing', key);
         return await replaceFile(temporary, target);
       });
@@ -199,6 +208,11 @@ export class LocalStore implements ObjectStore {
     }
   }
 
+  /** Records are small, and retention and restores must write them on a full disk, too. */
+  async #requireRoom(key: string, path: string, bytes: number): Promise<void> {
+    if (this.#keepsReserve && !key.endsWith('.json')) await requireRoom(dirname(path), bytes, refusal(key));
+  }
+
   /** Returns false when the file is on another device and must be copied. */
   async #move(path: string, key: string): Promise<boolean> {
     const directory = await this.#directories.make(parentOf(key));
@@ -242,6 +256,16 @@ export class LocalStore implements ObjectStore {
       throw storeError(action, key, error);
     }
   }
+}
+
+function refusal(key: string): ReserveRefusal {
+  return (room) =>
+    new EtcdOpsError('STORE_FAILED', {
+      message: `Writing ${key} failed, because the disk is too full: it has ${describeRoom(room)}`,
+      remedy:
+        'Free space there, or lower the retention (`etcd-ops gc plan`). The reserve is for an etcd on the same disk.',
+      facts: { key },
+    });
 }
 
 /** Returns the requested bytes as [start, end), clipped to the object. */

@@ -1,0 +1,55 @@
+import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { systemClock } from '../../base/clock.ts';
+import { guardReserve, readDiskRoom } from '../../base/disk-reserve.ts';
+import { openStore } from '../open-store.ts';
+
+const BODY = Buffer.from('rows');
+let directory: string;
+beforeEach(async () => {
+  directory = await mkdtemp(join(tmpdir(), 'reserve-'));
+});
+afterEach(async () => {
+  vi.unstubAllEnvs();
+  await rm(directory, { recursive: true, force: true });
+});
+
+const reserve = (text: string) => vi.stubEnv('ETCD_OPS_DISK_RESERVE_BYTES', text);
+const WHOLE_DISK = '9'.repeat(15);
+
+test('a local store refuses data in the reserve, but takes the records by which retention makes room', async () => {
+  const store = await openStore({ provider: 'Local', bucket: join(directory, 'store') });
+  await writeFile(join(directory, 'file'), BODY);
+  const writes = [
+    () => store.put('c/a.delta', BODY),
+    () => store.putFile('c/b.db', join(directory, 'file')),
+    () => store.putStream('c/c.db', Readable.from([BODY])),
+  ];
+  reserve(WHOLE_DISK);
+  for (const write of writes) {
+    await expect(write()).rejects.toMatchObject({ code: 'STORE_FAILED', message: expect.stringContaining('reserve') });
+  }
+  await store.put('c/mark.json', BODY);
+  expect(await readdir(join(directory, 'store', 'c'))).toEqual(['mark.json']);
+  reserve('0');
+  for (const write of writes) await write();
+});
+
+test('scratch work ends when the disk reaches the reserve', async () => {
+  reserve('0');
+  const work = guardReserve(directory, new AbortController().signal, async (signal) => {
+    reserve(WHOLE_DISK);
+    await systemClock.sleep(600_000, signal);
+  });
+  await expect(work).rejects.toMatchObject({ code: 'DISK_FAILED' });
+});
+
+test('there is a reserve by default, and a wrong setting is named', async () => {
+  reserve('');
+  expect((await readDiskRoom(directory)).reserveBytes).toBeGreaterThan(0);
+  reserve('much');
+  await expect(readDiskRoom(directory)).rejects.toMatchObject({ code: 'CONFIG_INVALID' });
+});
