@@ -6,6 +6,7 @@ defaults:
     region: eu-central-1
     credentials: { directory: /store }
   snapshots: { schedule: '0 2 * * *', deltaPeriodMs: 10000, codec: zstd }
+  retention: { pointInTimeWindowMs: 7d, deltaRetention: with-base }
 clusters:
   - name: prod
     endpoints: [https://etcd-0.etcd.prod.svc:2379, https://etcd-1.etcd.prod.svc:2379, https://etcd-2.etcd.prod.svc:2379]

@@ -54,8 +54,11 @@ spec:
             - --store-region=eu-central-1
             # For a service other than Amazon's: - --store-endpoint=https://s3.example.com
             - --cluster-name=kubernetes
-            - --schedule=@hourly
+            - --schedule=@daily
             - --enable-compression
+            - --compression-policy=zstd
+            # Every revision of this time stays restorable; of earlier days, the last 240 fulls.
+            - --point-in-time-window=10d
             # Only this node's member could be defragmented.
             - --defrag-schedule=never
             - --endpoints=https://127.0.0.1:2379

@@ -15,12 +15,12 @@ imagePullSecrets: []
 
 controlPlane:
   enabled: true
-  # Flags of `etcd-ops snapshot`; those that are not named here are as in deploy/kubernetes/control-plane.yaml.
+  # Flags of `etcd-ops snapshot`; those that are not named here are as in deploy/kubernetes/control-plane.yaml: a full each day, zstd,
+  # and every revision of ten days.
   flags:
     bucket: etcd-backups
     store-region: eu-central-1
     cluster-name: kubernetes
-    schedule: '@hourly'
   store:
     # A secret with accessKeyID and secretAccessKey; without it, one is made of these values.
     existingSecret: ''
@@ -43,7 +43,9 @@ fleet:
   logLevel: info
   # clusters.yaml, as `etcd-ops up` and `apply` take it.
   config:
-    defaults: {}
+    # Unless a retention is named, every revision since the oldest of 240 daily fulls stays, and that of a week at least.
+    defaults:
+      snapshots: { codec: zstd }
     clusters: []
   # Of a service by its name: { watcher: 5 }
   replicas: {}

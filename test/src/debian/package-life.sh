@@ -59,6 +59,7 @@ count_backups() { etcd-ops list --bucket /var/lib/etcd-ops/backups -o json 2>/de
 
 dpkg --install /tmp/etcd-ops.deb >&2
 echo "version: $(etcd-ops version)"
+echo "new: $(grep -c -E '^ETCD_OPS_.*=(@daily|zstd|7d)$' /etc/etcd-ops/snapshot.env) settings"
 echo "user: $(id -un etcd-ops)"
 echo "manual: $(man -w etcd-ops-snapshot 2>&1)"
 echo "units: $(systemd-analyze verify --man=no $units/etcd-ops-snapshot.service $units/etcd-ops-up.service $units/etcd-ops@watcher.service 2>&1 | grep etcd-ops)"
@@ -72,11 +73,11 @@ stop
 dpkg-deb -R /tmp/etcd-ops.deb /tmp/later
 sed -i 's/^Version: .*/Version: 99.0.0/' /tmp/later/DEBIAN/control
 dpkg-deb -Znone --build /tmp/later /tmp/later.deb >&2
-echo 'ETCD_OPS_DELTA_SNAPSHOT_PERIOD=1s' >>/etc/etcd-ops/snapshot.env
+echo 'ETCD_OPS_DELTA_SNAPSHOT_PERIOD=1s' >/etc/etcd-ops/snapshot.env
 : >/tmp/systemctl.log
 dpkg --install /tmp/later.deb >&2
 echo "upgrade: $(grep -E 'stop|start' /tmp/systemctl.log | tr '\n' ';')"
-echo "settings: $(tail -n 1 /etc/etcd-ops/snapshot.env)"
+echo "settings: $(cat /etc/etcd-ops/snapshot.env)"
 start second
 stop
 etcd-ops restore --bucket /var/lib/etcd-ops/backups --data-dir /tmp/restored >&2

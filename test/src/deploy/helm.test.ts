@@ -66,6 +66,10 @@ test('the chart renders the manifests of deploy/kubernetes, and refuses wrong va
   expect(podOf(bounded!).containers[0]!.args).toContain('--min-chunk-size=5242880');
   expect(podOf(bounded!).volumes).toContainEqual({ name: 'store', secret: { secretName: 'mine' } });
 
+  const argsWith = (flags: object) => podOf(render({ controlPlane: { store: keys, flags } })[1]!).containers[0]!.args;
+  expect(argsWith({ 'keep-daily': 30 })).toContain('--delta-retention=with-base');
+  expect(argsWith({ 'keep-daily': 30, 'point-in-time-window': '3d' }).join()).not.toMatch(/with-base|10d/);
+
   const files = { paths: ['/etc/kubernetes'], recipients: ['age1a', 'age1b'] };
   const withFiles = podOf(render({ controlPlane: { store: keys, files } })[1]!);
   expect(withFiles.containers[0]!.args).toEqual(
@@ -83,7 +87,11 @@ test('the chart renders the manifests of deploy/kubernetes, and refuses wrong va
     prometheusOperator: { enabled: true },
   });
   const configMap = fleet.find(({ data }) => data?.['clusters.yaml'] !== undefined)!;
-  expect(objectsIn(configMap.data!['clusters.yaml']!)).toEqual([{ defaults: {}, clusters }]);
+  const defaults = {
+    snapshots: { codec: 'zstd' },
+    retention: { pointInTimeWindowMs: '7d', deltaRetention: 'with-base' },
+  };
+  expect(objectsIn(configMap.data!['clusters.yaml']!)).toEqual([{ defaults, clusters }]);
   for (const name of FLEET) {
     const found = fleet.find(({ kind, metadata }) => /Deployment|Job/.test(kind) && metadata.name.startsWith(name))!;
     const expected = manifest(name).find(({ kind }) => kind === found.kind)!;

@@ -11,6 +11,11 @@
 {{- range $container.args }}
 {{- if not (hasKey $values.flags (regexReplaceAll "^--([^=]+).*$" . "${1}")) }}{{ $args = append $args . }}{{ end }}
 {{- end }}
+{{- /* A window alone drops the deltas before it, which a schedule or a rule of the values kept without one. */}}
+{{- $named := keys $values.flags | join " " }}
+{{- if and (regexMatch "(^| )(schedule|max-backups|garbage-collection-policy|keep-(last|hourly|daily|weekly|monthly|yearly|within))( |$)" $named) (not (regexMatch "point-in-time-window|delta-retention" $named)) }}
+{{- $args = append $args "--delta-retention=with-base" }}
+{{- end }}
 {{- range $name, $value := $values.flags }}
 {{- /* Numbers of a values file are floats: 5242880 would become 5.24288e+06. */}}
 {{- $args = append $args (printf "--%s=%v" $name (ternary (int64 $value) $value (kindIs "float64" $value))) }}

@@ -2,7 +2,12 @@
 {{- $top := . }}
 {{- $values := .Values.fleet }}
 {{- if not $values.config.clusters }}{{ fail "fleet.config.clusters: name at least one cluster" }}{{ end }}
-{{- $clusters := toYaml $values.config }}
+{{- $config := deepCopy $values.config }}
+{{- /* Only adds to what 240 fulls keep; beside a retention of the values it could change their meaning. */}}
+{{- if not (contains "retention:" (toYaml $config)) }}
+{{- $config = merge $config (dict "defaults" (dict "retention" (dict "pointInTimeWindowMs" "7d" "deltaRetention" "with-base"))) }}
+{{- end }}
+{{- $clusters := toYaml $config }}
 {{- /* Jobs cannot be changed: with the clusters, the names of their config map and of the job change. */}}
 {{- $hash := printf "%s%v%v%s" $clusters $values.nats $values.console.enabled .Chart.AppVersion | sha256sum | trunc 10 }}
 ---
