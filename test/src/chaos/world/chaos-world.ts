@@ -45,7 +45,7 @@ export interface WorldOptions {
   settings?: Partial<Record<ServiceName, Record<string, string>>>;
 }
 
-const REPLICAS: Record<ServiceName, number> = {
+export const REPLICAS: Record<ServiceName, number> = {
   scheduler: 1,
   watcher: 2,
   uploader: 2,
