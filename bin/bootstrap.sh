@@ -343,7 +343,7 @@ ensure_test_shells() {
 # Chromium without a window, in which the pages of the console are tried; skipped like the rest where it cannot be had.
 ensure_test_browser() {
   if [ -d "$tools/deb/chromium" ] || ! can_unpack_debian; then return 0; fi
-  ! command -v chromium-headless-shell >/dev/null 2>&1 || return 0
+  ! { command -v chromium-headless-shell || command -v chromium; } >/dev/null 2>&1 || return 0
   lock
   if [ ! -d "$tools/deb/chromium" ]; then
     say 'fetching Chromium for the tests (one time) ...'

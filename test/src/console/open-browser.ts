@@ -1,28 +1,33 @@
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { delimiter, join } from 'node:path';
 import { toolsDirectory } from '@etcd-ops/test-kit';
 import { chromium, type Browser } from 'playwright-core';
 
 const UNPACKED = join(toolsDirectory(), 'deb', 'chromium', 'usr', 'lib');
-const INSTALLED = '/usr/lib/chromium/chromium-headless-shell';
+const UNPACKED_BROWSER = join(UNPACKED, 'chromium', 'chromium-headless-shell');
+/** The shell without a window starts faster; the whole browser serves as well. */
+const NAMES = ['chromium-headless-shell', 'chromium'];
 
 function findBrowser(): string | undefined {
-  return [join(UNPACKED, 'chromium', 'chromium-headless-shell'), INSTALLED].find((path) => existsSync(path));
+  const directories = (process.env['PATH'] ?? '').split(delimiter).filter((directory) => directory !== '');
+  const installed = NAMES.flatMap((name) => directories.map((directory) => join(directory, name)));
+  return [UNPACKED_BROWSER, ...installed].find((path) => existsSync(path));
 }
 
 /** Why there is no browser here; undefined when there is one. */
 export function missingBrowser(): string | undefined {
-  return findBrowser() === undefined ? 'Debian’s chromium-headless-shell is not installed' : undefined;
+  return findBrowser() === undefined ? `no chromium below ${toolsDirectory()} or on PATH` : undefined;
 }
 
 /** Starts Chromium, with the libraries that were unpacked beside it. */
 export async function openBrowser(): Promise<Browser> {
   const machine = process.arch === 'arm64' ? 'aarch64-linux-gnu' : 'x86_64-linux-gnu';
   const libraries = ['', 'pulseaudio'].map((folder) => join(UNPACKED, machine, folder));
+  const executablePath = findBrowser()!;
   return await chromium.launch({
-    executablePath: findBrowser()!,
+    executablePath,
     // Its sandbox needs rights that containers and root do not have; the pages are our own.
     args: ['--no-sandbox', '--disable-gpu'],
-    env: { ...process.env, LD_LIBRARY_PATH: libraries.join(':') },
+    env: { ...process.env, ...(executablePath === UNPACKED_BROWSER ? { LD_LIBRARY_PATH: libraries.join(':') } : {}) },
   });
 }
