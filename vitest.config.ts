@@ -1,3 +1,4 @@
+import { availableParallelism, totalmem } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { TotalsReporter } from './scripts/totals-reporter.ts';
 
@@ -6,7 +7,7 @@ interface World {
   readonly include: string[];
   readonly exclude?: string[];
   readonly timeoutMs: number;
-  readonly workersMax: number | string;
+  readonly workersMax: number;
 }
 
 const tests = (suffix: string): string[] => [
@@ -15,8 +16,19 @@ const tests = (suffix: string): string[] => [
   `scripts/**/*${suffix}`,
 ];
 
+/** A file with its servers takes up to about this much memory. */
+const WORKER_BYTES = 768 * 1024 * 1024;
+/** Beyond this, the longest file decides the time. */
+const WORKERS_MAX = 16;
+
+/** Returns the number of files at once. Both counts respect the limits of a container. */
+function workers(perCore: number): number {
+  const memory = Math.min(totalmem(), process.constrainedMemory() || Infinity);
+  return Math.max(1, Math.floor(Math.min(availableParallelism() * perCore, memory / WORKER_BYTES, WORKERS_MAX)));
+}
+
 /**
- * The suffix of a file picks its world. Worlds run one after another, each with as many files at once as keep two processors busy:
+ * The suffix of a file picks its world. Worlds run one after another, each with as many files at once as keep the cores busy:
  * integration tests wait for elections, timeouts and restarts most of their time, commands and pages a third of it, storms hardly ever.
  */
 const worlds: readonly World[] = [
@@ -25,11 +37,11 @@ const worlds: readonly World[] = [
     include: tests('.test.ts'),
     exclude: ['**/*.{integration,e2e,chaos}.test.ts'],
     timeoutMs: 120_000,
-    workersMax: '100%',
+    workersMax: workers(1),
   },
-  { name: 'integration', include: tests('.integration.test.ts'), timeoutMs: 240_000, workersMax: 5 },
-  { name: 'e2e', include: tests('.e2e.test.ts'), timeoutMs: 360_000, workersMax: 3 },
-  { name: 'chaos', include: tests('.chaos.test.ts'), timeoutMs: 240_000, workersMax: 2 },
+  { name: 'integration', include: tests('.integration.test.ts'), timeoutMs: 240_000, workersMax: workers(2.5) },
+  { name: 'e2e', include: tests('.e2e.test.ts'), timeoutMs: 360_000, workersMax: workers(1.5) },
+  { name: 'chaos', include: tests('.chaos.test.ts'), timeoutMs: 240_000, workersMax: workers(1) },
 ];
 
 const reportDirectory = process.env['ETCD_OPS_TEST_REPORT_DIR'];
@@ -51,6 +63,7 @@ export default defineConfig({
         exclude: ['**/node_modules/**', ...exclude],
         // Loading the modules anew takes two seconds of a processor for each file, so no test replaces one (`vi.mock`).
         isolate: false,
+        setupFiles: ['scripts/test-setup.ts'],
         testTimeout: timeoutMs,
         hookTimeout: timeoutMs,
         maxWorkers: workersMax,

@@ -10,6 +10,8 @@ export interface TestTotals {
   /** Failures outside a single test: a file that does not load, an unhandled rejection, a crashed worker. */
   readonly troubles: readonly string[];
   readonly skips: readonly { readonly test: string; readonly reason: string }[];
+  /** Failed tests, each with the folder of the logs of its processes. */
+  readonly failures?: readonly { readonly test: string; readonly logs?: string | undefined }[];
 }
 
 export const emptyTotals: TestTotals = { state: 'running', passed: 0, failed: 0, skipped: 0, troubles: [], skips: [] };
@@ -50,6 +52,9 @@ export function judge(totals: TestTotals | undefined, exitCode: number): Verdict
     lines.push(`skipped ${tests.length}: ${reason}`, ...tests.map((test) => `  ${test}`));
   }
 
+  for (const { test, logs } of totals?.failures ?? []) {
+    lines.push(`failed: ${test}`, ...(logs === undefined ? [] : [`  logs: ${logs}`]));
+  }
   lines.push(...(totals?.troubles ?? []).map((trouble) => `failed: ${trouble}`));
   if (totals?.state !== 'finished') {
     failed += 1;

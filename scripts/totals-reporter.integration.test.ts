@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -15,7 +15,7 @@ beforeEach(() => {
   writeFileSync(
     join(directory, 'vitest.config.ts'),
     `import { TotalsReporter } from ${JSON.stringify(join(import.meta.dirname, 'totals-reporter.ts'))};
-     export default { test: { pool: 'forks', allowOnly: false, reporters: [new TotalsReporter(${JSON.stringify(join(directory, 'report'))})] } };`,
+     export default { test: { pool: 'forks', allowOnly: false, setupFiles: [${JSON.stringify(join(import.meta.dirname, 'test-setup.ts'))}], reporters: [new TotalsReporter(${JSON.stringify(join(directory, 'report'))})] } };`,
   );
 });
 
@@ -35,7 +35,7 @@ function runVitest(files: Readonly<Record<string, string>>, ...options: string[]
   }
   const vitest = join(root, 'node_modules', 'vitest', 'vitest.mjs');
   const { status } = spawnSync(process.execPath, [vitest, 'run', '--root', directory, ...options], {
-    env: { ...process.env, NO_COLOR: '1' },
+    env: { ...process.env, NO_COLOR: '1', ETCD_OPS_TEST_LOG_DIR: join(directory, 'logs') },
     stdio: 'ignore',
     timeout: 60_000,
   });
@@ -51,6 +51,7 @@ it('counts tests, and keeps the reasons of skipped ones', () => {
   expect(run.code).toBe(1);
   expect(run.totals).toEqual({
     state: 'finished',
+    failures: [{ test: 'a.test.ts > bad' }],
     passed: 1,
     failed: 1,
     skipped: 2,
@@ -116,4 +117,25 @@ it('is red when vitest itself crashes', () => {
 it('is red when no file matches', () => {
   const run = runVitest({ 'a.test.ts': `it('x', () => {});` }, 'no-such-file');
   expect(green(run)).toBe(false);
+});
+
+it('names the reason of a skipped suite, and keeps the logs of a failed test only', () => {
+  const { totals } = runVitest({
+    'a.test.ts': `import { execFile } from 'node:child_process';
+      import { skipFor } from ${JSON.stringify(join(root, 'packages/local-servers/src/skip-for.ts'))};
+      const run = (word) => new Promise((resolve) => execFile('sh', ['-c', 'echo $0 happened >&2', word], (_, __, log) => resolve(log)));
+      describe('suite', skipFor('no server'), () => { describe('inner', () => { it('test', () => {}); }); });
+      it('good', async () => { expect(await run('nothing')).toBe('nothing happened\\n'); });
+      it('bad', async () => { await run('something'); expect(1).toBe(2); });`,
+  });
+  expect(totals).toMatchObject({
+    passed: 1,
+    skips: [{ reason: 'no server' }],
+    failures: [{ test: 'a.test.ts > bad' }],
+  });
+  const logs = totals!.failures![0]!.logs!;
+  expect(readdirSync(logs).map((name) => readFileSync(join(logs, name), 'utf8'))).toEqual([
+    expect.stringMatching(/\nsomething happened\n$/),
+  ]);
+  expect(judge(totals, 1).lines).toContain(`  logs: ${logs}`);
 });

@@ -2,6 +2,15 @@ import { relative } from 'node:path';
 import type { Reporter, SerializedError, TestCase, TestModule, TestRunEndReason, Vitest } from 'vitest/node';
 import { emptyTotals, writeTotals, type TestTotals } from './test-totals.ts';
 
+declare module 'vitest' {
+  interface TaskMeta {
+    /** Set by `skipFor`. */
+    skipReason?: string;
+    /** Folder with the logs of the processes of a failed test. */
+    logs?: string;
+  }
+}
+
 /**
  * Writes the totals of a run as JSON. The first write has the state `running`, and only a run that reaches its end replaces it: a vitest
  * that crashes midway cannot appear green.
@@ -25,6 +34,7 @@ export class TotalsReporter implements Reporter {
     const totals = { passed: 0, failed: 0, skipped: 0 };
     const troubles = unhandled.map((error) => `unhandled: ${firstLine(error)}`);
     const skips: { test: string; reason: string }[] = [];
+    const failures: { test: string; logs: string | undefined }[] = [];
     if (reason === 'interrupted') {
       troubles.push('the run was interrupted');
     }
@@ -43,6 +53,7 @@ export class TotalsReporter implements Reporter {
         } else {
           // A test is pending when its worker crashed.
           failedHere += 1;
+          failures.push({ test: `${path} > ${test.fullName}`, logs: test.meta().logs });
         }
       }
       if (failedHere === 0 && !module.ok()) {
@@ -56,6 +67,7 @@ export class TotalsReporter implements Reporter {
       state: 'finished',
       troubles,
       skips,
+      failures,
     };
     writeTotals(this.#directory, finished);
   }
@@ -79,7 +91,7 @@ function skipReason(test: TestCase): string {
   if (result.state === 'skipped' && result.note !== undefined) {
     return result.note;
   }
-  return test.options.mode === 'todo' ? 'to do' : 'no reason given';
+  return test.options.mode === 'todo' ? 'to do' : (test.meta().skipReason ?? 'no reason given');
 }
 
 function moduleErrors(module: TestModule): string {

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
+  skipFor,
   etcdVersions,
   eventually,
   findBinary,
@@ -23,12 +24,7 @@ const reason =
       ? missingBinary('nats-server')
       : undefined;
 
-test('the servers for these tests are installed', (context) => {
-  if (reason !== undefined) context.skip(reason);
-  expect(reason).toBeUndefined();
-});
-
-describe.skipIf(reason !== undefined)('a cluster backed up by the daemon', () => {
+describe('a cluster backed up by the daemon', skipFor(reason), () => {
   let scratch: TempDir;
   let etcd: TestEtcd;
   let repository: string[];

@@ -1,5 +1,6 @@
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import {
+  skipFor,
   etcdVersions,
   freePorts,
   missingBinary,
@@ -22,11 +23,7 @@ interface Checked {
   findings: { level: string; id: string; why: string; code?: string }[];
 }
 
-test('the servers for these tests are installed', (context) => {
-  if (reason !== undefined) context.skip(reason);
-});
-
-describe.skipIf(reason !== undefined)('etcd-ops check', () => {
+describe('etcd-ops check', skipFor(reason), () => {
   let scratch: TempDir;
   let etcd: TestEtcd;
   let s3: S3Server;

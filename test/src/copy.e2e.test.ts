@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { etcdVersions, missingBinary, S3Server, tempDir, type TempDir } from '@etcd-ops/test-kit';
+import { skipFor, etcdVersions, missingBinary, S3Server, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import { undescribedPaths } from '@etcd-ops/docs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { expectChineseFailure, expectFailure, CHINESE, runCli, type CliResult } from './failures/run-cli.ts';
@@ -9,11 +9,7 @@ import { recordSnapshots, storeChain } from './restore/recorded-repository.ts';
 const reason = etcdVersions().length === 0 ? missingBinary('etcd') : undefined;
 const account = { accessKeyId: 'AKIDOFTHETESTS', secretAccessKey: 'the/secret+of/this-test=of-copy' };
 
-test('the servers for these tests are installed', (context) => {
-  if (reason !== undefined) context.skip(reason);
-});
-
-describe.skipIf(reason !== undefined)('etcd-ops copy', () => {
+describe('etcd-ops copy', skipFor(reason), () => {
   let scratch: TempDir;
   let s3: S3Server;
   let source: string[];

@@ -21,10 +21,9 @@ const versions = etcdVersions();
 /** The demo on the newest one is that with `--keep`. */
 const oldest = versions.slice(0, 1);
 
-test('an etcd for the demo is installed', (context) => {
-  if (versions.length === 0) context.skip(missingBinary('etcd'));
-  expect(versions.length).toBeGreaterThan(0);
-});
+test.for(versions.length === 0 ? [missingBinary('etcd')] : [])('the tests of each version of etcd', (why, context) =>
+  context.skip(why),
+);
 
 test.each(oldest)('the demo on etcd %s restores the exact state of the running cluster', async (version) => {
   if (findBinary('nats-server') === undefined) return expect.fail(missingBinary('nats-server'));

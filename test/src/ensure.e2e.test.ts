@@ -18,11 +18,6 @@ import { runEtcdOps, type CommandResult } from './run-etcd-ops.ts';
 
 const TOKEN = 'ensured';
 
-test('the servers for these tests are installed', (context) => {
-  if (etcdVersions().length === 0) context.skip(missingBinary('etcd'));
-  if (findBinary('nats-server') === undefined) context.skip(missingBinary('nats-server'));
-});
-
 describe.for(['3.4', '3.5'])('ensure before etcd %s', (release) => {
   const version = etcdVersions().findLast((found) => found.startsWith(`${release}.`));
   const reason =

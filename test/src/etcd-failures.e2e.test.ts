@@ -1,5 +1,6 @@
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import {
+  skipFor,
   createAuthority,
   eventually,
   missingOpenssl,
@@ -23,10 +24,6 @@ import { startEtcdOps } from './run-etcd-ops.ts';
 
 const reason = missingServers() ?? missingOpenssl();
 
-test('the servers for these tests are installed', (context) => {
-  if (reason !== undefined) context.skip(reason);
-});
-
 const AUTH_COMMANDS = [
   ['user', 'add', 'root', '--new-user-password=secret'],
   ['user', 'grant-role', 'root', 'root'],
@@ -42,7 +39,7 @@ interface Row extends ExpectedFailure {
   args: () => string[];
 }
 
-describe.skipIf(reason !== undefined)('snapshot', () => {
+describe('snapshot', skipFor(reason), () => {
   let scratch: TempDir;
   let ours: Authority;
   let theirs: Authority;

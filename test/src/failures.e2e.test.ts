@@ -12,7 +12,7 @@ import {
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { etcdVersions, eventually, missingBinary, tempDir, type TempDir } from '@etcd-ops/test-kit';
+import { skipFor, etcdVersions, eventually, missingBinary, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import {
   CHINESE,
@@ -28,10 +28,6 @@ import { recordSnapshots, storeChain } from './restore/recorded-repository.ts';
 const NOBODY = 65_534;
 const isRoot = process.getuid?.() === 0;
 const reason = etcdVersions().length === 0 ? missingBinary('etcd') : undefined;
-
-test('the servers for these tests are installed', (context) => {
-  if (reason !== undefined) context.skip(reason);
-});
 
 /** A failure of `restore` on a repository of one full and five deltas: its cause, and the expected message. */
 interface Row extends ExpectedFailure {
@@ -251,7 +247,7 @@ const ROWS: readonly Row[] = [
   },
 ];
 
-describe.skipIf(reason !== undefined)('restore', () => {
+describe('restore', skipFor(reason), () => {
   let home: TempDir;
   let original: string;
   let scratch: TempDir;

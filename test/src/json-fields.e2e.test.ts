@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { missingServers, startEtcd, tempDir, type TempDir, type TestEtcd } from '@etcd-ops/test-kit';
+import { skipFor, missingServers, startEtcd, tempDir, type TempDir, type TestEtcd } from '@etcd-ops/test-kit';
 import { undescribedPaths } from '@etcd-ops/docs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { runCli } from './failures/run-cli.ts';
@@ -7,12 +7,8 @@ import { recordSnapshots, storeChain } from './restore/recorded-repository.ts';
 
 const reason = missingServers();
 
-test('the servers for these tests are installed', (context) => {
-  if (reason !== undefined) context.skip(reason);
-});
-
 /** Checks what docs/COMMANDS.md promises for `-o json`: every field is described there, and standard output is a single document. */
-describe.skipIf(reason !== undefined)('every field of -o json is described', () => {
+describe('every field of -o json is described', skipFor(reason), () => {
   let scratch: TempDir;
   let etcd: TestEtcd;
   let repository: string[];

@@ -6,9 +6,9 @@ import { runEtcdOps } from './run-etcd-ops.ts';
 
 const reason = missingServers();
 
-test('the servers for these tests are installed', (context) => {
-  if (reason !== undefined) context.skip(reason);
-});
+test.for(reason === undefined ? [] : [reason])('the tests of each version of etcd', (why, context) =>
+  context.skip(why),
+);
 
 /** etcd acknowledges a write when it is in the log, and writes its database later: with these flags only at a regular shutdown. */
 const LATE_DATABASE = ['--backend-batch-interval=1h', '--backend-batch-limit=100000000'];

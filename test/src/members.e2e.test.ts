@@ -2,6 +2,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { undescribedPaths } from '@etcd-ops/docs';
 import {
+  skipFor,
   eventually,
   findBinary,
   missingServers,
@@ -41,11 +42,7 @@ interface Shown {
   }[];
 }
 
-test('the servers for these tests are installed', (context) => {
-  if (reason !== undefined) context.skip(reason);
-});
-
-describe.skipIf(reason !== undefined)('a cluster of three members', () => {
+describe('a cluster of three members', skipFor(reason), () => {
   let scratch: TempDir;
   let etcd: TestEtcd;
 

@@ -1,5 +1,13 @@
 import { undescribedPaths } from '@etcd-ops/docs';
-import { eventually, missingServers, startEtcd, tempDir, type TempDir, type TestEtcd } from '@etcd-ops/test-kit';
+import {
+  skipFor,
+  eventually,
+  missingServers,
+  startEtcd,
+  tempDir,
+  type TempDir,
+  type TestEtcd,
+} from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { expectFailure, runCli, type CliResult } from './failures/run-cli.ts';
 import { CommandProcess } from './mirror/command-process.ts';
@@ -8,11 +16,7 @@ import { positionOf, readState } from './mirror/mirrored-state.ts';
 const CHINESE = { env: { LANG: 'zh_CN.UTF-8' } };
 const reason = missingServers();
 
-test('the servers for these tests are installed', (context) => {
-  if (reason !== undefined) context.skip(reason);
-});
-
-describe.skipIf(reason !== undefined)('orders for a mirror', () => {
+describe('orders for a mirror', skipFor(reason), () => {
   let scratch: TempDir;
   let source: TestEtcd;
   let target: TestEtcd;

@@ -3,6 +3,7 @@ import type { MirrorReport } from '@etcd-ops/bus';
 import { undescribedPaths } from '@etcd-ops/docs';
 import { EtcdKeys } from '@etcd-ops/etcd-client';
 import {
+  skipFor,
   eventually,
   HARD_LOAD_FLAGS,
   hardLoad,
@@ -20,11 +21,7 @@ import { comparedOf, positionOf, readState } from './mirror/mirrored-state.ts';
 
 const reason = missingServers();
 
-test('the servers for these tests are installed', (context) => {
-  if (reason !== undefined) context.skip(reason);
-});
-
-describe.skipIf(reason !== undefined)('etcd-ops mirror --from-repository', () => {
+describe('etcd-ops mirror --from-repository', skipFor(reason), () => {
   let scratch: TempDir;
   let source: TestEtcd;
   let target: TestEtcd;
@@ -199,7 +196,7 @@ describe.skipIf(reason !== undefined)('etcd-ops mirror --from-repository', () =>
 const SEED = 21;
 const ROUNDS = 3;
 
-describe.skipIf(reason !== undefined)('etcd-ops mirror beside a daemon', () => {
+describe('etcd-ops mirror beside a daemon', skipFor(reason), () => {
   test('is equal after kills of the mirror and of both clusters, and a compaction', async () => {
     const random = new Random(SEED);
     const scratch = tempDir();

@@ -3,6 +3,8 @@ import { once } from 'node:events';
 import { mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
+  QUIET_VARIABLES,
+  skipFor,
   eventually,
   missingServers,
   OssServer,
@@ -18,10 +20,6 @@ import type { CommandResult } from './run-etcd-ops.ts';
 const ROOT = join(import.meta.dirname, '..', '..');
 const BUCKET = 'bak-bucket';
 const reason = missingServers();
-
-test('the servers for these tests are installed', (context) => {
-  if (reason !== undefined) context.skip(reason);
-});
 
 /** A service with one bucket. */
 interface Service {
@@ -91,7 +89,7 @@ async function startOss(): Promise<Service> {
   };
 }
 
-describe.skipIf(reason !== undefined).each(SERVICES)('the commands of the seed README, with $provider', (service) => {
+describe.each(SERVICES)('the commands of the seed README, with $provider', skipFor(reason), (service) => {
   const { provider, variable } = service;
   const where = `--storage-provider ${provider} --bucket ${BUCKET} --cluster-name prod-etcd-bak`;
   let scratch: TempDir;
@@ -138,7 +136,12 @@ describe.skipIf(reason !== undefined).each(SERVICES)('the commands of the seed R
     const child = spawn('/bin/sh', ['-c', `export ${variable}=${scratch.file('data')}\nexec ${command}`], {
       cwd: scratch.path,
       stdio: ['ignore', 'pipe', 'pipe'],
-      env: { ...process.env, ETCD_OPS_ENDPOINTS: etcd.endpoint, ETCD_OPS_DELTA_SNAPSHOT_PERIOD: '300ms' },
+      env: {
+        ...process.env,
+        ...QUIET_VARIABLES,
+        ETCD_OPS_ENDPOINTS: etcd.endpoint,
+        ETCD_OPS_DELTA_SNAPSHOT_PERIOD: '300ms',
+      },
     });
     let [stdout, stderr] = ['', ''];
     child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text));

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { openStore, type ObjectStore } from '@etcd-ops/core';
 import {
+  skipFor,
   createAuthority,
   faultProxy,
   missingOpenssl,
@@ -128,11 +129,7 @@ describe('OSS over a failing network', () => {
 
 const noOpenssl = missingOpenssl();
 
-test('a tool for certificates is installed', (context) => {
-  if (noOpenssl !== undefined) context.skip(noOpenssl);
-});
-
-describe.skipIf(noOpenssl !== undefined)('OSS over TLS', () => {
+describe('OSS over TLS', skipFor(noOpenssl), () => {
   let authority: Authority;
   let oss: OssServer | undefined;
   beforeEach(() => {

@@ -1,5 +1,5 @@
 import { Random } from '@etcd-ops/core';
-import { etcdVersions, missingBinary, tempDir, type TempDir } from '@etcd-ops/test-kit';
+import { skipFor, etcdVersions, missingBinary, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { runCli } from './failures/run-cli.ts';
 import { recordSnapshots, storeChain } from './restore/recorded-repository.ts';
@@ -7,10 +7,6 @@ import { recordSnapshots, storeChain } from './restore/recorded-repository.ts';
 const SEED = 20_261_120;
 const REVISIONS = 8;
 const reason = etcdVersions().length === 0 ? missingBinary('etcd') : undefined;
-
-test('the servers for these tests are installed', (context) => {
-  if (reason !== undefined) context.skip(reason);
-});
 
 interface Plan {
   timeline: number;
@@ -39,7 +35,7 @@ interface Listed {
 }
 
 /** The restore must do what `--plan` announced. */
-describe.skipIf(reason !== undefined)('--plan', () => {
+describe('--plan', skipFor(reason), () => {
   let scratch: TempDir;
   let repository: string[];
   let listed: Listed;

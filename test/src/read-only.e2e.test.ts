@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { missingServers, startEtcd, tempDir, type TempDir, type TestEtcd } from '@etcd-ops/test-kit';
+import { skipFor, missingServers, startEtcd, tempDir, type TempDir, type TestEtcd } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { expectFailure, runCli, type CliResult } from './failures/run-cli.ts';
 import { recordSnapshots, storeChain } from './restore/recorded-repository.ts';
@@ -23,11 +23,7 @@ function disposable(scratch: TempDir): TempDir & Disposable {
   return Object.assign(scratch, { [Symbol.dispose]: () => void scratch.remove() });
 }
 
-test('the programs for these tests are installed', (context) => {
-  if (reason !== undefined) context.skip(reason);
-});
-
-describe.skipIf(reason !== undefined)('a read-only mount', () => {
+describe('a read-only mount', skipFor(reason), () => {
   let scratch: TempDir;
   let etcd: TestEtcd;
   let repository: string[];

@@ -5,6 +5,7 @@ import { undescribedPaths } from '@etcd-ops/docs';
 import { LocalStore, readInventory } from '@etcd-ops/core';
 import { EtcdMember, type EtcdAccess } from '@etcd-ops/etcd-client';
 import {
+  skipFor,
   createAuthority,
   eventually,
   missingOpenssl,
@@ -30,12 +31,8 @@ const USER = '--user=root:secret';
 /** AlarmRequest: action ACTIVATE (1), alarm CORRUPT (2), no member. */
 const RAISE_CORRUPT = Buffer.from([0x08, 1, 0x18, 2]);
 
-test('the servers for these tests are installed', (context) => {
-  if (reason !== undefined) context.skip(reason);
-});
-
 /** One cluster goes through all failures, in this order. Every write that it acknowledged must be there at the end. */
-describe.skipIf(reason !== undefined)('three members with TLS and passwords, backed up over NATS, take writes', () => {
+describe('three members with TLS and passwords, backed up over NATS, take writes', skipFor(reason), () => {
   let scratch: TempDir;
   let plans: EtcdMemberPlan[];
   /** Of the user root. */

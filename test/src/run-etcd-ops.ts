@@ -1,6 +1,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
+import { quietVariablesFor } from '@etcd-ops/test-kit';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 
@@ -19,7 +20,10 @@ export interface RunningCommand extends AsyncDisposable {
 
 /** Starts `bin/etcd-ops` as a user does: as a separate process. It is killed when its scope ends. */
 export function startEtcdOps(...args: string[]): RunningCommand {
-  const child = spawn(join(ROOT, 'bin', 'etcd-ops'), args, { stdio: ['ignore', 'pipe', 'pipe'] });
+  const child = spawn(join(ROOT, 'bin', 'etcd-ops'), args, {
+    env: { ...process.env, ...quietVariablesFor(args) },
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
   let stdout = '';
   let stderr = '';
   child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text));

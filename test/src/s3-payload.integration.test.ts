@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { randomBytes } from 'node:crypto';
 import { openStore, type ObjectStore } from '@etcd-ops/core';
 import {
+  skipFor,
   createAuthority,
   findVersitygw,
   missingOpenssl,
@@ -18,11 +19,7 @@ const account = { accessKeyId: 'AKOFTHETESTS', secretAccessKey: 'the-secret-of-t
 const LARGE = randomBytes(11 * 1024 * 1024);
 const noOpenssl = missingOpenssl();
 
-test('a tool for certificates is installed', (context) => {
-  if (noOpenssl !== undefined) context.skip(noOpenssl);
-});
-
-describe.skipIf(noOpenssl !== undefined)('S3 over TLS', () => {
+describe('S3 over TLS', skipFor(noOpenssl), () => {
   let scratch: TempDir;
   let caFile: string;
   let files: CertificateFiles;
@@ -122,14 +119,18 @@ describe.skipIf(noOpenssl !== undefined)('S3 over TLS', () => {
     expect(signed()).toEqual([true, true, true]);
   });
 
-  test.skipIf(findVersitygw() === undefined)('a real server stores unsigned bodies', async () => {
-    await using gateway = await startVersitygw(['backups'], { tls: files });
-    const store = await open(gateway);
-    // The last part is small enough to be signed again.
-    const body = LARGE.subarray(0, 10 * 1024 * 1024 + 1);
-    writeFileSync(scratch.file('body'), body);
-    await store.put('small', body.subarray(0, 2 * 1024 * 1024));
-    await store.putFile('large', scratch.file('body'));
-    expect((await store.get('large')).equals(body)).toBe(true);
-  });
+  test(
+    'a real server stores unsigned bodies',
+    skipFor(findVersitygw() === undefined ? 'no versitygw: ETCD_OPS_TEST_BUILD=1 builds it' : undefined),
+    async () => {
+      await using gateway = await startVersitygw(['backups'], { tls: files });
+      const store = await open(gateway);
+      // The last part is small enough to be signed again.
+      const body = LARGE.subarray(0, 10 * 1024 * 1024 + 1);
+      writeFileSync(scratch.file('body'), body);
+      await store.put('small', body.subarray(0, 2 * 1024 * 1024));
+      await store.putFile('large', scratch.file('body'));
+      expect((await store.get('large')).equals(body)).toBe(true);
+    },
+  );
 });

@@ -1,14 +1,18 @@
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { eventually, missingServers, startEtcd, tempDir, type TempDir, type TestEtcd } from '@etcd-ops/test-kit';
+import {
+  skipFor,
+  eventually,
+  missingServers,
+  startEtcd,
+  tempDir,
+  type TempDir,
+  type TestEtcd,
+} from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { expectFailure, runCli, type CliOptions, type CliResult } from './failures/run-cli.ts';
 
 const reason = missingServers();
-
-test('the servers for these tests are installed', (context) => {
-  if (reason !== undefined) context.skip(reason);
-});
 
 const MEMBERS = {
   vm: 'infra0=https://10.0.11.36:2380,infra1=https://10.0.12.21:2380,infra2=https://10.0.13.126:2380',
@@ -19,7 +23,7 @@ const MEMBERS = {
 };
 
 /** Runs the commands of the seed's README and runbooks word for word; only absolute paths are made relative. */
-describe.skipIf(reason !== undefined)('typed as in the README and the runbooks of the seed', () => {
+describe('typed as in the README and the runbooks of the seed', skipFor(reason), () => {
   let scratch: TempDir;
   let etcd: TestEtcd;
 

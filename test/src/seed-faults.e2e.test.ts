@@ -21,6 +21,8 @@ import {
   type HashKVResult,
 } from '@etcd-ops/core';
 import {
+  quietVariablesFor,
+  skipFor,
   etcdVersions,
   findBinary,
   HARD_LOAD_FLAGS,
@@ -42,11 +44,7 @@ const reason = version === undefined ? missingBinary('etcd') : undefined;
 const AUTH = { username: 'root', password: 'secret' };
 const LARGE_TXN_OPS = 700;
 
-test('an etcd for these tests is installed', (context) => {
-  if (reason !== undefined) context.skip(reason);
-});
-
-describe.skipIf(reason !== undefined)('the ten faults of the seed', () => {
+describe('the ten faults of the seed', skipFor(reason), () => {
   let scratch: TempDir;
   let first: string;
   let second: string;
@@ -329,7 +327,11 @@ async function putFullAgain(store: LocalStore, snapshot: string): Promise<string
 
 async function runIn(cwd: string, ...args: string[]): Promise<CommandResult> {
   const program = join(import.meta.dirname, '..', '..', 'bin', 'etcd-ops');
-  const child = spawn(program, args, { cwd, stdio: ['ignore', 'pipe', 'pipe'] });
+  const child = spawn(program, args, {
+    cwd,
+    env: { ...process.env, ...quietVariablesFor(args) },
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
   let stdout = '';
   let stderr = '';
   child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text));

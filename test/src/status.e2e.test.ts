@@ -1,16 +1,22 @@
 import { undescribedPaths } from '@etcd-ops/docs';
-import { eventually, missingServers, startEtcd, tempDir, type TempDir, type TestEtcd } from '@etcd-ops/test-kit';
+import {
+  skipFor,
+  eventually,
+  missingServers,
+  startEtcd,
+  tempDir,
+  type TempDir,
+  type TestEtcd,
+} from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startEtcdOps, type RunningCommand } from './run-etcd-ops.ts';
 import { runCli, type CliResult } from './failures/run-cli.ts';
 
+/** Half a year from now, so that no defragmentation begins during the test. */
+const FAR_MONTH = ((new Date().getUTCMonth() + 6) % 12) + 1;
 const SERVICES = ['scheduler', 'watcher', 'uploader', 'garbage-collector', 'restorer', 'maintainer'];
 const WAIT = { timeoutMs: 60_000 };
 const reason = missingServers();
-
-test('the servers for these tests are installed', (context) => {
-  if (reason !== undefined) context.skip(reason);
-});
 
 interface Cluster {
   cluster: string;
@@ -22,7 +28,7 @@ interface Cluster {
   repository?: { newestFull?: { bytes: number }; newestDelta?: { revision: number }; restorable?: { to: number } };
 }
 
-describe.skipIf(reason !== undefined)('status', () => {
+describe('status', skipFor(reason), () => {
   let scratch: TempDir;
   let etcd: TestEtcd;
   let daemon: RunningCommand;
@@ -36,6 +42,7 @@ describe.skipIf(reason !== undefined)('status', () => {
       'snapshot',
       ...repository,
       ...['--endpoints', etcd.endpoint, '--delta-snapshot-period', '500ms', '--timezone', 'Asia/Shanghai'],
+      ...['--defrag-schedule', `0 0 1 ${FAR_MONTH} *`],
     );
   });
   afterAll(async () => {
@@ -69,7 +76,7 @@ describe.skipIf(reason !== undefined)('status', () => {
       repository: { newestFull: { bytes: expect.any(Number) as number }, restorable: { to: 6 } },
     });
     expect(Object.keys(told.next ?? {})).toEqual(['full', 'delta', 'gc', 'defrag']);
-    // Midnight in Shanghai, every third day.
+    // Midnight in Shanghai.
     expect(told.next?.['defrag']).toMatch(/T16:00:00\.000Z$/);
     const { stdout, exitCode } = await ask();
     expect(exitCode).toBe(0);

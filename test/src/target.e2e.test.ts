@@ -1,13 +1,21 @@
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { COMMANDS, runProgram } from '@etcd-ops/cli';
-import { eventually, missingServers, startEtcd, tempDir, type TempDir, type TestEtcd } from '@etcd-ops/test-kit';
+import {
+  skipFor,
+  eventually,
+  missingServers,
+  startEtcd,
+  tempDir,
+  type TempDir,
+  type TestEtcd,
+} from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { runCli, type CliOptions, type CliResult } from './failures/run-cli.ts';
 
 const PASSWORD = 'Marked-7f3a';
 const WAIT = { timeoutMs: 120_000 };
 
-describe.skipIf(missingServers() !== undefined)('beside a daemon of a cluster with users', () => {
+describe('beside a daemon of a cluster with users', skipFor(missingServers()), () => {
   let scratch: TempDir;
   let etcd: TestEtcd;
   let daemon: Promise<CliResult>;
@@ -112,7 +120,8 @@ describe.skipIf(missingServers() !== undefined)('beside a daemon of a cluster wi
         if (name === 'snapshot') args.push('--bucket', scratch.file('once'));
         else if ('bucket' in flags) args.push(...repository);
         let child: number;
-        const stop = (text: string): void => void (name === 'ui' && /\n +http:/.test(text) && process.kill(child, 'SIGKILL'));
+        const stop = (text: string): void =>
+          void (name === 'ui' && /\n +http:/.test(text) && process.kill(child, 'SIGKILL'));
         const { stdout, stderr } = await run(args, { ...alone(), onStarted: (one) => (child = one), onStdout: stop });
         expect(stderr).not.toMatch(/There is no flag|cannot be read/);
         expect(stdout + stderr).not.toContain(PASSWORD);

@@ -19,6 +19,7 @@ import {
   noModuleIsReplaced,
   noPackageServerIsNamed,
   noTestIsRetried,
+  skipsSayWhy,
   noTestRunsAlone,
   proseCitesNamesNotLines,
 } from './tidy/text-rules.ts';
@@ -172,6 +173,14 @@ const rules: Readonly<Record<string, RuleCase>> = {
       [source('vitest.config.ts', 'retry: 2,')],
       [source('packages/core/vitest.config.ts', 'retry: { count: 2 },')],
       [source('test/src/a.test.ts', "it('a', { retry: 2 }, () => {});")],
+    ],
+  },
+  'a skipped test says why': {
+    rule: skipsSayWhy,
+    good: [source('test/src/a.test.ts', "describe('a', skipFor(reason), () => {});")],
+    bad: [
+      [source('test/src/a.test.ts', "describe.skipIf(reason !== undefined)('a', () => {});")],
+      [source('test/src/a.test.ts', "test('installed', (context) => {\n  if (reason) context.skip(reason);\n});")],
     ],
   },
   'no test replaces a module': {

@@ -1,17 +1,21 @@
 import { writeFile } from 'node:fs/promises';
 import { undescribedPaths } from '@etcd-ops/docs';
 import { EtcdKeys } from '@etcd-ops/etcd-client';
-import { eventually, missingServers, startEtcd, tempDir, type TempDir, type TestEtcd } from '@etcd-ops/test-kit';
+import {
+  skipFor,
+  eventually,
+  missingServers,
+  startEtcd,
+  tempDir,
+  type TempDir,
+  type TestEtcd,
+} from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { expectFailure, runCli, type CliResult } from './failures/run-cli.ts';
 
 const KEYS = 10_000;
 const TRANSACTION_KEYS = 100;
 const reason = missingServers();
-
-test('the servers for these tests are installed', (context) => {
-  if (reason !== undefined) context.skip(reason);
-});
 
 interface Undeleted {
   returns: { key: string; action: string }[];
@@ -25,7 +29,7 @@ const nameOf = (index: number): string => `shop/${String(index).padStart(5, '0')
 const valueOf = (index: number): string => `order ${index} ${'.'.repeat(index % 300)}`;
 const NAMES = Array.from({ length: KEYS }, (_, index) => nameOf(index));
 
-describe.skipIf(reason !== undefined)('etcd-ops undelete', () => {
+describe('etcd-ops undelete', skipFor(reason), () => {
   let scratch: TempDir;
   let etcd: TestEtcd;
   let keys: EtcdKeys;

@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import {
+  QUIET_SCHEDULE,
   etcdVersions,
   eventually,
   faultProxy,
@@ -30,7 +31,7 @@ test('up backs up the clusters in its file, and follows its changes; an invalid 
   const bucket = scratch.file('backups');
   const write = (names: string[], more = '', settings = ''): void => {
     const clusters = names.map((name) => `  - { name: ${name}, endpoints: ['${proxy.url}'] }`).join('\n');
-    const defaults = `defaults:\n  store: { provider: Local, bucket: backups }\n  snapshots: { deltaPeriodMs: 300${more} }\n`;
+    const defaults = `defaults:\n  store: { provider: Local, bucket: backups }\n  snapshots: { schedule: '${QUIET_SCHEDULE}', deltaPeriodMs: 300${more} }\n`;
     writeFileSync(file, `stateDir: state\n${settings}${defaults}clusters:\n${clusters}\n`);
   };
   const isStored = async (name: string): Promise<boolean> => {

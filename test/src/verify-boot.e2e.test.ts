@@ -1,5 +1,5 @@
 import { LocalStore, readProofs, type ProofOutcome } from '@etcd-ops/core';
-import { distinctEtcdVersions, findBinary, missingServers, startEtcd, tempDir } from '@etcd-ops/test-kit';
+import { skipFor, distinctEtcdVersions, findBinary, missingServers, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { readdir, writeFile } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
 import { runCli } from './failures/run-cli.ts';
@@ -12,7 +12,7 @@ interface Report {
   proofs: { outcome?: ProofOutcome }[];
 }
 
-describe.skipIf(missingServers() !== undefined)('etcd-ops verify --boot', () => {
+describe('etcd-ops verify --boot', skipFor(missingServers()), () => {
   test.each([versions[0]!, versions.at(-1)!])('serves a protected etcd %s to the check alone', async (version) => {
     await using scratch = tempDir();
     await using etcd = await startEtcd({ version, extraFlags: [QUOTA] });

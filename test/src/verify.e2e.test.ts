@@ -1,5 +1,6 @@
 import { BoltFile, encodeManifest, LocalStore, openStore, readInventory, readProofs, RunSummer } from '@etcd-ops/core';
 import {
+  skipFor,
   findVersitygw,
   missingServers,
   S3Server,
@@ -17,10 +18,6 @@ import { putFull } from './restore/recorded-history.ts';
 import { recordSnapshots, storeChain, type RecordedSnapshots } from './restore/recorded-repository.ts';
 
 const reason = missingServers();
-
-test('the servers for these tests are installed', (context) => {
-  if (reason !== undefined) context.skip(reason);
-});
 
 /** Uses a real S3 server where one could be built. */
 async function startS3(bucket: string): Promise<LocalS3Gateway> {
@@ -42,7 +39,7 @@ interface Report {
   }[];
 }
 
-describe.skipIf(reason !== undefined)('etcd-ops verify, merge and compact', () => {
+describe('etcd-ops verify, merge and compact', skipFor(reason), () => {
   let scratch: TempDir;
   let snapshots: RecordedSnapshots;
   let deltaKeys: string[];

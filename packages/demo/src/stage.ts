@@ -5,6 +5,7 @@ import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { EtcdCluster, openEtcd3, type EtcdMember } from '@etcd-ops/etcd-client';
 import {
+  QUIET_SCHEDULE,
   MissingBinaryError,
   planMembers,
   startEtcd,
@@ -92,7 +93,8 @@ export class Stage implements AsyncDisposable {
       name: DEMO_CLUSTER,
       endpoints: [`http://127.0.0.1:${this.home.clientPort}`],
       store: { provider: 'Local', bucket: this.backups },
-      snapshots: { deltaPeriodMs: DELTA_PERIOD_MS },
+      snapshots: { schedule: QUIET_SCHEDULE, deltaPeriodMs: DELTA_PERIOD_MS },
+      proof: { schedule: QUIET_SCHEDULE },
     });
   }
 

@@ -18,3 +18,5 @@ export { SERVICE_NODE_FLAGS, serviceEnvironment } from './service-runtime.ts';
 export { initialClusterOf, planMembers, startEtcd, type LocalEtcd } from './start-etcd.ts';
 export { findVersitygw, startVersitygw, type LocalS3Gateway } from './start-versitygw.ts';
 export { tempDir, type TempDir } from './temp-dir.ts';
+export { QUIET_SCHEDULE, QUIET_VARIABLES, quietVariablesFor } from './quiet-schedule.ts';
+export { skipFor } from './skip-for.ts';

@@ -1,13 +1,12 @@
 import { execFile } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { etcdVersions, eventually, findBinary, missingBinary, startEtcd } from './index.ts';
+import { etcdVersions, eventually, missingBinary, startEtcd } from './index.ts';
 
 const versions = etcdVersions();
 
-test('an etcd is installed', (context) => {
-  if (versions.length === 0) context.skip(missingBinary('etcd'));
-  for (const version of versions) expect(findBinary('etcd', version)).toBeDefined();
-});
+test.for(versions.length === 0 ? [missingBinary('etcd')] : [])('the tests of each version of etcd', (why, context) =>
+  context.skip(why),
+);
 
 test.each(versions)('etcd %s starts, serves, restarts with its data and ends', async (version) => {
   await using etcd = await startEtcd({ version });

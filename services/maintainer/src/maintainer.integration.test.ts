@@ -19,6 +19,7 @@ import {
   type Clock,
 } from '@etcd-ops/service-kit';
 import {
+  skipFor,
   PATIENT,
   etcdVersions,
   eventually,
@@ -74,7 +75,7 @@ async function makeHoles(etcd: TestEtcd): Promise<void> {
   });
 }
 
-describe.skipIf(versions.length === 0).each(versions)('etcd %s', (version) => {
+describe.each(versions)('etcd %s', skipFor(versions.length === 0 ? 'no etcd' : undefined), (version) => {
   it('defragments both followers, then the former leader after moving its leadership', async () => {
     // On a busy machine, the leader keeps its role until the test moves it.
     await using etcd = await startEtcd({ version, members: 3, extraFlags: ['--election-timeout=5000'] });

@@ -1,7 +1,7 @@
 import { systemClock } from '@etcd-ops/core';
 import { EtcdKeys } from '@etcd-ops/etcd-client';
 import { createMetrics, type Logger } from '@etcd-ops/service-kit';
-import { eventually, faultProxy, missingServers, startEtcd, type TestEtcd } from '@etcd-ops/test-kit';
+import { skipFor, eventually, faultProxy, missingServers, startEtcd, type TestEtcd } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { KeyMapping, MirrorTarget, type Orders, readLeaseRecords } from '@etcd-ops/actions';
 import { LiveSource } from './live-source.ts';
@@ -11,10 +11,6 @@ import type { MirrorOptions } from './mirror-options.ts';
 
 const reason = missingServers();
 const STOPPED = { code: 'MIRROR_RANGE_CHANGED' };
-
-test('the servers for these tests are installed', (context) => {
-  if (reason !== undefined) context.skip(reason);
-});
 
 interface Running extends AsyncDisposable {
   /** The outcome of the run, or its error. */
@@ -28,7 +24,7 @@ async function put(keys: EtcdKeys, key: string, value: string | undefined, lease
   return (await keys.write([], [write])).revision;
 }
 
-describe.skipIf(reason !== undefined)('a mirror between two running clusters', () => {
+describe('a mirror between two running clusters', skipFor(reason), () => {
   let etcds: [TestEtcd, TestEtcd];
   let source: EtcdKeys;
   let target: EtcdKeys;

@@ -18,7 +18,7 @@ import type {
   Usage,
   Value,
 } from '@etcd-ops/http-api';
-import { eventually, missingServers, tempDir, type TempDir } from '@etcd-ops/test-kit';
+import { skipFor, eventually, missingServers, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { snapshotDownloads } from '@etcd-ops/actions';
 import { consoleGateway, snapshotSource } from './console-gateway.ts';
@@ -27,11 +27,7 @@ import { MARKUP, RIGHT_TO_LEFT, shopRepository, type ShopRepository } from './sh
 const reason = missingServers();
 const HOST = { host: '127.0.0.1:1' };
 
-test('the servers for these tests are installed', (context) => {
-  if (reason !== undefined) context.skip(reason);
-});
-
-describe.skipIf(reason !== undefined)('the HTTP API over a repository', () => {
+describe('the HTTP API over a repository', skipFor(reason), () => {
   let scratch: TempDir;
   let shop: ShopRepository;
   let gateway: Awaited<ReturnType<typeof consoleGateway>>;

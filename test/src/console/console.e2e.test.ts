@@ -1,6 +1,6 @@
 import { listenLocally } from '@etcd-ops/gateway';
 import type { Timeline, TreePage } from '@etcd-ops/http-api';
-import { missingServers, tempDir, type TempDir } from '@etcd-ops/test-kit';
+import { skipFor, missingServers, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startEtcdOps } from '../run-etcd-ops.ts';
@@ -21,11 +21,7 @@ import { MARKUP, RIGHT_TO_LEFT, shopRepository, type ShopRepository } from './sh
 
 const reason = missingServers() ?? missingBrowser();
 
-test('a browser and the servers for these tests are installed', (context) => {
-  if (reason !== undefined) context.skip(reason);
-});
-
-describe.skipIf(reason !== undefined)('the console in a browser', () => {
+describe('the console in a browser', skipFor(reason), () => {
   let scratch: TempDir;
   let shop: ShopRepository;
   let gateway: Awaited<ReturnType<typeof consoleGateway>>;

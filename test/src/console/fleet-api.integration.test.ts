@@ -27,7 +27,7 @@ import type {
 } from '@etcd-ops/http-api';
 import { createRestorerService, restorerSettings } from '@etcd-ops/restorer';
 import { createLogger, createMetrics, createServiceContext } from '@etcd-ops/service-kit';
-import { eventually, missingServers, startNats, tempDir, type TempDir } from '@etcd-ops/test-kit';
+import { skipFor, eventually, missingServers, startNats, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { consoleGateway } from './console-gateway.ts';
 import { shopRepository, type ShopRepository } from './shop-repository.ts';
@@ -37,11 +37,7 @@ const HOST = { host: '127.0.0.1:1' };
 const CLUSTERS = 1_000;
 const FLAGS = ['--nats', 'nats://10.0.0.5:4222'];
 
-test('the servers for these tests are installed', (context) => {
-  if (reason !== undefined) context.skip(reason);
-});
-
-describe.skipIf(reason !== undefined)('the HTTP API over a fleet', () => {
+describe('the HTTP API over a fleet', skipFor(reason), () => {
   let scratch: TempDir;
   let shop: ShopRepository;
   let local: Gateway;

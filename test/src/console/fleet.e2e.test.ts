@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
-import { eventually, missingServers, startEtcd, tempDir, type TempDir } from '@etcd-ops/test-kit';
+import { skipFor, eventually, missingServers, startEtcd, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startEtcdOps } from '../run-etcd-ops.ts';
@@ -12,11 +12,7 @@ import { startUi, type RunningUi } from './start-ui.ts';
 const reason = missingServers() ?? missingBrowser();
 const WAIT = { timeoutMs: 120_000 };
 
-test('a browser and the servers for these tests are installed', (context) => {
-  if (reason !== undefined) context.skip(reason);
-});
-
-describe.skipIf(reason !== undefined)('the console beside a daemon', () => {
+describe('the console beside a daemon', skipFor(reason), () => {
   let scratch: TempDir;
   let etcd: Awaited<ReturnType<typeof startEtcd>>;
   /** An etcd that closes every connection. */

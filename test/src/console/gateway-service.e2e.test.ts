@@ -3,7 +3,7 @@ import { AUDIT_STREAM, connectBus, inboxPrefix, type Bus } from '@etcd-ops/bus';
 import { EtcdKeys } from '@etcd-ops/etcd-client';
 import { BusUsers, hashPassword } from '@etcd-ops/gateway';
 import type { UndeleteSummary, Fleet, LiveState } from '@etcd-ops/http-api';
-import { eventually, missingServers, startEtcd, startNats, tempDir, type TempDir } from '@etcd-ops/test-kit';
+import { skipFor, eventually, missingServers, startEtcd, startNats, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startService, type ServiceProcess } from '../fleet/run-services.ts';
@@ -26,11 +26,7 @@ async function succeed(...args: string[]): Promise<void> {
   if (exitCode !== 0) throw new Error(stderr);
 }
 
-test('a browser and the servers for these tests are installed', (context) => {
-  if (reason !== undefined) context.skip(reason);
-});
-
-describe.skipIf(reason !== undefined)('the service gateway', () => {
+describe('the service gateway', skipFor(reason), () => {
   const opened = new AsyncDisposableStack();
   let scratch: TempDir;
   let nats: Awaited<ReturnType<typeof startNats>>;

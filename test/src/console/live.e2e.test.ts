@@ -1,6 +1,14 @@
 import { createGateway, listenLocally, LocalReads, type Gateway } from '@etcd-ops/gateway';
 import { LiveCluster, LiveSource } from '@etcd-ops/actions';
-import { eventually, missingServers, startEtcd, tempDir, type TempDir, type TestEtcd } from '@etcd-ops/test-kit';
+import {
+  skipFor,
+  eventually,
+  missingServers,
+  startEtcd,
+  tempDir,
+  type TempDir,
+  type TestEtcd,
+} from '@etcd-ops/test-kit';
 import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import {
@@ -22,11 +30,7 @@ const reason = missingServers() ?? missingBrowser();
 const NAMESPACE = '{"apiVersion":"v1","kind":"Namespace","metadata":{"name":"default"}}';
 const SECRET = '{"apiVersion":"v1","kind":"Secret","metadata":{"name":"db"},"data":{"password":"cMOkc3M="}}';
 
-test('a browser and the servers for these tests are installed', (context) => {
-  if (reason !== undefined) context.skip(reason);
-});
-
-describe.skipIf(reason !== undefined)('a running cluster in a browser', () => {
+describe('a running cluster in a browser', skipFor(reason), () => {
   let scratch: TempDir;
   let etcd: TestEtcd;
   let gateway: Gateway;

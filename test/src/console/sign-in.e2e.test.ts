@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { accessConfigSchema, FileUsers, hashPassword, listenFor, type Grant } from '@etcd-ops/gateway';
-import { freePorts, missingServers, tempDir, type TempDir } from '@etcd-ops/test-kit';
+import { skipFor, freePorts, missingServers, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { checkPage, pressByKeyboard, tabTo, typeByKeyboard } from './check-pages.ts';
@@ -18,7 +18,7 @@ const BUILD = join(ROOT, 'packages', 'console', 'src', 'build-pages.ts');
 const COMMAND = join(ROOT, 'bin', 'etcd-ops');
 const PASSWORD = 'correct horse battery';
 
-describe.skipIf(reason !== undefined)('signing in to the console', () => {
+describe('signing in to the console', skipFor(reason), () => {
   let scratch: TempDir;
   let shop: ShopRepository;
   let provider: OidcServer;

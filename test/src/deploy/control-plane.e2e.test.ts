@@ -1,6 +1,7 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
+  QUIET_VARIABLES,
   createAuthority,
   eventually,
   findVersitygw,
@@ -124,7 +125,12 @@ test('an API server accepts every manifest, and that for control-plane nodes bac
         const name = /^--([^=]+)=/.exec(arg)?.[1] ?? '';
         return name in here ? `--${name}=${here[name]}` : arg;
       });
-    const env = { PATH: process.env['PATH'], HOME: scratch.path, ETCD_OPS_TOOLS_DIR: toolsDirectory() };
+    const env = {
+      PATH: process.env['PATH'],
+      HOME: scratch.path,
+      ETCD_OPS_TOOLS_DIR: toolsDirectory(),
+      ...QUIET_VARIABLES,
+    };
     const node = await spawnGuarded(process.execPath, [MAIN, ...own, ...store], { env });
     running.defer(() => node.kill());
     nodes.set(port, node);

@@ -26,9 +26,10 @@ const LOAD = { writers: 8, valueBytesMax: 400_000, txnOpsMax: 2_000, without: ['
 /** Log entries that etcd keeps for slow followers (SnapshotCatchUpEntries): a member that is further behind gets a raft snapshot. */
 const CATCH_UP_ENTRIES = 5_000;
 
-test('etcd versions to compare with are installed', (context) => {
-  if (etcdVersions().length === 0) context.skip(missingBinary('etcd'));
-});
+test.for(etcdVersions().length === 0 ? [missingBinary('etcd')] : [])(
+  'the tests of each version of etcd',
+  (why, context) => context.skip(why),
+);
 
 describe.each(distinctEtcdVersions())('watched rows equal those of the file, byte for byte, on etcd %s', (version) => {
   test('on a follower, with auth, fragments, cuts and compactions', async () => {

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { programMain, toolsDirectory } from '@etcd-ops/test-kit';
+import { quietVariablesFor, programMain, toolsDirectory } from '@etcd-ops/test-kit';
 import { expect } from 'vitest';
 
 const RUN_TIMEOUT_MS = 60_000;
@@ -46,6 +46,7 @@ export async function runCli(args: readonly string[], options: CliOptions = {}):
       XDG_STATE_HOME: '/dev/null',
       ETCD_OPS_TOOLS_DIR: tools,
       NODE_COMPILE_CACHE: join(tools, 'compile-cache'),
+      ...quietVariablesFor(args),
       ...options.env,
     },
   });

@@ -1,5 +1,13 @@
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
-import { eventually, missingBinary, missingServers, startEtcd, startNats, tempDir } from '@etcd-ops/test-kit';
+import {
+  QUIET_SCHEDULE,
+  eventually,
+  missingBinary,
+  missingServers,
+  startEtcd,
+  startNats,
+  tempDir,
+} from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { startEtcdOps } from '../run-etcd-ops.ts';
 import { findNatsCli, runNats } from './nats-cli.ts';
@@ -18,7 +26,20 @@ test('the official command line finds the service, sends requests, restores and 
   mkdirSync(root);
   const file = scratch.file('clusters.yaml');
   const store = { provider: 'Local', bucket: scratch.file('backups') };
-  writeFileSync(file, JSON.stringify({ clusters: [{ name: 'prod', endpoints: [etcd.endpoint], store }] }));
+  writeFileSync(
+    file,
+    JSON.stringify({
+      clusters: [
+        {
+          name: 'prod',
+          endpoints: [etcd.endpoint],
+          store,
+          snapshots: { schedule: QUIET_SCHEDULE },
+          proof: { schedule: QUIET_SCHEDULE },
+        },
+      ],
+    }),
+  );
   await using daemon = startEtcdOps(
     ...['up', '--config', file, '--nats', nats.url, '--state-dir', scratch.file('state'), '--restore-root', root],
   );

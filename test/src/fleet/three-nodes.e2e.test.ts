@@ -13,7 +13,16 @@ import {
   type Bus,
 } from '@etcd-ops/bus';
 import { LocalStore, readInventory } from '@etcd-ops/core';
-import { etcdVersions, eventually, findBinary, hardLoad, missingBinary, startEtcd, tempDir } from '@etcd-ops/test-kit';
+import {
+  QUIET_SCHEDULE,
+  etcdVersions,
+  eventually,
+  findBinary,
+  hardLoad,
+  missingBinary,
+  startEtcd,
+  tempDir,
+} from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { StreamAudit } from '../chaos/checks/stream-audit.ts';
 import { clustersOf } from '../chaos/world/watchers.ts';
@@ -41,7 +50,12 @@ test('three nodes with two accounts: nodes are killed under load, and everything
   const bucket = scratch.file('backups');
   const root = scratch.file('restored');
   mkdirSync(root);
-  const spec = { name: CLUSTER, endpoints: [etcd.endpoint], snapshots: { deltaPeriodMs: 500 } };
+  const spec = {
+    name: CLUSTER,
+    endpoints: [etcd.endpoint],
+    snapshots: { schedule: QUIET_SCHEDULE, deltaPeriodMs: 500 },
+    proof: { schedule: QUIET_SCHEDULE },
+  };
   const file = scratch.file('clusters.yaml');
   writeFileSync(file, JSON.stringify({ defaults: { store: { provider: 'Local', bucket } }, clusters: [spec] }));
   const users = ['--nats-nkey', nkey('operator'), '--nats-ops-nkey', nkey('operator-ops')];

@@ -1,4 +1,5 @@
 import {
+  quietVariablesFor,
   programMain,
   SERVICE_NODE_FLAGS,
   serviceEnvironment,
@@ -34,6 +35,13 @@ export async function startRestorer(
 
 async function start(command: readonly string[], settings: Record<string, string>): Promise<GuardedProcess> {
   const tools = { ETCD_OPS_TOOLS_DIR: toolsDirectory() };
-  const env = { PATH: process.env['PATH'], HOME: '/nonexistent', ...serviceEnvironment(), ...tools, ...settings };
+  const env = {
+    PATH: process.env['PATH'],
+    HOME: '/nonexistent',
+    ...serviceEnvironment(),
+    ...tools,
+    ...quietVariablesFor(command.slice(1)),
+    ...settings,
+  };
   return await spawnGuarded(process.execPath, [...SERVICE_NODE_FLAGS, ...command], { env });
 }

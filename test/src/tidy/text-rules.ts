@@ -30,6 +30,22 @@ export const noTestIsRetried: Rule = (files) => [
   ),
 ];
 
+/** The summary of a run says why each test was skipped, and a test that only looks for a server proves nothing when it passes. */
+export const skipsSayWhy: Rule = (files) => [
+  ...find(files, isTestFile, /^[ \t]*(?:it|test|describe|suite)\.(?:skipIf|runIf|skip)\b|\bcontext\.skip\(\)/gm).map(
+    ({ file, found }) =>
+      `${file.path} holds ${found}, which gives no reason; write describe('...', skipFor(reason), ...) or context.skip(reason)`,
+  ),
+  ...find(
+    files,
+    isTestFile,
+    /^(?:it|test)\([^\n]*\{\n[^\n]*context\.skip\([^\n]*\n(?:  expect\(\w+\)[^\n]*\n)?\}\);/gm,
+  ).map(
+    ({ file }) =>
+      `${file.path} has a test that only skips or passes; use skipFor(reason), or test.for(reasons), which declares it only when it skips`,
+  ),
+];
+
 /** Test files of a worker share their modules: a replaced one has no effect, or stays for the next file. */
 export const noModuleIsReplaced: Rule = (files) =>
   find(files, isTestFile, /^[ \t]*vi\.(?:mock|doMock)\(/gm).map(

@@ -1,6 +1,6 @@
 import { clusterSpecSchema } from '@etcd-ops/bus';
 import { createLogger } from '@etcd-ops/service-kit';
-import { eventually, freePorts, missingServers, startEtcd, tempDir } from '@etcd-ops/test-kit';
+import { QUIET_SCHEDULE, eventually, freePorts, missingServers, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { runWhenElected } from './stand-by.ts';
 import { startDaemon, type Daemon } from '@etcd-ops/daemon';
@@ -18,6 +18,8 @@ test('of two daemons one backs the cluster up, and the other takes over when it 
     name: 'prod',
     endpoints: [etcd.endpoint],
     store: { provider: 'Local', bucket: scratch.file('store') },
+    snapshots: { schedule: QUIET_SCHEDULE },
+    proof: { schedule: QUIET_SCHEDULE },
   });
   const logger = createLogger({ level: 'silent', name: 'test' });
   const atWork = new Map<number, Daemon>();

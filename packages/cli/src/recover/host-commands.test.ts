@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { chownSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { RECEIPT_NAME } from '@etcd-ops/core';
-import { tempDir } from '@etcd-ops/test-kit';
+import { skipFor, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import type { MemberStart } from '@etcd-ops/actions';
 import { hostCommands, placeCommands, placeOf } from './host-commands.ts';
@@ -68,15 +68,19 @@ test('after an interruption between the two moves, the new data still gets into 
   expect(readdirSync(join(place, LOST))).toEqual(['old']);
 });
 
-test.skipIf(process.geteuid?.() !== 0)('on a new disk, the directory gets the owner of the data', async () => {
-  await using scratch = tempDir();
-  const [made, place] = [scratch.file('made'), scratch.file('etcd')];
-  makeData(made);
-  for (const path of [made, join(made, 'member')]) chownSync(path, 998, 996);
-  const commands = placeCommands([{ member, made, place }], { isOnHosts: false, token: TOKEN });
-  run(commands, scratch.file('bin'), scratch.path);
-  for (const path of [place, join(place, 'member')]) expect(statSync(path)).toMatchObject({ uid: 998, gid: 996 });
-});
+test(
+  'on a new disk, the directory gets the owner of the data',
+  skipFor(process.geteuid?.() === 0 ? undefined : 'only root may change owners'),
+  async () => {
+    await using scratch = tempDir();
+    const [made, place] = [scratch.file('made'), scratch.file('etcd')];
+    makeData(made);
+    for (const path of [made, join(made, 'member')]) chownSync(path, 998, 996);
+    const commands = placeCommands([{ member, made, place }], { isOnHosts: false, token: TOKEN });
+    run(commands, scratch.file('bin'), scratch.path);
+    for (const path of [place, join(place, 'member')]) expect(statSync(path)).toMatchObject({ uid: 998, gid: 996 });
+  },
+);
 
 test('an IPv6 address has brackets only for rsync', () => {
   const one = { member: { name: 'm1', peerUrls: ['https://[fd00::1]:2380'] }, made: 'new', place: '/var/lib/etcd' };

@@ -6,9 +6,9 @@ import { readEtcdHealth } from './etcd-health.ts';
 const versions = distinctEtcdVersions();
 const QUOTA_BYTES = 1_000_000;
 
-test('an etcd is installed', (context) => {
-  if (versions.length === 0) context.skip('no etcd');
-});
+test.for(versions.length === 0 ? ['no etcd'] : [])('the tests of each version of etcd', (why, context) =>
+  context.skip(why),
+);
 
 test.each(versions)('etcd %s reports its quota, and the alarm when it is reached', async (version) => {
   await using etcd = await startEtcd({ version, extraFlags: [`--quota-backend-bytes=${QUOTA_BYTES}`] });

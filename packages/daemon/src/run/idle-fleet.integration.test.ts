@@ -12,7 +12,16 @@ import { createMaintainerService } from '@etcd-ops/maintainer';
 import { createRestorerService, restorerSettings } from '@etcd-ops/restorer';
 import { createSchedulerService } from '@etcd-ops/scheduler';
 import { createLogger, createMetrics, createServiceContext, runServices, type Service } from '@etcd-ops/service-kit';
-import { EtcdStandIn, eventually, findBinary, missingBinary, S3Server, startNats, tempDir } from '@etcd-ops/test-kit';
+import {
+  QUIET_SCHEDULE,
+  EtcdStandIn,
+  eventually,
+  findBinary,
+  missingBinary,
+  S3Server,
+  startNats,
+  tempDir,
+} from '@etcd-ops/test-kit';
 import { createUploaderService, uploaderSettings } from '@etcd-ops/uploader';
 import { createWatcherService, watcherSettings } from '@etcd-ops/watcher';
 import { writeFile } from 'node:fs/promises';
@@ -35,10 +44,10 @@ async function register(bus: Bus, standIn: EtcdStandIn, store: object): Promise<
       name: `idle-${index}`,
       endpoints: [standIn.endpoint(index)],
       store,
-      snapshots: { schedule: '0 0 1 1 *', deltaPeriodMs: PERIOD_MS },
+      snapshots: { schedule: QUIET_SCHEDULE, deltaPeriodMs: PERIOD_MS },
       retention: { gcPeriodMs: PERIOD_MS },
       merging: { periodMs: PERIOD_MS },
-      proof: { schedule: '0 0 1 1 *', witnessPeriodMs: PERIOD_MS },
+      proof: { schedule: QUIET_SCHEDULE, witnessPeriodMs: PERIOD_MS },
       eventBytesMax: 1024 * 1024,
     });
     await ensureEventStream(bus, spec.name, { bytesMax: spec.eventBytesMax });

@@ -21,6 +21,7 @@ import {
 import { createSchedulerService } from '@etcd-ops/scheduler';
 import { createLogger, createMetrics, createServiceContext, runServices } from '@etcd-ops/service-kit';
 import {
+  QUIET_SCHEDULE,
   eventually,
   findBinary,
   missingBinary,
@@ -83,7 +84,8 @@ async function startDaemon(etcd: TestEtcd, dir: string, deltaPeriodMs: number): 
     name: CLUSTER,
     endpoints: [etcd.endpoint],
     store: { provider: 'Local', bucket: `${dir}/store` },
-    snapshots: { schedule: '0 0 1 1 *', deltaPeriodMs },
+    snapshots: { schedule: QUIET_SCHEDULE, deltaPeriodMs },
+    proof: { schedule: QUIET_SCHEDULE },
   });
   await ensureEventStream(bus, CLUSTER, { bytesMax: spec.eventBytesMax });
   await clusterSpecs(bus).put(clusterKey(CLUSTER), spec);

@@ -1,3 +1,4 @@
+import { skipFor } from '@etcd-ops/local-servers';
 import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { Readable } from 'node:stream';
@@ -35,8 +36,9 @@ function run(tool: string, args: string[], input: Buffer): Buffer {
 const PLAIN = Buffer.concat([Buffer.alloc(3_000_000, 'key value '), randomBytes(2_000_000), Buffer.alloc(9)]);
 
 for (const { codec, tool, unpack, pack } of TOOLS) {
-  describe.skipIf(!isThere(tool))(
+  describe(
     `${codec} and the program ${tool}${isThere(tool) ? '' : ' (not on this machine)'}`,
+    skipFor(isThere(tool) ? undefined : `no ${tool} on PATH`),
     () => {
       test.each([1, 6, LEVEL_MAX[codec]])('it reads what is written at level %d', async (level) => {
         const stored = await buffer(Readable.from([PLAIN]).pipe(compressStream(codec, level)));

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { findBinary, missingBinary } from '@etcd-ops/local-servers';
+import { skipFor, findBinary, missingBinary } from '@etcd-ops/local-servers';
 import { afterAll, describe, expect, test } from 'vitest';
 import { decryptBuffer, encryptBuffer } from './age-buffer.ts';
 import { AGE_CHUNK_BYTES } from './age-payload.ts';
@@ -19,11 +19,6 @@ const isThere = age !== undefined && keygen !== undefined;
 const directory = mkdtempSync(join(tmpdir(), 'etcd-ops-age-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true, maxRetries: 5 }));
 
-test('the age tool for these tests is available', (context) => {
-  if (!isThere) context.skip(missingBinary('age'));
-  expect(isThere).toBe(true);
-});
-
 function run(program: string, args: string[], input?: Buffer): Buffer {
   const { status, stdout, stderr } = spawnSync(program, args, { input, maxBuffer: 64 * 1024 * 1024 });
   expect(status, stderr.toString()).toBe(0);
@@ -36,7 +31,7 @@ function makeKey(name: string): { path: string; recipient: string } {
   return { path, recipient: run(keygen!, ['-y', path]).toString().trim() };
 }
 
-describe.skipIf(!isThere)('the age tool', () => {
+describe('the age tool', skipFor(isThere ? undefined : missingBinary('age')), () => {
   test.each([0, 1, AGE_CHUNK_BYTES, AGE_CHUNK_BYTES + 1, 5 * AGE_CHUNK_BYTES - 3])(
     'reads our files, and we read its files: %d bytes, two recipients',
     async (bytes) => {

@@ -14,9 +14,9 @@ import { Randomness } from './testing/randomness.ts';
 
 const versions = distinctEtcdVersions();
 
-test('an etcd is installed', (context) => {
-  if (versions.length === 0) context.skip(missingBinary('etcd'));
-});
+test.for(versions.length === 0 ? [missingBinary('etcd')] : [])('the tests of each version of etcd', (why, context) =>
+  context.skip(why),
+);
 
 describe.each(versions)('a store of etcd %s', (version) => {
   test('never compacted: facts, hashes, append and cut agree with the running etcd', async () => {

@@ -11,9 +11,9 @@ import { compactStore } from './compact-store.ts';
 
 const versions = distinctEtcdVersions();
 
-test('an etcd is installed', (context) => {
-  if (versions.length === 0) context.skip(missingBinary('etcd'));
-});
+test.for(versions.length === 0 ? [missingBinary('etcd')] : [])('the tests of each version of etcd', (why, context) =>
+  context.skip(why),
+);
 
 describe.each(versions)('compactStore of a store of etcd %s', (version) => {
   test.each([false, true])(

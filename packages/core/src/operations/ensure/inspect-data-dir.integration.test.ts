@@ -11,9 +11,9 @@ const SNAPSHOT_ENTRIES = 50;
 /** As after a purge: the first remaining segment begins after the first raft snapshot (entry 51) and before the second one (102). */
 const LATER_SEGMENT = '0000000000000001-0000000000000040.wal';
 
-test('there is an etcd to compare with', (context) => {
-  if (versions.length === 0) context.skip('no etcd');
-});
+test.for(versions.length === 0 ? ['no etcd'] : [])('the tests of each version of etcd', (why, context) =>
+  context.skip(why),
+);
 
 test.each(versions)('a log without a .snap file gives the same verdict as etcd %s', async (version) => {
   const late = ['--backend-batch-interval=1h', '--backend-batch-limit=100000000'];

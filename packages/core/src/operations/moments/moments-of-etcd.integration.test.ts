@@ -9,9 +9,9 @@ import { openFileMoment } from './open-file-moment.ts';
 
 const versions = distinctEtcdVersions();
 
-test('an etcd is installed', (context) => {
-  if (versions.length === 0) context.skip(missingBinary('etcd'));
-});
+test.for(versions.length === 0 ? [missingBinary('etcd')] : [])('the tests of each version of etcd', (why, context) =>
+  context.skip(why),
+);
 
 /** In the format of the gateway: bytes in base64, numbers as text, zeros omitted. */
 async function rangeOf(moment: Moment): Promise<unknown[]> {

@@ -15,9 +15,9 @@ import { replayLog, type ReplayedLog } from './replay-log.ts';
 const LATE_DATABASE = ['--backend-batch-interval=1h', '--backend-batch-limit=100000000'];
 const versions = distinctEtcdVersions();
 
-test('there is an etcd to compare with', (context) => {
-  if (versions.length === 0) context.skip('no etcd');
-});
+test.for(versions.length === 0 ? ['no etcd'] : [])('the tests of each version of etcd', (why, context) =>
+  context.skip(why),
+);
 
 test.each(versions)('etcd %s creates the same rows from its log', async (version) => {
   await using etcd = await startEtcd({ version, extraFlags: LATE_DATABASE });

@@ -11,9 +11,10 @@ interface V2Node {
 /** 3.6 has no v2 API any more. */
 const versions = etcdVersions().filter((version) => /^3\.[45]\./.test(version));
 
-test('an etcd with the v2 API is installed', (context) => {
-  if (versions.length === 0) context.skip(missingBinary('etcd', '3.4'));
-});
+test.for(versions.length === 0 ? [missingBinary('etcd', '3.4')] : [])(
+  'the tests of each version of etcd',
+  (why, context) => context.skip(why),
+);
 
 /** Snapshots after 20 entries: the keys are partly in a snapshot and partly in the log. */
 describe.each(versions)('the v2 keys of etcd %s', (version) => {

@@ -4,7 +4,14 @@ import { once } from 'node:events';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { eventually, findVersitygw, missingBinary, startVersitygw, type LocalS3Gateway } from '@etcd-ops/local-servers';
+import {
+  skipFor,
+  eventually,
+  findVersitygw,
+  missingBinary,
+  startVersitygw,
+  type LocalS3Gateway,
+} from '@etcd-ops/local-servers';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { collect } from '../common/collect.ts';
 import { describeObjectStore } from '../testing/object-store-conformance.ts';
@@ -14,11 +21,7 @@ import { BUCKET, S3World } from '../testing/s3-world.ts';
 
 const reason = findVersitygw() === undefined ? missingBinary('versitygw', '1') : undefined;
 
-test('a real S3 server is available', (context) => {
-  if (reason !== undefined) context.skip(reason);
-});
-
-describe.skipIf(reason !== undefined)('a real S3 server', () => {
+describe('a real S3 server', skipFor(reason), () => {
   let gateway: LocalS3Gateway;
   let directory: string;
   beforeAll(async () => {

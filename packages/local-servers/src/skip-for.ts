@@ -1,0 +1,7 @@
+/**
+ * Options of a suite or a test that is skipped if there is a reason. The summary of the run prints that reason, which vitest's `skipIf`
+ * has no place for.
+ */
+export function skipFor(reason: string | undefined): { skip?: true; meta?: { skipReason: string } } {
+  return reason === undefined ? {} : { skip: true, meta: { skipReason: reason } };
+}
