@@ -533,6 +533,9 @@ importers:
       '@etcd-ops/bus':
         specifier: workspace:*
         version: link:../bus
+      '@etcd-ops/console':
+        specifier: workspace:*
+        version: link:../console
       '@etcd-ops/core':
         specifier: workspace:*
         version: link:../core
@@ -542,6 +545,9 @@ importers:
       '@etcd-ops/garbage-collector':
         specifier: workspace:*
         version: link:../../services/garbage-collector
+      '@etcd-ops/gateway':
+        specifier: workspace:*
+        version: link:../../services/gateway
       '@etcd-ops/maintainer':
         specifier: workspace:*
         version: link:../../services/maintainer

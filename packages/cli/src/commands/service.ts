@@ -21,8 +21,8 @@ export const serviceCommand = defineCommand({
   ],
   exitCodes: [10],
   run: async (_, name) => {
-    const { runProcess } = await import('../ui/run-process.ts');
+    const { runService } = await import('../daemon/run-process.ts');
     // The parser refuses anything but the choices.
-    await runProcess(name as (typeof PROCESSES)[number]);
+    await runService(name as (typeof PROCESSES)[number]);
   },
 });

@@ -8,7 +8,7 @@ import {
   type RestorePlan,
   type Warning,
 } from '@etcd-ops/core';
-import { stateDirectory } from '../daemon/state-directory.ts';
+import { stateDirectory } from '@etcd-ops/daemon';
 import { identitiesOf, packingOf, type IdentityOptions, type PackingOptions } from '../options/packing-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';

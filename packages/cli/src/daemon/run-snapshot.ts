@@ -15,20 +15,20 @@ import type { RehearsalOptions } from '../options/rehearsal-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
 import {
-  HostFilesAlert,
   checkEtcd,
   type Daemon,
+  HostFilesAlert,
   natsAccess,
-  registerDaemon,
   type NatsOptions,
+  registerDaemon,
   startLastingDaemon,
+  stateDirectory,
   warnOfV2Keys,
 } from '@etcd-ops/daemon';
 import { clusterFromOptions, type ClusterOptions } from './cluster-from-options.ts';
 import { emitFull, type FullAudience } from './emit-full.ts';
 import { HostFilesBackup } from './host-files.ts';
 import { runOnce } from './run-once.ts';
-import { stateDirectory } from './state-directory.ts';
 import { runWhenElected } from './stand-by.ts';
 
 export interface SnapshotOptions

@@ -2,7 +2,7 @@ import type { ClusterSpec } from '@etcd-ops/bus';
 import { describeStoreSpec } from '@etcd-ops/core';
 import { stringify } from 'yaml';
 import { formatDuration, ownText, renderTable } from '@etcd-ops/messages';
-import type { ListedSpec, StoredSpec } from './read-specs.ts';
+import type { ListedSpec, StoredSpec } from '@etcd-ops/daemon';
 
 export function renderClusters(clusters: readonly ListedSpec[]): string {
   if (clusters.length === 0) return ownText({ en: 'No cluster is managed.', zh: '尚未管理任何集群。' });

@@ -2,17 +2,27 @@ import { basename, dirname, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { clusterKey, clusterSpecs, ensureEventStream, type Bus, type ClusterSpec } from '@etcd-ops/bus';
 import { describeStoreSpec, EtcdOpsError, readRecipients } from '@etcd-ops/core';
-import { etcdWarnings, type NatsOptions, parseClusters, sharedEndpoints } from '@etcd-ops/daemon';
+import {
+  checkSpec,
+  connectFleet,
+  editSpec,
+  etcdWarnings,
+  hasLabels,
+  labelsOf,
+  type NatsOptions,
+  parseClusters,
+  readSpecs,
+  replicasOf,
+  sharedEndpoints,
+  specOf,
+  type StoredSpec,
+} from '@etcd-ops/daemon';
 import { readSettingsText } from '@etcd-ops/actions';
 import { clusterFromOptions, type ClusterOptions } from '../daemon/cluster-from-options.ts';
 import { withEtcdctlVariables } from '../daemon/etcdctl-variables.ts';
 import { ownText, UsageError } from '@etcd-ops/messages';
 import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
-import { checkSpec, editSpec } from './edit-spec.ts';
-import { connectFleet, replicasOf } from './fleet-bus.ts';
-import { hasLabels, labelsOf } from './labels.ts';
-import { readSpecs, specOf, type StoredSpec } from './read-specs.ts';
 import { renderClusters, renderSpec } from './render-clusters.ts';
 
 export type ClusterAction = 'add' | 'edit' | 'remove' | 'list' | 'show';

@@ -1,10 +1,12 @@
 import { CLUSTERS_BUCKET, connectBus, ensureTopology, inboxPrefix, type Bus, type ClusterSpec } from '@etcd-ops/bus';
 import { describeStoreSpec, EtcdOpsError } from '@etcd-ops/core';
 import {
+  connectFleet,
   natsAccess,
   type NatsOptions,
   opsOptions,
   type OpsOptions,
+  readSpecs,
   requestOptions,
   sharedEndpoints,
 } from '@etcd-ops/daemon';
@@ -13,8 +15,6 @@ import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ownText, renderTable } from '@etcd-ops/messages';
 import { storeSpec } from '../store/store-spec.ts';
-import { connectFleet } from './fleet-bus.ts';
-import { readSpecs } from './read-specs.ts';
 import { create } from './run-cluster.ts';
 import { isSamePlace, readStoredSpecs, type StoredConfiguration } from '../store/stored-specs.ts';
 import { openGivenStore } from '../store/open-given-store.ts';

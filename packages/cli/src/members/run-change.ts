@@ -1,9 +1,8 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import { processEnvironment } from '@etcd-ops/service-kit';
 import { languageOf, type LocalizedText, UsageError } from '@etcd-ops/messages';
-import { stateDirectory } from '../daemon/state-directory.ts';
+import { type OpsOptions, stateDirectory } from '@etcd-ops/daemon';
 import { passwordFileOf } from '../daemon/password-file.ts';
-import type { OpsOptions } from '@etcd-ops/daemon';
 import type { FirstBackup } from '../first-backup/backup-first.ts';
 import { describeBackup } from '../first-backup/describe-backup.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';

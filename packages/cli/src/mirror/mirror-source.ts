@@ -2,7 +2,7 @@ import { FOREGROUND_SHARE, type MirrorSource } from '@etcd-ops/actions';
 import { lastEvent } from '@etcd-ops/bus';
 import { systemClock } from '@etcd-ops/core';
 import { ComparedCluster, LiveSource, RepositorySource } from '@etcd-ops/mirror';
-import { stateDirectory } from '../daemon/state-directory.ts';
+import { stateDirectory } from '@etcd-ops/daemon';
 import { openRepository } from '../moments/open-repository.ts';
 import type { ProgressLine } from '../output/progress-line.ts';
 import { backupsOf } from './backups-of.ts';

@@ -10,7 +10,7 @@ import {
 } from '@etcd-ops/mirror';
 import { createLogger, createMetrics, startHealthServer, type Service } from '@etcd-ops/service-kit';
 import { parseAddress } from '../daemon/run-snapshot.ts';
-import { stateDirectory } from '../daemon/state-directory.ts';
+import { stateDirectory } from '@etcd-ops/daemon';
 import { openRepository } from '../moments/open-repository.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { ProgressLine } from '../output/progress-line.ts';

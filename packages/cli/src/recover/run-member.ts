@@ -4,7 +4,7 @@ import { disarm, EtcdCluster, type EtcdAccess } from '@etcd-ops/etcd-client';
 import { etcdAccess, processEnvironment } from '@etcd-ops/service-kit';
 import { clusterToChange } from '../first-backup/cluster-to-change.ts';
 import { describeBackup } from '../first-backup/describe-backup.ts';
-import { stateDirectory } from '../daemon/state-directory.ts';
+import { stateDirectory } from '@etcd-ops/daemon';
 import { languageOf, type Language } from '@etcd-ops/messages';
 import { findMember } from '../members/find-member.ts';
 import { agreementOf, areAllEqual } from '../members/judge-members.ts';

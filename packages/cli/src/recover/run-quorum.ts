@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { parseInitialCluster } from '@etcd-ops/core';
-import { stateDirectory } from '../daemon/state-directory.ts';
+import { stateDirectory } from '@etcd-ops/daemon';
 import { askPeers } from '../ensure/live-peers.ts';
 import { clusterToChange, type ClusterToChange } from '../first-backup/cluster-to-change.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';

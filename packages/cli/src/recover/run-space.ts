@@ -5,7 +5,7 @@ import { createLogger, etcdAccess, processEnvironment, systemClock, type Logger 
 import type { BackupFirstOptions } from '../first-backup/backup-first.ts';
 import { clusterToChange } from '../first-backup/cluster-to-change.ts';
 import { describeBackup } from '../first-backup/describe-backup.ts';
-import { stateDirectory } from '../daemon/state-directory.ts';
+import { stateDirectory } from '@etcd-ops/daemon';
 import { formatBytes, formatCount, languageOf, renderTable } from '@etcd-ops/messages';
 import { readMembers } from '../members/read-members.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';

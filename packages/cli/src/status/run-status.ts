@@ -9,15 +9,15 @@ import {
 } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import {
-  readHostFilesFailures,
   localDaemon,
   natsAccess,
   type NatsAccess,
   type NatsOptions,
   type OpsOptions,
+  readHostFilesFailures,
   requestOptions,
+  stateDirectory,
 } from '@etcd-ops/daemon';
-import { stateDirectory } from '../daemon/state-directory.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { processEnvironment } from '@etcd-ops/service-kit';

@@ -1,8 +1,6 @@
 import { callApi, statusAnswerSchema } from '@etcd-ops/bus';
-import type { NatsAccess, NatsOptions } from '@etcd-ops/daemon';
+import { connectFleet, type NatsAccess, type NatsOptions, readSpecs } from '@etcd-ops/daemon';
 import { connectTo } from '../first-backup/connect-requests.ts';
-import { connectFleet } from '../fleet/fleet-bus.ts';
-import { readSpecs } from '../fleet/read-specs.ts';
 import { connectReader, type RemoteOptions } from '../moments/remote-reads.ts';
 import { knownBySpec, type KnownCluster } from './known-cluster.ts';
 

@@ -1,11 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseEnv } from 'node:util';
-import { readFleetFile } from '@etcd-ops/daemon';
+import { readFleetFile, stateDirectory } from '@etcd-ops/daemon';
 import { readCommandLine } from '../command-line/command-line.ts';
 import { snapshotCommand } from '../commands/snapshot.ts';
 import { etcdctlOptions } from '../daemon/etcdctl-variables.ts';
-import { stateDirectory } from '../daemon/state-directory.ts';
 import { etcdFlags } from '../options/etcd-options.ts';
 import { ENDPOINTS_DEFAULT } from '../options/etcd-spec.ts';
 import { flagsOf } from '../options/flag-index.ts';

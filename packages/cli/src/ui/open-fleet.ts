@@ -1,8 +1,7 @@
 import { resolve } from 'node:path';
 import { connectBus, inboxPrefix, readConnectionFile, withoutCredentials } from '@etcd-ops/bus';
 import { FleetLines, RemoteReads, type FleetConnection } from '@etcd-ops/gateway';
-import { inboxRole, localDaemon, natsAccess, type NatsAccess, requestOptions } from '@etcd-ops/daemon';
-import { stateDirectory } from '../daemon/state-directory.ts';
+import { inboxRole, localDaemon, natsAccess, type NatsAccess, requestOptions, stateDirectory } from '@etcd-ops/daemon';
 import type { IdentityOptions } from '../options/packing-options.ts';
 import type { RemoteReadOptions } from '../options/nats-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';

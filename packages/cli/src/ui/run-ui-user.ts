@@ -8,9 +8,7 @@ import {
   type User,
   type Users,
 } from '@etcd-ops/gateway';
-import { natsAccess, type NatsOptions, type OpsOptions, requestOptions } from '@etcd-ops/daemon';
-import { replicasOf } from '../fleet/fleet-bus.ts';
-import { labelsOf } from '../fleet/labels.ts';
+import { labelsOf, natsAccess, type NatsOptions, type OpsOptions, replicasOf, requestOptions } from '@etcd-ops/daemon';
 import { type LocalizedText, renderTable, UsageError } from '@etcd-ops/messages';
 import { emitText } from '../output/emit.ts';
 import { askPassword } from './ask-password.ts';

@@ -2,8 +2,12 @@ import { runMain } from '@etcd-ops/service-kit';
 import type { ServiceName } from '@etcd-ops/values';
 
 /** Runs a service exactly as its own `main.ts` does; each service is loaded only on request. Never returns. */
-export async function runService(name: ServiceName): Promise<never> {
+export async function runService(name: ServiceName | 'gateway'): Promise<never> {
   switch (name) {
+    case 'gateway': {
+      const { runGateway } = await import('../console/gateway-service.ts');
+      return await runGateway();
+    }
     case 'scheduler': {
       const { createSchedulerService, schedulerSettings } = await import('@etcd-ops/scheduler');
       return await runMain({ name, settings: schedulerSettings, create: createSchedulerService });

@@ -1,7 +1,10 @@
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
 import { parse } from 'yaml';
 import { localize, UsageError, type UsageProblem } from '@etcd-ops/messages';
-import { type ReadSpec, readSpecOrFaults, readWrittenSpec, resolveSpec, withFleetDefaults } from '@etcd-ops/daemon';
+import { type ReadSpec, readSpecOrFaults } from '../run/spec-faults.ts';
+import { readWrittenSpec } from './written-spec.ts';
+import { resolveSpec } from './resolve-spec.ts';
+import { withFleetDefaults } from './fleet-defaults.ts';
 
 export interface SpecEdit {
   /** `snapshots.schedule=0 * * * *`; the value is YAML unless the field is a text. */

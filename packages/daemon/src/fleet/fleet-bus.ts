@@ -1,7 +1,8 @@
 import { connectBus, inboxPrefix, readConnectionFile, TASKS_STREAM, type Bus } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { localDaemon, natsAccess, type NatsOptions } from '@etcd-ops/daemon';
-import { stateDirectory } from '../daemon/state-directory.ts';
+import { localDaemon } from '../run/local-daemon.ts';
+import { natsAccess, type NatsOptions } from '../run/nats-access.ts';
+import { stateDirectory } from '../run/state-directory.ts';
 
 export interface FleetBusOptions extends NatsOptions {
   stateDir?: string;

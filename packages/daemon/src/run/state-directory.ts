@@ -1,13 +1,12 @@
 import { join, resolve } from 'node:path';
 import { encodeClusterName } from '@etcd-ops/core';
-import type { RepositoryOptions } from '../options/repository-options.ts';
 
 /**
  * Next to the repositories: users need one flag fewer, a stale directory is found again, and a full can be renamed from the spool into the
  * repository instead of copied.
  */
 export function stateDirectory(
-  options: Pick<RepositoryOptions, 'storageProvider' | 'bucket' | 'clusterName'>,
+  options: { storageProvider: string; bucket: string; clusterName: string },
   workingDirectory = '.',
 ): string {
   const cluster = encodeClusterName(options.clusterName);
