@@ -116,10 +116,10 @@ function allowedImports(directory: string, serviceNames: readonly string[]): rea
   if (directory.startsWith('services/')) return belowServices;
   if (!directory.startsWith('packages/')) return undefined;
   const name = posix.basename(directory);
-  const belowDaemon = [...belowServices, 'local-servers', ...serviceNames];
+  const belowDaemon = [...belowServices, 'console', 'local-servers', ...serviceNames];
   if (name === 'daemon') return belowDaemon;
   if (name === 'demo') return [...belowDaemon, 'daemon'];
-  return name === 'cli' ? [...belowDaemon, 'console', 'daemon', 'demo'] : (belowPackages[name] ?? []);
+  return name === 'cli' ? [...belowDaemon, 'daemon', 'demo'] : (belowPackages[name] ?? []);
 }
 
 function declared(manifestText: string): { name: string; development: boolean }[] {
