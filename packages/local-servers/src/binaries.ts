@@ -15,6 +15,7 @@ const VERSION_ARGUMENTS = {
   prometheus: ['--version'],
   nats: ['--version'],
   'kube-apiserver': ['--version'],
+  kubectl: ['version', '--client'],
   helm: ['version', '--template={{.Version}}'],
 } as const satisfies Record<string, readonly string[]>;
 
