@@ -77,6 +77,7 @@ test('the runbooks repair and restore clusters as pasted', async (context) => {
 const IN_BOTH_LANGUAGES = [
   'README',
   'docs/UNDELETE',
+  'docs/UNDELETE-KUBERNETES',
   'docs/operations/care',
   'docs/operations/console',
   'docs/operations/distributions',

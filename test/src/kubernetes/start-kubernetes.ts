@@ -28,10 +28,16 @@ export type KubernetesObject = Record<string, unknown> & {
 
 export interface TestKubernetes extends AsyncDisposable {
   readonly etcd: TestEtcd;
+  /** For kubectl and Helm. */
+  readonly kubeconfig: string;
   /** Answers what the API server says; failures are thrown with its message. */
   call: (method: 'GET' | 'POST' | 'PUT' | 'DELETE', path: string, body?: unknown) => Promise<KubernetesObject>;
   /** Collects what a client sees that watches a collection, beginning with the existing objects. */
   watch: (collection: string) => WatchEvent[];
+  /** Starts the controllers, where they do not run. They know the custom kinds that exist by then at once, later ones after 30 s. */
+  startControllers: () => Promise<void>;
+  /** Ends API server and controllers, and starts the API server again, which reads its files anew. */
+  restartApiServer: () => Promise<void>;
 }
 
 export interface WatchEvent {
@@ -52,10 +58,16 @@ export interface KubernetesOptions {
   tls?: CertificateFiles;
   /** Default true. */
   controllers?: boolean;
+  /** Further flags of the API server. */
+  flags?: readonly string[];
 }
 
 /** An API server and its controllers on an etcd of their own, on loopback; without nodes, so pods stay pending. */
-export async function startKubernetes({ tls, controllers = true }: KubernetesOptions = {}): Promise<TestKubernetes> {
+export async function startKubernetes({
+  tls,
+  controllers = true,
+  flags = [],
+}: KubernetesOptions = {}): Promise<TestKubernetes> {
   const apiServer = findApiServer()!;
   await using started = new AsyncDisposableStack();
   const directory = tempDir();
@@ -66,7 +78,7 @@ export async function startKubernetes({ tls, controllers = true }: KubernetesOpt
   await mkdir(certificates);
   const files = await writeCredentials(directory.path, { port, certificates });
 
-  const server = await startGuarded(started, apiServer, [
+  const serverFlags = [
     ...(tls === undefined
       ? []
       : ['--etcd-cafile', tls.caFile, '--etcd-certfile', tls.certFile, '--etcd-keyfile', tls.keyFile]),
@@ -76,41 +88,53 @@ export async function startKubernetes({ tls, controllers = true }: KubernetesOpt
     ...['--service-account-signing-key-file', files.privateKey, '--service-cluster-ip-range', '10.96.0.0/24'],
     // It would publish its own address, which must not be that of loopback.
     ...['--endpoint-reconciler-type', 'none'],
-  ]);
-  const call = callerOf(port);
-  const watch = watcherOf(port, started);
-  await eventually(
-    async () => {
-      if (!server.running) throw new Error(server.log());
-      await call('GET', '/api/v1/namespaces/default');
-    },
-    { timeoutMs: START_TIMEOUT_MS },
-  );
-  if (!controllers) {
-    const alone = started.move();
-    return { etcd, call, watch, [Symbol.asyncDispose]: () => alone.disposeAsync() };
-  }
-  await startGuarded(started, join(dirname(apiServer), 'kube-controller-manager'), [
+    ...flags,
+  ];
+  const managerFlags = [
     ...['--kubeconfig', files.kubeconfig, '--service-account-private-key-file', files.privateKey],
     ...['--root-ca-file', join(certificates, 'apiserver.crt'), '--leader-elect=false'],
     ...['--bind-address', '127.0.0.1', '--secure-port', String(managerPort), '--cert-dir', certificates],
-  ]);
-  // The first thing that its controllers make.
-  await eventually(() => call('GET', '/api/v1/namespaces/default/serviceaccounts/default'), {
-    timeoutMs: START_TIMEOUT_MS,
-  });
+    // The default folder is outside of the test's, and the default rate makes deleting a namespace slow.
+    ...['--flex-volume-plugin-dir', directory.file('plugins'), '--kube-api-qps', '500', '--kube-api-burst', '1000'],
+    ...['--pvclaimbinder-sync-period', '1s'],
+  ];
+  const call = callerOf(port);
+  let [server, manager]: (GuardedProcess | undefined)[] = [];
+  // An API server that is asked to stop waits a minute for its watches, and has no state of its own.
+  const kill = async (): Promise<void> => void (await Promise.all([manager?.kill(), server?.kill()]));
+  started.defer(kill);
+  const restartApiServer = async (): Promise<void> => {
+    await kill();
+    manager = undefined;
+    server = await spawnGuarded(apiServer, serverFlags);
+    await untilAnswered(server, () => call('GET', '/api/v1/namespaces/default'));
+  };
+  const startControllers = async (): Promise<void> => {
+    if (manager !== undefined) return;
+    const account = '/api/v1/namespaces/default/serviceaccounts/default';
+    // Its return shows that the controllers run.
+    await call('DELETE', account).catch(() => undefined);
+    manager = await spawnGuarded(join(dirname(apiServer), 'kube-controller-manager'), managerFlags);
+    await untilAnswered(manager, () => call('GET', account));
+  };
+  const watch = watcherOf(port, started);
+  await restartApiServer();
+  if (controllers) await startControllers();
   const running = started.move();
-  return { etcd, call, watch, [Symbol.asyncDispose]: () => running.disposeAsync() };
+  return {
+    etcd,
+    kubeconfig: files.kubeconfig,
+    call,
+    watch,
+    startControllers,
+    restartApiServer,
+    [Symbol.asyncDispose]: () => running.disposeAsync(),
+  };
 }
 
-async function startGuarded(
-  started: AsyncDisposableStack,
-  path: string,
-  args: readonly string[],
-): Promise<GuardedProcess> {
-  const process = await spawnGuarded(path, args);
-  started.defer(() => process.stop());
-  return process;
+async function untilAnswered(server: GuardedProcess, ask: () => Promise<unknown>): Promise<void> {
+  await eventually(async () => !server.running || (await ask()), { timeoutMs: START_TIMEOUT_MS, intervalMs: 200 });
+  if (!server.running) throw new Error(server.log());
 }
 
 async function writeCredentials(directory: string, { port, certificates }: { port: number; certificates: string }) {

@@ -1,0 +1,90 @@
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Random } from '@etcd-ops/test-kit';
+import type { ClusterState } from './cluster-state.ts';
+import type { DrillWorld } from './drill-world.ts';
+import { CONFIG_MAP, DEFINITIONS, DEPLOYMENT, SECRET, type Shop } from './shop.ts';
+
+interface Scene {
+  world: DrillWorld;
+  shop: Shop;
+  before: ClusterState;
+  random: Random;
+}
+
+export interface Accident {
+  /** Runs before the state is noted that must come back. */
+  prepare?: (scene: Omit<Scene, 'before'>) => Promise<void>;
+  /** @returns the flags with which an administrator undoes it. */
+  happen: (scene: Scene) => Promise<string[]>;
+  /** Reasons for which undelete may leave something out. */
+  excuses?: readonly string[];
+  /** The undo is `kubectl apply` of the manifests. */
+  isApplied?: boolean;
+}
+
+async function deleteNamespace({ world, shop }: Scene): Promise<string[]> {
+  await world.kubernetes.call('DELETE', `/api/v1/namespaces/${shop.namespace}`);
+  return ['--namespace', shop.namespace];
+}
+
+export const ACCIDENTS = {
+  namespace: { happen: deleteNamespace },
+  manifests: { happen: deleteNamespace, isApplied: true },
+  /** GitOps makes the namespace again, with other content. */
+  recreated: {
+    excuses: ['volume', 'identity'],
+    happen: async (scene) => {
+      const { world, shop, before } = scene;
+      const flags = await deleteNamespace(scene);
+      await world.settle();
+      await shop.open();
+      await shop.make(CONFIG_MAP, 'settings', { data: { mode: 'new' } });
+      await shop.make(SECRET, 'password', { stringData: { password: 'new' } });
+      await shop.deploy('web');
+      if (before.has(`/apis/apps/v1/namespaces/${shop.namespace}/statefulsets/db`)) await shop.statefulSet('db');
+      return [...flags, '--overwrite'];
+    },
+  },
+  /** One object, with all that it owns. */
+  object: {
+    happen: async ({ world, shop, random }) => {
+      const [kind, name] = random.pick([
+        [DEPLOYMENT, 'web'],
+        [DEPLOYMENT, 'web'],
+        [SECRET, 'password'],
+        [{ apiVersion: 'drill.example/v1', kind: 'Widget', plural: 'widgets' }, 'main'],
+      ] as const);
+      const propagationPolicy = random.pick(['Background', 'Foreground']);
+      await world.kubernetes.call('DELETE', shop.pathOf(kind, name), { propagationPolicy });
+      return ['--namespace', shop.namespace, '--kind', kind.plural, '--object-name', name];
+    },
+  },
+  definition: {
+    happen: async ({ world }) => {
+      await world.kubernetes.call('DELETE', `${DEFINITIONS}/widgets.drill.example`);
+      return ['--kind', 'crd', '--object-name', 'widgets.drill.example'];
+    },
+  },
+  release: {
+    excuses: ['outside'],
+    prepare: async ({ world, shop, random }) => {
+      const chart = world.scratch.file(`chart-${shop.namespace}`);
+      const objects = [
+        { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'news' }, data: { a: 'b' } },
+        { apiVersion: 'v1', kind: 'Service', metadata: { name: 'news' }, spec: { ports: [{ port: 80 }] } },
+        { apiVersion: 'rbac.authorization.k8s.io/v1', kind: 'ClusterRole', metadata: { name: shop.namespace } },
+      ].slice(0, random.integer(2, 3));
+      await mkdir(join(chart, 'templates'), { recursive: true });
+      await writeFile(join(chart, 'Chart.yaml'), 'apiVersion: v2\nname: news\nversion: 0.1.0\n');
+      await writeFile(join(chart, 'templates', 'all.yaml'), objects.map((one) => JSON.stringify(one)).join('\n---\n'));
+      await world.run('helm', 'install', 'news', chart, '--namespace', shop.namespace, '--disable-openapi-validation');
+    },
+    happen: async ({ world, shop }) => {
+      await world.run('helm', 'uninstall', 'news', '--namespace', shop.namespace);
+      return ['--namespace', shop.namespace];
+    },
+  },
+} as const satisfies Record<string, Accident>;
+
+export type AccidentName = keyof typeof ACCIDENTS;

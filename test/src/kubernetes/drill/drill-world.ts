@@ -1,0 +1,182 @@
+import { execFile } from 'node:child_process';
+import { writeFile } from 'node:fs/promises';
+import { promisify } from 'node:util';
+import {
+  eventually,
+  findBinary,
+  programMain,
+  spawnGuarded,
+  tempDir,
+  type Random,
+  type TempDir,
+} from '@etcd-ops/test-kit';
+import { plainEnvironment } from '../../chaos/world/chaos-env.ts';
+import { runCli, type CliResult } from '../../failures/run-cli.ts';
+import { startKubernetes, type TestKubernetes } from '../start-kubernetes.ts';
+import { listCluster, PATIENCE, settledState, type ClusterState } from './cluster-state.ts';
+import { CUSTOM_KINDS, definitionOf, DEFINITIONS, HOLD } from './shop.ts';
+
+export const PROVIDERS = ['aescbc', 'aesgcm', 'secretbox'] as const;
+
+export interface WorldOptions {
+  /** The `resources` of the EncryptionConfiguration; empty: there is none. */
+  encrypted: readonly string[];
+  cbor: boolean;
+  registryPrefix: string;
+}
+
+interface Key {
+  provider: (typeof PROVIDERS)[number];
+  name: string;
+  secret: string;
+}
+
+/** A control plane without nodes, with continuous backups. */
+export class DrillWorld implements AsyncDisposable {
+  readonly options: WorldOptions;
+  readonly scratch: TempDir;
+  readonly #started = new AsyncDisposableStack();
+  readonly #random: Random;
+  #kubernetes!: TestKubernetes;
+  #key: Key;
+
+  static async start(options: WorldOptions, random: Random): Promise<DrillWorld> {
+    const world = new DrillWorld(options, random);
+    try {
+      await world.#start();
+      return world;
+    } catch (error) {
+      await world[Symbol.asyncDispose]();
+      throw error;
+    }
+  }
+
+  private constructor(options: WorldOptions, random: Random) {
+    this.options = options;
+    this.#random = random;
+    this.scratch = this.#started.use(tempDir());
+    this.#key = this.#newKey('key1');
+  }
+
+  get kubernetes(): TestKubernetes {
+    return this.#kubernetes;
+  }
+
+  /** The file that the API server reads. */
+  get encryptionConfig(): string {
+    return this.scratch.file('encryption.json');
+  }
+
+  async #start(): Promise<void> {
+    const { encrypted, cbor, registryPrefix } = this.options;
+    await this.#configure([this.#key]);
+    const flags = [
+      `--etcd-prefix=${registryPrefix}`,
+      ...(encrypted.length === 0 ? [] : [`--encryption-provider-config=${this.encryptionConfig}`]),
+      ...(cbor ? ['--feature-gates=CBORServingAndStorage=true'] : []),
+    ];
+    this.#kubernetes = this.#started.use(await startKubernetes({ controllers: false, flags }));
+    const { call } = this.#kubernetes;
+    const daemon = await spawnGuarded(
+      process.execPath,
+      [programMain(), 'snapshot', '--delta-snapshot-period', '1s', ...this.#repository()],
+      { env: { ...plainEnvironment(), ...this.#toolsVariable() } },
+    );
+    this.#started.defer(() => daemon.stop());
+    await this.defineKinds();
+    const keep = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'keep' }, stringData: { a: 'b' } };
+    await call('POST', '/api/v1/namespaces/default/secrets', keep);
+    await this.#kubernetes.startControllers();
+    await eventually(async () => {
+      if (!daemon.running) throw new Error(daemon.log());
+      return (await runCli(['get', '/', ...this.#repository()], this.#cliOptions())).exitCode === 0;
+    }, PATIENCE);
+  }
+
+  /** Creates the custom kinds that do not exist, and waits until they are served. */
+  async defineKinds(): Promise<void> {
+    const { call } = this.#kubernetes;
+    for (const kind of CUSTOM_KINDS) {
+      const definition = definitionOf(kind);
+      await call('GET', `${DEFINITIONS}/${definition.metadata.name}`).catch(() =>
+        call('POST', DEFINITIONS, definition),
+      );
+      await eventually(() => call('GET', `/apis/${kind.apiVersion}/${kind.plural}`), PATIENCE);
+    }
+  }
+
+  #newKey(name: string): Key {
+    return { provider: this.#random.pick(PROVIDERS), name, secret: this.#random.bytes(32).toString('base64') };
+  }
+
+  async #configure(keys: readonly Key[]): Promise<void> {
+    const providers = [...keys.map(({ provider, ...key }) => ({ [provider]: { keys: [key] } })), { identity: {} }];
+    const resources = [{ resources: this.options.encrypted, providers }];
+    const config = { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'EncryptionConfiguration', resources };
+    await writeFile(this.encryptionConfig, JSON.stringify(config));
+  }
+
+  /** Rotates the key as Kubernetes' manual says, and retires the old one. `sameName` does so twice, back to the first name. */
+  async rotate({ sameName }: { sameName: boolean }): Promise<void> {
+    const { provider, name } = this.#key;
+    const next = this.#newKey(name === 'key1' ? 'key2' : 'key1');
+    for (const key of sameName ? [next, { ...this.#newKey(name), provider }] : [next]) {
+      await this.#configure([key, this.#key]);
+      await this.#kubernetes.restartApiServer();
+      const state = await eventually(() => listCluster(this.#kubernetes), PATIENCE);
+      for (const { path, plural, object } of state.values()) {
+        const isEncrypted = this.options.encrypted.some((resource) => resource.split('.')[0] === plural);
+        if (isEncrypted) await this.#kubernetes.call('PUT', path, object);
+      }
+      this.#key = key;
+    }
+    await this.#configure([this.#key]);
+    await this.#kubernetes.restartApiServer();
+    await this.defineKinds();
+    await this.#kubernetes.startControllers();
+  }
+
+  /** Waits for the controllers. Meanwhile it removes finalizers as an operator does, and released volumes as a provisioner does. */
+  async settle(): Promise<ClusterState> {
+    const { call } = this.#kubernetes;
+    return await settledState(this.#kubernetes, async (state) => {
+      for (const { path, object } of state.values()) {
+        const { metadata, spec, status } = object as typeof object & Record<'spec' | 'status', Record<string, unknown>>;
+        const finalizers = (metadata['finalizers'] ?? []) as string[];
+        if (metadata.deletionTimestamp !== undefined && finalizers.includes(HOLD)) {
+          const others = finalizers.filter((finalizer) => finalizer !== HOLD);
+          await call('PUT', path, { ...object, metadata: { ...metadata, finalizers: others } });
+        }
+        const isDeleted = object.kind === 'PersistentVolume' && spec['persistentVolumeReclaimPolicy'] === 'Delete';
+        if (isDeleted && status['phase'] === 'Released') await call('DELETE', path);
+      }
+    });
+  }
+
+  async undelete(args: readonly string[]): Promise<CliResult> {
+    return await runCli(['undelete', ...args, ...this.#repository()], this.#cliOptions());
+  }
+
+  async run(program: 'helm' | 'kubectl', ...args: string[]): Promise<void> {
+    const env = { HOME: this.scratch.file('home'), KUBECONFIG: this.#kubernetes.kubeconfig };
+    await promisify(execFile)(findBinary(program, program === 'helm' ? '3' : '1')!, args, { env });
+  }
+
+  #repository(): string[] {
+    const { endpoint } = this.#kubernetes.etcd;
+    return ['--bucket', this.scratch.file('backups'), '--cluster-name', 'drill', '--endpoints', endpoint];
+  }
+
+  #toolsVariable(): Record<string, string> {
+    const tools = process.env['ETCD_OPS_TOOLS_DIR'];
+    return tools === undefined ? {} : { ETCD_OPS_TOOLS_DIR: tools };
+  }
+
+  #cliOptions() {
+    return { env: { XDG_CACHE_HOME: this.scratch.file('cache') }, timeoutMs: PATIENCE.timeoutMs };
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#started.disposeAsync();
+  }
+}

@@ -1,0 +1,115 @@
+import { copyFile, writeFile } from 'node:fs/promises';
+import { eventually, findBinary, missingBinary, Random } from '@etcd-ops/test-kit';
+import type { CliResult } from '../../failures/run-cli.ts';
+import { findApiServer, NO_API_SERVER } from '../start-kubernetes.ts';
+import { ACCIDENTS, type Accident, type AccidentName } from './accidents.ts';
+import { listCluster } from './cluster-state.ts';
+import type { DrillWorld } from './drill-world.ts';
+import { faultsOfManifests, faultsOfUndelete } from './judge.ts';
+import { CONFIG_MAP, Shop } from './shop.ts';
+
+/** A fault that is still there after this time is no slow controller. */
+const VERDICT_MS = 45_000;
+/** What undelete may say when it cannot read or prove a key. */
+const KEY_EXCUSES = [
+  'encryption-key',
+  'no-owner',
+  'owner-unknown',
+  'no-namespace',
+  'no-definition',
+  'identity',
+  'address-unknown',
+];
+
+export interface Round {
+  seed: number;
+  accident: AccidentName;
+  /** Between the accident and undelete; the old key is retired. */
+  rotation: 'none' | 'new-name' | 'same-name';
+  /** The files for --encryption-config: the API server's, the one from before the rotation, or both. */
+  keys: 'none' | 'old' | 'both';
+}
+
+export interface RoundReport {
+  /** Objects that the accident removed. */
+  removed: number;
+  exitCode: number | null;
+  faults: string[];
+}
+
+/** Returns why the drill cannot run. */
+export function missingForDrill(): string | undefined {
+  if (findApiServer() === undefined) return NO_API_SERVER;
+  if (findBinary('kubectl', '1') === undefined) return missingBinary('kubectl');
+  return findBinary('helm', '3') === undefined ? missingBinary('helm', '3') : undefined;
+}
+
+/** Fills a namespace, lets an accident happen, undoes it, and asks the API server for the outcome. */
+export async function runRound(world: DrillWorld, round: Round): Promise<RoundReport> {
+  const random = new Random(round.seed);
+  const accident: Accident = ACCIDENTS[round.accident];
+  const shop = new Shop(`shop-${round.seed}`, world.kubernetes, random);
+  // A namespace with a longer name has a deletion of its own after the accident.
+  const staging = new Shop(`${shop.namespace}-staging`, world.kubernetes, random);
+  await world.defineKinds();
+  await Promise.all([shop.open(), staging.open()]);
+  await Promise.all([shop, staging].map((one) => one.make(CONFIG_MAP, 'retired', {})));
+  await world.kubernetes.call('DELETE', shop.pathOf(CONFIG_MAP, 'retired'));
+  await shop.fill();
+  await accident.prepare?.({ world, shop, random });
+  const before = new Map(await world.settle());
+
+  const flags = await accident.happen({ world, shop, before, random });
+  await world.settle();
+  await world.kubernetes.call('DELETE', staging.pathOf(CONFIG_MAP, 'retired'));
+  before.delete(staging.pathOf(CONFIG_MAP, 'retired'));
+  const keyFlags = await rotate(world, round);
+  const damaged = await listCluster(world.kubernetes);
+
+  const result = await undo(world, accident, [...flags, ...keyFlags]);
+  const excuses = [...(accident.excuses ?? []), ...(lacksKeys(world, round) ? KEY_EXCUSES : [])];
+  // Dependents of an owner that was made anew stay out.
+  if (round.accident === 'recreated') excuses.push('no-owner');
+  let faults: string[] = [];
+  const isClean = async (): Promise<boolean> => {
+    const states = { before, damaged, after: await world.settle() };
+    faults =
+      accident.isApplied === true ? faultsOfManifests(states, result) : faultsOfUndelete(states, result, excuses);
+    return faults.length === 0;
+  };
+  await eventually(isClean, { timeoutMs: VERDICT_MS }).catch((error: unknown) => {
+    faults.push(
+      String(error),
+      `undelete ${flags.join(' ')} said:\n${result.stdout.replaceAll(/\s+/g, ' ')}\n${result.stderr}`,
+    );
+  });
+  return { removed: [...before.keys()].filter((path) => !damaged.has(path)).length, exitCode: result.exitCode, faults };
+}
+
+/** @returns the flags that give undelete its keys. */
+async function rotate(world: DrillWorld, { rotation, keys }: Round): Promise<string[]> {
+  const old = world.scratch.file('encryption-old.json');
+  await copyFile(world.encryptionConfig, old);
+  if (rotation !== 'none') await world.rotate({ sameName: rotation === 'same-name' });
+  const files = { none: [], old: [old], both: [world.encryptionConfig, old] }[keys];
+  return files.flatMap((file) => ['--encryption-config', file]);
+}
+
+function lacksKeys({ options: { encrypted } }: DrillWorld, { rotation, keys, accident }: Round): boolean {
+  if (rotation !== 'none') return keys !== 'both';
+  // The Secret in the namespace default proves the key of Secrets, but tells neither their uid nor their owners.
+  return (
+    keys === 'none' &&
+    encrypted.some((resource) => resource !== 'secrets' || !['namespace', 'release'].includes(accident))
+  );
+}
+
+async function undo(world: DrillWorld, { isApplied }: Accident, flags: readonly string[]): Promise<CliResult> {
+  if (isApplied !== true) return await world.undelete([...flags, '--yes', '-o', 'json']);
+  const result = await world.undelete([...flags, '-o', 'yaml']);
+  const file = world.scratch.file('manifests.yaml');
+  await writeFile(file, result.stdout);
+  // A pod is refused until its namespace has a service account.
+  if (result.stdout !== '') await eventually(() => world.run('kubectl', 'apply', '--filename', file));
+  return result;
+}
