@@ -42,7 +42,7 @@ export async function applyUndelete(
     changedMeanwhile: steps
       .filter((step) => skipped.has(step.key) && !isRecreatedByControllers(step))
       .map(({ key }) => keyText(key)),
-    ...(await readBack(written, { cluster, past, signal })),
+    ...(await readBack(written, { cluster, past, encryption, signal })),
   };
 }
 

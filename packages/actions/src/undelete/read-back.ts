@@ -1,4 +1,4 @@
-import { keyText, loadDeletions, retry, systemClock, type UndeleteStep } from '@etcd-ops/core';
+import { keyText, loadDeletions, retry, systemClock, type UndeleteOptions, type UndeleteStep } from '@etcd-ops/core';
 import type { Past } from './read-past.ts';
 import type { TargetCluster } from './target-cluster.ts';
 import type { UndeleteResult, VanishedKey } from './undelete-result.ts';
@@ -11,15 +11,21 @@ const RETRY_DEADLINE_MS = 60_000;
 interface ReadBackContext {
   cluster: TargetCluster;
   past: Past;
+  encryption: UndeleteOptions['encryption'];
   signal: AbortSignal | undefined;
 }
 
 /** Reads the written keys again, after the controllers have had time for the objects among them. */
 export async function readBack(
   steps: readonly UndeleteStep[],
-  { cluster, past, signal }: ReadBackContext,
+  { cluster, past, encryption, signal }: ReadBackContext,
 ): Promise<Pick<UndeleteResult, 'verified' | 'vanished' | 'changedAgain'>> {
-  const { hasDeletionTimestamp, readLifecycle } = await loadDeletions();
+  const { readLifecycle } = await loadDeletions();
+  // Controllers write to objects all the time; another uid means that ours was deleted. An encrypted value tells neither.
+  const isGoing = ({ key, value }: UndeleteStep, today: Buffer): boolean => {
+    const [ours, theirs] = [value, today].map((one) => readLifecycle(encryption?.open(key, one) ?? one));
+    return theirs !== undefined && (theirs.isBeingDeleted || (ours !== undefined && ours.uid !== theirs.uid));
+  };
   const hasObjects = steps.some(({ object }) => object !== undefined);
   const endsMs = Date.now() + SETTLE_MS_MAX;
   const gone = new Set<UndeleteStep>();
@@ -32,21 +38,18 @@ export async function readBack(
     changedAgain.length = 0;
     for (const step of steps) {
       const value = live.get(step.key.toString('latin1'))?.value;
-      if (value === undefined || (step.object !== undefined && hasDeletionTimestamp(value))) gone.add(step);
-      // Controllers write to objects all the time; another uid means that ours was deleted.
-      else if (step.object !== undefined && readLifecycle(value)?.uid !== readLifecycle(step.value)?.uid) {
-        gone.add(step);
-      } else if (step.object === undefined && !value.equals(step.value)) changedAgain.push({ key: keyText(step.key) });
+      if (value === undefined || (step.object !== undefined && isGoing(step, value))) gone.add(step);
+      else if (step.object === undefined && !value.equals(step.value)) changedAgain.push({ key: keyText(step.key) });
     }
     if (!hasObjects || Date.now() >= endsMs) break;
   }
-  const vanished = await explain([...gone], { cluster, past });
+  const vanished = await explain([...gone], { cluster, past, encryption });
   return { verified: steps.length - gone.size - changedAgain.length, vanished, changedAgain };
 }
 
 async function explain(
   gone: readonly UndeleteStep[],
-  { cluster, past }: Omit<ReadBackContext, 'signal'>,
+  { cluster, past, encryption }: Omit<ReadBackContext, 'signal'>,
 ): Promise<VanishedKey[]> {
   const { containerKeys, hasDeletionTimestamp, ownersOf } = await loadDeletions();
   const containersOf = ({ object }: UndeleteStep): string[] =>
@@ -59,7 +62,7 @@ async function explain(
     written.has(key) || (live.has(key) && hasDeletionTimestamp(live.get(key)!.value));
   return gone.map((step) => {
     const container = containersOf(step).find(isGoing);
-    const owners = step.object === undefined ? [] : ownersOf(step.value);
+    const owners = step.object === undefined ? [] : ownersOf(encryption?.open(step.key, step.value) ?? step.value);
     const why =
       container !== undefined
         ? { reason: 'container' as const, detail: container }

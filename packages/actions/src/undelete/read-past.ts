@@ -14,7 +14,6 @@ import {
   type ReadPastKey,
   type RevisionTime,
   type TargetDeletions,
-  type UndeleteOptions,
 } from '@etcd-ops/core';
 import { searchDeletions, selectionOf, type FoundDeletions, type SearchContext } from './search-deletions.ts';
 import { clusterIdsOf } from './undelete-backups.ts';
@@ -40,8 +39,6 @@ export interface Past {
 export interface ReadPastContext extends SearchContext {
   /** For a process that also serves other requests. */
   memory?: { take: (bytes: number) => void } | undefined;
-  /** The keys of the API server. */
-  encryption?: UndeleteOptions['encryption'];
 }
 
 /**
@@ -122,6 +119,7 @@ async function readBeforeDeletions(
   const moment = await reader.momentAt(newest.revision);
   for (const [target, deletions] of targets) await reader.addTarget(target, deletions.newest);
   await reader.addSingleKeys(targets.map(([, deletions]) => deletions.newest));
+  for (const [, deletions] of targets) await reader.undoUninstalls(deletions.newest, moment);
   const hasTimes = repository.isImitated !== true || history.timeline.deltas.length > 0;
   return {
     moment,
@@ -178,7 +176,7 @@ class DeletedKeysReader {
       const object = kubernetes.locateIn(member.key, registryPrefixes);
       if (object?.kind !== 'Namespace') continue;
       const content = selectPast({ namespaces: [object.name], registryPrefixes }, kubernetes)!;
-      await this.#addWhole(member.revision, content, { isImplied: true });
+      await this.#addWhole(member.revision, content, 'implied');
     }
   }
 
@@ -188,15 +186,21 @@ class DeletedKeysReader {
     const members = deletions.flatMap((one) =>
       one.members.filter(({ revision }) => scope.isNamed || revision !== one.revision),
     );
-    await this.#addKeys(members, { isImplied: false });
-    const dependents = selected.by === 'objects' ? deletions.flatMap((one) => one.dependents) : [];
-    await this.#addKeys(
-      dependents.filter(({ key }) => !this.keys.has(key)),
-      { isImplied: true },
-    );
+    await this.#addKeys(members);
+    if (selected.by !== 'objects') return;
+    const others = (keys: readonly DeletedKey[]): DeletedKey[] => keys.filter(({ key }) => !this.keys.has(key));
+    await this.#addKeys(others(deletions.flatMap((one) => one.dependents)), 'implied');
+    await this.#addKeys(others(deletions.flatMap((one) => one.hiddenDependents ?? [])), 'suspected');
   }
 
-  async #addWhole(revision: number, selection: PastSelection, { isImplied = false } = {}): Promise<void> {
+  /** Replaces the encrypted records of Helm releases by those from before `helm uninstall` marked them. */
+  async undoUninstalls(deletion: Deletion, moment: Moment): Promise<void> {
+    const { beforeHiddenUninstalls } = await loadDeletions();
+    const timeOf = (revision: number) => this.#found.history.timeOf(revision);
+    await this.#addKeys(await beforeHiddenUninstalls(deletion, { keys: this.keys, moment, timeOf }));
+  }
+
+  async #addWhole(revision: number, selection: PastSelection, role?: ReadPastKey['role']): Promise<void> {
     const { hasDeletionTimestamp } = await loadDeletions();
     const moment = await this.momentAt(revision);
     const isLive = revision > this.#found.history.newest && this.#found.selected.by === 'objects';
@@ -206,12 +210,12 @@ class DeletedKeysReader {
       if (one.role !== undefined) this.#addRelated(name, one);
       // An object that was waiting for its finalizers already belongs to an earlier deletion.
       else if (one.location === undefined || !hasDeletionTimestamp((await moment.get(one.key))!.value)) {
-        this.keys.set(name, isImplied ? implied(one) : one);
+        this.keys.set(name, withRole(one, role));
       }
     }
   }
 
-  async #addKeys(keys: readonly DeletedKey[], { isImplied }: { isImplied: boolean }): Promise<void> {
+  async #addKeys(keys: readonly DeletedKey[], role?: ReadPastKey['role']): Promise<void> {
     const { registryPrefixes } = this.#found.selected;
     const byRevision = [...Map.groupBy(keys, ({ revision }) => revision)].toSorted(([left], [right]) => right - left);
     for (const [revision, own] of byRevision) {
@@ -220,7 +224,7 @@ class DeletedKeysReader {
       const selection = { ranges, registryPrefixes, isSelected: () => true };
       for (const one of await this.#collect(await this.momentAt(revision), selection)) {
         const name = one.key.toString('latin1');
-        if (names.has(name)) this.keys.set(name, isImplied ? implied(one) : one);
+        if (names.has(name)) this.keys.set(name, withRole(one, role));
         else this.#addRelated(name, one);
       }
     }
@@ -244,8 +248,8 @@ class DeletedKeysReader {
   }
 }
 
-function implied(one: ReadPastKey): ReadPastKey {
-  return { ...one, role: 'implied' };
+function withRole(one: ReadPastKey, role: ReadPastKey['role']): ReadPastKey {
+  return role === undefined ? one : { ...one, role };
 }
 
 /** The live cluster is asked only for the values of selected objects. */

@@ -9,6 +9,7 @@ import {
   type DeletionScope,
   type SelectedPast,
   type TargetDeletions,
+  type UndeleteOptions,
 } from '@etcd-ops/core';
 import type { TargetCluster } from './target-cluster.ts';
 import { clusterIdsOf, type BackupRepository, type UndeleteBackups } from './undelete-backups.ts';
@@ -23,6 +24,8 @@ export interface SearchContext {
   backups: UndeleteBackups;
   /** Absent: only the backups are searched. */
   cluster?: TargetCluster | undefined;
+  /** The keys of the API server. */
+  encryption?: UndeleteOptions['encryption'];
   signal?: AbortSignal | undefined;
   onProgress?: OnUndeleteProgress | undefined;
 }
@@ -64,7 +67,13 @@ interface Search {
 
 async function searchOnce(
   request: UndeleteRequest,
-  { backups, cluster, head, signal }: SearchContext & { head: { clusterId: string; revision: number } | undefined },
+  {
+    backups,
+    cluster,
+    encryption,
+    head,
+    signal,
+  }: SearchContext & { head: { clusterId: string; revision: number } | undefined },
   opened: AsyncDisposableStack,
 ): Promise<Search> {
   const { BackupHistory: History, findDeletions, scopeOf } = await loadDeletions();
@@ -72,7 +81,7 @@ async function searchOnce(
   const { store, inventory, identities } = repository;
   const history = opened.use(new History(store, inventory, { timeline: request.timeline, identities, signal }));
   const selected = await selectionOf(request, () => history.registries());
-  const scope = scopeOf(selected);
+  const scope = { ...scopeOf(selected), encryption };
   const { timeline } = history.timeline;
   const isContinued =
     cluster !== undefined &&

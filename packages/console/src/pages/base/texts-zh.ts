@@ -167,6 +167,7 @@ export const TEXTS_ZH: Texts = {
     volume: '现有的 PVC 和 PV 绝不会被覆盖',
     'no-definition': '其 CustomResourceDefinition 不存在',
     outside: '属于 Helm release，但不属于任何命名空间',
+    'owner-unknown': '随后被删除，因加密无法判断是否为从属对象',
     'address-unknown': '其地址可能已被较新的加密 Service 占用',
     busy: '其他写入者在持续修改它',
     terminating: '仍在删除中',

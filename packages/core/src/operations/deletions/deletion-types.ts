@@ -1,3 +1,4 @@
+import type { EncryptionConfig } from '../../formats/kubernetes/encryption-config.ts';
 import type { ObjectLocation } from '../../formats/kubernetes/object-key.ts';
 import type { KeyValue } from '../../formats/mvcc/key-value.ts';
 import type { Revision } from '../../formats/rows/revision.ts';
@@ -15,6 +16,8 @@ export interface DeletionScope {
   isNamed: boolean;
   /** Empty when no selected key can be a Kubernetes object. */
   registryPrefixes: readonly string[];
+  /** The API server's keys, which show the owners and the deletionTimestamp of encrypted objects. */
+  encryption?: EncryptionConfig | undefined;
 }
 
 /** A row of the history. It is valid only during the call that gets it. */
@@ -90,6 +93,8 @@ export interface Deletion {
   members: DeletedKey[];
   /** Objects outside of the scope that went because a member owned them. */
   dependents: DeletedKey[];
+  /** Objects that may be dependents, too; see `hiddenDependents`. Only the newest deletion has them. */
+  hiddenDependents?: DeletedKey[];
   /** No times were recorded where they would have decided what belongs to it. */
   isGuessed: boolean;
 }

@@ -224,6 +224,15 @@ describe.each(['/registry', '/k8s-prod', '/kubernetes.io'])('objects below %s', 
     expect(named!.dependents.map(({ key }) => key)).toEqual([set, pod]);
   });
 
+  test('an encrypted object that goes soon after an owner is a possible dependent', async () => {
+    const [soon, late] = [at('secrets/shop/soon'), at('secrets/shop/late')];
+    const sealed = [soon, late].map((key) => ({ key, value: Buffer.from('k8s:enc:aescbc:v1:key1:x') }));
+    const minute = Array.from({ length: 7 }, (): Event => 'pause');
+    const find = await recorded([...shop, sealed, del(web), 'pause', del(soon), del(secret), ...minute, del(late)]);
+    const [named] = Object.values(await find({ kinds: ['deploy'], names: ['web'] }));
+    expect(named!.hiddenDependents?.map(({ key }) => key)).toEqual([soon]);
+  });
+
   test('a Pod that its controller replaces is no deletion', async () => {
     const find = await recorded([...shop, mark('accident'), del(secret), 'pause', 'full', del(pod)]);
     expect(await find({ namespaces: ['shop'] })).toMatchObject({ shop: { at: 'accident', keys: [secret] } });

@@ -9,6 +9,7 @@ import {
   type Strike,
   type TimeOf,
 } from './group-removals.ts';
+import { hiddenDependents } from './hidden-dependents.ts';
 import { readRemovals } from './read-removals.ts';
 import { RemovalCauses } from './removal-causes.ts';
 
@@ -94,15 +95,23 @@ async function groupByTarget(removals: readonly Removal[], grouping: Grouping): 
   const causes = new RemovalCauses(removals, registryPrefixes);
   const byTarget = new Map<string, CausedRemoval[]>();
   const dependents = new Map<Removal, Removal[]>();
+  const others: CausedRemoval[] = [];
   for (const removal of removals) {
     const chain = causes.chainOf(removal);
     const target = targetOf(removal.key);
-    if (target !== undefined) append(byTarget, target, { removal, root: chain.at(-1) ?? removal });
-    else for (const cause of chain) append(dependents, cause, removal);
+    const caused = { removal, root: chain.at(-1) ?? removal };
+    if (target !== undefined) append(byTarget, target, caused);
+    else {
+      others.push(caused);
+      for (const cause of chain) append(dependents, cause, removal);
+    }
   }
   const found = new Map<string, Found>();
   for (const [target, own] of byTarget) {
-    found.set(target, await deletionsOf(strikesOf(own), grouping, (removal) => dependents.get(removal) ?? []));
+    const one = await deletionsOf(strikesOf(own), grouping, (removal) => dependents.get(removal) ?? []);
+    const hidden = await hiddenDependents(one.newest, { own, others, timeOf: grouping.timeOf });
+    if (hidden.length > 0) one.newest.hiddenDependents = hidden;
+    found.set(target, one);
   }
   return found;
 }

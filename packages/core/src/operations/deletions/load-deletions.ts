@@ -3,6 +3,7 @@ export async function loadDeletions() {
   const [
     { hasDeletionTimestamp, ownersOf, readLifecycle },
     { BackupHistory },
+    { beforeHiddenUninstalls },
     { scopeOf },
     { findDeletions },
     { noDeletion },
@@ -10,6 +11,7 @@ export async function loadDeletions() {
   ] = await Promise.all([
     import('../../formats/kubernetes/object-lifecycle.ts'),
     import('./backup-history.ts'),
+    import('./hidden-uninstalls.ts'),
     import('./deletion-scope.ts'),
     import('./find-deletions.ts'),
     import('./no-deletion.ts'),
@@ -17,6 +19,7 @@ export async function loadDeletions() {
   ]);
   return {
     BackupHistory,
+    beforeHiddenUninstalls,
     containerKeys,
     findDeletions,
     goesByItself,

@@ -38,7 +38,7 @@ export async function readRemovals(
   await segment.changes(range, (row) => {
     onChange?.(row);
     const { key, revision, isTombstone } = row;
-    if (!isTombstone && !(isInRegistry(key) && hasDeletionTimestamp(row.put().value))) return;
+    if (!isTombstone && !(isInRegistry(key) && hasDeletionTimestamp(decrypted(row, scope).put().value))) return;
     if (targetOf(key) === undefined) {
       const location = locateIn(key, registryPrefixes);
       if (location !== undefined && !isTransient(location)) others.set(key, location);
@@ -51,9 +51,18 @@ export async function readRemovals(
   const lives = new Lives(registryPrefixes, segment.after);
   await segment.lives(range, keys, (row) => {
     onLife?.(row);
-    if (keys.has(row.key)) lives.add(row);
+    if (keys.has(row.key)) lives.add(decrypted(row, scope));
   });
   return lives.removals();
+}
+
+function decrypted(row: HistoryRow, { encryption }: DeletionScope): HistoryRow {
+  if (encryption === undefined) return row;
+  const put = (): KeyValue => {
+    const pair = row.put();
+    return { ...pair, value: encryption.open(pair.key, pair.value) ?? pair.value };
+  };
+  return { revision: row.revision, key: row.key, isTombstone: row.isTombstone, put };
 }
 
 /** Owners are in the namespace of their dependents, or in none. A namespace or definition may have been marked before the segment. */

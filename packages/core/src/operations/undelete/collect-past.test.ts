@@ -52,3 +52,17 @@ test('counts what small keys and decoded objects take besides their bytes', asyn
   const objects = momentOf(object, '/registry/configmaps/shop/c');
   await expect(collectPast(objects, EVERYTHING, { memory: limited(memoryMax) })).rejects.toThrow('memory');
 });
+
+test('takes the record of a Helm release from before `helm uninstall` marked it', async () => {
+  const recordOf = (status: string): Buffer =>
+    Buffer.from(JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { labels: { owner: 'helm', status } } }));
+  const moment: PastMoment = {
+    ...momentOf(recordOf('uninstalling'), '/registry/secrets/shop/sh.helm.release.v1.news.v'),
+    async *versions(key) {
+      for (const value of ['uninstalling', 'deployed', 'pending-install'].map(recordOf)) {
+        yield { revision: 2, sub: 0, put: { key, value, createRevision: 2, modRevision: 2, version: 1, lease: 0n } };
+      }
+    },
+  };
+  expect((await collectPast(moment, EVERYTHING))[0]!.value).toEqual(recordOf('deployed'));
+});

@@ -1,5 +1,6 @@
 import { EtcdOpsError } from '../../base/errors.ts';
 import type { EncryptionConfig } from '../../formats/kubernetes/encryption-config.ts';
+import { isUninstalling } from '../../formats/kubernetes/helm-release.ts';
 import { isBeingDeleted } from '../../formats/kubernetes/object-facts.ts';
 import type { KeyValue } from '../../formats/mvcc/key-value.ts';
 import type { KeyRange, Moment } from '../moments/moment.ts';
@@ -76,14 +77,18 @@ async function beforeDeletion(
   moment: PastMoment,
   read: (found: KeyValue) => ReadPastKey,
 ): Promise<ReadPastKey> {
-  if (past.stored === undefined || !isBeingDeleted(past.stored)) return past;
+  if (!isMarked(past)) return past;
   for await (const { put } of moment.versions(past.key)) {
     // An earlier version belongs to another object of the same name.
     if (put === undefined) break;
     const older = read(put);
-    if (older.stored !== undefined && !isBeingDeleted(older.stored)) return older;
+    if (!isMarked(older)) return older;
   }
   return past;
+}
+
+function isMarked({ stored }: ReadPastKey): boolean {
+  return stored !== undefined && (isBeingDeleted(stored) || isUninstalling(stored));
 }
 
 function tooMuch(): EtcdOpsError {

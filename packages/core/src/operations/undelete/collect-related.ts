@@ -1,3 +1,4 @@
+import { releaseRecordOf } from '../../formats/kubernetes/helm-release.ts';
 import { fieldAt, textIn } from '../../formats/kubernetes/object-facts.ts';
 import { normalPrefix } from '../../formats/kubernetes/object-key.ts';
 import type { KeyValue } from '../../formats/mvcc/key-value.ts';
@@ -6,8 +7,6 @@ import { volumeKeyOf } from './claim-volumes.ts';
 import { DEFINITIONS_PATH, resourcesPrefixOf } from './definitions.ts';
 import { rootOf, type PastObject, type PastRole, type ReadPastKey } from './read-past.ts';
 
-/** Helm names the Secret of a release `sh.helm.release.v1.<release>.v<revision>`. */
-const RELEASE_SECRET = /^sh\.helm\.release\.v1\.(.+)\.v\d+$/;
 /** The cluster-wide kinds that charts install. */
 const CHART_PATHS = [
   'clusterroles',
@@ -58,11 +57,9 @@ async function* partsOfReleases(
   roots: readonly string[],
   { moment, read }: Collecting,
 ): AsyncGenerator<KeyValue, void, undefined> {
-  const secrets = selected.filter(({ location: { kind, name } }) => kind === 'Secret' && RELEASE_SECRET.test(name));
-  const releases = new Set(
-    secrets.map(({ location }) => `${location.namespace}/${RELEASE_SECRET.exec(location.name)![1]}`),
-  );
-  const prefixes = [...new Set(secrets.map(({ location }) => rootOf(location, roots)))].flatMap((root) =>
+  const records = selected.filter(({ location }) => releaseRecordOf(location) !== undefined);
+  const releases = new Set(records.map(({ location }) => releaseRecordOf(location)!.release));
+  const prefixes = [...new Set(records.map(({ location }) => rootOf(location, roots)))].flatMap((root) =>
     CHART_PATHS.map((path) => `${root}/${path}/`),
   );
   for (const prefix of prefixes) {

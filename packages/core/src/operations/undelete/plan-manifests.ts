@@ -64,6 +64,7 @@ type Finding<Reason> = Pick<ManifestNote<Reason>, 'reason' | 'detail'>;
 
 function omissionOf({ stored, value, location, role }: PastObject): Finding<ManifestOmission> | undefined {
   if (role === 'outside') return { reason: 'outside' };
+  if (role === 'suspected') return { reason: 'encrypted' };
   if (stored.form === 'encrypted') return { reason: 'encrypted', detail: encryptionOf(value) };
   if (stored.form === 'unreadable') return { reason: 'unreadable', detail: stored.problem };
   if (isBeingDeleted(stored)) return { reason: 'deleted-then' };

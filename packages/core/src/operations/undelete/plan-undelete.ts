@@ -101,8 +101,12 @@ class Planner {
   /** Judges an object on its own; its owners are checked afterwards. */
   #consider(past: PastObject): Wanted | undefined {
     const today = this.#containers.outlastingKey(past);
-    if (past.role === 'outside') {
-      if (today === undefined) this.#leaveOut(past, { reason: 'outside' });
+    if (past.role === 'outside' || past.role === 'suspected') {
+      const made = isHistory(past.location)
+        ? undefined
+        : (internalReason(past.location) ?? this.#generated.reasonOf(past));
+      const reason = past.role === 'outside' ? 'outside' : (made ?? 'owner-unknown');
+      if (today === undefined) this.#leaveOut(past, { reason });
       return undefined;
     }
     const verdict = this.#judge(past, today);

@@ -41,6 +41,7 @@ export const LEFT_OUT = {
   'no-namespace': 'its namespace does not exist and is not in the backup',
   'no-definition': 'its CustomResourceDefinition does not exist',
   outside: 'it belongs to a selected Helm release, but to no namespace',
+  'owner-unknown': 'it was deleted soon afterwards, and encryption hides whether it was a dependent',
   'no-owner': 'its owner no longer exists, so Kubernetes would delete it',
   'encryption-key': 'nothing shows that the API server still has its encryption key',
   'api-version': 'nothing shows that the API server still reads its API version',

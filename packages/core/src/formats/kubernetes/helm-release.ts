@@ -1,0 +1,24 @@
+import { factsOf } from './object-facts.ts';
+import type { ObjectLocation } from './object-key.ts';
+import type { StoredObject } from './stored-object.ts';
+
+/** Helm keeps each revision of a release in a Secret, or a ConfigMap, of this name. Source: helm/pkg/storage/storage.go. */
+const RECORD_NAME = /^sh\.helm\.release\.v1\.(.+)\.v(\d+)$/;
+
+export interface ReleaseRecord {
+  /** `<namespace>/<name>` */
+  release: string;
+  revision: number;
+}
+
+/** Returns undefined for objects that are not Helm's records. */
+export function releaseRecordOf({ kind, namespace, name }: ObjectLocation): ReleaseRecord | undefined {
+  const [, release, revision] = ((kind === 'Secret' || kind === 'ConfigMap') && RECORD_NAME.exec(name)) || [];
+  return release === undefined ? undefined : { release: `${namespace}/${release}`, revision: Number(revision) };
+}
+
+/** `helm uninstall` marks the newest record before it deletes anything. With that mark, Helm neither lists nor upgrades the release. */
+export function isUninstalling(stored: StoredObject): boolean {
+  const labels = 'object' in stored ? factsOf(stored.object).labels : {};
+  return labels['owner'] === 'helm' && labels['status'] === 'uninstalling';
+}

@@ -1,0 +1,39 @@
+import type { DeletedKey, Deletion, Removal } from './deletion-types.ts';
+import type { CausedRemoval, TimeOf } from './group-removals.ts';
+
+/** The garbage collector acts within seconds, but learns of a new kind only every 30 s. */
+const COLLECTOR_MS = 60_000;
+
+/**
+ * Returns the objects that may have gone because of a deletion, although encryption hides the link: they went soon after it, in its
+ * namespace, and either they or their owners cannot be read.
+ * @param others removals outside of the scope, each with its first known cause.
+ */
+export async function hiddenDependents(
+  { revision, lastRevision }: Deletion,
+  { own, others, timeOf }: { own: readonly CausedRemoval[]; others: readonly CausedRemoval[]; timeOf: TimeOf },
+): Promise<DeletedKey[]> {
+  const members = own.filter(({ root }) => root.began > revision).map(({ removal }) => removal);
+  const namespaces = new Set(
+    members.flatMap(({ object }) => (object === undefined ? [] : [object.location.namespace])),
+  );
+  const candidates = others.filter(({ root: { object, began, created } }) => {
+    if (object === undefined || object.isRoutine || began <= revision || created > revision) return false;
+    const { namespace } = object.location;
+    return namespace !== undefined && (namespaces.has(namespace) || namespaces.has(undefined));
+  });
+  if (!members.some(isEncrypted) && !candidates.some(({ root }) => isEncrypted(root))) return [];
+  const ended = await timeOf(lastRevision);
+  const hidden: DeletedKey[] = [];
+  for (const { removal, root } of candidates) {
+    if (!isEncrypted(root) && root.object!.ownerUids.length === 0) continue;
+    const began = await timeOf(root.began);
+    const isLate = began?.isClose === true && ended !== undefined && began.ms - ended.ms > COLLECTOR_MS;
+    if (!isLate) hidden.push({ key: removal.key, revision });
+  }
+  return hidden;
+}
+
+function isEncrypted({ object }: Removal): boolean {
+  return object !== undefined && object.uid === undefined;
+}
