@@ -62,7 +62,7 @@ export { readWal } from './formats/datadir/wal-reader.ts';
 export { type Codec } from './formats/codec/codec.ts';
 export { compressBlock } from './formats/codec/compress-block.ts';
 export { LEVEL_DEFAULT, LEVEL_MAX } from './formats/codec/compression-level.ts';
-export { decompressStream } from './formats/codec/codec-stream.ts';
+export { compressStream, decompressStream } from './formats/codec/codec-stream.ts';
 export { decodeDelta } from './formats/delta/decode-delta.ts';
 export { DeltaEncoder, type FinishedDelta } from './formats/delta/delta-encoder.ts';
 export { DeltaReader } from './formats/delta/delta-reader.ts';

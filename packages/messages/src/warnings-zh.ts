@@ -57,7 +57,7 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>) => st
     `备份中有告警 ${alarms.join('、')}：执行 \`etcdctl alarm disarm\` 之前，新集群拒绝写入，/health 也会失败。--clear-alarms 可清除告警。`,
   historyCutToSize: (facts) =>
     `${droppedHistory(facts)}，以使数据库保持备份所示的大小：备份没有记录集群在该 revision 时压缩到了何处。${STILL_IN_BACKUPS}`,
-  historyCutToQuota: (facts) => `${droppedHistory(facts)}，以便在配额之内留出写入空间。${STILL_IN_BACKUPS}`,
+  historyCutToQuota: (facts) => `${droppedHistory(facts)}，否则配额之内没有写入的空间。${STILL_IN_BACKUPS}`,
   historyOverQuota: (facts) =>
     `数据库为 ${megabytes(facts.bytes)}，超过了${quotaOf(facts)}，etcd 将拒绝写入。请少保留一些历史（--keep-history），或用 --quota-backend-bytes=${facts.neededBytes} 启动 etcd。`,
   liveKeysOverQuota: (facts) =>

@@ -171,7 +171,7 @@ function fileStore(path: string, log: LogBeside | undefined): ObjectStore {
     putStream: refuse,
     delete: refuse,
     get: (key, { offset = 0, length = Infinity } = {}) =>
-      key === log?.walDir ? Promise.resolve(log.delta!.bytes.subarray(offset, offset + length)) : refuse(),
+      key === log?.walDir ? Promise.resolve(Buffer.from(log.delta!.bytes.subarray(offset, offset + length))) : refuse(),
     async *stream(key) {
       if (key === log?.walDir) yield log.delta!.bytes;
       else yield* createReadStream(path);

@@ -10,3 +10,9 @@ export function freeBuffer({ buffer, length }: Buffer): void {
   if (length < FREED_BYTES_MIN || length !== buffer.byteLength || !(buffer instanceof ArrayBuffer)) return;
   buffer.transfer(0);
 }
+
+/** As `freeBuffer`, for a view of memory that the caller owns as a whole, such as the output of a decompressor. */
+export function freeMemoryOf({ buffer }: Buffer): void {
+  // The shared pool of small buffers must never be freed.
+  if (buffer.byteLength > 2 * Buffer.poolSize) freeBuffer(Buffer.from(buffer));
+}

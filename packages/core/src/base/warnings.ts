@@ -70,7 +70,7 @@ const TEXTS = {
   historyCutToSize: (facts: DroppedFacts) =>
     `${droppedHistory(facts)}, so that the database keeps the size that the backups show: they do not record how far the cluster was compacted at this revision. ${STILL_IN_BACKUPS}`,
   historyCutToQuota: (facts: DroppedFacts) =>
-    `${droppedHistory(facts)}, so that the database has room for writes below the quota. ${STILL_IN_BACKUPS}`,
+    `${droppedHistory(facts)}, because it would leave no room for writes below the quota. ${STILL_IN_BACKUPS}`,
   historyOverQuota: (facts: QuotaFacts) =>
     `The database of ${megabytes(facts.bytes)} exceeds ${quotaOf(facts)}, so etcd will refuse writes. Keep less history (--keep-history), or start etcd with --quota-backend-bytes=${facts.neededBytes}.`,
   liveKeysOverQuota: (facts: QuotaFacts) =>

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { freeMemoryOf } from '../../base/free-buffer.ts';
 import { Yielder } from '../../base/yielding.ts';
 import type { LeaseRecord } from '../mvcc/lease-record.ts';
 import type { RowBlock } from '../rows/row-block.ts';
@@ -46,6 +47,8 @@ export interface RowBlockRange {
   toRevision?: number;
   /** Whether the CRC of each block is checked; default true. See `decodeBlock`. */
   crc?: boolean;
+  /** The caller keeps no view of a block when it asks for the next one, so its memory is returned at once. */
+  isTransient?: boolean;
   signal?: AbortSignal | undefined;
 }
 
@@ -115,11 +118,14 @@ export class DeltaReader {
   /** The blocks at these locations of `index`, which must ascend. */
   async *blocksAt(
     locations: readonly RowsBlockLocation[],
-    { crc = true, signal }: Pick<RowBlockRange, 'crc' | 'signal'> = {},
+    { crc = true, isTransient = false, signal }: Pick<RowBlockRange, 'crc' | 'isTransient' | 'signal'> = {},
   ): AsyncGenerator<RowBlock> {
     const yielder = new Yielder({ signal });
     for await (const { location, bytes } of readBlocks(this.#source, locations, yielder)) {
-      yield decodeRowsBlock(bytes, location, { crc });
+      const block = decodeRowsBlock(bytes, location, { crc });
+      yield block;
+      // An uncompressed block is a view of the source's bytes.
+      if (isTransient && block.bytes.buffer !== bytes.buffer) freeMemoryOf(block.bytes);
     }
   }
 

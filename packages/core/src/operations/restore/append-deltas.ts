@@ -52,9 +52,10 @@ export async function appendDeltas(options: AppendDeltasOptions): Promise<Append
     requireOfChain({ entry, reader }, options);
     // A revision may continue in the next block of its delta, never in the next delta.
     const clipAt = appended.lastRevision;
+    const range = { fromRevision: clipAt + 1, toRevision: upTo, signal };
     try {
       appended.leaseRecords.push(...(await reader.leases()));
-      for await (const block of reader.rowBlocks({ fromRevision: clipAt + 1, toRevision: upTo, signal })) {
+      for await (const block of reader.rowBlocks({ ...range, isTransient: true })) {
         const from = block.firstRowAbove(clipAt);
         const to = block.firstRowAbove(upTo);
         appended.lastRevision = requireContiguous(block, from, to, appended.lastRevision, entry.key);
@@ -64,7 +65,7 @@ export async function appendDeltas(options: AppendDeltasOptions): Promise<Append
         await yielder.tick(block.bytes.length);
       }
       // Report damage anywhere in an object, even if this restore reads no rows there.
-      await reader.checkUnread({ fromRevision: clipAt + 1, toRevision: upTo, signal });
+      await reader.checkUnread(range);
     } catch (error) {
       throw asDamageOf(entry.key, error);
     }

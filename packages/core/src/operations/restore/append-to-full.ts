@@ -65,7 +65,18 @@ async function appendRows(
     const sha256 = settings.sha256 ? 'all' : 'small';
     const { held } = history.sizes;
     appended = await appendDeltas({
-      deltas: fetchDeltas({ store, deltas, spoolDir, fetchersMax, sha256, held, identities, signal, onBytes }),
+      deltas: fetchDeltas({
+        store,
+        deltas,
+        spoolDir,
+        fetchersMax,
+        sha256,
+        held,
+        isTransient: true,
+        identities,
+        signal,
+        onBytes,
+      }),
       edge,
       settle,
       after: facts.info.revision,

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { open, rm, type FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
+import { freeBuffer } from '../../base/free-buffer.ts';
 import { Yielder } from '../../base/yielding.ts';
 import { bufferDeltaSource, DeltaReader, type DeltaSource } from '../../formats/delta/delta-reader.ts';
 import { DELTA_SHA256_BYTES } from '../../formats/delta/delta-format.ts';
@@ -40,6 +41,8 @@ export interface FetchDeltasOptions {
   memory?: DeltaMemory | undefined;
   /** Stored bytes of deltas that were fetched before, by key. */
   held?: ReadonlyMap<string, Buffer> | undefined;
+  /** The caller keeps no view of a delta when it asks for the next one, so its memory is returned at once. */
+  isTransient?: boolean | undefined;
   /** Read a large delta from the store by ranges, instead of copying it to the spool. Its SHA-256 needs the copy. */
   isRanged?: boolean | undefined;
   /** Keys to decrypt deltas. */
@@ -105,14 +108,15 @@ async function openDelta(options: FetchDeltasOptions, position: number, context:
   const entry = options.deltas[position]!;
   return await blaming(entry.key, async () => {
     if (entry.bytes <= memory.bytesMax / (options.fetchersMax + 1)) {
-      const stored =
-        options.held?.get(entry.key) ?? (await options.store.get(entry.key, { signal, bytesMax: entry.bytes }));
+      const held = options.held?.get(entry.key);
+      const stored = held ?? (await options.store.get(entry.key, { signal, bytesMax: entry.bytes }));
       if (stored.length !== entry.bytes) throw wrongSize(entry, stored.length);
       const isPlain = entry.encryption === undefined;
       const bytes = isPlain ? stored : await decryptBuffer(entry.key, stored, options.identities);
       const sha256 = isHashed(options, bytes.length) ? await sha256OfBuffer(bytes, signal) : undefined;
       const reader = await checkedReader(entry, bufferDeltaSource(bytes), sha256);
-      return { reader, [Symbol.asyncDispose]: async () => undefined };
+      const owned = options.isTransient === true && held === undefined ? [stored, bytes] : [];
+      return { reader, [Symbol.asyncDispose]: async () => owned.forEach(freeBuffer) };
     }
     return await openLargeDelta(options, position, context);
   });

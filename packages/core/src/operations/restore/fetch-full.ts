@@ -1,8 +1,11 @@
 import { open, stat, truncate, type FileHandle } from 'node:fs/promises';
+import { Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
+import { callbackify } from 'node:util';
 import { asUnopened, blaming, DamagedObjectError } from '../../base/damaged-object.ts';
 import { tryClone } from '../../base/file-copy/clone-file.ts';
 import { readAhead, WriteBehind } from '../../base/file-copy/copy-with-hash.ts';
+import { freeMemoryOf } from '../../base/free-buffer.ts';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import type { LowerFile } from '../../formats/bolt/lower-file.ts';
 import { PAGE_SIZE_MAX } from '../../formats/bolt/format.ts';
@@ -15,6 +18,9 @@ import { SingleRuns } from '../../base/run-checksums.ts';
 import { writeFully } from '../../base/write-fully.ts';
 import { copyByRuns, isCopiedByRuns } from './copy-by-runs.ts';
 import { createFullCheck, databaseBytesOf, type FullCheck, type FullCheckOptions } from './full-check.ts';
+
+/** The decompressor works ahead of the writes by this much. */
+const UNWRITTEN_BYTES_MAX = 1024 * 1024;
 
 export interface FetchFullOptions extends FullCheckOptions {
   store: ObjectStore;
@@ -156,12 +162,7 @@ async function streamFull(check: FullCheck, options: FetchFullOptions): Promise<
     }
   }
   await using target = await WriteBehind.create(options.path, { syncBehind: options.isDurable ?? true });
-  const sink = async (chunks: AsyncIterable<Buffer>): Promise<void> => {
-    for await (const chunk of chunks) {
-      await target.write(chunk);
-      check.addPlain(chunk);
-    }
-  };
+  const sink = plainSink(target, check, { ownsChunks: manifest.codec !== 'none' });
   const decompressor = decompressStream(manifest.codec, { plainBytesMax: manifest.plainBytes });
   const aborting = signal === undefined ? {} : { signal };
   if (manifest.encryption === undefined) await pipeline(source, decompressor, sink, aborting);
@@ -173,6 +174,24 @@ async function streamFull(check: FullCheck, options: FetchFullOptions): Promise<
     throw new DamagedObjectError('OBJECT_DAMAGED', full.key, { rule });
   }
   return { method: 'streamed', bytes: target.bytes };
+}
+
+/**
+ * Writes and checks the plain bytes. A decompressor fills one buffer after the other: each is freed once it is written, because the garbage
+ * collector would need more time for them than the decompression.
+ */
+function plainSink(target: WriteBehind, check: FullCheck, { ownsChunks }: { ownsChunks: boolean }): Writable {
+  let previous: Buffer | undefined;
+  const write = async (chunk: Buffer): Promise<void> => {
+    await target.write(chunk);
+    check.addPlain(chunk);
+    if (ownsChunks && previous !== undefined && previous.buffer !== chunk.buffer) freeMemoryOf(previous);
+    previous = chunk;
+  };
+  return new Writable({
+    highWaterMark: UNWRITTEN_BYTES_MAX,
+    write: (chunk: Buffer, _encoding, done) => callbackify(write)(chunk, done),
+  });
 }
 
 function openForReading(path: string): Promise<{ file: FileHandle } & AsyncDisposable> {

@@ -104,7 +104,7 @@ export interface ObjectStore {
    */
   putStream(key: string, source: AsyncIterable<Uint8Array>, options?: StreamWriteOptions): Promise<number>;
 
-  /** Reads a whole small object or a range; refuses (LIMIT_EXCEEDED) more than `bytesMax` bytes (default 64 MiB). */
+  /** Reads a whole small object or a range into a buffer that the caller owns; refuses (LIMIT_EXCEEDED) more than `bytesMax` bytes (default 64 MiB). */
   get(key: string, options?: ReadOptions & { bytesMax?: number }): Promise<Buffer>;
   /** Streams an object with bounded memory. */
   stream(key: string, options?: ReadOptions): AsyncIterable<Buffer>;

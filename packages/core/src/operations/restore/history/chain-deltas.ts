@@ -107,7 +107,7 @@ export class ChainDeltas {
     });
     const locations = wanted.map(({ location }) => location);
     let next = 0;
-    for await (const block of reader.blocksAt(locations, { signal: this.#fetching.signal })) {
+    for await (const block of reader.blocksAt(locations, { isTransient: true, signal: this.#fetching.signal })) {
       const { first } = wanted[next++]!;
       yield { block, from: block.firstRowAbove(after), to: block.firstRowAbove(to), first, objectKey: entry.key };
     }

@@ -102,7 +102,7 @@ export class CompactionChooser {
     const { lowest, lowestBy, highest, clusterBytes, roomBytes } = this.#limits;
     const keepsTombstones = this.#keepsTombstones && revision === this.#revision;
     const bytes = fileBytesMax(this.#entryBytes(keepsTombstones));
-    const bytesMax = revision === lowest ? toleratedBytes(clusterBytes) : targetBytes(clusterBytes);
+    const bytesMax = Math.max(targetBytes(clusterBytes), revision === lowest ? this.#limits.toleratedBytes : 0);
     const exceeded = revision < highest && bytes > bytesMax ? 'size' : bytes > roomBytes ? 'quota' : undefined;
     if (exceeded === undefined) {
       const keptBy = revision === lowest ? lowestBy : revision === highest ? 'cluster' : this.#exceeded!;

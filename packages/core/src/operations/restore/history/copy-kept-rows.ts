@@ -1,19 +1,16 @@
 import assert from 'node:assert/strict';
 import { blaming } from '../../../base/damaged-object.ts';
+import { PhaseProgress } from '../../../base/phase-progress.ts';
 import { Yielder } from '../../../base/yielding.ts';
-import type { BoltFile } from '../../../formats/bolt/bolt-file.ts';
 import type { RightEdge } from '../../../formats/bolt/right-edge.ts';
 import { isTombstoneRow, requireRowsInOrder, rowMain } from '../../../formats/mvcc/row-key.ts';
-import { ROW_BUCKET } from '../../../formats/mvcc/store-info.ts';
 import type { Revision } from '../../../formats/rows/revision.ts';
 import { countRows, requireContiguous, type AppendedDeltas } from '../append-deltas.ts';
 import type { ChainBlock } from './chain-deltas.ts';
 import type { Compaction } from './choose-compaction.ts';
+import type { FullLeaves } from './full-leaves.ts';
 import type { HistoryOptions } from './history-limits.ts';
 import type { Chain } from './scan-chain.ts';
-
-/** Bytes of the full between two calls of `settle`: the size of a write. */
-const SETTLE_BYTES = 1024 * 1024;
 
 export interface RowTarget {
   edge: RightEdge;
@@ -22,7 +19,7 @@ export interface RowTarget {
 }
 
 /**
- * The second pass: appends the rows that a compaction keeps to an empty bucket. Does not read the deltas and blocks that have none of them.
+ * The second pass: appends the rows that a compaction keeps to an empty bucket. Skips the leaves, deltas and blocks that have none of them.
  * @throws DamagedObjectError naming the full or the delta.
  */
 export async function copyKeptRows(
@@ -33,10 +30,8 @@ export async function copyKeptRows(
 ): Promise<AppendedDeltas> {
   const kept = new KeptRows(compaction);
   const { full, revision } = plan;
-  if (kept.hasAny(0, full.manifest.plainBytes, full.revision)) {
-    const yielder = new Yielder({ signal, bytesBetween: SETTLE_BYTES });
-    await blaming(full.key, () => copyOfFull(chain.full, kept, { ...target, upTo: revision, yielder }));
-  }
+  const progress = new PhaseProgress({ signal, settle: target.settle });
+  await blaming(full.key, () => copyOfFull(chain.leaves, kept, { edge: target.edge, upTo: revision, progress }));
   const appended: AppendedDeltas = {
     lastRevision: Math.max(compaction.revision, Math.min(full.revision, revision)),
     rows: 0,
@@ -91,25 +86,22 @@ class KeptRows {
 }
 
 async function copyOfFull(
-  file: BoltFile,
+  leaves: FullLeaves,
   kept: KeptRows,
-  { edge, settle, upTo, yielder }: RowTarget & { upTo: Revision; yielder: Yielder },
+  { edge, upTo, progress }: { edge: RightEdge; upTo: Revision; progress: PhaseProgress },
 ): Promise<void> {
-  let position = 0;
-  for (const leaf of file.bucket(ROW_BUCKET)!.leaves()) {
+  for (const leaf of leaves.some(kept.compaction.survivors, kept.compaction.revision)) {
     requireRowsInOrder(leaf);
     let runStart = 0;
-    for (let entry = 0; entry < leaf.count; entry++, position++) {
+    for (let entry = 0; entry < leaf.count; entry++) {
       const main = rowMain(leaf, entry);
       if (main > upTo) return edge.appendEntries(leaf, runStart, entry);
-      if (kept.takes(position, main, isTombstoneRow(leaf, entry))) continue;
+      if (kept.takes(leaves.first + entry, main, isTombstoneRow(leaf, entry))) continue;
       edge.appendEntries(leaf, runStart, entry);
       runStart = entry + 1;
     }
     edge.appendEntries(leaf, runStart, leaf.count);
-    if (!yielder.due(leaf.byteLength)) continue;
-    await settle();
-    await yielder.turn();
+    if (progress.due(leaf.byteLength)) await progress.turn();
   }
 }
 

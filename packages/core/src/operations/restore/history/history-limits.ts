@@ -9,6 +9,8 @@ import { DEFAULT_QUOTA_BYTES, type KeepHistory, type KeptBy, type Quota } from '
 /** A restored file may be this much larger than the cluster's was, so that a short chain is simply appended to its full. */
 const GROWTH_MAX = 1.25;
 const SLACK_BYTES = 4_000_000;
+/** Sizes are sampled after about each MiB of changes. A file that was defragmented just before a sample may have been smaller by that. */
+const SAMPLE_ERROR_BYTES = 2_000_000;
 /** A restored file has no free pages, so every write enlarges it until the first compaction: a tenth of the quota stays free for that. */
 const QUOTA_SHARE = 0.9;
 
@@ -28,6 +30,8 @@ export interface HistoryLimits extends Quota {
   highest: Revision;
   /** Size of the cluster's file, as far as it is known. */
   clusterBytes: number;
+  /** The largest file that is accepted at `lowest`. */
+  toleratedBytes: number;
   /** The share of the quota that the file may take. */
   roomBytes: number;
 }
@@ -68,6 +72,7 @@ export async function readHistoryLimits(options: HistoryOptions): Promise<Histor
     lowestBy: 'request',
     highest: lowest,
     clusterBytes: Infinity,
+    toleratedBytes: Infinity,
     roomBytes: Infinity,
   };
 }
@@ -78,7 +83,13 @@ function limitsOfCluster(options: HistoryOptions, facts: ClusterFacts, quota: Qu
   // A later full says nothing about the size at an earlier revision. A layered one takes no space.
   const clusterBytes = facts.dbSizeBytes ?? (plan.cutFull && !isLayered ? 0 : plainBytes);
   const roomBytes = roomOf(quota);
-  const sizes = { clusterBytes, roomBytes, appendedBytesMax: Math.min(toleratedBytes(clusterBytes), roomBytes) };
+  const tolerated = toleratedBytes(clusterBytes) - (facts.dbSizeBytes === undefined ? 0 : SAMPLE_ERROR_BYTES);
+  const sizes = {
+    clusterBytes,
+    roomBytes,
+    toleratedBytes: tolerated,
+    appendedBytesMax: Math.min(tolerated, roomBytes),
+  };
   // After a bump etcd compacts all history when it starts.
   if (bumpRevision !== undefined) {
     return { ...quota, ...sizes, lowest: plan.revision, lowestBy: 'request', highest: plan.revision };

@@ -241,6 +241,14 @@ describe('on request', () => {
     expect(live.warnings.at(-1)!.text).toMatch(/live keys alone take 1 MB.*--quota-backend-bytes=2097152/);
   });
 
+  test('last keys, as those of a mirror, follow a compaction at the restored revision', async () => {
+    const lastKeys = () => [{ key: Buffer.from('mark'), value: Buffer.from('1') }];
+    const repository = await repositoryOfRows(scratch, busy, BUSY);
+    using file = BoltFile.open((await restored(repository, { keepHistory: { kind: 'none' }, lastKeys })).path);
+    expect(readStoreInfo(file)).toMatchObject({ revision: 1_002, compactRevision: 1_001, lastRevisionRows: 1 });
+    expect(scannedEntries(file.bucket('key')!)).toHaveLength(51);
+  });
+
   test('a bump leaves no history for etcd to compact', async () => {
     const report = await restored(await repositoryOfRows(scratch, busy, BUSY), { bumpRevision: 1_000 });
     using file = BoltFile.open(report.path);

@@ -84,7 +84,12 @@ export class DeltaSizes {
     let bytes = 0;
     if (after >= to) return bytes;
     const { signal } = this.#options;
-    for await (const block of reader.rowBlocks({ fromRevision: after + 1, toRevision: to, signal })) {
+    for await (const block of reader.rowBlocks({
+      fromRevision: after + 1,
+      toRevision: to,
+      isTransient: true,
+      signal,
+    })) {
       const [from, end] = [block.firstRowAbove(after), block.firstRowAbove(to)];
       bytes += block.offsets[end]! - block.offsets[from]! + (end - from) * ELEMENT_BYTES;
     }

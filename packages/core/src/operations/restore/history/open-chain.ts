@@ -6,6 +6,7 @@ import { LowerReader, type LowerFile } from '../../../formats/bolt/lower-file.ts
 import { fetchFull, type FetchedFull } from '../fetch-full.ts';
 import type { RestoreSettings } from '../restore-options.ts';
 import { ChainDeltas } from './chain-deltas.ts';
+import { FullLeaves } from './full-leaves.ts';
 import type { HistoryOptions } from './history-limits.ts';
 import type { DeltaSizes } from './measure-deltas.ts';
 import type { Chain } from './scan-chain.ts';
@@ -49,23 +50,25 @@ export async function openChain(options: OpenChainOptions): Promise<OpenedChain>
   });
   const { lower } = fetched;
   const deltaBytes = await sizes.exactly();
+  const file = await blaming(full.key, async () => BoltFile.open(path, { lower, cacheBytes: CACHE_BYTES }));
+  const leaves = new FullLeaves(file);
+  const fetching = {
+    store,
+    spoolDir,
+    fetchersMax,
+    identities,
+    signal,
+    held: sizes.held,
+    isRanged: true,
+    isTransient: true,
+  };
   const deltas = new ChainDeltas(
     plan,
-    full.manifest.plainBytes,
-    {
-      store,
-      spoolDir,
-      fetchersMax,
-      identities,
-      signal,
-      sha256: sha256 ? 'all' : 'small',
-      held: sizes.held,
-      isRanged: true,
-    },
+    leaves.end,
+    { ...fetching, sha256: sha256 ? 'all' : 'small' },
     options.onDeltaBytes,
   );
-  const file = await blaming(full.key, async () => BoltFile.open(path, { lower, cacheBytes: CACHE_BYTES }));
-  return { full: file, deltas, deltaBytes, fetched, [Symbol.dispose]: () => file.close() };
+  return { full: file, leaves, deltas, deltaBytes, fetched, [Symbol.dispose]: () => file.close() };
 }
 
 /** Checks the parts of a full in place that no pass has read: a restore reports damage anywhere in an object. */

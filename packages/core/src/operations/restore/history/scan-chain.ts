@@ -14,19 +14,20 @@ import {
 import { endsEarly, requireContiguous } from '../append-deltas.ts';
 import type { ChainBlock, ChainDeltas } from './chain-deltas.ts';
 import { CompactionChooser, type Compaction } from './choose-compaction.ts';
+import type { FullLeaves } from './full-leaves.ts';
 import type { HistoryLimits, HistoryOptions } from './history-limits.ts';
 
 /** The rows of a plan, ready to be read twice. */
 export interface Chain {
   full: BoltFile;
+  leaves: FullLeaves;
   deltas: ChainDeltas;
   /** Size of the rows that the deltas contribute. */
   deltaBytes: number;
 }
 
 /**
- * The first pass of a restore that drops history: reads the chain up to the compaction that it chooses, and writes nothing. A row of the full
- * has its number as its position.
+ * The first pass of a restore that drops history: reads the chain up to the compaction that it chooses, and writes nothing.
  * @throws DamagedObjectError naming the full or the delta.
  */
 export async function scanChain(chain: Chain, limits: HistoryLimits, options: HistoryOptions): Promise<Compaction> {
@@ -38,7 +39,7 @@ export async function scanChain(chain: Chain, limits: HistoryLimits, options: Hi
     const sizes = { unreadBytes, otherBytes: bytesOfOtherBuckets(chain.full) };
     const keepsTombstones = keepsTombstonesAtCompaction(plan.full.manifest.etcdVersion);
     const begun = new CompactionChooser(limits, sizes, { keepsTombstones });
-    return { chooser: begun, found: await scanFull(chain.full, begun, span, yielder) };
+    return { chooser: begun, found: await scanFull(chain.leaves, begun, span, yielder) };
   });
   if (found !== undefined) return found;
   let reached = plan.full.revision;
@@ -58,21 +59,20 @@ interface Span {
 }
 
 async function scanFull(
-  file: BoltFile,
+  leaves: FullLeaves,
   chooser: CompactionChooser,
   { after, to }: Span,
   yielder: Yielder,
 ): Promise<Compaction | undefined> {
-  let position = 0;
-  for (const leaf of file.bucket(ROW_BUCKET)!.leaves()) {
-    for (let entry = 0; entry < leaf.count; entry++, position++) {
+  for (const leaf of leaves.all()) {
+    for (let entry = 0; entry < leaf.count; entry++) {
       const main = rowMain(leaf, entry);
       if (main > to) return undefined;
       const found = chooser.reach(main);
       if (found !== undefined) return found;
       const start = leaf.keyOffset(entry) + leaf.keyLength(entry);
       const bytes = bytesOfEntry(leaf, entry);
-      const kept = isTombstoneRow(leaf, entry) ? undefined : position;
+      const kept = isTombstoneRow(leaf, entry) ? undefined : leaves.first + entry;
       chooser.take(leaf.buffer, start, start + leaf.valueLength(entry), bytes, kept);
       if (main > after) chooser.pass(bytes);
     }

@@ -1,0 +1,56 @@
+import type { BoltFile } from '../../../formats/bolt/bolt-file.ts';
+import { PAGE_COUNT_MAX } from '../../../formats/bolt/format.ts';
+import { Page, type LeafView } from '../../../formats/bolt/page.ts';
+import { ROW_BUCKET } from '../../../formats/mvcc/store-info.ts';
+import { encodeRevisionKey, type Revision } from '../../../formats/rows/revision.ts';
+
+/** Each leaf has a range of positions, whatever the number of its rows. */
+const LEAF_POSITIONS = PAGE_COUNT_MAX + 1;
+
+/** The leaves of a full's rows, for two passes. The first one notes their pages, so that the second one reads only those that it needs. */
+export class FullLeaves {
+  /** Position of the first row of the leaf that was yielded last. */
+  first = 0;
+  /** A position above those of all rows. */
+  readonly end: number;
+  readonly #file: BoltFile;
+  readonly #pages: number[] = [];
+
+  constructor(file: BoltFile) {
+    this.#file = file;
+    this.end = file.meta.highWaterMark * LEAF_POSITIONS;
+  }
+
+  /** The first pass, which may stop early. */
+  *all(): Generator<LeafView, void, undefined> {
+    for (const leaf of this.#file.bucket(ROW_BUCKET)!.leaves()) {
+      this.first = (this.#pages.push(leaf.id) - 1) * LEAF_POSITIONS;
+      yield leaf;
+    }
+  }
+
+  /** The second pass: the leaves with one of these ascending positions, and those with rows from `revision` on, which `all` has reached. */
+  *some(positions: Float64Array, revision: Revision): Generator<LeafView, void, undefined> {
+    const bucket = this.#file.bucket(ROW_BUCKET)!;
+    const fromKey = encodeRevisionKey(Math.max(revision, 0));
+    const [reached] = bucket.leaves({ fromKey });
+    // The only leaf of an inline bucket has no page of its own.
+    const isInline = bucket.rootPage === 0;
+    let tail = isInline ? 0 : reached === undefined ? this.#pages.length : this.#pages.lastIndexOf(reached.id);
+    const page = new Page();
+    let last = -1;
+    for (const position of positions) {
+      const index = Math.floor(position / LEAF_POSITIONS);
+      if (index >= tail) break;
+      if (index === last) continue;
+      last = index;
+      this.#file.pages.load(this.#pages[index]!, page, false);
+      this.first = index * LEAF_POSITIONS;
+      yield page;
+    }
+    for (const leaf of bucket.leaves(isInline ? {} : { fromKey })) {
+      this.first = tail++ * LEAF_POSITIONS;
+      yield leaf;
+    }
+  }
+}
