@@ -74,6 +74,7 @@ test('--keep suggests commands that work in any directory; Ctrl-C is then a norm
   demo.child.stdout!.on('data', (text: string) => (said += text));
   await eventually(() => said.includes('tail -f') || demo.child.exitCode !== null, { timeoutMs: 300_000 });
   expect(said).toMatch(/^all of it +EQUAL, /m);
+  expect(said.match(/^ +equal: .*, takes writes, /gm)).toHaveLength(2);
   const commands = said.split('in another terminal:\n')[1]!.trimEnd().split('\n');
   expect(commands.length, said).toBe(6);
   for (const command of commands) {

@@ -119,6 +119,7 @@ async function compareHead(stage: Stage, operator: Operator, returned: RunningEt
     dataDirs: [{ member: stage.home.name, dataDir }],
     initialCluster: parseInitialCluster(stage.initialCluster),
     token: DEMO_TOKEN,
+    keepHistory: { kind: 'all' },
   });
   const live = await returned.member.hashKV(head);
   using file = BoltFile.open(join(dataDir, 'member', 'snap', 'db'));

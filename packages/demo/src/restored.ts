@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { describeError } from '@etcd-ops/core';
 import { formatDuration } from '@etcd-ops/messages';
 import { compareStates, readLiveState, type Comparison, type LiveState } from './live-state.ts';
 import type { Narrator } from './narrator.ts';
@@ -18,7 +19,7 @@ export interface RestoreResult {
   dataDir: string;
 }
 
-/** Restores over NATS, starts a real etcd from the result and compares it with the recorded state of the live cluster. */
+/** Restores over NATS, starts a real etcd from the result, compares it with the recorded state of the live cluster, and writes to it. */
 export async function restoreAndCompare(scene: {
   stage: Stage;
   narrator: Narrator;
@@ -41,20 +42,23 @@ export async function restoreAndCompare(scene: {
     }),
   );
   const restoreMs = Math.round(performance.now() - begunAtMs);
-  const { restored, comparison } = await narrator.step(
-    'A real etcd starts from it, and its state is compared',
+  const { restored, comparison, refusal } = await narrator.step(
+    'A real etcd starts from it, its state is compared, and a key is written',
     async () => {
       const running = await stage.startElsewhere(dataDir);
       try {
-        return await askTheSame(running, live);
+        const asked = await askTheSame(running, live);
+        return { ...asked, refusal: await tryWrite(running) };
       } finally {
         await running.close();
       }
     },
   );
-  const { equal, differences, endedLeases } = comparison;
+  const { endedLeases } = comparison;
+  const differences = refusal === undefined ? comparison.differences : [...comparison.differences, refusal];
+  const equal = comparison.equal && refusal === undefined;
   narrator.line(
-    `    ${equal ? 'equal' : 'NOT EQUAL'}: revision ${restored.revision}, ${restored.keys.size} keys, ${restored.leases.size} leases, HashKV ${restored.hash}, ready in ${formatDuration(restoreMs)}`,
+    `    ${equal ? 'equal' : 'NOT EQUAL'}: revision ${restored.revision}, ${restored.keys.size} keys, ${restored.leases.size} leases, HashKV ${restored.hash}, ${refusal === undefined ? 'takes writes' : 'REFUSES WRITES'}, ready in ${formatDuration(restoreMs)}`,
   );
   return {
     title,
@@ -68,6 +72,18 @@ export async function restoreAndCompare(scene: {
     differences,
     dataDir,
   };
+}
+
+/** A restore is only of use if its cluster takes writes. Returns what went wrong, if anything. */
+async function tryWrite({ client }: RunningEtcd): Promise<string | undefined> {
+  const [key, value] = [Buffer.from('/demo/first-write'), Buffer.from('after the restore')];
+  try {
+    await client.kv.put({ key, value });
+    const { kvs } = await client.kv.range({ key });
+    return kvs[0]?.value.equals(value) === true ? undefined : 'the first write could not be read back';
+  } catch (error) {
+    return `the first write was refused: ${describeError(error)}`;
+  }
 }
 
 async function askTheSame(
