@@ -35,6 +35,7 @@ export async function restoredHash(
     dataDirs: [{ member: 'm1', dataDir }],
     initialCluster: parseInitialCluster('m1=http://127.0.0.1:1'),
     token: 't',
+    keepHistory: { kind: 'all' },
   });
   using file = BoltFile.open(join(dataDir, 'member', 'snap', 'db'));
   return (await hashKV(file, witness)).hash;

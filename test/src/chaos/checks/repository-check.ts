@@ -70,6 +70,7 @@ export async function checkHash(world: ChaosWorld, plan: RestorePlan): Promise<v
       dataDirs: [{ member: 'm1', dataDir }],
       initialCluster: parseInitialCluster('m1=http://127.0.0.1:2'),
       token: 'chaos',
+      keepHistory: { kind: 'all' },
       dropAlarms: true,
     });
     using file = BoltFile.open(join(dataDir, DATABASE));

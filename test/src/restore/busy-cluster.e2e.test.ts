@@ -1,0 +1,70 @@
+import { Random } from '@etcd-ops/core';
+import { etcdVersions, findBinary, missingBinary, startEtcd, tempDir } from '@etcd-ops/test-kit';
+import { expect, test } from 'vitest';
+import { startEtcdOps } from '../run-etcd-ops.ts';
+import { BusyLoad, storedRevision, untilStored } from './busy-load.ts';
+import { judgeRestored } from './judge-restored.ts';
+
+const SEED = Number(process.env['ETCD_OPS_TEST_SEED'] ?? 20_261_226);
+/** Restores of each cluster; raise it for a longer drill. */
+const RESTORES = Number(process.env['ETCD_OPS_TEST_RESTORES'] ?? 2);
+const WRITES = 220;
+const VALUE_BYTES = 200_000;
+const CLUSTER = 'busy';
+
+const versions = etcdVersions({ withBuilt: true });
+
+test('the servers for these tests are installed', (context) => {
+  if (versions.length === 0) context.skip(missingBinary('etcd'));
+  if (findBinary('nats-server') === undefined) context.skip(missingBinary('nats-server'));
+});
+
+/** About 45 MB of changes to 2 MB of keys, with compactions, defragmentations, and phases without either that reach the quota. */
+async function run(load: BusyLoad, random: Random, bucket: string): Promise<void> {
+  for (let write = 0; write < WRITES; write++) {
+    if (!(await load.write(VALUE_BYTES))) {
+      await untilStored(bucket, CLUSTER, load.revision);
+      await load.compact(load.revision);
+      await load.defragment();
+      await load.disarm();
+    }
+    // Only what is stored: a compaction ahead of the capture would leave a gap.
+    if (random.fraction() < 0.04) await load.compact(await storedRevision(bucket, CLUSTER));
+    if (random.fraction() < 0.015) await load.defragment();
+    if (random.fraction() < 0.15 || write === WRITES - 1) await load.checkpoint();
+  }
+}
+
+test.skipIf(findBinary('nats-server') === undefined).for(versions)(
+  `etcd %s comes back at its size, equal and writable, from random revisions (seed ${SEED})`,
+  { timeout: 600_000 },
+  async (version) => {
+    const random = new Random(SEED + versions.indexOf(version));
+    const quotaBytes = random.integer(10, 20) * 1_000_000;
+    await using scratch = tempDir();
+    const bucket = scratch.file('backups');
+    const repository = ['--bucket', bucket, '--cluster-name', CLUSTER];
+    await using etcd = await startEtcd({ version, extraFlags: [`--quota-backend-bytes=${quotaBytes}`] });
+    await using daemon = startEtcdOps(
+      'snapshot',
+      ...repository,
+      `--endpoints=${etcd.endpoint}`,
+      '--delta-snapshot-period=200ms',
+    );
+    await untilStored(bucket, CLUSTER, 1);
+    using load = await BusyLoad.open(etcd.endpoint, random);
+    await run(load, random, bucket);
+    await untilStored(bucket, CLUSTER, load.revision);
+    daemon.child.kill('SIGTERM');
+    await daemon.result;
+    await etcd.kill();
+
+    const { checkpoints } = load;
+    const chosen = [checkpoints.at(-1)!, ...Array.from({ length: RESTORES - 1 }, () => random.pick(checkpoints))];
+    for (const at of chosen) {
+      const judged = await judgeRestored({ bucket, cluster: CLUSTER, version, quotaBytes }, at);
+      const facts = JSON.stringify({ quotaBytes, at, judged: [judged.databaseBytes, judged.compactRevision] });
+      expect(judged.databaseBytes, facts).toBeLessThanOrEqual(Math.min(at.databaseBytes * 1.25 + 4e6, quotaBytes));
+    }
+  },
+);
