@@ -1,12 +1,17 @@
 import { createHash } from 'node:crypto';
-import { createReadStream } from 'node:fs';
-import { appendFile, mkdir, stat } from 'node:fs/promises';
+import { createReadStream, createWriteStream } from 'node:fs';
+import { appendFile, mkdir, readFile, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { crc32 } from 'node:zlib';
 import {
   BoltFile,
   BoltWriter,
+  compressStream,
+  DEFAULT_QUOTA_BYTES,
   deltaKey,
   DeltaEncoder,
+  encodeFacts,
   encodeManifest,
   fullKey,
   LocalStore,
@@ -31,9 +36,14 @@ export interface Shape {
   deltas: number;
   deltaRows: number;
   deltaValueBytes: number;
+  /** Values differ in a few bytes, as Kubernetes objects do, and the repository is compressed with zstd. Otherwise they are noise. */
+  isRepetitive?: boolean;
+  /** The repository records that the cluster kept this many revisions, in a file of the full's size. Otherwise it is like one of 0.2. */
+  keptRevisions?: number;
 }
 
 const base = { deltas: 0, deltaRows: 0, deltaValueBytes: 0 };
+const busy = { fullRows: 90_000, valueBytes: 3000, keys: 20_000, deltaValueBytes: 3000, isRepetitive: true };
 export const SHAPES = {
   '100mb': { ...base, name: '100 MB', fullRows: 90_000, valueBytes: 1000, keys: 30_000 },
   '1gb': { ...base, name: '1 GB', fullRows: 900_000, valueBytes: 1000, keys: 300_000 },
@@ -55,6 +65,10 @@ export const SHAPES = {
     deltaRows: 700_000,
     deltaValueBytes: 235,
   },
+  // A chain ends when its deltas have as many plain bytes as its full.
+  busyWorst: { ...busy, name: 'busy, the end of a chain', deltas: 36, deltaRows: 120_000, keptRevisions: 70_000 },
+  busy3gb: { ...busy, name: 'busy, 3 GB without facts', deltas: 300, deltaRows: 1_000_000 },
+  busy30gb: { ...busy, name: 'busy, 30 GB without facts', deltas: 3000, deltaRows: 10_000_000 },
 } as const satisfies Record<string, Shape>;
 
 export type ShapeName = keyof typeof SHAPES;
@@ -75,6 +89,8 @@ const CLUSTER = 'bench';
 const CREATED_MS = Date.UTC(2026, 10, 20);
 const EPOCH = '0'.repeat(31) + '1';
 const ROWS_PER_BLOCK = 500;
+/** With these, zstd stores a fortieth of a repetitive value, as it does of the objects of a busy Kubernetes cluster. */
+const CHANGING_BYTES = 48;
 
 /** Writes the repository of a shape below `directory`. */
 export async function makeData(directory: string, shape: Shape): Promise<BenchData> {
@@ -83,17 +99,22 @@ export async function makeData(directory: string, shape: Shape): Promise<BenchDa
   const store = new LocalStore(bucket);
   const rows = new RowSource(shape);
   const first = shape.fullRows + 1;
-  const key = fullKey({ cluster: CLUSTER, timeline: 1, revision: first, createdAtMs: CREATED_MS, codec: 'none' });
-  const fullPath = join(bucket, key);
-  await mkdir(dirname(fullPath), { recursive: true });
+  const codec = shape.isRepetitive === true ? 'zstd' : 'none';
+  const key = fullKey({ cluster: CLUSTER, timeline: 1, revision: first, createdAtMs: CREATED_MS, codec });
+  const storedPath = join(bucket, key);
+  const fullPath = codec === 'none' ? storedPath : join(bucket, 'snapshot.db');
+  await mkdir(dirname(storedPath), { recursive: true });
   writeFull(fullPath, rows, shape);
   await appendFile(fullPath, Buffer.from((await checksumsOf(fullPath)).hash, 'hex'));
-  await store.put(manifestKey(key), await manifestOf(fullPath));
+  if (codec === 'zstd') {
+    await pipeline(createReadStream(fullPath), compressStream(codec), createWriteStream(storedPath));
+  }
+  await store.put(manifestKey(key), await manifestOf(fullPath, storedPath));
   let deltaBytes = 0;
   for (let delta = 0; delta < shape.deltas; delta++) {
     const count =
       Math.floor(((delta + 1) * shape.deltaRows) / shape.deltas) - Math.floor((delta * shape.deltaRows) / shape.deltas);
-    const encoder = new DeltaEncoder({ clusterId: 1n, timeline: 1, epoch: EPOCH });
+    const encoder = new DeltaEncoder({ clusterId: 1n, timeline: 1, epoch: EPOCH, codec });
     for (const block of rows.blocks(count, shape.deltaValueBytes)) encoder.addRows(block);
     const lastObservedMs = CREATED_MS + (delta + 1) * 10_000;
     encoder.addTime(encoder.lastRevision, lastObservedMs);
@@ -106,13 +127,29 @@ export async function makeData(directory: string, shape: Shape): Promise<BenchDa
     deltaBytes += bytes.length;
   }
   const { size: fullBytes } = await stat(fullPath);
+  if (shape.keptRevisions !== undefined) await recordFacts(store, rows.revision, shape.keptRevisions, fullBytes);
   return { shape, bucket, cluster: CLUSTER, fullPath, fullBytes, deltaBytes, revision: rows.revision };
+}
+
+async function recordFacts(store: LocalStore, revision: number, kept: number, databaseBytes: number): Promise<void> {
+  const at = new Date(CREATED_MS + 3_600_000).toISOString();
+  const { key, body } = encodeFacts({
+    version: 1,
+    kind: 'facts',
+    cluster: CLUSTER,
+    timeline: 1,
+    memberId: '1',
+    quotaBytes: DEFAULT_QUOTA_BYTES,
+    samples: [{ at, revision, compactRevision: revision - kept, databaseBytes }],
+  });
+  await store.put(key, body);
 }
 
 /** Repeatedly puts the same keys, from revision 2 on. */
 class RowSource {
   revision = 1;
   readonly #keys: number;
+  readonly #isRepetitive: boolean;
   readonly #versions: Uint32Array;
   readonly #created: Uint32Array;
   readonly #noise: Buffer;
@@ -120,6 +157,7 @@ class RowSource {
 
   constructor(shape: Shape) {
     this.#keys = shape.keys;
+    this.#isRepetitive = shape.isRepetitive === true;
     this.#versions = new Uint32Array(shape.keys);
     this.#created = new Uint32Array(shape.keys);
     this.#noise = Buffer.alloc(1024 * 1024);
@@ -145,12 +183,14 @@ class RowSource {
     if (version === 1) this.#created[number] = this.revision;
     const key = Buffer.from(`/registry/bench/${number.toString().padStart(9, '0')}`);
     const start = this.#random.integer(0, this.#noise.length - valueBytes);
+    const changing = this.#isRepetitive ? CHANGING_BYTES : valueBytes;
     return Buffer.concat([
       Buffer.from([0x0a, ...varint(key.length)]),
       key,
       Buffer.from([0x10, ...varint(this.#created[number]!), 0x18, ...varint(this.revision), 0x20, ...varint(version)]),
       Buffer.from([0x2a, ...varint(valueBytes)]),
-      this.#noise.subarray(start, start + valueBytes),
+      this.#noise.subarray(0, valueBytes - changing),
+      this.#noise.subarray(start, start + changing),
     ]);
   }
 }
@@ -175,11 +215,12 @@ function writeFull(path: string, rows: RowSource, shape: Shape): void {
   writer.commit();
 }
 
-async function manifestOf(path: string): Promise<Buffer> {
+async function manifestOf(path: string, storedPath: string): Promise<Buffer> {
   using file = BoltFile.open(path);
   const info = readStoreInfo(file);
   const bytes = file.fileBytes + file.trailerBytes;
   const { hash, runs } = await checksumsOf(path);
+  const stored = storedPath === path ? undefined : await readFile(storedPath);
   const at = new Date(CREATED_MS).toISOString();
   return encodeManifest({
     version: 1,
@@ -202,6 +243,12 @@ async function manifestOf(path: string): Promise<Buffer> {
     storedSha256: hash,
     plainCrc32: runs,
     cause: 'bench',
+    ...(stored && {
+      codec: 'zstd',
+      storedBytes: stored.length,
+      storedSha256: createHash('sha256').update(stored).digest('hex'),
+      storedCrc32: crc32(stored).toString(16).padStart(8, '0'),
+    }),
   });
 }
 

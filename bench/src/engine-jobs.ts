@@ -70,6 +70,7 @@ export function fullJobs(data: BenchData, tools: Tools): Job[] {
       shape: shape.name,
       contestants: [
         { name: 'etcd-ops', command: restoreCommand(data, tools, dir), prepare: clean },
+        ...releasedRestore(data, tools, dir, clean),
         ...official('etcdutl 3.5', tools.etcdutl35, 'snapshot', 'restore', fullPath, '--data-dir', dir),
         ...official('etcdctl 3.4', tools.etcdctl34, 'snapshot', 'restore', fullPath, '--data-dir', dir),
         { name: 'cp, sync', command: ['sh', '-c', `cp '${fullPath}' '${copy}' && sync '${copy}'`], prepare: clean },
@@ -126,6 +127,7 @@ export function chainJobs(data: BenchData, tools: Tools): Job[] {
       shape: shape.name,
       contestants: [
         { name: 'etcd-ops', command: restoreCommand(data, tools, dir), prepare: clean },
+        ...releasedRestore(data, tools, dir, clean),
         {
           name: 'cp -r, sync',
           // `sync` of a folder does not sync the files in it.
@@ -147,7 +149,7 @@ export function chainJobs(data: BenchData, tools: Tools): Job[] {
           ],
           prepare: async () => {
             await mkdir(spool, { recursive: true });
-            if (!existsSync(proof)) await timedRun(restoreCommand(data, tools, proof));
+            if (!existsSync(proof)) await timedRun([...restoreCommand(data, tools, proof), '--keep-history=all']);
           },
         },
       ],
@@ -214,11 +216,16 @@ export function madeDirectory(tools: Tools): string {
   return join(tools.scratch, 'made');
 }
 
-function restoreCommand(data: BenchData, tools: Tools, dir: string): string[] {
+function releasedRestore(data: BenchData, tools: Tools, dir: string, prepare: () => Promise<void>): Contestant[] {
+  if (tools.released === undefined) return [];
+  return [{ name: 'released', command: restoreCommand(data, { root: tools.released }, dir), prepare }];
+}
+
+export function restoreCommand(data: BenchData, tools: Pick<Tools, 'root'>, dir: string): string[] {
   return ourCommand(tools, 'restore', '--bucket', data.bucket, '--cluster-name', data.cluster, '--data-dir', dir);
 }
 
-function ourCommand(tools: Tools, ...args: string[]): string[] {
+function ourCommand(tools: Pick<Tools, 'root'>, ...args: string[]): string[] {
   return [join(tools.root, 'bin', 'etcd-ops'), ...args];
 }
 

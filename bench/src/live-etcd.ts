@@ -5,7 +5,7 @@ import { delimiter, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const READY_TIMEOUT_MS = 120_000;
-const POLL_MS = 50;
+const POLL_MS = 10;
 
 /** Returns the path of an official program of a release line, from `.tools/deb` or PATH. */
 export function findOfficial(root: string, name: string, line: string): string | undefined {
@@ -50,6 +50,7 @@ function entries(directory: string): string[] {
 /** An etcd 3.5 on a data directory, with its own ports. */
 export class LiveEtcd implements AsyncDisposable {
   readonly endpoint: string;
+  readonly spawnedAtMs = performance.now();
   readonly #process: ChildProcess;
 
   private constructor(endpoint: string, process: ChildProcess) {
@@ -57,13 +58,13 @@ export class LiveEtcd implements AsyncDisposable {
     this.#process = process;
   }
 
-  static async start(root: string, dataDir: string): Promise<LiveEtcd> {
+  static async start(root: string, dataDir: string, quotaBytes = 8 * 2 ** 30): Promise<LiveEtcd> {
     const binary = findOfficial(root, 'etcd', '3.5');
     if (binary === undefined) throw new Error('no etcd 3.5');
     const [client, peer] = [await freePort(), await freePort()];
     const endpoint = `http://127.0.0.1:${client}`;
     const args = [
-      ...['--name', 'default', '--data-dir', dataDir, '--quota-backend-bytes', String(8 * 2 ** 30)],
+      ...['--name', 'default', '--data-dir', dataDir, '--quota-backend-bytes', String(quotaBytes)],
       ...['--listen-client-urls', endpoint, '--advertise-client-urls', endpoint],
       ...['--listen-peer-urls', `http://127.0.0.1:${peer}`, '--log-level', 'error'],
     ];
@@ -78,6 +79,14 @@ export class LiveEtcd implements AsyncDisposable {
       await sleep(POLL_MS);
     }
     return etcd;
+  }
+
+  /** Writes a key; returns etcd's refusal, if any. */
+  async put(): Promise<string | undefined> {
+    const body = JSON.stringify({ key: btoa('first'), value: btoa('write') });
+    const answer = await fetch(`${this.endpoint}/v3/kv/put`, { method: 'POST', body });
+    const text = await answer.text();
+    return answer.ok ? undefined : (JSON.parse(text) as { message: string }).message;
   }
 
   async stop(): Promise<void> {
