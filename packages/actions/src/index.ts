@@ -151,3 +151,14 @@ export { settleMoment } from './restore/settle-moment.ts';
 export { snapshotDownloads } from './restore/snapshot-downloads.ts';
 export { FILE_CLUSTER, planSnapshotFile } from './restore/snapshot-file.ts';
 export type { AccountFiles } from './restore/owner.ts';
+export { awaitJob, pause } from './recover/await-job.ts';
+export { hostCommands, nextSteps, placeCommands, placeOf, stepsWithoutData } from './recover/host-commands.ts';
+export {
+  madeFor,
+  type QuorumRecord,
+  clusterIdOf,
+  readRecord,
+  writeRecord,
+  membersWithoutData,
+  removeRecord,
+} from './recover/quorum-record.ts';

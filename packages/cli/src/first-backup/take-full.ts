@@ -1,7 +1,7 @@
 import { callApi, snapshotAnswerSchema, statusAnswerSchema, type Bus, type ClusterSpec } from '@etcd-ops/bus';
 import { isEtcdOpsError } from '@etcd-ops/core';
 import type { ProgressLine } from '../output/progress-line.ts';
-import { awaitJob, pause } from './await-job.ts';
+import { awaitJob, pause } from '@etcd-ops/actions';
 
 const PAUSE_MS = 500;
 /** How long to wait for the changes up to the full. What is missing then stays in etcd. */

@@ -6,7 +6,7 @@ import { ProgressLine } from '../output/progress-line.ts';
 import { say } from '../output/say.ts';
 import { formatCount, renderTable } from '@etcd-ops/messages';
 import type { QuorumRecovery, RecoverQuorumOptions } from './quorum-options.ts';
-import { madeFor, type QuorumRecord } from './quorum-record.ts';
+import { madeFor, type QuorumRecord } from '@etcd-ops/actions';
 import { awaitRestores, planNewest, requestRestores } from './restore-on-hosts.ts';
 import { wantedHistoryOf } from '../options/history-options.ts';
 

@@ -1,6 +1,6 @@
 import type { MemberSpec } from '@etcd-ops/core';
 import type { IdentityOptions } from '../options/packing-options.ts';
-import type { QuorumRecord } from './quorum-record.ts';
+import type { QuorumRecord } from '@etcd-ops/actions';
 import type { RecoverOptions } from './run-space.ts';
 import type { HistoryOptions } from '../options/history-options.ts';
 

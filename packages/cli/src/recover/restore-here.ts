@@ -3,7 +3,7 @@ import { finishKilledRestore } from '@etcd-ops/core';
 import { planSource } from '../restore/restore-source.ts';
 import { runRestore, type RestoreOptions } from '../restore/run-restore.ts';
 import type { QuorumRecovery, RecoverQuorumOptions } from './quorum-options.ts';
-import { madeFor, type QuorumRecord } from './quorum-record.ts';
+import { madeFor, type QuorumRecord } from '@etcd-ops/actions';
 import { initialClusterOf } from './refuse-running.ts';
 
 /**

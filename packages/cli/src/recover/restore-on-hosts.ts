@@ -8,7 +8,7 @@ import {
   restoreAnswerSchema,
   type RestoreChanges,
 } from '@etcd-ops/bus';
-import { awaitJob } from '../first-backup/await-job.ts';
+import { awaitJob } from '@etcd-ops/actions';
 import type { ProgressLine } from '../output/progress-line.ts';
 
 const PLAN_TIMEOUT_MS = 70_000;

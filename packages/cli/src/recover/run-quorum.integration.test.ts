@@ -3,7 +3,7 @@ import { expect, test, vi } from 'vitest';
 import { readCommandLine } from '../command-line/command-line.ts';
 import { recoverCommand } from '../commands/recover.ts';
 import type { RecoverQuorumOptions } from './quorum-options.ts';
-import { clusterIdOf, readRecord, writeRecord, type QuorumRecord } from './quorum-record.ts';
+import { clusterIdOf, readRecord, writeRecord, type QuorumRecord } from '@etcd-ops/actions';
 import { runRecoverQuorum } from './run-quorum.ts';
 
 test('once the new cluster runs, the same command compares its members and ends the recovery', async () => {

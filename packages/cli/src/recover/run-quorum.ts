@@ -7,20 +7,23 @@ import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { confirm } from '../output/confirm.ts';
 import { emitJson } from '../output/emit.ts';
 import { say, tell } from '../output/say.ts';
-import { nextSteps, placeCommands, placeOf, stepsWithoutData } from './host-commands.ts';
-import { saveLastState } from './last-state.ts';
-import { compareNewMembers, findNewCluster, type NewCluster } from './new-cluster.ts';
-import { restoreThroughServices } from './quorum-on-hosts.ts';
-import type { QuorumRecovery, RecoverQuorumOptions, WantedRecovery } from './quorum-options.ts';
 import {
   clusterIdOf,
   madeFor,
   membersWithoutData,
+  nextSteps,
+  placeCommands,
+  placeOf,
+  type QuorumRecord,
   readRecord,
   removeRecord,
+  stepsWithoutData,
   writeRecord,
-  type QuorumRecord,
-} from './quorum-record.ts';
+} from '@etcd-ops/actions';
+import { saveLastState } from './last-state.ts';
+import { compareNewMembers, findNewCluster, type NewCluster } from './new-cluster.ts';
+import { restoreThroughServices } from './quorum-on-hosts.ts';
+import type { QuorumRecovery, RecoverQuorumOptions, WantedRecovery } from './quorum-options.ts';
 import { initialClusterOf, refuseRunning } from './refuse-running.ts';
 import { restoreHere } from './restore-here.ts';
 

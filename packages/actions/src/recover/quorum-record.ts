@@ -3,7 +3,7 @@ import { mkdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { computeMembership, parseInitialCluster, writeFileAtomic } from '@etcd-ops/core';
 import { z } from 'zod';
-import { placeFor } from '@etcd-ops/actions';
+import { placeFor } from '../restore/member-directories.ts';
 import { placeOf } from './host-commands.ts';
 
 const recordSchema = z.object({

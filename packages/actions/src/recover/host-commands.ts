@@ -1,6 +1,8 @@
 import { RECEIPT_NAME, type MemberSpec } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/messages';
-import { fileName, type MemberStart, renderEnvironment } from '@etcd-ops/actions';
+import { fileName } from '../start-files/member-file-name.ts';
+import type { MemberStart } from '../start-files/member-start.ts';
+import { renderEnvironment } from '../start-files/render.ts';
 
 /**
  * Returns the commands for the host of a member that rejoins. They move the old data aside and never delete it, because it may be the last

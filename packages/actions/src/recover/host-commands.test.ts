@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { RECEIPT_NAME } from '@etcd-ops/core';
 import { skipFor, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import type { MemberStart } from '@etcd-ops/actions';
+import type { MemberStart } from '../start-files/member-start.ts';
 import { hostCommands, placeCommands, placeOf } from './host-commands.ts';
 
 const member = { name: 'm1', peerUrls: ['https://10.0.0.1:2380'] };
