@@ -18,6 +18,7 @@ export { defragCluster, type DefragReport, type DefragOptions } from './defrag/d
 
 // Health
 export { NO_ANSWER } from './health/advice.ts';
+export { listeningAddresses } from './health/ask-peers.ts';
 export { orError } from './health/ask-endpoint.ts';
 export { assessCluster, LAG_ENTRIES_MAX, QUOTA_SHARE_HIGH } from './health/assess-cluster.ts';
 export type { Advice, AssessedMember, Assessment, Fact, MemberState, Problem, WayOut } from './health/assessment.ts';
@@ -133,6 +134,52 @@ export { skipsOn, atTarget, mayHaveKept, mayHaveSkipped, lacksHead, liesAhead } 
 export type { SourceState, ReadableState } from './mirror/records/source-state.ts';
 export { MirrorTarget, type NewCheckpoint, tooLarge } from './mirror/records/target.ts';
 
+// Members
+export {
+  applyMemberChange,
+  memberChangeResult,
+  planMemberChange,
+  type MemberChangePlan,
+} from './members/change-members.ts';
+export {
+  pause,
+  soundEndpoints,
+  type FullWish,
+  type MemberContext,
+  type MemberEvent,
+  type TakenFull,
+} from './members/member-context.ts';
+export type { Change } from './members/members-request.ts';
+export { memberChangeResultSchema, type MemberChangeResult } from './members/members-result.ts';
+
+// Recover
+export { awaitJob } from './recover/await-job.ts';
+export { hostCommands } from './recover/host-commands.ts';
+export { planQuorumRecovery, type QuorumContext, type QuorumPlan } from './recover/plan-quorum.ts';
+export { clusterIdOf, readRecord, writeRecord, type QuorumRecord } from './recover/quorum-record.ts';
+export {
+  applyMemberRecovery,
+  memberRecoveryResult,
+  planMemberRecovery,
+  type MemberRecoveryContext,
+} from './recover/recover-member.ts';
+export {
+  applyQuorumRecovery,
+  awaitNewCluster,
+  hostStepsOf,
+  onHostsResult,
+  type MadeCluster,
+} from './recover/recover-quorum.ts';
+export {
+  memberRecoveryResultSchema,
+  newClusterResultSchema,
+  onHostsResultSchema,
+  spaceResultSchema,
+  type OnHostsResult,
+  type SpaceResult,
+} from './recover/recover-result.ts';
+export { applySpaceRecovery, planSpaceRecovery, spaceResult } from './recover/recover-space.ts';
+
 // Restore
 export { adoptRepository, type AdoptedRepository } from './restore/adopted-repository.ts';
 export { applyClusterRestore, applyRestoreToFile, type RestorePlace } from './restore/apply-restore.ts';
@@ -142,7 +189,7 @@ export { describeRestore, describeRestorePlan } from './restore/describe-restore
 export { forecastRestore, type ForecastRestore } from './restore/forecast-restore.ts';
 export { formerNameLines } from './restore/former-name.ts';
 export { type MemberPlan, placeFor, planMemberDirectories } from './restore/member-directories.ts';
-export { giveTo, missingParents, type Owner, parseOwner } from './restore/owner.ts';
+export { giveMembersTo, giveTo, missingParents, type Owner, parseOwner } from './restore/owner.ts';
 export { beforeDeleteInFile, planClusterRestore, type PlannedRestore } from './restore/plan-restore.ts';
 export { type SayChange, settleChanges, type StateChanges, type WantedChanges } from './restore/restore-changes.ts';
 export type { RestoreBackups, RestoreContext, RestoreWish } from './restore/restore-request.ts';
@@ -151,14 +198,3 @@ export { settleMoment } from './restore/settle-moment.ts';
 export { snapshotDownloads } from './restore/snapshot-downloads.ts';
 export { FILE_CLUSTER, planSnapshotFile } from './restore/snapshot-file.ts';
 export type { AccountFiles } from './restore/owner.ts';
-export { awaitJob, pause } from './recover/await-job.ts';
-export { hostCommands, nextSteps, placeCommands, placeOf, stepsWithoutData } from './recover/host-commands.ts';
-export {
-  madeFor,
-  type QuorumRecord,
-  clusterIdOf,
-  readRecord,
-  writeRecord,
-  membersWithoutData,
-  removeRecord,
-} from './recover/quorum-record.ts';

@@ -124,6 +124,7 @@ export { DURATION_PATTERN, durationMs } from './base/duration.ts';
 export { hasPossiblePort } from './base/endpoint-port.ts';
 export { machineId, placeOfPids, processStart } from './base/process-start.ts';
 export { nearestName } from './base/nearest-name.ts';
+export { scanWal } from './formats/datadir/scan-wal.ts';
 export { makeScratch, type ScratchDirectory } from './base/scratch-directory.ts';
 export { DamagedObjectError, layeredIfSound } from './base/damaged-object.ts';
 export {

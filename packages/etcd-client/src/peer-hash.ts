@@ -1,4 +1,4 @@
-import { describeError, EtcdOpsError } from '@etcd-ops/core';
+import { describeError, EtcdOpsError, type ErrorCode } from '@etcd-ops/core';
 import type { EtcdTlsAccess } from './access.ts';
 import { bodyOf, getFromEtcd } from './etcd-http.ts';
 import { LONG_REQUEST_TIMEOUT_MS, type HashKv } from './etcd-member.ts';
@@ -21,13 +21,15 @@ interface HashAnswer {
 
 /**
  * Asks for HashKV on a peer URL, as etcd's own corruption check does (server/etcdserver/corrupt.go). Only there does a learner give it.
- * @throws EtcdOpsError ETCD_FAILED, also where the peer URL accepts only the certificates of members; CANCELLED.
+ * @throws EtcdOpsError ETCD_UNREACHABLE, also where the peer URL accepts only the certificates of members; ETCD_FAILED, CANCELLED.
  */
 export async function hashOfPeer(options: PeerHashOptions): Promise<Omit<HashKv, 'memberId'>> {
   const { peerUrl: endpoint, clusterId, revision, tls, signal } = options;
+  let code: ErrorCode = 'ETCD_UNREACHABLE';
   try {
     // A member that hangs must not get the time that a large database needs.
     await getFromEtcd({ endpoint, tls, path: '/version', signal }, bodyOf);
+    code = 'ETCD_FAILED';
     const body = JSON.stringify({ revision });
     const request = { endpoint, tls, path: '/members/hashkv', body, timeoutMs: LONG_REQUEST_TIMEOUT_MS, signal };
     return await getFromEtcd(request, async (answer) => {
@@ -41,6 +43,6 @@ export async function hashOfPeer(options: PeerHashOptions): Promise<Omit<HashKv,
     if (signal?.aborted === true) {
       throw new EtcdOpsError('CANCELLED', { message: `HashKV at ${endpoint} was cancelled` });
     }
-    throw new EtcdOpsError('ETCD_FAILED', { message: `${endpoint}: ${describeError(error)}`, facts: { endpoint } });
+    throw new EtcdOpsError(code, { message: `${endpoint}: ${describeError(error)}`, facts: { endpoint } });
   }
 }

@@ -18,7 +18,8 @@ export interface DefragOptions {
   startBeforeMs?: number | undefined;
   /** Checked between members: a running defragmentation is always awaited. */
   signal: AbortSignal;
-  onProgress?: (phase: string) => void;
+  /** With the phase in English and Chinese. */
+  onProgress?: (phase: string, zh: string) => void;
 }
 
 export interface MemberResult {
@@ -101,7 +102,7 @@ class DefragRun {
 
   async #defragment(member: MemberView): Promise<void> {
     const { clock, logger, onProgress, defragTimeoutMs } = this.#options;
-    onProgress?.(`defragmenting ${shown(member)}`);
+    onProgress?.(`defragmenting ${shown(member)}`, `正在对 ${member.name} 做碎片整理`);
     const startedMs = clock.now();
     // Without the signal: giving up the call would not stop etcd, and we must know when it has finished.
     await this.#reader.clientOf(member).defragment({ timeoutMs: defragTimeoutMs });
@@ -125,7 +126,10 @@ class DefragRun {
     if (this.#leaderMoves.some((move) => move.from === shown(from))) {
       throw this.#refused([`the leadership came back to ${shown(from)}`]);
     }
-    this.#options.onProgress?.(`moving the leadership from ${shown(from)} to ${shown(to)}`);
+    this.#options.onProgress?.(
+      `moving the leadership from ${shown(from)} to ${shown(to)}`,
+      `正在将 leader 从 ${from.name} 转移到 ${to.name}`,
+    );
     await this.#reader.clientOf(from).moveLeader(to.id, {
       timeoutMs: this.#options.requestTimeoutMs,
       signal: this.#options.signal,

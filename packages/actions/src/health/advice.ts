@@ -29,7 +29,7 @@ function named(members: readonly AssessedMember[]): LocalizedText & { words: str
   return { en: words.join(', '), zh: words.join('、'), words };
 }
 
-const manual = (id: (typeof MANUAL_STEPS)[number], en: string, zh: string): NonNullable<WayOut['manual']> => ({
+export const manual = (id: (typeof MANUAL_STEPS)[number], en: string, zh: string): NonNullable<WayOut['manual']> => ({
   id,
   text: { en, zh },
 });

@@ -34,6 +34,8 @@ export interface ReaderOptions {
 export interface LookOptions {
   signal?: AbortSignal | undefined;
   hash: HashMode;
+  /** A cluster of one member is not hashed: there is nothing to compare it with. */
+  isAloneUnhashed?: boolean;
 }
 
 /** Long enough for a busy member, and short enough for an interactive command. */
@@ -107,7 +109,7 @@ export class MemberReader implements Disposable {
    * As `read`, with the failure among the facts.
    * @throws EtcdOpsError CONFIG_INVALID, ETCD_TLS for files that cannot be read, CANCELLED.
    */
-  async look({ signal, hash }: LookOptions): Promise<ClusterFacts> {
+  async look({ signal, hash, isAloneUnhashed = false }: LookOptions): Promise<ClusterFacts> {
     const atMs = Date.now();
     const call = { signal, timeoutMs: this.#timeoutMs };
     const urls = [...new Set(this.#access.endpoints)];
@@ -118,9 +120,8 @@ export class MemberReader implements Disposable {
     const list = failure?.code === 'ETCD_WRONG_CLUSTER' ? failure : await listOf(given, call);
     const found = isEtcdOpsError(list) ? [] : await this.#observe(list, given, call);
     const clusterId = this.#clusterId ?? 0n;
-    const isHashed =
-      hash === 'always' ||
-      (hash === 'auto' && found.every(({ status }) => (status?.dbInUseBytes ?? 0) <= HASHED_BYTES_MAX));
+    const isSmall = found.every(({ status }) => (status?.dbInUseBytes ?? 0) <= HASHED_BYTES_MAX);
+    const isHashed = (hash === 'always' || (hash === 'auto' && isSmall)) && !(isAloneUnhashed && found.length === 1);
     const members = isHashed
       ? await withHashes(found, { clients: this.#clients, access: this.#access, clusterId, signal })
       : found;

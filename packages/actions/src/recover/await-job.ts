@@ -1,8 +1,10 @@
-import { setTimeout as delay } from 'node:timers/promises';
 import { callApi, jobAnswerSchema, type Bus, type JobAnswer } from '@etcd-ops/bus';
 import { ERROR_CODES, EtcdOpsError, isEtcdOpsError, type ErrorCode } from '@etcd-ops/core';
+import { pause } from '../members/member-context.ts';
 
 const PAUSE_MS = 500;
+/** Services that stay away for longer are not about to return. */
+const SILENT_MS_MAX = 120_000;
 
 export interface AwaitJobOptions {
   signal: AbortSignal;
@@ -12,26 +14,20 @@ export interface AwaitJobOptions {
 /**
  * Waits until the services have finished a request, also while NATS is away for a moment.
  * @returns its summary.
- * @throws EtcdOpsError the failure of the work, CANCELLED.
+ * @throws EtcdOpsError the failure of the work, BUS_*, CANCELLED.
  */
 export async function awaitJob(bus: Bus, id: string, options: AwaitJobOptions): Promise<Record<string, unknown>> {
-  for (;;) {
+  for (let heardMs = performance.now(); ;) {
     const job = await callApi(bus, 'job', { id }, { answer: jobAnswerSchema }).catch((error: unknown) => {
-      if (isEtcdOpsError(error) && error.retriable) return undefined;
+      if (isEtcdOpsError(error) && error.retriable && performance.now() - heardMs < SILENT_MS_MAX) return undefined;
       throw error;
     });
+    if (job !== undefined) heardMs = performance.now();
     if (job?.state === 'done') return job.summary ?? {};
     if (job?.state === 'failed' || job?.state === 'unknown') throw failureOf(job);
     if (job?.progress !== undefined) options.onProgress?.(job.progress);
     await pause(PAUSE_MS, options.signal);
   }
-}
-
-/** @throws EtcdOpsError CANCELLED. */
-export async function pause(ms: number, signal: AbortSignal): Promise<void> {
-  await delay(ms, undefined, { signal }).catch(() => {
-    throw new EtcdOpsError('CANCELLED', { message: 'Stopped waiting; the services finish what they have begun' });
-  });
 }
 
 function failureOf({ kind, cluster, failure }: JobAnswer): EtcdOpsError {

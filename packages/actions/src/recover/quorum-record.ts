@@ -16,6 +16,8 @@ const recordSchema = z.object({
   revision: z.number(),
   /** The directories are made by the restorers on the hosts, not here. */
   isOnHosts: z.boolean(),
+  /** The state is that of an old data directory, which was newer than the backups. */
+  isFromDataDir: z.boolean().optional(),
   /** Where they are made; `{name}` is the member. */
   dataDir: z.string(),
   /** Revision with which the members begin. Set once all directories are complete. */

@@ -116,3 +116,16 @@ function usage(message: string): EtcdOpsError {
     remedy: 'Give names that exist on this host, or numbers: --owner 998:996',
   });
 }
+
+export async function giveMembersTo(
+  owner: Owner | undefined,
+  members: readonly { dataDir: string; walDir?: string | undefined }[],
+  madeParents: readonly string[] = [],
+): Promise<void> {
+  if (owner === undefined) return;
+  for (const { dataDir, walDir } of members) {
+    await giveTo(owner, dataDir, madeParents);
+    const isSeparate = walDir !== undefined && !walDir.startsWith(join(dataDir, '/'));
+    if (isSeparate) await giveTo(owner, walDir, madeParents);
+  }
+}

@@ -2,6 +2,12 @@ import {
   mirrorComparisonSchema,
   mirroredSchema,
   mirrorStatusSchema,
+  memberChangeResultSchema,
+  memberRecoveryResultSchema,
+  membersResultSchema,
+  newClusterResultSchema,
+  onHostsResultSchema,
+  spaceResultSchema,
   restorePlanSchema,
   restoreResultSchema,
   undeleteResultSchema,
@@ -59,6 +65,10 @@ export const JSON_DOCUMENTS: Readonly<Record<string, Readonly<Record<string, z.Z
   info: { '`-o json` of a repository': repositoryInfoSchema, '`-o json` of an object': objectInfoSchema },
   inspect: INSPECT_DOCUMENTS,
   list: { [OUTPUT]: listSchema },
+  members: {
+    '`members -o json`': membersResultSchema,
+    '`members add|promote|remove|update|move-leader -o json`': memberChangeResultSchema,
+  },
   merge: { [OUTPUT]: mergeSchema },
   mirror: {
     '`mirror --from-repository -o json`': mirroredSchema,
@@ -66,6 +76,14 @@ export const JSON_DOCUMENTS: Readonly<Record<string, Readonly<Record<string, z.Z
     '`mirror compare -o json`': mirrorComparisonSchema,
   },
   pin: { [OUTPUT]: pinSchema },
+  recover: {
+    '`recover space -o json`': spaceResultSchema,
+    '`recover member -o json`': memberRecoveryResultSchema,
+    '`recover quorum -o json`': restoreResultSchema,
+    '`recover quorum --plan -o json`': restorePlanSchema,
+    '`recover quorum -o json` through restorers': onHostsResultSchema,
+    '`recover quorum -o json` once the members run': newClusterResultSchema,
+  },
   restore: {
     [OUTPUT]: restoreResultSchema,
     '`--plan -o json`': restorePlanSchema,

@@ -46,8 +46,8 @@ export const membersCommand = defineCommand({
     zh: '查看集群成员的健康与空间；添加、提升或移除成员',
   },
   description: {
-    en: 'Shows every member, also those missing in --endpoints: role, version, space, quota, raft index, latency, alarms, HashKV, and how many more may fail; with --nats or --state-dir, those of a whole fleet. Actions change one cluster: they show the effect on the quorum, refuse to lose it, take a full before the votes change, and continue after an interruption. They need a user with the role root. New members have no vote until promote. Exit code 8: no answer or no quorum; 11: members hold different data.',
-    zh: '显示所有成员（包括 --endpoints 未列出的）：角色、版本、空间、配额、raft index、延迟、告警、HashKV，以及还能再故障几个成员；使用 --nats 或 --state-dir 时显示其中每个集群。操作只更改一个集群的成员：先说明对法定人数的影响，拒绝会使其丧失的更改，更改投票成员前先做全量备份；中断后重复执行即可继续；需要具有 root 角色的用户。新成员在 promote 之前没有投票权。集群无响应或不足法定人数时退出码为 8，成员数据不一致时为 11。',
+    en: 'Shows every member, also those missing in --endpoints: role, version, space, quota, raft index, latency, alarms, HashKV, how many more may fail, and what to do about each problem; with --nats or --state-dir, those of a whole fleet. Actions change one cluster: they show the effect on the quorum, refuse to lose it, take a full before the votes change, and continue after an interruption. They need a user with the role root. New members have no vote until promote. Exit code 8: no answer, or no proven quorum; 11: members hold different data.',
+    zh: '显示所有成员（包括 --endpoints 未列出的）：角色、版本、空间、配额、raft index、延迟、告警、HashKV，还能再故障几个成员，以及每个问题的处理办法；使用 --nats 或 --state-dir 时显示其中每个集群。操作只更改一个集群的成员：先说明对法定人数的影响，拒绝会使其丧失的更改，更改投票成员前先做全量备份；中断后重复执行即可继续；需要具有 root 角色的用户。新成员在 promote 之前没有投票权。集群无响应或无法证明达到法定人数时退出码为 8，成员数据不一致时为 11。',
   },
   argument: {
     name: 'action',
@@ -67,8 +67,8 @@ export const membersCommand = defineCommand({
     hash: choice(['auto', 'always', 'never'], {
       default: 'auto',
       bare: 'always',
-      en: 'compare the members by HashKV, which blocks their writes; auto skips databases above 100 MB, and --watch',
-      zh: '用 HashKV 比较各成员的数据；计算期间该成员无法写入，因此 auto 会跳过超过 100 MB 的数据库和 --watch',
+      en: 'compare the members by HashKV, which blocks their writes; auto skips databases above 100 MB, and --watch, but never add and promote',
+      zh: '用 HashKV 比较各成员的数据；计算期间该成员无法写入，因此 auto 会跳过超过 100 MB 的数据库和 --watch，但 add 和 promote 总会比较',
     }),
     ...changeFlags,
     ...etcdFlags,

@@ -52,6 +52,11 @@ const FIRST_FULL_GRACE_MS = 10_000;
 /** Maximum time between another process locking the state directory and its accepting requests. */
 const START_GRACE_MS = 15_000;
 
+/** Time for the watcher to begin a new timeline after a full snapshot was refused as one of another history. */
+const FORK_GRACE_MS = 15_000;
+const FORKS_MAX = 2;
+const IF_FORKED = 'The members may hold different data: `etcd-ops members --hash` compares them.';
+
 export interface OnceOptions extends FullAudience {
   stateDir: string;
   cluster: ClusterSpec;
@@ -233,6 +238,7 @@ async function fullDone(
   const startedMs = performance.now();
   const deadline = startedMs + cluster.timeouts.snapshotMs + GRACE_MS;
   let accepted = false;
+  const forked = new Map<string, number>();
   for (;;) {
     accepted ||= (await ask()) === 'accepted';
     const pauseMs = Math.min(POLL_MS + (performance.now() - startedMs) * POLL_SHARE, POLL_MS_MAX);
@@ -245,6 +251,16 @@ async function fullDone(
       const failure = done.ok ? undefined : asFailure(cluster.name, done);
       // The watcher also notices the fork, begins a new timeline, and requests its full.
       if (failure !== undefined && failure.code !== 'CLUSTER_FORKED') throw failure;
+      if (failure !== undefined) {
+        // That task was given up. If no other one follows, it is requested again, but not for ever.
+        const failedMs = forked.get(done.taskId) ?? performance.now();
+        const isOverdue = performance.now() - failedMs > FORK_GRACE_MS;
+        forked.set(done.taskId, isOverdue ? Infinity : failedMs);
+        if (forked.size > FORKS_MAX) {
+          throw new EtcdOpsError(failure.code, { message: failure.message, remedy: IF_FORKED });
+        }
+        if (isOverdue) accepted = false;
+      }
     }
     if (performance.now() > deadline) {
       throw new EtcdOpsError('ETCD_TIMEOUT', { message: `No full snapshot of ${cluster.name} was stored in time` });

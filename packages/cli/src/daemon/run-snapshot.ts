@@ -28,7 +28,7 @@ import {
 import { clusterFromOptions, type ClusterOptions } from './cluster-from-options.ts';
 import { emitFull, type FullAudience } from './emit-full.ts';
 import { HostFilesBackup } from './host-files.ts';
-import { runOnce } from './run-once.ts';
+import { runOnceFromSound } from './once-from-sound.ts';
 import { runWhenElected } from './stand-by.ts';
 
 export interface SnapshotOptions
@@ -68,7 +68,7 @@ export async function runSnapshot(options: SnapshotOptions): Promise<void> {
   if (once) {
     using cancel = cancelOnSignal();
     const audience = withFiles(cluster, hostFiles, { output, progress: line });
-    await runOnce({ stateDir, cluster, nats, logger, ...audience, signal: cancel.signal });
+    await runOnceFromSound({ stateDir, cluster, nats, logger, ...audience, signal: cancel.signal });
     await audience.finish();
     return await v2;
   }

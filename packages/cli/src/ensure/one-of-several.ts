@@ -1,7 +1,6 @@
 import { EtcdOpsError, type DataDirState, type RestorePlan, type RestoreTarget } from '@etcd-ops/core';
-import type { MemberPlan } from '@etcd-ops/actions';
+import { listeningAddresses, type MemberPlan } from '@etcd-ops/actions';
 import { wasRestored } from './decide.ts';
-import { livePeers } from './live-peers.ts';
 
 export interface SeveralOptions {
   name: string;
@@ -35,7 +34,9 @@ export async function refuseAlone(
   if (members.initialCluster.length === 1) return;
   const path = members.members[0]!.dataDir;
   if (!options.allMembersLost) {
-    const live = await livePeers(members.initialCluster, options.name);
+    const live = await listeningAddresses(
+      members.initialCluster.flatMap(({ name, peerUrls }) => (name === options.name ? [] : peerUrls)),
+    );
     const others =
       live.length === 0
         ? 'the other members do not answer, and their data may still exist'

@@ -1,5 +1,5 @@
 import { callApi, snapshotAnswerSchema, statusAnswerSchema, type Bus, type ClusterSpec } from '@etcd-ops/bus';
-import { isEtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import type { ProgressLine } from '../output/progress-line.ts';
 import { awaitJob, pause } from '@etcd-ops/actions';
 
@@ -13,9 +13,10 @@ const STORED_MS_MAX = 30_000;
  */
 export async function takeFull(
   bus: Bus,
-  { name: cluster }: ClusterSpec,
+  { name: cluster, timeouts }: ClusterSpec,
   { progress, signal }: { progress: ProgressLine; signal: AbortSignal },
 ): Promise<{ key: string; revision: number }> {
+  const deadline = performance.now() + timeouts.snapshotMs;
   for (;;) {
     const { id, outcome } = await request(bus, cluster, 'full');
     if (outcome === 'accepted') {
@@ -24,6 +25,12 @@ export async function takeFull(
         onProgress: ({ phase, bytesDone, bytesTotal = 0 }) => progress.update(phase, bytesDone, bytesTotal),
       });
       return { key: String(full['key']), revision: Number(full['revision']) };
+    }
+    if (performance.now() > deadline) {
+      throw new EtcdOpsError('ETCD_TIMEOUT', {
+        message: `An earlier full snapshot of ${cluster} has not ended in time, so no new one was begun`,
+        remedy: 'Look at `etcd-ops status`: it shows whether an uploader runs, and its last error.',
+      });
     }
     await pause(PAUSE_MS, signal);
   }

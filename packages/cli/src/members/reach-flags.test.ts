@@ -3,7 +3,7 @@ import { reachFlags } from './reach-flags.ts';
 
 test('a printed command repeats where cluster and backups are, and no password', () => {
   const line = 'members -e a:1 --hash --bucket=/b --user root:pw --password pw --nats nats://u:pw@n:4222 -o json';
-  expect(reachFlags([...line.split(' '), '--insecure-skip-tls-verify']).join(' ')).toBe(
+  expect(reachFlags([], [...line.split(' '), '--insecure-skip-tls-verify']).join(' ')).toBe(
     '--endpoints a:1 --bucket /b --etcd-username root --nats nats://n:4222 --insecure-skip-tls-verify',
   );
 });

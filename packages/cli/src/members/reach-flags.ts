@@ -1,24 +1,39 @@
 import { Refusal } from '@etcd-ops/actions';
 import { etcdFlags } from '../options/etcd-options.ts';
 import { flagsOf, spellings } from '../options/flag-index.ts';
-import { directory } from '../options/flag.ts';
+import { directory, type Flag } from '../options/flag.ts';
+import { historyFlags } from '../options/history-options.ts';
 import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
+import { identityFlags } from '../options/packing-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 
-const FLAGS = {
-  ...etcdFlags,
-  ...repositoryFlags,
-  ...natsFlags,
-  ...natsOpsFlags,
-  stateDir: directory({ en: '', zh: '' }),
+/** Stands for a flag with a value, of which only the name matters here. */
+const VALUE = directory({ en: '', zh: '' });
+const REACH = { ...etcdFlags, ...repositoryFlags, ...natsFlags, ...natsOpsFlags, stateDir: VALUE };
+const START = {
+  startFiles: VALUE,
+  startDataDir: VALUE,
+  etcdImage: VALUE,
+  owner: VALUE,
+  memberConfig: VALUE,
+  ...identityFlags,
+};
+/** Further flags that a repair keeps when it advises to run it again. */
+const REPEATED: Readonly<Record<string, Record<string, Flag>>> = {
+  member: START,
+  quorum: { ...START, ...historyFlags, clientUrls: VALUE, dataDir: VALUE, fromDataDir: VALUE, pools: VALUE },
 };
 
 /**
  * Returns the words of a command line that say where the cluster and its backups are, without passwords: a command that is printed with them
  * works as it stands. Variables need no repeating.
+ * @param advised The words of that command.
  */
-export function reachFlags(args: readonly string[] = process.argv.slice(2)): string[] {
-  const known = new Map(flagsOf({ flags: FLAGS }).flatMap((named) => spellings(named).map((one) => [one, named])));
+export function reachFlags(advised: readonly string[] = [], args: readonly string[] = process.argv.slice(2)): string[] {
+  const [command = '', action = ''] = advised;
+  const isRepeated = command === 'recover' && args[0] === command && args.includes(action);
+  const flags = { ...REACH, ...(isRepeated ? REPEATED[action] : {}) };
+  const known = new Map(flagsOf({ flags }).flatMap((named) => spellings(named).map((one) => [one, named])));
   return args.flatMap((argument, index) => {
     const [, spelling = '', attached] = /^(-[^=]+)(?:=(.*))?$/s.exec(argument) ?? [];
     const { name, flag } = known.get(spelling) ?? {};
@@ -34,6 +49,6 @@ export async function withReachFlags(run: () => Promise<void>): Promise<void> {
   try {
     await run();
   } catch (error) {
-    throw error instanceof Refusal ? error.withFlags(reachFlags()) : error;
+    throw error instanceof Refusal ? error.withFlags(reachFlags(error.details.wayOut.command?.words)) : error;
   }
 }

@@ -1,32 +1,34 @@
+import {
+  applyMemberChange,
+  memberChangeResult,
+  planMemberChange,
+  renderEnvironment,
+  settingsNotes,
+  writeStartFiles,
+  type Change,
+  type FullWish,
+  type HashMode,
+  type MemberChangePlan,
+  type MemberChangeResult,
+  type MemberContext,
+  type MemberStart,
+  type StartFiles,
+  type TakenFull,
+} from '@etcd-ops/actions';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { processEnvironment } from '@etcd-ops/service-kit';
-import { languageOf, type LocalizedText, UsageError } from '@etcd-ops/messages';
-import { type OpsOptions, stateDirectory } from '@etcd-ops/daemon';
+import { stateDirectory, type OpsOptions } from '@etcd-ops/daemon';
+import { ownText, UsageError, type LocalizedText } from '@etcd-ops/messages';
 import { passwordFileOf } from '../daemon/password-file.ts';
-import type { FirstBackup } from '../first-backup/backup-first.ts';
-import { describeBackup } from '../first-backup/describe-backup.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
-import type { ProgressMode } from '../output/progress-line.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
+import type { ProgressMode } from '../output/progress-line.ts';
 import { say } from '../output/say.ts';
-import {
-  learnSettings,
-  settingsNotes,
-  type MemberStart,
-  renderEnvironment,
-  type StartFiles,
-  writeStartFiles,
-} from '@etcd-ops/actions';
-import { awaitName } from './await-name.ts';
-import { memberName, type ClusterFacts } from './member-facts.ts';
+import { refuseExistingFiles, showEvent, type StartMemberOptions } from './member-events.ts';
 import { findTargets, type Target, type TargetOptions } from './members-targets.ts';
-import { performStep } from './perform-step.ts';
-import { planChange, type Change, type ChangePlan, type ChangeStep } from './plan-change.ts';
-import { readMembers } from './read-members.ts';
-import { newMember, planJoin, refuseExistingFiles, type StartMemberOptions } from './start-member.ts';
+import { withReachFlags } from './reach-flags.ts';
 
 export type ChangeAction = Change['kind'];
 
@@ -40,10 +42,10 @@ export interface ChangeOptions
   backup: boolean;
   progress: ProgressMode;
   peerUrls?: string[];
-  etcdImage?: string;
   plan: boolean;
   yes: boolean;
   timeout: number;
+  hash: HashMode;
   output: 'table' | 'json';
 }
 
@@ -51,8 +53,8 @@ export interface ChangeOptions
 const REPOSITORY = 'etcd.bak';
 
 /**
- * Changes the members of one cluster: reads its state, plans, asks before a removal, and reports each step.
- * @throws UsageError; EtcdOpsError MEMBER_CHANGE_REFUSED, ETCD_*, CANCELLED.
+ * Changes the members of one cluster: plans, asks before a removal, and reports each step.
+ * @throws UsageError; EtcdOpsError MEMBER_CHANGE_REFUSED, PROOF_FAILED, ETCD_*, CANCELLED.
  */
 export async function runChange(given: ChangeOptions, action: ChangeAction, word: string | undefined): Promise<void> {
   const change = readChange(given, action, word);
@@ -70,64 +72,49 @@ export async function runChange(given: ChangeOptions, action: ChangeAction, word
       remedy: 'Name it with --cluster-name, or with --endpoints.',
     });
   }
-  const { access } = target;
-  const language = languageOf(processEnvironment());
-  const read = async (): Promise<ClusterFacts> => await readMembers(access, { signal, hash: 'never' });
-  const onWaiting = ({ en, zh }: LocalizedText): void => say({ en: `waiting: ${en}`, zh: `等待中：${zh}` });
-  const facts =
-    change.kind === 'promote'
-      ? await awaitName(change.member, { read, timeoutMs: options.timeout, signal, onWaiting })
-      : await read();
-  const plan = planChange(facts, change);
-  const spec = change.kind === 'add' ? newMember(change.name, change.peerUrls) : undefined;
-  const start =
-    spec === undefined ? undefined : planJoin(facts, spec, options, await learnSettings(facts.members, access));
-  if (start !== undefined) for (const note of settingsNotes(start)) say(note);
-  if (options.plan) return report({ action, plan, isPlan: true, start }, options, language);
-  // After the member was added, the files of an interrupted call may exist.
-  if (spec !== undefined && plan.steps.length > 0) refuseExistingFiles(spec, options);
-  if (change.kind === 'remove') {
-    await confirm({ what: `${plan.why.en}. A removed member cannot return with its data.`, yes: options.yes });
-  }
-  say(plan.why);
-  const backup = options.backup && plan.steps.some(changesVotes) ? await backUp(target, options, signal) : undefined;
-  if (backup !== undefined) {
-    say(describeBackup(backup));
-  }
-  // A backup may take long: another member may be lost or lead by now.
-  const latest = backup === undefined ? facts : await read();
-  for (const step of planChange(latest, change).steps) {
-    await performStep(step, latest, {
-      access,
-      signal,
-      timeoutMs: options.timeout,
-      onWaiting: (reason) => onWaiting({ en: reason, zh: reason }),
-    });
-    say(describeStep(step));
-  }
-  const files =
-    start === undefined || options.startFiles === undefined
-      ? []
-      : await writeStartFiles([start], { directory: options.startFiles, image: options.etcdImage });
-  report({ action, plan, isPlan: false, backup, start, files }, options, language);
+  const context: MemberContext = {
+    access: target.access,
+    signal,
+    takeFull: (wish) => backUp(target, wish, options, signal),
+    onProgress: showEvent,
+  };
+  await withReachFlags(async () => {
+    const plan = await planMemberChange({ ...options, change, timeoutMs: options.timeout }, context);
+    const { start, steps, why } = plan;
+    if (start !== undefined) for (const note of settingsNotes(start)) say(note);
+    if (options.plan) return report(memberChangeResult(plan, true), plan, options);
+    // After the member was added, the files of an interrupted call may exist.
+    if (change.kind === 'add' && steps.length > 0) refuseExistingFiles(change.name, options);
+    if (change.kind === 'remove') {
+      const what = {
+        en: `${why.en}. A removed member cannot return with its data.`,
+        zh: `${why.zh}。被移除的成员不能再带着原有数据加入。`,
+      };
+      await confirm({ what: ownText(what), yes: options.yes });
+    }
+    say(why);
+    const result = await applyMemberChange(plan, context);
+    const { startFiles: directory, etcdImage: image } = options;
+    const startFiles =
+      start && directory !== undefined ? await writeStartFiles([start], { directory, image }) : undefined;
+    report({ ...result, startFiles }, plan, options);
+  });
 }
 
-/** Such a change may cost the quorum if something else fails meanwhile. A learner has no vote. */
-function changesVotes(step: ChangeStep): boolean {
-  return (
-    step.kind === 'promote' || (step.kind !== 'add-learner' && step.kind !== 'move-leader' && !step.member.isLearner)
-  );
-}
-
-async function backUp({ spec }: Target, options: ChangeOptions, signal: AbortSignal): Promise<FirstBackup> {
+async function backUp(
+  { spec }: Target,
+  wish: FullWish,
+  options: ChangeOptions,
+  signal: AbortSignal,
+): Promise<TakenFull> {
   const { backupFirst } = await import('../first-backup/backup-first.ts');
   const { clusterName = spec?.name ?? REPOSITORY } = options;
   const named = { ...options, clusterName };
   const stateDir = options.stateDir ?? stateDirectory(named);
-  if (spec !== undefined) return await backupFirst(spec, { ...options, stateDir }, signal);
+  if (spec !== undefined) return await backupFirst(spec, wish, { ...options, stateDir }, signal);
   const { clusterToChange } = await import('../first-backup/cluster-to-change.ts');
   await using target = await clusterToChange(named);
-  return await backupFirst(target.cluster, { ...options, stateDir }, signal);
+  return await backupFirst(target.cluster, wish, { ...options, stateDir }, signal);
 }
 
 function readChange({ peerUrls }: ChangeOptions, action: ChangeAction, word: string | undefined): Change {
@@ -158,61 +145,15 @@ function readChange({ peerUrls }: ChangeOptions, action: ChangeAction, word: str
   return action === 'add' ? { kind: action, name: word, peerUrls } : { kind: action, member: word, peerUrls };
 }
 
-export function describeStep(step: ChangeStep): LocalizedText {
-  switch (step.kind) {
-    case 'add-learner':
-      return { en: `${step.name} was added as a learner`, zh: `已将 ${step.name} 添加为 learner` };
-    case 'promote':
-      return { en: `${memberName(step.member)} votes now`, zh: `${memberName(step.member)} 已成为投票成员` };
-    case 'remove':
-      return { en: `${memberName(step.member)} was removed`, zh: `已移除 ${memberName(step.member)}` };
-    case 'update':
-      return {
-        en: `${memberName(step.member)} is expected at ${step.peerUrls.join(', ')}`,
-        zh: `${memberName(step.member)} 的地址已改为 ${step.peerUrls.join('、')}`,
-      };
-    case 'move-leader':
-      return { en: `${memberName(step.to)} leads now`, zh: `${memberName(step.to)} 已成为 leader` };
-  }
-}
-
-interface Reported {
-  action: ChangeAction;
-  plan: ChangePlan;
-  isPlan: boolean;
-  backup?: FirstBackup | undefined;
-  start?: MemberStart | undefined;
-  files?: StartFiles[];
-}
-
-function report(
-  { action, plan, isPlan, backup, start, files = [] }: Reported,
-  { output }: ChangeOptions,
-  language: 'en' | 'zh',
-): void {
-  if (output === 'json') {
-    return emitJson({
-      action,
-      isPlan,
-      why: plan.why.en,
-      steps: plan.steps.map((step) => ({ step: step.kind, member: subjectOf(step) })),
-      ...(backup === undefined ? {} : { backup: { key: backup.key, revision: backup.revision } }),
-      ...(start === undefined ? {} : { environment: environmentOf(start) }),
-      ...(files.length === 0 ? {} : { startFiles: files }),
-    });
-  }
-  const lines: LocalizedText[] = isPlan
-    ? [
-        plan.why,
-        ...plan.steps.map((step) => ({
-          en: `  ${step.kind} ${subjectOf(step)}`,
-          zh: `  ${step.kind} ${subjectOf(step)}`,
-        })),
-      ]
-    : [];
-  if (plan.steps.length === 0) lines.push({ en: 'Nothing is left to do.', zh: '无需任何操作。' });
-  if (start !== undefined) lines.push(...nextSteps(start, files));
-  if (lines.length > 0) emitText(lines.map((line) => line[language]).join('\n'));
+function report(result: MemberChangeResult, { why, start }: MemberChangePlan, { output }: ChangeOptions): void {
+  if (output === 'json') return emitJson(result);
+  const { isPlan, steps, startFiles = [] } = result;
+  const lines = [
+    ...(isPlan ? [ownText(why), ...steps.map(({ step, member }) => `  ${step} ${member}`)] : []),
+    ...(steps.length === 0 ? [ownText({ en: 'Nothing is left to do.', zh: '无需任何操作。' })] : []),
+    ...(start === undefined ? [] : nextSteps(start, startFiles).map((text) => ownText(text))),
+  ];
+  if (lines.length > 0) emitText(lines.join('\n'));
 }
 
 function nextSteps(start: MemberStart, files: readonly StartFiles[]): LocalizedText[] {
@@ -234,18 +175,4 @@ function nextSteps(start: MemberStart, files: readonly StartFiles[]): LocalizedT
       zh: `请在新主机上用以下设置启动 etcd（${dataDir} 必须为空），然后执行：${promote}\n\n${environment}`,
     },
   ];
-}
-
-function environmentOf(start: MemberStart): Record<string, string> {
-  return {
-    ETCD_NAME: start.name,
-    ETCD_INITIAL_CLUSTER: start.initialCluster,
-    ETCD_INITIAL_CLUSTER_STATE: start.state,
-    ETCD_INITIAL_ADVERTISE_PEER_URLS: start.advertisePeerUrls.join(','),
-  };
-}
-
-function subjectOf(step: ChangeStep): string {
-  if (step.kind === 'add-learner') return step.name;
-  return memberName(step.kind === 'move-leader' ? step.to : step.member);
 }

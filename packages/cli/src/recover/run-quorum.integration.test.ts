@@ -2,7 +2,7 @@ import { EtcdStandIn, tempDir } from '@etcd-ops/test-kit';
 import { expect, test, vi } from 'vitest';
 import { readCommandLine } from '../command-line/command-line.ts';
 import { recoverCommand } from '../commands/recover.ts';
-import type { RecoverQuorumOptions } from './quorum-options.ts';
+import type { RecoverOptions } from './run-recover.ts';
 import { clusterIdOf, readRecord, writeRecord, type QuorumRecord } from '@etcd-ops/actions';
 import { runRecoverQuorum } from './run-quorum.ts';
 
@@ -29,7 +29,7 @@ test('once the new cluster runs, the same command compares its members and ends 
   if (read.kind === 'help') throw new Error('help was asked for');
   const written = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
   try {
-    await runRecoverQuorum(read.options as unknown as RecoverQuorumOptions);
+    await runRecoverQuorum(read.options as unknown as RecoverOptions);
     const text = written.mock.calls.map(([part]) => String(part)).join('');
     expect(JSON.parse(text)).toMatchObject({ token: 'recovered-1', hashes: 'equal', members: [{ name: 'stand-in' }] });
   } finally {

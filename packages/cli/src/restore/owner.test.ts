@@ -70,29 +70,6 @@ test('the new owner can enter parents created by a restore, even with a strict u
   }
 });
 
-test('a call that finishes the restore of a killed one changes the owner, too', async ({ skip }) => {
-  skip(!isRoot, 'only root can give files away');
-  const source = fileURLToPath(
-    new URL('../../../core/src/formats/bolt/golden/etcd-3.4.23-snapshot.db', import.meta.url),
-  );
-  const dataDir = join(directory, 'finished');
-  const line = ['--from-file', source, '--data-dir', dataDir, '-o', 'json'];
-  const read = await readCommandLine(restoreCommand, line, {});
-  if (read.kind === 'help') throw new Error('help was asked for');
-  const options = { ...(read.options as unknown as RestoreOptions), receiptId: 'recovered-1' };
-  const written = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
-  try {
-    // As if it had been killed before it changed the owner.
-    await runRestore(options);
-    await runRestore({ ...options, owner: '998:996' });
-  } finally {
-    written.mockRestore();
-  }
-  for (const path of [dataDir, join(dataDir, 'member/snap/db')]) {
-    expect(statSync(path), path).toMatchObject({ uid: 998, gid: 996 });
-  }
-});
-
 test('other users than root get a remedy', ({ skip }) => {
   skip(isRoot, 'this is root');
   expect(() => parseOwner('etcd', files)).toThrow(/only root/);

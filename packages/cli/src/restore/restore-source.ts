@@ -21,7 +21,7 @@ export interface SourceOptions
 
 /** Opens the backups that the flags name, and plans the restore that they ask for. */
 export async function planSource(options: SourceOptions, signal: AbortSignal): Promise<PlannedRestore> {
-  const { target, allowOlder, skipHashCheck, maxFetchers, fromFile, tempDir } = options;
+  const { target, allowOlder, skipHashCheck, maxFetchers, fromFile } = options;
   const wish = {
     to: wantedMomentOf(options),
     target,
@@ -35,14 +35,9 @@ export async function planSource(options: SourceOptions, signal: AbortSignal): P
       planClusterRestore(wish, { backups, signal, onProgress, isPreview: options.plan }),
     );
   if (fromFile !== undefined) return await plan({ kind: 'file', path: fromFile });
-  const { store, inventory, foreign } = await readLayout(options, signal);
-  if (foreign !== undefined) return await plan({ kind: 'foreign', store, repository: foreign, tempDir });
-  const identities = await identitiesOf(options);
-  return await orOtherLayout(() => plan({ kind: 'repository', store, inventory, identities }), {
-    store,
-    options,
-    signal,
-  });
+  const backups = await openBackups(options, signal);
+  if (backups.kind === 'foreign') return await plan(backups);
+  return await orOtherLayout(() => plan(backups), { store: backups.store, options, signal });
 }
 
 /** The moment that the flags name. */
@@ -63,4 +58,14 @@ export function targetOf(options: MomentOptions, beforeDelete: BeforeDelete | un
   if (options.revision !== undefined) return { kind: 'revision', revision: options.revision, ...timeline };
   if (options.time !== undefined) return { kind: 'time', timeMs: options.time, ...timeline };
   return { kind: 'latest', ...timeline };
+}
+
+/** Opens the repository that the flags name, in whichever layout it has. */
+export async function openBackups(
+  options: RepositoryOptions & AdoptingOptions & IdentityOptions,
+  signal: AbortSignal,
+): Promise<Exclude<RestoreBackups, { kind: 'file' }>> {
+  const { store, inventory, foreign } = await readLayout(options, signal);
+  if (foreign !== undefined) return { kind: 'foreign', store, repository: foreign, tempDir: options.tempDir };
+  return { kind: 'repository', store, inventory, identities: await identitiesOf(options) };
 }

@@ -2,14 +2,12 @@ import {
   settingsNotes,
   applyClusterRestore,
   applyRestoreToFile,
-  describeRestore,
   fileName,
   forecastRestore,
-  giveTo,
+  giveMembersTo,
   type MemberPlan,
   type MemberStart,
   missingParents,
-  type Owner,
   parseOwner,
   planMemberDirectories,
   type PlannedRestore,
@@ -22,7 +20,6 @@ import { join, resolve } from 'node:path';
 import {
   EtcdOpsError,
   type EtcdTarget,
-  finishKilledRestore,
   type MemberSettings,
   type RestoreOptions as CoreRestoreOptions,
   type RestorePlan,
@@ -37,7 +34,7 @@ import type { RepositoryOptions } from '../options/repository-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { withProgress, type ProgressMode } from '../output/progress-line.ts';
 import { say } from '../output/say.ts';
-import { emitFile, emitFinished, emitPlan, emitReport } from './report.ts';
+import { emitFile, emitPlan, emitReport } from './report.ts';
 import { planSource } from './restore-source.ts';
 import { wantedHistoryOf } from '../options/history-options.ts';
 
@@ -69,20 +66,16 @@ export interface RestoreOptions
   plan?: boolean;
   output: 'table' | 'json';
   progress: ProgressMode;
-  /** Written into the directories: a call with the same id finishes the restore of one that was killed, or reports it as done. */
-  receiptId?: string;
 }
 
 /**
  * Plans a restore, prints the plan, restores and reports. A signal cancels it and removes everything written.
- * @param planned The result of `planSource` with the same options, if the caller needed it before; the caller disposes of it.
  */
-export async function runRestore(options: RestoreOptions, planned?: PlannedRestore): Promise<void> {
+export async function runRestore(options: RestoreOptions): Promise<void> {
   const owner = options.owner === undefined ? undefined : parseOwner(options.owner);
   const members = planMemberDirectories(options);
   using cancel = cancelOnSignal();
-  await using opened = new AsyncDisposableStack();
-  const source = planned ?? opened.use(await planSource(options, cancel.signal));
+  await using source = await planSource(options, cancel.signal);
   const { signal } = cancel;
   const { toFile, output } = options;
   if (toFile !== undefined) {
@@ -93,16 +86,7 @@ export async function runRestore(options: RestoreOptions, planned?: PlannedResto
   }
   const plan = withWordForOthers(source.plan, members, options);
   const restoring = { ...source, plan };
-  const { receiptId } = options;
-  const finished = receiptId === undefined ? undefined : await finishKilledRestore(members.members, receiptId);
-  const starts = await startsOf(members, restoring, options, { isContinued: finished !== undefined });
-  // Members mostly share their notes.
-  for (const note of new Map(starts.flatMap(settingsNotes).map((one) => [one.en, one])).values()) say(note);
-  if (finished !== undefined) {
-    // The interrupted call may have been killed before it changed the owner.
-    await giveMembersTo(owner, members.members);
-    return emitFinished(finished, await writeFiles(starts, options), options.output);
-  }
+  const starts = await startsOf(members, restoring, options);
   if (options.plan === true) {
     return emitPlan(
       await forecastRestore(restoring, { isExact: true, tempDir: options.tempDir, signal }),
@@ -118,7 +102,6 @@ export async function runRestore(options: RestoreOptions, planned?: PlannedResto
     token: members.token,
     sha256: options.verify === 'sha256',
     lastKeys: options.forMirror === undefined ? undefined : await lastKeysFor(options.forMirror, source, options),
-    receipt: receiptId === undefined ? undefined : { id: receiptId, resultOf: describeRestore },
   };
   const report = await withProgress(options.progress, (onProgress) =>
     applyClusterRestore(restoring, place, { signal, onProgress }),
@@ -135,19 +118,6 @@ async function lastKeysFor(
 ): Promise<CoreRestoreOptions['lastKeys']> {
   const { keysForMirror } = await import('@etcd-ops/mirror');
   return (restored) => keysForMirror({ name, cluster, plan }, restored);
-}
-
-async function giveMembersTo(
-  owner: Owner | undefined,
-  members: readonly { dataDir: string; walDir?: string | undefined }[],
-  madeParents: readonly string[] = [],
-): Promise<void> {
-  if (owner === undefined) return;
-  for (const { dataDir, walDir } of members) {
-    await giveTo(owner, dataDir, madeParents);
-    const isSeparate = walDir !== undefined && !walDir.startsWith(join(dataDir, '/'));
-    if (isSeparate) await giveTo(owner, walDir, madeParents);
-  }
 }
 
 function withWordForOthers(
@@ -182,12 +152,27 @@ function withWordForOthers(
   return word.length === 0 ? plan : { ...plan, warnings: [...warnings, ...word] };
 }
 
+type StartFileOptions = Pick<
+  RestoreOptions,
+  | 'startFiles'
+  | 'startDataDir'
+  | 'clientUrls'
+  | 'etcdImage'
+  | 'memberConfig'
+  | 'owner'
+  | 'target'
+  | 'quotaBackendBytes'
+  | 'cacert'
+  | 'cert'
+  | 'key'
+>;
+
 /** Determined before anything is restored, so that a wrong flag leaves no files behind. */
-async function startsOf(
+export async function startsOf(
   members: MemberPlan,
   { plan, readSettings }: PlannedRestore,
-  options: RestoreOptions,
-  { isContinued }: { isContinued: boolean },
+  options: StartFileOptions,
+  { isContinued = false } = {},
 ): Promise<MemberStart[]> {
   if (options.startFiles === undefined) {
     if (options.memberConfig !== undefined) {
@@ -208,7 +193,7 @@ async function startsOf(
     });
   }
   const etcdVersion = options.target ?? plan.full.manifest.etcdVersion;
-  return planStart(
+  const starts = planStart(
     {
       initialCluster: members.initialCluster,
       token: members.token,
@@ -222,6 +207,9 @@ async function startsOf(
     },
     options,
   );
+  // Members mostly share their notes.
+  for (const note of new Map(starts.flatMap(settingsNotes).map((one) => [one.en, one])).values()) say(note);
+  return starts;
 }
 
 /** A quota that was given replaces the cluster's, because the database was made to fit it. */
@@ -231,7 +219,10 @@ function withQuota(learned: MemberSettings = {}, quotaBytes: number | undefined)
   return { ...others, quotaBytes };
 }
 
-async function writeFiles(starts: readonly MemberStart[], options: RestoreOptions): Promise<StartFiles[]> {
+export async function writeFiles(
+  starts: readonly MemberStart[],
+  options: Pick<StartFileOptions, 'startFiles' | 'etcdImage'>,
+): Promise<StartFiles[]> {
   if (options.startFiles === undefined) return [];
   return await writeStartFiles(starts, { directory: options.startFiles, image: options.etcdImage });
 }

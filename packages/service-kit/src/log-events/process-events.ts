@@ -143,6 +143,11 @@ export const PROCESS_EVENTS = {
     'The newest changes were not captured in time; the next run captures them',
     'The full is stored.',
   ],
+  'backup-from-majority': [
+    'warn',
+    'The members hold different data; the backup is taken from the majority',
+    'Run `etcd-ops members`: it names the member that differs, and the command that replaces it.',
+  ],
   'daemon-asked': ['info', 'A daemon already runs here; requesting the full snapshot from it'],
   'host-files-stored': ['info', 'Stored the files of this host'],
   'host-files-failed': [

@@ -24,6 +24,8 @@ export interface WalSummary {
   entriesFrom: number | undefined;
   /** Index of the last entry; undefined when there is none. */
   lastIndex: number | undefined;
+  /** Term of the last entry; 0 when there is none. */
+  lastTerm: number;
   hardState: { term: number; commit: number } | undefined;
   snapshots: WalSnapshotMark[];
   /** An incomplete last record: etcd cuts it off at its next start. */
@@ -123,6 +125,7 @@ class WalScan {
   #identity: { memberId: bigint; clusterId: bigint } | undefined;
   #entriesFrom: number | undefined;
   #lastIndex: number | undefined;
+  #lastTerm = 0;
   #hardState: WalSummary['hardState'];
   readonly #snapshots: WalSnapshotMark[] = [];
   readonly #onEntry: ((entry: ScannedEntry) => void) | undefined;
@@ -170,6 +173,7 @@ class WalScan {
       bytes: this.#bytes,
       entriesFrom: this.#entriesFrom,
       lastIndex: this.#lastIndex,
+      lastTerm: this.#lastTerm,
       hardState: this.#hardState,
       snapshots: this.#snapshots,
       torn: this.torn,
@@ -186,6 +190,7 @@ class WalScan {
         const entry = new ProtoMessage(data, [1, 2, 3, 4]);
         const index = entry.number(3);
         this.#addEntry(index);
+        this.#lastTerm = entry.number(2);
         this.#onEntry?.({ type: entry.number(1), index, data: entry.optionalBytes(4) ?? Buffer.alloc(0) });
         return;
       }

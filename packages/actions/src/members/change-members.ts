@@ -1,0 +1,121 @@
+import type { Assessment } from '../health/assessment.ts';
+import type { HashMode } from '../health/read-members.ts';
+import { learnSettings } from '../start-files/learn-settings.ts';
+import type { MemberStart } from '../start-files/member-start.ts';
+import { findMember } from './find-member.ts';
+import { ClusterSession, until, type MemberContext } from './member-context.ts';
+import { memberChangeRequestSchema, type MemberChangeRequest, type SettledChangeRequest } from './members-request.ts';
+import type { MemberChangeResult } from './members-result.ts';
+import { performStep, subjectOf } from './perform-step.ts';
+import { planChange, type ChangeStep, type ChangeSteps } from './plan-change.ts';
+import { newMember, planJoin } from './plan-join.ts';
+import { promoteLearner } from './promote-learner.ts';
+
+export interface MemberChangePlan extends ChangeSteps {
+  request: SettledChangeRequest;
+  /** The look that the plan is based on. */
+  cluster: Assessment;
+  /** How the member that is added must be started. */
+  start?: MemberStart | undefined;
+}
+
+/** A member publishes its name once it has joined, some seconds after its start. */
+const NAME_MS_MAX = 30_000;
+
+/**
+ * Plans the change of one member. Changes nothing.
+ * @throws EtcdOpsError MEMBER_CHANGE_REFUSED, USAGE, ETCD_*, CANCELLED.
+ */
+export async function planMemberChange(given: MemberChangeRequest, context: MemberContext): Promise<MemberChangePlan> {
+  const request = memberChangeRequestSchema.parse(given);
+  const { change } = request;
+  if (change.kind === 'add') newMember(change.name, change.peerUrls);
+  using session = new ClusterSession(context);
+  let cluster = await session.look();
+  if (change.kind === 'promote' && mayGetName(cluster, change.member)) {
+    const { member } = change;
+    await session.tell('waiting', `etcd does not know the name of ${member} yet`, `etcd 尚未获知 ${member} 的名称`);
+    await until(Math.min(request.timeoutMs, NAME_MS_MAX), context.signal, async () => {
+      cluster = await session.look();
+      return mayGetName(cluster, member) ? undefined : true;
+    });
+  }
+  const hash = hashFor(request, planChange(cluster, change).steps, cluster);
+  if (hash !== 'never') cluster = await session.look(hash);
+  const planned = planChange(cluster, change);
+  const added = change.kind === 'add' ? change : planned.steps.find((step) => step.kind === 'add-learner');
+  const others = cluster.members.filter(
+    (one) => !planned.steps.some((step) => step.kind === 'remove' && step.member === one),
+  );
+  const start =
+    added &&
+    planJoin(
+      { members: others },
+      newMember(added.name, added.peerUrls),
+      request,
+      await learnSettings(others, context.access),
+    );
+  return { ...planned, request, cluster, start };
+}
+
+function mayGetName({ members }: Assessment, word: string): boolean {
+  const found = findMember(members, word);
+  return (found === undefined ? members : [found]).some(({ name, isLearner }) => name === '' && isLearner);
+}
+
+/** A new member needs a sound leader at any cost; a backup is protected as far as that is quick. */
+function hashFor(
+  { hash, backup }: SettledChangeRequest,
+  steps: readonly ChangeStep[],
+  { votes }: Assessment,
+): HashMode {
+  if (hash === 'never' || votes.voters === 1) return 'never';
+  if (steps.some(({ kind }) => kind === 'add-learner')) return 'always';
+  return steps.some((step) => step.kind === 'move-leader' || (backup && changesVotes(step))) ? hash : 'never';
+}
+
+/** Such a change may cost the quorum if something else fails meanwhile. A learner has no vote. */
+function changesVotes(step: ChangeStep): boolean {
+  return step.kind === 'promote' || ('member' in step && !step.member.isLearner);
+}
+
+/**
+ * Takes a full snapshot if the votes change, makes the change, and waits until the members show it.
+ * @throws EtcdOpsError as the plan; PROOF_FAILED for a learner that differs; those of `takeFull`.
+ */
+export async function applyMemberChange(plan: MemberChangePlan, context: MemberContext): Promise<MemberChangeResult> {
+  const { request } = plan;
+  const result = memberChangeResult(plan, false);
+  if (plan.steps.length === 0) return result;
+  using session = new ClusterSession(context, plan.cluster);
+  const full = request.backup && plan.steps.some(changesVotes) ? await session.backUp(plan.cluster) : undefined;
+  // A question or a backup may take long: another member may be lost or lead by now.
+  let cluster = await session.look(
+    plan.steps.some(({ kind }) => kind === 'move-leader') && plan.cluster.facts.isHashed ? 'always' : 'never',
+  );
+  for (const step of planChange(cluster, request.change).steps) {
+    cluster =
+      step.kind === 'promote'
+        ? await promoteLearner(step.member.id, session, request)
+        : await performStep(step, cluster, session, request.timeoutMs);
+  }
+  return { ...result, backup: full && { key: full.key, revision: full.revision } };
+}
+
+export function memberChangeResult(
+  { request, why, steps, start }: MemberChangePlan,
+  isPlan: boolean,
+): MemberChangeResult {
+  return {
+    action: request.change.kind,
+    isPlan,
+    why: why.en,
+    steps: steps.map((step) => ({ step: step.kind, member: subjectOf(step) })),
+    environment: start && {
+      ETCD_NAME: start.name,
+      ETCD_INITIAL_CLUSTER: start.initialCluster,
+      ETCD_INITIAL_CLUSTER_STATE: start.state,
+      ETCD_INITIAL_ADVERTISE_PEER_URLS: start.advertisePeerUrls.join(','),
+    },
+  };
+}

@@ -1,0 +1,69 @@
+import { EtcdOpsError, nearestName } from '@etcd-ops/core';
+import type { MemberInfo } from '@etcd-ops/etcd-client';
+import { memberName } from '../health/member-facts.ts';
+import { plainEndpoint } from '../health/member-urls.ts';
+
+/**
+ * Finds a member by name, id, peer URL or client URL; undefined when there is none. etcdctl prints ids in hexadecimal, and with `-w json` in
+ * decimal.
+ * @throws EtcdOpsError USAGE when several members have that name or client URL: etcd's default is `http://localhost:2379` for each.
+ */
+export function findMember<Member extends MemberInfo>(members: readonly Member[], word: string): Member | undefined {
+  const url = plainEndpoint(word);
+  const hex = word.toLowerCase().replace(/^(?:0x)?0*(?=.)/, '');
+  const hasUrl = (urls: readonly string[]): boolean => urls.some((one) => plainEndpoint(one) === url);
+  const found = [
+    members.filter(({ name }) => name === word),
+    members.filter(({ id }) => id.toString(16) === hex),
+    members.filter(({ id }) => id.toString() === word),
+    members.filter(({ peerUrls }) => hasUrl(peerUrls)),
+    members.filter(({ clientUrls }) => hasUrl(clientUrls)),
+  ].find(({ length }) => length > 0);
+  if (found !== undefined && found.length > 1) throw ambiguousName(word, found);
+  return found?.[0];
+}
+
+function ambiguousName(name: string, members: readonly MemberInfo[]): EtcdOpsError {
+  const listed = members.map(({ id, peerUrls }) => `${id.toString(16)} (${peerUrls.join(', ')})`).join(', ');
+  return new EtcdOpsError('USAGE', {
+    message: `${members.length} members are called ${name}: ${listed}`,
+    remedy: 'Name the member by its id or peer URL.',
+    facts: {
+      messageZh: `有 ${members.length} 个成员名为 ${name}：${listed}`,
+      remedyZh: '请用 ID 或 peer URL 指定成员。',
+    },
+  });
+}
+
+/** @throws EtcdOpsError USAGE that lists the members. */
+export function requireMember<Member extends MemberInfo>(
+  members: readonly Member[],
+  word: string,
+  hint?: { en: string; zh: string },
+): Member {
+  const found = findMember(members, word);
+  if (found === undefined) throw unknownMember(members, word, hint);
+  return found;
+}
+
+export function unknownMember(members: readonly MemberInfo[], word: string, hint = { en: '', zh: '' }): EtcdOpsError {
+  const names = members.map(memberName);
+  // etcd02 is no misspelt etcd01: a repeated removal must not lead to the next member.
+  const letters = (name: string): string => name.replaceAll(/\d+/g, '0');
+  const nearest = nearestName(
+    word,
+    names.filter((name) => letters(name) !== letters(word)),
+  );
+  const { en, zh } =
+    nearest === undefined
+      ? {
+          en: 'Name a member by its name, id or peer URL, as `etcd-ops members` shows them.',
+          zh: '请用 `etcd-ops members` 显示的名称、ID 或 peer URL 指定成员。',
+        }
+      : { en: `Did you mean ${nearest}?`, zh: `是否想写 ${nearest}？` };
+  return new EtcdOpsError('USAGE', {
+    message: `There is no member ${word}; there are ${names.join(', ')}`,
+    remedy: `${en} ${hint.en}`.trimEnd(),
+    facts: { messageZh: `没有成员 ${word}；现有成员：${names.join('、')}`, remedyZh: `${zh}${hint.zh}` },
+  });
+}

@@ -1,0 +1,130 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import type { EtcdAccess } from '@etcd-ops/etcd-client';
+import type { LocalizedText } from '@etcd-ops/messages';
+import { GIVE_ENDPOINTS } from '../health/advice.ts';
+import { assessCluster } from '../health/assess-cluster.ts';
+import type { Assessment } from '../health/assessment.ts';
+import { wayOutOf } from '../health/need-facts.ts';
+import { MemberReader, type HashMode } from '../health/read-members.ts';
+import { Refusal } from '../health/way-out.ts';
+import type { MemberStart } from '../start-files/member-start.ts';
+
+export type MemberEvent =
+  | { kind: 'note' | 'waiting' | 'done'; text: LocalizedText }
+  /** A command for later; `words` follow `etcd-ops`. */
+  | { kind: 'command'; text: LocalizedText; words: string[] }
+  /** The member was added: etcd must now be started on its host with these settings and an empty data directory. */
+  | { kind: 'start'; start: MemberStart };
+
+export interface FullWish {
+  /** The only members that may serve it; undefined: any. */
+  endpoints?: readonly string[] | undefined;
+  /** There is no quorum, and the last state of a member is wanted. */
+  allowStale?: boolean;
+  /** Without a quorum, etcd accepts the client certificate, and no password. */
+  isWithoutUser?: boolean;
+}
+
+export interface TakenFull {
+  key: string;
+  revision: number;
+  /** Where it is stored, for people. */
+  place: string;
+  /** The last revision whose changes are in the store; undefined when only full snapshots are taken. */
+  captured: number | undefined;
+}
+
+/** What the changes and repairs of a cluster need from their front door. */
+export interface MemberContext {
+  access: EtcdAccess;
+  signal: AbortSignal;
+  /** Stores a full snapshot. */
+  takeFull: (wish: FullWish) => Promise<TakenFull>;
+  /** The action goes on when it has returned. */
+  onProgress: (event: MemberEvent) => void | Promise<void>;
+}
+
+const PAUSE_MS = 500;
+
+/** The connections of one plan or run, and its way to look again. */
+export class ClusterSession implements Disposable {
+  readonly context: MemberContext;
+  readonly reader: MemberReader;
+
+  /** @param known An earlier look. The members found then are asked, too, because those of the given endpoints may be removed. */
+  constructor(context: MemberContext, known?: Assessment) {
+    const { access } = context;
+    const found = known?.members.flatMap(({ endpoint, status }) => (status === undefined ? [] : [endpoint!])) ?? [];
+    this.context = context;
+    this.reader = new MemberReader({ ...access, endpoints: [...access.endpoints, ...found] }, { quotas: new Map() });
+  }
+
+  [Symbol.dispose](): void {
+    this.reader[Symbol.dispose]();
+  }
+
+  async look(hash: HashMode = 'never'): Promise<Assessment> {
+    return assessCluster(await this.reader.read({ signal: this.context.signal, hash }));
+  }
+
+  async tell(kind: 'note' | 'waiting' | 'done', en: string, zh: string): Promise<void> {
+    await this.context.onProgress({ kind, text: { en, zh } });
+  }
+
+  /** Takes a full snapshot, from a member of the majority if members differ. */
+  async backUp(cluster: Assessment): Promise<TakenFull> {
+    const full = await this.context.takeFull({ endpoints: soundEndpoints(cluster) });
+    const { revision, place } = full;
+    await this.tell('done', `backed up revision ${revision}: ${place}`, `已备份到 revision ${revision}：${place}`);
+    return full;
+  }
+}
+
+/**
+ * Returns the endpoints from which a backup may be taken if members differ, else undefined.
+ * @throws EtcdOpsError PROOF_FAILED when there is no majority, or no address that leads only to it.
+ */
+export function soundEndpoints(cluster: Assessment): string[] | undefined {
+  const { equal, majority } = cluster;
+  if (equal.value !== 'no') return undefined;
+  const endpoints = majority.flatMap(({ endpoint, status, isLearner, isShared }) =>
+    status !== undefined && !isLearner && isShared !== true ? [endpoint!] : [],
+  );
+  if (endpoints.length > 0) return endpoints;
+  throw new Refusal('PROOF_FAILED', {
+    message: {
+      en: `No backup is taken, because the members hold different data: ${equal.reason.en}`,
+      zh: `各成员的数据不一致，因此未做备份：${equal.reason.zh}`,
+    },
+    wayOut: majority.length === 0 ? wayOutOf(cluster, 'members-differ') : { manual: GIVE_ENDPOINTS },
+  });
+}
+
+/**
+ * Looks again until something is found or the time is over. An election may be in progress, or members may still start, so temporary
+ * failures count as nothing found.
+ * @throws EtcdOpsError CANCELLED, and any lasting failure.
+ */
+export async function until<Found>(
+  timeoutMs: number,
+  signal: AbortSignal,
+  look: () => Promise<Found | undefined>,
+): Promise<Found | undefined> {
+  const deadline = performance.now() + timeoutMs;
+  for (;;) {
+    const found = await look().catch((error: unknown) => {
+      if (isEtcdOpsError(error) && error.retriable) return undefined;
+      throw error;
+    });
+    if (found !== undefined || performance.now() > deadline) return found;
+    await pause(PAUSE_MS, signal);
+  }
+}
+
+/** @throws EtcdOpsError CANCELLED */
+export async function pause(ms: number, signal: AbortSignal): Promise<void> {
+  await delay(ms, undefined, { signal }).catch(() => {
+    throw new EtcdOpsError('CANCELLED', { message: 'It was interrupted; the same command continues it' });
+  });
+}

@@ -1,0 +1,35 @@
+import { z } from 'zod';
+import { HASH_MODES } from '../health/read-members.ts';
+
+/** How a member that joins is started. */
+export const joinShape = {
+  startDataDir: z.string().optional().describe('its data directory; {name} is the member'),
+  clientUrls: z.array(z.string()).optional().describe('URL, or name=URL'),
+  memberConfig: z.string().optional().describe('file with the settings that its etcd had; {name} is the member'),
+  owner: z.string().optional().describe('user and group of its etcd'),
+};
+
+export const hashField = z
+  .enum(HASH_MODES)
+  .default('auto')
+  .describe('never: members join without a comparison of their data');
+
+const member = z.string().min(1).describe('name, id or peer URL');
+const peerUrls = z.array(z.string()).min(1);
+
+export const memberChangeRequestSchema = z.object({
+  change: z.discriminatedUnion('kind', [
+    z.object({ kind: z.literal('add'), name: z.string().min(1), peerUrls }),
+    z.object({ kind: z.enum(['promote', 'remove']), member }),
+    z.object({ kind: z.literal('update'), member, peerUrls }),
+    z.object({ kind: z.literal('move-leader'), member: member.optional() }),
+  ]),
+  backup: z.boolean().default(true).describe('take a full snapshot before the votes change'),
+  timeoutMs: z.number().min(0).default(300_000).describe('time for a learner to copy the data'),
+  hash: hashField,
+  ...joinShape,
+});
+export type MemberChangeRequest = z.input<typeof memberChangeRequestSchema>;
+export type SettledChangeRequest = z.output<typeof memberChangeRequestSchema>;
+export type Change = SettledChangeRequest['change'];
+export type JoinOptions = Pick<SettledChangeRequest, keyof typeof joinShape>;

@@ -1,0 +1,127 @@
+import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import { changeMembers, type EtcdMember } from '@etcd-ops/etcd-client';
+import type { LocalizedText } from '@etcd-ops/messages';
+import type { AssessedMember, Assessment } from '../health/assessment.ts';
+import { memberName } from '../health/member-facts.ts';
+import { isAmong } from '../health/member-urls.ts';
+import { isHealthy } from '../health/votes.ts';
+import { pause, until, type ClusterSession } from './member-context.ts';
+import { disconnectedVoters, leaderOf, notAddable, type ChangeStep } from './plan-change.ts';
+
+const PAUSE_MS = 500;
+/**
+ * Temporary refusals: a learner is still copying the data, or a member connected less than five seconds ago (HealthInterval in
+ * server/etcdserver/server.go).
+ */
+const NOT_IN_SYNC = /in sync with leader/;
+const UNHEALTHY = /unhealthy cluster|not enough started members/;
+/** A cluster that etcd calls unhealthy for longer has lost a member, and waiting does not help. */
+const UNHEALTHY_MS_MAX = 20_000;
+/** Time for a change that etcd has accepted to show in the answers of the members. */
+const EFFECT_MS_MAX = 30_000;
+
+/**
+ * Makes one change through a member that remains, waits until etcd accepts it, and until the cluster shows it.
+ * @param cluster The last look of this session.
+ * @returns the look that shows it.
+ */
+export async function performStep(
+  step: ChangeStep,
+  cluster: Assessment,
+  session: ClusterSession,
+  timeoutMs: number,
+): Promise<Assessment> {
+  const { signal, onProgress } = session.context;
+  const client = session.reader.clientOf(actorOf(step, cluster));
+  const startedMs = performance.now();
+  for (let told = ''; ; await pause(PAUSE_MS, signal)) {
+    try {
+      await perform(step, client, signal);
+      break;
+    } catch (error) {
+      if (!isEtcdOpsError(error, 'MEMBER_CHANGE_REFUSED')) throw error;
+      const isUnhealthy = UNHEALTHY.test(error.message);
+      const patienceMs = isUnhealthy ? UNHEALTHY_MS_MAX : NOT_IN_SYNC.test(error.message) ? timeoutMs : 0;
+      if (performance.now() - startedMs >= patienceMs) {
+        const lost = isUnhealthy && step.kind === 'add-learner' ? disconnectedVoters(await session.look()) : [];
+        throw lost.length > 0 ? notAddable(lost, error) : error;
+      }
+      if (error.message !== told) await session.tell('waiting', error.message, error.message);
+      told = error.message;
+    }
+  }
+  const after = await until(EFFECT_MS_MAX, signal, async () => {
+    const now = await session.look();
+    return now.listed.value === 'yes' && isDone(step, now) ? now : undefined;
+  });
+  if (after === undefined) {
+    throw new EtcdOpsError('ETCD_TIMEOUT', {
+      message: `etcd has accepted the step ${step.kind} ${subjectOf(step)}, but its members do not show it`,
+      remedy: 'Look at `etcd-ops members`, and run the same command again.',
+    });
+  }
+  await onProgress({ kind: 'done', text: describeStep(step) });
+  return after;
+}
+
+async function perform(step: ChangeStep, client: EtcdMember, signal: AbortSignal): Promise<void> {
+  switch (step.kind) {
+    case 'add-learner':
+      return await changeMembers(client, { kind: 'add-learner', peerUrls: step.peerUrls }, { signal });
+    case 'update':
+      return await changeMembers(client, { kind: 'update', id: step.member.id, peerUrls: step.peerUrls }, { signal });
+    case 'move-leader':
+      return await client.moveLeader(step.to.id, { signal });
+    default:
+      return await changeMembers(client, { kind: step.kind, id: step.member.id }, { signal });
+  }
+}
+
+function isDone(step: ChangeStep, cluster: Assessment): boolean {
+  if (step.kind === 'move-leader') return leaderOf(cluster)?.id === step.to.id;
+  if (step.kind === 'add-learner') return memberAt(cluster, step.peerUrls) !== undefined;
+  const member = cluster.members.find(({ id }) => id === step.member.id);
+  if (step.kind === 'update') return member !== undefined && member === memberAt(cluster, step.peerUrls);
+  return step.kind === 'remove' ? member === undefined : member?.isLearner === false;
+}
+
+export function memberAt({ members }: Assessment, peerUrls: readonly string[]): AssessedMember | undefined {
+  return members.find((member) => peerUrls.some((url) => isAmong(url, member.peerUrls)));
+}
+
+function actorOf(step: ChangeStep, { members }: Assessment): AssessedMember {
+  if (step.kind === 'move-leader') return step.from;
+  const subject = 'member' in step ? step.member.id : undefined;
+  const able = members.filter((member) => member.id !== subject && !member.isLearner && isHealthy(member));
+  // Where no other member answers, the subject itself is asked.
+  return (
+    able.find(({ status }) => status?.isLeader === true) ??
+    able[0] ??
+    members.find(({ status }) => status !== undefined) ??
+    members[0]!
+  );
+}
+
+export function subjectOf(step: ChangeStep): string {
+  if (step.kind === 'add-learner') return step.name;
+  return memberName(step.kind === 'move-leader' ? step.to : step.member);
+}
+
+function describeStep(step: ChangeStep): LocalizedText {
+  const name = subjectOf(step);
+  switch (step.kind) {
+    case 'add-learner':
+      return { en: `${name} was added as a learner`, zh: `已将 ${name} 添加为 learner` };
+    case 'promote':
+      return { en: `${name} votes now`, zh: `${name} 已成为投票成员` };
+    case 'remove':
+      return { en: `${name} was removed`, zh: `已移除 ${name}` };
+    case 'update':
+      return {
+        en: `${name} is expected at ${step.peerUrls.join(', ')}`,
+        zh: `${name} 的地址已改为 ${step.peerUrls.join('、')}`,
+      };
+    case 'move-leader':
+      return { en: `${name} leads now`, zh: `${name} 已成为 leader` };
+  }
+}

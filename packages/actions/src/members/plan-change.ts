@@ -1,0 +1,296 @@
+import type { EtcdOpsError } from '@etcd-ops/core';
+import type { LocalizedText } from '@etcd-ops/messages';
+import { GIVE_ENDPOINTS, manual, runCommand } from '../health/advice.ts';
+import type { AssessedMember, Assessment, WayOut } from '../health/assessment.ts';
+import { isAccessFailure, memberName } from '../health/member-facts.ts';
+import { plainEndpoint } from '../health/member-urls.ts';
+import { needQuorum, wayOutOf } from '../health/need-facts.ts';
+import { hasVote, isHealthy, votesNeeded } from '../health/votes.ts';
+import { Refusal } from '../health/way-out.ts';
+import { findMember, requireMember } from './find-member.ts';
+import type { Change } from './members-request.ts';
+
+export type ChangeStep =
+  | { kind: 'add-learner'; name: string; peerUrls: readonly string[] }
+  | { kind: 'promote' | 'remove'; member: AssessedMember }
+  | { kind: 'update'; member: AssessedMember; peerUrls: readonly string[] }
+  | { kind: 'move-leader'; from: AssessedMember; to: AssessedMember };
+
+export interface ChangeSteps {
+  /** Empty when nothing is left to do. After an interruption, only the remaining steps. */
+  steps: ChangeStep[];
+  /** Effect of the change on the quorum. */
+  why: LocalizedText;
+}
+
+/** The first release of each line with a change; later lines have it, too. */
+type Fix = Readonly<Record<number, number>>;
+/** Before it, a member is added only while all voters are connected (`mayAddMember` in server/etcdserver/server.go). */
+export const ADDS_WITH_QUORUM: Fix = { 5: 30, 6: 11 };
+/** Before it, etcd lists a learner as a voter after its peer URLs were changed (`UpdateRaftAttributes` in membership/cluster.go). */
+const UPDATES_LEARNERS: Fix = { 5: 31, 6: 12 };
+
+/** True when all members that answer have the change. */
+export function hasFix({ members }: Assessment, fix: Fix): boolean {
+  return members.every(({ status }) => {
+    if (status === undefined) return true;
+    const [, minor = 0, patch = 0] = status.version.split(/[.-]/, 3).map(Number);
+    const first = fix[minor];
+    return first === undefined ? Object.keys(fix).every((line) => Number(line) < minor) : patch >= first;
+  });
+}
+
+const IF_REMOVED = {
+  en: 'If an interrupted call has removed it already, nothing is left to do.',
+  zh: '若上次中断的执行已将其移除，则无需再做什么。',
+};
+
+/** @throws EtcdOpsError unless a quorum and the member list are proven. */
+export function needChangeable(cluster: Assessment): void {
+  needQuorum(cluster, 'MEMBER_CHANGE_REFUSED', { en: 'No member can be changed', zh: '无法变更成员' });
+}
+
+/**
+ * Plans a change of members from the assessment of the cluster. Pure.
+ * @throws EtcdOpsError MEMBER_CHANGE_REFUSED with the vote count when it would cost the quorum; USAGE for an unknown member.
+ */
+export function planChange(cluster: Assessment, change: Change): ChangeSteps {
+  needChangeable(cluster);
+  const { members } = cluster;
+  switch (change.kind) {
+    case 'add':
+      return planAdd(cluster, change);
+    case 'promote':
+      return planPromote(cluster, requireMember(members, change.member));
+    case 'remove':
+      return planRemove(cluster, requireMember(members, change.member, IF_REMOVED));
+    case 'update':
+      return planUpdate(cluster, requireMember(members, change.member), change.peerUrls);
+    case 'move-leader':
+      return planMoveLeader(cluster, change.member);
+  }
+}
+
+function planAdd(cluster: Assessment, { name, peerUrls }: { name: string; peerUrls: readonly string[] }): ChangeSteps {
+  const { members, votes } = cluster;
+  const why = {
+    en: `${name} joins as a learner: it has no vote yet, so the quorum stays ${votes.needed} of ${votes.voters}`,
+    zh: `${name} 以 learner 身份加入：尚无投票权，法定人数仍为 ${votes.needed}/${votes.voters}`,
+  };
+  const same = members.find((member) => hasUrls(member, peerUrls));
+  // Added by an earlier call; perhaps not started yet.
+  if (same !== undefined && (same.name === name || same.name === '')) return { steps: [], why };
+  const taken =
+    same ??
+    members.find((member) => member.name === name) ??
+    peerUrls.map((url) => findMember(members, url)).find(Boolean);
+  if (taken !== undefined) {
+    const url = taken.peerUrls.join(', ');
+    const message = {
+      en: `${memberName(taken)} is already a member, at ${url}: remove a lost member first, and set a new address with update`,
+      zh: `${memberName(taken)} 已是成员（${url}）：请先移除丢失的成员；更改地址请用 update`,
+    };
+    throw refused(message, wayOutOf(cluster, 'member-lost'));
+  }
+  return { steps: [...planSoundLeader(cluster), { kind: 'add-learner', name, peerUrls }], why };
+}
+
+/**
+ * A new member copies the leader's data, so a member with the data of the majority must lead. Where no hashes were asked for, only a known
+ * difference counts.
+ * @throws EtcdOpsError MEMBER_CHANGE_REFUSED when no member that could lead is known to be sound.
+ */
+export function planSoundLeader(cluster: Assessment): ChangeStep[] {
+  const { facts, equal, majority, members, votes } = cluster;
+  if (votes.voters === 1 || (!facts.isHashed && equal.value !== 'no')) return [];
+  const sound = facts.isHashed ? majority.filter((member) => member.sound.value === 'yes') : majority;
+  const from = leaderOf(cluster);
+  if (from !== undefined && sound.includes(from)) return [];
+  const to = heirOf(sound, from);
+  if (from?.status !== undefined && to !== undefined) return [{ kind: 'move-leader', from, to }];
+  const denied = members.map(({ hashFailure }) => hashFailure).find(isAccessFailure);
+  if (denied !== undefined) throw denied;
+  const message = {
+    en: `A new member copies the data of the leader, which is not known to be sound (${equal.reason.en})`,
+    zh: `新成员会复制 leader 的数据，而无法确定其数据完好（${equal.reason.zh}）`,
+  };
+  throw refused(
+    message,
+    equal.value === 'no' && majority.length === 0 ? wayOutOf(cluster, 'members-differ') : UNCOMPARED,
+  );
+}
+
+export const UNCOMPARED: WayOut = {
+  manual: manual(
+    'give-endpoints',
+    `${GIVE_ENDPOINTS.text.en} To go on without a comparison, add --hash never.`,
+    `${GIVE_ENDPOINTS.text.zh}若要不做比较而继续，请加上 --hash never。`,
+  ),
+};
+
+export function leaderOf({ members }: Assessment): AssessedMember | undefined {
+  const id = members.find(({ state, isLearner }) => state === 'healthy' && !isLearner)?.status?.leaderId;
+  return members.find((member) => member.id === id);
+}
+
+function planPromote(cluster: Assessment, member: AssessedMember): ChangeSteps {
+  const name = memberName(member);
+  if (!member.isLearner) return done(`${name} is a voting member`, `${name} 已是投票成员`);
+  if (member.name === '') {
+    const start = manual('start-members', 'Start its etcd first.', '请先启动其 etcd。');
+    throw refused({ en: `${name} has not been started yet`, zh: `${name} 尚未启动` }, { manual: start });
+  }
+  const why = weigh(cluster, { voters: 1, healthy: 1 }, { en: `promoting ${name}`, zh: `提升 ${name} ` });
+  return { steps: [{ kind: 'promote', member }], why };
+}
+
+function planRemove(cluster: Assessment, member: AssessedMember): ChangeSteps {
+  const name = memberName(member);
+  const steps: ChangeStep[] = [{ kind: 'remove', member }];
+  if (member.isLearner) {
+    return { steps, why: { en: `${name} is a learner: it has no vote`, zh: `${name} 是 learner，没有投票权` } };
+  }
+  if (cluster.votes.voters === 1) {
+    throw refused({ en: `${name} is the last voting member`, zh: `${name} 是最后一个投票成员` });
+  }
+  const why = weighRemoval(cluster, [member]);
+  const heir = member.status?.isLeader === true ? heirOf(cluster.members, member) : undefined;
+  // Moving the leadership first avoids an election, during which the cluster takes no writes.
+  return { steps: heir === undefined ? steps : [{ kind: 'move-leader', from: member, to: heir }, ...steps], why };
+}
+
+/** @throws EtcdOpsError MEMBER_CHANGE_REFUSED when the other members would have no quorum. */
+export function weighRemoval(cluster: Assessment, members: readonly AssessedMember[]): LocalizedText {
+  const names = members.map(memberName);
+  const voters = members.filter(({ isLearner }) => !isLearner);
+  const what = { en: `removing ${names.join(', ')}`, zh: `移除 ${names.join('、')} ` };
+  return weigh(cluster, { voters: -voters.length, healthy: -voters.filter(hasVote).length }, what);
+}
+
+/** A wrong URL disconnects the member, so the others must have a quorum without it. */
+function planUpdate(cluster: Assessment, member: AssessedMember, peerUrls: readonly string[]): ChangeSteps {
+  const name = memberName(member);
+  if (hasUrls(member, peerUrls)) return done(`${name} has this address`, `${name} 已使用该地址`);
+  const other = cluster.members.find((one) => one !== member && one.peerUrls.some((url) => peerUrls.includes(url)));
+  if (other !== undefined) {
+    const owner = memberName(other);
+    throw refused({ en: `${owner} has one of these peer URLs`, zh: `其中的 peer URL 属于 ${owner}` });
+  }
+  if (member.isLearner && !hasFix(cluster, UPDATES_LEARNERS)) return planMoveLearner(cluster, member, peerUrls);
+  const what = { en: `${name} away until it listens at its new address`, zh: `${name} 在新地址监听之前离线` };
+  const why = weigh(cluster, { voters: 0, healthy: hasVote(member) ? -1 : 0 }, what);
+  return { steps: [{ kind: 'update', member, peerUrls }], why };
+}
+
+function planMoveLearner(cluster: Assessment, member: AssessedMember, peerUrls: readonly string[]): ChangeSteps {
+  const name = memberName(member);
+  const lost = disconnectedVoters(cluster);
+  if (lost.length > 0 && !hasFix(cluster, ADDS_WITH_QUORUM)) throw notAddable(lost);
+  return {
+    steps: [...planSoundLeader(cluster), { kind: 'remove', member }, { kind: 'add-learner', name, peerUrls }],
+    why: {
+      en: `${name} is removed and added again, because this etcd would list a learner with a new address as a voter`,
+      zh: `将移除并重新添加 ${name}：此版本的 etcd 会把更改了地址的 learner 列为投票成员`,
+    },
+  };
+}
+
+/** Returns the voters that are known to take no part in the cluster. */
+export function disconnectedVoters({ members }: Assessment): AssessedMember[] {
+  return members.filter(({ isLearner, state }) => !isLearner && ['lost', 'cut-off', 'unstarted'].includes(state));
+}
+
+export function notAddable(lost: readonly AssessedMember[], cause?: unknown): EtcdOpsError {
+  const words = lost.map(({ word }) => word);
+  return new Refusal('MEMBER_CHANGE_REFUSED', {
+    message: {
+      en: `etcd adds no member while it is not connected to ${words.join(', ')}`,
+      zh: `与 ${words.join('、')} 的连接中断期间，etcd 不允许添加成员`,
+    },
+    wayOut: {
+      command: runCommand(['recover', 'member', ...words], 'Start it there, or replace it', '请启动它，或更换它'),
+    },
+    cause,
+  });
+}
+
+function planMoveLeader(cluster: Assessment, word: string | undefined): ChangeSteps {
+  const { members } = cluster;
+  const from = leaderOf(cluster);
+  if (from?.status === undefined) {
+    throw refused({ en: 'The leader does not answer here', zh: '无法访问 leader' }, { manual: GIVE_ENDPOINTS });
+  }
+  const to = word === undefined ? heirOf(members, from) : requireMember(members, word);
+  if (to === from) return done(`${memberName(from)} leads`, `${memberName(from)} 已是 leader`);
+  if (to === undefined) {
+    throw refused({
+      en: 'No other voting member is healthy enough to lead',
+      zh: '没有其他健康的投票成员可接任 leader',
+    });
+  }
+  const [old, heir] = [memberName(from), memberName(to)];
+  if (!hasVote(to) || to.sound.value === 'no') {
+    throw refused({
+      en: `${heir} cannot lead: it takes a healthy voting member`,
+      zh: `${heir} 不能接任 leader：需要健康的投票成员`,
+    });
+  }
+  const why = {
+    en: `${heir} takes over from ${old}; the votes stay as they are`,
+    zh: `${heir} 接替 ${old}；投票成员不变`,
+  };
+  return { steps: [{ kind: 'move-leader', from, to }], why };
+}
+
+/** Returns the healthy voting member that has applied the most entries, and is not known to differ. */
+export function heirOf(
+  members: readonly AssessedMember[],
+  leader: AssessedMember | undefined,
+): AssessedMember | undefined {
+  return members
+    .filter(
+      (member) => member.id !== leader?.id && !member.isLearner && isHealthy(member) && member.sound.value !== 'no',
+    )
+    .toSorted((left, right) => Number(right.status!.raftAppliedIndex - left.status!.raftAppliedIndex))[0];
+}
+
+function hasUrls(member: AssessedMember, urls: readonly string[]): boolean {
+  const sorted = (list: readonly string[]): string => list.map(plainEndpoint).toSorted().join(',');
+  return sorted(member.peerUrls) === sorted(urls);
+}
+
+/**
+ * Describes the votes after a change: `3 voting members, 2 healthy: removing m3 leaves 2 of 2, a quorum without a spare member`.
+ * @throws EtcdOpsError MEMBER_CHANGE_REFUSED when no quorum is known to remain.
+ */
+function weigh(cluster: Assessment, change: { voters: number; healthy: number }, what: LocalizedText): LocalizedText {
+  const { members, votes } = cluster;
+  const before = members.filter(hasVote).length;
+  const [voters, healthy] = [votes.voters + change.voters, before + change.healthy];
+  const spare = healthy - votesNeeded(voters);
+  const result = {
+    en: spare < 0 ? 'which is no quorum' : spare === 0 ? 'a quorum without a spare member' : `so ${spare} may fail`,
+    zh: spare < 0 ? '不足法定人数' : spare === 0 ? '达到法定人数，但没有余量' : `还可再故障 ${spare} 个`,
+  };
+  const isKnown = !members.some((member) => !member.isLearner && member.state === 'unreachable' && !hasVote(member));
+  const said = {
+    en: `${votes.voters} voting members, ${before} ${isKnown ? '' : 'known to be '}healthy: ${what.en} leaves ${healthy} of ${voters}, ${result.en}`,
+    zh: `${votes.voters} 个投票成员，${isKnown ? '' : '已知 '}${before} 个健康：${what.zh}后为 ${healthy}/${voters}，${result.zh}`,
+  };
+  if (spare >= 0) return said;
+  throw refused(
+    said,
+    wayOutOf(cluster, 'access', 'member-lost', 'member-cut-off', 'member-behind', 'member-unreachable'),
+  );
+}
+
+function done(en: string, zh: string): ChangeSteps {
+  return { steps: [], why: { en, zh } };
+}
+
+export function refused({ en, zh }: LocalizedText, wayOut: WayOut = {}): EtcdOpsError {
+  return new Refusal('MEMBER_CHANGE_REFUSED', {
+    message: { en: `${en}: refused`, zh: `成员变更被拒绝：${zh}` },
+    wayOut,
+  });
+}

@@ -1,0 +1,142 @@
+import type { EtcdOpsError } from '@etcd-ops/core';
+import { manual, runCommand } from '../health/advice.ts';
+import type { AssessedMember, Assessment } from '../health/assessment.ts';
+import { isAccessFailure } from '../health/member-facts.ts';
+import { wayOutOf } from '../health/need-facts.ts';
+import type { HashMode } from '../health/read-members.ts';
+import { Refusal } from '../health/way-out.ts';
+import { requireMember } from './find-member.ts';
+import { pause, until, type ClusterSession } from './member-context.ts';
+import { performStep } from './perform-step.ts';
+import { needChangeable, refused, UNCOMPARED } from './plan-change.ts';
+
+export interface PromoteOptions {
+  timeoutMs: number;
+  hash: HashMode;
+  /** Only sound members have led since the learner was added. */
+  isSourceSound?: boolean;
+}
+
+/** Timeout for the first consistent read through a promoted member. */
+const HEALTHY_MS_MAX = 30_000;
+/** Comparisons of a learner that says it is up to date, before their failure counts. */
+const COMPARISONS_MAX = 5;
+/** Members serve no writes while they hash, so they get this many times as long without it. */
+const REST_FACTOR = 4;
+
+/**
+ * Compares a member that has just joined with the others, promotes it if it is a learner, and reports how it is afterwards.
+ * @throws EtcdOpsError PROOF_FAILED when it differs; MEMBER_CHANGE_REFUSED when that cannot be told and other members differ.
+ */
+export async function promoteLearner(
+  id: bigint,
+  session: ClusterSession,
+  options: PromoteOptions,
+): Promise<Assessment> {
+  const { signal } = session.context;
+  const find = ({ members }: Assessment): AssessedMember => requireMember(members, id.toString(16));
+  const isCompared = options.hash !== 'never';
+  let cluster = await session.look();
+  if (find(cluster).isLearner) {
+    if (isCompared) cluster = await compareLearner(find, session, options);
+    await performStep({ kind: 'promote', member: find(cluster) }, cluster, session, options.timeoutMs);
+  }
+  let isSound = find(cluster).sound.value === 'yes';
+  await until(HEALTHY_MS_MAX, signal, async () => {
+    cluster = await session.look();
+    // A member whose client URL cannot be reached from here never answers.
+    return find(cluster).state === 'healthy' || find(cluster).endpoint === undefined ? true : undefined;
+  });
+  if (isCompared && !isSound) cluster = await session.look('always');
+  const member = find(cluster);
+  const { word, sound, state } = member;
+  if (sound.value === 'no' || (!isSound && cluster.equal.value === 'no' && cluster.majority.length === 0)) {
+    throw differs(member);
+  }
+  if (state === 'lost' || state === 'cut-off') {
+    const message = {
+      en: `${word} votes, but has lost its connection to the others`,
+      zh: `${word} 已成为投票成员，但与其他成员的连接已中断`,
+    };
+    throw new Refusal('ETCD_UNREACHABLE', { message, wayOut: wayOutOf(cluster, 'member-lost', 'member-cut-off') });
+  }
+  isSound ||= sound.value === 'yes';
+  const health =
+    state === 'healthy'
+      ? { en: 'answers', zh: '响应正常' }
+      : { en: 'serves no consistent read here', zh: '无法从本机通过它完成一致性读' };
+  const data = isSound
+    ? { en: 'has the data of the majority', zh: '数据与多数成员相同' }
+    : { en: `was not compared (${sound.reason.en})`, zh: `未经比较（${sound.reason.zh}）` };
+  await session.tell('done', `${word} ${health.en}, and ${data.en}`, `${word} ${health.zh}，${data.zh}`);
+  return cluster;
+}
+
+/** Waits until the learner has the revision at which the others are hashed. Returns the look that decided. */
+async function compareLearner(
+  find: (cluster: Assessment) => AssessedMember,
+  session: ClusterSession,
+  { timeoutMs, isSourceSound = false }: PromoteOptions,
+): Promise<Assessment> {
+  const deadline = performance.now() + timeoutMs;
+  for (let count = 0, isTold = false; ; isTold = true) {
+    const startedMs = performance.now();
+    const isCopying = ['behind', 'cut-off'].includes(find(await session.look()).state);
+    const cluster = await session.look(isCopying ? 'never' : 'always');
+    needChangeable(cluster);
+    const learner = find(cluster);
+    const { word, sound, hash, hashFailure, lag, state } = learner;
+    if (sound.value === 'yes') return cluster;
+    if (sound.value === 'no') throw differs(learner);
+    if (state === 'lost') {
+      throw refused({ en: `${word} is lost`, zh: `${word} 已丢失` }, wayOutOf(cluster, 'member-lost'));
+    }
+    const denied = cluster.members.map((member) => member.hashFailure).find(isAccessFailure);
+    if (denied !== undefined) throw denied;
+    const voters = cluster.members.filter(({ isLearner }) => !isLearner);
+    if (!isCopying && !voters.some((voter) => voter.sound.value === 'yes') && ++count >= COMPARISONS_MAX) {
+      throw uncompared(learner, cluster);
+    }
+    if (!isCopying && hash === undefined && (hashFailure === undefined || hashFailure.code === 'ETCD_UNREACHABLE')) {
+      // Its peer URL is closed to us. It has copied a leader, so it is sound if all voters are; it is compared once it votes.
+      if (isSourceSound || cluster.equal.value === 'yes') return cluster;
+      if (cluster.equal.value === 'no' || ++count >= COMPARISONS_MAX) throw uncompared(learner, cluster);
+    }
+    if ((lag === 0 && ++count >= 2 * COMPARISONS_MAX) || performance.now() > deadline) {
+      throw uncompared(learner, cluster);
+    }
+    if (!isTold) await session.tell('waiting', `${word} copies the data`, `${word} 正在同步数据`);
+    await pause(Math.max(500, isCopying ? 0 : REST_FACTOR * (performance.now() - startedMs)), session.context.signal);
+  }
+}
+
+function differs({ word, sound, isLearner }: AssessedMember): EtcdOpsError {
+  return new Refusal('PROOF_FAILED', {
+    message: {
+      en: `${word} holds other data than the other members${isLearner ? ', and gets no vote' : ''}: ${sound.reason.en}`,
+      zh: `${word} 的数据与其他成员不同${isLearner ? '，不予投票权' : ''}：${sound.reason.zh}`,
+    },
+    wayOut: { command: runCommand(['recover', 'member', word], 'Let it copy the data again', '让其重新同步数据') },
+  });
+}
+
+function uncompared({ word, sound, state }: AssessedMember, cluster: Assessment): EtcdOpsError {
+  if (state === 'behind' || state === 'cut-off') {
+    const wait = manual(
+      'wait',
+      'Run the same command again, with a longer --timeout.',
+      '请加大 --timeout 后重新执行同一命令。',
+    );
+    return refused({ en: `${word} has not copied the data yet`, zh: `${word} 尚未完成数据同步` }, { manual: wait });
+  }
+  const message = {
+    en: `${word} could not be compared with the other members (${sound.reason.en})`,
+    zh: `无法将 ${word} 与其他成员比较（${sound.reason.zh}）`,
+  };
+  const remove = runCommand(
+    ['members', 'remove', word],
+    'Remove it, and repair the others first',
+    '请移除它，并先修复其他成员',
+  );
+  return refused(message, cluster.equal.value === 'no' ? { command: remove } : UNCOMPARED);
+}

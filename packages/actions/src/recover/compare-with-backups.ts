@@ -1,0 +1,62 @@
+import { tmpdir } from 'node:os';
+import { resolve } from 'node:path';
+import { isEtcdOpsError, makeScratch, restorableRanges, verifyRepository, type HashKVResult } from '@etcd-ops/core';
+import { orError } from '../health/ask-endpoint.ts';
+import type { Fact } from '../health/assessment.ts';
+import type { RestoreBackups } from '../restore/restore-request.ts';
+
+export interface BackupsContext {
+  signal: AbortSignal;
+  openBackups: () => Promise<RestoreBackups>;
+  /** For the database that a comparison builds from the backups. */
+  tempDir?: string | undefined;
+}
+
+/**
+ * Tells whether a store has the rows of the backups up to their newest revision. The backups are a witness where no other member is.
+ * @param hashAt Returns the HashKV of the store at a revision.
+ */
+export async function compareWithBackups(
+  backups: RestoreBackups,
+  hashAt: (revision: number) => Promise<HashKVResult>,
+  { signal, tempDir }: Omit<BackupsContext, 'openBackups'>,
+): Promise<Omit<Fact, 'atMs'>> {
+  const end = backups.kind === 'repository' ? restorableRanges(backups.inventory).at(-1)?.to : undefined;
+  if (backups.kind !== 'repository' || end === undefined) {
+    return { value: 'unknown', reason: { en: 'there is no backup', zh: '没有备份' } };
+  }
+  const { store, inventory, identities } = backups;
+  const found = await orError(async () => {
+    const { hash, revision, compactRevision } = await hashAt(end);
+    await using scratch = await makeScratch(resolve(tempDir ?? tmpdir()));
+    const { proofs } = await verifyRepository({
+      store,
+      inventory,
+      identities,
+      depth: 'prove',
+      scope: { kind: 'newest' },
+      clusterHashes: [{ with: 'cluster', hash, revision, compactRevision: compactRevision > 0 ? compactRevision : -1 }],
+      witnessesMax: 0,
+      scratchDir: scratch.path,
+      signal,
+    });
+    return proofs.flatMap(({ comparisons = [] }) => comparisons).find((one) => one.with === 'cluster');
+  });
+  if (isEtcdOpsError(found) || found === undefined || found.outcome === 'unusable') {
+    const why = (isEtcdOpsError(found) ? found.message : found?.reason) ?? 'they cannot be read here';
+    const reason = {
+      en: `it cannot be compared with the backups at revision ${end}: ${why}`,
+      zh: `无法在 revision ${end} 与备份比较（${why}）`,
+    };
+    return { value: 'unknown', reason };
+  }
+  return found.outcome === 'equal'
+    ? {
+        value: 'yes',
+        reason: { en: `it equals the backups up to revision ${end}`, zh: `截至 revision ${end}，其数据与备份相同` },
+      }
+    : {
+        value: 'no',
+        reason: { en: `it differs from the backups at revision ${end}`, zh: `在 revision ${end}，其数据与备份不同` },
+      };
+}

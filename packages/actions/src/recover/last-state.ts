@@ -1,0 +1,72 @@
+import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import type { EtcdAccess } from '@etcd-ops/etcd-client';
+import type { LocalizedText } from '@etcd-ops/messages';
+import { orError } from '../health/ask-endpoint.ts';
+import { listeningAddresses } from '../health/ask-peers.ts';
+import { assessCluster } from '../health/assess-cluster.ts';
+import type { Assessment } from '../health/assessment.ts';
+import { isAccessFailure } from '../health/member-facts.ts';
+import { accessFailureOf, wayOutOf } from '../health/need-facts.ts';
+import { readMembers } from '../health/read-members.ts';
+import { describeVotes } from '../health/votes.ts';
+import { Refusal } from '../health/way-out.ts';
+import type { FullWish } from '../members/member-context.ts';
+
+export interface LastState {
+  /** The old cluster, or why no member of it can be asked. */
+  cluster: Assessment | EtcdOpsError;
+  /** The backup of what its live members still have, or why none is to be taken. */
+  backup: FullWish | LocalizedText;
+}
+
+/**
+ * Looks at what is left of the old cluster.
+ * @throws EtcdOpsError NOTHING_TO_DO while it has a quorum and can be repaired; ETCD_TLS, ETCD_AUTH, ETCD_NO_LOGIN when a member refuses us: it
+ * runs, and its last state may be newer than the backups.
+ */
+export async function readLastState(access: EtcdAccess, signal: AbortSignal): Promise<LastState> {
+  const { cluster, isWithoutUser } = await askOldMembers(access, signal);
+  if (isEtcdOpsError(cluster)) {
+    const isRefused = cluster.code === 'ETCD_WRONG_CLUSTER' || isAccessFailure(cluster);
+    // TLS files that cannot be read fail also where nothing listens.
+    if (isRefused && (await listeningAddresses(access.endpoints)).length > 0) throw cluster;
+    const { message } = cluster;
+    return {
+      cluster,
+      backup: { en: `no old member can be asked (${message})`, zh: `无法访问任何旧成员（${message}）` },
+    };
+  }
+  const { quorum, equal, majority, votes, alarms, members, facts } = cluster;
+  const isUndecided = equal.value === 'no' && majority.length === 0;
+  const isCorrupt = alarms.some(({ kind }) => kind === 'CORRUPT');
+  if (quorum.value === 'yes' && !isUndecided && !(isCorrupt && votes.voters === 1)) {
+    const { en, zh } = describeVotes(cluster);
+    const message = { en: `The cluster has a quorum: ${en}`, zh: `集群达到法定人数：${zh}` };
+    const wayOut = wayOutOf(cluster, 'member-lost', 'member-differs', 'member-unstarted', 'corrupt-alarm', 'no-space');
+    throw new Refusal('NOTHING_TO_DO', { message, wayOut });
+  }
+  const refused = accessFailureOf(cluster);
+  if (refused !== undefined) throw refused;
+  if (isUndecided || (isCorrupt && majority.length < 2)) {
+    const en = 'the last state of the live members is not backed up, because none is known to be sound';
+    return { cluster, backup: { en, zh: '无法确定哪个存活成员的数据完好，因此不备份其最后状态' } };
+  }
+  const asked = equal.value === 'no' ? majority : [...members, ...(members.length === 0 ? facts.endpoints : [])];
+  const endpoints = asked.flatMap(({ endpoint, status }) => (status === undefined ? [] : [endpoint!]));
+  return { cluster, backup: { endpoints, allowStale: true, isWithoutUser } };
+}
+
+/** Without a quorum etcd accepts no password, but still a client certificate. */
+async function askOldMembers(
+  access: EtcdAccess,
+  signal: AbortSignal,
+): Promise<{ cluster: Assessment | EtcdOpsError; isWithoutUser: boolean }> {
+  const read = async (one: EtcdAccess): Promise<Assessment | EtcdOpsError> =>
+    await orError(async () => assessCluster(await readMembers(one, { signal, hash: 'auto', quotas: false })));
+  const cluster = await read(access);
+  if (!isEtcdOpsError(cluster, 'ETCD_NO_LOGIN')) return { cluster, isWithoutUser: false };
+  const { auth: _, maintenanceAuth: __, ...withoutUser } = access;
+  const again = access.tls?.certFile === undefined ? cluster : await read(withoutUser);
+  if (again instanceof EtcdOpsError) throw cluster;
+  return { cluster: again, isWithoutUser: true };
+}

@@ -1,0 +1,172 @@
+import { EtcdOpsError, isEtcdOpsError, parseInitialCluster, type MemberSpec } from '@etcd-ops/core';
+import { EtcdMember, type EtcdAccess, type EtcdTlsAccess, type MemberStatus } from '@etcd-ops/etcd-client';
+import { orError } from '../health/ask-endpoint.ts';
+import { clusterOfPeer, listeningAddresses } from '../health/ask-peers.ts';
+import { assessCluster } from '../health/assess-cluster.ts';
+import type { Assessment } from '../health/assessment.ts';
+import type { MemberFacts } from '../health/member-facts.ts';
+import { accessFailureOf, wayOutOf } from '../health/need-facts.ts';
+import { readMembers } from '../health/read-members.ts';
+import { hasVote } from '../health/votes.ts';
+import { Refusal } from '../health/way-out.ts';
+import { until } from '../members/member-context.ts';
+import { clusterIdOf, type QuorumRecord } from './quorum-record.ts';
+
+/** `starting`: some of its members run, and it took no write yet. `over`: it took writes, and has lost its quorum again. */
+export type NewClusterState = 'absent' | 'starting' | 'running' | 'over';
+
+export interface NewCluster {
+  clusterId: bigint;
+  members: readonly MemberSpec[];
+  /** Revision with which its members begin. */
+  startRevision: number;
+}
+
+export function newClusterOf(record: QuorumRecord): NewCluster {
+  const { initialCluster, revision, startRevision = revision } = record;
+  return { clusterId: clusterIdOf(record), members: parseInitialCluster(initialCluster), startRevision };
+}
+
+/**
+ * @throws EtcdOpsError DATA_DIR_IN_USE when members of another cluster answer as well, or when an etcd runs that may belong to either
+ * cluster; ETCD_AUTH, ETCD_TLS when its members refuse the user or the certificates.
+ */
+export async function findNewCluster(
+  wanted: NewCluster,
+  access: EtcdAccess,
+  signal: AbortSignal,
+): Promise<NewClusterState> {
+  const found = await stateByClients(wanted, access, signal);
+  if (!isEtcdOpsError(found)) return found;
+  const state = await stateByPeers(wanted, access.tls);
+  if (state !== 'over') return state;
+  // Its first quorum may be a moment old: members answer clients from then on.
+  const again = await stateByClients(wanted, access, signal);
+  if (!isEtcdOpsError(again)) return again;
+  // Members run, and refuse the user or the certificates.
+  if (!again.retriable) throw again;
+  return state;
+}
+
+/**
+ * Returns the failure when no member answers a request for its status.
+ * @throws EtcdOpsError DATA_DIR_IN_USE
+ */
+async function stateByClients(
+  { clusterId, startRevision }: NewCluster,
+  access: EtcdAccess,
+  signal: AbortSignal,
+): Promise<NewClusterState | EtcdOpsError> {
+  const facts = await orError(async () => await readMembers(access, { signal, hash: 'never', quotas: false }));
+  if (isEtcdOpsError(facts)) {
+    if (facts.code === 'ETCD_WRONG_CLUSTER') throw besideOld(facts);
+  } else if (facts.clusterId !== clusterId) {
+    return 'absent';
+  } else if (assessCluster(facts).quorum.value === 'yes') {
+    return 'running';
+  }
+  const statuses = await statusesOf(access, signal);
+  if (statuses.length === 0) return isEtcdOpsError(facts) ? facts : 'running';
+  const own = statuses.filter((status) => status.clusterId === clusterId);
+  if (own.length === 0) return 'absent';
+  // A leader has a quorum, also where the login fails or the other members cannot be reached from here.
+  if (own.some(({ leaderId }) => leaderId !== 0n)) return 'running';
+  return Math.max(...own.map(({ revision }) => revision)) > startRevision ? 'over' : 'starting';
+}
+
+/** An etcd older than 3.6 that has found no quorum since its start answers no client, and can be recognised only on its peer URL. */
+async function stateByPeers(
+  { clusterId, members }: NewCluster,
+  tls: EtcdTlsAccess | undefined,
+): Promise<NewClusterState> {
+  const running = await listeningAddresses(members.flatMap(({ peerUrls }) => peerUrls));
+  if (running.length === 0) return 'absent';
+  const answers = await Promise.all(running.map(async (url) => await clusterOfPeer(url, tls)));
+  const known = answers.filter((answer) => answer !== undefined);
+  if (known.length === 0) throw ofUnknownCluster(running);
+  if (known.some((one) => one.clusterId !== clusterId)) return 'absent';
+  return known.some(({ hadQuorum }) => hadQuorum) ? 'over' : 'starting';
+}
+
+/** Without a quorum etcd checks no password, but answers a request for its status without one. */
+async function statusesOf(access: EtcdAccess, signal: AbortSignal): Promise<MemberStatus[]> {
+  const { auth: _, maintenanceAuth: __, ...anonymous } = access;
+  const statuses = await Promise.all(
+    access.endpoints.map(async (endpoint) => {
+      using member = new EtcdMember(endpoint, anonymous);
+      return await orError(async () => await member.status({ signal, timeoutMs: access.connectTimeoutMs }));
+    }),
+  );
+  return statuses.flatMap((status) => (isEtcdOpsError(status) ? [] : [status]));
+}
+
+/**
+ * Waits until all members run, and compares their data.
+ * @throws EtcdOpsError ETCD_UNREACHABLE after the timeout; DATA_DIR_IN_USE when an old member has returned; PROOF_FAILED; CANCELLED.
+ */
+export async function compareNewMembers(
+  { clusterId }: NewCluster,
+  access: EtcdAccess,
+  { signal, timeoutMs }: { signal: AbortSignal; timeoutMs: number },
+): Promise<Assessment> {
+  const read = async (hash: 'always' | 'never'): Promise<Assessment> =>
+    assessCluster(await readMembers(access, { signal, hash, quotas: false }));
+  try {
+    let missing: string[] = [];
+    const end = await until<true | EtcdOpsError>(timeoutMs, signal, async () => {
+      const cluster = await read('never');
+      const { members, facts, quorum } = cluster;
+      if (facts.clusterId !== clusterId) return oldRuns(members);
+      // One that has started and is connected to the others runs, even if its client URL cannot be reached from here.
+      missing = members.filter((member) => !hasVote(member) || member.clientUrls.length === 0).map(({ word }) => word);
+      return accessFailureOf(cluster) ?? (missing.length === 0 && quorum.value === 'yes' ? true : undefined);
+    });
+    if (end === undefined) throw notStarted(missing, timeoutMs);
+    if (end !== true) throw end;
+    const cluster = await read('always');
+    const { value, reason } = cluster.equal;
+    if (value !== 'no') return cluster;
+    throw new Refusal('PROOF_FAILED', {
+      message: {
+        en: `The members of the new cluster hold different data: ${reason.en}`,
+        zh: `新集群各成员的数据不一致：${reason.zh}`,
+      },
+      wayOut: wayOutOf(cluster, 'member-differs', 'members-differ'),
+    });
+  } catch (error) {
+    throw isEtcdOpsError(error, 'ETCD_WRONG_CLUSTER') ? besideOld(error) : error;
+  }
+}
+
+function notStarted(missing: readonly string[], timeoutMs: number): EtcdOpsError {
+  const names = missing.length === 0 ? 'The new cluster' : missing.join(', ');
+  return new EtcdOpsError('ETCD_UNREACHABLE', {
+    message: `${names} did not start within ${Math.round(timeoutMs / 1_000)} s`,
+    remedy: 'Run the printed commands for each host; then run the same command again: it compares the members.',
+  });
+}
+
+function besideOld(cause: EtcdOpsError): EtcdOpsError {
+  return new EtcdOpsError('DATA_DIR_IN_USE', {
+    message: `An old member runs beside the new cluster: ${cause.message}`,
+    remedy: 'Stop etcd on its host, and run the printed command for that host; then run the same command again.',
+  });
+}
+
+function ofUnknownCluster(peerUrls: readonly string[]): EtcdOpsError {
+  return new EtcdOpsError('DATA_DIR_IN_USE', {
+    message: `An etcd runs at ${peerUrls.join(', ')}, but answers no client, and does not say whether it belongs to the old or the new cluster`,
+    remedy:
+      'Stop an old member. New ones answer once most of them run: start the others with the printed commands. Then run the same command again.',
+  });
+}
+
+/** The list of an old member names also those that are stopped, or belong to the new cluster by now. */
+function oldRuns(members: readonly MemberFacts[]): EtcdOpsError {
+  const answering = members.filter(({ status }) => status !== undefined);
+  const endpoints = (answering.length === 0 ? members : answering).flatMap(({ endpoint }) => endpoint ?? []);
+  return new EtcdOpsError('DATA_DIR_IN_USE', {
+    message: `An old member runs again at ${endpoints.join(', ')}: together with others it could form a second cluster`,
+    remedy: 'Stop etcd there, and run the printed command for that host; then run the same command again.',
+  });
+}

@@ -1,0 +1,131 @@
+import { join, resolve } from 'node:path';
+import {
+  BoltFile,
+  describeError,
+  EtcdOpsError,
+  hashKV,
+  inspectDataDir,
+  isEtcdOpsError,
+  listWalSegments,
+  readStoreInfo,
+  scanWal,
+} from '@etcd-ops/core';
+import type { LocalizedText } from '@etcd-ops/messages';
+import { manual } from '../health/advice.ts';
+import { Refusal } from '../health/way-out.ts';
+import type { RestoreBackups } from '../restore/restore-request.ts';
+import { compareWithBackups, type BackupsContext } from './compare-with-backups.ts';
+
+export interface DataDirSearch {
+  /** Directories that the operator has named: one of them must be usable. */
+  named: readonly string[];
+  /** Where the members keep their data; used if it is there on this host. */
+  usual: readonly string[];
+  backups: RestoreBackups;
+  /** The end of the backups; undefined without any. */
+  newest: { revision: number; clusterId: bigint | undefined } | undefined;
+}
+
+export interface DataDirChoice {
+  /** The directory that holds more than the backups; undefined when none does. */
+  found?: { dataDir: string; database: string; revision: number };
+  /** At least one directory was compared with the backups. */
+  isCompared: boolean;
+  notes: LocalizedText[];
+}
+
+interface Candidate {
+  dataDir: string;
+  clusterId: bigint;
+  revision: number;
+  lastTerm: number;
+  lastIndex: number;
+}
+
+/**
+ * Chooses among the data directories of stopped members as raft chooses a leader: the last log entry with the highest term, then index, wins.
+ * That log has every acknowledged write that any of them has; a longer one of an older term has not. Only reads.
+ * @throws EtcdOpsError DATA_DIR_BROKEN when directories were named and none is usable; DATA_DIR_IN_USE, DATA_DIR_FOREIGN.
+ */
+export async function newestDataDir(
+  { named, usual, backups, newest }: DataDirSearch,
+  context: Omit<BackupsContext, 'openBackups'>,
+): Promise<DataDirChoice> {
+  const notes: LocalizedText[] = [];
+  const skip = (dataDir: string, { en, zh }: LocalizedText): void =>
+    void notes.push({ en: `${dataDir} is not used: ${en}`, zh: `未使用 ${dataDir}：${zh}` });
+  const wanted = new Set(named.map((path) => resolve(path).replace(/\/member(?:\/snap\/db)?$/, '')));
+  // Without a backup, nothing tells whose data an unnamed directory holds.
+  const unnamed = newest?.clusterId === undefined ? [] : usual.map((path) => resolve(path));
+  const candidates: Candidate[] = [];
+  for (const dataDir of new Set([...wanted, ...unnamed])) {
+    const found = await readCandidate(dataDir, wanted.has(dataDir), context.signal);
+    if (found === undefined) continue;
+    if ('en' in found) skip(dataDir, found);
+    else if (found.clusterId === (newest?.clusterId ?? candidates[0]?.clusterId ?? found.clusterId)) {
+      candidates.push(found);
+    } else if (wanted.has(dataDir)) throw foreign(found, newest?.clusterId ?? candidates[0]!.clusterId);
+  }
+  candidates.sort((left, right) => right.lastTerm - left.lastTerm || right.lastIndex - left.lastIndex);
+  for (const { dataDir, revision } of candidates) {
+    if (newest !== undefined && revision <= newest.revision) return { isCompared: true, notes };
+    const database = join(dataDir, 'member', 'snap', 'db');
+    using file = BoltFile.open(database);
+    const hashAt = (at: number) => hashKV(file, { revision: at, signal: context.signal });
+    const { value, reason } = await compareWithBackups(backups, hashAt, context);
+    const isAlarmed = readStoreInfo(file).alarms.some(({ alarm }) => alarm === 'CORRUPT');
+    if (value === 'no' || (isAlarmed && value !== 'yes')) {
+      skip(dataDir, value === 'no' ? reason : { en: 'it has the alarm CORRUPT', zh: '它存在 CORRUPT 告警' });
+    } else {
+      return { found: { dataDir, database, revision }, isCompared: true, notes };
+    }
+  }
+  if (wanted.size === 0) return { isCompared: false, notes };
+  const omit = manual(
+    'choose-data',
+    'Name the directory that holds `member`, or omit --from-data-dir to use the backups alone.',
+    '请给出包含 `member` 的目录，或去掉 --from-data-dir 只使用备份。',
+  );
+  const message = { en: notes.map(({ en }) => en).join('; '), zh: notes.map(({ zh }) => zh).join('；') };
+  throw new Refusal('DATA_DIR_BROKEN', { message, wayOut: { manual: omit } });
+}
+
+/** Returns why it cannot be used; undefined for an unnamed directory without data. */
+async function readCandidate(
+  dataDir: string,
+  isNamed: boolean,
+  signal: AbortSignal,
+): Promise<Candidate | LocalizedText | undefined> {
+  try {
+    const state = await inspectDataDir({ dataDir, signal });
+    if (state.kind === 'healthy') {
+      const { clusterId, revision, startRevision = revision } = state.facts;
+      const wal = await scanWal(listWalSegments(join(dataDir, 'member', 'wal')), signal);
+      // A snapshot from the leader may be the end of the log.
+      const lastTerm = Math.max(wal.lastTerm, ...wal.snapshots.map(({ term }) => term));
+      const lastIndex = Math.max(wal.lastIndex ?? 0, ...wal.snapshots.map(({ index }) => index));
+      return { dataDir, clusterId, revision: startRevision, lastTerm, lastIndex };
+    }
+    if (state.kind === 'running') {
+      if (isNamed) {
+        throw new EtcdOpsError('DATA_DIR_IN_USE', { message: `An etcd runs on ${dataDir}`, facts: { path: dataDir } });
+      }
+      return { en: 'an etcd runs on it', zh: '有 etcd 正在使用它' };
+    }
+    if (state.kind === 'broken') return { en: state.reason, zh: `它已损坏（${state.reason}）` };
+    return isNamed ? { en: 'it holds no data of etcd', zh: '其中没有 etcd 的数据' } : undefined;
+  } catch (error) {
+    if (isEtcdOpsError(error, 'CANCELLED') || isEtcdOpsError(error, 'DATA_DIR_IN_USE')) throw error;
+    // It usually belongs to the user of etcd.
+    const why = describeError(error);
+    return { en: `it cannot be read (${why})`, zh: `无法读取（${why}）` };
+  }
+}
+
+function foreign({ dataDir, clusterId }: Candidate, expected: bigint): EtcdOpsError {
+  return new EtcdOpsError('DATA_DIR_FOREIGN', {
+    message: `${dataDir} is the data of cluster ${clusterId.toString(16)}, not of ${expected.toString(16)}`,
+    remedy: 'Check --from-data-dir, --bucket and --cluster-name; nothing was touched.',
+    facts: { path: dataDir },
+  });
+}

@@ -1,0 +1,285 @@
+import { EtcdOpsError } from '@etcd-ops/core';
+import type { LocalizedText } from '@etcd-ops/messages';
+import { GIVE_ENDPOINTS, manual, runCommand } from '../health/advice.ts';
+import type { AssessedMember, Assessment } from '../health/assessment.ts';
+import { isAccessFailure } from '../health/member-facts.ts';
+import { ownClientUrls } from '../health/member-urls.ts';
+import { wayOutOf } from '../health/need-facts.ts';
+import { hasVote, votesNeeded } from '../health/votes.ts';
+import { Refusal } from '../health/way-out.ts';
+import { findMember, unknownMember } from '../members/find-member.ts';
+import {
+  ADDS_WITH_QUORUM,
+  disconnectedVoters,
+  hasFix,
+  needChangeable,
+  planSoundLeader,
+  refused,
+  weighRemoval,
+} from '../members/plan-change.ts';
+import { urlsOf } from '../members/plan-join.ts';
+import type { SettledMemberRequest } from './recover-request.ts';
+import { MEMBER_STEPS } from './recover-result.ts';
+
+export type MemberStep = (typeof MEMBER_STEPS)[number];
+
+/** One member, and what it takes until it votes with the data of the others. */
+export interface Rejoin {
+  name: string;
+  peerUrls: readonly string[];
+  /** Undefined: port 2379 of its peer host. */
+  clientUrls: readonly string[] | undefined;
+  /** Its entry in the member list; undefined after its removal. */
+  member: AssessedMember | undefined;
+  /** Empty when it is healthy. */
+  steps: MemberStep[];
+  why: LocalizedText;
+}
+
+export interface MemberSteps {
+  /** The members that were asked for, in the order in which they join. */
+  rejoins: Rejoin[];
+  /** Other lost voters, which etcd wants removed before it adds a member. */
+  alsoRemoved: Rejoin[];
+  /** Of all of them, each once. */
+  steps: MemberStep[];
+  why: LocalizedText;
+}
+
+type Wanted = Pick<SettledMemberRequest, 'members' | 'peerUrls' | 'clientUrls'> & { stopped?: readonly string[] };
+
+const ALL_STEPS: MemberStep[] = ['backup', 'remove', 'add', 'start', 'promote'];
+const IF_REMOVED = {
+  en: 'If an interrupted call has removed it already, add where it is reached: --peer-urls https://10.0.0.3:2380.',
+  zh: '若上次中断的执行已将其移除，请给出其地址：--peer-urls https://10.0.0.3:2380。',
+};
+
+/**
+ * Plans how lost or damaged members rejoin with the data of a sound leader. The state of the cluster shows which steps an interrupted call has
+ * done: removed, added but not started, still copying as a learner, or healthy with the alarm left. Pure.
+ * @throws EtcdOpsError NOTHING_TO_DO; MEMBER_CHANGE_REFUSED when a fact that it needs is unknown, or the others have no quorum; USAGE.
+ */
+export function planMembers(cluster: Assessment, wanted: Wanted): MemberSteps {
+  needChangeable(cluster);
+  if (
+    wanted.members.length > 1 &&
+    [wanted.peerUrls, wanted.clientUrls].flat().some((url) => url?.includes('=') === false)
+  ) {
+    throw new EtcdOpsError('USAGE', {
+      message: 'With several members, each URL needs the name of its member',
+      remedy: 'Write them as m4=https://10.0.0.4:2380,m5=https://10.0.0.5:2380.',
+    });
+  }
+  const asked = wanted.members.map((word) => planRejoin(cluster, word, wanted));
+  const all = [...new Map(asked.map((one) => [one.member?.id ?? one.name, one])).values()];
+  // etcd accepts one learner at a time.
+  const rejoins = all
+    .filter(({ steps }) => steps.length > 0)
+    .toSorted((left, right) => Number(right.member?.isLearner ?? 0) - Number(left.member?.isLearner ?? 0));
+  const isCorrupt = cluster.alarms.some(({ kind }) => kind === 'CORRUPT');
+  if (rejoins.length === 0) return planAlarm(cluster, all, isCorrupt);
+  const isAdded = rejoins.some(({ steps }) => steps.includes('add'));
+  if (isAdded) refuseOtherLearner(cluster, rejoins);
+  if (rejoins.some(({ steps }) => steps.includes('start'))) planSoundLeader(cluster);
+  const removed = rejoins.flatMap(({ member, steps }) => (steps.includes('remove') ? [member!] : []));
+  const others = isAdded ? othersToRemove(cluster, removed, wanted) : [];
+  const needed = new Set<MemberStep>([
+    ...rejoins.flatMap(({ steps }) => steps),
+    ...(others.length > 0 ? ALL_STEPS : []),
+    ...(isCorrupt ? (['disarm'] as const) : []),
+  ]);
+  const words = others.map(({ word }) => word);
+  const reasons = [
+    ...rejoins.map(({ why }) => why),
+    ...(others.length === 0
+      ? []
+      : [
+          {
+            en: `etcd adds no member beside the lost ${words.join(', ')}, which must be removed, too`,
+            zh: `${words.join('、')} 也已丢失，etcd 因此不允许添加成员，须一并移除`,
+          },
+        ]),
+    ...([...removed, ...others].some(({ isLearner }) => !isLearner)
+      ? [weighRemoval(cluster, [...removed, ...others])]
+      : []),
+  ];
+  return {
+    rejoins,
+    alsoRemoved: others.map((member) => ({ ...addressOf(cluster, member), steps: ALL_STEPS, why: lost(member.word) })),
+    steps: MEMBER_STEPS.filter((step) => needed.has(step)),
+    why: joined(reasons),
+  };
+}
+
+function joined(reasons: readonly LocalizedText[]): LocalizedText {
+  return { en: reasons.map(({ en }) => en).join('; '), zh: reasons.map(({ zh }) => zh).join('；') };
+}
+
+function lost(name: string): LocalizedText {
+  return { en: `${name} is lost`, zh: `${name} 已丢失` };
+}
+
+/** Its client URLs are kept where they are on its own host: others may be those of a balancer, at which it cannot listen. */
+function addressOf({ members }: Assessment, member: AssessedMember): Omit<Rejoin, 'steps' | 'why'> {
+  const hostOf = (url: string): string | undefined => URL.parse(url)?.hostname;
+  const own = ownClientUrls(member, members).filter((url) => member.peerUrls.map(hostOf).includes(hostOf(url)));
+  // A member that shares its name joins anew with its id as name: with the old one, a repeated call would find another member.
+  return { name: member.word, peerUrls: member.peerUrls, clientUrls: own.length === 0 ? undefined : own, member };
+}
+
+function planRejoin(cluster: Assessment, word: string, wanted: Wanted): Rejoin {
+  const { members } = cluster;
+  const given = urlsOf(word, wanted.peerUrls);
+  // A member has no name in the list before its first start.
+  const unstarted = members.filter(({ state, isLearner }) => state === 'unstarted' && isLearner);
+  const member =
+    findMember(members, word) ??
+    (given === undefined
+      ? unstarted.find(() => unstarted.length === 1 && wanted.members[0] === word)
+      : given.map((url) => findMember(members, url)).find(Boolean));
+  if (member === undefined) {
+    if (given === undefined) throw unknownMember(members, word, IF_REMOVED);
+    const why = { en: `${word} is not in the cluster`, zh: `集群中没有 ${word}` };
+    const clientUrls = urlsOf(word, wanted.clientUrls);
+    return { name: word, peerUrls: given, clientUrls, member, steps: ['add', 'start', 'promote'], why };
+  }
+  const old = addressOf(cluster, member);
+  const name = member.name === '' && !word.includes('://') ? word : old.name;
+  const peerUrls = given ?? old.peerUrls;
+  const isMoved = !peerUrls.some((url) => findMember([member], url) !== undefined);
+  const clientUrls = urlsOf(word, wanted.clientUrls) ?? (isMoved ? undefined : old.clientUrls);
+  return { name, peerUrls, clientUrls, member, ...stepsOf(cluster, member, { name, isMoved, wanted }) };
+}
+
+function stepsOf(
+  cluster: Assessment,
+  member: AssessedMember,
+  { name, isMoved, wanted }: { name: string; isMoved: boolean; wanted: Wanted },
+): Pick<Rejoin, 'steps' | 'why'> {
+  const { state, isLearner, sound, failure } = member;
+  // A learner has no vote, so its removal needs no backup.
+  const anew = isLearner ? ALL_STEPS.slice(1) : ALL_STEPS;
+  if (state === 'unstarted') {
+    const at = member.peerUrls.join(', ');
+    const why = {
+      en: `${name} was added at ${at}, and has not been started`,
+      zh: `${name} 已添加（${at}），但尚未启动`,
+    };
+    return { steps: isMoved ? anew : isLearner ? ['start', 'promote'] : ['start'], why };
+  }
+  if (sound.value === 'no') {
+    return {
+      steps: anew,
+      why: { en: `${name} holds other data than the majority`, zh: `${name} 的数据与多数成员不同` },
+    };
+  }
+  if (state === 'lost' || isVouchedOff(member, wanted)) return { steps: anew, why: lost(name) };
+  if (isLearner) return { steps: ['promote'], why: { en: `${name} is a learner`, zh: `${name} 是 learner` } };
+  if (state === 'unreachable') throw isAccessFailure(failure) ? failure : notKnownLost(member);
+  if (state !== 'healthy') {
+    return { steps: anew, why: { en: `${name} serves no consistent read`, zh: `${name} 无法完成一致性读` } };
+  }
+  if (cluster.equal.value === 'no' && cluster.majority.length === 0) {
+    const message = {
+      en: 'The members hold different data, and no majority of them is equal',
+      zh: '各成员的数据不一致，且没有多数成员相同',
+    };
+    throw refused(message, wayOutOf(cluster, 'members-differ'));
+  }
+  if (sound.value === 'unknown' && cluster.facts.isHashed) {
+    if (isAccessFailure(member.hashFailure)) throw member.hashFailure;
+    const message = {
+      en: `${name} answers, but it is not known whether its data is sound (${cluster.equal.reason.en})`,
+      zh: `${name} 有响应，但无法确定其数据是否完好（${cluster.equal.reason.zh}）`,
+    };
+    throw refused(message, { manual: GIVE_ENDPOINTS });
+  }
+  return { steps: [], why: { en: `${name} is healthy`, zh: `${name} 是健康的` } };
+}
+
+/** The operator's word counts only where the other members do not contradict it. */
+function isVouchedOff(member: AssessedMember, { stopped = [] }: Wanted): boolean {
+  const isNamed = stopped.some((word) => findMember([member], word) !== undefined);
+  return isNamed && member.state === 'unreachable' && member.status === undefined && member.isConnected !== true;
+}
+
+function notKnownLost({ word, isConnected }: AssessedMember): EtcdOpsError {
+  if (isConnected === true) {
+    const message = {
+      en: `${word} cannot be reached from here, but it runs: the other members are connected to it`,
+      zh: `无法从本机访问 ${word}，但它仍在运行：其他成员与其保持连接`,
+    };
+    return refused(message, { manual: GIVE_ENDPOINTS });
+  }
+  const message = {
+    en: `${word} cannot be reached from here, and it is not known whether it runs`,
+    zh: `无法从本机访问 ${word}，也无法确定它是否在运行`,
+  };
+  const check = manual(
+    'check-hosts',
+    `Look at its host. If it is off, run the same command with --stopped ${word}.`,
+    `请查看其主机。若已停机，请加上 --stopped ${word} 重新执行同一命令。`,
+  );
+  return refused(message, { manual: check });
+}
+
+/** Without this check, the lost member would be removed before etcd refuses a second learner. */
+function refuseOtherLearner({ members }: Assessment, rejoins: readonly Rejoin[]): void {
+  const other = members.find((one) => one.isLearner && !rejoins.some(({ member }) => member === one));
+  if (other === undefined) return;
+  const words = ['recover', 'member', other.word];
+  throw refused(
+    {
+      en: `etcd accepts one learner at a time, and ${other.word} is one`,
+      zh: `etcd 一次只接受一个 learner，而 ${other.word} 已是 learner`,
+    },
+    { command: runCommand(words, 'Let it join first', '请先让它加入') },
+  );
+}
+
+/** Returns the other lost voters if etcd would not add a learner beside them. */
+function othersToRemove(cluster: Assessment, removed: readonly AssessedMember[], wanted: Wanted): AssessedMember[] {
+  const left = cluster.members.filter((member) => !member.isLearner && !removed.includes(member));
+  const isEnough = left.filter(hasVote).length >= votesNeeded(left.length + 1);
+  if (hasFix(cluster, ADDS_WITH_QUORUM) && isEnough) return [];
+  const known = left.filter((member) => disconnectedVoters(cluster).includes(member) || isVouchedOff(member, wanted));
+  const open = left.find((member) => member.state === 'unreachable' && !hasVote(member) && !known.includes(member));
+  if (open !== undefined) throw isAccessFailure(open.failure) ? open.failure : notKnownLost(open);
+  return known;
+}
+
+/** All members that were asked for are healthy, so only the alarm CORRUPT can be left. */
+function planAlarm(cluster: Assessment, rejoins: Rejoin[], isCorrupt: boolean): MemberSteps {
+  const { equal, votes } = cluster;
+  const { en, zh } = joined(rejoins.map(({ why }) => why));
+  const next = wayOutOf(cluster, 'member-lost', 'member-differs', 'member-unstarted');
+  if (!isCorrupt) {
+    const message = { en: `Nothing to recover: ${en}`, zh: `无需修复：${zh}` };
+    throw new Refusal('NOTHING_TO_DO', { message, wayOut: next });
+  }
+  if (votes.voters === 1) {
+    const why = {
+      en: 'the only voting member has the alarm CORRUPT, and only the backups can show whether its data is sound',
+      zh: '唯一的投票成员存在 CORRUPT 告警，只有备份能表明其数据是否完好',
+    };
+    return { rejoins, alsoRemoved: [], steps: ['compare', 'disarm'], why };
+  }
+  if (equal.value !== 'yes') throw stillCorrupt(cluster);
+  const why = {
+    en: `${en}, and all members hold equal data; the alarm CORRUPT is left`,
+    zh: `${zh}，各成员的数据一致；仅剩 CORRUPT 告警`,
+  };
+  return { rejoins, alsoRemoved: [], steps: ['disarm'], why };
+}
+
+export function stillCorrupt(cluster: Assessment): EtcdOpsError {
+  const { en, zh } = cluster.equal.reason;
+  const next = cluster.advice.find(({ problem }) => problem !== 'corrupt-alarm' && problem.startsWith('member'));
+  return new Refusal('PROOF_FAILED', {
+    message: {
+      en: `The members could not be shown to hold equal data (${en}), so the alarm CORRUPT stays, and etcd refuses writes`,
+      zh: `无法证明各成员的数据一致（${zh}），因此 CORRUPT 告警保留，etcd 仍拒绝写入`,
+    },
+    wayOut: next ?? { manual: GIVE_ENDPOINTS },
+  });
+}

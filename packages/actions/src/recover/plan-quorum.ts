@@ -1,0 +1,343 @@
+import { randomBytes } from 'node:crypto';
+import { resolve } from 'node:path';
+import { callApi, planAnswerSchema, poolsWithoutRestorer, type Bus, type PlanAnswer } from '@etcd-ops/bus';
+import {
+  EtcdOpsError,
+  isEtcdOpsError,
+  parseInitialCluster,
+  planSafeBump,
+  type Inventory,
+  type MemberSpec,
+} from '@etcd-ops/core';
+import { memberWords } from '@etcd-ops/etcd-client';
+import type { LocalizedText } from '@etcd-ops/messages';
+import { manual, runCommand } from '../health/advice.ts';
+import { orError } from '../health/ask-endpoint.ts';
+import { Refusal } from '../health/way-out.ts';
+import type { FullWish, MemberContext } from '../members/member-context.ts';
+import { DATA_DIR } from '../members/plan-join.ts';
+import { writersOf } from '../restore/backup-origin.ts';
+import { planMemberDirectories, type MemberPlan } from '../restore/member-directories.ts';
+import { planClusterRestore, type PlannedRestore } from '../restore/plan-restore.ts';
+import type { OnRestoreProgress, RestoreBackups } from '../restore/restore-request.ts';
+import type { BackupsContext } from './compare-with-backups.ts';
+import { placeOf } from './host-commands.ts';
+import { readLastState, type LastState } from './last-state.ts';
+import { findNewCluster, newClusterOf } from './new-cluster.ts';
+import { newestDataDir } from './newest-data-dir.ts';
+import { askOldAddresses, initialClusterOf, obstacleOf, type OldCluster } from './old-members.ts';
+import { membersWithoutData, readRecord, type QuorumRecord } from './quorum-record.ts';
+import { quorumRequestSchema, type QuorumRequest, type SettledQuorumRequest } from './recover-request.ts';
+
+export interface QuorumContext extends MemberContext, BackupsContext {
+  clusterName: string;
+  /** Holds the record with which a later call continues. */
+  stateDir: string;
+  /** Connects to the services of a fleet, whose restorers may make the data on the members' hosts. */
+  connect?: (() => Promise<Bus>) | undefined;
+  onRestoreProgress?: OnRestoreProgress | undefined;
+}
+
+interface Rebuild {
+  members: MemberSpec[];
+  record: QuorumRecord;
+  /** An interrupted call has begun this record. */
+  isContinued: boolean;
+}
+
+export type QuorumStep =
+  /** The data is made, and members of the new cluster run. */
+  | { kind: 'compare'; record: QuorumRecord }
+  /** Old members may run. Applying it stores their last state, and throws the obstacle. */
+  | { kind: 'stop-first'; backup: FullWish | undefined; obstacle: EtcdOpsError }
+  | ({ kind: 'on-hosts'; newest: PlanAnswer; pools: ReadonlyMap<string, string> } & Rebuild)
+  | ({ kind: 'here'; restore: PlannedRestore; directories: MemberPlan } & Rebuild);
+
+/** Disposing of it removes converted backups. */
+export type QuorumPlan = QuorumStep & AsyncDisposable & { request: SettledQuorumRequest; notes: LocalizedText[] };
+
+const PLAN_TIMEOUT_MS = 70_000;
+
+/**
+ * Plans the next step towards a new cluster with the newest state that a live member, a data directory or the backups have. Changes nothing.
+ * @throws EtcdOpsError NOTHING_TO_DO, NO_BACKUP, USAGE, DATA_DIR_*, ETCD_TLS, ETCD_AUTH, those of a restore plan, CANCELLED.
+ */
+export async function planQuorumRecovery(given: QuorumRequest, context: QuorumContext): Promise<QuorumPlan> {
+  const request = quorumRequestSchema.parse(given);
+  const notes: LocalizedText[] = [];
+  const step = await nextStep(request, notes, context);
+  const dispose = async (): Promise<void> =>
+    await (step.kind === 'here' ? step.restore[Symbol.asyncDispose]() : undefined);
+  return { ...step, request, notes, [Symbol.asyncDispose]: dispose };
+}
+
+async function nextStep(
+  request: SettledQuorumRequest,
+  notes: LocalizedText[],
+  context: QuorumContext,
+): Promise<QuorumStep> {
+  const { access, signal, stateDir } = context;
+  let earlier = request.isPreview ? undefined : await readRecord(stateDir);
+  if (earlier?.startRevision !== undefined) {
+    const found = await findNewCluster(newClusterOf(earlier), access, signal);
+    if (found === 'running' || found === 'starting') return { kind: 'compare', record: earlier };
+    // It took writes that the directories do not have: a new recovery begins.
+    if (found === 'over') earlier = undefined;
+  }
+  const last = await readLastState(access, signal);
+  if ('en' in last.backup) notes.push(last.backup);
+  // The restorers of a fleet may reach a store that this host cannot.
+  const backups = await orError(context.openBackups);
+  const { old, clusterId } = await oldClusterOf(request, last, isEtcdOpsError(backups) ? undefined : backups, context);
+  if (!request.isPreview) {
+    const obstacle = obstacleOf(old, await askOldAddresses(old, { clusterId, tls: access.tls }));
+    if (obstacle !== undefined) {
+      return { kind: 'stop-first', backup: 'en' in last.backup ? undefined : last.backup, obstacle };
+    }
+  }
+  return await planRebuild({ request, old, clusterId, earlier, notes }, backups, context);
+}
+
+function inventoryOf(backups: RestoreBackups | undefined): Inventory | undefined {
+  return backups?.kind === 'repository'
+    ? backups.inventory
+    : backups?.kind === 'foreign'
+      ? backups.repository.inventory
+      : undefined;
+}
+
+async function oldClusterOf(
+  { initialCluster, stopped }: SettledQuorumRequest,
+  { cluster }: LastState,
+  backups: RestoreBackups | undefined,
+  { access, signal }: QuorumContext,
+): Promise<{ old: OldCluster; clusterId: bigint | undefined }> {
+  const live = isEtcdOpsError(cluster) ? undefined : cluster;
+  const writers = backups?.kind === 'repository' ? await writersOf(backups.store, backups.inventory, signal) : [];
+  const [record] = writers.map((one) => one.record).toSorted((left, right) => right.seenAt.localeCompare(left.seenAt));
+  const recorded =
+    record?.members?.map((member) => ({ ...member, id: BigInt(`0x${member.id}`), isLearner: false })) ?? [];
+  const listed = live?.listed.value === 'yes' ? live.members : recorded;
+  const wordOf = memberWords(listed);
+  const specsOf = (some: typeof listed): MemberSpec[] =>
+    some.map(({ id, peerUrls }) => ({ name: wordOf(id), peerUrls }));
+  const voters = specsOf([...listed].filter(({ name, isLearner }) => name !== '' && !isLearner));
+  if (initialCluster === undefined && (listed === recorded || voters.length === 0)) throw unnamed(voters);
+  const answering = [...(live?.members ?? []), ...(live?.members.length === 0 ? live.facts.endpoints : [])];
+  const id = inventoryOf(backups)?.timelines.at(-1)?.fulls.at(-1)?.manifest.clusterId ?? record?.clusterId;
+  return {
+    // 0: an import without a known id.
+    clusterId: id === undefined || id === '0' ? undefined : BigInt(`0x${id}`),
+    old: {
+      members: initialCluster === undefined ? voters : parseInitialCluster(initialCluster),
+      oldMembers: specsOf(listed),
+      endpoints: access.endpoints,
+      answering: answering.flatMap((one) =>
+        one.status === undefined ? [] : 'peerUrls' in one ? one.peerUrls : [one.endpoint],
+      ),
+      unsaved: isEtcdOpsError(cluster) ? cluster : undefined,
+      mayHaveQuorum: live === undefined || live.quorum.value === 'unknown',
+      stopped,
+    },
+  };
+}
+
+/** The record may be older than a change of members, so it is only offered. */
+function unnamed(recorded: readonly MemberSpec[]): EtcdOpsError {
+  const message = {
+    en: 'No old member answers, so the members of the new cluster have to be named',
+    zh: '没有旧成员响应，因此需要给出新集群的成员',
+  };
+  const example = 'm1=https://10.0.0.1:2380,m2=https://10.0.0.2:2380,m3=https://10.0.0.3:2380';
+  const words = ['recover', 'quorum', '--initial-cluster', initialClusterOf(recorded)];
+  const wayOut =
+    recorded.length === 0
+      ? { manual: manual('check-hosts', `Give --initial-cluster ${example}.`, `请给出 --initial-cluster ${example}。`) }
+      : { command: runCommand(words, 'With the members that the backups recorded last', '使用备份最后记录的成员') };
+  return new Refusal('USAGE', { message, wayOut });
+}
+
+interface Rebuilding {
+  request: SettledQuorumRequest;
+  old: OldCluster;
+  clusterId: bigint | undefined;
+  earlier: QuorumRecord | undefined;
+  notes: LocalizedText[];
+}
+
+async function planRebuild(
+  rebuilding: Rebuilding,
+  backups: RestoreBackups | EtcdOpsError,
+  context: QuorumContext,
+): Promise<QuorumStep> {
+  const { request, old, notes } = rebuilding;
+  const members = [...old.members];
+  const hosts = await planOnHosts(request, members, notes, context);
+  if (isEtcdOpsError(backups) && (hosts === undefined || request.fromDataDirs.length > 0)) throw backups;
+  const restore = isEtcdOpsError(backups) ? undefined : await planNewest(rebuilding, backups, hosts?.newest, context);
+  if (restore === undefined) {
+    const { timeline, revision } = hosts!.newest;
+    const dataDirFor = (token: string): string => request.dataDir ?? `${request.startDataDir ?? DATA_DIR}/${token}`;
+    return {
+      kind: 'on-hosts',
+      ...hosts!,
+      members,
+      ...recordFor(rebuilding, { timeline, revision, isOnHosts: true }, dataDirFor),
+    };
+  }
+  const { timeline, revision } = restore.plan;
+  const fromDataDir = restore.wish.skipHashCheck === true ? { isFromDataDir: true } : {};
+  const dataDirFor = (token: string): string => resolve(request.dataDir ?? `${token}/{name}`);
+  const begun = recordFor(rebuilding, { timeline, revision, isOnHosts: false, ...fromDataDir }, dataDirFor);
+  const { dataDir, initialCluster, token } = begun.record;
+  const directories = planMemberDirectories({
+    dataDir,
+    initialCluster,
+    initialClusterToken: token,
+    name: '',
+    allMembers: true,
+  });
+  return { kind: 'here', restore, directories, members, ...begun };
+}
+
+/** Plans the restore of the newest data directory, or of the backups. Undefined where the restorers have the newest state. */
+async function planNewest(
+  { request, old, clusterId, notes }: Rebuilding,
+  backups: RestoreBackups,
+  ofRestorers: PlanAnswer | undefined,
+  context: QuorumContext,
+): Promise<PlannedRestore | undefined> {
+  const { signal, onRestoreProgress: onProgress } = context;
+  const wish = { to: { kind: 'latest' }, clearAlarms: true, ...request.history } as const;
+  await using opened = new AsyncDisposableStack();
+  const plan = async (): Promise<PlannedRestore> =>
+    opened.use(
+      await planClusterRestore(
+        { ...wish, safeBump: true },
+        { backups, signal, onProgress, isPreview: request.isPreview },
+      ),
+    );
+  const ofBackups = ofRestorers === undefined ? await orError(plan) : undefined;
+  if (isEtcdOpsError(ofBackups) && request.fromDataDirs.length === 0) throw ofBackups;
+  const revision = ofRestorers?.revision ?? (isEtcdOpsError(ofBackups) ? undefined : ofBackups!.plan.revision);
+  const placesOf = (path: string): string[] =>
+    [...old.members, ...old.oldMembers].map(({ name }) => placeOf(path, name));
+  const {
+    found,
+    isCompared,
+    notes: more,
+  } = await newestDataDir(
+    {
+      named: request.fromDataDirs.flatMap(placesOf),
+      usual: placesOf(request.startDataDir ?? DATA_DIR),
+      backups,
+      newest: revision === undefined ? undefined : { revision, clusterId },
+    },
+    context,
+  );
+  notes.push(...more);
+  if (found === undefined) {
+    notes.push(isCompared ? backupsAreNewest(revision!) : mayLose(revision!));
+    opened.move();
+    return ofBackups as PlannedRestore | undefined;
+  }
+  const beyond =
+    revision === undefined
+      ? { en: '', zh: '' }
+      : { en: `, and the backups end at ${revision}`, zh: `，而备份止于 ${revision}` };
+  notes.push({
+    en: `the data directory ${found.dataDir} is used here for all members: it has revision ${found.revision}${beyond.en}`,
+    zh: `将在本机用数据目录 ${found.dataDir} 恢复全部成员：其 revision 为 ${found.revision}${beyond.zh}`,
+  });
+  const { by } = planSafeBump(inventoryOf(backups)!, { revision: found.revision, nowMs: Date.now() });
+  const ofDirectory = await planClusterRestore(
+    { ...wish, skipHashCheck: true, bumpRevision: by, markCompacted: true },
+    { backups: { kind: 'file', path: found.database }, signal, onProgress },
+  );
+  // A data directory does not tell the settings of its etcd, such as the quota.
+  const readSettings = isEtcdOpsError(ofBackups) ? undefined : ofBackups?.readSettings;
+  return readSettings === undefined ? ofDirectory : { ...ofDirectory, readSettings };
+}
+
+function backupsAreNewest(revision: number): LocalizedText {
+  return {
+    en: `the backups are used: no data directory that was read has more than their revision ${revision}`,
+    zh: `将使用备份：已读取的数据目录都不比其 revision ${revision} 更新`,
+  };
+}
+
+function mayLose(revision: number): LocalizedText {
+  return {
+    en: `the backups end at revision ${revision}. The data directory of a stopped member may hold later writes, which are lost unless it is named: --from-data-dir <a copy on this host>`,
+    zh: `备份止于 revision ${revision}。已停止成员的数据目录中可能有更新的写入；若不指定，这些写入将丢失：--from-data-dir <本机上的副本>`,
+  };
+}
+
+/** Returns undefined without a fleet, or when a host has no restorer. */
+async function planOnHosts(
+  request: SettledQuorumRequest,
+  members: readonly MemberSpec[],
+  notes: LocalizedText[],
+  { connect, clusterName: cluster }: QuorumContext,
+): Promise<{ newest: PlanAnswer; pools: Map<string, string> } | undefined> {
+  if (connect === undefined) return undefined;
+  const given = readPools(request.pools);
+  const pools = new Map(members.map(({ name }) => [name, given.get(name) ?? name]));
+  await using bus = await connect();
+  const missing = await poolsWithoutRestorer(bus, [...pools.values()]);
+  if (missing.length === 0) {
+    const answer = { answer: planAnswerSchema, timeoutMs: PLAN_TIMEOUT_MS };
+    return { newest: await callApi(bus, 'plan', { cluster, ...request.history, safeBump: true }, answer), pools };
+  }
+  const unserved = [...pools].filter(([, pool]) => missing.includes(pool));
+  const names = unserved.map(([name, pool]) => (name === pool ? name : `${name} (${pool})`)).join(', ');
+  notes.push({
+    en: `no restorer serves ${names} (ETCD_OPS_RESTORE_POOL), so all members are restored here`,
+    zh: `${names} 没有 restorer（ETCD_OPS_RESTORE_POOL），因此在本机恢复全部成员`,
+  });
+  return undefined;
+}
+
+/** @throws EtcdOpsError USAGE */
+function readPools(words: readonly string[]): Map<string, string> {
+  return new Map(
+    words.map((word): [string, string] => {
+      const at = word.lastIndexOf('=');
+      if (at > 0 && at < word.length - 1) return [word.slice(0, at), word.slice(at + 1)];
+      throw new EtcdOpsError('USAGE', {
+        message: `--pools: ${word} names no pool`,
+        remedy: 'Write --pools m1=host-a,m2=host-b: the member, and ETCD_OPS_RESTORE_POOL of the restorer on its host.',
+      });
+    }),
+  );
+}
+
+/**
+ * Continues the record of an interrupted call if it restores the same state to the same kind of place. A new cluster gets a new token, so that
+ * old members cannot join it.
+ */
+function recordFor(
+  { request, old, earlier, notes }: Rebuilding,
+  wanted: Pick<QuorumRecord, 'timeline' | 'revision' | 'isOnHosts' | 'isFromDataDir'>,
+  dataDirFor: (token: string) => string,
+): Pick<Rebuild, 'record' | 'isContinued'> {
+  const initialCluster = initialClusterOf(old.members);
+  if (earlier?.initialCluster === initialCluster && earlier.isOnHosts === wanted.isOnHosts) {
+    // The directory from which the data was made has been moved aside by the printed commands.
+    const isNewer =
+      earlier.isFromDataDir === true && earlier.startRevision !== undefined && earlier.revision > wanted.revision;
+    const isSame = earlier.timeline === wanted.timeline && earlier.revision === wanted.revision;
+    const isMoved = request.dataDir !== undefined && dataDirFor(earlier.token) !== earlier.dataDir;
+    // Data made a second time would begin at another revision than what may be on some hosts already.
+    if ((isSame || isNewer) && !isMoved && membersWithoutData(earlier).length === 0) {
+      if (isNewer) notes.length = 0;
+      notes.push({
+        en: `continuing the interrupted recovery ${earlier.token}`,
+        zh: `继续上次中断的恢复 ${earlier.token}`,
+      });
+      return { record: earlier, isContinued: true };
+    }
+  }
+  const token = `recovered-${randomBytes(4).toString('hex')}`;
+  return { record: { version: 1, token, initialCluster, ...wanted, dataDir: dataDirFor(token) }, isContinued: false };
+}

@@ -1,0 +1,38 @@
+import { expect, test } from 'vitest';
+import { hashed, sampleCluster, type SampleMember } from '../health/testing/sample-members.ts';
+import { planSpace, safeRevision } from './plan-space.ts';
+
+const NOSPACE = [{ memberId: 1n, kind: 'NOSPACE' as const }];
+/** Samples have a database of 2 MB. */
+const full: SampleMember = { quotaBytes: 2_000_000 };
+const roomy: SampleMember = { quotaBytes: 20_000_000 };
+
+test('a full cluster is backed up before anything is removed, and a write proves the end', () => {
+  const { steps, why } = planSpace(sampleCluster([roomy, full, roomy], NOSPACE));
+  expect(steps).toEqual(['backup', 'compact', 'defragment', 'disarm', 'prove']);
+  expect(why.en).toBe('m2 fills 100 % of its quota; NOSPACE is raised');
+  expect(planSpace(sampleCluster([full])).steps).not.toContain('disarm');
+  expect(planSpace(sampleCluster([{}], NOSPACE)).why.en).toContain('not known');
+});
+
+test('after an interruption behind the defragmentation, only the alarm is left', () => {
+  expect(planSpace(sampleCluster([roomy], NOSPACE)).steps).toEqual(['disarm', 'prove']);
+  expect(() => planSpace(sampleCluster([roomy]))).toThrow('There is room');
+});
+
+test('no member pauses while another one is away', () => {
+  expect(() => planSpace(sampleCluster([full, full, { answers: false }], NOSPACE))).toThrow(/while m3 does not answer/);
+});
+
+test('a member that cannot be asked may be the full one, and members that differ keep their history', () => {
+  expect(() => planSpace(sampleCluster([roomy, roomy, { answers: false, isConnected: true }]))).toThrow(
+    'm3 does not answer',
+  );
+  const differing = [1, 2, 1].map((hash) => ({ ...full, ...hashed(hash) }));
+  const remedy = expect.stringContaining('`etcd-ops recover member m2`');
+  expect(() => planSpace(sampleCluster(differing, NOSPACE))).toThrow(expect.objectContaining({ remedy }));
+});
+
+test('history that is not captured yet is never compacted', () => {
+  expect([safeRevision(90, 70), safeRevision(90, 95), safeRevision(90, undefined)]).toEqual([70, 90, 90]);
+});

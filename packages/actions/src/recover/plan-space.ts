@@ -1,0 +1,72 @@
+import type { LocalizedText } from '@etcd-ops/messages';
+import { QUOTA_SHARE_HIGH } from '../health/assess-cluster.ts';
+import type { AssessedMember, Assessment } from '../health/assessment.ts';
+import { accessFailureOf, needQuorum } from '../health/need-facts.ts';
+import { Refusal } from '../health/way-out.ts';
+import type { SpaceResult } from './recover-result.ts';
+
+export interface SpaceSteps {
+  steps: SpaceResult['steps'];
+  why: LocalizedText;
+}
+
+/**
+ * Plans the steps that remain, so that a repeated call continues an interrupted one: once the files are small, only the alarm is left. Pure.
+ * @throws EtcdOpsError NOTHING_TO_DO; DEFRAG_REFUSED unless every member is known to be healthy, because a defragmentation stops one.
+ */
+export function planSpace(cluster: Assessment): SpaceSteps {
+  needQuorum(cluster, 'DEFRAG_REFUSED', { en: 'No space can be freed', zh: '无法释放空间' });
+  const { members, alarms, advice, equal } = cluster;
+  const isAlarmed = alarms.some(({ kind }) => kind === 'NOSPACE');
+  const fullest = members.toSorted((left, right) => shareOf(right) - shareOf(left))[0]!;
+  const why = describeFullest(fullest, isAlarmed);
+  const isSmall = shareOf(fullest) < QUOTA_SHARE_HIGH;
+  const obstacle = advice.find(({ problem }) => !['learner', 'no-space', 'almost-full'].includes(problem));
+  // A lost member raises no alarm; one that only cannot be asked may be the full one.
+  const away = members.filter(({ state }) => (isSmall ? state === 'unreachable' : state !== 'healthy'));
+  if (away.length > 0) {
+    const words = away.map(({ word }) => word);
+    const message = {
+      en: `No member can be defragmented while ${words.join(', ')} does not answer`,
+      zh: `${words.join('、')} 无响应期间，不能对任何成员做碎片整理`,
+    };
+    throw accessFailureOf(cluster) ?? new Refusal('DEFRAG_REFUSED', { message, wayOut: obstacle ?? advice[0] ?? {} });
+  }
+  if (isSmall && !isAlarmed) {
+    const message = { en: `There is room: ${why.en}`, zh: `空间充足：${why.zh}` };
+    throw new Refusal('NOTHING_TO_DO', { message, wayOut: obstacle ?? {} });
+  }
+  if (alarms.some(({ kind }) => kind === 'CORRUPT') || (!isSmall && equal.value === 'no')) {
+    const message = {
+      en: 'No space is freed while the members may hold different data',
+      zh: '各成员的数据可能不一致，此时不释放空间',
+    };
+    throw new Refusal('DEFRAG_REFUSED', { message, wayOut: obstacle ?? {} });
+  }
+  if (isSmall) return { steps: ['disarm', 'prove'], why };
+  return { steps: ['backup', 'compact', 'defragment', ...(isAlarmed ? (['disarm'] as const) : []), 'prove'], why };
+}
+
+/** An unknown quota counts as reached, so that a NOSPACE alarm leads to all steps. */
+function shareOf({ status, quotaShare }: AssessedMember): number {
+  return status === undefined ? 0 : (quotaShare ?? 1);
+}
+
+function describeFullest({ word, quotaShare }: AssessedMember, isAlarmed: boolean): LocalizedText {
+  const percent = Math.floor((quotaShare ?? 0) * 100);
+  const alarm = isAlarmed ? { en: 'NOSPACE is raised', zh: '存在 NOSPACE 告警' } : { en: 'no alarm', zh: '没有告警' };
+  return quotaShare === undefined
+    ? { en: `the quota of ${word} is not known; ${alarm.en}`, zh: `${word} 的配额未知；${alarm.zh}` }
+    : {
+        en: `${word} fills ${percent} % of its quota; ${alarm.en}`,
+        zh: `${word} 已用配额的 ${percent} %；${alarm.zh}`,
+      };
+}
+
+/**
+ * Returns the revision up to which history may be compacted: only what the backups contain, even while the daemon's capture is behind its
+ * newest full.
+ */
+export function safeRevision(full: number, captured: number | undefined): number {
+  return captured === undefined ? full : Math.min(full, captured);
+}

@@ -1,0 +1,301 @@
+import { isEtcdOpsError, type EtcdOpsError, type MemberSettings } from '@etcd-ops/core';
+import { disarm, proveWrite } from '@etcd-ops/etcd-client';
+import { manual, runCommand } from '../health/advice.ts';
+import { orError } from '../health/ask-endpoint.ts';
+import type { Assessment } from '../health/assessment.ts';
+import { Refusal } from '../health/way-out.ts';
+import { ClusterSession, until, type MemberContext } from '../members/member-context.ts';
+import { memberAt, performStep } from '../members/perform-step.ts';
+import { heirOf, leaderOf, planChange, refused, type ChangeStep } from '../members/plan-change.ts';
+import { newMember, planJoin } from '../members/plan-join.ts';
+import { promoteLearner } from '../members/promote-learner.ts';
+import { learnSettings } from '../start-files/learn-settings.ts';
+import { compareWithBackups, type BackupsContext } from './compare-with-backups.ts';
+import { planMembers, stillCorrupt, type MemberSteps, type Rejoin } from './plan-member.ts';
+import {
+  memberRecoveryRequestSchema,
+  type MemberRecoveryRequest,
+  type SettledMemberRequest,
+} from './recover-request.ts';
+import type { MemberRecoveryResult } from './recover-result.ts';
+
+export interface MemberRecoveryPlan extends MemberSteps {
+  request: SettledMemberRequest;
+  /** The look that the plan is based on. */
+  cluster: Assessment;
+}
+
+/** Without `openBackups`, the alarm of a single member is not disarmed. */
+export type MemberRecoveryContext = MemberContext & Partial<BackupsContext>;
+
+/** Time for all members to answer with equal hashes, before the alarm CORRUPT is disarmed. */
+const EQUAL_MS_MAX = 30_000;
+
+/**
+ * Compares the members, and plans the replacement of the lost or damaged ones that are named. Changes nothing.
+ * @throws EtcdOpsError NOTHING_TO_DO, MEMBER_CHANGE_REFUSED, PROOF_FAILED, USAGE, ETCD_*, CANCELLED.
+ */
+export async function planMemberRecovery(
+  given: MemberRecoveryRequest,
+  context: MemberRecoveryContext,
+): Promise<MemberRecoveryPlan> {
+  const request = memberRecoveryRequestSchema.parse(given);
+  using session = new ClusterSession(context);
+  const cluster = await session.look(request.hash === 'never' ? 'never' : 'always');
+  const planned = planMembers(cluster, request);
+  // Wrong URLs show before a member is removed.
+  for (const rejoin of planned.rejoins.filter(({ steps }) => steps.includes('start'))) {
+    startOf(rejoin, cluster, request);
+  }
+  return { ...planned, request, cluster };
+}
+
+/**
+ * Takes a full snapshot and removes the members. One after another, each is added as a learner, started by the receiver of the event `start`,
+ * compared with the others, and promoted. If etcd had raised the alarm CORRUPT, it is disarmed once all members hold equal data.
+ * @throws EtcdOpsError as the plan; ETCD_UNREACHABLE when a member is not started in time; those of `takeFull`.
+ */
+export async function applyMemberRecovery(
+  plan: MemberRecoveryPlan,
+  context: MemberRecoveryContext,
+): Promise<MemberRecoveryResult> {
+  using session = new ClusterSession(context, plan.cluster);
+  await new MemberRun(plan, session, context).toEnd();
+  return memberRecoveryResult(plan, false);
+}
+
+export function memberRecoveryResult(plan: MemberRecoveryPlan, isPlan: boolean): MemberRecoveryResult {
+  const members = plan.rejoins.map(({ name }) => name);
+  const alsoRemoved = plan.alsoRemoved.map((one) => ({ name: one.name, command: rejoinWords([one]) }));
+  return { isPlan, member: members[0]!, members, why: plan.why.en, steps: plan.steps, alsoRemoved };
+}
+
+/** The command that lets members join whose addresses the cluster no longer lists. */
+function rejoinWords(rejoins: readonly Rejoin[]): string[] {
+  const list = (pick: (one: Rejoin) => readonly string[] | undefined): string =>
+    rejoins
+      .flatMap((one) => pick(one)?.map((url) => (rejoins.length > 1 ? `${one.name}=${url}` : url)) ?? [])
+      .join(',');
+  const clientUrls = list((one) => one.clientUrls);
+  return [
+    'recover',
+    'member',
+    ...rejoins.map(({ name }) => name),
+    '--peer-urls',
+    list((one) => one.peerUrls),
+    ...(clientUrls === '' ? [] : ['--client-urls', clientUrls]),
+  ];
+}
+
+function startOf(
+  { name, peerUrls, clientUrls, member }: Rejoin,
+  cluster: Assessment,
+  request: SettledMemberRequest,
+  learned?: MemberSettings,
+) {
+  const members = cluster.members.filter(({ id }) => id !== member?.id);
+  return planJoin(
+    { members },
+    newMember(name, peerUrls),
+    { ...request, clientUrls: clientUrls && [...clientUrls] },
+    learned,
+  );
+}
+
+/** The steps of one call. Each reads the state of the cluster again. */
+class MemberRun {
+  readonly #plan: MemberRecoveryPlan;
+  readonly #session: ClusterSession;
+  readonly #context: MemberRecoveryContext;
+  #cluster: Assessment;
+  /** The members that may lead while one joins; undefined: any. */
+  #soundIds: bigint[] | undefined;
+
+  constructor(plan: MemberRecoveryPlan, session: ClusterSession, context: MemberRecoveryContext) {
+    this.#plan = plan;
+    this.#session = session;
+    this.#context = context;
+    this.#cluster = plan.cluster;
+  }
+
+  async toEnd(): Promise<void> {
+    const { rejoins, alsoRemoved, steps, cluster } = this.#plan;
+    if (steps.includes('backup')) await this.#session.backUp(cluster);
+    await this.#look();
+    if (steps.includes('remove')) await this.#removeLost();
+    for (const rejoin of rejoins.filter((one) => one.steps.length > 0)) await this.#rejoin(rejoin);
+    if (steps.includes('compare')) await this.#compareAlone();
+    if (steps.includes('disarm')) await this.#disarm();
+    const [next] = alsoRemoved.filter(({ member }) => member?.name !== '');
+    if (next !== undefined) {
+      // As a learner it stays in the member list, so that `members` reminds of it.
+      await this.#perform({ kind: 'add-learner', name: next.name, peerUrls: next.peerUrls });
+      const text = { en: 'still to be replaced', zh: '仍需更换' };
+      await this.#context.onProgress({ kind: 'command', text, words: rejoinWords(alsoRemoved) });
+    }
+    const damaged = cluster.members.filter(({ id, sound }) => sound.value === 'no' && this.#find(id) !== undefined);
+    if (damaged.length === 0) return;
+    const words = damaged.map(({ word }) => word);
+    const text = { en: `the data of ${words.join(', ')} still differs`, zh: `${words.join('、')} 的数据仍不一致` };
+    await this.#context.onProgress({ kind: 'command', text, words: ['recover', 'member', ...words] });
+  }
+
+  /** Damaged members still vote, and are removed only when it is their turn. */
+  async #removeLost(): Promise<void> {
+    const { rejoins, alsoRemoved } = this.#plan;
+    const removed = [...rejoins.filter(({ steps }) => steps.includes('remove')), ...alsoRemoved];
+    const lost = removed.filter(({ member }) => member!.sound.value !== 'no');
+    // The backup may have taken long.
+    const back = lost.find(
+      ({ member }) => this.#find(member!.id)?.state === 'healthy' || this.#find(member!.id)?.isConnected,
+    );
+    if (back !== undefined) {
+      const message = {
+        en: `${back.name} answers again, so nothing was removed`,
+        zh: `${back.name} 已恢复响应，因此未移除任何成员`,
+      };
+      if (removed.length === 1) throw new Refusal('NOTHING_TO_DO', { message, wayOut: {} });
+      throw refused(message, { command: runCommand(['members'], 'See what is left to do', '查看还需做什么') });
+    }
+    const text = { en: 'if this call is interrupted from here on', zh: '若此后中断，请执行' };
+    await this.#context.onProgress({ kind: 'command', text, words: rejoinWords([...rejoins, ...alsoRemoved]) });
+    for (const rejoin of lost) await this.#remove(rejoin);
+  }
+
+  async #remove({ member }: Rejoin): Promise<void> {
+    if (member === undefined || this.#find(member.id) === undefined) return;
+    for (const step of planChange(this.#cluster, { kind: 'remove', member: member.id.toString(16) }).steps) {
+      await this.#perform(step);
+    }
+  }
+
+  async #rejoin(rejoin: Rejoin): Promise<void> {
+    const { request, cluster } = this.#plan;
+    const { name, peerUrls, steps } = rejoin;
+    const { signal, onProgress } = this.#context;
+    if (steps.includes('start')) {
+      const isCompared = cluster.facts.isHashed || cluster.equal.value === 'no';
+      this.#soundIds ??= isCompared ? cluster.majority.map(({ id }) => id) : undefined;
+      await this.#leadSound();
+    }
+    if (steps.includes('remove')) await this.#remove(rejoin);
+    if (steps.includes('add')) await this.#perform({ kind: 'add-learner', name, peerUrls });
+    if (steps.includes('start')) {
+      const learned = await learnSettings(this.#cluster.members, this.#context.access);
+      await onProgress({ kind: 'start', start: startOf(rejoin, this.#cluster, request, learned) });
+    }
+    let isSourceSound = steps.includes('add') && this.#soundIds !== undefined;
+    const id = await until(request.timeoutMs, signal, async () => {
+      await this.#look();
+      if (await this.#leadSound()) isSourceSound = false;
+      const member = memberAt(this.#cluster, peerUrls);
+      // A member has a name in the list once it has started, even if its client URL cannot be reached from here.
+      return member?.name === '' ? undefined : member?.id;
+    });
+    if (id === undefined) throw notStarted(rejoin, request.timeoutMs);
+    this.#cluster = await promoteLearner(id, this.#session, { ...request, isSourceSound });
+    this.#soundIds?.push(id);
+  }
+
+  /** Hands the leadership to a sound member. Returns true if another one had it. */
+  async #leadSound(): Promise<boolean> {
+    const soundIds = this.#soundIds;
+    const from = leaderOf(this.#cluster);
+    if (soundIds === undefined || from === undefined || soundIds.includes(from.id)) return false;
+    const to = heirOf(
+      this.#cluster.members.filter(({ id }) => soundIds.includes(id)),
+      from,
+    );
+    if (to === undefined) {
+      const message = {
+        en: `${from.word} leads, and no sound member can take over`,
+        zh: `${from.word} 是 leader，且没有完好的成员可以接任`,
+      };
+      throw refused(message, { command: runCommand(['members'], 'See what is wrong', '查看原因') });
+    }
+    await this.#perform({ kind: 'move-leader', from, to });
+    return true;
+  }
+
+  /** @throws EtcdOpsError PROOF_FAILED unless the only voter has the data of the backups. */
+  async #compareAlone(): Promise<void> {
+    const { openBackups, signal, tempDir } = this.#context;
+    const member = this.#cluster.members.find(({ isLearner }) => !isLearner)!;
+    const client = this.#session.reader.clientOf(member);
+    const backups = openBackups === undefined ? undefined : await orError(openBackups);
+    if (isEtcdOpsError(backups) && backups.code !== 'NO_BACKUP') throw backups;
+    // By number, the newest revision may be answered from etcd's cache of hashes.
+    const hashAt = (revision: number) => client.hashKV(revision === member.status?.revision ? 0 : revision, { signal });
+    const { value, reason } =
+      backups === undefined || isEtcdOpsError(backups)
+        ? ({ value: 'unknown', reason: { en: 'there is no backup', zh: '没有备份' } } as const)
+        : await compareWithBackups(backups, hashAt, { signal, tempDir });
+    if (value === 'yes') {
+      return await this.#session.tell('done', `${member.word}: ${reason.en}`, `${member.word}：${reason.zh}`);
+    }
+    const trust = manual(
+      'choose-data',
+      'Check --bucket and --cluster-name. If you trust its data without a proof, end the alarm with `etcdctl alarm disarm`.',
+      '请检查 --bucket 和 --cluster-name。若无需证明即可信任其数据，请用 `etcdctl alarm disarm` 解除告警。',
+    );
+    throw new Refusal('PROOF_FAILED', {
+      message: {
+        en: `The alarm CORRUPT of ${member.word} stays, because ${reason.en}`,
+        zh: `${member.word} 的 CORRUPT 告警保留：${reason.zh}`,
+      },
+      wayOut: {
+        ...(value === 'unknown' ? { manual: trust } : {}),
+        command: runCommand(['recover', 'quorum'], 'To rebuild the cluster from the backups', '若要从备份重建集群'),
+      },
+    });
+  }
+
+  /** Proves that all members hold equal data, and lets etcd take writes again. */
+  async #disarm(): Promise<void> {
+    const { signal } = this.#context;
+    await until(EQUAL_MS_MAX, signal, async () => {
+      this.#cluster = await this.#session.look('always');
+      const isHopeless = this.#cluster.members.some(({ state, isLearner }) => state === 'lost' && !isLearner);
+      return this.#cluster.equal.value === 'unknown' && !isHopeless ? undefined : true;
+    });
+    const { equal, facts, members } = this.#cluster;
+    if (equal.value !== 'yes') throw stillCorrupt(this.#cluster);
+    const client = this.#session.reader.clientOf(heirOf(members, undefined) ?? members[0]!);
+    await disarm(client, 'CORRUPT', facts.alarms, { signal });
+    if (facts.alarms.some(({ kind }) => kind === 'NOSPACE')) {
+      const text = { en: 'the alarm CORRUPT is disarmed; for NOSPACE', zh: '已解除 CORRUPT 告警；处理 NOSPACE 请执行' };
+      return await this.#context.onProgress({ kind: 'command', text, words: ['recover', 'space'] });
+    }
+    await proveWrite(client, { signal });
+    await this.#session.tell(
+      'done',
+      'the alarm CORRUPT is disarmed, and etcd takes writes',
+      '已解除 CORRUPT 告警，etcd 可以写入',
+    );
+  }
+
+  async #look(): Promise<void> {
+    this.#cluster = await this.#session.look();
+  }
+
+  #find(id: bigint) {
+    return this.#cluster.members.find((member) => member.id === id);
+  }
+
+  async #perform(step: ChangeStep): Promise<void> {
+    this.#cluster = await performStep(step, this.#cluster, this.#session, this.#plan.request.timeoutMs);
+  }
+}
+
+function notStarted(rejoin: Rejoin, timeoutMs: number): EtcdOpsError {
+  const { name } = rejoin;
+  const seconds = Math.round(timeoutMs / 1_000);
+  const lead = [
+    'Start etcd on its host as printed above, with an empty data directory; then run the same command again',
+    '请按上面的说明在其主机上用空的数据目录启动 etcd，然后重新执行同一命令',
+  ] as const;
+  return new Refusal('ETCD_UNREACHABLE', {
+    message: { en: `${name} did not join within ${seconds} s`, zh: `${name} 未在 ${seconds} 秒内加入` },
+    wayOut: { command: runCommand(rejoinWords([rejoin]), ...lead) },
+  });
+}

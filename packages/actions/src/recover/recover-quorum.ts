@@ -1,0 +1,191 @@
+import { callApi, hostRestoreRequest, restoreAnswerSchema, type Bus } from '@etcd-ops/bus';
+import { finishKilledRestore, isEtcdOpsError, parseInitialCluster, type RestoreAroundReport } from '@etcd-ops/core';
+import type { LocalizedText } from '@etcd-ops/messages';
+import { DATA_DIR } from '../members/plan-join.ts';
+import { applyClusterRestore } from '../restore/apply-restore.ts';
+import { describeRestore } from '../restore/describe-restore.ts';
+import { giveMembersTo, missingParents, parseOwner } from '../restore/owner.ts';
+import { awaitJob } from './await-job.ts';
+import { nextSteps, placeCommands, placeOf, stepsWithoutData } from './host-commands.ts';
+import { compareNewMembers, newClusterOf } from './new-cluster.ts';
+import type { QuorumContext, QuorumPlan } from './plan-quorum.ts';
+import { madeFor, membersWithoutData, removeRecord, writeRecord, type QuorumRecord } from './quorum-record.ts';
+import type { SettledQuorumRequest } from './recover-request.ts';
+import type { NewClusterResult, OnHostsResult } from './recover-result.ts';
+
+type PlanOf<Kind> = Extract<QuorumPlan, { kind: Kind }>;
+
+/** The data of the new cluster. At most one of the other fields says how it was made. */
+export interface MadeCluster {
+  record: QuorumRecord;
+  onHosts?: OnHostsResult;
+  report?: RestoreAroundReport;
+  /** The result of an interrupted call that had made it here. */
+  finished?: Readonly<Record<string, unknown>>;
+}
+
+/**
+ * Makes the data of all members of the new cluster: through the restorers on their hosts, or here. `awaitNewCluster` follows.
+ * @throws EtcdOpsError DATA_DIR_IN_USE while an old member may run, after its last state is stored; those of a restore, BUS_*, CANCELLED.
+ */
+export async function applyQuorumRecovery(plan: QuorumPlan, context: QuorumContext): Promise<MadeCluster> {
+  switch (plan.kind) {
+    case 'compare':
+      return { record: plan.record };
+    case 'here':
+      return await restoreHere(plan, context);
+    case 'on-hosts':
+      return await restoreOnHosts(plan, context);
+    case 'stop-first':
+      if (plan.backup !== undefined) {
+        const { revision } = await context.takeFull(plan.backup);
+        const text = {
+          en: `stored the last state of the live member: revision ${revision}`,
+          zh: `已保存存活成员的最后状态：revision ${revision}`,
+        };
+        await context.onProgress({ kind: 'done', text });
+      }
+      throw plan.obstacle;
+  }
+}
+
+async function restoreHere(plan: PlanOf<'here'>, context: QuorumContext): Promise<MadeCluster> {
+  const { record, restore, directories, request } = plan;
+  const { stateDir, signal, onRestoreProgress: onProgress } = context;
+  const { members: dataDirs, initialCluster, token } = directories;
+  const owner = request.owner === undefined ? undefined : parseOwner(request.owner);
+  const parents = missingParents(dataDirs.map(({ dataDir }) => dataDir));
+  await writeRecord(stateDir, record);
+  const finished = await finishKilledRestore(dataDirs, token);
+  const place = { dataDirs, initialCluster, token, receipt: { id: token, resultOf: describeRestore } };
+  const made =
+    finished === undefined
+      ? { report: await applyClusterRestore(restore, place, { signal, onProgress }) }
+      : { finished };
+  // An interrupted call may have been killed before it changed the owner.
+  await giveMembersTo(owner, dataDirs, parents);
+  const { revision, bumped } = (made.finished ?? describeRestore(made.report)) as {
+    revision: number;
+    bumped?: { revision: number };
+  };
+  const complete = { ...record, startRevision: bumped?.revision ?? revision };
+  await writeRecord(stateDir, complete);
+  return { record: complete, ...made };
+}
+
+export function onHostsResult(plan: PlanOf<'on-hosts'>, isPlan: boolean, record = plan.record): OnHostsResult {
+  const { cluster, timeline, revision, latestObserved, bumped } = plan.newest;
+  const members = plan.members.map(({ name }) => ({
+    name,
+    pool: plan.pools.get(name)!,
+    dataDir: madeFor(record, name),
+  }));
+  return { isPlan, cluster, timeline, revision, latestObserved, bumped: record.requested?.bump ?? bumped, members };
+}
+
+async function restoreOnHosts(plan: PlanOf<'on-hosts'>, context: QuorumContext): Promise<MadeCluster> {
+  const { request, newest } = plan;
+  let { record } = plan;
+  if (record.startRevision !== undefined) return { record, onHosts: onHostsResult(plan, false) };
+  const { bump = newest.bumped, ids, attempt = 0 } = record.requested ?? {};
+  // Whether the requests of an interrupted call were accepted is unknown, so their directories may exist.
+  if (ids === undefined && attempt > 0 && request.dataDir === undefined) {
+    const text = {
+      en: `the interrupted call may have left a copy on the hosts, which is not used: ${record.dataDir}`,
+      zh: `上次中断的执行可能在各主机上留下了不会使用的副本：${record.dataDir}`,
+    };
+    await context.onProgress({ kind: 'note', text });
+    record = { ...record, dataDir: `${request.startDataDir ?? DATA_DIR}/${record.token}-${attempt + 1}` };
+  }
+  const requested = { ...(bump === undefined ? {} : { bump }), attempt: ids === undefined ? attempt + 1 : attempt };
+  const save = async (changes: Partial<QuorumRecord>): Promise<void> =>
+    await writeRecord(context.stateDir, { ...record, ...changes });
+  await using bus = await context.connect!();
+  const chosen = bump === undefined ? newest : { ...newest, bumped: bump };
+  const ask = async ({ name: member, pool, dataDir }: OnHostsResult['members'][number]): Promise<string> => {
+    const order = hostRestoreRequest(chosen, { member, pool, dataDir }, { ...record, changes: request.history });
+    return (await callApi(bus, 'restore', order, { answer: restoreAnswerSchema })).id;
+  };
+  try {
+    if (ids === undefined) await save({ requested });
+    const accepted = ids ?? (await Promise.all(onHostsResult(plan, false, record).members.map(ask)));
+    await save({ requested: { ...requested, ids: accepted } });
+    await awaitRestores(bus, accepted, context);
+  } catch (error) {
+    // The next call asks again, unless only the waiting has ended.
+    if (!isEtcdOpsError(error, 'CANCELLED')) await save({ requested });
+    throw error;
+  }
+  record = { ...record, requested, startRevision: bump?.revision ?? newest.revision };
+  await save({});
+  return { record, onHosts: onHostsResult(plan, false, record) };
+}
+
+/** @throws EtcdOpsError the failure of the first restore that fails, CANCELLED. */
+async function awaitRestores(
+  bus: Bus,
+  ids: readonly string[],
+  { signal, onRestoreProgress }: QuorumContext,
+): Promise<void> {
+  const shares = ids.map(() => ({ done: 0, total: 0 }));
+  const sum = (field: 'done' | 'total'): number => shares.reduce((all, share) => all + share[field], 0);
+  await Promise.all(
+    ids.map(async (id, index) => {
+      await awaitJob(bus, id, {
+        signal,
+        onProgress: ({ phase, bytesDone, bytesTotal = 0 }) => {
+          shares[index] = { done: bytesDone, total: bytesTotal };
+          onRestoreProgress?.(phase, sum('done'), sum('total'));
+        },
+      });
+    }),
+  );
+}
+
+/** Returns what is to be done on the hosts. */
+export function hostStepsOf(record: QuorumRecord, { startDataDir = DATA_DIR }: SettledQuorumRequest): LocalizedText {
+  const members = parseInitialCluster(record.initialCluster).map((member) => ({
+    member,
+    made: madeFor(record, member.name),
+    place: placeOf(startDataDir, member.name),
+  }));
+  return nextSteps(placeCommands(members, record));
+}
+
+/**
+ * Waits until all members of the new cluster run, compares them, and ends the recovery.
+ * @throws EtcdOpsError ETCD_UNREACHABLE when members are not started in time, PROOF_FAILED when they differ, DATA_DIR_IN_USE, CANCELLED.
+ */
+export async function awaitNewCluster(
+  record: QuorumRecord,
+  { timeoutMs }: SettledQuorumRequest,
+  { access, signal, stateDir, onProgress }: QuorumContext,
+): Promise<NewClusterResult> {
+  const withoutData = membersWithoutData(record);
+  if (withoutData.length > 0) await onProgress({ kind: 'note', text: stepsWithoutData(withoutData) });
+  const waiting = {
+    en: 'waiting until all members run, to compare them; after an interruption, run the same command again',
+    zh: '正在等待全部成员运行，以便比较数据；中断后请重复执行同一命令',
+  };
+  await onProgress({ kind: 'note', text: waiting });
+  const { equal, members } = await compareNewMembers(newClusterOf(record), access, { signal, timeoutMs });
+  await removeRecord(stateDir);
+  const revision = members[0]?.hash?.revision;
+  const text =
+    equal.value === 'yes'
+      ? {
+          en: `all members run, with equal data (HashKV at revision ${revision})`,
+          zh: `全部成员已运行，数据一致（revision ${revision} 的 HashKV 相同）`,
+        }
+      : {
+          en: `all members run, but could not be compared (${equal.reason.en}): etcd-ops members --hash`,
+          zh: `全部成员已运行，但无法比较（${equal.reason.zh}），请稍后执行：etcd-ops members --hash`,
+        };
+  await onProgress({ kind: 'done', text });
+  return {
+    token: record.token,
+    hashes: equal.value === 'yes' ? 'equal' : 'unknown',
+    revision,
+    members: members.map(({ word, hash }) => ({ name: word, hash: hash?.hash.toString(16).padStart(8, '0') })),
+  };
+}

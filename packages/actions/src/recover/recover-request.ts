@@ -1,0 +1,41 @@
+import { restoreChangesSchema } from '@etcd-ops/bus';
+import { z } from 'zod';
+import { hashField, joinShape } from '../members/members-request.ts';
+
+const timeoutMs = z.number().min(0).default(1_800_000).describe('time for the hosts to start etcd');
+const stopped = z
+  .array(z.string())
+  .default([])
+  .describe('members that give no answer, and are off for certain; URLs at which something else listens');
+
+export const spaceRequestSchema = z.object({
+  defragTimeoutMs: z.number().min(0).default(480_000),
+  hash: hashField,
+});
+export type SpaceRequest = z.input<typeof spaceRequestSchema>;
+
+export const memberRecoveryRequestSchema = z.object({
+  members: z.array(z.string().min(1)).min(1).describe('names, ids or peer URLs'),
+  peerUrls: z.array(z.string()).optional().describe('URL, or name=URL; default: the previous ones'),
+  stopped,
+  timeoutMs,
+  hash: hashField,
+  ...joinShape,
+});
+export type MemberRecoveryRequest = z.input<typeof memberRecoveryRequestSchema>;
+export type SettledMemberRequest = z.output<typeof memberRecoveryRequestSchema>;
+
+export const quorumRequestSchema = z.object({
+  initialCluster: z.string().optional().describe('default: the voting members, as a live one lists them'),
+  stopped,
+  timeoutMs,
+  dataDir: z.string().optional().describe('where the new data is made; {name} is the member'),
+  startDataDir: joinShape.startDataDir,
+  fromDataDirs: z.array(z.string()).default([]).describe('data directories of stopped members; {name} is the member'),
+  pools: z.array(z.string()).default([]).describe('member=pool of the restorer on its host'),
+  owner: joinShape.owner,
+  history: restoreChangesSchema.pick({ keepHistory: true, quotaBackendBytes: true }).default({}),
+  isPreview: z.boolean().default(false).describe('the plan is only shown, also while old members run'),
+});
+export type QuorumRequest = z.input<typeof quorumRequestSchema>;
+export type SettledQuorumRequest = z.output<typeof quorumRequestSchema>;

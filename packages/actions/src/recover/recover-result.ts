@@ -1,0 +1,49 @@
+import { z } from 'zod';
+import { backupResultSchema } from '../members/members-result.ts';
+
+export const SPACE_STEPS = ['backup', 'compact', 'defragment', 'disarm', 'prove'] as const;
+
+export const spaceResultSchema = z.object({
+  isPlan: z.boolean(),
+  why: z.string(),
+  steps: z.array(z.enum(SPACE_STEPS)).describe(`remaining ones: ${SPACE_STEPS.join(', ')}`),
+  backup: backupResultSchema.optional(),
+  compactedTo: z.int().optional(),
+  members: z.array(z.object({ name: z.string(), bytesBefore: z.int(), bytesAfter: z.int() })).optional(),
+  reclaimedBytes: z.int().optional(),
+});
+export type SpaceResult = z.infer<typeof spaceResultSchema>;
+
+/** In the order of execution. `start` is done on the member's host; `compare`: with the backups; `disarm`: the alarm CORRUPT. */
+export const MEMBER_STEPS = ['backup', 'remove', 'add', 'start', 'promote', 'compare', 'disarm'] as const;
+
+export const memberRecoveryResultSchema = z.object({
+  isPlan: z.boolean(),
+  member: z.string().describe('the first of members'),
+  members: z.array(z.string()),
+  why: z.string(),
+  steps: z.array(z.enum(MEMBER_STEPS)).describe(`remaining ones: ${MEMBER_STEPS.join(', ')}`),
+  alsoRemoved: z
+    .array(z.object({ name: z.string(), command: z.array(z.string()).describe('lets it join again') }))
+    .describe('other lost members, beside which etcd adds none'),
+});
+export type MemberRecoveryResult = z.infer<typeof memberRecoveryResultSchema>;
+
+export const onHostsResultSchema = z.object({
+  isPlan: z.boolean(),
+  cluster: z.string(),
+  timeline: z.int(),
+  revision: z.int(),
+  latestObserved: z.string().optional(),
+  bumped: z.object({ by: z.int(), revision: z.int() }).optional(),
+  members: z.array(z.object({ name: z.string(), pool: z.string(), dataDir: z.string() })),
+});
+export type OnHostsResult = z.infer<typeof onHostsResultSchema>;
+
+export const newClusterResultSchema = z.object({
+  token: z.string(),
+  hashes: z.enum(['equal', 'unknown']).describe('equal, or unknown: not compared'),
+  revision: z.int().optional(),
+  members: z.array(z.object({ name: z.string(), hash: z.string().optional().describe('HashKV') })),
+});
+export type NewClusterResult = z.infer<typeof newClusterResultSchema>;

@@ -1,0 +1,142 @@
+import { isEtcdOpsError, type EtcdOpsError } from '@etcd-ops/core';
+import { disarm, proveWrite } from '@etcd-ops/etcd-client';
+import { createLogger, systemClock } from '@etcd-ops/service-kit';
+import type { z } from 'zod';
+import { defragCluster, type DefragReport } from '../defrag/defrag.ts';
+import { manual } from '../health/advice.ts';
+import type { Assessment } from '../health/assessment.ts';
+import { needQuorum } from '../health/need-facts.ts';
+import { Refusal } from '../health/way-out.ts';
+import { ClusterSession, type MemberContext } from '../members/member-context.ts';
+import { planSpace, safeRevision, type SpaceSteps } from './plan-space.ts';
+import { spaceRequestSchema, type SpaceRequest } from './recover-request.ts';
+import type { SpaceResult } from './recover-result.ts';
+
+export interface SpacePlan extends SpaceSteps {
+  request: z.output<typeof spaceRequestSchema>;
+  /** The look that the plan is based on. */
+  cluster: Assessment;
+}
+
+/** A member is defragmented if that frees at least this much. */
+const RECLAIM_BYTES_MIN = 1024 * 1024;
+
+/**
+ * Plans how to free space in a cluster near its quota. Changes nothing.
+ * @throws EtcdOpsError NOTHING_TO_DO, DEFRAG_REFUSED, ETCD_*, CANCELLED.
+ */
+export async function planSpaceRecovery(given: SpaceRequest, context: MemberContext): Promise<SpacePlan> {
+  const request = spaceRequestSchema.parse(given);
+  using session = new ClusterSession(context);
+  const cluster = await session.look(request.hash);
+  return { ...planSpace(cluster), request, cluster };
+}
+
+/**
+ * Takes a full snapshot, compacts, defragments member by member, disarms the alarm, and tests a write.
+ * @throws EtcdOpsError DEFRAG_REFUSED, ETCD_*, CANCELLED; those of `takeFull`.
+ */
+export async function applySpaceRecovery(plan: SpacePlan, context: MemberContext): Promise<SpaceResult> {
+  const result = spaceResult(plan, false);
+  using session = new ClusterSession(context, plan.cluster);
+  if (plan.steps.includes('backup')) {
+    const { key, revision, captured } = await session.backUp(plan.cluster);
+    const compactedTo = safeRevision(revision, captured);
+    await compact(session, compactedTo);
+    await session.tell('done', `compacted to revision ${compactedTo}`, `已压缩到 revision ${compactedTo}`);
+    if (compactedTo < revision) {
+      await session.tell(
+        'note',
+        'the changes after it are not captured yet, so etcd keeps their history; if space is still missing, run this again later',
+        '此后的变更尚未捕获，其历史保留在 etcd 中；若空间仍然不足，请稍后再次执行',
+      );
+    }
+    const { members, reclaimedBytes } = await defragment(plan, session);
+    result.backup = { key, revision };
+    result.compactedTo = compactedTo;
+    result.members = members.map(({ name, bytesBefore, bytesAfter }) => ({ name, bytesBefore, bytesAfter }));
+    result.reclaimedBytes = reclaimedBytes;
+  }
+  await finish(session);
+  return result;
+}
+
+export function spaceResult({ why, steps }: SpacePlan, isPlan: boolean): SpaceResult {
+  return { isPlan, why: why.en, steps };
+}
+
+/**
+ * Compacts up to `revision`, unless etcd has compacted more already. etcd answers once the member that was asked has removed the old
+ * revisions, so each member is asked, one revision further each time. Members free the pages with their next commit, so each is asked twice.
+ */
+async function compact(session: ClusterSession, revision: number): Promise<void> {
+  const { members } = await session.look();
+  const voters = members.filter(({ status }) => status?.isLearner === false);
+  const asked = [...voters, ...voters];
+  for (const [index, member] of asked.entries()) {
+    const next = revision - (asked.length - 1 - index);
+    try {
+      if (next > 0) {
+        await session.reader.clientOf(member).compact(next, { physical: true, signal: session.context.signal });
+      }
+    } catch (error) {
+      if (!isEtcdOpsError(error, 'ETCD_COMPACTED')) throw error;
+    }
+  }
+}
+
+async function defragment({ request }: SpacePlan, session: ClusterSession): Promise<DefragReport> {
+  const { access, signal } = session.context;
+  try {
+    return await defragCluster(access, {
+      limits: { reclaimBytesMin: RECLAIM_BYTES_MIN, reclaimRatioMin: 0, lagEntriesMax: 1_000 },
+      defragTimeoutMs: request.defragTimeoutMs,
+      recoveryTimeoutMs: 60_000,
+      requestTimeoutMs: 10_000,
+      clock: systemClock,
+      // Its steps are progress events.
+      logger: createLogger({ level: 'silent', name: 'etcd-ops' }),
+      signal,
+      onProgress: (phase, zh) => void session.tell('note', phase, zh),
+    });
+  } catch (error) {
+    throw isEtcdOpsError(error, 'DEFRAG_REFUSED') && error.facts['isFull'] !== undefined ? stillFull(error) : error;
+  }
+}
+
+/** Disarms the alarm if there is space again, and tests that the cluster takes writes. */
+async function finish(session: ClusterSession): Promise<void> {
+  const { signal } = session.context;
+  const cluster = await session.look();
+  needQuorum(cluster, 'ETCD_NO_LEADER', { en: 'No write can be tested', zh: '无法测试写入' });
+  const { members, facts } = cluster;
+  if (members.some(({ quotaShare = 0 }) => quotaShare >= 1)) throw stillFull(undefined);
+  const client = session.reader.clientOf(members.find(({ readRevision }) => readRevision !== undefined) ?? members[0]!);
+  await disarm(client, 'NOSPACE', facts.alarms, { signal });
+  if (facts.alarms.some(({ kind }) => kind === 'NOSPACE')) {
+    await session.tell('done', 'the alarm is disarmed', '已解除告警');
+  }
+  await proveWrite(client, { signal });
+  await session.tell('done', 'etcd takes writes', 'etcd 可以写入');
+  const { value, reason } = (await session.look()).room;
+  if (value === 'no') {
+    await session.tell('note', `${reason.en}. ${DELETE_KEYS.text.en}`, `${reason.zh}。${DELETE_KEYS.text.zh}`);
+  }
+}
+
+const DELETE_KEYS = manual(
+  'choose-data',
+  'Find what fills it with `etcd-ops usage`; delete it, or raise --quota-backend-bytes on all members; then run this again.',
+  '请用 `etcd-ops usage` 查看空间被什么占用；删除这些 key，或在所有成员上调大 --quota-backend-bytes，然后再次执行。',
+);
+
+function stillFull(cause: unknown): EtcdOpsError {
+  return new Refusal('DEFRAG_REFUSED', {
+    message: {
+      en: 'Live keys fill the database, so neither compaction nor defragmentation frees space',
+      zh: '数据库被现存的 key 占满，压缩和碎片整理都无法释放空间',
+    },
+    wayOut: { manual: DELETE_KEYS },
+    cause,
+  });
+}

@@ -1,0 +1,58 @@
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { assessCluster, orError, readMembers, soundEndpoints } from '@etcd-ops/actions';
+import type { ClusterSpec } from '@etcd-ops/bus';
+import { isEtcdOpsError, openStore } from '@etcd-ops/core';
+import { etcdAccess, recordSpec } from '@etcd-ops/service-kit';
+import { runOnce, type OnceOptions } from './run-once.ts';
+
+/** A member that is slower than this is left out of the comparison: it must not delay every backup. */
+const LOOK_MS = 2_000;
+
+/**
+ * As `runOnce`; if the members hold different data, from those of the majority.
+ * @throws EtcdOpsError PROOF_FAILED when they differ and there is no majority; as `runOnce`.
+ */
+export async function runOnceFromSound(options: OnceOptions): Promise<void> {
+  const { cluster, logger, signal } = options;
+  const look = {
+    signal,
+    hash: 'auto',
+    timeoutMs: LOOK_MS,
+    electionMs: 0,
+    quotas: false,
+    isAloneUnhashed: true,
+  } as const;
+  // The backup itself reports a cluster that does not answer.
+  const facts = await orError(async () => await readMembers(etcdAccess(cluster), look));
+  const assessment = isEtcdOpsError(facts) ? undefined : assessCluster(facts);
+  const endpoints = assessment && soundEndpoints(assessment);
+  if (assessment === undefined || endpoints === undefined) return await runOnce(options);
+  logger.warn(
+    { cluster: cluster.name, reason: assessment.equal.reason.en, endpoints },
+    'The members hold different data; the backup is taken from the majority',
+  );
+  await runOnceFrom(endpoints, options);
+}
+
+/** The services of a fleet or daemon choose a member by themselves, so this one runs beside them, with a state directory of its own. */
+export async function runOnceFrom(endpoints: readonly string[], options: OnceOptions): Promise<void> {
+  const { cluster, signal } = options;
+  const stateDir = join(options.stateDir, 'sound-members');
+  try {
+    await runOnce({ ...options, cluster: { ...cluster, endpoints: [...endpoints] }, stateDir, nats: undefined });
+  } finally {
+    await rm(stateDir, { recursive: true, force: true });
+    await keepEndpoints(cluster, signal).catch(() => undefined);
+  }
+}
+
+/** The configuration beside the backups, which the full has replaced, lists all members. The next full corrects it, too. */
+async function keepEndpoints(cluster: ClusterSpec, signal: AbortSignal): Promise<void> {
+  const store = await openStore(cluster.store);
+  try {
+    await recordSpec(store, cluster, { atMs: Date.now(), signal });
+  } finally {
+    await store.close?.();
+  }
+}

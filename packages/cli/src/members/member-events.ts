@@ -1,0 +1,46 @@
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { fileName, hostCommands, settingsNotes, writeStartFiles, type MemberEvent } from '@etcd-ops/actions';
+import { EtcdOpsError } from '@etcd-ops/core';
+import { shellLine } from '@etcd-ops/messages';
+import { say, tell } from '../output/say.ts';
+import { reachFlags } from './reach-flags.ts';
+
+export interface StartMemberOptions {
+  startFiles?: string;
+  startDataDir?: string;
+  clientUrls?: string[];
+  etcdImage?: string;
+  owner?: string;
+  memberConfig?: string;
+}
+
+/** Prints the progress of a change or repair. For a member that is to be started, writes its files and prints the commands for its host. */
+export async function showEvent(event: MemberEvent, { startFiles, etcdImage }: StartMemberOptions = {}): Promise<void> {
+  if (event.kind === 'start') {
+    const { start } = event;
+    for (const note of settingsNotes(start)) say(note);
+    const files =
+      startFiles === undefined ? [] : await writeStartFiles([start], { directory: startFiles, image: etcdImage });
+    return tell(hostCommands(start, files[0]?.directory));
+  }
+  const { en, zh } = event.text;
+  if (event.kind !== 'command') {
+    return say(event.kind === 'waiting' ? { en: `waiting: ${en}`, zh: `等待中：${zh}` } : event.text);
+  }
+  const line = shellLine(['etcd-ops', ...event.words, ...reachFlags(event.words)]);
+  say({ en: `${en}: \`${line}\``, zh: `${zh}：\`${line}\`` });
+}
+
+/**
+ * Checks before the cluster is changed.
+ * @throws EtcdOpsError TARGET_OCCUPIED
+ */
+export function refuseExistingFiles(name: string, { startFiles }: StartMemberOptions): void {
+  const directory = startFiles === undefined ? undefined : join(resolve(startFiles), fileName(name));
+  if (directory === undefined || !existsSync(directory)) return;
+  throw new EtcdOpsError('TARGET_OCCUPIED', {
+    message: `--start-files: ${directory} already exists`,
+    remedy: 'Name another directory with --start-files; nothing is replaced.',
+  });
+}

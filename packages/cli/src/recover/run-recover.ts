@@ -1,0 +1,67 @@
+import type { HashMode, MemberRecoveryContext, QuorumContext } from '@etcd-ops/actions';
+import type { ClusterSpec } from '@etcd-ops/bus';
+import { stateDirectory } from '@etcd-ops/daemon';
+import { etcdAccess } from '@etcd-ops/service-kit';
+import type { BackupFirstOptions } from '../first-backup/backup-first.ts';
+import { clusterToChange } from '../first-backup/cluster-to-change.ts';
+import { showEvent, type StartMemberOptions } from '../members/member-events.ts';
+import { withReachFlags } from '../members/reach-flags.ts';
+import type { EtcdOptions } from '../options/etcd-options.ts';
+import type { HistoryOptions } from '../options/history-options.ts';
+import type { IdentityOptions } from '../options/packing-options.ts';
+import type { RepositoryOptions } from '../options/repository-options.ts';
+import { cancelOnSignal } from '../output/cancel-on-signal.ts';
+
+export interface RecoverOptions
+  extends
+    EtcdOptions,
+    RepositoryOptions,
+    IdentityOptions,
+    HistoryOptions,
+    StartMemberOptions,
+    Omit<BackupFirstOptions, 'stateDir'> {
+  stateDir?: string;
+  peerUrls?: string[];
+  initialCluster?: string;
+  stopped?: string[];
+  dataDir?: string;
+  fromDataDir?: string[];
+  pools?: string[];
+  hash: HashMode;
+  timeout: number;
+  plan: boolean;
+  yes: boolean;
+  output: 'table' | 'json';
+}
+
+export interface Recovery {
+  /** With --nats, those for the repository come from the fleet. */
+  options: RecoverOptions;
+  cluster: ClusterSpec;
+  context: MemberRecoveryContext & QuorumContext;
+}
+
+/** Finds the cluster and its backups, and runs one of the repairs with them. */
+export async function runRecovery(given: RecoverOptions, repair: (recovery: Recovery) => Promise<void>): Promise<void> {
+  using cancel = cancelOnSignal();
+  const { signal } = cancel;
+  await using target = await clusterToChange(given);
+  const { cluster, options } = target;
+  const stateDir = options.stateDir ?? stateDirectory(options);
+  const context: Recovery['context'] = {
+    access: etcdAccess(cluster),
+    clusterName: options.clusterName,
+    stateDir,
+    signal,
+    onProgress: (event) => showEvent(event, options),
+    async takeFull(wish) {
+      const { backupFirst } = await import('../first-backup/backup-first.ts');
+      return await backupFirst(cluster, wish, { ...options, stateDir }, signal);
+    },
+    async openBackups() {
+      const { openBackups } = await import('../restore/restore-source.ts');
+      return await openBackups({ ...options, layout: 'auto' }, signal);
+    },
+  };
+  await withReachFlags(() => repair({ options, cluster, context }));
+}
