@@ -8,7 +8,7 @@ import {
   type ManifestOmission,
   type ReadPastKey,
 } from '@etcd-ops/core';
-import { formatNumberOf, oneLine, terminalLanguage, type LocalizedText } from '@etcd-ops/messages';
+import { formatCount, formatNumberOf, oneLine, terminalLanguage, type LocalizedText } from '@etcd-ops/messages';
 import { joinYaml, renderYaml } from '../output/render-object.ts';
 
 const OMITTED: Readonly<Record<ManifestOmission, LocalizedText>> = {
@@ -31,6 +31,11 @@ const OMITTED: Readonly<Record<ManifestOmission, LocalizedText>> = {
     zh: '已省略，Helm release 的这些部分不属于任何命名空间（可用 --kind 选择）',
   },
 };
+
+const omittedEvents = (count: number): LocalizedText => ({
+  en: `Omitted: ${formatNumberOf(count, 'event')}`,
+  zh: `已省略 ${formatCount(count)} 个事件`,
+});
 
 const CAVEATS: Readonly<Record<ManifestCaveat, LocalizedText>> = {
   token: { en: 'Without their old token; Kubernetes issues a new one', zh: '不含旧 token，Kubernetes 会签发新 token' },
@@ -72,7 +77,13 @@ export async function emitManifests(past: readonly ReadPastKey[], options: { gen
     }
   };
   process.stdout.write(joinYaml(manifests.map(renderYaml)));
-  tell(omitted, OMITTED);
+  // Events would bury the rest.
+  const events = omitted.filter(({ object, reason }) => object?.kind === 'Event' && reason === 'generated');
+  if (events.length > 0) process.stderr.write(`etcd-ops: ${omittedEvents(events.length)[language]}\n`);
+  tell(
+    omitted.filter(({ object, reason }) => object?.kind !== 'Event' || reason !== 'generated'),
+    OMITTED,
+  );
   tell(caveats, CAVEATS);
   const unread = omitted.filter(({ reason }) => reason === 'encrypted' || reason === 'unreadable');
   if (unread.length === 0) return;
