@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { LocalStore, readInventory } from '@etcd-ops/core';
-import { etcdVersions, findBinary, missingBinary, startEtcd, tempDir, type TempDir } from '@etcd-ops/test-kit';
+import { etcdVersions, missingServers, skipFor, startEtcd, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { untilStored } from '../restore/busy-load.ts';
 import { judgeRestored, type LostCluster } from '../restore/judge-restored.ts';
@@ -13,13 +13,8 @@ const FIXTURES = join(import.meta.dirname, 'fixtures');
 /** Less than the 16 MB that changed. */
 const QUOTA_BYTES = 8_000_000;
 const version = etcdVersions().at(0);
-const missing = (['etcd', 'nats-server'] as const).find((name) => findBinary(name) === undefined);
 
-test('the servers for these tests are installed', (context) => {
-  if (missing !== undefined) context.skip(missingBinary(missing));
-});
-
-describe.skipIf(missing !== undefined).each(readdirSync(FIXTURES))('what the release of %s left', (archive) => {
+describe.for(readdirSync(FIXTURES))('what the release of %s left', skipFor(missingServers()), (archive) => {
   let scratch: TempDir;
   let recorded: RecordedRelease;
   let repository: string[];

@@ -1,5 +1,5 @@
 import { Random } from '@etcd-ops/core';
-import { etcdVersions, findBinary, missingBinary, startEtcd, tempDir } from '@etcd-ops/test-kit';
+import { etcdVersions, missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { startEtcdOps } from '../run-etcd-ops.ts';
 import { BusyLoad, storedRevision, untilStored } from './busy-load.ts';
@@ -13,11 +13,6 @@ const VALUE_BYTES = 200_000;
 const CLUSTER = 'busy';
 
 const versions = etcdVersions({ withBuilt: true });
-
-test('the servers for these tests are installed', (context) => {
-  if (versions.length === 0) context.skip(missingBinary('etcd'));
-  if (findBinary('nats-server') === undefined) context.skip(missingBinary('nats-server'));
-});
 
 /** About 45 MB of changes to 2 MB of keys, with compactions, defragmentations, and phases without either that reach the quota. */
 async function run(load: BusyLoad, random: Random, bucket: string): Promise<void> {
@@ -35,9 +30,9 @@ async function run(load: BusyLoad, random: Random, bucket: string): Promise<void
   }
 }
 
-test.skipIf(findBinary('nats-server') === undefined).for(versions)(
+test.for(versions.length === 0 ? ['of any version'] : versions)(
   `etcd %s comes back at its size, equal and writable, from random revisions (seed ${SEED})`,
-  { timeout: 600_000 },
+  { timeout: 600_000, ...skipFor(missingServers()) },
   async (version) => {
     const random = new Random(SEED + versions.indexOf(version));
     const quotaBytes = random.integer(10, 20) * 1_000_000;
