@@ -218,6 +218,9 @@ importers:
       '@etcd-ops/gateway':
         specifier: workspace:*
         version: link:../services/gateway
+      '@etcd-ops/scheduler':
+        specifier: workspace:*
+        version: link:../services/scheduler
       '@etcd-ops/watcher':
         specifier: workspace:*
         version: link:../services/watcher

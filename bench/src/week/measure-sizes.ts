@@ -1,0 +1,120 @@
+import { randomBytes } from 'node:crypto';
+import { stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { LocalStore, readInventory, type FullEntry, type TimelineInventory } from '@etcd-ops/core';
+import { EtcdKeys, EtcdMember } from '@etcd-ops/etcd-client';
+import { eventually, spawnGuarded, startEtcd } from '@etcd-ops/local-servers';
+import { timedRun } from '../timed-run.ts';
+import type { Size } from './simulate-week.ts';
+
+const CLUSTER = 'week';
+const OBJECTS = 20_000;
+const VALUE_BYTES = 3_000;
+const OBJECTS_A_REVISION = 50;
+/** Writes between compactions, and writes whose history stays: together a file of about 370 MB. */
+const ROUND_WRITES = 20_000;
+const KEPT_WRITES = 70_000;
+const ROUNDS_MAX = 20;
+const WAIT = { timeoutMs: 600_000 };
+
+export interface MeasuredSizes {
+  full: Size;
+  /** Undefined where the deltas compress so little that chains end with ordinary fulls. */
+  interim: Size | undefined;
+  changes: Size;
+  /** `etcdctl snapshot save`, then gzip. */
+  gzipBytes: number;
+  /** The repository, for a look at it. */
+  bucket: string;
+}
+
+export interface MeasureOptions {
+  root: string;
+  scratch: string;
+  /** The variables of the daemon. */
+  settings: Record<string, string>;
+  /** Bytes of noise that differ from one value to the next. */
+  changingBytes: number;
+}
+
+/** Runs the load on a real etcd beside a real daemon until its first chain has ended, and returns the sizes of what was stored. */
+export async function measureSizes({ root, scratch, settings, changingBytes }: MeasureOptions): Promise<MeasuredSizes> {
+  await using etcd = await startEtcd({ version: '3.5', dataDir: join(scratch, 'etcd') });
+  using load = new Load(etcd.endpoint, changingBytes);
+  while (load.writes < KEPT_WRITES + ROUND_WRITES) await load.round();
+  const bucket = join(scratch, 'backups');
+  const store = new LocalStore(bucket);
+  const read = async (): Promise<TimelineInventory | undefined> => (await readInventory(store, CLUSTER)).timelines[0];
+  const place = ['--endpoints', etcd.endpoint, '--bucket', bucket, '--cluster-name', CLUSTER, '--http', '127.0.0.1:0'];
+  const env = { ...process.env, ...settings };
+  const daemon = await spawnGuarded(join(root, 'bin', 'etcd-ops'), ['snapshot', ...place], { env });
+  try {
+    const first = await eventually(async () => (await read())?.fulls[0] ?? false, WAIT);
+    const writesBefore = load.writes;
+    let timeline: TimelineInventory;
+    do {
+      if (load.writes - writesBefore > ROUNDS_MAX * ROUND_WRITES) throw new Error(`No chain ended:\n${daemon.log()}`);
+      await load.round();
+      timeline = await eventually(async () => {
+        const found = (await read())!;
+        return found.deltas.at(-1)?.last === load.revision && found;
+      }, WAIT);
+    } while (timeline.fulls.length < 2);
+    const saved = join(scratch, 'saved.db');
+    await etcd.etcdctl('--command-timeout=10m', 'snapshot', 'save', saved);
+    await timedRun(['gzip', saved]);
+    const second = timeline.fulls[1]!;
+    return {
+      full: sizeOf(first),
+      interim: second.manifest.cause === 'compact' ? sizeOf(second) : undefined,
+      changes: {
+        plainBytes: (load.writes - writesBefore) * VALUE_BYTES,
+        storedBytes: timeline.deltas.reduce((sum, { bytes }) => sum + bytes, 0),
+      },
+      gzipBytes: (await stat(`${saved}.gz`)).size,
+      bucket,
+    };
+  } finally {
+    await daemon.stop(60_000);
+  }
+}
+
+function sizeOf({ manifest: { plainBytes, storedBytes } }: FullEntry): Size {
+  return { plainBytes, storedBytes };
+}
+
+/** Rewrites all objects in turn, and compacts behind itself as Kubernetes does. */
+class Load implements Disposable {
+  writes = 0;
+  revision = 1;
+  readonly #keys: EtcdKeys;
+  readonly #member: EtcdMember;
+  readonly #changingBytes: number;
+  readonly #common: Buffer;
+
+  constructor(endpoint: string, changingBytes: number) {
+    const access = { endpoints: [endpoint], requestTimeoutMs: WAIT.timeoutMs };
+    this.#keys = new EtcdKeys(access);
+    this.#member = new EtcdMember(endpoint, access);
+    this.#changingBytes = changingBytes;
+    this.#common = randomBytes(VALUE_BYTES - changingBytes);
+  }
+
+  async round(): Promise<void> {
+    for (const end = this.writes + ROUND_WRITES; this.writes < end;) {
+      const writes = Array.from({ length: OBJECTS_A_REVISION }, () => ({
+        key: Buffer.from(`/registry/bench/${String(this.writes++ % OBJECTS).padStart(9, '0')}`),
+        value: Buffer.concat([this.#common, randomBytes(this.#changingBytes)]),
+        lease: 0n,
+      }));
+      this.revision = (await this.#keys.write([], writes)).revision;
+    }
+    const oldest = this.revision - KEPT_WRITES / OBJECTS_A_REVISION;
+    if (oldest > 1) await this.#member.compact(oldest, { physical: true });
+  }
+
+  [Symbol.dispose](): void {
+    this.#keys[Symbol.dispose]();
+    this.#member[Symbol.dispose]();
+  }
+}
