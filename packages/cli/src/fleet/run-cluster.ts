@@ -20,10 +20,12 @@ import {
 import { readSettingsText } from '@etcd-ops/actions';
 import { clusterFromOptions, type ClusterOptions } from '../daemon/cluster-from-options.ts';
 import { withEtcdctlVariables } from '../daemon/etcdctl-variables.ts';
-import { ownText, UsageError } from '@etcd-ops/messages';
+import { type LocalizedText, ownText, UsageError } from '@etcd-ops/messages';
 import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { renderClusters, renderSpec } from './render-clusters.ts';
+import { say } from '../output/say.ts';
+import { withEnglishWarnings } from '../output/own-warnings.ts';
 
 export type ClusterAction = 'add' | 'edit' | 'remove' | 'list' | 'show';
 
@@ -49,7 +51,7 @@ interface Changed {
   revision?: number;
   /** Location of the backups. */
   backups: string;
-  warnings: string[];
+  warnings: LocalizedText[];
 }
 
 const FILE_BYTES_MAX = 16 * 1024 * 1024;
@@ -234,18 +236,26 @@ async function remove(bus: Bus, name: string, options: ClusterCommandOptions): P
   return change;
 }
 
-function fileWarning({ name, managedBy }: ClusterSpec): string[] {
+function fileWarning({ name, managedBy }: ClusterSpec): LocalizedText[] {
   if (managedBy === 'operator') return [];
   return [
-    `${name} comes from a file: change it there, too, because the next \`apply\` of the file overwrites this change`,
+    {
+      en: `${name} comes from a file: change it there, too, because the next \`apply\` of the file overwrites this change`,
+      zh: `${name} 来自配置文件：请同时修改该文件，否则下次 \`apply\` 会覆盖这次更改`,
+    },
   ];
 }
 
 /** Warns about fields that a later version has added: they are neither shown nor used, but kept. */
-function unknownWarning({ name, unknown = [] }: StoredSpec): string[] {
+function unknownWarning({ name, unknown = [] }: StoredSpec): LocalizedText[] {
   if (unknown.length === 0) return [];
   const fields = unknown.map(({ path }) => path.map(String).join('.')).join(', ');
-  return [`${name} has fields that this version cannot read: ${fields}`];
+  return [
+    {
+      en: `${name} has fields that this version cannot read: ${fields}`,
+      zh: `${name} 含有本版本无法读取的字段：${fields}`,
+    },
+  ];
 }
 
 function placeOf({ store, name }: ClusterSpec): string {
@@ -261,9 +271,9 @@ const ACTIONS_ZH: Record<Changed['action'], string> = {
 
 function tell(changes: readonly Changed[], { output, dryRun }: ClusterCommandOptions): void {
   for (const { cluster, warnings } of changes) {
-    for (const warning of warnings) process.stderr.write(`etcd-ops: ${cluster}: ${warning}\n`);
+    for (const { en, zh } of warnings) say({ en: `${cluster}: ${en}`, zh: `${cluster}：${zh}` });
   }
-  if (output === 'json') return emitJson({ dryRun, changes });
+  if (output === 'json') return emitJson({ dryRun, changes: changes.map(withEnglishWarnings) });
   const lines = changes.map(({ cluster, action, revision, backups }) => {
     const said = dryRun && action !== 'unchanged' ? `would be ${action}` : action;
     const at = revision === undefined ? '' : ` (revision ${revision})`;

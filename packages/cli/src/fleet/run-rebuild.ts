@@ -13,11 +13,12 @@ import {
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
-import { ownText, renderTable } from '@etcd-ops/messages';
+import { type LocalizedText, ownText, renderTable } from '@etcd-ops/messages';
 import { storeSpec } from '../store/store-spec.ts';
 import { create } from './run-cluster.ts';
 import { isSamePlace, readStoredSpecs, type StoredConfiguration } from '../store/stored-specs.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
+import { withEnglishWarnings } from '../output/own-warnings.ts';
 
 export interface RebuildOptions extends Omit<RepositoryOptions, 'clusterName'>, NatsOptions, OpsOptions {
   fromStore: boolean;
@@ -35,7 +36,7 @@ interface Step {
   action: 'add' | 'known' | 'unreadable';
   spec?: ClusterSpec;
   specAt?: string;
-  warnings: string[];
+  warnings: LocalizedText[];
 }
 
 /**
@@ -75,7 +76,7 @@ export async function runRebuild(options: RebuildOptions): Promise<void> {
     await confirm({ what: `${toAdd.map(({ name }) => name).join(', ')}: managed from now on.`, yes: options.yes });
     for (const spec of toAdd) await create(bus, spec, options.replicas);
   }
-  if (options.output === 'json') return emitJson({ dryRun: options.dryRun, clusters: steps });
+  if (options.output === 'json') return emitJson({ dryRun: options.dryRun, clusters: steps.map(withEnglishWarnings) });
   const said = options.dryRun ? 'would be registered' : 'registered';
   emitText(
     ownText({
@@ -96,11 +97,23 @@ function stepOf(
 ): Step {
   const { known, others, place, options } = context;
   if (known.includes(cluster)) return { cluster, action: 'known', warnings: [] };
-  if (spec === undefined) return { cluster, action: 'unreadable', warnings: [problem ?? 'it cannot be read'] };
+  if (spec === undefined)
+    return {
+      cluster,
+      action: 'unreadable',
+      warnings: [{ en: problem ?? 'it cannot be read', zh: `无法读取${problem === undefined ? '' : `：${problem}`}` }],
+    };
   const warnings = sharedEndpoints(spec, others);
-  if (unknown.length > 0) warnings.push(`a newer version wrote fields that are ignored: ${unknown.join(', ')}`);
+  if (unknown.length > 0)
+    warnings.push({
+      en: `a newer version wrote fields that are ignored: ${unknown.join(', ')}`,
+      zh: `较新版本写入的字段将被忽略：${unknown.join('、')}`,
+    });
   if (!options.thisStore && !isSamePlace(spec.store, place)) {
-    warnings.push(`it stores in ${describeStoreSpec(spec.store)}, not where its record was found; see --this-store`);
+    warnings.push({
+      en: `it stores in ${describeStoreSpec(spec.store)}, not where its record was found; see --this-store`,
+      zh: `它的备份位于 ${describeStoreSpec(spec.store)}，而非找到其记录的位置；参见 --this-store`,
+    });
   }
   const rebuilt: ClusterSpec = { ...spec, ...(options.thisStore ? { store: place } : {}), managedBy: 'operator' };
   return { cluster, action: 'add', spec: rebuilt, ...(specAt === undefined ? {} : { specAt }), warnings };
@@ -136,7 +149,10 @@ function render(steps: readonly Step[]): string {
     spec?.endpoints.join(',') ?? '',
     spec === undefined ? '' : describeStoreSpec(spec.store),
     spec?.snapshots.schedule ?? '',
-    [specAt === undefined ? '' : ownText({ en: `as of ${specAt}`, zh: `配置记录于 ${specAt}` }), ...warnings]
+    [
+      specAt === undefined ? '' : ownText({ en: `as of ${specAt}`, zh: `配置记录于 ${specAt}` }),
+      ...warnings.map(ownText),
+    ]
       .filter((said) => said !== '')
       .join('; '),
   ]);

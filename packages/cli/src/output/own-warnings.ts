@@ -1,4 +1,4 @@
-import { ownText, terminalLanguage, warningIn } from '@etcd-ops/messages';
+import { type LocalizedText, ownText, terminalLanguage, warningIn } from '@etcd-ops/messages';
 import type { Warning } from '@etcd-ops/core';
 
 /** Returns warnings about a restore point in the user's language. Only for text: in JSON they are always English. */
@@ -10,4 +10,11 @@ export function ownWarnings(warnings: readonly (Warning | string)[]): string[] {
 /** Returns warnings as the last rows of a table of names and values. */
 export function noteRows(warnings: readonly (Warning | string)[]): string[][] {
   return ownWarnings(warnings).map((warning) => [ownText({ en: 'note', zh: '注意' }), warning]);
+}
+
+/** For JSON, in which warnings are always English. */
+export function withEnglishWarnings<Item extends { warnings: readonly LocalizedText[] }>(
+  item: Item,
+): Omit<Item, 'warnings'> & { warnings: string[] } {
+  return { ...item, warnings: item.warnings.map(({ en }) => en) };
 }

@@ -5,7 +5,7 @@ import { fleetWarnings } from './check-fleet.ts';
 import { parseFleet } from '@etcd-ops/daemon';
 
 const warningsOf = async (directory: string, text: string): Promise<string[]> =>
-  await fleetWarnings(parseFleet(text, { name: 'fleet.yaml', directory }));
+  (await fleetWarnings(parseFleet(text, { name: 'fleet.yaml', directory }))).map(({ en }) => en);
 
 test('warns about unreadable files, files with wrong content, and an etcd with two names', async () => {
   await using dir = tempDir();

@@ -1,7 +1,8 @@
 import { describeStoreSpec } from '@etcd-ops/core';
 import { clusterFileWarnings, type Fleet, settingsFileWarnings, sharedEndpoints } from '@etcd-ops/daemon';
 import { emitJson, emitText } from '../output/emit.ts';
-import { ownText, renderTable } from '@etcd-ops/messages';
+import { type LocalizedText, ownText, renderTable } from '@etcd-ops/messages';
+import { say } from '../output/say.ts';
 
 /**
  * Prints the result of --check for a valid file: its clusters, and warnings about settings that cannot work on this host or may be
@@ -9,10 +10,13 @@ import { ownText, renderTable } from '@etcd-ops/messages';
  */
 export async function reportCheck(fleet: Fleet, output: 'table' | 'json' = 'table'): Promise<void> {
   const warnings = await fleetWarnings(fleet);
-  for (const warning of warnings) process.stderr.write(`etcd-ops: ${warning}\n`);
+  for (const warning of warnings) say(warning);
   const { clusters } = fleet;
   if (output === 'json') {
-    return emitJson({ clusters: clusters.map(({ name, endpoints }) => ({ name, endpoints })), warnings });
+    return emitJson({
+      clusters: clusters.map(({ name, endpoints }) => ({ name, endpoints })),
+      warnings: warnings.map(({ en }) => en),
+    });
   }
   const rows = clusters.map((spec) => [
     spec.name,
@@ -31,7 +35,7 @@ export async function reportCheck(fleet: Fleet, output: 'table' | 'json' = 'tabl
 }
 
 /** Returns all warnings. A file that several clusters name is reported once for each setting that names it. */
-export async function fleetWarnings({ settings, clusters }: Fleet): Promise<string[]> {
+export async function fleetWarnings({ settings, clusters }: Fleet): Promise<LocalizedText[]> {
   const found = await Promise.all(
     clusters.map(async (spec, index) => {
       // Reports each pair once, and a shared file under the first cluster that uses it.
@@ -41,11 +45,11 @@ export async function fleetWarnings({ settings, clusters }: Fleet): Promise<stri
     }),
   );
   const reported = new Set<string>();
-  const once = (warning: string): boolean => !reported.has(warning) && reported.add(warning).has(warning);
+  const once = ({ en }: LocalizedText): boolean => !reported.has(en) && reported.add(en).has(en);
   return [
     ...(await settingsFileWarnings(settings)),
     ...found.flatMap(({ name, shared, files }) =>
-      [...shared, ...files.filter(once)].map((warning) => `${name}: ${warning}`),
+      [...shared, ...files.filter(once)].map(({ en, zh }) => ({ en: `${name}: ${en}`, zh: `${name}：${zh}` })),
     ),
   ];
 }

@@ -1,15 +1,23 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { describeError } from '@etcd-ops/core';
+import type { LocalizedText } from '@etcd-ops/messages';
 import { checkEtcd } from '../run/check-etcd.ts';
 
 /** Lists clusters that already have an endpoint of this one: an etcd with two names is backed up twice. */
-export function sharedEndpoints(spec: ClusterSpec, others: readonly ClusterSpec[]): string[] {
+export function sharedEndpoints(spec: ClusterSpec, others: readonly ClusterSpec[]): LocalizedText[] {
   const own = new Map(spec.endpoints.map((endpoint) => [addressOf(endpoint), endpoint]));
   return others
     .filter(({ name }) => name !== spec.name)
     .flatMap(({ name, endpoints }) => {
       const shared = endpoints.flatMap((endpoint) => own.get(addressOf(endpoint)) ?? []);
-      return shared.length === 0 ? [] : [`${shared.join(', ')} already belongs to the cluster ${name}`];
+      return shared.length === 0
+        ? []
+        : [
+            {
+              en: `${shared.join(', ')} already belongs to the cluster ${name}`,
+              zh: `${shared.join('、')} 已属于集群 ${name}`,
+            },
+          ];
     });
 }
 
@@ -17,16 +25,26 @@ export function sharedEndpoints(spec: ClusterSpec, others: readonly ClusterSpec[
  * Warns when etcd cannot be reached from here with these settings.
  * @throws EtcdOpsError of etcd with `check`.
  */
-export async function etcdWarnings(spec: ClusterSpec, { check }: { check: boolean }): Promise<string[]> {
+export async function etcdWarnings(spec: ClusterSpec, { check }: { check: boolean }): Promise<LocalizedText[]> {
   try {
     const waitsFor = await checkEtcd(spec);
     if (waitsFor === undefined) return [];
     if (check) throw waitsFor;
-    return [`etcd cannot be backed up from here yet: ${describeError(waitsFor)}`];
+    return [
+      {
+        en: `etcd cannot be backed up from here yet: ${describeError(waitsFor)}`,
+        zh: `暂时无法从本机备份 etcd：${describeError(waitsFor)}`,
+      },
+    ];
   } catch (error) {
     if (check) throw error;
     // Certificates and passwords may exist only on the hosts of the services.
-    return [`etcd cannot be backed up from here: ${describeError(error)}`];
+    return [
+      {
+        en: `etcd cannot be backed up from here: ${describeError(error)}`,
+        zh: `无法从本机备份 etcd：${describeError(error)}`,
+      },
+    ];
   }
 }
 

@@ -13,13 +13,14 @@ import {
   type PemUse,
 } from '@etcd-ops/core';
 import type { ClusterSpec } from '@etcd-ops/bus';
+import type { LocalizedText } from '@etcd-ops/messages';
 import type { Fleet } from './fleet-file.ts';
 
 const FILE_BYTES_MAX = 1024 * 1024;
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g;
 
 /** Lists files named by a cluster that this process cannot read or use. In a fleet, these files are on the hosts of the services. */
-export async function clusterFileWarnings(spec: ClusterSpec): Promise<string[]> {
+export async function clusterFileWarnings(spec: ClusterSpec): Promise<LocalizedText[]> {
   const { tls = {}, auth, maintenanceAuth, encryption, store, destinations = [] } = spec;
   return [
     ...(await tlsWarnings('tls', tls)),
@@ -34,7 +35,7 @@ export async function clusterFileWarnings(spec: ClusterSpec): Promise<string[]> 
 }
 
 /** Does the same for the files that a whole daemon needs. */
-export async function settingsFileWarnings({ nats, identityFiles = [] }: Fleet['settings']): Promise<string[]> {
+export async function settingsFileWarnings({ nats, identityFiles = [] }: Fleet['settings']): Promise<LocalizedText[]> {
   const { tokenFile, passwordFile, nkeyFile, credsFile, ...tls } = nats ?? {};
   return [
     ...(await tlsWarnings('nats', tls)),
@@ -48,7 +49,7 @@ export async function settingsFileWarnings({ nats, identityFiles = [] }: Fleet['
   ];
 }
 
-async function storeWarnings(where: string, store: ClusterSpec['store']): Promise<string[]> {
+async function storeWarnings(where: string, store: ClusterSpec['store']): Promise<LocalizedText[]> {
   if (store.provider === 'Local') return [];
   return [
     ...(await tlsWarnings(where, { caFile: store.caFile })),
@@ -62,8 +63,8 @@ interface TlsFiles {
   keyFile?: string | undefined;
 }
 
-async function tlsWarnings(where: string, { caFile, certFile, keyFile }: TlsFiles): Promise<string[]> {
-  const warnings: string[] = [];
+async function tlsWarnings(where: string, { caFile, certFile, keyFile }: TlsFiles): Promise<LocalizedText[]> {
+  const warnings: LocalizedText[] = [];
   const ca = await pemOf(`${where}.caFile`, caFile, { use: 'certificates', warnings });
   if (ca !== undefined) certificatesOf(`${where}.caFile: ${caFile}`, ca, warnings);
   const cert = await pemOf(`${where}.certFile`, certFile, { use: 'certificates', warnings });
@@ -71,10 +72,16 @@ async function tlsWarnings(where: string, { caFile, certFile, keyFile }: TlsFile
   const key = await pemOf(`${where}.keyFile`, keyFile, { use: 'key', warnings });
   const privateKey = key === undefined ? undefined : keyOf(`${where}.keyFile: ${keyFile}`, key, warnings);
   if (own !== undefined && privateKey !== undefined && !own.checkPrivateKey(privateKey)) {
-    warnings.push(`${where}.keyFile: ${keyFile} is not the key of the certificate ${certFile}`);
+    warnings.push({
+      en: `${where}.keyFile: ${keyFile} is not the key of the certificate ${certFile}`,
+      zh: `${where}.keyFile：${keyFile} 不是证书 ${certFile} 的私钥`,
+    });
   }
   if ((certFile === undefined) !== (keyFile === undefined)) {
-    warnings.push(`${where}: a certificate and its key are needed together; one of certFile and keyFile is missing`);
+    warnings.push({
+      en: `${where}: a certificate and its key are needed together; one of certFile and keyFile is missing`,
+      zh: `${where}：证书与私钥必须同时提供；缺少 certFile 或 keyFile`,
+    });
   }
   return warnings;
 }
@@ -83,7 +90,7 @@ async function tlsWarnings(where: string, { caFile, certFile, keyFile }: TlsFile
 async function pemOf(
   where: string,
   path: string | undefined,
-  { use, warnings }: { use: PemUse; warnings: string[] },
+  { use, warnings }: { use: PemUse; warnings: LocalizedText[] },
 ): Promise<string | undefined> {
   const bytes = await read(where, path, warnings);
   if (bytes === undefined) return undefined;
@@ -91,66 +98,77 @@ async function pemOf(
     return readPem(bytes, use);
   } catch (error) {
     if (!(error instanceof UnusablePemError) && !(error instanceof NotTextError)) throw error;
-    warnings.push(`${where}: ${path}: ${error.message}`);
+    warnings.push({ en: `${where}: ${path}: ${error.message}`, zh: `${where}：无法使用 ${path}：${error.message}` });
     return undefined;
   }
 }
 
-function certificatesOf(where: string, text: string, warnings: string[]): X509Certificate[] {
+function certificatesOf(where: string, text: string, warnings: LocalizedText[]): X509Certificate[] {
   const found: X509Certificate[] = [];
   for (const block of text.match(CERTIFICATE) ?? []) {
     try {
       found.push(new X509Certificate(block));
     } catch {
-      warnings.push(`${where} holds a certificate that cannot be read`);
+      warnings.push({ en: `${where} holds a certificate that cannot be read`, zh: `${where} 中有无法读取的证书` });
     }
   }
   const ended = found.find(({ validTo }) => Date.parse(validTo) < Date.now());
-  if (ended !== undefined) warnings.push(`${where} holds a certificate that ended on ${ended.validTo}`);
+  if (ended !== undefined)
+    warnings.push({
+      en: `${where} holds a certificate that ended on ${ended.validTo}`,
+      zh: `${where} 中的证书已于 ${ended.validTo} 过期`,
+    });
   return found;
 }
 
-function keyOf(where: string, text: string, warnings: string[]): KeyObject | undefined {
+function keyOf(where: string, text: string, warnings: LocalizedText[]): KeyObject | undefined {
   try {
     return createPrivateKey(text);
   } catch {
-    warnings.push(`${where} holds no private key that can be read`);
+    warnings.push({ en: `${where} holds no private key that can be read`, zh: `${where} 中没有可读取的私钥` });
     return undefined;
   }
 }
 
-async function secretWarnings(where: string, path: string | undefined): Promise<string[]> {
-  const warnings: string[] = [];
+async function secretWarnings(where: string, path: string | undefined): Promise<LocalizedText[]> {
+  const warnings: LocalizedText[] = [];
   const bytes = await read(where, path, warnings);
   if (bytes === undefined) return warnings;
   try {
-    if (decodePassword(bytes).trim() === '') warnings.push(`${where}: ${path} is empty`);
+    if (decodePassword(bytes).trim() === '')
+      warnings.push({ en: `${where}: ${path} is empty`, zh: `${where}：${path} 为空` });
   } catch (error) {
     if (!(error instanceof NotTextError)) throw error;
-    warnings.push(`${where}: ${path}, line ${error.line}: ${error.message}`);
+    warnings.push({
+      en: `${where}: ${path}, line ${error.line}: ${error.message}`,
+      zh: `${where}：无法使用 ${path} 第 ${error.line} 行：${error.message}`,
+    });
   }
   return warnings;
 }
 
 /** Returns undefined where no file is named, or where it cannot be read; the latter adds a warning. */
-async function read(where: string, path: string | undefined, warnings: string[]): Promise<Buffer | undefined> {
+async function read(where: string, path: string | undefined, warnings: LocalizedText[]): Promise<Buffer | undefined> {
   if (path === undefined) return undefined;
   try {
     if (!(await stat(path)).isDirectory()) return await readBounded(path, FILE_BYTES_MAX);
-    warnings.push(`${where}: ${path} is a directory`);
+    warnings.push({ en: `${where}: ${path} is a directory`, zh: `${where}：${path} 是目录` });
   } catch (error) {
     const code = error instanceof Error && 'code' in error ? String(error.code) : 'it failed';
-    warnings.push(`${where}: ${path} cannot be read from here (${code})`);
+    warnings.push({
+      en: `${where}: ${path} cannot be read from here (${code})`,
+      zh: `${where}：本机无法读取 ${path}（${code}）`,
+    });
   }
   return undefined;
 }
 
-async function attempt(where: string, work: () => Promise<unknown>): Promise<string[]> {
+async function attempt(where: string, work: () => Promise<unknown>): Promise<LocalizedText[]> {
   try {
     await work();
     return [];
   } catch (error) {
     if (!isEtcdOpsError(error)) throw error;
-    return [`${where}: ${error.message}`];
+    return [{ en: `${where}: ${error.message}`, zh: `无法使用 ${where}：${error.message}` }];
   }
 }
