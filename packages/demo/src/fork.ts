@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { BoltFile, hashKV, LocalStore, planRestore, readInventory, restore, parseInitialCluster } from '@etcd-ops/core';
 import type { Daemon } from '@etcd-ops/daemon';
+import type { LocalizedText } from '@etcd-ops/messages';
 import { CaptureMeter } from './capture-meter.ts';
 import type { Narrator } from './narrator.ts';
 import { Operator } from './operator.ts';
@@ -14,7 +15,7 @@ const FORK_TIMEOUT_MS = 25_000;
 const POLL_PAUSE_MS = 100;
 
 export interface ForkResult {
-  title: string;
+  title: LocalizedText;
   timelines: number[];
   revision: number;
   equal: boolean;
@@ -37,16 +38,25 @@ export async function proveFork(scene: {
 }): Promise<{ result: ForkResult; daemon: Daemon }> {
   const { stage, narrator, dataDir, captured } = scene;
   const before = await timelineObjects(stage, 1);
-  const head = await narrator.step('The earlier state is written to again, past the last captured revision', () =>
-    writeBeyond(stage, dataDir, captured),
+  const head = await narrator.step(
+    {
+      en: 'The earlier state is written to again, past the last captured revision',
+      zh: '向较早的状态继续写入，直到超过最后备份的 revision',
+    },
+    () => writeBeyond(stage, dataDir, captured),
   );
-  const returned = await narrator.step('It replaces the lost cluster', () => stage.startAtHome(dataDir));
-  const daemon = await narrator.step('The services start again', () => stage.startDaemon());
+  const returned = await narrator.step({ en: 'It replaces the lost cluster', zh: '用它替换丢失的集群' }, () =>
+    stage.startAtHome(dataDir),
+  );
+  const daemon = await narrator.step({ en: 'The services start again', zh: '再次启动各服务' }, () =>
+    stage.startDaemon(),
+  );
   const meter = new CaptureMeter(daemon.bus, DEMO_CLUSTER);
   const timelines = await narrator.step(
-    'They detect that its history is different',
+    { en: 'They detect that its history is different', zh: '服务发现它的历史不同' },
     () => secondTimeline(stage, meter, captured),
-    (numbers) => (numbers.includes(2) ? 'timeline 2 begins' : 'THEY DO NOT'),
+    (numbers) =>
+      numbers.includes(2) ? { en: 'timeline 2 begins', zh: '时间线 2 开始' } : { en: 'THEY DO NOT', zh: '未能发现' },
   );
   meter.stop();
   const differences: string[] = [];
@@ -58,13 +68,13 @@ export async function proveFork(scene: {
   if (differences.length === 0) {
     const operator = new Operator(daemon.bus, DEMO_CLUSTER);
     differences.push(
-      ...(await narrator.step('Its newest state is restored as well', () =>
+      ...(await narrator.step({ en: 'Its newest state is restored as well', zh: '同样恢复它的最新状态' }, () =>
         compareHead(stage, operator, returned, head),
       )),
     );
   }
   const result = {
-    title: 'the returned cluster',
+    title: { en: 'the returned cluster', zh: '重新上线的集群' },
     timelines,
     revision: head,
     equal: differences.length === 0,

@@ -1,4 +1,4 @@
-import { formatDuration } from '@etcd-ops/messages';
+import { formatDuration, type LocalizedText, ownText } from '@etcd-ops/messages';
 
 /** Prints the steps of the demo: one line per step, with its duration; on a terminal the running step shows its progress. */
 export class Narrator {
@@ -15,21 +15,21 @@ export class Narrator {
   }
 
   /** A heading between steps. */
-  chapter(title: string): void {
-    this.#output.write(`\n${title}\n`);
+  chapter(title: LocalizedText): void {
+    this.#output.write(`\n${ownText(title)}\n`);
   }
 
   /** Runs one step and prints it with its duration; the result of `conclude` ends the line. */
   async step<T>(
-    title: string,
+    title: LocalizedText,
     act: (progress: (words: string) => void) => Promise<T>,
-    conclude?: (result: T) => string,
+    conclude?: (result: T) => LocalizedText | string,
   ): Promise<T> {
-    this.#step = { title, startedAtMs: performance.now() };
+    this.#step = { title: ownText(title), startedAtMs: performance.now() };
     this.#draft('');
     try {
       const result = await act((words) => this.#draft(words));
-      this.#finish('✓', conclude?.(result) ?? '');
+      this.#finish('✓', ownText(conclude?.(result) ?? ''));
       return result;
     } catch (error) {
       this.#finish('✗', '');
@@ -37,8 +37,8 @@ export class Narrator {
     }
   }
 
-  line(text: string): void {
-    this.#output.write(`${text}\n`);
+  line(text: LocalizedText | string): void {
+    this.#output.write(`${ownText(text)}\n`);
   }
 
   /** Redraws the running step on a terminal; elsewhere only its end is printed. */
@@ -52,6 +52,8 @@ export class Narrator {
     this.#step = undefined;
     const clear = this.#output.isTTY ? '\r\u001B[K' : '';
     const took = formatDuration(performance.now() - step.startedAtMs);
-    this.#output.write(`${clear}  ${mark} ${step.title}${words === '' ? '' : `: ${words}`} (${took})\n`);
+    this.#output.write(
+      `${clear}  ${mark} ${step.title}${words === '' ? '' : `${ownText({ en: ': ', zh: '：' })}${words}`} (${took})\n`,
+    );
   }
 }

@@ -1,8 +1,18 @@
-import { formatBytes, formatCount, formatDuration, renderTable } from '@etcd-ops/messages';
+import {
+  formatBytes,
+  formatCount,
+  formatDuration,
+  fullsAndDeltas,
+  type LocalizedText,
+  ownText,
+  renderTable,
+} from '@etcd-ops/messages';
+import type { z } from 'zod';
 import type { ForkResult } from './fork.ts';
 import type { LoadTotals } from './load.ts';
 import type { StoreFacts } from './read-back.ts';
 import type { RestoreResult } from './restored.ts';
+import type { demoSchema } from './demo-document.ts';
 
 export interface DemoReport {
   etcdVersion: string;
@@ -16,40 +26,89 @@ export interface DemoReport {
   totalMs: number;
 }
 
+/** Returns the report for JSON. */
+export function describeReport(report: DemoReport): z.infer<typeof demoSchema> {
+  const { restores, fork } = report;
+  return {
+    ...report,
+    restores: restores.map((result) => ({ ...result, title: result.title.en })),
+    fork: { ...fork, title: fork.title.en },
+  };
+}
+
 /** Returns the closing table of the demo. */
 export function renderReport(report: DemoReport): string {
   const { load, lag, store, restores, fork } = report;
-  const rows = [
+  const [events, revisions, values] = [formatCount(load.events), formatCount(load.revision), formatBytes(load.bytes)];
+  const [median, worst] = [lag.medianMs.toFixed(1), lag.maxMs.toFixed(1)];
+  const [stored, storedRows, size] = [
+    fullsAndDeltas(store.fulls, store.deltas),
+    formatCount(store.rows),
+    formatBytes(store.bytes),
+  ];
+  const [whole, total] = [verdict(report.equal), formatDuration(report.totalMs)];
+  const rows: (LocalizedText | string)[][] = [
     ['etcd', report.etcdVersion],
     [
-      'events',
-      `${formatCount(load.events)} in ${formatCount(load.revision)} revisions, ${formatBytes(load.bytes)} of values`,
+      { en: 'events', zh: '事件' },
+      {
+        en: `${events} in ${revisions} revisions, ${values} of values`,
+        zh: `${events} 个，分布于 ${revisions} 个 revision，值共 ${values}`,
+      },
     ],
-    ['leases granted', formatCount(load.leases)],
-    ['capture lag', `median ${lag.medianMs.toFixed(1)} ms, worst ${lag.maxMs.toFixed(1)} ms of ${lag.samples} samples`],
+    [{ en: 'leases granted', zh: '创建的租约' }, formatCount(load.leases)],
     [
-      'stored',
-      `${store.fulls} fulls, ${store.deltas} deltas of ${formatCount(store.rows)} rows, ${formatBytes(store.bytes)}`,
+      { en: 'capture lag', zh: '捕获延迟' },
+      {
+        en: `median ${median} ms, worst ${worst} ms of ${lag.samples} samples`,
+        zh: `中位数 ${median} ms，最大 ${worst} ms（${lag.samples} 次采样）`,
+      },
     ],
-    ...restores.map((result) => [
-      result.title,
-      `${verdict(result.equal)}: revision ${formatCount(result.revision)}, ${formatCount(result.keys)} keys, ${leases(result)}, restored in ${formatDuration(result.restoreMs)}`,
-    ]),
+    [
+      { en: 'stored', zh: '已保存' },
+      {
+        en: `${store.fulls} fulls, ${store.deltas} deltas of ${storedRows} rows, ${size}`,
+        zh: `${stored.zh}（${storedRows} 行），${size}`,
+      },
+    ],
+    ...restores.map((result) => [result.title, describeRestore(result)]),
     [
       fork.title,
-      `${verdict(fork.equal)}: timelines ${fork.timelines.join(' and ')}, revision ${formatCount(fork.revision)}`,
+      {
+        en: `${verdict(fork.equal)}: timelines ${fork.timelines.join(' and ')}, revision ${formatCount(fork.revision)}`,
+        zh: `${verdict(fork.equal)}：时间线 ${fork.timelines.join(' 和 ')}，revision ${formatCount(fork.revision)}`,
+      },
     ],
-    ['all of it', `${verdict(report.equal)}, in ${formatDuration(report.totalMs)}`],
+    [
+      { en: 'all of it', zh: '总计' },
+      { en: `${whole}, in ${total}`, zh: `${whole}，用时 ${total}` },
+    ],
   ];
-  return renderTable(['what', 'result'], rows);
+  return renderTable(
+    [
+      { en: 'what', zh: '项目' },
+      { en: 'result', zh: '结果' },
+    ].map(ownText),
+    rows.map((row) => row.map(ownText)),
+  );
 }
 
+/** The same word in both languages, because scripts look for it. */
 function verdict(equal: boolean): string {
   return equal ? 'EQUAL' : 'NOT EQUAL';
 }
 
-function leases({ leases: count, endedLeases }: Pick<RestoreResult, 'leases' | 'endedLeases'>): string {
-  return endedLeases === 0
-    ? `${count} leases`
-    : `${count} leases (${endedLeases} of them had expired; they have no keys and expire again)`;
+function describeRestore({ equal, revision, keys, leases, endedLeases, restoreMs }: RestoreResult): LocalizedText {
+  const [at, count, took] = [formatCount(revision), formatCount(keys), formatDuration(restoreMs)];
+  const ended =
+    endedLeases === 0
+      ? { en: '', zh: '' }
+      : {
+          en: ` (${endedLeases} of them had expired; they have no keys and expire again)`,
+          zh: `（其中 ${endedLeases} 个已过期：没有 key，会再次过期）`,
+        };
+  return {
+    en: `${verdict(equal)}: revision ${at}, ${count} keys, ${leases} leases${ended.en}, restored in ${took}`,
+    zh: `${verdict(equal)}：revision ${at}，${count} 个 key，${leases} 个租约${ended.zh}，恢复用时 ${took}`,
+  };
 }

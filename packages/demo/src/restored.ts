@@ -1,13 +1,13 @@
 import { join } from 'node:path';
 import { describeError } from '@etcd-ops/core';
-import { formatDuration } from '@etcd-ops/messages';
+import { formatDuration, type LocalizedText } from '@etcd-ops/messages';
 import { compareStates, readLiveState, type Comparison, type LiveState } from './live-state.ts';
 import type { Narrator } from './narrator.ts';
 import type { Operator } from './operator.ts';
 import { DEMO_TOKEN, type RunningEtcd, type Stage } from './stage.ts';
 
 export interface RestoreResult {
-  title: string;
+  title: LocalizedText;
   revision: number;
   restoreMs: number;
   keys: number;
@@ -24,7 +24,7 @@ export async function restoreAndCompare(scene: {
   stage: Stage;
   narrator: Narrator;
   operator: Operator;
-  title: string;
+  title: LocalizedText;
   name: string;
   live: LiveState;
   /** Default: the newest state. */
@@ -33,7 +33,7 @@ export async function restoreAndCompare(scene: {
   const { stage, narrator, operator, live, title } = scene;
   const dataDir = join(stage.restored, scene.name);
   const begunAtMs = performance.now();
-  await narrator.step(`Restore ${title}`, () =>
+  await narrator.step({ en: `Restore ${title.en}`, zh: `恢复${title.zh}` }, () =>
     operator.restore({
       dataDir,
       initialCluster: stage.initialCluster,
@@ -43,7 +43,10 @@ export async function restoreAndCompare(scene: {
   );
   const restoreMs = Math.round(performance.now() - begunAtMs);
   const { restored, comparison, refusal } = await narrator.step(
-    'A real etcd starts from it, its state is compared, and a key is written',
+    {
+      en: 'A real etcd starts from it, its state is compared, and a key is written',
+      zh: '用它启动真实的 etcd，比较状态，并写入一个 key',
+    },
     async () => {
       const running = await stage.startElsewhere(dataDir);
       try {
@@ -57,9 +60,10 @@ export async function restoreAndCompare(scene: {
   const { endedLeases } = comparison;
   const differences = refusal === undefined ? comparison.differences : [...comparison.differences, refusal];
   const equal = comparison.equal && refusal === undefined;
-  narrator.line(
-    `    ${equal ? 'equal' : 'NOT EQUAL'}: revision ${restored.revision}, ${restored.keys.size} keys, ${restored.leases.size} leases, HashKV ${restored.hash}, ${refusal === undefined ? 'takes writes' : 'REFUSES WRITES'}, ready in ${formatDuration(restoreMs)}`,
-  );
+  narrator.line({
+    en: `    ${equal ? 'equal' : 'NOT EQUAL'}: revision ${restored.revision}, ${restored.keys.size} keys, ${restored.leases.size} leases, HashKV ${restored.hash}, ${refusal === undefined ? 'takes writes' : 'REFUSES WRITES'}, ready in ${formatDuration(restoreMs)}`,
+    zh: `    ${equal ? '一致' : '不一致'}：revision ${restored.revision}，${restored.keys.size} 个 key，${restored.leases.size} 个租约，HashKV ${restored.hash}，${refusal === undefined ? '可以写入' : '拒绝写入'}，用时 ${formatDuration(restoreMs)}`,
+  });
   return {
     title,
     revision: restored.revision,

@@ -10,7 +10,7 @@ import { readLiveState, type LiveState } from './live-state.ts';
 import { Narrator } from './narrator.ts';
 import { Operator } from './operator.ts';
 import { DEMO_CLUSTER, Stage, type RunningEtcd } from './stage.ts';
-import { renderReport, type DemoReport } from './report.ts';
+import { type DemoReport, describeReport, renderReport } from './report.ts';
 import { restoreAndCompare, type RestoreResult } from './restored.ts';
 import { formatBytes, formatCount } from '@etcd-ops/messages';
 import { readBackStore } from './read-back.ts';
@@ -53,12 +53,15 @@ export async function runDemo(options: DemoOptions): Promise<void> {
     if (options.keep !== true) return;
     printExamples(stage, daemon, narrator);
     await Promise.race([daemon.ended, interrupt.happened.catch(() => undefined)]);
-    narrator.chapter('Everything is stopped and removed.');
+    narrator.chapter({ en: 'Everything is stopped and removed.', zh: '所有进程均已停止，文件已删除。' });
   } catch (error) {
     const isFailure = !isEtcdOpsError(error, 'CANCELLED');
-    if (isFailure && options.keep === true) narrator.line(`    the files of the demo stay in ${stage.retain()}`);
+    if (isFailure && options.keep === true) {
+      const kept = stage.retain();
+      narrator.line({ en: `    the files of the demo stay in ${kept}`, zh: `    演示的文件保留在 ${kept}` });
+    }
     const log = isFailure ? await stage.saveLog() : undefined;
-    if (log !== undefined) narrator.line(`    the log of the services: ${log}`);
+    if (log !== undefined) narrator.line({ en: `    the log of the services: ${log}`, zh: `    各服务的日志：${log}` });
     throw error;
   } finally {
     interrupt.forget();
@@ -78,29 +81,29 @@ function interruption(): { happened: Promise<never>; forget(): void } {
 /** Runs all steps. Resolves to the daemon that runs at the end. */
 async function tell(stage: Stage, narrator: Narrator, options: DemoOptions): Promise<Daemon> {
   const live = await narrator.step(
-    'A real etcd starts',
+    { en: 'A real etcd starts', zh: '启动一个真实的 etcd' },
     () => stage.startAtHome(),
     ({ etcd }) => `etcd ${etcd.version}`,
   );
   const load = new Load(live.client, options.seed);
 
-  narrator.chapter('Capture');
+  narrator.chapter({ en: 'Capture', zh: '备份' });
   const { daemon, meter, operator } = await capture(stage, narrator, live, load);
   const testimony = await makeTheMistake(narrator, live, load);
 
-  narrator.chapter('Loss');
+  narrator.chapter({ en: 'Loss', zh: '事故' });
   await loseTheCluster(narrator, stage, live, meter, testimony);
-  await narrator.step('The captured events become a last delta', () =>
+  await narrator.step({ en: 'The captured events become a last delta', zh: '已捕获的事件写成最后一个增量备份' }, () =>
     operator.flushDeltas(1, testimony.newest.revision),
   );
 
-  narrator.chapter('Restore');
+  narrator.chapter({ en: 'Restore', zh: '恢复' });
   const results = [
     await restoreAndCompare({
       stage,
       narrator,
       operator,
-      title: 'the newest state',
+      title: { en: 'the newest state', zh: '最新状态' },
       name: 'newest',
       live: testimony.newest,
     }),
@@ -108,17 +111,17 @@ async function tell(stage: Stage, narrator: Narrator, options: DemoOptions): Pro
       stage,
       narrator,
       operator,
-      title: 'the moment before the mistake',
+      title: { en: 'the moment before the mistake', zh: '误删之前的状态' },
       name: 'before',
       live: testimony.beforeMistake,
       revision: testimony.beforeMistake.revision,
     }),
   ];
 
-  narrator.chapter('Clients keep writing');
+  narrator.chapter({ en: 'Clients keep writing', zh: '客户端继续写入' });
   const lag = meter.lag();
   meter.stop();
-  await narrator.step('The services are stopped', () => daemon.stop());
+  await narrator.step({ en: 'The services are stopped', zh: '停止各服务' }, () => daemon.stop());
   const { result: fork, daemon: restarted } = await proveFork({
     stage,
     narrator,
@@ -126,10 +129,13 @@ async function tell(stage: Stage, narrator: Narrator, options: DemoOptions): Pro
     captured: testimony.newest.revision,
   });
   const store = await narrator.step(
-    'Every stored byte is read back and checked',
+    { en: 'Every stored byte is read back and checked', zh: '读回并校验已保存的每个字节' },
     () => readBackStore(stage.backups),
     (facts) => {
-      return `${facts.fulls} fulls, ${facts.deltas} deltas, ${formatBytes(facts.bytes)}`;
+      return {
+        en: `${facts.fulls} fulls, ${facts.deltas} deltas, ${formatBytes(facts.bytes)}`,
+        zh: `${facts.fulls} 个全量备份，${facts.deltas} 个增量备份，${formatBytes(facts.bytes)}`,
+      };
     },
   );
 
@@ -144,7 +150,7 @@ async function tell(stage: Stage, narrator: Narrator, options: DemoOptions): Pro
     equal: [...results, fork].every((result) => result.equal),
     totalMs: Math.round(narrator.elapsedMs),
   };
-  options.onReport(report, `\n${renderReport(report)}`);
+  options.onReport(describeReport(report), `\n${renderReport(report)}`);
   if (!report.equal) throw unequal([...results, fork]);
   return restarted;
 }
@@ -156,36 +162,50 @@ async function capture(
   load: Load,
 ): Promise<{ daemon: Daemon; meter: CaptureMeter; operator: Operator }> {
   await narrator.step(
-    'Clients write before any backup exists',
+    { en: 'Clients write before any backup exists', zh: '尚无备份时，客户端已在写入' },
     async () => {
       await load.foundation();
       await load.run({ requests: REQUESTS_BEFORE });
     },
-    () => `${formatCount(load.totals.events)} events, ${formatBytes(load.totals.bytes)}`,
+    () => ({
+      en: `${formatCount(load.totals.events)} events, ${formatBytes(load.totals.bytes)}`,
+      zh: `${formatCount(load.totals.events)} 个事件，${formatBytes(load.totals.bytes)}`,
+    }),
   );
   const background = new AbortController();
   const writing = load.run({ requests: REQUESTS_DURING_MAX, signal: background.signal });
   // Awaited below; a failure before that must not count as unhandled.
   writing.catch(() => {});
   try {
-    const daemon = await narrator.step('NATS and the six services start while clients keep writing', () =>
-      stage.startDaemon(),
+    const daemon = await narrator.step(
+      {
+        en: 'NATS and the six services start while clients keep writing',
+        zh: '客户端持续写入，同时启动 NATS 和六个服务',
+      },
+      () => stage.startDaemon(),
     );
     const meter = new CaptureMeter(daemon.bus, DEMO_CLUSTER);
     const operator = new Operator(daemon.bus, DEMO_CLUSTER);
     const sampling = setInterval(() => meter.sample(load.totals.revision), LAG_SAMPLE_PERIOD_MS);
     try {
-      await narrator.step('A full snapshot and deltas are stored meanwhile', () => streamFor(STREAMING_MS, load));
-      await narrator.step('The cluster compacts its history', () => load.compact(load.totals.revision - 500));
-      await narrator.step('Another full, while events keep coming', () => operator.takeFull());
-      await narrator.step('More deltas follow', () => streamFor(STREAMING_MS, load));
+      await narrator.step(
+        { en: 'A full snapshot and deltas are stored meanwhile', zh: '其间保存一个全量备份和若干增量备份' },
+        () => streamFor(STREAMING_MS, load),
+      );
+      await narrator.step({ en: 'The cluster compacts its history', zh: '集群压缩其历史' }, () =>
+        load.compact(load.totals.revision - 500),
+      );
+      await narrator.step({ en: 'Another full, while events keep coming', zh: '事件不断，再做一次全量备份' }, () =>
+        operator.takeFull(),
+      );
+      await narrator.step({ en: 'More deltas follow', zh: '继续保存增量备份' }, () => streamFor(STREAMING_MS, load));
     } finally {
       clearInterval(sampling);
     }
     background.abort();
     await writing;
     await narrator.step(
-      'The capture has caught up',
+      { en: 'The capture has caught up', zh: '备份已追上集群' },
       async () => {
         await meter.reached(load.totals.revision);
         // No event contains the TTLs: the watcher queries them, which is impossible once the etcd is gone.
@@ -211,14 +231,17 @@ async function streamFor(ms: number, load: Load): Promise<void> {
 async function makeTheMistake(narrator: Narrator, live: RunningEtcd, load: Load): Promise<Testimony> {
   const revision = load.totals.revision;
   const beforeMistake = await narrator.step(
-    'The state of the running cluster is read',
+    { en: 'The state of the running cluster is read', zh: '读取运行中集群的状态' },
     () => readLiveState(live.client, live.member, revision),
-    (state) => `${formatCount(state.keys.size)} keys, ${state.leases.size} leases, HashKV ${state.hash}`,
+    (state) => ({
+      en: `${formatCount(state.keys.size)} keys, ${state.leases.size} leases, HashKV ${state.hash}`,
+      zh: `${formatCount(state.keys.size)} 个 key，${state.leases.size} 个租约，HashKV ${state.hash}`,
+    }),
   );
   const mistake = await narrator.step(
-    'A prefix is deleted by mistake',
+    { en: 'A prefix is deleted by mistake', zh: '误删一个前缀' },
     () => load.makeTheMistake(),
-    ({ deleted }) => `${deleted} keys deleted at once`,
+    ({ deleted }) => ({ en: `${deleted} keys deleted at once`, zh: `一次删除 ${deleted} 个 key` }),
   );
   if (mistake.revision !== revision + 1) {
     throw new EtcdOpsError('ETCD_FAILED', {
@@ -227,9 +250,12 @@ async function makeTheMistake(narrator: Narrator, live: RunningEtcd, load: Load)
   }
   await load.run({ requests: REQUESTS_AFTER, newLeases: false });
   const newest = await narrator.step(
-    'Clients keep writing for a moment; the state is read again',
+    { en: 'Clients keep writing for a moment; the state is read again', zh: '客户端继续写入片刻，再次读取状态' },
     () => readLiveState(live.client, live.member, load.totals.revision),
-    (state) => `${formatCount(state.keys.size)} keys, HashKV ${state.hash}`,
+    (state) => ({
+      en: `${formatCount(state.keys.size)} keys, HashKV ${state.hash}`,
+      zh: `${formatCount(state.keys.size)} 个 key，HashKV ${state.hash}`,
+    }),
   );
   return { beforeMistake, newest, deleted: mistake.deleted };
 }
@@ -241,17 +267,22 @@ async function loseTheCluster(
   meter: CaptureMeter,
   { newest }: Testimony,
 ): Promise<void> {
-  await narrator.step('The last events reach the stream', () => meter.reached(newest.revision));
-  await narrator.step('etcd is killed with SIGKILL and its data removed', async () => {
-    await live.etcd.kill();
-    await rm(stage.home.dataDir, { recursive: true });
-    live.client.close();
-  });
+  await narrator.step({ en: 'The last events reach the stream', zh: '最后的事件进入事件流' }, () =>
+    meter.reached(newest.revision),
+  );
+  await narrator.step(
+    { en: 'etcd is killed with SIGKILL and its data removed', zh: '用 SIGKILL 终止 etcd 并删除其数据' },
+    async () => {
+      await live.etcd.kill();
+      await rm(stage.home.dataDir, { recursive: true });
+      live.client.close();
+    },
+  );
 }
 
 function unequal(results: readonly (RestoreResult | ForkResult)[]): EtcdOpsError {
   const differences = results.flatMap((result) =>
-    result.differences.map((difference) => `${result.title}: ${difference}`),
+    result.differences.map((difference) => `${result.title.en}: ${difference}`),
   );
   return new EtcdOpsError('PROOF_FAILED', {
     message: `The restored state differs from that of the original cluster:\n  ${differences.join('\n  ')}`,
@@ -264,7 +295,10 @@ function printExamples(stage: Stage, daemon: Daemon, narrator: Narrator): void {
   const etcdOps = existsSync(checkout) ? checkout : 'etcd-ops';
   const etcdctl = findBinary('etcdctl', stage.etcdVersion);
   const repository = `--bucket ${stage.backups} --cluster-name ${DEMO_CLUSTER}`;
-  narrator.chapter('Everything runs until Ctrl-C, which also removes it. Try, in another terminal:');
+  narrator.chapter({
+    en: 'Everything runs until Ctrl-C, which also removes it. Try, in another terminal:',
+    zh: '一切保持运行，按 Ctrl-C 停止并清理。可在另一个终端中尝试：',
+  });
   if (etcdctl !== undefined) {
     const endpoint = `http://127.0.0.1:${stage.home.clientPort}`;
     narrator.line(`  ${etcdctl} --endpoints ${endpoint} get --prefix --keys-only --limit 5 /registry`);
