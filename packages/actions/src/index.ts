@@ -80,6 +80,24 @@ export { LiveRefusal } from './live/live-refusal.ts';
 export { LiveSource } from './live/live-source.ts';
 export type { ChangesEvent, Live } from './live/live.ts';
 export { readEncryptionConfig } from './settings/encryption-config-files.ts';
+export {
+  historySource,
+  momentSource,
+  repositorySource,
+  type KeySource,
+  type KeySources,
+} from './selection/key-sources.ts';
+export { isInAny, NamedKeys } from './selection/named-keys.ts';
+export {
+  namesObjects,
+  noKey,
+  selectKeys,
+  wrongKeys,
+  type KeysRequest,
+  type SelectContext,
+  type SelectedKeys,
+} from './selection/select-keys.ts';
+export { SelectionError } from './selection/selection-error.ts';
 export { NoPlainValue, plainValue } from './settings/plain-value.ts';
 export { readYaml, type YamlFault } from './settings/read-yaml.ts';
 export { readSettingsText } from './settings/settings-text.ts';

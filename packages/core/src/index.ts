@@ -353,6 +353,8 @@ export { loadEncryption } from './formats/kubernetes/load-encryption.ts';
 export { loadKubernetes, type Kubernetes } from './formats/kubernetes/load-kubernetes.ts';
 
 export type { JsonObject, JsonValue } from './formats/kubernetes/stored-object.ts';
+export type { KindWord } from './formats/kubernetes/kind-words.ts';
+export type { ObjectSelection } from './formats/kubernetes/select-objects.ts';
 export type { ObjectLocation } from './formats/kubernetes/object-key.ts';
 export type { TargetStore } from './operations/undelete/target-store.ts';
 export { loadUndelete } from './operations/undelete/load-undelete.ts';

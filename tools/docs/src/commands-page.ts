@@ -11,7 +11,7 @@ const HEAD = `# Commands
 
 Flags with their defaults, and JSON fields. Examples and exit codes: \`etcd-ops COMMAND --help\`.
 
-**Flags** are written \`--flag value\` or \`--flag=value\`; switches \`--flag\`, \`--flag=false\` or \`--no-flag\`. Lists are comma separated and may be repeated. Durations: \`10s\`, \`1m30s\`; sizes: \`10485760\`, \`10MB\`, \`10Mi\`; times, always with a zone: \`2026-11-20T06:00:00Z\`.
+**Flags** are written \`--flag value\` or \`--flag=value\`; switches \`--flag\`, \`--flag=false\` or \`--no-flag\`. Lists are comma separated and may be repeated. Durations: \`10s\`, \`1m30s\`; sizes: \`10485760\`, \`10MB\`, \`10Mi\`; times: \`10m\`, \`yesterday 14:00\`, \`2026-11-20T06:00:00Z\` ([all forms, and how a cluster is found](operations/naming.md)).
 
 **etcdctl's spelling** works for \`snapshot restore FILE\` (\`restore --from-file FILE\`) and \`snapshot status FILE\` (\`inspect FILE\`); flags that only etcdctl has are reported.
 

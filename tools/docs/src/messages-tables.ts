@@ -12,7 +12,7 @@ const BASIC_TYPES: ReadonlySet<string> = new Set(['text', 'integer', 'number', '
 
 /** Fields that several requests have together. */
 const SHARED_FIELDS = {
-  KEYS: 'key, prefix, namespace[], kind[], objectName[], registryPrefix[]',
+  KEYS: 'key, prefix, namespace[], kind[], objectName[], selector, registryPrefix[]',
   MOMENT: 'revision, time, snapshot, beforeDelete, beforeDeletePrefix, timeline, allowOlder, destination',
 };
 

@@ -82,13 +82,14 @@ async function namesNotFound(request: UndeleteRequest, past: Past, store: Target
   const { selectObjects } = await loadKubernetes();
   const each = (words: readonly string[] | undefined): (string[] | undefined)[] =>
     words?.map((word) => [word]) ?? [undefined];
-  const pairs = request.kind?.every((kind) => kind.includes('/')) === true ? request.kind : undefined;
+  const { kinds: written = request.kind } = past;
+  const pairs = written?.every((kind) => kind.includes('/')) === true ? written : undefined;
   const named = each(request.namespace).flatMap((namespaces) =>
     each(request.objectName).flatMap((names) => each(pairs).map((pair) => ({ namespaces, names, pair }))),
   );
   const notFound: string[] = [];
   for (const { namespaces, names, pair } of request.prefix === undefined && named.length > 1 ? named : []) {
-    const kinds = pair ?? request.kind;
+    const kinds = pair ?? written;
     const withNamespaceObjects = (kinds ?? names) === undefined;
     const selector = selectObjects({
       namespaces,

@@ -15,7 +15,14 @@ import {
   type RevisionTime,
   type TargetDeletions,
 } from '@etcd-ops/core';
-import { searchDeletions, selectionOf, type FoundDeletions, type SearchContext } from './search-deletions.ts';
+import { momentSource } from '../selection/key-sources.ts';
+import {
+  decryptionOf,
+  searchDeletions,
+  selectionOf,
+  type FoundDeletions,
+  type SearchContext,
+} from './search-deletions.ts';
 import { clusterIdsOf } from './undelete-backups.ts';
 import { namesMoment, wantsGenerated, type UndeleteRequest } from './undelete-request.ts';
 import type { ReportedDeletion, UndeleteResult } from './undelete-result.ts';
@@ -26,6 +33,8 @@ export interface Past {
   moment: Pick<Moment, 'get' | 'facts'>;
   keys: readonly ReadPastKey[];
   registryPrefixes: readonly string[];
+  /** The kinds of the request, with the short names of custom resources written out. */
+  kinds?: readonly string[] | undefined;
   /** When the moment had been reached. */
   time: RevisionTime | undefined;
   /** Why it is this moment; undefined when the request named it. */
@@ -84,7 +93,10 @@ async function readNamedMoment(
   const { collectPast, findRegistries } = await loadUndelete();
   const moment = await backups.open(request);
   const { revision, timeline, observedMs } = moment.facts;
-  const selected = await selectionOf(request, () => findRegistries(moment));
+  const selected = await selectionOf(request, () => findRegistries(moment), {
+    sources: { moments: [momentSource(() => Promise.resolve(moment))] },
+    labels: { decrypt: decryptionOf(encryption) },
+  });
   const keys = await collectPast(moment, selected, { memory, encryption });
   const repository = await backups.repository(false);
   const { BackupHistory: History } = await loadDeletions();
@@ -99,6 +111,7 @@ async function readNamedMoment(
     moment,
     keys,
     registryPrefixes: selected.registryPrefixes,
+    kinds: selected.by === 'objects' ? selected.kinds : undefined,
     time: (await history?.timeOf(revision)) ?? (observedMs ? { ms: observedMs, isClose: false } : undefined),
     deletions: undefined,
     leaseTtls,
@@ -125,6 +138,7 @@ async function readBeforeDeletions(
     moment,
     keys: [...reader.keys.values()],
     registryPrefixes: selected.registryPrefixes,
+    kinds: selected.by === 'objects' ? selected.kinds : undefined,
     time: hasTimes ? newest.time : undefined,
     deletions: targets.map(([target, deletions]) =>
       reportOf(target, deletions, { hasTimes, backedUp: history.newest }),

@@ -11,6 +11,11 @@ import {
   type TargetDeletions,
   type UndeleteOptions,
 } from '@etcd-ops/core';
+import { momentSource, repositorySource } from '../selection/key-sources.ts';
+import { NamedKeys } from '../selection/named-keys.ts';
+import { namesObjects, selectObjectWords, type SelectContext } from '../selection/select-keys.ts';
+import type { LabelContext } from '../selection/select-labels.ts';
+import { SelectionError } from '../selection/selection-error.ts';
 import type { TargetCluster } from './target-cluster.ts';
 import { clusterIdsOf, type BackupRepository, type UndeleteBackups } from './undelete-backups.ts';
 import { wordsOf, type UndeleteRequest } from './undelete-request.ts';
@@ -56,7 +61,8 @@ export async function searchDeletions(
   const { history, repository, byTarget } = found;
   if (unsettled?.missing !== undefined) throw deletedAfterBackups(unsettled.missing, history.newest);
   if (byTarget.size > 0) return found;
-  throw (await loadDeletions()).noDeletion(wordsOf(request), repository.inventory, history.timeline.timeline);
+  const none = (await loadDeletions()).noDeletion(wordsOf(request), repository.inventory, history.timeline.timeline);
+  throw await withSuggestion(none, found, context.signal);
 }
 
 interface Search {
@@ -80,9 +86,15 @@ async function searchOnce(
   const repository = (await backups.repository(true))!;
   const { store, inventory, identities } = repository;
   const history = opened.use(new History(store, inventory, { timeline: request.timeline, identities, signal }));
-  const selected = await selectionOf(request, () => history.registries());
-  const scope = { ...scopeOf(selected), encryption };
   const { timeline } = history.timeline;
+  const latest = momentSource(() => backups.open({ revision: history.newest, timeline }));
+  const past = repositorySource(() => Promise.resolve(repository), { timeline, signal });
+  const selected = await selectionOf(request, () => history.registries(), {
+    sources: { moments: [latest], history: past },
+    // What is deleted is in no moment, so its labels are those that it had last.
+    labels: { sources: [past], counts: 'last', decrypt: decryptionOf(encryption) },
+  });
+  const scope = { ...scopeOf(selected), encryption };
   const isContinued =
     cluster !== undefined &&
     head !== undefined &&
@@ -109,13 +121,50 @@ async function searchOnce(
  * Returns what a request selects, below the registry prefixes that it names or that the data has.
  * @throws EtcdOpsError USAGE unless it selects in exactly one way.
  */
-export async function selectionOf(request: UndeleteRequest, find: () => Promise<string[]>): Promise<SelectedPast> {
+export async function selectionOf(
+  request: UndeleteRequest,
+  find: () => Promise<string[]>,
+  context: SelectContext,
+): Promise<SelectedPast> {
   const [{ selectPast, settleRegistries }, kubernetes] = [await loadUndelete(), await loadKubernetes()];
   const words = wordsOf(request);
-  if (selectPast(words, kubernetes) === undefined) {
+  if (
+    [request.keys, request.prefix, namesObjects(request) || undefined].filter((way) => way !== undefined).length !== 1
+  ) {
     throw new EtcdOpsError('USAGE', { message: 'Name keys, a prefix, or objects by namespace, kind and objectName' });
   }
-  return selectPast({ ...words, registryPrefixes: await settleRegistries(words, find) }, kubernetes)!;
+  const registryPrefixes = await settleRegistries(words, find);
+  const objects = namesObjects(request)
+    ? await selectObjectWords({ ...request, registryPrefix: registryPrefixes }, context)
+    : undefined;
+  return selectPast({ ...words, kinds: objects?.kinds, labelled: objects?.keys, registryPrefixes }, kubernetes)!;
+}
+
+export function decryptionOf(encryption: UndeleteOptions['encryption']): LabelContext['decrypt'] {
+  return encryption && ((key, value) => encryption.open(key, value) ?? value);
+}
+
+/** Adds the nearest name that the backups have ever had, where one is misspelt. */
+async function withSuggestion(
+  error: EtcdOpsError,
+  { repository, selected }: FoundDeletions,
+  signal: AbortSignal | undefined,
+): Promise<EtcdOpsError> {
+  if (selected.by === 'prefix') return error;
+  const request = selected.by === 'keys' ? { key: selected.keys[0] } : {};
+  const objects = selected.by === 'objects' ? { objects: { ...selected, keys: undefined } } : {};
+  const named = await NamedKeys.of(request, { ranges: selected.ranges, ...objects });
+  try {
+    await named.requireFound(
+      { moments: [repositorySource(() => Promise.resolve(repository), { signal })] },
+      { isEmpty: true },
+    );
+    return error;
+  } catch (found) {
+    if (!(found instanceof SelectionError)) throw found;
+    const { code, message, facts } = error;
+    return new EtcdOpsError(code, { message, facts, remedy: `${found.message}. ${found.remedy} ${error.remedy}` });
+  }
 }
 
 /** Returns a key of the newest backup that the cluster no longer has, other than those that go by themselves. */

@@ -26,6 +26,7 @@ const SELECTION = {
   namespace: list('--namespace'),
   kind: list('--kind'),
   objectName: list('--object-name'),
+  selector: flag('--selector'),
   registryPrefix: (prefixes) => (prefixes.join() === REGISTRY_PREFIX ? [] : list('--registry-prefix')(prefixes)),
 } satisfies Partial<WordsOfFields<keyof UndeleteRequest>>;
 

@@ -26,7 +26,7 @@ export function optionsOf(request: UndeleteRequest, registryPrefixes: readonly s
   return { overwrite, orphans, leases, accept, registryPrefixes, generated: wantsGenerated(request) };
 }
 
-/** Kinds and keys that are named are undeleted even if a controller generates them. */
+/** Kinds and keys that are named are undeleted even if a controller generates them; `all` names none. */
 export function wantsGenerated({ generated = false, kind, keys }: UndeleteRequest): boolean {
-  return generated || kind !== undefined || keys !== undefined;
+  return generated || kind?.some((word) => word !== 'all') === true || keys !== undefined;
 }

@@ -18,6 +18,8 @@ export const keysShape = {
   namespace: wordsSchema.exactOptional(),
   kind: wordsSchema.exactOptional(),
   objectName: wordsSchema.exactOptional(),
+  /** Labels, as for `kubectl -l`. */
+  selector: z.string().min(1).max(4_096).exactOptional(),
   registryPrefix: wordsSchema.exactOptional(),
 };
 

@@ -85,6 +85,7 @@ export async function readCommandLine(
     notes: [
       ...(config?.warning === undefined ? [] : [config.warning[languageOf(environment)]]),
       ...notesOf(resolved, environment),
+      ...replacedKeys(read, environment),
       ...(await misspeltVariables(environment, flags)),
     ],
   };
@@ -160,6 +161,19 @@ function notesOf({ options, used }: ResolvedOptions, environment: Environment): 
     if (flag.warning === undefined || options[key] === false) return [];
     return [language === 'zh' ? `注意 ${origin}：${flag.warning.zh}。` : `Beware of ${origin}: ${flag.warning.en}.`];
   });
+}
+
+/** The last value of a flag counts, but two prefixes or two label selectors look as if both did. */
+function replacedKeys({ given }: ReadArguments, environment: Environment): string[] {
+  const selecting = given.filter(
+    ({ named: { key, flag } }) => flag.lineOnly === true && /^(?:prefix|selector)$/.test(key),
+  );
+  const replaced = selecting.filter((one) => selecting.findLast(({ named }) => named === one.named)!.text !== one.text);
+  return replaced.map(({ spelling, text }) =>
+    languageOf(environment) === 'zh'
+      ? `${spelling} ${text} 不起作用：只有最后一个生效。`
+      : `${spelling} ${text} has no effect: only the last one counts.`,
+  );
 }
 
 /** Finds variables that look like typing errors. Others may belong to a service or to the scripts of etcd-ops, and are ignored. */

@@ -21,9 +21,9 @@ export const diffCommand = defineCommand({
   argument: {
     name: 'from',
     required: true,
-    more: 1,
-    en: 'the earlier moment, and behind it the later one (`latest` unless told)',
-    zh: '较早的时刻，其后为较晚的时刻（默认 `latest`）',
+    more: 1000,
+    en: 'the earlier moment, and behind it the later one (`latest` unless told); then a key, or objects as for kubectl',
+    zh: '较早的时刻，其后为较晚的时刻（默认 `latest`）；再其后可给出 key，或按 kubectl 的写法给出的对象',
   },
   flags: {
     ...keysFlags,
@@ -67,8 +67,8 @@ export const diffCommand = defineCommand({
     },
   ],
   exitCodes: [4, 5, 6, 8, 9, 12, 13],
-  run: async (options, from, [to]) => {
+  run: async (options, from, more) => {
     const { runDiff } = await import('../moments/run-diff.ts');
-    await runDiff(options, from!, to);
+    await runDiff(options, from!, more);
   },
 });

@@ -1,6 +1,6 @@
 import { defineCommand } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
-import { boolean, choice, count } from '../options/flag.ts';
+import { boolean, choice, count, unneeded } from '../options/flag.ts';
 import { progressFlags } from '../options/general-flags.ts';
 import {
   cacheFlags,
@@ -28,9 +28,9 @@ export const getCommand = defineCommand({
   argument: {
     name: 'key',
     required: false,
-    more: 1,
-    en: 'a key, and perhaps the key before which reading ends; bytes that are no text as \\x2f, as `etcdctl get --hex` prints them',
-    zh: '一个 key，其后可再给出结束 key（不含）；非文本字节写作 \\x2f，与 `etcdctl get --hex` 的输出相同',
+    more: 1000,
+    en: 'a key, and perhaps the key before which reading ends, or objects as for kubectl; bytes that are no text as \\x2f, as `etcdctl get --hex` prints them',
+    zh: '一个 key，其后可再给出结束 key（不含），或按 kubectl 的写法给出的对象；非文本字节写作 \\x2f，与 `etcdctl get --hex` 的输出相同',
   },
   flags: {
     ...keysFlags,
@@ -53,6 +53,10 @@ export const getCommand = defineCommand({
       zh: '排序依据',
     }),
     order: choice(['ASCEND', 'DESCEND'], { default: 'ASCEND', en: 'sort order', zh: '升序或降序' }),
+    consistency: unneeded({
+      en: 'one revision is read, which is the same on every member',
+      zh: '读取的是一个 revision，在各成员上都相同',
+    }),
     hex: boolean({ en: 'print keys and values as \\x2f...', zh: '以 \\x2f... 形式输出 key 与 value' }),
     ...readMomentFlags,
     ...liveFlag({
@@ -105,8 +109,8 @@ export const getCommand = defineCommand({
     },
   ],
   exitCodes: [4, 5, 6, 9, 12, 13],
-  run: async (options, argument, [end]) => {
+  run: async (options, argument, more) => {
     const { runGet } = await import('../moments/run-get.ts');
-    await runGet(options, argument, end);
+    await runGet(options, argument === undefined ? [] : [argument, ...more]);
   },
 });

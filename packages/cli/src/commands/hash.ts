@@ -21,6 +21,7 @@ export const hashCommand = defineCommand({
   },
   flags: {
     revision: count({
+      aliases: ['rev'],
       value: 'revision',
       defaultText: { en: 'the newest of the file', zh: '文件中的最新 revision' },
       en: 'ignore later revisions',

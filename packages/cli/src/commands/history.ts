@@ -2,7 +2,7 @@ import { defineCommand } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
 import { boolean, count, time } from '../options/flag.ts';
 import { outputFlags, progressFlags } from '../options/general-flags.ts';
-import { fileSourceFlags, keysFlags, repositoryFlagsBesideKeys } from '../options/keys-options.ts';
+import { fileSourceFlags, keysFlags, repositoryFlagsBesideKeys, withZeroForNewest } from '../options/keys-options.ts';
 import { encryptionAtRestFlags, kubernetesFlags } from '../options/kubernetes-options.ts';
 import { adoptingFlags } from '../options/layout-options.ts';
 import { liveFlag } from '../options/live-options.ts';
@@ -18,7 +18,13 @@ export const historyCommand = defineCommand({
     en: 'Lists the puts and deletions of a key or prefix, oldest first, as far back as the backups go: time, size, lease, and with --diff the change. `<` before a time means that the revision is older. Reads deltas, and fulls only for what no delta holds.',
     zh: '按时间先后列出某个 key（或某前缀下所有 key）的每次写入与删除，直到备份所及的最早时刻：发生时间、value 大小、租约，加 --diff 可查看内容变化。`<` 之后的时间表示该 revision 在此之前已存在。只读取增量备份，增量中没有的部分才读取全量；不执行恢复。',
   },
-  argument: { name: 'key', required: false, en: 'a key', zh: '一个 key' },
+  argument: {
+    name: 'key',
+    required: false,
+    more: 1000,
+    en: 'a key, or objects as for kubectl',
+    zh: '一个 key，或按 kubectl 的写法给出的对象',
+  },
   flags: {
     ...keysFlags,
     ...kubernetesFlags,
@@ -26,14 +32,16 @@ export const historyCommand = defineCommand({
     diff: boolean({ en: 'show what changed in the value', zh: '显示 value 的变化' }),
     since: time({ section: 'point', en: 'changes after this time', zh: '只列出该时间之后的修改' }),
     time: time({ section: 'point', conflicts: ['revision'], en: 'changes up to this time', zh: '只列到该时间' }),
-    revision: count({
-      section: 'point',
-      value: 'revision',
-      behindAt: 'timeline',
-      aliases: ['rev'],
-      en: 'changes up to this revision',
-      zh: '只列到该 revision',
-    }),
+    revision: withZeroForNewest(
+      count({
+        section: 'point',
+        value: 'revision',
+        behindAt: 'timeline',
+        aliases: ['rev'],
+        en: 'changes up to this revision',
+        zh: '只列到该 revision',
+      }),
+    ),
     timeline: count({
       section: 'point',
       value: 'number',
@@ -69,8 +77,8 @@ export const historyCommand = defineCommand({
     },
   ],
   exitCodes: [4, 6, 9, 13],
-  run: async (options, argument) => {
+  run: async (options, argument, more) => {
     const { runHistory } = await import('../moments/run-history.ts');
-    await runHistory(options, argument);
+    await runHistory(options, argument === undefined ? [] : [argument, ...more]);
   },
 });

@@ -40,8 +40,8 @@ export const undeleteCommand = defineCommand({
     name: 'key',
     required: false,
     more: 1000,
-    en: 'one or more keys; bytes that are no text as \\x2f, as `etcdctl get --hex` prints them',
-    zh: '一个或多个 key；非文本字节写作 \\x2f，与 `etcdctl get --hex` 的输出相同',
+    en: 'one or more keys, or objects as for kubectl; bytes that are no text as \\x2f, as `etcdctl get --hex` prints them',
+    zh: '一个或多个 key，或按 kubectl 的写法给出的对象；非文本字节写作 \\x2f，与 `etcdctl get --hex` 的输出相同',
   },
   flags: {
     plan: boolean({

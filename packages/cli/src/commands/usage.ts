@@ -23,6 +23,13 @@ export const usageCommand = defineCommand({
     en: 'Adds up bytes, keys and revisions by prefix, and lists the keys written most often, from backups, a snapshot file or a stopped data directory. Separates live data from what a compaction and a defragmentation would free. --since adds the growth.',
     zh: '按前缀统计字节数、key 数与 revision 数，并列出写入最频繁的 key；数据来自备份、快照文件或已停止的数据目录。区分存活数据、压缩可清除的部分与碎片整理可释放的部分。加 --since 可查看增长。',
   },
+  argument: {
+    name: 'prefix',
+    required: false,
+    more: 1000,
+    en: 'a prefix, or objects as for kubectl',
+    zh: '一个前缀，或按 kubectl 的写法给出的对象',
+  },
   flags: {
     ...keysFlags,
     ...kubernetesFlags,
@@ -62,8 +69,8 @@ export const usageCommand = defineCommand({
     },
   ],
   exitCodes: [4, 5, 6, 9, 12, 13],
-  run: async (options) => {
+  run: async (options, argument, more) => {
     const { runUsage } = await import('../moments/run-usage.ts');
-    await runUsage(options);
+    await runUsage(options, argument === undefined ? [] : [argument, ...more]);
   },
 });

@@ -1,5 +1,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { SelectionError } from '@etcd-ops/actions';
+import { UsageError } from '@etcd-ops/messages';
 import { decodeClusterName, EtcdOpsError, isEtcdOpsError, isKeyPart, nearestName } from '@etcd-ops/core';
 import { isRepository, shellWord } from '@etcd-ops/values';
 
@@ -10,6 +12,7 @@ const NAMES_SHOWN_MAX = 8;
  * not that the folder is missing, or that another repository there has a similar name.
  */
 export function explainFailure(error: unknown, options: Readonly<Record<string, unknown>>): unknown {
+  if (error instanceof SelectionError) return new UsageError([error.said]);
   const { bucket, clusterName, storageProvider, dataDir } = options;
   if (isEtcdOpsError(error, 'DISK_FAILED') && typeof dataDir === 'string' && !error.message.includes(dataDir)) {
     return new EtcdOpsError('DISK_FAILED', {

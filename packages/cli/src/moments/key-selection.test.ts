@@ -1,7 +1,10 @@
+import { selectKeys } from '@etcd-ops/actions';
 import { describe, expect, test } from 'vitest';
 import { getCommand } from '../commands/get.ts';
 import { readCommandLine } from '../command-line/command-line.ts';
-import { selectKeys, withDeletion } from './key-selection.ts';
+import { withDeletion } from './key-selection.ts';
+import { settleWords, type WordOptions } from './selection-words.ts';
+import { requestOf } from './wanted-keys.ts';
 
 interface Chosen {
   from: string | undefined;
@@ -12,10 +15,13 @@ interface Chosen {
 async function choose(line: readonly string[], environment = {}): Promise<Chosen> {
   const read = await readCommandLine(getCommand, line, environment);
   if (read.kind === 'help') throw new Error('help was asked for');
-  const selection = selectKeys(read.argument, read.more[0], read.options);
-  const [from, to] = [selection.range.from, selection.range.to].map(
-    (key) => key && Buffer.from(key).toString('latin1'),
+  const words = read.argument === undefined ? [] : [read.argument, ...read.more];
+  const selection = requestOf(
+    await settleWords(read.options as WordOptions & Record<string, unknown>, words, undefined),
+    { end: true },
   );
+  const [range] = (await selectKeys(selection, { sources: { moments: [] } })).ranges;
+  const [from, to] = [range!.from, range!.to].map((key) => key && Buffer.from(key).toString('latin1'));
   return { from, to, options: withDeletion(read.options, selection) };
 }
 
@@ -28,6 +34,10 @@ describe('selection of keys', () => {
     { line: ['--prefix=/a'], from: '/a', to: '/b' },
     { line: ['/a', '--prefix', '-w', 'json'], from: '/a', to: '/b' },
     { line: ['--prefix', 'true'], from: 'true', to: 'truf' },
+    { line: ['/a', '--prefix=true'], from: '/a', to: '/b' },
+    { line: ['--prefix=false', '/a'], from: '/a', to: '/a\0' },
+    { line: ['--prefix', '/a b '], from: '/a b ', to: '/a b!' },
+    { line: ['--prefix', '"a"'], from: '"a"', to: '"a#' },
     { line: ['--prefix'], from: '', to: undefined },
     { line: ['', '--prefix'], from: '', to: undefined },
     { line: ['--prefix', ''], from: '', to: undefined },
@@ -56,5 +66,11 @@ describe('selection of keys', () => {
     expect(ofPrefix.options).not.toHaveProperty('beforeDelete');
     expect((await choose(['/a', '--before-delete', '/b'])).options).toMatchObject({ beforeDelete: '/b' });
     await expect(choose(['/a', '/c', '--before-delete'])).rejects.toThrow('whose deletion');
+  });
+});
+
+test('a prefix that a second one replaces is named', async () => {
+  expect(await readCommandLine(getCommand, ['--prefix', '/a', '--prefix', '/b'], {})).toMatchObject({
+    notes: ['--prefix /a has no effect: only the last one counts.'],
   });
 });

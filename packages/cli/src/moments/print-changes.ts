@@ -15,6 +15,8 @@ interface Printed<Change extends KeyChange> {
   before: ComparedSide;
   after: ComparedSide;
   changes: AsyncIterable<Change> | Iterable<Change>;
+  /** Fails for a misspelt key, about which "No key differs" would mislead. */
+  requireFound?: (read: { isEmpty: boolean }) => Promise<void>;
   /** Absent: no values are printed. */
   valuesOf?: ((change: Change) => ValuesOfChange | Promise<ValuesOfChange>) | undefined;
 }
@@ -56,13 +58,15 @@ export async function printChanges<Change extends KeyChange>(
     }
   }
   const { created, changed, deleted } = counts;
+  const total = created + changed + deleted;
+  if (total === 0) await compared.requireFound?.({ isEmpty: true });
   if (isJson) await output.write(`\n],"created":${created},"changed":${changed},"deleted":${deleted}}\n`);
   else {
-    const total = created + changed + deleted;
     const sum = `${formatCount(created)} created, ${formatCount(changed)} changed, ${formatCount(deleted)} deleted`;
     await output.write(total === 0 ? 'No key differs.\n' : `\n${formatNumberOf(total, 'key')}: ${sum}\n`);
   }
   await output.flush();
+  if (total > 0) await compared.requireFound?.({ isEmpty: false });
   decryption?.assertAllDecrypted();
 }
 

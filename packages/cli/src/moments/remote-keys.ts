@@ -1,3 +1,4 @@
+import type { KeysRequest } from '@etcd-ops/actions';
 import { getAnswerSchema, joinEntries, readPages, type GetAnswer } from '@etcd-ops/bus';
 import { EtcdOpsError, keyBytes, type KeyValue, type MomentFacts, type MomentKey } from '@etcd-ops/core';
 import type { GetOptions } from './get-options.ts';
@@ -15,8 +16,7 @@ import type { ReadableKeys } from './sorted-keys.ts';
 type Pages = AsyncGenerator<GetAnswer, void, undefined>;
 
 export interface RemoteKeysOptions {
-  argument: string | undefined;
-  end: string | undefined;
+  selection: KeysRequest;
   /** Values are not needed. */
   isBare: boolean;
   signal: AbortSignal;
@@ -25,16 +25,12 @@ export interface RemoteKeysOptions {
 /** Asks the restorers for the keys that the flags select. */
 export async function openRemoteKeys(
   options: GetOptions,
-  { argument, end, isBare, signal }: RemoteKeysOptions,
+  { selection, isBare, signal }: RemoteKeysOptions,
 ): Promise<ReadableKeys & AsyncDisposable> {
   await using opening = new AsyncDisposableStack();
   const reader = opening.use(await connectReader(options));
-  const { fromKey = false, countOnly, limit, sortBy, order } = options;
-  const keys = {
-    ...keysFields(options, argument),
-    ...(end === undefined ? {} : { end }),
-    ...(fromKey ? { fromKey } : {}),
-  };
+  const { countOnly, limit, sortBy, order } = options;
+  const keys = keysFields(selection);
   const request = {
     ...reader.cluster,
     ...keys,

@@ -1,8 +1,8 @@
+import { namesObjects, SelectionError, type KeysRequest } from '@etcd-ops/actions';
 import type { Bus, MomentDescription } from '@etcd-ops/bus';
 import { EtcdOpsError, type MomentFacts } from '@etcd-ops/core';
 import { inboxRole, natsAccess, requestOptions } from '@etcd-ops/daemon';
 import { sentWarningsIn, terminalLanguage } from '@etcd-ops/messages';
-import type { KubernetesOptions } from '../options/kubernetes-options.ts';
 import type { MomentOptions } from '../options/moment-options.ts';
 import type { RemoteReadOptions } from '../options/nats-options.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
@@ -47,14 +47,39 @@ export async function connectReader(options: RemoteOptions): Promise<RemoteReade
 }
 
 /** The fields of a request that select keys. */
-export function keysFields(
-  { prefix, namespace, kind, objectName, registryPrefix }: { prefix?: string } & KubernetesOptions,
-  argument?: string,
-): object {
-  // `KEY --prefix`, as in etcdctl.
-  const words = prefix === undefined ? { key: argument } : { prefix: argument ?? prefix };
-  const isByObject = (namespace ?? kind ?? objectName) !== undefined;
-  return given({ ...words, namespace, kind, objectName, ...(isByObject ? { registryPrefix } : {}) });
+export function keysFields(request: KeysRequest): object {
+  const { fromKey, registryPrefix, ...words } = request;
+  return given({
+    ...words,
+    fromKey: fromKey || undefined,
+    registryPrefix: namesObjects(request) ? registryPrefix : undefined,
+  });
+}
+
+/**
+ * Asks the restorers whether what a request names has ever existed, after an empty answer.
+ * @throws SelectionError when it has not.
+ */
+export async function requireFoundRemotely(
+  request: KeysRequest,
+  options: RemoteOptions,
+  signal: AbortSignal,
+): Promise<void> {
+  const { key, end, fromKey, namespace, kind, objectName, registryPrefix } = request;
+  const isOneKey = key !== undefined && end === undefined && fromKey !== true;
+  const names = [...(objectName ?? []), ...(kind?.filter((word) => word.includes('/')) ?? [])];
+  if (!isOneKey && names.length === 0 && namespace === undefined) return;
+  const named =
+    names.length === 0 ? { key, namespace, registryPrefix } : { namespace, kind, objectName, registryPrefix };
+  await using reader = await connectReader(options);
+  const { readRemoteHistory } = await import('./remote-lists.ts');
+  const { entries } = await readRemoteHistory(reader, { ...reader.cluster, ...keysFields(named) }, signal);
+  for await (const _ of entries) return;
+  const what = key ?? (names.length === 0 ? namespace! : names).join(', ');
+  throw new SelectionError(
+    { en: `"${what}" is found nowhere on the newest timeline`, zh: `最新的时间线中找不到 "${what}"` },
+    { en: 'Check the spelling, and the name of the cluster.', zh: '请检查拼写与集群名称。' },
+  );
 }
 
 /** The fields of a request that select a moment. */

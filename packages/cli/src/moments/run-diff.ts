@@ -1,3 +1,4 @@
+import { momentSource, namesObjects, type KeySource, type KeysRequest } from '@etcd-ops/actions';
 import {
   compareMoments,
   compareStates,
@@ -5,7 +6,7 @@ import {
   openMoment,
   planRestoreFrom,
   type Comparison,
-  type KeySelection,
+  type KeyChange,
   type Moment,
   type RestorePlan,
 } from '@etcd-ops/core';
@@ -17,15 +18,17 @@ import { ProgressLine } from '../output/progress-line.ts';
 import { momentCacheOf } from './cache-env.ts';
 import { namesFile } from './database-file.ts';
 import type { SelectionOptions } from './key-selection.ts';
-import type { MomentWord } from '@etcd-ops/values';
+import { parseMomentWord, TimeError, type MomentWord } from '@etcd-ops/values';
 import { readMomentWord } from '../store/read-moment-word.ts';
 import { openRepository, type ReadableRepository } from './open-repository.ts';
 import { openSource, type SourceOptions } from './open-source.ts';
 import { printChanges, valuesIn } from './print-changes.ts';
 import type { RemoteChange } from './remote-lists.ts';
-import { connectReader, given, keysFields, remoteWord } from './remote-reads.ts';
+import { connectReader, given, keysFields, remoteWord, requireFoundRemotely } from './remote-reads.ts';
 import { noteOtherTimelines, noteRestoreBetween } from './timeline-notes.ts';
-import { wantedOrAll } from './wanted-keys.ts';
+import { historyOfFlags, newestOfFlags } from './flag-sources.ts';
+import { settleWords } from './selection-words.ts';
+import { requestOf, wantedKeys, type WantedKeys } from './wanted-keys.ts';
 
 export interface DiffOptions
   extends
@@ -40,28 +43,57 @@ export interface DiffOptions
 }
 
 /** Prints which keys were created, changed and deleted between two moments. */
-export async function runDiff(options: DiffOptions, from: string, to = 'latest'): Promise<void> {
-  const selection = await wantedOrAll(options);
-  const [before, after] = [await readMomentWord(from, options), await readMomentWord(to, options)];
+export async function runDiff(typed: DiffOptions, from: string, more: readonly string[]): Promise<void> {
+  const [to, words] = splitArguments(typed, more);
+  const [before, after] = [await readMomentWord(from, typed), await readMomentWord(to, typed)];
   using cancel = cancelOnSignal();
-  const { signal } = cancel;
-  if (options.nats !== undefined) return await diffRemotely(before, after, options, signal);
   await using opened = new AsyncDisposableStack();
-  const context = { options, selection, signal, opened };
-  const compared = namesFile(options)
+  const { signal } = cancel;
+  const settled = await settleWords(
+    typed,
+    words,
+    typed.nats === undefined ? newestOfFlags(typed, { opened, signal }) : undefined,
+  );
+  const [{ options }, request] = [settled, requestOf(settled, { nothing: true })];
+  if (options.nats !== undefined) return await diffRemotely(before, after, options, { selection: request, signal });
+  const history = historyOfFlags(options, { opened, signal });
+  const select = (sides: KeySource[]): Promise<WantedKeys> =>
+    wantedKeys(request, options, { sources: { moments: sides, history } });
+  const context = { options, select, signal, opened };
+  const { compared, wanted } = namesFile(options)
     ? await compareInFile(before, after, context)
     : await compareInRepository(before, after, context);
   const { moments } = compared;
-  const isWithValues = options.values && moments !== undefined;
-  await printChanges({ ...compared, ...(isWithValues ? { valuesOf: (one) => valuesIn(moments, one) } : {}) }, options);
+  const values =
+    options.values && moments !== undefined ? { valuesOf: (one: KeyChange) => valuesIn(moments, one) } : {};
+  await printChanges({ ...compared, ...values, requireFound: wanted.requireFound }, options);
   if (after.kind === 'latest') noteRestoreBetween(compared);
+}
+
+/** The second argument is the later moment, unless it is none and can be a key or a kind: `diff 10m /app/ --prefix`, `diff 10m cm -A`. */
+function splitArguments(options: DiffOptions, more: readonly string[]): [to: string, words: readonly string[]] {
+  const [second, ...rest] = more;
+  if (second === undefined) return ['latest', []];
+  const isKind =
+    (options.allNamespaces || namesObjects(options)) && /^[a-z][\w.,/-]*$/i.test(second) && !isMoment(second);
+  return second.startsWith('/') || isKind ? ['latest', more] : [second, rest];
+}
+
+function isMoment(word: string): boolean {
+  try {
+    parseMomentWord(word, { nowMs: Date.now() });
+    return true;
+  } catch (error) {
+    if (error instanceof TimeError) return false;
+    throw error;
+  }
 }
 
 async function diffRemotely(
   before: MomentWord,
   after: MomentWord,
   options: DiffOptions,
-  signal: AbortSignal,
+  { selection, signal }: { selection: KeysRequest; signal: AbortSignal },
 ): Promise<void> {
   const { timeline, values } = options;
   await using reader = await connectReader(options);
@@ -69,25 +101,37 @@ async function diffRemotely(
     ...reader.cluster,
     from: remoteWord(before),
     to: remoteWord(after),
-    ...keysFields(options),
+    ...keysFields(selection),
     ...given({ timeline, allowOlder: options.allowOlder ? true : undefined, values: values ? true : undefined }),
   };
   const { readRemoteChanges } = await import('./remote-lists.ts');
   const compared = await readRemoteChanges(reader, request, signal);
-  await printChanges<RemoteChange>({ ...compared, ...(values ? { valuesOf: (one) => one.values } : {}) }, options);
+  const requireFound = async ({ isEmpty }: { isEmpty: boolean }): Promise<void> => {
+    if (isEmpty) await requireFoundRemotely(selection, options, signal);
+  };
+  await printChanges<RemoteChange>(
+    { ...compared, requireFound, ...(values ? { valuesOf: (one) => one.values } : {}) },
+    options,
+  );
   if (after.kind === 'latest') noteRestoreBetween(compared);
+}
+
+interface Compared {
+  compared: Comparison;
+  wanted: WantedKeys;
 }
 
 interface Context {
   options: DiffOptions;
-  selection: KeySelection;
+  /** Looks the words of the selection up in the two sides, the later one first. */
+  select: (sides: KeySource[]) => Promise<WantedKeys>;
   signal: AbortSignal;
   /** Closed after all output is printed. */
   opened: AsyncDisposableStack;
 }
 
-async function compareInFile(before: MomentWord, after: MomentWord, context: Context): Promise<Comparison> {
-  const { options, selection, signal, opened } = context;
+async function compareInFile(before: MomentWord, after: MomentWord, context: Context): Promise<Compared> {
+  const { options, select, signal, opened } = context;
   const file = opened.use(await openSource(options, signal));
   const momentAt = async (word: MomentWord): Promise<Moment> => {
     if (word.kind === 'live') return await openLive(context);
@@ -98,14 +142,14 @@ async function compareInFile(before: MomentWord, after: MomentWord, context: Con
       remedy: 'Name revisions of it, latest or live.',
     });
   };
-  return compareMoments(await momentAt(before), await momentAt(after), {
-    selection,
-    isOneHistory: before.kind !== 'live' && after.kind !== 'live',
-  });
+  const [earlier, later] = [await momentAt(before), await momentAt(after)];
+  const wanted = await select([later, earlier].map((moment) => momentSource(() => Promise.resolve(moment))));
+  const isOneHistory = before.kind !== 'live' && after.kind !== 'live';
+  return { compared: compareMoments(earlier, later, { selection: wanted, isOneHistory }), wanted };
 }
 
-async function compareInRepository(before: MomentWord, after: MomentWord, context: Context): Promise<Comparison> {
-  const { options, selection, signal, opened } = context;
+async function compareInRepository(before: MomentWord, after: MomentWord, context: Context): Promise<Compared> {
+  const { options, select, signal, opened } = context;
   const repository = opened.use(await openRepository(options, signal));
   const { store, inventory, identities } = repository;
   const planOf = async (word: MomentWord): Promise<RestorePlan | undefined> => {
@@ -119,21 +163,30 @@ async function compareInRepository(before: MomentWord, after: MomentWord, contex
     noteOtherTimelines(plan);
     return plan;
   };
+  const [earlier, later] = [await planOf(before), await planOf(after)];
+  const opening = new Map<RestorePlan | undefined, Promise<Moment>>();
+  const open = (plan: RestorePlan | undefined): Promise<Moment> => {
+    if (!opening.has(plan)) {
+      opening.set(plan, plan === undefined ? openLive(context) : openPlanned(repository, plan, context));
+    }
+    return opening.get(plan)!;
+  };
+  const wanted = await select([later, earlier].map((plan) => momentSource(() => open(plan))));
   const line = new ProgressLine(process.stderr, options.progress);
   try {
-    return await compareStates({
+    const compared = await compareStates({
       store,
       inventory,
       identities,
       signal,
-      selection,
+      selection: wanted,
       values: options.values,
-      before: await planOf(before),
-      after: await planOf(after),
-      open: async (plan) =>
-        plan === undefined ? await openLive(context) : await openPlanned(repository, plan, context),
+      before: earlier,
+      after: later,
+      open,
       onBytes: (done, total) => line.update('deltas', done, total),
     });
+    return { compared, wanted };
   } finally {
     line.clear();
   }

@@ -1,3 +1,4 @@
+import { momentSource, namesObjects, type KeysRequest } from '@etcd-ops/actions';
 import {
   loadKubernetes,
   selectedMoment,
@@ -8,47 +9,95 @@ import {
 } from '@etcd-ops/core';
 import { ByteOutput } from '../output/byte-output.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
+import { say } from '../output/say.ts';
 import type { GetOptions } from './get-options.ts';
 import { withDeletion } from './key-selection.ts';
 import { openDecryption } from './open-decryption.ts';
 import { openSource } from './open-source.ts';
 import { pairPrinter, type PairPrinter } from './print-pairs.ts';
 import type { RemoteKeysOptions } from './remote-keys.ts';
+import { requireFoundRemotely } from './remote-reads.ts';
 import { sortedRange, type ReadableKeys } from './sorted-keys.ts';
-import { wantedKeys } from './wanted-keys.ts';
+import { historyOfFlags, newestOfFlags, type SourcesContext } from './flag-sources.ts';
+import { settleWords } from './selection-words.ts';
+import { requestOf, wantedKeys, type WantedKeys } from './wanted-keys.ts';
 
 const NOTHING = new Uint8Array(0);
 
 /** Prints keys and values of a moment as `etcdctl get` does. */
-export async function runGet(
-  options: GetOptions,
-  argument: string | undefined,
-  end: string | undefined,
-): Promise<void> {
-  const wanted = await wantedKeys(options, argument, end);
-  const kubernetes = options.output === 'yaml' ? await loadKubernetes() : wanted.kubernetes;
+export async function runGet(options: GetOptions, words: readonly string[]): Promise<void> {
   const decryption = await openDecryption(options);
   using cancel = cancelOnSignal();
-  const { signal } = cancel;
-  const settled = withDeletion(options, wanted);
-  await using source =
-    options.nats === undefined
-      ? selectedMoment(await (options.live ? openLive : openSource)(settled, signal), wanted)
-      : await openRemote(settled, { argument, end, isBare: isBare(options), signal });
+  await using opened = new AsyncDisposableStack();
+  const context = { opened, signal: cancel.signal };
+  const { source, request, requireFound } = await (options.nats === undefined ? readHere : readRemotely)(
+    options,
+    words,
+    context,
+  );
   const output = new ByteOutput(process.stdout);
+  let printed: number | undefined;
   if (options.countOnly && options.output === 'simple') await output.write(`${await countKeys(source)}\n`);
   else {
-    const plain = await printerOf(options, kubernetes);
+    const isObjects = options.output === 'yaml' || namesObjects(request);
+    const plain = await printerOf(options, isObjects ? await loadKubernetes() : undefined);
     const printer: PairPrinter =
       decryption === undefined
         ? plain
         : { ...plain, pair: (pair, isFirst) => plain.pair(decryption.pair(pair), isFirst) };
-    const printed = await printPairs(source, { options, output, printer });
-    // kubectl says so, too; etcdctl prints nothing for keys.
-    if (printed === 0 && wanted.kubernetes !== undefined) tell(`No such object at revision ${source.facts.revision}`);
+    printed = await printPairs(source, { options, output, printer });
   }
   await output.flush();
   decryption?.assertAllDecrypted();
+  // A count is how a script asks whether a key exists, so none is an answer there.
+  if (printed !== undefined) await requireFound({ isEmpty: printed === 0 });
+  if (printed === 0 && request.prefix === undefined) sayNone(request, source.facts.revision);
+}
+
+interface Read {
+  source: ReadableKeys;
+  request: KeysRequest;
+  requireFound: WantedKeys['requireFound'];
+}
+
+async function readHere(given: GetOptions, words: readonly string[], context: SourcesContext): Promise<Read> {
+  const { opened, signal } = context;
+  let opening: Promise<Moment> | undefined;
+  const open = (options: GetOptions): Promise<Moment> =>
+    (opening ??= (options.live ? openLive : openSource)(options, signal).then((moment) => opened.use(moment)));
+  // The moment before a deletion is known only after the selection.
+  const isBeforeDeletion = given.beforeDelete === '';
+  const moment = isBeforeDeletion ? newestOfFlags(given, context) : momentSource(() => open(given));
+  const history = given.live ? undefined : historyOfFlags(given, context);
+  const settled = await settleWords(given, words, moment);
+  const request = requestOf(settled, { end: true });
+  const labels = isBeforeDeletion ? { sources: [history!] } : {};
+  const wanted = await wantedKeys(request, given, { sources: { moments: [moment], history }, labels });
+  const options = withDeletion({ ...settled.options, ...(wanted.kinds && { kind: wanted.kinds }) }, request);
+  return { source: selectedMoment(await open(options), wanted), request, requireFound: wanted.requireFound };
+}
+
+async function readRemotely(
+  given: GetOptions,
+  words: readonly string[],
+  { opened, signal }: SourcesContext,
+): Promise<Read> {
+  const settled = await settleWords(given, words, undefined);
+  const request = requestOf(settled, { end: true });
+  const options = withDeletion(settled.options, request);
+  const source = opened.use(await openRemote(options, { selection: request, isBare: isBare(options), signal }));
+  const requireFound = async ({ isEmpty }: { isEmpty: boolean }): Promise<void> => {
+    if (isEmpty) await requireFoundRemotely(request, options, signal);
+  };
+  return { source, request, requireFound };
+}
+
+function sayNone(request: KeysRequest, revision: number): void {
+  const isObjects = namesObjects(request);
+  say({
+    en: `No such ${isObjects ? 'object' : 'key'} at revision ${revision}`,
+    zh: `revision ${revision} 没有这样的${isObjects ? '对象' : ' key'}`,
+  });
 }
 
 function tell(text: string): void {

@@ -1,3 +1,4 @@
+import type { KeysRequest } from '@etcd-ops/actions';
 import {
   EtcdOpsError,
   historyOfFile,
@@ -18,9 +19,11 @@ import type { SelectionOptions } from './key-selection.ts';
 import { openRepository, type RepositorySourceOptions } from './open-repository.ts';
 import { namesFile, openDatabaseFile } from './database-file.ts';
 import { printHistory } from './print-history.ts';
-import { connectReader, given, isoTime, keysFields } from './remote-reads.ts';
+import { connectReader, given, isoTime, keysFields, requireFoundRemotely } from './remote-reads.ts';
 import { noteEarlierTimeline } from './timeline-notes.ts';
-import { wantedKeys } from './wanted-keys.ts';
+import { historyOfFlags } from './flag-sources.ts';
+import { settleWords } from './selection-words.ts';
+import { requestOf, wantedKeys, type WantedKeys } from './wanted-keys.ts';
 
 export interface HistoryOptions
   extends
@@ -41,12 +44,16 @@ export interface HistoryOptions
 }
 
 /** Prints every revision that changed a key, or the keys of a prefix, oldest first. */
-export async function runHistory(options: HistoryOptions, argument: string | undefined): Promise<void> {
-  const wanted = await wantedKeys(options, argument);
-  const selection = { range: spanOf(wanted), isSelected: wanted.isSelected };
+export async function runHistory(typed: HistoryOptions, words: readonly string[]): Promise<void> {
   using cancel = cancelOnSignal();
+  await using opened = new AsyncDisposableStack();
   const { signal } = cancel;
-  if (options.nats !== undefined) return await historyRemotely(options, argument, signal);
+  const history = historyOfFlags(typed, { opened, signal });
+  const settled = await settleWords(typed, words, typed.nats === undefined ? history : undefined);
+  const [{ options }, request] = [settled, requestOf(settled)];
+  if (options.nats !== undefined) return await historyRemotely(options, request, signal);
+  const wanted = await wantedKeys(request, options, { sources: { moments: [history] } });
+  const selection = { range: spanOf(wanted), isSelected: wanted.isSelected };
   const line = new ProgressLine(process.stderr, options.progress);
   const onProgress = (phase: string, done: number, total: number): void => line.update(phase, done, total);
   if (namesFile(options)) {
@@ -54,7 +61,8 @@ export async function runHistory(options: HistoryOptions, argument: string | und
       throw new EtcdOpsError('USAGE', { message: 'A file has no times: --since is for repositories' });
     }
     await using file = await openDatabaseFile(options, { signal, onProgress });
-    return await printHistory(historyOfFile(file.path, { ...selection, to: options.revision, signal }), {}, options);
+    const stored = historyOfFile(file.path, { ...selection, to: options.revision, signal });
+    return await printHistory(checked(stored, wanted.requireFound), {}, options);
   }
   await using repository = await openRepository(options, signal);
   const { store, inventory, identities } = repository;
@@ -78,26 +86,29 @@ export async function runHistory(options: HistoryOptions, argument: string | und
   });
   const captured = Math.max(...timeline.fulls.map((full) => full.revision), ...timeline.deltas.map(({ last }) => last));
   const all = options.live ? withLive(entries, options, { selection: wanted, after: captured, signal }) : entries;
-  await printHistory(clearing(all, line), { cluster: inventory.cluster, timeline: timeline.timeline }, options);
+  await printHistory(
+    checked(clearing(all, line), wanted.requireFound),
+    { cluster: inventory.cluster, timeline: timeline.timeline },
+    options,
+  );
   if (options.timeline === undefined) noteEarlierTimeline(timeline.timeline, inventory.timelines.at(-2)?.timeline);
 }
 
-async function historyRemotely(
-  options: HistoryOptions,
-  argument: string | undefined,
-  signal: AbortSignal,
-): Promise<void> {
+async function historyRemotely(options: HistoryOptions, selection: KeysRequest, signal: AbortSignal): Promise<void> {
   const { since, time, revision, timeline: wanted, diff } = options;
   await using reader = await connectReader(options);
   const span = { since: isoTime(since), time: isoTime(time), revision, timeline: wanted };
   const request = {
     ...reader.cluster,
-    ...keysFields(options, argument),
+    ...keysFields(selection),
     ...given({ ...span, values: diff || undefined }),
   };
   const { readRemoteHistory } = await import('./remote-lists.ts');
   const { timeline, entries } = await readRemoteHistory(reader, request, signal);
-  await printHistory(entries, { cluster: options.clusterName, timeline }, options);
+  const found = checked(entries, async ({ isEmpty }) => {
+    if (isEmpty) await requireFoundRemotely(selection, options, signal);
+  });
+  await printHistory(found, { cluster: options.clusterName, timeline }, options);
 }
 
 async function* withLive(
@@ -117,4 +128,17 @@ async function* clearing(entries: AsyncIterable<HistoryEntry>, line: ProgressLin
     yield entry;
   }
   line.clear();
+}
+
+/** An empty history of a misspelt key fails before it is called empty. */
+async function* checked(
+  entries: AsyncIterable<HistoryEntry>,
+  requireFound: WantedKeys['requireFound'],
+): AsyncGenerator<HistoryEntry> {
+  let isEmpty = true;
+  for await (const entry of entries) {
+    isEmpty = false;
+    yield entry;
+  }
+  await requireFound({ isEmpty });
 }

@@ -13,5 +13,5 @@ test('a table without rows has no heading', () => {
 });
 
 test.each(['latest', 'live'])('%s is no earlier moment', async (since) => {
-  await expect(runUsage({ since } as UsageOptions)).rejects.toThrow(`--since ${since} names no earlier moment`);
+  await expect(runUsage({ since } as UsageOptions, [])).rejects.toThrow(`--since ${since} names no earlier moment`);
 });

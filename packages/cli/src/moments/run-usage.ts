@@ -1,3 +1,4 @@
+import { momentSource, type KeySources, type KeysRequest } from '@etcd-ops/actions';
 import {
   EtcdOpsError,
   keyText,
@@ -18,8 +19,10 @@ import type { SelectionOptions } from './key-selection.ts';
 import type { MomentWord } from '@etcd-ops/values';
 import { readMomentWord } from '../store/read-moment-word.ts';
 import { openSource, type SourceOptions } from './open-source.ts';
-import { connectReader, given, keysFields, momentFields, remoteWord } from './remote-reads.ts';
-import { wantedOrAll } from './wanted-keys.ts';
+import { connectReader, given, keysFields, momentFields, remoteWord, requireFoundRemotely } from './remote-reads.ts';
+import { historyOfFlags } from './flag-sources.ts';
+import { settleWords } from './selection-words.ts';
+import { requestOf, wantedKeys } from './wanted-keys.ts';
 
 export interface UsageOptions extends SourceOptions, SelectionOptions, KubernetesOptions, RemoteReadOptions {
   depth: number;
@@ -38,32 +41,57 @@ interface Usage {
 }
 
 /** Prints how much space each prefix takes, and the most frequently written keys. */
-export async function runUsage(options: UsageOptions): Promise<void> {
-  const earlier = options.since === undefined ? undefined : await readEarlier(options.since, options);
+export async function runUsage(typed: UsageOptions, words: readonly string[]): Promise<void> {
+  const earlier = typed.since === undefined ? undefined : await readEarlier(typed.since, typed);
   using cancel = cancelOnSignal();
-  const usage = await (options.nats === undefined ? readUsage : askForUsage)(options, earlier, cancel.signal);
+  await using opened = new AsyncDisposableStack();
+  const { signal } = cancel;
+  let opening: Promise<StoredMoment> | undefined;
+  const open = (): Promise<StoredMoment> => (opening ??= openSource(typed, signal).then((one) => opened.use(one)));
+  const sources = { moments: [momentSource(open)], history: historyOfFlags(typed, { opened, signal }) };
+  const settled = await settleWords(typed, words, typed.nats === undefined ? sources.moments[0] : undefined);
+  // The space of one key says little, so a key is a prefix here.
+  const prefix = settled.options.prefix === undefined ? settled.keys[0] : undefined;
+  const keys = settled.keys.slice(prefix === undefined ? 0 : 1);
+  const options = prefix === undefined ? settled.options : { ...settled.options, prefix };
+  const context = { request: requestOf({ options, keys }, { nothing: true }), sources, open, signal };
+  const usage = await (options.nats === undefined ? readUsage : askForUsage)(options, earlier, context);
   if (options.output === 'json') emitJson(documentOf(usage));
   else emitText(renderUsage(usage));
 }
 
-async function readUsage(options: UsageOptions, since: EarlierWord | undefined, signal: AbortSignal): Promise<Usage> {
+interface Context {
+  request: KeysRequest;
+  sources: KeySources;
+  open: () => Promise<StoredMoment>;
+  signal: AbortSignal;
+}
+
+async function readUsage(options: UsageOptions, since: EarlierWord | undefined, context: Context): Promise<Usage> {
   const { depth, limit } = options;
-  const selection = await wantedOrAll(options);
-  await using moment = await openSource(options, signal);
+  const { request, sources, open, signal } = context;
+  const selection = await wantedKeys(request, {}, { sources });
+  const moment = await open();
   await using before = since && (await openEarlier(moment, since, { options, signal }));
   const [now, earlier] = [selectedMoment(moment, selection), before && selectedMoment(before, selection)];
   const report = await reportUsage(now, earlier, { depth, limit });
+  await selection.requireFound({ isEmpty: report.total.revisions === 0 });
   return { report, facts: moment.facts, since: before?.facts.revision };
 }
 
-async function askForUsage(options: UsageOptions, since: EarlierWord | undefined, signal: AbortSignal): Promise<Usage> {
+async function askForUsage(
+  options: UsageOptions,
+  since: EarlierWord | undefined,
+  { request, signal }: Context,
+): Promise<Usage> {
   const { depth, limit } = options;
-  await wantedOrAll(options);
   await using reader = await connectReader(options);
   const own = given({ depth, limit, since: since && remoteWord(since) });
-  const asked = { ...keysFields(options), ...momentFields(options), ...own };
+  const asked = { ...keysFields(request), ...momentFields(options), ...own };
   const { readRemoteUsage } = await import('./remote-lists.ts');
-  return await readRemoteUsage(reader, { ...reader.cluster, ...asked }, signal);
+  const usage = await readRemoteUsage(reader, { ...reader.cluster, ...asked }, signal);
+  if (usage.report.total.revisions === 0) await requireFoundRemotely(request, options, signal);
+  return usage;
 }
 
 function documentOf({ report, facts, since }: Usage): object {

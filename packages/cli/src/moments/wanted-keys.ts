@@ -1,58 +1,72 @@
-import { loadKubernetes, selectionOfObjects, type KeySelection, type Kubernetes } from '@etcd-ops/core';
-import type { KubernetesOptions } from '../options/kubernetes-options.ts';
-import { UsageError } from '@etcd-ops/messages';
-import { selectKeys, type SelectionOptions } from './key-selection.ts';
+import {
+  NamedKeys,
+  namesObjects,
+  noKey,
+  selectKeys,
+  wrongKeys,
+  type KeysRequest,
+  type SelectContext,
+} from '@etcd-ops/actions';
+import type { KeySelection } from '@etcd-ops/core';
+import type { EncryptionAtRestOptions } from '../options/kubernetes-options.ts';
+import { say } from '../output/say.ts';
+import { openDecryption } from './open-decryption.ts';
+import type { SettledWords, WordOptions } from './selection-words.ts';
 
-export interface WantedOptions extends SelectionOptions, KubernetesOptions {}
-
-/** The selected keys, and how they were selected. */
 export interface WantedKeys extends KeySelection {
-  key?: string;
-  prefix?: string;
-  /** Set when Kubernetes objects were selected. */
-  kubernetes?: Kubernetes;
+  /** The kinds of the request, with the short names of custom resources written out. */
+  kinds: string[] | undefined;
+  /**
+   * Call it after reading, and before saying that there is nothing.
+   * @throws SelectionError for a key, object or namespace that is found nowhere.
+   */
+  requireFound: (read: { isEmpty: boolean }) => Promise<void>;
+}
+
+interface Takes {
+  /** A second key, before which the range ends. */
+  end?: boolean;
+  /** No selection at all, for every key. */
+  nothing?: boolean;
 }
 
 /**
- * Returns the keys that a command line selects by key, prefix or Kubernetes object.
- * @throws UsageError when it names none, or combines two ways.
+ * Returns the request of a command line.
+ * @throws SelectionError for too few or too many keys.
  */
-export async function wantedKeys(options: WantedOptions, argument?: string, end?: string): Promise<WantedKeys> {
-  if (!namesObjects(options, argument)) {
-    const { range, ...words } = selectKeys(argument, end, options);
-    return { ranges: [range], ...words };
+export function requestOf({ options, keys }: SettledWords<WordOptions>, takes: Takes = {}): KeysRequest {
+  const { prefix, fromKey, namespace, kind, objectName, selector, registryPrefix } = options;
+  const [key, end] = keys;
+  const stray = keys[takes.end === true ? 2 : 1];
+  if (stray !== undefined) {
+    throw wrongKeys({
+      en: `The key "${key}" is selected, but "${stray}" is given as well`,
+      zh: `已指定 key "${key}"，又多给了 "${stray}"`,
+    });
   }
-  const { namespace: namespaces, kind: kinds, objectName: names, registryPrefix: registryPrefixes } = options;
-  const kubernetes = await loadKubernetes();
-  const selector = kubernetes.selectObjects({ namespaces, kinds, names, registryPrefixes });
-  return { ...selectionOfObjects(selector), kubernetes };
+  const request = { key, end, fromKey, prefix, namespace, kind, objectName, selector, registryPrefix };
+  if (takes.nothing !== true && (key ?? prefix) === undefined && !namesObjects(request)) throw noKey();
+  return request;
 }
 
-/** The same for a command that reads every key by default. */
-export async function wantedOrAll(options: WantedOptions): Promise<WantedKeys> {
-  return options.prefix === undefined && !namesObjects(options, undefined)
-    ? { ranges: [{}] }
-    : await wantedKeys(options);
-}
-
-/** @throws UsageError when the flags select both keys and objects. */
-function namesObjects(
-  { namespace, kind, objectName, prefix }: Partial<WantedOptions>,
-  argument: string | undefined,
-): boolean {
-  const isByObject = (namespace ?? kind ?? objectName) !== undefined;
-  const keys = argument ?? prefix;
-  if (!isByObject || keys === undefined) return isByObject;
-  throw new UsageError([
-    {
-      message: {
-        en: `Both the key ${keys} and objects of Kubernetes are selected`,
-        zh: `同时指定了 key ${keys} 与 Kubernetes 对象`,
-      },
-      remedy: {
-        en: 'Name keys, or objects by --namespace, --kind and --object-name.',
-        zh: '请给出 key，或用 --namespace、--kind、--object-name 指定对象。',
-      },
+/**
+ * Returns the keys that a request selects in what this process reads.
+ * @throws SelectionError
+ */
+export async function wantedKeys(
+  request: KeysRequest,
+  options: EncryptionAtRestOptions,
+  { sources, labels }: SelectContext,
+): Promise<WantedKeys> {
+  const decryption = request.selector === undefined ? undefined : await openDecryption(options);
+  const decrypt = decryption && ((key: Buffer, value: Uint8Array): Uint8Array => decryption.value(key, value));
+  const selected = await selectKeys(request, { sources, labels: { ...labels, decrypt } });
+  const named = await NamedKeys.of(request, selected);
+  return {
+    ...named.selection,
+    kinds: selected.objects?.kinds?.slice(),
+    requireFound: async (read) => {
+      for (const note of await named.requireFound(sources, read)) say(note);
     },
-  ]);
+  };
 }

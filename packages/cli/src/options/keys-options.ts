@@ -3,9 +3,14 @@ import { bytes, choice, directory, duration, file, type Flag, type FlagSpec, tex
 import { momentFlags } from './moment-options.ts';
 import { repositoryFlags } from './repository-options.ts';
 
-/** A text flag whose value may be left out; it is then ''. */
+/** A flag for a key, which is never trimmed. Its value may be left out; it is then ''. */
 function maybeEmpty(spec: FlagSpec): Flag<string | undefined> {
-  return { ...text({ bare: '', ...spec }), parse: (given) => given };
+  return { ...text({ bare: '', form: 'verbatim', ...spec }), parse: (given) => given };
+}
+
+/** `--rev 0` is the newest revision for etcdctl. */
+export function withZeroForNewest(flag: Flag<number | undefined>): Flag<number | undefined> {
+  return { ...flag, parse: (given) => flag.parse(given) || undefined };
 }
 
 /** Selects keys: the same flags on every command that reads from a moment, with etcdctl's semantics. */
@@ -22,7 +27,7 @@ export const keysFlags = {
 /** Selects the moment to read: the flags of restore, plus --before-delete without a value for the selected keys. */
 export const readMomentFlags = {
   ...momentFlags,
-  revision: { ...momentFlags.revision, aliases: ['rev'] },
+  revision: withZeroForNewest({ ...momentFlags.revision, aliases: ['rev'] }),
   beforeDelete: maybeEmpty({
     section: 'point',
     value: 'key',

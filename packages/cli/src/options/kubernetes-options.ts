@@ -1,6 +1,6 @@
 import type { REGISTRY_PREFIX } from '@etcd-ops/core';
 import type { OptionsOf } from './define-command.ts';
-import { files, list } from './flag.ts';
+import { boolean, files, list, text } from './flag.ts';
 
 /** Selects keys as Kubernetes objects: the same flags on every command that reads a moment. */
 export const kubernetesFlags = {
@@ -23,6 +23,21 @@ export const kubernetesFlags = {
     aliases: ['name'],
     en: 'objects with these names',
     zh: '具有这些名称的对象',
+  }),
+  selector: text({
+    section: 'kubernetes',
+    short: 'l',
+    value: 'labels',
+    lineOnly: true,
+    en: 'objects with these labels, as for kubectl: app=web,tier!=db',
+    zh: '带有这些标签的对象，写法同 kubectl：app=web,tier!=db',
+  }),
+  allNamespaces: boolean({
+    section: 'kubernetes',
+    short: 'A',
+    lineOnly: true,
+    en: 'objects in any namespace; like -n and -l, it makes the arguments kinds and names: deploy web, deploy/web',
+    zh: '所有命名空间中的对象；与 -n、-l 一样，使参数表示类型与名称：deploy web、deploy/web',
   }),
   registryPrefix: list({
     section: 'kubernetes',

@@ -91,7 +91,8 @@ function withFound(command: Command, { options, uses, isSet }: Call, { cluster, 
   const isOpen = ([key, value]: [string, unknown]): boolean =>
     value !== undefined && key in command.flags && !isSet(key);
   // `cluster` takes the store and the name as the settings of a cluster to add or remove.
-  const offered = uses.repository === undefined && uses.etcd === undefined ? { stateDir: known.stateDir } : known;
+  const offered =
+    uses.fleet === 'shows' && (uses.repository ?? uses.etcd) === undefined ? { stateDir: known.stateDir } : known;
   if (cluster?.variables !== undefined) offerStoreVariables(cluster.variables);
   const completed: Record<string, unknown> = {
     ...options,

@@ -18,7 +18,9 @@ import {
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { terminalLanguage } from '@etcd-ops/messages';
 import { writerAccess } from '../daemon/writer-access.ts';
+import { historyOfFlags } from '../moments/flag-sources.ts';
 import { connectReader, factsOf } from '../moments/remote-reads.ts';
+import { settleWords } from '../moments/selection-words.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
@@ -49,10 +51,13 @@ interface Run {
 }
 
 /** Shows the plan, asks for confirmation, and reports what is back. */
-export async function runUndelete(options: UndeleteCommandOptions, keys: readonly string[]): Promise<void> {
-  const request = requestOf(options, keys);
+export async function runUndelete(typed: UndeleteCommandOptions, words: readonly string[]): Promise<void> {
   using cancel = cancelOnSignal();
   await using opened = new AsyncDisposableStack();
+  // A deleted key is in no newer moment, so the history tells whether `deploy` was ever a key.
+  const history = typed.nats === undefined ? historyOfFlags(typed, { opened, signal: cancel.signal }) : undefined;
+  const { options, keys } = await settleWords(typed, words, history);
+  const request = requestOf(options, keys);
   const run = { options, request, opened, signal: cancel.signal };
   if (options.output === 'yaml') return await printManifests(run);
   const door = await (options.nats === undefined ? localDoor : natsDoor)(run);

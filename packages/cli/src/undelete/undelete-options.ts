@@ -31,12 +31,10 @@ export interface UndeleteCommandOptions
  * @throws UsageError
  */
 export function requestOf(options: UndeleteCommandOptions, words: readonly string[]): UndeleteRequest {
-  const { namespace, kind, objectName, registryPrefix, destination, leasedKeys } = options;
-  // `KEY --prefix`, as in etcdctl.
-  const isPrefix = options.prefix === '' && words.length === 1;
-  const prefix = isPrefix ? words[0] : options.prefix;
-  const keys = isPrefix || words.length === 0 ? undefined : [...words];
-  if ([keys, prefix, namespace ?? kind ?? objectName].filter((way) => way !== undefined).length !== 1) {
+  const { namespace, kind, objectName, selector, registryPrefix, destination, leasedKeys } = options;
+  const { prefix } = options;
+  const keys = words.length === 0 ? undefined : [...words];
+  if ([keys, prefix, namespace ?? kind ?? objectName ?? selector].filter((way) => way !== undefined).length !== 1) {
     throw ambiguous();
   }
   const request = {
@@ -45,6 +43,7 @@ export function requestOf(options: UndeleteCommandOptions, words: readonly strin
     namespace,
     kind,
     objectName,
+    selector,
     registryPrefix,
     destination,
     overwrite: options.overwrite || undefined,

@@ -12,10 +12,13 @@ export async function* readChanges(
 ): AsyncGenerator<ReadPart, void, undefined> {
   const { from, to = 'latest', timeline, allowOlder, values = false } = request;
   const [before, after] = [momentOfWord(from, timeline), momentOfWord(to, timeline)];
-  const selection = await requestedKeys(request);
   const repository = await openRepository(request, context);
   const { store, inventory, identities } = repository;
   const { signal, onProgress } = context;
+  const earlier = await planRestoreFrom(store, inventory, before, { identities, signal, allowOlder });
+  const later = await planRestoreFrom(store, inventory, after, { identities, signal, allowOlder });
+  const sides = [later, earlier].map((plan) => ({ revision: plan.revision, timeline: plan.timeline }));
+  const selection = await requestedKeys(request, { repository, context, moments: sides });
   using opened = new DisposableStack();
   const compared = await compareStates({
     store,
@@ -24,8 +27,8 @@ export async function* readChanges(
     signal,
     selection,
     values,
-    before: await planRestoreFrom(store, inventory, before, { identities, signal, allowOlder }),
-    after: await planRestoreFrom(store, inventory, after, { identities, signal, allowOlder }),
+    before: earlier,
+    after: later,
     open: async (plan): Promise<Moment> => opened.use(await openPlanned(repository, plan!, context)).moment,
     onBytes: (bytesDone, bytesTotal) => onProgress({ phase: 'deltas', bytesDone, bytesTotal }),
   });

@@ -12,8 +12,9 @@ export async function* readHistory(
 ): AsyncGenerator<ReadPart, void, undefined> {
   const { since, time, revision, timeline: wanted, values = false } = request;
   if (time !== undefined && revision !== undefined) throw usage('Name a time or a revision to end with, not both');
-  const keys = await requestedKeys(request);
-  const { store, inventory, identities } = await openRepository(request, context);
+  const repository = await openRepository(request, context);
+  const keys = await requestedKeys(request, { repository, context });
+  const { store, inventory, identities } = repository;
   const { signal, onProgress } = context;
   const found = inventory.timelines.findLast(({ timeline }) => wanted === undefined || timeline === wanted);
   if (found === undefined || found.fulls.length + found.deltas.length === 0) throw noBackup(inventory, wanted);

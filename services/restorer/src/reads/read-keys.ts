@@ -6,8 +6,9 @@ import { requestedKeys } from './requested-keys.ts';
 
 /** Implements `etcdops.get`. */
 export async function* readKeys(request: GetRequest, context: ReadContext): AsyncGenerator<ReadPart, void, undefined> {
-  const keys = await requestedKeys(request);
-  using used = await openRequested(await openRepository(request, context), request, context);
+  const repository = await openRepository(request, context);
+  const keys = await requestedKeys(request, { repository, context, moments: [request] });
+  using used = await openRequested(repository, request, context);
   const moment = selectedMoment(used.moment, keys);
   yield { facts: { moment: describeMoment(moment.facts) } };
   const { keysOnly = false, countOnly = false, limit = Infinity } = request;

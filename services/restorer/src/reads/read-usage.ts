@@ -14,8 +14,8 @@ export async function* readUsage(
   context: ReadContext,
 ): AsyncGenerator<ReadPart, void, undefined> {
   const { since, depth = DEPTH, limit = LIMIT } = request;
-  const keys = await requestedKeys(request);
   const repository = await openRepository(request, context);
+  const keys = await requestedKeys(request, { repository, context, moments: [request] });
   using used = await openRequested(repository, request, context);
   using earlier = since === undefined ? undefined : await openRequested(repository, earlierOf(since, used), context);
   const moment = selectedMoment(used.moment, keys);

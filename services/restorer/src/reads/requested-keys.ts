@@ -1,49 +1,31 @@
-import {
-  EtcdOpsError,
-  keyBytes,
-  loadKubernetes,
-  keyAfter,
-  prefixRange,
-  selectionOfObjects,
-  type KeySelection,
-} from '@etcd-ops/core';
+import { momentSource, repositorySource, selectKeys, type KeysRequest } from '@etcd-ops/actions';
+import { EtcdOpsError, makeScratch, type KeySelection } from '@etcd-ops/core';
+import { openRequested, type MomentRequest, type ReadContext, type ReadRepository } from './read-context.ts';
 
-export interface RequestedKeys {
-  key?: string;
-  prefix?: string;
-  end?: string;
-  fromKey?: boolean;
-  namespace?: string[];
-  kind?: string[];
-  objectName?: string[];
-  registryPrefix?: string[];
+interface Lookup {
+  repository: ReadRepository;
+  context: ReadContext;
+  /** The moments that the request reads, in which kinds and labels are looked up; absent: all of its history. */
+  moments?: readonly MomentRequest[];
 }
 
 /**
  * The keys that a request selects; all of them when it names none.
- * @throws EtcdOpsError USAGE for fields that exclude each other.
+ * @throws EtcdOpsError USAGE for fields that exclude each other, and for a kind that the cluster never had.
  */
-export async function requestedKeys(request: RequestedKeys): Promise<KeySelection> {
-  const { key, prefix, end, fromKey = false, namespace, kind, objectName, registryPrefix } = request;
-  const isByObject = (namespace ?? kind ?? objectName) !== undefined;
-  if ([key, prefix, isByObject || undefined].filter((one) => one !== undefined).length > 1) {
-    throw usage('Name a key, a prefix, or objects by namespace, kind and objectName');
-  }
-  if ((end !== undefined || fromKey) && key === undefined) throw usage('end and fromKey need a key to begin with');
-  if (key === '' && end === undefined && !fromKey) throw usage('The key is empty');
-  if (end !== undefined && fromKey) throw usage('fromKey reads up to the last key: leave end away');
-  if (isByObject) {
-    const { selectObjects } = await loadKubernetes();
-    const registryPrefixes = registryPrefix;
-    return selectionOfObjects(
-      selectObjects({ namespaces: namespace, kinds: kind, names: objectName, registryPrefixes }),
-    );
-  }
-  if (prefix !== undefined) return { ranges: [prefixRange(keyBytes(prefix))] };
-  if (key === undefined) return { ranges: [{}] };
-  const from = keyBytes(key);
-  if (fromKey) return { ranges: [{ from }] };
-  return { ranges: [{ from, to: end === undefined ? keyAfter(from) : keyBytes(end) }] };
+export async function requestedKeys(
+  request: KeysRequest,
+  { repository, context, moments }: Lookup,
+): Promise<KeySelection> {
+  await using opened = new AsyncDisposableStack();
+  const needsData = (request.kind ?? request.selector) !== undefined;
+  const scratchDir = needsData ? opened.use(await makeScratch(context.cache.directory)).path : undefined;
+  const history = repositorySource(() => Promise.resolve(repository), { signal: context.signal, scratchDir });
+  const sources = (moments ?? [{ allowOlder: true }]).map((moment) =>
+    momentSource(async () => opened.use(await openRequested(repository, moment, context)).moment),
+  );
+  const labels = moments === undefined ? { sources: [history] } : {};
+  return await selectKeys(request, { sources: { moments: sources, history }, labels });
 }
 
 export function usage(message: string): EtcdOpsError {

@@ -6,14 +6,36 @@ export async function loadKubernetes() {
     { selectObjects },
     { cleanManifest },
     { formatJson, parseJson },
+    kindWords,
+    { builtInSpellings, pluralsOf },
+    { parseLabelSelector },
   ] = await Promise.all([
     import('./object-key.ts'),
     import('./read-stored-object.ts'),
     import('./select-objects.ts'),
     import('./clean-manifest.ts'),
     import('./json-text.ts'),
+    import('./kind-words.ts'),
+    import('./resources.ts'),
+    import('./label-selector.ts'),
   ]);
-  return { describeLocation, locateIn, readStoredObject, selectObjects, cleanManifest, formatJson, parseJson };
+  const { builtInKind, isOfGroup, KINDS_OF_ALL, parseKindWord } = kindWords;
+  return {
+    builtInKind,
+    builtInSpellings,
+    isOfGroup,
+    KINDS_OF_ALL,
+    parseKindWord,
+    parseLabelSelector,
+    pluralsOf,
+    describeLocation,
+    locateIn,
+    readStoredObject,
+    selectObjects,
+    cleanManifest,
+    formatJson,
+    parseJson,
+  };
 }
 
 export type Kubernetes = Awaited<ReturnType<typeof loadKubernetes>>;

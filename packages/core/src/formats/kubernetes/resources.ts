@@ -83,10 +83,15 @@ export function resourceNamed(plural: string): StoredResource | undefined {
   return BY_PLURAL.get(plural);
 }
 
+/** Returns every word for a built-in kind, to find the one nearest to a misspelt word. */
+export function builtInSpellings(): string[] {
+  return [...RESOURCES.flatMap(({ plural, kind }) => [kind.toLowerCase(), plural]), ...Object.keys(SHORT_NAMES)];
+}
+
 /** `Deployment`, `deployments` and `deploy` -> `deployments`; the plural of an unknown kind is formed as Kubernetes forms it. */
 export function pluralsOf(word: string): readonly string[] {
   const name = word.toLowerCase();
-  const short = SHORT_NAMES[name];
+  const short = Object.hasOwn(SHORT_NAMES, name) ? SHORT_NAMES[name] : undefined;
   return short === undefined ? [name, pluralOf(name)] : [short];
 }
 

@@ -1,13 +1,16 @@
+import { builtInKind, parseKindWord, type KindWord } from './kind-words.ts';
 import { locateIn, normalPrefix, type ObjectLocation } from './object-key.ts';
 import { REGISTRY_PREFIX } from './registry-prefixes.ts';
-import { pluralsOf, resourceNamed } from './resources.ts';
+import { pluralsOf, type StoredResource } from './resources.ts';
 
 /** `--namespace`, `--kind` and `--name`; what is not given does not restrict. */
 export interface ObjectSelection {
   namespaces?: readonly string[] | undefined;
-  /** Kinds, plurals or short names, with their group behind a dot where two groups share one: `Deployment`, `svc`, `certificates.cert-manager.io`. */
+  /** As `parseKindWord` reads them: `Deployment`, `svc`, `certificates.cert-manager.io`, `deploy/web`. */
   kinds?: readonly string[] | undefined;
   names?: readonly string[] | undefined;
+  /** Only these keys, which have the wanted labels. */
+  keys?: ReadonlySet<string> | undefined;
   /** Default `/registry`. */
   registryPrefixes?: readonly string[] | undefined;
   /** With namespaces: their own objects, too, which are cluster-wide. */
@@ -21,15 +24,15 @@ export interface ObjectSelector {
   select(key: string): ObjectLocation | undefined;
 }
 
-interface KindMatcher {
+interface KindMatcher extends KindWord {
   plurals: readonly string[];
-  group: string | undefined;
+  builtIn: StoredResource | undefined;
 }
 
 export function selectObjects(selection: ObjectSelection): ObjectSelector {
   const registries = [...new Set((selection.registryPrefixes ?? [REGISTRY_PREFIX]).map(normalPrefix))];
   const kinds = selection.kinds?.map(matcherOf);
-  const { namespaces, names, withNamespaceObjects = false } = selection;
+  const { namespaces, names, keys, withNamespaceObjects = false } = selection;
 
   const isNamespaceObject = ({ kind, name }: ObjectLocation): boolean =>
     withNamespaceObjects && kind === 'Namespace' && namespaces?.includes(name) === true;
@@ -42,34 +45,28 @@ export function selectObjects(selection: ObjectSelection): ObjectSelector {
     prefixes: registries.flatMap((registry) => prefixesOf(registry, kinds, withNamespaceObjects)).toSorted(),
     select: (key) => {
       const object = locateIn(key, registries);
-      return object !== undefined && (isSelected(object) || isNamespaceObject(object)) ? object : undefined;
+      return object !== undefined && ((keys?.has(key) !== false && isSelected(object)) || isNamespaceObject(object))
+        ? object
+        : undefined;
     },
   };
 }
 
-/** `certificates.cert-manager.io`: the group begins behind the first dot, as kubectl reads it. */
-function matcherOf(word: string): KindMatcher {
-  const dot = word.indexOf('.');
-  return dot === -1
-    ? { plurals: pluralsOf(word), group: undefined }
-    : { plurals: pluralsOf(word.slice(0, dot)), group: word.slice(dot + 1).toLowerCase() };
+function matcherOf(written: string): KindMatcher {
+  const word = parseKindWord(written);
+  return { ...word, plurals: pluralsOf(word.resource), builtIn: builtInKind(word) };
 }
 
-function isOfKind(object: ObjectLocation, { plurals, group }: KindMatcher): boolean {
-  if (!plurals.includes(object.plural)) return false;
-  const builtIn = resourceNamed(object.plural);
+function isOfKind(object: ObjectLocation, { plurals, builtIn, group, name }: KindMatcher): boolean {
+  if (name !== undefined && name !== object.name) return false;
   // `services` alone are never those of another group, as with kubectl.
-  if (group === undefined) return builtIn === undefined || object.kind !== undefined;
-  return group === object.group || (object.kind !== undefined && builtIn?.groups.includes(group) === true);
+  if (builtIn !== undefined) return object.kind !== undefined && object.plural === builtIn.plural;
+  return object.kind === undefined && plurals.includes(object.plural) && (group ?? object.group) === object.group;
 }
 
 /** A built-in kind has one place; a custom one lies below a group that its plural does not tell. */
 function prefixesOf(registry: string, kinds: readonly KindMatcher[] | undefined, withNamespaces: boolean): string[] {
-  const paths = kinds?.map(({ plurals, group }) => {
-    const builtIn = plurals.map(resourceNamed).find((resource) => resource !== undefined);
-    if (builtIn !== undefined && (group === undefined || builtIn.groups.includes(group))) return builtIn.path;
-    return group;
-  });
+  const paths = kinds?.map(({ builtIn, group }) => builtIn?.path ?? (group === '' ? undefined : group));
   if (paths === undefined || paths.includes(undefined)) return [`${registry}/`];
   return [...new Set([...paths, ...(withNamespaces ? ['namespaces'] : [])])].map((path) => `${registry}/${path}/`);
 }

@@ -11,6 +11,8 @@ export interface PastWords {
   namespaces?: readonly string[] | undefined;
   kinds?: readonly string[] | undefined;
   names?: readonly string[] | undefined;
+  /** The keys of the objects that have the wanted labels. */
+  labelled?: ReadonlySet<string> | undefined;
   registryPrefixes: readonly string[];
 }
 
@@ -30,10 +32,10 @@ export type SelectedPast = PastSelection &
 
 /** Returns undefined unless the words select in exactly one way: by keys, by prefix, or as Kubernetes objects. */
 export function selectPast(
-  { keys = [], prefix, namespaces, kinds, names, registryPrefixes }: PastWords,
+  { keys = [], prefix, namespaces, kinds, names, labelled, registryPrefixes }: PastWords,
   { selectObjects }: { selectObjects: (selection: ObjectSelection) => ObjectSelector },
 ): SelectedPast | undefined {
-  const isByObject = (namespaces ?? kinds ?? names) !== undefined;
+  const isByObject = (namespaces ?? kinds ?? names ?? labelled) !== undefined;
   if ([keys.length > 0, prefix !== undefined, isByObject].filter(Boolean).length !== 1) return undefined;
   const everything = { registryPrefixes, isSelected: () => true };
   if (prefix !== undefined) return { ...everything, by: 'prefix', prefix, ranges: [prefixRange(keyBytes(prefix))] };
@@ -41,7 +43,14 @@ export function selectPast(
     const ranges = keys.map(keyBytes).map((from) => ({ from, to: keyAfter(from) }));
     return { ...everything, by: 'keys', keys, ranges };
   }
-  const selector = selectObjects({ namespaces, kinds, names, registryPrefixes, withNamespaceObjects: true });
+  const selector = selectObjects({
+    namespaces,
+    kinds,
+    names,
+    keys: labelled,
+    registryPrefixes,
+    withNamespaceObjects: true,
+  });
   const { ranges, isSelected = () => true } = selectionOfObjects(selector);
   return { by: 'objects', prefixes: selector.prefixes, namespaces, kinds, names, registryPrefixes, ranges, isSelected };
 }

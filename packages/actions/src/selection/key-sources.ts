@@ -1,0 +1,73 @@
+import {
+  keyHistory,
+  selectedMoment,
+  spanOf,
+  type HistoryEntry,
+  type Identities,
+  type Inventory,
+  type KeyHistoryOptions,
+  type KeySelection,
+  type Moment,
+  type ObjectStore,
+} from '@etcd-ops/core';
+
+export interface FoundKey {
+  key: Buffer;
+  value: () => Promise<Uint8Array | undefined>;
+}
+
+/** Yields the selected keys. A history yields a key once for each value that it had, oldest first. */
+export type KeySource = (selection: KeySelection) => AsyncIterable<FoundKey>;
+
+/** Where the words of a selection are looked up. Each is opened only when it is needed, and closed by the caller. */
+export interface KeySources {
+  moments: readonly KeySource[];
+  /** All that the backups have ever held. It is read only for what no moment has. */
+  history?: KeySource | undefined;
+}
+
+export function momentSource(open: () => Promise<Moment>): KeySource {
+  let opening: Promise<Moment> | undefined;
+  return async function* (selection) {
+    const moment = await (opening ??= open());
+    for await (const { key } of selectedMoment(moment, selection).keys()) {
+      yield { key, value: async () => (await moment.get(key))?.value };
+    }
+  };
+}
+
+export function historySource(
+  read: (keys: Pick<KeyHistoryOptions, 'range' | 'isSelected'>) => AsyncIterable<HistoryEntry>,
+): KeySource {
+  return async function* (selection) {
+    for await (const { key, put } of read({ range: spanOf(selection), isSelected: selection.isSelected })) {
+      if (put !== undefined) yield { key, value: () => Promise.resolve(put.value) };
+    }
+  };
+}
+
+interface Repository {
+  store: ObjectStore;
+  inventory: Inventory;
+  identities: Identities | undefined;
+}
+
+/** The history of all timelines, or of one. */
+export function repositorySource(
+  open: () => Promise<Repository>,
+  { timeline, ...options }: Omit<KeyHistoryOptions, 'range'> & { timeline?: number | undefined },
+): KeySource {
+  let opening: Promise<Repository> | undefined;
+  return historySource(async function* (keys) {
+    const { store, inventory, identities } = await (opening ??= open());
+    for (const one of inventory.timelines) {
+      if (timeline === undefined || one.timeline === timeline) {
+        yield* keyHistory(store, one, { ...options, ...keys, identities });
+      }
+    }
+  });
+}
+
+export function allOf({ moments, history }: KeySources): KeySource[] {
+  return history === undefined ? [...moments] : [...moments, history];
+}

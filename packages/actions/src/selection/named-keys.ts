@@ -1,0 +1,180 @@
+import {
+  isEtcdOpsError,
+  keyAfter,
+  keyBytes,
+  keyText,
+  loadKubernetes,
+  nearestName,
+  prefixRange,
+  selectionOfObjects,
+  type KeySelection,
+  type ObjectSelection,
+} from '@etcd-ops/core';
+import type { LocalizedText } from '@etcd-ops/messages';
+import { allOf, type KeySource, type KeySources } from './key-sources.ts';
+import type { KeysRequest, SelectedKeys } from './select-keys.ts';
+import { didYouMean, SelectionError } from './selection-error.ts';
+
+/** One key, object or namespace that a request names. */
+interface Named {
+  what: LocalizedText;
+  selection: KeySelection;
+  /** Returns what to write instead, judging by the keys of a moment. */
+  suggest: (moment: KeySource) => Promise<LocalizedText | undefined>;
+}
+
+/** Limit of the keys that are compared with a misspelt one. */
+const NEIGHBOURS_MAX = 20_000;
+const CHECK_SPELLING = { en: 'Check the spelling, and the name of the cluster.', zh: '请检查拼写与集群名称。' };
+
+/** Tells an empty answer about something that once existed from one about a typing error. */
+export class NamedKeys {
+  /** Use this to read: what it meets is not looked for again. */
+  readonly selection: KeySelection;
+  readonly #unseen: Set<Named>;
+  readonly #prefix: string | undefined;
+
+  private constructor(named: readonly Named[], selected: KeySelection, prefix: string | undefined) {
+    const unseen = new Set(named);
+    const { ranges, isSelected } = selected;
+    const watching = (key: string): boolean => {
+      if (!isSelected!(key)) return false;
+      for (const one of unseen) if (one.selection.isSelected!(key)) unseen.delete(one);
+      return true;
+    };
+    this.selection = { ranges, isSelected: isSelected && watching };
+    this.#unseen = unseen;
+    this.#prefix = prefix;
+  }
+
+  static async of(request: KeysRequest, selected: SelectedKeys): Promise<NamedKeys> {
+    const { key, end, fromKey, prefix } = request;
+    const isOneKey = key !== undefined && end === undefined && fromKey !== true;
+    const named =
+      selected.objects === undefined ? (isOneKey ? [namedKey(key)] : []) : await namedObjects(selected.objects);
+    return new NamedKeys(named, selected, prefix);
+  }
+
+  /**
+   * Call it after reading. `isEmpty`: nothing was read.
+   * @returns notes for what is not an error: a prefix without keys, and a search that could not be finished.
+   * @throws SelectionError for a key, object or namespace that no source has ever had.
+   */
+  async requireFound(sources: KeySources, { isEmpty }: { isEmpty: boolean }): Promise<LocalizedText[]> {
+    if (!isEmpty && this.selection.isSelected === undefined) return [];
+    try {
+      for (const one of this.#unseen) {
+        if (await isInAny(allOf(sources), one.selection)) continue;
+        const [moment] = sources.moments;
+        const message = { en: `${one.what.en} is found nowhere`, zh: `任何地方都找不到${one.what.zh}` };
+        throw new SelectionError(message, (moment && (await one.suggest(moment))) ?? CHECK_SPELLING);
+      }
+      const prefix = this.#prefix;
+      if (prefix === undefined || (await isInAny(sources.moments, this.selection))) return [];
+      return [emptyPrefix(prefix)];
+    } catch (error) {
+      if (error instanceof SelectionError || !isEtcdOpsError(error) || error.code === 'CANCELLED') throw error;
+      return [
+        {
+          en: `It is not known whether these keys ever existed: ${error.message}`,
+          zh: `无法确定这些 key 是否存在过：${error.message}`,
+        },
+      ];
+    }
+  }
+}
+
+export async function isInAny(sources: readonly KeySource[], selection: KeySelection): Promise<boolean> {
+  for (const source of sources) for await (const _ of source(selection)) return true;
+  return false;
+}
+
+function emptyPrefix(prefix: string): LocalizedText {
+  const isPattern = /[*?]/.test(prefix);
+  return {
+    en: `No key begins with "${prefix}" in what was read${isPattern ? '; a prefix is no pattern, so leave * and ? out' : ''}`,
+    zh: `所读内容中没有以 "${prefix}" 开头的 key${isPattern ? '；前缀不是通配模式，请去掉 * 与 ?' : ''}`,
+  };
+}
+
+function namedKey(written: string): Named {
+  const key = keyBytes(written);
+  const suggest = async (moment: KeySource): Promise<LocalizedText | undefined> => {
+    const prefix = written.replace(/\*$/, '');
+    const below = await keysOf(moment, { ranges: [prefixRange(keyBytes(prefix))] });
+    if (below.length > 0) return didYouMean(below.length === 1 ? keyText(below[0]!) : `--prefix ${prefix}`);
+    // The keys of its own folder first: in a large store, those of the whole would be cut off before it.
+    for (const folder of [key.subarray(0, key.lastIndexOf('/') + 1), Buffer.alloc(0)]) {
+      const nearest = nearestName(written, (await keysOf(moment, { ranges: [prefixRange(folder)] })).map(keyText));
+      if (nearest !== undefined) return didYouMean(nearest);
+    }
+    return undefined;
+  };
+  const what = { en: `The key "${written}"`, zh: ` key "${written}"` };
+  return { what, selection: { ranges: [{ from: key, to: keyAfter(key) }] }, suggest };
+}
+
+async function namedObjects({ namespaces, kinds, names, registryPrefixes }: ObjectSelection): Promise<Named[]> {
+  const { parseKindWord, selectObjects, describeLocation } = await loadKubernetes();
+  const selectionOf = (objects: ObjectSelection): KeySelection =>
+    selectionOfObjects(selectObjects({ ...objects, registryPrefixes }));
+  const everything = selectObjects({ registryPrefixes });
+  const objectsOf = async (moment: KeySource, objects: ObjectSelection) =>
+    (await keysOf(moment, selectionOf(objects))).map((key) => everything.select(key.toString('latin1'))!);
+
+  const namespace = (name: string): Named => ({
+    what: { en: `The namespace ${name}`, zh: `命名空间 ${name}` },
+    selection: selectionOf({ namespaces: [name], withNamespaceObjects: true }),
+    suggest: async (moment) => {
+      const known = (await objectsOf(moment, { kinds: ['namespaces'] })).map((one) => one.name);
+      const nearest = nearestName(name, known);
+      return known.length === 0 ? OTHER_REGISTRY : nearest === undefined ? undefined : didYouMean(`-n ${nearest}`);
+    },
+  });
+  const object = (name: string, ofKinds: readonly string[] | undefined): Named => {
+    const shown = ofKinds?.length === 1 ? `${ofKinds[0]}/${name}` : name;
+    const within = namespaces?.join(', ');
+    return {
+      what: {
+        en: `The object ${shown}${within === undefined ? '' : ` of the namespace ${within}`}`,
+        zh: `${within === undefined ? '' : `命名空间 ${within} 中的`}对象 ${shown}`,
+      },
+      selection: selectionOf({ namespaces, kinds: ofKinds, names: [name] }),
+      suggest: async (moment) => {
+        const [elsewhere] = await objectsOf(moment, { kinds: ofKinds, names: [name] });
+        const near = elsewhere === undefined ? await objectsOf(moment, { namespaces, kinds: ofKinds }) : [];
+        const nearest = nearestName(name, new Set(near.map((one) => one.name)));
+        const meant = elsewhere ?? near.find((one) => one.name === nearest);
+        if (meant === undefined) return undefined;
+        return didYouMean(
+          `${describeLocation(meant)} ${meant.namespace === undefined ? '-A' : `-n ${meant.namespace}`}`,
+        );
+      },
+    };
+  };
+  // A short name may have become several kinds, of which one is enough.
+  const pairs = Map.groupBy(kinds?.filter((word) => word.includes('/')) ?? [], (word) => parseKindWord(word).name!);
+  return [
+    ...(namespaces ?? []).map(namespace),
+    ...(names ?? []).map((name) => object(name, kinds)),
+    ...[...pairs].map(([name, words]) =>
+      object(
+        name,
+        words.map((word) => word.split('/', 1)[0]!),
+      ),
+    ),
+  ];
+}
+
+const OTHER_REGISTRY = {
+  en: 'There are no namespaces at all; if the API server has another --etcd-prefix, give it as --registry-prefix.',
+  zh: '这里没有任何命名空间；若 API server 使用其他 --etcd-prefix，请用 --registry-prefix 给出。',
+};
+
+async function keysOf(source: KeySource, selection: KeySelection): Promise<Buffer[]> {
+  const keys = new Map<string, Buffer>();
+  for await (const { key } of source(selection)) {
+    if (keys.set(key.toString('latin1'), key).size >= NEIGHBOURS_MAX) break;
+  }
+  return [...keys.values()];
+}

@@ -1,0 +1,123 @@
+import { loadKubernetes, nearestName, selectionOfObjects, type KindWord, type Kubernetes } from '@etcd-ops/core';
+import { z } from 'zod';
+import { allOf, type FoundKey, type KeySource, type KeySources } from './key-sources.ts';
+import { didYouMean, SelectionError } from './selection-error.ts';
+
+/** A kind that Kubernetes itself does not have. */
+interface CustomKind {
+  plural: string;
+  group: string;
+  /** Singular, kind and short names, in lower case. */
+  names: readonly string[];
+  categories: readonly string[];
+}
+
+const words = z.array(z.string()).default([]);
+const definitionSchema = z.object({
+  spec: z.object({
+    names: z.object({ kind: z.string(), singular: z.string().default(''), shortNames: words, categories: words }),
+  }),
+});
+
+/**
+ * Replaces the names that only the cluster knows by `plural.group`: short names, kinds and categories of its custom resources. The data is
+ * read only for `all` and for words that are no built-in kind.
+ * @throws SelectionError for a kind that neither Kubernetes nor the data has.
+ */
+export async function resolveKinds(
+  kinds: readonly string[],
+  { sources, registryPrefixes }: { sources: KeySources; registryPrefixes: readonly string[] | undefined },
+): Promise<string[]> {
+  const kubernetes = await loadKubernetes();
+  const unread = allOf(sources);
+  const known = new Map<string, CustomKind>();
+  const readNext = async (): Promise<void> => await addKinds(known, unread.shift()!, { kubernetes, registryPrefixes });
+  const resolved: string[] = [];
+  for (const written of kinds) {
+    const word = kubernetes.parseKindWord(written);
+    const named = (kind: string): string => (word.name === undefined ? kind : `${kind}/${word.name}`);
+    const custom = (): string[] =>
+      [...known.values()].filter((kind) => isMeant(kind, word, kubernetes)).map((kind) => named(wordOf(kind)));
+    if (word.name === '' || word.name?.includes('/') === true) throw notAPair(written);
+    if (kubernetes.builtInKind(word) !== undefined) {
+      resolved.push(written);
+    } else if (word.resource === 'all' && word.group === undefined) {
+      if (known.size === 0 && unread.length > 0) await readNext();
+      resolved.push(...kubernetes.KINDS_OF_ALL.map(named), ...custom());
+    } else {
+      while (custom().length === 0 && unread.length > 0) await readNext();
+      if (custom().length === 0) throw unknownKind(written, word, [...known.values()], kubernetes);
+      resolved.push(...custom());
+    }
+  }
+  return [...new Set(resolved)];
+}
+
+/** Kinds without a definition, such as those of OpenShift's own API servers, are known from the keys of their objects. */
+async function addKinds(
+  known: Map<string, CustomKind>,
+  source: KeySource,
+  { kubernetes, registryPrefixes }: { kubernetes: Kubernetes; registryPrefixes: readonly string[] | undefined },
+): Promise<void> {
+  const selector = kubernetes.selectObjects({ registryPrefixes });
+  const seen = new Set<string>();
+  const definitions = new Map<string, FoundKey>();
+  const isSelected = (key: string): boolean => {
+    const object = selector.select(key);
+    return (
+      object?.kind === 'CustomResourceDefinition' ||
+      (object?.kind === undefined && object !== undefined && !seen.has(object.kindPrefix))
+    );
+  };
+  for await (const found of source({ ranges: selectionOfObjects(selector).ranges, isSelected })) {
+    const { kind, plural, group, name, kindPrefix } = selector.select(found.key.toString('latin1'))!;
+    if (kind !== undefined) definitions.set(name, found);
+    else if (!known.has(wordOf({ plural, group }))) {
+      known.set(wordOf({ plural, group }), { plural, group, names: [], categories: [] });
+    }
+    seen.add(kindPrefix);
+  }
+  for (const [name, { value }] of definitions) {
+    const stored = kubernetes.readStoredObject((await value()) ?? new Uint8Array());
+    // A definition is named `plural.group`, so an encrypted one still tells that much.
+    const { resource: plural, group = '' } = kubernetes.parseKindWord(name);
+    const names = definitionSchema.safeParse('object' in stored ? stored.object : undefined).data?.spec.names;
+    const others = names === undefined ? [] : [names.kind.toLowerCase(), names.singular, ...names.shortNames];
+    known.set(name, { plural, group, names: others.filter(Boolean), categories: names?.categories ?? [] });
+  }
+}
+
+function wordOf({ plural, group }: Pick<CustomKind, 'plural' | 'group'>): string {
+  return group === '' ? plural : `${plural}.${group}`;
+}
+
+function isMeant(kind: CustomKind, { resource, group }: KindWord, { isOfGroup, pluralsOf }: Kubernetes): boolean {
+  if (group === undefined && kind.categories.includes(resource)) return true;
+  return isOfGroup(kind.group, group) && (kind.names.includes(resource) || pluralsOf(resource).includes(kind.plural));
+}
+
+function unknownKind(written: string, word: KindWord, custom: readonly CustomKind[], kubernetes: Kubernetes): Error {
+  const [kind = written] = written.split('/', 1);
+  const spellings = [
+    ...kubernetes.builtInSpellings(),
+    ...custom.flatMap(({ plural, names }) => [plural, ...names]),
+    'all',
+  ];
+  const nearest = nearestName(word.resource, spellings);
+  return new SelectionError(
+    {
+      en: `There is no kind ${kind}, in Kubernetes or in this cluster`,
+      zh: `Kubernetes 与该集群中都没有 ${kind} 类型`,
+    },
+    nearest === undefined
+      ? { en: 'Write it as `kubectl api-resources` lists it.', zh: '请按 `kubectl api-resources` 列出的名称书写。' }
+      : didYouMean(nearest),
+  );
+}
+
+function notAPair(written: string): Error {
+  return new SelectionError(
+    { en: `${written} is neither a kind nor a kind with a name`, zh: `${written} 既不是类型，也不是“类型/名称”` },
+    { en: 'Write it like deploy/web, and the namespace with -n.', zh: '请写成 deploy/web，命名空间用 -n 给出。' },
+  );
+}

@@ -1,0 +1,123 @@
+import {
+  keyAfter,
+  keyBytes,
+  loadKubernetes,
+  prefixRange,
+  selectionOfObjects,
+  type KeySelection,
+  type ObjectSelection,
+} from '@etcd-ops/core';
+import type { LocalizedText } from '@etcd-ops/messages';
+import type { KeySources } from './key-sources.ts';
+import { resolveKinds } from './resolve-kinds.ts';
+import { labelledKeys, type LabelContext } from './select-labels.ts';
+import { SelectionError } from './selection-error.ts';
+
+/** The words that select keys, named like the flags and the fields of requests. Without any, all keys are selected. */
+export interface KeysRequest {
+  key?: string | undefined;
+  /** With `key`: the key before which the range ends. */
+  end?: string | undefined;
+  fromKey?: boolean | undefined;
+  prefix?: string | undefined;
+  namespace?: readonly string[] | undefined;
+  kind?: readonly string[] | undefined;
+  objectName?: readonly string[] | undefined;
+  /** Labels, as for `kubectl -l`. */
+  selector?: string | undefined;
+  registryPrefix?: readonly string[] | undefined;
+}
+
+export interface SelectContext {
+  sources: KeySources;
+  /** Default: any value in the moments. */
+  labels?: Partial<LabelContext> | undefined;
+}
+
+export interface SelectedKeys extends KeySelection {
+  /** Set where Kubernetes objects are selected. */
+  objects?: ObjectSelection;
+}
+
+export function namesObjects({ namespace, kind, objectName, selector }: KeysRequest): boolean {
+  return (namespace ?? kind ?? objectName ?? selector) !== undefined;
+}
+
+/**
+ * Returns the keys that a request selects: by key, range or prefix as etcdctl does, or as objects as kubectl does.
+ * @throws SelectionError
+ */
+export async function selectKeys(request: KeysRequest, context: SelectContext): Promise<SelectedKeys> {
+  const { key, end, fromKey = false, prefix } = request;
+  refuseContradictions(request);
+  if (namesObjects(request)) {
+    const objects = await selectObjectWords(request, context);
+    return { ...selectionOfObjects((await loadKubernetes()).selectObjects(objects)), objects };
+  }
+  if (prefix !== undefined) return { ranges: [prefixRange(keyBytes(prefix))] };
+  if (key === undefined) return { ranges: [{}] };
+  const from = keyBytes(key);
+  if (fromKey) return { ranges: [{ from }] };
+  return { ranges: [{ from, to: end === undefined ? keyAfter(from) : keyBytes(end) }] };
+}
+
+/**
+ * Returns the objects that a request names, in words that need no further look at the data.
+ * @throws SelectionError
+ */
+export async function selectObjectWords(
+  request: KeysRequest,
+  { sources, labels }: SelectContext,
+): Promise<ObjectSelection> {
+  const { namespace: namespaces, registryPrefix: registryPrefixes, selector } = request;
+  const { kind: written, objectName: names } = request;
+  const kinds = written && (await resolveKinds(written, { sources, registryPrefixes }));
+  const objects = { namespaces, kinds, names, registryPrefixes };
+  if (selector === undefined) return objects;
+  const candidates = selectionOfObjects((await loadKubernetes()).selectObjects(objects));
+  const keys = await labelledKeys(selector, candidates, { sources: sources.moments, counts: 'any', ...labels });
+  return { ...objects, keys };
+}
+
+function refuseContradictions(request: KeysRequest): void {
+  const { key, end, fromKey = false, prefix } = request;
+  const keys = key ?? prefix;
+  if (keys !== undefined && namesObjects(request)) {
+    throw new SelectionError(
+      {
+        en: `Both the key ${keys} and objects of Kubernetes are selected`,
+        zh: `同时指定了 key ${keys} 与 Kubernetes 对象`,
+      },
+      {
+        en: 'Name keys, or objects by --namespace, --kind and --object-name.',
+        zh: '请给出 key，或用 --namespace、--kind、--object-name 指定对象。',
+      },
+    );
+  }
+  if (fromKey && (prefix !== undefined || end !== undefined)) {
+    throw wrongKeys({
+      en: '--from-key goes up to the last key: it cannot be combined with --prefix or an end',
+      zh: '--from-key 一直读到最后一个 key，不能同时给出 --prefix 或结束 key',
+    });
+  }
+  const other = prefix === undefined ? undefined : (end ?? key);
+  if (other !== undefined) {
+    throw wrongKeys({
+      en: `--prefix already selects the keys, but "${other}" is given as well`,
+      zh: `--prefix 已指明要读取的全部 key，又多给了 "${other}"`,
+    });
+  }
+  const isRange = end !== undefined || fromKey;
+  if (isRange ? key === undefined : key === '') throw noKey();
+}
+
+export function noKey(): SelectionError {
+  return wrongKeys({ en: 'No key is named', zh: '没有给出 key' });
+}
+
+export function wrongKeys(message: LocalizedText): SelectionError {
+  return new SelectionError(message, {
+    en: 'Write KEY, or --prefix P for all keys with that prefix; --prefix "" is every key.',
+    zh: '请写 KEY；或用 --prefix P 读取以此开头的所有 key，--prefix "" 表示全部。',
+  });
+}

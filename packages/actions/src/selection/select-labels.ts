@@ -1,0 +1,61 @@
+import { loadKubernetes, type KeySelection } from '@etcd-ops/core';
+import { formatCount } from '@etcd-ops/messages';
+import type { KeySource } from './key-sources.ts';
+import { SelectionError } from './selection-error.ts';
+
+export interface LabelContext {
+  sources: readonly KeySource[];
+  /** Which value of a key counts where the sources have several. */
+  counts: 'any' | 'last';
+  /** Opens a value that is encrypted at rest. */
+  decrypt?: ((key: Buffer, value: Uint8Array) => Uint8Array) | undefined;
+}
+
+/**
+ * Returns the keys of the selected objects whose labels match, as latin1 text.
+ * @throws SelectionError for a text that is no selector, and where the labels of an object cannot be read: it might match.
+ */
+export async function labelledKeys(
+  selector: string,
+  selection: KeySelection,
+  { sources, counts, decrypt = (_, value) => value }: LabelContext,
+): Promise<Set<string>> {
+  const { parseLabelSelector, readStoredObject } = await loadKubernetes();
+  const matches = parseLabelSelector(selector);
+  if (matches === undefined) {
+    throw new SelectionError(
+      { en: `"${selector}" is not a label selector`, zh: `"${selector}" 不是有效的标签选择器` },
+      {
+        en: 'Write it as for kubectl: app=web,tier!=db or "env in (test,prod)".',
+        zh: '写法同 kubectl：app=web,tier!=db 或 "env in (test,prod)"。',
+      },
+    );
+  }
+  const [labelled, unread] = [new Set<string>(), new Set<string>()];
+  for (const source of sources) {
+    for await (const { key, value } of source(selection)) {
+      const name = key.toString('latin1');
+      if (counts === 'any' && labelled.has(name)) continue;
+      const bytes = (await value()) ?? new Uint8Array();
+      const stored = readStoredObject(decrypt(key, bytes));
+      if (stored.form === 'encrypted') unread.add(name);
+      else if (counts === 'last') unread.delete(name);
+      const metadata = ('object' in stored ? stored.object['metadata'] : undefined) as { labels?: object } | undefined;
+      if (metadata !== undefined && matches({ ...metadata?.labels })) labelled.add(name);
+      else labelled.delete(name);
+    }
+  }
+  const [first] = unread;
+  if (first === undefined) return labelled;
+  const count = formatCount(unread.size);
+  throw new SelectionError(
+    {
+      en: `The labels of encrypted objects are not known: ${count} of the selected ones, such as ${first}`,
+      zh: `无法得知加密对象的标签：所选对象中有 ${count} 个，如 ${first}`,
+    },
+    {
+      en: 'Give the keys of the API server with --encryption-config, or select other kinds with --kind.',
+      zh: '请用 --encryption-config 给出 API server 的密钥，或用 --kind 选择其他类型。',
+    },
+  );
+}

@@ -1,0 +1,16 @@
+import { EtcdOpsError } from '@etcd-ops/core';
+import type { LocalizedText } from '@etcd-ops/messages';
+
+/** A selection that names nothing, with its sentences in each language. */
+export class SelectionError extends EtcdOpsError {
+  readonly said: { message: LocalizedText; remedy: LocalizedText };
+
+  constructor(message: LocalizedText, remedy: LocalizedText) {
+    super('USAGE', { message: message.en, remedy: remedy.en });
+    this.said = { message, remedy };
+  }
+}
+
+export function didYouMean(nearest: string): LocalizedText {
+  return { en: `Did you mean ${nearest}?`, zh: `是否想写 ${nearest}？` };
+}

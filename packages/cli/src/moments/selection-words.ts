@@ -1,0 +1,88 @@
+import { isInAny, namesObjects, SelectionError, type KeySource } from '@etcd-ops/actions';
+import { keyAfter, keyBytes, loadKubernetes, prefixRange } from '@etcd-ops/core';
+import type { KubernetesOptions } from '../options/kubernetes-options.ts';
+import { say } from '../output/say.ts';
+import type { SelectionOptions } from './key-selection.ts';
+
+export interface WordOptions extends SelectionOptions, KubernetesOptions {}
+
+export interface SettledWords<Options> {
+  /** With the prefix, the kinds and the names that the arguments gave. */
+  options: Options;
+  keys: readonly string[];
+}
+
+/**
+ * Reads the arguments of a command that selects keys, as etcdctl and kubectl do: `KEY --prefix`, `deploy web -n shop`, `deploy/web svc/web`.
+ * @param moment Tells whether `deploy web` without a flag for objects is meant as keys; absent: it is.
+ * @throws SelectionError
+ */
+export async function settleWords<Options extends WordOptions>(
+  given: Options,
+  words: readonly string[],
+  moment: KeySource | undefined,
+): Promise<SettledWords<Options>> {
+  const { namespace: _, ...anyNamespace } = given;
+  // As in kubectl, -A overrides -n.
+  const options = withPairsAsKinds(given.allNamespaces ? (anyNamespace as Options) : given);
+  const [first] = words;
+  if (first === undefined) return { options, keys: [] };
+  if (options.prefix !== undefined) return withPrefixSwitch(options, words);
+  const isMarked = given.allNamespaces || namesObjects(given);
+  if (!/^[a-z]/i.test(first) || options.fromKey === true) return { options, keys: words };
+  if (!isMarked && (moment === undefined || !(await meansObjects(first, options, moment)))) {
+    return { options, keys: words };
+  }
+  if (!isMarked) {
+    say({
+      en: `${first} is no key here, and is read as for kubectl`,
+      zh: `${first} 在此不是 key，按 kubectl 的写法理解`,
+    });
+  }
+  return { options: withObjects(options, words), keys: [] };
+}
+
+/** `KEY --prefix`, `KEY --prefix=true` and `KEY --prefix=false`. Without a key, `true` is a prefix like any other. */
+function withPrefixSwitch<Options extends WordOptions>(
+  options: Options,
+  words: readonly string[],
+): SettledWords<Options> {
+  const { prefix, ...others } = options;
+  if (/^false$/i.test(prefix!)) return { options: others as Options, keys: words };
+  if (!/^(?:|true)$/i.test(prefix!)) return { options, keys: words };
+  return { options: { ...options, prefix: words[0] }, keys: words.slice(1) };
+}
+
+/** `--object-name deploy/web` says its kind, too. */
+function withPairsAsKinds<Options extends WordOptions>(options: Options): Options {
+  const { objectName, ...others } = options;
+  const isPairs = options.kind === undefined && objectName?.every((name) => name.includes('/')) === true;
+  return isPairs ? ({ ...others, kind: objectName } as Options) : options;
+}
+
+function withObjects<Options extends WordOptions>(options: Options, words: readonly string[]): Options {
+  const pairs = words.filter((word) => word.includes('/'));
+  const objectName = (names: readonly string[]): Pick<WordOptions, 'objectName'> =>
+    names.length === 0 ? {} : { objectName: [...(options.objectName ?? []), ...names] };
+  if (pairs.length === words.length && options.kind === undefined) return { ...options, kind: pairs };
+  if (pairs.length === 0 && options.kind !== undefined) return { ...options, ...objectName(words) };
+  if (pairs.length === 0) {
+    return { ...options, kind: words[0]!.split(',').filter(Boolean), ...objectName(words.slice(1)) };
+  }
+  throw new SelectionError(
+    { en: `${pairs[0]} has a kind, and another kind is given as well`, zh: `${pairs[0]} 已含类型，却又另外给出了类型` },
+    { en: 'Write deploy web api, or deploy/web svc/api.', zh: '请写 deploy web api，或 deploy/web svc/api。' },
+  );
+}
+
+/** A word like `pods` stays a key wherever such a key exists, or no API server keeps its objects. */
+async function meansObjects(word: string, { registryPrefix }: WordOptions, moment: KeySource): Promise<boolean> {
+  const { builtInKind, parseKindWord, selectObjects } = await loadKubernetes();
+  if (!word.split(',').every((kind) => kind === 'all' || builtInKind(parseKindWord(kind)) !== undefined)) return false;
+  const { prefixes } = selectObjects({ kinds: ['namespaces'], registryPrefixes: registryPrefix });
+  const key = keyBytes(word);
+  return (
+    (await isInAny([moment], { ranges: prefixes.map((prefix) => prefixRange(Buffer.from(prefix))) })) &&
+    !(await isInAny([moment], { ranges: [{ from: key, to: keyAfter(key) }] }))
+  );
+}
