@@ -49,7 +49,7 @@ test('prints the same bytes as etcdctl', async (context) => {
       const expected = Buffer.from(await etcd.etcdctl('get', ...line)).toString('latin1');
       expect(await get([...line, ...source]), line.join(' ')).toBe(expected);
     }
-    for (const line of [['/app/', '--prefix'], ['/app/', '--prefix', '--limit=2', '--keys-only'], ['/none']]) {
+    for (const line of [['/app/', '--prefix'], ['/app/', '--prefix', '--limit=2', '--keys-only'], ['/app/1']]) {
       expect(pairsOf(await get([...line, '-w', 'json', ...source]))).toEqual(
         pairsOf(await etcd.etcdctl('get', ...line, '-w', 'json')),
       );
@@ -103,7 +103,8 @@ test('prints Kubernetes objects as kubectl does, and reports those that are encr
     const all = await run(process.execPath, [MAIN, 'get', '--namespace', 'shop', '-o', 'json', ...source]);
     expect(JSON.parse(all.stdout)).toMatchObject({ kind: 'List', items: [{ kind: 'Widget' }, { kind: 'Widget' }] });
     expect(all.stderr).toContain('/registry/secrets/shop/token is encrypted at rest (aescbc, key key1)');
-    const none = await run(process.execPath, [MAIN, 'get', '--namespace', 'shop', '--kind', 'widgit', ...source]);
+    await expect(get(['--namespace', 'shop', '--kind', 'widgit', ...source])).rejects.toThrow('Did you mean widgets?');
+    const none = await run(process.execPath, [MAIN, 'get', '--namespace', 'shop', '--kind', 'cm', ...source]);
     expect(none).toMatchObject({ stdout: '', stderr: 'etcd-ops: No such object at revision 5\n' });
     expect(await get(['--namespace', 'shop', '--count-only', ...source])).toBe('3\n');
     await expect(get(['/a', '--namespace', 'shop', ...source])).rejects.toThrow('Both the key /a and objects');
