@@ -44,8 +44,8 @@ const CAVEATS: Readonly<Record<ManifestCaveat, LocalizedText>> = {
     zh: '附带重新绑定其卷的清单；若该卷已被其他 PVC 使用或磁盘已不存在，请删除该清单',
   },
   'volume-deleted': {
-    en: 'Without their volume, whose policy was Delete: they get a new, empty one',
-    zh: '不含原来的卷（其回收策略为 Delete）：将获得新的空卷',
+    en: 'Without their volume, which was gone or had the policy Delete: they get a new, empty one',
+    zh: '不含原来的卷（它已不存在或回收策略为 Delete）：将获得新的空卷',
   },
   'unknown-field': {
     en: 'kubectl will refuse these, because this etcd-ops knows a field only by number; remove it, or run undelete without -o yaml',

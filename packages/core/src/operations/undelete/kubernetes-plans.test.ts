@@ -176,6 +176,7 @@ describe('manifests', () => {
       manifests: [{ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'data' }, spec: {} }],
       notes: ['data volume-deleted'],
     });
+    expect((await manifestsOf({ [CLAIM]: claim })).notes).toEqual(['data volume-deleted']);
   });
 
   test('hold a definition in the version that is served', async () => {

@@ -79,16 +79,18 @@ function isFinished(kind: string | undefined, object: JsonObject): boolean {
   return conditions.some(({ type, status }) => status === 'True' && ends.includes(textIn(type)));
 }
 
-/** A volume with the policy Delete went with its claim. A claim that still named it would stay Pending for ever. */
+/** A volume with the policy Delete went with its claim. A claim that names a missing volume would stay Pending for ever. */
 function adjustClaim(
   claim: PastObject,
   manifest: JsonObject,
   volume: ReadPastKey | undefined,
 ): Finding<ManifestCaveat>[] {
-  if (claim.location.kind !== 'PersistentVolumeClaim' || volume?.stored === undefined) return [];
-  if (!('object' in volume.stored)) return [];
-  const detail = volume.location.name;
-  if (isRetained(volume.stored) || volume.role === undefined) return [{ reason: 'volume-retained', detail }];
+  if (volumeKeyOf(claim) === undefined) return [];
+  const detail = textIn(fieldAt(manifest, 'spec', 'volumeName'));
+  if (volume?.stored !== undefined) {
+    if (!('object' in volume.stored)) return [];
+    if (isRetained(volume.stored) || volume.role === undefined) return [{ reason: 'volume-retained', detail }];
+  }
   delete objectIn(manifest['spec'])['volumeName'];
   return [{ reason: 'volume-deleted', detail }];
 }
