@@ -3,6 +3,8 @@ export interface KnownLease {
   grantedTtlSeconds: number;
   /** The listing during which it was asked about. */
   epoch: number;
+  /** Number of deletions that had been seen when it was last asked about. */
+  deletions: number;
 }
 
 /**

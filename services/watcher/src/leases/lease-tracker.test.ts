@@ -185,6 +185,21 @@ describe('LeaseTracker', () => {
     expect(tracker.take(9)).toEqual([{ id: 1n, grantedTtlSeconds: 7, askedAtRevision: 9, source: 'ttl' }]);
   });
 
+  it('asks at once about an id that is seen again after a deletion, but about few in a second', async () => {
+    const { live, asked, tracker, settle } = world({ leasesKnownMax: 100, leaseAsksPerSecondMax: 100_000 });
+    const ids = Array.from({ length: 30 }, (_, index) => BigInt(index + 1));
+    for (const id of ids) live.set(id, 140);
+    for (const id of ids) tracker.sight(id);
+    await settle();
+    tracker.take(99);
+    live.set(1n, 3_600);
+    tracker.tombstone();
+    for (const id of ids) tracker.sight(id);
+    await settle();
+    expect(tracker.take(99)).toEqual([{ id: 1n, grantedTtlSeconds: 3_600, askedAtRevision: 9, source: 'ttl' }]);
+    expect(asked).toHaveLength(50);
+  });
+
   it('detects it also when its last key was written before the next listing', async () => {
     const { live, asked, tracker, settle, advance } = world();
     live.set(1n, 60).set(2n, 60);

@@ -1,6 +1,6 @@
 import { describeError, type LeaseRecord, type Revision } from '@etcd-ops/core';
 import { AdaptiveLimit } from './adaptive-limit.ts';
-import { KnownLeases } from './known-leases.ts';
+import { KnownLeases, type KnownLease } from './known-leases.ts';
 import type { LeaseLimits } from './lease-limits.ts';
 import { LeaseQueue } from './lease-queue.ts';
 import { QuestionPace } from './question-pace.ts';
@@ -15,11 +15,13 @@ const ASK_TRIES_MAX = 3;
 const RECORDS_MAX = 65_536;
 /** Maximum number of known ids waiting for another request. */
 const RECHECKS_MAX = 1_000;
+/** Rate of such requests that do not wait for the next listing: in a busy cluster, every put follows a deletion. */
+const EARLY_RECHECKS_PER_SECOND = 20;
 
 /**
  * Learns the TTL of each lease that a captured put names. Grants send no watch event, so a lease is asked about when it is first seen,
  * beside the capture and without delaying it. After deletions, the tracker rarely lists which known leases still exist. Clients can grant an id
- * again, so a lease that is seen again after a deletion is asked about again when the queue is empty, at most once between two listings.
+ * again, so a lease that is seen again after a deletion is asked about again: at once while there are few, otherwise after the next listing.
  */
 export class LeaseTracker {
   readonly #source: LeaseSource;
@@ -31,7 +33,7 @@ export class LeaseTracker {
   /** In the order in which they were first seen. */
   readonly #waiting: LeaseQueue;
   readonly #rechecks = new LeaseQueue(RECHECKS_MAX);
-  /** Seen again after a deletion, but already asked about since the last listing. */
+  /** Seen again after a deletion, and not yet asked about again. */
   readonly #deferred = new Set<bigint>();
   readonly #unknown: UnknownLeases;
   readonly #unsettled = new UnsettledLeases();
@@ -42,6 +44,8 @@ export class LeaseTracker {
   readonly #open = new Set<bigint>();
   #epoch = 0;
   #tombstonesSeen = false;
+  #deletions = 0;
+  #early = { sinceMs: -Infinity, count: 0 };
   #nextListingMs: number;
   /** Ask about all live leases that are not yet known. */
   #wantsAll = false;
@@ -115,11 +119,12 @@ export class LeaseTracker {
   sight(id: bigint, revision: Revision = 0): void {
     const known = this.#known.get(id);
     if (known !== undefined) {
-      if (known.epoch === this.#epoch || known.grantedTtlSeconds < 0 || !this.#rechecks.push(id)) {
-        if (this.#tombstonesSeen && this.#deferred.size < RECHECKS_MAX) this.#deferred.add(id);
+      const isDue = known.epoch !== this.#epoch;
+      if (!isDue && known.deletions === this.#deletions) return;
+      if (!this.#recheck(id, known, isDue)) {
+        if (this.#deferred.size < RECHECKS_MAX) this.#deferred.add(id);
         return;
       }
-      known.epoch = this.#epoch;
       this.#unsettled.sighted(id, revision);
     } else if (this.#add(id)) {
       this.#unsettled.sighted(id, revision);
@@ -134,6 +139,23 @@ export class LeaseTracker {
   /** Hot path: a key was deleted, so leases may have ended. */
   tombstone(): void {
     this.#tombstonesSeen = true;
+    this.#deletions++;
+  }
+
+  /** Queues another request for a known id; returns false when that has to wait. An answer under way may be that of the old lease. */
+  #recheck(id: bigint, known: KnownLease, isDue: boolean): boolean {
+    if (known.grantedTtlSeconds < 0 || this.#open.has(id)) return false;
+    if (!(isDue || this.#mayAskEarly()) || !this.#rechecks.push(id)) return false;
+    known.epoch = this.#epoch;
+    known.deletions = this.#deletions;
+    this.#deferred.delete(id);
+    return true;
+  }
+
+  #mayAskEarly(): boolean {
+    const nowMs = this.#now();
+    if (nowMs - this.#early.sinceMs >= 1_000) this.#early = { sinceMs: nowMs, count: 0 };
+    return this.#early.count++ < EARLY_RECHECKS_PER_SECOND;
   }
 
   /** Returns up to `countMax` learned records that were not taken yet. */
@@ -152,11 +174,12 @@ export class LeaseTracker {
   async listIfDue(): Promise<void> {
     const startedMs = this.#now();
     if (this.#unknown.isDue(startedMs)) this.#retryUnknown();
+    this.#recheckDeferred(false);
     await this.#listAll();
     if (this.#listing || !this.#tombstonesSeen || this.#known.size === 0 || startedMs < this.#nextListingMs) return;
     this.#tombstonesSeen = false;
     this.#epoch++;
-    this.#recheckDeferred();
+    this.#recheckDeferred(true);
     await this.#list(async () => {
       const live = new Set(await this.#source.leases());
       for (const id of this.#known.ids()) {
@@ -166,12 +189,12 @@ export class LeaseTracker {
     });
   }
 
-  #recheckDeferred(): void {
+  #recheckDeferred(isDue: boolean): void {
     for (const id of this.#deferred) {
       const known = this.#known.get(id);
-      if (known !== undefined && this.#rechecks.push(id)) known.epoch = this.#epoch;
+      if (known === undefined) this.#deferred.delete(id);
+      else this.#recheck(id, known, isDue);
     }
-    this.#deferred.clear();
     this.#askNext();
   }
 
@@ -211,7 +234,7 @@ export class LeaseTracker {
       this.#skippedCount++;
       return false;
     }
-    this.#known.set(id, { grantedTtlSeconds: -1, epoch: this.#epoch });
+    this.#known.set(id, { grantedTtlSeconds: -1, epoch: this.#epoch, deletions: this.#deletions });
     return true;
   }
 
@@ -266,8 +289,9 @@ export class LeaseTracker {
     const known = this.#known.get(id);
     // An id can be granted again with another TTL: ask again when it is next seen.
     if (gone) this.#known.delete(id);
-    else if (known === undefined) this.#known.set(id, { grantedTtlSeconds, epoch: this.#epoch });
-    else if (known.grantedTtlSeconds === grantedTtlSeconds) {
+    else if (known === undefined) {
+      this.#known.set(id, { grantedTtlSeconds, epoch: this.#epoch, deletions: this.#deletions });
+    } else if (known.grantedTtlSeconds === grantedTtlSeconds) {
       if (!this.#records.some((record) => record.id === id)) this.#unsettled.settled(id);
       return;
     } else known.grantedTtlSeconds = grantedTtlSeconds;
