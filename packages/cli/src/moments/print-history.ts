@@ -1,7 +1,8 @@
-import { EtcdOpsError, keyText, type HistoryEntry } from '@etcd-ops/core';
+import { EtcdOpsError, keyText, type HistoryEntry, type KeyValue } from '@etcd-ops/core';
 import { ByteOutput } from '../output/byte-output.ts';
-import { formatBytes, formatCount, formatTime } from '@etcd-ops/messages';
+import { formatBytes, formatCount, formatTime, ownText } from '@etcd-ops/messages';
 import type { EncryptionAtRestOptions } from '../options/kubernetes-options.ts';
+import { changedManagers } from './changed-managers.ts';
 import { openDecryption } from './open-decryption.ts';
 import { diffText } from './value-diff.ts';
 
@@ -10,30 +11,40 @@ interface HistoryPrintOptions extends EncryptionAtRestOptions {
   output: 'table' | 'json';
 }
 
+type Change = Pick<HistoryEntry, 'key' | 'put'>;
+
 const HEAD = `     revision  time                   change         size  lease             key\n`;
 /** Limit for the values that --diff keeps for comparison. */
 const HELD_BYTES_MAX = 512 * 1024 * 1024;
 
-/** Prints each entry as soon as it is found, because a history may be long. */
+/**
+ * Prints each entry as soon as it is found, because a history may be long.
+ * @param earlier Yields the changes that lead to the state before the first entry, with which --diff compares.
+ */
 export async function printHistory(
   entries: AsyncIterable<HistoryEntry>,
   of: { cluster?: string; timeline?: number },
   options: HistoryPrintOptions,
+  earlier?: () => AsyncIterable<Change> | Iterable<Change>,
 ): Promise<void> {
   const { diff, output: format } = options;
   const decryption = diff ? await openDecryption(options) : undefined;
   const output = new ByteOutput(process.stdout);
   const values = new LastValues();
   let count = 0;
+  const opened = <Entry extends Pick<HistoryEntry, 'put'>>(entry: Entry): Entry =>
+    decryption && entry.put ? { ...entry, put: decryption.pair(entry.put) } : entry;
   if (format === 'json') await output.write(documentStart(of));
+  else if (diff && earlier !== undefined) for await (const entry of earlier()) values.replace(entry);
   for await (const stored of entries) {
-    const entry = decryption && stored.put ? { ...stored, put: decryption.pair(stored.put) } : stored;
-    const before = diff ? values.replace(entry) : undefined;
+    const entry = opened(stored);
+    const replaced = diff ? values.replace(stored) : undefined;
+    const before = replaced && opened({ put: replaced }).put.value;
     if (format === 'table' && count === 0) await output.write(HEAD);
     const text =
       format === 'json'
         ? `${count === 0 ? '' : ','}\n${entryDocument(entry, diff)}`
-        : entryLine(entry) + (diff ? await diffText(before, entry.put?.value) : '');
+        : entryLine(entry) + (diff ? await changeText(before, entry.put?.value) : '');
     count++;
     if (!(await output.write(text))) return;
   }
@@ -43,18 +54,25 @@ export async function printHistory(
   decryption?.assertAllDecrypted();
 }
 
+async function changeText(before: Uint8Array | undefined, after: Uint8Array | undefined): Promise<string> {
+  const managers = (await changedManagers(before, after)).map((name) => keyText(Buffer.from(name))).join(', ');
+  const by =
+    managers === '' ? '' : `      ${ownText({ en: `# changed by ${managers}`, zh: `# 修改者：${managers}` })}\n`;
+  return by + (await diffText(before, after));
+}
+
 /** The value of each key after its last entry. */
 class LastValues {
-  readonly #values = new Map<string, Uint8Array>();
+  readonly #values = new Map<string, KeyValue>();
   #bytes = 0;
 
   /** Stores the new value and returns the previous one. */
-  replace({ key, put }: HistoryEntry): Uint8Array | undefined {
+  replace({ key, put }: Change): KeyValue | undefined {
     const name = key.toString('latin1');
     const before = this.#values.get(name);
-    this.#bytes += (put?.value.length ?? 0) - (before?.length ?? 0);
+    this.#bytes += (put?.value.length ?? 0) - (before?.value.length ?? 0);
     if (put === undefined) this.#values.delete(name);
-    else this.#values.set(name, put.value);
+    else this.#values.set(name, put);
     if (this.#bytes <= HELD_BYTES_MAX) return before;
     throw new EtcdOpsError('LIMIT_EXCEEDED', {
       message: `The values of these keys are more than ${formatBytes(HELD_BYTES_MAX)}`,

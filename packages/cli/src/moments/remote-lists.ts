@@ -1,5 +1,6 @@
 import {
   diffAnswerSchema,
+  getAnswerSchema,
   historyAnswerSchema,
   joinEntries,
   readPages,
@@ -85,6 +86,38 @@ export async function readRemoteHistory(
     }
   }
   return { timeline: first.timeline, entries: entries() };
+}
+
+/** Asks the restorers for the keys and values of a moment. */
+export async function* readRemoteState(
+  reader: RemoteReader,
+  request: object,
+  signal: AbortSignal,
+): AsyncGenerator<Pick<HistoryEntry, 'key' | 'put'>, void, undefined> {
+  const pages = readPages(reader.bus, 'get', request, {
+    answer: getAnswerSchema,
+    signal,
+    onProgress: reader.onProgress,
+  });
+  for await (const one of joinEntries(
+    entriesOf(pages, (page) => page.kvs),
+    'value',
+  )) {
+    const { modRevision, createRevision = 0, version = 0, lease } = one;
+    const key = keyBytes(one.key);
+    yield {
+      key,
+      put: {
+        key,
+        value: valueOf(one.value) ?? Buffer.alloc(0),
+        version,
+        createRevision,
+        modRevision,
+        lease: leaseOf(lease),
+      },
+    };
+  }
+  reader.clearProgress();
 }
 
 /** Asks the restorers what takes the space of an etcd. */

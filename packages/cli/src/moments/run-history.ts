@@ -8,6 +8,7 @@ import {
   spanOf,
   type HistoryEntry,
   type KeySelection,
+  type TimelineInventory,
 } from '@etcd-ops/core';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import type { FileSourceOptions } from '../options/keys-options.ts';
@@ -76,22 +77,35 @@ export async function runHistory(typed: HistoryOptions, words: readonly string[]
     timeMs === undefined
       ? undefined
       : (await resolveTime(store, inventory, timeMs, { timeline: timeline.timeline, identities, signal })).revision;
+  const after = await at(options.since);
   const entries = keyHistory(store, timeline, {
     ...selection,
     identities,
     signal,
-    after: await at(options.since),
+    after,
     to: options.revision ?? (await at(options.time)),
     onBytes: (done, total) => onProgress('history', done, total),
   });
   const captured = Math.max(...timeline.fulls.map((full) => full.revision), ...timeline.deltas.map(({ last }) => last));
   const all = options.live ? withLive(entries, options, { selection: wanted, after: captured, signal }) : entries;
+  const earlier =
+    after === undefined
+      ? undefined
+      : () => keyHistory(store, chainTo(timeline, after), { ...selection, identities, signal, to: after });
   await printHistory(
     checked(clearing(all, line), wanted.requireFound),
     { cluster: inventory.cluster, timeline: timeline.timeline },
     options,
+    earlier,
   );
   if (options.timeline === undefined) noteEarlierTimeline(timeline.timeline, inventory.timelines.at(-2)?.timeline);
+}
+
+/** Returns only the objects that give the state at a revision: the nearest full, and the deltas above it. */
+function chainTo(timeline: TimelineInventory, revision: number): TimelineInventory {
+  const full = timeline.fulls.findLast((one) => one.revision <= revision) ?? timeline.fulls[0];
+  if (full === undefined) return timeline;
+  return { ...timeline, fulls: [full], deltas: timeline.deltas.filter(({ last }) => last > full.revision) };
 }
 
 async function historyRemotely(options: HistoryOptions, selection: KeysRequest, signal: AbortSignal): Promise<void> {
@@ -103,12 +117,22 @@ async function historyRemotely(options: HistoryOptions, selection: KeysRequest, 
     ...keysFields(selection),
     ...given({ ...span, values: diff || undefined }),
   };
-  const { readRemoteHistory } = await import('./remote-lists.ts');
+  const { readRemoteHistory, readRemoteState } = await import('./remote-lists.ts');
+  // First, because a restorer forgets a read whose pages are not fetched for a minute.
+  const state: Pick<HistoryEntry, 'key' | 'put'>[] = [];
+  if (since !== undefined && diff && options.output === 'table') {
+    const asked = {
+      ...reader.cluster,
+      ...keysFields(selection),
+      ...given({ time: span.since, timeline: wanted }),
+    };
+    for await (const entry of readRemoteState(reader, asked, signal)) state.push(entry);
+  }
   const { timeline, entries } = await readRemoteHistory(reader, request, signal);
   const found = checked(entries, async ({ isEmpty }) => {
     if (isEmpty) await requireFoundRemotely(selection, options, signal);
   });
-  await printHistory(found, { cluster: options.clusterName, timeline }, options);
+  await printHistory(found, { cluster: options.clusterName, timeline }, options, () => state);
 }
 
 async function* withLive(

@@ -14,7 +14,7 @@ import type { KubernetesOptions } from '../options/kubernetes-options.ts';
 import type { RemoteReadOptions } from '../options/nats-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
-import { formatBytes, formatCount, formatNumberOf, renderTable } from '@etcd-ops/messages';
+import { formatBytes, formatCount, formatNumberOf, ownText, renderTable } from '@etcd-ops/messages';
 import type { SelectionOptions } from './key-selection.ts';
 import type { MomentWord } from '@etcd-ops/values';
 import { readMomentWord } from '../store/read-moment-word.ts';
@@ -57,7 +57,13 @@ export async function runUsage(typed: UsageOptions, words: readonly string[]): P
   const context = { request: requestOf({ options, keys }, { nothing: true }), sources, open, signal };
   const usage = await (options.nats === undefined ? readUsage : askForUsage)(options, earlier, context);
   if (options.output === 'json') emitJson(documentOf(usage));
-  else emitText(renderUsage(usage));
+  else {
+    emitText(
+      renderUsage(usage, {
+        isPart: (options.prefix || (options.namespace ?? options.kind ?? options.objectName)) !== undefined,
+      }),
+    );
+  }
 }
 
 interface Context {
@@ -108,12 +114,26 @@ function documentOf({ report, facts, since }: Usage): object {
   };
 }
 
-export function renderUsage({ report, facts, since }: Usage): string {
+/** @param isPart Only some keys were selected, so the rest of the database is not free space. */
+export function renderUsage({ report, facts, since }: Usage, { isPart = false } = {}): string {
   const { databaseBytes = 0, revision } = facts;
   const { total, busiest } = report;
-  const rest = databaseBytes - total.bytes;
+  const [database, at] = [formatBytes(databaseBytes), formatCount(revision)];
+  const [live, older] = [formatBytes(total.liveBytes), formatBytes(total.bytes - total.liveBytes)];
+  const free = formatBytes(Math.max(0, databaseBytes - total.bytes));
+  const keys = formatNumberOf(total.keys, 'key');
   return [
-    `${formatBytes(databaseBytes)} of database at revision ${formatCount(revision)}: ${formatBytes(total.liveBytes)} in ${formatNumberOf(total.keys, 'key')}, ${formatBytes(total.bytes - total.liveBytes)} in older revisions, which a compaction removes, and ${formatBytes(Math.max(0, rest))} of free or half-full pages, which a defragmentation gives back.`,
+    ownText(
+      isPart
+        ? {
+            en: `The selected keys take ${formatBytes(total.bytes)} of ${database} of database at revision ${at}: ${live} in ${keys}, and ${older} in older revisions, which a compaction removes.`,
+            zh: `revision ${at} 的数据库共 ${database}，所选的 key 占 ${formatBytes(total.bytes)}：${formatCount(total.keys)} 个 key 占 ${live}，旧 revision 占 ${older}（压缩可清除）。`,
+          }
+        : {
+            en: `${database} of database at revision ${at}: ${live} in ${keys}, ${older} in older revisions, which a compaction removes, and ${free} of free or half-full pages, which a defragmentation gives back.`,
+            zh: `revision ${at} 的数据库共 ${database}：${formatCount(total.keys)} 个 key 占 ${live}，旧 revision 占 ${older}（压缩可清除），空闲或半满的页占 ${free}（碎片整理可回收）。`,
+          },
+    ),
     '',
     renderGroups(report, since !== undefined),
     ...(busiest.length === 0 ? [] : ['', 'Written most often:', renderBusiest(busiest)]),
@@ -168,7 +188,15 @@ async function openEarlier(
   const { compactRevision, timeline } = moment.facts;
   const isOfMoment = word.kind === 'revision' && (word.timeline === undefined || word.timeline === timeline);
   if (isOfMoment && word.revision >= compactRevision) return moment.at(word.revision);
-  const { time: _, revision: __, snapshot: ___, beforeDelete: ____, beforeDeletePrefix: _____, ...rest } = options;
+  const {
+    time: _,
+    revision: __,
+    snapshot: ___,
+    beforeDelete: ____,
+    beforeDeletePrefix: _____,
+    beforeDeleteNamespace: _namespace,
+    ...rest
+  } = options;
   if (word.kind === 'time') return await openSource({ ...rest, time: word.timeMs }, signal);
   const { revision, timeline: of = rest.timeline } = word;
   return await openSource({ ...rest, revision, ...(of === undefined ? {} : { timeline: of }) }, signal);
