@@ -49,6 +49,8 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>) => st
     `revision ${first} 至 ${last} 的确切时间未知，只知道在 ${from} 与 ${to} 之间：这是它们全部写入之前的状态。`,
   timeAfterLastCapture: ({ time, last }) =>
     `${time} 晚于最后一次备份（${last}）：这是该次备份时的状态；之后的更改不在备份中。`,
+  namespacesTerminating: ({ names }) =>
+    `在此状态下，命名空间 ${names.join('、')} 处于 Terminating：Kubernetes 会继续删除它及其全部对象。--before-delete-namespace ${names[0]} 可恢复到其删除之前。`,
   leasesDropped: ({ count }) => `已丢弃 ${count} 个租约：原先绑定它们的 key 不会过期。`,
   leaseTtlsUnknown: ({ count, seconds }) =>
     `备份中没有 ${count} 个租约的 TTL：按 ${seconds} 秒处理，届时若没有客户端续期，其 key 就会过期。可用 --lease-unknown-ttl 另行设置。`,

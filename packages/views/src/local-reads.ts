@@ -33,7 +33,7 @@ import { fieldChanges } from './keys/field-changes.ts';
 import { KeptAnswers } from './keys/kept-answers.ts';
 import { measureUsage } from './keys/measure-usage.ts';
 import { MomentTrees } from './keys/moment-trees.ts';
-import { REGISTRY_RANGE } from './keys/object-tree.ts';
+import { rangeOfRegistry, registriesOf } from './keys/object-tree.ts';
 import { OpenedMoments } from './keys/opened-moments.ts';
 import { searchKeys, searchValues } from './keys/search-keys.ts';
 import { readValue } from './keys/show-value.ts';
@@ -92,7 +92,8 @@ export class LocalReads implements Reads {
     if (!isOpen) return { state: 'opening', bytesDone, bytesTotal };
     return await this.#moments.use(source, place.moment, async (moment) => {
       const { revision, timeline = 0, observedMs, warnings } = moment.facts;
-      const first = await moment.keys(REGISTRY_RANGE)[Symbol.asyncIterator]().next();
+      const [registry] = await registriesOf(moment);
+      const first = await moment.keys(rangeOfRegistry(registry!))[Symbol.asyncIterator]().next();
       return {
         state: 'open',
         hasObjects: first.done !== true,

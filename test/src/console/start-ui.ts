@@ -17,7 +17,10 @@ export async function startUi(...flags: readonly string[]): Promise<RunningUi> {
   const ui = opened.use(startEtcdOps('ui', ...flags));
   let printed = '';
   ui.child.stdout!.on('data', (text: string) => (printed += text));
-  const link = await eventually(() => /http:\S+\?\S+/.exec(printed)?.[0] ?? false, { timeoutMs: 120_000 });
+  const linkOf = (): string | undefined => /http:\S+\?\S+/.exec(printed)?.[0];
+  await eventually(() => linkOf() !== undefined || ui.child.exitCode !== null, { timeoutMs: 120_000 });
+  const link = linkOf();
+  if (link === undefined) throw new Error(`etcd-ops ui ${flags.join(' ')} has ended: ${(await ui.result).stderr}`);
   const { origin } = new URL(link);
   const cookie = (await fetch(link, { redirect: 'manual' })).headers.get('set-cookie')!.split(';')[0]!;
   const send = async (path: string, body?: object): Promise<Response> =>

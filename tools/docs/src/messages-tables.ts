@@ -13,7 +13,8 @@ const BASIC_TYPES: ReadonlySet<string> = new Set(['text', 'integer', 'number', '
 /** Fields that several requests have together. */
 const SHARED_FIELDS = {
   KEYS: 'key, prefix, namespace[], kind[], objectName[], selector, registryPrefix[]',
-  MOMENT: 'revision, time, snapshot, beforeDelete, beforeDeletePrefix, timeline, allowOlder, destination',
+  MOMENT:
+    'revision, time, snapshot, beforeDelete, beforeDeletePrefix, beforeDeleteNamespace, timeline, allowOlder, destination',
 };
 
 /** Returns the part of docs/MESSAGES.md after its marker: the fields of every message, and the permissions of each role. */

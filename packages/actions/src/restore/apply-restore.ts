@@ -1,4 +1,12 @@
-import { distinctWarnings, writeSnapshot, type RestoreAroundReport, type WrittenSnapshot } from '@etcd-ops/core';
+import { join } from 'node:path';
+import {
+  distinctWarnings,
+  terminatingNamespaces,
+  Warning,
+  writeSnapshot,
+  type RestoreAroundReport,
+  type WrittenSnapshot,
+} from '@etcd-ops/core';
 import type { PlannedRestore, RunOptions } from './plan-restore.ts';
 import type { RestoreContext } from './restore-request.ts';
 
@@ -37,7 +45,10 @@ export async function applyClusterRestore(
     signal,
     onProgress: (phase, done, total) => onProgress?.(phase, done, total),
   });
-  return withPlan(report);
+  const database = join(place.dataDirs[0]!.dataDir, 'member', 'snap', 'db');
+  const names = await terminatingNamespaces(database, signal);
+  const terminating = names.length === 0 ? [] : [new Warning('namespacesTerminating', { names })];
+  return withPlan({ ...report, warnings: [...report.warnings, ...terminating] });
 }
 
 /** Writes a planned restore as a file like that of `etcdctl snapshot save`. */

@@ -1,11 +1,17 @@
 import type { RestoreTask } from '@etcd-ops/bus';
-import type { ForeignRepository, Identities, Inventory, ObjectStore } from '@etcd-ops/core';
+import type { ForeignRepository, Identities, Inventory, ObjectStore, PastWords } from '@etcd-ops/core';
 import type { WantedChanges } from './restore-changes.ts';
 
 type Options = Pick<RestoreTask, 'target' | 'allowOlder' | 'skipHashCheck' | 'maxFetchers'>;
 
+/** The moments of a task, and deletions of Kubernetes objects, which no task names. */
+export type WantedMoment =
+  | RestoreTask['to']
+  | { kind: 'before-delete-namespace'; namespace: string; timeline?: number }
+  | { kind: 'before-delete-objects'; objects: Partial<PastWords>; timeline?: number };
+
 /** What to restore, and what to change in it. The fields are those of `restoreTaskSchema`, which is the one schema of a restore. */
-export type RestoreWish = Pick<RestoreTask, 'to'> & {
+export type RestoreWish = { to: WantedMoment } & {
   [Name in keyof Options]?: Options[Name] | undefined;
 } & WantedChanges;
 

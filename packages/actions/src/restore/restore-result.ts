@@ -12,6 +12,7 @@ const origin = z.object({
 const beforeDelete = z.object({
   key: z.string().optional(),
   prefix: z.string().optional(),
+  namespace: z.string().optional(),
   timeline: z.int(),
   revision: z.int().describe('last revision before the deletion'),
   objectKey: z.string(),

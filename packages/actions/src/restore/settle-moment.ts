@@ -1,4 +1,3 @@
-import type { RestoreTarget } from '@etcd-ops/bus';
 import {
   findBeforeDelete,
   type BeforeDelete,
@@ -7,6 +6,7 @@ import {
   type ObjectStore,
   type RestoreTarget as CoreTarget,
 } from '@etcd-ops/core';
+import type { WantedMoment } from './restore-request.ts';
 
 /** The requested moment, once the deletion that it refers to is found. */
 export interface SettledMoment {
@@ -18,7 +18,7 @@ export interface SettledMoment {
 export async function settleMoment(
   store: ObjectStore,
   inventory: Inventory,
-  target: RestoreTarget,
+  target: WantedMoment,
   options: { identities?: Identities | undefined; signal?: AbortSignal | undefined },
 ): Promise<SettledMoment> {
   if (!isBeforeDelete(target)) return { restoreTo: target };
@@ -28,7 +28,7 @@ export async function settleMoment(
 }
 
 export function isBeforeDelete(
-  target: RestoreTarget,
-): target is Extract<RestoreTarget, { kind: `before-delete${string}` }> {
+  target: WantedMoment,
+): target is Extract<WantedMoment, { kind: `before-delete${string}` }> {
   return target.kind.startsWith('before-delete');
 }

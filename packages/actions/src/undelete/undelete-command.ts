@@ -37,6 +37,7 @@ const CHOICES: WordsOfFields<Exclude<keyof UndeleteRequest, keyof typeof SELECTI
   snapshot: flag('--snapshot'),
   beforeDelete: (key) => ['--before-delete', asWord(key)],
   beforeDeletePrefix: (prefix) => ['--before-delete-prefix', asWord(prefix)],
+  beforeDeleteNamespace: flag('--before-delete-namespace'),
   timeline: flag('--timeline'),
   allowOlder: toggle('--allow-older'),
   destination: flag('--destination'),

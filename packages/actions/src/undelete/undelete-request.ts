@@ -4,16 +4,30 @@ import { REGISTRY_PREFIX, type PastWords, type UndeleteOptions } from '@etcd-ops
 /** What to undelete, from when, and how. Its schema is `undeleteRequestSchema` of the bus, without the fields of the envelope. */
 export type UndeleteRequest = Omit<UndeleteMessage, 'cluster' | 'write' | 'user'>;
 
-/** The fields that name a moment. Without any of the first five, the moment is the one before the deletion. */
+/** The fields that name a moment. Without any of the first six, the moment is the one before the deletion. */
 export type MomentPoint = Pick<
   UndeleteRequest,
-  'revision' | 'time' | 'snapshot' | 'beforeDelete' | 'beforeDeletePrefix' | 'timeline' | 'allowOlder'
+  | 'revision'
+  | 'time'
+  | 'snapshot'
+  | 'beforeDelete'
+  | 'beforeDeletePrefix'
+  | 'beforeDeleteNamespace'
+  | 'timeline'
+  | 'allowOlder'
 >;
 
 export const LEASE_UNKNOWN_TTL_SECONDS = 60;
 
-export function namesMoment({ revision, time, snapshot, beforeDelete, beforeDeletePrefix }: MomentPoint): boolean {
-  return (revision ?? time ?? snapshot ?? beforeDelete ?? beforeDeletePrefix) !== undefined;
+export function namesMoment({
+  revision,
+  time,
+  snapshot,
+  beforeDelete,
+  beforeDeletePrefix,
+  beforeDeleteNamespace,
+}: MomentPoint): boolean {
+  return (revision ?? time ?? snapshot ?? beforeDelete ?? beforeDeletePrefix ?? beforeDeleteNamespace) !== undefined;
 }
 
 export function wordsOf({ keys, prefix, namespace, kind, objectName, registryPrefix }: UndeleteRequest): PastWords {

@@ -19,6 +19,8 @@ export const getRequestSchema = z.strictObject({
   /** `key` and all after it. */
   fromKey: z.boolean().exactOptional(),
   ...readMomentShape,
+  /** The moment before the newest deletion of the selected objects. */
+  beforeDeleteSelected: z.literal(true).exactOptional(),
   keysOnly: z.boolean().exactOptional(),
   countOnly: z.boolean().exactOptional(),
   /** Maximum number of keys on all pages together. */

@@ -30,6 +30,7 @@ export const readMomentShape = {
   snapshot: z.string().min(1).max(1024).exactOptional(),
   beforeDelete: keySchema.exactOptional(),
   beforeDeletePrefix: keySchema.exactOptional(),
+  beforeDeleteNamespace: z.string().min(1).max(253).exactOptional(),
   timeline: timelineSchema.exactOptional(),
   allowOlder: z.boolean().exactOptional(),
   destination: nameSchema.exactOptional(),

@@ -65,6 +65,7 @@ export const getCommand = defineCommand({
         'snapshot',
         'before-delete',
         'before-delete-prefix',
+        'before-delete-namespace',
         'timeline',
         'allow-older',
         'from-file',

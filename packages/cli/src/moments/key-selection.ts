@@ -1,4 +1,5 @@
 import { wrongKeys, type KeysRequest } from '@etcd-ops/actions';
+import type { MomentOptions } from '../options/moment-options.ts';
 
 export interface SelectionOptions {
   /** '' where the flag has no value. */
@@ -10,15 +11,26 @@ export interface SelectionOptions {
  * Replaces a --before-delete without a value by the deletion of the selected keys.
  * @throws UsageError
  */
-export function withDeletion<Options extends { beforeDelete?: string; beforeDeletePrefix?: string }>(
+export function withDeletion<Options extends Pick<MomentOptions, 'beforeDelete' | 'beforeDeletePrefix'>>(
   options: Options,
-  { key, end, fromKey, prefix }: KeysRequest,
+  request: KeysRequest,
 ): Options {
+  const { key, end, fromKey, prefix } = request;
   const { beforeDelete, ...rest } = options;
   if (beforeDelete !== '') return options;
   // `rest` has all required properties: the removed one is optional.
   if (key !== undefined && end === undefined && fromKey !== true) return { ...rest, beforeDelete: key } as Options;
   if (prefix !== undefined && prefix !== '') return { ...rest, beforeDeletePrefix: prefix } as Options;
+  const { namespace: namespaces, kind: kinds, objectName: names, registryPrefix } = request;
+  if ((namespaces ?? kinds ?? names) !== undefined && request.selector === undefined) {
+    const beforeDeleteObjects = {
+      namespaces,
+      kinds,
+      names,
+      ...(registryPrefix && { registryPrefixes: registryPrefix }),
+    };
+    return { ...rest, beforeDeleteObjects } as Omit<Options, 'beforeDelete'> as Options;
+  }
   throw wrongKeys({
     en: '--before-delete needs the key or prefix whose deletion is meant',
     zh: '--before-delete 未说明指哪个 key 的删除',

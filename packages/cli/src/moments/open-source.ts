@@ -5,7 +5,7 @@ import {
   type MomentCacheOptions,
   type StoredMoment,
 } from '@etcd-ops/core';
-import { beforeDeleteInFile } from '@etcd-ops/actions';
+import { beforeDeleteInFile, settleMoment } from '@etcd-ops/actions';
 import { readLayout } from '../layouts/read-layout.ts';
 import type { DestinationOptions } from '../options/destination-option.ts';
 import type { CacheOptions, FileSourceOptions } from '../options/keys-options.ts';
@@ -15,8 +15,7 @@ import { identitiesOf, type IdentityOptions } from '../options/packing-options.t
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { ownWarnings } from '../output/own-warnings.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
-import { findBeforeDelete } from '../restore/before-delete.ts';
-import { planSource, targetOf, wantedMomentOf } from '../restore/restore-source.ts';
+import { planSource, wantedMomentOf } from '../restore/restore-source.ts';
 import { momentCacheOf } from './cache-env.ts';
 import { namesFile, openDatabaseFile } from './database-file.ts';
 
@@ -61,8 +60,7 @@ async function openRepository(options: SourceOptions, context: Context): Promise
   const { store, inventory, foreign } = await readLayout(options, signal);
   if (foreign !== undefined) return await openForeign(options, context, `${store.description} ${foreign.layout}`);
   const identities = await identitiesOf(options);
-  const beforeDelete = await findBeforeDelete(store, inventory, options, { identities, signal });
-  const restoreTo = targetOf(options, beforeDelete);
+  const { restoreTo } = await settleMoment(store, inventory, wantedMomentOf(options), { identities, signal });
   return await openMoment({ ...context, store, inventory, restoreTo, identities, allowOlder: options.allowOlder });
 }
 

@@ -89,7 +89,11 @@ export function momentFields(options: MomentOptions): object {
   // Without a value, it means the selected keys, which is the default of undelete.
   const ofKey = beforeDelete === '' ? undefined : beforeDelete;
   const named = { revision, time: isoTime(time), snapshot, beforeDelete: ofKey, beforeDeletePrefix, timeline };
-  return given({ ...named, allowOlder: isOlder });
+  const ofObjects = {
+    beforeDeleteNamespace: options.beforeDeleteNamespace,
+    beforeDeleteSelected: options.beforeDeleteObjects && true,
+  };
+  return given({ ...named, ...ofObjects, allowOlder: isOlder });
 }
 
 /** @throws EtcdOpsError USAGE for `live`: restorers hold no credentials for it. */

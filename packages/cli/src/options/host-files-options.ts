@@ -43,7 +43,17 @@ export const withFilesFlags = {
 export const filesToFlags = {
   filesTo: directory({
     section: 'files',
-    conflicts: ['data-dir', 'wal-dir', 'to-file', 'from-file', 'all-members', 'start-files', 'owner', 'before-delete'],
+    conflicts: [
+      'data-dir',
+      'wal-dir',
+      'to-file',
+      'from-file',
+      'all-members',
+      'start-files',
+      'owner',
+      'before-delete',
+      'before-delete-namespace',
+    ],
     en: 'restore only the files of a host (`snapshot --with-files`) below this directory; / puts them back in place',
     zh: '只恢复某台主机的文件（`snapshot --with-files`）到该目录下；/ 表示放回原处',
   }),

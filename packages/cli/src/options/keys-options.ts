@@ -31,7 +31,7 @@ export const readMomentFlags = {
   beforeDelete: maybeEmpty({
     section: 'point',
     value: 'key',
-    conflicts: ['revision', 'time', 'snapshot', 'before-delete-prefix'],
+    conflicts: ['revision', 'time', 'snapshot', 'before-delete-prefix', 'before-delete-namespace'],
     en: 'the last revision before the newest deletion of this key; without a value, of the selected keys',
     zh: '该 key 最近一次被删除之前的最后一个 revision；不带值时指所读取的 key',
   }),

@@ -1,9 +1,17 @@
+import type { PastWords } from '@etcd-ops/core';
 import type { OptionsOf } from './define-command.ts';
 import { boolean, choice, count, duration, text, time } from './flag.ts';
 import { historyFlags } from './history-options.ts';
 
 /** Each of these flags selects one moment; `others` returns those that it excludes. */
-const MOMENTS = ['revision', 'time', 'snapshot', 'before-delete', 'before-delete-prefix'] as const;
+const MOMENTS = [
+  'revision',
+  'time',
+  'snapshot',
+  'before-delete',
+  'before-delete-prefix',
+  'before-delete-namespace',
+] as const;
 const others = (own: (typeof MOMENTS)[number]): string[] => MOMENTS.filter((name) => name !== own);
 
 /** Help text for every command that takes the newest state. */
@@ -51,6 +59,13 @@ export const momentFlags = {
     conflicts: others('before-delete-prefix'),
     en: 'the last revision before the newest deletion of keys with this prefix',
     zh: '恢复到该前缀下最近一次删除之前的最后一个 revision',
+  }),
+  beforeDeleteNamespace: text({
+    section: 'point',
+    value: 'name',
+    conflicts: others('before-delete-namespace'),
+    en: 'the last revision before the newest deletion of this Kubernetes namespace, or in it',
+    zh: '恢复到该 Kubernetes 命名空间（或其中的对象）最近一次被删除之前的最后一个 revision',
   }),
   timeline: count({ section: 'point', value: 'number', en: 'timeline to use', zh: '选择时间线' }),
   allowOlder: boolean({
@@ -100,5 +115,8 @@ export const changeFlags = {
   }),
 };
 
-export type MomentOptions = OptionsOf<typeof momentFlags>;
+export type MomentOptions = OptionsOf<typeof momentFlags> & {
+  /** What --before-delete without a value stands for when objects are selected. */
+  beforeDeleteObjects?: Partial<PastWords>;
+};
 export type ChangeOptions = OptionsOf<typeof changeFlags>;

@@ -1,36 +1,20 @@
-import {
-  findBeforeDelete as findDeletionOf,
-  type BeforeDelete,
-  type Identities,
-  type Inventory,
-  type ObjectStore,
-} from '@etcd-ops/core';
-import type { MomentOptions } from '../options/moment-options.ts';
-import { formatCount } from '@etcd-ops/messages';
-
-export type { BeforeDelete };
-
-/** Finds the revision for --before-delete or --before-delete-prefix in this repository; undefined when neither was given. */
-export async function findBeforeDelete(
-  store: ObjectStore,
-  inventory: Inventory,
-  {
-    beforeDelete: key,
-    beforeDeletePrefix: prefix,
-    timeline,
-  }: Pick<MomentOptions, 'beforeDelete' | 'beforeDeletePrefix' | 'timeline'>,
-  options: { identities?: Identities | undefined; signal: AbortSignal },
-): Promise<BeforeDelete | undefined> {
-  return await findDeletionOf(store, inventory, { key, prefix, timeline }, options);
-}
+import type { BeforeDelete } from '@etcd-ops/core';
+import { formatCount, ownText } from '@etcd-ops/messages';
 
 /** Returns one line for the table. */
 export function describeBeforeDelete(found: BeforeDelete): string {
-  const { key, prefix, revision, objectKey, recreatedAt, keysBefore, keysAfter } = found;
-  const at = `revision ${formatCount(revision)}, found in ${objectKey}`;
+  const { key, prefix, namespace, objectKey, recreatedAt, keysBefore = 0, keysAfter = 0 } = found;
+  const revision = formatCount(found.revision);
   if (key === undefined) {
-    return `${prefix}: ${formatCount(keysBefore ?? 0)} keys existed at ${at}; ${formatCount(keysAfter ?? 0)} afterwards`;
+    const [what, before, after] = [prefix ?? namespace, formatCount(keysBefore), formatCount(keysAfter)];
+    return ownText({
+      en: `${what}: ${before} keys existed at revision ${revision}, found in ${objectKey}; ${after} afterwards`,
+      zh: `${what}：revision ${revision} 时有 ${before} 个 key（见 ${objectKey}），删除后剩 ${after} 个`,
+    });
   }
-  const again = recreatedAt === undefined ? '' : `; created again at revision ${formatCount(recreatedAt)}`;
-  return `${key} last existed at ${at}${again}`;
+  const again = recreatedAt === undefined ? undefined : formatCount(recreatedAt);
+  return ownText({
+    en: `${key} last existed at revision ${revision}, found in ${objectKey}${again === undefined ? '' : `; created again at revision ${again}`}`,
+    zh: `${key} 最后存在于 revision ${revision}（见 ${objectKey}）${again === undefined ? '' : `；在 revision ${again} 被重新创建`}`,
+  });
 }

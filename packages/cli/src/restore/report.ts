@@ -10,6 +10,7 @@ import {
   type StartFiles,
 } from '@etcd-ops/actions';
 import {
+  type BeforeDelete,
   type DatabaseOutcome,
   type RestoreAroundReport,
   type SafeBump,
@@ -29,7 +30,7 @@ import {
 } from '@etcd-ops/messages';
 import { emitFacts, emitJson, type FactRow } from '../output/emit.ts';
 import { noteRows } from '../output/own-warnings.ts';
-import { describeBeforeDelete, type BeforeDelete } from './before-delete.ts';
+import { describeBeforeDelete } from './before-delete.ts';
 
 type Output = 'table' | 'json';
 

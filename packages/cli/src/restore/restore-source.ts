@@ -42,10 +42,17 @@ export async function planSource(options: SourceOptions, signal: AbortSignal): P
 
 /** The moment that the flags name. */
 export function wantedMomentOf(options: MomentOptions): RestoreWish['to'] {
-  const { beforeDelete: key, beforeDeletePrefix: prefix } = options;
+  const {
+    beforeDelete: key,
+    beforeDeletePrefix: prefix,
+    beforeDeleteNamespace: namespace,
+    beforeDeleteObjects: objects,
+  } = options;
   const timeline = options.timeline === undefined ? {} : { timeline: options.timeline };
   if (key !== undefined) return { kind: 'before-delete', key, ...timeline };
   if (prefix !== undefined) return { kind: 'before-delete-prefix', prefix, ...timeline };
+  if (namespace !== undefined) return { kind: 'before-delete-namespace', namespace, ...timeline };
+  if (objects !== undefined) return { kind: 'before-delete-objects', objects, ...timeline };
   return targetOf(options, undefined);
 }
 

@@ -97,7 +97,7 @@ const ZH: typeof EN = {
   noTime: '未记录的时间',
   justNow: '最新备份之后的时间',
   named: (when, revision) => `恢复到 ${when}，revision ${revision}：所指定的时刻。`,
-  before: (when, revision, what) => `恢复到 ${when}，revision ${revision}：此后紧接着 ${what}。`,
+  before: (when, revision, what) => `恢复到 ${when}，revision ${revision}：紧接着，${what}。`,
   deletion: {
     transaction: (count, first) =>
       count === 1 ? `${first} 被删除` : `一个事务删除了 ${formatCount(count)} 个 key，第一个是 ${first}`,

@@ -59,6 +59,8 @@ const TEXTS = {
     `The time of the revisions ${first} to ${last} is known only to lie between ${from} and ${to}: this is the state before all of them.`,
   timeAfterLastCapture: ({ time, last }: { time: string; last: string }) =>
     `${time} is later than the last capture, at ${last}: this is the state at that capture; later changes are not in the backups.`,
+  namespacesTerminating: ({ names }: { names: readonly string[] }) =>
+    `In this state, the namespace ${names.join(', ')} is Terminating: Kubernetes will go on deleting it with all its objects. --before-delete-namespace ${names[0]} restores the state before its deletion.`,
   leasesDropped: ({ count }: { count: number }) =>
     `${count} leases were dropped: keys that had one of them will not expire.`,
   leaseTtlsUnknown: ({ count, seconds }: { count: number; seconds: number }) =>

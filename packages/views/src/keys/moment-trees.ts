@@ -2,7 +2,14 @@ import { loadKubernetes, type Moment } from '@etcd-ops/core';
 import type { TreePage, TreeQuery } from '@etcd-ops/http-api';
 import { KeptAnswers } from './kept-answers.ts';
 import { endOfFolder, keyTree } from './key-tree.ts';
-import { endOfKind, isListOfObjects, objectTree, outlineObjects, type ObjectOutline } from './object-tree.ts';
+import {
+  endOfKind,
+  isListOfObjects,
+  objectTree,
+  outlineObjects,
+  registriesOf,
+  type ObjectOutline,
+} from './object-tree.ts';
 import { quickTree, type ReadPage } from './quick-tree.ts';
 
 const OUTLINES_KEPT = 8;
@@ -39,12 +46,16 @@ export class MomentTrees {
     const kubernetes = await loadKubernetes();
     const [then, now] = moments;
     if (isListOfObjects(options.node)) return await objectTree(then, new Map(), { ...options, now });
+    const registries = await registriesOf(then);
     if (!isQuick || this.#outlines.has(name)) {
-      const outline = await this.#outlines.to(name, async () => await outlineObjects(then, now, kubernetes));
+      const outline = await this.#outlines.to(
+        name,
+        async () => await outlineObjects(then, now, kubernetes, registries),
+      );
       return await objectTree(then, outline, { ...options, now });
     }
     const read: ReadPage = async (one, other) =>
-      await objectTree(one, await outlineObjects(one, other, kubernetes), { ...options, now: other });
-    return await quickTree(moments, read, { endOfFolder: (key) => endOfKind(key, kubernetes) });
+      await objectTree(one, await outlineObjects(one, other, kubernetes, registries), { ...options, now: other });
+    return await quickTree(moments, read, { endOfFolder: (key) => endOfKind(key, kubernetes, registries) });
   }
 }

@@ -1,10 +1,31 @@
-import { prefixRange, type Kubernetes, type Moment, REGISTRY_PREFIX } from '@etcd-ops/core';
+import {
+  loadUndelete,
+  prefixRange,
+  type KeyRange,
+  type Kubernetes,
+  type Moment,
+  REGISTRY_PREFIX,
+} from '@etcd-ops/core';
 import type { TreeItem, TreePage } from '@etcd-ops/http-api';
 import { countedChanges, keyTree, NO_COUNTS, type Counts, type TreeOptions } from './key-tree.ts';
 import { onceForFolder } from './once-for-folder.ts';
 
-/** The prefix of the keys of Kubernetes' objects. */
-export const REGISTRY_RANGE = prefixRange(Buffer.from(`${REGISTRY_PREFIX}/`));
+const REGISTRIES = new WeakMap<Moment, Promise<string[]>>();
+
+/** Returns the prefixes of the objects in a moment. Of several Kubernetes clusters in one etcd, only the one below the default is shown. */
+export function registriesOf(moment: Moment): Promise<string[]> {
+  const find = async (): Promise<string[]> => {
+    const { findRegistries, settleRegistries } = await loadUndelete();
+    const found = await findRegistries(moment);
+    return await settleRegistries({}, async () => (found.length === 1 ? found : []));
+  };
+  if (!REGISTRIES.has(moment)) REGISTRIES.set(moment, find());
+  return REGISTRIES.get(moment)!;
+}
+
+export function rangeOfRegistry(prefix: string): KeyRange {
+  return prefixRange(Buffer.from(`${prefix}/`, 'latin1'));
+}
 
 interface Kind extends Counts {
   plural: string;
@@ -18,10 +39,11 @@ export async function outlineObjects(
   then: Moment,
   now: Moment | undefined,
   { locateIn }: Pick<Kubernetes, 'locateIn'>,
+  registries: readonly string[] = [REGISTRY_PREFIX],
 ): Promise<ObjectOutline> {
   const outline = new Map<string, Map<string, Kind>>();
   const find = (key: Buffer): Kind | undefined => {
-    const location = locateIn(key.toString('latin1'), [REGISTRY_PREFIX]);
+    const location = locateIn(key.toString('latin1'), registries);
     if (location === undefined) return undefined;
     const { namespace = '', kindPrefix, plural } = location;
     const kinds = outline.get(namespace) ?? new Map<string, Kind>();
@@ -30,14 +52,16 @@ export async function outlineObjects(
     return kind;
   };
   const kindOf = onceForFolder(find);
-  for await (const { key } of then.keys(REGISTRY_RANGE)) {
-    const kind = kindOf(key);
-    if (kind !== undefined) kind.keys++;
-  }
-  if (now === undefined) return outline;
-  for await (const [key, change] of countedChanges(then, now, REGISTRY_RANGE)) {
-    const kind = kindOf(key);
-    if (kind !== undefined) kind[change]++;
+  for (const range of registries.map(rangeOfRegistry)) {
+    for await (const { key } of then.keys(range)) {
+      const kind = kindOf(key);
+      if (kind !== undefined) kind.keys++;
+    }
+    if (now === undefined) continue;
+    for await (const [key, change] of countedChanges(then, now, range)) {
+      const kind = kindOf(key);
+      if (kind !== undefined) kind[change]++;
+    }
   }
   return outline;
 }
@@ -63,8 +87,12 @@ export function isListOfObjects(node: string): boolean {
 }
 
 /** Returns the first key after the objects of the same kind and namespace; undefined for a key that is no object. */
-export function endOfKind(key: Buffer, { locateIn }: Pick<Kubernetes, 'locateIn'>): Uint8Array | undefined {
-  const location = locateIn(key.toString('latin1'), [REGISTRY_PREFIX]);
+export function endOfKind(
+  key: Buffer,
+  { locateIn }: Pick<Kubernetes, 'locateIn'>,
+  registries: readonly string[],
+): Uint8Array | undefined {
+  const location = locateIn(key.toString('latin1'), registries);
   if (location === undefined) return undefined;
   const { kindPrefix, namespace } = location;
   return prefixRange(Buffer.from(namespace === undefined ? kindPrefix : `${kindPrefix}${namespace}/`, 'latin1')).to;

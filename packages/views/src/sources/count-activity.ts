@@ -7,6 +7,7 @@ import {
   type Identities,
   type Inventory,
   type ObjectStore,
+  OPENSHIFT_PREFIXES,
   REGISTRY_PREFIX,
 } from '@etcd-ops/core';
 import type { Activity, ActivityQuery } from '@etcd-ops/http-api';
@@ -51,7 +52,7 @@ export async function countActivity(
 ): Promise<Activity> {
   const { locateIn } = await loadKubernetes();
   const namespaceOf = (key: Buffer): string => {
-    const location = locateIn(key.toString('latin1'), [REGISTRY_PREFIX]);
+    const location = locateIn(key.toString('latin1'), [REGISTRY_PREFIX, ...OPENSHIFT_PREFIXES]);
     return (location?.kind === 'Namespace' ? location.name : location?.namespace) ?? '';
   };
   const source = { ...reading, namespaceOf };

@@ -1,5 +1,6 @@
-import { storeOf, type MomentDescription } from '@etcd-ops/bus';
+import { storeOf, type GetRequest, type MomentDescription } from '@etcd-ops/bus';
 import {
+  EtcdOpsError,
   type Identities,
   type Inventory,
   type MomentCacheOptions,
@@ -15,7 +16,7 @@ import {
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { specOf } from '../accept-request.ts';
 import { targetOfRequest } from '../restore-request.ts';
-import { settleMoment } from '@etcd-ops/actions';
+import { settleMoment, type RestoreWish } from '@etcd-ops/actions';
 import type { OnProgress, OpenMoments, UsedMoment } from './open-moments.ts';
 
 /** What all reads of a restorer share. */
@@ -36,7 +37,11 @@ export interface ReadRepository {
   identities: Identities | undefined;
 }
 
-export type MomentRequest = Omit<Parameters<typeof targetOfRequest>[0], 'prefix'>;
+export type MomentRequest = Omit<Parameters<typeof targetOfRequest>[0], 'prefix'> &
+  Pick<
+    GetRequest,
+    'beforeDeleteNamespace' | 'beforeDeleteSelected' | 'namespace' | 'kind' | 'objectName' | 'registryPrefix'
+  >;
 
 export async function openRepository(
   { cluster, destination }: { cluster: string; destination?: string },
@@ -50,16 +55,31 @@ export async function openRepository(
 /** Opens the moment that the fields of a request name. */
 export async function openRequested(
   repository: ReadRepository,
-  { revision, time, snapshot, beforeDelete, beforeDeletePrefix, timeline, allowOlder }: MomentRequest,
+  request: MomentRequest,
   context: ReadContext,
 ): Promise<UsedMoment> {
   const { store, inventory, identities } = repository;
   const { signal } = context;
-  const named = { revision, time, snapshot, beforeDelete, beforeDeletePrefix, timeline, allowOlder };
-  const given = Object.fromEntries(Object.entries(named).filter(([, value]) => value !== undefined));
-  const { restoreTo } = await settleMoment(store, inventory, targetOfRequest(given), { identities, signal });
+  const { allowOlder } = request;
+  const { restoreTo } = await settleMoment(store, inventory, momentOf(request), { identities, signal });
   const plan = await planRestoreFrom(store, inventory, restoreTo, { identities, signal, allowOlder });
   return await openPlanned(repository, plan, context, restoreTo);
+}
+
+/** @throws EtcdOpsError USAGE when more than one moment is named. */
+function momentOf(request: MomentRequest): RestoreWish['to'] {
+  const { revision, time, snapshot, beforeDelete, beforeDeletePrefix, timeline, allowOlder } = request;
+  const named = { revision, time, snapshot, beforeDelete, beforeDeletePrefix, timeline, allowOlder };
+  const target = targetOfRequest(Object.fromEntries(Object.entries(named).filter(([, value]) => value !== undefined)));
+  const { beforeDeleteNamespace: namespace, beforeDeleteSelected } = request;
+  if ((namespace ?? beforeDeleteSelected) === undefined) return target;
+  if (target.kind !== 'latest' || (namespace !== undefined && beforeDeleteSelected === true)) {
+    throw new EtcdOpsError('USAGE', { message: 'Name one moment: a revision, a time, a snapshot or one deletion' });
+  }
+  if (namespace !== undefined) return { ...target, kind: 'before-delete-namespace', namespace };
+  const { namespace: namespaces, kind: kinds, objectName: names, registryPrefix } = request;
+  const objects = { namespaces, kinds, names, ...(registryPrefix && { registryPrefixes: registryPrefix }) };
+  return { ...target, kind: 'before-delete-objects', objects };
 }
 
 /** Opens a planned moment, or shares it with another read. */

@@ -7,10 +7,13 @@ export const OPENSHIFT_PREFIXES: readonly string[] = ['/kubernetes.io', '/opensh
 /** Every API server creates this namespace and refuses to delete it, so its key shows the prefix. */
 export const REGISTRY_WITNESS = '/namespaces/default';
 
+/** The key of a namespace: its registry prefix, and its name. */
+export const NAMESPACE_KEY = /^(.*)\/namespaces\/([^/]+)$/s;
+
 /** The start of a namespace as protobuf, encrypted, as CBOR (its self-describing tag), or as JSON. */
 const STORED_NAMESPACE = /^k8s\W|^\u00D9\u00D9\u00F7|^\{.*"kind":\s*"Namespace"/s;
 
-/** Whether the value of a {@link REGISTRY_WITNESS} was written by an API server. */
+/** Whether the value of a {@link NAMESPACE_KEY} was written by an API server. */
 export function isStoredNamespace(value: Uint8Array): boolean {
   return STORED_NAMESPACE.test(Buffer.from(value).toString('latin1'));
 }

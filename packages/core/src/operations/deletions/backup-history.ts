@@ -1,7 +1,7 @@
 import { asDamageOf } from '../../base/damaged-object.ts';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
-import { isStoredNamespace, REGISTRY_WITNESS } from '../../formats/kubernetes/registry-prefixes.ts';
+import { isStoredNamespace, NAMESPACE_KEY } from '../../formats/kubernetes/registry-prefixes.ts';
 import type { LeaseRecord } from '../../formats/mvcc/lease-record.ts';
 import { readLeases } from '../../formats/mvcc/leases.ts';
 import { rowsAbove } from '../../formats/mvcc/rows-above.ts';
@@ -79,10 +79,12 @@ export class BackupHistory implements AsyncDisposable {
     const found = new Set<string>();
     const span = { range: prefixRange(Buffer.from('/')), after: 0, to: Infinity, signal: this.#options.signal };
     await visitRows(rowsAbove(await this.#open(full), 0), span, ({ key, isTombstone, put }) => {
-      if (isTombstone || !key.endsWith(REGISTRY_WITNESS) || !isStoredNamespace(put().value)) return;
-      found.add(key.slice(0, -REGISTRY_WITNESS.length));
+      const prefix = isTombstone || !key.includes('/namespaces/') ? undefined : NAMESPACE_KEY.exec(key)?.[1];
+      if (prefix !== undefined && !found.has(prefix) && isStoredNamespace(put().value)) found.add(prefix);
     });
-    return [...found];
+    // Objects in a namespace called `namespaces` have such keys, too.
+    const all = [...found];
+    return all.filter((prefix) => !all.some((outer) => prefix.startsWith(`${outer}/`) && outer !== ''));
   }
 
   /**

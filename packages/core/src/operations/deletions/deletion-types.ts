@@ -68,6 +68,8 @@ export interface RevisionTime {
   ms: number;
   /** False when the revision may be much older. */
   isClose: boolean;
+  /** It is no older than this; absent when nothing says so. */
+  earliestMs?: number;
 }
 
 /**

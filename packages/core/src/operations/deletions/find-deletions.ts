@@ -47,7 +47,11 @@ export async function findDeletions(
   const removals = new Map<string, Removal>();
   const grouping: Grouping = {
     scope,
-    timeOf: (revision) => history.timeOf(revision),
+    timeOf: async (revision) => {
+      if (later === undefined || revision <= later.after) return await history.timeOf(revision);
+      // All that is known of the live cluster's revisions is that they followed the backups.
+      return { ms: Infinity, isClose: false, earliestMs: (await history.timeOf(later.after))?.earliestMs ?? 0 };
+    },
     isLeaseLive: askedOnce(isLeaseLive),
   };
   let found = new Map<string, Found>();

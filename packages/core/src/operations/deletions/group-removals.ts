@@ -79,11 +79,12 @@ export class DeletionBuilder {
       for (const dependent of dependentsOf(removal)) dependents.set(dependent.key, deleted(dependent));
       lastRevision = Math.max(lastRevision, removal.ended ?? removal.began);
     }
+    const time = await this.#timeOf(first.revision);
     return {
       kind: this.#kind(),
       revision,
       lastRevision,
-      time: await this.#timeOf(first.revision),
+      time: time?.ms === Infinity ? undefined : time,
       firstKey: first.removals[0]!.root.key,
       members,
       dependents: [...dependents.values()],
@@ -110,15 +111,15 @@ export class DeletionBuilder {
   async #isCloseInTime({ revision }: Strike): Promise<boolean | undefined> {
     const later = await this.#timeOf(this.first.revision);
     const earlier = await this.#timeOf(revision);
-    if (later?.isClose !== true || earlier === undefined) return undefined;
-    if (later.ms - earlier.ms > DELETION_GAP_MS) return false;
-    return earlier.isClose ? true : undefined;
+    if (later === undefined || earlier === undefined) return undefined;
+    if ((later.earliestMs ?? 0) - earlier.ms > DELETION_GAP_MS) return false;
+    return later.isClose && earlier.isClose ? true : undefined;
   }
 
   /** A loop removes one key at a time, soon after each other, and nothing edits those keys meanwhile. */
   #guess(earlier: Strike): boolean {
-    if (this.first.revision - earlier.revision > UNTIMED_GAP_REVISIONS) return false;
     this.#isGuessed = true;
+    if (this.first.revision - earlier.revision > UNTIMED_GAP_REVISIONS) return false;
     return this.#lastWritten < earlier.revision && [earlier, this.first].every(isSingle);
   }
 }

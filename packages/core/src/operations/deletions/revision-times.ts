@@ -8,6 +8,7 @@ import type { RevisionTime } from './deletion-types.ts';
 
 /** Removals that follow each other within this time are one deletion: a loop or a tool is quicker, a person at a prompt slower. */
 export const DELETION_GAP_MS = 2_500;
+const CAUGHT_UP_MIN = 20;
 
 /** Looks up when revisions were reached. Neighbouring revisions cost one read. */
 export class RevisionTimes {
@@ -32,9 +33,15 @@ export class RevisionTimes {
     }
     const [before, seen] = [times[low - 1], times[low]];
     if (before === undefined || seen === undefined) return this.#timeOfFull(revision);
-    // Several revisions that are first seen after a pause were caught up with, for example after a restart of the watcher.
-    const isClose = seen.revision - before.revision === 1 || seen.observedMs - before.observedMs <= DELETION_GAP_MS;
-    return { ms: seen.observedMs, isClose };
+    // Several revisions that are first seen together after a pause may have been caught up with, as after a restart of the watcher. A
+    // few are also how a quick loop begins.
+    const count = seen.revision - before.revision;
+    const isClose = count === 1 || seen.observedMs - before.observedMs <= DELETION_GAP_MS;
+    return {
+      ms: seen.observedMs,
+      isClose,
+      earliestMs: isClose || count < CAUGHT_UP_MIN ? seen.observedMs : before.observedMs,
+    };
   }
 
   /** Returns the times in the delta of the revision, after the last one that is known before that delta. */

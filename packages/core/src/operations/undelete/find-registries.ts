@@ -3,9 +3,9 @@ import { keyBytes } from '../../base/key-text.ts';
 import { locateObject, normalPrefix } from '../../formats/kubernetes/object-key.ts';
 import {
   isStoredNamespace,
+  NAMESPACE_KEY,
   OPENSHIFT_PREFIXES,
   REGISTRY_PREFIX,
-  REGISTRY_WITNESS,
 } from '../../formats/kubernetes/registry-prefixes.ts';
 import { prefixRange, type Moment } from '../moments/moment.ts';
 import type { PastWords } from './past-selection.ts';
@@ -39,7 +39,7 @@ export async function settleRegistries(words: Partial<PastWords>, find: () => Pr
   if (meant.length === 1 || paths.length > 0) return meant.flat();
   throw new EtcdOpsError('USAGE', {
     message: `This etcd has the objects of ${meant.length} Kubernetes clusters, below ${meant.flat().join(', ')}`,
-    remedy: `Choose one, such as --registry-prefix ${meant[0]!.join(',')}.`,
+    remedy: `Choose one, such as --registry-prefix ${meant[0]!.join(',')}, or name a key or prefix.`,
   });
 }
 
@@ -56,14 +56,20 @@ export async function findRegistries(moment: Pick<Moment, 'get' | 'keys'>): Prom
   const found: string[] = [];
   const folders = [{ path: '', depth: 0 }];
   for (const { path, depth } of folders) {
-    const witness = await moment.get(Buffer.from(path + REGISTRY_WITNESS, 'latin1'));
-    if (witness !== undefined && isStoredNamespace(witness.value)) found.push(path);
+    if (await hasNamespace(moment, path)) found.push(path);
     else if (depth < DEPTH_MAX) {
       const below = await foldersBelow(moment, path, FOLDERS_MAX - folders.length);
       folders.push(...below.map((one) => ({ path: one, depth: depth + 1 })));
     }
   }
   return found;
+}
+
+async function hasNamespace(moment: Pick<Moment, 'get' | 'keys'>, path: string): Promise<boolean> {
+  for await (const { key } of moment.keys(prefixRange(Buffer.from(`${path}/namespaces/`, 'latin1')))) {
+    return NAMESPACE_KEY.exec(nameOfKey(key))?.[1] === path && isStoredNamespace((await moment.get(key))!.value);
+  }
+  return false;
 }
 
 async function foldersBelow(moment: Pick<Moment, 'keys'>, path: string, keysMax: number): Promise<string[]> {

@@ -1,0 +1,276 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
+import { summarizePlan, type UndeleteResult } from '@etcd-ops/actions';
+import { undescribedPaths } from '@etcd-ops/docs';
+import { EtcdKeys } from '@etcd-ops/etcd-client';
+import type { TreePage, UndeleteLine, UndeleteSummary } from '@etcd-ops/http-api';
+import {
+  eventually,
+  missingServers,
+  skipFor,
+  startEtcd,
+  startNats,
+  tempDir,
+  type TempDir,
+  type TestEtcd,
+} from '@etcd-ops/test-kit';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { startUi, type RunningUi } from '../console/start-ui.ts';
+import { CHINESE, expectFailure, runCli, type CliResult } from '../failures/run-cli.ts';
+import { startService } from '../fleet/run-services.ts';
+
+const PATIENCE = { timeoutMs: 180_000 };
+const reason = missingServers();
+
+const SHOP = '/kubernetes.io/namespaces/shop';
+const SETTINGS = '/kubernetes.io/configmaps/shop/settings';
+const ROUTE = '/openshift.io/routes/shop/web';
+const ORPHAN = '/kubernetes.io/configmaps/ops/orphan';
+
+function objectOf(key: string, kind: string, metadata: object = {}): [string, string] {
+  const apiVersion = kind === 'Route' ? 'route.openshift.io/v1' : 'v1';
+  return [key, JSON.stringify({ apiVersion, kind, metadata: { name: key.split('/').at(-1), uid: key, ...metadata } })];
+}
+
+/** The command, NATS and HTTP must give the same plans. The cluster has the two registry prefixes of OpenShift. */
+describe('undelete through every door', skipFor(reason), () => {
+  const opened = new AsyncDisposableStack();
+  let scratch: TempDir;
+  let etcd: TestEtcd;
+  let keys: EtcdKeys;
+  let repository: string[];
+  let doors: Record<'command' | 'nats', string[]>;
+  let consoles: RunningUi[];
+  /** The revision before the accidents. */
+  let whole: number;
+
+  async function write(...pairs: readonly (readonly [key: string, value?: string])[]): Promise<number> {
+    const writes = pairs.map(([key, value]) => ({
+      key: Buffer.from(key),
+      value: value === undefined ? value : Buffer.from(value),
+      lease: 0n,
+    }));
+    return (await keys.write([], writes)).revision;
+  }
+
+  async function succeed(args: readonly string[], env: Record<string, string> = {}): Promise<string> {
+    const { exitCode, stdout, stderr } = await run(args, env);
+    expect(exitCode, stderr).toBe(0);
+    return stdout;
+  }
+
+  function run(args: readonly string[], env: Record<string, string> = {}): Promise<CliResult> {
+    return runCli(args, { ...PATIENCE, env: { XDG_CACHE_HOME: scratch.file('cache'), ...env } });
+  }
+
+  async function backUp(): Promise<void> {
+    await succeed(['snapshot', '--once', '--endpoints', etcd.endpoint, ...repository]);
+  }
+
+  beforeAll(async () => {
+    scratch = opened.use(tempDir());
+    etcd = opened.use(await startEtcd());
+    keys = opened.use(new EtcdKeys({ endpoints: etcd.endpoints }));
+    const gone = { apiVersion: 'v1', kind: 'ConfigMap', name: 'gone', uid: 'gone' };
+    whole = await write(
+      ...['default', 'ops', 'shop'].map((name) => objectOf(`/kubernetes.io/namespaces/${name}`, 'Namespace')),
+      objectOf('/kubernetes.io/configmaps/default/kept', 'ConfigMap'),
+      objectOf('/openshift.io/routes/default/kept', 'Route'),
+      objectOf(SETTINGS, 'ConfigMap'),
+      objectOf(ROUTE, 'Route'),
+      objectOf(ORPHAN, 'ConfigMap', { ownerReferences: [gone] }),
+      ...['a', 'b', 'edited', 'heartbeat'].map((name) => [`/app/${name}`, 'old'] as const),
+    );
+    await write(objectOf(SHOP, 'Namespace', { deletionTimestamp: '2026-11-20T06:00:00Z' }));
+    for (const key of [SETTINGS, ROUTE, SHOP, ORPHAN]) await write([key]);
+    await write(['/app/a'], ['/app/b'], ['/app/edited', 'new']);
+    repository = ['--bucket', scratch.file('store'), '--cluster-name', 'prod'];
+    await backUp();
+
+    const nats = opened.use(await startNats());
+    const cluster = {
+      name: 'prod',
+      endpoints: etcd.endpoints,
+      store: { provider: 'Local', bucket: scratch.file('store') },
+    };
+    writeFileSync(scratch.file('clusters.yaml'), JSON.stringify({ clusters: [cluster] }));
+    await succeed(['apply', '--config', scratch.file('clusters.yaml'), '--nats', nats.url]);
+    mkdirSync(scratch.file('writers/prod'), { recursive: true });
+    writeFileSync(scratch.file('writers/prod/endpoints'), etcd.endpoint);
+    opened.use(
+      startService('restorer', {
+        ETCD_OPS_NATS_URL: nats.url,
+        ETCD_OPS_STATE_DIR: scratch.file('state'),
+        ETCD_OPS_SPOOL_DIR: scratch.file('spool'),
+        ETCD_OPS_UNDELETE_AUTH_DIR: scratch.file('writers'),
+      }),
+    );
+    doors = {
+      command: [...repository, '--endpoints', etcd.endpoint],
+      nats: ['--nats', nats.url, '--cluster-name', 'prod'],
+    };
+    await eventually(() => succeed(['get', '/app/edited', ...doors.nats]), PATIENCE);
+    // The console reads the backups itself or through restorers, and writes itself or through restorers.
+    const variants = [
+      [...doors.command, '--cache-dir', scratch.file('cache')],
+      ['--nats', nats.url],
+      [...doors.nats, '--endpoints', etcd.endpoint],
+    ];
+    consoles = await Promise.all(variants.map(async (flags) => opened.use(await startUi(...flags, '--allow-writes'))));
+  });
+  afterAll(() => opened.disposeAsync());
+
+  async function plansOf(args: readonly string[]): Promise<UndeleteResult> {
+    const [local, remote] = await Promise.all(
+      [doors.command, doors.nats].map(
+        async (door) =>
+          JSON.parse(await succeed(['undelete', ...args, ...door, '--plan', '-o', 'json'])) as UndeleteResult,
+      ),
+    );
+    expect(remote).toEqual(local);
+    expect(undescribedPaths('undelete', local)).toEqual([]);
+    return local!;
+  }
+
+  test.each([
+    { args: ['-n', 'shop'], body: { select: { namespace: 'shop' } }, written: [SHOP, SETTINGS, ROUTE] },
+    { args: ['-n', 'ops', '--orphans'], body: { select: { namespace: 'ops' }, orphans: true }, written: [ORPHAN] },
+    { args: ['--prefix', '/app/'], body: { select: { prefix: '/app/' } }, written: ['/app/a', '/app/b'] },
+    { args: ['/app/b', '/app/a'], body: { select: { keys: ['/app/b', '/app/a'] } }, written: ['/app/a', '/app/b'] },
+  ])('equal plans for $args', async ({ args, body, written }) => {
+    const plan = await plansOf(args);
+    expect(plan.returns.map(({ key }) => key)).toEqual(written);
+    for (const ui of consoles) {
+      const summary = await ui.ask<UndeleteSummary>(`clusters/prod/moments/${plan.revision}@1/plan`, body);
+      expect(summary).toMatchObject(await summarizePlan(plan));
+    }
+  });
+
+  test('the command that the console prints gives its plan', async () => {
+    const { command, ...summary } = await consoles[0]!.ask<UndeleteSummary>(`clusters/prod/moments/${whole}@1/plan`, {
+      select: { namespace: 'shop' },
+    });
+    const plan = JSON.parse(await succeed([...command.slice(1), '--plan', '-o', 'json'])) as UndeleteResult;
+    expect(summary).toMatchObject({ ...(await summarizePlan(plan)), returns: 3 });
+  });
+
+  test('the console lists the namespaces below both prefixes', async () => {
+    const { items } = await consoles[0]!.ask<TreePage>(`clusters/prod/moments/${whole}@1/tree?by=object`);
+    expect(items).toContainEqual(expect.objectContaining({ name: 'shop', keys: 2, select: { namespace: 'shop' } }));
+  });
+
+  test('history compares the first change since a time with the value before it', async () => {
+    await write(['/late', 'first line\ngood']);
+    await backUp();
+    const since = new Date().toISOString();
+    await write(['/late', 'first line\nbad']);
+    await backUp();
+    for (const door of [repository, doors.nats]) {
+      expect(await succeed(['history', '/late', '--diff', '--since', since, ...door])).toMatch(
+        / {2}first line\n +- good\n +\+ bad\n/,
+      );
+    }
+  });
+
+  test('restore, get and the console go back to the same revision, before the namespace was Terminating', async () => {
+    const restore = async (name: string, ...args: string[]): Promise<unknown> =>
+      JSON.parse(await succeed(['restore', ...repository, '--data-dir', scratch.file(name), ...args, '-o', 'json']));
+    expect(await restore('namespace', '--before-delete-namespace', 'shop')).toMatchObject({
+      revision: whole,
+      beforeDelete: { namespace: 'shop', keysBefore: 3, keysAfter: 0 },
+    });
+    expect(await restore('late', '--revision', String(whole + 1))).toMatchObject({
+      warnings: expect.arrayContaining([expect.stringContaining('shop is Terminating')]),
+    });
+    const moment = await consoles[0]!.ask('clusters/prod/moments?beforeDelete=/kubernetes.io/configmaps/shop/');
+    expect(moment).toMatchObject({ revision: whole });
+    for (const door of [repository, doors.nats]) {
+      const object = ['-n', 'shop', '--kind', 'cm', '--object-name', 'settings', '--registry-prefix', '/kubernetes.io'];
+      expect(await succeed(['get', ...object, '--before-delete', '--keys-only', ...door])).toContain(SETTINGS);
+    }
+  });
+
+  test('the plan begins with its moment and the reason, in English and Chinese', async () => {
+    const plan = ['undelete', '-n', 'shop', '--plan', ...doors.command];
+    expect(await succeed(plan)).toMatch(
+      /^As of \d{4}-.* ago\).*, revision \d+: just before namespaces\/shop was deleted/,
+    );
+    expect(await succeed(plan, CHINESE)).toMatch(/^恢复到 .*namespaces\/shop 被删除/);
+  });
+
+  test('the exit code says when something that was asked for is not back', async () => {
+    const incomplete = { code: 'UNDELETE_INCOMPLETE', exitCode: 8 };
+    expectFailure(await run(['undelete', '-n', 'ops', '--yes', ...doors.nats]), { ...incomplete, says: /orphan/ });
+    expectFailure(await run(['undelete', '/app/a', '/app/never', '--yes', ...doors.command]), {
+      ...incomplete,
+      says: /never/,
+    });
+    expect(await keys.read([Buffer.from('/app/a')])).toHaveLength(1);
+  });
+
+  test('an object that is deleted again at once is reported', async () => {
+    const stop = new AbortController();
+    const controller = (async () => {
+      for (; !stop.signal.aborted; await delay(20)) await write([SETTINGS]);
+    })();
+    const { exitCode, stdout } = await run([
+      'undelete',
+      '-n',
+      'shop',
+      '--revision',
+      String(whole),
+      '--yes',
+      '-o',
+      'json',
+      ...doors.nats,
+    ]);
+    stop.abort();
+    await controller;
+    expect([exitCode, JSON.parse(stdout)]).toMatchObject([
+      8,
+      { written: 3, verified: 2, vanished: [{ key: SETTINGS, reason: 'deleted' }] },
+    ]);
+  });
+
+  test('a heartbeat is skipped and reported, and does not outdate the plan of the console', async () => {
+    const path = `clusters/prod/moments/${whole}@1`;
+    const body = { select: { prefix: '/app/' }, overwrite: true };
+    for (const ui of consoles.slice(0, 2)) {
+      await write(['/app/edited', 'new'], ['/app/heartbeat', 'beat']);
+      const { plan } = await ui.ask<UndeleteSummary>(`${path}/plan`, body);
+      for (const beat of ['1', '2', '3']) await write(['/app/heartbeat', beat]);
+      const lines = (await (await ui.send(`${path}/return`, { ...body, plan })).text()).trim().split('\n');
+      expect(JSON.parse(lines.at(-1)!) as UndeleteLine).toMatchObject({
+        state: 'done',
+        changedMeanwhile: ['/app/heartbeat'],
+      });
+      const found = await keys.read(['/app/edited', '/app/heartbeat'].map((key) => Buffer.from(key)));
+      expect(found.map(({ value }) => String(value))).toEqual(['old', '3']);
+    }
+  });
+
+  test('a deletion after the newest backup is the newest one, with the value that no backup has', async () => {
+    // Without deltas, the command does not wait for a daemon.
+    const door = ['--bucket', scratch.file('once'), '--endpoints', etcd.endpoint];
+    await succeed(['snapshot', '--once', ...door]);
+    await write(['/app/b', 'rotated']);
+    await write(['/app/b']);
+    await succeed(['undelete', '/app/b', '--yes', ...door]);
+    expect(await etcd.etcdctl('get', '--print-value-only', '/app/b')).toBe('rotated\n');
+    await etcd.etcdctl('compact', String(await write(['/app/edited'])));
+    expectFailure(await run(['undelete', '/app/edited', '--yes', ...door]), {
+      code: 'NEWEST_NOT_RESTORABLE',
+      exitCode: 5,
+      remedy: /--revision/,
+    });
+  });
+
+  test('another cluster is written to only with a confirmation of its own', async () => {
+    await using other = await startEtcd();
+    const undelete = ['undelete', '/app/a', '--yes', ...repository, '--endpoints', other.endpoint];
+    expectFailure(await run(undelete), { code: 'ETCD_WRONG_CLUSTER', exitCode: 8, remedy: /--allow-other-cluster/ });
+    expect(await other.etcdctl('get', '/app/a')).toBe('');
+    await succeed([...undelete, '--allow-other-cluster']);
+    expect(await other.etcdctl('get', '--print-value-only', '/app/a')).toBe('old\n');
+  });
+});
