@@ -60,6 +60,7 @@ async function prepareCluster(): Promise<void> {
   {
     await using etcd = await startEtcd();
     await etcd.etcdctl('put', KEY, 'first');
+    await etcd.etcdctl('put', '/config/limits', '100');
     await etcd.etcdctl('snapshot', 'save', base);
   }
   const dated = join(home, `snapshot-${TIME / 1000}`);

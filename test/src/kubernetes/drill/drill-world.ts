@@ -89,7 +89,7 @@ export class DrillWorld implements AsyncDisposable {
     await this.#kubernetes.startControllers();
     await eventually(async () => {
       if (!daemon.running) throw new Error(daemon.log());
-      return (await runCli(['get', '/', ...this.#repository()], this.#cliOptions())).exitCode === 0;
+      return (await runCli(['get', '/', '--count-only', ...this.#repository()], this.#cliOptions())).exitCode === 0;
     }, PATIENCE);
   }
 
