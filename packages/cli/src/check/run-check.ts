@@ -1,8 +1,6 @@
 import { clusterSpecSchema } from '@etcd-ops/bus';
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
-import { passwordFileOf } from '../daemon/password-file.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
-import { withEtcdctlVariables } from '../daemon/etcdctl-variables.ts';
 import { etcdSpecOf } from '../options/etcd-spec.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
@@ -46,12 +44,10 @@ export async function runCheck(options: CheckOptions): Promise<void> {
   emit(findings, options);
 }
 
-async function checkEtcd(given: CheckOptions, signal: AbortSignal): Promise<FoundEtcd> {
-  const options = await withEtcdctlVariables(given);
-  await using password = await passwordFileOf(options);
+async function checkEtcd(options: CheckOptions, signal: AbortSignal): Promise<FoundEtcd> {
   const base = { version: 1, name: options.clusterName, store: storeSpec(options) };
   const timeouts = { connectMs: options.etcdConnectionTimeout };
-  const spec = clusterSpecSchema.parse({ ...base, timeouts, ...etcdSpecOf({ ...options, ...password.options }) });
+  const spec = clusterSpecSchema.parse({ ...base, timeouts, ...etcdSpecOf(options) });
   return await readEtcdFacts(spec, signal);
 }
 

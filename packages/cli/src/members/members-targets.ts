@@ -6,7 +6,6 @@ import { connectFleet, hasLabels, labelsOf, type NatsOptions, readSpecs, specOf 
 import { passwordFileOf } from '../daemon/password-file.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import { etcdSpecOf, withoutReplacedUsers } from '../options/etcd-spec.ts';
-import { withEtcdctlReach } from '../daemon/etcdctl-variables.ts';
 
 export interface TargetOptions extends Partial<EtcdOptions>, NatsOptions {
   clusterName?: string;
@@ -36,7 +35,7 @@ export async function findTargets(options: TargetOptions): Promise<Targets> {
   const isFleet = options.endpoints === undefined && (options.nats !== undefined || options.stateDir !== undefined);
   if (isFleet) return await fleetTargets(options);
   const timeouts = { connectMs: options.etcdConnectionTimeout };
-  const access = await accessFromFlags(withEtcdctlReach(options), { timeouts });
+  const access = await accessFromFlags(options, { timeouts });
   return { targets: [{ access: access.value }], [Symbol.asyncDispose]: () => access[Symbol.asyncDispose]() };
 }
 

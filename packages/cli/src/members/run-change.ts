@@ -18,7 +18,6 @@ import {
 import { EtcdOpsError } from '@etcd-ops/core';
 import { stateDirectory, type OpsOptions } from '@etcd-ops/daemon';
 import { ownText, UsageError, type LocalizedText } from '@etcd-ops/messages';
-import { passwordFileOf } from '../daemon/password-file.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
@@ -56,12 +55,8 @@ const REPOSITORY = 'etcd.bak';
  * Changes the members of one cluster: plans, asks before a removal, and reports each step.
  * @throws UsageError; EtcdOpsError MEMBER_CHANGE_REFUSED, PROOF_FAILED, ETCD_*, CANCELLED.
  */
-export async function runChange(given: ChangeOptions, action: ChangeAction, word: string | undefined): Promise<void> {
-  const change = readChange(given, action, word);
-  // Asked for once, although both the backup and the change need it.
-  await using password = await passwordFileOf(given);
-  const { etcdPassword: _, ...others } = given;
-  const options: ChangeOptions = { ...others, ...password.options };
+export async function runChange(options: ChangeOptions, action: ChangeAction, word: string | undefined): Promise<void> {
+  const change = readChange(options, action, word);
   using cancel = cancelOnSignal();
   const { signal } = cancel;
   await using found = await findTargets(options);
