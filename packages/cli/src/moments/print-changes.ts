@@ -1,6 +1,6 @@
 import { keyText, type ComparedSide, type KeyChange, type Moment } from '@etcd-ops/core';
 import { ByteOutput } from '../output/byte-output.ts';
-import { formatCount, formatNumberOf, formatReached } from '@etcd-ops/messages';
+import { formatCount, formatNumberOf, formatReached, ownText, terminalLanguage, type Language } from '@etcd-ops/messages';
 import type { EncryptionAtRestOptions } from '../options/kubernetes-options.ts';
 import { openDecryption } from './open-decryption.ts';
 import { diffText } from './value-diff.ts';
@@ -27,6 +27,12 @@ interface PrintChangesOptions extends EncryptionAtRestOptions {
 
 const MARKS = { created: '+', changed: '~', deleted: '-' } as const;
 
+type ChangeWords = Record<KeyChange['change'], string>;
+const CHANGE_WORDS: Record<Language, ChangeWords> = {
+  en: { created: 'created', changed: 'changed', deleted: 'deleted' },
+  zh: { created: '新建', changed: '修改', deleted: '删除' },
+};
+
 /** Prints a line for each key, the change of its value below it, and the totals at the end. */
 export async function printChanges<Change extends KeyChange>(
   compared: Printed<Change>,
@@ -36,14 +42,15 @@ export async function printChanges<Change extends KeyChange>(
   const output = new ByteOutput(process.stdout);
   const isJson = options.output === 'json';
   const { before, after, changes, valuesOf } = compared;
+  const words = CHANGE_WORDS[terminalLanguage()];
   const counts = { created: 0, changed: 0, deleted: 0 };
   await output.write(
-    isJson ? documentStart(before, after) : `from ${describeSide(before)}\nto   ${describeSide(after)}\n\n`,
+    isJson ? documentStart(before, after) : sidesText(before, after),
   );
   const textOf = (change: Change, values?: ValuesOfChange): string => {
     const isFirst = counts.created + counts.changed + counts.deleted === 0;
     counts[change.change]++;
-    return isJson ? `${isFirst ? '' : ','}\n${changeDocument(change, values)}` : changeLine(change);
+    return isJson ? `${isFirst ? '' : ','}\n${changeDocument(change, values)}` : changeLine(change, words);
   };
   if (valuesOf === undefined && Symbol.iterator in changes) {
     // Waiting for each of a hundred thousand lines would take longer than printing them.
@@ -61,10 +68,7 @@ export async function printChanges<Change extends KeyChange>(
   const total = created + changed + deleted;
   if (total === 0) await compared.requireFound?.({ isEmpty: true });
   if (isJson) await output.write(`\n],"created":${created},"changed":${changed},"deleted":${deleted}}\n`);
-  else {
-    const sum = `${formatCount(created)} created, ${formatCount(changed)} changed, ${formatCount(deleted)} deleted`;
-    await output.write(total === 0 ? 'No key differs.\n' : `\n${formatNumberOf(total, 'key')}: ${sum}\n`);
-  }
+  else await output.write(totalsText(counts));
   await output.flush();
   if (total > 0) await compared.requireFound?.({ isEmpty: false });
   decryption?.assertAllDecrypted();
@@ -79,9 +83,9 @@ export async function valuesIn(
   return { before: old?.value, after: fresh?.value };
 }
 
-function changeLine({ key, change, revision }: KeyChange): string {
+function changeLine({ key, change, revision }: KeyChange, words: ChangeWords): string {
   const at = revision === undefined ? '' : formatCount(revision);
-  return `${MARKS[change]} ${change}  ${at.padStart(13)}  ${keyText(key)}\n`;
+  return `${MARKS[change]} ${words[change]}  ${at.padStart(13)}  ${keyText(key)}\n`;
 }
 
 /** Written by hand, because `JSON.stringify` of a hundred thousand objects takes longer than finding what changed. */
@@ -106,9 +110,27 @@ function documentStart(before: ComparedSide, after: ComparedSide): string {
   return `{"from":${from},"to":${to},"changes":[`;
 }
 
+function sidesText(before: ComparedSide, after: ComparedSide): string {
+  const [from, to] = [describeSide(before), describeSide(after)];
+  return ownText({ en: `from ${from}\nto   ${to}\n\n`, zh: `从 ${from}\n到 ${to}\n\n` });
+}
+
 function describeSide({ revision, timeline, observedMs }: ComparedSide): string {
-  const where = timeline === undefined ? '' : ` of timeline ${timeline}`;
-  return `revision ${formatCount(revision)}${where}${observedMs === undefined ? '' : `, reached by ${formatReached(observedMs)}`}`;
+  const number = `revision ${formatCount(revision)}`;
+  const place = timeline === undefined ? number : ownText({ en: `${number} of timeline ${timeline}`, zh: `时间线 ${timeline} 的 ${number}` });
+  if (observedMs === undefined) return place;
+  const time = formatReached(observedMs);
+  return ownText({ en: `${place}, reached by ${time}`, zh: `${place}，不晚于 ${time}` });
+}
+
+function totalsText(counts: Record<KeyChange['change'], number>): string {
+  const total = counts.created + counts.changed + counts.deleted;
+  if (total === 0) return ownText({ en: 'No key differs.\n', zh: '没有不同的 key。\n' });
+  const [created, changed, deleted] = [counts.created, counts.changed, counts.deleted].map((count) => formatCount(count));
+  return ownText({
+    en: `\n${formatNumberOf(total, 'key')}: ${created} created, ${changed} changed, ${deleted} deleted\n`,
+    zh: `\n共 ${formatCount(total)} 个 key：新建 ${created} 个，修改 ${changed} 个，删除 ${deleted} 个\n`,
+  });
 }
 
 function sideDocument({ revision, timeline, observedMs }: ComparedSide): object {
