@@ -1,15 +1,26 @@
 import { describeDuration, policyNameOf, retentionPolicyOf, type PolicySettings } from '@etcd-ops/core';
+import { ownText, type LocalizedText } from '@etcd-ops/messages';
 
 /** Describes a policy in a sentence or two. */
 export function describePolicy(settings: PolicySettings): string {
   const { deltaRetention, windowMs, timeZone } = retentionPolicyOf(settings);
   const rules = Object.entries(describeSettings(settings)).map(([name, value]) => describeKeepRule(name, value));
-  const window = windowMs === 0 ? '' : ` Every moment of the last ${describeDuration(windowMs)} stays restorable.`;
+  const window = describeDuration(windowMs);
+  const hasWindow = windowMs !== 0;
   const deltas =
     deltaRetention === 'with-base'
-      ? 'deltas stay as long as a kept full can use them'
-      : `${windowMs === 0 ? '' : 'outside of that, '}only the newest full keeps its deltas`;
-  return `Policy ${policyNameOf(settings)}${rules.length === 0 ? '' : `: ${rules.join(', ')}`} (time zone ${timeZone}).${window} ${deltas.charAt(0).toUpperCase()}${deltas.slice(1)}.`;
+      ? { en: 'Deltas stay as long as a kept full can use them', zh: '只要保留的全量备份还用得到，增量备份就会保留' }
+      : hasWindow
+        ? {
+            en: 'Outside of that, only the newest full keeps its deltas',
+            zh: '除此之外，只有最新的全量备份保留其增量备份',
+          }
+        : { en: 'Only the newest full keeps its deltas', zh: '只有最新的全量备份保留其增量备份' };
+  const name = policyNameOf(settings);
+  return ownText({
+    en: `Policy ${name}${rules.length === 0 ? '' : `: ${rules.map(({ en }) => en).join(', ')}`} (time zone ${timeZone}).${hasWindow ? ` Every moment of the last ${window} stays restorable.` : ''} ${deltas.en}.`,
+    zh: `策略 ${name}${rules.length === 0 ? '' : `：${rules.map(({ zh }) => zh).join('、')}`}（时区 ${timeZone}）。${hasWindow ? `最近 ${window} 内的任意时刻都可恢复。` : ''}${deltas.zh}。`,
+  });
 }
 
 /** Returns the settings that the policy uses, for programs. */
@@ -21,16 +32,20 @@ export function describeSettings(settings: PolicySettings): Record<string, numbe
   return Object.fromEntries(given) as Record<string, number>;
 }
 
-function describeKeepRule(name: string, value: number): string {
-  switch (name) {
-    case 'keepWithinMs':
-      return `fulls no older than ${describeDuration(value)}`;
-    case 'maxBackups':
-    case 'keepLast':
-      return `the newest ${value} fulls`;
-    default: {
-      const period = { keepHourly: 'hours', keepDaily: 'days', keepWeekly: 'weeks', keepMonthly: 'months' }[name];
-      return `the newest full of each of ${value} ${period ?? 'years'}`;
-    }
+const PERIODS: Readonly<Record<string, LocalizedText>> = {
+  keepHourly: { en: 'hours', zh: '个小时' },
+  keepDaily: { en: 'days', zh: '天' },
+  keepWeekly: { en: 'weeks', zh: '周' },
+  keepMonthly: { en: 'months', zh: '个月' },
+  keepYearly: { en: 'years', zh: '年' },
+};
+
+function describeKeepRule(name: string, value: number): LocalizedText {
+  if (name === 'keepWithinMs') {
+    return { en: `fulls no older than ${describeDuration(value)}`, zh: `${describeDuration(value)} 以内的全量备份` };
   }
+  const period = PERIODS[name];
+  return period === undefined
+    ? { en: `the newest ${value} fulls`, zh: `最新的 ${value} 个全量备份` }
+    : { en: `the newest full of each of ${value} ${period.en}`, zh: `${value} ${period.zh}中各自最新的全量备份` };
 }

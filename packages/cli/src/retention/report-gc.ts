@@ -10,13 +10,40 @@ import {
   type RetentionDecision,
 } from '@etcd-ops/core';
 import { emitJson, emitText } from '../output/emit.ts';
-import { formatBytes, formatCount, formatReached, formatTime, renderTable } from '@etcd-ops/messages';
+import {
+  ownText,
+  type LocalizedText,
+  formatBytes,
+  formatCount,
+  formatReached,
+  formatTime,
+  renderTable,
+} from '@etcd-ops/messages';
 import { describePolicy, describeSettings } from './describe-policy.ts';
+import { countOfKind, describeReason } from './gc-texts.ts';
 
 interface GcContext {
   settings: PolicySettings & { graceMs: number };
   output: 'table' | 'json';
 }
+
+const STAGES: Readonly<Record<StagedDecision['stage'], LocalizedText>> = {
+  mark: { en: 'not marked', zh: '未标记' },
+  remove: { en: 'due', zh: '已到期' },
+  waiting: { en: 'marked', zh: '已标记' },
+  held: { en: 'being read', zh: '正在被读取' },
+  refused: { en: 'refused', zh: '被拒绝' },
+};
+const WHAT = { en: 'what', zh: '对象' };
+const SIZE = { en: 'size', zh: '大小' };
+const WHY = { en: 'why', zh: '原因' };
+const RANGE_HEADINGS = [
+  { en: 'timeline', zh: '时间线' },
+  { en: 'from revision', zh: '起始 revision' },
+  { en: 'to revision', zh: '结束 revision' },
+  { en: 'from time', zh: '起始时间' },
+  { en: 'to time', zh: '结束时间' },
+];
 
 /** Maximum number of rows in a table; -o json lists all. */
 const SHOWN_MAX = 40;
@@ -48,11 +75,14 @@ export function emitPlan(collection: Collection, { settings, output }: GcContext
     [
       describePolicy(settings),
       '',
-      ...section('Goes', removedTable(collection)),
-      ...section('Stays', keptTable(plan.keep)),
-      ...section('Becomes unrestorable', rangeTable(losses.lost)),
-      ...section('Stays restorable', rangeTable(losses.left)),
-      `${countObjects(plan.remove)} to remove; ${countObjects(plan.keep)} stay.`,
+      ...section(ownText({ en: 'Goes', zh: '将删除' }), removedTable(collection)),
+      ...section(ownText({ en: 'Stays', zh: '将保留' }), keptTable(plan.keep)),
+      ...section(ownText({ en: 'Becomes unrestorable', zh: '将不再可恢复' }), rangeTable(losses.lost)),
+      ...section(ownText({ en: 'Stays restorable', zh: '仍可恢复' }), rangeTable(losses.left)),
+      ownText({
+        en: `${countObjects(plan.remove)} to remove; ${countObjects(plan.keep)} stay.`,
+        zh: `删除：${countObjects(plan.remove)}；保留：${countObjects(plan.keep)}。`,
+      }),
     ].join('\n'),
   );
 }
@@ -78,28 +108,55 @@ export function emitApplied(collection: Collection, report: CollectionReport, { 
     return;
   }
   const after =
-    settings.graceMs === 0 ? '' : `, to be removed by a run in ${describeDuration(settings.graceMs)} or later`;
+    settings.graceMs === 0
+      ? ''
+      : ownText({
+          en: `, to be removed by a run in ${describeDuration(settings.graceMs)} or later`,
+          zh: `，将由 ${describeDuration(settings.graceMs)} 之后的清理删除`,
+        });
   const waiting = stage.waiting.map(({ decision }) => decision);
   const lines = [
-    report.removed.length === 0 ? undefined : `Removed: ${countObjects(report.removed)}.`,
+    report.removed.length === 0
+      ? undefined
+      : ownText({ en: `Removed: ${countObjects(report.removed)}.`, zh: `已删除：${countObjects(report.removed)}。` }),
     report.marked.length === 0 || settings.graceMs === 0
       ? undefined
-      : `Marked: ${countObjects(report.marked)}${after}.`,
-    waiting.length === 0 ? undefined : `Marked before, and not due yet: ${countObjects(waiting)}.`,
-    ...stage.held.map(
-      ({ decision, hold }) => `Being read (${hold.purpose}, ${hold.holder}): ${decision.keys.at(-1)!}.`,
+      : ownText({
+          en: `Marked: ${countObjects(report.marked)}${after}.`,
+          zh: `已标记：${countObjects(report.marked)}${after}。`,
+        }),
+    waiting.length === 0
+      ? undefined
+      : ownText({
+          en: `Marked before, and not due yet: ${countObjects(waiting)}.`,
+          zh: `此前已标记，尚未到期：${countObjects(waiting)}。`,
+        }),
+    ...stage.held.map(({ decision, hold }) =>
+      ownText({
+        en: `Being read (${hold.purpose}, ${hold.holder}): ${decision.keys.at(-1)!}.`,
+        zh: `正在被读取（${hold.purpose}，${hold.holder}）：${decision.keys.at(-1)!}。`,
+      }),
     ),
-    ...stage.refused.map(
-      ({ decision, retryMs }) =>
-        `Refused by the store before: ${decision.keys.at(-1)!}; tried again from ${formatTime(new Date(retryMs).toISOString())} on.`,
+    ...stage.refused.map(({ decision, retryMs }) =>
+      ownText({
+        en: `Refused by the store before: ${decision.keys.at(-1)!}; tried again from ${formatTime(new Date(retryMs).toISOString())} on.`,
+        zh: `存储此前拒绝删除：${decision.keys.at(-1)!}；${formatTime(iso(retryMs))} 起重试。`,
+      }),
     ),
-    ...problems.map(({ key, problem }) => `Refused by the store: ${key}: ${problem}`),
-    report.pinnedMeanwhile ? 'A pin was created meanwhile: run the command again.' : undefined,
+    ...problems.map(({ key, problem }) =>
+      ownText({ en: `Refused by the store: ${key}: ${problem}`, zh: `存储拒绝删除 ${key}：${problem}` }),
+    ),
+    report.pinnedMeanwhile
+      ? ownText({ en: 'A pin was created meanwhile: run the command again.', zh: '其间有新的固定：请重新运行该命令。' })
+      : undefined,
     report.swept === 0
       ? undefined
-      : `Left behind by writers that died, and removed: ${formatCount(report.swept)} files or uploads.`,
+      : ownText({
+          en: `Left behind by writers that died, and removed: ${formatCount(report.swept)} files or uploads.`,
+          zh: `已删除中断的写入留下的 ${formatCount(report.swept)} 个文件或上传。`,
+        }),
   ].filter((line) => line !== undefined);
-  emitText(lines.length === 0 ? 'Nothing to remove.' : lines.join('\n'));
+  emitText(lines.length === 0 ? ownText({ en: 'Nothing to remove.', zh: '没有需要删除的内容。' }) : lines.join('\n'));
 }
 
 /** Describes what will be removed, for the confirmation prompt. */
@@ -108,17 +165,29 @@ export function describeRemoval({ stage, losses }: Collection, { graceMs }: { gr
   const now = graceMs === 0 ? [...remove, ...mark] : remove;
   const later = graceMs === 0 ? [] : mark;
   const lost = losses.lost.slice(-3).map(({ timeline, from, to }) => {
-    const span = from === to ? formatCount(from) : `${formatCount(from)} to ${formatCount(to)}`;
-    return `${span} of timeline ${timeline}`;
+    const span =
+      from === to ? formatCount(from) : `${formatCount(from)} ${ownText({ en: 'to', zh: '至' })} ${formatCount(to)}`;
+    return ownText({ en: `${span} of timeline ${timeline}`, zh: `时间线 ${timeline} 的 ${span}` });
   });
   return [
-    now.length === 0 ? undefined : `${countObjects(now)} are removed.`,
+    now.length === 0
+      ? undefined
+      : ownText({ en: `${countObjects(now)} are removed.`, zh: `将删除 ${countObjects(now)}。` }),
     later.length === 0
       ? undefined
-      : `${countObjects(later)} are marked, and removed by a run in ${describeDuration(graceMs)} or later.`,
+      : ownText({
+          en: `${countObjects(later)} are marked, and removed by a run in ${describeDuration(graceMs)} or later.`,
+          zh: `将标记 ${countObjects(later)}，由 ${describeDuration(graceMs)} 之后的清理删除。`,
+        }),
     lost.length === 0
-      ? 'Every revision that can be restored now stays restorable.'
-      : `Then these revisions cannot be restored any more: ${losses.lost.length > 3 ? `${losses.lost.length - 3} older ranges, ` : ''}${lost.join(', ')}.`,
+      ? ownText({
+          en: 'Every revision that can be restored now stays restorable.',
+          zh: '现在可恢复的 revision 都仍可恢复。',
+        })
+      : ownText({
+          en: `Then these revisions cannot be restored any more: ${losses.lost.length > 3 ? `${losses.lost.length - 3} older ranges, ` : ''}${lost.join(', ')}.`,
+          zh: `此后以下 revision 将无法恢复：${losses.lost.length > 3 ? `${losses.lost.length - 3} 个更早的范围、` : ''}${lost.join('、')}。`,
+        }),
   ]
     .filter((line) => line !== undefined)
     .join(' ');
@@ -155,14 +224,19 @@ function removedTable(collection: Collection): string[] {
     .map(({ decision, stage, due, heldBy }) => [
       nameOf(decision),
       formatBytes(decision.bytes),
-      { mark: 'not marked', remove: 'due', waiting: 'marked', held: 'being read', refused: 'refused' }[stage],
-      `${decision.reason}${due === undefined ? '' : `; from ${formatTime(due)} on`}${heldBy === undefined ? '' : `; ${heldBy}`}`,
+      ownText(STAGES[stage]),
+      `${describeReason(decision)}${due === undefined ? '' : ownText({ en: `; from ${formatTime(due)} on`, zh: `；${formatTime(due)} 起` })}${heldBy === undefined ? '' : `; ${heldBy}`}`,
     ]);
   if (rows.length === 0) return [];
   return [
-    renderTable(['what', 'size', 'state', 'why'], rows),
+    renderTable([WHAT, SIZE, { en: 'state', zh: '状态' }, WHY].map(ownText), rows),
     ...(staged.length > rows.length
-      ? [`and ${formatCount(staged.length - rows.length)} more; -o json names them all`]
+      ? [
+          ownText({
+            en: `and ${formatCount(staged.length - rows.length)} more; -o json names them all`,
+            zh: `另有 ${formatCount(staged.length - rows.length)} 个；-o json 会全部列出`,
+          }),
+        ]
       : []),
   ];
 }
@@ -172,22 +246,29 @@ function keptTable(kept: readonly RetentionDecision[]): string[] {
   const fulls = kept.filter(({ kind }) => kind === 'full');
   const others = Map.groupBy(
     kept.filter(({ kind }) => kind !== 'full'),
-    ({ kind, reason }) => `${kind}\n${reason}`,
+    (decision) => `${decision.kind}\n${describeReason(decision)}`,
   );
   const shown = fulls.slice(-SHOWN_MAX);
   const rows = [
-    ...shown.map((decision) => [nameOf(decision), formatBytes(decision.bytes), decision.reason]),
+    ...shown.map((decision) => [nameOf(decision), formatBytes(decision.bytes), describeReason(decision)]),
     ...[...others.values()].map((group) => [
       countOfKind(group.length, group[0]!.kind),
       formatBytes(sum(group)),
-      group[0]!.reason,
+      describeReason(group[0]!),
     ]),
   ];
   if (rows.length === 0) return [];
   const older = fulls.length - shown.length;
   return [
-    renderTable(['what', 'size', 'why'], rows),
-    ...(older > 0 ? [`and ${formatCount(older)} older fulls; -o json names them all`] : []),
+    renderTable([WHAT, SIZE, WHY].map(ownText), rows),
+    ...(older > 0
+      ? [
+          ownText({
+            en: `and ${formatCount(older)} older fulls; -o json names them all`,
+            zh: `另有 ${formatCount(older)} 个更早的全量备份；-o json 会全部列出`,
+          }),
+        ]
+      : []),
   ];
 }
 
@@ -202,8 +283,15 @@ function rangeTable(ranges: readonly RestorableRange[]): string[] {
     toTimeMs === undefined ? '' : formatReached(toTimeMs),
   ]);
   return [
-    renderTable(['timeline', 'from revision', 'to revision', 'from time', 'to time'], rows),
-    ...(ranges.length > shown.length ? [`and ${formatCount(ranges.length - shown.length)} older ranges`] : []),
+    renderTable(RANGE_HEADINGS.map(ownText), rows),
+    ...(ranges.length > shown.length
+      ? [
+          ownText({
+            en: `and ${formatCount(ranges.length - shown.length)} older ranges`,
+            zh: `另有 ${formatCount(ranges.length - shown.length)} 个更早的范围`,
+          }),
+        ]
+      : []),
   ];
 }
 
@@ -215,12 +303,22 @@ function section(title: string, lines: readonly string[]): string[] {
 function nameOf({ keys, kind }: RetentionDecision): string {
   const parsed = parseObjectKey(keys.at(-1)!);
   if (kind === 'full' && parsed?.kind === 'full') {
-    return `full ${formatCount(parsed.revision)} of ${formatTime(iso(parsed.createdAtMs))}, timeline ${parsed.timeline}`;
+    return ownText({
+      en: `full ${formatCount(parsed.revision)} of ${formatTime(iso(parsed.createdAtMs))}, timeline ${parsed.timeline}`,
+      zh: `全量备份 ${formatCount(parsed.revision)}，${formatTime(iso(parsed.createdAtMs))}，时间线 ${parsed.timeline}`,
+    });
   }
   if (parsed?.kind === 'delta') {
-    return `delta ${formatCount(parsed.first)} to ${formatCount(parsed.last)}, timeline ${parsed.timeline}`;
+    return ownText({
+      en: `delta ${formatCount(parsed.first)} to ${formatCount(parsed.last)}, timeline ${parsed.timeline}`,
+      zh: `增量备份 ${formatCount(parsed.first)} 至 ${formatCount(parsed.last)}，时间线 ${parsed.timeline}`,
+    });
   }
-  if (parsed?.kind === 'leases') return `leases of ${formatCount(parsed.revision)}, timeline ${parsed.timeline}`;
+  if (parsed?.kind === 'leases')
+    return ownText({
+      en: `leases of ${formatCount(parsed.revision)}, timeline ${parsed.timeline}`,
+      zh: `${formatCount(parsed.revision)} 的租约，时间线 ${parsed.timeline}`,
+    });
   return keys.at(-1)!;
 }
 
@@ -254,13 +352,11 @@ function totalOf(decisions: readonly RetentionDecision[]): { things: number; obj
 function countObjects(decisions: readonly RetentionDecision[]): string {
   const kinds = Map.groupBy(decisions, ({ kind }) => kind);
   const counts = [...kinds].map(([kind, group]) => countOfKind(group.length, kind));
-  if (counts.length === 0) return 'nothing';
-  return `${counts.join(' and ')} (${formatBytes(sum(decisions))})`;
-}
-
-function countOfKind(count: number, kind: RetentionDecision['kind']): string {
-  const words = { full: 'full', delta: 'delta', orphan: 'orphan', leases: 'lease object', damaged: 'damaged object' };
-  return `${formatCount(count)} ${words[kind]}${count === 1 ? '' : 's'}`;
+  if (counts.length === 0) return ownText({ en: 'nothing', zh: '无' });
+  return ownText({
+    en: `${counts.join(' and ')} (${formatBytes(sum(decisions))})`,
+    zh: `${counts.join('、')}（${formatBytes(sum(decisions))}）`,
+  });
 }
 
 function sum(decisions: readonly RetentionDecision[]): number {

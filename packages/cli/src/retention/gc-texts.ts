@@ -1,0 +1,40 @@
+import type { RetentionDecision } from '@etcd-ops/core';
+import { formatCount, ownText, type LocalizedText } from '@etcd-ops/messages';
+
+const KINDS: Readonly<Record<RetentionDecision['kind'], LocalizedText>> = {
+  full: { en: 'full', zh: '全量备份' },
+  delta: { en: 'delta', zh: '增量备份' },
+  orphan: { en: 'orphan', zh: '孤立对象' },
+  leases: { en: 'lease object', zh: '租约对象' },
+  damaged: { en: 'damaged object', zh: '损坏的对象' },
+};
+
+/** A decision has its reason in English, with details; its code selects the Chinese one. */
+const REASONS_ZH: Readonly<Record<RetentionDecision['code'], string>> = {
+  newest: '属于最新的备份链',
+  proven: '属于最近通过验证的备份链',
+  pinned: '已固定的 revision 需要它',
+  rule: '保留规则要求保留',
+  window: '按时间点恢复的窗口需要它',
+  'host-files': '带有某台主机最新的文件',
+  needed: '保留的备份需要它',
+  young: '刚写入不久',
+  locked: '存储已将其锁定',
+  unrecorded: '尚无更新的备份取代它',
+  damaged: '已损坏',
+  'beyond-policy': '没有任何保留规则要求保留',
+  unneeded: '保留的全量备份都不需要它',
+  superseded: '更大的增量备份已包含相同内容',
+  stranded: '没有备份链能到达它',
+  orphan: '不属于任何完整的备份',
+};
+
+export function describeReason({ code, reason }: RetentionDecision): string {
+  return ownText({ en: reason, zh: REASONS_ZH[code] });
+}
+
+/** `3 fulls`. */
+export function countOfKind(count: number, kind: RetentionDecision['kind']): string {
+  const { en, zh } = KINDS[kind];
+  return ownText({ en: `${formatCount(count)} ${en}${count === 1 ? '' : 's'}`, zh: `${formatCount(count)} 个${zh}` });
+}
