@@ -23,7 +23,18 @@ test.each(reason === undefined ? distinctEtcdVersions() : [])(
       await etcd.kill();
       const database = join(etcd.dataDir, 'member', 'snap', 'db');
       const restored = scratch.file('restored');
-      const fromFile = ['restore', '--from-file', database, '--skip-hash-check', '--data-dir', restored, '-o', 'json'];
+      const fromFile = [
+        'restore',
+        '--from-file',
+        database,
+        '--skip-hash-check',
+        '--data-dir',
+        restored,
+        '-o',
+        'json',
+        '--from-version',
+        version,
+      ];
       const report = await runEtcdOps(...fromFile, '--name', 'm1', '--initial-cluster', 'm1=http://127.0.0.1:2380');
       expect(report.exitCode, report.stderr).toBe(0);
       expect(JSON.parse(report.stdout)).toMatchObject({ revision: 4, rowsAppended: 3 });

@@ -82,6 +82,9 @@ test('two clusters with one name: the second waits, takes over from a killed dae
     return found.stdout.includes('sudden loss') && found;
   });
   expect(stdout).toContain('most keys are gone: 1 are left of 8');
+  const across = await runEtcdOps('diff', '5@1', 'latest', ...repository);
+  expect(across.stderr).toContain('To list what was made since, add --timeline 1.');
+  expect((await runEtcdOps('diff', '2', 'latest', '--timeline', '1', ...repository)).stdout).toMatch(/created.*first7/);
 
   const membersOf = (plan: typeof first): string[] => [
     ...['--name', 'm1', '--initial-cluster', initialClusterOf(plan), '--initial-cluster-token', one.token],

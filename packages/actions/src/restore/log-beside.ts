@@ -22,7 +22,11 @@ export interface LogBeside {
  * Reads the log that belongs to a `member/snap/db`. etcd acknowledges a write when it is in the log, and writes the database up to 100 ms
  * later: without the log, the last writes before etcd was killed are missing. A missing or unusable log is reported, and is not an error.
  */
-export async function readLogBeside(databasePath: string, signal: AbortSignal | undefined): Promise<LogBeside> {
+export async function readLogBeside(
+  databasePath: string,
+  signal: AbortSignal | undefined,
+  etcdVersion?: string,
+): Promise<LogBeside> {
   const snapDir = dirname(databasePath);
   const walDir = join(dirname(snapDir), 'wal');
   const without = (why: Warning): LogBeside => ({ walDir, delta: undefined, notes: [why] });
@@ -33,7 +37,12 @@ export async function readLogBeside(databasePath: string, signal: AbortSignal | 
     const segments = listWalSegments(walDir);
     if (segments.length === 0) return without(new Warning('logEmpty', { walDir }));
     using file = BoltFile.open(databasePath);
-    const { delta, entries, revision, authChanges, doubtfulTxns } = await replayLog(file, segments, signal);
+    const { delta, entries, revision, authChanges, doubtfulTxns } = await replayLog(
+      file,
+      segments,
+      signal,
+      etcdVersion,
+    );
     const notes: Warning[] = [];
     if (delta !== undefined) {
       notes.push(new Warning('logApplied', { requests: entries, revision }));

@@ -69,7 +69,7 @@ export async function planClusterRestore(wish: RestoreWish, context: RestoreCont
     ? inRepository(wish, backups, context)
     : backups.kind === 'foreign'
       ? inForeign(wish, backups, context)
-      : inFile(wish, backups.path, context));
+      : inFile(wish, backups, context));
   const { revision } = found.plan;
   const safeBump = changes.safeBump && captured !== undefined ? planSafeBump(captured, { revision, nowMs }) : undefined;
   const by = safeBump?.by ?? changes.bumpRevision;
@@ -157,7 +157,11 @@ async function inForeign(
   }
 }
 
-async function inFile(wish: RestoreWish, path: string, { signal }: RestoreContext): Promise<Found> {
+async function inFile(
+  wish: RestoreWish,
+  { path, etcdVersion }: Backups<'file'>,
+  { signal }: RestoreContext,
+): Promise<Found> {
   const { to, skipHashCheck = false } = wish;
   if (to.kind === 'time' || to.kind === 'snapshot' || to.timeline !== undefined) {
     throw new EtcdOpsError('USAGE', {
@@ -176,7 +180,7 @@ async function inFile(wish: RestoreWish, path: string, { signal }: RestoreContex
   if (skipHashCheck) await inspectStore(resolve(path), { checkHash: false, signal });
   const beforeDelete = await beforeDeleteInFile(path, to, { skipHashCheck, signal });
   const revision = beforeDelete?.revision ?? (to.kind === 'revision' ? to.revision : undefined);
-  const { store, plan, target } = await planSnapshotFile(path, { revision, skipHashCheck, signal });
+  const { store, plan, target } = await planSnapshotFile(path, { revision, skipHashCheck, etcdVersion, signal });
   return {
     plan,
     beforeDelete,

@@ -21,7 +21,8 @@ export type RestoreBackups =
   /** The repository of another tool. The needed part is converted in `tempDir`. */
   | { kind: 'foreign'; store: ObjectStore; repository: ForeignRepository; tempDir?: string | undefined }
   /** A file of `etcdctl snapshot save`, or with `skipHashCheck` a copied database. */
-  | { kind: 'file'; path: string };
+  /** `etcdVersion`: the etcd that wrote the log beside the file, such as `3.5.16`. */
+  | { kind: 'file'; path: string; etcdVersion?: string | undefined };
 
 export type OnRestoreProgress = (phase: string, done: number, total: number) => void;
 

@@ -37,7 +37,12 @@ export interface SnapshotFile {
  */
 export async function planSnapshotFile(
   file: string,
-  options: { revision?: number | undefined; skipHashCheck: boolean; signal: AbortSignal | undefined },
+  options: {
+    revision?: number | undefined;
+    etcdVersion?: string | undefined;
+    skipHashCheck: boolean;
+    signal: AbortSignal | undefined;
+  },
 ): Promise<SnapshotFile> {
   const path = resolve(file);
   const bytes = sizeOf(path);
@@ -53,7 +58,8 @@ export async function planSnapshotFile(
   }
   const info = readInfo(path);
   // A snapshot needs no log: etcd commits its database before it sends one.
-  const log = bytes % 512 === TRAILER_BYTES ? undefined : await readLogBeside(path, options.signal);
+  const log =
+    bytes % 512 === TRAILER_BYTES ? undefined : await readLogBeside(path, options.signal, options.etcdVersion);
   const newest = log?.delta?.facts.lastRevision ?? info.revision;
   const revision = options.revision ?? newest;
   const lowest = Math.max(info.compactRevision, 1);

@@ -1,6 +1,6 @@
 import { defineCommand } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
-import { boolean, choice, count, directory, file, text } from '../options/flag.ts';
+import { etcdRelease, boolean, choice, count, directory, file, text } from '../options/flag.ts';
 import { outputFlags, progressFlags } from '../options/general-flags.ts';
 import { joinFlags } from '../options/join-options.ts';
 import { memberFlags, ownerFlags } from '../options/member-options.ts';
@@ -77,6 +77,11 @@ export const restoreCommand = defineCommand({
       conflicts: ['snapshot', 'time', 'timeline', 'allow-older', 'safe-bump'],
       en: 'restore a file of `etcdctl snapshot save` instead; with --skip-hash-check also a copied db',
       zh: '从 `etcdctl snapshot save` 的文件恢复；配合 --skip-hash-check 也可用拷贝的 db 文件',
+    }),
+    fromVersion: etcdRelease({
+      defaultText: { en: 'unknown', zh: '未知' },
+      en: 'release of the etcd that wrote the log beside --from-file, such as 3.5.16: it decides which transactions were refused',
+      zh: '写下 --from-file 旁日志的 etcd 版本，如 3.5.16：它决定哪些事务当时被拒绝',
     }),
     ...momentFlags,
     ...changeFlags,

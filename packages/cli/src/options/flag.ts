@@ -208,3 +208,11 @@ export function boolean(spec: FlagSpec & { readonly default?: boolean }): Flag<b
 export function unneeded(spec: FlagSpec): Flag<undefined> {
   return flagOf<undefined>({ value: 'value', form: 'verbatim', ...spec }, 'unneeded', () => undefined);
 }
+
+/** A release of etcd with its patch number. */
+export function etcdRelease(spec: FlagSpec): Flag<string | undefined> {
+  return flagOf<string | undefined>({ value: 'release', ...spec }, 'value', (given) => {
+    if (/^v?3\.\d+\.\d+$/.test(given)) return given;
+    throw new ValueError({ en: 'Write the whole release, such as 3.5.16.', zh: '请写完整的版本号，如 3.5.16。' });
+  });
+}

@@ -12,6 +12,7 @@ import { wantedChangesOf } from './state-changes.ts';
 export interface SourceOptions
   extends RepositoryOptions, AdoptingOptions, IdentityOptions, MomentOptions, Partial<ChangeOptions> {
   fromFile?: string;
+  fromVersion?: string;
   target?: EtcdTarget;
   skipHashCheck: boolean;
   maxFetchers?: number;
@@ -34,7 +35,7 @@ export async function planSource(options: SourceOptions, signal: AbortSignal): P
     await withProgress(options.progress, (onProgress) =>
       planClusterRestore(wish, { backups, signal, onProgress, isPreview: options.plan }),
     );
-  if (fromFile !== undefined) return await plan({ kind: 'file', path: fromFile });
+  if (fromFile !== undefined) return await plan({ kind: 'file', path: fromFile, etcdVersion: options.fromVersion });
   const backups = await openBackups(options, signal);
   if (backups.kind === 'foreign') return await plan(backups);
   return await orOtherLayout(() => plan(backups), { store: backups.store, options, signal });

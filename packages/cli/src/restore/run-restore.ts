@@ -49,6 +49,7 @@ export interface RestoreOptions
   allMembers?: boolean;
   owner?: string;
   fromFile?: string;
+  fromVersion?: string;
   toFile?: string;
   forMirror?: string;
   startFiles?: string;
@@ -134,7 +135,7 @@ function withWordForOthers(
         ...warnings,
         new Warning('sameFileForOthers', {
           hasLog: plan.deltas.length > 0,
-          ask: `--from-file ${options.fromFile}${options.skipHashCheck ? ' --skip-hash-check' : ''} --revision ${revision}`,
+          ask: `--from-file ${options.fromFile}${options.skipHashCheck ? ' --skip-hash-check' : ''}${options.fromVersion === undefined ? '' : ` --from-version ${options.fromVersion}`} --revision ${revision}`,
         }),
       ],
     };

@@ -314,11 +314,12 @@ function nameOf({ keys, kind }: RetentionDecision): string {
       zh: `增量备份 ${formatCount(parsed.first)} 至 ${formatCount(parsed.last)}，时间线 ${parsed.timeline}`,
     });
   }
-  if (parsed?.kind === 'leases')
+  if (parsed?.kind === 'leases') {
     return ownText({
       en: `leases of ${formatCount(parsed.revision)}, timeline ${parsed.timeline}`,
       zh: `${formatCount(parsed.revision)} 的租约，时间线 ${parsed.timeline}`,
     });
+  }
   return keys.at(-1)!;
 }
 
