@@ -153,6 +153,7 @@ test('each start file reads back as the flags that were planned', () => {
 
 test.each([
   ['quota-backend-bytes: 8GB', /sets quota-backend-bytes to "8GB"/],
+  ['name: m1\nclient-transport-security:\n\tcert-file: a', /is not YAML in line 3/],
   ['bucket: /backups', /holds no settings of etcd/],
   ['kind: Pod\nspec: { containers: [{ name: kube-apiserver, command: [kube-apiserver] }] }', /holds no settings/],
 ])('%s is refused with its cause', (text, said) => {
@@ -161,7 +162,7 @@ test.each([
 
 test.each(FORMS)('a %s of etcd is told from settings of etcd-ops', (_, text) => {
   expect(etcdConfigProblem('f', text)?.remedy).toMatchObject({ en: expect.stringContaining('--member-config') });
-  expect(etcdConfigProblem('f', 'name: m1\ndata-dir: /data\nbuckett: b')).toBeUndefined();
+  expect(etcdConfigProblem('f', 'log-level: warn\ncert-file: a\nkey-file: b\nbuckett: b')).toBeUndefined();
   expect(etcdConfigProblem('f', 'ETCD_OPS_BUCKET=b')).toBeUndefined();
 });
 

@@ -1,10 +1,9 @@
 import { UsageError, type UsageProblem } from '@etcd-ops/messages';
-import { ETCD_SETTINGS } from './etcd-settings.ts';
-import { parseMemberConfig } from './member-config.ts';
+import { isSetting, parseMemberConfig } from './member-config.ts';
 
 /** Only a server has these; many other keys of etcd, such as `name` and `data-dir`, are flags of etcd-ops as well. */
 const OF_A_SERVER = ['listen-peer-urls', 'listen-client-urls', 'advertise-client-urls'];
-/** One or two settings of etcd among ours are mistakes of their own. */
+/** A line or two may be mistakes in settings of ours. */
 const SETTINGS_MIN = 3;
 
 const FORMS = {
@@ -34,8 +33,7 @@ export function etcdConfigProblem(name: string, text: string): UsageProblem | un
   if (config === undefined) return undefined;
   const names = [...config.flags.keys()];
   const isOfServer =
-    names.some((one) => OF_A_SERVER.includes(one)) ||
-    names.filter((one) => ETCD_SETTINGS.has(one)).length >= SETTINGS_MIN;
+    names.some((one) => OF_A_SERVER.includes(one)) || (names.length >= SETTINGS_MIN && names.every(isSetting));
   if (config.form === 'configuration' && !isOfServer) return undefined;
   const { en, zh } = FORMS[config.form];
   return {

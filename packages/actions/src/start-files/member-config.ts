@@ -2,10 +2,12 @@ import { readFileSync, statSync } from 'node:fs';
 import { parseEnv } from 'node:util';
 import { decodeLines, describeError } from '@etcd-ops/core';
 import { systemErrorZh, UsageError, type LocalizedText } from '@etcd-ops/messages';
-import { parseDocument } from 'yaml';
+import { readYaml } from '../settings/read-yaml.ts';
 import { durationText, ETCD_SETTINGS, typedValue } from './etcd-settings.ts';
 
 const FILE_BYTES_MAX = 1024 * 1024;
+/** etcd and the kubelet read YAML 1.1, in which `yes` and `off` are booleans. */
+const YAML_OPTIONS = { version: '1.1', intAsBigInt: true, uniqueKeys: false } as const;
 
 /** The settings of an etcd as its flags, without dashes, whichever form the file has. */
 export interface MemberConfig {
@@ -35,11 +37,15 @@ const ARGUMENT_VARIABLES = ['DAEMON_ARGS', 'ETCD_ARGS', 'ETCD_OPTS'];
  * @throws UsageError naming the file and the cause.
  */
 export function readMemberConfig(path: string): MemberConfig {
-  const config = parseMemberConfig(readText(path));
+  const text = readText(path);
+  const config = parseMemberConfig(text);
   if (config === undefined) {
+    const [fault] = readYaml(text, YAML_OPTIONS).faults;
+    if (fault === undefined) throw refused(path, { en: 'holds no settings of etcd', zh: '中没有 etcd 的设置' });
+    const { line, problem } = fault;
     throw refused(path, {
-      en: 'holds no settings of etcd, or is not valid YAML',
-      zh: '中没有 etcd 的设置，或不是合法的 YAML',
+      en: `is not YAML in line ${line}: ${problem.en}`,
+      zh: `第 ${line} 行不是合法的 YAML：${problem.zh}`,
     });
   }
   for (const [name, value] of config.flags) {
@@ -68,20 +74,19 @@ export function parseMemberConfig(text: string): MemberConfig | undefined {
     if ([...flags.keys()].some(isSetting)) return { form: 'configuration', flags };
   }
   const flags = flagsOfVariables(parseEnv(text.replaceAll(/\\\r?\n/g, ' ')));
-  // Debian's file as it is installed has each variable in a comment.
-  const isEnvironment = [...flags.keys()].some(isSetting) || (document === null && /^#\s*ETCD_NAME=/m.test(text));
+  // Debian's file as it is installed has nothing but comments.
+  const isEnvironment = [...flags.keys()].some(isSetting) || (document === null && /\bETCD_NAME=/.test(text));
   return isEnvironment ? { form: 'environment', flags } : undefined;
 }
 
-function isSetting(name: string): boolean {
+export function isSetting(name: string): boolean {
   return ETCD_SETTINGS.has(name) || MEMBER_FLAGS.has(name);
 }
 
-/** etcd and the kubelet read YAML 1.1, in which `yes` and `off` are booleans. */
 function parseYaml(text: string): unknown {
   try {
-    const document = parseDocument(text, { version: '1.1', intAsBigInt: true, uniqueKeys: false });
-    return document.errors.length === 0 ? document.toJS() : undefined;
+    const { document, faults } = readYaml(text, YAML_OPTIONS);
+    return faults.length === 0 ? document.toJS() : undefined;
   } catch {
     // An alias without an anchor, or too many of them.
     return undefined;
