@@ -39,6 +39,8 @@ export interface DeltaSource {
   readAheadBytes?: number;
   /** How many such parts are read at a time; default: 1. */
   readsAhead?: number;
+  /** Gets the bytes of a read of rows back once their blocks were used. */
+  release?: ((bytes: Buffer) => void) | undefined;
 }
 
 export interface RowBlockRange {
@@ -221,6 +223,7 @@ async function* readBlocks(
         yield { location, bytes: bytes.subarray(location.offset - start, blockEnd(location) - start) };
         await yielder.tick(location.storedBytes);
       }
+      source.release?.(bytes);
     }
   } finally {
     await Promise.allSettled(ahead);

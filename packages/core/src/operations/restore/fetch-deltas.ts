@@ -137,7 +137,8 @@ async function openLargeDelta(
   const local = entry.encryption === undefined ? store.localPath?.(entry.key) : undefined;
   if (local === undefined && options.isRanged === true && !isHashed(options, entry.bytes)) {
     const source = await plainDeltaSource(store, entry, { identities, signal });
-    const ranged = { ...source, readAheadBytes: RANGE_BYTES, readsAhead: options.fetchersMax };
+    const release = options.isTransient === true ? freeBuffer : undefined;
+    const ranged = { ...source, readAheadBytes: RANGE_BYTES, readsAhead: options.fetchersMax, release };
     return { reader: await checkedReader(entry, ranged, undefined), [Symbol.asyncDispose]: async () => undefined };
   }
   const spool = join(spoolDir, `${position}.delta`);
