@@ -1,7 +1,7 @@
 /**
  * Compares the engine with the official programs, `cp`, and the checkout of an earlier release in one run:
  *
- *     node bench/src/engine-bench.ts [--runs 5] [--shapes 100mb,1gb,peer,rows300] [--jobs restore,check,...] [--scratch DIR] [--out FILE]
+ *     node bench/src/engine-bench.ts [--runs 5] [--shapes 100mb,1gb,peer,peerOld,rows300] [--jobs restore,check,...] [--scratch DIR] [--out FILE]
  *         [--released DIR]
  *
  * Contestants of a job take turns, so that other load on the machine affects all of them. Prints one table of medians and ratios for each

@@ -21,6 +21,7 @@ import {
   RowBlock,
   RowBlockBuilder,
   RunSummer,
+  type FactSample,
   type RunChecksums,
 } from '@etcd-ops/core';
 
@@ -38,24 +39,28 @@ export interface Shape {
   deltaValueBytes: number;
   /** Values differ in a few bytes, as Kubernetes objects do, and the repository is compressed with zstd. Otherwise they are noise. */
   isRepetitive?: boolean;
-  /** The repository records that the cluster kept this many revisions, in a file of the full's size. Otherwise it is like one of 0.2. */
-  keptRevisions?: number;
+  /**
+   * The repository records that the cluster kept this many revisions in a file of the full's size, or all of them in a file that grew.
+   * Otherwise it is like one of 0.2.
+   */
+  keptRevisions?: number | 'all';
 }
 
 const base = { deltas: 0, deltaRows: 0, deltaValueBytes: 0 };
 const busy = { fullRows: 90_000, valueBytes: 3000, keys: 20_000, deltaValueBytes: 3000, isRepetitive: true };
+const peer = {
+  fullRows: 250_000,
+  valueBytes: 1000,
+  keys: 100_000,
+  deltas: 24,
+  deltaRows: 131_812,
+  deltaValueBytes: 1680,
+};
 export const SHAPES = {
   '100mb': { ...base, name: '100 MB', fullRows: 90_000, valueBytes: 1000, keys: 30_000 },
   '1gb': { ...base, name: '1 GB', fullRows: 900_000, valueBytes: 1000, keys: 300_000 },
-  peer: {
-    name: '344 MB + 131,812 revisions / 232 MB',
-    fullRows: 250_000,
-    valueBytes: 1000,
-    keys: 100_000,
-    deltas: 24,
-    deltaRows: 131_812,
-    deltaValueBytes: 1680,
-  },
+  peer: { ...peer, name: '344 MB + 131,812 revisions / 232 MB', keptRevisions: 'all' },
+  peerOld: { ...peer, name: '344 MB + 131,812 revisions / 232 MB without facts' },
   rows300: {
     name: '700,000 rows of 300 B',
     fullRows: 10_000,
@@ -64,6 +69,7 @@ export const SHAPES = {
     deltas: 20,
     deltaRows: 700_000,
     deltaValueBytes: 235,
+    keptRevisions: 'all',
   },
   // A chain ends when its deltas have as many plain bytes as its full.
   busyWorst: { ...busy, name: 'busy, the end of a chain', deltas: 36, deltaRows: 120_000, keptRevisions: 70_000 },
@@ -127,11 +133,17 @@ export async function makeData(directory: string, shape: Shape): Promise<BenchDa
     deltaBytes += bytes.length;
   }
   const { size: fullBytes } = await stat(fullPath);
-  if (shape.keptRevisions !== undefined) await recordFacts(store, rows.revision, shape.keptRevisions, fullBytes);
-  return { shape, bucket, cluster: CLUSTER, fullPath, fullBytes, deltaBytes, revision: rows.revision };
+  const { keptRevisions: kept } = shape;
+  const { revision } = rows;
+  if (kept === 'all')
+    await recordFacts(store, { revision, compactRevision: -1, databaseBytes: fullBytes + deltaBytes });
+  else if (kept !== undefined) {
+    await recordFacts(store, { revision, compactRevision: revision - kept, databaseBytes: fullBytes });
+  }
+  return { shape, bucket, cluster: CLUSTER, fullPath, fullBytes, deltaBytes, revision };
 }
 
-async function recordFacts(store: LocalStore, revision: number, kept: number, databaseBytes: number): Promise<void> {
+async function recordFacts(store: LocalStore, sample: Omit<FactSample, 'at'>): Promise<void> {
   const at = new Date(CREATED_MS + 3_600_000).toISOString();
   const { key, body } = encodeFacts({
     version: 1,
@@ -140,7 +152,7 @@ async function recordFacts(store: LocalStore, revision: number, kept: number, da
     timeline: 1,
     memberId: '1',
     quotaBytes: DEFAULT_QUOTA_BYTES,
-    samples: [{ at, revision, compactRevision: revision - kept, databaseBytes }],
+    samples: [{ at, ...sample }],
   });
   await store.put(key, body);
 }
