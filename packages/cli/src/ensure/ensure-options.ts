@@ -1,11 +1,10 @@
 import type { EtcdTarget, ForeignRepository, Inventory, ObjectStore } from '@etcd-ops/core';
-import type { MemberPlan, Owner, WantedChanges } from '@etcd-ops/actions';
+import type { MemberPlan, NewestBackup, Owner, WantedChanges } from '@etcd-ops/actions';
 import type { AdoptingOptions } from '../options/layout-options.ts';
 import type { ChangeOptions } from '../options/moment-options.ts';
 import type { IdentityOptions } from '../options/packing-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import type { ProgressMode } from '../output/progress-line.ts';
-import type { NewestBackup } from './decide.ts';
 
 export interface EnsureOptions extends RepositoryOptions, AdoptingOptions, IdentityOptions, ChangeOptions {
   dataDir?: string;

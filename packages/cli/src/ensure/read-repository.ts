@@ -1,6 +1,6 @@
 import { headOf, isEtcdOpsError, planRestore, planRestoreFrom, type Inventory, type ObjectStore } from '@etcd-ops/core';
 import { readLayout, type ReadLayout } from '../layouts/read-layout.ts';
-import type { NewestBackup } from './decide.ts';
+import type { NewestBackup } from '@etcd-ops/actions';
 import type { EnsureOptions } from './ensure-options.ts';
 
 export interface Repository extends ReadLayout {

@@ -14,20 +14,22 @@ import { confirm } from '../output/confirm.ts';
 import { withProgress } from '../output/progress-line.ts';
 import {
   applyClusterRestore,
+  type Decision,
   giveTo,
   missingParents,
+  moveBoth,
+  olderStateWarnings,
   originOf,
   type Owner,
   planClusterRestore,
+  refuseAlone,
+  refuseStranger,
   type RestoreBackups,
+  wantedMoment,
   writersOf,
 } from '@etcd-ops/actions';
-import type { Decision } from './decide.ts';
 import type { EnsureContext } from './ensure-options.ts';
-import { moveBoth } from './move-both.ts';
-import { olderStateWarnings, refuseAlone, wantedMoment } from './one-of-several.ts';
 import type { Ensured } from './report.ts';
-import { refuseStranger } from './stranger.ts';
 
 /**
  * Restores the member into its data directory. Previous data is moved aside, and moved back if the restore fails.

@@ -8,16 +8,20 @@ import {
 } from '@etcd-ops/core';
 import { identitiesOf } from '../options/packing-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
-import { parseOwner, planMemberDirectories } from '@etcd-ops/actions';
+import {
+  besideRestoredWarnings,
+  decide,
+  type Decision,
+  knownClusters,
+  parseOwner,
+  planMemberDirectories,
+  wentOwnWay,
+} from '@etcd-ops/actions';
 import { wantedChangesOf } from '../restore/state-changes.ts';
-import { decide, type Decision } from './decide.ts';
 import type { EnsureContext, EnsureOptions } from './ensure-options.ts';
-import { knownClusters } from './known-cluster.ts';
 import { readRepository, type Repository } from './read-repository.ts';
-import { besideRestoredWarnings } from './one-of-several.ts';
 import { emitEnsured, type Ensured } from './report.ts';
 import { restoreMember } from './restore-member.ts';
-import { wentOwnWay } from './went-own-way.ts';
 
 /** Exit codes for an unreachable store and for damaged backups. */
 const BACKUP_EXIT_CODES: readonly number[] = [ERROR_CODES.STORE_FAILED.exit, ERROR_CODES.OBJECT_DAMAGED.exit];

@@ -1,5 +1,6 @@
 import { EtcdOpsError, type DataDirState, type RestorePlan, type RestoreTarget } from '@etcd-ops/core';
-import { listeningAddresses, type MemberPlan } from '@etcd-ops/actions';
+import { listeningAddresses } from '../health/ask-peers.ts';
+import type { MemberPlan } from '../restore/member-directories.ts';
 import { wasRestored } from './decide.ts';
 
 export interface SeveralOptions {

@@ -1,6 +1,7 @@
 import { hostname } from 'node:os';
 import { computeMembership, EtcdOpsError, machineId, type RestorePlan, type WriterEntry } from '@etcd-ops/core';
-import { describeOrigin, type MemberPlan, originOf, writerOf } from '@etcd-ops/actions';
+import { describeOrigin, originOf, writerOf } from '../restore/backup-origin.ts';
+import type { MemberPlan } from '../restore/member-directories.ts';
 
 export interface OwnCluster {
   /** Name of this host. */

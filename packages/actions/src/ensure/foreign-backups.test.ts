@@ -1,6 +1,6 @@
 import type { WriterEntry } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
-import { strangersBackup } from './stranger.ts';
+import { strangersBackup } from './foreign-backups.ts';
 
 const NOW_MS = Date.parse('2026-12-20T10:00:00.000Z');
 
