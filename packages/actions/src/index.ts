@@ -16,9 +16,14 @@ export { readClusterView, type MemberView } from './defrag/cluster-view.ts';
 export { NOSPACE_RECLAIM_BYTES_MIN, reclaimableBytes } from './defrag/defrag-plan.ts';
 export { defragCluster, type DefragReport, type DefragOptions } from './defrag/defrag.ts';
 
+// Ensure
+export { applyEnsure, ensureResult, type Ensured } from './ensure/apply-ensure.ts';
+export type { EnsureRequest } from './ensure/ensure-request.ts';
+export { ensureResultSchema } from './ensure/ensure-result.ts';
+export { planEnsure, type EnsureContext } from './ensure/plan-ensure.ts';
+
 // Health
 export { NO_ANSWER } from './health/advice.ts';
-export { listeningAddresses } from './health/ask-peers.ts';
 export { orError } from './health/ask-endpoint.ts';
 export { assessCluster, LAG_ENTRIES_MAX, QUOTA_SHARE_HIGH } from './health/assess-cluster.ts';
 export type { Advice, AssessedMember, Assessment, Fact, MemberState, Problem, WayOut } from './health/assessment.ts';
@@ -216,9 +221,3 @@ export { settleMoment } from './restore/settle-moment.ts';
 export { snapshotDownloads } from './restore/snapshot-downloads.ts';
 export { FILE_CLUSTER, planSnapshotFile } from './restore/snapshot-file.ts';
 export type { AccountFiles } from './restore/owner.ts';
-export { type NewestBackup, type Decision, decide } from './ensure/decide.ts';
-export { refuseStranger } from './ensure/foreign-backups.ts';
-export { knownClusters } from './ensure/known-cluster.ts';
-export { moveBoth } from './ensure/move-both.ts';
-export { olderStateWarnings, refuseAlone, wantedMoment, besideRestoredWarnings } from './ensure/one-of-several.ts';
-export { wentOwnWay } from './ensure/went-own-way.ts';

@@ -48,17 +48,17 @@ describe('an intact data directory', () => {
 
   test('is left unchanged with a warning when one of several members is behind', () => {
     const decision = decide(healthy({ members: 3 }), backup(200), known);
-    expect(decision).toMatchObject({ action: 'leave', warnings: [expect.stringContaining('other members')] });
+    expect(decision).toMatchObject({ action: 'leave', warnings: [{ en: expect.stringContaining('other members') }] });
   });
 
   test('is left unchanged after a restore to an older point: its log is shorter than its history', () => {
     const decision = decide(healthy({ consistentIndex: 4n }), backup(200), known);
-    expect(decision).toMatchObject({ action: 'leave', warnings: [expect.stringContaining('restored')] });
+    expect(decision).toMatchObject({ action: 'leave', warnings: [{ en: expect.stringContaining('restored') }] });
   });
 
   test('is left unchanged with a warning when the histories have diverged', () => {
     const decision = decide(healthy({ digest: 'bb' }), backup(100), known);
-    expect(decision).toMatchObject({ action: 'leave', warnings: [expect.stringContaining('diverged')] });
+    expect(decision).toMatchObject({ action: 'leave', warnings: [{ en: expect.stringContaining('diverged') }] });
   });
 
   test('is compared with an encrypted backup by its sealed digest', async () => {
@@ -66,7 +66,7 @@ describe('an intact data directory', () => {
     const encrypted = backup(100, await sealDigest(same));
     expect(decide(healthy({ digest: same }), encrypted, known)).toEqual({ action: 'leave', warnings: [] });
     expect(decide(healthy({ digest: other }), encrypted, known)).toMatchObject({
-      warnings: [expect.stringContaining('diverged')],
+      warnings: [{ en: expect.stringContaining('diverged') }],
     });
   });
 

@@ -1,4 +1,5 @@
 import { type DataDirFacts, type DataDirState, digestFits, type RestorePlan, type Warning } from '@etcd-ops/core';
+import type { LocalizedText } from '@etcd-ops/messages';
 import { isForeign, type KnownClusters } from './known-cluster.ts';
 
 /** The newest restorable state of the repository; undefined when it holds no backup. */
@@ -8,9 +9,11 @@ export interface NewestBackup {
   digest: string | null;
 }
 
+export type EnsureNote = Warning | LocalizedText;
+
 export type Decision =
-  | { action: 'leave'; warnings: (Warning | string)[] }
-  | { action: 'restore'; reason: string; moveAside: boolean }
+  | { action: 'leave'; warnings: EnsureNote[] }
+  | { action: 'restore'; reason: LocalizedText; moveAside: boolean }
   /** No data and no backup: etcd begins a new cluster, if the caller allows that. */
   | { action: 'begin' }
   | { action: 'refuse'; code: 'DATA_DIR_FOREIGN' | 'DATA_DIR_IN_USE' | 'DATA_DIR_BROKEN'; reason: string };
@@ -26,18 +29,18 @@ export function decide(state: DataDirState, backup: NewestBackup | undefined, kn
       return { action: 'refuse', code: 'DATA_DIR_FOREIGN', reason: state.reason };
     case 'missing':
       if (backup === undefined) return { action: 'begin' };
-      return { action: 'restore', reason: 'there is no data', moveAside: false };
+      return { action: 'restore', reason: { en: 'there is no data', zh: '没有数据' }, moveAside: false };
     case 'broken':
       if (state.clusterId !== undefined && isForeign(state.clusterId, known)) return foreign(state.clusterId, known);
       if (backup === undefined) return { action: 'refuse', code: 'DATA_DIR_BROKEN', reason: state.reason };
-      return { action: 'restore', reason: state.reason, moveAside: true };
+      return { action: 'restore', reason: { en: state.reason, zh: `数据已损坏（${state.reason}）` }, moveAside: true };
     case 'healthy':
       return decideHealthy(state, backup, known);
   }
 }
 
 function decideHealthy(
-  { facts, warnings }: { facts: DataDirFacts; warnings: (Warning | string)[] },
+  { facts, warnings }: { facts: DataDirFacts; warnings: EnsureNote[] },
   backup: NewestBackup | undefined,
   known: KnownClusters,
 ): Decision {
@@ -49,12 +52,19 @@ function decideHealthy(
   if (reachable >= head) {
     const differs =
       typeof facts.digest === 'string' && backup.digest !== null && !digestFits(backup.digest, facts.digest);
-    const fork = `its revision ${head} is not the one that was backed up: the histories have diverged, and the backup continues in a new timeline`;
+    const fork = {
+      en: `its revision ${head} is not the one that was backed up: the histories have diverged, and the backup continues in a new timeline`,
+      zh: `其 revision ${head} 与备份中的不同：历史已分叉，备份将在新的 timeline 中继续`,
+    };
     return { action: 'leave', warnings: differs ? [...warnings, fork] : warnings };
   }
-  const behind = `it ends at revision ${reachable}, and the newest backup is at ${head}`;
+  const behind = {
+    en: `it ends at revision ${reachable}, and the newest backup is at ${head}`,
+    zh: `其数据止于 revision ${reachable}，而最新的备份在 ${head}`,
+  };
   if (isOldCopy(facts, known)) return { action: 'restore', reason: behind, moveAside: true };
-  return { action: 'leave', warnings: [...warnings, `${behind}; ${whyLeft(facts)}`] };
+  const { en, zh } = whyLeft(facts);
+  return { action: 'leave', warnings: [...warnings, { en: `${behind.en}; ${en}`, zh: `${behind.zh}；${zh}` }] };
 }
 
 /**
@@ -71,9 +81,12 @@ export function wasRestored(facts: DataDirFacts): boolean {
   return facts.consistentIndex + 1n < BigInt(facts.revision);
 }
 
-function whyLeft(facts: DataDirFacts): string {
-  if (facts.members > 1) return 'the other members bring it up to date';
-  return 'it was restored to that point on purpose, so it is left unchanged';
+function whyLeft(facts: DataDirFacts): LocalizedText {
+  if (facts.members > 1) return { en: 'the other members bring it up to date', zh: '其他成员会使其跟上' };
+  return {
+    en: 'it was restored to that point on purpose, so it is left unchanged',
+    zh: '它是有意恢复到该位置的，因此保持不变',
+  };
 }
 
 function foreign(clusterId: bigint, known: KnownClusters): Decision {

@@ -1,6 +1,6 @@
 import type { WriterEntry } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
-import { strangersBackup } from './foreign-backups.ts';
+import { whyForeign } from './foreign-backups.ts';
 
 const NOW_MS = Date.parse('2026-12-20T10:00:00.000Z');
 
@@ -68,7 +68,7 @@ test.each([
   ],
   ['the daemon there has stopped', [writer(2, 'two', { state: 'ended' }, 1_000)], undefined],
 ] as const)('%s', (_, writers, expected) => {
-  const found = strangersBackup(writers, 2, own);
+  const found = whyForeign(writers, 2, own);
   if (expected === undefined) expect(found).toBeUndefined();
   else expect(found).toMatch(expected);
 });

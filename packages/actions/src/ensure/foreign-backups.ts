@@ -17,7 +17,7 @@ export interface OwnCluster {
  * because all of them may be new after a disaster. Evidence is a record of another writer that fits this host better, or a daemon that
  * still runs elsewhere and backs up an etcd on its own host.
  */
-export function strangersBackup(
+export function whyForeign(
   writers: readonly WriterEntry[],
   timeline: number,
   { host, configured, machine, nowMs }: OwnCluster & { nowMs: number },
@@ -44,13 +44,13 @@ export function strangersBackup(
 }
 
 /** @throws EtcdOpsError BACKUP_OF_OTHERS */
-export function refuseStranger(
+export function refuseForeignBackups(
   plan: Pick<RestorePlan, 'timeline' | 'full' | 'latestObservedMs'>,
   writers: readonly WriterEntry[],
   { initialCluster, token, members }: Pick<MemberPlan, 'initialCluster' | 'token' | 'members'>,
 ): void {
   const configured = computeMembership(initialCluster, token).clusterId.toString(16);
-  const reason = strangersBackup(writers, plan.timeline, {
+  const reason = whyForeign(writers, plan.timeline, {
     host: hostname(),
     configured,
     machine: machineId(),

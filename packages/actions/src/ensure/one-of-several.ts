@@ -1,13 +1,14 @@
 import { EtcdOpsError, type DataDirState, type RestorePlan, type RestoreTarget } from '@etcd-ops/core';
 import { listeningAddresses } from '../health/ask-peers.ts';
 import type { MemberPlan } from '../restore/member-directories.ts';
+import type { LocalizedText } from '@etcd-ops/messages';
 import { wasRestored } from './decide.ts';
 
 export interface SeveralOptions {
   name: string;
   allMembersLost: boolean;
-  revision?: number;
-  timeline?: number;
+  revision?: number | undefined;
+  timeline?: number | undefined;
 }
 
 /** Returns what to restore: the newest state, or the revision that is the same for all members. */
@@ -64,17 +65,26 @@ export async function refuseAlone(
  * Warns about an intact member among members that are restored: it would diverge from them. A member that was restored itself has the same
  * state as they have.
  */
-export function besideRestoredWarnings(state: DataDirState, { allMembersLost }: SeveralOptions): string[] {
+export function besideRestoredWarnings(state: DataDirState, { allMembersLost }: SeveralOptions): LocalizedText[] {
   if (!allMembersLost || state.kind !== 'healthy' || state.facts.members === 1 || wasRestored(state.facts)) return [];
   return [
-    'This member has its data, so not all are lost. Do not start it beside members that are restored from a backup: either replace those, or move this directory away and restore it, too.',
+    {
+      en: 'This member has its data, so not all are lost. Do not start it beside members that are restored from a backup: either replace those, or move this directory away and restore it, too.',
+      zh: '该成员的数据仍在，因此并非全部成员都已丢失。请勿让它与从备份恢复的成员一起启动：要么更换那些成员，要么移走此目录并同样恢复。',
+    },
   ];
 }
 
 /** Warns about a newer backup: a revision that was set once and left in a unit file must not restore an old state unnoticed. */
-export function olderStateWarnings({ revision }: { revision: number }, newest: RestorePlan | undefined): string[] {
+export function olderStateWarnings(
+  { revision }: { revision: number },
+  newest: RestorePlan | undefined,
+): LocalizedText[] {
   if (newest === undefined || newest.revision <= revision) return [];
   return [
-    `More was captured: revision ${newest.revision} of timeline ${newest.timeline} is the newest. --revision is meant for this restore only: remove it when all members have started.`,
+    {
+      en: `More was captured: revision ${newest.revision} of timeline ${newest.timeline} is the newest. --revision is meant for this restore only: remove it when all members have started.`,
+      zh: `还捕获了更新的数据：最新的是 timeline ${newest.timeline} 的 revision ${newest.revision}。--revision 只用于本次恢复，请在全部成员启动后将其去掉。`,
+    },
   ];
 }

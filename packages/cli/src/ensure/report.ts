@@ -1,81 +1,50 @@
-import type { DataDirFacts, DataDirState, RestoreAroundReport, Warning } from '@etcd-ops/core';
-import { emitJson, emitText } from '../output/emit.ts';
-import { ownWarnings } from '../output/own-warnings.ts';
-import { formatCount, renderTable } from '@etcd-ops/messages';
-import { type BackupOrigin, describeRestore } from '@etcd-ops/actions';
+import { ensureResult, type Ensured } from '@etcd-ops/actions';
+import { Warning, type DataDirFacts } from '@etcd-ops/core';
+import { formatCount, ownText, type LocalizedText } from '@etcd-ops/messages';
+import { emitFacts, emitJson, type FactRow } from '../output/emit.ts';
+import { noteRows } from '../output/own-warnings.ts';
 import { changeRows, describeObserved, originRows } from '../restore/report.ts';
 
-/** Result of checking a data directory before its etcd starts. */
-export interface Ensured {
-  action: 'left' | 'restored' | 'new' | 'joins';
-  dataDir: string;
-  /** State of the directory before any change. */
-  state: DataDirState;
-  reason?: string;
-  movedTo: string[];
-  report?: RestoreAroundReport;
-  /** Origin of the restored data. */
-  origin?: BackupOrigin;
-  warnings: (Warning | string)[];
-}
-
-const SAID = {
-  left: 'intact; left unchanged',
-  restored: 'restored from a backup',
-  new: 'empty, and no backup: etcd begins a new cluster',
-  joins: 'empty: etcd joins the running cluster and receives its data from there',
-} as const;
+const SAID: Readonly<Record<Ensured['action'], LocalizedText>> = {
+  left: { en: 'intact; left unchanged', zh: '完好，未做改动' },
+  restored: { en: 'restored from a backup', zh: '已从备份恢复' },
+  new: { en: 'empty, and no backup: etcd begins a new cluster', zh: '为空且没有备份：etcd 将创建新集群' },
+  joins: {
+    en: 'empty: etcd joins the running cluster and receives its data from there',
+    zh: '为空：etcd 将加入运行中的集群，并从那里获得数据',
+  },
+};
 
 export function emitEnsured(ensured: Ensured, output: 'table' | 'json'): void {
-  const { action, dataDir, state, reason, movedTo, report, origin, warnings } = ensured;
-  if (output === 'json') {
-    emitJson({
-      action,
-      dataDir,
-      found: describeState(state),
-      ...(reason === undefined ? {} : { reason }),
-      movedTo,
-      ...(report === undefined ? {} : { restored: { ...describeRestore(report), origin } }),
-      warnings,
-    });
-    return;
-  }
-  const rows = [
-    ['data directory', dataDir],
-    ['is', SAID[action]],
-    ...(reason === undefined ? [] : [['because', reason]]),
+  if (output === 'json') return emitJson(ensureResult(ensured));
+  const { action, dataDir, state, movedTo, warnings } = ensured;
+  emitFacts({ en: 'found', zh: '结果' }, [
+    [{ en: 'data directory', zh: '数据目录' }, dataDir],
+    [{ en: 'is', zh: '状态' }, SAID[action]],
+    ...(ensured.action === 'restored' ? [[{ en: 'because', zh: '原因' }, ensured.reason]] : []),
     ...(state.kind === 'healthy' ? [['revision', startRevision(state.facts)]] : []),
-    ...(report === undefined
-      ? []
-      : [
-          ...originRows(origin),
-          ['revision', `${formatCount(report.revision)} of timeline ${report.timeline}`],
-          ['observed', describeObserved(report.latestObservedMs)],
-          ...changeRows(report),
-        ]),
-    ...movedTo.map((path) => ['moved to', path]),
-    ...ownWarnings(warnings).map((warning) => ['note', warning]),
+    ...restoredRows(ensured),
+    ...movedTo.map((path) => [{ en: 'moved to', zh: '已移至' }, path]),
+    ...noteRows(warnings.map((warning) => (warning instanceof Warning ? warning : ownText(warning)))),
+  ]);
+}
+
+function restoredRows(ensured: Ensured): FactRow[] {
+  const { report } = ensured;
+  if (ensured.action !== 'restored' || report === undefined) return [];
+  const [revision, { timeline }] = [formatCount(report.revision), report];
+  return [
+    ...originRows(ensured.origin),
+    ['revision', { en: `${revision} of timeline ${timeline}`, zh: `timeline ${timeline} 的 ${revision}` }],
+    [{ en: 'observed', zh: '观测时间' }, describeObserved(report.latestObservedMs)],
+    ...changeRows(report),
   ];
-  emitText(renderTable(['what', 'found'], rows));
 }
 
 /** Returns the revision at which etcd will start. */
-function startRevision({ revision, startRevision: start }: DataDirFacts): string {
-  return start === undefined ? `${formatCount(revision)} or later: the log holds more` : formatCount(start);
-}
-
-/** Converts ids to hex, as in all output. */
-function describeState(state: DataDirState): unknown {
-  if (state.kind === 'broken') return { ...state, clusterId: state.clusterId?.toString(16) };
-  if (state.kind !== 'healthy') return state;
-  const { startRevision: start, ...facts } = state.facts;
-  return {
-    kind: state.kind,
-    ...facts,
-    revision: start ?? facts.revision,
-    databaseRevision: facts.revision,
-    memberId: facts.memberId.toString(16),
-    clusterId: facts.clusterId.toString(16),
-    consistentIndex: Number(facts.consistentIndex),
-  };
+function startRevision({ revision, startRevision: start }: DataDirFacts): string | LocalizedText {
+  const least = formatCount(revision);
+  return start === undefined
+    ? { en: `${least} or later: the log holds more`, zh: `${least} 或更新：日志中还有更多内容` }
+    : formatCount(start);
 }

@@ -1,0 +1,88 @@
+import { statSync } from 'node:fs';
+import { rmdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { distinctWarnings, EtcdOpsError, Warning, type DataDirState, type RestoreAroundReport } from '@etcd-ops/core';
+import { applyClusterRestore } from '../restore/apply-restore.ts';
+import { describeRestore } from '../restore/describe-restore.ts';
+import { giveMembersTo, missingParents, type Owner } from '../restore/owner.ts';
+import { planClusterRestore } from '../restore/plan-restore.ts';
+import type { EnsureResult } from './ensure-result.ts';
+import { moveBoth } from './move-both.ts';
+import { olderStateWarnings, wantedMoment } from './one-of-several.ts';
+import type { EnsureContext, EnsurePlan, EnsureRestore } from './plan-ensure.ts';
+
+/** The plan, and what a restore has done. */
+export type Ensured = EnsurePlan & { movedTo: string[]; report?: RestoreAroundReport };
+
+/**
+ * Restores the member into its data directory, if the plan says so. Previous data is moved aside, and moved back if the restore fails.
+ * @throws EtcdOpsError of the restore.
+ */
+export async function applyEnsure(plan: EnsurePlan, context: EnsureContext): Promise<Ensured> {
+  if (plan.action !== 'restored') return { ...plan, movedTo: [] };
+  const { dataDir, walDir } = plan.members.members[0]!;
+  const owner = plan.owner ?? ownerOf(dataDir);
+  const parents = missingParents([dataDir, walDir ?? dataDir]);
+  // An etcd that was stopped during its first start leaves only this directory.
+  if (plan.state.kind === 'missing') await rmdir(join(dataDir, 'member')).catch(() => undefined);
+  const stamp = new Date().toISOString().replaceAll(/[-:]|\.\d+/g, '');
+  const moved = plan.moveAside ? await moveBoth({ dataDir, walDir, stamp }) : [];
+  try {
+    const report = await restore(plan, context);
+    await giveMembersTo(owner, plan.members.members, parents);
+    const planned = plan.warnings.filter((warning) => warning instanceof Warning);
+    const warnings = [...olderStateWarnings(report, plan.newest), ...distinctWarnings(planned, report.warnings)];
+    return { ...plan, movedTo: moved.map(({ to }) => to), report, warnings };
+  } catch (error) {
+    // Moves the previous data back, however broken: a failed restore changes nothing.
+    for (const one of moved.toReversed()) await one.undo();
+    if (context.signal.aborted) throw new EtcdOpsError('CANCELLED', { message: 'Nothing was changed', cause: error });
+    throw error;
+  }
+}
+
+async function restore({ request, members, backups }: EnsureRestore, { signal, onProgress }: EnsureContext) {
+  const { target, allowOlder, changes } = request;
+  const wish = { to: wantedMoment(request), target, allowOlder, ...changes };
+  await using planned = await planClusterRestore(wish, { backups, signal, onProgress });
+  const place = { dataDirs: members.members, initialCluster: members.initialCluster, token: members.token };
+  return await applyClusterRestore(planned, place, { signal, onProgress });
+}
+
+/** Returns the owner of the replaced directory, so that the new one gets the same owner. Only root can change owners. */
+function ownerOf(dataDir: string): Owner | undefined {
+  if (process.geteuid?.() !== 0) return undefined;
+  const facts =
+    statSync(join(dataDir, 'member'), { throwIfNoEntry: false }) ?? statSync(dataDir, { throwIfNoEntry: false });
+  return facts === undefined || facts.uid === 0 ? undefined : { uid: facts.uid, gid: facts.gid };
+}
+
+export function ensureResult(ensured: Ensured): EnsureResult {
+  const { action, dataDir, state, movedTo, report, warnings } = ensured;
+  const { reason, origin } = ensured.action === 'restored' ? ensured : {};
+  return {
+    action,
+    dataDir,
+    found: describeState(state),
+    reason: reason?.en,
+    movedTo,
+    restored: report && { ...describeRestore(report), origin },
+    warnings: warnings.map((warning) => (warning instanceof Warning ? warning.text : warning.en)),
+  };
+}
+
+/** Converts ids to hex, as in all output. */
+function describeState(state: DataDirState): Record<string, unknown> {
+  if (state.kind === 'broken') return { ...state, clusterId: state.clusterId?.toString(16) };
+  if (state.kind !== 'healthy') return state;
+  const { startRevision: start, ...facts } = state.facts;
+  return {
+    kind: state.kind,
+    ...facts,
+    revision: start ?? facts.revision,
+    databaseRevision: facts.revision,
+    memberId: facts.memberId.toString(16),
+    clusterId: facts.clusterId.toString(16),
+    consistentIndex: Number(facts.consistentIndex),
+  };
+}

@@ -1,0 +1,179 @@
+import {
+  describeError,
+  ERROR_CODES,
+  EtcdOpsError,
+  headOf,
+  inspectDataDir,
+  isEtcdOpsError,
+  planRestore,
+  planRestoreFrom,
+  type DataDirState,
+  type Inventory,
+  type RestorePlan,
+} from '@etcd-ops/core';
+import type { LocalizedText } from '@etcd-ops/messages';
+import { originOf, writersOf, type BackupOrigin } from '../restore/backup-origin.ts';
+import { planMemberDirectories, type MemberPlan } from '../restore/member-directories.ts';
+import { parseOwner, type Owner } from '../restore/owner.ts';
+import type { OnRestoreProgress, RestoreBackups } from '../restore/restore-request.ts';
+import { decide, type Decision, type EnsureNote, type NewestBackup } from './decide.ts';
+import { ensureRequestSchema, type EnsureRequest, type SettledEnsureRequest } from './ensure-request.ts';
+import { refuseForeignBackups } from './foreign-backups.ts';
+import { knownClusters } from './known-cluster.ts';
+import { besideRestoredWarnings, refuseAlone, wantedMoment } from './one-of-several.ts';
+import { wentOwnWay } from './went-own-way.ts';
+
+type Repository = Exclude<RestoreBackups, { kind: 'file' }>;
+
+export interface EnsureContext {
+  clusterName: string;
+  /** Opens the backups. Their keys are asked for only when objects must be read: an intact etcd starts without them. */
+  openBackups: () => Promise<Repository>;
+  identities?: (() => Promise<Extract<Repository, { kind: 'repository' }>['identities']>) | undefined;
+  signal: AbortSignal;
+  onProgress?: OnRestoreProgress | undefined;
+}
+
+interface Found {
+  dataDir: string;
+  /** State of the directory before any change. */
+  state: DataDirState;
+  warnings: EnsureNote[];
+}
+
+export interface EnsureRestore extends Found {
+  action: 'restored';
+  reason: LocalizedText;
+  /** The directory has data, which is moved aside first. */
+  moveAside: boolean;
+  request: SettledEnsureRequest;
+  members: MemberPlan;
+  owner: Owner | undefined;
+  backups: Repository;
+  newest: RestorePlan | undefined;
+  origin: BackupOrigin | undefined;
+}
+
+/** What `applyEnsure` will do; only `restored` changes anything. */
+export type EnsurePlan = (Found & { action: 'left' | 'new' | 'joins' }) | EnsureRestore;
+
+/** Exit codes for an unreachable store and for damaged backups. */
+const BACKUP_EXIT_CODES: readonly number[] = [ERROR_CODES.STORE_FAILED.exit, ERROR_CODES.OBJECT_DAMAGED.exit];
+
+/**
+ * Decides about a data directory before etcd starts: an intact one stays, a missing or broken one is restored, and that of another cluster is
+ * refused. Only reads.
+ * @throws EtcdOpsError DATA_DIR_*, NO_BACKUP; MEMBER_ALONE, BACKUP_OF_OTHERS when a restore would be unsafe; those of the store.
+ */
+export async function planEnsure(given: EnsureRequest, context: EnsureContext): Promise<EnsurePlan> {
+  const request = ensureRequestSchema.parse(given);
+  const { signal } = context;
+  const owner = request.owner === undefined ? undefined : parseOwner(request.owner);
+  const members = planMemberDirectories(request);
+  const { dataDir, walDir } = members.members[0]!;
+  const look = { dataDir, walDir, etcdVersion: request.target, checkPages: !request.quick, signal };
+  let backups: Repository;
+  let backup: NewestBackup | undefined;
+  try {
+    backups = await context.openBackups();
+    backup = await newestBackup(backups, signal);
+  } catch (error) {
+    return withoutBackups(error, await inspectDataDir(look), dataDir);
+  }
+  const state = await inspectDataDir({ ...look, digestOf: backup?.plan.revision });
+  const found = { dataDir, state, warnings: [] };
+  if (state.kind === 'missing' && request.initialClusterState === 'existing') return { ...found, action: 'joins' };
+  const decision = decide(state, backup, knownClusters(inventoryOf(backups), members));
+  switch (decision.action) {
+    case 'leave':
+      return { ...found, action: 'left', warnings: [...decision.warnings, ...besideRestoredWarnings(state, request)] };
+    case 'refuse':
+      throw refusal(decision, dataDir);
+    case 'begin':
+      if (request.allowNew) return { ...found, action: 'new', warnings: [BEGINS_EMPTY] };
+      throw new EtcdOpsError('NO_BACKUP', {
+        message: `${dataDir} holds no data, and ${backups.store.description} no backup of ${context.clusterName}`,
+        remedy: 'Check --bucket and --cluster-name; for the first start of a new cluster give --allow-new.',
+      });
+    case 'restore': {
+      const { reason, moveAside } = decision;
+      const keyed = backups.kind === 'repository' ? { ...backups, identities: await context.identities?.() } : backups;
+      const restore = { reason, moveAside, request, members, owner, backups: keyed, newest: backup?.plan };
+      return await planRestoring({ ...found, ...restore, action: 'restored', origin: undefined }, signal);
+    }
+  }
+}
+
+const BEGINS_EMPTY = {
+  en: 'There is no backup: etcd begins a new, empty cluster',
+  zh: '没有备份：etcd 将创建一个新的空集群',
+};
+
+function inventoryOf(backups: Repository): Inventory {
+  return backups.kind === 'foreign' ? backups.repository.inventory : backups.inventory;
+}
+
+/** An intact etcd may start even if backups are missing; a restore checks again. */
+async function newestBackup(backups: Repository, signal: AbortSignal): Promise<NewestBackup | undefined> {
+  const inventory = inventoryOf(backups);
+  // The names show how far the backups of another tool reach; reading them all would delay the start of etcd.
+  if (backups.kind === 'foreign')
+    return { plan: planRestore(inventory, { kind: 'latest' }, { allowOlder: true }), digest: null };
+  try {
+    const plan = await planRestoreFrom(backups.store, inventory, { kind: 'latest' }, { signal, allowOlder: true });
+    const head = await headOf(backups.store, inventory, { signal });
+    const isSame = head?.timeline === plan.timeline && head.revision === plan.revision;
+    return { plan, digest: isSame ? head.digest : null };
+  } catch (error) {
+    if (isEtcdOpsError(error, 'NO_BACKUP')) return undefined;
+    throw error;
+  }
+}
+
+/** An unreachable store or damaged backups must not keep an intact etcd from starting; every other case needs the backups. */
+function withoutBackups(error: unknown, state: DataDirState, dataDir: string): EnsurePlan {
+  const isOfBackups = isEtcdOpsError(error) && BACKUP_EXIT_CODES.includes(error.exitCode);
+  if (!isOfBackups || state.kind !== 'healthy') throw error;
+  const why = describeError(error);
+  const warning = {
+    en: `The backups could not be read, so neither cluster nor revision were compared: ${why}`,
+    zh: `无法读取备份，因此未比较集群和 revision（${why}）`,
+  };
+  return { action: 'left', dataDir, state, warnings: [...state.warnings, warning] };
+}
+
+function refusal({ code, reason }: Extract<Decision, { action: 'refuse' }>, dataDir: string): EtcdOpsError {
+  return new EtcdOpsError(code, {
+    message: reason.startsWith(dataDir) ? reason : `${dataDir}: ${reason}`,
+    facts: { path: dataDir },
+    ...(code === 'DATA_DIR_BROKEN'
+      ? { remedy: 'There is no backup to restore from: check --bucket and --cluster-name; nothing was touched.' }
+      : {}),
+  });
+}
+
+async function planRestoring(wanted: EnsureRestore, signal: AbortSignal): Promise<EnsurePlan> {
+  const { dataDir, state, reason, request, members, backups, newest } = wanted;
+  // An intact database is replaced only when it is an old copy of what was backed up. Backups of other tools are not read for this.
+  if (state.kind === 'healthy' && newest !== undefined && backups.kind === 'repository') {
+    const { store, inventory, identities } = backups;
+    if (await wentOwnWay({ dataDir, facts: state.facts }, { store, inventory, newest, identities }, signal)) {
+      const warning = {
+        en: `${reason.en}; but its last revision is not the one that was backed up: it was restored or forced into a new cluster and has its own history since, so it is left unchanged`,
+        zh: `${reason.zh}；但其最后一个 revision 与备份中的不同：它曾被恢复或被强制组成新集群，此后有了自己的历史，因此保持不变`,
+      };
+      return { action: 'left', dataDir, state, warnings: [warning] };
+    }
+  }
+  await refuseAlone({ reason: reason.en, isMissing: state.kind === 'missing' }, { options: request, members, newest });
+  const inventory = inventoryOf(backups);
+  // Refuses to restore less than was captured, unless the request allows it.
+  const plan = planRestore(inventory, wantedMoment(request), { allowOlder: request.allowOlder });
+  const writers = await writersOf(backups.store, inventory, signal);
+  if (!request.allowOtherCluster && request.timeline === undefined) refuseForeignBackups(plan, writers, members);
+  return {
+    ...wanted,
+    warnings: plan.warnings,
+    origin: backups.kind === 'repository' ? originOf(plan, writers) : undefined,
+  };
+}
