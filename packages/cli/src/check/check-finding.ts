@@ -20,7 +20,7 @@ export interface CheckFinding {
   /** Determines the exit code; set for warnings and failures. */
   code?: ErrorCode;
   /** The same texts in Chinese; not in the JSON. */
-  zh?: { what: string; why: string; remedy?: string };
+  zh: { what: string; why: string; remedy?: string };
 }
 
 /** A plain string is the same in every language. */
@@ -29,12 +29,11 @@ type Text = LocalizedText | string;
 interface Facts {
   id: string;
   what: Text;
-  why: Text;
-  zh?: CheckFinding['zh'];
+  why: LocalizedText;
 }
 
 interface Trouble extends Facts {
-  remedy: Text;
+  remedy: LocalizedText;
   code: ErrorCode;
 }
 
@@ -43,12 +42,12 @@ export const skip = (facts: Facts): CheckFinding => finding('skip', facts);
 export const warn = (facts: Trouble): CheckFinding => finding('warn', facts);
 export const fail = (facts: Trouble): CheckFinding => finding('fail', facts);
 
-function finding(level: CheckLevel, { id, what, why, remedy, code, zh }: Facts & Partial<Trouble>): CheckFinding {
-  const texts = (language: Language): NonNullable<CheckFinding['zh']> => {
+function finding(level: CheckLevel, { id, what, why, remedy, code }: Facts & Partial<Trouble>): CheckFinding {
+  const texts = (language: Language): CheckFinding['zh'] => {
     const say = (text: Text): string => (typeof text === 'string' ? text : text[language]);
     return { what: say(what), why: say(why), ...(remedy === undefined ? {} : { remedy: say(remedy) }) };
   };
-  return { level, id, ...texts('en'), ...(code === undefined ? {} : { code }), zh: zh ?? texts('zh') };
+  return { level, id, ...texts('en'), ...(code === undefined ? {} : { code }), zh: texts('zh') };
 }
 
 /** Returns what a failure says, and what to do about it, in both languages. */

@@ -17,3 +17,16 @@ export function remedyOfLoss({ before: { timeline, revision }, pin }: LostState)
       : `If the change was intended, release it: \`etcd-ops unpin ${pin}\`.`;
   return `${restore} ${end}`;
 }
+
+export function describeLossZh({ what, before, now }: LostState): string {
+  const since = `发生在 ${formatTime(before.time)} 与 ${formatTime(now.time)} 之间`;
+  return what === 'keys'
+    ? `大部分 key 已消失：${formatCount(before.keys ?? 0)} 个中仅剩 ${formatCount(now.keys ?? 0)} 个，${since}`
+    : `endpoint 现属于另一个集群：${now.clusterId}，此前为 ${before.clusterId}，${since}`;
+}
+
+export function remedyOfLossZh({ before: { timeline, revision }, pin }: LostState): string {
+  const end =
+    pin === undefined ? '保留策略清理该状态后，告警结束。' : `若属有意更改，请解除保留：\`etcd-ops unpin ${pin}\`。`;
+  return `此前的状态可以恢复：--revision ${revision} --timeline ${timeline}。${end}`;
+}

@@ -1,6 +1,6 @@
 import type { BucketFacts, EtcdOpsError, LifecycleRule } from '@etcd-ops/core';
-import { formatBytes } from '@etcd-ops/messages';
-import { fail, ok, skip, warn, type CheckFinding } from './check-finding.ts';
+import { formatBytes, type LocalizedText } from '@etcd-ops/messages';
+import { fail, failureTexts, ok, skip, warn, type CheckFinding } from './check-finding.ts';
 import { judgeClock } from './judge-clock.ts';
 
 /** Results of the steps with a probe object; an error takes the place of a failed step, and the steps after it are left out. */
@@ -34,18 +34,32 @@ export function judgeStore(facts: StoreFacts): CheckFinding[] {
   const { description, list, probe, bucket } = facts;
   const reach =
     list === true
-      ? ok({ id: 'store.list', what: description, why: 'its objects can be listed' })
-      : failure({ id: 'store.list', what: description, what2: 'they cannot be listed' }, list);
+      ? ok({ id: 'store.list', what: description, why: { en: 'its objects can be listed', zh: '可以列出其中的对象' } })
+      : failure(
+          { id: 'store.list', what: description, why: { en: 'they cannot be listed', zh: '无法列出对象' } },
+          list,
+        );
   if (list !== true) return [reach];
   const clockAheadMs = (isFacts(bucket) ? bucket.clockAheadMs : undefined) ?? probe?.clockAheadMs;
   return [
     reach,
     ...(probe === undefined
-      ? [skip({ id: 'store.write', what: 'write, read, delete', why: 'not tried (--no-probe)' })]
+      ? [
+          skip({
+            id: 'store.write',
+            what: { en: 'write, read, delete', zh: '写入、读取、删除' },
+            why: { en: 'not tried (--no-probe)', zh: '未尝试（--no-probe）' },
+          }),
+        ]
       : judgeProbe(probe)),
     ...(facts.freeBytes === undefined ? [] : [judgeSpace(facts.freeBytes, facts.newestFullBytes)]),
     ...(bucket === undefined ? [] : judgeBucket(bucket, facts.prefix)),
-    judgeClock({ id: 'store.clock', what: 'clock of the store', aheadMs: clockAheadMs, code: 'STORE_CLOCK_SKEW' }),
+    judgeClock({
+      id: 'store.clock',
+      what: { en: 'clock of the store', zh: '存储的时钟' },
+      aheadMs: clockAheadMs,
+      code: 'STORE_CLOCK_SKEW',
+    }),
   ];
 }
 
@@ -53,17 +67,33 @@ function isFacts(bucket: StoreFacts['bucket']): bucket is BucketFacts {
   return bucket !== undefined && !(bucket instanceof Error);
 }
 
-function failure({ id, what, what2 }: { id: string; what: string; what2: string }, error: EtcdOpsError): CheckFinding {
-  const { message, remedy, code } = error;
-  return fail({ id, what, why: `${what2}: ${message}`, remedy, code });
+function failure(
+  { id, what, why }: { id: string; what: LocalizedText | string; why: LocalizedText },
+  error: EtcdOpsError,
+): CheckFinding {
+  const { why: cause, ...rest } = failureTexts(error);
+  return fail({ id, what, why: { en: `${why.en}: ${cause.en}`, zh: `${why.zh}：${cause.zh}` }, ...rest });
 }
 
 function judgeProbe({ key, write, read, list, conditional, remove }: ProbeFacts): CheckFinding[] {
   if (write !== true) {
-    return [failure({ id: 'store.write', what: 'write', what2: 'an object cannot be written' }, write)];
+    return [
+      failure(
+        {
+          id: 'store.write',
+          what: { en: 'write', zh: '写入' },
+          why: { en: 'an object cannot be written', zh: '无法写入对象' },
+        },
+        write,
+      ),
+    ];
   }
   return [
-    ok({ id: 'store.write', what: 'write', why: 'an object can be written' }),
+    ok({
+      id: 'store.write',
+      what: { en: 'write', zh: '写入' },
+      why: { en: 'an object can be written', zh: '可以写入对象' },
+    }),
     ...(read === undefined ? [] : [judgeRead(read)]),
     ...(list === undefined ? [] : [judgeSeen(list)]),
     ...(conditional === undefined ? [] : [judgeConditional(conditional)]),
@@ -72,62 +102,91 @@ function judgeProbe({ key, write, read, list, conditional, remove }: ProbeFacts)
 }
 
 function judgeRead(read: NonNullable<ProbeFacts['read']>): CheckFinding {
-  const about = { id: 'store.read', what: 'read' };
-  if (read === 'same') return ok({ ...about, why: 'what was written is read' });
-  if (read !== 'other') return failure({ ...about, what2: 'an object cannot be read' }, read);
+  const about = { id: 'store.read', what: { en: 'read', zh: '读取' } };
+  if (read === 'same') return ok({ ...about, why: { en: 'what was written is read', zh: '可以读出写入的内容' } });
+  if (read !== 'other') return failure({ ...about, why: { en: 'an object cannot be read', zh: '无法读取对象' } }, read);
   return fail({
     ...about,
-    why: 'what is read is not what was written',
-    remedy: 'Do not use this store for backups: something between it and this host changes the data.',
+    why: { en: 'what is read is not what was written', zh: '读出的内容与写入的不同' },
+    remedy: {
+      en: 'Do not use this store for backups: something between it and this host changes the data.',
+      zh: '请勿用该存储保存备份：它与本机之间有环节改动了数据。',
+    },
     code: 'STORE_UNSAFE',
   });
 }
 
 function judgeSeen(list: boolean | EtcdOpsError): CheckFinding {
-  const about = { id: 'store.consistent', what: 'consistent list' };
-  if (list === true) return ok({ ...about, why: 'what was written is listed at once' });
-  if (list !== false) return failure({ ...about, what2: 'listing failed after a write' }, list);
+  const about = { id: 'store.consistent', what: { en: 'consistent list', zh: '列表一致性' } };
+  if (list === true)
+    return ok({ ...about, why: { en: 'what was written is listed at once', zh: '写入后立即出现在列表中' } });
+  if (list !== false)
+    return failure({ ...about, why: { en: 'listing failed after a write', zh: '写入后列出对象失败' } }, list);
   return fail({
     ...about,
-    why: 'what was written is not listed',
-    remedy: 'etcd-ops needs a store that lists an object as soon as it is written.',
+    why: { en: 'what was written is not listed', zh: '写入的对象未出现在列表中' },
+    remedy: {
+      en: 'etcd-ops needs a store that lists an object as soon as it is written.',
+      zh: 'etcd-ops 需要写入后立即能列出对象的存储。',
+    },
     code: 'STORE_UNSAFE',
   });
 }
 
 function judgeConditional(conditional: boolean | EtcdOpsError): CheckFinding {
-  const about = { id: 'store.conditional', what: 'conditional put' };
-  if (conditional === true) return ok({ ...about, why: 'an object that exists is not replaced' });
-  if (conditional !== false) return failure({ ...about, what2: 'it fails' }, conditional);
+  const about = { id: 'store.conditional', what: { en: 'conditional put', zh: '条件写入' } };
+  if (conditional === true)
+    return ok({ ...about, why: { en: 'an object that exists is not replaced', zh: '已有的对象不会被覆盖' } });
+  if (conditional !== false) return failure({ ...about, why: { en: 'it fails', zh: '执行失败' } }, conditional);
   return warn({
     ...about,
-    why: 'the store ignores it: etcd-ops can only check before each put whether the object exists',
-    remedy: 'Let only one etcd-ops write to this repository at a time, or use a store that supports it.',
+    why: {
+      en: 'the store ignores it: etcd-ops can only check before each put whether the object exists',
+      zh: '存储忽略了该条件：etcd-ops 只能在每次写入前检查对象是否存在',
+    },
+    remedy: {
+      en: 'Let only one etcd-ops write to this repository at a time, or use a store that supports it.',
+      zh: '请保证同一时间只有一个 etcd-ops 写入该仓库，或改用支持条件写入的存储。',
+    },
     code: 'STORE_UNSAFE',
   });
 }
 
 function judgeRemove(remove: true | EtcdOpsError, key: string): CheckFinding {
-  const about = { id: 'store.delete', what: 'delete' };
-  if (remove === true) return ok({ ...about, why: 'an object can be deleted' });
+  const about = { id: 'store.delete', what: { en: 'delete', zh: '删除' } };
+  if (remove === true) return ok({ ...about, why: { en: 'an object can be deleted', zh: '可以删除对象' } });
   const { message, code } = remove;
   return warn({
     ...about,
-    why: `${key} could not be deleted: ${message}`,
-    remedy:
-      'Retention needs the right to delete; without it, delete the probes (check-*) and old backups by other means.',
+    why: { en: `${key} could not be deleted: ${message}`, zh: `无法删除 ${key}（${message}）` },
+    remedy: {
+      en: 'Retention needs the right to delete; without it, delete the probes (check-*) and old backups by other means.',
+      zh: '保留策略需要删除权限；否则请用其他方式删除探测对象（check-*）和旧备份。',
+    },
     code,
   });
 }
 
 function judgeSpace(freeBytes: number, newestFullBytes: number | undefined): CheckFinding {
-  const about = { id: 'store.space', what: 'free space' };
+  const about = { id: 'store.space', what: { en: 'free space', zh: '可用空间' } };
   const free = `${formatBytes(freeBytes)} free`;
   if (newestFullBytes === undefined) {
-    return ok({ ...about, why: `${free}; there is no full snapshot to compare it with` });
+    return ok({
+      ...about,
+      why: {
+        en: `${free}; there is no full snapshot to compare it with`,
+        zh: `可用 ${formatBytes(freeBytes)}；还没有可供比较的全量备份`,
+      },
+    });
   }
-  const why = `${free}, the newest full has ${formatBytes(newestFullBytes)}`;
-  const remedy = 'Free space there, or keep less (`etcd-ops gc plan`).';
+  const why = {
+    en: `${free}, the newest full has ${formatBytes(newestFullBytes)}`,
+    zh: `可用 ${formatBytes(freeBytes)}，最新的全量备份为 ${formatBytes(newestFullBytes)}`,
+  };
+  const remedy = {
+    en: 'Free space there, or keep less (`etcd-ops gc plan`).',
+    zh: '请释放空间，或减少保留量（`etcd-ops gc plan`）。',
+  };
   if (freeBytes < newestFullBytes) return fail({ ...about, why, remedy, code: 'DISK_FAILED' });
   return freeBytes < 3 * newestFullBytes ? warn({ ...about, why, remedy, code: 'DISK_FAILED' }) : ok({ ...about, why });
 }
@@ -135,7 +194,11 @@ function judgeSpace(freeBytes: number, newestFullBytes: number | undefined): Che
 function judgeBucket(bucket: BucketFacts | EtcdOpsError, prefix: string): CheckFinding[] {
   if (bucket instanceof Error) {
     return [
-      skip({ id: 'store.settings', what: 'settings of the bucket', why: `they cannot be read: ${bucket.message}` }),
+      skip({
+        id: 'store.settings',
+        what: { en: 'settings of the bucket', zh: '存储桶设置' },
+        why: { en: `they cannot be read: ${bucket.message}`, zh: `无法读取（${bucket.message}）` },
+      }),
     ];
   }
   const { versioning, objectLock, lifecycle, unreadable } = bucket;
@@ -143,34 +206,52 @@ function judgeBucket(bucket: BucketFacts | EtcdOpsError, prefix: string): CheckF
     ...(versioning === undefined ? [] : [judgeVersioning(versioning)]),
     ...(objectLock === undefined ? [] : [judgeLock(objectLock)]),
     ...(lifecycle === undefined ? [] : judgeLifecycle(lifecycle, prefix)),
-    ...unreadable.map((why) => skip({ id: 'store.settings', what: 'settings of the bucket', why })),
+    ...unreadable.map((why) =>
+      skip({
+        id: 'store.settings',
+        what: { en: 'settings of the bucket', zh: '存储桶设置' },
+        why: { en: why, zh: `无法读取（${why}）` },
+      }),
+    ),
   ];
 }
 
 function judgeVersioning(versioning: NonNullable<BucketFacts['versioning']>): CheckFinding {
   const why = {
-    on: 'on: deleted and replaced objects remain as older versions, and cost money, until a lifecycle rule removes them',
-    off: 'off',
-    suspended: 'suspended: existing older versions remain',
+    on: {
+      en: 'on: deleted and replaced objects remain as older versions, and cost money, until a lifecycle rule removes them',
+      zh: '已开启：被删除或覆盖的对象会作为旧版本保留并产生费用，直到生命周期规则将其移除',
+    },
+    off: { en: 'off', zh: '未开启' },
+    suspended: { en: 'suspended: existing older versions remain', zh: '已暂停：已有的旧版本仍保留' },
   }[versioning];
-  return ok({ id: 'store.versioning', what: 'versioning', why });
+  return ok({ id: 'store.versioning', what: { en: 'versioning', zh: '版本控制' }, why });
 }
 
 function judgeLock({ enabled, defaultMode, defaultDays }: NonNullable<BucketFacts['objectLock']>): CheckFinding {
-  const about = { id: 'store.lock', what: 'object lock' };
-  if (!enabled) return ok({ ...about, why: 'off' });
+  const about = { id: 'store.lock', what: { en: 'object lock', zh: '对象锁定' } };
+  if (!enabled) return ok({ ...about, why: { en: 'off', zh: '未开启' } });
   if (defaultDays === undefined) {
-    return ok({ ...about, why: 'on, without a default: only objects that are locked individually' });
+    return ok({
+      ...about,
+      why: {
+        en: 'on, without a default: only objects that are locked individually',
+        zh: '已开启，但没有默认规则：只对单独锁定的对象生效',
+      },
+    });
   }
   return ok({
     ...about,
-    why: `on: ${defaultMode ?? 'locked'} for ${defaultDays} days; retention removes nothing younger`,
+    why: {
+      en: `on: ${defaultMode ?? 'locked'} for ${defaultDays} days; retention removes nothing younger`,
+      zh: `已开启：${defaultMode ?? '锁定'} ${defaultDays} 天；保留策略不会删除更新的对象`,
+    },
   });
 }
 
 /** Lists lifecycle rules that delete or move objects of the repository: rules for a part of it, or for a prefix that contains it. */
 function judgeLifecycle(rules: readonly LifecycleRule[], prefix: string): CheckFinding[] {
-  const about = { id: 'store.lifecycle', what: 'lifecycle rules' };
+  const about = { id: 'store.lifecycle', what: { en: 'lifecycle rules', zh: '生命周期规则' } };
   const meeting = rules.filter((rule) => prefix.startsWith(rule.prefix) || rule.prefix.startsWith(prefix));
   const findings = meeting.flatMap((rule): CheckFinding[] => {
     const name = `rule ${JSON.stringify(rule.id)}${rule.prefix === '' ? '' : ` for ${rule.prefix}`}${sizesOf(rule)}`;
@@ -179,8 +260,14 @@ function judgeLifecycle(rules: readonly LifecycleRule[], prefix: string): CheckF
       return [
         fail({
           ...about,
-          why: `${name} deletes objects ${expires}: it removes fulls before the deltas that need them, and clusters without changes lose every backup`,
-          remedy: 'Remove the rule, and let retention delete old backups (`etcd-ops gc plan`).',
+          why: {
+            en: `${name} deletes objects ${expires.en}: it removes fulls before the deltas that need them, and clusters without changes lose every backup`,
+            zh: `规则 ${JSON.stringify(rule.id)} 会在 ${expires.zh}删除对象：全量备份会先于依赖它的增量备份被删除，没有变更的集群将失去全部备份`,
+          },
+          remedy: {
+            en: 'Remove the rule, and let retention delete old backups (`etcd-ops gc plan`).',
+            zh: '请删除该规则，改由保留策略删除旧备份（`etcd-ops gc plan`）。',
+          },
           code: 'STORE_UNSAFE',
         }),
       ];
@@ -190,18 +277,26 @@ function judgeLifecycle(rules: readonly LifecycleRule[], prefix: string): CheckF
     return [
       warn({
         ...about,
-        why: `${name} moves objects to ${rule.storageClass ?? 'another class'} ${moves}: archived objects cannot be read immediately`,
-        remedy: 'Use only storage classes with immediate access, or test a restore from this one.',
+        why: {
+          en: `${name} moves objects to ${rule.storageClass ?? 'another class'} ${moves.en}: archived objects cannot be read immediately`,
+          zh: `规则 ${JSON.stringify(rule.id)} 会在 ${moves.zh}把对象转为 ${rule.storageClass ?? '其他存储类型'}：归档的对象无法立即读取`,
+        },
+        remedy: {
+          en: 'Use only storage classes with immediate access, or test a restore from this one.',
+          zh: '请只使用可立即读取的存储类型，或测试从该类型恢复。',
+        },
         code: 'STORE_UNSAFE',
       }),
     ];
   });
-  return findings.length > 0 ? findings : [ok({ ...about, why: 'none deletes or moves backups' })];
+  return findings.length > 0
+    ? findings
+    : [ok({ ...about, why: { en: 'none deletes or moves backups', zh: '没有规则会删除或转移备份' } })];
 }
 
-function timeOf(days: number | undefined, date: string | undefined): string | undefined {
-  if (days !== undefined) return `after ${days} days`;
-  return date === undefined ? undefined : `by the date ${date}`;
+function timeOf(days: number | undefined, date: string | undefined): LocalizedText | undefined {
+  if (days !== undefined) return { en: `after ${days} days`, zh: `${days} 天后` };
+  return date === undefined ? undefined : { en: `by the date ${date}`, zh: `${date} 时` };
 }
 
 function sizesOf({ bytesAbove, bytesBelow }: LifecycleRule): string {

@@ -37,7 +37,7 @@ export async function runCheck(options: CheckOptions): Promise<void> {
   const etcd = options.etcd ? await checkEtcd(options, signal) : undefined;
   const findings = [
     ...(etcd === undefined
-      ? [skip({ id: 'etcd', what: 'etcd', why: 'not asked (--no-etcd)' })]
+      ? [skip({ id: 'etcd', what: 'etcd', why: { en: 'not asked (--no-etcd)', zh: '未检查（--no-etcd）' } })]
       : judgeEtcd(etcd.facts)),
     ...(await checkStore(options, etcd?.live, signal)),
   ];
@@ -108,7 +108,7 @@ function emit(findings: readonly CheckFinding[], { output, strict, clusterName }
 export function render(findings: readonly CheckFinding[], language: Language = 'en'): string {
   const isChinese = language === 'zh';
   const rows = findings.map((finding) => {
-    const { what, why, remedy } = (isChinese ? finding.zh : undefined) ?? finding;
+    const { what, why, remedy } = isChinese ? finding.zh : finding;
     return [
       finding.level.toUpperCase(),
       what,

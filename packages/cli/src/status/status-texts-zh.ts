@@ -1,4 +1,5 @@
 import { formatBytes, formatCount, formatDuration, formatLag, formatSpan, formatTime } from '@etcd-ops/messages';
+import { describeLossZh, remedyOfLossZh } from '../check/describe-loss.ts';
 import type { StatusTexts } from './status-texts.ts';
 
 /** Consequences of a missing service. */
@@ -117,18 +118,7 @@ export const STATUS_TEXTS_ZH: StatusTexts = {
     ];
     return parts.length === 0 ? '' : `${parts.join('，')}；\`etcd-ops list\` 会逐一列出`;
   },
-  lost: ({ what, before, now, pin }) => {
-    const since = `发生在 ${formatTime(before.time)} 与 ${formatTime(now.time)} 之间`;
-    const end =
-      pin === undefined ? '保留策略清理该状态后，告警结束。' : `若属有意更改，请解除保留：\`etcd-ops unpin ${pin}\`。`;
-    return {
-      what:
-        what === 'keys'
-          ? `大部分 key 已消失：${formatCount(before.keys ?? 0)} 个中仅剩 ${formatCount(now.keys ?? 0)} 个，${since}`
-          : `endpoint 现属于另一个集群：${now.clusterId}，此前为 ${before.clusterId}，${since}`,
-      remedy: `此前的状态可以恢复：--revision ${before.revision} --timeline ${before.timeline}。${end}`,
-    };
-  },
+  lost: (lost) => ({ what: describeLossZh(lost), remedy: remedyOfLossZh(lost) }),
   unknownTime: '时间未知',
   alarm: (kind, member) => {
     const remedies: Readonly<Record<string, string>> = {
