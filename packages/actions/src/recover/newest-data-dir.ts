@@ -45,7 +45,8 @@ interface Candidate {
 /**
  * Chooses among the data directories of stopped members as raft chooses a leader: the last log entry with the highest term, then index, wins.
  * That log has every acknowledged write that any of them has; a longer one of an older term has not. Only reads.
- * @throws EtcdOpsError DATA_DIR_BROKEN when directories were named and none is usable; DATA_DIR_IN_USE, DATA_DIR_FOREIGN.
+ * @throws EtcdOpsError DATA_DIR_BROKEN when directories were named and none is usable; PROOF_FAILED when they differ and nothing decides;
+ * DATA_DIR_IN_USE, DATA_DIR_FOREIGN.
  */
 export async function newestDataDir(
   { named, usual, backups, newest }: DataDirSearch,
@@ -66,19 +67,35 @@ export async function newestDataDir(
       candidates.push(found);
     } else if (wanted.has(dataDir)) throw foreign(found, newest?.clusterId ?? candidates[0]!.clusterId);
   }
-  candidates.sort((left, right) => right.lastTerm - left.lastTerm || right.lastIndex - left.lastIndex);
-  for (const { dataDir, revision } of candidates) {
+  candidates.sort(
+    (left, right) =>
+      right.lastTerm - left.lastTerm || right.lastIndex - left.lastIndex || right.revision - left.revision,
+  );
+  const doubts = new Map<Candidate, LocalizedText | undefined>();
+  const doubtAbout = async (one: Candidate): Promise<LocalizedText | undefined> => {
+    if (!doubts.has(one)) doubts.set(one, await doubtOf(one, backups, context));
+    return doubts.get(one);
+  };
+  for (const candidate of candidates) {
+    const { dataDir, revision } = candidate;
     if (newest !== undefined && revision <= newest.revision) return { isCompared: true, notes };
-    const database = join(dataDir, 'member', 'snap', 'db');
-    using file = BoltFile.open(database);
-    const hashAt = (at: number) => hashKV(file, { revision: at, signal: context.signal });
-    const { value, reason } = await compareWithBackups(backups, hashAt, context);
-    const isAlarmed = readStoreInfo(file).alarms.some(({ alarm }) => alarm === 'CORRUPT');
-    if (value === 'no' || (isAlarmed && value !== 'yes')) {
-      skip(dataDir, value === 'no' ? reason : { en: 'it has the alarm CORRUPT', zh: '它存在 CORRUPT 告警' });
-    } else {
-      return { found: { dataDir, database, revision }, isCompared: true, notes };
+    const doubt = await doubtAbout(candidate);
+    if (doubt !== undefined) {
+      skip(dataDir, doubt);
+      continue;
     }
+    const [agreeing, differing]: [Candidate[], Candidate[]] = [[candidate], []];
+    for (const other of candidates.filter((one) => one !== candidate)) {
+      const isEqual = await areEqual(candidate, other, context.signal);
+      if (isEqual === true) agreeing.push(other);
+      else if (isEqual === false && (await doubtAbout(other)) === undefined) differing.push(other);
+    }
+    // Where no majority decides, the operator does, by naming only one side.
+    const isNamed = (side: readonly Candidate[]): number => Number(side.some((one) => wanted.has(one.dataDir)));
+    const lead = agreeing.length - differing.length || isNamed(agreeing) - isNamed(differing);
+    if (lead > 0) return { found: { dataDir, database: databaseOf(candidate), revision }, isCompared: true, notes };
+    if (lead === 0) throw undecided(candidate, differing);
+    skip(dataDir, { en: 'it holds other data than the other directories', zh: '其数据与其他目录不同' });
   }
   if (wanted.size === 0) return { isCompared: false, notes };
   const omit = manual(
@@ -88,6 +105,50 @@ export async function newestDataDir(
   );
   const message = { en: notes.map(({ en }) => en).join('; '), zh: notes.map(({ zh }) => zh).join('；') };
   throw new Refusal('DATA_DIR_BROKEN', { message, wayOut: { manual: omit } });
+}
+
+function databaseOf({ dataDir }: Candidate): string {
+  return join(dataDir, 'member', 'snap', 'db');
+}
+
+/** Returns why the backups speak against a directory, or fail to clear one with the alarm CORRUPT. */
+async function doubtOf(
+  candidate: Candidate,
+  backups: RestoreBackups,
+  context: Omit<BackupsContext, 'openBackups'>,
+): Promise<LocalizedText | undefined> {
+  using file = BoltFile.open(databaseOf(candidate));
+  const hashAt = (revision: number) => hashKV(file, { revision, signal: context.signal });
+  const { value, reason } = await compareWithBackups(backups, hashAt, context);
+  if (value === 'no') return reason;
+  const isAlarmed = readStoreInfo(file).alarms.some(({ alarm }) => alarm === 'CORRUPT');
+  return isAlarmed && value !== 'yes' ? { en: 'it has the alarm CORRUPT', zh: '它存在 CORRUPT 告警' } : undefined;
+}
+
+/** Compares two databases up to the end of the older one; undefined when the other has compacted beyond it. */
+async function areEqual(one: Candidate, other: Candidate, signal: AbortSignal): Promise<boolean | undefined> {
+  using left = BoltFile.open(databaseOf(one));
+  using right = BoltFile.open(databaseOf(other));
+  const infos = [readStoreInfo(left), readStoreInfo(right)];
+  const revision = Math.min(...infos.map((info) => info.revision));
+  const compactRevision = Math.max(...infos.map((info) => info.compactRevision));
+  if (revision < compactRevision) return undefined;
+  const range = { revision, compactRevision, signal };
+  return (await hashKV(left, range)).hash === (await hashKV(right, range)).hash;
+}
+
+function undecided({ dataDir }: Candidate, differing: readonly Candidate[]): EtcdOpsError {
+  const others = differing.map((one) => one.dataDir).join(', ');
+  const choose = manual(
+    'choose-data',
+    'Compare them with `etcd-ops get --data-dir`, and name only the sound one with --from-data-dir.',
+    '请用 `etcd-ops get --data-dir` 比较它们，并用 --from-data-dir 只指定完好的那一个。',
+  );
+  const message = {
+    en: `${dataDir} holds other data than ${others}, and neither a majority nor the backups show which is damaged`,
+    zh: `${dataDir} 与 ${others} 的数据不同，且多数和备份都无法表明哪一个已损坏`,
+  };
+  return new Refusal('PROOF_FAILED', { message, wayOut: { manual: choose } });
 }
 
 /** Returns why it cannot be used; undefined for an unnamed directory without data. */

@@ -1,0 +1,195 @@
+import { once } from 'node:events';
+import { statSync } from 'node:fs';
+import { readFile, rm, writeFile } from 'node:fs/promises';
+import { connect, createServer } from 'node:net';
+import { join } from 'node:path';
+import { LocalStore, readInventory } from '@etcd-ops/core';
+import {
+  distinctEtcdVersions,
+  eventually,
+  freePorts,
+  skipFor,
+  startEtcd,
+  tempDir,
+  type TestEtcd,
+} from '@etcd-ops/test-kit';
+import { describe, expect, test } from 'vitest';
+import {
+  applyMemberChange,
+  applyMemberRecovery,
+  applyQuorumRecovery,
+  assessCluster,
+  planMemberChange,
+  planMemberRecovery,
+  planQuorumRecovery,
+  readMembers,
+  type Change,
+  type FullWish,
+  type MemberContext,
+} from '../index.ts';
+
+const versions = distinctEtcdVersions();
+const oldestAndNewest = [...new Set([...versions.slice(0, 1), ...versions.slice(-1)])];
+const skipped = skipFor(versions.length === 0 ? 'no etcd is installed' : undefined);
+const { signal } = new AbortController();
+const SOUND = 'x'.repeat(64);
+/** The first saves five seconds before each change; with the second, a busy machine causes no election. */
+const extraFlags = ['--strict-reconfig-check=false', '--election-timeout=3000'];
+
+type TestMember = TestEtcd['members'][number];
+
+/** As after a fault of its disk, the member holds another value. */
+async function damage(member: TestMember): Promise<void> {
+  await member.stop();
+  await damageFile(member);
+  await member.spawn(['--initial-cluster-state=existing']);
+}
+
+async function damageFile(member: TestMember): Promise<void> {
+  const database = join(member.dataDir, 'member', 'snap', 'db');
+  const bytes = await readFile(database, 'latin1');
+  expect(bytes).toContain(SOUND);
+  await writeFile(database, bytes.replaceAll(SOUND, 'y'.repeat(64)), 'latin1');
+}
+
+async function startEmpty(member: TestMember): Promise<void> {
+  await member.kill();
+  await rm(member.dataDir, { recursive: true });
+  await member.spawn(['--initial-cluster-state=existing']);
+}
+
+function contextOf(etcd: TestEtcd): MemberContext & { wishes: FullWish[]; said: string[] } {
+  const [wishes, said]: [FullWish[], string[]] = [[], []];
+  return {
+    access: { endpoints: etcd.endpoints },
+    signal,
+    wishes,
+    said,
+    takeFull: (wish) => Promise.resolve({ key: `full ${wishes.push(wish)}`, revision: 1, place: 'here', captured: 1 }),
+    onProgress: async (event) => {
+      if (event.kind === 'start') await startEmpty(etcd.members.find(({ name }) => name === event.start.name)!);
+      else said.push(event.text.en);
+    },
+  };
+}
+
+describe('without any front door', skipped, () => {
+  test.each(oldestAndNewest)(
+    'etcd %s: damage gets no further vote, and a damaged member is replaced',
+    async (version) => {
+      await using etcd = await startEtcd({ version, members: 3, extraFlags });
+      const context = contextOf(etcd);
+      const assess = async () => assessCluster(await readMembers(context.access, { hash: 'always' }));
+      const change = async (one: Change) =>
+        await applyMemberChange(await planMemberChange({ change: one, backup: false }, context), context);
+      const stateOf = async (index: number) => {
+        const { state, sound } = (await assess()).members[index]!;
+        return `${state} ${sound.value}`;
+      };
+      const [first, , third] = etcd.members as [TestMember, TestMember, TestMember];
+      await etcd.etcdctl('put', 'marked', SOUND);
+      await eventually(async () => (await assess()).equal.value === 'yes');
+
+      await change({ kind: 'remove', member: 'm3' });
+      await change({ kind: 'add', name: 'm3', peerUrls: [third.peerUrl] });
+      await startEmpty(third);
+      await eventually(async () =>
+        (await assess()).members.some((one) => one.name === 'm3' && one.sound.value === 'yes'),
+      );
+      await damage(third);
+      await eventually(async () => (await stateOf(2)) === 'healthy no');
+      await expect(change({ kind: 'promote', member: 'm3' })).rejects.toMatchObject({ code: 'PROOF_FAILED' });
+      expect((await assess()).advice).toMatchObject([{ command: { words: ['recover', 'member', 'm3'] } }]);
+      await applyMemberRecovery(await planMemberRecovery({ members: ['m3'] }, context), context);
+      expect((await assess()).votes).toMatchObject({ voters: 3, healthy: 3 });
+
+      await damage(first);
+      await eventually(async () => (await stateOf(0)) === 'healthy no');
+      // Without a comparison, nothing speaks against its leading.
+      await applyMemberChange(
+        await planMemberChange({ change: { kind: 'move-leader', member: 'm1' }, hash: 'never' }, context),
+        context,
+      );
+      const result = await applyMemberRecovery(await planMemberRecovery({ members: ['m1'] }, context), context);
+      expect(result.steps).toEqual(['backup', 'remove', 'add', 'start', 'promote']);
+      expect(context.wishes).toEqual([{ endpoints: etcd.endpoints.slice(1) }]);
+      expect(context.said.at(-1)).toBe('m1 answers, and has the data of the majority');
+      expect(await assess()).toMatchObject({ equal: { value: 'yes' }, advice: [] });
+    },
+  );
+
+  test('members that advertise only a load balancer are all found behind it', async () => {
+    const [port] = await freePorts(1);
+    const endpoint = `http://127.0.0.1:${port}`;
+    await using etcd = await startEtcd({
+      members: 3,
+      extraFlags: [...extraFlags, `--advertise-client-urls=${endpoint}`],
+    });
+    let turn = 0;
+    const balancer = createServer((client) => {
+      const member = connect(Number(new URL(etcd.endpoints[turn++ % 3]!).port), '127.0.0.1');
+      for (const socket of [client, member])
+        socket.on('error', () => undefined).on('close', () => [client, member].map((one) => one.destroy()));
+      client.pipe(member).pipe(client);
+    }).listen(port, '127.0.0.1');
+    await once(balancer, 'listening');
+    try {
+      const cluster = await eventually(async () => {
+        const found = assessCluster(await readMembers({ endpoints: [endpoint] }, { hash: 'always' }));
+        return found.equal.value === 'yes' && found;
+      });
+      expect(cluster.members.map(({ state, isShared }) => `${state} ${isShared}`)).toEqual(
+        Array(3).fill('healthy true'),
+      );
+    } finally {
+      balancer.close();
+    }
+  });
+
+  test('without any backup, a new cluster is made of the newest data directory; a repeated call finishes it', async () => {
+    await using scratch = tempDir();
+    await using etcd = await startEtcd({ members: 3, extraFlags });
+    await etcd.members[0]!.kill();
+    const others = `--endpoints=${etcd.endpoints.slice(1).join(',')}`;
+    const { header } = JSON.parse(await eventually(() => etcd.etcdctl(others, 'put', 'late', SOUND, '-w', 'json'))) as {
+      header: { revision: number };
+    };
+    // After a consistent read and an orderly stop, both databases have the key.
+    for (const endpoint of etcd.endpoints.slice(1)) await etcd.etcdctl(`--endpoints=${endpoint}`, 'get', 'late');
+    await etcd.stop();
+    const store = new LocalStore(scratch.path);
+    const context = {
+      ...contextOf(etcd),
+      clusterName: 'prod',
+      stateDir: scratch.file('state'),
+      openBackups: async () => ({ kind: 'repository', store, inventory: await readInventory(store, 'prod') }) as const,
+    };
+    const request = {
+      initialCluster: etcd.initialCluster,
+      dataDir: scratch.file('made', '{name}'),
+      startDataDir: scratch.file('none'),
+      fromDataDirs: etcd.members.map(({ dataDir }) => dataDir),
+    };
+    const { report, record } = await applyQuorumRecovery(await planQuorumRecovery(request, context), context);
+    expect(report?.revision).toBe(header.revision);
+    expect(record.startRevision).toBeGreaterThan(header.revision);
+
+    // As if the first call had been killed before it changed the owner.
+    const uid = process.geteuid!() === 0 ? 998 : undefined;
+    const again = await planQuorumRecovery(
+      { ...request, owner: uid === undefined ? undefined : `${uid}:996` },
+      context,
+    );
+    expect(await applyQuorumRecovery(again, context)).toMatchObject({
+      record,
+      finished: { revision: header.revision },
+    });
+    expect(statSync(scratch.file('made', 'm1', 'member')).uid).toBe(uid ?? process.geteuid!());
+
+    const none = planQuorumRecovery({ ...request, fromDataDirs: [scratch.file('typo')] }, context);
+    await expect(none).rejects.toMatchObject({ code: 'DATA_DIR_BROKEN', message: expect.stringContaining('typo') });
+    await damageFile(etcd.members[1]!);
+    const differing = planQuorumRecovery({ ...request, fromDataDirs: request.fromDataDirs.slice(1) }, context);
+    await expect(differing).rejects.toMatchObject({ code: 'PROOF_FAILED' });
+  });
+});
