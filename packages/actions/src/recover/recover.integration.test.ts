@@ -155,7 +155,10 @@ describe('without any front door', skipped, () => {
       header: { revision: number };
     };
     // After a consistent read and an orderly stop, both databases have the key.
-    for (const endpoint of etcd.endpoints.slice(1)) await etcd.etcdctl(`--endpoints=${endpoint}`, 'get', 'late');
+    await eventually(
+      async () =>
+        assessCluster(await readMembers({ endpoints: etcd.endpoints }, { hash: 'never' })).votes.healthy === 2,
+    );
     await etcd.stop();
     const store = new LocalStore(scratch.path);
     const context = {
