@@ -118,7 +118,9 @@ export async function compareNewMembers(
       const { members, facts, quorum } = cluster;
       if (facts.clusterId !== clusterId) return oldRuns(members);
       // One that has started and is connected to the others runs, even if its client URL cannot be reached from here.
-      missing = members.filter((member) => !hasVote(member) || member.clientUrls.length === 0).map(({ word }) => word);
+      missing = members
+        .filter((member) => !hasVote(member) || (member.status === undefined && member.clientUrls.length === 0))
+        .map(({ word }) => word);
       return accessFailureOf(cluster) ?? (missing.length === 0 && quorum.value === 'yes' ? true : undefined);
     });
     if (end === undefined) throw notStarted(missing, timeoutMs);
