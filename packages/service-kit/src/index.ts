@@ -7,6 +7,7 @@ export { listenForSignals } from './signals.ts';
 export { createContextMetrics, createServiceContext, type ServiceContext } from './service-context.ts';
 export { type LogLevel } from './config/base-settings.ts';
 export { environmentName } from './config/load-config.ts';
+export { loadServiceConfig } from './config/load-config.ts';
 export { processEnvironment } from './config/process-environment.ts';
 export { booleanSetting, integerSetting, listSetting } from './config/settings.ts';
 export { LOG_EVENTS } from './log-events/index-of-events.ts';

@@ -11,6 +11,8 @@ import type { Notifications } from '@etcd-ops/scheduler';
 import {
   createMetrics,
   createServiceContext,
+  loadServiceConfig,
+  processEnvironment,
   runServices,
   serveCompatMetrics,
   startHealthServer,
@@ -171,12 +173,15 @@ async function servicesOf(context: ServiceContext, finalDelta: Service, options:
     import('@etcd-ops/restorer'),
     import('@etcd-ops/scheduler'),
   ]);
+  const environment = processEnvironment();
+  const chainLimits = schedulerSettings.pick({ schedulerChainBytesMin: true, schedulerChainPercent: true });
   return [
     uploader,
     createGarbageCollectorService(context, garbageCollectorSettings.parse({})),
     createMaintainerService(context, maintainerSettings.parse({})),
     createRestorerService(context, {
       ...restorerSettings.parse({}),
+      ...loadServiceConfig(environment, restorerSettings.pick({ scratchDir: true })),
       restoreRoots: [...restoreRoots],
       identityFile: [...identityFiles],
       proofEtcd: options.proofEtcd,
@@ -186,6 +191,10 @@ async function servicesOf(context: ServiceContext, finalDelta: Service, options:
     watcher,
     // On an existing server, other watchers continue with these clusters.
     ...(options.nats === undefined ? [createLastWrites(context)] : []),
-    createSchedulerService(context, { ...schedulerSettings.parse({}), schedulerNotifications: options.notifications }),
+    createSchedulerService(context, {
+      ...schedulerSettings.parse({}),
+      ...loadServiceConfig(environment, chainLimits),
+      schedulerNotifications: options.notifications,
+    }),
   ];
 }
