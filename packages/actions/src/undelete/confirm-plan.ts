@@ -54,5 +54,6 @@ export function planOutdated(): EtcdOpsError {
   return new EtcdOpsError('UNDELETE_INCOMPLETE', {
     message: 'The cluster has changed since the plan was made; nothing was written',
     remedy: 'Ask for the plan again, and confirm that one.',
+    facts: { messageZh: '制定计划后集群已发生变化；未写入任何内容', remedyZh: '请重新获取计划并确认。' },
   });
 }

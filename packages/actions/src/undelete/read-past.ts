@@ -82,6 +82,10 @@ export function assertHasKeys({ keys, moment }: Past): void {
   throw new EtcdOpsError('USAGE', {
     message: `At revision ${moment.facts.revision} none of these keys existed`,
     remedy: 'Check the spelling, or name another moment with --time or --revision.',
+    facts: {
+      messageZh: `revision ${moment.facts.revision} 时不存在这些 key`,
+      remedyZh: '请检查拼写，或用 --time、--revision 指定其他时刻。',
+    },
   });
 }
 

@@ -208,5 +208,9 @@ function deletedAfterBackups(key: Buffer, newest: number): EtcdOpsError {
   return new EtcdOpsError('NEWEST_NOT_RESTORABLE', {
     message: `${keyText(key)} was deleted after the newest backup, of revision ${newest}, and its last value is unknown`,
     remedy: `Check that the backups are running, and try again. --revision ${newest} takes the values of that backup.`,
+    facts: {
+      messageZh: `${keyText(key)} 在最新备份（revision ${newest}）之后被删除，其最后的值未知`,
+      remedyZh: `请确认备份仍在运行，然后重试。--revision ${newest} 可使用该备份中的值。`,
+    },
   });
 }

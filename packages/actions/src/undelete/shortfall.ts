@@ -37,5 +37,9 @@ export function shortfallOf(result: UndeleteResult): EtcdOpsError | undefined {
     message: `Not as it was before: ${missing.slice(0, NAMED_MAX).join(', ')}${more}`,
     remedy:
       'The report says why for each. Remove the cause and run the same command again: it continues with what is missing.',
+    facts: {
+      messageZh: `未能恢复原状：${missing.slice(0, NAMED_MAX).join('、')}（共 ${missing.length} 个）`,
+      remedyZh: '报告中列出了各自的原因。排除后重新执行同一命令，即可继续恢复缺失的部分。',
+    },
   });
 }

@@ -10,6 +10,7 @@ interface Answer {
   returns: { name: string; orphaned: boolean }[];
   leftOut: { name: string; reason: string }[];
   written?: number;
+  exitCode: number;
 }
 
 const configMap = (name: string, metadata: object = {}): string =>
@@ -42,15 +43,17 @@ test('objects that would be collected or could not be decrypted return only on r
   const undelete = async (...args: string[]): Promise<Answer> => {
     const source = ['--from-file', file, '--revision', '7', '--cache-dir', dir.file('cache')];
     const reach = ['--endpoints', etcd.endpoint, '--namespace', 'shop', '--yes', '-o', 'json'];
-    return JSON.parse(
-      (await execute(process.execPath, [MAIN, 'undelete', ...source, ...reach, ...args])).stdout,
-    ) as Answer;
+    const ended = await execute(process.execPath, [MAIN, 'undelete', ...source, ...reach, ...args]).then(
+      ({ stdout }) => ({ code: 0, stdout }),
+      (error: unknown) => error as { code: number; stdout: string },
+    );
+    return { ...(JSON.parse(ended.stdout) as Answer), exitCode: ended.code };
   };
   const read = async (key: string): Promise<string> =>
     (await etcd.etcdctl('get', `/registry/${key}`, '--print-value-only')).trimEnd();
 
   const first = await undelete();
-  expect(first).toMatchObject({ returns: [{ name: 'plain', orphaned: false }], written: 1 });
+  expect(first).toMatchObject({ returns: [{ name: 'plain', orphaned: false }], written: 1, exitCode: 8 });
   expect(first.leftOut.map(({ name, reason }) => `${name} ${reason}`).toSorted()).toEqual([
     'lost-key encryption-key',
     'owned no-owner',
@@ -64,5 +67,5 @@ test('objects that would be collected or could not be decrypted return only on r
   ]);
   expect(JSON.parse(await read('configmaps/shop/owned'))).toEqual(JSON.parse(configMap('owned')));
   expect(await read('secrets/shop/lost-key')).toBe(stored['secrets/shop/lost-key']);
-  expect(await undelete('--orphans')).toMatchObject({ returns: [], leftOut: [] });
+  expect(await undelete('--orphans')).toMatchObject({ returns: [], leftOut: [], exitCode: 0 });
 });

@@ -137,7 +137,7 @@ export const ERROR_CODES = {
   },
   PLANS_BUSY: {
     exit: 9,
-    cause: 'Other requests to bring keys back take the memory that a service has for their plans.',
+    cause: 'Other requests to undelete keys take the memory that a service has for their plans.',
     remedy: 'Repeat the request in a minute, or select fewer keys.',
     retriable: true,
   },

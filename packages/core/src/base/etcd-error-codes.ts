@@ -80,7 +80,7 @@ export const ETCD_ERROR_CODES = {
   },
   UNDELETE_INCOMPLETE: {
     exit: 8,
-    cause: 'Not everything could be brought back into the running cluster.',
+    cause: 'Not everything could be undeleted in the live cluster.',
     remedy: 'Run the same command again: it shows what is different now.',
     retriable: false,
   },

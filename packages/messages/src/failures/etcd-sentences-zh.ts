@@ -58,7 +58,7 @@ export const ETCD_ZH = {
   SNAPSHOT_INCOMPLETE: remote('快照数据流不完整', '快照数据流在末尾哈希之前中断。', '会自动重试；没有保存任何内容。'),
   UNDELETE_INCOMPLETE: remote(
     '未能全部恢复到运行中的集群',
-    '部分内容在此期间被其他写入者修改，或其命名空间仍在删除中。',
+    '部分内容未被写入、被其他写入者修改，或写入后再次消失。',
     '请重新执行同一命令：它会列出当前的差异。',
   ),
   MEMBER_CHANGE_REFUSED: {

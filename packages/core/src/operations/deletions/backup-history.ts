@@ -15,7 +15,7 @@ import { prefixRange } from '../moments/moment.ts';
 import { readLeaseRecords } from '../restore/lease-hints.ts';
 import { fileOfFull } from '../restore/rows-of-full.ts';
 import type { HistorySegment, RevisionTime } from './deletion-types.ts';
-import { RevisionTimes } from './revision-times.ts';
+import { RevisionTimes, unlessDamaged } from './revision-times.ts';
 import { planSegments, storedSegment, visitRows, type SegmentPlan, type SegmentReader } from './stored-segments.ts';
 
 export interface BackupHistoryOptions {
@@ -112,7 +112,7 @@ export class BackupHistory implements AsyncDisposable {
       const isSettled =
         newest.size === leases.size && [...newest.values()].every((one) => one.askedAtRevision > delta.last);
       if (isSettled) break;
-      take(await (await openStoredDelta(this.#store, delta, this.#options)).leases());
+      take(await unlessDamaged(async () => (await openStoredDelta(this.#store, delta, this.#options)).leases()));
     }
     const ttls = new Map([...newest].map(([id, { grantedTtlSeconds }]) => [id, grantedTtlSeconds]));
     if (ttls.size === leases.size || full.revision > revision) return ttls;

@@ -18,6 +18,10 @@ export function noDeletion(words: Partial<PastWords>, { timelines }: Inventory, 
   return new EtcdOpsError(code, {
     message: `The backups of timeline ${timeline} contain no deletion of ${describeSelection(words)}`,
     remedy: remedy.join(' '),
+    facts: {
+      messageZh: `时间线 ${timeline} 的备份中没有所选内容的删除记录`,
+      remedyZh: `${older === undefined ? '' : `若删除发生在集群恢复之前，请加上 --timeline ${older}。`}请检查拼写。若要回到更早的状态，请用 --time 或 --revision 指定；\`etcd-ops list\` 可显示备份的范围。`,
+    },
   });
 }
 

@@ -76,5 +76,9 @@ function commonRevision(deletions: readonly Deletion[]): Revision {
   throw new EtcdOpsError('USAGE', {
     message: `The selected objects went in ${revisions.length} deletions, after the revisions ${revisions.join(', ')}`,
     remedy: 'Select one object or namespace at a time, or name one of these revisions with --revision.',
+    facts: {
+      messageZh: `所选对象分 ${revisions.length} 次被删除，分别在 revision ${revisions.join('、')} 之后`,
+      remedyZh: '请每次只选择一个对象或命名空间，或用 --revision 指定其中一个 revision。',
+    },
   });
 }

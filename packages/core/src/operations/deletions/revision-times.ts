@@ -1,3 +1,4 @@
+import { isEtcdOpsError } from '../../base/errors.ts';
 import type { ObservedTime } from '../../formats/delta/delta-format.ts';
 import type { Revision } from '../../formats/rows/revision.ts';
 import { openStoredDelta, type OpenDeltaOptions } from '../../repository/delta-source.ts';
@@ -9,6 +10,16 @@ import type { RevisionTime } from './deletion-types.ts';
 /** Removals that follow each other within this time are one deletion: a loop or a tool is quicker, a person at a prompt slower. */
 export const DELETION_GAP_MS = 2_500;
 const CAUGHT_UP_MIN = 20;
+
+/** A restore goes around a damaged delta, so its times and lease records are merely unknown. */
+export async function unlessDamaged<Item>(read: () => Promise<readonly Item[]>): Promise<readonly Item[]> {
+  try {
+    return await read();
+  } catch (error) {
+    if (isEtcdOpsError(error) && ['DELTA_DAMAGED', 'OBJECT_DAMAGED', 'STORE_NOT_FOUND'].includes(error.code)) return [];
+    throw error;
+  }
+}
 
 /** Looks up when revisions were reached. Neighbouring revisions cost one read. */
 export class RevisionTimes {
@@ -51,7 +62,7 @@ export class RevisionTimes {
     const { deltas } = this.#timeline;
     const delta = deltas.findLast(has);
     if (delta === undefined) return [];
-    const own = await (await openStoredDelta(this.#store, delta, this.#options)).times();
+    const own = await unlessDamaged(async () => (await openStoredDelta(this.#store, delta, this.#options)).times());
     const observedMs = deltas.findLast(({ last }) => last < delta.first)?.lastObservedMs ?? 0;
     this.#last = { delta, times: [{ revision: delta.first - 1, observedMs }, ...own] };
     return this.#last.times;
