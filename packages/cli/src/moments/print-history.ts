@@ -13,7 +13,11 @@ interface HistoryPrintOptions extends EncryptionAtRestOptions {
 
 type Change = Pick<HistoryEntry, 'key' | 'put'>;
 
-const HEAD = `     revision  time                   change         size  lease             key\n`;
+const HEAD = {
+  en: `     revision  time                   change         size  lease             key\n`,
+  zh: `     revision  时间                   操作           大小  租约              key\n`,
+};
+const NO_CHANGE = { en: 'No stored revision changed it.\n', zh: '已保存的 revision 都没有修改过它。\n' };
 /** Limit for the values that --diff keeps for comparison. */
 const HELD_BYTES_MAX = 512 * 1024 * 1024;
 
@@ -40,7 +44,7 @@ export async function printHistory(
     const entry = opened(stored);
     const replaced = diff ? values.replace(stored) : undefined;
     const before = replaced && opened({ put: replaced }).put.value;
-    if (format === 'table' && count === 0) await output.write(HEAD);
+    if (format === 'table' && count === 0) await output.write(ownText(HEAD));
     const text =
       format === 'json'
         ? `${count === 0 ? '' : ','}\n${entryDocument(entry, diff)}`
@@ -49,7 +53,7 @@ export async function printHistory(
     if (!(await output.write(text))) return;
   }
   if (format === 'json') await output.write('\n]}\n');
-  else if (count === 0) await output.write('No stored revision changed it.\n');
+  else if (count === 0) await output.write(ownText(NO_CHANGE));
   await output.flush();
   decryption?.assertAllDecrypted();
 }

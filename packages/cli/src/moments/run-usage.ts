@@ -31,6 +31,18 @@ export interface UsageOptions extends SourceOptions, SelectionOptions, Kubernete
   output: 'table' | 'json';
 }
 
+const BUSIEST = { en: 'Written most often:', zh: '写入最频繁的 key：' };
+const NO_SLASH = { en: '(no slash)', zh: '（不含斜杠）' };
+const HEADS = {
+  size: { en: 'size', zh: '大小' },
+  live: { en: 'live', zh: '存活' },
+  keys: { en: 'keys', zh: 'key 数' },
+  revisions: { en: 'revisions', zh: 'revision 数' },
+  keysGrowth: { en: 'keys grew by', zh: 'key 增量' },
+  liveGrowth: { en: 'live grew by', zh: '存活增量' },
+  prefix: { en: 'prefix', zh: '前缀' },
+};
+
 type EarlierWord = Extract<MomentWord, { kind: 'time' | 'revision' }>;
 
 interface Usage {
@@ -136,13 +148,13 @@ export function renderUsage({ report, facts, since }: Usage, { isPart = false } 
     ),
     '',
     renderGroups(report, since !== undefined),
-    ...(busiest.length === 0 ? [] : ['', 'Written most often:', renderBusiest(busiest)]),
+    ...(busiest.length === 0 ? [] : ['', ownText(BUSIEST), renderBusiest(busiest)]),
   ].join('\n');
 }
 
 function renderBusiest(busiest: UsageReport['busiest']): string {
   return renderTable(
-    ['revisions', 'size', 'key'],
+    [HEADS.revisions, HEADS.size, 'key'].map(ownText),
     busiest.map(({ key, revisions, bytes }) => [formatCount(revisions), formatBytes(bytes), keyText(key)]),
   );
 }
@@ -155,9 +167,10 @@ function countsOf(
 }
 
 function renderGroups({ prefixes: groups, prefixCount }: UsageReport, withGrowth: boolean): string {
-  const left = prefixCount - groups.length;
+  const left = formatCount(prefixCount - groups.length);
+  const growth = withGrowth ? [HEADS.keysGrowth, HEADS.liveGrowth] : [];
   const table = renderTable(
-    ['size', 'live', 'keys', 'revisions', ...(withGrowth ? ['keys grew by', 'live grew by'] : []), 'prefix'],
+    [HEADS.size, HEADS.live, HEADS.keys, HEADS.revisions, ...growth, HEADS.prefix].map(ownText),
     groups.map((group) => [
       formatBytes(group.bytes),
       formatBytes(group.liveBytes),
@@ -169,10 +182,14 @@ function renderGroups({ prefixes: groups, prefixCount }: UsageReport, withGrowth
             signed(group.liveBytes - group.liveBytesBefore, formatBytes),
           ]
         : []),
-      group.prefix.length === 0 ? '(no slash)' : keyText(group.prefix),
+      group.prefix.length === 0 ? ownText(NO_SLASH) : keyText(group.prefix),
     ]),
   );
-  return left === 0 ? table : `${table}\n... and ${formatCount(left)} smaller ones; --limit 0 shows all`;
+  if (prefixCount === groups.length) return table;
+  return ownText({
+    en: `${table}\n... and ${left} smaller ones; --limit 0 shows all`,
+    zh: `${table}\n……另有 ${left} 个更小的前缀；--limit 0 显示全部`,
+  });
 }
 
 function signed(change: number, format: (size: number) => string): string {
