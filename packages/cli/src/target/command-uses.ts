@@ -16,6 +16,8 @@ export interface Uses {
   fleet?: 'reads' | 'asks' | 'shows' | undefined;
   /** What it changes: one of the above, or the place in the first of these options that is set. */
   writes?: 'repository' | 'etcd' | 'fleet' | { options: readonly string[]; otherwise?: string } | undefined;
+  /** It compares the ids of the clusters itself, so the known backups may go with other endpoints. */
+  checksCluster?: boolean;
   /** Its standard error is a log for programs, unless it is a terminal. */
   logs?: boolean;
   idle?: readonly IdleFlags[];
@@ -93,7 +95,11 @@ function get(options: Options): Uses {
 
 function undelete(options: Options): Uses {
   if (options['output'] !== 'yaml') {
-    return readsMoments(options, { etcd: 'of-backups', writes: when(!isOn(options, 'plan'), 'etcd') });
+    return readsMoments(options, {
+      etcd: 'of-backups',
+      checksCluster: true,
+      writes: when(!isOn(options, 'plan'), 'etcd'),
+    });
   }
   const because = { en: '-o yaml only prints manifests', zh: '-o yaml 只输出清单' };
   return readsMoments(options, { idle: [{ sections: ['etcd', 'write'], options: ['overwrite', 'yes'], because }] });
@@ -128,6 +134,16 @@ function mirror(options: Options, [action = 'run']: readonly string[]): Uses {
     writes: when(isWriting, { options: ['toEndpoints'] }),
     logs: action === 'run',
   };
+}
+
+function ui(options: Options): Uses {
+  if (isOn(options, 'nats')) return { fleet: 'shows' };
+  // A console for other people shows a running cluster only if its own flags say so.
+  const etcd = when(!isOn(options, 'accessFile'), 'if-named' as const);
+  if (isOn(options, 'fromFile', 'dataDir')) return { etcd };
+  // A daemon cannot serve these, so the backups are read directly.
+  const isDirect = isOn(options, 'destination', 'identityFile') || options['layout'] !== 'auto';
+  return { repository: 'finds', etcd, fleet: when(!isDirect || isOn(options, 'stateDir'), 'shows') };
 }
 
 const reads = (): Uses => ({ repository: 'finds' });
@@ -183,12 +199,7 @@ export const COMMAND_USES: Readonly<Record<string, (options: Options, words: rea
   restore,
   snapshot: () => ({ repository: 'creates', etcd: 'of-backups', writes: 'repository', logs: true }),
   status: () => ({ repository: 'finds', fleet: 'shows' }),
-  ui: (options) => {
-    if (isOn(options, 'nats')) return { fleet: 'shows' };
-    const isFile = isOn(options, 'fromFile', 'dataDir');
-    // A console for other people shows a running cluster only if its own flags say so.
-    return { repository: when(!isFile, 'finds'), etcd: when(!isOn(options, 'accessFile'), 'if-named'), fleet: 'shows' };
-  },
+  ui,
   'ui-user': (options, [action]) => ({
     writes: when(action !== 'list', isOn(options, 'nats') ? 'fleet' : { options: ['usersFile'] }),
   }),

@@ -1,6 +1,7 @@
 import { isEtcdOpsError, nearestName } from '@etcd-ops/core';
 import { UsageError, type LocalizedText } from '@etcd-ops/messages';
 import type { RemoteOptions } from '../moments/remote-reads.ts';
+import { addressOf } from '../options/etcd-spec.ts';
 import type { Options, Uses } from './command-uses.ts';
 import type { KnownCluster } from './known-cluster.ts';
 import { askFleet, listKnown, type Host, type KnownClusters } from './list-known.ts';
@@ -46,7 +47,7 @@ export async function findCluster(call: Call, host: Host): Promise<Found> {
   const needsName = uses.repository !== undefined && name === undefined && isLocal && !isHere;
   const needsEtcd = uses.etcd !== undefined && uses.etcd !== 'if-named' && options['endpoints'] === undefined;
   const isReadElsewhere = uses.etcd === 'alone' && uses.repository === undefined && !needsEtcd;
-  const mayNeedMore = uses.fleet !== undefined || uses.etcd !== undefined;
+  const mayNeedMore = uses.fleet !== undefined || (uses.etcd !== undefined && uses.etcd !== 'if-named');
   if (isReadElsewhere || !(needsStore || needsName || mayNeedMore)) return {};
 
   const { clusters, isComplete } = await knownFor(call, host, { withFleet: !hasStore && (needsStore || needsEtcd) });
@@ -54,7 +55,7 @@ export async function findCluster(call: Call, host: Host): Promise<Found> {
   const inStore = clusters.filter(({ store }) => place === undefined || describeStore(store) === place);
   // A remote bucket is not searched, so there the default name keeps its meaning.
   const wanted = name ?? (isHere || !isLocal ? (options['clusterName'] as string | undefined) : undefined);
-  const candidates = inStore.filter((cluster) => wanted === undefined || cluster.name === wanted);
+  const candidates = wanted === undefined ? byEndpoints(inStore, call) : inStore.filter((one) => one.name === wanted);
   const [first] = candidates;
   if (first === undefined) {
     if (name !== undefined && !hasStore && inStore.length > 0) {
@@ -78,6 +79,16 @@ export async function findCluster(call: Call, host: Host): Promise<Found> {
     host.tell({ en: `${choice.message.en}. ${choice.remedy.en}`, zh: `${choice.message.zh}。${choice.remedy.zh}` });
   }
   return {};
+}
+
+/** Given endpoints name a cluster, too. The backups of a known one are not paired with another etcd. */
+function byEndpoints(clusters: KnownCluster[], { options, uses }: Call): KnownCluster[] {
+  const given = (options['endpoints'] as string[] | undefined)?.map(addressOf);
+  if (given === undefined || uses.etcd === undefined) return clusters;
+  const same = clusters.filter(({ etcd }) =>
+    (etcd['endpoints'] as string[]).some((one) => given.includes(addressOf(one))),
+  );
+  return same.length === 0 && (uses.etcd === 'alone' || uses.checksCluster === true) ? clusters : same;
 }
 
 /** The command itself asks the fleet or daemon that the options name. */

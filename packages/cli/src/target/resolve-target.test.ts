@@ -185,6 +185,14 @@ describe('on a host with the installed service', () => {
     expect((await resolved('undelete k --bucket copy --cluster-name prod')).options).not.toHaveProperty('endpoints');
   });
 
+  test('its backups are not paired with another etcd, and the console reads them while it is stopped', async () => {
+    install();
+    for (const line of ['ui', 'recover space', 'check']) {
+      expect((await resolved(`${line} --endpoints b:1`)).options['bucket'], line).toBe('default.bak');
+    }
+    expect((await resolved('ui')).options).not.toHaveProperty('stateDir');
+  });
+
   test('the credentials of a remote store come from its file', async () => {
     write('etc/snapshot.env', 'ETCD_OPS_BUCKET=s3://backups/etcd\nAWS_PROFILE=backups\nNODE_OPTIONS=--inspect\n');
     vi.stubEnv('AWS_PROFILE', undefined);

@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { UsageError } from '@etcd-ops/messages';
 import type { Command } from '../options/define-command.ts';
 import { addressOf } from '../options/etcd-spec.ts';
@@ -82,11 +83,15 @@ function namesEndpoints({ environment }: Host): boolean {
 }
 
 function withFound(command: Command, { options, uses, isSet }: Call, { cluster, name, stateDir }: Found): Options {
+  const directory = cluster?.stateDir ?? stateDir;
+  // The console fails on a state directory whose daemon is stopped, where it could show the backups.
+  const isUsable = (path: string | undefined): boolean =>
+    command.name !== 'ui' || (uses.fleet !== undefined && path !== undefined && existsSync(join(path, 'nats.json')));
   const known = {
     ...cluster?.store,
     clusterName: cluster?.name ?? name,
     identityFile: cluster?.identityFile,
-    stateDir: cluster?.stateDir ?? stateDir,
+    stateDir: isUsable(directory) ? directory : undefined,
   };
   const isOpen = ([key, value]: [string, unknown]): boolean =>
     value !== undefined && key in command.flags && !isSet(key);
