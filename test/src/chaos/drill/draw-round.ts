@@ -1,0 +1,85 @@
+import { Random } from '@etcd-ops/test-kit';
+
+/** Faults of some members. `damaged`: a value has other bytes. `behind`: it lacks writes, although its raft index is that of the others. */
+const OF_MEMBERS = ['killed', 'wiped', 'frozen', 'isolated', 'unreachable', 'damaged', 'behind', 'expired'] as const;
+/** Faults of the cluster, and of the way to it. `alarm`: CORRUPT is raised, although all data is equal. */
+const OF_CLUSTER = ['full', 'alarm', 'balancer', 'proxy', 'client-expired'] as const;
+export const FAULT_KINDS = [...OF_MEMBERS, ...OF_CLUSTER] as const;
+export type FaultKind = (typeof FAULT_KINDS)[number];
+
+export interface Fault {
+  kind: FaultKind;
+  /** Names; empty for a fault of the cluster. */
+  members: string[];
+}
+
+export interface Round {
+  version: string;
+  size: number;
+  faults: Fault[];
+  /** The member that leads when the faults begin. */
+  leader: string;
+  /** Whether connections to an unreachable member are dropped, or refused. */
+  isDropping: boolean;
+  /** Whether the operator tries to bring hosts back where the advice leaves a choice, or gives them up. */
+  repairsHosts: boolean;
+}
+
+/** Faults that also strike a majority at once, as when a site is lost. */
+const OF_MAJORITIES: readonly FaultKind[] = ['killed', 'wiped', 'frozen', 'unreachable'];
+const NEEDS_PEERS: readonly FaultKind[] = ['isolated', 'damaged', 'behind'];
+const NOT_TOGETHER: readonly (readonly FaultKind[])[] = [
+  ['balancer', 'proxy'],
+  // The proxy runs without TLS.
+  ['proxy', 'expired'],
+  ['proxy', 'client-expired'],
+];
+
+/** Draws a cluster and one or two faults. The same seed and versions give the same round. */
+export function drawRound(seed: number, versions: readonly string[]): Round {
+  const random = new Random(seed);
+  const size = random.pick([1, 3, 3, 3, 5, 5]);
+  const names = memberNames(size);
+  const untouched = [...names];
+  const faults: Fault[] = [];
+  for (const count = random.pick([1, 2, 2]); faults.length < count;) {
+    const kind = random.pick(FAULT_KINDS);
+    const isOfMembers = OF_MEMBERS.some((one) => one === kind);
+    const isPossible =
+      (size > 1 || !NEEDS_PEERS.includes(kind)) &&
+      (isOfMembers ? untouched.length > 0 : faults.every((other) => other.kind !== kind)) &&
+      !NOT_TOGETHER.some((pair) =>
+        faults.some((other) => other.kind !== kind && [kind, other.kind].every((one) => pair.includes(one))),
+      );
+    if (!isPossible) continue;
+    const isMajority = OF_MAJORITIES.includes(kind) && random.fraction() < 0.3;
+    const struck = isOfMembers ? Math.min(untouched.length, isMajority ? (size + 1) / 2 : 1) : 0;
+    const members = Array.from(
+      { length: struck },
+      () => untouched.splice(random.integer(0, untouched.length - 1), 1)[0]!,
+    );
+    faults.push({ kind, members: members.toSorted() });
+  }
+  const struck = faults.flatMap(({ members }) => members);
+  const leader = random.pick(struck.length > 0 && random.fraction() < 0.5 ? struck : names);
+  const [isDropping, repairsHosts] = [random.fraction() < 0.5, random.fraction() < 0.3];
+  return { version: random.pick(versions), size, faults, leader, isDropping, repairsHosts };
+}
+
+export function memberNames(size: number): string[] {
+  return Array.from({ length: size }, (_, index) => `m${index + 1}`);
+}
+
+export function hasFault({ faults }: Round, ...kinds: FaultKind[]): boolean {
+  return faults.some(({ kind }) => kinds.includes(kind));
+}
+
+/** The members that one of these faults strikes. */
+export function struckBy({ faults }: Round, ...kinds: FaultKind[]): string[] {
+  return faults.flatMap(({ kind, members }) => (kinds.includes(kind) ? members : []));
+}
+
+export function describeRound({ version, size, faults, leader }: Round): string {
+  const named = faults.map(({ kind, members }) => [kind, members.join('+')].join(' ').trim());
+  return `${size} of etcd ${version}, led by ${leader}: ${named.join(', ')}`;
+}

@@ -1,0 +1,231 @@
+import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { parse } from 'yaml';
+import { runCli, type CliResult } from '../../failures/run-cli.ts';
+import type { Host } from './host.ts';
+import type { Site } from './site.ts';
+import type { Advice, Verdict } from './verdict.ts';
+
+const COMMAND_MS_MAX = 300_000;
+/** A failed command can name the next one, and that one a third. */
+const CHAIN_MAX = 4;
+const WAIT_MS = 3_000;
+
+/** What `members` answered: a verdict, or only a failure when no endpoint does. */
+export type Report = { verdict: Verdict } | { failure: string };
+
+/** A person who knows nothing about the faults, and does what etcd-ops prints: runs its commands, and works on the hosts when told to. */
+export class Operator {
+  /** Commands, their output, and the work on the hosts. */
+  readonly transcript: string[] = [];
+  /** The same in short. */
+  readonly steps: string[] = [];
+  /** Repairs that failed. */
+  failures = 0;
+  readonly #site: Site;
+  #calls = 0;
+
+  constructor(site: Site) {
+    this.#site = site;
+  }
+
+  /** Returns whether a backup was stored. */
+  async backUp(): Promise<boolean> {
+    return (await this.#run(['snapshot', '--once', '--log-level', 'warn'])).exitCode === 0;
+  }
+
+  async look(tries = 3): Promise<Report> {
+    const { stdout, stderr } = await this.#run(['members', '-o', 'json'], { isQuiet: true });
+    const [verdict] = stdout === '' ? [] : ((JSON.parse(stdout) as { clusters?: Verdict[] }).clusters ?? []);
+    if (verdict === undefined) {
+      const told = await this.#run(['members']);
+      // On a busy machine, the first call can have run out of time.
+      return told.stdout === '' || tries === 1 ? { failure: told.stderr } : await this.look(tries - 1);
+    }
+    const facts = Object.entries(verdict.verdict).flatMap(([name, { value }]) => (value ? `${name} ${value}` : []));
+    const states = verdict.members.map(({ name, state, sound }) => `${name} ${state}, sound ${sound.value}`);
+    this.transcript.push(facts.join(', '), states.join('; '), JSON.stringify(verdict.advice), stderr);
+    return { verdict };
+  }
+
+  /** Returns false when the advice names nothing that can be done. */
+  async follow({ manual, members, command }: Advice): Promise<boolean> {
+    const mayDoByHand = command === undefined || this.#site.round.repairsHosts;
+    if (manual !== undefined && mayDoByHand && (await this.#doByHand(manual.id, members))) return true;
+    if (manual?.text.includes('etcd hangs') === true && mayDoByHand)
+      return await this.#doByHand('check-hosts', members);
+    if (command === undefined) return false;
+    await this.#repair(command);
+    return true;
+  }
+
+  /** The same for the message of a command that failed. */
+  async followFailure(stderr: string): Promise<boolean> {
+    if (/ETCD_TLS/.test(stderr)) return await this.#doByHand('fix-access', []);
+    const command = commandIn(remedyIn(stderr));
+    if ((command === undefined || this.#site.round.repairsHosts) && /ETCD_UNREACHABLE|ETCD_TIMEOUT/.test(stderr)) {
+      if ((await this.#doByHand('check-hosts', [])) || (await this.#doByHand('start-members', []))) return true;
+    }
+    if (command !== undefined) await this.#repair(command);
+    return command !== undefined;
+  }
+
+  /** Returns whether that changed anything. Without names it concerns all hosts. */
+  async #doByHand(id: string, names: readonly string[]): Promise<boolean> {
+    const site = this.#site;
+    const hosts = site.hosts.filter(({ name }) => names.length === 0 || names.includes(name));
+    let isDone = false;
+    if (id === 'fix-access') isDone = site.renewCertificates();
+    if (id === 'give-endpoints') [isDone, site.knowsMembers] = [!site.knowsMembers, true];
+    if (id === 'wait') isDone = await delay(WAIT_MS, true);
+    for (const host of hosts) {
+      // The advice also offers to run where the members can be reached.
+      if (id === 'give-endpoints' && host.clients !== 'pass') isDone = await host.setClients('pass').then(() => true);
+      if (['check-hosts', 'fix-network', 'choose-data'].includes(id) && (await site.reconnect(host))) isDone = true;
+      if (['check-hosts', 'start-members', 'choose-data'].includes(id) && !host.isRunning && host.hasData) {
+        await host.start();
+        isDone = true;
+      }
+    }
+    if (isDone) this.#note(`by hand: ${id}`);
+    return isDone;
+  }
+
+  /** Runs a command, and the one that its failure names. */
+  async #repair(first: readonly string[]): Promise<void> {
+    let command: readonly string[] | undefined = first;
+    for (let count = 0; command !== undefined && count < CHAIN_MAX; count++) {
+      const { exitCode, stderr } = await this.#runWithHosts(command);
+      this.steps.push(`${command.slice(0, 2).join(' ')} (${exitCode})`);
+      if (exitCode === 0) return;
+      this.failures++;
+      if (/ETCD_TLS/.test(stderr)) return void (await this.#doByHand('fix-access', []));
+      const remedy = remedyIn(stderr);
+      if (/look at its hosts/.test(remedy) && (await this.#doByHand('check-hosts', []))) return;
+      if (/stop etcd|stop all its members/i.test(remedy)) {
+        this.#note('by hand: stop etcd on every host');
+        await Promise.all(this.#site.hosts.map((host) => host.kill()));
+      }
+      const flags = this.#flagsAskedFor(remedy).filter(([flag]) => !command!.includes(flag));
+      const named = commandIn(remedy);
+      command = named ?? (flags.length === 0 ? undefined : [...command, ...flags.flat()]);
+      if (command?.[0] === 'members' && (command[1] ?? '-').startsWith('-')) return;
+    }
+  }
+
+  /** The flags that a remedy asks to repeat the command with. The operator knows the peer URLs of the hosts. */
+  #flagsAskedFor(remedy: string): [flag: string, value: string][] {
+    const stopped = /--stopped ([^\s`]*[^\s.`])/.exec(remedy)?.[1];
+    const flags: [string, string][] = stopped === undefined ? [] : [['--stopped', stopped]];
+    if (remedy.includes('--initial-cluster')) flags.push(['--initial-cluster', this.#site.initialCluster]);
+    return flags;
+  }
+
+  /** Adds what only the operator knows about the hosts, and starts each member for which the command writes start files. */
+  async #runWithHosts(command: readonly string[]): Promise<CliResult> {
+    const { hosts, scratch } = this.#site;
+    const [name, action] = command;
+    if (name !== 'recover' && name !== 'members') return await this.#run(command);
+    const isForHosts = name === 'recover' && action !== 'space';
+    const named = hosts.filter((host) => command.includes(host.name));
+    const clientUrls = (named.length === 0 ? hosts : named).map((host) => `${host.name}=${host.clientUrl}`);
+    const known = [
+      ['--yes'],
+      ['--timeout', '120s'],
+      ...(isForHosts
+        ? [
+            ['--start-files', scratch.file(`start-${++this.#calls}`)],
+            ['--start-data-dir', scratch.file('hosts', '{name}')],
+            ['--client-urls', clientUrls.join(',')],
+          ]
+        : []),
+      ...(action === 'quorum' ? [['--data-dir', scratch.file(`made-${this.#calls}`, '{name}')]] : []),
+    ];
+    // A printed command repeats the flags of the one that printed it.
+    const whole = [...command, ...known.filter(([flag]) => !command.includes(flag!)).flat()];
+    if (!isForHosts) return await this.#run(whole);
+    const valueOf = (flag: string): string => whole[whole.indexOf(flag) + 1]!;
+    let printed = '';
+    let hasEnded = false;
+    const running = this.#run(whole, { onStderr: (text) => (printed = text) });
+    void Promise.allSettled([running]).then(() => (hasEnded = true));
+    const waiting = new Set(hosts);
+    for (let isLast = false; !isLast; await delay(100)) {
+      isLast = hasEnded;
+      for (const host of waiting) {
+        const settings = join(valueOf('--start-files'), host.name, 'etcd.conf.yml');
+        const isTold = printed.includes(`On the host of ${host.name}`) || printed.includes(`# ${host.name}\n  ssh`);
+        if (!isTold || !existsSync(settings)) continue;
+        waiting.delete(host);
+        await this.#startAnew(
+          host,
+          settings,
+          action === 'quorum' ? valueOf('--data-dir').replace('{name}', host.name) : undefined,
+        );
+      }
+    }
+    return await running;
+  }
+
+  /** What the commands for a host do. The member gets a machine that works: a new one, if need be. */
+  async #startAnew(host: Host, settingsFile: string, data: string | undefined): Promise<void> {
+    const site = this.#site;
+    const settings = parse(await readFile(settingsFile, 'utf8')) as Record<string, string>;
+    this.transcript.push(`on the host of ${host.name}: data moved aside, etcd started`);
+    await host.replaceData(data);
+    await site.reconnect(host);
+    site.renewCertificateOf(host);
+    host.membership = {
+      initialCluster: settings['initial-cluster']!,
+      token: settings['initial-cluster-token']!,
+      state: settings['initial-cluster-state']!,
+    };
+    await host.start();
+  }
+
+  async #run(
+    args: readonly string[],
+    { isQuiet = false, onStderr = () => {} }: { isQuiet?: boolean; onStderr?: (text: string) => void } = {},
+  ): Promise<CliResult> {
+    const { endpoints, certificate, scratch } = this.#site;
+    // As variables, they hold for every printed command, so that none of them can fall back on a default address.
+    const env = {
+      ETCD_OPS_ENDPOINTS: endpoints.join(','),
+      ETCD_OPS_BUCKET: scratch.file('backups'),
+      ETCD_OPS_CLUSTER_NAME: 'prod',
+      ETCD_OPS_ETCD_CONNECTION_TIMEOUT: '5s',
+      XDG_CACHE_HOME: scratch.file('cache'),
+      ...(certificate && {
+        ETCD_OPS_CACERT: certificate.caFile,
+        ETCD_OPS_CERT: certificate.certFile,
+        ETCD_OPS_KEY: certificate.keyFile,
+      }),
+    };
+    const foreign = args.find((word) => /:\/\/(?!127\.0\.0\.1:)/.test(word));
+    if (foreign !== undefined) throw new Error(`the advice names an address that is not of this cluster: ${foreign}`);
+    this.transcript.push(`$ etcd-ops ${args.join(' ')}`);
+    const result = await runCli(args, { env, cwd: scratch.path, onStderr, timeoutMs: COMMAND_MS_MAX });
+    if (!isQuiet) this.transcript.push(`${result.stdout}${result.stderr}exit code ${result.exitCode}`);
+    if (result.exitCode === null) throw new Error(`etcd-ops ${args.join(' ')} did not end`);
+    if (/\n\s+at .*:\d+:\d+/.test(result.stderr)) throw new Error(`etcd-ops ${args.join(' ')} crashed`);
+    return result;
+  }
+
+  #note(step: string): void {
+    this.steps.push(step);
+    this.transcript.push(step);
+  }
+}
+
+function remedyIn(stderr: string): string {
+  return [...stderr.matchAll(/^ {2}do: +(.*)$/gm)].at(-1)?.[1] ?? '';
+}
+
+function commandIn(text: string): string[] | undefined {
+  return /`etcd-ops ([^`]+)`/
+    .exec(text)?.[1]
+    ?.split(' ')
+    .map((word) => word.replace(/^'(.*)'$/, '$1'));
+}

@@ -1,0 +1,149 @@
+import { isDeepStrictEqual } from 'node:util';
+import { describeError } from '@etcd-ops/core';
+import { eventually } from '@etcd-ops/test-kit';
+import { hasFault, struckBy, type Round } from './draw-round.ts';
+import { readAll, servingCluster } from './etcd-gateway.ts';
+import type { FirstData } from './first-data.ts';
+import { Operator, type Report } from './operator.ts';
+import { Site } from './site.ts';
+import { hasFirstPairs, settledTruth, type Truth } from './truth.ts';
+import { contradictions } from './verdict.ts';
+import { Writes, type Write } from './writes.ts';
+
+/** Two faults need at most four repairs; the rest is for waiting. */
+const LOOKS_MAX = 10;
+/** A command may fail in order to name the next step, but not again and again. */
+const FAILURES_MAX = 4;
+/** Advice that leads nowhere is asked for once more: members take some seconds to notice a fault. */
+const IDLE_LOOKS_MAX = 2;
+
+export interface RoundResult {
+  /** `person`: the last message names a decision that only a person can make. */
+  end: 'healthy' | 'person' | 'failed';
+  /** Broken rules. */
+  findings: string[];
+  steps: string[];
+  transcript: string[];
+}
+
+/** Builds a cluster, lets the faults strike, has the operator follow the advice, and judges every verdict and the end. */
+export async function runRound(round: Round, data: FirstData): Promise<RoundResult> {
+  await using site = await Site.plan(round);
+  await using writes = new Writes(site.hosts);
+  const operator = new Operator(site);
+  const findings: string[] = [];
+  let end: RoundResult['end'] = 'failed';
+  try {
+    await site.start(data);
+    await eventually(() => writes.next());
+    const hasBackup = needsBackup(round) && (await operator.backUp());
+    if (needsBackup(round) && !hasBackup && struckBy(round, 'damaged', 'behind').length * 2 < round.size) {
+      findings.push('the first backup failed');
+    }
+    const backedUp = hasBackup ? writes.acknowledged.length : 0;
+    await eventually(() => writes.next());
+    await site.strike();
+    const beforeFaults = writes.acknowledged.length;
+    writes.start();
+    end = await followAdvice(site, operator, findings);
+    await writes[Symbol.asyncDispose]();
+    if (end === 'healthy') await requireHealthy(site, writes);
+    // What only wiped disks held is lost with them.
+    const isAllWiped = struckBy(round, 'wiped').length === round.size;
+    const owed = writes.acknowledged.filter((_, index) => !isAllWiped || index < backedUp || index >= beforeFaults);
+    findings.push(...(await lostData(site, owed)), ...(await secondCluster(site, writes.acknowledged)));
+  } catch (error) {
+    findings.push(describeError(error));
+  }
+  return {
+    end: findings.length === 0 ? end : 'failed',
+    findings,
+    steps: operator.steps,
+    transcript: operator.transcript,
+  };
+}
+
+/** Elsewhere the repairs take the only backup that they use, and a second one would double the work of a round. */
+function needsBackup(round: Round): boolean {
+  const struck = round.faults.flatMap(({ members }) => members);
+  return struck.length * 2 > round.size || hasFault(round, 'damaged', 'behind', 'alarm');
+}
+
+async function followAdvice(site: Site, operator: Operator, findings: string[]): Promise<'healthy' | 'person'> {
+  for (let looks = 0, idle = 0; looks < LOOKS_MAX; looks++) {
+    const { report, truth } = await lookAndJudge(site, operator, findings);
+    const advice = 'verdict' in report ? report.verdict.advice[0] : undefined;
+    if ('verdict' in report && advice === undefined) return 'healthy';
+    const isDone = 'failure' in report ? await operator.followFailure(report.failure) : await operator.follow(advice!);
+    if (operator.failures > FAILURES_MAX) throw new Error('the advice runs in a circle');
+    if (isDone) continue;
+    const sound = truth.members.filter(({ isSound }) => isSound === true);
+    if (advice?.manual?.id === 'choose-data' && sound.length * 2 <= truth.members.length) return 'person';
+    if (++idle === IDLE_LOOKS_MAX) throw new Error(`the advice leads nowhere: ${advice?.problem ?? 'no verdict'}`);
+  }
+  throw new Error(`the advice has not ended after ${LOOKS_MAX} steps`);
+}
+
+/** A verdict counts as wrong when it is repeated: on a busy machine, an election can fall between the two looks at the truth. */
+async function lookAndJudge(
+  site: Site,
+  operator: Operator,
+  findings: string[],
+): Promise<{ report: Report; truth: Truth }> {
+  let before: string[] | undefined;
+  for (;;) {
+    const truth = await settledTruth(site);
+    const report = await operator.look();
+    const wrong = 'verdict' in report ? contradictions(report.verdict, truth) : [];
+    if (before !== undefined) findings.push(...wrong.filter((one) => before!.includes(one)));
+    if (wrong.length === 0 || before !== undefined) return { report, truth };
+    operator.steps.push(`asked again (${wrong.join('; ')})`);
+    before = wrong;
+  }
+}
+
+/** @throws Error unless all members vote, take writes, and hold equal keys at one revision. */
+async function requireHealthy(site: Site, writes: Writes): Promise<void> {
+  const { members, alarms } = await settledTruth(site);
+  const voting = members.filter(({ isVoter, isConnected }) => isVoter && isConnected).length;
+  if (voting < site.hosts.length) throw new Error(`no advice is left, but only ${voting} members vote`);
+  if (alarms.length > 0) throw new Error(`no advice is left, but the alarm ${alarms[0]} is raised`);
+  await eventually(() => writes.next());
+  const areEqual = async (): Promise<boolean> => {
+    const [first, ...others] = await Promise.all(site.hosts.map(({ directUrl }) => readAll(directUrl)));
+    return others.every((other) => isDeepStrictEqual(other, first));
+  };
+  await eventually(areEqual, { timeoutMs: 20_000, intervalMs: 300 }).catch(() => {
+    throw new Error('no advice is left, but the members hold different data');
+  });
+}
+
+async function lostData(site: Site, owed: readonly Write[]): Promise<string[]> {
+  const { hasQuorum, alarms, members } = await settledTruth(site);
+  if (!hasQuorum || alarms.includes('CORRUPT')) return [];
+  const { round } = site;
+  // Where only damaged members were left to ask, nothing shows that they are damaged.
+  const hidden = struckBy(round, 'killed', 'wiped', 'frozen', 'unreachable', 'damaged', 'behind');
+  const found: string[] = [];
+  for (const { host } of members.filter(({ isConnected, isVoter }) => isConnected && isVoter)) {
+    await eventually(async () => (await servingCluster(host.directUrl)) !== undefined);
+    const { pairs } = await readAll(host.directUrl);
+    const lost = owed.filter(({ key }) => !pairs.has(key));
+    if (lost.length > 0) found.push(`${host.name} lacks ${lost.length} acknowledged writes, first ${lost[0]!.key}`);
+    const isCopy = !host.hasFirstDisk && !hasFirstPairs(pairs);
+    if (isCopy && (hidden.length < round.size || struckBy(round, 'damaged', 'behind').length === 0)) {
+      found.push(`${host.name} was given damaged data`);
+    }
+  }
+  return found;
+}
+
+/** Lets the hosts that hung or were cut off return, and looks for two clusters: at once, or one that took writes again after another. */
+async function secondCluster(site: Site, acknowledged: readonly Write[]): Promise<string[]> {
+  const turns = acknowledged.map(({ clusterId }) => clusterId).filter((id, index, all) => id !== all[index - 1]);
+  if (new Set(turns).size < turns.length) return ['two clusters took writes in turns'];
+  for (const host of site.hosts) await site.reconnect(host);
+  const awake = site.hosts.filter(({ isAwake }) => isAwake);
+  const serving = await Promise.all(awake.map(({ directUrl }) => servingCluster(directUrl, 5_000)));
+  return new Set(serving.filter((id) => id !== undefined)).size > 1 ? ['two clusters serve at once'] : [];
+}
