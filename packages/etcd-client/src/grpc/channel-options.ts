@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net';
 import { credentials, type ChannelCredentials, type ChannelOptions } from '@grpc/grpc-js';
 import type { EtcdAddress, EtcdTlsAccess } from '../access.ts';
 import type { TlsMaterial } from './tls-files.ts';
@@ -41,5 +42,30 @@ export function channelCredentials(
 ): ChannelCredentials {
   if (!address.secure || material === undefined) return credentials.createInsecure();
   const rejectUnauthorized = tls?.insecureSkipVerify !== true;
-  return credentials.createFromSecureContext(material.context, { rejectUnauthorized });
+  return endingHandshakes(credentials.createFromSecureContext(material.context, { rejectUnauthorized }));
+}
+
+/**
+ * Closing a channel does not end its TLS handshake (`Http2SubchannelConnector.shutdown` in grpc-js knows only sessions). The host of a frozen
+ * member accepts the connection and never answers, so the socket would keep the process alive for ever.
+ */
+function endingHandshakes(secure: ChannelCredentials): ChannelCredentials {
+  const create = secure['_createSecureConnector'].bind(secure);
+  secure['_createSecureConnector'] = (...args) => {
+    const connector = create(...args);
+    const shaking = new Set<Socket>();
+    return {
+      waitForReady: () => connector.waitForReady(),
+      getCallCredentials: () => connector.getCallCredentials(),
+      connect: (socket) => {
+        shaking.add(socket);
+        return connector.connect(socket).finally(() => shaking.delete(socket));
+      },
+      destroy: () => {
+        for (const socket of shaking) socket.destroy();
+        connector.destroy();
+      },
+    };
+  };
+  return secure;
 }
