@@ -172,7 +172,12 @@ function memberAdvice({ members }: Assessed): (Advice | undefined)[] {
           en: `${en} cannot be reached from here, which is no sign of a failure.`,
           zh: `无法从本机访问 ${zh}，但这不表示其已故障。`,
         },
-        manual: GIVE_ENDPOINTS,
+        // The others stay connected to a frozen member for as long as its host accepts their bytes.
+        manual: manual(
+          'give-endpoints',
+          `${GIVE_ENDPOINTS.text.en} If it does not answer on its own host either, etcd hangs there: restart it.`,
+          `${GIVE_ENDPOINTS.text.zh}若在其所在主机上也没有应答，则 etcd 已卡住：请将其重启。`,
+        ),
       }),
     ),
   ];
