@@ -54,8 +54,9 @@ export class Operator {
   async follow({ manual, members, command }: Advice): Promise<boolean> {
     const mayDoByHand = command === undefined || this.#site.round.repairsHosts;
     if (manual !== undefined && mayDoByHand && (await this.#doByHand(manual.id, members))) return true;
-    if (manual?.text.includes('etcd hangs') === true && mayDoByHand)
+    if (manual?.text.includes('etcd hangs') === true && mayDoByHand) {
       return await this.#doByHand('check-hosts', members);
+    }
     if (command === undefined) return false;
     await this.#repair(command);
     return true;

@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { describeError } from '@etcd-ops/core';
 import { eventually } from '@etcd-ops/test-kit';
@@ -16,6 +17,7 @@ const LOOKS_MAX = 10;
 const FAILURES_MAX = 4;
 /** Advice that leads nowhere is asked for once more: members take some seconds to notice a fault. */
 const IDLE_LOOKS_MAX = 2;
+const IDLE_MS = 6_000;
 
 export interface RoundResult {
   /** `person`: the last message names a decision that only a person can make. */
@@ -80,6 +82,7 @@ async function followAdvice(site: Site, operator: Operator, findings: string[]):
     const sound = truth.members.filter(({ isSound }) => isSound === true);
     if (advice?.manual?.id === 'choose-data' && sound.length * 2 <= truth.members.length) return 'person';
     if (++idle === IDLE_LOOKS_MAX) throw new Error(`the advice leads nowhere: ${advice?.problem ?? 'no verdict'}`);
+    await delay(IDLE_MS);
   }
   throw new Error(`the advice has not ended after ${LOOKS_MAX} steps`);
 }
