@@ -51,6 +51,8 @@ function noBackup(error: EtcdOpsError, { bucket, clusterName }: { bucket: string
       remedy: `Give it a plain name, and use that as --cluster-name: mv ${shellWord(from!)} ${shellWord(to!)}.`,
     });
   }
+  // Its repository is there, so the name is not the mistake.
+  if (found.includes(clusterName)) return error;
   const nearest = nearestName(clusterName, found);
   const names =
     found.length > NAMES_SHOWN_MAX
