@@ -76,5 +76,12 @@ describe('members with other data', skipFor(missingServers()), () => {
     await eventually(() => etcd.etcdctl(`--endpoints=${etcd.endpoint}`, 'get', 'marked'));
     const refused = await runCli(once);
     expect(refused).toMatchObject({ exitCode: 11, stderr: expect.stringContaining('hold different data') });
+
+    // The damaged member is the last one that lives.
+    await etcd.members[1]!.kill();
+    const { stderr } = await runCli(['recover', 'quorum', ...once.slice(2)]);
+    expect(stderr).toContain(
+      `the last state of ${etcd.endpoint} is not backed up, because it differs from the backups`,
+    );
   });
 });

@@ -52,6 +52,16 @@ async function askAddress(url: string, { holdMs = 0, dial = connect }: AskAddres
   });
 }
 
+/** True when a peer URL neither answers a request nor refuses it in time. A refused certificate shows that etcd runs. */
+export async function hangs(peerUrl: string, tls: EtcdTlsAccess | undefined, timeoutMs: number): Promise<boolean> {
+  const signal = AbortSignal.timeout(timeoutMs);
+  const request = { endpoint: peerUrl, tls, path: '/version', timeoutMs: 2 * timeoutMs, signal };
+  return await getFromEtcd(request, bodyOf).then(
+    () => false,
+    () => signal.aborted,
+  );
+}
+
 export interface PeerCluster {
   clusterId: bigint;
   /** The cluster had a quorum once, so it may have taken writes. */

@@ -11,7 +11,7 @@ import {
   type MemberInfo,
 } from '@etcd-ops/etcd-client';
 import { askEndpoint, orError, type Link } from './ask-endpoint.ts';
-import { askAddresses } from './ask-peers.ts';
+import { askAddresses, hangs } from './ask-peers.ts';
 import { withHashes } from './hash-members.ts';
 import { memberName, type ClusterFacts, type MemberFacts } from './member-facts.ts';
 import { isAmong, ownClientUrls, urlsFromHere, usableUrls } from './member-urls.ts';
@@ -161,8 +161,7 @@ export class MemberReader implements Disposable {
       members.map(async (member): Promise<MemberFacts> => {
         if (member.status === undefined) {
           if (!isExplained) return member;
-          const [peer, ids] = await Promise.all([this.#askPeer(member), connected]);
-          return { ...member, ...peer, ...(ids === undefined ? {} : { isConnected: ids.includes(member.id) }) };
+          return { ...member, ...(await this.#explain(member, connected)) };
         }
         const later = served.length > 1 && served.includes(member) ? await this.#readAgain(member, call) : {};
         const quotaBytes = await this.#quota(member);
@@ -230,11 +229,20 @@ export class MemberReader implements Disposable {
     return served.some(({ id }) => id === found?.memberId) ? found?.connected : undefined;
   }
 
-  async #askPeer({ peerUrls }: MemberInfo): Promise<Pick<MemberFacts, 'peer'>> {
-    const urls = urlsFromHere(peerUrls, this.#access.endpoints);
-    const answers = [...(await askAddresses(urls)).values()];
-    const peer = (['listens', 'silent', 'refuses'] as const).find((answer) => answers.includes(answer));
-    return peer === undefined ? {} : { peer };
+  /** Finds out what can be known of a member that gave no status. */
+  async #explain(
+    { id, peerUrls }: MemberInfo,
+    connected: Promise<bigint[] | undefined>,
+  ): Promise<Pick<MemberFacts, 'peer' | 'isConnected'>> {
+    const [answers, ids] = await Promise.all([askAddresses(urlsFromHere(peerUrls, this.#access.endpoints)), connected]);
+    const peer = (['listens', 'silent', 'refuses'] as const).find((one) => [...answers.values()].includes(one));
+    const isConnected = ids?.includes(id);
+    const url = [...answers].find(([, answer]) => answer === 'listens')?.[0];
+    // The others can stay connected to a frozen member, because its host still accepts their bytes.
+    if (isConnected === true && url !== undefined && (await hangs(url, this.#access.tls, this.#timeoutMs))) {
+      return { peer: 'silent' };
+    }
+    return { ...(peer === undefined ? {} : { peer }), ...(isConnected === undefined ? {} : { isConnected }) };
   }
 
   async #readAgain(member: MemberFacts, call: CallOptions): Promise<Pick<MemberFacts, 'laterRevision'>> {

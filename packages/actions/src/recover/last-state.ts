@@ -1,5 +1,5 @@
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
-import type { EtcdAccess } from '@etcd-ops/etcd-client';
+import { EtcdMember, type EtcdAccess } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/messages';
 import { orError } from '../health/ask-endpoint.ts';
 import { listeningAddresses } from '../health/ask-peers.ts';
@@ -11,6 +11,8 @@ import { readMembers } from '../health/read-members.ts';
 import { describeVotes } from '../health/votes.ts';
 import { Refusal } from '../health/way-out.ts';
 import type { FullWish } from '../members/member-context.ts';
+import type { RestoreBackups } from '../restore/restore-request.ts';
+import { compareWithBackups, type BackupsContext } from './compare-with-backups.ts';
 
 export interface LastState {
   /** The old cluster, or why no member of it can be asked. */
@@ -56,6 +58,39 @@ export async function readLastState(access: EtcdAccess, signal: AbortSignal): Pr
   return { cluster, backup: { endpoints, allowStale: true, isWithoutUser } };
 }
 
+/**
+ * Leaves out the live members that contradict the backups: without a majority to outvote it, the damage of one would become the newest backup.
+ * @returns undefined when none is left.
+ */
+export async function withoutDamaged(
+  wish: FullWish,
+  backups: RestoreBackups,
+  notes: LocalizedText[],
+  context: Omit<BackupsContext, 'openBackups'> & { access: EtcdAccess },
+): Promise<FullWish | undefined> {
+  const { access, signal } = context;
+  const endpoints: string[] = [];
+  for (const endpoint of wish.endpoints ?? []) {
+    using member = new EtcdMember(endpoint, wish.isWithoutUser === true ? withoutUser(access) : access);
+    const { value, reason } = await compareWithBackups(backups, (at) => member.hashKV(at, { signal }), context);
+    if (value !== 'no') {
+      endpoints.push(endpoint);
+      continue;
+    }
+    const command = '`etcd-ops snapshot --once --allow-stale`';
+    notes.push({
+      en: `the last state of ${endpoint} is not backed up, because ${reason.en}; if you trust it more, store it with ${command}`,
+      zh: `未备份 ${endpoint} 的最后状态：${reason.zh}；若你更信任它，请用 ${command} 保存`,
+    });
+  }
+  return endpoints.length === 0 ? undefined : { ...wish, endpoints };
+}
+
+function withoutUser(access: EtcdAccess): EtcdAccess {
+  const { auth: _, maintenanceAuth: __, ...others } = access;
+  return others;
+}
+
 /** Without a quorum etcd accepts no password, but still a client certificate. */
 async function askOldMembers(
   access: EtcdAccess,
@@ -65,8 +100,7 @@ async function askOldMembers(
     await orError(async () => assessCluster(await readMembers(one, { signal, hash: 'auto', quotas: false })));
   const cluster = await read(access);
   if (!isEtcdOpsError(cluster, 'ETCD_NO_LOGIN')) return { cluster, isWithoutUser: false };
-  const { auth: _, maintenanceAuth: __, ...withoutUser } = access;
-  const again = access.tls?.certFile === undefined ? cluster : await read(withoutUser);
+  const again = access.tls?.certFile === undefined ? cluster : await read(withoutUser(access));
   if (again instanceof EtcdOpsError) throw cluster;
   return { cluster: again, isWithoutUser: true };
 }

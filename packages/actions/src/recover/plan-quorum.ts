@@ -22,7 +22,7 @@ import { planClusterRestore, type PlannedRestore } from '../restore/plan-restore
 import type { OnRestoreProgress, RestoreBackups } from '../restore/restore-request.ts';
 import type { BackupsContext } from './compare-with-backups.ts';
 import { placeOf } from './host-commands.ts';
-import { readLastState, type LastState } from './last-state.ts';
+import { readLastState, withoutDamaged, type LastState } from './last-state.ts';
 import { findNewCluster, newClusterOf } from './new-cluster.ts';
 import { newestDataDir } from './newest-data-dir.ts';
 import { askOldAddresses, initialClusterOf, obstacleOf, type OldCluster } from './old-members.ts';
@@ -92,7 +92,14 @@ async function nextStep(
   if (!request.isPreview) {
     const obstacle = obstacleOf(old, await askOldAddresses(old, { clusterId, tls: access.tls }));
     if (obstacle !== undefined) {
-      return { kind: 'stop-first', backup: 'en' in last.backup ? undefined : last.backup, obstacle };
+      const wish = 'en' in last.backup ? undefined : last.backup;
+      const isSameCluster = !isEtcdOpsError(last.cluster) && last.cluster.facts.clusterId === clusterId;
+      const isCompared = wish !== undefined && isSameCluster && !isEtcdOpsError(backups);
+      return {
+        kind: 'stop-first',
+        backup: isCompared ? await withoutDamaged(wish, backups, notes, context) : wish,
+        obstacle,
+      };
     }
   }
   return await planRebuild({ request, old, clusterId, earlier, notes }, backups, context);

@@ -118,6 +118,20 @@ describe('without any front door', skipped, () => {
     },
   );
 
+  test('a frozen member is no vote to count on', async () => {
+    await using etcd = await startEtcd({ members: 3, extraFlags });
+    const { members } = assessCluster(await readMembers({ endpoints: etcd.endpoints }, { hash: 'never' }));
+    const [frozen, other] = members.filter(({ status }) => status?.isLeader === false).map(({ name }) => name);
+    const member = etcd.members.find(({ name }) => name === frozen)!;
+    member.signal('SIGSTOP');
+    await using _ = { [Symbol.asyncDispose]: () => member.kill() };
+    const context = { ...contextOf(etcd), access: { endpoints: etcd.endpoints, requestTimeoutMs: 2_000 } };
+    await eventually(async () => {
+      const removal = planMemberChange({ change: { kind: 'remove', member: other! } }, context);
+      await expect(removal).rejects.toThrow('leaves 1 of 2, which is no quorum');
+    });
+  });
+
   test('members that advertise only a load balancer are all found behind it', async () => {
     const [port] = await freePorts(1);
     const endpoint = `http://127.0.0.1:${port}`;
@@ -128,8 +142,9 @@ describe('without any front door', skipped, () => {
     let turn = 0;
     const balancer = createServer((client) => {
       const member = connect(Number(new URL(etcd.endpoints[turn++ % 3]!).port), '127.0.0.1');
-      for (const socket of [client, member])
+      for (const socket of [client, member]) {
         socket.on('error', () => undefined).on('close', () => [client, member].map((one) => one.destroy()));
+      }
       client.pipe(member).pipe(client);
     }).listen(port, '127.0.0.1');
     await once(balancer, 'listening');
