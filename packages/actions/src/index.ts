@@ -48,7 +48,7 @@ export { describeAdvice, describeWayOut, Refusal } from './health/way-out.ts';
 // Undelete
 export { fileAsRepository } from './restore/snapshot-file.ts';
 export { applyUndelete, assertWritable } from './undelete/apply-undelete.ts';
-export { withoutTerminating } from './undelete/await-namespaces.ts';
+export { predatesNamespace, withoutTerminating } from './undelete/await-namespaces.ts';
 export { confirmedPlan } from './undelete/confirm-plan.ts';
 export {
   pastForPage,

@@ -18,6 +18,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startUi, type RunningUi } from '../console/start-ui.ts';
 import { CHINESE, expectFailure, runCli, type CliResult } from '../failures/run-cli.ts';
 import { startService } from '../fleet/run-services.ts';
+import { startEtcdOps } from '../run-etcd-ops.ts';
 
 const PATIENCE = { timeoutMs: 180_000 };
 const reason = missingServers();
@@ -263,6 +264,28 @@ describe('undelete through every door', skipFor(reason), () => {
       exitCode: 5,
       remedy: /--revision/,
     });
+  });
+
+  test('an object that goes while the command waits for its namespace comes back from that deletion', async () => {
+    const [namespace, key] = ['/kubernetes.io/namespaces/late', '/kubernetes.io/configmaps/late/settings'];
+    await write(objectOf(namespace, 'Namespace'), objectOf(key, 'ConfigMap', { labels: { version: 'old' } }));
+    await write([key]);
+    await write(objectOf(key, 'ConfigMap', { labels: { version: 'new' } }));
+    await write(objectOf(namespace, 'Namespace', { deletionTimestamp: '2026-11-20T06:00:00Z' }));
+    await backUp();
+    await using command = startEtcdOps(
+      'undelete',
+      key,
+      '--yes',
+      '--cache-dir',
+      scratch.file('cache'),
+      ...doors.command,
+    );
+    await eventually(() => command.errors().includes('waiting until late'), PATIENCE);
+    await write([key]);
+    await write([namespace]);
+    expect(await command.result).toMatchObject({ exitCode: 0 });
+    expect(await etcd.etcdctl('get', '--print-value-only', key)).toContain('"new"');
   });
 
   test('another cluster is written to only with a confirmation of its own', async () => {

@@ -19,3 +19,12 @@ export async function withoutTerminating<Plan extends { result: UndeleteResult }
   }
   return plan;
 }
+
+/**
+ * Whether a plan that waits for a namespace undoes an earlier deletion than that of the namespace. The selected objects had not gone yet
+ * when it was made, so their newest deletion must be searched again afterwards.
+ */
+export function predatesNamespace({ terminating = [], deletions = [] }: UndeleteResult): boolean {
+  const isOfNamespace = (key: string): boolean => terminating.some((name) => key.endsWith(`/namespaces/${name}`));
+  return terminating.length > 0 && deletions.some(({ firstKey }) => !isOfNamespace(firstKey));
+}

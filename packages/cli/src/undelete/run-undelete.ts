@@ -4,6 +4,7 @@ import {
   assertWritable,
   describePast,
   planUndelete,
+  predatesNamespace,
   readEncryptionConfig,
   readPast,
   shortfallOf,
@@ -95,12 +96,18 @@ async function localDoor({ options, request, opened, signal }: Run): Promise<Doo
   const access = opened.use(await writerAccess(options)).value;
   const cluster = opened.use(new TargetCluster(access, signal));
   const context = { backups: backupsOfFlags(options, opened, signal), cluster, encryption, signal, onProgress };
-  const past = await readPast(request, context);
+  let past = await readPast(request, context);
   assertHasKeys(past);
+  let isEarly = false;
   return {
     target: access.endpoints.join(', '),
     plan: async () => {
-      const plan = await planUndelete(request, past, context);
+      let plan = await planUndelete(request, past, context);
+      if (isEarly && plan.result.terminating === undefined) {
+        past = await readPast(request, context);
+        plan = await planUndelete(request, past, context);
+      }
+      isEarly = predatesNamespace(plan.result);
       return { result: plan.result, apply: (allowed) => applyUndelete({ ...plan, request: allowed }, context) };
     },
   };
