@@ -63,7 +63,7 @@ const NOT_IN_RUNBOOKS = /members --(?:watch|nats)|etcd\.copy|etcd-ops diff/;
 test('the runbooks repair and restore clusters as pasted', async (context) => {
   const reason = missing();
   if (reason !== undefined) context.skip(reason);
-  const pages = ['care', 'restore', 'distributions'].map((name) => {
+  const pages = ['maintenance', 'restore', 'distributions'].map((name) => {
     const page = `docs/operations/${name}.md`;
     const exports = exportsOf(repository, page);
     return documentedCommands(repository, page).map((command) => ({ ...command, exports }));
@@ -78,7 +78,7 @@ const IN_BOTH_LANGUAGES = [
   'README',
   'docs/UNDELETE',
   'docs/UNDELETE-KUBERNETES',
-  'docs/operations/care',
+  'docs/operations/maintenance',
   'docs/operations/console',
   'docs/operations/distributions',
   'docs/operations/mirror',
