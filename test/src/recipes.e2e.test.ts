@@ -76,6 +76,7 @@ test('the runbooks repair and restore clusters as pasted', async (context) => {
 
 const IN_BOTH_LANGUAGES = [
   'README',
+  'docs/CONCEPTS',
   'docs/UNDELETE',
   'docs/UNDELETE-KUBERNETES',
   'docs/operations/maintenance',
