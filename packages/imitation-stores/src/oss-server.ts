@@ -1,8 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { checkOssAccess, type OssAccount, type OssSignatureVersion } from './oss-access.ts';
-import { ossRefusalAnswer } from './oss-answer.ts';
-import { StorageRefusal, type StorageAnswer } from './storage-answer.ts';
+import { element, emptyAnswer, type StorageAnswer, StorageRefusal, xmlAnswer } from './storage-answer.ts';
 import { withWrongBit, type OssFaultEffect } from './oss-faults.ts';
 import { LIST_ROUTES } from './oss-list-routes.ts';
 import { MULTIPART_ROUTES } from './oss-multipart-routes.ts';
@@ -123,4 +122,16 @@ export class OssServer extends StorageServer<OssRequest, OssFaultEffect> {
       Endpoint: `oss-${bucket.region}.aliyuncs.com`,
     });
   }
+}
+
+/** Returns the response for an error: its code and the request's id. For a HEAD there is no body, and `x-oss-err` holds everything. */
+function ossRefusalAnswer(
+  { status, code, message, details }: StorageRefusal,
+  { head, requestId, host }: { head: boolean; requestId: string; host: string },
+): StorageAnswer {
+  const elements = [element('Code', code), element('Message', message), element('RequestId', requestId)];
+  elements.push(element('HostId', host), ...Object.entries(details).map(([name, value]) => element(name, value)));
+  const answer = { ...xmlAnswer('Error', elements), status };
+  if (!head) return answer;
+  return emptyAnswer(status, { 'x-oss-err': answer.body.toString('base64') });
 }

@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { checkS3Access, type S3Account } from './s3-access.ts';
-import { s3RefusalAnswer } from './s3-answer.ts';
 import { FOREIGN_ANSWERS } from './foreign-answers.ts';
 import { S3_LIST_ROUTES } from './s3-list-routes.ts';
 import { S3_MULTIPART_ROUTES } from './s3-multipart-routes.ts';
@@ -11,7 +10,7 @@ import { parseS3Request, type S3Request } from './s3-request.ts';
 import { S3Bucket } from './s3-state.ts';
 import type { ServerFaultEffect } from './server-faults.ts';
 import { StorageServer, type StorageServerOptions } from './storage-server.ts';
-import { StorageRefusal, type StorageAnswer } from './storage-answer.ts';
+import { element, emptyAnswer, type StorageAnswer, StorageRefusal, xmlAnswer } from './storage-answer.ts';
 
 const ROUTES = { ...S3_OBJECT_ROUTES, ...S3_LIST_ROUTES, ...S3_MULTIPART_ROUTES };
 
@@ -104,4 +103,17 @@ export class S3Server extends StorageServer<S3Request> {
     }
     return route({ request: checkPayload(request, raw, signed), bucket, nowMs, conditions: this.#conditions });
   }
+}
+
+/** Returns the response for an error. For a HEAD it has only a status. */
+function s3RefusalAnswer(
+  { status, code, message, details }: StorageRefusal,
+  { head, requestId }: { head: boolean; requestId: string },
+): StorageAnswer {
+  if (head) return emptyAnswer(status);
+  const elements = [element('Code', code), element('Message', message), element('RequestId', requestId)];
+  elements.push(...Object.entries(details).map(([name, value]) => element(name, value)));
+  const { headers, body } = xmlAnswer('Error', elements);
+  // Clients search for an error at the very end of a response with status 200, so there must be no line break after it.
+  return { status, headers, body: Buffer.from(body.toString().trimEnd()) };
 }

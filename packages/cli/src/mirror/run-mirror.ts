@@ -7,6 +7,8 @@ import {
   LiveSource,
   Mirror,
   RepositorySource,
+  ScheduledComparison,
+  type ScheduledComparisonOptions,
 } from '@etcd-ops/mirror';
 import { createLogger, createMetrics, startHealthServer, type Service } from '@etcd-ops/service-kit';
 import { parseAddress } from '../daemon/run-snapshot.ts';
@@ -19,8 +21,27 @@ import { backupsOf } from './backups-of.ts';
 import { EventSource } from './event-source.ts';
 import type { MirrorCommandOptions } from './mirror-command-options.ts';
 import { mappingOf, openSource, openTarget } from './open-target.ts';
-import { runWithReports } from './run-beside.ts';
 import { emitMirrored } from './show-mirror.ts';
+import { MirrorReporter, type ReportedMirror } from './report-mirror.ts';
+
+type Helpers = Omit<ReportedMirror, 'signal' | 'checkpoint'> & Omit<ScheduledComparisonOptions, 'clock' | 'signal'>;
+
+/** Runs a mirror until it ends; beside it, reports its lag and compares both sides on schedule. */
+async function runWithReports(mirror: Mirror, helpers: Helpers, signal: AbortSignal): Promise<void> {
+  const ended = new AbortController();
+  const beside = { ...helpers, signal: AbortSignal.any([signal, ended.signal]) };
+  const comparison = helpers.periodMs === 0 ? undefined : new ScheduledComparison({ ...beside, clock: systemClock });
+  const reporter = new MirrorReporter({ ...beside, checkpoint: () => mirror.checkpoint });
+  const running = [reporter.run(), ...(comparison === undefined ? [] : [comparison.run()])];
+  let outcome: Awaited<ReturnType<Mirror['run']>>;
+  try {
+    outcome = await mirror.run();
+  } finally {
+    ended.abort();
+    await Promise.all(running);
+  }
+  if (outcome === 'promoted') await reporter.end();
+}
 
 /** How often a mirror without an event stream looks for new backups, as a share of its delay and within limits. */
 const POLLS_PER_DELAY = 20;

@@ -10,12 +10,13 @@ import {
   renderTable,
   say,
 } from '@etcd-ops/messages';
-import { healthRows } from './health-rows.ts';
+import { QUOTA_SHARE_HIGH } from '@etcd-ops/actions';
 import type { RepositoryStatus } from './repository-status.ts';
 import type { ClusterStatus, Status } from './cluster-status.ts';
 import { STATUS_TEXTS_EN } from './status-texts-en.ts';
 import { STATUS_TEXTS_ZH } from './status-texts-zh.ts';
 import type { StatusTexts } from './status-texts.ts';
+import type { EtcdHealth } from './etcd-health.ts';
 
 type Row = [what: string, value: string];
 
@@ -242,4 +243,21 @@ function resultOf({ summary, finishedAt }: LastDone): { revision: number; bytes:
   const { revision, bytes } = summary;
   if (typeof revision !== 'number' || revision === 0) return undefined;
   return { revision, bytes: typeof bytes === 'number' ? bytes : 0, time: finishedAt };
+}
+
+function healthRows(etcd: EtcdHealth | undefined, texts: StatusTexts): [what: string, value: string][] {
+  if (etcd === undefined) return [];
+  const { alarms, databaseBytes, quotaBytes, notes = [] } = etcd;
+  const share = quotaBytes === undefined ? 0 : databaseBytes / quotaBytes;
+  const space = {
+    bytes: databaseBytes,
+    quotaBytes,
+    percent: Math.floor(share * 100),
+    isHigh: share >= QUOTA_SHARE_HIGH,
+  };
+  return [
+    ...alarms.map(({ kind, member }): [string, string] => [texts.rows.ALARM, texts.alarm(kind, member)]),
+    ...notes.map((note): [string, string] => [texts.rows.members, note]),
+    [texts.rows['etcd database'], texts.space(space)],
+  ];
 }

@@ -6,8 +6,8 @@ import { sealDigest } from '../formats/encryption/sealed-digest.ts';
 import type { ObjectStore } from '../storage/common/object-store.ts';
 import { compareStoredDelta } from './compare-delta.ts';
 import { deltaKey, parseObjectKey } from './object-key.ts';
-import { withLaterEnd } from './later-delta.ts';
-import type { FinishedDelta } from '../formats/delta/delta-encoder.ts';
+import { DeltaEncoder, type FinishedDelta } from '../formats/delta/delta-encoder.ts';
+import { decodeDelta } from '../formats/delta/decode-delta.ts';
 
 export interface PutDeltaOptions {
   /** Encrypts for these recipients; the key must have the matching suffix. */
@@ -103,4 +103,16 @@ function otherContent(store: ObjectStore, key: string, cause?: unknown): EtcdOps
     message: `${key} exists in ${store.description} with other content${why}`,
     cause,
   });
+}
+
+/** Copies a delta with its newest observed time moved by `laterMs`. */
+async function withLaterEnd(delta: FinishedDelta, laterMs: number): Promise<FinishedDelta> {
+  const { facts, rowBlocks, leases, times } = await decodeDelta(delta.bytes);
+  const { clusterId, timeline, epoch, codec } = facts;
+  const encoder = new DeltaEncoder({ clusterId, timeline, epoch, codec });
+  for (const block of rowBlocks) encoder.addRows(block);
+  encoder.addLeases(leases);
+  for (const { revision, observedMs } of times.slice(0, -1)) encoder.addTime(revision, observedMs);
+  encoder.addTime(facts.lastRevision, facts.lastObservedMs + laterMs);
+  return encoder.finish();
 }

@@ -2,10 +2,30 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { FleetLine } from '@etcd-ops/bus';
 import { EtcdOpsError, ERROR_CODES, type ErrorCode } from '@etcd-ops/core';
 import { CLUSTER_STATES, type DescribedFailure, type Fleet, type FleetCluster } from '@etcd-ops/http-api';
+import { nextTicks } from '@etcd-ops/schedules';
 import type { FailureDescription } from '../http/failure-description.ts';
 import type { FleetLinesAnswer } from './fleet-lines.ts';
 import { byUrgency, databaseBytes, isAlmostFull, judgeCluster, restorableMs } from './judge-cluster.ts';
-import { nextFull } from './next-full.ts';
+
+interface Known {
+  fromMs: number;
+  tick: string;
+}
+
+const KNOWN_MAX = 1_000;
+/** By schedule. Most clusters of a fleet share one, and finding its next tick takes a millisecond. */
+const known = new Map<string, Known>();
+
+/** Returns when the next full is due; undefined if never. */
+function nextFull(schedules: FleetLine['schedules'], nowMs: number): string | undefined {
+  const key = `${schedules.timezone} ${schedules.full}`;
+  const found = known.get(key);
+  if (found !== undefined && found.fromMs <= nowMs && nowMs < Date.parse(found.tick)) return found.tick;
+  const { full: tick } = nextTicks(schedules, nowMs);
+  if (known.size >= KNOWN_MAX) known.clear();
+  if (tick !== undefined) known.set(key, { fromMs: nowMs, tick });
+  return tick;
+}
 
 /** Describes an error in the language of the reader. */
 export type Describe = (error: EtcdOpsError) => FailureDescription;

@@ -8,8 +8,20 @@ import { age, clockTime, DAY_MS, dayTime, shortTime } from '../base/times.ts';
 import { useClock } from '../base/use-clock.ts';
 import { Icon } from '../parts/icon.tsx';
 import { useFleetTexts } from './use-fleet-texts.ts';
-import { Spark } from './spark.tsx';
 import { reasonOf } from './state-words.ts';
+import { barsPath } from '../timeline/view.ts';
+
+const HEIGHT = 20;
+
+/** A small bar chart of writes by hour. Hours that were not seen stay empty. */
+function Spark({ counts }: { counts: readonly (number | null)[] }): ReactNode {
+  const known = counts.map((count) => count ?? 0);
+  return (
+    <svg className="spark" viewBox={`0 0 ${counts.length} ${HEIGHT}`} preserveAspectRatio="none" aria-hidden="true">
+      <path d={barsPath(known, { most: Math.max(...known), height: HEIGHT, up: true })} />
+    </svg>
+  );
+}
 
 export const COLUMNS = [
   'state',
