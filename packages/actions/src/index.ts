@@ -4,7 +4,7 @@ export { refuseEtcdConfig, withEtcdConfigRefused } from './start-files/etcd-conf
 export { learnSettings } from './start-files/learn-settings.ts';
 export { settingsNotes } from './start-files/settings-notes.ts';
 export type { MemberStart } from './start-files/member-start.ts';
-export { planStart, readConfigOfMember } from './start-files/start-plan.ts';
+export { planStart } from './start-files/start-plan.ts';
 export { writeStartFiles, type StartFiles } from './start-files/write-start-files.ts';
 export { describeFailureIn, describeFailure, type FailureDescription } from './failures/describe-failure.ts';
 

@@ -68,10 +68,10 @@ export function planStart(
 }
 
 /**
- * Reads the configuration that the options name for a member. Call it before the cluster is changed, too.
+ * Reads the configuration that the options name for a member.
  * @throws UsageError
  */
-export function readConfigOfMember(
+function readConfigOfMember(
   name: string,
   { memberConfig }: Pick<StartOptions, 'memberConfig'>,
 ): (MemberConfig & { path: string }) | undefined {
