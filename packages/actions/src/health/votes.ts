@@ -1,5 +1,5 @@
 import type { LocalizedText } from '@etcd-ops/messages';
-import type { AssessedMember, Fact, Votes } from './assessment.ts';
+import type { AssessedMember, Assessment, Fact, Votes } from './assessment.ts';
 
 /** A majority of all voting members, including stopped ones. */
 export function votesNeeded(voters: number): number {
@@ -30,14 +30,20 @@ export function countVotes(members: readonly AssessedMember[], quorum: Fact['val
 }
 
 /** Returns a sentence: `3 voting members, 2 healthy; a quorum is 2: one more failure stops all writes.` */
-export function describeVotes({ votes, quorum }: { votes: Votes; quorum: Fact }): LocalizedText {
+export function describeVotes({
+  votes,
+  quorum,
+  members: all,
+}: Pick<Assessment, 'votes' | 'quorum' | 'members'>): LocalizedText {
   const { voters, healthy, unknown, needed } = votes;
   const { en, zh } = consequence(votes, quorum);
   if (voters === 0) return { en: `The members are not known: ${en}`, zh: `成员未知：${zh}` };
   const members = voters === 1 ? '1 voting member' : `${voters} voting members`;
+  // A member that differs still votes.
+  const differing = all.filter((member) => hasVote(member) && isHealthy(member) && member.sound.value === 'no').length;
   return {
-    en: `${members}, ${healthy} healthy${unknown === 0 ? '' : `, ${unknown} not reachable from here`}; a quorum is ${needed}: ${en}`,
-    zh: `${voters} 个投票成员，${healthy} 个健康${unknown === 0 ? '' : `，${unknown} 个无法从本机访问`}；法定人数为 ${needed}：${zh}`,
+    en: `${members}, ${healthy} healthy${differing === 0 ? '' : `, ${differing} with other data`}${unknown === 0 ? '' : `, ${unknown} not reachable from here`}; a quorum is ${needed}: ${en}`,
+    zh: `${voters} 个投票成员，${healthy} 个健康${differing === 0 ? '' : `，${differing} 个数据不一致`}${unknown === 0 ? '' : `，${unknown} 个无法从本机访问`}；法定人数为 ${needed}：${zh}`,
   };
 }
 
