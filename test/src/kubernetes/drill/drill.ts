@@ -68,8 +68,8 @@ export async function runRound(world: DrillWorld, round: Round): Promise<RoundRe
 
   const result = await undo(world, accident, [...flags, ...keyFlags]);
   const excuses = [...(accident.excuses ?? []), ...(lacksKeys(world, round) ? KEY_EXCUSES : [])];
-  // Dependents of an owner that was made anew stay out.
-  if (round.accident === 'recreated') excuses.push('no-owner');
+  // Dependents of an owner that was made anew stay out, or vanish again if they are encrypted.
+  if (round.accident === 'recreated') excuses.push('no-owner', ...(lacksKeys(world, round) ? ['vanished'] : []));
   let faults: string[] = [];
   const isClean = async (): Promise<boolean> => {
     const states = { before, damaged, after: await world.settle() };
