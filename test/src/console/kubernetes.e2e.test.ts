@@ -77,6 +77,8 @@ test('a namespace of a live Kubernetes comes back by keyboard, and every page fi
   await page.getByText(/kubectl edit deployments\S*web -n shop/).waitFor();
   expect(await page.getByRole('button', { name: 'Edit', exact: true, disabled: false }).count()).toBe(0);
   await page.close();
+  // The page of undelete then has a difference to show.
+  await call('PUT', `${SHOP}/configmaps/web`, { ...(await call('GET', `${SHOP}/configmaps/web`)), data: { a: '2' } });
   await checkEveryPage(browser, ui, at);
   await checkLostServer(browser, ui, at);
 }, 600_000);
