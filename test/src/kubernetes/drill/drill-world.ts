@@ -105,6 +105,14 @@ export class DrillWorld implements AsyncDisposable {
     }
   }
 
+  async #listsCustomKinds(): Promise<boolean> {
+    const { call } = this.#kubernetes;
+    const { apiVersion } = CUSTOM_KINDS[0];
+    const defined = (await call('GET', DEFINITIONS))['items'] as unknown[];
+    const listed = (await call('GET', `/apis/${apiVersion}`))['resources'] as unknown[];
+    return listed.length >= defined.length && JSON.stringify(await call('GET', '/apis')).includes(apiVersion);
+  }
+
   #newKey(name: string): Key {
     return { provider: this.#random.pick(PROVIDERS), name, secret: this.#random.bytes(32).toString('base64') };
   }
@@ -123,6 +131,8 @@ export class DrillWorld implements AsyncDisposable {
     for (const key of sameName ? [next, { ...this.#newKey(name), provider }] : [next]) {
       await this.#configure([key, this.#key]);
       await this.#kubernetes.restartApiServer();
+      // A new API server lists custom kinds a moment after the others.
+      await eventually(() => this.#listsCustomKinds(), PATIENCE);
       const state = await eventually(() => listCluster(this.#kubernetes), PATIENCE);
       for (const { path, plural, object } of state.values()) {
         const isEncrypted = this.options.encrypted.some((resource) => resource.split('.')[0] === plural);
