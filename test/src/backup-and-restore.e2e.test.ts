@@ -152,7 +152,7 @@ describe('a cluster backed up by the daemon', skipFor(reason), () => {
       says: 'TIME_NOT_RESTORABLE',
     },
     { what: 'a revision that is no number', args: ['--revision', 'nine'], exitCode: 2, says: 'whole number' },
-    { what: 'a time without a zone', args: ['--time', '2026-11-20 06:00'], exitCode: 2, says: 'zone' },
+    { what: 'an ambiguous zone', args: ['--time', '2026-11-20 06:00 CST'], exitCode: 2, says: 'CST is ambiguous' },
     { what: 'an unknown flag', args: ['--revison', '9'], exitCode: 2, says: '--revision' },
     { what: 'an unknown full', args: ['--snapshot', 'nothing.db'], exitCode: 9, says: 'nothing.db' },
   ])('$what is refused with exit code $exitCode and leaves nothing behind', async ({ args, exitCode, says }) => {
