@@ -1,7 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 
@@ -41,16 +40,4 @@ test('a command that loads the core leaves only few names for Node to resolve', 
   expect(left.filter(({ specifier }) => specifier.startsWith('.') && specifier.endsWith('.ts'))).toEqual([]);
   expect(left.filter(({ specifier }) => specifier.startsWith('node:'))).toEqual([]);
   expect(left.filter(({ specifier, parent }) => specifier.startsWith('.') && parent?.includes('/zod/'))).toEqual([]);
-});
-
-test('commands that read backups load neither the client of the bus nor the YAML library', async () => {
-  const imports = ['get', 'history', 'usage', 'diff'].map((name) => {
-    const file = join(import.meta.dirname, 'moments', `run-${name}.ts`);
-    return `import(${JSON.stringify(pathToFileURL(file).href)})`;
-  });
-  const code = `await Promise.all([${imports.join(', ')}]);`;
-  const names = (await resolvedBy(['--input-type=module', '--eval', code])).map(({ specifier }) => specifier);
-  expect(names).toContain('@etcd-ops/core');
-  expect(names).not.toContain('@etcd-ops/bus');
-  expect(names).not.toContain('yaml');
 });

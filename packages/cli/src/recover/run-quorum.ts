@@ -18,7 +18,7 @@ import { emitFacts, emitJson } from '../output/emit.ts';
 import { withProgress } from '../output/progress-line.ts';
 import { say, tell } from '../output/say.ts';
 import { emitFinished, emitPlan, emitReport } from '../restore/report.ts';
-import { startsOf, writeFiles } from '../restore/run-restore.ts';
+import { startsOf, writeFiles } from '../restore/start-files.ts';
 import { runRecovery, type RecoverOptions } from './run-recover.ts';
 
 /**

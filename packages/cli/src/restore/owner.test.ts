@@ -5,7 +5,8 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import { readCommandLine } from '../command-line/command-line.ts';
 import { restoreCommand } from '../commands/restore.ts';
-import { type RestoreOptions, runRestore } from './run-restore.ts';
+import type { RestoreOptions } from './restore-options.ts';
+import { runRestore } from './run-restore.ts';
 import { giveTo, parseOwner, type AccountFiles } from '@etcd-ops/actions';
 
 let directory: string;

@@ -1,73 +1,22 @@
 import {
-  settingsNotes,
   applyClusterRestore,
   applyRestoreToFile,
-  fileName,
   forecastRestore,
   giveMembersTo,
   type MemberPlan,
-  type MemberStart,
   missingParents,
   parseOwner,
   planMemberDirectories,
   type PlannedRestore,
-  planStart,
-  type StartFiles,
-  writeStartFiles,
 } from '@etcd-ops/actions';
-import { existsSync } from 'node:fs';
-import { join, resolve } from 'node:path';
-import {
-  EtcdOpsError,
-  type EtcdTarget,
-  type MemberSettings,
-  type RestoreOptions as CoreRestoreOptions,
-  type RestorePlan,
-  sameRevisionHint,
-  Warning,
-} from '@etcd-ops/core';
+import { type RestoreOptions as CoreRestoreOptions, type RestorePlan, sameRevisionHint, Warning } from '@etcd-ops/core';
 import { shellWord } from '@etcd-ops/messages';
-import type { ChangeOptions, MomentOptions } from '../options/moment-options.ts';
-import type { AdoptingOptions } from '../options/layout-options.ts';
-import type { IdentityOptions } from '../options/packing-options.ts';
-import type { RepositoryOptions } from '../options/repository-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
-import { withProgress, type ProgressMode } from '../output/progress-line.ts';
-import { say } from '../output/say.ts';
+import { withProgress } from '../output/progress-line.ts';
 import { emitFile, emitPlan, emitReport } from './report.ts';
 import { planSource } from './restore-source.ts';
 import { wantedHistoryOf } from '../options/history-options.ts';
-
-export interface RestoreOptions
-  extends RepositoryOptions, AdoptingOptions, IdentityOptions, MomentOptions, ChangeOptions {
-  dataDir?: string;
-  walDir?: string;
-  name: string;
-  initialCluster: string;
-  initialClusterToken: string;
-  initialAdvertisePeerUrls?: string[];
-  allMembers?: boolean;
-  owner?: string;
-  fromFile?: string;
-  fromVersion?: string;
-  toFile?: string;
-  forMirror?: string;
-  startFiles?: string;
-  startDataDir?: string;
-  clientUrls?: string;
-  memberConfig?: string;
-  etcdImage?: string;
-  cacert?: string;
-  cert?: string;
-  key?: string;
-  target?: EtcdTarget;
-  skipHashCheck: boolean;
-  verify: 'crc' | 'sha256';
-  maxFetchers: number;
-  plan?: boolean;
-  output: 'table' | 'json';
-  progress: ProgressMode;
-}
+import type { RestoreOptions } from './restore-options.ts';
 
 /**
  * Plans a restore, prints the plan, restores and reports. A signal cancels it and removes everything written.
@@ -87,7 +36,10 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
   }
   const plan = withWordForOthers(source.plan, members, options);
   const restoring = { ...source, plan };
-  const starts = await startsOf(members, restoring, options);
+  // Start files need the YAML library, which takes longer to load than a small restore takes.
+  const files =
+    (options.startFiles ?? options.memberConfig) === undefined ? undefined : await import('./start-files.ts');
+  const starts = (await files?.startsOf(members, restoring, options)) ?? [];
   if (options.plan === true) {
     return emitPlan(
       await forecastRestore(restoring, { isExact: true, tempDir: options.tempDir, signal }),
@@ -108,7 +60,7 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
     applyClusterRestore(restoring, place, { signal, onProgress }),
   );
   await giveMembersTo(owner, report.members, parents);
-  emitReport(report, restoring, { startFiles: await writeFiles(starts, options), output });
+  emitReport(report, restoring, { startFiles: (await files?.writeFiles(starts, options)) ?? [], output });
 }
 
 /** A mirror of this name continues from the restored state. */
@@ -151,79 +103,4 @@ function withWordForOthers(
     ask: `--revision ${revision} --timeline ${timeline}${history}${forMirror}`,
   });
   return word.length === 0 ? plan : { ...plan, warnings: [...warnings, ...word] };
-}
-
-type StartFileOptions = Pick<
-  RestoreOptions,
-  | 'startFiles'
-  | 'startDataDir'
-  | 'clientUrls'
-  | 'etcdImage'
-  | 'memberConfig'
-  | 'owner'
-  | 'target'
-  | 'quotaBackendBytes'
-  | 'cacert'
-  | 'cert'
-  | 'key'
->;
-
-/** Determined before anything is restored, so that a wrong flag leaves no files behind. */
-export async function startsOf(
-  members: MemberPlan,
-  { plan, readSettings }: PlannedRestore,
-  options: StartFileOptions,
-  { isContinued = false } = {},
-): Promise<MemberStart[]> {
-  if (options.startFiles === undefined) {
-    if (options.memberConfig !== undefined) {
-      say({
-        en: '--member-config has no effect without --start-files',
-        zh: '没有 --start-files 时，--member-config 不起作用',
-      });
-    }
-    return [];
-  }
-  const directory = resolve(options.startFiles);
-  for (const { spec } of members.members) {
-    const taken = join(directory, fileName(spec.name));
-    if (isContinued || !existsSync(taken)) continue;
-    throw new EtcdOpsError('TARGET_OCCUPIED', {
-      message: `--start-files: ${taken} already exists`,
-      remedy: 'Name another directory with --start-files; nothing is replaced.',
-    });
-  }
-  const etcdVersion = options.target ?? plan.full.manifest.etcdVersion;
-  const starts = planStart(
-    {
-      initialCluster: members.initialCluster,
-      token: members.token,
-      members: members.members.map(({ spec, dataDir, walDir }) => ({
-        spec,
-        dataDir: options.startDataDir?.replaceAll('{name}', fileName(spec.name)) ?? dataDir,
-        walDir,
-      })),
-      etcdVersion,
-      learned: withQuota(await readSettings?.(), options.quotaBackendBytes),
-    },
-    options,
-  );
-  // Members mostly share their notes.
-  for (const note of new Map(starts.flatMap(settingsNotes).map((one) => [one.en, one])).values()) say(note);
-  return starts;
-}
-
-/** A quota that was given replaces the cluster's, because the database was made to fit it. */
-function withQuota(learned: MemberSettings = {}, quotaBytes: number | undefined): MemberSettings {
-  if (quotaBytes === undefined) return learned;
-  const { isQuotaOff: _, ...others } = learned;
-  return { ...others, quotaBytes };
-}
-
-export async function writeFiles(
-  starts: readonly MemberStart[],
-  options: Pick<StartFileOptions, 'startFiles' | 'etcdImage'>,
-): Promise<StartFiles[]> {
-  if (options.startFiles === undefined) return [];
-  return await writeStartFiles(starts, { directory: options.startFiles, image: options.etcdImage });
 }

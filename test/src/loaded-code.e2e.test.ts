@@ -1,0 +1,36 @@
+import { spawnSync } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { tempDir } from '@etcd-ops/test-kit';
+import { expect, test } from 'vitest';
+
+const PROGRAM = process.env['ETCD_OPS_TEST_PROGRAM'];
+/** A name from each library that takes longer to load than a small command takes. */
+const LIBRARIES = { nats: 'NatsConnectionImpl', yaml: 'YAMLParseError', grpc: 'ResolvingLoadBalancer' };
+
+/** Returns the libraries in the chunks that a command loads: the bundle caches the code of exactly those. */
+async function librariesOf(program: string, args: readonly string[]): Promise<string[]> {
+  await using scratch = tempDir();
+  const env = { NODE_COMPILE_CACHE: scratch.file('cache'), XDG_STATE_HOME: scratch.path };
+  const place = ['--bucket', scratch.path, '--cluster-name', 'none'];
+  spawnSync(process.execPath, [program, ...args, ...place], { env, cwd: scratch.path });
+  const lib = dirname(program);
+  const chunks = readdirSync(join(env.NODE_COMPILE_CACHE, 'etcd-ops', basename(dirname(lib)), args[0]!));
+  const code = chunks.filter((name) => name.endsWith('.js')).map((name) => readFileSync(join(lib, name), 'latin1'));
+  return Object.entries(LIBRARIES)
+    .filter(([, name]) => code.some((text) => text.includes(name)))
+    .map(([library]) => library);
+}
+
+test.for([
+  { args: ['list'], loads: [] },
+  { args: ['restore'], loads: [] },
+  { args: ['get', '/key'], loads: [] },
+  { args: ['history', '/key'], loads: [] },
+  { args: ['usage'], loads: [] },
+  { args: ['diff', '1', '2'], loads: [] },
+  { args: ['status'], loads: expect.arrayContaining(['nats']) as string[] },
+])('$args loads only the large libraries that it needs', async ({ args, loads }, context) => {
+  if (PROGRAM === undefined) return context.skip('only bin/test runs the bundled program');
+  expect(await librariesOf(PROGRAM, args)).toEqual(loads);
+});
