@@ -89,7 +89,7 @@ test('the Chinese description contains the facts and the system error', () => {
   expect(gap.lines.slice(0, 4)).toEqual([
     'etcd-ops: revision 150 无法恢复；它位于缺口中（101 至 199 没有备份）；之前最近可恢复的是 100；之后最近可恢复的是 200',
     '  原因：没有任何备份链覆盖该 revision。',
-    '  处理：可恢复的 revision：1-100, 200-300；详见 `etcd-ops list`。',
+    '  处理：可恢复的 revision：1-100, 200-300；详见 `etcd-ops list`。恢复之前的 revision 属于较早的时间线，请用 --timeline 指定。',
     '  详情：m. r.',
   ]);
   const cause = Object.assign(new Error('EROFS: read-only file system, mkdir'), { code: 'EROFS' });

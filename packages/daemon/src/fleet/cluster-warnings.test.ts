@@ -14,7 +14,7 @@ test("warns about endpoints of other clusters in any notation, but not about the
     spec('new', 'etcd-1:2379'),
   ];
   expect(sharedEndpoints(spec('new', 'https://etcd-1:2379', 'etcd-4:2379'), others)).toEqual([
-    'https://etcd-1:2379 already belongs to the cluster one',
+    { en: 'https://etcd-1:2379 already belongs to the cluster one', zh: 'https://etcd-1:2379 已属于集群 one' },
   ]);
   expect(sharedEndpoints(spec('new', 'etcd-4:2379'), others)).toEqual([]);
 });
@@ -22,8 +22,8 @@ test("warns about endpoints of other clusters in any notation, but not about the
 test('an unreachable etcd causes a warning, or a failure with --check', async () => {
   // No server can listen on this port.
   const nowhere = spec('new', '127.0.0.1:1');
-  expect(await etcdWarnings(nowhere, { check: false })).toEqual([
-    expect.stringMatching(/cannot be backed up from here/),
+  expect(await etcdWarnings(nowhere, { check: false })).toMatchObject([
+    { en: expect.stringMatching(/cannot be backed up from here/) as string },
   ]);
   await expect(etcdWarnings(nowhere, { check: true })).rejects.toMatchObject({ code: 'ETCD_UNREACHABLE' });
 });
