@@ -46,6 +46,8 @@ export interface MemberContext {
 }
 
 const PAUSE_MS = 500;
+/** Two rounds of an election with a timeout of five seconds, as clusters across regions have it. */
+const ELECTION_MS_MAX = 20_000;
 
 /** The connections of one plan or run, and its way to look again. */
 export class ClusterSession implements Disposable {
@@ -65,7 +67,8 @@ export class ClusterSession implements Disposable {
   }
 
   async look(hash: HashMode = 'never'): Promise<Assessment> {
-    return assessCluster(await this.reader.read({ signal: this.context.signal, hash }));
+    const { signal } = this.context;
+    return await pastElection(async () => assessCluster(await this.reader.read({ signal, hash })), signal);
   }
 
   async tell(kind: 'note' | 'waiting' | 'done', en: string, zh: string): Promise<void> {
@@ -78,6 +81,17 @@ export class ClusterSession implements Disposable {
     const { revision, place } = full;
     await this.tell('done', `backed up revision ${revision}: ${place}`, `已备份到 revision ${revision}：${place}`);
     return full;
+  }
+}
+
+/** Looks again while enough members answer to elect a leader: no repair may take an election for a lost quorum. */
+export async function pastElection(look: () => Promise<Assessment>, signal: AbortSignal): Promise<Assessment> {
+  const deadline = performance.now() + ELECTION_MS_MAX;
+  for (;;) {
+    const cluster = await look();
+    const { quorum, votes } = cluster;
+    if (quorum.value === 'yes' || votes.healthy < votes.needed || performance.now() > deadline) return cluster;
+    await pause(PAUSE_MS, signal);
   }
 }
 

@@ -10,7 +10,7 @@ import { accessFailureOf, wayOutOf } from '../health/need-facts.ts';
 import { readMembers } from '../health/read-members.ts';
 import { describeVotes } from '../health/votes.ts';
 import { Refusal } from '../health/way-out.ts';
-import type { FullWish } from '../members/member-context.ts';
+import { pastElection, type FullWish } from '../members/member-context.ts';
 import type { RestoreBackups } from '../restore/restore-request.ts';
 import { compareWithBackups, type BackupsContext } from './compare-with-backups.ts';
 
@@ -97,7 +97,9 @@ async function askOldMembers(
   signal: AbortSignal,
 ): Promise<{ cluster: Assessment | EtcdOpsError; isWithoutUser: boolean }> {
   const read = async (one: EtcdAccess): Promise<Assessment | EtcdOpsError> =>
-    await orError(async () => assessCluster(await readMembers(one, { signal, hash: 'auto', quotas: false })));
+    await orError(() =>
+      pastElection(async () => assessCluster(await readMembers(one, { signal, hash: 'auto', quotas: false })), signal),
+    );
   const cluster = await read(access);
   if (!isEtcdOpsError(cluster, 'ETCD_NO_LOGIN')) return { cluster, isWithoutUser: false };
   const again = access.tls?.certFile === undefined ? cluster : await read(withoutUser(access));

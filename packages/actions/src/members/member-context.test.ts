@@ -1,0 +1,19 @@
+import { EtcdOpsError } from '@etcd-ops/core';
+import { expect, test } from 'vitest';
+import { sampleCluster, type SampleMember } from '../health/testing/sample-members.ts';
+import { pastElection } from './member-context.ts';
+
+const dead: SampleMember = { answers: false };
+const voting: SampleMember = {
+  status: { leaderId: 0n },
+  failure: new EtcdOpsError('ETCD_NO_LEADER', { message: 'no leader' }),
+};
+
+test.each([
+  ['waits for an election', [voting, voting, dead], 'yes'],
+  ['does not wait where too few members answer', [voting, dead, dead], 'no'],
+])('a repair %s', async (_name, first, quorum) => {
+  const looks = [first, [{}, {}, dead]].map((samples) => sampleCluster(samples));
+  const cluster = await pastElection(() => Promise.resolve(looks.shift()!), new AbortController().signal);
+  expect(cluster.quorum.value).toBe(quorum);
+});
