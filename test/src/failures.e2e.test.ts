@@ -442,12 +442,15 @@ describe('without any server', () => {
       'restore',
       '--max-txn-ops',
       '128',
+      '--max-request-bytes',
+      '1024',
       '--auto-compaction-mode',
       'periodic',
       '--bucket',
       '/nonexistent/bak',
     ]);
     expect(result.stderr.match(/is not needed and has no effect/g)).toHaveLength(2);
+    expect(result.stderr).toContain('--auto-compaction-mode has no effect: it is the unit of');
     expect(result.exitCode).toBe(6);
   });
 

@@ -105,12 +105,24 @@ function undelete(options: Options): Uses {
   return readsMoments(options, { idle: [{ sections: ['etcd', 'write'], options: ['overwrite', 'yes'], because }] });
 }
 
+function idleHistory(options: Options): IdleFlags[] {
+  if (isOn(options, 'keepHistory')) {
+    const because = { en: '--keep-history decides the history', zh: '历史由 --keep-history 决定' };
+    return [{ options: ['autoCompactionMode', 'autoCompactionRetention'], because }];
+  }
+  return idleIf(!isOn(options, 'autoCompactionRetention'), {
+    options: ['autoCompactionMode'],
+    because: { en: 'it is the unit of --auto-compaction-retention', zh: '它只是 --auto-compaction-retention 的单位' },
+  });
+}
+
 function restore(options: Options): Uses {
   const places = { options: ['toFile', 'dataDir'], otherwise: `${String(options['name'])}.etcd` };
   const isAll = isOn(options, 'allMembers') && !isOn(options, 'dataDir');
   return {
     repository: when(!isOn(options, 'fromFile'), 'finds'),
     writes: when(!isOn(options, 'plan'), isAll ? { options: [], otherwise: '{name}.etcd' } : places),
+    idle: idleHistory(options),
   };
 }
 
@@ -169,7 +181,11 @@ export const COMMAND_USES: Readonly<Record<string, (options: Options, words: rea
       'live',
     ),
   // It runs unattended before etcd starts, so it must not take the backups of whichever cluster is known.
-  ensure: (options) => ({ repository: 'named', writes: when(!isOn(options, 'check'), { options: ['dataDir'] }) }),
+  ensure: (options) => ({
+    repository: 'named',
+    writes: when(!isOn(options, 'check'), { options: ['dataDir'] }),
+    idle: idleHistory(options),
+  }),
   export: (options) => ({
     repository: 'finds',
     writes: when(!isOn(options, 'dryRun'), { options: ['toDir', 'toBucket'] }),
@@ -190,11 +206,15 @@ export const COMMAND_USES: Readonly<Record<string, (options: Options, words: rea
   mirror,
   'nats-config': () => ({ writes: { options: ['dir'] } }),
   pin: changesBackups,
-  recover: (options) => ({
+  recover: (options, [action]) => ({
     repository: 'finds',
     etcd: 'of-backups',
     fleet: 'asks',
     writes: when(!isOn(options, 'plan'), 'etcd'),
+    idle: idleIf(action !== 'quorum', {
+      options: ['keepHistory', 'quotaBackendBytes'],
+      because: { en: 'only recover quorum restores a database', zh: '只有 recover quorum 才会恢复数据库' },
+    }),
   }),
   restore,
   snapshot: () => ({ repository: 'creates', etcd: 'of-backups', writes: 'repository', logs: true }),
