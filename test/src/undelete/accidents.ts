@@ -26,6 +26,9 @@ export interface Accident {
   expected: Map<string, Stored>;
 }
 
+/** The lease of a lock may end before the watcher has asked for its TTL, so the drill names this one as --lease-unknown-ttl. */
+export const LOCK_TTL_SECONDS = 450;
+
 /** The accident is in the first; the others begin like it. */
 const FOLDERS = ['app/', 'app-staging/', 'app2/'];
 
@@ -59,7 +62,7 @@ export async function causeAccident(
     await world.pause();
   }
   const lock = `${target}lock`;
-  const lockLease = random.fraction() < 0.3 ? await model.grant(900) : undefined;
+  const lockLease = random.fraction() < 0.3 ? await model.grant(LOCK_TTL_SECONDS) : undefined;
   if (lockLease !== undefined) await model.put(lock, lockLease);
   const existed = model.keysBelow(target);
   await model.put(random.pick(existed.filter((key) => key !== lock)));

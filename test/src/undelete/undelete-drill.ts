@@ -6,7 +6,7 @@ import { EtcdKeys } from '@etcd-ops/etcd-client';
 import { eventually, Random, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { runCli } from '../failures/run-cli.ts';
 import { startEtcdOps } from '../run-etcd-ops.ts';
-import { causeAccident, type Accident, type AccidentWorld, type Stored } from './accidents.ts';
+import { causeAccident, LOCK_TTL_SECONDS, type Accident, type AccidentWorld, type Stored } from './accidents.ts';
 
 const PATIENCE = { timeoutMs: 180_000 };
 /** Removals further apart than this are two deletions. */
@@ -81,6 +81,7 @@ export async function runUndeleteDrill({ seed, batches, etcdVersion }: DrillOpti
   const report: DrillReport = { rounds: 0, stalled: 0, findings: [] };
   const undelete = async (root: string, accident: Accident): Promise<void> => {
     const flags = [...place, '--cache-dir', scratch.file('cache'), '--yes', '-o', 'json'];
+    flags.push('--lease-unknown-ttl', `${LOCK_TTL_SECONDS}s`);
     const { exitCode, stdout, stderr } = await runCli(['undelete', ...accident.words, ...flags], PATIENCE);
     const state = await stateBelow(root);
     if (exitCode === 0 && isDeepStrictEqual(state, accident.expected)) return;

@@ -257,11 +257,16 @@ class DeletedKeysReader {
     const keys = await (await loadUndelete()).collectPast(moment, selection, { memory, encryption });
     const leases = leasesOf(keys, this.#request);
     const { history, repository } = this.#found;
-    for (const lease of moment.facts.revision > history.newest ? leases : []) {
-      const ttlSeconds = await cluster!.keys.grantedTtl(lease);
-      if (ttlSeconds > 0) this.leaseTtls.set(lease, ttlSeconds);
-    }
+    const askCluster = async (): Promise<void> => {
+      for (const lease of leases) {
+        const ttlSeconds = this.leaseTtls.has(lease) ? 0 : ((await cluster?.keys.grantedTtl(lease)) ?? 0);
+        if (ttlSeconds > 0) this.leaseTtls.set(lease, ttlSeconds);
+      }
+    };
+    // The cluster knows best what followed the backups, and the leases whose records have not reached them yet.
+    if (moment.facts.revision > history.newest) await askCluster();
     await addTtls(this.leaseTtls, leases, { moment, history: repository.isImitated === true ? undefined : history });
+    await askCluster();
     return keys;
   }
 }
