@@ -13,7 +13,7 @@ function later({ laterTimeline, capturedTo, gapFirst, gapLast }: WarningFacts<'m
 }
 
 const megabytes = (bytes: number): string =>
-  `${(bytes / 1e6).toLocaleString('en-US', { maximumFractionDigits: 1 })} MB`;
+  `${(bytes / 1e6).toLocaleString('en-US', { maximumFractionDigits: bytes < 1e6 ? 3 : 1 })} MB`;
 
 const droppedHistory = ({ revision, rows, bytes }: WarningFacts<'historyCutToSize'>): string =>
   `revision ${revision} 之前的历史不写入数据库（${rows.toLocaleString('en-US')} 行，${megabytes(bytes)}）`;

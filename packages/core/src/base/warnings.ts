@@ -11,7 +11,7 @@ type DroppedFacts = { revision: number; rows: number; bytes: number };
 type QuotaFacts = { bytes: number; quotaBytes: number; isQuotaAssumed: boolean; neededBytes: number };
 
 const megabytes = (bytes: number): string =>
-  `${(bytes / 1e6).toLocaleString('en-US', { maximumFractionDigits: 1 })} MB`;
+  `${(bytes / 1e6).toLocaleString('en-US', { maximumFractionDigits: bytes < 1e6 ? 3 : 1 })} MB`;
 
 const droppedHistory = ({ revision, rows, bytes }: DroppedFacts): string =>
   `History before revision ${revision} is left out (${counted(rows, 'row')}, ${megabytes(bytes)})`;
