@@ -86,7 +86,7 @@ const delta = z.object({
   firstObserved: z.string(),
   lastObserved: z.string(),
   clusterId: z.string(),
-  epoch: z.int(),
+  epoch: z.string(),
   lastRevisionDigest: z.string(),
   sha256: z.string(),
 });
