@@ -230,10 +230,12 @@ describe('a running cluster in a browser', skipFor(reason), () => {
     await page.getByRole('button', { name: 'Undelete 2 keys', disabled: false }).waitFor();
     await checkPage(page, 'undelete-form');
     // The plan that was confirmed is no longer true.
-    await etcd.etcdctl('put', 'config/limits', 'broken again');
+    await etcd.etcdctl('put', 'config/motd', 'written meanwhile');
     await page.keyboard.press('Enter');
     await page.getByRole('alert').getByText('nothing was written').first().waitFor();
-    expect(await valueOf('config/limits')).toBe('broken again');
+    expect(await valueOf('config/motd')).toBe('written meanwhile');
+    expect(await valueOf('config/limits')).toBe('broken');
+    await etcd.etcdctl('del', 'config/motd');
     await pressByKeyboard(page, page.getByRole('button', { name: 'Compare again' }));
     await tabTo(page, name);
     await page.keyboard.type('kept.db');
