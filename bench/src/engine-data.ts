@@ -135,9 +135,9 @@ export async function makeData(directory: string, shape: Shape): Promise<BenchDa
   const { size: fullBytes } = await stat(fullPath);
   const { keptRevisions: kept } = shape;
   const { revision } = rows;
-  if (kept === 'all')
+  if (kept === 'all') {
     await recordFacts(store, { revision, compactRevision: -1, databaseBytes: fullBytes + deltaBytes });
-  else if (kept !== undefined) {
+  } else if (kept !== undefined) {
     await recordFacts(store, { revision, compactRevision: revision - kept, databaseBytes: fullBytes });
   }
   return { shape, bucket, cluster: CLUSTER, fullPath, fullBytes, deltaBytes, revision };

@@ -117,8 +117,9 @@ function inventoryOf(backups: Repository): Inventory {
 async function newestBackup(backups: Repository, signal: AbortSignal): Promise<NewestBackup | undefined> {
   const inventory = inventoryOf(backups);
   // The names show how far the backups of another tool reach; reading them all would delay the start of etcd.
-  if (backups.kind === 'foreign')
+  if (backups.kind === 'foreign') {
     return { plan: planRestore(inventory, { kind: 'latest' }, { allowOlder: true }), digest: null };
+  }
   try {
     const plan = await planRestoreFrom(backups.store, inventory, { kind: 'latest' }, { signal, allowOlder: true });
     const head = await headOf(backups.store, inventory, { signal });

@@ -156,11 +156,12 @@ function judgeEnd({ end, nowMs, live }: BackupFacts, maxAgeMs: number | undefine
   if (end === undefined) return skip({ ...about, why: { en: 'nothing can be restored', zh: '没有可恢复的内容' } });
   const at = `up to revision ${formatCount(end.revision)}`;
   const missing = live === undefined ? undefined : live.headRevision - end.revision;
-  if (missing !== undefined && missing <= 0)
+  if (missing !== undefined && missing <= 0) {
     return ok({
       ...about,
       why: { en: `${at}: all that etcd holds`, zh: `直到 revision ${formatCount(end.revision)}：包含 etcd 的全部数据` },
     });
+  }
   const age = ageOf(end.timeMs, nowMs);
   const old = age === undefined ? 'at an unknown time' : `${formatDuration(age)} ago`;
   const behind = missing === undefined ? '' : `; etcd is ${formatCount(missing)} revisions further`;
@@ -229,13 +230,14 @@ function judgeWhole({ gaps, damaged, later, end }: BackupFacts): CheckFinding {
 function judgeOrigin({ live }: BackupFacts, { clusterId }: NonNullable<BackupFacts['newestFull']>): CheckFinding[] {
   if (live === undefined) return [];
   const about = { id: 'backup.origin', what: { en: 'cluster of the backups', zh: '备份所属的集群' } };
-  if (live.clusterId === clusterId)
+  if (live.clusterId === clusterId) {
     return [
       ok({
         ...about,
         why: { en: `is the one at the endpoints, ${clusterId}`, zh: `正是 endpoint 上的集群 ${clusterId}` },
       }),
     ];
+  }
   return [
     fail({
       ...about,

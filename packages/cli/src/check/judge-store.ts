@@ -118,10 +118,12 @@ function judgeRead(read: NonNullable<ProbeFacts['read']>): CheckFinding {
 
 function judgeSeen(list: boolean | EtcdOpsError): CheckFinding {
   const about = { id: 'store.consistent', what: { en: 'consistent list', zh: '列表一致性' } };
-  if (list === true)
+  if (list === true) {
     return ok({ ...about, why: { en: 'what was written is listed at once', zh: '写入后立即出现在列表中' } });
-  if (list !== false)
+  }
+  if (list !== false) {
     return failure({ ...about, why: { en: 'listing failed after a write', zh: '写入后列出对象失败' } }, list);
+  }
   return fail({
     ...about,
     why: { en: 'what was written is not listed', zh: '写入的对象未出现在列表中' },
@@ -135,8 +137,9 @@ function judgeSeen(list: boolean | EtcdOpsError): CheckFinding {
 
 function judgeConditional(conditional: boolean | EtcdOpsError): CheckFinding {
   const about = { id: 'store.conditional', what: { en: 'conditional put', zh: '条件写入' } };
-  if (conditional === true)
+  if (conditional === true) {
     return ok({ ...about, why: { en: 'an object that exists is not replaced', zh: '已有的对象不会被覆盖' } });
+  }
   if (conditional !== false) return failure({ ...about, why: { en: 'it fails', zh: '执行失败' } }, conditional);
   return warn({
     ...about,

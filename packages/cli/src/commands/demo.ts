@@ -41,7 +41,7 @@ export const demoCommand = defineCommand({
     const { emitJson, emitText } = await import('../output/emit.ts');
     await runDemo({
       ...options,
-      onReport: (report, text) => (options.output === 'json' ? emitJson(report) : emitText(text)),
+      onReport: (report, table) => (options.output === 'json' ? emitJson(report) : emitText(table)),
     });
   },
 });

@@ -8,7 +8,7 @@ import { identityFlags } from '../options/packing-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 import { historyFlags } from '../options/history-options.ts';
 
-function forQuorum<Value>({ section: _, en, zh, ...flag }: Flag<Value>): Flag<Value> {
+function forQuorum<Value>({ section: _section, en, zh, ...flag }: Flag<Value>): Flag<Value> {
   return { ...flag, en: `quorum: ${en}`, zh: `quorum：${zh}` };
 }
 

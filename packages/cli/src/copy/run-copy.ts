@@ -175,13 +175,14 @@ function render(
       ),
   ];
   lines.push(...ownWarnings(warnings).map((warning) => ownText({ en: `note: ${warning}`, zh: `注意：${warning}` })));
-  if (foreign > 0)
+  if (foreign > 0) {
     lines.push(
       ownText({
         en: `not written by etcd-ops, not copied: ${formatNumberOf(foreign, 'file')}`,
         zh: `并非 etcd-ops 写入，未复制：${formatCount(foreign)} 个文件`,
       }),
     );
+  }
   if (holdProblem !== undefined) {
     lines.push(
       ownText({

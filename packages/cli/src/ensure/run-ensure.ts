@@ -38,8 +38,9 @@ export async function runEnsure(options: EnsureOptions): Promise<void> {
   const plan = await planEnsure({ ...options, changes }, context);
   if (plan.action === 'restored') {
     const { dataDir, reason, moveAside } = plan;
-    if (options.check)
+    if (options.check) {
       throw new EtcdOpsError('DATA_DIR_BROKEN', { message: `${dataDir} would be restored: ${reason.en}` });
+    }
     const what = {
       en: `${dataDir}: ${reason.en}. It is moved aside, and a backup restored.`,
       zh: `${dataDir}：${reason.zh}。将把它移开，并从备份恢复。`,

@@ -97,18 +97,20 @@ function stepOf(
 ): Step {
   const { known, others, place, options } = context;
   if (known.includes(cluster)) return { cluster, action: 'known', warnings: [] };
-  if (spec === undefined)
+  if (spec === undefined) {
     return {
       cluster,
       action: 'unreadable',
       warnings: [{ en: problem ?? 'it cannot be read', zh: `无法读取${problem === undefined ? '' : `：${problem}`}` }],
     };
+  }
   const warnings = sharedEndpoints(spec, others);
-  if (unknown.length > 0)
+  if (unknown.length > 0) {
     warnings.push({
       en: `a newer version wrote fields that are ignored: ${unknown.join(', ')}`,
       zh: `较新版本写入的字段将被忽略：${unknown.join('、')}`,
     });
+  }
   if (!options.thisStore && !isSamePlace(spec.store, place)) {
     warnings.push({
       en: `it stores in ${describeStoreSpec(spec.store)}, not where its record was found; see --this-store`,

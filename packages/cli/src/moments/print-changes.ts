@@ -1,6 +1,13 @@
 import { keyText, type ComparedSide, type KeyChange, type Moment } from '@etcd-ops/core';
 import { ByteOutput } from '../output/byte-output.ts';
-import { formatCount, formatNumberOf, formatReached, ownText, terminalLanguage, type Language } from '@etcd-ops/messages';
+import {
+  formatCount,
+  formatNumberOf,
+  formatReached,
+  ownText,
+  terminalLanguage,
+  type Language,
+} from '@etcd-ops/messages';
 import type { EncryptionAtRestOptions } from '../options/kubernetes-options.ts';
 import { openDecryption } from './open-decryption.ts';
 import { diffText } from './value-diff.ts';
@@ -44,9 +51,7 @@ export async function printChanges<Change extends KeyChange>(
   const { before, after, changes, valuesOf } = compared;
   const words = CHANGE_WORDS[terminalLanguage()];
   const counts = { created: 0, changed: 0, deleted: 0 };
-  await output.write(
-    isJson ? documentStart(before, after) : sidesText(before, after),
-  );
+  await output.write(isJson ? documentStart(before, after) : sidesText(before, after));
   const textOf = (change: Change, values?: ValuesOfChange): string => {
     const isFirst = counts.created + counts.changed + counts.deleted === 0;
     counts[change.change]++;
@@ -117,7 +122,10 @@ function sidesText(before: ComparedSide, after: ComparedSide): string {
 
 function describeSide({ revision, timeline, observedMs }: ComparedSide): string {
   const number = `revision ${formatCount(revision)}`;
-  const place = timeline === undefined ? number : ownText({ en: `${number} of timeline ${timeline}`, zh: `时间线 ${timeline} 的 ${number}` });
+  const place =
+    timeline === undefined
+      ? number
+      : ownText({ en: `${number} of timeline ${timeline}`, zh: `时间线 ${timeline} 的 ${number}` });
   if (observedMs === undefined) return place;
   const time = formatReached(observedMs);
   return ownText({ en: `${place}, reached by ${time}`, zh: `${place}，不晚于 ${time}` });
@@ -126,7 +134,9 @@ function describeSide({ revision, timeline, observedMs }: ComparedSide): string 
 function totalsText(counts: Record<KeyChange['change'], number>): string {
   const total = counts.created + counts.changed + counts.deleted;
   if (total === 0) return ownText({ en: 'No key differs.\n', zh: '没有不同的 key。\n' });
-  const [created, changed, deleted] = [counts.created, counts.changed, counts.deleted].map((count) => formatCount(count));
+  const [created, changed, deleted] = [counts.created, counts.changed, counts.deleted].map((count) =>
+    formatCount(count),
+  );
   return ownText({
     en: `\n${formatNumberOf(total, 'key')}: ${created} created, ${changed} changed, ${deleted} deleted\n`,
     zh: `\n共 ${formatCount(total)} 个 key：新建 ${created} 个，修改 ${changed} 个，删除 ${deleted} 个\n`,

@@ -43,12 +43,13 @@ export async function runRecoverQuorum(given: RecoverOptions): Promise<void> {
     );
     for (const note of plan.notes) say(note);
     if (options.plan) {
-      if (plan.kind === 'here')
+      if (plan.kind === 'here') {
         emitPlan(
           await forecastRestore(plan.restore, { isExact: true, signal: context.signal }),
           plan.directories,
           options.output,
         );
+      }
       if (plan.kind === 'on-hosts') emitOnHosts(onHostsResult(plan, true), options);
       return;
     }

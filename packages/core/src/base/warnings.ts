@@ -103,7 +103,7 @@ const TEXTS = {
     `${counted(count, 'change')} of users or roles in the log could not be applied: check them.`,
   sizeUncertain: ({ problem }: { problem: string }) =>
     `The size of the database is only an estimate, because the backups could not be read for it: ${problem}`,
-  metaPageInvalid: (_: Record<string, never>) =>
+  metaPageInvalid: (_facts: Record<string, never>) =>
     'One of the two meta pages is not valid: a commit was interrupted. etcd can open the file.',
   alarmHeld: ({ alarm, member }: { alarm: string; member: string }) =>
     `It holds the alarm ${alarm} of member ${member}; \`restore --clear-alarms\` removes the alarms.`,
@@ -113,7 +113,7 @@ const TEXTS = {
     `The log holds ${counted(count, 'write')} of the v2 API: no v3 backup carries that data; etcd-ops v2 export reads it.`,
   v2KeysStored: ({ count, examples }: { count: number; examples: string }) =>
     `The v2 store holds ${counted(count, 'key')} of users (${examples}): no v3 backup carries that data; etcd-ops v2 export reads it.`,
-  noTrailingHash: (_: Record<string, never>) =>
+  noTrailingHash: (_facts: Record<string, never>) =>
     'It does not end with the SHA-256 that `snapshot save` appends: it is probably a copied db file. Only its structure can be checked.',
   fullOfManifestUnusable: ({ full, state, bytes }: { full: string; state: string; bytes: number | undefined }) =>
     `Its full ${full} is ${state}${bytes === undefined ? '' : `: ${bytes} bytes`}.`,

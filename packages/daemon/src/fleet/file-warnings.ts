@@ -113,11 +113,12 @@ function certificatesOf(where: string, text: string, warnings: LocalizedText[]):
     }
   }
   const ended = found.find(({ validTo }) => Date.parse(validTo) < Date.now());
-  if (ended !== undefined)
+  if (ended !== undefined) {
     warnings.push({
       en: `${where} holds a certificate that ended on ${ended.validTo}`,
       zh: `${where} 中的证书已于 ${ended.validTo} 过期`,
     });
+  }
   return found;
 }
 
@@ -135,8 +136,9 @@ async function secretWarnings(where: string, path: string | undefined): Promise<
   const bytes = await read(where, path, warnings);
   if (bytes === undefined) return warnings;
   try {
-    if (decodePassword(bytes).trim() === '')
+    if (decodePassword(bytes).trim() === '') {
       warnings.push({ en: `${where}: ${path} is empty`, zh: `${where}：${path} 为空` });
+    }
   } catch (error) {
     if (!(error instanceof NotTextError)) throw error;
     warnings.push({

@@ -151,7 +151,7 @@ function keyOf(row: Row): string {
 }
 
 /** Keeps the order of the rows while they are used, so that none moves away from under the pointer or the focus. New rows come last. */
-function useSteadyOrder<Row extends { name: string }>(rows: readonly Row[], isUsed: boolean): readonly Row[] {
+function useSteadyOrder<Named extends { name: string }>(rows: readonly Named[], isUsed: boolean): readonly Named[] {
   const order = useRef<readonly string[]>([]);
   // The list renders again with each step of scrolling.
   return useMemo(() => {

@@ -36,8 +36,9 @@ export function LivePages(props: {
   }
   const canWrite = data.canWrite && !isLimited;
   const live = { ...data, canWrite };
-  if (place.page === 'keys')
+  if (place.page === 'keys') {
     return <LiveKeysPage place={place} live={live} timeline={timeline} last={last} browsing={browsing} />;
+  }
   return (
     <>
       {strip}
