@@ -18,7 +18,8 @@ test('snapshot --once on a terminal: a progress line that disappears, and one li
     // script(1) gives the command a terminal: util-linux has the flags -e (exit code) and -c.
     const { stdout } = await run('script', ['-qec', line, '/dev/null']);
     const shown = stdout.split('\r\n').map((text) => text.split('\r\u001B[K').at(-1)!);
-    const [result, ...rest] = shown.filter((text) => text !== '');
+    const [target, result, ...rest] = shown.filter((text) => text !== '');
+    expect(target).toBe(`etcd-ops: Target: the backups of prod in ${scratch.path}`);
     expect(rest, stdout).toEqual([]);
     const [, revision, path] = /^Stored revision (\d+) of prod \([\d.]+ kB\): (\S+\.db)$/.exec(result!)!;
     expect(revision).toBe('1');
