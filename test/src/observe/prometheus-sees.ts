@@ -7,6 +7,8 @@ const WAIT = { timeoutMs: 60_000, intervalMs: 500 };
 
 /** Series that do not exist in a new, healthy fleet. */
 const NEVER_HAPPENED = /^etcdops_(?:defrag_duration_seconds_|host_files_)/;
+/** Series that need several members, or TLS, which the etcd of these fleets has not. */
+const NOT_OF_A_LONE_MEMBER = /^etcdops_cluster_(?:members_differ|certificate_expiry_days)/;
 
 /** Panels that are empty in such a fleet although their series exist; each with the reason. */
 const EMPTY_WHILE_WELL: Readonly<Record<string, string>> = {
@@ -49,7 +51,9 @@ export async function prometheusSees(
   );
   // One result per query is enough: on a slow machine a scrape may fail, and its series are then missing for a while.
   let open = [
-    ...selectors.filter(({ expr }) => !NEVER_HAPPENED.test(expr) && !without.test(expr)),
+    ...selectors.filter(
+      ({ expr }) => ![NEVER_HAPPENED, NOT_OF_A_LONE_MEMBER, without].some((absent) => absent.test(expr)),
+    ),
     ...panels.filter(({ who }) => !(who in EMPTY_WHILE_WELL)),
   ];
   await eventually(async () => expect((open = await unanswered(prometheus, open))).toEqual([]), WAIT);
