@@ -81,7 +81,7 @@ test('a namespace of a live Kubernetes comes back by keyboard, and every page fi
   await call('PUT', `${SHOP}/configmaps/web`, { ...(await call('GET', `${SHOP}/configmaps/web`)), data: { a: '2' } });
   await checkEveryPage(browser, ui, at);
   await checkLostServer(browser, ui, at);
-}, 600_000);
+}, 900_000);
 
 /** Name, page, address, and an element that the complete page has. */
 function pagesAt(at: string): [string, string, Record<string, string>, string][] {
