@@ -5,6 +5,7 @@ export { fileDigest } from './base/file-digest.ts';
 export { freeBuffer } from './base/free-buffer.ts';
 export { SyncBehind } from './base/file-copy/sync-behind.ts';
 export { RunSummer, type RunChecksums } from './base/run-checksums.ts';
+export { newFileSink } from './base/new-file-sink.ts';
 export { writeFully } from './base/write-fully.ts';
 export { describeError, EtcdOpsError, isEtcdOpsError, type FailureFacts } from './base/errors.ts';
 export { Yielder } from './base/yielding.ts';

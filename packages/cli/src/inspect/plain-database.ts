@@ -1,4 +1,4 @@
-import { createReadStream, createWriteStream } from 'node:fs';
+import { createReadStream } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,6 +8,7 @@ import {
   decryptStage,
   EtcdOpsError,
   isEtcdOpsError,
+  newFileSink,
   type Codec,
   type Identities,
 } from '@etcd-ops/core';
@@ -50,13 +51,13 @@ export async function plainDatabase(path: string, options: PlainDatabaseOptions)
 
 async function unpack(path: string, plain: string, options: PlainDatabaseOptions): Promise<void> {
   const { codec, encryption, identities, bytes, signal, onProgress } = options;
-  const source = createReadStream(path, { highWaterMark: CHUNK_BYTES });
-  let done = 0;
-  source.on('data', (chunk) => onProgress('unpack', (done += chunk.length), bytes));
   const plainBytesMax = options.plainBytes ?? PLAIN_BYTES_MAX;
   try {
     const decompress = decompressStream(codec, { plainBytesMax });
-    const sink = createWriteStream(plain, { mode: 0o600, highWaterMark: CHUNK_BYTES });
+    const sink = await newFileSink(plain, { highWaterMark: CHUNK_BYTES });
+    const source = createReadStream(path, { highWaterMark: CHUNK_BYTES });
+    let done = 0;
+    source.on('data', (chunk) => onProgress('unpack', (done += chunk.length), bytes));
     if (encryption === undefined) await pipeline(source, decompress, sink, { signal });
     else await pipeline(source, decryptStage(path, identities), decompress, sink, { signal });
   } catch (error) {

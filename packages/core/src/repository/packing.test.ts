@@ -1,10 +1,10 @@
 import { createHash, randomFillSync } from 'node:crypto';
-import { createReadStream, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import fs, { createReadStream, existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { crc32 } from 'node:zlib';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, test, vi } from 'vitest';
 import { RunSummer } from '../base/run-checksums.ts';
 import { decompressStream } from '../formats/codec/codec-stream.ts';
 import type { Codec } from '../formats/codec/codec.ts';
@@ -85,4 +85,12 @@ test('stops when cancelled, and names a missing file', async () => {
   const missing = { ...file, path: join(directory, 'missing') };
   const target = join(directory, 'of-nothing');
   await expect(packFile(missing, { target, packing, signal: never })).rejects.toThrow(missing.path);
+});
+
+test('the target is not created after a failure has been reported, however slow the disk is', async () => {
+  const target = join(directory, 'late');
+  using open = vi.spyOn(fs, 'open').mockImplementation(() => undefined);
+  const missing = { ...file, path: join(directory, 'missing') };
+  await expect(packFile(missing, { target, packing: { codec: 'zstd' }, signal: never })).rejects.toThrow('ENOENT');
+  expect({ exists: existsSync(target), pendingOpens: open.mock.calls }).toEqual({ exists: true, pendingOpens: [] });
 });

@@ -1,11 +1,12 @@
 import { createHash } from 'node:crypto';
-import { createReadStream, createWriteStream } from 'node:fs';
+import { createReadStream } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { withinReserve, type ReserveRefusal } from '../base/disk-reserve.ts';
 import { crc32 } from '../base/crc32.ts';
 import { readAhead } from '../base/file-copy/copy-with-hash.ts';
+import { newFileSink } from '../base/new-file-sink.ts';
 import { crc32Hex, RunChecker, type RunChecksums } from '../base/run-checksums.ts';
 import { compressStream } from '../formats/codec/codec-stream.ts';
 import type { Codec } from '../formats/codec/codec.ts';
@@ -107,9 +108,9 @@ export async function packFile(
       yield chunk;
     }
   }
-  // Collects small chunks while others are written, because encryption emits the tag of each chunk separately.
-  const sink = createWriteStream(target, { flags: 'wx', mode: 0o600, flush: true, highWaterMark: CHUNK_BYTES });
   const compress = compressStream(codec, compressionLevel);
+  // Collects small chunks while others are written, because encryption emits the tag of each chunk separately.
+  const sink = await newFileSink(target, { flush: true, highWaterMark: CHUNK_BYTES });
   if (recipients === undefined) {
     await pipeline(check.while(recycledChunks(file.path)), compress, measure, sink, { signal });
   } else if (codec === 'none') {

@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
-import { createReadStream, createWriteStream } from 'node:fs';
+import { createReadStream } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
 import type { Transform } from 'node:stream';
 import { EtcdOpsError } from '../../base/errors.ts';
+import { newFileSink } from '../../base/new-file-sink.ts';
 import { decompressStream } from '../../formats/codec/codec-stream.ts';
 import { LzwDecompress } from './lzw-stream.ts';
 import type { ForeignCodec } from './snapshot-name.ts';
@@ -24,7 +25,7 @@ export async function writePlain(
   path: string,
   { codec, signal }: { codec: ForeignCodec; signal?: AbortSignal | undefined },
 ): Promise<void> {
-  const sink = createWriteStream(path, { flags: 'wx', mode: 0o600 });
+  const sink = await newFileSink(path);
   const aborting = signal === undefined ? {} : { signal };
   await pipeline(source, foreignDecompressStream(codec), sink, aborting);
 }
