@@ -129,7 +129,8 @@ async function expectSameRows(etcd: LocalEtcd): Promise<{ authChanges: number; w
       Array.from({ length: rowCount }, (_, row) => data.toString('hex', offsets[row], offsets[row + 1])),
     );
 
-    await etcd.restart();
+    // etcd serves before it handles SIGTERM (etcdmain/etcd.go, HandleInterrupts), so a quick stop may not write the database.
+    await etcd.restart(['--backend-batch-limit=1']);
     await etcd.stop();
     using applied = BoltFile.open(join(etcd.dataDir, 'member', 'snap', 'db'));
     expect([...rowsOf(killed), ...appended]).toEqual(rowsOf(applied));
