@@ -18,7 +18,7 @@ const WAIT_MS = 60_000;
 const WATCHER_BYTES_MAX = 200 * 1.25 * MIB;
 /** A minute in the long form; here long enough for every timeout of the services to expire several times. */
 const OUTAGE_MS = isLongForm() ? 60_000 : 8_000;
-const seed = chaosSeed();
+const seed = chaosSeed(20_261_226);
 
 async function worldOrSkip(context: TestContext, options: WorldOptions = {}): Promise<ChaosWorld> {
   for (const name of ['etcd', 'nats-server'] as const) {

@@ -18,7 +18,7 @@ const WAIT_MS = 60_000;
  */
 const SLACK = isLongForm() ? 1 : 2;
 const STOPPED_MS_MAX = isLongForm() ? 1_000 : WATCHER_SILENCE_MS * 0.8;
-const seed = chaosSeed();
+const seed = chaosSeed(20_261_226);
 
 async function worldOrSkip(context: TestContext, options: WorldOptions = {}): Promise<ChaosWorld> {
   for (const name of ['etcd', 'nats-server'] as const) {

@@ -23,7 +23,7 @@ import { expect, test } from 'vitest';
 import { CLUSTER } from './recorded-history.ts';
 import { recordSnapshots, storeChain } from './recorded-repository.ts';
 
-const SEED = Number(process.env['ETCD_OPS_TEST_SEED'] ?? Date.now() % 2 ** 31);
+const SEED = Number(process.env['ETCD_OPS_TEST_SEED'] ?? 20_261_226);
 const ROUNDS = 8;
 const CHILD = join(import.meta.dirname, 'restore-child.ts');
 

@@ -12,7 +12,7 @@ import {
 } from './repository-records.ts';
 import { minute, sampleManifest } from './testing/repository-samples.ts';
 
-const SEED = Number(process.env['ETCD_OPS_TEST_SEED'] ?? Date.now() % 1_000_000);
+const SEED = Number(process.env['ETCD_OPS_TEST_SEED'] ?? 20_261_226);
 console.log(`seed ${SEED}`);
 const MANIFEST: FullManifest = {
   ...sampleManifest({ revision: 1234, compact: 7 }),

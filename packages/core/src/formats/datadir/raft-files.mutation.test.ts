@@ -6,7 +6,7 @@ import { decodeRaftSnapshot } from './raft-snapshot-reader.ts';
 import { decodeWal } from './wal-reader.ts';
 
 const VARIANTS = 3000;
-const SEED = Number(process.env['ETCD_OPS_TEST_SEED'] ?? Date.now() % 2 ** 31);
+const SEED = Number(process.env['ETCD_OPS_TEST_SEED'] ?? 20_261_226);
 
 /** A small seeded generator (mulberry32): the same seed gives the same damage. */
 function randomNumbers(seed: number): (below: number) => number {

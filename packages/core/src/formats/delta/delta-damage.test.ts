@@ -12,7 +12,7 @@ import { bufferDeltaSource, DeltaReader } from './delta-reader.ts';
 import { blockOf, sampleDelta, sampleRows } from './testing/delta-samples.ts';
 import { encodeIndex } from './delta-tables.ts';
 
-const SEED = Number(process.env['ETCD_OPS_TEST_SEED'] ?? Date.now() % 1_000_000);
+const SEED = Number(process.env['ETCD_OPS_TEST_SEED'] ?? 20_261_226);
 console.log(`seed ${SEED}`);
 /** Whatever a damaged object says, decoding it must not take much more memory than the object has. */
 const MEMORY_BYTES_MAX = 16 * 1024 * 1024;

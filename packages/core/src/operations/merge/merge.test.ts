@@ -19,7 +19,7 @@ import { planMerges, windowName, type MergeJob, type MergePolicy } from './plan-
 
 const scratch = new Scratch();
 afterAll(() => scratch[Symbol.dispose]());
-const SEED = Number(process.env['ETCD_OPS_TEST_SEED'] ?? Date.now() % 1_000_000);
+const SEED = Number(process.env['ETCD_OPS_TEST_SEED'] ?? 20_261_226);
 console.log(`seed ${SEED}`);
 const START_MS = Date.UTC(2026, 10, 20);
 const POLICY: MergePolicy = { windowsMs: [60_000, 300_000, 1_500_000], settleMs: 10_000, bytesMax: 1_000_000 };

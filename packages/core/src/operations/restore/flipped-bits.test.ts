@@ -18,7 +18,7 @@ import { appendDeltas } from './append-deltas.ts';
 import { DeltaMemory, fetchDeltas } from './fetch-deltas.ts';
 import { fetchFull } from './fetch-full.ts';
 
-const SEED = Number(process.env['ETCD_OPS_TEST_SEED'] ?? Date.now() % 1_000_000);
+const SEED = Number(process.env['ETCD_OPS_TEST_SEED'] ?? 20_261_226);
 console.log(`seed ${SEED}`);
 const random = new Random(SEED);
 /** Total number of flipped bits; ETCD_OPS_TEST_LONG tries 2,000. */

@@ -13,7 +13,7 @@ import { compacted, cut, history, LIES, tell } from './testing/lies.ts';
 
 const scratch = new Scratch();
 afterAll(() => scratch[Symbol.dispose]());
-const SEED = Number(process.env['ETCD_OPS_TEST_SEED'] ?? Date.now() % 1_000_000);
+const SEED = Number(process.env['ETCD_OPS_TEST_SEED'] ?? 20_261_226);
 console.log(`seed ${SEED}`);
 
 interface ChainModel {

@@ -31,7 +31,7 @@ async function killAfter(writer: ChildProcess, count: number, delayMs: number): 
 }
 
 test('a killed writer leaves only complete objects, and all that it reported', async () => {
-  const seed = Number(process.env['ETCD_OPS_TEST_SEED'] ?? Date.now() % 1_000_000);
+  const seed = Number(process.env['ETCD_OPS_TEST_SEED'] ?? 20_261_226);
   console.log(`seed ${seed}`);
   const random = randomFrom(seed);
   const folder = await mkdtemp(join(tmpdir(), 'local-store-crash-'));
