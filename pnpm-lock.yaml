@@ -380,6 +380,9 @@ importers:
       '@etcd-ops/service-kit':
         specifier: workspace:*
         version: link:../service-kit
+      '@etcd-ops/store-providers':
+        specifier: workspace:*
+        version: link:../store-providers
       '@etcd-ops/uploader':
         specifier: workspace:*
         version: link:../../services/uploader
@@ -487,6 +490,9 @@ importers:
       '@aws-sdk/credential-provider-web-identity':
         specifier: 'catalog:'
         version: 3.972.90
+      '@etcd-ops/store-providers':
+        specifier: workspace:*
+        version: link:../store-providers
       '@noble/ciphers':
         specifier: 'catalog:'
         version: 2.4.0
@@ -769,6 +775,12 @@ importers:
         specifier: 'catalog:'
         version: 5.1.0(@opentelemetry/api@1.10.0)(@types/node@24.10.1)(vite@8.4.2(@types/node@24.10.1)(yaml@2.9.1))
 
+  packages/store-providers:
+    dependencies:
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+
   packages/test-kit:
     dependencies:
       '@etcd-ops/core':
@@ -802,6 +814,9 @@ importers:
       '@etcd-ops/messages':
         specifier: workspace:*
         version: link:../messages
+      '@etcd-ops/store-providers':
+        specifier: workspace:*
+        version: link:../store-providers
     devDependencies:
       '@types/node':
         specifier: 'catalog:'

@@ -109,14 +109,13 @@ export {
   type RetryOptions,
 } from './base/retry.ts';
 export { STORE_OPERATIONS, type RequestName, type StoreMeter } from './storage/common/store-meter.ts';
-export { checkCredentials } from './storage/common/check-credentials.ts';
+export { STORE_PROVIDERS, type StoreProvider } from '@etcd-ops/store-providers';
 export { folderView } from './storage/common/folder-view.ts';
 export { isKeyPart } from './storage/common/key-rules.ts';
-export { openStore } from './storage/open-store.ts';
+export { checkCredentials, openStore } from './storage/open-store.ts';
 export {
   describeStoreSpec,
   resolveStorePaths,
-  STORE_PROVIDERS,
   storePlace,
   storeSpecSchema,
   type StoreSpec,

@@ -35,7 +35,7 @@ test('a store is opened once, and its requests are counted by operation', async 
 
 test('a store that could not be opened is tried again', async () => {
   const stores = new StoreConnections({ metrics: createMetrics('test'), clock: systemClock });
-  const spec = { provider: 'GCS', bucket: 'b' } as unknown as Parameters<StoreConnections['open']>[0];
+  const spec = { provider: 'Swift', bucket: 'b' } as unknown as Parameters<StoreConnections['open']>[0];
   for (let attempt = 0; attempt < 2; attempt++) {
     await expect(stores.open(spec)).rejects.toThrow('not supported');
   }

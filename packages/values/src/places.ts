@@ -1,11 +1,15 @@
+import {
+  providerOf,
+  REMOTE_PROVIDER_NAMES,
+  type RemoteProviderName,
+  type StoreProvider,
+} from '@etcd-ops/store-providers';
 import { refuseControl, parsePath } from './paths.ts';
 import { ValueError } from '@etcd-ops/messages';
 
-export type Provider = 'Local' | 'S3' | 'OSS';
-
 /** Location of repositories, parsed from one text. */
 export interface Place {
-  provider: Provider;
+  provider: StoreProvider;
   /** The name of a bucket, or a local folder. */
   bucket: string;
   /** A folder inside the bucket. */
@@ -13,7 +17,6 @@ export interface Place {
 }
 
 const URL_PARTS = /^([a-z][a-z0-9+.-]*):(\/*)(.*)$/is;
-const PROVIDERS: Readonly<Record<string, Provider>> = { s3: 'S3', s3a: 'S3', s3n: 'S3', oss: 'OSS', file: 'Local' };
 /** Schemes of unsupported stores. Only these are refused, so that a folder may still be called `a:b`. */
 const OTHERS =
   /^(?:gs|gcs|az|azure|azblob|abfss?|wasbs?|swift|b2|cos|obs|oos|minio|r2|sftp|ftp|ssh|rest|rclone|nfs|smb|hdfs|webdavs?|https?)$/;
@@ -23,11 +26,11 @@ const OTHERS =
  * `provider`: the provider given separately, if any.
  * @throws ValueError when the two contradict each other, or the store is not supported.
  */
-export function parsePlace(text: string, provider: Provider | undefined): Place {
+export function parsePlace(text: string, provider: StoreProvider | undefined): Place {
   refuseControl(text);
   const [, written = '', slashes = '', rest = ''] = URL_PARTS.exec(text) ?? [];
   const scheme = written.toLowerCase();
-  const found = PROVIDERS[scheme];
+  const found = providerOfScheme(scheme);
   if (found === undefined && (OTHERS.test(scheme) || slashes.length > 1)) throw unreachable(scheme, text);
   const named = found ?? provider ?? 'Local';
   if (provider !== undefined && provider !== named) throw contradiction(text, named, provider);
@@ -35,31 +38,40 @@ export function parsePlace(text: string, provider: Provider | undefined): Place 
   return bucketOf(named, found === undefined ? text : rest, text);
 }
 
-function bucketOf(provider: Provider, path: string, text: string): Place {
+function providerOfScheme(scheme: string): StoreProvider | undefined {
+  return scheme === 'file' ? 'Local' : REMOTE_PROVIDER_NAMES.find((name) => providerOf(name).schemes.includes(scheme));
+}
+
+function schemeOf(provider: RemoteProviderName): string {
+  return `${providerOf(provider).schemes[0]}://`;
+}
+
+function bucketOf(provider: RemoteProviderName, path: string, text: string): Place {
   const [bucket = '', ...folders] = path.split('/').filter((part) => part !== '');
   if (bucket === '' || /[?#@]/.test(path)) {
     throw new ValueError({
-      en: `${text} names no bucket; write ${provider.toLowerCase()}://bucket/folder.`,
-      zh: `${text} 中没有 bucket 名称；请写 ${provider.toLowerCase()}://bucket/folder。`,
+      en: `${text} names no bucket; write ${schemeOf(provider)}bucket/folder.`,
+      zh: `${text} 中没有 bucket 名称；请写 ${schemeOf(provider)}bucket/folder。`,
     });
   }
   return { provider, bucket, ...(folders.length === 0 ? {} : { folder: folders.join('/') }) };
 }
 
 function unreachable(scheme: string, text: string): ValueError {
+  const schemes = REMOTE_PROVIDER_NAMES.map(schemeOf);
   if (/^https?$/.test(scheme)) {
     return new ValueError({
-      en: 'This is the address of a store, and a bucket is needed: write s3://bucket/folder or oss://bucket/folder, and the address as the endpoint of the store.',
-      zh: '这是对象存储的地址，而此处需要 bucket：请写 s3://bucket/folder 或 oss://bucket/folder，并把地址写为存储的 endpoint。',
+      en: `This is the address of a store, and a bucket is needed: write ${schemes.map((one) => `${one}bucket/folder`).join(' or ')}, and the address as the endpoint of the store.`,
+      zh: `这是对象存储的地址，而此处需要 bucket：请写 ${schemes.map((one) => `${one}bucket/folder`).join(' 或 ')}，并把地址写为存储的 endpoint。`,
     });
   }
   return new ValueError({
-    en: `${scheme}:// is a store that etcd-ops cannot reach; it has s3://, oss:// and folders of this host. For a folder of that very name, write ./${text}.`,
-    zh: `etcd-ops 无法访问 ${scheme}://；支持 s3://、oss:// 与本机目录。若目录名确实如此，请写 ./${text}。`,
+    en: `${scheme}:// is a store that etcd-ops cannot reach; it has ${schemes.join(', ')} and folders of this host. For a folder of that very name, write ./${text}.`,
+    zh: `etcd-ops 无法访问 ${scheme}://；支持 ${schemes.join('、')} 与本机目录。若目录名确实如此，请写 ./${text}。`,
   });
 }
 
-function contradiction(text: string, named: Provider, provider: Provider): ValueError {
+function contradiction(text: string, named: StoreProvider, provider: StoreProvider): ValueError {
   return new ValueError({
     en: `${text} is a place of the provider ${named}, and the provider is set to ${provider}; correct one of them.`,
     zh: `${text} 属于提供商 ${named}，而提供商设为 ${provider}；请更正其中之一。`,

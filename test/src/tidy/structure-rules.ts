@@ -9,9 +9,10 @@ const scope = '@etcd-ops/';
 
 /** The project's packages that each package may import. Dependencies point downward only, and a service never imports another service. */
 const belowPackages: Readonly<Record<string, readonly string[]>> = {
-  core: [],
+  'store-providers': [],
+  core: ['store-providers'],
   messages: ['core'],
-  values: ['messages'],
+  values: ['messages', 'store-providers'],
   'etcd-client': ['core'],
   bus: ['core'],
   'service-kit': ['core', 'bus', 'etcd-client'],
@@ -39,7 +40,7 @@ const belowPackages: Readonly<Record<string, readonly string[]>> = {
  * Tests of these packages cannot use test-kit, which depends on them: turbo refuses the cycle. Their tests with servers are in test/src.
  */
 const belowTestKit = belowPackages['test-kit'] ?? [];
-const belowServices = [...(belowPackages['actions'] ?? []), 'actions'];
+const belowServices = [...(belowPackages['actions'] ?? []), 'actions', 'store-providers'];
 
 /** TypeScript does not check the properties of a spread object for unknown names, so a literal is never spread directly. */
 export const noLiteralIsSpread: Rule = (files) =>

@@ -1,9 +1,10 @@
+import { STORE_PROVIDERS } from '@etcd-ops/store-providers';
 import type { OptionsOf } from './define-command.ts';
 import { boolean, bytes, choice, clusterName, count, directory, file, place, text } from './flag.ts';
 
 /** Location of the backups: the same flags on every command that reads or writes them, with the names and defaults of the older etcd-ops. */
 export const repositoryFlags = {
-  storageProvider: choice(['Local', 'S3', 'OSS'], {
+  storageProvider: choice(STORE_PROVIDERS, {
     section: 'repository',
     default: 'Local',
     en: 'kind of store',

@@ -1,6 +1,7 @@
 import { join, resolve } from 'node:path';
 import type { encodeClusterName } from '@etcd-ops/core';
-import { oldBucket, oldRepository, parsePlace, type Provider } from '@etcd-ops/values';
+import type { StoreProvider } from '@etcd-ops/store-providers';
+import { oldBucket, oldRepository, parsePlace } from '@etcd-ops/values';
 import { notPossible, type ResolvedOptions } from './resolve-options.ts';
 import { type UsageProblem, ValueError } from '@etcd-ops/messages';
 
@@ -25,7 +26,7 @@ export function settlePlaces(
     const isOwn = keys.provider in options;
     const named = isOwn ? used.get(keys.provider) && options[keys.provider] : options['storageProvider'];
     try {
-      const { provider, bucket, folder } = parsePlace(text, named as Provider | undefined);
+      const { provider, bucket, folder } = parsePlace(text, named as StoreProvider | undefined);
       const old = oldBucket(given.written, provider === 'Local' ? resolve(bucket) : undefined);
       if (old !== undefined && (named === undefined || named === 'Local')) problems.push(old);
       options[keys.bucket] = bucket;

@@ -1,19 +1,25 @@
 import type { StoreSpec } from '@etcd-ops/core';
+import { providerOf } from '@etcd-ops/store-providers';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 
 type StoreOptions = Omit<RepositoryOptions, 'clusterName'>;
 
 /** Returns the flags that lead to a configured store: the opposite of `storeSpec`, without the settings for uploads. */
 export function optionsOfStore(store: StoreSpec): StoreOptions {
-  const base = { storageProvider: store.provider, bucket: store.bucket, storeInsecureSkipVerify: false };
-  if (store.provider === 'Local') return { ...base, storeAddressing: 'auto', storeChecksums: 'auto' };
+  const base: StoreOptions = {
+    storageProvider: store.provider,
+    bucket: store.bucket,
+    storeInsecureSkipVerify: false,
+    storeAddressing: 'auto',
+    storeChecksums: 'auto',
+  };
+  if (store.provider === 'Local') return base;
   const { prefix, endpoint, region, caFile, credentials, insecureSkipVerify } = store;
   const { directory, file, profile } = credentials ?? {};
   return {
     ...base,
     storeInsecureSkipVerify: insecureSkipVerify === true,
-    storeAddressing: addressingOf(store),
-    storeChecksums: (store.provider === 'S3' ? store.checksums : undefined) ?? 'auto',
+    ...ownFlagsOf(store),
     ...(prefix === undefined ? {} : { storeFolder: prefix }),
     ...(endpoint === undefined ? {} : { storeEndpoint: endpoint }),
     ...(region === undefined ? {} : { storeRegion: region }),
@@ -24,7 +30,12 @@ export function optionsOfStore(store: StoreSpec): StoreOptions {
   };
 }
 
-function addressingOf(store: Exclude<StoreSpec, { provider: 'Local' }>): StoreOptions['storeAddressing'] {
-  if (store.provider === 'OSS') return store.addressing === 'virtual' ? 'host' : (store.addressing ?? 'auto');
-  return store.forcePathStyle === undefined ? 'auto' : store.forcePathStyle ? 'path' : 'host';
+/** Returns the flags for the settings that only this provider has. */
+function ownFlagsOf(store: Exclude<StoreSpec, { provider: 'Local' }>): Partial<StoreOptions> {
+  const settings: Readonly<Record<string, unknown>> = store;
+  const flags = Object.entries(providerOf(store.provider).flags).map(([key, { setting, values }]) => {
+    const set = settings[setting];
+    return [key, values === undefined ? set : Object.keys(values).find((given) => values[given] === set)] as const;
+  });
+  return Object.fromEntries(flags.filter(([, given]) => given !== undefined));
 }

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, resolveStorePaths, storeSpecSchema } from '@etcd-ops/core';
+import { providerOf, type RemoteProviderName } from '@etcd-ops/store-providers';
 import { flagName } from '../options/define-command.ts';
 import type { RepositoryOptions, UploadOptions } from '../options/repository-options.ts';
 
@@ -31,11 +32,13 @@ export function storeSpec(options: StoreOptions, before = ''): ClusterSpec['stor
     provider: storageProvider,
     bucket,
     ...fieldsOf(options),
-    ...(storageProvider === 'S3' ? s3FieldsOf(options) : ossFieldsOf(options)),
+    ...ownFieldsOf(storageProvider, options, before),
   });
   if (parsed.success) return resolveStorePaths(parsed.data, '.');
   const issue = parsed.error.issues[0]!;
-  const field = FLAG_OF_FIELD[String(issue.path[0])];
+  const setting = String(issue.path[0]);
+  const own = Object.entries(providerOf(storageProvider).flags).find(([, flag]) => flag.setting === setting);
+  const field = own?.[0] ?? FLAG_OF_FIELD[setting];
   throw new EtcdOpsError('CONFIG_INVALID', {
     message: `${field === undefined ? 'The store' : `--${before}${flagName(field)}`} cannot be used: ${issue.message}`,
   });
@@ -56,21 +59,24 @@ function fieldsOf(options: StoreOptions): Record<string, unknown> {
   });
 }
 
-function ossFieldsOf({ storeAddressing }: StoreOptions): Record<string, unknown> {
-  const addressing = storeAddressing === 'host' ? 'virtual' : storeAddressing;
-  return definedOf({ addressing: addressing === 'auto' ? undefined : addressing });
-}
-
-function s3FieldsOf({ storeAddressing, storeChecksums }: StoreOptions): Record<string, unknown> {
-  if (storeAddressing === 'cname') {
-    throw new EtcdOpsError('CONFIG_INVALID', {
-      message: '--store-addressing cname is for OSS; S3 has the bucket in the path or in the host name',
-    });
+/** Returns the settings that only this provider has. */
+function ownFieldsOf(
+  provider: RemoteProviderName,
+  options: Readonly<Record<string, unknown>>,
+  before: string,
+): Record<string, unknown> {
+  const fields: Record<string, unknown> = {};
+  for (const [key, { setting, values }] of Object.entries(providerOf(provider).flags)) {
+    const given = options[key];
+    if (typeof given !== 'string' || given === 'auto') continue;
+    if (values !== undefined && !Object.hasOwn(values, given)) {
+      throw new EtcdOpsError('CONFIG_INVALID', {
+        message: `--${before}${flagName(key)} ${given} is not for ${provider}, which has ${Object.keys(values).join(' and ')}`,
+      });
+    }
+    fields[setting] = values === undefined ? given : values[given];
   }
-  return definedOf({
-    forcePathStyle: storeAddressing === 'auto' ? undefined : storeAddressing === 'path',
-    checksums: storeChecksums === 'auto' ? undefined : storeChecksums,
-  });
+  return fields;
 }
 
 function credentialsOf(options: StoreOptions): Record<string, unknown> | undefined {

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseEnv } from 'node:util';
 import { readFleetFile, stateDirectory } from '@etcd-ops/daemon';
+import { providerOf, REMOTE_PROVIDER_NAMES } from '@etcd-ops/store-providers';
 import { readCommandLine } from '../command-line/command-line.ts';
 import { snapshotCommand } from '../commands/snapshot.ts';
 import { etcdctlOptions } from '../daemon/etcdctl-variables.ts';
@@ -20,7 +21,7 @@ export interface ServiceFolders {
 }
 
 /** Only these are taken from the environment of a service: credentials of stores. */
-const STORE_VARIABLE = /^(?:AWS|ALICLOUD|ALIBABA_CLOUD|OSS)_/;
+const STORE_VARIABLES = REMOTE_PROVIDER_NAMES.flatMap((name) => providerOf(name).variables);
 
 /**
  * Returns the cluster of etcd-ops-snapshot.service, whether or not it runs. The package installs its file on every host, so with a local
@@ -82,7 +83,8 @@ export function readVariables(path: string): Record<string, string> {
 }
 
 function storeVariables(environment: Record<string, string>): Record<string, string> {
-  return Object.fromEntries(Object.entries(environment).filter(([name]) => STORE_VARIABLE.test(name)));
+  const isOfStore = (name: string): boolean => STORE_VARIABLES.some((start) => name.startsWith(start));
+  return Object.fromEntries(Object.entries(environment).filter(([name]) => isOfStore(name)));
 }
 
 /** Relative paths of a service begin at its working directory. */

@@ -9,10 +9,10 @@ it('opens a local store', async () => {
 
 it('names the supported providers when another one is requested', async () => {
   // The schema accepts no other provider today, but a spec of a later version may contain one.
-  const spec = { provider: 'GCS', bucket: 'b' } as unknown as StoreSpec;
+  const spec = { provider: 'Swift', bucket: 'b' } as unknown as StoreSpec;
   await expect(openStore(spec)).rejects.toMatchObject({
     code: 'CONFIG_INVALID',
-    message: expect.stringContaining('"GCS"'),
+    message: expect.stringContaining('"Swift"'),
     remedy: 'Use one of: Local, S3, OSS.',
   });
 });

@@ -1,8 +1,16 @@
+import { STORE_PROVIDERS, type RemoteProviderName } from '@etcd-ops/store-providers';
 import { EtcdOpsError } from '../base/errors.ts';
 import { meteredStore } from './metered-store.ts';
 import type { ObjectStore } from './common/object-store.ts';
 import type { OpenStoreOptions } from './common/store-meter.ts';
-import { STORE_PROVIDERS, type StoreSpec } from './common/store-spec.ts';
+import type { RemoteStoreSpec, SpecOf, StoreSpec } from './common/store-spec.ts';
+import type { Adapter } from './remote/adapter.ts';
+
+/** The code of each provider of `@etcd-ops/store-providers`. */
+const ADAPTERS: { [Name in RemoteProviderName]: () => Promise<Adapter<SpecOf<Name>>> } = {
+  S3: async () => (await import('./s3/s3-adapter.ts')).s3Adapter,
+  OSS: async () => (await import('./oss/oss-adapter.ts')).ossAdapter,
+};
 
 /**
  * Opens the store of a spec without sending a request. The adapter's code is loaded only here, so that a process loads no unused SDK. Open
@@ -14,31 +22,29 @@ export async function openStore(spec: StoreSpec, options: OpenStoreOptions = {})
   return options.meter === undefined ? store : meteredStore(store, options.meter);
 }
 
+/**
+ * Reads the credentials named by a spec on this host, as the store would; sends nothing. Profiles are left to the SDK.
+ * @throws EtcdOpsError STORE_CREDENTIALS naming what is missing or unreadable.
+ */
+export async function checkCredentials(spec: RemoteStoreSpec): Promise<void> {
+  const { directory, file } = spec.credentials ?? {};
+  const place = directory === undefined ? (file === undefined ? undefined : { file }) : { directory };
+  if (place !== undefined) await (await adapterOf(spec)).checkCredentials(place, spec);
+}
+
 async function openPlain(spec: StoreSpec, options: OpenStoreOptions): Promise<ObjectStore> {
-  const { provider } = spec;
-  switch (provider) {
-    case 'Local': {
-      const { LocalStore } = await import('./local/local-store.ts');
-      return new LocalStore(spec.bucket, { keepsReserve: true });
-    }
-    case 'S3': {
-      const [{ S3Bucket }, { remoteStoreOf }] = await Promise.all([
-        import('./s3/s3-bucket.ts'),
-        import('./remote/open-remote.ts'),
-      ]);
-      return remoteStoreOf(new S3Bucket(spec), spec, options);
-    }
-    case 'OSS': {
-      const [{ openOssBucket }, { remoteStoreOf }] = await Promise.all([
-        import('./oss/oss-open.ts'),
-        import('./remote/open-remote.ts'),
-      ]);
-      return remoteStoreOf(await openOssBucket(spec), spec, options);
-    }
-    default:
-      throw new EtcdOpsError('CONFIG_INVALID', {
-        message: `The store provider ${JSON.stringify(provider satisfies never)} is not supported by this version`,
-        remedy: `Use one of: ${STORE_PROVIDERS.join(', ')}.`,
-      });
+  if (spec.provider === 'Local') {
+    const { LocalStore } = await import('./local/local-store.ts');
+    return new LocalStore(spec.bucket, { keepsReserve: true });
   }
+  const [adapter, { remoteStoreOf }] = await Promise.all([adapterOf(spec), import('./remote/open-remote.ts')]);
+  return remoteStoreOf(await adapter.open(spec), spec, options);
+}
+
+async function adapterOf({ provider }: RemoteStoreSpec): Promise<Adapter<RemoteStoreSpec>> {
+  if (Object.hasOwn(ADAPTERS, provider)) return await ADAPTERS[provider]();
+  throw new EtcdOpsError('CONFIG_INVALID', {
+    message: `The store provider ${JSON.stringify(provider)} is not supported by this version`,
+    remedy: `Use one of: ${STORE_PROVIDERS.join(', ')}.`,
+  });
 }

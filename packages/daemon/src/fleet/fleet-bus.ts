@@ -1,12 +1,12 @@
 import { connectBus, inboxPrefix, readConnectionFile, TASKS_STREAM, type Bus } from '@etcd-ops/bus';
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, type StoreProvider } from '@etcd-ops/core';
 import { localDaemon } from '../run/local-daemon.ts';
 import { natsAccess, type NatsOptions } from '../run/nats-access.ts';
 import { stateDirectory } from '../run/state-directory.ts';
 
 export interface FleetBusOptions extends NatsOptions {
   stateDir?: string;
-  storageProvider: 'Local' | 'S3' | 'OSS';
+  storageProvider: StoreProvider;
   bucket: string;
   clusterName?: string;
 }

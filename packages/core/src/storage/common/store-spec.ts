@@ -1,18 +1,9 @@
 import { isAbsolute, resolve } from 'node:path';
+import { REMOTE_PROVIDER_NAMES, REMOTE_PROVIDERS, type RemoteProviderName } from '@etcd-ops/store-providers';
 import { z } from 'zod';
 import { hasPossiblePort } from '../../base/endpoint-port.ts';
 import { lazily } from '../../base/lazily.ts';
 import { isKeyPart, KEY_BYTES_MAX } from './key-rules.ts';
-
-export const STORE_PROVIDERS = ['Local', 'S3', 'OSS'] as const;
-export type StoreProvider = (typeof STORE_PROVIDERS)[number];
-
-/**
- * Where requests contain the bucket's name: `bucket.host/key`, `host/bucket/key`, or nowhere, because the host is a domain bound to the
- * bucket.
- */
-export const OSS_ADDRESSING = ['virtual', 'path', 'cname'] as const;
-export type OssAddressing = (typeof OSS_ADDRESSING)[number];
 
 /** The smallest part that S3 accepts; also the default of the older etcd-ops. */
 export const PART_BYTES_MIN = 5 * 1024 * 1024;
@@ -104,41 +95,30 @@ const localStoreSchema = lazily(() =>
   }),
 );
 
-const s3StoreSchema = lazily(() =>
-  z.strictObject({
-    provider: z.literal('S3'),
-    ...remoteFields(),
-    /**
-     * Uses `host/bucket/key` instead of `bucket.host/key`. Default: `bucket.host` for known clouds; for other servers, one request finds
-     * out.
-     */
-    forcePathStyle: z.boolean().exactOptional(),
-    /**
-     * Checksum sent with uploads in addition to the signature. `crc32`: S3 itself stores it. `md5`: Content-MD5, for servers that do not
-     * support the newest features of S3. Default: `crc32` for Amazon's own endpoints; elsewhere `md5` for small objects and the signed
-     * SHA-256 for parts.
-     */
-    checksums: z.enum(['crc32', 'md5', 'none']).exactOptional(),
-  }),
-);
+type OwnFields<Name extends RemoteProviderName> = ReturnType<(typeof REMOTE_PROVIDERS)[Name]['settings']>;
+type RemoteSchemas = {
+  [Name in RemoteProviderName]: z.ZodObject<
+    { provider: z.ZodLiteral<Name> } & Omit<ReturnType<typeof remoteFields>, keyof OwnFields<Name>> & OwnFields<Name>,
+    z.core.$strict
+  >;
+};
 
-const ossStoreSchema = lazily(() =>
-  z.strictObject({
-    provider: z.literal('OSS'),
-    ...remoteFields(),
-    /** Where requests contain the bucket's name. Default: before the host, or in the path if the endpoint is an IP address. */
-    addressing: z.enum(OSS_ADDRESSING).exactOptional(),
-  }),
-);
+function remoteStoreSchema(name: RemoteProviderName): RemoteSchemas[RemoteProviderName] {
+  const fields = { provider: z.literal(name), ...remoteFields(), ...REMOTE_PROVIDERS[name].settings(z) };
+  // The compiler does not see that the name and the settings belong to the same provider.
+  return z.strictObject(fields) as RemoteSchemas[RemoteProviderName];
+}
 
 /** Location of repositories, as configured. An unknown field is an error. Credentials are references only. */
 export const storeSpecSchema = lazily(() =>
-  z.discriminatedUnion('provider', [localStoreSchema(), s3StoreSchema(), ossStoreSchema()]),
+  z.discriminatedUnion('provider', [localStoreSchema(), ...REMOTE_PROVIDER_NAMES.map(remoteStoreSchema)]),
 );
 export type StoreSpec = z.infer<ReturnType<typeof storeSpecSchema>>;
-export type S3StoreSpec = z.infer<ReturnType<typeof s3StoreSchema>>;
-export type OssStoreSpec = z.infer<ReturnType<typeof ossStoreSchema>>;
-export type RemoteStoreSpec = S3StoreSpec | OssStoreSpec;
+export type SpecOf<Name extends RemoteProviderName> = z.infer<RemoteSchemas[Name]>;
+export type RemoteStoreSpec = Exclude<StoreSpec, { provider: 'Local' }>;
+export type S3StoreSpec = SpecOf<'S3'>;
+export type OssStoreSpec = SpecOf<'OSS'>;
+export type OssAddressing = NonNullable<OssStoreSpec['addressing']>;
 export type StoreCredentials = z.infer<ReturnType<typeof credentialsSchema>>;
 
 /** Returns the spec with its relative paths resolved from `directory`. */

@@ -1,0 +1,13 @@
+import type { CredentialPlace } from '../common/credential-files.ts';
+import type { RemoteBucket } from './remote-bucket.ts';
+
+/** The code of one provider. Its file loads the provider's library only in `open`. */
+export interface Adapter<Spec> {
+  /** Opens the bucket without sending a request to it. */
+  open(spec: Spec): Promise<RemoteBucket>;
+  /**
+   * Reads a folder or file of credentials as `open` would, and sends nothing.
+   * @throws EtcdOpsError STORE_CREDENTIALS naming what is missing or unreadable.
+   */
+  checkCredentials(place: CredentialPlace, spec: Spec): Promise<void>;
+}

@@ -1,0 +1,50 @@
+import type { RemoteProvider } from './remote-provider.ts';
+
+/** The one list of providers. Flags, locations, the schemas of files and messages, and the labels of metrics are derived from it. */
+export const REMOTE_PROVIDERS = {
+  S3: {
+    schemes: ['s3', 's3a', 's3n'],
+    variables: ['AWS_'],
+    settings: (z) => ({
+      /**
+       * Uses `host/bucket/key` instead of `bucket.host/key`. Default: `bucket.host` for known clouds; for other servers, one request finds
+       * out.
+       */
+      forcePathStyle: z.boolean().exactOptional(),
+      /**
+       * Checksum sent with uploads in addition to the signature. `crc32`: S3 itself stores it. `md5`: Content-MD5, for servers that do not
+       * support the newest features of S3. Default: `crc32` for Amazon's own endpoints; elsewhere `md5` for small objects and the signed
+       * SHA-256 for parts.
+       */
+      checksums: z.enum(['crc32', 'md5', 'none']).exactOptional(),
+    }),
+    flags: {
+      storeAddressing: { setting: 'forcePathStyle', values: { path: true, host: false } },
+      storeChecksums: { setting: 'checksums' },
+    },
+  },
+  OSS: {
+    schemes: ['oss'],
+    variables: ['ALICLOUD_', 'ALIBABA_CLOUD_', 'OSS_'],
+    settings: (z) => ({
+      /**
+       * Where requests contain the bucket's name: `bucket.host/key`, `host/bucket/key`, or nowhere, because the host is a domain bound to
+       * the bucket. Default: before the host, or in the path if the endpoint is an IP address.
+       */
+      addressing: z.enum(['virtual', 'path', 'cname']).exactOptional(),
+    }),
+    flags: { storeAddressing: { setting: 'addressing', values: { path: 'path', host: 'virtual', cname: 'cname' } } },
+  },
+} as const satisfies Record<string, RemoteProvider>;
+
+export type RemoteProviderName = keyof typeof REMOTE_PROVIDERS;
+export const REMOTE_PROVIDER_NAMES = Object.keys(REMOTE_PROVIDERS) as RemoteProviderName[];
+
+/** `Local` is a folder of this host: it has no settings, credentials or address. */
+export const STORE_PROVIDERS = ['Local', ...REMOTE_PROVIDER_NAMES] as const;
+export type StoreProvider = (typeof STORE_PROVIDERS)[number];
+
+/** Returns an entry in the form that all have, for code that serves any provider. */
+export function providerOf(name: RemoteProviderName): RemoteProvider {
+  return REMOTE_PROVIDERS[name];
+}
