@@ -1,9 +1,11 @@
 # shellcheck shell=sh
-# Takes Kubernetes and Helm from conda-forge for the tests. Sourced after bin/bootstrap.sh by bin/test and bin/chaos.
+# Takes Kubernetes, Helm and MinIO from conda-forge for the tests. Sourced after bin/bootstrap.sh by bin/test and bin/chaos.
 # Needs micromamba; without it, or without the channel, those tests are skipped with a reason.
 
 conda_kubernetes_version=1.34.3
 conda_helm_version=3.19.0
+conda_minio_version=2025.01.20.14.49.07
+conda_mc_version=2025.08.13.08.35.41
 
 # fetch_with_micromamba <name> <version> <packages> <programs>: the programs into .tools/built/<name>-<version>/bin. They need nothing else
 # of their environment. False, with the log, when it fails.
@@ -39,4 +41,10 @@ ensure_from_conda() {
 ensure_test_kubernetes() {
   ensure_from_conda kubernetes "$conda_kubernetes_version" 'kubernetes-server kubernetes-client' 'kube-apiserver kube-controller-manager kubectl'
   ensure_from_conda helm "$conda_helm_version" kubernetes-helm helm
+}
+
+# MinIO is an S3 server with versions, locks and policies. Its client mc creates the users.
+ensure_test_minio() {
+  ensure_from_conda minio "$conda_minio_version" minio-server minio
+  ensure_from_conda mc "$conda_mc_version" minio-client mc
 }

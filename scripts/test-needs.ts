@@ -12,6 +12,7 @@ const NEEDS = {
   shells: /\bfindShell\b/,
   browser: /\bopenBrowser\b/,
   kubernetes: /findBinary\(\s*'(?:kube-apiserver|helm)'/,
+  minio: /\bstartMinio\b/,
 } as const;
 export type Need = keyof typeof NEEDS;
 

@@ -16,6 +16,7 @@ export { freePorts } from './free-port.ts';
 export { spawnGuarded, type GuardedProcess } from './guarded-process.ts';
 export { SERVICE_NODE_FLAGS, serviceEnvironment } from './service-runtime.ts';
 export { initialClusterOf, planMembers, startEtcd, type LocalEtcd } from './start-etcd.ts';
+export { missingMinio, startMinio, type LocalMinio, type MinioUser } from './start-minio.ts';
 export { findVersitygw, startVersitygw, type LocalS3Gateway } from './start-versitygw.ts';
 export { tempDir, type TempDir } from './temp-dir.ts';
 export { QUIET_SCHEDULE, QUIET_VARIABLES, quietVariablesFor } from './quiet-schedule.ts';

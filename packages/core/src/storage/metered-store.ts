@@ -46,6 +46,7 @@ export function meteredStore(inner: ObjectStore, meter: StoreMeter): ObjectStore
     stat: async (key) => await timer.run('stat', async () => await inner.stat(key)),
     list: (prefix, options) => timer.iterate<ObjectInfo>('list', inner.list(prefix, options), () => 0),
     delete: async (keys) => await timer.run('delete', async () => await inner.delete(keys)),
+    versions: inner.versions,
   };
   addOptional(store, inner, timer);
   return store;
@@ -57,7 +58,10 @@ function addOptional(store: ObjectStore, inner: ObjectStore, timer: OperationTim
     store.sweepAbandoned = async (prefix, options) =>
       await timer.run('sweep', async () => (await inner.sweepAbandoned?.(prefix, options)) ?? 0);
   }
-  if (inner.objectLock !== undefined) store.objectLock = async (key) => await inner.objectLock?.(key);
+  if (inner.objectLock !== undefined) store.objectLock = async (key, version) => await inner.objectLock?.(key, version);
+  if (inner.extendLock !== undefined) {
+    store.extendLock = async (key, lock, version) => await inner.extendLock?.(key, lock, version);
+  }
   if (inner.bucketFacts !== undefined) {
     store.bucketFacts = async (options) => (await inner.bucketFacts?.(options)) ?? { unreadable: [] };
   }

@@ -8,6 +8,7 @@ export function folderView(store: ObjectStore, { shown, real }: { shown: string;
   const inside = (key: string): string => (key.startsWith(shown) ? real + key.slice(shown.length) : key);
   const outside = (key: string): string => (key.startsWith(real) ? shown + key.slice(real.length) : key);
   const info = (found: ObjectInfo): ObjectInfo => ({ ...found, key: outside(found.key) });
+  const { versions } = store;
   return {
     description: store.description,
     capabilities: store.capabilities,
@@ -25,7 +26,19 @@ export function folderView(store: ObjectStore, { shown, real }: { shown: string;
       for await (const found of store.list(inside(prefix), { ...options, ...from })) yield info(found);
     },
     delete: async (keys) => await store.delete(keys.map(inside)),
-    ...(store.objectLock === undefined ? {} : { objectLock: async (key) => await store.objectLock!(inside(key)) }),
+    ...(store.objectLock === undefined
+      ? {}
+      : { objectLock: async (key, version) => await store.objectLock!(inside(key), version) }),
+    ...(store.extendLock === undefined
+      ? {}
+      : { extendLock: async (key, lock, version) => await store.extendLock!(inside(key), lock, version) }),
+    versions: versions && {
+      async *list(prefix, options) {
+        for await (const found of versions.list(inside(prefix), options)) yield { ...found, key: outside(found.key) };
+      },
+      ofKey: async (key, options) => await versions.ofKey(inside(key), options),
+      stream: (key, versionId, options) => versions.stream(inside(key), versionId, options),
+    },
     ...(store.localPath === undefined ? {} : { localPath: (key) => store.localPath!(inside(key)) }),
     ...(store.close === undefined ? {} : { close: async () => await store.close!() }),
   };

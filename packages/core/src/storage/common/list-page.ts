@@ -57,7 +57,8 @@ export function wholeSeconds(timeMs: number): number {
   return Math.floor(timeMs / 1000) * 1000;
 }
 
-function element(text: string, name: string): string | undefined {
+/** Returns the text of the first element with this name. */
+export function element(text: string, name: string): string | undefined {
   const begin = text.indexOf(`<${name}>`);
   if (begin < 0) return undefined;
   const from = begin + name.length + 2;
@@ -70,7 +71,7 @@ export function decodeUrlName(name: string): string {
   return /[%+]/.test(name) ? decodeURIComponent(name.replaceAll('+', '%20')) : name;
 }
 
-function decodeEntities(text: string): string {
+export function decodeEntities(text: string): string {
   if (!text.includes('&')) return text;
   return text.replaceAll(ENTITY, (_, decimal?: string, hex?: string, word?: string) => {
     const known = word === undefined ? undefined : ENTITIES[word];

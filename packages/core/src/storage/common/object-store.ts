@@ -1,3 +1,5 @@
+import type { KeyHistory, ObjectVersion } from './object-versions.ts';
+
 export interface ObjectInfo {
   key: string;
   bytes: number;
@@ -44,6 +46,20 @@ export interface ObjectLock {
   /** `governance` can be lifted with a special permission; `compliance` cannot be lifted. */
   mode?: 'governance' | 'compliance';
   legalHold: boolean;
+  /** It follows from one policy for the whole bucket, and cannot be extended for this object alone. */
+  ofBucket?: boolean;
+}
+
+/** A later end for a lock. Azure and Google call the two modes unlocked and locked. */
+export interface LockExtension {
+  /** Milliseconds since the epoch, in whole seconds. */
+  retainUntilMs: number;
+  mode: 'governance' | 'compliance';
+}
+
+/** Names one version of an object; without an id, the current one. */
+export interface VersionChoice {
+  versionId?: string | undefined;
 }
 
 /** A rule by which the store itself deletes or moves objects, regardless of a cluster's retention policy. */
@@ -124,13 +140,34 @@ export interface ObjectStore {
    */
   sweepAbandoned?(prefix: string, options: SweepOptions): Promise<number>;
   /** Returns the store's protection of an object; undefined when there is none. Only with `capabilities.objectLock`. */
-  objectLock?(key: string): Promise<ObjectLock | undefined>;
+  objectLock?(key: string, version?: VersionChoice): Promise<ObjectLock | undefined>;
+  /**
+   * Locks an object until a later time, or for the first time. A bucket without locks of single objects refuses. Callers MUST NOT ask for
+   * an earlier time than the object has.
+   * @throws EtcdOpsError STORE_NOT_FOUND
+   */
+  extendLock?(key: string, lock: LockExtension, version?: VersionChoice): Promise<void>;
+  /** Present if the provider can keep versions, whether or not this bucket does. */
+  readonly versions?: StoreVersions | undefined;
   /** Reads the bucket's settings, for a check of the configuration. */
   bucketFacts?(options?: { signal?: AbortSignal }): Promise<BucketFacts>;
   /** Returns the path of an object that is an ordinary local file, so that a restore can clone it; undefined for remote stores. */
   localPath?(key: string): string | undefined;
   /** Closes idle connections. The store must not be used afterwards. */
   close?(): Promise<void>;
+}
+
+/** Access to the versions of a store. The keys are the store's. A bucket without versioning shows each object as its only version. */
+export interface StoreVersions {
+  /** Lists every key below `prefix` (empty or ending in `/`) that has a version, also deleted keys, in ascending key order. */
+  list(prefix: string, options?: { signal?: AbortSignal }): AsyncIterable<KeyHistory>;
+  /** Returns the versions of one key, oldest first; none if it never existed. */
+  ofKey(key: string, options?: { signal?: AbortSignal }): Promise<ObjectVersion[]>;
+  /**
+   * Streams a version, or a range of it.
+   * @throws EtcdOpsError STORE_NOT_FOUND when it is gone; LIMIT_EXCEEDED, before the first byte, for more than `bytesMax` bytes.
+   */
+  stream(key: string, versionId: string, options?: ReadOptions & { bytesMax?: number }): AsyncIterable<Buffer>;
 }
 
 export interface SweepOptions {

@@ -70,6 +70,7 @@ const CODE_OF_REASON: Readonly<Record<string, ErrorCode>> = {
   IllegalLocationConstraintException: 'STORE_NO_BUCKET',
   InvalidBucketName: 'STORE_NO_BUCKET',
   NoSuchKey: 'STORE_NOT_FOUND',
+  NoSuchVersion: 'STORE_NOT_FOUND',
   NoSuchUpload: 'STORE_NOT_FOUND',
   NotFound: 'STORE_NOT_FOUND',
   AccessDenied: 'STORE_DENIED',

@@ -13,6 +13,8 @@ export type RequestName =
   | 'abortUpload'
   | 'listUploads'
   | 'listParts'
+  | 'listVersions'
+  | 'extendLock'
   | 'bucketFacts';
 
 export const STORE_OPERATIONS = [

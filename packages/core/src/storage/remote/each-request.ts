@@ -39,6 +39,17 @@ export function aroundEachRequest(inner: RemoteBucket, around: AroundRequest): R
           objectLock: (key: string, options: RequestOptions) =>
             run('stat', options, async () => await inner.objectLock?.(key, options)),
         }),
+    ...(inner.extendLock === undefined
+      ? {}
+      : {
+          extendLock: (key, lock, options) => run('extendLock', options, () => inner.extendLock!(key, lock, options)),
+        }),
+    ...(inner.listVersionsPage === undefined
+      ? {}
+      : {
+          listVersionsPage: (prefix, options) =>
+            run('listVersions', options, () => inner.listVersionsPage!(prefix, options)),
+        }),
     ...(inner.bucketFacts === undefined
       ? {}
       : {

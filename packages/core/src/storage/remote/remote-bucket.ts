@@ -1,4 +1,5 @@
-import type { BucketFacts, ObjectInfo, ObjectLock } from '../common/object-store.ts';
+import type { BucketFacts, LockExtension, ObjectInfo, ObjectLock, VersionChoice } from '../common/object-store.ts';
+import type { ObjectVersion } from '../common/object-versions.ts';
 
 /** Limits of one kind of server. */
 export interface BucketLimits {
@@ -13,6 +14,10 @@ export interface BucketLimits {
 export interface RemoteObject extends ObjectInfo {
   /** Changes when the object is replaced. */
   etag: string;
+}
+
+export interface RemoteVersion extends ObjectVersion {
+  key: string;
 }
 
 /** The bytes [start, end) of an object, as returned by one request. */
@@ -62,6 +67,7 @@ export interface RequestOptions {
  * - Each call MUST send exactly one request: no retries, no paging, no splitting. Retries, parts, pages and key rules are handled outside
  *   the adapter.
  * - Keys are complete keys in the bucket. `prefix` is '' or ends in `/`.
+ * - `versionId` is passed only to an adapter that has `listVersionsPage`, and never names a delete marker.
  * - Errors MUST be EtcdOpsError with the codes of `store-failures.ts`, and `retriable` exactly when the same request may succeed later.
  */
 export interface RemoteBucket {
@@ -82,8 +88,12 @@ export interface RemoteBucket {
    * throws STORE_FAILED when the object has been replaced.
    * @throws EtcdOpsError STORE_NOT_FOUND
    */
-  read(key: string, range: RemoteRange, options: RequestOptions & { etag?: string }): Promise<RemoteRead>;
-  stat(key: string, options: RequestOptions): Promise<RemoteObject | undefined>;
+  read(
+    key: string,
+    range: RemoteRange,
+    options: RequestOptions & VersionChoice & { etag?: string },
+  ): Promise<RemoteRead>;
+  stat(key: string, options: RequestOptions & VersionChoice): Promise<RemoteObject | undefined>;
   /**
    * Lists one page in ascending byte order, of keys greater than `after`. `next` is set when there are further pages, and requests the
    * following one.
@@ -129,7 +139,21 @@ export interface RemoteBucket {
   ): Promise<{ partsMs: number[]; next?: string | undefined }>;
 
   /** Present if the service supports object lock. */
-  objectLock?(key: string, options: RequestOptions): Promise<ObjectLock | undefined>;
+  objectLock?(key: string, options: RequestOptions & VersionChoice): Promise<ObjectLock | undefined>;
+  /**
+   * Present if the service can lock single objects. Sets the end of the lock, and never asks to override an existing one.
+   * @throws EtcdOpsError STORE_NOT_FOUND
+   */
+  extendLock?(key: string, lock: LockExtension, options: RequestOptions & VersionChoice): Promise<void>;
+  /**
+   * Present if the service can keep versions. Lists one page of the versions and delete markers, current ones included, of all keys that
+   * begin with `prefix`, which here may be any text. The pages follow the order of the keys; within a page any order will do, except that of
+   * two versions of a key with the same `createdAtMs` the newer MUST come first. `next` requests the following page.
+   */
+  listVersionsPage?(
+    prefix: string,
+    options: RequestOptions & { next?: string | undefined },
+  ): Promise<{ versions: RemoteVersion[]; next?: string | undefined }>;
   bucketFacts?(options: RequestOptions): Promise<BucketFacts>;
   close(): void;
 }

@@ -1,6 +1,6 @@
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
 import { throwIfAborted } from '../common/local-errors.ts';
-import type { ReadOptions } from '../common/object-store.ts';
+import type { ReadOptions, VersionChoice } from '../common/object-store.ts';
 import type { RemoteBucket, RemoteRange, RemoteRead } from './remote-bucket.ts';
 import { storeFailure } from '../common/store-failures.ts';
 
@@ -14,11 +14,11 @@ const FRUITLESS_MAX = 5;
 export async function* readRange(
   bucket: RemoteBucket,
   key: string,
-  options: ReadOptions & { bytesMax?: number },
+  options: ReadOptions & VersionChoice & { bytesMax?: number },
 ): AsyncGenerator<Buffer> {
-  const { signal } = options;
+  const { signal, versionId } = options;
   const wanted = await rangeOf(bucket, key, options);
-  let read = await bucket.read(key, wanted, { signal });
+  let read = await bucket.read(key, wanted, { signal, versionId });
   const { etag } = read.object;
   const { end } = read;
   let position = read.start;
@@ -48,7 +48,7 @@ export async function* readRange(
     fruitless = position > from ? 0 : fruitless + 1;
     if (fruitless >= FRUITLESS_MAX) throw brokenOff(bucket, key, { position, end, failure });
     const rest = { from: position, to: end };
-    read = await bucket.read(key, rest, { signal, etag });
+    read = await bucket.read(key, rest, { signal, etag, versionId });
     assertRange(bucket, key, rest, read);
   }
 }
@@ -57,11 +57,11 @@ export async function* readRange(
 async function rangeOf(
   bucket: RemoteBucket,
   key: string,
-  { offset = 0, length, signal }: ReadOptions,
+  { offset = 0, length, signal, versionId }: ReadOptions & VersionChoice,
 ): Promise<RemoteRange> {
   if (offset >= 0) return length === undefined ? { from: offset } : { from: offset, to: offset + length };
   if (length === undefined) return { last: -offset };
-  const bytes = (await bucket.stat(key, { signal }))?.bytes ?? 0;
+  const bytes = (await bucket.stat(key, { signal, versionId }))?.bytes ?? 0;
   const from = Math.max(0, bytes + offset);
   return { from, to: from + length };
 }

@@ -6,13 +6,16 @@ import { ConditionalPuts } from './conditional-puts.ts';
 import { partBytesFor, uploadInParts } from './multipart-upload.ts';
 import type {
   BucketFacts,
+  LockExtension,
   ObjectInfo,
   ObjectLock,
   ObjectStore,
   ReadOptions,
   StoreCapabilities,
+  StoreVersions,
   StreamWriteOptions,
   SweepOptions,
+  VersionChoice,
   WriteOptions,
 } from '../common/object-store.ts';
 import { fileParts, withStreamParts, type PartReader } from '../common/part-reader.ts';
@@ -20,6 +23,7 @@ import type { DeleteFailure, RemoteBucket } from './remote-bucket.ts';
 import { listKeys } from './remote-list.ts';
 import { readRange } from './remote-read.ts';
 import { sweepUploads } from './remote-sweep.ts';
+import { remoteVersions } from './remote-versions.ts';
 
 const GET_BYTES_MAX_DEFAULT = 64 * 1024 * 1024;
 const DENIED_SHOWN_MAX = 3;
@@ -33,6 +37,7 @@ export interface RemoteStoreOptions {
 
 /** Implements ObjectStore on a remote bucket: adds key rules, ranges, parts and pages to its single requests. */
 export class RemoteStore implements ObjectStore {
+  readonly versions: StoreVersions | undefined;
   readonly #bucket: RemoteBucket;
   readonly #options: RemoteStoreOptions;
   readonly #conditionalPuts: ConditionalPuts;
@@ -42,6 +47,7 @@ export class RemoteStore implements ObjectStore {
     this.#bucket = bucket;
     this.#options = options;
     this.#conditionalPuts = new ConditionalPuts(bucket);
+    this.versions = bucket.listVersionsPage === undefined ? undefined : remoteVersions(bucket, options.prefix);
   }
 
   get description(): string {
@@ -134,8 +140,15 @@ export class RemoteStore implements ObjectStore {
     return await sweepUploads(this.#bucket, this.#options.prefix + prefix, options);
   }
 
-  async objectLock(key: string): Promise<ObjectLock | undefined> {
-    return await this.#bucket.objectLock?.(this.#enter('Reading', key), {});
+  async objectLock(key: string, version: VersionChoice = {}): Promise<ObjectLock | undefined> {
+    return await this.#bucket.objectLock?.(this.#enter('Reading', key), version);
+  }
+
+  async extendLock(key: string, lock: LockExtension, version: VersionChoice = {}): Promise<void> {
+    if (this.#bucket.extendLock === undefined) {
+      throw new EtcdOpsError('STORE_REFUSED', { message: `${this.description} cannot lock single objects` });
+    }
+    await this.#bucket.extendLock(this.#enter('Locking', key), lock, version);
   }
 
   async bucketFacts({ signal }: { signal?: AbortSignal } = {}): Promise<BucketFacts> {

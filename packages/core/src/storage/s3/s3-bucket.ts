@@ -13,7 +13,8 @@ import {
 } from '@aws-sdk/client-s3';
 import { Readable } from 'node:stream';
 import { EtcdOpsError } from '../../base/errors.ts';
-import type { BucketFacts, ObjectInfo, ObjectLock } from '../common/object-store.ts';
+import type { BucketFacts, LockExtension, ObjectInfo, ObjectLock, VersionChoice } from '../common/object-store.ts';
+import type { VersionPage } from '../common/version-page.ts';
 import type {
   BucketLimits,
   DeleteFailure,
@@ -32,6 +33,7 @@ import { S3Connection } from './s3-connection.ts';
 import { deleteMany, deleteOne } from './s3-deletions.ts';
 import { readListHere, sdkListPage } from './s3-list.ts';
 import { readS3Failure } from './s3-errors.ts';
+import { extendS3Lock, listS3Versions } from './s3-versions.ts';
 import type { Environment } from '../common/proxy-environment.ts';
 import { awsEnvironment } from './s3-env.ts';
 import type { S3StoreSpec } from '../common/store-spec.ts';
@@ -98,10 +100,14 @@ export class S3Bucket implements RemoteBucket {
     });
   }
 
-  async read(key: string, range: RemoteRange, options: RequestOptions & { etag?: string }): Promise<RemoteRead> {
+  async read(
+    key: string,
+    range: RemoteRange,
+    options: RequestOptions & VersionChoice & { etag?: string },
+  ): Promise<RemoteRead> {
     if ('to' in range && range.to !== undefined && range.to <= range.from) return await this.#readNothing(key, options);
     const command = new GetObjectCommand({
-      ...this.#at(key),
+      ...this.#at(key, options),
       Range: rangeHeader(range),
       ...(options.etag === undefined ? {} : { IfMatch: options.etag }),
     });
@@ -124,7 +130,7 @@ export class S3Bucket implements RemoteBucket {
     return { object: objectOf(key, answer, bytes), ...part, body, discard: stop };
   }
 
-  async stat(key: string, options: RequestOptions): Promise<RemoteObject | undefined> {
+  async stat(key: string, options: RequestOptions & VersionChoice): Promise<RemoteObject | undefined> {
     const found = await this.#head(key, options);
     return found === undefined ? undefined : objectOf(key, found, found.ContentLength ?? 0);
   }
@@ -244,9 +250,20 @@ export class S3Bucket implements RemoteBucket {
     return { partsMs, next: page.IsTruncated === true ? page.NextPartNumberMarker : undefined };
   }
 
-  async objectLock(key: string, options: RequestOptions): Promise<ObjectLock | undefined> {
+  async objectLock(key: string, options: RequestOptions & VersionChoice): Promise<ObjectLock | undefined> {
     const found = await this.#head(key, options);
     return found === undefined ? undefined : lockOf(found);
+  }
+
+  async extendLock(key: string, lock: LockExtension, options: RequestOptions & VersionChoice): Promise<void> {
+    await extendS3Lock(this.#connection, this.#at(key, options), lock, options);
+  }
+
+  async listVersionsPage(
+    prefix: string,
+    options: RequestOptions & { next?: string | undefined },
+  ): Promise<VersionPage> {
+    return await listS3Versions(this.#connection, { bucket: this.#spec.bucket, prefix }, options);
   }
 
   async bucketFacts(options: RequestOptions): Promise<BucketFacts> {
@@ -267,12 +284,12 @@ export class S3Bucket implements RemoteBucket {
     this.#connection.close();
   }
 
-  #at(key: string): { Bucket: string; Key: string } {
-    return { Bucket: this.#spec.bucket, Key: key };
+  #at(key: string, { versionId }: VersionChoice = {}): { Bucket: string; Key: string; VersionId?: string } {
+    return { Bucket: this.#spec.bucket, Key: key, ...(versionId === undefined ? {} : { VersionId: versionId }) };
   }
 
-  async #head(key: string, options: RequestOptions): Promise<HeadObjectCommandOutput | undefined> {
-    const command = new HeadObjectCommand(this.#at(key));
+  async #head(key: string, options: RequestOptions & VersionChoice): Promise<HeadObjectCommandOutput | undefined> {
+    const command = new HeadObjectCommand(this.#at(key, options));
     return await this.#connection.run(`Reading ${key}`, options, async (send) => {
       try {
         return await send((client, request) => client.send(command, request));
@@ -285,7 +302,7 @@ export class S3Bucket implements RemoteBucket {
   }
 
   /** The range contains no bytes, but the object must exist. */
-  async #readNothing(key: string, options: RequestOptions): Promise<RemoteRead> {
+  async #readNothing(key: string, options: RequestOptions & VersionChoice): Promise<RemoteRead> {
     const object = await this.stat(key, options);
     if (object === undefined) {
       throw new EtcdOpsError('STORE_NOT_FOUND', { message: `The object ${key} does not exist at ${this.description}` });

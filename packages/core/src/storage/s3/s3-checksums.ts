@@ -4,7 +4,7 @@ import type { S3Client } from '@aws-sdk/client-s3';
 /** Checksum sent with uploads and deletions in addition to the signature. */
 export type UploadChecksums = 'crc32' | 'md5' | 'md5-of-small' | 'none';
 
-const MD5_COMMANDS_SMALL = ['PutObjectCommand', 'DeleteObjectsCommand'];
+const MD5_COMMANDS_SMALL = ['PutObjectCommand', 'DeleteObjectsCommand', 'PutObjectRetentionCommand'];
 const MD5_COMMANDS = [...MD5_COMMANDS_SMALL, 'UploadPartCommand'];
 
 export function useChecksums(client: S3Client, checksums: UploadChecksums): void {

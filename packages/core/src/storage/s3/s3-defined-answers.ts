@@ -21,6 +21,8 @@ const DEFINED: Readonly<Record<string, DefinedAnswer>> = {
   GetObjectCommand: { status: [200, 206], headers: ['etag'], body: 'object' },
   HeadObjectCommand: { status: [200], headers: ['etag', 'content-length'], body: 'object' },
   ListObjectsV2Command: document('ListBucketResult'),
+  ListObjectVersionsCommand: document('ListVersionsResult'),
+  PutObjectRetentionCommand: { status: [200, 204], body: 'none' },
   DeleteObjectCommand: { status: [204], body: 'none' },
   DeleteObjectsCommand: document('DeleteResult'),
   CreateMultipartUploadCommand: document('InitiateMultipartUploadResult'),

@@ -1,0 +1,55 @@
+import { decodeEntities, decodeUrlName, element } from './list-page.ts';
+import type { ObjectVersion } from './object-versions.ts';
+import { WrongAnswer } from './wrong-answer.ts';
+
+export interface VersionPage {
+  versions: (ObjectVersion & { key: string })[];
+  /** Requests the next page. */
+  next?: string | undefined;
+}
+
+const ENTRY = /<(Version|DeleteMarker)(?:\s[^>]*)?>([^]*?)<\/\1>/g;
+
+/**
+ * Parses a page of ListObjectVersions, which S3 and OSS write alike. The libraries of both put versions and delete markers into separate
+ * lists, and so lose the order of those that have the same second.
+ * @throws WrongAnswer when it is not a list as these services write it.
+ */
+export function parseVersionPage(body: Buffer): VersionPage {
+  const text = body.toString('utf8');
+  const rest = text.replaceAll(ENTRY, '');
+  if (!rest.includes('</ListVersionsResult>')) throw new WrongAnswer('a list of versions without an end');
+  const decode = element(rest, 'EncodingType') === 'url' ? decodeUrlName : decodeEntities;
+  const versions = Array.from(text.matchAll(ENTRY), ([, kind, entry]) => parseEntry(entry!, kind!, decode));
+  if (element(rest, 'IsTruncated') !== 'true') return { versions };
+  const keyMarker = element(rest, 'NextKeyMarker') ?? '';
+  if (keyMarker === '') throw new WrongAnswer('a truncated list of versions without a marker');
+  // The key alone would skip the remaining versions of that key.
+  return { versions, next: JSON.stringify([decode(keyMarker), decode(element(rest, 'NextVersionIdMarker') ?? '')]) };
+}
+
+/** Returns the two markers that request the page `next`. */
+export function versionMarkers(next: string | undefined): { key?: string; versionId?: string } {
+  if (next === undefined) return {};
+  const [key, versionId] = JSON.parse(next) as [string, string];
+  return versionId === '' ? { key } : { key, versionId };
+}
+
+function parseEntry(text: string, kind: string, decode: (name: string) => string): VersionPage['versions'][number] {
+  const isDeleteMarker = kind === 'DeleteMarker';
+  const [name, tag] = [element(text, 'Key'), element(text, 'ETag') ?? ''];
+  const bytes = isDeleteMarker ? 0 : Number(element(text, 'Size'));
+  const createdAtMs = Date.parse(element(text, 'LastModified') ?? '');
+  if (name === undefined || !Number.isSafeInteger(bytes) || Number.isNaN(createdAtMs)) {
+    throw new WrongAnswer('a version without a name, size or time');
+  }
+  return {
+    key: decode(name),
+    versionId: decodeEntities(element(text, 'VersionId') ?? '') || 'null',
+    createdAtMs,
+    isCurrent: element(text, 'IsLatest') === 'true',
+    isDeleteMarker,
+    bytes,
+    ...(isDeleteMarker || tag === '' ? {} : { contentTag: decodeEntities(tag) }),
+  };
+}

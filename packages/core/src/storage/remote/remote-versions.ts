@@ -1,0 +1,78 @@
+import { EtcdOpsError } from '../../base/errors.ts';
+import { assertKey, assertPrefix, isKey } from '../common/key-rules.ts';
+import { throwIfAborted } from '../common/local-errors.ts';
+import type { StoreVersions } from '../common/object-store.ts';
+import type { KeyHistory, ObjectVersion } from '../common/object-versions.ts';
+import type { RemoteBucket, RemoteVersion } from './remote-bucket.ts';
+import { readRange } from './remote-read.ts';
+
+/** Builds the versions of a store, whose keys lie below `above`, from the pages of its bucket. */
+export function remoteVersions(bucket: RemoteBucket, above: string): StoreVersions {
+  return {
+    async *list(prefix, { signal } = {}) {
+      assertPrefix(prefix);
+      for await (const { key, versions } of listHistories(bucket, above + prefix, signal)) {
+        // Like `list` of objects, this skips what the store could not read by its key.
+        if (isKey(key.slice(above.length))) yield { key: key.slice(above.length), versions };
+      }
+    },
+    async ofKey(key, { signal } = {}) {
+      assertKey(key);
+      // A key sorts before all longer keys that begin with it.
+      for await (const first of listHistories(bucket, above + key, signal)) {
+        return first.key === above + key ? first.versions : [];
+      }
+      return [];
+    },
+    async *stream(key, versionId, options = {}) {
+      assertKey(key);
+      throwIfAborted(options.signal, 'Reading', key);
+      yield* readRange(bucket, above + key, { ...options, versionId });
+    },
+  };
+}
+
+/** The versions of one key may fill many pages, so the last key of a page waits for the next page. */
+async function* listHistories(
+  bucket: RemoteBucket,
+  prefix: string,
+  signal: AbortSignal | undefined,
+): AsyncGenerator<KeyHistory> {
+  let open: KeyHistory | undefined;
+  let next: string | undefined;
+  do {
+    throwIfAborted(signal, 'Listing', prefix);
+    const page = await bucket.listVersionsPage!(prefix, { next, signal });
+    if (page.next !== undefined && page.next === next) throw disorder(bucket, prefix, 'repeats a page');
+    for (const { key, ...version } of page.versions.toSorted(byKey)) {
+      if (open !== undefined && open.key !== key) {
+        if (byKey(open, { key }) > 0) throw disorder(bucket, prefix, 'is not in the order of the keys');
+        yield oldestFirst(open);
+        open = undefined;
+      }
+      (open ??= { key, versions: [] }).versions.push(version);
+    }
+    ({ next } = page);
+  } while (next !== undefined);
+  if (open !== undefined) yield oldestFirst(open);
+}
+
+/** Byte order of UTF-8, in which buckets list. */
+function byKey(left: Pick<RemoteVersion, 'key'>, right: Pick<RemoteVersion, 'key'>): number {
+  return left.key === right.key ? 0 : Buffer.compare(Buffer.from(left.key), Buffer.from(right.key));
+}
+
+/** Amazon S3 and OSS tell whole seconds. Within one, the listing has the newer version first, and the sort is stable. */
+function oldestFirst({ key, versions }: KeyHistory): KeyHistory {
+  const order = (left: ObjectVersion, right: ObjectVersion): number =>
+    left.createdAtMs - right.createdAtMs || Number(left.isCurrent) - Number(right.isCurrent);
+  return { key, versions: versions.toReversed().toSorted(order) };
+}
+
+/** A listing that passes for complete although it is not would show a wrong past. */
+function disorder(bucket: RemoteBucket, prefix: string, what: string): EtcdOpsError {
+  return new EtcdOpsError('STORE_REFUSED', {
+    message: `Listing the versions below ${prefix} failed at ${bucket.description}: the list ${what}`,
+    remedy: 'The store, or a proxy before it, must list versions page by page, in the order of their keys.',
+  });
+}

@@ -1,0 +1,53 @@
+import { ListObjectVersionsCommand, PutObjectRetentionCommand } from '@aws-sdk/client-s3';
+import type { LockExtension } from '../common/object-store.ts';
+import { parseVersionPage, versionMarkers, type VersionPage } from '../common/version-page.ts';
+import type { RequestOptions } from '../remote/remote-bucket.ts';
+import type { S3Connection } from './s3-connection.ts';
+import { readWhole, type WireResponse } from './s3-defined-answers.ts';
+
+/** Empty list that the SDK parses instead of the real one. */
+const EMPTY = Buffer.from('<?xml version="1.0" encoding="UTF-8"?><ListVersionsResult></ListVersionsResult>');
+
+/** Needs the permission s3:ListBucketVersions. Directory buckets have no versions. */
+export async function listS3Versions(
+  connection: S3Connection,
+  { bucket, prefix }: { bucket: string; prefix: string },
+  options: RequestOptions & { next?: string | undefined },
+): Promise<VersionPage> {
+  const { key: KeyMarker, versionId: VersionIdMarker } = versionMarkers(options.next);
+  const command = new ListObjectVersionsCommand({ Bucket: bucket, Prefix: prefix, KeyMarker, VersionIdMarker });
+  let body: Buffer = EMPTY;
+  command.middlewareStack.add(
+    (next) => async (args) => {
+      const result = await next(args);
+      const response = result.response as WireResponse;
+      if (response.statusCode !== 200) return result;
+      body = await readWhole(response);
+      // Anything else stays, to be refused as a wrong answer.
+      if (body.includes('<ListVersionsResult')) response.body = EMPTY;
+      return result;
+    },
+    // Placed closest to the network, before the SDK's own parser.
+    { step: 'deserialize', name: 'keepVersionList', priority: 'low' },
+  );
+  return await connection.request(`Listing the versions below ${prefix}`, options, async (client, request) => {
+    await client.send(command, request);
+    return parseVersionPage(body);
+  });
+}
+
+/** Needs the permission s3:PutObjectRetention. The request never asks to bypass a governance lock, so it cannot shorten one. */
+export async function extendS3Lock(
+  connection: S3Connection,
+  object: { Bucket: string; Key: string; VersionId?: string },
+  { retainUntilMs, mode }: LockExtension,
+  options: RequestOptions,
+): Promise<void> {
+  const command = new PutObjectRetentionCommand({
+    ...object,
+    Retention: { Mode: mode === 'compliance' ? 'COMPLIANCE' : 'GOVERNANCE', RetainUntilDate: new Date(retainUntilMs) },
+  });
+  await connection.request(`Extending the lock of ${object.Key}`, options, (client, request) =>
+    client.send(command, request),
+  );
+}
