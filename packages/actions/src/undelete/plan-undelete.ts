@@ -12,7 +12,7 @@ import { confirmationOf } from './confirm-plan.ts';
 import { describePast, type Past } from './read-past.ts';
 import type { TargetCluster } from './target-cluster.ts';
 import type { UndeletePlan } from './undelete-plan.ts';
-import { optionsOf, type UndeleteRequest } from './undelete-request.ts';
+import { LEASE_UNKNOWN_TTL_SECONDS, optionsOf, type UndeleteRequest } from './undelete-request.ts';
 import type { UndeleteResult } from './undelete-result.ts';
 
 export interface PlanContext {
@@ -50,11 +50,18 @@ export async function planUndelete(
     data,
   }));
   const isOther = head !== undefined && past.clusterIds.length > 0 && !past.clusterIds.includes(head.clusterId);
+  const isTtlGuessed = (lease: bigint): boolean =>
+    lease !== 0n && !past.leaseTtls.has(lease) && request.leaseUnknownTtlSeconds === undefined;
   const result: UndeleteResult = {
     ...describePast(past),
     ...(isOther ? { otherCluster: { backups: past.clusterIds[0]!, live: head.clusterId } } : {}),
     ...(plan.terminatingNamespaces.length === 0 ? {} : { terminating: plan.terminatingNamespaces }),
-    returns: steps.map((step) => ({ ...describeKey(step), action: step.action, orphaned: step.isOrphaned })),
+    returns: steps.map((step) => ({
+      ...describeKey(step),
+      action: step.action,
+      orphaned: step.isOrphaned,
+      ...(isTtlGuessed(step.lease) ? { guessedTtlSeconds: LEASE_UNKNOWN_TTL_SECONDS } : {}),
+    })),
     present: plan.present.length,
     leftOut: leftOut.map(({ reason, detail, ...one }) => ({
       ...describeKey(one),

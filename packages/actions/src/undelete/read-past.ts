@@ -215,7 +215,11 @@ class DeletedKeysReader {
   async undoUninstalls(deletion: Deletion, moment: Moment): Promise<void> {
     const { beforeHiddenUninstalls } = await loadDeletions();
     const timeOf = (revision: number) => this.#found.history.timeOf(revision);
-    await this.#addKeys(await beforeHiddenUninstalls(deletion, { keys: this.keys, moment, timeOf }));
+    const { registryPrefixes } = this.#found.selected;
+    const context = { keys: this.keys, moment, registryPrefixes, timeOf };
+    const { older, doubtful } = await beforeHiddenUninstalls(deletion, context);
+    await this.#addKeys(older);
+    for (const key of doubtful) this.keys.set(key, withRole(this.keys.get(key)!, 'doubtful'));
   }
 
   async #addWhole(revision: number, selection: PastSelection, role?: ReadPastKey['role']): Promise<void> {

@@ -9,8 +9,9 @@ export function isHarmless({ reason }: { reason: string }): boolean {
   return HARMLESS.has(reason);
 }
 
-/** Returns the keys and names that were asked for and are not back. */
+/** Returns the keys and names that were asked for and are not back as they were. */
 export function missingOf({
+  returns,
   leftOut,
   notFound = [],
   changedMeanwhile = [],
@@ -18,14 +19,16 @@ export function missingOf({
   changedAgain = [],
   claims = [],
 }: UndeleteResult): string[] {
-  return [
+  const keys = [
     ...leftOut.filter((one) => !isHarmless(one)).map(({ key }) => key),
     ...claims.filter(isDataLost).map(({ key }) => key),
     ...notFound,
     ...changedMeanwhile,
     ...vanished.filter(({ generated }) => generated !== true).map(({ key }) => key),
     ...changedAgain.map(({ key }) => key),
+    ...returns.filter(({ guessedTtlSeconds }) => guessedTtlSeconds !== undefined).map(({ key }) => key),
   ];
+  return [...new Set(keys)];
 }
 
 /** Returns the failure with which a run ends if something that was asked for is not back. */

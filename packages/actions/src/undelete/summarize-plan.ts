@@ -33,7 +33,7 @@ export async function summarizePlan(
   const groups = Map.groupBy(returns, ({ key, kind }) =>
     kind === undefined ? folderOf(key) : nameOf(key).split('/')[0]!,
   );
-  const changed = leftOut.filter(({ reason }) => reason === 'changed' || reason === 'recreated');
+  const changed = leftOut.filter(({ reason }) => ['changed', 'recreated', 'uninstalled'].includes(reason));
   const different = [...returns.filter(({ action }) => action !== 'create'), ...changed].slice(0, DIFFERENT_MAX);
   return {
     ...counts(returns),

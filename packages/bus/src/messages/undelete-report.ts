@@ -51,6 +51,9 @@ export const undeleteReportShape = {
       key: keyTextSchema,
       action: z.enum(['create', 'revert']).describe('create, or revert a key that was changed since'),
       orphaned: z.boolean().exactOptional().describe('without ownerReferences'),
+      guessedTtlSeconds: count
+        .exactOptional()
+        .describe('the TTL that it gets, if neither the backups nor the request know that of its lease'),
     }),
   ),
   present: count.exactOptional(),

@@ -81,9 +81,8 @@ export const undeleteCommand = defineCommand({
       zh: '原先绑定租约的 key：按原 TTL 绑定新租约，或不恢复',
     }),
     leaseUnknownTtl: duration({
-      default: '60s',
-      en: 'TTL of leases whose own is not in the backup',
-      zh: '备份中没有 TTL 的租约所用的 TTL',
+      en: 'TTL of leases whose own is not in the backup; without this flag they get 60s, and the exit code is 8',
+      zh: '备份中没有 TTL 的租约所用的 TTL；未指定时为 60s，且退出码为 8',
     }),
     wait: duration({
       default: '5m',

@@ -99,6 +99,7 @@ export async function renderPlan(result: UndeleteResult, style: ReportStyle): Pr
     [await renderMoment(result, style)],
     warnings,
     stepLines(returns, report),
+    guessedTtlLines(returns, report),
     harmlessLines(leftOut.filter(isHarmless), report),
     missingLines(
       leftOut.filter((one) => !isHarmless(one)),
@@ -120,10 +121,18 @@ export async function renderOutcome(result: UndeleteResult, style: ReportStyle):
     ...changedAgain.map(({ key }) => [fullNameOf(key), texts.changedAgain]),
     ...vanished.map(({ key, reason, detail }) => [fullNameOf(key), withDetail(texts.vanished[reason], detail)]),
   ];
+  const changed = leftOut.filter(({ reason }) => reason === 'changed').length;
   return paragraphs([
     [verified === undefined ? texts.written(written) : texts.verified(written, verified)],
     tableLines([texts.headings.key, texts.headings.because], rows, report),
+    changed === 0 ? [] : [texts.stayChanged(changed)],
   ]);
+}
+
+function guessedTtlLines(returns: UndeleteResult['returns'], { texts, fullNameOf }: Report): string[] {
+  const guessed = returns.filter(({ guessedTtlSeconds }) => guessedTtlSeconds !== undefined);
+  const [first] = guessed;
+  return first === undefined ? [] : [texts.guessedTtl(guessed.length, fullNameOf(first.key), first.guessedTtlSeconds!)];
 }
 
 function stepLines(returns: UndeleteResult['returns'], report: Report): string[] {

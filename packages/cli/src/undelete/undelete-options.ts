@@ -18,7 +18,7 @@ export interface UndeleteCommandOptions
   allowOtherCluster: boolean;
   showAll: boolean;
   leasedKeys: 'renew' | 'leave-out';
-  leaseUnknownTtl: number;
+  leaseUnknownTtl?: number;
   wait: number;
   output: 'table' | 'json' | 'yaml';
   writeUsername?: string;
@@ -32,7 +32,7 @@ export interface UndeleteCommandOptions
  */
 export function requestOf(options: UndeleteCommandOptions, words: readonly string[]): UndeleteRequest {
   const { namespace, kind, objectName, selector, registryPrefix, destination, leasedKeys } = options;
-  const { prefix } = options;
+  const { prefix, leaseUnknownTtl: ttlMs } = options;
   const keys = words.length === 0 ? undefined : [...words];
   if ([keys, prefix, namespace ?? kind ?? objectName ?? selector].filter((way) => way !== undefined).length !== 1) {
     throw ambiguous();
@@ -52,7 +52,7 @@ export function requestOf(options: UndeleteCommandOptions, words: readonly strin
     allowOtherCluster: options.allowOtherCluster || undefined,
     accept: options.accept?.map(riskOf),
     leasedKeys,
-    leaseUnknownTtlSeconds: Math.max(1, Math.ceil(options.leaseUnknownTtl / 1_000)),
+    leaseUnknownTtlSeconds: ttlMs === undefined ? undefined : Math.max(1, Math.ceil(ttlMs / 1_000)),
   } satisfies Record<Exclude<keyof UndeleteRequest, keyof MomentPoint>, unknown>;
   return { ...given(request), ...momentFields(options) };
 }

@@ -30,6 +30,10 @@ const EN = {
     `These are the backups of ANOTHER CLUSTER: they were taken of ${backups}, and the endpoints belong to ${live}.`,
   terminating: (names: string) =>
     `The namespace ${names} is still being deleted. This is the plan for when it is gone.`,
+  guessedTtl: (count: number, first: string, seconds: number) =>
+    `No backup has the TTL of the lease of ${first}${count > 1 ? ` and ${formatCount(count - 1)} more` : ''}. ${seconds} s is a guess; --lease-unknown-ttl names the right one.`,
+  stayChanged: (count: number) =>
+    `${keys(count)} with a newer value ${count === 1 ? 'was' : 'were'} NOT reverted; --overwrite does that.`,
   action: { create: 'undelete', revert: 'revert' },
   withoutOwner: ' (without its owner)',
   headings: {
@@ -59,6 +63,9 @@ const EN = {
     'encryption-key': '--encryption-config FILE checks the keys, and encrypts with the current one.',
     'owner-unknown':
       '--encryption-config FILE shows the owners of encrypted objects; or name them with --kind and --object-name.',
+    uninstalled: '--overwrite gives the record of a Helm release its old state.',
+    'release-unknown':
+      '--encryption-config FILE shows the state of a Helm release; or name a --time before `helm uninstall`.',
     'address-unknown': '--encryption-config FILE shows the addresses of encrypted services.',
   } as Partial<Record<LeftOutReason, string>>,
   accept: (risks: string) => `--accept ${risks} writes them at your own risk.`,
@@ -113,6 +120,9 @@ const ZH: typeof EN = {
   registry: (prefixes) => `Kubernetes 对象位于 ${prefixes} 之下。`,
   otherCluster: (backups, live) => `这些备份属于【另一个集群】：备份来自 ${backups}，而 endpoints 属于 ${live}。`,
   terminating: (names) => `命名空间 ${names} 仍在删除中。以下是删除完成后的计划。`,
+  guessedTtl: (count, first, seconds) =>
+    `备份中没有 ${first}${count > 1 ? ` 等 ${formatCount(count)} 个 key` : ''} 的租约 TTL。${seconds} 秒只是猜测；可用 --lease-unknown-ttl 指定正确的值。`,
+  stayChanged: (count) => `${formatCount(count)} 个 key 已有更新的值，【未】还原；--overwrite 可将其还原。`,
   action: { create: '找回', revert: '还原' },
   withoutOwner: '（去除属主）',
   headings: {
@@ -146,6 +156,8 @@ const ZH: typeof EN = {
     'no-namespace': '其命名空间不存在，备份中也没有',
     'no-definition': '其 CustomResourceDefinition 不存在',
     outside: '属于所选的 Helm release，但不属于任何命名空间',
+    uninstalled: '这条 Helm 记录表明该 release 已卸载',
+    'release-unknown': '加密使得无法判断这条 Helm 记录是否已标记为卸载',
     'no-owner': '其属主已不存在，Kubernetes 会将其删除',
     'encryption-key': '无法确认 API server 仍持有其加密密钥',
     'api-version': '无法确认 API server 仍能读取其 API 版本',
@@ -163,6 +175,9 @@ const ZH: typeof EN = {
     outside: 'Helm release 的这些对象可用 --kind 和 --object-name 找回。',
     'encryption-key': '--encryption-config FILE 可校验密钥，并用当前密钥重新加密。',
     'owner-unknown': '--encryption-config FILE 可读出加密对象的属主；也可用 --kind 和 --object-name 指定它们。',
+    uninstalled: '--overwrite 可让 Helm release 的记录恢复原状态。',
+    'release-unknown':
+      '--encryption-config FILE 可读出 Helm release 的状态；也可用 --time 指定 `helm uninstall` 之前的时刻。',
     'address-unknown': '--encryption-config FILE 可读出加密 Service 的地址。',
   },
   accept: (risks) => `--accept ${risks} 可强制写入，风险自负。`,

@@ -171,6 +171,8 @@ export const TEXTS_EN = {
     volume: 'existing claims and volumes are never overwritten',
     'no-definition': 'its CustomResourceDefinition does not exist',
     outside: 'part of a Helm release, but of no namespace',
+    uninstalled: 'this record of Helm says that the release is uninstalled',
+    'release-unknown': 'encryption hides whether Helm had marked this record as uninstalled',
     'owner-unknown': 'deleted soon afterwards; encryption hides whether it was a dependent',
     'address-unknown': 'a newer, encrypted service may use its address',
     busy: 'another writer keeps changing it',

@@ -1,4 +1,4 @@
-import { factsOf } from './object-facts.ts';
+import { factsOf, fieldAt, textIn } from './object-facts.ts';
 import type { ObjectLocation } from './object-key.ts';
 import type { StoredObject } from './stored-object.ts';
 
@@ -19,6 +19,29 @@ export function releaseRecordOf({ kind, namespace, name }: ObjectLocation): Rele
 
 /** `helm uninstall` marks the newest record before it deletes anything. With that mark, Helm neither lists nor upgrades the release. */
 export function isUninstalling(stored: StoredObject): boolean {
+  return statusOf(stored) === 'uninstalling';
+}
+
+/** `helm uninstall --keep-history` leaves the record in this state instead of deleting it. */
+export function isUninstalled(stored: StoredObject): boolean {
+  return statusOf(stored) === 'uninstalled';
+}
+
+function statusOf(stored: StoredObject): string {
   const labels = 'object' in stored ? factsOf(stored.object).labels : {};
-  return labels['owner'] === 'helm' && labels['status'] === 'uninstalling';
+  return labels['owner'] === 'helm' ? textIn(labels['status']) : '';
+}
+
+/** Returns the name of the release that installed an object, or ''. Source: helm/pkg/action/validate.go. */
+export function releaseNameOf(stored: StoredObject): string {
+  return annotation(stored, 'meta.helm.sh/release-name');
+}
+
+/** Whether `helm uninstall` creates the object. Hooks do not name their release. */
+export function isDeleteHook(stored: StoredObject): boolean {
+  return /\b(pre|post)-delete\b/.test(annotation(stored, 'helm.sh/hook'));
+}
+
+function annotation(stored: StoredObject, name: string): string {
+  return 'object' in stored ? textIn(fieldAt(stored.object, 'metadata', 'annotations', name)) : '';
 }

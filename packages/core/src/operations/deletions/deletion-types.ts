@@ -43,7 +43,7 @@ export interface HistorySegment {
 /** The end of one life of a key. */
 export interface Removal {
   key: string;
-  /** The revision that set the object's deletionTimestamp, otherwise that of the tombstone. */
+  /** The revision that set the object's deletionTimestamp or Helm's mark `uninstalling`, otherwise that of the tombstone. */
   began: Revision;
   /** Undefined while the object waits for finalizers. */
   ended: Revision | undefined;
@@ -61,6 +61,10 @@ export interface RemovedObject {
   ownerUids: readonly string[];
   /** Controllers remove such objects all the time. */
   isRoutine: boolean;
+  /** The Helm release that it is a part or a record of, as `<namespace>/<name>`. */
+  release?: string | undefined;
+  /** `helm uninstall` of any release may have removed it: it is a hook, or encrypted. */
+  fitsAnyRelease?: boolean | undefined;
 }
 
 /** The time by which a revision had been reached. */

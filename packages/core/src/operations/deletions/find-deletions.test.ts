@@ -233,6 +233,27 @@ describe.each(['/registry', '/k8s-prod', '/kubernetes.io'])('objects below %s', 
     expect(named!.hiddenDependents?.map(({ key }) => key)).toEqual([soon]);
   });
 
+  test('a Helm release goes from the mark in its record on, however slow its hooks are', async () => {
+    const [record, hook] = [at('secrets/shop/sh.helm.release.v1.news.v1'), at('jobs/shop/hook')];
+    const status = (value: string): Operation => object(record, { labels: { owner: 'helm', status: value } });
+    const find = await recorded([
+      ...shop,
+      [status('deployed'), object(web, { annotations: { 'meta.helm.sh/release-name': 'news' } })],
+      mark('accident'),
+      status('uninstalling'),
+      del(web),
+      del(set),
+      object(hook, { annotations: { 'helm.sh/hook': 'post-delete' } }),
+      'pause',
+      del(hook),
+      del(record),
+    ]);
+    expect(await find({ namespaces: ['shop'] })).toMatchObject({
+      shop: { at: 'accident', keys: [web, hook, set, record], earlier: [] },
+    });
+    expect(await find({ namespaces: ['shop'], kinds: ['secret'] })).toMatchObject({ shop: { dependents: [] } });
+  });
+
   test('a Pod that its controller replaces is no deletion', async () => {
     const find = await recorded([...shop, mark('accident'), del(secret), 'pause', 'full', del(pod)]);
     expect(await find({ namespaces: ['shop'] })).toMatchObject({ shop: { at: 'accident', keys: [secret] } });

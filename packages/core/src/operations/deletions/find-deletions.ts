@@ -11,7 +11,7 @@ import {
 } from './group-removals.ts';
 import { hiddenDependents } from './hidden-dependents.ts';
 import { readRemovals } from './read-removals.ts';
-import { RemovalCauses } from './removal-causes.ts';
+import { isReleaseRecord, RemovalCauses } from './removal-causes.ts';
 
 const EARLIER_MAX = 3;
 /** Each is a request to the live cluster. */
@@ -31,6 +31,7 @@ export interface FindOptions {
  *
  * - the keys of one transaction, or
  * - a Kubernetes object from its deletionTimestamp on, with all that went because of it, or
+ * - a Helm release from the mark in its record on, or
  * - several of these that follow each other closely (`DeletionBuilder.takes`).
  *
  * No command is behind the expiry of a lease or a controller's replacing of a Pod. These count only for keys that were named, and where
@@ -107,7 +108,8 @@ async function groupByTarget(removals: readonly Removal[], grouping: Grouping): 
     if (target !== undefined) append(byTarget, target, caused);
     else {
       others.push(caused);
-      for (const cause of chain) append(dependents, cause, removal);
+      // Helm's record owns nothing: who selects Secrets does not ask for the workloads of their release.
+      for (const cause of chain) if (!isReleaseRecord(cause)) append(dependents, cause, removal);
     }
   }
   const found = new Map<string, Found>();

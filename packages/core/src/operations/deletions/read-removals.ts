@@ -1,5 +1,7 @@
+import { isDeleteHook, isUninstalling, releaseNameOf, releaseRecordOf } from '../../formats/kubernetes/helm-release.ts';
 import { locateIn, type ObjectLocation } from '../../formats/kubernetes/object-key.ts';
 import { hasDeletionTimestamp, readLifecycle } from '../../formats/kubernetes/object-lifecycle.ts';
+import { readStoredObject } from '../../formats/kubernetes/read-stored-object.ts';
 import type { KeyValue } from '../../formats/mvcc/key-value.ts';
 import type { Revision } from '../../formats/rows/revision.ts';
 import type { DeletionScope, HistoryRow, HistorySegment, Removal, RemovedObject, VisitRow } from './deletion-types.ts';
@@ -158,7 +160,7 @@ class Lives {
         last: revision,
       });
     }
-    if (location !== undefined && hasDeletionTimestamp(value)) {
+    if (location !== undefined && isMarked(location, value)) {
       life.marked ??= revision;
       life.value ??= Buffer.from(value);
       return;
@@ -192,8 +194,18 @@ class Lives {
   }
 }
 
+function isMarked(location: ObjectLocation, value: Uint8Array): boolean {
+  if (hasDeletionTimestamp(value)) return true;
+  return releaseRecordOf(location) !== undefined && isUninstalling(readStoredObject(value));
+}
+
 function removedObject({ location, value }: Life): RemovedObject | undefined {
   if (location === undefined || value === undefined) return undefined;
   const { uid, ownerUids = [], hasController = false } = readLifecycle(value) ?? {};
-  return { location, uid, ownerUids, isRoutine: isRoutineObject(location, hasController) };
+  const object = { location, uid, ownerUids, isRoutine: isRoutineObject(location, hasController) };
+  const record = releaseRecordOf(location);
+  if (record !== undefined) return { ...object, release: record.release };
+  if (!value.includes('helm.sh/')) return { ...object, fitsAnyRelease: uid === undefined };
+  const stored = readStoredObject(value);
+  return { ...object, release: `${location.namespace}/${releaseNameOf(stored)}`, fitsAnyRelease: isDeleteHook(stored) };
 }

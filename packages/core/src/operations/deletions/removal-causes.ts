@@ -1,11 +1,13 @@
+import { releaseRecordOf } from '../../formats/kubernetes/helm-release.ts';
 import type { Removal } from './deletion-types.ts';
 import { containerKeys } from './read-removals.ts';
 
-/** Says why Kubernetes removed an object: its namespace, its definition or its owner was deleted. */
+/** Says why Kubernetes removed an object: its namespace, its definition or its owner was deleted, or its release uninstalled. */
 export class RemovalCauses {
   readonly #registryPrefixes: readonly string[];
   readonly #containers: Map<string, Removal[]>;
   readonly #owners: Map<string | undefined, Removal[]>;
+  readonly #releaseRecords: Map<string | undefined, Removal[]>;
   readonly #known = new Map<Removal, Removal | undefined>();
 
   constructor(removals: readonly Removal[], registryPrefixes: readonly string[]) {
@@ -13,6 +15,7 @@ export class RemovalCauses {
     this.#registryPrefixes = registryPrefixes;
     this.#containers = Map.groupBy(objects, ({ key }) => key);
     this.#owners = Map.groupBy(objects, ({ object }) => object?.uid);
+    this.#releaseRecords = Map.groupBy(objects.filter(isReleaseRecord), ({ object }) => object?.location.namespace);
   }
 
   /** Returns the causes of a removal, from the nearest to the one that a command asked for. Each began before the one before it. */
@@ -24,7 +27,9 @@ export class RemovalCauses {
 
   #causeOf(removal: Removal): Removal | undefined {
     if (removal.object === undefined) return undefined;
-    if (!this.#known.has(removal)) this.#known.set(removal, this.#containerOf(removal) ?? this.#ownerOf(removal));
+    if (!this.#known.has(removal)) {
+      this.#known.set(removal, this.#containerOf(removal) ?? this.#ownerOf(removal) ?? this.#uninstallOf(removal));
+    }
     return this.#known.get(removal);
   }
 
@@ -35,6 +40,17 @@ export class RemovalCauses {
       .find((container) => container.began < began && began < (container.ended ?? Infinity));
   }
 
+  /** Helm marks its record first and deletes it last, however long hooks and `--wait` take in between. */
+  #uninstallOf({ object, began }: Removal): Removal | undefined {
+    const { location, release, fitsAnyRelease = false } = object!;
+    return this.#releaseRecords
+      .get(location.namespace)
+      ?.find(
+        (record) =>
+          record.began < began && began < (record.ended ?? 0) && (fitsAnyRelease || record.object!.release === release),
+      );
+  }
+
   /** The garbage collector waits for the last owner. Undelete keeps uids, so an owner's removal counts only within the object's life. */
   #ownerOf({ object, began, created }: Removal): Removal | undefined {
     const owners = object!.ownerUids.map((uid) =>
@@ -43,4 +59,8 @@ export class RemovalCauses {
     if (!owners.every((owner) => owner !== undefined)) return undefined;
     return owners.toSorted((left, right) => right.began - left.began)[0];
   }
+}
+
+export function isReleaseRecord({ object }: Removal): boolean {
+  return object !== undefined && releaseRecordOf(object.location) !== undefined;
 }

@@ -1,8 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { cleanManifest, TOKEN_SECRET } from '../../formats/kubernetes/clean-manifest.ts';
 import { replaceContent } from '../../formats/kubernetes/edit-stored.ts';
+import { isUninstalled, isUninstalling, releaseRecordOf } from '../../formats/kubernetes/helm-release.ts';
 import { factsOf, fieldAt, isBeingDeleted, objectIn } from '../../formats/kubernetes/object-facts.ts';
-import type { JsonObject } from '../../formats/kubernetes/stored-object.ts';
+import type { JsonObject, StoredObject } from '../../formats/kubernetes/stored-object.ts';
 import { isCustom } from './definitions.ts';
 import { adopterOf } from './generated-objects.ts';
 import { openValue, plainValue, type PastObject } from './read-past.ts';
@@ -42,12 +43,19 @@ export function compareWithLive(past: PastObject, today: LiveKey, options: Undel
   if (past.role === 'implied') return 'present';
   if (isOpen && hasSameContent(past, { old, now, isRecreated, options })) return 'present';
   if (VOLUME_KINDS.has(kind)) return { reason: 'volume' };
-  if (!isRecreated) return overwrites ? { plain: plainValue(past) } : { reason: 'changed' };
+  if (!isRecreated) return overwrites ? { plain: plainValue(past) } : { reason: changeOf(past, live.stored) };
   if (!isOpen) return { reason: 'identity', detail: 'encrypted' };
   const obstacle = obstacleOf(kind, old, now);
   const plain = obstacle === undefined ? replaceContent(plainValue(live), plainValue(past)) : undefined;
   if (plain === undefined) return { reason: 'identity', detail: obstacle ?? 'apiVersion' };
   return overwrites ? { plain } : { reason: 'recreated' };
+}
+
+/** A release whose record was marked instead of deleted is not back, although the record exists. */
+function changeOf({ location }: PastObject, live: StoredObject): Refusal['reason'] {
+  if (releaseRecordOf(location) === undefined) return 'changed';
+  if (live.form === 'encrypted') return 'release-unknown';
+  return isUninstalling(live) || isUninstalled(live) ? 'uninstalled' : 'changed';
 }
 
 /** Returns the field that keeps the old content from being given to the new object. */

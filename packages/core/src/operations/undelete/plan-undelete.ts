@@ -101,6 +101,10 @@ class Planner {
   /** Judges an object on its own; its owners are checked afterwards. */
   #consider(past: PastObject): Wanted | undefined {
     const today = this.#containers.outlastingKey(past);
+    if (past.role === 'doubtful') {
+      if (today === undefined) this.#leaveOut(past, { reason: 'release-unknown' });
+      return undefined;
+    }
     if (past.role === 'outside' || past.role === 'suspected') {
       const made = isHistory(past.location)
         ? undefined

@@ -16,9 +16,10 @@ export interface OpenedValue {
  * - `implied`: it returns with a selected object if it is missing, and is never reverted.
  * - `outside`: it belongs to a selected Helm release, but to no namespace. It is reported if it is missing.
  * - `suspected`: it may have gone with a selected owner, but encryption hides that. It is reported if it is missing.
+ * - `doubtful`: an encrypted record of a Helm release that may say `uninstalling`. It is reported if it is missing.
  * - `context`: it tells something about a selected object.
  */
-export type PastRole = 'implied' | 'outside' | 'suspected' | 'context';
+export type PastRole = 'implied' | 'outside' | 'suspected' | 'doubtful' | 'context';
 
 /** A past key in the registry of an API server. */
 export interface PastObject extends PastKey, OpenedValue {

@@ -42,6 +42,8 @@ export const LEFT_OUT = {
   'no-definition': 'its CustomResourceDefinition does not exist',
   outside: 'it belongs to a selected Helm release, but to no namespace',
   'owner-unknown': 'it was deleted soon afterwards, and encryption hides whether it was a dependent',
+  uninstalled: 'this record of Helm says that the release is uninstalled',
+  'release-unknown': 'encryption hides whether this record of Helm says that the release is uninstalled',
   'no-owner': 'its owner no longer exists, so Kubernetes would delete it',
   'encryption-key': 'nothing shows that the API server still has its encryption key',
   'api-version': 'nothing shows that the API server still reads its API version',
