@@ -1,9 +1,13 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Random } from '@etcd-ops/test-kit';
-import type { ClusterState } from './cluster-state.ts';
+import { setTimeout as delay } from 'node:timers/promises';
+import { eventually, type Random } from '@etcd-ops/test-kit';
+import { PATIENCE, type ClusterState } from './cluster-state.ts';
 import type { DrillWorld } from './drill-world.ts';
 import { CONFIG_MAP, DEFINITIONS, DEPLOYMENT, SECRET, type Shop } from './shop.ts';
+
+/** Longer than the pauses within one deletion. */
+const HOOK_MS = 5_000;
 
 interface Scene {
   world: DrillWorld;
@@ -26,6 +30,20 @@ export interface Accident {
 async function deleteNamespace({ world, shop }: Scene): Promise<string[]> {
   await world.kubernetes.call('DELETE', `/api/v1/namespaces/${shop.namespace}`);
   return ['--namespace', shop.namespace];
+}
+
+async function installRelease({ world, shop, random }: Omit<Scene, 'before'>, hooks: readonly object[]): Promise<void> {
+  const chart = world.scratch.file(`chart-${shop.namespace}`);
+  const objects = [
+    { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'news' }, data: { a: 'b' } },
+    { apiVersion: 'v1', kind: 'Service', metadata: { name: 'news' }, spec: { ports: [{ port: 80 }] } },
+    { apiVersion: 'rbac.authorization.k8s.io/v1', kind: 'ClusterRole', metadata: { name: shop.namespace } },
+  ].slice(0, random.integer(2, 3));
+  const documents = [...objects, ...hooks].map((one) => JSON.stringify(one));
+  await mkdir(join(chart, 'templates'), { recursive: true });
+  await writeFile(join(chart, 'Chart.yaml'), 'apiVersion: v2\nname: news\nversion: 0.1.0\n');
+  await writeFile(join(chart, 'templates', 'all.yaml'), documents.join('\n---\n'));
+  await world.run('helm', 'install', 'news', chart, '--namespace', shop.namespace, '--disable-openapi-validation');
 }
 
 export const ACCIDENTS = {
@@ -68,20 +86,32 @@ export const ACCIDENTS = {
   },
   release: {
     excuses: ['outside'],
-    prepare: async ({ world, shop, random }) => {
-      const chart = world.scratch.file(`chart-${shop.namespace}`);
-      const objects = [
-        { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'news' }, data: { a: 'b' } },
-        { apiVersion: 'v1', kind: 'Service', metadata: { name: 'news' }, spec: { ports: [{ port: 80 }] } },
-        { apiVersion: 'rbac.authorization.k8s.io/v1', kind: 'ClusterRole', metadata: { name: shop.namespace } },
-      ].slice(0, random.integer(2, 3));
-      await mkdir(join(chart, 'templates'), { recursive: true });
-      await writeFile(join(chart, 'Chart.yaml'), 'apiVersion: v2\nname: news\nversion: 0.1.0\n');
-      await writeFile(join(chart, 'templates', 'all.yaml'), objects.map((one) => JSON.stringify(one)).join('\n---\n'));
-      await world.run('helm', 'install', 'news', chart, '--namespace', shop.namespace, '--disable-openapi-validation');
-    },
+    prepare: (scene) => installRelease(scene, []),
     happen: async ({ world, shop }) => {
       await world.run('helm', 'uninstall', 'news', '--namespace', shop.namespace);
+      return ['--namespace', shop.namespace];
+    },
+  },
+  /** `helm uninstall` pauses for a hook, before or after it deletes the objects. */
+  hook: {
+    excuses: ['outside'],
+    prepare: async (scene) => {
+      const annotations = {
+        'helm.sh/hook': scene.random.pick(['pre-delete', 'post-delete']),
+        'helm.sh/hook-delete-policy': scene.random.pick(['hook-succeeded', 'before-hook-creation']),
+      };
+      const spec = { restartPolicy: 'Never', containers: [{ name: 'main', image: 'none' }] };
+      await installRelease(scene, [{ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'hook', annotations }, spec }]);
+    },
+    happen: async ({ world, shop }) => {
+      const { call } = world.kubernetes;
+      const pod = `/api/v1/namespaces/${shop.namespace}/pods/hook`;
+      const runHook = async (): Promise<void> => {
+        await eventually(() => call('GET', pod), PATIENCE);
+        await delay(HOOK_MS);
+        await call('PUT', `${pod}/status`, { ...(await call('GET', pod)), status: { phase: 'Succeeded' } });
+      };
+      await Promise.all([world.run('helm', 'uninstall', 'news', '--namespace', shop.namespace), runHook()]);
       return ['--namespace', shop.namespace];
     },
   },

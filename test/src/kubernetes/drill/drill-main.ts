@@ -17,14 +17,22 @@ const rounds = Number(values.rounds);
 const seed = values.seed === undefined ? chaosSeed() : Number(values.seed);
 
 function worldOf(random: Random): WorldOptions {
+  const encrypted = random.pick([
+    [],
+    ['secrets'],
+    ['secrets'],
+    ['secrets', 'configmaps', 'widgets.drill.example'],
+    ['*.*'],
+  ]);
   return {
-    encrypted: random.pick([[], ['secrets'], ['secrets'], ['secrets', 'configmaps', 'widgets.drill.example'], ['*.*']]),
+    encrypted,
     cbor: random.fraction() < 0.3,
     registryPrefix: random.pick(['/registry', '/registry', '/k8s/prod']),
+    kms: encrypted.length > 0 && random.fraction() < 0.3,
   };
 }
 
-function roundsOf({ encrypted }: WorldOptions, random: Random): Round[] {
+function roundsOf({ encrypted, kms = false }: WorldOptions, random: Random): Round[] {
   const drawn = (Object.keys(ACCIDENTS) as AccidentName[]).map((accident) => ({ accident, place: random.fraction() }));
   // A rotation cannot rewrite the API server's own tables, which a wildcard encrypts, too.
   const rotates = encrypted.length > 0 && !encrypted.includes('*.*');
@@ -34,7 +42,7 @@ function roundsOf({ encrypted }: WorldOptions, random: Random): Round[] {
       seed: random.integer(1, 999_999),
       accident,
       rotation: rotates ? random.pick(['none', 'none', 'none', 'new-name', 'same-name'] as const) : 'none',
-      keys: encrypted.length === 0 ? 'none' : random.pick(['none', 'none', 'old', 'both', 'both'] as const),
+      keys: encrypted.length === 0 || kms ? 'none' : random.pick(['none', 'none', 'old', 'both', 'both'] as const),
     }));
 }
 

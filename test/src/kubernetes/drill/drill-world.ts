@@ -14,6 +14,7 @@ import { plainEnvironment } from '../../chaos/world/chaos-env.ts';
 import { runCli, type CliResult } from '../../failures/run-cli.ts';
 import { startKubernetes, type TestKubernetes } from '../start-kubernetes.ts';
 import { listCluster, PATIENCE, settledState, type ClusterState } from './cluster-state.ts';
+import { KmsPlugin } from './kms-plugin.ts';
 import { CUSTOM_KINDS, definitionOf, DEFINITIONS, HOLD } from './shop.ts';
 
 export const PROVIDERS = ['aescbc', 'aesgcm', 'secretbox'] as const;
@@ -21,6 +22,8 @@ export const PROVIDERS = ['aescbc', 'aesgcm', 'secretbox'] as const;
 export interface WorldOptions {
   /** The `resources` of the EncryptionConfiguration; empty: there is none. */
   encrypted: readonly string[];
+  /** Encrypts through a plugin of KMS v2, whose keys no file has. */
+  kms?: boolean;
   cbor: boolean;
   registryPrefix: string;
 }
@@ -37,6 +40,7 @@ export class DrillWorld implements AsyncDisposable {
   readonly scratch: TempDir;
   readonly #started = new AsyncDisposableStack();
   readonly #random: Random;
+  readonly #kms = new KmsPlugin();
   #kubernetes!: TestKubernetes;
   #key: Key;
 
@@ -69,6 +73,10 @@ export class DrillWorld implements AsyncDisposable {
 
   async #start(): Promise<void> {
     const { encrypted, cbor, registryPrefix } = this.options;
+    if (this.options.kms === true) {
+      await this.#kms.listen(this.scratch.file('kms'));
+      this.#started.use(this.#kms);
+    }
     await this.#configure([this.#key]);
     const flags = [
       `--etcd-prefix=${registryPrefix}`,
@@ -118,7 +126,11 @@ export class DrillWorld implements AsyncDisposable {
   }
 
   async #configure(keys: readonly Key[]): Promise<void> {
-    const providers = [...keys.map(({ provider, ...key }) => ({ [provider]: { keys: [key] } })), { identity: {} }];
+    // A KMS never gives two keys the same id.
+    this.#kms.keyIds = keys.map(({ name, secret }) => `${name}-${Buffer.from(secret, 'base64').toString('hex', 0, 4)}`);
+    const kms = { apiVersion: 'v2', name: 'vault', endpoint: `unix://${this.scratch.file('kms')}` };
+    const own = keys.map(({ provider, ...key }) => ({ [provider]: { keys: [key] } }));
+    const providers = [...(this.options.kms === true ? [{ kms }] : own), { identity: {} }];
     const resources = [{ resources: this.options.encrypted, providers }];
     const config = { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'EncryptionConfiguration', resources };
     await writeFile(this.encryptionConfig, JSON.stringify(config));

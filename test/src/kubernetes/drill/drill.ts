@@ -19,6 +19,7 @@ const KEY_EXCUSES = [
   'no-definition',
   'identity',
   'address-unknown',
+  'release-unknown',
 ];
 
 export interface Round {
