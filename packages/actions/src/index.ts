@@ -217,7 +217,7 @@ export { beforeDeleteInFile, planClusterRestore, type PlannedRestore } from './r
 export { type SayChange, settleChanges, type StateChanges, type WantedChanges } from './restore/restore-changes.ts';
 export type { RestoreBackups, RestoreContext, RestoreWish } from './restore/restore-request.ts';
 export { restorePlanSchema, restoreResultSchema } from './restore/restore-result.ts';
-export { settleMoment } from './restore/settle-moment.ts';
+export { deletedObjectsOf, settleMoment } from './restore/settle-moment.ts';
 export { snapshotDownloads } from './restore/snapshot-downloads.ts';
 export { FILE_CLUSTER, planSnapshotFile } from './restore/snapshot-file.ts';
 export type { AccountFiles } from './restore/owner.ts';

@@ -359,7 +359,7 @@ export type { ObjectLocation } from './formats/kubernetes/object-key.ts';
 export type { TargetStore } from './operations/undelete/target-store.ts';
 export { loadUndelete } from './operations/undelete/load-undelete.ts';
 export type { PastSelection } from './operations/undelete/collect-past.ts';
-export { terminatingNamespaces } from './operations/deletions/terminating-namespaces.ts';
+export { terminatingInPlan, terminatingNamespaces } from './operations/deletions/terminating-namespaces.ts';
 export { loadDeletions } from './operations/deletions/load-deletions.ts';
 export type { BackupHistory } from './operations/deletions/backup-history.ts';
 export {

@@ -36,6 +36,7 @@ describe('taskOfRequest', () => {
       { beforeDelete: '/p/', prefix: true, timeline: 2 },
       { kind: 'before-delete-prefix', prefix: '/p/', timeline: 2 },
     ],
+    [{ beforeDeleteNamespace: 'shop' }, { kind: 'before-delete-namespace', namespace: 'shop' }],
     [{ beforeDeletePrefix: '/p/' }, { kind: 'before-delete-prefix', prefix: '/p/' }],
   ])('converts %o to %o', (moment, to) => {
     expect(task({ dataDir: '/r/x', ...moment }).to).toEqual(to);

@@ -24,12 +24,29 @@ const OPTIONS = Object.keys(taskOptionsShape) as (keyof TaskOptions)[];
 
 type Moment = Pick<
   RestoreRequest,
-  'revision' | 'time' | 'snapshot' | 'beforeDelete' | 'prefix' | 'beforeDeletePrefix' | 'timeline' | 'allowOlder'
+  | 'revision'
+  | 'time'
+  | 'snapshot'
+  | 'beforeDelete'
+  | 'prefix'
+  | 'beforeDeletePrefix'
+  | 'beforeDeleteNamespace'
+  | 'timeline'
+  | 'allowOlder'
 >;
 
 /** @throws EtcdOpsError USAGE when more than one moment is named. */
 export function targetOfRequest(request: Moment): RestoreTarget {
-  const { revision, time, snapshot, beforeDelete, prefix, timeline, allowOlder } = request;
+  const {
+    revision,
+    time,
+    snapshot,
+    beforeDelete,
+    beforeDeleteNamespace: namespace,
+    prefix,
+    timeline,
+    allowOlder,
+  } = request;
   const below = request.beforeDeletePrefix ?? (prefix === true ? beforeDelete : undefined);
   const key = prefix === true ? undefined : beforeDelete;
   if (request.beforeDeletePrefix !== undefined && beforeDelete !== undefined) {
@@ -38,9 +55,9 @@ export function targetOfRequest(request: Moment): RestoreTarget {
   if (prefix !== undefined && beforeDelete === undefined) {
     throw usage('prefix says what beforeDelete means; name it, too');
   }
-  const named = [revision, time, snapshot, key, below].filter((value) => value !== undefined);
+  const named = [revision, time, snapshot, key, below, namespace].filter((value) => value !== undefined);
   if (named.length > 1) {
-    throw usage('Name one of revision, time, snapshot, beforeDelete and beforeDeletePrefix');
+    throw usage('Name one of revision, time, snapshot, beforeDelete, beforeDeletePrefix and beforeDeleteNamespace');
   }
   if (named.length > 0 && allowOlder === true) {
     throw usage('allowOlder applies only to the newest state: remove it, or the moment');
@@ -50,6 +67,7 @@ export function targetOfRequest(request: Moment): RestoreTarget {
   if (time !== undefined) return { kind: 'time', timeMs: Date.parse(time), ...onTimeline };
   if (key !== undefined) return { kind: 'before-delete', key, ...onTimeline };
   if (below !== undefined) return { kind: 'before-delete-prefix', prefix: below, ...onTimeline };
+  if (namespace !== undefined) return { kind: 'before-delete-namespace', namespace, ...onTimeline };
   if (snapshot === undefined) return { kind: 'latest', ...onTimeline };
   if (timeline !== undefined) throw usage('A snapshot already belongs to one timeline: remove the timeline');
   return { kind: 'snapshot', key: snapshot };

@@ -77,7 +77,7 @@ describe('undelete through every door', skipFor(reason), () => {
       ...['default', 'ops', 'shop'].map((name) => objectOf(`/kubernetes.io/namespaces/${name}`, 'Namespace')),
       objectOf('/kubernetes.io/configmaps/default/kept', 'ConfigMap'),
       objectOf('/openshift.io/routes/default/kept', 'Route'),
-      objectOf(SETTINGS, 'ConfigMap'),
+      objectOf(SETTINGS, 'ConfigMap', { labels: { app: 'web' } }),
       objectOf(ROUTE, 'Route'),
       objectOf(ORPHAN, 'ConfigMap', { ownerReferences: [gone] }),
       ...['a', 'b', 'edited', 'heartbeat'].map((name) => [`/app/${name}`, 'old'] as const),
@@ -180,14 +180,29 @@ describe('undelete through every door', skipFor(reason), () => {
       revision: whole,
       beforeDelete: { namespace: 'shop', keysBefore: 3, keysAfter: 0 },
     });
-    expect(await restore('late', '--revision', String(whole + 1))).toMatchObject({
-      warnings: expect.arrayContaining([expect.stringContaining('shop is Terminating')]),
-    });
+    for (const flags of [['--plan'], []]) {
+      expect(await restore('late', '--revision', String(whole + 1), ...flags)).toMatchObject({
+        warnings: expect.arrayContaining([expect.stringContaining('shop is Terminating')]),
+      });
+    }
     const moment = await consoles[0]!.ask('clusters/prod/moments?beforeDelete=/kubernetes.io/configmaps/shop/');
     expect(moment).toMatchObject({ revision: whole });
     for (const door of [repository, doors.nats]) {
       const object = ['-n', 'shop', '--kind', 'cm', '--object-name', 'settings', '--registry-prefix', '/kubernetes.io'];
       expect(await succeed(['get', ...object, '--before-delete', '--keys-only', ...door])).toContain(SETTINGS);
+      expect(
+        await succeed([
+          'get',
+          '-A',
+          '-l',
+          'app=web',
+          '--registry-prefix',
+          '/kubernetes.io',
+          '--before-delete',
+          '--keys-only',
+          ...door,
+        ]),
+      ).toContain(SETTINGS);
     }
   });
 
@@ -286,6 +301,19 @@ describe('undelete through every door', skipFor(reason), () => {
     await write([namespace]);
     expect(await command.result).toMatchObject({ exitCode: 0 });
     expect(await etcd.etcdctl('get', '--print-value-only', key)).toContain('"new"');
+  });
+
+  test('a TTL that no backup has is called a guess, and fails the command unless the user names it', async () => {
+    const lease = /^lease (\w+)/.exec(await etcd.etcdctl('lease', 'grant', '900'))![1]!;
+    await etcd.etcdctl('put', '/locks/one', 'v', '--lease', lease);
+    await etcd.etcdctl('lease', 'revoke', lease);
+    await backUp();
+    const undelete = ['undelete', '/locks/one', '--yes'];
+    expect((await plansOf(['/locks/one'])).returns).toMatchObject([{ guessedTtlSeconds: 60 }]);
+    const { exitCode, stdout } = await run([...undelete, ...doors.command]);
+    expect([exitCode, stdout]).toEqual([8, expect.stringContaining('60 s is a guess')]);
+    await write(['/locks/one']);
+    await succeed([...undelete, '--lease-unknown-ttl', '900s', ...doors.command]);
   });
 
   test('another cluster is written to only with a confirmation of its own', async () => {

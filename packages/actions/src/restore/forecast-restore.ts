@@ -30,18 +30,37 @@ export async function forecastRestore(
     skipHashCheck: wish.skipHashCheck ?? false,
     signal,
   };
+  const terminating = await terminatingWarnings(planned);
   const problems: Warning[] = [];
   for (const exact of isExact ? [{ scratchDir: tempDir }, undefined] : [undefined]) {
     try {
       const forecast = await planned.forecast?.({ ...options, exact });
       if (forecast === undefined) break;
       const { warnings, ...database } = forecast;
-      const expected = { expectedDbBytes: database.bytes, warnings: [...plan.warnings, ...warnings, ...problems] };
+      const expected = {
+        expectedDbBytes: database.bytes,
+        warnings: [...plan.warnings, ...warnings, ...terminating, ...problems],
+      };
       return { ...planned, plan: { ...plan, ...expected }, database };
     } catch (error) {
       if (!isEtcdOpsError(error) || error.code === 'CANCELLED' || error.code === 'USAGE') throw error;
       if (problems.length === 0) problems.push(new Warning('sizeUncertain', { problem: describeError(error) }));
     }
   }
-  return { ...planned, plan: { ...plan, warnings: [...plan.warnings, ...problems] }, database: undefined };
+  return {
+    ...planned,
+    plan: { ...plan, warnings: [...plan.warnings, ...terminating, ...problems] },
+    database: undefined,
+  };
+}
+
+/** The restore itself warns, too, and reports objects that cannot be read. */
+async function terminatingWarnings({ readTerminating }: PlannedRestore): Promise<Warning[]> {
+  try {
+    const names = (await readTerminating?.()) ?? [];
+    return names.length === 0 ? [] : [new Warning('namespacesTerminating', { names })];
+  } catch (error) {
+    if (!isEtcdOpsError(error) || error.code === 'CANCELLED') throw error;
+    return [];
+  }
 }

@@ -21,6 +21,7 @@ import {
   type RestorePlan,
   type RestoreTarget,
   type SafeBump,
+  terminatingInPlan,
   Warning,
 } from '@etcd-ops/core';
 import { adoptRepository } from './adopted-repository.ts';
@@ -46,6 +47,8 @@ interface Found extends AsyncDisposable {
   readSettings?: () => Promise<MemberSettings>;
   /** Absent for a plan by the names of objects alone. */
   forecast?(options: Omit<ForecastOptions, 'store' | 'plan'>): Promise<DatabaseForecast>;
+  /** Reads which Kubernetes namespaces are being deleted in that state; absent where `forecast` is. */
+  readTerminating?: () => Promise<string[]>;
   run(options: RunOptions): Promise<RestoreAroundReport>;
 }
 
@@ -93,6 +96,7 @@ async function inRepository(
     captured: inventory,
     readSettings: () => readClusterFacts(store, inventory, plan, { signal }),
     forecast: (options) => forecastDatabase({ ...options, store, inventory, identities, plan }),
+    readTerminating: () => terminatingInPlan(store, plan, { identities, signal }),
     run: (options) =>
       restoreAround({ ...options, store, inventory, identities, safeBump, restoreTo: fixed(restoreTo, plan) }),
     [Symbol.asyncDispose]: nothing,
@@ -137,6 +141,7 @@ async function inForeign(
       beforeDelete,
       captured,
       forecast: (options) => forecastDatabase({ ...options, store, inventory, plan }),
+      readTerminating: () => terminatingInPlan(store, plan, { signal }),
       run: async (options) => {
         const bump = { safeBump: safeBump && { captured } };
         const report = await restoreAround({
@@ -185,6 +190,7 @@ async function inFile(
     plan,
     beforeDelete,
     forecast: (options) => forecastDatabase({ ...options, store, plan, verify: false }),
+    readTerminating: () => terminatingInPlan(store, plan, { signal }),
     run: async ({ receipt, ...options }) => {
       const whole = { plan, damaged: [] };
       const signed = receipt && {

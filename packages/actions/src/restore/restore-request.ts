@@ -4,10 +4,9 @@ import type { WantedChanges } from './restore-changes.ts';
 
 type Options = Pick<RestoreTask, 'target' | 'allowOlder' | 'skipHashCheck' | 'maxFetchers'>;
 
-/** The moments of a task, and deletions of Kubernetes objects, which no task names. */
+/** The moments of a task, and the deletion of selected objects, which no task names. */
 export type WantedMoment =
   | RestoreTask['to']
-  | { kind: 'before-delete-namespace'; namespace: string; timeline?: number }
   | { kind: 'before-delete-objects'; objects: Partial<PastWords>; timeline?: number };
 
 /** What to restore, and what to change in it. The fields are those of `restoreTaskSchema`, which is the one schema of a restore. */

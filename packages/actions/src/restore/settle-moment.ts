@@ -4,8 +4,10 @@ import {
   type Identities,
   type Inventory,
   type ObjectStore,
+  type PastWords,
   type RestoreTarget as CoreTarget,
 } from '@etcd-ops/core';
+import type { KeysRequest } from '../selection/select-keys.ts';
 import type { WantedMoment } from './restore-request.ts';
 
 /** The requested moment, once the deletion that it refers to is found. */
@@ -31,4 +33,12 @@ export function isBeforeDelete(
   target: WantedMoment,
 ): target is Extract<WantedMoment, { kind: `before-delete${string}` }> {
   return target.kind.startsWith('before-delete');
+}
+
+/** Returns the objects whose deletion is meant. `labelled`: the keys that the request's selector has matched. */
+export function deletedObjectsOf(
+  request: KeysRequest & { labelled?: ReadonlySet<string> | undefined },
+): Partial<PastWords> {
+  const { namespace: namespaces, kind: kinds, objectName: names, labelled, registryPrefix } = request;
+  return { namespaces, kinds, names, labelled, ...(registryPrefix && { registryPrefixes: registryPrefix }) };
 }

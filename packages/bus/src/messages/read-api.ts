@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { keySchema } from './restore-target.ts';
+import { keySchema, namespaceSchema } from './restore-target.ts';
 import { isoTimeSchema, nameSchema, revisionSchema, timelineSchema } from './task-base.ts';
 import { warningsShape } from './warnings-shape.ts';
 
@@ -30,7 +30,7 @@ export const readMomentShape = {
   snapshot: z.string().min(1).max(1024).exactOptional(),
   beforeDelete: keySchema.exactOptional(),
   beforeDeletePrefix: keySchema.exactOptional(),
-  beforeDeleteNamespace: z.string().min(1).max(253).exactOptional(),
+  beforeDeleteNamespace: namespaceSchema.exactOptional(),
   timeline: timelineSchema.exactOptional(),
   allowOlder: z.boolean().exactOptional(),
   destination: nameSchema.exactOptional(),

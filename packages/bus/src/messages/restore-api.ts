@@ -1,7 +1,7 @@
 import { DURATION_PATTERN } from '@etcd-ops/core';
 import { z } from 'zod';
 import { restoreOptionsShape } from './restore-options.ts';
-import { keySchema, restoreTargetSchema } from './restore-target.ts';
+import { keySchema, namespaceSchema, restoreTargetSchema } from './restore-target.ts';
 import { isoTimeSchema, nameSchema, revisionSchema, timelineSchema } from './task-base.ts';
 
 /** Durations in the syntax of the flags: `10s`, `1m30s`. */
@@ -15,6 +15,7 @@ const momentShape = {
   beforeDelete: keySchema.exactOptional(),
   prefix: z.boolean().exactOptional(),
   beforeDeletePrefix: keySchema.exactOptional(),
+  beforeDeleteNamespace: namespaceSchema.exactOptional(),
   timeline: timelineSchema.exactOptional(),
 };
 

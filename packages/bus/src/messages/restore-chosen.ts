@@ -25,6 +25,7 @@ export const restoreChosenShape = {
     .object({
       key: z.string().exactOptional(),
       prefix: z.string().exactOptional(),
+      namespace: z.string().exactOptional(),
       timeline: timelineSchema,
       /** The last revision at which the key existed. */
       revision: revisionSchema,

@@ -5,6 +5,8 @@ const onTimeline = { timeline: timelineSchema.exactOptional() };
 /** etcd accepts keys of any length up to its request size limit. */
 export const keySchema = z.string().min(1).max(65_536);
 
+export const namespaceSchema = z.string().min(1).max(253);
+
 /** The state of a cluster to restore: the targets of planRestore, plus a deletion to search for first. */
 export const restoreTargetSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('latest'), ...onTimeline }),
@@ -17,5 +19,6 @@ export const restoreTargetSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('snapshot'), key: z.string().min(1).max(1024) }),
   z.strictObject({ kind: z.literal('before-delete'), key: keySchema, ...onTimeline }),
   z.strictObject({ kind: z.literal('before-delete-prefix'), prefix: keySchema, ...onTimeline }),
+  z.strictObject({ kind: z.literal('before-delete-namespace'), namespace: namespaceSchema, ...onTimeline }),
 ]);
 export type RestoreTarget = z.infer<typeof restoreTargetSchema>;

@@ -30,6 +30,7 @@ export function versionOfRestore(task: Omit<RestoreTask, 'version'>): RestoreTas
   const isNewMoment = to.kind.startsWith('before-delete') || (to.kind === 'latest' && to.timeline !== undefined);
   const changes = (Object.keys(CHANGES_SINCE) as (keyof RestoreChanges)[]).filter((name) => task[name] !== undefined);
   return Math.max(
+    to.kind === 'before-delete-namespace' ? 4 : 1,
     snapshotFile === true ? 3 : 1,
     isNewMoment || destination !== undefined ? 2 : 1,
     ...changes.map((name) => CHANGES_SINCE[name]),

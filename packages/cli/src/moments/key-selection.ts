@@ -1,4 +1,4 @@
-import { wrongKeys, type KeysRequest } from '@etcd-ops/actions';
+import { deletedObjectsOf, namesObjects, wrongKeys, type KeysRequest } from '@etcd-ops/actions';
 import type { MomentOptions } from '../options/moment-options.ts';
 
 export interface SelectionOptions {
@@ -13,7 +13,7 @@ export interface SelectionOptions {
  */
 export function withDeletion<Options extends Pick<MomentOptions, 'beforeDelete' | 'beforeDeletePrefix'>>(
   options: Options,
-  request: KeysRequest,
+  request: KeysRequest & { labelled?: ReadonlySet<string> | undefined },
 ): Options {
   const { key, end, fromKey, prefix } = request;
   const { beforeDelete, ...rest } = options;
@@ -21,14 +21,8 @@ export function withDeletion<Options extends Pick<MomentOptions, 'beforeDelete' 
   // `rest` has all required properties: the removed one is optional.
   if (key !== undefined && end === undefined && fromKey !== true) return { ...rest, beforeDelete: key } as Options;
   if (prefix !== undefined && prefix !== '') return { ...rest, beforeDeletePrefix: prefix } as Options;
-  const { namespace: namespaces, kind: kinds, objectName: names, registryPrefix } = request;
-  if ((namespaces ?? kinds ?? names) !== undefined && request.selector === undefined) {
-    const beforeDeleteObjects = {
-      namespaces,
-      kinds,
-      names,
-      ...(registryPrefix && { registryPrefixes: registryPrefix }),
-    };
+  if (namesObjects(request)) {
+    const beforeDeleteObjects = deletedObjectsOf(request);
     return { ...rest, beforeDeleteObjects } as Omit<Options, 'beforeDelete'> as Options;
   }
   throw wrongKeys({

@@ -73,7 +73,7 @@ async function readHere(given: GetOptions, words: readonly string[], context: So
   const request = requestOf(settled, { end: true });
   const labels = isBeforeDeletion ? { sources: [history!] } : {};
   const wanted = await wantedKeys(request, given, { sources: { moments: [moment], history }, labels });
-  const options = withDeletion({ ...settled.options, ...(wanted.kinds && { kind: wanted.kinds }) }, request);
+  const options = withDeletion(settled.options, { ...request, kind: wanted.kinds, labelled: wanted.labelled });
   return { source: selectedMoment(await open(options), wanted), request, requireFound: wanted.requireFound };
 }
 

@@ -16,6 +16,8 @@ import type { SettledWords, WordOptions } from './selection-words.ts';
 export interface WantedKeys extends KeySelection {
   /** The kinds of the request, with the short names of custom resources written out. */
   kinds: string[] | undefined;
+  /** The keys that its selector has matched. */
+  labelled: ReadonlySet<string> | undefined;
   /**
    * Call it after reading, and before saying that there is nothing.
    * @throws SelectionError for a key, object or namespace that is found nowhere.
@@ -65,6 +67,7 @@ export async function wantedKeys(
   return {
     ...named.selection,
     kinds: selected.objects?.kinds?.slice(),
+    labelled: selected.objects?.keys,
     requireFound: async (read) => {
       for (const note of await named.requireFound(sources, read)) say(note);
     },

@@ -16,7 +16,7 @@ import {
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { specOf } from '../accept-request.ts';
 import { targetOfRequest } from '../restore-request.ts';
-import { settleMoment, type RestoreWish } from '@etcd-ops/actions';
+import { deletedObjectsOf, settleMoment, type RestoreWish } from '@etcd-ops/actions';
 import type { OnProgress, OpenMoments, UsedMoment } from './open-moments.ts';
 
 /** What all reads of a restorer share. */
@@ -38,10 +38,9 @@ export interface ReadRepository {
 }
 
 export type MomentRequest = Omit<Parameters<typeof targetOfRequest>[0], 'prefix'> &
-  Pick<
-    GetRequest,
-    'beforeDeleteNamespace' | 'beforeDeleteSelected' | 'namespace' | 'kind' | 'objectName' | 'registryPrefix'
-  >;
+  Pick<GetRequest, 'beforeDeleteSelected' | 'namespace' | 'kind' | 'objectName' | 'registryPrefix'> & {
+    labelled?: ReadonlySet<string> | undefined;
+  };
 
 export async function openRepository(
   { cluster, destination }: { cluster: string; destination?: string },
@@ -68,18 +67,24 @@ export async function openRequested(
 
 /** @throws EtcdOpsError USAGE when more than one moment is named. */
 function momentOf(request: MomentRequest): RestoreWish['to'] {
-  const { revision, time, snapshot, beforeDelete, beforeDeletePrefix, timeline, allowOlder } = request;
-  const named = { revision, time, snapshot, beforeDelete, beforeDeletePrefix, timeline, allowOlder };
+  const { revision, time, snapshot, beforeDelete, beforeDeletePrefix, beforeDeleteNamespace, timeline, allowOlder } =
+    request;
+  const named = {
+    revision,
+    time,
+    snapshot,
+    beforeDelete,
+    beforeDeletePrefix,
+    beforeDeleteNamespace,
+    timeline,
+    allowOlder,
+  };
   const target = targetOfRequest(Object.fromEntries(Object.entries(named).filter(([, value]) => value !== undefined)));
-  const { beforeDeleteNamespace: namespace, beforeDeleteSelected } = request;
-  if ((namespace ?? beforeDeleteSelected) === undefined) return target;
-  if (target.kind !== 'latest' || (namespace !== undefined && beforeDeleteSelected === true)) {
+  if (request.beforeDeleteSelected === undefined) return target;
+  if (target.kind !== 'latest') {
     throw new EtcdOpsError('USAGE', { message: 'Name one moment: a revision, a time, a snapshot or one deletion' });
   }
-  if (namespace !== undefined) return { ...target, kind: 'before-delete-namespace', namespace };
-  const { namespace: namespaces, kind: kinds, objectName: names, registryPrefix } = request;
-  const objects = { namespaces, kinds, names, ...(registryPrefix && { registryPrefixes: registryPrefix }) };
-  return { ...target, kind: 'before-delete-objects', objects };
+  return { ...target, kind: 'before-delete-objects', objects: deletedObjectsOf(request) };
 }
 
 /** Opens a planned moment, or shares it with another read. */

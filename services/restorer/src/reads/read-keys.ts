@@ -7,8 +7,11 @@ import { requestedKeys } from './requested-keys.ts';
 /** Implements `etcdops.get`. */
 export async function* readKeys(request: GetRequest, context: ReadContext): AsyncGenerator<ReadPart, void, undefined> {
   const repository = await openRepository(request, context);
-  const keys = await requestedKeys(request, { repository, context, moments: [request] });
-  using used = await openRequested(repository, request, context);
+  // The moment before a deletion is known only after the selection.
+  const lookup = request.beforeDeleteSelected === true ? {} : { moments: [request] };
+  const keys = await requestedKeys(request, { repository, context, ...lookup });
+  const { kinds = request.kind, keys: labelled } = keys.objects ?? {};
+  using used = await openRequested(repository, { ...request, ...(kinds && { kind: [...kinds] }), labelled }, context);
   const moment = selectedMoment(used.moment, keys);
   yield { facts: { moment: describeMoment(moment.facts) } };
   const { keysOnly = false, countOnly = false, limit = Infinity } = request;

@@ -1,5 +1,5 @@
-import { momentSource, repositorySource, selectKeys, type KeysRequest } from '@etcd-ops/actions';
-import { EtcdOpsError, makeScratch, type KeySelection } from '@etcd-ops/core';
+import { momentSource, repositorySource, selectKeys, type KeysRequest, type SelectedKeys } from '@etcd-ops/actions';
+import { EtcdOpsError, makeScratch } from '@etcd-ops/core';
 import { openRequested, type MomentRequest, type ReadContext, type ReadRepository } from './read-context.ts';
 
 interface Lookup {
@@ -16,7 +16,7 @@ interface Lookup {
 export async function requestedKeys(
   request: KeysRequest,
   { repository, context, moments }: Lookup,
-): Promise<KeySelection> {
+): Promise<SelectedKeys> {
   await using opened = new AsyncDisposableStack();
   const needsData = (request.kind ?? request.selector) !== undefined;
   const scratchDir = needsData ? opened.use(await makeScratch(context.cache.directory)).path : undefined;

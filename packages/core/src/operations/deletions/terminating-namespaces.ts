@@ -1,25 +1,71 @@
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
+import type { Identities } from '../../formats/encryption/identities.ts';
 import { isStoredNamespace, NAMESPACE_KEY } from '../../formats/kubernetes/registry-prefixes.ts';
 import { scanKeyValue } from '../../formats/mvcc/key-value.ts';
 import { rowsAbove } from '../../formats/mvcc/rows-above.ts';
 import { REVISION_KEY_BYTES } from '../../formats/rows/revision.ts';
+import type { RowBlock } from '../../formats/rows/row-block.ts';
+import { openStoredDelta } from '../../repository/delta-source.ts';
+import type { RestorePlan } from '../../repository/plan-restore.ts';
+import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { prefixRange } from '../moments/moment.ts';
+import { isStoredPlain } from '../restore/fetch-full.ts';
+import { fileOfFull } from '../restore/rows-of-full.ts';
 
 /** Kubernetes creates its namespaces and roles first and seldom changes them, so they are among the oldest rows. */
 const PROBED_BYTES = 2 * 1024 ** 2;
+/** The most that a plan fetches of a full, and of deltas. */
+const PLAN_BYTES_MAX = 64 * 1024 ** 2;
 
 /** Returns the Kubernetes namespaces that are being deleted in a database. Reads only the first rows of one that is not of Kubernetes. */
 export async function terminatingNamespaces(path: string, signal?: AbortSignal): Promise<string[]> {
   using file = BoltFile.open(path);
-  if (!beginsWithObjects(file)) return [];
+  return beginsWithObjects(file) ? await terminatingIn(rowsAbove(file, 0), Infinity, signal) : [];
+}
+
+/**
+ * The same for a restore that is only planned. Of large backups it reads the newest deltas alone: Kubernetes writes to a namespace while it
+ * empties it, so only one that has been stuck for long is missed.
+ * @throws EtcdOpsError IDENTITY_MISSING, DamagedObjectError, STORE_FAILED, CANCELLED.
+ */
+export async function terminatingInPlan(
+  store: ObjectStore,
+  { full, deltas, revision }: RestorePlan,
+  options: { identities?: Identities | undefined; signal?: AbortSignal | undefined },
+): Promise<string[]> {
+  const { signal } = options;
+  let bytes = 0;
+  const newest = deltas.toReversed().filter((delta, index) => (bytes += delta.bytes) <= PLAN_BYTES_MAX || index === 0);
+  const isAtHand = isStoredPlain(full) && store.localPath?.(full.key) !== undefined;
+  const readsFull = isAtHand || full.manifest.plainBytes <= PLAN_BYTES_MAX;
+  await using fetched = readsFull ? await fileOfFull(store, full, options) : undefined;
+  using file = fetched && BoltFile.open(fetched.path);
+  const hasAllRows = file !== undefined && newest.length === deltas.length;
+  // The first full of a new cluster may be older than its first object.
+  if (file !== undefined && full.revision > 1 && !beginsWithObjects(file)) return [];
+  async function* rows(): AsyncGenerator<RowBlock> {
+    if (hasAllRows) yield* rowsAbove(file, 0);
+    for (const delta of newest.toReversed()) {
+      const opened = await openStoredDelta(store, delta, options);
+      yield* opened.rowBlocks({ fromRevision: full.revision + 1, toRevision: revision, signal });
+    }
+  }
+  return await terminatingIn(rows(), revision, signal);
+}
+
+async function terminatingIn(
+  rows: AsyncIterable<RowBlock> | Iterable<RowBlock>,
+  to: number,
+  signal: AbortSignal | undefined,
+): Promise<string[]> {
   // Loaded only now: the table of all kinds would slow down every other restore.
   const [{ hasDeletionTimestamp }, { visitRows }] = await Promise.all([
     import('../../formats/kubernetes/object-lifecycle.ts'),
     import('./stored-segments.ts'),
   ]);
   const names = new Map<string, string>();
-  const span = { range: prefixRange(Buffer.from('/')), after: 0, to: Infinity, signal };
-  await visitRows(rowsAbove(file, 0), span, ({ key, isTombstone, put }) => {
+  const span = { range: prefixRange(Buffer.from('/')), after: 0, to, signal };
+  await visitRows(rows, span, ({ key, isTombstone, put }) => {
     const name = key.includes('/namespaces/') ? NAMESPACE_KEY.exec(key)?.[2] : undefined;
     if (name === undefined) return;
     if (!isTombstone && isStoredNamespace(put().value) && hasDeletionTimestamp(put().value)) names.set(key, name);
