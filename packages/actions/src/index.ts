@@ -39,6 +39,7 @@ export {
   type VerdictResult,
 } from './health/health-result.ts';
 export { memberName, type ClusterFacts, type EndpointFacts } from './health/member-facts.ts';
+export { byUrgency, databaseBytes, isAlmostFull, judgeCluster, restorableMs } from './health/judge-cluster.ts';
 export { accessFailureOf, wayOutOf } from './health/need-facts.ts';
 export { MemberReader, readMembers, type HashMode } from './health/read-members.ts';
 export { hashed, sampleCluster, type SampleMember } from './health/testing/sample-members.ts';

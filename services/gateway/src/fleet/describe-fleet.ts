@@ -5,7 +5,7 @@ import { CLUSTER_STATES, type DescribedFailure, type Fleet, type FleetCluster } 
 import { nextTicks } from '@etcd-ops/schedules';
 import type { FailureDescription } from '../http/failure-description.ts';
 import type { FleetLinesAnswer } from './fleet-lines.ts';
-import { byUrgency, databaseBytes, isAlmostFull, judgeCluster, restorableMs } from './judge-cluster.ts';
+import { byUrgency, databaseBytes, isAlmostFull, judgeCluster, restorableMs } from '@etcd-ops/actions';
 
 interface Known {
   fromMs: number;
