@@ -19,6 +19,7 @@ catalog:
   '@grpc/grpc-js': 1.14.7
   '@headless-tree/core': 1.7.0
   '@headless-tree/react': 1.7.0
+  '@kubernetes/client-node': 2.0.2
   '@noble/ciphers': 2.4.0
   '@smithy/core': 3.41.0
   '@tanstack/react-query': 5.108.4

@@ -5,6 +5,7 @@ import { parse } from 'yaml';
 import { COMMANDS } from '@etcd-ops/cli';
 import { commandsPage } from './commands-page.ts';
 import { dashboardFiles } from './dashboards/dashboard-files.ts';
+import { definitionFiles } from './definition-files.ts';
 import { withFailureTables } from './failure-table.ts';
 import { logsPage } from './logs-page.ts';
 import { withMessageTables } from './messages-tables.ts';
@@ -29,6 +30,9 @@ for (const [name, text] of Object.entries(dashboardFiles())) {
   const path = join(ROOT, 'deploy', 'grafana', 'dashboards', name);
   // Formatting alone is no change, so the formatted file stays.
   if (!isDeepStrictEqual(JSON.parse(readFileSync(path, 'utf8')), JSON.parse(text))) writeFileSync(path, text);
+}
+for (const [name, text] of Object.entries(definitionFiles())) {
+  writeFileSync(join(ROOT, 'deploy', 'helm', 'etcd-ops', 'crds', name), text);
 }
 const alerts = parse(readFileSync(join(ROOT, 'deploy', 'prometheus', 'alerts.yml'), 'utf8')) as { groups: unknown[] };
 const rule = join(ROOT, 'deploy', 'kubernetes', 'prometheus-operator', 'prometheus-rule.yaml');

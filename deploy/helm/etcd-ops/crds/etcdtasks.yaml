@@ -1,0 +1,576 @@
+# Made by tools/docs/src/write-docs.ts from the schemas in services/operator/src/resources.
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: etcdtasks.etcd-ops.io
+  labels:
+    app.kubernetes.io/name: etcd-ops
+spec:
+  group: etcd-ops.io
+  scope: Namespaced
+  names:
+    kind: EtcdTask
+    plural: etcdtasks
+    singular: etcdtask
+    categories:
+      - etcd-ops
+  versions:
+    - name: v1alpha1
+      served: true
+      storage: true
+      subresources:
+        status: {}
+      additionalPrinterColumns:
+        - name: Backup
+          type: string
+          jsonPath: .spec.backupName
+        - name: Type
+          type: string
+          jsonPath: .status.type
+        - name: Phase
+          type: string
+          jsonPath: .status.phase
+        - name: Plan
+          type: string
+          jsonPath: .status.plan.id
+        - name: Progress
+          type: string
+          jsonPath: .status.progress
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Message
+          type: string
+          jsonPath: .status.message
+          priority: 1
+      schema:
+        openAPIV3Schema:
+          description: Something that is done once with an EtcdBackup. A task that writes to etcd waits for an approval.
+          type: object
+          required:
+            - spec
+          properties:
+            apiVersion:
+              type: string
+            kind:
+              type: string
+            metadata:
+              type: object
+            spec:
+              type: object
+              properties:
+                backupName:
+                  type: string
+                  maxLength: 253
+                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                  description: The EtcdBackup in this namespace.
+                snapshot:
+                  description: Takes a full snapshot now.
+                  type: object
+                  properties: {}
+                pin:
+                  description: Keeps a moment, whatever the retention says.
+                  type: object
+                  properties:
+                    reason:
+                      type: string
+                      minLength: 1
+                      maxLength: 500
+                      description: For those who find the pin later.
+                    at:
+                      description: "Default: the present."
+                      type: object
+                      properties:
+                        revision:
+                          type: integer
+                          minimum: 1
+                          maximum: 9007199254740991
+                          format: int64
+                        time:
+                          description: The last revision that is certain to be no later.
+                          type: string
+                          format: date-time
+                        beforeDelete:
+                          description: The last revision before the newest deletion of this key.
+                          type: string
+                          minLength: 1
+                          maxLength: 4096
+                        beforeDeletePrefix:
+                          description: The same for keys with this prefix.
+                          type: string
+                          minLength: 1
+                          maxLength: 4096
+                        timeline:
+                          description: "Default: the newest one."
+                          type: integer
+                          minimum: 1
+                          maximum: 9007199254740991
+                          format: int64
+                      x-kubernetes-validations:
+                        - rule: "((has(self.revision) ? 1 : 0) + (has(self.time) ? 1 : 0) + (has(self.beforeDelete) ? 1 : 0) + (has(self.beforeDeletePrefix) ? 1 : 0)) <= 1"
+                          message: name one moment
+                    until:
+                      description: "When the pin expires. Default: never."
+                      type: string
+                      format: date-time
+                  required:
+                    - reason
+                prove:
+                  description: Rebuilds what a restore would build, and compares it with the hashes of etcd.
+                  type: object
+                  properties:
+                    all:
+                      description: Proves all backups, and not only the newest chains.
+                      type: boolean
+                undelete:
+                  description: Writes deleted keys back into the running etcd.
+                  type: object
+                  properties:
+                    keys:
+                      description: Selects these keys.
+                      minItems: 1
+                      maxItems: 100
+                      type: array
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 4096
+                    prefix:
+                      description: Selects all keys with this prefix.
+                      type: string
+                      minLength: 1
+                      maxLength: 4096
+                    namespaces:
+                      description: Selects Kubernetes objects in these namespaces.
+                      minItems: 1
+                      maxItems: 100
+                      type: array
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 253
+                    kinds:
+                      description: Selects Kubernetes objects of these kinds.
+                      minItems: 1
+                      maxItems: 100
+                      type: array
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 253
+                    names:
+                      description: Selects Kubernetes objects with these names.
+                      minItems: 1
+                      maxItems: 100
+                      type: array
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 253
+                    registryPrefix:
+                      description: The API server's `--etcd-prefix`.
+                      type: string
+                      minLength: 1
+                      maxLength: 1024
+                    from:
+                      description: "Default: just before the newest deletion of what is selected."
+                      type: object
+                      properties:
+                        revision:
+                          type: integer
+                          minimum: 1
+                          maximum: 9007199254740991
+                          format: int64
+                        time:
+                          description: The last revision that is certain to be no later.
+                          type: string
+                          format: date-time
+                        beforeDelete:
+                          description: The last revision before the newest deletion of this key.
+                          type: string
+                          minLength: 1
+                          maxLength: 4096
+                        beforeDeletePrefix:
+                          description: The same for keys with this prefix.
+                          type: string
+                          minLength: 1
+                          maxLength: 4096
+                        timeline:
+                          description: "Default: the newest one."
+                          type: integer
+                          minimum: 1
+                          maximum: 9007199254740991
+                          format: int64
+                      x-kubernetes-validations:
+                        - rule: "((has(self.revision) ? 1 : 0) + (has(self.time) ? 1 : 0) + (has(self.beforeDelete) ? 1 : 0) + (has(self.beforeDeletePrefix) ? 1 : 0)) <= 1"
+                          message: name one moment
+                    overwrite:
+                      description: Also reverts keys that exist with another value.
+                      type: boolean
+                  x-kubernetes-validations:
+                    - rule: "((has(self.keys) ? 1 : 0) + (has(self.prefix) ? 1 : 0) + (has(self.namespaces) ? 1 : 0) + (has(self.kinds) ? 1 : 0) + (has(self.names) ? 1 : 0)) > 0"
+                      message: select keys, a prefix, namespaces, kinds or names
+                rollback:
+                  description: Makes a part of the running etcd equal to a past moment.
+                  type: object
+                  properties:
+                    keys:
+                      description: Selects these keys.
+                      minItems: 1
+                      maxItems: 100
+                      type: array
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 4096
+                    prefix:
+                      description: Selects all keys with this prefix.
+                      type: string
+                      minLength: 1
+                      maxLength: 4096
+                    namespaces:
+                      description: Selects Kubernetes objects in these namespaces.
+                      minItems: 1
+                      maxItems: 100
+                      type: array
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 253
+                    kinds:
+                      description: Selects Kubernetes objects of these kinds.
+                      minItems: 1
+                      maxItems: 100
+                      type: array
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 253
+                    names:
+                      description: Selects Kubernetes objects with these names.
+                      minItems: 1
+                      maxItems: 100
+                      type: array
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 253
+                    registryPrefix:
+                      description: The API server's `--etcd-prefix`.
+                      type: string
+                      minLength: 1
+                      maxLength: 1024
+                    to:
+                      type: object
+                      properties:
+                        revision:
+                          type: integer
+                          minimum: 1
+                          maximum: 9007199254740991
+                          format: int64
+                        time:
+                          description: The last revision that is certain to be no later.
+                          type: string
+                          format: date-time
+                        beforeDelete:
+                          description: The last revision before the newest deletion of this key.
+                          type: string
+                          minLength: 1
+                          maxLength: 4096
+                        beforeDeletePrefix:
+                          description: The same for keys with this prefix.
+                          type: string
+                          minLength: 1
+                          maxLength: 4096
+                        timeline:
+                          description: "Default: the newest one."
+                          type: integer
+                          minimum: 1
+                          maximum: 9007199254740991
+                          format: int64
+                      x-kubernetes-validations:
+                        - rule: "((has(self.revision) ? 1 : 0) + (has(self.time) ? 1 : 0) + (has(self.beforeDelete) ? 1 : 0) + (has(self.beforeDeletePrefix) ? 1 : 0)) <= 1"
+                          message: name one moment
+                  required:
+                    - to
+                  x-kubernetes-validations:
+                    - rule: "((has(self.keys) ? 1 : 0) + (has(self.prefix) ? 1 : 0) + (has(self.namespaces) ? 1 : 0) + (has(self.kinds) ? 1 : 0) + (has(self.names) ? 1 : 0)) > 0"
+                      message: select keys, a prefix, namespaces, kinds or names
+                    - rule: has(self.to.revision) || has(self.to.time) || has(self.to.beforeDelete) || has(self.to.beforeDeletePrefix)
+                      message: name the moment in to
+                restore:
+                  description: Stops a StatefulSet, and replaces the data of all its members.
+                  type: object
+                  properties:
+                    statefulSetName:
+                      type: string
+                      maxLength: 253
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                      description: The StatefulSet in this namespace that runs the etcd of the backup.
+                    to:
+                      description: "Default: the newest state when the plan is made."
+                      type: object
+                      properties:
+                        revision:
+                          type: integer
+                          minimum: 1
+                          maximum: 9007199254740991
+                          format: int64
+                        time:
+                          description: The last revision that is certain to be no later.
+                          type: string
+                          format: date-time
+                        beforeDelete:
+                          description: The last revision before the newest deletion of this key.
+                          type: string
+                          minLength: 1
+                          maxLength: 4096
+                        beforeDeletePrefix:
+                          description: The same for keys with this prefix.
+                          type: string
+                          minLength: 1
+                          maxLength: 4096
+                        timeline:
+                          description: "Default: the newest one."
+                          type: integer
+                          minimum: 1
+                          maximum: 9007199254740991
+                          format: int64
+                      x-kubernetes-validations:
+                        - rule: "((has(self.revision) ? 1 : 0) + (has(self.time) ? 1 : 0) + (has(self.beforeDelete) ? 1 : 0) + (has(self.beforeDeletePrefix) ? 1 : 0)) <= 1"
+                          message: name one moment
+                    replicas:
+                      description: "The number of members. Default: the replicas of the StatefulSet."
+                      type: integer
+                      minimum: 1
+                      maximum: 9
+                      format: int64
+                    container:
+                      description: "Default: the only container, or the one named `etcd`."
+                      type: string
+                      maxLength: 63
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                    dataDir:
+                      description: "etcd's data directory in its container. Default: from its flags or variables."
+                      type: string
+                      maxLength: 1024
+                      pattern: ^\/
+                    memberName:
+                      description: "The name of a member; `{pod}` is that of its pod. Default: from its flags or variables."
+                      type: string
+                      minLength: 1
+                      maxLength: 253
+                    peerUrl:
+                      description: "Where the other members reach a member, with `{pod}`. Default: from its flags or variables."
+                      type: string
+                      maxLength: 1024
+                      pattern: ^https?:\/\/[^\s,=]+$
+                  required:
+                    - statefulSetName
+              required:
+                - backupName
+              x-kubernetes-validations:
+                - rule: "((has(self.snapshot) ? 1 : 0) + (has(self.pin) ? 1 : 0) + (has(self.prove) ? 1 : 0) + (has(self.undelete) ? 1 : 0) + (has(self.rollback) ? 1 : 0) + (has(self.restore) ? 1 : 0)) == 1"
+                  message: name exactly one of snapshot, pin, prove, undelete, rollback, restore
+                - rule: self == oldSelf
+                  message: a task cannot be changed; create another one
+            status:
+              type: object
+              properties:
+                type:
+                  type: string
+                  enum:
+                    - snapshot
+                    - pin
+                    - prove
+                    - undelete
+                    - rollback
+                    - restore
+                phase:
+                  type: string
+                  enum:
+                    - Pending
+                    - AwaitingApproval
+                    - Running
+                    - Succeeded
+                    - Failed
+                message:
+                  type: string
+                plan:
+                  type: object
+                  properties:
+                    id:
+                      type: string
+                      description: The value of the annotation etcd-ops.io/approve that approves this plan.
+                    summary:
+                      type: string
+                    timeline:
+                      type: integer
+                      minimum: 1
+                      maximum: 9007199254740991
+                      format: int64
+                    revision:
+                      type: integer
+                      minimum: 0
+                      maximum: 9007199254740991
+                      format: int64
+                    changes:
+                      description: What will be done; of keys, the first 50. Never a value.
+                      type: array
+                      items:
+                        type: string
+                    warnings:
+                      type: array
+                      items:
+                        type: string
+                    pauseFirst:
+                      description: What must be paused before the approval.
+                      type: array
+                      items:
+                        type: string
+                    confirmation:
+                      description: Identifies the plan for the restorer.
+                      type: string
+                    statefulSetUid:
+                      type: string
+                    clusterToken:
+                      type: string
+                    members:
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          pod:
+                            type: string
+                          name:
+                            type: string
+                          peerUrls:
+                            type: array
+                            items:
+                              type: string
+                          data:
+                            type: object
+                            properties:
+                              path:
+                                type: string
+                              claim:
+                                type: string
+                              mountPath:
+                                type: string
+                              subPath:
+                                type: string
+                            required:
+                              - path
+                              - claim
+                              - mountPath
+                          wal:
+                            type: object
+                            properties:
+                              path:
+                                type: string
+                              claim:
+                                type: string
+                              mountPath:
+                                type: string
+                              subPath:
+                                type: string
+                            required:
+                              - path
+                              - claim
+                              - mountPath
+                        required:
+                          - pod
+                          - name
+                          - peerUrls
+                          - data
+                  required:
+                    - id
+                    - summary
+                step:
+                  description: The step of a restore. It continues here after an interruption.
+                  type: string
+                  enum:
+                    - Save
+                    - Stop
+                    - Fill
+                    - Swap
+                    - Start
+                    - Check
+                    - Undo
+                stepStartedAt:
+                  type: string
+                  format: date-time
+                progress:
+                  type: string
+                raisedRevision:
+                  description: The revision with which the restored etcd starts.
+                  type: integer
+                  minimum: 1
+                  maximum: 9007199254740991
+                  format: int64
+                result:
+                  type: object
+                  properties:
+                    timeline:
+                      type: integer
+                      minimum: 1
+                      maximum: 9007199254740991
+                      format: int64
+                    revision:
+                      type: integer
+                      minimum: 0
+                      maximum: 9007199254740991
+                      format: int64
+                    pin:
+                      description: The id of the pin that the task made.
+                      type: string
+                    keys:
+                      description: The number of keys that were written or deleted.
+                      type: integer
+                      minimum: 0
+                      maximum: 9007199254740991
+                      format: int64
+                startedAt:
+                  type: string
+                  format: date-time
+                finishedAt:
+                  type: string
+                  format: date-time
+                conditions:
+                  description: Planned, Complete and Failed.
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      type:
+                        type: string
+                      status:
+                        type: string
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      reason:
+                        type: string
+                      message:
+                        type: string
+                      lastTransitionTime:
+                        type: string
+                        format: date-time
+                      observedGeneration:
+                        type: integer
+                        minimum: 0
+                        maximum: 9007199254740991
+                        format: int64
+                    required:
+                      - type
+                      - status
+                      - reason
+                      - message
+                      - lastTransitionTime
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+          x-kubernetes-validations:
+            - rule: size(self.metadata.name) <= 63
+              message: the name has at most 63 characters

@@ -1,0 +1,64 @@
+import { z } from 'zod';
+import { BACKUPS } from './etcd-backup.ts';
+import { STORES } from './etcd-store.ts';
+import { TASKS } from './etcd-task.ts';
+import { GROUP, rules, VERSION, type Kind } from './fields.ts';
+
+/** With its namespace, the name must fit into that of a repository, and into a label. */
+const SHORT_NAME = rules(['size(self.metadata.name) <= 63', 'the name has at most 63 characters']);
+
+/** Returns the CustomResourceDefinitions by the names of their files. */
+export function resourceDefinitions(): Record<string, object> {
+  return Object.fromEntries([STORES, BACKUPS, TASKS].map((kind) => [`${kind.plural}.yaml`, definitionOf(kind)]));
+}
+
+function definitionOf({ kind, plural, description, spec, status, columns }: Kind): object {
+  const age = { name: 'Age', type: 'date', jsonPath: '.metadata.creationTimestamp' };
+  const openAPIV3Schema = {
+    description,
+    type: 'object',
+    required: ['spec'],
+    properties: {
+      apiVersion: { type: 'string' },
+      kind: { type: 'string' },
+      metadata: { type: 'object' },
+      spec: structuralSchema(spec),
+      status: structuralSchema(status),
+    },
+    ...SHORT_NAME,
+  };
+  const [usual, wide] = [undefined, 1].map((wanted) => columns.filter(({ priority }) => priority === wanted));
+  return {
+    apiVersion: 'apiextensions.k8s.io/v1',
+    kind: 'CustomResourceDefinition',
+    metadata: { name: `${plural}.${GROUP}`, labels: { 'app.kubernetes.io/name': 'etcd-ops' } },
+    spec: {
+      group: GROUP,
+      scope: 'Namespaced',
+      names: { kind, plural, singular: kind.toLowerCase(), categories: ['etcd-ops'] },
+      versions: [
+        {
+          name: VERSION,
+          served: true,
+          storage: true,
+          subresources: { status: {} },
+          additionalPrinterColumns: [...usual!, age, ...wide!],
+          schema: { openAPIV3Schema },
+        },
+      ],
+    },
+  };
+}
+
+/** Kubernetes takes a subset of OpenAPI 3.0 ("Specifying a structural schema" in its documentation). */
+function structuralSchema(schema: z.ZodType): object {
+  return z.toJSONSchema(schema, {
+    target: 'openapi-3.0',
+    io: 'input',
+    override: ({ jsonSchema }) => {
+      // The API server knows the format, and zod's pattern for it fills a screen.
+      if (jsonSchema.format === 'date-time') delete jsonSchema.pattern;
+      if (jsonSchema.type === 'integer') jsonSchema.format = 'int64';
+    },
+  });
+}

@@ -1,0 +1,12 @@
+import { resourceDefinitions } from '@etcd-ops/operator';
+import { stringify } from 'yaml';
+
+const HEAD = '# Made by tools/docs/src/write-docs.ts from the schemas in services/operator/src/resources.\n';
+
+/** Returns the files of deploy/helm/etcd-ops/crds by name. Helm reads YAML 1.1, in which more words than `true` need quotes. */
+export function definitionFiles(): Record<string, string> {
+  const options = { aliasDuplicateObjects: false, lineWidth: 0, version: '1.1' } as const;
+  return Object.fromEntries(
+    Object.entries(resourceDefinitions()).map(([name, definition]) => [name, HEAD + stringify(definition, options)]),
+  );
+}
