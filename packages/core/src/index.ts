@@ -11,7 +11,8 @@ export { describeError, EtcdOpsError, isEtcdOpsError, type FailureFacts } from '
 export { Yielder } from './base/yielding.ts';
 export { readPem, UnusablePemError, type PemUse } from './base/pem.ts';
 export { plainValue, readValue, type ValueForm } from './base/plain-value.ts';
-export { writeFileAtomic } from './base/atomic-file.ts';
+export { renameDurably, writeFileAtomic } from './base/atomic-file.ts';
+export { findLockHolder } from './operations/ensure/file-locks.ts';
 export { decodeLines, decodePassword, NotTextError, readBounded, TEXT_REMEDY } from './base/text-file.ts';
 export { BoltFile } from './formats/bolt/bolt-file.ts';
 export { BoltWriter } from './formats/bolt/bolt-writer.ts';
@@ -409,3 +410,4 @@ export {
 } from './operations/host-files/store-host-files.ts';
 export { writeHostFiles } from './operations/host-files/write-host-files.ts';
 export type { HostFilesEntry } from './repository/inventory.ts';
+export { readRetentionRecords } from './repository/read-retention-records.ts';

@@ -27,6 +27,8 @@ const IDLE_MS = 60_000;
 const RIGHTS_PERIOD_MS = 250;
 
 type Connect = (access: EtcdAccess) => Promise<EtcdCluster>;
+/** Returns the local file for a path of a spec, which may refer to a Secret. */
+type Locate = (path: string) => Promise<string>;
 
 /**
  * One connection per etcd cluster, shared by the whole process. After a change of access data, the next `borrow` makes a new one, and the
@@ -37,12 +39,14 @@ export class EtcdConnections implements AsyncDisposable {
   readonly #logger: Logger;
   readonly #connect: Connect;
   readonly #idleMs: number;
+  readonly #locate: Locate;
   /** By cluster: the access data whose rights were tried. */
   readonly #tried = new Map<string, string>();
   readonly #rightsPace = new Pace({ periodMs: RIGHTS_PERIOD_MS });
   readonly #closing = new AbortController();
 
-  constructor(options: { logger: Logger; connect?: Connect; idleMs?: number }) {
+  constructor(options: { logger: Logger; connect?: Connect; idleMs?: number; locate?: Locate }) {
+    this.#locate = options.locate ?? (async (path) => path);
     this.#logger = options.logger;
     this.#connect = options.connect ?? connectLazily;
     this.#idleMs = options.idleMs ?? IDLE_MS;
@@ -53,10 +57,10 @@ export class EtcdConnections implements AsyncDisposable {
    * @throws EtcdOpsError ETCD_* when no member can be reached; the next call tries again.
    */
   async borrow(spec: ClusterSpec, options: { signal?: AbortSignal } = {}): Promise<EtcdLoan> {
+    const access = await orCancelled(this.accessOf(spec), options.signal);
     if (this.#closing.signal.aborted) {
       throw new EtcdOpsError('CANCELLED', { message: 'The connections to etcd are closed' });
     }
-    const access = etcdAccess(spec);
     const fingerprint = JSON.stringify(access);
     let entry = this.#entries.get(spec.name);
     if (entry === undefined || entry.fingerprint !== fingerprint) {
@@ -88,6 +92,19 @@ export class EtcdConnections implements AsyncDisposable {
       void giveBack();
       throw error;
     }
+  }
+
+  /** Returns the access to a cluster, with the Secrets that it refers to as local files. @throws EtcdOpsError SECRET_UNREADABLE */
+  async accessOf(spec: ClusterSpec): Promise<EtcdAccess> {
+    const access = structuredClone(etcdAccess(spec));
+    const { tls = {}, auth, maintenanceAuth } = access;
+    for (const file of ['caFile', 'certFile', 'keyFile'] as const) {
+      if (tls[file] !== undefined) tls[file] = await this.#locate(tls[file]);
+    }
+    for (const user of [auth, maintenanceAuth]) {
+      if (user?.passwordFile !== undefined) user.passwordFile = await this.#locate(user.passwordFile);
+    }
+    return access;
   }
 
   /** Makes the next `borrow` open a new connection: after a wrong cluster, changed certificates, or a removed spec. */

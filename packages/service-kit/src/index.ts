@@ -4,7 +4,12 @@ export { runServices } from './run-services.ts';
 export { runMain } from './run-main.ts';
 export { type ConnectAs } from './connect-buses.ts';
 export { listenForSignals } from './signals.ts';
-export { createContextMetrics, createServiceContext, type ServiceContext } from './service-context.ts';
+export {
+  createContextMetrics,
+  createServiceContext,
+  withLocalCredentials,
+  type ServiceContext,
+} from './service-context.ts';
 export { type LogLevel } from './config/base-settings.ts';
 export { environmentName } from './config/load-config.ts';
 export { loadServiceConfig } from './config/load-config.ts';
@@ -37,3 +42,7 @@ export { whenAborted } from './when-aborted.ts';
 export { joinServices } from './join-services.ts';
 export { writerFacts } from './writer-facts.ts';
 export { packingOf } from './packing-of.ts';
+export { isKubernetesError, KubernetesApi, KubernetesError } from './kubernetes/kubernetes-api.ts';
+export { readSecret, type Secret } from './kubernetes/secret-files.ts';
+export { parseSecretPath, secretPath, secretsOf, type SecretUse } from './kubernetes/secret-reference.ts';
+export { backupOfCluster, clusterOfBackup, NAMESPACE_LABEL, writerSecretOf } from './kubernetes/declared-cluster.ts';

@@ -113,9 +113,10 @@ async function runProcess(options: ProcessOptions): Promise<void> {
   });
   await using buses = await connectBuses(common, { name, logger, redaction, signal });
   const { bus, ops } = buses;
-  const { stateDir, spoolDir } = common;
+  const { stateDir, spoolDir, secretsDir, secretsRefreshMs } = common;
+  const places = { stateDir, spoolDir, secretsDir, secretsRefreshMs };
   await using context = await orCancelled(
-    retry(() => createServiceContext({ bus, ops, logger, metrics, stateDir, spoolDir, readsClusters }), {
+    retry(() => createServiceContext({ bus, ops, logger, metrics, readsClusters, ...places }), {
       signal,
       onRetry: ({ error, delayMs }) => logger.warn({ error, delayMs }, 'Waiting for the cluster specs'),
     }),

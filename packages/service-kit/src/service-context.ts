@@ -5,6 +5,7 @@ import { busSpecSource } from './bus-spec-source.ts';
 import { ClusterRegistry, type SpecSource } from './cluster-registry.ts';
 import { systemClock, type Clock } from './clock.ts';
 import { EtcdConnections } from './etcd-connections.ts';
+import { SecretFiles } from './kubernetes/secret-files.ts';
 import type { Logger } from './logger.ts';
 import type { Metrics } from './metrics.ts';
 import { StoreConnections } from './store-connections.ts';
@@ -21,6 +22,8 @@ export interface ServiceContext extends AsyncDisposable {
   readonly clusters: ClusterRegistry;
   readonly etcd: EtcdConnections;
   readonly openStore: (spec: ClusterSpec['store']) => Promise<ObjectStore>;
+  /** The Secrets of Kubernetes that specs refer to. `etcd` and `openStore` read theirs by themselves. */
+  readonly secrets: SecretFiles;
   /** Data that must survive the process. */
   readonly stateDir: string;
   /** Temporary files of transfers. */
@@ -35,6 +38,9 @@ export interface ServiceContextOptions {
   metrics: Metrics;
   stateDir: string;
   spoolDir: string;
+  /** Where Secrets of Kubernetes are kept as files. Absent: specs that refer to one cannot be used. */
+  secretsDir?: string | undefined;
+  secretsRefreshMs?: number;
   clock?: Clock;
   /** False: the context has no clusters. Default: true. */
   readsClusters?: boolean;
@@ -65,7 +71,14 @@ export async function createServiceContext(options: ServiceContextOptions): Prom
   await clusters.refresh();
   const stop = new AbortController();
   const following = clusters.run(stop.signal);
-  const etcd = new EtcdConnections({ logger });
+  const secrets = new SecretFiles({
+    directory: options.secretsDir,
+    refreshMs: options.secretsRefreshMs,
+    logger,
+    clock,
+  });
+  const refreshing = secrets.run(() => clusters.all(), stop.signal);
+  const etcd = new EtcdConnections({ logger, locate: (path) => secrets.resolve(path) });
   const stores = new StoreConnections({ metrics, clock });
   const unsubscribe = clusters.subscribe((change) => {
     if (change.kind === 'removed') etcd.forget(change.spec.name);
@@ -79,7 +92,8 @@ export async function createServiceContext(options: ServiceContextOptions): Prom
     clock,
     clusters,
     etcd,
-    openStore: async (spec) => await stores.open(spec),
+    openStore: async (spec) => await stores.open(await withLocalCredentials(spec, secrets)),
+    secrets,
     stateDir: options.stateDir,
     spoolDir: options.spoolDir,
     async [Symbol.asyncDispose]() {
@@ -89,8 +103,20 @@ export async function createServiceContext(options: ServiceContextOptions): Prom
       await following;
       await etcd.close();
       await stores.close();
+      await refreshing;
+      await secrets[Symbol.asyncDispose]();
     },
   };
+}
+
+/** Returns the spec of a store with the Secret that it refers to as a local folder. @throws EtcdOpsError SECRET_UNREADABLE */
+export async function withLocalCredentials(
+  spec: ClusterSpec['store'],
+  secrets: SecretFiles,
+  options: { isFresh?: boolean } = {},
+): Promise<ClusterSpec['store']> {
+  if (spec.provider === 'Local' || spec.credentials?.directory === undefined) return spec;
+  return { ...spec, credentials: { directory: await secrets.resolve(spec.credentials.directory, options) } };
 }
 
 /** Metrics of every process about its surroundings. */

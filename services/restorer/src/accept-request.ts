@@ -72,13 +72,13 @@ export async function checkedTask(
 }
 
 export async function acceptSnapshot(
-  { cluster, kind }: SnapshotRequest,
+  { cluster, kind, id }: SnapshotRequest,
   context: ServiceContext,
   signal: AbortSignal,
 ): Promise<SnapshotAnswer> {
   const { bus } = context;
   const spec = specOf(context, cluster);
-  const base = taskBase(spec, context);
+  const base = taskBase(spec, context, id);
   let task: TaskInput;
   if (kind === 'full') {
     task = { ...base, kind, cause: 'request' };
@@ -99,7 +99,7 @@ export async function acceptVerify(
 ): Promise<VerifyAnswer> {
   const spec = specOf(context, request.cluster);
   const scope = scopeOfRequest(request);
-  const base = taskBase(spec, context);
+  const base = taskBase(spec, context, request.id);
   const task: TaskInput = { ...base, kind: 'verify', cause: 'request', depth: request.depth, scope };
   const outcome = await queue(task, { bus: context.bus, ops: context.ops, signal });
   if (outcome === 'accepted') return { id: task.id };
@@ -115,10 +115,10 @@ export function specOf({ clusters }: Pick<ServiceContext, 'clusters'>, cluster: 
   });
 }
 
-function taskBase(spec: ClusterSpec, { clock }: ServiceContext) {
+function taskBase(spec: ClusterSpec, { clock }: ServiceContext, id: string = randomUUID()) {
   // The id is also the message id: a request is never mistaken for a repetition of another one.
   const createdAt = new Date(clock.now()).toISOString();
-  return { version: 1 as const, id: randomUUID(), cluster: spec.name, createdAt };
+  return { version: 1 as const, id, cluster: spec.name, createdAt };
 }
 
 /** Recorded before it is queued, so that a returned id can always be looked up. */

@@ -17,13 +17,14 @@ import {
   verifyRequestSchema,
   type ApiEndpoint,
 } from '@etcd-ops/bus';
-import { readInventory, type Identities } from '@etcd-ops/core';
+import { readInventory } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { acceptRestore, acceptSnapshot, acceptVerify, specOf } from './accept-request.ts';
+import type { IdentitiesAtHand } from './identities-at-hand.ts';
 import { listRepository } from './list-repository.ts';
 import { planOfRequest } from './plan-of-request.ts';
 import type { ProgressMemory } from './progress-memory.ts';
-import { readJob } from './read-job.ts';
+import { isAccepted, readJob } from './read-job.ts';
 import { readStatus } from './read-status.ts';
 import { readable } from './readable.ts';
 import type { RestorerSettings } from './settings.ts';
@@ -36,7 +37,7 @@ export function createApi(
   context: ServiceContext,
   settings: ApiSettings,
   memory: ProgressMemory,
-  identitiesAtHand: () => Promise<Identities | undefined>,
+  identitiesAtHand: IdentitiesAtHand,
 ): ApiEndpoint[] {
   return [...orders(context, settings), ...questions(context, settings, { memory, identitiesAtHand })];
 }
@@ -60,14 +61,20 @@ function orders(context: ServiceContext, settings: ApiSettings): ApiEndpoint[] {
       description: 'Takes a full snapshot, or stores the waiting events as a delta, now',
       request: snapshotRequestSchema,
       answer: snapshotAnswerSchema,
-      handler: (request, { signal }) => acceptSnapshot(request, context, signal),
+      handler: async (request, { signal }) =>
+        (await isAccepted(request, context, signal))
+          ? { id: request.id!, outcome: 'duplicate' as const }
+          : await acceptSnapshot(request, context, signal),
     }),
     apiEndpoint({
       name: 'verify',
       description: 'Reads, or rebuilds and proves, what is stored; answers the id of the task',
       request: verifyRequestSchema,
       answer: verifyAnswerSchema,
-      handler: (request, { signal }) => acceptVerify(request, context, signal),
+      handler: async (request, { signal }) =>
+        (await isAccepted(request, context, signal))
+          ? { id: request.id! }
+          : await acceptVerify(request, context, signal),
     }),
   ];
 }
@@ -75,7 +82,7 @@ function orders(context: ServiceContext, settings: ApiSettings): ApiEndpoint[] {
 function questions(
   context: ServiceContext,
   settings: ApiSettings,
-  { memory, identitiesAtHand }: { memory: ProgressMemory; identitiesAtHand: () => Promise<Identities | undefined> },
+  { memory, identitiesAtHand }: { memory: ProgressMemory; identitiesAtHand: IdentitiesAtHand },
 ): ApiEndpoint[] {
   const { bus, ops, clusters, openStore } = context;
   return [
@@ -103,7 +110,10 @@ function questions(
       answer: planAnswerSchema,
       timeoutMs: PLAN_TIMEOUT_MS,
       handler: async (request, { signal }) =>
-        await planOfRequest(request, context, settings, { identities: await identitiesAtHand(), signal }),
+        await planOfRequest(request, context, settings, {
+          identities: await identitiesAtHand(request.cluster),
+          signal,
+        }),
     }),
     apiEndpoint({
       name: 'status',

@@ -63,6 +63,16 @@ export async function readJob(
   };
 }
 
+/** Whether a request with the id that its client chose is already queued or done. */
+export async function isAccepted(
+  { id }: { id?: string },
+  context: Pick<ServiceContext, 'bus' | 'ops' | 'clock'>,
+  signal: AbortSignal,
+): Promise<boolean> {
+  if (id === undefined || (await jobs(context.ops).get(jobKey(id))) === undefined) return false;
+  return (await readJob(id, context, { of: () => undefined }, signal)).state !== 'unknown';
+}
+
 type Ended = Pick<JobAnswer, 'state' | 'attempts' | 'finishedAt' | 'summary' | 'failure'>;
 
 async function endOf(bus: Bus, job: Job, kind: TaskKind, signal?: AbortSignal): Promise<Ended | undefined> {

@@ -9,7 +9,7 @@ import {
   type TaskContext,
   type TaskOutcome,
 } from '@etcd-ops/bus';
-import { EtcdOpsError, guardReserve, Identities, makeScratch } from '@etcd-ops/core';
+import { EtcdOpsError, guardReserve, makeScratch } from '@etcd-ops/core';
 import {
   createTaskService,
   etcdOpsVersion,
@@ -23,6 +23,7 @@ import { ClusterViews, type ClusterViewsOptions } from './console/cluster-views.
 import { createConsoleApi, createLiveApi, createViewsApi } from './console/console-api.ts';
 import { LiveClusters } from './console/live-clusters.ts';
 import { FailedMerges } from './failed-merges.ts';
+import { identitiesOf } from './identities-at-hand.ts';
 import { runInterimTask } from './interim-task.ts';
 import { runMergeTask } from './merge-task.ts';
 import { ProgressMemory } from './progress-memory.ts';
@@ -57,7 +58,7 @@ export function createRestorerService(context: ServiceContext, settings: Restore
       await using _api = await serveApi(context.ops, {
         version: etcdOpsVersion(),
         description: 'Restores, snapshots and facts of the managed clusters',
-        endpoints: createApi(context, settings, memory, () => identitiesOf(settings)),
+        endpoints: createApi(context, settings, memory, identitiesOf(context, settings)),
         onError,
       });
       // Later subjects have services of their own: a NATS whose rights are of an older version refuses them, and that ends the whole service.
@@ -80,7 +81,7 @@ export function createRestorerService(context: ServiceContext, settings: Restore
           ...createConsoleApi({
             context,
             restoreRoots: settings.restoreRoots,
-            identitiesAtHand: () => identitiesOf(settings),
+            identitiesAtHand: identitiesOf(context, settings),
           }),
           ...(reads === undefined || views === undefined ? [] : createViewsApi(reads, views)),
         ],
@@ -120,10 +121,11 @@ async function serveLive(
 
 function readsApi(
   reads: ReadSessions,
-  { ops, logger }: ServiceContext,
+  { ops, logger, secrets }: ServiceContext,
   { undeleteAuthDir: credentials }: RestorerSettings,
 ): ApiEndpoint[] {
-  const writing = credentials === undefined ? [] : [createUndeleteApi(reads, { credentials, ops, logger })];
+  const writing =
+    credentials === undefined && !secrets.isEnabled ? [] : [createUndeleteApi(reads, { credentials, ops, logger })];
   return [...createReadsApi(reads), ...writing];
 }
 
@@ -139,7 +141,7 @@ function viewsOptions(context: ServiceContext, settings: RestorerSettings): Clus
   return {
     service: context,
     cache: { directory: join(scratchDir ?? context.spoolDir, 'restorer-reads'), bytesMax, ageMsMax: READ_CACHE_AGE_MS },
-    identitiesAtHand: () => identitiesOf(settings),
+    identitiesAtHand: identitiesOf(context, settings),
   };
 }
 
@@ -159,7 +161,7 @@ function createRestoreLoop(context: ServiceContext, settings: RestorerSettings):
       const openSource = async (): Promise<RestoreSource> => {
         assertStillExpected(task, { servingSinceMs, attempt: taskContext.attempt });
         const store = await context.openStore(storeOf(specOf(context, task.cluster), task.destination));
-        return { store, identities: await identitiesOf(settings) };
+        return { store, identities: await identitiesOf(context, settings)(task.cluster) };
       };
       return await runRestoreTask(task, { roots: settings.restoreRoots, openSource, context: taskContext });
     },
@@ -215,7 +217,7 @@ async function ownWork<Context>(
   const spec = specOf(context, cluster);
   const store = await context.openStore(spec.store);
   const scratchRoot = join(settings.scratchDir ?? context.spoolDir, 'restorer');
-  const identities = await identitiesOf(settings);
+  const identities = await identitiesOf(context, settings)(cluster);
   return { spec, store, scratchRoot, identities, logger, metrics, clock, context: taskContext };
 }
 
@@ -230,11 +232,6 @@ async function inScratch(
   return await guardReserve(scratch.path, context.signal, (signal) =>
     run({ scratchDir: scratch.path, context: { signal, progress: context.progress } }),
   );
-}
-
-/** @throws EtcdOpsError CONFIG_INVALID for an unreadable file, which must not look like a missing key. */
-async function identitiesOf({ identityFile }: RestorerSettings): Promise<Identities | undefined> {
-  return identityFile.length === 0 ? undefined : await Identities.fromFiles(identityFile);
 }
 
 function specOf({ clusters }: ServiceContext, cluster: string): ClusterSpec {

@@ -1,7 +1,7 @@
 import type { ClusterSpec, TaskContext } from '@etcd-ops/bus';
 import { EtcdOpsError, type MemberSettings } from '@etcd-ops/core';
 import { readMemberSettings, type EtcdCluster } from '@etcd-ops/etcd-client';
-import { etcdAccess, type Clock, type Logger } from '@etcd-ops/service-kit';
+import type { Clock, Logger } from '@etcd-ops/service-kit';
 import type { HistoryAnchor } from './anchor.ts';
 import { forked } from './check-full.ts';
 import { countKeys, type KeyCounts } from './count-keys.ts';
@@ -50,7 +50,7 @@ export async function takeSnapshot(
     throw forked(spec.name, anchor, `it has only ${headRevision} revisions`);
   }
   const limited = AbortSignal.any([signal, AbortSignal.timeout(spec.timeouts.snapshotMs)]);
-  const settings = readMemberSettings(member.endpoint, etcdAccess(spec), status);
+  const settings = readMemberSettings(member.endpoint, etcd.access, status);
   const counts = await countKeys(member, limited);
   try {
     const spooled = await spoolSnapshot(member.snapshot({ signal: limited, recycle: true }), {

@@ -145,6 +145,8 @@ export const clusterSpecFields = z.strictObject({
   snapshots: snapshotsSchema.prefault({}),
   /** Absent: backups are not encrypted. */
   encryption: encryptionSpecSchema.exactOptional(),
+  /** Private keys for this cluster's backups, on the restorers, in addition to their own. */
+  identityFile: pathSchema.exactOptional(),
   retention: retentionSchema.prefault({}),
   /** Further stores, each with its own retention. */
   destinations: destinationsSchema.exactOptional(),

@@ -34,6 +34,8 @@ const provenSchema = z.object({
   verdict: z.string().max(32),
   revision: revisionSchema.exactOptional(),
   problem: z.string().max(4096).exactOptional(),
+  /** Duration of its restore; where an etcd was started on it, until the first write. */
+  recoveryMs: z.number().min(0).exactOptional(),
 });
 
 export const fleetLineSchema = z.object({

@@ -11,6 +11,11 @@ export const pinRequestSchema = z.strictObject({
   reason: z.string().min(1).max(1_000).exactOptional(),
   /** When the pin expires; absent: never. */
   until: isoTimeSchema.exactOptional(),
+  /** The end of the pin's id, chosen by a client that may repeat the request: an existing pin with it is returned. */
+  tag: z
+    .string()
+    .regex(/^[0-9a-f]{8}$/)
+    .exactOptional(),
   /** Releases the pin with this id, instead of creating one. */
   release: z.string().min(1).max(200).exactOptional(),
 });

@@ -5,6 +5,8 @@ import { nameSchema } from './task-base.ts';
 export const snapshotRequestSchema = z.strictObject({
   cluster: nameSchema,
   kind: z.enum(['full', 'delta']).default('full'),
+  /** Chosen by a client that may repeat the request, so that it is done once; default: a new one. */
+  id: z.uuid().exactOptional(),
 });
 export type SnapshotRequest = z.infer<typeof snapshotRequestSchema>;
 

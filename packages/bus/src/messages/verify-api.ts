@@ -12,6 +12,8 @@ export const verifyRequestSchema = z.strictObject({
   snapshot: z.string().min(1).max(1_000).exactOptional(),
   all: z.literal(true).exactOptional(),
   timeline: timelineSchema.exactOptional(),
+  /** Chosen by a client that may repeat the request, so that it is done once; default: a new one. */
+  id: z.uuid().exactOptional(),
 });
 export type VerifyRequest = z.infer<typeof verifyRequestSchema>;
 

@@ -1,5 +1,13 @@
-import { connectBus, ensureConsoleTopology, ensureTopology, inboxPrefix, type Bus } from '@etcd-ops/bus';
+import {
+  connectBus,
+  ensureConsoleTopology,
+  ensureTopology,
+  inboxPrefix,
+  type Bus,
+  type ClusterSpec,
+} from '@etcd-ops/bus';
 import { EtcdOpsError, retry } from '@etcd-ops/core';
+import { backupOfCluster } from '@etcd-ops/service-kit';
 import {
   applyClusters,
   type ClusterChanges,
@@ -60,7 +68,10 @@ async function applyFleet(options: ApplyOptions, fleet: Fleet): Promise<ClusterC
   await using bus = await connect(options, fleet, 'operator');
   await ensureTopology(bus, { part: hasOps ? 'core' : 'all', replicas });
   if (options.console && !hasOps) await ensureConsoleTopology(bus, replicas);
-  return await applyClusters(bus, fleet.clusters, () => options.prune, { replicas });
+  // The cluster of an EtcdBackup goes with its resource.
+  const isPruned = (_: string, spec: ClusterSpec | undefined): boolean =>
+    options.prune && (spec === undefined || backupOfCluster(spec) === undefined);
+  return await applyClusters(bus, fleet.clusters, isPruned, { replicas });
 }
 
 async function connect(options: NatsOptions, fleet: Fleet, role: string): Promise<Bus> {

@@ -229,6 +229,12 @@ export const ERROR_CODES = {
     remedy: 'Install it or put it on PATH.',
     retriable: false,
   },
+  SECRET_UNREADABLE: {
+    exit: 12,
+    cause: 'A Secret of Kubernetes that a cluster refers to cannot be read.',
+    remedy: '`kubectl describe` of the EtcdBackup and of its EtcdStore says which Secret is missing.',
+    retriable: true,
+  },
   STATE_DIR_LOCKED: {
     exit: 12,
     cause: 'Another daemon uses this state directory.',

@@ -5,7 +5,7 @@ import { resolveStorePaths } from '@etcd-ops/core';
 /** Resolves paths relative to the folder of the file, because the daemon may run in any directory. */
 export function resolveSpec(spec: ClusterSpec, directory: string): ClusterSpec {
   const at = (path: string): string => resolve(directory, path);
-  const { tls, auth, maintenanceAuth, encryption, store, destinations } = spec;
+  const { tls, auth, maintenanceAuth, encryption, identityFile, store, destinations } = spec;
   return {
     ...spec,
     ...(tls === undefined
@@ -25,6 +25,7 @@ export function resolveSpec(spec: ClusterSpec, directory: string): ClusterSpec {
     ...(encryption?.recipientsFile === undefined
       ? {}
       : { encryption: { ...encryption, recipientsFile: at(encryption.recipientsFile) } }),
+    ...(identityFile === undefined ? {} : { identityFile: at(identityFile) }),
     store: resolveStorePaths(store, directory),
     ...(destinations === undefined
       ? {}

@@ -222,6 +222,11 @@ const HOUSE = {
     why: '备份已加密，而提供的密钥均无法解密。',
     remedy: '请提供加密时对应的密钥（identity）文件。',
   },
+  SECRET_UNREADABLE: {
+    what: () => '无法读取集群引用的 Kubernetes Secret',
+    why: '该 Secret 不存在、无权读取，或 API server 没有响应。',
+    remedy: () => '对 EtcdBackup 及其 EtcdStore 执行 `kubectl describe`，可以看到缺少哪个 Secret。',
+  },
   BINARY_MISSING: {
     what: ({ program }) => `缺少所需的程序${at(program)}`,
     why: '找不到该程序。',

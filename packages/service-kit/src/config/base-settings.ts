@@ -59,6 +59,15 @@ export const baseSettings = z.object({
     .string()
     .default(join(tmpdir(), 'etcd-ops', 'spool'))
     .describe('Temporary files of transfers.'),
+  secretsDir: z
+    .string()
+    .optional()
+    .describe(
+      'Where the Secrets of Kubernetes that clusters refer to are kept as files; it should be in memory. Without it, none is read.',
+    ),
+  secretsRefreshMs: integerSetting({ min: 100, max: 3_600_000, default: 10_000 }).describe(
+    'Pause before those Secrets are read again, at most ten a second.',
+  ),
 });
 
 export type BaseSettings = z.output<typeof baseSettings>;

@@ -14,6 +14,7 @@ const SERVICE_PREFIXES = [
   'RESTORER_',
   'MAINTAINER_',
   'GATEWAY_',
+  'OPERATOR_',
 ];
 
 export type Environment = Readonly<Record<string, string | undefined>>;

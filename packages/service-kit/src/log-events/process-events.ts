@@ -57,6 +57,12 @@ export const PROCESS_EVENTS = {
   ],
   'nats-awaited': ['warn', 'Waiting for NATS', 'Retried until it succeeds.'],
   'clusters-awaited': ['warn', 'Waiting for the cluster specs', 'The buckets do not exist yet, or have no leader.'],
+  'secret-changed': ['info', 'A Secret has changed'],
+  'secret-unreadable': [
+    'warn',
+    'Could not read a Secret again',
+    'With `isKept`, the API server is away and the last values stay in use; else the Secret or the permission is gone.',
+  ],
   'cluster-added': ['info', 'Cluster added'],
   'cluster-changed': ['info', 'Cluster changed'],
   'cluster-removed': ['info', 'Cluster removed'],

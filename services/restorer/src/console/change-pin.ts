@@ -1,5 +1,12 @@
 import type { PinAnswer, PinRequest } from '@etcd-ops/bus';
-import { createPin, EtcdOpsError, type Identities, removePin, sendWarnings } from '@etcd-ops/core';
+import {
+  createPin,
+  EtcdOpsError,
+  type Identities,
+  readRetentionRecords,
+  removePin,
+  sendWarnings,
+} from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { specOf } from '../accept-request.ts';
 
@@ -14,12 +21,17 @@ interface PinContext {
  * @throws EtcdOpsError USAGE; STORE_NOT_FOUND naming the existing pins; errors of planning a restore to this point.
  */
 export async function changePin(request: PinRequest, { context, identities, signal }: PinContext): Promise<PinAnswer> {
-  const { cluster, release, reason, revision, timeline, until } = request;
+  const { cluster, release, reason, revision, timeline, until, tag } = request;
   const store = await context.openStore(specOf(context, cluster).store);
   if (release !== undefined) {
     const { id, record } = await removePin(store, { cluster, id: release, signal });
     context.logger.info({ cluster, pin: id }, 'A pin was released');
     return { id, ...placeOf(record), warnings: [] };
+  }
+  if (tag !== undefined) {
+    const { pins } = await readRetentionRecords(store, cluster, { signal });
+    const made = pins.find(({ record }) => record.id.endsWith(`-${tag}`))?.record;
+    if (made !== undefined) return { id: made.id, ...placeOf(made), warnings: [] };
   }
   const nowMs = context.clock.now();
   if (reason === undefined) throw usage('A pin needs a reason');
@@ -29,6 +41,7 @@ export async function changePin(request: PinRequest, { context, identities, sign
     cluster,
     reason,
     nowMs,
+    ...(tag === undefined ? {} : { tag }),
     identities,
     signal,
     target: revision === undefined ? { kind: 'latest', ...onTimeline } : { kind: 'revision', revision, ...onTimeline },

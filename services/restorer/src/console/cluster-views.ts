@@ -1,12 +1,6 @@
 import { pastForPage, planAgainstBackup } from '@etcd-ops/actions';
 import type { ViewName, ViewRequest } from '@etcd-ops/bus';
-import {
-  EtcdOpsError,
-  readInventory,
-  retentionPolicyOf,
-  type Identities,
-  type MomentCacheOptions,
-} from '@etcd-ops/core';
+import { EtcdOpsError, readInventory, retentionPolicyOf, type MomentCacheOptions } from '@etcd-ops/core';
 import {
   activityQuerySchema,
   findMomentQuerySchema,
@@ -22,12 +16,13 @@ import {
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { LocalReads, RepositorySource } from '@etcd-ops/views';
 import type { z } from 'zod';
+import type { IdentitiesAtHand } from '../identities-at-hand.ts';
 import { specOf } from '../accept-request.ts';
 
 export interface ClusterViewsOptions {
-  service: Pick<ServiceContext, 'clusters' | 'openStore'>;
+  service: Pick<ServiceContext, 'clusters' | 'openStore' | 'secrets'>;
   cache: MomentCacheOptions;
-  identitiesAtHand: () => Promise<Identities | undefined>;
+  identitiesAtHand: IdentitiesAtHand;
 }
 
 /** Keys of encrypted backups, and the place of a repository, may change while this process runs. */
@@ -61,7 +56,7 @@ export class ClusterViews implements AsyncDisposable {
     const spec = specOf(service, cluster);
     const nowMs = Date.now();
     if (nowMs - (this.#sourcesAtMs.get(cluster) ?? 0) < SOURCE_MS) return;
-    const [store, identities] = await Promise.all([service.openStore(spec.store), identitiesAtHand()]);
+    const [store, identities] = await Promise.all([service.openStore(spec.store), identitiesAtHand(spec.name)]);
     this.#reads.add(
       new RepositorySource({
         name: cluster,

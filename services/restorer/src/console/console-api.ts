@@ -15,11 +15,11 @@ import {
   type LiveRequest,
   type ViewRequest,
 } from '@etcd-ops/bus';
-import type { Identities } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { specOf } from '../accept-request.ts';
 import type { ReadPart } from '../reads/read-parts.ts';
 import type { ReadSessions } from '../reads/read-sessions.ts';
+import type { IdentitiesAtHand } from '../identities-at-hand.ts';
 import { changePin } from './change-pin.ts';
 import type { ClusterViews } from './cluster-views.ts';
 import { listSettings } from './list-settings.ts';
@@ -31,7 +31,7 @@ const compress = promisify(gzip);
 
 interface ConsoleContext {
   context: ServiceContext;
-  identitiesAtHand: () => Promise<Identities | undefined>;
+  identitiesAtHand: IdentitiesAtHand;
   restoreRoots: readonly string[];
 }
 
@@ -64,7 +64,7 @@ export function createConsoleApi({ context, identitiesAtHand, restoreRoots }: Co
       request: pinRequestSchema,
       answer: pinAnswerSchema,
       handler: async (request, { signal }) =>
-        await changePin(request, { context, identities: await identitiesAtHand(), signal }),
+        await changePin(request, { context, identities: await identitiesAtHand(request.cluster), signal }),
     }),
   ];
 }

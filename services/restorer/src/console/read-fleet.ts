@@ -156,6 +156,8 @@ interface ProofSummary {
   provenTo?: number;
   verdict?: string;
   problem?: string;
+  restoreMs?: number;
+  outcome?: { recovery?: { recoveryMs: number } };
 }
 
 /** The newest proof of the last verification; a failed one comes first. Undefined when that only read the backups. */
@@ -164,10 +166,12 @@ function provenOf(done: LastDone | undefined): FleetLine['proven'] {
   const worst = proofs.find(({ verdict }) => verdict === 'failed') ?? proofs.at(-1);
   if (done === undefined || worst === undefined) return undefined;
   const { verdict = 'open', provenTo, problem } = worst;
+  const recoveryMs = verdict === 'failed' ? undefined : (worst.outcome?.recovery?.recoveryMs ?? worst.restoreMs);
   return {
     at: done.finishedAt,
     verdict,
     ...(provenTo === undefined ? {} : { revision: provenTo }),
     ...(problem === undefined ? {} : { problem: problem.slice(0, MESSAGE_LENGTH_MAX) }),
+    ...(recoveryMs === undefined ? {} : { recoveryMs }),
   };
 }

@@ -15,16 +15,17 @@ import {
 } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { specOf } from '../accept-request.ts';
+import type { IdentitiesAtHand } from '../identities-at-hand.ts';
 import { targetOfRequest } from '../restore-request.ts';
 import { deletedObjectsOf, settleMoment, type RestoreWish } from '@etcd-ops/actions';
 import type { OnProgress, OpenMoments, UsedMoment } from './open-moments.ts';
 
 /** What all reads of a restorer share. */
 export interface ReadContext {
-  service: Pick<ServiceContext, 'clusters' | 'openStore'>;
+  service: Pick<ServiceContext, 'clusters' | 'openStore' | 'secrets'>;
   moments: OpenMoments;
   cache: MomentCacheOptions;
-  identitiesAtHand: () => Promise<Identities | undefined>;
+  identitiesAtHand: IdentitiesAtHand;
   /** Aborted when the restorer stops. */
   signal: AbortSignal;
   onProgress: OnProgress;
@@ -48,7 +49,11 @@ export async function openRepository(
 ): Promise<ReadRepository> {
   const spec = specOf(service, cluster);
   const store = await service.openStore(storeOf(spec, destination));
-  return { store, inventory: await readInventory(store, spec.name, { signal }), identities: await identitiesAtHand() };
+  return {
+    store,
+    inventory: await readInventory(store, spec.name, { signal }),
+    identities: await identitiesAtHand(cluster),
+  };
 }
 
 /** Opens the moment that the fields of a request name. */

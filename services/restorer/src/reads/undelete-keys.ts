@@ -24,12 +24,12 @@ import {
   type ReadRepository,
 } from './read-context.ts';
 import type { ReadPart } from './read-parts.ts';
-import { writerAccess } from './writer-access.ts';
+import { writerAccessOf } from './writer-access.ts';
 
 /** Context of restorers that may write. */
 export interface WritingContext {
-  /** Directory with credentials for each cluster. */
-  credentials: string;
+  /** Directory with credentials for each cluster; undefined where only tasks of the operator write. */
+  credentials: string | undefined;
   ops: Bus;
   logger: Logger;
 }
@@ -47,7 +47,7 @@ export async function* undeleteKeys(
 
 async function planAndWrite(request: UndeleteRequest, context: UndeleteContext): Promise<ReadPart[]> {
   const { signal } = context;
-  const access = await writerAccess(specOf(context.service, request.cluster).name, context.credentials);
+  const access = await writerAccessOf(specOf(context.service, request.cluster), context);
   using cluster = new TargetCluster(access, signal);
   using opened = new DisposableStack();
   using memory = (await loadUndelete()).SERVICE_PLANS.begin();

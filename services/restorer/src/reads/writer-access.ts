@@ -1,9 +1,10 @@
 import { constants } from 'node:fs';
 import { access } from 'node:fs/promises';
-import { join } from 'node:path';
-import { clusterKey } from '@etcd-ops/bus';
-import { decodeLines, EtcdOpsError, readBounded, readValue } from '@etcd-ops/core';
+import { dirname, join } from 'node:path';
+import { clusterKey, type ClusterSpec } from '@etcd-ops/bus';
+import { decodeLines, EtcdOpsError, isEtcdOpsError, readBounded, readValue } from '@etcd-ops/core';
 import type { EtcdAccess, EtcdTlsAccess } from '@etcd-ops/etcd-client';
+import { backupOfCluster, secretPath, writerSecretOf, type ServiceContext } from '@etcd-ops/service-kit';
 
 const FILE_BYTES_MAX = 64 * 1024;
 /** Names that are directory names as they are; others are encoded as in subjects. */
@@ -15,8 +16,34 @@ const PLAIN_NAME = /^[A-Za-z0-9][A-Za-z0-9._-]*$/;
  * credentials sent elsewhere.
  * @throws EtcdOpsError ETCD_AUTH when the cluster has no such directory; CONFIG_INVALID for a file that cannot be read as text.
  */
-export async function writerAccess(cluster: string, directory: string): Promise<EtcdAccess> {
-  const own = join(directory, PLAIN_NAME.test(cluster) ? cluster : clusterKey(cluster));
+export async function writerAccess(cluster: string, directory: string | undefined): Promise<EtcdAccess> {
+  const name = PLAIN_NAME.test(cluster) ? cluster : clusterKey(cluster);
+  if (directory === undefined) throw notAllowed(cluster, join('$ETCD_OPS_UNDELETE_AUTH_DIR', name));
+  return await accessIn(join(directory, name), cluster);
+}
+
+/**
+ * As `writerAccess`, but for the cluster of an EtcdBackup it first tries the Secret that the operator makes while a task runs. That has the
+ * same files, and its name follows from the cluster's.
+ */
+export async function writerAccessOf(
+  spec: ClusterSpec,
+  { service, credentials }: { service: Pick<ServiceContext, 'secrets'>; credentials: string | undefined },
+): Promise<EtcdAccess> {
+  const backup = backupOfCluster(spec);
+  if (backup !== undefined && service.secrets.isEnabled) {
+    const reference = secretPath({ ...writerSecretOf(backup), key: 'endpoints' });
+    try {
+      const file = await service.secrets.resolve(reference, { isFresh: true, isTransient: true });
+      return await accessIn(dirname(file), spec.name);
+    } catch (error) {
+      if (credentials === undefined || !isEtcdOpsError(error, 'SECRET_UNREADABLE')) throw error;
+    }
+  }
+  return await writerAccess(spec.name, credentials);
+}
+
+async function accessIn(own: string, cluster: string): Promise<EtcdAccess> {
   const pathOf = async (name: string): Promise<string | undefined> => {
     const path = join(own, name);
     return access(path, constants.R_OK).then(

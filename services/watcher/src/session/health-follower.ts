@@ -2,7 +2,7 @@ import type { ClusterSpec, EtcdFacts } from '@etcd-ops/bus';
 import { describeError } from '@etcd-ops/core';
 import { assessCluster, lowestQuota, readMembers, type Assessment } from '@etcd-ops/actions';
 import { certificateEnds } from '@etcd-ops/etcd-client';
-import { etcdAccess, type Logger, type ServiceContext } from '@etcd-ops/service-kit';
+import type { Logger, ServiceContext } from '@etcd-ops/service-kit';
 import type { HealthMetrics } from '../health-metrics.ts';
 
 /** A capture that begins has more urgent requests. */
@@ -41,7 +41,7 @@ export async function followHealth(options: HealthFollowerOptions): Promise<void
       // First, because no member can be asked once they have expired.
       if (clock.now() - certificatesAtMs >= CERTIFICATES_MS) {
         certificatesAtMs = clock.now();
-        metrics.certificates(spec.name, await certificateEnds(etcdAccess(spec), signal));
+        metrics.certificates(spec.name, await certificateEnds(await etcd.accessOf(spec), signal));
       }
       await using loan = await etcd.borrow(spec, { signal });
       if (clock.now() - quotasAtMs >= QUOTA_MS) {

@@ -1,6 +1,5 @@
 import { storedQuota } from '@etcd-ops/core';
 import { findCompactRevision, readMemberQuota, type MemberStatus } from '@etcd-ops/etcd-client';
-import { etcdAccess } from '@etcd-ops/service-kit';
 import { FactsRecorder } from '../capture/facts-recorder.ts';
 import type { Tools } from '../resume/session-tools.ts';
 
@@ -23,7 +22,7 @@ export function recordFacts(
     },
     describeMember: async () => ({
       memberId: (status?.memberId ?? 0n).toString(16),
-      ...storedQuota(await readMemberQuota(member.endpoint, etcdAccess(spec), status)),
+      ...storedQuota(await readMemberQuota(member.endpoint, await context.etcd.accessOf(spec), status)),
     }),
     openStore: async () => (claim.isHeld ? await context.openStore(spec.store) : undefined),
     clock: context.clock,

@@ -1,0 +1,26 @@
+import type { ClusterSpec } from '@etcd-ops/bus';
+
+/** The label of clusters that an EtcdBackup declares; its value is the namespace. */
+export const NAMESPACE_LABEL = 'etcd-ops.io/namespace';
+
+export interface BackupName {
+  namespace: string;
+  name: string;
+}
+
+/** No name in Kubernetes has an underscore, so two resources never get the same cluster. */
+export function clusterOfBackup({ namespace, name }: BackupName): string {
+  return `${namespace}_${name}`;
+}
+
+/** Returns the EtcdBackup that declares a cluster; undefined for a cluster of a file or a command. */
+export function backupOfCluster({ name, labels, managedBy }: ClusterSpec): BackupName | undefined {
+  const namespace = labels?.[NAMESPACE_LABEL];
+  if (managedBy !== 'operator' || namespace === undefined || !name.startsWith(`${namespace}_`)) return undefined;
+  return { namespace, name: name.slice(namespace.length + 1) };
+}
+
+/** The Secret with which restorers may write to the etcd of a backup. It exists only while a task needs it. */
+export function writerSecretOf({ namespace, name }: BackupName): BackupName {
+  return { namespace, name: `etcd-ops-writer-${name}` };
+}

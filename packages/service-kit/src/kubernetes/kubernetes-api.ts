@@ -1,0 +1,146 @@
+import { Agent, request, type RequestOptions } from 'node:https';
+import { text } from 'node:stream/consumers';
+import { EtcdOpsError } from '@etcd-ops/core';
+import type { KubeConfig, KubernetesListObject, KubernetesObject, ListWatch } from '@kubernetes/client-node';
+import type * as clientLibrary from './client-library.ts';
+
+const TIMEOUT_MS = 15_000;
+const SOCKETS_MAX = 16;
+/** What the library assumes when it finds neither a kubeconfig nor a service account. */
+const ASSUMED_SERVER = 'http://localhost:8080';
+const FIELD_MANAGER = 'etcd-ops';
+
+/** A refusal of the API server, or with status 0 no answer. */
+export class KubernetesError extends Error {
+  override readonly name = 'KubernetesError';
+  readonly status: number;
+
+  constructor(status: number, message: string) {
+    super(message);
+    this.status = status;
+  }
+}
+
+export function isKubernetesError(error: unknown, ...statuses: number[]): error is KubernetesError {
+  return error instanceof KubernetesError && (statuses.length === 0 || statuses.includes(error.status));
+}
+
+type Library = typeof clientLibrary;
+
+/**
+ * Requests to the API server, with the configuration and credentials of the client library. The library's own requests open a TLS
+ * connection each (`createDispatcher` in its config.ts, 2.0), so these go through one agent that keeps them open.
+ * All methods throw KubernetesError.
+ */
+export class KubernetesApi implements Disposable {
+  readonly #library: Library;
+  readonly #config: KubeConfig;
+  readonly #agent = new Agent({ keepAlive: true, maxSockets: SOCKETS_MAX, timeout: 60_000 });
+
+  private constructor(library: Library, config: KubeConfig) {
+    this.#library = library;
+    this.#config = config;
+  }
+
+  /** Uses KUBECONFIG, the user's kubeconfig or the pod's service account. @throws EtcdOpsError CONFIG_INVALID without any. */
+  static async connect(): Promise<KubernetesApi> {
+    const library = await import('./client-library.ts');
+    const config = new library.KubeConfig();
+    config.loadFromDefault();
+    if ((config.getCurrentCluster()?.server ?? ASSUMED_SERVER) === ASSUMED_SERVER) {
+      throw new EtcdOpsError('CONFIG_INVALID', {
+        message: 'No API server of Kubernetes is known',
+        remedy: 'Mount the token of a service account into the pod, or set KUBECONFIG.',
+      });
+    }
+    return new KubernetesApi(library, config);
+  }
+
+  /** Returns undefined when there is no such object. */
+  async get<T>(path: string): Promise<T | undefined> {
+    return await this.#send<T>('GET', path).catch(unlessMissing);
+  }
+
+  async list<T>(path: string): Promise<T[]> {
+    return (await this.#send<{ items: T[] }>('GET', path)).items;
+  }
+
+  async create<T>(collection: string, object: object): Promise<T> {
+    return await this.#send('POST', collection, object);
+  }
+
+  /** Fails with 409 unless the object still has the given `resourceVersion`. */
+  async replace<T>(path: string, object: object): Promise<T> {
+    return await this.#send('PUT', path, object);
+  }
+
+  /** A merge patch (RFC 7386). */
+  async patch<T>(path: string, patch: object): Promise<T> {
+    return await this.#send('PATCH', path, patch, 'application/merge-patch+json');
+  }
+
+  /** Server-side apply: creates the object or takes over the given fields. */
+  async apply<T>(path: string, object: object): Promise<T> {
+    const query = `?fieldManager=${FIELD_MANAGER}&force=true`;
+    return await this.#send('PATCH', path + query, object, 'application/apply-patch+yaml');
+  }
+
+  /** A missing object is no error. What the object owns is deleted with it. */
+  async delete(path: string): Promise<void> {
+    await this.#send('DELETE', path, { propagationPolicy: 'Background' }).catch(unlessMissing);
+  }
+
+  /** Returns an informer for a collection; it is not started. */
+  informer<T extends KubernetesObject>(path: string): ListWatch<T> {
+    const { ListWatch, Watch } = this.#library;
+    const list = () => this.#send<KubernetesListObject<T>>('GET', path);
+    return new ListWatch<T>(path, new Watch(this.#config), list, false);
+  }
+
+  [Symbol.dispose](): void {
+    this.#agent.destroy();
+  }
+
+  async #send<T>(method: string, path: string, body?: object, type = 'application/json'): Promise<T> {
+    const { server, proxyUrl } = this.#config.getCurrentCluster()!;
+    const options: RequestOptions = { method, headers: { 'content-type': type, 'user-agent': FIELD_MANAGER } };
+    const content = body === undefined ? '' : JSON.stringify(body);
+    let answer: { status: number; text: string };
+    try {
+      // For each request, because tokens of service accounts are rotated.
+      await this.#config.applyToHTTPSOptions(options);
+      if (proxyUrl === undefined) options.agent = this.#agent;
+      answer = await exchange(server + path, { ...options, signal: AbortSignal.timeout(TIMEOUT_MS) }, content);
+    } catch (error) {
+      const cause = error instanceof Error ? error.message : String(error);
+      throw new KubernetesError(0, `The API server does not answer: ${cause}`);
+    }
+    const parsed = parse(answer.text);
+    if (answer.status < 300 && parsed !== undefined) return parsed as T;
+    throw new KubernetesError(answer.status, parsed?.message ?? `The API server answered with status ${answer.status}`);
+  }
+}
+
+function exchange(url: string, options: RequestOptions, content: string): Promise<{ status: number; text: string }> {
+  return new Promise((resolve, reject) => {
+    const sent = request(url, options, (response) => {
+      text(response).then((whole) => resolve({ status: response.statusCode ?? 0, text: whole }), reject);
+    });
+    sent.setHeader('content-length', Buffer.byteLength(content));
+    sent.on('error', reject).end(content);
+  });
+}
+
+/** The parser's error is dropped, because it would quote the text, which may be that of a Secret. */
+function parse(json: string): { message?: string } | undefined {
+  try {
+    return JSON.parse(json) as { message?: string };
+  } catch {
+    return undefined;
+  }
+}
+
+function unlessMissing(error: unknown): undefined {
+  if (isKubernetesError(error, 404)) return undefined;
+  throw error;
+}
