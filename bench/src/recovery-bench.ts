@@ -16,6 +16,7 @@ import { makeData, SHAPES, type BenchData, type ShapeName } from './engine-data.
 import { bytesOf, restoreCommand } from './engine-jobs.ts';
 import { findOfficial, LiveEtcd } from './live-etcd.ts';
 import { median, timedRun, type TimedRun } from './timed-run.ts';
+import { touchMemory } from './touch-memory.ts';
 
 /** The most that our time may be, as a multiple of another contestant's. */
 const BUDGETS: Partial<Record<ShapeName, { of: string; ratio: number }>> = {
@@ -27,6 +28,8 @@ const RSS_BYTES_MAX = 150 * 2 ** 20;
 const RSS_BYTES_PER_KEY = 64 + '/registry/bench/000000000'.length;
 /** With all history, 0.2 would write 43 GB of the largest shape. */
 const RELEASED_ROWS_MAX = 1_000_000;
+/** An unpacked full and the restored file. */
+const TOUCHED_BYTES = 800 * 2 ** 20;
 
 interface Contestant {
   name: string;
@@ -92,6 +95,7 @@ async function race(contestants: readonly Contestant[]): Promise<Map<string, Rec
 
 async function recover({ name, command, quotaBytes }: Contestant): Promise<Recovery> {
   await rm(dataDir, { recursive: true, force: true });
+  await touchMemory(TOUCHED_BYTES, scratch);
   const run = await timedRun(command);
   const databaseBytes = await bytesOf(join(dataDir, 'member', 'snap', 'db'));
   await using etcd = await LiveEtcd.start(root, dataDir, quotaBytes);

@@ -1,9 +1,10 @@
 /**
  * Measures how long short commands take, as whole processes beside Node.js alone:
  *
- *     node bench/src/start-bench.ts [--runs 15] [--scratch DIR]
+ *     node bench/src/start-bench.ts [--runs 15] [--scratch DIR] [--released DIR]
  *
- * The repository has one full and two deltas, 53 kB in all. Contestants take turns. Appends to bench/results/start-<date>.txt.
+ * The repository has one full and two deltas, 53 kB in all. `--released` names the checkout of an earlier release. Contestants take
+ * turns. Appends to bench/results/start-<date>.txt.
  */
 import { appendFile, mkdtemp, rm } from 'node:fs/promises';
 import { loadavg, tmpdir } from 'node:os';
@@ -15,7 +16,11 @@ import { makeData } from './engine-data.ts';
 import { median, timedRun, type TimedRun } from './timed-run.ts';
 
 const { values } = parseArgs({
-  options: { runs: { type: 'string', default: '15' }, scratch: { type: 'string', default: tmpdir() } },
+  options: {
+    runs: { type: 'string', default: '15' },
+    scratch: { type: 'string', default: tmpdir() },
+    released: { type: 'string' },
+  },
 });
 const SHAPE = {
   name: 'start',
@@ -33,17 +38,26 @@ const scratch = await mkdtemp(join(resolve(values.scratch), 'etcd-ops-start-'));
 // This and the flags below are as bin/etcd-ops sets them.
 process.env['NODE_COMPILE_CACHE'] ??= join(import.meta.dirname, '..', '..', '.tools', 'compile-cache');
 try {
-  const program = [process.execPath, await bundledProgram()];
-  const reader = [process.execPath, '--min-semi-space-size=16', ...program.slice(1)];
   const { bucket, cluster } = await makeData(scratch, SHAPE);
   const repository = ['--bucket', bucket, '--cluster-name', cluster];
   const dataDir = join(scratch, 'restored');
-  const commands: Record<string, string[]> = {
-    'Node.js alone': [process.execPath, '--eval', '0'],
-    version: [...program, 'version'],
-    list: [...reader, 'list', ...repository],
-    restore: [...reader, 'restore', '--data-dir', dataDir, ...repository],
-  };
+  const commands: Record<string, string[]> = { 'Node.js alone': [process.execPath, '--eval', '0'] };
+  const programs = new Map([['', await bundledProgram()]]);
+  if (values.released !== undefined) programs.set(', released', await bundledProgram(values.released));
+  for (const [suffix, program] of programs) {
+    const reader = [process.execPath, '--min-semi-space-size=16', program];
+    commands[`version${suffix}`] = [process.execPath, program, 'version'];
+    commands[`list${suffix}`] = [...reader, 'list', ...repository];
+    commands[`get${suffix}`] = [
+      ...reader,
+      'get',
+      '/registry/bench/000000001',
+      '--cache-dir',
+      join(scratch, `cache${suffix}`),
+      ...repository,
+    ];
+    commands[`restore${suffix}`] = [...reader, 'restore', '--data-dir', dataDir, ...repository];
+  }
   const seen = new Map<string, TimedRun[]>(Object.keys(commands).map((name) => [name, []]));
   // The first round fills the cache of compiled code and does not count.
   for (let run = -1; run < Number(values.runs); run++) {
@@ -58,7 +72,7 @@ try {
     const of = (pick: (run: TimedRun) => number): string => median(all.map(pick)).toFixed(0);
     const least = Math.min(...all.map(({ cpuMs }) => cpuMs)).toFixed(0);
     await say(
-      `${name.padEnd(13)} | CPU ${of(({ cpuMs }) => cpuMs)} ms, at least ${least} ms | ${of(({ wallMs }) => wallMs)} ms | ${of(({ rssMb }) => rssMb)} MB`,
+      `${name.padEnd(17)} | CPU ${of(({ cpuMs }) => cpuMs)} ms, at least ${least} ms | ${of(({ wallMs }) => wallMs)} ms | ${of(({ rssMb }) => rssMb)} MB`,
     );
   }
 } finally {
