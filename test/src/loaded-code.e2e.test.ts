@@ -6,7 +6,12 @@ import { expect, test } from 'vitest';
 
 const PROGRAM = process.env['ETCD_OPS_TEST_PROGRAM'];
 /** A name from each library that takes longer to load than a small command takes. */
-const LIBRARIES = { nats: 'NatsConnectionImpl', yaml: 'YAMLParseError', grpc: 'ResolvingLoadBalancer' };
+const LIBRARIES = {
+  nats: 'NatsConnectionImpl',
+  yaml: 'YAMLParseError',
+  grpc: 'ResolvingLoadBalancer',
+  zodLocales: 'zod/v4/locales/ar.js',
+};
 
 /** Returns the libraries in the chunks that a command loads: the bundle caches the code of exactly those. */
 async function librariesOf(program: string, args: readonly string[]): Promise<string[]> {

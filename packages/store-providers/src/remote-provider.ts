@@ -17,7 +17,7 @@ export interface RemoteProvider {
    * Its settings beside those that all providers have; one with the name of a common setting replaces that. zod is an argument, because
    * help and completion read this table and must not wait for it.
    */
-  settings: (zod: typeof z) => z.ZodRawShape;
+  settings: (zod: Pick<typeof z, 'boolean' | 'enum' | 'string'>) => z.ZodRawShape;
   /** The flags for its settings, by their names in the options of a command. Flags of other providers have no effect on it. */
   flags: Readonly<Record<string, ProviderFlag>>;
 }

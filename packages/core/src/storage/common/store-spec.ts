@@ -104,7 +104,9 @@ type RemoteSchemas = {
 };
 
 function remoteStoreSchema(name: RemoteProviderName): RemoteSchemas[RemoteProviderName] {
-  const fields = { provider: z.literal(name), ...remoteFields(), ...REMOTE_PROVIDERS[name].settings(z) };
+  // Passing `z` itself would put all of zod, with its sixty languages, into every command.
+  const settings = REMOTE_PROVIDERS[name].settings({ boolean: z.boolean, enum: z.enum, string: z.string });
+  const fields = { provider: z.literal(name), ...remoteFields(), ...settings };
   // The compiler does not see that the name and the settings belong to the same provider.
   return z.strictObject(fields) as RemoteSchemas[RemoteProviderName];
 }
