@@ -7,7 +7,14 @@ const SENT_BYTES_MAX = 64 * 1024 ** 2;
 /** A past as JSON, its keys in ascending order. Keys and values are in base64, ids of leases in decimal digits. */
 export interface SentPast {
   facts: { revision: number; timeline?: number };
-  keys: { key: string; value: string; modRevision: number; lease: string; role?: ReadPastKey['role'] }[];
+  keys: {
+    key: string;
+    value: string;
+    modRevision: number;
+    createRevision?: number | undefined;
+    lease: string;
+    role?: ReadPastKey['role'];
+  }[];
   /** By lease; absent where no backup has the TTL. */
   ttlSeconds: Record<string, number | undefined>;
   /** Restorers of 0.2 send none of these. */
@@ -27,10 +34,11 @@ export function sendPast({ moment, keys, leaseTtls, registryPrefixes, clusterIds
     facts: { revision, ...(timeline === undefined ? {} : { timeline }) },
     keys: keys
       .toSorted((left, right) => Buffer.compare(left.key, right.key))
-      .map(({ key, value, modRevision, lease, role }) => ({
+      .map(({ key, value, modRevision, createRevision, lease, role }) => ({
         key: key.toString('base64'),
         value: value.toString('base64'),
         modRevision,
+        createRevision,
         lease: String(lease),
         role,
       })),
@@ -45,11 +53,12 @@ export function sendPast({ moment, keys, leaseTtls, registryPrefixes, clusterIds
 export async function receivePast(sent: SentPast): Promise<Past> {
   const { readPastKey } = await loadUndelete();
   const { registryPrefixes = [REGISTRY_PREFIX], clusterIds = [], time } = sent;
-  const keys = sent.keys.map(({ key, value, modRevision, lease, role }): ReadPastKey => {
+  const keys = sent.keys.map(({ key, value, modRevision, createRevision, lease, role }): ReadPastKey => {
     const pair = {
       key: Buffer.from(key, 'base64'),
       value: Buffer.from(value, 'base64'),
       modRevision,
+      createRevision,
       lease: BigInt(lease),
     };
     return { ...readPastKey(pair, registryPrefixes), ...(role === undefined ? {} : { role }) };

@@ -43,8 +43,12 @@ export async function collectPast(
   const { ranges, isSelected, registryPrefixes } = selection;
   const past = new Map<string, ReadPastKey>();
   let bytes = 0;
-  const read = ({ key, value, modRevision, lease }: KeyValue): ReadPastKey =>
-    readPastKey({ key: bufferOf(key), value: bufferOf(value), modRevision, lease }, registryPrefixes, encryption);
+  const read = ({ key, value, modRevision, createRevision, lease }: KeyValue): ReadPastKey =>
+    readPastKey(
+      { key: bufferOf(key), value: bufferOf(value), modRevision, createRevision, lease },
+      registryPrefixes,
+      encryption,
+    );
   const add = async (found: KeyValue, role?: PastRole): Promise<void> => {
     bytes += found.key.length + found.value.length;
     if (bytes > PAST_BYTES_MAX) throw tooMuch();

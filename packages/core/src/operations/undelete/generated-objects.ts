@@ -1,3 +1,4 @@
+import { isDeleteHook } from '../../formats/kubernetes/helm-release.ts';
 import { factsOf, fieldAt, objectIn, textIn } from '../../formats/kubernetes/object-facts.ts';
 import type { ObjectLocation } from '../../formats/kubernetes/object-key.ts';
 import type { PastObject, ReadPastKey } from './read-past.ts';
@@ -61,11 +62,12 @@ function isMadeByController({ location, stored }: PastObject): boolean {
   const maker = owners.find(({ isController }) => isController)?.kind;
   switch (location.kind) {
     case 'ControllerRevision':
-    case 'Pod':
     case 'ReplicaSet':
       return maker !== undefined;
+    case 'Pod':
+      return maker !== undefined || isDeleteHook(stored);
     case 'Job':
-      return maker === 'CronJob';
+      return maker === 'CronJob' || isDeleteHook(stored);
     case 'ResourceClaim':
       return maker === 'Pod';
     case 'APIService':

@@ -20,7 +20,10 @@ import {
   type UndeletePlan,
   type UndeleteStep,
 } from './undelete-types.ts';
-import { earliestEncrypted, putInOrder, WORKLOADS } from './write-order.ts';
+import { delayBehindOwners, earliestEncrypted, putInOrder, WORKLOADS } from './write-order.ts';
+
+/** Each makes the writing two stages, and as many seconds, longer. */
+const DELAYS_MAX = 2;
 
 export interface PlanInput {
   /** The selected keys at the chosen moment, and the objects related to them. */
@@ -72,7 +75,11 @@ class Planner {
     }
     const inTurn = [...objects.filter(isContainer), ...objects.filter((one) => !isContainer(one))];
     const wanted = this.#withHistory(inTurn.flatMap((one) => this.#consider(one) ?? []));
-    const { returning, leftOut } = resolveOwners(wanted, { evidence, orphans: options.orphans });
+    const resolve = () => resolveOwners(wanted, { evidence, orphans: options.orphans });
+    let { returning, leftOut } = resolve();
+    for (let delays = 0; delays < DELAYS_MAX && delayBehindOwners(returning); delays++) {
+      ({ returning, leftOut } = resolve());
+    }
     for (const { candidate, ...refusal } of leftOut) {
       if (isContainer(candidate.past)) this.#ownerless.add(candidate.past);
       this.#leaveOut(candidate.past, this.#isUnasked(candidate) ? { reason: 'generated' } : refusal);
@@ -196,7 +203,11 @@ class Planner {
       sealing,
       this.#input.options.encryption,
     );
-    return { ...stepOf(past, today), value, stage: isAdopted ? 0 : stage, object: location, isOrphaned, isGenerated };
+    const order = {
+      stage: isAdopted ? 0 : stage,
+      ...(past.stored.form === 'encrypted' && { created: past.createRevision }),
+    };
+    return { ...stepOf(past, today), ...order, value, object: location, isOrphaned, isGenerated };
   }
 
   #claimsOf(objects: readonly PastObject[]): ClaimVolume[] {

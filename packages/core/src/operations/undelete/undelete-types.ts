@@ -6,6 +6,8 @@ export interface PastKey {
   key: Buffer;
   value: Buffer;
   modRevision: number;
+  /** An owner is created before its dependents, which shows also where they are encrypted. */
+  createRevision?: number | undefined;
   /** 0n: none. */
   lease: bigint;
 }
@@ -76,6 +78,8 @@ export interface UndeleteStep {
   isOrphaned: boolean;
   /** Controllers make and remove such objects: it is no failure if they replace this one. */
   isGenerated?: boolean;
+  /** Of an encrypted object: its `createRevision`, which orders those of one kind. */
+  created?: number | undefined;
 }
 
 export interface LeftOutKey {

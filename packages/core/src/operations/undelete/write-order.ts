@@ -2,6 +2,8 @@ import type { ObjectLocation } from '../../formats/kubernetes/object-key.ts';
 import { isContainer } from './containers.ts';
 import { isCustom } from './definitions.ts';
 import { isPublishedCa } from './generated-objects.ts';
+import type { Candidate, Returning } from './resolve-owners.ts';
+import type { PastKey } from './undelete-types.ts';
 
 /**
  * Kinds that others need come first, so that they are written in one transaction with the namespace. Otherwise, a controller creates a
@@ -17,14 +19,20 @@ const FIRST_KINDS = [
   'PersistentVolumeClaim',
 ];
 
-/** The order of keys within a stage, and of manifests. */
+/**
+ * The order of keys within a stage, and of manifests. It matters even within a transaction: the garbage collector remembers the uids of owners
+ * that were gone, and deletes a dependent that it sees before its owner.
+ */
 export function byNeed(left: Placed, right: Placed): number {
-  return rankOf(left) - rankOf(right) || Buffer.compare(left.key, right.key);
+  return (
+    rankOf(left) - rankOf(right) || (left.created ?? 0) - (right.created ?? 0) || Buffer.compare(left.key, right.key)
+  );
 }
 
 interface Placed {
   key: Buffer;
   object: ObjectLocation | undefined;
+  created?: number | undefined;
 }
 
 function rankOf({ object }: Placed): number {
@@ -54,6 +62,24 @@ export function earliestEncrypted(location: ObjectLocation): number {
   if (isContainer({ location }) || isMadeWithNamespace(location)) return 0;
   if (isCustom(location)) return TIER;
   return WORKLOADS.has(kind) || WITH_WORKLOADS.includes(kind) ? 2 * TIER : 3 * TIER;
+}
+
+/**
+ * Delays encrypted objects behind the older, readable ones that wait for an encrypted owner themselves: these may own them. Returns whether
+ * any has moved.
+ */
+export function delayBehindOwners(returning: readonly Returning<Candidate & { past: PastKey }>[]): boolean {
+  const createdOf = ({ candidate }: (typeof returning)[number]): number => candidate.past.createRevision ?? 0;
+  const late = returning.filter(({ stage }) => stage >= TIER);
+  const highest = new Map<string, number>();
+  let hasMoved = false;
+  for (const { candidate, stage } of late.toSorted((left, right) => createdOf(left) - createdOf(right))) {
+    const place = `${Math.floor(stage / TIER)} ${candidate.location.namespace}`;
+    const before = highest.get(place) ?? 0;
+    if (candidate.stored.form !== 'encrypted') highest.set(place, Math.max(before, stage));
+    else if (before >= stage) [candidate.earliest, hasMoved] = [before + 1, true];
+  }
+  return hasMoved;
 }
 
 /** Sorts steps, and numbers their stages from 0 without gaps. */
