@@ -80,7 +80,7 @@ describe('a mirror in trouble', () => {
     expect(stderr).toMatch(/"key":"\/registry\/secrets\/shop\/a".*bound to their key/);
   });
 
-  test.concurrent('skips mistakes on a new timeline while it is still on the old one', async (context) => {
+  test.concurrent('skips mistakes before and after a restore of its source, while it is still on the old timeline', async (context) => {
     if (reason !== undefined) context.skip(reason);
     await using scratch = tempDir();
     const members = await planMembers(1, scratch.path);
@@ -89,7 +89,7 @@ describe('a mirror in trouble', () => {
     const store = ['--bucket', scratch.file('bak'), '--cluster-name', 'prod'];
     const flags = [...store, '--to-endpoints', target.endpoint, '--cache-dir', scratch.file('cache')];
     await put(source, '/cfg/a');
-    const early = await put(source, '/cfg/b');
+    for (const key of ['/cfg/b', '/old/passed', '/old/pending']) await put(source, key);
     await using daemon = new CommandProcess([
       'snapshot',
       '--endpoints',
@@ -100,9 +100,15 @@ describe('a mirror in trouble', () => {
     ]);
     await daemon.start();
     await eventually(() => succeed('mirror', '--from-repository', ...flags));
+    const passed = await post(source, 'kv/deleterange', { key: btoa('/old/passed') });
+    const early = await post(source, 'kv/deleterange', { key: btoa('/old/pending') });
     let late = early;
     for (const value of 'abcde') late = await put(source, '/pad', value);
-    await eventually(() => succeed('mirror', '--from-repository', '--revision', String(late), ...flags));
+    await eventually(() =>
+      succeed('get', '/pad', '--revision', String(late), ...store, '--cache-dir', scratch.file('cache')),
+    );
+    await succeed('mirror', 'skip', `${passed},${early}`, ...flags);
+    await succeed('mirror', '--from-repository', '--revision', String(passed), ...flags);
 
     await source.kill();
     await rm(source.dataDir, { recursive: true });
@@ -138,6 +144,6 @@ describe('a mirror in trouble', () => {
     const { stdout } = await succeed('mirror', 'skip', `${first},${second}`, ...flags);
     expect(stdout).toContain(`revision ${second}, timeline 2`);
     await eventually(() => succeed('mirror', '--from-repository', '--revision', String(last), ...flags));
-    expect(await keysAt(target)).toEqual(['/cfg/a', '/cfg/b', '/last']);
+    expect(await keysAt(target)).toEqual(['/cfg/a', '/cfg/b', '/last', '/old/passed', '/old/pending']);
   });
 });

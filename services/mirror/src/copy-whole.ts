@@ -1,10 +1,12 @@
 import type { Logger } from '@etcd-ops/service-kit';
 import type { ComparisonNeed } from './comparison-need.ts';
 import type { MirrorMetrics } from './metrics.ts';
-import { mayHaveSkipped, type MirrorTarget, skipsOn, type SourceState } from '@etcd-ops/actions';
+import { liesAhead, mayHaveSkipped, type MirrorTarget, type Skip, skipsOn, type SourceState } from '@etcd-ops/actions';
 import type { StateCopier } from './state-copier.ts';
 
 export interface CopyWholeOptions {
+  /** See `StateCopier.copy`. */
+  base?: SourceState | undefined;
   target: MirrorTarget;
   copier: StateCopier;
   need: ComparisonNeed;
@@ -17,16 +19,16 @@ export interface CopyWholeOptions {
  * @param lacking why the changes up to a later state of the same history are not replayed.
  */
 export async function copyWhole(state: SourceState, options: CopyWholeOptions, lacking: string): Promise<void> {
-  const { target, copier, need, logger, metrics } = options;
+  const { target, copier, need, logger, metrics, base } = options;
   const { timeline, revision } = state;
   metrics.state('copying');
   const reason = reasonFor(state, options) ?? lacking;
   logger.info({ timeline, revision, reason }, 'The mirror compares its target with a state of the source');
   // A new timeline can continue the old one after what was skipped there.
-  const skips = [timeline, target.checkpoint?.source.timeline ?? timeline].flatMap((one) =>
-    skipsOn(one, target.orders),
+  const skips = [...new Set([timeline, target.checkpoint?.source.timeline ?? timeline])].flatMap((one) =>
+    skipsOn(one, target.orders).filter((skip) => base === undefined || isBeyond(skip, one, base)),
   );
-  const written = await copier.copy(state);
+  const written = await copier.copy(state, base);
   need.isDue = false;
   noteReached(target, metrics);
   logger.info({ timeline, revision, written }, 'The target of the mirror is equal to a state of the source');
@@ -37,6 +39,11 @@ export async function copyWhole(state: SourceState, options: CopyWholeOptions, l
     );
   }
   await need.judge();
+}
+
+/** Whether a skip concerns changes of a timeline that follow the base. */
+function isBeyond(skip: Skip, timeline: number, base: SourceState): boolean {
+  return timeline === base.timeline ? liesAhead(skip, base) : 'revision' in skip;
 }
 
 function reasonFor({ timeline, revision }: SourceState, { target, need }: CopyWholeOptions): string | undefined {

@@ -1,4 +1,4 @@
-import { ByteSlice, systemClock } from '@etcd-ops/core';
+import { ByteSlice, EtcdOpsError, systemClock, type RestoreTarget } from '@etcd-ops/core';
 import type { EtcdKeys, KeyWrite, WatchOptions } from '@etcd-ops/etcd-client';
 import type { Logger } from '@etcd-ops/service-kit';
 import { expect, test } from 'vitest';
@@ -282,7 +282,10 @@ test.each<[string, Skip, boolean]>([
     [Symbol.asyncDispose]: () => Promise.resolve(),
   };
   const repository = Object.assign(new RepositorySource({} as never), {
-    find: () => Promise.resolve(point),
+    find: ({ kind }: RestoreTarget) =>
+      kind === 'latest'
+        ? Promise.resolve(point)
+        : Promise.reject(new EtcdOpsError('REVISION_NOT_RESTORABLE', { message: 'removed' })),
     open: () => Promise.resolve(moment),
     deltasFrom: () => undefined,
   }) as unknown as RepositorySource;

@@ -95,6 +95,7 @@ export class RepositoryFollower {
    */
   async moveTo(point: SourcePoint, { mayEndEarlier = false } = {}): Promise<void> {
     const { repository } = this.#options;
+    await this.#passSkipsBeforeFork(point);
     const { checkpoint } = this.#target;
     const canReplay =
       checkpoint !== undefined && checkpoint.copying !== true && !this.#need.isDue && isSameHistory(checkpoint, point);
@@ -107,18 +108,59 @@ export class RepositoryFollower {
     if (changes !== undefined) {
       const bytes = changes.deltas.reduce((sum, delta) => sum + delta.bytes, 0);
       if (bytes <= REPLAY_BYTES_MAX || this.#hasSkips(checkpoint!)) return await this.#replay(changes);
-      return await copyWhole(repository.stateOf(point), this.#options, 'deltas-too-large');
+      return await this.#copy(point, 'deltas-too-large');
     }
     // A copy would include what is to be skipped, so it ends just before that.
     const before = await this.#beforeFirstSkip(point);
     const rest = before && changesAfter(before.plan.revision);
-    await copyWhole(repository.stateOf(rest === undefined ? point : before!), this.#options, 'deltas-missing');
+    await this.#copy(rest === undefined ? point : before!, 'deltas-missing');
     if (rest !== undefined) await this.#replay(rest);
+  }
+
+  /** A new timeline may continue the old one after changes that are still to be skipped, so the old one is replayed past them first. */
+  async #passSkipsBeforeFork(point: SourcePoint): Promise<void> {
+    const { checkpoint, orders } = this.#target;
+    if (checkpoint === undefined || checkpoint.copying === true || this.#need.isDue) return;
+    const { revision: from, source } = checkpoint;
+    if (point.plan.timeline <= source.timeline || !this.#hasSkips(checkpoint)) return;
+    const ends = skipsOn(source.timeline, orders).map((skip) =>
+      'revision' in skip ? skip.revision : (skip.upTo?.revision ?? Infinity),
+    );
+    const old = { ...point, plan: { ...point.plan, timeline: source.timeline, revision: Math.max(...ends) } };
+    const { repository } = this.#options;
+    const to = repository.deltasEnd(from, old);
+    const deltas = from < to ? repository.deltasFrom(from, to, old) : undefined;
+    if (deltas !== undefined) await this.#replay({ deltas, from, to });
+  }
+
+  async #copy(point: SourcePoint, lacking: string): Promise<void> {
+    const { repository } = this.#options;
+    const base = await this.#baseOfCopy(point);
+    await copyWhole(repository.stateOf(point), { ...this.#options, base: base && repository.stateOf(base) }, lacking);
+  }
+
+  /** The state that shows what was skipped so far. A repair, and a return to an earlier state, make the target equal to the source. */
+  async #baseOfCopy({ plan }: SourcePoint): Promise<SourcePoint | undefined> {
+    const { checkpoint, orders } = this.#target;
+    if (checkpoint === undefined || this.#need.isDue || (orders.skips ?? []).length === 0) return undefined;
+    const { copying, skippedUpTo, source, revision } = checkpoint;
+    const base = copying === true ? skippedUpTo : { timeline: source.timeline, revision };
+    if (base === undefined || (plan.timeline - base.timeline || plan.revision - base.revision) <= 0) return undefined;
+    return await this.#findIfKept(base);
+  }
+
+  async #findIfKept(state: { timeline: number; revision: number }): Promise<SourcePoint | undefined> {
+    const { repository, signal } = this.#options;
+    try {
+      return await repository.find({ kind: 'revision', ...state }, { signal });
+    } catch (error) {
+      if (isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE') || isEtcdOpsError(error, 'NO_BACKUP')) return undefined;
+      throw error;
+    }
   }
 
   /** The state before the first revision up to a point that is to be skipped, and that the target has not passed. */
   async #beforeFirstSkip({ plan: { timeline, revision } }: SourcePoint): Promise<SourcePoint | undefined> {
-    const { repository, signal } = this.#options;
     const { checkpoint, orders } = this.#target;
     if (checkpoint === undefined) return undefined;
     const ahead = skipsOn(timeline, orders).flatMap((skip) => {
@@ -127,13 +169,7 @@ export class RepositoryFollower {
         checkpoint.source.timeline === timeline ? liesAhead(skip, checkpoint) : skip.timeline === timeline;
       return isAhead ? skip.revision : [];
     });
-    if (ahead.length === 0) return undefined;
-    try {
-      return await repository.find({ kind: 'revision', revision: Math.min(...ahead) - 1, timeline }, { signal });
-    } catch (error) {
-      if (isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE')) return undefined;
-      throw error;
-    }
+    return ahead.length === 0 ? undefined : await this.#findIfKept({ timeline, revision: Math.min(...ahead) - 1 });
   }
 
   async #replay({ deltas, from, to }: Changes): Promise<void> {

@@ -17,6 +17,7 @@ import { writeDifferences } from './copy-state.ts';
 import type { MirrorLeases } from './mirror-leases.ts';
 import { LIMITS_DEFAULT, type TransactionLimits } from './plan-transaction.ts';
 import { copiesItself, refuseSource, unlessDenied } from './refuse-source.ts';
+import { SkippedChanges } from './skipped-changes.ts';
 
 /** Another process changed the orders or the checkpoint: both have to be read again. */
 export class OrdersChanged extends EtcdOpsError {
@@ -61,9 +62,10 @@ export class StateCopier {
   /**
    * Compares both sides and writes the differences, in key order. Until it has finished, the checkpoint says `copying`, and the target has
    * keys of two states. Returns the number of keys written.
+   * @param base the state at the checkpoint, if what was skipped up to there is to stay out.
    * @throws OrdersChanged
    */
-  async copy(state: SourceState): Promise<number> {
+  async copy(state: SourceState, base?: SourceState): Promise<number> {
     const { cluster, mapping, keys, target, leases, leaseMode, signal, beforeBegin, onBegun } = this.#options;
     const { clusterId, timeline, revision, observedMs } = state;
     this.#refuseOther(state);
@@ -78,11 +80,13 @@ export class StateCopier {
     };
     const { repair } = target.orders;
     const before = target.checkpoint;
+    const skipped = base && (await this.#skippedUpTo(base));
     await using opened = await state.open(signal);
     const canAsk = await this.#canAsk(state, opened);
     if (!canAsk && mapping.overlapsItself) await refuseSource(state, opened, this.#options);
     await beforeBegin(opened);
-    if ((await target.advance([], { ...next, copying: true })) !== 'done') throw new OrdersChanged();
+    const ofBase = base && { skippedUpTo: { timeline: base.timeline, revision: base.revision } };
+    if ((await target.advance([], { ...next, ...ofBase, copying: true })) !== 'done') throw new OrdersChanged();
     onBegun();
     if (canAsk) await this.#refuseItself(opened, before);
     else if (hasOther) await this.#renewTtls(opened);
@@ -90,7 +94,7 @@ export class StateCopier {
     const isSameLease = (source: bigint, there: bigint): boolean => leases.isSame(source, there);
     const differences = comparePages({ moment: opened, keys, mapping, isSameLease, signal });
     const pace = new CopyPace(target.checkpointRevision - leases.grants, systemClock);
-    const written = await writeDifferences(differences, {
+    const written = await writeDifferences(skipped?.without(differences) ?? differences, {
       limits: this.#limits,
       pace,
       write: async (batch) => await this.#write(batch, opened, pace),
@@ -100,6 +104,12 @@ export class StateCopier {
     const last: NewCheckpoint = leases.hasLost ? { ...finished, mustCompare: true } : finished;
     if ((await target.advance([], last)) !== 'done') throw new OrdersChanged();
     return written;
+  }
+
+  async #skippedUpTo(base: SourceState): Promise<SkippedChanges> {
+    const { keys, mapping, signal } = this.#options;
+    await using moment = await base.open(signal);
+    return await SkippedChanges.find({ moment, keys, mapping, signal });
   }
 
   /** The folder of a repository can hold another cluster than before; a new timeline is a new history of the same one. */

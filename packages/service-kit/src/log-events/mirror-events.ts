@@ -38,7 +38,7 @@ export const MIRROR_EVENTS = {
   'mirror-skips-undone': [
     'warn',
     'The mirror wrote the difference of two states, which includes skipped changes',
-    'Deltas are missing, a new timeline began, or the whole range was compared. Undo the changes at the source.',
+    'The whole range was repaired, or the backups lack the state that the mirror had reached. Undo the changes at the source.',
   ],
   'mirror-leases-lost': [
     'warn',

@@ -18,6 +18,8 @@ const checkpointSchema = z.object({
   part: revision.exactOptional(),
   /** The target is between two states: keys of `revision` and older ones are mixed. */
   copying: z.literal(true).exactOptional(),
+  /** While copying: the state that the target had before, apart from skipped changes, which the copy keeps out. */
+  skippedUpTo: z.object({ timeline, revision }).exactOptional(),
   /** The whole range has to be compared with the source before it changes further: leases ran out, or another client wrote to it. */
   mustCompare: z.literal(true).exactOptional(),
   /** When the source had reached `revision`, in milliseconds since the epoch. */

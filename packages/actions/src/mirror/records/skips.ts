@@ -1,5 +1,5 @@
 import { keyBytes } from '@etcd-ops/core';
-import type { Checkpoint, Orders, Skip } from './checkpoint.ts';
+import type { Orders, Skip } from './checkpoint.ts';
 import { startsWith, type KeyMapping } from './key-mapping.ts';
 
 /** The skips that concern a timeline. After a fork, the same number is another revision. Older orders name no timeline. */
@@ -19,7 +19,7 @@ export function lacksHead(skip: Skip): boolean {
 /** Whether a skip can leave out changes after a checkpoint. */
 export function liesAhead(
   skip: Skip,
-  { revision, observedMs = 0 }: Pick<Checkpoint, 'revision' | 'observedMs'>,
+  { revision, observedMs = 0 }: { revision: number; observedMs?: number | undefined },
 ): boolean {
   if ('revision' in skip) return skip.revision > revision;
   return skip.beforeMs > observedMs || (skip.upTo?.revision ?? 0) > revision;

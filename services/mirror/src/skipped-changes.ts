@@ -1,0 +1,34 @@
+import { hash } from 'node:crypto';
+import { comparePages, type Difference } from '@etcd-ops/actions';
+
+type Comparison = Pick<Parameters<typeof comparePages>[0], 'moment' | 'keys' | 'mapping' | 'signal'>;
+
+/**
+ * What skips have kept from the target: its differences from the state of the source at its checkpoint. A copy of a later state leaves such a
+ * key alone, unless the source has changed it since.
+ */
+export class SkippedChanges {
+  /** By key: a digest of the value that the source had; '' for none. */
+  readonly #values = new Map<string, string>();
+
+  static async find(comparison: Comparison): Promise<SkippedChanges> {
+    const skipped = new SkippedChanges();
+    for await (const page of comparePages(comparison)) {
+      for (const difference of page) skipped.#values.set(difference.key.toString('latin1'), digestOf(difference));
+    }
+    return skipped;
+  }
+
+  async *without(pages: AsyncIterable<Difference[]>): AsyncGenerator<Difference[], void, undefined> {
+    for await (const page of pages) yield page.filter((difference) => !this.#has(difference));
+  }
+
+  #has(difference: Difference): boolean {
+    const known = this.#values.get(difference.key.toString('latin1'));
+    return known !== undefined && known === digestOf(difference);
+  }
+}
+
+function digestOf({ value }: Difference): string {
+  return value === undefined ? '' : hash('sha256', value, 'base64');
+}
