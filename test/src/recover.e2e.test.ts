@@ -206,8 +206,10 @@ describe('three members with TLS and passwords, backed up over NATS, take writes
     const roots = plans.map(({ name }) => startRestorer(nats.url, { pool: name, root: scratch.path, scratch }));
     for (const restorer of await Promise.all(roots)) started.defer(() => restorer.kill());
     await writer.next();
-    await Promise.all([etcd.members[0]!.kill(), etcd.members[1]!.kill()]);
     const acknowledged = await writer.stop();
+    // The survivor has every write: a newer data directory would be used instead of the restorers.
+    await etcd.etcdctl(USER, `--endpoints=${etcd.endpoints[2]}`, 'get', 'marked');
+    await Promise.all([etcd.members[0]!.kill(), etcd.members[1]!.kill()]);
     const refused = await recover(['quorum']);
     expect(refused.stderr).toContain('stored the last state of the live member');
     expectFailure(refused, { code: 'DATA_DIR_IN_USE', exitCode: 7, remedy: /--initial-cluster m1=\S+,m2=\S+,m3=/ });

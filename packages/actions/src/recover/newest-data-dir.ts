@@ -10,7 +10,7 @@ import {
   readStoreInfo,
   scanWal,
 } from '@etcd-ops/core';
-import type { LocalizedText } from '@etcd-ops/messages';
+import { shellLine, type LocalizedText } from '@etcd-ops/messages';
 import { manual } from '../health/advice.ts';
 import { Refusal } from '../health/way-out.ts';
 import type { RestoreBackups } from '../restore/restore-request.ts';
@@ -76,12 +76,18 @@ export async function newestDataDir(
     if (!doubts.has(one)) doubts.set(one, await doubtOf(one, backups, context));
     return doubts.get(one);
   };
+  let doubted: Candidate | undefined;
+  const notesWith = (used = Infinity): LocalizedText[] =>
+    doubted !== undefined && doubted.revision > used ? [...notes, onlyThere(doubted, used)] : notes;
   for (const candidate of candidates) {
     const { dataDir, revision } = candidate;
-    if (newest !== undefined && revision <= newest.revision) return { isCompared: true, notes };
+    if (newest !== undefined && revision <= newest.revision) {
+      return { isCompared: true, notes: notesWith(newest.revision) };
+    }
     const doubt = await doubtAbout(candidate);
     if (doubt !== undefined) {
       skip(dataDir, doubt);
+      doubted ??= candidate;
       continue;
     }
     const [agreeing, differing]: [Candidate[], Candidate[]] = [[candidate], []];
@@ -93,11 +99,12 @@ export async function newestDataDir(
     // Where no majority decides, the operator does, by naming only one side.
     const isNamed = (side: readonly Candidate[]): number => Number(side.some((one) => wanted.has(one.dataDir)));
     const lead = agreeing.length - differing.length || isNamed(agreeing) - isNamed(differing);
-    if (lead > 0) return { found: { dataDir, database: databaseOf(candidate), revision }, isCompared: true, notes };
+    const found = { dataDir, database: databaseOf(candidate), revision };
+    if (lead > 0) return { found, isCompared: true, notes: notesWith(revision) };
     if (lead === 0) throw undecided(candidate, differing);
     skip(dataDir, { en: 'it holds other data than the other directories', zh: '其数据与其他目录不同' });
   }
-  if (wanted.size === 0) return { isCompared: false, notes };
+  if (wanted.size === 0) return { isCompared: false, notes: notesWith(newest?.revision) };
   const omit = manual(
     'choose-data',
     'Name the directory that holds `member`, or omit --from-data-dir to use the backups alone.',
@@ -105,6 +112,14 @@ export async function newestDataDir(
   );
   const message = { en: notes.map(({ en }) => en).join('; '), zh: notes.map(({ zh }) => zh).join('；') };
   throw new Refusal('DATA_DIR_BROKEN', { message, wayOut: { manual: omit } });
+}
+
+function onlyThere({ dataDir, revision }: Candidate, used: number): LocalizedText {
+  const command = `\`${shellLine(['etcd-ops', 'get', '--prefix', '', '--data-dir', dataDir])}\``;
+  return {
+    en: `${dataDir} has the revisions ${used + 1} to ${revision}, which are only there and will not be in the new cluster; ${command} reads its keys`,
+    zh: `revision ${used + 1} 至 ${revision} 只存在于 ${dataDir}，新集群中不会有它们；可用 ${command} 读取其中的 key`,
+  };
 }
 
 function databaseOf({ dataDir }: Candidate): string {

@@ -10,7 +10,7 @@ import {
   type MemberSpec,
 } from '@etcd-ops/core';
 import { memberWords } from '@etcd-ops/etcd-client';
-import { shellLine, type LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/messages';
 import { manual, runCommand } from '../health/advice.ts';
 import { orError } from '../health/ask-endpoint.ts';
 import { Refusal } from '../health/way-out.ts';
@@ -207,7 +207,10 @@ async function planRebuild(
   return { kind: 'here', restore, directories, members, ...begun };
 }
 
-/** Plans the restore of the newest data directory, or of the backups. Undefined where the restorers have the newest state. */
+/**
+ * Plans the restore of the newest data directory, or of the backups. Undefined where the restorers have the newest state:
+ * they know only the backups.
+ */
 async function planNewest(
   { request, old, clusterId, notes }: Rebuilding,
   backups: RestoreBackups,
@@ -247,15 +250,6 @@ async function planNewest(
     notes.push(isCompared ? backupsAreNewest(revision!) : mayLose(revision!));
     opened.move();
     return ofBackups as PlannedRestore | undefined;
-  }
-  // The restorers know only the backups; leaving them for copies made here is the operator's choice.
-  if (ofRestorers !== undefined && request.fromDataDirs.length === 0) {
-    const flag = shellLine(['--from-data-dir', found.dataDir]);
-    notes.push({
-      en: `the data directory ${found.dataDir} has revision ${found.revision}, and the restorers only ${revision}. The writes between are lost unless you add ${flag}, which restores all members here`,
-      zh: `数据目录 ${found.dataDir} 的 revision 为 ${found.revision}，而 restorer 只能恢复到 ${revision}。除非加上 ${flag}（改为在本机恢复全部成员），否则其间的写入将丢失`,
-    });
-    return undefined;
   }
   const beyond =
     revision === undefined

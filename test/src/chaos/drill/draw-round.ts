@@ -66,6 +66,15 @@ export function drawRound(seed: number, versions: readonly string[]): Round {
   return { version: random.pick(versions), size, faults, leader, isDropping, repairsHosts };
 }
 
+/** Draws until a majority is gone for good, which only one round in twenty has by chance. */
+export function drawLostQuorum(seed: number, versions: readonly string[]): Round {
+  for (const random = new Random(seed); ;) {
+    const round = drawRound(random.integer(0, 2 ** 31), versions);
+    const lost = struckBy(round, 'killed', 'wiped', 'frozen', 'isolated');
+    if (lost.length * 2 > round.size && !round.repairsHosts) return round;
+  }
+}
+
 export function memberNames(size: number): string[] {
   return Array.from({ length: size }, (_, index) => `m${index + 1}`);
 }

@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
 import { etcdVersions } from '@etcd-ops/test-kit';
 import { chaosSeed } from '../world/chaos-env.ts';
-import { describeRound, drawRound } from './draw-round.ts';
+import { describeRound, drawLostQuorum, drawRound } from './draw-round.ts';
 import { FirstData } from './first-data.ts';
 import { runRound } from './run-round.ts';
 
@@ -13,6 +13,7 @@ const { values } = parseArgs({
     seed: { type: 'string' },
     etcd: { type: 'string' },
     parallel: { type: 'string', default: '4' },
+    'lost-quorum': { type: 'boolean', default: false },
     verbose: { type: 'boolean', default: false },
   },
 });
@@ -25,7 +26,7 @@ await using data = new FirstData();
 
 async function work(): Promise<void> {
   for (const number of numbers) {
-    const round = drawRound(seed * 10_000 + number, versions);
+    const round = (values['lost-quorum'] ? drawLostQuorum : drawRound)(seed * 10_000 + number, versions);
     const begunMs = performance.now();
     const { end, findings, steps, transcript } = await runRound(round, data);
     ends[end]++;
