@@ -99,7 +99,7 @@ export { replayLog, type ReplayedLog } from './operations/replay/replay-log.ts';
 export { readV2Keys } from './operations/v2-store/read-v2-keys.ts';
 export { type V2Key } from './operations/v2-store/v2-tree.ts';
 export { LocalStore } from './storage/local/local-store.ts';
-export { cancelled, systemClock, type Clock } from './base/clock.ts';
+export { cancelled, steadyClock, systemClock, type Clock } from './base/clock.ts';
 export {
   isRetriable,
   retry,

@@ -1,5 +1,5 @@
 import { callApi, jobAnswerSchema, type Bus, type JobAnswer } from '@etcd-ops/bus';
-import { ERROR_CODES, EtcdOpsError, isEtcdOpsError, type ErrorCode } from '@etcd-ops/core';
+import { ERROR_CODES, EtcdOpsError, isEtcdOpsError, steadyClock, type Clock, type ErrorCode } from '@etcd-ops/core';
 import { pause } from '../members/member-context.ts';
 
 const PAUSE_MS = 500;
@@ -17,16 +17,24 @@ export interface AwaitJobOptions {
  * @throws EtcdOpsError the failure of the work, BUS_*, CANCELLED.
  */
 export async function awaitJob(bus: Bus, id: string, options: AwaitJobOptions): Promise<Record<string, unknown>> {
-  for (let heardMs = performance.now(); ;) {
-    const job = await callApi(bus, 'job', { id }, { answer: jobAnswerSchema }).catch((error: unknown) => {
-      if (isEtcdOpsError(error) && error.retriable && performance.now() - heardMs < SILENT_MS_MAX) return undefined;
+  return await followJob(() => callApi(bus, 'job', { id }, { answer: jobAnswerSchema }), options);
+}
+
+export async function followJob(
+  ask: () => Promise<JobAnswer>,
+  options: AwaitJobOptions,
+  clock: Clock = steadyClock,
+): Promise<Record<string, unknown>> {
+  for (let heardMs = clock.now(); ;) {
+    const job = await ask().catch((error: unknown) => {
+      if (isEtcdOpsError(error) && error.retriable && clock.now() - heardMs < SILENT_MS_MAX) return undefined;
       throw error;
     });
-    if (job !== undefined) heardMs = performance.now();
+    if (job !== undefined) heardMs = clock.now();
     if (job?.state === 'done') return job.summary ?? {};
     if (job?.state === 'failed' || job?.state === 'unknown') throw failureOf(job);
     if (job?.progress !== undefined) options.onProgress?.(job.progress);
-    await pause(PAUSE_MS, options.signal);
+    await pause(PAUSE_MS, options.signal, clock);
   }
 }
 

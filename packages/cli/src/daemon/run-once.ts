@@ -15,15 +15,7 @@ import {
   type ConnectionFile,
   type LastDone,
 } from '@etcd-ops/bus';
-import {
-  describeError,
-  ERROR_CODES,
-  EtcdOpsError,
-  isEtcdOpsError,
-  readInventory,
-  type ErrorCode,
-  openStore,
-} from '@etcd-ops/core';
+import { describeError, EtcdOpsError, isEtcdOpsError, readInventory, openStore } from '@etcd-ops/core';
 import { EtcdCluster } from '@etcd-ops/etcd-client';
 import { etcdAccess, type Logger } from '@etcd-ops/service-kit';
 import {
@@ -38,24 +30,16 @@ import {
   startDaemon,
   unlessBusy,
 } from '@etcd-ops/daemon';
+import { awaitFull } from './await-full.ts';
 import { emitFull, type FullAudience } from './emit-full.ts';
 import { followProgress } from './follow-progress.ts';
 
 const POLL_MS = 50;
-/** While a full is taken, pauses grow with the time it has taken so far: each look costs CPU time here and in NATS. */
-const POLL_SHARE = 0.05;
-const POLL_MS_MAX = 1_000;
 /** Timeout for the watch to reach the revision of the full; the next run captures what is missing then. */
 const CATCH_UP_TIMEOUT_MS = 30_000;
-const GRACE_MS = 60_000;
 const FIRST_FULL_GRACE_MS = 10_000;
 /** Maximum time between another process locking the state directory and its accepting requests. */
 const START_GRACE_MS = 15_000;
-
-/** Time for the watcher to begin a new timeline after a full snapshot was refused as one of another history. */
-const FORK_GRACE_MS = 15_000;
-const FORKS_MAX = 2;
-const IF_FORKED = 'The members may hold different data: `etcd-ops members --hash` compares them.';
 
 export interface OnceOptions extends FullAudience {
   stateDir: string;
@@ -223,70 +207,16 @@ async function askFull(bus: Bus, cluster: string): Promise<string> {
   return await dispatchTask(bus, { version: 1, id: randomUUID(), kind: 'full', cluster, cause: 'request', createdAt });
 }
 
-/**
- * Waits for a full that reaches the head read at the start of this call. One that was already under way may end below it; if it made the
- * queue refuse our request, the request is repeated.
- */
-async function fullDone(
+function fullDone(
   bus: Bus,
   head: number | undefined,
   options: OnceOptions,
   ask: () => Promise<string>,
 ): Promise<LastDone> {
   const { cluster, signal } = options;
-  const before = await newestFull(bus, cluster.name);
-  const startedMs = performance.now();
-  const deadline = startedMs + cluster.timeouts.snapshotMs + GRACE_MS;
-  let accepted = false;
-  const forked = new Map<string, number>();
-  for (;;) {
-    accepted ||= (await ask()) === 'accepted';
-    const pauseMs = Math.min(POLL_MS + (performance.now() - startedMs) * POLL_SHARE, POLL_MS_MAX);
-    await delay(pauseMs, undefined, { signal }).catch((error: unknown) => {
-      throw new EtcdOpsError('CANCELLED', { message: 'Stopped waiting for the full snapshot', cause: error });
-    });
-    const done = await unlessBusy(bus, newestFull(bus, cluster.name));
-    if (done !== undefined && done.taskId !== before?.taskId) {
-      if (done.ok && reaches(done, head, cluster)) return done;
-      const failure = done.ok ? undefined : asFailure(cluster.name, done);
-      // The watcher also notices the fork, begins a new timeline, and requests its full.
-      if (failure !== undefined && failure.code !== 'CLUSTER_FORKED') throw failure;
-      if (failure !== undefined) {
-        // That task was given up. If no other one follows, it is requested again, but not for ever.
-        const failedMs = forked.get(done.taskId) ?? performance.now();
-        const isOverdue = performance.now() - failedMs > FORK_GRACE_MS;
-        forked.set(done.taskId, isOverdue ? Infinity : failedMs);
-        if (forked.size > FORKS_MAX) {
-          throw new EtcdOpsError(failure.code, { message: failure.message, remedy: IF_FORKED });
-        }
-        if (isOverdue) accepted = false;
-      }
-    }
-    if (performance.now() > deadline) {
-      throw new EtcdOpsError('ETCD_TIMEOUT', { message: `No full snapshot of ${cluster.name} was stored in time` });
-    }
-  }
-}
-
-/** A stale full may end at any revision. */
-function reaches({ summary }: LastDone, head: number | undefined, { snapshots }: ClusterSpec): boolean {
-  return head === undefined || snapshots.allowStale === true || Number(summary['revision']) >= head;
-}
-
-async function newestFull(bus: Bus, cluster: string): Promise<LastDone | undefined> {
-  return (await lastDone(bus).get(lastDoneKey('full', cluster)))?.value;
-}
-
-/** The failure that the worker recorded, with its own code. */
-function asFailure(cluster: string, { summary }: LastDone): EtcdOpsError {
-  const failure = (summary['failure'] ?? {}) as { code?: string; message?: string };
-  const code: ErrorCode =
-    failure.code !== undefined && Object.hasOwn(ERROR_CODES, failure.code)
-      ? (failure.code as ErrorCode)
-      : 'ETCD_FAILED';
-  return new EtcdOpsError(code, {
-    message: `No full snapshot of ${cluster} was stored: ${failure.message ?? 'no reason is recorded'}`,
-  });
+  const newest = async (): Promise<LastDone | undefined> =>
+    (await lastDone(bus).get(lastDoneKey('full', cluster.name)))?.value;
+  return awaitFull({ ask, newest, newestUnlessBusy: () => unlessBusy(bus, newest()) }, { cluster, head, signal });
 }
 
 /** Waits until everything up to `revision` is in the event stream. The next run captures what is missing after the timeout. */

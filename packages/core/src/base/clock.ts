@@ -31,6 +31,9 @@ export const systemClock: Clock = {
   },
 };
 
+/** For time limits: it does not jump when the system's time is set. */
+export const steadyClock: Clock = { ...systemClock, now: () => performance.timeOrigin + performance.now() };
+
 export function cancelled(cause?: unknown): EtcdOpsError {
   return new EtcdOpsError('CANCELLED', {
     message: 'The operation was cancelled',

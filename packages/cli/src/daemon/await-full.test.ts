@@ -1,0 +1,46 @@
+import type { ClusterSpec, LastDone } from '@etcd-ops/bus';
+import { expect, test } from 'vitest';
+import { awaitFull } from './await-full.ts';
+
+const SNAPSHOT_MS = 600_000;
+const cluster = { name: 'prod', timeouts: { snapshotMs: SNAPSHOT_MS }, snapshots: {} } as ClusterSpec;
+
+/** Each request ends at once as the next of `ends` says: with a revision, with the code of a failure, or never. */
+async function outcomeOf(...ends: (number | string | undefined)[]) {
+  let [nowMs, asked] = [0, 0];
+  let last: LastDone | undefined;
+  const ask = async (): Promise<string> => {
+    const end = ends[Math.min(asked++, ends.length - 1)];
+    const summary = typeof end === 'number' ? { revision: end } : { failure: { code: end } };
+    if (end !== undefined) {
+      last = { taskId: String(asked), ok: typeof end === 'number', summary } as unknown as LastDone;
+    }
+    return 'accepted';
+  };
+  const newest = async (): Promise<LastDone | undefined> => last;
+  const clock = { now: () => nowMs, sleep: async (ms: number) => void (nowMs += ms) };
+  const options = { cluster, head: 7, signal: new AbortController().signal, clock };
+  const outcome = await awaitFull({ ask, newest, newestUnlessBusy: newest }, options).catch((error: unknown) => error);
+  return { outcome, asked, isPrompt: nowMs < 60_000 };
+}
+
+test('a task that failed ends the wait with its reason', async () => {
+  expect(await outcomeOf('PROOF_FAILED')).toMatchObject({
+    outcome: { code: 'PROOF_FAILED' },
+    asked: 1,
+    isPrompt: true,
+  });
+});
+
+test('a task that was given up for a fork is requested again, but not for ever', async () => {
+  expect(await outcomeOf('CLUSTER_FORKED', 7)).toMatchObject({ outcome: { ok: true }, asked: 2 });
+  expect(await outcomeOf('CLUSTER_FORKED')).toMatchObject({
+    outcome: { code: 'CLUSTER_FORKED', remedy: expect.stringContaining('members --hash') },
+    asked: 3,
+    isPrompt: true,
+  });
+});
+
+test('a task that never ends is awaited no longer than a snapshot may take', async () => {
+  expect(await outcomeOf(undefined)).toMatchObject({ outcome: { code: 'ETCD_TIMEOUT' }, asked: 1, isPrompt: false });
+});
