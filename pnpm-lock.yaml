@@ -1153,6 +1153,9 @@ importers:
 
   services/uploader:
     dependencies:
+      '@etcd-ops/actions':
+        specifier: workspace:*
+        version: link:../../packages/actions
       '@etcd-ops/bus':
         specifier: workspace:*
         version: link:../../packages/bus

@@ -41,6 +41,8 @@ export {
 export { memberName, type ClusterFacts, type EndpointFacts } from './health/member-facts.ts';
 export { byUrgency, databaseBytes, isAlmostFull, judgeCluster, restorableMs } from './health/judge-cluster.ts';
 export { accessFailureOf, wayOutOf } from './health/need-facts.ts';
+export { soundMembersForBackup } from './health/backup-members.ts';
+export { urlsFromHere } from './health/member-urls.ts';
 export { MemberReader, readMembers, type HashMode } from './health/read-members.ts';
 export { hashed, sampleCluster, type SampleMember } from './health/testing/sample-members.ts';
 export { describeVotes } from './health/votes.ts';
@@ -167,7 +169,6 @@ export {
 } from './members/change-members.ts';
 export {
   pause,
-  soundEndpoints,
   type FullWish,
   type MemberContext,
   type MemberEvent,

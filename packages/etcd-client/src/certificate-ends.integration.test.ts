@@ -8,7 +8,7 @@ import {
   tempDir,
 } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { certificateEnds } from './certificate-ends.ts';
+import { certificateEnds, peerCertificateEnds } from './certificate-ends.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -31,4 +31,6 @@ test('reads when certificates expire, also an expired one of the client, and lea
     { certificate: 'server', endpoint: etcd.endpoint, days: 2 },
     { certificate: 'ca', endpoint: etcd.endpoint, days: 2 },
   ]);
+  const ofPeers = await peerCertificateEnds([etcd.endpoint, ...etcd.peerUrls], access, context.signal);
+  expect(ofPeers.map(({ certificate }) => certificate)).toEqual(['peer', 'ca']);
 });

@@ -6,8 +6,8 @@ import { openTls } from './grpc/open-socket.ts';
 import { readTlsFiles, TlsFiles, type TlsMaterial } from './grpc/tls-files.ts';
 
 export interface CertificateEnd {
-  /** `ca`: the first to expire of those that vouch for the server's. */
-  certificate: 'client' | 'server' | 'ca';
+  /** `ca`: the first to expire of those that vouch for that of the server or peer. */
+  certificate: 'client' | 'server' | 'peer' | 'ca';
   /** Empty for the client's. */
   endpoint: string;
   endMs: number;
@@ -29,6 +29,19 @@ export async function certificateEnds(access: EtcdAccess, signal: AbortSignal): 
     if (isEtcdOpsError(error)) return [];
     throw error;
   }
+}
+
+/** The same for the certificates that members show at their peer URLs. With TLS 1.3, they do so before they judge ours. */
+export async function peerCertificateEnds(
+  peerUrls: readonly string[],
+  access: EtcdAccess,
+  signal: AbortSignal,
+): Promise<CertificateEnd[]> {
+  const endpoints = peerUrls.filter((url) => url.startsWith('https://'));
+  const ends = await certificateEnds({ ...access, endpoints }, signal);
+  return ends
+    .filter(({ certificate }) => certificate !== 'client')
+    .map((end) => (end.certificate === 'server' ? { ...end, certificate: 'peer' } : end));
 }
 
 /** Only shakes hands, and without verifying: an expired certificate has to be read, too. */

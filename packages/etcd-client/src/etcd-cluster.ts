@@ -19,7 +19,12 @@ import type { EtcdAlarm, MemberInfo, ResponseHeader } from './wire/responses.ts'
 /** Not retriable at the same member, but another member may answer. */
 const OF_ONE_MEMBER: readonly ErrorCode[] = ['ETCD_WRONG_CLUSTER', 'ETCD_TLS'];
 
-export interface PickOptions extends CallOptions {
+export interface ChoiceOptions extends CallOptions {
+  /** The endpoints to choose from; default: all. */
+  among?: readonly string[] | undefined;
+}
+
+export interface PickOptions extends ChoiceOptions {
   /** Accepts a member that cannot prove that it is up to date: for the last backup of a cluster without a quorum. */
   allowStale?: boolean;
 }
@@ -97,10 +102,10 @@ export class EtcdCluster implements AsyncDisposable {
    * `allowStale` takes the member with the highest revision.
    * @throws EtcdOpsError ETCD_CORRUPT, ETCD_LEARNER, or the most specific failure of the members.
    */
-  async chooseForSnapshot({ allowStale = false, ...options }: PickOptions = {}): Promise<SnapshotChoice> {
+  async chooseForSnapshot({ allowStale = false, among, ...options }: PickOptions = {}): Promise<SnapshotChoice> {
     const callOptions = this.#withTimeout(options);
     const failures: unknown[] = [];
-    const answers = await askAll(this.#members, callOptions, async (member, inTime) => {
+    const answers = await askAll(this.#among(among), callOptions, async (member, inTime) => {
       return { member, status: await member.status(inTime) };
     });
     for (const answer of answers) {
@@ -150,11 +155,11 @@ export class EtcdCluster implements AsyncDisposable {
   }
 
   /** Returns the member that answers a linearizable read first, and that answer. */
-  async chooseForWatch(options: CallOptions = {}): Promise<WatchChoice> {
+  async chooseForWatch({ among, ...options }: ChoiceOptions = {}): Promise<WatchChoice> {
     const callOptions = this.#withTimeout(options);
     try {
       return await Promise.any(
-        this.#members.map(async (member) => {
+        this.#among(among).map(async (member) => {
           try {
             return { member, head: await member.linearizableRead(callOptions) };
           } catch (error) {
@@ -198,6 +203,10 @@ export class EtcdCluster implements AsyncDisposable {
   /** The other members stay in use: one endpoint that now belongs to another cluster must not stop the backup of this one. */
   #warnOfForeignCluster(error: unknown): void {
     if (isEtcdOpsError(error, 'ETCD_WRONG_CLUSTER')) this.access.onWarning?.(error);
+  }
+
+  #among(endpoints: readonly string[] | undefined): readonly EtcdMember[] {
+    return this.#members.filter(({ endpoint }) => endpoints?.includes(endpoint) ?? true);
   }
 
   #withTimeout(options: CallOptions): CallOptions {

@@ -1,5 +1,5 @@
 export { parseEndpoint, type EtcdAccess, type EtcdAuth, type EtcdTlsAccess } from './access.ts';
-export { certificateEnds, type CertificateEnd } from './certificate-ends.ts';
+export { certificateEnds, peerCertificateEnds, type CertificateEnd } from './certificate-ends.ts';
 export { bodyOf, getFromEtcd } from './etcd-http.ts';
 export { EtcdCluster } from './etcd-cluster.ts';
 export { EtcdKeys, type GuardedPutOutcome } from './etcd-keys.ts';

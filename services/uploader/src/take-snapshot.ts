@@ -1,3 +1,4 @@
+import { soundMembersForBackup } from '@etcd-ops/actions';
 import type { ClusterSpec, TaskContext } from '@etcd-ops/bus';
 import { EtcdOpsError, type MemberSettings } from '@etcd-ops/core';
 import { readMemberSettings, type EtcdCluster } from '@etcd-ops/etcd-client';
@@ -31,7 +32,7 @@ export interface TakeSnapshotOptions {
 /**
  * Streams a snapshot to a file, from the member on which it causes the least load. The linearizable read that chose the member proves that
  * it is up to date.
- * @throws EtcdOpsError CLUSTER_FORKED when the cluster has less than was captured, ETCD_TIMEOUT, and those of etcd and the spool.
+ * @throws EtcdOpsError CLUSTER_FORKED when the cluster has less than was captured, PROOF_FAILED, ETCD_TIMEOUT, and those of etcd and the spool.
  */
 export async function takeSnapshot(
   path: string,
@@ -39,7 +40,8 @@ export async function takeSnapshot(
   { spec, etcd, spoolBytesMax, logger, clock, context: { signal, progress } }: TakeSnapshotOptions,
 ): Promise<{ source: SnapshotSource; spooled: SpooledSnapshot }> {
   const allowStale = spec.snapshots.allowStale === true;
-  const { member, status, headRevision, stale } = await etcd.chooseForSnapshot({ signal, allowStale });
+  const among = allowStale ? undefined : await soundEndpoints(etcd, { cluster: spec.name, logger, signal });
+  const { member, status, headRevision, stale } = await etcd.chooseForSnapshot({ signal, allowStale, among });
   const { clusterId, memberId, version, dbBytes } = status;
   if (stale) {
     logger.warn(
@@ -72,4 +74,28 @@ export async function takeSnapshot(
       cause: error,
     });
   }
+}
+
+/**
+ * Returns the endpoints of the majority if the members hold different data. Large databases are compared by their revisions alone: a member
+ * serves no writes while it hashes.
+ * @throws EtcdOpsError PROOF_FAILED when no endpoint leads to a majority.
+ */
+async function soundEndpoints(
+  etcd: EtcdCluster,
+  { cluster, logger, signal }: { cluster: string; logger: Logger; signal: AbortSignal },
+): Promise<string[] | undefined> {
+  const sound = await soundMembersForBackup(etcd, { hash: 'auto', signal });
+  if (sound === undefined) return undefined;
+  const { reason } = sound;
+  const endpoints = sound.endpoints.filter((url) => etcd.members().some(({ endpoint }) => endpoint === url));
+  if (endpoints.length === 0) {
+    throw new EtcdOpsError('PROOF_FAILED', {
+      message: `No backup is taken, because the members hold different data (${reason}), and only ${sound.endpoints.join(', ')} lead to the majority`,
+      remedy: 'Add them to --endpoints, and run `etcd-ops members`: it names the command that repairs the cluster.',
+    });
+  }
+  if (endpoints.length === etcd.members().length) return undefined;
+  logger.warn({ cluster, reason, endpoints }, 'The members hold different data; the backup is taken from the majority');
+  return endpoints;
 }

@@ -104,8 +104,8 @@ function declare(metrics: Metrics) {
     }),
     expiry: metrics.gauge({
       name: 'cluster_certificate_expiry_days',
-      help: 'Days until a certificate expires, negative afterwards: that of etcd-ops, that of each endpoint, and its CA.',
-      labels: { ...labels, certificate: ['client', 'server', 'ca'], endpoint: 'endpoint' },
+      help: 'Days until a certificate expires, negative afterwards: that of etcd-ops, that of each endpoint and peer URL, and their CAs.',
+      labels: { ...labels, certificate: ['client', 'server', 'peer', 'ca'], endpoint: 'endpoint' },
       zeros,
     }),
   };

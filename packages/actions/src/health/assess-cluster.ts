@@ -1,8 +1,8 @@
 import { memberWords } from '@etcd-ops/etcd-client';
 import { adviceFor } from './advice.ts';
 import type { AssessedMember, Assessment, Fact, MemberState } from './assessment.ts';
-import { compareMembers, revisionsDiffer, type Comparison } from './compare-members.ts';
-import { isAccessFailure, type ClusterFacts, type MemberFacts } from './member-facts.ts';
+import { compareMembers, type Comparison } from './compare-members.ts';
+import { isAccessFailure, revisionsDiffer, type ClusterFacts, type MemberFacts } from './member-facts.ts';
 import { countVotes } from './votes.ts';
 
 /** From this share of the quota on, a database counts as almost full. Below it, a disarmed alarm does not soon return. */

@@ -1,5 +1,5 @@
 import { hashRange } from './hash-members.ts';
-import type { MemberFacts } from './member-facts.ts';
+import { revisionsDiffer, type MemberFacts } from './member-facts.ts';
 
 export interface Comparison {
   /** Two members are proven to hold different data. */
@@ -36,15 +36,4 @@ function differ(one: MemberFacts, other: MemberFacts): boolean {
   if (revisionsDiffer(one, other)) return true;
   const [left, right] = [one.hash, other.hash];
   return left !== undefined && right !== undefined && hashRange(left) === hashRange(right) && left.hash !== right.hash;
-}
-
-/**
- * Compares the revisions at one raft index: the one that was committed between the two rounds of consistent reads. A sound member's first read
- * cannot show more than that index, and its second one no less, however busy the cluster is. The revision and index in a status cannot be
- * used for this, because etcd reads them at different moments.
- */
-export function revisionsDiffer(one: MemberFacts, other: MemberFacts): boolean {
-  const endsBefore = ({ laterRevision }: MemberFacts, { readRevision }: MemberFacts): boolean =>
-    laterRevision !== undefined && readRevision !== undefined && laterRevision < readRevision;
-  return one !== other && (endsBefore(one, other) || endsBefore(other, one));
 }

@@ -1,7 +1,7 @@
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { hashOfPeer, type EtcdAccess, type EtcdMember, type HashKv } from '@etcd-ops/etcd-client';
 import { orError } from './ask-endpoint.ts';
-import { memberName, type MemberFacts } from './member-facts.ts';
+import { memberName, revisionsDiffer, type MemberFacts } from './member-facts.ts';
 import { urlsFromHere } from './member-urls.ts';
 
 export interface HashOptions {
@@ -9,6 +9,7 @@ export interface HashOptions {
   access: EtcdAccess;
   clusterId: bigint;
   signal: AbortSignal | undefined;
+  isMajorityEnough: boolean;
 }
 
 /** A compaction between two answers makes them incomparable; the next round is at a newer revision. */
@@ -33,7 +34,10 @@ export function hashRange({ revision, compactRevision }: HashKv): string {
 async function hashRound(members: readonly MemberFacts[], options: HashOptions): Promise<MemberFacts[]> {
   const answers = new Map<bigint, HashKv | EtcdOpsError>();
   let revision: number | undefined;
-  for (const member of inOrder(members)) {
+  const ordered = inOrder(members);
+  for (const member of options.isMajorityEnough ? withLeaderLast(ordered) : ordered) {
+    const isLeader = member.status?.isLeader === true;
+    if (isLeader && options.isMajorityEnough && isSettled(members, answers, options.access)) continue;
     const answer = await orError(async () => await hashOf(member, revision, options));
     if (answer === undefined) continue;
     answers.set(member.id, answer);
@@ -59,6 +63,30 @@ function inOrder(members: readonly MemberFacts[]): MemberFacts[] {
   const served = voters.filter(({ readRevision }) => readRevision !== undefined);
   const first = served[Math.floor((served.length - 1) / 2)] ?? voters[0];
   return first === undefined ? [] : [...new Set([first, ...voters, ...members])];
+}
+
+/** The clients of all members wait for a leader that hashes. Members that differ in their revisions keep their order. */
+function withLeaderLast(ordered: readonly MemberFacts[]): readonly MemberFacts[] {
+  if (ordered.some((one) => ordered.some((other) => revisionsDiffer(one, other)))) return ordered;
+  const rank = ({ status, readRevision }: MemberFacts): number =>
+    readRevision === undefined ? 2 : Number(status!.isLeader);
+  return ordered.filter(({ isLearner }) => !isLearner).toSorted((left, right) => rank(left) - rank(right));
+}
+
+/** Whether a majority has given one hash, nobody another, and a given endpoint leads to one of them. */
+function isSettled(
+  members: readonly MemberFacts[],
+  answers: ReadonlyMap<bigint, HashKv | EtcdOpsError>,
+  { endpoints }: EtcdAccess,
+): boolean {
+  const voters = members.filter(({ isLearner }) => !isLearner);
+  const hashed = voters.flatMap(({ id, endpoint = '', isShared }) => {
+    const answer = answers.get(id);
+    if (answer === undefined || isEtcdOpsError(answer)) return [];
+    return [{ hash: `${hashRange(answer)} ${answer.hash}`, isGiven: !isShared && endpoints.includes(endpoint) }];
+  });
+  const agree = new Set(hashed.map(({ hash }) => hash)).size === 1;
+  return agree && hashed.length * 2 > voters.length && hashed.some(({ isGiven }) => isGiven);
 }
 
 async function hashOf(

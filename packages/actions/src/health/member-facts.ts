@@ -58,3 +58,14 @@ export function memberName({ name, id }: Pick<MemberInfo, 'name' | 'id'>): strin
 export function isAccessFailure(failure: EtcdOpsError | undefined): failure is EtcdOpsError {
   return failure?.code === 'ETCD_TLS' || failure?.code === 'ETCD_AUTH';
 }
+
+/**
+ * Compares the revisions at one raft index: the one that was committed between the two rounds of consistent reads. A sound member's first read
+ * cannot show more than that index, and its second one no less, however busy the cluster is. The revision and index in a status cannot be
+ * used for this, because etcd reads them at different moments.
+ */
+export function revisionsDiffer(one: MemberFacts, other: MemberFacts): boolean {
+  const endsBefore = ({ laterRevision }: MemberFacts, { readRevision }: MemberFacts): boolean =>
+    laterRevision !== undefined && readRevision !== undefined && laterRevision < readRevision;
+  return one !== other && (endsBefore(one, other) || endsBefore(other, one));
+}

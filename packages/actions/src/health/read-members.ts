@@ -34,8 +34,8 @@ export interface ReaderOptions {
 export interface LookOptions {
   signal?: AbortSignal | undefined;
   hash: HashMode;
-  /** A cluster of one member is not hashed: there is nothing to compare it with. */
-  isAloneUnhashed?: boolean;
+  /** For a backup: the leader is hashed only if the others do not settle it. A lone member has nothing to be compared with. */
+  isMajorityEnough?: boolean;
 }
 
 /** Long enough for a busy member, and short enough for an interactive command. */
@@ -109,7 +109,7 @@ export class MemberReader implements Disposable {
    * As `read`, with the failure among the facts.
    * @throws EtcdOpsError CONFIG_INVALID, ETCD_TLS for files that cannot be read, CANCELLED.
    */
-  async look({ signal, hash, isAloneUnhashed = false }: LookOptions): Promise<ClusterFacts> {
+  async look({ signal, hash, isMajorityEnough = false }: LookOptions): Promise<ClusterFacts> {
     const atMs = Date.now();
     const call = { signal, timeoutMs: this.#timeoutMs };
     const urls = [...new Set(this.#access.endpoints)];
@@ -121,9 +121,9 @@ export class MemberReader implements Disposable {
     const found = isEtcdOpsError(list) ? [] : await this.#observe(list, given, call);
     const clusterId = this.#clusterId ?? 0n;
     const isSmall = found.every(({ status }) => (status?.dbInUseBytes ?? 0) <= HASHED_BYTES_MAX);
-    const isHashed = (hash === 'always' || (hash === 'auto' && isSmall)) && !(isAloneUnhashed && found.length === 1);
+    const isHashed = (hash === 'always' || (hash === 'auto' && isSmall)) && !(isMajorityEnough && found.length === 1);
     const members = isHashed
-      ? await withHashes(found, { clients: this.#clients, access: this.#access, clusterId, signal })
+      ? await withHashes(found, { clients: this.#clients, access: this.#access, clusterId, signal, isMajorityEnough })
       : found;
     const endpoints = given.map(({ facts }) => facts);
     const answers = [...members, ...endpoints].filter(({ status }) => status !== undefined);

@@ -1,13 +1,10 @@
-import { setTimeout as delay } from 'node:timers/promises';
-import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError, steadyClock, type Clock } from '@etcd-ops/core';
 import type { EtcdAccess } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/messages';
-import { GIVE_ENDPOINTS } from '../health/advice.ts';
 import { assessCluster } from '../health/assess-cluster.ts';
 import type { Assessment } from '../health/assessment.ts';
-import { wayOutOf } from '../health/need-facts.ts';
+import { soundEndpoints } from '../health/backup-members.ts';
 import { MemberReader, type HashMode } from '../health/read-members.ts';
-import { Refusal } from '../health/way-out.ts';
 import type { MemberStart } from '../start-files/member-start.ts';
 
 export type MemberEvent =
@@ -96,26 +93,6 @@ export async function pastElection(look: () => Promise<Assessment>, signal: Abor
 }
 
 /**
- * Returns the endpoints from which a backup may be taken if members differ, else undefined.
- * @throws EtcdOpsError PROOF_FAILED when there is no majority, or no address that leads only to it.
- */
-export function soundEndpoints(cluster: Assessment): string[] | undefined {
-  const { equal, majority } = cluster;
-  if (equal.value !== 'no') return undefined;
-  const endpoints = majority.flatMap(({ endpoint, status, isLearner, isShared }) =>
-    status !== undefined && !isLearner && isShared !== true ? [endpoint!] : [],
-  );
-  if (endpoints.length > 0) return endpoints;
-  throw new Refusal('PROOF_FAILED', {
-    message: {
-      en: `No backup is taken, because the members hold different data: ${equal.reason.en}`,
-      zh: `各成员的数据不一致，因此未做备份：${equal.reason.zh}`,
-    },
-    wayOut: majority.length === 0 ? wayOutOf(cluster, 'members-differ') : { manual: GIVE_ENDPOINTS },
-  });
-}
-
-/**
  * Looks again until something is found or the time is over. An election may be in progress, or members may still start, so temporary
  * failures count as nothing found.
  * @throws EtcdOpsError CANCELLED, and any lasting failure.
@@ -137,8 +114,8 @@ export async function until<Found>(
 }
 
 /** @throws EtcdOpsError CANCELLED */
-export async function pause(ms: number, signal: AbortSignal): Promise<void> {
-  await delay(ms, undefined, { signal }).catch(() => {
+export async function pause(ms: number, signal: AbortSignal, clock: Clock = steadyClock): Promise<void> {
+  await clock.sleep(ms, signal).catch(() => {
     throw new EtcdOpsError('CANCELLED', { message: 'It was interrupted; the same command continues it' });
   });
 }

@@ -23,6 +23,7 @@ import {
   planMemberRecovery,
   planQuorumRecovery,
   readMembers,
+  soundMembersForBackup,
   type Change,
   type FullWish,
   type MemberContext,
@@ -91,7 +92,12 @@ describe('without any front door', skipped, () => {
       await eventually(async () => (await assess()).equal.value === 'yes');
 
       await change({ kind: 'remove', member: 'm3' });
-      await change({ kind: 'add', name: 'm3', peerUrls: [third.peerUrl] });
+      const mistyped = `http://127.0.0.1:${(await freePorts(1))[0]}`;
+      await change({ kind: 'add', name: 'm3', peerUrls: [mistyped] });
+      await change({ kind: 'update', member: mistyped, peerUrls: [third.peerUrl] });
+      expect((await assess()).members.filter(({ isLearner }) => isLearner)).toMatchObject([
+        { peerUrls: [third.peerUrl] },
+      ]);
       await startEmpty(third);
       await eventually(async () =>
         (await assess()).members.some((one) => one.name === 'm3' && one.sound.value === 'yes'),
@@ -110,6 +116,10 @@ describe('without any front door', skipped, () => {
         await planMemberChange({ change: { kind: 'move-leader', member: 'm1' }, hash: 'never' }, context),
         context,
       );
+      const sound = await eventually(() =>
+        soundMembersForBackup({ endpoints: [first.endpoint] }, { hash: 'always', signal }),
+      );
+      expect(sound?.endpoints).toEqual(etcd.endpoints.slice(1));
       const result = await applyMemberRecovery(await planMemberRecovery({ members: ['m1'] }, context), context);
       expect(result.steps).toEqual(['backup', 'remove', 'add', 'start', 'promote']);
       expect(context.wishes).toEqual([{ endpoints: etcd.endpoints.slice(1) }]);

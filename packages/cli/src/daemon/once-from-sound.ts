@@ -1,13 +1,10 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { assessCluster, orError, readMembers, soundEndpoints } from '@etcd-ops/actions';
+import { soundMembersForBackup } from '@etcd-ops/actions';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { isEtcdOpsError, openStore } from '@etcd-ops/core';
+import { openStore } from '@etcd-ops/core';
 import { etcdAccess, recordSpec } from '@etcd-ops/service-kit';
 import { runOnce, type OnceOptions } from './run-once.ts';
-
-/** A member that is slower than this is left out of the comparison: it must not delay every backup. */
-const LOOK_MS = 2_000;
 
 /**
  * As `runOnce`; if the members hold different data, from those of the majority.
@@ -15,24 +12,14 @@ const LOOK_MS = 2_000;
  */
 export async function runOnceFromSound(options: OnceOptions): Promise<void> {
   const { cluster, logger, signal } = options;
-  const look = {
-    signal,
-    hash: 'auto',
-    timeoutMs: LOOK_MS,
-    electionMs: 0,
-    quotas: false,
-    isAloneUnhashed: true,
-  } as const;
-  // The backup itself reports a cluster that does not answer.
-  const facts = await orError(async () => await readMembers(etcdAccess(cluster), look));
-  const assessment = isEtcdOpsError(facts) ? undefined : assessCluster(facts);
-  const endpoints = assessment && soundEndpoints(assessment);
-  if (assessment === undefined || endpoints === undefined) return await runOnce(options);
+  // The uploader compares, too, but hashes only small databases, and cannot choose other endpoints than the given ones.
+  const sound = await soundMembersForBackup(etcdAccess(cluster), { hash: 'always', signal });
+  if (sound === undefined) return await runOnce(options);
   logger.warn(
-    { cluster: cluster.name, reason: assessment.equal.reason.en, endpoints },
+    { cluster: cluster.name, ...sound },
     'The members hold different data; the backup is taken from the majority',
   );
-  await runOnceFrom(endpoints, options);
+  await runOnceFrom(sound.endpoints, options);
 }
 
 /** The services of a fleet or daemon choose a member by themselves, so this one runs beside them, with a state directory of its own. */

@@ -1,5 +1,5 @@
 import { failureOf, type CaptureFacts, type ClusterSpec, type EtcdFacts } from '@etcd-ops/bus';
-import { describeError, isEtcdOpsError } from '@etcd-ops/core';
+import { describeError, EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import type { EtcdMember } from '@etcd-ops/etcd-client';
 import { retryDelayMs, type Pace, type ServiceContext } from '@etcd-ops/service-kit';
 import { followAuth } from './auth-follower.ts';
@@ -49,6 +49,9 @@ export class ClusterCapture {
   #failure: CaptureFacts['failure'];
   readonly #written = new WrittenHours();
   #etcd: EtcdFacts | undefined;
+  /** The endpoints to watch while members differ. */
+  #among: readonly string[] | undefined;
+  #watched: { endpoint: string; leave: AbortController } | undefined;
 
   constructor(options: ClusterCaptureOptions) {
     this.#options = options;
@@ -91,7 +94,16 @@ export class ClusterCapture {
     const auth = followAuth({ spec, context, telemetry: this.#telemetry, settings, signal: beside });
     const { logger, metrics } = this.#telemetry;
     const onFacts = (facts: EtcdFacts): void => void (this.#etcd = facts);
-    const health = followHealth({ spec, context, logger, metrics: metrics.health, signal: beside, onFacts });
+    const onDiverged = (endpoints: readonly string[]): void => this.#avoid(endpoints);
+    const health = followHealth({
+      spec,
+      context,
+      logger,
+      metrics: metrics.health,
+      signal: beside,
+      onFacts,
+      onDiverged,
+    });
     try {
       await this.#sessions(signal);
     } finally {
@@ -101,6 +113,15 @@ export class ClusterCapture {
       await keeping;
       await claim.leave({ isLast: isLast() });
     }
+  }
+
+  /** The revisions of a diverged member are not those of the full snapshots, which come from the majority. */
+  #avoid(diverged: readonly string[]): void {
+    const others = this.#options.spec.endpoints.filter((endpoint) => !diverged.includes(endpoint));
+    this.#among = diverged.length === 0 || others.length === 0 ? undefined : others;
+    const { endpoint = '', leave } = this.#watched ?? {};
+    if (this.#among === undefined || !diverged.includes(endpoint)) return;
+    leave?.abort(new EtcdOpsError('PROOF_FAILED', { message: `${endpoint} holds other data than the majority` }));
   }
 
   async #sessions(signal: AbortSignal): Promise<void> {
@@ -122,11 +143,13 @@ export class ClusterCapture {
     const { spec, context, settings, slots, later, claim } = this.#options;
     const { logger, metrics, cluster } = this.#telemetry;
     metrics.sessions.add({ cluster });
-    const lost = claim.watchLoss();
+    const leave = new AbortController();
+    const lost = AbortSignal.any([claim.watchLoss(), leave.signal]);
     using slot = await slots.take(signal);
     try {
       await using loan = await context.etcd.borrow(spec, { signal });
-      const { member, head } = await loan.cluster.chooseForWatch({ signal });
+      const { member, head } = await loan.cluster.chooseForWatch({ signal, among: this.#among });
+      this.#watched = { endpoint: member.endpoint, leave };
       await member.requireWholeKeySpace({ signal });
       using _head = this.#followHead(member);
       const end = await runCaptureSession({
@@ -151,7 +174,7 @@ export class ClusterCapture {
       this.#setWatching(false, 'the watch ended');
       if (!signal.aborted) this.#sayEnd(end);
     } catch (thrown) {
-      // The errors that follow the loss of the repository are less specific than its reason.
+      // The errors that follow the loss of the repository or the member are less specific than its reason.
       const error: unknown = lost.aborted && !signal.aborted ? lost.reason : thrown;
       this.#setWatching(false, describeError(error));
       this.#failure = { ...failureOf(error), at: new Date(context.clock.now()).toISOString() };

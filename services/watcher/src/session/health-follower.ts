@@ -1,7 +1,7 @@
 import type { ClusterSpec, EtcdFacts } from '@etcd-ops/bus';
 import { describeError } from '@etcd-ops/core';
-import { assessCluster, lowestQuota, readMembers, type Assessment } from '@etcd-ops/actions';
-import { certificateEnds } from '@etcd-ops/etcd-client';
+import { assessCluster, lowestQuota, readMembers, urlsFromHere, type Assessment } from '@etcd-ops/actions';
+import { certificateEnds, peerCertificateEnds, type CertificateEnd } from '@etcd-ops/etcd-client';
 import type { Logger, ServiceContext } from '@etcd-ops/service-kit';
 import type { HealthMetrics } from '../health-metrics.ts';
 
@@ -13,6 +13,8 @@ const TROUBLE_LOOK_MS = 10_000;
 /** Before 3.6, the quota is only in the metrics, which are large. */
 const QUOTA_MS = 3_600_000;
 const CERTIFICATES_MS = 600_000;
+/** etcd logs each handshake at a peer URL that it rejects. */
+const PEER_CERTIFICATES_MS = 3_600_000;
 const TIMEOUT_MS = 5_000;
 
 export interface HealthFollowerOptions {
@@ -22,16 +24,20 @@ export interface HealthFollowerOptions {
   metrics: HealthMetrics;
   signal: AbortSignal;
   onFacts: (facts: EtcdFacts) => void;
+  /** Gets the endpoints of the members whose data is not that of the majority, after each look. */
+  onDiverged: (endpoints: string[]) => void;
 }
 
 /** Asks every member for its state, beside the capture: for the pages, commands and metrics that show the cluster. */
 export async function followHealth(options: HealthFollowerOptions): Promise<void> {
-  const { spec, context, logger, metrics, signal, onFacts } = options;
+  const { spec, context, logger, metrics, signal, onFacts, onDiverged } = options;
   using _ = { [Symbol.dispose]: () => metrics.forget(spec.name) };
   const { clock, etcd } = context;
   const quotas = new Map<string, number | undefined>();
   let quotasAtMs = clock.now();
   let certificatesAtMs = -Infinity;
+  let peersAtMs = -Infinity;
+  let [ownEnds, peerEnds]: [CertificateEnd[], CertificateEnd[]] = [[], []];
   let pauseMs = FIRST_LOOK_MS;
   while (!signal.aborted) {
     // The random part spreads the clusters of a watcher that takes over a hundred of them at once.
@@ -41,7 +47,8 @@ export async function followHealth(options: HealthFollowerOptions): Promise<void
       // First, because no member can be asked once they have expired.
       if (clock.now() - certificatesAtMs >= CERTIFICATES_MS) {
         certificatesAtMs = clock.now();
-        metrics.certificates(spec.name, await certificateEnds(await etcd.accessOf(spec), signal));
+        ownEnds = await certificateEnds(await etcd.accessOf(spec), signal);
+        metrics.certificates(spec.name, [...ownEnds, ...peerEnds]);
       }
       await using loan = await etcd.borrow(spec, { signal });
       if (clock.now() - quotasAtMs >= QUOTA_MS) {
@@ -52,6 +59,17 @@ export async function followHealth(options: HealthFollowerOptions): Promise<void
       const cluster = assessCluster({ ...(await readMembers(loan.cluster, look)), atMs: clock.now() });
       metrics.assessed(spec.name, cluster);
       onFacts(describeEtcd(cluster));
+      onDiverged(cluster.members.flatMap(({ sound, endpoint }) => (sound.value === 'no' ? (endpoint ?? []) : [])));
+      if (clock.now() - peersAtMs >= PEER_CERTIFICATES_MS) {
+        peersAtMs = clock.now();
+        const access = await etcd.accessOf(spec);
+        const peerUrls = urlsFromHere(
+          cluster.members.flatMap((member) => member.peerUrls),
+          access.endpoints,
+        );
+        peerEnds = await peerCertificateEnds(peerUrls, access, signal);
+        metrics.certificates(spec.name, [...ownEnds, ...peerEnds]);
+      }
       const isWell = cluster.writable.value === 'yes' && cluster.facts.endpoints.every(({ failure }) => !failure);
       pauseMs = isWell ? LOOK_MS : TROUBLE_LOOK_MS;
     } catch (error) {

@@ -4,7 +4,7 @@ import type { Dashboard } from './dashboard.ts';
 export const CLUSTER_DASHBOARD: Dashboard = {
   uid: 'etcd-ops-cluster',
   title: 'etcd-ops: cluster',
-  description: 'One or several clusters: capture, repository, proofs, maintenance.',
+  description: 'One or several clusters: capture, repository, proofs, health, maintenance.',
   variables: [{ name: 'cluster', label: 'Cluster', metric: 'etcdops_watcher_watching' }],
   rows: [
     {
@@ -138,6 +138,43 @@ export const CLUSTER_DASHBOARD: Dashboard = {
           queries: [
             ['max by (cluster) (etcdops_chain_restore_seconds{cluster=~"$cluster"} > 0)', '{{cluster}}'],
             ['max by (cluster) (etcdops_chain_recovery_seconds{cluster=~"$cluster"} > 0)', '{{cluster}} recovery'],
+          ],
+        },
+      ],
+    },
+    {
+      title: 'Health of etcd',
+      panels: [
+        {
+          title: 'Problems',
+          description: '1 while the problem lasts. A gap means that it is unknown.',
+          type: 'timeseries',
+          unit: 'short',
+          queries: [
+            ['1 - max by (cluster) (etcdops_cluster_assessed{cluster=~"$cluster"})', '{{cluster}} state unknown'],
+            ['1 - max by (cluster) (etcdops_cluster_has_leader{cluster=~"$cluster"})', '{{cluster}} no leader'],
+            ['max by (cluster) (etcdops_cluster_members_differ{cluster=~"$cluster"})', '{{cluster}} members differ'],
+            ['max by (cluster, alarm) (etcdops_cluster_alarm{cluster=~"$cluster"})', '{{cluster}} {{alarm}}'],
+          ],
+        },
+        {
+          title: 'Quota used',
+          description: 'Database file of the fullest member. At 100 %, etcd refuses writes.',
+          type: 'timeseries',
+          unit: 'percentunit',
+          thresholds: { warn: 0.8, bad: 0.95 },
+          queries: [['max by (cluster) (etcdops_cluster_quota_used_ratio{cluster=~"$cluster"})', '{{cluster}}']],
+        },
+        {
+          title: 'Days until a certificate expires',
+          description: 'Those of etcd-ops, of the endpoints and peer URLs, and of their CAs.',
+          type: 'table',
+          unit: 'short',
+          queries: [
+            [
+              'min by (cluster, certificate, endpoint) (etcdops_cluster_certificate_expiry_days{cluster=~"$cluster"})',
+              'days',
+            ],
           ],
         },
       ],
