@@ -4,6 +4,7 @@ import { askAll, noMember, OTHERS_MS_MAX, type ConnectOptions } from './ask-memb
 import { askInTurn } from './ask-in-turn.ts';
 import { EtcdMember, type MemberStatus } from './etcd-member.ts';
 import { openTlsFiles, type CallOptions } from './grpc/connection.ts';
+import { listMembers } from './list-members.ts';
 import { checkRights, type MissingRight } from './rights-check.ts';
 import {
   alarmsInStatus,
@@ -79,7 +80,7 @@ export class EtcdCluster implements AsyncDisposable {
 
   /** Returns the member list of the first reachable member. */
   memberList(options: CallOptions = {}): Promise<MemberInfo[]> {
-    return this.#firstOf((member, callOptions) => member.memberList(callOptions), options);
+    return this.#firstOf(listMembers, options);
   }
 
   /** Returns the status of the first member that answers. */

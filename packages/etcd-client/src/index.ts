@@ -13,6 +13,7 @@ export { connectionsOf, quotaOf } from './member-metrics.ts';
 export { openEtcd3 } from './open-etcd3.ts';
 export { etcd3Failure } from './etcd3-failure.ts';
 export { keyValueOf, LiveMoment } from './live-moment.ts';
+export { listMembers } from './list-members.ts';
 export { memberWords } from './member-words.ts';
 export { noMember } from './ask-members.ts';
 export { hashOfPeer } from './peer-hash.ts';

@@ -3,6 +3,7 @@ import {
   alarmsInStatus,
   connectionsOf,
   EtcdMember,
+  listMembers,
   noMember,
   quotaOf,
   type CallOptions,
@@ -306,18 +307,9 @@ async function listOf(given: readonly Link[], call: CallOptions): Promise<Member
   const served = given.filter(({ facts }) => facts.readRevision !== undefined);
   const failures: EtcdOpsError[] = [];
   for (const { client } of new Set([...served, ...given.filter(({ facts }) => facts.status !== undefined)])) {
-    const list = await orError(async () => await client.memberList(call));
-    // etcd's gRPC proxy lists itself, without an id (server/proxy/grpcproxy/cluster.go).
-    if (!isEtcdOpsError(list) && list.length > 0 && list.every(({ id }) => id !== 0n)) return list;
-    failures.push(isEtcdOpsError(list) ? list : behindProxy(client.endpoint));
+    const list = await orError(async () => await listMembers(client, call));
+    if (!isEtcdOpsError(list)) return list;
+    failures.push(list);
   }
   return failures[0] ?? failureOf(given)!;
-}
-
-function behindProxy(endpoint: string): EtcdOpsError {
-  return new EtcdOpsError('ETCD_FAILED', {
-    message: `${endpoint} is a gRPC proxy, which does not list the members`,
-    remedy: 'Give the client URL of a member with --endpoints.',
-    facts: { endpoint },
-  });
 }

@@ -18,7 +18,7 @@ const UNHEALTHY = /unhealthy cluster|not enough started members/;
 /** A cluster that etcd calls unhealthy for longer has lost a member, and waiting does not help. */
 const UNHEALTHY_MS_MAX = 20_000;
 /** Time for a change that etcd has accepted to show in the answers of the members. */
-const EFFECT_MS_MAX = 30_000;
+export const EFFECT_MS_MAX = 30_000;
 
 /**
  * Makes one change through a member that remains, waits until etcd accepts it, and until the cluster shows it.

@@ -7,7 +7,7 @@ import type { HashMode } from '../health/read-members.ts';
 import { Refusal } from '../health/way-out.ts';
 import { requireMember } from './find-member.ts';
 import { pause, until, type ClusterSession } from './member-context.ts';
-import { performStep } from './perform-step.ts';
+import { EFFECT_MS_MAX, performStep } from './perform-step.ts';
 import { needChangeable, refused, UNCOMPARED } from './plan-change.ts';
 
 export interface PromoteOptions {
@@ -17,8 +17,6 @@ export interface PromoteOptions {
   isSourceSound?: boolean;
 }
 
-/** Timeout for the first consistent read through a promoted member. */
-const HEALTHY_MS_MAX = 30_000;
 /** Comparisons of a learner that says it is up to date, before their failure counts. */
 const COMPARISONS_MAX = 5;
 /** Members serve no writes while they hash, so they get this many times as long without it. */
@@ -42,7 +40,7 @@ export async function promoteLearner(
     await performStep({ kind: 'promote', member: find(cluster) }, cluster, session, options.timeoutMs);
   }
   let isSound = find(cluster).sound.value === 'yes';
-  await until(HEALTHY_MS_MAX, signal, async () => {
+  await until(EFFECT_MS_MAX, signal, async () => {
     cluster = await session.look();
     // A member whose client URL cannot be reached from here never answers.
     return find(cluster).state === 'healthy' || find(cluster).endpoint === undefined ? true : undefined;

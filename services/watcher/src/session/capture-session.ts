@@ -1,6 +1,6 @@
 import { EventWriter, type ClusterSpec, type FullTask } from '@etcd-ops/bus';
 import { describeError, isEtcdOpsError, type WriterFacts } from '@etcd-ops/core';
-import type { EtcdMember, ResponseHeader } from '@etcd-ops/etcd-client';
+import { listMembers, type EtcdMember, type ResponseHeader } from '@etcd-ops/etcd-client';
 import type { Pace, ServiceContext } from '@etcd-ops/service-kit';
 import { backlogNeedsGuard } from '../capture/backlog-guard.ts';
 import { beginHistory } from '../resume/begin-history.ts';
@@ -191,7 +191,7 @@ async function capture(
 
 /** For the writer record, which shows operators which cluster is meant. */
 async function membersOf(member: EtcdMember): Promise<WriterFacts['members']> {
-  const found = await member.memberList().catch(() => undefined);
+  const found = await listMembers(member).catch(() => undefined);
   return found?.map(({ name, id, peerUrls }) => ({ name, id: id.toString(16), peerUrls: [...peerUrls] }));
 }
 

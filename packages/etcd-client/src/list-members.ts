@@ -1,0 +1,22 @@
+import { EtcdOpsError } from '@etcd-ops/core';
+import type { EtcdMember } from './etcd-member.ts';
+import type { CallOptions } from './grpc/connection.ts';
+import type { MemberInfo } from './wire/responses.ts';
+
+/**
+ * Returns the members of the cluster that an endpoint leads to.
+ * @throws EtcdOpsError ETCD_FAILED at etcd's gRPC proxy, which lists itself, without an id (server/proxy/grpcproxy/cluster.go).
+ */
+export async function listMembers(
+  client: Pick<EtcdMember, 'endpoint' | 'memberList'>,
+  options: CallOptions = {},
+): Promise<MemberInfo[]> {
+  const list = await client.memberList(options);
+  if (list.length > 0 && list.every(({ id }) => id !== 0n)) return list;
+  const { endpoint } = client;
+  throw new EtcdOpsError('ETCD_FAILED', {
+    message: `${endpoint} is a gRPC proxy, which does not list the members`,
+    remedy: 'Give the client URL of a member with --endpoints.',
+    facts: { endpoint },
+  });
+}
