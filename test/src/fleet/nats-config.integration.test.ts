@@ -1,13 +1,18 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { ROLES, ROLES_OF_FIRST_VERSION } from '@etcd-ops/bus';
+import { createUserKey, ROLES, ROLES_OF_FIRST_VERSION } from '@etcd-ops/bus';
 import { findBinary, missingBinary, NATS_VERSIONS, tempDir } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { natsFiles } from '@etcd-ops/docs';
 import { writeNatsConfig, type NatsConfigOptions } from '@etcd-ops/cli';
 
 const DEPLOY = join(import.meta.dirname, '..', '..', '..', 'deploy', 'nats');
+/** As released. */
+const ROLES_OF_0_2 = [
+  ...['scheduler', 'watcher', 'uploader', 'garbage-collector', 'maintainer', 'restorer', 'mirror', 'operator'],
+  ...['observer', 'restorer-ops', 'operator-ops', 'reader-ops', 'gateway', 'gateway-writer', 'observer-ops'],
+];
 
 const options = (dir: string): NatsConfigOptions => ({ dir, auth: 'nkey', storeDir: '/data', verifyClients: false });
 
@@ -47,27 +52,39 @@ describe.each(NATS_VERSIONS)('nats-server %s', (version) => {
     expect(() => check(join(DEPLOY, 'nats-server.conf'))).toThrow(/variable reference/);
   });
 
-  test('accepts them with the environment of 0.1, and has exactly the users whose secret is set', async (context) => {
-    if (binary === undefined) return context.skip(missingBinary('nats-server', version));
-    const secrets = (roles: Iterable<string>): Record<string, string> =>
+  describe.each(['password', 'nkey'] as const)('the accounts file with %ss', (auth) => {
+    const name = `accounts-${auth}.conf`;
+    const secrets = (roles: readonly string[]): Record<string, string> =>
       Object.fromEntries(
-        [...roles].map((role) => [`ETCD_OPS_NATS_PASSWORD_${role.toUpperCase().replaceAll('-', '_')}`, '"secret"']),
+        roles.map((role) => [
+          `ETCD_OPS_NATS_${auth}_${role}`.toUpperCase().replaceAll('-', '_'),
+          auth === 'nkey' ? createUserKey().publicKey : '"secret"',
+        ]),
       );
-    check(join(DEPLOY, 'nats-server.conf'), secrets(ROLES_OF_FIRST_VERSION));
-    await using dir = tempDir();
-    cpSync(DEPLOY, dir.path, { recursive: true });
-    const accounts = dir.file('accounts-password.conf');
-    const enable = (roles: readonly string[]): void => {
-      const env = { PATH: process.env['PATH'], ...secrets(roles) };
-      execFileSync(dir.file('enable-roles.sh'), [accounts], { env, stdio: 'pipe' });
-    };
-    for (const roles of [ROLES.map(({ name }) => name), ['watcher', 'gateway'], ['mirror']]) {
-      enable(roles);
-      check(dir.file('nats-server.conf'), secrets(roles));
-      const users = [...readFileSync(accounts, 'utf8').matchAll(/^ +user: "(.+)"$/gm)].map(([, name]) => name);
-      expect(new Set(users)).toEqual(new Set(roles));
-    }
-    expect(() => enable([])).toThrow(/No secret of any role/);
+    const usersOf = (path: string): Set<string> =>
+      new Set([...readFileSync(path, 'utf8').matchAll(/^ +# ([a-z-]+): /gm)].map(([, role]) => role!));
+
+    test('starts with the environment of 0.2 as it is, and has all its users', (context) => {
+      if (binary === undefined) return context.skip(missingBinary('nats-server', version));
+      check(join(DEPLOY, name), secrets(ROLES_OF_0_2));
+      expect(usersOf(join(DEPLOY, name))).toEqual(new Set(ROLES_OF_0_2));
+    });
+
+    test('has exactly the users whose secret is set, after enable-roles.sh', async (context) => {
+      if (binary === undefined) return context.skip(missingBinary('nats-server', version));
+      await using dir = tempDir();
+      cpSync(DEPLOY, dir.path, { recursive: true });
+      const enable = (roles: readonly string[]): void => {
+        const env = { PATH: process.env['PATH'], ...secrets(roles) };
+        execFileSync(dir.file('enable-roles.sh'), [dir.file(name)], { env, stdio: 'pipe' });
+      };
+      for (const roles of [[...ROLES_OF_FIRST_VERSION], ROLES.map((role) => role.name), ['mirror']]) {
+        enable(roles);
+        check(dir.file(name), secrets(roles));
+        expect(usersOf(dir.file(name))).toEqual(new Set(roles));
+      }
+      expect(() => enable([])).toThrow(/No secret of any role/);
+    });
   });
 });
 

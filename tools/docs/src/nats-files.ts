@@ -5,16 +5,28 @@ function variable(what: string, { name }: Role): string {
   return `ETCD_OPS_NATS_${what}_${name.replaceAll('-', '_').toUpperCase()}`;
 }
 
+/** Never add a role here: the environment of 0.2 has no variable for it. */
+const ROLES_OF_0_2 = new Set([...ROLES_OF_FIRST_VERSION, 'mirror', 'reader-ops', 'gateway', 'gateway-writer']);
+
 /**
- * nats-server refuses a configuration with a variable that is not set, and has no defaults or conditions (conf/parse.go, lookupVariable). So
- * each user stands between marks for enable-roles.sh, and those that 0.1 did not have are comments until it has run.
+ * nats-server stops at the first variable that is not set, and a value in the file hides that of the environment (conf/parse.go,
+ * lookupVariable). So a file that starts with one environment gives the same users with every larger one, and no file suits two releases.
+ * This one has the users of 0.2, because a missing user would go unnoticed until it connects, while a missing variable is named at the start.
+ * Each user stands between marks for enable-roles.sh, which adapts the file to any other environment.
  */
 function switchable(what: string): (role: Role, lines: string[]) => string[] {
-  return (role, lines) => [
-    `      # if ${variable(what, role)}`,
-    ...(ROLES_OF_FIRST_VERSION.has(role.name) ? lines : lines.map((line) => `#off${line}`)),
-    '      # end',
-  ];
+  return (role, lines) => {
+    const name = variable(what, role);
+    // The message of nats-server names this line.
+    const hinted = lines.map((line) =>
+      line.endsWith(name) ? `${line} # Not set? Run enable-roles.sh on this file.` : line,
+    );
+    return [
+      `      # if ${name}`,
+      ...(ROLES_OF_0_2.has(role.name) ? hinted : hinted.map((line) => `#off${line}`)),
+      '      # end',
+    ];
+  };
 }
 
 const ENABLE = 'enable-roles.sh switches on the users whose variable is set, and switches off the others.';
