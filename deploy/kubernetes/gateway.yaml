@@ -7,8 +7,8 @@
 #   4. kubectl apply -f gateway.yaml
 #   5. etcd-ops ui-user add ada --role admin --nats nats://... as the NATS user operator-ops, or add `oidc` to console.yaml
 #      and let the policy to-console reach the provider.
-#   6. Optional: to show and change running clusters, uncomment the lines with `writer` here and in restorer.yaml, make the secret
-#      nats-gateway-writer, and add restorer to the policy to-etcd.
+#   6. Optional: to show and change running clusters, uncomment the lines with `writer` here and in restorer.yaml, and make the secret
+#      nats-gateway-writer.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -33,7 +33,7 @@ spec:
       ports:
         - { port: 4222, protocol: TCP }
 ---
-# Services that connect to etcd.
+# Services that connect to etcd. The restorer does so for undelete and for the console.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -41,7 +41,7 @@ metadata:
 spec:
   podSelector:
     matchExpressions:
-      - { key: app.kubernetes.io/component, operator: In, values: [watcher, uploader, maintainer] }
+      - { key: app.kubernetes.io/component, operator: In, values: [watcher, uploader, maintainer, restorer] }
   policyTypes: [Egress]
   egress:
     - ports:

@@ -70,6 +70,17 @@ test('the chart renders the manifests of deploy/kubernetes, and refuses wrong va
   expect(argsWith({ 'keep-daily': 30 })).toContain('--delta-retention=with-base');
   expect(argsWith({ 'keep-daily': 30, 'point-in-time-window': '3d' }).join()).not.toMatch(/with-base|10d/);
 
+  const probesWith = (http: string): unknown[] => {
+    const [container] = podOf(render({ controlPlane: { store: keys, flags: { http } } })[1]!).containers;
+    return Object.entries(container!).flatMap(([name, probe]) => (name.endsWith('Probe') ? [probe] : []));
+  };
+  const probes = (host: string, port: number): object[] =>
+    Array.from({ length: 3 }, () => ({ httpGet: { host, port } }));
+  expect(probesWith('0.0.0.0:9400')).toMatchObject(probes('127.0.0.1', 9400));
+  expect(probesWith('[::1]:9401')).toMatchObject(probes('::1', 9401));
+  const anyPort = run(['template'], { controlPlane: { store: keys, flags: { http: '127.0.0.1:0' } } });
+  expect(anyPort.stderr).toContain('a fixed port');
+
   const files = { paths: ['/etc/kubernetes'], recipients: ['age1a', 'age1b'] };
   const withFiles = podOf(render({ controlPlane: { store: keys, files } })[1]!);
   expect(withFiles.containers[0]!.args).toEqual(

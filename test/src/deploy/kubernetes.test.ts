@@ -174,7 +174,7 @@ test('network policies and disruption budgets select the intended pods', () => {
     uploader: ['everybody', 'to-etcd', 'to-store'],
     maintainer: ['everybody', 'to-etcd', 'to-store'],
     'garbage-collector': ['everybody', 'to-store'],
-    restorer: ['everybody', 'to-store'],
+    restorer: ['everybody', 'to-etcd', 'to-store'],
   });
   for (const { manifest } of ofKind('PodDisruptionBudget')) {
     const met = labelled.filter(([, labels]) => matches(manifest.spec!.selector as Selector, labels));

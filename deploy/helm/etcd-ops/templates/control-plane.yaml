@@ -30,6 +30,15 @@
 {{- end }}
 {{- end }}
 {{- $_ := set $container "args" $args }}
+{{- with $values.flags.http }}
+{{- $port := regexFind ":[1-9][0-9]*$" (toString .) | trimPrefix ":" | required "controlPlane.flags.http: the probes need host:port with a fixed port, such as 127.0.0.1:9379" }}
+{{- $host := trimSuffix (printf ":%s" $port) . | trimAll "[]" }}
+{{- range list $container.startupProbe $container.livenessProbe $container.readinessProbe }}
+{{- $_ := set .httpGet "port" (atoi $port) }}
+{{- /* A server on all addresses also answers on loopback. */}}
+{{- if not (has $host (list "0.0.0.0" "::")) }}{{ $_ := set .httpGet "host" $host }}{{ end }}
+{{- end }}
+{{- end }}
 {{- with $values.resources }}{{ $_ := set $container "resources" . }}{{ end }}
 {{- range $pod.volumes }}
 {{- if and (eq .name "store") $values.store.existingSecret }}{{ $_ := set .secret "secretName" $values.store.existingSecret }}{{ end }}

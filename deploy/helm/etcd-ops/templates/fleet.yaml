@@ -55,9 +55,6 @@ data:
 {{- $_ := set $container "volumeMounts" (append $container.volumeMounts (dict "name" "writers" "mountPath" "/writers" "readOnly" true)) }}
 {{- $_ := set $pod "volumes" (append $pod.volumes (dict "name" "writers" "projected" (dict "defaultMode" 288 "sources" $sources))) }}
 {{- end }}
-{{- else if and (eq $object.kind "NetworkPolicy") (eq $name "to-etcd") $isWriting }}
-{{- $expression := first $object.spec.podSelector.matchExpressions }}
-{{- $_ := set $expression "values" (append (get $expression "values") "restorer") }}
 {{- end }}
 ---
 {{ toYaml $object }}
