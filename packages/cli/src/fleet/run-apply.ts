@@ -38,7 +38,8 @@ export interface ApplyOptions extends NatsOptions, OpsOptions {
 
 /** Creates the streams and buckets of a fleet on NATS, and publishes its set of clusters to the services. */
 export async function runApply(options: ApplyOptions): Promise<void> {
-  const fleet = await readFleetFile(options.config);
+  // An empty list only creates the streams. With --prune it would end all backups, which is more likely a mistake.
+  const fleet = await readFleetFile(options.config, { mayBeEmpty: !options.prune });
   if (options.check) return await reportCheck(fleet, options.output);
   let told = '';
   // Every step may be repeated, so one that a busy server did not answer in time starts all again.

@@ -6,7 +6,7 @@ import { withEtcdConfigRefused, NoPlainValue, plainValue, readSettingsText, read
 import { plainSettings, readWrittenSpec } from './written-spec.ts';
 import { localize, type LocalizedText, UsageError, type UsageProblem } from '@etcd-ops/messages';
 import { isPlain, withFleetDefaults } from './fleet-defaults.ts';
-import { fleetFileSchema, type FleetFile } from './fleet-schema.ts';
+import { emptyFleetFileSchema, fleetFileSchema, type FleetFile } from './fleet-schema.ts';
 import { resolveSettings } from './resolve-settings.ts';
 import { resolveSpec } from './resolve-spec.ts';
 
@@ -27,10 +27,10 @@ export interface Fleet {
 type Path = readonly PropertyKey[];
 
 /**
- * Reads the clusters of a YAML file. Relative paths in it start at its folder.
+ * Reads the clusters of a YAML file. Relative paths in it start at its folder. `mayBeEmpty` accepts `clusters: []`.
  * @throws UsageError listing every mistake with its line and remedy; EtcdOpsError CONFIG_INVALID when it cannot be read.
  */
-export async function readFleetFile(path: string): Promise<Fleet> {
+export async function readFleetFile(path: string, { mayBeEmpty = false } = {}): Promise<Fleet> {
   const text = await readSettingsText(path, {
     code: 'CONFIG_INVALID',
     bytesMax: FILE_BYTES_MAX,
@@ -38,7 +38,8 @@ export async function readFleetFile(path: string): Promise<Fleet> {
     remedy: 'Name the file of the clusters with --config.',
   });
   const name = basename(path);
-  return withEtcdConfigRefused(name, text, () => parseFleet(text, { name, directory: dirname(resolve(path)) }));
+  const place = { name, directory: dirname(resolve(path)) };
+  return withEtcdConfigRefused(name, text, () => readerOf(text, place).read({ mayBeEmpty }));
 }
 
 /** Like readFleetFile, for a text. */
@@ -110,10 +111,11 @@ class FleetReader {
     this.#place = place;
   }
 
-  read(): Fleet {
-    const { value, faults } = plainSettings(fleetFileSchema, withoutExtensions(this.#plain()));
+  read({ mayBeEmpty = false } = {}): Fleet {
+    const schema = mayBeEmpty ? emptyFleetFileSchema : fleetFileSchema;
+    const { value, faults } = plainSettings(schema, withoutExtensions(this.#plain()));
     for (const { path, message } of faults) this.#add(path, named(path.map(String).join('.'), message), CORRECT);
-    const parsed = fleetFileSchema.safeParse(value);
+    const parsed = schema.safeParse(value);
     // Clusters are checked even if another setting is wrong, so that all mistakes are reported together.
     if (!parsed.success) this.#addIssues(parsed.error.issues, []);
     const { clusters: written, defaults, ...settings } = parsed.data ?? clustersAlone(value);

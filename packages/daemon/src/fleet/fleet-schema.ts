@@ -3,6 +3,7 @@ import { METRICS_COMPAT } from '@etcd-ops/service-kit';
 import { z } from 'zod';
 
 const pathSchema = z.string().min(1).max(4096);
+const clustersSchema = z.array(z.record(z.string(), z.unknown())).max(10_000);
 
 /** Schema of the whole file; `clusterSpecSchema` describes a cluster. */
 export const fleetFileSchema = z.strictObject({
@@ -34,7 +35,10 @@ export const fleetFileSchema = z.strictObject({
     .exactOptional(),
   /** Defaults for every cluster, merged by key. */
   defaults: z.record(z.string(), z.unknown()).default({}),
-  clusters: z.array(z.record(z.string(), z.unknown())).min(1).max(10_000),
+  clusters: clustersSchema.min(1),
 });
+
+/** For a fleet whose clusters are all registered in other ways. */
+export const emptyFleetFileSchema = fleetFileSchema.extend({ clusters: clustersSchema });
 
 export type FleetFile = z.infer<typeof fleetFileSchema>;
