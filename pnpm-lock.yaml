@@ -398,6 +398,9 @@ importers:
       '@etcd-ops/watcher':
         specifier: workspace:*
         version: link:../../services/watcher
+      '@kubernetes/client-node':
+        specifier: 'catalog:'
+        version: 2.0.2(bare-buffer@3.7.4)
       diff:
         specifier: 'catalog:'
         version: 9.0.0

@@ -89,20 +89,34 @@ export interface ServerOptions {
   /** Address for /healthz and /varz; absent: no monitoring endpoint. */
   monitorListen?: string;
   storeDir: string;
+  /** What all streams together may reserve. Default: three quarters of the free disk. */
+  storeBytesMax?: number | undefined;
   /** Path of the accounts file, relative to this file. */
   accountsFile: string;
   /** Clients must then use TLS; with `verifyClients` they also need a certificate of the CA. */
   tls?: TlsFiles & { verifyClients?: boolean };
   /** The other nodes; absent: a standalone server. */
-  cluster?: { listen: string; routes: readonly string[]; tls?: TlsFiles };
+  cluster?: {
+    listen: string;
+    routes: readonly string[];
+    tls?: TlsFiles;
+    /** Of the user `ROUTES_OWNER`. A node sees all accounts, so without this or TLS anyone who reaches the port has all rights. */
+    password?: string | undefined;
+    /** False needs nats-server 2.10. Default: true. */
+    hasPool?: boolean;
+  };
 }
+
+/** The user as which nodes connect to each other. */
+export const ROUTES_OWNER = 'routes';
 
 /** A comment, because nats-server 2.9 would not start with this setting. */
 export const WITHOUT_ROUTE_POOL = '# pool_size: -1';
 
-/** Renders the configuration of one node. It uses only settings that nats-server 2.9 knows, because an unknown one prevents the start. */
+/** Renders the configuration of one node. By default it uses only settings that nats-server 2.9 knows, because an unknown one prevents the start. */
 export function renderServer(options: ServerOptions): string {
-  const { name, listen, monitorListen, storeDir, accountsFile, tls, cluster } = options;
+  const { name, listen, monitorListen, storeDir, storeBytesMax, accountsFile, tls, cluster } = options;
+  const limit = storeBytesMax === undefined ? '' : `, max_file_store: ${storeBytesMax}`;
   return [
     `server_name: ${JSON.stringify(name)}`,
     `listen: ${JSON.stringify(listen)}`,
@@ -112,7 +126,7 @@ export function renderServer(options: ServerOptions): string {
     '# A client that stops responding is detected within half a minute, so that its requests go to others.',
     'ping_interval: "10s"',
     'ping_max: 3',
-    `jetstream { store_dir: ${JSON.stringify(storeDir)} }`,
+    `jetstream { store_dir: ${JSON.stringify(storeDir)}${limit} }`,
     ...(tls === undefined ? [] : renderTls(tls, tls.verifyClients === true, 0)),
     ...(cluster === undefined ? [] : renderCluster(cluster)),
     `include ${JSON.stringify(accountsFile)}`,
@@ -120,17 +134,23 @@ export function renderServer(options: ServerOptions): string {
   ].join('\n');
 }
 
-function renderCluster({ listen, routes, tls }: NonNullable<ServerOptions['cluster']>): string[] {
+function renderCluster(cluster: NonNullable<ServerOptions['cluster']>): string[] {
+  const { listen, routes, tls, password, hasPool = true } = cluster;
+  // A listed route takes its credentials from its URL, not from `authorization` (server/route.go, sendRouteConnect).
+  const signIn = password === undefined ? '' : `${ROUTES_OWNER}:${encodeURIComponent(password)}@`;
   return [
     'cluster {',
     '  name: "etcd-ops"',
     `  listen: ${JSON.stringify(listen)}`,
     ...(tls === undefined ? [] : renderTls(tls, true, 1)),
+    ...(password === undefined
+      ? []
+      : [`  authorization { user: "${ROUTES_OWNER}", password: ${JSON.stringify(password)} }`]),
     '  routes: [',
-    ...routes.map((route) => `    ${JSON.stringify(route)}`),
+    ...routes.map((route) => `    ${JSON.stringify(route.replace('://', `://${signIn}`))}`),
     '  ]',
     '  # For nats-server 2.10 and newer (2.9 does not support it): without it, nodes that start at the same moment may never connect to each other.',
-    `  ${WITHOUT_ROUTE_POOL}`,
+    hasPool ? `  ${WITHOUT_ROUTE_POOL}` : '  pool_size: -1',
     '}',
   ];
 }

@@ -1,5 +1,5 @@
 import { defineCommand } from '../options/define-command.ts';
-import { boolean, choice, directory, file, list } from '../options/flag.ts';
+import { boolean, bytes, choice, directory, file, list, text } from '../options/flag.ts';
 
 /** `etcd-ops nats-config`: prints the NATS configuration for a fleet, with the least permissions for each service. */
 export const natsConfigCommand = defineCommand({
@@ -17,6 +17,11 @@ export const natsConfigCommand = defineCommand({
       zh: '密钥目录，每个角色一个子目录',
       defaultText: { en: '<dir>/users', zh: '<dir>/users' },
     }),
+    secretsNamespace: text({
+      value: 'namespace',
+      en: 'keep the secrets in this namespace of Kubernetes instead, as Secrets nats-<role>',
+      zh: '改为将密钥保存在 Kubernetes 的该命名空间中，Secret 名为 nats-<角色>',
+    }),
     auth: choice(['nkey', 'password'], { default: 'nkey', en: 'authentication of services', zh: '身份验证方式' }),
     node: list({
       value: 'name=host',
@@ -24,7 +29,21 @@ export const natsConfigCommand = defineCommand({
       en: 'nodes of a NATS cluster: n1=10.0.0.1,n2=10.0.0.2,n3=10.0.0.3',
       zh: 'NATS 集群的节点，如 n1=10.0.0.1,n2=10.0.0.2,n3=10.0.0.3',
     }),
+    routePassword: boolean({
+      en: 'nodes need a password to join each other; change all nodes at once',
+      zh: '节点之间互联需要密码；须同时更改所有节点',
+    }),
+    routePool: boolean({
+      default: true,
+      en: 'several connections between two nodes; --no-route-pool is safer, and needs nats-server 2.10',
+      zh: '两个节点之间使用多个连接；--no-route-pool 更稳妥，但需要 nats-server 2.10',
+    }),
     storeDir: directory({ default: '/data', en: 'data directory of nats-server', zh: 'nats-server 的数据目录' }),
+    maxFileStore: bytes({
+      en: 'space that all streams together may reserve; each cluster reserves its eventBytesMax',
+      zh: '所有流合计可预留的空间；每个集群预留其 eventBytesMax',
+      defaultText: { en: '75 % of the free disk', zh: '磁盘可用空间的 75%' },
+    }),
     tlsCa: file({
       en: 'path of the CA on the NATS hosts; {name} is the node',
       zh: 'NATS 主机上的 CA；{name} 为节点名',
@@ -43,7 +62,7 @@ export const natsConfigCommand = defineCommand({
       zh: '三节点并启用 TLS',
     },
   ],
-  exitCodes: [12],
+  exitCodes: [10, 12],
   run: async (options) => {
     const { writeNatsConfig } = await import('../fleet/write-nats-config.ts');
     await writeNatsConfig(options);

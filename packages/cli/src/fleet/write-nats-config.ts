@@ -1,6 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import {
   createUserKey,
   publicKeyOf,
@@ -8,21 +7,28 @@ import {
   renderServer,
   ROLES,
   ROLES_OF_FIRST_VERSION,
+  ROUTES_OWNER,
   type Credential,
   type Role,
   type TlsFiles,
 } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { ownText } from '@etcd-ops/messages';
+import { ownText, UsageError } from '@etcd-ops/messages';
 import { emitText } from '../output/emit.ts';
+import { replaceFile, secretsInFolder, type NatsSecrets } from './nats-secrets.ts';
 
 export interface NatsConfigOptions {
   dir: string;
   usersDir?: string;
+  secretsNamespace?: string;
   auth: 'password' | 'nkey';
   node?: string[];
+  routePassword?: boolean;
+  /** Default: true. */
+  routePool?: boolean;
   rotate?: string[];
   storeDir: string;
+  maxFileStore?: number;
   tlsCa?: string;
   tlsCert?: string;
   tlsKey?: string;
@@ -40,7 +46,7 @@ const COMMENT = [
 /**
  * Writes the configuration for nats-server, and one secret for each role. Existing secrets stay, so that a second run after an update
  * changes only the permissions.
- * @throws EtcdOpsError USAGE, DISK_FAILED.
+ * @throws EtcdOpsError USAGE, DISK_FAILED, NATS_SECRETS_FAILED.
  */
 export async function writeNatsConfig(options: NatsConfigOptions): Promise<void> {
   const { dir, auth, rotate = [] } = options;
@@ -53,36 +59,43 @@ export async function writeNatsConfig(options: NatsConfigOptions): Promise<void>
       remedy: `Roles are ${ROLES.map(({ name }) => name).join(', ')}.`,
     });
   }
-  const usersDir = options.usersDir ?? join(dir, 'users');
+  const secrets = await openSecrets(options);
   const credentials = new Map<Role, Credential>();
   for (const role of ROLES) {
-    const directory = join(usersDir, role.name);
     try {
-      credentials.set(role, await credentialOf(directory, auth, rotate.includes(role.name)));
+      credentials.set(role, await credentialOf(secrets, role, options));
     } catch (error) {
-      if (!isReadOnly(error) || ROLES_OF_FIRST_VERSION.has(role.name)) throw error;
+      const refusal = ROLES_OF_FIRST_VERSION.has(role.name) ? undefined : secrets.refusalOf(role.name, error);
+      if (refusal === undefined) throw error;
       process.stderr.write(
         ownText({
-          en: `etcd-ops: no user ${role.name}: ${directory} cannot be written; mount a volume there\n`,
-          zh: `etcd-ops: 未创建用户 ${role.name}：无法写入 ${directory}；请在该处挂载卷\n`,
+          en: `etcd-ops: no user ${role.name}: ${refusal.en}\n`,
+          zh: `etcd-ops: 未创建用户 ${role.name}：${refusal.zh}\n`,
         }),
       );
     }
   }
+  const hasRoutePassword = options.routePassword === true && nodes.length > 1;
+  const routes = {
+    password: hasRoutePassword ? await keepPassword(secrets, ROUTES_OWNER, false) : undefined,
+    hasPool: options.routePool ?? true,
+  };
   const accounts = renderAccounts({ credentialOf: (role) => credentials.get(role), comment: COMMENT });
   // With passwords the file is secret; public keys may be readable for all.
-  await write(join(dir, 'accounts.conf'), accounts, auth === 'password' ? 0o600 : 0o644);
+  await replaceFile(join(dir, 'accounts.conf'), accounts, auth === 'password' ? 0o600 : 0o644);
   for (const node of nodes) {
     const server = renderServer({
       name: node.name,
       listen: `0.0.0.0:${CLIENT_PORT}`,
       monitorListen: `0.0.0.0:${MONITOR_PORT}`,
       storeDir: options.storeDir,
+      storeBytesMax: options.maxFileStore,
       accountsFile: 'accounts.conf',
       ...(tls === undefined ? {} : { tls: { ...named(tls, node.name), verifyClients: options.verifyClients } }),
-      ...(nodes.length === 1 ? {} : { cluster: clusterOf(node.name, nodes, tls) }),
+      ...(nodes.length === 1 ? {} : { cluster: { ...clusterOf(node.name, nodes, tls), ...routes } }),
     });
-    await write(join(dir, nodes.length === 1 ? 'nats-server.conf' : `${node.name}.conf`), server, 0o644);
+    const file = nodes.length === 1 ? 'nats-server.conf' : `${node.name}.conf`;
+    await replaceFile(join(dir, file), server, hasRoutePassword ? 0o600 : 0o644);
   }
   emitText(
     ownText({
@@ -131,48 +144,41 @@ function named({ caFile, certFile, keyFile }: TlsFiles, node: string): TlsFiles 
   return { caFile: ca!, certFile: cert!, keyFile: key! };
 }
 
-async function credentialOf(directory: string, auth: 'password' | 'nkey', rotate: boolean): Promise<Credential> {
-  const path = join(directory, auth === 'password' ? 'password' : 'user.nk');
-  const found = rotate ? undefined : await readIfThere(path);
-  if (auth === 'password') {
-    const password = found ?? randomBytes(PASSWORD_BYTES).toString('base64url');
-    if (found === undefined) await write(path, `${password}\n`, 0o600);
-    return { password: JSON.stringify(password) };
+async function openSecrets({ dir, usersDir, secretsNamespace }: NatsConfigOptions): Promise<NatsSecrets> {
+  if (secretsNamespace === undefined) return secretsInFolder(usersDir ?? join(dir, 'users'));
+  if (usersDir !== undefined) {
+    const message = {
+      en: '--users-dir and --secrets-namespace name two places for the secrets',
+      zh: '--users-dir 和 --secrets-namespace 为密钥指定了两个位置',
+    };
+    throw new UsageError([{ message, remedy: { en: 'Give one of them.', zh: '请只指定其中一个。' } }]);
   }
-  if (found !== undefined) return { nkey: publicKeyOf(found) };
-  const { seed, publicKey } = createUserKey();
-  await write(path, `${seed}\n`, 0o600);
-  return { nkey: publicKey };
+  const { secretsInKubernetes } = await import('./kubernetes-secrets.ts');
+  return secretsInKubernetes(secretsNamespace);
 }
 
-async function readIfThere(path: string): Promise<string | undefined> {
+async function keepPassword(secrets: NatsSecrets, owner: string, rotate: boolean): Promise<string> {
+  const create = (): string => randomBytes(PASSWORD_BYTES).toString('base64url');
+  return await secrets.keep({ owner, name: 'password', create, rotate });
+}
+
+async function credentialOf(
+  secrets: NatsSecrets,
+  { name: owner }: Role,
+  { auth, rotate: rotated = [] }: NatsConfigOptions,
+): Promise<Credential> {
+  const rotate = rotated.includes(owner);
+  if (auth === 'password') return { password: JSON.stringify(await keepPassword(secrets, owner, rotate)) };
+  const seed = await secrets.keep({ owner, name: 'user.nk', create: () => createUserKey().seed, rotate });
   try {
-    const text = (await readFile(path, 'utf8')).trim();
-    return text === '' ? undefined : text;
-  } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
-    throw failed(path, error);
+    return { nkey: publicKeyOf(seed) };
+  } catch {
+    const place = secrets.placeOf(owner);
+    throw new UsageError([
+      {
+        message: { en: `user.nk in ${place} is not the seed of an nkey`, zh: `${place} 中的 user.nk 不是 nkey 种子` },
+        remedy: { en: `Remove it, or add --rotate ${owner}.`, zh: `请删除它，或加上 --rotate ${owner}。` },
+      },
+    ]);
   }
-}
-
-function isReadOnly(error: unknown): boolean {
-  const cause = error instanceof EtcdOpsError ? error.cause : undefined;
-  return cause instanceof Error && 'code' in cause && ['EROFS', 'EACCES'].includes(String(cause.code));
-}
-
-/** Writes atomically, because a server may be reading the file. */
-async function write(path: string, text: string, mode: number): Promise<void> {
-  const temporary = `${path}.part`;
-  try {
-    await mkdir(dirname(path), { recursive: true, mode: 0o700 });
-    await rm(temporary, { force: true });
-    await writeFile(temporary, text, { mode, flag: 'wx' });
-    await rename(temporary, path);
-  } catch (error) {
-    throw failed(path, error);
-  }
-}
-
-function failed(path: string, cause: unknown): EtcdOpsError {
-  return new EtcdOpsError('DISK_FAILED', { message: `Cannot write ${path}`, cause });
 }

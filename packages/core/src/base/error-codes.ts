@@ -208,6 +208,12 @@ export const ERROR_CODES = {
     remedy: 'See the message of the server.',
     retriable: true,
   },
+  NATS_SECRETS_FAILED: {
+    exit: 10,
+    cause: 'The API server of Kubernetes could not be reached, or refused the Secret of a NATS user.',
+    remedy: 'Check that the namespace exists, and that this user may get, create and patch the Secret.',
+    retriable: true,
+  },
 
   PROOF_FAILED: {
     exit: 11,

@@ -211,6 +211,11 @@ const HOUSE = {
     remedy: '请同时升级该服务或命令；升级之前会跳过无法读取的内容，其余照常处理。',
   },
   BUS_FAILED: { what: 'JetStream 出错', why: 'JetStream 拒绝了请求或发生故障。', remedy: '请查看服务器的信息。' },
+  NATS_SECRETS_FAILED: {
+    what: ({ place }) => `无法读取或创建 ${place ?? 'NATS 用户的 Secret'}`,
+    why: '无法连接 Kubernetes API 服务器，或它拒绝了对 NATS 用户 Secret 的请求。',
+    remedy: '请确认命名空间存在，且当前用户有权对该 Secret 执行 get、create 和 patch。',
+  },
   PROOF_FAILED: {
     what: ({ step }) => (step === undefined ? '校验失败：应当一致的内容不一致' : '试恢复未通过'),
     why: '两份应当相同的内容不一致，或试恢复未通过。',

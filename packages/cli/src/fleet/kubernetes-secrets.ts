@@ -1,0 +1,120 @@
+import { randomUUID } from 'node:crypto';
+import { EtcdOpsError } from '@etcd-ops/core';
+import { UsageError } from '@etcd-ops/messages';
+import { ApiException, CoreV1Api, KubeConfig, PatchStrategy, setHeaderOptions, type V1Secret } from '@kubernetes/client-node';
+import type { NatsSecrets, WantedSecret } from './nats-secrets.ts';
+
+/** Each conflict means that another writer has stored the secret, which the next reading finds. */
+const ATTEMPTS_MAX = 3;
+/** What the client dials if it finds no configuration (`loadFromDefault`). */
+const NO_CONFIGURATION = 'http://localhost:8080';
+
+/**
+ * Keeps each secret in the Secret `nats-<owner>`, which the manifests and the chart mount. The nodes of NATS do this at the same moment, and
+ * all get the secrets of whichever was first.
+ * @throws UsageError without a kubeconfig or the token of a pod.
+ */
+export function secretsInKubernetes(namespace: string): NatsSecrets {
+  const api = connect();
+  const nameOf = (owner: string): string => `nats-${owner}`;
+  const placeOf = (owner: string): string => `Secret ${namespace}/${nameOf(owner)}`;
+  return {
+    placeOf,
+    async keep(wanted) {
+      for (let attempt = 1; ; attempt++) {
+        try {
+          return await readOrStore(api, { namespace, name: nameOf(wanted.owner) }, wanted);
+        } catch (error) {
+          if (statusOf(error) !== 409 || attempt === ATTEMPTS_MAX) throw failed(placeOf(wanted.owner), error);
+        }
+      }
+    },
+    refusalOf(owner, error) {
+      if (!(error instanceof EtcdOpsError) || error.facts['status'] !== 403) return undefined;
+      return {
+        en: `access to ${placeOf(owner)} is forbidden; upgrade the chart, too`,
+        zh: `无权访问 ${placeOf(owner)}；请同时升级 chart`,
+      };
+    },
+  };
+}
+
+function connect(): CoreV1Api {
+  const config = new KubeConfig();
+  try {
+    config.loadFromDefault();
+  } catch (error) {
+    // The message of a YAML error quotes the file, which has credentials.
+    const reason = error instanceof Error && 'code' in error ? ` (${String(error.code)})` : '';
+    throw noCluster({ en: `The kubeconfig cannot be read${reason}`, zh: `无法读取 kubeconfig${reason}` });
+  }
+  const server = config.getCurrentCluster()?.server;
+  if (server === undefined || server === NO_CONFIGURATION) {
+    throw noCluster({ en: 'No Kubernetes cluster is configured', zh: '未配置 Kubernetes 集群' });
+  }
+  return config.makeApiClient(CoreV1Api);
+}
+
+function noCluster(message: { en: string; zh: string }): UsageError {
+  const remedy = {
+    en: '--secrets-namespace needs a kubeconfig with a current context (KUBECONFIG), or the token of a pod.',
+    zh: '--secrets-namespace 需要带有当前上下文的 kubeconfig（KUBECONFIG），或 Pod 的令牌。',
+  };
+  return new UsageError([{ message, remedy }]);
+}
+
+/**
+ * Writes by server-side apply, because RBAC can limit that to certain names, and a POST cannot be limited. A manager of its own makes the
+ * second of two writers fail with a conflict, instead of replacing a secret that is in use.
+ */
+async function readOrStore(
+  api: CoreV1Api,
+  place: { namespace: string; name: string },
+  { name, create, rotate }: WantedSecret,
+): Promise<string> {
+  const existing = await api.readNamespacedSecret(place).catch((error: unknown) => {
+    if (statusOf(error) === 404) return undefined;
+    throw error;
+  });
+  const found = Buffer.from(existing?.data?.[name] ?? '', 'base64').toString().trim();
+  if (found !== '' && !rotate) return found;
+  const secret = create();
+  const resourceVersion = existing?.metadata?.resourceVersion;
+  const body: V1Secret = {
+    apiVersion: 'v1',
+    kind: 'Secret',
+    metadata: {
+      ...place,
+      labels: { 'app.kubernetes.io/part-of': 'etcd-ops', 'app.kubernetes.io/component': 'nats-user' },
+      ...(resourceVersion === undefined ? {} : { resourceVersion }),
+    },
+    data: { [name]: Buffer.from(`${secret}\n`).toString('base64') },
+  };
+  await api.patchNamespacedSecret(
+    { ...place, body, fieldManager: `etcd-ops-${randomUUID()}`, force: existing !== undefined },
+    setHeaderOptions('Content-Type', PatchStrategy.ServerSideApply),
+  );
+  return secret;
+}
+
+function statusOf(error: unknown): number | undefined {
+  return error instanceof ApiException ? error.code : undefined;
+}
+
+function failed(place: string, error: unknown): EtcdOpsError {
+  // The client's own message has the whole answer with its headers.
+  const cause = error instanceof ApiException ? new Error(reasonOf(error.body) ?? `HTTP ${error.code}`) : error;
+  return new EtcdOpsError('NATS_SECRETS_FAILED', {
+    message: `Cannot read or create the ${place}`,
+    facts: { place, status: statusOf(error) },
+    cause,
+  });
+}
+
+function reasonOf(body: unknown): string | undefined {
+  try {
+    return (JSON.parse(String(body)) as { message?: string }).message;
+  } catch {
+    return undefined;
+  }
+}

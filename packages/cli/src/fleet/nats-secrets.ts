@@ -1,0 +1,73 @@
+import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { EtcdOpsError } from '@etcd-ops/core';
+import type { LocalizedText } from '@etcd-ops/messages';
+
+export interface WantedSecret {
+  /** A role, or `routes`. */
+  owner: string;
+  name: 'user.nk' | 'password';
+  create: () => string;
+  /** Replaces an existing one. */
+  rotate: boolean;
+}
+
+/** Where the secrets of NATS users are kept. */
+export interface NatsSecrets {
+  /** Returns the existing secret, or stores and returns a new one. */
+  keep(wanted: WantedSecret): Promise<string>;
+  placeOf(owner: string): string;
+  /** Explains a failure of `keep` that only means that this installation has no place for that owner. Undefined for other failures. */
+  refusalOf(owner: string, error: unknown): LocalizedText | undefined;
+}
+
+/** One folder for each owner, so that each can be a volume of its own. */
+export function secretsInFolder(directory: string): NatsSecrets {
+  const placeOf = (owner: string): string => join(directory, owner);
+  return {
+    placeOf,
+    async keep({ owner, name, create, rotate }) {
+      const path = join(placeOf(owner), name);
+      const found = rotate ? undefined : await readIfThere(path);
+      if (found !== undefined) return found;
+      const secret = create();
+      await replaceFile(path, `${secret}\n`, 0o600);
+      return secret;
+    },
+    refusalOf(owner, error) {
+      const cause = error instanceof EtcdOpsError ? error.cause : undefined;
+      if (!(cause instanceof Error && 'code' in cause && ['EROFS', 'EACCES'].includes(String(cause.code)))) return undefined;
+      return {
+        en: `${placeOf(owner)} cannot be written; mount a volume there`,
+        zh: `无法写入 ${placeOf(owner)}；请在该处挂载卷`,
+      };
+    },
+  };
+}
+
+async function readIfThere(path: string): Promise<string | undefined> {
+  try {
+    const text = (await readFile(path, 'utf8')).trim();
+    return text === '' ? undefined : text;
+  } catch (error) {
+    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
+    throw failed(path, error);
+  }
+}
+
+/** Writes atomically, because a server may be reading the file. */
+export async function replaceFile(path: string, text: string, mode: number): Promise<void> {
+  const temporary = `${path}.part`;
+  try {
+    await mkdir(dirname(path), { recursive: true, mode: 0o700 });
+    await rm(temporary, { force: true });
+    await writeFile(temporary, text, { mode, flag: 'wx' });
+    await rename(temporary, path);
+  } catch (error) {
+    throw failed(path, error);
+  }
+}
+
+function failed(path: string, cause: unknown): EtcdOpsError {
+  return new EtcdOpsError('DISK_FAILED', { message: `Cannot write ${path}`, cause });
+}
