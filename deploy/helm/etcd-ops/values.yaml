@@ -1,10 +1,8 @@
-# Two uses, alone or together:
-# - controlPlane: backs up the etcd of this kubeadm cluster from its control-plane nodes. Needs nothing else.
+# Two uses, alone or together (docs/operations/helm.md):
+# - A fleet: the services that back up and maintain many clusters, with NATS and its keys.
+#     helm install etcd-ops ... --namespace etcd-ops --create-namespace --set store.bucket=... --set store.existingSecret=...
+# - controlPlane: backs up the etcd of this kubeadm cluster from its control-plane nodes.
 #     helm install etcd-ops ... --namespace kube-system --set controlPlane.flags.bucket=... --set controlPlane.store.existingSecret=...
-# - fleet: the services that back up and maintain many clusters, over a NATS of your own. Before the installation, make these secrets in its namespace:
-#     store (accessKeyID, secretAccessKey), etcd-client (ca.crt, tls.crt, tls.key), and for each user of `etcd-ops nats-config`
-#     nats-scheduler, nats-watcher, nats-uploader, nats-garbage-collector, nats-maintainer, nats-restorer, nats-restorer-ops,
-#     nats-operator and nats-operator-ops (user.nk).
 
 image:
   repository: registry.example.com/etcd-ops
@@ -13,8 +11,25 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
+# The store of the fleet. Further fields are those of a cluster's `store` (docs/operations/storage.md), such as provider (default: S3) and sse.
+store:
+  # Setting it installs a fleet.
+  bucket: ''
+  region: ''
+  # For a service other than Amazon's: https://s3.example.com
+  endpoint: ''
+  prefix: ''
+  # Exactly one of three ways to sign in. First, a secret with the files of a credentials folder: accessKeyID and secretAccessKey.
+  existingSecret: ''
+  # Second, the keys themselves, of which the secret `store` is made.
+  accessKeyID: ''
+  secretAccessKey: ''
+  # Third, the identity of the pods: see fleet.serviceAccountAnnotations.
+  podIdentity: false
+
 controlPlane:
-  enabled: true
+  # Default: true, unless store.bucket or operator.enabled is set and controlPlane.store is not.
+  # enabled: true
   # Flags of `etcd-ops snapshot`; those that are not named here are as in deploy/kubernetes/control-plane.yaml: a full each day, zstd,
   # and every revision of ten days.
   flags:
@@ -35,13 +50,24 @@ controlPlane:
   resources: {}
 
 fleet:
-  enabled: false
+  # Default: whether store.bucket or operator.enabled is set. Without store.bucket, the clusters below name their store, and the secret
+  # `store` has its keys.
+  # enabled: true
+  # standard: each service has its own pods. small: all services run in one pod, beside one node of NATS.
+  profile: standard
   nats:
-    url: nats://nats.nats.svc:4222
-    # Copies of each stream: 3 on three nodes of NATS, 1 on a single one.
-    replicas: 3
+    # Your own NATS. Its users must be in Secrets of this namespace: `etcd-ops nats-config --secrets-namespace NAMESPACE` creates them.
+    url: ''
+    # Whether the chart installs NATS. Default: true without a url. But `enabled: true` above without store.bucket means
+    # nats://nats.nats.svc:4222.
+    # bundled: true
+    # Copies of each stream, and nodes of the bundled NATS: 1, 3 or 5. Default: 3; 1 for the bundled NATS of the small profile.
+    # replicas: 3
+    # Of each bundled node. While the store is away, each cluster keeps up to eventBytesMax here: 256 MiB by default.
+    storage: { size: 32Gi, className: '' }
+    resources: {}
   logLevel: info
-  # clusters.yaml, as `etcd-ops up` and `apply` take it.
+  # clusters.yaml, as `etcd-ops up` and `apply` take it. The secret etcd-client (ca.crt, tls.crt, tls.key) is in /etcd, if it exists.
   config:
     # Unless a retention is named, every revision since the oldest of 240 daily fulls stays, and that of a week at least.
     defaults:
@@ -51,7 +77,16 @@ fleet:
   replicas: {}
   # Of a service by its name: { uploader: { limits: { memory: 1Gi } } }
   resources: {}
-  # The console for users who sign in, with two pods of the service `gateway`. Needs the secrets nats-gateway (user.nk) and those named here.
+  # The volume into which the restorer writes restores that are requested over NATS.
+  restored: { size: 64Gi, className: '' }
+  # For store.podIdentity: { eks.amazonaws.com/role-arn: arn:aws:iam::111122223333:role/etcd-ops }
+  serviceAccountAnnotations: {}
+  # The services may reach DNS, NATS, port 2379, port 443 and the port of store.endpoint.
+  networkPolicies:
+    enabled: true
+    # Further rules for all services, such as for an etcd on another port: [{ ports: [{ port: 2479 }] }]
+    egress: []
+  # The console for users who sign in, with two pods of the service `gateway`. Needs the secrets named here.
   console:
     enabled: false
     # As browsers reach it.
@@ -63,7 +98,7 @@ fleet:
     # client-secret: of access.oidc
     oidcSecret: ''
     # Lets operators bring keys back and change running clusters: for each cluster a secret with endpoints and, where etcd needs them,
-    # username, password, ca.crt, tls.crt and tls.key: { prod: etcd-prod-writer }. Needs the secret nats-gateway-writer (user.nk).
+    # username, password, ca.crt, tls.crt and tls.key: { prod: etcd-prod-writer }.
     writers: {}
     # More settings of docs/operations/console.md: { proxies: [10.0.0.0/8], idle: 2h, oidc: { issuer: ... } }
     access: {}
@@ -75,6 +110,12 @@ fleet:
       annotations: {}
       # The certificate of the ingress; empty: its default one.
       tlsSecret: ''
+
+# Backups declared as resources of Kubernetes.
+operator:
+  {}
+  # Default: whether store.bucket is set.
+  # enabled: true
 
 # Scraping and alert rules; its kinds must be installed.
 prometheusOperator:

@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { findBinary, tempDir } from '@etcd-ops/test-kit';
-import { expect, test } from 'vitest';
+import { findBinary, skipFor, tempDir } from '@etcd-ops/test-kit';
+import { afterAll, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 
 const DEPLOY = join(import.meta.dirname, '..', '..', '..', 'deploy');
@@ -28,15 +28,16 @@ const objectsIn = (text: string): Rendered[] =>
 const manifest = (name: string): Rendered[] =>
   objectsIn(readFileSync(join(DEPLOY, 'kubernetes', `${name}.yaml`), 'utf8'));
 
-test('the chart renders the manifests of deploy/kubernetes, and refuses wrong values', async (context) => {
-  const helm = findBinary('helm', '3');
-  if (helm === undefined) return context.skip('no helm 3: bin/test fetches it where micromamba is installed');
-  await using scratch = tempDir();
+const helm = findBinary('helm', '3');
+const NO_HELM = skipFor(helm === undefined ? 'no helm 3: bin/test fetches it where micromamba is installed' : undefined);
+const scratch = tempDir();
+afterAll(() => scratch.remove());
+
   const run = (command: string[], values: object) => {
     const file = scratch.file('values.yaml');
     writeFileSync(file, JSON.stringify(values));
     const { status, stdout, stderr } = spawnSync(
-      helm,
+      helm!,
       [...command, CHART, '--kube-version', '1.36.3', '--namespace', 'mine', '--values', file],
       {
         encoding: 'utf8',
@@ -50,6 +51,8 @@ test('the chart renders the manifests of deploy/kubernetes, and refuses wrong va
     expect(status, stderr).toBe(0);
     return objectsIn(stdout);
   };
+
+test('the chart renders the manifests of deploy/kubernetes, and refuses wrong values', NO_HELM, () => {
   const keys = { accessKeyID: 'AKID', secretAccessKey: '0123' };
   const linted = run(['lint', '--strict'], { controlPlane: { store: keys } });
   expect(linted.status, linted.stdout + linted.stderr).toBe(0);
@@ -174,6 +177,52 @@ test('the chart renders the manifests of deploy/kubernetes, and refuses wrong va
   expect(run(['template'], {}).stderr).toContain('name an existingSecret, or give accessKeyID and secretAccessKey');
   const wrong = run(['template'], { controlPlane: { store: keys }, fleet: { replicas: { wacher: 2 } } });
   expect(wrong.stderr).toContain('wacher');
+});
+
+test('the values of 0.2 keep their NATS, and a bucket brings one', NO_HELM, () => {
+  const clusters = [{ name: 'prod', endpoints: ['10.0.0.1:2379'] }];
+  const store = { bucket: 'backups', existingSecret: 'mine' };
+  const meaningOf = (values: object) => {
+    const objects = render(values);
+    const has = (kind: string): boolean => objects.some((object) => object.kind === kind);
+    const url = objects.find(({ metadata }) => metadata.name === 'settings')?.data?.['ETCD_OPS_NATS_URL'];
+    return { url, bundled: has('StatefulSet'), controlPlane: has('DaemonSet') };
+  };
+  const controlPlane = { store: { existingSecret: 'other' } };
+  const bundled = { url: 'nats://nats.mine.svc:4222', bundled: true, controlPlane: false };
+  expect(meaningOf({ controlPlane, fleet: { enabled: true, config: { clusters } } })).toEqual({
+    url: 'nats://nats.nats.svc:4222',
+    bundled: false,
+    controlPlane: true,
+  });
+  expect(meaningOf({ store })).toEqual(bundled);
+  expect(meaningOf({ operator: { enabled: true } })).toEqual(bundled);
+  expect(meaningOf({ store, controlPlane })).toEqual({ ...bundled, controlPlane: true });
+  const own = { url: 'tls://own:4222', bundled: false, controlPlane: false };
+  expect(meaningOf({ store, fleet: { nats: { url: own.url } } })).toEqual(own);
+
+  const refusal = (values: object): string => run(['template'], values).stderr;
+  expect(refusal({ store: { bucket: 'backups' } })).toContain('give exactly one of');
+  expect(refusal({ store: { bucket: 'backups', accessKeyID: 'half' } })).toContain('give exactly one of');
+  expect(refusal({ store: { existingSecret: 'mine' } })).toContain('name the bucket');
+});
+
+test('the small profile has one pod, in which each service keeps its own user, port and folders', NO_HELM, () => {
+  const store = { bucket: 'backups', endpoint: 'http://minio.minio.svc:9000', podIdentity: true };
+  const objects = render({ store, fleet: { profile: 'small' }, prometheusOperator: { enabled: true } });
+  const named = (name: string): Rendered => objects.find(({ metadata }) => metadata.name === name)!;
+  expect(objects.filter(({ kind }) => kind === 'Deployment').map(({ metadata }) => metadata.name)).not.toContain('watcher');
+  expect(objects.find(({ kind }) => kind === 'StatefulSet')!.spec.replicas).toBe(1);
+  const { containers, volumes } = podOf(named('services'));
+  const mounts = containers.flatMap(({ volumeMounts }) => volumeMounts as { name: string }[]).map(({ name }) => name);
+  expect(new Set(mounts)).toEqual(new Set(volumes.map(({ name }) => name)));
+  const shared = mounts.filter((name, index) => mounts.indexOf(name) !== index);
+  expect(new Set(shared)).toEqual(new Set(['etcd', 'token']));
+  expect(mounts).not.toContain('store');
+  const scraped = JSON.stringify([named('metrics').spec, objects.find(({ kind }) => kind === 'ServiceMonitor')!.spec]);
+  expect(scraped.match(/"port":"http-5"|"targetPort":"http-5"/g)).toHaveLength(2);
+  expect(JSON.stringify(named('to-store').spec)).toMatch(/"port":9000.*"services"/);
+  expect(JSON.stringify(named('everybody').spec)).toContain('etcd-ops-nats');
 });
 
 /** A pod without what a release sets itself. */

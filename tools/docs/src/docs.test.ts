@@ -11,7 +11,7 @@ import { failureTables, withFailureTables } from './failure-table.ts';
 import { withMessageTables } from './messages-tables.ts';
 import { logsPage } from './logs-page.ts';
 import { metricsPage } from './metrics-page.ts';
-import { natsFiles } from './nats-files.ts';
+import { natsFiles, natsSecretNames } from './nats-files.ts';
 import { settingsPage } from './settings-page.ts';
 
 const docs = (name: string): string => readFileSync(join(import.meta.dirname, '..', '..', '..', 'docs', name), 'utf8');
@@ -56,6 +56,7 @@ test('deploy/nats matches the permissions in the code', () => {
   const found = (name: string): string =>
     readFileSync(join(import.meta.dirname, '..', '..', '..', 'deploy', 'nats', name), 'utf8');
   for (const [name, text] of Object.entries(natsFiles())) expect(found(name) === text, `${name}; ${remedy}`).toBe(true);
+  expect(found('../helm/etcd-ops/files/nats-secrets.txt'), remedy).toBe(natsSecretNames());
 });
 
 test('every failure has a documented exit code, and a reason and remedy in full sentences', () => {

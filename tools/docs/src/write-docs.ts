@@ -10,7 +10,7 @@ import { withFailureTables } from './failure-table.ts';
 import { logsPage } from './logs-page.ts';
 import { withMessageTables } from './messages-tables.ts';
 import { metricsPage } from './metrics-page.ts';
-import { natsFiles } from './nats-files.ts';
+import { natsFiles, natsSecretNames } from './nats-files.ts';
 import { prometheusRule } from './prometheus-rule.ts';
 import { settingsPage } from './settings-page.ts';
 
@@ -26,6 +26,7 @@ writeFileSync(join(DOCS, 'SETTINGS.md'), settingsPage());
 const messages = join(DOCS, 'MESSAGES.md');
 writeFileSync(messages, withMessageTables(readFileSync(messages, 'utf8')));
 for (const [name, text] of Object.entries(natsFiles())) writeFileSync(join(ROOT, 'deploy', 'nats', name), text);
+writeFileSync(join(ROOT, 'deploy', 'helm', 'etcd-ops', 'files', 'nats-secrets.txt'), natsSecretNames());
 for (const [name, text] of Object.entries(dashboardFiles())) {
   const path = join(ROOT, 'deploy', 'grafana', 'dashboards', name);
   // Formatting alone is no change, so the formatted file stays.

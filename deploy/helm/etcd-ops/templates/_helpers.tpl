@@ -8,8 +8,103 @@
 {{- $pod := $object.spec.template.spec }}
 {{- with .top.Values.imagePullSecrets }}{{ $_ := set $pod "imagePullSecrets" . }}{{ end }}
 {{- $container := first $pod.containers }}
-{{- $image := .top.Values.image }}
-{{- $_ := set $container "image" (printf "%s:%s" $image.repository (default .top.Chart.AppVersion $image.tag)) }}
-{{- $_ := set $container "imagePullPolicy" $image.pullPolicy }}
+{{- $_ := set $container "image" (include "etcd-ops.image" .top) }}
+{{- $_ := set $container "imagePullPolicy" .top.Values.image.pullPolicy }}
 {{- end }}
+{{- end }}
+
+{{/*
+What the values mean together, as YAML. `store.bucket` is newer than the rest and changes defaults only for those who set it.
+`helm upgrade --reuse-values` also keeps the defaults of the older chart, so every value that 0.2 did not have may be absent.
+*/}}
+{{- define "etcd-ops.settings" -}}
+{{- $store := default dict .Values.store }}
+{{- $fleet := .Values.fleet }}
+{{- $nats := default dict $fleet.nats }}
+{{- $hasStore := not (empty $store.bucket) }}
+{{- $wantsOperator := dig "enabled" $hasStore (default dict .Values.operator) }}
+{{- $isFleet := dig "enabled" (or $hasStore $wantsOperator) $fleet }}
+{{- /* `fleet.enabled` without a bucket has always meant the NATS of the namespace nats. */}}
+{{- $isBundled := and $isFleet (dig "bundled" (and (not $nats.url) (or $hasStore (not $fleet.enabled))) $nats) }}
+{{- $natsUrl := $nats.url | default (printf "nats://nats.%s.svc:4222" (ternary .Release.Namespace "nats" $isBundled)) }}
+{{- $ownKeys := default dict .Values.controlPlane.store }}
+{{- $isControlPlane := or (not (or $hasStore $wantsOperator)) (not (empty (or $ownKeys.existingSecret $ownKeys.accessKeyID))) }}
+{{- $isSmall := eq (default "" $fleet.profile) "small" }}
+{{- if and $isBundled $nats.url }}{{ fail "fleet.nats: name either the url of your own NATS, or bundled" }}{{ end }}
+{{- $credentials := list "existingSecret" "accessKeyID" "secretAccessKey" "podIdentity" }}
+{{- $spec := dict }}
+{{- range $name, $value := $store }}
+{{- if and (not (has $name $credentials)) (ne (toString $value) "") }}{{ $_ := set $spec $name $value }}{{ end }}
+{{- end }}
+{{- if $hasStore }}
+{{- $ways := compact (list $store.existingSecret (or $store.accessKeyID $store.secretAccessKey) $store.podIdentity) }}
+{{- if or (ne (len $ways) 1) (ne (empty $store.accessKeyID) (empty $store.secretAccessKey)) }}
+{{- fail "store: give exactly one of: existingSecret; accessKeyID and secretAccessKey; podIdentity" }}
+{{- end }}
+{{- if not (contains "://" $store.bucket) }}{{ $spec = merge $spec (dict "provider" "S3") }}{{ end }}
+{{- if not $store.podIdentity }}{{ $_ := set $spec "credentials" (dict "directory" "/store") }}{{ end }}
+{{- else if compact (values $store) }}
+{{- fail "store: name the bucket" }}
+{{- end }}
+controlPlane: {{ dig "enabled" $isControlPlane .Values.controlPlane }}
+fleet: {{ $isFleet }}
+operator: {{ and $isFleet $wantsOperator }}
+small: {{ $isSmall }}
+bundledNats: {{ $isBundled }}
+natsUrl: {{ $natsUrl | quote }}
+natsReplicas: {{ $nats.replicas | default (ternary 1 3 (and $isSmall $isBundled)) }}
+networkPolicies: {{ dig "networkPolicies" "enabled" true $fleet }}
+store: {{ toJson $spec }}
+{{- $hasSecret := and (not $store.podIdentity) (or $hasStore (not (empty $fleet.config.clusters))) }}
+storeSecret: {{ ternary (default "store" $store.existingSecret) "" $hasSecret | quote }}
+{{- end }}
+
+{{/* The labels that `etcd-ops.adopt` sets, for objects that are written as templates. */}}
+{{- define "etcd-ops.labels" -}}
+app.kubernetes.io/part-of: etcd-ops
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+app.kubernetes.io/instance: {{ .Release.Name }}
+{{- end }}
+
+{{- define "etcd-ops.image" -}}
+{{ .Values.image.repository }}:{{ default .Chart.AppVersion .Values.image.tag }}
+{{- end }}
+
+{{/* Gives the volume `store` of .pod the secret .secret, or removes it if there is none. */}}
+{{- define "etcd-ops.mountStore" -}}
+{{- $secret := .secret }}
+{{- $volumes := list }}
+{{- range .pod.volumes }}
+{{- if ne .name "store" }}{{ $volumes = append $volumes . }}
+{{- else if $secret }}{{ $_ := set .secret "secretName" $secret }}{{ $volumes = append $volumes . }}{{ end }}
+{{- end }}
+{{- $_ := set .pod "volumes" $volumes }}
+{{- range .pod.containers }}
+{{- $mounts := list }}
+{{- range .volumeMounts }}{{ if or $secret (ne .name "store") }}{{ $mounts = append $mounts . }}{{ end }}{{ end }}
+{{- $_ := set . "volumeMounts" $mounts }}
+{{- end }}
+{{- end }}
+
+{{/* The token of the pod's account, as a volume that only some containers mount. */}}
+{{- define "etcd-ops.tokenVolume" -}}
+name: token
+projected:
+  sources:
+    - serviceAccountToken: { path: token, expirationSeconds: 3600 }
+    - configMap: { name: kube-root-ca.crt, items: [{ key: ca.crt, path: ca.crt }] }
+{{- end }}
+
+{{/*
+Lets .pod read the Secrets that resources of the operator name, as the account .account. The chart gives that account no right: the operator
+grants it each Secret by name. Their copies stay in memory.
+*/}}
+{{- define "etcd-ops.readSecrets" -}}
+{{- $container := first .pod.containers }}
+{{- $_ := set .pod "serviceAccountName" .account }}
+{{- $_ := set $container "env" (append $container.env (dict "name" "ETCD_OPS_SECRETS_DIR" "value" "/secrets")) }}
+{{- $token := dict "name" "token" "mountPath" "/var/run/secrets/kubernetes.io/serviceaccount" "readOnly" true }}
+{{- $_ := set $container "volumeMounts" (concat $container.volumeMounts (list $token (dict "name" "secrets" "mountPath" "/secrets"))) }}
+{{- $memory := dict "name" "secrets" "emptyDir" (dict "medium" "Memory" "sizeLimit" "64Mi") }}
+{{- $_ := set .pod "volumes" (concat .pod.volumes (list (include "etcd-ops.tokenVolume" . | fromYaml) $memory)) }}
 {{- end }}

@@ -1,6 +1,7 @@
 {{- $console := .Values.fleet.console }}
 {{- if $console.enabled }}
-{{- if not .Values.fleet.enabled }}{{ fail "fleet.console: the console needs the services of fleet.enabled" }}{{ end }}
+{{- $settings := include "etcd-ops.settings" . | fromYaml }}
+{{- if not $settings.fleet }}{{ fail "fleet.console: the console needs the services of fleet.enabled" }}{{ end }}
 {{- if not (or $console.tlsSecret $console.access.proxies) }}
 {{- fail "fleet.console: name a tlsSecret, or the network of the proxy that ends TLS in access.proxies" }}
 {{- end }}
@@ -29,9 +30,10 @@
 {{- $_ := set $object.spec "egress" (list (dict "ports" (list (dict "port" (int $provider) "protocol" "TCP")))) }}
 {{- else if eq $object.kind "Deployment" }}
 {{- $name := $object.metadata.name }}
+{{- if $settings.small }}{{ $_ := set $object.spec "replicas" 1 }}{{ end }}
 {{- if hasKey $top.Values.fleet.replicas $name }}{{ $_ := set $object.spec "replicas" (get $top.Values.fleet.replicas $name) }}{{ end }}
 {{- /* Settings are read at the start: a change replaces the pods. */}}
-{{- $_ := set $object.spec.template.metadata "annotations" (dict "checksum/console" (toYaml $access | sha256sum)) }}
+{{- $_ := set $object.spec.template.metadata "annotations" (dict "checksum/console" (list $access $settings.natsUrl | toYaml | sha256sum)) }}
 {{- $pod := $object.spec.template.spec }}
 {{- $container := first $pod.containers }}
 {{- with get $top.Values.fleet.resources $name }}{{ $_ := set $container "resources" . }}{{ end }}
@@ -57,8 +59,10 @@
 {{- $_ := set $pod "volumes" $volumes }}
 {{- $_ := set $container "volumeMounts" $mounts }}
 {{- end }}
+{{- if or $settings.networkPolicies (ne $object.kind "NetworkPolicy") }}
 ---
 {{ toYaml $object }}
+{{- end }}
 {{- end }}
 {{- if $console.ingress.enabled }}
 ---

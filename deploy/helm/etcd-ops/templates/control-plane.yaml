@@ -1,4 +1,4 @@
-{{- if .Values.controlPlane.enabled }}
+{{- if (include "etcd-ops.settings" . | fromYaml).controlPlane }}
 {{- $top := . }}
 {{- $values := .Values.controlPlane }}
 {{- range splitList "\n---\n" (.Files.Get "files/kubernetes/control-plane.yaml") }}

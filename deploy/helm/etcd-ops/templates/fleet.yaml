@@ -1,15 +1,28 @@
-{{- if .Values.fleet.enabled }}
+{{- $settings := include "etcd-ops.settings" . | fromYaml }}
+{{- if $settings.fleet }}
 {{- $top := . }}
 {{- $values := .Values.fleet }}
-{{- if not $values.config.clusters }}{{ fail "fleet.config.clusters: name at least one cluster" }}{{ end }}
+{{- if not (or $values.config.clusters $settings.store $settings.operator) }}
+{{- fail "fleet: name store.bucket, or at least one cluster in fleet.config.clusters" }}
+{{- end }}
+{{- /* Another NATS lacks the registered clusters and the waiting changes, so a default must never cause that move. */}}
+{{- $running := dig "data" "ETCD_OPS_NATS_URL" $settings.natsUrl (lookup "v1" "ConfigMap" .Release.Namespace "settings") }}
+{{- if and (ne $running $settings.natsUrl) (not $values.nats.url) (not (hasKey $values.nats "bundled")) }}
+{{- fail (printf "fleet.nats: the fleet uses %s; set url to keep it, or bundled to choose another" $running) }}
+{{- end }}
 {{- $config := deepCopy $values.config }}
 {{- /* Only adds to what 240 fulls keep; beside a retention of the values it could change their meaning. */}}
 {{- if not (contains "retention:" (toYaml $config)) }}
 {{- $config = merge $config (dict "defaults" (dict "retention" (dict "pointInTimeWindowMs" "7d" "deltaRetention" "with-base"))) }}
 {{- end }}
+{{- if and $settings.store (dig "defaults" "store" dict $config) }}{{ fail "name the store either in store, or in fleet.config.defaults.store" }}{{ end }}
+{{- with $settings.store }}{{ $config = merge $config (dict "defaults" (dict "store" .)) }}{{ end }}
+{{- /* NATS reserves this for each cluster. The operator's resources have the same default. */}}
+{{- if $settings.bundledNats }}{{ $config = merge $config (dict "defaults" (dict "eventBytesMax" "256MiB")) }}{{ end }}
 {{- $clusters := toYaml $config }}
-{{- /* Jobs cannot be changed: with the clusters, the names of their config map and of the job change. */}}
-{{- $hash := printf "%s%v%v%s" $clusters $values.nats $values.console.enabled .Chart.AppVersion | sha256sum | trunc 10 }}
+{{- $environment := dict "ETCD_OPS_NATS_URL" $settings.natsUrl "NATS_REPLICAS" (toString $settings.natsReplicas) "ETCD_OPS_LOG_LEVEL" $values.logLevel }}
+{{- /* Jobs cannot be changed: with anything that the job uses, the names of the config map and of the job change. */}}
+{{- $hash := list $clusters $environment $values.console.enabled .Values.image .Values.imagePullSecrets .Chart.AppVersion | toJson | sha256sum | trunc 10 }}
 ---
 apiVersion: v1
 kind: ConfigMap
@@ -20,15 +33,27 @@ data:
   clusters.yaml: |
     {{- $clusters | nindent 4 }}
 {{- $isWriting := and $values.console.enabled $values.console.writers }}
+{{- $inOnePod := list }}
+{{- $readers := list }}
 {{- $files := "files/kubernetes/{settings,apply,scheduler,watcher,uploader,garbage-collector,maintainer,restorer,disruption-budgets,network-policies}.yaml" }}
 {{- range $path, $_ := .Files.Glob $files }}
 {{- range splitList "\n---\n" ($top.Files.Get $path) }}
 {{- $object := fromYaml . }}
 {{- $name := $object.metadata.name }}
+{{- $isWanted := true }}
 {{- include "etcd-ops.adopt" (dict "object" $object "top" $top) }}
 {{- if eq $object.kind "ConfigMap" }}
-{{- $settings := dict "ETCD_OPS_NATS_URL" $values.nats.url "NATS_REPLICAS" (toString $values.nats.replicas) "ETCD_OPS_LOG_LEVEL" $values.logLevel }}
-{{- $_ := set $object "data" $settings }}
+{{- $_ := set $object "data" $environment }}
+{{- else if eq $object.kind "ServiceAccount" }}
+{{- with $values.serviceAccountAnnotations }}{{ $_ := set $object.metadata "annotations" . }}{{ end }}
+{{- else if eq $object.kind "PersistentVolumeClaim" }}
+{{- with dig "restored" "size" "" $values }}{{ $_ := set $object.spec.resources.requests "storage" . }}{{ end }}
+{{- with dig "restored" "className" "" $values }}{{ $_ := set $object.spec "storageClassName" . }}{{ end }}
+{{- else if eq $object.kind "PodDisruptionBudget" }}
+{{- $isWanted = not $settings.small }}
+{{- else if eq $object.kind "NetworkPolicy" }}
+{{- $isWanted = $settings.networkPolicies }}
+{{- include "etcd-ops.adaptPolicy" (dict "object" $object "top" $top "settings" $settings) }}
 {{- else if eq $object.kind "Job" }}
 {{- $_ := set $object.metadata "name" (printf "%s-%s" $name $hash) }}
 {{- $container := first $object.spec.template.spec.containers }}
@@ -37,11 +62,19 @@ data:
 {{- if eq .name "clusters" }}{{ $_ := set .configMap "name" (printf "clusters-%s" $hash) }}{{ end }}
 {{- end }}
 {{- else if eq $object.kind "Deployment" }}
-{{- if hasKey $values.replicas $name }}{{ $_ := set $object.spec "replicas" (get $values.replicas $name) }}{{ end }}
-{{- with get $values.resources $name }}{{ $_ := set (first $object.spec.template.spec.containers) "resources" . }}{{ end }}
-{{- if and (eq $name "restorer") $isWriting }}
 {{- $pod := $object.spec.template.spec }}
 {{- $container := first $pod.containers }}
+{{- if hasKey $values.replicas $name }}{{ $_ := set $object.spec "replicas" (get $values.replicas $name) }}{{ end }}
+{{- with get $values.resources $name }}{{ $_ := set $container "resources" . }}{{ end }}
+{{- /* Variables are read at the start: a change replaces the pods. */}}
+{{- $_ := set $object.spec.template.metadata "annotations" (dict "checksum/settings" (toYaml $environment | sha256sum)) }}
+{{- include "etcd-ops.mountStore" (dict "pod" $pod "secret" $settings.storeSecret) }}
+{{- if and $settings.operator (ne $name "scheduler") }}
+{{- $component := ternary "services" $name $settings.small }}
+{{- $readers = append $readers $component | uniq }}
+{{- include "etcd-ops.readSecrets" (dict "pod" $pod "account" (printf "etcd-ops-%s" $component)) }}
+{{- end }}
+{{- if and (eq $name "restorer") $isWriting }}
 {{- $sources := list }}
 {{- range $cluster, $secret := $values.console.writers }}
 {{- $items := list }}
@@ -55,9 +88,48 @@ data:
 {{- $_ := set $container "volumeMounts" (append $container.volumeMounts (dict "name" "writers" "mountPath" "/writers" "readOnly" true)) }}
 {{- $_ := set $pod "volumes" (append $pod.volumes (dict "name" "writers" "projected" (dict "defaultMode" 288 "sources" $sources))) }}
 {{- end }}
+{{- $isWanted = not $settings.small }}
+{{- if and $settings.small $object.spec.replicas }}{{ $inOnePod = append $inOnePod $object }}{{ end }}
 {{- end }}
+{{- if $isWanted }}
 ---
 {{ toYaml $object }}
 {{- end }}
+{{- end }}
+{{- end }}
+{{- with $inOnePod }}
+---
+{{ include "etcd-ops.onePod" (dict "deployments" . "resources" $values.resources "readsSecrets" $settings.operator) }}
+{{- end }}
+{{- range $readers }}
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: etcd-ops-{{ . }}
+  namespace: {{ $top.Release.Namespace }}
+  labels: {{- include "etcd-ops.labels" $top | nindent 4 }}
+  {{- with $values.serviceAccountAnnotations }}
+  annotations: {{ toJson . }}
+  {{- end }}
+automountServiceAccountToken: false
+{{- end }}
+{{- if and $readers $settings.networkPolicies }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: to-api-server
+  namespace: {{ .Release.Namespace }}
+  labels: {{- include "etcd-ops.labels" . | nindent 4 }}
+spec:
+  podSelector:
+    matchExpressions:
+      - { key: app.kubernetes.io/component, operator: In, values: {{ toJson $readers }} }
+  policyTypes: [Egress]
+  egress:
+    - ports:
+        - { port: 443, protocol: TCP }
+        - { port: 6443, protocol: TCP }
 {{- end }}
 {{- end }}

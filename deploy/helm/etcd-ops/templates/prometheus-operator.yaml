@@ -4,6 +4,17 @@
 {{- range splitList "\n---\n" ($top.Files.Get $path) }}
 {{- $object := fromYaml . }}
 {{- include "etcd-ops.adopt" (dict "object" $object "top" $top) }}
+{{- if and (include "etcd-ops.settings" $top | fromYaml).small (has $object.kind (list "Service" "ServiceMonitor")) }}
+{{- /* Each container of the one pod has a port of its own. A name that no container has gives no target. */}}
+{{- range $index := until (include "etcd-ops.smallPorts" . | atoi) }}
+{{- $name := printf "http-%d" $index }}
+{{- if eq $object.kind "Service" }}
+{{- $_ := set $object.spec "ports" (append $object.spec.ports (dict "name" $name "port" (add 9200 $index) "targetPort" $name)) }}
+{{- else }}
+{{- $_ := set $object.spec "endpoints" (append $object.spec.endpoints (merge (dict "port" $name) (first $object.spec.endpoints))) }}
+{{- end }}
+{{- end }}
+{{- end }}
 ---
 {{ toYaml $object }}
 {{- end }}

@@ -1,0 +1,23 @@
+{{/* Adapts .object, a policy of deploy/kubernetes/network-policies.yaml, to the NATS, the store and the profile of this release. */}}
+{{- define "etcd-ops.adaptPolicy" -}}
+{{- $settings := .settings }}
+{{- $spec := .object.spec }}
+{{- if eq .object.metadata.name "everybody" }}
+{{- if $settings.bundledNats }}
+{{- $nodes := dict "podSelector" (dict "matchLabels" (dict "app.kubernetes.io/name" "etcd-ops-nats")) }}
+{{- range $spec.egress }}{{ if eq (int (first .ports).port) 4222 }}{{ $_ := set . "to" (list $nodes) }}{{ end }}{{ end }}
+{{- end }}
+{{- if $settings.small }}
+{{- $_ := set (first (first $spec.ingress).ports) "endPort" (add 9099 (include "etcd-ops.smallPorts" .)) }}
+{{- end }}
+{{- $_ := set $spec "egress" (concat $spec.egress (dig "networkPolicies" "egress" list .top.Values.fleet)) }}
+{{- else if $settings.small }}
+{{- $_ := set (first $spec.podSelector.matchExpressions) "values" (append (get (first $spec.podSelector.matchExpressions) "values") "services") }}
+{{- end }}
+{{- if and (eq .object.metadata.name "to-store") $settings.store.endpoint }}
+{{- $endpoint := trimSuffix "/" $settings.store.endpoint }}
+{{- $port := regexFind ":[0-9]+$" $endpoint | trimPrefix ":" | default (ternary "80" "443" (hasPrefix "http://" $endpoint)) }}
+{{- $rule := first $spec.egress }}
+{{- if ne $port "443" }}{{ $_ := set $rule "ports" (append $rule.ports (dict "port" (atoi $port) "protocol" "TCP")) }}{{ end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,205 @@
+{{- $settings := include "etcd-ops.settings" . | fromYaml }}
+{{- if $settings.bundledNats }}
+{{- $values := default dict .Values.fleet.nats }}
+{{- $count := int $settings.natsReplicas }}
+{{- $namespace := .Release.Namespace }}
+{{- $selector := "app.kubernetes.io/name: etcd-ops-nats, app.kubernetes.io/component: nats" }}
+{{- /* A single server and a cluster keep their streams in different ways. Only an installed release can be asked. */}}
+{{- $running := dig "spec" "replicas" 0 (lookup "apps/v1" "StatefulSet" $namespace "nats") | int }}
+{{- if and $running (ne $running $count) }}
+{{- fail (printf "fleet.nats.replicas: NATS runs with %d and cannot be changed to %d in place; see docs/operations/helm.md" $running $count) }}
+{{- end }}
+{{- $nodes := list }}
+{{- range until $count }}{{ $nodes = append $nodes (printf "nats-%d=nats-%d.nats-nodes.%s.svc" . . $namespace) }}{{ end }}
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: nats
+  namespace: {{ $namespace }}
+  labels: {{- include "etcd-ops.labels" . | nindent 4 }}
+automountServiceAccountToken: false
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: nats-keys
+  namespace: {{ $namespace }}
+  labels: {{- include "etcd-ops.labels" . | nindent 4 }}
+rules:
+  - apiGroups: ['']
+    resources: [secrets]
+    resourceNames: {{ .Files.Get "files/nats-secrets.txt" | trim | splitList "\n" | toJson }}
+    verbs: [get, create, patch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: nats-keys
+  namespace: {{ $namespace }}
+  labels: {{- include "etcd-ops.labels" . | nindent 4 }}
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: nats-keys }
+subjects:
+  - { kind: ServiceAccount, name: nats, namespace: {{ $namespace }} }
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: nats
+  namespace: {{ $namespace }}
+  labels: {{- include "etcd-ops.labels" . | nindent 4 }}
+spec:
+  selector: { {{ $selector }} }
+  ports:
+    - { name: nats, port: 4222, targetPort: client, appProtocol: tcp }
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: nats-nodes
+  namespace: {{ $namespace }}
+  labels: {{- include "etcd-ops.labels" . | nindent 4 }}
+spec:
+  clusterIP: None
+  # Nodes become ready only after they have found each other.
+  publishNotReadyAddresses: true
+  selector: { {{ $selector }} }
+  ports:
+    - { name: routes, port: 6222, targetPort: routes, appProtocol: tcp }
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: nats
+  namespace: {{ $namespace }}
+  labels: {{- include "etcd-ops.labels" . | nindent 4 }}
+spec:
+  replicas: {{ $count }}
+  serviceName: nats-nodes
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels: { {{ $selector }} }
+  template:
+    metadata:
+      labels: { {{ $selector }} }
+    spec:
+      serviceAccountName: nats
+      # Only the init container gets a token.
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      terminationGracePeriodSeconds: 60
+      {{- with .Values.imagePullSecrets }}
+      imagePullSecrets: {{ toJson . }}
+      {{- end }}
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        runAsGroup: 1000
+        fsGroup: 1000
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: { type: RuntimeDefault }
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: { {{ $selector }} }
+      initContainers:
+        # Creates the keys that are missing, and writes the rights of this version. Helm never sees the keys, so no upgrade changes them.
+        - name: keys
+          image: {{ include "etcd-ops.image" . | quote }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          args:
+            - nats-config
+            - --dir=/nats
+            - --store-dir=/data
+            # Each cluster reserves room for a long outage of the store, which few ever use. So the sum may exceed the volume.
+            - --max-file-store=1TiB
+            - --secrets-namespace={{ $namespace }}
+            {{- if gt $count 1 }}
+            - --node={{ join "," $nodes }}
+            - --route-password
+            - --no-route-pool
+            {{- end }}
+          resources:
+            requests: { cpu: 50m, memory: 128Mi }
+            limits: { memory: 384Mi }
+          securityContext: &restricted
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
+          volumeMounts:
+            - { name: config, mountPath: /nats }
+            - { name: token, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true }
+            - { name: tmp, mountPath: /tmp }
+      containers:
+        - name: nats
+          image: {{ include "etcd-ops.image" . | quote }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          command: [nats-server, '--config=/nats/{{ ternary "$(POD_NAME)" "nats-server" (gt $count 1) }}.conf']
+          env:
+            - { name: POD_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
+          ports:
+            - { name: client, containerPort: 4222 }
+            - { name: routes, containerPort: 6222 }
+            - { name: monitor, containerPort: 8222 }
+          # /healthz alone waits until every stream of this node is current, so an upgrade does not stop the next node before that.
+          startupProbe: { httpGet: { path: /healthz, port: monitor }, periodSeconds: 3, timeoutSeconds: 5, failureThreshold: 300 }
+          readinessProbe: { httpGet: { path: '/healthz?js-server-only=true', port: monitor }, periodSeconds: 5, timeoutSeconds: 5 }
+          livenessProbe:
+            { httpGet: { path: '/healthz?js-enabled-only=true', port: monitor }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
+          resources: {{ $values.resources | default (dict "requests" (dict "cpu" "50m" "memory" "128Mi") "limits" (dict "memory" "2Gi")) | toJson }}
+          securityContext: *restricted
+          volumeMounts:
+            - { name: config, mountPath: /nats, readOnly: true }
+            - { name: data, mountPath: /data }
+      volumes:
+        - { name: config, emptyDir: { medium: Memory, sizeLimit: 4Mi } }
+        - { name: tmp, emptyDir: { sizeLimit: 64Mi } }
+        - {{ include "etcd-ops.tokenVolume" . | fromYaml | toJson }}
+  volumeClaimTemplates:
+    - metadata: { name: data }
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with dig "storage" "className" "" $values }}
+        storageClassName: {{ . | quote }}
+        {{- end }}
+        resources: { requests: { storage: {{ dig "storage" "size" "32Gi" $values | quote }} } }
+{{- if gt $count 1 }}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: nats
+  namespace: {{ $namespace }}
+  labels: {{- include "etcd-ops.labels" . | nindent 4 }}
+spec:
+  maxUnavailable: 1
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  selector:
+    matchLabels: { {{ $selector }} }
+{{- end }}
+{{- if $settings.networkPolicies }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: nats
+  namespace: {{ $namespace }}
+  labels: {{- include "etcd-ops.labels" . | nindent 4 }}
+spec:
+  podSelector:
+    matchLabels: { {{ $selector }} }
+  # Outgoing connections stay open, because the address and the port of the API server differ from cluster to cluster.
+  policyTypes: [Ingress]
+  ingress:
+    - from:
+        - podSelector: {}
+      ports:
+        - { port: 4222, protocol: TCP }
+    - from:
+        - podSelector:
+            matchLabels: { {{ $selector }} }
+      ports:
+        - { port: 6222, protocol: TCP }
+{{- end }}
+{{- end }}

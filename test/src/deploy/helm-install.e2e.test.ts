@@ -1,0 +1,128 @@
+import { join } from 'node:path';
+import { ROLES } from '@etcd-ops/bus';
+import { eventually, QUIET_SCHEDULE, S3Server, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { runCli } from '../failures/run-cli.ts';
+import { startKubernetes, type TestKubernetes } from '../kubernetes/start-kubernetes.ts';
+import { clientsOf, DEPLOY, missingForChart, type Clients } from './helm-release.ts';
+import { PodRunner, type RunningPod } from './run-pods.ts';
+
+const SERVICES = { scheduler: 2, watcher: 3, uploader: 2, 'garbage-collector': 1, maintainer: 1, restorer: 1 };
+const ACCOUNT = { accessKeyId: 'AKIDOFTHECHART', secretAccessKey: 'the/secret+of: the #chart' };
+const WAIT = { timeoutMs: 180_000, intervalMs: 1_000 };
+
+describe('the chart on a real API server', skipFor(missingForChart()), () => {
+  const started = new AsyncDisposableStack();
+  let kubernetes: TestKubernetes;
+  let clients: Clients;
+  let scratch: string;
+
+  beforeAll(async () => {
+    scratch = started.use(tempDir()).path;
+    kubernetes = started.use(await startKubernetes());
+    clients = clientsOf(kubernetes, scratch);
+  });
+  afterAll(() => started.disposeAsync());
+
+  async function keysIn(namespace: string): Promise<Record<string, unknown>> {
+    const path = `/api/v1/namespaces/${namespace}/secrets?labelSelector=app.kubernetes.io/component=nats-user`;
+    const { items } = await kubernetes.call('GET', path);
+    const secrets = items as { metadata: { name: string }; data: object }[];
+    return Object.fromEntries(secrets.map(({ metadata, data }) => [metadata.name, data]));
+  }
+
+  test('a bucket and its keys are all that a fleet needs, and the keys of NATS outlive upgrades', async () => {
+    const { kubectl, helm, install } = clients;
+    await using etcd = await startEtcd();
+    await using s3 = await S3Server.start({ accounts: [ACCOUNT], buckets: ['backups'] });
+    await using pods = new PodRunner(kubernetes, join(scratch, 'pods'));
+    const namespace = 'etcd-ops';
+    const run = async (component: string, count = 1): Promise<RunningPod> =>
+      await pods.run((await pods.podsOf(namespace, component, count))[0]!);
+    const startNats = async (): Promise<RunningPod[]> => {
+      const nodes = await Promise.all((await pods.podsOf(namespace, 'nats', 3)).map((pod) => pods.run(pod)));
+      for (const node of nodes) await node.untilReady();
+      return nodes;
+    };
+    const store = {
+      bucket: 'backups',
+      region: s3.region,
+      endpoint: s3.endpoint,
+      accessKeyID: ACCOUNT.accessKeyId,
+      secretAccessKey: ACCOUNT.secretAccessKey,
+    };
+    // It enforces the strictest pod security, so the controllers create only pods that meet it.
+    await kubectl('apply', '-f', join(DEPLOY, 'kubernetes', 'namespace.yaml'));
+    await install(namespace, { store });
+
+    // The three nodes create the keys at the same moment.
+    const nodes = await startNats();
+    const keys = await keysIn(namespace);
+    expect(Object.keys(keys).toSorted()).toEqual([...ROLES.map(({ name }) => `nats-${name}`), 'nats-routes'].toSorted());
+    expect(await (await run('apply')).untilComplete()).toContain('0 clusters');
+    const services = await Promise.all(Object.entries(SERVICES).map(([name, count]) => run(name, count)));
+    for (const service of services) await service.untilReady();
+    const operator = join(pods.secretFolder(namespace, 'nats-operator'), 'user.nk');
+    for (const { address } of nodes) {
+      const listed = await runCli(['cluster', 'list', `--nats=nats://${address}:4222`, `--nats-nkey=${operator}`]);
+      expect(listed.stderr).not.toMatch(/authoriz/i);
+      expect(listed.exitCode, listed.stderr).toBe(0);
+    }
+
+    const asNats = `--as=system:serviceaccount:${namespace}:nats`;
+    await expect(kubectl(asNats, '-n', namespace, 'get', 'secret', 'store')).rejects.toThrow(/forbidden/);
+    await expect(kubectl(asNats, '-n', namespace, 'create', 'secret', 'generic', 'other')).rejects.toThrow(/forbidden/);
+    await expect(install(namespace, { store, fleet: { profile: 'small' } })).rejects.toThrow(/runs with 3/);
+
+    // An upgrade to one pod, with a first cluster; every pod is replaced.
+    await Promise.all([...services, ...nodes].map((pod) => pod.kill()));
+    await kubectl('-n', namespace, 'delete', 'job', '--all', '--cascade=foreground');
+    const cluster = {
+      name: 'prod',
+      endpoints: [etcd.endpoint],
+      snapshots: { schedule: QUIET_SCHEDULE, deltaPeriodMs: 1_000 },
+      proof: { schedule: QUIET_SCHEDULE },
+    };
+    await install(namespace, { store, fleet: { profile: 'small', nats: { replicas: 3 }, config: { clusters: [cluster] } } });
+    await startNats();
+    expect(await keysIn(namespace)).toEqual(keys);
+    expect(await (await run('apply')).untilComplete()).toContain('new: prod');
+    const all = await run('services');
+    expect([...all.containers.keys()].toSorted()).toEqual(Object.keys(SERVICES).toSorted());
+    await all.untilReady();
+    await etcd.etcdctl('put', '/shop/price', 'forty-two');
+    const backup = [
+      ...['--bucket=s3://backups', `--store-endpoint=${s3.endpoint}`, `--store-region=${s3.region}`],
+      ...[`--store-credentials-dir=${pods.secretFolder(namespace, 'store')}`, '--cluster-name=prod'],
+    ];
+    const isStored = async (): Promise<boolean> => (await runCli(['get', '/shop/price', ...backup])).stdout.includes('forty-two');
+    await eventually(isStored, WAIT);
+
+    await helm('uninstall', 'etcd-ops', '--namespace', namespace);
+    expect(await keysIn(namespace)).toEqual(keys);
+    expect(await isStored()).toBe(true);
+  });
+
+  test('one node takes the keys that exist, and replaces only those that were deleted', async () => {
+    const { kubectl, install } = clients;
+    const namespace = 'one';
+    await kubectl('create', 'namespace', namespace);
+    const command = ['nats-config', `--dir=${join(scratch, 'nats')}`, `--secrets-namespace=${namespace}`];
+    expect((await runCli(command)).stderr).toContain('No Kubernetes cluster is configured');
+    const env = { KUBECONFIG: kubernetes.kubeconfig };
+    const nowhere = await runCli([...command.slice(0, 2), '--secrets-namespace=missing'], { env });
+    expect(nowhere).toMatchObject({ exitCode: 10, stderr: expect.stringContaining('namespaces "missing" not found') });
+    expect(await runCli([...command, '--rotate=mirror'], { env })).toMatchObject({ exitCode: 0 });
+    const { 'nats-watcher': deleted, ...kept } = await keysIn(namespace);
+    await kubectl('-n', namespace, 'delete', 'secret', 'nats-watcher');
+
+    await install(namespace, { store: { bucket: 'backups', podIdentity: true }, fleet: { profile: 'small' } });
+    await using pods = new PodRunner(kubernetes, join(scratch, 'pods'));
+    await (await pods.run((await pods.podsOf(namespace, 'nats'))[0]!)).untilReady();
+    const { 'nats-watcher': created, ...others } = await keysIn(namespace);
+    expect(others).toEqual(kept);
+    expect(created).toHaveProperty(['user.nk']);
+    expect(created).not.toEqual(deleted);
+    await (await pods.run((await pods.podsOf(namespace, 'apply'))[0]!)).untilComplete();
+  });
+});
