@@ -61,7 +61,6 @@ catalog:
   '@codemirror/commands': 6.11.2
   '@codemirror/state': 6.7.6
   '@codemirror/view': 6.44.3
-  '@kubernetes/client-node': 2.0.2
 
 # The repository brings its own pnpm along (bin/bootstrap.sh): never fetch another one.
 pmOnFail: ignore

@@ -11,7 +11,7 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# The store of the fleet. Further fields are those of a cluster's `store` (docs/operations/storage.md), such as provider (default: S3) and sse.
+# The store of the fleet. With the operator, it is the EtcdStore `default`, and may have the other fields of one, such as provider (default: S3).
 store:
   # Setting it installs a fleet.
   bucket: ''
@@ -26,6 +26,10 @@ store:
   secretAccessKey: ''
   # Third, the identity of the pods: see fleet.serviceAccountAnnotations.
   podIdentity: false
+  # Public age keys to which all backups are encrypted: [age1...]
+  recipients: []
+  # Namespaces whose EtcdBackups may use it. Each backup sees only its own repository.
+  allowedNamespaces: ['*']
 
 controlPlane:
   # Default: true, unless store.bucket or operator.enabled is set and controlPlane.store is not.
@@ -112,8 +116,7 @@ fleet:
       tlsSecret: ''
 
 # Backups declared as resources of Kubernetes.
-operator:
-  {}
+operator: {}
   # Default: whether store.bucket is set.
   # enabled: true
 

@@ -193,7 +193,8 @@ export { apiEndpoint, serveApi, type ApiEndpoint, type ServeApiOptions } from '.
 export {
   renderAccounts,
   renderServer,
-  ROUTES_OWNER, WITHOUT_ROUTE_POOL,
+  ROUTES_OWNER,
+  WITHOUT_ROUTE_POOL,
   type Credential,
   type TlsFiles,
 } from './rights/render-config.ts';

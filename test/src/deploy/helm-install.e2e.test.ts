@@ -54,11 +54,15 @@ describe('the chart on a real API server', skipFor(missingForChart()), () => {
     // It enforces the strictest pod security, so the controllers create only pods that meet it.
     await kubectl('apply', '-f', join(DEPLOY, 'kubernetes', 'namespace.yaml'));
     await install(namespace, { store });
+    const declared = await kubectl('-n', namespace, 'get', 'etcdstore', 'default', '--output=jsonpath={.spec}');
+    expect(JSON.parse(declared)).toMatchObject({ endpoint: s3.endpoint, credentials: { secretName: 'store' } });
 
     // The three nodes create the keys at the same moment.
     const nodes = await startNats();
     const keys = await keysIn(namespace);
-    expect(Object.keys(keys).toSorted()).toEqual([...ROLES.map(({ name }) => `nats-${name}`), 'nats-routes'].toSorted());
+    expect(Object.keys(keys).toSorted()).toEqual(
+      [...ROLES.map(({ name }) => `nats-${name}`), 'nats-routes'].toSorted(),
+    );
     expect(await (await run('apply')).untilComplete()).toContain('0 clusters');
     const services = await Promise.all(Object.entries(SERVICES).map(([name, count]) => run(name, count)));
     for (const service of services) await service.untilReady();
@@ -83,7 +87,10 @@ describe('the chart on a real API server', skipFor(missingForChart()), () => {
       snapshots: { schedule: QUIET_SCHEDULE, deltaPeriodMs: 1_000 },
       proof: { schedule: QUIET_SCHEDULE },
     };
-    await install(namespace, { store, fleet: { profile: 'small', nats: { replicas: 3 }, config: { clusters: [cluster] } } });
+    await install(namespace, {
+      store,
+      fleet: { profile: 'small', nats: { replicas: 3 }, config: { clusters: [cluster] } },
+    });
     await startNats();
     expect(await keysIn(namespace)).toEqual(keys);
     expect(await (await run('apply')).untilComplete()).toContain('new: prod');
@@ -95,7 +102,8 @@ describe('the chart on a real API server', skipFor(missingForChart()), () => {
       ...['--bucket=s3://backups', `--store-endpoint=${s3.endpoint}`, `--store-region=${s3.region}`],
       ...[`--store-credentials-dir=${pods.secretFolder(namespace, 'store')}`, '--cluster-name=prod'],
     ];
-    const isStored = async (): Promise<boolean> => (await runCli(['get', '/shop/price', ...backup])).stdout.includes('forty-two');
+    const isStored = async (): Promise<boolean> =>
+      (await runCli(['get', '/shop/price', ...backup])).stdout.includes('forty-two');
     await eventually(isStored, WAIT);
 
     await helm('uninstall', 'etcd-ops', '--namespace', namespace);

@@ -29,28 +29,30 @@ const manifest = (name: string): Rendered[] =>
   objectsIn(readFileSync(join(DEPLOY, 'kubernetes', `${name}.yaml`), 'utf8'));
 
 const helm = findBinary('helm', '3');
-const NO_HELM = skipFor(helm === undefined ? 'no helm 3: bin/test fetches it where micromamba is installed' : undefined);
+const NO_HELM = skipFor(
+  helm === undefined ? 'no helm 3: bin/test fetches it where micromamba is installed' : undefined,
+);
 const scratch = tempDir();
 afterAll(() => scratch.remove());
 
-  const run = (command: string[], values: object) => {
-    const file = scratch.file('values.yaml');
-    writeFileSync(file, JSON.stringify(values));
-    const { status, stdout, stderr } = spawnSync(
-      helm!,
-      [...command, CHART, '--kube-version', '1.36.3', '--namespace', 'mine', '--values', file],
-      {
-        encoding: 'utf8',
-        env: { ...process.env, HOME: scratch.path },
-      },
-    );
-    return { status, stdout, stderr };
-  };
-  const render = (values: object): Rendered[] => {
-    const { status, stdout, stderr } = run(['template', 'backup'], values);
-    expect(status, stderr).toBe(0);
-    return objectsIn(stdout);
-  };
+const run = (command: string[], values: object) => {
+  const file = scratch.file('values.yaml');
+  writeFileSync(file, JSON.stringify(values));
+  const { status, stdout, stderr } = spawnSync(
+    helm!,
+    [...command, CHART, '--kube-version', '1.36.3', '--namespace', 'mine', '--values', file],
+    {
+      encoding: 'utf8',
+      env: { ...process.env, HOME: scratch.path },
+    },
+  );
+  return { status, stdout, stderr };
+};
+const render = (values: object): Rendered[] => {
+  const { status, stdout, stderr } = run(['template', 'backup'], values);
+  expect(status, stderr).toBe(0);
+  return objectsIn(stdout);
+};
 
 test('the chart renders the manifests of deploy/kubernetes, and refuses wrong values', NO_HELM, () => {
   const keys = { accessKeyID: 'AKID', secretAccessKey: '0123' };
@@ -204,6 +206,7 @@ test('the values of 0.2 keep their NATS, and a bucket brings one', NO_HELM, () =
   const refusal = (values: object): string => run(['template'], values).stderr;
   expect(refusal({ store: { bucket: 'backups' } })).toContain('give exactly one of');
   expect(refusal({ store: { bucket: 'backups', accessKeyID: 'half' } })).toContain('give exactly one of');
+  expect(refusal({ store: { ...store, sse: { mode: 'KMS' } } })).toContain('store.sse: an EtcdStore has no such field');
   expect(refusal({ store: { existingSecret: 'mine' } })).toContain('name the bucket');
 });
 
@@ -211,7 +214,9 @@ test('the small profile has one pod, in which each service keeps its own user, p
   const store = { bucket: 'backups', endpoint: 'http://minio.minio.svc:9000', podIdentity: true };
   const objects = render({ store, fleet: { profile: 'small' }, prometheusOperator: { enabled: true } });
   const named = (name: string): Rendered => objects.find(({ metadata }) => metadata.name === name)!;
-  expect(objects.filter(({ kind }) => kind === 'Deployment').map(({ metadata }) => metadata.name)).not.toContain('watcher');
+  expect(objects.filter(({ kind }) => kind === 'Deployment').map(({ metadata }) => metadata.name)).not.toContain(
+    'watcher',
+  );
   expect(objects.find(({ kind }) => kind === 'StatefulSet')!.spec.replicas).toBe(1);
   const { containers, volumes } = podOf(named('services'));
   const mounts = containers.flatMap(({ volumeMounts }) => volumeMounts as { name: string }[]).map(({ name }) => name);

@@ -13,7 +13,12 @@ import type { TestKubernetes } from '../kubernetes/start-kubernetes.ts';
 const WAIT = { timeoutMs: 180_000, intervalMs: 250 };
 const TOKEN_PATH = '/var/run/secrets/kubernetes.io/serviceaccount';
 /** The variables of deploy/Dockerfile. */
-const OF_IMAGE = { ETCD_OPS_HTTP_PORT: '9100', ETCD_OPS_STATE_DIR: '/state', ETCD_OPS_SPOOL_DIR: '/spool', TMPDIR: '/tmp' };
+const OF_IMAGE = {
+  ETCD_OPS_HTTP_PORT: '9100',
+  ETCD_OPS_STATE_DIR: '/state',
+  ETCD_OPS_SPOOL_DIR: '/spool',
+  TMPDIR: '/tmp',
+};
 /** Without a volume, nothing can be written there. */
 const READ_ONLY = ['/state', '/spool', '/tmp'].map((path) => [path, `/dev/null${path}`] as const);
 
@@ -44,7 +49,13 @@ interface Volume {
   persistentVolumeClaim?: { claimName: string };
 }
 export interface Pod {
-  metadata: { name: string; namespace: string; uid: string; labels: Record<string, string>; deletionTimestamp?: string };
+  metadata: {
+    name: string;
+    namespace: string;
+    uid: string;
+    labels: Record<string, string>;
+    deletionTimestamp?: string;
+  };
   spec: {
     serviceAccountName: string;
     hostname?: string;
@@ -91,7 +102,9 @@ export class PodRunner implements AsyncDisposable {
   async podsOf(namespace: string, component: string, count = 1): Promise<Pod[]> {
     let pods: Pod[] = [];
     await eventually(async () => {
-      pods = (await this.#pods(namespace)).filter((pod) => pod.metadata.labels['app.kubernetes.io/component'] === component);
+      pods = (await this.#pods(namespace)).filter(
+        (pod) => pod.metadata.labels['app.kubernetes.io/component'] === component,
+      );
       return pods.length === count;
     }, WAIT);
     return pods;
@@ -105,7 +118,9 @@ export class PodRunner implements AsyncDisposable {
     for (const volume of pod.spec.volumes ?? []) folders.set(volume.name, this.#folderOf(pod, volume));
     for (const volume of pod.spec.volumes ?? []) await this.#fill(pod, volume, folders.get(volume.name)!);
     const start = async (container: Container): Promise<GuardedProcess> => {
-      const mounts = (container.volumeMounts ?? []).map(({ name, mountPath }) => [mountPath, folders.get(name)!] as const);
+      const mounts = (container.volumeMounts ?? []).map(
+        ({ name, mountPath }) => [mountPath, folders.get(name)!] as const,
+      );
       return await this.#start(pod, container, { names, mounts: new Map([...READ_ONLY, ...mounts]) });
     };
     for (const container of pod.spec.initContainers ?? []) {
@@ -118,7 +133,9 @@ export class PodRunner implements AsyncDisposable {
       address,
       containers,
       async untilReady() {
-        for (const container of pod.spec.containers) await untilProbesPass(container, containers.get(container.name)!, address);
+        for (const container of pod.spec.containers) {
+          await untilProbesPass(container, containers.get(container.name)!, address);
+        }
       },
       untilComplete: async () => (await Promise.all([...containers.values()].map(completion))).join(''),
       kill: async () => void (await Promise.all([...containers.values()].map((one) => one.kill()))),
@@ -155,7 +172,9 @@ export class PodRunner implements AsyncDisposable {
     }
     const { items } = await this.#kubernetes.call('GET', `/api/v1/namespaces/${namespace}/services`);
     for (const { metadata, spec } of items as Service[]) {
-      const selected = pods.find((pod) => Object.entries(spec.selector).every(([key, value]) => pod.metadata.labels[key] === value));
+      const selected = pods.find((pod) =>
+        Object.entries(spec.selector).every(([key, value]) => pod.metadata.labels[key] === value),
+      );
       if (selected !== undefined) names.set(`${metadata.name}.${namespace}.svc`, this.#addressOf(selected));
     }
     return names;
@@ -183,7 +202,9 @@ export class PodRunner implements AsyncDisposable {
     for (const [name, encoded] of data) {
       const [path, bytes] = [join(folder, name), Buffer.from(encoded, 'base64')];
       // Another pod may be reading it.
-      if (!bytes.equals(await readFile(path).catch(() => Buffer.alloc(0)))) await writeFile(path, bytes, { mode: 0o600 });
+      if (!bytes.equals(await readFile(path).catch(() => Buffer.alloc(0)))) {
+        await writeFile(path, bytes, { mode: 0o600 });
+      }
     }
   }
 
@@ -207,7 +228,9 @@ export class PodRunner implements AsyncDisposable {
   async #variablesOf({ metadata }: Pod, { env = [], envFrom = [] }: Container): Promise<Map<string, string>> {
     const variables = new Map(Object.entries(OF_IMAGE));
     const configMap = (name: string) => this.#data(metadata.namespace, `configmaps/${name}`);
-    for (const { configMapRef } of envFrom) for (const entry of await configMap(configMapRef.name)) variables.set(...entry);
+    for (const { configMapRef } of envFrom) {
+      for (const entry of await configMap(configMapRef.name)) variables.set(...entry);
+    }
     const fields: Record<string, string> = { 'metadata.name': metadata.name, 'metadata.namespace': metadata.namespace };
     for (const { name, value = '', valueFrom: { fieldRef, configMapKeyRef: key } = {} } of env) {
       if (key !== undefined) variables.set(name, (await configMap(key.name)).get(key.key)!);
@@ -230,7 +253,9 @@ export class PodRunner implements AsyncDisposable {
     await mkdir(home, { recursive: true });
     const env = {
       ...Object.fromEntries([...variables].map(([name, value]) => [name, here(value)])),
-      ...(mounts.has(TOKEN_PATH) ? { KUBECONFIG: await this.#writeKubeconfig(pod, join(home, `kubeconfig-${container.name}`)) } : {}),
+      ...(mounts.has(TOKEN_PATH)
+        ? { KUBECONFIG: await this.#writeKubeconfig(pod, join(home, `kubeconfig-${container.name}`)) }
+        : {}),
       PATH: process.env['PATH'],
       HOME: home,
       ETCD_OPS_TOOLS_DIR: toolsDirectory(),
@@ -292,7 +317,9 @@ async function untilProbesPass(container: Container, running: GuardedProcess, ad
     await eventually(async () => {
       if (!running.running) return true;
       const answer = await fetch(`http://${address}:${number}${path}`);
-      if (!answer.ok) throw new Error(`${container.name} ${path}: ${await answer.text()}\n${running.log().slice(-2_000)}`);
+      if (!answer.ok) {
+        throw new Error(`${container.name} ${path}: ${await answer.text()}\n${running.log().slice(-2_000)}`);
+      }
       return (await answer.text()) !== '';
     }, WAIT);
     if (!running.running) throw new Error(`${container.name} has ended: ${running.log()}`);

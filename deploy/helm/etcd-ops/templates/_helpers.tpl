@@ -31,19 +31,20 @@ What the values mean together, as YAML. `store.bucket` is newer than the rest an
 {{- $isControlPlane := or (not (or $hasStore $wantsOperator)) (not (empty (or $ownKeys.existingSecret $ownKeys.accessKeyID))) }}
 {{- $isSmall := eq (default "" $fleet.profile) "small" }}
 {{- if and $isBundled $nats.url }}{{ fail "fleet.nats: name either the url of your own NATS, or bundled" }}{{ end }}
-{{- $credentials := list "existingSecret" "accessKeyID" "secretAccessKey" "podIdentity" }}
+{{- $ofChart := list "existingSecret" "accessKeyID" "secretAccessKey" "podIdentity" "allowedNamespaces" "recipients" }}
 {{- $spec := dict }}
 {{- range $name, $value := $store }}
-{{- if and (not (has $name $credentials)) (ne (toString $value) "") }}{{ $_ := set $spec $name $value }}{{ end }}
+{{- if and (not (has $name $ofChart)) (ne (toString $value) "") }}{{ $_ := set $spec $name $value }}{{ end }}
 {{- end }}
 {{- if $hasStore }}
 {{- $ways := compact (list $store.existingSecret (or $store.accessKeyID $store.secretAccessKey) $store.podIdentity) }}
 {{- if or (ne (len $ways) 1) (ne (empty $store.accessKeyID) (empty $store.secretAccessKey)) }}
 {{- fail "store: give exactly one of: existingSecret; accessKeyID and secretAccessKey; podIdentity" }}
 {{- end }}
-{{- if not (contains "://" $store.bucket) }}{{ $spec = merge $spec (dict "provider" "S3") }}{{ end }}
+{{- if contains "/" $store.bucket }}{{ fail "store.bucket: give only its name; a folder belongs in store.prefix, and the kind of store in store.provider" }}{{ end }}
+{{- $spec = merge $spec (dict "provider" "S3") }}
 {{- if not $store.podIdentity }}{{ $_ := set $spec "credentials" (dict "directory" "/store") }}{{ end }}
-{{- else if compact (values $store) }}
+{{- else if compact (values (omit $store "allowedNamespaces")) }}
 {{- fail "store: name the bucket" }}
 {{- end }}
 controlPlane: {{ dig "enabled" $isControlPlane .Values.controlPlane }}

@@ -17,6 +17,7 @@
 {{- end }}
 {{- if and $settings.store (dig "defaults" "store" dict $config) }}{{ fail "name the store either in store, or in fleet.config.defaults.store" }}{{ end }}
 {{- with $settings.store }}{{ $config = merge $config (dict "defaults" (dict "store" .)) }}{{ end }}
+{{- with dig "recipients" list (default dict .Values.store) }}{{ $config = merge $config (dict "defaults" (dict "encryption" (dict "recipients" .))) }}{{ end }}
 {{- /* NATS reserves this for each cluster. The operator's resources have the same default. */}}
 {{- if $settings.bundledNats }}{{ $config = merge $config (dict "defaults" (dict "eventBytesMax" "256MiB")) }}{{ end }}
 {{- $clusters := toYaml $config }}

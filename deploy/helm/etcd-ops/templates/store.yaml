@@ -10,3 +10,22 @@ stringData:
   accessKeyID: {{ .Values.store.accessKeyID | quote }}
   secretAccessKey: {{ .Values.store.secretAccessKey | quote }}
 {{- end }}
+{{- if and $settings.operator $settings.store }}
+{{- $spec := omit $settings.store "credentials" }}
+{{- /* The API server would drop a field that it does not know, such as one that asks for encryption. */}}
+{{- $known := (first (.Files.Get "crds/etcdstores.yaml" | fromYaml).spec.versions).schema.openAPIV3Schema.properties.spec.properties }}
+{{- range keys $spec | sortAlpha }}
+{{- if not (hasKey $known .) }}{{ fail (printf "store.%s: an EtcdStore has no such field; remove it, or set operator.enabled=false" .) }}{{ end }}
+{{- end }}
+{{- $_ := set $spec "credentials" (ternary (dict "podIdentity" true) (dict "secretName" $settings.storeSecret) (empty $settings.storeSecret)) }}
+{{- $_ := set $spec "allowedNamespaces" (dig "allowedNamespaces" (list "*") .Values.store) }}
+{{- with .Values.store.recipients }}{{ $_ := set $spec "encryption" (dict "recipients" .) }}{{ end }}
+---
+apiVersion: etcd-ops.io/v1alpha1
+kind: EtcdStore
+metadata:
+  name: default
+  namespace: {{ .Release.Namespace }}
+  labels: {{- include "etcd-ops.labels" . | nindent 4 }}
+spec: {{- toYaml $spec | nindent 2 }}
+{{- end }}

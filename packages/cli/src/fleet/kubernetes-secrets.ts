@@ -1,7 +1,14 @@
 import { randomUUID } from 'node:crypto';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { UsageError } from '@etcd-ops/messages';
-import { ApiException, CoreV1Api, KubeConfig, PatchStrategy, setHeaderOptions, type V1Secret } from '@kubernetes/client-node';
+import {
+  ApiException,
+  CoreV1Api,
+  KubeConfig,
+  PatchStrategy,
+  setHeaderOptions,
+  type V1Secret,
+} from '@kubernetes/client-node';
 import type { NatsSecrets, WantedSecret } from './nats-secrets.ts';
 
 /** Each conflict means that another writer has stored the secret, which the next reading finds. */
@@ -76,7 +83,9 @@ async function readOrStore(
     if (statusOf(error) === 404) return undefined;
     throw error;
   });
-  const found = Buffer.from(existing?.data?.[name] ?? '', 'base64').toString().trim();
+  const found = Buffer.from(existing?.data?.[name] ?? '', 'base64')
+    .toString()
+    .trim();
   if (found !== '' && !rotate) return found;
   const secret = create();
   const resourceVersion = existing?.metadata?.resourceVersion;

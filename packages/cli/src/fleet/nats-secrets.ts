@@ -36,7 +36,9 @@ export function secretsInFolder(directory: string): NatsSecrets {
     },
     refusalOf(owner, error) {
       const cause = error instanceof EtcdOpsError ? error.cause : undefined;
-      if (!(cause instanceof Error && 'code' in cause && ['EROFS', 'EACCES'].includes(String(cause.code)))) return undefined;
+      if (!(cause instanceof Error && 'code' in cause && ['EROFS', 'EACCES'].includes(String(cause.code)))) {
+        return undefined;
+      }
       return {
         en: `${placeOf(owner)} cannot be written; mount a volume there`,
         zh: `无法写入 ${placeOf(owner)}；请在该处挂载卷`,
