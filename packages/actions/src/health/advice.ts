@@ -8,7 +8,7 @@ import {
   type Problem,
   type WayOut,
 } from './assessment.ts';
-import { isAccessFailure } from './member-facts.ts';
+import { isAccessFailure, isAhead } from './member-facts.ts';
 
 type Assessed = Omit<Assessment, 'advice'>;
 
@@ -183,12 +183,29 @@ function memberAdvice({ members }: Assessed): (Advice | undefined)[] {
   ];
 }
 
-function dataAdvice({ members, equal, alarms }: Assessed): Advice[] {
+function dataAdvice({ members, majority, equal, alarms }: Assessed): Advice[] {
   const diverged = members.filter(({ sound }) => sound.value === 'no');
   const { en, zh } = equal.reason;
   if (diverged.length > 0) {
     const { words } = named(diverged);
-    const message = { en: `The members hold different data. ${en}.`, zh: `各成员的数据不一致。${zh}。` };
+    const ahead = named(diverged.filter((one) => majority.some((other) => isAhead(one, other))));
+    const keep =
+      ahead.words.length === 0
+        ? { en: '', zh: '' }
+        : {
+            en: ` Keep the data directory of ${ahead.en}: it may hold writes that the majority has lost.`,
+            zh: `请保留 ${ahead.zh} 的数据目录：其中可能有多数成员已丢失的写入。`,
+          };
+    const message = {
+      en: `The members hold different data. ${en}.${keep.en}`,
+      zh: `各成员的数据不一致。${zh}。${keep.zh}`,
+    };
+    // The repair asks a sound member for the backup, and a damaged leader to step down.
+    const leads = ({ id }: AssessedMember): boolean => members.some(({ status }) => status?.leaderId === id);
+    const isHidden = ({ status }: AssessedMember): boolean => status === undefined;
+    if (majority.every(isHidden) || diverged.filter(leads).some(isHidden)) {
+      return [{ problem: 'member-differs', members: words, message, manual: GIVE_ENDPOINTS }];
+    }
     const command = runCommand(
       ['recover', 'member', ...words],
       'Restore nothing from there, and replace it',

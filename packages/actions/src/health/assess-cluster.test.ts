@@ -108,6 +108,19 @@ describe('the advice', () => {
     expect(adviceOf({}, {}, {}, stopped, stopped)).toEqual(['member-lost recover member m4 m5']);
   });
 
+  test('names no repair that cannot be made from here', () => {
+    const sound = { ...hidden, ...hashed(1) };
+    expect(adviceOf(hashed(2), sound, sound)[0]).toBe('member-differs');
+    expect(adviceOf({ ...hidden, ...hashed(2) }, hashed(1), hashed(1))[0]).toBe('member-differs');
+    expect(adviceOf(hashed(1), hashed(1), { ...hidden, ...hashed(2) })[0]).toBe('member-differs recover member m3');
+  });
+
+  test('is to keep the data of a member that has more revisions than the majority', () => {
+    const messageOf = (revision: number) => sampleCluster([{}, {}, { status: { revision } }]).advice[0]!.message.en;
+    expect(messageOf(9)).toContain('Keep the data directory of m3');
+    expect(messageOf(5)).not.toContain('Keep');
+  });
+
   test('is a command that a shell takes as it is printed', () => {
     const [advice] = sampleCluster([{}, {}, { ...stopped, name: 'a b' }]).advice;
     expect(describeAdvice(advice!, ['--bucket', '/my backups']).zh).toContain(

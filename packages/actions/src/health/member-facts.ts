@@ -65,7 +65,10 @@ export function isAccessFailure(failure: EtcdOpsError | undefined): failure is E
  * used for this, because etcd reads them at different moments.
  */
 export function revisionsDiffer(one: MemberFacts, other: MemberFacts): boolean {
-  const endsBefore = ({ laterRevision }: MemberFacts, { readRevision }: MemberFacts): boolean =>
-    laterRevision !== undefined && readRevision !== undefined && laterRevision < readRevision;
-  return one !== other && (endsBefore(one, other) || endsBefore(other, one));
+  return one !== other && (isAhead(one, other) || isAhead(other, one));
+}
+
+/** Whether the first member has a higher revision than the second at one raft index. */
+export function isAhead({ readRevision }: MemberFacts, { laterRevision }: MemberFacts): boolean {
+  return laterRevision !== undefined && readRevision !== undefined && laterRevision < readRevision;
 }

@@ -114,10 +114,9 @@ export function planSoundLeader(cluster: Assessment): ChangeStep[] {
     en: `A new member copies the data of the leader, which is not known to be sound (${equal.reason.en})`,
     zh: `新成员会复制 leader 的数据，而无法确定其数据完好（${equal.reason.zh}）`,
   };
-  throw refused(
-    message,
-    equal.value === 'no' && majority.length === 0 ? wayOutOf(cluster, 'members-differ') : UNCOMPARED,
-  );
+  // Where a difference is known, going on without a comparison is no way out.
+  if (equal.value !== 'no') throw refused(message, UNCOMPARED);
+  throw refused(message, majority.length === 0 ? wayOutOf(cluster, 'members-differ') : { manual: GIVE_ENDPOINTS });
 }
 
 export const UNCOMPARED: WayOut = {

@@ -1,11 +1,13 @@
 import { readFile, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { runEtcdutl, startEtcd, tempDir } from '@etcd-ops/test-kit';
+import { memberNames } from './draw-round.ts';
 import { put } from './etcd-gateway.ts';
 import type { Host } from './host.ts';
 
 const SOUND = 'sound-value';
-const MISSED = ['missed/1', 'missed/2', 'missed/3'];
+/** A member that is behind lacks the key with its name, and those after it. */
+const MISSED = memberNames(5).map((name) => `missed/${name}`);
 /** What every cluster holds when a round begins. */
 export const FIRST_PAIRS: ReadonlyMap<string, string> = new Map([
   ['price', SOUND],
@@ -32,7 +34,7 @@ export class FirstData implements AsyncDisposable {
       { version },
       'snapshot',
       'restore',
-      this.#scratch.file(`${version}-${state === 'behind' ? 'older' : 'newer'}.db`),
+      this.#scratch.file(`${version}-${state === 'behind' ? `before-${host.name}` : 'whole'}.db`),
       `--name=${host.name}`,
       `--data-dir=${host.dataDir}`,
       `--initial-cluster=${initialCluster}`,
@@ -49,8 +51,10 @@ export class FirstData implements AsyncDisposable {
   async #save(version: string): Promise<void> {
     await using etcd = await startEtcd({ version });
     await put(etcd.endpoint, 'price', SOUND, 60_000);
-    await etcd.etcdctl('snapshot', 'save', this.#scratch.file(`${version}-older.db`));
-    for (const key of MISSED) await put(etcd.endpoint, key, 'v', 60_000);
-    await etcd.etcdctl('snapshot', 'save', this.#scratch.file(`${version}-newer.db`));
+    for (const key of MISSED) {
+      await etcd.etcdctl('snapshot', 'save', this.#scratch.file(`${version}-before-${basename(key)}.db`));
+      await put(etcd.endpoint, key, 'v', 60_000);
+    }
+    await etcd.etcdctl('snapshot', 'save', this.#scratch.file(`${version}-whole.db`));
   }
 }
