@@ -60,7 +60,7 @@ async function terminatingWarnings({ readTerminating }: PlannedRestore): Promise
     const names = (await readTerminating?.()) ?? [];
     return names.length === 0 ? [] : [new Warning('namespacesTerminating', { names })];
   } catch (error) {
-    if (!isEtcdOpsError(error) || error.code === 'CANCELLED') throw error;
+    if (isEtcdOpsError(error, 'CANCELLED')) throw error;
     return [];
   }
 }
