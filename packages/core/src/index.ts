@@ -278,6 +278,7 @@ export { applyCollection, type CollectionReport } from './operations/retention/a
 export { planCollection, type Collection, type CollectionOptions } from './operations/retention/collect.ts';
 export { holdObjects } from './operations/retention/hold.ts';
 export { keepLastState } from './operations/retention/keep-last-state.ts';
+export { readRetentionRecords } from './repository/read-retention-records.ts';
 export { createPin, removePin } from './operations/retention/pin.ts';
 export {
   DELTA_RETENTIONS,
@@ -375,6 +376,7 @@ export {
 } from './operations/deletions/deletion-types.ts';
 export {
   isStoredNamespace,
+  NAMESPACE_KEY,
   OPENSHIFT_PREFIXES,
   REGISTRY_PREFIX,
   REGISTRY_WITNESS,
@@ -393,11 +395,20 @@ export {
   type ClaimVolume,
   type LeftOutKey,
   type LeftOutReason,
+  type LiveKey,
   type UndeleteOptions,
   type UndeletePlan,
   type UndeleteStep,
 } from './operations/undelete/undelete-types.ts';
 export type { WriteReport } from './operations/undelete/write-steps.ts';
+export { loadRollback } from './operations/rollback/load-rollback.ts';
+export {
+  GUARDED,
+  type Guarded,
+  type Removal as RollbackRemoval,
+  type RollbackStep,
+  type RollbackSteps,
+} from './operations/rollback/rollback-types.ts';
 export { FullFollower, type NewestFull } from './operations/host-files/follow-fulls.ts';
 export type { HostFile } from './operations/host-files/host-file.ts';
 export { readHostFiles } from './operations/host-files/read-host-files.ts';

@@ -37,6 +37,7 @@ const FOLDERS: Readonly<Record<string, readonly string[]>> = {
     'operations/v2-store',
     'operations/inspect',
     'operations/undelete',
+    'operations/rollback',
     'operations/deletions',
   ],
   'packages/cli/src': [
@@ -67,6 +68,7 @@ const FOLDERS: Readonly<Record<string, readonly string[]>> = {
     'v2',
     'moments',
     'undelete',
+    'rollback',
     'mirror',
     'ui',
     'commands',

@@ -26,10 +26,6 @@ const OMITTED: Readonly<Record<ManifestOmission, LocalizedText>> = {
     en: 'Omitted, because they are no readable Kubernetes objects',
     zh: '已省略，它们不是可读取的 Kubernetes 对象',
   },
-  outside: {
-    en: 'Omitted, because these parts of a Helm release belong to no namespace (select them with --kind)',
-    zh: '已省略，Helm release 的这些部分不属于任何命名空间（可用 --kind 选择）',
-  },
 };
 
 const omittedEvents = (count: number): LocalizedText => ({

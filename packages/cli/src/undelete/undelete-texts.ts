@@ -67,6 +67,7 @@ const EN = {
     'release-unknown':
       '--encryption-config FILE shows the state of a Helm release; or name a --time before `helm uninstall`.',
     'address-unknown': '--encryption-config FILE shows the addresses of encrypted services.',
+    encrypted: '--encryption-config FILE gives the keys of the API server.',
   } as Partial<Record<LeftOutReason, string>>,
   accept: (risks: string) => `--accept ${risks} writes them at your own risk.`,
   claims: 'Undelete writes the objects of claims, not the data on their disks',
@@ -164,6 +165,11 @@ const ZH: typeof EN = {
     address: '其 Service IP 或 NodePort 已被其他 Service 占用',
     'owner-unknown': '它随后被删除，加密使得无法判断它是否为从属对象',
     'address-unknown': '其地址可能已被较新的加密 Service 占用',
+    encrypted: '没有 API server 的密钥便无法读取',
+    immutable: 'Kubernetes 不允许该字段改回',
+    infrastructure: '它描述的是机器或磁盘的现状',
+    protected: 'etcd-ops 绝不写入它',
+    kept: '已指定保留',
   },
   notFound: (names) => `备份和集群中都没有 ${names}。`,
   hints: {
@@ -179,6 +185,7 @@ const ZH: typeof EN = {
     'release-unknown':
       '--encryption-config FILE 可读出 Helm release 的状态；也可用 --time 指定 `helm uninstall` 之前的时刻。',
     'address-unknown': '--encryption-config FILE 可读出加密 Service 的地址。',
+    encrypted: '可用 --encryption-config FILE 提供 API server 的密钥。',
   },
   accept: (risks) => `--accept ${risks} 可强制写入，风险自负。`,
   claims: 'undelete 写入的是 PVC 对象，而不是磁盘上的数据',

@@ -84,6 +84,12 @@ export const ETCD_ERROR_CODES = {
     remedy: 'Run the same command again: it shows what is different now.',
     retriable: false,
   },
+  ROLLBACK_INCOMPLETE: {
+    exit: 8,
+    cause: 'Not everything could be rolled back in the live cluster.',
+    remedy: 'Run the same command again: it shows what is different now.',
+    retriable: false,
+  },
   MEMBER_CHANGE_REFUSED: {
     exit: 8,
     cause: 'The change of members could cost the cluster its quorum, or etcd does not allow it now.',

@@ -4,10 +4,10 @@ import { encodeRange, type RangeQuestion } from './requests.ts';
 
 /** Field numbers are those of etcd's api/etcdserverpb/rpc.proto. */
 
-/** A put on the condition that the key is at a revision; 0: that it does not exist. */
+/** A put, or without a value a deletion, on the condition that the key is at a revision; 0: that it does not exist. */
 export interface GuardedPut {
   key: Uint8Array;
-  value: Uint8Array;
+  value: Uint8Array | undefined;
   expectedModRevision: number;
   /** 0n: none. */
   lease: bigint;

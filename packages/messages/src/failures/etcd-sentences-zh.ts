@@ -61,6 +61,11 @@ export const ETCD_ZH = {
     '部分内容未被写入、被其他写入者修改，或写入后再次消失。',
     '请重新执行同一命令：它会列出当前的差异。',
   ),
+  ROLLBACK_INCOMPLETE: remote(
+    '未能在运行中的集群上全部回滚',
+    '部分内容未被写入、被其他写入者修改，或尚未删除完毕。',
+    '请重新执行同一命令：它会列出当前的差异。',
+  ),
   MEMBER_CHANGE_REFUSED: {
     what: ({ reasonZh, endpoint }) => `成员变更被拒绝${at(reasonZh, endpoint)}`,
     why: '该变更可能使集群失去法定人数（quorum），或 etcd 目前不允许。',

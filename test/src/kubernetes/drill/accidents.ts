@@ -85,7 +85,6 @@ export const ACCIDENTS = {
     },
   },
   release: {
-    excuses: ['outside'],
     prepare: (scene) => installRelease(scene, []),
     happen: async ({ world, shop }) => {
       await world.run('helm', 'uninstall', 'news', '--namespace', shop.namespace);

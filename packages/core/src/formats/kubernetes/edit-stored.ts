@@ -10,9 +10,21 @@ const MAGIC_BYTES = 4;
 const OBJECT = 2;
 const METADATA = 1;
 const GENERATION = 7;
+const DELETION_TIMESTAMP = 9;
+const DELETION_GRACE_PERIOD = 10;
 const LABELS = 11;
 const ANNOTATIONS = 12;
 const OWNER_REFERENCES = 13;
+const MANAGED_FIELDS = 17;
+const FIELD_NUMBERS = {
+  labels: LABELS,
+  annotations: ANNOTATIONS,
+  ownerReferences: OWNER_REFERENCES,
+  managedFields: MANAGED_FIELDS,
+};
+
+/** What else {@link replaceContent} takes from the old object. `status` applies only to custom resources. */
+export type OldPart = 'ownerReferences' | 'managedFields' | 'status';
 
 /**
  * The stored value without its ownerReferences, all else byte for byte (protobuf) or value for value (JSON, CBOR).
@@ -35,37 +47,51 @@ export function removeOwnerReferences(value: Uint8Array): Buffer | undefined {
  * finalizers and status stay, and the generation rises.
  * @returns undefined unless both can be opened and are stored in the same form and version.
  */
-export function replaceContent(live: Uint8Array, old: Uint8Array): Buffer | undefined {
+export function replaceContent(live: Uint8Array, old: Uint8Array, parts: readonly OldPart[] = []): Buffer | undefined {
   const [today, then] = [readStoredObject(live), readStoredObject(old)];
   if (!('object' in today && 'object' in then) || today.apiVersion !== then.apiVersion) return undefined;
   if ((today.form === 'protobuf') !== (then.form === 'protobuf')) return undefined;
-  const { labels: _labels, annotations: _annotations, ...metadata } = objectIn(today.object['metadata']);
+  const metadata = objectIn(today.object['metadata']);
+  const names = ['labels', 'annotations', ...parts.filter((part) => part !== 'status')] as const;
   const { generation } = metadata;
   const next = typeof generation === 'number' ? generation + 1 : undefined;
-  if (today.form === 'protobuf') return replaceFields(live, old, next);
+  if (today.form === 'protobuf') {
+    return replaceFields(
+      live,
+      old,
+      next,
+      names.map((name) => FIELD_NUMBERS[name]),
+    );
+  }
   const { status: _status, ...object } = then.object;
-  for (const name of ['labels', 'annotations']) copyField(name, objectIn(then.object['metadata']), metadata);
+  for (const name of names) copyField(name, objectIn(then.object['metadata']), metadata);
   if (next !== undefined) metadata['generation'] = next;
-  copyField('status', today.object, object);
+  copyField('status', parts.includes('status') ? then.object : today.object, object);
   return jsonValue({ ...object, metadata });
 }
 
 function copyField(name: string, from: JsonObject, to: JsonObject): void {
-  if (from[name] !== undefined) to[name] = from[name];
+  if (from[name] === undefined) delete to[name];
+  else to[name] = from[name];
 }
 
 /** An API server ends what it stores as JSON with a newline. It reads JSON also where it writes CBOR. */
-function jsonValue(object: JsonObject): Buffer {
+export function jsonValue(object: JsonObject): Buffer {
   return Buffer.from(`${formatJson(object)}\n`);
 }
 
-function replaceFields(live: Uint8Array, old: Uint8Array, generation: number | undefined): Buffer {
+function replaceFields(
+  live: Uint8Array,
+  old: Uint8Array,
+  generation: number | undefined,
+  oldFields: readonly number[],
+): Buffer {
   const { apiVersion, kind, message: then } = readEnvelope(old)!;
   const { fields } = messageType(messageOfKind(apiVersion, kind)!);
   const isLive = (field: number): boolean => field === METADATA || fields.get(field)?.jsonName === 'status';
-  const isOld = (field: number): boolean => field === LABELS || field === ANNOTATIONS;
+  const isOld = (field: number): boolean => oldFields.includes(field);
   const oldMetadata = fieldsOf(then).find(({ number }) => number === METADATA)?.content ?? new Uint8Array();
-  const raised = generation === undefined ? [] : [encodeVarint(GENERATION * 8), encodeVarint(generation)];
+  const raised = generation === undefined ? [] : [numberField(GENERATION, generation)];
   const mergeMetadata = (metadata: Uint8Array): Buffer =>
     Buffer.concat([
       pick(metadata, (field) => !isOld(field) && field !== GENERATION),
@@ -74,6 +100,27 @@ function replaceFields(live: Uint8Array, old: Uint8Array, generation: number | u
     ]);
   return editObject(live, (message) =>
     Buffer.concat([editField(pick(message, isLive), METADATA, mergeMetadata), pick(then, (field) => !isLive(field))]),
+  );
+}
+
+/**
+ * Begins the deletion of a protobuf object: sets its deletionTimestamp and grace period, and raises its generation if it has one.
+ * Source: markAsDeleting in k8s.io/apiserver, registry/generic/registry/store.go.
+ */
+export function withDeletionFields(
+  value: Uint8Array,
+  mark: { timeMs: number; graceSeconds: number; generation: number | undefined },
+): Buffer {
+  const replaced = [GENERATION, DELETION_TIMESTAMP, DELETION_GRACE_PERIOD];
+  return editObject(value, (message) =>
+    editField(message, METADATA, (metadata) =>
+      Buffer.concat([
+        pick(metadata, (field) => !replaced.includes(field)),
+        numberField(GENERATION, mark.generation ?? 0),
+        bytesField(DELETION_TIMESTAMP, numberField(1, Math.floor(mark.timeMs / 1_000))),
+        numberField(DELETION_GRACE_PERIOD, mark.graceSeconds),
+      ]),
+    ),
   );
 }
 
@@ -98,7 +145,11 @@ function editField(message: Uint8Array, field: number, edit: Edit): Buffer {
   );
 }
 
-function bytesField(field: number, content: Uint8Array): Buffer {
+function numberField(field: number, value: number): Buffer {
+  return Buffer.concat([encodeVarint(field * 8), encodeVarint(value)]);
+}
+
+export function bytesField(field: number, content: Uint8Array): Buffer {
   return Buffer.concat([encodeVarint(field * 8 + 2), encodeVarint(content.length), content]);
 }
 

@@ -1,6 +1,6 @@
 import { factsOf, fieldAt, textIn } from './object-facts.ts';
 import type { ObjectLocation } from './object-key.ts';
-import type { StoredObject } from './stored-object.ts';
+import type { JsonObject, StoredObject } from './stored-object.ts';
 
 /** Helm keeps each revision of a release in a Secret, or a ConfigMap, of this name. Source: helm/pkg/storage/storage.go. */
 const RECORD_NAME = /^sh\.helm\.release\.v1\.(.+)\.v(\d+)$/;
@@ -44,4 +44,16 @@ export function isDeleteHook(stored: StoredObject): boolean {
 
 function annotation(stored: StoredObject, name: string): string {
   return 'object' in stored ? textIn(fieldAt(stored.object, 'metadata', 'annotations', name)) : '';
+}
+
+/** Returns the release that installed an object, as `<namespace>/<name>`. Source: setMetadataVisitor in helm/pkg/action/validate.go. */
+export function releaseOf(object: JsonObject): string | undefined {
+  const mark = (name: string): string =>
+    textIn(fieldAt(object, 'metadata', 'annotations', `meta.helm.sh/release-${name}`));
+  return mark('name') === '' ? undefined : `${mark('namespace')}/${mark('name')}`;
+}
+
+/** True for a part of a release that Helm never deletes. Source: helm/pkg/kube/resource_policy.go. */
+export function isKeptByHelm(object: JsonObject): boolean {
+  return fieldAt(object, 'metadata', 'annotations', 'helm.sh/resource-policy') === 'keep';
 }

@@ -29,6 +29,8 @@ interface CollectOptions {
   /** For a process that also serves other requests. */
   memory?: Pick<PlanShare, 'take'> | undefined;
   encryption?: EncryptionConfig | undefined;
+  /** Takes objects that were waiting for their finalizers as they were then. */
+  keepsDeleting?: boolean | undefined;
 }
 
 /**
@@ -38,7 +40,7 @@ interface CollectOptions {
 export async function collectPast(
   moment: PastMoment,
   selection: PastSelection,
-  { memory, encryption }: CollectOptions = {},
+  { memory, encryption, keepsDeleting = false }: CollectOptions = {},
 ): Promise<ReadPastKey[]> {
   const { ranges, isSelected, registryPrefixes } = selection;
   const past = new Map<string, ReadPastKey>();
@@ -55,7 +57,8 @@ export async function collectPast(
     const one = read(found);
     const valueMemory = found.value.length * (one.stored === undefined ? 1 : OBJECT_MEMORY_FACTOR);
     memory?.take(KEY_MEMORY + found.key.length + valueMemory);
-    const version = await beforeDeletion(one, moment, read);
+    const isKept = keepsDeleting && one.stored !== undefined && isBeingDeleted(one.stored);
+    const version = isKept ? one : await beforeDeletion(one, moment, read);
     past.set(nameOfKey(found.key), role === undefined ? version : { ...version, role });
   };
   for (const range of ranges) {

@@ -1,5 +1,5 @@
-import { releaseRecordOf } from '../../formats/kubernetes/helm-release.ts';
-import { fieldAt, textIn } from '../../formats/kubernetes/object-facts.ts';
+import { releaseOf, releaseRecordOf } from '../../formats/kubernetes/helm-release.ts';
+import { fieldAt } from '../../formats/kubernetes/object-facts.ts';
 import { normalPrefix } from '../../formats/kubernetes/object-key.ts';
 import type { KeyValue } from '../../formats/mvcc/key-value.ts';
 import { prefixRange, type Moment } from '../moments/moment.ts';
@@ -7,7 +7,7 @@ import { volumeKeyOf } from './claim-volumes.ts';
 import { DEFINITIONS_PATH, resourcesPrefixOf } from './definitions.ts';
 import { rootOf, type PastObject, type PastRole, type ReadPastKey } from './read-past.ts';
 
-/** The cluster-wide kinds that charts install. */
+/** The built-in cluster-wide kinds that charts install. */
 const CHART_PATHS = [
   'clusterroles',
   'clusterrolebindings',
@@ -59,16 +59,16 @@ async function* partsOfReleases(
 ): AsyncGenerator<KeyValue, void, undefined> {
   const records = selected.filter(({ location }) => releaseRecordOf(location) !== undefined);
   const releases = new Set(records.map(({ location }) => releaseRecordOf(location)!.release));
-  const prefixes = [...new Set(records.map(({ location }) => rootOf(location, roots)))].flatMap((root) =>
-    CHART_PATHS.map((path) => `${root}/${path}/`),
-  );
-  for (const prefix of prefixes) {
-    for await (const found of moment.range(prefixRange(Buffer.from(prefix)))) {
-      const { stored } = read(found);
-      if (stored === undefined || !('object' in stored)) continue;
-      const mark = (name: string): string =>
-        textIn(fieldAt(stored.object, 'metadata', 'annotations', `meta.helm.sh/release-${name}`));
-      if (releases.has(`${mark('namespace')}/${mark('name')}`)) yield found;
+  for (const root of new Set(records.map(({ location }) => rootOf(location, roots)))) {
+    const prefixes = CHART_PATHS.map((path) => `${root}/${path}/`);
+    for (const prefix of prefixes) {
+      for await (const found of moment.range(prefixRange(Buffer.from(prefix, 'latin1')))) {
+        const { stored, location } = read(found);
+        if (stored === undefined || !('object' in stored)) continue;
+        if (releases.has(releaseOf(stored.object) ?? '')) yield found;
+        const resources = resourcesPrefixOf(location);
+        if (resources !== undefined && fieldAt(stored.object, 'spec', 'scope') === 'Cluster') prefixes.push(resources);
+      }
     }
   }
 }

@@ -10,7 +10,7 @@ import { openValue, plainValue, type PastObject } from './read-past.ts';
 import type { LiveKey, Refusal, UndeleteOptions } from './undelete-types.ts';
 
 /** Their binding and size describe a disk, which no write to etcd changes. */
-const VOLUME_KINDS = new Set(['PersistentVolume', 'PersistentVolumeClaim']);
+export const VOLUME_KINDS = new Set(['PersistentVolume', 'PersistentVolumeClaim']);
 /** Their spec holds what the API server or a controller assigned to that one object: addresses, a node, a selector with the uid. */
 const BOUND_KINDS = new Set(['Service', 'Pod', 'Job', 'Node', 'ResourceClaim']);
 /** Fields that the API server lets no update change, because other objects depend on them. */
@@ -40,7 +40,7 @@ export function compareWithLive(past: PastObject, today: LiveKey, options: Undel
     const canEnd = overwrites && !isRecreated && kind !== 'CustomResourceDefinition' && kind !== 'Namespace';
     return canEnd && !VOLUME_KINDS.has(kind) ? { plain: plainValue(past) } : { reason: 'terminating' };
   }
-  if (past.role === 'implied') return 'present';
+  if (past.role !== undefined) return 'present';
   if (isOpen && hasSameContent(past, { old, now, isRecreated, options })) return 'present';
   if (VOLUME_KINDS.has(kind)) return { reason: 'volume' };
   if (!isRecreated) return overwrites ? { plain: plainValue(past) } : { reason: changeOf(past, live.stored) };
@@ -59,7 +59,7 @@ function changeOf({ location }: PastObject, live: StoredObject): Refusal['reason
 }
 
 /** Returns the field that keeps the old content from being given to the new object. */
-function obstacleOf(kind: string, old: JsonObject, now: JsonObject): string | undefined {
+export function obstacleOf(kind: string, old: JsonObject, now: JsonObject): string | undefined {
   if (BOUND_KINDS.has(kind)) return 'spec';
   if (kind === 'Secret' && old['type'] === TOKEN_SECRET) return 'data.token';
   // Kubelets do not watch immutable ConfigMaps and Secrets.

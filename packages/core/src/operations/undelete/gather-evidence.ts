@@ -41,7 +41,7 @@ export async function gatherEvidence(
   const scope = { store, roots, encryption, moment };
   const objects = past
     .filter((one) => one.location !== undefined)
-    .filter(({ role }) => role === undefined || role === 'implied');
+    .filter(({ role }) => role === undefined || role === 'implied' || role === 'outside');
   const needed = new Set(objects.flatMap((one) => neededKeys(one, roots)));
   if (needed.size > 0) for (const { key } of past) needed.delete(nameOfKey(key));
   const live = await store.read([...past.map(({ key }) => key), ...keysOf(needed)]);
@@ -103,10 +103,8 @@ async function readOwners(
   for (const { location, stored } of objects) {
     for (const owner of 'object' in stored ? factsOf(stored.object).owners : []) {
       for (const root of roots) {
-        for (const path of await pathsOf(owner, { root, store, pluralsByGroup })) {
-          for (const key of [`${root}/${path}/${location.namespace}/${owner.name}`, `${root}/${path}/${owner.name}`]) {
-            wanted.set(key, (wanted.get(key) ?? new Set()).add(owner.uid));
-          }
+        for (const key of await ownerKeysOf(owner, location.namespace, { root, store, pluralsByGroup })) {
+          wanted.set(key, (wanted.get(key) ?? new Set()).add(owner.uid));
         }
       }
     }
@@ -125,13 +123,32 @@ async function readOwners(
   return uids;
 }
 
+interface OwnerSearch {
+  root: string;
+  store: TargetStore;
+  /** A cache, shared between calls. */
+  pluralsByGroup: Map<string, readonly string[]>;
+}
+
+/** Returns the keys that the owner of an object can have: in the same namespace, or cluster-wide. */
+export async function ownerKeysOf(
+  owner: OwnerReference,
+  namespace: string | undefined,
+  search: OwnerSearch,
+): Promise<string[]> {
+  const places = namespace === undefined ? [''] : [`/${namespace}`, ''];
+  return (await pathsOf(owner, search)).flatMap((path) =>
+    places.map((place) => `${search.root}/${path}${place}/${owner.name}`),
+  );
+}
+
 /**
  * Finds the key prefixes for objects of the owner's kind. For a custom kind only its definition has the plural, which is part of the
  * definition's name.
  */
 async function pathsOf(
   { apiVersion, kind }: OwnerReference,
-  { root, store, pluralsByGroup }: { root: string; store: TargetStore; pluralsByGroup: Map<string, readonly string[]> },
+  { root, store, pluralsByGroup }: OwnerSearch,
 ): Promise<readonly string[]> {
   const { group } = splitApiVersion(apiVersion);
   const builtIn = resourceNamed(pluralsOf(kind).at(-1)!);

@@ -118,16 +118,19 @@ test('nothing returns into a namespace that cannot return', async () => {
   });
 });
 
-test('missing cluster-wide parts of a Helm release are named', async () => {
+test('missing cluster-wide parts of a Helm release return with it', async () => {
   const annotations = { 'meta.helm.sh/release-name': 'news', 'meta.helm.sh/release-namespace': 'shop' };
   const past = {
     'secrets/shop/sh.helm.release.v1.news.v1': { kind: 'Secret' },
     'clusterroles/news': { kind: 'ClusterRole', metadata: { annotations } },
     'clusterroles/other': { kind: 'ClusterRole' },
+    'clusterroles/edited': { kind: 'ClusterRole', metadata: { annotations } },
   };
-  expect((await planAgainst(past, SHOP, { selected: /shop/ })).leftOut).toMatchObject([
-    { reason: 'outside', object: { name: 'news' } },
-  ]);
+  const live = { ...SHOP, 'clusterroles/edited': { kind: 'ClusterRole', rules: [] } };
+  expect((await planAgainst(past, live, { selected: /shop/, overwrite: true })).outcome).toEqual({
+    'secrets/shop/sh.helm.release.v1.news.v1': 'create 0',
+    'clusterroles/news': 'create 0',
+  });
 });
 
 describe('node ports', () => {

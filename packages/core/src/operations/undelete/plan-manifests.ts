@@ -14,7 +14,7 @@ import { byNeed } from './write-order.ts';
 const UNKNOWN_FIELD = /"(\?\d+)":\[/;
 
 /** Why a key has no manifest. */
-export type ManifestOmission = 'generated' | 'finished' | 'deleted-then' | 'encrypted' | 'unreadable' | 'outside';
+export type ManifestOmission = 'generated' | 'finished' | 'deleted-then' | 'encrypted' | 'unreadable';
 /** How a manifest differs from the object, or may fail, beyond the fields that servers set. */
 export type ManifestCaveat = 'token' | 'volume-retained' | 'volume-deleted' | 'unknown-field' | 'old-version';
 
@@ -63,7 +63,6 @@ export function planManifests(past: readonly ReadPastKey[], { generated }: { gen
 type Finding<Reason> = Pick<ManifestNote<Reason>, 'reason' | 'detail'>;
 
 function omissionOf({ stored, value, location, role }: PastObject): Finding<ManifestOmission> | undefined {
-  if (role === 'outside') return { reason: 'outside' };
   if (role === 'suspected') return { reason: 'encrypted' };
   if (stored.form === 'encrypted') return { reason: 'encrypted', detail: encryptionOf(value) };
   if (stored.form === 'unreadable') return { reason: 'unreadable', detail: stored.problem };

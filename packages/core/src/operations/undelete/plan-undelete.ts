@@ -32,6 +32,8 @@ export interface PlanInput {
   live: ReadonlyMap<string, LiveKey>;
   evidence: ClusterEvidence;
   options: UndeleteOptions;
+  /** Default: `compareWithLive`. */
+  compare?: typeof compareWithLive;
 }
 
 interface Wanted extends Candidate {
@@ -112,12 +114,11 @@ class Planner {
       if (today === undefined) this.#leaveOut(past, { reason: 'release-unknown' });
       return undefined;
     }
-    if (past.role === 'outside' || past.role === 'suspected') {
+    if (past.role === 'suspected') {
       const made = isHistory(past.location)
         ? undefined
         : (internalReason(past.location) ?? this.#generated.reasonOf(past));
-      const reason = past.role === 'outside' ? 'outside' : (made ?? 'owner-unknown');
-      if (today === undefined) this.#leaveOut(past, { reason });
+      if (today === undefined) this.#leaveOut(past, { reason: made ?? 'owner-unknown' });
       return undefined;
     }
     const verdict = this.#judge(past, today);
@@ -131,11 +132,11 @@ class Planner {
   }
 
   #judge(past: PastObject, today: LiveKey | undefined): Wanted | Refusal | 'present' {
-    const { evidence, options } = this.#input;
+    const { evidence, options, compare = compareWithLive } = this.#input;
     if (today?.value.equals(past.value) === true && !isBeingDeleted(past.stored)) return 'present';
     const unwanted = this.#unwanted(past, today);
     if (unwanted !== undefined) return { reason: unwanted };
-    const compared = today === undefined ? { plain: plainValue(past) } : compareWithLive(past, today, options);
+    const compared = today === undefined ? { plain: plainValue(past) } : compare(past, today, options);
     if (compared === 'present' || 'reason' in compared) return compared;
     if (past.lease !== 0n && options.leases === 'leave-out') return { reason: 'lease' };
     const place = this.#containers.placeOf(past, evidence);

@@ -14,7 +14,7 @@ export interface OpenedValue {
 /**
  * Why a key was read although it was not selected.
  * - `implied`: it returns with a selected object if it is missing, and is never reverted.
- * - `outside`: it belongs to a selected Helm release, but to no namespace. It is reported if it is missing.
+ * - `outside`: it belongs to a selected Helm release, but to no namespace. It returns like an implied one.
  * - `suspected`: it may have gone with a selected owner, but encryption hides that. It is reported if it is missing.
  * - `doubtful`: an encrypted record of a Helm release that may say `uninstalling`. It is reported if it is missing.
  * - `context`: it tells something about a selected object.

@@ -17,7 +17,10 @@ type Options = Pick<UndeleteOptions, 'registryPrefixes' | 'encryption'> & { stor
  * it would give the same port to another service. It reloads a table that changed, and frees a port that no service has. Source:
  * kubernetes/pkg/registry/core/service, allocator/storage/storage.go and portallocator/controller/repair.go.
  */
-export async function reserveNodePorts(steps: readonly UndeleteStep[], options: Options): Promise<void> {
+export async function reserveNodePorts(
+  steps: readonly Pick<UndeleteStep, 'key' | 'value' | 'object'>[],
+  options: Options,
+): Promise<void> {
   const services = steps.filter(({ object }) => object?.kind === 'Service');
   const ports = services.flatMap(({ key, value }) => {
     const { stored } = openValue(key, value, options.encryption);

@@ -2,7 +2,8 @@ import type { LiveKey } from './undelete-types.ts';
 
 export interface ConditionalPut {
   key: Buffer;
-  value: Buffer;
+  /** Undefined deletes the key. */
+  value: Buffer | undefined;
   /** 0: the key must not exist. */
   expectedModRevision: number;
   /** 0n: none. */

@@ -42,6 +42,7 @@ export const LEFT_OUT = {
   'deleted-then': 'its deletion had begun, and no older value is in the backup',
   'no-namespace': 'its namespace does not exist and is not in the backup',
   'no-definition': 'its CustomResourceDefinition does not exist',
+  // Only restorers of 0.2 give this reason.
   outside: 'it belongs to a selected Helm release, but to no namespace',
   'owner-unknown': 'it was deleted soon afterwards, and encryption hides whether it was a dependent',
   uninstalled: 'this record of Helm says that the release is uninstalled',
@@ -51,6 +52,11 @@ export const LEFT_OUT = {
   'api-version': 'nothing shows that the API server still reads its API version',
   address: 'its service IP or node port is now used by another service',
   'address-unknown': 'a newer, encrypted service may use its service IP or node port',
+  encrypted: 'it cannot be read without the keys of the API server',
+  immutable: 'Kubernetes lets this field never change back',
+  infrastructure: 'it describes a machine or disk as it is now',
+  protected: 'etcd-ops never writes it',
+  kept: 'it is to be kept',
 } as const;
 export type LeftOutReason = keyof typeof LEFT_OUT;
 

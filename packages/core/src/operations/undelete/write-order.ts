@@ -41,7 +41,7 @@ function rankOf({ object }: Placed): number {
   return isContainer({ location: object }) || isMadeWithNamespace(object) ? rank : FIRST_KINDS.length + rank;
 }
 
-function isMadeWithNamespace(location: ObjectLocation): boolean {
+export function isMadeWithNamespace(location: ObjectLocation): boolean {
   return isPublishedCa(location) || (location.kind === 'ServiceAccount' && location.name === 'default');
 }
 

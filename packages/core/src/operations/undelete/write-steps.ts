@@ -2,7 +2,7 @@ import { cancelled, systemClock, type Clock } from '../../base/clock.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { retry } from '../../base/retry.ts';
 import type { ConditionalPut, TargetStore } from './target-store.ts';
-import { nameOfKey, type UndeleteStep } from './undelete-types.ts';
+import { nameOfKey, type LiveKey } from './undelete-types.ts';
 import { WritePace } from './write-pace.ts';
 
 /** Half of etcd's default limits of 128 operations and 1.5 MiB per request, so that other writers are not blocked for long. */
@@ -11,11 +11,27 @@ const BATCH_BYTES_MAX = 512 * 1024;
 /** Gives an API server's watches and the garbage collector time to see owners before the objects that they own arrive. */
 const STAGE_PAUSE_MS = 1_000;
 const RETRY_DEADLINE_MS = 60_000;
+/** A controller that writes a status without pause could otherwise keep a step going for ever. */
+const REBASES_MAX = 8;
+
+export interface WriteStep extends ConditionalPut {
+  /** Lower stages are written first. */
+  stage: number;
+  /** The value only begins a deletion, so a key that is gone needs no write. */
+  isDeletion?: boolean;
+}
 
 export interface WriteOptions {
   store: TargetStore;
   /** TTL that a lease was granted with, in seconds. */
   ttlOf: (lease: bigint) => number;
+  /** Leases that still exist, and that their keys get again. */
+  liveLeases?: Iterable<bigint> | undefined;
+  /**
+   * Judges a key that another writer has changed since the plan.
+   * @returns a step that keeps this change, `done` if it needs none, or undefined to leave the key alone.
+   */
+  rebase?: ((key: Buffer, today: LiveKey) => WriteStep | 'done' | undefined) | undefined;
   signal?: AbortSignal | undefined;
   onProgress?: ((written: number, bytes: number) => void) | undefined;
   clock?: Clock;
@@ -33,7 +49,7 @@ export interface WriteReport {
  * Writes the steps of a plan in transactions of limited size. Writes a key only if it is still at the revision of the plan, so a concurrent
  * write is never overwritten. After an interruption, a new plan finds what was written and continues with the rest.
  */
-export async function writeSteps(steps: readonly UndeleteStep[], options: WriteOptions): Promise<WriteReport> {
+export async function writeSteps(steps: readonly WriteStep[], options: WriteOptions): Promise<WriteReport> {
   const { clock = systemClock, signal } = options;
   const report: WriteReport = { written: 0, changedMeanwhile: [], leases: new Map() };
   const writer = new StepWriter(options, report);
@@ -73,13 +89,13 @@ export async function writeSteps(steps: readonly UndeleteStep[], options: WriteO
 
 /** In order, never across a stage, each as large as the pace allows then. A value above the limit gets a transaction of its own. */
 function* batchesOf(
-  steps: readonly UndeleteStep[],
+  steps: readonly WriteStep[],
   pace: Pick<WritePace, 'share'>,
-): Generator<UndeleteStep[], void, undefined> {
-  let batch: UndeleteStep[] = [];
+): Generator<WriteStep[], void, undefined> {
+  let batch: WriteStep[] = [];
   let bytes = 0;
   for (const step of steps) {
-    const size = step.key.length + step.value.length;
+    const size = step.key.length + (step.value?.length ?? 0);
     const isFull = batch.length >= BATCH_KEYS_MAX * pace.share || bytes + size > BATCH_BYTES_MAX * pace.share;
     if (batch.length > 0 && (isFull || step.stage !== batch[0]!.stage)) {
       yield batch;
@@ -97,13 +113,15 @@ class StepWriter {
   readonly #report: WriteReport;
   /** By old lease: several transactions may need the same one at once. */
   readonly #grants = new Map<bigint, Promise<bigint>>();
+  readonly #rebases = new Map<string, number>();
 
   constructor(options: WriteOptions, report: WriteReport) {
     this.#options = options;
     this.#report = report;
+    for (const lease of options.liveLeases ?? []) this.#grants.set(lease, Promise.resolve(lease));
   }
 
-  async write(batch: readonly UndeleteStep[]): Promise<void> {
+  async write(batch: readonly WriteStep[]): Promise<void> {
     const { signal, clock = systemClock } = this.#options;
     const outcome = await retry(() => this.#put(batch), { signal, clock, deadlineMs: RETRY_DEADLINE_MS });
     if (outcome === 'done') return this.#count(batch);
@@ -114,7 +132,7 @@ class StepWriter {
     await this.write(batch.slice(half));
   }
 
-  async #put(batch: readonly UndeleteStep[]): Promise<'done' | 'conflict' | 'too-large'> {
+  async #put(batch: readonly WriteStep[]): Promise<'done' | 'conflict' | 'too-large'> {
     const puts = await this.#putsOf(batch);
     const outcome = await this.#options.store.putAll(puts);
     if (outcome !== 'no-lease') return outcome;
@@ -125,7 +143,7 @@ class StepWriter {
     throw new EtcdOpsError('ETCD_FAILED', { message: 'A lease ran out before its keys were written' });
   }
 
-  async #putsOf(batch: readonly UndeleteStep[]): Promise<ConditionalPut[]> {
+  async #putsOf(batch: readonly WriteStep[]): Promise<ConditionalPut[]> {
     const puts: ConditionalPut[] = [];
     for (const { key, value, expectedModRevision, lease } of batch) {
       puts.push({ key, value, expectedModRevision, lease: await this.#newLease(lease) });
@@ -159,35 +177,45 @@ class StepWriter {
    * Called when a key was changed, or when a transaction whose response was lost had been applied. Keys that already have our value are
    * done, keys that another writer changed stay, and the rest is tried again without them.
    */
-  async #writeRest(batch: readonly UndeleteStep[]): Promise<void> {
+  async #writeRest(batch: readonly WriteStep[]): Promise<void> {
     const { store, signal, clock = systemClock } = this.#options;
     const live = await retry(() => store.read(batch.map(({ key }) => key)), {
       signal,
       clock,
       deadlineMs: RETRY_DEADLINE_MS,
     });
-    const rest: UndeleteStep[] = [];
-    const done: UndeleteStep[] = [];
+    const rest: WriteStep[] = [];
+    const done: WriteStep[] = [];
     for (const step of batch) {
-      const today = live.get(nameOfKey(step.key));
-      if ((today?.modRevision ?? 0) === step.expectedModRevision) rest.push(step);
-      else if (today !== undefined && step.value.equals(today.value)) done.push(step);
-      else this.#report.changedMeanwhile.push(step.key);
+      const next = this.#afterConflict(step, live.get(nameOfKey(step.key)));
+      if (next === undefined) this.#report.changedMeanwhile.push(step.key);
+      else if (next === 'done') done.push(step);
+      else rest.push(next);
     }
     this.#count(done);
     if (rest.length > 0) await this.write(rest);
   }
 
-  #count(batch: readonly UndeleteStep[]): void {
+  #afterConflict(step: WriteStep, today: LiveKey | undefined): WriteStep | 'done' | undefined {
+    if ((today?.modRevision ?? 0) === step.expectedModRevision) return step;
+    if (today === undefined) return step.value === undefined || step.isDeletion === true ? 'done' : undefined;
+    if (step.value?.equals(today.value) === true) return 'done';
+    const name = nameOfKey(step.key);
+    const count = this.#rebases.get(name) ?? 0;
+    this.#rebases.set(name, count + 1);
+    return count < REBASES_MAX ? this.#options.rebase?.(step.key, today) : undefined;
+  }
+
+  #count(batch: readonly WriteStep[]): void {
     this.#report.written += batch.length;
-    const bytes = batch.reduce((sum, { value }) => sum + value.length, 0);
+    const bytes = batch.reduce((sum, { value }) => sum + (value?.length ?? 0), 0);
     this.#options.onProgress?.(this.#report.written, bytes);
   }
 }
 
-function tooLarge({ key, value }: UndeleteStep): EtcdOpsError {
+function tooLarge({ key, value }: WriteStep): EtcdOpsError {
   return new EtcdOpsError('LIMIT_EXCEEDED', {
-    message: `etcd refuses the value of ${nameOfKey(key)}: ${value.length} bytes are more than its --max-request-bytes allows`,
+    message: `etcd refuses the value of ${nameOfKey(key)}: ${value?.length ?? 0} bytes are more than its --max-request-bytes allows`,
     remedy: 'Start etcd with a higher --max-request-bytes and run the same command again.',
   });
 }

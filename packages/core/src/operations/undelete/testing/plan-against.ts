@@ -32,7 +32,7 @@ function pairsOf(objects: Objects, revision: number): KeyValue[] {
   }));
 }
 
-function momentOf(objects: Objects): PastMoment {
+export function momentOf(objects: Objects): PastMoment {
   const pairs = pairsOf(objects, PAST_REVISION);
   const isIn = (key: Uint8Array, { from, to }: KeyRange = {}): boolean =>
     (from === undefined || Buffer.compare(key, from) >= 0) && (to === undefined || Buffer.compare(key, to) < 0);
@@ -62,7 +62,10 @@ export function storeOf(objects: Objects): TargetStore {
     },
     names: async (prefix) => below(prefix).map(([key]) => Buffer.from(key)),
     putAll: async (puts) => {
-      for (const { key, value } of puts) live.set(nameOfKey(key), { value, modRevision: LIVE_REVISION + 1, lease: 0n });
+      for (const { key, value } of puts) {
+        if (value === undefined) live.delete(nameOfKey(key));
+        else live.set(nameOfKey(key), { value, modRevision: LIVE_REVISION + 1, lease: 0n });
+      }
       return 'done';
     },
     grantLease: async () => 1n,

@@ -1,0 +1,61 @@
+import { bytesField, jsonValue, withBytesField, withDeletionFields } from './edit-stored.ts';
+import { fieldAt, listIn, objectIn, textIn } from './object-facts.ts';
+import { readStoredObject } from './read-stored-object.ts';
+import type { JsonObject } from './stored-object.ts';
+
+/** Its controller deletes the resources of a definition. Source: REST.Delete in k8s.io/apiextensions-apiserver, customresourcedefinition/etcd.go. */
+const DEFINITION_CLEANUP = 'customresourcecleanup.apiextensions.k8s.io';
+const POD_GRACE_SECONDS = 30;
+/** Field numbers of Namespace.status and NamespaceStatus.phase. */
+const NAMESPACE_STATUS = 3;
+const PHASE = 1;
+
+/** Returns what an object waits for once it is deleted. Empty: the API server would remove its key at once. */
+export function awaitedBy(object: JsonObject, kind: string | undefined): string[] {
+  const finalizers = listIn(fieldAt(object, 'metadata', 'finalizers')).map(textIn);
+  if (kind === 'Namespace') return [...listIn(fieldAt(object, 'spec', 'finalizers')).map(textIn), ...finalizers];
+  return kind === 'Pod' && graceSecondsOf(object) > 0 ? ['kubelet', ...finalizers] : finalizers;
+}
+
+/**
+ * Returns the value that an API server stores when it is asked to delete a readable object, so that finalizers run and a kubelet stops
+ * the pod. Undefined: it would remove the key.
+ * @param kind Of a built-in object.
+ */
+export function beginDeletion(value: Uint8Array, kind: string | undefined, nowMs: number): Buffer | undefined {
+  const stored = readStoredObject(value);
+  if (!('object' in stored)) throw new TypeError('only a readable object can be marked');
+  const { object } = stored;
+  const metadata = objectIn(object['metadata']);
+  if (kind === 'CustomResourceDefinition') {
+    metadata['finalizers'] = [...new Set([...listIn(metadata['finalizers']), DEFINITION_CLEANUP])];
+  }
+  if (awaitedBy(object, kind).length === 0) return undefined;
+  const graceSeconds = kind === 'Pod' ? graceSecondsOf(object) : 0;
+  const timeMs = nowMs + graceSeconds * 1_000;
+  const current = metadata['generation'];
+  const generation = typeof current === 'number' && current > 0 ? current + 1 : undefined;
+  if (stored.form === 'protobuf') {
+    const marked = withDeletionFields(value, { timeMs, graceSeconds, generation });
+    if (kind !== 'Namespace') return marked;
+    return withBytesField(marked, NAMESPACE_STATUS, bytesField(PHASE, Buffer.from('Terminating')));
+  }
+  metadata['deletionTimestamp'] = timestampOf(timeMs);
+  metadata['deletionGracePeriodSeconds'] = graceSeconds;
+  if (generation !== undefined) metadata['generation'] = generation;
+  if (kind === 'Namespace') object['status'] = { phase: 'Terminating' };
+  return jsonValue(object);
+}
+
+/** Kubernetes' times have whole seconds. */
+export function timestampOf(timeMs: number): string {
+  return new Date(timeMs).toISOString().replace(/\.\d+Z$/, 'Z');
+}
+
+/** A pod that runs nowhere has none. Source: CheckGracefulDelete in kubernetes/pkg/registry/core/pod/strategy.go. */
+function graceSecondsOf(pod: JsonObject): number {
+  const hasEnded = ['Succeeded', 'Failed'].includes(textIn(fieldAt(pod, 'status', 'phase')));
+  if (hasEnded || textIn(fieldAt(pod, 'spec', 'nodeName')) === '') return 0;
+  const seconds = fieldAt(pod, 'spec', 'terminationGracePeriodSeconds');
+  return typeof seconds === 'number' ? (seconds < 0 ? 1 : seconds) : POD_GRACE_SECONDS;
+}

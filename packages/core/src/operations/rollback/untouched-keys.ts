@@ -1,0 +1,39 @@
+import type { ObjectLocation } from '../../formats/kubernetes/object-key.ts';
+import { internalReason } from '../undelete/generated-objects.ts';
+import type { LeftOutReason } from '../undelete/undelete-types.ts';
+
+/** API servers agree on compactions through it. Source: k8s.io/apiserver, storage/etcd3/compact.go. */
+const COMPACT_KEY = 'compact_rev_key';
+/** Has the checkpoints of mirrors. */
+const OWN_PREFIX = '/etcd-ops/';
+/** Kubelets and storage drivers write them, and the machines and disks do not go back with them. */
+const INFRASTRUCTURE = new Set<string | undefined>([
+  'Node',
+  'CSINode',
+  'CSIStorageCapacity',
+  'VolumeAttachment',
+  'ResourceSlice',
+  'CertificateSigningRequest',
+]);
+
+/** @param key Its bytes as latin1 text. */
+export function isProtectedKey(key: string): boolean {
+  return key === COMPACT_KEY || key.startsWith(OWN_PREFIX);
+}
+
+/** Returns why a rollback neither creates, reverts nor deletes a key. `isAsked`: its kind or key was named. */
+export function untouchedReason(
+  key: string,
+  location: ObjectLocation | undefined,
+  isAsked: boolean,
+): LeftOutReason | undefined {
+  if (isProtectedKey(key)) return 'protected';
+  if (location === undefined) return undefined;
+  return !isAsked && INFRASTRUCTURE.has(location.kind) ? 'infrastructure' : internalReason(location);
+}
+
+/** True for the objects that running processes write all the time, and that a rollback leaves alone unless they are named. */
+export function isRestless(location: ObjectLocation): boolean {
+  const { kind } = location;
+  return kind === 'Event' || kind === 'Lease' || INFRASTRUCTURE.has(kind) || internalReason(location) !== undefined;
+}
