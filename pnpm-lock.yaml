@@ -285,6 +285,9 @@ importers:
       '@grpc/grpc-js':
         specifier: 'catalog:'
         version: 1.14.7
+      diff:
+        specifier: 'catalog:'
+        version: 9.0.0
       etcd3:
         specifier: 'catalog:'
         version: 1.1.2
@@ -401,9 +404,6 @@ importers:
       '@kubernetes/client-node':
         specifier: 'catalog:'
         version: 2.0.2(bare-buffer@3.7.4)
-      diff:
-        specifier: 'catalog:'
-        version: 9.0.0
       etcd3:
         specifier: 'catalog:'
         version: 1.1.2

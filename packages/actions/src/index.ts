@@ -48,6 +48,21 @@ export { hashed, sampleCluster, type SampleMember } from './health/testing/sampl
 export { describeVotes } from './health/votes.ts';
 export { describeAdvice, describeWayOut, Refusal } from './health/way-out.ts';
 
+// Rollback
+export { diffLines, linesOfText } from './diffs/diff-lines.ts';
+export { applyRollback, assertAllowed } from './rollback/apply-rollback.ts';
+export { confirmedRollback, planRollback, type RollbackPlan } from './rollback/plan-rollback.ts';
+export { rollbackOverNats } from './rollback/remote-rollback.ts';
+export { rollbackCommand, undoRequestOf, withUndoCommand } from './rollback/rollback-command.ts';
+export { checkRollbackRequest, type RollbackContext, type RollbackRequest } from './rollback/rollback-request.ts';
+export {
+  rollbackResultSchema,
+  type RollbackChange,
+  type RollbackProgress,
+  type RollbackResult,
+} from './rollback/rollback-result.ts';
+export { rollbackShortfall, unequalOf } from './rollback/rollback-shortfall.ts';
+
 // Undelete
 export { fileAsRepository } from './restore/snapshot-file.ts';
 export { applyUndelete, assertWritable } from './undelete/apply-undelete.ts';
@@ -63,7 +78,7 @@ export {
 export { PlanSeal } from './undelete/plan-seal.ts';
 export { planUndelete } from './undelete/plan-undelete.ts';
 export { assertHasKeys, describePast, readPast, type Past, type PastDescription } from './undelete/read-past.ts';
-export { undeleteOverNats } from './undelete/remote-undelete.ts';
+export { undeleteOverNats, type RemoteContext } from './undelete/remote-undelete.ts';
 export { isHarmless, missingOf, shortfallOf } from './undelete/shortfall.ts';
 export { namerOf, summarizeOutcome, summarizePlan } from './undelete/summarize-plan.ts';
 export { TargetCluster } from './undelete/target-cluster.ts';

@@ -209,4 +209,10 @@ export {
   type PrivateServer,
 } from './private-server/start-private-server.ts';
 export { isDefiniteRefusal } from './bus-error.ts';
+export {
+  rollbackAnswerSchema,
+  rollbackReportShape,
+  rollbackRequestSchema,
+  type RollbackRequest,
+} from './messages/rollback-api.ts';
 export { undeleteReportShape } from './messages/undelete-report.ts';

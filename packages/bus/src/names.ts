@@ -91,8 +91,8 @@ export function deadSubject(kind: TaskKind | 'unreadable', cluster: string): str
   return `etcdops.dead.${kind}.${clusterToken(cluster)}`;
 }
 
-/** `undelete` is no task: a restorer does it at once, and records it like one. */
-export function doneSubject(kind: TaskKind | 'undelete', cluster: string): string {
+/** `undelete` and `rollback` are no tasks: a restorer does them at once, and records them like one. */
+export function doneSubject(kind: TaskKind | 'undelete' | 'rollback', cluster: string): string {
   return `etcdops.done.${kind}.${clusterToken(cluster)}`;
 }
 

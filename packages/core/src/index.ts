@@ -278,7 +278,6 @@ export { applyCollection, type CollectionReport } from './operations/retention/a
 export { planCollection, type Collection, type CollectionOptions } from './operations/retention/collect.ts';
 export { holdObjects } from './operations/retention/hold.ts';
 export { keepLastState } from './operations/retention/keep-last-state.ts';
-export { readRetentionRecords } from './repository/read-retention-records.ts';
 export { createPin, removePin } from './operations/retention/pin.ts';
 export {
   DELTA_RETENTIONS,

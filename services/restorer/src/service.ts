@@ -29,7 +29,7 @@ import { runMergeTask } from './merge-task.ts';
 import { ProgressMemory } from './progress-memory.ts';
 import { createProofMetrics, type ProofMetrics } from './proof-metrics.ts';
 import { ReadSessions } from './reads/read-sessions.ts';
-import { createReadsApi, createUndeleteApi } from './reads/reads-api.ts';
+import { createReadsApi, createRollbackApi, createUndeleteApi } from './reads/reads-api.ts';
 import { findUnreportedRestore, runRestoreTask, type RestoreSource } from './restore-task.ts';
 import { scheduledRehearsal } from './scheduled-rehearsal.ts';
 import type { RestorerSettings } from './settings.ts';
@@ -125,7 +125,9 @@ function readsApi(
   { undeleteAuthDir: credentials }: RestorerSettings,
 ): ApiEndpoint[] {
   const writing =
-    credentials === undefined && !secrets.isEnabled ? [] : [createUndeleteApi(reads, { credentials, ops, logger })];
+    credentials === undefined && !secrets.isEnabled
+      ? []
+      : [createUndeleteApi, createRollbackApi].map((create) => create(reads, { credentials, ops, logger }));
   return [...createReadsApi(reads), ...writing];
 }
 

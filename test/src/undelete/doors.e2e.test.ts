@@ -1,6 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { summarizePlan, type UndeleteResult } from '@etcd-ops/actions';
+import { summarizePlan, type RollbackResult, type UndeleteResult } from '@etcd-ops/actions';
+import { LocalStore, readRetentionRecords } from '@etcd-ops/core';
 import { undescribedPaths } from '@etcd-ops/docs';
 import { EtcdKeys } from '@etcd-ops/etcd-client';
 import type { TreePage, UndeleteLine, UndeleteSummary } from '@etcd-ops/http-api';
@@ -18,6 +19,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startUi, type RunningUi } from '../console/start-ui.ts';
 import { CHINESE, expectFailure, runCli, type CliResult } from '../failures/run-cli.ts';
 import { startService } from '../fleet/run-services.ts';
+import { undoArguments } from '../rollback/run-rollback.ts';
 import { startEtcdOps } from '../run-etcd-ops.ts';
 
 const PATIENCE = { timeoutMs: 180_000 };
@@ -323,5 +325,56 @@ describe('undelete through every door', skipFor(reason), () => {
     expect(await other.etcdctl('get', '/app/a')).toBe('');
     await succeed([...undelete, '--allow-other-cluster']);
     expect(await other.etcdctl('get', '--print-value-only', '/app/a')).toBe('old\n');
+  });
+
+  describe('rollback', () => {
+    const valuesOf = async (prefix: string): Promise<Record<string, string>> => {
+      const values: Record<string, string> = {};
+      for await (const page of keys.scan(Buffer.from(prefix))) {
+        for (const { key, value } of page) values[String(key)] = String(value);
+      }
+      return values;
+    };
+
+    test('plans the same by command and over NATS, refuses a present without a backup, and is undone', async () => {
+      const revision = await write(
+        ['/tenant/a', '{"size":1}'],
+        ['/tenant/gone', 'old'],
+        ['/tenant/secrets/db', 'old password'],
+      );
+      const then = await valuesOf('/tenant/');
+      await backUp();
+      await write(
+        ['/tenant/a', '{"size":2}'],
+        ['/tenant/gone'],
+        ['/tenant/new', 'new'],
+        ['/tenant/secrets/db', 'new password'],
+      );
+      const now = await valuesOf('/tenant/');
+      const args = ['rollback', '--prefix', '/tenant/', '--revision', String(revision), '-o', 'json'];
+      const [local, remote] = await Promise.all(
+        [doors.command, doors.nats].map((door) => succeed([...args, ...door, '--plan'])),
+      );
+      expect(JSON.parse(remote!)).toEqual(JSON.parse(local!));
+      expect((JSON.parse(local!) as RollbackResult).changes).toEqual([
+        { key: '/tenant/a', action: 'revert', diff: ['  {', '-   "size": 2', '+   "size": 1', '  }'] },
+        { key: '/tenant/gone', action: 'create' },
+        { key: '/tenant/new', action: 'delete' },
+        { key: '/tenant/secrets/db', action: 'revert' },
+      ]);
+
+      const refused = await run([...args, ...doors.nats, '--yes', '--wait', '0s', '-o', 'table']);
+      expectFailure(refused, { code: 'ROLLBACK_INCOMPLETE', exitCode: 8, says: /could not be undone/ });
+      expect(await valuesOf('/tenant/')).toEqual(now);
+
+      await backUp();
+      const result = JSON.parse(await succeed([...args, ...doors.nats, '--yes'])) as RollbackResult;
+      expect(undescribedPaths('rollback', result)).toEqual([]);
+      expect(await valuesOf('/tenant/')).toEqual(then);
+      const { pins } = await readRetentionRecords(new LocalStore(scratch.file('store')), 'prod');
+      expect(pins.map(({ record }) => record)).toMatchObject([{ id: result.undo!.pin, revision: revision + 1 }]);
+      await succeed(['rollback', ...undoArguments(result), '--yes', '--no-pin']);
+      expect(await valuesOf('/tenant/')).toEqual(now);
+    });
   });
 });

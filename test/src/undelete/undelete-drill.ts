@@ -5,8 +5,10 @@ import { LocalStore, readInventory } from '@etcd-ops/core';
 import { EtcdKeys } from '@etcd-ops/etcd-client';
 import { eventually, Random, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { runCli } from '../failures/run-cli.ts';
+import type { RunRollback } from '../rollback/run-rollback.ts';
 import { startEtcdOps } from '../run-etcd-ops.ts';
 import { causeAccident, LOCK_TTL_SECONDS, type Accident, type AccidentWorld, type Stored } from './accidents.ts';
+import { rollbackRound, type RollbackStory } from './rollback-round.ts';
 
 const PATIENCE = { timeoutMs: 180_000 };
 /** Removals further apart than this are two deletions. */
@@ -16,6 +18,8 @@ export interface DrillOptions {
   seed: number;
   /** For each batch, the number of accidents that happen at the same time: 1 is a quiet cluster. */
   batches: readonly number[];
+  /** Afterwards, the keys of the first rounds are changed again and rolled back, all at the same time. */
+  rollbacks: readonly RollbackStory[];
   etcdVersion?: string;
 }
 
@@ -26,8 +30,8 @@ export interface DrillReport {
   findings: string[];
 }
 
-/** Causes seeded accidents in an etcd that a daemon backs up, undeletes them with the command, and compares the keys with a model. */
-export async function runUndeleteDrill({ seed, batches, etcdVersion }: DrillOptions): Promise<DrillReport> {
+/** Causes seeded accidents in an etcd that a daemon backs up, undeletes them with the command, and compares the keys with a model. Then the same for rollback. */
+export async function runUndeleteDrill({ seed, batches, rollbacks, etcdVersion }: DrillOptions): Promise<DrillReport> {
   await using scratch = tempDir();
   await using etcd = await startEtcd(etcdVersion === undefined ? {} : { version: etcdVersion });
   using keys = new EtcdKeys({ endpoints: etcd.endpoints });
@@ -114,6 +118,17 @@ export async function runUndeleteDrill({ seed, batches, etcdVersion }: DrillOpti
     }
     for (const [index, { round }] of rounds.entries()) await undelete(`/r${round}/`, accidents[index]!);
   }
+  const run: RunRollback = (args, options) =>
+    runCli(['rollback', ...args, '--cache-dir', scratch.file('cache'), '--yes', '-o', 'json'], {
+      ...PATIENCE,
+      ...options,
+    });
+  const findings = await Promise.all(
+    rollbacks.map((story, index) =>
+      rollbackRound(`/r${index + 1}/`, story, new Random(random.integer(0, 2 ** 31)), { keys, stateBelow, place, run }),
+    ),
+  );
+  report.findings.push(...findings.flat());
   return report;
 }
 

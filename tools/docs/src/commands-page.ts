@@ -70,6 +70,7 @@ const GUIDES: Readonly<Record<string, string>> = {
   restore: 'operations/restore.md',
   ensure: 'operations/restore.md#before-etcd-starts-ensure',
   undelete: 'UNDELETE.md',
+  rollback: 'operations/rollback.md',
   mirror: 'operations/mirror.md',
   recover: 'operations/maintenance.md',
   v2: 'operations/maintenance.md#keys-of-the-old-v2-api-v2',

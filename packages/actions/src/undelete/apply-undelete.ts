@@ -1,8 +1,9 @@
 import { EtcdOpsError, keyText, loadUndelete, type UndeleteOptions } from '@etcd-ops/core';
 import type { UndeletePlan } from './undelete-plan.ts';
 import { isRecreatedByControllers, readBack } from './read-back.ts';
+import type { IncompleteCode } from './shortfall.ts';
 import type { TargetCluster } from './target-cluster.ts';
-import { LEASE_UNKNOWN_TTL_SECONDS } from './undelete-request.ts';
+import { LEASE_UNKNOWN_TTL_SECONDS, type UndeleteRequest } from './undelete-request.ts';
 import type { OnUndeleteProgress, UndeleteResult } from './undelete-result.ts';
 
 export interface ApplyContext {
@@ -23,16 +24,10 @@ export async function applyUndelete(
   assertWritable(plan);
   const { request, past, steps } = plan;
   const { store } = cluster;
-  const total = { keysTotal: steps.length, bytesTotal: steps.reduce((sum, { value }) => sum + value.length, 0) };
-  let bytesDone = 0;
-  const onWritten = (keysDone: number, bytes: number): void =>
-    onProgress?.({ phase: 'write', keysDone, bytesDone: (bytesDone += bytes), ...total });
-  onWritten(0, 0);
-  const ttlOf = (lease: bigint): number =>
-    past.leaseTtls.get(lease) ?? request.leaseUnknownTtlSeconds ?? LEASE_UNKNOWN_TTL_SECONDS;
+  const onWritten = writeProgress(steps, onProgress);
   const { reserveNodePorts, writeSteps } = await loadUndelete();
   await reserveNodePorts(steps, { store, registryPrefixes: past.registryPrefixes, encryption });
-  const report = await writeSteps(steps, { store, ttlOf, signal, onProgress: onWritten });
+  const report = await writeSteps(steps, { store, ttlOf: ttlsOf(request, past), signal, onProgress: onWritten });
   onProgress?.({ phase: 'read-back' });
   const skipped = new Set(report.changedMeanwhile);
   const written = steps.filter(({ key }) => !skipped.has(key));
@@ -46,8 +41,31 @@ export async function applyUndelete(
   };
 }
 
-/** @throws EtcdOpsError UNDELETE_INCOMPLETE for a namespace that is still being deleted; ETCD_WRONG_CLUSTER. */
-export function assertWritable({ request, result }: Pick<UndeletePlan, 'request' | 'result'>): void {
+/** Reports that nothing is written yet, and returns the callback for the writer. */
+export function writeProgress(
+  steps: readonly { value: Buffer | undefined }[],
+  onProgress: OnUndeleteProgress | undefined,
+): (keysDone: number, bytes: number) => void {
+  const total = {
+    keysTotal: steps.length,
+    bytesTotal: steps.reduce((sum, { value }) => sum + (value?.length ?? 0), 0),
+  };
+  let bytesDone = 0;
+  const onWritten = (keysDone: number, bytes: number): void =>
+    onProgress?.({ phase: 'write', keysDone, bytesDone: (bytesDone += bytes), ...total });
+  onWritten(0, 0);
+  return onWritten;
+}
+
+export function ttlsOf(request: UndeleteRequest, past: UndeletePlan['past']): (lease: bigint) => number {
+  return (lease) => past.leaseTtls.get(lease) ?? request.leaseUnknownTtlSeconds ?? LEASE_UNKNOWN_TTL_SECONDS;
+}
+
+/** @throws EtcdOpsError `code` for a namespace that is still being deleted; ETCD_WRONG_CLUSTER. */
+export function assertWritable(
+  { request, result }: { request: UndeleteRequest; result: Pick<UndeleteResult, 'terminating' | 'otherCluster'> },
+  code: IncompleteCode = 'UNDELETE_INCOMPLETE',
+): void {
   const { terminating, otherCluster } = result;
   if (otherCluster !== undefined && request.allowOtherCluster !== true) {
     throw new EtcdOpsError('ETCD_WRONG_CLUSTER', {
@@ -61,7 +79,7 @@ export function assertWritable({ request, result }: Pick<UndeletePlan, 'request'
     });
   }
   if (terminating === undefined) return;
-  throw new EtcdOpsError('UNDELETE_INCOMPLETE', {
+  throw new EtcdOpsError(code, {
     message: `The namespace ${terminating.join(', ')} is still being deleted; nothing was written`,
     remedy: `See what blocks it with \`kubectl get namespace ${terminating.join(' ')} -o yaml\` (finalizers), or wait longer with --wait.`,
     facts: {

@@ -5,7 +5,7 @@ import type { OnUndeleteProgress, UndeleteResult } from './undelete-result.ts';
 const NAMESPACE_PERIOD_MS = 2_000;
 
 /** Plans again until terminating namespaces are gone, because they would delete what is written. Returns the last plan after `waitMs`. */
-export async function withoutTerminating<Plan extends { result: UndeleteResult }>(
+export async function withoutTerminating<Plan extends { result: Pick<UndeleteResult, 'terminating'> }>(
   planNow: () => Promise<Plan>,
   { waitMs, signal, onProgress }: { waitMs: number; signal: AbortSignal; onProgress: OnUndeleteProgress },
 ): Promise<Plan> {

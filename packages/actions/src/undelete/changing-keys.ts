@@ -6,11 +6,13 @@ const OBSERVED_MS = 1_000;
 /** A key that was written this often since the moment has a writer that goes on. */
 const HEARTBEAT_WRITES = 3;
 
+export type GuardedKey = Pick<UndeleteStep, 'key' | 'expectedModRevision'>;
+
 /** Returns the steps whose keys change while they are observed: to revert them would be in vain. */
-export async function keysThatChange(
-  steps: readonly UndeleteStep[],
+export async function keysThatChange<Step extends GuardedKey>(
+  steps: readonly Step[],
   { store, signal }: { store: TargetStore; signal: AbortSignal | undefined },
-): Promise<UndeleteStep[]> {
+): Promise<Step[]> {
   if (steps.length === 0) return [];
   await systemClock.sleep(OBSERVED_MS, signal);
   const live = await store.read(steps.map(({ key }) => key));
@@ -20,7 +22,7 @@ export async function keysThatChange(
 }
 
 /** Tells a slow heartbeat from a single edit, by the cluster's history. */
-export async function keepsChanging(step: UndeleteStep, since: number, { keys }: TargetCluster): Promise<boolean> {
+export async function keepsChanging(step: GuardedKey, since: number, { keys }: TargetCluster): Promise<boolean> {
   let revision = step.expectedModRevision;
   try {
     for (let writes = 1; writes < HEARTBEAT_WRITES; writes++) {

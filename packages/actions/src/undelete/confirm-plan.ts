@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { EtcdOpsError, keyText } from '@etcd-ops/core';
-import { keepsChanging } from './changing-keys.ts';
+import { keepsChanging, type GuardedKey } from './changing-keys.ts';
+import type { IncompleteCode } from './shortfall.ts';
 import type { UndeletePlan } from './undelete-plan.ts';
 import type { TargetCluster } from './target-cluster.ts';
 
@@ -20,7 +21,30 @@ export function confirmationOf(
     hash.update(`${lease} ${key.length} ${value.length} `).update(key).update(value);
   }
   for (const { action, key } of steps) if (action === 'create') hash.update(`create ${key.length} `).update(key);
-  return hash.digest('hex').slice(0, HASH_DIGITS) + liveRevision.toString(16).padStart(REVISION_DIGITS, '0');
+  return confirmationFrom(hash.digest('hex'), liveRevision);
+}
+
+export function confirmationFrom(digest: string, liveRevision: number): string {
+  return digest.slice(0, HASH_DIGITS) + liveRevision.toString(16).padStart(REVISION_DIGITS, '0');
+}
+
+/**
+ * Returns the steps of a plan made just now whose keys were written since a client saw the plan, and keep changing.
+ * @throws EtcdOpsError `code` when the plan differs in any other way.
+ */
+export async function heartbeatsSince<Step extends GuardedKey>(
+  plan: { steps: readonly Step[]; confirmation: string; result: { revision: number } },
+  confirmation: string,
+  cluster: TargetCluster,
+  code: IncompleteCode = 'UNDELETE_INCOMPLETE',
+): Promise<Step[]> {
+  if (plan.confirmation.slice(0, HASH_DIGITS) !== confirmation.slice(0, HASH_DIGITS)) throw planOutdated(code);
+  const seen = Number.parseInt(confirmation.slice(HASH_DIGITS), 16);
+  const changed = plan.steps.filter(({ expectedModRevision }) => expectedModRevision > seen);
+  for (const step of changed) {
+    if (!(await keepsChanging(step, plan.result.revision, cluster))) throw planOutdated(code);
+  }
+  return changed;
 }
 
 /**
@@ -32,26 +56,21 @@ export async function confirmedPlan(
   confirmation: string,
   cluster: TargetCluster,
 ): Promise<UndeletePlan> {
-  if (plan.confirmation.slice(0, HASH_DIGITS) !== confirmation.slice(0, HASH_DIGITS)) throw planOutdated();
-  const seen = Number.parseInt(confirmation.slice(HASH_DIGITS), 16);
-  const changed = plan.steps.filter(({ expectedModRevision }) => expectedModRevision > seen);
-  for (const step of changed) {
-    if (!(await keepsChanging(step, plan.result.revision, cluster))) throw planOutdated();
-  }
-  const skipped = new Set(changed.map(({ key }) => keyText(key)));
+  const changed = new Set(await heartbeatsSince(plan, confirmation, cluster));
+  const skipped = new Set([...changed].map(({ key }) => keyText(key)));
   const { returns, leftOut } = plan.result;
   const busy = returns
     .filter(({ key }) => skipped.has(key))
     .map(({ key, kind, namespace, name }) => ({ key, kind, namespace, name, reason: 'busy' }));
   return {
     ...plan,
-    steps: plan.steps.filter(({ expectedModRevision }) => expectedModRevision <= seen),
+    steps: plan.steps.filter((step) => !changed.has(step)),
     result: { ...plan.result, returns: returns.filter(({ key }) => !skipped.has(key)), leftOut: [...leftOut, ...busy] },
   };
 }
 
-export function planOutdated(): EtcdOpsError {
-  return new EtcdOpsError('UNDELETE_INCOMPLETE', {
+export function planOutdated(code: IncompleteCode = 'UNDELETE_INCOMPLETE'): EtcdOpsError {
+  return new EtcdOpsError(code, {
     message: 'The cluster has changed since the plan was made; nothing was written',
     remedy: 'Ask for the plan again, and confirm that one.',
     facts: { messageZh: '制定计划后集群已发生变化；未写入任何内容', remedyZh: '请重新获取计划并确认。' },

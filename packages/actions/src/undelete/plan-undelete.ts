@@ -6,6 +6,7 @@ import {
   type ObjectLocation,
   type TargetStore,
   type UndeleteOptions,
+  type UndeletePlan as CorePlan,
 } from '@etcd-ops/core';
 import { keysThatChange } from './changing-keys.ts';
 import { confirmationOf } from './confirm-plan.ts';
@@ -41,27 +42,40 @@ export async function planUndelete(
   const steps = plan.steps.filter((step) => !busy.has(step));
   const leftOut = [
     ...plan.leftOut,
-    ...[...busy].map(({ key, object }) => ({ key, object, reason: 'busy', detail: undefined })),
+    ...[...busy].map(({ key, object }) => ({ key, object, reason: 'busy' as const, detail: undefined })),
   ];
   const notFound = await namesNotFound(request, past, store);
-  const claims = plan.claims.map(({ key, volume, data }) => ({
-    key: keyText(key),
-    ...(volume === undefined ? {} : { volume }),
-    data,
-  }));
-  const isOther = head !== undefined && past.clusterIds.length > 0 && !past.clusterIds.includes(head.clusterId);
   const isTtlGuessed = (lease: bigint): boolean =>
     lease !== 0n && !past.leaseTtls.has(lease) && request.leaseUnknownTtlSeconds === undefined;
   const result: UndeleteResult = {
     ...describePast(past),
-    ...(isOther ? { otherCluster: { backups: past.clusterIds[0]!, live: head.clusterId } } : {}),
-    ...(plan.terminatingNamespaces.length === 0 ? {} : { terminating: plan.terminatingNamespaces }),
     returns: steps.map((step) => ({
       ...describeKey(step),
       action: step.action,
       orphaned: step.isOrphaned,
       ...(isTtlGuessed(step.lease) ? { guessedTtlSeconds: LEASE_UNKNOWN_TTL_SECONDS } : {}),
     })),
+    ...describeGuards({ ...plan, leftOut }, { past, head, notFound }),
+  };
+  return { request, past, steps, result, confirmation: confirmationOf({ request, past, steps }, head?.revision ?? 0) };
+}
+
+type GuardFields = 'otherCluster' | 'terminating' | 'present' | 'leftOut' | 'claims' | 'notFound';
+
+/** Returns the fields of a result that say what is not written, and why. */
+export function describeGuards(
+  { leftOut, ...plan }: Omit<CorePlan, 'steps'>,
+  { past, head, notFound }: { past: Past; head: { clusterId: string } | undefined; notFound: string[] },
+): Pick<UndeleteResult, GuardFields> {
+  const claims = plan.claims.map(({ key, volume, data }) => ({
+    key: keyText(key),
+    ...(volume === undefined ? {} : { volume }),
+    data,
+  }));
+  const isOther = head !== undefined && past.clusterIds.length > 0 && !past.clusterIds.includes(head.clusterId);
+  return {
+    ...(isOther ? { otherCluster: { backups: past.clusterIds[0]!, live: head.clusterId } } : {}),
+    ...(plan.terminatingNamespaces.length === 0 ? {} : { terminating: plan.terminatingNamespaces }),
     present: plan.present.length,
     leftOut: leftOut.map(({ reason, detail, ...one }) => ({
       ...describeKey(one),
@@ -71,7 +85,6 @@ export async function planUndelete(
     ...(claims.length === 0 ? {} : { claims }),
     ...(notFound.length === 0 ? {} : { notFound }),
   };
-  return { request, past, steps, result, confirmation: confirmationOf({ request, past, steps }, head?.revision ?? 0) };
 }
 
 export function describeKey({ key, object }: { key: Buffer; object: ObjectLocation | undefined }) {
@@ -79,7 +92,7 @@ export function describeKey({ key, object }: { key: Buffer; object: ObjectLocati
 }
 
 /** Returns the keys, objects and namespaces that the request names, and that neither the past nor the cluster has. */
-async function namesNotFound(request: UndeleteRequest, past: Past, store: TargetStore): Promise<string[]> {
+export async function namesNotFound(request: UndeleteRequest, past: Past, store: TargetStore): Promise<string[]> {
   if (request.keys !== undefined) {
     const found = new Set(past.keys.map(({ key }) => key.toString('latin1')));
     const absent = [...new Set(request.keys)].map(keyBytes).filter((key) => !found.has(key.toString('latin1')));

@@ -13,12 +13,14 @@ interface ReadBackContext {
   past: Past;
   encryption: UndeleteOptions['encryption'];
   signal: AbortSignal | undefined;
+  /** Whether another writer has changed the content of an object again. Default: never. */
+  isOverwritten?: (step: UndeleteStep, today: Buffer) => boolean;
 }
 
 /** Reads the written keys again, after the controllers have had time for the objects among them. */
 export async function readBack(
   steps: readonly UndeleteStep[],
-  { cluster, past, encryption, signal }: ReadBackContext,
+  { cluster, past, encryption, signal, isOverwritten = () => false }: ReadBackContext,
 ): Promise<Pick<UndeleteResult, 'verified' | 'vanished' | 'changedAgain'>> {
   const { readLifecycle } = await loadDeletions();
   // Controllers write to objects all the time; another uid means that ours was deleted. An encrypted value tells neither.
@@ -39,7 +41,9 @@ export async function readBack(
     for (const step of steps) {
       const value = live.get(step.key.toString('latin1'))?.value;
       if (value === undefined || (step.object !== undefined && isGoing(step, value))) gone.add(step);
-      else if (step.object === undefined && !value.equals(step.value)) changedAgain.push({ key: keyText(step.key) });
+      else if (step.object === undefined ? !value.equals(step.value) : isOverwritten(step, value)) {
+        changedAgain.push({ key: keyText(step.key) });
+      }
     }
     if (!hasObjects || Date.now() >= endsMs) break;
   }

@@ -89,19 +89,34 @@ export function assertHasKeys({ keys, moment }: Past): void {
   });
 }
 
-async function readNamedMoment(
-  request: UndeleteRequest,
-  { backups, memory, encryption, signal }: ReadPastContext,
-  opened: AsyncDisposableStack,
-): Promise<Past> {
-  const { collectPast, findRegistries } = await loadUndelete();
+async function readNamedMoment(request: UndeleteRequest, context: ReadPastContext): Promise<Past> {
+  const { backups, encryption } = context;
+  const { findRegistries } = await loadUndelete();
   const moment = await backups.open(request);
-  const { revision, timeline, observedMs } = moment.facts;
   const selected = await selectionOf(request, () => findRegistries(moment), {
     sources: { moments: [momentSource(() => Promise.resolve(moment))] },
     labels: { decrypt: decryptionOf(encryption) },
   });
-  const keys = await collectPast(moment, selected, { memory, encryption });
+  const selection = { ...selected, kinds: selected.by === 'objects' ? selected.kinds : undefined };
+  return await readSelected(request, { moment, selection }, context);
+}
+
+interface SelectedMoment {
+  moment: Moment;
+  selection: PastSelection & Pick<Past, 'kinds'>;
+  /** As `collectPast` takes it. */
+  keepsDeleting?: boolean;
+}
+
+/** Reads the selected keys of an open moment, and what the backups know of its time and leases. */
+export async function readSelected(
+  request: UndeleteRequest,
+  { moment, selection, keepsDeleting }: SelectedMoment,
+  { backups, memory, encryption, signal }: ReadPastContext,
+): Promise<Past> {
+  await using opened = new AsyncDisposableStack();
+  const { revision, timeline, observedMs } = moment.facts;
+  const keys = await (await loadUndelete()).collectPast(moment, selection, { memory, encryption, keepsDeleting });
   const repository = await backups.repository(false);
   const { BackupHistory: History } = await loadDeletions();
   const history =
@@ -114,8 +129,8 @@ async function readNamedMoment(
   return {
     moment,
     keys,
-    registryPrefixes: selected.registryPrefixes,
-    kinds: selected.by === 'objects' ? selected.kinds : undefined,
+    registryPrefixes: selection.registryPrefixes,
+    kinds: selection.kinds,
     time: (await history?.timeOf(revision)) ?? (observedMs ? { ms: observedMs, isClose: false } : undefined),
     deletions: undefined,
     leaseTtls,

@@ -1,5 +1,6 @@
 import { readPages, undeleteAnswerSchema, type Bus, type MomentDescription } from '@etcd-ops/bus';
 import { EtcdOpsError, keyBytes, loadKubernetes, REGISTRY_PREFIX } from '@etcd-ops/core';
+import type { z } from 'zod';
 import { describeKey } from './plan-undelete.ts';
 import type { UndeleteRequest } from './undelete-request.ts';
 import type { OnUndeleteProgress, UndeleteResult } from './undelete-result.ts';
@@ -25,33 +26,11 @@ export interface RemoteContext {
 
 /** Has a restorer plan a request, and with `write` apply it, with the restorer's own credential for etcd. */
 export async function undeleteOverNats(request: UndeleteRequest, context: RemoteContext): Promise<RemoteUndelete> {
-  const { bus, cluster, write, user, signal, onOpening, onProgress } = context;
-  const pages = readPages(
-    bus,
-    'undelete',
-    { cluster, ...request, write, user },
-    {
-      answer: undeleteAnswerSchema,
-      ...(signal === undefined ? {} : { signal }),
-      onProgress: (phase, bytesDone, bytesTotal, { keysDone, keysTotal }) => {
-        if (phase === 'await-backups' || phase === 'read-back') onProgress?.({ phase });
-        else if (keysDone === undefined || keysTotal === undefined) onOpening?.(phase, bytesDone, bytesTotal);
-        else onProgress?.({ phase: 'write', keysDone, keysTotal, bytesDone, bytesTotal });
-      },
-    },
-  );
-  const { read: _read, next: _next, progress: _progress, ...answer } = await joined(pages);
+  const answer = await askRestorer('undelete', request, undeleteAnswerSchema, context);
   const { moment, plan: confirmation, present = 0, returns, leftOut, changedMeanwhile, ...rest } = answer;
-  if (moment === undefined || confirmation === undefined) {
-    throw new EtcdOpsError('BUS_MESSAGE_INVALID', { message: 'The answer has no plan' });
-  }
-  const { locateIn } = await loadKubernetes();
   // Restorers of 0.2 use the prefixes of the request, and do not name them.
   const registryPrefixes = rest.registryPrefixes ?? request.registryPrefix ?? [REGISTRY_PREFIX];
-  const described = <Entry extends { key: string }>(entry: Entry) => {
-    const key = keyBytes(entry.key);
-    return { ...describeKey({ key, object: locateIn(key.toString('latin1'), registryPrefixes) }), ...entry };
-  };
+  const described = await keyDescriber(registryPrefixes);
   const result: UndeleteResult = {
     revision: moment.revision,
     timeline: moment.timeline,
@@ -60,9 +39,50 @@ export async function undeleteOverNats(request: UndeleteRequest, context: Remote
     returns: returns.map((entry) => ({ ...described(entry), orphaned: entry.orphaned ?? false })),
     present,
     leftOut: leftOut.map(described),
-    ...(write === undefined ? {} : { changedMeanwhile: changedMeanwhile.map(({ key }) => key) }),
+    ...(context.write === undefined ? {} : { changedMeanwhile: changedMeanwhile.map(({ key }) => key) }),
   };
   return { moment, result, confirmation };
+}
+
+type PlanPage = Pick<z.infer<typeof undeleteAnswerSchema>, 'moment' | 'plan' | 'next' | 'progress'> & { read: string };
+
+/** Sends a request that is answered with a plan, and returns the fields of all its pages. */
+export async function askRestorer<Page extends PlanPage>(
+  endpoint: 'undelete' | 'rollback',
+  request: object,
+  schema: z.ZodType<Page>,
+  context: RemoteContext,
+) {
+  const { bus, cluster, write, user, signal, onOpening, onProgress } = context;
+  const pages = readPages(
+    bus,
+    endpoint,
+    { cluster, ...request, write, user },
+    {
+      answer: schema,
+      ...(signal === undefined ? {} : { signal }),
+      onProgress: (phase, bytesDone, bytesTotal, { keysDone, keysTotal }) => {
+        if (phase === 'pinned' || phase === 'await-deletions') return;
+        if (phase === 'await-backups' || phase === 'read-back') onProgress?.({ phase });
+        else if (keysDone === undefined || keysTotal === undefined) onOpening?.(phase, bytesDone, bytesTotal);
+        else onProgress?.({ phase: 'write', keysDone, keysTotal, bytesDone, bytesTotal });
+      },
+    },
+  );
+  const { read: _read, next: _next, progress: _progress, moment, plan, ...answer } = await joined(pages);
+  if (moment === undefined || plan === undefined) {
+    throw new EtcdOpsError('BUS_MESSAGE_INVALID', { message: 'The answer has no plan' });
+  }
+  return { ...answer, moment, plan };
+}
+
+/** Returns a function that adds kind, namespace and name to an entry with the key of an object. */
+export async function keyDescriber(registryPrefixes: readonly string[]) {
+  const { locateIn } = await loadKubernetes();
+  return <Entry extends { key: string }>(entry: Entry) => {
+    const key = keyBytes(entry.key);
+    return { ...describeKey({ key, object: locateIn(key.toString('latin1'), registryPrefixes) }), ...entry };
+  };
 }
 
 /** Lists continue from page to page; every other field is on one of them. */

@@ -2,8 +2,20 @@ import { EtcdOpsError, isDataLost } from '@etcd-ops/core';
 import type { UndeleteResult } from './undelete-result.ts';
 
 /** Keys left out for these reasons are not missing: they exist, controllers recreate them, or the request said to leave them out. */
-const HARMLESS = new Set(['changed', 'generated', 'ephemeral', 'event', 'allocation', 'lease']);
+const HARMLESS = new Set([
+  'changed',
+  'generated',
+  'ephemeral',
+  'event',
+  'allocation',
+  'lease',
+  'infrastructure',
+  'protected',
+  'kept',
+]);
 const NAMED_MAX = 3;
+
+export type IncompleteCode = 'UNDELETE_INCOMPLETE' | 'ROLLBACK_INCOMPLETE';
 
 export function isHarmless({ reason }: { reason: string }): boolean {
   return HARMLESS.has(reason);
@@ -33,10 +45,13 @@ export function missingOf({
 
 /** Returns the failure with which a run ends if something that was asked for is not back. */
 export function shortfallOf(result: UndeleteResult): EtcdOpsError | undefined {
-  const missing = missingOf(result);
+  return incomplete(missingOf(result), 'UNDELETE_INCOMPLETE');
+}
+
+export function incomplete(missing: readonly string[], code: IncompleteCode): EtcdOpsError | undefined {
   if (missing.length === 0) return undefined;
   const more = missing.length > NAMED_MAX ? ` and ${missing.length - NAMED_MAX} more` : '';
-  return new EtcdOpsError('UNDELETE_INCOMPLETE', {
+  return new EtcdOpsError(code, {
     message: `Not as it was before: ${missing.slice(0, NAMED_MAX).join(', ')}${more}`,
     remedy:
       'The report says why for each. Remove the cause and run the same command again: it continues with what is missing.',

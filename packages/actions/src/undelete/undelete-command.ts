@@ -3,14 +3,14 @@ import type { UndeleteRequest } from './undelete-request.ts';
 
 type Words<Value> = (value: Value) => string[];
 
-const flag =
+export const flag =
   (name: string): Words<string | number> =>
   (value) => [name, String(value)];
-const list =
+export const list =
   (name: string): Words<readonly string[]> =>
   (values) =>
     values.length === 0 ? [] : [name, values.join(',')];
-const toggle =
+export const toggle =
   (name: string): Words<boolean> =>
   (isOn) =>
     isOn ? [name] : [];
@@ -18,9 +18,9 @@ const toggle =
 /** Writes a key that begins like a flag as bytes (`\x2d...`). */
 const asWord = (key: string): string => (key.startsWith('-') ? asHex(keyBytes(key)) : key);
 
-type WordsOfFields<Name extends keyof UndeleteRequest> = { [Field in Name]: Words<Required<UndeleteRequest>[Field]> };
+export type WordsOfFields<Request, Name extends keyof Request> = { [Field in Name]: Words<Required<Request>[Field]> };
 
-const SELECTION = {
+export const SELECTION = {
   keys: (keys) => keys.map(asWord),
   prefix: (prefix) => ['--prefix', asWord(prefix)],
   namespace: list('--namespace'),
@@ -28,10 +28,10 @@ const SELECTION = {
   objectName: list('--object-name'),
   selector: flag('--selector'),
   registryPrefix: (prefixes) => (prefixes.join() === REGISTRY_PREFIX ? [] : list('--registry-prefix')(prefixes)),
-} satisfies Partial<WordsOfFields<keyof UndeleteRequest>>;
+} satisfies Partial<WordsOfFields<UndeleteRequest, keyof UndeleteRequest>>;
 
 /** A field of the request that is in neither table fails to compile. */
-const CHOICES: WordsOfFields<Exclude<keyof UndeleteRequest, keyof typeof SELECTION>> = {
+export const CHOICES: WordsOfFields<UndeleteRequest, Exclude<keyof UndeleteRequest, keyof typeof SELECTION>> = {
   revision: flag('--revision'),
   time: flag('--time'),
   snapshot: flag('--snapshot'),
@@ -55,10 +55,12 @@ const CHOICES: WordsOfFields<Exclude<keyof UndeleteRequest, keyof typeof SELECTI
  * @param flags With which it reaches the backups.
  */
 export function undeleteCommand(request: UndeleteRequest, flags: readonly string[]): string[] {
-  const render = (table: object): string[] =>
-    Object.entries(table).flatMap(([field, words]: [string, Words<unknown>]) => {
-      const value = request[field as keyof UndeleteRequest];
-      return value === undefined ? [] : words(value);
-    });
-  return ['etcd-ops', 'undelete', ...render(SELECTION), ...flags, ...render(CHOICES)];
+  return ['etcd-ops', 'undelete', ...renderFields(request, SELECTION), ...flags, ...renderFields(request, CHOICES)];
+}
+
+export function renderFields(request: object, table: object): string[] {
+  return Object.entries(table).flatMap(([field, words]: [string, Words<unknown>]) => {
+    const value = (request as Record<string, unknown>)[field];
+    return value === undefined ? [] : words(value);
+  });
 }

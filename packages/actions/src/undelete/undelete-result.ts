@@ -1,7 +1,7 @@
 import { undeleteReportShape } from '@etcd-ops/bus';
 import { z } from 'zod';
 
-const objectShape = {
+export const objectShape = {
   kind: z.string().optional().describe('of a Kubernetes object'),
   namespace: z.string().optional(),
   name: z.string().optional(),

@@ -26,6 +26,7 @@ import { positionSchema } from './position.ts';
 import { progressSchema } from './progress.ts';
 import { readTolerantly, withUnknown } from './read-tolerantly.ts';
 import { restoreAnswerSchema } from './restore-api.ts';
+import { rollbackAnswerSchema } from './rollback-api.ts';
 import { settingsAnswerSchema } from './settings-api.ts';
 import { snapshotAnswerSchema } from './snapshot-api.ts';
 import { statusAnswerSchema } from './status-api.ts';
@@ -68,6 +69,7 @@ const SCHEMAS: Record<string, z.ZodType> = {
   position: positionSchema,
   progress: progressSchema,
   'restore-answer': restoreAnswerSchema,
+  'rollback-answer': rollbackAnswerSchema,
   'settings-answer': settingsAnswerSchema,
   'snapshot-answer': snapshotAnswerSchema,
   'status-answer': statusAnswerSchema,

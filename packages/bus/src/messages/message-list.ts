@@ -22,6 +22,7 @@ import { planAnswerSchema, planRequestSchema } from './plan-api.ts';
 import { positionSchema } from './position.ts';
 import { progressSchema } from './progress.ts';
 import { restoreAnswerSchema, restoreRequestSchema } from './restore-api.ts';
+import { rollbackAnswerSchema, rollbackRequestSchema } from './rollback-api.ts';
 import { settingsAnswerSchema, settingsRequestSchema } from './settings-api.ts';
 import { snapshotAnswerSchema, snapshotRequestSchema } from './snapshot-api.ts';
 import { statusAnswerSchema, statusRequestSchema } from './status-api.ts';
@@ -61,6 +62,8 @@ export const MESSAGES: readonly MessageDescription[] = [
   { title: '`etcdops.usage`, answer', schema: usageAnswerSchema },
   { title: '`etcdops.undelete`, request', schema: undeleteRequestSchema },
   { title: '`etcdops.undelete`, answer', schema: undeleteAnswerSchema },
+  { title: '`etcdops.rollback`, request', schema: rollbackRequestSchema },
+  { title: '`etcdops.rollback`, answer', schema: rollbackAnswerSchema },
   { title: '`etcdops.status`, request', schema: statusRequestSchema },
   { title: '`etcdops.status`, answer', schema: statusAnswerSchema },
   { title: '`etcdops.fleet`, request', schema: fleetRequestSchema },

@@ -24,6 +24,7 @@ import { planAnswerSchema, planRequestSchema } from './plan-api.ts';
 import { positionSchema } from './position.ts';
 import { progressSchema } from './progress.ts';
 import { restoreAnswerSchema, restoreRequestSchema } from './restore-api.ts';
+import { rollbackAnswerSchema, rollbackRequestSchema } from './rollback-api.ts';
 import { settingsAnswerSchema, settingsRequestSchema } from './settings-api.ts';
 import { snapshotAnswerSchema, snapshotRequestSchema } from './snapshot-api.ts';
 import { statusAnswerSchema, statusRequestSchema } from './status-api.ts';
@@ -72,6 +73,8 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   progress: { schema: progressSchema, hash: 'b6bb92d824b1c041' },
   'restore-answer': { schema: restoreAnswerSchema, hash: '271d8085698e28b4' },
   'restore-request': { schema: restoreRequestSchema, hash: 'cbe797e2a1bace49' },
+  'rollback-answer': { schema: rollbackAnswerSchema, hash: '06bb2eea4e46ed38' },
+  'rollback-request': { schema: rollbackRequestSchema, hash: '6ca7e04ab3e452d4' },
   'settings-answer': { schema: settingsAnswerSchema, hash: '3999f553e5119f85' },
   'settings-request': { schema: settingsRequestSchema, hash: 'ad17a222ba96a20b' },
   'snapshot-answer': { schema: snapshotAnswerSchema, hash: '87d23fd2dad9d89b' },

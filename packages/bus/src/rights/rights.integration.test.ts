@@ -62,6 +62,8 @@ const ACTS: Readonly<Record<string, readonly string[]>> = {
   'pub etcdops.pin': ['operator-ops', 'gateway'],
   // The only way from the console to a running cluster: the user `gateway` has none.
   'pub etcdops.undelete': ['operator-ops', 'gateway-writer'],
+  'pub etcdops.rollback': ['operator-ops', 'gateway-writer'],
+  'pub etcdops.done.rollback.prod': ['restorer-ops'],
   'pub etcdops.live': ['operator-ops', 'gateway-writer'],
   'sub etcdops.undelete': ['restorer-ops'],
   'sub etcdops.live': ['restorer-ops'],

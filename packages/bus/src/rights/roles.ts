@@ -54,7 +54,7 @@ const READS = ['get', 'history', 'diff', 'usage', 'page.>', 'view', 'view.>'].ma
 /** Orders that write neither to a cluster nor over existing data. */
 const BACKUP_ORDERS = ['restore', 'snapshot', 'verify', 'pin'].map(apiSubject);
 /** Requests that restorers carry out in a running cluster, with a credential that may write to it. */
-const LIVE_ORDERS = ['undelete', 'live'].map(apiSubject);
+const LIVE_ORDERS = ['undelete', 'rollback', 'live'].map(apiSubject);
 const ORDERS = [...BACKUP_ORDERS, ...LIVE_ORDERS];
 const FINDS_SERVICES = '$SRV.>';
 const PROGRESS = 'etcdops.progress.>';
@@ -167,6 +167,7 @@ export const ROLES: readonly Role[] = [
     publish: [
       'etcdops.task.restore.>',
       'etcdops.done.undelete.>',
+      'etcdops.done.rollback.>',
       ...READS_HISTORY,
       ...readsBucket(STATE_BUCKET),
       ...readsBucket(JOBS_BUCKET),

@@ -31,6 +31,7 @@ import { snapshotCommand } from './snapshot.ts';
 import { statusCommand } from './status.ts';
 import { uiCommand } from './ui.ts';
 import { uiUserCommand } from './ui-user.ts';
+import { rollbackCommand } from './rollback.ts';
 import { undeleteCommand } from './undelete.ts';
 import { unpinCommand } from './unpin.ts';
 import { upCommand } from './up.ts';
@@ -45,6 +46,7 @@ export const COMMANDS: readonly Command[] = [
   snapshotCommand,
   restoreCommand,
   undeleteCommand,
+  rollbackCommand,
   mirrorCommand,
   ensureCommand,
   recoverCommand,

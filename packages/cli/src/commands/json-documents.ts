@@ -11,6 +11,7 @@ import {
   spaceResultSchema,
   restorePlanSchema,
   restoreResultSchema,
+  rollbackResultSchema,
   undeleteResultSchema,
 } from '@etcd-ops/actions';
 import { demoSchema } from '@etcd-ops/demo';
@@ -96,6 +97,7 @@ export const JSON_DOCUMENTS: Readonly<Record<string, Readonly<Record<string, z.Z
   snapshot: { '`--once -o json`': snapshotSchema },
   status: { [OUTPUT]: statusSchema },
   unpin: { [OUTPUT]: unpinSchema },
+  rollback: { [OUTPUT]: rollbackResultSchema },
   undelete: { [OUTPUT]: undeleteResultSchema },
   usage: { [OUTPUT]: usageSchema },
   v2: { '`v2 export -o json`': v2ExportedSchema, '`v2 migrate -o json`': v2MigratedSchema },

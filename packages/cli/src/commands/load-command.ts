@@ -34,6 +34,7 @@ const LOADERS: Readonly<Record<string, () => Promise<Command>>> = {
   status: async () => (await import('./status.ts')).statusCommand,
   ui: async () => (await import('./ui.ts')).uiCommand,
   'ui-user': async () => (await import('./ui-user.ts')).uiUserCommand,
+  rollback: async () => (await import('./rollback.ts')).rollbackCommand,
   undelete: async () => (await import('./undelete.ts')).undeleteCommand,
   unpin: async () => (await import('./unpin.ts')).unpinCommand,
   up: async () => (await import('./up.ts')).upCommand,

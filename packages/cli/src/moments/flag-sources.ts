@@ -35,7 +35,11 @@ export function historyOfFlags(options: Place, { opened, signal }: SourcesContex
 
 /** The newest moment of the repository or file of the flags, whichever moment they name. */
 export function newestOfFlags(options: SourceOptions, { opened, signal }: SourcesContext): KeySource {
-  const others = Object.entries(options).filter(([name]) => !/^(?:revision|time|snapshot|beforeDelete\w*)$/.test(name));
-  const newest = { ...Object.fromEntries(others), allowOlder: true } as SourceOptions;
+  const newest = { ...withoutMoment(options), allowOlder: true };
   return momentSource(async () => opened.use(await openSource(newest, signal)));
+}
+
+export function withoutMoment(options: SourceOptions): SourceOptions {
+  const others = Object.entries(options).filter(([name]) => !/^(?:revision|time|snapshot|beforeDelete\w*)$/.test(name));
+  return Object.fromEntries(others) as unknown as SourceOptions;
 }

@@ -70,6 +70,8 @@ export interface Flag<Value = unknown> extends FlagSpec {
   parse(text: string): Value;
   /** Of a time: returns it with the zone that it was read in. */
   readonly readTime?: (text: string) => TypedTime;
+  /** The option that also gets the value as it was typed. */
+  readonly textOption?: string;
 }
 
 type Defaulted<Value> = FlagSpec & { readonly default: Value };

@@ -58,6 +58,7 @@ export function resolveOptions({ flags, ...sources }: OptionSources): ResolvedOp
       // Repeated lists are joined; for any other flag the last value counts.
       const value = named.flag.kind === 'list' ? values.flat() : values.at(-1);
       if (value !== undefined) options[named.key] = value;
+      if (named.flag.textOption !== undefined) options[named.flag.textOption] = source.texts.at(-1);
       const time = named.flag.readTime?.(source.texts.at(-1)!);
       if (time === undefined) continue;
       // A time that counts from now differs with each reading: the one that is shown must be the one that is used.

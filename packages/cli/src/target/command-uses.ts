@@ -217,6 +217,7 @@ export const COMMAND_USES: Readonly<Record<string, (options: Options, words: rea
     }),
   }),
   restore,
+  rollback: undelete,
   snapshot: () => ({ repository: 'creates', etcd: 'of-backups', writes: 'repository', logs: true }),
   status: () => ({ repository: 'finds', fleet: 'shows' }),
   ui,

@@ -60,7 +60,7 @@ export async function resolveTarget(command: Command, given: GivenCall, host: Ta
   const target = describeTarget(options, uses);
   if (target !== undefined && !isForPrograms(options) && (uses.logs !== true || host.isTerminal)) host.tell(target);
   if (uses.etcd === undefined) return { options, [Symbol.asyncDispose]: async () => undefined };
-  return await withPasswordFile(options, { isWriter: isPerson && command.name === 'undelete' });
+  return await withPasswordFile(options, { isWriter: isPerson && ['undelete', 'rollback'].includes(command.name) });
 }
 
 function tellIdleFlags({ idle = [] }: Uses, { used }: GivenCall, { tell }: Host): void {

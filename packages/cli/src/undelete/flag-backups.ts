@@ -1,6 +1,7 @@
 import { fileAsRepository, type BackupRepository, type UndeleteBackups } from '@etcd-ops/actions';
 import { namesFile, openDatabaseFile } from '../moments/database-file.ts';
 import { readLayout } from '../layouts/read-layout.ts';
+import { withoutMoment } from '../moments/flag-sources.ts';
 import { openRepository } from '../moments/open-repository.ts';
 import { openSource, type SourceOptions } from '../moments/open-source.ts';
 import { identitiesOf } from '../options/packing-options.ts';
@@ -28,8 +29,10 @@ export function backupsOfFlags(
     };
   };
   return {
-    open: async ({ revision, timeline }) =>
-      opened.use(await openSource({ ...source, ...(revision && { revision }), ...(timeline && { timeline }) }, signal)),
+    open: async ({ revision, timeline }) => {
+      const point = revision === undefined ? source : { ...withoutMoment(options), revision };
+      return opened.use(await openSource({ ...point, ...(timeline && { timeline }) }, signal));
+    },
     repository: async (isForSearch) => {
       const layout = namesFile(options) || imitated !== undefined ? undefined : await readLayout(options, signal);
       if (layout === undefined || layout.foreign !== undefined) {

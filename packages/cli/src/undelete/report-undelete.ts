@@ -29,7 +29,7 @@ const RISKS: Readonly<Record<string, string>> = {
 
 type LeftOut = UndeleteResult['leftOut'][number];
 
-interface Report extends ReportStyle {
+export interface Report extends ReportStyle {
   texts: UndeleteTexts;
   /** `deployments/web` */
   nameOf: (key: string) => string;
@@ -37,7 +37,7 @@ interface Report extends ReportStyle {
   fullNameOf: (key: string) => string;
 }
 
-async function reportOf(about: PastDescription, style: ReportStyle): Promise<Report> {
+export async function reportOf(about: PastDescription, style: ReportStyle): Promise<Report> {
   const nameOf = await namerOf(about);
   const { locateIn } = await loadKubernetes();
   const fullNameOf = (key: string): string => {
@@ -76,7 +76,7 @@ function deletionLines(deletion: ReportedDeletion, report: Report): string[] {
   ];
 }
 
-function when(
+export function when(
   { time, before, isAfterBackups }: Pick<ReportedDeletion, 'time' | 'before' | 'isAfterBackups'>,
   report: Report,
 ): string {
@@ -89,38 +89,22 @@ function when(
 export async function renderPlan(result: UndeleteResult, style: ReportStyle): Promise<string> {
   const report = await reportOf(result, style);
   const { texts } = report;
-  const { returns, present, leftOut, otherCluster, terminating, notFound } = result;
-  const warnings = [
-    ...(otherCluster === undefined ? [] : [texts.otherCluster(otherCluster.backups, otherCluster.live)]),
-    ...(terminating === undefined ? [] : [texts.terminating(terminating.join(', '))]),
-    ...(notFound === undefined ? [] : [texts.notFound(notFound.join(', '))]),
-  ];
+  const { returns, present, leftOut } = result;
   return paragraphs([
     [await renderMoment(result, style)],
-    warnings,
+    warningLines(result, report),
     stepLines(returns, report),
     guessedTtlLines(returns, report),
-    harmlessLines(leftOut.filter(isHarmless), report),
-    missingLines(
-      leftOut.filter((one) => !isHarmless(one)),
-      report,
-    ),
-    await hintLines(leftOut, texts),
-    claimLines(result, report),
+    ...(await guardParagraphs(result, report)),
     [texts.total(returns.length, present, leftOut.length)],
   ]);
 }
 
 export async function renderOutcome(result: UndeleteResult, style: ReportStyle): Promise<string> {
   const report = await reportOf(result, style);
-  const { texts, fullNameOf } = report;
-  const { written = 0, verified, changedMeanwhile = [], changedAgain = [], vanished = [], leftOut } = result;
-  const rows = [
-    ...leftOut.filter(({ reason }) => reason === 'busy').map(({ key }) => [fullNameOf(key), texts.because.busy]),
-    ...changedMeanwhile.map((key) => [fullNameOf(key), texts.changedMeanwhile]),
-    ...changedAgain.map(({ key }) => [fullNameOf(key), texts.changedAgain]),
-    ...vanished.map(({ key, reason, detail }) => [fullNameOf(key), withDetail(texts.vanished[reason], detail)]),
-  ];
+  const { texts } = report;
+  const { written = 0, verified, leftOut } = result;
+  const rows = failureRows(result, report);
   const changed = leftOut.filter(({ reason }) => reason === 'changed').length;
   return paragraphs([
     [verified === undefined ? texts.written(written) : texts.verified(written, verified)],
@@ -133,6 +117,42 @@ function guessedTtlLines(returns: UndeleteResult['returns'], { texts, fullNameOf
   const guessed = returns.filter(({ guessedTtlSeconds }) => guessedTtlSeconds !== undefined);
   const [first] = guessed;
   return first === undefined ? [] : [texts.guessedTtl(guessed.length, fullNameOf(first.key), first.guessedTtlSeconds!)];
+}
+
+/** The fields that the results of undelete and rollback share. */
+type Guards = Omit<UndeleteResult, 'returns'>;
+
+export function warningLines({ otherCluster, terminating, notFound }: Guards, { texts }: Report): string[] {
+  return [
+    ...(otherCluster === undefined ? [] : [texts.otherCluster(otherCluster.backups, otherCluster.live)]),
+    ...(terminating === undefined ? [] : [texts.terminating(terminating.join(', '))]),
+    ...(notFound === undefined ? [] : [texts.notFound(notFound.join(', '))]),
+  ];
+}
+
+/** Says what is left out and why, and what became of the data of claims. */
+export async function guardParagraphs(result: Guards, report: Report): Promise<string[][]> {
+  const [{ leftOut }, { texts }] = [result, report];
+  return [
+    harmlessLines(leftOut.filter(isHarmless), report),
+    missingLines(
+      leftOut.filter((one) => !isHarmless(one)),
+      report,
+    ),
+    await hintLines(leftOut, texts),
+    claimLines(result, report),
+  ];
+}
+
+/** Returns each key that other writers kept from being as planned, with the reason. */
+export function failureRows(result: Guards, { texts, fullNameOf }: Report): string[][] {
+  const { changedMeanwhile = [], changedAgain = [], vanished = [], leftOut } = result;
+  return [
+    ...leftOut.filter(({ reason }) => reason === 'busy').map(({ key }) => [fullNameOf(key), texts.because.busy]),
+    ...changedMeanwhile.map((key) => [fullNameOf(key), texts.changedMeanwhile]),
+    ...changedAgain.map(({ key }) => [fullNameOf(key), texts.changedAgain]),
+    ...vanished.map(({ key, reason, detail }) => [fullNameOf(key), withDetail(texts.vanished[reason], detail)]),
+  ];
 }
 
 function stepLines(returns: UndeleteResult['returns'], report: Report): string[] {
@@ -191,7 +211,7 @@ async function hintLines(leftOut: readonly LeftOut[], texts: UndeleteTexts): Pro
   ];
 }
 
-function claimLines({ claims = [] }: UndeleteResult, report: Report): string[] {
+function claimLines({ claims = [] }: Guards, report: Report): string[] {
   const { texts, fullNameOf } = report;
   if (claims.length === 0) return [];
   const rows = claims.map(({ key, volume = '', data }) => [fullNameOf(key), volume, texts.claimData[data]]);
@@ -208,13 +228,18 @@ function withDetail(text: string, detail: string | undefined): string {
   return detail === undefined ? text : `${text} (${detail})`;
 }
 
-function tableLines(headings: string[], rows: string[][], { texts, showAll }: Report, count = rows.length): string[] {
+export function tableLines(
+  headings: string[],
+  rows: string[][],
+  { texts, showAll }: Report,
+  count = rows.length,
+): string[] {
   if (count === 0) return [];
   const shown = showAll ? rows : rows.slice(0, ROWS_MAX);
   return [renderTable(headings, shown), ...(count > shown.length ? [texts.more(count - shown.length)] : [])];
 }
 
-function paragraphs(parts: readonly string[][]): string {
+export function paragraphs(parts: readonly string[][]): string {
   return parts
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.join('\n'))

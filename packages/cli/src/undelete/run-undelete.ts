@@ -12,19 +12,19 @@ import {
   undeleteOverNats,
   wantsGenerated,
   withoutTerminating,
-  type UndeleteProgress,
   type UndeleteRequest,
   type UndeleteResult,
 } from '@etcd-ops/actions';
-import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError } from '@etcd-ops/core';
 import { terminalLanguage } from '@etcd-ops/messages';
 import { writerAccess } from '../daemon/writer-access.ts';
 import { historyOfFlags } from '../moments/flag-sources.ts';
-import { connectReader, factsOf } from '../moments/remote-reads.ts';
+import { factsOf } from '../moments/remote-reads.ts';
 import { settleWords } from '../moments/selection-words.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
+import { askOtherCluster, onProgress, requireWriter, restorerDoor } from './door-steps.ts';
 import { emitManifests } from './emit-manifests.ts';
 import { backupsOfFlags } from './flag-backups.ts';
 import { renderMoment, renderOutcome, renderPlan } from './report-undelete.ts';
@@ -76,14 +76,10 @@ export async function runUndelete(typed: UndeleteCommandOptions, words: readonly
   if (shortfall !== undefined) throw shortfall;
 }
 
-/** Another cluster has a question of its own, which --yes does not answer. */
 async function confirmed(result: UndeleteResult, target: string, { options, request }: Run): Promise<UndeleteRequest> {
   const texts = UNDELETE_TEXTS[terminalLanguage()];
-  const { otherCluster, returns } = result;
-  const canAsk = !options.yes && process.stdin.isTTY && process.stderr.isTTY;
-  const asks = otherCluster !== undefined && !options.allowOtherCluster && canAsk;
-  if (asks) await confirm({ what: texts.otherCluster(otherCluster.backups, otherCluster.live), yes: false });
-  const allowed = asks ? { ...request, allowOtherCluster: true } : request;
+  const { returns } = result;
+  const allowed = await askOtherCluster(request, result, options);
   assertWritable({ request: allowed, result });
   if (options.nats === undefined) requireWriter(options);
   const reverted = returns.filter(({ action }) => action === 'revert').length;
@@ -114,23 +110,7 @@ async function localDoor({ options, request, opened, signal }: Run): Promise<Doo
 }
 
 async function natsDoor({ options, request, opened, signal }: Run): Promise<Door> {
-  if (options.encryptionConfig !== undefined) {
-    throw new EtcdOpsError('USAGE', {
-      message: 'The keys of --encryption-config are never sent to restorers',
-      remedy: 'Leave --nats away, and name the repository and the endpoints.',
-    });
-  }
-  const reader = opened.use(await connectReader(options));
-  const context = { bus: reader.bus, cluster: options.clusterName, signal, onOpening: reader.onProgress, onProgress };
-  const ask = async (asked: UndeleteRequest, write?: string) => {
-    try {
-      return await undeleteOverNats(asked, { ...context, write });
-    } catch (error) {
-      throw isEtcdOpsError(error, 'BUS_UNREACHABLE') ? notServed(error) : error;
-    } finally {
-      reader.clearProgress();
-    }
-  };
+  const ask = await restorerDoor(options, undeleteOverNats, { opened, signal, onProgress });
   return {
     target: options.clusterName,
     plan: async () => {
@@ -154,28 +134,4 @@ async function printManifests({ options, request, opened, signal }: Run): Promis
   const style = { language: terminalLanguage(), showAll: options.showAll, nowMs: Date.now() };
   process.stderr.write(`${await renderMoment(describePast(past), style)}\n`);
   await emitManifests(past.keys, { generated: wantsGenerated(request) });
-}
-
-function onProgress(progress: UndeleteProgress): void {
-  const texts = UNDELETE_TEXTS[terminalLanguage()];
-  if (progress.phase === 'await-backups') process.stderr.write(`etcd-ops: ${texts.awaitBackups}\n`);
-  if (progress.phase === 'await-namespaces') {
-    process.stderr.write(`etcd-ops: ${texts.awaitNamespaces(progress.namespaces.join(', '))}\n`);
-  }
-}
-
-function requireWriter({ writeUsername, etcdUsername }: UndeleteCommandOptions): void {
-  if (etcdUsername === undefined || writeUsername !== undefined) return;
-  throw new EtcdOpsError('ETCD_AUTH', {
-    message: `The user ${etcdUsername} of the backups has read permission only; nothing was written`,
-    remedy: 'Name a user that may write these keys with --write-username and --write-password-file.',
-  });
-}
-
-function notServed(cause: EtcdOpsError): EtcdOpsError {
-  return new EtcdOpsError('BUS_UNREACHABLE', {
-    message: cause.message,
-    remedy: 'Restorers write to clusters only with ETCD_OPS_UNDELETE_AUTH_DIR, and only for operators (operator-ops).',
-    cause,
-  });
 }

@@ -57,7 +57,7 @@ export function requestOf(options: UndeleteCommandOptions, words: readonly strin
   return { ...given(request), ...momentFields(options) };
 }
 
-function riskOf(word: string): AcceptedRisk {
+export function riskOf(word: string): AcceptedRisk {
   if (isAcceptedRisk(word)) return word;
   const known = ACCEPTABLE.join(', ');
   throw new UsageError([

@@ -72,6 +72,7 @@ export const MAINTENANCE_EVENTS = {
   'pin-created': ['info', 'A restore point was pinned'],
   'pin-released': ['info', 'A pin was released'],
   undeleted: ['info', 'Deleted keys were written back'],
+  'rolled-back': ['info', 'Keys were rolled back'],
   'change-requested': ['info', 'A change of a running cluster was requested'],
   'request-failed': ['warn', 'A request failed', 'The NATS API answered with an internal error.'],
 } as const satisfies LogEvents;

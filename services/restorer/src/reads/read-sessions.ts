@@ -13,6 +13,7 @@ const LISTS = {
   diff: ['changes'],
   usage: ['prefixes', 'busiest'],
   undelete: ['returns', 'leftOut', 'changedMeanwhile'],
+  rollback: ['changes', 'leftOut', 'changedMeanwhile'],
   view: ['parts'],
 } as const;
 export type ReadName = keyof typeof LISTS;

@@ -6,6 +6,8 @@ import {
   getRequestSchema,
   historyAnswerSchema,
   historyRequestSchema,
+  rollbackAnswerSchema,
+  rollbackRequestSchema,
   undeleteAnswerSchema,
   undeleteRequestSchema,
   usageAnswerSchema,
@@ -21,6 +23,7 @@ import { readKeys } from './read-keys.ts';
 import type { ReadPart } from './read-parts.ts';
 import type { ReadName, ReadSessions } from './read-sessions.ts';
 import { readUsage } from './read-usage.ts';
+import { rollBackKeys } from './roll-back-keys.ts';
 import { undeleteKeys, type WritingContext } from './undelete-keys.ts';
 
 const pageAnswerSchema = z.discriminatedUnion('read', [
@@ -29,6 +32,7 @@ const pageAnswerSchema = z.discriminatedUnion('read', [
   diffAnswerSchema,
   usageAnswerSchema,
   undeleteAnswerSchema,
+  rollbackAnswerSchema,
   viewAnswerSchema,
 ]);
 
@@ -88,6 +92,17 @@ export function createUndeleteApi(sessions: ReadSessions, writing: WritingContex
     request: undeleteRequestSchema,
     answer: undeleteAnswerSchema,
     read: (request, context) => undeleteKeys(request, { ...context, ...writing }),
+  });
+}
+
+/** `etcdops.rollback`: works like `etcdops.undelete`. */
+export function createRollbackApi(sessions: ReadSessions, writing: WritingContext): ApiEndpoint {
+  return readEndpoint(sessions, {
+    name: 'rollback',
+    description: 'Makes keys of the live cluster equal to a past moment',
+    request: rollbackRequestSchema,
+    answer: rollbackAnswerSchema,
+    read: (request, context) => rollBackKeys(request, { ...context, ...writing }),
   });
 }
 

@@ -1,4 +1,3 @@
-import { randomUUID } from 'node:crypto';
 import {
   applyUndelete,
   assertHasKeys,
@@ -12,10 +11,11 @@ import {
   type UndeleteProgress,
   type UndeleteResult,
 } from '@etcd-ops/actions';
-import { failureOf, recordChange, type Bus, type UndeleteRequest } from '@etcd-ops/bus';
+import type { Bus, UndeleteRequest } from '@etcd-ops/bus';
 import { loadUndelete } from '@etcd-ops/core';
 import type { Logger } from '@etcd-ops/service-kit';
 import { specOf } from '../accept-request.ts';
+import { audited } from './audited-change.ts';
 import {
   describeMoment,
   openRepository,
@@ -51,12 +51,7 @@ async function planAndWrite(request: UndeleteRequest, context: UndeleteContext):
   using cluster = new TargetCluster(access, signal);
   using opened = new DisposableStack();
   using memory = (await loadUndelete()).SERVICE_PLANS.begin();
-  let listed: ReadRepository | undefined;
-  const list = async (): Promise<ReadRepository> => (listed = await openRepository(request, context));
-  const backups: UndeleteBackups = {
-    repository: async (isForSearch) => (isForSearch ? undefined : listed) ?? (await list()),
-    open: async (point) => opened.use(await openRequested(listed ?? (await list()), point, context)).moment,
-  };
+  const backups = requestedBackups(request, context, opened);
   const onProgress = (progress: UndeleteProgress): void =>
     context.onProgress(progress.phase === 'write' ? progress : { phase: progress.phase, bytesDone: 0, bytesTotal: 0 });
   const past = await readPast(request, { backups, cluster, memory, signal, onProgress });
@@ -73,7 +68,35 @@ async function planAndWrite(request: UndeleteRequest, context: UndeleteContext):
   return [{ facts: { moment, plan: plan.confirmation } }, ...partsOf(result)];
 }
 
-/** Lists continue from page to page. Clients derive the names of objects from the keys. */
+/** @param opened Closes the moments when the request has ended. */
+export function requestedBackups(
+  request: { cluster: string; destination?: string },
+  context: ReadContext,
+  opened: DisposableStack,
+): UndeleteBackups {
+  let listed: ReadRepository | undefined;
+  const list = async (): Promise<ReadRepository> => (listed = await openRepository(request, context));
+  return {
+    repository: async (isForSearch) => (isForSearch ? undefined : listed) ?? (await list()),
+    open: async (point) => opened.use(await openRequested(listed ?? (await list()), point, context)).moment,
+  };
+}
+
+export function listedParts(list: string, entries: readonly Record<string, unknown>[] = []): ReadPart[] {
+  return entries.map((entry) => ({ list, entry }));
+}
+
+/** Clients derive the names of objects from the keys. */
+export function bare<Entry extends Pick<UndeleteResult['leftOut'][number], 'kind' | 'namespace' | 'name'>>({
+  kind: _kind,
+  namespace: _namespace,
+  name: _name,
+  ...entry
+}: Entry) {
+  return entry;
+}
+
+/** Lists continue from page to page. */
 function partsOf({
   revision: _revision,
   timeline: _timeline,
@@ -83,29 +106,21 @@ function partsOf({
   ...rest
 }: UndeleteResult): ReadPart[] {
   const { deletions, claims, vanished, changedAgain, ...facts } = rest;
-  const listed = (list: string, entries: readonly Record<string, unknown>[] = []): ReadPart[] =>
-    entries.map((entry) => ({ list, entry }));
-  const bare = <Entry extends UndeleteResult['returns' | 'leftOut'][number]>({
-    kind: _kind,
-    namespace: _namespace,
-    name: _name,
-    ...entry
-  }: Entry) => entry;
   return [
     { facts: { ...facts, ...(facts.verified === undefined ? {} : { vanished: [], changedAgain: [] }) } },
-    ...listed('deletions', deletions),
-    ...listed(
+    ...listedParts('deletions', deletions),
+    ...listedParts(
       'returns',
       returns.map(bare).map(({ orphaned, ...entry }) => (orphaned === true ? { ...entry, orphaned } : entry)),
     ),
-    ...listed('leftOut', leftOut.map(bare)),
-    ...listed('claims', claims),
-    ...listed(
+    ...listedParts('leftOut', leftOut.map(bare)),
+    ...listedParts('claims', claims),
+    ...listedParts(
       'changedMeanwhile',
       changedMeanwhile.map((key) => ({ key })),
     ),
-    ...listed('vanished', vanished),
-    ...listed(
+    ...listedParts('vanished', vanished),
+    ...listedParts(
       'changedAgain',
       changedAgain?.map((key) => ({ key })),
     ),
@@ -136,37 +151,8 @@ export async function recorded(
     objectName,
     user,
   };
-  const startedAt = new Date().toISOString();
-  const id = randomUUID();
-  const record = async (ok: boolean, outcome: object, failure?: unknown): Promise<void> =>
-    await recordChange(ops, {
-      version: 1,
-      taskId: id,
-      kind: 'undelete',
-      cluster,
-      cause: 'request',
-      attempt: 1,
-      worker: 'restorer',
-      startedAt,
-      finishedAt: new Date().toISOString(),
-      ok,
-      summary: { ...about, ...outcome },
-      ...(failure === undefined ? {} : { failure: failureOf(failure) }),
-    });
-  let report: UndeleteResult;
-  try {
-    report = await write();
-  } catch (error) {
-    await record(false, {}, error);
-    throw error;
-  }
-  const { written, changedMeanwhile = [], verified } = report;
-  await record(true, {
-    written,
-    changedMeanwhile: changedMeanwhile.length,
-    verified,
-    missing: missingOf(report).length,
-  });
+  const { id, report } = await audited(ops, { kind: 'undelete', cluster, about, write, missingOf });
+  const { written } = report;
   logger.info({ cluster, taskId: id, revision, keys: written }, 'Deleted keys were written back');
   return report;
 }

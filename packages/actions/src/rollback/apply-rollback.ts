@@ -1,0 +1,128 @@
+import {
+  EtcdOpsError,
+  keyText,
+  loadRollback,
+  loadUndelete,
+  type RollbackStep,
+  type UndeleteStep,
+} from '@etcd-ops/core';
+import { assertWritable, ttlsOf, writeProgress } from '../undelete/apply-undelete.ts';
+import { isRecreatedByControllers, readBack } from '../undelete/read-back.ts';
+import { awaitRemovals } from './await-removals.ts';
+import type { RollbackPlan } from './plan-rollback.ts';
+import { pinPresent, releaseTarget, undoPointOf } from './rollback-pins.ts';
+import { waitMsOf, type RollbackContext } from './rollback-request.ts';
+import type { RollbackResult } from './rollback-result.ts';
+
+/**
+ * Pins the present, writes a plan, and reads back what has held. `rollbackShortfall` says whether the result is all that was asked for.
+ * @throws EtcdOpsError as `assertAllowed` and `pinPresent` with nothing written, and ETCD_... with some keys written.
+ */
+export async function applyRollback(plan: RollbackPlan, context: RollbackContext): Promise<RollbackResult> {
+  assertAllowed(plan);
+  const { request, scope, past, steps, removals, unfinished } = plan;
+  const { cluster, encryption, signal, onProgress } = context;
+  const { store } = cluster;
+  const needsPin = request.withoutPin !== true && steps.length > 0;
+  const pins = needsPin
+    ? await pinPresent({ request, scope, moment: past.moment.facts, unfinished }, context)
+    : unfinished;
+  const undo = pins && undoPointOf(pins);
+  if (undo !== undefined) onProgress?.({ phase: 'pinned', undo });
+
+  const [{ reserveNodePorts, writeSteps }, { hasSameContent, openValue, rebaseStep }] = [
+    await loadUndelete(),
+    await loadRollback(),
+  ];
+  const puts = steps.filter(isPut);
+  const byKey = new Map(steps.map((step) => [step.key, step]));
+  const toWrite = (step: RollbackStep) => ({ ...step, isDeletion: step.action === 'delete' });
+  await reserveNodePorts(puts, { store, registryPrefixes: past.registryPrefixes, encryption });
+  const report = await writeSteps(steps.map(toWrite), {
+    store,
+    signal,
+    ttlOf: ttlsOf(request, past),
+    liveLeases: await leasesThatLive(plan, context),
+    rebase: (key, today) => {
+      const step = rebaseStep(byKey.get(key)!, today, { encryption, nowMs: Date.now() });
+      return typeof step === 'object' ? toWrite(step) : step;
+    },
+    onProgress: writeProgress(steps, onProgress),
+  });
+
+  onProgress?.({ phase: 'read-back' });
+  const skipped = new Set(report.changedMeanwhile);
+  const spared = new Set(report.changedMeanwhile.map((key) => key.toString('latin1')));
+  const begun = removals.filter(
+    ({ key, goesWith }) => !skipped.has(key) && !spared.has(goesWith?.toString('latin1') ?? ''),
+  );
+  const removed = await awaitRemovals(begun, waitMsOf(request), context);
+  // GitOps or an operator may put the newer content back.
+  const isOverwritten = (step: UndeleteStep, today: Buffer): boolean => {
+    if (step.action !== 'revert' || step.isGenerated === true) return false;
+    const [ours, theirs] = [step.value, today].map((value) => openValue(step.key, value, encryption).stored);
+    return 'object' in ours! && 'object' in theirs!
+      ? !hasSameContent(ours.object, theirs.object)
+      : !today.equals(step.value);
+  };
+  const held = await readBack(
+    puts.filter(({ key }) => !skipped.has(key)),
+    { cluster, past, encryption, signal, isOverwritten },
+  );
+  if (pins !== undefined) await releaseTarget(pins, context);
+  return {
+    ...plan.result,
+    ...(undo === undefined ? {} : { undo }),
+    written: report.written,
+    changedMeanwhile: steps
+      .filter((step) => skipped.has(step.key) && !(isPut(step) && isRecreatedByControllers(step)))
+      .map(({ key }) => keyText(key)),
+    verified: held.verified! + removed.gone,
+    vanished: held.vanished!,
+    changedAgain: [...held.changedAgain!, ...removed.createdAgain],
+    remaining: removed.remaining,
+  };
+}
+
+function isPut(step: RollbackStep): step is RollbackStep & UndeleteStep {
+  return step.action !== 'delete';
+}
+
+/** A key goes back to a lease that its holder still renews; with a new one, it would expire. Another TTL shows that the id was granted again. */
+async function leasesThatLive({ steps, past }: RollbackPlan, { cluster }: RollbackContext): Promise<bigint[]> {
+  const attached = new Set(steps.flatMap(({ lease, today }) => (lease === today?.lease ? [lease] : [])));
+  const alive: bigint[] = [];
+  for (const lease of new Set(steps.map((step) => step.lease))) {
+    if (lease === 0n) continue;
+    const ttl = await cluster.keys.grantedTtl(lease);
+    if (ttl > 0 && (attached.has(lease) || ttl === (past.leaseTtls.get(lease) ?? ttl))) alive.push(lease);
+  }
+  return alive;
+}
+
+/** @throws EtcdOpsError as `assertWritable`; USAGE for a deletion that is not confirmed, and for a present that cannot be pinned. */
+export function assertAllowed({ request, result }: Pick<RollbackPlan, 'request' | 'result'>): void {
+  assertWritable({ request, result }, 'ROLLBACK_INCOMPLETE');
+  if (result.unpinnable === true && request.withoutPin !== true) {
+    throw new EtcdOpsError('USAGE', {
+      message: 'These backups do not follow this cluster, so the rollback could not be undone; nothing was written',
+      remedy: 'Save the present with `etcd-ops snapshot --once` or `etcdctl snapshot save`, and add --no-pin.',
+      facts: {
+        messageZh: '这些备份并未跟随此集群，回滚将无法撤销；未写入任何内容',
+        remedyZh: '请先用 `etcd-ops snapshot --once` 或 `etcdctl snapshot save` 保存现状，再加上 --no-pin。',
+      },
+    });
+  }
+  const open = result.confirm?.filter((word) => request.allowDelete?.includes(word) !== true) ?? [];
+  if (open.length === 0) return;
+  const [first] = result.changes.filter(({ guard }) => guard === open[0]);
+  const words = open.join(',');
+  throw new EtcdOpsError('USAGE', {
+    message: `Deleting ${first!.key} needs a confirmation of its own; nothing was written`,
+    remedy: `Check the deletions in the plan. --allow-delete ${words} confirms them, and --keep ${words} rolls back without them.`,
+    facts: {
+      messageZh: `删除 ${first!.key} 需要单独确认；未写入任何内容`,
+      remedyZh: `请核对计划中的删除项。--allow-delete ${words} 表示确认，--keep ${words} 则在回滚时保留它们。`,
+    },
+  });
+}

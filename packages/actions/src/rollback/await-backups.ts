@@ -1,0 +1,46 @@
+import { chains, systemClock } from '@etcd-ops/core';
+import type { BackupRepository } from '../undelete/undelete-backups.ts';
+import { waitMsOf, type RollbackContext, type RollbackRequest } from './rollback-request.ts';
+
+const POLL_MS = 500;
+/** Without deltas, only a daemon that has just started can be at work: this is a little more than its default period. */
+const FIRST_DELTA_MS = 25_000;
+
+export interface BackupsEnd {
+  timeline: number;
+  /** The newest restorable one. */
+  revision: number;
+  hasDeltas: boolean;
+  /** Returns the first restorable revision from this one on. */
+  restorableFrom: (revision: number) => number;
+}
+
+export function endOfBackups({ inventory }: BackupRepository): BackupsEnd {
+  const newest = inventory.timelines.findLast(({ fulls }) => fulls.length > 0);
+  const all = newest === undefined ? [] : chains(newest);
+  return {
+    timeline: newest?.timeline ?? 0,
+    revision: Math.max(0, ...all.map(({ to }) => to)),
+    hasDeltas: newest !== undefined && newest.deltas.length > 0,
+    restorableFrom: (revision) =>
+      Math.min(...all.filter(({ to }) => to >= revision).map(({ from }) => Math.max(from, revision))),
+  };
+}
+
+/** Waits until the newest timeline has a revision, and returns its end. That is lower than the revision if the wait was in vain. */
+export async function awaitBackups(
+  revision: number,
+  request: RollbackRequest,
+  context: RollbackContext,
+): Promise<BackupsEnd> {
+  const { backups, signal, onProgress } = context;
+  const look = async (): Promise<BackupsEnd> => endOfBackups((await backups.repository(true))!);
+  let end = await look();
+  const endsMs = Date.now() + Math.min(waitMsOf(request), end.hasDeltas ? Infinity : FIRST_DELTA_MS);
+  if (end.revision < revision) onProgress?.({ phase: 'await-backups' });
+  while (end.revision < revision && Date.now() < endsMs) {
+    await systemClock.sleep(POLL_MS, signal);
+    end = await look();
+  }
+  return end;
+}

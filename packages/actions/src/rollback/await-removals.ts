@@ -1,0 +1,61 @@
+import {
+  keyText,
+  loadDeletions,
+  loadRollback,
+  retry,
+  systemClock,
+  type LiveKey,
+  type RollbackRemoval,
+} from '@etcd-ops/core';
+import type { RollbackContext } from './rollback-request.ts';
+import type { RollbackResult } from './rollback-result.ts';
+
+const POLL_MS = 500;
+const RETRY_DEADLINE_MS = 60_000;
+
+export interface RemovalsOutcome {
+  gone: number;
+  createdAgain: { key: string }[];
+  remaining: NonNullable<RollbackResult['remaining']>;
+}
+
+/** Reads the deleted keys until Kubernetes has run their finalizers and removed them, or the time is up. */
+export async function awaitRemovals(
+  removals: readonly RollbackRemoval[],
+  waitMs: number,
+  context: RollbackContext,
+): Promise<RemovalsOutcome> {
+  const { cluster, encryption, signal, onProgress } = context;
+  const [{ awaitedBy, openValue }, { readLifecycle }] = [await loadRollback(), await loadDeletions()];
+  const isSameLife = ({ key, object, today: planned }: RollbackRemoval, today: LiveKey): boolean => {
+    if (object === undefined) return false;
+    const [then, now] = [planned, today].map(({ value }) => readLifecycle(encryption?.open(key, value) ?? value)?.uid);
+    return then === undefined || now === undefined ? planned.createRevision === today.createRevision : then === now;
+  };
+  const endsMs = Date.now() + waitMs;
+  const createdAgain: { key: string }[] = [];
+  let waiting = removals;
+  for (let round = 0; ; round++) {
+    const keys = waiting.map(({ key }) => key);
+    const live = await retry(() => cluster.store.read(keys), { signal, deadlineMs: RETRY_DEADLINE_MS });
+    const todayOf = ({ key }: RollbackRemoval): LiveKey | undefined => live.get(key.toString('latin1'));
+    waiting = waiting.filter((one) => {
+      const today = todayOf(one);
+      if (today === undefined || isSameLife(one, today)) return today !== undefined;
+      if (one.isGenerated !== true) createdAgain.push({ key: keyText(one.key) });
+      return false;
+    });
+    if (waiting.length === 0 || Date.now() >= endsMs) {
+      const remaining = waiting.map((one) => {
+        const { stored } = openValue(one.key, todayOf(one)!.value, encryption);
+        return {
+          key: keyText(one.key),
+          waitsFor: 'object' in stored ? awaitedBy(stored.object, one.object!.kind) : [],
+        };
+      });
+      return { gone: removals.length - createdAgain.length - remaining.length, createdAgain, remaining };
+    }
+    if (round === 1) onProgress?.({ phase: 'await-deletions', keys: waiting.length });
+    await systemClock.sleep(POLL_MS, signal);
+  }
+}

@@ -1,0 +1,71 @@
+import { asText, loadRollback, type JsonObject, type RollbackStep, type UndeleteOptions } from '@etcd-ops/core';
+import { isSecretKey, isSecretValue } from '@etcd-ops/views';
+import { diffLines, linesOfText } from '../diffs/diff-lines.ts';
+
+const CONTEXT_LINES = 2;
+const LINES_MAX = 60;
+const LINE_LENGTH_MAX = 240;
+/** Characters that a terminal would execute, or that change the direction of text. */
+const UNSAFE = /(?!\t)[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
+
+/**
+ * Returns what a revert changes, from now to afterwards, with a few lines around each change. Of a Secret it tells only which entries
+ * change. Undefined: the values cannot or must not be shown.
+ */
+export async function diffOfStep(
+  step: RollbackStep,
+  encryption: UndeleteOptions['encryption'],
+): Promise<string[] | undefined> {
+  const { key, value, today, object, withStatus } = step;
+  if (step.action !== 'revert' || value === undefined || today === undefined) return undefined;
+  const values = [today.value, value];
+  if (object === undefined) {
+    if (isSecretKey(key) || values.some(isSecretValue)) return undefined;
+    const [now, then] = values.map((one) => {
+      const text = asText(one);
+      return text === undefined ? [`(${one.length} bytes, no text)`] : linesOfText(text);
+    });
+    return excerptOf(diffLines(now!, then!));
+  }
+  const [{ contentOf, openValue, ownerNamesOf }, { stringify }] = [await loadRollback(), await import('yaml')];
+  const [now, then] = values.map((one): JsonObject | undefined => {
+    const { stored } = openValue(key, one, encryption);
+    if (!('object' in stored)) return undefined;
+    const [content, owners] = [contentOf(stored.object, withStatus), ownerNamesOf(stored.object)];
+    const { deletionTimestamp } = stored.object['metadata'] as JsonObject;
+    Object.assign(
+      content['metadata']!,
+      owners.length > 0 && { ownerReferences: owners },
+      deletionTimestamp && { deletionTimestamp },
+    );
+    return content;
+  });
+  if (now === undefined || then === undefined) return undefined;
+  if (object.kind === 'Secret') hideData(now, then);
+  const linesOf = (content: JsonObject): string[] =>
+    stringify(content, { lineWidth: 0, sortMapEntries: true, aliasDuplicateObjects: false }).trimEnd().split('\n');
+  return excerptOf(diffLines(linesOf(now), linesOf(then)));
+}
+
+function hideData(now: JsonObject, then: JsonObject): void {
+  const [left, right] = [now, then].map(({ data = {} }) => data as JsonObject) as [JsonObject, JsonObject];
+  for (const name of new Set([...Object.keys(left), ...Object.keys(right)])) {
+    const isSame = left[name] === right[name];
+    if (name in left) left[name] = isSame ? '(hidden)' : '(hidden, present value)';
+    if (name in right) right[name] = isSame ? '(hidden)' : '(hidden, old value)';
+  }
+}
+
+function excerptOf(lines: readonly string[]): string[] | undefined {
+  const isShown = (index: number): boolean =>
+    lines.slice(Math.max(0, index - CONTEXT_LINES), index + CONTEXT_LINES + 1).some((line) => !line.startsWith(' '));
+  const shown: string[] = [];
+  for (const [index, line] of lines.entries()) {
+    if (!isShown(index)) continue;
+    if (shown.length >= LINES_MAX) return [...shown, '  ...'];
+    if (shown.length > 0 && !isShown(index - 1)) shown.push('  ...');
+    const short = line.length > LINE_LENGTH_MAX ? `${line.slice(0, LINE_LENGTH_MAX).toWellFormed()}...` : line;
+    shown.push(short.replaceAll(UNSAFE, (one) => `\\u${one.codePointAt(0)!.toString(16).padStart(4, '0')}`));
+  }
+  return shown.length === 0 ? undefined : shown;
+}

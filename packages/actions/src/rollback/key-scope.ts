@@ -1,0 +1,97 @@
+import { EtcdOpsError, keyAfter, prefixRange, type LiveKey, type Moment, type PastSelection } from '@etcd-ops/core';
+import type { TargetCluster } from '../undelete/target-cluster.ts';
+import type { RollbackContext } from './rollback-request.ts';
+
+/** As for the keys of the moment: all values are held in memory. */
+const LIVE_BYTES_MAX = 1024 ** 3;
+const KEY_MEMORY = 300;
+const NAMES_A_PART = 1_000;
+
+/** The keys of a rollback, in a form that both a moment and the running cluster can be asked for. Names are latin1 text. */
+export interface KeyScope {
+  prefixes: readonly Buffer[];
+  /** Filters the keys below the prefixes; absent: all of them. */
+  isSelected?: ((name: string) => boolean) | undefined;
+  keys: readonly Buffer[];
+  registryPrefixes: readonly string[];
+}
+
+/** The revision of each key's last write, by its name. */
+export type KeyVersions = Map<string, number>;
+
+export function pastSelectionOf({
+  prefixes,
+  isSelected = () => true,
+  keys,
+  registryPrefixes,
+}: KeyScope): PastSelection {
+  const ranges = [...prefixes.map(prefixRange), ...keys.map((from) => ({ from, to: keyAfter(from) }))];
+  return { ranges, isSelected, registryPrefixes };
+}
+
+export async function versionsIn(moment: Pick<Moment, 'keys'>, scope: KeyScope): Promise<KeyVersions> {
+  const { ranges, isSelected } = pastSelectionOf(scope);
+  const versions: KeyVersions = new Map();
+  for (const range of ranges) {
+    for await (const { key, modRevision } of moment.keys(range)) {
+      const name = key.toString('latin1');
+      if (isSelected(name)) versions.set(name, modRevision);
+    }
+  }
+  return versions;
+}
+
+/** @param revision 0: now. */
+export async function liveVersions({ keys }: TargetCluster, scope: KeyScope, revision = 0): Promise<KeyVersions> {
+  const versions: KeyVersions = new Map();
+  for (const prefix of scope.prefixes) {
+    for await (const page of keys.scan(prefix, { keysOnly: true, revision })) {
+      for (const { key, modRevision } of page) {
+        const name = key.toString('latin1');
+        if (scope.isSelected?.(name) !== false) versions.set(name, modRevision);
+      }
+    }
+  }
+  for (const { key, modRevision } of await keys.read(scope.keys, revision)) {
+    versions.set(key.toString('latin1'), modRevision);
+  }
+  return versions;
+}
+
+/**
+ * Reads the selected keys of the running cluster.
+ * @throws EtcdOpsError LIMIT_EXCEEDED or PLANS_BUSY when they do not fit into memory.
+ */
+export async function readLive(scope: KeyScope, { cluster, memory }: RollbackContext): Promise<Map<string, LiveKey>> {
+  const live = new Map<string, LiveKey>();
+  let bytes = 0;
+  const add = (page: ReadonlyMap<string, LiveKey>): void => {
+    for (const [name, today] of page) {
+      memory?.take(KEY_MEMORY + name.length + today.value.length);
+      if ((bytes += name.length + today.value.length) > LIVE_BYTES_MAX) throw tooMuch();
+      live.set(name, today);
+    }
+  };
+  if (scope.isSelected === undefined) {
+    for (const prefix of scope.prefixes) for await (const page of cluster.store.scan(prefix)) add(page);
+    add(await cluster.store.read(scope.keys));
+  } else for await (const page of readNamed([...(await liveVersions(cluster, scope)).keys()], cluster)) add(page);
+  return live;
+}
+
+/** Reads keys by their names, a part at a time. */
+export async function* readNamed(
+  names: readonly string[],
+  { store }: TargetCluster,
+): AsyncGenerator<Map<string, LiveKey>, void, undefined> {
+  for (let start = 0; start < names.length; start += NAMES_A_PART) {
+    yield await store.read(names.slice(start, start + NAMES_A_PART).map((name) => Buffer.from(name, 'latin1')));
+  }
+}
+
+function tooMuch(): EtcdOpsError {
+  return new EtcdOpsError('LIMIT_EXCEEDED', {
+    message: `The selected keys of the cluster have more than ${LIVE_BYTES_MAX / 1024 ** 3} GiB`,
+    remedy: 'Roll them back in parts: by namespace, kind or prefix.',
+  });
+}

@@ -1,0 +1,110 @@
+import { isDeepStrictEqual } from 'node:util';
+import {
+  EtcdOpsError,
+  isEtcdOpsError,
+  keyText,
+  loadDeletions,
+  loadKubernetes,
+  loadRollback,
+  type Moment,
+} from '@etcd-ops/core';
+import { SelectionError } from '../selection/selection-error.ts';
+import { awaitBackups } from './await-backups.ts';
+import { liveVersions, type KeyScope } from './key-scope.ts';
+import type { RollbackContext, RollbackRequest } from './rollback-request.ts';
+
+/** Writes of a status that are passed over before the search gives up. */
+const WRITES_MAX = 20_000;
+
+interface Version {
+  value: Uint8Array;
+  modRevision: number;
+}
+
+/**
+ * Returns the revision before the newest change of the one selected key. For an object, a write that changed only its status is no change.
+ * Undefined: the key does not exist, so its newest change is a deletion.
+ * @throws SelectionError unless exactly one key is named.
+ */
+export async function beforeLastChange(
+  scope: KeyScope,
+  request: RollbackRequest,
+  context: RollbackContext,
+): Promise<number | undefined> {
+  const names = namesOneKey(request) ? [...(await liveVersions(context.cluster, scope)).keys()] : undefined;
+  if (names === undefined || names.length > 1) throw notOneKey(names);
+  const [name] = names;
+  if (name === undefined) return undefined;
+  const key = Buffer.from(name, 'latin1');
+  const isSame = await samenessOf(key, scope, context);
+  const versionAt = versionReader(key, request, context);
+  let version = await versionAt(0);
+  for (let writes = 0; version !== undefined && writes < WRITES_MAX; writes++) {
+    const revision = version.modRevision - 1;
+    const before = await versionAt(revision);
+    if (before === undefined || !isSame(before.value, version.value)) return revision;
+    version = before;
+  }
+  if (version === undefined) return undefined;
+  throw new EtcdOpsError('LIMIT_EXCEEDED', {
+    message: `None of the last ${WRITES_MAX} writes of ${keyText(key)} changed its content`,
+    remedy: 'Name the moment with --time or --revision.',
+  });
+}
+
+function namesOneKey({ keys, kind, objectName }: RollbackRequest): boolean {
+  if (keys !== undefined) return keys.length === 1;
+  return objectName === undefined ? kind?.length === 1 && kind[0]!.includes('/') : objectName.length === 1;
+}
+
+async function samenessOf(
+  key: Buffer,
+  { registryPrefixes }: KeyScope,
+  { encryption }: RollbackContext,
+): Promise<(left: Uint8Array, right: Uint8Array) => boolean> {
+  const sameBytes = (left: Uint8Array, right: Uint8Array): boolean => Buffer.compare(left, right) === 0;
+  if ((await loadKubernetes()).locateIn(key.toString('latin1'), registryPrefixes) === undefined) return sameBytes;
+  const [{ contentOf, openValue }, { hasDeletionTimestamp }] = [await loadRollback(), await loadDeletions()];
+  const meaningOf = (value: Uint8Array): unknown => {
+    const { stored, decrypted } = openValue(key, Buffer.from(value), encryption);
+    return 'object' in stored
+      ? [contentOf(stored.object), hasDeletionTimestamp(decrypted?.plain ?? value)]
+      : Buffer.from(value);
+  };
+  return (left, right) => isDeepStrictEqual(meaningOf(left), meaningOf(right));
+}
+
+/** Reads a key at a revision from the cluster, and below its compaction from the backups. Revisions must descend; 0 is now. */
+function versionReader(
+  key: Buffer,
+  request: RollbackRequest,
+  context: RollbackContext,
+): (revision: number) => Promise<Version | undefined> {
+  let moment: Moment | undefined;
+  return async (revision) => {
+    try {
+      if (moment === undefined) return (await context.cluster.keys.read([key], revision))[0];
+    } catch (error) {
+      if (!isEtcdOpsError(error, 'ETCD_COMPACTED')) throw error;
+    }
+    if (moment === undefined || revision < moment.facts.compactRevision) {
+      const { timeline } = await awaitBackups(revision, request, context);
+      moment = await context.backups.open({ revision, timeline });
+    }
+    return await moment.at(revision).get(key);
+  };
+}
+
+function notOneKey(names: readonly string[] | undefined): SelectionError {
+  const found = names?.slice(0, 2).map((name) => keyText(Buffer.from(name, 'latin1')));
+  return new SelectionError(
+    {
+      en: `--last-change takes one key or object${found === undefined ? '' : `, but these words select ${found.join(' and ')}`}`,
+      zh: `--last-change 只适用于单个 key 或对象${found === undefined ? '' : `，而当前选中了 ${found.join(' 和 ')}`}`,
+    },
+    {
+      en: 'Name one, such as deploy/web -n shop. For several, name the moment with --time or --revision.',
+      zh: '请只指定一个，如 deploy/web -n shop。多个对象请用 --time 或 --revision 指定时刻。',
+    },
+  );
+}

@@ -1,0 +1,181 @@
+import { createHash } from 'node:crypto';
+import {
+  GUARDED,
+  keyText,
+  loadKubernetes,
+  loadRollback,
+  type LeftOutKey,
+  type RollbackRemoval,
+  type RollbackStep,
+} from '@etcd-ops/core';
+import { SelectionError } from '../selection/selection-error.ts';
+import { keysThatChange } from '../undelete/changing-keys.ts';
+import { confirmationFrom, heartbeatsSince } from '../undelete/confirm-plan.ts';
+import { describeGuards, describeKey, namesNotFound } from '../undelete/plan-undelete.ts';
+import { describePast } from '../undelete/read-past.ts';
+import { optionsOf } from '../undelete/undelete-request.ts';
+import { diffOfStep } from './describe-diff.ts';
+import { readRollback, type RollbackSides } from './read-rollback.ts';
+import { checkRollbackRequest, type RollbackContext, type RollbackRequest } from './rollback-request.ts';
+import type { RollbackChange, RollbackResult } from './rollback-result.ts';
+
+export interface RollbackPlan extends Pick<RollbackSides, 'scope' | 'past' | 'unfinished'> {
+  request: RollbackRequest;
+  steps: readonly RollbackStep[];
+  removals: readonly RollbackRemoval[];
+  /** What front doors show. */
+  result: RollbackResult;
+  /** Identifies the plan for a client that confirms it in a second request; see `confirmedRollback`. */
+  confirmation: string;
+}
+
+/**
+ * Compares a moment with the cluster; writes nothing.
+ * @throws SelectionError; what opening a moment throws; ETCD_...
+ */
+export async function planRollback(request: RollbackRequest, context: RollbackContext): Promise<RollbackPlan> {
+  checkRollbackRequest(request);
+  const { cluster, encryption, signal } = context;
+  const { store } = cluster;
+  const { scope, past, live, head, isPinnable, unfinished, unknown } = await readRollback(request, context);
+  if (past.keys.length + live.size === 0 && unfinished === undefined) throw nothingSelected(past.moment.facts.revision);
+  const { keep = [], release, kind, keys } = request;
+  const options = {
+    ...optionsOf(request, past.registryPrefixes),
+    encryption,
+    keep,
+    isRelease: release !== undefined,
+    isNamed: (kind ?? keys) !== undefined,
+  };
+  const plan = await (
+    await loadRollback()
+  ).planRollback({ past: past.keys, selected: live, moment: past.moment, store, options, nowMs: Date.now() });
+
+  // The writer keeps up with the status of an object, but to revert a heartbeat would be in vain.
+  const busy = await keysThatChange(
+    plan.steps.filter(({ object, today }) => object === undefined && today !== undefined),
+    { store, signal },
+  );
+  const { steps, removals } = without(plan, busy);
+  const leftOut: LeftOutKey[] = [
+    ...plan.leftOut,
+    ...unknown,
+    ...busy.map(({ key, object }) => ({ key, object, reason: 'busy' as const })),
+  ];
+  const changes = await describeChanges({ steps, removals }, request, context);
+  const confirm = GUARDED.filter((word) => changes.some(({ guard }) => guard === word));
+  const { deletions: _, ...moment } = describePast(past);
+  const result: RollbackResult = {
+    ...moment,
+    ...(unfinished === undefined ? {} : { continues: unfinished.target.createdAt }),
+    ...(isPinnable ? {} : { unpinnable: true }),
+    changes,
+    ...(confirm.length === 0 ? {} : { confirm }),
+    ...describeGuards({ ...plan, leftOut }, { past, head, notFound: await namesNotFound(request, past, store) }),
+  };
+  const confirmation = confirmationFrom(
+    await hashOf({ steps, removals }, past.moment.facts.revision, context),
+    head.revision,
+  );
+  return { request, scope, past, unfinished, steps, removals, result, confirmation };
+}
+
+type Writes = Pick<RollbackPlan, 'steps' | 'removals'>;
+
+function without({ steps, removals }: Writes, skipped: readonly RollbackStep[]): Writes {
+  const keys = new Set(skipped.map(({ key }) => key));
+  return { steps: steps.filter(({ key }) => !keys.has(key)), removals: removals.filter(({ key }) => !keys.has(key)) };
+}
+
+async function describeChanges(
+  { steps, removals }: Writes,
+  { diffs = 0 }: RollbackRequest,
+  { encryption }: RollbackContext,
+): Promise<RollbackChange[]> {
+  const { awaitedBy, openValue } = await loadRollback();
+  const describeRemoval = (removal: RollbackRemoval): RollbackChange => {
+    const { key, object, today, guard, goesWith, isPending } = removal;
+    const stored = object && openValue(key, today.value, encryption).stored;
+    const waitsFor = stored !== undefined && 'object' in stored ? awaitedBy(stored.object, object!.kind) : [];
+    return {
+      ...describeKey(removal),
+      action: 'delete',
+      ...(today.lease === 0n ? {} : { leased: true }),
+      ...(guard === undefined || isPending === true ? {} : { guard }),
+      ...(goesWith === undefined ? {} : { goesWith: keyText(goesWith) }),
+      ...(waitsFor.length === 0 ? {} : { waitsFor }),
+    };
+  };
+  const unwritten = new Map(removals.map((one) => [one.key, one]));
+  const changes: RollbackChange[] = [];
+  let shown = 0;
+  for (const step of steps) {
+    const { key, action, isOrphaned, lease, today } = step;
+    if (action === 'delete') {
+      changes.push(describeRemoval(unwritten.get(key)!));
+      unwritten.delete(key);
+      continue;
+    }
+    const diff = action === 'revert' && shown++ < diffs ? await diffOfStep(step, encryption) : undefined;
+    changes.push({
+      ...describeKey(step),
+      action,
+      ...(isOrphaned ? { orphaned: true } : {}),
+      ...(lease === 0n && (today?.lease ?? 0n) === 0n ? {} : { leased: true }),
+      ...(diff === undefined ? {} : { diff }),
+    });
+  }
+  return changes.concat([...unwritten.values()].map(describeRemoval));
+}
+
+/**
+ * Covers the moment, what is created, and the present content of each object that is reverted or deleted. So a new status does not outdate
+ * a plan. Other keys are told by their revisions, as for undelete.
+ */
+async function hashOf({ steps, removals }: Writes, revision: number, { encryption }: RollbackContext): Promise<string> {
+  const [{ contentOf, openValue }, { formatJson }] = [await loadRollback(), await loadKubernetes()];
+  const hash = createHash('sha256').update(`rollback to ${revision}`);
+  const add = (...parts: (string | Buffer)[]): void => {
+    for (const part of parts) hash.update(` ${part.length} `).update(part);
+  };
+  for (const { action, key, value, object, today, withStatus, isOrphaned } of steps) {
+    if (today === undefined) add(action, key, object === undefined ? value! : String(isOrphaned));
+    else if (object !== undefined) {
+      const { stored } = openValue(key, today.value, encryption);
+      add(action, key, 'object' in stored ? formatJson(contentOf(stored.object, withStatus)) : today.value);
+    }
+  }
+  for (const { key, goesWith } of removals) if (goesWith !== undefined) add('with', key);
+  return hash.digest('hex');
+}
+
+/**
+ * Checks that a plan made just now is the one that a client has confirmed, and returns it without the heartbeats that went on meanwhile.
+ * @throws EtcdOpsError ROLLBACK_INCOMPLETE when it is another one.
+ */
+export async function confirmedRollback(
+  plan: RollbackPlan,
+  confirmation: string,
+  { cluster }: Pick<RollbackContext, 'cluster'>,
+): Promise<RollbackPlan> {
+  const plain = plan.steps.filter(({ object }) => object === undefined);
+  const skipped = await heartbeatsSince({ ...plan, steps: plain }, confirmation, cluster, 'ROLLBACK_INCOMPLETE');
+  const keys = new Set(skipped.map(({ key }) => keyText(key)));
+  const { changes, leftOut } = plan.result;
+  const result = {
+    ...plan.result,
+    changes: changes.filter(({ key }) => !keys.has(key)),
+    leftOut: [...leftOut, ...[...keys].map((key) => ({ key, reason: 'busy' }))],
+  };
+  return { ...plan, ...without(plan, skipped), result };
+}
+
+function nothingSelected(revision: number): SelectionError {
+  return new SelectionError(
+    {
+      en: `None of these keys exists, neither now nor at revision ${revision}`,
+      zh: `这些 key 现在不存在，revision ${revision} 时也不存在`,
+    },
+    { en: 'Check the spelling, and the name of the cluster.', zh: '请检查拼写与集群名称。' },
+  );
+}

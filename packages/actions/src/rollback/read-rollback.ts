@@ -1,0 +1,114 @@
+import { isEtcdOpsError, type LeftOutKey, type LiveKey, type Moment } from '@etcd-ops/core';
+import { SelectionError } from '../selection/selection-error.ts';
+import { readPast, readSelected, type Past } from '../undelete/read-past.ts';
+import { clusterIdsOf } from '../undelete/undelete-backups.ts';
+import { awaitBackups, endOfBackups, type BackupsEnd } from './await-backups.ts';
+import { pastSelectionOf, readLive, type KeyScope } from './key-scope.ts';
+import { beforeLastChange } from './last-change.ts';
+import { unfinishedRollback, type RollbackPins } from './rollback-pins.ts';
+import type { RollbackContext, RollbackRequest } from './rollback-request.ts';
+import { selectScope, withLiveRegistries } from './select-scope.ts';
+import { withReleases } from './select-releases.ts';
+
+/** Both sides of a rollback. */
+export interface RollbackSides {
+  scope: KeyScope;
+  past: Past;
+  live: Map<string, LiveKey>;
+  /** Read before the keys: whatever changed later has a higher revision. */
+  head: { clusterId: string; revision: number };
+  /** The backups follow this cluster, so they can keep its present. */
+  isPinnable: boolean;
+  unfinished: RollbackPins | undefined;
+  /** Objects of which it is unknown whether they are selected. */
+  unknown: LeftOutKey[];
+}
+
+/** Reads the selected keys at the moment and in the running cluster. */
+export async function readRollback(request: RollbackRequest, context: RollbackContext): Promise<RollbackSides> {
+  const { backups, cluster } = context;
+  const head = await cluster.head();
+  const repository = await backups.repository(false);
+  const end = repository && endOfBackups(repository);
+  const followed = repository && clusterIdsOf(repository, end?.timeline).includes(head.clusterId) ? end : undefined;
+  const unfinished = followed && (await unfinishedRollback(request, repository!));
+  const facts = { head, isPinnable: followed !== undefined, unfinished };
+
+  let moment: Moment;
+  if (request.lastChange === true) {
+    if (followed === undefined) throw noHistory();
+    const { timeline } = followed;
+    let newest: Promise<Moment> | undefined;
+    const scope = await selectScope(
+      request,
+      () => (newest ??= backups.open({ revision: followed.revision, timeline })),
+      context,
+    );
+    const revision = unfinished?.target.revision ?? (await beforeLastChange(scope, request, context));
+    const past =
+      unfinished !== undefined || revision === undefined ? await beforeDeletion(request, revision, context) : undefined;
+    if (past !== undefined) return { ...facts, scope, past, live: await readLive(scope, context), unknown: [] };
+    await awaitBackups(revision!, request, context);
+    moment = await backups.open({ revision: revision!, timeline });
+  } else if (unfinished === undefined) moment = await openNamed(request, followed, head.revision, context);
+  else moment = await backups.open({ revision: unfinished.target.revision, timeline: unfinished.target.timeline });
+
+  const selected = await selectScope(request, async () => moment, context);
+  const isSameHistory = followed !== undefined && followed.timeline === moment.facts.timeline;
+  const { scope: found, unknown } = await withReleases(selected, request, { ...context, moment, isSameHistory });
+  const live = await readLive(found, context);
+  const scope = { ...found, registryPrefixes: withLiveRegistries(found.registryPrefixes, live) };
+  const selection = { ...pastSelectionOf(scope), kinds: selected.kinds };
+  const past = await readSelected(request, { moment, selection, keepsDeleting: true }, context);
+  return { ...facts, scope, past, live, unknown };
+}
+
+/** The backups are seconds behind the cluster. A moment in those seconds is awaited, because an older one would undo too much. */
+async function openNamed(
+  request: RollbackRequest,
+  followed: BackupsEnd | undefined,
+  head: number,
+  context: RollbackContext,
+): Promise<Moment> {
+  const { revision, time, timeline } = request;
+  const isBehind =
+    followed !== undefined && followed.revision < head && (timeline ?? followed.timeline) === followed.timeline;
+  if (isBehind && revision !== undefined && revision <= head) await awaitBackups(revision, request, context);
+  const moment = await context.backups.open(request);
+  if (!isBehind || time === undefined || !followed.hasDeltas || moment.facts.revision < followed.revision) {
+    return moment;
+  }
+  await awaitBackups(head, request, context);
+  return await context.backups.open(request);
+}
+
+/**
+ * Returns the key as it was before its newest deletion, with the objects that went with it.
+ * @param revision Of an interrupted rollback; the result is undefined unless that one undid this deletion.
+ */
+async function beforeDeletion(
+  request: RollbackRequest,
+  revision: number | undefined,
+  context: RollbackContext,
+): Promise<Past | undefined> {
+  try {
+    const past = await readPast(request, context);
+    if (revision !== undefined && past.moment.facts.revision !== revision) return undefined;
+    await awaitBackups(past.moment.facts.revision, request, context);
+    return past;
+  } catch (error) {
+    const hasNone = isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE') || isEtcdOpsError(error, 'USAGE');
+    if (revision === undefined || !hasNone) throw error;
+    return undefined;
+  }
+}
+
+function noHistory(): SelectionError {
+  return new SelectionError(
+    { en: '--last-change needs the repository that backs up this cluster', zh: '--last-change 需要备份此集群的仓库' },
+    {
+      en: 'Check --cluster-name and --endpoints, or name the moment with --revision.',
+      zh: '请检查 --cluster-name 与 --endpoints，或用 --revision 指定时刻。',
+    },
+  );
+}

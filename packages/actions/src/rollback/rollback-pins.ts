@@ -1,0 +1,172 @@
+import { createHash } from 'node:crypto';
+import {
+  createPin,
+  EtcdOpsError,
+  isEtcdOpsError,
+  loadKubernetes,
+  loadRollback,
+  readRetentionRecords,
+  removePin,
+  type PinRecord,
+} from '@etcd-ops/core';
+import type { BackupRepository } from '../undelete/undelete-backups.ts';
+import { awaitBackups, endOfBackups } from './await-backups.ts';
+import { liveVersions, versionsIn, type KeyScope, type KeyVersions } from './key-scope.ts';
+import { selectionFieldsOf, type RollbackContext, type RollbackRequest } from './rollback-request.ts';
+import type { UndoPoint } from './rollback-result.ts';
+
+const PIN_SECONDS = 7 * 86_400;
+/** For this long, the same request continues an interrupted rollback. Later, `--time 10m` means what it says again. */
+const UNFINISHED_MS = 3_600_000;
+
+/**
+ * The two pins of a rollback under way. They have the same time in their ids, and tags that only the same request gives. They name no
+ * key, because pins are not encrypted.
+ */
+export interface RollbackPins {
+  /** Keeps the moment, and is removed at the end: while it exists, the rollback is unfinished. */
+  target: PinRecord;
+  /** Keeps the state before the first write. */
+  present: PinRecord;
+}
+
+function tagsOf(request: RollbackRequest): Record<keyof RollbackPins, string> {
+  const {
+    revision,
+    time,
+    timeText = time,
+    snapshot,
+    beforeDelete,
+    beforeDeletePrefix,
+    beforeDeleteNamespace,
+  } = request;
+  const moment = [
+    revision,
+    timeText,
+    snapshot,
+    beforeDelete,
+    beforeDeletePrefix,
+    beforeDeleteNamespace,
+    request.timeline,
+  ];
+  const words = JSON.stringify([selectionFieldsOf(request), request.registryPrefix, moment]);
+  const digest = createHash('sha256').update(words).digest('hex');
+  return { target: digest.slice(0, 8), present: digest.slice(8, 16) };
+}
+
+/** Returns the pins that an interrupted run of the same request has left. */
+export async function unfinishedRollback(
+  request: RollbackRequest,
+  { store, inventory }: BackupRepository,
+): Promise<RollbackPins | undefined> {
+  const tags = tagsOf(request);
+  const pins = (inventory.retention ?? (await readRetentionRecords(store, inventory.cluster))).pins.map(
+    ({ record }) => record,
+  );
+  const target = pins.findLast(
+    ({ id, until = '' }) => id.endsWith(`-${tags.target}`) && Date.parse(until) > Date.now(),
+  );
+  const present = pins.find(({ id }) => id === target?.id.replace(/[^-]+$/, tags.present));
+  return target && present && { target, present };
+}
+
+export interface Pinning {
+  request: RollbackRequest;
+  scope: KeyScope;
+  moment: { revision: number; timeline?: number | undefined };
+  unfinished: RollbackPins | undefined;
+}
+
+/**
+ * Pins the present, after reading from the backups that they have the selected keys as the cluster has them. A continued rollback keeps
+ * the pins of its first run, and also pins what it overwrites now.
+ * @throws EtcdOpsError ROLLBACK_INCOMPLETE when the backups do not reach the present; errors of the store.
+ */
+export async function pinPresent(
+  { request, scope, moment, unfinished }: Pinning,
+  context: RollbackContext,
+): Promise<RollbackPins> {
+  const point = await backedUpPresent(request, scope, context);
+  const { store, inventory, identities } = (await context.backups.repository(false))!;
+  const [nowMs, tags] = [Date.now(), tagsOf(request)];
+  const pinning = { cluster: inventory.cluster, nowMs, identities, signal: context.signal };
+  const { record: present } = await createPin(store, {
+    ...pinning,
+    target: { kind: 'revision', ...point },
+    reason: `before a rollback to revision ${moment.revision}`,
+    untilMs: nowMs + (request.pinSeconds ?? PIN_SECONDS) * 1_000,
+    tag: tags.present,
+  });
+  if (unfinished !== undefined) return unfinished;
+  const { record: target } = await createPin(store, {
+    ...pinning,
+    target: { kind: 'revision', revision: moment.revision, timeline: moment.timeline ?? point.timeline },
+    reason: 'a rollback to this revision is under way',
+    untilMs: nowMs + UNFINISHED_MS,
+    tag: tags.target,
+  });
+  return { target, present };
+}
+
+export function undoPointOf({ present: { revision, timeline, id, until } }: RollbackPins): UndoPoint {
+  return { revision, timeline, pin: id, ...(until === undefined ? {} : { until }) };
+}
+
+/** Marks the rollback as finished. */
+export async function releaseTarget({ target }: RollbackPins, { backups, signal }: RollbackContext): Promise<void> {
+  const { store } = (await backups.repository(false))!;
+  try {
+    await removePin(store, { cluster: target.cluster, id: target.id, signal });
+  } catch (error) {
+    // A store may refuse deletions. The pin then expires, and until then a plan says that it continues this rollback.
+    if (!isEtcdOpsError(error)) throw error;
+  }
+}
+
+/** Returns a restorable revision at which the selected keys are as they are now. Others may have changed since, which saves the wait for a delta. */
+async function backedUpPresent(
+  request: RollbackRequest,
+  scope: KeyScope,
+  context: RollbackContext,
+): Promise<{ revision: number; timeline: number }> {
+  const { backups, cluster } = context;
+  const lasting = await lastingPart(scope, request);
+  const head = await cluster.head();
+  const live = await liveVersions(cluster, lasting, head.revision);
+  const has = async (point: { revision: number; timeline: number }, wanted: KeyVersions): Promise<boolean> => {
+    const stored = await versionsIn(await backups.open(point), lasting);
+    return stored.size === wanted.size && [...wanted].every(([name, revision]) => stored.get(name) === revision);
+  };
+  const known = endOfBackups((await backups.repository(true))!);
+  const newest = { revision: known.revision, timeline: known.timeline };
+  const mayHave = known.revision < head.revision && [...live.values()].every((revision) => revision <= known.revision);
+  if (mayHave && (await has(newest, live))) return newest;
+  const end = await awaitBackups(head.revision, request, context);
+  if (end.revision < head.revision) throw notBackedUp(end.revision, head.revision);
+  const point = { revision: end.restorableFrom(head.revision), timeline: end.timeline };
+  if (await has(point, live)) return point;
+  throw notBackedUp(end.revision, head.revision);
+}
+
+/** Without the events and heartbeats of Kubernetes, which never rest, unless the request rolls them back. */
+async function lastingPart(scope: KeyScope, { generated, kind, keys }: RollbackRequest): Promise<KeyScope> {
+  if (generated === true || (kind ?? keys) !== undefined) return scope;
+  const [{ isProtectedKey, isRestless }, { locateIn }] = [await loadRollback(), await loadKubernetes()];
+  const isLasting = (name: string): boolean => {
+    const object = locateIn(name, scope.registryPrefixes);
+    return !isProtectedKey(name) && (object === undefined || !isRestless(object));
+  };
+  return { ...scope, isSelected: (name) => scope.isSelected?.(name) !== false && isLasting(name) };
+}
+
+function notBackedUp(newest: number, head: number): EtcdOpsError {
+  return new EtcdOpsError('ROLLBACK_INCOMPLETE', {
+    message: `The backups (revision ${newest}) do not have these keys as the cluster has them (revision ${head}), so the rollback could not be undone; nothing was written`,
+    remedy:
+      'Check that the backups are running, or take one with `etcd-ops snapshot --once`. --no-pin rolls back without a way to undo it.',
+    facts: {
+      messageZh: `备份（revision ${newest}）中的这些 key 与集群（revision ${head}）不一致，回滚将无法撤销；未写入任何内容`,
+      remedyZh: '请确认备份仍在运行，或用 `etcd-ops snapshot --once` 备份一次。--no-pin 可在无法撤销的情况下回滚。',
+    },
+  });
+}

@@ -1,0 +1,72 @@
+import type { RollbackRequest as RollbackMessage } from '@etcd-ops/bus';
+import type { UndeleteOptions } from '@etcd-ops/core';
+import { SelectionError } from '../selection/selection-error.ts';
+import type { TargetCluster } from '../undelete/target-cluster.ts';
+import type { UndeleteBackups } from '../undelete/undelete-backups.ts';
+import { namesMoment } from '../undelete/undelete-request.ts';
+import type { OnRollbackProgress } from './rollback-result.ts';
+
+/** What to roll back, to when, and how. Its schema is `rollbackRequestSchema` of the bus, without the fields of the envelope. */
+export type RollbackRequest = Omit<RollbackMessage, 'cluster' | 'write' | 'user'>;
+
+export interface RollbackContext {
+  backups: UndeleteBackups;
+  cluster: TargetCluster;
+  /** The keys of the API server. */
+  encryption?: UndeleteOptions['encryption'];
+  /** For a process that also serves other requests. */
+  memory?: { take: (bytes: number) => void } | undefined;
+  signal?: AbortSignal | undefined;
+  onProgress?: OnRollbackProgress | undefined;
+}
+
+const SELECTION_FIELDS = ['keys', 'prefix', 'namespace', 'kind', 'objectName', 'selector', 'release'] as const;
+const WAIT_SECONDS = 120;
+
+export function waitMsOf({ waitSeconds = WAIT_SECONDS }: RollbackRequest): number {
+  return waitSeconds * 1_000;
+}
+
+/** Returns the fields that say which keys are rolled back. */
+export function selectionFieldsOf(request: RollbackRequest): RollbackRequest {
+  return Object.fromEntries(
+    SELECTION_FIELDS.flatMap((name) => (request[name] === undefined ? [] : [[name, request[name]]])),
+  );
+}
+
+/** @throws SelectionError unless the request selects in one way, and names one moment. */
+export function checkRollbackRequest(request: RollbackRequest): void {
+  const { keys, prefix, namespace, kind, objectName, selector, release, lastChange = false } = request;
+  const narrowing = kind ?? objectName ?? selector;
+  if ([keys, prefix, namespace ?? narrowing ?? release].filter((way) => way !== undefined).length !== 1) {
+    throw new SelectionError(
+      { en: 'It is not clear what to roll back', zh: '未明确要回滚的内容' },
+      {
+        en: 'Name keys, or --prefix P, or objects by --namespace, --kind and --object-name, or a --release.',
+        zh: '请给出 key，或 --prefix P，或用 --namespace、--kind、--object-name 指定对象，或用 --release。',
+      },
+    );
+  }
+  if (release !== undefined && (namespace?.length !== 1 || narrowing !== undefined)) {
+    throw new SelectionError(
+      { en: 'A Helm release is named by its name and one namespace', zh: 'Helm release 由名称和一个命名空间确定' },
+      { en: `Write --release ${release} --namespace NAME.`, zh: `请写 --release ${release} --namespace NAME。` },
+    );
+  }
+  if (namesMoment(request) === lastChange || (lastChange && request.timeline !== undefined)) {
+    throw new SelectionError(
+      { en: 'A rollback needs exactly one moment to go back to', zh: '回滚需要指定且只能指定一个时刻' },
+      {
+        en: 'Name it with --time or --revision; `etcd-ops history` lists the changes. --last-change undoes the newest change of one key.',
+        zh: '请用 --time 或 --revision 指定；`etcd-ops history` 会列出各次变更。--last-change 撤销单个 key 的最近一次变更。',
+      },
+    );
+  }
+  const both = request.keep?.find((word) => request.allowDelete?.includes(word));
+  if (both !== undefined) {
+    throw new SelectionError(
+      { en: `--keep and --allow-delete both name ${both}`, zh: `--keep 与 --allow-delete 都指定了 ${both}` },
+      { en: 'Remove it from one of them.', zh: '请从其中之一去掉它。' },
+    );
+  }
+}

@@ -1,0 +1,80 @@
+import { loadKubernetes, loadRollback, type LeftOutKey, type Moment, type ObjectLocation } from '@etcd-ops/core';
+import { liveVersions, readNamed, versionsIn, type KeyScope } from './key-scope.ts';
+import type { RollbackContext, RollbackRequest } from './rollback-request.ts';
+
+export interface ReleaseScope {
+  scope: KeyScope;
+  /** Objects that differ from the moment, and whose release is hidden by encryption. */
+  unknown: LeftOutKey[];
+}
+
+interface Search extends RollbackContext {
+  moment: Moment;
+  /** The moment is of this cluster's own history, so a key with the same revision has the same value. */
+  isSameHistory: boolean;
+}
+
+/**
+ * Narrows the scope of a namespace to one Helm release, with its parts outside of the namespace. For whole namespaces, it adds the
+ * cluster-wide parts of their releases, so that no release is left half at each version. A part is what has Helm's annotations then or now.
+ */
+export async function withReleases(scope: KeyScope, request: RollbackRequest, search: Search): Promise<ReleaseScope> {
+  const { namespace: namespaces, release, kind, objectName, selector } = request;
+  if (namespaces === undefined || (kind ?? objectName ?? selector) !== undefined) return { scope, unknown: [] };
+  const { moment, cluster, encryption, isSameHistory } = search;
+  const [{ isRestless, openValue, releaseOf, releaseRecordOf }, { locateIn }] = [
+    await loadRollback(),
+    await loadKubernetes(),
+  ];
+  const locate = (name: string): ObjectLocation | undefined => locateIn(name, scope.registryPrefixes);
+  const isHome = ({ namespace }: ObjectLocation): boolean => namespace !== undefined && namespaces.includes(namespace);
+  const isCandidate = (object: ObjectLocation | undefined): boolean => {
+    if (object === undefined || isRestless(object)) return false;
+    if (isHome(object) || object.namespace === undefined) return true;
+    return release !== undefined && object.kind !== 'Pod' && object.kind !== 'EndpointSlice';
+  };
+  const candidates = { ...scope, isSelected: (name: string) => isCandidate(locate(name)) };
+  const [then, now] = [await versionsIn(moment, candidates), await liveVersions(cluster, candidates)];
+  const isChanged = (name: string): boolean => !isSameHistory || then.get(name) !== now.get(name);
+
+  const [parts, releases, toRead] = [new Set<string>(), new Set<string>(), [] as string[]];
+  for (const name of new Set([...then.keys(), ...now.keys()])) {
+    const object = locate(name)!;
+    const record = releaseRecordOf(object);
+    if (record === undefined) {
+      if (isHome(object) ? release !== undefined : isChanged(name)) toRead.push(name);
+    } else if (isHome(object) && (release === undefined || record.release === `${object.namespace}/${release}`)) {
+      releases.add(record.release);
+      parts.add(name);
+    }
+  }
+  if (release !== undefined) releases.add(`${namespaces[0]}/${release}`);
+  if (releases.size === 0) return { scope, unknown: [] };
+
+  const hidden = new Set<string>();
+  const judge = (name: string, value: Uint8Array): void => {
+    const { stored } = openValue(name, Buffer.from(value), encryption);
+    if ('object' in stored && releases.has(releaseOf(stored.object) ?? '')) parts.add(name);
+    if (stored.form === 'encrypted' && isChanged(name)) hidden.add(name);
+  };
+  for (const name of toRead.filter((one) => then.has(one))) {
+    judge(name, (await moment.get(Buffer.from(name, 'latin1')))!.value);
+  }
+  for await (const page of readNamed(
+    toRead.filter((name) => now.has(name) && isChanged(name)),
+    cluster,
+  )) {
+    for (const [name, { value }] of page) judge(name, value);
+  }
+  const unknown = [...hidden].flatMap((name): LeftOutKey[] => {
+    const object = locate(name)!;
+    // The Secrets of all other namespaces would bury the rest.
+    const isNear = isHome(object) || object.namespace === undefined;
+    return isNear && !parts.has(name) ? [{ key: Buffer.from(name, 'latin1'), object, reason: 'encrypted' }] : [];
+  });
+  if (release === undefined) {
+    return { scope: { ...scope, isSelected: (name) => parts.has(name) || scope.isSelected!(name) }, unknown };
+  }
+  const keys = [...parts].map((name) => Buffer.from(name, 'latin1'));
+  return { scope: { prefixes: [], keys, registryPrefixes: scope.registryPrefixes }, unknown };
+}

@@ -1,0 +1,59 @@
+import { isStoredNamespace, keyBytes, loadKubernetes, loadUndelete, NAMESPACE_KEY, type Moment } from '@etcd-ops/core';
+import { momentSource } from '../selection/key-sources.ts';
+import { decryptionOf, selectionOf } from '../undelete/search-deletions.ts';
+import type { KeyScope } from './key-scope.ts';
+import type { RollbackContext, RollbackRequest } from './rollback-request.ts';
+
+export interface SelectedScope extends KeyScope {
+  /** The kinds of the request, with the short names of custom resources written out. */
+  kinds?: readonly string[] | undefined;
+}
+
+/**
+ * Returns the keys that a request selects. An object counts if it has the wanted labels at the moment or now, so a changed label is
+ * reverted, and the same words select the same keys for the undo.
+ */
+export async function selectScope(
+  request: RollbackRequest,
+  open: () => Promise<Moment>,
+  context: RollbackContext,
+): Promise<SelectedScope> {
+  const { cluster, encryption } = context;
+  const { findRegistries } = await loadUndelete();
+  const live = momentSource(async () => await cluster.moment((await cluster.head()).revision, 0));
+  const selected = await selectionOf(request, async () => await findRegistries(await open()), {
+    sources: { moments: [momentSource(open), live] },
+    labels: { decrypt: decryptionOf(encryption) },
+  });
+  const { registryPrefixes } = selected;
+  if (selected.by === 'keys') {
+    return { prefixes: [], keys: [...new Set(selected.keys)].map(keyBytes), registryPrefixes };
+  }
+  if (selected.by === 'prefix') return { prefixes: [keyBytes(selected.prefix)], keys: [], registryPrefixes };
+  const { locateIn, selectObjects } = await loadKubernetes();
+  const { namespaces, kinds, names } = selected;
+  // `-n shop --kind cm` must neither revert nor delete the namespace itself.
+  const isNarrowed = namespaces !== undefined && (kinds ?? names ?? request.selector) !== undefined;
+  const isNamespace = (name: string): boolean => locateIn(name, registryPrefixes)?.kind === 'Namespace';
+  return {
+    prefixes: selectObjects({ kinds, registryPrefixes }).prefixes.map((prefix) => Buffer.from(prefix)),
+    isSelected: (name) => selected.isSelected(name) && !(isNarrowed && isNamespace(name)),
+    keys: [],
+    registryPrefixes,
+    kinds,
+  };
+}
+
+/** Adds the prefixes of API servers that were started after the moment: their objects need finalizers and confirmations, too. */
+export function withLiveRegistries(
+  registryPrefixes: readonly string[],
+  live: ReadonlyMap<string, { value: Buffer }>,
+): string[] {
+  const found = [...registryPrefixes];
+  for (const [name, { value }] of live) {
+    const [, root, namespace] = (name.includes('/namespaces/') && NAMESPACE_KEY.exec(name)) || [];
+    if (root === undefined || namespace !== 'default' || !isStoredNamespace(value)) continue;
+    if (!found.some((known) => `${root}/`.startsWith(`${known}/`))) found.push(root);
+  }
+  return found;
+}

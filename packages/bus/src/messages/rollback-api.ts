@@ -1,0 +1,123 @@
+import { GUARDED } from '@etcd-ops/core';
+import { z } from 'zod';
+import { keysShape, keyTextSchema, momentFactsSchema, readMomentShape } from './read-api.ts';
+import { isoTimeSchema, revisionSchema, timelineSchema } from './task-base.ts';
+import { undeleteAnswerSchema, undeleteRequestSchema } from './undelete-api.ts';
+import { undeleteReportShape } from './undelete-report.ts';
+
+const { key: _key, ...selectionShape } = keysShape;
+const {
+  cluster,
+  keys,
+  generated,
+  orphans,
+  accept,
+  leasedKeys,
+  leaseUnknownTtlSeconds,
+  allowOtherCluster,
+  write,
+  user,
+} = undeleteRequestSchema.shape;
+const guardedSchema = z.array(z.enum(GUARDED));
+
+/** `etcdops.rollback`: plans how to make keys equal to a past moment, and writes that when the plan is confirmed. */
+export const rollbackRequestSchema = z.strictObject({
+  cluster,
+  keys,
+  ...selectionShape,
+  /** A Helm release of the one `namespace`. */
+  release: z.string().min(1).max(253).exactOptional(),
+  ...readMomentShape,
+  /** Instead of a moment: undoes the newest change of the one selected key or object. */
+  lastChange: z.boolean().exactOptional(),
+  /** What the user typed for `time`. An interrupted rollback to `10m` goes on to the same revision, although `time` has moved. */
+  timeText: z.string().min(1).max(200).exactOptional(),
+  generated,
+  orphans,
+  accept,
+  leasedKeys,
+  leaseUnknownTtlSeconds,
+  allowOtherCluster,
+  /** Confirms the deletions that the plan lists in `confirm`. */
+  allowDelete: guardedSchema.exactOptional(),
+  /** Does not delete these, nor what they would go with. */
+  keep: guardedSchema.exactOptional(),
+  /** Writes although the present cannot be pinned. */
+  withoutPin: z.boolean().exactOptional(),
+  /** How long the present stays pinned; default: 7 days. */
+  pinSeconds: z.number().int().min(1).max(9_000_000_000).exactOptional(),
+  /** Limit of each wait, for the backups and for finalizers; default: 120. */
+  waitSeconds: z.number().int().min(0).max(86_400).exactOptional(),
+  /** Number of changes that get a diff; default: none. Diffs contain values, except those of Secrets. */
+  diffs: z.number().int().min(0).max(1_000_000).exactOptional(),
+  write,
+  user,
+});
+export type RollbackRequest = z.infer<typeof rollbackRequestSchema>;
+
+const { deletions: _deletions, returns: _returns, ...sharedShape } = undeleteReportShape;
+const { time, before, registryPrefixes, otherCluster, terminating, present, leftOut, claims, notFound } = sharedShape;
+
+/** What a plan of rollback says, and after writing its outcome. */
+export const rollbackReportShape = {
+  time,
+  before,
+  continues: isoTimeSchema.exactOptional().describe('when the interrupted rollback began that this one finishes'),
+  registryPrefixes,
+  otherCluster,
+  unpinnable: z
+    .boolean()
+    .exactOptional()
+    .describe('these backups do not follow the cluster, so they cannot keep its present'),
+  terminating,
+  changes: z
+    .array(
+      z.object({
+        key: keyTextSchema,
+        action: z.enum(['create', 'revert', 'delete']),
+        orphaned: z.boolean().exactOptional().describe('without ownerReferences'),
+        leased: z.boolean().exactOptional().describe('it has a lease now, or had one then'),
+        guard: z.enum(GUARDED).exactOptional().describe('the confirmation that its deletion needs'),
+        goesWith: keyTextSchema
+          .exactOptional()
+          .describe('Kubernetes deletes it with this namespace, definition or owner'),
+        waitsFor: z.array(z.string()).exactOptional().describe('the finalizers that run before it is gone'),
+        diff: z.array(z.string()).exactOptional().describe('lines that begin with - for now and + for afterwards'),
+      }),
+    )
+    .describe('in the order of writing'),
+  confirm: guardedSchema.exactOptional().describe('deletions that need a confirmation of their own'),
+  present,
+  leftOut,
+  claims,
+  notFound,
+  undo: z
+    .object({
+      revision: revisionSchema,
+      timeline: timelineSchema,
+      pin: z.string(),
+      until: isoTimeSchema.exactOptional(),
+      command: z.string().exactOptional(),
+    })
+    .exactOptional()
+    .describe('the pinned state before the first write: a rollback of the same keys to it undoes this one'),
+  written: sharedShape.written,
+  changedMeanwhile: sharedShape.changedMeanwhile,
+  verified: sharedShape.verified.describe('changes that held when they were read back'),
+  vanished: sharedShape.vanished,
+  changedAgain: sharedShape.changedAgain,
+  remaining: z
+    .array(z.object({ key: keyTextSchema, waitsFor: z.array(z.string()) }))
+    .exactOptional()
+    .describe('deleted, but Kubernetes has not removed them yet'),
+};
+
+export const rollbackAnswerSchema = z.object({
+  read: z.literal('rollback'),
+  /** These are on the first page. */
+  moment: momentFactsSchema.exactOptional(),
+  plan: undeleteAnswerSchema.shape.plan,
+  ...rollbackReportShape,
+  next: undeleteAnswerSchema.shape.next,
+  progress: undeleteAnswerSchema.shape.progress,
+});

@@ -1,0 +1,65 @@
+import { destinationFlags } from './destination-option.ts';
+import { etcdFlags } from './etcd-options.ts';
+import { boolean, duration, list } from './flag.ts';
+import { progressFlags, yesFlags } from './general-flags.ts';
+import { cacheFlags, fileSourceFlags, keysFlags, readMomentFlags, repositoryFlagsBesideKeys } from './keys-options.ts';
+import { encryptionAtRestFlags, kubernetesFlags } from './kubernetes-options.ts';
+import { adoptingFlags } from './layout-options.ts';
+import { findingDaemonFlags, remoteReadFlags } from './nats-options.ts';
+import { identityFlags } from './packing-options.ts';
+import { writerFlags } from './writer-options.ts';
+
+const {
+  maintenanceUsername: _user,
+  maintenancePasswordFile: _password,
+  etcdSnapshotTimeout: _snapshot,
+  etcdDefragTimeout: _defrag,
+  ...readerFlags
+} = etcdFlags;
+
+/** For the commands that write keys of a past moment into the live cluster. */
+export const liveWriteFlags = {
+  orphans: boolean({
+    en: 'restore objects whose owner is gone without ownerReferences; by default they are left out, because Kubernetes would delete them',
+    zh: '属主已不存在的对象在去除 ownerReferences 后恢复；否则不恢复，因为垃圾回收器会将其删除',
+  }),
+  accept: list({
+    value: 'risks',
+    en: 'restore despite a risk: encryption-key=<key name>, api-version (an unreadable value breaks listing its whole kind), address (a service IP or node port now used by another service)',
+    zh: '仍然恢复：encryption-key=<密钥名称> 与 api-version（API server 可能无法读取该值，导致该类型的列表整体失败）、address（Service IP 或 NodePort 已被占用）',
+  }),
+  allowOtherCluster: boolean({
+    lineOnly: true,
+    en: 'write although the backups are of another cluster; --yes does not confirm that',
+    zh: '即使备份属于另一个集群也写入；--yes 不包含此项确认',
+  }),
+  showAll: boolean({
+    en: 'list every key that is written or left out',
+    zh: '逐一列出所有将写入和不写入的 key',
+  }),
+  leaseUnknownTtl: duration({
+    en: 'TTL of leases whose own is not in the backup; without this flag they get 60s, and the exit code is 8',
+    zh: '备份中没有 TTL 的租约所用的 TTL；未指定时为 60s，且退出码为 8',
+  }),
+  ...keysFlags,
+  ...kubernetesFlags,
+  ...encryptionAtRestFlags,
+  ...readMomentFlags,
+  ...fileSourceFlags,
+  ...remoteReadFlags,
+  nats: {
+    ...remoteReadFlags.nats,
+    en: 'let the restorers of this NATS plan and write, as nats://host:4222; needs the rights of an operator (operator-ops), and a credential for etcd on the restorers',
+    zh: '由该 NATS 上的 restorer 制定计划并写入，如 nats://host:4222；需要 operator-ops 权限，且 restorer 上配有 etcd 凭证',
+  },
+  ...cacheFlags,
+  ...identityFlags,
+  ...repositoryFlagsBesideKeys,
+  ...findingDaemonFlags,
+  ...destinationFlags,
+  ...adoptingFlags,
+  ...readerFlags,
+  ...writerFlags,
+  ...progressFlags,
+  ...yesFlags,
+};

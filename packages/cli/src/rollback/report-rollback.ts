@@ -1,0 +1,106 @@
+import type { RollbackChange, RollbackResult } from '@etcd-ops/actions';
+import { formatCount, formatTime } from '@etcd-ops/messages';
+import {
+  failureRows,
+  guardParagraphs,
+  paragraphs,
+  reportOf,
+  tableLines,
+  warningLines,
+  when,
+  type Report,
+  type ReportStyle,
+} from '../undelete/report-undelete.ts';
+import { ROLLBACK_TEXTS } from './rollback-texts.ts';
+
+const ROWS_MAX = 40;
+const ACTIONS = ['create', 'revert', 'delete'] as const;
+
+export async function renderRollbackPlan(result: RollbackResult, style: ReportStyle): Promise<string> {
+  const report = await rollbackReportOf(result, style);
+  const texts = ROLLBACK_TEXTS[style.language];
+  const { revision, continues, unpinnable, changes, present, leftOut } = result;
+  const counts = ACTIONS.map((wanted) => changes.filter(({ action }) => action === wanted).length);
+  return paragraphs([
+    [
+      texts.moment(when(result, report), formatCount(revision)),
+      ...(continues === undefined ? [] : [texts.continues(formatTime(continues))]),
+    ],
+    [...warningLines(result, report), ...(unpinnable === true ? [texts.unpinnable] : [])],
+    changeLines(changes, report),
+    diffLines(changes, report),
+    ...(await guardParagraphs(result, report)),
+    changes.some(({ leased }) => leased === true) ? [texts.leasedHint] : [],
+    guardLines(result, report),
+    [texts.total(counts, present, leftOut.length)],
+  ]);
+}
+
+export async function renderRollbackOutcome(result: RollbackResult, style: ReportStyle): Promise<string> {
+  const report = await rollbackReportOf(result, style);
+  const texts = ROLLBACK_TEXTS[style.language];
+  const { changes, verified = 0, remaining = [], undo } = result;
+  const rows = [
+    ...failureRows(result, report),
+    ...remaining.map(({ key, waitsFor }) => [report.fullNameOf(key), texts.remaining(waitsFor.join(', '))]),
+  ];
+  const { key, because } = report.texts.headings;
+  return paragraphs([
+    changes.length === 0 ? [] : [texts.verified(changes.length, verified)],
+    tableLines([key, because], rows, report),
+    undo === undefined ? [] : [texts.pinned(formatCount(undo.revision), formatTime(undo.until!)), `  ${undo.command}`],
+  ]);
+}
+
+/** Of the hints, those for flags that rollback lacks are left out. */
+async function rollbackReportOf(result: RollbackResult, style: ReportStyle): Promise<Report> {
+  const report = await reportOf(result, style);
+  const { generated: _generated, ...hints } = report.texts.hints;
+  return { ...report, texts: { ...report.texts, hints } };
+}
+
+/** Each action has rows of its own, so that many restored keys never hide a deletion. */
+function changeLines(changes: readonly RollbackChange[], report: Report): string[] {
+  const { nameOf, showAll, language } = report;
+  const texts = ROLLBACK_TEXTS[language];
+  const shown = ACTIONS.flatMap((wanted) =>
+    changes.filter(({ action }) => action === wanted).slice(0, showAll ? undefined : ROWS_MAX),
+  );
+  const noteOf = ({ orphaned, leased, goesWith, waitsFor }: RollbackChange): string => {
+    if (goesWith !== undefined) return texts.goesWith(nameOf(goesWith));
+    if (waitsFor !== undefined) return texts.waitsFor(waitsFor.join(', '));
+    return orphaned === true ? texts.orphaned : leased === true ? texts.leased : '';
+  };
+  const rows = shown.map((one) => [texts.action[one.action], one.namespace ?? '', nameOf(one.key), noteOf(one)]);
+  const used = (row: readonly string[]): string[] => row.filter((_, column) => rows.some((one) => one[column] !== ''));
+  const { action, namespace, key } = report.texts.headings;
+  return tableLines(
+    used([action, namespace, key, texts.note]),
+    rows.map(used),
+    { ...report, showAll: true },
+    changes.length,
+  );
+}
+
+function diffLines(changes: readonly RollbackChange[], { fullNameOf, language, showAll }: Report): string[] {
+  const texts = ROLLBACK_TEXTS[language];
+  const reverts = changes.filter(({ action }) => action === 'revert');
+  const lines = reverts.flatMap(({ key, diff }) =>
+    diff === undefined ? [] : [fullNameOf(key), ...diff.map((line) => `  ${line}`)],
+  );
+  if (lines.length === 0) return [];
+  const others = showAll || reverts.length <= ROWS_MAX ? [] : [texts.moreDiffs(reverts.length - ROWS_MAX)];
+  return [texts.diffs, ...lines, ...others];
+}
+
+function guardLines({ confirm = [], changes }: RollbackResult, { fullNameOf, language }: Report): string[] {
+  if (confirm.length === 0) return [];
+  const texts = ROLLBACK_TEXTS[language];
+  const namesOf = (wanted: string): string[] =>
+    changes.filter(({ guard }) => guard === wanted).map(({ key }) => fullNameOf(key));
+  return [
+    texts.needsConfirmation,
+    ...confirm.map((guard) => texts.guardLine(texts.guarded[guard], namesOf(guard))),
+    texts.guardHint(confirm.join(',')),
+  ];
+}
