@@ -1,5 +1,5 @@
 export { fileName } from './start-files/member-file-name.ts';
-export { renderEnvironment } from './start-files/render.ts';
+export { etcdFlags, renderEnvironment } from './start-files/render.ts';
 export { refuseEtcdConfig, withEtcdConfigRefused } from './start-files/etcd-config-problem.ts';
 export { learnSettings } from './start-files/learn-settings.ts';
 export { settingsNotes } from './start-files/settings-notes.ts';
@@ -39,7 +39,14 @@ export {
   type VerdictResult,
 } from './health/health-result.ts';
 export { memberName, type ClusterFacts, type EndpointFacts } from './health/member-facts.ts';
-export { byUrgency, databaseBytes, isAlmostFull, judgeCluster, restorableMs } from './health/judge-cluster.ts';
+export {
+  byUrgency,
+  currentEtcd,
+  databaseBytes,
+  isAlmostFull,
+  judgeCluster,
+  restorableMs,
+} from './health/judge-cluster.ts';
 export { accessFailureOf, wayOutOf } from './health/need-facts.ts';
 export { soundMembersForBackup } from './health/backup-members.ts';
 export { urlsFromHere } from './health/member-urls.ts';

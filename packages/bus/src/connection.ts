@@ -9,6 +9,7 @@ import {
   type JetStreamManagerOptions,
   type NatsConnection,
   type Status,
+  tokenAuthenticator,
 } from 'nats';
 import { cancelled, toBusError } from './bus-error.ts';
 import {
@@ -24,6 +25,8 @@ export interface BusOptions {
   /** One URL, or several URLs of one NATS cluster. */
   url: string | readonly string[];
   token?: string;
+  /** Asked for the token at each connection. */
+  currentToken?: () => string;
   user?: string;
   pass?: string;
   /** File with the token. Like every file here, it is read again at each connection. */
@@ -229,7 +232,8 @@ function connectionOptions(options: BusOptions, servers: string[]): ConnectionOp
 }
 
 function authenticatorOf(options: BusOptions): Pick<ConnectionOptions, 'authenticator' | 'ignoreAuthErrorAbort'> {
-  const authenticator = fileAuthenticator(options);
+  const { currentToken } = options;
+  const authenticator = currentToken === undefined ? fileAuthenticator(options) : tokenAuthenticator(currentToken);
   // Otherwise two refusals in a row would close the connection for good, although a renewed file may be accepted.
   return authenticator === undefined ? {} : { authenticator, ignoreAuthErrorAbort: true };
 }

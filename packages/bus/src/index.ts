@@ -45,6 +45,8 @@ export {
   owners,
   positions,
 } from './state.ts';
+export { readActions } from './read-actions.ts';
+export { connectToDaemon } from './private-server/connect-to-daemon.ts';
 export { recordAction } from './record-action.ts';
 export { type ConsoleAction } from './messages/console-action.ts';
 export { type ConsoleUser } from './messages/console-user.ts';

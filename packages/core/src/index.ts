@@ -247,6 +247,7 @@ export type { DamagedEntry, DeltaEntry, FullEntry, Inventory, TimelineInventory 
 export { readInventory } from './repository/read-inventory.ts';
 export { readRepositoryNames } from './repository/repository-names.ts';
 export { chooseDeltas } from './repository/choose-deltas.ts';
+export { refuseOccupied } from './operations/restore/staged-directory.ts';
 export { planRestore, type RestorePlan, type RestoreTarget } from './repository/plan-restore.ts';
 export { headOf, repositoryHead, type RepositoryHead } from './repository/repository-head.ts';
 export {

@@ -16,10 +16,12 @@ export const memberSchema = z.object({
   raftLag: z.number().exactOptional().describe('Raft entries that it still has to apply'),
   latencyMs: z.number().exactOptional().describe('Duration of a consistent read through it'),
   peerUrl: z.string().exactOptional(),
+  clientUrl: z.string().exactOptional(),
+  answeredAt: timeSchema.exactOptional().describe('Of a member that does not answer: its last answer, if known'),
 });
 export type ClusterMember = z.infer<typeof memberSchema>;
 
-const taskSchema = z.object({
+export const taskSchema = z.object({
   kind: z.string(),
   state: z.enum(['running', 'done', 'failed']),
   at: timeSchema,
@@ -46,6 +48,7 @@ export const clusterDetailsSchema = z.object({
   asOf: timeSchema,
   cluster: fleetClusterSchema,
   seenAt: timeSchema.exactOptional().describe('When the members were last asked'),
+  isSilent: z.literal(true).exactOptional().describe('No member has answered since `seenAt`: their state is unknown'),
   members: z.array(memberSchema),
   alarms: z.array(z.object({ kind: z.string(), member: z.string().exactOptional() })),
   tasks: z.array(taskSchema).describe('Running ones first, then the last of each kind'),
@@ -123,6 +126,11 @@ export const restoreOrderSchema = z.strictObject({
 export type RestoreOrder = z.infer<typeof restoreOrderSchema>;
 
 export const restorePlanSchema = z.object({
+  starts: z
+    .array(z.object({ member: z.string(), command: z.array(z.string()) }))
+    .exactOptional()
+    .describe('Starts etcd on each restored directory: the words of a command line'),
+  answering: z.array(z.string()).exactOptional().describe('Members of the old cluster that still run'),
   revision: revisionSchema,
   timeline: z.int(),
   time: timeSchema.exactOptional(),

@@ -183,3 +183,13 @@ export {
   snapshotStateSchema,
   type SnapshotState,
 } from './snapshots.ts';
+
+export {
+  auditPageSchema,
+  auditQuerySchema,
+  fleetTasksSchema,
+  keptTextPathSchema,
+  keptTextSchema,
+  type AuditPage,
+  type FleetTasks,
+} from './records.ts';

@@ -50,7 +50,7 @@ export const liveValueSchema = z.object({
 export type LiveValue = z.infer<typeof liveValueSchema>;
 
 export const liveHistorySchema = historySchema.pick({ versions: true }).extend({
-  begins: z.enum(['created', 'compacted', 'cut']).describe('Why there are no older versions'),
+  begins: z.enum(['created', 'compacted', 'cut', 'unknown']).describe('Why there are no older versions'),
 });
 export type LiveHistory = z.infer<typeof liveHistorySchema>;
 
@@ -60,7 +60,11 @@ export const liveTimelineSchema = z.object({
 export type LiveTimeline = z.infer<typeof liveTimelineSchema>;
 
 /** The bytes of a value. */
-const contentSchema = z.union([z.strictObject({ text: z.string() }), z.strictObject({ base64: z.base64() })]);
+const contentSchema = z.union([
+  z.strictObject({ text: z.string() }),
+  z.strictObject({ base64: z.base64() }),
+  z.strictObject({ revision: revisionSchema.min(1).describe('The value that the key had then, while etcd has it') }),
+]);
 const leaseSchema = z
   .string()
   .regex(/^[0-9a-f]{1,16}$/)

@@ -105,5 +105,9 @@ export type ValueSearchQuery = z.infer<typeof valueSearchQuerySchema>;
 export const searchPageSchema = z.object({
   keys: z.array(keySchema),
   next: keySchema.exactOptional().describe('More may follow behind this key'),
+  excerpts: z
+    .array(z.object({ key: keySchema, before: z.string(), match: z.string(), after: z.string() }))
+    .exactOptional()
+    .describe('Of a search in values: the first match in each, except in Secrets'),
 });
 export type SearchPage = z.infer<typeof searchPageSchema>;

@@ -1,10 +1,12 @@
 import { z } from 'zod';
 import { revisionSchema, timeSchema } from './common.ts';
+import { selectionSchema } from './moments.ts';
 
 export const clusterSchema = z.object({
   name: z.string(),
   source: z.enum(['repository', 'file', 'fleet', 'etcd']),
   place: z.string().describe('The store, file or endpoints that it is read from'),
+  hasDownloads: z.literal(true).exactOptional().describe('Of a fleet: this server writes snapshot files itself'),
 });
 export type Cluster = z.infer<typeof clusterSchema>;
 
@@ -78,6 +80,7 @@ export const activitySchema = z.object({
         deletes: z.int(),
         under: z.string().describe('What the deleted keys have in common: a prefix; empty: nothing'),
         namespace: z.string().exactOptional(),
+        select: selectionSchema.exactOptional().describe('Names them, for a plan'),
         before: pointSchema.describe('The last state before them'),
       }),
     )

@@ -2,8 +2,14 @@ import { z } from 'zod';
 import { keySchema, momentIdSchema, problemSchema, revisionSchema, timeSchema } from './common.ts';
 import { selectionSchema } from './moments.ts';
 
+const secretsSchema = z
+  .literal('hide')
+  .exactOptional()
+  .describe('Of a Secret, answers without its content, and needs no right to it');
+
 export const valueQuerySchema = z.object({
   key: keySchema,
+  secrets: secretsSchema,
   since: momentIdSchema.exactOptional().describe('Compare with the same key at this moment'),
 });
 export type ValueQuery = z.infer<typeof valueQuerySchema>;
@@ -36,12 +42,17 @@ export const valueSchema = z.object({
   value: shownValueSchema.exactOptional().describe('Absent: the key was not there'),
   since: shownValueSchema.exactOptional(),
   changes: z.array(fieldChangeSchema).describe('Fields that differ, of values that have fields'),
+  isEqual: z.literal(true).exactOptional().describe('Both values have the same bytes'),
+  isHidden: z.literal(true).exactOptional().describe('A Secret, whose content was left out'),
 });
 export type Value = z.infer<typeof valueSchema>;
 
 export const historyQuerySchema = z.object({
   key: keySchema,
   timeline: z.coerce.number().int().min(0).exactOptional(),
+  before: z.coerce.number().int().min(1).exactOptional().describe('Only versions below this revision'),
+  limit: z.coerce.number().int().min(1).max(200).exactOptional().describe('Default: 200'),
+  secrets: secretsSchema,
 });
 export type HistoryQuery = z.infer<typeof historyQuerySchema>;
 

@@ -1,5 +1,5 @@
 export { LocalReads } from './local-reads.ts';
-export { type LocalPasts, type MomentPlace, type Reads, type RemotePasts } from './reads.ts';
+export { type LocalPasts, type MomentPlace, type Reads, type RemotePasts, type SnapshotChoice } from './reads.ts';
 export { parseMomentId, type ClusterSource } from './sources/cluster-source.ts';
 export { type RunningKeys } from './sources/continued-timeline.ts';
 export { FileSource, type FileSourceOptions } from './sources/file-source.ts';
@@ -10,5 +10,5 @@ export { objectTree, outlineObjects, type ObjectOutline } from './keys/object-tr
 export { usageLevel, type LevelPart, type UsageLevel } from './keys/usage-level.ts';
 export { isSecretKey, isSecretValue } from './keys/secret-keys.ts';
 export { searchKeys, searchValues } from './keys/search-keys.ts';
-export { readValue } from './keys/show-value.ts';
+export { readValue, withoutContent } from './keys/show-value.ts';
 export type { SnapshotSource, SnapshotWriter, StateId } from './sources/cluster-source.ts';

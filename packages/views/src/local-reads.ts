@@ -31,6 +31,7 @@ import type {
 import { describeHistory } from './keys/describe-history.ts';
 import { fieldChanges } from './keys/field-changes.ts';
 import { KeptAnswers } from './keys/kept-answers.ts';
+import { hasSameValue } from './keys/key-tree.ts';
 import { measureUsage } from './keys/measure-usage.ts';
 import { MomentTrees } from './keys/moment-trees.ts';
 import { rangeOfRegistry, registriesOf } from './keys/object-tree.ts';
@@ -137,16 +138,17 @@ export class LocalReads implements Reads {
       return {
         ...(value === undefined ? {} : { value: value.shown }),
         ...(other === undefined ? {} : { since: other.shown }),
+        ...(hasSameValue(before, after) ? { isEqual: true as const } : {}),
         changes: value === undefined || other === undefined ? [] : fieldChanges(value.fields, other.fields),
       };
     });
   }
 
-  async history(cluster: string, { key, timeline }: HistoryQuery): Promise<History> {
+  async history(cluster: string, { key, timeline, before, limit }: HistoryQuery): Promise<History> {
     const source = this.#source(cluster);
     const shown = timeline ?? (await source.timeline()).newest?.timeline ?? 0;
     const entries = source.history(keyBytes(key), shown);
-    return await describeHistory(entries, { timeline: shown, kubernetes: await loadKubernetes() });
+    return await describeHistory(entries, { timeline: shown, before, limit, kubernetes: await loadKubernetes() });
   }
 
   async continuedTimeline(cluster: string, running: RunningKeys): Promise<number | undefined> {

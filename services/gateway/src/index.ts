@@ -18,6 +18,8 @@ export { FileUsers } from './access/file-users.ts';
 export { type Grant, type Labels } from './access/grants.ts';
 export { hashPassword } from './access/password-hash.ts';
 export { userNameSchema, type User, type Users } from './access/users.ts';
+export { EitherUsers } from './access/either-users.ts';
+export { type NearbyClusters } from './fleet/nearby-clusters.ts';
 export { FleetLines } from './fleet/fleet-lines.ts';
 export { type FleetConnection } from './http/fleet-routes.ts';
 export { gatewaySettings, type GatewaySettings } from './settings.ts';

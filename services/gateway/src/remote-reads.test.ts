@@ -44,7 +44,8 @@ test('begins again only once, and not for a request that is refused at once', as
 
 test('names what to use for snapshot files', async () => {
   const { reads } = readsOf([]);
-  for (const refused of [reads.planSnapshot(), reads.snapshot(), reads.openSnapshot()]) {
+  const wanted = [{ cluster: 'prod', moment: '2@1' }, { isWatched: true }] as const;
+  for (const refused of [reads.planSnapshot(...wanted), reads.snapshot(...wanted), reads.openSnapshot(...wanted)]) {
     const refusal: unknown = await refused.catch((error: unknown) => error);
     expect(refusal).toMatchObject({ code: 'FILE_OF_RESTORER', facts: { status: 404 } });
     expect((refusal as Refusal).facts.en.remedy).toMatch(/restore page .*`etcd-ops restore --to-file`/);

@@ -20,8 +20,12 @@ import type {
   Value,
   ValueQuery,
   ValueSearchQuery,
+  SnapshotPlan,
+  SnapshotState,
 } from '@etcd-ops/http-api';
-import type { MomentPlace, Reads, RemotePasts, RunningKeys } from '@etcd-ops/views';
+import type { MomentPlace, Reads, RemotePasts, RunningKeys, SnapshotChoice } from '@etcd-ops/views';
+import type { NearbyClusters } from './fleet/nearby-clusters.ts';
+import { placeFlags } from './http/fleet-routes.ts';
 import { Refusal } from './http/refusal.ts';
 import type { FleetLines } from './fleet/fleet-lines.ts';
 import { packedAnswer, unpack } from './fleet/packed-answer.ts';
@@ -33,6 +37,7 @@ export interface RemoteReadsOptions {
   place: string;
   /** Flags with which a command reaches the same NATS: `--nats`, `nats://...`. */
   flags: readonly string[];
+  nearby?: NearbyClusters | undefined;
 }
 
 /** Reads backups through the restorers of a fleet, which have the stores and the keys. */
@@ -49,9 +54,10 @@ export class RemoteReads implements Reads {
       // Restorers do not read the live cluster for this plan; their newest backup is seconds old.
       const now = request.now ?? (await this.#newest(place.cluster));
       const plan = await this.#ask<UndeleteSummary>({ ...place, view: 'plan', query: { ...request, now } });
-      return { ...plan, command: [...plan.command, ...this.#options.flags] };
+
+      return { ...plan, command: [...plan.command, ...placeFlags(this.#options, place.cluster)] };
     },
-    flags: (cluster) => ['--cluster-name', cluster, ...this.#options.flags],
+    flags: (cluster) => ['--cluster-name', cluster, ...placeFlags(this.#options, cluster)],
   };
 
   constructor(options: RemoteReadsOptions) {
@@ -60,7 +66,13 @@ export class RemoteReads implements Reads {
 
   async clusters(): Promise<Cluster[]> {
     const { clusters } = await this.#options.lines.read();
-    return clusters.map(({ cluster }) => ({ name: cluster, source: 'fleet', place: this.#options.place }));
+    const { place, nearby } = this.#options;
+    return clusters.map(({ cluster }) => ({
+      name: cluster,
+      source: 'fleet',
+      place,
+      ...(nearby && { hasDownloads: true }),
+    }));
   }
 
   async timeline(cluster: string): Promise<Timeline> {
@@ -115,21 +127,26 @@ export class RemoteReads implements Reads {
     return isBehind ? undefined : (capture?.timeline ?? durable?.timeline);
   }
 
-  /** Restorers write the files of a fleet, below their own directories. */
-  async planSnapshot(): Promise<never> {
-    throw new Refusal('FILE_OF_RESTORER');
+  async planSnapshot(place: MomentPlace, choice: SnapshotChoice): Promise<SnapshotPlan> {
+    return await this.#snapshots().planSnapshot(place, choice);
   }
 
-  async snapshot(): Promise<never> {
-    throw new Refusal('FILE_OF_RESTORER');
+  async snapshot(place: MomentPlace, choice: SnapshotChoice): Promise<SnapshotState> {
+    return await this.#snapshots().snapshot(place, choice);
   }
 
-  async openSnapshot(): Promise<never> {
-    throw new Refusal('FILE_OF_RESTORER');
+  async openSnapshot(place: MomentPlace, choice: SnapshotChoice): ReturnType<Reads['openSnapshot']> {
+    return await this.#snapshots().openSnapshot(place, choice);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#readers.clear();
+  }
+
+  /** Restorers write the files of a fleet, below their own directories. */
+  #snapshots(): NearbyClusters['snapshots'] {
+    if (this.#options.nearby === undefined) throw new Refusal('FILE_OF_RESTORER');
+    return this.#options.nearby.snapshots;
   }
 
   async #newest(cluster: string): Promise<string | undefined> {

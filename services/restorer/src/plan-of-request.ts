@@ -1,5 +1,5 @@
 import { storeOf, type PlanAnswer, type PlanRequest } from '@etcd-ops/bus';
-import { type Identities, readInventory, sendWarnings } from '@etcd-ops/core';
+import { type Identities, readInventory, sendWarnings, refuseOccupied } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { checkedTask, specOf } from './accept-request.ts';
 import { describeChosen, forecastRestore, planClusterRestore } from '@etcd-ops/actions';
@@ -14,7 +14,11 @@ export async function planOfRequest(
   { identities, signal }: { identities: Identities | undefined; signal: AbortSignal },
 ): Promise<PlanAnswer> {
   const spec = specOf(context, request.cluster);
-  if (request.dataDir !== undefined || request.dataDirs !== undefined) await checkedTask(request, context, settings);
+  if (request.dataDir !== undefined || request.dataDirs !== undefined) {
+    const { pool, dataDirs } = await checkedTask(request, context, settings);
+    // The directories of another pool are on another host. Only those below the roots may be looked into.
+    if (pool === 'any') for (const { dataDir } of dataDirs) await refuseOccupied(dataDir);
+  }
   const { to, options } = settleRequest(request);
   const store = await context.openStore(storeOf(spec, request.destination));
   const inventory = await readInventory(store, spec.name, { signal });

@@ -54,6 +54,7 @@ const seenThroughOne = (verdict: object) =>
 describe('the state of a cluster', () => {
   test.for<[string, { [Field in keyof FleetLine]?: FleetLine[Field] | undefined }, object]>([
     ['nothing is wrong', {}, { state: 'fine' }],
+    ['a restore failed, which changed nothing', { failures: [failure('restore', 5)] }, { state: 'fine' }],
     [
       'a majority is silent, whatever else is wrong',
       {

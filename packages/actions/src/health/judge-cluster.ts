@@ -16,6 +16,8 @@ const MINUTE_MS = 60_000;
 const DAY_MS = 24 * 60 * MINUTE_MS;
 /** The watcher renews its facts every few seconds; in a large fleet, every half minute. */
 const SILENT_MS = 2 * MINUTE_MS;
+/** The watcher asks the members every one to two minutes, and reports within half a minute. */
+const MEMBERS_SILENT_MS = 3 * MINUTE_MS;
 /** Deltas may wait for a slow store this long before somebody has to look. */
 const UNSTORED_MS = 5 * MINUTE_MS;
 /** A full may begin up to an hour after its tick, and take as long. */
@@ -34,9 +36,20 @@ export function judgeCluster(line: FleetLine, nowMs: number): Judgement {
   );
 }
 
+/** Returns what is known of the members, unless it is too old, or the capture has lost etcd since. */
+export function currentEtcd(capture: FleetLine['capture'], nowMs: number): EtcdFacts | undefined {
+  const { etcd, watching, failure } = capture ?? {};
+  if (etcd === undefined || nowMs - Date.parse(etcd.at) >= MEMBERS_SILENT_MS) return undefined;
+  // While members are in trouble, they are asked every 10 to 20 s: those facts are newer than the failure, or soon will be.
+  const wasWell = etcd.members.every(({ version }) => version !== undefined) && etcd.verdict?.quorum !== 'no';
+  const isLost =
+    watching === false && failure?.code === 'ETCD_UNREACHABLE' && Date.parse(failure.at) > Date.parse(etcd.at);
+  return wasWell && isLost ? undefined : etcd;
+}
+
 function judgeEtcd({ capture, last }: FleetLine, nowMs: number): Judgement | undefined {
-  const etcd = capture?.etcd;
-  if (etcd !== undefined && nowMs - Date.parse(etcd.at) < 5 * MINUTE_MS) {
+  const etcd = currentEtcd(capture, nowMs);
+  if (etcd !== undefined) {
     const { voters, answering } = votersOf(etcd);
     // Watchers up to 0.2 send no verdict.
     const { quorum = answering > voters / 2 ? 'yes' : 'no', equal } = etcd.verdict ?? {};
@@ -93,7 +106,8 @@ function judgeRest({ capture, proven, failures }: FleetLine, nowMs: number): Jud
     if (down > 0) return { state: 'member-down', counts: [voters - down, voters] };
     if (isAlmostFull(capture)) return { state: 'almost-full', counts: [databaseBytes(capture)!, etcd.quotaBytes!] };
   }
-  const [failure] = failures;
+  // A failed restore has changed nothing in the cluster or its backups. The list of tasks shows it.
+  const failure = failures.find(({ of }) => of !== 'restore');
   if (failure !== undefined) return { state: 'task-fails', since: failure.at, failure };
   const isOld = proven !== undefined && nowMs - Date.parse(proven.at) > UNPROVEN_MS;
   return isOld ? { state: 'not-proven', since: proven.at } : undefined;

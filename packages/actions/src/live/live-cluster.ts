@@ -19,12 +19,13 @@ export class LiveCluster implements Live, AsyncDisposable {
   readonly writes: LiveWrites;
   readonly leases: LeaseAdmin;
   readonly users: UserAdmin;
+  /** With which a command reaches this cluster. */
+  readonly flags: readonly string[];
   readonly #etcd: LiveEtcd;
-  readonly #flags: readonly string[];
 
   private constructor(etcd: LiveEtcd, owners: KeyOwners, keys: LiveKeys, flags: readonly string[]) {
     this.#etcd = etcd;
-    this.#flags = flags;
+    this.flags = flags;
     this.keys = keys;
     this.writes = new LiveWrites(etcd, owners);
     this.leases = new LeaseAdmin(etcd, owners);
@@ -45,7 +46,7 @@ export class LiveCluster implements Live, AsyncDisposable {
   async plan(reads: Reads, place: MomentPlace, request: PlanRequest): Promise<UndeleteSummary> {
     using cluster = this.#etcd.undeleteTarget();
     const plan = await planForPage(reads, { place, body: request, cluster });
-    return { ...plan, command: [...plan.command, ...this.#flags] };
+    return { ...plan, command: [...plan.command, ...this.flags] };
   }
 
   async undelete(reads: Reads, work: UndeleteWork): Promise<UndeleteDone> {

@@ -1,10 +1,10 @@
 import {
   isEtcdOpsError,
   keyBytes,
-  loadKubernetes,
   type HistoryEntry,
   type Kubernetes,
   REGISTRY_PREFIX,
+  OPENSHIFT_PREFIXES,
 } from '@etcd-ops/core';
 import type {
   LiveHistory,
@@ -28,7 +28,9 @@ import {
   searchKeys,
   searchValues,
   usageLevel,
+  withoutContent,
 } from '@etcd-ops/views';
+import { deletedVersions } from './deleted-versions.ts';
 import type { KeyOwners } from './key-owner.ts';
 import type { LiveEtcd } from './live-etcd.ts';
 import { liveTree } from './live-tree.ts';
@@ -36,7 +38,6 @@ import { liveUsage } from './live-usage.ts';
 import { permittedFolders } from './permitted-folders.ts';
 
 const VERSIONS_MAX = 100;
-/** The form of `--etcd-prefix` that the tree of objects understands. */
 
 /** Reads the keys of a running cluster. */
 export class LiveKeys {
@@ -56,7 +57,7 @@ export class LiveKeys {
   async state(): Promise<LiveState> {
     const [revision, registries] = await Promise.all([this.#etcd.revision(), this.#owners.registries()]);
     const { endpoints, canWrite } = this.#etcd;
-    const hasObjects = registries.includes(REGISTRY_PREFIX);
+    const hasObjects = registries.length > 0;
     return { state: 'live', revision, endpoints: [...endpoints], hasObjects, canWrite };
   }
 
@@ -66,7 +67,12 @@ export class LiveKeys {
     if (by === 'object') {
       const at = moment.facts.revision;
       if (this.#outline?.revision !== at) {
-        const objects = outlineObjects(moment, undefined, await loadKubernetes());
+        const objects = outlineObjects(
+          moment,
+          undefined,
+          this.#kubernetes,
+          shownRegistries(await this.#owners.registries()),
+        );
         this.#outline = { revision: at, objects };
         objects.catch(() => (this.#outline = undefined));
       }
@@ -109,11 +115,10 @@ export class LiveKeys {
     if (reveals || !(isSecretKey(bytes) || shown.kind === 'Secret')) {
       return { ...facts, value: shown, isHidden: false };
     }
-    const { text: _text, json: _json, yaml: _yaml, ...rest } = shown;
-    return { ...facts, value: { ...rest, hex: '' }, isHidden: true };
+    return { ...facts, value: withoutContent(shown), isHidden: true };
   }
 
-  /** Returns the versions of a key since its creation that etcd has not compacted. */
+  /** Returns the versions of a key that etcd has not compacted: since its creation, or of a deleted key all. */
   async history({ key }: { key: string }): Promise<LiveHistory> {
     const bytes = keyBytes(key);
     const moment = await this.#etcd.moment();
@@ -122,13 +127,22 @@ export class LiveKeys {
       entries.push({ revision, put, key: bytes, storedBytes: put?.value.length ?? 0, isTimeClose: false });
       if (entries.length === VERSIONS_MAX) break;
     }
-    const oldest = entries.at(-1)?.put;
+    if (entries.length === 0) {
+      const deleted = await deletedVersions(this.#etcd, bytes, moment.facts.revision);
+      if (deleted === undefined) return { begins: 'unknown', versions: [] };
+      entries.push(...deleted.slice(0, VERSIONS_MAX));
+    }
+    const oldest = entries.at(-1);
     const { versions, isSecret = isSecretKey(bytes) } = await describeHistory(oldestFirst(entries), {
       timeline: 0,
       kubernetes: this.#kubernetes,
     });
     const begins =
-      oldest === undefined || oldest.version === 1 ? 'created' : entries.length === VERSIONS_MAX ? 'cut' : 'compacted';
+      oldest === undefined || oldest.put?.version === 1
+        ? 'created'
+        : entries.length === VERSIONS_MAX
+          ? 'cut'
+          : 'compacted';
     return { begins, versions: isSecret ? versions.map((version) => ({ ...version, changes: [] })) : versions };
   }
 
@@ -136,6 +150,11 @@ export class LiveKeys {
     const moment = await this.#etcd.moment();
     return await liveUsage(moment, await usageLevel(moment, query, this.#kubernetes), query.limit);
   }
+}
+
+/** Like the tree of a backup, that of a cluster shows one Kubernetes: the usual one, or else OpenShift with both of its prefixes. */
+function shownRegistries(found: readonly string[]): readonly string[] {
+  return found.length === 0 || found.includes(REGISTRY_PREFIX) ? [REGISTRY_PREFIX] : OPENSHIFT_PREFIXES;
 }
 
 async function* oldestFirst(entries: readonly HistoryEntry[]): AsyncGenerator<HistoryEntry> {

@@ -1,4 +1,4 @@
-import { keyBytes, keyText, prefixRange } from '@etcd-ops/core';
+import { keyBytes, keyText, prefixRange, EtcdOpsError } from '@etcd-ops/core';
 import {
   CHANGES_MAX,
   type LiveChange,
@@ -46,7 +46,8 @@ export class LiveWrites {
       result: 'Equal',
       mod_revision: changes[index]!.expect,
     }));
-    const success = keys.map((key, index) => operationOf(key, changes[index]!));
+    const values = await Promise.all(keys.map(async (key, index) => await this.#valueOf(key, changes[index]!)));
+    const success = keys.map((key, index) => operationOf(key, values[index], changes[index]!));
     const failure = keys.map((key) => ({ request_range: { key, keys_only: true } }));
     const answer = await this.#etcd.call(
       'Txn',
@@ -122,14 +123,23 @@ export class LiveWrites {
     return true;
   }
 
+  /** @throws EtcdOpsError ETCD_COMPACTED, USAGE when etcd does not have the older value that a change names. */
+  async #valueOf(key: Buffer, { put }: LiveChange): Promise<Buffer | undefined> {
+    if (put === undefined) return undefined;
+    if ('text' in put) return Buffer.from(put.text);
+    if ('base64' in put) return Buffer.from(put.base64, 'base64');
+    const { pair } = await this.#etcd.read(key, put.revision);
+    if (pair !== undefined) return Buffer.from(pair.value);
+    throw new EtcdOpsError('USAGE', { message: `${keyText(key)} did not exist at revision ${put.revision}` });
+  }
+
   #requireWriter(): void {
     if (!this.#etcd.canWrite) throw new LiveRefusal('WRITES_OFF');
   }
 }
 
-function operationOf(key: Buffer, { put, lease, expect }: LiveChange): IRequestOp {
-  if (put === undefined) return { request_delete_range: { key, prev_kv: true } };
-  const value = 'text' in put ? Buffer.from(put.text) : Buffer.from(put.base64, 'base64');
+function operationOf(key: Buffer, value: Buffer | undefined, { lease, expect }: LiveChange): IRequestOp {
+  if (value === undefined) return { request_delete_range: { key, prev_kv: true } };
   const keepsLease = lease === undefined && expect !== 0;
   return {
     request_put: {

@@ -11,6 +11,10 @@ const etcdFactsSchema = z.object({
         name: z.string().max(200),
         /** The first address for other members. */
         peerUrl: z.string().max(2_048).exactOptional(),
+        /** The first address for clients. */
+        clientUrl: z.string().max(2_048).exactOptional(),
+        /** Of a member that does not answer: its last answer to this watcher. */
+        answeredAt: isoTimeSchema.exactOptional(),
         /** Absent: it does not answer. */
         version: z.string().max(64).exactOptional(),
         /** As in `members -o json`. */

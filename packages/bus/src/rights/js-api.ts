@@ -15,6 +15,7 @@ import {
   taskFilter,
   TASKS_STREAM,
   type TaskKind,
+  AUDIT_STREAM,
 } from '../names.ts';
 
 /**
@@ -112,6 +113,8 @@ export function keepsOffSharedStreams(own: readonly TaskKind[]): string[] {
 }
 
 /** Permissions to follow the history with an ordered consumer. */
+export const READS_AUDIT = [`${API}.STREAM.INFO.${AUDIT_STREAM}`, `${API}.STREAM.MSG.GET.${AUDIT_STREAM}`];
+
 export const READS_HISTORY = [
   `${API}.STREAM.INFO.${HISTORY_STREAM}`,
   `${API}.STREAM.MSG.GET.${HISTORY_STREAM}`,

@@ -24,6 +24,7 @@ import {
   TRIMS_EVENTS,
   worksOff,
   writesBucket,
+  READS_AUDIT,
 } from './js-api.ts';
 
 /**
@@ -201,6 +202,7 @@ export const ROLES: readonly Role[] = [
       ...READS,
       ...BACKUP_ORDERS,
       AUDIT_SUBJECTS,
+      ...READS_AUDIT,
       ...readsBucket(USERS_BUCKET),
       ...readsBucket(ENDED_BUCKET),
       writesBucket(ENDED_BUCKET),

@@ -4,19 +4,36 @@ import { isoTime } from '../sources/cluster-source.ts';
 import { fieldChanges } from './field-changes.ts';
 import { readValue } from './show-value.ts';
 
-const VERSIONS_MAX = 200;
+const VERSIONS_DEFAULT = 200;
 const CHANGES_SHOWN = 5;
 
-/** Describes the versions of one key, newest first, with the changes in each. `entries` are oldest first. */
+interface HistoryPage {
+  timeline: number;
+  kubernetes: Kubernetes;
+  /** Only versions below this revision. */
+  before?: number | undefined;
+  limit?: number | undefined;
+}
+
+/**
+ * Describes a page of the versions of one key, newest first, with the changes in each. `entries` are oldest first. Decodes only the values
+ * of the page and the one before it, because that takes far longer than to find them.
+ */
 export async function describeHistory(
   entries: AsyncIterable<HistoryEntry>,
-  { timeline, kubernetes }: { timeline: number; kubernetes: Kubernetes },
+  { timeline, kubernetes, before = Infinity, limit = VERSIONS_DEFAULT }: HistoryPage,
 ): Promise<History> {
+  const kept: HistoryEntry[] = [];
+  let count = 0;
+  for await (const entry of entries) {
+    if (entry.revision >= before) break;
+    count++;
+    if (kept.push(entry) > limit + 1) kept.shift();
+  }
   const versions: History['versions'] = [];
-  let older = 0;
-  let before: JsonValue | undefined;
+  let previous: JsonValue | undefined;
   let isSecret = false;
-  for await (const { revision, put, storedBytes, reachedMs, isTimeClose } of entries) {
+  for (const { revision, put, storedBytes, reachedMs, isTimeClose } of kept) {
     const { fields, shown } = put === undefined ? { fields: undefined } : readValue(put, kubernetes);
     isSecret ||= shown?.kind === 'Secret';
     const isChange = put !== undefined && put.createRevision !== revision;
@@ -27,13 +44,10 @@ export async function describeHistory(
       ...isoTime(reachedMs),
       action: put === undefined ? 'deleted' : isChange ? 'changed' : 'created',
       bytes: put === undefined ? 0 : storedBytes,
-      changes: isChange && before !== undefined ? fieldChanges(before, fields).slice(0, CHANGES_SHOWN) : [],
+      changes: isChange && previous !== undefined ? fieldChanges(previous, fields).slice(0, CHANGES_SHOWN) : [],
     });
-    before = fields;
-    if (versions.length > VERSIONS_MAX) {
-      versions.shift();
-      older++;
-    }
+    previous = fields;
   }
-  return { versions: versions.toReversed(), older, ...(isSecret ? { isSecret } : {}) };
+  const page = versions.slice(-limit).toReversed();
+  return { versions: page, older: count - page.length, ...(isSecret ? { isSecret } : {}) };
 }

@@ -1,5 +1,6 @@
 import type { JsonObject, JsonValue } from '@etcd-ops/core';
 import type { FieldChange } from '@etcd-ops/http-api';
+import { isWrittenNumber } from './written-json.ts';
 
 const CHANGES_MAX = 50;
 const TEXT_MAX = 200;
@@ -39,7 +40,7 @@ function compare(
 
 /** Returns undefined for a value without fields or items. */
 function partsOf(value: JsonValue | undefined): Map<string, JsonValue> | undefined {
-  if (typeof value !== 'object' || value === null) return undefined;
+  if (typeof value !== 'object' || value === null || isWrittenNumber(value)) return undefined;
   if (!Array.isArray(value)) return new Map(Object.entries(value));
   const names = value.map(nameOf);
   const areNamed = names.every((name) => name !== undefined) && new Set(names).size === names.length;

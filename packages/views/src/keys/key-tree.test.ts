@@ -36,3 +36,22 @@ test('keys that were added since come in pages, too, each once', async () => {
   expect(items.reduce((sum, { keys }) => sum + keys, 0)).toBe(old.length);
   expect(items.reduce((sum, one) => sum + one.added, 0)).toBe(added.length + 1);
 });
+
+test('a key that was restored is not changed, although it has a new revision', async () => {
+  const at = (modRevision: number, values: Record<string, string>): Moment =>
+    ({
+      facts: { timeline: 1 },
+      get: async (key: Buffer) => ({ value: Buffer.from(values[key.toString()]!) }),
+      keys: async function* () {
+        yield* Object.keys(values).map((key) => ({ key: Buffer.from(key), modRevision }));
+      },
+    }) as unknown as Moment;
+  const now = at(9, { a: 'same', b: 'new' });
+  const { items } = await keyTree(at(2, { a: 'same', b: 'old' }), {
+    prefix: Buffer.alloc(0),
+    after: undefined,
+    limit: 9,
+    now,
+  });
+  expect(items.map(({ changed }) => changed)).toEqual([0, 1]);
+});

@@ -1,4 +1,12 @@
-import { changesOfMoments, keyAfter, keyText, prefixRange, type KeyRange, type Moment } from '@etcd-ops/core';
+import {
+  changesOfMoments,
+  keyAfter,
+  keyText,
+  prefixRange,
+  type KeyRange,
+  type Moment,
+  type KeyValue,
+} from '@etcd-ops/core';
 import type { TreeItem, TreePage } from '@etcd-ops/http-api';
 
 const SLASH = '/';
@@ -90,8 +98,14 @@ export async function* countedChanges(
 ): AsyncGenerator<[Buffer, 'gone' | 'changed' | 'added'], void, undefined> {
   const isOneHistory = then.facts.timeline === now.facts.timeline;
   for await (const { key, change } of changesOfMoments(then, now, { range, isOneHistory })) {
+    // A key that was restored has a new revision and its old value.
+    if (isOneHistory && change === 'changed' && hasSameValue(await then.get(key), await now.get(key))) continue;
     yield [key, change === 'deleted' ? 'gone' : change === 'created' ? 'added' : 'changed'];
   }
+}
+
+export function hasSameValue(one: KeyValue | undefined, other: KeyValue | undefined): boolean {
+  return one !== undefined && other !== undefined && Buffer.compare(one.value, other.value) === 0;
 }
 
 /** Returns the folder or key below a prefix to which a key belongs. */

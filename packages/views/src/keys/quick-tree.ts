@@ -52,10 +52,11 @@ type Scan = <Entry extends { key: Uint8Array }>(
   range: KeyRange,
 ) => AsyncIterable<Entry>;
 
-/** Returns the moment with its lists of keys passed through `scan`. A tree reads nothing else. */
+/** Returns the moment with its lists of keys passed through `scan`. Otherwise, a tree reads only single keys. */
 function scanned(moment: Moment, scan: Scan): Moment {
-  const lists: Pick<Moment, 'facts' | 'keys' | 'range'> = {
+  const lists: Pick<Moment, 'facts' | 'get' | 'keys' | 'range'> = {
     facts: moment.facts,
+    get: async (key) => await moment.get(key),
     keys: (range = {}) => scan((part) => moment.keys(part), range),
     range: (range = {}) => scan((part) => moment.range(part), range),
   };

@@ -1,6 +1,6 @@
 import type { KeyValue, Moment } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
-import { searchValues } from './search-keys.ts';
+import { searchValues, searchKeys } from './search-keys.ts';
 
 const SECRET = '{"apiVersion":"v1","kind":"Secret","metadata":{"name":"db"},"data":{"password":"cMOkc3M="}}';
 const VALUES = { '/registry/secrets/shop/db': SECRET, 'backup/db': SECRET, notes: 'The Password is elsewhere' };
@@ -19,4 +19,23 @@ test('finds a text in values, but no Secret without the right to them, wherever 
     (await searchValues(moment, { text: 'PASSWORD', limit: 10, secrets })).keys;
   expect(await search(true)).toEqual(Object.keys(VALUES));
   expect(await search(false)).toEqual(['notes']);
+});
+
+test('shows the text around a match, but nothing of a Secret', async () => {
+  const { excerpts } = await searchValues(moment, { text: 'PASSWORD', limit: 10, secrets: true });
+  expect(excerpts).toEqual([{ key: 'notes', before: 'The ', match: 'Password', after: ' is elsewhere' }]);
+});
+
+test('finds keys with a line break, a mark of direction or a byte that is no text, also by these', async () => {
+  const keys = [Buffer.from('jobs/one\ntwo'), Buffer.from('jobs/\u202Eexe'), Buffer.from('jobs/\u00FFraw', 'latin1')];
+  const odd = {
+    keys: async function* () {
+      yield* keys.map((key) => ({ key }));
+    },
+  } as unknown as Moment;
+  const count = async (text: string): Promise<number> => (await searchKeys(odd, { text, limit: 10 })).keys.length;
+  expect(await count('JOBS/')).toBe(3);
+  for (const text of ['two', String.raw`one\ntwo`, '⟨U+202E⟩e', 'raw', String.raw`/\xffr`]) {
+    expect(await count(text), text).toBe(1);
+  }
 });

@@ -1,32 +1,60 @@
 import { keyAfter, keyBytes, keyText, loadKubernetes, type KeyValue, type Moment } from '@etcd-ops/core';
 import type { SearchPage, SearchQuery, ValueSearchQuery } from '@etcd-ops/http-api';
-import { isSecretKey } from './secret-keys.ts';
+import { isSecretKey, isSecretValue } from './secret-keys.ts';
 import { readValue } from './show-value.ts';
 
 /** After this time, a page is returned with what was found so far. */
 const PAGE_MS_MAX = 500;
 
-/** Finds keys that contain a text, ignoring case. */
+/** Characters on each side of a match in a value. */
+const AROUND = 40;
+/** How the pages write what they cannot show: `\xff`, `\n`, `\t`, `⟨U+202E⟩`. */
+const ESCAPE = /(\\x[0-9a-f]{2}|\\[nt]|⟨U\+[0-9a-f]{4,5}⟩)/i;
+
+/** Finds keys that contain a text, ignoring case. Invisible characters and bytes may be typed as the pages show them. */
 export async function searchKeys(moment: Pick<Moment, 'keys'>, query: SearchQuery): Promise<SearchPage> {
   const wanted = query.text.toLowerCase();
+  const bytes = ESCAPE.test(query.text) ? unescaped(query.text) : undefined;
   return await searchIn(
     (from) => moment.keys({ from }),
     query,
-    ({ key }) => keyText(key).toLowerCase().includes(wanted),
+    ({ key }) => key.toString().toLowerCase().includes(wanted) || (bytes !== undefined && key.includes(bytes)),
   );
+}
+
+function unescaped(text: string): Buffer {
+  const parts = text.split(ESCAPE).map((part, index) => {
+    if (index % 2 === 0) return Buffer.from(part);
+    if (part.startsWith('⟨')) return Buffer.from(String.fromCodePoint(parseInt(part.slice(3), 16)));
+    return part.length === 2 ? Buffer.from(/n/i.test(part) ? '\n' : '\t') : Buffer.from(part.slice(2), 'hex');
+  });
+  return Buffer.concat(parts);
 }
 
 /** Finds keys whose value contains a text, ignoring case. Protobuf stores its texts as they are, so they are found, too. */
 export async function searchValues(moment: Pick<Moment, 'range'>, query: ValueSearchQuery): Promise<SearchPage> {
-  const wanted = query.text.toLowerCase();
+  // Lower case may have another length, so places in it are not those in the value.
+  const wanted = new RegExp(query.text.replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`), 'i');
   const kubernetes = await loadKubernetes();
+  const excerpts: NonNullable<SearchPage['excerpts']> = [];
   const matches = (pair: KeyValue): boolean => {
     if (!query.secrets && isSecretKey(pair.key)) return false;
-    if (!Buffer.from(pair.value).toString().toLowerCase().includes(wanted)) return false;
+    const text = Buffer.from(pair.value).toString();
+    const found = wanted.exec(text);
+    if (found === null) return false;
     // A copy of a Secret may have any key.
-    return query.secrets || readValue(pair, kubernetes).shown.kind !== 'Secret';
+    if (isSecretKey(pair.key) || readValue(pair, kubernetes).shown.kind === 'Secret') return query.secrets;
+    if (isSecretValue(pair.value)) return true;
+    const [start, end] = [found.index, found.index + found[0].length];
+    excerpts.push({
+      key: keyText(pair.key),
+      before: `${start > AROUND ? '…' : ''}${text.slice(Math.max(0, start - AROUND), start)}`.toWellFormed(),
+      match: found[0],
+      after: `${text.slice(end, end + AROUND)}${text.length > end + AROUND ? '…' : ''}`.toWellFormed(),
+    });
+    return true;
   };
-  return await searchIn((from) => moment.range({ from }), query, matches);
+  return { ...(await searchIn((from) => moment.range({ from }), query, matches)), excerpts };
 }
 
 async function searchIn<Found extends { key: Uint8Array }>(

@@ -1,6 +1,6 @@
 import { asText, type JsonValue, type KeyValue, type Kubernetes } from '@etcd-ops/core';
 import type { ShownValue } from '@etcd-ops/http-api';
-import { stringify } from 'yaml';
+import { formatYaml, withWrittenNumbers } from './written-json.ts';
 
 const TEXT_BYTES_MAX = 1_000_000;
 const HEX_BYTES_MAX = 4_096;
@@ -17,7 +17,9 @@ export interface ReadValue {
 export function readValue(pair: KeyValue, kubernetes: Kubernetes): ReadValue {
   const { value, lease, modRevision, createRevision, version } = pair;
   const isCut = value.length > TEXT_BYTES_MAX;
-  const { fields, ...form } = formOf(value, kubernetes);
+  const { fields: parsed, ...form } = formOf(value, kubernetes);
+  const isJson = parsed !== undefined && form.stored === 'json';
+  const fields = isJson ? withWrittenNumbers(parsed, Buffer.from(value).toString()) : parsed;
   const text = shownText(isCut ? withoutCutCharacter(value.subarray(0, TEXT_BYTES_MAX)) : value);
   return {
     fields,
@@ -35,11 +37,16 @@ export function readValue(pair: KeyValue, kubernetes: Kubernetes): ReadValue {
         ? {}
         : {
             json: kubernetes.formatJson(fields, 2),
-            yaml: stringify(fields, { aliasDuplicateObjects: false, lineWidth: 0 }),
+            yaml: formatYaml(fields),
           }),
       hex: Buffer.from(value.subarray(0, HEX_BYTES_MAX)).toString('hex'),
     },
   };
+}
+
+/** Returns the facts of a value without its content. */
+export function withoutContent({ text: _text, json: _json, yaml: _yaml, ...facts }: ShownValue): ShownValue {
+  return { ...facts, hex: '' };
 }
 
 interface Form {

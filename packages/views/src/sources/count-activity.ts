@@ -67,41 +67,75 @@ export async function countActivity(
   }));
   const stepAt = (timeMs: number): Step | undefined =>
     timeMs < fromMs ? undefined : steps[Math.floor(((timeMs - fromMs) / (toMs - fromMs)) * count)];
-  const timeline = inventory.timelines.findLast(({ deltas }) => spanned(deltas, fromMs, toMs).length > 0);
-  const deltas = spanned(timeline?.deltas ?? [], fromMs, toMs);
-  const isEstimated = deltas.reduce((sum, { bytes }) => sum + bytes, 0) > READ_BYTES_MAX;
-  for (const delta of deltas) {
-    if (isEstimated) {
-      const step = stepAt(delta.lastObservedMs);
-      if (step !== undefined) step.writes += delta.last - delta.first + 1;
-    } else await countDelta(delta, stepAt, source);
+  const spans = inventory.timelines.flatMap(({ deltas }) => spansOf(deltas, fromMs, toMs));
+  const timeline = inventory.timelines.findLast(({ deltas }) => spans.some(({ delta }) => deltas.includes(delta)));
+  const isEstimated =
+    spans.reduce((sum, span) => sum + span.delta.bytes * shareIn(span, fromMs, toMs), 0) > READ_BYTES_MAX;
+  for (const span of spans) {
+    if (!isEstimated) await countDelta(span, { stepAt, fromMs, toMs }, source);
+    else {
+      const stepMs = (toMs - fromMs) / count;
+      const first = Math.max(0, Math.floor((span.beginsMs - fromMs) / stepMs));
+      for (let at = first; at < count && fromMs + at * stepMs <= span.delta.lastObservedMs; at++) {
+        steps[at]!.writes +=
+          (span.delta.last - span.after) * shareIn(span, fromMs + at * stepMs, fromMs + (at + 1) * stepMs);
+      }
+    }
   }
   return {
     from,
     to,
     isEstimated,
-    writes: steps.map(({ writes }) => writes),
+    writes: steps.map(({ writes }) => Math.ceil(writes)),
     deletes: steps.map(({ deletes }) => deletes),
     bursts: burstsOf(steps, timeline?.timeline ?? 0),
   };
 }
 
-/** Returns the deltas of the time span and the next one, which may begin in it. */
-function spanned(deltas: readonly DeltaEntry[], fromMs: number, toMs: number): DeltaEntry[] {
-  const after = deltas.findIndex(({ lastObservedMs }) => lastObservedMs > toMs);
-  return deltas.slice(0, after === -1 ? undefined : after + 1).filter(({ lastObservedMs }) => lastObservedMs >= fromMs);
+/** The revisions of a delta above `after`. None of them was seen before `beginsMs`. */
+interface Span {
+  delta: DeltaEntry;
+  after: number;
+  beginsMs: number;
+}
+
+/** Returns the revisions around a time span, each once: a merged delta stays beside its parts until these are removed. */
+function spansOf(deltas: readonly DeltaEntry[], fromMs: number, toMs: number): Span[] {
+  const spans: Span[] = [];
+  let before: DeltaEntry | undefined;
+  const widestFirst = (left: DeltaEntry, right: DeltaEntry): number =>
+    left.first - right.first || right.last - left.last || right.lastObservedMs - left.lastObservedMs;
+  for (const delta of deltas.toSorted(widestFirst)) {
+    if (before !== undefined && delta.last <= before.last) continue;
+    if (before !== undefined && before.lastObservedMs > toMs) break;
+    const beginsMs = Math.min(before?.lastObservedMs ?? Infinity, delta.lastObservedMs);
+    if (delta.lastObservedMs >= fromMs) {
+      spans.push({ delta, after: Math.max(delta.first - 1, before?.last ?? 0), beginsMs });
+    }
+    before = delta;
+  }
+  return spans;
+}
+
+/** The part of a span that lies between two times, if its revisions came evenly. */
+function shareIn({ beginsMs, delta: { lastObservedMs: endsMs } }: Span, fromMs: number, toMs: number): number {
+  if (endsMs === beginsMs) return fromMs <= endsMs && endsMs < toMs ? 1 : 0;
+  return Math.max(0, Math.min(endsMs, toMs) - Math.max(beginsMs, fromMs)) / (endsMs - beginsMs);
 }
 
 async function countDelta(
-  delta: DeltaEntry,
-  stepAt: (timeMs: number) => Step | undefined,
+  { delta, after }: Span,
+  { stepAt, fromMs, toMs }: { stepAt: (timeMs: number) => Step | undefined; fromMs: number; toMs: number },
   { store, identities, namespaceOf }: Source,
 ): Promise<void> {
   const reader = await openStoredDelta(store, delta, { identities });
   const times = await reader.times();
+  const fromRevision = Math.max(after, times.findLast(({ observedMs }) => observedMs < fromMs)?.revision ?? 0) + 1;
+  const toRevision = times.find(({ observedMs }) => observedMs > toMs)?.revision ?? delta.last;
+  if (fromRevision > toRevision) return;
   let next = 0;
-  for await (const block of reader.rowBlocks({})) {
-    for (let row = 0; row < block.offsets.length - 1; row++) {
+  for await (const block of reader.rowBlocks({ fromRevision, toRevision })) {
+    for (let row = block.firstRowAbove(fromRevision - 1); row < block.offsets.length - 1; row++) {
       const revision = block.main(row);
       while (next < times.length - 1 && times[next]!.revision < revision) next++;
       const timeMs = times[next]?.observedMs ?? delta.lastObservedMs;

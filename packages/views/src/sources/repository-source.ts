@@ -45,6 +45,8 @@ export interface RepositorySourceOptions {
 
 /** Reuses a listing for this long, for the several requests of one page. */
 const LISTING_MS = 2_000;
+/** Each costs a read. Older pins have the time of the end of their delta. */
+const TIMED_PINS_MAX = 50;
 const NO_PROOFS: Proofs = { chains: [], edges: [], provenChains: [], damaged: [] };
 
 /** Reads moments from a repository. */
@@ -53,6 +55,8 @@ export class RepositorySource implements ClusterSource {
   readonly flags: readonly string[];
   readonly snapshots?: NonNullable<ClusterSource['snapshots']>;
   readonly #options: RepositorySourceOptions;
+  /** By moment. */
+  readonly #times = new Map<string, { time?: string }>();
   #listing: { atMs: number; inventory: Promise<Inventory> } | undefined;
 
   constructor(options: RepositorySourceOptions) {
@@ -78,7 +82,9 @@ export class RepositorySource implements ClusterSource {
 
   async timeline(): Promise<Timeline> {
     const [inventory, proofs] = await Promise.all([this.#inventory(), this.#proofs()]);
-    return describeTimeline(inventory, proofs, this.#options.retention);
+    const timeline = describeTimeline(inventory, proofs, this.#options.retention);
+    const pins = timeline.pins.slice(-TIMED_PINS_MAX).map(async (pin) => ({ ...pin, ...(await this.#timeOf(pin)) }));
+    return { ...timeline, pins: [...timeline.pins.slice(0, -TIMED_PINS_MAX), ...(await Promise.all(pins))] };
   }
 
   async activity(query: ActivityQuery): Promise<Activity> {
@@ -125,6 +131,16 @@ export class RepositorySource implements ClusterSource {
     const timeline = inventory.timelines.findLast((one) => wanted === undefined || one.timeline === wanted);
     if (timeline === undefined) throw noBackup(inventory, wanted);
     yield* keyHistory(store, timeline, { ...options, identities });
+  }
+
+  /** Returns the time under which the pages show a moment; nothing if it cannot be read now. */
+  async #timeOf({ revision, timeline }: StateId): Promise<{ time?: string }> {
+    const id = momentId({ revision, timeline });
+    if (!this.#times.has(id)) {
+      const moment = await this.findMoment({ revision, timeline }).catch(() => undefined);
+      if (moment?.id === id && moment.time !== undefined) this.#times.set(id, { time: moment.time });
+    }
+    return this.#times.get(id) ?? {};
   }
 
   async #snapshotSource() {

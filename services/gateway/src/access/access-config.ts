@@ -21,7 +21,8 @@ const oidcSchema = z.strictObject({
   clientSecretFile: z.string().min(1).exactOptional(),
   /** On the sign-in button. */
   name: z.string().min(1).max(60).default('OpenID Connect'),
-  scopes: z.string().default('openid profile email'),
+  /** Default: `openid profile email`, and `groups` where grants name groups and the provider offers that scope. */
+  scopes: z.string().exactOptional(),
   userClaim: z.string().default('preferred_username'),
   groupsClaim: z.string().default('groups'),
   /** Without `groups`, a grant applies to every user of the provider. */

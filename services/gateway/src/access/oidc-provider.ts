@@ -1,4 +1,4 @@
-import type { Configuration } from 'openid-client';
+import type { Configuration, ClientAuth } from 'openid-client';
 import { z } from 'zod';
 import { readSecretFile, type OidcConfig } from './access-config.ts';
 import type { Grant } from './grants.ts';
@@ -16,12 +16,19 @@ export type SignInSecrets = z.infer<typeof signInSecretsSchema>;
 const LOOPBACK = /^http:\/\/(localhost|127\.0\.0\.1|\[::1\])(:\d+)?(\/|$)/;
 const TIMEOUT_S = 10;
 const SIGN_IN_MS = 600_000;
+const SCOPES = 'openid profile email';
+
+/** How the secret of the client is sent. `offered`: in the body where the provider lists that. */
+type ClientAuthWay = 'offered' | 'basic';
 
 /** Signs users in with the authorization code flow and PKCE. */
 export class OidcProvider {
   readonly #config: OidcConfig;
   readonly #redirectUri: string;
-  #discovered: Promise<Configuration> | undefined;
+  readonly #discovered = new Map<ClientAuthWay, Promise<Configuration>>();
+  #way: ClientAuthWay = 'offered';
+  /** The provider has the scope `groups`, but not for this client. */
+  #refusesGroups = false;
 
   constructor(config: OidcConfig, redirectUri: string) {
     this.#config = config;
@@ -44,7 +51,7 @@ export class OidcProvider {
     };
     const url = client.buildAuthorizationUrl(configuration, {
       redirect_uri: this.#redirectUri,
-      scope: this.#config.scopes,
+      scope: this.#scopes(configuration),
       state: secrets.state,
       nonce: secrets.nonce,
       code_challenge: await client.calculatePKCECodeChallenge(secrets.verifier),
@@ -54,15 +61,10 @@ export class OidcProvider {
   }
 
   /** `query` is that of the redirect from the provider, without its question mark. The library checks state, nonce, issuer, audience and signature. */
-  async finish(query: string, { state, nonce, verifier }: SignInSecrets): Promise<Identity> {
-    const { authorizationCodeGrant, fetchUserInfo } = await import('openid-client');
+  async finish(query: string, secrets: SignInSecrets): Promise<Identity & { hasTooManyGroups: boolean }> {
+    const { fetchUserInfo } = await import('openid-client');
     const configuration = await this.#configuration();
-    const tokens = await authorizationCodeGrant(configuration, new URL(`${this.#redirectUri}?${query}`), {
-      expectedState: state,
-      expectedNonce: nonce,
-      pkceCodeVerifier: verifier,
-      idTokenExpected: true,
-    });
+    const tokens = await this.#redeem(query, secrets);
     const { userClaim, groupsClaim, grants } = this.#config;
     const identity = tokens.claims()!;
     // Many providers send claims of scopes only from their userinfo endpoint (OpenID Connect Core 1.0, section 5.4).
@@ -74,7 +76,10 @@ export class OidcProvider {
     const groups = [claims[groupsClaim] ?? []].flat();
     // Only groups with a grant: some users have hundreds, and a cookie holds 4 KiB.
     const named = new Set(grants.flatMap((grant) => grant.groups ?? []));
+    // Microsoft Entra sends a pointer to its own API in place of more than 200 groups: "Configure group claims for applications" in its manual.
+    const isElsewhere = Object.hasOwn(claims['_claim_names'] ?? {}, groupsClaim) || claims['hasgroups'] !== undefined;
     return {
+      hasTooManyGroups: isElsewhere && named.size > 0 && claims[groupsClaim] === undefined,
       way: 'oidc',
       user: typeof name === 'string' && name !== '' ? name : identity.sub,
       groups: groups.filter((group): group is string => typeof group === 'string' && named.has(group)),
@@ -91,23 +96,67 @@ export class OidcProvider {
       }));
   }
 
-  async #configuration(): Promise<Configuration> {
-    this.#discovered ??= this.#discover();
-    this.#discovered.catch(() => (this.#discovered = undefined));
-    return await this.#discovered;
+  /** Dex sends groups only with this scope, and other providers refuse a scope that they do not list. */
+  #scopes(configuration: Configuration): string {
+    const { scopes, grants } = this.#config;
+    const isOffered =
+      configuration.serverMetadata().scopes_supported?.includes('groups') === true && !this.#refusesGroups;
+    return scopes ?? (isOffered && grants.some(({ groups }) => groups !== undefined) ? `${SCOPES} groups` : SCOPES);
   }
 
-  async #discover(): Promise<Configuration> {
-    const { discovery, None, ClientSecretBasic, allowInsecureRequests } = await import('openid-client');
+  /** A provider that offers both ways to send the secret may hold a client to the one that it was registered with. */
+  async #redeem(query: string, { state, nonce, verifier }: SignInSecrets) {
+    const { authorizationCodeGrant } = await import('openid-client');
+    const checks = { expectedState: state, expectedNonce: nonce, pkceCodeVerifier: verifier, idTokenExpected: true };
+    const redeem = async (way: ClientAuthWay) =>
+      await authorizationCodeGrant(await this.#configuration(way), new URL(`${this.#redirectUri}?${query}`), checks);
+    const way = this.#way;
+    try {
+      return await redeem(way);
+    } catch (error) {
+      const code = providerErrorOf(error);
+      if (code === 'invalid_scope') this.#refusesGroups = true;
+      if (way === 'basic' || code !== 'invalid_client' || this.#config.clientSecretFile === undefined) throw error;
+      const tokens = await redeem('basic').catch(() => Promise.reject(error as Error));
+      this.#way = 'basic';
+      return tokens;
+    }
+  }
+
+  async #configuration(way = this.#way): Promise<Configuration> {
+    const discovered = this.#discovered.get(way) ?? this.#discover(way);
+    this.#discovered.set(way, discovered);
+    discovered.catch(() => this.#discovered.delete(way));
+    return await discovered;
+  }
+
+  async #discover(way: ClientAuthWay): Promise<Configuration> {
+    const { discovery, None, ClientSecretBasic, ClientSecretPost, allowInsecureRequests } =
+      await import('openid-client');
     const { issuer, clientId, clientSecretFile } = this.#config;
     const secret = clientSecretFile === undefined ? undefined : await readSecretFile(clientSecretFile);
+    // Basic escapes `-`, `_` and `.` as RFC 6749, section 2.3.1 says, and Google does not undo that.
+    const authenticate: ClientAuth = (server, ...request) => {
+      const isPost =
+        way === 'offered' && server.token_endpoint_auth_methods_supported?.includes('client_secret_post') === true;
+      return (isPost ? ClientSecretPost : ClientSecretBasic)(secret)(server, ...request);
+    };
     return await discovery(
       new URL(issuer),
       clientId,
       {},
-      secret === undefined ? None() : ClientSecretBasic(secret),
+      secret === undefined ? None() : authenticate,
       // Without TLS only on this machine.
       { timeout: TIMEOUT_S, ...(LOOPBACK.test(issuer) ? { execute: [allowInsecureRequests] } : {}) },
     );
   }
+}
+
+/** Returns the `error` of a provider's refusal (RFC 6749, sections 4.1.2.1 and 5.2). Its description is free text, and stays out of logs. */
+export function providerErrorOf(failure: unknown): string | undefined {
+  const { error, cause } = (failure ?? {}) as { error?: unknown; cause?: unknown };
+  // The library puts the challenges of WWW-Authenticate into the cause.
+  const [challenge] = Array.isArray(cause) ? (cause as { parameters?: { error?: unknown } }[]) : [];
+  const code = error ?? challenge?.parameters?.error;
+  return typeof code === 'string' && /^[\w.-]{1,64}$/.test(code) ? code : undefined;
 }

@@ -28,3 +28,21 @@ test('a mirror that has stopped reporting is silent, whatever its last state was
     { ...shown, name: 'lost', state: 'silent', at: iso(90) },
   ]);
 });
+
+test('members are not shown as answering when the answer is old, or the capture has lost them since', () => {
+  const schedules = { timezone: 'UTC', full: '0 * * * *', deltaPeriodMs: 10_000, gcPeriodMs: 60_000 };
+  const detailsOf = (askedAgo: number, capture: object = {}) => {
+    const etcd = { at: iso(askedAgo), members: [{ name: 'a', version: '3.5.21', latencyMs: 13.4 }], alarms: [] };
+    const facts = { at: iso(2), watching: true, revision: 5, headRevision: 5, etcd, ...capture };
+    const line: FleetLine = { cluster: 'prod', last: {}, schedules, failures: [], capture: facts };
+    return describeDetails(line, { atMs: NOW, running: [], describe: () => ({ message: '', why: '', remedy: '' }) });
+  };
+  expect(detailsOf(100)).not.toHaveProperty('isSilent');
+  expect(detailsOf(480)).toMatchObject({ isSilent: true, seenAt: iso(480) });
+  const lost = detailsOf(30, {
+    watching: false,
+    failure: { code: 'ETCD_UNREACHABLE', message: 'refused', at: iso(5) },
+  });
+  expect(lost.isSilent).toBe(true);
+  expect(lost.cluster).not.toHaveProperty('behind');
+});

@@ -1,3 +1,4 @@
+import { currentEtcd } from '@etcd-ops/actions';
 import type { FleetLine, MirrorReport, Progress } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { ClusterDetails, ClusterMember, ClusterMirror, ClusterTask } from '@etcd-ops/http-api';
@@ -23,6 +24,7 @@ export function describeDetails(
     asOf: new Date(atMs).toISOString(),
     cluster: describeLine(line, atMs, describe),
     ...(etcd === undefined ? {} : { seenAt: etcd.at }),
+    ...(etcd !== undefined && currentEtcd(line.capture, atMs) === undefined ? { isSilent: true } : {}),
     members: (etcd?.members ?? []).map(({ leader, learner, peerUrl, ...facts }): ClusterMember => ({
       ...facts,
       ...(peerUrl === undefined ? {} : { peerUrl }),
@@ -31,9 +33,13 @@ export function describeDetails(
       isLearner: learner === true,
     })),
     alarms: etcd?.alarms ?? [],
-    tasks: [...running.filter((one) => !hasEnded(one, line)).map(runningTask), ...lastTasks(line, describe)],
+    tasks: tasksOf(line, running, describe),
     mirrors: (line.mirrors ?? []).map((report) => describeMirror(report, atMs)),
   };
+}
+
+export function tasksOf(line: FleetLine, running: readonly Progress[], describe: Describe): ClusterTask[] {
+  return [...running.filter((one) => !hasEnded(one, line)).map(runningTask), ...lastTasks(line, describe)];
 }
 
 /** A mirror reports every few seconds. */

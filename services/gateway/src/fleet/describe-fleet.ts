@@ -1,11 +1,11 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { byUrgency, currentEtcd, databaseBytes, isAlmostFull, judgeCluster, restorableMs } from '@etcd-ops/actions';
 import type { FleetLine } from '@etcd-ops/bus';
 import { EtcdOpsError, ERROR_CODES, type ErrorCode } from '@etcd-ops/core';
 import { CLUSTER_STATES, type DescribedFailure, type Fleet, type FleetCluster } from '@etcd-ops/http-api';
 import { nextTicks } from '@etcd-ops/schedules';
 import type { FailureDescription } from '../http/failure-description.ts';
 import type { FleetLinesAnswer } from './fleet-lines.ts';
-import { byUrgency, databaseBytes, isAlmostFull, judgeCluster, restorableMs } from '@etcd-ops/actions';
 
 interface Known {
   fromMs: number;
@@ -46,7 +46,10 @@ export function describeLine(line: FleetLine, nowMs: number, describe: Describe)
   const { cluster: name, labels = {}, capture, last, proven, schedules } = line;
   const { state, since, counts, failure } = judgeCluster(line, nowMs);
   const restorableTo = restorableMs(line);
-  const { revision, headRevision } = capture ?? {};
+  // The last known head says nothing about a cluster that is out of reach.
+  const isUnseen =
+    state === 'no-answer' || (capture?.watching === false && currentEtcd(capture, nowMs)?.verdict?.quorum !== 'yes');
+  const { revision, headRevision } = (isUnseen ? undefined : capture) ?? {};
   const bytes = databaseBytes(capture) ?? last['full']?.plainBytes;
   const next = nextFull(schedules, nowMs);
   return {

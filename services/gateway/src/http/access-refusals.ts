@@ -48,6 +48,20 @@ export const ACCESS_REFUSALS = {
       remedy: '请打开 https 地址。管理员：请设置 `tls`，或在 `proxies` 中填写终止 TLS 的代理。',
     },
   },
+  TOO_MANY_GROUPS: {
+    status: 403,
+    en: {
+      message: 'The sign-in provider did not say which groups you are in',
+      why: 'You are in more groups than it puts into a token, so your role is unknown.',
+      remedy:
+        'Admins: have the provider send only the groups that are assigned to this application, or grant by app roles with `groupsClaim: roles`.',
+    },
+    zh: {
+      message: '登录服务未提供您所属的组',
+      why: '您所属的组超过了令牌可容纳的数量，因此无法确定您的角色。',
+      remedy: '管理员：请让登录服务仅发送分配给此应用的组，或通过 `groupsClaim: roles` 按应用角色授权。',
+    },
+  },
   PROVIDER_FAILED: {
     status: 502,
     en: {

@@ -39,7 +39,7 @@ declare module 'fastify' {
 }
 
 /** Parts of an address that name what was read or changed. */
-const NAMED = ['moment', 'key', 'prefix', 'namespace', 'pin'];
+const NAMED = ['moment', 'key', 'prefix', 'namespace', 'pin', 'secrets'];
 /** A key may have hundreds of kilobytes; longer names are cut. */
 const NAME_LENGTH_MAX = 500;
 

@@ -23,23 +23,24 @@ import {
 } from '@etcd-ops/http-api';
 import type { Reads } from '@etcd-ops/views';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
+import { afterRestore } from '../fleet/after-restore.ts';
 import { clusterAnswer } from './answers.ts';
 import { describeDetails, lineOf } from '../fleet/describe-cluster.ts';
 import { describeStanding } from '../fleet/describe-fleet.ts';
 import { describeRestore, restoreRequest } from '../fleet/order-restore.ts';
-import { RunningTasks } from '../fleet/running-tasks.ts';
-import { describeFor, type FleetRoutesOptions } from './fleet-routes.ts';
+import type { RunningTasks } from '../fleet/running-tasks.ts';
+import { describeFor, type FleetRoutesOptions, placeFlags } from './fleet-routes.ts';
 import { hostRestoreRoutes } from './host-restore-routes.ts';
 
 /** A plan for the moment before a deletion may take a minute. */
 const PLAN_TIMEOUT_MS = 60_000;
 
 /** Routes of one cluster of a fleet: its state, and tasks for its services. */
-export function clusterRoutes(options: FleetRoutesOptions & { reads: Reads }): FastifyPluginAsyncZod {
-  const { bus, lines, describeFailure } = options;
+export function clusterRoutes(
+  options: FleetRoutesOptions & { reads: Reads; running: RunningTasks },
+): FastifyPluginAsyncZod {
+  const { bus, lines, running, describeFailure } = options;
   return async (app) => {
-    const running = new RunningTasks(bus);
-    app.addHook('onClose', async () => running[Symbol.dispose]());
     app.get(
       '/state',
       { config: { needs: 'see' }, schema: clusterAnswer('Members, alarms and tasks', clusterDetailsSchema) },
@@ -131,7 +132,8 @@ function pinRoutes({ bus }: Pick<FleetRoutesOptions, 'bus'>): FastifyPluginAsync
   };
 }
 
-function restoreRoutes({ bus, reads, flags }: FleetRoutesOptions & { reads: Reads }): FastifyPluginAsyncZod {
+function restoreRoutes(options: FleetRoutesOptions & { reads: Reads }): FastifyPluginAsyncZod {
+  const { bus, lines, reads } = options;
   return async (app) => {
     app.post(
       '/restore-plan',
@@ -148,7 +150,10 @@ function restoreRoutes({ bus, reads, flags }: FleetRoutesOptions & { reads: Read
           callApi(bus, 'plan', request, { answer: planAnswerSchema, timeoutMs: PLAN_TIMEOUT_MS }),
           reads.timeline(cluster),
         ]);
-        return describeRestore(plan, { cluster, order, restoreMs, flags });
+        const described = describeRestore(plan, { cluster, order, restoreMs, flags: placeFlags(options, cluster) });
+        if (order.asFile === true) return described;
+        const restored = { ...described, initialCluster: request.initialCluster!, dataDirs: request.dataDirs! };
+        return { ...described, ...afterRestore(restored, lineOf(await lines.read(), cluster), Date.now()) };
       },
     );
     app.post(

@@ -4,6 +4,7 @@ import type { FastifyRequest } from 'fastify';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import type { Describe } from '../fleet/describe-fleet.ts';
 import type { FleetLines } from '../fleet/fleet-lines.ts';
+import type { NearbyClusters } from '../fleet/nearby-clusters.ts';
 import { WrittenFleet } from '../fleet/written-fleet.ts';
 import { acceptsGzip } from './accepts-gzip.ts';
 import { languageOf, type DescribeFailure } from './problems.ts';
@@ -19,6 +20,16 @@ export interface FleetConnection {
   lines: FleetLines;
   /** Flags with which a command reaches the same NATS: `--nats`, `nats://...`. */
   flags: readonly string[];
+  /** Beside a daemon. */
+  nearby?: NearbyClusters | undefined;
+}
+
+/** Returns the flags with which a command reaches the backups of a cluster, without its name. */
+export function placeFlags(
+  { flags, nearby }: Pick<FleetConnection, 'flags' | 'nearby'>,
+  cluster: string,
+): readonly string[] {
+  return nearby?.flags(cluster)?.store ?? flags;
 }
 
 export interface FleetRoutesOptions extends FleetConnection {

@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import type { IncomingMessage } from 'node:http';
 import type { Server } from 'node:https';
 import fastify, { type FastifyInstance, type FastifyRequest } from 'fastify';
 import { serializerCompiler, validatorCompiler } from 'fastify-type-provider-zod';
@@ -7,11 +8,15 @@ import { ClusterLabels } from '../fleet/cluster-labels.ts';
 import { PlanSeal } from '@etcd-ops/actions';
 import { RemoteLive } from '../fleet/remote-live.ts';
 import type { LiveCluster } from '@etcd-ops/actions';
+import { RunningTasks } from '../fleet/running-tasks.ts';
+import { auditRoutes, RecentActions, storedActions } from './audit-routes.ts';
 import { recordActions, type Audit } from './audit.ts';
+import { basePathOf, withoutBase } from './base-path.ts';
 import { describeApi } from './describe-api.ts';
 import { clusterRoutes } from './cluster-routes.ts';
 import { fleetRoutes, type FleetConnection } from './fleet-routes.ts';
 import { guard, type Access } from './guard.ts';
+import { keptTextRoutes } from './kept-text-routes.ts';
 import { LinkAccess } from './link-access.ts';
 import { followTlsFiles, readTlsPair } from './listen.ts';
 import { liveAdminRoutes } from './live-admin-routes.ts';
@@ -20,6 +25,7 @@ import { translateWarnings } from './local-warnings.ts';
 import { languageOf, problemOf, problemPage, type DescribeFailure } from './problems.ts';
 import { Refusal } from './refusal.ts';
 import type { RouteRight } from './rights.ts';
+import { taskRoutes } from './task-routes.ts';
 import { undeleteRoutes } from './undelete-routes.ts';
 import { routes } from './routes.ts';
 import { servePages } from './serve-pages.ts';
@@ -72,6 +78,7 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
       ? links
       : opened.use(await SignInAccess.open({ labelsOf: (cluster) => labels?.of(cluster), ...signIn }));
   const live = liveClusters(own, fleet, access.secret);
+  const base = basePathOf(signIn?.config.url);
   const app = await createApp(signIn?.config, { opened, onFailure: options.onCertificateFailure });
   app.decorateRequest('problemOf', function (this: FastifyRequest, error: unknown) {
     const problem = problemOf(error, languageOf(this.headers['accept-language']), describeFailure);
@@ -86,7 +93,7 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
         .code(problem.status)
         .type('text/html')
         .serializer(String)
-        .send(problemPage(problem, languageOf(request.headers['accept-language'])));
+        .send(problemPage(problem, languageOf(request.headers['accept-language']), base));
     }
     return reply.code(problem.status).type('application/problem+json').serializer(JSON.stringify).send(problem);
   });
@@ -94,23 +101,40 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
     throw new Refusal('NOT_FOUND');
   });
   translateWarnings(app);
-  recordActions(app, audit ?? (() => undefined));
+  const recent = new RecentActions();
+  recordActions(app, (line) => {
+    recent.add(line);
+    audit?.(line);
+  });
   const rights = await guard(app, access);
+  app.addHook('preHandler', async ({ params }) => {
+    const { cluster } = (params ?? {}) as { cluster?: string };
+    if (cluster !== undefined) await fleet?.nearby?.prepare(cluster);
+  });
   await describeApi(app, version);
   await access.addRoutes(app);
   await app.register(sessionRoutes(access, fleet?.lines), { prefix: '/api/v1' });
   await app.register(routes(reads), { prefix: '/api/v1' });
+  await app.register(keptTextRoutes(), { prefix: '/api/v1' });
+  const trail = fleet === undefined || signIn === undefined ? recent : storedActions(fleet.bus);
+  await app.register(auditRoutes(trail), { prefix: '/api/v1' });
   await app.register(snapshotRoutes(reads), { prefix: '/api/v1/clusters/:cluster/moments/:moment' });
   await app.register(undeleteRoutes(reads, live), { prefix: '/api/v1/clusters/:cluster/moments/:moment' });
   if (fleet !== undefined) {
-    const ofFleet = { ...fleet, reads, describeFailure };
+    const ofFleet = { ...fleet, reads, describeFailure, running: opened.use(new RunningTasks(fleet.bus)) };
+    await app.register(taskRoutes(ofFleet), { prefix: '/api/v1' });
     await app.register(fleetRoutes(ofFleet), { prefix: '/api/v1' });
     await app.register(clusterRoutes(ofFleet), { prefix: '/api/v1/clusters/:cluster' });
   }
   await app.register(liveRoutes(live, reads), { prefix: '/api/v1/clusters/:cluster/live' });
   await app.register(liveAdminRoutes(live), { prefix: '/api/v1/clusters/:cluster/live' });
   if (pages !== undefined) {
-    await servePages(app, pages, ['/api/v1/session?', fleet === undefined ? '/api/v1/clusters?' : '/api/v1/fleet?']);
+    await servePages(
+      app,
+      pages,
+      ['/api/v1/session?', fleet === undefined ? '/api/v1/clusters?' : '/api/v1/fleet?'],
+      base,
+    );
   }
   const whole = opened.move();
   return {
@@ -136,7 +160,11 @@ function liveClusters(
     const writer = fleet?.writer;
     return writer === undefined ? undefined : new RemoteLive(cluster, { writer, seal, flags });
   };
-  return { get: (cluster) => own.get(cluster) ?? remote(cluster), absence };
+  return {
+    get: (cluster) => own.get(cluster) ?? fleet?.nearby?.live(cluster) ?? remote(cluster),
+    flagsOf: (cluster) => own.get(cluster)?.flags ?? fleet?.nearby?.flags(cluster)?.etcd ?? [],
+    absence,
+  };
 }
 
 async function createApp(
@@ -145,7 +173,9 @@ async function createApp(
 ): Promise<FastifyInstance> {
   const { tls, proxies = [] } = config ?? {};
   const pair = tls === undefined ? undefined : await readTlsPair(tls);
+  const base = basePathOf(config?.url);
   const settings = {
+    rewriteUrl: ({ url = '/' }: IncomingMessage) => withoutBase(url, base),
     logger: false,
     forceCloseConnections: true,
     // Headers of other senders could forge the address and the protocol of a request.

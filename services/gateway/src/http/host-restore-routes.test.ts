@@ -41,7 +41,11 @@ test('each member is restored by its own restorer, all to the planned data, and 
       [Symbol.asyncDispose]: async () => undefined,
       timeline: async () => ({ restoreMs: 3_000 }),
     } as unknown as Reads,
-    fleet: { bus: { nc }, lines: {}, flags: ['--nats', 'nats://n:4222'] } as unknown as FleetConnection,
+    fleet: {
+      bus: { nc },
+      lines: { read: async () => ({ clusters: [{ cluster: 'prod' }] }) },
+      flags: ['--nats', 'nats://n:4222'],
+    } as unknown as FleetConnection,
     describeFailure: (_language, { message, remedy }) => ({ message, why: message, remedy }),
   });
   const { headers } = await gateway.app.inject({ url: gateway.newLink(), headers: HOST });
@@ -54,6 +58,9 @@ test('each member is restored by its own restorer, all to the planned data, and 
   const order = { isWatched: true, initialCluster: INITIAL, hosts: HOSTS };
   const plan = await post<HostRestorePlan>('host-restore-plan', order);
   expect(plan).toMatchObject({ revision: 70, timeline: 2, continuesAt: 1000, estimatedSeconds: 3 });
+  expect(plan.starts?.[1]?.command).toEqual(
+    expect.arrayContaining(['etcd', '--name=m2', '--data-dir=/restored/prod/m2']),
+  );
   // With its pool, because the answer then shows whether that has a restorer.
   expect(asked['etcdops.plan']).toMatchObject([{ pool: 'm1', safeBump: true }, { pool: 'host-b' }]);
 

@@ -7,17 +7,20 @@ import {
 } from '@etcd-ops/http-api';
 import type { Reads } from '@etcd-ops/views';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
+import { afterRestore } from '../fleet/after-restore.ts';
+import { lineOf } from '../fleet/describe-cluster.ts';
 import { describeHostRestore, hostPlanRequest, hostStartRequest } from '../fleet/order-host-restore.ts';
 import { clusterAnswer } from './answers.ts';
-import type { FleetConnection } from './fleet-routes.ts';
+import { type FleetConnection, placeFlags } from './fleet-routes.ts';
 
-type HostRestoreOptions = Pick<FleetConnection, 'bus' | 'flags'> & {
+type HostRestoreOptions = Pick<FleetConnection, 'bus' | 'flags' | 'lines' | 'nearby'> & {
   reads: Pick<Reads, 'timeline'>;
   planTimeoutMs: number;
 };
 
 /** Restores in which the restorer on the host of each member writes its directory. */
-export function hostRestoreRoutes({ bus, reads, flags, planTimeoutMs }: HostRestoreOptions): FastifyPluginAsyncZod {
+export function hostRestoreRoutes(options: HostRestoreOptions): FastifyPluginAsyncZod {
+  const { bus, reads, planTimeoutMs } = options;
   return async (app) => {
     app.post(
       '/host-restore-plan',
@@ -38,7 +41,14 @@ export function hostRestoreRoutes({ bus, reads, flags, planTimeoutMs }: HostRest
           return await callApi(bus, 'plan', request, { answer: planAnswerSchema, timeoutMs: planTimeoutMs });
         });
         const [[plan], { restoreMs }] = await Promise.all([Promise.all(plans), reads.timeline(cluster)]);
-        return describeHostRestore(plan!, { cluster, order, restoreMs, flags });
+        const described = describeHostRestore(plan!, {
+          cluster,
+          order,
+          restoreMs,
+          flags: placeFlags(options, cluster),
+        });
+        const restored = { ...described, initialCluster: order.initialCluster, dataDirs: order.hosts };
+        return { ...described, ...afterRestore(restored, lineOf(await options.lines.read(), cluster), Date.now()) };
       },
     );
     app.post(

@@ -32,6 +32,8 @@ const WRITE_BYTES_MAX = 4 * 1024 * 1024;
 /** The running clusters that this server reaches. */
 export interface LiveClusters {
   get(cluster: string): Live | undefined;
+  /** Flags with which a command reaches a running cluster, also one that does not answer now. */
+  flagsOf?(cluster: string): readonly string[];
   /** Why there is no access to the others. */
   absence: RefusalCode;
 }

@@ -50,10 +50,10 @@ export function languageOf(accepted: string | undefined): Language {
 }
 
 /** Problems of signing in, after which the browser is on no page of the console. */
-const RETURNS_TO_START = ['PROVIDER_FAILED', 'TLS_NEEDED'];
+const RETURNS_TO_START = ['PROVIDER_FAILED', 'TOO_MANY_GROUPS', 'TLS_NEEDED'];
 
 /** Returns a page for people without access. It has no styles, because loading them would need access. */
-export function problemPage({ title, detail, remedy, code }: Problem, language: Language): string {
+export function problemPage({ title, detail, remedy, code }: Problem, language: Language, base = ''): string {
   const [head, ...lines] = [title, detail, remedy].map((text) =>
     text.replaceAll(/[&<>"]/g, (letter) => `&#${letter.codePointAt(0)};`),
   );
@@ -61,6 +61,6 @@ export function problemPage({ title, detail, remedy, code }: Problem, language: 
     `<!doctype html><html lang="${language}"><meta charset="utf-8"><meta name="viewport" content="width=device-width">`,
     `<meta name="color-scheme" content="light dark"><title>etcd-ops</title><h1>${head}</h1>`,
     ...lines.map((line) => `<p>${line}</p>`),
-    ...(RETURNS_TO_START.includes(code) ? ['<p><a href="/">etcd-ops</a></p>'] : []),
+    ...(RETURNS_TO_START.includes(code) ? [`<p><a href="${base}/">etcd-ops</a></p>`] : []),
   ].join('\n');
 }

@@ -20,10 +20,12 @@ import {
   valueQuerySchema,
   valueSchema,
   type TreePage,
+  type History,
+  type Value,
 } from '@etcd-ops/http-api';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { z } from 'zod';
-import { isSecretKey, type Reads } from '@etcd-ops/views';
+import { isSecretKey, type Reads, withoutContent } from '@etcd-ops/views';
 import type { Session } from '../access/session.ts';
 import { acceptsGzip } from './accepts-gzip.ts';
 import { answer } from './answers.ts';
@@ -32,6 +34,20 @@ import { Refusal } from './refusal.ts';
 /** @throws Refusal SECRET_HIDDEN for a Secret without the right to its value. */
 function checkSecret(session: Session, cluster: string, isSecret: boolean): void {
   if (isSecret && !session.can('read-secrets', cluster)) throw new Refusal('SECRET_HIDDEN', 'read-secrets');
+}
+
+function hiddenHistory({ versions, older }: History): History {
+  return { versions: versions.map((version) => ({ ...version, changes: [] })), older, isSecret: true };
+}
+
+function hiddenValue({ value, since, isEqual }: Value): Value {
+  return {
+    ...(value && { value: withoutContent(value) }),
+    ...(since && { since: withoutContent(since) }),
+    ...(isEqual && { isEqual }),
+    changes: [],
+    isHidden: true,
+  };
 }
 
 /** Routes of `/api/v1`, the only interface that the pages use. */
@@ -80,9 +96,12 @@ export function routes(reads: Reads): FastifyPluginAsyncZod {
         schema: { ...answer('The versions of a key', historySchema), ...ofCluster, querystring: historyQuerySchema },
       },
       async ({ params, query, session }) => {
-        checkSecret(session, params.cluster, isSecretKey(keyBytes(query.key)));
+        const hasSecretName = isSecretKey(keyBytes(query.key));
+        if (query.secrets !== 'hide') checkSecret(session, params.cluster, hasSecretName);
         const history = await reads.history(params.cluster, query);
-        checkSecret(session, params.cluster, history.isSecret === true);
+        const isSecret = hasSecretName || history.isSecret === true;
+        if (isSecret && query.secrets === 'hide') return hiddenHistory(history);
+        checkSecret(session, params.cluster, isSecret);
         return history;
       },
     );
@@ -139,10 +158,13 @@ function momentRoutes(reads: Reads): FastifyPluginAsyncZod {
         schema: { ...answer('The value of a key', valueSchema), ...ofMoment, querystring: valueQuerySchema },
       },
       async ({ params, query, session }) => {
-        checkSecret(session, params.cluster, isSecretKey(keyBytes(query.key)));
+        const hasSecretName = isSecretKey(keyBytes(query.key));
+        if (query.secrets !== 'hide') checkSecret(session, params.cluster, hasSecretName);
         const read = await reads.value(params, query);
         // A copy of a Secret may have any key.
-        checkSecret(session, params.cluster, [read.value?.kind, read.since?.kind].includes('Secret'));
+        const isSecret = hasSecretName || [read.value?.kind, read.since?.kind].includes('Secret');
+        if (isSecret && query.secrets === 'hide') return hiddenValue(read);
+        checkSecret(session, params.cluster, isSecret);
         return read;
       },
     );

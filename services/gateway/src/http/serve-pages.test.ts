@@ -20,7 +20,7 @@ test('pages are compressed, and browsers keep only files whose names change with
   const page = await get('/', 'gzip, br');
   expect(page.headers).toMatchObject({ 'cache-control': 'no-store', 'content-encoding': 'gzip' });
   expect(gunzipSync(page.rawPayload).toString()).toContain('<title>');
-  expect(page.headers.link).toBe('</api/v1/session?>; rel=preload; as=fetch; crossorigin');
+  expect(page.headers.link).toBe('<./api/v1/session?>; rel=preload; as=fetch; crossorigin');
   const compressed = await get('/assets/index-CMbxO_b_.js', 'gzip');
   expect(compressed.headers.link).toBeUndefined();
   expect(compressed.headers['cache-control']).toBe('private, max-age=31536000, immutable');

@@ -16,13 +16,17 @@ const compress = promisify(gzip);
 /**
  * Serves the built pages, compressed for browsers that accept it.
  * @param first What the pages ask for first. Browsers with a session ask for it together with the code, not after it has run.
+ * @param base The path below which browsers reach this server. The document names it, so that it also works without a slash at its end.
  */
 export async function servePages(
   app: FastifyInstance,
   directory: string,
   first: readonly string[] = [],
+  base = '',
 ): Promise<void> {
-  const preloads = first.map((path) => `<${path}>; rel=preload; as=fetch; crossorigin`).join(', ');
+  const preloads = first
+    .map((path) => `<${base === '' ? '.' : base}${path}>; rel=preload; as=fetch; crossorigin`)
+    .join(', ');
   /** By path. To compress the code takes longer than all else that a new page asks for, so it is done once. */
   const compressed = new Map<string, Promise<Buffer>>();
   const readCompressed = async (file: ReadStream): Promise<Buffer> => {
@@ -42,6 +46,11 @@ export async function servePages(
       void reply.header('vary', 'accept-encoding');
       const isDocument = String(reply.getHeader('content-type')).startsWith('text/html');
       if (isDocument && preloads !== '' && request.session !== ANONYMOUS) void reply.header('link', preloads);
+      if (isDocument && base !== '') {
+        const document = Buffer.from((await buffer(payload)).toString().replaceAll('="./', () => `="${base}/`));
+        void reply.header('content-length', document.length);
+        return document;
+      }
       if (!acceptsGzip(request)) return payload;
       const body = await readCompressed(payload);
       void reply.header('content-encoding', 'gzip').header('content-length', body.length);

@@ -6,11 +6,12 @@ import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { readSecretFile, type AccessConfig } from '../access/access-config.ts';
 import { EndedInMemory, type EndedSessions } from '../access/ended-sessions.ts';
 import type { Grant, Labels } from '../access/grants.ts';
-import { OidcProvider, signInSecretsSchema, type SignInSecrets } from '../access/oidc-provider.ts';
+import { OidcProvider, signInSecretsSchema, type SignInSecrets, providerErrorOf } from '../access/oidc-provider.ts';
 import { PasswordCheck } from '../access/password-check.ts';
 import { ANONYMOUS, type Session } from '../access/session.ts';
 import { SignedSessions, type Claims, type Identity } from '../access/signed-sessions.ts';
 import type { Users } from '../access/users.ts';
+import { basePathOf } from './base-path.ts';
 import type { Access } from './guard.ts';
 import { cookieName } from './link-access.ts';
 import { Refusal } from './refusal.ts';
@@ -44,6 +45,7 @@ export class SignInAccess implements Access {
   readonly ways: Pick<SessionFacts, 'ways' | 'provider'>;
   /** Signs the cookies. */
   readonly secret: string;
+  readonly #base: string;
   readonly #sessions: SignedSessions;
   readonly #passwords: PasswordCheck | undefined;
   readonly #provider: OidcProvider | undefined;
@@ -51,8 +53,10 @@ export class SignInAccess implements Access {
   private constructor({ config, users, ended, labelsOf }: SignInOptions, secret: string) {
     const { oidc, url, idle, lifetime } = config;
     this.secret = secret;
+    this.#base = basePathOf(url);
     this.#passwords = users === undefined ? undefined : new PasswordCheck(users);
-    this.#provider = oidc === undefined ? undefined : new OidcProvider(oidc, new URL(OIDC_CALLBACK, url).href);
+    this.#provider =
+      oidc === undefined ? undefined : new OidcProvider(oidc, new URL(`${this.#base}${OIDC_CALLBACK}`, url).href);
     this.ways = {
       ways: [...(users === undefined ? [] : ['password' as const]), ...(oidc === undefined ? [] : ['oidc' as const])],
       ...(oidc === undefined ? {} : { provider: oidc.name }),
@@ -194,9 +198,14 @@ export class SignInAccess implements Access {
       if (secrets === undefined) throw new Refusal('PROVIDER_FAILED');
       await keepLimit(limit, request, reply);
       const [, query = ''] = request.url.split('?');
-      const identity = await orRefusal(request, provider.finish(query, secrets));
+      const { hasTooManyGroups, ...identity } = await orRefusal(request, provider.finish(query, secrets));
+      const hasRole = provider.grantsOf(identity.groups).length > 0;
+      if (hasTooManyGroups) {
+        request.auditFacts = { user: identity.user, reason: 'the provider left out the groups: there are too many' };
+      } else if (!hasRole) request.auditFacts = { reason: 'no grant applies to the groups that the provider sent' };
+      if (hasTooManyGroups && !hasRole) throw new Refusal('TOO_MANY_GROUPS');
       await this.#begin(request, reply, identity);
-      return reply.redirect('/', 303);
+      return reply.redirect(`${this.#base}/`, 303);
     });
   }
 
@@ -259,7 +268,8 @@ async function orRefusal<Result>(request: FastifyRequest, step: Promise<Result>)
   try {
     return await step;
   } catch (error) {
-    request.auditFacts = { reason: reasonOf(error) };
+    const code = providerErrorOf(error);
+    request.auditFacts = { reason: reasonOf(error), ...(code === undefined ? {} : { providerError: code }) };
     throw new Refusal('PROVIDER_FAILED');
   }
 }

@@ -10,6 +10,7 @@ import {
   type UndeleteDone,
   type UndeleteLine,
   type UndeleteOrder,
+  type UndeleteSummary,
 } from '@etcd-ops/http-api';
 import type { Reads } from '@etcd-ops/views';
 import type { FastifyRequest } from 'fastify';
@@ -42,7 +43,12 @@ export function undeleteRoutes(reads: Reads, clusters: LiveClusters): FastifyPlu
       async ({ params, body }) => {
         const live = body.now === undefined ? clusters.get(params.cluster) : undefined;
         // Without a running cluster, a fleet compares with the newest backup.
-        const plan = live === undefined ? planAgainstBackup(reads, params, body) : live.plan(reads, params, body);
+        const withReach = (summary: UndeleteSummary): UndeleteSummary => ({
+          ...summary,
+          command: [...summary.command, ...(clusters.flagsOf?.(params.cluster) ?? [])],
+        });
+        const plan =
+          live === undefined ? planAgainstBackup(reads, params, body).then(withReach) : live.plan(reads, params, body);
         return await plan
           .catch(refuseFor('LIMIT_EXCEEDED', 'PLAN_TOO_LARGE'))
           .catch(refuseFor('PLANS_BUSY', 'PLANS_BUSY'));

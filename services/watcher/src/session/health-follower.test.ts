@@ -1,6 +1,6 @@
 import { sampleCluster } from '@etcd-ops/actions';
 import { expect, test } from 'vitest';
-import { describeEtcd } from './health-follower.ts';
+import { describeEtcd, withLastAnswers } from './health-follower.ts';
 
 test('names the members that answer, those that are down, their alarms, and the verdict', () => {
   const samples = [{ quotaBytes: 9_000_000 }, { status: { raftAppliedIndex: 44n } }, { answers: false }];
@@ -8,9 +8,24 @@ test('names the members that answer, those that are down, their alarms, and the 
   expect(describeEtcd(sampleCluster(samples, [{ memberId: 3n, kind: 'NOSPACE' }]))).toEqual({
     at: '1970-01-01T00:00:00.000Z',
     members: [
-      { name: 'm1', state: 'healthy', ...sizes, raftLag: 0, leader: true, peerUrl: 'http://10.0.0.1:2380' },
-      { name: 'm2', state: 'healthy', ...sizes, raftLag: 6, peerUrl: 'http://10.0.0.2:2380' },
-      { name: 'm3', state: 'lost', peerUrl: 'http://10.0.0.3:2380' },
+      {
+        name: 'm1',
+        state: 'healthy',
+        ...sizes,
+        raftLag: 0,
+        leader: true,
+        peerUrl: 'http://10.0.0.1:2380',
+        clientUrl: 'http://10.0.0.1:2379',
+      },
+      {
+        name: 'm2',
+        state: 'healthy',
+        ...sizes,
+        raftLag: 6,
+        peerUrl: 'http://10.0.0.2:2380',
+        clientUrl: 'http://10.0.0.2:2379',
+      },
+      { name: 'm3', state: 'lost', peerUrl: 'http://10.0.0.3:2380', clientUrl: 'http://10.0.0.3:2379' },
     ],
     alarms: [{ kind: 'NOSPACE', member: 'm3' }],
     quotaBytes: 9_000_000,
@@ -30,4 +45,15 @@ test('leaves out a member that was not asked', () => {
   const cluster = sampleCluster([{}, {}, { answers: false, isConnected: true }]);
   delete cluster.members[2]!.endpoint;
   expect(describeEtcd(cluster).members.map(({ name }) => name)).toEqual(['m1', 'm2']);
+});
+
+test('a silent member keeps the time of its last answer', () => {
+  const look = (at: string, answers: boolean) => ({
+    at,
+    alarms: [],
+    members: [{ name: 'm1', ...(answers && { version: '3.5.16' }) }],
+  });
+  const silent = withLastAnswers(look('later', false), withLastAnswers(look('next', false), look('first', true)));
+  expect(silent.members).toEqual([{ name: 'm1', answeredAt: 'first' }]);
+  expect(withLastAnswers(look('last', true), silent)).toEqual(look('last', true));
 });

@@ -39,6 +39,7 @@ export async function followHealth(options: HealthFollowerOptions): Promise<void
   let peersAtMs = -Infinity;
   let [ownEnds, peerEnds]: [CertificateEnd[], CertificateEnd[]] = [[], []];
   let pauseMs = FIRST_LOOK_MS;
+  let facts: EtcdFacts | undefined;
   while (!signal.aborted) {
     // The random part spreads the clusters of a watcher that takes over a hundred of them at once.
     await clock.sleep(pauseMs * (1 + Math.random()), signal).catch(() => undefined);
@@ -58,7 +59,8 @@ export async function followHealth(options: HealthFollowerOptions): Promise<void
       const look = { signal, hash: 'never', timeoutMs: TIMEOUT_MS, isGivenOnly: true, quotas } as const;
       const cluster = assessCluster({ ...(await readMembers(loan.cluster, look)), atMs: clock.now() });
       metrics.assessed(spec.name, cluster);
-      onFacts(describeEtcd(cluster));
+      facts = withLastAnswers(describeEtcd(cluster), facts);
+      onFacts(facts);
       onDiverged(cluster.members.flatMap(({ sound, endpoint }) => (sound.value === 'no' ? (endpoint ?? []) : [])));
       if (clock.now() - peersAtMs >= PEER_CERTIFICATES_MS) {
         peersAtMs = clock.now();
@@ -82,27 +84,50 @@ export async function followHealth(options: HealthFollowerOptions): Promise<void
   }
 }
 
+/** Adds to each silent member when it last answered. */
+export function withLastAnswers(facts: EtcdFacts, before: EtcdFacts | undefined): EtcdFacts {
+  const members = facts.members.map((member) => {
+    const known = before?.members.find(({ name }) => name === member.name);
+    const answeredAt = known?.version === undefined ? known?.answeredAt : before?.at;
+    return member.version !== undefined || answeredAt === undefined ? member : { ...member, answeredAt };
+  });
+  return { ...facts, members };
+}
+
 /** A member that was not asked is left out: earlier gateways show every member without a version as down. */
 export function describeEtcd(cluster: Assessment): EtcdFacts {
   const { facts, members, alarms, quorum, equal, room } = cluster;
   const asked = members.filter(({ endpoint, state }) => endpoint !== undefined || state === 'lost');
   return {
     at: new Date(facts.atMs).toISOString(),
-    members: asked.map(({ word, peerUrls: [peerUrl], isLearner, status, lag = 0, latencyMs, state, sound }) => ({
-      name: word,
-      state,
-      ...(peerUrl === undefined ? {} : { peerUrl }),
-      ...(isLearner ? { learner: true } : {}),
-      ...(sound.value === 'no' ? { differs: true } : {}),
-      ...(status?.isLeader === true ? { leader: true } : {}),
-      ...(latencyMs === undefined ? {} : { latencyMs }),
-      ...(status && {
-        version: status.version,
-        databaseBytes: status.dbBytes,
-        inUseBytes: status.dbInUseBytes,
-        raftLag: lag,
+    members: asked.map(
+      ({
+        word,
+        peerUrls: [peerUrl],
+        clientUrls: [clientUrl],
+        isLearner,
+        status,
+        lag = 0,
+        latencyMs,
+        state,
+        sound,
+      }) => ({
+        name: word,
+        state,
+        ...(peerUrl === undefined ? {} : { peerUrl }),
+        ...(clientUrl === undefined ? {} : { clientUrl }),
+        ...(isLearner ? { learner: true } : {}),
+        ...(sound.value === 'no' ? { differs: true } : {}),
+        ...(status?.isLeader === true ? { leader: true } : {}),
+        ...(latencyMs === undefined ? {} : { latencyMs }),
+        ...(status && {
+          version: status.version,
+          databaseBytes: status.dbBytes,
+          inUseBytes: status.dbInUseBytes,
+          raftLag: lag,
+        }),
       }),
-    })),
+    ),
     alarms,
     ...lowestQuota(cluster),
     verdict: { quorum: quorum.value, equal: equal.value, room: room.value, voters: cluster.votes.voters },

@@ -220,6 +220,14 @@ function workOf(target: string, inside: boolean): string {
   return inside ? join(target, WORK_INSIDE) : `${target}.part`;
 }
 
+/**
+ * For plans: refuses a target that a restore would refuse, and changes nothing.
+ * @throws EtcdOpsError when it is no directory, or not empty.
+ */
+export async function refuseOccupied(target: string): Promise<void> {
+  await isEmptyDirectory(target);
+}
+
 /** False when the target does not exist; refuses one that is not empty. */
 async function isEmptyDirectory(target: string): Promise<boolean> {
   const type = await entryType(target);

@@ -1,0 +1,42 @@
+import type { JsonValue } from '@etcd-ops/core';
+import { stringify, type ScalarTag } from 'yaml';
+
+/** Source: the proposal "JSON.parse source text access", which Node has and TypeScript's library does not declare yet. */
+const { rawJSON, isRawJSON } = JSON as unknown as {
+  rawJSON: (text: string) => unknown;
+  isRawJSON: (value: unknown) => value is { rawJSON: string };
+};
+
+/** A fraction, an exponent or a negative zero after a character that may precede a number. */
+const MAY_BE_REWRITTEN = /[:,[]\s*(?:-?\d+[.eE]|-0)/;
+
+/** Whether this is a number that `withWrittenNumbers` kept as text. */
+export function isWrittenNumber(value: unknown): boolean {
+  return isRawJSON(value);
+}
+
+/** Returns the document of a JSON text with its numbers as they are written: to many programs, `1.0` and `1` differ. */
+export function withWrittenNumbers(parsed: JsonValue, text: string): JsonValue {
+  if (!MAY_BE_REWRITTEN.test(text)) return parsed;
+  const keep = (_name: string, value: unknown, context?: { source?: string }): unknown =>
+    typeof value === 'number' && context?.source !== undefined && context.source !== String(value)
+      ? rawJSON(context.source)
+      : value;
+  return JSON.parse(text, keep) as JsonValue;
+}
+
+const WRITTEN_NUMBER: ScalarTag = {
+  tag: 'tag:yaml.org,2002:float',
+  default: true,
+  identify: isRawJSON,
+  resolve: Number,
+  stringify: ({ value }) => (isRawJSON(value) ? value.rawJSON : String(value)),
+};
+
+export function formatYaml(fields: JsonValue): string {
+  return stringify(fields, {
+    aliasDuplicateObjects: false,
+    lineWidth: 0,
+    customTags: (tags) => [WRITTEN_NUMBER, ...tags],
+  });
+}

@@ -1,0 +1,28 @@
+import type { User, Users } from './users.ts';
+
+/** The users of two places. Where both have a name, the first one counts; changes go to it. */
+export class EitherUsers implements Users {
+  readonly #first: Users;
+  readonly #second: Users;
+
+  constructor(first: Users, second: Users) {
+    this.#first = first;
+    this.#second = second;
+  }
+
+  async find(name: string): Promise<User | undefined> {
+    return (await this.#first.find(name)) ?? (await this.#second.find(name));
+  }
+
+  async list(): Promise<Map<string, User>> {
+    return new Map([...(await this.#second.list()), ...(await this.#first.list())]);
+  }
+
+  async save(name: string, user: User): Promise<void> {
+    await this.#first.save(name, user);
+  }
+
+  async remove(name: string): Promise<boolean> {
+    return [await this.#first.remove(name), await this.#second.remove(name)].includes(true);
+  }
+}

@@ -1,0 +1,52 @@
+import { etcdFlags, planStart, currentEtcd } from '@etcd-ops/actions';
+import type { FleetLine } from '@etcd-ops/bus';
+import { isEtcdOpsError, parseInitialCluster } from '@etcd-ops/core';
+import type { RestorePlan } from '@etcd-ops/http-api';
+
+interface Restored {
+  initialCluster: string;
+  token: string;
+  quotaBytes?: number | undefined;
+  dataDirs: readonly { member: string; dataDir: string }[];
+}
+
+/** Says what stands between restored directories and a running cluster: the old members that still answer, and the start of the new ones. */
+export function afterRestore(
+  restored: Restored,
+  { capture }: FleetLine,
+  nowMs: number,
+): Pick<RestorePlan, 'starts' | 'answering'> {
+  const members = currentEtcd(capture, nowMs)?.members ?? [];
+  const answering = members.filter(({ version }) => version !== undefined).map(({ name }) => name);
+  return { ...(answering.length === 0 ? {} : { answering }), starts: startsOf(restored, capture) };
+}
+
+function startsOf(
+  { token, quotaBytes, dataDirs, ...restored }: Restored,
+  capture: FleetLine['capture'],
+): NonNullable<RestorePlan['starts']> {
+  const initialCluster = parseInitialCluster(restored.initialCluster);
+  const old = capture?.etcd?.members ?? [];
+  // A member that keeps its address for peers keeps that for clients.
+  const clientUrls = initialCluster.flatMap(({ name, peerUrls }) => {
+    const clientUrl = old.find(({ peerUrl }) => peerUrl === peerUrls[0])?.clientUrl;
+    return clientUrl === undefined ? [] : [`${name}=${clientUrl}`];
+  });
+  const members = dataDirs.map(({ member, dataDir }) => ({
+    spec: initialCluster.find(({ name }) => name === member)!,
+    dataDir,
+  }));
+  const etcdVersion = old.find(({ version }) => version !== undefined)?.version ?? '3.5';
+  const quota = quotaBytes === undefined ? [] : [`--quota-backend-bytes=${quotaBytes}`];
+  try {
+    const options = clientUrls.length === initialCluster.length ? { clientUrls: clientUrls.join(',') } : {};
+    return planStart({ initialCluster, token, members, etcdVersion }, options).map((start) => ({
+      member: start.name,
+      command: ['etcd', ...etcdFlags(start).map(([name, value]) => `--${name}=${value}`), ...quota],
+    }));
+  } catch (error) {
+    // Several new members on one host: their ports for clients cannot be guessed.
+    if (isEtcdOpsError(error, 'USAGE')) return [];
+    throw error;
+  }
+}

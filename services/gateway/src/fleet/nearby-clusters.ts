@@ -1,0 +1,12 @@
+import type { Live } from '@etcd-ops/actions';
+import type { Reads } from '@etcd-ops/views';
+
+/** What a console has of the clusters of a daemon on its own machine, whose certificates and stores it can use itself. */
+export interface NearbyClusters {
+  /** Reads the settings of a cluster. The other methods answer from the last reading. */
+  prepare(cluster: string): Promise<void>;
+  live(cluster: string): Live | undefined;
+  /** Flags with which a command reaches the store, and the running cluster. */
+  flags(cluster: string): { store: readonly string[]; etcd: readonly string[] } | undefined;
+  readonly snapshots: Pick<Reads, 'planSnapshot' | 'snapshot' | 'openSnapshot'>;
+}

@@ -1,0 +1,55 @@
+import { readActions, type Bus } from '@etcd-ops/bus';
+import { auditPageSchema, auditQuerySchema, type AuditPage } from '@etcd-ops/http-api';
+import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
+import { answer } from './answers.ts';
+import type { AuditLine } from './audit.ts';
+
+const PAGE = 100;
+const RECENT_MAX = 1_000;
+
+interface AuditTrail {
+  page(before: number | undefined): Promise<AuditPage>;
+}
+
+/** The stream of a fleet, which has the actions of all consoles. */
+export function storedActions(bus: Bus): AuditTrail {
+  return { page: async (before) => ({ ...(await readActions(bus, { before, limit: PAGE })), isStored: true }) };
+}
+
+/** The newest actions of this process. */
+export class RecentActions implements AuditTrail {
+  readonly #actions: AuditPage['actions'] = [];
+  #sequence = 0;
+
+  add(line: AuditLine): void {
+    // A page reads the value that it shows every few seconds, and anybody can cause refusals: neither may push out the rest.
+    const { sequence: _, time: _time, ...last } = this.#actions.at(-1) ?? {};
+    if (line.action.startsWith('GET ') && JSON.stringify(last) === JSON.stringify(line)) return;
+    if (line.outcome === 'LINK_NEEDED' || line.outcome === 'SIGN_IN_NEEDED') return;
+    const count = this.#actions.push({ sequence: ++this.#sequence, time: new Date().toISOString(), ...line });
+    if (count > RECENT_MAX) this.#actions.shift();
+  }
+
+  async page(before = Infinity): Promise<AuditPage> {
+    const older = this.#actions.filter(({ sequence }) => sequence < before);
+    const actions = older.slice(-PAGE).toReversed();
+    return { actions, isStored: false, ...(older.length > PAGE ? { next: actions.at(-1)!.sequence } : {}) };
+  }
+}
+
+/** The route of the audit trail. An admin of some clusters sees the actions on these, and the sign-ins. */
+export function auditRoutes(trail: AuditTrail): FastifyPluginAsyncZod {
+  return async (app) => {
+    app.get(
+      '/audit',
+      {
+        config: { needs: 'admin', isAudited: false },
+        schema: { ...answer('What was done in the console', auditPageSchema), querystring: auditQuerySchema },
+      },
+      async ({ session, query }) => {
+        const page = await trail.page(query.before);
+        return { ...page, actions: page.actions.filter(({ cluster }) => session.can('admin', cluster)) };
+      },
+    );
+  };
+}

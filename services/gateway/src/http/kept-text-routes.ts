@@ -1,0 +1,47 @@
+import { keptTextPathSchema, keptTextSchema } from '@etcd-ops/http-api';
+import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
+import { answer } from './answers.ts';
+
+const KEPT_MAX = 1_000;
+const KEPT_MS = 3_600_000;
+
+/** Keeps the text of a search in values over a reload of the page. It may be part of a value, so the browser must not store it. */
+export function keptTextRoutes(): FastifyPluginAsyncZod {
+  /** By user and id; the newest is last. */
+  const kept = new Map<string, { text: string; atMs: number }>();
+  return async (app) => {
+    const config = { needs: 'read', isAudited: false } as const;
+    app.post(
+      '/searches/:id',
+      {
+        config,
+        schema: {
+          ...answer('Keeps the text of a search in memory for an hour', keptTextSchema),
+          params: keptTextPathSchema,
+          body: keptTextSchema,
+        },
+      },
+      async ({ session, params, body }) => {
+        const name = JSON.stringify([session.user, params.id]);
+        kept.delete(name);
+        kept.set(name, { text: body.text, atMs: Date.now() });
+        if (kept.size > KEPT_MAX) kept.delete(kept.keys().next().value!);
+        return body;
+      },
+    );
+    app.get(
+      '/searches/:id',
+      {
+        config,
+        schema: {
+          ...answer('The kept text of a search; empty if there is none', keptTextSchema),
+          params: keptTextPathSchema,
+        },
+      },
+      async ({ session, params }) => {
+        const found = kept.get(JSON.stringify([session.user, params.id]));
+        return { text: found === undefined || Date.now() - found.atMs > KEPT_MS ? '' : found.text };
+      },
+    );
+  };
+}

@@ -1,0 +1,44 @@
+import { fleetTasksSchema, type FleetTasks } from '@etcd-ops/http-api';
+import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
+import { tasksOf } from '../fleet/describe-cluster.ts';
+import type { RunningTasks } from '../fleet/running-tasks.ts';
+import { answer } from './answers.ts';
+import { describeFor, type FleetRoutesOptions } from './fleet-routes.ts';
+
+const TASKS_MAX = 300;
+const ORDER = ['running', 'failed', 'done'];
+
+/** The route of the tasks of all clusters. */
+export function taskRoutes({
+  lines,
+  running,
+  describeFailure,
+}: FleetRoutesOptions & { running: RunningTasks }): FastifyPluginAsyncZod {
+  return async (app) => {
+    app.get(
+      '/tasks',
+      { config: { needs: 'see' }, schema: answer('The tasks of all clusters', fleetTasksSchema) },
+      async ({ session, headers }): Promise<FleetTasks> => {
+        const { atMs, clusters } = await lines.read();
+        const describe = describeFor(headers, describeFailure);
+        const tasks = clusters
+          .filter(({ cluster }) => session.can('see', cluster))
+          .flatMap((line) =>
+            tasksOf(line, running.of(line.cluster, Date.now()), describe).map((task) => ({
+              ...task,
+              cluster: line.cluster,
+            })),
+          )
+          .toSorted(
+            (left, right) =>
+              ORDER.indexOf(left.state) - ORDER.indexOf(right.state) || Date.parse(right.at) - Date.parse(left.at),
+          );
+        return {
+          asOf: new Date(atMs).toISOString(),
+          tasks: tasks.slice(0, TASKS_MAX),
+          more: Math.max(0, tasks.length - TASKS_MAX),
+        };
+      },
+    );
+  };
+}
