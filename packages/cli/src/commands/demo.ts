@@ -19,6 +19,10 @@ export const demoCommand = defineCommand({
       en: 'leave everything running and print commands to try',
       zh: '结束后保持运行，并给出可以尝试的命令',
     }),
+    ui: boolean({
+      en: 'instead, open the console on a cluster with a day of history and an accident to undo',
+      zh: '改为打开控制台：集群已有一天的历史，以及一次可撤销的误删',
+    }),
     etcdVersion: text({
       value: 'version',
       defaultText: { en: 'the newest', zh: '最新' },
@@ -29,6 +33,7 @@ export const demoCommand = defineCommand({
     ...outputFlags,
   },
   examples: [
+    { command: 'etcd-ops demo --ui', en: 'undo an accident in the browser', zh: '在浏览器中撤销一次误删' },
     {
       command: 'etcd-ops demo --keep',
       en: 'run it, and keep everything running to try commands',
@@ -37,6 +42,10 @@ export const demoCommand = defineCommand({
   ],
   exitCodes: [11, 12],
   run: async (options) => {
+    if (options.ui) {
+      const { runDemoConsole } = await import('../ui/run-demo-console.ts');
+      return await runDemoConsole(options);
+    }
     const { runDemo } = await import('@etcd-ops/demo');
     const { emitJson, emitText } = await import('../output/emit.ts');
     await runDemo({

@@ -1,3 +1,4 @@
+import { consoleFlags } from '../options/console-options.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { boolean, directory, text } from '../options/flag.ts';
 import { etcdFlags } from '../options/etcd-options.ts';
@@ -69,6 +70,8 @@ export const snapshotCommand = defineCommand({
       en: 'address for /livez, /readyz and /metrics',
       zh: '/livez、/readyz 和 /metrics 的监听地址',
     }),
+    ...consoleFlags,
+    ui: { ...consoleFlags.ui, conflicts: ['once'] },
     ...metricsFlags,
     ...restoreRootFlags,
     ...rehearsalFlags,

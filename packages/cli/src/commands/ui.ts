@@ -1,4 +1,5 @@
 import { accessFlags } from '../options/access-options.ts';
+import { writeClustersFlag } from '../options/console-options.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
 import { boolean, count, directory } from '../options/flag.ts';
@@ -17,8 +18,8 @@ export const uiCommand = defineCommand({
   task: 'look',
   summary: { en: 'look at every moment of a cluster in the browser', zh: '在浏览器中查看集群的任意时刻' },
   description: {
-    en: 'Serves pages on this machine only, and prints a link that works once. They show a timeline of backups, writes and deletes, the keys and values of any moment, the history of each key, and the `undelete` command that restores it. With --nats, or beside a running daemon, they show all its clusters. With --endpoints, they also show the running cluster, and write to it only with --allow-writes or --write-username.',
-    zh: '仅在本机提供页面，并输出一个一次性链接。可查看备份、写入与删除的时间线，任意时刻的 key 与 value，单个 key 的历史，以及用于恢复的 `undelete` 命令。指定 --nats 或旁边有守护进程运行时，显示其全部集群。指定 --endpoints 时还可查看运行中的集群；仅在指定 --allow-writes 或 --write-username 时才会写入。',
+    en: 'Serves pages on this machine only, and prints a link that works once. They show a timeline of backups, writes and deletes, the keys and values of any moment, the history of each key, and the `undelete` command that restores it. With --nats, or beside a running daemon, they show all its clusters. Beside a daemon or with --endpoints, they also show the running cluster, and write to it only with --allow-writes or --write-username.',
+    zh: '仅在本机提供页面，并输出一个一次性链接。可查看备份、写入与删除的时间线，任意时刻的 key 与 value，单个 key 的历史，以及用于恢复的 `undelete` 命令。指定 --nats 或旁边有守护进程运行时，显示其全部集群。旁边有守护进程或指定 --endpoints 时还可查看运行中的集群；仅在指定 --allow-writes 或 --write-username 时才会写入。',
   },
   flags: {
     port: count({
@@ -32,6 +33,7 @@ export const uiCommand = defineCommand({
       en: 'let the pages change the running cluster, with the rights of --etcd-username; with --nats and no --endpoints, through the restorers',
       zh: '允许页面以 --etcd-username 的权限修改运行中的集群；指定 --nats 而无 --endpoints 时由 restorer 写入',
     }),
+    ...writeClustersFlag,
     ...fileSourceFlags,
     ...cacheFlags,
     ...identityFlags,

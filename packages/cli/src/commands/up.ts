@@ -1,3 +1,4 @@
+import { consoleFlags } from '../options/console-options.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { boolean, directory, file, text } from '../options/flag.ts';
 import { logFlags } from '../options/general-flags.ts';
@@ -45,6 +46,7 @@ export const upCommand = defineCommand({
       en: 'address for /livez, /readyz and /metrics',
       zh: '/livez、/readyz 和 /metrics 的监听地址',
     }),
+    ...consoleFlags,
     ...metricsFlags,
     ...identityFlags,
     ...restoreRootFlags,
@@ -57,6 +59,11 @@ export const upCommand = defineCommand({
       command: 'etcd-ops up --config clusters.yaml',
       en: 'back up all clusters of the file',
       zh: '备份文件中的所有集群',
+    },
+    {
+      command: 'etcd-ops up --config clusters.yaml --ui --write-clusters staging',
+      en: 'with the console, which may change one cluster',
+      zh: '同时提供控制台，仅可修改一个集群',
     },
     { command: 'etcd-ops up --config clusters.yaml --check', en: 'check the file', zh: '检查配置文件' },
   ],

@@ -9,6 +9,7 @@ import {
   type LogLevel,
   type MetricsCompat,
 } from '@etcd-ops/service-kit';
+import type { ConsoleOptions } from '../options/console-options.ts';
 import type { WithFilesOptions } from '../options/host-files-options.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 import type { RehearsalOptions } from '../options/rehearsal-options.ts';
@@ -25,6 +26,7 @@ import {
   stateDirectory,
   warnOfV2Keys,
 } from '@etcd-ops/daemon';
+import { withConsole } from '../ui/with-console.ts';
 import { clusterFromOptions, type ClusterOptions } from './cluster-from-options.ts';
 import { emitFull, type FullAudience } from './emit-full.ts';
 import { HostFilesBackup } from './host-files.ts';
@@ -32,7 +34,7 @@ import { runOnceFromSound } from './once-from-sound.ts';
 import { runWhenElected } from './stand-by.ts';
 
 export interface SnapshotOptions
-  extends RehearsalOptions, ClusterOptions, IdentityOptions, WithFilesOptions, NatsOptions {
+  extends ConsoleOptions, RehearsalOptions, ClusterOptions, IdentityOptions, WithFilesOptions, NatsOptions {
   stateDir?: string;
   http: string;
   restoreRoot?: string[];
@@ -97,7 +99,9 @@ export async function runSnapshot(options: SnapshotOptions): Promise<void> {
       nats,
     });
   const run = (daemon: Daemon): Promise<void> =>
-    runUntilSignal(daemon, { logger, announce: { cluster: cluster.name, endpoints: cluster.endpoints } });
+    withConsole(daemon, options, { stateDir, nats, identityFiles: options.identityFile }, () =>
+      runUntilSignal(daemon, { logger, announce: { cluster: cluster.name, endpoints: cluster.endpoints } }),
+    );
   if (options.standby === true) await runWhenElected({ cluster, stateDir, http, logger, addMetrics, start, run });
   else await run(await start());
 }

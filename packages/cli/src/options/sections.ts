@@ -22,6 +22,7 @@ export const SECTIONS = {
   encryption: { en: 'Encryption', zh: '加密' },
   files: { en: 'Files of the host', zh: '主机文件' },
   daemon: { en: 'Daemon', zh: '守护进程' },
+  console: { en: 'Console', zh: '控制台' },
   ops: { en: 'NATS account OPS', zh: 'NATS 账户 OPS' },
   general: { en: 'Output and configuration', zh: '输出与配置' },
 } as const satisfies Record<string, LocalizedText>;

@@ -1,13 +1,36 @@
 import { resolve } from 'node:path';
-import { connectBus, inboxPrefix, readConnectionFile, withoutCredentials } from '@etcd-ops/bus';
+import {
+  connectBus,
+  inboxPrefix,
+  readConnectionFile,
+  withoutCredentials,
+  connectToDaemon,
+  type Bus,
+} from '@etcd-ops/bus';
+import { isEtcdOpsError } from '@etcd-ops/core';
 import { FleetLines, RemoteReads, type FleetConnection } from '@etcd-ops/gateway';
-import { inboxRole, localDaemon, natsAccess, type NatsAccess, requestOptions, stateDirectory } from '@etcd-ops/daemon';
+import {
+  inboxRole,
+  localDaemon,
+  natsAccess,
+  requestOptions,
+  stateDirectory,
+  specOf,
+  registeredDaemons,
+} from '@etcd-ops/daemon';
+import { processEnvironment } from '@etcd-ops/service-kit';
+import { momentCacheOf } from '../moments/cache-env.ts';
+import type { CacheOptions } from '../options/keys-options.ts';
 import type { IdentityOptions } from '../options/packing-options.ts';
 import type { RemoteReadOptions } from '../options/nats-options.ts';
-import type { RepositoryOptions } from '../options/repository-options.ts';
+import { type RepositoryOptions, repositoryFlags } from '../options/repository-options.ts';
+import { DaemonClusters, refuseUnknownClusters } from './daemon-clusters.ts';
+import { mayWrite, type LiveOptions } from './open-live.ts';
 import { fleetFlagsOf, flagsOf } from './source-flags.ts';
 
-export interface FleetOptions extends RemoteReadOptions, RepositoryOptions, IdentityOptions {
+export interface FleetOptions extends RemoteReadOptions, RepositoryOptions, IdentityOptions, LiveOptions, CacheOptions {
+  writeClusters?: string[];
+  accessFile?: string;
   stateDir?: string;
   destination?: string;
   layout?: string;
@@ -32,18 +55,54 @@ export async function openFleet(options: FleetOptions, opened: AsyncDisposableSt
   const named = natsAccess(asked);
   const stateDir = named === undefined ? await daemonDirectory(options) : undefined;
   if (named === undefined && stateDir === undefined) return undefined;
-  const access: NatsAccess = named ?? (await localDaemon(stateDir!));
+  // It says why a daemon cannot be asked.
+  if (named === undefined) await localDaemon(stateDir!);
   const role = inboxRole(asked, 'gateway');
   const prefix = role === undefined ? {} : { inboxPrefix: inboxPrefix(role) };
-  const bus = await connectBus({ ...access, name: 'etcd-ops ui', ...prefix });
+  const name = 'etcd-ops ui';
+  const bus = await (named === undefined
+    ? connectToDaemon(stateDir!, name)
+    : connectBus({ ...named, name, ...prefix }));
   opened.defer(async () => await bus.close());
   const lines = new FleetLines(bus);
   // A fleet that does not answer is reported in the terminal, where it was named.
-  await lines.read();
+  const { clusters } = await lines.read();
+  refuseUnknownClusters(
+    options.writeClusters,
+    clusters.map(({ cluster }) => cluster),
+  );
   const place = named === undefined ? stateDir! : [named.url].flat().map(withoutCredentials).join(', ');
   const flags = named === undefined ? flagsOf(repositoryOf(options)) : fleetFlagsOf(options);
-  const reads = new RemoteReads({ bus, lines, place, flags });
-  return { reads, fleet: { bus, lines, flags }, place, isDaemon: named === undefined };
+  const nearby = stateDir === undefined ? undefined : opened.use(clustersOfDaemon(options, { bus, stateDir }));
+  const reads = new RemoteReads({ bus, lines, place, flags, nearby });
+  return { reads, fleet: { bus, lines, flags, nearby }, place, isDaemon: named === undefined };
+}
+
+function clustersOfDaemon(options: FleetOptions, { bus, stateDir }: { bus: Bus; stateDir: string }): DaemonClusters {
+  const { clusterName, accessFile, endpoints, writeUsername, writePasswordFile } = options;
+  // With a name, the flags for writing are for this cluster alone; with endpoints, for none of the daemon's.
+  const isNamed = clusterName !== repositoryFlags.clusterName.defaultValue;
+  const allowed = !mayWrite(options) || endpoints !== undefined ? [] : isNamed ? [clusterName] : undefined;
+  const writeClusters = options.writeClusters ?? allowed;
+  const daemon = registeredDaemons(processEnvironment()).find((one) => one.stateDir === resolve(stateDir));
+  return new DaemonClusters({
+    allowWrites: true,
+    ...(writeClusters && { writeClusters }),
+    ...(writeUsername && { writeUsername }),
+    ...(writePasswordFile && { writePasswordFile }),
+    identityFiles: options.identityFile ?? daemon?.identityFiles,
+    cache: momentCacheOf(options),
+    // A console for other people shows a running cluster only if its own flags say so.
+    reaches: (cluster) => accessFile === undefined || writeClusters?.includes(cluster) !== false,
+    specOf: async (cluster) => {
+      try {
+        return (await specOf(bus, cluster)).spec;
+      } catch (error) {
+        if (isEtcdOpsError(error, 'CONFIG_INVALID')) return undefined;
+        throw error;
+      }
+    },
+  });
 }
 
 /** The folder is absolute, because the command may run elsewhere. */

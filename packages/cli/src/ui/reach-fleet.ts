@@ -15,7 +15,9 @@ export async function reachFleet(
   options: LiveOptions & { clusterName: string },
   context: { signal: AbortSignal; opened: AsyncDisposableStack },
 ): Promise<{ name: string; live: OpenedLive } | undefined> {
-  if (options.endpoints === undefined && !mayWrite(options)) return undefined;
+  // The clusters of a daemon are reached as it reaches them, unless the flags name another way or user.
+  const hasOwnAccess = [options.cacert, options.cert, options.etcdUsername].some((given) => given !== undefined);
+  if (options.endpoints === undefined && (!mayWrite(options) || (isDaemon && !hasOwnAccess))) return undefined;
   // Any service of a fleet could forge an address on NATS, so no password is sent to one from there.
   if (options.endpoints === undefined && !isDaemon) {
     if (options.writeUsername !== undefined) say(USER_WITHOUT_ENDPOINTS);

@@ -1,17 +1,7 @@
-import { consolePages } from '@etcd-ops/console';
 import { isEtcdOpsError, noBackup, openFileMoment, readInventory, type MomentCacheOptions } from '@etcd-ops/core';
-import {
-  createGateway,
-  FileSource,
-  listenFor,
-  listenLocally,
-  LocalReads,
-  RepositorySource,
-  type ClusterSource,
-  type Gateway,
-} from '@etcd-ops/gateway';
-import { describeFailure, describeFailureIn, LiveSource, snapshotDownloads } from '@etcd-ops/actions';
-import { etcdOpsVersion, startHeapCollector } from '@etcd-ops/service-kit';
+import { FileSource, LocalReads, RepositorySource, type ClusterSource } from '@etcd-ops/gateway';
+import { LiveSource, snapshotDownloads } from '@etcd-ops/actions';
+import { startHeapCollector } from '@etcd-ops/service-kit';
 import { reportFailure } from '../failure/failure.ts';
 import { momentCacheOf } from '../moments/cache-env.ts';
 import { namesFile, openDatabaseFile } from '../moments/database-file.ts';
@@ -21,15 +11,16 @@ import { repositoryFlags } from '../options/repository-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { ProgressLine } from '../output/progress-line.ts';
 import { localize, type LocalizedText, terminalLanguage } from '@etcd-ops/messages';
-import { auditLog, openSignIn } from '@etcd-ops/daemon';
 import { openFleet, type FleetOptions } from './open-fleet.ts';
 import { openLive, type LiveOptions, type OpenedLive } from './open-live.ts';
 import { reachFleet } from './reach-fleet.ts';
-import { sourceFlagsOf } from './source-flags.ts';
+import { serveConsole } from './serve-console.ts';
+import { etcdFlagsOf, storeFlagsOf } from './source-flags.ts';
 
 export interface UiOptions
   extends RepositorySourceOptions, FileSourceOptions, CacheOptions, LiveOptions, Omit<FleetOptions, 'layout'> {
   port: number;
+  writeClusters?: string[];
   accessFile?: string;
 }
 
@@ -51,31 +42,22 @@ export async function runUi(options: UiOptions): Promise<void> {
       : { ...fleet, ...(await reachFleet(fleet, options, { signal, opened })) };
   const { live, name = options.clusterName } = served;
   if (live?.failure !== undefined) reportFailure(live.failure, process.stderr);
-  const signIn = await openSignIn(options.accessFile, fleet?.fleet.bus, opened);
-  const gateway = opened.use(
-    await createGateway({
-      signIn,
-      audit: auditLog({ hasUsers: signIn !== undefined, bus: fleet?.fleet.bus }),
+  const { link, hasUsers } = await serveConsole(
+    {
       reads: served.reads,
       fleet: fleet?.fleet,
       live: new Map(live === undefined ? [] : [[name, live.cluster]]),
-      version: etcdOpsVersion(),
-      pages: consolePages(),
-      describeFailure: (language, error) => describeFailureIn(language, error) ?? describeFailure(error),
-      onFault: (error) => void reportFailure(error, process.stderr),
-      onCertificateFailure: (error) => void reportFailure(error, process.stderr),
-    }),
+      isDaemon: fleet?.isDaemon === true,
+      port: options.port,
+      accessFile: options.accessFile,
+    },
+    opened,
   );
+  const printLink = (): void => void process.stdout.write(`  ${link()}\n\n`);
   process.stdout.write(`${served.place}\n\n`);
-  if (signIn !== undefined) {
-    const address = await listenFor(gateway, signIn.config);
-    process.stdout.write(`  ${signIn.config.url ?? address}\n\n`);
-    return await untilEnd({ signal, onEnter: () => undefined });
-  }
-  const address = await listenLocally(gateway, options.port);
-  printLink(address, gateway);
-  process.stderr.write(`${localize(HOW, terminalLanguage())}\n`);
-  await untilEnd({ signal, onEnter: () => printLink(address, gateway) });
+  printLink();
+  if (!hasUsers) process.stderr.write(`${localize(HOW, terminalLanguage())}\n`);
+  await untilEnd({ signal, onEnter: hasUsers ? () => undefined : printLink });
 }
 
 async function openLocal(
@@ -83,14 +65,10 @@ async function openLocal(
   context: Pick<Context, 'signal' | 'opened'>,
 ): Promise<{ reads: LocalReads; place: string; name: string; live: OpenedLive | undefined }> {
   const cache = momentCacheOf(options);
-  const live = await openLive(options, context);
+  const live = await openLive(options, { ...context, flags: etcdFlagsOf(options) });
   const source = await openClusterSource(options, { ...context, cache, live });
   const { name, place } = source.facts;
   return { reads: new LocalReads([source], cache), place: `${name}, ${place}`, name, live };
-}
-
-function printLink(address: string, gateway: Gateway): void {
-  process.stdout.write(`  ${address}${gateway.newLink()}\n\n`);
 }
 
 async function untilEnd({ signal, onEnter }: { signal: AbortSignal; onEnter: () => void }): Promise<void> {
@@ -141,7 +119,7 @@ async function openRepositorySource(options: UiOptions, { signal, opened }: Cont
     readInventory: list,
     identities,
     isTranslated,
-    flags: sourceFlagsOf({ ...options }),
+    flags: storeFlagsOf({ ...options }),
   });
 }
 
@@ -153,5 +131,5 @@ async function openFileSource(options: UiOptions, { cache, signal, opened }: Con
   line.clear();
   const { revision, compactRevision } = newest.facts;
   const shown = options.fromFile ?? options.dataDir ?? path;
-  return new FileSource({ path, isTemporary, shown, flags: sourceFlagsOf({ ...options }), revision, compactRevision });
+  return new FileSource({ path, isTemporary, shown, flags: storeFlagsOf({ ...options }), revision, compactRevision });
 }

@@ -1,35 +1,53 @@
+import { resolve } from 'node:path';
 import { withoutCredentials } from '@etcd-ops/bus';
 import { flagName, type Flags } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
+import { etcdFlags } from '../options/etcd-options.ts';
 import { fileSourceFlags } from '../options/keys-options.ts';
 import { layoutFlags } from '../options/layout-options.ts';
-import { liveFlags } from '../options/live-options.ts';
 import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
 import { identityFlags } from '../options/packing-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
+import { writerFlags } from '../options/writer-options.ts';
 
-// The name of the user may contain the password.
-const { endpoints, cacert, cert, key: keyFile } = liveFlags;
+const { endpoints, cacert, cert, key: keyFile, insecureSkipTlsVerify, etcdUsername, etcdPasswordFile } = etcdFlags;
+const REACH_FLAGS: Flags = { endpoints, cacert, cert, key: keyFile };
+const USER_FLAGS: Flags = { insecureSkipTlsVerify, etcdUsername, etcdPasswordFile, ...writerFlags };
 
-const ETCD_FLAGS: Flags = { endpoints, cacert, cert, key: keyFile };
+const STORE_FLAGS: Flags = { ...repositoryFlags, ...destinationFlags, ...layoutFlags, ...identityFlags };
+const SOURCE_FLAGS: Flags = { ...fileSourceFlags, ...STORE_FLAGS, ...REACH_FLAGS };
 
-const SOURCE_FLAGS: Flags = {
-  ...fileSourceFlags,
-  ...repositoryFlags,
-  ...destinationFlags,
-  ...layoutFlags,
-  ...identityFlags,
-  ...ETCD_FLAGS,
-};
+type Given = Readonly<Record<string, unknown>>;
 
-/** Returns the flags with which another command reads the same source. None of them contains a secret. */
-export function sourceFlagsOf(options: Readonly<Record<string, unknown>>): string[] {
-  return flagsOf(options, SOURCE_FLAGS);
+/** Returns the flags with which another command reads the same backups, in any directory. None of them contains a secret. */
+export function storeFlagsOf(options: Given): string[] {
+  const isFile = (options['fromFile'] ?? options['dataDir']) !== undefined;
+  const isFolder = !isFile && options['storageProvider'] === 'Local';
+  const bucket = isFolder ? { bucket: resolve(String(options['bucket'])) } : {};
+  return flagsOf({ ...withAbsolutePaths(options), ...bucket }, { ...fileSourceFlags, ...STORE_FLAGS });
 }
 
-/** Returns the flags with which another command reaches the same running cluster. None of them contains a secret. */
+/** Returns the flags with which another command writes to the same running cluster, in any directory. None of them contains a secret. */
 export function etcdFlagsOf(options: object): string[] {
-  return flagsOf(options, ETCD_FLAGS);
+  const given = withAbsolutePaths(options as Given);
+  // Without a file for the password, the name of the user may contain it.
+  const user = typeof given['etcdUsername'] === 'string' ? given['etcdUsername'] : undefined;
+  const reader = given['etcdPasswordFile'] === undefined ? user?.split(':')[0] : user;
+  // Commands write only as a user that is named for it.
+  const writer =
+    given['writeUsername'] === undefined ? { writeUsername: reader, writePasswordFile: given['etcdPasswordFile'] } : {};
+  return flagsOf({ ...given, etcdUsername: reader, ...writer }, { ...REACH_FLAGS, ...USER_FLAGS });
+}
+
+function withAbsolutePaths(options: Given): Given {
+  const flags: Flags = { ...SOURCE_FLAGS, ...USER_FLAGS };
+  const absolute = (path: unknown): unknown => (typeof path === 'string' && path !== '-' ? resolve(path) : path);
+  return Object.fromEntries(
+    Object.entries(options).map(([key, value]) => {
+      if (flags[key]?.completes === undefined || key === 'bucket') return [key, value];
+      return [key, Array.isArray(value) ? value.map(absolute) : absolute(value)];
+    }),
+  );
 }
 
 /** Returns the flags with which another command reaches the same fleet. None of them contains a secret. */

@@ -20,14 +20,16 @@ import {
   startLastingDaemon,
 } from '@etcd-ops/daemon';
 import { parseAddress, runUntilSignal, warnOfPlainText } from '../daemon/run-snapshot.ts';
+import type { ConsoleOptions } from '../options/console-options.ts';
 import type { RehearsalOptions } from '../options/rehearsal-options.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 import { UsageError } from '@etcd-ops/messages';
+import { withConsole } from '../ui/with-console.ts';
 import { reportCheck } from './check-fleet.ts';
 
 const LOOK_PERIOD_MS = 1_000;
 
-export interface UpOptions extends RehearsalOptions, IdentityOptions, NatsOptions {
+export interface UpOptions extends ConsoleOptions, RehearsalOptions, IdentityOptions, NatsOptions {
   config: string;
   stateDir?: string;
   http?: string;
@@ -75,7 +77,9 @@ export async function runUp(options: UpOptions): Promise<void> {
     needRestart: (found) => changedSettings(settings, found, givenByFlag(options)),
   });
   const names = fleet.clusters.map(({ name }) => name);
-  await runUntilSignal(daemon, { logger, announce: { clusters: names, natsUrl: daemon.natsUrl } });
+  await withConsole(daemon, options, { stateDir, nats, identityFiles }, () =>
+    runUntilSignal(daemon, { logger, announce: { clusters: names, natsUrl: daemon.natsUrl } }),
+  );
 }
 
 /**

@@ -1,7 +1,14 @@
 import { dirname, join } from 'node:path';
 import { ensureConsoleTopology, type Bus } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { BusEndedSessions, BusUsers, FileUsers, readAccessConfig, type SignInOptions } from '@etcd-ops/gateway';
+import {
+  BusEndedSessions,
+  BusUsers,
+  FileUsers,
+  readAccessConfig,
+  type SignInOptions,
+  EitherUsers,
+} from '@etcd-ops/gateway';
 import { replicasOf } from '../fleet/fleet-bus.ts';
 
 /** File of users next to the access settings, unless these name another one. */
@@ -9,12 +16,14 @@ const USERS_FILE = 'users.json';
 
 /**
  * Reads who may sign in. With the `bus` of a fleet, users and ended sessions are in NATS, so that every replica knows them.
+ * Beside a daemon, the file that `ui-user` writes by default counts, too.
  * @throws EtcdOpsError CONFIG_INVALID, BUS_FAILED
  */
 export async function openSignIn(
   accessFile: string | undefined,
   bus: Bus | undefined,
   opened: AsyncDisposableStack,
+  { isDaemon = false } = {},
 ): Promise<SignInOptions | undefined> {
   if (accessFile === undefined) return undefined;
   const config = await readAccessConfig(accessFile);
@@ -22,8 +31,9 @@ export async function openSignIn(
   const ended = bus === undefined ? undefined : opened.use(await openEnded(bus));
   if (usersFile !== undefined) return { config, ended, users: new FileUsers(usersFile) };
   if (oidc !== undefined) return { config, ended };
-  const users = bus === undefined ? new FileUsers(join(dirname(accessFile), USERS_FILE)) : new BusUsers(bus);
-  return { config, ended, users };
+  const file = new FileUsers(join(dirname(accessFile), USERS_FILE));
+  if (bus === undefined) return { config, ended, users: file };
+  return { config, ended, users: isDaemon ? new EitherUsers(file, new BusUsers(bus)) : new BusUsers(bus) };
 }
 
 async function openEnded(bus: Bus): Promise<BusEndedSessions> {

@@ -49,6 +49,7 @@ export async function startLastingDaemon(options: DaemonOptions, start: Start = 
       return daemon.hasLostServer;
     },
     httpPort: daemon.httpPort,
+    specOf: (name) => daemon.specOf(name),
     apply: async (changed) => {
       clusters = changed;
       return await daemon.apply(changed);

@@ -67,6 +67,8 @@ export interface Daemon extends AsyncDisposable {
   readonly bus: Bus;
   readonly natsUrl: string;
   readonly httpPort: number;
+  /** Returns the settings of a cluster. On an existing NATS only those that this daemon gave, because others can write there. */
+  specOf(name: string): ClusterSpec | undefined;
   /** Replaces the set of clusters that this daemon backs up. */
   apply(clusters: readonly ClusterSpec[]): Promise<ClusterChanges>;
   /** Settles when the services have ended; rejects with the first failure. */
@@ -91,7 +93,9 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   // A private server holds only our clusters; an existing one may also hold those of other daemons.
   const ours = new Set<string>();
   let current: string[] = [];
+  let given = options.clusters;
   const apply = async (clusters: readonly ClusterSpec[]): Promise<ClusterChanges> => {
+    given = clusters;
     current = clusters.map(({ name }) => name);
     for (const name of current) ours.add(name);
     return await applyClusters(bus, clusters, (name, spec) => {
@@ -141,6 +145,8 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
     bus,
     natsUrl,
     httpPort: health.port,
+    specOf: (name) =>
+      options.nats === undefined ? context.clusters.get(name) : given.find((spec) => spec.name === name),
     apply,
     ended,
     get hasLostServer() {

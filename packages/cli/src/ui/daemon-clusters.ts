@@ -1,0 +1,167 @@
+import { LiveCluster, snapshotDownloads, type Live } from '@etcd-ops/actions';
+import type { ClusterSpec } from '@etcd-ops/bus';
+import { nearestName, openStore, readInventory, type MomentCacheOptions } from '@etcd-ops/core';
+import { LocalReads, RepositorySource, type NearbyClusters } from '@etcd-ops/gateway';
+import { UsageError } from '@etcd-ops/messages';
+import { etcdAccess } from '@etcd-ops/service-kit';
+import { momentCacheOf } from '../moments/cache-env.ts';
+import type { ConsoleOptions } from '../options/console-options.ts';
+import { cacheFlags } from '../options/keys-options.ts';
+import { identitiesOf } from '../options/packing-options.ts';
+import { writerAccess } from '../daemon/writer-access.ts';
+import { knownBySpec } from '../target/known-cluster.ts';
+import { etcdFlagsOf, storeFlagsOf } from './source-flags.ts';
+
+export interface DaemonClustersOptions extends Pick<
+  ConsoleOptions,
+  'allowWrites' | 'writeClusters' | 'writeUsername' | 'writePasswordFile'
+> {
+  /** Certificates and passwords go where these settings say, so they must come from the daemon of the same user. */
+  specOf: (cluster: string) => Promise<ClusterSpec | undefined>;
+  /** Whether the pages show a running cluster. */
+  reaches: (cluster: string) => boolean;
+  identityFiles?: readonly string[] | undefined;
+  cache?: MomentCacheOptions | undefined;
+}
+
+interface Known {
+  spec: ClusterSpec;
+  flags: { store: string[]; etcd: string[] };
+  live: LiveCluster | undefined;
+  opened: AsyncDisposableStack;
+}
+
+/** The requests of one page share a reading of the settings. */
+const FRESH_MS = 2_000;
+
+/** Reaches the clusters of a daemon and their stores as the daemon does. Connects to one when a page asks for it. */
+export class DaemonClusters implements NearbyClusters, AsyncDisposable {
+  readonly #options: DaemonClustersOptions;
+  readonly #known = new Map<string, Known>();
+  readonly #readings = new Map<string, { atMs: number; done: Promise<void> }>();
+  readonly #files: LocalReads;
+
+  readonly snapshots: NearbyClusters['snapshots'] = {
+    planSnapshot: async (place, choice) => await (await this.#filesOf(place.cluster)).planSnapshot(place, choice),
+    snapshot: async (place, choice) => await (await this.#filesOf(place.cluster)).snapshot(place, choice),
+    openSnapshot: async (place, choice) => await (await this.#filesOf(place.cluster)).openSnapshot(place, choice),
+  };
+
+  readonly #withSource = new WeakSet<Known>();
+
+  constructor(options: DaemonClustersOptions) {
+    const { cacheSize, cacheAge } = cacheFlags;
+    this.#options = options;
+    this.#files = new LocalReads(
+      [],
+      options.cache ?? momentCacheOf({ cacheSize: cacheSize.defaultValue!, cacheAge: cacheAge.defaultValue! }),
+    );
+  }
+
+  async prepare(cluster: string): Promise<void> {
+    const last = this.#readings.get(cluster);
+    if (last !== undefined && performance.now() - last.atMs < FRESH_MS) return await last.done;
+    const reading = { atMs: Infinity, done: this.#read(cluster) };
+    this.#readings.set(cluster, reading);
+    try {
+      await reading.done;
+    } finally {
+      reading.atMs = performance.now();
+      if (!this.#known.has(cluster)) this.#readings.delete(cluster);
+    }
+  }
+
+  live(cluster: string): Live | undefined {
+    return this.#known.get(cluster)?.live;
+  }
+
+  flags(cluster: string): Known['flags'] | undefined {
+    return this.#known.get(cluster)?.flags;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#files[Symbol.asyncDispose]();
+    for (const { opened } of this.#known.values()) await opened.disposeAsync();
+  }
+
+  async #read(cluster: string): Promise<void> {
+    const known = this.#known.get(cluster);
+    // While the daemon restarts, its clusters stay what they were.
+    const spec = await this.#options
+      .specOf(cluster)
+      .catch((error: unknown) => known?.spec ?? Promise.reject(error as Error));
+    if (JSON.stringify(spec) === JSON.stringify(known?.spec)) return;
+    if (spec === undefined) this.#known.delete(cluster);
+    else this.#known.set(cluster, await this.#open(spec));
+    await known?.opened.disposeAsync();
+  }
+
+  async #open(spec: ClusterSpec): Promise<Known> {
+    const {
+      allowWrites = false,
+      writeClusters,
+      writeUsername,
+      writePasswordFile,
+      identityFiles,
+      reaches,
+    } = this.#options;
+    const mayWrite = writeClusters?.includes(spec.name) ?? (allowWrites || writeUsername !== undefined);
+    const writer =
+      mayWrite && writeUsername !== undefined
+        ? { writeUsername, ...(writePasswordFile && { writePasswordFile }) }
+        : undefined;
+    const { store, etcd } = knownBySpec(spec, { source: { en: '', zh: '' } });
+    const flags = {
+      store: storeFlagsOf({ ...store, identityFile: identityFiles }),
+      etcd: etcdFlagsOf({ ...etcd, ...writer }),
+    };
+    const opened = new AsyncDisposableStack();
+    if (!reaches(spec.name)) return { spec, flags, live: undefined, opened };
+    const read = etcdAccess(spec);
+    const { maintenanceAuth: _, ...reach } = read;
+    const write =
+      writer === undefined
+        ? read
+        : { ...reach, auth: opened.use(await writerAccess({ endpoints: spec.endpoints, ...writer })).value.auth! };
+    const live = opened.use(await LiveCluster.open({ read, write: mayWrite ? write : undefined }, flags.etcd));
+    return { spec, flags, live, opened };
+  }
+
+  async #filesOf(name: string): Promise<LocalReads> {
+    const known = this.#known.get(name);
+    if (known === undefined || this.#withSource.has(known)) return this.#files;
+    const [store, identities] = await Promise.all([
+      openStore(known.spec.store),
+      identitiesOf({ identityFile: [...(this.#options.identityFiles ?? [])] }),
+    ]);
+    this.#files.add(
+      new RepositorySource({
+        name,
+        store,
+        identities,
+        isTranslated: false,
+        flags: ['--cluster-name', name, ...known.flags.store],
+        snapshotWriter: snapshotDownloads,
+        readInventory: async () => await readInventory(store, name),
+      }),
+    );
+    this.#withSource.add(known);
+    return this.#files;
+  }
+}
+
+/** @throws UsageError for a name of `--write-clusters` that the daemon does not have. */
+export function refuseUnknownClusters(wanted: readonly string[] | undefined, names: readonly string[]): void {
+  const unknown = wanted?.find((name) => !names.includes(name));
+  if (unknown === undefined) return;
+  const nearest = nearestName(unknown, names) ?? names.slice(0, 8).join(', ');
+  throw new UsageError([
+    {
+      message: {
+        en: `--write-clusters names ${unknown}, which the daemon does not back up`,
+        zh: `--write-clusters 指定的 ${unknown} 不是此守护进程备份的集群`,
+      },
+      remedy: { en: `Did you mean ${nearest}?`, zh: `是否想写 ${nearest}？` },
+    },
+  ]);
+}

@@ -1,0 +1,24 @@
+import { join } from 'node:path';
+import { runDayDemo } from '@etcd-ops/demo';
+import { momentCacheOf } from '../moments/cache-env.ts';
+import { cacheFlags } from '../options/keys-options.ts';
+import { cancelOnSignal } from '../output/cancel-on-signal.ts';
+import { serveBesideDaemon } from './serve-beside-daemon.ts';
+
+/** `etcd-ops demo --ui`: serves the console of a prepared cluster until a signal ends it. */
+export async function runDemoConsole(options: { etcdVersion?: string; seed: number }): Promise<void> {
+  using cancel = cancelOnSignal();
+  const { signal } = cancel;
+  await runDayDemo({
+    ...options,
+    signal,
+    serve: async (daemon, { stateDir, root }) => {
+      const cache = momentCacheOf({
+        cacheDir: join(root, 'cache'),
+        cacheSize: cacheFlags.cacheSize.defaultValue!,
+        cacheAge: cacheFlags.cacheAge.defaultValue!,
+      });
+      await serveBesideDaemon(daemon, { allowWrites: true }, { stateDir, cache, signal });
+    },
+  });
+}

@@ -1,0 +1,51 @@
+import { describeFailure, describeFailureIn } from '@etcd-ops/actions';
+import { consolePages } from '@etcd-ops/console';
+import { EtcdOpsError } from '@etcd-ops/core';
+import { auditLog, openSignIn } from '@etcd-ops/daemon';
+import { createGateway, listenFor, listenLocally, type GatewayOptions } from '@etcd-ops/gateway';
+import { etcdOpsVersion } from '@etcd-ops/service-kit';
+import { reportFailure } from '../failure/failure.ts';
+
+interface ServedConsole extends Pick<GatewayOptions, 'reads' | 'fleet' | 'live'> {
+  /** The fleet is a daemon on this machine. */
+  isDaemon: boolean;
+  port: number;
+  accessFile: string | undefined;
+}
+
+/**
+ * Starts the server of the pages.
+ * @returns `link`: the address to open; without users, a new one at each call, which works once.
+ * @throws EtcdOpsError CONFIG_INVALID; USAGE when the port is taken.
+ */
+export async function serveConsole(
+  { isDaemon, port, accessFile, ...served }: ServedConsole,
+  opened: AsyncDisposableStack,
+): Promise<{ link: () => string; hasUsers: boolean }> {
+  const bus = served.fleet?.bus;
+  const signIn = await openSignIn(accessFile, bus, opened, { isDaemon });
+  const gateway = opened.use(
+    await createGateway({
+      ...served,
+      signIn,
+      audit: auditLog({ hasUsers: signIn !== undefined, bus }),
+      version: etcdOpsVersion(),
+      pages: consolePages(),
+      describeFailure: (language, error) => describeFailureIn(language, error) ?? describeFailure(error),
+      onFault: (error) => void reportFailure(error, process.stderr),
+      onCertificateFailure: (error) => void reportFailure(error, process.stderr),
+    }),
+  );
+  const listening = signIn === undefined ? listenLocally(gateway, port) : listenFor(gateway, signIn.config);
+  const address = await listening.catch((cause: unknown) => {
+    const where = signIn?.config.listen ?? `127.0.0.1:${port}`;
+    throw new EtcdOpsError('USAGE', {
+      message: `The console cannot listen on ${where}`,
+      remedy: 'Choose another port, or end the program that has it.',
+      facts: { messageZh: `控制台无法监听 ${where}`, remedyZh: '请另选端口，或结束占用该端口的程序。' },
+      cause,
+    });
+  });
+  if (signIn !== undefined) return { link: () => signIn.config.url ?? address, hasUsers: true };
+  return { link: () => `${address}${gateway.newLink()}`, hasUsers: false };
+}

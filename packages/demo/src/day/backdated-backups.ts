@@ -1,0 +1,95 @@
+import { createHash } from 'node:crypto';
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import {
+  BoltFile,
+  DeltaEncoder,
+  deltaKey,
+  encodeManifest,
+  fullKey,
+  LocalStore,
+  manifestKey,
+  readStoreInfo,
+  rowsAbove,
+} from '@etcd-ops/core';
+import { DEMO_CLUSTER, type RunningEtcd, type Stage } from '../stage.ts';
+
+const TIMELINE = 1;
+const NAMED = { cluster: DEMO_CLUSTER, timeline: TIMELINE };
+
+/** Stores real snapshots of an etcd and its real rows as backups. Only their times are made up, which no daemon could do. */
+export class BackdatedBackups {
+  readonly #store: LocalStore;
+  readonly #live: RunningEtcd;
+  readonly #path: string;
+  /** When each revision since the last stored one was seen. */
+  #times: { revision: number; timeMs: number }[] = [];
+
+  constructor(stage: Stage, live: RunningEtcd) {
+    this.#store = new LocalStore(stage.backups);
+    this.#live = live;
+    this.#path = join(stage.root, 'day.db');
+  }
+
+  saw(revision: number, timeMs: number): void {
+    this.#times.push({ revision, timeMs });
+  }
+
+  /** Stores what was seen as a delta, and a full if a time for it is given. */
+  async store(fullMs?: number): Promise<void> {
+    const { header } = await this.#live.client.maintenance.status();
+    await this.#snapshot();
+    using file = BoltFile.open(this.#path);
+    if (this.#times.length > 0) await this.#storeDelta(file, BigInt(header.cluster_id));
+    if (fullMs === undefined) return;
+    const { revision, compactRevision, lastRevisionDigest, lastRevisionRows } = readStoreInfo(file);
+    const bytes = await readFile(this.#path);
+    const sha256 = createHash('sha256').update(bytes).digest('hex');
+    const key = fullKey({ ...NAMED, revision, createdAtMs: fullMs, codec: 'none' });
+    const at = new Date(fullMs).toISOString();
+    await this.#store.put(key, bytes);
+    const manifest = encodeManifest({
+      ...NAMED,
+      version: 1,
+      kind: 'full',
+      revision,
+      compactRevision,
+      lastRevisionDigest,
+      lastRevisionRows,
+      clusterId: BigInt(header.cluster_id).toString(16),
+      memberId: BigInt(header.member_id).toString(16),
+      etcdVersion: this.#live.etcd.version,
+      createdAt: at,
+      finishedAt: at,
+      codec: 'none',
+      plainBytes: bytes.length,
+      plainSha256: sha256,
+      storedBytes: bytes.length,
+      storedSha256: sha256,
+      cause: 'schedule',
+    });
+    await this.#store.put(manifestKey(key), manifest);
+  }
+
+  async #storeDelta(file: BoltFile, clusterId: bigint): Promise<void> {
+    const [first, last] = [this.#times[0]!, this.#times.at(-1)!];
+    const encoder = new DeltaEncoder({ clusterId, timeline: TIMELINE, epoch: '0'.repeat(32), codec: 'none' });
+    for (const block of rowsAbove(file, first.revision - 1, { upTo: last.revision })) encoder.addRows(block);
+    for (const { revision, timeMs } of this.#times) encoder.addTime(revision, timeMs);
+    const key = deltaKey({ ...NAMED, first: first.revision, last: last.revision, lastObservedMs: last.timeMs });
+    await this.#store.put(key, encoder.finish().bytes);
+    this.#times = [];
+  }
+
+  async #snapshot(): Promise<void> {
+    const stream = await this.#live.client.maintenance.snapshot();
+    const parts: Buffer[] = [];
+    await new Promise<void>((resolve, reject) => {
+      stream
+        .on('data', ({ blob }) => parts.push(blob))
+        .on('end', resolve)
+        .on('error', reject);
+    });
+    await writeFile(this.#path, parts);
+  }
+}

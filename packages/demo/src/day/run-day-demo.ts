@@ -1,0 +1,45 @@
+import type { Daemon } from '@etcd-ops/daemon';
+import { formatCount } from '@etcd-ops/messages';
+import { Narrator } from '../narrator.ts';
+import { Operator } from '../operator.ts';
+import { Stage, DEMO_CLUSTER } from '../stage.ts';
+import { BackdatedBackups } from './backdated-backups.ts';
+import { liveThroughDay } from './shop-day.ts';
+
+export interface DayDemoOptions {
+  etcdVersion?: string;
+  seed: number;
+  signal: AbortSignal;
+  /** Serves the console until the signal ends it. */
+  serve: (daemon: Daemon, place: { stateDir: string; root: string }) => Promise<void>;
+}
+
+/** Prepares a real etcd with a day of backups and a deleted namespace, and keeps it running with a daemon. */
+export async function runDayDemo({ etcdVersion, seed, signal, serve }: DayDemoOptions): Promise<void> {
+  const narrator = new Narrator(process.stdout);
+  await using stage = await Stage.set({ etcdVersion });
+  const live = await narrator.step(
+    { en: 'A real etcd starts', zh: '启动一个真实的 etcd' },
+    () => stage.startAtHome(),
+    ({ etcd }) => `etcd ${etcd.version}`,
+  );
+  await narrator.step(
+    {
+      en: 'The changes of a day are written, and backed up with the times of that day',
+      zh: '写入一天的变更，并按那一天的时间备份',
+    },
+    () => liveThroughDay(live.client, new BackdatedBackups(stage, live), { seed, signal }),
+    (revision) => ({ en: `${formatCount(revision)} revisions`, zh: `${formatCount(revision)} 个 revision` }),
+  );
+  const daemon = await narrator.step({ en: 'A daemon continues these backups', zh: '守护进程接续这些备份' }, () =>
+    stage.startDaemon(),
+  );
+  await narrator.step({ en: 'It takes a full snapshot of now', zh: '守护进程做一次当前的全量备份' }, () =>
+    new Operator(daemon.bus, DEMO_CLUSTER).takeFull(),
+  );
+  narrator.chapter({
+    en: 'The namespace shop was deleted 12 minutes ago. Find it on the timeline and undelete it. Ctrl+C stops and removes everything.',
+    zh: 'namespace shop 在 12 分钟前被删除。请在时间线上找到它并找回。按 Ctrl+C 停止并清理。',
+  });
+  await Promise.race([serve(daemon, { stateDir: stage.stateDir, root: stage.root }), daemon.ended]);
+}
