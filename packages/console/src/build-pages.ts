@@ -9,6 +9,8 @@ export async function buildPages(): Promise<Map<string, string>> {
   const built = await build({
     configFile: false,
     root: PAGES,
+    // A proxy may serve the pages below any path.
+    base: './',
     logLevel: 'error',
     // The content security policy allows no inline styles, scripts or images.
     build: { write: false, assetsInlineLimit: 0, modulePreload: { polyfill: false } },

@@ -16,6 +16,7 @@ import { ShortcutList, useShortcuts } from './parts/shortcuts.tsx';
 import { TopBar } from './parts/top-bar.tsx';
 import { nowOf, StoredNowStrip, WhenStrip } from './parts/when-strip.tsx';
 import { RestorePage } from './restore/restore-page.tsx';
+import { FindLoss } from './timeline/find-loss.tsx';
 import { UndeletePage } from './undelete/undelete-page.tsx';
 import { TimelinePage } from './timeline/timeline-page.tsx';
 
@@ -26,12 +27,15 @@ const LivePages = lazily(async () => (await import('./live/live-pages.tsx')).Liv
 const StoredRestorePage = lazily(async () => (await import('./restore/stored-restore-page.tsx')).StoredRestorePage);
 const UsagePage = lazily(async () => (await import('./usage/usage-page.tsx')).UsagePage);
 
+const TasksPage = lazily<object>(async () => (await import('./records/tasks-page.tsx')).TasksPage);
+const AuditPage = lazily<object>(async () => (await import('./records/audit-page.tsx')).AuditPage);
+
 export function App(): ReactNode {
   const place = usePlace();
   const { data: session } = useSession();
   // The list of a fleet does not need the names of its clusters first.
-  const isList = place.page === 'fleet' || place.cluster === undefined;
-  return session?.hasFleet === true && isList ? <FleetPages /> : <PagesOfClusters place={place} />;
+  const isList = ['fleet', 'tasks', 'audit'].includes(place.page) || place.cluster === undefined;
+  return session?.hasFleet === true && isList ? <FleetPages page={place.page} /> : <PagesOfClusters place={place} />;
 }
 
 function PagesOfClusters({ place }: { place: Place }): ReactNode {
@@ -39,7 +43,7 @@ function PagesOfClusters({ place }: { place: Place }): ReactNode {
   if (clusters === undefined) return <PendingPage title="etcd-ops" error={error} onRetry={() => void refetch()} />;
   const isFleet = clusters.length === 0 || clusters.some(({ source }) => source === 'fleet');
   const cluster = place.cluster ?? (isFleet ? undefined : clusters[0]?.name);
-  if (cluster === undefined || (place.page === 'fleet' && isFleet)) return <FleetPages />;
+  if (cluster === undefined || (place.page === 'fleet' && isFleet)) return <FleetPages page={place.page} />;
   const source = clusters.find(({ name }) => name === cluster)?.source;
   const page = pageOf(place.page, source);
   return <FrameOfCluster place={{ ...place, cluster, page }} clusters={clusters} />;
@@ -73,22 +77,33 @@ function FrameOfCluster({ place: wanted, clusters }: ClusterProps): ReactNode {
 
 /** The wanted page, or the first one if the cluster has no such page: the address may be that of another cluster. */
 function pageOf(wanted: Page, source: Cluster['source'] | undefined): Page {
-  if (source === 'etcd') return ['timeline', 'fleet', 'restore', 'undelete'].includes(wanted) ? 'keys' : wanted;
-  return wanted === 'fleet' || (wanted === 'restore' && !canRestoreFrom(source)) ? 'timeline' : wanted;
+  if (source === 'etcd') {
+    return ['timeline', 'fleet', 'restore', 'undelete', 'tasks'].includes(wanted) ? 'keys' : wanted;
+  }
+  return wanted === 'fleet' || wanted === 'tasks' || (wanted === 'restore' && !canRestoreFrom(source))
+    ? 'timeline'
+    : wanted;
 }
 
 function canRestoreFrom(source: Cluster['source'] | undefined): boolean {
   return source === 'fleet' || source === 'repository';
 }
 
-function FleetPages(): ReactNode {
+function FleetPages({ page }: { page: Page }): ReactNode {
   const dialog = useRef<HTMLDialogElement>(null);
   const showShortcuts = (): void => dialog.current?.showModal();
   useShortcuts({ '?': showShortcuts });
   return (
     <>
-      <TopBar place={{ page: 'fleet' }} clusters={[]} isLive={false} onShortcuts={showShortcuts} />
-      <FleetPage />
+      <TopBar
+        place={{ page: page === 'tasks' || page === 'audit' ? page : 'fleet' }}
+        clusters={[]}
+        isLive={false}
+        onShortcuts={showShortcuts}
+      />
+      <Suspense fallback={<PendingPage title="etcd-ops" error={null} />}>
+        {page === 'tasks' ? <TasksPage /> : page === 'audit' ? <AuditPage /> : <FleetPage />}
+      </Suspense>
       <ShortcutList dialog={dialog} isFleet canRestore />
     </>
   );
@@ -105,7 +120,7 @@ function ClusterPages(props: { place: ClusterPlace; isFleet: boolean; canRestore
   const { data: live, error: liveError } = useLive(cluster);
   const browsing = useBrowsing(place);
   const hasMoment = page === 'keys' || page === 'usage';
-  const isPresent = hasMoment ? at === undefined && place.since === undefined : LIVE_PAGES.has(page);
+  const isPresent = hasMoment ? (at ?? place.since ?? place.lost) === undefined : LIVE_PAGES.has(page);
   // Without an answer of the server, the page of the backups tells what to do.
   const isLive = isPresent && (live === undefined ? liveError instanceof ApiProblem : live.state === 'live');
   const isUnknown = isPresent && live === undefined && liveError === null;
@@ -178,7 +193,13 @@ function StoredPages(props: {
   return (
     <Suspense fallback={<PendingPage title={place.cluster} error={null} />}>
       {page === 'restore' && <StoredRestorePage place={place} timeline={timeline} moment={moment} />}
-      {page === 'keys' && <KeysPage place={place} timeline={timeline} browsing={browsing} />}
+      {page === 'keys' &&
+        (place.lost === undefined ? (
+          <KeysPage place={place} timeline={timeline} browsing={browsing} />
+        ) : (
+          <FindLoss place={place} timeline={timeline} />
+        ))}
+      {page === 'audit' && <AuditPage />}
       {page === 'usage' && <UsagePage place={place} timeline={timeline} />}
       {page === 'undelete' && <UndeletePage place={place} timeline={timeline} moment={moment} />}
     </Suspense>

@@ -1,11 +1,12 @@
 import type { SessionFacts } from '@etcd-ops/http-api';
 import { useMutation } from '@tanstack/react-query';
 import type { FormEvent, ReactNode } from 'react';
+import { ROOT_PATH } from '../base/api.ts';
 import { Failure } from '../parts/failure.tsx';
 import { keepPlace, signIn } from './session.ts';
 import { useAccessTexts } from './texts.ts';
 
-const PROVIDER_PATH = '/sign-in/oidc';
+const PROVIDER_PATH = `${ROOT_PATH}sign-in/oidc`;
 
 interface SignInFormProps {
   session: SessionFacts;

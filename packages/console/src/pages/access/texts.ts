@@ -1,4 +1,15 @@
+import type { Right } from '@etcd-ops/http-api';
 import { usePreferences } from '../base/preferences.ts';
+
+/** The lowest role with each right. */
+const ROLES: Readonly<Record<Right, string>> = {
+  see: 'viewer',
+  read: 'reader',
+  'read-secrets': 'admin',
+  operate: 'operator',
+  write: 'operator',
+  admin: 'admin',
+};
 
 const EN = {
   signIn: 'Sign in',
@@ -12,11 +23,12 @@ const EN = {
   sessionOverWhy: 'Sign in to go on. The page behind stays as it is, with all that you typed.',
   newTabWhy: 'It opens a new tab. Come back here afterwards.',
   linkOver: 'This browser has no access any more',
-  linkOverWhy: '`etcd-ops ui` was started again. Press Enter there, open the new link, then come back here.',
+  linkOverWhy: 'The console was started again. Open the new link that it printed, then come back here.',
   noRole: 'You have no role yet',
   noRoleWhy: (user: string) => `You are signed in as ${user}, but no cluster is open to you.`,
   noRoleRemedy: 'Ask an admin of this console for a role.',
-  notInRole: 'Your role does not include this. Ask an admin of this console.',
+  notInRole: (right: Right) =>
+    `This needs the role ${ROLES[right]}${right === 'read-secrets' ? ', or another one with the right to Secrets' : ''}. Ask an admin of this console.`,
   account: (user: string) => `Account: ${user}`,
   until: (time: string) => `You stay signed in until ${time} at most.`,
   signOut: 'Sign out',
@@ -35,11 +47,12 @@ const ZH: typeof EN = {
   sessionOverWhy: '请登录以继续。后面的页面保持原样，已输入的内容不会丢失。',
   newTabWhy: '将打开新标签页，完成后请返回此处。',
   linkOver: '此浏览器已无访问权限',
-  linkOverWhy: '`etcd-ops ui` 已重新启动。请在其终端按回车键并打开新链接，然后返回此处。',
+  linkOverWhy: '控制台已重新启动。请打开它输出的新链接，然后返回此处。',
   noRole: '您尚无角色',
   noRoleWhy: (user) => `您已以 ${user} 身份登录，但没有可访问的集群。`,
   noRoleRemedy: '请联系本控制台的管理员授予角色。',
-  notInRole: '您的角色无权执行此操作，请联系本控制台的管理员。',
+  notInRole: (right) =>
+    `此操作需要 ${ROLES[right]} 角色${right === 'read-secrets' ? '，或带有 Secret 权限的其他角色' : ''}。请联系本控制台的管理员。`,
   account: (user) => `账户：${user}`,
   until: (time) => `登录状态最长保持至 ${time}。`,
   signOut: '退出登录',

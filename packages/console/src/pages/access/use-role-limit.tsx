@@ -20,7 +20,7 @@ export function useRoleLimit(right: Right, cluster: string): RoleLimit {
   if (offers(session, right)) return { isLimited: false, note: null, noteId: undefined };
   const note = (
     <p id={id} className="quiet small">
-      {texts.notInRole}
+      {texts.notInRole(right)}
     </p>
   );
   return { isLimited: true, note, noteId: id };

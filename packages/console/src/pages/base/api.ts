@@ -1,5 +1,7 @@
 import type { Problem } from '@etcd-ops/http-api';
 import { BROWSER_LANGUAGE, preferences } from './preferences.ts';
+import { TEXTS_EN } from './texts-en.ts';
+import { TEXTS_ZH } from './texts-zh.ts';
 
 /** A failure described by the server. */
 export class ApiProblem extends Error {
@@ -10,6 +12,9 @@ export class ApiProblem extends Error {
     this.problem = problem;
   }
 }
+
+/** The code is in `assets/` below the root of the console, which a proxy may serve at any path. */
+export const ROOT_PATH = new URL(import.meta.url).pathname.replace(/assets\/[^/]*$/, '');
 
 type Query = Readonly<Record<string, string | number | undefined>>;
 
@@ -42,13 +47,25 @@ async function send(path: string, query: Query, body: object | undefined, method
   const { language } = preferences();
   // Browsers use the answers that came with the page only for requests without headers of their own.
   const headers: HeadersInit = language === BROWSER_LANGUAGE ? {} : { 'accept-language': language };
-  const answer = await fetch(`/api/v1/${path}?${new URLSearchParams(given).toString()}`, {
+  const answer = await fetch(`${ROOT_PATH}api/v1/${path}?${new URLSearchParams(given).toString()}`, {
     ...(body === undefined
       ? { headers, ...(method === 'POST' ? {} : { method }) }
       : { method, body: JSON.stringify(body), headers: { ...headers, 'content-type': 'application/json' } }),
   });
-  if (!answer.ok) throw new ApiProblem((await answer.json()) as Problem);
+  if (!answer.ok) throw await failureOf(answer);
   return answer;
+}
+
+/** A proxy in front of the server refuses with pages of its own. */
+export async function failureOf(answer: Response): Promise<Error> {
+  const problem = (await answer.json().catch(() => undefined)) as Partial<Problem> | null | undefined;
+  if (typeof problem?.code === 'string' && typeof problem.remedy === 'string') {
+    return new ApiProblem(problem as Problem);
+  }
+  const { status } = answer;
+  if (status >= 500) return new TypeError(`HTTP ${status}`);
+  const { refusedByProxy } = preferences().language === 'zh' ? TEXTS_ZH : TEXTS_EN;
+  return new ApiProblem({ type: 'about:blank', status, code: `HTTP ${status}`, ...refusedByProxy(status) });
 }
 
 export function clusterPath(cluster: string, rest: string): string {

@@ -12,6 +12,8 @@ const PAGES = [
   'leases',
   'users',
   'members',
+  'tasks',
+  'audit',
 ] as const;
 export type Page = (typeof PAGES)[number];
 
@@ -34,6 +36,8 @@ export interface Place {
   /** On the list of clusters: the words and the state that they must have. On the page of keys: what to search for. */
   find?: string | undefined;
   state?: string | undefined;
+  /** On the page of keys: a time at which most keys were found missing. The page looks for their deletion. */
+  lost?: string | undefined;
 }
 
 const WORDS = [
@@ -47,6 +51,7 @@ const WORDS = [
   'node',
   'find',
   'state',
+  'lost',
 ] as const satisfies (keyof Place)[];
 
 export type ClusterPlace = Place & { cluster: string };
@@ -71,7 +76,7 @@ export function go(place: Place): void {
 
 /** Changes the address without a new history entry, for frequent small changes. */
 export function adjust(place: Place): void {
-  history.replaceState(null, '', hrefOf(place));
+  history.replaceState(history.state, '', hrefOf(place));
   dispatchEvent(new HashChangeEvent('hashchange'));
 }
 

@@ -10,6 +10,8 @@ export const TEXTS_EN = {
   leases: 'Leases',
   users: 'Users',
   members: 'Members',
+  tasks: 'Tasks',
+  audit: 'Audit',
   cluster: 'Cluster',
   now: 'Now',
   asStored: 'As in the newest backup',
@@ -34,6 +36,11 @@ export const TEXTS_EN = {
   noAnswerWhy: 'This page shows the state of the last answer.',
   noAnswerRemedy: 'Check whether `etcd-ops ui` still runs, or start it again.',
   noServiceRemedy: 'Try again. If this lasts, ask those who run this console.',
+  refusedByProxy: (status: number) => ({
+    title: status === 401 ? 'You are not signed in' : 'The request was refused',
+    detail: 'A proxy in front of the console did not pass it on.',
+    remedy: 'Reload the page to sign in there. If this lasts, ask those who run this console.',
+  }),
   loading: 'Reading the backups',
   loadingKeys: 'Reading the keys',
   counting: 'counting',
@@ -52,7 +59,15 @@ export const TEXTS_EN = {
   fileHolds: (from: string, to: string) => `Revisions ${from} to ${to}`,
   fileHoldsWhy: 'A file records no times: choose a revision.',
   range: 'Range',
-  rangeNames: { hour: '1 h', sixHours: '6 h', day: '24 h', week: '7 d', month: '30 d' },
+  rangeNames: {
+    fiveMinutes: '5 min',
+    quarter: '15 min',
+    hour: '1 h',
+    sixHours: '6 h',
+    day: '24 h',
+    week: '7 d',
+    month: '30 d',
+  },
   span: (from: string, to: string) => `${from} to ${to}`,
   writes: 'Writes',
   deletes: 'Deletes',
@@ -64,6 +79,14 @@ export const TEXTS_EN = {
   whole: 'All',
   overview: 'All stored history; choose what the timeline shows',
   fork: 'Restored here',
+  notStored: 'Not in the backups',
+  stepCounts: (writes: number, deletes: number | undefined) =>
+    deletes === undefined
+      ? `about ${count(writes, 'revision')}`
+      : `${count(writes, 'write')}, ${count(deletes, 'delete')}`,
+  dragHint: 'Drag across the chart to zoom in.',
+  undeleteShort: 'Undelete',
+  findingDeletion: 'Looking for the deletion',
   noChanges: 'The backups have no changes of this time.',
   estimated: 'Counted by revisions: choose a shorter range to see deletes.',
   mostInStep: (most: string, time: string) => `${most} in ${time}`,
@@ -143,12 +166,16 @@ export const TEXTS_EN = {
   cameBy: (name: string) => `This key was created later. Its value at ${name}:`,
   cameLater: 'This key was created later. Its value now:',
   showAllLines: (value: number) => `Show all ${value.toLocaleString('en')} lines`,
+  foldedFields: (value: number) => `managedFields: ${count(value, 'line')}`,
+  secretHidden: 'The value of a Secret is hidden',
+  showSecret: 'Show the value',
+  showOlder: (value: number) => `Show older versions (${value.toLocaleString('en')})`,
   history: 'History',
   created: 'Created',
   deleted: 'Deleted',
   otherBytes: (bytes: string) => `Changed, ${bytes}`,
   before: (time: string) => `before ${time}`,
-  olderVersions: (value: number) => `${count(value, 'older version')} more.`,
+
   allVersions: (value: number) =>
     value === 0 ? 'The backups have no version of it.' : `${count(value, 'version')}, as far back as the backups go.`,
 
@@ -160,6 +187,9 @@ export const TEXTS_EN = {
   stayChanged: 'changed since, and stay',
   areEqual: 'are equal',
   nothingToDo: 'Nothing is missing or changed.',
+  allLeftOut: (value: number) =>
+    `Nothing would be written. ${count(value, 'key')} ${value === 1 ? 'is' : 'are'} not as before, and left out for the reasons below.`,
+  areLeftOut: 'are left out',
   inOrder: 'In this order',
   undeleted: 'Undeleted',
   overwritten: 'Overwritten',
@@ -194,6 +224,8 @@ export const TEXTS_EN = {
   commandTitle: 'Undelete them with this command',
   commandWhy:
     'Run it on a machine that reaches the cluster, with --endpoints if its address is not 127.0.0.1:2379. It compares again with the running cluster, shows its plan, and asks for confirmation.',
+  commandHereWhy:
+    'Run it on the machine of this console. It compares again with the running cluster, shows its plan, and asks for confirmation.',
   promises: ['Keys that change meanwhile are reported, not overwritten.', 'The current state stays in the backups.'],
 
   shortcutsOn: 'Letters work as shortcuts',

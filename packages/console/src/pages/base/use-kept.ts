@@ -5,14 +5,16 @@ import { parsePlace } from './place.ts';
  * State that stays with the entry of the browser's history: it survives a reload and the back button, and a link begins without it. The
  * browser writes it to disk, so it must hold no value of a key.
  * @param revive Repairs what JSON does not keep.
+ * @param cluster Needed by pages that are also shown at an address without a cluster.
  */
 export function useKept<Value>(
   name: string,
   initial: Value,
   revive: (kept: Value) => Value = (kept) => kept,
+  cluster?: string,
 ): [Value, Dispatch<SetStateAction<Value>>] {
   // A page may be drawn once more when the address already names another cluster, which must not get its state.
-  const [own] = useState(() => `${parsePlace(location.hash).cluster}/${name}`);
+  const [own] = useState(() => `${cluster ?? parsePlace(location.hash).cluster}/${name}`);
   const [value, setValue] = useState(() => {
     const kept = keptState()[own];
     return kept === undefined ? initial : revive(JSON.parse(kept) as Value);

@@ -44,9 +44,9 @@ export function ClusterFacts(props: { cluster: string; timeline: Timeline; momen
   }
   return (
     <>
-      {error !== null && <Stale sinceMs={dataUpdatedAt} onRetry={() => void refetch()} />}
+      {error !== null && <Stale error={error} sinceMs={dataUpdatedAt} onRetry={() => void refetch()} />}
       <div className="cluster-facts">
-        <Health details={data} />
+        <Health details={data} isOld={error !== null} />
         <Mirrors mirrors={data.mirrors} />
         <Tasks cluster={cluster} tasks={data.tasks} onStart={() => void refetch()} />
         <Pins cluster={cluster} timeline={timeline} moment={moment} />
@@ -70,6 +70,7 @@ export function Trouble({ details: { cluster } }: { details: ClusterDetails }): 
       </span>
       <div>
         <strong>{reasonOf(cluster, texts, language)}</strong>
+        {failure !== undefined && <p>{failure.title}</p>}
         {failure !== undefined && failure.detail !== failure.title && <p>{failure.detail}</p>}
         {failure !== undefined && (
           <p>

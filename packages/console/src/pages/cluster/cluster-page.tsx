@@ -1,6 +1,7 @@
 import type { Moment, Timeline } from '@etcd-ops/http-api';
 import type { ReactNode } from 'react';
 import type { ClusterPlace } from '../base/place.ts';
+import { isDown } from '../fleet/state-words.ts';
 import { TimelinePage } from '../timeline/timeline-page.tsx';
 import { ClusterFacts, Trouble, useClusterState } from './cluster-facts.tsx';
 
@@ -14,13 +15,16 @@ export function ClusterPage(props: {
   const { data, error } = useClusterState(place.cluster);
   // The notice stands above the timeline, and would push it down if it came later.
   const isAnswered = data !== undefined || error !== null;
+  // A daemon with a new state directory knows nothing of the backups that it continues.
+  const continuesBackups = data?.cluster.state === 'first-backup' && timeline?.newest !== undefined;
   return (
     <TimelinePage
       place={place}
       moment={moment}
       timeline={isAnswered ? timeline : undefined}
       restorableTo={data?.cluster.restorableTo}
-      notice={data !== undefined && <Trouble details={data} />}
+      isDown={data !== undefined && isDown(data.cluster)}
+      notice={data !== undefined && !continuesBackups && <Trouble details={data} />}
     >
       {timeline !== undefined && <ClusterFacts cluster={place.cluster} timeline={timeline} moment={moment} />}
     </TimelinePage>

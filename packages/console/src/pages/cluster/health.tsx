@@ -1,24 +1,68 @@
 import type { ClusterDetails, ClusterMember, Urgency } from '@etcd-ops/http-api';
 import type { ReactNode } from 'react';
-import { usePreferences } from '../base/preferences.ts';
+import { usePreferences, useTexts } from '../base/preferences.ts';
 import { formatBytes } from '../base/sizes.ts';
+import { age, shortTime } from '../base/times.ts';
+import { useClock } from '../base/use-clock.ts';
+import { useLive } from '../live/use-live.ts';
+import { useMembers } from '../live/use-members.ts';
 import { Icon } from '../parts/icon.tsx';
 import { useClusterTexts } from './cluster-texts.ts';
 
-export function Health({ details }: { details: ClusterDetails }): ReactNode {
+/** @param isOld The server no longer answers. */
+export function Health({ details, isOld }: { details: ClusterDetails; isOld: boolean }): ReactNode {
   const texts = useClusterTexts();
-  const { members, alarms, cluster } = details;
+  const { cluster, seenAt, isSilent = false } = details;
   const { databaseBytes, quotaBytes } = cluster;
+  // The watcher asks the members every minute or two. A console that reaches them knows sooner.
+  const live = useMembers(cluster.name, useLive(cluster.name).data?.state === 'live');
+  const watchedMs = Date.parse(seenAt ?? '') || 0;
+  const isLive = live.data !== undefined && live.data.members.length > 0 && live.dataUpdatedAt > watchedMs;
+  const { members: seen, alarms } = isLive ? live.data! : details;
+  const members = seen.map((member) => {
+    const watched = details.members.find(({ name }) => name === member.name);
+    const answeredAt = watched?.answers === true ? seenAt : watched?.answeredAt;
+    return answeredAt === undefined ? member : { ...member, answeredAt };
+  });
+  const seenMs = isLive ? live.dataUpdatedAt : watchedMs;
+  const isUnknown = isLive ? live.error !== null : isSilent || isOld;
   return (
     <section aria-labelledby="health">
-      <h2 id="health">{texts.health}</h2>
-      {members.length === 0 ? <p className="soft">{texts.notSeen}</p> : <MemberTable members={members} />}
-      <Sizes members={members} alarms={alarms} databaseBytes={databaseBytes} quotaBytes={quotaBytes} />
+      <div className="section-head">
+        <h2 id="health">{texts.health}</h2>
+        {seenMs > 0 && <Asked atMs={seenMs} />}
+      </div>
+      {members.length === 0 ? (
+        <p className="soft">{texts.notSeen}</p>
+      ) : (
+        <MemberTable members={members} silentSinceMs={isUnknown ? seenMs : undefined} />
+      )}
+      <Sizes
+        members={members}
+        alarms={alarms}
+        databaseBytes={databaseBytes}
+        quotaBytes={quotaBytes}
+        isOld={isUnknown}
+      />
     </section>
   );
 }
 
-export function MemberTable({ members }: Pick<ClusterDetails, 'members'>): ReactNode {
+/** The age of what is known of the members. */
+export function Asked({ atMs }: { atMs: number }): ReactNode {
+  const common = useTexts();
+  return <p className="quiet small">{useClusterTexts().askedAgo(common.ago(age(useClock() - atMs, common)))}</p>;
+}
+
+/** @param silentSinceMs Nothing was heard of any member after this time, so what they said then is not shown as their state. */
+export function MemberTable(props: Pick<ClusterDetails, 'members'> & { silentSinceMs: number | undefined }): ReactNode {
+  const { silentSinceMs } = props;
+  const members = props.members.map((member): ClusterMember => {
+    if (silentSinceMs === undefined) return member;
+    const { latencyMs: _latency, raftLag: _lag, ...lasting } = member;
+    const since = member.answers ? { answeredAt: new Date(silentSinceMs).toISOString() } : {};
+    return { ...lasting, ...since, answers: false, isLeader: false, state: 'unknown' };
+  });
   const texts = useClusterTexts();
   const { language } = usePreferences();
   return (
@@ -36,7 +80,19 @@ export function MemberTable({ members }: Pick<ClusterDetails, 'members'>): React
         </thead>
         <tbody>
           {members.map(
-            ({ name, answers, state, differs, isLeader, isLearner, databaseBytes, raftLag, latencyMs, version }) => (
+            ({
+              name,
+              answers,
+              answeredAt,
+              state,
+              differs,
+              isLeader,
+              isLearner,
+              databaseBytes,
+              raftLag,
+              latencyMs,
+              version,
+            }) => (
               <tr key={name}>
                 <th scope="row">
                   {name}
@@ -44,7 +100,7 @@ export function MemberTable({ members }: Pick<ClusterDetails, 'members'>): React
                   {isLearner && <small className="tag">{texts.learner}</small>}
                 </th>
                 <td>
-                  <MemberState answers={answers} state={state} differs={differs} />
+                  <MemberState answers={answers} answeredAt={answeredAt} state={state} differs={differs} />
                 </td>
                 <td>{databaseBytes === undefined ? '–' : formatBytes(databaseBytes)}</td>
                 <td>{raftLag?.toLocaleString(language) ?? '–'}</td>
@@ -60,26 +116,31 @@ export function MemberTable({ members }: Pick<ClusterDetails, 'members'>): React
 }
 
 interface MemberStateProps {
+  answeredAt: string | undefined;
   answers: boolean;
   state: ClusterMember['state'];
   differs: ClusterMember['differs'];
 }
 
-function MemberState({ answers, state = '', differs }: MemberStateProps): ReactNode {
+function MemberState({ answers, answeredAt, state = '', differs }: MemberStateProps): ReactNode {
+  const { language } = usePreferences();
   const texts = useClusterTexts();
+  const silent =
+    answeredAt === undefined ? texts.silent : texts.silentSince(shortTime(Date.parse(answeredAt), language));
   const shown: Partial<Record<string, [Urgency, string]>> = {
+    unknown: ['look', silent],
     waiting: ['bad', texts.waiting],
     'cut-off': ['bad', texts.cutOff],
     behind: ['look', texts.notUpToDate],
-    unreachable: ['look', texts.unreachable],
+    unreachable: ['look', answeredAt === undefined ? texts.unreachable : silent],
     unstarted: ['look', texts.unstarted],
   };
   const [urgency, word]: [Urgency, string] = differs
     ? ['bad', texts.differs]
-    : (shown[state] ?? (answers ? ['fine', texts.answers] : ['bad', texts.silent]));
+    : (shown[state] ?? (answers ? ['fine', texts.answers] : ['bad', silent]));
   return (
     <span className={`state-word ${urgency}`}>
-      <Icon sign={({ fine: 'dot', look: 'warn', bad: 'bad' } as const)[urgency]} />
+      <Icon sign={state === 'unknown' ? 'ring' : ({ fine: 'dot', look: 'warn', bad: 'bad' } as const)[urgency]} />
       {word}
     </span>
   );
@@ -88,9 +149,11 @@ function MemberState({ answers, state = '', differs }: MemberStateProps): ReactN
 interface SizesProps extends Pick<ClusterDetails, 'members' | 'alarms'> {
   databaseBytes: number | undefined;
   quotaBytes: number | undefined;
+  /** The members have not answered since. */
+  isOld: boolean;
 }
 
-export function Sizes({ members, alarms, databaseBytes, quotaBytes }: SizesProps): ReactNode {
+export function Sizes({ members, alarms, databaseBytes, quotaBytes, isOld }: SizesProps): ReactNode {
   const texts = useClusterTexts();
   // Nothing is known of a cluster that never answered.
   if (members.length === 0 && databaseBytes === undefined && alarms.length === 0) return null;
@@ -116,7 +179,9 @@ export function Sizes({ members, alarms, databaseBytes, quotaBytes }: SizesProps
         <dt>{texts.alarms}</dt>
         <dd className={alarms.length > 0 ? 'late' : ''}>
           {alarms.length === 0
-            ? texts.none
+            ? isOld || !members.some(({ answers }) => answers)
+              ? texts.notKnown
+              : texts.none
             : alarms.map(({ kind, member }) => (member === undefined ? kind : `${kind} (${member})`)).join(', ')}
         </dd>
       </div>

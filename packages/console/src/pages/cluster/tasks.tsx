@@ -51,7 +51,9 @@ export function Tasks(props: { cluster: string; tasks: readonly ClusterTask[]; o
   );
 }
 
-function Task({ task: { kind, state, at, bytesDone, bytesTotal, failure } }: { task: ClusterTask }): ReactNode {
+/** @param children Stand before the name of the task. */
+export function Task({ task, children }: { task: ClusterTask; children?: ReactNode }): ReactNode {
+  const { kind, state, at, bytesDone, bytesTotal, failure } = task;
   const texts = useClusterTexts();
   const common = useTexts();
   const nowMs = useClock();
@@ -64,6 +66,7 @@ function Task({ task: { kind, state, at, bytesDone, bytesTotal, failure } }: { t
   return (
     <li>
       <span>
+        {children}
         {shown}
         {hasShare && <progress value={bytesDone} max={bytesTotal} aria-label={shown} />}
       </span>

@@ -1,14 +1,14 @@
 import type { FleetCluster } from '@etcd-ops/http-api';
 import type { CSSProperties, ReactNode, Ref } from 'react';
 import { grouped } from '../base/grouped.ts';
-import { hrefOf } from '../base/place.ts';
+import { hrefOf, type Place } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { formatBytes } from '../base/sizes.ts';
 import { age, clockTime, DAY_MS, dayTime, shortTime } from '../base/times.ts';
 import { useClock } from '../base/use-clock.ts';
 import { Icon } from '../parts/icon.tsx';
 import { useFleetTexts } from './use-fleet-texts.ts';
-import { reasonOf } from './state-words.ts';
+import { reasonOf, isDown } from './state-words.ts';
 import { barsPath } from '../timeline/view.ts';
 
 const HEIGHT = 20;
@@ -79,9 +79,13 @@ export function ClusterRow(props: {
       <span role="cell" className="cell c-written">
         {written === undefined ? <NotKnown /> : <Spark counts={written} />}
       </span>
-      <span role="cell" className="cell c-full">
+      <span
+        role="cell"
+        className="cell c-full"
+        title={lastFull?.ok === true ? texts.lastFull(shortTime(Date.parse(lastFull.at), language)) : undefined}
+      >
         {nextFull === undefined ? <NotKnown /> : clockTime(Date.parse(nextFull))}
-        {lastFull !== undefined && <LastFull lastFull={lastFull} />}
+        {lastFull?.ok === false && <FailedFull at={lastFull.at} />}
       </span>
       <span
         role="cell"
@@ -99,14 +103,14 @@ export function ClusterRow(props: {
   );
 }
 
-function LastFull({ lastFull: { at, ok } }: { lastFull: NonNullable<FleetCluster['lastFull']> }): ReactNode {
+function FailedFull({ at }: { at: string }): ReactNode {
   const texts = useFleetTexts();
   const { language } = usePreferences();
   const timeMs = Date.parse(at);
   const isToday = Date.now() - timeMs < DAY_MS;
   return (
-    <small className={ok ? 'quiet' : 'late'} title={shortTime(timeMs, language)}>
-      {texts[ok ? 'lastFull' : 'failedFull'](isToday ? clockTime(timeMs) : dayTime(timeMs, language))}
+    <small className="late" title={shortTime(timeMs, language)}>
+      {texts.failedFull(isToday ? clockTime(timeMs) : dayTime(timeMs, language))}
     </small>
   );
 }
@@ -167,12 +171,23 @@ function Size({ cluster: { databaseBytes, quotaBytes, isAlmostFull } }: { cluste
   );
 }
 
-function NextStep({ cluster: { name, state, urgency } }: { cluster: FleetCluster }): ReactNode {
+function NextStep({ cluster }: { cluster: FleetCluster }): ReactNode {
   const texts = useFleetTexts();
+  const { name, state, urgency, since } = cluster;
   if (urgency === 'fine') return null;
-  const words = state === 'keys-lost' ? texts.seeThen : texts.seeCause;
+  const isRestore = isDown(cluster);
+  const [words, place]: [string, Place] = isRestore
+    ? [texts.restore, { page: 'restore' }]
+    : state === 'keys-lost'
+      ? [texts.seeThen, { page: 'keys', lost: since ?? '' }]
+      : [texts.seeCause, { page: 'timeline' }];
   return (
-    <a href={hrefOf({ page: 'timeline', cluster: name })} tabIndex={-1} aria-label={`${words}: ${name}`}>
+    <a
+      className={isRestore ? 'button main' : undefined}
+      href={hrefOf({ ...place, cluster: name })}
+      tabIndex={-1}
+      aria-label={`${words}: ${name}`}
+    >
       {words}
     </a>
   );

@@ -1,7 +1,7 @@
 import type { Fleet, FleetCluster, Urgency } from '@etcd-ops/http-api';
 import { useQuery } from '@tanstack/react-query';
 import { useEffect, type ReactNode } from 'react';
-import { ask } from '../base/api.ts';
+import { ask, ApiProblem } from '../base/api.ts';
 import { grouped } from '../base/grouped.ts';
 import { adjust, usePlace } from '../base/place.ts';
 import { usePreferences } from '../base/preferences.ts';
@@ -9,6 +9,7 @@ import { shortTime, zonedTime } from '../base/times.ts';
 import { useRepeated } from '../base/use-repeated.ts';
 import { CopyButton } from '../parts/copy-button.tsx';
 import { PendingPage } from '../parts/failure.tsx';
+import { Prose } from '../parts/prose.tsx';
 import { Segments } from '../parts/segments.tsx';
 import { useFleetTexts } from './use-fleet-texts.ts';
 import { Scoreboard } from './scoreboard.tsx';
@@ -38,7 +39,7 @@ export function FleetPage(): ReactNode {
   const { clusters, asOf } = data;
   return (
     <main className="page fleet">
-      {error !== null && <Stale sinceMs={dataUpdatedAt} onRetry={() => void refetch()} />}
+      {error !== null && <Stale error={error} sinceMs={dataUpdatedAt} onRetry={() => void refetch()} />}
       <Headline clusters={clusters} nowMs={Date.parse(asOf)} />
       {clusters.length === 0 ? <NoCluster /> : <Board clusters={clusters} asOf={asOf} />}
     </main>
@@ -129,13 +130,22 @@ function NoCluster(): ReactNode {
 }
 
 /** Shown above data that is no longer current. */
-export function Stale({ sinceMs, onRetry }: { sinceMs: number; onRetry: () => void }): ReactNode {
+export function Stale({ error, sinceMs, onRetry }: { error: Error; sinceMs: number; onRetry: () => void }): ReactNode {
   const texts = useFleetTexts();
   const { language } = usePreferences();
   return (
     <p className="stale" role="alert">
       <span>
-        <strong>{texts.noAnswerSince(shortTime(sinceMs, language))}</strong> {texts.shownOfThen}
+        {error instanceof ApiProblem && error.problem.status < 500 ? (
+          <>
+            <strong>{error.problem.title}</strong>: <Prose text={error.problem.remedy} />{' '}
+            {texts.shownOf(shortTime(sinceMs, language))}
+          </>
+        ) : (
+          <>
+            <strong>{texts.noAnswerSince(shortTime(sinceMs, language))}</strong> {texts.shownOfThen}
+          </>
+        )}
       </span>
       <button type="button" className="button" onClick={onRetry}>
         {texts.tryNow}

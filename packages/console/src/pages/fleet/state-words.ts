@@ -2,6 +2,7 @@ import type { ClusterState, FleetCluster } from '@etcd-ops/http-api';
 import { grouped } from '../base/grouped.ts';
 import type { Language } from '../base/preferences.ts';
 import { shortTime } from '../base/times.ts';
+import { TASK_NAMES } from '../cluster/task-names.ts';
 import type { FleetTexts } from './fleet-texts.ts';
 
 type Told = Pick<FleetCluster, 'state' | 'since' | 'counts' | 'failure'>;
@@ -10,25 +11,46 @@ type Told = Pick<FleetCluster, 'state' | 'since' | 'counts' | 'failure'>;
 export function reasonOf(cluster: Told, texts: FleetTexts, language: Language): string | undefined {
   const { state, since, counts: [some, all] = [0, 0], failure } = cluster;
   const time = since === undefined ? '' : shortTime(Date.parse(since), language);
+  const cause = failure && causeOf(failure, texts, language);
   const reasons: Record<ClusterState, () => string | undefined> = {
     'no-quorum': () => texts.membersAnswer(some, all),
     corrupt: () => texts.membersDiffer,
     'refuses-writes': () => texts.quotaReached,
     'keys-lost': () => texts.keysLeft(grouped(some), grouped(all)),
-    'not-captured': () => failure?.title ?? texts.noWatcher,
-    'not-stored': () => failure?.title ?? texts.waitsForStore,
-    'backup-fails': () => failure?.title,
+    'not-captured': () => cause ?? texts.noWatcher,
+    'not-stored': () => cause ?? texts.waitsForStore,
+    'backup-fails': () => cause,
     'quorum-unknown': () => texts.membersAnswer(some, all),
     'no-answer': () => texts.shownOf(time),
     'proof-failed': () => texts.proofDiffers,
     'member-down': () => texts.membersAnswer(some, all),
     'almost-full': () => texts.shareOfQuota(Math.floor((some / Math.max(1, all)) * 100)),
-    'task-fails': () => failure?.title,
+    'task-fails': () => cause,
     'not-proven': () => texts.noProofSince(time),
     'first-backup': () => texts.noFullYet,
     fine: () => undefined,
   };
   return reasons[state]();
+}
+
+/** One short sentence. The page of the cluster has the whole message. */
+function causeOf({ code, of, at }: NonNullable<Told['failure']>, texts: FleetTexts, language: Language): string {
+  const what = of === 'capture' ? texts.capture : (TASK_NAMES[language][of.split('.')[0]!] ?? of);
+  return (
+    texts.causes[code] ??
+    (code.startsWith('STORE_') ? texts.storeFails : texts.failedAt(what, shortTime(Date.parse(at), language)))
+  );
+}
+
+/** Whether the cluster serves no clients, and its backups could replace it. */
+export function isDown({
+  state,
+  failure,
+  restorableTo,
+}: Pick<FleetCluster, 'state' | 'failure' | 'restorableTo'>): boolean {
+  const isSilent =
+    state === 'not-captured' && ['ETCD_UNREACHABLE', 'ETCD_TIMEOUT', 'ETCD_NO_LEADER'].includes(failure?.code ?? '');
+  return restorableTo !== undefined && (state === 'no-quorum' || isSilent);
 }
 
 /**

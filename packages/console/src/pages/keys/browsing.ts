@@ -1,16 +1,12 @@
 import { useEffect, useRef, useState, type RefObject } from 'react';
 import { adjust, type Place } from '../base/place.ts';
+import { targetOf, treeFor, type TreeTarget } from './tree-target.ts';
+import { useSearch, type Search } from './use-search.ts';
 
 export type TreeBy = 'object' | 'key';
 
 /** How the keys of a cluster are browsed. It stays as it is when the reader changes between now and a moment, or to another moment. */
-export interface Browsing {
-  /** Text to search for. */
-  text: string;
-  setText: (text: string) => void;
-  /** Searches the values, not the names. */
-  inValues: boolean;
-  setInValues: (inValues: boolean) => void;
+export interface Browsing extends Search {
   /** Undefined: by object if there are any. */
   by: TreeBy | undefined;
   setBy: (by: TreeBy) => void;
@@ -27,11 +23,14 @@ export interface Browsing {
   opened: RefObject<string[]>;
   /** The `node` of the chosen folder. */
   folder: RefObject<string | undefined>;
+  /** What an address has led to: the tree opens there. */
+  target: TreeTarget | undefined;
+  /** The key that was last chosen in the tree, which is open there already. */
+  chosen: RefObject<string | undefined>;
 }
 
 export function useBrowsing(place: Place): Browsing {
-  const [text, setText] = useState('');
-  const [inValues, setInValues] = useState(false);
+  const { text, setText, inValues, setInValues } = useSearch(place.cluster);
   useEffect(() => {
     if (place.page !== 'keys' || place.find === undefined) return;
     // From here on the field has the text: it may become a search for values, which no address may contain.
@@ -47,7 +46,17 @@ export function useBrowsing(place: Place): Browsing {
     setPicked(picked.includes(key) ? picked.filter((one) => one !== key) : [...picked, key]);
   const opened = useRef<string[]>([]);
   const folder = useRef<string>(undefined);
+  const chosen = useRef<string>(undefined);
+  const [target, setTarget] = useState<TreeTarget>();
+  const named = place.page === 'keys' ? targetOf(place) : undefined;
+  const isFromTree = place.key !== undefined && place.key === chosen.current;
+  if (named !== undefined && !isFromTree && JSON.stringify(named) !== JSON.stringify(target)) {
+    setTarget(named);
+    setBy(treeFor(named) ?? by);
+  }
   return {
+    target,
+    chosen,
     text,
     setText,
     inValues,

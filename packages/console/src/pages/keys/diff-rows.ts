@@ -1,4 +1,6 @@
 import { diffArrays, diffWordsWithSpace } from 'diff';
+import { managedFieldsIn } from './syntax.ts';
+import type { Form } from './value-forms.ts';
 
 /** A part of a line; `isDifferent` parts are marked. */
 export interface Part {
@@ -77,7 +79,7 @@ function markWords(before: string | undefined, after: string | undefined): [Part
 }
 
 /** Consecutive rows; a run of equal ones is folded. */
-export type Fold = { rows: DiffRow[]; isFolded: boolean };
+export type Fold = { rows: DiffRow[]; isFolded: boolean; isManagedFields?: true };
 
 const CONTEXT = 3;
 const FOLDED_MIN = 4;
@@ -95,4 +97,22 @@ export function foldEqual(rows: readonly DiffRow[]): Fold[] {
     else folds.push({ rows: [row], isFolded: !isNear[index] });
   }
   return folds.map((fold) => (fold.rows.length < FOLDED_MIN ? { ...fold, isFolded: false } : fold));
+}
+
+/** Folds equal lines, and `managedFields` whether it is equal or not: it changes with every write. */
+export function foldedDiff(before: string, after: string, form: Form | undefined): Fold[] {
+  const rows = diffRows(before, after);
+  const [left, right] = [before, after].map((text) => managedFieldsIn(linesOf(text), form));
+  const isIn = (line: Line | undefined, span: typeof left): boolean =>
+    line === undefined || (span !== undefined && line.number > span.from && line.number <= span.to);
+  const isManaged = (row: DiffRow): boolean => isIn(row.left, left) && isIn(row.right, right);
+  const from = rows.findIndex(isManaged);
+  if (from === -1) return foldEqual(rows);
+  const end = rows.findIndex((row, index) => index > from && !isManaged(row));
+  const to = end === -1 ? rows.length : end;
+  return [
+    ...foldEqual(rows.slice(0, from)),
+    { rows: rows.slice(from, to), isFolded: true, isManagedFields: true },
+    ...foldEqual(rows.slice(to)),
+  ];
 }

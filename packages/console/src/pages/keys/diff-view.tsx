@@ -2,7 +2,9 @@ import { useContext, useMemo, useState, type ReactNode } from 'react';
 import { useTexts } from '../base/preferences.ts';
 import { Icon } from '../parts/icon.tsx';
 import { ComparedWith, useLaterName } from './compared-with.ts';
-import { diffRows, foldEqual, type DiffRow, type Line } from './diff-rows.ts';
+import { type DiffRow, type Line, foldedDiff } from './diff-rows.ts';
+import { Coloured } from './plain-text.tsx';
+import type { Form } from './value-forms.ts';
 
 /** The earlier text on the left, the later one on the right; on a phone one below the other. */
 export function DiffView({
@@ -11,7 +13,9 @@ export function DiffView({
   heads,
   isCurrent = false,
   label,
+  form,
 }: {
+  form?: Form;
   before: string;
   after: string;
   /** Names of the two sides. */
@@ -23,7 +27,7 @@ export function DiffView({
 }): ReactNode {
   const texts = useTexts();
   const laterName = useLaterName();
-  const folds = useMemo(() => foldEqual(diffRows(before, after)), [before, after]);
+  const folds = useMemo(() => foldedDiff(before, after, form), [before, after, form]);
   const [opened, setOpened] = useState<readonly number[]>([]);
   return (
     <div
@@ -45,13 +49,13 @@ export function DiffView({
             <th colSpan={2}>{heads[1]}</th>
           </tr>
         </thead>
-        {folds.map(({ rows, isFolded }, index) => (
+        {folds.map(({ rows, isFolded, isManagedFields }, index) => (
           <tbody key={`${rows[0]?.left?.number}/${rows[0]?.right?.number}`}>
             {isFolded && !opened.includes(index) ? (
               <tr className="fold">
                 <td colSpan={4}>
                   <button type="button" onClick={() => setOpened([...opened, index])}>
-                    {texts.equalLines(rows.length)}
+                    {(isManagedFields ? texts.foldedFields : texts.equalLines)(rows.length)}
                   </button>
                 </td>
               </tr>
@@ -61,6 +65,7 @@ export function DiffView({
                   isFirst={!row.isEqual && rows[at - 1]?.isEqual !== false}
                   key={`${row.left?.number}/${row.right?.number}`}
                   row={row}
+                  form={form}
                 />
               ))
             )}
@@ -101,23 +106,35 @@ export function NowHead(): ReactNode {
 }
 
 /** `isFirst`: a difference begins here. */
-function Row({ row: { left, right, isEqual }, isFirst }: { row: DiffRow; isFirst: boolean }): ReactNode {
+function Row({
+  row: { left, right, isEqual },
+  isFirst,
+  form,
+}: {
+  row: DiffRow;
+  isFirst: boolean;
+  form: Form | undefined;
+}): ReactNode {
   return (
     <tr className={isEqual ? 'equal' : 'different'} tabIndex={isFirst ? -1 : undefined}>
-      <Side line={left} side={isEqual ? '' : 'then'} />
-      <Side line={right} side={isEqual ? '' : 'now'} />
+      <Side form={form} line={left} side={isEqual ? '' : 'then'} />
+      <Side form={form} line={right} side={isEqual ? '' : 'now'} />
     </tr>
   );
 }
 
-function Side({ line, side }: { line: Line | undefined; side: string }): ReactNode {
+function Side({ line, side, form }: { line: Line | undefined; side: string; form: Form | undefined }): ReactNode {
   if (line === undefined) return <td colSpan={2} className={`nothing ${side}`} />;
   return (
     <>
       <td className={`number ${side}`}>{line.number}</td>
       <td className={`text ${side}`}>
         {/* The parts of a line have no other identity than their place. */}
-        {line.parts.map(({ text, isDifferent }, index) => (isDifferent ? <mark key={index}>{text}</mark> : text))}
+        {side === '' ? (
+          <Coloured line={line.parts[0]!.text} form={form} />
+        ) : (
+          line.parts.map(({ text, isDifferent }, index) => (isDifferent ? <mark key={index}>{text}</mark> : text))
+        )}
       </td>
     </>
   );

@@ -1,7 +1,5 @@
 import type { History } from '@etcd-ops/http-api';
-import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
-import { ask, clusterPath } from '../base/api.ts';
 import { go, hrefOf, type ClusterPlace } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { shortPaths } from '../base/short-paths.ts';
@@ -10,44 +8,52 @@ import type { Texts } from '../base/texts-en.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
 import { readable } from './readable.ts';
+import { useHistory, type StoredVersions } from './use-history.ts';
 
 export type Version = History['versions'][number];
 
 /** The versions of a key, newest first, with the chosen moment marked between two of them. */
-export function HistoryPane({ place, at, name }: { place: ClusterPlace; at: string; name: string }): ReactNode {
+export function HistoryPane(props: { place: ClusterPlace; at: string; name: string; reveals: boolean }): ReactNode {
+  const { place, at, name, reveals } = props;
   const texts = useTexts();
   const { cluster } = place;
   const [revision = 0, timeline = 0] = at.split('@').map(Number);
-  const { data, error, refetch } = useQuery({
-    queryKey: ['history', cluster, timeline, name],
-    queryFn: async () => await ask<History>(clusterPath(cluster, 'history'), { key: name, timeline }),
-    staleTime: Infinity,
-  });
-  const current = data?.versions.findIndex((version) => version.revision <= revision) ?? -1;
+  const history = useHistory(cluster, { key: name, timeline, reveals });
+  const { versions, error } = history;
+  const current = versions?.findIndex((version) => version.revision <= revision) ?? -1;
   return (
     <section className="history-pane" aria-labelledby="history-title">
       <h2 id="history-title">{texts.history}</h2>
-      {error !== null && <Failure error={error} onRetry={() => void refetch()} />}
-      {data === undefined && error === null && <Waiting>{texts.loading}</Waiting>}
-      {data !== undefined && (
+      {error !== null && <Failure error={error} onRetry={history.retry} />}
+      {versions === undefined && error === null && <Waiting>{texts.loading}</Waiting>}
+      {versions !== undefined && (
         <>
           <ol>
-            {data.versions.map((version, index) => (
+            {versions.map((version, index) => (
               <VersionRow
                 key={version.revision}
                 version={version}
                 isCurrent={index === current}
                 onChoose={() => go({ ...place, at: idOf(version), since: undefined })}
-                changed={changedHref(place, version, data.versions[index + 1])}
+                changed={changedHref(place, version, versions[index + 1])}
               />
             ))}
           </ol>
-          <p className="quiet small">
-            {data.older > 0 ? texts.olderVersions(data.older) : texts.allVersions(data.versions.length)}
-          </p>
+          <HistoryEnd history={history} count={versions.length} />
         </>
       )}
     </section>
+  );
+}
+
+/** Below the versions: the way to older ones, or that there are none. */
+export function HistoryEnd({ history, count }: { history: StoredVersions; count: number }): ReactNode {
+  const texts = useTexts();
+  if (history.older === 0) return <p className="quiet small">{texts.allVersions(count)}</p>;
+  return (
+    <button type="button" className="button" disabled={history.isFetching} onClick={history.readOlder}>
+      {texts.showOlder(history.older)}
+    </button>
   );
 }
 

@@ -7,11 +7,15 @@ import { Failure, Waiting } from '../parts/failure.tsx';
 import { Icon } from '../parts/icon.tsx';
 import type { Browsing } from './browsing.ts';
 import { ComparedWith } from './compared-with.ts';
-import { readable } from './readable.ts';
+import { readableKey } from './readable.ts';
 import { loadRows, LOADING, ROOT, type NamedRow, type TreePart, type TreeRow, type TreeSource } from './tree-data.ts';
+import { folderTowards } from './tree-target.ts';
 
 const ROW_PX = 26;
 const ROW_PX_TOUCH = 44;
+
+/** Targets from which the reader has gone on: a tree that is read again leaves their folders as the reader left them. */
+const SHOWN = new WeakSet<object>();
 
 type Picking = Pick<Browsing, 'picked' | 'togglePicked'>;
 
@@ -23,13 +27,19 @@ interface KeyTreeProps {
   /** Where keys can be undeleted: the space bar picks one. */
   picking?: Picking | undefined;
   /** Keeps the open and the chosen folder when the tree is read again, also at another moment. */
-  browsing: Pick<Browsing, 'opened' | 'folder'>;
+  browsing: Pick<Browsing, 'opened' | 'folder' | 'target' | 'chosen'>;
 }
 
 /** The tree of folders and keys. After a failure, the reader can load it again. */
 export function KeyTree(props: KeyTreeProps): ReactNode {
   const [attempt, setAttempt] = useState(0);
-  return <Tree key={attempt} {...props} onRetry={() => setAttempt(attempt + 1)} />;
+  return (
+    <Tree
+      key={`${attempt}/${JSON.stringify(props.browsing.target)}`}
+      {...props}
+      onRetry={() => setAttempt(attempt + 1)}
+    />
+  );
 }
 
 /** Loads one level at a time, and renders only visible rows. */
@@ -85,7 +95,7 @@ interface Rows {
 
 /** Loads each folder when it is opened. */
 function useRows(
-  { source, onKey, onFolder, browsing: { opened, folder: chosen } }: KeyTreeProps,
+  { source, onKey, onFolder, browsing: { opened, folder: chosen, target, chosen: chosenKey } }: KeyTreeProps,
   scrollTo: RefObject<(index: number) => void>,
 ): Rows {
   const texts = useTexts();
@@ -103,10 +113,17 @@ function useRows(
     updateRows(tree, folder.parent, rows);
     chooseAgain(rows);
   };
+  const openTowardsTarget = (rows: readonly NamedRow[]): void => {
+    const next = target === undefined || SHOWN.has(target) ? undefined : folderTowards(target, rows);
+    if (target === undefined || next === undefined) return;
+    if (!('key' in target)) chosen.current = next.data.node;
+    tree.applySubStateUpdate('expandedItems', (ids) => [...new Set([...ids, next.id])]);
+  };
   const load = async (folder: TreePart): Promise<NamedRow[]> => {
     try {
       const { rows, isUncounted } = await loadRows(source, folder, texts);
       if (isUncounted) addCounts(folder).catch(setError);
+      openTowardsTarget(rows);
       chooseAgain(rows);
       return rows;
     } catch (failure) {
@@ -134,7 +151,8 @@ function useRows(
     dataLoader: { getItem: () => LOADING, getChildrenWithData: async (parent) => await load({ parent }) },
     onPrimaryAction: (item) => {
       const row = item.getItemData();
-      if (row.key !== undefined) onKey(row.key);
+      if (target !== undefined) SHOWN.add(target);
+      if (row.key !== undefined) onKey((chosenKey.current = row.key));
       else if (row.more !== undefined) void loadMore(item, row.more);
       else {
         chosen.current = row.node;
@@ -176,7 +194,7 @@ interface RowProps {
 
 function Row({ item, top, height, isSelected, picking }: RowProps): ReactNode {
   const { more, key, ...data } = item.getItemData();
-  const name = readable(data.name);
+  const name = readableKey(data.name);
   const { level } = item.getItemMeta();
   const isPicked = key !== undefined && picking?.picked.includes(key) === true;
   const onSpace = (event: KeyboardEvent): void => {

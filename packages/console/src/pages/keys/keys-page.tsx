@@ -13,7 +13,7 @@ import { ComparedWith } from './compared-with.ts';
 import { HistoryPane } from './history-pane.tsx';
 import { KeyTree } from './key-tree.tsx';
 import { Opened } from './opened.tsx';
-import { readable } from './readable.ts';
+import { readableKey } from './readable.ts';
 import { SearchResults } from './search-results.tsx';
 import type { TreeRow } from './tree-data.ts';
 import { TreeTools } from './tree-tools.tsx';
@@ -58,6 +58,9 @@ function OpenKeys({ place, at, now, browsing, hasObjects }: OpenProps): ReactNod
   const { text, inValues, separator, setBy, setOnlyDifferences } = browsing;
   const by = hasObjects ? (browsing.by ?? 'object') : 'key';
   const [folder, setFolder] = useState<TreeRow>();
+  const [revealed, setRevealed] = useState<string>();
+  if (revealed !== undefined && revealed !== key) setRevealed(undefined);
+  const reveals = revealed !== undefined;
   const mayRead = !useRoleLimit('read', cluster).isLimited;
   const path = momentPath(cluster, at);
   const later = place.since ?? now;
@@ -67,7 +70,7 @@ function OpenKeys({ place, at, now, browsing, hasObjects }: OpenProps): ReactNod
   // Its time is read separately; until then, its revision names it.
   const laterName = place.since === undefined ? undefined : nameOf(other ?? { revision: parseInt(place.since) });
   const onlyDifferences = browsing.onlyDifferences && since !== undefined;
-  const onKey = (chosen: string): void => go({ ...place, key: chosen });
+  const onKey = (chosen: string): void => go({ ...place, key: chosen, select: undefined });
   return (
     <ComparedWith value={laterName}>
       <main className={key === undefined ? 'keys' : 'keys has-key'}>
@@ -117,8 +120,17 @@ function OpenKeys({ place, at, now, browsing, hasObjects }: OpenProps): ReactNod
           </section>
         ) : (
           <>
-            <ValuePane key={`value ${key}`} place={place} at={at} since={since} browsing={browsing} name={key} />
-            <HistoryPane key={`history ${key}`} place={place} at={at} name={key} />
+            <ValuePane
+              key={`value ${key}`}
+              place={place}
+              at={at}
+              since={since}
+              browsing={browsing}
+              name={key}
+              reveals={reveals}
+              onReveal={() => setRevealed(key)}
+            />
+            <HistoryPane key={`history ${key}`} place={place} at={at} name={key} reveals={reveals} />
           </>
         )}
       </main>
@@ -151,7 +163,7 @@ function FolderFoot({ place, folder }: { place: ClusterPlace; folder: TreeRow })
   const isCounted = keys !== undefined;
   const changes =
     gone + changed + added === 0 ? texts.noDifference : `${texts.gone(gone, isNow)}, ${texts.changed(changed)}`;
-  const name = readable(folder.name);
+  const name = readableKey(folder.name);
   return (
     <div className="folder-foot">
       <p>

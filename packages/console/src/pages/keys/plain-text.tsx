@@ -1,21 +1,40 @@
 import { useState, type ReactNode } from 'react';
 import { useTexts } from '../base/preferences.ts';
+import { managedFieldsIn, tokensOf } from './syntax.ts';
+import type { Form } from './value-forms.ts';
 
 const LINES_FIRST = 2_000;
 
-/** A text with line numbers. A very long one is truncated at first. */
-export function PlainText({ text }: { text: string }): ReactNode {
+/** A text with line numbers, and with colours if it is JSON or YAML. A very long one is truncated at first. */
+export function PlainText({ text, form }: { text: string; form?: Form }): ReactNode {
   const texts = useTexts();
   const [isWhole, setWhole] = useState(false);
+  const [isUnfolded, setUnfolded] = useState(false);
   const lines = text.replace(/\n$/, '').split('\n');
-  const shown = isWhole ? lines : lines.slice(0, LINES_FIRST);
+  const { from = 0, to = 0 } = (isUnfolded ? undefined : managedFieldsIn(lines, form)) ?? {};
+  const shown = isWhole ? lines : lines.slice(0, LINES_FIRST + to - from);
   return (
     <>
       <pre className="plain" tabIndex={0}>
         {/* Lines have no other identity than their place. */}
-        {shown.map((line, index) => (
-          <span key={index}>{line || ' '}</span>
-        ))}
+        {shown.map((line, index) => {
+          if (index < from || index >= to) {
+            return <span key={index}>{line === '' ? ' ' : <Coloured line={line} form={form} />}</span>;
+          }
+          return (
+            index === from && (
+              <button
+                key={index}
+                type="button"
+                className="folded"
+                style={{ counterIncrement: `line ${to - from}` }}
+                onClick={() => setUnfolded(true)}
+              >
+                {texts.foldedFields(to - from)}
+              </button>
+            )
+          );
+        })}
       </pre>
       {shown.length < lines.length && (
         <button type="button" className="button" onClick={() => setWhole(true)}>
@@ -23,5 +42,17 @@ export function PlainText({ text }: { text: string }): ReactNode {
         </button>
       )}
     </>
+  );
+}
+
+export function Coloured({ line, form }: { line: string; form: Form | undefined }): ReactNode {
+  return tokensOf(line, form).map(({ text, kind }, index) =>
+    kind === undefined ? (
+      text
+    ) : (
+      <span key={index} className={`code-${kind}`}>
+        {text}
+      </span>
+    ),
   );
 }

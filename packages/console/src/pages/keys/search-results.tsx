@@ -5,7 +5,7 @@ import { ask } from '../base/api.ts';
 import { useTexts } from '../base/preferences.ts';
 import { useSettled } from '../base/use-settled.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
-import { readable } from './readable.ts';
+import { readable, readableKey } from './readable.ts';
 
 /** The search goes on by itself until it has found this many keys. */
 const FIRST_FOUND = 50;
@@ -38,6 +38,7 @@ export function SearchResults(props: {
     getNextPageParam: ({ next }) => next,
   });
   const keys = search.data?.pages.flatMap((page) => page.keys);
+  const excerpts = new Map(search.data?.pages.flatMap((page) => page.excerpts ?? []).map((one) => [one.key, one]));
   const { hasNextPage, isFetching, fetchNextPage, error } = search;
   // A page of a large cluster ends after some time, often without a result.
   const goesOn = hasNextPage && !isFetching && error === null && (keys?.length ?? 0) < FIRST_FOUND;
@@ -55,8 +56,9 @@ export function SearchResults(props: {
         {keys.map((key) => (
           <li key={key}>
             <button type="button" aria-current={key === selected} onClick={() => onKey(key)}>
-              {readable(key)}
+              {inValues ? readableKey(key) : <Marked text={readableKey(key)} wanted={text} />}
             </button>
+            {inValues && <Excerpt excerpt={excerpts.get(key)} />}
           </li>
         ))}
       </ul>
@@ -71,5 +73,37 @@ export function SearchResults(props: {
         </button>
       )}
     </div>
+  );
+}
+
+function Marked({ text, wanted }: { text: string; wanted: string }): ReactNode {
+  const shown = readableKey(wanted);
+  const at = text.toLowerCase().indexOf(shown.toLowerCase());
+  if (at === -1) return text;
+  return (
+    <>
+      {text.slice(0, at)}
+      <mark>{text.slice(at, at + shown.length)}</mark>
+      {text.slice(at + shown.length)}
+    </>
+  );
+}
+
+/** The bytes between the texts of a protobuf would drown them. */
+const NO_TEXT = /[\p{Cc}\uFFFD]+/gu;
+
+/** A Secret has none. */
+function Excerpt({ excerpt }: { excerpt: NonNullable<SearchPage['excerpts']>[number] | undefined }): ReactNode {
+  const texts = useTexts();
+  if (excerpt === undefined) return <p className="excerpt">{texts.secretHidden}</p>;
+  const [before, match, after] = [excerpt.before, excerpt.match, excerpt.after].map((part) =>
+    readable(part.replaceAll(NO_TEXT, ' ')),
+  );
+  return (
+    <p className="excerpt">
+      {before}
+      <mark>{match}</mark>
+      {after}
+    </p>
   );
 }

@@ -16,8 +16,9 @@ import { useMomentName } from '../parts/when-strip.tsx';
 import type { Browsing } from './browsing.ts';
 import { ComparedWith } from './compared-with.ts';
 import { DiffView, NowHead, ThenHead } from './diff-view.tsx';
+import { HiddenSecret } from './hidden-secret.tsx';
 import { PlainText } from './plain-text.tsx';
-import { lastNameOf, readable } from './readable.ts';
+import { lastNameOf, readable, readableKey } from './readable.ts';
 import { factsOf, formsOf, plainTextIn, textIn, type Form } from './value-forms.ts';
 
 interface ValueProps {
@@ -27,19 +28,26 @@ interface ValueProps {
   since: string | undefined;
   browsing: Pick<Browsing, 'picked' | 'togglePicked'>;
   name: string;
+  /** The reader has asked for the value of this Secret. */
+  reveals: boolean;
+  onReveal: () => void;
 }
 
 /** One value: first its changes in words, then its text or the differences. */
-export function ValuePane({ place, at, since, browsing, name }: ValueProps): ReactNode {
+export function ValuePane({ place, at, since, browsing, name, reveals, onReveal }: ValueProps): ReactNode {
   const texts = useTexts();
   const { cluster } = place;
   const { data, error, refetch } = useQuery({
-    queryKey: ['value', cluster, at, since, name],
-    queryFn: async () => await ask<Value>(momentPath(cluster, at, '/value'), { key: name, since }),
+    queryKey: ['value', cluster, at, since, name, reveals],
+    queryFn: async () =>
+      await ask<Value>(momentPath(cluster, at, '/value'), { key: name, since, secrets: reveals ? undefined : 'hide' }),
+    // It leaves the memory of the page with its pane.
+    ...(reveals && { gcTime: 0 }),
     staleTime: Infinity,
   });
   const title = data?.value?.kind ?? data?.since?.kind;
   const lastName = lastNameOf(name);
+  const secret = data?.isHidden === true ? (data.value ?? data.since) : undefined;
   return (
     <section className="value-pane" aria-labelledby="value-title value-path">
       <a className="back-link" href={hrefOf({ ...place, key: undefined })}>
@@ -50,16 +58,19 @@ export function ValuePane({ place, at, since, browsing, name }: ValueProps): Rea
         <div>
           <h1 id="value-title">{title === undefined ? lastName : `${title} ${lastName}`}</h1>
           <code id="value-path" className="path">
-            {readable(name)}
+            {readableKey(name)}
           </code>
         </div>
-        {since !== undefined && data?.value !== undefined && data.value.modRevision !== data.since?.modRevision && (
+        {since !== undefined && data?.value !== undefined && data.isEqual !== true && (
           <ReturnActions place={place} browsing={browsing} name={name} lastName={lastName} />
         )}
       </header>
       {error !== null && <Failure error={error} onRetry={() => void refetch()} />}
       {data === undefined && error === null && <Waiting>{texts.loading}</Waiting>}
-      {data !== undefined && <Content data={data} isPast={since !== undefined} place={place} at={at} />}
+      {secret !== undefined && <HiddenSecret cluster={cluster} value={secret} onReveal={onReveal} />}
+      {data !== undefined && secret === undefined && (
+        <Content data={data} isPast={since !== undefined} place={place} at={at} />
+      )}
     </section>
   );
 }
@@ -117,7 +128,7 @@ function Content({
   }
   const [old, fresh] = [textIn(value, form), textIn(since, form)];
   const isDifferent = isPast && compares && value !== undefined && since !== undefined && old !== fresh;
-  const note = isPast ? noteOf(data, old === fresh, { texts, other }) : undefined;
+  const note = isPast ? noteOf(data, data.isEqual === true, { texts, other }) : undefined;
   return (
     <>
       {isPast && changes.length > 0 && <Changes changes={changes} />}
@@ -140,12 +151,13 @@ function Content({
       {note !== undefined && <p className="quiet note">{note}</p>}
       {isDifferent ? (
         <DiffView
+          form={form}
           before={old}
           after={fresh}
           heads={[<ThenHead name={moment.data === undefined ? at : nameOf(moment.data)} />, <NowHead />]}
         />
       ) : (
-        <PlainText text={value === undefined ? fresh : old} />
+        <PlainText form={form} text={value === undefined ? fresh : old} />
       )}
     </>
   );

@@ -2,7 +2,7 @@ import type { LivePrefix, LivePrefixDeleted } from '@etcd-ops/http-api';
 import { useQuery } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 import { ask } from '../base/api.ts';
-import { readable } from '../keys/readable.ts';
+import { readableKey } from '../keys/readable.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
 import { Prose } from '../parts/prose.tsx';
 import { Warning } from './edit-pane.tsx';
@@ -98,11 +98,11 @@ function Examples({ prefix, found }: { prefix: string; found: LivePrefix }): Rea
     <>
       <p>{texts.beginWith}</p>
       <p>
-        <code className="path">{readable(prefix)}</code>
+        <code className="path">{readableKey(prefix)}</code>
       </p>
       <ul className="examples">
         {examples.map((key) => (
-          <li key={key}>{readable(key)}</li>
+          <li key={key}>{readableKey(key)}</li>
         ))}
         {keys > examples.length && <li>{texts.andMore(keys - examples.length)}</li>}
       </ul>

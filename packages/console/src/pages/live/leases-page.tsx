@@ -6,7 +6,7 @@ import { hrefOf, type ClusterPlace } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { age, zonedTime } from '../base/times.ts';
 import { useRepeated } from '../base/use-repeated.ts';
-import { readable } from '../keys/readable.ts';
+import { readableKey } from '../keys/readable.ts';
 import { Failure, PendingPage } from '../parts/failure.tsx';
 import { Field } from './field.tsx';
 import { NoWrites } from './no-writes.tsx';
@@ -136,7 +136,7 @@ function LeaseTable({ cluster, canWrite, leases, onRenew, onRevoke }: TableProps
                 {live.keysIn(lease.keys)}
                 {lease.examples.map((key) => (
                   <a key={key} className="example" href={hrefOf({ page: 'keys', cluster, key })}>
-                    <code>{readable(key)}</code>
+                    <code>{readableKey(key)}</code>
                   </a>
                 ))}
               </td>

@@ -1,10 +1,11 @@
-import type { History, LiveHistory, LiveTimeline } from '@etcd-ops/http-api';
+import type { LiveHistory, LiveTimeline } from '@etcd-ops/http-api';
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
-import { ask, clusterPath } from '../base/api.ts';
+import { ask } from '../base/api.ts';
 import { go, type ClusterPlace } from '../base/place.ts';
 import { useTexts } from '../base/preferences.ts';
-import { VersionRow, type Version } from '../keys/history-pane.tsx';
+import { VersionRow, type Version, HistoryEnd } from '../keys/history-pane.tsx';
+import { useHistory, type StoredVersions } from '../keys/use-history.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
 import { useLiveTexts } from './texts/use-live-texts.ts';
 import { livePath } from './use-live.ts';
@@ -20,12 +21,14 @@ interface LiveHistoryProps {
   /** The version that is compared with the current one. */
   compared: number | undefined;
   hasBackups: boolean;
+  /** The reader has asked for the value of this Secret. */
+  reveals: boolean;
   onCompare: (revision: number | undefined) => void;
 }
 
 /** The versions of a key that etcd still has, and those of the backups. */
 export function LiveHistoryPane(props: LiveHistoryProps): ReactNode {
-  const { place, name, current, compared, hasBackups, onCompare } = props;
+  const { place, name, current, compared, hasBackups, reveals, onCompare } = props;
   const { cluster } = place;
   const texts = useTexts();
   const liveTexts = useLiveTexts();
@@ -34,11 +37,17 @@ export function LiveHistoryPane(props: LiveHistoryProps): ReactNode {
     queryFn: async () => await ask<LiveHistory>(livePath(cluster, '/history'), { key: name }),
     staleTime: Infinity,
   });
-  const backups = useStoredHistory(cluster, { name, hasBackups });
-  const versions = mergeVersions(data?.versions ?? [], backups.data?.versions ?? []);
+  const backups = useStoredHistory(cluster, { name, hasBackups, reveals });
+  // Below the last page of the backups, both lists go on together.
+  const oldest = backups.older > 0 ? backups.versions!.at(-1)!.revision : 0;
+  const versions = mergeVersions(
+    data?.versions.filter(({ revision }) => revision >= oldest) ?? [],
+    backups.versions ?? [],
+  );
   const choose = (version: Version): void => {
     if (version.revision === current) return onCompare(undefined);
-    if (data?.versions.some(({ revision }) => revision === version.revision) === true) {
+    if (version.action === 'deleted' && version.timeline === 0) return onCompare(undefined);
+    if (version.action !== 'deleted' && data?.versions.some(({ revision }) => revision === version.revision) === true) {
       return onCompare(version.revision);
     }
     go({ ...place, at: `${version.revision}@${version.timeline}` });
@@ -58,27 +67,28 @@ export function LiveHistoryPane(props: LiveHistoryProps): ReactNode {
           />
         ))}
       </ol>
-      {data !== undefined && backups.data === undefined && !backups.isComing && (
-        <p className="quiet small">{versions.length === 0 ? liveTexts.noHistory : liveTexts.begins[data.begins]}</p>
+      {data !== undefined && backups.versions === undefined && !backups.isFetching && (
+        <p className="quiet small">
+          {versions.length === 0 && data.begins !== 'unknown' ? liveTexts.noHistory : liveTexts.begins[data.begins]}
+        </p>
       )}
       {backups.isOther && <p className="quiet small">{liveTexts.otherTimeline}</p>}
-      {backups.error !== null && <Failure error={backups.error} onRetry={() => void backups.refetch()} />}
-      {backups.data !== undefined && <p className="quiet small">{texts.allVersions(versions.length)}</p>}
+      {backups.error !== null && <Failure error={backups.error} onRetry={backups.retry} />}
+      {backups.versions !== undefined && <HistoryEnd history={backups} count={versions.length} />}
     </section>
   );
 }
 
-interface StoredHistory {
-  data: History | undefined;
-  error: Error | null;
-  refetch: () => Promise<unknown>;
-  isComing: boolean;
+interface StoredHistory extends StoredVersions {
   /** The backups are those of another timeline: the same revisions mean other states there. */
   isOther: boolean;
 }
 
 /** Reads the versions in the backups, if the running cluster continues them. */
-function useStoredHistory(cluster: string, { name, hasBackups }: { name: string; hasBackups: boolean }): StoredHistory {
+function useStoredHistory(
+  cluster: string,
+  { name, hasBackups, reveals }: Pick<LiveHistoryProps, 'name' | 'hasBackups' | 'reveals'>,
+): StoredHistory {
   const continued = useQuery({
     queryKey: ['continued-timeline', cluster],
     queryFn: async () => await ask<LiveTimeline>(livePath(cluster, '/timeline')),
@@ -86,17 +96,11 @@ function useStoredHistory(cluster: string, { name, hasBackups }: { name: string;
     staleTime: TIMELINE_MS,
   });
   const timeline = continued.data?.timeline;
-  const history = useQuery({
-    queryKey: ['history', cluster, 'newest', timeline, name],
-    queryFn: async () => await ask<History>(clusterPath(cluster, 'history'), { key: name, timeline }),
-    enabled: timeline !== undefined,
-  });
-  const { error, refetch } = continued.error === null ? history : continued;
+  const history = useHistory(cluster, { key: name, timeline, reveals });
   return {
-    data: history.data,
-    error,
-    refetch,
-    isComing: error === null && (continued.isFetching || history.isFetching),
+    ...history,
+    ...(continued.error !== null && { error: continued.error, retry: () => void continued.refetch() }),
+    isFetching: continued.isFetching || history.isFetching,
     isOther: continued.data !== undefined && timeline === undefined,
   };
 }

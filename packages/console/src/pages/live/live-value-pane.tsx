@@ -1,14 +1,14 @@
 import type { LiveValue, ShownValue } from '@etcd-ops/http-api';
 import { useQuery, type UseQueryResult } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
-import { useRoleLimit } from '../access/use-role-limit.tsx';
 import { ask } from '../base/api.ts';
 import { hrefOf, type ClusterPlace } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { useRepeated, type Repeated } from '../base/use-repeated.ts';
 import { DiffView, NowHead, ThenHead } from '../keys/diff-view.tsx';
+import { HiddenSecret } from '../keys/hidden-secret.tsx';
 import { PlainText } from '../keys/plain-text.tsx';
-import { lastNameOf, readable } from '../keys/readable.ts';
+import { lastNameOf, readableKey } from '../keys/readable.ts';
 import { factsOf, formsOf, plainTextIn, textIn } from '../keys/value-forms.ts';
 import { CopyButton } from '../parts/copy-button.tsx';
 import { Failure, Waiting } from '../parts/failure.tsx';
@@ -77,6 +77,7 @@ export function LiveValuePanes({ place, name, canWrite, hasBackups, writes, onCo
             compared={compared}
             cluster={place.cluster}
             older={older.data?.value}
+            isOlderHidden={older.data?.isHidden === true}
             onReveal={() => setReveals(true)}
             onBack={() => setCompared(undefined)}
             onEdit={isEditable ? () => setEditing({ begin: older.data?.value }) : undefined}
@@ -89,6 +90,7 @@ export function LiveValuePanes({ place, name, canWrite, hasBackups, writes, onCo
         name={name}
         compared={compared}
         hasBackups={hasBackups}
+        reveals={reveals}
         current={data?.value?.modRevision}
         onCompare={setCompared}
       />
@@ -143,7 +145,7 @@ function ValueHead({ cluster, name, data, canWrite, writes, isEditing, onEdit, o
         <div>
           <h1 id="value-title">{isEditing ? texts.editing(lastName) : `${value?.kind ?? ''} ${lastName}`.trim()}</h1>
           <code id="value-path" className="path">
-            {readable(name)}
+            {readableKey(name)}
           </code>
         </div>
         {!isEditing && value !== undefined && owner === undefined && (
@@ -193,13 +195,14 @@ interface ShownProps {
   data: LiveValue;
   compared: number | undefined;
   older: ShownValue | undefined;
+  isOlderHidden: boolean;
   onReveal: () => void;
   onBack: () => void;
   onEdit: (() => void) | undefined;
 }
 
 /** The current value, beside an older version if one is chosen. */
-function Shown({ cluster, data, compared, older, onReveal, onBack, onEdit }: ShownProps): ReactNode {
+function Shown({ cluster, data, compared, older, isOlderHidden, onReveal, onBack, onEdit }: ShownProps): ReactNode {
   const texts = useTexts();
   const live = useLiveTexts();
   const { language } = usePreferences();
@@ -207,7 +210,8 @@ function Shown({ cluster, data, compared, older, onReveal, onBack, onEdit }: Sho
   const shown = value ?? older;
   const forms = formsOf(shown);
   const [chosen, setForm] = useState(forms[0]);
-  if (shown === undefined || isHidden) return <NotShown cluster={cluster} value={value} onReveal={onReveal} />;
+  if (shown === undefined) return <Absent />;
+  if (isHidden || isOlderHidden) return <HiddenSecret cluster={cluster} value={shown} onReveal={onReveal} />;
   // The value may change while it is shown, and with it the formats that it has.
   const form = chosen !== undefined && forms.includes(chosen) ? chosen : (forms[0] ?? 'hex');
   return (
@@ -227,7 +231,7 @@ function Shown({ cluster, data, compared, older, onReveal, onBack, onEdit }: Sho
         </span>
       </div>
       {compared === undefined || older === undefined ? (
-        <PlainText text={textIn(value, form)} />
+        <PlainText form={form} text={textIn(value, form)} />
       ) : (
         <>
           <div className="edit-actions">
@@ -241,6 +245,7 @@ function Shown({ cluster, data, compared, older, onReveal, onBack, onEdit }: Sho
             </button>
           </div>
           <DiffView
+            form={form}
             before={textIn(older, form)}
             after={textIn(value, form)}
             heads={[<ThenHead name={live.versionAt(compared.toLocaleString(language))} />, <NowHead />]}
@@ -251,24 +256,12 @@ function Shown({ cluster, data, compared, older, onReveal, onBack, onEdit }: Sho
   );
 }
 
-/** Stands for a key that does not exist, or for the value of a Secret. */
-function NotShown(props: { cluster: string; value: ShownValue | undefined; onReveal: () => void }): ReactNode {
-  const { cluster, value, onReveal } = props;
-  const texts = useTexts();
-  const live = useLiveTexts();
-  const { isLimited, note, noteId } = useRoleLimit('read-secrets', cluster);
+function Absent(): ReactNode {
+  const texts = useLiveTexts();
   return (
     <div className="absent">
-      <strong>{value === undefined ? live.absent : live.hidden}</strong>
-      <p>{value === undefined ? live.absentWhy : factsOf(value, texts)}</p>
-      {value !== undefined && (
-        <>
-          <button type="button" className="button" disabled={isLimited} aria-describedby={noteId} onClick={onReveal}>
-            {live.showValue}
-          </button>
-          {note}
-        </>
-      )}
+      <strong>{texts.absent}</strong>
+      <p>{texts.absentWhy}</p>
     </div>
   );
 }

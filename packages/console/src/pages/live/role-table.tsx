@@ -1,6 +1,6 @@
 import type { LivePermission, LiveUsers } from '@etcd-ops/http-api';
 import { useState, type ReactNode } from 'react';
-import { readable } from '../keys/readable.ts';
+import { readableKey } from '../keys/readable.ts';
 import type { ActProps } from './act-props.ts';
 import { Field } from './field.tsx';
 import type { AdminTexts } from './texts/admin-en.ts';
@@ -92,8 +92,8 @@ function RoleRow({ role, isDisabled, act }: ActProps & { role: Role }): ReactNod
 }
 
 function describe({ access, key, kind, end }: LivePermission, texts: AdminTexts): string {
-  const what = kind === 'prefix' && key === '' ? texts.everything : `${texts.kinds[kind]} ${readable(key)}`;
-  return `${texts.accessOf[access]}: ${what}${kind === 'range' ? ` ${texts.upTo(readable(end))}` : ''}`;
+  const what = kind === 'prefix' && key === '' ? texts.everything : `${texts.kinds[kind]} ${readableKey(key)}`;
+  return `${texts.accessOf[access]}: ${what}${kind === 'range' ? ` ${texts.upTo(readableKey(end))}` : ''}`;
 }
 
 function Permit({ roles, isDisabled, act }: ActProps & { roles: readonly string[] }): ReactNode {

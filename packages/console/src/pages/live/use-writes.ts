@@ -2,6 +2,7 @@ import type { LiveChange, LiveWriteAnswer } from '@etcd-ops/http-api';
 import { useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
 import { ask } from '../base/api.ts';
+import { useKept } from '../base/use-kept.ts';
 import { requestsOf } from './change-requests.ts';
 import { useActing } from './use-acting.ts';
 import { livePath, refreshLive } from './use-live.ts';
@@ -31,15 +32,20 @@ export interface Writes {
 export function useWrites(cluster: string): Writes {
   const texts = useLiveTexts();
   const queries = useQueryClient();
-  const [notice, setNotice] = useState<Notice>();
+  const [kept, setKept] = useKept<Notice | null>('notice', null, undefined, cluster);
+  const [notice, setShown] = useState(kept ?? undefined);
+  const setNotice = (told: Notice | undefined, undo: Notice['undo'] = []): void => {
+    setShown(told);
+    setKept(told === undefined ? null : { text: told.text, undo });
+  };
   const { error, isBusy, run } = useActing();
   const [revision, setRevision] = useState(0);
 
   const send = async (changes: readonly LiveChange[]): Promise<LiveWriteAnswer> =>
     await ask<LiveWriteAnswer>(livePath(cluster, '/writes'), {}, { changes });
-  const wrote = (at: number, told: Notice): void => {
+  const wrote = (at: number, told: Notice, keptUndo = withoutValues(told.undo, at)): void => {
     setRevision(at);
-    setNotice(told);
+    setNotice(told, keptUndo);
     refreshLive(queries);
   };
   const write: Writes['write'] = async (changes, text) =>
@@ -52,6 +58,7 @@ export function useWrites(cluster: string): Writes {
     const changes = notice?.undo ?? [];
     await run(async () => {
       const redo: LiveChange[] = [];
+      const keptRedo: LiveChange[] = [];
       let done = 0;
       let newest = revision;
       for (const request of requestsOf(changes)) {
@@ -60,6 +67,7 @@ export function useWrites(cluster: string): Writes {
         done += request.length;
         newest = answer.revision;
         redo.push(...answer.undo);
+        keptRedo.push(...withoutValues(answer.undo, answer.revision));
       }
       const first = changes[0]?.key ?? '';
       const text =
@@ -68,8 +76,13 @@ export function useWrites(cluster: string): Writes {
           : changes.length === 1
             ? texts.changedSince(first)
             : texts.undonePartly(done, changes.length);
-      wrote(newest, { text, undo: redo });
+      wrote(newest, { text, undo: redo }, keptRedo);
     });
   };
   return { notice, setNotice, error, isBusy, revision, write, wrote, undo };
+}
+
+/** What undoes a write after a reload. The browser must store no value, so it names the revision at which etcd has it. */
+function withoutValues(undo: readonly LiveChange[], writtenAt: number): LiveChange[] {
+  return undo.map((change) => (change.put === undefined ? change : { ...change, put: { revision: writtenAt - 1 } }));
 }

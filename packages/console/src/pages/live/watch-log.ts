@@ -4,6 +4,8 @@ type Change = LiveChanges['changes'][number];
 export interface LoggedChange extends Change {
   /** Distinguishes several changes of one key in one revision. */
   id: number;
+  /** When the page got it: etcd records no times. */
+  seenMs: number;
 }
 
 /** What a watch has shown so far. */
@@ -31,8 +33,12 @@ export const EMPTY_LOG: WatchLog = {
   nextId: 0,
 };
 
-export function withChanges(log: WatchLog, { changes, revision, lost, isGap }: LiveChanges): WatchLog {
-  const fresh = changes.map((change, index) => ({ ...change, id: log.nextId + index }));
+export function withChanges(
+  log: WatchLog,
+  { changes, revision, lost, isGap }: LiveChanges,
+  seenMs = Date.now(),
+): WatchLog {
+  const fresh = changes.map((change, index) => ({ ...change, id: log.nextId + index, seenMs }));
   const waiting = [...log.waiting, ...fresh];
   const kept = waiting.slice(-LOG_MAX);
   const next = {

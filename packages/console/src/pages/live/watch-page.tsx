@@ -1,9 +1,10 @@
 import type { LiveChanges, Problem } from '@etcd-ops/http-api';
 import { useEffect, useState, type ReactNode } from 'react';
-import { ApiProblem } from '../base/api.ts';
+import { ApiProblem, failureOf, ROOT_PATH } from '../base/api.ts';
 import { go, hrefOf, type ClusterPlace } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
-import { readable } from '../keys/readable.ts';
+import { shortTime } from '../base/times.ts';
+import { readable, readableKey } from '../keys/readable.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
 import { Warning } from './edit-pane.tsx';
 import { Field } from './field.tsx';
@@ -51,7 +52,7 @@ function useWatch(
   const [connection, setConnection] = useState<Connection>({ state: 'connecting', error: undefined });
   useEffect(() => {
     const source = new EventSource(
-      `/api/v1/${livePath(cluster, '/watch')}?${new URLSearchParams({ prefix }).toString()}`,
+      `${ROOT_PATH}api/v1/${livePath(cluster, '/watch')}?${new URLSearchParams({ prefix }).toString()}`,
     );
     source.addEventListener('open', () => setConnection({ state: 'open', error: undefined }));
     source.addEventListener('message', ({ data }: MessageEvent<string>) =>
@@ -63,11 +64,20 @@ function useWatch(
     });
     source.addEventListener('error', () => {
       const isOver = source.readyState === EventSource.CLOSED;
-      setConnection({ state: 'lost', error: isOver ? new TypeError('closed') : undefined });
+      if (isOver) void refusalOf(source.url).then((error) => setConnection({ state: 'lost', error }));
+      else setConnection({ state: 'lost', error: undefined });
     });
     return () => source.close();
   }, [cluster, prefix]);
   return [log, setLog, connection];
+}
+
+/** An EventSource does not tell why it was refused, so this asks once more. */
+async function refusalOf(url: string): Promise<Error> {
+  const answer = await fetch(url).catch(() => undefined);
+  if (answer?.ok === false) return await failureOf(answer);
+  void answer?.body?.cancel();
+  return new TypeError('closed');
 }
 
 function Log({ cluster, prefix }: { cluster: string; prefix: string }): ReactNode {
@@ -114,6 +124,7 @@ function ChangeTable({ cluster, changes }: { cluster: string; changes: readonly 
       <table className="facts-table stacked">
         <thead>
           <tr>
+            <th scope="col">{texts.seenAt}</th>
             <th scope="col">{texts.revision}</th>
             <th scope="col">{texts.whatHappened}</th>
             <th scope="col">{texts.key}</th>
@@ -121,13 +132,14 @@ function ChangeTable({ cluster, changes }: { cluster: string; changes: readonly 
           </tr>
         </thead>
         <tbody>
-          {changes.map(({ id, revision, action, key, text }) => (
+          {changes.map(({ id, seenMs, revision, action, key, text }) => (
             <tr key={id}>
+              <td className="number">{shortTime(seenMs, language)}</td>
               <td className="number">{revision.toLocaleString(language)}</td>
               <td className={action}>{texts.actions[action]}</td>
               <td className="long">
                 <a href={hrefOf({ page: 'keys', cluster, key })}>
-                  <code>{readable(key)}</code>
+                  <code>{readableKey(key)}</code>
                 </a>
               </td>
               <td className="cut">

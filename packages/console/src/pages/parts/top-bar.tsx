@@ -1,6 +1,7 @@
 import type { Cluster } from '@etcd-ops/http-api';
-import { useEffect, useRef, type ReactNode } from 'react';
+import type { ReactNode } from 'react';
 import { AccountButton } from '../access/account-button.tsx';
+import { useKnownSession } from '../access/session.ts';
 import { go, hrefOf, type Place } from '../base/place.ts';
 import { isDark, prefer, usePreferences, useTexts } from '../base/preferences.ts';
 import { useFleetTexts } from '../fleet/use-fleet-texts.ts';
@@ -31,15 +32,16 @@ export function TopBar(props: {
   const isFleet = cluster === undefined || clusters.some(({ source }) => source === 'fleet');
   const source = clusters.find(({ name }) => name === cluster)?.source;
   const hasBackups = source !== 'etcd';
-  const nav = useRef<HTMLElement>(null);
-  useEffect(() => {
-    // Its end may lie beside a phone.
-    nav.current?.querySelector('[aria-current]')?.scrollIntoView({ block: 'nearest', inline: 'nearest' });
-  }, [current, isLive]);
+  const session = useKnownSession();
+  const audit = session?.rights.includes('admin') === true ? (['audit'] as const) : [];
   const named = [...(hasBackups ? STORED_PAGES : (['keys', 'usage'] as const)), ...(isLive ? LIVE_PAGES : [])];
   const pages = named.map((page): Choice => ({ name: texts[page], place: { page, cluster, at } }));
   if (isFleet || source === 'repository') {
     pages.push({ name: restoreTexts.restore, place: { page: 'restore', cluster, at } });
+  }
+  // A fleet has it beside its clusters. With a link, the only user is the one who reads the terminal.
+  if (!isFleet && session?.user !== undefined) {
+    pages.push(...audit.map((page) => ({ name: texts.audit, place: { page, cluster } })));
   }
   return (
     <header className="top-bar">
@@ -67,12 +69,14 @@ export function TopBar(props: {
       )}
       {cluster === undefined ? (
         <nav aria-label="etcd-ops">
-          <a href={hrefOf({ page: 'fleet' })} aria-current="page">
-            {fleetTexts.clusters}
-          </a>
+          {(['fleet', 'tasks', ...audit] as const).map((page) => (
+            <a key={page} href={hrefOf({ page })} aria-current={page === current ? 'page' : undefined}>
+              {page === 'fleet' ? fleetTexts.clusters : texts[page]}
+            </a>
+          ))}
         </nav>
       ) : (
-        <nav ref={nav} aria-label={texts.cluster}>
+        <nav aria-label={texts.cluster}>
           {pages.map(({ name, place: to }) => (
             <a key={name} href={hrefOf(to)} aria-current={to.page === current ? 'page' : undefined}>
               {name}

@@ -1,9 +1,13 @@
 import type { Moment, Point, Timeline } from '@etcd-ops/http-api';
-import type { ReactNode } from 'react';
+import { useIsFetching } from '@tanstack/react-query';
+import { type ReactNode, useState } from 'react';
 import { go, type Place } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { age, shortTime } from '../base/times.ts';
 import { useClock } from '../base/use-clock.ts';
+import { useSettled } from '../base/use-settled.ts';
+import { useActivity } from '../timeline/use-activity.ts';
+import { barsPath, percentOf, STEPS, viewOf } from '../timeline/view.ts';
 import { Icon } from './icon.tsx';
 import { MomentSwitch } from './moment-switch.tsx';
 import { TimeText } from './time-text.tsx';
@@ -44,7 +48,11 @@ export function WhenStrip(props: { place: Place; moment: Moment; timeline: Timel
       ) : (
         <MomentSwitch value="then" then={shown} onNow={toNow} />
       )}
-      <Strip moment={moment} timeline={timeline} />
+      {moment.time === undefined || timeline === undefined ? (
+        <span />
+      ) : (
+        <Strip cluster={place.cluster!} timeMs={Date.parse(moment.time)} timeline={timeline} />
+      )}
       <p className="facts">
         {moment.time !== undefined && (
           <TimeText time={moment.time} revision={moment.revision}>
@@ -77,20 +85,32 @@ export function StoredNowStrip(props: { place: Place; newest: Point; last: Momen
   );
 }
 
-/** Position of the moment within all stored history. */
-function Strip({ moment: { time }, timeline }: { moment: Moment; timeline: Timeline | undefined }): ReactNode {
-  const from = timeline?.ranges[0]?.fromTime;
-  const to = timeline?.newest?.time;
-  if (from === undefined || to === undefined || time === undefined) return <span />;
-  const [fromMs, toMs] = [Date.parse(from), Date.parse(to)];
-  const share = (one: string): string => `${((Date.parse(one) - fromMs) / Math.max(1, toMs - fromMs)) * 100}%`;
+const WRITES_PX = 18;
+const DELETES_PX = 10;
+const CALM_MS = 400;
+
+/** Writes and deletes of the hour around the moment. */
+function Strip({ cluster, timeMs, timeline }: { cluster: string; timeMs: number; timeline: Timeline }): ReactNode {
+  // The keys come first: both are read from the same backups.
+  const asked = useIsFetching({ predicate: ({ queryKey }) => !String(queryKey[0]).startsWith('live') });
+  const isCalm = useSettled(String(asked), CALM_MS) === '0';
+  const [enabled, setEnabled] = useState(false);
+  if (isCalm && !enabled) setEnabled(true);
+  const [nowMs] = useState(Date.parse(timeline.asOf));
+  const view = viewOf('hour', Math.max(nowMs, timeMs), timeMs);
+  const { writes = [], deletes = [] } = useActivity(cluster, view, { timeline: undefined, enabled }).data ?? {};
   return (
     <div className="strip" aria-hidden="true">
+      <svg viewBox={`0 0 ${STEPS} ${WRITES_PX + DELETES_PX}`} preserveAspectRatio="none">
+        <path d={barsPath(writes, { most: Math.max(0, ...writes), height: WRITES_PX, up: true })} />
+        <path
+          className="removed"
+          transform={`translate(0 ${WRITES_PX})`}
+          d={barsPath(deletes, { most: Math.max(0, ...deletes), height: DELETES_PX, up: false })}
+        />
+      </svg>
       <i className="line" />
-      {timeline?.fulls.map((full) => (
-        <i key={`${full.timeline}/${full.revision}`} className="tick" style={{ left: share(full.time ?? from) }} />
-      ))}
-      <i className="cursor" style={{ left: share(time) }} />
+      <i className="cursor" style={{ left: percentOf(view, timeMs) }} />
     </div>
   );
 }

@@ -1,7 +1,9 @@
+import type { RestorePlan } from '@etcd-ops/http-api';
 import type { ReactNode } from 'react';
 import { Failure, Waiting } from '../parts/failure.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { shellCommand } from '@etcd-ops/messages';
+import { StillRuns } from './after-restore.tsx';
 import type { HostStart } from './begin-on-hosts.ts';
 import type { HostRestores } from './host-restores.ts';
 import { PlanFacts } from './plan-facts.tsx';
@@ -34,13 +36,20 @@ export function HostSummary(props: {
         {shown !== undefined && error === null && (
           <>
             <PlanFacts plan={shown} write={(bytes) => texts.directories(starts.length, bytes)} />
+            {begun === undefined && <StillRuns plan={shown} />}
             <ul className="host-restores">
               {starts.map(({ host, ...outcome }) => (
                 <li key={host.member}>
                   <strong>{texts.onHost(host.member, host.pool)}</strong>
                   <code className="sum">{host.dataDir}</code>
                   {begun !== undefined && (
-                    <HostCourse cluster={cluster} host={host} {...outcome} onAgain={() => void again(host)} />
+                    <HostCourse
+                      cluster={cluster}
+                      host={host}
+                      commands={shown.starts}
+                      {...outcome}
+                      onAgain={() => void again(host)}
+                    />
                   )}
                 </li>
               ))}
@@ -80,10 +89,19 @@ function HostCourse({
   host,
   id,
   error,
+  commands,
   onAgain,
-}: HostStart & { cluster: string; onAgain: () => void }): ReactNode {
+}: HostStart & { cluster: string; commands: RestorePlan['starts'] | undefined; onAgain: () => void }): ReactNode {
   const texts = useRestoreTexts();
   if (error !== undefined) return <Failure error={error} onRetry={onAgain} />;
   if (id === undefined) return <Waiting>{texts.phases['waiting']}</Waiting>;
-  return <Course cluster={cluster} id={id} onAgain={onAgain} member={host.member} />;
+  return (
+    <Course
+      cluster={cluster}
+      id={id}
+      onAgain={onAgain}
+      member={host.member}
+      starts={commands?.filter(({ member }) => member === host.member)}
+    />
+  );
 }

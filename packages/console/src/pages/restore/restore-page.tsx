@@ -1,12 +1,14 @@
-import type { Moment } from '@etcd-ops/http-api';
-import { useState, type ReactNode } from 'react';
+import type { Moment, Point } from '@etcd-ops/http-api';
+import { useState, type ReactNode, Suspense } from 'react';
 import type { ClusterPlace } from '../base/place.ts';
+import { useClusters, useTimeline } from '../base/queries.ts';
 import { typedTime } from '../base/times.ts';
 import { forgetKept, useKept } from '../base/use-kept.ts';
 import { useClusterState } from '../cluster/cluster-facts.tsx';
 import { useSettings } from '../cluster/settings.tsx';
 import { Field } from '../live/field.tsx';
 import { PendingPage } from '../parts/failure.tsx';
+import { lazily } from '../parts/lazily.tsx';
 import { Directories } from './directories.tsx';
 import { useHostRestores } from './host-restores.ts';
 import { HostSummary } from './host-summary.tsx';
@@ -15,6 +17,9 @@ import { choicesOf, isWholeCluster, orderOf, readPeers, votersOf, writePeers, ty
 import { useRestoreTexts } from './restore-texts.ts';
 import { Summary } from './summary.tsx';
 import { useRestore } from './use-restore.ts';
+
+const StoredRestorePage = lazily(async () => (await import('./stored-restore-page.tsx')).StoredRestorePage);
+const Happens = lazily(async () => (await import('./stored-restore-page.tsx')).Happens);
 
 interface RestoreProps {
   place: ClusterPlace;
@@ -28,16 +33,42 @@ export function RestorePage(props: RestoreProps): ReactNode {
     forgetKept();
     setRound(round + 1);
   };
-  return <Wizard key={round} {...props} onAnother={beginAnew} />;
+  const { cluster } = props.place;
+  const texts = useRestoreTexts();
+  const hasDownloads = useClusters().data?.find(({ name }) => name === cluster)?.hasDownloads === true;
+  const { data: settings } = useSettings(cluster);
+  const { data: state } = useClusterState(cluster);
+  const { data: timeline } = useTimeline(cluster);
+  // A daemon without --restore-root writes no directories: the page then offers a download, and the command for them.
+  const isStored = hasDownloads && settings?.restoreRoots.length === 0 && state !== undefined && timeline !== undefined;
+  return (
+    <Suspense fallback={<PendingPage title={texts.restore} error={null} />}>
+      {isStored ? (
+        <StoredRestorePage {...props} timeline={timeline} peers={writePeers(votersOf(state.members)) || undefined} />
+      ) : (
+        <Wizard key={round} {...props} newest={hasDownloads ? timeline?.newest : undefined} onAnother={beginAnew} />
+      )}
+    </Suspense>
+  );
 }
 
-function Wizard({ place, moment, onAnother }: RestoreProps & { onAnother: () => void }): ReactNode {
+/** @param newest Given where the server can write a snapshot file to download. */
+function Wizard({
+  place,
+  moment,
+  newest,
+  onAnother,
+}: RestoreProps & { newest: Point | undefined; onAnother: () => void }): ReactNode {
   const { cluster, at } = place;
   const texts = useRestoreTexts();
   /** The chosen moment that the reader passed over for the newest one. */
   const [passedOver, setPassedOver] = useKept<string | undefined>('passedOver', undefined);
   const isNewest = at === undefined || passedOver === at;
   const [wanted, setWanted] = useKept<Wanted>('wanted', 'all');
+  const [isDownload, setIsDownload] = useKept('isDownload', false);
+  /** The newest moment when its file was begun: a later one would begin another file. */
+  const [begun, setBegun] = useState<Point>();
+  const downloaded = isDownload ? (isNewest ? (begun ?? newest) : moment) : undefined;
   const [isWatched, setIsWatched] = useKept('isWatched', true);
   const { data: settings } = useSettings(cluster);
   const [typedRoot, setRoot] = useKept<string | undefined>('root', undefined);
@@ -58,7 +89,8 @@ function Wizard({ place, moment, onAnother }: RestoreProps & { onAnother: () => 
   const peers = readPeers(peersText);
   const order = orderOf(answers, peers ?? []);
   const isWhole = !isWholeCluster(wanted) || peers !== undefined;
-  const isReady = isWhole && state !== undefined && settings !== undefined && (isNewest || moment !== undefined);
+  const isReady =
+    !isDownload && isWhole && state !== undefined && settings !== undefined && (isNewest || moment !== undefined);
   const restore = useRestore(cluster, order, isReady && wanted !== 'hosts');
   const hosts = useHostRestores(cluster, order, isReady && wanted === 'hosts');
   // Begun before this page was loaded, or by another user.
@@ -81,24 +113,42 @@ function Wizard({ place, moment, onAnother }: RestoreProps & { onAnother: () => 
             <Choice
               key={one}
               name="wanted"
-              isChosen={wanted === one}
-              onChoose={() => setWanted(one)}
+              isChosen={!isDownload && wanted === one}
+              onChoose={() => {
+                setIsDownload(false);
+                setWanted(one);
+              }}
               title={one === 'all' ? texts.all((peers ?? known).length) : texts[one]}
             >
               {texts[`${one}Why`]}
             </Choice>
           ))}
-          {isWholeCluster(wanted) && (
+          {newest !== undefined && (
+            <Choice name="wanted" isChosen={isDownload} onChoose={() => setIsDownload(true)} title={texts.downloadFile}>
+              {texts.fileHereWhy}
+            </Choice>
+          )}
+          {!isDownload && isWholeCluster(wanted) && (
             <div className="directories">
               <Field label={texts.members} value={peersText} isWrong={peers === undefined} onChange={setPeers} />
               {peers === undefined && <p className="plan-warning">{texts.membersWrong}</p>}
             </div>
           )}
-          <Directories order={order} root={root} onRoot={setRoot} hosts={wanted === 'hosts' ? hosts : undefined} />
+          {!isDownload && (
+            <Directories order={order} root={root} onRoot={setRoot} hosts={wanted === 'hosts' ? hosts : undefined} />
+          )}
         </Question>
         <WhoWatches isWatched={isWatched} setIsWatched={setIsWatched} />
       </div>
-      {wanted === 'hosts' ? (
+      {downloaded !== undefined ? (
+        <Happens
+          cluster={cluster}
+          shown={downloaded}
+          isWatched={isWatched}
+          directories={undefined}
+          onBegin={() => setBegun(newest)}
+        />
+      ) : wanted === 'hosts' ? (
         <HostSummary cluster={cluster} hosts={hosts} isRunning={isRunning} isReady={isReady} onAnother={onAnother} />
       ) : (
         <Summary

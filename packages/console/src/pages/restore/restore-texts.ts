@@ -78,6 +78,12 @@ const EN = {
   done: 'Restored',
   doneWhy: 'The directories are complete. Stop the old members before you start etcd from them.',
   goesOn: 'It continues if you close this page.',
+  stillRuns: (members: readonly string[]) =>
+    `The cluster still runs (${members.join(', ')}). A restore makes a second one, without its later writes. To bring keys back into the running cluster, undelete them instead.`,
+  start: (member: string) => `Start ${member}`,
+  startWhy: 'Check the addresses and the paths of certificates, and add the other flags of your members.',
+  noStart: 'Start each member with its usual flags, and with its restored directory as --data-dir.',
+  downloadFile: 'A snapshot file, to download',
   isRunning: 'A restore of this cluster is running. The timeline page shows its progress.',
 };
 export type RestoreTexts = typeof EN;
@@ -154,6 +160,12 @@ const ZH: RestoreTexts = {
   done: '已恢复',
   doneWhy: '目录已完整。启动 etcd 之前请先停止旧成员。',
   goesOn: '关闭本页后仍会继续。',
+  stillRuns: (members) =>
+    `该集群仍在运行（${members.join('、')}）。恢复会生成第二个集群，且不含此后的写入。若要把 key 放回运行中的集群，请改用找回。`,
+  start: (member) => `启动 ${member}`,
+  startWhy: '请核对地址和证书路径，并加上成员的其他参数。',
+  noStart: '请以各成员惯用的参数启动，并将 --data-dir 设为恢复出的目录。',
+  downloadFile: '下载快照文件',
   isRunning: '该集群正在恢复，进度见时间线页面。',
 };
 

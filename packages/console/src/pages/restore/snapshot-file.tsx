@@ -2,7 +2,7 @@ import type { SnapshotState } from '@etcd-ops/http-api';
 import { useQuery } from '@tanstack/react-query';
 import { useEffect, useRef, useState, type ReactNode } from 'react';
 import { useRoleLimit } from '../access/use-role-limit.tsx';
-import { ask, momentPath } from '../base/api.ts';
+import { ask, momentPath, ROOT_PATH } from '../base/api.ts';
 import { useTexts } from '../base/preferences.ts';
 import { formatBytes } from '../base/sizes.ts';
 import { useClock } from '../base/use-clock.ts';
@@ -62,7 +62,7 @@ export function SnapshotFile(props: {
   }
   if (error !== null) return <Failure error={error} onRetry={() => void refetch()} />;
   if (data?.state === 'ready') {
-    const href = `/api/v1/${momentPath(cluster, at, '/snapshot/file')}?${new URLSearchParams({ watched }).toString()}`;
+    const href = `${ROOT_PATH}api/v1/${momentPath(cluster, at, '/snapshot/file')}?${new URLSearchParams({ watched }).toString()}`;
     // A file that was written again is another one, which is downloaded again.
     return (
       <Ready key={dataUpdatedAt} file={data} readyMs={dataUpdatedAt} href={href} onWriteAgain={() => void refetch()} />

@@ -19,17 +19,19 @@ interface StoredRestoreProps {
   place: ClusterPlace;
   timeline: Timeline;
   moment: Moment | undefined;
+  /** As for --initial-cluster, if they are known. */
+  peers?: string | undefined;
 }
 
 /** Restores from a repository that this server reads itself: a snapshot file here, data directories by a command. */
-export function StoredRestorePage({ place, timeline, moment }: StoredRestoreProps): ReactNode {
+export function StoredRestorePage({ place, timeline, moment, peers }: StoredRestoreProps): ReactNode {
   const { cluster, at } = place;
   const texts = useRestoreTexts();
   const nameOf = useMomentName();
   const [isNewest, setIsNewest] = useKept('isNewest', at === undefined);
   const [isFile, setIsFile] = useKept('isFile', true);
   const [isWatched, setIsWatched] = useKept('isWatched', true);
-  const [members, setMembers] = useKept('members', 'default=http://localhost:2380');
+  const [members, setMembers] = useKept('members', peers ?? 'default=http://localhost:2380');
   const [directory, setDirectory] = useKept('directory', `/srv/restore/${cluster}/{name}`);
   /** The newest moment when its file was begun: a later one would begin another file. */
   const [begun, setBegun] = useState<Point>();
@@ -83,7 +85,8 @@ function newClusterToken(): string {
   return `restored-${crypto.getRandomValues(new Uint32Array(1))[0]!.toString(16).padStart(8, '0')}`;
 }
 
-function Happens(props: {
+/** The plan of a snapshot file or of directories, and the download or the command. */
+export function Happens(props: {
   cluster: string;
   shown: { revision: number; timeline: number; time?: string | undefined };
   isWatched: boolean;

@@ -1,4 +1,4 @@
-import type { RestoreOrder, TaskState } from '@etcd-ops/http-api';
+import type { RestoreOrder, TaskState, RestorePlan } from '@etcd-ops/http-api';
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { ask, clusterPath } from '../base/api.ts';
@@ -8,6 +8,7 @@ import { Failure, Waiting } from '../parts/failure.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Prose } from '../parts/prose.tsx';
 import { shellCommand } from '@etcd-ops/messages';
+import { StartCommands, StillRuns } from './after-restore.tsx';
 import { FileSum } from './file-sum.tsx';
 import { PlanFacts } from './plan-facts.tsx';
 import { fileCommand, type Wanted } from './restore-order.ts';
@@ -42,6 +43,12 @@ export function Summary({ cluster, order, wanted, restore, isRunning, isReady, o
     <aside aria-labelledby="summary">
       <section className="summary">
         <h2 id="summary">{texts.happens}</h2>
+        {isRunning && begun === undefined && (
+          <p className="plan-warning" role="status">
+            <Icon sign="warn" />
+            {texts.isRunning}
+          </p>
+        )}
         {error !== null && <Failure error={error} onRetry={() => void refetch()} />}
         {data === undefined && error === null && <Waiting>{texts.planning}</Waiting>}
         {data !== undefined && error === null && (
@@ -52,19 +59,14 @@ export function Summary({ cluster, order, wanted, restore, isRunning, isReady, o
                 wanted === 'file' ? texts.fileOf(bytes) : texts.directories(order.members.length, bytes)
               }
             />
+            {begun === undefined && <StillRuns plan={data} />}
             {begun !== undefined ? (
               <>
-                <Course cluster={cluster} id={begun.id} onAgain={reset} />
+                <Course cluster={cluster} id={begun.id} starts={data.starts} onAgain={reset} />
                 <AnotherRestore onClick={onAnother} />
               </>
             ) : (
               <>
-                {isRunning && (
-                  <p className="plan-warning" role="status">
-                    <Icon sign="warn" />
-                    {texts.isRunning}
-                  </p>
-                )}
                 <button
                   type="button"
                   className="button main past"
@@ -118,8 +120,9 @@ export function Course(props: {
   onAgain: () => void;
   /** Of several members on their hosts; what to do next is said once for all. */
   member?: string;
+  starts?: RestorePlan['starts'] | undefined;
 }): ReactNode {
-  const { cluster, id, onAgain, member } = props;
+  const { cluster, id, onAgain, member, starts } = props;
   const texts = useRestoreTexts();
   const common = useTexts();
   const { language } = usePreferences();
@@ -133,12 +136,15 @@ export function Course(props: {
   if (state === 'done' && file !== undefined) return <FileFacts file={file} />;
   if (state === 'done') {
     return (
-      <p className="restored" role="status">
-        <Icon sign="check" />
-        <span>
-          <strong>{texts.done}</strong> {member === undefined && texts.doneWhy}
-        </span>
-      </p>
+      <>
+        <p className="restored" role="status">
+          <Icon sign="check" />
+          <span>
+            <strong>{texts.done}</strong> {member === undefined && texts.doneWhy}
+          </span>
+        </p>
+        {starts !== undefined && <StartCommands starts={starts} />}
+      </>
     );
   }
   return (

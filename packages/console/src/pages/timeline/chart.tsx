@@ -1,10 +1,10 @@
 import type { Activity, Moment, Timeline } from '@etcd-ops/http-api';
-import { useState, type KeyboardEvent, type MouseEvent, type ReactNode } from 'react';
+import { useState, type KeyboardEvent, type MouseEvent, type ReactNode, useRef, type PointerEvent } from 'react';
 import { usePreferences, useTexts } from '../base/preferences.ts';
-import { age, clockTime, dayTime, shortTime } from '../base/times.ts';
+import { age, clockTime, dayTime, shortTime, typedTime } from '../base/times.ts';
 import { formatBytes } from '../base/sizes.ts';
-import { readable } from '../keys/readable.ts';
 import { Icon } from '../parts/icon.tsx';
+import { Bursts } from './bursts.tsx';
 import {
   barsPath,
   eventsOf,
@@ -15,10 +15,16 @@ import {
   percentOf,
   shareOf,
   type View,
+  outagesOf,
+  viewBetween,
 } from './view.ts';
 import type { Choice } from './use-choice.ts';
 
 interface ChartProps {
+  cluster: string;
+  /** Every change before it is in the backups. */
+  storedMs: number;
+  onDrag: (view: View) => void;
   view: View;
   timeline: Timeline;
   activity: Activity | undefined;
@@ -35,10 +41,12 @@ const DELETES_PX = 60;
 const FULL_WORDS_PX = 160;
 const CHART_PX_MAX = 1_720;
 const MINUTE_MS = 60_000;
+/** A shorter movement is a click. */
+const DRAG_PX_MIN = 6;
 
-/** A chart of writes (up), deletions (down), and stored backups. A click, the arrow keys and `[` `]` choose a moment. */
+/** A chart of writes (up), deletions (down), and stored backups. A click, the arrow keys and `[` `]` choose a moment; dragging zooms in. */
 export function Chart(props: ChartProps): ReactNode {
-  const { view, timeline, activity, moment, onTime } = props;
+  const { view, timeline, activity, moment, storedMs, onTime, onDrag } = props;
   const texts = useTexts();
   const { language } = usePreferences();
   const [hoverMs, setHoverMs] = useState<number>();
@@ -46,6 +54,37 @@ export function Chart(props: ChartProps): ReactNode {
     const { left, width } = currentTarget.getBoundingClientRect();
     return view.fromMs + Math.min(1, Math.max(0, (clientX - left) / width)) * (view.toMs - view.fromMs);
   };
+  const pressed = useRef<{ x: number; timeMs: number }>(undefined);
+  const [draggedFromMs, setDraggedFromMs] = useState<number>();
+  const onMove = (event: PointerEvent): void => {
+    setHoverMs(timeAt(event));
+    const from = pressed.current;
+    if (from !== undefined && Math.abs(event.clientX - from.x) >= DRAG_PX_MIN) setDraggedFromMs(from.timeMs);
+  };
+  const onPress = (event: PointerEvent): void => {
+    if (event.button !== 0) return;
+    pressed.current = { x: event.clientX, timeMs: timeAt(event) };
+    event.currentTarget.setPointerCapture(event.pointerId);
+  };
+  const forget = (): void => {
+    pressed.current = undefined;
+    setDraggedFromMs(undefined);
+    setHoverMs(undefined);
+  };
+  const onRelease = (event: PointerEvent): void => {
+    const from = pressed.current;
+    if (from === undefined) return;
+    if (Math.abs(event.clientX - from.x) < DRAG_PX_MIN) onTime(timeAt(event));
+    else onDrag(viewBetween(from.timeMs, timeAt(event)));
+    forget();
+  };
+  const length = view.toMs - view.fromMs;
+  const markName = (timeMs: number): string =>
+    length > 86_400_000
+      ? dayTime(timeMs, language)
+      : length < 4 * MINUTE_MS
+        ? typedTime(timeMs).slice(-8)
+        : clockTime(timeMs);
   const chosenMs = moment?.time === undefined ? undefined : Date.parse(moment.time);
   const valueText =
     moment === undefined || chosenMs === undefined
@@ -53,52 +92,87 @@ export function Chart(props: ChartProps): ReactNode {
       : `${shortTime(chosenMs, language)}, ${texts.revision(moment.revision.toLocaleString(language))}`;
   return (
     <div className="chart">
-      <div
-        className="plot"
-        role="slider"
-        tabIndex={0}
-        aria-label={texts.chosenMoment}
-        aria-valuemin={Math.round(view.fromMs / 1_000)}
-        aria-valuemax={Math.round(view.toMs / 1_000)}
-        aria-valuenow={Math.round((chosenMs ?? view.toMs) / 1_000)}
-        aria-valuetext={valueText}
-        onClick={(event) => onTime(timeAt(event))}
-        onMouseMove={(event) => setHoverMs(timeAt(event))}
-        onMouseLeave={() => setHoverMs(undefined)}
-        onKeyDown={(event) => onKey(event, props)}
-      >
-        {marksOf(view).map((timeMs) => (
-          <i key={timeMs} className="mark" style={{ left: percentOf(view, timeMs) }}>
-            {/* Words at the very edge would leave the chart. */}
-            {shareOf(view, timeMs) < 0.98 && (
-              <span>{view.toMs - view.fromMs > 86_400_000 ? dayTime(timeMs, language) : clockTime(timeMs)}</span>
-            )}
-          </i>
-        ))}
-        <Lanes view={view} timeline={timeline} activity={activity} />
-        {hoverMs !== undefined && (
-          <i className="hover" style={{ left: percentOf(view, hoverMs) }}>
-            <span>{shortTime(hoverMs, language)}</span>
-          </i>
-        )}
-        {chosenMs !== undefined && isInView(view, chosenMs) && (
-          <>
-            <i className="after" style={{ left: percentOf(view, chosenMs) }} />
-            <i
-              className={`cursor${chosenMs > (view.fromMs + view.toMs) / 2 ? ' late' : ''}`}
-              style={{ left: percentOf(view, chosenMs) }}
-            >
-              <span className="chip">{shortTime(chosenMs, language)}</span>
+      <div className="drawing">
+        <div
+          className="plot"
+          role="slider"
+          tabIndex={0}
+          aria-label={texts.chosenMoment}
+          aria-valuemin={Math.round(view.fromMs / 1_000)}
+          aria-valuemax={Math.round(view.toMs / 1_000)}
+          aria-valuenow={Math.round((chosenMs ?? view.toMs) / 1_000)}
+          aria-valuetext={valueText}
+          onPointerDown={onPress}
+          onPointerMove={onMove}
+          onPointerUp={onRelease}
+          onPointerCancel={forget}
+          onPointerLeave={forget}
+          onKeyDown={(event) => onKey(event, props)}
+        >
+          {marksOf(view).map((timeMs) => (
+            <i key={timeMs} className="mark" style={{ left: percentOf(view, timeMs) }}>
+              {/* Words at the very edge would leave the chart. */}
+              {shareOf(view, timeMs) < 0.98 && <span>{markName(timeMs)}</span>}
             </i>
-          </>
-        )}
+          ))}
+          {outagesOf(timeline, storedMs)
+            .filter(({ fromMs, toMs }) => toMs > view.fromMs && fromMs < view.toMs)
+            .map((outage) => (
+              <i key={outage.fromMs} className="outage" style={between(view, outage)}>
+                <span>{texts.notStored}</span>
+              </i>
+            ))}
+          <Lanes view={view} timeline={timeline} activity={activity} storedMs={storedMs} />
+          {draggedFromMs !== undefined && hoverMs !== undefined && (
+            <i className="dragged" style={between(view, viewBetween(draggedFromMs, hoverMs))} />
+          )}
+          {hoverMs !== undefined && (
+            <Hover view={view} activity={hoverMs <= storedMs ? activity : undefined} timeMs={hoverMs} />
+          )}
+          {chosenMs !== undefined && isInView(view, chosenMs) && (
+            <>
+              <i className="after" style={{ left: percentOf(view, chosenMs) }} />
+              <i
+                className={`cursor${chosenMs > (view.fromMs + view.toMs) / 2 ? ' late' : ''}`}
+                style={{ left: percentOf(view, chosenMs) }}
+              >
+                <span className="chip">{shortTime(chosenMs, language)}</span>
+              </i>
+            </>
+          )}
+        </div>
+        <Bursts cluster={props.cluster} view={view} bursts={activity?.bursts ?? []} onChoose={props.choice.byId} />
       </div>
-      {activity !== undefined && [...activity.writes, ...activity.deletes].every((count) => count === 0) && (
-        <p className="quiet small">{texts.noChanges}</p>
-      )}
-      {activity?.isEstimated === true && <p className="quiet small">{texts.estimated}</p>}
-      <Bursts {...props} />
+      <p className="quiet small">
+        {activity?.isEstimated === true
+          ? texts.estimated
+          : activity !== undefined && [...activity.writes, ...activity.deletes].every((count) => count === 0)
+            ? texts.noChanges
+            : texts.dragHint}
+      </p>
     </div>
+  );
+}
+
+function between(view: View, { fromMs, toMs }: View): { left: string; right: string } {
+  return { left: percentOf(view, fromMs), right: `calc(100% - ${percentOf(view, toMs)})` };
+}
+
+/** The time under the pointer, and the counts of its bar. */
+function Hover({ view, activity, timeMs }: { view: View; activity: Activity | undefined; timeMs: number }): ReactNode {
+  const texts = useTexts();
+  const { language } = usePreferences();
+  const share = shareOf(view, timeMs);
+  const step = Math.floor(share * (activity?.writes.length ?? 0));
+  const writes = activity?.writes[step];
+  return (
+    <i className={share > LATE_SHARE ? 'hover late' : 'hover'} style={{ left: percentOf(view, timeMs) }}>
+      <span>
+        {shortTime(timeMs, language)}
+        {writes !== undefined &&
+          ` · ${texts.stepCounts(writes, activity!.isEstimated ? undefined : activity!.deletes[step])}`}
+      </span>
+    </i>
   );
 }
 
@@ -136,7 +210,12 @@ function onKey(event: KeyboardEvent, { timeline, activity, moment, choice, zoom,
   action();
 }
 
-function Lanes({ view, timeline, activity }: Pick<ChartProps, 'view' | 'timeline' | 'activity'>): ReactNode {
+function Lanes({
+  view,
+  timeline,
+  activity,
+  storedMs,
+}: Pick<ChartProps, 'view' | 'timeline' | 'activity' | 'storedMs'>): ReactNode {
   const texts = useTexts();
   const { language } = usePreferences();
   const { writes = [], deletes = [] } = activity ?? {};
@@ -176,8 +255,13 @@ function Lanes({ view, timeline, activity }: Pick<ChartProps, 'view' | 'timeline
       </div>
       <div className="lane kept">
         <b>{texts.everyChange}</b>
-        {timeline.ranges.map(({ fromTime, toTime, from, timeline: of }) => (
-          <Span key={`${of}/${from}`} view={view} from={fromTime} to={toTime} />
+        {timeline.ranges.map(({ fromTime, toTime, from, timeline: of }, index, { length }) => (
+          <Span
+            key={`${of}/${from}`}
+            view={view}
+            from={fromTime}
+            to={index === length - 1 ? new Date(storedMs).toISOString() : toTime}
+          />
         ))}
       </div>
       <Fulls view={view} fulls={timeline.fulls} />
@@ -219,34 +303,4 @@ export function Span({ view, from, to }: { view: View; from: string | undefined;
   if (toMs < view.fromMs || fromMs > view.toMs) return null;
   const left = percentOf(view, fromMs);
   return <i className="span" style={{ left, width: `calc(${percentOf(view, toMs)} - ${left})` }} />;
-}
-
-/** Markers of mass deletions, the most frequent reason for a visit. A click chooses the state before one. */
-function Bursts({ view, activity, choice }: ChartProps): ReactNode {
-  const texts = useTexts();
-  const { language } = usePreferences();
-  const shown = (activity?.bursts ?? []).filter(({ time }) => isInView(view, Date.parse(time)));
-  if (shown.length === 0) return null;
-  return (
-    <ul className="bursts">
-      {shown.map(({ time, deletes, seconds, namespace, under, before }) => (
-        // A single marker is below its bar; several are side by side.
-        <li
-          key={time}
-          style={
-            shown.length > 1 ? {} : { marginLeft: `min(${percentOf(view, Date.parse(time))}, calc(100% - 220px))` }
-          }
-        >
-          <button type="button" onClick={() => choice.byId(`${before.revision}@${before.timeline}`)}>
-            <strong>{texts.burst(deletes, seconds)}</strong>
-            <span>
-              {namespace === undefined ? readable(under ?? '') : texts.ofNamespace(namespace)}
-              {texts.comma}
-              {shortTime(Date.parse(time), language)}
-            </span>
-          </button>
-        </li>
-      ))}
-    </ul>
-  );
 }

@@ -13,6 +13,7 @@ import { Prose } from '../parts/prose.tsx';
 import { TimeText } from '../parts/time-text.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
 import { useRestoreTexts } from '../restore/restore-texts.ts';
+import { placeOfBurst } from './use-activity.ts';
 import type { Choice } from './use-choice.ts';
 
 interface PanelProps {
@@ -21,10 +22,12 @@ interface PanelProps {
   moment: Moment | undefined;
   choice: Choice;
   bursts: Activity['bursts'];
+  /** The cluster does not serve. */
+  isDown: boolean;
 }
 
 /** The chosen moment: an input field, steps by one change, nearby events, and actions. */
-export function MomentPanel({ place, timeline, moment, choice, bursts }: PanelProps): ReactNode {
+export function MomentPanel({ place, timeline, moment, choice, bursts, isDown }: PanelProps): ReactNode {
   const texts = useTexts();
   const restoreTexts = useRestoreTexts();
   const nameOf = useMomentName();
@@ -32,6 +35,8 @@ export function MomentPanel({ place, timeline, moment, choice, bursts }: PanelPr
   const hasTimes = timeline.newest?.time !== undefined;
   const source = useClusters().data?.find(({ name }) => name === place.cluster)?.source;
   const canRestore = source === 'fleet' || source === 'repository';
+  const burst = bursts.find(({ before }) => `${before.revision}@${before.timeline}` === moment?.id);
+  const keys = burst === undefined ? { ...place, page: 'keys' as const } : placeOfBurst(place.cluster, 'keys', burst);
   return (
     <section className="moment-panel" aria-label={texts.chosenMoment}>
       <MomentField moment={moment} choice={choice} hasTimes={hasTimes} />
@@ -47,11 +52,11 @@ export function MomentPanel({ place, timeline, moment, choice, bursts }: PanelPr
         )}
       </div>
       {canRestore && (
-        <a className="button bare" href={hrefOf({ ...place, page: 'restore' })}>
+        <a className={isDown ? 'button main past' : 'button bare'} href={hrefOf({ ...place, page: 'restore' })}>
           {restoreTexts.restore}…
         </a>
       )}
-      <a className="button main past" href={hrefOf({ ...place, page: 'keys' })}>
+      <a className={isDown ? 'button' : 'button main past'} href={hrefOf(keys)}>
         {moment === undefined ? texts.seeKeysNow : texts.seeKeysAt(nameOf(moment))}
       </a>
     </section>

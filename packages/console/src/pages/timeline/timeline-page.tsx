@@ -1,8 +1,6 @@
 import type { Activity, Moment, Timeline } from '@etcd-ops/http-api';
 import { formatDuration } from '@etcd-ops/messages';
-import { useQuery } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
-import { ask, clusterPath } from '../base/api.ts';
 import type { ClusterPlace } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { age, clockTime, dayTime, longTime, shortTime, zoneName } from '../base/times.ts';
@@ -12,8 +10,9 @@ import { Segments } from '../parts/segments.tsx';
 import { Chart } from './chart.tsx';
 import { MomentPanel } from './moment-panel.tsx';
 import { Overview } from './overview.tsx';
+import { useActivity } from './use-activity.ts';
 import { useChoice } from './use-choice.ts';
-import { isStillInPlace, RANGE_NAMES, viewOf, type RangeName, type View } from './view.ts';
+import { RANGE_NAMES, viewOf, type RangeName, type View, rangeWith, RANGES } from './view.ts';
 
 interface TimelineProps {
   place: ClusterPlace;
@@ -21,7 +20,6 @@ interface TimelineProps {
   moment: Moment | undefined;
 }
 
-const STEPS = 180;
 const NO_BURSTS: Activity['bursts'] = [];
 
 /** Shows what can be restored, and lets the reader choose a moment. */
@@ -30,9 +28,15 @@ export function TimelinePage({
   timeline,
   moment,
   restorableTo,
+  isDown = false,
   notice,
   children,
-}: TimelineProps & { restorableTo?: string | undefined; notice?: ReactNode; children?: ReactNode }): ReactNode {
+}: TimelineProps & {
+  restorableTo?: string | undefined;
+  /** The cluster does not serve: the main action is its restore. */ isDown?: boolean;
+  notice?: ReactNode;
+  children?: ReactNode;
+}): ReactNode {
   const texts = useTexts();
   if (timeline === undefined) {
     return (
@@ -47,7 +51,9 @@ export function TimelinePage({
     <main className="page">
       <Headline timeline={timeline} restorableTo={restorableTo} />
       {notice}
-      {timeline.newest !== undefined && <Travel place={place} timeline={timeline} moment={moment} />}
+      {timeline.newest !== undefined && (
+        <Travel place={place} timeline={timeline} moment={moment} restorableTo={restorableTo} isDown={isDown} />
+      )}
       {children}
     </main>
   );
@@ -87,21 +93,41 @@ function Lead({ title, children }: { title: string; children: ReactNode }): Reac
   );
 }
 
-function Travel({ place, timeline, moment }: TimelineProps & { timeline: Timeline }): ReactNode {
+function Travel(
+  props: TimelineProps & { timeline: Timeline; restorableTo: string | undefined; isDown: boolean },
+): ReactNode {
+  const { place, timeline, moment, restorableTo, isDown } = props;
   const texts = useTexts();
   const { language } = usePreferences();
-  const [range, setRange] = useState<RangeName>('hour');
-  const [shownMs, setShownMs] = useState<number>();
-  const choice = useChoice(place, { timeline, moment });
   const newestMs = Date.parse(timeline.newest?.time ?? '');
-  const chosenMs = moment?.time === undefined ? undefined : Date.parse(moment.time);
   const hasTimes = !Number.isNaN(newestMs);
-  const view = viewOf(range, hasTimes ? newestMs : 0, shownMs ?? chosenMs);
-  const activity = useActivity(place.cluster, view, hasTimes);
+  const storedMs = Math.max(newestMs, Date.parse(restorableTo ?? '') || 0);
+  const nowMs = Math.max(Date.parse(timeline.asOf), hasTimes ? storedMs : 0);
+  const [first] = useState(() => rangeWith(storedMs, nowMs));
+  const [range, setRange] = useState<RangeName>(first ?? 'hour');
+  /** Backups that ended more than a month ago are shown where they are. */
+  const [shownMs, setShownMs] = useState(first === undefined && hasTimes ? newestMs : undefined);
+  const [dragged, setDragged] = useState<View>();
+  const choice = useChoice(place, { timeline, moment });
+  const chosenMs = moment?.time === undefined ? undefined : Date.parse(moment.time);
+  const view = dragged ?? viewOf(range, nowMs, shownMs ?? chosenMs);
+  const activity = useActivity(place.cluster, view, { timeline, enabled: hasTimes });
   const bursts = activity.data?.bursts ?? NO_BURSTS;
+  const showRange = (name: RangeName): void => {
+    setDragged(undefined);
+    setRange(name);
+  };
+  const show = (timeMs: number): void => {
+    setDragged(undefined);
+    setShownMs(timeMs);
+  };
   const zoom = (by: number): void => {
-    const next = RANGE_NAMES[RANGE_NAMES.indexOf(range) + by];
-    if (next !== undefined) setRange(next);
+    const length = view.toMs - view.fromMs;
+    const next =
+      by < 0
+        ? RANGE_NAMES.findLast((name) => RANGES[name] < length)
+        : RANGE_NAMES.find((name) => RANGES[name] > length);
+    if (next !== undefined) showRange(next);
   };
   const choose = (timeMs: number): void => {
     setShownMs(undefined);
@@ -117,12 +143,15 @@ function Travel({ place, timeline, moment }: TimelineProps & { timeline: Timelin
             <h2>{texts.span(isOneDay ? longTime(view.fromMs, language) : dayTime(view.fromMs, language), end)}</h2>
             <Segments
               label={texts.range}
-              value={range}
+              value={dragged === undefined ? range : undefined}
               choices={RANGE_NAMES.map((name) => [name, texts.rangeNames[name]])}
-              onChoose={setRange}
+              onChoose={showRange}
             />
           </div>
           <Chart
+            cluster={place.cluster}
+            storedMs={storedMs}
+            onDrag={setDragged}
             view={view}
             timeline={timeline}
             activity={activity.data}
@@ -133,23 +162,10 @@ function Travel({ place, timeline, moment }: TimelineProps & { timeline: Timelin
             onSeeKeys={choice.seeKeys}
           />
           {activity.error !== null && <Failure error={activity.error} onRetry={() => void activity.refetch()} />}
-          <Overview timeline={timeline} view={view} onShow={setShownMs} onChoose={choice.byId} />
+          <Overview timeline={timeline} view={view} onShow={show} onChoose={choice.byId} />
         </>
       )}
-      <MomentPanel place={place} timeline={timeline} moment={moment} choice={choice} bursts={bursts} />
+      <MomentPanel place={place} timeline={timeline} moment={moment} choice={choice} bursts={bursts} isDown={isDown} />
     </section>
   );
-}
-
-function useActivity(cluster: string, view: View, enabled: boolean) {
-  const { fromMs, toMs } = view;
-  const span = { from: new Date(fromMs).toISOString(), to: new Date(toMs).toISOString(), steps: STEPS };
-  return useQuery({
-    queryKey: ['activity', cluster, span],
-    queryFn: async () => await ask<Activity>(clusterPath(cluster, 'activity'), span),
-    enabled,
-    placeholderData: (last, query) =>
-      last !== undefined && query?.queryKey[1] === cluster && isStillInPlace(last, view) ? last : undefined,
-    staleTime: Infinity,
-  });
 }

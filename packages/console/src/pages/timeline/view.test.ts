@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { barsPath, isStillInPlace, labelledMarks, marksOf, percentOf, viewOf } from './view.ts';
+import { barsPath, isStillInPlace, labelledMarks, marksOf, percentOf, viewOf, outagesOf, rangeWith } from './view.ts';
 
 const newest = Date.UTC(2026, 11, 20, 12);
 const HOUR_MS = 3_600_000;
@@ -40,4 +40,15 @@ test('words of marks cover neither other marks nor each other', () => {
   // Near the right edge, they stand on the left.
   expect(labelledMarks([0.95, 0.96], 0.1)).toEqual([true, false]);
   expect(labelledMarks([0.7, 0.85], 0.1)).toEqual([true, false]);
+});
+
+test('an outage is drawn up to now, in a range that also has the last backup', () => {
+  const asOf = new Date(newest + 8 * 60_000).toISOString();
+  expect(outagesOf({ gaps: [], asOf }, newest)).toEqual([{ fromMs: newest, toMs: Date.parse(asOf) }]);
+  expect(outagesOf({ gaps: [], asOf }, Date.parse(asOf) - 20_000)).toEqual([]);
+  expect([0, 2, 1_000].map((hours) => rangeWith(newest, newest + hours * HOUR_MS))).toEqual([
+    'hour',
+    'sixHours',
+    undefined,
+  ]);
 });

@@ -9,6 +9,8 @@ export interface View {
 
 const HOUR_MS = DAY_MS / 24;
 export const RANGES = {
+  fiveMinutes: HOUR_MS / 12,
+  quarter: HOUR_MS / 4,
   hour: HOUR_MS,
   sixHours: 6 * HOUR_MS,
   day: DAY_MS,
@@ -18,16 +20,48 @@ export const RANGES = {
 export type RangeName = keyof typeof RANGES;
 export const RANGE_NAMES = Object.keys(RANGES) as RangeName[];
 
-/** Space after the newest state, so that it is not at the edge. */
+/** Number of bars. */
+export const STEPS = 180;
+/** Space after the end, so that it is not at the edge. */
 const MARGIN = 0.02;
+/** Times are recorded about once a second. */
+const LENGTH_MS_MIN = 10_000;
 
-/** Returns a view that ends at the newest state, or earlier if a given time would be outside. */
-export function viewOf(range: RangeName, newestMs: number, includedMs: number = newestMs): View {
+/** Returns a view that ends now, or earlier if a given time would be outside. It moves by whole bars, so that these keep their counts. */
+export function viewOf(range: RangeName, nowMs: number, includedMs: number = nowMs): View {
   const length = RANGES[range];
-  const toMs = newestMs + length * MARGIN;
+  const stepMs = length / STEPS;
+  const toMs = Math.round(Math.floor((nowMs + length * MARGIN) / stepMs) * stepMs);
   const isInside = includedMs >= toMs - length && includedMs <= toMs;
   const endMs = isInside ? toMs : Math.min(toMs, includedMs + length / 2);
   return { fromMs: endMs - length, toMs: endMs };
+}
+
+/** Returns the shortest range from an hour up that has both now and the newest backup, with some time before it; undefined if none has. */
+export function rangeWith(newestMs: number, nowMs: number): RangeName | undefined {
+  return RANGE_NAMES.find((name) => RANGES[name] >= HOUR_MS && nowMs - newestMs <= RANGES[name] * 0.75);
+}
+
+/** Returns the view between two dragged times. */
+export function viewBetween(oneMs: number, otherMs: number): View {
+  const fromMs = Math.floor(Math.min(oneMs, otherMs));
+  return { fromMs, toMs: Math.max(Math.ceil(Math.max(oneMs, otherMs)), fromMs + LENGTH_MS_MIN) };
+}
+
+/** Shorter pauses are the usual wait for the next delta. */
+const OUTAGE_MS_MIN = 60_000;
+
+/** Returns the times of which the backups know nothing: their gaps, and the time since `storedMs`. */
+export function outagesOf({ gaps, asOf }: Pick<Timeline, 'gaps' | 'asOf'>, storedMs: number): View[] {
+  const closed = gaps.map(({ after, before }) => ({
+    fromMs: Date.parse(after.time ?? ''),
+    toMs: Date.parse(before?.time ?? ''),
+  }));
+  const nowMs = Date.parse(asOf);
+  return [
+    ...closed.filter(({ fromMs, toMs }) => fromMs < toMs),
+    ...(nowMs - storedMs > OUTAGE_MS_MIN ? [{ fromMs: storedMs, toMs: nowMs }] : []),
+  ];
 }
 
 /**
@@ -51,7 +85,10 @@ export function isInView({ fromMs, toMs }: View, timeMs: number): boolean {
   return timeMs >= fromMs && timeMs <= toMs;
 }
 
-const STEPS_MS = [1, 5, 10, 15, 30, 60, 180, 360, 720, 1_440, 2_880, 7_200].map((minutes) => minutes * 60_000);
+const STEPS_MS = [
+  ...[2, 5, 15, 30].map((seconds) => seconds * 1_000),
+  ...[1, 5, 10, 15, 30, 60, 180, 360, 720, 1_440, 2_880, 7_200].map((minutes) => minutes * 60_000),
+];
 const MARKS_MAX = 7;
 
 /** Round times in the reader's zone. */

@@ -4,7 +4,8 @@ import { useState, type ReactNode } from 'react';
 import { ask, momentPath } from '../base/api.ts';
 import { useTexts } from '../base/preferences.ts';
 import { DiffView, NowHead, ThenHead } from '../keys/diff-view.tsx';
-import { readable } from '../keys/readable.ts';
+import { HiddenSecret } from '../keys/hidden-secret.tsx';
+import { readableKey } from '../keys/readable.ts';
 import { formsOf, textIn } from '../keys/value-forms.ts';
 import { livePath } from '../live/use-live.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
@@ -42,32 +43,40 @@ function Difference({ name, ...props }: KeyProps & { name: string }): ReactNode 
   const [isOpen, setOpen] = useState(false);
   return (
     <details className="difference" onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
-      <summary>{readable(name)}</summary>
-      {isOpen && <BothValues {...props} label={readable(name)} />}
+      <summary>{readableKey(name)}</summary>
+      {isOpen && <BothValues {...props} label={readableKey(name)} />}
     </details>
   );
 }
 
 function BothValues({ label, thenName, ...props }: KeyProps & { label: string }): ReactNode {
   const texts = useTexts();
+  const [reveals, setReveals] = useState(false);
   const { data, error, refetch } = useQuery({
-    queryKey: ['plan-values', props],
-    queryFn: async () => await readBoth(props),
+    queryKey: ['plan-values', props, reveals],
+    queryFn: async () => await readBoth(props, reveals),
+    gcTime: 0,
     staleTime: Infinity,
   });
   if (error !== null) return <Failure error={error} onRetry={() => void refetch()} />;
   if (data === undefined) return <Waiting>{texts.loading}</Waiting>;
-  const [then, now] = data;
+  const { past: then, now, isHidden } = data;
+  if (isHidden) {
+    return <HiddenSecret cluster={props.cluster} value={(then ?? now)!} onReveal={() => setReveals(true)} />;
+  }
   const form = formsOf(then).find((one) => now === undefined || formsOf(now).includes(one)) ?? 'hex';
   const heads = [<ThenHead name={thenName} />, <NowHead />] as const;
-  return <DiffView before={textIn(then, form)} after={textIn(now, form)} heads={heads} label={label} />;
+  return <DiffView form={form} before={textIn(then, form)} after={textIn(now, form)} heads={heads} label={label} />;
 }
 
-async function readBoth(props: Omit<KeyProps, 'thenName'>): Promise<(ShownValue | undefined)[]> {
+async function readBoth(
+  props: Omit<KeyProps, 'thenName'>,
+  reveals: boolean,
+): Promise<{ past: ShownValue | undefined; now: ShownValue | undefined; isHidden: boolean }> {
   const { cluster, at, now, keyName: key, revision } = props;
-  const { value, since } = await ask<Value>(momentPath(cluster, at, '/value'), { key, since: now });
-  if (now !== undefined) return [value, since];
-  const live = await ask<LiveValue>(livePath(cluster, '/value'), { key, revision });
-  if (!live.isHidden) return [value, live.value];
-  return [value, (await ask<LiveValue>(livePath(cluster, '/secret-value'), { key, revision })).value];
+  const query = { key, since: now, secrets: reveals ? undefined : 'hide' };
+  const { value, since, isHidden = false } = await ask<Value>(momentPath(cluster, at, '/value'), query);
+  if (now !== undefined) return { past: value, now: since, isHidden };
+  const live = await ask<LiveValue>(livePath(cluster, reveals ? '/secret-value' : '/value'), { key, revision });
+  return { past: value, now: live.value, isHidden: isHidden || live.isHidden };
 }

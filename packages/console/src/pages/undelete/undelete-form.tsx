@@ -4,7 +4,7 @@ import { useState, type FormEvent, type ReactNode } from 'react';
 import { ApiProblem, askLines, momentPath } from '../base/api.ts';
 import { hrefOf, type ClusterPlace } from '../base/place.ts';
 import { useTexts } from '../base/preferences.ts';
-import { readable } from '../keys/readable.ts';
+import { readableKey } from '../keys/readable.ts';
 import { Field } from '../live/field.tsx';
 import { refreshLive } from '../live/use-live.ts';
 import { Failure } from '../parts/failure.tsx';
@@ -152,10 +152,13 @@ function Done(props: { place: ClusterPlace; course: UndeleteDone; onCompare: () 
         <strong>{texts.done(verified)}</strong>
       </p>
       {missing > 0 && <p className="plan-warning">{texts.missing(missing)}</p>}
-      <KeyList title={texts.meanwhile(changedMeanwhile.length)} lines={changedMeanwhile.map((key) => readable(key))} />
+      <KeyList
+        title={texts.meanwhile(changedMeanwhile.length)}
+        lines={changedMeanwhile.map((key) => readableKey(key))}
+      />
       <KeyList
         title={texts.vanished(vanished.length)}
-        lines={vanished.map(({ key, reason }) => `${readable(key)} (${texts.vanishedWith[reason] ?? reason})`)}
+        lines={vanished.map(({ key, reason }) => `${readableKey(key)} (${texts.vanishedWith[reason] ?? reason})`)}
       />
       <a
         className="button main past"

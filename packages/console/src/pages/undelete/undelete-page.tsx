@@ -8,7 +8,7 @@ import { usePreferences, useTexts } from '../base/preferences.ts';
 import { useNow } from '../base/queries.ts';
 import { useLive } from '../live/use-live.ts';
 import type { Texts } from '../base/texts-en.ts';
-import { readable } from '../keys/readable.ts';
+import { readableKey } from '../keys/readable.ts';
 import { CopyButton } from '../parts/copy-button.tsx';
 import { Failure, Waiting } from '../parts/failure.tsx';
 import { Icon } from '../parts/icon.tsx';
@@ -85,7 +85,7 @@ function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whol
     staleTime: isRunning ? 0 : Infinity,
   });
   const isHere = isRunning && live.canWrite && !isLimited && plan?.plan !== undefined;
-  const what = readable(nameOfSelection(select, texts));
+  const what = readableKey(nameOfSelection(select, texts));
   return (
     <main className="undelete">
       <section aria-labelledby="undelete-title">
@@ -153,11 +153,16 @@ function Sums({ plan }: { plan: UndeleteSummary }): ReactNode {
   const texts = useTexts();
   const { language } = usePreferences();
   const { returns, overwritten, changed, equal } = plan;
-  if (!hasWork(plan)) return <p className="nothing-to-do">{texts.nothingToDo}</p>;
+  // Those that changed since are left out, too, and have a number of their own.
+  const leftOut = plan.leftOut.reduce((sum, { keys }) => sum + keys, 0) - changed;
+  if (!hasWork(plan)) {
+    return <p className="nothing-to-do">{leftOut > 0 ? texts.allLeftOut(leftOut) : texts.nothingToDo}</p>;
+  }
   const sums = [
     ['returns', returns, texts.areUndeleted],
     ['overwritten', overwritten, texts.areOverwritten],
     ['changed', changed, texts.stayChanged],
+    ['left-out', leftOut, texts.areLeftOut],
     ['equal', equal, texts.areEqual],
   ] as const;
   return (
@@ -230,10 +235,10 @@ function LeftOut({ plan }: { plan: UndeleteSummary }): ReactNode {
 function Examples({ name, examples, count }: { name: string; examples: readonly string[]; count: number }): ReactNode {
   return (
     <details>
-      <summary>{readable(name)}</summary>
+      <summary>{readableKey(name)}</summary>
       <ul>
         {examples.map((example) => (
-          <li key={example}>{readable(example)}</li>
+          <li key={example}>{readableKey(example)}</li>
         ))}
         {count > examples.length && <li className="quiet">+ {count - examples.length}</li>}
       </ul>
@@ -275,7 +280,13 @@ function Deed({ plan, overwrite, setOverwrite, isHere, hindrance, children }: De
         {command}
       </pre>
       <CopyButton text={command} />
-      <p className="soft small">{plan.command.includes('--nats') ? undeleteTexts.commandOverNats : texts.commandWhy}</p>
+      <p className="soft small">
+        {plan.command.includes('--nats')
+          ? undeleteTexts.commandOverNats
+          : plan.command.includes('--endpoints')
+            ? texts.commandHereWhy
+            : texts.commandWhy}
+      </p>
       {!isHere && (
         <ul className="promises">
           {texts.promises.map((promise) => (

@@ -7,7 +7,7 @@ import { useTexts } from '../base/preferences.ts';
 import { useMoment, useNow } from '../base/queries.ts';
 import { formatBytes } from '../base/sizes.ts';
 import { Opened } from '../keys/opened.tsx';
-import { readable } from '../keys/readable.ts';
+import { readableKey } from '../keys/readable.ts';
 import { Failure, NothingRestorable, Waiting } from '../parts/failure.tsx';
 import { Segments } from '../parts/segments.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
@@ -157,7 +157,7 @@ function Parts({ place, usage, compares }: { place: ClusterPlace; usage: Usage; 
   const { path, parts, more } = usage;
   const nameOf = (part: UsagePart): string => {
     if (part.node === undefined && part.key === undefined) return texts.others;
-    return part.name === '' ? texts.clusterWide : readable(part.name);
+    return part.name === '' ? texts.clusterWide : readableKey(part.name);
   };
   const insideOf = ({ node, key }: UsagePart): string | undefined => {
     if (node !== undefined) return hrefOf({ ...place, node });
@@ -171,7 +171,7 @@ function Parts({ place, usage, compares }: { place: ClusterPlace; usage: Usage; 
           <a href={hrefOf({ ...place, node: undefined })}>{texts.all}</a>
           {path.map(({ name, node }, index) => (
             <a key={node} href={hrefOf({ ...place, node })} aria-current={index === path.length - 1 && 'location'}>
-              {name === '' ? texts.clusterWide : readable(name)}
+              {name === '' ? texts.clusterWide : readableKey(name)}
             </a>
           ))}
         </nav>

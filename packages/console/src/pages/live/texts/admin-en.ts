@@ -22,6 +22,7 @@ export const ADMIN_EN = {
   revision: 'Revision',
   key: 'Key',
   whatHappened: 'Change',
+  seenAt: 'Seen',
   value: 'Value',
   actions: { created: 'Created', changed: 'Changed', deleted: 'Deleted' },
   change: 'Key, change and value',

@@ -21,6 +21,7 @@ export const ADMIN_ZH: AdminTexts = {
   revision: 'Revision',
   key: 'Key',
   whatHappened: '更改',
+  seenAt: '收到时间',
   value: 'Value',
   actions: { created: '创建', changed: '更改', deleted: '删除' },
   change: 'Key、更改与 value',

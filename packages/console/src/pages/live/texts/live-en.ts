@@ -20,8 +20,7 @@ export const LIVE_EN = {
   noWrites: 'Start `etcd-ops ui` with --allow-writes or --write-username to change keys here.',
   ownedByApiServer: 'The API server of Kubernetes owns this key. Change it there:',
   ownedWithoutCommand: 'The API server of Kubernetes maintains this key, so it cannot be changed here.',
-  hidden: 'The value of a Secret is hidden',
-  showValue: 'Show the value',
+
   absent: 'This key does not exist',
   absentWhy: 'It was deleted or has not been created yet.',
   changedAt: (revision: string) => `Changed at revision ${revision}`,
@@ -85,6 +84,8 @@ export const LIVE_EN = {
     created: 'Every version since it was created.',
     compacted: 'etcd has compacted the older ones.',
     cut: 'There are more.',
+    unknown:
+      'Whether etcd has older versions could not be read: that needs the right to watch all keys, and a short history.',
   },
   noHistory: 'etcd has no versions of it.',
   otherTimeline: 'The backups belong to another timeline, as after a restore, so their versions are not listed here.',

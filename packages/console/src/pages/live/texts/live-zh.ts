@@ -20,8 +20,7 @@ export const LIVE_ZH: LiveTexts = {
   noWrites: '如需在此修改 key，启动 `etcd-ops ui` 时请加上 --allow-writes 或 --write-username。',
   ownedByApiServer: '此 key 属于 Kubernetes API server，请用以下命令修改：',
   ownedWithoutCommand: '此 key 由 Kubernetes API server 维护，不能在此修改。',
-  hidden: 'Secret 的 value 已隐藏',
-  showValue: '显示 value',
+
   absent: '此 key 不存在',
   absentWhy: '它已被删除，或尚未创建。',
   changedAt: (revision) => `于 revision ${revision} 更改`,
@@ -84,6 +83,7 @@ export const LIVE_ZH: LiveTexts = {
     created: '自创建以来的全部版本。',
     compacted: '更早的版本已被 etcd 压缩。',
     cut: '还有更多版本。',
+    unknown: '无法得知 etcd 是否还有更早的版本：这需要 watch 全部 key 的权限，且历史不能过长。',
   },
   noHistory: 'etcd 中没有它的版本。',
   otherTimeline: '备份属于另一条时间线（例如集群被恢复之后），因此此处不列出其中的版本。',

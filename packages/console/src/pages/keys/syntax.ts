@@ -1,0 +1,46 @@
+import type { Form } from './value-forms.ts';
+
+export interface Token {
+  text: string;
+  kind?: 'name' | 'string' | 'literal';
+}
+
+/** Longer lines stay plain: they are data, not structure. */
+const LINE_MAX = 2_000;
+const QUOTED = String.raw`"(?:[^"\\]|\\.)*"`;
+const LITERAL = /^(?:-?\d[\d.eE+-]*|true|false|null)$/;
+const STRUCTURE = /^(?:[[\]{}]+|[|>][-+]?)$/;
+/** The server writes one field or item on each line: indentation, a name, a value, and in JSON a comma. */
+const LINES = {
+  json: new RegExp(String.raw`^(\s*)(?:(${QUOTED})(: ))?(.*?)(,?)$`),
+  yaml: new RegExp(String.raw`^(\s*(?:- )*)(?:(${QUOTED}|[^\s"'][^\s]*)(:(?: |$)))?(.*)()$`),
+};
+
+/** Divides a line of a formatted value for its colours. The texts of the tokens give the line again. */
+export function tokensOf(line: string, form: Form | undefined): Token[] {
+  const found = (form === 'json' || form === 'yaml') && line.length <= LINE_MAX ? LINES[form].exec(line) : null;
+  if (found === null) return [{ text: line }];
+  const [, indent = '', name = '', colon = '', value = '', comma = ''] = found;
+  const tokens: Token[] = [
+    { text: indent },
+    { text: name, kind: 'name' },
+    { text: colon },
+    STRUCTURE.test(value) ? { text: value } : { text: value, kind: LITERAL.test(value) ? 'literal' : 'string' },
+    { text: comma },
+  ];
+  return tokens.filter(({ text }) => text !== '');
+}
+
+/** Returns the indexes of the lines of `metadata.managedFields`, which only the API server reads; `to` is excluded. */
+export function managedFieldsIn(
+  lines: readonly string[],
+  form: Form | undefined,
+): { from: number; to: number } | undefined {
+  if (form !== 'json' && form !== 'yaml') return undefined;
+  const [first, inner] =
+    form === 'json' ? ['    "managedFields": [', /^ {5}|^ {4}\]/] : ['  managedFields:', /^ {3}|^ {2}- /];
+  const from = lines.indexOf(first);
+  if (from === -1) return undefined;
+  const to = lines.findIndex((line, index) => index > from && !inner.test(line));
+  return { from, to: to === -1 ? lines.length : to };
+}

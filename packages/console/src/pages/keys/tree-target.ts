@@ -1,0 +1,53 @@
+import type { Selection } from '@etcd-ops/http-api';
+import { readableKey } from './readable.ts';
+import type { TreeRow } from './tree-data.ts';
+
+/** What an address leads to in the tree. */
+export type TreeTarget = Exclude<Selection, { keys: unknown }>;
+
+const USUAL_REGISTRY = /^\/(?:registry|kubernetes\.io|openshift\.io)\//;
+const WITHOUT_NAMESPACE = JSON.stringify(['']);
+
+export function targetOf({
+  key,
+  select,
+}: {
+  key?: string | undefined;
+  select?: string | undefined;
+}): TreeTarget | undefined {
+  if (key !== undefined) return { key };
+  try {
+    const { namespace, prefix, key: one, keys } = JSON.parse(select ?? '{}') as Record<string, unknown>;
+    const first: unknown = one ?? (Array.isArray(keys) ? keys[0] : undefined);
+    if (typeof namespace === 'string') return { namespace };
+    if (typeof prefix === 'string') return { prefix };
+    return typeof first === 'string' ? { key: first } : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns the tree that surely has the target; undefined if either may. */
+export function treeFor(target: TreeTarget): 'object' | 'key' | undefined {
+  if ('namespace' in target) return 'object';
+  return 'key' in target && USUAL_REGISTRY.test(target.key) ? undefined : 'key';
+}
+
+/** Returns the folder among rows that is the target, or holds it. */
+export function folderTowards<Row extends { data: Pick<TreeRow, 'node' | 'select'> }>(
+  target: TreeTarget,
+  rows: readonly Row[],
+): Row | undefined {
+  const namespaced = (name: string | undefined): Row | undefined =>
+    rows.find(({ data: { select } }) => select !== undefined && 'namespace' in select && select.namespace === name);
+  if ('namespace' in target) return namespaced(target.namespace);
+  const path = readableKey('key' in target ? target.key : target.prefix);
+  return (
+    rows.findLast(
+      ({ data: { select } }) =>
+        select !== undefined && 'prefix' in select && path.startsWith(readableKey(select.prefix)),
+    ) ??
+    namespaced(path.split('/').at(-2)) ??
+    rows.find(({ data }) => data.node === WITHOUT_NAMESPACE)
+  );
+}

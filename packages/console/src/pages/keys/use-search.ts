@@ -1,0 +1,43 @@
+import { useEffect, useState } from 'react';
+import { ask } from '../base/api.ts';
+import { useKept } from '../base/use-kept.ts';
+import { useSettled } from '../base/use-settled.ts';
+
+export interface Search {
+  /** Text to search for. */
+  text: string;
+  setText: (text: string) => void;
+  /** Searches the values, not the names. */
+  inValues: boolean;
+  setInValues: (inValues: boolean) => void;
+}
+
+/** Safari refuses more than 100 changes of the history in ten seconds. */
+const PAUSE_MS = 150;
+const TEXT_MAX = 1_000;
+
+/** A search that survives a reload. The browser keeps a part of a key; a part of a value stays on the server, under a random id. */
+export function useSearch(cluster: string | undefined): Search {
+  const [kept, setKept] = useKept<{ text: string; id?: string }>('search', { text: '' }, undefined, cluster);
+  const [text, setText] = useState(kept.text);
+  const [inValues, setInValues] = useState(kept.id !== undefined);
+  const [id] = useState(() => kept.id ?? crypto.getRandomValues(new Uint32Array(4)).join('-').padEnd(16, '0'));
+  const [isRead, setRead] = useState(kept.id === undefined);
+  useEffect(() => {
+    if (isRead) return;
+    // Another replica, or a restart, has lost it: the field then stays empty.
+    void ask<{ text: string }>(`searches/${id}`)
+      .then(
+        (found) => setText((typed) => typed || found.text),
+        () => undefined,
+      )
+      .finally(() => setRead(true));
+  }, [id, isRead]);
+  const settled = useSettled(text, PAUSE_MS);
+  useEffect(() => {
+    if (!isRead || settled !== text) return;
+    setKept(inValues ? { text: '', id } : { text });
+    if (inValues) ask(`searches/${id}`, {}, { text: text.slice(0, TEXT_MAX) }).catch(() => undefined);
+  }, [settled, text, inValues, id, isRead, setKept]);
+  return { text, setText, inValues, setInValues };
+}

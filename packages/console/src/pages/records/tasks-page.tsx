@@ -1,0 +1,48 @@
+import type { FleetTasks } from '@etcd-ops/http-api';
+import { useQuery } from '@tanstack/react-query';
+import type { ReactNode } from 'react';
+import { ask } from '../base/api.ts';
+import { hrefOf } from '../base/place.ts';
+import { usePreferences, useTexts } from '../base/preferences.ts';
+import { useRepeated } from '../base/use-repeated.ts';
+import { Task } from '../cluster/tasks.tsx';
+import { Stale } from '../fleet/fleet-page.tsx';
+import { PendingPage } from '../parts/failure.tsx';
+import { useRecordTexts } from './record-texts.ts';
+
+const REFRESH_MS = 5_000;
+
+/** What runs in all clusters, what has failed, and what was done last. */
+export function TasksPage(): ReactNode {
+  const texts = useRecordTexts();
+  const common = useTexts();
+  const { language } = usePreferences();
+  const query = useQuery({
+    queryKey: ['tasks', language],
+    queryFn: async () => await ask<FleetTasks>('tasks'),
+    refetchInterval: REFRESH_MS,
+  });
+  const { data, error, refetch, dataUpdatedAt } = useRepeated(query);
+  document.title = `${common.tasks} – etcd-ops`;
+  if (data === undefined) return <PendingPage title={common.tasks} error={error} onRetry={() => void refetch()} />;
+  const count = (wanted: string): number => data.tasks.filter(({ state }) => state === wanted).length;
+  return (
+    <main className="page records">
+      {error !== null && <Stale error={error} sinceMs={dataUpdatedAt} onRetry={() => void refetch()} />}
+      <div className="lead">
+        <h1>{texts.tasksTitle(count('running'), count('failed'))}</h1>
+        <p>{texts.tasksWhy}</p>
+      </div>
+      <ul className="task-list">
+        {data.tasks.map((task, index) => (
+          <Task key={`${task.cluster}/${task.kind}/${task.state === 'running' ? index : ''}`} task={task}>
+            <a className="of-cluster" href={hrefOf({ page: 'timeline', cluster: task.cluster })}>
+              {task.cluster}
+            </a>
+          </Task>
+        ))}
+      </ul>
+      {data.more > 0 && <p className="quiet small">{texts.moreTasks(data.more)}</p>}
+    </main>
+  );
+}

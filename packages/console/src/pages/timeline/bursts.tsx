@@ -1,0 +1,76 @@
+import type { CSSProperties, ReactNode } from 'react';
+import { hrefOf } from '../base/place.ts';
+import { usePreferences, useTexts } from '../base/preferences.ts';
+import { shortTime } from '../base/times.ts';
+import { readableKey } from '../keys/readable.ts';
+import { placeOfBurst, type Burst } from './use-activity.ts';
+import { isInView, shareOf, type View } from './view.ts';
+
+/** Width of a label with its button, and the margins of the chart. */
+const LABEL_PX = 300;
+const MARGINS_PX = 170;
+const CHART_PX_MAX = 1_720;
+
+/**
+ * Labels of deletions, the most frequent reason for a visit. Each stands beside its bar, or below the chart where a larger one needs the
+ * room. A click chooses the state before it.
+ */
+export function Bursts(props: {
+  cluster: string;
+  view: View;
+  bursts: readonly Burst[];
+  onChoose: (id: string) => void;
+}): ReactNode {
+  const { cluster, view, bursts, onChoose } = props;
+  const texts = useTexts();
+  const { language } = usePreferences();
+  const shown = bursts.filter(({ time }) => isInView(view, Date.parse(time)));
+  if (shown.length === 0) return null;
+  const shares = shown.map(({ time }) => shareOf(view, Date.parse(time)));
+  const sides = sidesOf(shares, LABEL_PX / (Math.min(innerWidth, CHART_PX_MAX) - MARGINS_PX));
+  return (
+    <ul className="bursts">
+      {shown.map((burst, index) => {
+        const { time, deletes, seconds, namespace, under, before } = burst;
+        const what = namespace === undefined ? readableKey(under) : texts.ofNamespace(namespace);
+        const where = [what, shortTime(Date.parse(time), language)].filter((words) => words !== '').join(texts.comma);
+        const side = sides[index];
+        return (
+          <li
+            key={`${before.timeline}/${before.revision}/${what}`}
+            className={side && `at-bar ${side}`}
+            style={{ '--at': `${shares[index]! * 100}%` } as CSSProperties}
+          >
+            <button type="button" title={where} onClick={() => onChoose(`${before.revision}@${before.timeline}`)}>
+              <strong>{texts.burst(deletes, seconds)}</strong>
+              <span>{where}</span>
+            </button>
+            <a
+              className="button"
+              href={hrefOf(placeOfBurst(cluster, 'undelete', burst))}
+              aria-label={`${texts.undeleteShort}: ${where}`}
+            >
+              {texts.undeleteShort}
+            </a>
+          </li>
+        );
+      })}
+    </ul>
+  );
+}
+
+/** Gives each label, in the order of their importance, the side of its bar on which it covers no other label. */
+function sidesOf(shares: readonly number[], width: number): ('right' | 'left' | undefined)[] {
+  const taken: (readonly [number, number])[] = [];
+  return shares.map((share) => {
+    for (const [side, from, to] of [
+      ['right', share, share + width],
+      ['left', share - width, share],
+    ] as const) {
+      if (from < 0 || to > 1 || taken.some(([begin, end]) => begin < to && from < end)) continue;
+      taken.push([from, to]);
+      return side;
+    }
+    return undefined;
+  });
+}

@@ -1,0 +1,39 @@
+import type { Timeline } from '@etcd-ops/http-api';
+import { useEffect, useState, type ReactNode } from 'react';
+import { adjust, type ClusterPlace } from '../base/place.ts';
+import { useTexts } from '../base/preferences.ts';
+import { DAY_MS } from '../base/times.ts';
+import { Failure, Waiting } from '../parts/failure.tsx';
+import { placeOfBurst, useActivity } from './use-activity.ts';
+
+/** Goes to the keys before the largest deletion between the full that missed them and the one before it; without one, to the timeline. */
+export function FindLoss({
+  place: { cluster, lost },
+  timeline,
+}: {
+  place: ClusterPlace;
+  timeline: Timeline;
+}): ReactNode {
+  const texts = useTexts();
+  const [view] = useState(() => {
+    const toMs = Date.parse(lost ?? '') || Date.now();
+    const fulls = timeline.fulls.map(({ time }) => Date.parse(time ?? '')).filter((timeMs) => timeMs <= toMs);
+    return { fromMs: fulls.at(-2) ?? toMs - DAY_MS, toMs };
+  });
+  const { data, error, refetch } = useActivity(cluster, view, { timeline: undefined, enabled: true });
+  useEffect(() => {
+    if (data === undefined) return;
+    const [largest] = data.bursts;
+    adjust(largest === undefined ? { page: 'timeline', cluster } : placeOfBurst(cluster, 'keys', largest));
+  }, [cluster, data]);
+  return (
+    <main className="page">
+      <h1>{texts.keys}</h1>
+      {error === null ? (
+        <Waiting>{texts.findingDeletion}</Waiting>
+      ) : (
+        <Failure error={error} onRetry={() => void refetch()} />
+      )}
+    </main>
+  );
+}

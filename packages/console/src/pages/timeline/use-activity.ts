@@ -1,0 +1,37 @@
+import type { Activity, Selection, Timeline } from '@etcd-ops/http-api';
+import { useQuery, type UseQueryResult } from '@tanstack/react-query';
+import { ask, clusterPath } from '../base/api.ts';
+import type { ClusterPlace } from '../base/place.ts';
+import { isStillInPlace, STEPS, type View } from './view.ts';
+
+export type Burst = Activity['bursts'][number];
+
+/** Reads the writes and deletes of a time span, again when the backups have gained changes of that span. */
+export function useActivity(
+  cluster: string,
+  view: View,
+  { timeline, enabled }: { timeline: Timeline | undefined; enabled: boolean },
+): UseQueryResult<Activity> {
+  const span = { from: new Date(view.fromMs).toISOString(), to: new Date(view.toMs).toISOString(), steps: STEPS };
+  const newest = timeline?.newest;
+  const isOpen = Date.parse(newest?.time ?? '') <= view.toMs;
+  return useQuery({
+    queryKey: ['activity', cluster, span, isOpen ? newest?.revision : 0],
+    queryFn: async () => await ask<Activity>(clusterPath(cluster, 'activity'), span),
+    enabled,
+    placeholderData: (last, query) =>
+      last !== undefined && query?.queryKey[1] === cluster && isStillInPlace(last, view) ? last : undefined,
+    staleTime: Infinity,
+  });
+}
+
+/** Returns the address of the keys just before a deletion, or of the plan that undeletes them. */
+export function placeOfBurst(
+  cluster: string,
+  page: 'keys' | 'undelete',
+  { before, namespace, under, select }: Burst,
+): ClusterPlace {
+  // Restorers of 0.2 name no selection.
+  const keys: Selection = select ?? (namespace === undefined ? { prefix: under } : { namespace });
+  return { page, cluster, at: `${before.revision}@${before.timeline}`, select: JSON.stringify(keys) };
+}
