@@ -1,12 +1,12 @@
 import { execFile } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readFileSync, existsSync, mkdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { join } from 'node:path';
+import { join, dirname } from 'node:path';
 import { promisify } from 'node:util';
 import type { Gateway } from '@etcd-ops/gateway';
 import { eventually } from '@etcd-ops/test-kit';
 import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core';
-import { expect } from 'vitest';
+import { expect, onTestFinished } from 'vitest';
 
 const BUILD = join(import.meta.dirname, '..', '..', '..', 'packages', 'console', 'src', 'build-pages.ts');
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
@@ -19,8 +19,32 @@ interface Axe {
   run(options: object): Promise<{ violations: { id: string; nodes: { html: string }[] }[] }>;
 }
 
-export async function buildPagesTo(folder: string): Promise<void> {
+/** Returns the folder of the built pages: that of the program under test, or else `folder`, into which they are built. */
+export async function builtPages(folder: string): Promise<string> {
+  const program = process.env['ETCD_OPS_TEST_PROGRAM'];
+  const shipped = program === undefined ? undefined : join(dirname(program), '..', 'dist');
+  if (shipped !== undefined && existsSync(join(shipped, 'index.html'))) return shipped;
   await promisify(execFile)(process.execPath, [BUILD, folder]);
+  return folder;
+}
+
+/** Opens a page that ends with its test: an open one keeps asking and drawing, at the cost of all later tests. */
+export async function newPage(browser: Browser, options: BrowserContextOptions = {}): Promise<Page> {
+  const context = await browser.newContext({ locale: 'en-GB', timezoneId: 'UTC', ...options });
+  onTestFinished(async () => await context.close().catch(() => undefined));
+  return await context.newPage();
+}
+
+/** Writes an image of the manual if ETCD_OPS_TEST_IMAGES is set. */
+export async function imageForManual(page: Page, name: string, height?: number): Promise<void> {
+  if (process.env['ETCD_OPS_TEST_IMAGES'] === undefined) return;
+  const folder = join(import.meta.dirname, '..', '..', '..', 'docs', 'images');
+  mkdirSync(folder, { recursive: true });
+  const size = page.viewportSize()!;
+  await page.screenshot({
+    path: join(folder, `console-${name}.png`),
+    clip: { x: 0, y: 0, width: size.width, height: height ?? size.height },
+  });
 }
 
 /** Opens the console in a new browser context. Every error in its log fails the test: the security policy reports there. */
@@ -29,8 +53,7 @@ export async function openConsole(
   { address, gateway }: { address: string; gateway: Pick<Gateway, 'newLink'> },
   options: BrowserContextOptions = {},
 ): Promise<{ page: Page; complaints: string[] }> {
-  const context = await browser.newContext({ locale: 'en-GB', timezoneId: 'UTC', ...options });
-  const page = await context.newPage();
+  const page = await newPage(browser, options);
   const complaints: string[] = [];
   page.on('console', (message) => message.type() === 'error' && complaints.push(message.text()));
   page.on('pageerror', (error) => complaints.push(String(error)));
@@ -39,8 +62,11 @@ export async function openConsole(
   return { page, complaints };
 }
 
-/** Expects no violation of the rules for accessible pages, enough contrast in the other theme, too, and no scrolling sideways. */
-export async function checkPage(page: Page, name: string): Promise<void> {
+/**
+ * Expects no violation of the rules for accessible pages, enough contrast in the other theme, too, and no scrolling sideways.
+ * `inOneTheme` is for a page that another test shows in the other theme at the same width.
+ */
+export async function checkPage(page: Page, name: string, { inOneTheme = false } = {}): Promise<void> {
   if (pictures !== undefined) await page.screenshot({ path: `${pictures}/${name}.png`, fullPage: true });
   expect(await page.evaluate('document.documentElement.scrollWidth'), name).toBeLessThanOrEqual(
     page.viewportSize()!.width,
@@ -50,6 +76,7 @@ export async function checkPage(page: Page, name: string): Promise<void> {
     ? (['dark', 'light'] as const)
     : (['light', 'dark'] as const);
   expect(await violationsOf(page, {}), name).toEqual([]);
+  if (inOneTheme) return;
   await page.emulateMedia({ colorScheme: other });
   expect(await violationsOf(page, { runOnly: ['color-contrast'] }), `${name}, ${other}`).toEqual([]);
   await page.emulateMedia({ colorScheme: own });
@@ -80,8 +107,14 @@ const LOOK_OF_FOCUS = `(() => {
 /** Presses Tab until the element has the focus, and expects the focus to be visible there. */
 export async function tabTo(page: Page, wanted: Locator): Promise<void> {
   await wanted.first().waitFor();
+  // To find an element by its role takes far longer than a key: that is done only where the focus is on an element of its kind.
+  const tags = await wanted.evaluateAll((all: { tagName: string }[]) => all.map(({ tagName }) => tagName));
   for (let stop = 0; stop < STOPS_MAX; stop++) {
     await page.keyboard.press('Tab');
+    const tag = await page.evaluate<string>(
+      '(document.activeElement.shadowRoot?.activeElement ?? document.activeElement).tagName',
+    );
+    if (tags.length > 0 && !tags.includes(tag)) continue;
     if (!(await hasFocus(page, wanted))) continue;
     const look = async (): Promise<unknown> => await page.evaluate(LOOK_OF_FOCUS);
     await expect.poll(look, { timeout: 10_000 }).toEqual({ outline: 'solid', isCovered: false });
@@ -110,8 +143,12 @@ export async function openInTree(page: Page, ...names: readonly (string | RegExp
   await page.getByRole('treeitem', { name: names[0]! }).waitFor();
   if (!(await hasFocus(page, items))) await tabTo(page, items);
   for (const name of names) {
-    await arrowTo(page, page.getByRole('treeitem', { name }));
-    await page.keyboard.press('Enter');
+    const item = page.getByRole('treeitem', { name });
+    await arrowTo(page, item);
+    // The address may have opened it.
+    if ((await item.and(page.locator(':focus')).getAttribute('aria-expanded')) !== 'true') {
+      await page.keyboard.press('Enter');
+    }
   }
 }
 

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startEtcdOps } from '../run-etcd-ops.ts';
 import {
   arrowTo,
-  buildPagesTo,
+  builtPages,
   checkPage,
   hasFocus,
   openConsole,
@@ -30,10 +30,9 @@ describe('the console in a browser', skipFor(reason), () => {
 
   beforeAll(async () => {
     scratch = tempDir();
-    const pages = scratch.file('pages');
-    const built = buildPagesTo(pages);
+    const built = builtPages(scratch.file('pages'));
     shop = await shopRepository(scratch);
-    await built;
+    const pages = await built;
     gateway = await consoleGateway(shop, { scratch, pages });
     address = await listenLocally(gateway, 0);
     browser = await openBrowser();

@@ -5,7 +5,7 @@ import { skipFor, eventually, missingServers, startEtcd, tempDir, type TempDir }
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startEtcdOps } from '../run-etcd-ops.ts';
-import { arrowTo, checkPage, pressByKeyboard, tabTo } from './check-pages.ts';
+import { arrowTo, checkPage, pressByKeyboard, tabTo, imageForManual } from './check-pages.ts';
 import { missingBrowser, openBrowser } from './open-browser.ts';
 import { startUi, type RunningUi } from './start-ui.ts';
 
@@ -58,6 +58,7 @@ describe('the console beside a daemon', skipFor(reason), () => {
     await page.getByRole('heading', { name: '1 of 2 clusters needs you' }).waitFor(WAIT_PAGE);
     expect(await page.getByRole('row').nth(2).textContent()).toContain('gone');
     await checkPage(page, 'fleet');
+    await imageForManual(page, 'fleet', 420);
     await page.keyboard.press('/');
     await page.keyboard.type('env=prod');
     await pressByKeyboard(page, page.getByRole('link', { name: 'shop', exact: true }));
@@ -81,6 +82,7 @@ describe('the console beside a daemon', skipFor(reason), () => {
 
     await pressByKeyboard(page, page.getByRole('link', { name: 'Restore', exact: true }));
     await page.getByText('revision 3').first().waitFor(WAIT_PAGE);
+    await page.getByText(/^The cluster still runs/).waitFor(WAIT_PAGE);
     await checkPage(page, 'restore');
     expect(await page.locator('.command').textContent()).toContain('--revision 3');
     // New hosts may have other names and addresses than the lost ones.
@@ -149,7 +151,8 @@ describe('the console beside a daemon', skipFor(reason), () => {
     expect(await etcd.etcdctl('get', '--prefix', 'jobs/', '--print-value-only')).toBe('runs\nwaits\n');
     expect(await writing.ask('clusters/shop/live/leases')).toMatchObject({ leases: [{ granted: 7000 }] });
     // The flags are for one cluster.
-    expect(await writing.ask('clusters/gone/live')).toMatchObject({ state: 'none' });
+    const change = { changes: [{ key: 'a', expect: 0 }] };
+    expect(await writing.ask('clusters/gone/live/writes', change)).toMatchObject({ code: 'WRITES_OFF' });
     const plan = await writing.ask<{ command: string[] }>(`clusters/shop/moments/${header.revision}@1/plan`, {
       select: { prefix: 'jobs/' },
     });

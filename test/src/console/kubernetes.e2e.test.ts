@@ -101,19 +101,24 @@ function pagesAt(at: string): [string, string, Record<string, string>, string][]
 }
 
 async function goTo(page: Page, path: string, words: Record<string, string>): Promise<void> {
-  const place = `#/${path}?${new URLSearchParams({ cluster: CLUSTER, ...words }).toString()}`;
-  await page.goto(new URL(place, page.url()).href);
+  await page.goto(new URL(placeOf(path, words), page.url()).href);
+}
+
+function placeOf(path: string, words: Record<string, string>): string {
+  return `#/${path}?${new URLSearchParams({ cluster: CLUSTER, ...words }).toString()}`;
 }
 
 async function checkEveryPage(browser: Browser, ui: RunningUi, at: string): Promise<void> {
   for (const screen of SCREENS) {
     const page = await ui.open(browser, '', screen);
     for (const [name, path, words, complete] of pagesAt(at)) {
-      await goTo(page, path, words);
       // Each page must come back from its address alone.
+      await page.evaluate(`history.replaceState(null, '', ${JSON.stringify(placeOf(path, words))})`);
       await page.reload();
       await page.locator(`main ${complete}`).first().waitFor();
-      await checkPage(page, `kubernetes-${name}-${screen.viewport.width}-${screen.locale}`);
+      await checkPage(page, `kubernetes-${name}-${screen.viewport.width}-${screen.locale}`, {
+        inOneTheme: screen.viewport.width === 390,
+      });
     }
     await page.close();
   }
@@ -121,23 +126,34 @@ async function checkEveryPage(browser: Browser, ui: RunningUi, at: string): Prom
 
 /** Each page is opened when the server is gone. It says so, and is complete once the server is back and the reader has pressed its buttons. */
 async function checkLostServer(browser: Browser, ui: RunningUi, at: string): Promise<void> {
-  for (const [name, path, words, complete] of pagesAt(at)) {
-    const first = name === 'members' ? 'leases' : 'members';
-    const page = await ui.open(browser, `#/${first}?cluster=${CLUSTER}`);
-    await page.locator('main tbody tr').first().waitFor();
-    await page.context().setOffline(true);
-    await goTo(page, path, words);
-    await page
-      .getByText(/does not answer|No answer since|connection/i)
-      .first()
-      .waitFor();
-    await checkPage(page, `kubernetes-lost-${name}`);
-    await page.context().setOffline(false);
-    const again = page.getByRole('button', { name: /^Try (?:again|now)$/ });
-    await eventually(async () => {
-      if ((await again.count()) > 0) await again.first().press('Enter', { timeout: 1_000 });
-      expect(await page.locator(`main ${complete}`).count(), name).toBeGreaterThan(0);
-    });
-    await page.close();
-  }
+  // A page waits three seconds before it gives a request up, so several wait together.
+  const waiting = pagesAt(at);
+  const checkNext = async (): Promise<void> => {
+    for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) await checkLostPage(browser, ui, next);
+  };
+  await Promise.all([checkNext(), checkNext(), checkNext()]);
+}
+
+async function checkLostPage(
+  browser: Browser,
+  ui: RunningUi,
+  [name, path, words, complete]: ReturnType<typeof pagesAt>[number],
+): Promise<void> {
+  const first = name === 'members' ? 'leases' : 'members';
+  const page = await ui.open(browser, `#/${first}?cluster=${CLUSTER}`);
+  await page.locator('main tbody tr').first().waitFor();
+  await page.context().setOffline(true);
+  await goTo(page, path, words);
+  await page
+    .getByText(/does not answer|No answer since|connection/i)
+    .first()
+    .waitFor();
+  await checkPage(page, `kubernetes-lost-${name}`);
+  await page.context().setOffline(false);
+  const again = page.getByRole('button', { name: /^Try (?:again|now)$/ });
+  await eventually(async () => {
+    if ((await again.count()) > 0) await again.first().press('Enter', { timeout: 1_000 });
+    expect(await page.locator(`main ${complete}`).count(), name).toBeGreaterThan(0);
+  }, WAIT);
+  await page.close();
 }

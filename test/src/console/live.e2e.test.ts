@@ -13,7 +13,7 @@ import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-c
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import {
   arrowTo,
-  buildPagesTo,
+  builtPages,
   checkPage,
   escapeAndOpenAgain,
   openConsole,
@@ -41,8 +41,7 @@ describe('a running cluster in a browser', skipFor(reason), () => {
 
   beforeAll(async () => {
     scratch = tempDir();
-    const pages = scratch.file('pages');
-    const built = buildPagesTo(pages);
+    const built = builtPages(scratch.file('pages'));
     etcd = await startEtcd();
     await etcd.etcdctl('put', 'config/limits', '{"requests":100,"note":"欢迎光临"}');
     await etcd.etcdctl('put', 'config/motd', 'Welcome\nto the shop\n');
@@ -50,7 +49,7 @@ describe('a running cluster in a browser', skipFor(reason), () => {
     for (const job of ['one', 'two', 'three']) await etcd.etcdctl('put', `jobs/${job}`, 'waits');
     await etcd.etcdctl('put', '/registry/namespaces/default', NAMESPACE);
     await etcd.etcdctl('put', '/registry/secrets/default/db', SECRET);
-    await built;
+    const pages = await built;
     const access = { endpoints: etcd.endpoints };
     const cache = { directory: scratch.file('cache'), bytesMax: 1e9, ageMsMax: 3_600_000 };
     // The same cluster once more, with a backup.
@@ -114,6 +113,10 @@ describe('a running cluster in a browser', skipFor(reason), () => {
     await page.getByText('Saved config/limits').waitFor();
     expect(await valueOf('config/limits')).toBe('{"requests":250,"note":"欢迎光临"}');
     await checkPage(page, 'live-saved');
+    // It outlasts a reload, although the browser keeps no value.
+    await page.reload();
+    await page.getByText('Saved config/limits').waitFor();
+    expect(await page.evaluate('JSON.stringify(history.state)')).not.toMatch(/requests|base64/);
 
     await pressByKeyboard(page, page.getByRole('button', { name: 'Undo' }));
     await page.getByText(/^Undone/).waitFor();

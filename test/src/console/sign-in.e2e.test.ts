@@ -6,7 +6,7 @@ import { accessConfigSchema, FileUsers, hashPassword, listenFor, type Grant } fr
 import { skipFor, freePorts, missingServers, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { checkPage, pressByKeyboard, tabTo, typeByKeyboard } from './check-pages.ts';
+import { checkPage, pressByKeyboard, tabTo, typeByKeyboard, builtPages, newPage } from './check-pages.ts';
 import { consoleGateway } from './console-gateway.ts';
 import { missingBrowser, openBrowser } from './open-browser.ts';
 import { shopRepository, type ShopRepository } from './shop-repository.ts';
@@ -14,7 +14,7 @@ import { startOidcServer, type OidcServer } from './start-oidc-server.ts';
 
 const reason = missingServers() ?? missingBrowser();
 const ROOT = join(import.meta.dirname, '..', '..', '..');
-const BUILD = join(ROOT, 'packages', 'console', 'src', 'build-pages.ts');
+
 const COMMAND = join(ROOT, 'bin', 'etcd-ops');
 const PASSWORD = 'correct horse battery';
 
@@ -29,10 +29,10 @@ describe('signing in to the console', skipFor(reason), () => {
 
   beforeAll(async () => {
     scratch = tempDir();
-    const pages = scratch.file('pages');
-    const built = promisify(execFile)(process.execPath, [BUILD, pages]);
+    const built = builtPages(scratch.file('pages'));
     const [port, providerPort] = (await freePorts(2)) as [number, number];
-    url = `http://localhost:${port}`;
+    // As behind a proxy that serves it below a path.
+    url = `http://localhost:${port}/etcd`;
     provider = await startOidcServer(providerPort, 'secret of the client', `${url}/sign-in/oidc/callback`);
     await writeFile(scratch.file('client-secret'), 'secret of the client\n');
     const config = accessConfigSchema.parse({
@@ -58,7 +58,7 @@ describe('signing in to the console', skipFor(reason), () => {
     await add('view', { role: 'viewer' });
     await add('new');
     shop = await shopRepository(scratch);
-    await built;
+    const pages = await built;
     gateway = await consoleGateway(shop, { scratch, pages, signIn: { config, users } });
     await listenFor(gateway, config);
     browser = await openBrowser();
@@ -71,8 +71,7 @@ describe('signing in to the console', skipFor(reason), () => {
   });
 
   async function open(options: BrowserContextOptions = {}): Promise<Page> {
-    const context = await browser.newContext({ locale: 'en-GB', timezoneId: 'UTC', ...options });
-    const page = await context.newPage();
+    const page = await newPage(browser, options);
     await page.goto(url);
     await page.getByRole('heading', { level: 1 }).waitFor();
     return page;

@@ -1,8 +1,10 @@
 import { eventually } from '@etcd-ops/test-kit';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
-import { startEtcdOps } from '../run-etcd-ops.ts';
+import { startEtcdOps, type RunningCommand } from '../run-etcd-ops.ts';
+import { newPage } from './check-pages.ts';
 
 export interface RunningUi extends AsyncDisposable {
+  readonly command: RunningCommand;
   errors(): string;
   /** Sends a request to the HTTP API; with a body, a POST. */
   send: (path: string, body?: object) => Promise<Response>;
@@ -13,14 +15,19 @@ export interface RunningUi extends AsyncDisposable {
 
 /** Starts `etcd-ops ui`, and opens its link. */
 export async function startUi(...flags: readonly string[]): Promise<RunningUi> {
+  return await startWithUi('ui', ...flags);
+}
+
+/** Starts a command that prints the link of a console, and opens that. */
+export async function startWithUi(...flags: readonly string[]): Promise<RunningUi> {
   await using opened = new AsyncDisposableStack();
-  const ui = opened.use(startEtcdOps('ui', ...flags));
+  const ui = opened.use(startEtcdOps(...flags));
   let printed = '';
   ui.child.stdout!.on('data', (text: string) => (printed += text));
   const linkOf = (): string | undefined => /http:\S+\?\S+/.exec(printed)?.[0];
   await eventually(() => linkOf() !== undefined || ui.child.exitCode !== null, { timeoutMs: 120_000 });
   const link = linkOf();
-  if (link === undefined) throw new Error(`etcd-ops ui ${flags.join(' ')} has ended: ${(await ui.result).stderr}`);
+  if (link === undefined) throw new Error(`etcd-ops ${flags.join(' ')} has ended: ${(await ui.result).stderr}`);
   const { origin } = new URL(link);
   const cookie = (await fetch(link, { redirect: 'manual' })).headers.get('set-cookie')!.split(';')[0]!;
   const send = async (path: string, body?: object): Promise<Response> =>
@@ -30,14 +37,15 @@ export async function startUi(...flags: readonly string[]): Promise<RunningUi> {
     });
   const kept = opened.move();
   return {
+    command: ui,
     errors: () => ui.errors(),
     send,
     ask: async <Answer>(path: string, body?: object) => (await (await send(path, body)).json()) as Answer,
     open: async (browser, place, options = {}) => {
-      const context = await browser.newContext({ locale: 'en-GB', timezoneId: 'UTC', ...options });
+      const page = await newPage(browser, options);
       const [name = '', value = ''] = cookie.split('=');
-      await context.addCookies([{ name, value, url: origin }]);
-      const page = await context.newPage();
+      await page.context().addCookies([{ name, value, url: origin }]);
+
       await page.goto(`${origin}/${place}`);
       await page.getByRole('heading', { level: 1 }).waitFor();
       return page;

@@ -1,0 +1,104 @@
+import { missingServers, skipFor } from '@etcd-ops/test-kit';
+import type { Browser } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { checkPage, imageForManual } from './check-pages.ts';
+import { missingBrowser, openBrowser } from './open-browser.ts';
+import { startWithUi, type RunningUi } from './start-ui.ts';
+
+const SCREEN = { viewport: { width: 1200, height: 720 } };
+const PAGE_MS = 90_000;
+
+describe('`etcd-ops demo --ui`', skipFor(missingServers() ?? missingBrowser()), () => {
+  let ui: RunningUi;
+  let browser: Browser;
+
+  beforeAll(async () => {
+    [ui, browser] = await Promise.all([startWithUi('demo', '--ui'), openBrowser()]);
+  }, 240_000);
+
+  afterAll(async () => {
+    await browser?.close();
+    ui?.command.child.kill('SIGTERM');
+    await ui?.command.result;
+  });
+
+  test('shows the accident at its bar, and what was there; a Secret only when asked', async () => {
+    const page = await ui.open(browser, '#/timeline?cluster=demo', SCREEN);
+    page.setDefaultTimeout(PAGE_MS);
+    const deletion = page.getByRole('button', { name: /^33 keys deleted.*namespace shop/ });
+    await deletion.click();
+    await page.getByText('Just before 33 keys were deleted').waitFor();
+    await page.getByRole('cell', { name: 'Answers' }).waitFor();
+    await page.mouse.move(0, 0);
+    await checkPage(page, 'demo-timeline');
+    await imageForManual(page, 'timeline', 680);
+
+    const plot = (await page.locator('.plot').boundingBox())!;
+    await page.mouse.move(plot.x + plot.width * 0.3, plot.y + 40);
+    await page.locator('.hover', { hasText: /\d+ writes?, 0 deletes/ }).waitFor();
+    await page.mouse.down();
+    await page.mouse.move(plot.x + plot.width * 0.4, plot.y + 40, { steps: 3 });
+    await page.mouse.up();
+    await deletion.waitFor({ state: 'detached' });
+    expect(await page.getByRole('group', { name: 'Range' }).getByRole('button', { pressed: true }).count()).toBe(0);
+    await page.getByRole('button', { name: '24 h' }).click();
+    await deletion.waitFor();
+
+    await page.getByRole('link', { name: /^See the keys at/ }).click();
+    await page.getByRole('treeitem', { name: /^shop/, expanded: true }).waitFor();
+    await page.getByRole('link', { name: 'Undelete all of shop…' }).waitFor();
+    const keys = page.url();
+    await page.goto(`${keys}&key=/registry/deployments/shop/web`);
+    await page.getByRole('treeitem', { name: /^web/, selected: true }).waitFor();
+    await page.locator('.code-name', { hasText: 'replicas' }).waitFor();
+    await page.locator('.strip path[d^="M"]').first().waitFor();
+    await page.getByRole('button', { name: /Created$/ }).waitFor();
+    expect(await page.getByText('FieldsV1').count()).toBe(0);
+    await checkPage(page, 'demo-keys');
+    await imageForManual(page, 'keys');
+    await page.getByRole('button', { name: /^managedFields/ }).click();
+    await page.getByText('FieldsV1', { exact: true }).waitFor();
+
+    const answers: Promise<string>[] = [];
+    page.on('response', (answer) => answers.push(answer.text().catch(() => '')));
+    await page.goto(`${keys}&key=/registry/secrets/shop/web`);
+    await page.getByText('The value of a Secret is hidden').waitFor();
+    await page.getByRole('button', { name: /Created$/ }).waitFor();
+    expect((await Promise.all(answers)).join()).not.toContain(btoa('demo-web'));
+    await page.getByRole('button', { name: 'Show the value' }).click();
+    await page.getByText(btoa('demo-web')).waitFor();
+
+    await page.getByLabel('Search in values').check();
+    const kept = page.waitForResponse(
+      (answer) => answer.request().postData()?.includes('pay/search') === true && answer.url().includes('/searches/'),
+    );
+    await page.getByRole('searchbox').fill('pay/search');
+    await kept;
+    await page.reload();
+    await page.locator('.excerpt mark', { hasText: 'pay/search' }).waitFor();
+    expect(await page.evaluate('location.href + JSON.stringify(history.state)')).not.toContain('pay');
+    await checkPage(page, 'demo-search');
+  }, 300_000);
+
+  test('leads from the list of clusters to the plan in two clicks, undeletes, and records it', async () => {
+    const page = await ui.open(browser, '', SCREEN);
+    page.setDefaultTimeout(PAGE_MS);
+    await page.getByRole('link', { name: 'demo', exact: true }).click();
+    await page.getByRole('link', { name: /^Undelete: namespace shop/ }).click();
+    const undelete = page.getByRole('button', { name: 'Undelete 33 keys', disabled: false });
+    await undelete.waitFor();
+    await page.locator('.strip path[d^="M"]').first().waitFor();
+    await imageForManual(page, 'undelete', 560);
+    await undelete.click();
+    await page.getByText('33 keys are back').waitFor();
+
+    await page.getByRole('link', { name: 'etcd-ops' }).click();
+    await page.getByRole('link', { name: 'Audit' }).click();
+    await page.getByRole('row', { name: /Undeleted keys.*written 33/ }).waitFor();
+    await checkPage(page, 'demo-audit');
+    await imageForManual(page, 'audit', 420);
+    await page.getByRole('link', { name: 'Tasks' }).click();
+    await page.locator('.task-list li', { hasText: 'Full backup' }).first().waitFor();
+    await checkPage(page, 'demo-tasks');
+  }, 300_000);
+});
