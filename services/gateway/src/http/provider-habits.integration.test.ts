@@ -72,7 +72,7 @@ async function signInAt({ metadata, accepts, claims }: Habits): Promise<{ status
     version: '0.0.0',
     onFault: () => undefined,
     audit: (line) => void lines.push(line),
-    reads: { [Symbol.asyncDispose]: async () => undefined } as Reads,
+    reads: { [Symbol.asyncDispose]: async () => undefined } as unknown as Reads,
     signIn: { config: accessConfigSchema.parse({ url: 'http://localhost/etcd', oidc }) },
     describeFailure: (_language, { message, remedy }) => ({ message, why: message, remedy }),
   });
