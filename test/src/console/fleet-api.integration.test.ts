@@ -52,7 +52,7 @@ describe('the HTTP API over a fleet', skipFor(reason), () => {
     const [bus, reader] = await Promise.all([connect('restorer'), connect('gateway')]);
     await ensureTopology(bus);
     shop = await shopRepository(scratch);
-    await recordFleet(bus, shop);
+    const recordOwners = await recordFleet(bus, shop);
     const stop = new AbortController();
     const context = await createServiceContext({
       bus,
@@ -82,7 +82,12 @@ describe('the HTTP API over a fleet', skipFor(reason), () => {
         onFault: () => undefined,
       }),
     );
-    await eventually(async () => (await lines.read()).clusters.length === CLUSTERS);
+    // The keys of owners expire within seconds, so they are written last.
+    const isRecorded = async (): Promise<boolean> => {
+      await recordOwners();
+      return (await lines.read()).clusters.filter(({ watcher }) => watcher !== undefined).length === CLUSTERS;
+    };
+    await eventually(isRecorded, { timeoutMs: 120_000 });
   });
   afterAll(async () => {
     await opened.disposeAsync();
@@ -148,7 +153,8 @@ describe('the HTTP API over a fleet', skipFor(reason), () => {
 });
 
 /** Records a fleet on the bus as its services do: `prod` with a real repository, and others that only have their states. */
-async function recordFleet(bus: Bus, { bucket }: ShopRepository): Promise<void> {
+async function recordFleet(bus: Bus, { bucket }: ShopRepository): Promise<() => Promise<void>> {
+  const ownerWrites: (() => Promise<unknown>)[] = [];
   const now = new Date().toISOString();
   const member = (name: string, answers = true) =>
     answers ? { name, version: '3.5.21', databaseBytes: 1_000 } : { name };
@@ -173,12 +179,17 @@ async function recordFleet(bus: Bus, { bucket }: ShopRepository): Promise<void> 
     const position = { timeline: 1, revision: 9, digest: null, sequence: 1, updatedAt: now };
     const done = { taskId: 't', finishedAt: now, ok: true, summary: { bytes: 5 } };
     const spec = { name, endpoints: ['10.0.0.1:2379'], store: { provider: 'Local', bucket }, labels: { env: 'prod' } };
+    ownerWrites.push(() => owners(bus).put(clusterKey(name), { version: 1, watcher: 'w1', since: now, capture }));
     await Promise.all([
       clusterSpecs(bus).put(clusterKey(name), clusterSpecSchema.parse({ version: 1, ...spec })),
-      owners(bus).put(clusterKey(name), { version: 1, watcher: 'w1', since: now, capture }),
       positions(bus).put(positionKey(name), { version: 1, ...position }),
       lastDone(bus).put(lastDoneKey('full', name), { version: 1, ...done }),
     ]);
   };
   for (let first = 0; first < names.length; first += 50) await Promise.all(names.slice(first, first + 50).map(record));
+  return async () => {
+    for (let first = 0; first < ownerWrites.length; first += 50) {
+      await Promise.all(ownerWrites.slice(first, first + 50).map((write) => write()));
+    }
+  };
 }

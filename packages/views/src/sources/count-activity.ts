@@ -23,6 +23,8 @@ const READ_BYTES_MAX = 32 * 1024 * 1024;
 const BURST_DELETES_MIN = 10;
 const BURST_FACTOR = 8;
 const BURSTS_MAX = 5;
+/** The pause that ends a deletion. */
+const BURST_GAP_MS = 2_500;
 /** A deleted namespace takes some keys without one along, such as the addresses of its services, and events expire meanwhile. */
 const NAMESPACE_SHARE_MIN = 0.75;
 
@@ -176,15 +178,15 @@ function commonLength(left: Buffer, right: Buffer): number {
   return length;
 }
 
-/** Finds steps with far more deletions than usual. Adjacent ones are one burst. */
+/** Finds steps with far more deletions than usual. One that goes on in the next step is one burst. */
 function burstsOf(steps: readonly Step[], timeline: number): Activity['bursts'] {
   const usual = steps.map(({ deletes }) => deletes).toSorted((left, right) => left - right)[steps.length >> 1] ?? 0;
   const least = Math.max(BURST_DELETES_MIN, usual * BURST_FACTOR);
   const found: Step[] = [];
-  for (const [index, step] of steps.entries()) {
-    if (step.deletes < least) continue;
+  for (const step of steps) {
+    if (step.deletes <= usual) continue;
     const last = found.at(-1);
-    if (last === undefined || last.lastMs !== steps[index - 1]?.lastMs || last.under === undefined) {
+    if (last === undefined || step.first!.timeMs - last.lastMs > BURST_GAP_MS || last.under === undefined) {
       found.push({ ...step, namespaces: new Map(step.namespaces) });
       continue;
     }
@@ -193,7 +195,10 @@ function burstsOf(steps: readonly Step[], timeline: number): Activity['bursts'] 
     last.under = last.under.subarray(0, commonLength(last.under, step.under ?? last.under));
     for (const [namespace, count] of step.namespaces) addCount(last.namespaces, namespace, count);
   }
-  const largest = found.toSorted((left, right) => right.deletes - left.deletes).slice(0, BURSTS_MAX);
+  const largest = found
+    .filter(({ deletes }) => deletes >= least)
+    .toSorted((left, right) => right.deletes - left.deletes)
+    .slice(0, BURSTS_MAX);
   return largest.map(({ first, lastMs, deletes, under, namespaces }) => {
     const prefix = under?.subarray(0, under.lastIndexOf(0x2f) + 1) ?? Buffer.alloc(0);
     const namespace = mainNamespace(namespaces);

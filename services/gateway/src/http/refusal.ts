@@ -15,12 +15,13 @@ const REFUSALS = {
     en: {
       message: 'This browser has no access yet',
       why: 'It has not opened a link of this console, or the link was used before.',
-      remedy: 'Press Enter where `etcd-ops ui` runs, and open the new link.',
+      remedy:
+        'Press Enter where `etcd-ops ui` runs, and open the new link. Beside a daemon, start `etcd-ops ui` for one.',
     },
     zh: {
       message: '此浏览器尚无访问权限',
       why: '尚未打开本控制台的链接，或该链接已被使用。',
-      remedy: '在运行 `etcd-ops ui` 的终端按回车键，然后打开新链接。',
+      remedy: '在运行 `etcd-ops ui` 的终端按回车键，然后打开新链接。若有守护进程，可另行启动 `etcd-ops ui` 获取链接。',
     },
   },
   OTHER_PAGE: {
@@ -123,12 +124,14 @@ const REFUSALS = {
     en: {
       message: 'This console cannot write to the cluster',
       why: 'It was started without permission to write.',
-      remedy: 'Start `etcd-ops ui` with --allow-writes, or with --write-username.',
+      remedy:
+        'Start `etcd-ops ui` with --allow-writes, or with --write-username. `up --ui` and `snapshot --ui` take the same flags, and --write-clusters.',
     },
     zh: {
       message: '此控制台不能写入集群',
       why: '启动时未允许写入。',
-      remedy: '启动 `etcd-ops ui` 时加上 --allow-writes 或 --write-username。',
+      remedy:
+        '启动 `etcd-ops ui` 时加上 --allow-writes 或 --write-username。`up --ui` 和 `snapshot --ui` 接受同样的参数，以及 --write-clusters。',
     },
   },
   KEY_OWNED: {

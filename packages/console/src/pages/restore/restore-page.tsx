@@ -44,7 +44,12 @@ export function RestorePage(props: RestoreProps): ReactNode {
   return (
     <Suspense fallback={<PendingPage title={texts.restore} error={null} />}>
       {isStored ? (
-        <StoredRestorePage {...props} timeline={timeline} peers={writePeers(votersOf(state.members)) || undefined} />
+        <StoredRestorePage
+          {...props}
+          answering={state.members.filter(({ answers }) => answers && state.isSilent !== true).map(({ name }) => name)}
+          timeline={timeline}
+          peers={writePeers(votersOf(state.members)) || undefined}
+        />
       ) : (
         <Wizard key={round} {...props} newest={hasDownloads ? timeline?.newest : undefined} onAnother={beginAnew} />
       )}

@@ -8,6 +8,7 @@ import { Field } from '../live/field.tsx';
 import { Failure, NothingRestorable, Waiting } from '../parts/failure.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
 import { shellCommand } from '@etcd-ops/messages';
+import { StillRuns } from './after-restore.tsx';
 import { PlanFacts } from './plan-facts.tsx';
 import { Choice, Question, WhichMoment, WhoWatches } from './question.tsx';
 import { directoriesCommand } from './restore-order.ts';
@@ -21,10 +22,12 @@ interface StoredRestoreProps {
   moment: Moment | undefined;
   /** As for --initial-cluster, if they are known. */
   peers?: string | undefined;
+  /** Members that still run. */
+  answering?: string[];
 }
 
 /** Restores from a repository that this server reads itself: a snapshot file here, data directories by a command. */
-export function StoredRestorePage({ place, timeline, moment, peers }: StoredRestoreProps): ReactNode {
+export function StoredRestorePage({ place, timeline, moment, peers, answering = [] }: StoredRestoreProps): ReactNode {
   const { cluster, at } = place;
   const texts = useRestoreTexts();
   const nameOf = useMomentName();
@@ -68,6 +71,7 @@ export function StoredRestorePage({ place, timeline, moment, peers }: StoredRest
             </div>
           )}
         </Question>
+        {!isFile && answering.length > 0 && <StillRuns plan={{ answering }} />}
         <WhoWatches isWatched={isWatched} setIsWatched={setIsWatched} />
       </div>
       <Happens

@@ -17,7 +17,7 @@ export const LIVE_EN = {
   deleteAll: (name: string) => `Delete all of ${name}…`,
   watchAll: 'Watch',
   keysIn: (value: number) => count(value, 'key'),
-  noWrites: 'Start `etcd-ops ui` with --allow-writes or --write-username to change keys here.',
+  noWrites: 'Start the console with `--allow-writes` or `--write-clusters` to change keys here.',
   ownedByApiServer: 'The API server of Kubernetes owns this key. Change it there:',
   ownedWithoutCommand: 'The API server of Kubernetes maintains this key, so it cannot be changed here.',
 

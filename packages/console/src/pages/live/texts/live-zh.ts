@@ -17,7 +17,7 @@ export const LIVE_ZH: LiveTexts = {
   deleteAll: (name) => `删除全部 ${name}…`,
   watchAll: '监听',
   keysIn: (value) => `${number(value)} 个 key`,
-  noWrites: '如需在此修改 key，启动 `etcd-ops ui` 时请加上 --allow-writes 或 --write-username。',
+  noWrites: '如需在此修改 key，启动控制台时请加上 `--allow-writes` 或 `--write-clusters`。',
   ownedByApiServer: '此 key 属于 Kubernetes API server，请用以下命令修改：',
   ownedWithoutCommand: '此 key 由 Kubernetes API server 维护，不能在此修改。',
 
