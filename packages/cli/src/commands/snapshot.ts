@@ -118,6 +118,6 @@ export const snapshotCommand = defineCommand({
   exitCodes: [8, 9, 10, 12],
   run: async (options) => {
     const { runSnapshot } = await import('../daemon/run-snapshot.ts');
-    await runSnapshot(options);
+    await runSnapshot(options, options.ui ? (await import('../ui/with-console.ts')).withConsole(options) : undefined);
   },
 });

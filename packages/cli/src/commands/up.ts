@@ -70,6 +70,6 @@ export const upCommand = defineCommand({
   exitCodes: [8, 9, 10, 12],
   run: async (options) => {
     const { runUp } = await import('../up/run-up.ts');
-    await runUp(options);
+    await runUp(options, options.ui ? (await import('../ui/with-console.ts')).withConsole(options) : undefined);
   },
 });

@@ -9,7 +9,7 @@ import {
   type LogLevel,
   type MetricsCompat,
 } from '@etcd-ops/service-kit';
-import type { ConsoleOptions } from '../options/console-options.ts';
+
 import type { WithFilesOptions } from '../options/host-files-options.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 import type { RehearsalOptions } from '../options/rehearsal-options.ts';
@@ -25,8 +25,9 @@ import {
   startLastingDaemon,
   stateDirectory,
   warnOfV2Keys,
+  type RegisteredDaemon,
 } from '@etcd-ops/daemon';
-import { withConsole } from '../ui/with-console.ts';
+
 import { clusterFromOptions, type ClusterOptions } from './cluster-from-options.ts';
 import { emitFull, type FullAudience } from './emit-full.ts';
 import { HostFilesBackup } from './host-files.ts';
@@ -34,7 +35,7 @@ import { runOnceFromSound } from './once-from-sound.ts';
 import { runWhenElected } from './stand-by.ts';
 
 export interface SnapshotOptions
-  extends ConsoleOptions, RehearsalOptions, ClusterOptions, IdentityOptions, WithFilesOptions, NatsOptions {
+  extends RehearsalOptions, ClusterOptions, IdentityOptions, WithFilesOptions, NatsOptions {
   stateDir?: string;
   http: string;
   restoreRoot?: string[];
@@ -46,8 +47,17 @@ export interface SnapshotOptions
   logLevel?: LogLevel;
 }
 
+/** Runs something else, such as the console, for as long as `run` lasts. */
+export type Beside = (
+  daemon: Daemon,
+  place: Pick<RegisteredDaemon, 'stateDir' | 'nats' | 'identityFiles'>,
+  run: () => Promise<void>,
+) => Promise<void>;
+
+export const ALONE: Beside = async (_daemon, _place, run) => await run();
+
 /** Runs the daemon until SIGTERM or SIGINT; a second signal forces the exit. */
-export async function runSnapshot(options: SnapshotOptions): Promise<void> {
+export async function runSnapshot(options: SnapshotOptions, beside = ALONE): Promise<void> {
   const cluster = clusterFromOptions(options);
   const { output = 'table', progress = 'auto', once = false } = options;
   const line = new ProgressLine(process.stderr, progress);
@@ -99,7 +109,7 @@ export async function runSnapshot(options: SnapshotOptions): Promise<void> {
       nats,
     });
   const run = (daemon: Daemon): Promise<void> =>
-    withConsole(daemon, options, { stateDir, nats, identityFiles: options.identityFile }, () =>
+    beside(daemon, { stateDir, nats, identityFiles: options.identityFile }, () =>
       runUntilSignal(daemon, { logger, announce: { cluster: cluster.name, endpoints: cluster.endpoints } }),
     );
   if (options.standby === true) await runWhenElected({ cluster, stateDir, http, logger, addMetrics, start, run });

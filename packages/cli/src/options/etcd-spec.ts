@@ -86,3 +86,23 @@ function credential(
     remedy: `Give ${flag}; a password on the command line would be visible to everybody on the host.`,
   });
 }
+
+/** Returns the flags that lead to a configured cluster: the opposite of `etcdSpecOf`. */
+export function optionsOfEtcd({
+  endpoints,
+  tls,
+  auth,
+  maintenanceAuth,
+}: ClusterSpec): Readonly<Record<string, unknown>> {
+  return {
+    endpoints,
+    cacert: tls?.caFile,
+    cert: tls?.certFile,
+    key: tls?.keyFile,
+    insecureSkipTlsVerify: tls?.insecureSkipVerify,
+    etcdUsername: auth?.username,
+    etcdPasswordFile: auth?.passwordFile,
+    maintenanceUsername: maintenanceAuth?.username,
+    maintenancePasswordFile: maintenanceAuth?.passwordFile,
+  };
+}

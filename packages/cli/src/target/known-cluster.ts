@@ -1,5 +1,6 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
 import type { LocalizedText } from '@etcd-ops/messages';
+import { optionsOfEtcd } from '../options/etcd-spec.ts';
 import { optionsOfStore } from '../store/options-of-store.ts';
 import type { Options } from './command-uses.ts';
 
@@ -20,17 +21,5 @@ export interface KnownCluster {
 }
 
 export function knownBySpec(spec: ClusterSpec, about: Omit<KnownCluster, 'name' | 'store' | 'etcd'>): KnownCluster {
-  const { name, endpoints, tls, auth, maintenanceAuth } = spec;
-  const etcd = {
-    endpoints,
-    cacert: tls?.caFile,
-    cert: tls?.certFile,
-    key: tls?.keyFile,
-    insecureSkipTlsVerify: tls?.insecureSkipVerify,
-    etcdUsername: auth?.username,
-    etcdPasswordFile: auth?.passwordFile,
-    maintenanceUsername: maintenanceAuth?.username,
-    maintenancePasswordFile: maintenanceAuth?.passwordFile,
-  };
-  return { ...about, name, store: optionsOfStore(spec.store), etcd };
+  return { ...about, name: spec.name, store: optionsOfStore(spec.store), etcd: optionsOfEtcd(spec) };
 }

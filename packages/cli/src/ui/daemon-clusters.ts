@@ -9,7 +9,8 @@ import type { ConsoleOptions } from '../options/console-options.ts';
 import { cacheFlags } from '../options/keys-options.ts';
 import { identitiesOf } from '../options/packing-options.ts';
 import { writerAccess } from '../daemon/writer-access.ts';
-import { knownBySpec } from '../target/known-cluster.ts';
+import { optionsOfEtcd } from '../options/etcd-spec.ts';
+import { optionsOfStore } from '../store/options-of-store.ts';
 import { etcdFlagsOf, storeFlagsOf } from './source-flags.ts';
 
 export interface DaemonClustersOptions extends Pick<
@@ -110,7 +111,7 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
       mayWrite && writeUsername !== undefined
         ? { writeUsername, ...(writePasswordFile && { writePasswordFile }) }
         : undefined;
-    const { store, etcd } = knownBySpec(spec, { source: { en: '', zh: '' } });
+    const [store, etcd] = [optionsOfStore(spec.store), optionsOfEtcd(spec)];
     const flags = {
       store: storeFlagsOf({ ...store, identityFile: identityFiles }),
       etcd: etcdFlagsOf({ ...etcd, ...writer }),

@@ -19,17 +19,17 @@ import {
   readFleetFile,
   startLastingDaemon,
 } from '@etcd-ops/daemon';
-import { parseAddress, runUntilSignal, warnOfPlainText } from '../daemon/run-snapshot.ts';
-import type { ConsoleOptions } from '../options/console-options.ts';
+import { parseAddress, runUntilSignal, warnOfPlainText, ALONE } from '../daemon/run-snapshot.ts';
+
 import type { RehearsalOptions } from '../options/rehearsal-options.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 import { UsageError } from '@etcd-ops/messages';
-import { withConsole } from '../ui/with-console.ts';
+
 import { reportCheck } from './check-fleet.ts';
 
 const LOOK_PERIOD_MS = 1_000;
 
-export interface UpOptions extends ConsoleOptions, RehearsalOptions, IdentityOptions, NatsOptions {
+export interface UpOptions extends RehearsalOptions, IdentityOptions, NatsOptions {
   config: string;
   stateDir?: string;
   http?: string;
@@ -40,7 +40,7 @@ export interface UpOptions extends ConsoleOptions, RehearsalOptions, IdentityOpt
 }
 
 /** Runs all services for all clusters of a file until a signal arrives. SIGHUP, or a change of the file, applies it again. */
-export async function runUp(options: UpOptions): Promise<void> {
+export async function runUp(options: UpOptions, beside = ALONE): Promise<void> {
   const fleet = await readFleetFile(options.config);
   const { settings, clusters } = fleet;
   if (options.check) {
@@ -77,7 +77,7 @@ export async function runUp(options: UpOptions): Promise<void> {
     needRestart: (found) => changedSettings(settings, found, givenByFlag(options)),
   });
   const names = fleet.clusters.map(({ name }) => name);
-  await withConsole(daemon, options, { stateDir, nats, identityFiles }, () =>
+  await beside(daemon, { stateDir, nats, identityFiles }, () =>
     runUntilSignal(daemon, { logger, announce: { clusters: names, natsUrl: daemon.natsUrl } }),
   );
 }
