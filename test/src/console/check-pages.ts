@@ -35,10 +35,10 @@ export async function newPage(browser: Browser, options: BrowserContextOptions =
   return await context.newPage();
 }
 
-/** Writes an image of the manual if ETCD_OPS_TEST_IMAGES is set. */
+/** Writes an image of the manual into the folder that ETCD_OPS_TEST_IMAGES names, if it is set. */
 export async function imageForManual(page: Page, name: string, height?: number): Promise<void> {
-  if (process.env['ETCD_OPS_TEST_IMAGES'] === undefined) return;
-  const folder = join(import.meta.dirname, '..', '..', '..', 'docs', 'images');
+  const folder = process.env['ETCD_OPS_TEST_IMAGES'];
+  if (folder === undefined) return;
   mkdirSync(folder, { recursive: true });
   const size = page.viewportSize()!;
   await page.screenshot({

@@ -21,6 +21,8 @@ function readDirectory(root: string, directory: string): RepositoryFile[] {
     const path = directory === '' ? entry.name : `${directory}/${entry.name}`;
     if (skipped.has(entry.name)) return [];
     if (entry.isDirectory()) return readDirectory(root, path);
+    // Pages link to images, which have no text to check.
+    if (entry.isFile() && path.endsWith('.png')) return [{ path, text: '' }];
     if (!entry.isFile() || statSync(join(root, path)).size > textBytesMax) return [];
     const text = readFileSync(join(root, path), 'utf8');
     return text.includes('\0') ? [] : [{ path, text }];

@@ -9,7 +9,6 @@ import {
   type LogLevel,
   type MetricsCompat,
 } from '@etcd-ops/service-kit';
-
 import type { WithFilesOptions } from '../options/host-files-options.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 import type { RehearsalOptions } from '../options/rehearsal-options.ts';
@@ -27,7 +26,6 @@ import {
   warnOfV2Keys,
   type RegisteredDaemon,
 } from '@etcd-ops/daemon';
-
 import { clusterFromOptions, type ClusterOptions } from './cluster-from-options.ts';
 import { emitFull, type FullAudience } from './emit-full.ts';
 import { HostFilesBackup } from './host-files.ts';

@@ -20,11 +20,9 @@ import {
   startLastingDaemon,
 } from '@etcd-ops/daemon';
 import { parseAddress, runUntilSignal, warnOfPlainText, ALONE } from '../daemon/run-snapshot.ts';
-
 import type { RehearsalOptions } from '../options/rehearsal-options.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 import { UsageError } from '@etcd-ops/messages';
-
 import { reportCheck } from './check-fleet.ts';
 
 const LOOK_PERIOD_MS = 1_000;
