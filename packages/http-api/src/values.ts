@@ -118,6 +118,10 @@ export const undeleteSummarySchema = z.object({
     .array(z.string())
     .exactOptional()
     .describe('Namespaces that are still being deleted: nothing is written until they are gone'),
+  guessedTtl: z
+    .object({ keys: z.int(), seconds: z.int() })
+    .exactOptional()
+    .describe('Keys whose lease has no TTL in the backups, and the one that they get'),
   otherCluster: z
     .object({ backups: z.string(), live: z.string() })
     .exactOptional()

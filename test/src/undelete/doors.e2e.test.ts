@@ -311,7 +311,7 @@ describe('undelete through every door', skipFor(reason), () => {
     await etcd.etcdctl('lease', 'revoke', lease);
     await backUp();
     const undelete = ['undelete', '/locks/one', '--yes'];
-    expect((await plansOf(['/locks/one'])).returns).toMatchObject([{ guessedTtlSeconds: 60 }]);
+    expect(await summarizePlan(await plansOf(['/locks/one']))).toMatchObject({ guessedTtl: { keys: 1, seconds: 60 } });
     const { exitCode, stdout } = await run([...undelete, ...doors.command]);
     expect([exitCode, stdout]).toEqual([8, expect.stringContaining('60 s is a guess')]);
     await write(['/locks/one']);

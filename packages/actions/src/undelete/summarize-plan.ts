@@ -35,8 +35,10 @@ export async function summarizePlan(
   );
   const changed = leftOut.filter(({ reason }) => ['changed', 'recreated', 'uninstalled'].includes(reason));
   const different = [...returns.filter(({ action }) => action !== 'create'), ...changed].slice(0, DIFFERENT_MAX);
+  const guessed = returns.flatMap(({ guessedTtlSeconds }) => guessedTtlSeconds ?? []);
   return {
     ...counts(returns),
+    ...(guessed.length === 0 ? {} : { guessedTtl: { keys: guessed.length, seconds: guessed[0]! } }),
     changed: changed.length,
     equal: present,
     groups: [...groups].map(([name, steps]) => ({ name, ...counts(steps), examples: examplesOf(steps) })),

@@ -89,6 +89,9 @@ export function UndeleteForm({ place, plan, request, isOld, onCompare }: Undelet
   };
   return (
     <form className="undelete-form" onSubmit={submit}>
+      {plan.guessedTtl !== undefined && (
+        <p className="plan-warning">{texts.guessedTtl(plan.guessedTtl.keys, plan.guessedTtl.seconds)}</p>
+      )}
       {otherCluster !== undefined && (
         <label className="overwrite">
           <input

@@ -14,6 +14,8 @@ const EN = {
   done: (value: number) => (value === 1 ? '1 key is back' : `${keys(value)} are back`),
   meanwhile: (value: number) =>
     `Another writer changed ${keys(value)} meanwhile. ${value === 1 ? 'It was left as it is' : 'They were left as they are'}:`,
+  guessedTtl: (value: number, seconds: number) =>
+    `No backup has the TTL of the lease of ${keys(value)}. ${seconds} s is a guess; etcd-ops undelete --lease-unknown-ttl names the right one.`,
   otherCluster: (backups: string, live: string) =>
     `These backups are of another cluster (${backups}) than the live one (${live}). Write them into it all the same.`,
   vanished: (value: number) =>
@@ -55,6 +57,8 @@ const ZH: UndeleteTexts = {
   goesOn: '关闭本页后仍会继续。',
   done: (value) => `已找回 ${number(value)} 个 key`,
   meanwhile: (value) => `期间有 ${number(value)} 个 key 被其他客户端更改，已保持原样：`,
+  guessedTtl: (value, seconds) =>
+    `备份中没有 ${number(value)} 个 key 的租约 TTL。${seconds} 秒只是猜测；可用 etcd-ops undelete --lease-unknown-ttl 指定正确的值。`,
   otherCluster: (backups, live) => `这些备份属于另一个集群（${backups}），而不是当前集群（${live}）。仍然写入。`,
   vanished: (value) => `${number(value)} 个 key 写入后再次消失：`,
   vanishedWith: {
