@@ -3,7 +3,7 @@ import { ROLES } from '@etcd-ops/bus';
 import { eventually, QUIET_SCHEDULE, S3Server, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { runCli } from '../failures/run-cli.ts';
-import { startKubernetes, type TestKubernetes } from '../kubernetes/start-kubernetes.ts';
+import { startKubernetes, type KubernetesObject, type TestKubernetes } from '../kubernetes/start-kubernetes.ts';
 import { clientsOf, DEPLOY, missingForChart, type Clients } from './helm-release.ts';
 import { PodRunner, type RunningPod } from './run-pods.ts';
 
@@ -132,5 +132,33 @@ describe('the chart on a real API server', skipFor(missingForChart()), () => {
     expect(created).toHaveProperty(['user.nk']);
     expect(created).not.toEqual(deleted);
     await (await pods.run((await pods.podsOf(namespace, 'apply'))[0]!)).untilComplete();
+  });
+
+  test('the examples follow the CRDs, and each task names the backup beside it', async () => {
+    const { kubectl } = clients;
+    const examples = join(DEPLOY, 'examples');
+    await kubectl('apply', '--server-side', '--force-conflicts', '-f', join(DEPLOY, 'helm', 'etcd-ops', 'crds'));
+    await kubectl('wait', '--for=condition=Established', 'crd', '--all', '--timeout=120s');
+    for (const name of ['shop', 'apisix', 'milvus', 'kamaji-system']) {
+      await kubernetes.call('POST', '/api/v1/namespaces', { metadata: { name } });
+    }
+    const applied = await kubectl(
+      'apply',
+      '--server-side',
+      '--dry-run=server',
+      '--validate=strict',
+      '-Rf',
+      examples,
+      '-ojson',
+    );
+    const { items } = JSON.parse(applied) as { items: (KubernetesObject & { spec: { backupName?: string } })[] };
+    const namesOf = (kind: string): Set<string> =>
+      new Set(
+        items
+          .filter((item) => item.kind === kind)
+          .map(({ metadata, spec }) => `${metadata.namespace}/${spec.backupName ?? metadata.name}`),
+      );
+    expect(namesOf('EtcdBackup').size).toBe(4);
+    expect(namesOf('EtcdTask')).toEqual(namesOf('EtcdBackup'));
   });
 });

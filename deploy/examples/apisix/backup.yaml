@@ -1,0 +1,18 @@
+# For the release `apisix` of the chart apisix/apisix, in the namespace apisix. Runbook: docs/operations/examples.md
+apiVersion: etcd-ops.io/v1alpha1
+kind: EtcdBackup
+metadata:
+  name: etcd
+  namespace: apisix
+spec:
+  etcd:
+    endpoints:
+      - http://apisix-etcd-0.apisix-etcd-headless.apisix.svc.cluster.local:2379
+      - http://apisix-etcd-1.apisix-etcd-headless.apisix.svc.cluster.local:2379
+      - http://apisix-etcd-2.apisix-etcd-headless.apisix.svc.cluster.local:2379
+    # With etcd.auth.rbac.create=true:
+    # auth: { username: root, password: { secretName: apisix-etcd, key: etcd-root-password } }
+  retention: { pointInTimeWindow: 14d, keepDaily: 30 }
+  # The chart lets etcd compact by itself, but nothing gives the space back.
+  maintenance:
+    defrag: { schedule: '0 3 * * 0' }

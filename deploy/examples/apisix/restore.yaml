@@ -1,0 +1,9 @@
+# For an etcd that has lost its data or its quorum. Do not restart the gateways before it is complete.
+apiVersion: etcd-ops.io/v1alpha1
+kind: EtcdTask
+metadata:
+  name: restore
+  namespace: apisix
+spec:
+  backupName: etcd
+  restore: { statefulSetName: apisix-etcd }

@@ -1,0 +1,11 @@
+# Makes the whole configuration equal to a past moment, because routes refer to upstreams, services and plugin configurations.
+apiVersion: etcd-ops.io/v1alpha1
+kind: EtcdTask
+metadata:
+  name: rollback
+  namespace: apisix
+spec:
+  backupName: etcd
+  rollback:
+    prefix: /apisix/
+    to: { time: '2026-12-01T10:00:00Z' }

@@ -1,0 +1,9 @@
+# Writes the routes of the newest deletion back. The gateways see them as new routes, without a restart.
+apiVersion: etcd-ops.io/v1alpha1
+kind: EtcdTask
+metadata:
+  name: undelete-routes
+  namespace: apisix
+spec:
+  backupName: etcd
+  undelete: { prefix: /apisix/routes/ }

@@ -1,0 +1,9 @@
+# For an etcd that has lost its data or its quorum. It restores all tenants of the DataStore.
+apiVersion: etcd-ops.io/v1alpha1
+kind: EtcdTask
+metadata:
+  name: restore
+  namespace: kamaji-system
+spec:
+  backupName: kamaji-etcd
+  restore: { statefulSetName: kamaji-etcd }

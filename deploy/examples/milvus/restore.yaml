@@ -1,0 +1,9 @@
+# Restores the newest state. Stop all Deployments of Milvus first.
+apiVersion: etcd-ops.io/v1alpha1
+kind: EtcdTask
+metadata:
+  name: restore
+  namespace: milvus
+spec:
+  backupName: etcd
+  restore: { statefulSetName: milvus-etcd }
