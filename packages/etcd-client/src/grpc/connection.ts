@@ -120,6 +120,7 @@ export class EtcdConnection implements Disposable {
   async #loggedIn(method: RpcMethod, request: Buffer, options: UnaryOptions): Promise<UnaryOutcome> {
     const token = await this.token(options.signal, method);
     const first = await this.#attempt(method, request, token, options);
+    if (!first.ok) this.#logins.noteFailure(first.failure, token);
     if (first.ok || !this.needsLogin(first.failure, token)) return first;
     return await this.#attempt(method, request, await this.token(options.signal, method), options);
   }

@@ -1,4 +1,5 @@
 import { describeError, type EtcdOpsError } from '@etcd-ops/core';
+import { status } from '@grpc/grpc-js';
 import type { EtcdAccess, EtcdAuth } from '../access.ts';
 import { credentialFor, credentialsOf, mayNeedRoot, rightNeeded, type CredentialName } from './call-rights.ts';
 import { isDenied, isTokenFailure, type CallPlace, type CallStatus } from './etcd-failure.ts';
@@ -65,6 +66,14 @@ export class MemberLogins {
    */
   needsLogin(failure: CallStatus, token?: CallToken): boolean {
     return isTokenFailure(failure) && this.#forget(token);
+  }
+
+  /**
+   * Drops an older token after a call with it got no answer. etcd holds a call until its raft index has reached the one in the token
+   * (`isValidSimpleToken` in server/auth/simple_token.go), and after a restore the index begins anew.
+   */
+  noteFailure(failure: CallStatus, token: CallToken): void {
+    if (failure.code === status.DEADLINE_EXCEEDED && token.isReused) this.#forget(token);
   }
 
   /**
