@@ -116,7 +116,12 @@ export async function withLocalCredentials(
   options: { isFresh?: boolean } = {},
 ): Promise<ClusterSpec['store']> {
   if (spec.provider === 'Local' || spec.credentials?.directory === undefined) return spec;
-  return { ...spec, credentials: { directory: await secrets.resolve(spec.credentials.directory, options) } };
+  return {
+    ...spec,
+    credentials: {
+      directory: await secrets.resolve(spec.credentials.directory, { ...options, provider: spec.provider }),
+    },
+  };
 }
 
 /** Metrics of every process about its surroundings. */

@@ -25,6 +25,15 @@ export interface SecretFilesOptions {
   read?: ReadSecret;
 }
 
+interface ResolveOptions {
+  /** Reads the Secret now. */
+  isFresh?: boolean;
+  /** For a Secret that no spec refers to. */
+  isTransient?: boolean;
+  /** For the folder of a store. */
+  provider?: string;
+}
+
 interface Kept {
   reference: SecretReference;
   /** Of the files; undefined while there are none. */
@@ -70,13 +79,16 @@ export class SecretFiles implements AsyncDisposable {
   }
 
   /**
-   * Returns the local path for a reference, and any other path as it is. With `isFresh`, the Secret is read now.
-   * `isTransient` is for one that no spec refers to.
-   * @throws EtcdOpsError SECRET_UNREADABLE, CONFIG_INVALID
+   * Returns the local path for a reference, and any other path as it is.
+   * @throws EtcdOpsError SECRET_UNREADABLE, STORE_CREDENTIALS, CONFIG_INVALID
    */
-  async resolve(path: string, { isFresh = false, isTransient = false } = {}): Promise<string> {
-    const reference = parseSecretPath(path);
-    if (reference === undefined) return path;
+  async resolve(
+    path: string,
+    { isFresh = false, isTransient = false, provider }: ResolveOptions = {},
+  ): Promise<string> {
+    const parsed = parseSecretPath(path);
+    if (parsed === undefined) return path;
+    const reference = { ...parsed, provider };
     if (!this.isEnabled) {
       throw new EtcdOpsError('CONFIG_INVALID', {
         message: `This process reads no Secrets of Kubernetes, and the cluster refers to ${path}`,
@@ -147,10 +159,11 @@ export class SecretFiles implements AsyncDisposable {
     }
     const before = kept.written;
     if (secret.version === before?.version) return;
+    const { namespace, name, key: wanted, provider = '' } = reference;
+    const values = wanted === undefined ? storeValues(provider, secret.values, `${namespace}/${name}`) : secret.values;
     const link = join(await this.#rootFolder(), place);
     await mkdir(dirname(link), { recursive: true });
     const folder = await mkdtemp(`${link}_`);
-    const values = reference.key === undefined ? storeValues(secret.values) : secret.values;
     for (const [key, value] of values) await writeFile(join(folder, key), value, { mode: 0o600 });
     // One rename changes all files, so that a certificate never stands beside the key of another one.
     await symlink(basename(folder), `${folder}_link`);
@@ -158,7 +171,7 @@ export class SecretFiles implements AsyncDisposable {
     kept.written = { version: secret.version, folder };
     if (before === undefined) return;
     await rm(before.folder, { recursive: true, force: true });
-    this.#options.logger.info({ reference: secretPath({ ...reference, key: undefined }) }, 'A Secret has changed');
+    this.#options.logger.info({ reference: secretPath({ namespace, name }) }, 'A Secret has changed');
   }
 
   async #read(reference: SecretReference): Promise<Secret | undefined> {
@@ -183,8 +196,8 @@ export class SecretFiles implements AsyncDisposable {
   }
 }
 
-function placeOf({ namespace, name, key }: SecretReference): string {
-  return join(key === undefined ? 'stores' : 'values', namespace, name);
+function placeOf({ namespace, name, key, provider = '' }: SecretReference): string {
+  return join(key === undefined ? `store${provider}` : 'values', namespace, name);
 }
 
 function unreadable({ namespace, name }: SecretReference, why: string): EtcdOpsError {

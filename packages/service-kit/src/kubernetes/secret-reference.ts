@@ -5,6 +5,8 @@ export interface SecretReference {
   namespace: string;
   name: string;
   key?: string | undefined;
+  /** Of the store. It decides which values are taken. */
+  provider?: string | undefined;
 }
 
 /** Names and keys as Kubernetes allows them, so that none can leave its folder or change the path of a request. */
@@ -29,7 +31,10 @@ export function secretsOf(spec: ClusterSpec): Record<SecretUse, SecretReference[
   const among = (...paths: (string | undefined)[]) => paths.flatMap((path) => parseSecretPath(path ?? '') ?? []);
   return {
     etcd: among(tls?.caFile, tls?.certFile, tls?.keyFile, auth?.passwordFile, maintenanceAuth?.passwordFile),
-    store: store.provider === 'Local' ? [] : among(store.credentials?.directory),
+    store:
+      store.provider === 'Local'
+        ? []
+        : among(store.credentials?.directory).map((one) => ({ ...one, provider: store.provider })),
     identity: among(identityFile),
   };
 }
