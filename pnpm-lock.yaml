@@ -1270,6 +1270,9 @@ importers:
       '@types/node':
         specifier: 'catalog:'
         version: 24.10.1
+      age-encryption:
+        specifier: 'catalog:'
+        version: 0.3.1
       axe-core:
         specifier: 'catalog:'
         version: 4.14.1

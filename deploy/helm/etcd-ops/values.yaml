@@ -119,6 +119,10 @@ fleet:
 operator: {}
   # Default: whether store.bucket is set.
   # enabled: true
+  # replicas: 2
+  # resources: { limits: { memory: 384Mi } }
+  # false: a backup can name only Services of its own namespace, and no address or outside host.
+  # outsideEndpoints: true
 
 # Scraping and alert rules; its kinds must be installed.
 prometheusOperator:

@@ -100,6 +100,8 @@ export {
 } from './undelete/undelete-result.ts';
 
 // Rehearsing a recovery
+export { checkRestoredCluster } from './verify/check-restored-cluster.ts';
+export { makeThrowawayCertificate } from './verify/throwaway-certificate.ts';
 export { findEtcds } from './verify/installed-etcd.ts';
 export { rehearseRecovery } from './verify/rehearse-recovery.ts';
 

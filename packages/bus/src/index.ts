@@ -180,6 +180,7 @@ export { type VerifyTask } from './messages/verify-task.ts';
 
 export { dispatchTask, type DispatchOutcome } from './tasks/dispatch-task.ts';
 export { findResult } from './tasks/find-result.ts';
+export { lastResult } from './tasks/last-result.ts';
 export { queueDepths } from './tasks/queue-depths.ts';
 export { ensureReader, readBatch } from './tasks/durable-reader.ts';
 export { queuedTask } from './tasks/queued-task.ts';

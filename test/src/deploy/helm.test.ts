@@ -206,7 +206,9 @@ test('the values of 0.2 keep their NATS, and a bucket brings one', NO_HELM, () =
   const refusal = (values: object): string => run(['template'], values).stderr;
   expect(refusal({ store: { bucket: 'backups' } })).toContain('give exactly one of');
   expect(refusal({ store: { bucket: 'backups', accessKeyID: 'half' } })).toContain('give exactly one of');
-  expect(refusal({ store: { ...store, sse: { mode: 'KMS' } } })).toContain('store.sse: an EtcdStore has no such field');
+  expect(refusal({ store: { ...store, partBytes: 5_242_880 } })).toContain(
+    'store.partBytes: an EtcdStore has no such field',
+  );
   expect(refusal({ store: { existingSecret: 'mine' } })).toContain('name the bucket');
 });
 

@@ -1,6 +1,7 @@
 import { garbageCollectorSettings } from '@etcd-ops/garbage-collector';
 import { gatewaySettings } from '@etcd-ops/gateway';
 import { maintainerSettings } from '@etcd-ops/maintainer';
+import { operatorSettings } from '@etcd-ops/operator';
 import { restorerSettings } from '@etcd-ops/restorer';
 import { schedulerSettings } from '@etcd-ops/scheduler';
 import { baseSettings, environmentName } from '@etcd-ops/service-kit';
@@ -27,6 +28,7 @@ const PARTS: readonly (readonly [string, z.ZodObject])[] = [
   ['Restorer', restorerSettings],
   ['Maintainer', maintainerSettings],
   ['Gateway', gatewaySettings],
+  ['Operator', operatorSettings],
 ];
 
 /** Returns docs/SETTINGS.md. */

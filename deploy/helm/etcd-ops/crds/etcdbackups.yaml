@@ -337,7 +337,7 @@ spec:
                         - rule: "((has(self.keep) ? 1 : 0) + (has(self.keepRevisions) ? 1 : 0)) > 0"
                           message: name keep or keepRevisions
                 proof:
-                  description: "When a restore is rehearsed and compared with etcd. Default: after the first full, then daily."
+                  description: "When a restore is rehearsed and compared with etcd. Default: daily, and after the first fulls."
                   type: object
                   properties:
                     enabled:

@@ -73,14 +73,33 @@ spec:
                   description: "host:port or http(s)://host:port. Default: the provider's own."
                   type: string
                   maxLength: 1024
-                  pattern: ^(https?:\/\/)?[^\s/@?#]+\/?$
+                  pattern: ^(https?:\/\/)?[^\s/@?#]+(\/[a-z0-9/]*)?$
                 region:
                   description: The region of the bucket.
                   type: string
                   pattern: ^[A-Za-z0-9-]{1,64}$
+                account:
+                  description: "ABS: the storage account. Default: that of the credentials."
+                  type: string
+                  pattern: ^[a-z0-9]{3,24}$
                 forcePathStyle:
                   description: "S3: name the bucket in the path and not in the host. Default: found out by a request."
                   type: boolean
+                sse:
+                  description: Asks the store to encrypt objects at rest, with its own keys or its key service.
+                  type: object
+                  properties:
+                    mode:
+                      type: string
+                      enum:
+                        - AES256
+                        - KMS
+                    kmsKeyId:
+                      type: string
+                      minLength: 1
+                      maxLength: 2048
+                  required:
+                    - mode
                 credentials:
                   type: object
                   properties:
@@ -128,6 +147,8 @@ spec:
               x-kubernetes-validations:
                 - rule: "!has(self.forcePathStyle) || self.provider == 'S3'"
                   message: forcePathStyle is a setting of S3
+                - rule: "!has(self.account) || self.provider == 'ABS'"
+                  message: account is a setting of ABS
             status:
               type: object
               properties:

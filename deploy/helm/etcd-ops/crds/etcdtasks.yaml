@@ -260,6 +260,11 @@ spec:
                       type: string
                       minLength: 1
                       maxLength: 1024
+                    release:
+                      description: Selects a Helm release of the one namespace.
+                      type: string
+                      minLength: 1
+                      maxLength: 253
                     to:
                       type: object
                       properties:
@@ -291,6 +296,18 @@ spec:
                       x-kubernetes-validations:
                         - rule: "((has(self.revision) ? 1 : 0) + (has(self.time) ? 1 : 0) + (has(self.beforeDelete) ? 1 : 0) + (has(self.beforeDeletePrefix) ? 1 : 0)) <= 1"
                           message: name one moment
+                    allowDelete:
+                      description: Allows deletions that may take data with them.
+                      maxItems: 5
+                      type: array
+                      items:
+                        type: string
+                        enum:
+                          - claims
+                          - volumes
+                          - namespaces
+                          - definitions
+                          - encrypted
                   required:
                     - to
                   x-kubernetes-validations:
@@ -433,6 +450,8 @@ spec:
                       type: string
                     statefulSetUid:
                       type: string
+                    wasStopped:
+                      type: boolean
                     clusterToken:
                       type: string
                     members:
@@ -500,6 +519,9 @@ spec:
                 stepStartedAt:
                   type: string
                   format: date-time
+                failure:
+                  description: Why a restore is being undone.
+                  type: string
                 progress:
                   type: string
                 raisedRevision:

@@ -14,6 +14,9 @@
 {{- else if $settings.small }}
 {{- $_ := set (first $spec.podSelector.matchExpressions) "values" (append (get (first $spec.podSelector.matchExpressions) "values") "services") }}
 {{- end }}
+{{- if and $settings.operator (ne .object.metadata.name "everybody") }}
+{{- $_ := set (first $spec.podSelector.matchExpressions) "values" (append (get (first $spec.podSelector.matchExpressions) "values") "operator") }}
+{{- end }}
 {{- if and (eq .object.metadata.name "to-store") $settings.store.endpoint }}
 {{- $endpoint := trimSuffix "/" $settings.store.endpoint }}
 {{- $port := regexFind ":[0-9]+$" $endpoint | trimPrefix ":" | default (ternary "80" "443" (hasPrefix "http://" $endpoint)) }}

@@ -121,7 +121,7 @@ async function awaitRead(
 }
 
 /** Writes a key, reads it, and deletes it again so that a check finds only the restored keys. */
-async function writeKey(
+export async function writeKey(
   access: EtcdAccess,
   elapsedMs: () => number,
   signal: AbortSignal | undefined,

@@ -34,7 +34,7 @@ const OID = {
  * which etcd takes for the user when it checks client certificates, so a restored cluster with users needs no password. Node can read
  * certificates but not write them, and openssl is not on every host.
  */
-export function makeThrowawayCertificate(nowMs = Date.now()): { certificate: string; key: string } {
+export function makeThrowawayCertificate(nowMs = Date.now(), validMs = VALID_MS): { certificate: string; key: string } {
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const algorithm = sequence(oid(OID.ecdsaWithSha256));
   const name = sequence(encode(TAG.set, sequence(oid(OID.commonName), encode(TAG.text, Buffer.from('root')))));
@@ -48,7 +48,7 @@ export function makeThrowawayCertificate(nowMs = Date.now()): { certificate: str
     encode(TAG.integer, Buffer.of(1), randomBytes(15)),
     algorithm,
     name,
-    sequence(time(nowMs - DAY_MS), time(nowMs + VALID_MS)),
+    sequence(time(nowMs - DAY_MS), time(nowMs + validMs)),
     name,
     publicKey.export({ type: 'spki', format: 'der' }),
     encode(TAG.extensions, extensions),

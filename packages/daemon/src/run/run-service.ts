@@ -1,12 +1,20 @@
 import { runMain } from '@etcd-ops/service-kit';
-import type { ServiceName } from '@etcd-ops/values';
+import type { PROCESSES } from '@etcd-ops/values';
 
 /** Runs a service exactly as its own `main.ts` does; each service is loaded only on request. Never returns. */
-export async function runService(name: ServiceName | 'gateway'): Promise<never> {
+export async function runService(name: (typeof PROCESSES)[number]): Promise<never> {
   switch (name) {
     case 'gateway': {
       const { runGateway } = await import('../console/gateway-service.ts');
       return await runGateway();
+    }
+    case 'operator': {
+      const { runOperator } = await import('@etcd-ops/operator');
+      return await runOperator();
+    }
+    case 'volume-job': {
+      const { runVolumeJob } = await import('@etcd-ops/operator');
+      return await runVolumeJob();
     }
     case 'scheduler': {
       const { createSchedulerService, schedulerSettings } = await import('@etcd-ops/scheduler');

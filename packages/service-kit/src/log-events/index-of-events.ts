@@ -2,6 +2,7 @@ import { CAPTURE_EVENTS } from './capture-events.ts';
 import { MAINTENANCE_EVENTS } from './maintenance-events.ts';
 import type { LogEvents } from './log-event.ts';
 import { MIRROR_EVENTS } from './mirror-events.ts';
+import { OPERATOR_EVENTS } from './operator-events.ts';
 import { PROCESS_EVENTS } from './process-events.ts';
 import { STORE_EVENTS } from './store-events.ts';
 import { TASK_EVENTS } from './task-events.ts';
@@ -14,6 +15,7 @@ export const LOG_EVENTS: Readonly<Record<string, LogEvents>> = {
   Uploader: STORE_EVENTS,
   'Garbage collector, maintainer, restorer': MAINTENANCE_EVENTS,
   Mirror: MIRROR_EVENTS,
+  Operator: OPERATOR_EVENTS,
 };
 
 const NAMES = new Map(

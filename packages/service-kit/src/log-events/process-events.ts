@@ -61,7 +61,7 @@ export const PROCESS_EVENTS = {
   'secret-unreadable': [
     'warn',
     'Could not read a Secret again',
-    'With `isKept`, the API server is away and the last values stay in use; else the Secret or the permission is gone.',
+    'With `isKept`, the API server is away or the new values are unusable, and the last ones stay in use; else the Secret or the permission is gone.',
   ],
   'cluster-added': ['info', 'Cluster added'],
   'cluster-changed': ['info', 'Cluster changed'],

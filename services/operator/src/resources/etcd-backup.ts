@@ -110,7 +110,7 @@ const specSchema = z.object({
   proof: z
     .object({ enabled: z.boolean().default(true), schedule: scheduleSchema.optional() })
     .optional()
-    .describe('When a restore is rehearsed and compared with etcd. Default: after the first full, then daily.'),
+    .describe('When a restore is rehearsed and compared with etcd. Default: daily, and after the first fulls.'),
   encryption: z
     .object({
       recipients: recipientsSchema.optional().describe('Public age keys, in addition to those of the store.'),

@@ -1,3 +1,4 @@
+import { REMOTE_PROVIDER_NAMES } from '@etcd-ops/store-providers';
 import { z } from 'zod';
 import {
   conditionColumn,
@@ -13,7 +14,7 @@ import {
 
 const specSchema = z
   .object({
-    provider: z.enum(['S3', 'OSS']).describe('The kind of store.'),
+    provider: z.enum(REMOTE_PROVIDER_NAMES).describe('The kind of store.'),
     bucket: z
       .string()
       .max(255)
@@ -28,7 +29,7 @@ const specSchema = z
     endpoint: z
       .string()
       .max(1024)
-      .regex(/^(https?:\/\/)?[^\s/@?#]+\/?$/)
+      .regex(/^(https?:\/\/)?[^\s/@?#]+(\/[a-z0-9/]*)?$/)
       .optional()
       .describe("host:port or http(s)://host:port. Default: the provider's own."),
     region: z
@@ -36,10 +37,19 @@ const specSchema = z
       .regex(/^[A-Za-z0-9-]{1,64}$/)
       .optional()
       .describe('The region of the bucket.'),
+    account: z
+      .string()
+      .regex(/^[a-z0-9]{3,24}$/)
+      .optional()
+      .describe('ABS: the storage account. Default: that of the credentials.'),
     forcePathStyle: z
       .boolean()
       .optional()
       .describe('S3: name the bucket in the path and not in the host. Default: found out by a request.'),
+    sse: z
+      .object({ mode: z.enum(['AES256', 'KMS']), kmsKeyId: z.string().min(1).max(2048).optional() })
+      .optional()
+      .describe('Asks the store to encrypt objects at rest, with its own keys or its key service.'),
     credentials: z
       .object({
         secretName: secretNameSchema.optional(),
@@ -65,7 +75,12 @@ const specSchema = z
       .optional()
       .describe('Other namespaces whose backups may use this store; `*` allows all.'),
   })
-  .meta(rules(["!has(self.forcePathStyle) || self.provider == 'S3'", 'forcePathStyle is a setting of S3']));
+  .meta(
+    rules(
+      ["!has(self.forcePathStyle) || self.provider == 'S3'", 'forcePathStyle is a setting of S3'],
+      ["!has(self.account) || self.provider == 'ABS'", 'account is a setting of ABS'],
+    ),
+  );
 
 const statusSchema = z.object({
   observedGeneration: countSchema.optional(),

@@ -1,3 +1,4 @@
+import { GUARDED } from '@etcd-ops/core';
 import { z } from 'zod';
 import {
   conditionsSchema,
@@ -55,7 +56,16 @@ const undeleteSchema = z
   .meta(rules(SELECTS));
 
 const rollbackSchema = z
-  .object({ ...selectionShape, to: momentSchema })
+  .object({
+    ...selectionShape,
+    release: z.string().min(1).max(253).optional().describe('Selects a Helm release of the one namespace.'),
+    to: momentSchema,
+    allowDelete: z
+      .array(z.enum(GUARDED))
+      .max(GUARDED.length)
+      .optional()
+      .describe('Allows deletions that may take data with them.'),
+  })
   .meta(
     rules(SELECTS, [
       'has(self.to.revision) || has(self.to.time) || has(self.to.beforeDelete) || has(self.to.beforeDeletePrefix)',
@@ -147,6 +157,7 @@ const planSchema = z.object({
   pauseFirst: z.array(z.string()).optional().describe('What must be paused before the approval.'),
   confirmation: z.string().optional().describe('Identifies the plan for the restorer.'),
   statefulSetUid: z.string().optional(),
+  wasStopped: z.boolean().optional(),
   clusterToken: z.string().optional(),
   members: z.array(memberSchema).optional(),
 });
@@ -161,6 +172,7 @@ const statusSchema = z.object({
   plan: planSchema.optional(),
   step: z.enum(RESTORE_STEPS).optional().describe('The step of a restore. It continues here after an interruption.'),
   stepStartedAt: timeSchema.optional(),
+  failure: z.string().optional().describe('Why a restore is being undone.'),
   progress: z.string().optional(),
   raisedRevision: revisionSchema.optional().describe('The revision with which the restored etcd starts.'),
   result: z

@@ -165,7 +165,9 @@ function provenOf(done: LastDone | undefined): FleetLine['proven'] {
   const proofs = (done?.summary['proofs'] ?? []) as ProofSummary[];
   const worst = proofs.find(({ verdict }) => verdict === 'failed') ?? proofs.at(-1);
   if (done === undefined || worst === undefined) return undefined;
-  const { verdict = 'open', provenTo, problem } = worst;
+  const { verdict = 'open', problem } = worst;
+  // The newest chain often has nothing to be compared with yet.
+  const { provenTo } = verdict === 'open' ? (proofs.findLast((proof) => proof.provenTo !== undefined) ?? worst) : worst;
   const recoveryMs = verdict === 'failed' ? undefined : (worst.outcome?.recovery?.recoveryMs ?? worst.restoreMs);
   return {
     at: done.finishedAt,

@@ -1,0 +1,88 @@
+{{- $settings := include "etcd-ops.settings" . | fromYaml }}
+{{- if $settings.operator }}
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: etcd-ops-operator
+  namespace: {{ .Release.Namespace }}
+  labels: {{- include "etcd-ops.labels" . | nindent 4 }}
+  {{- with .Values.fleet.serviceAccountAnnotations }}
+  annotations: {{ toJson . }}
+  {{- end }}
+automountServiceAccountToken: false
+---
+# The name has no part of the release, so that Helm refuses a second operator: both would serve every resource.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: etcd-ops-operator
+  labels: {{- include "etcd-ops.labels" . | nindent 4 }}
+rules:
+  - { apiGroups: [etcd-ops.io], resources: [etcdstores, etcdbackups, etcdtasks], verbs: [get, list, watch] }
+  - { apiGroups: [etcd-ops.io], resources: [etcdstores/status, etcdbackups/status, etcdtasks/status], verbs: [patch, update] }
+  # The finalizer of a restore.
+  - { apiGroups: [etcd-ops.io], resources: [etcdtasks], verbs: [patch] }
+  - { apiGroups: [""], resources: [events], verbs: [create] }
+  # It checks the Secrets that resources name, and makes short-lived ones for tasks. It cannot list any.
+  - { apiGroups: [""], resources: [secrets], verbs: [get, create, patch, delete] }
+  # It passes the right to read a Secret on to the services that need it. Kubernetes lets it grant only what it has.
+  - { apiGroups: [rbac.authorization.k8s.io], resources: [roles, rolebindings], verbs: [list, create, patch, delete] }
+  # The restore of a StatefulSet.
+  - { apiGroups: [apps], resources: [statefulsets], verbs: [get] }
+  - { apiGroups: [apps], resources: [statefulsets/scale], verbs: [patch] }
+  - { apiGroups: [""], resources: [pods], verbs: [get, list] }
+  - { apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get] }
+  - { apiGroups: [batch], resources: [jobs], verbs: [get, create, delete] }
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: etcd-ops-operator
+  labels: {{- include "etcd-ops.labels" . | nindent 4 }}
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: etcd-ops-operator }
+subjects:
+  - { kind: ServiceAccount, name: etcd-ops-operator, namespace: {{ .Release.Namespace | quote }} }
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: etcd-ops-operator
+  namespace: {{ .Release.Namespace }}
+  labels: {{- include "etcd-ops.labels" . | nindent 4 }}
+rules:
+  - { apiGroups: [coordination.k8s.io], resources: [leases], verbs: [create] }
+  - { apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [etcd-ops-operator], verbs: [get, update] }
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: etcd-ops-operator
+  namespace: {{ .Release.Namespace }}
+  labels: {{- include "etcd-ops.labels" . | nindent 4 }}
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: etcd-ops-operator }
+subjects:
+  - { kind: ServiceAccount, name: etcd-ops-operator, namespace: {{ .Release.Namespace | quote }} }
+---
+# Those who may edit a namespace can already read its Secrets and scale its StatefulSets. They cannot write a status.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: etcd-ops-edit
+  labels:
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    {{- include "etcd-ops.labels" . | nindent 4 }}
+rules:
+  - apiGroups: [etcd-ops.io]
+    resources: [etcdstores, etcdbackups, etcdtasks]
+    verbs: [get, list, watch, create, update, patch, delete, deletecollection]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: etcd-ops-view
+  labels:
+    rbac.authorization.k8s.io/aggregate-to-view: "true"
+    {{- include "etcd-ops.labels" . | nindent 4 }}
+rules:
+  - { apiGroups: [etcd-ops.io], resources: [etcdstores, etcdbackups, etcdtasks], verbs: [get, list, watch] }
+{{- end }}

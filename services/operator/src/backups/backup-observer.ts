@@ -1,0 +1,199 @@
+import { isDeepStrictEqual } from 'node:util';
+import { restorableMs } from '@etcd-ops/actions';
+import {
+  callApi,
+  fleetAnswerSchema,
+  listAnswerSchema,
+  verifyAnswerSchema,
+  type ClusterSpec,
+  type FleetLine,
+} from '@etcd-ops/bus';
+import { clusterOfBackup } from '@etcd-ops/service-kit';
+import { conditionIn, describeThrown, timeOf } from '../control/conditions.ts';
+import { pause } from '../control/loop-tools.ts';
+import { WorkQueue } from '../control/work-queue.ts';
+import type { Operator } from '../operator.ts';
+import { BACKUPS, type BackupStatus, type EtcdBackup } from '../resources/etcd-backup.ts';
+import type { BackupRegistrar } from './backup-registrar.ts';
+import { backupStatus, type BackupFacts } from './backup-status.ts';
+
+/** A look reads the state of the whole fleet: every second, and every ten seconds for a thousand backups. */
+const LOOK_MS_MIN = 1_000;
+const LOOK_MS_EACH = 10;
+/** Statuses stay while restorers are away for less than this, as during an update. */
+const SILENCE_MS_MAX = 30_000;
+/** Retention moves the beginning of a range. */
+const LIST_AGE_MS_MAX = 10 * 60_000;
+const LISTS_MAX = 2;
+
+interface Observed {
+  line: FleetLine;
+  storedUntilMs?: number | undefined;
+  /** `mark` changes with whatever makes a listing stale. */
+  listed?: { atMs: number; mark: string; range: NonNullable<BackupFacts['listed']>['range']; problem?: string };
+  /** The mark of a listing that waits, runs or is being retried. */
+  listing?: string | undefined;
+  /** The time of the full after which a proof was asked for. */
+  proofAskedFor?: string | undefined;
+}
+
+/** Follows what the services report of each backup, and keeps its status. */
+export class BackupObserver {
+  readonly #operator: Operator;
+  readonly #registrar: BackupRegistrar;
+  readonly #lists: WorkQueue;
+  /** By cluster. */
+  #observed = new Map<string, Observed>();
+  #answeredAtMs: number;
+  #problem: string | undefined;
+  #hasLooked = false;
+
+  constructor(operator: Operator, registrar: BackupRegistrar) {
+    this.#operator = operator;
+    this.#registrar = registrar;
+    const { context, signal } = operator;
+    this.#answeredAtMs = context.clock.now();
+    const work = (cluster: string) => this.#list(cluster);
+    this.#lists = new WorkQueue({ of: 'repository', concurrencyMax: LISTS_MAX, logger: context.logger, signal, work });
+  }
+
+  /** Returns the cluster of a backup if its present spec is in force and the restorers know it. */
+  servedCluster(backup: EtcdBackup): ClusterSpec | undefined {
+    const name = clusterOfBackup(backup.metadata);
+    const isServed = this.#registrar.acceptanceOf(backup)?.status === 'True' && this.#observed.has(name);
+    return isServed ? this.#operator.context.clusters.get(name) : undefined;
+  }
+
+  async run(): Promise<void> {
+    const { backups, context, signal } = this.#operator;
+    while (!signal.aborted) {
+      if (backups.list().length > 0) await this.#look();
+      else this.#answeredAtMs = context.clock.now();
+      for (const backup of backups.list()) this.#offerStatus(backup);
+      await pause(Math.max(LOOK_MS_MIN, backups.list().length * LOOK_MS_EACH), { clock: context.clock, signal });
+    }
+    await this.#lists.ended();
+  }
+
+  async #look(): Promise<void> {
+    const { ops, clock, logger } = this.#operator.context;
+    const observed = new Map<string, Observed>();
+    try {
+      let after: string | undefined;
+      do {
+        const page = await callApi(ops, 'fleet', { after }, { answer: fleetAnswerSchema });
+        for (const line of page.clusters) {
+          const one = this.#observed.get(line.cluster) ?? { line };
+          one.line = line;
+          one.storedUntilMs = Math.max(one.storedUntilMs ?? 0, restorableMs(line) ?? 0) || undefined;
+          observed.set(line.cluster, one);
+        }
+        after = page.next;
+      } while (after !== undefined);
+    } catch (error) {
+      if (this.#problem !== undefined || clock.now() - this.#answeredAtMs < SILENCE_MS_MAX) return;
+      logger.warn({ error }, 'The restorers do not report the state of the fleet');
+      [this.#problem, this.#hasLooked, this.#observed] = [describeThrown(error), true, new Map()];
+      return;
+    }
+    [this.#problem, this.#hasLooked, this.#observed, this.#answeredAtMs] = [undefined, true, observed, clock.now()];
+  }
+
+  #offerStatus(backup: EtcdBackup): void {
+    const { statuses, backups, events, settings, context } = this.#operator;
+    const status = this.#statusOf(backup);
+    if (status === undefined) return;
+    const isUrgent = outline(status) !== outline(backup.status);
+    const ageMs = context.clock.now() - Date.parse(backup.status?.observedAt ?? '');
+    if (!isUrgent && ageMs < settings.operatorStatusPeriodMs) return;
+    const { metadata } = backup;
+    const name = { namespace: metadata.namespace, name: metadata.name };
+    let before: BackupStatus | undefined;
+    statuses.offer(BACKUPS, backup, {
+      urgency: isUrgent ? 'condition' : 'figures',
+      statusNow: () => {
+        const now = backups.get(name);
+        before = now?.status;
+        return now?.metadata.uid === metadata.uid ? this.#statusOf(now) : undefined;
+      },
+      onWritten: (written) => {
+        const [ready, proven] = [conditionIn(written, 'Ready')!, conditionIn(written, 'Proven')!];
+        const isBeginning = ['Starting', 'FirstBackup'].includes(ready.reason);
+        if (!isBeginning) events.recordChange(backup, conditionIn(before, 'Ready'), ready, ready.reason !== 'Current');
+        if (proven.status !== 'Unknown') {
+          events.recordChange(backup, conditionIn(before, 'Proven'), proven, proven.status === 'False');
+        }
+      },
+    });
+  }
+
+  /** Returns undefined if the resource has this status already, or if too little is known to replace the one that it has. */
+  #statusOf(backup: EtcdBackup): BackupStatus | undefined {
+    const accepted = this.#registrar.acceptanceOf(backup);
+    if (accepted === undefined || (accepted.status === 'True' && !this.#hasLooked)) return undefined;
+    const cluster = clusterOfBackup(backup.metadata);
+    const nowMs = this.#operator.context.clock.now();
+    const observed = accepted.reason === 'NameTaken' ? undefined : this.#observed.get(cluster);
+    const { line, storedUntilMs, listed } = observed ?? {};
+    const mark = `${accepted.changedAtMs} ${line?.last['full']?.at} ${line?.durable?.timeline}`;
+    const isCurrent = listed?.mark === mark;
+    if (observed !== undefined && storedUntilMs !== undefined) {
+      if (!isCurrent || nowMs - listed.atMs > LIST_AGE_MS_MAX) this.#askToList(cluster, observed, mark);
+      if (listed?.range !== undefined) this.#askForFirstProof(backup, observed);
+    }
+    const facts = {
+      accepted,
+      line,
+      storedUntilMs,
+      fleetProblem: this.#problem,
+      listed: listed && { ...listed, isCurrent },
+    };
+    const status = backupStatus(backup, facts, nowMs);
+    const { observedAt: _, ...before } = backup.status ?? {};
+    // After a change of the leader, the listing is on its way.
+    const isListAwaited = observed?.listing !== undefined && listed === undefined && before.restorable !== undefined;
+    return isListAwaited || isDeepStrictEqual(status, before) ? undefined : { ...status, observedAt: timeOf(nowMs) };
+  }
+
+  #askToList(cluster: string, observed: Observed, mark: string): void {
+    if (observed.listing !== undefined) return;
+    observed.listing = mark;
+    this.#lists.add(cluster);
+  }
+
+  async #list(cluster: string): Promise<undefined> {
+    const { ops, clock } = this.#operator.context;
+    const observed = this.#observed.get(cluster);
+    const mark = observed?.listing;
+    if (observed === undefined || mark === undefined) return;
+    try {
+      const { ranges } = await callApi(ops, 'list', { cluster }, { answer: listAnswerSchema });
+      observed.listed = { atMs: clock.now(), mark, range: ranges.at(-1) };
+      observed.listing = undefined;
+    } catch (error) {
+      observed.listed = { atMs: clock.now(), mark, range: undefined, problem: describeThrown(error) };
+      throw error;
+    }
+  }
+
+  /**
+   * The scheduled proof may be a day away. The first full has nothing to be compared with, so a proof is asked for after each full until
+   * one has proven a revision.
+   */
+  #askForFirstProof({ spec }: EtcdBackup, observed: Observed): void {
+    const { cluster, last, proven } = observed.line;
+    const fullAt = last['full']?.at ?? '';
+    const isDue = proven?.revision === undefined && (last['verify']?.at ?? '') <= fullAt;
+    if (spec.proof?.enabled === false || !isDue || observed.proofAskedFor === fullAt) return;
+    observed.proofAskedFor = fullAt;
+    callApi(this.#operator.context.ops, 'verify', { cluster }, { answer: verifyAnswerSchema }).catch(
+      () => (observed.proofAskedFor = undefined),
+    );
+  }
+}
+
+/** What `kubectl wait` can see of a status. */
+function outline(status: BackupStatus | undefined): string {
+  const conditions = (status?.conditions ?? []).map((one) => `${one.type} ${one.status} ${one.reason}`);
+  return [status?.observedGeneration, ...conditions].join();
+}

@@ -1,0 +1,201 @@
+import { isDeepStrictEqual } from 'node:util';
+import { clusterKey, clusterSpecs, ensureEventStream, TASKS_STREAM, type ClusterSpec } from '@etcd-ops/bus';
+import { EtcdOpsError } from '@etcd-ops/core';
+import { backupOfCluster, clusterOfBackup, readSecret } from '@etcd-ops/service-kit';
+import { describeThrown, type Finding } from '../control/conditions.ts';
+import { nameOf } from '../control/resource-cache.ts';
+import { WorkQueue } from '../control/work-queue.ts';
+import type { Operator } from '../operator.ts';
+import type { EtcdBackup } from '../resources/etcd-backup.ts';
+import { keyOf } from '../resources/fields.ts';
+import { clusterOf, STORE_LABEL } from './cluster-of.ts';
+import { Refusal } from './refusal.ts';
+import type { SecretGrants } from './secret-grants.ts';
+import { allows, storeNameOf } from './store-of.ts';
+
+const CONCURRENCY_MAX = 8;
+/** Secrets are not watched, so each backup is looked at again: after this time, and in a large fleet three of them a second. */
+const AGAIN_MS_MIN = 30_000;
+const AGAIN_MS_EACH = 333;
+/** A Secret that is applied with its backup may come a moment later, and one of cert-manager some seconds later. */
+const SECRET_WAIT_MS_MIN = 500;
+
+/** What became of one generation of a backup. */
+export interface Acceptance extends Finding {
+  uid: string;
+  generation: number | undefined;
+  /** When the finding was first made. */
+  sinceMs: number;
+  /** When this replica changed the cluster's spec; absent if it did not. */
+  changedAtMs?: number | undefined;
+}
+
+/** Keeps the clusters in NATS equal to the EtcdBackups. It never touches a store. */
+export class BackupRegistrar {
+  readonly #operator: Operator;
+  readonly #grants: SecretGrants;
+  readonly #acceptances = new Map<string, Acceptance>();
+  #replicas: number | undefined;
+
+  constructor(operator: Operator, grants: SecretGrants) {
+    this.#operator = operator;
+    this.#grants = grants;
+  }
+
+  /** Undefined until this generation has been looked at. */
+  acceptanceOf({ metadata }: EtcdBackup): Acceptance | undefined {
+    const found = this.#acceptances.get(keyOf(metadata));
+    return found?.uid === metadata.uid && found.generation === metadata.generation ? found : undefined;
+  }
+
+  async run(): Promise<void> {
+    const { backups, stores, context, settings, signal } = this.#operator;
+    const work = (key: string) => this.#reconcile(key);
+    const queue = new WorkQueue({
+      of: 'EtcdBackup',
+      concurrencyMax: CONCURRENCY_MAX,
+      logger: context.logger,
+      signal,
+      work,
+    });
+    backups.followSpecs(({ metadata }) => queue.add(keyOf(metadata)));
+    stores.followSpecs(({ metadata }) => {
+      for (const backup of backups.list()) {
+        if (keyOf(storeNameOf(backup, settings.operatorNamespace)) === keyOf(metadata)) {
+          queue.add(keyOf(backup.metadata));
+        }
+      }
+    });
+    // Finds resources that were deleted while no replica led, and clusters that a command has changed.
+    const unsubscribe = context.clusters.subscribe(({ kind, spec }) => {
+      const name = backupOfCluster(spec);
+      if (name !== undefined && (kind !== 'added' || backups.get(name) === undefined)) queue.add(keyOf(name));
+    });
+    await queue.ended();
+    unsubscribe();
+  }
+
+  async #reconcile(key: string): Promise<number | undefined> {
+    const { backups, context } = this.#operator;
+    const backup = backups.get(nameOf(key));
+    if (backup === undefined) {
+      await this.#unregister(clusterOfBackup(nameOf(key)));
+      this.#acceptances.delete(key);
+      return undefined;
+    }
+    const againMs = Math.max(AGAIN_MS_MIN, this.#acceptances.size * AGAIN_MS_EACH) * (1 + Math.random() / 2);
+    try {
+      const isChanged = await this.#register(await this.#declared(backup));
+      this.#note(backup, { status: 'True', reason: 'Registered', message: 'The services use this spec.' }, isChanged);
+      return againMs;
+    } catch (error) {
+      if (!(error instanceof Refusal)) {
+        // A passing failure does not put a registered spec in doubt.
+        if (this.acceptanceOf(backup)?.status !== 'True') {
+          this.#note(backup, { status: 'Unknown', reason: 'Retrying', message: describeThrown(error) });
+        }
+        throw error;
+      }
+      const isKept = await this.#keepOrUnregister(backup);
+      const message = isKept ? `${error.message} The last accepted spec stays in force.` : error.message;
+      const { sinceMs } = this.#note(backup, { status: 'False', reason: error.reason, message });
+      const waitedMs = context.clock.now() - sinceMs;
+      return error.reason === 'SecretMissing' ? Math.min(againMs, Math.max(SECRET_WAIT_MS_MIN, waitedMs / 2)) : againMs;
+    }
+  }
+
+  #note(backup: EtcdBackup, finding: Finding, isChanged = false): Acceptance {
+    const { uid, generation } = backup.metadata;
+    const [before, nowMs] = [this.acceptanceOf(backup), this.#operator.context.clock.now()];
+    const sinceMs = before?.reason === finding.reason ? before.sinceMs : nowMs;
+    const acceptance = { ...finding, uid, generation, sinceMs, changedAtMs: isChanged ? nowMs : before?.changedAtMs };
+    this.#acceptances.set(keyOf(backup.metadata), acceptance);
+    return acceptance;
+  }
+
+  #allowedStore(backup: EtcdBackup) {
+    const store = this.#operator.stores.get(storeNameOf(backup, this.#operator.settings.operatorNamespace));
+    return store !== undefined && allows(store, backup.metadata.namespace) ? store : undefined;
+  }
+
+  /** @throws Refusal */
+  async #declared(backup: EtcdBackup): Promise<ClusterSpec> {
+    const { api, settings } = this.#operator;
+    const { namespace } = backup.metadata;
+    const store = this.#allowedStore(backup);
+    if (store === undefined) {
+      // One answer for both, so that nobody can find out which stores others have.
+      const name = keyOf(storeNameOf(backup, settings.operatorNamespace));
+      throw new Refusal(
+        'StoreUnavailable',
+        `The EtcdStore ${name} does not exist, or does not allow the namespace ${namespace}.`,
+      );
+    }
+    const read = new Map<string, string[] | undefined>();
+    const keysOf = async (name: string): Promise<string[] | undefined> => {
+      if (read.has(name)) return read.get(name);
+      const secret = await readSecret(api, { namespace, name });
+      read.set(name, secret && [...secret.values].filter(([, value]) => value.length > 0).map(([key]) => key));
+      return read.get(name);
+    };
+    return await clusterOf({ backup, store, settings, keysOf });
+  }
+
+  /** Returns whether the spec was written. @throws Refusal */
+  async #register(spec: ClusterSpec): Promise<boolean> {
+    const { bus } = this.#operator.context;
+    const { name, eventBytesMax: bytesMax } = spec;
+    const [specs, key] = [clusterSpecs(bus), clusterKey(name)];
+    const stored = await specs.get(key);
+    if (stored !== undefined && backupOfCluster(stored.value) === undefined) {
+      throw new Refusal(
+        'NameTaken',
+        `The fleet has a cluster ${name} that no EtcdBackup declares. Choose another name.`,
+      );
+    }
+    const isChanged = !isDeepStrictEqual(stored?.value, spec);
+    if (isChanged) {
+      // Permissions and stream exist before a service finds the spec; the old permissions go after it.
+      const coming = `${name} next`;
+      try {
+        await this.#grants.set(coming, spec);
+        this.#replicas ??= (await (await bus.slowJsm()).streams.info(TASKS_STREAM)).config.num_replicas;
+        await ensureEventStream(bus, name, { bytesMax, replicas: this.#replicas });
+        const revision = await (stored === undefined
+          ? specs.create(key, spec)
+          : specs.update(key, spec, stored.revision));
+        if (revision === undefined) throw changedMeanwhile(name);
+        await this.#grants.set(name, spec);
+      } finally {
+        await this.#grants.set(coming, undefined);
+      }
+    } else {
+      await this.#grants.set(name, spec);
+    }
+    return isChanged;
+  }
+
+  /** A typing error stops no backup, but the last spec may only go on in a store that still allows it. Returns whether it does. */
+  async #keepOrUnregister(backup: EtcdBackup): Promise<boolean> {
+    const name = clusterOfBackup(backup.metadata);
+    const registered = (await clusterSpecs(this.#operator.context.bus).get(clusterKey(name)))?.value;
+    const store = this.#allowedStore(backup);
+    if (store !== undefined && registered?.labels?.[STORE_LABEL] === store.metadata.uid) return true;
+    await this.#unregister(name);
+    return false;
+  }
+
+  /** The event stream and the position stay, so that a backup that is declared again resumes where it stopped. */
+  async #unregister(name: string): Promise<void> {
+    const specs = clusterSpecs(this.#operator.context.bus);
+    const stored = await specs.get(clusterKey(name));
+    if (stored !== undefined && backupOfCluster(stored.value) !== undefined) {
+      if (!(await specs.delete(stored.key, stored.revision))) throw changedMeanwhile(name);
+    }
+    await this.#grants.set(name, undefined);
+  }
+}
+
+function changedMeanwhile(name: string): EtcdOpsError {
+  return new EtcdOpsError('CLUSTER_SPEC_CHANGED', { message: `The cluster ${name} was changed by another writer` });
+}

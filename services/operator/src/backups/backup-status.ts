@@ -1,0 +1,148 @@
+import { judgeCluster } from '@etcd-ops/actions';
+import type { FleetLine, ListAnswer } from '@etcd-ops/bus';
+import type { ClusterState } from '@etcd-ops/http-api';
+import { clusterOfBackup } from '@etcd-ops/service-kit';
+import { conditionsOf, describeFailure, timeOf, type Finding } from '../control/conditions.ts';
+import type { BackupStatus, EtcdBackup } from '../resources/etcd-backup.ts';
+
+/** What the operator knows of a backup. */
+export interface BackupFacts {
+  accepted: Finding & { changedAtMs?: number | undefined };
+  /** Absent: the restorers do not know the cluster, or do not answer. */
+  line?: FleetLine | undefined;
+  /** Why the restorers give no answer. */
+  fleetProblem?: string | undefined;
+  /** The newest range in the store. `isCurrent`: no full has been stored since it was listed. */
+  listed?: { range: ListAnswer['ranges'][number] | undefined; isCurrent: boolean; problem?: string } | undefined;
+  /** Every change before this time is known to be stored. */
+  storedUntilMs?: number | undefined;
+}
+
+/** The condition Ready for each verdict about a cluster. What does not keep backups from being current leaves it true. */
+const READY: Partial<Record<ClusterState, readonly [Finding['status'], string]>> = {
+  'no-quorum': ['False', 'etcd has no quorum.'],
+  corrupt: ['False', 'The members of etcd hold different data.'],
+  'refuses-writes': ['False', 'etcd has an alarm and refuses writes.'],
+  'keys-lost': ['False', 'Most keys of the full before the last one are gone.'],
+  'not-captured': ['False', 'Changes are not being captured.'],
+  'not-stored': ['False', 'Changes have not reached the store for too long.'],
+  'backup-fails': ['False', 'The last snapshot failed.'],
+  'proof-failed': ['False', 'The last proof failed.'],
+  'first-backup': ['False', 'The first full is not stored yet.'],
+  'quorum-unknown': ['Unknown', 'It is not known whether etcd has a quorum.'],
+  'no-answer': ['Unknown', 'The watcher of this etcd does not report.'],
+  'member-down': ['True', 'Backups are current, but a member of etcd is down.'],
+  'almost-full': ['True', 'Backups are current, but etcd is close to its quota.'],
+  'task-fails': ['True', 'Backups are current, but another task fails.'],
+  'not-proven': ['True', 'Backups are current, but the last proof is old.'],
+};
+
+/** Returns the status of a backup. A figure that is not known is absent. */
+export function backupStatus(backup: EtcdBackup, facts: BackupFacts, nowMs: number): BackupStatus {
+  const { generation } = backup.metadata;
+  const { accepted, line } = facts;
+  const { proven, last } = line ?? {};
+  const findings = { Accepted: accepted, Ready: readiness(facts, nowMs), Proven: proofOf(line) };
+  const status: BackupStatus = {
+    observedGeneration: generation,
+    cluster: clusterOfBackup(backup.metadata),
+    restorable: restorableOf(facts),
+    provenRevision: proven?.verdict === 'failed' ? undefined : proven?.revision,
+    provenAt: proven && timeOf(proven.at),
+    ...lagOf(facts, nowMs),
+    recoveryTime: proven?.recoveryMs === undefined ? undefined : durationOf(proven.recoveryMs),
+    lastFullAt: last?.['full']?.ok === true ? timeOf(last['full'].at) : undefined,
+    conditions: conditionsOf(findings, { before: backup.status?.conditions, generation, nowMs }),
+  };
+  // As the API server returns it, so that both can be compared.
+  return JSON.parse(JSON.stringify(status)) as BackupStatus;
+}
+
+function readiness({ accepted, line, listed, fleetProblem }: BackupFacts, nowMs: number): Finding {
+  if (accepted.status !== 'True') return accepted;
+  if (fleetProblem !== undefined) return { status: 'Unknown', reason: 'FleetUnreachable', message: fleetProblem };
+  const starting = (message: string): Finding => ({ status: 'Unknown', reason: 'Starting', message });
+  if (line === undefined) return starting('The services have not reported on this backup yet.');
+  const { capture, schedules, durable } = line;
+  const { state, failure = line.failures[0] } = judgeCluster(line, nowMs);
+  const hasNoFull = line.last['full'] === undefined && listed?.range === undefined;
+  // A position is recorded a moment before the first full.
+  const isNew =
+    hasNoFull && failure === undefined && (state === 'fine' || (state === 'not-captured' && durable === undefined));
+  const shown = isNew ? 'first-backup' : state;
+  const [status, sentence] = READY[shown] ?? ['True', 'Backups are current.'];
+  if (status === 'True') {
+    const isReported = capture !== undefined && Date.parse(capture.at) > (accepted.changedAtMs ?? 0);
+    if (schedules.deltaPeriodMs > 0 && !(isReported && capture.watching)) {
+      return starting(capture?.waitsFor ?? 'Capture has not begun with this spec yet.');
+    }
+    if (listed?.problem !== undefined) return { status: 'Unknown', reason: 'StoreUnreadable', message: listed.problem };
+    if (listed === undefined || (listed.range === undefined && !listed.isCurrent)) {
+      return starting('The store is being listed.');
+    }
+    if (listed.range === undefined) {
+      return { status: 'False', reason: 'NothingRestorable', message: 'The store holds no full of this backup.' };
+    }
+  }
+  const reason =
+    shown === 'fine' ? 'Current' : shown.replaceAll(/(?:^|-)(\w)/g, (_, first: string) => first.toUpperCase());
+  const why = shown === 'fine' || failure === undefined ? '' : ` ${describeFailure(failure)}`;
+  return { status, reason, message: sentence + why };
+}
+
+function proofOf(line: FleetLine | undefined): Finding {
+  const { verdict, problem = '', revision } = line?.proven ?? {};
+  if (verdict === 'failed') return { status: 'False', reason: 'ProofFailed', message: problem };
+  if (revision !== undefined) {
+    return {
+      status: 'True',
+      reason: 'Proven',
+      message: `A restore gives the state that etcd had, up to revision ${revision}.`,
+    };
+  }
+  if (verdict === undefined) return { status: 'Unknown', reason: 'NoProof', message: 'No proof has been made.' };
+  return {
+    status: 'Unknown',
+    reason: 'Inconclusive',
+    message: `The last proof found no fault, and proved nothing: ${problem}`,
+  };
+}
+
+/** Deltas extend the listed range. A gap or a new timeline begins with a full, after which the store is listed again. */
+function restorableOf({ listed, line }: BackupFacts): BackupStatus['restorable'] {
+  if (listed?.range === undefined || line === undefined) return undefined;
+  const { timeline, from, to, fromTime, toTime } = listed.range;
+  const { durable } = line;
+  const end =
+    listed.isCurrent && durable?.timeline === timeline && durable.revision > to
+      ? durable
+      : { revision: to, at: toTime };
+  return {
+    timeline,
+    fromRevision: from,
+    toRevision: end.revision,
+    fromTime: fromTime && timeOf(fromTime),
+    toTime: end.at && timeOf(end.at),
+  };
+}
+
+function lagOf({ line, storedUntilMs }: BackupFacts, nowMs: number): Pick<BackupStatus, 'lag' | 'lagRevisions'> {
+  if (line === undefined || storedUntilMs === undefined) return {};
+  const { capture, durable } = line;
+  const isSeen = capture?.watching === true && judgeCluster(line, nowMs).state !== 'no-answer';
+  const head =
+    isSeen && capture.timeline === durable?.timeline ? (capture.headRevision ?? capture.revision) : undefined;
+  const lagMs = Math.max(0, (isSeen ? Date.parse(capture.at) : nowMs) - storedUntilMs);
+  return {
+    lag: durationOf(Math.ceil(lagMs / 1000) * 1000),
+    lagRevisions: head === undefined || durable === undefined ? undefined : Math.max(0, head - durable.revision),
+  };
+}
+
+/** Coarse, as kubectl shows ages: a status is written whenever this text changes. */
+export function durationOf(ms: number): string {
+  if (ms > 0 && ms < 1_000) return `${Math.ceil(ms)}ms`;
+  if (ms < 10_000) return `${Math.round(ms / 100) / 10}s`;
+  if (ms < 120_000) return `${Math.round(ms / 1_000)}s`;
+  return ms < 7_200_000 ? `${Math.round(ms / 60_000)}m` : `${Math.round(ms / 3_600_000)}h`;
+}

@@ -1,0 +1,125 @@
+import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
+import { describeError, readRecipients } from '@etcd-ops/core';
+import { scheduleProblems } from '@etcd-ops/schedules';
+import { clusterOfBackup, NAMESPACE_LABEL, secretPath } from '@etcd-ops/service-kit';
+import { parseDuration } from '@etcd-ops/values';
+import type { EtcdBackup } from '../resources/etcd-backup.ts';
+import type { EtcdStore } from '../resources/etcd-store.ts';
+import { GROUP, type SecretValue } from '../resources/fields.ts';
+import type { OperatorSettings } from '../settings.ts';
+import { endpointsOf } from './endpoints-of.ts';
+import { Refusal } from './refusal.ts';
+import { storeSpecOf } from './store-of.ts';
+
+/** The label of a cluster that has the uid of its EtcdStore. */
+export const STORE_LABEL = `${GROUP}/store`;
+const WEEK_MS = 7 * 86_400_000;
+
+/** Fields of a cluster's spec that have another name in the resource. */
+const FIELD_NAMES: Readonly<Record<string, string>> = {
+  'snapshots.schedule': 'schedule',
+  'snapshots.deltaPeriodMs': 'deltaPeriod',
+  'defrag.schedule': 'maintenance.defrag.schedule',
+  'compaction.keepMs': 'maintenance.compaction.keep',
+};
+
+export interface Declaration {
+  backup: EtcdBackup;
+  store: EtcdStore;
+  settings: Pick<OperatorSettings, 'operatorNamespace' | 'operatorOutsideEndpoints' | 'operatorEventBytesMax'>;
+  /** Returns the keys that have a value in a Secret of the backup's namespace; undefined if there is none. */
+  keysOf: (secretName: string) => Promise<readonly string[] | undefined>;
+}
+
+/** Returns the cluster that a backup declares. It has references to Secrets, and none of their values. @throws Refusal */
+export async function clusterOf(declaration: Declaration): Promise<ClusterSpec> {
+  const { backup, store, settings } = declaration;
+  const { etcd, schedule, deltaPeriod, compression, timezone, retention, maintenance, proof, encryption } = backup.spec;
+  const fileOf = (value: SecretValue) => secretFile(value, declaration);
+  const userOf = async (user: typeof etcd.auth) =>
+    user && { username: user.username, passwordFile: await fileOf(user.password) };
+  const recipients = [...new Set([...(store.spec.encryption?.recipients ?? []), ...(encryption?.recipients ?? [])])];
+  const { defrag, compaction } = maintenance ?? {};
+  const written = {
+    version: 1,
+    name: clusterOfBackup(backup.metadata),
+    endpoints: endpointsOf(backup, settings),
+    tls: await tlsOf(declaration),
+    auth: await userOf(etcd.auth),
+    maintenanceAuth: await userOf(etcd.maintenanceAuth),
+    store: storeSpecOf(store, settings.operatorNamespace),
+    snapshots: { schedule, codec: compression, deltaPeriodMs: msOf(deltaPeriod) },
+    encryption: recipients.length === 0 ? undefined : { recipients },
+    identityFile: encryption?.identity && (await fileOf(encryption.identity)),
+    retention: retentionOf(retention),
+    defrag: defrag && { ...defrag, enabled: true },
+    compaction: compaction && { keepMs: msOf(compaction.keep), keepRevisions: compaction.keepRevisions },
+    proof,
+    timezone,
+    eventBytesMax: settings.operatorEventBytesMax,
+    labels: { [NAMESPACE_LABEL]: backup.metadata.namespace, [STORE_LABEL]: store.metadata.uid },
+    managedBy: 'operator',
+  };
+  // The schema tells an absent field from an undefined one.
+  const { data: spec, error } = clusterSpecSchema.safeParse(JSON.parse(JSON.stringify(written)));
+  const problems = spec === undefined ? error.issues : scheduleProblems(spec);
+  if (spec === undefined || problems.length > 0) throw invalid(problems);
+  if (spec.encryption !== undefined) {
+    await readRecipients(spec.encryption).catch((cause: unknown) => {
+      throw invalid([{ path: ['encryption', 'recipients'], message: describeError(cause) }]);
+    });
+  }
+  return spec;
+}
+
+function retentionOf(retention: EtcdBackup['spec']['retention'] = {}): object {
+  const { pointInTimeWindow, keepWithin, ...counts } = retention;
+  if (Object.keys(retention).length === 0) return { pointInTimeWindowMs: WEEK_MS, deltaRetention: 'with-base' };
+  return { ...counts, pointInTimeWindowMs: msOf(pointInTimeWindow), keepWithinMs: msOf(keepWithin) };
+}
+
+async function tlsOf(declaration: Declaration): Promise<object | undefined> {
+  const { tls } = declaration.backup.spec.etcd;
+  if (tls === undefined) return undefined;
+  const { secretName } = tls;
+  const keys = secretName === undefined ? [] : await keysIn(secretName, declaration);
+  const usual = (key: string, isThere = keys.includes(key)) =>
+    isThere && secretName !== undefined ? { secretName, key } : undefined;
+  // Half a pair is a mistake, and is reported as the missing key.
+  const hasPair = keys.includes('tls.crt') || keys.includes('tls.key');
+  if (secretName !== undefined && !hasPair && !keys.includes('ca.crt')) {
+    throw new Refusal('SecretMissing', `The Secret ${secretName} has none of the keys ca.crt, tls.crt and tls.key.`);
+  }
+  const { ca = usual('ca.crt'), cert = usual('tls.crt', hasPair), key = usual('tls.key', hasPair) } = tls;
+  return {
+    caFile: ca && (await secretFile(ca, declaration)),
+    certFile: cert && (await secretFile(cert, declaration)),
+    keyFile: key && (await secretFile(key, declaration)),
+  };
+}
+
+async function secretFile({ secretName: name, key }: SecretValue, declaration: Declaration): Promise<string> {
+  if (!(await keysIn(name, declaration)).includes(key)) {
+    throw new Refusal('SecretMissing', `The Secret ${name} has no value for the key ${key}.`);
+  }
+  return secretPath({ namespace: declaration.backup.metadata.namespace, name, key });
+}
+
+async function keysIn(secretName: string, { keysOf }: Declaration): Promise<readonly string[]> {
+  const keys = await keysOf(secretName);
+  if (keys === undefined) throw new Refusal('SecretMissing', `There is no Secret ${secretName} in this namespace.`);
+  return keys;
+}
+
+function msOf(duration: string | undefined): number | undefined {
+  return duration === undefined ? undefined : Math.round(parseDuration(duration));
+}
+
+function invalid(problems: readonly { path: readonly PropertyKey[]; message: string }[]): Refusal {
+  const lines = problems.map(({ path, message }) => {
+    const field = path.map(String).join('.');
+    const unit = field.endsWith('Ms') ? ' (in milliseconds)' : '';
+    return `${FIELD_NAMES[field] ?? field.replace(/Ms$/, '')}: ${message}${unit}`;
+  });
+  return new Refusal('InvalidSpec', lines.join('; '));
+}

@@ -1,0 +1,142 @@
+import type { ClusterSpec } from '@etcd-ops/bus';
+import { backupOfCluster, secretsOf, type SecretUse } from '@etcd-ops/service-kit';
+import { pause } from '../control/loop-tools.ts';
+import type { Operator } from '../operator.ts';
+import { GROUP } from '../resources/fields.ts';
+import { RBAC, SecretAccess } from './secret-access.ts';
+
+const USE_LABEL = `${GROUP}/secrets-for`;
+const USES = ['etcd', 'store', 'identity'] as const satisfies readonly SecretUse[];
+/** How often Roles are compared with the API server, because their namespaces belong to others. */
+const COMPARE_MS = 60_000;
+
+interface Granted {
+  metadata: { namespace: string; labels: Record<string, string> };
+  rules?: { resourceNames?: string[] }[];
+  subjects?: { name: string }[];
+}
+
+/** The Secrets of one namespace that are needed for one use. */
+interface Grant {
+  /** Names of Secrets by who needs them. */
+  needs: Map<string, string[]>;
+  /** What the Role and its binding name, as far as known; undefined if there is none. */
+  secrets?: string | undefined;
+  accounts?: string | undefined;
+  writing: Promise<void>;
+}
+
+/**
+ * Gives each service the right to read exactly the Secrets that registered clusters need it for: a Role with `resourceNames` for each
+ * namespace and use. The services have no other right in the API server.
+ */
+export class SecretGrants {
+  readonly #operator: Operator;
+  /** By `<namespace>/<use>`. */
+  readonly #grants = new Map<string, Grant>();
+  readonly #placesOf = new Map<string, string[]>();
+  readonly #compared = Promise.withResolvers<void>();
+
+  constructor(operator: Operator) {
+    this.#operator = operator;
+    for (const spec of operator.context.clusters.all()) {
+      if (backupOfCluster(spec) !== undefined) this.#note(spec.name, spec);
+    }
+  }
+
+  /** Sets what `holder` needs, and resolves when the Roles say so. Without a spec, it needs nothing. */
+  async set(holder: string, spec: ClusterSpec | undefined): Promise<void> {
+    await this.#compared.promise;
+    await Promise.all(this.#note(holder, spec).map((place) => this.#write(place)));
+  }
+
+  async run(): Promise<void> {
+    const { signal, context } = this.#operator;
+    const warn = (error: unknown): void =>
+      context.logger.warn({ error }, 'Could not compare the permissions to read Secrets');
+    while (!signal.aborted) {
+      await this.#read().catch(warn);
+      this.#compared.resolve();
+      // One namespace that refuses must not keep the others from being corrected.
+      for (const place of [...this.#grants.keys()]) if (!signal.aborted) await this.#write(place).catch(warn);
+      await pause(COMPARE_MS, { clock: context.clock, signal });
+    }
+    this.#compared.resolve();
+  }
+
+  /** Returns the places that it needs or has needed. */
+  #note(holder: string, spec: ClusterSpec | undefined): string[] {
+    const before = this.#placesOf.get(holder) ?? [];
+    for (const place of before) this.#grantAt(place).needs.delete(holder);
+    const used = spec && secretsOf(spec);
+    const needed = USES.flatMap((use) =>
+      (used?.[use] ?? []).map(({ namespace, name }) => ({ place: `${namespace}/${use}`, name })),
+    );
+    const places = Map.groupBy(needed, ({ place }) => place);
+    for (const [place, secrets] of places) {
+      this.#grantAt(place).needs.set(
+        holder,
+        secrets.map(({ name }) => name),
+      );
+    }
+    if (places.size === 0) this.#placesOf.delete(holder);
+    else this.#placesOf.set(holder, [...places.keys()]);
+    return [...new Set([...before, ...places.keys()])];
+  }
+
+  #grantAt(place: string): Grant {
+    const grant = this.#grants.get(place) ?? { needs: new Map(), writing: Promise.resolve() };
+    this.#grants.set(place, grant);
+    return grant;
+  }
+
+  async #read(): Promise<void> {
+    const list = async (plural: string) => {
+      const all = await this.#operator.api.list<Granted>(`/apis/${RBAC}/v1/${plural}?labelSelector=${USE_LABEL}`);
+      const own = all.filter(({ metadata }) => USES.some((use) => use === metadata.labels[USE_LABEL]));
+      return new Map(own.map((one) => [`${one.metadata.namespace}/${one.metadata.labels[USE_LABEL]}`, one]));
+    };
+    const known = new Map([...this.#grants].map(([place, { writing }]) => [place, writing]));
+    const [roles, bindings] = [await list('roles'), await list('rolebindings')];
+    for (const place of new Set([...known.keys(), ...roles.keys(), ...bindings.keys()])) {
+      // What was written during the listing is newer than the list.
+      if (this.#grants.get(place)?.writing !== known.get(place)) continue;
+      const [grant, role, binding] = [this.#grantAt(place), roles.get(place), bindings.get(place)];
+      grant.secrets = role && (role.rules?.[0]?.resourceNames ?? []).join();
+      grant.accounts = binding && (binding.subjects ?? []).map(({ name }) => name).join();
+    }
+  }
+
+  /** One write at a time for a place; each writes what is needed when its turn has come. */
+  #write(place: string): Promise<void> {
+    const grant = this.#grantAt(place);
+    const written = grant.writing.then(async () => {
+      const [namespace = '', use = ''] = place.split('/');
+      const secrets = [...new Set([...grant.needs.values()].flat())].toSorted();
+      const accounts = this.#accountsFor(use);
+      const access = new SecretAccess(this.#operator, {
+        namespace,
+        name: `etcd-ops-secrets-${use}`,
+        labels: { [USE_LABEL]: use },
+      });
+      if (secrets.length === 0) {
+        if ((grant.secrets ?? grant.accounts) !== undefined) await access.withdraw();
+        grant.secrets = grant.accounts = undefined;
+        if (grant.needs.size === 0 && grant.writing === settled) this.#grants.delete(place);
+        return;
+      }
+      if (grant.secrets !== secrets.join()) await access.allow(secrets);
+      grant.secrets = secrets.join();
+      if (grant.accounts !== accounts.join()) await access.bind(accounts);
+      grant.accounts = accounts.join();
+    });
+    const settled: Promise<void> = written.catch(() => undefined);
+    grant.writing = settled;
+    return written;
+  }
+
+  #accountsFor(use: string): readonly string[] {
+    const { operatorEtcdReaders, operatorStoreReaders, operatorRestorers } = this.#operator.settings;
+    return use === 'etcd' ? operatorEtcdReaders : use === 'store' ? operatorStoreReaders : operatorRestorers;
+  }
+}

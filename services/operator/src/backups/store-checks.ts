@@ -1,0 +1,82 @@
+import { describeError, isEtcdOpsError, openStore, readRecipients } from '@etcd-ops/core';
+import { withLocalCredentials } from '@etcd-ops/service-kit';
+import { conditionIn, conditionsOf, describeThrown, type Finding } from '../control/conditions.ts';
+import { nameOf } from '../control/resource-cache.ts';
+import { WorkQueue } from '../control/work-queue.ts';
+import type { Operator } from '../operator.ts';
+import { STORES, type EtcdStore } from '../resources/etcd-store.ts';
+import { keyOf } from '../resources/fields.ts';
+import { Refusal } from './refusal.ts';
+import { storeSpecOf } from './store-of.ts';
+
+const CONCURRENCY_MAX = 4;
+const READY_AGAIN_MS = 5 * 60_000;
+/** A failure is looked at again after half its age. */
+const AGAIN_MS_MIN = 2_000;
+const TIMEOUT_MS = 10_000;
+/** No repository has this name, so the answer is empty in a bucket of any size. */
+const PROBED_FOLDER = 'etcd-ops.probe/';
+
+/** Keeps the condition Ready of each store: whether it can be listed with its credentials. Nothing is written to a store. */
+export async function runStoreChecks(operator: Operator): Promise<void> {
+  const { stores, statuses, events, context, signal } = operator;
+  const work = async (key: string): Promise<number | undefined> => {
+    const store = stores.get(nameOf(key));
+    if (store === undefined) return undefined;
+    const Ready = await check(store, operator);
+    const [{ generation }, nowMs] = [store.metadata, context.clock.now()];
+    const before = conditionIn(store.status, 'Ready');
+    const conditions = conditionsOf({ Ready }, { before: store.status?.conditions, generation, nowMs });
+    const ready = conditions[0]!;
+    const isWritten = before?.reason === ready.reason && before.observedGeneration === generation;
+    if (!isWritten) {
+      statuses.offer(STORES, store, {
+        urgency: 'condition',
+        statusNow: () => ({ observedGeneration: generation, conditions }),
+        onWritten: () => events.recordChange(store, before, ready, ready.status !== 'True'),
+      });
+    }
+    const ageMs = nowMs - Date.parse(ready.lastTransitionTime);
+    return ready.status === 'True' ? READY_AGAIN_MS : Math.min(READY_AGAIN_MS, Math.max(AGAIN_MS_MIN, ageMs / 2));
+  };
+  const queue = new WorkQueue({
+    of: 'EtcdStore',
+    concurrencyMax: CONCURRENCY_MAX,
+    logger: context.logger,
+    signal,
+    work,
+  });
+  stores.followSpecs(({ metadata }) => queue.add(keyOf(metadata)));
+  await queue.ended();
+}
+
+async function check(resource: EtcdStore, { settings, context, signal }: Operator): Promise<Finding> {
+  try {
+    const declared = storeSpecOf(resource, settings.operatorNamespace);
+    const { encryption } = resource.spec;
+    if (encryption !== undefined) {
+      await readRecipients(encryption).catch((cause: unknown) => {
+        throw new Refusal('InvalidSpec', `encryption.recipients: ${describeError(cause)}`);
+      });
+    }
+    const spec = await withLocalCredentials(declared, context.secrets, { isFresh: true });
+    const store = await openStore(spec.provider === 'Local' ? spec : { ...spec, retryDeadlineMs: TIMEOUT_MS / 2 });
+    try {
+      const limited = AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]);
+      for await (const _ of store.list(PROBED_FOLDER, { signal: limited })) break;
+    } finally {
+      await store.close?.();
+    }
+    return { status: 'True', reason: 'Reachable', message: 'The bucket can be listed.' };
+  } catch (error) {
+    signal.throwIfAborted();
+    if (error instanceof Refusal) return { status: 'False', reason: error.reason, message: error.message };
+    if (isEtcdOpsError(error, 'CANCELLED')) {
+      return { status: 'False', reason: 'Timeout', message: 'The store does not answer.' };
+    }
+    // STORE_CREDENTIALS becomes StoreCredentials.
+    const code = isEtcdOpsError(error) ? error.code : 'FAILED';
+    const reason = code.toLowerCase().replaceAll(/(?:^|_)(\w)/g, (_, first: string) => first.toUpperCase());
+    return { status: 'False', reason, message: describeThrown(error) };
+  }
+}

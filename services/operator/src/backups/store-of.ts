@@ -1,0 +1,38 @@
+import type { ClusterSpec } from '@etcd-ops/bus';
+import { storeSpecSchema } from '@etcd-ops/core';
+import { secretPath } from '@etcd-ops/service-kit';
+import type { EtcdBackup } from '../resources/etcd-backup.ts';
+import type { EtcdStore } from '../resources/etcd-store.ts';
+import type { Metadata } from '../resources/fields.ts';
+import { Refusal } from './refusal.ts';
+
+export function storeNameOf(
+  { metadata, spec: { store } }: EtcdBackup,
+  ownNamespace: string,
+): Pick<Metadata, 'namespace' | 'name'> {
+  if (store === undefined) return { namespace: ownNamespace, name: 'default' };
+  return { namespace: store.namespace ?? metadata.namespace, name: store.name };
+}
+
+export function allows({ metadata, spec: { allowedNamespaces = [] } }: EtcdStore, namespace: string): boolean {
+  return [metadata.namespace, ...allowedNamespaces].some((allowed) => allowed === namespace || allowed === '*');
+}
+
+/** Returns the store as the services open it. @throws Refusal */
+export function storeSpecOf({ metadata: { namespace }, spec }: EtcdStore, ownNamespace: string): ClusterSpec['store'] {
+  const { credentials, encryption: _encryption, allowedNamespaces: _allowed, ...place } = spec;
+  const { secretName: name } = credentials;
+  if (name === undefined && namespace !== ownNamespace) {
+    throw new Refusal(
+      'IdentityNotAllowed',
+      `Only stores in the namespace ${ownNamespace} may use the identity of the pods, because it opens the backups of others. Name a Secret.`,
+    );
+  }
+  const signIn = name === undefined ? {} : { credentials: { directory: secretPath({ namespace, name }) } };
+  const parsed = storeSpecSchema().safeParse({ ...place, ...signIn });
+  if (parsed.success) return parsed.data;
+  throw new Refusal(
+    'InvalidSpec',
+    parsed.error.issues.map(({ path, message }) => `${path.join('.')}: ${message}`).join('; '),
+  );
+}

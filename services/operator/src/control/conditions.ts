@@ -1,0 +1,50 @@
+import { failureOf, type Failure } from '@etcd-ops/bus';
+import { isKubernetesError } from '@etcd-ops/service-kit';
+import type { Condition } from '../resources/fields.ts';
+
+const MESSAGE_LENGTH_MAX = 2_000;
+
+export type Finding = Pick<Condition, 'status' | 'reason' | 'message'>;
+
+/** Returns conditions by type. One keeps its time for as long as its status stays. */
+export function conditionsOf(
+  findings: Readonly<Record<string, Finding>>,
+  {
+    before = [],
+    generation,
+    nowMs,
+  }: { before: readonly Condition[] | undefined; generation: number | undefined; nowMs: number },
+): Condition[] {
+  return Object.entries(findings).map(([type, { status, reason, message }]) => {
+    const old = before.find((one) => one.type === type);
+    return {
+      type,
+      status,
+      reason,
+      message: message.slice(0, MESSAGE_LENGTH_MAX),
+      lastTransitionTime: old?.status === status ? old.lastTransitionTime : timeOf(nowMs),
+      observedGeneration: generation ?? 0,
+    };
+  });
+}
+
+export function conditionIn(
+  status: { conditions?: Condition[] | undefined } | undefined,
+  type: string,
+): Condition | undefined {
+  return status?.conditions?.find((one) => one.type === type);
+}
+
+/** Kubernetes writes times in whole seconds. */
+export function timeOf(time: number | string): string {
+  return new Date(time).toISOString().replace(/\.\d+Z$/, 'Z');
+}
+
+export function describeFailure({ code, message, remedy }: Failure): string {
+  return `${code}: ${message.replace(/\.?$/, '.')}${remedy === undefined ? '' : ` ${remedy}`}`;
+}
+
+/** Only our own messages and those of the API server: others may quote a secret. */
+export function describeThrown(error: unknown): string {
+  return isKubernetesError(error) ? error.message : describeFailure(failureOf(error));
+}

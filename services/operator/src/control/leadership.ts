@@ -1,0 +1,109 @@
+import { randomUUID } from 'node:crypto';
+import { hostname } from 'node:os';
+import { isKubernetesError } from '@etcd-ops/service-kit';
+import { pause, type LoopTools } from './loop-tools.ts';
+
+const NAME = 'etcd-ops-operator';
+/** Attempts to take or renew the Lease within its duration. */
+const ATTEMPTS = 6;
+/** A leader that could not renew stops after this part of the duration, well before another one may begin. */
+const STOP_SHARE = 2 / 3;
+
+interface Lease {
+  metadata: { name: string; resourceVersion?: string };
+  spec: { holderIdentity?: string; leaseDurationSeconds?: number; renewTime?: string };
+}
+
+type LeadershipOptions = Omit<LoopTools, 'signal'> & { namespace: string; seconds: number };
+
+/**
+ * Elects one replica by a Lease; the client library has no election. As in client-go, a Lease has run out when it has not changed for its
+ * duration by the observer's own clock, so clocks need not agree. An old leader may still finish a request: whatever must happen once is
+ * also guarded by the `resourceVersion` of its task.
+ */
+export class Leadership {
+  readonly #options: LeadershipOptions;
+  readonly #identity = `${hostname()}_${randomUUID()}`;
+  readonly #collection: string;
+  #seen: { version: string | undefined; atMs: number } | undefined;
+
+  constructor(options: LeadershipOptions) {
+    this.#options = options;
+    this.#collection = `/apis/coordination.k8s.io/v1/namespaces/${options.namespace}/leases`;
+  }
+
+  /** Calls `lead` for each term of this replica, with a signal that ends the term. */
+  async run(lead: (term: AbortSignal) => Promise<void>, signal: AbortSignal): Promise<void> {
+    const { logger, clock, seconds } = this.#options;
+    while (!signal.aborted) {
+      const sinceMs = performance.now();
+      if ((await this.#claim()) !== 'held') {
+        await pause((seconds * 1000) / ATTEMPTS, { clock, signal });
+        continue;
+      }
+      logger.info('This replica of the operator leads');
+      const term = new AbortController();
+      const renewing = this.#renew(term, sinceMs);
+      try {
+        await lead(AbortSignal.any([signal, term.signal]));
+        if (!signal.aborted) logger.warn('This replica of the operator lost its Lease');
+      } finally {
+        term.abort();
+        await renewing;
+        await this.#release();
+      }
+    }
+  }
+
+  async #renew(term: AbortController, sinceMs: number): Promise<void> {
+    const { clock, seconds } = this.#options;
+    const stopAfter = (askedMs: number) =>
+      setTimeout(() => term.abort(), askedMs + seconds * 1000 * STOP_SHARE - performance.now());
+    let deadline = stopAfter(sinceMs);
+    for (;;) {
+      await pause((seconds * 1000) / ATTEMPTS, { clock, signal: term.signal });
+      if (term.signal.aborted) break;
+      const askedMs = performance.now();
+      const outcome = await this.#claim();
+      if (outcome === 'taken') term.abort();
+      if (outcome !== 'held') continue;
+      clearTimeout(deadline);
+      deadline = stopAfter(askedMs);
+    }
+    clearTimeout(deadline);
+  }
+
+  async #claim(): Promise<'held' | 'taken' | 'unknown'> {
+    const { api, logger, seconds } = this.#options;
+    // The field has microseconds.
+    const renewTime = new Date().toISOString().replace('Z', '000Z');
+    const spec = { holderIdentity: this.#identity, leaseDurationSeconds: seconds, renewTime };
+    try {
+      const lease = await api.get<Lease>(`${this.#collection}/${NAME}`);
+      if (lease === undefined) await api.create(this.#collection, { metadata: { name: NAME }, spec });
+      else if (this.#isHeldByOther(lease)) return 'taken';
+      else await api.replace(`${this.#collection}/${NAME}`, { ...lease, spec });
+      return 'held';
+    } catch (error) {
+      if (!isKubernetesError(error)) throw error;
+      if (error.status !== 409) logger.warn({ error }, 'Could not read or renew the Lease of the operator');
+      return 'unknown';
+    }
+  }
+
+  #isHeldByOther({ metadata, spec: { holderIdentity = '', leaseDurationSeconds = 0 } }: Lease): boolean {
+    if (holderIdentity === '' || holderIdentity === this.#identity) return false;
+    if (this.#seen === undefined || this.#seen.version !== metadata.resourceVersion) {
+      this.#seen = { version: metadata.resourceVersion, atMs: performance.now() };
+    }
+    return performance.now() - this.#seen.atMs < leaseDurationSeconds * 1000;
+  }
+
+  /** Lets the other replica begin at once. If this fails, the Lease runs out. */
+  async #release(): Promise<void> {
+    const { api } = this.#options;
+    const path = `${this.#collection}/${NAME}`;
+    const lease = await api.get<Lease>(path).catch(() => undefined);
+    if (lease?.spec.holderIdentity === this.#identity) await api.replace(path, { ...lease, spec: {} }).catch(() => {});
+  }
+}

@@ -1,0 +1,92 @@
+import type { ListWatch } from '@kubernetes/client-node';
+import { cancelled } from '@etcd-ops/service-kit';
+import { pathOf, type Kind, type Metadata, type Resource } from '../resources/fields.ts';
+import { pause, type LoopTools } from './loop-tools.ts';
+
+const RESTART_MS = 2_000;
+
+/** All resources of a kind in the cluster, kept current by a watch. */
+export class ResourceCache<One extends Resource<unknown, unknown>> {
+  readonly #kind: Kind;
+  readonly #tools: LoopTools;
+  /** The library's type of an object has dates where JSON has texts. */
+  readonly #informer: ListWatch<never>;
+
+  constructor(kind: Kind, tools: LoopTools) {
+    this.#kind = kind;
+    this.#tools = tools;
+    this.#informer = tools.api.informer<never>(pathOf(kind));
+  }
+
+  /** Resolves when all resources are listed. @throws EtcdOpsError CANCELLED */
+  async start(): Promise<void> {
+    const { logger, signal } = this.#tools;
+    const informer = this.#informer;
+    const listed = Promise.withResolvers<void>();
+    const begin = async (): Promise<void> => {
+      await informer.start().catch(restart);
+      // `stop` does not reach a watch that is just being opened.
+      if (signal.aborted) await informer.stop();
+      else if (informer.latestResourceVersion() !== '') listed.resolve();
+    };
+    // The informer stops at every error.
+    const restart = (error: unknown): void => {
+      if (signal.aborted) return;
+      logger.warn({ kind: this.#kind.kind, error }, 'Reopening the watch on a kind of resources');
+      void pause(RESTART_MS, this.#tools).then(() => (signal.aborted ? undefined : begin()));
+    };
+    informer.on('error', restart);
+    // They are larger than the rest, and nothing here reads them.
+    informer.on(
+      'change',
+      (one: { metadata: { managedFields?: unknown } }) => void (one.metadata.managedFields = undefined),
+    );
+    const stop = (): void => {
+      void informer.stop();
+      listed.reject(cancelled(signal.reason));
+    };
+    if (signal.aborted) stop();
+    else void begin();
+    signal.addEventListener('abort', stop, { once: true });
+    await listed.promise;
+  }
+
+  get({ namespace, name }: Pick<Metadata, 'namespace' | 'name'>): One | undefined {
+    return this.#informer.get(name, namespace);
+  }
+
+  list(namespace?: string): readonly One[] {
+    return this.#informer.list(namespace);
+  }
+
+  /** Reports each resource that is there, then each that is added, changed or deleted. */
+  follow(listener: (resource: One) => void): void {
+    this.list().forEach((one) => listener(one));
+    this.#informer.on('change', listener);
+  }
+
+  onDelete(listener: (resource: One) => void): void {
+    this.#informer.on('delete', listener);
+  }
+
+  /** As `follow`, without changes of the status or of labels. */
+  followSpecs(listener: (resource: One) => void): void {
+    const generations = new Map<string, number | undefined>();
+    this.follow((one) => {
+      const { uid, generation } = one.metadata;
+      if (generations.get(uid) === generation) return;
+      generations.set(uid, generation);
+      listener(one);
+    });
+    this.onDelete((one) => {
+      generations.delete(one.metadata.uid);
+      listener(one);
+    });
+  }
+}
+
+/** The reverse of `keyOf`. */
+export function nameOf(key: string): Pick<Metadata, 'namespace' | 'name'> {
+  const [namespace = '', name = ''] = key.split('/');
+  return { namespace, name };
+}

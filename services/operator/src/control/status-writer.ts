@@ -1,0 +1,94 @@
+import { cancelled, isKubernetesError } from '@etcd-ops/service-kit';
+import { pathOf, type Kind, type Resource } from '../resources/fields.ts';
+import { pause, type LoopTools } from './loop-tools.ts';
+
+/** Between the end of one write and the next, so that a fleet of any size writes fewer than five statuses a second. */
+const PAUSE_MS = 250;
+const IDLE_MS = 100;
+
+/** In the order in which they are served. */
+const URGENCIES = ['task', 'condition', 'figures'] as const;
+export type Urgency = (typeof URGENCIES)[number];
+
+interface Waiting {
+  write: () => Promise<void>;
+  abandon?: () => void;
+}
+
+/** The one way by which statuses reach the API server. */
+export class StatusWriter {
+  readonly #tools: LoopTools;
+  readonly #waiting: Record<Urgency, Map<string | symbol, Waiting>> = {
+    task: new Map(),
+    condition: new Map(),
+    figures: new Map(),
+  };
+
+  constructor(tools: LoopTools) {
+    this.#tools = tools;
+  }
+
+  /**
+   * Writes a status when its turn has come. `statusNow` is called then, and returns undefined if nothing is to write any more. A resource
+   * that is already waiting keeps its place. After a failure, the caller finds the old status and offers it again.
+   */
+  offer<Status>(
+    kind: Kind,
+    resource: Resource<unknown, Status>,
+    { urgency, statusNow, onWritten }: Offer<Status>,
+  ): void {
+    const { apiVersion, metadata } = resource;
+    const { namespace, name, uid } = metadata;
+    const write = async (): Promise<void> => {
+      const status = statusNow();
+      if (status === undefined) return;
+      try {
+        const object = { apiVersion, kind: kind.kind, metadata: { namespace, name, uid }, status };
+        await this.#tools.api.apply(`${pathOf(kind, metadata)}/status`, object);
+        onWritten(status);
+      } catch (error) {
+        if (isKubernetesError(error, 404, 409)) return;
+        this.#tools.logger.warn(
+          { kind: kind.kind, namespace, name, error },
+          'Could not write the status of a resource',
+        );
+      }
+    };
+    if (this.#waiting.condition.has(uid)) urgency = 'condition';
+    if (urgency === 'condition') this.#waiting.figures.delete(uid);
+    this.#waiting[urgency].set(uid, { write });
+  }
+
+  /**
+   * Writes the status of a task, if that is unchanged since it was read. Returns the new version.
+   * @throws KubernetesError 409 if it has changed; EtcdOpsError CANCELLED
+   */
+  replace<One extends Resource<unknown, unknown>>(kind: Kind, resource: One): Promise<One> {
+    const { api, signal } = this.#tools;
+    return new Promise((resolve, reject) => {
+      const abandon = (): void => reject(cancelled(signal.reason));
+      const write = () => api.replace<One>(`${pathOf(kind, resource.metadata)}/status`, resource).then(resolve, reject);
+      if (signal.aborted) abandon();
+      else this.#waiting.task.set(Symbol('task'), { write, abandon });
+    });
+  }
+
+  async run(): Promise<void> {
+    for (let turn = 0; !this.#tools.signal.aborted; turn++) {
+      // Every fourth turn begins at the other end, so that busy tasks do not freeze all other statuses.
+      const order = turn % 4 === 3 ? (['condition', 'figures', 'task'] as const) : URGENCIES;
+      const queue = order.map((urgency) => this.#waiting[urgency]).find(({ size }) => size > 0);
+      const [key, first] = queue?.entries().next().value ?? [];
+      if (key !== undefined) queue?.delete(key);
+      await first?.write();
+      await pause(first === undefined ? IDLE_MS : PAUSE_MS, this.#tools);
+    }
+    for (const { abandon } of this.#waiting.task.values()) abandon?.();
+  }
+}
+
+interface Offer<Status> {
+  urgency: Exclude<Urgency, 'task'>;
+  statusNow: () => Status | undefined;
+  onWritten: (status: Status) => void;
+}

@@ -1,0 +1,75 @@
+import { retryDelayMs, whenAborted } from '@etcd-ops/service-kit';
+import type { LoopTools } from './loop-tools.ts';
+
+const RETRY = { delayMs: 500, delayMsMax: 30_000 };
+
+export interface WorkQueueOptions extends Pick<LoopTools, 'logger' | 'signal'> {
+  /** What the keys name, for the log. */
+  of: string;
+  concurrencyMax: number;
+  /** Returns the time after which the key is due again, if it is. A failure is retried after growing pauses. */
+  work: (key: string) => Promise<number | undefined>;
+}
+
+/** Works on keys in the order in which they were added. A key waits once, however often it is added, and is never worked on twice at a time. */
+export class WorkQueue {
+  readonly #options: WorkQueueOptions;
+  readonly #waiting = new Set<string>();
+  readonly #running = new Map<string, Promise<void>>();
+  readonly #timers = new Map<string, NodeJS.Timeout>();
+  readonly #failures = new Map<string, number>();
+
+  constructor(options: WorkQueueOptions) {
+    this.#options = options;
+  }
+
+  add(key: string): void {
+    this.#waiting.add(key);
+    // Later, because an informer reports a deletion before its cache shows it.
+    queueMicrotask(() => this.#next());
+  }
+
+  /** Resolves after the signal, when all work has ended. */
+  async ended(): Promise<void> {
+    await whenAborted(this.#options.signal);
+    await Promise.all(this.#running.values());
+    for (const timer of this.#timers.values()) clearTimeout(timer);
+  }
+
+  #next(): void {
+    const { signal, concurrencyMax } = this.#options;
+    for (const key of this.#waiting) {
+      if (signal.aborted || this.#running.size >= concurrencyMax) return;
+      if (this.#running.has(key)) continue;
+      this.#waiting.delete(key);
+      const done = this.#work(key).finally(() => {
+        this.#running.delete(key);
+        this.#next();
+      });
+      this.#running.set(key, done);
+    }
+  }
+
+  async #work(key: string): Promise<void> {
+    const { of, work, logger, signal } = this.#options;
+    clearTimeout(this.#timers.get(key));
+    this.#timers.delete(key);
+    let delayMs: number | undefined;
+    try {
+      delayMs = await work(key);
+      this.#failures.delete(key);
+    } catch (error) {
+      if (signal.aborted) return;
+      const attempt = (this.#failures.get(key) ?? 0) + 1;
+      this.#failures.set(key, attempt);
+      delayMs = retryDelayMs(attempt, RETRY);
+      logger.warn({ of, name: key, error, delayMs }, 'Could not bring a resource to its state; retrying');
+    }
+    if (delayMs !== undefined) {
+      this.#timers.set(
+        key,
+        setTimeout(() => this.add(key), delayMs),
+      );
+    }
+  }
+}

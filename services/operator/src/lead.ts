@@ -1,0 +1,61 @@
+import { retry } from '@etcd-ops/service-kit';
+import { BackupObserver } from './backups/backup-observer.ts';
+import { BackupRegistrar } from './backups/backup-registrar.ts';
+import { SecretGrants } from './backups/secret-grants.ts';
+import { runStoreChecks } from './backups/store-checks.ts';
+import { EventRecorder } from './control/event-recorder.ts';
+import { ResourceCache } from './control/resource-cache.ts';
+import { StatusWriter } from './control/status-writer.ts';
+import type { Operator } from './operator.ts';
+import { BACKUPS, type EtcdBackup } from './resources/etcd-backup.ts';
+import { STORES, type EtcdStore } from './resources/etcd-store.ts';
+import { TASKS, type EtcdTask } from './resources/etcd-task.ts';
+import { runTasks } from './tasks/run-tasks.ts';
+
+/** Does the work of the leading replica until the signal is aborted. All that it must remember is in the API server and in NATS. */
+export async function lead(
+  given: Pick<Operator, 'api' | 'context' | 'settings' | 'certificate' | 'signal'>,
+): Promise<void> {
+  const failed = new AbortController();
+  const signal = AbortSignal.any([given.signal, failed.signal]);
+  const { api, context } = given;
+  const { logger, clock, clusters } = context;
+  const tools = { api, logger, clock, signal };
+  const operator: Operator = {
+    ...given,
+    signal,
+    stores: new ResourceCache<EtcdStore>(STORES, tools),
+    backups: new ResourceCache<EtcdBackup>(BACKUPS, tools),
+    tasks: new ResourceCache<EtcdTask>(TASKS, tools),
+    statuses: new StatusWriter(tools),
+    events: new EventRecorder(tools),
+  };
+  const running: Promise<void>[] = [];
+  try {
+    // Nothing is removed before the lists are complete.
+    await Promise.all([operator.stores.start(), operator.backups.start(), operator.tasks.start()]);
+    await retry(() => clusters.refresh(), {
+      signal,
+      shouldRetry: () => true,
+      onRetry: ({ error, delayMs }) => logger.warn({ error, delayMs }, 'Waiting for the cluster specs'),
+    });
+    const grants = new SecretGrants(operator);
+    const registrar = new BackupRegistrar(operator, grants);
+    const observer = new BackupObserver(operator, registrar);
+    running.push(
+      operator.statuses.run(),
+      operator.events.run(),
+      grants.run(),
+      registrar.run(),
+      observer.run(),
+      runStoreChecks(operator),
+      runTasks(operator, (backup) => observer.servedCluster(backup)),
+    );
+    await Promise.all(running);
+  } catch (error) {
+    if (!signal.aborted) throw error;
+  } finally {
+    failed.abort();
+    await Promise.allSettled(running);
+  }
+}

@@ -1,0 +1,3 @@
+import { runOperator } from './service.ts';
+
+await runOperator();

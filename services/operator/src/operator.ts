@@ -1,0 +1,27 @@
+import type { KubernetesApi, ServiceContext } from '@etcd-ops/service-kit';
+import type { EventRecorder } from './control/event-recorder.ts';
+import type { ResourceCache } from './control/resource-cache.ts';
+import type { StatusWriter } from './control/status-writer.ts';
+import type { EtcdBackup } from './resources/etcd-backup.ts';
+import type { EtcdStore } from './resources/etcd-store.ts';
+import type { EtcdTask } from './resources/etcd-task.ts';
+import type { OperatorSettings } from './settings.ts';
+
+/** What the parts of the leading replica share. */
+export interface Operator {
+  api: KubernetesApi;
+  context: ServiceContext;
+  settings: OperatorSettings;
+  /** Of the server from which Jobs read backups (PEM). */
+  certificate: string;
+  /** Aborted when this replica stops leading. */
+  signal: AbortSignal;
+  stores: ResourceCache<EtcdStore>;
+  backups: ResourceCache<EtcdBackup>;
+  tasks: ResourceCache<EtcdTask>;
+  statuses: StatusWriter;
+  events: EventRecorder;
+}
+
+/** On all objects that the operator makes. */
+export const OWN_LABELS = { 'app.kubernetes.io/managed-by': 'etcd-ops-operator' };

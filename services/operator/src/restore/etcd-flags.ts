@@ -1,0 +1,97 @@
+import type { Container } from './stateful-set.ts';
+
+export interface Pod {
+  name: string;
+  namespace: string;
+  ordinal: number;
+}
+
+/** A setting that is given, but only known when the pod runs: from a Secret, the pod's address, or a script. */
+export const UNRESOLVED = Symbol('unresolved');
+export type Setting = string | typeof UNRESOLVED | undefined;
+
+/** A word of a shell: quoted parts, substitutions and plain letters. */
+const WORD = String.raw`(?:"[^"]*"|'[^']*'|\$\([^)]*\)|\$\{[^}]*\}|[^\s;&|\\"'])+`;
+const ASSIGNMENT = new RegExp(String.raw`(?:^|[\s;])([A-Za-z_]\w*)=(${WORD})`, 'g');
+const SHELL = /(?:^|\/)(?:sh|bash|ash|dash)$/;
+
+/** Reads the settings that etcd gets in one pod, from the flags and `ETCD_` variables of its container, also inside `sh -c`. */
+export class EtcdFlags {
+  readonly #variables = new Map<string, string>();
+  readonly #words: string[];
+  readonly #script: string | undefined;
+
+  constructor({ command = [], args = [], env = [] }: Container, pod: Pod) {
+    const fields: Record<string, string> = {
+      'metadata.name': pod.name,
+      'metadata.namespace': pod.namespace,
+      "metadata.labels['statefulset.kubernetes.io/pod-name']": pod.name,
+      "metadata.labels['apps.kubernetes.io/pod-index']": String(pod.ordinal),
+    };
+    for (const { name, value = '', valueFrom } of env) {
+      const given = valueFrom === undefined ? this.expandAsKubelet(value) : fields[valueFrom.fieldRef?.fieldPath ?? ''];
+      this.#variables.set(name, given ?? `$(${name})`);
+    }
+    this.#words = [...command, ...args].map((word) => this.expandAsKubelet(word));
+    if (!SHELL.test(this.#words[0] ?? '')) return;
+    this.#script = this.#words
+      .slice(1)
+      .join('\n')
+      .replaceAll(/^\s*#.*$/gm, '');
+    if (!this.#variables.has('HOSTNAME')) this.#variables.set('HOSTNAME', pod.name);
+    const assigned = new Map<string, string>();
+    for (const [, name = '', word = ''] of this.#script.matchAll(ASSIGNMENT)) {
+      const value = this.#expandAsShell(word);
+      // Which branch of a script runs is not known.
+      assigned.set(name, (assigned.get(name) ?? value) === value ? value : `$(${name})`);
+      this.#variables.set(name, assigned.get(name)!);
+    }
+  }
+
+  /** etcd ignores all flags and variables when it has a file of settings. */
+  get hasConfigFile(): boolean {
+    return this.#given('config-file') !== undefined;
+  }
+
+  get(flag: string): Setting {
+    return this.hasConfigFile ? undefined : this.#given(flag);
+  }
+
+  /** Replaces `$(NAME)` by earlier variables; an unknown one stays, as in Kubernetes. */
+  expandAsKubelet(text: string): string {
+    return text.replaceAll(/\$\$|\$\((\w+)\)/g, (whole, name?: string) =>
+      name === undefined ? '$' : (this.#variables.get(name) ?? whole),
+    );
+  }
+
+  #given(flag: string): Setting {
+    const variable = this.#variables.get(`ETCD_${flag.toUpperCase().replaceAll('-', '_')}`);
+    const found = new Set(this.#script === undefined ? this.#inWords(flag).slice(-1) : this.#inScript(flag));
+    const [value = variable, other] = found;
+    if (other !== undefined || /[$`]/.test(value ?? '')) return UNRESOLVED;
+    return value === '' ? undefined : value;
+  }
+
+  /** Go takes one dash or two, and the value after `=` or as the next word. */
+  #inWords(flag: string): string[] {
+    return this.#words.flatMap((word, index) => {
+      const [, name, value] = /^--?([^=]+)(?:=(.*))?$/s.exec(word) ?? [];
+      return name === flag ? [value ?? this.#words[index + 1] ?? ''] : [];
+    });
+  }
+
+  #inScript(flag: string): string[] {
+    const pattern = new RegExp(String.raw`(?:^|\s)--${flag}(?:=|\s+)(${WORD})`, 'g');
+    return [...(this.#script ?? '').matchAll(pattern)].map(([, word = '']) => this.#expandAsShell(word));
+  }
+
+  #expandAsShell(word: string): string {
+    return word
+      .replaceAll(/["']/g, '')
+      .replaceAll(/\$\(hostname\)|`hostname`/g, '${HOSTNAME}')
+      .replaceAll(
+        /\$\{(\w+)\}|\$(\w+)/g,
+        (whole, braced?: string, bare?: string) => this.#variables.get(braced ?? bare ?? '') ?? whole,
+      );
+  }
+}

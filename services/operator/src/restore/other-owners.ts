@@ -1,0 +1,26 @@
+import type { StatefulSet } from './stateful-set.ts';
+
+/** Returns what would scale a StatefulSet up again while it is being restored, and how to pause it. */
+export function pauseFirst({ metadata }: StatefulSet): string[] {
+  const { name, ownerReferences = [], labels = {}, annotations = {} } = metadata;
+  const lines = ownerReferences
+    .filter(({ controller }) => controller !== false)
+    .map(({ apiVersion, kind, name: owner }) => {
+      const [group] = apiVersion.split('/');
+      return `${kind} ${owner} (${group}) owns ${name}: pause its reconciliation, or scale its operator to 0, until the task has ended.`;
+    });
+  const argo = annotations['argocd.argoproj.io/tracking-id']?.split(':')[0] ?? labels['argocd.argoproj.io/instance'];
+  if (argo !== undefined) {
+    lines.push(`Argo CD manages ${name}: turn off self-healing of the application ${argo} until the task has ended.`);
+  }
+  for (const [group, kind] of [
+    ['kustomize', 'kustomization'],
+    ['helm', 'helmrelease'],
+  ]) {
+    const [owner, namespace] = ['name', 'namespace'].map((label) => labels[`${group}.toolkit.fluxcd.io/${label}`]);
+    if (owner !== undefined) {
+      lines.push(`Flux manages ${name}: run "flux suspend ${kind} ${owner} -n ${namespace}" until the task has ended.`);
+    }
+  }
+  return lines;
+}

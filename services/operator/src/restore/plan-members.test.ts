@@ -1,0 +1,118 @@
+import { expect, test } from 'vitest';
+import { pauseFirst } from './other-owners.ts';
+import { initialClusterOf, planMembers } from './plan-members.ts';
+import type { Container, StatefulSet } from './stateful-set.ts';
+
+const POD = { name: 'POD', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } };
+const PLAIN = {
+  args: ['--data-dir=/var/lib/etcd', '--initial-advertise-peer-urls=http://$(POD).etcd:2380'],
+  env: [POD],
+};
+const TWO = 'etcd-0=http://etcd-0.etcd:2380,etcd-1=http://etcd-1.etcd:2380';
+
+function setOf(container: Partial<Container>, spec: Partial<StatefulSet['spec']> = {}): StatefulSet {
+  const etcd = { name: 'etcd', volumeMounts: [{ name: 'data', mountPath: '/var/lib/etcd' }], ...container };
+  return {
+    metadata: { name: 'etcd', namespace: 'shop', uid: 'uid', resourceVersion: '1' },
+    spec: {
+      replicas: 2,
+      volumeClaimTemplates: [{ metadata: { name: 'data' } }],
+      template: { spec: { containers: [{ name: 'sidecar' }, etcd] } },
+      ...spec,
+    },
+  };
+}
+
+function plan(set: StatefulSet, restore: object = {}) {
+  return planMembers(set, { statefulSetName: 'etcd', ...restore });
+}
+
+test.for<[string, Partial<Container>]>([
+  ['flags', PLAIN],
+  [
+    'flags with separate values',
+    { command: ['etcd', '-data-dir', '/var/lib/etcd/', '--name', '$(POD)', '--initial-cluster', TWO], env: [POD] },
+  ],
+  [
+    'variables',
+    {
+      env: [
+        POD,
+        { name: 'ETCD_NAME', value: '$(POD)' },
+        { name: 'ETCD_DATA_DIR', value: '/var/lib/etcd' },
+        { name: 'ETCD_INITIAL_ADVERTISE_PEER_URLS', value: 'http://$(POD).etcd:2380' },
+      ],
+    },
+  ],
+  [
+    'a script',
+    {
+      command: [
+        '/bin/sh',
+        '-ec',
+        '# not --data-dir=/old\nDIR="/var/lib/etcd"\nexec etcd --name $(hostname) \\\n  --data-dir "$DIR" --initial-advertise-peer-urls=http://${HOSTNAME}.etcd:2380',
+      ],
+    },
+  ],
+])('members are read from %s', ([, container]) => {
+  const { members, clusterToken } = plan(setOf(container));
+  expect([initialClusterOf(members), clusterToken]).toEqual([TWO, 'etcd-cluster']);
+  expect(members[1]!.data).toEqual({ path: '/var/lib/etcd', claim: 'data-etcd-1', mountPath: '/var/lib/etcd' });
+});
+
+test('the task names what a file of settings hides', () => {
+  const set = setOf({ args: ['--config-file=/etc/etcd.yaml', ...PLAIN.args], env: [POD] }, { ordinals: { start: 4 } });
+  expect(() => plan(set)).toThrow('Name it in restore.peerUrl');
+  const { members, warnings } = plan(set, { dataDir: '/var/lib/etcd/new', peerUrl: 'https://{pod}.peers:2380' });
+  expect(members[0]).toMatchObject({
+    pod: 'etcd-4',
+    peerUrls: ['https://etcd-4.peers:2380'],
+    data: { claim: 'data-etcd-4' },
+  });
+  expect(warnings).toHaveLength(1);
+});
+
+test('a log on a volume of its own is found', () => {
+  const volumeMounts = [
+    { name: 'data', mountPath: '/var/lib/etcd' },
+    { name: 'log', mountPath: '/var/lib/etcd/wal', subPathExpr: '$(POD)' },
+  ];
+  const volumeClaimTemplates = ['data', 'log'].map((name) => ({ metadata: { name } }));
+  const { members } = plan(
+    setOf({ ...PLAIN, args: [...PLAIN.args, '--wal-dir=/var/lib/etcd/wal'], volumeMounts }, { volumeClaimTemplates }),
+  );
+  expect(members[0]!.wal).toMatchObject({ claim: 'log-etcd-0', subPath: 'etcd-0' });
+});
+
+test.for<[string, StatefulSet]>([
+  ['would delete its volumes', setOf(PLAIN, { persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' } })],
+  ['is scaled to 0', setOf(PLAIN, { replicas: 0 })],
+  ['is not on a PersistentVolumeClaim', setOf(PLAIN, { volumeClaimTemplates: [] })],
+  ['is not on a PersistentVolumeClaim', setOf({ ...PLAIN, args: [...PLAIN.args, '--data-dir=/var/lib/etcd2'] })],
+  [
+    'Name it in restore.peerUrl',
+    setOf({ ...PLAIN, env: [{ name: 'POD', valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } }] }),
+  ],
+  ['the same name or peer URL', setOf({ ...PLAIN, env: [{ name: 'POD', value: 'etcd' }] })],
+  [
+    'Name it in restore.dataDir',
+    setOf({
+      command: [
+        'sh',
+        '-c',
+        `if a; then etcd --data-dir /var/lib/etcd/a; else etcd --data-dir /var/lib/etcd/b --initial-cluster ${TWO}; fi`,
+      ],
+    }),
+  ],
+])('a restore is refused: %s', ([message, set]) => {
+  expect(() => plan(set)).toThrow(message);
+});
+
+test('the plan names the owner that would start the StatefulSet again', () => {
+  const set = setOf(PLAIN);
+  expect(pauseFirst(set)).toEqual([]);
+  set.metadata.ownerReferences = [
+    { apiVersion: 'druid.gardener.cloud/v1alpha1', kind: 'Etcd', name: 'main', uid: 'a', controller: true },
+  ];
+  expect(pauseFirst(set)).toEqual([expect.stringContaining('Etcd main (druid.gardener.cloud) owns etcd: pause')]);
+});

@@ -1,0 +1,157 @@
+import { posix } from 'node:path';
+import { describeError, parseInitialCluster } from '@etcd-ops/core';
+import type { PlannedMember, TaskSpec, VolumePlace } from '../resources/etcd-task.ts';
+import { TaskFailure } from '../tasks/task-run.ts';
+import { EtcdFlags, UNRESOLVED, type Pod, type Setting } from './etcd-flags.ts';
+import type { Container, StatefulSet } from './stateful-set.ts';
+
+type Restore = NonNullable<TaskSpec['restore']>;
+
+/** Defaults of etcd. */
+const CLUSTER_TOKEN = 'etcd-cluster';
+const LONE_PEER_URL = 'http://localhost:2380';
+
+/** Bitnami's chart has such a hook. */
+const PRE_STOP =
+  'etcd has a preStop hook. If that removes a member from the cluster, the old etcd cannot start again after a restore that is given up.';
+
+export interface PlannedMembers {
+  members: PlannedMember[];
+  clusterToken: string;
+  warnings: string[];
+}
+
+/**
+ * Finds out from a StatefulSet how each member is named and reached, and where its data lies. What it cannot read, the task must name.
+ * @throws TaskFailure
+ */
+export function planMembers(set: StatefulSet, restore: Restore): PlannedMembers {
+  const { name, namespace } = set.metadata;
+  const { replicas: running = 1, ordinals, persistentVolumeClaimRetentionPolicy: retention } = set.spec;
+  const { replicas = running } = restore;
+  if (retention?.whenScaled === 'Delete') {
+    throw new TaskFailure(
+      `Stopping ${name} would delete its volumes. Set its persistentVolumeClaimRetentionPolicy.whenScaled to Retain.`,
+    );
+  }
+  if (replicas === 0) {
+    throw new TaskFailure(`${name} is scaled to 0. Name the number of its members in restore.replicas.`);
+  }
+  if (running !== 0 && running !== replicas) {
+    throw new TaskFailure(`${name} has ${running} replicas, and the task names ${replicas}.`);
+  }
+  const container = etcdContainer(set, restore);
+  const pods = Array.from({ length: replicas }, (_, index) => {
+    const ordinal = (ordinals?.start ?? 0) + index;
+    const pod: Pod = { name: `${name}-${ordinal}`, namespace, ordinal };
+    return { pod, flags: new EtcdFlags(container, pod) };
+  });
+  const members = pods.map(({ pod, flags }) =>
+    memberOf(pod, flags, { set, container, restore, isAlone: replicas === 1 }),
+  );
+  checkDistinct(members);
+  const { flags } = pods[0]!;
+  const isHidden = flags.hasConfigFile || container.envFrom !== undefined;
+  return {
+    members,
+    clusterToken: known(flags.get('initial-cluster-token')) ?? CLUSTER_TOKEN,
+    warnings: [
+      ...(isHidden
+        ? ['etcd has settings in a file or in envFrom, which were not read. Check the members of this plan.']
+        : []),
+      ...(container.lifecycle?.preStop === undefined ? [] : [PRE_STOP]),
+    ],
+  };
+}
+
+export function etcdContainer({ metadata, spec }: StatefulSet, { container: wanted }: Restore): Container {
+  const { containers } = spec.template.spec;
+  const found =
+    wanted === undefined && containers.length === 1
+      ? containers[0]
+      : containers.find(({ name }) => name === (wanted ?? 'etcd'));
+  if (found !== undefined) return found;
+  const names = containers.map(({ name }) => name).join(', ');
+  throw new TaskFailure(`Name the container of ${metadata.name} that runs etcd in restore.container: ${names}.`);
+}
+
+export function initialClusterOf(members: readonly PlannedMember[]): string {
+  return members.flatMap(({ name, peerUrls }) => peerUrls.map((url) => `${name}=${url}`)).join(',');
+}
+
+interface Surroundings {
+  set: StatefulSet;
+  container: Container;
+  restore: Restore;
+  isAlone: boolean;
+}
+
+function memberOf(pod: Pod, flags: EtcdFlags, surroundings: Surroundings): PlannedMember {
+  const { restore, isAlone, container } = surroundings;
+  const named = (template: string | undefined) => template?.replaceAll('{pod}', pod.name);
+  const unknown = (what: string, field: string) =>
+    new TaskFailure(`The ${what} of ${pod.name} cannot be read from the StatefulSet. Name it in restore.${field}.`);
+  // etcd takes its identity from the data directory and announces its name anew, so a wrong name does no harm.
+  const name = named(restore.memberName) ?? known(flags.get('name')) ?? pod.name;
+  const listed = known(flags.get('initial-cluster'))
+    ?.split(',')
+    .flatMap((entry) => (entry.startsWith(`${name}=`) ? entry.slice(name.length + 1) : []));
+  const peerUrls =
+    (named(restore.peerUrl) ?? known(flags.get('initial-advertise-peer-urls')))?.split(',') ??
+    (listed?.length ? listed : isAlone ? [LONE_PEER_URL] : undefined);
+  if (peerUrls === undefined) throw unknown('peer URL', 'peerUrl');
+  const dataDir = named(restore.dataDir) ?? known(flags.get('data-dir'));
+  if (dataDir === undefined || !dataDir.startsWith('/')) throw unknown('data directory', 'dataDir');
+  const walDir = flags.get('wal-dir');
+  if (walDir === UNRESOLVED || walDir?.startsWith('/') === false) {
+    throw new TaskFailure(
+      `The container ${container.name} has a --wal-dir that cannot be read. Write it as a plain, absolute path.`,
+    );
+  }
+  const placeOf = (path: string) =>
+    volumePlace(posix.normalize(path).replace(/(?<=.)\/$/, ''), pod, flags, surroundings);
+  return {
+    pod: pod.name,
+    name,
+    peerUrls,
+    data: placeOf(dataDir),
+    ...(walDir === undefined ? {} : { wal: placeOf(walDir) }),
+  };
+}
+
+function volumePlace(path: string, pod: Pod, flags: EtcdFlags, { set, container, isAlone }: Surroundings): VolumePlace {
+  const [mount] = (container.volumeMounts ?? [])
+    .filter(({ mountPath }) => `${path}/`.startsWith(posix.join(mountPath, '/')))
+    .toSorted((left, right) => right.mountPath.length - left.mountPath.length);
+  const isTemplate = set.spec.volumeClaimTemplates?.some(({ metadata }) => metadata.name === mount?.name) === true;
+  const own = set.spec.template.spec.volumes?.find(({ name }) => name === mount?.name)?.persistentVolumeClaim
+    ?.claimName;
+  const claim = isTemplate ? `${mount?.name}-${pod.name}` : isAlone ? own : undefined;
+  if (mount === undefined || claim === undefined) {
+    throw new TaskFailure(
+      `${path} of ${pod.name} is not on a PersistentVolumeClaim of its own, so no Job can fill it.`,
+    );
+  }
+  const subPath = mount.subPathExpr === undefined ? mount.subPath : flags.expandAsKubelet(mount.subPathExpr);
+  if (subPath?.includes('$(') === true)
+    throw new TaskFailure(`The subPathExpr of the volume ${mount.name} cannot be resolved.`);
+  return { path, claim, mountPath: mount.mountPath, ...(subPath === undefined ? {} : { subPath }) };
+}
+
+function checkDistinct(members: readonly PlannedMember[]): void {
+  const isDistinct = (values: string[]): boolean => new Set(values).size === values.length;
+  if (!isDistinct(members.map(({ name }) => name)) || !isDistinct(members.flatMap(({ peerUrls }) => peerUrls))) {
+    throw new TaskFailure(
+      'Several members would have the same name or peer URL. Use {pod} in restore.memberName and restore.peerUrl.',
+    );
+  }
+  try {
+    parseInitialCluster(initialClusterOf(members));
+  } catch (error) {
+    throw new TaskFailure(`${describeError(error)}. Name the peer URL in restore.peerUrl.`);
+  }
+}
+
+function known(setting: Setting): string | undefined {
+  return setting === UNRESOLVED ? undefined : setting;
+}

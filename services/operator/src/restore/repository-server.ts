@@ -1,0 +1,141 @@
+import { createHash, timingSafeEqual } from 'node:crypto';
+import { once } from 'node:events';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { createServer } from 'node:https';
+import { pipeline } from 'node:stream/promises';
+import { makeThrowawayCertificate } from '@etcd-ops/actions';
+import { failureOf, type ClusterSpec } from '@etcd-ops/bus';
+import { clusterPrefix, EtcdOpsError, isKeyPart, type ObjectStore } from '@etcd-ops/core';
+import { backupOfCluster, clusterOfBackup, isKubernetesError, readSecret, retry } from '@etcd-ops/service-kit';
+import { OWN_LABELS, type Operator } from '../operator.ts';
+import { TASKS, type EtcdTask } from '../resources/etcd-task.ts';
+import { pathOf } from '../resources/fields.ts';
+import { accessSecretName } from './volume-jobs.ts';
+
+type ServerOptions = Pick<Operator, 'api' | 'context' | 'settings' | 'signal'>;
+
+const TLS_SECRET = 'etcd-ops-operator-tls';
+/** Jobs trust this one certificate. Deleting its Secret and restarting the operator replaces it. */
+const CERTIFICATE_MS = 20 * 365 * 86_400_000;
+/** A Job reads thousands of deltas, and not each may cost two requests to the API server. */
+const ADMITTED_MS = 5_000;
+const ROUTE = /^\/([a-z0-9][-a-z0-9]*)\/([a-z0-9][-.a-z0-9]*)\/(list|stat|object)$/;
+
+/**
+ * Serves the Jobs of a restore the objects of their repository, read-only and as they are stored. The Jobs run in a tenant's namespace, so
+ * they cannot have the credentials of a store that holds the backups of others. `served-store.ts` is the client.
+ */
+export async function serveRepositories(options: ServerOptions): Promise<AsyncDisposable & { certificate: string }> {
+  const { context, settings, signal } = options;
+  const { certificate, key } = await retry(() => sharedCertificate(options), {
+    signal,
+    shouldRetry: (error) => isKubernetesError(error),
+    onRetry: ({ error, delayMs }) => context.logger.warn({ error, delayMs }, 'Waiting for the API server'),
+  });
+  const admit = admitter(options);
+  const server = createServer({ cert: certificate, key }, (request, response) => {
+    answer(request, response, admit, options).catch((error: unknown) => {
+      if (response.headersSent) return void response.destroy();
+      const failure = isKubernetesError(error) ? { code: 'STORE_FAILED', message: error.message } : failureOf(error);
+      response.writeHead(500).end(JSON.stringify(failure));
+    });
+  });
+  await once(server.listen(settings.operatorPort, settings.httpHost), 'listening');
+  return {
+    certificate,
+    async [Symbol.asyncDispose]() {
+      server.closeAllConnections();
+      await server[Symbol.asyncDispose]();
+    },
+  };
+}
+
+/** The first replica makes it; the other one is refused, and reads it at its next attempt. */
+async function sharedCertificate({ api, settings }: ServerOptions): Promise<{ certificate: string; key: string }> {
+  const { operatorNamespace: namespace } = settings;
+  const { values } = (await readSecret(api, { namespace, name: TLS_SECRET })) ?? {};
+  if (values !== undefined) return { certificate: String(values.get('tls.crt')), key: String(values.get('tls.key')) };
+  const made = makeThrowawayCertificate(Date.now(), CERTIFICATE_MS);
+  await api.create(`/api/v1/namespaces/${namespace}/secrets`, {
+    metadata: { name: TLS_SECRET, labels: OWN_LABELS },
+    type: 'kubernetes.io/tls',
+    stringData: { 'tls.crt': made.certificate, 'tls.key': made.key },
+  });
+  return made;
+}
+
+type Admit = (task: { namespace: string; name: string }, token: string) => Promise<ClusterSpec | undefined>;
+
+/** A token opens the repository of its task's backup, which is in the same namespace, and only while that task fills its volumes. */
+function admitter({ api, context }: ServerOptions): Admit {
+  const admitted = new Map<string, ClusterSpec>();
+  const hashOf = (token: string | Buffer): Buffer => createHash('sha256').update(token).digest();
+  return async ({ namespace, name }, token) => {
+    const given = hashOf(token);
+    const pass = `${namespace}/${name}/${given.toString('hex')}`;
+    if (admitted.has(pass)) return admitted.get(pass);
+    const task = await api.get<EtcdTask>(pathOf(TASKS, { namespace, name }));
+    if (task?.status?.phase !== 'Running' || task.status.step !== 'Fill') return undefined;
+    const expected = (await readSecret(api, { namespace, name: accessSecretName(task) }))?.values.get('token');
+    if (expected === undefined || !timingSafeEqual(hashOf(expected), given)) return undefined;
+    const spec = context.clusters.get(clusterOfBackup({ namespace, name: task.spec.backupName }));
+    if (spec === undefined || backupOfCluster(spec) === undefined) return undefined;
+    admitted.set(pass, spec);
+    setTimeout(() => admitted.delete(pass), ADMITTED_MS).unref();
+    return spec;
+  };
+}
+
+async function answer(
+  request: IncomingMessage,
+  response: ServerResponse,
+  admit: Admit,
+  { context }: ServerOptions,
+): Promise<void> {
+  const { pathname = '', searchParams = new URLSearchParams() } =
+    URL.parse(request.url ?? '', 'https://operator') ?? {};
+  const [, namespace, name = '', call] = ROUTE.exec(pathname) ?? [];
+  const token = /^Bearer (\w+)$/.exec(request.headers.authorization ?? '')?.[1];
+  const isAsked = request.method === 'GET' && namespace !== undefined && token !== undefined;
+  const spec = isAsked ? await admit({ namespace, name }, token) : undefined;
+  const key = searchParams.get('key') ?? '';
+  if (
+    spec === undefined ||
+    !key.startsWith(clusterPrefix(spec.name)) ||
+    !key.replace(/\/$/, '').split('/').every(isKeyPart)
+  ) {
+    const refusal = new EtcdOpsError('STORE_CREDENTIALS', {
+      message: 'The operator does not serve this object to this Job',
+    });
+    return void response.writeHead(403).end(JSON.stringify(failureOf(refusal)));
+  }
+  const store = await context.openStore(spec.store);
+  if (call === 'stat') return void response.end(JSON.stringify((await store.stat(key)) ?? null));
+  const closed = new AbortController();
+  response.once('close', () => closed.abort());
+  const parts = partsOf(store, call === 'list', searchParams, closed.signal);
+  // Before the status is sent, so that a missing object is reported as such.
+  const first = await parts.next();
+  if (first.done === true) return void response.end();
+  response.write(first.value);
+  await pipeline(parts, response);
+}
+
+async function* partsOf(
+  store: ObjectStore,
+  isList: boolean,
+  query: URLSearchParams,
+  signal: AbortSignal,
+): AsyncGenerator<Buffer | string> {
+  const { key = '', after, offset = '0', length } = Object.fromEntries(query);
+  if (!isList) {
+    return yield* store.stream(key, {
+      offset: Number(offset),
+      signal,
+      ...(length === undefined ? {} : { length: Number(length) }),
+    });
+  }
+  for await (const info of store.list(key, { signal, ...(after === undefined ? {} : { after }) })) {
+    yield `${JSON.stringify(info)}\n`;
+  }
+}

@@ -1,0 +1,40 @@
+import { setFlagsFromString } from 'node:v8';
+import { KubernetesApi, runMain, type Service, type ServiceContext } from '@etcd-ops/service-kit';
+import { Leadership } from './control/leadership.ts';
+import { lead } from './lead.ts';
+import { serveRepositories } from './restore/repository-server.ts';
+import { settingsWithHost, type OperatorSettings } from './settings.ts';
+
+/** `etcd-ops service operator`. Never returns. */
+export async function runOperator(): Promise<never> {
+  // By default V8 lets the heap grow fourfold between two collections, and each look at a large fleet leaves megabytes behind.
+  setFlagsFromString('--heap-growing-percent=25');
+  return await runMain({ name: 'operator', settings: settingsWithHost, create: createOperatorService });
+}
+
+/** Every replica serves backups to the Jobs of restores; the one that holds the Lease also follows the resources. */
+function createOperatorService(context: ServiceContext, settings: OperatorSettings): Service {
+  let state: 'starting' | 'standing by' | 'leading' = 'starting';
+  return {
+    name: 'operator',
+    async run(signal) {
+      using api = await KubernetesApi.connect();
+      await using server = await serveRepositories({ api, context, settings, signal });
+      state = 'standing by';
+      const { operatorNamespace: namespace, operatorLeaseSeconds: seconds } = settings;
+      await new Leadership({ api, namespace, seconds, logger: context.logger, clock: context.clock }).run(
+        async (term) => {
+          state = 'leading';
+          await lead({ api, context, settings, certificate: server.certificate, signal: term });
+          state = 'standing by';
+        },
+        signal,
+      );
+    },
+    health: () => ({
+      live: true,
+      ready: state !== 'starting' && context.bus.connected,
+      detail: context.bus.connected ? state : 'NATS is away',
+    }),
+  };
+}

@@ -1,0 +1,36 @@
+import { baseSettings, booleanSetting, integerSetting, listSetting } from '@etcd-ops/service-kit';
+import { z } from 'zod';
+
+/** Settings with the same description share a line in docs/SETTINGS.md. */
+const READERS =
+  'Service accounts in that namespace that may read the Secrets for etcd, for stores, and those with private keys or for writing.';
+
+/** The operator's own settings. */
+export const operatorSettings = z.object({
+  operatorNamespace: z.string().min(1).max(63).describe('The namespace in which the services run.'),
+  operatorEtcdReaders: listSetting().describe(READERS),
+  operatorStoreReaders: listSetting().describe(READERS),
+  operatorRestorers: listSetting().describe(READERS),
+  operatorOutsideEndpoints: booleanSetting({ default: true }).describe(
+    'Whether a backup may name addresses and outside hosts. If not, it can name only Services of its own namespace.',
+  ),
+  operatorImage: z.string().min(1).describe('The image of the Jobs that restore a StatefulSet.'),
+  operatorUrl: z
+    .url({ protocol: /^https$/ })
+    .describe('Where these Jobs reach the operator, which serves them their backups.'),
+  operatorPort: integerSetting({ min: 1, max: 65_535, default: 9443 }).describe(
+    'The port on which it does that, at the address of ETCD_OPS_HTTP_HOST.',
+  ),
+  operatorEventBytesMax: integerSetting({ min: 1024 * 1024, max: 2 ** 40, default: 256 * 1024 * 1024 }).describe(
+    'Bytes of events that may wait in NATS for each backup. JetStream reserves them.',
+  ),
+  operatorLeaseSeconds: integerSetting({ min: 2, max: 600, default: 15 }).describe(
+    'Time after the last sign of life of the leading replica before another one takes over.',
+  ),
+  operatorStatusPeriodMs: integerSetting({ min: 100, max: 3_600_000, default: 15_000 }).describe(
+    'Shortest time between two updates of the figures in the status of a backup. Conditions do not wait for it.',
+  ),
+});
+
+export const settingsWithHost = operatorSettings.extend({ httpHost: baseSettings.shape.httpHost });
+export type OperatorSettings = z.output<typeof settingsWithHost>;

@@ -1,0 +1,148 @@
+import { isHarmless, type RemoteContext } from '@etcd-ops/actions';
+import { doneSubject, lastResult } from '@etcd-ops/bus';
+import { isEtcdOpsError, type EtcdOpsError } from '@etcd-ops/core';
+import { describeThrown } from '../control/conditions.ts';
+import type { TaskSpec, TaskStatus } from '../resources/etcd-task.ts';
+import { storeWaitingChanges } from './moments.ts';
+import type { TaskRun } from './task-run.ts';
+import { removeWriterSecret, withWriterSecret } from './writer-secret.ts';
+
+/** A status must stay small, and a key may be long. */
+const LINES_MAX = 50;
+const LINE_LENGTH_MAX = 300;
+
+/** The answer of a restorer to a request that plans, or that writes a plan. */
+export interface LiveAnswer {
+  confirmation: string;
+  timeline: number;
+  revision: number;
+  changes: readonly { action: string; key: string }[];
+  leftOut: readonly { key: string; reason: string }[];
+  warnings: readonly string[];
+  /** Why the plan cannot be written as it is. */
+  obstacle?: string | undefined;
+  /** What was asked for, and is not so afterwards. */
+  shortfall: EtcdOpsError | undefined;
+  written?: number | undefined;
+  /** The pinned state before the first write. */
+  undo?: { revision: number; pin: string } | undefined;
+}
+
+/** A kind of task that a restorer plans and writes in the running etcd. */
+export interface LiveChange {
+  kind: Parameters<typeof doneSubject>[0];
+  ask: (spec: TaskSpec, context: RemoteContext) => Promise<LiveAnswer>;
+}
+
+/** Plans, waits for the approval, and writes. The restorer writes only the approved plan: when etcd has changed, a new one is shown. */
+export async function advanceLiveChange(run: TaskRun, change: LiveChange): Promise<undefined> {
+  const { phase = 'Pending' } = run.status;
+  if (phase === 'Pending') return await plan(run, change, '');
+  if (phase === 'Running') {
+    if (await finishIfRecorded(run, change)) return undefined;
+    if (run.task.metadata.deletionTimestamp !== undefined) return await run.finish('Failed', 'The task was deleted.');
+  } else {
+    if (!run.isApproved) return undefined;
+    run.cluster();
+    run.takeTurn();
+    await run.begin({ message: 'Writing the approved plan.' });
+  }
+  let answer: LiveAnswer;
+  try {
+    answer = await ask(run, change, run.status.plan?.confirmation);
+  } catch (error) {
+    if (!isEtcdOpsError(error, 'UNDELETE_INCOMPLETE')) throw error;
+    if (await finishIfRecorded(run, change)) return undefined;
+    return await plan(run, change, 'etcd has changed since the approved plan was made, so this is a new one. ', error);
+  }
+  return await finishWritten(run, answer, answer.shortfall && describeThrown(answer.shortfall));
+}
+
+async function plan(run: TaskRun, change: LiveChange, why: string, refusal?: EtcdOpsError): Promise<undefined> {
+  await storeWaitingChanges(run);
+  const answer = await ask(run, change, undefined);
+  const { confirmation, timeline, revision, changes, leftOut, warnings, obstacle, shortfall } = answer;
+  if (obstacle !== undefined) return await run.finish('Failed', obstacle);
+  // The same plan again: its refusal had another cause than a change.
+  if (refusal !== undefined && confirmation === run.status.plan?.confirmation) throw refusal;
+  if (changes.length === 0) {
+    if (shortfall !== undefined) return await run.finish('Failed', describeThrown(shortfall));
+    return await run.finish('Succeeded', `Nothing is left to write for revision ${revision}.`, {
+      timeline,
+      revision,
+      keys: 0,
+    });
+  }
+  const counts = [...Map.groupBy(changes, ({ action }) => action)].map(([action, { length }]) => `${action} ${length}`);
+  const missing = leftOut.filter((one) => !isHarmless(one) || one.reason === 'changed');
+  const notes = [...warnings, ...missing.map(({ key, reason }) => `left out (${reason}): ${key}`)];
+  return await run.propose(
+    {
+      summary: `Keys to ${counts.join(', ')}, as at revision ${revision}.`,
+      timeline,
+      revision,
+      changes: shortened(changes.map(({ action, key }) => `${action} ${key}`)),
+      warnings: notes.length === 0 ? undefined : shortened(notes),
+      confirmation,
+    },
+    why,
+  );
+}
+
+async function ask(run: TaskRun, change: LiveChange, write: string | undefined): Promise<LiveAnswer> {
+  const { context, signal } = run.operator;
+  let showing: Promise<void> | undefined;
+  const onProgress: RemoteContext['onProgress'] = (progress) => {
+    if (progress.phase !== 'write') return;
+    showing ??= run
+      .showProgress(`${progress.keysDone}/${progress.keysTotal} keys`)
+      .catch(() => undefined)
+      .finally(() => (showing = undefined));
+  };
+  const remote = { bus: context.ops, cluster: run.cluster().name, write, user: userOf(run), signal, onProgress };
+  try {
+    return await withWriterSecret(run, () => change.ask(run.task.spec, remote));
+  } finally {
+    await showing;
+  }
+}
+
+/** A restorer goes on writing when the operator ends, and records the outcome in the audit trail. */
+async function finishIfRecorded(run: TaskRun, { kind }: LiveChange): Promise<boolean> {
+  const last = await lastResult(run.operator.context.ops, doneSubject(kind, run.cluster().name));
+  if (last?.ok !== true || last.summary['user'] !== userOf(run)) return false;
+  const { missing = 0, ...outcome } = last.summary as Pick<LiveAnswer, 'timeline' | 'revision' | 'written' | 'undo'> & {
+    missing?: number;
+  };
+  await removeWriterSecret(run);
+  await finishWritten(
+    run,
+    outcome,
+    missing === 0 ? undefined : `${missing} keys are not as they were. Another task shows which.`,
+  );
+  return true;
+}
+
+async function finishWritten(
+  run: TaskRun,
+  { timeline, revision, written = 0, undo }: Pick<LiveAnswer, 'timeline' | 'revision' | 'written' | 'undo'>,
+  shortfall: string | undefined,
+): Promise<undefined> {
+  const result: TaskStatus['result'] = { timeline, revision, keys: written, pin: undo?.pin };
+  const undoing = undo === undefined ? '' : ` A rollback to revision ${undo.revision} undoes this.`;
+  const outcome = shortfall ?? `They are as at revision ${revision}.`;
+  return await run.finish(
+    shortfall === undefined ? 'Succeeded' : 'Failed',
+    `Keys written: ${written}. ${outcome}${undoing}`,
+    result,
+  );
+}
+
+function userOf({ task: { metadata } }: TaskRun): string {
+  return `EtcdTask ${metadata.namespace}/${metadata.name} ${metadata.uid}`;
+}
+
+function shortened(lines: readonly string[]): string[] {
+  const shown = lines.slice(0, LINES_MAX).map((line) => line.slice(0, LINE_LENGTH_MAX));
+  return lines.length > LINES_MAX ? [...shown, `and ${lines.length - LINES_MAX} more`] : shown;
+}

@@ -1,0 +1,33 @@
+import { callApi, pinAnswerSchema, type PinAnswer } from '@etcd-ops/bus';
+import { momentFields, NOT_THE_PRESENT, planMoment, storeWaitingChanges } from './moments.ts';
+import type { TaskRun } from './task-run.ts';
+
+interface Pin {
+  /** Tells the pins of one task apart. */
+  purpose: string;
+  reason: string;
+  timeline: number | undefined;
+  revision: number | undefined;
+  until: string | undefined;
+}
+
+/** Makes a pin, or finds the one that this task has made for the purpose. */
+export async function pinOnce(run: TaskRun, { purpose, until, ...pin }: Pin): Promise<PinAnswer> {
+  const request = {
+    cluster: run.cluster().name,
+    tag: run.tag(purpose),
+    ...pin,
+    until: until && new Date(until).toISOString(),
+  };
+  return await callApi(run.operator.context.ops, 'pin', request, { answer: pinAnswerSchema });
+}
+
+export async function advancePin(run: TaskRun): Promise<undefined> {
+  const { reason, at, until } = run.task.spec.pin!;
+  const isCurrent = (await storeWaitingChanges(run)) || at !== undefined;
+  const { timeline, revision } = await planMoment(run, momentFields(at));
+  const pin = await pinOnce(run, { purpose: 'pin', reason, timeline, revision, until });
+  const message = `Revision ${pin.revision} of timeline ${pin.timeline} is pinned as ${pin.id}.`;
+  const result = { pin: pin.id, timeline: pin.timeline, revision: pin.revision };
+  return await run.finish('Succeeded', isCurrent ? message : `${message} ${NOT_THE_PRESENT}`, result);
+}

@@ -1,0 +1,82 @@
+import { callApi, jobAnswerSchema, snapshotAnswerSchema, verifyAnswerSchema, type JobAnswer } from '@etcd-ops/bus';
+import { isEtcdOpsError } from '@etcd-ops/core';
+import { z } from 'zod';
+import { describeFailure } from '../control/conditions.ts';
+import { storeWaitingChanges } from './moments.ts';
+import { TaskFailure, TaskWaits, type TaskRun } from './task-run.ts';
+
+const POLL_MS = 500;
+
+const fullSchema = z.object({ timeline: z.number().optional(), revision: z.number().optional() });
+const proofSchema = z.object({
+  verdict: z.string(),
+  proofs: z.array(z.object({ verdict: z.string(), provenTo: z.number().optional(), problem: z.string().optional() })),
+  findings: z.array(z.object({ what: z.string(), why: z.string() })),
+});
+
+export async function advanceSnapshot(run: TaskRun): Promise<number | undefined> {
+  const job = await follow(run, 'Taking a full snapshot.', async (request) => {
+    const { outcome } = await callApi(run.operator.context.ops, 'snapshot', request, { answer: snapshotAnswerSchema });
+    if (outcome === 'busy') throw new TaskWaits('Another full snapshot of this etcd is being taken.');
+  });
+  if (job === undefined) return POLL_MS;
+  const { timeline, revision } = fullSchema.parse(job.summary ?? {});
+  if (revision === undefined) {
+    throw new TaskFailure('The uploader ended without storing a full snapshot; its log says why.');
+  }
+  return await run.finish('Succeeded', `A full snapshot of revision ${revision} is stored.`, { timeline, revision });
+}
+
+export async function advanceProof(run: TaskRun): Promise<number | undefined> {
+  const scope = run.task.spec.prove?.all === true ? { all: true } : {};
+  const job = await follow(run, 'Proving the backups.', async (request) => {
+    await storeWaitingChanges(run);
+    await callApi(run.operator.context.ops, 'verify', { ...request, ...scope }, { answer: verifyAnswerSchema });
+  });
+  if (job === undefined) return POLL_MS;
+  const { verdict, proofs, findings } = proofSchema.parse(job.summary);
+  const problems = findings.map(({ what, why }) => `${what}: ${why}`).join('; ');
+  if (verdict !== 'sound') throw new TaskFailure(`The verdict is "${verdict}". ${problems}`);
+  if (proofs.length === 0) throw new TaskFailure('There is no chain that could be rebuilt.');
+  const revision = proofs.findLast((proof) => proof.verdict === 'ok')?.provenTo;
+  const proven =
+    revision === undefined
+      ? 'No revision is proven yet.'
+      : `A restore gives the state that etcd had, up to revision ${revision}.`;
+  const open = proofs.at(-1)?.problem;
+  return await run.finish(
+    'Succeeded',
+    `The backups are sound. ${proven}${open === undefined ? '' : ` The newest chain: ${open}.`}`,
+    { revision },
+  );
+}
+
+async function jobOf({ operator }: TaskRun, id: string): Promise<JobAnswer | undefined> {
+  try {
+    return await callApi(operator.context.ops, 'job', { id }, { answer: jobAnswerSchema });
+  } catch (error) {
+    if (isEtcdOpsError(error, 'STORE_NOT_FOUND')) return undefined;
+    throw error;
+  }
+}
+
+/** Sends a request under the uid of the task, so that restorers do it once however often they get it. Returns its job when that is done. */
+async function follow(
+  run: TaskRun,
+  message: string,
+  send: (request: { cluster: string; id: string }) => Promise<void>,
+): Promise<JobAnswer | undefined> {
+  const id = run.task.metadata.uid;
+  const job = run.status.phase === 'Running' ? await jobOf(run, id) : undefined;
+  if (job === undefined || job.state === 'unknown') await send({ cluster: run.cluster().name, id });
+  const why = job?.failure === undefined ? undefined : describeFailure(job.failure);
+  if (job?.state === 'failed') throw new TaskFailure(why ?? 'The task was given up.');
+  if (job?.state === 'done') return job;
+  if (run.status.phase !== 'Running') await run.begin({ message });
+  else await run.save({ message: why === undefined ? message : `Retrying after: ${why}` });
+  const { phase, bytesDone = 0, bytesTotal = 0 } = job?.progress ?? {};
+  if (phase !== undefined) {
+    await run.showProgress(bytesTotal > 0 ? `${phase} ${Math.floor((100 * bytesDone) / bytesTotal)}%` : phase);
+  }
+  return undefined;
+}

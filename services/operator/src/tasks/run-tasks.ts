@@ -1,0 +1,153 @@
+import { isEtcdOpsError } from '@etcd-ops/core';
+import type { ClusterSpec } from '@etcd-ops/bus';
+import { isKubernetesError } from '@etcd-ops/service-kit';
+import { conditionIn, describeThrown } from '../control/conditions.ts';
+import { nameOf } from '../control/resource-cache.ts';
+import { WorkQueue } from '../control/work-queue.ts';
+import type { Operator } from '../operator.ts';
+import type { EtcdBackup } from '../resources/etcd-backup.ts';
+import { APPROVAL, TASKS, type EtcdTask, type TaskType } from '../resources/etcd-task.ts';
+import { keyOf, pathOf } from '../resources/fields.ts';
+import { advanceRestore } from '../restore/advance-restore.ts';
+import { advanceLiveChange } from './live-change.ts';
+import { advancePin } from './pin-task.ts';
+import { advanceProof, advanceSnapshot } from './queued-tasks.ts';
+import { ROLLBACK } from './rollback-task.ts';
+import { FINALIZER, isFinished, TaskFailure, TaskRun, TaskWaits, typeOf, type Advance } from './task-run.ts';
+import { UNDELETE } from './undelete-task.ts';
+
+const CONCURRENCY_MAX = 16;
+/** A task that waits is looked at again after a tenth of its age. */
+const WAIT_MS_MIN = 1_000;
+const WAIT_MS_MAX = 15_000;
+
+const ADVANCE: Record<TaskType, Advance> = {
+  snapshot: advanceSnapshot,
+  pin: advancePin,
+  prove: advanceProof,
+  undelete: (run) => advanceLiveChange(run, UNDELETE),
+  rollback: (run) => advanceLiveChange(run, ROLLBACK),
+  restore: advanceRestore,
+};
+
+/** Brings each EtcdTask to its end. A finished task stays: GitOps would create a removed one again. */
+export async function runTasks(
+  operator: Operator,
+  servedCluster: (backup: EtcdBackup) => ClusterSpec | undefined,
+): Promise<void> {
+  const { api, tasks, backups, context, signal } = operator;
+  /** Tasks that took their turn to write, by key: the cache shows a new phase only a moment later. */
+  const writing = new Map<string, EtcdTask>();
+  const savedAt = new Map<string, { ms: number }>();
+
+  const clusterOf = ({ metadata: { namespace }, spec: { backupName: name } }: EtcdTask): ClusterSpec => {
+    const backup = backups.get({ namespace, name });
+    if (backup === undefined) throw new TaskWaits(`There is no EtcdBackup ${name} in this namespace.`);
+    const cluster = servedCluster(backup);
+    if (cluster !== undefined) return cluster;
+    const accepted = conditionIn(backup.status, 'Accepted');
+    const why =
+      accepted?.status === 'False' ? `is not accepted: ${accepted.message}` : 'is not known to the restorers yet.';
+    throw new TaskWaits(`The EtcdBackup ${name} ${why}`);
+  };
+
+  const takeTurn = (task: EtcdTask): void => {
+    const running = tasks
+      .list(task.metadata.namespace)
+      .filter(({ status }) => status?.phase === 'Running' && status.plan !== undefined);
+    const rival = [...running, ...writing.values()].find((other) => isRival(other, task));
+    if (rival !== undefined) throw new TaskWaits(`The task ${rival.metadata.name} is writing to the same etcd.`);
+    writing.set(keyOf(task.metadata), task);
+  };
+
+  const work = async (key: string): Promise<number | undefined> => {
+    // Not from the cache, which may not show the last step yet.
+    const task = await api.get<EtcdTask>(pathOf(TASKS, nameOf(key)));
+    let run: TaskRun | undefined;
+    try {
+      if (task === undefined) return undefined;
+      const saved = savedAt.get(key) ?? { ms: -Infinity };
+      savedAt.set(key, saved);
+      run = new TaskRun(task, {
+        operator,
+        savedAt: saved,
+        cluster: () => clusterOf(task),
+        takeTurn: () => takeTurn(task),
+      });
+      return await advance(run);
+    } catch (error) {
+      if (isKubernetesError(error, 409)) return WAIT_MS_MIN / 4;
+      throw error;
+    } finally {
+      if (run?.status.phase !== 'Running') {
+        writing.delete(key);
+        savedAt.delete(key);
+      }
+    }
+  };
+
+  const queue = new WorkQueue({
+    of: 'EtcdTask',
+    concurrencyMax: CONCURRENCY_MAX,
+    logger: context.logger,
+    signal,
+    work,
+  });
+  /** What others can change of a task that is not finished. */
+  const seen = new Map<string, string>();
+  const look = (task: EtcdTask): void => {
+    const { uid, annotations, deletionTimestamp, finalizers = [] } = task.metadata;
+    const key = keyOf(task.metadata);
+    const state = `${uid} ${annotations?.[APPROVAL]} ${deletionTimestamp}`;
+    if (isFinished(task) && !finalizers.includes(FINALIZER)) seen.delete(key);
+    else if (seen.get(key) !== state) {
+      seen.set(key, state);
+      queue.add(key);
+    }
+  };
+  tasks.follow(look);
+  tasks.onDelete(({ metadata }) => {
+    seen.delete(keyOf(metadata));
+    if (writing.has(keyOf(metadata))) queue.add(keyOf(metadata));
+  });
+  await queue.ended();
+}
+
+function isRival(other: EtcdTask, task: EtcdTask): boolean {
+  if (other.metadata.namespace !== task.metadata.namespace || other.metadata.name === task.metadata.name) return false;
+  const set = task.spec.restore?.statefulSetName;
+  return (
+    other.spec.backupName === task.spec.backupName || (set !== undefined && set === other.spec.restore?.statefulSetName)
+  );
+}
+
+async function advance(run: TaskRun): Promise<number | undefined> {
+  const isDeleted = run.task.metadata.deletionTimestamp !== undefined;
+  let againMs: number | undefined;
+  if (!isFinished(run.task) && (!isDeleted || run.status.phase === 'Running')) {
+    try {
+      againMs = await ADVANCE[typeOf(run.task)](run);
+    } catch (error) {
+      againMs = await handle(error, run);
+    }
+  }
+  if (run.status.phase !== 'Running') await run.setFinalizer(false);
+  return againMs;
+}
+
+/** Shows a failure in the status. Rethrows one that may pass, so that the step is retried. */
+async function handle(error: unknown, run: TaskRun): Promise<number | undefined> {
+  if (run.operator.signal.aborted || isKubernetesError(error, 409)) throw error;
+  const isBeforeFirstFull = isEtcdOpsError(error, 'NO_BACKUP') && run.status.phase !== 'Running';
+  if (error instanceof TaskWaits || isBeforeFirstFull) {
+    await run.save({ message: error instanceof TaskWaits ? error.message : describeThrown(error) });
+    const ageMs = run.operator.context.clock.now() - Date.parse(run.task.metadata.creationTimestamp ?? '');
+    return Math.min(WAIT_MS_MAX, Math.max(WAIT_MS_MIN, ageMs / 10));
+  }
+  // A restore that has stopped its StatefulSet ends by its own steps only.
+  const isHolding = run.status.phase === 'Running' && run.status.step !== undefined && run.status.step !== 'Save';
+  if (!isHolding && error instanceof TaskFailure) return await run.finish('Failed', error.message);
+  if (!isHolding && isEtcdOpsError(error) && !error.retriable) return await run.finish('Failed', describeThrown(error));
+  await run.save({ message: `Retrying after: ${describeThrown(error)}` });
+  throw error;
+}

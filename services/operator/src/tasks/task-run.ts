@@ -1,0 +1,173 @@
+import { createHash } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
+import type { ClusterSpec } from '@etcd-ops/bus';
+import { conditionsOf, timeOf, type Finding } from '../control/conditions.ts';
+import type { Operator } from '../operator.ts';
+import {
+  APPROVAL,
+  TASK_TYPES,
+  TASKS,
+  type EtcdTask,
+  type TaskPlan,
+  type TaskStatus,
+  type TaskType,
+} from '../resources/etcd-task.ts';
+import { GROUP, pathOf } from '../resources/fields.ts';
+
+/** Keeps a task from vanishing while it has stopped a StatefulSet. */
+export const FINALIZER = `${GROUP}/restore`;
+/** A change of the progress alone is written at most this often. */
+const PROGRESS_MS = 2_000;
+const MESSAGE_LENGTH_MAX = 2_000;
+
+/** A task cannot be done, and trying again would not help. */
+export class TaskFailure extends Error {
+  override readonly name = 'TaskFailure';
+}
+
+/** A task waits for something that others must provide. */
+export class TaskWaits extends Error {
+  override readonly name = 'TaskWaits';
+}
+
+/** Does the next step of a task. Returns the time after which to go on; undefined when only a change of the task can. */
+export type Advance = (run: TaskRun) => Promise<number | undefined>;
+
+export function typeOf({ spec }: EtcdTask): TaskType {
+  return TASK_TYPES.find((type) => spec[type] !== undefined)!;
+}
+
+export function isFinished({ status }: EtcdTask): boolean {
+  return status?.phase === 'Succeeded' || status?.phase === 'Failed';
+}
+
+export interface TaskSurroundings {
+  operator: Operator;
+  /** @throws TaskWaits while the backup is missing, not accepted, or unknown to the restorers. */
+  cluster: () => ClusterSpec;
+  /** @throws TaskWaits while another task writes to the same etcd. Otherwise this one does, until it stops running. */
+  takeTurn: () => void;
+  /** When the status of this task was last written, by the monotonic clock. */
+  savedAt: { ms: number };
+}
+
+/**
+ * One look at a task. Its status is its only memory: each step is recorded before it has an effect, by a write that fails if the task has
+ * changed since it was read. So a step may be repeated after an interruption, but never an earlier one.
+ */
+export class TaskRun {
+  readonly operator: Operator;
+  readonly cluster: TaskSurroundings['cluster'];
+  readonly takeTurn: TaskSurroundings['takeTurn'];
+  readonly #savedAt: TaskSurroundings['savedAt'];
+  #task: EtcdTask;
+
+  constructor(task: EtcdTask, { operator, cluster, takeTurn, savedAt }: TaskSurroundings) {
+    this.#task = task;
+    this.operator = operator;
+    this.cluster = cluster;
+    this.takeTurn = takeTurn;
+    this.#savedAt = savedAt;
+  }
+
+  get task(): EtcdTask {
+    return this.#task;
+  }
+
+  get status(): TaskStatus {
+    return this.#task.status ?? {};
+  }
+
+  get isApproved(): boolean {
+    const { phase, plan } = this.status;
+    return (
+      phase === 'AwaitingApproval' &&
+      plan !== undefined &&
+      this.#task.metadata.annotations?.[APPROVAL]?.trim() === plan.id
+    );
+  }
+
+  /** Returns eight hex digits that are the same at each look, and differ between tasks and purposes. */
+  tag(purpose: string): string {
+    return createHash('sha256').update(`${this.#task.metadata.uid} ${purpose}`).digest('hex').slice(0, 8);
+  }
+
+  /** Shows a plan and waits for its approval. The id depends on the uid, so an approval in a manifest never starts a second task. */
+  async propose(plan: Omit<TaskPlan, 'id'>, why = ''): Promise<undefined> {
+    const hash = createHash('sha256').update(this.#task.metadata.uid).update(JSON.stringify(plan));
+    const id = `plan-${hash.digest('hex').slice(0, 10)}`;
+    const { namespace, name } = this.#task.metadata;
+    const pause = plan.pauseFirst === undefined ? '' : ` First: ${plan.pauseFirst.join(' ')}`;
+    const approve = `kubectl -n ${namespace} annotate --overwrite etcdtask ${name} ${APPROVAL}=${id}`;
+    const message = `${why}${plan.summary}${pause} To approve: ${approve}`;
+    await this.save({
+      phase: 'AwaitingApproval',
+      plan: { id, ...plan },
+      message,
+      step: undefined,
+      progress: undefined,
+    });
+  }
+
+  async begin(changes: TaskStatus): Promise<void> {
+    await this.save({ phase: 'Running', startedAt: this.now(), ...changes });
+  }
+
+  async finish(phase: 'Succeeded' | 'Failed', message: string, result?: TaskStatus['result']): Promise<undefined> {
+    const known = { ...this.status.result, ...result };
+    const changes = { phase, message, finishedAt: this.now(), progress: undefined };
+    await this.save(Object.keys(known).length === 0 ? changes : { ...changes, result: known });
+  }
+
+  async showProgress(progress: string, message = this.status.message): Promise<void> {
+    if (performance.now() - this.#savedAt.ms >= PROGRESS_MS) await this.save({ progress, message });
+  }
+
+  /** @throws KubernetesError 409 when the task has changed. */
+  async save(changes: TaskStatus): Promise<void> {
+    const before = this.status;
+    const merged: TaskStatus = { phase: 'Pending', ...before, type: typeOf(this.#task), ...changes };
+    merged.message = merged.message?.slice(0, MESSAGE_LENGTH_MAX);
+    const { generation } = this.#task.metadata;
+    const nowMs = this.operator.context.clock.now();
+    merged.conditions = conditionsOf(findingsOf(merged), { before: before.conditions, generation, nowMs });
+    const status = JSON.parse(JSON.stringify(merged)) as TaskStatus;
+    if (isDeepStrictEqual(status, before)) return;
+    this.#task = await this.operator.statuses.replace(TASKS, { ...this.#task, status });
+    this.#savedAt.ms = performance.now();
+    const { phase = 'Pending', step, message = '', plan } = status;
+    if (phase === before.phase && step === before.step && plan?.id === before.plan?.id) return;
+    const { namespace, name } = this.#task.metadata;
+    this.operator.context.logger.info(
+      { namespace, name, type: status.type, phase, step },
+      'A task of the operator has advanced',
+    );
+    const reason = phase === 'Running' ? (step ?? phase) : phase;
+    this.operator.events.record(this.#task, { reason, message, isWarning: phase === 'Failed' || step === 'Undo' });
+  }
+
+  async setFinalizer(isWanted: boolean): Promise<void> {
+    const { metadata } = this.#task;
+    const { finalizers: before = [], resourceVersion } = metadata;
+    if (before.includes(FINALIZER) === isWanted) return;
+    const finalizers = isWanted ? [...before, FINALIZER] : before.filter((one) => one !== FINALIZER);
+    this.#task = await this.operator.api.patch(pathOf(TASKS, metadata), { metadata: { finalizers, resourceVersion } });
+  }
+
+  now(): string {
+    return timeOf(this.operator.context.clock.now());
+  }
+}
+
+function findingsOf({ phase = 'Pending', plan, message = '' }: TaskStatus): Record<string, Finding> {
+  const is = (holds: boolean): Finding => ({
+    status: holds ? 'True' : 'False',
+    reason: phase,
+    message: holds ? message : '',
+  });
+  return {
+    ...(plan === undefined ? {} : { Planned: { status: 'True', reason: 'Planned', message: plan.summary } }),
+    Complete: is(phase === 'Succeeded'),
+    Failed: is(phase === 'Failed'),
+  };
+}

@@ -1,0 +1,75 @@
+import type { ClusterSpec } from '@etcd-ops/bus';
+import { isEtcdOpsError } from '@etcd-ops/core';
+import { parseSecretPath, readSecret, retry, writerSecretOf } from '@etcd-ops/service-kit';
+import { SecretAccess } from '../backups/secret-access.ts';
+import { OWN_LABELS, type Operator } from '../operator.ts';
+import { ownerReference } from '../resources/fields.ts';
+import { TaskWaits, type TaskRun } from './task-run.ts';
+
+/** The API server learns of a new Role a moment after it has stored it. */
+const PERMISSION = { deadlineMs: 5_000, delayMsMax: 500 };
+
+/** Clusters whose Secret is in use: two tasks that plan at once would take it from each other. */
+const LENT = new Set<string>();
+
+/**
+ * Lets the restorers write to the etcd of a task while `use` runs, and not before or after. They get endpoints and credentials from a
+ * Secret and not from NATS, so that nobody with access to NATS alone can have the credentials sent elsewhere.
+ */
+export async function withWriterSecret<Result>(run: TaskRun, use: () => Promise<Result>): Promise<Result> {
+  const { operator, task } = run;
+  const cluster = run.cluster();
+  if (LENT.has(cluster.name)) throw new TaskWaits('Another task is reading or writing the same etcd.');
+  const { namespace, name } = writerSecretOf({ namespace: task.metadata.namespace, name: task.spec.backupName });
+  const metadata = { namespace, name, labels: OWN_LABELS, ownerReferences: [ownerReference(task)] };
+  const access = new SecretAccess(operator, metadata);
+  const path = `/api/v1/namespaces/${namespace}/secrets/${name}`;
+  LENT.add(cluster.name);
+  try {
+    await access.allow([name]);
+    await access.bind(operator.settings.operatorRestorers);
+    await operator.api.apply(path, {
+      apiVersion: 'v1',
+      kind: 'Secret',
+      metadata,
+      data: await writerValues(cluster, operator),
+    });
+    const shouldRetry = (error: unknown): boolean => isEtcdOpsError(error, 'SECRET_UNREADABLE');
+    return await retry(use, { ...PERMISSION, shouldRetry, signal: operator.signal });
+  } finally {
+    // What cannot be removed now goes with the task, which owns it.
+    await Promise.allSettled([operator.api.delete(path), access.withdraw()]);
+    LENT.delete(cluster.name);
+  }
+}
+
+/** Removes what a replica that was killed has left. */
+export async function removeWriterSecret(run: TaskRun): Promise<void> {
+  if (LENT.has(run.cluster().name)) return;
+  const { operator, task } = run;
+  const { namespace, name } = writerSecretOf({ namespace: task.metadata.namespace, name: task.spec.backupName });
+  await operator.api.delete(`/api/v1/namespaces/${namespace}/secrets/${name}`);
+  await new SecretAccess(operator, { namespace, name }).withdraw();
+}
+
+/** The files that restorers expect in a directory of credentials, in base64. */
+async function writerValues({ endpoints, tls, auth, maintenanceAuth: user = auth }: ClusterSpec, { api }: Operator) {
+  const values = new Map<string, Buffer>([['endpoints', Buffer.from(endpoints.join('\n'))]]);
+  if (user !== undefined) values.set('username', Buffer.from(user.username));
+  const files = {
+    'ca.crt': tls?.caFile,
+    'tls.crt': tls?.certFile,
+    'tls.key': tls?.keyFile,
+    password: user?.passwordFile,
+  };
+  for (const [file, path = ''] of Object.entries(files)) {
+    const reference = parseSecretPath(path);
+    if (reference === undefined) continue;
+    const value = (await readSecret(api, reference))?.values.get(reference.key ?? '');
+    if (value === undefined) {
+      throw new TaskWaits(`The Secret ${reference.name} has no value for the key ${reference.key}.`);
+    }
+    values.set(file, value);
+  }
+  return Object.fromEntries([...values].map(([file, value]) => [file, value.toString('base64')]));
+}

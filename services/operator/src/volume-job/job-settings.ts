@@ -1,0 +1,28 @@
+import { integerSetting } from '@etcd-ops/service-kit';
+import { z } from 'zod';
+
+const text = z.string().default('');
+const count = integerSetting({ min: 0, max: Number.MAX_SAFE_INTEGER, default: 0 });
+
+/** What the operator tells a Job in its environment. Nobody else sets these. */
+export const jobSettings = z.object({
+  jobStep: z.enum(['fill', 'swap']),
+  /** Names the folders of this restore on the volume. */
+  jobId: z.string().regex(/^[0-9a-f]{8}$/),
+  jobDataDir: z.string(),
+  jobWalDir: z.string().optional(),
+  // The rest is for `fill`.
+  jobSourceUrl: text,
+  /** Has `token` and `ca.crt` for that URL. */
+  jobAccessDir: text,
+  jobIdentityFile: z.string().optional(),
+  jobCluster: text,
+  jobTimeline: count,
+  jobRevision: count,
+  jobBumpRevision: count,
+  jobMember: text,
+  jobInitialCluster: text,
+  jobClusterToken: text,
+});
+
+export type JobSettings = z.output<typeof jobSettings>;

@@ -1,0 +1,107 @@
+import { readFile } from 'node:fs/promises';
+import type { IncomingMessage } from 'node:http';
+import { Agent, get } from 'node:https';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { failureSchema } from '@etcd-ops/bus';
+import { ERROR_CODES, EtcdOpsError, isEtcdOpsError, retry, type ErrorCode, type ObjectStore } from '@etcd-ops/core';
+
+/** Long enough for a replica of the operator to come back. */
+const RETRY = { deadlineMs: 180_000, delayMsMax: 2_000 };
+const SILENCE_MS = 120_000;
+const GET_BYTES_MAX = 64 * 1024 * 1024;
+
+type Query = Record<string, string | number | undefined>;
+type ObjectInfo = NonNullable<Awaited<ReturnType<ObjectStore['stat']>>>;
+type ReadOptions = NonNullable<Parameters<ObjectStore['stream']>[1]>;
+
+/** Opens the repository that the operator serves to this Job (`repository-server.ts`). It cannot be written. */
+export async function openServedStore(url: string, accessDir: string): Promise<ObjectStore> {
+  const [token, ca] = await Promise.all(['token', 'ca.crt'].map((name) => readFile(join(accessDir, name), 'utf8')));
+  // Only the operator's own certificate is trusted, so the name in it says nothing more.
+  const agent = new Agent({ keepAlive: true, ca, checkServerIdentity: () => undefined });
+
+  const send = async (call: string, query: Query, signal: AbortSignal | undefined): Promise<IncomingMessage> => {
+    const given = Object.entries(query).flatMap(([name, value]) =>
+      value === undefined ? [] : [[name, String(value)]],
+    );
+    const options = { agent, signal, timeout: SILENCE_MS, headers: { authorization: `Bearer ${token}` } };
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      const sent = get(`${url}/${call}?${new URLSearchParams(Object.fromEntries(given)).toString()}`, options, resolve);
+      sent.on('error', reject).on('timeout', () => sent.destroy(new Error('no answer')));
+    });
+    if (response.statusCode === 200) return response;
+    const { code, message } = failureSchema.parse(JSON.parse(await text(response)));
+    throw new EtcdOpsError(code in ERROR_CODES ? (code as ErrorCode) : 'STORE_FAILED', { message });
+  };
+
+  const retried = async <Result>(attempt: () => Promise<Result>, signal: AbortSignal | undefined): Promise<Result> =>
+    await retry(
+      () =>
+        attempt().catch((cause: unknown) => {
+          throw isEtcdOpsError(cause)
+            ? cause
+            : new EtcdOpsError('STORE_FAILED', { message: `The operator at ${url} does not answer`, cause });
+        }),
+      { ...RETRY, ...(signal === undefined ? {} : { signal }) },
+    );
+
+  const textOf = (call: string, query: Query, signal?: AbortSignal) =>
+    retried(async () => await text(await send(call, query, signal)), signal);
+
+  /** Goes on from the byte at which a connection broke. */
+  async function* stream(key: string, { offset = 0, length, signal }: ReadOptions = {}): AsyncGenerator<Buffer> {
+    const start = offset >= 0 ? offset : Math.max(0, (await sizeOf(key)) + offset);
+    let done = 0;
+    let parts: AsyncIterator<Buffer> | undefined;
+    const next = async (): Promise<IteratorResult<Buffer>> => {
+      const rest = { key, offset: start + done, length: length === undefined ? undefined : length - done };
+      const open = (parts ??= (await send('object', rest, signal))[Symbol.asyncIterator]());
+      return await open.next().catch((error: unknown) => {
+        parts = undefined;
+        throw error;
+      });
+    };
+    try {
+      for (let part = await retried(next, signal); part.done !== true; part = await retried(next, signal)) {
+        done += part.value.length;
+        yield part.value;
+      }
+    } finally {
+      await parts?.return?.();
+    }
+  }
+
+  const stat = async (key: string) => (JSON.parse(await textOf('stat', { key })) as ObjectInfo | null) ?? undefined;
+  const sizeOf = async (key: string): Promise<number> => (await stat(key))?.bytes ?? 0;
+  const refuse = (): Promise<never> =>
+    Promise.reject(new EtcdOpsError('STORE_CREDENTIALS', { message: 'A Job can only read its repository' }));
+
+  return {
+    description: `the store behind ${url}`,
+    capabilities: { conditionalPut: false, multipart: false, objectLock: false },
+    stream,
+    stat,
+    async get(key, { bytesMax = GET_BYTES_MAX, ...range } = {}) {
+      const parts: Buffer[] = [];
+      let bytes = 0;
+      for await (const part of stream(key, range)) {
+        bytes += part.length;
+        if (bytes > bytesMax) {
+          throw new EtcdOpsError('LIMIT_EXCEEDED', { message: `${key} has more than ${bytesMax} bytes` });
+        }
+        parts.push(part);
+      }
+      return Buffer.concat(parts);
+    },
+    async *list(prefix, { after, signal } = {}) {
+      const lines = await textOf('list', { key: prefix, after }, signal);
+      for (const line of lines.split('\n')) if (line !== '') yield JSON.parse(line) as ObjectInfo;
+    },
+    put: refuse,
+    putFile: refuse,
+    putStream: refuse,
+    delete: refuse,
+    close: async () => agent.destroy(),
+  };
+}

@@ -1,0 +1,44 @@
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import { tempDir } from '@etcd-ops/test-kit';
+import { expect, test } from 'vitest';
+import { swapVolume } from './swap-volume.ts';
+
+const [STAGED, ASIDE] = ['restore-0123abcd', 'before-restore-0123abcd'];
+const OLD_DATA = { 'data/member/snap/db': 'old' };
+const NEW_DATA = { [`data/${STAGED}/new/member/snap/db`]: 'new', [`data/${STAGED}/filled`]: '' };
+const NEW_LOG = { [`wal/${STAGED}/new/0.wal`]: 'new' };
+const OTHERS = { 'data/lost+found/file': 'other' };
+const LOG_DONE = { 'wal/0.wal': 'new', [`wal/${ASIDE}/0.wal`]: 'old', [`wal/${ASIDE}/1.wal`]: 'old' };
+const DONE = { ...LOG_DONE, ...OTHERS, 'data/member/snap/db': 'new', [`data/${ASIDE}/member/snap/db`]: 'old' };
+
+async function swapped(files: Record<string, string>): Promise<Record<string, string>> {
+  await using root = tempDir();
+  for (const [name, text] of Object.entries({ ...files, ...OTHERS })) {
+    mkdirSync(dirname(root.file(name)), { recursive: true });
+    writeFileSync(root.file(name), text);
+  }
+  await swapVolume({ jobId: '0123abcd', jobDataDir: root.file('data'), jobWalDir: root.file('wal') });
+  const paths = readdirSync(root.path, { recursive: true, withFileTypes: true }).flatMap((entry) =>
+    entry.isFile() ? join(entry.parentPath, entry.name) : [],
+  );
+  return Object.fromEntries(paths.map((path) => [relative(root.path, path), readFileSync(path, 'utf8')]));
+}
+
+test.for<[string, Record<string, string>]>([
+  ['nothing', { ...OLD_DATA, ...NEW_DATA, ...NEW_LOG, 'wal/0.wal': 'old', 'wal/1.wal': 'old' }],
+  ['one old segment', { ...OLD_DATA, ...NEW_DATA, ...NEW_LOG, [`wal/${ASIDE}.part/0.wal`]: 'old', 'wal/1.wal': 'old' }],
+  ['the whole log', { ...OLD_DATA, ...NEW_DATA, ...LOG_DONE }],
+  ['the old data', { ...NEW_DATA, ...LOG_DONE, [`data/${ASIDE}.part/member/snap/db`]: 'old' }],
+  ['the folder of the old data', { ...NEW_DATA, ...LOG_DONE, [`data/${ASIDE}/member/snap/db`]: 'old' }],
+  ['the new data', { ...DONE, [`data/${STAGED}/filled`]: '' }],
+  ['everything', DONE],
+])('a swap that has moved %s ends with the same files', async ([, files]) => {
+  expect(await swapped(files)).toEqual(DONE);
+});
+
+test('a volume that was not filled keeps its data', async () => {
+  await expect(swapped({ ...OLD_DATA, [`data/${STAGED}/new/member/snap/db`]: 'half' })).rejects.toThrow(
+    'holds no restored data',
+  );
+});

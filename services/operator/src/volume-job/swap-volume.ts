@@ -1,0 +1,60 @@
+import { existsSync } from 'node:fs';
+import { mkdir, readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { EtcdOpsError, findLockHolder, renameDurably } from '@etcd-ops/core';
+import type { JobSettings } from './job-settings.ts';
+import { asideName, CONTENT, FILLED, stagedName } from './volume-names.ts';
+
+/** What etcd keeps in a data directory; `member_id` is from the scripts of Bitnami's image. */
+const OF_DATA = /^(?:member|member_id)$/;
+/** Segments of the log, and what etcd makes beside them. */
+const OF_WAL = /\.(?:wal|tmp|broken)$/;
+
+/**
+ * Moves the old data of a member aside, and the restored data into its place. Only renames, after each of which it can be run again; when
+ * all is done, it does nothing.
+ * @throws EtcdOpsError DATA_DIR_IN_USE, DATA_DIR_BROKEN
+ */
+export async function swapVolume(settings: Pick<JobSettings, 'jobId' | 'jobDataDir' | 'jobWalDir'>): Promise<void> {
+  const { jobId: id, jobDataDir: dataDir, jobWalDir: walDir } = settings;
+  const isBegun = existsSync(join(dataDir, asideName(id)));
+  if (!isBegun && !existsSync(join(dataDir, stagedName(id), FILLED))) {
+    throw new EtcdOpsError('DATA_DIR_BROKEN', {
+      message: `${dataDir} holds no restored data: is it another volume than the one that was filled?`,
+    });
+  }
+  const hasWork = existsSync(join(dataDir, stagedName(id)));
+  if (hasWork && (await findLockHolder([join(dataDir, 'member', 'snap', 'db')])) !== undefined) {
+    throw new EtcdOpsError('DATA_DIR_IN_USE', { message: `An etcd is running on ${dataDir}` });
+  }
+  // The log first, because the staged folder of the data tells whether there is work left.
+  if (walDir !== undefined) await swap(walDir, id, OF_WAL);
+  await swap(dataDir, id, OF_DATA);
+}
+
+async function swap(directory: string, id: string, isEtcds: RegExp): Promise<void> {
+  const [staged, aside] = [join(directory, stagedName(id)), join(directory, asideName(id))];
+  // The folder gets its name when all old files are in it. From then on, etcd's files in the directory are new ones.
+  if (!existsSync(aside)) {
+    const part = `${aside}.part`;
+    await mkdir(part, { recursive: true, mode: 0o700 });
+    await move(
+      (await readdir(directory)).filter((name) => isEtcds.test(name)),
+      directory,
+      part,
+    );
+    await renameDurably(part, aside);
+  }
+  const content = join(staged, CONTENT);
+  const names = existsSync(content) ? await readdir(content) : [];
+  // A member that was started in between has made new, empty data.
+  for (const name of names.filter((one) => existsSync(join(directory, one)))) {
+    await renameDurably(join(directory, name), join(aside, `${name}.${Date.now()}`));
+  }
+  await move(names, content, directory);
+  await rm(staged, { recursive: true, force: true });
+}
+
+async function move(names: readonly string[], from: string, to: string): Promise<void> {
+  for (const name of names) await renameDurably(join(from, name), join(to, name));
+}

@@ -1,0 +1,18 @@
+/** Folders of a restore lie inside the data directory, because that may be the root of its volume. etcd only warns of them. */
+
+export const STAGED = /^restore-[0-9a-f]{8}$/;
+
+/** Holds the new data until it is moved into place. */
+export function stagedName(id: string): string {
+  return `restore-${id}`;
+}
+
+/** Holds the old data for ever. */
+export function asideName(id: string): string {
+  return `before-restore-${id}`;
+}
+
+/** In the staged folder of the data directory: all new files are whole, and have their owner. */
+export const FILLED = 'filled';
+/** In the staged folder: the new files, laid out as in the directory itself. */
+export const CONTENT = 'new';
