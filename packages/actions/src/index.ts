@@ -247,3 +247,9 @@ export { deletedObjectsOf, settleMoment } from './restore/settle-moment.ts';
 export { snapshotDownloads } from './restore/snapshot-downloads.ts';
 export { FILE_CLUSTER, planSnapshotFile } from './restore/snapshot-file.ts';
 export type { AccountFiles } from './restore/owner.ts';
+
+// Versions and locks
+export { describeChanges } from './versions/describe-changes.ts';
+export { ALLOW_VERSIONS, explainByVersions, mayLieInVersions } from './versions/explain-by-versions.ts';
+export { protectionDocument, protectionSchema, protectResultSchema } from './versions/protect-result.ts';
+export { applyProtect, planProtect, previewProtect, type Protected, type ProtectPlan } from './versions/protect.ts';

@@ -53,7 +53,8 @@ async function dispatch(args: readonly string[], context: ProgramContext): Promi
     await command.run(target.options, line.argument, line.more);
   } catch (error) {
     const { explainFailure } = await import('./failure/explain-failure.ts');
-    throw explainFailure(error, target.options);
+    const { withVersions } = await import('./failure/with-versions.ts');
+    throw await withVersions(explainFailure(error, target.options), target.options);
   }
 }
 

@@ -112,6 +112,17 @@ export {
 export { STORE_OPERATIONS, type RequestName, type StoreMeter } from './storage/common/store-meter.ts';
 export { STORE_PROVIDERS, type StoreProvider } from '@etcd-ops/store-providers';
 export { folderView } from './storage/common/folder-view.ts';
+export { storeAsOf } from './storage/common/store-as-of.ts';
+export {
+  extendLocks,
+  lockFailure,
+  planLocks,
+  type LockPlan,
+  type LockReport,
+} from './operations/versions/extend-locks.ts';
+export type { ForeignChanges } from './operations/versions/find-foreign-changes.ts';
+export { readProtection, type ProtectedRange, type Protection } from './operations/versions/locked-points.ts';
+export { lookBehind, type VersionsView } from './operations/versions/look-behind.ts';
 export { isKeyPart } from './storage/common/key-rules.ts';
 export { checkCredentials, openStore } from './storage/open-store.ts';
 export {

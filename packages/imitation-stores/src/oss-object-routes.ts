@@ -46,7 +46,7 @@ function putObject({ request, bucket, nowMs }: OssContext): StorageAnswer {
  * it is clipped, or refused when it is completely outside.
  */
 function getObject({ request, bucket }: OssContext): StorageAnswer {
-  const version = currentOf(request, bucket);
+  const version = chosenVersion(request, bucket);
   const range = request.headers['range'];
   const whole = { status: 200, headers: objectHeaders(bucket, version), body: version.body };
   if (range === undefined) return whole;
@@ -65,7 +65,7 @@ function getObject({ request, bucket }: OssContext): StorageAnswer {
 }
 
 function headObject({ request, bucket }: OssContext): StorageAnswer {
-  const version = currentOf(request, bucket);
+  const version = chosenVersion(request, bucket);
   const length = { 'content-length': String(version.body.length) };
   return emptyAnswer(200, { ...objectHeaders(bucket, version), ...length });
 }
@@ -143,8 +143,11 @@ function isImmutable(bucket: OssBucket, key: string, nowMs: number): boolean {
   return worm !== undefined && version !== undefined && nowMs < version.modifiedAtMs + worm.days * 86_400_000;
 }
 
-function currentOf(request: OssRequest, bucket: OssBucket): OssVersion {
-  const version = bucket.current(keyOf(request));
+/** Returns the version that a request names, or else the current one. */
+export function chosenVersion(request: OssRequest, bucket: OssBucket): OssVersion {
+  const [key, id] = [keyOf(request), request.query.get('versionId')];
+  const version =
+    id === undefined ? bucket.current(key) : bucket.versions(key).find(({ versionId }) => versionId === id);
   if (version === undefined) {
     throw new StorageRefusal(404, 'NoSuchKey', 'The specified key does not exist.', { Key: keyOf(request) });
   }

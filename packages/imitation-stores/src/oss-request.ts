@@ -68,6 +68,8 @@ const BUCKET_READS: Readonly<Record<string, string>> = {
   bucketInfo: 'GetBucketInfo',
   versioning: 'GetBucketVersioning',
   worm: 'GetBucketWorm',
+  objectWorm: 'GetBucketObjectWormConfiguration',
+  versions: 'ListObjectVersions',
   lifecycle: 'GetBucketLifecycle',
   uploads: 'ListMultipartUploads',
 };
@@ -81,6 +83,7 @@ function operationOf(method: string, key: string | undefined, query: ReadonlyMap
     return query.get('list-type') === '2' ? 'ListObjectsV2' : 'Unknown';
   }
   if (query.has('uploads')) return method === 'POST' ? 'InitiateMultipartUpload' : 'Unknown';
+  if (query.has('retention')) return { GET: 'GetObjectRetention', PUT: 'PutObjectRetention' }[method] ?? 'Unknown';
   if (query.has('uploadId')) {
     const ofUpload: Record<string, string> = {
       PUT: 'UploadPart',

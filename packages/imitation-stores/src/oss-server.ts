@@ -8,9 +8,10 @@ import { MULTIPART_ROUTES } from './oss-multipart-routes.ts';
 import { OBJECT_ROUTES } from './oss-object-routes.ts';
 import { parseOssRequest, type OssRequest } from './oss-request.ts';
 import { OssBucket } from './oss-state.ts';
+import { VERSION_ROUTES } from './oss-version-routes.ts';
 import { StorageServer, type StorageServerOptions } from './storage-server.ts';
 
-const ROUTES = { ...OBJECT_ROUTES, ...LIST_ROUTES, ...MULTIPART_ROUTES };
+const ROUTES = { ...OBJECT_ROUTES, ...LIST_ROUTES, ...MULTIPART_ROUTES, ...VERSION_ROUTES };
 
 export interface OssServerOptions extends StorageServerOptions {
   accounts: OssAccount[];

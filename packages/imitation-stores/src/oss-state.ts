@@ -10,6 +10,7 @@ export interface OssVersion {
   type: 'Normal' | 'Multipart';
   modifiedAtMs: number;
   deleted: boolean;
+  retainUntilMs?: number;
 }
 
 export interface OssUpload {
@@ -37,6 +38,9 @@ export class OssBucket {
   versioning: 'Enabled' | 'Suspended' | undefined;
   /** A retention policy of the whole bucket. */
   worm: { days: number; state: 'InProgress' | 'Locked' } | undefined;
+  /** Locks of single objects, with their default length. */
+  objectWorm: { days?: number } | undefined;
+  pageVersionsMax = 1000;
   lifecycle: OssLifecycleRule[] = [];
   readonly uploads = new Map<string, OssUpload>();
   /** Newest version last. */
@@ -65,7 +69,13 @@ export class OssBucket {
     return this.#sortedKeys;
   }
 
+  /** Also the keys of deleted objects, in byte order. */
+  keysWithVersions(): string[] {
+    return [...this.#objects.keys()].sort((left, right) => Buffer.compare(Buffer.from(left), Buffer.from(right)));
+  }
+
   write(key: string, body: Buffer, { type = 'Normal', etag, nowMs }: OssWrite): OssVersion {
+    const days = this.objectWorm?.days;
     return this.#push(key, {
       versionId: this.#newVersionId(),
       body,
@@ -74,6 +84,7 @@ export class OssBucket {
       type,
       modifiedAtMs: nowMs,
       deleted: false,
+      ...(days === undefined ? {} : { retainUntilMs: nowMs + days * 86_400_000 }),
     });
   }
 

@@ -22,6 +22,7 @@ export interface LocalMinio extends AsyncDisposable {
   readonly root: MinioUser;
   /** Runs MinIO's client as root, with this server as the alias `minio`, and returns its output. */
   mc(...args: string[]): Promise<string>;
+  mcAs(user: MinioUser, ...args: string[]): Promise<string>;
   /** Creates a user who may do what the policy (JSON of AWS IAM) allows. */
   addUser(name: string, policy: string): Promise<MinioUser>;
 }
@@ -64,9 +65,12 @@ export async function startMinio(): Promise<LocalMinio> {
     await server.kill();
     await directory.remove();
   };
-  const env = { HOME: directory.path, MC_HOST_minio: `http://${root.accessKeyId}:${root.secretAccessKey}@${address}` };
-  const mc = async (...args: string[]): Promise<string> =>
-    (await promisify(execFile)(client, ['--config-dir', directory.file('mc'), '--quiet', ...args], { env })).stdout;
+  const mcAs = async ({ accessKeyId, secretAccessKey }: MinioUser, ...args: string[]): Promise<string> => {
+    const env = { HOME: directory.path, MC_HOST_minio: `http://${accessKeyId}:${secretAccessKey}@${address}` };
+    return (await promisify(execFile)(client, ['--config-dir', directory.file('mc'), '--quiet', ...args], { env }))
+      .stdout;
+  };
+  const mc = async (...args: string[]): Promise<string> => await mcAs(root, ...args);
   try {
     await eventually(
       async () => {
@@ -87,7 +91,7 @@ export async function startMinio(): Promise<LocalMinio> {
     await mc('admin', 'policy', 'attach', 'minio', name, '--user', name);
     return user;
   };
-  return { endpoint: `http://${address}`, root, mc, addUser, [Symbol.asyncDispose]: stop };
+  return { endpoint: `http://${address}`, root, mc, mcAs, addUser, [Symbol.asyncDispose]: stop };
 }
 
 async function writeUser(parent: TempDir, name: string): Promise<MinioUser> {

@@ -11,6 +11,7 @@ import {
 } from '@etcd-ops/service-kit';
 import { collectGarbage, type CollectReport } from './collect.ts';
 import { runCopyTask } from './copy-task.ts';
+import { keepLocked } from './keep-locked.ts';
 import { AbandonedSweep } from './sweep-abandoned.ts';
 import { garbageCollectorSettings, type GarbageCollectorSettings } from './settings.ts';
 
@@ -100,7 +101,26 @@ class Collector {
     this.#sweep = new AbandonedSweep(this.#logger);
   }
 
+  /**
+   * Locks come first, so that retention finds a full locked as long as its deltas. If they cannot be extended, retention still runs, and
+   * then the task fails: backups are less protected than the configuration says.
+   */
   async run(spec: ClusterSpec, store: ObjectStore, signal: AbortSignal): Promise<CollectReport> {
+    if (spec.retention.extendLocks !== true || this.#settings.garbageCollectorDryRun) {
+      return await this.#collect(spec, store, signal);
+    }
+    const { name: cluster } = spec;
+    const [locks] = await Promise.allSettled([
+      keepLocked(store, { cluster, nowMs: this.#context.clock.now(), signal }),
+    ]);
+    const report = await this.#collect(spec, store, signal);
+    if (locks.status === 'rejected') throw locks.reason;
+    const count = locks.value;
+    if (count > 0) this.#logger.info({ cluster, store: store.description, count }, 'Extended the locks of backups');
+    return { ...report, locksExtended: count, changed: report.changed || count > 0 };
+  }
+
+  async #collect(spec: ClusterSpec, store: ObjectStore, signal: AbortSignal): Promise<CollectReport> {
     const { name: cluster } = spec;
     const { garbageCollectorOrphanGraceMs: orphanGraceMs, garbageCollectorDryRun: dryRun } = this.#settings;
     const now = (): number => this.#context.clock.now();

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { openLivePages } from '@etcd-ops/actions';
+import { explainByVersions, openLivePages } from '@etcd-ops/actions';
 import {
   serveApi,
   storeOf,
@@ -9,7 +9,7 @@ import {
   type TaskContext,
   type TaskOutcome,
 } from '@etcd-ops/bus';
-import { EtcdOpsError, guardReserve, makeScratch } from '@etcd-ops/core';
+import { EtcdOpsError, guardReserve, makeScratch, type ObjectStore } from '@etcd-ops/core';
 import {
   createTaskService,
   etcdOpsVersion,
@@ -160,12 +160,18 @@ function createRestoreLoop(context: ServiceContext, settings: RestorerSettings):
     ackWaitMs: settings.taskAckWaitMs,
     findUnreported: (task) => findUnreportedRestore(task, settings.restoreRoots),
     async handler(task, taskContext) {
+      let store: ObjectStore | undefined;
       const openSource = async (): Promise<RestoreSource> => {
         assertStillExpected(task, { servingSinceMs, attempt: taskContext.attempt });
-        const store = await context.openStore(storeOf(specOf(context, task.cluster), task.destination));
+        store = await context.openStore(storeOf(specOf(context, task.cluster), task.destination));
         return { store, identities: await identitiesOf(context, settings)(task.cluster) };
       };
-      return await runRestoreTask(task, { roots: settings.restoreRoots, openSource, context: taskContext });
+      try {
+        return await runRestoreTask(task, { roots: settings.restoreRoots, openSource, context: taskContext });
+      } catch (error) {
+        const { signal } = taskContext;
+        throw store === undefined ? error : await explainByVersions(error, { store, cluster: task.cluster, signal });
+      }
     },
   });
 }

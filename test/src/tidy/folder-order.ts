@@ -24,6 +24,7 @@ const FOLDERS: Readonly<Record<string, readonly string[]>> = {
     'storage',
     'repository',
     'operations/retention',
+    'operations/versions',
     'operations/host-files',
     'operations/restore',
     'operations/moments',

@@ -16,6 +16,7 @@ import { originOf, writersOf, type BackupOrigin } from '../restore/backup-origin
 import { planMemberDirectories, type MemberPlan } from '../restore/member-directories.ts';
 import { parseOwner, type Owner } from '../restore/owner.ts';
 import type { OnRestoreProgress, RestoreBackups } from '../restore/restore-request.ts';
+import { refuseHiddenRepository } from '../versions/refuse-hidden.ts';
 import { decide, type Decision, type EnsureNote, type NewestBackup } from './decide.ts';
 import { ensureRequestSchema, type EnsureRequest, type SettledEnsureRequest } from './ensure-request.ts';
 import { refuseForeignBackups } from './foreign-backups.ts';
@@ -90,7 +91,10 @@ export async function planEnsure(given: EnsureRequest, context: EnsureContext): 
     case 'refuse':
       throw refusal(decision, dataDir);
     case 'begin':
-      if (request.allowNew) return { ...found, action: 'new', warnings: [BEGINS_EMPTY] };
+      if (request.allowNew) {
+        const doubts = await refuseHiddenRepository({ store: backups.store, cluster: context.clusterName, signal });
+        return { ...found, action: 'new', warnings: [BEGINS_EMPTY, ...doubts] };
+      }
       throw new EtcdOpsError('NO_BACKUP', {
         message: `${dataDir} holds no data, and ${backups.store.description} no backup of ${context.clusterName}`,
         remedy: 'Check --bucket and --cluster-name; for the first start of a new cluster give --allow-new.',

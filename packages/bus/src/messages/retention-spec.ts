@@ -28,6 +28,8 @@ export const retentionSchema = z
     pointInTimeWindowMs: keepDurationMsSchema,
     /** Absent: newest-chain if there is a window, else with-base. */
     deltaRetention: z.enum(DELTA_RETENTIONS).exactOptional(),
+    /** In a bucket with object lock, each garbage collection first extends the locks, as `etcd-ops protect` does. */
+    extendLocks: z.boolean().exactOptional(),
     gcPeriodMs: periodMsSchema.default(60_000),
     /** Time between marking an object for removal and removing it. Readers that cannot write a hold have to finish within it. */
     graceMs: z

@@ -10,6 +10,7 @@ import {
   seenMsAtOrBelow,
   type FullEntry,
   type Identities,
+  type Inventory,
   type ObjectStore,
   type ProvenChain,
   type TimelineInventory,
@@ -27,6 +28,7 @@ export interface BackupFactsOptions {
 
 export interface FoundBackups {
   facts: BackupFacts;
+  inventory: Inventory;
   newestFull?: FullEntry;
 }
 
@@ -65,7 +67,7 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
   } else if (doubt !== undefined) {
     facts.failedProof = { full: doubt.key, problem: doubt.reason };
   }
-  if (newest === undefined) return { facts };
+  if (newest === undefined) return { facts, inventory };
   const { full, timeMs } = newest;
   const { key, revision, manifest } = full;
   facts.newestFull = { key, revision, timeMs, clusterId: manifest.clusterId };
@@ -73,7 +75,7 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
     ...(await canOpenNewest(store, cluster, identities, { signal })),
     hasIdentity: identities !== undefined,
   };
-  return { facts, newestFull: full };
+  return { facts, inventory, newestFull: full };
 }
 
 function provenOf({ record, provenTo }: ProvenChain): NonNullable<BackupFacts['proven']> {

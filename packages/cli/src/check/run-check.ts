@@ -1,5 +1,6 @@
 import { clusterSpecSchema } from '@etcd-ops/bus';
-import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError, lookBehind, readProtection } from '@etcd-ops/core';
+import type { AsOfOptions } from '../options/as-of-option.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import { etcdSpecOf } from '../options/etcd-spec.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
@@ -12,14 +13,17 @@ import { CHECK_LEVELS, skip, type CheckFinding, type CheckLevel } from './check-
 import { judgeBackups, unknownBackups } from './judge-backups.ts';
 import { judgeEtcd } from './judge-etcd.ts';
 import { judgeStore } from './judge-store.ts';
+import { judgeChanges, judgeProtection } from './judge-versions.ts';
 import { readBackupFacts, type FoundBackups } from './backup-facts.ts';
 import { readEtcdFacts, type FoundEtcd } from './etcd-facts.ts';
 import { readStoreFacts } from './store-facts.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 
-export interface CheckOptions extends RepositoryOptions, EtcdOptions, IdentityOptions {
+export interface CheckOptions extends RepositoryOptions, EtcdOptions, IdentityOptions, AsOfOptions {
   etcd: boolean;
   probe: boolean;
+  versions: boolean;
+  changesSince?: number;
   maxAge?: number;
   maxDeltaAge?: number;
   maxProofAge?: number;
@@ -56,10 +60,11 @@ async function checkStore(
   live: FoundEtcd['live'],
   signal: AbortSignal,
 ): Promise<CheckFinding[]> {
-  const { clusterName: cluster, probe } = options;
+  const { clusterName: cluster, storeAsOf, changesSince: sinceMs } = options;
+  const probe = options.probe && storeAsOf === undefined;
   const spec = storeSpec(options);
   const identities = await identitiesOf(options);
-  const store = await openGivenStore(spec);
+  const store = await openGivenStore(spec, options);
   try {
     const facts = await readStoreFacts(store, { cluster, spec, probe, signal });
     if (facts.list !== true) return [...judgeStore(facts), ...unknownBackups(facts.list)];
@@ -70,9 +75,14 @@ async function checkStore(
       maxDeltaAgeMs: options.maxDeltaAge,
       maxProofAgeMs: options.maxProofAge,
     };
+    const bucket = facts.bucket instanceof Error ? undefined : facts.bucket;
+    const look = { cluster, nowMs: Date.now(), sinceMs, bucket, signal };
     return [
       ...judgeStore({ ...facts, newestFullBytes }),
       ...(isFound(found) ? judgeBackups({ ...found.facts, live }, limits) : unknownBackups(found)),
+      // The changes since then are the reason for looking at the past.
+      ...(options.versions && storeAsOf === undefined ? judgeChanges(await lookBehind(store, look)) : []),
+      ...(isFound(found) ? judgeProtection(await readProtection(store, found.inventory, look), look.nowMs) : []),
     ];
   } finally {
     await store.close?.();

@@ -1,5 +1,6 @@
+import { asOfFlags } from '../options/as-of-option.ts';
 import { defineCommand } from '../options/define-command.ts';
-import { boolean, duration } from '../options/flag.ts';
+import { boolean, duration, time } from '../options/flag.ts';
 import { etcdFlags } from '../options/etcd-options.ts';
 import { outputFlags } from '../options/general-flags.ts';
 import { identityFlags } from '../options/packing-options.ts';
@@ -15,8 +16,8 @@ export const checkCommand = defineCommand({
     zh: '检查 etcd、存储与备份是否正常，可用于监控',
   },
   description: {
-    en: 'Checks each endpoint of etcd, the store with its settings, and the backups: age, gaps, cluster, decryption, newest proof. Prints one line for each check: OK, SKIP (could not be checked), WARN or FAIL, with cause and remedy. Needs no daemon; writes and deletes one object of 64 bytes. Exit code of the first FAIL: 8 etcd, 9 store, 6 no recent backup, 11 a failed proof or backups of another cluster, 13 decryption, 12 disk space, 4 damaged objects.',
-    zh: '检查 etcd 的每个 endpoint（版本、告警、法定人数、成员、复制延迟、权限、时钟）、存储（列表、写入、读取、条件写入、删除；版本控制、对象锁、生命周期规则、时钟、剩余空间）以及备份（时效、缺口、是否属于该集群、提供的密钥能否解密、最近一次恢复验证）。每项一行，标为 OK、SKIP（无法检查）、WARN 或 FAIL，并给出对象、原因和处理方法。有无守护进程均可运行；除一个随即删除的 64 字节探测对象外不做任何改动。退出码：没有 FAIL 时为 0；否则为第一个 FAIL 的退出码：8 etcd，9 存储，6 没有足够新的备份，11 验证失败或备份属于其他集群，13 密钥，12 磁盘空间，4 对象损坏。使用 --strict 时，警告也视为失败。',
+    en: 'Checks each endpoint of etcd, the store with its settings, and the backups: age, gaps, cluster, decryption, newest proof, deletions and replacements by others, protection by locks. Prints one line for each check: OK, SKIP (could not be checked), WARN or FAIL, with cause and remedy. Needs no daemon; writes and deletes one object of 64 bytes. Exit code of the first FAIL: 8 etcd, 9 store, 6 no recent backup, 11 a failed proof or backups of another cluster, 13 decryption, 12 disk space, 4 damaged objects.',
+    zh: '检查 etcd 的每个 endpoint（版本、告警、法定人数、成员、复制延迟、权限、时钟）、存储（列表、写入、读取、条件写入、删除；版本控制、对象锁、生命周期规则、时钟、剩余空间）以及备份（时效、缺口、是否属于该集群、提供的密钥能否解密、最近一次恢复验证、他人的删除与替换、锁定保护）。每项一行，标为 OK、SKIP（无法检查）、WARN 或 FAIL，并给出对象、原因和处理方法。有无守护进程均可运行；除一个随即删除的 64 字节探测对象外不做任何改动。退出码：没有 FAIL 时为 0；否则为第一个 FAIL 的退出码：8 etcd，9 存储，6 没有足够新的备份，11 验证失败或备份属于其他集群，13 密钥，12 磁盘空间，4 对象损坏。使用 --strict 时，警告也视为失败。',
   },
   flags: {
     maxAge: duration({
@@ -37,9 +38,19 @@ export const checkCommand = defineCommand({
       en: 'write and delete an object of 64 bytes; use --no-probe for a read-only store',
       zh: '写入一个 64 字节的对象并随即删除；存储只读时使用 --no-probe',
     }),
+    versions: boolean({
+      default: true,
+      en: "look for changes by others in the bucket's versions, which lists all of them; turn off with --no-versions",
+      zh: '在 bucket 的历史版本中查找他人的改动（需列出全部版本）；--no-versions 则跳过',
+    }),
+    changesSince: time({
+      en: 'report only the changes by others from this time on, because the earlier ones are known',
+      zh: '只报告该时刻之后他人的改动，此前的改动视为已知',
+    }),
     strict: boolean({ en: 'treat warnings as failures', zh: '警告也视为失败' }),
     ...identityFlags,
     ...repositoryFlags,
+    ...asOfFlags,
     ...findingFlags,
     ...etcdFlags,
     ...outputFlags,

@@ -5,7 +5,7 @@ import { outputFlags, yesFlags } from '../options/general-flags.ts';
 import { natsFlags } from '../options/nats-options.ts';
 import { packingFlags } from '../options/packing-options.ts';
 import { repositoryFlags, uploadFlags } from '../options/repository-options.ts';
-import { retentionFlags } from '../options/retention-options.ts';
+import { lockFlags, retentionFlags } from '../options/retention-options.ts';
 import { gcPeriodFlag, scheduleFlags } from '../options/schedule-options.ts';
 
 // A password given here would have to be stored in NATS: specs name files, never secrets.
@@ -99,6 +99,7 @@ export const clusterCommand = defineCommand({
     ...scheduleFlags,
     ...fleetFlags,
     ...retentionFlags,
+    ...lockFlags,
     ...gcPeriodFlag,
     ...packingFlags,
     stateDir: directory({

@@ -23,6 +23,7 @@ import { mergeCommand } from './merge.ts';
 import { mirrorCommand } from './mirror.ts';
 import { natsConfigCommand } from './nats-config.ts';
 import { pinCommand } from './pin.ts';
+import { protectCommand } from './protect.ts';
 import { recoverCommand } from './recover.ts';
 import { restoreCommand } from './restore.ts';
 import { serviceCommand } from './service.ts';
@@ -73,6 +74,7 @@ export const COMMANDS: readonly Command[] = [
   gcCommand,
   pinCommand,
   unpinCommand,
+  protectCommand,
   upCommand,
   serviceCommand,
   applyCommand,

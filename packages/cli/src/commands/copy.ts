@@ -1,3 +1,4 @@
+import { asOfFlags } from '../options/as-of-option.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
 import { boolean, bytes, count, text, time } from '../options/flag.ts';
@@ -60,6 +61,7 @@ export const copyCommand = defineCommand({
     }),
     bandwidth: bytes({ en: 'maximum read rate in bytes per second', zh: '每秒最多读取的字节数' }),
     ...repositoryFlags,
+    ...asOfFlags,
     ...findingFlags,
     ...destinationFlags,
     ...targetFlags,

@@ -1,3 +1,4 @@
+import { asOfFlags } from '../options/as-of-option.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
 import { boolean, count } from '../options/flag.ts';
@@ -47,6 +48,7 @@ export const diffCommand = defineCommand({
     ...liveReadFlags,
     ...identityFlags,
     ...repositoryFlagsBesideKeys,
+    ...asOfFlags,
     ...findingDaemonFlags,
     ...destinationFlags,
     ...adoptingFlags,

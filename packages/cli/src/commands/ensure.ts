@@ -1,3 +1,4 @@
+import { asOfFlags } from '../options/as-of-option.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { boolean, choice, count } from '../options/flag.ts';
 import { outputFlags, progressFlags, yesFlags } from '../options/general-flags.ts';
@@ -62,6 +63,7 @@ export const ensureCommand = defineCommand({
     ...ownerFlags,
     ...identityFlags,
     ...repositoryFlags,
+    ...asOfFlags,
     ...adoptingFlags,
     ...yesFlags,
     ...outputFlags,

@@ -1,3 +1,4 @@
+import { asOfFlags } from '../options/as-of-option.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
 import { boolean, bytes, choice, clusterName, count, directory, place } from '../options/flag.ts';
@@ -74,6 +75,7 @@ export const exportCommand = defineCommand({
     dryRun: boolean({ en: 'show what would be written', zh: '只显示将要写出的内容' }),
     ...identityFlags,
     ...repositoryFlags,
+    ...asOfFlags,
     ...findingFlags,
     ...destinationFlags,
     ...uploadFlags,

@@ -1,3 +1,4 @@
+import { asOfFlags } from '../options/as-of-option.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
 import { boolean, choice, count, unneeded } from '../options/flag.ts';
@@ -80,6 +81,7 @@ export const getCommand = defineCommand({
     ...cacheFlags,
     ...identityFlags,
     ...repositoryFlagsBesideKeys,
+    ...asOfFlags,
     ...findingDaemonFlags,
     ...destinationFlags,
     ...adoptingFlags,

@@ -1,3 +1,4 @@
+import { asOfFlags } from '../options/as-of-option.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
 import { outputFlags } from '../options/general-flags.ts';
@@ -24,6 +25,7 @@ export const infoCommand = defineCommand({
   flags: {
     ...identityFlags,
     ...repositoryFlags,
+    ...asOfFlags,
     ...findingFlags,
     ...destinationFlags,
     ...adoptingFlags,

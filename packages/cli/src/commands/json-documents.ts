@@ -8,6 +8,7 @@ import {
   membersResultSchema,
   newClusterResultSchema,
   onHostsResultSchema,
+  protectResultSchema,
   spaceResultSchema,
   restorePlanSchema,
   restoreResultSchema,
@@ -79,6 +80,7 @@ export const JSON_DOCUMENTS: Readonly<Record<string, Readonly<Record<string, z.Z
     '`mirror compare -o json`': mirrorComparisonSchema,
   },
   pin: { [OUTPUT]: pinSchema },
+  protect: { [OUTPUT]: protectResultSchema },
   recover: {
     '`recover space -o json`': spaceResultSchema,
     '`recover member -o json`': memberRecoveryResultSchema,

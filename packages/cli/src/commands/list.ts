@@ -1,3 +1,4 @@
+import { asOfFlags } from '../options/as-of-option.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
 import { outputFlags } from '../options/general-flags.ts';
@@ -14,7 +15,7 @@ export const listCommand = defineCommand({
     en: 'Shows the fulls, deltas, restorable ranges and gaps of a repository. Needs only the store.',
     zh: '列出仓库中的全量备份、增量备份、可恢复的 revision 与时间范围以及缺口。只读取存储。',
   },
-  flags: { ...repositoryFlags, ...findingFlags, ...destinationFlags, ...layoutFlags, ...outputFlags },
+  flags: { ...repositoryFlags, ...asOfFlags, ...findingFlags, ...destinationFlags, ...layoutFlags, ...outputFlags },
   examples: [
     {
       command: 'etcd-ops list --bucket /var/backups/etcd --cluster-name prod',

@@ -26,6 +26,7 @@ const LOADERS: Readonly<Record<string, () => Promise<Command>>> = {
   mirror: async () => (await import('./mirror.ts')).mirrorCommand,
   'nats-config': async () => (await import('./nats-config.ts')).natsConfigCommand,
   pin: async () => (await import('./pin.ts')).pinCommand,
+  protect: async () => (await import('./protect.ts')).protectCommand,
   recover: async () => (await import('./recover.ts')).recoverCommand,
   restore: async () => (await import('./restore.ts')).restoreCommand,
   service: async () => (await import('./service.ts')).serviceCommand,

@@ -1,3 +1,4 @@
+import { asOfFlags } from '../options/as-of-option.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
 import { etcdRelease, boolean, choice, count, directory, file, text } from '../options/flag.ts';
@@ -109,6 +110,7 @@ export const restoreCommand = defineCommand({
     ...identityFlags,
     ...filesToFlags,
     ...repositoryFlags,
+    ...asOfFlags,
     ...findingFlags,
     ...destinationFlags,
     ...adoptingFlags,

@@ -10,7 +10,7 @@ import { restoreRootFlags } from '../options/restore-root-options.ts';
 import { metricsFlags } from '../options/metrics-options.ts';
 import { natsFlags } from '../options/nats-options.ts';
 import { repositoryFlags, uploadFlags } from '../options/repository-options.ts';
-import { retentionFlags } from '../options/retention-options.ts';
+import { lockFlags, retentionFlags } from '../options/retention-options.ts';
 import { gcPeriodFlag, scheduleFlags } from '../options/schedule-options.ts';
 import { serviceEndpointFlags } from '../options/unneeded-flags.ts';
 
@@ -49,6 +49,7 @@ export const snapshotCommand = defineCommand({
     ...uploadFlags,
     ...scheduleFlags,
     ...retentionFlags,
+    ...lockFlags,
     ...gcPeriodFlag,
     ...packingFlags,
     ...identityFlags,

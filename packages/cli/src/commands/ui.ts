@@ -1,3 +1,4 @@
+import { asOfFlags } from '../options/as-of-option.ts';
 import { accessFlags } from '../options/access-options.ts';
 import { writeClustersFlag } from '../options/console-options.ts';
 import { defineCommand } from '../options/define-command.ts';
@@ -38,6 +39,7 @@ export const uiCommand = defineCommand({
     ...cacheFlags,
     ...identityFlags,
     ...repositoryFlags,
+    ...asOfFlags,
     ...destinationFlags,
     ...adoptingFlags,
     stateDir: directory({

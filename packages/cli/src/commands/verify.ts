@@ -1,3 +1,4 @@
+import { asOfFlags } from '../options/as-of-option.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
 import { boolean, bytes, count, directory, text } from '../options/flag.ts';
@@ -98,6 +99,7 @@ export const verifyCommand = defineCommand({
     }),
     ...identityFlags,
     ...repositoryFlags,
+    ...asOfFlags,
     ...findingFlags,
     ...destinationFlags,
     ...layoutFlags,

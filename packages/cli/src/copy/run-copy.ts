@@ -53,7 +53,7 @@ export async function runCopy(options: CopyOptions): Promise<void> {
   if (parallel < 1 || parallel > 64) throw new EtcdOpsError('USAGE', { message: '--parallel is a count from 1 to 64' });
   const specs = await specsOf(options);
   using cancel = cancelOnSignal();
-  const [source, target] = [await openGivenStore(specs.source), await openGivenStore(specs.target)];
+  const [source, target] = [await openGivenStore(specs.source, options), await openGivenStore(specs.target)];
   const line = new ProgressLine(process.stderr, options.progress);
   const startedMs = performance.now();
   try {
@@ -91,7 +91,8 @@ async function specsOf(options: CopyOptions): Promise<{ source: StoreSpec; targe
   const { minChunkSize: _, maxParallelChunkUploads: __, storeSse: ___, storeSseKmsKeyId: ____, ...read } = options;
   const to = { ...repositoryOf(options, { clusterName, bucket: toBucket }), ...partsOf(options) };
   const specs = { source: await chosenStoreSpec(read), target: storeSpec(to, 'to-') };
-  if (storePlace(specs.source) === storePlace(specs.target)) {
+  // From its own past, a bucket gets back what was deleted.
+  if (options.storeAsOf === undefined && storePlace(specs.source) === storePlace(specs.target)) {
     throw new EtcdOpsError('USAGE', {
       message: 'Source and target are the same place',
       remedy: 'Give another --to-bucket.',

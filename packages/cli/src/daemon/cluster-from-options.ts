@@ -35,6 +35,7 @@ export interface ClusterOptions extends RepositoryOptions, PackingOptions, Reten
   proofSchedule?: string;
   clusterWitnesses?: ClusterSpec['proof']['witnesses'];
   mergeDeltas?: boolean;
+  extendLocks?: boolean;
   /** IANA name; defaults to the host's time zone, as in cron. */
   timezone?: string;
   allowStale?: boolean;

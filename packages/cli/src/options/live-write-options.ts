@@ -1,3 +1,4 @@
+import { asOfFlags } from './as-of-option.ts';
 import { destinationFlags } from './destination-option.ts';
 import { etcdFlags } from './etcd-options.ts';
 import { boolean, duration, list } from './flag.ts';
@@ -55,6 +56,7 @@ export const liveWriteFlags = {
   ...cacheFlags,
   ...identityFlags,
   ...repositoryFlagsBesideKeys,
+  ...asOfFlags,
   ...findingDaemonFlags,
   ...destinationFlags,
   ...adoptingFlags,

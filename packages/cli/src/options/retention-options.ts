@@ -1,6 +1,6 @@
 import type { ClusterSpecInput } from '@etcd-ops/bus';
 import type { OptionsOf } from './define-command.ts';
-import { choice, count, duration, text } from './flag.ts';
+import { boolean, choice, count, duration, text } from './flag.ts';
 
 // The names of the core's policies, repeated here so that help and completion need not load the core.
 const POLICIES = ['LimitBased', 'KeepAlways', 'Exponential', 'KeepRules'] as const;
@@ -69,8 +69,19 @@ export const retentionFlags = {
 
 export type RetentionFlagOptions = OptionsOf<typeof retentionFlags>;
 
+/** For the commands that configure a daemon. By hand, `protect` does the same. */
+export const lockFlags = {
+  extendLocks: boolean({
+    section: 'retention',
+    en: 'in a bucket with object lock, keep each full locked as long as its deltas, and the newest state and pins always',
+    zh: '在已开启对象锁定的 bucket 中，让全量备份与其增量备份锁定得一样久，并持续锁定最新状态与 pin',
+  }),
+};
+
 /** Converts the flags to the fields of a cluster spec. */
-export function retentionSpec(options: RetentionFlagOptions): NonNullable<ClusterSpecInput['retention']> {
+export function retentionSpec(
+  options: RetentionFlagOptions & { extendLocks?: boolean },
+): NonNullable<ClusterSpecInput['retention']> {
   const fields = {
     policy: options.garbageCollectionPolicy,
     maxBackups: options.maxBackups,
@@ -84,6 +95,7 @@ export function retentionSpec(options: RetentionFlagOptions): NonNullable<Cluste
     pointInTimeWindowMs: options.pointInTimeWindow,
     deltaRetention: options.deltaRetention,
     graceMs: options.garbageCollectionGrace,
+    extendLocks: options.extendLocks === true ? true : undefined,
   };
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
 }
@@ -100,6 +112,7 @@ export const FLAGS_OF_RETENTION: Readonly<Record<string, string>> = {
   'retention.keepYearly': '--keep-yearly',
   'retention.keepWithinMs': '--keep-within',
   'retention.pointInTimeWindowMs': '--point-in-time-window',
+  'retention.extendLocks': '--extend-locks',
   'retention.graceMs': '--garbage-collection-grace',
 };
 

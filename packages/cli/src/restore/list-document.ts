@@ -1,3 +1,4 @@
+import { protectionSchema } from '@etcd-ops/actions';
 import { z } from 'zod';
 import { listedPinSchema, rangeSchema } from '../retention/retention-documents.ts';
 
@@ -70,6 +71,7 @@ export const listSchema = z.object({
   damaged: z.array(z.object({ key: z.string(), reason: z.string() })),
   pins: z.array(listedPinSchema),
   markedForRemoval: z.array(z.string()),
+  protection: protectionSchema.describe('in a bucket with locks: until when which revisions are protected').optional(),
   layout: z
     .string()
     .describe('native, seed (older etcd-ops) or gardener; for the latter two, only what object names tell is listed')

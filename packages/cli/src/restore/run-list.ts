@@ -4,6 +4,7 @@ import {
   markedKeys,
   noBackup,
   readProofs,
+  readProtection,
   restorableRanges,
   seenMsOf,
   supersededFulls,
@@ -32,7 +33,8 @@ import {
 } from '@etcd-ops/messages';
 import type { ChosenStoreOptions } from '../store/chosen-store.ts';
 import { describeProofs, proofLines } from './describe-proofs.ts';
-import { formerNameLines } from '@etcd-ops/actions';
+import { protectionLines } from '../retention/render-protection.ts';
+import { formerNameLines, protectionDocument } from '@etcd-ops/actions';
 import { ownWarnings } from '../output/own-warnings.ts';
 
 const SHOWN_MAX = 20;
@@ -47,12 +49,20 @@ export async function runList(
   const proofs = foreign === undefined ? await readProofs(store, options.clusterName) : NO_PROOFS;
   const beside = foreign === undefined ? await findForeign(store, options.clusterName, undefined) : undefined;
   const other = beside === undefined ? undefined : describeOther(options, beside);
-  if (options.output === 'json') emitJson({ layout, ...describe(inventory, proofs), otherLayout: other });
-  else if (foreign !== undefined) emitText([...foreignLines(foreign), renderInventory(inventory)].join('\n'));
+  const protection = foreign === undefined ? await readProtection(store, inventory, { nowMs: Date.now() }) : undefined;
+  if (options.output === 'json') {
+    const locks =
+      protection === undefined || protection.kind === 'unlocked' ? undefined : protectionDocument(protection);
+    emitJson({ layout, ...describe(inventory, proofs), protection: locks, otherLayout: other });
+  } else if (foreign !== undefined) emitText([...foreignLines(foreign), renderInventory(inventory)].join('\n'));
   // Empty tables would only distract from the message below.
   else if (holdsAnything(inventory)) {
     const behind = other === undefined ? [] : ['', ownText(otherLayoutLine(other))];
-    emitText([renderInventory(inventory), ...proofLines(inventory, proofs), ...behind].join('\n'));
+    emitText(
+      [renderInventory(inventory), ...proofLines(inventory, proofs), ...protectionLines(protection!), ...behind].join(
+        '\n',
+      ),
+    );
   }
   if (inventory.timelines.every(({ fulls }) => fulls.length === 0)) {
     throw noBackup(inventory);

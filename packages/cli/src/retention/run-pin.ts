@@ -27,7 +27,7 @@ export async function runPin(options: PinOptions, point: string): Promise<void> 
     throw new EtcdOpsError('USAGE', { message: `--until ${new Date(until).toISOString()} has passed` });
   }
   const [store, identities] = [await openChosenStore(options), await identitiesOf(options)];
-  const target = await targetOf(point, options);
+  const target = await pointOf(point, options);
   const pinning = { cluster, target, reason, untilMs: until, nowMs, identities };
   const { record, plan, warnings } = await createPin(store, pinning);
   const bytes = plan.bytesToFetch;
@@ -76,7 +76,11 @@ export async function runUnpin(options: ChosenStoreOptions & { output: 'table' |
 /** The names of fulls have a long run of digits behind letters, or an extension, which no time has. */
 const NAME_OF_FULL = /(?:^|\/)t\d{8}|full|\.[a-z]{2,4}$|\d{20}/i;
 
-async function targetOf(point: string, options: PinOptions): Promise<RestoreTarget> {
+/** Reads the argument of `pin` and `protect`. */
+export async function pointOf(
+  point: string,
+  options: ChosenStoreOptions & { timeline?: number },
+): Promise<RestoreTarget> {
   const chosen = options.timeline === undefined ? {} : { timeline: options.timeline };
   if (NAME_OF_FULL.test(point)) return { kind: 'snapshot', key: point };
   const word = await readMomentWord(point, options);
@@ -84,7 +88,7 @@ async function targetOf(point: string, options: PinOptions): Promise<RestoreTarg
   if (word.kind === 'revision') return { ...chosen, ...word };
   if (word.kind === 'latest') return { kind: 'latest', ...chosen };
   throw new EtcdOpsError('USAGE', {
-    message: 'Only backups can be pinned, not the live cluster',
+    message: 'Only backups can be pinned or protected, not the live cluster',
     remedy: 'Write latest for the newest state that is backed up.',
   });
 }

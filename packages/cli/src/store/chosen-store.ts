@@ -1,4 +1,5 @@
 import { EtcdOpsError, isEtcdOpsError, type ObjectStore, type StoreSpec } from '@etcd-ops/core';
+import type { AsOfOptions } from '../options/as-of-option.ts';
 import type { DestinationOptions } from '../options/destination-option.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { storeSpec } from './store-spec.ts';
@@ -6,11 +7,11 @@ import { openGivenStore } from './open-given-store.ts';
 
 const BY_ITSELF = "Name the destination's own --storage-provider and --bucket instead of --destination.";
 
-export type ChosenStoreOptions = RepositoryOptions & DestinationOptions;
+export type ChosenStoreOptions = RepositoryOptions & DestinationOptions & AsOfOptions;
 
 /** Opens the store of `chosenStoreSpec`. */
 export async function openChosenStore(options: ChosenStoreOptions): Promise<ObjectStore> {
-  return await openGivenStore(await chosenStoreSpec(options));
+  return await openGivenStore(await chosenStoreSpec(options), options);
 }
 
 /**
@@ -24,7 +25,11 @@ export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<Stor
   if (name === undefined) return first;
   // Loaded only for --destination, because the bus schemas are half of what a command loads.
   const [{ readStoredSpec }, { storeOf }] = await Promise.all([import('./stored-specs.ts'), import('@etcd-ops/bus')]);
-  const store = await openGivenStore(first);
+  // The record may have been deleted or forged as well. A first store without versions can only be read as it is.
+  const store = await openGivenStore(first, options).catch(async (error: unknown) => {
+    if (!isEtcdOpsError(error, 'CONFIG_INVALID')) throw error;
+    return await openGivenStore(first);
+  });
   try {
     const stored = await readStoredSpec(store, cluster).catch((error: unknown) => {
       throw withWayRound(error, name);

@@ -1,9 +1,25 @@
-import { openStore, type ObjectStore, type StoreSpec } from '@etcd-ops/core';
+import { EtcdOpsError, openStore, storeAsOf, type ObjectStore, type StoreSpec } from '@etcd-ops/core';
+import type { AsOfOptions } from '../options/as-of-option.ts';
 
 /** A person waits for the answer, and a wrong address or port never gives one. */
 const FIRST_ANSWER_MS = 2_000;
+/** The store's clock may be this much ahead of ours. */
+const CLOCKS_APART_MS = 15 * 60_000;
 
-/** Opens a store for one command: a store that cannot be reached at all is reported within seconds, not after the patience of a service. */
-export async function openGivenStore(spec: StoreSpec): Promise<ObjectStore> {
-  return await openStore(spec, { firstAnswerMs: FIRST_ANSWER_MS });
+/**
+ * Opens a store for one command: a store that cannot be reached at all is reported within seconds, not after the patience of a service.
+ * @throws EtcdOpsError USAGE or CONFIG_INVALID when it cannot be read as of the given time.
+ */
+export async function openGivenStore(spec: StoreSpec, { storeAsOf: asOfMs }: AsOfOptions = {}): Promise<ObjectStore> {
+  if (asOfMs !== undefined && asOfMs > Date.now() + CLOCKS_APART_MS) throw inFuture(new Date(asOfMs).toISOString());
+  const store = await openStore(spec, { firstAnswerMs: FIRST_ANSWER_MS });
+  return asOfMs === undefined ? store : await storeAsOf(store, asOfMs);
+}
+
+function inFuture(time: string): EtcdOpsError {
+  return new EtcdOpsError('USAGE', {
+    message: `--store-as-of ${time} lies in the future`,
+    remedy: 'Check the date and the time zone; a time that ends in Z is UTC.',
+    facts: { messageZh: `--store-as-of ${time} 是未来的时间`, remedyZh: '请检查日期与时区；以 Z 结尾的时间是 UTC。' },
+  });
 }

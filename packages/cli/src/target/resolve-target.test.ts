@@ -77,6 +77,7 @@ const READ_BACKUPS = [
     'gc plan',
     'pin 1',
     'unpin a',
+    'protect',
     'recover space',
     'mirror --to-endpoints b:1',
   ],

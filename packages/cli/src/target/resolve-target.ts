@@ -42,6 +42,7 @@ const ETCD_GROUPS = [
  */
 export async function resolveTarget(command: Command, given: GivenCall, host: TargetHost): Promise<Target> {
   const uses = COMMAND_USES[command.name]?.(given.options, given.words) ?? {};
+  refusePastOfFleet(uses, given);
   tellIdleFlags(uses, given, host);
   const call = { options: given.options, uses, isSet: (key: string) => given.used.has(key) };
   const isNamedByEtcdctl = uses.repository === undefined && !call.isSet('clusterName') && namesEndpoints(host);
@@ -61,6 +62,21 @@ export async function resolveTarget(command: Command, given: GivenCall, host: Ta
   if (target !== undefined && !isForPrograms(options) && (uses.logs !== true || host.isTerminal)) host.tell(target);
   if (uses.etcd === undefined) return { options, [Symbol.asyncDispose]: async () => undefined };
   return await withPasswordFile(options, { isWriter: isPerson && ['undelete', 'rollback'].includes(command.name) });
+}
+
+/** The services of a fleet read the store as it is, and their answer would pass for that of the past. */
+function refusePastOfFleet({ fleet }: Uses, { options }: GivenCall): void {
+  const isAsked = options['nats'] !== undefined || (fleet === 'shows' && options['stateDir'] !== undefined);
+  if (options['storeAsOf'] === undefined || fleet === undefined || !isAsked) return;
+  const message = {
+    en: '--store-as-of needs the bucket itself: a daemon or fleet reads it only as it is now',
+    zh: '--store-as-of 需要直接访问 bucket：守护进程与多集群服务只能读取其当前状态',
+  };
+  const remedy = {
+    en: 'Give the flags of the store instead of --nats or --state-dir.',
+    zh: '请给出存储的参数，而不是 --nats 或 --state-dir。',
+  };
+  throw new UsageError([{ message, remedy }]);
 }
 
 function tellIdleFlags({ idle = [] }: Uses, { used }: GivenCall, { tell }: Host): void {

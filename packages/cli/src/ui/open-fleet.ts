@@ -34,6 +34,7 @@ export interface FleetOptions extends RemoteReadOptions, RepositoryOptions, Iden
   stateDir?: string;
   destination?: string;
   layout?: string;
+  storeAsOf?: number;
 }
 
 export interface OpenedFleet {
@@ -115,6 +116,7 @@ async function daemonDirectory(options: FleetOptions): Promise<string | undefine
   const { stateDir, identityFile = [], destination, layout = 'auto' } = options;
   if (stateDir !== undefined) return stateDir;
   if (destination !== undefined || layout !== 'auto' || identityFile.length > 0) return undefined;
+  if (options.storeAsOf !== undefined) return undefined;
   for (const directory of [stateDirectory({ ...options, clusterName: 'up' }), stateDirectory(options)]) {
     if ((await readConnectionFile(directory)) !== undefined) return directory;
   }

@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { withoutCredentials } from '@etcd-ops/bus';
+import { asOfFlags } from '../options/as-of-option.ts';
 import { flagName, type Flags } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
 import { etcdFlags } from '../options/etcd-options.ts';
@@ -14,7 +15,14 @@ const { endpoints, cacert, cert, key: keyFile, insecureSkipTlsVerify, etcdUserna
 const REACH_FLAGS: Flags = { endpoints, cacert, cert, key: keyFile };
 const USER_FLAGS: Flags = { insecureSkipTlsVerify, etcdUsername, etcdPasswordFile, ...writerFlags };
 
-const STORE_FLAGS: Flags = { ...repositoryFlags, ...destinationFlags, ...layoutFlags, ...identityFlags };
+const STORE_FLAGS: Flags = {
+  ...repositoryFlags,
+  ...asOfFlags,
+  ...destinationFlags,
+  ...layoutFlags,
+  // The arguments of --identity-command may contain a token.
+  identityFile: identityFlags.identityFile,
+};
 const SOURCE_FLAGS: Flags = { ...fileSourceFlags, ...STORE_FLAGS, ...REACH_FLAGS };
 
 type Given = Readonly<Record<string, unknown>>;
@@ -57,11 +65,12 @@ export function fleetFlagsOf({ nats = [], ...options }: { nats?: readonly string
 
 /** Returns the flags that gave these options, without those that are at their default. */
 export function flagsOf(options: object, flags: Flags = SOURCE_FLAGS): string[] {
-  return Object.entries(flags).flatMap(([key, { defaultValue }]) => {
+  return Object.entries(flags).flatMap(([key, { defaultValue, readTime }]) => {
     const value = (options as Readonly<Record<string, unknown>>)[key];
     if (value === undefined || value === false || value === defaultValue) return [];
     const name = `--${flagName(key)}`;
     if (value === true) return [name];
+    if (readTime !== undefined) return [name, new Date(value as number).toISOString()];
     return (Array.isArray(value) ? value : [value]).flatMap((one) => [name, String(one)]);
   });
 }

@@ -1,4 +1,5 @@
-import { describeError, EtcdOpsError, isEtcdOpsError } from '../base/errors.ts';
+import { describeError, isEtcdOpsError } from '../base/errors.ts';
+import { runBounded } from '../base/run-bounded.ts';
 import { DELTA_BYTES_MIN } from '../formats/delta/delta-format.ts';
 import type { ObjectInfo, ObjectStore } from '../storage/common/object-store.ts';
 import { DOCUMENT_BYTES_MAX } from '../base/checked-json.ts';
@@ -62,7 +63,7 @@ export async function readInventory(
       await inventory.addTimelineRecord(timeline, key, async () => await readDocument(store, key, signal));
     }),
   ];
-  await runBounded(jobs, signal);
+  await runBounded(jobs, { parallel: READS_PARALLEL, signal });
   for (const delta of listing.deltas) inventory.addDelta(delta);
   for (const leases of listing.leases) inventory.addLeases(leases);
   const damagedRecords: DamagedEntry[] = [];
@@ -279,24 +280,4 @@ class InventoryBuilder {
 
 function compareKeys(left: { key: string }, right: { key: string }): number {
   return left.key < right.key ? -1 : left.key > right.key ? 1 : 0;
-}
-
-/** Runs jobs with at most READS_PARALLEL at a time; stops at the first failure. */
-async function runBounded(jobs: readonly (() => Promise<void>)[], signal: AbortSignal | undefined): Promise<void> {
-  let next = 0;
-  let failed = false;
-  const worker = async (): Promise<void> => {
-    while (next < jobs.length && !failed) {
-      if (signal?.aborted === true) {
-        throw new EtcdOpsError('CANCELLED', { message: 'Reading the repository was cancelled' });
-      }
-      try {
-        await jobs[next++]!();
-      } catch (error) {
-        failed = true;
-        throw error;
-      }
-    }
-  };
-  await Promise.all(Array.from({ length: Math.min(READS_PARALLEL, jobs.length) }, worker));
 }

@@ -14,6 +14,7 @@ export const MAINTENANCE_EVENTS = {
     'The store refused to delete expired backups; retrying later',
     'An object lock of the store, or a missing permission.',
   ],
+  'locks-extended': ['info', 'Extended the locks of backups'],
   'leftovers-removed': ['info', 'Removed leftovers of crashed writers'],
   'leftovers-kept': ['warn', 'Could not remove leftovers of crashed writers', 'Retried with the next collection.'],
   'copy-incomplete': [

@@ -84,7 +84,9 @@ export interface CopyReport {
 export async function copyRepository(options: CopyOptions): Promise<CopyReport> {
   const { source, target, cluster, scope = { kind: 'all' }, pins = true, dryRun = false, signal } = options;
   const clock = options.clock ?? systemClock;
-  await using hold = dryRun ? undefined : await holdObjects(source, { cluster, purpose: 'copy' });
+  // Retention cannot remove anything from the past.
+  const needsHold = !dryRun && source.asOfMs === undefined;
+  await using hold = needsHold ? await holdObjects(source, { cluster, purpose: 'copy' }) : undefined;
   const sides: CopySides = {
     source: await readSide(source, cluster, signal),
     target: await readSide(target, cluster, signal),

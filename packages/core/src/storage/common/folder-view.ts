@@ -12,6 +12,8 @@ export function folderView(store: ObjectStore, { shown, real }: { shown: string;
   return {
     description: store.description,
     capabilities: store.capabilities,
+    asOfMs: store.asOfMs,
+    ...(store.bucketFacts === undefined ? {} : { bucketFacts: async (options) => await store.bucketFacts!(options) }),
     put: async (key, body, options) => await store.put(inside(key), body, options),
     putFile: async (key, path, options) => await store.putFile(inside(key), path, options),
     putStream: async (key, source, options) => await store.putStream(inside(key), source, options),
@@ -36,6 +38,7 @@ export function folderView(store: ObjectStore, { shown, real }: { shown: string;
       async *list(prefix, options) {
         for await (const found of versions.list(inside(prefix), options)) yield { ...found, key: outside(found.key) };
       },
+      isHidden: async (key) => await versions.isHidden(inside(key)),
       ofKey: async (key, options) => await versions.ofKey(inside(key), options),
       stream: (key, versionId, options) => versions.stream(inside(key), versionId, options),
     },

@@ -78,6 +78,8 @@ export interface LifecycleRule {
   moveAfterDays?: number;
   moveByDate?: string;
   storageClass?: string;
+  /** Days after which a version that was deleted or replaced is removed for good, unless it is locked. */
+  expireVersionsAfterDays?: number;
   /** Days after which unfinished multipart uploads are removed. This rule is useful. */
   abortUploadsAfterDays?: number;
 }
@@ -105,6 +107,8 @@ export interface ObjectStore {
   /** Description for people: `Local /var/backups/etcd`, `S3 backups/prod at https://s3.example.com`. Contains no secret. */
   readonly description: string;
   readonly capabilities: StoreCapabilities;
+  /** Set for a view of the past (`storeAsOf`), which can only be read. */
+  readonly asOfMs?: number | undefined;
 
   /**
    * Stores a small object (held in memory). Use only this method to commit something, because it is conditional where the store supports
@@ -163,6 +167,8 @@ export interface StoreVersions {
   list(prefix: string, options?: { signal?: AbortSignal }): AsyncIterable<KeyHistory>;
   /** Returns the versions of one key, oldest first; none if it never existed. */
   ofKey(key: string, options?: { signal?: AbortSignal }): Promise<ObjectVersion[]>;
+  /** Returns whether a delete marker hides the key. It needs no permission to list versions. Undefined where the provider does not tell. */
+  isHidden(key: string): Promise<boolean | undefined>;
   /**
    * Streams a version, or a range of it.
    * @throws EtcdOpsError STORE_NOT_FOUND when it is gone; LIMIT_EXCEEDED, before the first byte, for more than `bytesMax` bytes.

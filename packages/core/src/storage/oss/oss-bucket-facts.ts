@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { definedOnly, worstTransition } from '../common/lifecycle-rules.ts';
 import type { BucketFacts, LifecycleRule } from '../common/object-store.ts';
 import type { OssCalls } from './oss-calls.ts';
+import { objectWormOf } from './oss-versions.ts';
 import type { RequestOptions } from '../remote/remote-bucket.ts';
 
 interface Worm {
@@ -38,12 +39,17 @@ export async function ossBucketFacts(calls: OssCalls, bucket: string, options: R
     }
   };
   const versioning = await readable('versioning', async () => await versioningOf(calls, bucket, options));
-  const worm = await readable('retention policy', async () => ({ found: await wormOf(calls, bucket, options) }));
+  const objectLock = await readable('retention policy', async () => {
+    const worm = await wormOf(calls, bucket, options);
+    // Locks of single objects need versioning, and exclude a policy for the bucket.
+    const isPerObject = worm === undefined && versioning !== 'off';
+    return (isPerObject ? await objectWormOf(calls, bucket, options) : undefined) ?? lockOf(worm);
+  });
   const lifecycle = await readable('lifecycle rules', async () => await lifecycleOf(calls, bucket, options));
   const clockAheadMs = calls.clockAheadMs;
   return {
     ...(versioning === undefined ? {} : { versioning }),
-    ...(worm === undefined ? {} : { objectLock: lockOf(worm.found) }),
+    ...(objectLock === undefined ? {} : { objectLock }),
     ...(lifecycle === undefined ? {} : { lifecycle }),
     ...(clockAheadMs === undefined ? {} : { clockAheadMs }),
     unreadable,
@@ -84,6 +90,7 @@ const ruleSchema = z.object({
   expiration: actions,
   transition: actions,
   abortMultipartUpload: actions,
+  noncurrentVersionExpiration: z.object({ noncurrentDays: count }).optional(),
 });
 
 async function lifecycleOf(calls: OssCalls, bucket: string, { signal }: RequestOptions): Promise<LifecycleRule[]> {
@@ -99,20 +106,31 @@ async function lifecycleOf(calls: OssCalls, bucket: string, { signal }: RequestO
       .parse(found.rules ?? [])
       // Our objects have no tags, so rules for tagged objects do not affect them.
       .filter(({ status, tag }) => status !== 'Disabled' && tag === undefined)
-      .map(({ id, prefix, filter, expiration: [expiration], transition, abortMultipartUpload: [abort] }) => {
-        const move = worstTransition(transition.map((action) => ({ ...action, storageClass: action.storageClass })));
-        return definedOnly({
+      .map(
+        ({
           id,
           prefix,
-          bytesAbove: filter?.objectSizeGreaterThan,
-          bytesBelow: filter?.objectSizeLessThan,
-          expireAfterDays: expiration?.days,
-          expireByDate: expiration?.createdBeforeDate ?? expiration?.date,
-          moveAfterDays: move?.days,
-          moveByDate: move?.createdBeforeDate ?? move?.date,
-          storageClass: move?.storageClass,
-          abortUploadsAfterDays: abort?.days,
-        });
-      })
+          filter,
+          expiration: [expiration],
+          transition,
+          abortMultipartUpload: [abort],
+          noncurrentVersionExpiration,
+        }) => {
+          const move = worstTransition(transition.map((action) => ({ ...action, storageClass: action.storageClass })));
+          return definedOnly({
+            id,
+            prefix,
+            bytesAbove: filter?.objectSizeGreaterThan,
+            bytesBelow: filter?.objectSizeLessThan,
+            expireAfterDays: expiration?.days,
+            expireByDate: expiration?.createdBeforeDate ?? expiration?.date,
+            moveAfterDays: move?.days,
+            moveByDate: move?.createdBeforeDate ?? move?.date,
+            storageClass: move?.storageClass,
+            expireVersionsAfterDays: noncurrentVersionExpiration?.noncurrentDays,
+            abortUploadsAfterDays: abort?.days,
+          });
+        },
+      )
   );
 }

@@ -1,11 +1,13 @@
 import { createHash } from 'node:crypto';
 import { EtcdOpsError } from '../../base/errors.ts';
-import type { BucketFacts, ObjectInfo, ObjectLock } from '../common/object-store.ts';
+import type { BucketFacts, LockExtension, ObjectInfo, ObjectLock, VersionChoice } from '../common/object-store.ts';
+import type { VersionPage } from '../common/version-page.ts';
 import { ossBucketFacts, wormOf } from './oss-bucket-facts.ts';
 import type { OssCalls } from './oss-calls.ts';
 import { combineCrc64, crc64 } from './oss-crc64.ts';
 import { decodeUrlName, parseListPage } from '../common/list-page.ts';
 import { ossRead } from './oss-read.ts';
+import { extendOssRetention, listOssVersions, ossVersion, readOssRetention } from './oss-versions.ts';
 import type {
   BucketLimits,
   DeleteFailure,
@@ -71,14 +73,18 @@ export class OssBucket implements RemoteBucket {
     return 'created';
   }
 
-  async read(key: string, range: RemoteRange, options: RequestOptions & { etag?: string }): Promise<RemoteRead> {
+  async read(
+    key: string,
+    range: RemoteRange,
+    options: RequestOptions & VersionChoice & { etag?: string },
+  ): Promise<RemoteRead> {
     return await ossRead(this.#calls, { key, range, ...options, stat: async () => await this.stat(key, options) });
   }
 
-  async stat(key: string, { signal }: RequestOptions): Promise<RemoteObject | undefined> {
+  async stat(key: string, { signal, versionId }: RequestOptions & VersionChoice): Promise<RemoteObject | undefined> {
     const found = await this.#calls.run(
       { operation: 'HeadObject', action: 'Looking at', key, signal, expected: ['NoSuchKey'] },
-      async (sdk) => await sdk.head(key, {}),
+      async (sdk) => await sdk.head(key, { subres: ossVersion({ versionId }) }),
     );
     return found === 'NoSuchKey' ? undefined : remoteObject(key, found.res.headers);
   }
@@ -196,13 +202,26 @@ export class OssBucket implements RemoteBucket {
     return { partsMs, next: page.isTruncated === 'true' ? page.nextPartNumberMarker : undefined };
   }
 
-  /** OSS has one retention policy for the whole bucket: a number of days from the time an object was written. */
-  async objectLock(key: string, options: RequestOptions): Promise<ObjectLock | undefined> {
+  /** A bucket has either one retention policy, a number of days from the time an object was written, or locks of single objects. */
+  async objectLock(key: string, options: RequestOptions & VersionChoice): Promise<ObjectLock | undefined> {
     const worm = await wormOf(this.#calls, this.#bucket, options);
-    if (worm === undefined) return undefined;
+    if (worm === undefined) return await readOssRetention(this.#calls, { bucket: this.#bucket, key }, options);
     const object = await this.stat(key, options);
     if (object === undefined) return undefined;
-    return { retainUntilMs: object.modifiedAtMs + worm.days * 86_400_000, mode: 'compliance', legalHold: false };
+    const retainUntilMs = object.modifiedAtMs + worm.days * 86_400_000;
+    // Until a policy is locked, its owner can withdraw it.
+    return { retainUntilMs, mode: worm.enabled ? 'compliance' : 'governance', legalHold: false, ofBucket: true };
+  }
+
+  async extendLock(key: string, lock: LockExtension, options: RequestOptions & VersionChoice): Promise<void> {
+    await extendOssRetention(this.#calls, { bucket: this.#bucket, key }, lock, options);
+  }
+
+  async listVersionsPage(
+    prefix: string,
+    options: RequestOptions & { next?: string | undefined },
+  ): Promise<VersionPage> {
+    return await listOssVersions(this.#calls, { bucket: this.#bucket, prefix }, options);
   }
 
   async bucketFacts(options: RequestOptions): Promise<BucketFacts> {

@@ -23,6 +23,10 @@ const DEFINED = {
   ListMultipartUploads: document('ListMultipartUploadsResult'),
   ListParts: document('ListPartsResult'),
   GetBucketVersioning: document('VersioningConfiguration'),
+  ListObjectVersions: document('ListVersionsResult'),
+  GetObjectRetention: document('Retention'),
+  PutObjectRetention: { status: [200], body: 'none' },
+  GetBucketObjectWormConfiguration: document('ObjectWormConfiguration'),
   GetBucketWorm: document('WormConfiguration'),
   GetBucketLifecycle: document('LifecycleConfiguration'),
 } as const satisfies Record<string, DefinedAnswer>;

@@ -1,9 +1,11 @@
 import { EtcdOpsError } from '../../base/errors.ts';
+import type { VersionChoice } from '../common/object-store.ts';
+import { ossVersion } from './oss-versions.ts';
 import type { OssCalls } from './oss-calls.ts';
 import { Crc64 } from './oss-crc64.ts';
 import type { RemoteObject, RemoteRange, RemoteRead, RequestOptions } from '../remote/remote-bucket.ts';
 
-interface Wanted extends RequestOptions {
+interface Wanted extends RequestOptions, VersionChoice {
   key: string;
   range: RemoteRange;
   etag?: string;
@@ -25,7 +27,7 @@ export async function ossRead(calls: OssCalls, wanted: Wanted): Promise<RemoteRe
   };
   const found = await calls.run(
     { operation: 'GetObject', action: 'Reading', key, signal, expected: ['InvalidRange'] },
-    async (sdk) => await sdk.getStream(key, { headers }),
+    async (sdk) => await sdk.getStream(key, { headers, subres: ossVersion(wanted) }),
   );
   if (found === 'InvalidRange') return await outOfRange(calls, wanted);
   const { status, headers: stated } = found.res;

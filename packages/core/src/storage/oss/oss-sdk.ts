@@ -18,6 +18,8 @@ interface WithHeaders {
 
 interface CallOptions {
   headers?: Record<string, string>;
+  /** Parameters that are signed. */
+  subres?: Record<string, string>;
 }
 
 /** One bucket with one key. Each method sends one request. */
@@ -63,6 +65,17 @@ export interface OssSdk {
     isTruncated: string;
     nextPartNumberMarker?: string;
   }>;
+  /** Any request, for operations whose own method is missing or loses the order of its answer. */
+  request(request: {
+    method: 'GET' | 'PUT';
+    bucket: string;
+    object?: string;
+    subres: Record<string, string>;
+    query?: Record<string, string>;
+    content?: string;
+    mime?: string;
+    successStatuses: number[];
+  }): Promise<unknown>;
   getBucketVersioning(bucket: string): Promise<{ versionStatus?: string }>;
   getBucketWorm(bucket: string): Promise<{ state?: string; days?: string }>;
   getBucketLifecycle(bucket: string): Promise<{ rules: unknown[] | null }>;

@@ -166,7 +166,7 @@ it('a protected object cannot be deleted, and the error gives the reason', async
   });
   const modifiedAtMs = (await store.stat('kept'))!.modifiedAtMs;
   const lock = { retainUntilMs: modifiedAtMs + 7 * 86_400_000, mode: 'compliance', legalHold: false };
-  expect(await store.objectLock('kept')).toEqual(lock);
+  expect(await store.objectLock('kept')).toEqual({ ...lock, ofBucket: true });
   expect(await store.objectLock('absent')).toBeUndefined();
 });
 

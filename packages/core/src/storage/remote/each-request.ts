@@ -50,6 +50,9 @@ export function aroundEachRequest(inner: RemoteBucket, around: AroundRequest): R
           listVersionsPage: (prefix, options) =>
             run('listVersions', options, () => inner.listVersionsPage!(prefix, options)),
         }),
+    ...(inner.hasDeleteMarker === undefined
+      ? {}
+      : { hasDeleteMarker: (key, options) => run('stat', options, () => inner.hasDeleteMarker!(key, options)) }),
     ...(inner.bucketFacts === undefined
       ? {}
       : {

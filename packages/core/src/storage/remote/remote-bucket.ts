@@ -154,6 +154,8 @@ export interface RemoteBucket {
     prefix: string,
     options: RequestOptions & { next?: string | undefined },
   ): Promise<{ versions: RemoteVersion[]; next?: string | undefined }>;
+  /** Present if the service says, in its answer for a missing object, that a delete marker hides it. */
+  hasDeleteMarker?(key: string, options: RequestOptions): Promise<boolean>;
   bucketFacts?(options: RequestOptions): Promise<BucketFacts>;
   close(): void;
 }

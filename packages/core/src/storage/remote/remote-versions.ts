@@ -24,6 +24,10 @@ export function remoteVersions(bucket: RemoteBucket, above: string): StoreVersio
       }
       return [];
     },
+    async isHidden(key) {
+      assertKey(key);
+      return await bucket.hasDeleteMarker?.(above + key, {});
+    },
     async *stream(key, versionId, options = {}) {
       assertKey(key);
       throwIfAborted(options.signal, 'Reading', key);

@@ -96,6 +96,7 @@ function ruleOf(rule: S3LifecycleRule): LifecycleRule {
     moveAfterDays: transition?.Days,
     moveByDate: dayOf(transition?.Date),
     storageClass: transition?.storageClass,
+    expireVersionsAfterDays: rule.NoncurrentVersionExpiration?.NoncurrentDays,
     abortUploadsAfterDays: rule.AbortIncompleteMultipartUpload?.DaysAfterInitiation,
   });
 }

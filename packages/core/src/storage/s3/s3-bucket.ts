@@ -33,7 +33,7 @@ import { S3Connection } from './s3-connection.ts';
 import { deleteMany, deleteOne } from './s3-deletions.ts';
 import { readListHere, sdkListPage } from './s3-list.ts';
 import { readS3Failure } from './s3-errors.ts';
-import { extendS3Lock, listS3Versions } from './s3-versions.ts';
+import { extendS3Lock, hasS3DeleteMarker, listS3Versions } from './s3-versions.ts';
 import type { Environment } from '../common/proxy-environment.ts';
 import { awsEnvironment } from './s3-env.ts';
 import type { S3StoreSpec } from '../common/store-spec.ts';
@@ -264,6 +264,10 @@ export class S3Bucket implements RemoteBucket {
     options: RequestOptions & { next?: string | undefined },
   ): Promise<VersionPage> {
     return await listS3Versions(this.#connection, { bucket: this.#spec.bucket, prefix }, options);
+  }
+
+  async hasDeleteMarker(key: string, options: RequestOptions): Promise<boolean> {
+    return await hasS3DeleteMarker(this.#connection, this.#at(key), options);
   }
 
   async bucketFacts(options: RequestOptions): Promise<BucketFacts> {

@@ -1,4 +1,4 @@
-import { ListObjectVersionsCommand, PutObjectRetentionCommand } from '@aws-sdk/client-s3';
+import { HeadObjectCommand, ListObjectVersionsCommand, PutObjectRetentionCommand } from '@aws-sdk/client-s3';
 import type { LockExtension } from '../common/object-store.ts';
 import { parseVersionPage, versionMarkers, type VersionPage } from '../common/version-page.ts';
 import type { RequestOptions } from '../remote/remote-bucket.ts';
@@ -50,4 +50,22 @@ export async function extendS3Lock(
   await connection.request(`Extending the lock of ${object.Key}`, options, (client, request) =>
     client.send(command, request),
   );
+}
+
+/** The answer 404 has the header x-amz-delete-marker (S3 User Guide, "Working with delete markers"). */
+export async function hasS3DeleteMarker(
+  connection: S3Connection,
+  object: { Bucket: string; Key: string },
+  options: RequestOptions,
+): Promise<boolean> {
+  return await connection.run(`Reading ${object.Key}`, options, async (send) => {
+    try {
+      await send((client, request) => client.send(new HeadObjectCommand(object), request));
+      return false;
+    } catch (error) {
+      const { $response } = error as { $response?: WireResponse };
+      if ($response?.statusCode !== 404) throw error;
+      return $response.headers['x-amz-delete-marker'] === 'true';
+    }
+  });
 }

@@ -78,7 +78,8 @@ function testHistories(store: () => ObjectStore, { deletions }: VersionsUnderTes
     await store().delete(['again/a']);
     expect(await store().put('again/a', Buffer.from('the second'), { ifAbsent: true })).toBe('created');
     const versions = await store().versions!.ofKey('again/a');
-    expect(versions.map(({ bytes }) => bytes)).toEqual(deletions === 'marker' ? [5, 0, 10] : [5, 10]);
+    // The first conditional put tests the server by writing again, which leaves more versions where the condition is ignored.
+    expect([...new Set(versions.map(({ bytes }) => bytes))]).toEqual(deletions === 'marker' ? [5, 0, 10] : [5, 10]);
     expect(currentVersion(versions)?.bytes).toBe(10);
   });
 

@@ -1,0 +1,71 @@
+import type { ForeignChanges } from '@etcd-ops/core';
+import { formatCount, formatNumberOf, type LocalizedText } from '@etcd-ops/messages';
+
+type PastState = NonNullable<ForeignChanges['whole']>;
+
+export interface DescribedChanges {
+  /** What others did, and when the repository was last whole; without a full stop. */
+  what: LocalizedText;
+  remedy: LocalizedText;
+  /** The value of `--store-as-of` that restores most. */
+  asOf: string;
+}
+
+/** Describes deletions and replacements by others; undefined when there are none. */
+export function describeChanges({ changes, whole, newest }: ForeignChanges): DescribedChanges | undefined {
+  const [first] = changes;
+  if (first === undefined || whole === undefined) return undefined;
+  const deleted = changes.filter(({ kind }) => kind === 'deleted').length;
+  const counts = [
+    { count: deleted, en: 'deleted', zh: '删除' },
+    { count: changes.length - deleted, en: 'replaced', zh: '替换' },
+  ].filter(({ count }) => count > 0);
+  const done = {
+    en: counts.map(({ count, en }) => `${en} ${formatNumberOf(count, 'object')}`).join(' and '),
+    zh: counts.map(({ count, zh }) => `${zh}了 ${formatCount(count)} 个对象`).join('，'),
+  };
+  const when = first.atMs === undefined ? UNDATED : lastWhole(whole);
+  const later = newest === undefined ? { en: '', zh: '' } : laterState(newest);
+  const asOf = timeOf(newest ?? whole);
+  return {
+    what: {
+      en: `someone other than etcd-ops ${done.en}, first ${first.key}. ${when.en}${later.en}`,
+      zh: `etcd-ops 之外的程序${done.zh}，最早的是 ${first.key}。${when.zh}${later.zh}`,
+    },
+    remedy: {
+      en: `Read the old versions with --store-as-of ${asOf}; \`etcd-ops copy\` rescues them with it. If this was no accident, withdraw the key first: docs/operations/locked-buckets.md.`,
+      zh: `请用 --store-as-of ${asOf} 读取旧版本；\`etcd-ops copy\` 加上该参数即可将其救出。若并非误操作，请先吊销密钥，见 docs/operations/locked-buckets.zh.md。`,
+    },
+    asOf,
+  };
+}
+
+const UNDATED = { en: 'The store does not record when', zh: '存储未记录删除的时间' };
+
+function lastWhole(state: PastState): LocalizedText {
+  const time = timeOf(state);
+  if (state.head === undefined) {
+    return {
+      en: `The first change came after ${time}, but no full of that time is left`,
+      zh: `最早的改动发生在 ${time} 之后，但当时的全量备份已不存在`,
+    };
+  }
+  const revision = formatCount(state.head.revision);
+  return {
+    en: `The repository was last whole at ${time}, up to revision ${revision}`,
+    zh: `仓库最后一次完整是在 ${time}，可恢复到 revision ${revision}`,
+  };
+}
+
+function laterState(state: PastState): LocalizedText {
+  const [time, revision] = [timeOf(state), formatCount(state.head!.revision)];
+  return {
+    en: `. Backups went on, and at ${time} they reached revision ${revision}`,
+    zh: `。此后备份仍在继续，在 ${time} 可恢复到 revision ${revision}`,
+  };
+}
+
+/** With milliseconds: backups may have been written in the very second in which the changes began. */
+function timeOf({ asOfMs }: PastState): string {
+  return new Date(asOfMs).toISOString();
+}

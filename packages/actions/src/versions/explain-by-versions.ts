@@ -1,0 +1,71 @@
+import { EtcdOpsError, isEtcdOpsError, lookBehind, type ErrorCode, type ObjectStore } from '@etcd-ops/core';
+import type { LocalizedText } from '@etcd-ops/messages';
+import { describeFailureIn } from '../failures/describe-failure.ts';
+import { describeChanges } from './describe-changes.ts';
+
+/** What a reader meets when objects were deleted or replaced. */
+const MISSING_OR_DAMAGED: ReadonlySet<ErrorCode> = new Set([
+  'NO_BACKUP',
+  'HOST_FILES_MISSING',
+  'REVISION_NOT_RESTORABLE',
+  'TIME_NOT_RESTORABLE',
+  'NEWEST_NOT_RESTORABLE',
+  'STORE_NOT_FOUND',
+  'OBJECT_DAMAGED',
+  'MANIFEST_DAMAGED',
+  'DELTA_DAMAGED',
+  'ROW_BLOCK_DAMAGED',
+  'BOLT_DAMAGED',
+  'MVCC_DAMAGED',
+  'SNAPSHOT_HASH_MISMATCH',
+]);
+
+/** Returns whether the versions of a bucket may explain this failure, and have not done so yet. */
+export function mayLieInVersions(error: unknown): error is EtcdOpsError {
+  return isEtcdOpsError(error) && MISSING_OR_DAMAGED.has(error.code) && error.facts['versions'] === undefined;
+}
+
+export interface VersionsContext {
+  store: ObjectStore;
+  cluster: string;
+  signal?: AbortSignal | undefined;
+}
+
+/** Adds to a failure about missing or damaged backups what the bucket's versions show. The code of the failure stays. */
+export async function explainByVersions(error: unknown, { store, cluster, signal }: VersionsContext): Promise<unknown> {
+  if (!mayLieInVersions(error)) return error;
+  const view = await lookBehind(store, { cluster, nowMs: Date.now(), signal });
+  if (view.kind === 'unreadable' && view.versioning !== undefined) {
+    const what = {
+      en: `The bucket has versions, which may hold what is missing, but they cannot be listed: ${view.error.message}`,
+      zh: '该 bucket 保留有版本，其中可能有缺失的备份，但无法列出这些版本',
+    };
+    return withMore(error, { what, remedy: ALLOW_VERSIONS, facts: { versions: 'unreadable' } });
+  }
+  const described = view.kind === 'read' ? describeChanges(view) : undefined;
+  if (described === undefined) return error;
+  const { what, remedy, asOf } = described;
+  return withMore(error, {
+    what: { en: `The bucket has versions: ${what.en}`, zh: `该 bucket 保留有版本：${what.zh}` },
+    remedy,
+    facts: { versions: 'changed', storeAsOf: asOf },
+  });
+}
+
+export const ALLOW_VERSIONS: LocalizedText = {
+  en: 'Use credentials that may list and read versions (s3:ListBucketVersions and s3:GetObjectVersion, or their like).',
+  zh: '请使用有权列出和读取版本的凭证（s3:ListBucketVersions 与 s3:GetObjectVersion，或同类权限）。',
+};
+
+function withMore(
+  error: EtcdOpsError,
+  { what, remedy, facts }: { what: LocalizedText; remedy: LocalizedText; facts: EtcdOpsError['facts'] },
+): EtcdOpsError {
+  const zh = describeFailureIn('zh', error)!.message;
+  return new EtcdOpsError(error.code, {
+    message: `${error.message.replace(/\.$/, '')}. ${what.en}`,
+    remedy: remedy.en,
+    facts: { ...error.facts, ...facts, ofCluster: undefined, messageZh: `${zh}。${what.zh}`, remedyZh: remedy.zh },
+    cause: error.cause,
+  });
+}

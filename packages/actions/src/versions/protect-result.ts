@@ -1,0 +1,51 @@
+import type { Protection } from '@etcd-ops/core';
+import { z } from 'zod';
+
+/** Until when the store protects which revisions, for programs. */
+export const protectionSchema = z.object({
+  state: z.string().describe('unlocked: the store has no locks; unknown: they could not be read; read'),
+  reason: z.string().describe('why they could not be read').optional(),
+  ranges: z
+    .array(
+      z.object({
+        timeline: z.int(),
+        from: z.int(),
+        to: z.int(),
+        until: z.string().describe('the earliest end of a lock that they need; absent: not protected').optional(),
+        couldBe: z.string().describe('until when `protect` would protect them').optional(),
+      }),
+    )
+    .optional(),
+  partial: z.boolean().describe('true: the locks of older revisions were not read').optional(),
+  liftable: z.boolean().describe('true: some locks are in governance mode').optional(),
+});
+
+export function protectionDocument(protection: Protection): z.infer<typeof protectionSchema> {
+  if (protection.kind === 'unlocked') return { state: 'unlocked' };
+  if (protection.kind === 'unknown') return { state: 'unknown', reason: protection.reason };
+  const ranges = protection.ranges.map(({ untilMs, couldBeMs, ...range }) => ({
+    ...range,
+    until: isoOf(untilMs),
+    couldBe: isoOf(couldBeMs),
+  }));
+  return { state: 'read', ranges, partial: protection.isPartial, liftable: protection.isLiftable };
+}
+
+export function isoOf(timeMs: number | undefined): string | undefined {
+  return timeMs === undefined ? undefined : new Date(timeMs).toISOString();
+}
+
+/** `protect -o json`. */
+export const protectResultSchema = z.object({
+  cluster: z.string(),
+  plan: z.boolean().describe('true: nothing was changed'),
+  point: z.object({ timeline: z.int(), revision: z.int() }).describe('if one was named').optional(),
+  locks: z
+    .array(z.object({ key: z.string(), before: z.string().optional(), until: z.string(), mode: z.string() }))
+    .describe('extended, as read back from the store; with --plan: to be extended'),
+  sufficient: z.int().describe('needed objects that were locked long enough'),
+  failed: z.array(z.object({ key: z.string(), problem: z.string() })),
+  untried: z.int().describe('not tried, because the store had refused several'),
+  protection: protectionSchema.describe('afterwards'),
+});
+export type ProtectResult = z.infer<typeof protectResultSchema>;

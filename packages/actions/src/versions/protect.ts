@@ -1,0 +1,111 @@
+import {
+  describeError,
+  EtcdOpsError,
+  extendLocks,
+  lockFailure,
+  noBackup,
+  planLocks,
+  planRestoreFrom,
+  readInventory,
+  readProtection,
+  type Identities,
+  type Inventory,
+  type LockPlan,
+  type LockReport,
+  type ObjectStore,
+  type Protection,
+  type RestorePlan,
+  type RestoreTarget,
+} from '@etcd-ops/core';
+import { isoOf, protectionDocument, type ProtectResult } from './protect-result.ts';
+
+export interface ProtectRequest {
+  cluster: string;
+  /** Absent: every point gets the protection that it is meant to have; with `untilMs`, the newest point is meant. */
+  point?: RestoreTarget | undefined;
+  /** Default: the bucket's time for locks, from now. */
+  untilMs?: number | undefined;
+  mode?: 'governance' | 'compliance' | undefined;
+}
+
+export interface ProtectContext {
+  store: ObjectStore;
+  /** Only to find the revision of a time inside an encrypted delta. */
+  identities?: Identities | undefined;
+  signal?: AbortSignal | undefined;
+  onProgress?: ((done: number, total: number) => void) | undefined;
+}
+
+export interface ProtectPlan extends LockPlan {
+  inventory: Inventory;
+  point: RestorePlan | undefined;
+}
+
+export interface Protected {
+  result: ProtectResult;
+  protection: Protection;
+  /** Set when some locks were not extended. */
+  failure: EtcdOpsError | undefined;
+}
+
+/**
+ * Finds the locks that end too early. Only reads.
+ * @throws EtcdOpsError USAGE, NO_BACKUP; those of planning a restore to the point, and of the store.
+ */
+export async function planProtect(request: ProtectRequest, context: ProtectContext): Promise<ProtectPlan> {
+  const { cluster, untilMs, mode } = request;
+  const { store, identities, signal } = context;
+  const nowMs = Date.now();
+  if (untilMs !== undefined && untilMs <= nowMs) {
+    const facts = { messageZh: `--until ${isoOf(untilMs)} 已经过去` };
+    throw new EtcdOpsError('USAGE', { message: `--until ${isoOf(untilMs)} has passed`, facts });
+  }
+  const inventory = await readInventory(store, cluster, { signal });
+  if (inventory.timelines.every(({ fulls }) => fulls.length === 0)) throw noBackup(inventory);
+  const target = request.point ?? (untilMs === undefined ? undefined : { kind: 'latest' });
+  const point = target && (await planRestoreFrom(store, inventory, target, { identities, signal }));
+  const locks = await planLocks(store, inventory, { nowMs, mode, signal, point: point && { plan: point, untilMs } });
+  return { ...locks, inventory, point };
+}
+
+/** Extends the locks, and reads from the store what is protected afterwards. */
+export async function applyProtect(plan: ProtectPlan, context: ProtectContext): Promise<Protected> {
+  const { store, signal, onProgress } = context;
+  const report = await extendLocks(store, plan, {
+    signal,
+    onProgress: (done) => onProgress?.(done, plan.changes.length),
+  });
+  return await resultOf(plan, report, context);
+}
+
+/** Describes a plan that is not applied, with what is protected now. */
+export async function previewProtect(plan: ProtectPlan, context: ProtectContext): Promise<Protected> {
+  return await resultOf(plan, undefined, context);
+}
+
+async function resultOf(
+  { inventory, point, changes, sufficient }: ProtectPlan,
+  report: LockReport | undefined,
+  { store, signal }: ProtectContext,
+): Promise<Protected> {
+  const protection = await readProtection(store, inventory, { nowMs: Date.now(), signal });
+  const extended = new Set(report?.extended ?? changes);
+  const result = {
+    cluster: inventory.cluster,
+    plan: report === undefined,
+    point: point && { timeline: point.timeline, revision: point.revision },
+    locks: changes
+      .filter((change) => extended.has(change))
+      .map(({ key, beforeMs, retainUntilMs, mode }) => ({
+        key,
+        before: isoOf(beforeMs),
+        until: isoOf(retainUntilMs)!,
+        mode,
+      })),
+    sufficient,
+    failed: (report?.failed ?? []).map(({ key, error }) => ({ key, problem: describeError(error) })),
+    untried: report?.untried ?? 0,
+    protection: protectionDocument(protection),
+  };
+  return { result, protection, failure: report && lockFailure(report) };
+}

@@ -1,0 +1,69 @@
+import { clusterRecordKey, EtcdOpsError, lookBehind, type VersionsView } from '@etcd-ops/core';
+import type { LocalizedText } from '@etcd-ops/messages';
+import { describeChanges } from './describe-changes.ts';
+import { ALLOW_VERSIONS, type VersionsContext } from './explain-by-versions.ts';
+
+const NEW_NAME = {
+  en: 'To begin anew on purpose, use another --cluster-name.',
+  zh: '若确实要重新开始，请换一个 --cluster-name。',
+};
+
+/**
+ * Makes sure that a repository without backups never had any: a new, empty etcd in place of a lost one tells its clients that everything
+ * was deleted.
+ * @returns a warning where that could not be settled for certain.
+ * @throws EtcdOpsError NO_BACKUP when the bucket's versions hold backups; the store's error when they may, and cannot be listed.
+ */
+export async function refuseHiddenRepository(context: VersionsContext): Promise<LocalizedText[]> {
+  const { store, cluster, signal } = context;
+  const view = await lookBehind(store, { cluster, nowMs: Date.now(), signal });
+  if (view.kind === 'unversioned') return [];
+  if (view.kind === 'unreadable') return await withoutListing(context, view);
+  const described = describeChanges(view);
+  if (!view.hadBackups && described === undefined) return [];
+  const { what, remedy } = described ?? OTHER_TIME;
+  throw new EtcdOpsError('NO_BACKUP', {
+    message: `No new cluster is begun: ${store.description} shows no backup of ${cluster}, but its versions hold some: ${what.en}`,
+    remedy: `${remedy.en} ${NEW_NAME.en}`,
+    facts: {
+      cluster,
+      versions: 'changed',
+      storeAsOf: described?.asOf,
+      messageZh: `不会创建新集群：存储中看不到 ${cluster} 的备份，但其历史版本中有：${what.zh}`,
+      remedyZh: `${remedy.zh}${NEW_NAME.zh}`,
+    },
+  });
+}
+
+const OTHER_TIME = {
+  what: { en: 'they are of another time', zh: '它们属于其他时间' },
+  remedy: { en: 'Give another --store-as-of, or none.', zh: '请换一个 --store-as-of，或不指定。' },
+};
+
+/** Policies written for earlier releases do not allow the listing. The record that every repository begins with still tells. */
+async function withoutListing(
+  { store, cluster }: VersionsContext,
+  { error, versioning }: Extract<VersionsView, { kind: 'unreadable' }>,
+): Promise<LocalizedText[]> {
+  const record = clusterRecordKey(cluster);
+  // Where the store tells nothing of a delete marker, only a bucket that is not known to have versions gets the benefit of the doubt.
+  const isHidden = async (): Promise<boolean> => (await store.versions?.isHidden(record)) ?? versioning !== undefined;
+  const isNew = error.code === 'STORE_DENIED' && (await store.stat(record)) === undefined && !(await isHidden());
+  if (isNew) {
+    return [
+      {
+        en: `The versions of the bucket cannot be listed; the repository counts as new because ${record} is not there, and no deletion of it is known`,
+        zh: `无法列出 bucket 的版本；${record} 不存在，也没有它被删除的迹象，因此视为新仓库`,
+      },
+    ];
+  }
+  throw new EtcdOpsError(error.code, {
+    message: `No new cluster is begun: backups of ${cluster} may be hidden in the versions of the bucket. ${error.message}`,
+    remedy: `${ALLOW_VERSIONS.en} ${NEW_NAME.en}`,
+    facts: {
+      messageZh: `不会创建新集群：${cluster} 的备份可能隐藏在 bucket 的历史版本中，但无法列出这些版本`,
+      remedyZh: `${ALLOW_VERSIONS.zh}${NEW_NAME.zh}`,
+    },
+    cause: error.cause,
+  });
+}

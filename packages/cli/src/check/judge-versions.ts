@@ -1,0 +1,78 @@
+import { ALLOW_VERSIONS, describeChanges } from '@etcd-ops/actions';
+import type { ProtectedRange, Protection, VersionsView } from '@etcd-ops/core';
+import { formatCount, formatTime, type LocalizedText } from '@etcd-ops/messages';
+import { fail, ok, skip, warn, type CheckFinding } from './check-finding.ts';
+
+/** Judges whether others have deleted or replaced backups. A bucket without versions cannot show that, and gets no finding. */
+export function judgeChanges(view: VersionsView): CheckFinding[] {
+  const about = { id: 'backup.changes', what: { en: 'changes by others', zh: '他人的改动' } };
+  if (view.kind === 'unversioned') return [];
+  if (view.kind === 'unreadable') {
+    const { message, code } = view.error;
+    const advice = code === 'STORE_DENIED' ? ALLOW_VERSIONS : undefined;
+    const why = {
+      en: `unknown: ${message}${advice === undefined ? '' : `. ${advice.en.slice(0, -1)}`}`,
+      zh: `未知：无法读取版本（${message}）${advice === undefined ? '' : `。${advice.zh.slice(0, -1)}`}`,
+    };
+    return [skip({ ...about, why })];
+  }
+  const described = describeChanges(view);
+  if (described === undefined) {
+    return [ok({ ...about, why: { en: "none in the bucket's versions", zh: 'bucket 的历史版本中没有' } })];
+  }
+  return [fail({ ...about, why: described.what, remedy: described.remedy, code: 'OBJECT_DAMAGED' })];
+}
+
+/** Judges until when the store protects the backups. */
+export function judgeProtection(protection: Protection, nowMs: number): CheckFinding[] {
+  const about = { id: 'backup.protection', what: { en: 'protected by locks', zh: '锁定保护' } };
+  if (protection.kind === 'unlocked') return [];
+  if (protection.kind === 'unknown') {
+    return [skip({ ...about, why: { en: `unknown: ${protection.reason}`, zh: `未知（${protection.reason}）` } })];
+  }
+  const { ranges, isLiftable } = protection;
+  const newest = ranges.at(-1)!;
+  const revision = formatCount(newest.to);
+  if (newest.untilMs === undefined) {
+    const why = {
+      en: `the newest revision, ${revision}, needs objects that are not locked`,
+      zh: `最新的 revision ${revision} 所需的部分对象未被锁定`,
+    };
+    return [warn({ ...about, why, remedy: EXTEND, code: 'BACKUP_STALE' })];
+  }
+  const until = shown(newest.untilMs);
+  const older = olderOnes(ranges);
+  const why = {
+    en: `revision ${revision} until ${until}${older.en}${isLiftable ? '; a special permission lifts these locks' : ''}`,
+    zh: `revision ${revision} 保护至 ${until}${older.zh}${isLiftable ? '；拥有特殊权限者可解除这些锁定' : ''}`,
+  };
+  // Without extensions a full is always released a little before its deltas. That matters once it costs half of the time.
+  const isShort = newest.couldBeMs !== undefined && newest.untilMs - nowMs < (newest.couldBeMs - nowMs) / 2;
+  if (!isShort) return [ok({ ...about, why })];
+  const newer = shown(newest.couldBeMs!);
+  const short = { en: `${why.en}; its deltas are locked until ${newer}`, zh: `${why.zh}；而其增量备份锁定至 ${newer}` };
+  return [warn({ ...about, why: short, remedy: EXTEND, code: 'BACKUP_STALE' })];
+}
+
+const EXTEND = {
+  en: 'Run `etcd-ops protect`, or give the daemon --extend-locks.',
+  zh: '请执行 `etcd-ops protect`，或为守护进程加上 --extend-locks。',
+};
+
+/** Describes the unbroken run of protected revisions that ends with the newest one. */
+function olderOnes(ranges: readonly ProtectedRange[]): LocalizedText {
+  const { timeline, untilMs: newestMs } = ranges.at(-1)!;
+  const breaks = (range: ProtectedRange, at: number): boolean =>
+    range.untilMs === undefined ||
+    range.timeline !== timeline ||
+    (ranges[at + 1]?.from ?? range.to + 1) !== range.to + 1;
+  const run = ranges.slice(ranges.findLastIndex(breaks) + 1);
+  const earliestMs = Math.min(...run.map(({ untilMs }) => untilMs!));
+  const [from, until] = [formatCount(run[0]!.from), shown(earliestMs)];
+  if (shown(newestMs!) === until) return { en: `, like all from ${from} on`, zh: `，自 ${from} 起的 revision 均如此` };
+  return { en: `; all from ${from} on at least until ${until}`, zh: `；自 ${from} 起的 revision 至少保护至 ${until}` };
+}
+
+function shown(timeMs: number): string {
+  return formatTime(new Date(timeMs).toISOString());
+}

@@ -1,0 +1,66 @@
+import { asOfFlags } from '../options/as-of-option.ts';
+import { defineCommand } from '../options/define-command.ts';
+import { destinationFlags } from '../options/destination-option.ts';
+import { boolean, choice, count, time } from '../options/flag.ts';
+import { outputFlags, yesFlags } from '../options/general-flags.ts';
+import { findingFlags } from '../options/nats-options.ts';
+import { identityFlags } from '../options/packing-options.ts';
+import { repositoryFlags } from '../options/repository-options.ts';
+
+/** `etcd-ops protect`: extends the store's locks on all that a restore point needs. */
+export const protectCommand = defineCommand({
+  name: 'protect',
+  task: 'maintain',
+  summary: { en: 'extend the locks on all that a restore point needs', zh: '延长恢复点所需对象的锁定' },
+  description: {
+    en: "For a bucket with object lock. A lock counts from the upload, so a full is released before the deltas that need it. Without a point, each revision gets the protection of its newest object, and the newest state and all pins get the bucket's default time from now. With a point or --until, all that this one point needs is locked until then. A lock in compliance mode cannot be taken back.",
+    zh: '用于已开启对象锁定的 bucket。锁定期从上传时算起，因此全量备份会早于依赖它的增量备份解锁。不指定恢复点时，每个 revision 都获得其最新对象的保护期，最新状态与所有 pin 则从现在起再获得 bucket 的默认保护期。指定恢复点或 --until 时，将该恢复点所需的全部对象锁定到该时刻。compliance 模式的锁定无法撤销。',
+  },
+  argument: {
+    name: 'point',
+    required: false,
+    en: 'a revision, a time as 2026-11-20T06:00:00Z, latest, or a full as `list` names it',
+    zh: 'revision、时间（如 2026-11-20T06:00:00Z）、latest，或 list 中的全量备份名称',
+  },
+  flags: {
+    until: time({
+      direction: 'future',
+      // `pin` has a flag of this name, and a lock cannot be shortened.
+      lineOnly: true,
+      defaultText: { en: "the bucket's default time, from now", zh: '从现在起 bucket 的默认锁定时长' },
+      en: 'end of the locks, such as 90d or 2027-06-30; without a point, for the newest state',
+      zh: '锁定的截止时间，如 90d 或 2027-06-30；不指定恢复点时针对最新状态',
+    }),
+    timeline: count({ value: 'number', en: 'timeline to use', zh: '选择时间线' }),
+    lockMode: choice(['compliance', 'governance'], {
+      defaultText: { en: "the bucket's", zh: 'bucket 的默认模式' },
+      en: 'mode for objects that are not locked now',
+      zh: '当前未锁定的对象所用的模式',
+    }),
+    plan: boolean({ aliases: ['dry-run'], en: 'only show what would be extended', zh: '只显示将要延长的锁定' }),
+    ...repositoryFlags,
+    ...asOfFlags,
+    ...findingFlags,
+    ...destinationFlags,
+    ...identityFlags,
+    ...yesFlags,
+    ...outputFlags,
+  },
+  examples: [
+    {
+      command: 'etcd-ops protect --storage-provider S3 --bucket etcd-backups --cluster-name prod',
+      en: 'keep each full locked as long as its deltas',
+      zh: '让每个全量备份与其增量备份锁定得一样久',
+    },
+    {
+      command: 'etcd-ops protect 184467 --until 365d --storage-provider S3 --bucket etcd-backups --cluster-name prod',
+      en: 'nobody can destroy revision 184467 for a year',
+      zh: '一年内任何人都无法销毁 revision 184467',
+    },
+  ],
+  exitCodes: [5, 6, 9],
+  run: async (options, point) => {
+    const { runProtect } = await import('../retention/run-protect.ts');
+    await runProtect(options, point);
+  },
+});

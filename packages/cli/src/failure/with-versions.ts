@@ -1,0 +1,25 @@
+import { explainByVersions, mayLieInVersions } from '@etcd-ops/actions';
+import type { ChosenStoreOptions } from '../store/chosen-store.ts';
+
+/** Adds to a failure about missing or damaged backups what the versions of the command's bucket show. */
+export async function withVersions(error: unknown, options: Readonly<Record<string, unknown>>): Promise<unknown> {
+  const { storageProvider = 'Local', clusterName: cluster, fromFile } = options;
+  if (
+    !mayLieInVersions(error) ||
+    storageProvider === 'Local' ||
+    typeof cluster !== 'string' ||
+    fromFile !== undefined
+  ) {
+    return error;
+  }
+  try {
+    const { openChosenStore } = await import('../store/chosen-store.ts');
+    const store = await openChosenStore(options as ChosenStoreOptions);
+    const explained = await explainByVersions(error, { store, cluster });
+    await store.close?.();
+    return explained;
+  } catch {
+    // The first failure is the one to report.
+    return error;
+  }
+}

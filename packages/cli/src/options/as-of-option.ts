@@ -1,0 +1,16 @@
+import type { OptionsOf } from './define-command.ts';
+import { time } from './flag.ts';
+
+/** For the commands that only read backups. */
+export const asOfFlags = {
+  storeAsOf: time({
+    section: 'store',
+    // A time that stays in a file would let every later restore go back to it.
+    notInFile: true,
+    conflicts: ['from-file'],
+    en: 'read a versioned bucket as it was at this time, before backups were deleted or replaced',
+    zh: '按该时刻的状态读取已开启版本控制的 bucket，用于备份被删除或替换之后',
+  }),
+};
+
+export type AsOfOptions = OptionsOf<typeof asOfFlags>;

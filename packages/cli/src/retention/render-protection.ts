@@ -1,0 +1,73 @@
+import type { ProtectedRange, Protection } from '@etcd-ops/core';
+import { formatCount, formatTime, ownText, renderTable } from '@etcd-ops/messages';
+
+const ROWS_MAX = 12;
+const DAY_MS = 86_400_000;
+
+/** Shows until when the store protects which revisions; nothing for a store without locks. */
+export function protectionLines(protection: Protection): string[] {
+  if (protection.kind === 'unlocked') return [];
+  if (protection.kind === 'unknown') {
+    const { reason } = protection;
+    return ['', ownText({ en: `Protection by locks is unknown: ${reason}`, zh: `锁定保护情况未知（${reason}）` })];
+  }
+  const all = byDay(protection.ranges);
+  const rows = all
+    .slice(-ROWS_MAX)
+    .map(({ timeline, from, to, untilMs }) => [
+      String(timeline),
+      formatCount(from),
+      formatCount(to),
+      untilMs === undefined
+        ? ownText({ en: 'not protected', zh: '未受保护' })
+        : formatTime(new Date(untilMs).toISOString()),
+    ]);
+  const isCut = protection.isPartial || rows.length < all.length;
+  const header = [
+    { en: 'timeline', zh: '时间线' },
+    { en: 'from revision', zh: '起始 revision' },
+    { en: 'to revision', zh: '结束 revision' },
+    { en: 'at least until', zh: '至少保护至' },
+  ];
+  const notes = [
+    protection.isLiftable && {
+      en: 'A special permission lifts these locks (governance mode).',
+      zh: '拥有特殊权限者可解除这些锁定（governance 模式）。',
+    },
+    protection.ranges.some(endsEarly) && {
+      en: 'Some revisions lose their protection early, with the lock of their full: `etcd-ops protect` extends it.',
+      zh: '部分 revision 会随其全量备份的锁定到期而提前失去保护：可用 `etcd-ops protect` 延长。',
+    },
+  ];
+  return [
+    '',
+    ownText(
+      isCut
+        ? { en: 'Protected by locks (the newest revisions)', zh: '锁定保护（最新的 revision）' }
+        : { en: 'Protected by locks', zh: '锁定保护' },
+    ),
+    renderTable(header.map(ownText), rows),
+    ...notes.filter((note) => note !== false).map(ownText),
+  ];
+}
+
+/** A few hours are the usual distance between a full and its deltas. */
+function endsEarly({ untilMs = Date.now(), couldBeMs = 0 }: ProtectedRange): boolean {
+  return couldBeMs - untilMs > DAY_MS;
+}
+
+/** Each full has its own time, so neighbours that end on the same day become one row, with the earlier end. */
+function byDay(ranges: readonly ProtectedRange[]): ProtectedRange[] {
+  const dayOf = ({ untilMs = 0 }: ProtectedRange): number => Math.floor(untilMs / DAY_MS);
+  const joined: ProtectedRange[] = [];
+  for (const range of ranges) {
+    const last = joined.at(-1);
+    if (last?.timeline !== range.timeline || last.to + 1 !== range.from || dayOf(last) !== dayOf(range)) {
+      joined.push({ ...range });
+      continue;
+    }
+    last.to = range.to;
+    if (last.untilMs !== undefined) last.untilMs = Math.min(last.untilMs, range.untilMs!);
+  }
+  return joined;
+}

@@ -1,0 +1,67 @@
+import { applyProtect, planProtect, previewProtect, type Protected, type ProtectPlan } from '@etcd-ops/actions';
+import {
+  formatCount,
+  formatNumberOf,
+  formatTime,
+  ownText,
+  revisionOfTimeline,
+  type LocalizedText,
+} from '@etcd-ops/messages';
+import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
+import { cancelOnSignal } from '../output/cancel-on-signal.ts';
+import { confirm } from '../output/confirm.ts';
+import { emitJson, emitText } from '../output/emit.ts';
+import { openChosenStore, type ChosenStoreOptions } from '../store/chosen-store.ts';
+import { protectionLines } from './render-protection.ts';
+import { pointOf } from './run-pin.ts';
+
+interface ProtectOptions extends ChosenStoreOptions, IdentityOptions {
+  until?: number;
+  timeline?: number;
+  lockMode?: 'governance' | 'compliance';
+  plan: boolean;
+  yes: boolean;
+  output: 'table' | 'json';
+}
+
+/** @throws EtcdOpsError of `planProtect`; the store's refusal, after all other locks were extended. */
+export async function runProtect(options: ProtectOptions, word: string | undefined): Promise<void> {
+  using cancel = cancelOnSignal();
+  const { clusterName: cluster, until: untilMs, lockMode: mode } = options;
+  const named = word ?? (options.timeline === undefined ? undefined : 'latest');
+  const point = named === undefined ? undefined : await pointOf(named, options);
+  const context = {
+    store: await openChosenStore(options),
+    identities: await identitiesOf(options),
+    signal: cancel.signal,
+  };
+  const plan = await planProtect({ cluster, point, untilMs, mode }, context);
+  if (!options.plan && plan.changes.length > 0) await confirm({ what: ownText(question(plan)), yes: options.yes });
+  const done = await (options.plan ? previewProtect : applyProtect)(plan, context);
+  if (options.output === 'json') emitJson(done.result);
+  else emitText([ownText(summary(done)), ...protectionLines(done.protection)].join('\n'));
+  if (done.failure !== undefined) throw done.failure;
+}
+
+function question({ changes }: ProtectPlan): LocalizedText {
+  const until = formatTime(new Date(changes.reduce((most, one) => Math.max(most, one.retainUntilMs), 0)).toISOString());
+  const isFinal = changes.some(({ mode }) => mode === 'compliance');
+  return {
+    en: `${formatNumberOf(changes.length, 'object')} will be locked, at most until ${until}.${isFinal ? ' Nobody can undo that, and their storage is paid until then.' : ''}`,
+    zh: `将锁定 ${formatCount(changes.length)} 个对象，最晚至 ${until}。${isFinal ? '任何人都无法撤销，到期前须一直支付其存储费用。' : ''}`,
+  };
+}
+
+function summary({ result: { plan, point, locks, sufficient } }: Protected): LocalizedText {
+  const place = point && revisionOfTimeline(point.revision, point.timeline);
+  const [count, enough] = [formatCount(locks.length), formatCount(sufficient)];
+  const latest = locks
+    .map(({ until }) => until)
+    .toSorted()
+    .at(-1);
+  const until = latest === undefined ? undefined : formatTime(latest);
+  return {
+    en: `${plan ? 'Locks to extend' : 'Locks extended'}${place ? ` for revision ${place.en}` : ''}: ${count}${until ? `, at most until ${until}` : ''}. Long enough already: ${enough}.`,
+    zh: `${place ? `revision ${place.zh}：` : ''}${plan ? '将延长' : '已延长'} ${count} 个对象的锁定${until ? `，最晚至 ${until}` : ''}。无需延长的有 ${enough} 个。`,
+  };
+}

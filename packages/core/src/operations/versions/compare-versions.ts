@@ -1,0 +1,93 @@
+import { DOCUMENT_BYTES_MAX } from '../../base/checked-json.ts';
+import { isEtcdOpsError } from '../../base/errors.ts';
+import type { ParsedKey } from '../../repository/object-key.ts';
+import { decodeClusterRecord } from '../../repository/repository-records.ts';
+import { decodeHold, decodeMark } from '../../repository/retention-records.ts';
+import { decodeWriter } from '../../repository/writer-record.ts';
+import { collect } from '../../storage/common/collect.ts';
+import type { StoreVersions } from '../../storage/common/object-store.ts';
+import type { ObjectVersion } from '../../storage/common/object-versions.ts';
+
+/** Covers the first recipient's stanza of an age header, whose ephemeral key differs with each encryption. */
+const HEAD_BYTES = 128;
+const AGE_MAGIC = Buffer.from('age-encryption.org/v1\n');
+/** Two services that merge or upload the same deltas do so within this time of each other. */
+const TWIN_MS_MAX = 15 * 60_000;
+const PIECE_BYTES = 8 * 1024 * 1024;
+/** A record that was overwritten more often counts as spoiled since the oldest of these. */
+const RECORD_VERSIONS_READ_MAX = 50;
+
+type Signal = AbortSignal | undefined;
+
+/**
+ * Returns whether a later version is the same object again: after a retry, from a second service, or put back by a copy. Equal tags settle
+ * it. With a key service or other part sizes, equal bytes have different tags, so the bytes decide then.
+ */
+export async function isSameObject(
+  versions: StoreVersions,
+  key: string,
+  pair: readonly [original: ObjectVersion, later: ObjectVersion],
+  signal: Signal,
+): Promise<boolean> {
+  const [original, later] = pair;
+  if (original.bytes !== later.bytes) return false;
+  if (original.contentTag !== undefined && original.contentTag === later.contentTag) return true;
+  const read = async (offset: number, length: number): Promise<Buffer[]> =>
+    await Promise.all(pair.map((version) => readVersion(versions, key, version, { offset, length, signal })));
+  const heads = await read(0, HEAD_BYTES);
+  if (!heads[0]!.equals(heads[1]!)) {
+    const areEncrypted = heads.every((head) => head.subarray(0, AGE_MAGIC.length).equals(AGE_MAGIC));
+    return areEncrypted && later.createdAtMs - original.createdAtMs <= TWIN_MS_MAX && key.includes('/delta/');
+  }
+  for (let offset = HEAD_BYTES; offset < original.bytes; offset += PIECE_BYTES) {
+    const [left, right] = await read(offset, PIECE_BYTES);
+    if (!left!.equals(right!)) return false;
+  }
+  return true;
+}
+
+const DECODERS: Partial<Record<ParsedKey['kind'], (bytes: Uint8Array) => unknown>> = {
+  cluster: decodeClusterRecord,
+  writer: decodeWriter,
+  hold: decodeHold,
+  mark: decodeMark,
+};
+
+/** Returns the first of the versions at the end of a record's history that are no such record. */
+export async function firstUnreadableRecord(
+  versions: StoreVersions,
+  { key, kind, contents }: { key: string; kind: ParsedKey['kind']; contents: readonly ObjectVersion[] },
+  signal: Signal,
+): Promise<ObjectVersion | undefined> {
+  let first: ObjectVersion | undefined;
+  for (const version of contents.slice(1).slice(-RECORD_VERSIONS_READ_MAX).toReversed()) {
+    if ((await readRecord(versions, { key, version, decode: DECODERS[kind]! }, signal)) !== undefined) break;
+    first = version;
+  }
+  return first;
+}
+
+/** Reads one version of a record; undefined when it is none. */
+export async function readRecord<Record>(
+  versions: StoreVersions,
+  { key, version, decode }: { key: string; version: ObjectVersion; decode: (bytes: Uint8Array) => Record },
+  signal: Signal,
+): Promise<Record | undefined> {
+  if (version.bytes > DOCUMENT_BYTES_MAX) return undefined;
+  try {
+    return decode(await readVersion(versions, key, version, { signal }));
+  } catch (error) {
+    if (isEtcdOpsError(error, 'MANIFEST_DAMAGED')) return undefined;
+    throw error;
+  }
+}
+
+async function readVersion(
+  versions: StoreVersions,
+  key: string,
+  { versionId }: ObjectVersion,
+  { signal, ...range }: { offset?: number; length?: number; signal: Signal },
+): Promise<Buffer> {
+  const cancel = signal === undefined ? {} : { signal };
+  return Buffer.concat(await collect(versions.stream(key, versionId, { ...range, ...cancel })));
+}

@@ -1,0 +1,255 @@
+import { describeError, EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
+import { runBounded } from '../../base/run-bounded.ts';
+import type { Inventory } from '../../repository/inventory.ts';
+import { clusterRecordKey, timelineRecordKey } from '../../repository/object-key.ts';
+import { planRestore, type RestorePlan } from '../../repository/plan-restore.ts';
+import { plannedLeases } from '../../repository/planned-leases.ts';
+import type { BucketFacts, LockExtension, ObjectLock, ObjectStore } from '../../storage/common/object-store.ts';
+import {
+  chainParts,
+  endOf,
+  keysOfPart,
+  meantUntilMs,
+  readObjectLocks,
+  type ChainPart,
+  type LockEnds,
+} from './locked-points.ts';
+
+const DAY_MS = 86_400_000;
+const WRITES_PARALLEL = 8;
+
+export interface LockChange extends LockExtension {
+  key: string;
+  /** The end of its present lock; absent: it has none. */
+  beforeMs?: number;
+}
+
+export interface LockPlan {
+  changes: LockChange[];
+  /** Needed objects that are locked long enough. */
+  sufficient: number;
+}
+
+export interface LockPlanOptions {
+  nowMs: number;
+  /** Protects exactly this point until this time. Absent: every point gets the protection that it is meant to have. */
+  point?: { plan: RestorePlan; untilMs: number | undefined } | undefined;
+  /** For objects without a lock. Default: that of the bucket, else that of the other objects. */
+  mode?: LockExtension['mode'] | undefined;
+  signal?: AbortSignal | undefined;
+}
+
+/** The time until which an object must be locked, and the time to set if it is not. */
+type Wants = Map<string, { neededMs: number; setMs: number }>;
+
+/**
+ * Plans which locks to extend. A lock counts from the upload, so a full is released before the deltas that need it. Without a point:
+ *
+ * - each revision keeps all that it needs locked as long as its own newest object is;
+ * - the newest state and each pin stay locked for the bucket's default time from now, because an idle cluster uploads nothing.
+ *
+ * Those locks are set to the next midnight (UTC), so that each object is touched once a day, not with every delta.
+ * @throws EtcdOpsError STORE_REFUSED when the bucket cannot lock single objects; USAGE; STORE_..., CANCELLED.
+ */
+export async function planLocks(store: ObjectStore, inventory: Inventory, options: LockPlanOptions): Promise<LockPlan> {
+  const { nowMs, point, signal } = options;
+  const bucket = (await store.bucketFacts?.(signal === undefined ? {} : { signal }))?.objectLock;
+  if (store.extendLock === undefined || bucket?.enabled === false) throw notLockable(store);
+  const parts = point === undefined ? chainParts(inventory) : [];
+  const locks = await readObjectLocks(store, parts.flatMap(keysOfPart), signal);
+  const wants: Wants = new Map();
+  const defaultMs = bucket?.defaultDays === undefined ? undefined : nowMs + bucket.defaultDays * DAY_MS;
+  if (point === undefined) {
+    const ends = { of: (key: string) => endOf(locks.get(key), nowMs), days: bucket?.defaultDays, nowMs };
+    for (const part of parts) wantAsDeltas(wants, inventory, part, ends);
+    if (defaultMs !== undefined) wantKeptPoints(wants, inventory, { nowMs, defaultMs });
+  } else {
+    const untilMs = point.untilMs ?? defaultMs;
+    if (untilMs === undefined) throw noTime(store);
+    const setMs = Math.ceil(untilMs / 1000) * 1000;
+    for (const key of keysOfPlan(inventory, point.plan)) wants.set(key, { neededMs: untilMs, setMs });
+  }
+  // A repository that was imported or copied in part may lack the record.
+  const record = clusterRecordKey(inventory.cluster);
+  if (wants.has(record) && (await store.stat(record)) === undefined) wants.delete(record);
+  const unread = [...wants.keys()].filter((key) => !locks.has(key));
+  for (const [key, lock] of await readObjectLocks(store, unread, signal)) locks.set(key, lock);
+  return changesOf(wants, locks, { ...options, store, bucket });
+}
+
+function want(wants: Wants, keys: readonly string[], neededMs: number): void {
+  for (const key of keys) {
+    if (neededMs <= (wants.get(key)?.neededMs ?? 0)) continue;
+    wants.set(key, { neededMs, setMs: Math.ceil(neededMs / DAY_MS) * DAY_MS });
+  }
+}
+
+function wantAsDeltas(wants: Wants, inventory: Inventory, part: ChainPart, ends: LockEnds): void {
+  const { timeline, full, deltas, to } = part;
+  let neededMs = 0;
+  for (const delta of deltas.toReversed()) {
+    neededMs = Math.max(neededMs, meantUntilMs(part, delta, ends));
+    want(wants, [delta.key], neededMs);
+  }
+  const leases = plannedLeases(timeline, { from: full.revision, to, deltas });
+  want(wants, keysOfPlan(inventory, { full, deltas: [], leases }), Math.max(neededMs, ends.of(full.key)));
+}
+
+function wantKeptPoints(
+  wants: Wants,
+  inventory: Inventory,
+  { nowMs, defaultMs }: { nowMs: number; defaultMs: number },
+): void {
+  want(wants, keysOfPlan(inventory, planRestore(inventory, { kind: 'latest' }, { allowOlder: true })), defaultMs);
+  for (const { key, record } of inventory.retention?.pins ?? []) {
+    const neededMs = Math.min(defaultMs, record.until === undefined ? Infinity : Date.parse(record.until));
+    if (neededMs <= nowMs) continue;
+    try {
+      const plan = planRestore(inventory, { kind: 'revision', revision: record.revision, timeline: record.timeline });
+      want(wants, [key, ...keysOfPlan(inventory, plan)], neededMs);
+    } catch (error) {
+      // A pin whose revision is lost must not cost the other points their protection. `verify` reports it.
+      if (!isEtcdOpsError(error)) throw error;
+    }
+  }
+}
+
+function keysOfPlan(inventory: Inventory, plan: Pick<RestorePlan, 'full' | 'deltas' | 'leases'>): string[] {
+  const { cluster, timelines } = inventory;
+  const { timeline, hostFiles = [] } = plan.full;
+  const hasRecord = timelines.some((found) => found.timeline === timeline && found.record !== undefined);
+  return [
+    ...keysOfPart(plan),
+    ...[...hostFiles, ...(plan.leases ?? [])].map(({ key }) => key),
+    ...(hasRecord ? [timelineRecordKey(cluster, timeline)] : []),
+    clusterRecordKey(cluster),
+  ];
+}
+
+function changesOf(
+  wants: Wants,
+  locks: ReadonlyMap<string, ObjectLock | undefined>,
+  context: LockPlanOptions & { store: ObjectStore; bucket: BucketFacts['objectLock'] },
+): LockPlan {
+  const { nowMs, store, bucket } = context;
+  const usual =
+    context.mode ?? bucket?.defaultMode ?? [...locks.values()].find((lock) => lock?.mode !== undefined)?.mode;
+  const changes = [...wants].flatMap(([key, { neededMs, setMs }]): LockChange[] => {
+    const lock = locks.get(key);
+    const beforeMs = endOf(lock, nowMs);
+    if (beforeMs >= neededMs) return [];
+    if (lock?.ofBucket === true) throw lockedByBucket(store);
+    // Changing the mode of a running lock needs the permission to bypass it, or is impossible.
+    const mode = (beforeMs > 0 ? lock?.mode : undefined) ?? usual;
+    if (mode === undefined) throw noMode(store);
+    return [{ key, retainUntilMs: setMs, mode, ...(beforeMs === 0 ? {} : { beforeMs }) }];
+  });
+  return { changes: changes.toSorted((a, b) => (a.key < b.key ? -1 : 1)), sufficient: wants.size - changes.length };
+}
+
+export interface LockReport {
+  /** The store shows the new lock. */
+  extended: LockChange[];
+  failed: { key: string; error: EtcdOpsError }[];
+  /** Not tried, because the store had refused several. */
+  untried: number;
+}
+
+/** A missing permission refuses every request; a few of them tell enough. */
+const FAILURES_MAX = 20;
+
+/**
+ * Extends the locks of a plan, and reads each of them back. One that fails does not stop the others.
+ * @throws EtcdOpsError CANCELLED.
+ */
+export async function extendLocks(
+  store: ObjectStore,
+  { changes }: LockPlan,
+  { signal, onProgress }: { signal?: AbortSignal | undefined; onProgress?: ((done: number) => void) | undefined } = {},
+): Promise<LockReport> {
+  const report: LockReport = { extended: [], failed: [], untried: 0 };
+  const extend = (change: LockChange) => async (): Promise<void> => {
+    if (report.failed.length >= FAILURES_MAX) return void report.untried++;
+    const error = await extendOne(store, change);
+    if (error === undefined) report.extended.push(change);
+    else report.failed.push({ key: change.key, error });
+    onProgress?.(report.extended.length + report.failed.length);
+  };
+  await runBounded(changes.map(extend), { parallel: WRITES_PARALLEL, signal });
+  return report;
+}
+
+/** What the store shows afterwards counts: a refusal because another process has just locked it for longer is no failure. */
+async function extendOne(
+  store: ObjectStore,
+  { key, retainUntilMs, mode }: LockChange,
+): Promise<EtcdOpsError | undefined> {
+  const refusal = await store.extendLock!(key, { retainUntilMs, mode }).then(() => undefined, asFailure);
+  const lock = await store.objectLock!(key).catch(asFailure);
+  if (lock instanceof EtcdOpsError) return refusal ?? lock;
+  if ((lock?.retainUntilMs ?? 0) >= retainUntilMs) return undefined;
+  const message = `${store.description} accepted a later lock for ${key}, but does not show it`;
+  return refusal ?? new EtcdOpsError('STORE_REFUSED', { message, remedy: 'Allow the credentials to read locks.' });
+}
+
+function asFailure(error: unknown): EtcdOpsError {
+  if (isEtcdOpsError(error) && error.code !== 'CANCELLED') return error;
+  throw error;
+}
+
+/** Describes the failures of a report in one error; undefined when there are none. */
+export function lockFailure({ failed, untried }: LockReport): EtcdOpsError | undefined {
+  const [first] = failed;
+  if (first === undefined) return undefined;
+  const count = failed.length + untried;
+  return new EtcdOpsError(first.error.code, {
+    message: `The locks of ${count} objects were not extended: ${describeError(first.error)}`,
+    remedy: 'The credentials need the permission to read and to set the retention of objects, for this length of time.',
+    facts: {
+      key: first.key,
+      messageZh: `有 ${count} 个对象的锁定未能延长，如 ${first.key}`,
+      remedyZh: '凭证需要有读取和设置对象保留期的权限，且允许该时长。',
+    },
+  });
+}
+
+function notLockable({ description }: ObjectStore): EtcdOpsError {
+  return new EtcdOpsError('STORE_REFUSED', {
+    message: `${description} does not lock objects`,
+    remedy: 'Use a bucket with object lock: docs/operations/locked-buckets.md.',
+    facts: {
+      messageZh: `${description} 未开启对象锁定`,
+      remedyZh: '请使用已开启对象锁定的 bucket，见 docs/operations/locked-buckets.zh.md。',
+    },
+  });
+}
+
+function lockedByBucket({ description }: ObjectStore): EtcdOpsError {
+  return new EtcdOpsError('STORE_REFUSED', {
+    message: `${description} locks all objects by one policy, so single locks cannot be extended`,
+    remedy: 'Make the policy of the bucket longer by the time between two fulls.',
+    facts: {
+      messageZh: `${description} 用同一条策略锁定所有对象，无法单独延长`,
+      remedyZh: '请将 bucket 的保留策略再延长两次全量备份的间隔。',
+    },
+  });
+}
+
+function noTime({ description }: ObjectStore): EtcdOpsError {
+  return new EtcdOpsError('USAGE', {
+    message: `${description} has no default time for locks`,
+    remedy: 'Give --until.',
+    facts: { messageZh: `${description} 没有默认的锁定时长`, remedyZh: '请指定 --until。' },
+  });
+}
+
+function noMode({ description }: ObjectStore): EtcdOpsError {
+  return new EtcdOpsError('USAGE', {
+    message: `${description} has no default mode for locks`,
+    remedy: 'Give --lock-mode compliance or governance.',
+    facts: {
+      messageZh: `${description} 没有默认的锁定模式`,
+      remedyZh: '请指定 --lock-mode compliance 或 governance。',
+    },
+  });
+}

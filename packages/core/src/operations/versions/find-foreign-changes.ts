@@ -1,0 +1,171 @@
+import { isEtcdOpsError } from '../../base/errors.ts';
+import { runBounded } from '../../base/run-bounded.ts';
+import { clusterPrefix, manifestKey, parseObjectKey, type ParsedKey } from '../../repository/object-key.ts';
+import type { BucketFacts, ObjectStore, StoreVersions } from '../../storage/common/object-store.ts';
+import {
+  currentVersion,
+  versionAt,
+  type KeyHistory,
+  type ObjectVersion,
+} from '../../storage/common/object-versions.ts';
+import { firstUnreadableRecord, isSameObject } from './compare-versions.ts';
+import { readOwnDeletions, type OwnDeletions } from './own-deletions.ts';
+import { newestStateBefore, type PastState, type SoundObject } from './past-states.ts';
+
+/** A deletion or replacement that etcd-ops did not make, and that was not undone. */
+export interface ForeignChange {
+  key: string;
+  kind: 'deleted' | 'replaced';
+  /** By the store's clock. Absent where the provider does not record when an object was deleted. */
+  atMs?: number;
+}
+
+export interface ForeignChanges {
+  /** Oldest first. */
+  changes: ForeignChange[];
+  /** The bucket has a version of a full's manifest, be it current or not: backups were made here. */
+  hadBackups: boolean;
+  /** The moment before the first change. Absent without changes. */
+  whole?: PastState;
+  /** A later moment that restores more, because backups went on after the first change. */
+  newest?: PastState;
+}
+
+export interface ForeignChangeOptions {
+  cluster: string;
+  nowMs: number;
+  /** Changes before this time are known and accepted. */
+  sinceMs?: number | undefined;
+  /** Tells when the bucket removes old versions by itself. */
+  bucket?: BucketFacts | undefined;
+  signal?: AbortSignal | undefined;
+}
+
+/** Only retention deletes these, and it marks them first. Pins, proofs and other records go without a trace of who removed them. */
+const DELETED_BY_MARK: ReadonlySet<ParsedKey['kind']> = new Set([
+  'cluster',
+  'timeline',
+  'full',
+  'manifest',
+  'delta',
+  'leases',
+  'host-files',
+]);
+/** Records that etcd-ops writes again and again. All other objects are written once. */
+const REWRITTEN: ReadonlySet<ParsedKey['kind']> = new Set(['cluster', 'writer', 'hold', 'mark']);
+const READS_PARALLEL = 16;
+
+interface History extends KeyHistory {
+  parsed: ParsedKey;
+}
+
+/**
+ * Compares what happened to the objects of a repository with what etcd-ops does to them. Lists all versions, and reads marks and objects
+ * only where something was deleted or replaced.
+ * @throws EtcdOpsError STORE_..., CANCELLED.
+ */
+export async function findForeignChanges(
+  store: ObjectStore & { versions: StoreVersions },
+  options: ForeignChangeOptions,
+): Promise<ForeignChanges> {
+  const { cluster, nowMs, sinceMs = -Infinity, signal } = options;
+  const { versions } = store;
+  const histories = new Map<string, History>();
+  for await (const history of versions.list(clusterPrefix(cluster), signal === undefined ? {} : { signal })) {
+    const parsed = parseObjectKey(history.key);
+    // Where only a delete marker is left, there is nothing to judge and nothing to rescue.
+    const hasContent = history.versions.some(({ isDeleteMarker }) => !isDeleteMarker);
+    if (parsed !== undefined && hasContent) histories.set(history.key, { ...history, parsed });
+  }
+  const all = [...histories.values()];
+  const touched = all.filter((history) => history.versions.length > 1 || !history.versions[0]!.isCurrent);
+  const hasDeletions = touched.some(({ parsed, versions: own }) => DELETED_BY_MARK.has(parsed.kind) && isDeleted(own));
+  const own = await readOwnDeletions(versions, hasDeletions ? all : [], options);
+  const found: ForeignChange[] = [];
+  const judge = (history: History) => async (): Promise<void> => {
+    const change = await judgeHistory(history, { versions, histories, own, signal }).catch(unlessExpired);
+    if (change !== undefined) found.push(change);
+  };
+  await runBounded(touched.map(judge), { parallel: READS_PARALLEL, signal });
+  const changes = found
+    .filter(({ atMs = Infinity }) => atMs >= sinceMs)
+    .toSorted((left, right) => (left.atMs ?? nowMs) - (right.atMs ?? nowMs) || (left.key < right.key ? -1 : 1));
+  const hadBackups = all.some(({ parsed }) => parsed.kind === 'manifest');
+  if (changes.length === 0) return { changes, hadBackups };
+  const spoiled = new Map(found.filter(({ kind }) => kind === 'replaced').map(({ key, atMs }) => [key, atMs]));
+  const objects = all.map((history): SoundObject => ({ ...history, spoiledAtMs: spoiled.get(history.key) }));
+  const times = changes.map(({ atMs = nowMs }) => atMs);
+  return { changes, hadBackups, ...newestStateBefore(objects, times) };
+}
+
+/** The bucket's lifecycle rule may remove an old version between the listing and the read. */
+function unlessExpired(error: unknown): undefined {
+  if (isEtcdOpsError(error, 'STORE_NOT_FOUND')) return undefined;
+  throw error;
+}
+
+interface Evidence {
+  versions: StoreVersions;
+  histories: ReadonlyMap<string, History>;
+  own: OwnDeletions;
+  signal: AbortSignal | undefined;
+}
+
+async function judgeHistory(history: History, evidence: Evidence): Promise<ForeignChange | undefined> {
+  const { key, parsed, versions } = history;
+  const replacedAtMs = await (REWRITTEN.has(parsed.kind) ? spoiledRecord : spoiledObject)(history, evidence);
+  const deletions = DELETED_BY_MARK.has(parsed.kind) ? deletionTimes(versions) : [];
+  // What retention has removed is missed by nobody, whatever happened to it before.
+  if (isDeleted(versions) && evidence.own.has(key, deletions.at(-1))) return undefined;
+  if (replacedAtMs !== undefined) {
+    const wasGone = versionAt(versions, replacedAtMs - 1) === undefined;
+    const deletedAtMs = deletions.findLast((atMs) => atMs <= replacedAtMs);
+    const beganMs =
+      wasGone && deletedAtMs !== undefined && !evidence.own.has(key, deletedAtMs) ? deletedAtMs : replacedAtMs;
+    return { key, kind: 'replaced', atMs: beganMs };
+  }
+  if (!DELETED_BY_MARK.has(parsed.kind) || !isDeleted(versions)) return undefined;
+  const atMs = deletions.at(-1);
+  return { key, kind: 'deleted', ...(atMs === undefined ? {} : { atMs }) };
+}
+
+function isDeleted(versions: readonly ObjectVersion[]): boolean {
+  return currentVersion(versions) === undefined;
+}
+
+/** The times at which a content was deleted rather than replaced, as far as the provider records them. */
+function deletionTimes(versions: readonly ObjectVersion[]): number[] {
+  return versions.flatMap(({ isDeleteMarker, endedAtMs }, at) => {
+    const next = versions[at + 1];
+    if (isDeleteMarker) return [];
+    if (next?.isDeleteMarker === true) return [next.createdAtMs];
+    return endedAtMs !== undefined && endedAtMs < (next?.createdAtMs ?? Infinity) ? [endedAtMs] : [];
+  });
+}
+
+/** Returns since when an object that is written once has another content; undefined when its last content is the original. */
+async function spoiledObject({ key, parsed, versions }: History, evidence: Evidence): Promise<number | undefined> {
+  let contents = versions.filter(({ isDeleteMarker }) => !isDeleteMarker);
+  if (parsed.kind === 'full') {
+    // An upload may be repeated until the manifest is written, which describes the last attempt.
+    const committedMs = evidence.histories.get(manifestKey(key))?.versions[0]!.createdAtMs ?? Infinity;
+    const committed = contents.findLast(({ createdAtMs }) => createdAtMs < committedMs);
+    const isTied = contents.some(({ createdAtMs }) => createdAtMs === committedMs);
+    if (committed !== undefined && !isTied) contents = contents.slice(contents.indexOf(committed));
+  }
+  const [original, ...later] = contents;
+  let sinceMs: number | undefined;
+  for (const version of later.toReversed()) {
+    if (await isSameObject(evidence.versions, key, [original!, version], evidence.signal)) break;
+    sinceMs = version.createdAtMs;
+  }
+  return sinceMs;
+}
+
+/** Returns since when a record that is rewritten cannot be read. Holds and marks that are gone are too many to read, and harm nothing. */
+async function spoiledRecord({ key, parsed, versions }: History, evidence: Evidence): Promise<number | undefined> {
+  const contents = versions.filter(({ isDeleteMarker }) => !isDeleteMarker);
+  if (contents.length < 2 || (parsed.kind !== 'cluster' && isDeleted(versions))) return undefined;
+  const first = await firstUnreadableRecord(evidence.versions, { key, kind: parsed.kind, contents }, evidence.signal);
+  return first?.createdAtMs;
+}

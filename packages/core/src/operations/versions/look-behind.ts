@@ -1,0 +1,33 @@
+import { isEtcdOpsError, type EtcdOpsError } from '../../base/errors.ts';
+import type { BucketFacts, ObjectStore, StoreVersions } from '../../storage/common/object-store.ts';
+import { findForeignChanges, type ForeignChangeOptions, type ForeignChanges } from './find-foreign-changes.ts';
+
+/** What the versions of a bucket show of a repository. */
+export type VersionsView =
+  | { kind: 'unversioned' }
+  | { kind: 'unreadable'; error: EtcdOpsError; versioning: BucketFacts['versioning'] }
+  | ({ kind: 'read' } & ForeignChanges);
+
+/**
+ * Looks for deletions and replacements by others, if the bucket has versions.
+ * @throws EtcdOpsError CANCELLED.
+ */
+export async function lookBehind(store: ObjectStore, options: ForeignChangeOptions): Promise<VersionsView> {
+  if (!hasVersions(store)) return { kind: 'unversioned' };
+  const { signal } = options;
+  let { bucket } = options;
+  try {
+    bucket ??= await store.bucketFacts?.(signal === undefined ? {} : { signal });
+    if (bucket?.versioning === 'off') return { kind: 'unversioned' };
+    return { kind: 'read', ...(await findForeignChanges(store, { ...options, bucket })) };
+  } catch (error) {
+    if (!isEtcdOpsError(error) || error.code === 'CANCELLED') throw error;
+    // A server that knows neither the setting nor the listing has no versions.
+    if (error.code === 'STORE_REFUSED' && bucket?.versioning === undefined) return { kind: 'unversioned' };
+    return { kind: 'unreadable', error, versioning: bucket?.versioning };
+  }
+}
+
+function hasVersions(store: ObjectStore): store is ObjectStore & { versions: StoreVersions } {
+  return store.versions !== undefined;
+}

@@ -1,0 +1,83 @@
+import { isEtcdOpsError } from '../../base/errors.ts';
+import { runBounded } from '../../base/run-bounded.ts';
+import { clusterPrefix, type ParsedKey } from '../../repository/object-key.ts';
+import { decodeMark } from '../../repository/retention-records.ts';
+import type { BucketFacts, StoreVersions } from '../../storage/common/object-store.ts';
+import { currentVersion, type KeyHistory } from '../../storage/common/object-versions.ts';
+import { readRecord } from './compare-versions.ts';
+
+const READS_PARALLEL = 16;
+const DAY_MS = 86_400_000;
+
+/** Tells the deletions of retention from those of others. */
+export interface OwnDeletions {
+  /** `atMs` is undefined where the provider does not record it. */
+  has(key: string, atMs: number | undefined): boolean;
+}
+
+interface Mark {
+  /** The time in which it was stored and said this, by the store's clock. */
+  fromMs: number;
+  untilMs: number;
+}
+
+type History = KeyHistory & { parsed: ParsedKey };
+
+/**
+ * Retention names each object in a mark before it deletes it, and removes the mark afterwards. In a versioned bucket the mark stays as an old
+ * version, so it shows whose deletion it was.
+ */
+export async function readOwnDeletions(
+  versions: StoreVersions,
+  histories: readonly History[],
+  options: { cluster: string; nowMs: number; bucket?: BucketFacts | undefined; signal?: AbortSignal | undefined },
+): Promise<OwnDeletions> {
+  const marks = await readMarks(versions, histories, options);
+  const manifests = histories.filter(({ parsed }) => parsed.kind === 'manifest');
+  const isWiped = manifests.length > 0 && manifests.every((history) => currentVersion(history.versions) === undefined);
+  // Retention never removes the newest full, but whoever has the key can write a mark. From the one that names it on, none counts.
+  const forged = isWiped ? (marks.get(manifests.at(-1)!.key) ?? []) : [];
+  const forgedFromMs = forged.length === 0 ? Infinity : Math.max(...forged.map(({ fromMs }) => fromMs));
+  const isTrusted = ({ fromMs }: Mark): boolean => fromMs < forgedFromMs;
+  const expiredBeforeMs = isWiped ? -Infinity : marksExpireBeforeMs(options);
+  return {
+    has: (key, atMs) =>
+      (atMs ?? Infinity) < expiredBeforeMs ||
+      (marks.get(key) ?? []).some(
+        (mark) => isTrusted(mark) && (atMs === undefined || (mark.fromMs <= atMs && atMs <= mark.untilMs)),
+      ),
+  };
+}
+
+/** A lifecycle rule removes a mark and the objects that it named on the same day, in any order. Deletions of that age cannot be judged. */
+function marksExpireBeforeMs({ bucket, nowMs }: { bucket?: BucketFacts | undefined; nowMs: number }): number {
+  const days = (bucket?.lifecycle ?? []).flatMap(({ expireVersionsAfterDays }) => expireVersionsAfterDays ?? []);
+  return days.length === 0 ? -Infinity : nowMs - Math.min(...days) * DAY_MS;
+}
+
+/** Two collections may run at once: one removes a mark while the other still deletes what it named. */
+const MARK_LINGERS_MS = 3_600_000;
+
+async function readMarks(
+  versions: StoreVersions,
+  histories: readonly History[],
+  { cluster, signal }: { cluster: string; signal?: AbortSignal | undefined },
+): Promise<Map<string, Mark[]>> {
+  const prefix = clusterPrefix(cluster);
+  const marks = new Map<string, Mark[]>();
+  const jobs = histories
+    .filter(({ parsed }) => parsed.kind === 'mark')
+    .flatMap(({ key, versions: own }) =>
+      own.map((version, at) => async (): Promise<void> => {
+        if (version.isDeleteMarker) return;
+        const record = await readRecord(versions, { key, version, decode: decodeMark }, signal).catch((error: unknown) => {
+          if (!isEtcdOpsError(error, 'STORE_NOT_FOUND')) throw error;
+        });
+        const endMs = version.endedAtMs ?? own[at + 1]?.createdAtMs ?? Infinity;
+        const mark = { fromMs: version.createdAtMs, untilMs: endMs + MARK_LINGERS_MS };
+        for (const named of record?.keys ?? []) marks.set(prefix + named, [...(marks.get(prefix + named) ?? []), mark]);
+      }),
+    );
+  await runBounded(jobs, { parallel: READS_PARALLEL, signal });
+  return marks;
+}

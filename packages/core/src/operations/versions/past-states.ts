@@ -1,0 +1,70 @@
+import { DeltaCoverage } from '../../repository/coverage.ts';
+import { manifestKey, type ParsedKey } from '../../repository/object-key.ts';
+import { versionAt, type KeyHistory } from '../../storage/common/object-versions.ts';
+
+/** A moment of the store, and the newest state of the cluster that its objects held then, by their names. */
+export interface PastState {
+  /** For `--store-as-of`. */
+  asOfMs: number;
+  /** Absent: no full is left of that moment. */
+  head?: { timeline: number; revision: number };
+}
+
+export interface SoundObject extends KeyHistory {
+  parsed: ParsedKey;
+  /** From this time on it has a foreign content. */
+  spoiledAtMs: number | undefined;
+}
+
+/** Each moment costs a pass over all names. */
+const MOMENTS_MAX = 64;
+
+/**
+ * Returns the moment before the first change, and a moment before a later change if that one reaches further: a script that deleted one
+ * old delta last week must not make a rescue give up the week.
+ * @param changeTimes Ascending, at least one.
+ */
+export function newestStateBefore(
+  objects: readonly SoundObject[],
+  changeTimes: readonly number[],
+): { whole: PastState; newest?: PastState } {
+  const backups = objects.filter(({ parsed }) => ['full', 'manifest', 'delta'].includes(parsed.kind));
+  const written = backups.map(({ versions }) => versions[0]!.createdAtMs).toSorted((left, right) => left - right);
+  // Only a new backup can make a later moment better than the one before it.
+  let next = 0;
+  const promising = changeTimes.filter((timeMs) => {
+    const before = next;
+    while (next < written.length && written[next]! < timeMs) next++;
+    return next > before;
+  });
+  const whole = stateBefore(backups, changeTimes[0]!);
+  const newest = promising
+    .slice(-MOMENTS_MAX)
+    .map((timeMs) => stateBefore(backups, timeMs))
+    .reduce((best, state) => (reachesFurther(state, best) ? state : best), whole);
+  return newest === whole ? { whole } : { whole, newest };
+}
+
+function reachesFurther({ head }: PastState, { head: other }: PastState): boolean {
+  if (head === undefined || other === undefined) return head !== undefined;
+  return (head.timeline - other.timeline || head.revision - other.revision) > 0;
+}
+
+function stateBefore(objects: readonly SoundObject[], timeMs: number): PastState {
+  const asOfMs = Math.ceil(timeMs) - 1;
+  const there = objects.filter(
+    ({ versions, spoiledAtMs = Infinity }) => spoiledAtMs > asOfMs && versionAt(versions, asOfMs) !== undefined,
+  );
+  const keys = new Set(there.map(({ key }) => key));
+  const fulls = there.flatMap(({ key, parsed }) =>
+    parsed.kind === 'full' && keys.has(manifestKey(key)) ? [parsed] : [],
+  );
+  // Keys sort by timeline and revision, and a chain from an older full reaches no further than one from the newest.
+  const full = fulls.at(-1);
+  if (full === undefined) return { asOfMs };
+  const { timeline } = full;
+  const deltas = there.flatMap(({ parsed }) =>
+    parsed.kind === 'delta' && parsed.timeline === timeline ? [parsed] : [],
+  );
+  return { asOfMs, head: { timeline, revision: new DeltaCoverage(deltas).reachFrom(full.revision) } };
+}

@@ -1,0 +1,154 @@
+import { EtcdOpsError } from '../../base/errors.ts';
+import { collect } from './collect.ts';
+import { assertPrefix } from './key-rules.ts';
+import type {
+  BucketFacts,
+  LockExtension,
+  ObjectInfo,
+  ObjectLock,
+  ObjectStore,
+  ReadOptions,
+  StoreCapabilities,
+  StoreVersions,
+  VersionChoice,
+} from './object-store.ts';
+import { versionAt, type ObjectVersion } from './object-versions.ts';
+
+const GET_BYTES_MAX_DEFAULT = 64 * 1024 * 1024;
+
+/**
+ * Shows a versioned store as it was at a time of its own clock. Nothing can be written or deleted through the view; locks can be read and
+ * extended. Closing the view closes the store.
+ * @throws EtcdOpsError CONFIG_INVALID when the store keeps no versions: its present would pass for its past.
+ */
+export async function storeAsOf(store: ObjectStore, timeMs: number): Promise<ObjectStore> {
+  const { versions } = store;
+  if (versions !== undefined && (await store.bucketFacts?.())?.versioning !== 'off') {
+    return new PastStore(store, versions, timeMs);
+  }
+  throw new EtcdOpsError('CONFIG_INVALID', {
+    message: `--store-as-of needs a bucket with versioning, and ${store.description} keeps no versions`,
+    remedy: 'Leave it out. For the keys of etcd at an earlier time, give --time.',
+    facts: {
+      messageZh: `--store-as-of 需要已开启版本控制的 bucket，而 ${store.description} 不保留版本`,
+      remedyZh: '请去掉该参数。若要查看 etcd 在较早时刻的数据，请使用 --time。',
+    },
+  });
+}
+
+class PastStore implements ObjectStore {
+  readonly versions: StoreVersions;
+  readonly asOfMs: number;
+  readonly #store: ObjectStore;
+  /** The past does not change, so each folder is listed once, however often a command asks. */
+  readonly #folders = new Map<string, Map<string, ObjectVersion>>();
+
+  constructor(store: ObjectStore, versions: StoreVersions, timeMs: number) {
+    this.#store = store;
+    this.versions = versions;
+    this.asOfMs = timeMs;
+  }
+
+  get description(): string {
+    return `${this.#store.description}, as of ${new Date(this.asOfMs).toISOString()}`;
+  }
+
+  get capabilities(): StoreCapabilities {
+    return this.#store.capabilities;
+  }
+
+  async get(key: string, options: ReadOptions & { bytesMax?: number } = {}): Promise<Buffer> {
+    return Buffer.concat(await collect(this.stream(key, { bytesMax: GET_BYTES_MAX_DEFAULT, ...options })));
+  }
+
+  async *stream(key: string, options: ReadOptions & { bytesMax?: number } = {}): AsyncGenerator<Buffer> {
+    yield* this.versions.stream(key, (await this.#existing(key)).versionId, options);
+  }
+
+  async stat(key: string): Promise<ObjectInfo | undefined> {
+    const version = await this.#find(key);
+    return version === undefined ? undefined : infoOf(key, version);
+  }
+
+  async *list(prefix: string, options: { after?: string; signal?: AbortSignal } = {}): AsyncGenerator<ObjectInfo> {
+    assertPrefix(prefix);
+    const { after = '', signal } = options;
+    for (const [key, version] of this.#folderAround(prefix) ?? (await this.#listFolder(prefix, signal))) {
+      if (key > after && key.startsWith(prefix)) yield infoOf(key, version);
+    }
+  }
+
+  async objectLock(key: string, { versionId }: VersionChoice = {}): Promise<ObjectLock | undefined> {
+    const chosen = versionId ?? (await this.#find(key))?.versionId;
+    return chosen === undefined ? undefined : await this.#store.objectLock?.(key, { versionId: chosen });
+  }
+
+  async extendLock(key: string, lock: LockExtension, { versionId }: VersionChoice = {}): Promise<void> {
+    if (this.#store.extendLock === undefined) throw this.#readOnly();
+    await this.#store.extendLock(key, lock, { versionId: versionId ?? (await this.#existing(key)).versionId });
+  }
+
+  async bucketFacts(options?: { signal?: AbortSignal }): Promise<BucketFacts> {
+    return (await this.#store.bucketFacts?.(options)) ?? { unreadable: [] };
+  }
+
+  put(): Promise<never> {
+    return Promise.reject(this.#readOnly());
+  }
+
+  putFile(): Promise<never> {
+    return Promise.reject(this.#readOnly());
+  }
+
+  putStream(): Promise<never> {
+    return Promise.reject(this.#readOnly());
+  }
+
+  delete(): Promise<never> {
+    return Promise.reject(this.#readOnly());
+  }
+
+  async close(): Promise<void> {
+    await this.#store.close?.();
+  }
+
+  #folderAround(key: string): Map<string, ObjectVersion> | undefined {
+    return [...this.#folders].find(([prefix]) => key.startsWith(prefix))?.[1];
+  }
+
+  async #listFolder(prefix: string, signal: AbortSignal | undefined): Promise<Map<string, ObjectVersion>> {
+    const found = new Map<string, ObjectVersion>();
+    for await (const { key, versions } of this.versions.list(prefix, signal === undefined ? {} : { signal })) {
+      const version = versionAt(versions, this.asOfMs);
+      if (version !== undefined) found.set(key, version);
+    }
+    this.#folders.set(prefix, found);
+    return found;
+  }
+
+  async #find(key: string): Promise<ObjectVersion | undefined> {
+    const folder = this.#folderAround(key);
+    return folder === undefined ? versionAt(await this.versions.ofKey(key), this.asOfMs) : folder.get(key);
+  }
+
+  async #existing(key: string): Promise<ObjectVersion> {
+    const version = await this.#find(key);
+    if (version !== undefined) return version;
+    throw new EtcdOpsError('STORE_NOT_FOUND', {
+      message: `The object ${key} does not exist at ${this.description}`,
+      facts: { key },
+    });
+  }
+
+  #readOnly(): EtcdOpsError {
+    return new EtcdOpsError('STORE_REFUSED', {
+      message: `${this.description}, can only be read`,
+      remedy: 'Leave out --store-as-of, or what writes to the store.',
+    });
+  }
+}
+
+/** Whole seconds, as in the listing of objects. */
+function infoOf(key: string, { bytes, createdAtMs }: ObjectVersion): ObjectInfo {
+  return { key, bytes, modifiedAtMs: Math.floor(createdAtMs / 1000) * 1000 };
+}

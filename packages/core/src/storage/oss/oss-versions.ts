@@ -1,0 +1,116 @@
+import { element } from '../common/list-page.ts';
+import type { BucketFacts, LockExtension, ObjectLock, VersionChoice } from '../common/object-store.ts';
+import { parseVersionPage, versionMarkers, type VersionPage } from '../common/version-page.ts';
+import type { RequestOptions } from '../remote/remote-bucket.ts';
+import { isEtcdOpsError } from '../../base/errors.ts';
+import type { OssCalls } from './oss-calls.ts';
+
+// ali-oss has no calls for ObjectWorm, so these use its general request. The requests follow Alibaba's pages PutObjectRetention and
+// ListObjectVersions, and api_op_object_worm.go and api_op_bucket_objectwormconfiguration.go of its SDK for Go.
+
+/** Needs the permission oss:ListObjectVersions. */
+export async function listOssVersions(
+  calls: OssCalls,
+  { bucket, prefix }: { bucket: string; prefix: string },
+  { next, signal }: RequestOptions & { next?: string | undefined },
+): Promise<VersionPage> {
+  const { key, versionId } = versionMarkers(next);
+  const query = {
+    'max-keys': '1000',
+    'encoding-type': 'url',
+    ...(prefix === '' ? {} : { prefix }),
+    ...(key === undefined ? {} : { 'key-marker': key }),
+    ...(versionId === undefined ? {} : { 'version-id-marker': versionId }),
+  };
+  return await calls.run<VersionPage>(
+    { operation: 'ListObjectVersions', action: 'Listing the versions below', key: prefix, signal },
+    async (sdk, exchange) => {
+      await sdk.request({ method: 'GET', bucket, subres: { versions: '' }, query, successStatuses: [200] });
+      return parseVersionPage(exchange.answer?.body ?? Buffer.alloc(0));
+    },
+  );
+}
+
+/** Names a version in a request. The SDK signs it only as a subresource. */
+export function ossVersion({ versionId }: VersionChoice): { versionId?: string } {
+  return versionId === undefined ? {} : { versionId };
+}
+
+/** Reads the bucket's settings for locks of single objects; undefined when it has none. */
+export async function objectWormOf(
+  calls: OssCalls,
+  bucket: string,
+  options: RequestOptions,
+): Promise<BucketFacts['objectLock']> {
+  const text = await readDocument(
+    calls,
+    { operation: 'GetBucketObjectWormConfiguration', bucket, subres: { objectWorm: '' } },
+    options,
+  );
+  if (text === undefined || element(text, 'ObjectWormEnabled') !== 'Enabled') return undefined;
+  const [mode, days, years] = [element(text, 'Mode'), element(text, 'Days'), element(text, 'Years')];
+  const defaultDays = days === undefined ? Number(years) * 365 : Number(days);
+  return mode === undefined ? { enabled: true } : { enabled: true, defaultMode: modeOf(mode), defaultDays };
+}
+
+/** Needs the permission oss:GetObjectRetention. */
+export async function readOssRetention(
+  calls: OssCalls,
+  { bucket, key }: { bucket: string; key: string },
+  options: RequestOptions & VersionChoice,
+): Promise<ObjectLock | undefined> {
+  const subres = { retention: '', ...ossVersion(options) };
+  const text = await readDocument(calls, { operation: 'GetObjectRetention', bucket, object: key, subres }, options);
+  const retainUntilMs = Date.parse(element(text ?? '', 'RetainUntilDate') ?? '');
+  return Number.isNaN(retainUntilMs)
+    ? undefined
+    : { retainUntilMs, mode: modeOf(element(text!, 'Mode')), legalHold: false };
+}
+
+/** Needs the permission oss:PutObjectRetention. The SDK adds the Content-MD5 that OSS requires. */
+export async function extendOssRetention(
+  calls: OssCalls,
+  { bucket, key }: { bucket: string; key: string },
+  { retainUntilMs, mode }: LockExtension,
+  options: RequestOptions & VersionChoice,
+): Promise<void> {
+  const until = new Date(retainUntilMs).toISOString();
+  const content = `<Retention><Mode>${mode.toUpperCase()}</Mode><RetainUntilDate>${until}</RetainUntilDate></Retention>`;
+  const subres = { retention: '', ...ossVersion(options) };
+  await calls.run(
+    { operation: 'PutObjectRetention', action: 'Extending the lock of', key, signal: options.signal },
+    async (sdk) =>
+      await sdk.request({ method: 'PUT', bucket, object: key, subres, content, mime: 'xml', successStatuses: [200] }),
+  );
+}
+
+interface DocumentRequest {
+  operation: 'GetObjectRetention' | 'GetBucketObjectWormConfiguration';
+  bucket: string;
+  object?: string;
+  subres: Record<string, string>;
+}
+
+/** The reference names no error codes for a missing setting, and a region without the feature refuses the request. Both mean none. */
+async function readDocument(
+  calls: OssCalls,
+  { operation, ...request }: DocumentRequest,
+  { signal }: RequestOptions,
+): Promise<string | undefined> {
+  try {
+    return await calls.run(
+      { operation, action: 'Asking for the retention of', key: request.object ?? request.bucket, signal },
+      async (sdk, exchange) => {
+        await sdk.request({ method: 'GET', ...request, successStatuses: [200] });
+        return exchange.answer?.body?.toString();
+      },
+    );
+  } catch (error) {
+    if (isEtcdOpsError(error, 'STORE_NOT_FOUND') || isEtcdOpsError(error, 'STORE_REFUSED')) return undefined;
+    throw error;
+  }
+}
+
+function modeOf(mode: string | undefined): LockExtension['mode'] {
+  return mode === 'GOVERNANCE' ? 'governance' : 'compliance';
+}
