@@ -133,6 +133,23 @@ describe(
       expectFailure(search, { code: 'REVISION_NOT_RESTORABLE', exitCode: 5 });
     });
 
+    test('a program gives the keys, once; when it fails, so does the restore, while backups go on', async () => {
+      const [program, calls] = [scratch.file('key service'), scratch.file('calls')];
+      writeFileSync(program, `#!/bin/sh\necho >> "$1"\ncat "$2" | base64\n`, { mode: 0o700 });
+      const restored = scratch.file('by-command');
+      const keys = ['--identity-command', `'${program}' ${calls} ${newKey}`, '--identity-file', oldKey];
+      await ok(['restore', ...where(), '--data-dir', restored, ...keys]);
+      expect(await restoredHash(restored)).toBe(witness.hash);
+      expect(readFileSync(calls, 'utf8')).toBe('\n');
+
+      const down = ['--identity-command', 'false'];
+      const failed = await runCli(['restore', ...where(), '--data-dir', scratch.file('never'), ...down]);
+      expectFailure(failed, { code: 'IDENTITY_COMMAND_FAILED', exitCode: 13, says: /exit code 1/ });
+      await using etcd = await startEtcd();
+      const { stderr } = await ok(['snapshot', '--once', '--endpoints', etcd.endpoint, '--bucket', scratch.file('other'), ...down]);
+      expect(stderr).toContain('The identity command failed');
+    });
+
     test('one file is inspected and hashed with its key; without it, only the unencrypted facts are shown', async () => {
       const [{ key }] = (await fulls()) as [FullEntry];
       const path = join(bucket, key);

@@ -9,11 +9,11 @@ export type IdentitiesAtHand = (cluster: string) => Promise<Identities | undefin
 
 export function identitiesOf(
   { clusters, secrets }: Pick<ServiceContext, 'clusters' | 'secrets'>,
-  { identityFile: own }: { identityFile: readonly string[] },
+  { identityFile: own, identityCommand: command }: { identityFile: readonly string[]; identityCommand?: string | undefined },
 ): IdentitiesAtHand {
   return async (cluster) => {
     const named = clusters.get(cluster)?.identityFile;
     const files = named === undefined ? [...own] : [...own, await secrets.resolve(named)];
-    return files.length === 0 ? undefined : await Identities.fromFiles(files);
+    return files.length === 0 && command === undefined ? undefined : await Identities.from({ files, command });
   };
 }

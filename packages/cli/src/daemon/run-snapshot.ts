@@ -10,7 +10,7 @@ import {
   type MetricsCompat,
 } from '@etcd-ops/service-kit';
 import type { WithFilesOptions } from '../options/host-files-options.ts';
-import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
+import { type IdentityOptions } from '../options/packing-options.ts';
 import type { RehearsalOptions } from '../options/rehearsal-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
@@ -26,6 +26,7 @@ import {
   warnOfV2Keys,
   type RegisteredDaemon,
 } from '@etcd-ops/daemon';
+import { identitiesAtStart } from './identities-at-start.ts';
 import { clusterFromOptions, type ClusterOptions } from './cluster-from-options.ts';
 import { emitFull, type FullAudience } from './emit-full.ts';
 import { HostFilesBackup } from './host-files.ts';
@@ -70,7 +71,7 @@ export async function runSnapshot(options: SnapshotOptions, beside = ALONE): Pro
   const v2 = warnOfV2Keys(cluster, logger);
   // Report a typing error in a key now, not at the first backup.
   if (cluster.encryption !== undefined) await readRecipients(cluster.encryption);
-  const identities = await identitiesOf(options);
+  const identities = await identitiesAtStart(options, logger);
   using hostFiles = await HostFilesBackup.open(options, { cluster, identities, logger });
   const http = parseAddress(options.http);
   const nats = natsAccess(options);
@@ -98,6 +99,7 @@ export async function runSnapshot(options: SnapshotOptions, beside = ALONE): Pro
       clusters: [cluster],
       restoreRoots: options.restoreRoot ?? [],
       identityFiles: options.identityFile,
+      identityCommand: options.identityCommand,
       proofEtcd: options.proofEtcd,
       proofCommand: options.proofCommand,
       metricsCompat: options.metricsCompat,

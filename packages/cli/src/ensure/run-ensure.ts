@@ -28,7 +28,7 @@ export async function runEnsure(options: EnsureOptions): Promise<void> {
   const changes = wantedChangesOf(options);
   using cancel = cancelOnSignal();
   const { signal } = cancel;
-  const { identityFile: _, ...withoutKeys } = options;
+  const { identityFile: _, identityCommand: __, ...withoutKeys } = options;
   const context: EnsureContext = {
     clusterName: options.clusterName,
     openBackups: () => openBackups(withoutKeys, signal),

@@ -1,7 +1,7 @@
 import type { Identities, Packing, RecipientsSpec } from '@etcd-ops/core';
 import { resolve } from 'node:path';
 import type { OptionsOf } from './define-command.ts';
-import { boolean, choice, count, file, files, list } from './flag.ts';
+import { boolean, choice, count, file, files, list, text } from './flag.ts';
 
 /** Compression and encryption of stored data: the same flags on every command that stores. */
 export const packingFlags = {
@@ -46,17 +46,24 @@ export const identityFlags = {
     en: 'files of age identities (private keys) for decryption, including old ones',
     zh: '用于解密备份的 age 私钥文件；可同时给出旧密钥',
   }),
+  identityCommand: text({
+    section: 'encryption',
+    value: 'command',
+    form: 'verbatim',
+    en: 'program with arguments that prints the identities, such as the client of a KMS; run once, without a shell',
+    zh: '输出 age 私钥的程序及其参数，如 KMS 的客户端；只运行一次，不经过 shell',
+  }),
 };
 
 export type PackingOptions = OptionsOf<typeof packingFlags>;
 export type IdentityOptions = OptionsOf<typeof identityFlags>;
 
-/** @throws EtcdOpsError CONFIG_INVALID naming the file and line of the mistake. */
-export async function identitiesOf({ identityFile = [] }: IdentityOptions): Promise<Identities | undefined> {
-  if (identityFile.length === 0) return undefined;
+/** @throws EtcdOpsError CONFIG_INVALID naming the file and line of the mistake; IDENTITY_COMMAND_FAILED. */
+export async function identitiesOf({ identityFile = [], identityCommand }: IdentityOptions): Promise<Identities | undefined> {
+  if (identityFile.length === 0 && identityCommand === undefined) return undefined;
   // Loaded only here, because help also reads the flags above.
   const core = await import('@etcd-ops/core');
-  return await core.Identities.fromFiles(identityFile);
+  return await core.Identities.from({ files: identityFile, command: identityCommand });
 }
 
 /** Undefined: no encryption. */

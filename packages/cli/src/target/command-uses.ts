@@ -78,7 +78,7 @@ function get(options: Options): Uses {
   const idle = [
     ...(uses.idle ?? []),
     ...idleIf(isOn(options, 'live'), {
-      options: [...CACHE, 'destination', 'layout', 'identityFile', 'storeAsOf'],
+      options: [...CACHE, 'destination', 'layout', 'identityFile', 'identityCommand', 'storeAsOf'],
       because: { en: '--live reads no backups', zh: '--live 不读取备份' },
     }),
     ...idleIf(isOn(options, 'countOnly'), {
@@ -154,7 +154,7 @@ function ui(options: Options): Uses {
   const etcd = when(!isOn(options, 'accessFile'), 'if-named' as const);
   if (isOn(options, 'fromFile', 'dataDir')) return { etcd };
   // A daemon cannot serve these, so the backups are read directly.
-  const isDirect = isOn(options, 'destination', 'identityFile', 'storeAsOf') || options['layout'] !== 'auto';
+  const isDirect = isOn(options, 'destination', 'identityFile', 'identityCommand', 'storeAsOf') || options['layout'] !== 'auto';
   return { repository: 'finds', etcd, fleet: when(!isDirect || isOn(options, 'stateDir'), 'shows') };
 }
 

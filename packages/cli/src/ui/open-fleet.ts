@@ -116,7 +116,7 @@ async function daemonDirectory(options: FleetOptions): Promise<string | undefine
   const { stateDir, identityFile = [], destination, layout = 'auto' } = options;
   if (stateDir !== undefined) return stateDir;
   if (destination !== undefined || layout !== 'auto' || identityFile.length > 0) return undefined;
-  if (options.storeAsOf !== undefined) return undefined;
+  if (options.storeAsOf !== undefined || options.identityCommand !== undefined) return undefined;
   for (const directory of [stateDirectory({ ...options, clusterName: 'up' }), stateDirectory(options)]) {
     if ((await readConnectionFile(directory)) !== undefined) return directory;
   }

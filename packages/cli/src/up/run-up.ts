@@ -21,6 +21,7 @@ import {
 } from '@etcd-ops/daemon';
 import { parseAddress, runUntilSignal, warnOfPlainText, ALONE } from '../daemon/run-snapshot.ts';
 import type { RehearsalOptions } from '../options/rehearsal-options.ts';
+import { identitiesAtStart } from '../daemon/identities-at-start.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 import { UsageError } from '@etcd-ops/messages';
 import { reportCheck } from './check-fleet.ts';
@@ -44,6 +45,7 @@ export async function runUp(options: UpOptions, beside = ALONE): Promise<void> {
   if (options.check) {
     await reportCheck(fleet);
     await startSettings(options, fleet);
+    await identitiesOf(keysOf(options, fleet));
     return;
   }
   const { http, nats, identityFiles } = await startSettings(options, fleet);
@@ -54,6 +56,8 @@ export async function runUp(options: UpOptions, beside = ALONE): Promise<void> {
     stream: process.stderr,
   });
   for (const cluster of clusters) warnOfPlainText(cluster, logger);
+  const keys = keysOf(options, fleet);
+  await identitiesAtStart(keys, logger);
   const stateDir = options.stateDir ?? settings.stateDir ?? defaultStateDir(fleet);
   using _register = registerDaemon({ stateDir, nats, identityFiles }, processEnvironment());
   const daemon = await startLastingDaemon({
@@ -61,6 +65,7 @@ export async function runUp(options: UpOptions, beside = ALONE): Promise<void> {
     clusters: fleet.clusters,
     restoreRoots: options.restoreRoot ?? settings.restoreRoots ?? [],
     identityFiles,
+    identityCommand: keys.identityCommand,
     notifications: settings.notifications,
     proofEtcd: options.proofEtcd,
     proofCommand: options.proofCommand,
@@ -91,14 +96,20 @@ async function startSettings(
   const { settings, clusters } = fleet;
   const identityFiles = options.identityFile ?? settings.identityFiles;
   for (const { encryption } of clusters) if (encryption !== undefined) await readRecipients(encryption);
-  await identitiesOf(identityFiles === undefined ? {} : { identityFile: identityFiles });
   const http = parseAddress(options.http ?? settings.http ?? '127.0.0.1:0');
   return { http, nats: natsAccess(options) ?? natsOfFile(fleet), identityFiles };
 }
 
+/** Flags and variables come before the file. */
+function keysOf(options: UpOptions, { settings }: Fleet): IdentityOptions {
+  const identityCommand = options.identityCommand ?? settings.identityCommand;
+  const identityFile = options.identityFile ?? settings.identityFiles ?? [];
+  return { identityFile, ...(identityCommand === undefined ? {} : { identityCommand }) };
+}
+
 function givenByFlag(options: UpOptions): string[] {
-  const { stateDir, http, restoreRoot: restoreRoots, identityFile: identityFiles, metricsCompat, nats } = options;
-  const flags = { stateDir, http, restoreRoots, identityFiles, metricsCompat, nats };
+  const { stateDir, http, restoreRoot: restoreRoots, identityFile: identityFiles, identityCommand, metricsCompat, nats } = options;
+  const flags = { stateDir, http, restoreRoots, identityFiles, identityCommand, metricsCompat, nats };
   return Object.entries(flags).flatMap(([name, value]) => (value === undefined ? [] : [name]));
 }
 

@@ -228,6 +228,12 @@ export const ERROR_CODES = {
     remedy: 'Give the identity of one of its recipients with --identity-file, or ETCD_OPS_IDENTITY_FILE for services.',
     retriable: false,
   },
+  IDENTITY_COMMAND_FAILED: {
+    exit: 13,
+    cause: 'The program of --identity-command failed, so the key for encrypted backups is not available.',
+    remedy: 'Run that program by hand as the same user: check its login, its permission for the key, and the network.',
+    retriable: true,
+  },
 
   BINARY_MISSING: {
     exit: 12,

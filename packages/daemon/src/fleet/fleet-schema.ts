@@ -16,6 +16,8 @@ export const fleetFileSchema = z.strictObject({
   restoreRoots: z.array(pathSchema).max(64).exactOptional(),
   /** Key files that open encrypted backups, for restores and proofs of this daemon. */
   identityFiles: z.array(pathSchema).max(64).exactOptional(),
+  /** As `--identity-command`. It is a setting of this process, never of a cluster, whose configuration others can change. */
+  identityCommand: z.string().min(1).max(4096).exactOptional(),
   /** Receivers of notifications about failures. */
   notifications: notificationsSchema.exactOptional(),
   /** Serves the metrics of the older etcd-ops or of gardener's etcd-backup-restore in addition to our own. */

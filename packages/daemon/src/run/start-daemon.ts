@@ -47,6 +47,8 @@ export interface DaemonOptions {
   restoreRoots: readonly string[];
   /** age identities that open encrypted backups for restores, proofs and merges. */
   identityFiles?: readonly string[] | undefined;
+  /** A program that prints further identities. */
+  identityCommand?: string | undefined;
   /** What scheduled proofs do with the restored database: the restorer's settings of these names. */
   proofEtcd?: string | undefined;
   proofCommand?: string | undefined;
@@ -190,6 +192,7 @@ async function servicesOf(context: ServiceContext, finalDelta: Service, options:
       ...loadServiceConfig(environment, restorerSettings.pick({ scratchDir: true })),
       restoreRoots: [...restoreRoots],
       identityFile: [...identityFiles],
+      identityCommand: options.identityCommand,
       proofEtcd: options.proofEtcd,
       proofCommand: options.proofCommand,
     }),

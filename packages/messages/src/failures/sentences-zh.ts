@@ -232,6 +232,11 @@ const HOUSE = {
     why: '该 Secret 不存在、无权读取，或 API server 没有响应。',
     remedy: () => '对 EtcdBackup 及其 EtcdStore 执行 `kubectl describe`，可以看到缺少哪个 Secret。',
   },
+  IDENTITY_COMMAND_FAILED: {
+    what: ({ program }) => `--identity-command 指定的程序执行失败${at(program)}`,
+    why: '该程序没有给出密钥，因此无法解密备份。',
+    remedy: '请以同一用户手动运行该程序，检查其登录状态、对密钥的权限以及网络。',
+  },
   BINARY_MISSING: {
     what: ({ program }) => `缺少所需的程序${at(program)}`,
     why: '找不到该程序。',

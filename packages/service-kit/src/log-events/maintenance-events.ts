@@ -23,6 +23,11 @@ export const MAINTENANCE_EVENTS = {
     'The destination holds everything that is intact.',
     'copies-copy',
   ],
+  'identity-command-failed': [
+    'warn',
+    'The identity command failed; backups begin without the private key',
+    'Restores, proofs and merges run the command again, and fail until it succeeds.',
+  ],
   merged: ['info', 'Deltas were merged'],
   'interim-stored': ['info', 'A long chain was merged into an interim full'],
   'interim-failed': [

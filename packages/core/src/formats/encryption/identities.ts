@@ -1,6 +1,7 @@
 import type { Decrypter } from 'age-encryption';
 import { inspect } from 'node:util';
 import { plainValue } from '../../base/plain-value.ts';
+import { identitiesOfCommand, type KeyText } from './identity-command.ts';
 import { invalidKeys, readKeyFile } from './key-file.ts';
 import { fingerprintOf } from './recipients.ts';
 
@@ -30,18 +31,29 @@ export class Identities {
    * @throws EtcdOpsError CONFIG_INVALID naming file and line. The message never quotes a secret.
    */
   static async fromFiles(paths: readonly string[]): Promise<Identities> {
+    return await Identities.from({ files: paths });
+  }
+
+  /**
+   * Reads identity files, and the output of a command. The command MUST come from this host's flags, variables or files: whoever can change
+   * a cluster's configuration in NATS or in the store must not be able to run programs here.
+   * @throws EtcdOpsError CONFIG_INVALID, IDENTITY_COMMAND_FAILED.
+   */
+  static async from({ files = [], command }: { files?: readonly string[]; command?: string | undefined }): Promise<Identities> {
+    const sources: KeyText[] = [];
+    for (const path of files) sources.push({ name: path, text: await readKeyFile(path, 'identity file') });
+    if (command !== undefined) sources.push(await identitiesOfCommand(command));
     const secrets: string[] = [];
     const fingerprints: string[] = [];
-    for (const path of paths) {
+    for (const { name, text: whole } of sources) {
       const before = secrets.length;
-      const lines = (await readKeyFile(path, 'identity file')).split('\n');
-      for (const [index, line] of lines.entries()) {
+      for (const [index, line] of whole.split('\n').entries()) {
         const text = plainValue(line);
         if (text === '' || text.startsWith('#')) continue;
-        fingerprints.push(await fingerprintOfSecret(text, `${path}, line ${index + 1}`));
+        fingerprints.push(await fingerprintOfSecret(text, `${name}, line ${index + 1}`));
         secrets.push(text);
       }
-      if (secrets.length === before) throw invalidKeys(`${path} holds no identity`);
+      if (secrets.length === before) throw invalidKeys(`${name} holds no identity`);
     }
     if (secrets.length > IDENTITIES_MAX) {
       throw invalidKeys(`${secrets.length} identities are more than ${IDENTITIES_MAX}`);

@@ -1,0 +1,53 @@
+import { invalidKeys } from './key-file.ts';
+
+/** One piece of a word, or the space between words. Quotes and backslashes work as in a POSIX shell; nothing is expanded. */
+const PIECE = /(?<space>\s+)|'(?<single>[^']*)'|"(?<double>(?:[^"\\]|\\[^])*)"|\\(?<escaped>[^])|(?<plain>[^\s'"\\]+)/y;
+/** A shell would act on these, so whoever writes them expects one. */
+const OF_SHELL = /[|;&<>`$]/;
+const NO_SHELL =
+  'No shell runs it. Put pipes and variables into a script and name that, or quote the character if it is meant as it is.';
+
+/**
+ * Splits the text of `--identity-command` into a program and its arguments. A JSON list of strings is taken as it is.
+ * @throws EtcdOpsError CONFIG_INVALID. The message quotes no argument, because one may be a token.
+ */
+export function commandWords(text: string): [program: string, ...args: string[]] {
+  const [program = '', ...args] = text.trimStart().startsWith('[') ? listedWords(text) : splitWords(text);
+  if (program === '' || text.includes('\0')) throw invalidKeys('--identity-command names no program');
+  return [program, ...args];
+}
+
+function splitWords(text: string): string[] {
+  const words: string[] = [];
+  let isOpen = false;
+  for (let at = 0; at < text.length; at = PIECE.lastIndex) {
+    PIECE.lastIndex = at;
+    const { space, single, double, escaped, plain } = PIECE.exec(text)?.groups ?? unclosed();
+    const special = OF_SHELL.exec(plain ?? '')?.[0];
+    if (special !== undefined) throw invalidKeys(`--identity-command contains ${special}`, NO_SHELL);
+    if (space !== undefined) isOpen = false;
+    // A backslash at the end of a line continues it.
+    else if (escaped !== '\n') {
+      const piece = single ?? double?.replaceAll(/\\(["\\$`])/g, '$1') ?? escaped ?? plain!;
+      words.push((isOpen ? words.pop()! : '') + piece);
+      isOpen = true;
+    }
+  }
+  return words;
+}
+
+function unclosed(): never {
+  throw invalidKeys('--identity-command has a quote that is not closed, or ends in a backslash');
+}
+
+function listedWords(text: string): string[] {
+  try {
+    const words: unknown = JSON.parse(text);
+    if (Array.isArray(words) && words.every((word) => typeof word === 'string' && !word.includes('\0'))) {
+      return words as string[];
+    }
+  } catch {
+    // Reported below: the parser's message would quote the text.
+  }
+  throw invalidKeys('--identity-command begins with [ but is no JSON list of strings', 'Write ["program", "argument"].');
+}

@@ -1,0 +1,140 @@
+import { spawn } from 'node:child_process';
+import { EtcdOpsError } from '../../base/errors.ts';
+import { decodeLines, NotTextError } from '../../base/text-file.ts';
+import { commandWords } from './command-words.ts';
+import { invalidKeys } from './key-file.ts';
+
+const OUTPUT_BYTES_MAX = 256 * 1024;
+const TIMEOUT_MS = 60_000;
+/** A person may have to type a PIN, or touch a token. */
+const AT_TERMINAL_TIMEOUT_MS = 600_000;
+/** An agent that the program has started may keep its output open. */
+const DRAIN_MS = 1000;
+const COMPLAINT_CHARACTERS_MAX = 300;
+const IDENTITY = /AGE-SECRET-KEY-/i;
+
+/** The text of a key file, and how to name it in messages. */
+export interface KeyText {
+  text: string;
+  name: string;
+}
+
+/** Only in memory, for the life of the process. A key service bills and audits each call. */
+const answers = new Map<string, Promise<KeyText>>();
+
+/**
+ * Runs the program of `--identity-command` without a shell, and returns the identities that it prints. After one success it is not run
+ * again; after a failure, the next caller tries anew.
+ * @throws EtcdOpsError IDENTITY_COMMAND_FAILED when it fails or hangs; CONFIG_INVALID when it cannot be started, or prints no identity.
+ */
+export async function identitiesOfCommand(command: string, { timeoutMs }: { timeoutMs?: number } = {}): Promise<KeyText> {
+  const answer = answers.get(command) ?? ask(command, timeoutMs);
+  answers.set(command, answer);
+  try {
+    return await answer;
+  } catch (error) {
+    if (answers.get(command) === answer) answers.delete(command);
+    throw error;
+  }
+}
+
+async function ask(command: string, timeoutMs: number | undefined): Promise<KeyText> {
+  const [program, ...args] = commandWords(command);
+  // The likeliest mistake must not put the key into a message.
+  if (IDENTITY.test(program)) {
+    throw invalidKeys('--identity-command is a key, not a program', 'Name a program that prints the key, or use --identity-file.');
+  }
+  const output = await run(program, args, timeoutMs);
+  const name = `The output of ${program}`;
+  const text = keyTextIn(textOf(output));
+  if (text !== undefined) return { text, name };
+  throw invalidKeys(
+    `${name} (--identity-command) ${output.length === 0 ? 'is empty' : 'holds no age identity'}`,
+    'It must print AGE-SECRET-KEY-1... as it is, in Base64, or as a value in JSON.',
+  );
+}
+
+function textOf(bytes: Uint8Array): string {
+  try {
+    return decodeLines(bytes);
+  } catch (error) {
+    if (error instanceof NotTextError) return '';
+    throw error;
+  }
+}
+
+/** The clients of key services print JSON, Base64, or Base64 inside JSON, and there is no shell for a pipe that unwraps it. */
+function keyTextIn(text: string): string | undefined {
+  const found = stringsIn(text).flatMap((value) => {
+    const plain = /^[\w+/=\s-]+$/.test(value) && !IDENTITY.test(value) ? textOf(Buffer.from(value, 'base64')) : value;
+    return IDENTITY.test(plain) ? [plain] : [];
+  });
+  return found.length === 0 ? undefined : found.join('\n');
+}
+
+/** All strings of a JSON document; any other text is its own only string. */
+function stringsIn(text: string): string[] {
+  const strings: string[] = [];
+  try {
+    JSON.parse(text, (_, value: unknown) => void (typeof value === 'string' && strings.push(value)));
+    return strings;
+  } catch {
+    return [text];
+  }
+}
+
+function run(program: string, args: readonly string[], givenMs: number | undefined): Promise<Buffer> {
+  const isAtTerminal = process.stdin.isTTY && process.stderr.isTTY;
+  const timeoutMs = givenMs ?? (isAtTerminal ? AT_TERMINAL_TIMEOUT_MS : TIMEOUT_MS);
+  const { promise, resolve, reject } = Promise.withResolvers<Buffer>();
+  // Questions of the program reach a person. Elsewhere its standard error would be our log, and is kept out of it.
+  const child = spawn(program, args, { stdio: isAtTerminal ? ['inherit', 'pipe', 'inherit'] : ['ignore', 'pipe', 'pipe'] });
+  let [output, complaint] = [Buffer.alloc(0), ''];
+  let timer = setTimeout(() => reject(failed(program, `did not end within ${timeoutMs / 1000} s`, complaint)), timeoutMs);
+  const finish = (): void => {
+    const { exitCode, signalCode } = child;
+    if (exitCode === 0) resolve(output);
+    else reject(failed(program, exitCode === null ? `was ended by ${signalCode}` : `ended with exit code ${exitCode}`, complaint));
+  };
+  child.stdout!.on('data', (chunk: Buffer) => {
+    output = Buffer.concat([output, chunk]);
+    if (output.length <= OUTPUT_BYTES_MAX) return;
+    reject(invalidKeys(`${program} (--identity-command) printed more than ${OUTPUT_BYTES_MAX} bytes, which is no key`));
+  });
+  child.stderr?.setEncoding('utf8').on('data', (text: string) => {
+    if (complaint.length < OUTPUT_BYTES_MAX) complaint += text;
+  });
+  // Node's own error lists the arguments.
+  child.once('error', ({ code }: NodeJS.ErrnoException) => reject(notStarted(program, code)));
+  child.once('close', finish);
+  child.once('exit', () => {
+    clearTimeout(timer);
+    timer = setTimeout(() => setImmediate(finish), DRAIN_MS).unref();
+  });
+  return promise.finally(() => {
+    clearTimeout(timer);
+    child.kill('SIGKILL');
+    child.stdout!.destroy();
+    child.stderr?.destroy();
+  });
+}
+
+function notStarted(program: string, code: string | undefined): EtcdOpsError {
+  return invalidKeys(
+    `The program ${program} of --identity-command ${code === 'ENOENT' ? 'was not found' : `cannot be started (${code})`}`,
+    'Install it and make it executable, or give its whole path.',
+  );
+}
+
+/** A program that fails with its debug output on may print the key, or a token: long runs of letters and digits are left out. */
+function failed(program: string, how: string, complaint: string): EtcdOpsError {
+  const said = complaint
+    .replaceAll(/AGE-SECRET-KEY-\S*|[\w+/=]{40,}/gi, '***')
+    .replaceAll(/[\s\p{Cc}]+/gu, ' ')
+    .trim()
+    .slice(-COMPLAINT_CHARACTERS_MAX);
+  return new EtcdOpsError('IDENTITY_COMMAND_FAILED', {
+    message: `${program} (--identity-command) ${how}${said === '' ? '' : `: ${said}`}`,
+    facts: { program },
+  });
+}
