@@ -112,6 +112,7 @@ function emit(findings: readonly CheckFinding[], { output, strict, clusterName }
   throw new EtcdOpsError(first.code ?? 'ETCD_FAILED', {
     message: `The check of ${clusterName} failed: ${first.what}: ${first.why}${more}`,
     remedy: first.remedy ?? 'Each line above says what to do.',
+    facts: first.id === 'backup.changes' ? { versions: 'changed' } : {},
   });
 }
 

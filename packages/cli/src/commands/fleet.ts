@@ -1,3 +1,4 @@
+import { asOfFlags } from '../options/as-of-option.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { boolean, count, directory } from '../options/flag.ts';
 import { outputFlags, yesFlags } from '../options/general-flags.ts';
@@ -36,6 +37,7 @@ export const fleetCommand = defineCommand({
     }),
     dryRun: boolean({ en: 'show what would be registered', zh: '只显示将要登记的内容', notInFile: true }),
     ...storeFlags,
+    ...asOfFlags,
     replicas: count({
       default: 1,
       en: 'copies of each new stream: 3 with three NATS nodes',

@@ -1,3 +1,4 @@
+import { asOfFlags } from '../options/as-of-option.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
 import { boolean, choice, count, directory, duration, text, time } from '../options/flag.ts';
@@ -75,6 +76,7 @@ export const mirrorCommand = defineCommand({
     ...liveFlags,
     ...targetEtcdFlags,
     ...repositoryFlagsBesideKeys,
+    ...asOfFlags,
     ...destinationFlags,
     ...adoptingFlags,
     ...identityFlags,

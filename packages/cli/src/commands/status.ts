@@ -1,3 +1,4 @@
+import { asOfFlags } from '../options/as-of-option.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { directory } from '../options/flag.ts';
 import { outputFlags } from '../options/general-flags.ts';
@@ -23,6 +24,7 @@ export const statusCommand = defineCommand({
       defaultText: { en: '<bucket>/.etcd-ops/<cluster>', zh: '<bucket>/.etcd-ops/<cluster>' },
     }),
     ...repositoryFlags,
+    ...asOfFlags,
     ...natsFlags,
     nats: {
       ...natsFlags.nats,

@@ -12,6 +12,7 @@ export async function withVersions(error: unknown, options: Readonly<Record<stri
   ) {
     return error;
   }
+  if (options['versions'] === false) return error;
   try {
     const { openChosenStore } = await import('../store/chosen-store.ts');
     const store = await openChosenStore(options as ChosenStoreOptions);

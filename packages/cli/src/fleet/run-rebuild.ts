@@ -17,10 +17,11 @@ import { type LocalizedText, ownText, renderTable } from '@etcd-ops/messages';
 import { storeSpec } from '../store/store-spec.ts';
 import { create } from './run-cluster.ts';
 import { isSamePlace, readStoredSpecs, type StoredConfiguration } from '../store/stored-specs.ts';
+import type { AsOfOptions } from '../options/as-of-option.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 import { withEnglishWarnings } from '../output/own-warnings.ts';
 
-export interface RebuildOptions extends Omit<RepositoryOptions, 'clusterName'>, NatsOptions, OpsOptions {
+export interface RebuildOptions extends AsOfOptions, Omit<RepositoryOptions, 'clusterName'>, NatsOptions, OpsOptions {
   fromStore: boolean;
   thisStore: boolean;
   dryRun: boolean;
@@ -51,7 +52,7 @@ export async function runRebuild(options: RebuildOptions): Promise<void> {
     });
   }
   const place = storeSpec({ ...options, clusterName: '' });
-  const store = await openGivenStore(place);
+  const store = await openGivenStore(place, options);
   let stored: StoredConfiguration[];
   try {
     stored = await readStoredSpecs(store);

@@ -12,6 +12,7 @@ import {
   type ProvenChain,
 } from '@etcd-ops/core';
 import { newestSeen } from '../check/newest-seen.ts';
+import type { AsOfOptions } from '../options/as-of-option.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { storeSpec } from '../store/store-spec.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
@@ -57,9 +58,9 @@ export interface RepositoryAnswer {
 }
 
 /** Reports an unreadable store as part of the status, because the daemon's own status is still useful without it. */
-export async function readRepositoryStatus(options: RepositoryOptions): Promise<RepositoryAnswer> {
+export async function readRepositoryStatus(options: RepositoryOptions & AsOfOptions): Promise<RepositoryAnswer> {
   try {
-    const store = await openGivenStore(storeSpec(options));
+    const store = await openGivenStore(storeSpec(options), options);
     const [inventory, proofs] = await Promise.all([
       readInventory(store, options.clusterName),
       readProofs(store, options.clusterName),
