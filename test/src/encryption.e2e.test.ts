@@ -146,7 +146,15 @@ describe(
       const failed = await runCli(['restore', ...where(), '--data-dir', scratch.file('never'), ...down]);
       expectFailure(failed, { code: 'IDENTITY_COMMAND_FAILED', exitCode: 13, says: /exit code 1/ });
       await using etcd = await startEtcd();
-      const { stderr } = await ok(['snapshot', '--once', '--endpoints', etcd.endpoint, '--bucket', scratch.file('other'), ...down]);
+      const { stderr } = await ok([
+        'snapshot',
+        '--once',
+        '--endpoints',
+        etcd.endpoint,
+        '--bucket',
+        scratch.file('other'),
+        ...down,
+      ]);
       expect(stderr).toContain('The identity command failed');
     });
 

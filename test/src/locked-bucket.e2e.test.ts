@@ -51,7 +51,11 @@ describe('a bucket with compliance locks on MinIO', skipFor(missingMinio() ?? mi
     expect(undescribedPaths(command, JSON.parse(stdout))).toEqual([]);
     return JSON.parse(stdout) as Document;
   };
-  const keys = async (): Promise<string[]> => (await Array.fromAsync(asDaemon.list('prod/'))).map(({ key }) => key);
+  const keys = async (): Promise<string[]> => {
+    const found: string[] = [];
+    for await (const { key } of asDaemon.list('prod/')) found.push(key);
+    return found;
+  };
   const findings = async (...args: string[]): Promise<Record<string, string>> => {
     const { stdout } = await run('check', '--no-etcd', '-o', 'json', ...args);
     const found = (JSON.parse(stdout) as { findings: { id: string; level: string; why: string }[] }).findings;

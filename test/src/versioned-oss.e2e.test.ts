@@ -1,6 +1,15 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { eventually, missingServers, OssServer, skipFor, startEtcd, tempDir, type TempDir, type TestEtcd } from '@etcd-ops/test-kit';
+import {
+  eventually,
+  missingServers,
+  OssServer,
+  skipFor,
+  startEtcd,
+  tempDir,
+  type TempDir,
+  type TestEtcd,
+} from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { expectFailure, runCli, type CliResult } from './failures/run-cli.ts';
 
@@ -19,7 +28,9 @@ const ACTIONS: Readonly<Record<string, string>> = {
 function isAllowed({ operation, query }: { operation: string; query: ReadonlyMap<string, unknown> }): boolean {
   const plain = ACTIONS[operation] ?? operation;
   const action = `oss:${plain}${query.has('versionId') && plain.endsWith('Object') ? 'Version' : ''}`;
-  const { Statement } = JSON.parse(readFileSync(POLICY, 'utf8')) as { Statement: { Effect: string; Action: string[] }[] };
+  const { Statement } = JSON.parse(readFileSync(POLICY, 'utf8')) as {
+    Statement: { Effect: string; Action: string[] }[];
+  };
   const effects = Statement.filter(({ Action }) =>
     Action.some((name) => (name.endsWith('*') ? action.startsWith(name.slice(0, -1)) : action === name)),
   ).map(({ Effect }) => Effect);
@@ -54,7 +65,11 @@ describe('a versioned bucket in the imitation of OSS', skipFor(missingServers())
       effect: { kind: 'refuse', status: 403, code: 'AccessDenied' },
     });
     mkdirSync(scratch.file('key'));
-    const files = { accessKeyID: account.accessKeyId, accessKeySecret: account.accessKeySecret, storageEndpoint: server.endpoint };
+    const files = {
+      accessKeyID: account.accessKeyId,
+      accessKeySecret: account.accessKeySecret,
+      storageEndpoint: server.endpoint,
+    };
     for (const [name, text] of Object.entries(files)) writeFileSync(scratch.file('key', name), text);
   });
   afterAll(async () => {
@@ -89,7 +104,11 @@ describe('a versioned bucket in the imitation of OSS', skipFor(missingServers())
   test('where the versions may not be listed, a hidden repository is not taken for a new one', async () => {
     const bucket = server.bucket(BUCKET);
     for (const key of bucket.keys()) bucket.remove(key, Date.now());
-    server.faults.add({ operation: 'ListObjectVersions', times: Infinity, effect: { kind: 'refuse', status: 403, code: 'AccessDenied' } });
+    server.faults.add({
+      operation: 'ListObjectVersions',
+      times: Infinity,
+      effect: { kind: 'refuse', status: 403, code: 'AccessDenied' },
+    });
     const expected = { code: 'STORE_DENIED', exitCode: 9, says: /may be hidden in the versions/ };
     expectFailure(await run('ensure', '--allow-new', '--data-dir', 'data'), expected);
   });

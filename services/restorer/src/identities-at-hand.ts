@@ -9,7 +9,10 @@ export type IdentitiesAtHand = (cluster: string) => Promise<Identities | undefin
 
 export function identitiesOf(
   { clusters, secrets }: Pick<ServiceContext, 'clusters' | 'secrets'>,
-  { identityFile: own, identityCommand: command }: { identityFile: readonly string[]; identityCommand?: string | undefined },
+  {
+    identityFile: own,
+    identityCommand: command,
+  }: { identityFile: readonly string[]; identityCommand?: string | undefined },
 ): IdentitiesAtHand {
   return async (cluster) => {
     const named = clusters.get(cluster)?.identityFile;

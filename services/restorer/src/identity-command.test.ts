@@ -4,7 +4,12 @@ import { identitiesOf } from './identities-at-hand.ts';
 
 const IDENTITY = 'AGE-SECRET-KEY-1L2GNASPP0VMACJEXP50YHP0RKURAGRLDMRPNCXNS7AJ0HNSPPXMS6N72ET';
 const identityCommand = `echo ${IDENTITY}`;
-const spec = { version: 1, name: 'prod', endpoints: ['http://127.0.0.1:1'], store: { provider: 'Local', bucket: '/b' } };
+const spec = {
+  version: 1,
+  name: 'prod',
+  endpoints: ['http://127.0.0.1:1'],
+  store: { provider: 'Local', bucket: '/b' },
+};
 
 /** Stands for a configuration in NATS or in the store, which is read tolerantly. */
 function contextWith(stored: object): Parameters<typeof identitiesOf>[0] {

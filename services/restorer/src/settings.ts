@@ -17,7 +17,9 @@ export const restorerSettings = z.object({
     .min(1)
     .max(4096)
     .optional()
-    .describe('A program with arguments that prints such keys. It runs without a shell when a key is first needed, and again only after a failure.'),
+    .describe(
+      'A program with arguments that prints such keys. It runs without a shell when a key is first needed, and again only after a failure.',
+    ),
   restoreConcurrencyMax: integerSetting({ min: 1, max: 64, default: 1 }).describe(AT_A_TIME),
   restoreAttemptsMax: integerSetting({ min: 1, max: 100, default: 3 }).describe(
     'Attempts before a restore is given up.',

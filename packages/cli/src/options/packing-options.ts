@@ -59,7 +59,10 @@ export type PackingOptions = OptionsOf<typeof packingFlags>;
 export type IdentityOptions = OptionsOf<typeof identityFlags>;
 
 /** @throws EtcdOpsError CONFIG_INVALID naming the file and line of the mistake; IDENTITY_COMMAND_FAILED. */
-export async function identitiesOf({ identityFile = [], identityCommand }: IdentityOptions): Promise<Identities | undefined> {
+export async function identitiesOf({
+  identityFile = [],
+  identityCommand,
+}: IdentityOptions): Promise<Identities | undefined> {
   if (identityFile.length === 0 && identityCommand === undefined) return undefined;
   // Loaded only here, because help also reads the flags above.
   const core = await import('@etcd-ops/core');

@@ -154,7 +154,8 @@ function ui(options: Options): Uses {
   const etcd = when(!isOn(options, 'accessFile'), 'if-named' as const);
   if (isOn(options, 'fromFile', 'dataDir')) return { etcd };
   // A daemon cannot serve these, so the backups are read directly.
-  const isDirect = isOn(options, 'destination', 'identityFile', 'identityCommand', 'storeAsOf') || options['layout'] !== 'auto';
+  const isDirect =
+    isOn(options, 'destination', 'identityFile', 'identityCommand', 'storeAsOf') || options['layout'] !== 'auto';
   return { repository: 'finds', etcd, fleet: when(!isDirect || isOn(options, 'stateDir'), 'shows') };
 }
 

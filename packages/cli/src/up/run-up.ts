@@ -108,7 +108,15 @@ function keysOf(options: UpOptions, { settings }: Fleet): IdentityOptions {
 }
 
 function givenByFlag(options: UpOptions): string[] {
-  const { stateDir, http, restoreRoot: restoreRoots, identityFile: identityFiles, identityCommand, metricsCompat, nats } = options;
+  const {
+    stateDir,
+    http,
+    restoreRoot: restoreRoots,
+    identityFile: identityFiles,
+    identityCommand,
+    metricsCompat,
+    nats,
+  } = options;
   const flags = { stateDir, http, restoreRoots, identityFiles, identityCommand, metricsCompat, nats };
   return Object.entries(flags).flatMap(([name, value]) => (value === undefined ? [] : [name]));
 }

@@ -49,5 +49,8 @@ function listedWords(text: string): string[] {
   } catch {
     // Reported below: the parser's message would quote the text.
   }
-  throw invalidKeys('--identity-command begins with [ but is no JSON list of strings', 'Write ["program", "argument"].');
+  throw invalidKeys(
+    '--identity-command begins with [ but is no JSON list of strings',
+    'Write ["program", "argument"].',
+  );
 }

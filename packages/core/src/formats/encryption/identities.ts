@@ -39,7 +39,13 @@ export class Identities {
    * a cluster's configuration in NATS or in the store must not be able to run programs here.
    * @throws EtcdOpsError CONFIG_INVALID, IDENTITY_COMMAND_FAILED.
    */
-  static async from({ files = [], command }: { files?: readonly string[]; command?: string | undefined }): Promise<Identities> {
+  static async from({
+    files = [],
+    command,
+  }: {
+    files?: readonly string[];
+    command?: string | undefined;
+  }): Promise<Identities> {
     const sources: KeyText[] = [];
     for (const path of files) sources.push({ name: path, text: await readKeyFile(path, 'identity file') });
     if (command !== undefined) sources.push(await identitiesOfCommand(command));

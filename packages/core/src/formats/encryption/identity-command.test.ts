@@ -39,9 +39,12 @@ test.each([
   expect(commandWords(text)).toEqual(words);
 });
 
-test.each(['a | b', 'a; b', 'a $HOME', 'a $(b)', 'a > b', "a 'b", 'a \\', ' ', '[1]', '["a"', '[]'])('%s is refused', (text) => {
-  expect(() => commandWords(text)).toThrow(/--identity-command/);
-});
+test.each(['a | b', 'a; b', 'a $HOME', 'a $(b)', 'a > b', "a 'b", 'a \\', ' ', '[1]', '["a"', '[]'])(
+  '%s is refused',
+  (text) => {
+    expect(() => commandWords(text)).toThrow(/--identity-command/);
+  },
+);
 
 test.each<[string, () => string | Buffer]>([
   ['the key alone', () => key],
@@ -49,7 +52,10 @@ test.each<[string, () => string | Buffer]>([
   ['UTF-16', () => Buffer.from(`\uFEFF${key}\r\n`, 'utf16le')],
   ['Base64, as from aws kms decrypt', () => `${base64(keyFile())}\n`],
   ['Base64 in lines', () => base64(keyFile()).replaceAll(/.{64}/g, '$&\n')],
-  ['JSON, as from aliyun kms GetSecretValue', () => JSON.stringify({ RequestId: 'a-1', SecretData: keyFile(), Stages: ['x'] })],
+  [
+    'JSON, as from aliyun kms GetSecretValue',
+    () => JSON.stringify({ RequestId: 'a-1', SecretData: keyFile(), Stages: ['x'] }),
+  ],
   ['Base64 in JSON', () => JSON.stringify({ data: { plaintext: base64(key) }, lease_duration: 0 })],
 ])('a program may print %s', async (_, output) => {
   const identities = await Identities.from({ command: `cat '${fileOf(output())}'` });
@@ -59,7 +65,10 @@ test.each<[string, () => string | Buffer]>([
 test('it runs once, however many ask, and again only after a failure', async () => {
   const [calls, answer] = [fileOf(''), fileOf('')];
   const command = script(`echo >> '${calls}'; grep AGE '${answer}'`);
-  await expect(Identities.from({ command })).rejects.toMatchObject({ code: 'IDENTITY_COMMAND_FAILED', retriable: true });
+  await expect(Identities.from({ command })).rejects.toMatchObject({
+    code: 'IDENTITY_COMMAND_FAILED',
+    retriable: true,
+  });
   writeFileSync(answer, key);
   await Promise.all([Identities.from({ command }), Identities.from({ command })]);
   const both = await Identities.from({ command, files: [fileOf(await generateIdentity())] });
@@ -68,7 +77,11 @@ test('it runs once, however many ask, and again only after a failure', async () 
 });
 
 test.each<[string, () => string, RegExp]>([
-  ['fails after printing the key everywhere', () => script(`echo ${key}; echo denied ${key} ${base64(key)} >&2; exit 3`), /exit code 3: denied/],
+  [
+    'fails after printing the key everywhere',
+    () => script(`echo ${key}; echo denied ${key} ${base64(key)} >&2; exit 3`),
+    /exit code 3: denied/,
+  ],
   ['prints a damaged key', () => script(`echo ${key.slice(0, -1)}`), /line 1 is not an age identity/],
   ['prints something else', () => script(`echo ${key.slice(15)}`), /holds no age identity/],
   ['prints nothing', () => 'true', /is empty/],

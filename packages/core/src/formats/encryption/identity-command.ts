@@ -27,7 +27,10 @@ const answers = new Map<string, Promise<KeyText>>();
  * again; after a failure, the next caller tries anew.
  * @throws EtcdOpsError IDENTITY_COMMAND_FAILED when it fails or hangs; CONFIG_INVALID when it cannot be started, or prints no identity.
  */
-export async function identitiesOfCommand(command: string, { timeoutMs }: { timeoutMs?: number } = {}): Promise<KeyText> {
+export async function identitiesOfCommand(
+  command: string,
+  { timeoutMs }: { timeoutMs?: number } = {},
+): Promise<KeyText> {
   const answer = answers.get(command) ?? ask(command, timeoutMs);
   answers.set(command, answer);
   try {
@@ -42,7 +45,10 @@ async function ask(command: string, timeoutMs: number | undefined): Promise<KeyT
   const [program, ...args] = commandWords(command);
   // The likeliest mistake must not put the key into a message.
   if (IDENTITY.test(program)) {
-    throw invalidKeys('--identity-command is a key, not a program', 'Name a program that prints the key, or use --identity-file.');
+    throw invalidKeys(
+      '--identity-command is a key, not a program',
+      'Name a program that prints the key, or use --identity-file.',
+    );
   }
   const output = await run(program, args, timeoutMs);
   const name = `The output of ${program}`;
@@ -88,13 +94,19 @@ function run(program: string, args: readonly string[], givenMs: number | undefin
   const timeoutMs = givenMs ?? (isAtTerminal ? AT_TERMINAL_TIMEOUT_MS : TIMEOUT_MS);
   const { promise, resolve, reject } = Promise.withResolvers<Buffer>();
   // Questions of the program reach a person. Elsewhere its standard error would be our log, and is kept out of it.
-  const child = spawn(program, args, { stdio: isAtTerminal ? ['inherit', 'pipe', 'inherit'] : ['ignore', 'pipe', 'pipe'] });
+  const child = spawn(program, args, {
+    stdio: isAtTerminal ? ['inherit', 'pipe', 'inherit'] : ['ignore', 'pipe', 'pipe'],
+  });
   let [output, complaint] = [Buffer.alloc(0), ''];
-  let timer = setTimeout(() => reject(failed(program, `did not end within ${timeoutMs / 1000} s`, complaint)), timeoutMs);
+  let timer = setTimeout(
+    () => reject(failed(program, `did not end within ${timeoutMs / 1000} s`, complaint)),
+    timeoutMs,
+  );
   const finish = (): void => {
     const { exitCode, signalCode } = child;
+    const how = exitCode === null ? `was ended by ${signalCode}` : `ended with exit code ${exitCode}`;
     if (exitCode === 0) resolve(output);
-    else reject(failed(program, exitCode === null ? `was ended by ${signalCode}` : `ended with exit code ${exitCode}`, complaint));
+    else reject(failed(program, how, complaint));
   };
   child.stdout!.on('data', (chunk: Buffer) => {
     output = Buffer.concat([output, chunk]);

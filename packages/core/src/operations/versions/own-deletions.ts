@@ -70,9 +70,11 @@ async function readMarks(
     .flatMap(({ key, versions: own }) =>
       own.map((version, at) => async (): Promise<void> => {
         if (version.isDeleteMarker) return;
-        const record = await readRecord(versions, { key, version, decode: decodeMark }, signal).catch((error: unknown) => {
-          if (!isEtcdOpsError(error, 'STORE_NOT_FOUND')) throw error;
-        });
+        const record = await readRecord(versions, { key, version, decode: decodeMark }, signal).catch(
+          (error: unknown) => {
+            if (!isEtcdOpsError(error, 'STORE_NOT_FOUND')) throw error;
+          },
+        );
         const endMs = version.endedAtMs ?? own[at + 1]?.createdAtMs ?? Infinity;
         const mark = { fromMs: version.createdAtMs, untilMs: endMs + MARK_LINGERS_MS };
         for (const named of record?.keys ?? []) marks.set(prefix + named, [...(marks.get(prefix + named) ?? []), mark]);
