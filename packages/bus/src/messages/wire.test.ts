@@ -42,7 +42,7 @@ import { viewAnswerSchema, viewRequestSchema } from './view-api.ts';
  */
 const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   attempt: { schema: attemptSchema, hash: '2c6f35ec74a7b916' },
-  'cluster-spec': { schema: clusterSpecSchema, hash: '49e62f5016f3d135' },
+  'cluster-spec': { schema: clusterSpecSchema, hash: 'd5a23d1b9bf64e17' },
   'console-action': { schema: consoleActionSchema, hash: '71637709606c951f' },
   'console-user': { schema: consoleUserSchema, hash: 'f6583f5c320c097c' },
   'dead-letter': { schema: deadLetterSchema, hash: 'fa8e0e6179a7577f' },
@@ -66,7 +66,7 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   notification: { schema: notificationSchema, hash: 'e68d19b202fb31ae' },
   owner: { schema: ownerSchema, hash: '99374915564f9aaa' },
   'pin-answer': { schema: pinAnswerSchema, hash: 'b4e02ed9fcb1f83d' },
-  'pin-request': { schema: pinRequestSchema, hash: 'c91eeeef839c8168' },
+  'pin-request': { schema: pinRequestSchema, hash: 'd318765424906ba1' },
   'plan-answer': { schema: planAnswerSchema, hash: '23e3bb6f302ce466' },
   'plan-request': { schema: planRequestSchema, hash: 'cbe797e2a1bace49' },
   position: { schema: positionSchema, hash: '563b2ca8399fbaf2' },
@@ -78,7 +78,7 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   'settings-answer': { schema: settingsAnswerSchema, hash: '3999f553e5119f85' },
   'settings-request': { schema: settingsRequestSchema, hash: 'ad17a222ba96a20b' },
   'snapshot-answer': { schema: snapshotAnswerSchema, hash: '87d23fd2dad9d89b' },
-  'snapshot-request': { schema: snapshotRequestSchema, hash: '872600648b006088' },
+  'snapshot-request': { schema: snapshotRequestSchema, hash: '356ca568ed9a92c6' },
   'status-answer': { schema: statusAnswerSchema, hash: '932b6aeac21368df' },
   'status-request': { schema: statusRequestSchema, hash: '818f7d7c05e8a5ff' },
   task: { schema: taskSchema, hash: '90aa9f966ed56baf' },
@@ -88,7 +88,7 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   'usage-answer': { schema: usageAnswerSchema, hash: 'a004adef62056256' },
   'usage-request': { schema: usageRequestSchema, hash: '05a12b64c0fd2457' },
   'verify-answer': { schema: verifyAnswerSchema, hash: '9bd1771c372cd57a' },
-  'verify-request': { schema: verifyRequestSchema, hash: '08c62b534336170c' },
+  'verify-request': { schema: verifyRequestSchema, hash: 'e571dcd3b6f3c882' },
   'view-answer': { schema: viewAnswerSchema, hash: '2f0de854c71f63cf' },
   'view-request': { schema: viewRequestSchema, hash: '3dfbae2d098716d2' },
 };
