@@ -114,12 +114,13 @@ export type { ChangesEvent, Live } from './live/live.ts';
 export { readEncryptionConfig } from './settings/encryption-config-files.ts';
 export {
   historySource,
+  isInAny,
   momentSource,
   repositorySource,
   type KeySource,
   type KeySources,
 } from './selection/key-sources.ts';
-export { isInAny, NamedKeys } from './selection/named-keys.ts';
+export { NamedKeys } from './selection/named-keys.ts';
 export {
   namesObjects,
   noKey,

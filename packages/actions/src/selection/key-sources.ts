@@ -71,3 +71,8 @@ export function repositorySource(
 export function allOf({ moments, history }: KeySources): KeySource[] {
   return history === undefined ? [...moments] : [...moments, history];
 }
+
+export async function isInAny(sources: readonly KeySource[], selection: KeySelection): Promise<boolean> {
+  for (const source of sources) for await (const _ of source(selection)) return true;
+  return false;
+}

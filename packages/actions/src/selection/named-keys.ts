@@ -11,7 +11,8 @@ import {
   type ObjectSelection,
 } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/messages';
-import { allOf, type KeySource, type KeySources } from './key-sources.ts';
+import { allOf, isInAny, type KeySource, type KeySources } from './key-sources.ts';
+import { requireRegistry } from './require-registry.ts';
 import type { KeysRequest, SelectedKeys } from './select-keys.ts';
 import { didYouMean, SelectionError } from './selection-error.ts';
 
@@ -33,8 +34,9 @@ export class NamedKeys {
   readonly selection: KeySelection;
   readonly #unseen: Set<Named>;
   readonly #prefix: string | undefined;
+  readonly #objects: ObjectSelection | undefined;
 
-  private constructor(named: readonly Named[], selected: KeySelection, prefix: string | undefined) {
+  private constructor(named: readonly Named[], selected: SelectedKeys, prefix: string | undefined) {
     const unseen = new Set(named);
     const { ranges, isSelected } = selected;
     const watching = (key: string): boolean => {
@@ -45,6 +47,7 @@ export class NamedKeys {
     this.selection = { ranges, isSelected: isSelected && watching };
     this.#unseen = unseen;
     this.#prefix = prefix;
+    this.#objects = selected.objects;
   }
 
   static async of(request: KeysRequest, selected: SelectedKeys): Promise<NamedKeys> {
@@ -58,11 +61,12 @@ export class NamedKeys {
   /**
    * Call it after reading. `isEmpty`: nothing was read.
    * @returns notes for what is not an error: a prefix without keys, and a search that could not be finished.
-   * @throws SelectionError for a key, object or namespace that no source has ever had.
+   * @throws SelectionError for a key, object or namespace that no source has ever had, and for the wrong registry prefix.
    */
   async requireFound(sources: KeySources, { isEmpty }: { isEmpty: boolean }): Promise<LocalizedText[]> {
     if (!isEmpty && this.selection.isSelected === undefined) return [];
     try {
+      if (isEmpty && this.#objects !== undefined) await requireRegistry(this.#objects.registryPrefixes, sources.moments);
       for (const one of this.#unseen) {
         if (await isInAny(allOf(sources), one.selection)) continue;
         const [moment] = sources.moments;
@@ -82,11 +86,6 @@ export class NamedKeys {
       ];
     }
   }
-}
-
-export async function isInAny(sources: readonly KeySource[], selection: KeySelection): Promise<boolean> {
-  for (const source of sources) for await (const _ of source(selection)) return true;
-  return false;
 }
 
 function emptyPrefix(prefix: string): LocalizedText {

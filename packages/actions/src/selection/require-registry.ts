@@ -1,0 +1,49 @@
+import {
+  isStoredNamespace,
+  loadKubernetes,
+  OPENSHIFT_PREFIXES,
+  REGISTRY_WITNESS,
+  selectionOfObjects,
+} from '@etcd-ops/core';
+import { shellWord } from '@etcd-ops/messages';
+import { isInAny, type KeySource } from './key-sources.ts';
+import { SelectionError } from './selection-error.ts';
+
+/**
+ * Call it when a selection of objects was empty.
+ * @throws SelectionError when the sources have no namespace below these prefixes, but have those of an API server below another one.
+ */
+export async function requireRegistry(
+  registryPrefixes: readonly string[] | undefined,
+  sources: readonly KeySource[],
+): Promise<void> {
+  const { selectObjects } = await loadKubernetes();
+  if (await isInAny(sources, selectionOfObjects(selectObjects({ kinds: ['namespaces'], registryPrefixes })))) return;
+  const given = registryPrefixes?.map((prefix) => prefix.replace(/\/$/, '')) ?? [];
+  const clusters = [...(await registriesIn(sources))].map((prefix) =>
+    prefix === OPENSHIFT_PREFIXES[0] ? OPENSHIFT_PREFIXES : [prefix],
+  );
+  // OpenShift's second prefix has no namespaces, and may be named alone.
+  if (clusters.length === 0 || clusters.flat().some((prefix) => given.includes(prefix))) return;
+  const flag = `--registry-prefix ${shellWord(clusters[0]!.join(','))}`;
+  throw new SelectionError(
+    {
+      en: `Kubernetes keeps its objects below ${clusters.flat().join(', ')} here`,
+      zh: `这里的 Kubernetes 对象位于 ${clusters.flat().join('、')} 之下`,
+    },
+    { en: `Add ${flag}.`, zh: `请加上 ${flag}。` },
+  );
+}
+
+async function registriesIn(sources: readonly KeySource[]): Promise<Set<string>> {
+  const prefixes = new Set<string>();
+  for (const source of sources) {
+    for await (const { key, value } of source({ ranges: [{}], isSelected: (one) => one.endsWith(REGISTRY_WITNESS) })) {
+      const stored = await value();
+      if (stored !== undefined && isStoredNamespace(stored)) {
+        prefixes.add(key.toString().slice(0, -REGISTRY_WITNESS.length));
+      }
+    }
+  }
+  return prefixes;
+}
