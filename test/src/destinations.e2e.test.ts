@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { LocalStore, openStore, readInventory, type ObjectStore } from '@etcd-ops/core';
 import { undescribedPaths } from '@etcd-ops/docs';
-import { eventually, missingServers, S3Server, startEtcd, startNats, tempDir } from '@etcd-ops/test-kit';
+import { eventually, missingServers, S3Server, QUIET_SCHEDULE, startEtcd, startNats, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { runEtcdOps, startEtcdOps } from './run-etcd-ops.ts';
 
@@ -48,6 +48,7 @@ test('two destinations, each with its own retention: an unavailable one delays n
     store: { provider: 'Local', bucket: 'first' },
     destinations,
     snapshots: { schedule: '*/3 * * * * *', deltaPeriodMs: 300 },
+    proof: { schedule: QUIET_SCHEDULE },
     retention: everything,
   };
   const file = scratch.file('clusters.yaml');

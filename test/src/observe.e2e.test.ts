@@ -1,7 +1,7 @@
 import { createServer } from 'node:http';
 import { writeFileSync } from 'node:fs';
 import { notificationSchema, type Notification } from '@etcd-ops/bus';
-import { eventually, freePorts, missingServers, startEtcd, tempDir } from '@etcd-ops/test-kit';
+import { eventually, freePorts, missingServers, QUIET_SCHEDULE, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { startEtcdOps } from './run-etcd-ops.ts';
 
@@ -48,6 +48,7 @@ test('a failed full is reported once, to the configured webhook; metrics have th
       `http: 127.0.0.1:${port}`,
       'metricsCompat: seed',
       'notifications: { webhook: { urlFile: hook-url, headersFile: hook-headers }, on: [failure], intervalMs: 0 }',
+      `defaults: { snapshots: { schedule: '${QUIET_SCHEDULE}' }, proof: { schedule: '${QUIET_SCHEDULE}' } }`,
       'clusters:',
       `  - { name: prod, endpoints: ['${etcd.endpoint}'], store: { provider: Local, bucket: no-folder/backups } }`,
     ].join('\n'),

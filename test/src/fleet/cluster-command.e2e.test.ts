@@ -1,7 +1,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { undescribedPaths } from '@etcd-ops/docs';
 import { LocalStore, readInventory } from '@etcd-ops/core';
-import { eventually, missingServers, startEtcd, tempDir } from '@etcd-ops/test-kit';
+import { eventually, missingServers, QUIET_SCHEDULE, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { runEtcdOps, startEtcdOps } from '../run-etcd-ops.ts';
 
@@ -21,7 +21,7 @@ test("clusters are added, edited and removed while a daemon runs; file and opera
   const write = (schedule: string, more = ''): void =>
     writeFileSync(
       file,
-      `stateDir: state\ndefaults: { store: { provider: Local, bucket: backups } }\nclusters:\n  - { name: first, endpoints: ['${first.endpoint}'], snapshots: { schedule: '${schedule}', deltaPeriodMs: 300 } }\n${more}`,
+      `stateDir: state\ndefaults: { store: { provider: Local, bucket: backups }, proof: { schedule: '${QUIET_SCHEDULE}' } }\nclusters:\n  - { name: first, endpoints: ['${first.endpoint}'], snapshots: { schedule: '${schedule}', deltaPeriodMs: 300 } }\n${more}`,
     );
   const store = new LocalStore(bucket);
   const revisions = async (name: string): Promise<number[]> =>
@@ -33,7 +33,7 @@ test("clusters are added, edited and removed while a daemon runs; file and opera
     return { ...result, json: JSON.parse(result.stdout) as Record<string, unknown> };
   };
 
-  write('@daily');
+  write(QUIET_SCHEDULE);
   await using daemon = startEtcdOps('up', '--config', file);
   await eventually(async () => (await revisions('first')).length > 0, WAIT);
 

@@ -18,7 +18,7 @@ import {
   findBinary,
   missingBinary,
   missingOpenssl,
-  startEtcd,
+  QUIET_SCHEDULE, startEtcd,
   startNats,
   tempDir,
   type CertificateFiles,
@@ -80,6 +80,7 @@ test.for([
     name: 'prod',
     endpoints: [etcd.endpoint],
     snapshots: { deltaPeriodMs: 500, schedule: '*/5 * * * * *' },
+    proof: { schedule: QUIET_SCHEDULE },
     retention: { gcPeriodMs: 2_000 },
     destinations: [{ name: 'far', store: { provider: 'Local', bucket: scratch.file('far') }, periodMs: 500 }],
   };
