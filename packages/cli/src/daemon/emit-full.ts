@@ -3,7 +3,7 @@ import type { ClusterSpec, LastDone } from '@etcd-ops/bus';
 import { emitFacts, emitJson, emitText } from '../output/emit.ts';
 import type { ProgressLine } from '../output/progress-line.ts';
 import { formatBytes, formatCount, formatNumberOf, ownText, revisionOfTimeline } from '@etcd-ops/messages';
-import type { StoredHostFiles } from './host-files.ts';
+import type { StoredHostFiles } from '@etcd-ops/daemon';
 
 export interface FullAudience {
   output: 'table' | 'json';

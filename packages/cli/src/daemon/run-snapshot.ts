@@ -25,13 +25,13 @@ import {
   stateDirectory,
   warnOfV2Keys,
   type RegisteredDaemon,
+  HostFilesBackup,
+  runWhenElected,
 } from '@etcd-ops/daemon';
 import { identitiesAtStart } from './identities-at-start.ts';
 import { clusterFromOptions, type ClusterOptions } from './cluster-from-options.ts';
 import { emitFull, type FullAudience } from './emit-full.ts';
-import { HostFilesBackup } from './host-files.ts';
 import { runOnceFromSound } from './once-from-sound.ts';
-import { runWhenElected } from './stand-by.ts';
 
 export interface SnapshotOptions
   extends RehearsalOptions, ClusterOptions, IdentityOptions, WithFilesOptions, NatsOptions {
@@ -112,8 +112,8 @@ export async function runSnapshot(options: SnapshotOptions, beside = ALONE): Pro
     beside(daemon, { stateDir, nats, identityFiles: options.identityFile }, () =>
       runUntilSignal(daemon, { logger, announce: { cluster: cluster.name, endpoints: cluster.endpoints } }),
     );
-  if (options.standby === true) await runWhenElected({ cluster, stateDir, http, logger, addMetrics, start, run });
-  else await run(await start());
+  if (options.standby !== true) return await run(await start());
+  await runWhenElected({ cluster, stateDir, http, logger, addMetrics, start, run, cancelOnSignal });
 }
 
 /** With files of the host, the result is printed after they are stored. If they cannot be, it names the full alone, and the command fails. */

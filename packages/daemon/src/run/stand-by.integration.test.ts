@@ -3,7 +3,7 @@ import { createLogger } from '@etcd-ops/service-kit';
 import { QUIET_SCHEDULE, eventually, freePorts, missingServers, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { runWhenElected } from './stand-by.ts';
-import { startDaemon, type Daemon } from '@etcd-ops/daemon';
+import { startDaemon, type Daemon } from './start-daemon.ts';
 
 const LOOK_PERIOD_MS = 300;
 const WAIT = { timeoutMs: 120_000 };
@@ -34,6 +34,7 @@ test('of two daemons one backs the cluster up, and the other takes over when it 
         stateDir,
         http,
         logger,
+        cancelOnSignal: () => ({ signal: context.signal, [Symbol.dispose]: () => undefined }),
         lookPeriodMs: LOOK_PERIOD_MS,
         start: () => startDaemon({ stateDir, clusters: [cluster], restoreRoots: [], logger, http }),
         run: async (daemon) => {

@@ -5,8 +5,7 @@ import { clusterSpecSchema } from '@etcd-ops/bus';
 import { Identities } from '@etcd-ops/core';
 import { createLogger } from '@etcd-ops/service-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { WithFilesOptions } from '../options/host-files-options.ts';
-import { HostFilesBackup } from './host-files.ts';
+import { HostFilesBackup, type HostFilesOptions } from './host-files.ts';
 
 /** Made with `age-keygen` for this test only. */
 const BACKUP = 'age1dkz87g2keu3rt4lnx2aga9yjsh7dj7vzqyzczvu074a790d49d5se3pvla';
@@ -21,7 +20,7 @@ beforeAll(async () => {
 });
 afterAll(async () => await rm(home, { recursive: true, force: true }));
 
-async function open(options: WithFilesOptions): Promise<HostFilesBackup | undefined> {
+async function open(options: HostFilesOptions): Promise<HostFilesBackup | undefined> {
   const store = { provider: 'Local', bucket: home };
   const encryption = { recipients: [BACKUP] };
   const spec = { version: 1, name: 'prod', endpoints: ['http://127.0.0.1:1'], store, encryption };
@@ -41,7 +40,7 @@ test('files are backed up only to recipients whose keys no service holds', async
     [{ filesRecipients: [OWN], filesHost: 'x'.repeat(65) }, 'has more than 64 bytes'],
   ] as const;
   for (const [options, message] of refused) {
-    const opened = open({ withFiles, ...options } as WithFilesOptions);
+    const opened = open({ withFiles, ...options });
     await expect(opened).rejects.toMatchObject({ code: 'CONFIG_INVALID', message: expect.stringContaining(message) });
   }
   const missing = open({ withFiles: [join(home, 'missing')], filesRecipients: [OWN] });

@@ -14,8 +14,8 @@ import {
 } from '@etcd-ops/core';
 import { EtcdCluster } from '@etcd-ops/etcd-client';
 import { createMetrics, etcdAccess, startHealthServer, type Logger, type ServiceHealth } from '@etcd-ops/service-kit';
-import { cancelOnSignal } from '../output/cancel-on-signal.ts';
-import { type Daemon, type DaemonOptions, LOOK_TIMEOUT_MS_MAX } from '@etcd-ops/daemon';
+import { LOOK_TIMEOUT_MS_MAX } from './check-etcd.ts';
+import type { Daemon, DaemonOptions } from './start-daemon.ts';
 
 export interface StandbyOptions {
   cluster: ClusterSpec;
@@ -26,6 +26,8 @@ export interface StandbyOptions {
   start: () => Promise<Daemon>;
   /** Runs a started daemon until it ends or is stopped. */
   run: (daemon: Daemon) => Promise<void>;
+  /** Called for each wait, which its signal ends. */
+  cancelOnSignal: () => { signal: AbortSignal } & Disposable;
   /** Default: 10 s. */
   lookPeriodMs?: number;
 }
@@ -53,7 +55,7 @@ export async function runWhenElected(options: StandbyOptions): Promise<void> {
 /** Returns false when a signal arrived. */
 async function waitForTurn(options: StandbyOptions): Promise<boolean> {
   const { cluster, stateDir, http, logger, lookPeriodMs = LOOK_PERIOD_MS } = options;
-  using cancel = cancelOnSignal();
+  using cancel = options.cancelOnSignal();
   let health: ServiceHealth = { live: true, ready: true, detail: 'looking for another daemon' };
   const service = { name: 'standby', run: () => Promise.resolve(), health: () => health };
   const metrics = createMetrics('etcd-ops');

@@ -17,16 +17,24 @@ import {
   type ObjectStore,
   type Recipients,
 } from '@etcd-ops/core';
-import type { HostFilesAlert } from '@etcd-ops/daemon';
 import { EtcdCluster } from '@etcd-ops/etcd-client';
 import { etcdAccess, type Logger } from '@etcd-ops/service-kit';
-import type { WithFilesOptions } from '../options/host-files-options.ts';
+import type { HostFilesAlert } from './host-files-alert.ts';
 
 const LOOK_PERIOD_MS = 30_000;
 /** While there is no full yet: the first one follows soon. */
 const FIRST_LOOKS_MS = 2_000;
 /** As for names of hosts in Linux. */
 const HOST_BYTES_MAX = 64;
+
+/** Named like the flags of `snapshot`. */
+export interface HostFilesOptions {
+  withFiles?: string[];
+  filesExclude?: string[];
+  filesHost?: string;
+  filesRecipients?: string[];
+  filesRecipientsFile?: string;
+}
 
 export interface StoredHostFiles {
   key: string;
@@ -68,7 +76,7 @@ export class HostFilesBackup {
    * Returns undefined when no files were named. Reads none of them, because no file may stop the backups of etcd.
    * @throws EtcdOpsError CONFIG_INVALID.
    */
-  static async open(options: WithFilesOptions, context: HostFilesContext): Promise<HostFilesBackup | undefined> {
+  static async open(options: HostFilesOptions, context: HostFilesContext): Promise<HostFilesBackup | undefined> {
     const { withFiles: paths = [], filesHost: host = hostname() } = options;
     if (paths.length === 0) return undefined;
     if (Buffer.byteLength(host) > HOST_BYTES_MAX) {
@@ -150,7 +158,7 @@ export class HostFilesBackup {
  * @throws EtcdOpsError CONFIG_INVALID
  */
 async function ownRecipients(
-  { filesRecipients, filesRecipientsFile }: WithFilesOptions,
+  { filesRecipients, filesRecipientsFile }: HostFilesOptions,
   { cluster, identities }: HostFilesContext,
 ): Promise<Recipients> {
   if (filesRecipients === undefined && filesRecipientsFile === undefined) {
