@@ -1,7 +1,15 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { LocalStore, openStore, readInventory, type ObjectStore } from '@etcd-ops/core';
 import { undescribedPaths } from '@etcd-ops/docs';
-import { eventually, missingServers, S3Server, QUIET_SCHEDULE, startEtcd, startNats, tempDir } from '@etcd-ops/test-kit';
+import {
+  eventually,
+  missingServers,
+  S3Server,
+  QUIET_SCHEDULE,
+  startEtcd,
+  startNats,
+  tempDir,
+} from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { runEtcdOps, startEtcdOps } from './run-etcd-ops.ts';
 
