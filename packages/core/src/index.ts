@@ -374,6 +374,18 @@ export { loadUndelete } from './operations/undelete/load-undelete.ts';
 export type { PastSelection } from './operations/undelete/collect-past.ts';
 export { terminatingInPlan, terminatingNamespaces } from './operations/deletions/terminating-namespaces.ts';
 export { loadDeletions } from './operations/deletions/load-deletions.ts';
+export { fieldChanges } from './formats/kubernetes/field-changes.ts';
+export {
+  changedFields,
+  chainTo,
+  notedHistory,
+  type ChangeNote,
+  type NotedEntry,
+} from './operations/moments/noted-history.ts';
+export { loadSummaries, type Summaries } from './operations/deletions/load-summaries.ts';
+export type { ChangeSummary, KeyEvent, KeyWrite } from './operations/deletions/change-summary.ts';
+export type { ListedDeletion } from './operations/deletions/list-deletions.ts';
+export type { SummaryRemoval } from './operations/deletions/summary-removals.ts';
 export type { BackupHistory } from './operations/deletions/backup-history.ts';
 export {
   DELETION_KINDS,
@@ -433,3 +445,4 @@ export {
 export { writeHostFiles } from './operations/host-files/write-host-files.ts';
 export type { HostFilesEntry } from './repository/inventory.ts';
 export { readRetentionRecords } from './repository/read-retention-records.ts';
+export { encodeKeyValue } from './formats/mvcc/encode-key-value.ts';

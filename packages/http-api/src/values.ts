@@ -67,6 +67,7 @@ export const historySchema = z.object({
         action: z.enum(['created', 'changed', 'deleted']),
         bytes: z.int(),
         changes: z.array(fieldChangeSchema),
+        managers: z.array(z.string()).exactOptional().describe('Of an object: the programs that wrote this version'),
       }),
     )
     .describe('Newest first'),

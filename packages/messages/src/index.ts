@@ -1,4 +1,6 @@
 export { fullsAndDeltas, numberOf, revisionOfTimeline, revisionRange } from './counts.ts';
+export { changeLine } from './change-line.ts';
+export { deletionInWords, type NamedDeletion } from './deletions.ts';
 export { MIRROR_ZH } from './failures/mirror-sentences-zh.ts';
 export { say } from './failures/sentence.ts';
 export { FAILURES_ZH } from './failures/sentences-zh.ts';

@@ -1,5 +1,6 @@
 import {
   EtcdOpsError,
+  fieldChanges,
   keyBytes,
   loadKubernetes,
   type MomentCacheOptions,
@@ -29,7 +30,6 @@ import type {
   ValueSearchQuery,
 } from '@etcd-ops/http-api';
 import { describeHistory } from './keys/describe-history.ts';
-import { fieldChanges } from './keys/field-changes.ts';
 import { KeptAnswers } from './keys/kept-answers.ts';
 import { hasSameValue } from './keys/key-tree.ts';
 import { measureUsage } from './keys/measure-usage.ts';

@@ -142,6 +142,19 @@ export const ERROR_CODES = {
     retriable: true,
   },
 
+  DELETION_ALARM: {
+    exit: 8,
+    cause: 'A deletion raised an alarm, and its pin still exists.',
+    remedy:
+      'If it was an accident, undo it with `etcd-ops undelete --deletion`; then release the pin with `etcd-ops unpin`.',
+    retriable: false,
+  },
+  NOTIFICATION_REFUSED: {
+    exit: 12,
+    cause: 'A receiver did not take the notification.',
+    remedy: 'Check its address, its format and its secret.',
+    retriable: false,
+  },
   KEYS_LOST: {
     exit: 8,
     cause: 'Most keys disappeared at once, or the endpoints now belong to another cluster.',

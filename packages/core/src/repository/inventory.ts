@@ -5,6 +5,7 @@ import type { Encryption } from './object-key.ts';
 import type { RetentionRecords } from './read-retention-records.ts';
 import type { ListedWriter } from './read-writers.ts';
 import type { TimelineRecord } from './repository-records.ts';
+import type { SummaryEntry } from './summary-key.ts';
 
 /** A complete full: its data and a valid manifest that matches it. */
 export interface FullEntry {
@@ -103,6 +104,8 @@ export interface Inventory {
   writers?: ListedWriter[];
   /** Records of facts, by key. Absent: none. */
   facts?: FactsEntry[];
+  /** Summaries of deletions, by key. Absent: none. */
+  summaries?: SummaryEntry[];
 }
 
 /** An object that a proof puts in doubt: plans avoid it where possible, and otherwise warn. */

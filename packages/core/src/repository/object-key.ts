@@ -6,6 +6,7 @@ import { parseFactsKey, type ParsedFactsKey } from './facts-record.ts';
 import { parseHostFilesKey, type HostFilesKeyFacts } from './host-files-key.ts';
 import { digits, REVISION_DIGITS, TIME_DIGITS, TIMELINE_DIGITS } from './key-digits.ts';
 import { parseRetentionKey, type RetentionKeyFacts } from './retention-key.ts';
+import { parseSummaryKey, type ParsedSummaryKey } from './summary-key.ts';
 import { parseWriterKey, type WriterKeyFacts } from './writer-record.ts';
 
 const MANIFEST_SUFFIX = '.json';
@@ -55,7 +56,13 @@ type RepositoryKey =
   | ({ kind: 'leases' } & LeaseObjectKeyFacts)
   | ({ kind: 'host-files' } & HostFilesKeyFacts);
 
-export type ParsedKey = RepositoryKey | ParsedEvidenceKey | ParsedFactsKey | RetentionKeyFacts | WriterKeyFacts;
+export type ParsedKey =
+  | RepositoryKey
+  | ParsedEvidenceKey
+  | ParsedFactsKey
+  | ParsedSummaryKey
+  | RetentionKeyFacts
+  | WriterKeyFacts;
 
 /** `<cluster>/`, the folder with everything about one cluster. */
 export function clusterPrefix(cluster: string): string {
@@ -119,6 +126,7 @@ export function parseObjectKey(key: string): ParsedKey | undefined {
     return parsed ?? parseEvidenceKey(key) ?? parseFactsKey(key) ?? parseRetentionKey(key) ?? parseWriterKey(key);
   }
   if (key.includes('/delta/')) return parseDeltaKey(key);
+  if (key.includes('/deleted/')) return parseSummaryKey(key);
   return key.includes('/lease/') ? parseLeaseObjectKey(key) : (parseFullKey(key) ?? parseHostFilesKey(key));
 }
 

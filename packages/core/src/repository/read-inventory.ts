@@ -19,6 +19,7 @@ import { readListedRecords } from './read-retention-records.ts';
 import type { ListedWriter } from './read-writers.ts';
 import { formerName } from './renamed-folder.ts';
 import { decodeTimelineRecord } from './repository-records.ts';
+import type { SummaryEntry } from './summary-key.ts';
 import type { HostFilesEntry, TimelineInventory, IncompleteEntry, DamagedEntry, Inventory } from './inventory.ts';
 
 /** Number of manifests read in parallel. */
@@ -37,6 +38,7 @@ interface Listing {
   retentionRecords: ObjectInfo[];
   writers: ListedWriter[];
   facts: FactsEntry[];
+  summaries: SummaryEntry[];
   foreign: string[];
 }
 
@@ -77,6 +79,7 @@ export async function readInventory(
     retention,
     ...(listing.writers.length === 0 ? {} : { writers: listing.writers }),
     ...(listing.facts.length === 0 ? {} : { facts: listing.facts }),
+    ...(listing.summaries.length === 0 ? {} : { summaries: listing.summaries }),
     damaged: [...found.damaged, ...damagedRecords].toSorted(compareKeys),
     ...(strayHostFiles.length === 0 ? {} : { strayHostFiles }),
     ...(doubts.length === 0 ? {} : { doubts }),
@@ -100,6 +103,7 @@ export async function listCluster(
     retentionRecords: [],
     writers: [],
     facts: [],
+    summaries: [],
     foreign: [],
   };
   for await (const found of store.list(clusterPrefix(cluster), signal === undefined ? {} : { signal })) {
@@ -114,6 +118,7 @@ export async function listCluster(
     else if (['pin', 'hold', 'mark'].includes(parsed.kind)) listing.retentionRecords.push(found);
     else if (parsed.kind === 'writer') listing.writers.push({ ...found, writer: parsed.writer });
     else if (parsed.kind === 'facts') listing.facts.push({ ...parsed, key: found.key });
+    else if (parsed.kind === 'summary') listing.summaries.push({ ...parsed, key: found.key, bytes: found.bytes });
     else if (parsed.kind === 'timeline') listing.timelineRecords.set(parsed.timeline, found.key);
   }
   return listing;

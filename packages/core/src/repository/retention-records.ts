@@ -30,6 +30,8 @@ export const pinRecordSchema = lazily(() =>
     until: timeField().exactOptional(),
     /** For a pin that etcd-ops created itself: the timeline that began when the pinned one ended. */
     endedBy: timelineField().exactOptional(),
+    /** For a pin of the alarm: the id of the deletion that followed the revision. */
+    deletion: z.string().min(1).max(64).exactOptional(),
   }),
 );
 export type PinRecord = z.infer<ReturnType<typeof pinRecordSchema>>;

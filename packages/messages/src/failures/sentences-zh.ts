@@ -103,6 +103,16 @@ const IN_USE: FailureSentences = {
 
 const TARGET = {
   REPOSITORY_IN_USE: IN_USE,
+  DELETION_ALARM: {
+    what: () => '有删除触发了告警',
+    why: '该告警所建的固定点仍然存在。',
+    remedy: '若属误删，请用 `etcd-ops undelete --deletion` 撤销；之后用 `etcd-ops unpin` 解除固定。',
+  },
+  NOTIFICATION_REFUSED: {
+    what: () => '接收方未接受通知',
+    why: '接收方没有应答，或拒绝了这条消息。',
+    remedy: '请检查其地址、格式和密钥。',
+  },
   KEYS_LOST: {
     what: () => '大部分 key 突然消失，或 endpoints 已属于另一个集群',
     why: '新的全量备份比前一个少了一半以上的 key，或集群 ID 已改变。',

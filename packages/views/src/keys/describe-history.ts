@@ -1,7 +1,13 @@
-import type { HistoryEntry, JsonValue, Kubernetes } from '@etcd-ops/core';
+import {
+  changedFields,
+  fieldChanges,
+  type HistoryEntry,
+  type JsonObject,
+  type JsonValue,
+  type Kubernetes,
+} from '@etcd-ops/core';
 import type { History } from '@etcd-ops/http-api';
 import { isoTime } from '../sources/cluster-source.ts';
-import { fieldChanges } from './field-changes.ts';
 import { readValue } from './show-value.ts';
 
 const VERSIONS_DEFAULT = 200;
@@ -37,6 +43,15 @@ export async function describeHistory(
     const { fields, shown } = put === undefined ? { fields: undefined } : readValue(put, kubernetes);
     isSecret ||= shown?.kind === 'Secret';
     const isChange = put !== undefined && put.createRevision !== revision;
+    const [old, object] = [
+      isChange ? objectOf(previous) : undefined,
+      shown?.kind === undefined ? undefined : objectOf(fields),
+    ];
+    const managers = object === undefined || (isChange && old === undefined) ? [] : kubernetes.managersOf(old, object);
+    // Only those who may read a Secret get its history, so its values are not left out.
+    const isPlain = old === undefined || object === undefined || isSecret;
+    const changes =
+      !isChange || previous === undefined ? [] : isPlain ? fieldChanges(previous, fields) : changedFields(old, object);
     versions.push({
       revision,
       timeline,
@@ -44,10 +59,15 @@ export async function describeHistory(
       ...isoTime(reachedMs),
       action: put === undefined ? 'deleted' : isChange ? 'changed' : 'created',
       bytes: put === undefined ? 0 : storedBytes,
-      changes: isChange && previous !== undefined ? fieldChanges(previous, fields).slice(0, CHANGES_SHOWN) : [],
+      changes: changes.slice(0, CHANGES_SHOWN),
+      ...(managers.length === 0 ? {} : { managers }),
     });
     previous = fields;
   }
   const page = versions.slice(-limit).toReversed();
   return { versions: page, older: count - page.length, ...(isSecret ? { isSecret } : {}) };
+}
+
+function objectOf(value: JsonValue | undefined): JsonObject | undefined {
+  return typeof value === 'object' && value !== null && !Array.isArray(value) ? value : undefined;
 }

@@ -10,11 +10,6 @@ const { rawJSON, isRawJSON } = JSON as unknown as {
 /** A fraction, an exponent or a negative zero after a character that may precede a number. */
 const MAY_BE_REWRITTEN = /[:,[]\s*(?:-?\d+[.eE]|-0)/;
 
-/** Whether this is a number that `withWrittenNumbers` kept as text. */
-export function isWrittenNumber(value: unknown): boolean {
-  return isRawJSON(value);
-}
-
 /** Returns the document of a JSON text with its numbers as they are written: to many programs, `1.0` and `1` differ. */
 export function withWrittenNumbers(parsed: JsonValue, text: string): JsonValue {
   if (!MAY_BE_REWRITTEN.test(text)) return parsed;

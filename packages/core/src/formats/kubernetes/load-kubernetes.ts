@@ -9,6 +9,7 @@ export async function loadKubernetes() {
     kindWords,
     { builtInSpellings, pluralsOf },
     { parseLabelSelector },
+    { managersOf },
   ] = await Promise.all([
     import('./object-key.ts'),
     import('./read-stored-object.ts'),
@@ -18,6 +19,7 @@ export async function loadKubernetes() {
     import('./kind-words.ts'),
     import('./resources.ts'),
     import('./label-selector.ts'),
+    import('./field-managers.ts'),
   ]);
   const { builtInKind, isOfGroup, KINDS_OF_ALL, parseKindWord } = kindWords;
   return {
@@ -25,6 +27,7 @@ export async function loadKubernetes() {
     builtInSpellings,
     isOfGroup,
     KINDS_OF_ALL,
+    managersOf,
     parseKindWord,
     parseLabelSelector,
     pluralsOf,

@@ -107,7 +107,7 @@ async function* checkedBytes(item: CopyItem, options: CopyObjectOptions): AsyncG
 }
 
 /**
- * Checks a full against its manifest, an unencrypted delta or lease object against the checksum at its end, and every object against its
+ * Checks a full against its manifest, an unencrypted delta, lease object or summary against the checksum at its end, and every object against its
  * length.
  */
 class ObjectChecksum {
@@ -120,7 +120,7 @@ class ObjectChecksum {
 
   constructor(item: CopyItem) {
     this.#item = item;
-    this.#endsInHash = (item.kind === 'delta' || item.kind === 'leases') && !item.key.endsWith('.age');
+    this.#endsInHash = ['delta', 'leases', 'summary'].includes(item.kind) && !item.key.endsWith('.age');
   }
 
   update(chunk: Buffer): void {
@@ -153,7 +153,7 @@ class ObjectChecksum {
 
 /** Checks the checksum that a document contains. */
 function assertDocument({ key, kind, sha256 }: CopyItem, body: Buffer): void {
-  if (kind === 'delta' || kind === 'leases' || kind === 'host-files') return;
+  if (kind === 'delta' || kind === 'leases' || kind === 'host-files' || kind === 'summary') return;
   try {
     if (body.length > DOCUMENT_BYTES_MAX) throw damaged(key, `${body.length} bytes are too many for a document`);
     if (kind !== 'manifest') return decodeDocument(key, body);

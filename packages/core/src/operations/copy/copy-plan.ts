@@ -1,14 +1,16 @@
 import { isDeepStrictEqual } from 'node:util';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { factsOfRestorable } from '../../repository/cluster-facts.ts';
+import { rangesOf } from '../../repository/coverage.ts';
 import { fullId } from '../../repository/host-files-key.ts';
 import type { FullEntry, Inventory } from '../../repository/inventory.ts';
 import { clusterRecordKey, manifestKey, parseObjectKey, timelineRecordKey } from '../../repository/object-key.ts';
 import { without } from '../../repository/plan-restore.ts';
+import { summariesOfRestorable } from '../../repository/summary-key.ts';
 import type { ObjectInfo } from '../../storage/common/object-store.ts';
 import { scopeOfCopy, type CopiedTimeline, type CopyScope } from './copy-scope.ts';
 
-export type CopyKind = 'full' | 'manifest' | 'delta' | 'leases' | 'host-files' | 'document';
+export type CopyKind = 'full' | 'manifest' | 'delta' | 'leases' | 'host-files' | 'summary' | 'document';
 
 export interface CopyItem {
   kind: CopyKind;
@@ -70,6 +72,8 @@ export function planCopy(sides: CopySides, options: CopyPlanOptions): CopyPlan {
   const first = isEmpty ? documents.filter((key) => parseObjectKey(key)?.kind === 'timeline') : [];
   planner.addStage(first.map((key) => ({ kind: 'document', key })));
   for (const timeline of timelines.toReversed()) addTimeline(planner, timeline);
+  const summaries = timelines.flatMap((one) => summariesOfRestorable(usable.summaries, one.timeline, rangesOf(one)));
+  planner.addStage(summaries.map(({ key }) => ({ kind: 'summary', key })));
   const others = documents.filter((key) => !first.includes(key));
   planner.addStage(others.map((key) => ({ kind: 'document', key })));
   return planner.finish();

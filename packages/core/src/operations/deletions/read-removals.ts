@@ -1,10 +1,11 @@
-import { isDeleteHook, isUninstalling, releaseNameOf, releaseRecordOf } from '../../formats/kubernetes/helm-release.ts';
+import { isUninstalling, releaseRecordOf } from '../../formats/kubernetes/helm-release.ts';
 import { locateIn, type ObjectLocation } from '../../formats/kubernetes/object-key.ts';
 import { hasDeletionTimestamp, readLifecycle } from '../../formats/kubernetes/object-lifecycle.ts';
 import { readStoredObject } from '../../formats/kubernetes/read-stored-object.ts';
 import type { KeyValue } from '../../formats/mvcc/key-value.ts';
 import type { Revision } from '../../formats/rows/revision.ts';
 import type { DeletionScope, HistoryRow, HistorySegment, Removal, RemovedObject, VisitRow } from './deletion-types.ts';
+import { readObjectLife, type ObjectLife } from './object-life.ts';
 
 /** Built-in resources that come and go by themselves, and own nothing. */
 const TRANSIENT = new Set(['events', 'leases', 'leasecandidates', 'masterleases', 'peerserverleases']);
@@ -98,7 +99,7 @@ export function containerKeys(
   ]);
 }
 
-function isTransient({ plural, group, kind }: ObjectLocation): boolean {
+export function isTransient({ plural, group, kind }: ObjectLocation): boolean {
   return (kind !== undefined || group === '') && TRANSIENT.has(plural);
 }
 
@@ -111,7 +112,7 @@ export function goesByItself({ key, value, lease }: KeyValue, registryPrefixes: 
 }
 
 /** Whether controllers remove such an object in the ordinary course of things. */
-function isRoutineObject(location: ObjectLocation, hasController: boolean): boolean {
+export function isRoutineObject(location: ObjectLocation, hasController: boolean): boolean {
   const { kind, plural } = location;
   return (
     isTransient(location) || (kind !== undefined && (DERIVED.has(plural) || (hasController && REPLACED.has(plural))))
@@ -124,12 +125,21 @@ interface Life {
   marked: Revision | undefined;
   lease: bigint;
   location: ObjectLocation | undefined;
-  /** Of an object: its last value before the deletion began. */
-  value: Buffer | undefined;
+  /** Of an object: reads its last value before the deletion began. */
+  lifecycle: LifeWrite['lifecycle'] | undefined;
+}
+
+/** What a write says about the life of its key. */
+interface LifeWrite {
+  created: Revision;
+  lease: bigint;
+  /** It has a deletionTimestamp, or Helm's mark. */
+  isMarked: boolean;
+  lifecycle: () => ObjectLife | undefined;
 }
 
 /** Follows keys from row to row. */
-class Lives {
+export class Lives {
   readonly #registryPrefixes: readonly string[];
   readonly #after: Revision;
   readonly #lives = new Map<string, Life>();
@@ -143,16 +153,26 @@ class Lives {
   }
 
   add(row: HistoryRow): void {
-    const { key, revision } = row;
+    if (row.isTombstone) return this.remove(row.key, row.revision);
+    this.write(row.key, row.revision, (location) => {
+      const { createRevision: created, lease, value } = row.put();
+      const kept = location && Buffer.from(value);
+      const isMarked = location !== undefined && hasMark(location, value);
+      return { created, lease, isMarked, lifecycle: () => kept && readObjectLife(kept) };
+    });
+  }
+
+  remove(key: string, revision: Revision): void {
     const known = this.#lives.get(key);
-    if (row.isTombstone) {
-      this.#lives.delete(key);
-      if (revision > this.#after) this.#end(key, known, revision);
-      return;
-    }
-    const { createRevision, lease, value } = row.put();
+    this.#lives.delete(key);
+    if (revision > this.#after) this.#end(key, known, revision);
+  }
+
+  write(key: string, revision: Revision, read: (location: ObjectLocation | undefined) => LifeWrite): void {
+    const known = this.#lives.get(key);
     const location = known === undefined ? locateIn(key, this.#registryPrefixes) : known.location;
-    const life = known ?? { created: createRevision, written: 0, marked: undefined, lease, location, value: undefined };
+    const { created, lease, isMarked, lifecycle } = read(location);
+    const life = known ?? { created, written: 0, marked: undefined, lease, location, lifecycle: undefined };
     this.#lives.set(key, life);
     if (location?.kind === 'Namespace') {
       this.#namespaceWrites.set(location.name, {
@@ -160,16 +180,16 @@ class Lives {
         last: revision,
       });
     }
-    if (location !== undefined && isMarked(location, value)) {
+    if (location !== undefined && isMarked) {
       life.marked ??= revision;
-      life.value ??= Buffer.from(value);
+      life.lifecycle ??= lifecycle;
       return;
     }
     // Only undelete takes a deletionTimestamp away.
     life.marked = undefined;
     life.written = revision;
     life.lease = lease;
-    if (location !== undefined) life.value = Buffer.from(value);
+    if (location !== undefined) life.lifecycle = lifecycle;
   }
 
   /** Ends the reading: objects that still wait for finalizers count, too. */
@@ -194,18 +214,17 @@ class Lives {
   }
 }
 
-function isMarked(location: ObjectLocation, value: Uint8Array): boolean {
+function hasMark(location: ObjectLocation, value: Uint8Array): boolean {
   if (hasDeletionTimestamp(value)) return true;
   return releaseRecordOf(location) !== undefined && isUninstalling(readStoredObject(value));
 }
 
-function removedObject({ location, value }: Life): RemovedObject | undefined {
-  if (location === undefined || value === undefined) return undefined;
-  const { uid, ownerUids = [], hasController = false } = readLifecycle(value) ?? {};
+function removedObject({ location, lifecycle }: Life): RemovedObject | undefined {
+  if (location === undefined || lifecycle === undefined) return undefined;
+  const { uid, ownerUids = [], hasController = false, releaseName, isHook } = lifecycle() ?? {};
   const object = { location, uid, ownerUids, isRoutine: isRoutineObject(location, hasController) };
   const record = releaseRecordOf(location);
   if (record !== undefined) return { ...object, release: record.release };
-  if (!value.includes('helm.sh/')) return { ...object, fitsAnyRelease: uid === undefined };
-  const stored = readStoredObject(value);
-  return { ...object, release: `${location.namespace}/${releaseNameOf(stored)}`, fitsAnyRelease: isDeleteHook(stored) };
+  if (releaseName === undefined) return { ...object, fitsAnyRelease: uid === undefined };
+  return { ...object, release: `${location.namespace}/${releaseName}`, fitsAnyRelease: isHook };
 }

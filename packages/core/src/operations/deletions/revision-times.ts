@@ -21,6 +21,27 @@ export async function unlessDamaged<Item>(read: () => Promise<readonly Item[]>):
   }
 }
 
+/** @param times Those of a delta, after the last one that is known before it. */
+export function timeAmong(times: readonly ObservedTime[], revision: Revision): RevisionTime | undefined {
+  let [low, high] = [1, times.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (times[middle]!.revision < revision) low = middle + 1;
+    else high = middle;
+  }
+  const [before, seen] = [times[low - 1], times[low]];
+  if (before === undefined || seen === undefined) return undefined;
+  // Several revisions that are first seen together after a pause may have been caught up with, as after a restart of the watcher. A
+  // few are also how a quick loop begins.
+  const count = seen.revision - before.revision;
+  const isClose = count === 1 || seen.observedMs - before.observedMs <= DELETION_GAP_MS;
+  return {
+    ms: seen.observedMs,
+    isClose,
+    earliestMs: isClose || count < CAUGHT_UP_MIN ? seen.observedMs : before.observedMs,
+  };
+}
+
 /** Looks up when revisions were reached. Neighbouring revisions cost one read. */
 export class RevisionTimes {
   readonly #store: ObjectStore;
@@ -35,24 +56,7 @@ export class RevisionTimes {
   }
 
   async of(revision: Revision): Promise<RevisionTime | undefined> {
-    const times = await this.#timesAround(revision);
-    let [low, high] = [1, times.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (times[middle]!.revision < revision) low = middle + 1;
-      else high = middle;
-    }
-    const [before, seen] = [times[low - 1], times[low]];
-    if (before === undefined || seen === undefined) return this.#timeOfFull(revision);
-    // Several revisions that are first seen together after a pause may have been caught up with, as after a restart of the watcher. A
-    // few are also how a quick loop begins.
-    const count = seen.revision - before.revision;
-    const isClose = count === 1 || seen.observedMs - before.observedMs <= DELETION_GAP_MS;
-    return {
-      ms: seen.observedMs,
-      isClose,
-      earliestMs: isClose || count < CAUGHT_UP_MIN ? seen.observedMs : before.observedMs,
-    };
+    return timeAmong(await this.#timesAround(revision), revision) ?? this.#timeOfFull(revision);
   }
 
   /** Returns the times in the delta of the revision, after the last one that is known before that delta. */

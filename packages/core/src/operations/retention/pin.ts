@@ -24,6 +24,7 @@ export interface PinOptions {
   tag?: string;
   /** See `PinRecord`. */
   endedBy?: number;
+  deletion?: string;
   /** Keys to decrypt deltas: without them, a time is only as precise as the object names. */
   identities?: Identities | undefined;
   signal?: AbortSignal | undefined;
@@ -41,7 +42,7 @@ export interface CreatedPin {
  * @throws EtcdOpsError as planning its restore does; REVISION_NOT_RESTORABLE when its objects were removed while the pin was being created.
  */
 export async function createPin(store: ObjectStore, options: PinOptions): Promise<CreatedPin> {
-  const { cluster, target, reason, untilMs, nowMs, endedBy, identities, signal } = options;
+  const { cluster, target, reason, untilMs, nowMs, endedBy, deletion, identities, signal } = options;
   const inventory = await readInventory(store, cluster, { signal });
   const planned = await planRestoreFrom(store, inventory, target, { identities, signal });
   const { timeline, revision, full } = planned;
@@ -64,6 +65,7 @@ export async function createPin(store: ObjectStore, options: PinOptions): Promis
     createdAt: new Date(nowMs).toISOString(),
     ...(untilMs === undefined ? {} : { until: new Date(untilMs).toISOString() }),
     ...(endedBy === undefined ? {} : { endedBy }),
+    ...(deletion === undefined ? {} : { deletion }),
   };
   const key = retentionRecordKey({ kind: 'pin', cluster, id });
   await store.put(key, encodePin(record));

@@ -4,6 +4,7 @@ import type { FactsEntry } from '../../repository/facts-record.ts';
 import type { Inventory } from '../../repository/inventory.ts';
 import { listProofs, listWitnesses } from '../../repository/read-proofs.ts';
 import type { ProofEntry, WitnessEntry } from '../../repository/evidence-key.ts';
+import { outermostSummaries, summariesOfRestorable, type SummaryEntry } from '../../repository/summary-key.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 
 /** Per timeline; with one every five minutes, this covers the last month. */
@@ -16,6 +17,7 @@ const PROOFS_MAX = 5;
  *
  * - Witnesses from before the oldest restorable revision, and all but the newest 10,000 of each timeline.
  * - Facts that describe no restorable revision.
+ * - Summaries of deletions that cannot be undone any more, and those that a merged one contains.
  * - Proofs of removed fulls, and all but the newest few of each full; `open` proofs displace only `open` ones. If an edge failed, all edges
  *   of the timeline are kept, because each of them may help to resolve the doubt.
  */
@@ -49,7 +51,17 @@ export function obsoleteEvidence(
     const kept = new Set(useful);
     return entries.filter((entry) => !kept.has(entry));
   });
-  return [...oldProofs, ...oldWitnesses, ...obsoleteFacts(inventory)].map(({ key }) => key).toSorted();
+  const obsolete = [...oldProofs, ...oldWitnesses, ...obsoleteFacts(inventory), ...obsoleteSummaries(inventory)];
+  return obsolete.map(({ key }) => key).toSorted();
+}
+
+function obsoleteSummaries({ summaries = [], timelines }: Inventory): SummaryEntry[] {
+  const newest = timelines.at(-1);
+  const kept = new Set(timelines.flatMap((one) => summariesOfRestorable(summaries, one.timeline, rangesOf(one))));
+  // The newest revisions may still be waiting for a full.
+  const end = (newest && rangesOf(newest).at(-1)?.to) ?? 0;
+  for (const entry of outermostSummaries(summaries, newest?.timeline ?? 0)) if (entry.last > end) kept.add(entry);
+  return summaries.filter((entry) => !kept.has(entry) && entry.timeline <= (newest?.timeline ?? 0));
 }
 
 function obsoleteFacts(inventory: Inventory): FactsEntry[] {

@@ -1,6 +1,14 @@
-import type { JsonObject, JsonValue } from '@etcd-ops/core';
-import type { FieldChange } from '@etcd-ops/http-api';
-import { isWrittenNumber } from './written-json.ts';
+import type { JsonObject, JsonValue } from './stored-object.ts';
+
+export interface FieldChange {
+  path: string;
+  /** Absent: the field was not there. */
+  before?: string;
+  after?: string;
+}
+
+/** A number that a reader kept as it is written. Node has this function, and TypeScript's library does not declare it yet. */
+const { isRawJSON } = JSON as unknown as { isRawJSON: (value: unknown) => boolean };
 
 const CHANGES_MAX = 50;
 const TEXT_MAX = 200;
@@ -40,7 +48,7 @@ function compare(
 
 /** Returns undefined for a value without fields or items. */
 function partsOf(value: JsonValue | undefined): Map<string, JsonValue> | undefined {
-  if (typeof value !== 'object' || value === null || isWrittenNumber(value)) return undefined;
+  if (typeof value !== 'object' || value === null || isRawJSON(value)) return undefined;
   if (!Array.isArray(value)) return new Map(Object.entries(value));
   const names = value.map(nameOf);
   const areNamed = names.every((name) => name !== undefined) && new Set(names).size === names.length;

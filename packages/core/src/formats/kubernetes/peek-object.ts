@@ -1,0 +1,63 @@
+/** Tests of stored values that allocate nothing, because they run for every captured row. Values are `bytes` from `start` to `end`. */
+
+export type ObjectForm = 'protobuf' | 'encrypted' | 'text';
+
+const CBOR = Buffer.of(0xd9, 0xd9, 0xf7);
+const PROTOBUF = Buffer.from('k8s\0');
+const ENCRYPTED = Buffer.from('k8s:enc:');
+/** Custom objects have their fields in alphabetical order, built-in ones in that of their Go types. */
+const [CUSTOM_JSON, BUILT_IN_JSON] = [Buffer.from('{"apiVersion"'), Buffer.from('{"kind"')];
+const FIELD_NAME = Buffer.from('deletionTimestamp');
+const RECORD_NAME = Buffer.from('sh.helm.release.v1.');
+const SLASH = 0x2f;
+
+/** Field numbers: runtime.Unknown.raw, an object's metadata, and ObjectMeta.deletionTimestamp. */
+const PATH_TO_MARK = [2, 1, 9];
+
+/** Returns how an API server would have stored the value; `text` is JSON or CBOR. Undefined for any other value. */
+export function objectFormOf(bytes: Buffer, start: number, end: number): ObjectForm | undefined {
+  const first = bytes[start];
+  if (first === PROTOBUF[0]) {
+    if (beginsWith(bytes, start, end, PROTOBUF)) return 'protobuf';
+    return beginsWith(bytes, start, end, ENCRYPTED) ? 'encrypted' : undefined;
+  }
+  if (first === CBOR[0]) return beginsWith(bytes, start, end, CBOR) ? 'text' : undefined;
+  return beginsWith(bytes, start, end, CUSTOM_JSON) || beginsWith(bytes, start, end, BUILT_IN_JSON)
+    ? 'text'
+    : undefined;
+}
+
+/** False when the object certainly has no deletionTimestamp. */
+export function mayBeMarked(bytes: Buffer, start: number, end: number, form: ObjectForm): boolean {
+  if (form !== 'protobuf') return form === 'text' && bytes.subarray(start, end).includes(FIELD_NAME);
+  let [at, limit, depth] = [start + PROTOBUF.length, end, 0];
+  // Kubernetes writes fields in ascending order, and all of these have tags of one byte.
+  while (at < limit) {
+    const tag = bytes[at++]!;
+    let number = 0;
+    for (let scale = 1; at < limit; scale *= 128) {
+      const byte = bytes[at++]!;
+      number += (byte & 0x7f) * scale;
+      if (byte < 0x80) break;
+    }
+    const [field, wanted] = [tag >>> 3, PATH_TO_MARK[depth]!];
+    if (field > wanted) return false;
+    if (field < wanted) at += (tag & 7) === 2 ? number : 0;
+    else if (++depth === PATH_TO_MARK.length) return true;
+    else limit = Math.min(limit, at + number);
+  }
+  return false;
+}
+
+/** Whether a key is that of one of Helm's records. */
+export function namesReleaseRecord(bytes: Buffer, start: number, end: number): boolean {
+  let name = end;
+  while (name > start && bytes[name - 1] !== SLASH) name--;
+  return beginsWith(bytes, name, end, RECORD_NAME);
+}
+
+function beginsWith(bytes: Buffer, start: number, end: number, wanted: Buffer): boolean {
+  if (end - start < wanted.length) return false;
+  for (let index = 0; index < wanted.length; index++) if (bytes[start + index] !== wanted[index]) return false;
+  return true;
+}

@@ -1,0 +1,162 @@
+import type { ObservedTime } from '../../formats/delta/delta-format.ts';
+import {
+  mayBeMarked,
+  namesReleaseRecord,
+  objectFormOf,
+  type ObjectForm,
+} from '../../formats/kubernetes/peek-object.ts';
+import { KeyHash } from '../../formats/mvcc/key-table.ts';
+import { scanKeyValue, type KeyValue } from '../../formats/mvcc/key-value.ts';
+import { REVISION_KEY_BYTES, TOMBSTONE_KEY_BYTES, type Revision } from '../../formats/rows/revision.ts';
+import type { RowBlock } from '../../formats/rows/row-block.ts';
+import { UserKey } from '../restore/user-key.ts';
+import { CREATION_BYTES, type ChangeSummary, type KeyEvent, type KeyWrite } from './change-summary.ts';
+import type { RevisionTime } from './deletion-types.ts';
+import { KnownRegistries } from './known-registries.ts';
+import { readObjectLife } from './object-life.ts';
+import { timeAmong } from './revision-times.ts';
+
+/** Tags of mvccpb.KeyValue. */
+const [VERSION, VALUE, LEASE] = [0x20, 0x2a, 0x30];
+/** Of the first objects each, and then one in so many, is looked at for its registry. API servers renew leases all the time. */
+const LEARNED_FROM = 64;
+const REMEMBERED_MAX = 500_000;
+
+/** Collects what rows say about deletions. An ordinary write costs a look at a few of its bytes. */
+export class ChangeScanner {
+  readonly #registries = new KnownRegistries();
+  readonly #key = new UserKey();
+  readonly #hash = new KeyHash();
+  /** The last write of leased keys, and the first one of objects. */
+  readonly #remembered: Map<string, KeyEvent> | undefined;
+  #events: KeyEvent[] = [];
+  #creations = new DataView(new ArrayBuffer(0));
+  #creationBytes = 0;
+  #objects = 0;
+
+  /** @param remembers Explains a tombstone by an earlier row of its key. This is costly, and for callers that cannot ask the cluster. */
+  constructor({ remembers }: { remembers: boolean }) {
+    this.#remembered = remembers ? new Map() : undefined;
+  }
+
+  /** Rows must ascend from call to call. */
+  add(block: RowBlock, fromRow: number, toRow: number): void {
+    const { data, offsets } = block;
+    const key = this.#key;
+    for (let row = fromRow; row < toRow; row++) {
+      const isTombstone = block.isTombstone(row);
+      const end = offsets[row + 1]!;
+      key.find(data, offsets[row]! + (isTombstone ? TOMBSTONE_KEY_BYTES : REVISION_KEY_BYTES), end);
+      if (key.start === key.end) continue;
+      if (isTombstone) this.#addTombstone(block.main(row), data.toString('latin1', key.start, key.end));
+      else this.#addPut(block, row, end);
+    }
+  }
+
+  /**
+   * Returns what was added since the last call.
+   * @param times Those of the rows, after the last one that is known before them.
+   */
+  take(first: Revision, last: Revision, times: readonly ObservedTime[]): ChangeSummary {
+    const events = this.#events;
+    const seen = new Map<Revision, RevisionTime>();
+    for (const { revision } of events) {
+      const time = revision < first || seen.has(revision) ? undefined : timeAmong(times, revision);
+      if (time !== undefined) seen.set(revision, time);
+    }
+    const creations = Buffer.from(this.#creations.buffer.slice(0, this.#creationBytes));
+    this.#events = [];
+    this.#creationBytes = 0;
+    return { first, last, events, times: seen, creations, registries: this.#registries.learned };
+  }
+
+  #addTombstone(revision: Revision, key: string): void {
+    const before = this.#remembered?.get(key);
+    if (before !== undefined) this.#events.push(before);
+    this.#remembered?.delete(key);
+    this.#events.push({ revision, key });
+  }
+
+  #addPut(block: RowBlock, row: number, end: number): void {
+    const { data } = block;
+    let [at, isCreation, isLeased] = [this.#key.end, false, false];
+    let form: ObjectForm | undefined;
+    let isMarked = false;
+    while (at < end && !isLeased) {
+      const tag = data[at++]!;
+      let number = 0;
+      for (let scale = 1; at < end; scale *= 128) {
+        const byte = data[at++]!;
+        number += (byte & 0x7f) * scale;
+        if (byte < 0x80) break;
+      }
+      if (tag === VERSION) isCreation = number === 1;
+      else if (tag === LEASE) isLeased = true;
+      else if (tag === VALUE) {
+        form = objectFormOf(data, at, at + number);
+        isMarked = form !== undefined && mayBeMarked(data, at, at + number, form);
+        at += number;
+      }
+    }
+    if (form === undefined) {
+      if (isCreation) this.#addCreation(data, block.main(row));
+      if (this.#remembered !== undefined) this.#remember(block, row, isLeased);
+      return;
+    }
+    if (++this.#objects <= LEARNED_FROM || this.#objects % LEARNED_FROM === 0) this.#registries.learn(this.#name(data));
+    // Objects with leases are events and heartbeats.
+    if (isLeased) return;
+    if (isCreation) this.#addCreation(data, block.main(row));
+    else isMarked ||= form !== 'encrypted' && namesReleaseRecord(data, this.#key.start, this.#key.end);
+    if (isMarked || form === 'encrypted') this.#addMark(block, row, { isMarked, isCreation });
+    else if (isCreation && this.#remembered !== undefined) this.#remember(block, row, true);
+  }
+
+  /** An encrypted namespace hides its deletionTimestamp, so each of its later writes may be the one. */
+  #addMark(block: RowBlock, row: number, { isMarked, isCreation }: { isMarked: boolean; isCreation: boolean }): void {
+    const key = this.#name(block.data);
+    if (!isMarked && (isCreation || !key.includes('/namespaces/'))) return;
+    const write = writeOf(scanKeyValue(block.value(row)));
+    if (isMarked && write.lifecycle?.isBeingDeleted !== true) return;
+    this.#registries.learn(key);
+    this.#remembered?.delete(key);
+    this.#events.push({ revision: block.main(row), key, write });
+  }
+
+  #remember(block: RowBlock, row: number, isWorthIt: boolean): void {
+    const remembered = this.#remembered!;
+    if (!isWorthIt && remembered.size === 0) return;
+    const key = this.#name(block.data);
+    if (!isWorthIt) return void remembered.delete(key);
+    if (remembered.size >= REMEMBERED_MAX) remembered.clear();
+    remembered.set(key, { revision: block.main(row), key, write: writeOf(scanKeyValue(block.value(row))) });
+  }
+
+  #addCreation(data: Buffer, revision: Revision): void {
+    const at = this.#creationBytes;
+    if (at === this.#creations.byteLength) {
+      this.#creations = new DataView(this.#creations.buffer.transfer(Math.max(16 * CREATION_BYTES, 2 * at)));
+    }
+    this.#hash.update(data, this.#key.start, this.#key.end);
+    this.#creations.setUint32(at, this.#hash.high, true);
+    this.#creations.setUint32(at + 4, this.#hash.low, true);
+    this.#creations.setUint32(at + 8, revision >>> 0, true);
+    this.#creationBytes += CREATION_BYTES;
+  }
+
+  #name(data: Buffer): string {
+    return data.toString('latin1', this.#key.start, this.#key.end);
+  }
+}
+
+export function isObjectValue(value: Uint8Array): boolean {
+  return objectFormOf(Buffer.from(value.buffer, value.byteOffset, value.length), 0, value.length) !== undefined;
+}
+
+export function writeOf({
+  createRevision,
+  lease,
+  value,
+}: Pick<KeyValue, 'createRevision' | 'lease' | 'value'>): KeyWrite {
+  return { created: createRevision, lease, lifecycle: isObjectValue(value) ? readObjectLife(value) : undefined };
+}

@@ -1,0 +1,42 @@
+import { locateObject } from '../../formats/kubernetes/object-key.ts';
+import { OPENSHIFT_PREFIXES, REGISTRY_PREFIX } from '../../formats/kubernetes/registry-prefixes.ts';
+
+/** Prefixes are seldom more than one folder: `/registry`, `/tenants/a`. */
+const DEPTH_MAX = 4;
+const LEARNED_MAX = 1_000;
+const USUAL = [REGISTRY_PREFIX, ...OPENSHIFT_PREFIXES];
+
+/**
+ * The prefixes of API servers, learned from their writes. The name of a key is no evidence: `/app/events/1` may be anyone's, and its
+ * deletion must not pass for routine.
+ */
+export class KnownRegistries {
+  readonly #learned: Set<string>;
+
+  constructor(learned: Iterable<string> = []) {
+    this.#learned = new Set(learned);
+  }
+
+  get learned(): string[] {
+    return [...this.#learned];
+  }
+
+  of(key: string): string | undefined {
+    return prefixesOf(key).find((prefix) => this.#learned.has(prefix) || USUAL.includes(prefix));
+  }
+
+  /** @param key One whose value is an object. */
+  learn(key: string): void {
+    const prefix = this.of(key) ?? prefixesOf(key).find((one) => locateObject(key, one)?.kind !== undefined);
+    if (prefix !== undefined && this.#learned.size < LEARNED_MAX) this.#learned.add(prefix);
+  }
+}
+
+function prefixesOf(key: string): string[] {
+  const prefixes: string[] = [];
+  if (!key.startsWith('/')) return prefixes;
+  for (let end = key.indexOf('/', 1); end !== -1 && prefixes.length < DEPTH_MAX; end = key.indexOf('/', end + 1)) {
+    prefixes.push(key.slice(0, end));
+  }
+  return prefixes;
+}

@@ -1,0 +1,62 @@
+import { decodeClusterName, encodeClusterName } from './cluster-name.ts';
+import { digits, REVISION_DIGITS, TIMELINE_DIGITS } from './key-digits.ts';
+
+/** A summary of deletions as its name describes it: it stands for every revision from `first` to `last`. */
+export interface SummaryName {
+  timeline: number;
+  first: number;
+  last: number;
+  /** It has nothing to report, so no reader fetches it. */
+  isEmpty: boolean;
+  isEncrypted: boolean;
+}
+
+export interface SummaryEntry extends SummaryName {
+  key: string;
+  /** Stored size. */
+  bytes: number;
+}
+
+export type ParsedSummaryKey = { kind: 'summary'; cluster: string } & SummaryName;
+
+const SUMMARY = /^([^/]+)\/t(\d{8})\/deleted\/(\d{20})-(\d{20})(\.empty)?\.summary(\.age)?$/;
+
+/** `<cluster>/t<timeline>/deleted/<first>-<last>[.empty].summary[.age]`. */
+export function summaryKey(cluster: string, { timeline, first, last, isEmpty, isEncrypted }: SummaryName): string {
+  const folder = `${encodeClusterName(cluster)}/t${digits(timeline, TIMELINE_DIGITS)}/deleted`;
+  const range = `${digits(first, REVISION_DIGITS)}-${digits(last, REVISION_DIGITS)}`;
+  return `${folder}/${range}${isEmpty ? '.empty' : ''}.summary${isEncrypted ? '.age' : ''}`;
+}
+
+/** Returns undefined for every other key. */
+export function parseSummaryKey(key: string): ParsedSummaryKey | undefined {
+  const found = SUMMARY.exec(key);
+  if (found === null) return undefined;
+  const cluster = decodeClusterName(found[1]!);
+  const [timeline, first, last] = [Number(found[2]), Number(found[3]), Number(found[4])];
+  const isPossible = timeline > 0 && first > 0 && first <= last && last <= Number.MAX_SAFE_INTEGER;
+  if (cluster === undefined || !isPossible) return undefined;
+  const [isEmpty, isEncrypted] = [found[5] !== undefined, found[6] !== undefined];
+  return { kind: 'summary', cluster, timeline, first, last, isEmpty, isEncrypted };
+}
+
+/** Returns the summaries of a timeline that no other one contains, in order. Neighbours may overlap. */
+export function outermostSummaries(all: readonly SummaryEntry[] | undefined, timeline: number): SummaryEntry[] {
+  const own = (all ?? []).filter((entry) => entry.timeline === timeline);
+  const outermost: SummaryEntry[] = [];
+  for (const entry of own.toSorted((left, right) => left.first - right.first || right.last - left.last)) {
+    if (entry.last > (outermost.at(-1)?.last ?? 0)) outermost.push(entry);
+  }
+  return outermost;
+}
+
+/** Returns the summaries of deletions that can be undone: the revision before them is in one of the restorable ranges. */
+export function summariesOfRestorable(
+  all: readonly SummaryEntry[] | undefined,
+  timeline: number,
+  ranges: readonly { from: number; to: number }[],
+): SummaryEntry[] {
+  return outermostSummaries(all, timeline).filter(({ first, last }) =>
+    ranges.some(({ from, to }) => from < last && first - 1 <= to),
+  );
+}

@@ -1,0 +1,52 @@
+import type { Language } from './language.ts';
+
+const FIELDS_MAX = 3;
+const VALUE_LENGTH_MAX = 40;
+/** What would break the line, or move the cursor of a terminal. */
+const UNSAFE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
+
+const TEXTS = {
+  en: {
+    absent: '(none)',
+    changed: (path: string) => `${path} changed`,
+    more: (count: number) => `${count} more`,
+    by: (names: string) => `by ${names}`,
+    comma: ', ',
+  },
+  zh: {
+    absent: '（无）',
+    changed: (path: string) => `${path} 已修改`,
+    more: (count: number) => `另有 ${count} 处`,
+    by: (names: string) => `修改者 ${names}`,
+    comma: '，',
+  },
+};
+
+export interface NotedChange {
+  managers?: readonly string[] | undefined;
+  fields?: readonly { path: string; before?: string; after?: string }[] | undefined;
+  moreFields?: number | undefined;
+}
+
+/** `spec.replicas 3 -> 0, by kubectl-edit`; empty when nothing is known. */
+export function changeLine({ managers = [], fields = [], moreFields = 0 }: NotedChange, language: Language): string {
+  const texts = TEXTS[language];
+  const valueOf = (text: string | undefined): string => {
+    if (text === undefined) return texts.absent;
+    return text.length > VALUE_LENGTH_MAX ? `${text.slice(0, VALUE_LENGTH_MAX).toWellFormed()}...` : text || '""';
+  };
+  const parts = fields.slice(0, FIELDS_MAX).map(({ path, before, after }) => {
+    const [old, fresh] = [valueOf(before), valueOf(after)];
+    return old === fresh ? texts.changed(path) : `${path} ${old} -> ${fresh}`;
+  });
+  const more = fields.length - parts.length + moreFields;
+  return [
+    ...parts,
+    ...(more > 0 ? [texts.more(more)] : []),
+    ...(managers.length > 0 ? [texts.by(managers.join(', '))] : []),
+  ]
+    .join(texts.comma)
+    .replaceAll(UNSAFE, (character) =>
+      character === '\n' ? String.raw`\n` : `\\u{${character.codePointAt(0)!.toString(16)}}`,
+    );
+}

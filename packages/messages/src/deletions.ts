@@ -1,0 +1,31 @@
+import type { LocalizedText } from './language.ts';
+import { formatCount } from './table.ts';
+
+/** A deletion, as lists and alarms name it. */
+export interface NamedDeletion {
+  what: 'namespace' | 'definition' | 'release' | 'object' | 'objects' | 'key' | 'keys';
+  name: string;
+  namespace?: string | undefined;
+  keys: number;
+  /** Number of keys below the prefix before the deletion. */
+  keysBefore?: number | undefined;
+}
+
+/** `namespace shop`, `CRD widgets.example.com`, `400 keys below /config/`. */
+export function deletionInWords({ what, name, namespace, keys, keysBefore }: NamedDeletion): LocalizedText {
+  if (what === 'namespace') return { en: `namespace ${name}`, zh: `命名空间 ${name}` };
+  if (what === 'definition') return { en: `CRD ${name}`, zh: `CRD ${name}` };
+  if (what === 'release') {
+    return { en: `Helm release ${name} in ${namespace}`, zh: `${namespace} 中的 Helm release ${name}` };
+  }
+  if (what === 'key') return { en: `key ${name}`, zh: `key ${name}` };
+  if (what !== 'keys') {
+    return namespace === undefined
+      ? { en: name, zh: name }
+      : { en: `${name} in ${namespace}`, zh: `${namespace} 中的 ${name}` };
+  }
+  const [count, of] = [formatCount(keys), keysBefore === undefined ? undefined : formatCount(keysBefore)];
+  const en = `${count}${of === undefined ? '' : ` of ${of}`} keys`;
+  const zh = `${count} 个 key${of === undefined ? '' : `（共 ${of} 个）`}`;
+  return name === '' ? { en, zh } : { en: `${en} below ${name}`, zh: `${name} 下的 ${zh}` };
+}
