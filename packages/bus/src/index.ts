@@ -17,6 +17,7 @@ export {
   eventsSubject,
   HISTORY_STREAM,
   jobKey,
+  deletionWatchKey,
   lastDoneKey,
   mirrorKey,
   mirrorsPrefix,
@@ -35,6 +36,7 @@ export {
   type TaskKind,
 } from './names.ts';
 export {
+  deletionWatches,
   attempts,
   clusterSpecs,
   consoleUsers,
@@ -121,12 +123,33 @@ export { type FullTask } from './messages/full-task.ts';
 export { diffAnswerSchema, diffRequestSchema, type DiffAnswer, type DiffRequest } from './messages/diff-api.ts';
 export { getAnswerSchema, getRequestSchema, type GetAnswer, type GetRequest } from './messages/get-api.ts';
 export {
+  changeNoteShape,
   historyAnswerSchema,
   historyRequestSchema,
   type HistoryAnswer,
   type HistoryRequest,
 } from './messages/history-api.ts';
 export { type MomentDescription } from './messages/read-api.ts';
+export {
+  deletedAnswerSchema,
+  deletedListSchema,
+  deletedRequestSchema,
+  type DeletedList,
+  type DeletedRequest,
+  type ListedDeletionFacts,
+} from './messages/deleted-api.ts';
+export {
+  ALARM_DEFAULTS,
+  ALARM_SUBJECTS,
+  deletionAlarmSchema,
+  deletionWatchSchema,
+  standingAlarms,
+  standingAlarmsSchema,
+  type AlarmSettings,
+  type DeletionAlarm,
+  type DeletionWatch,
+  type StandingAlarms,
+} from './messages/deletion-alarm.ts';
 export { usageAnswerSchema, usageRequestSchema, type UsageAnswer, type UsageRequest } from './messages/usage-api.ts';
 export { joinEntries, readPages, type PageOptions } from './services/read-pages.ts';
 export { jobAnswerSchema, jobRequestSchema, type JobAnswer } from './messages/job-api.ts';
@@ -134,7 +157,13 @@ export { type Job } from './messages/job.ts';
 export { type LastDone } from './messages/last-done.ts';
 export { listAnswerSchema, listRequestSchema, type ListAnswer } from './messages/list-api.ts';
 export { MESSAGES } from './messages/message-list.ts';
-export { NOTIFIED_EVENTS, notificationSchema, type NotifiedEvent, type Notification } from './messages/notification.ts';
+export {
+  NOTIFIED_EVENTS,
+  notificationSchema,
+  type NotifiedEvent,
+  type NotifiedEventKind,
+  type Notification,
+} from './messages/notification.ts';
 export { type CaptureFacts, type EtcdFacts, type Owner } from './messages/owner.ts';
 export { planAnswerSchema, planRequestSchema, type PlanAnswer, type PlanRequest } from './messages/plan-api.ts';
 export { undeleteAnswerSchema, undeleteRequestSchema, type UndeleteRequest } from './messages/undelete-api.ts';

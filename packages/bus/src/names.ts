@@ -139,6 +139,11 @@ export function positionKey(cluster: string): string {
   return `position.${clusterToken(cluster)}`;
 }
 
+/** Below the position's key, because the NATS rights of every version let uploaders write there. */
+export function deletionWatchKey(cluster: string): string {
+  return `${positionKey(cluster)}.deletions`;
+}
+
 /** Prefix of the reports of a cluster's mirrors. */
 export function mirrorsPrefix(cluster: string): string {
   return `mirror.${clusterToken(cluster)}.`;

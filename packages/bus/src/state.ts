@@ -3,6 +3,7 @@ import { Documents } from './documents.ts';
 import { attemptSchema, type Attempt } from './messages/attempt.ts';
 import { clusterSpecSchema, type ClusterSpec } from './messages/cluster-spec.ts';
 import { consoleUserSchema, type ConsoleUser } from './messages/console-user.ts';
+import { deletionWatchSchema, type DeletionWatch } from './messages/deletion-alarm.ts';
 import { endedSessionSchema, type EndedSession } from './messages/ended-session.ts';
 import { jobSchema, type Job } from './messages/job.ts';
 import { lastDoneSchema, type LastDone } from './messages/last-done.ts';
@@ -24,6 +25,11 @@ export function owners(bus: Bus): Documents<Owner> {
 /** Position up to which each cluster is durable; keys by `positionKey`. */
 export function positions(bus: Bus): Documents<Position> {
   return new Documents<Position>(bus, STATE_BUCKET, positionSchema);
+}
+
+/** Recent deletions and alarms of each cluster; keys by `deletionWatchKey`. */
+export function deletionWatches(bus: Bus): Documents<DeletionWatch> {
+  return new Documents<DeletionWatch>(bus, STATE_BUCKET, deletionWatchSchema);
 }
 
 /** Last finished task per kind and cluster; keys by `lastDoneKey`. */

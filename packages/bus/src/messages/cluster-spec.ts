@@ -1,5 +1,6 @@
 import { hasPossiblePort, LEVEL_MAX, storePlace, storeSpecSchema } from '@etcd-ops/core';
 import { z } from 'zod';
+import { deletionAlarmSpecSchema } from './deletion-alarm.ts';
 import { destinationsSchema } from './destination-spec.ts';
 import { encryptionSpecSchema } from './encryption-spec.ts';
 import { retentionSchema } from './retention-spec.ts';
@@ -154,6 +155,7 @@ export const clusterSpecFields = z.strictObject({
   compaction: compactionSchema.exactOptional(),
   proof: proofSchema.prefault({}),
   merging: mergingSchema.prefault({}),
+  deletionAlarm: deletionAlarmSpecSchema.exactOptional(),
   timeouts: timeoutsSchema.prefault({}),
   /**
    * IANA time zone of the schedules. It belongs to the spec, because schedulers that used their hosts' zones would compute different ticks.

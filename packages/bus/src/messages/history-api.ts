@@ -2,6 +2,16 @@ import { z } from 'zod';
 import { continuesSchema, keysShape, keyTextSchema, pageShape, valueSchema } from './read-api.ts';
 import { isoTimeSchema, nameSchema, revisionSchema, timelineSchema } from './task-base.ts';
 
+/** What a write did to a Kubernetes object. */
+export const changeNoteShape = {
+  managers: z.array(z.string()).describe('field managers that wrote it: programs, not people').exactOptional(),
+  fields: z
+    .array(z.object({ path: z.string(), before: z.string().exactOptional(), after: z.string().exactOptional() }))
+    .describe('the first fields that differ; of a Secret without values')
+    .exactOptional(),
+  moreFields: z.number().int().min(1).exactOptional(),
+};
+
 /** `etcdops.history`: returns every revision that changed a key, oldest first. */
 export const historyRequestSchema = z.strictObject({
   cluster: nameSchema,
@@ -15,6 +25,8 @@ export const historyRequestSchema = z.strictObject({
   destination: nameSchema.exactOptional(),
   /** Also return the values. */
   values: z.boolean().exactOptional(),
+  /** False: without the managers and changed fields of objects, which is quicker. */
+  fields: z.boolean().exactOptional(),
 });
 export type HistoryRequest = z.infer<typeof historyRequestSchema>;
 
@@ -35,6 +47,7 @@ export const historyAnswerSchema = z.object({
       version: revisionSchema.exactOptional(),
       createRevision: revisionSchema.exactOptional(),
       lease: z.string().max(16).exactOptional(),
+      ...changeNoteShape,
       value: valueSchema.exactOptional(),
       continues: continuesSchema,
     }),

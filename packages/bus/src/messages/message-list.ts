@@ -29,6 +29,7 @@ import { statusAnswerSchema, statusRequestSchema } from './status-api.ts';
 import { taskResultSchema } from './task-result.ts';
 import { taskSchema } from './task.ts';
 import { undeleteAnswerSchema, undeleteRequestSchema } from './undelete-api.ts';
+import { deletedAnswerSchema, deletedRequestSchema } from './deleted-api.ts';
 import { usageAnswerSchema, usageRequestSchema } from './usage-api.ts';
 import { verifyAnswerSchema, verifyRequestSchema } from './verify-api.ts';
 import { viewAnswerSchema, viewRequestSchema } from './view-api.ts';
@@ -60,6 +61,8 @@ export const MESSAGES: readonly MessageDescription[] = [
   { title: '`etcdops.diff`, answer', schema: diffAnswerSchema },
   { title: '`etcdops.usage`, request', schema: usageRequestSchema },
   { title: '`etcdops.usage`, answer', schema: usageAnswerSchema },
+  { title: '`etcdops.deleted`, request', schema: deletedRequestSchema },
+  { title: '`etcdops.deleted`, answer', schema: deletedAnswerSchema },
   { title: '`etcdops.undelete`, request', schema: undeleteRequestSchema },
   { title: '`etcdops.undelete`, answer', schema: undeleteAnswerSchema },
   { title: '`etcdops.rollback`, request', schema: rollbackRequestSchema },

@@ -1,18 +1,20 @@
 import { z } from 'zod';
+import { deletionAlarmSchema } from './deletion-alarm.ts';
 import { failureSchema } from './failure.ts';
 import { isoTimeSchema, nameSchema } from './task-base.ts';
 
 /**
  * Events that trigger a notification: a task given up, lost revisions, a cluster that went back to an older state, a failed proof, an
- * undecodable task.
+ * undecodable task, a deletion that may be an accident.
  */
-export const NOTIFIED_EVENTS = ['failure', 'gap', 'fork', 'proof', 'dead-letter'] as const;
+export const NOTIFIED_EVENTS = ['failure', 'gap', 'fork', 'proof', 'dead-letter', 'deletion'] as const;
 export type NotifiedEventKind = (typeof NOTIFIED_EVENTS)[number];
 
 export const notifiedEventSchema = z.object({
   /** Stable id: repeated notifications of the same event carry the same id. */
   id: z.string().min(1).max(1024),
-  what: z.enum(NOTIFIED_EVENTS),
+  /** `test`: sent by `etcd-ops notify test`. */
+  what: z.enum([...NOTIFIED_EVENTS, 'test']),
   at: isoTimeSchema,
   cluster: nameSchema.exactOptional(),
   /** One sentence for people. */
@@ -20,6 +22,7 @@ export const notifiedEventSchema = z.object({
   taskId: nameSchema.exactOptional(),
   taskKind: nameSchema.exactOptional(),
   failure: failureSchema.exactOptional(),
+  deletion: deletionAlarmSchema.exactOptional(),
 });
 export type NotifiedEvent = z.infer<typeof notifiedEventSchema>;
 

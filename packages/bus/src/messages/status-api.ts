@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { standingAlarmsSchema } from './deletion-alarm.ts';
 import { failureSchema } from './failure.ts';
 import { lastDoneSchema } from './last-done.ts';
 import { mirrorReportSchema } from './mirror-report.ts';
@@ -64,6 +65,7 @@ export const statusAnswerSchema = z.object({
         .exactOptional(),
       /** Mirrors that reported within the last days. */
       mirrors: z.array(mirrorReportSchema).exactOptional(),
+      deletions: standingAlarmsSchema.exactOptional(),
       schedules: schedulesSchema.exactOptional(),
       /** Newest first. */
       failures: z.array(standingFailureSchema).exactOptional(),

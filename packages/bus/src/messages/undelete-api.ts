@@ -1,5 +1,6 @@
 import { ACCEPTABLE } from '@etcd-ops/core';
 import { z } from 'zod';
+import { deletionIdSchema } from './deleted-api.ts';
 import { keysShape, keyTextSchema, momentFactsSchema, pageShape, readMomentShape } from './read-api.ts';
 import { digestSchema, nameSchema } from './task-base.ts';
 import { undeleteReportShape } from './undelete-report.ts';
@@ -12,6 +13,8 @@ export const undeleteRequestSchema = z.strictObject({
   keys: z.array(keyTextSchema.min(1)).min(1).max(1_000).exactOptional(),
   ...selectionShape,
   ...readMomentShape,
+  /** The id of a deletion, instead of a moment. A selection then narrows it. */
+  deletion: deletionIdSchema.exactOptional(),
   overwrite: z.boolean().exactOptional(),
   generated: z.boolean().exactOptional(),
   orphans: z.boolean().exactOptional(),

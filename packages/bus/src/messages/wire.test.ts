@@ -31,6 +31,8 @@ import { statusAnswerSchema, statusRequestSchema } from './status-api.ts';
 import { taskResultSchema } from './task-result.ts';
 import { taskSchema } from './task.ts';
 import { undeleteAnswerSchema, undeleteRequestSchema } from './undelete-api.ts';
+import { deletedAnswerSchema, deletedRequestSchema } from './deleted-api.ts';
+import { deletionWatchSchema } from './deletion-alarm.ts';
 import { usageAnswerSchema, usageRequestSchema } from './usage-api.ts';
 import { verifyAnswerSchema, verifyRequestSchema } from './verify-api.ts';
 import { viewAnswerSchema, viewRequestSchema } from './view-api.ts';
@@ -46,6 +48,9 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   'console-action': { schema: consoleActionSchema, hash: '71637709606c951f' },
   'console-user': { schema: consoleUserSchema, hash: 'f6583f5c320c097c' },
   'dead-letter': { schema: deadLetterSchema, hash: 'fa8e0e6179a7577f' },
+  'deleted-answer': { schema: deletedAnswerSchema, hash: '351e75b883ba3f09' },
+  'deleted-request': { schema: deletedRequestSchema, hash: 'f1dd422753b95fb8' },
+  'deletion-watch': { schema: deletionWatchSchema, hash: 'da66b73b5b42eec8' },
   'diff-answer': { schema: diffAnswerSchema, hash: 'ad4ef6b26ff2c39b' },
   'diff-request': { schema: diffRequestSchema, hash: 'c6094bf1206ae68b' },
   'ended-session': { schema: endedSessionSchema, hash: '1894f2ead0066080' },
@@ -53,8 +58,8 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   'fleet-request': { schema: fleetRequestSchema, hash: '206f012b7bb6a5c6' },
   'get-answer': { schema: getAnswerSchema, hash: '0a7640eef3f3592b' },
   'get-request': { schema: getRequestSchema, hash: '32f42e2ff1672f94' },
-  'history-answer': { schema: historyAnswerSchema, hash: 'f2501a1a88054225' },
-  'history-request': { schema: historyRequestSchema, hash: '6df089a20d11d434' },
+  'history-answer': { schema: historyAnswerSchema, hash: 'bdc3e359acc488c8' },
+  'history-request': { schema: historyRequestSchema, hash: 'dd7f624b4d7f1504' },
   job: { schema: jobSchema, hash: '97b9414bf130584b' },
   'job-answer': { schema: jobAnswerSchema, hash: '3c0115ad2ff30806' },
   'job-request': { schema: jobRequestSchema, hash: '6a7c60d75c9d3695' },
@@ -63,7 +68,7 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   'list-request': { schema: listRequestSchema, hash: 'ad17a222ba96a20b' },
   'live-request': { schema: liveRequestSchema, hash: '019609d317372d9f' },
   'mirror-report': { schema: mirrorReportSchema, hash: '7cdb4529b8599c3a' },
-  notification: { schema: notificationSchema, hash: 'e68d19b202fb31ae' },
+  notification: { schema: notificationSchema, hash: '8dcded604ad9fbeb' },
   owner: { schema: ownerSchema, hash: '99374915564f9aaa' },
   'pin-answer': { schema: pinAnswerSchema, hash: 'b4e02ed9fcb1f83d' },
   'pin-request': { schema: pinRequestSchema, hash: 'd318765424906ba1' },
@@ -84,7 +89,7 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   task: { schema: taskSchema, hash: '90aa9f966ed56baf' },
   'task-result': { schema: taskResultSchema, hash: '1f44124ba2d68f89' },
   'undelete-answer': { schema: undeleteAnswerSchema, hash: 'db9178eebc360788' },
-  'undelete-request': { schema: undeleteRequestSchema, hash: '591bcc41d23e6e33' },
+  'undelete-request': { schema: undeleteRequestSchema, hash: 'ca03682cdcdf5945' },
   'usage-answer': { schema: usageAnswerSchema, hash: 'a004adef62056256' },
   'usage-request': { schema: usageRequestSchema, hash: '05a12b64c0fd2457' },
   'verify-answer': { schema: verifyAnswerSchema, hash: '9bd1771c372cd57a' },

@@ -80,6 +80,7 @@ const ACTS: Readonly<Record<string, readonly string[]>> = {
   'pub etcdops.history': ['operator-ops', 'reader-ops', 'gateway'],
   'pub etcdops.diff': ['operator-ops', 'reader-ops', 'gateway'],
   'pub etcdops.usage': ['operator-ops', 'reader-ops', 'gateway'],
+  'pub etcdops.deleted': ['operator-ops', 'reader-ops', 'gateway'],
   'pub etcdops.page.r.x.1': ['operator-ops', 'reader-ops', 'gateway', 'gateway-writer'],
   'pub etcdops.view': ['operator-ops', 'reader-ops', 'gateway'],
   'pub etcdops.view.r': ['operator-ops', 'reader-ops', 'gateway'],

@@ -51,7 +51,7 @@ export interface Role {
 /** Read-only requests. */
 const ASKS = ['list', 'status', 'plan', 'job', 'fleet', 'settings'].map(apiSubject);
 /** Requests for keys and values, which are secrets. Each page has a subject of its own. */
-const READS = ['get', 'history', 'diff', 'usage', 'page.>', 'view', 'view.>'].map(apiSubject);
+const READS = ['get', 'history', 'diff', 'usage', 'deleted', 'page.>', 'view', 'view.>'].map(apiSubject);
 /** Orders that write neither to a cluster nor over existing data. */
 const BACKUP_ORDERS = ['restore', 'snapshot', 'verify', 'pin'].map(apiSubject);
 /** Requests that restorers carry out in a running cluster, with a credential that may write to it. */

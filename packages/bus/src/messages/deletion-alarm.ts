@@ -1,0 +1,118 @@
+import { z } from 'zod';
+import { deletionIdSchema } from './deleted-api.ts';
+import { isoTimeSchema, nameSchema, periodMsSchema, revisionSchema, timelineSchema } from './task-base.ts';
+
+const countSchema = z.number().int().min(0);
+
+/** When a deletion raises an alarm. Absent fields have the values of `ALARM_DEFAULTS`. */
+export const deletionAlarmSpecSchema = z.strictObject({
+  enabled: z.boolean().exactOptional(),
+  /** A prefix or kind must lose this many keys, and this share of its keys. */
+  keysMin: z.number().int().min(1).exactOptional(),
+  percentMin: z.number().int().min(1).max(100).exactOptional(),
+  /** Namespaces, CRDs and keys whose deletion raises nothing; `*` stands for any text. */
+  ignore: z.array(z.string().min(1).max(1_024)).max(100).exactOptional(),
+  /** How long the state before the deletion is pinned. */
+  pinMs: periodMsSchema.exactOptional(),
+  /** Pins of alarms at a time; 0: none. */
+  pinsMax: z.number().int().min(0).max(100).exactOptional(),
+  /** Further deletions are only counted. */
+  alarmsPerHourMax: z.number().int().min(1).max(50).exactOptional(),
+});
+
+export const ALARM_DEFAULTS: Required<z.infer<typeof deletionAlarmSpecSchema>> = {
+  enabled: true,
+  keysMin: 20,
+  percentMin: 50,
+  ignore: [],
+  pinMs: 3 * 86_400_000,
+  pinsMax: 10,
+  alarmsPerHourMax: 10,
+};
+export type AlarmSettings = typeof ALARM_DEFAULTS;
+
+export const ALARM_SUBJECTS = ['namespace', 'definition', 'keys'] as const;
+
+/** A deletion that looks like an accident. It never has a value. */
+export const deletionAlarmSchema = z.object({
+  id: deletionIdSchema,
+  at: isoTimeSchema.describe('when the deletion began'),
+  what: z.enum(ALARM_SUBJECTS),
+  name: z.string().describe('of the namespace or CRD, or the prefix of the keys'),
+  keys: countSchema.describe('gone when the alarm was raised'),
+  keysBefore: countSchema.describe('below the prefix; absent: unknown').exactOptional(),
+  timeline: timelineSchema,
+  revision: revisionSchema.describe('the last one before the deletion'),
+  command: z.array(z.string()).describe('undoes it'),
+  pin: z.string().describe('absent: the state before is not pinned').exactOptional(),
+  pinnedUntil: isoTimeSchema.exactOptional(),
+  backAt: isoTimeSchema.describe('when a sample of its keys existed again').exactOptional(),
+  isLastOfHour: z.boolean().describe('further deletions of this hour raise no alarm').exactOptional(),
+});
+export type DeletionAlarm = z.infer<typeof deletionAlarmSchema>;
+
+/** The alarms of the last day, newest first. */
+export const standingAlarmsSchema = z.object({
+  alarms: z.array(deletionAlarmSchema),
+  unreported: countSchema.describe('deletions beyond the limit of an hour').exactOptional(),
+});
+export type StandingAlarms = z.infer<typeof standingAlarmsSchema>;
+
+/** Keys that went since `revision`. They are counted in the cluster again when there are `checkAt` of them. */
+const lossSchema = z.object({
+  id: deletionIdSchema,
+  revision: revisionSchema,
+  atMs: z.number(),
+  keys: countSchema,
+  checkAt: countSchema,
+});
+
+/** What uploaders carry from one delta of a cluster to the next. Losing it loses no backup. Keys are latin1 text. */
+export const deletionWatchSchema = z.object({
+  version: z.literal(1),
+  timeline: timelineSchema,
+  /** The last revision that was looked at, and when it had been seen. */
+  revision: revisionSchema,
+  observedMs: z.number(),
+  registries: z.array(z.string()),
+  /** The deltas up to `revision` that are in no summary yet. They removed nothing but routine. */
+  pending: z
+    .object({ first: revisionSchema, deltas: countSchema, bytes: countSchema, creations: z.string() })
+    .exactOptional(),
+  /** Until then, controllers may still be removing the dependents of a deleted object. */
+  cascadeUntilMs: z.number(),
+  /** Namespaces and definitions that wait for their content to go. */
+  terminating: z.array(z.object({ key: z.string(), revision: revisionSchema })),
+  /** The newest deletion of each area, which the next delta may continue. */
+  open: z.array(
+    z.object({
+      area: z.string(),
+      id: deletionIdSchema,
+      revision: revisionSchema,
+      atMs: z.number(),
+      lastMs: z.number(),
+      isRaised: z.boolean(),
+    }),
+  ),
+  /** By prefix: the loss by the newest deletion, and by all recent ones. */
+  tallies: z.array(z.object({ prefix: z.string(), lastMs: z.number(), newest: lossSchema, all: lossSchema })),
+  /** Oldest first. `awaited`: hashes of some of the keys that are not back. */
+  alarms: z.array(
+    z.object({ alarm: deletionAlarmSchema, raisedMs: z.number(), taskId: nameSchema, awaited: z.array(z.string()) }),
+  ),
+  unreported: z.object({ count: countSchema, lastMs: z.number() }).exactOptional(),
+});
+export type DeletionWatch = z.infer<typeof deletionWatchSchema>;
+
+const STANDING_MS = 86_400_000;
+
+/** Returns undefined when there is nothing to show. */
+export function standingAlarms(watch: DeletionWatch | undefined, nowMs: number): StandingAlarms | undefined {
+  const recent = (watch?.alarms ?? []).filter(({ raisedMs }) => nowMs - raisedMs < STANDING_MS);
+  if (recent.length === 0) return undefined;
+  const { count = 0, lastMs = 0 } = watch?.unreported ?? {};
+  return {
+    alarms: recent.map(({ alarm }) => alarm).toReversed(),
+    ...(nowMs - lastMs < STANDING_MS ? { unreported: count } : {}),
+  };
+}

@@ -1,0 +1,34 @@
+import { prefixRange } from '@etcd-ops/core';
+import type { EtcdMember } from './etcd-member.ts';
+import type { CallOptions } from './grpc/connection.ts';
+import { encodeRanges } from './wire/key-requests.ts';
+import { decodeTransaction, type FoundKey } from './wire/key-responses.ts';
+import { encodeRange, LOWEST_KEY } from './wire/requests.ts';
+import { decodeRangeCount } from './wire/responses.ts';
+
+/**
+ * Reads each key at a revision of its own, with one request; undefined for a key that did not exist then.
+ * @throws EtcdOpsError ETCD_COMPACTED when any of the revisions is.
+ */
+export async function readPastKeys(
+  member: EtcdMember,
+  questions: readonly { key: Uint8Array; revision: number }[],
+  options: CallOptions,
+): Promise<(FoundKey | undefined)[]> {
+  const answer = await member.request({ service: 'KV', name: 'Txn' }, encodeRanges(questions), options);
+  return decodeTransaction(answer).ranges.map(({ keys }) => keys[0]);
+}
+
+/**
+ * Counts the keys with a prefix at a revision; 0 is the newest. etcd answers from its index.
+ * @throws EtcdOpsError ETCD_COMPACTED.
+ */
+export async function countPastKeys(
+  member: EtcdMember,
+  { prefix, revision }: { prefix: Uint8Array; revision: number },
+  options: CallOptions,
+): Promise<number> {
+  const range = { key: prefix.length === 0 ? LOWEST_KEY : prefix, rangeEnd: prefixRange(prefix).to ?? LOWEST_KEY };
+  const request = encodeRange({ ...range, countOnly: true, revision });
+  return decodeRangeCount(await member.request({ service: 'KV', name: 'Range' }, request, options));
+}
