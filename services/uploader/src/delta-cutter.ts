@@ -11,6 +11,7 @@ import {
   type LeaseObject,
   type Packing,
   type Revision,
+  type RowBlock,
 } from '@etcd-ops/core';
 
 /** The point up to which a cluster's events are durable. */
@@ -53,6 +54,8 @@ export interface CutOptions {
    * another timeline.
    */
   onUnanchored: (event: EventRead) => void;
+  /** Called for the rows that go into the next delta. They are valid only during the call. */
+  onRows?: (rows: RowBlock, fromRow: number, event: RowsRead) => void;
 }
 
 /**
@@ -127,6 +130,7 @@ class DeltaCutter {
     this.#encoder ??= this.#newEncoder(event);
     for (const { leases } of this.#leases.splice(0)) this.#encoder.addLeases(leases);
     this.#encoder.addRows(rows, fromRow, rowCount);
+    this.#options.onRows?.(rows, fromRow, event);
     this.#encoder.addLeases(event.leases);
     this.#encoder.addTime(event.last, event.observedMs);
     this.#position = { ...this.#position, revision: event.last, sequence: event.lastPartSequence };

@@ -11,6 +11,7 @@ import {
 } from '@etcd-ops/bus';
 import { EtcdOpsError, type ObjectStore, type Packing } from '@etcd-ops/core';
 import type { Clock, Logger } from '@etcd-ops/service-kit';
+import type { DeletionReview } from './deletions/deletion-review.ts';
 import { cutDeltas, type CutPosition } from './delta-cutter.ts';
 import { beginsTimeline, makeDurable, type DurableStep } from './durable-step.ts';
 import type { UploaderMetrics } from './metrics.ts';
@@ -26,6 +27,7 @@ export interface DeltaTaskOptions {
   logger: Logger;
   metrics: UploaderMetrics;
   clock: Clock;
+  review?: DeletionReview;
   signal: AbortSignal;
 }
 
@@ -72,7 +74,7 @@ async function cutOnce(
   { summary, alone }: { summary: DeltaSummary; alone: boolean },
   options: DeltaTaskOptions,
 ): Promise<'done' | 'overtaken'> {
-  const { bus, logger, signal, deltaObjectBytesMax, packing } = options;
+  const { bus, logger, signal, deltaObjectBytesMax, packing, review } = options;
   const { cluster, cutSequence } = task;
   let trimmed = false;
   /** True while every message up to the cut is durable or a harmless repetition. */
@@ -99,6 +101,7 @@ async function cutOnce(
   });
   let { revision, deltaKey } = recorded;
   let clusterId = expected?.clusterId;
+  review?.restart();
   const steps = cutDeltas({
     cluster,
     from: position,
@@ -111,6 +114,7 @@ async function cutOnce(
     deltaObjectBytesMax,
     packing,
     signal,
+    onRows: (rows, fromRow, event) => review?.addRows(rows, fromRow, event),
     onUnanchored: ({ sequence }) => {
       isAllKnown = false;
       logger.error({ cluster, sequence }, 'Ignored events that do not follow any recorded position');
@@ -119,6 +123,7 @@ async function cutOnce(
   try {
     for await (const step of steps) {
       const durable = await makeDurable(step, cluster, options);
+      if (step.kind === 'delta') await review?.review(step.delta.facts);
       if (durable.step.kind !== 'leases') deltaKey = durable.step.kind === 'delta' ? durable.step.key : undefined;
       // The first record of how a timeline began is authoritative, and another uploader may have written it: the next task reads the
       // cluster id from the repository.

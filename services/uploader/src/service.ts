@@ -1,6 +1,7 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, loadSummaries } from '@etcd-ops/core';
 import { createTaskService, keepSpec, packingOf, type Service, type ServiceContext } from '@etcd-ops/service-kit';
+import { DeletionReview } from './deletions/deletion-review.ts';
 import { runDeltaTask } from './delta-task.ts';
 import { runFullTask } from './full-task.ts';
 import { pauseBehindFull } from './full-pause.ts';
@@ -52,16 +53,20 @@ function createDeltaService(context: ServiceContext, settings: UploaderSettings,
     attemptsMax: settings.taskAttemptsMax,
     backoffMs: settings.taskBackoffMs,
     ackWaitMs: settings.taskAckWaitMs,
-    async handler(task, { signal, lastDone }) {
+    async handler(task, { signal, lastDone, attempt }) {
       const spec = specOf(context, task.cluster);
       const store = await openStore(spec.store);
       const packing = await packingOf(spec);
-      const options = { bus, store, packing, deltaObjectBytesMax, logger, metrics, clock, signal };
+      const tools = await loadSummaries();
+      const review = new DeletionReview({ spec, taskId: task.id, tools, context, store, packing, signal });
+      const options = { bus, store, packing, deltaObjectBytesMax, logger, metrics, clock, review, signal };
       const outcome = await runDeltaTask(task, options);
+      const alarms = await review.alarms({ isRepeated: attempt > 1 });
       // Such a configuration may be for one stale full only; a full knows, and stores it if it is not.
       const isForOne = spec.snapshots.allowStale === true;
       const kept = isForOne ? {} : await keepSpec(spec, { store, lastDone, clock, logger, signal });
-      return { ...outcome, summary: { ...outcome.summary, ...kept } };
+      const summary = { ...outcome.summary, ...kept };
+      return alarms.length === 0 ? { ...outcome, summary } : { changed: true, summary: { ...summary, alarms } };
     },
   });
 }

@@ -13,6 +13,28 @@ export const STORE_EVENTS = {
     '`before` and `keys` are the key counts of two consecutive full snapshots.',
     'most-keys-are-gone',
   ],
+  'deletion-alarm': [
+    'warn',
+    'DELETED: this may be an accident',
+    'A namespace, a CRD, or a large share of a prefix or kind was deleted. `deletion` is the id for `undelete --deletion`.',
+    'an-alarm-reports-a-deletion',
+  ],
+  'deletion-unpinned': [
+    'warn',
+    'Could not pin the state before a deletion',
+    'The alarm is raised all the same. Only the retention policy keeps that state.',
+  ],
+  'deletions-unseen': [
+    'warn',
+    'Could not look for deletions in a delta',
+    'The delta is stored, and `etcd-ops deleted` lists its deletions, but they may have raised no alarm.',
+  ],
+  'deletions-unasked': ['debug', 'Could not ask the cluster about deleted keys'],
+  'summary-unstored': [
+    'warn',
+    'Could not store a summary of deletions',
+    '`etcd-ops deleted` reads the deltas instead.',
+  ],
   'writers-unseen': ['debug', 'Could not check whether another writer uses the repository'],
   'full-stored': ['info', 'A full snapshot was stored'],
   'full-repeated': ['info', 'The full snapshot of this task is already stored'],

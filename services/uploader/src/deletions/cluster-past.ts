@@ -1,0 +1,60 @@
+import type { ClusterSpec } from '@etcd-ops/bus';
+import { describeError, isEtcdOpsError, type KeyValue } from '@etcd-ops/core';
+import { countPastKeys, readPastKeys, type EtcdMember } from '@etcd-ops/etcd-client';
+import type { ServiceContext } from '@etcd-ops/service-kit';
+
+export type PastKey = Pick<KeyValue, 'createRevision' | 'modRevision' | 'lease' | 'value'>;
+
+/** What a tombstone does not tell and the running cluster still knows. An answer is undefined where it does not. Keys are latin1 text. */
+export interface ClusterPast {
+  read(questions: readonly { key: string; revision: number }[]): Promise<(PastKey | undefined)[] | undefined>;
+  /** @param revision 0: the newest. */
+  count(prefix: string, revision: number): Promise<number | undefined>;
+  isLeaseLive(lease: bigint): Promise<boolean | undefined>;
+}
+
+/** For all questions about one delta. The delta is stored already, but its position waits. */
+const ASKING_MS_MAX = 10_000;
+
+/** Connects with the first question, so a delta without removals costs the cluster nothing. */
+export function askCluster(
+  spec: ClusterSpec,
+  { etcd, logger }: Pick<ServiceContext, 'etcd' | 'logger'>,
+  { clusterId, signal: stop }: { clusterId: bigint; signal: AbortSignal },
+): ClusterPast & AsyncDisposable {
+  const opened = new AsyncDisposableStack();
+  let signal: AbortSignal | undefined;
+  let connecting: Promise<EtcdMember | undefined> | undefined;
+  const connect = async (options: { signal: AbortSignal }): Promise<EtcdMember | undefined> => {
+    const { cluster } = opened.use(await etcd.borrow(spec, options));
+    return cluster.clusterId === clusterId ? await cluster.pickForWatch(options) : undefined;
+  };
+  const ask = async <Answer>(
+    question: (member: EtcdMember, options: { signal: AbortSignal }) => Promise<Answer>,
+  ): Promise<Answer | undefined> => {
+    signal ??= AbortSignal.any([stop, AbortSignal.timeout(ASKING_MS_MAX)]);
+    try {
+      const member = await (connecting ??= connect({ signal }));
+      return member && (await question(member, { signal }));
+    } catch (error) {
+      if (!isEtcdOpsError(error)) throw error;
+      logger.debug(
+        { cluster: spec.name, reason: describeError(error) },
+        'Could not ask the cluster about deleted keys',
+      );
+      return undefined;
+    }
+  };
+  const bytesOf = (key: string): Buffer => Buffer.from(key, 'latin1');
+  return {
+    read: (questions) => {
+      const asked = questions.map(({ key, revision }) => ({ key: bytesOf(key), revision }));
+      return ask((member, options) => readPastKeys(member, asked, options));
+    },
+    count: (prefix, revision) =>
+      ask((member, options) => countPastKeys(member, { prefix: bytesOf(prefix), revision }, options)),
+    isLeaseLive: (lease) =>
+      ask(async (member, options) => (await member.leaseTimeToLive(lease, options)).ttlSeconds > 0),
+    [Symbol.asyncDispose]: () => opened.disposeAsync(),
+  };
+}

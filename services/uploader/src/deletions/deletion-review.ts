@@ -1,0 +1,134 @@
+import {
+  ALARM_DEFAULTS,
+  deletionWatches,
+  deletionWatchKey,
+  type ClusterSpec,
+  type DeletionAlarm,
+  type DeletionWatch,
+  type Stored,
+} from '@etcd-ops/bus';
+import {
+  describeError,
+  isEtcdOpsError,
+  type ChangeSummary,
+  type FinishedDelta,
+  type ObjectStore,
+  type Packing,
+  type RowBlock,
+  type Summaries,
+} from '@etcd-ops/core';
+import type { ServiceContext } from '@etcd-ops/service-kit';
+import { askCluster } from './cluster-past.ts';
+import { noteReturns, raiseAlarms } from './raise-alarms.ts';
+import { reviewChanges, watchBefore } from './review-changes.ts';
+
+export interface ReviewOptions {
+  spec: ClusterSpec;
+  taskId: string;
+  tools: Summaries;
+  context: Pick<ServiceContext, 'bus' | 'etcd' | 'logger' | 'clock'>;
+  store: ObjectStore;
+  packing: Packing;
+  signal: AbortSignal;
+}
+
+/** Looks for deletions in the rows of a delta task: stores their summaries, and raises alarms. Its failures never fail a backup. */
+export class DeletionReview {
+  readonly #options: ReviewOptions;
+  readonly #scanner: InstanceType<Summaries['ChangeScanner']>;
+  #times: { revision: number; observedMs: number }[] = [];
+  #watch: DeletionWatch | undefined;
+
+  constructor(options: ReviewOptions) {
+    this.#options = options;
+    this.#scanner = new options.tools.ChangeScanner({ remembers: false });
+  }
+
+  /** Forgets rows that went into no delta. */
+  restart(): void {
+    this.#scanner.take(0, 0, []);
+    this.#times = [];
+  }
+
+  addRows(rows: RowBlock, fromRow: number, { last, observedMs }: { last: number; observedMs: number }): void {
+    this.#scanner.add(rows, fromRow, rows.rowCount);
+    // As in the delta, times never decrease.
+    this.#times.push({ revision: last, observedMs: Math.max(observedMs, this.#times.at(-1)?.observedMs ?? 0) });
+  }
+
+  /** Call it when the delta of the added rows is stored, and before its position is: a task that dies in between does this again. */
+  async review(facts: FinishedDelta['facts']): Promise<void> {
+    const { spec, context } = this.#options;
+    try {
+      await this.#review(facts);
+    } catch (error) {
+      if (isEtcdOpsError(error, 'CANCELLED')) throw error;
+      context.logger.warn(
+        { cluster: spec.name, reason: describeError(error) },
+        'Could not look for deletions in a delta',
+      );
+    } finally {
+      this.restart();
+    }
+  }
+
+  /** Returns the alarms of this task, also those of an attempt that died before it could report them. */
+  async alarms({ isRepeated }: { isRepeated: boolean }): Promise<DeletionAlarm[]> {
+    const watch = this.#watch ?? (isRepeated ? (await this.#read())?.value : undefined);
+    return (watch?.alarms ?? []).filter(({ taskId }) => taskId === this.#options.taskId).map(({ alarm }) => alarm);
+  }
+
+  async #review(facts: FinishedDelta['facts']): Promise<void> {
+    const { spec, tools, context, store, taskId, signal } = this.#options;
+    const { timeline, firstRevision: first, lastRevision: last, lastObservedMs: observedMs, clusterId } = facts;
+    const stored = await this.#read();
+    const before = watchBefore(stored?.value, timeline, first);
+    this.#watch = before;
+    if (before.revision >= last) return;
+    const changes = this.#scanner.take(first, last, [
+      { revision: first - 1, observedMs: before.observedMs },
+      ...this.#times,
+    ]);
+    const delta = { timeline, changes, bytes: facts.rowBytes, observedMs };
+    const settings = { ...ALARM_DEFAULTS, ...spec.deletionAlarm };
+    await using cluster = askCluster(spec, context, { clusterId, signal });
+    const { watch, summary, accidents } = await reviewChanges(before, delta, { tools, cluster, settings });
+    if (summary !== undefined) await this.#store(summary, timeline);
+    const { logger, clock } = context;
+    const raising = { cluster: spec.name, taskId, settings, tools, store, logger, nowMs: clock.now(), signal };
+    const raised = await raiseAlarms(watch, accidents, raising);
+    const { unreported: _, ...rest } = watch;
+    this.#watch = { ...rest, ...raised, alarms: noteReturns(raised.alarms, delta, tools) };
+    for (const { alarm } of raised.alarms.filter((one) => !before.alarms.includes(one))) {
+      const { id: deletion, what, name, keys, pin } = alarm;
+      logger.warn({ cluster: spec.name, deletion, what, name, keys, pin }, 'DELETED: this may be an accident');
+    }
+    await deletionWatches(context.bus).put(deletionWatchKey(spec.name), this.#watch);
+  }
+
+  /** Without its summary, readers read the deltas; the alarm must not depend on it. */
+  async #store(summary: ChangeSummary, timeline: number): Promise<void> {
+    const { spec, tools, store, packing, context, signal } = this.#options;
+    try {
+      await tools.putSummary(store, summary, { cluster: spec.name, timeline, recipients: packing.recipients, signal });
+    } catch (error) {
+      if (isEtcdOpsError(error, 'CANCELLED')) throw error;
+      context.logger.warn(
+        { cluster: spec.name, reason: describeError(error) },
+        'Could not store a summary of deletions',
+      );
+    }
+  }
+
+  /** A document of another version counts as none. */
+  async #read(): Promise<Stored<DeletionWatch> | undefined> {
+    try {
+      return await deletionWatches(this.#options.context.bus).get(deletionWatchKey(this.#options.spec.name));
+    } catch (error) {
+      if (isEtcdOpsError(error, 'BUS_MESSAGE_INVALID') || isEtcdOpsError(error, 'BUS_VERSION_UNKNOWN')) {
+        return undefined;
+      }
+      throw error;
+    }
+  }
+}

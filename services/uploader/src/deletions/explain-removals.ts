@@ -1,0 +1,151 @@
+import type { KeyEvent, KeyWrite, ObjectLocation, Summaries } from '@etcd-ops/core';
+import type { ClusterPast } from './cluster-past.ts';
+
+/** Requests for one delta. Beyond them, the keys of a folder are taken to be like those that were read. */
+const KEYS_ASKED_MAX = 256;
+const KEYS_A_REQUEST = 32;
+const LEASES_ASKED_MAX = 16;
+
+export interface ExplainContext {
+  tools: Summaries;
+  cluster: ClusterPast;
+  registries: InstanceType<Summaries['KnownRegistries']>;
+  /** Keys of the namespaces and definitions that were being deleted before the delta. */
+  terminating: readonly string[];
+}
+
+export interface Explanation {
+  /** The last writes before the removals. */
+  writes: KeyEvent[];
+  /** Prefixes of the kinds whose objects all had owners, as far as they were read. */
+  ownedKinds: Set<string>;
+}
+
+/** One question: the first removal of an object, or the plain keys that one revision removed. */
+interface Unexplained {
+  folder: string;
+  events: KeyEvent[];
+  location?: ObjectLocation;
+}
+
+/** Asks the cluster what removed keys had been: a tombstone says neither that its key had a lease, nor that its object had a controller. */
+export async function explainRemovals(events: readonly KeyEvent[], context: ExplainContext): Promise<Explanation> {
+  const all = unexplained(events, context);
+  const asked = sample(all);
+  const writes = await readWrites(
+    asked.flatMap(({ events: own }) => (own.length === 1 ? own : [own[0]!, own.at(-1)!])),
+    context,
+  );
+  const plain = all.filter(({ location }) => location === undefined);
+  await forgetLiveLeases(plain, writes, context.cluster);
+  const objects = Map.groupBy(
+    asked.filter(({ location, events: own }) => location !== undefined && writes.has(own[0]!)),
+    ({ folder }) => folder,
+  );
+  const hasOwner = ({ events: own }: Unexplained): boolean =>
+    (writes.get(own[0]!)!.write!.lifecycle?.ownerUids.length ?? 0) > 0;
+  return {
+    writes: [...writes.values(), ...likelyExpiries(plain, writes)],
+    ownedKinds: new Set([...objects].flatMap(([folder, own]) => (own.every(hasOwner) ? [folder] : []))),
+  };
+}
+
+function unexplained(events: readonly KeyEvent[], { tools, registries, terminating }: ExplainContext): Unexplained[] {
+  const containers = new Set(terminating);
+  const written = new Set<string>();
+  const found: Unexplained[] = [];
+  for (const event of events) {
+    const { key, revision, write } = event;
+    const isKnown = written.has(key) || containers.has(key);
+    if (write === undefined) written.delete(key);
+    else written.add(key);
+    const registry = registries.of(key);
+    const location = registry === undefined ? undefined : tools.locateObject(key, registry);
+    if (registry === undefined || location === undefined || tools.isForeign(location)) {
+      if (write !== undefined) continue;
+      const last = found.at(-1);
+      if (last?.location === undefined && last?.events[0]!.revision === revision) last.events.push(event);
+      else found.push({ folder: /^\/?(?:[^/]*\/){1,2}/.exec(key)?.[0] ?? '', events: [event] });
+    } else if (tools.isContainer(location)) {
+      // Only its first deletionTimestamp is the beginning of a deletion.
+      if (!isKnown) found.push({ folder: key, events: [event], location });
+      if (write === undefined) containers.delete(key);
+      else if (write.lifecycle !== undefined) containers.add(key);
+    } else if (write === undefined && !isKnown && !tools.isRoutineObject(location, false)) {
+      const isContent =
+        containers.size > 0 && tools.containerKeys(location, [registry]).some((one) => containers.has(one));
+      if (!isContent) found.push({ folder: location.kindPrefix, events: [event], location });
+    }
+  }
+  return found;
+}
+
+/** Takes from all folders in turn, and of each the largest revisions first. */
+function sample(all: readonly Unexplained[]): Unexplained[] {
+  const folders = [...Map.groupBy(all, ({ folder }) => folder).values()]
+    .map((own) => own.toSorted((left, right) => right.events.length - left.events.length))
+    .toSorted((left, right) => right[0]!.events.length - left[0]!.events.length);
+  const chosen: Unexplained[] = [];
+  for (let turn = 0, keys = 0; chosen.length < all.length; turn++) {
+    for (const one of folders.flatMap((own) => own[turn] ?? [])) {
+      if ((keys += Math.min(one.events.length, 2)) > KEYS_ASKED_MAX) return chosen;
+      chosen.push(one);
+    }
+  }
+  return chosen;
+}
+
+/** Returns the write before each event that the cluster still has. */
+async function readWrites(
+  events: readonly KeyEvent[],
+  { tools, cluster, registries }: ExplainContext,
+): Promise<Map<KeyEvent, KeyEvent>> {
+  const writes = new Map<KeyEvent, KeyEvent>();
+  // A compacted revision fails its whole request, so the oldest ones share one.
+  const newestFirst = events.toSorted((left, right) => right.revision - left.revision);
+  for (let from = 0; from < newestFirst.length; from += KEYS_A_REQUEST) {
+    const batch = newestFirst.slice(from, from + KEYS_A_REQUEST);
+    const answers = await cluster.read(batch.map(({ key, revision }) => ({ key, revision: revision - 1 })));
+    for (const [index, event] of batch.entries()) {
+      const found = answers?.[index];
+      if (found === undefined) continue;
+      if (tools.isObjectValue(found.value)) registries.learn(event.key);
+      writes.set(event, { revision: found.modRevision, key: event.key, write: tools.writeOf(found) });
+    }
+  }
+  return writes;
+}
+
+/** Returns the lease that the first and the last key of a revision had; 0n without a common one; undefined when they were not read. */
+function leaseOf({ events }: Unexplained, writes: ReadonlyMap<KeyEvent, KeyEvent>): bigint | undefined {
+  const [first, last] = [writes.get(events[0]!)?.write, writes.get(events.at(-1)!)?.write];
+  if (first === undefined || last === undefined) return undefined;
+  return first.lease === last.lease ? first.lease : 0n;
+}
+
+/** Keys of a lease that still exists did not expire. */
+async function forgetLiveLeases(
+  plain: readonly Unexplained[],
+  writes: ReadonlyMap<KeyEvent, KeyEvent>,
+  cluster: ClusterPast,
+): Promise<void> {
+  const largestFirst = plain.toSorted((left, right) => right.events.length - left.events.length);
+  const leases = [...new Set(largestFirst.flatMap((one) => leaseOf(one, writes) || []))].slice(0, LEASES_ASKED_MAX);
+  const areLive = await Promise.all(leases.map((lease) => cluster.isLeaseLive(lease)));
+  const live = new Set(leases.filter((_, index) => areLive[index] === true));
+  for (const { write } of writes.values()) if (live.has(write!.lease)) write!.lease = 0n;
+}
+
+/** Returns writes for the keys that were not read, where their neighbours went with a lease. */
+function likelyExpiries(plain: readonly Unexplained[], writes: ReadonlyMap<KeyEvent, KeyEvent>): KeyEvent[] {
+  return [...Map.groupBy(plain, ({ folder }) => folder).values()].flatMap((own) => {
+    const read = own.flatMap((one) => leaseOf(one, writes) ?? []);
+    const usual = read.includes(0n) ? undefined : read[0];
+    return own.flatMap((one) => {
+      const lease = leaseOf(one, writes) ?? usual ?? 0n;
+      const write: KeyWrite = { created: 0, lease };
+      const unread = lease === 0n ? [] : one.events.filter((event) => !writes.has(event));
+      return unread.map(({ key, revision }) => ({ key, revision: revision - 1, write }));
+    });
+  });
+}

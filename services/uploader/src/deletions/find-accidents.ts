@@ -1,0 +1,260 @@
+import type { AlarmSettings, DeletionAlarm, DeletionWatch } from '@etcd-ops/bus';
+import type { ChangeSummary, ListedDeletion, Summaries, SummaryRemoval } from '@etcd-ops/core';
+import type { ClusterPast } from './cluster-past.ts';
+
+/** Deletions below a prefix add up while they follow each other within this time, and for at most that long. */
+const TALLY_GAP_MS = 60_000;
+const TALLY_AGE_MS = 10 * 60_000;
+const TALLIES_MAX = 32;
+const OPEN_MAX = 16;
+/** Each is two requests that walk the index of the cluster. */
+const COUNTED_MAX = 8;
+const FOLDER_DEPTH_MAX = 6;
+const NEVER = Number.MAX_SAFE_INTEGER;
+/** Kubernetes removes these in bulk by itself although they have no owner: after a time, or when a node is drained. */
+const CLEANED_UP = new Set(['jobs', 'certificatesigningrequests', 'volumeattachments', 'podcertificaterequests']);
+
+/** A deletion that is worth an alarm. Names and keys are latin1 text. */
+export interface Accident extends Pick<DeletionAlarm, 'id' | 'what' | 'name' | 'keys' | 'keysBefore' | 'revision'> {
+  atMs: number;
+  /** Several deletions added up to it, so no single id undoes it. */
+  isSum: boolean;
+  /** Some of its keys, whose return shows that it was undone. */
+  witnesses: string[];
+}
+
+export interface AccidentContext {
+  tools: Summaries;
+  cluster: ClusterPast;
+  settings: AlarmSettings;
+  times: ChangeSummary['times'];
+  /** When the last revision of the delta was seen. */
+  observedMs: number;
+  ownedKinds: ReadonlySet<string>;
+}
+
+type Memory = Pick<DeletionWatch, 'revision' | 'open' | 'tallies'>;
+type Open = Memory['open'][number];
+type Tally = Memory['tallies'][number];
+type Loss = Tally['all'];
+
+/**
+ * Returns the accidents among the deletions of a delta, and what the next delta must know.
+ * @param deletions Newest first.
+ */
+export async function findAccidents(
+  deletions: readonly ListedDeletion[],
+  memory: Memory,
+  context: AccidentContext,
+): Promise<{ accidents: Accident[] } & Omit<Memory, 'revision'>> {
+  const finder = new AccidentFinder(memory, context);
+  const accidents: Accident[] = [];
+  for (const deletion of deletions.toReversed()) {
+    const accident = deletion.isRoutine ? undefined : await finder.judge(deletion);
+    if (accident !== undefined) accidents.push(accident);
+  }
+  return { accidents, ...finder.memory() };
+}
+
+class AccidentFinder {
+  readonly #context: AccidentContext;
+  /** Removals up to here were judged with an earlier delta. */
+  readonly #judged: number;
+  readonly #open: Map<string, Open>;
+  readonly #tallies: Map<string, Tally>;
+  readonly #areasSeen = new Set<string>();
+  readonly #ignored: readonly string[][];
+  #counted = 0;
+
+  constructor({ revision, open, tallies }: Memory, context: AccidentContext) {
+    this.#context = context;
+    this.#judged = revision;
+    this.#open = new Map(open.map((one) => [one.area, { ...one }]));
+    this.#tallies = new Map(structuredClone(tallies).map((one) => [one.prefix, one]));
+    this.#ignored = context.settings.ignore.map((pattern) => Buffer.from(pattern).toString('latin1').split('*'));
+  }
+
+  async judge(deletion: ListedDeletion): Promise<Accident | undefined> {
+    const { isContainer } = this.#context.tools;
+    const isContent = ({ root, removal }: SummaryRemoval): boolean =>
+      root !== removal && isContainer(root.object?.location);
+    const own = deletion.removals.filter((one) => !isContent(one) && !this.#isIgnored(one));
+    const lost = own.filter((one) => (one.removal.ended ?? 0) > this.#judged && this.#isLoss(one));
+    const container = own.find(({ removal }) => isContainer(removal.object?.location) && removal.began > this.#judged);
+    if (container !== undefined && own.length === 1) return this.#ofContainer(deletion, container);
+    const share = lost.length === 0 ? undefined : await this.#ofShare(deletion, lost);
+    return share ?? (container && this.#ofContainer(deletion, container));
+  }
+
+  memory(): Omit<Memory, 'revision'> {
+    const { observedMs, tools } = this.#context;
+    const open = [...this.#open.values()].filter(({ lastMs }) => observedMs - lastMs <= tools.DELETION_GAP_MS);
+    const tallies = [...this.#tallies.values()].filter(({ lastMs }) => observedMs - lastMs <= TALLY_GAP_MS);
+    return {
+      open: open.toSorted((left, right) => Number(right.isRaised) - Number(left.isRaised)).slice(0, OPEN_MAX),
+      tallies: tallies.toSorted((left, right) => right.all.keys - left.all.keys).slice(0, TALLIES_MAX),
+    };
+  }
+
+  #ofContainer({ id, revision, time, removals }: ListedDeletion, { removal }: SummaryRemoval): Accident {
+    const { kind, name } = removal.object!.location;
+    return {
+      id,
+      what: kind === 'Namespace' ? 'namespace' : 'definition',
+      name,
+      keys: removals.length,
+      revision,
+      atMs: time?.ms ?? this.#context.observedMs,
+      isSum: false,
+      witnesses: [removal.key],
+    };
+  }
+
+  async #ofShare(deletion: ListedDeletion, lost: readonly SummaryRemoval[]): Promise<Accident | undefined> {
+    const lastRevision = lost.reduce((last, { removal }) => Math.max(last, removal.ended!), 0);
+    const open = this.#continue(deletion, lastRevision);
+    const tallies = [...creationsByPrefix(lost)].map(([prefix, created]) => this.#tally(prefix, created, open));
+    const close = (): undefined => {
+      open.isRaised = true;
+      for (const { all } of tallies) all.checkAt = NEVER;
+      return undefined;
+    };
+    if (open.isRaised) return close();
+    for (const { prefix, loss } of dueLosses(tallies)) {
+      const isOneTransaction = loss.id === deletion.id && deletion.kind === 'transaction';
+      const measured = await this.#measure(prefix, loss, { lastRevision, isOneTransaction });
+      if (measured === undefined) continue;
+      close();
+      const { id, revision, atMs } = loss;
+      const keys = lost.map(({ removal }) => removal.key).filter((key) => key.startsWith(prefix));
+      const witnesses = [...new Set([0, keys.length >> 1, keys.length - 1].map((index) => keys[index]!))];
+      return { id, what: 'keys', name: prefix, ...measured, revision, atMs, isSum: id !== open.id, witnesses };
+    }
+    return undefined;
+  }
+
+  /** Returns the deletion that this one continues from the delta before, or else begins one. */
+  #continue({ area, id, revision, time }: ListedDeletion, lastRevision: number): Open {
+    const { times, observedMs, tools } = this.#context;
+    const lastMs = times.get(lastRevision)?.ms ?? observedMs;
+    const atMs = time?.ms ?? lastMs;
+    const before = this.#areasSeen.has(area) ? undefined : this.#open.get(area);
+    const goesOn = before !== undefined && atMs - before.lastMs <= tools.DELETION_GAP_MS;
+    const open = goesOn ? { ...before, lastMs } : { area, id, revision, atMs, lastMs, isRaised: false };
+    this.#areasSeen.add(area);
+    this.#open.set(area, open);
+    return open;
+  }
+
+  /** @param created For each removed key, the revision that created it; 0 if unknown. */
+  #tally(prefix: string, created: readonly number[], { id, revision, atMs, lastMs }: Open): Tally {
+    const fresh = (): Loss => ({ id, revision, atMs, keys: 0, checkAt: this.#context.settings.keysMin });
+    const known = this.#tallies.get(prefix);
+    const isRecent =
+      known !== undefined && atMs - known.lastMs <= TALLY_GAP_MS && atMs - known.all.atMs <= TALLY_AGE_MS;
+    const newest = known?.newest.id === id ? known.newest : fresh();
+    const tally = { prefix, lastMs, newest, all: isRecent ? known.all : fresh() };
+    // A key that came and went since is no loss. Counted, a queue would make the expiry of its neighbours look like one.
+    for (const loss of [tally.newest, tally.all]) loss.keys += created.filter((one) => one <= loss.revision).length;
+    this.#tallies.set(prefix, tally);
+    return tally;
+  }
+
+  /** Returns the size of a loss if it is a large share. What was created meanwhile makes up for it, as in a queue. */
+  async #measure(
+    prefix: string,
+    loss: Loss,
+    { lastRevision, isOneTransaction }: { lastRevision: number; isOneTransaction: boolean },
+  ): Promise<Pick<Accident, 'keys' | 'keysBefore'> | undefined> {
+    // Churn must not use up the requests that a single large deletion needs.
+    if (++this.#counted > (isOneTransaction ? 4 : 1) * COUNTED_MAX) return undefined;
+    const { cluster, settings } = this.#context;
+    const [before, after] = await Promise.all([
+      cluster.count(prefix, loss.revision),
+      cluster.count(prefix, lastRevision),
+    ]);
+    if (before === undefined || after === undefined) {
+      // Without the cluster's history, a series may as well be the expiry of many leases.
+      const left = isOneTransaction ? ((await cluster.count(prefix, 0)) ?? 0) : Infinity;
+      return loss.keys * 100 >= (loss.keys + left) * settings.percentMin ? { keys: loss.keys } : undefined;
+    }
+    const keys = Math.min(loss.keys, before - after);
+    const needed = Math.max(settings.keysMin, Math.ceil((before * settings.percentMin) / 100));
+    if (keys >= needed) return { keys, keysBefore: before };
+    loss.checkAt = loss.keys + needed - keys;
+    return undefined;
+  }
+
+  /** An object with an owner follows it, and the owner's deletion counts. */
+  #isLoss({ removal: { object } }: SummaryRemoval): boolean {
+    if (object === undefined) return true;
+    const { location, uid, ownerUids, isRoutine } = object;
+    const isOwned = uid === undefined ? this.#context.ownedKinds.has(location.kindPrefix) : ownerUids.length > 0;
+    return !isRoutine && !isOwned && !(location.kind !== undefined && CLEANED_UP.has(location.plural));
+  }
+
+  #isIgnored({ removal: { key, object } }: SummaryRemoval): boolean {
+    const location = object?.location;
+    const names = [key, this.#context.tools.isContainer(location) ? location?.name : location?.namespace];
+    return this.#ignored.some((parts) => names.some((name) => name !== undefined && matches(name, parts)));
+  }
+}
+
+/** Returns the losses to measure: that of the newest deletion first, the largest first, and of equal ones only the innermost prefix. */
+function dueLosses(tallies: readonly Tally[]): { prefix: string; loss: Loss }[] {
+  const due = (losses: { prefix: string; loss: Loss }[]) =>
+    losses
+      .filter(({ loss }) => loss.keys >= loss.checkAt)
+      .filter(
+        ({ prefix, loss }) =>
+          !losses.some(
+            (inner) =>
+              inner.prefix.length > prefix.length && inner.loss.keys === loss.keys && inner.prefix.startsWith(prefix),
+          ),
+      )
+      .toSorted((left, right) => right.loss.keys - left.loss.keys);
+  const large = tallies.toSorted((left, right) => right.all.keys - left.all.keys).slice(0, TALLIES_MAX);
+  return [
+    ...due(large.map(({ prefix, newest }) => ({ prefix, loss: newest }))),
+    ...due(large.map(({ prefix, all }) => ({ prefix, loss: all }))).filter(
+      ({ prefix, loss }) => loss.id !== large.find((one) => one.prefix === prefix)!.newest.id,
+    ),
+  ];
+}
+
+function creationsByPrefix(lost: readonly SummaryRemoval[]): Map<string, number[]> {
+  const found = new Map<string, number[]>();
+  for (const one of lost) {
+    const { created } = one.removal;
+    for (const prefix of prefixesOf(one)) {
+      if (found.get(prefix)?.push(created) === undefined) found.set(prefix, [created]);
+    }
+  }
+  return found;
+}
+
+/** Of an object: its registry, its kind, and its kind in its namespace. Of a plain key: its folders, or its first word. */
+function prefixesOf({ removal: { key, object }, registry }: SummaryRemoval): string[] {
+  if (object !== undefined) {
+    const { kindPrefix, namespace } = object.location;
+    return [`${registry}/`, kindPrefix, ...(namespace === undefined ? [] : [`${kindPrefix}${namespace}/`])];
+  }
+  const prefixes = [''];
+  for (let end = key.indexOf('/'); end !== -1 && prefixes.length <= FOLDER_DEPTH_MAX; end = key.indexOf('/', end + 1)) {
+    prefixes.push(key.slice(0, end + 1));
+  }
+  return prefixes.length > 1 ? prefixes : [...prefixes, ...(/^[^:._-]+[:._-]/.exec(key) ?? [])];
+}
+
+/** @param parts The text between the stars of a pattern. */
+function matches(name: string, parts: readonly string[]): boolean {
+  if (parts.length === 1) return name === parts[0];
+  if (!name.startsWith(parts[0]!)) return false;
+  let at = parts[0]!.length;
+  for (const part of parts.slice(1, -1)) {
+    const found = name.indexOf(part, at);
+    if (found === -1) return false;
+    at = found + part.length;
+  }
+  return name.length - parts.at(-1)!.length >= at && name.endsWith(parts.at(-1)!);
+}

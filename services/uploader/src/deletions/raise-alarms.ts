@@ -1,0 +1,128 @@
+import type { AlarmSettings, DeletionAlarm, DeletionWatch } from '@etcd-ops/bus';
+import {
+  createPin,
+  describeError,
+  isEtcdOpsError,
+  keyText,
+  readRetentionRecords,
+  type ChangeSummary,
+  type ObjectStore,
+  type Summaries,
+} from '@etcd-ops/core';
+import type { Logger } from '@etcd-ops/service-kit';
+import type { Accident } from './find-accidents.ts';
+
+const HOUR_MS = 3_600_000;
+const DAY_MS = 24 * HOUR_MS;
+/** At least the highest limit of an hour, which is counted from them. */
+const REMEMBERED_MAX = 50;
+/** A prefix may be as long as a key, and an alarm must fit into a message. */
+const NAME_LENGTH_MAX = 512;
+
+export interface RaiseContext {
+  cluster: string;
+  taskId: string;
+  settings: AlarmSettings;
+  tools: Summaries;
+  store: ObjectStore;
+  logger: Logger;
+  nowMs: number;
+  signal: AbortSignal;
+}
+
+type Alarms = Pick<DeletionWatch, 'alarms' | 'unreported'>;
+
+/** Pins the state before each accident and adds its alarm, within the limits of the settings. */
+export async function raiseAlarms(
+  watch: DeletionWatch,
+  accidents: readonly Accident[],
+  context: RaiseContext,
+): Promise<Alarms> {
+  const { settings, nowMs, taskId, tools } = context;
+  const alarms = watch.alarms.filter(({ raisedMs }) => nowMs - raisedMs < DAY_MS);
+  let unreported =
+    watch.unreported !== undefined && nowMs - watch.unreported.lastMs < DAY_MS ? watch.unreported : undefined;
+  for (const accident of accidents) {
+    if (alarms.some(({ alarm }) => alarm.id === accident.id)) continue;
+    const room = settings.alarmsPerHourMax - alarms.filter(({ raisedMs }) => nowMs - raisedMs < HOUR_MS).length;
+    if (room <= 0) {
+      unreported = { count: (unreported?.count ?? 0) + 1, lastMs: nowMs };
+      continue;
+    }
+    const alarm = {
+      ...describeAccident(accident, watch.timeline, context.cluster),
+      ...(await pinBefore(accident, watch.timeline, context)),
+      ...(room === 1 ? { isLastOfHour: true } : {}),
+    };
+    alarms.push({ alarm, raisedMs: nowMs, taskId, awaited: accident.witnesses.map(tools.hashOfKey) });
+  }
+  return { alarms: alarms.slice(-REMEMBERED_MAX), ...(unreported && { unreported }) };
+}
+
+/** Notes the alarms whose keys a delta created again. */
+export function noteReturns(
+  alarms: DeletionWatch['alarms'],
+  { changes, timeline, observedMs }: { changes: ChangeSummary; timeline: number; observedMs: number },
+  tools: Summaries,
+): DeletionWatch['alarms'] {
+  const removed = new Map(
+    changes.events.flatMap(({ key, revision, write }) =>
+      write || alarms.length === 0 ? [] : [[tools.hashOfKey(key), revision] as const],
+    ),
+  );
+  return alarms.map((one) => {
+    if (one.awaited.length === 0 || one.alarm.timeline !== timeline) return one;
+    const isBack = (hash: string): boolean =>
+      tools.createdAmong([hash], changes, removed.get(hash) ?? one.alarm.revision).size > 0;
+    const awaited = one.awaited.filter((hash) => !isBack(hash));
+    const back = awaited.length === 0 ? { backAt: new Date(observedMs).toISOString() } : {};
+    return { ...one, awaited, alarm: { ...one.alarm, ...back } };
+  });
+}
+
+function describeAccident(accident: Accident, timeline: number, cluster: string): DeletionAlarm {
+  const { id, what, keys, keysBefore, revision, atMs, isSum } = accident;
+  const name = keyText(Buffer.from(accident.name.slice(0, NAME_LENGTH_MAX), 'latin1'));
+  const selection = isSum ? [`--prefix=${name}`, '--revision', String(revision)] : ['--deletion', id];
+  return {
+    id,
+    at: new Date(atMs).toISOString(),
+    what,
+    name,
+    keys,
+    ...(keysBefore === undefined ? {} : { keysBefore }),
+    timeline,
+    revision,
+    command: ['etcd-ops', 'undelete', ...selection, '--cluster-name', cluster],
+  };
+}
+
+/** Pins are not encrypted, so this one names no key. Its id follows from the deletion, so a repeated task writes the same pin. */
+async function pinBefore(
+  { id, revision, atMs }: Accident,
+  timeline: number,
+  { cluster, settings, store, logger, nowMs, signal }: RaiseContext,
+): Promise<Pick<DeletionAlarm, 'pin' | 'pinnedUntil'>> {
+  try {
+    const { pins } = await readRetentionRecords(store, cluster, { signal });
+    const others = pins.filter(
+      ({ record: { deletion = id, until = '' } }) => deletion !== id && Date.parse(until) > nowMs,
+    );
+    if (others.length >= settings.pinsMax) return {};
+    const { record } = await createPin(store, {
+      cluster,
+      target: { kind: 'revision', revision, timeline },
+      reason: `the state before the deletion ${id}`,
+      deletion: id,
+      nowMs: Math.min(atMs, nowMs),
+      untilMs: nowMs + settings.pinMs,
+      tag: (revision % 2 ** 32).toString(16).padStart(8, '0'),
+      signal,
+    });
+    return { pin: record.id, pinnedUntil: record.until! };
+  } catch (error) {
+    if (!isEtcdOpsError(error) || error.code === 'CANCELLED') throw error;
+    logger.warn({ cluster, deletion: id, reason: describeError(error) }, 'Could not pin the state before a deletion');
+    return {};
+  }
+}

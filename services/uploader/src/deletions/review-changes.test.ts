@@ -1,0 +1,280 @@
+import { ALARM_DEFAULTS, deletionWatchSchema, standingAlarms } from '@etcd-ops/bus';
+import { loadSummaries, LocalStore, readInventory, type ListedDeletion } from '@etcd-ops/core';
+import { createLogger } from '@etcd-ops/service-kit';
+import { tempDir } from '@etcd-ops/test-kit';
+import { describe, expect, test } from 'vitest';
+import { SimulatedCluster } from '../testing/simulated-cluster.ts';
+import { raiseAlarms } from './raise-alarms.ts';
+
+const GOING = { deletionTimestamp: '2026-11-20T06:00:00Z' };
+const ownedBy = (uid: string) => ({ ownerReferences: [{ uid, controller: true }] });
+const numbered = (prefix: string, count: number): string[] =>
+  Array.from({ length: count }, (_, index) => `${prefix}${index}`);
+
+async function withKeys(keys: readonly string[], cluster = new SimulatedCluster()): Promise<SimulatedCluster> {
+  cluster.write(...keys.map((key) => ({ key })));
+  await cluster.pass(60_000);
+  return cluster;
+}
+
+async function deleteNamespace(cluster: SimulatedCluster, name: string, registry = '/registry'): Promise<void> {
+  const key = `${registry}/namespaces/${name}`;
+  cluster.object(key, GOING);
+  // As Kubernetes does, it writes the namespace again and again while it empties it.
+  for (const content of cluster.keys(registry).filter((one) => one.includes(`/${name}/`))) {
+    await cluster.pass(900);
+    cluster.delete(content);
+    cluster.object(key, GOING);
+  }
+  cluster.delete(key);
+  await cluster.pass(20_000);
+}
+
+test('an hour of ordinary churn raises no alarm, and the accident after it does', async () => {
+  const cluster = await withKeys(numbered('/config/k', 400), new SimulatedCluster({ ignore: ['ci-*'] }));
+  const due = new Map<number, (() => void)[]>();
+  let second = 0;
+  const later = (seconds: number, step: () => void): void =>
+    void due.set(second + seconds, [...(due.get(second + seconds) ?? []), step]);
+  const owners = new Map<string, string>();
+  const startPod = (name: string, owner: string): void => {
+    const pod = `/registry/pods/shop/${name}`;
+    owners.set(pod, owner);
+    cluster.object(pod, ownedBy(owner));
+    cluster.object(`/registry/cilium.io/ciliumendpoints/shop/${name}`, { ownerReferences: [{ uid: pod }] });
+    cluster.object(`/registry/volumeattachments/${name}`);
+    cluster.object(`/registry/events/shop/${name}`, {}, 7n);
+    later(300, () => cluster.delete(`/registry/events/shop/${name}`));
+  };
+  const stopPod = (pod: string): void => {
+    const name = pod.split('/').at(-1)!;
+    cluster.object(pod, { ...ownedBy(owners.get(pod)!), ...GOING });
+    owners.delete(pod);
+    later(30, () => cluster.delete(pod));
+    later(31, () => cluster.delete(`/registry/cilium.io/ciliumendpoints/shop/${name}`));
+    later(32, () => cluster.delete(`/registry/volumeattachments/${name}`));
+  };
+  for (; second < 3_600; second++) {
+    const now = second;
+    // Every ten minutes a rolling update replaces all pods, and in between their node is drained.
+    if (second % 300 === 0) {
+      const set = `/registry/replicasets/shop/web-${now}`;
+      cluster.object(set, ownedBy('web'));
+      later(700, () => cluster.delete(set));
+      for (const pod of [...owners.keys()]) stopPod(pod);
+      for (const name of numbered(`web-${now}-`, 40)) later(now % 600 === 0 ? 0 : 60, () => startPod(name, set));
+    }
+    // Jobs that end together, and are cleaned up together.
+    for (const job of second % 600 === 100 ? numbered(`/registry/jobs/batch/j${now}-`, 30) : []) {
+      cluster.object(job);
+      later(100, () => cluster.delete(job));
+    }
+    // All instances of a service lose their leases at once: more than are looked up.
+    for (const [index, key] of (second % 900 === 50 ? numbered('/services/api/', 300) : []).entries()) {
+      cluster.write({ key, lease: BigInt(1_000 + index) });
+      later(400, () => cluster.delete(key));
+    }
+    cluster.write({ key: `/queue/${now}` });
+    later(25, () => cluster.delete(`/queue/${now}`));
+    if (second % 400 === 0) {
+      const [namespace, maps] = [`/registry/namespaces/ci-${now}`, numbered(`/registry/configmaps/ci-${now}/c`, 30)];
+      for (const key of [namespace, ...maps]) cluster.object(key);
+      later(108, () => cluster.object(namespace, GOING));
+      later(115, () => cluster.delete(...maps));
+      later(125, () => cluster.delete(namespace));
+    }
+    if (second % 120 === 0) cluster.delete(`/config/k${now / 120}`);
+    for (const step of due.get(second) ?? []) step();
+    await cluster.pass(1_000);
+  }
+  expect(cluster.accidents).toEqual([]);
+  expect(cluster.revision).toBeGreaterThan(12_000);
+  expect(JSON.stringify(deletionWatchSchema.parse(cluster.watch)).length).toBeLessThan(16_000);
+
+  cluster.delete(...cluster.keys('/config/'));
+  await cluster.pass(10_000);
+  expect(cluster.accidents).toMatchObject([
+    { what: 'keys', name: '/config/', keys: 370, keysBefore: 370, isSum: false },
+  ]);
+});
+
+describe('a share of a prefix', () => {
+  test.each([
+    { deleted: 19, of: 19, raised: [] },
+    { deleted: 49, of: 100, raised: [] },
+    { deleted: 50, of: 100, raised: [{ name: '/app/users/', keys: 50, keysBefore: 100 }] },
+  ])('$deleted of $of keys', async ({ deleted, of, raised }) => {
+    const cluster = await withKeys([...numbered('/app/users/', of), ...numbered('/app/orders/', 500)]);
+    cluster.delete(...numbered('/app/users/', deleted));
+    await cluster.pass(10_000);
+    expect(cluster.accidents).toMatchObject(raised);
+  });
+
+  test.each([
+    { pauseMs: 500, isSum: false },
+    { pauseMs: 4_000, isSum: true },
+  ])('a loop over many deltas raises one alarm (pauses of $pauseMs ms)', async ({ pauseMs, isSum }) => {
+    const cluster = await withKeys(numbered('user:', 100));
+    const { revision } = cluster;
+    for (const key of numbered('user:', 100)) {
+      cluster.delete(key);
+      await cluster.pass(pauseMs);
+    }
+    await cluster.pass(10_000);
+    expect(cluster.accidents).toMatchObject([{ name: 'user:', keysBefore: 100, revision, isSum }]);
+  });
+
+  test('the same accident twice raises two alarms', async () => {
+    const keys = numbered('/config/', 30);
+    const cluster = await withKeys(keys);
+    for (let round = 0; round < 2; round++) {
+      cluster.delete(...keys);
+      await cluster.pass(10_000);
+      cluster.write(...keys.map((key) => ({ key })));
+      await cluster.pass(10_000);
+    }
+    expect(cluster.accidents).toHaveLength(2);
+  });
+
+  test.each([true, false])('keys of one lease count only if it lives on (%s)', async (isLive) => {
+    const cluster = new SimulatedCluster();
+    cluster.write(...numbered('/services/', 50).map((key) => ({ key, lease: 9n })));
+    if (isLive) cluster.liveLeases.add(9n);
+    await cluster.pass(10_000);
+    cluster.delete(...cluster.keys('/services/'));
+    await cluster.pass(10_000);
+    expect(cluster.accidents).toHaveLength(isLive ? 1 : 0);
+  });
+
+  test('without the cluster, the share of one large transaction is unknown and reported', async () => {
+    const cluster = await withKeys(numbered('/config/', 30));
+    cluster.isReachable = false;
+    cluster.delete(...numbered('/config/', 30));
+    await cluster.pass(10_000);
+    expect(cluster.accidents.map(({ keys, keysBefore }) => [keys, keysBefore])).toEqual([[30, undefined]]);
+  });
+
+  test.each([{ ignore: ['/config/*'] }, { enabled: false }, { keysMin: 31 }])('%j raises nothing', async (settings) => {
+    const cluster = await withKeys(numbered('/config/', 30), new SimulatedCluster(settings));
+    cluster.delete(...numbered('/config/', 30));
+    await cluster.pass(10_000);
+    expect(cluster.accidents).toEqual([]);
+  });
+});
+
+test.each(['/registry', '/tenants/a'])(
+  'a namespace below %s raises one alarm, from its first mark',
+  async (registry) => {
+    const cluster = new SimulatedCluster();
+    for (const key of [`${registry}/namespaces/shop`, ...numbered(`${registry}/secrets/shop/s`, 60)]) {
+      cluster.object(key);
+    }
+    await cluster.pass(10_000);
+    const { revision } = cluster;
+    await deleteNamespace(cluster, 'shop', registry);
+    expect(cluster.accidents).toMatchObject([{ what: 'namespace', name: 'shop', revision }]);
+    expect(cluster.watch!.terminating).toEqual([]);
+  },
+);
+
+test('writes alone ask the cluster nothing, and thirty deltas share a summary', async () => {
+  const cluster = new SimulatedCluster();
+  for (let delta = 0; delta < 60; delta++) {
+    cluster.write({ key: `/a/${delta % 3}` });
+    await cluster.pass(10_000);
+  }
+  expect([cluster.requests, cluster.summaries.map(({ first, last }) => [first, last])]).toEqual([
+    0,
+    [
+      [2, 31],
+      [32, 61],
+    ],
+  ]);
+});
+
+test('the list is the same from summaries, merged or damaged, and from deltas alone, with the ids of the alarms', async () => {
+  await using scratch = tempDir();
+  const store = new LocalStore(scratch.file('store'));
+  const cluster = await withKeys(numbered('/config/', 40), new SimulatedCluster({ store }));
+  const [web, set, pod] = ['deployments/ops/web', 'replicasets/ops/web-1', 'pods/ops/web-1-a'].map(
+    (path) => `/registry/${path}`,
+  ) as [string, string, string];
+  for (const key of ['/registry/namespaces/shop', ...numbered('/registry/secrets/shop/s', 20), web]) {
+    cluster.object(key);
+  }
+  cluster.object(set, ownedBy(web));
+  for (const key of [pod, `${pod}b`]) cluster.object(key, ownedBy(set));
+  cluster.write({ key: '/services/a', lease: 5n }, { key: '/app/events/1' });
+  await cluster.pass(10_000);
+  for (const key of ['/services/a', `${pod}b`, '/app/events/1']) cluster.delete(key);
+  await cluster.pass(19_900);
+  cluster.delete(web);
+  await cluster.pass(200);
+  for (const key of [set, pod]) cluster.delete(key);
+  cluster.delete(...numbered('/config/', 40));
+  await deleteNamespace(cluster, 'shop');
+  cluster.write({ key: '/config/7' });
+  await cluster.pass(10_000);
+
+  const tools = await loadSummaries();
+  const list = async (options: { withSummaries: boolean; withRoutine?: boolean }) => {
+    const inventory = await readInventory(store, 'prod');
+    const read = options.withSummaries ? inventory : { ...inventory, summaries: [] };
+    const found = await tools.deletionsSince(store, read, {
+      ...options,
+      timeline: inventory.timelines[0]!,
+      sinceMs: 0,
+    });
+    const brief = ({ id, firstKey, removals }: ListedDeletion) => ({
+      id,
+      firstKey,
+      keys: removals.length,
+      back: removals.filter(({ recreated }) => recreated !== undefined).length,
+    });
+    return { deletions: found.deletions.map(brief), deltaBytes: found.deltaBytes };
+  };
+  const summarized = await list({ withSummaries: true });
+  expect(summarized.deletions).toMatchObject([
+    { firstKey: '/registry/namespaces/shop', keys: 21, back: 0, id: cluster.accidents[1]!.id },
+    { firstKey: '/config/0', keys: 40, back: 1, id: cluster.accidents[0]!.id },
+    { firstKey: web, keys: 3 },
+    { firstKey: '/app/events/1', keys: 1 },
+  ]);
+  const bare = await list({ withSummaries: false });
+  expect(bare.deletions).toEqual(summarized.deletions);
+  expect(summarized.deltaBytes).toBeLessThan(bare.deltaBytes / 10);
+  const all = await list({ withSummaries: true, withRoutine: true });
+  expect(all.deletions.slice(4).map(({ firstKey }) => firstKey)).toEqual([`${pod}b`, '/services/a']);
+
+  const { summaries } = await readInventory(store, 'prod');
+  const window = { cluster: 'prod', timeline: 1, first: 1, last: cluster.revision };
+  expect(await tools.mergeSummaries(store, summaries, window)).toBe(1);
+  await store.delete(summaries!.map(({ key }) => key));
+  expect(await list({ withSummaries: true })).toEqual(summarized);
+  const [merged] = (await readInventory(store, 'prod')).summaries!;
+  await store.put(merged!.key, Buffer.alloc(merged!.bytes));
+  expect(await list({ withSummaries: true })).toEqual(bare);
+});
+
+test('alarms beyond the limit of an hour are only counted, and one without a pin says so', async () => {
+  await using scratch = tempDir();
+  const cluster = new SimulatedCluster();
+  for (const key of numbered('/registry/namespaces/n', 15)) cluster.object(key, GOING);
+  await cluster.pass(10_000);
+  const context = {
+    cluster: 'prod',
+    taskId: 'a',
+    settings: ALARM_DEFAULTS,
+    tools: await loadSummaries(),
+    store: new LocalStore(scratch.file('store')),
+    logger: createLogger({ level: 'error', name: 'test' }),
+    nowMs: cluster.nowMs,
+    signal: new AbortController().signal,
+  };
+  const watch = { ...cluster.watch!, ...(await raiseAlarms(cluster.watch!, cluster.accidents, context)) };
+  const { alarms, unreported } = standingAlarms(watch, cluster.nowMs)!;
+  expect([alarms.length, unreported, alarms[0]!.isLastOfHour, alarms[0]!.pin]).toEqual([10, 5, true, undefined]);
+  const later = await raiseAlarms(watch, cluster.accidents, { ...context, nowMs: cluster.nowMs + 3_600_000 });
+  expect(later.alarms).toHaveLength(15);
+  expect(standingAlarms(watch, cluster.nowMs + 86_400_000)).toBeUndefined();
+});

@@ -1,0 +1,153 @@
+import type { AlarmSettings, DeletionWatch } from '@etcd-ops/bus';
+import type { ChangeSummary, KeyEvent, ListedDeletion, Summaries, SummaryRemoval } from '@etcd-ops/core';
+import type { ClusterPast } from './cluster-past.ts';
+import { explainRemovals } from './explain-removals.ts';
+import { findAccidents, type Accident } from './find-accidents.ts';
+
+/** Deltas without deletions share a summary, which is stored at one of these limits. Until then, readers read the deltas. */
+const PENDING_DELTAS_MAX = 30;
+const PENDING_BYTES_MAX = 8 * 1024 * 1024;
+const PENDING_CREATIONS_MAX = 512;
+/** The garbage collector of Kubernetes acts within seconds, and a Pod takes 30 s to stop. */
+const CASCADE_MS = 60_000;
+const TERMINATING_MAX = 100;
+
+export interface ReviewContext {
+  tools: Summaries;
+  cluster: ClusterPast;
+  settings: AlarmSettings;
+}
+
+export interface ReviewedDelta {
+  timeline: number;
+  changes: ChangeSummary;
+  /** Size of its rows. */
+  bytes: number;
+  observedMs: number;
+}
+
+export interface Review {
+  watch: DeletionWatch;
+  /** To be stored before `watch`. */
+  summary: ChangeSummary | undefined;
+  accidents: Accident[];
+}
+
+/** Returns what is known before a delta. Only the alarms outlast a timeline. */
+export function watchBefore(stored: DeletionWatch | undefined, timeline: number, first: number): DeletionWatch {
+  if (stored?.timeline === timeline && stored.revision >= first - 1) return stored;
+  const { registries = [], alarms = [], unreported } = stored ?? {};
+  return {
+    version: 1,
+    timeline,
+    revision: first - 1,
+    observedMs: 0,
+    registries,
+    cascadeUntilMs: 0,
+    terminating: [],
+    open: [],
+    tallies: [],
+    alarms,
+    ...(unreported && { unreported }),
+  };
+}
+
+/** Finds the deletions of a delta, and decides what to store and to report. Writes nothing. */
+export async function reviewChanges(
+  before: DeletionWatch,
+  delta: ReviewedDelta,
+  context: ReviewContext,
+): Promise<Review> {
+  const { tools, cluster, settings } = context;
+  const { timeline, changes, observedMs } = delta;
+  const registries = new tools.KnownRegistries([...before.registries, ...changes.registries]);
+  const keys = before.terminating.map(({ key }) => key);
+  const { writes, ownedKinds } = await explainRemovals(changes.events, {
+    tools,
+    cluster,
+    registries,
+    terminating: keys,
+  });
+  const events = [...writes, ...changes.events];
+  const marks = events.length === 0 ? [] : before.terminating.map(markOf);
+  const removals = tools.removalsOf([{ ...changes, events: [...marks, ...events] }], registries);
+  const deletions = await tools.listDeletions(removals, { timeline, times: changes.times });
+  const { accidents, open, tallies } = settings.enabled
+    ? await findAccidents(deletions, before, { ...context, times: changes.times, observedMs, ownedKinds })
+    : { accidents: [], open: [], tallies: [] };
+  const isNewObject = ({ root }: SummaryRemoval): boolean => root.object !== undefined && root.began >= changes.first;
+  const hasCascade = deletions.some(({ isRoutine, removals: own }) => !isRoutine && own.some(isNewObject));
+  const cascadeUntilMs = hasCascade ? observedMs + CASCADE_MS : before.cascadeUntilMs;
+  const kept = keptEvents(events, deletions, {
+    tools,
+    isCascade: before.observedMs < cascadeUntilMs && cascadeUntilMs > 0,
+  });
+  const { pending: _, ...rest } = before;
+  const { summary, pending } = summarize(before, delta, { ...kept, registries: registries.learned, tools });
+  const terminating = removals
+    .filter(({ removal }) => tools.isContainer(removal.object?.location) && removal.ended === undefined)
+    .map(({ removal }) => ({ key: removal.key, revision: removal.began }))
+    .toSorted((left, right) => left.revision - right.revision);
+  const watch = {
+    ...rest,
+    revision: changes.last,
+    observedMs,
+    registries: registries.learned,
+    ...(pending && { pending }),
+    cascadeUntilMs,
+    terminating: events.length === 0 ? before.terminating : terminating.slice(-TERMINATING_MAX),
+    open,
+    tallies,
+  };
+  return { watch, summary, accidents };
+}
+
+function markOf({ key, revision }: DeletionWatch['terminating'][number]): KeyEvent {
+  const lifecycle = { uid: '', ownerUids: [], hasController: false, isBeingDeleted: true };
+  return { key, revision, write: { created: 0, lease: 0n, lifecycle } };
+}
+
+interface Kept {
+  events: KeyEvent[];
+  /** Only the cluster could tell that something was routine, so the rows alone would give a wrong list. */
+  hidesMore: boolean;
+}
+
+/** Leaves out routine, except what may follow from the deletion of an object in an earlier delta. */
+function keptEvents(
+  events: readonly KeyEvent[],
+  deletions: readonly ListedDeletion[],
+  { tools, isCascade }: { tools: Summaries; isCascade: boolean },
+): Kept {
+  const routine = new Set<string>();
+  const commanded = new Set<string>();
+  let hidesMore = false;
+  for (const { isRoutine, removals } of deletions) {
+    for (const { key, object } of removals.map(({ removal }) => removal)) {
+      const mayFollow = isCascade && object !== undefined && !tools.isTransient(object.location);
+      (isRoutine && !mayFollow ? routine : commanded).add(key);
+      hidesMore ||= isRoutine && (object === undefined || !object.isRoutine || object.location.plural === 'jobs');
+    }
+  }
+  return { events: events.filter(({ key }) => commanded.has(key) || !routine.has(key)), hidesMore };
+}
+
+function summarize(
+  { pending: earlier }: DeletionWatch,
+  { changes, bytes }: ReviewedDelta,
+  { events, hidesMore, registries, tools }: Kept & { registries: string[]; tools: Summaries },
+): { summary?: ChangeSummary; pending?: DeletionWatch['pending'] } {
+  const first = earlier?.first ?? changes.first;
+  const creations = Buffer.concat([Buffer.from(earlier?.creations ?? '', 'base64'), changes.creations]);
+  const size = { deltas: (earlier?.deltas ?? 0) + 1, bytes: (earlier?.bytes ?? 0) + bytes };
+  const isDue =
+    size.deltas >= PENDING_DELTAS_MAX ||
+    size.bytes >= PENDING_BYTES_MAX ||
+    creations.length > PENDING_CREATIONS_MAX * tools.CREATION_BYTES;
+  if (!isDue && !hidesMore && events.length === 0) {
+    return { pending: { first, ...size, creations: creations.toString('base64') } };
+  }
+  const revisions = new Set(events.map(({ revision }) => revision));
+  const times = new Map([...changes.times].filter(([revision]) => revisions.has(revision)));
+  return { summary: { first, last: changes.last, events, times, creations, registries } };
+}

@@ -1,0 +1,133 @@
+import { ALARM_DEFAULTS, type AlarmSettings, type DeletionWatch } from '@etcd-ops/bus';
+import {
+  DeltaEncoder,
+  deltaKey,
+  encodeKeyValue,
+  loadSummaries,
+  RowBlock,
+  RowBlockBuilder,
+  type ChangeSummary,
+  type KeyValue,
+  type ObjectStore,
+} from '@etcd-ops/core';
+import type { ClusterPast } from '../deletions/cluster-past.ts';
+import type { Accident } from '../deletions/find-accidents.ts';
+import { reviewChanges, watchBefore } from '../deletions/review-changes.ts';
+
+export const SIMULATION_BEGINS_MS = Date.UTC(2026, 10, 20);
+const DELTA_PERIOD_MS = 10_000;
+
+export type Write = { key: string; value?: string; lease?: bigint } | { key: string; isDeleted: true };
+
+/** An etcd in memory with a clock of its own. Every ten of its seconds, its rows are reviewed as a delta task reviews them. */
+export class SimulatedCluster {
+  readonly accidents: Accident[] = [];
+  readonly summaries: ChangeSummary[] = [];
+  readonly liveLeases = new Set<bigint>();
+  revision = 1;
+  nowMs = SIMULATION_BEGINS_MS;
+  /** False: questions get no answer. */
+  isReachable = true;
+  requests = 0;
+  watch: DeletionWatch | undefined;
+  readonly #settings: AlarmSettings;
+  readonly #store: ObjectStore | undefined;
+  /** Oldest first; without `pair` a tombstone. */
+  readonly #versions = new Map<string, { revision: number; pair?: KeyValue }[]>();
+  readonly #rows = new RowBlockBuilder();
+  #times: { revision: number; observedMs: number }[] = [];
+  #cutMs = SIMULATION_BEGINS_MS + DELTA_PERIOD_MS;
+
+  /** @param store Gets deltas and summaries, of the cluster `prod`. */
+  constructor({ store, ...settings }: Partial<AlarmSettings> & { store?: ObjectStore } = {}) {
+    this.#settings = { ...ALARM_DEFAULTS, ...settings };
+    this.#store = store;
+  }
+
+  /** One transaction. */
+  write(...writes: Write[]): void {
+    const revision = ++this.revision;
+    for (const [sub, write] of writes.entries()) {
+      const before = this.#at(write.key, revision);
+      const pair = {
+        key: Buffer.from(write.key),
+        createRevision: before?.createRevision ?? revision,
+        modRevision: revision,
+        version: (before?.version ?? 0) + 1,
+        value: Buffer.from('isDeleted' in write ? '' : (write.value ?? 'a value')),
+        lease: 'isDeleted' in write ? 0n : (write.lease ?? 0n),
+      };
+      const isDeleted = 'isDeleted' in write;
+      const row = isDeleted ? { ...pair, createRevision: 0, modRevision: 0, version: 0 } : pair;
+      this.#rows.append(revision, sub, isDeleted, encodeKeyValue(row));
+      this.#versions.set(write.key, [
+        ...(this.#versions.get(write.key) ?? []),
+        isDeleted ? { revision } : { revision, pair },
+      ]);
+    }
+    this.#times.push({ revision, observedMs: this.nowMs });
+  }
+
+  delete(...keys: string[]): void {
+    this.write(...keys.map((key) => ({ key, isDeleted: true as const })));
+  }
+
+  /** Writes an object as JSON; its uid is its key. */
+  object(key: string, metadata: object = {}, lease = 0n): void {
+    this.write({
+      key,
+      lease,
+      value: JSON.stringify({ apiVersion: 'v1', kind: 'Any', metadata: { uid: key, ...metadata } }),
+    });
+  }
+
+  keys(prefix: string, revision = this.revision): string[] {
+    return [...this.#versions.keys()].filter((key) => key.startsWith(prefix) && this.#at(key, revision) !== undefined);
+  }
+
+  async pass(ms: number): Promise<void> {
+    for (this.nowMs += ms; this.#cutMs <= this.nowMs; this.#cutMs += DELTA_PERIOD_MS) await this.#cut();
+  }
+
+  #at(key: string, revision: number): KeyValue | undefined {
+    return this.#versions.get(key)?.findLast((version) => version.revision <= revision)?.pair;
+  }
+
+  async #cut(): Promise<void> {
+    const times = this.#times;
+    if (times.length === 0) return;
+    this.#times = [];
+    const tools = await loadSummaries();
+    const rows = RowBlock.parse(this.#rows.take());
+    const [first, { revision: last, observedMs }] = [times[0]!.revision, times.at(-1)!];
+    const before = watchBefore(this.watch, 1, first);
+    const scanner = new tools.ChangeScanner({ remembers: false });
+    scanner.add(rows, 0, rows.rowCount);
+    const changes = scanner.take(first, last, [{ revision: first - 1, observedMs: before.observedMs }, ...times]);
+    const delta = { timeline: 1, changes, bytes: rows.bytes.length, observedMs };
+    const review = await reviewChanges(before, delta, { tools, cluster: this.#past(), settings: this.#settings });
+    // As between two uploaders.
+    this.watch = JSON.parse(JSON.stringify(review.watch)) as DeletionWatch;
+    this.accidents.push(...review.accidents);
+    if (review.summary !== undefined) this.summaries.push(review.summary);
+    if (this.#store === undefined) return;
+    const encoder = new DeltaEncoder({ clusterId: 1n, timeline: 1, epoch: '0'.repeat(32), codec: 'none' });
+    encoder.addRows(rows);
+    for (const time of times) encoder.addTime(time.revision, time.observedMs);
+    const place = { cluster: 'prod', timeline: 1 };
+    await this.#store.put(deltaKey({ ...place, first, last, lastObservedMs: observedMs }), encoder.finish().bytes);
+    if (review.summary !== undefined) await tools.putSummary(this.#store, review.summary, place);
+  }
+
+  #past(): ClusterPast {
+    const answer = <Answer>(give: () => Answer): Promise<Answer | undefined> => {
+      this.requests++;
+      return Promise.resolve(this.isReachable ? give() : undefined);
+    };
+    return {
+      read: (questions) => answer(() => questions.map(({ key, revision }) => this.#at(key, revision))),
+      count: (prefix, revision) => answer(() => this.keys(prefix, revision || this.revision).length),
+      isLeaseLive: (lease) => answer(() => this.liveLeases.has(lease)),
+    };
+  }
+}
