@@ -1131,6 +1131,9 @@ importers:
       '@etcd-ops/etcd-client':
         specifier: workspace:*
         version: link:../../packages/etcd-client
+      '@etcd-ops/messages':
+        specifier: workspace:*
+        version: link:../../packages/messages
       '@etcd-ops/schedules':
         specifier: workspace:*
         version: link:../../packages/schedules

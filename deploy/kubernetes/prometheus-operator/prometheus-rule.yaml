@@ -73,6 +73,14 @@ spec:
             summary: Most keys of {{ $labels.cluster }} are gone, or another cluster answers
             description: The newest full snapshot differs that much from the previous one. The state before stays restorable; `etcd-ops check` names it.
             runbook_url: docs/operations/restore.md#most-keys-are-gone
+        - alert: EtcdOpsDeletion
+          expr: time() - max by (cluster, what) (etcdops_last_deletion_alarm_timestamp_seconds) < 3600
+          labels:
+            severity: warning
+          annotations:
+            summary: 'A deletion in {{ $labels.cluster }} may be an accident: {{ $labels.what }}'
+            description: A namespace, a CRD, or a large share of a prefix or kind was deleted. `etcd-ops status` shows it, with the command that undoes it.
+            runbook_url: docs/operations/deleted.md#an-alarm-reports-a-deletion
         - alert: EtcdOpsTwoOwners
           expr: sum by (cluster) (etcdops_watcher_owned) > 1
           for: 5m

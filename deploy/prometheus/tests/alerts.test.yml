@@ -124,6 +124,22 @@ tests:
         }
   - interval: 1m
     input_series:
+      - { series: 'etcdops_last_deletion_alarm_timestamp_seconds{cluster="prod",what="namespace"}', values: '60x80' }
+    promql_expr_test:
+      - {
+          expr: 'ALERTS{alertname="EtcdOpsDeletion",alertstate="firing"}',
+          eval_time: 2m,
+          exp_samples:
+            [
+              {
+                labels: 'ALERTS{alertname="EtcdOpsDeletion",alertstate="firing",cluster="prod",severity="warning",what="namespace"}',
+                value: 1,
+              },
+            ],
+        }
+      - { expr: 'ALERTS{alertname="EtcdOpsDeletion",alertstate="firing"}', eval_time: 70m, exp_samples: [] }
+  - interval: 1m
+    input_series:
       - { series: 'etcdops_last_loss_timestamp_seconds{cluster="prod",what="keys"}', values: '0x60 3660x20' }
     promql_expr_test:
       - {

@@ -1,7 +1,7 @@
 import type { TaskResult } from '@etcd-ops/bus';
 import { PROOF_VERDICTS } from '@etcd-ops/core';
 import { LOSSES, START_CAUSES, STORED_KINDS, VERIFY_VERDICTS, type SchedulerMetrics } from './metrics.ts';
-import { chainProofs, edgeVerdict, lossOf, numberOf, startsOf } from './result-facts.ts';
+import { alarmsOf, chainProofs, edgeVerdict, lossOf, numberOf, startsOf } from './result-facts.ts';
 import { DISPATCHED_KINDS } from './dispatched-kinds.ts';
 
 /** Updates the metrics from one line of the history. Lines MUST come in order. */
@@ -23,6 +23,7 @@ export function noteResult(metrics: SchedulerMetrics, result: TaskResult): void 
     const cause = START_CAUSES.find((one) => one === said);
     if (cause !== undefined) metrics.started.set({ cluster, cause }, atSeconds);
   }
+  for (const { what } of alarmsOf(result)) metrics.deletion.set({ cluster, what }, atSeconds);
   const loss = lossOf(result);
   for (const what of LOSSES) if (loss[what] !== undefined) metrics.lost.set({ cluster, what }, atSeconds);
   const keys = kind === 'full' ? numberOf(summary['keys']) : undefined;

@@ -1,4 +1,4 @@
-import { TASK_KINDS } from '@etcd-ops/bus';
+import { ALARM_SUBJECTS, TASK_KINDS } from '@etcd-ops/bus';
 import { PROOF_VERDICTS } from '@etcd-ops/core';
 import type { Metrics } from '@etcd-ops/service-kit';
 import { DISPATCHED_KINDS } from './dispatched-kinds.ts';
@@ -92,6 +92,11 @@ function historyMetrics(metrics: Metrics) {
       name: 'last_loss_timestamp_seconds',
       help: 'Last full that found most keys missing, or another cluster.',
       labels: { ...labels, what: LOSSES },
+    }),
+    deletion: metrics.gauge({
+      name: 'last_deletion_alarm_timestamp_seconds',
+      help: 'Last alarm for a deleted namespace, CRD (definition), or large share of a prefix or kind (keys).',
+      labels: { ...labels, what: ALARM_SUBJECTS },
     }),
     keys: metrics.gauge({ name: 'last_keys', help: 'Live keys at the last full.', labels }),
     proof: metrics.gauge({

@@ -1,4 +1,4 @@
-import type { TaskResult } from '@etcd-ops/bus';
+import { deletionAlarmSchema, type DeletionAlarm, type TaskResult } from '@etcd-ops/bus';
 
 /** Reads the summaries in the history, whose fields differ by task kind. Unexpected values are ignored. */
 
@@ -26,6 +26,12 @@ export function startsOf({ kind, ok, summary }: TaskResult): StartFact[] {
         ]
       : [],
   );
+}
+
+/** Deletions for which a delta task raised an alarm. */
+export function alarmsOf({ kind, ok, summary }: TaskResult): DeletionAlarm[] {
+  if (kind !== 'delta' || !ok) return [];
+  return recordsOf(summary['alarms']).flatMap((alarm) => deletionAlarmSchema.safeParse(alarm).data ?? []);
 }
 
 export interface LossFacts {

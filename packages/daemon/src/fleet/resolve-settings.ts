@@ -27,7 +27,7 @@ function resolveNats(nats: Nats, at: (path: string) => string): Nats {
 /** The program of a command is searched in PATH unless it is a path. */
 function resolveNotifications(notifications: Notifications, at: (path: string) => string): Notifications {
   const { webhook, command } = notifications;
-  const { urlFile, headersFile } = webhook ?? {};
+  const { urlFile, headersFile, secretFile } = webhook ?? {};
   const [program = '', ...words] = command ?? [];
   return {
     ...notifications,
@@ -38,6 +38,7 @@ function resolveNotifications(notifications: Notifications, at: (path: string) =
             ...webhook,
             ...(urlFile === undefined ? {} : { urlFile: at(urlFile) }),
             ...(headersFile === undefined ? {} : { headersFile: at(headersFile) }),
+            ...(secretFile === undefined ? {} : { secretFile: at(secretFile) }),
           },
         }),
     ...(command === undefined ? {} : { command: [program.includes('/') ? at(program) : program, ...words] }),

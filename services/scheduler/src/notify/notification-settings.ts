@@ -1,5 +1,6 @@
-import { NOTIFIED_EVENTS } from '@etcd-ops/bus';
+import { NOTIFIED_EVENTS, type NotifiedEventKind } from '@etcd-ops/bus';
 import { z } from 'zod';
+import { CHAT_FORMATS } from './chat-formats.ts';
 
 const pathSchema = z.string().min(1).max(4_096);
 
@@ -12,15 +13,18 @@ export const notificationsSchema = z
         urlFile: pathSchema.exactOptional(),
         /** Lines of `Name: value`, such as `Authorization: Bearer ...`. */
         headersFile: pathSchema.exactOptional(),
+        /** Default: that of a chat service's own address, else json. */
+        format: z.enum(['json', ...CHAT_FORMATS]).exactOptional(),
+        /** Signs messages to DingTalk and Feishu. */
+        secretFile: pathSchema.exactOptional(),
       })
       .refine(({ url, urlFile }) => (url === undefined) !== (urlFile === undefined), 'needs either url or urlFile')
       .exactOptional(),
     /** A program with its arguments. It gets the JSON on standard input, without a shell. */
     command: z.array(z.string().min(1).max(4_096)).min(1).max(64).exactOptional(),
-    on: z
-      .array(z.enum(NOTIFIED_EVENTS))
-      .min(1)
-      .default([...NOTIFIED_EVENTS]),
+    /** Default: see `eventsWanted`. */
+    on: z.array(z.enum(NOTIFIED_EVENTS)).min(1).exactOptional(),
+    language: z.enum(['en', 'zh']).exactOptional(),
     /** Minimum interval between calls; events in between are sent together. */
     intervalMs: z.number().int().min(0).max(3_600_000).default(10_000),
     timeoutMs: z.number().int().min(100).max(60_000).default(10_000),
@@ -29,3 +33,9 @@ export const notificationsSchema = z
   .refine(({ webhook, command }) => webhook !== undefined || command !== undefined, 'needs a webhook or a command');
 
 export type Notifications = z.output<typeof notificationsSchema>;
+
+/** Receivers that were set up before there were alarms get none unless they ask. A chat format was named later. */
+export function eventsWanted({ on, webhook }: Notifications): NotifiedEventKind[] {
+  const isChat = (webhook?.format ?? 'json') !== 'json';
+  return on ?? NOTIFIED_EVENTS.filter((kind) => isChat || kind !== 'deletion');
+}

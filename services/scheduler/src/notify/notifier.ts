@@ -12,15 +12,19 @@ import {
   type Notification,
 } from '@etcd-ops/bus';
 import { describeError } from '@etcd-ops/core';
+import type { Language } from '@etcd-ops/messages';
 import { retry, retryDelayMs, type Clock, type Logger } from '@etcd-ops/service-kit';
 import type { SchedulerMetrics } from '../metrics.ts';
-import { channelsOf, DeliveryError, type Channel } from './deliver.ts';
+import { channelsOf, type Channel } from './deliver.ts';
+import { DeliveryError } from './delivery-error.ts';
 import { eventsOfDead, eventsOfResult } from './notified-events.ts';
-import type { Notifications } from './notification-settings.ts';
+import { eventsWanted, type Notifications } from './notification-settings.ts';
 
 const LINES_MAX = 100;
 const WAIT_MS = 5_000;
-/** Longer than all attempts of all channels together. */
+const LIMITED_MS_FIRST = 10_000;
+const LIMITED_MS_MAX = 400_000;
+/** Longer than the default attempts of all channels together. Beyond it, an event may be sent twice. */
 const ACK_WAIT_MS = 30 * 60_000;
 /** Older events are not sent when notifications are switched on again. */
 const AGE_MS_MAX = 86_400_000;
@@ -34,7 +38,11 @@ export interface NotifierOptions {
   signal: AbortSignal;
 }
 
-type Reading = { stream: string; filter: string; read: (text: string, at: Line) => NotifiedEvent[] };
+type Reading = {
+  stream: string;
+  filter: string;
+  read: (text: string, language: Language, at: Line) => NotifiedEvent[];
+};
 type Line = { subject: string; sequence: number };
 
 const READINGS: readonly Reading[] = [
@@ -54,14 +62,15 @@ export async function runNotifier(options: NotifierOptions): Promise<void> {
 async function follow(reading: Reading, teller: Teller, options: NotifierOptions): Promise<void> {
   const { bus, signal, clock, logger, settings } = options;
   const reader = { stream: reading.stream, filter: reading.filter, durable: NOTIFY_DURABLE, ackWaitMs: ACK_WAIT_MS };
+  const wanted = new Set<string>(eventsWanted(settings));
   const attempt = async (): Promise<void> => {
     await ensureReader(bus, reader);
     while (!signal.aborted) {
       const batch = await readBatch(bus, { ...reader, linesMax: LINES_MAX, waitMs: WAIT_MS, signal });
       const oldestMs = clock.now() - AGE_MS_MAX;
       const events = batch.lines
-        .flatMap(({ text, ...at }) => reading.read(text, at))
-        .filter(({ what, at }) => settings.on.includes(what) && Date.parse(at) >= oldestMs);
+        .flatMap(({ text, ...at }) => reading.read(text, settings.language ?? 'en', at))
+        .filter(({ what, at }) => wanted.has(what) && Date.parse(at) >= oldestMs);
       // One line can cause several notifications.
       for (let from = 0; from < events.length && !signal.aborted; from += LINES_MAX) {
         await teller.tell(events.slice(from, from + LINES_MAX));
@@ -89,7 +98,7 @@ class Teller {
 
   constructor(options: NotifierOptions) {
     this.#options = options;
-    this.#channels = channelsOf(options.settings);
+    this.#channels = channelsOf(options.settings, options.clock);
   }
 
   async tell(events: NotifiedEvent[]): Promise<void> {
@@ -128,10 +137,17 @@ class Teller {
           return false;
         }
         logger.warn({ ...facts, attempt, reason }, 'Notification failed; it is retried later');
-        await clock.sleep(retryDelayMs(attempt), signal).catch(() => undefined);
+        await clock.sleep(pauseAfter(error, attempt), signal).catch(() => undefined);
       }
     }
   }
+}
+
+/** Four pauses after a rate limit outlast the ten minutes for which DingTalk blocks a robot. */
+function pauseAfter(error: unknown, attempt: number): number {
+  const limitedMs = error instanceof DeliveryError ? error.limitedMs : undefined;
+  if (limitedMs === undefined) return retryDelayMs(attempt);
+  return Math.min(limitedMs || LIMITED_MS_FIRST * 4 ** (attempt - 1), LIMITED_MS_MAX);
 }
 
 function idOf(events: readonly NotifiedEvent[]): string {

@@ -1,0 +1,106 @@
+import { createHmac } from 'node:crypto';
+
+export const CHAT_FORMATS = ['slack', 'dingtalk', 'feishu', 'wecom'] as const;
+export type ChatFormatName = (typeof CHAT_FORMATS)[number];
+
+/** What the robots of a chat service take and answer. */
+export interface ChatFormat {
+  title: string;
+  /** Where its robots are. */
+  hosts: RegExp;
+  /** Minimum interval between two messages, from the service's rate limit. */
+  paceMs: number;
+  textBytesMax: number;
+  /** Keeps the names of keys from becoming mentions or links. */
+  escape: (text: string) => string;
+  request: (text: string, call: { url: URL; secret: string | undefined; nowMs: number }) => { url: URL; body: object };
+  /** The fields in which an answer with status 200 says 0, or why it refuses. Empty: the status says all. */
+  codeFields: readonly string[];
+  /** Codes that mean too many messages. */
+  rateCodes: readonly number[];
+  /** Causes by code. The service's own text is never shown, because it may quote the address. */
+  causes: Readonly<Record<number, string>>;
+}
+
+/** A zero-width space ends the tag: `<at user_id="all">` in Feishu, `<@all>` in WeCom. */
+const withoutMentions = (text: string): string => text.replaceAll(/<(?=at\b|@)/gi, '<\u200B');
+
+export const CHATS: Readonly<Record<ChatFormatName, ChatFormat>> = {
+  // docs.slack.dev, "Rate limits": one message a second, beyond that 429 with Retry-After.
+  slack: {
+    title: 'Slack',
+    hosts: /^hooks\.slack(?:-gov)?\.com$/,
+    paceMs: 1_000,
+    textBytesMax: 4_000,
+    escape: (text) => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;'),
+    request: (text, { url }) => ({ url, body: { text, mrkdwn: false } }),
+    codeFields: [],
+    rateCodes: [],
+    causes: {},
+  },
+  // open.dingtalk.com, custom robots: 20 messages a minute, beyond that a block of ten minutes.
+  dingtalk: {
+    title: 'DingTalk',
+    hosts: /^oapi\.dingtalk\.(?:com|io)$/,
+    paceMs: 3_200,
+    textBytesMax: 4_000,
+    escape: (text) => text,
+    request: (text, { url, secret, nowMs }) => {
+      const signed = new URL(url);
+      if (secret !== undefined) {
+        signed.searchParams.set('timestamp', String(nowMs));
+        signed.searchParams.set('sign', createHmac('sha256', secret).update(`${nowMs}\n${secret}`).digest('base64'));
+      }
+      return { url: signed, body: { msgtype: 'text', text: { content: text } } };
+    },
+    codeFields: ['errcode'],
+    rateCodes: [130_101, 410_100, 660_026],
+    causes: {
+      90_030: 'the quota of the organization is used up',
+      300_001: 'the access token is wrong',
+      300_005: 'the access token is wrong',
+      310_000: 'the signature, the keyword or the IP address does not match the settings of the robot',
+    },
+  },
+  // open.feishu.cn, custom bots: 100 messages a minute. The signature has the time and the secret as its key, and no message.
+  feishu: {
+    title: 'Feishu',
+    hosts: /^open\.(?:feishu\.cn|larksuite\.com)$/,
+    paceMs: 650,
+    textBytesMax: 4_000,
+    escape: withoutMentions,
+    request: (text, { url, secret, nowMs }) => {
+      const timestamp = String(Math.floor(nowMs / 1_000));
+      const signature =
+        secret === undefined
+          ? {}
+          : { timestamp, sign: createHmac('sha256', `${timestamp}\n${secret}`).digest('base64') };
+      return { url, body: { ...signature, msg_type: 'text', content: { text } } };
+    },
+    codeFields: ['code', 'StatusCode'],
+    rateCodes: [9_499, 11_232],
+    causes: {
+      19_001: 'the address of the bot is wrong',
+      19_021: 'the signature is wrong, or the clock is off by more than an hour',
+      19_022: 'the IP address is not allowed',
+      19_024: 'the message lacks the keyword of the bot',
+    },
+  },
+  // developer.work.weixin.qq.com/document/path/91770: 20 messages a minute, of 2,048 bytes. The key in the address is the only secret.
+  wecom: {
+    title: 'WeCom',
+    hosts: /^qyapi\.weixin\.qq\.com$/,
+    paceMs: 3_200,
+    textBytesMax: 2_048,
+    escape: withoutMentions,
+    request: (text, { url }) => ({ url, body: { msgtype: 'text', text: { content: text } } }),
+    codeFields: ['errcode'],
+    rateCodes: [45_009, 45_033],
+    causes: { 93_000: 'the key of the robot is wrong' },
+  },
+};
+
+/** Returns the format of a service's own host. */
+export function chatFormatOf({ hostname }: URL): ChatFormatName | undefined {
+  return CHAT_FORMATS.find((name) => CHATS[name].hosts.test(hostname));
+}

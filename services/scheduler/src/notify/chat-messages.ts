@@ -1,0 +1,37 @@
+import type { NotifiedEvent } from '@etcd-ops/bus';
+import type { Language } from '@etcd-ops/messages';
+import type { ChatFormat } from './chat-formats.ts';
+
+/** A chat is read by people: beyond this many messages, events are only counted. */
+const MESSAGES_MAX = 5;
+/** Robots can be set to take only messages with a keyword, and this one is in all. */
+const PREFIX = '[etcd-ops] ';
+/** Room for the line that counts the rest. */
+const REST_BYTES = 120;
+
+/** Returns the texts of the messages for some events, each within the size that the service takes. Deletions come first. */
+export function chatMessages(events: readonly NotifiedEvent[], format: ChatFormat, language: Language): string[] {
+  const bytesMax = format.textBytesMax - REST_BYTES;
+  const ordered = events.toSorted(
+    (left, right) => Number(right.what === 'deletion') - Number(left.what === 'deletion'),
+  );
+  const messages: string[] = [];
+  for (const [index, { text }] of ordered.entries()) {
+    const line = cut(format.escape(PREFIX + text), bytesMax);
+    const joined = `${messages.at(-1)}\n\n${line}`;
+    if (messages.length > 0 && Buffer.byteLength(joined) <= bytesMax) messages[messages.length - 1] = joined;
+    else if (messages.length < MESSAGES_MAX) messages.push(line);
+    else {
+      const rest = ordered.length - index;
+      const count = { en: `${rest} more: see etcd-ops status.`, zh: `另有 ${rest} 条，请查看 etcd-ops status。` };
+      return messages.with(messages.length - 1, `${messages.at(-1)}\n\n${count[language]}`);
+    }
+  }
+  return messages;
+}
+
+function cut(text: string, bytesMax: number): string {
+  if (Buffer.byteLength(text) <= bytesMax) return text;
+  const { read } = new TextEncoder().encodeInto(text, new Uint8Array(bytesMax - '...'.length));
+  return `${text.slice(0, read)}...`;
+}

@@ -1,0 +1,21 @@
+/** Why a notification was not delivered, without secrets. */
+export class DeliveryError extends Error {
+  override readonly name = 'DeliveryError';
+  /** Whether the same call may succeed later. */
+  readonly isPassing: boolean;
+  /** Set when the receiver refuses because of its rate limit: how long it asks to wait, 0 if it does not say. */
+  readonly limitedMs: number | undefined;
+
+  constructor(message: string, isPassing: boolean, limitedMs?: number) {
+    super(message);
+    this.isPassing = isPassing;
+    this.limitedMs = limitedMs;
+  }
+}
+
+/** Only the kind of the error: its text would quote the address. */
+export function reasonOf(error: unknown): string {
+  const cause = error instanceof Error ? (error.cause ?? error) : error;
+  if (cause instanceof Error && 'code' in cause && typeof cause.code === 'string') return cause.code;
+  return cause instanceof Error ? cause.name : 'unknown';
+}

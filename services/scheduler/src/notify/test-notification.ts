@@ -1,0 +1,42 @@
+import { randomBytes } from 'node:crypto';
+import { hostname } from 'node:os';
+import type { Notification } from '@etcd-ops/bus';
+import { describeError } from '@etcd-ops/core';
+import type { Clock } from '@etcd-ops/service-kit';
+import { channelsOf } from './deliver.ts';
+import { DeliveryError } from './delivery-error.ts';
+import type { Notifications } from './notification-settings.ts';
+
+export interface TestedChannel {
+  channel: string;
+  isDelivered: boolean;
+  reason?: string;
+}
+
+/**
+ * Sends a test message to each channel, once.
+ * @throws EtcdOpsError CONFIG_INVALID for an unreadable file.
+ */
+export async function sendTestNotification(
+  settings: Notifications,
+  { clock, signal }: { clock: Clock; signal: AbortSignal },
+): Promise<TestedChannel[]> {
+  const id = randomBytes(16).toString('hex');
+  const text = {
+    en: `This is a test of the notifications, sent from ${hostname()}. Nothing has happened.`,
+    zh: `这是一条测试通知，来自 ${hostname()}。没有发生任何问题。`,
+  }[settings.language ?? 'en'];
+  const at = new Date(clock.now()).toISOString();
+  const notification: Notification = { version: 1, id, happenings: [{ id: `test/${id}`, what: 'test', at, text }] };
+  const tested: TestedChannel[] = [];
+  for (const { name: channel, send } of channelsOf(settings, clock)) {
+    try {
+      await send(notification, signal);
+      tested.push({ channel, isDelivered: true });
+    } catch (error) {
+      if (!(error instanceof DeliveryError)) throw error;
+      tested.push({ channel, isDelivered: false, reason: describeError(error) });
+    }
+  }
+  return tested;
+}

@@ -1,0 +1,131 @@
+import { createHmac } from 'node:crypto';
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { json } from 'node:stream/consumers';
+import type { Notification } from '@etcd-ops/bus';
+import { systemClock, type Clock } from '@etcd-ops/service-kit';
+import { tempDir } from '@etcd-ops/test-kit';
+import { expect, test } from 'vitest';
+import { chatFormatOf } from './chat-formats.ts';
+import { eventsWanted, notificationsSchema } from './notification-settings.ts';
+import { Webhook } from './webhook.ts';
+
+const BEGINS_MS = 1_795_000_000_123;
+const SECRET = 'SEC0123';
+const { signal } = new AbortController();
+
+/** A robot that gives these answers, the last one from then on, and a webhook for it whose sleeps take no time. */
+async function robot(format: string, answers: string[], { isSigned = false } = {}) {
+  let nowMs = BEGINS_MS;
+  const calls: { query: URLSearchParams; body: { text: { content: string } }; atMs: number }[] = [];
+  const server = createServer((request, response) => {
+    void json(request).then((body) => {
+      calls.push({ query: new URL(request.url!, 'http://robot').searchParams, body: body as never, atMs: nowMs });
+      return response.end(answers.length > 1 ? answers.shift() : answers[0]);
+    });
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const scratch = tempDir();
+  writeFileSync(scratch.file('secret'), `\uFEFF${SECRET}\r\n`);
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/send?access_token=t0ken`;
+  const webhook = { url, format, ...(isSigned ? { secretFile: scratch.file('secret') } : {}) };
+  const settings = notificationsSchema.parse({ webhook, timeoutMs: 60_000 });
+  const clock: Clock = { ...systemClock, now: () => nowMs, sleep: (ms) => Promise.resolve(void (nowMs += ms)) };
+  const hook = new Webhook(settings.webhook!, settings, clock);
+  return {
+    calls,
+    send: (...texts: string[]) => hook.send(notificationOf(texts), signal),
+    [Symbol.asyncDispose]: async () => {
+      server.closeAllConnections();
+      server.close();
+      await scratch[Symbol.asyncDispose]();
+    },
+  };
+}
+
+function notificationOf(texts: string[]): Notification {
+  const at = new Date(BEGINS_MS).toISOString();
+  return {
+    version: 1,
+    id: 'a'.repeat(32),
+    happenings: texts.map((text) => ({ id: text.slice(0, 9), what: 'gap', at, text })),
+  };
+}
+
+test('DingTalk gets the signature in the address', async () => {
+  await using chat = await robot('dingtalk', ['{"errcode":0,"errmsg":"ok"}'], { isSigned: true });
+  await chat.send('hello');
+  expect(chat.calls[0]!.body).toEqual({ msgtype: 'text', text: { content: '[etcd-ops] hello' } });
+  expect(Object.fromEntries(chat.calls[0]!.query)).toEqual({
+    access_token: 't0ken',
+    timestamp: '1795000000123',
+    sign: createHmac('sha256', SECRET).update(`1795000000123\n${SECRET}`).digest('base64'),
+  });
+});
+
+test('Feishu gets the signature in the body, and a key mentions nobody', async () => {
+  await using chat = await robot('feishu', ['{"code":0}'], { isSigned: true });
+  await chat.send('<at user_id="all">');
+  expect(chat.calls[0]!.body).toEqual({
+    timestamp: '1795000000',
+    sign: createHmac('sha256', `1795000000\n${SECRET}`).update('').digest('base64'),
+    msg_type: 'text',
+    content: { text: '[etcd-ops] <\u200Bat user_id="all">' },
+  });
+});
+
+test('Slack gets escaped text', async () => {
+  await using chat = await robot('slack', ['ok']);
+  await chat.send('<!channel> & more');
+  expect(chat.calls[0]!.body).toEqual({ text: '[etcd-ops] &lt;!channel&gt; &amp; more', mrkdwn: false });
+});
+
+test.each([
+  ['dingtalk', '{"errcode":310000,"errmsg":"t0ken"}', { isPassing: false, limitedMs: undefined }],
+  ['dingtalk', '{"errcode":130101}', { isPassing: true, limitedMs: 0 }],
+  ['feishu', '{"code":19021}', { isPassing: false }],
+  ['feishu', '{"code":11232}', { isPassing: true, limitedMs: 0 }],
+  ['wecom', '{"errcode":93000}', { isPassing: false }],
+  ['wecom', '<html>Sign in to the proxy</html>', { isPassing: true, limitedMs: undefined }],
+])('%s with status 200 and %s has not taken the message', async (format, answer, expected) => {
+  await using chat = await robot(format, [answer]);
+  const error = await chat.send('hello').catch((refusal: unknown) => refusal);
+  expect(error).toMatchObject(expected);
+  expect(String(error)).not.toContain('t0ken');
+});
+
+test('WeCom gets many events in a few short messages, at its pace, and none twice after a refusal', async () => {
+  await using chat = await robot('wecom', ['{"errcode":0}', '{"errcode":45009}', '{"errcode":0}']);
+  const texts = Array.from({ length: 100 }, (_, index) => `${index} ${'删'.repeat(index === 0 ? 1_300 : 200)}`);
+  await expect(chat.send(...texts)).rejects.toThrow('too many messages');
+  await chat.send(...texts);
+  const contents = chat.calls.map(({ body }) => body.text.content);
+  expect(contents.map((content) => /\d+/.exec(content)![0])).toEqual(['0', '1', '1', '4', '7', '10']);
+  expect(contents.at(-1)).toContain('87 more');
+  expect(Math.max(...contents.map((content) => Buffer.byteLength(content)))).toBeLessThanOrEqual(2_048);
+  expect(chat.calls.at(-1)!.atMs - BEGINS_MS).toBeGreaterThan(5 * 3_000);
+});
+
+test('a secret for a format without signatures is refused', async () => {
+  await using chat = await robot('wecom', [''], { isSigned: true });
+  await expect(chat.send('hello')).rejects.toMatchObject({ code: 'CONFIG_INVALID' });
+});
+
+test('only the hosts of the services have their formats', () => {
+  const formats = ['oapi.dingtalk.com', 'oapi.dingtalk.com.example'].map((host) =>
+    chatFormatOf(new URL(`https://${host}/`)),
+  );
+  expect(formats).toEqual(['dingtalk', undefined]);
+});
+
+test('receivers of earlier versions get no deletions until they ask', () => {
+  const wants = (settings: object): boolean => eventsWanted(notificationsSchema.parse(settings)).includes('deletion');
+  const webhook = { urlFile: 'hook' };
+  expect([{ webhook }, { command: ['page'] }].map(wants)).toEqual([false, false]);
+  expect([{ webhook, on: ['deletion'] }, { webhook: { ...webhook, format: 'slack' } }].map(wants)).toEqual([
+    true,
+    true,
+  ]);
+});

@@ -1,0 +1,161 @@
+import type { Notification } from '@etcd-ops/bus';
+import { decodeLines, EtcdOpsError, readBounded, readValue } from '@etcd-ops/core';
+import type { Clock } from '@etcd-ops/service-kit';
+import { chatFormatOf, CHATS, type ChatFormat } from './chat-formats.ts';
+import { chatMessages } from './chat-messages.ts';
+import { DeliveryError, reasonOf } from './delivery-error.ts';
+import type { Notifications } from './notification-settings.ts';
+
+const FILE_BYTES_MAX = 64 * 1024;
+const ANSWER_BYTES_MAX = 64 * 1024;
+
+type WebhookSettings = NonNullable<Notifications['webhook']>;
+
+/** Posts notifications: as our JSON, or as the messages of a chat robot within its rate limit. */
+export class Webhook {
+  readonly #settings: WebhookSettings & Pick<Notifications, 'timeoutMs' | 'language'>;
+  readonly #clock: Clock;
+  #lastMs = -Infinity;
+  /** A retry goes on with the first message that was not taken. */
+  #progress = { id: '', messages: 0 };
+
+  constructor(webhook: WebhookSettings, { timeoutMs, language }: Notifications, clock: Clock) {
+    this.#settings = { ...webhook, timeoutMs, ...(language && { language }) };
+    this.#clock = clock;
+  }
+
+  /** @throws DeliveryError; EtcdOpsError CONFIG_INVALID for an unreadable file. */
+  async send(notification: Notification, signal: AbortSignal): Promise<void> {
+    const { url, headers, chat, secret } = await readWebhook(this.#settings);
+    if (chat === undefined) {
+      headers.set('idempotency-key', notification.id);
+      await this.#post({ url, body: notification }, { headers, signal });
+      return;
+    }
+    if (this.#progress.id !== notification.id) this.#progress = { id: notification.id, messages: 0 };
+    const messages = chatMessages(notification.happenings, chat, this.#settings.language ?? 'en');
+    for (const text of messages.slice(this.#progress.messages)) {
+      const pauseMs = this.#lastMs + chat.paceMs - this.#clock.now();
+      if (pauseMs > 0) await this.#clock.sleep(pauseMs, signal);
+      const request = chat.request(text, { url, secret, nowMs: this.#clock.now() });
+      const answer = await this.#post(request, { headers, signal, chat }).finally(
+        () => (this.#lastMs = this.#clock.now()),
+      );
+      requireTaken(answer, chat);
+      this.#progress.messages++;
+    }
+  }
+
+  /** Returns the body of a chat's answer. */
+  async #post(
+    { url, body }: { url: URL; body: object },
+    { headers, signal, chat }: { headers: Headers; signal: AbortSignal; chat?: ChatFormat },
+  ): Promise<string> {
+    let response: Response;
+    let answer = '';
+    try {
+      response = await fetch(url, {
+        method: 'POST',
+        headers,
+        body: JSON.stringify(body),
+        // A redirect could send the headers to another host.
+        redirect: 'manual',
+        signal: AbortSignal.any([signal, AbortSignal.timeout(this.#settings.timeoutMs)]),
+      });
+      if (chat === undefined) await response.body?.cancel();
+      else answer = await beginningOf(response);
+    } catch (error) {
+      throw new DeliveryError(`The webhook does not answer: ${reasonOf(error)}`, true);
+    }
+    const { status } = response;
+    if (response.ok) return answer;
+    const askedMs = Math.max(0, Number(response.headers.get('retry-after')) * 1_000 || 0);
+    const isPassing = status >= 500 || status === 408 || status === 429;
+    throw new DeliveryError(`The webhook answers ${status}`, isPassing, chat && status === 429 ? askedMs : undefined);
+  }
+}
+
+async function beginningOf({ body }: Response): Promise<string> {
+  const chunks: Uint8Array[] = [];
+  let bytes = 0;
+  for await (const chunk of (body ?? []) as AsyncIterable<Uint8Array>) {
+    chunks.push(chunk);
+    if ((bytes += chunk.length) > ANSWER_BYTES_MAX) break;
+  }
+  return Buffer.concat(chunks).toString();
+}
+
+/** Most chat services refuse with status 200. Only their code 0 means that the message was taken. */
+function requireTaken(answer: string, { title, codeFields, rateCodes, causes }: ChatFormat): void {
+  if (codeFields.length === 0) return;
+  const fields = fieldsOf(answer);
+  const code = Number.parseInt(String(codeFields.map((name) => fields[name]).find((one) => one !== undefined)), 10);
+  if (code === 0) return;
+  if (Number.isNaN(code)) throw new DeliveryError(`The webhook answers 200, but not as ${title} does`, true);
+  const refusal = `${title} refuses the message with the code ${code}`;
+  if (rateCodes.includes(code)) throw new DeliveryError(`${refusal}: too many messages`, true, 0);
+  // DingTalk and WeCom say -1 when they are busy.
+  throw new DeliveryError(causes[code] === undefined ? refusal : `${refusal}: ${causes[code]}`, code === -1);
+}
+
+function fieldsOf(answer: string): Record<string, number | string | undefined> {
+  try {
+    return { ...(JSON.parse(answer) as object) };
+  } catch {
+    return {};
+  }
+}
+
+interface ReadWebhook {
+  url: URL;
+  headers: Headers;
+  chat: ChatFormat | undefined;
+  secret: string | undefined;
+}
+
+/**
+ * Reads the files of a webhook.
+ * @throws EtcdOpsError CONFIG_INVALID
+ */
+export async function readWebhook({
+  url,
+  urlFile,
+  headersFile,
+  secretFile,
+  format,
+}: WebhookSettings): Promise<ReadWebhook> {
+  const target = url ?? readValue(await readSmall(urlFile!), 'word');
+  if (!URL.canParse(target) || !/^https?:/.test(target)) throw unusable(`${urlFile} holds no URL of http or https`);
+  const headers = new Headers(headersFile === undefined ? {} : headersIn(await readSmall(headersFile), headersFile));
+  headers.set('content-type', 'application/json');
+  const name = format ?? chatFormatOf(new URL(target)) ?? 'json';
+  const secret = secretFile === undefined ? undefined : readValue(await readSmall(secretFile), 'word');
+  if (secret === '') throw unusable(`${secretFile} holds no secret`);
+  if (secret !== undefined && name !== 'dingtalk' && name !== 'feishu') {
+    throw unusable(
+      `Only the formats dingtalk and feishu are signed with a secret, and this webhook has the format ${name}`,
+    );
+  }
+  return { url: new URL(target), headers, chat: name === 'json' ? undefined : CHATS[name], secret };
+}
+
+function headersIn(text: string, path: string): [string, string][] {
+  const lines = text.split('\n').filter((line) => line.trim() !== '');
+  return lines.map((line, index): [string, string] => {
+    const match = /^([!#$%&'*+.^_`|~0-9A-Za-z-]+):[ \t]*([\t\x20-\x7e]*)$/.exec(line);
+    if (match === null) throw unusable(`Line ${index + 1} of ${path} is not 'Name: value'`);
+    return [match[1]!, match[2]!];
+  });
+}
+
+async function readSmall(path: string): Promise<string> {
+  try {
+    return decodeLines(await readBounded(path, FILE_BYTES_MAX)).trim();
+  } catch (cause) {
+    throw unusable(`The file ${path} of the notifications cannot be read`, cause);
+  }
+}
+
+function unusable(message: string, cause?: unknown): EtcdOpsError {
+  return new EtcdOpsError('CONFIG_INVALID', { message, cause });
+}
