@@ -254,3 +254,5 @@ export { describeChanges } from './versions/describe-changes.ts';
 export { ALLOW_VERSIONS, explainByVersions, mayLieInVersions } from './versions/explain-by-versions.ts';
 export { protectionDocument, protectionSchema, protectResultSchema } from './versions/protect-result.ts';
 export { applyProtect, planProtect, previewProtect, type Protected, type ProtectPlan } from './versions/protect.ts';
+export { listDeleted, type DeletedRequest } from './deleted/list-deleted.ts';
+export { deletedOverNats } from './deleted/remote-deleted.ts';

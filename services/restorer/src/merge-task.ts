@@ -3,10 +3,12 @@ import {
   describeError,
   holdObjects,
   isEtcdOpsError,
+  loadSummaries,
   mergeDeltas,
   planMerges,
   readInventory,
   type Identities,
+  type Inventory,
   type MergedDelta,
   type MergeJob,
   type ObjectStore,
@@ -54,8 +56,10 @@ export async function runMergeTask({ spec, store, clock, context, ...rest }: Mer
   // Without keys, which is the recommended set-up, encrypted deltas are not even fetched: that would be all of them, each time.
   const hasKeys = rest.identities !== undefined && rest.recipients !== undefined;
   let locked = 0;
+  let summaries: Inventory['summaries'];
   const plan = async (): Promise<MergeJob[]> => {
     const inventory = await readInventory(store, spec.name, { signal });
+    ({ summaries } = inventory);
     const all = planMerges(inventory, { windowsMs, settleMs, bytesMax }, clock.now(), rest.failed.of(spec.name));
     const open = all.filter(({ inputs }) => hasKeys || inputs.every(({ encryption }) => encryption === undefined));
     locked = all.length - open.length;
@@ -72,7 +76,7 @@ export async function runMergeTask({ spec, store, clock, context, ...rest }: Mer
   let skipped = 0;
   let bytesDone = 0;
   for (const job of jobs) {
-    const done = await mergeOne(job, store, { ...rest, context });
+    const done = await mergeOne(job, store, { ...rest, context, summaries });
     if (done === undefined) skipped++;
     else merged.push(done);
     progress({ phase: 'merge', bytesDone: (bytesDone += job.bytes), bytesTotal });
@@ -103,10 +107,14 @@ async function mergeOne(
     metrics,
     failed,
     context,
-  }: Omit<MergeTaskOptions, 'spec' | 'store' | 'clock'>,
+    summaries,
+  }: Omit<MergeTaskOptions, 'spec' | 'store' | 'clock'> & { summaries: Inventory['summaries'] },
 ): Promise<MergedDelta | undefined> {
   const { cluster, first, last } = job;
   try {
+    // First, because a window whose deltas are merged is not planned again.
+    const window = { ...job, identities, recipients, signal: context.signal };
+    if (summaries !== undefined) await (await loadSummaries()).mergeSummaries(store, summaries, window);
     const merged = await mergeDeltas(job, { store, scratchDir, identities, recipients, signal: context.signal });
     failed.forget(job);
     if (merged.outcome === 'created') metrics.noteMerged(cluster, merged.bytes);

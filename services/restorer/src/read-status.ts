@@ -2,6 +2,8 @@ import {
   attemptKey,
   attempts,
   clusterKey,
+  deletionWatches,
+  deletionWatchKey,
   failureSchema,
   lastDone,
   lastDoneKey,
@@ -10,6 +12,7 @@ import {
   owners,
   positionKey,
   positions,
+  standingAlarms,
   streamFacts,
   TASK_KINDS,
   type Attempt,
@@ -54,7 +57,7 @@ export async function readStatus(buses: Buses, clusters: readonly ClusterSpec[])
 
 async function readOne({ bus, ops }: Buses, spec: ClusterSpec): Promise<ClusterStatus> {
   const cluster = spec.name;
-  const [owner, position, events, last, attempted] = await Promise.all([
+  const [owner, position, events, last, attempted, watch] = await Promise.all([
     readable(owners(bus).get(clusterKey(cluster))),
     readable(positions(bus).get(positionKey(cluster))),
     readable(streamFacts(bus, cluster)),
@@ -68,7 +71,9 @@ async function readOne({ bus, ops }: Buses, spec: ClusterSpec): Promise<ClusterS
       ),
     ),
     readAttempts(bus, cluster),
+    readable(deletionWatches(bus).get(deletionWatchKey(cluster))),
   ]);
+  const deletions = standingAlarms(watch?.value, Date.now());
   const byKind = new Map(last);
   const durable = durableState(position?.value, byKind.get('full'));
   const copies = await readDestinations(bus, spec, [byKind.get('full'), byKind.get('delta')]);
@@ -82,6 +87,7 @@ async function readOne({ bus, ops }: Buses, spec: ClusterSpec): Promise<ClusterS
       : { events: { messages: events.messages, bytes: events.bytes, lastSequence: events.lastSequence } }),
     last: Object.fromEntries(last.flatMap(([kind, done]) => (done === undefined ? [] : [[kind, done]]))),
     ...(copies.destinations.length === 0 ? {} : { destinations: copies.destinations }),
+    ...(deletions === undefined ? {} : { deletions }),
     schedules: schedulesOf(spec),
     failures: [...captureFailure(owner?.value), ...attempted, ...copies.failures, ...endedFailures(last)].toSorted(
       (left, right) => Date.parse(right.at) - Date.parse(left.at),

@@ -29,7 +29,7 @@ import { runMergeTask } from './merge-task.ts';
 import { ProgressMemory } from './progress-memory.ts';
 import { createProofMetrics, type ProofMetrics } from './proof-metrics.ts';
 import { ReadSessions } from './reads/read-sessions.ts';
-import { createReadsApi, createRollbackApi, createUndeleteApi } from './reads/reads-api.ts';
+import { createDeletedApi, createReadsApi, createRollbackApi, createUndeleteApi } from './reads/reads-api.ts';
 import { findUnreportedRestore, runRestoreTask, type RestoreSource } from './restore-task.ts';
 import { scheduledRehearsal } from './scheduled-rehearsal.ts';
 import type { RestorerSettings } from './settings.ts';
@@ -70,6 +70,16 @@ export function createRestorerService(context: ServiceContext, settings: Restore
               version: etcdOpsVersion(),
               description: 'Keys and values of backups, page by page',
               endpoints: readsApi(reads, context, settings),
+              onError,
+            });
+      await using _deleted =
+        reads === undefined
+          ? undefined
+          : await serveApi(context.ops, {
+              name: 'etcdops-deleted',
+              version: etcdOpsVersion(),
+              description: 'What was deleted in the managed clusters',
+              endpoints: [createDeletedApi(reads)],
               onError,
             });
       await using views = reads === undefined ? undefined : new ClusterViews(viewsOptions(context, settings));

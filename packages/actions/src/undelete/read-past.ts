@@ -15,6 +15,7 @@ import {
   type RevisionTime,
   type TargetDeletions,
 } from '@etcd-ops/core';
+import { deletionToUndo } from '../deleted/deletion-to-undo.ts';
 import { momentSource } from '../selection/key-sources.ts';
 import {
   decryptionOf,
@@ -56,7 +57,8 @@ export interface ReadPastContext extends SearchContext {
  */
 export async function readPast(request: UndeleteRequest, context: ReadPastContext): Promise<Past> {
   await using opened = new AsyncDisposableStack();
-  return await (namesMoment(request) ? readNamedMoment : readBeforeDeletions)(request, context, opened);
+  const isNamed = namesMoment(request) && request.deletion === undefined;
+  return await (isNamed ? readNamedMoment : readBeforeDeletions)(request, context, opened);
 }
 
 export type PastDescription = Pick<
@@ -143,7 +145,7 @@ async function readBeforeDeletions(
   context: ReadPastContext,
   opened: AsyncDisposableStack,
 ): Promise<Past> {
-  const found = await searchDeletions(request, context, opened);
+  const found = await (request.deletion === undefined ? searchDeletions : deletionToUndo)(request, context, opened);
   const { repository, history, selected, byTarget } = found;
   const reader = new DeletedKeysReader(request, found, context);
   const targets = [...byTarget].toSorted(([, left], [, right]) => right.newest.revision - left.newest.revision);

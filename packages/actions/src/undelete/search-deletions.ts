@@ -188,7 +188,7 @@ async function firstMissing(
 }
 
 /** Waits until the backups have a revision; false when they do not soon. */
-async function backupsReach(
+export async function backupsReach(
   revision: number,
   { history }: FoundDeletions,
   { backups, signal, onProgress }: SearchContext,

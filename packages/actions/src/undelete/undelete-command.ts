@@ -32,6 +32,7 @@ export const SELECTION = {
 
 /** A field of the request that is in neither table fails to compile. */
 export const CHOICES: WordsOfFields<UndeleteRequest, Exclude<keyof UndeleteRequest, keyof typeof SELECTION>> = {
+  deletion: flag('--deletion'),
   revision: flag('--revision'),
   time: flag('--time'),
   snapshot: flag('--snapshot'),

@@ -1,5 +1,5 @@
 import { clusterSpecSchema } from '@etcd-ops/bus';
-import { EtcdOpsError, isEtcdOpsError, lookBehind, readProtection } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError, lookBehind, readProtection, readRetentionRecords } from '@etcd-ops/core';
 import type { AsOfOptions } from '../options/as-of-option.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import { etcdSpecOf } from '../options/etcd-spec.ts';
@@ -11,6 +11,7 @@ import { renderTable, terminalLanguage, type Language } from '@etcd-ops/messages
 import { storeSpec } from '../store/store-spec.ts';
 import { CHECK_LEVELS, skip, type CheckFinding, type CheckLevel } from './check-finding.ts';
 import { judgeBackups, unknownBackups } from './judge-backups.ts';
+import { judgeDeletions } from './judge-deletions.ts';
 import { judgeEtcd } from './judge-etcd.ts';
 import { judgeStore } from './judge-store.ts';
 import { judgeChanges, judgeProtection } from './judge-versions.ts';
@@ -27,6 +28,7 @@ export interface CheckOptions extends RepositoryOptions, EtcdOptions, IdentityOp
   maxAge?: number;
   maxDeltaAge?: number;
   maxProofAge?: number;
+  deletions?: boolean;
   strict: boolean;
   output: 'table' | 'json';
 }
@@ -75,6 +77,8 @@ async function checkStore(
       maxDeltaAgeMs: options.maxDeltaAge,
       maxProofAgeMs: options.maxProofAge,
     };
+    const records = options.deletions === true ? await readRetentionRecords(store, cluster, { signal }) : undefined;
+    const pins = records?.pins.map(({ record }) => record);
     const bucket = facts.bucket instanceof Error ? undefined : facts.bucket;
     const look = { cluster, nowMs: Date.now(), sinceMs, bucket, signal };
     return [
@@ -83,6 +87,7 @@ async function checkStore(
       // The changes since then are the reason for looking at the past.
       ...(options.versions && storeAsOf === undefined ? judgeChanges(await lookBehind(store, look)) : []),
       ...(isFound(found) ? judgeProtection(await readProtection(store, found.inventory, look), look.nowMs) : []),
+      ...(pins === undefined ? [] : judgeDeletions(pins, Date.now())),
     ];
   } finally {
     await store.close?.();

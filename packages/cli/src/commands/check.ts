@@ -47,6 +47,10 @@ export const checkCommand = defineCommand({
       en: 'report only the changes by others from this time on, because the earlier ones are known',
       zh: '只报告该时刻之后他人的改动，此前的改动视为已知',
     }),
+    deletions: boolean({
+      en: 'fail while an alarm for a deletion has its pin',
+      zh: '存在删除告警所建的固定点时失败',
+    }),
     strict: boolean({ en: 'treat warnings as failures', zh: '警告也视为失败' }),
     ...identityFlags,
     ...repositoryFlags,

@@ -1,3 +1,4 @@
+import { alarmFlags } from '../options/alarm-options.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { boolean, clusterName, count, directory, duration, file, text, texts } from '../options/flag.ts';
 import { etcdFlags } from '../options/etcd-options.ts';
@@ -97,6 +98,7 @@ export const clusterCommand = defineCommand({
     }),
     ...uploadFlags,
     ...scheduleFlags,
+    ...alarmFlags,
     ...fleetFlags,
     ...retentionFlags,
     ...lockFlags,

@@ -5,6 +5,7 @@ import { clusterCommand } from './cluster.ts';
 import { compactCommand } from './compact.ts';
 import { completionCommand } from './completion.ts';
 import { copyCommand } from './copy.ts';
+import { deletedCommand } from './deleted.ts';
 import { demoCommand } from './demo.ts';
 import { diffCommand } from './diff.ts';
 import { ensureCommand } from './ensure.ts';
@@ -22,6 +23,7 @@ import { membersCommand } from './members.ts';
 import { mergeCommand } from './merge.ts';
 import { mirrorCommand } from './mirror.ts';
 import { natsConfigCommand } from './nats-config.ts';
+import { notifyCommand } from './notify.ts';
 import { pinCommand } from './pin.ts';
 import { protectCommand } from './protect.ts';
 import { recoverCommand } from './recover.ts';
@@ -46,6 +48,7 @@ export const COMMANDS: readonly Command[] = [
   demoCommand,
   snapshotCommand,
   restoreCommand,
+  deletedCommand,
   undeleteCommand,
   rollbackCommand,
   mirrorCommand,
@@ -75,6 +78,7 @@ export const COMMANDS: readonly Command[] = [
   pinCommand,
   unpinCommand,
   protectCommand,
+  notifyCommand,
   upCommand,
   serviceCommand,
   applyCommand,

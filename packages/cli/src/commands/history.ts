@@ -31,6 +31,11 @@ export const historyCommand = defineCommand({
     ...kubernetesFlags,
     ...encryptionAtRestFlags,
     diff: boolean({ en: 'show what changed in the value', zh: '显示 value 的变化' }),
+    fields: boolean({
+      default: true,
+      en: 'for Kubernetes objects, show the changed fields and the program that changed them; --no-fields is quicker',
+      zh: '对 Kubernetes 对象显示被修改的字段及修改它们的程序；--no-fields 更快',
+    }),
     since: time({ section: 'point', en: 'changes after this time', zh: '只列出该时间之后的修改' }),
     time: time({ section: 'point', conflicts: ['revision'], en: 'changes up to this time', zh: '只列到该时间' }),
     revision: withZeroForNewest(

@@ -15,6 +15,7 @@ import {
   rollbackResultSchema,
   undeleteResultSchema,
 } from '@etcd-ops/actions';
+import { deletedListSchema } from '@etcd-ops/bus';
 import { demoSchema } from '@etcd-ops/demo';
 import { z } from 'zod';
 import { checkSchema } from '../check/check-document.ts';
@@ -33,6 +34,7 @@ import { INSPECT_DOCUMENTS } from '../inspect/inspect-documents.ts';
 import { exportPlanSchema, exportSchema, importPlanSchema, importSchema } from '../layouts/layout-documents.ts';
 import { mergeSchema } from '../merge/merge-document.ts';
 import { diffSchema, getSchema, historySchema, usageSchema } from '../moments/moment-documents.ts';
+import { notifySchema } from '../notify/notify-document.ts';
 import { filesPlanSchema, filesRestoredSchema } from '../restore/files-documents.ts';
 import { objectInfoSchema, repositoryInfoSchema } from '../restore/info-documents.ts';
 import { listSchema } from '../restore/list-document.ts';
@@ -56,6 +58,7 @@ export const JSON_DOCUMENTS: Readonly<Record<string, Readonly<Record<string, z.Z
   },
   compact: { [OUTPUT]: compactSchema },
   copy: { [OUTPUT]: copySchema },
+  deleted: { [OUTPUT]: deletedListSchema },
   demo: { [OUTPUT]: demoSchema },
   diff: { [OUTPUT]: diffSchema },
   ensure: { [OUTPUT]: ensureResultSchema },
@@ -79,6 +82,7 @@ export const JSON_DOCUMENTS: Readonly<Record<string, Readonly<Record<string, z.Z
     '`mirror status|pause|resume|skip|promote -o json`': mirrorStatusSchema,
     '`mirror compare -o json`': mirrorComparisonSchema,
   },
+  notify: { [OUTPUT]: notifySchema },
   pin: { [OUTPUT]: pinSchema },
   protect: { [OUTPUT]: protectResultSchema },
   recover: {

@@ -1,3 +1,4 @@
+import { alarmFlags, notifyFlags } from '../options/alarm-options.ts';
 import { consoleFlags } from '../options/console-options.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { boolean, directory, text } from '../options/flag.ts';
@@ -54,6 +55,8 @@ export const snapshotCommand = defineCommand({
     ...packingFlags,
     ...identityFlags,
     ...withFilesFlags,
+    ...alarmFlags,
+    ...notifyFlags,
     stateDir: directory({
       section: 'daemon',
       defaultText: {

@@ -1,5 +1,5 @@
 import { defineCommand } from '../options/define-command.ts';
-import { boolean, choice, duration } from '../options/flag.ts';
+import { boolean, choice, duration, text } from '../options/flag.ts';
 import { liveWriteFlags } from '../options/live-write-options.ts';
 
 /** `etcd-ops undelete`: writes deleted keys and objects back to the live cluster. */
@@ -22,6 +22,11 @@ export const undeleteCommand = defineCommand({
     zh: '一个或多个 key，或按 kubectl 的写法给出的对象；非文本字节写作 \\x2f，与 `etcdctl get --hex` 的输出相同',
   },
   flags: {
+    deletion: text({
+      value: 'id',
+      en: 'undo this deletion, as `etcd-ops deleted` or an alarm names it; a selection narrows it',
+      zh: '撤销这一次删除，ID 来自 `etcd-ops deleted` 或告警；可再指定 key 或对象以缩小范围',
+    }),
     plan: boolean({
       aliases: ['dry-run'],
       en: 'show the plan, and write nothing',

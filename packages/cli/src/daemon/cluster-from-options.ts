@@ -1,6 +1,7 @@
 import { clusterSpecSchema, type ClusterSpec, type ClusterSpecInput } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { readSpecOrFaults } from '@etcd-ops/daemon';
+import type { AlarmOptions } from '../options/alarm-options.ts';
 import { etcdSpecOf } from '../options/etcd-spec.ts';
 import { recipientsSpecOf, type PackingOptions } from '../options/packing-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
@@ -9,7 +10,7 @@ import { storeSpec } from '../store/store-spec.ts';
 import { localize } from '@etcd-ops/messages';
 
 /** Flags that describe a backed-up cluster. */
-export interface ClusterOptions extends RepositoryOptions, PackingOptions, RetentionFlagOptions {
+export interface ClusterOptions extends RepositoryOptions, PackingOptions, RetentionFlagOptions, AlarmOptions {
   endpoints?: string[];
   cacert?: string;
   cert?: string;
@@ -71,6 +72,7 @@ export function clusterFromOptions(options: ClusterOptions): ClusterSpec {
       ...(options.clusterWitnesses === undefined ? {} : { witnesses: options.clusterWitnesses }),
     },
     merging: { enabled: options.mergeDeltas !== false },
+    ...alarmOf(options),
     timezone: options.timezone ?? Intl.DateTimeFormat().resolvedOptions().timeZone,
     timeouts: {
       connectMs: options.etcdConnectionTimeout,
@@ -96,6 +98,19 @@ function compactionOf({ etcdKeepHistory, etcdKeepRevisions }: ClusterOptions): P
       ...(etcdKeepRevisions === undefined ? {} : { keepRevisions: etcdKeepRevisions }),
     },
   };
+}
+
+/** Absent without any of the flags, so that the services of older versions know the whole spec. */
+function alarmOf(options: AlarmOptions): Pick<ClusterSpecInput, 'deletionAlarm'> {
+  const { deletionAlarm: isOn = true, alarmKeys, alarmPercent, alarmIgnore, alarmPin } = options;
+  const deletionAlarm = {
+    ...(isOn ? {} : { enabled: false }),
+    ...(alarmKeys === undefined ? {} : { keysMin: alarmKeys }),
+    ...(alarmPercent === undefined ? {} : { percentMin: alarmPercent }),
+    ...(alarmIgnore === undefined ? {} : { ignore: alarmIgnore }),
+    ...(alarmPin === undefined ? {} : alarmPin === 0 ? { pinsMax: 0 } : { pinMs: alarmPin }),
+  };
+  return Object.keys(deletionAlarm).length === 0 ? {} : { deletionAlarm };
 }
 
 function levelOf(options: PackingOptions): { compressionLevel?: number } {
@@ -130,6 +145,10 @@ const FLAGS_OF_FIELDS: Readonly<Record<string, string>> = {
   'compaction.keepMs': '--etcd-keep-history',
   'compaction.keepRevisions': '--etcd-keep-revisions',
   'proof.schedule': '--proof-schedule',
+  'deletionAlarm.keysMin': '--alarm-keys',
+  'deletionAlarm.percentMin': '--alarm-percent',
+  'deletionAlarm.ignore': '--alarm-ignore',
+  'deletionAlarm.pinMs': '--alarm-pin',
   ...FLAGS_OF_RETENTION,
   'retention.gcPeriodMs': '--garbage-collection-period',
   'timeouts.connectMs': '--etcd-connection-timeout',

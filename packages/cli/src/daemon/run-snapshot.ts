@@ -9,6 +9,7 @@ import {
   type LogLevel,
   type MetricsCompat,
 } from '@etcd-ops/service-kit';
+import type { NotifyOptions } from '../options/alarm-options.ts';
 import type { WithFilesOptions } from '../options/host-files-options.ts';
 import { type IdentityOptions } from '../options/packing-options.ts';
 import type { RehearsalOptions } from '../options/rehearsal-options.ts';
@@ -31,10 +32,11 @@ import {
 import { identitiesAtStart } from './identities-at-start.ts';
 import { clusterFromOptions, type ClusterOptions } from './cluster-from-options.ts';
 import { emitFull, type FullAudience } from './emit-full.ts';
+import { notificationsFromOptions } from './notifications-from-options.ts';
 import { runOnceFromSound } from './once-from-sound.ts';
 
 export interface SnapshotOptions
-  extends RehearsalOptions, ClusterOptions, IdentityOptions, WithFilesOptions, NatsOptions {
+  extends RehearsalOptions, ClusterOptions, IdentityOptions, WithFilesOptions, NotifyOptions, NatsOptions {
   stateDir?: string;
   http: string;
   restoreRoot?: string[];
@@ -83,6 +85,7 @@ export async function runSnapshot(options: SnapshotOptions, beside = ALONE): Pro
     await audience.finish();
     return await v2;
   }
+  const notifications = await notificationsFromOptions(options);
   const waitsFor = await checkEtcd(cluster);
   if (waitsFor !== undefined) {
     logger.warn({ error: waitsFor }, 'etcd cannot be backed up yet; the daemon starts and retries until it can');
@@ -100,6 +103,7 @@ export async function runSnapshot(options: SnapshotOptions, beside = ALONE): Pro
       restoreRoots: options.restoreRoot ?? [],
       identityFiles: options.identityFile,
       identityCommand: options.identityCommand,
+      notifications,
       proofEtcd: options.proofEtcd,
       proofCommand: options.proofCommand,
       metricsCompat: options.metricsCompat,

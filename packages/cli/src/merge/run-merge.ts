@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import {
   EtcdOpsError,
   holdObjects,
+  loadSummaries,
   mergeDeltas,
   planMerges,
   readInventory,
@@ -38,6 +39,7 @@ export async function runMerge(options: MergeOptions): Promise<void> {
   const cluster = options.clusterName;
   await using _hold = options.dryRun ? undefined : await holdObjects(store, { cluster, purpose: 'merge' });
   const inventory = await readInventory(store, cluster, { signal });
+  const { summaries } = inventory;
   const policy = { windowsMs: windowsOf(options), settleMs: options.settle, bytesMax: options.maxBytes };
   const jobs = planMerges(inventory, policy, Date.now());
   if (jobs.length === 0) {
@@ -58,6 +60,9 @@ export async function runMerge(options: MergeOptions): Promise<void> {
   try {
     for (const job of jobs) {
       const onBytes = (done: number): void => line.update('merge', before + done, total);
+      if (summaries !== undefined) {
+        await (await loadSummaries()).mergeSummaries(store, summaries, { ...job, identities, recipients, signal });
+      }
       merged.push(await mergeDeltas(job, { store, scratchDir: scratch.path, identities, ...packing, signal, onBytes }));
       before += job.bytes;
     }

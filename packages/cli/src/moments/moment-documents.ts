@@ -1,3 +1,4 @@
+import { changeNoteShape } from '@etcd-ops/bus';
 import { z } from 'zod';
 
 const LIVE = 'live keys, and their bytes';
@@ -66,6 +67,7 @@ export const historySchema = z.object({
       version: z.int(),
       createRevision: z.int().optional(),
       lease: z.string().optional(),
+      ...changeNoteShape,
       value: z.string().describe('in base64').optional(),
     }),
   ),

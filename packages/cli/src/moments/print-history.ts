@@ -1,13 +1,15 @@
-import { EtcdOpsError, keyText, type HistoryEntry, type KeyValue } from '@etcd-ops/core';
+import { EtcdOpsError, keyText, notedHistory, type HistoryEntry, type KeyValue, type NotedEntry } from '@etcd-ops/core';
 import { ByteOutput } from '../output/byte-output.ts';
-import { formatBytes, formatCount, formatTime, ownText } from '@etcd-ops/messages';
+import { changeLine, formatBytes, formatCount, formatTime, ownText, terminalLanguage } from '@etcd-ops/messages';
 import type { EncryptionAtRestOptions } from '../options/kubernetes-options.ts';
-import { changedManagers } from './changed-managers.ts';
 import { openDecryption } from './open-decryption.ts';
 import { diffText } from './value-diff.ts';
 
 interface HistoryPrintOptions extends EncryptionAtRestOptions {
   diff: boolean;
+  fields: boolean;
+  /** With it, the restorers have made the notes. */
+  nats?: unknown;
   output: 'table' | 'json';
 }
 
@@ -26,13 +28,13 @@ const HELD_BYTES_MAX = 512 * 1024 * 1024;
  * @param earlier Yields the changes that lead to the state before the first entry, with which --diff compares.
  */
 export async function printHistory(
-  entries: AsyncIterable<HistoryEntry>,
+  entries: AsyncIterable<NotedEntry>,
   of: { cluster?: string; timeline?: number },
   options: HistoryPrintOptions,
   earlier?: () => AsyncIterable<Change> | Iterable<Change>,
 ): Promise<void> {
   const { diff, output: format } = options;
-  const decryption = diff ? await openDecryption(options) : undefined;
+  const decryption = diff || options.fields ? await openDecryption(options) : undefined;
   const output = new ByteOutput(process.stdout);
   const values = new LastValues();
   let count = 0;
@@ -40,29 +42,29 @@ export async function printHistory(
     decryption && entry.put ? { ...entry, put: decryption.pair(entry.put) } : entry;
   if (format === 'json') await output.write(documentStart(of));
   else if (diff && earlier !== undefined) for await (const entry of earlier()) values.replace(entry);
-  for await (const stored of entries) {
-    const entry = opened(stored);
+  const decrypt = decryption && ((key: Buffer, value: Uint8Array): Uint8Array => decryption.value(key, value));
+  const hasValues = options.nats === undefined || (diff && decrypt !== undefined);
+  for await (const stored of options.fields && hasValues ? notedHistory(entries, { earlier, decrypt }) : entries) {
+    const entry = diff ? opened(stored) : stored;
     const replaced = diff ? values.replace(stored) : undefined;
     const before = replaced && opened({ put: replaced }).put.value;
     if (format === 'table' && count === 0) await output.write(ownText(HEAD));
     const text =
       format === 'json'
         ? `${count === 0 ? '' : ','}\n${entryDocument(entry, diff)}`
-        : entryLine(entry) + (diff ? await changeText(before, entry.put?.value) : '');
+        : entryLine(entry) + noteLine(entry) + (diff ? await diffText(before, entry.put?.value) : '');
     count++;
     if (!(await output.write(text))) return;
   }
   if (format === 'json') await output.write('\n]}\n');
   else if (count === 0) await output.write(ownText(NO_CHANGE));
   await output.flush();
-  decryption?.assertAllDecrypted();
+  if (diff) decryption?.assertAllDecrypted();
 }
 
-async function changeText(before: Uint8Array | undefined, after: Uint8Array | undefined): Promise<string> {
-  const managers = (await changedManagers(before, after)).map((name) => keyText(Buffer.from(name))).join(', ');
-  const by =
-    managers === '' ? '' : `      ${ownText({ en: `# changed by ${managers}`, zh: `# 修改者：${managers}` })}\n`;
-  return by + (await diffText(before, after));
+function noteLine({ note }: NotedEntry): string {
+  const line = note === undefined ? '' : changeLine(note, terminalLanguage());
+  return line === '' ? '' : `${' '.repeat(15)}${line}\n`;
 }
 
 /** The value of each key after its last entry. */
@@ -101,7 +103,7 @@ function documentStart(of: { cluster?: string; timeline?: number }): string {
 }
 
 function entryDocument(
-  { revision, key, put, storedBytes, reachedMs, isTimeClose }: HistoryEntry,
+  { revision, key, put, storedBytes, reachedMs, isTimeClose, note }: NotedEntry,
   withValue: boolean,
 ): string {
   const time = reachedMs === undefined ? undefined : new Date(reachedMs).toISOString();
@@ -112,6 +114,7 @@ function entryDocument(
     change: put === undefined ? 'delete' : 'put',
     ...(put === undefined ? {} : { bytes: storedBytes, version: put.version, createRevision: put.createRevision }),
     ...(put === undefined || put.lease === 0n ? {} : { lease: leaseText(put.lease) }),
+    ...note,
     ...(put === undefined || !withValue ? {} : { value: Buffer.from(put.value).toString('base64') }),
   });
 }

@@ -12,11 +12,12 @@ import {
   keyBytes,
   type ComparedSide,
   type HistoryEntry,
+  type NotedEntry,
   type KeyChange,
   type UsageReport,
 } from '@etcd-ops/core';
 import type { ValuesOfChange } from './print-changes.ts';
-import { factsOf, leaseOf, valueOf, type RemoteReader } from './remote-reads.ts';
+import { given, factsOf, leaseOf, valueOf, type RemoteReader } from './remote-reads.ts';
 
 /** A change with its values, if they were asked for. */
 export interface RemoteChange extends KeyChange {
@@ -58,12 +59,12 @@ export async function readRemoteHistory(
   reader: RemoteReader,
   request: object,
   signal: AbortSignal,
-): Promise<{ timeline: number; entries: AsyncIterable<HistoryEntry> }> {
+): Promise<{ timeline: number; entries: AsyncIterable<NotedEntry> }> {
   const { onProgress } = reader;
   const pages = readPages(reader.bus, 'history', request, { answer: historyAnswerSchema, signal, onProgress });
   const { first, all } = await startOf(pages, reader);
   if (first.timeline === undefined) throw incomplete();
-  async function* entries(): AsyncGenerator<HistoryEntry, void, undefined> {
+  async function* entries(): AsyncGenerator<NotedEntry, void, undefined> {
     for await (const one of joinEntries(
       entriesOf(all, (page) => page.history),
       'value',
@@ -77,6 +78,7 @@ export async function readRemoteHistory(
         key,
         storedBytes: bytes,
         isTimeClose: time !== undefined,
+        note: given({ managers: one.managers, fields: one.fields, moreFields: one.moreFields }),
         reachedMs: reached === undefined ? undefined : Date.parse(reached),
         put:
           one.change === 'delete'

@@ -1,5 +1,6 @@
 import type { KeysRequest } from '@etcd-ops/actions';
 import {
+  chainTo,
   EtcdOpsError,
   historyOfFile,
   keyHistory,
@@ -8,7 +9,6 @@ import {
   spanOf,
   type HistoryEntry,
   type KeySelection,
-  type TimelineInventory,
 } from '@etcd-ops/core';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import type { FileSourceOptions } from '../options/keys-options.ts';
@@ -41,6 +41,7 @@ export interface HistoryOptions
   time?: number;
   revision?: number;
   diff: boolean;
+  fields: boolean;
   output: 'table' | 'json';
 }
 
@@ -101,13 +102,6 @@ export async function runHistory(typed: HistoryOptions, words: readonly string[]
   if (options.timeline === undefined) noteEarlierTimeline(timeline.timeline, inventory.timelines.at(-2)?.timeline);
 }
 
-/** Returns only the objects that give the state at a revision: the nearest full, and the deltas above it. */
-function chainTo(timeline: TimelineInventory, revision: number): TimelineInventory {
-  const full = timeline.fulls.findLast((one) => one.revision <= revision) ?? timeline.fulls[0];
-  if (full === undefined) return timeline;
-  return { ...timeline, fulls: [full], deltas: timeline.deltas.filter(({ last }) => last > full.revision) };
-}
-
 async function historyRemotely(options: HistoryOptions, selection: KeysRequest, signal: AbortSignal): Promise<void> {
   const { since, time, revision, timeline: wanted, diff } = options;
   await using reader = await connectReader(options);
@@ -115,7 +109,7 @@ async function historyRemotely(options: HistoryOptions, selection: KeysRequest, 
   const request = {
     ...reader.cluster,
     ...keysFields(selection),
-    ...given({ ...span, values: diff || undefined }),
+    ...given({ ...span, values: diff || undefined, fields: options.fields ? undefined : false }),
   };
   const { readRemoteHistory, readRemoteState } = await import('./remote-lists.ts');
   // First, because a restorer forgets a read whose pages are not fetched for a minute.

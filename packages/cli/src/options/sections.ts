@@ -21,6 +21,8 @@ export const SECTIONS = {
   compression: { en: 'Compression', zh: '压缩' },
   encryption: { en: 'Encryption', zh: '加密' },
   files: { en: 'Files of the host', zh: '主机文件' },
+  alarm: { en: 'Alarm for deletions', zh: '删除告警' },
+  notify: { en: 'Notifications', zh: '通知' },
   daemon: { en: 'Daemon', zh: '守护进程' },
   console: { en: 'Console', zh: '控制台' },
   ops: { en: 'NATS account OPS', zh: 'NATS 账户 OPS' },

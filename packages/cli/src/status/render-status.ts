@@ -11,6 +11,7 @@ import {
   say,
 } from '@etcd-ops/messages';
 import { QUOTA_SHARE_HIGH } from '@etcd-ops/actions';
+import { alarmRows } from './alarm-rows.ts';
 import type { RepositoryStatus } from './repository-status.ts';
 import type { ClusterStatus, Status } from './cluster-status.ts';
 import { STATUS_TEXTS_EN } from './status-texts-en.ts';
@@ -67,6 +68,7 @@ class StatusRows {
     const durable =
       stored === undefined ? nothingYet : revisionOf(stored.revision, stored.timeline, this.#at(stored.at));
     return [
+      ...alarmRows(this.#cluster.deletions, this.#language, (time) => this.#at(time)),
       ...healthRows(etcd, this.#texts),
       ...this.#capture(),
       [rows.durable, durable],

@@ -1,4 +1,5 @@
 import { verdictResultSchema } from '@etcd-ops/actions';
+import { standingAlarmsSchema } from '@etcd-ops/bus';
 import { z } from 'zod';
 
 /** `status -o json`. */
@@ -95,6 +96,7 @@ export const statusSchema = z.object({
           }),
         )
         .optional(),
+      deletions: standingAlarmsSchema.describe('alarms of the last day, newest first').optional(),
       schedules: z
         .object({
           timezone: z.string(),

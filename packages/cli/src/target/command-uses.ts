@@ -175,6 +175,7 @@ export const COMMAND_USES: Readonly<Record<string, (options: Options, words: rea
   }),
   compact: changesBackups,
   copy: (options) => ({ repository: 'finds', writes: when(!isOn(options, 'dryRun'), { options: ['toBucket'] }) }),
+  deleted: (options) => readsMoments(options),
   diff: (options, words) =>
     readsLive(
       options,

@@ -10,6 +10,7 @@ import type { RemoteReadOptions } from '../options/nats-options.ts';
 export interface UndeleteCommandOptions
   extends SourceOptions, KubernetesOptions, EncryptionAtRestOptions, RemoteReadOptions, Partial<EtcdOptions> {
   prefix?: string;
+  deletion?: string;
   plan: boolean;
   overwrite: boolean;
   generated: boolean;
@@ -32,12 +33,12 @@ export interface UndeleteCommandOptions
  */
 export function requestOf(options: UndeleteCommandOptions, words: readonly string[]): UndeleteRequest {
   const { namespace, kind, objectName, selector, registryPrefix, destination, leasedKeys } = options;
-  const { prefix, leaseUnknownTtl: ttlMs } = options;
+  const { prefix, deletion, leaseUnknownTtl: ttlMs } = options;
   const keys = words.length === 0 ? undefined : [...words];
-  if ([keys, prefix, namespace ?? kind ?? objectName ?? selector].filter((way) => way !== undefined).length !== 1) {
-    throw ambiguous();
-  }
+  const ways = [keys, prefix, namespace ?? kind ?? objectName ?? selector].filter((way) => way !== undefined).length;
+  if (ways > 1 || (ways === 0 && deletion === undefined)) throw ambiguous();
   const request = {
+    deletion,
     keys,
     prefix,
     namespace,
@@ -73,8 +74,8 @@ function ambiguous(): UsageError {
     {
       message: { en: 'Nothing is selected to undelete', zh: '未明确要恢复的内容' },
       remedy: {
-        en: 'Name keys, or --prefix P, or objects by --namespace, --kind and --object-name.',
-        zh: '请给出 key，或 --prefix P，或用 --namespace、--kind、--object-name 指定对象。',
+        en: 'Name keys, or --prefix P, or objects by --namespace, --kind and --object-name. `etcd-ops deleted` lists ids for --deletion.',
+        zh: '请给出 key，或 --prefix P，或用 --namespace、--kind、--object-name 指定对象。`etcd-ops deleted` 可列出 --deletion 所用的 ID。',
       },
     },
   ]);

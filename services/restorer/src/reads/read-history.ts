@@ -1,5 +1,15 @@
 import type { HistoryRequest } from '@etcd-ops/bus';
-import { keyHistory, keyText, makeScratch, noBackup, resolveTime, spanOf, type HistoryEntry } from '@etcd-ops/core';
+import {
+  chainTo,
+  keyHistory,
+  keyText,
+  makeScratch,
+  noBackup,
+  notedHistory,
+  resolveTime,
+  spanOf,
+  type NotedEntry,
+} from '@etcd-ops/core';
 import { openRepository, type ReadContext } from './read-context.ts';
 import { leaseField } from './read-keys.ts';
 import type { ListedPart, ReadPart } from './read-parts.ts';
@@ -10,7 +20,7 @@ export async function* readHistory(
   request: HistoryRequest,
   context: ReadContext,
 ): AsyncGenerator<ReadPart, void, undefined> {
-  const { since, time, revision, timeline: wanted, values = false } = request;
+  const { since, time, revision, timeline: wanted, values = false, fields = true } = request;
   if (time !== undefined && revision !== undefined) throw usage('Name a time or a revision to end with, not both');
   const repository = await openRepository(request, context);
   const keys = await requestedKeys(request, { repository, context });
@@ -25,20 +35,20 @@ export async function* readHistory(
       : (await resolveTime(store, inventory, Date.parse(iso), { timeline, identities, signal })).revision;
   yield { facts: { timeline } };
   await using scratch = await makeScratch(context.cache.directory);
+  const reading = { range: spanOf(keys), isSelected: keys.isSelected, identities, signal, scratchDir: scratch.path };
+  const after = await at(since);
   const entries = keyHistory(store, found, {
-    range: spanOf(keys),
-    isSelected: keys.isSelected,
-    identities,
-    signal,
-    after: await at(since),
+    ...reading,
+    after,
     to: revision ?? (await at(time)),
-    scratchDir: scratch.path,
     onBytes: (bytesDone, bytesTotal) => onProgress({ phase: 'history', bytesDone, bytesTotal }),
   });
-  for await (const entry of entries) yield partOf(entry, values);
+  const earlier =
+    after === undefined ? undefined : () => keyHistory(store, chainTo(found, after), { ...reading, to: after });
+  for await (const entry of fields ? notedHistory(entries, { earlier }) : entries) yield partOf(entry, values);
 }
 
-function partOf(entry: HistoryEntry, values: boolean): ListedPart {
+function partOf(entry: NotedEntry, values: boolean): ListedPart {
   const { revision, key, put, storedBytes, reachedMs, isTimeClose } = entry;
   const reached = reachedMs === undefined ? undefined : new Date(reachedMs).toISOString();
   const about = { revision, ...(reached === undefined ? {} : isTimeClose ? { time: reached } : { before: reached }) };
@@ -54,6 +64,7 @@ function partOf(entry: HistoryEntry, values: boolean): ListedPart {
       version,
       createRevision,
       ...leaseField(lease),
+      ...entry.note,
     },
     bytes: { value: values ? value : undefined },
   };

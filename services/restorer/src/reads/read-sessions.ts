@@ -11,6 +11,7 @@ const LISTS = {
   get: ['kvs'],
   history: ['history'],
   diff: ['changes'],
+  deleted: ['deletions', 'gaps'],
   usage: ['prefixes', 'busiest'],
   undelete: ['returns', 'leftOut', 'changedMeanwhile'],
   rollback: ['changes', 'leftOut', 'changedMeanwhile'],

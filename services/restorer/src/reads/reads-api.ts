@@ -1,5 +1,7 @@
 import {
   apiEndpoint,
+  deletedAnswerSchema,
+  deletedRequestSchema,
   diffAnswerSchema,
   diffRequestSchema,
   getAnswerSchema,
@@ -18,6 +20,7 @@ import {
 import { z } from 'zod';
 import { readChanges } from './read-changes.ts';
 import type { ReadContext } from './read-context.ts';
+import { readDeleted } from './read-deleted.ts';
 import { readHistory } from './read-history.ts';
 import { readKeys } from './read-keys.ts';
 import type { ReadPart } from './read-parts.ts';
@@ -31,6 +34,7 @@ const pageAnswerSchema = z.discriminatedUnion('read', [
   historyAnswerSchema,
   diffAnswerSchema,
   usageAnswerSchema,
+  deletedAnswerSchema,
   undeleteAnswerSchema,
   rollbackAnswerSchema,
   viewAnswerSchema,
@@ -82,6 +86,17 @@ export function createReadsApi(sessions: ReadSessions): ApiEndpoint[] {
       },
     }),
   ];
+}
+
+/** `etcdops.deleted`: names keys, and has no values. */
+export function createDeletedApi(sessions: ReadSessions): ApiEndpoint {
+  return readEndpoint(sessions, {
+    name: 'deleted',
+    description: 'What was deleted, newest first',
+    request: deletedRequestSchema,
+    answer: deletedAnswerSchema,
+    read: readDeleted,
+  });
 }
 
 /** `etcdops.undelete`: returns its plan like a read, and writes to the cluster once the plan is confirmed. */

@@ -138,7 +138,7 @@ export async function recorded(
   { request, planned }: Change,
   { ops, logger }: Pick<UndeleteContext, 'ops' | 'logger'>,
 ): Promise<UndeleteResult> {
-  const { cluster, keys, prefix, namespace, kind, objectName, user } = request;
+  const { cluster, keys, prefix, namespace, kind, objectName, deletion, user } = request;
   const { revision, timeline } = planned;
   const about = {
     revision,
@@ -149,6 +149,7 @@ export async function recorded(
     namespace,
     kind,
     objectName,
+    deletion,
     user,
   };
   const { id, report } = await audited(ops, { kind: 'undelete', cluster, about, write, missingOf });

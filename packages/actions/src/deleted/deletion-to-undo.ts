@@ -1,0 +1,158 @@
+import {
+  EtcdOpsError,
+  keyAfter,
+  loadDeletions,
+  loadKubernetes,
+  loadSummaries,
+  OPENSHIFT_PREFIXES,
+  prefixRange,
+  type BackupHistory,
+  type DeletedKey,
+  type KeyRange,
+  type ListedDeletion,
+} from '@etcd-ops/core';
+import { backupsReach, type FoundDeletions, type SearchContext } from '../undelete/search-deletions.ts';
+import { clusterIdsOf } from '../undelete/undelete-backups.ts';
+import { namesMoment, type UndeleteRequest } from '../undelete/undelete-request.ts';
+import { nameDeletion } from './describe-deletion.ts';
+import { givenRegistries, selectedAmong } from './select-deleted.ts';
+
+/** More keys than this are found by reading their folder. */
+const SINGLE_KEYS_MAX = 1_000;
+
+/**
+ * Finds the deletion that a request names by its id, in the form of a search by keys. A selection narrows it.
+ * @throws EtcdOpsError USAGE for an id that names nothing.
+ */
+export async function deletionToUndo(
+  request: UndeleteRequest,
+  context: SearchContext,
+  opened: AsyncDisposableStack,
+): Promise<FoundDeletions> {
+  if (namesMoment(request)) throw twoMoments();
+  const head = await context.cluster?.head();
+  let found = await findById(request, context, opened);
+  const { repository, history } = found;
+  const { timeline } = history.timeline;
+  const isBehind =
+    head !== undefined &&
+    head.revision > history.newest &&
+    repository.inventory.timelines.at(-1)?.timeline === timeline &&
+    clusterIdsOf(repository, timeline).includes(head.clusterId);
+  if (isBehind && (await mayGoOn(found)) && (await backupsReach(head.revision, found, context))) {
+    found = await findById(request, context, opened);
+  }
+  return found;
+}
+
+type FoundById = FoundDeletions & { deletion: ListedDeletion };
+
+/** A loop that ran up to the newest backup may have removed more since. A namespace or definition is undone as a whole anyway. */
+async function mayGoOn({ deletion, history }: FoundById): Promise<boolean> {
+  if (deletion.kind !== 'series') return false;
+  const [ended, newest] = [await history.timeOf(deletion.lastRevision), await history.timeOf(history.newest)];
+  return ended !== undefined && newest !== undefined && newest.ms - ended.ms <= (await loadSummaries()).DELETION_GAP_MS;
+}
+
+async function findById(
+  request: UndeleteRequest,
+  context: SearchContext,
+  opened: AsyncDisposableStack,
+): Promise<FoundById> {
+  const [summaries, kubernetes, { BackupHistory: History }] = await Promise.all([
+    loadSummaries(),
+    loadKubernetes(),
+    loadDeletions(),
+  ]);
+  const id = request.deletion!.trim().toLowerCase();
+  if (summaries.revisionOfId(id) === undefined) throw unknownId(id);
+  const repository = (await context.backups.repository(true))!;
+  const { store, inventory, identities } = repository;
+  const { signal } = context;
+  const given = givenRegistries(request);
+  const options = { identities, signal, timeline: request.timeline, registryPrefixes: given };
+  const found = await summaries.findDeletionById(store, inventory, id, options);
+  if (found === undefined) throw unknownId(id);
+  const { deletion, timeline } = found;
+  const history = opened.use(new History(store, inventory, { timeline, identities, signal }));
+  const own = [...new Set(deletion.removals.flatMap(({ registry }) => registry ?? []))];
+  const isOpenShift = own.some((prefix) => OPENSHIFT_PREFIXES.includes(prefix));
+  const registryPrefixes = own.length === 0 ? given : isOpenShift ? OPENSHIFT_PREFIXES : own;
+  const among = { deletions: [deletion], registries: own };
+  const isSelected = (await selectedAmong(request, among, { ...context, repository, timeline })) ?? (() => true);
+
+  const { what, name } = nameDeletion(deletion, { ...kubernetes, ...summaries });
+  const keys = new Set(deletion.members.map(({ key }) => key));
+  // The content of a namespace or definition belongs to its deletion, also where the backups do not show it go yet.
+  const isContent = (key: string): boolean => {
+    const object = kubernetes.locateIn(key, registryPrefixes);
+    return what === 'namespace' ? object?.namespace === name : `${object?.plural}.${object?.group}` === name;
+  };
+  const isContainer = what === 'namespace' || what === 'definition';
+  const isWanted = (key: string): boolean => (keys.has(key) || (isContainer && isContent(key))) && isSelected(key);
+  const range = rangeOfPrefix(summaries.commonFolder([...keys]));
+  const single = (): KeyRange[] => (keys.size > SINGLE_KEYS_MAX ? [range] : [...keys].toSorted().map(rangeOfKey));
+  const ranges = isContainer ? registryPrefixes.map((prefix) => rangeOfPrefix(`${prefix}/`)) : single();
+  const members = (await withLastValues(deletion, history, range)).filter(({ key }) => isWanted(key));
+  const target =
+    what === 'keys' || what === 'key'
+      ? deletion.firstKey.slice(0, what === 'key' ? undefined : summaries.commonFolder([...keys]).length)
+      : name;
+  const targetOf = (key: string): string | undefined => (isWanted(key) ? target : undefined);
+  return {
+    deletion,
+    repository,
+    history,
+    selected: { by: 'prefix', prefix: target, ranges, registryPrefixes, isSelected: isWanted },
+    scope: { range, targetOf, targetCount: 1, isNamed: false, registryPrefixes, encryption: context.encryption },
+    byTarget: new Map([[target, { newest: { ...deletion, members }, earlier: [], expiredSince: 0 }]]),
+  };
+}
+
+/** Summaries have no ordinary writes, so the deltas must tell which keys were edited while a loop was on its way to them. */
+async function withLastValues(
+  deletion: ListedDeletion,
+  history: BackupHistory,
+  range: KeyRange,
+): Promise<DeletedKey[]> {
+  const { kind, revision, lastRevision, members, removals } = deletion;
+  if (kind !== 'series') return members;
+  const began = new Map(removals.map(({ removal, root }) => [removal.key, root.began]));
+  const edited = new Set<string>();
+  for (const segment of history.segments().filter(({ after, to }) => after < lastRevision && to > revision)) {
+    await segment.changes(range, (row) => {
+      if (!row.isTombstone && row.revision > revision && row.revision < (began.get(row.key) ?? 0)) edited.add(row.key);
+    });
+  }
+  return members.map((member) =>
+    edited.has(member.key) ? { ...member, revision: began.get(member.key)! - 1 } : member,
+  );
+}
+
+function rangeOfPrefix(prefix: string): KeyRange {
+  return prefixRange(Buffer.from(prefix, 'latin1'));
+}
+
+function rangeOfKey(key: string): KeyRange {
+  const from = Buffer.from(key, 'latin1');
+  return { from, to: keyAfter(from) };
+}
+
+function unknownId(id: string): EtcdOpsError {
+  return new EtcdOpsError('USAGE', {
+    message: `The backups have no deletion with the id "${id}"`,
+    remedy: '`etcd-ops deleted` lists the ids of this cluster. They look like 48213-a3f9.',
+    facts: {
+      messageZh: `备份中没有 ID 为 "${id}" 的删除记录`,
+      remedyZh: '`etcd-ops deleted` 可列出该集群的 ID，形如 48213-a3f9。',
+    },
+  });
+}
+
+function twoMoments(): EtcdOpsError {
+  return new EtcdOpsError('USAGE', {
+    message: 'A deletion is undone from the moment before it, but another moment is named as well',
+    remedy: 'Name either the deletion or the moment.',
+    facts: { messageZh: '撤销删除时使用的是删除之前的时刻，却又指定了另一个时刻', remedyZh: '请只指定其中之一。' },
+  });
+}

@@ -1,0 +1,110 @@
+import type { DeletedList, ListedDeletionFacts } from '@etcd-ops/bus';
+import {
+  keyText,
+  loadKubernetes,
+  loadSummaries,
+  type Kubernetes,
+  type ListedDeletion,
+  type PinRecord,
+  type Summaries,
+  type SummaryRemoval,
+} from '@etcd-ops/core';
+
+const EXAMPLES_MAX = 5;
+const KINDS_MAX = 4;
+
+interface Surroundings {
+  /** Newest first; with the deletions that are not shown. */
+  all: readonly ListedDeletion[];
+  unread: DeletedList['gaps'];
+  restorable: readonly { from: number; to: number }[];
+  pins: readonly PinRecord[];
+}
+
+export async function describeDeletions(
+  shown: readonly ListedDeletion[],
+  { all, unread, restorable, pins }: Surroundings,
+): Promise<ListedDeletionFacts[]> {
+  const tools = { ...(await loadKubernetes()), ...(await loadSummaries()) };
+  const newest = new Map<string, SummaryRemoval>();
+  for (const one of all.flatMap(({ removals }) => removals)) {
+    if (one.removal.began > (newest.get(one.removal.key)?.removal.began ?? 0)) newest.set(one.removal.key, one);
+  }
+  return shown.map((deletion): ListedDeletionFacts => {
+    const { id, time, kind, revision, lastRevision, removals, isRoutine } = deletion;
+    const lasting = isRoutine ? removals : removals.filter(({ removal }) => removal.object?.isRoutine !== true);
+    const back = lasting.filter(({ removal }) => newest.get(removal.key)?.recreated !== undefined).length;
+    const { until } = pins.find((pin) => pin.deletion === id) ?? {};
+    return {
+      id,
+      ...(time === undefined ? {} : { [time.isClose ? 'time' : 'before']: new Date(time.ms).toISOString() }),
+      ...nameDeletion(deletion, tools),
+      kind,
+      keys: removals.length,
+      lasting: lasting.length,
+      back,
+      state: unread.some(({ last }) => last > revision) ? 'unknown' : stateOf(lasting, back),
+      examples: lasting.slice(0, EXAMPLES_MAX).map(({ removal }) => textOf(removal.key)),
+      revision,
+      lastRevision,
+      isRestorable: restorable.some(({ from, to }) => from <= revision && revision <= to),
+      ...(isRoutine ? { isRoutine } : {}),
+      ...(until === undefined || Date.parse(until) < Date.now() ? {} : { pinnedUntil: until }),
+    };
+  });
+}
+
+function stateOf(lasting: readonly SummaryRemoval[], back: number): ListedDeletionFacts['state'] {
+  if (back === lasting.length) return 'back';
+  if (back > 0) return 'partly-back';
+  return lasting.some(({ removal }) => removal.ended === undefined) ? 'deleting' : 'deleted';
+}
+
+/** Names what was asked for, and not what Kubernetes removed because of it. */
+export function nameDeletion(
+  { removals }: ListedDeletion,
+  { describeLocation, commonFolder }: Pick<Kubernetes & Summaries, 'describeLocation' | 'commonFolder'>,
+): Pick<ListedDeletionFacts, 'what' | 'name' | 'namespace' | 'registryPrefix'> {
+  const roots = [...new Set(removals.map(({ root }) => root))];
+  const objects = roots.flatMap(({ object }) => object?.location ?? []);
+  const [first] = objects;
+  if (first === undefined || objects.length < roots.length) {
+    const keys = roots.map(({ key }) => key);
+    return keys.length === 1
+      ? { what: 'key', name: textOf(keys[0]!) }
+      : { what: 'keys', name: textOf(commonFolder(keys)) };
+  }
+  const { namespace } = first;
+  const place = {
+    ...(namespace !== undefined && objects.every((one) => one.namespace === namespace)
+      ? { namespace: textOf(namespace) }
+      : {}),
+    registryPrefix: textOf(removals[0]!.registry!),
+  };
+  const releases = new Set(
+    roots.map(({ object }) => (object!.location.name.startsWith('sh.helm.release.') ? object!.release : undefined)),
+  );
+  const [release] = releases;
+  // A record alone goes with each upgrade, when Helm prunes its history.
+  if (release !== undefined && releases.size === 1 && removals.length > roots.length) {
+    return { what: 'release', name: textOf(release.slice(release.indexOf('/') + 1)), ...place };
+  }
+  if (objects.length > 1) {
+    const kinds = Map.groupBy(objects, (object) => describeLocation({ ...object, name: '' }).slice(0, -1));
+    const names = [...kinds]
+      .toSorted(([, left], [, right]) => right.length - left.length)
+      .map(([name]) => textOf(name));
+    return {
+      what: 'objects',
+      name: [...names.slice(0, KINDS_MAX), ...(names.length > KINDS_MAX ? ['...'] : [])].join(', '),
+      ...place,
+    };
+  }
+  if (first.kind === 'Namespace') return { what: 'namespace', name: textOf(first.name), ...place };
+  if (first.kind === 'CustomResourceDefinition') return { what: 'definition', name: textOf(first.name), ...place };
+  return { what: 'object', name: textOf(describeLocation(first)), ...place };
+}
+
+function textOf(latin1: string): string {
+  return keyText(Buffer.from(latin1, 'latin1'));
+}

@@ -1,0 +1,78 @@
+import type { DeletedList, DeletedRequest as DeletedMessage } from '@etcd-ops/bus';
+import { loadSummaries, noBackup, restorableRanges, type ListedDeletion, type TimelineInventory } from '@etcd-ops/core';
+import type { BackupRepository } from '../undelete/undelete-backups.ts';
+import { describeDeletions } from './describe-deletion.ts';
+import { givenRegistries, selectedAmong } from './select-deleted.ts';
+import type { SearchContext } from '../undelete/search-deletions.ts';
+
+/** Its schema is `deletedRequestSchema` of the bus, without the fields of the envelope. */
+export type DeletedRequest = Omit<DeletedMessage, 'cluster' | 'destination'>;
+
+const SINCE_MS = 86_400_000;
+const LIMIT = 50;
+
+export interface DeletedContext extends Pick<SearchContext, 'encryption' | 'signal'> {
+  /** Progress in the deltas that no summary covers. */
+  onBytes?: ((done: number, total: number) => void) | undefined;
+}
+
+/**
+ * Lists what was deleted, newest first. Reads summaries and deltas; a full only for labels, and for kinds that no deleted key tells.
+ * @throws EtcdOpsError NO_BACKUP, IDENTITY_MISSING, LIMIT_EXCEEDED, STORE_FAILED, CANCELLED; SelectionError.
+ */
+export async function listDeleted(
+  request: DeletedRequest,
+  repository: BackupRepository,
+  context: DeletedContext,
+): Promise<DeletedList> {
+  const { store, inventory, identities } = repository;
+  const timeline = inventory.timelines.findLast(
+    (one) => (request.timeline ?? one.timeline) === one.timeline && one.fulls.length + one.deltas.length > 0,
+  );
+  if (timeline === undefined) throw noBackup(inventory, request.timeline);
+  const newest = newestOf(timeline);
+  const sinceMs = request.since === undefined ? newest.ms - SINCE_MS : Date.parse(request.since);
+  const { deletionsSince } = await loadSummaries();
+  const found = await deletionsSince(store, inventory, {
+    ...context,
+    timeline,
+    identities,
+    sinceMs,
+    registryPrefixes: givenRegistries(request),
+    withRoutine: request.routine,
+  });
+  const selection = await selectedAmong(request, found, { ...context, repository, timeline: timeline.timeline });
+  const isWanted = ({ removals }: ListedDeletion): boolean =>
+    selection === undefined || removals.some(({ removal }) => selection(removal.key));
+  const wanted = found.deletions.filter(isWanted);
+  const { limit = LIMIT } = request;
+  return {
+    cluster: inventory.cluster,
+    timeline: timeline.timeline,
+    since: new Date(sinceMs).toISOString(),
+    until: new Date(newest.ms).toISOString(),
+    revision: newest.revision,
+    total: wanted.length,
+    deltaBytes: found.deltaBytes,
+    deletions: await describeDeletions(wanted.slice(0, limit || undefined), {
+      all: found.deletions,
+      unread: found.unread,
+      restorable: restorableRanges({ ...inventory, timelines: [timeline] }),
+      pins: (inventory.retention?.pins ?? []).map(({ record }) => record),
+    }),
+    gaps: found.unread,
+  };
+}
+
+function newestOf({ fulls, deltas }: TimelineInventory): { revision: number; ms: number } {
+  const newest = { revision: 0, ms: 0 };
+  const ends = [
+    ...fulls.map(({ revision, createdAtMs }) => ({ revision, ms: createdAtMs })),
+    ...deltas.map(({ last, lastObservedMs }) => ({ revision: last, ms: lastObservedMs })),
+  ];
+  for (const { revision, ms } of ends) {
+    newest.revision = Math.max(newest.revision, revision);
+    newest.ms = Math.max(newest.ms, ms);
+  }
+  return newest;
+}

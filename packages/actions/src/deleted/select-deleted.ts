@@ -1,0 +1,40 @@
+import { loadDeletions, REGISTRY_PREFIX, type ListedDeletion } from '@etcd-ops/core';
+import { repositorySource, type KeySource } from '../selection/key-sources.ts';
+import { namesObjects } from '../selection/select-keys.ts';
+import { decryptionOf, selectionOf, type SearchContext } from '../undelete/search-deletions.ts';
+import type { BackupRepository } from '../undelete/undelete-backups.ts';
+import type { UndeleteRequest } from '../undelete/undelete-request.ts';
+
+type Selection = Pick<
+  UndeleteRequest,
+  'keys' | 'prefix' | 'namespace' | 'kind' | 'objectName' | 'selector' | 'registryPrefix'
+>;
+
+export function givenRegistries({ registryPrefix = [REGISTRY_PREFIX] }: Selection): string[] {
+  return registryPrefix.map((prefix) => `/${prefix.split('/').filter(Boolean).join('/')}`);
+}
+
+/**
+ * Returns the test for the keys, as latin1 text, that a request selects; undefined when it selects nothing in particular.
+ * @throws SelectionError; EtcdOpsError USAGE.
+ */
+export async function selectedAmong(
+  request: Selection,
+  { deletions, registries }: { deletions: readonly ListedDeletion[]; registries: readonly string[] },
+  context: Pick<SearchContext, 'encryption' | 'signal'> & { repository: BackupRepository; timeline: number },
+): Promise<((key: string) => boolean) | undefined> {
+  if ((request.keys ?? request.prefix) === undefined && !namesObjects(request)) return undefined;
+  const { repository, timeline, signal, encryption } = context;
+  const history = repositorySource(() => Promise.resolve(repository), { timeline, signal });
+  const deleted: KeySource = async function* ({ isSelected = () => true }) {
+    for (const { key } of deletions.flatMap(({ members }) => members)) {
+      if (isSelected(key)) yield { key: Buffer.from(key, 'latin1'), value: () => Promise.resolve(undefined) };
+    }
+  };
+  const selected = await selectionOf(request, () => Promise.resolve([...registries]), {
+    sources: { moments: [deleted], history },
+    labels: { sources: [history], counts: 'last', decrypt: decryptionOf(encryption) },
+  });
+  const { targetOf } = (await loadDeletions()).scopeOf(selected);
+  return (key) => targetOf(key) !== undefined;
+}

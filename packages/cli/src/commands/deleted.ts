@@ -1,0 +1,76 @@
+import { defineCommand } from '../options/define-command.ts';
+import { destinationFlags } from '../options/destination-option.ts';
+import { boolean, count, time } from '../options/flag.ts';
+import { outputFlags, progressFlags } from '../options/general-flags.ts';
+import { keysFlags, repositoryFlagsBesideKeys } from '../options/keys-options.ts';
+import { encryptionAtRestFlags, kubernetesFlags } from '../options/kubernetes-options.ts';
+import { adoptingFlags } from '../options/layout-options.ts';
+import { findingDaemonFlags, remoteReadFlags } from '../options/nats-options.ts';
+import { identityFlags } from '../options/packing-options.ts';
+
+/** `etcd-ops deleted`: lists what was deleted, like a recycle bin. */
+export const deletedCommand = defineCommand({
+  name: 'deleted',
+  task: 'recover',
+  summary: { en: 'list what was deleted, newest first', zh: '列出被删除的内容，最新的在前' },
+  description: {
+    en: 'Lists each deletion with its time, what went, whether it is back, and an id for `etcd-ops undelete --deletion`. A selection lists the deletions that removed any of its keys. Reads the summaries beside the backups, and deltas where there is none; it needs neither a full snapshot nor the cluster.',
+    zh: '列出每次删除的时间、内容、是否已恢复，以及供 `etcd-ops undelete --deletion` 使用的 ID。指定 key 或对象时，只列出涉及它们的删除。读取与备份一同保存的摘要，没有摘要时读取增量备份；既不需要全量快照，也不访问集群。',
+  },
+  argument: {
+    name: 'key',
+    required: false,
+    more: 1000,
+    en: 'one or more keys, or objects as for kubectl',
+    zh: '一个或多个 key，或按 kubectl 的写法给出的对象',
+  },
+  flags: {
+    routine: boolean({
+      aliases: ['all'],
+      en: 'also list expired leases, events, and pods that controllers replace; this reads every delta of the time',
+      zh: '同时列出租约过期、事件以及由控制器替换的 Pod；需要读取该时段的全部增量备份',
+    }),
+    limit: count({ default: 50, en: 'list at most this many; 0: all', zh: '最多列出的条数；0 表示全部' }),
+    ...keysFlags,
+    ...kubernetesFlags,
+    ...encryptionAtRestFlags,
+    since: time({
+      section: 'point',
+      defaultText: { en: 'a day before the newest backup', zh: '最新备份之前一天' },
+      en: 'deletions from this time on',
+      zh: '只列出该时间之后的删除',
+    }),
+    timeline: count({
+      section: 'point',
+      value: 'number',
+      defaultText: { en: 'the newest', zh: '最新' },
+      en: 'timeline to show',
+      zh: '显示该时间线的历史',
+    }),
+    ...remoteReadFlags,
+    ...identityFlags,
+    ...repositoryFlagsBesideKeys,
+    ...findingDaemonFlags,
+    ...destinationFlags,
+    ...adoptingFlags,
+    ...outputFlags,
+    ...progressFlags,
+  },
+  examples: [
+    {
+      command: 'etcd-ops deleted --cluster-name prod',
+      en: 'the deletions of the last day',
+      zh: '最近一天删除了什么？',
+    },
+    {
+      command: 'etcd-ops deleted --namespace shop --since 7d --cluster-name prod',
+      en: 'those of a week in one namespace',
+      zh: '某个命名空间一周内的删除',
+    },
+  ],
+  exitCodes: [4, 6, 9, 13],
+  run: async (options, argument, more) => {
+    const { runDeleted } = await import('../deleted/run-deleted.ts');
+    await runDeleted(options, argument === undefined ? [] : [argument, ...more]);
+  },
+});

@@ -1,0 +1,69 @@
+import { resolve } from 'node:path';
+import { UsageError } from '@etcd-ops/messages';
+import { notificationsSchema, readWebhook, type Notifications } from '@etcd-ops/scheduler';
+import type { NotifyOptions } from '../options/alarm-options.ts';
+
+const FLAGS_OF_FIELDS: Readonly<Record<string, string>> = {
+  'webhook.url': '--notify-url',
+  command: '--notify-command',
+  on: '--notify-on',
+  intervalMs: '--notify-interval',
+  timeoutMs: '--notify-timeout',
+  attemptsMax: '--notify-attempts',
+};
+
+/**
+ * Returns undefined without any of the flags. Reads their files, so that a mistake shows now and not with the first accident.
+ * @throws UsageError; EtcdOpsError CONFIG_INVALID.
+ */
+export async function notificationsFromOptions(options: NotifyOptions): Promise<Notifications | undefined> {
+  const path = (given: string | undefined): string | undefined => given && resolve(given);
+  const webhook = defined({
+    url: options.notifyUrl,
+    urlFile: path(options.notifyUrlFile),
+    headersFile: path(options.notifyHeadersFile),
+    secretFile: path(options.notifySecretFile),
+    format: options.notifyFormat,
+  });
+  const input = defined({
+    webhook,
+    command: options.notifyCommand,
+    on: options.notifyOn,
+    language: options.notifyLanguage,
+    intervalMs: options.notifyInterval,
+    timeoutMs: options.notifyTimeout,
+    attemptsMax: options.notifyAttempts,
+  });
+  if (input === undefined) return undefined;
+  const hasAddress = (options.notifyUrl ?? options.notifyUrlFile) !== undefined;
+  if (!hasAddress && (webhook !== undefined || options.notifyCommand === undefined)) throw noReceiver();
+  const { data, error } = notificationsSchema.safeParse(input);
+  if (data === undefined) {
+    throw new UsageError(
+      error.issues.map(({ path: field, message }) => {
+        const name = field.filter((part) => typeof part === 'string').join('.');
+        const flag = FLAGS_OF_FIELDS[name] ?? name;
+        return { message: { en: `${flag}: ${message}`, zh: `${flag} 无效：${message}` } };
+      }),
+    );
+  }
+  if (data.webhook !== undefined) await readWebhook(data.webhook);
+  return data;
+}
+
+export function noReceiver(): UsageError {
+  return new UsageError([
+    {
+      message: { en: 'The notifications have no receiver', zh: '通知没有接收方' },
+      remedy: {
+        en: 'Name one with --notify-url-file, --notify-url or --notify-command.',
+        zh: '请用 --notify-url-file、--notify-url 或 --notify-command 指定。',
+      },
+    },
+  ]);
+}
+
+function defined(fields: Record<string, unknown>): Record<string, unknown> | undefined {
+  const entries = Object.entries(fields).filter(([, value]) => value !== undefined);
+  return entries.length === 0 ? undefined : Object.fromEntries(entries);
+}

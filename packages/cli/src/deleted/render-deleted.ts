@@ -1,0 +1,78 @@
+import type { DeletedList, ListedDeletionFacts } from '@etcd-ops/bus';
+import { REGISTRY_PREFIX } from '@etcd-ops/core';
+import { deletionInWords, formatCount, formatTime, renderTable, type Language } from '@etcd-ops/messages';
+
+const EN = {
+  headings: ['id', 'time', 'keys', 'back', 'what'],
+  states: { deleting: 'still deleting', deleted: 'no', back: 'yes', unknown: 'unknown' },
+  partly: (back: string, of: string) => `${back} of ${of}`,
+  routine: 'routine',
+  expired: 'lease expired',
+  notRestorable: 'no backup has the state before',
+  pinned: 'pinned',
+  none: (since: string, until: string) => `No deletion was found from ${since} to the newest backup, of ${until}.`,
+  span: (shown: number, total: number, since: string, until: string) =>
+    `${shown < total ? `${formatCount(shown)} of ` : ''}${formatCount(total)} ${total === 1 ? 'deletion' : 'deletions'} from ${since} to the newest backup, of ${until}.`,
+  more: '--limit 0 lists all.',
+  hidden: '--since 7d looks further back; --routine adds expired leases, events and replaced pods.',
+  gap: (first: string, last: string) =>
+    `UNKNOWN: what revisions ${first} to ${last} deleted, because no readable delta has them.`,
+  undo: (id: string) => `To undo one, run with the same flags: etcd-ops undelete --deletion ${id}`,
+};
+
+const ZH: typeof EN = {
+  headings: ['ID', '时间', 'key 数', '已恢复', '内容'],
+  states: { deleting: '仍在删除', deleted: '否', back: '是', unknown: '未知' },
+  partly: (back, of) => `${back} / ${of}`,
+  routine: '例行',
+  expired: '租约过期',
+  notRestorable: '备份中没有删除前的状态',
+  pinned: '已固定',
+  none: (since, until) => `从 ${since} 到最新备份（${until}）未发现删除。`,
+  span: (shown, total, since, until) =>
+    `从 ${since} 到最新备份（${until}）共 ${formatCount(total)} 次删除${shown < total ? `，列出 ${formatCount(shown)} 次` : ''}。`,
+  more: '--limit 0 可列出全部。',
+  hidden: '--since 7d 可查看更早的记录；--routine 可同时列出租约过期、事件和被替换的 Pod。',
+  gap: (first, last) => `未知：revision ${first} 至 ${last} 没有可读的增量备份，无法得知其间删除了什么。`,
+  undo: (id) => `要撤销其中一次，请带上相同的参数执行：etcd-ops undelete --deletion ${id}`,
+};
+
+export function renderDeleted(
+  { deletions, total, gaps, since, until }: DeletedList,
+  { language, withRoutine }: { language: Language; withRoutine: boolean },
+): string {
+  const texts = language === 'zh' ? ZH : EN;
+  const span = [formatTime(since), formatTime(until)] as const;
+  const rows = deletions.map((one) => [
+    one.id,
+    one.before === undefined ? formatTime(one.time ?? '') : `<${formatTime(one.before)}`,
+    formatCount(one.keys),
+    one.state === 'partly-back'
+      ? texts.partly(formatCount(one.back), formatCount(one.lasting))
+      : texts.states[one.state],
+    whatOf(one, language, texts),
+  ]);
+  const open = deletions.find(({ state, isRestorable, isRoutine }) => state !== 'back' && isRestorable && !isRoutine);
+  return [
+    ...(total === 0
+      ? [texts.none(...span)]
+      : [renderTable(texts.headings, rows), '', texts.span(rows.length, total, ...span)]),
+    ...gaps.map(({ first, last }) => texts.gap(formatCount(first), formatCount(last))),
+    ...(rows.length < total ? [texts.more] : []),
+    ...(withRoutine ? [] : [texts.hidden]),
+    ...(open === undefined ? [] : [texts.undo(open.id)]),
+  ].join('\n');
+}
+
+function whatOf(deletion: ListedDeletionFacts, language: Language, texts: typeof EN): string {
+  const { registryPrefix = REGISTRY_PREFIX, isRoutine, isRestorable, kind, pinnedUntil } = deletion;
+  const notes = [
+    ...(registryPrefix === REGISTRY_PREFIX ? [] : [registryPrefix]),
+    ...(isRoutine === true ? [kind === 'lease' ? texts.expired : texts.routine] : []),
+    ...(isRestorable ? [] : [texts.notRestorable]),
+    ...(pinnedUntil === undefined ? [] : [texts.pinned]),
+  ];
+  const what = deletionInWords(deletion)[language];
+  if (notes.length === 0) return what;
+  return language === 'zh' ? `${what}（${notes.join('；')}）` : `${what} (${notes.join('; ')})`;
+}

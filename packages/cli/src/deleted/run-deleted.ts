@@ -1,0 +1,79 @@
+import { deletedOverNats, listDeleted, readEncryptionConfig, type DeletedRequest } from '@etcd-ops/actions';
+import type { DeletedList } from '@etcd-ops/bus';
+import { DamagedObjectError } from '@etcd-ops/core';
+import { terminalLanguage } from '@etcd-ops/messages';
+import { historyOfFlags } from '../moments/flag-sources.ts';
+import { openRepository, type RepositorySourceOptions } from '../moments/open-repository.ts';
+import { connectReader, given, isoTime } from '../moments/remote-reads.ts';
+import { settleWords, type WordOptions } from '../moments/selection-words.ts';
+import { noteEarlierTimeline } from '../moments/timeline-notes.ts';
+import type { EncryptionAtRestOptions } from '../options/kubernetes-options.ts';
+import type { RemoteReadOptions } from '../options/nats-options.ts';
+import { cancelOnSignal } from '../output/cancel-on-signal.ts';
+import { emitJson, emitText } from '../output/emit.ts';
+import { ProgressLine } from '../output/progress-line.ts';
+import { renderDeleted } from './render-deleted.ts';
+
+export interface DeletedOptions
+  extends RepositorySourceOptions, WordOptions, EncryptionAtRestOptions, RemoteReadOptions {
+  routine: boolean;
+  limit: number;
+  since?: number;
+  output: 'table' | 'json';
+}
+
+/** @throws DamagedObjectError after the list, when a delta of the time cannot be read. */
+export async function runDeleted(typed: DeletedOptions, words: readonly string[]): Promise<void> {
+  using cancel = cancelOnSignal();
+  await using opened = new AsyncDisposableStack();
+  const { signal } = cancel;
+  const history = typed.nats === undefined ? historyOfFlags(typed, { opened, signal }) : undefined;
+  const { options, keys } = await settleWords(typed, words, history);
+  const { prefix, namespace, kind, objectName, selector, registryPrefix, timeline, limit } = options;
+  const request: DeletedRequest = given({
+    keys: keys.length === 0 ? undefined : keys,
+    prefix,
+    namespace,
+    kind,
+    objectName,
+    selector,
+    registryPrefix,
+    since: isoTime(options.since),
+    routine: options.routine || undefined,
+    limit,
+    timeline,
+  });
+  const list = await (options.nats === undefined ? readLocally : askRestorers)(request, options, signal);
+  if (options.output === 'json') emitJson(list);
+  else emitText(renderDeleted(list, { language: terminalLanguage(), withRoutine: options.routine }));
+  const damaged = list.gaps.find((gap) => gap.damaged !== undefined)?.damaged;
+  if (damaged !== undefined) {
+    throw new DamagedObjectError('DELTA_DAMAGED', damaged, { rule: 'the deletions in it are not listed' });
+  }
+}
+
+async function readLocally(
+  request: DeletedRequest,
+  options: DeletedOptions,
+  signal: AbortSignal,
+): Promise<DeletedList> {
+  await using repository = await openRepository(options, signal);
+  const line = new ProgressLine(process.stderr, options.progress);
+  const encryption = await readEncryptionConfig(options.encryptionConfig);
+  const onBytes = (done: number, total: number): void => line.update('history', done, total);
+  const list = await listDeleted(request, repository, { encryption, signal, onBytes }).finally(() => line.clear());
+  const earlier = repository.inventory.timelines.at(-2);
+  const isWithin = earlier?.deltas.some(({ lastObservedMs }) => lastObservedMs >= Date.parse(list.since)) === true;
+  if (options.timeline === undefined && isWithin) noteEarlierTimeline(list.timeline, earlier.timeline);
+  return list;
+}
+
+async function askRestorers(
+  request: DeletedRequest,
+  options: DeletedOptions,
+  signal: AbortSignal,
+): Promise<DeletedList> {
+  await using reader = await connectReader(options);
+  const { bus, cluster, onProgress, clearProgress } = reader;
+  return await deletedOverNats(bus, { ...cluster, ...request }, { signal, onProgress }).finally(clearProgress);
+}

@@ -1,0 +1,54 @@
+import { EtcdOpsError } from '@etcd-ops/core';
+import { readFleetFile } from '@etcd-ops/daemon';
+import { ownText } from '@etcd-ops/messages';
+import { eventsWanted, schedulerSettings, sendTestNotification, type Notifications } from '@etcd-ops/scheduler';
+import { processEnvironment, systemClock } from '@etcd-ops/service-kit';
+import { noReceiver, notificationsFromOptions } from '../daemon/notifications-from-options.ts';
+import type { NotifyOptions } from '../options/alarm-options.ts';
+import { cancelOnSignal } from '../output/cancel-on-signal.ts';
+import { emitJson, emitText } from '../output/emit.ts';
+
+const VARIABLE = 'ETCD_OPS_SCHEDULER_NOTIFICATIONS';
+
+export interface NotifyCommandOptions extends NotifyOptions {
+  file?: string;
+  output: 'table' | 'json';
+}
+
+/** @throws EtcdOpsError NOTIFICATION_REFUSED when a receiver did not take the message. */
+export async function runNotify(options: NotifyCommandOptions): Promise<void> {
+  using cancel = cancelOnSignal();
+  const settings = await settingsOf(options);
+  if (settings === undefined) throw noReceiver();
+  const channels = await sendTestNotification(settings, { clock: systemClock, signal: cancel.signal });
+  const on = eventsWanted(settings);
+  const refused = channels.filter(({ isDelivered }) => !isDelivered);
+  if (options.output === 'json') emitJson({ channels, on });
+  else if (refused.length < channels.length) {
+    const taken = channels.filter(({ isDelivered }) => isDelivered);
+    const lines = [
+      ...taken.map(({ channel }) => ({
+        en: `The ${channel} took the test message.`,
+        zh: `${channel} 已接受测试消息。`,
+      })),
+      { en: `Events that are sent: ${on.join(', ')}.`, zh: `会发送的事件：${on.join('、')}。` },
+    ];
+    emitText(lines.map((line) => ownText(line)).join('\n'));
+  }
+  if (refused.length === 0) return;
+  throw new EtcdOpsError('NOTIFICATION_REFUSED', { message: refused.map(({ reason }) => reason).join('; ') });
+}
+
+async function settingsOf(options: NotifyCommandOptions): Promise<Notifications | undefined> {
+  const ofFlags = await notificationsFromOptions(options);
+  if (options.file !== undefined && ofFlags !== undefined) {
+    throw new EtcdOpsError('USAGE', { message: 'Both --file and --notify-... flags name receivers' });
+  }
+  if (options.file !== undefined) return (await readFleetFile(options.file)).settings.notifications;
+  if (ofFlags !== undefined) return ofFlags;
+  const given = processEnvironment()[VARIABLE] || undefined;
+  const { data, error } = schedulerSettings.shape.schedulerNotifications.safeParse(given);
+  if (error === undefined) return data;
+  const faults = error.issues.map(({ path, message }) => [...path, message].join(': '));
+  throw new EtcdOpsError('CONFIG_INVALID', { message: `${VARIABLE} is invalid: ${faults.join('; ')}` });
+}

@@ -1,0 +1,115 @@
+import type { OptionsOf } from './define-command.ts';
+import { boolean, choice, count, duration, file, list, text, texts } from './flag.ts';
+
+const shown = (value: string) => ({ en: value, zh: value });
+
+/** When a deletion raises an alarm, for `snapshot` and `cluster add`. The defaults are `ALARM_DEFAULTS` of the bus. */
+export const alarmFlags = {
+  deletionAlarm: boolean({
+    section: 'alarm',
+    default: true,
+    en: 'raise an alarm when a namespace, a CRD, or a large share of a prefix or kind is deleted',
+    zh: '命名空间、CRD，或某个前缀或类型的大部分被删除时告警',
+  }),
+  alarmKeys: count({
+    section: 'alarm',
+    defaultText: shown('20'),
+    en: 'a prefix or kind must lose at least this many keys',
+    zh: '某个前缀或类型至少失去这么多 key 才告警',
+  }),
+  alarmPercent: count({
+    section: 'alarm',
+    value: 'percent',
+    defaultText: shown('50'),
+    en: 'a prefix or kind must lose at least this share of its keys',
+    zh: '某个前缀或类型至少失去该百分比的 key 才告警',
+  }),
+  alarmIgnore: list({
+    section: 'alarm',
+    value: 'patterns',
+    en: "namespaces, CRDs and keys whose deletion raises nothing, such as 'ci-*,/queue/*'",
+    zh: "删除这些命名空间、CRD 或 key 时不告警，如 'ci-*,/queue/*'",
+  }),
+  alarmPin: duration({
+    section: 'alarm',
+    defaultText: shown('3d'),
+    en: 'how long the state before such a deletion is pinned; 0: not at all',
+    zh: '删除前的状态被固定的时长；0 表示不固定',
+  }),
+};
+
+export type AlarmOptions = Partial<OptionsOf<typeof alarmFlags>>;
+
+/** The `notifications` of a file of `up`, for `snapshot` and `notify`. */
+export const notifyFlags = {
+  notifyUrl: text({
+    section: 'notify',
+    value: 'url',
+    secret: 'whole',
+    conflicts: ['notify-url-file'],
+    en: 'webhook to post to; an address with a token belongs into --notify-url-file',
+    zh: '接收通知的 webhook 地址；含令牌的地址请放入 --notify-url-file',
+  }),
+  notifyUrlFile: file({ section: 'notify', en: 'file with the address of the webhook', zh: '存放 webhook 地址的文件' }),
+  notifyFormat: choice(['json', 'slack', 'dingtalk', 'feishu', 'wecom'], {
+    section: 'notify',
+    defaultText: {
+      en: "that of a chat service's own address, else json",
+      zh: '聊天服务的官方地址用其格式，否则为 json',
+    },
+    en: 'what the webhook takes',
+    zh: 'webhook 接受的格式',
+  }),
+  notifySecretFile: file({
+    section: 'notify',
+    en: 'file with the secret that signs messages to DingTalk or Feishu',
+    zh: '存放钉钉或飞书加签密钥的文件',
+  }),
+  notifyHeadersFile: file({
+    section: 'notify',
+    en: "file with lines of 'Name: value' for the webhook",
+    zh: "webhook 请求头文件，每行为 'Name: value'",
+  }),
+  notifyCommand: texts({
+    section: 'notify',
+    value: 'word',
+    en: 'program that gets the JSON on standard input, without a shell; repeat the flag for each argument',
+    zh: '从标准输入接收 JSON 的程序，不经过 shell；每个参数重复一次该选项',
+  }),
+  notifyOn: list({
+    section: 'notify',
+    value: 'events',
+    defaultText: {
+      en: 'all; deletion only with --notify-format of a chat',
+      zh: '全部；deletion 仅在 --notify-format 为聊天格式时默认发送',
+    },
+    en: 'failure, gap, fork, proof, dead-letter, deletion',
+    zh: '要通知的事件：failure、gap、fork、proof、dead-letter、deletion',
+  }),
+  notifyLanguage: choice(['en', 'zh'], {
+    section: 'notify',
+    defaultText: shown('en'),
+    en: 'language of the texts',
+    zh: '通知文本的语言',
+  }),
+  notifyInterval: duration({
+    section: 'notify',
+    defaultText: shown('10s'),
+    en: 'minimum interval between calls; events in between are sent together',
+    zh: '两次调用的最小间隔；其间的事件合并发送',
+  }),
+  notifyTimeout: duration({
+    section: 'notify',
+    defaultText: shown('10s'),
+    en: 'timeout of a call',
+    zh: '单次调用的超时',
+  }),
+  notifyAttempts: count({
+    section: 'notify',
+    defaultText: shown('5'),
+    en: 'attempts before a notification is dropped',
+    zh: '放弃一条通知前的尝试次数',
+  }),
+};
+
+export type NotifyOptions = Partial<OptionsOf<typeof notifyFlags>>;

@@ -1,0 +1,158 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
+import type { DeletedList, Notification } from '@etcd-ops/bus';
+import { undescribedPaths } from '@etcd-ops/docs';
+import { EtcdKeys } from '@etcd-ops/etcd-client';
+import { eventually, missingServers, skipFor, startEtcd, startNats, tempDir, type TempDir } from '@etcd-ops/test-kit';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { runCli, type CliResult } from '../failures/run-cli.ts';
+import { startEtcdOps, type RunningCommand } from '../run-etcd-ops.ts';
+
+const PATIENCE = { timeoutMs: 180_000 };
+const VALUE = 'a-value-that-no-alarm-has';
+/** Made with `age-keygen` for tests; it protects nothing. */
+const KEY = {
+  recipient: 'age1dkz87g2keu3rt4lnx2aga9yjsh7dj7vzqyzczvu074a790d49d5se3pvla',
+  identity: 'AGE-SECRET-KEY-1SW7C7HYVELFGJEAFVT4MY24KY9A3XW8H335CACSF4W5WK3K6502QZ0KWRN',
+};
+const CONFIG = Array.from({ length: 100 }, (_, index) => `/config/setting-${index}`);
+
+describe('an accident in an encrypted repository', skipFor(missingServers()), () => {
+  const opened = new AsyncDisposableStack();
+  const received: Notification['happenings'] = [];
+  let scratch: TempDir;
+  let keys: EtcdKeys;
+  let daemon: RunningCommand;
+  let hook: string;
+  let etcdFlags: string[];
+  let repository: string[];
+  let local: string[];
+  let remote: string[];
+
+  const run = (...args: string[]): Promise<CliResult> =>
+    runCli(args, { ...PATIENCE, env: { XDG_CACHE_HOME: scratch.file('cache') } });
+
+  async function succeed(...args: string[]): Promise<string> {
+    const { exitCode, stdout, stderr } = await run(...args);
+    expect(exitCode, stderr).toBe(0);
+    return stdout;
+  }
+
+  const deleted = async (...args: string[]): Promise<DeletedList> =>
+    JSON.parse(await succeed('deleted', ...args, '-o', 'json')) as DeletedList;
+
+  async function write(names: readonly string[], value?: string, lease = 0n): Promise<void> {
+    const bytes = value === undefined ? undefined : Buffer.from(value);
+    await keys.write(
+      [],
+      names.map((name) => ({ key: Buffer.from(name), value: bytes, lease })),
+    );
+  }
+
+  beforeAll(async () => {
+    scratch = opened.use(tempDir());
+    const [etcd, nats] = [opened.use(await startEtcd()), opened.use(await startNats())];
+    keys = opened.use(new EtcdKeys({ endpoints: etcd.endpoints }));
+    const server = createServer((request, response) => {
+      void json(request).then((body) => {
+        received.push(...((body as Partial<Notification>).happenings ?? []));
+        return response.end('{"errcode":310000}');
+      });
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    opened.defer(() => server.close().closeAllConnections());
+    hook = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+    // These exist before the first delta, so only the cluster can tell that some have a lease.
+    const lease = await keys.grantLease(3_600);
+    await write(CONFIG, VALUE);
+    await write(
+      CONFIG.map((key) => key.replace('config', 'services')),
+      VALUE,
+      lease,
+    );
+    writeFileSync(scratch.file('key.txt'), KEY.identity);
+    etcdFlags = ['--endpoints', etcd.endpoint];
+    repository = ['--bucket', scratch.file('store'), '--cluster-name', 'prod'];
+    local = [...repository, '--identity-file', scratch.file('key.txt')];
+    remote = ['--nats', nats.url, '--cluster-name', 'prod'];
+    const settings = ['--delta-snapshot-period', '1s', '--encryption-recipients', KEY.recipient, '--nats', nats.url];
+    const notify = ['--notify-url', hook, '--notify-on', 'deletion'];
+    daemon = opened.use(startEtcdOps('snapshot', ...etcdFlags, ...local, ...settings, ...notify));
+    await eventually(() => assert(daemon.errors().includes('A full snapshot was stored'), daemon.errors()), PATIENCE);
+    await keys.revokeLease(lease);
+    await write(CONFIG);
+    await eventually(() => assert(received.length > 0, daemon.errors()), PATIENCE);
+  });
+  afterAll(() => opened.disposeAsync());
+
+  test('raises one alarm, with a pin and without a value', async () => {
+    const deletion = { what: 'keys', name: '/config/', keys: 100, keysBefore: 100, pin: expect.any(String) as string };
+    expect(received).toMatchObject([{ what: 'deletion', cluster: 'prod', deletion }]);
+    expect(JSON.stringify(received)).not.toContain(VALUE);
+    const command = received[0]!.deletion!.command.join(' ');
+    expect(received[0]!.text).toContain(command);
+    const [status, plain, asked] = await Promise.all([
+      succeed('status', ...repository, ...remote.slice(0, 2)),
+      run('check', '--no-etcd', ...local),
+      run('check', '--no-etcd', ...local, '--deletions'),
+    ]);
+    expect(status).toContain(command);
+    expect(plain.stdout).not.toContain('raised an alarm');
+    expect(asked.stdout).toMatch(/FAIL +deletions +the deletion .* raised an alarm/);
+    const folder = scratch.file('store/prod');
+    for (const file of readdirSync(folder, { recursive: true, withFileTypes: true }).filter((one) => one.isFile())) {
+      expect(readFileSync(join(file.parentPath, file.name)).includes('/config/'), file.name).toBe(false);
+    }
+    const summaries = readdirSync(join(folder, 't00000001/deleted'));
+    expect(new Set(summaries.map((name) => name.slice(name.indexOf('.summary'))))).toEqual(new Set(['.summary.age']));
+  });
+
+  test('is listed by the command and over NATS, also from a copy without its full', async () => {
+    const [own, others, locked] = await Promise.all([
+      deleted(...local),
+      deleted(...remote),
+      run('deleted', ...repository, '--state-dir', scratch.file('none')),
+    ]);
+    expect(own.deletions).toMatchObject([
+      { id: received[0]!.deletion!.id, name: '/config/', keys: 100, state: 'deleted' },
+    ]);
+    expect(others).toEqual(own);
+    expect(undescribedPaths('deleted', own)).toEqual([]);
+    expect(locked.exitCode, locked.stderr).toBe(13);
+    mkdirSync(scratch.file('copy'));
+    await succeed('copy', ...repository, '--to-bucket', scratch.file('copy'));
+    rmSync(scratch.file('copy/prod/t00000001/full'), { recursive: true });
+    const copied = await deleted('--bucket', scratch.file('copy'), ...local.slice(2), '--routine');
+    expect(copied.deletions).toMatchObject([
+      { name: '/config/', isRestorable: false },
+      { name: '/services/', isRoutine: true },
+    ]);
+  });
+
+  test('is undone by its id, and by no other', async () => {
+    const { id } = received[0]!.deletion!;
+    const mistyped = id.replace(/.$/, (digit) => (digit === '0' ? '1' : '0'));
+    expect((await run('undelete', '--deletion', mistyped, ...local, ...etcdFlags, '--yes')).exitCode).toBe(2);
+    await succeed('undelete', '--deletion', id, ...local, ...etcdFlags, '--yes');
+    const found = await keys.read(CONFIG.map((key) => Buffer.from(key)));
+    expect(found.map(({ value }) => value.toString())).toEqual(CONFIG.map(() => VALUE));
+    await eventually(
+      async () => expect((await deleted(...remote)).deletions).toMatchObject([{ state: 'back' }]),
+      PATIENCE,
+    );
+    await eventually(async () => expect(await succeed('status', ...remote)).toContain('it is back'), PATIENCE);
+  });
+
+  test('`notify test` fails when a robot refuses with status 200', async () => {
+    const { exitCode, stderr } = await run('notify', 'test', '--notify-url', hook, '--notify-format', 'dingtalk');
+    expect([exitCode, stderr]).toEqual([
+      12,
+      expect.stringContaining('DingTalk refuses the message with the code 310000'),
+    ]);
+  });
+});
