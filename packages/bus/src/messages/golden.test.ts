@@ -7,6 +7,7 @@ import { clusterSpecSchema } from './cluster-spec.ts';
 import { consoleActionSchema } from './console-action.ts';
 import { consoleUserSchema } from './console-user.ts';
 import { deadLetterSchema } from './dead-letter.ts';
+import { deletedAnswerSchema } from './deleted-api.ts';
 import { diffAnswerSchema } from './diff-api.ts';
 import { endedSessionSchema } from './ended-session.ts';
 import { fleetAnswerSchema } from './fleet-api.ts';
@@ -52,6 +53,7 @@ const SCHEMAS: Record<string, z.ZodType> = {
   'console-action': consoleActionSchema,
   'console-user': consoleUserSchema,
   'dead-letter': deadLetterSchema,
+  'deleted-answer': deletedAnswerSchema,
   'diff-answer': diffAnswerSchema,
   'ended-session': endedSessionSchema,
   'fleet-answer': fleetAnswerSchema,

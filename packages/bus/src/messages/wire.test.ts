@@ -44,7 +44,7 @@ import { viewAnswerSchema, viewRequestSchema } from './view-api.ts';
  */
 const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   attempt: { schema: attemptSchema, hash: '2c6f35ec74a7b916' },
-  'cluster-spec': { schema: clusterSpecSchema, hash: 'd5a23d1b9bf64e17' },
+  'cluster-spec': { schema: clusterSpecSchema, hash: '79ebf424a04b44d7' },
   'console-action': { schema: consoleActionSchema, hash: '71637709606c951f' },
   'console-user': { schema: consoleUserSchema, hash: 'f6583f5c320c097c' },
   'dead-letter': { schema: deadLetterSchema, hash: 'fa8e0e6179a7577f' },
@@ -84,7 +84,7 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   'settings-request': { schema: settingsRequestSchema, hash: 'ad17a222ba96a20b' },
   'snapshot-answer': { schema: snapshotAnswerSchema, hash: '87d23fd2dad9d89b' },
   'snapshot-request': { schema: snapshotRequestSchema, hash: '356ca568ed9a92c6' },
-  'status-answer': { schema: statusAnswerSchema, hash: '932b6aeac21368df' },
+  'status-answer': { schema: statusAnswerSchema, hash: '6dc1da09995229fa' },
   'status-request': { schema: statusRequestSchema, hash: '818f7d7c05e8a5ff' },
   task: { schema: taskSchema, hash: '90aa9f966ed56baf' },
   'task-result': { schema: taskResultSchema, hash: '1f44124ba2d68f89' },
