@@ -66,8 +66,9 @@ export class NamedKeys {
   async requireFound(sources: KeySources, { isEmpty }: { isEmpty: boolean }): Promise<LocalizedText[]> {
     if (!isEmpty && this.selection.isSelected === undefined) return [];
     try {
-      if (isEmpty && this.#objects !== undefined)
+      if (isEmpty && this.#objects !== undefined) {
         await requireRegistry(this.#objects.registryPrefixes, sources.moments);
+      }
       for (const one of this.#unseen) {
         if (await isInAny(allOf(sources), one.selection)) continue;
         const [moment] = sources.moments;

@@ -40,7 +40,7 @@ test('files are backed up only to recipients whose keys no service holds', async
     [{ filesRecipients: [OWN], filesHost: 'x'.repeat(65) }, 'has more than 64 bytes'],
   ] as const;
   for (const [options, message] of refused) {
-    const opened = open({ withFiles, ...options });
+    const opened = open({ withFiles, ...options } as HostFilesOptions);
     await expect(opened).rejects.toMatchObject({ code: 'CONFIG_INVALID', message: expect.stringContaining(message) });
   }
   const missing = open({ withFiles: [join(home, 'missing')], filesRecipients: [OWN] });
