@@ -11,11 +11,15 @@ catalog:
   '@apidevtools/swagger-parser': 13.1.0
   '@aws-sdk/client-s3': 3.1169.0
   '@aws-sdk/credential-provider-web-identity': 3.972.90
+  '@azure/core-rest-pipeline': 1.25.1
+  '@azure/identity': 4.14.1
+  '@azure/storage-blob': 12.34.0
   '@fastify/cookie': 11.1.5
   '@fastify/helmet': 13.2.0
   '@fastify/rate-limit': 11.2.0
   '@fastify/static': 10.1.11
   '@fastify/swagger': 9.9.3
+  '@google-cloud/storage': 9.0.0
   '@grpc/grpc-js': 1.14.7
   '@headless-tree/core': 1.7.0
   '@headless-tree/react': 1.7.0
@@ -37,6 +41,7 @@ catalog:
   fast-check: 4.10.2
   fastify-type-provider-zod: 7.0.0
   fastify: 5.12.8
+  google-auth-library: 11.4.1
   kubernetes-models: 5.1.0
   nats: 2.29.3
   node-cron: 4.6.0
@@ -67,6 +72,10 @@ pmOnFail: ignore
 # protobufjs (through etcd3) only prints a notice in its install script.
 allowBuilds:
   protobufjs: false
+# 30 MB that every first run would fetch, for what etcd-ops never does: sign-in in a browser, and lists in the format of Arrow.
+overrides:
+  '@azure/identity>@azure/msal-browser': '-'
+  '@azure/storage-blob>apache-arrow': '-'
 # An attempt to connect that took too long goes on, and becomes a second connection of the client (nats-io/nats.js, issue 64).
 patchedDependencies:
   nats@2.29.3: patches/nats@2.29.3.patch

@@ -49,8 +49,13 @@ const reportDirectory = process.env['ETCD_OPS_TEST_REPORT_DIR'];
 export default defineConfig({
   test: {
     pool: 'forks',
-    // Daemons cannot register there, so a command of one test does not find the cluster of another.
-    env: { XDG_STATE_HOME: '/dev/null' },
+    env: {
+      // Daemons cannot register there, so a command of one test does not find the cluster of another.
+      XDG_STATE_HOME: '/dev/null',
+      // A test that forgets its credentials must not ask the metadata address of a cloud.
+      AZURE_TOKEN_CREDENTIALS: 'EnvironmentCredential',
+      METADATA_SERVER_DETECTION: 'none',
+    },
     allowOnly: false,
     passWithNoTests: false,
     teardownTimeout: 30_000,

@@ -102,7 +102,11 @@ build_with_go() {
     # The toolchain at hand and no other: a test is not worth fetching a compiler for.
     export GOTOOLCHAIN=local GOWORK=off GOFLAGS='-mod=mod -modcacherw -trimpath' CGO_ENABLED=0
     fetch_env go mod init "etcd-ops.invalid/$1" && "build_$(echo "$1" | tr - _)" "$2" &&
-      { fetch_env "bin/$1" --version || fetch_env "bin/$1" version; }
+      case $1 in
+        # It tells no version, and any other word starts its server.
+        fake-gcs-server) fetch_env "bin/$1" --help ;;
+        *) fetch_env "bin/$1" --version || fetch_env "bin/$1" version ;;
+      esac
   ) || return 1
   rm -rf "$tools/built/$1-$2"
   mv "$part" "$tools/built/$1-$2"

@@ -13,6 +13,8 @@ const NEEDS = {
   browser: /\bopenBrowser\b/,
   kubernetes: /findBinary\(\s*'(?:kube-apiserver|helm)'/,
   minio: /\bstartMinio\b/,
+  azurite: /\bstartAzurite\b/,
+  gcs: /\bstartFakeGcs\b/,
 } as const;
 export type Need = keyof typeof NEEDS;
 

@@ -23,6 +23,7 @@ test('it lists the libraries of the program and its Node, the same each time', (
   expect(components).toContainEqual(expect.objectContaining({ name: 'node', version: '24.21.0' }));
   const names = components.map(({ name }) => name);
   expect(names).toEqual(expect.arrayContaining(['nats', 'etcd3', 'grpc-js', 'client-s3', 'ali-oss', 'zod']));
+  expect(names).toEqual(expect.arrayContaining(['storage-blob', 'identity', 'google-auth-library']));
   expect(names).not.toContain('vitest');
   expect(dependencies.find(({ ref }) => ref === 'pkg:npm/etcd-ops@1.2.3')?.dependsOn).toContain(
     'pkg:generic/node@24.21.0',

@@ -11,6 +11,8 @@ const LIBRARIES = {
   yaml: 'YAMLParseError',
   grpc: 'ResolvingLoadBalancer',
   zodLocales: 'zod/v4/locales/ar.js',
+  azure: 'x-ms-blob-type',
+  google: 'BaseExternalAccountClient',
 };
 
 /** Returns the libraries in the chunks that a command loads: the bundle caches the code of exactly those. */

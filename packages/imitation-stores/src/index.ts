@@ -1,4 +1,6 @@
+export { AzureServer } from './azure-server.ts';
 export { FOREIGN_ANSWERS } from './foreign-answers.ts';
+export { GcsServer } from './gcs-server.ts';
 export { type OssAccount } from './oss-access.ts';
 export { ossCrc64 } from './oss-crc64.ts';
 export { type OssFault } from './oss-faults.ts';

@@ -15,6 +15,8 @@ export { eventually } from './eventually.ts';
 export { freePorts } from './free-port.ts';
 export { spawnGuarded, type GuardedProcess } from './guarded-process.ts';
 export { SERVICE_NODE_FLAGS, serviceEnvironment } from './service-runtime.ts';
+export { missingAzurite, startAzurite, type LocalAzurite } from './start-azurite.ts';
+export { missingFakeGcs, startFakeGcs, type LocalFakeGcs } from './start-fake-gcs.ts';
 export { initialClusterOf, planMembers, startEtcd, type LocalEtcd } from './start-etcd.ts';
 export { missingMinio, startMinio, type LocalMinio, type MinioUser } from './start-minio.ts';
 export { findVersitygw, startVersitygw, type LocalS3Gateway } from './start-versitygw.ts';

@@ -35,6 +35,28 @@ export const REMOTE_PROVIDERS = {
     }),
     flags: { storeAddressing: { setting: 'addressing', values: { path: 'path', host: 'virtual', cname: 'cname' } } },
   },
+  // ABS and GCS are the names that Gardener uses.
+  ABS: {
+    schemes: ['az', 'azure', 'azblob'],
+    variables: ['AZURE_'],
+    settings: (z) => ({
+      /** The storage account of the container. Default: the one of the credentials, the environment or the endpoint. */
+      account: z
+        .string()
+        .regex(/^[a-z0-9]{3,24}$/, '3 to 24 lower-case letters and digits')
+        .exactOptional(),
+    }),
+    flags: { storeAccount: { setting: 'account' } },
+    endpointPath: { pattern: /^\/[a-z0-9]{3,24}$/, shown: '/<account>' },
+    placeSetting: 'account',
+  },
+  GCS: {
+    schemes: ['gs', 'gcs'],
+    variables: ['GOOGLE_', 'STORAGE_EMULATOR_HOST'],
+    settings: () => ({}),
+    flags: {},
+    endpointPath: { pattern: /^\/storage\/v1$/, shown: '/storage/v1' },
+  },
 } as const satisfies Record<string, RemoteProvider>;
 
 export type RemoteProviderName = keyof typeof REMOTE_PROVIDERS;
@@ -47,4 +69,9 @@ export type StoreProvider = (typeof STORE_PROVIDERS)[number];
 /** Returns an entry in the form that all have, for code that serves any provider. */
 export function providerOf(name: RemoteProviderName): RemoteProvider {
   return REMOTE_PROVIDERS[name];
+}
+
+/** Returns the beginning of its locations: `s3://`. */
+export function schemeOf(name: RemoteProviderName): string {
+  return `${providerOf(name).schemes[0]}://`;
 }

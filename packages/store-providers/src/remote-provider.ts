@@ -13,11 +13,12 @@ export interface RemoteProvider {
   schemes: readonly [string, ...string[]];
   /** Beginnings of the names of the variables from which its credentials and its address are read. */
   variables: readonly string[];
-  /**
-   * Its settings beside those that all providers have; one with the name of a common setting replaces that. zod is an argument, because
-   * help and completion read this table and must not wait for it.
-   */
+  /** Its settings beside those that all have. zod is an argument, because help and completion read this table and must not wait for it. */
   settings: (zod: Pick<typeof z, 'boolean' | 'enum' | 'string'>) => z.ZodRawShape;
   /** The flags for its settings, by their names in the options of a command. Flags of other providers have no effect on it. */
   flags: Readonly<Record<string, ProviderFlag>>;
+  /** The path that may follow the host in an endpoint. Absent: none. */
+  endpointPath?: { pattern: RegExp; shown: string };
+  /** The setting that tells two buckets of the same name apart, where their names are not unique. */
+  placeSetting?: string;
 }

@@ -6,7 +6,9 @@ export {
   findVersitygw,
   freePorts,
   initialClusterOf,
+  missingAzurite,
   missingBinary,
+  missingFakeGcs,
   missingMinio,
   planMembers,
   QUIET_SCHEDULE,
@@ -18,7 +20,9 @@ export {
   serviceEnvironment,
   skipFor,
   spawnGuarded,
+  startAzurite,
   startEtcd,
+  startFakeGcs,
   startMinio,
   startVersitygw,
   tempDir,
@@ -46,6 +50,6 @@ export { startNatsCluster, type TestNatsCluster } from './start-nats-cluster.ts'
 export { createNatsOperator } from './nats-operator.ts';
 export { noResponders } from './no-responders.ts';
 export { WatchRows } from './watch-rows.ts';
-export { FOREIGN_ANSWERS, OssServer, S3Server } from '@etcd-ops/imitation-stores';
+export { AzureServer, FOREIGN_ANSWERS, GcsServer, OssServer, S3Server } from '@etcd-ops/imitation-stores';
 export { ManualClock } from './manual-clock.ts';
 export { programMain, serviceMain } from './program.ts';

@@ -1,6 +1,7 @@
 import {
   providerOf,
   REMOTE_PROVIDER_NAMES,
+  schemeOf,
   type RemoteProviderName,
   type StoreProvider,
 } from '@etcd-ops/store-providers';
@@ -19,7 +20,7 @@ export interface Place {
 const URL_PARTS = /^([a-z][a-z0-9+.-]*):(\/*)(.*)$/is;
 /** Schemes of unsupported stores. Only these are refused, so that a folder may still be called `a:b`. */
 const OTHERS =
-  /^(?:gs|gcs|az|azure|azblob|abfss?|wasbs?|swift|b2|cos|obs|oos|minio|r2|sftp|ftp|ssh|rest|rclone|nfs|smb|hdfs|webdavs?|https?)$/;
+  /^(?:abfss?|wasbs?|swift|b2|cos|obs|oos|minio|r2|sftp|ftp|ssh|rest|rclone|nfs|smb|hdfs|webdavs?|https?)$/;
 
 /**
  * Parses a location as users write it: a folder, the name of a bucket, `bucket/folder`, `s3://bucket/folder`, `oss://...`, `file:///...`.
@@ -40,10 +41,6 @@ export function parsePlace(text: string, provider: StoreProvider | undefined): P
 
 function providerOfScheme(scheme: string): StoreProvider | undefined {
   return scheme === 'file' ? 'Local' : REMOTE_PROVIDER_NAMES.find((name) => providerOf(name).schemes.includes(scheme));
-}
-
-function schemeOf(provider: RemoteProviderName): string {
-  return `${providerOf(provider).schemes[0]}://`;
 }
 
 function bucketOf(provider: RemoteProviderName, path: string, text: string): Place {

@@ -21,6 +21,8 @@ const FOLDERS: Readonly<Record<string, readonly string[]>> = {
     'storage/remote',
     'storage/s3',
     'storage/oss',
+    'storage/azure',
+    'storage/gcs',
     'storage',
     'repository',
     'operations/retention',

@@ -231,9 +231,23 @@ function judgeVersioning(versioning: NonNullable<BucketFacts['versioning']>): Ch
   return ok({ id: 'store.versioning', what: { en: 'versioning', zh: '版本控制' }, why });
 }
 
-function judgeLock({ enabled, defaultMode, defaultDays }: NonNullable<BucketFacts['objectLock']>): CheckFinding {
+function judgeLock({
+  enabled,
+  defaultMode,
+  defaultDays,
+  isDefaultUnknown,
+}: NonNullable<BucketFacts['objectLock']>): CheckFinding {
   const about = { id: 'store.lock', what: { en: 'object lock', zh: '对象锁定' } };
   if (!enabled) return ok({ ...about, why: { en: 'off', zh: '未开启' } });
+  if (isDefaultUnknown === true) {
+    return ok({
+      ...about,
+      why: {
+        en: 'on; the store does not tell for how long it locks new objects',
+        zh: '已开启；存储不提供新对象的锁定时长',
+      },
+    });
+  }
   if (defaultDays === undefined) {
     return ok({
       ...about,

@@ -60,8 +60,8 @@ export const snapshotCommand = defineCommand({
     stateDir: directory({
       section: 'daemon',
       defaultText: {
-        en: '<bucket>/.etcd-ops/<cluster>; .etcd-ops/<bucket>/<cluster> for S3 and OSS',
-        zh: '<bucket>/.etcd-ops/<cluster>；S3 和 OSS 为 .etcd-ops/<bucket>/<cluster>',
+        en: '<bucket>/.etcd-ops/<cluster>; .etcd-ops/<bucket>/<cluster> for object storage',
+        zh: '<bucket>/.etcd-ops/<cluster>；对象存储为 .etcd-ops/<bucket>/<cluster>',
       },
       en: 'data directory of the private NATS server',
       zh: '内置 NATS 的数据目录',

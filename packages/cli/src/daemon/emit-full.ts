@@ -1,5 +1,6 @@
 import { join, resolve } from 'node:path';
 import type { ClusterSpec, LastDone } from '@etcd-ops/bus';
+import { schemeOf } from '@etcd-ops/store-providers';
 import { emitFacts, emitJson, emitText } from '../output/emit.ts';
 import type { ProgressLine } from '../output/progress-line.ts';
 import { formatBytes, formatCount, formatNumberOf, ownText, revisionOfTimeline } from '@etcd-ops/messages';
@@ -52,5 +53,5 @@ export function emitFull(
 export function placeOf(store: ClusterSpec['store'], key: string): string {
   if (store.provider === 'Local') return join(resolve(store.bucket), key);
   const prefix = store.prefix === undefined ? '' : `${store.prefix.replace(/\/$/, '')}/`;
-  return `${store.provider.toLowerCase()}://${store.bucket}/${prefix}${key}`;
+  return `${schemeOf(store.provider)}${store.bucket}/${prefix}${key}`;
 }

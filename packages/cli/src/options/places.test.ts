@@ -28,6 +28,7 @@ test.each([
   ['s3://b', 'Local', /is a place of the provider S3, and the provider is set to Local/],
   ['s3:///b?x', undefined, /names no bucket/],
   ['s3://', undefined, /names no bucket/],
+  ['az://', undefined, /write az:\/\/bucket/],
   ['swift://b', undefined, /swift:\/\/ is a store that etcd-ops cannot reach/],
   ['minio:b', undefined, /cannot reach/],
   ['https://b.oss-cn-hangzhou.aliyuncs.com', undefined, /the address of a store/],

@@ -7,8 +7,8 @@ export const repositoryFlags = {
   storageProvider: choice(STORE_PROVIDERS, {
     section: 'repository',
     default: 'Local',
-    en: 'kind of store',
-    zh: '对象存储提供商',
+    en: 'kind of store; ABS is Azure Blob Storage, GCS is Google Cloud Storage',
+    zh: '对象存储提供商；ABS 即 Azure Blob Storage，GCS 即 Google Cloud Storage',
   }),
   bucket: place({
     completes: 'directory',
@@ -41,6 +41,17 @@ export const repositoryFlags = {
     zh: '对象存储地址：host:port 或 http(s)://host:port',
   }),
   storeRegion: text({ section: 'store', value: 'name', en: 'region of the bucket', zh: 'bucket 所在区域' }),
+  storeAccount: text({
+    section: 'store',
+    form: 'ascii',
+    value: 'name',
+    defaultText: {
+      en: 'that of the credentials, or AZURE_STORAGE_ACCOUNT',
+      zh: '凭证中的账户，或 AZURE_STORAGE_ACCOUNT',
+    },
+    en: 'ABS: storage account of the container',
+    zh: 'ABS：容器所属的存储账户',
+  }),
   storeAddressing: choice(['auto', 'path', 'host', 'cname'], {
     section: 'store',
     default: 'auto',
@@ -65,11 +76,11 @@ export const repositoryFlags = {
     section: 'store',
     conflicts: ['store-credentials-file', 'store-profile'],
     defaultText: {
-      en: 'AWS_APPLICATION_CREDENTIALS or ALICLOUD_APPLICATION_CREDENTIALS, else as the SDK finds them',
-      zh: 'AWS_APPLICATION_CREDENTIALS 或 ALICLOUD_APPLICATION_CREDENTIALS，否则由 SDK 查找',
+      en: 'AWS_, ALICLOUD_, AZURE_ or GOOGLE_APPLICATION_CREDENTIALS, else as the SDK finds them',
+      zh: 'AWS_、ALICLOUD_、AZURE_ 或 GOOGLE_APPLICATION_CREDENTIALS，否则由 SDK 查找',
     },
-    en: 'folder with one file per value: accessKeyID, secretAccessKey (OSS: accessKeySecret), ...',
-    zh: '凭证目录，每个值一个文件：accessKeyID、secretAccessKey（OSS：accessKeySecret）等',
+    en: 'folder with one file per value: accessKeyID, secretAccessKey (OSS: accessKeySecret); ABS: storageAccount, storageKey; GCS: serviceaccount.json',
+    zh: '凭证目录，每个值一个文件：accessKeyID、secretAccessKey（OSS：accessKeySecret）；ABS：storageAccount、storageKey；GCS：serviceaccount.json',
   }),
   storeCredentialsFile: file({
     section: 'store',

@@ -14,6 +14,8 @@ test.each<StoreSpec>([
     insecureSkipVerify: true,
   },
   { provider: 'OSS', bucket: 'backups', endpoint: 'oss.example.com', addressing: 'cname', credentials: { file: '/k' } },
+  { provider: 'ABS', bucket: 'backups', account: 'acme', endpoint: 'http://127.0.0.1:1/acme' },
+  { provider: 'GCS', bucket: 'backups', endpoint: 'http://127.0.0.1:1/storage/v1/' },
 ])('the flags of a store lead to the same store: %o', (store) => {
   expect(storeSpec({ ...optionsOfStore(store), clusterName: 'prod' })).toEqual(store);
 });

@@ -30,3 +30,11 @@ it('S3 does not support a custom domain for a bucket', () => {
     expect.objectContaining({ code: 'CONFIG_INVALID', message: expect.stringContaining('cname') }),
   );
 });
+
+it('a provider gets no setting of another, and a wrong one of its own is named by its flag', () => {
+  const given = { ...defaults, storeAddressing: 'path', storeAccount: 'Acme' } as const;
+  expect(storeSpec({ ...given, storageProvider: 'GCS' })).toEqual({ provider: 'GCS', bucket: 'bak-bucket' });
+  expect(() => storeSpec({ ...given, storageProvider: 'ABS' }, 'to-')).toThrow('--to-store-account cannot be used');
+  const endpoint = { ...defaults, storageProvider: 'ABS', storeEndpoint: 'https://host/acme?sig=1' } as const;
+  expect(() => storeSpec(endpoint)).toThrow('the only path is /<account>');
+});

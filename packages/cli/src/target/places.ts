@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { decodeClusterName } from '@etcd-ops/core';
+import { schemeOf, type RemoteProviderName } from '@etcd-ops/store-providers';
 import { isRepository } from '@etcd-ops/values';
 import type { Options } from './command-uses.ts';
 
@@ -27,5 +28,5 @@ export function holdsRepository(bucket: string, cluster: string): boolean {
 export function describeStore({ storageProvider, bucket, storeFolder }: Options): string {
   if (storageProvider === 'Local') return resolve(String(bucket));
   const folder = typeof storeFolder === 'string' ? `/${storeFolder.replace(/\/$/, '')}` : '';
-  return `${String(storageProvider).toLowerCase()}://${String(bucket)}${folder}`;
+  return `${schemeOf(storageProvider as RemoteProviderName)}${String(bucket)}${folder}`;
 }

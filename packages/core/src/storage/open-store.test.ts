@@ -13,6 +13,6 @@ it('names the supported providers when another one is requested', async () => {
   await expect(openStore(spec)).rejects.toMatchObject({
     code: 'CONFIG_INVALID',
     message: expect.stringContaining('"Swift"'),
-    remedy: 'Use one of: Local, S3, OSS.',
+    remedy: 'Use one of: Local, S3, OSS, ABS, GCS.',
   });
 });

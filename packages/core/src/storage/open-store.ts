@@ -10,6 +10,8 @@ import type { Adapter } from './remote/adapter.ts';
 const ADAPTERS: { [Name in RemoteProviderName]: () => Promise<Adapter<SpecOf<Name>>> } = {
   S3: async () => (await import('./s3/s3-adapter.ts')).s3Adapter,
   OSS: async () => (await import('./oss/oss-adapter.ts')).ossAdapter,
+  ABS: async () => (await import('./azure/azure-adapter.ts')).azureAdapter,
+  GCS: async () => (await import('./gcs/gcs-adapter.ts')).gcsAdapter,
 };
 
 /**

@@ -41,11 +41,7 @@ export class CredentialFiles {
       }
       return this.#known.values;
     } catch (error) {
-      if (isEtcdOpsError(error)) throw error;
-      throw new EtcdOpsError('STORE_CREDENTIALS', {
-        message: `The credentials of the store cannot be read from ${pathOf(error) ?? this.path}${codeOf(error)}`,
-        remedy: 'Name an existing folder or file that this user may read.',
-      });
+      throw unreadable(error, this.path);
     }
   }
 
@@ -70,6 +66,23 @@ export class CredentialFiles {
       });
     }
   }
+}
+
+/** @throws EtcdOpsError STORE_CREDENTIALS when the file cannot be read. The message never contains its contents. */
+export async function readCredentialFile(path: string): Promise<string> {
+  try {
+    return await readText(path);
+  } catch (error) {
+    throw unreadable(error, path);
+  }
+}
+
+function unreadable(error: unknown, path: string): EtcdOpsError {
+  if (isEtcdOpsError(error)) return error;
+  return new EtcdOpsError('STORE_CREDENTIALS', {
+    message: `The credentials of the store cannot be read from ${pathOf(error) ?? path}${codeOf(error)}`,
+    remedy: 'Name an existing folder or file that this user may read.',
+  });
 }
 
 /** File names that are value names, such as `s3ForcePathStyle`. Other files in the folder are ignored. */

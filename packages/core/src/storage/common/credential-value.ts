@@ -6,6 +6,7 @@ const SHELL_LINE = /^(?:export\s+|declare\s+-x\s+|setx?\s+|\$env:)[A-Za-z_]\w*\s
 const NAMED_LINE = /^["']?([A-Za-z_]\w*)["']?\s*[:=]\s*(.+)$/;
 /** Prefixes of permanent and temporary access keys of Alibaba Cloud and Amazon. */
 const KNOWN_ID = /^(?:LTAI|STS\.|AKIA|ASIA)[A-Za-z0-9.]+$/;
+const AZURE_KEY = /^[A-Za-z0-9+/]{40,}==$/;
 const PRINTABLE = /^[\x21-\x7e]+$/;
 
 /**
@@ -33,12 +34,13 @@ function withoutName(name: string, line: string): string {
 
 /**
  * Decodes values copied from a Kubernetes secret that are still in base64. Only an id proves the encoding: no provider issues ids with `=`,
- * and MinIO refuses them.
+ * and MinIO refuses them. Azure's key is random bytes in base64, so one that decodes to base64 again proves it too.
  */
 export function withoutBase64(values: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
   const id = values['accessKeyID'] ?? '';
   const decoded = fromBase64(id);
-  if (decoded === undefined || !(id.endsWith('=') || KNOWN_ID.test(decoded))) return values;
+  const isEncoded = decoded !== undefined && (id.endsWith('=') || KNOWN_ID.test(decoded));
+  if (!isEncoded && !AZURE_KEY.test(fromBase64(values['storageKey'] ?? '') ?? '')) return values;
   return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, fromBase64(value) ?? value]));
 }
 

@@ -87,7 +87,13 @@ export interface LifecycleRule {
 /** Settings of the bucket. A setting that may not be read is undefined, and `unreadable` gives the reason. */
 export interface BucketFacts {
   versioning?: 'off' | 'on' | 'suspended';
-  objectLock?: { enabled: boolean; defaultMode?: 'governance' | 'compliance'; defaultDays?: number };
+  objectLock?: {
+    enabled: boolean;
+    defaultMode?: 'governance' | 'compliance';
+    defaultDays?: number;
+    /** The store does not tell whether new objects are locked by default. */
+    isDefaultUnknown?: boolean;
+  };
   lifecycle?: LifecycleRule[];
   /** Difference between the store's clock and ours; positive when the store is ahead. */
   clockAheadMs?: number;

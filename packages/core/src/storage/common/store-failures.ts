@@ -61,7 +61,7 @@ export class WrongAnswerError extends EtcdOpsError {
   }
 }
 
-/** Error codes of S3 and OSS (which share most of them) and of node, grouped by what the user has to do. */
+/** Error codes of S3 and OSS (which share most of them), of node, Azure and Google, grouped by what the user has to do. */
 const CODE_OF_REASON: Readonly<Record<string, ErrorCode>> = {
   NoSuchBucket: 'STORE_NO_BUCKET',
   PermanentRedirect: 'STORE_NO_BUCKET',
@@ -110,6 +110,17 @@ const CODE_OF_REASON: Readonly<Record<string, ErrorCode>> = {
   CERT_NOT_YET_VALID: 'STORE_TLS',
   ERR_TLS_CERT_ALTNAME_INVALID: 'STORE_TLS',
   EPROTO: 'STORE_TLS',
+  ContainerNotFound: 'STORE_NO_BUCKET',
+  ContainerBeingDeleted: 'STORE_NO_BUCKET',
+  InvalidResourceName: 'STORE_NO_BUCKET',
+  // The blocks are gone: another writer of the same blob has committed.
+  InvalidBlockList: 'STORE_NOT_FOUND',
+  BlobImmutableDueToPolicy: 'STORE_DENIED',
+  BlobImmutableDueToLegalHold: 'STORE_DENIED',
+  AuthenticationFailed: 'STORE_CREDENTIALS',
+  InvalidAuthenticationInfo: 'STORE_CREDENTIALS',
+  authError: 'STORE_CREDENTIALS',
+  rateLimitExceeded: 'STORE_BUSY',
 };
 
 const REMEDY_OF_REASON: Readonly<Record<string, string>> = {
@@ -119,6 +130,11 @@ const REMEDY_OF_REASON: Readonly<Record<string, string>> = {
     'The session token has run out: renew it where it comes from; a changed file is picked up without a restart.',
   SecurityTokenExpired:
     'The session token has run out: renew it where it comes from; a changed file is picked up without a restart.',
+  BlobArchived:
+    'Rehydrate the blob first (`az storage blob set-tier --tier Hot`), which takes hours, then try again; and take away the lifecycle rule that archives backups.',
+  AuthenticationFailed: 'The key does not belong to the account, or the SAS has run out or is for another container.',
+  AuthorizationFailure: "Check the key, and whether the account's firewall lets this host in.",
+  AuthorizationPermissionMismatch: 'Grant the role or the permissions of a SAS that docs/operations/azure.md lists.',
   PermanentRedirect:
     'The bucket is at another endpoint or in another region: correct --store-region or --store-endpoint.',
   AuthorizationHeaderMalformed: 'The bucket is in another region: correct --store-region.',
@@ -195,7 +211,7 @@ function sentenceOf(reason: string, code: ErrorCode): string {
     case 'STORE_BUSY':
       return `the store is busy or unavailable (${reason})`;
     default:
-      return reason === 'InvalidObjectState' ? `it is archived (${reason})` : reason;
+      return ['InvalidObjectState', 'BlobArchived'].includes(reason) ? `it is archived (${reason})` : reason;
   }
 }
 

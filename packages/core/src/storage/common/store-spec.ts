@@ -1,5 +1,11 @@
 import { isAbsolute, resolve } from 'node:path';
-import { REMOTE_PROVIDER_NAMES, REMOTE_PROVIDERS, type RemoteProviderName } from '@etcd-ops/store-providers';
+import {
+  providerOf,
+  REMOTE_PROVIDER_NAMES,
+  REMOTE_PROVIDERS,
+  type RemoteProvider,
+  type RemoteProviderName,
+} from '@etcd-ops/store-providers';
 import { z } from 'zod';
 import { hasPossiblePort } from '../../base/endpoint-port.ts';
 import { lazily } from '../../base/lazily.ts';
@@ -32,6 +38,17 @@ const endpointSchema = lazily(() =>
     .regex(/^(https?:\/\/)?[^\s/@?#]+\/?$/, 'host, host:port or http(s)://host:port, without credentials and path')
     .refine(hasPossiblePort, 'a port is a number from 1 to 65535'),
 );
+
+function endpointWithPath({ pattern, shown }: NonNullable<RemoteProvider['endpointPath']>): z.ZodString {
+  const isEndpoint = (text: string): boolean => {
+    const [, address, path = ''] = /^((?:https?:\/\/)?[^/]*)(.*?)\/?$/s.exec(text) ?? [];
+    return endpointSchema().safeParse(address).success && (path === '' || pattern.test(path));
+  };
+  return z
+    .string()
+    .max(1024)
+    .refine(isEndpoint, `host, host:port or http(s)://host:port, without credentials; the only path is ${shown}`);
+}
 
 /** Location of secrets on the hosts that open the store; never the secrets themselves. Default: the SDK's own chain and environment. */
 const credentialsSchema = lazily(() =>
@@ -98,15 +115,17 @@ const localStoreSchema = lazily(() =>
 type OwnFields<Name extends RemoteProviderName> = ReturnType<(typeof REMOTE_PROVIDERS)[Name]['settings']>;
 type RemoteSchemas = {
   [Name in RemoteProviderName]: z.ZodObject<
-    { provider: z.ZodLiteral<Name> } & Omit<ReturnType<typeof remoteFields>, keyof OwnFields<Name>> & OwnFields<Name>,
+    { provider: z.ZodLiteral<Name> } & ReturnType<typeof remoteFields> & OwnFields<Name>,
     z.core.$strict
   >;
 };
 
 function remoteStoreSchema(name: RemoteProviderName): RemoteSchemas[RemoteProviderName] {
+  const { endpointPath } = providerOf(name);
+  const endpoint = endpointPath === undefined ? {} : { endpoint: endpointWithPath(endpointPath).exactOptional() };
   // Passing `z` itself would put all of zod, with its sixty languages, into every command.
   const settings = REMOTE_PROVIDERS[name].settings({ boolean: z.boolean, enum: z.enum, string: z.string });
-  const fields = { provider: z.literal(name), ...remoteFields(), ...settings };
+  const fields = { provider: z.literal(name), ...remoteFields(), ...endpoint, ...settings };
   // The compiler does not see that the name and the settings belong to the same provider.
   return z.strictObject(fields) as RemoteSchemas[RemoteProviderName];
 }
@@ -141,7 +160,10 @@ export function resolveStorePaths(spec: StoreSpec, directory: string): StoreSpec
 export function storePlace(spec: StoreSpec): string {
   if (spec.provider === 'Local') return `Local ${spec.bucket.replace(/(?<=.)\/+$/, '')}`;
   const { provider, bucket, prefix = '', endpoint = '' } = spec;
-  return [provider, bucket, prefix.replace(/\/$/, ''), endpoint.replace(/\/$/, '')].join(' ');
+  const { placeSetting = '' } = providerOf(provider);
+  const owner = (spec as Readonly<Record<string, unknown>>)[placeSetting];
+  const parts = [provider, bucket, prefix.replace(/\/$/, ''), endpoint.replace(/\/$/, '')];
+  return (typeof owner === 'string' ? [...parts, owner] : parts).join(' ');
 }
 
 /** Description for lists and reports: `S3 backups/etcd`. */

@@ -2,7 +2,8 @@ import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
 import { systemErrorCode } from '../common/local-errors.ts';
 import type { OssCredentials } from './oss-credentials.ts';
 import type { OssEndpoint } from './oss-endpoint.ts';
-import { OssTimeoutError, type OssExchange } from './oss-transport.ts';
+import { StoreTimeoutError } from '../common/store-http.ts';
+import type { OssExchange } from './oss-transport.ts';
 import { parseRetryAfter, storeFailure } from '../common/store-failures.ts';
 import { WrongAnswer } from '../common/wrong-answer.ts';
 
@@ -118,7 +119,7 @@ function refusalOf(answer: NonNullable<OssExchange['answer']>): Refusal {
 
 function reasonOf(failure: unknown): { reason: string; detail: string } {
   const detail = textOf(failure);
-  if (failure instanceof OssTimeoutError) return { reason: 'TimeoutError', detail };
+  if (failure instanceof StoreTimeoutError) return { reason: 'TimeoutError', detail };
   const code = systemErrorCode(failure);
   // OpenSSL has many error codes for a handshake with a server that does not support TLS.
   if (code.startsWith('ERR_SSL_')) return { reason: 'EPROTO', detail };

@@ -1,4 +1,3 @@
-import { getCACertificates } from 'node:tls';
 import { OssBucket } from './oss-bucket.ts';
 import { OssCalls } from './oss-calls.ts';
 import { OssCredentialChain, type OssCredentials } from './oss-credentials.ts';
@@ -6,11 +5,8 @@ import { machineEnvironment, ossCredentialSources, ossPlaceOfEnvironment } from 
 import { parseOssEndpoint, type OssEndpoint } from './oss-endpoint.ts';
 import { OssTransport } from './oss-transport.ts';
 import { proxyEnvironment } from '../common/proxy-environment.ts';
-import { readStoreCertificates } from '../common/store-certificates.ts';
 import type { OssStoreSpec } from '../common/store-spec.ts';
-
-const IDLE_TIMEOUT_MS = 60_000;
-const SOCKETS_MAX = 256;
+import { httpOptionsOf } from '../remote/http-connection.ts';
 
 /**
  * Opens the bucket of a spec with the available key, without sending a request.
@@ -24,8 +20,7 @@ export async function openOssBucket(
   }: { chain?: OssCredentialChain; proxyEnv?: NodeJS.ProcessEnv } = {},
 ): Promise<OssBucket> {
   const { bucket, sse } = spec;
-  const ca =
-    spec.caFile === undefined ? [] : [...getCACertificates('default'), await readStoreCertificates(spec.caFile)];
+  const http = await httpOptionsOf(spec, env);
   const credentials = await chain.get();
   const around = ossPlaceOfEnvironment();
   const locate = (found: OssCredentials): OssEndpoint =>
@@ -34,13 +29,8 @@ export async function openOssBucket(
       region: spec.region ?? found.region ?? around.region,
       addressing: spec.addressing,
     });
-  const transport = new OssTransport({
-    ca,
-    insecureSkipVerify: spec.insecureSkipVerify ?? false,
-    idleTimeoutMs: spec.requestTimeoutMs ?? IDLE_TIMEOUT_MS,
-    socketsMax: SOCKETS_MAX,
-    proxyEnv: proxyEnvironment(locate(credentials).url, env),
-  });
+  const proxyEnv = proxyEnvironment(locate(credentials).url, env);
+  const transport = new OssTransport({ ...http, proxyEnvOf: () => proxyEnv });
   const calls = new OssCalls(credentials, { bucket, chain, transport, locate });
   return new OssBucket(calls, { bucket, sse, conditionalPut: spec.conditionalPut ?? true });
 }

@@ -28,11 +28,24 @@ export function aroundEachRequest(inner: RemoteBucket, around: AroundRequest): R
     listPage: (prefix, options) => run('list', options, () => inner.listPage(prefix, options)),
     deleteBatch: (keys, options) => run('delete', options, () => inner.deleteBatch(keys, options)),
     startUpload: (key, options) => run('startUpload', options, () => inner.startUpload(key, options)),
-    uploadPart: (part, options) => run('uploadPart', options, () => inner.uploadPart(part, options), part.body.length),
-    completeUpload: (upload, options) => run('completeUpload', options, () => inner.completeUpload(upload, options)),
     abortUpload: (upload, options) => run('abortUpload', options, () => inner.abortUpload(upload, options)),
-    listUploads: (prefix, options) => run('listUploads', options, () => inner.listUploads(prefix, options)),
-    listPartTimes: (upload, options) => run('listParts', options, () => inner.listPartTimes(upload, options)),
+    ...(inner.appendUpload === undefined
+      ? {
+          uploadPart: (part, options) =>
+            run('uploadPart', options, () => inner.uploadPart!(part, options), part.body.length),
+          completeUpload: (upload, options) =>
+            run('completeUpload', options, () => inner.completeUpload!(upload, options)),
+        }
+      : {
+          appendUpload: (piece, options) =>
+            run('uploadPart', options, () => inner.appendUpload!(piece, options), piece.bytes),
+        }),
+    ...(inner.listUploads === undefined
+      ? {}
+      : {
+          listUploads: (prefix, options) => run('listUploads', options, () => inner.listUploads!(prefix, options)),
+          listPartTimes: (upload, options) => run('listParts', options, () => inner.listPartTimes!(upload, options)),
+        }),
     ...(inner.objectLock === undefined
       ? {}
       : {

@@ -52,7 +52,7 @@ async function sendParts(upload: MultipartUpload, uploadId: string): Promise<Par
       const part = await parts.next(buffer, signal);
       if (part === undefined) return;
       if (part.partNumber > bucket.limits.partsMax) throw tooManyParts(upload);
-      receipts.push(await bucket.uploadPart({ key, uploadId, ...part }, { signal }));
+      receipts.push(await bucket.uploadPart!({ key, uploadId, ...part }, { signal }));
       sentBytes += part.body.length;
       upload.onProgress?.(sentBytes);
     }
@@ -79,7 +79,7 @@ async function complete(
 ): Promise<void> {
   let answerLost: unknown;
   try {
-    await bucket.completeUpload({ key, uploadId: done.uploadId, parts: done.parts }, { signal });
+    await bucket.completeUpload!({ key, uploadId: done.uploadId, parts: done.parts }, { signal });
   } catch (error) {
     // Not found may mean that an earlier attempt completed the upload and only its answer was lost.
     if (!isEtcdOpsError(error, 'STORE_NOT_FOUND')) throw error;

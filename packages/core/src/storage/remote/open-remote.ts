@@ -35,5 +35,6 @@ export function remoteStoreOf(
     prefix: prefix === '' || prefix.endsWith('/') ? prefix : `${prefix}/`,
     partBytes: spec.partBytes ?? PART_BYTES_MIN,
     partsInFlightMax: spec.partsInFlightMax ?? PARTS_IN_FLIGHT_MAX_DEFAULT,
+    isPaced: spec.bytesPerSecondMax !== undefined,
   });
 }

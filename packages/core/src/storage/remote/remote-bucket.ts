@@ -42,6 +42,24 @@ export interface PartReceipt {
   checksums?: Readonly<Record<string, string>>;
 }
 
+/** Size and checksum of a whole object. */
+export interface UploadTotal {
+  bytes: number;
+  crc32c: number;
+}
+
+/** The next bytes of a resumable upload. */
+export interface UploadPiece {
+  key: string;
+  uploadId: string;
+  offset: number;
+  bytes: number;
+  /** An iterable can be sent only once, so its request is not retried. */
+  body: Uint8Array | AsyncIterable<Uint8Array>;
+  /** Set as soon as it is known, and always with the last piece, which may be empty. */
+  total: UploadTotal | undefined;
+}
+
 export interface UnfinishedUpload {
   key: string;
   uploadId: string;
@@ -61,11 +79,12 @@ export interface RequestOptions {
 }
 
 /**
- * A bucket of an object storage service. Each adapter (S3, OSS) implements it with single requests, and decorators add retries and limits.
+ * A bucket of an object storage service. Each adapter implements it with single requests, and decorators add retries and limits.
  * `RemoteStore` turns it into an ObjectStore.
  *
  * - Each call MUST send exactly one request: no retries, no paging, no splitting. Retries, parts, pages and key rules are handled outside
- *   the adapter.
+ *   the adapter. The exceptions are a batch of deletions (`deleteEach`), and a `stat` that a read needs to learn a size or a cause.
+ * - An adapter has either `uploadPart` and `completeUpload`, or `appendUpload`.
  * - Keys are complete keys in the bucket. `prefix` is '' or ends in `/`.
  * - `versionId` is passed only to an adapter that has `listVersionsPage`, and never names a delete marker.
  * - Errors MUST be EtcdOpsError with the codes of `store-failures.ts`, and `retriable` exactly when the same request may succeed later.
@@ -109,7 +128,13 @@ export interface RemoteBucket {
   deleteBatch(keys: readonly string[], options: RequestOptions): Promise<DeleteFailure[]>;
 
   startUpload(key: string, options: RequestOptions): Promise<string>;
-  uploadPart(
+  /**
+   * For a store that takes the bytes of an object in order. The object is complete with the piece that reaches its total.
+   * @returns the number of bytes that the store keeps so far, which may be fewer or more than this piece reaches.
+   * @throws EtcdOpsError STORE_NOT_FOUND when the upload does not exist (any more).
+   */
+  appendUpload?(piece: UploadPiece, options: RequestOptions): Promise<number | 'complete'>;
+  uploadPart?(
     part: { key: string; uploadId: string; partNumber: number; body: Uint8Array },
     options: RequestOptions,
   ): Promise<PartReceipt>;
@@ -117,14 +142,17 @@ export interface RemoteBucket {
    * Takes the receipts in ascending order of their part numbers.
    * @throws EtcdOpsError STORE_NOT_FOUND when the upload does not exist (any more).
    */
-  completeUpload(
+  completeUpload?(
     upload: { key: string; uploadId: string; parts: readonly PartReceipt[] },
     options: RequestOptions,
   ): Promise<void>;
   /** A missing upload is no failure. */
   abortUpload(upload: { key: string; uploadId: string }, options: RequestOptions): Promise<void>;
-  /** Lists one page of uploads that were neither completed nor aborted. `next` requests the following page. */
-  listUploads(
+  /**
+   * Lists one page of uploads that were neither completed nor aborted. `next` requests the following page. Absent, together with
+   * `listPartTimes`, where the service ends them by itself.
+   */
+  listUploads?(
     prefix: string,
     options: RequestOptions & { next?: string | undefined },
   ): Promise<{ uploads: UnfinishedUpload[]; next?: string | undefined }>;
@@ -133,7 +161,7 @@ export interface RemoteBucket {
    * Lists one page of the arrival times of an unfinished upload's parts, in milliseconds.
    * @throws EtcdOpsError STORE_NOT_FOUND when the upload does not exist.
    */
-  listPartTimes(
+  listPartTimes?(
     upload: { key: string; uploadId: string },
     options: RequestOptions & { next?: string | undefined },
   ): Promise<{ partsMs: number[]; next?: string | undefined }>;

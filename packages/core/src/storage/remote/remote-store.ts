@@ -22,10 +22,12 @@ import { fileParts, withStreamParts, type PartReader } from '../common/part-read
 import type { DeleteFailure, RemoteBucket } from './remote-bucket.ts';
 import { listKeys } from './remote-list.ts';
 import { readRange } from './remote-read.ts';
+import { uploadResumably, type ResumableUpload } from './resumable-upload.ts';
 import { sweepUploads } from './remote-sweep.ts';
 import { remoteVersions } from './remote-versions.ts';
 
 const GET_BYTES_MAX_DEFAULT = 64 * 1024 * 1024;
+const MEBIBYTE = 1024 * 1024;
 const DENIED_SHOWN_MAX = 3;
 
 export interface RemoteStoreOptions {
@@ -33,6 +35,8 @@ export interface RemoteStoreOptions {
   prefix: string;
   partBytes: number;
   partsInFlightMax: number;
+  /** The upload rate is limited request by request, so none may be larger than a part. */
+  isPaced?: boolean;
 }
 
 /** Implements ObjectStore on a remote bucket: adds key rules, ranges, parts and pages to its single requests. */
@@ -81,7 +85,7 @@ export class RemoteStore implements ObjectStore {
     const whole = this.#enter('Writing', key, options.signal);
     const { file, bytes } = await openSource(path);
     try {
-      await this.#upload(whole, fileParts(file, path, bytes), bytes, options);
+      await this.#upload(whole, fileParts(file, path, bytes), bytes, options, { handle: file, bytes });
     } finally {
       await file.close();
     }
@@ -162,19 +166,29 @@ export class RemoteStore implements ObjectStore {
   }
 
   /** Uploads a small object in one piece, a large one in parts. */
-  async #upload(key: string, parts: PartReader, bytesMax: number, options: WriteOptions): Promise<void> {
+  async #upload(
+    key: string,
+    parts: PartReader,
+    bytesMax: number,
+    options: WriteOptions,
+    file?: ResumableUpload['file'],
+  ): Promise<void> {
     const { signal, onProgress } = options;
     const bucket = this.#bucket;
-    const partBytes = partBytesFor(bytesMax, this.#options.partBytes, bucket.limits);
+    const { partsInFlightMax, isPaced = false } = this.#options;
+    const wanted = partBytesFor(bytesMax, this.#options.partBytes, bucket.limits);
+    const partBytes = bucket.appendUpload === undefined ? wanted : Math.ceil(wanted / MEBIBYTE) * MEBIBYTE;
     // One byte more than expected, to detect a file that has grown.
     const body = await parts.whole(Buffer.allocUnsafeSlow(Math.min(bytesMax + 1, partBytes)), signal);
-    if (body === undefined) {
-      const { partsInFlightMax } = this.#options;
+    if (body !== undefined) {
+      await bucket.put(key, body, { signal });
+      onProgress?.(body.length);
+    } else if (bucket.appendUpload === undefined) {
       await uploadInParts({ bucket, key, parts, partBytes, partsInFlightMax, ...options });
-      return;
+    } else {
+      const pace = isPaced ? { partsPerPiece: 1 } : { partsPerPiece: partsInFlightMax, file };
+      await uploadResumably({ bucket, key, parts, partBytes, ...pace, ...options });
     }
-    await bucket.put(key, body, { signal });
-    onProgress?.(body.length);
   }
 
   /** @returns the complete key in the bucket. */

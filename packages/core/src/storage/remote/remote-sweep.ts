@@ -17,6 +17,7 @@ export async function sweepUploads(
   prefix: string,
   { olderThanMs, nowMs, signal }: SweepOptions,
 ): Promise<number> {
+  if (bucket.listUploads === undefined) return 0;
   let swept = 0;
   let next: string | undefined;
   do {
@@ -43,7 +44,7 @@ async function mayLive(
   try {
     let next: string | undefined;
     do {
-      const page = await bucket.listPartTimes({ key, uploadId }, { signal, next });
+      const page = await bucket.listPartTimes!({ key, uploadId }, { signal, next });
       if (page.partsMs.some((partMs) => partMs >= sinceMs)) return true;
       next = page.next;
     } while (next !== undefined);

@@ -66,6 +66,14 @@ export function retryingBucket(inner: RemoteBucket, policy: RetryPolicy): Remote
       if (outcome !== 'exists' || attemptNumber === 1) return outcome;
       return (await holds(inner, key, { body, signal: options.signal })) ? 'created' : 'exists';
     });
+  if (inner.appendUpload !== undefined) {
+    bucket.appendUpload = async (piece, options) => {
+      const send = async (): Promise<number | 'complete'> => await inner.appendUpload!(piece, options);
+      return piece.body instanceof Uint8Array
+        ? await again({ name: 'uploadPart', signal: options.signal }, send)
+        : await send();
+    };
+  }
   bucket.deleteBatch = async (keys, options) => {
     let left = keys;
     const denied: DeleteFailure[] = [];

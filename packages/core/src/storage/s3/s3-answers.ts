@@ -4,21 +4,8 @@ import type {
   ListMultipartUploadsCommandOutput,
   UploadPartCommandOutput,
 } from '@aws-sdk/client-s3';
-import { EtcdOpsError } from '../../base/errors.ts';
 import type { ObjectLock } from '../common/object-store.ts';
-import type { DeleteFailure, RemoteObject, RemoteRange, UnfinishedUpload } from '../remote/remote-bucket.ts';
-
-export function rangeHeader(range: RemoteRange): string {
-  if ('last' in range) return `bytes=-${range.last}`;
-  return `bytes=${range.from}-${range.to === undefined ? '' : range.to - 1}`;
-}
-
-/** Parses `bytes 10-29/3000`. A server that sends the whole object instead returns no range. */
-export function contentRange(header: string | undefined, length = 0): { start: number; end: number; bytes: number } {
-  const [, first, last, bytes] = /^bytes (\d{1,16})-(\d{1,16})\/(\d{1,16})$/.exec(header ?? '') ?? [];
-  if (first === undefined) return { start: 0, end: length, bytes: length };
-  return { start: Number(first), end: Number(last) + 1, bytes: Number(bytes) };
-}
+import type { DeleteFailure, RemoteObject, UnfinishedUpload } from '../remote/remote-bucket.ts';
 
 export function objectOf(
   key: string,
@@ -26,13 +13,6 @@ export function objectOf(
   bytes: number,
 ): RemoteObject {
   return { key, bytes, modifiedAtMs: answer.LastModified?.getTime() ?? 0, etag: answer.ETag ?? '' };
-}
-
-export function replaced(key: string, store: string): EtcdOpsError {
-  return new EtcdOpsError('STORE_REFUSED', {
-    message: `The object ${key} at ${store} was replaced while it was read`,
-    remedy: 'Read it again; only etcd-ops should write to a repository.',
-  });
 }
 
 export function lockOf(found: HeadObjectCommandOutput): ObjectLock | undefined {

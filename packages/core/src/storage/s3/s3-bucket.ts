@@ -27,7 +27,8 @@ import type {
   UnfinishedUpload,
 } from '../remote/remote-bucket.ts';
 import { readBucketFacts } from './s3-bucket-facts.ts';
-import { checksumsOf, contentRange, lockOf, objectOf, rangeHeader, replaced, uploadsOf } from './s3-answers.ts';
+import { checksumsOf, lockOf, objectOf, uploadsOf } from './s3-answers.ts';
+import { contentRange, rangeHeader, replaced } from '../remote/http-download.ts';
 import { encryptionOf } from './s3-client.ts';
 import { S3Connection } from './s3-connection.ts';
 import { deleteMany, deleteOne } from './s3-deletions.ts';

@@ -1,0 +1,77 @@
+import { writeFile } from 'node:fs/promises';
+import { AzureServer } from '@etcd-ops/imitation-stores';
+import { expect, test } from 'vitest';
+import { describeError } from '../../base/errors.ts';
+import { azureWorld } from '../testing/cloud-worlds.ts';
+import { parseBlobs } from './azure-list.ts';
+
+test('every write has its MD5 and its encryption scope', async () => {
+  await using world = await azureWorld();
+  const store = await world.open({ sse: { mode: 'KMS', kmsKeyId: 'scope' } });
+  await store.put('small', Buffer.from('x'));
+  await writeFile(world.directory.file('large'), Buffer.alloc(6_000_000));
+  await store.putFile('large', world.directory.file('large'));
+  const writes = world.server.seen.filter(({ method }) => method === 'PUT');
+  expect(writes.map(({ headers }) => headers['x-ms-encryption-scope'])).toEqual(['scope', 'scope', 'scope', 'scope']);
+  const checked = writes.filter(({ headers }) => 'content-md5' in headers || 'x-ms-blob-content-md5' in headers);
+  expect(checked.map(({ operation }) => operation)).toEqual(['PutBlob', 'PutBlock', 'PutBlock']);
+});
+
+test('a changed SAS is sent with the next request, and no message shows it', async () => {
+  await using world = await azureWorld();
+  const store = await world.open();
+  await store.stat('a');
+  await writeFile(
+    world.directory.file('azure.json'),
+    JSON.stringify({ storageAccount: 'account', sasToken: 'sv=1&sig=se%2Bcret' }),
+  );
+  const message = 'Signature se+cret or se%2Bcret did not match.';
+  world.server.faults.add({ effect: { kind: 'refuse', status: 403, code: 'AuthenticationFailed', message } });
+  const error: unknown = await store.get('a').catch((thrown: unknown) => thrown);
+  expect(world.server.seen.at(-1)!.url).toContain('sig=se%2Bcret');
+  expect(describeError(error)).toContain('Signature *** or *** did not match');
+});
+
+test('a refused signature is blamed on the clock if that is far off', async () => {
+  await using world = await azureWorld();
+  await using ahead = await AzureServer.start({ clock: () => Date.now() + 3_600_000 });
+  ahead.faults.add({ effect: { kind: 'refuse', status: 403, code: 'AuthenticationFailed' } });
+  await expect((await world.open({ endpoint: ahead.endpoint })).stat('a')).rejects.toMatchObject({
+    code: 'STORE_CLOCK_SKEW',
+  });
+});
+
+test('settings that only the management API shows are reported as unknown', async () => {
+  await using world = await azureWorld();
+  const store = await world.open();
+  const unknown = await store.bucketFacts!();
+  expect(unknown.versioning).toBeUndefined();
+  expect(unknown.lifecycle).toBeUndefined();
+  expect(unknown.unreadable).toHaveLength(2);
+  world.server.objects.keepsVersions = true;
+  expect(await store.bucketFacts!()).toMatchObject({
+    versioning: 'on',
+    objectLock: { enabled: true, isDefaultUnknown: true },
+  });
+});
+
+test('a list leaves out directories, and is not taken from the list of containers', () => {
+  const blob = (name: string, type: string): string =>
+    `<Blob><Name>${name}</Name><Properties><Last-Modified>Tue, 01 Dec 2026 08:00:00 GMT</Last-Modified><ResourceType>${type}</ResourceType><Content-Length>0</Content-Length></Properties></Blob>`;
+  const parse = (inner: string): unknown =>
+    parseBlobs({
+      status: 200,
+      headers: {},
+      body: Buffer.from(
+        `\uFEFF<?xml version="1.0"?><EnumerationResults ContainerName="b">${inner}</EnumerationResults>`,
+      ),
+    });
+  expect(
+    parse(`<Blobs>${blob('a', 'directory')}${blob('a/b&amp;c', 'file')}</Blobs><NextMarker>2!8!x</NextMarker>`),
+  ).toEqual({
+    objects: [{ key: 'a/b&c', bytes: 0, modifiedAtMs: Date.UTC(2026, 11, 1, 8) }],
+    next: '2!8!x',
+  });
+  expect(parse('<Blobs /><NextMarker>more</NextMarker>')).toEqual({ objects: [], next: 'more' });
+  expect(() => parse('<Containers /><NextMarker />')).toThrow('a list without blobs');
+});

@@ -1,0 +1,287 @@
+import { createHash, hash, randomBytes } from 'node:crypto';
+import type { BlobClient, ContainerClient, ContainerListBlobsOptions } from '@azure/storage-blob';
+import { describeError, isEtcdOpsError } from '../../base/errors.ts';
+import type { BucketFacts, LockExtension, ObjectLock, VersionChoice } from '../common/object-store.ts';
+import { deleteEach, deletionsAtOnce } from '../remote/delete-each.ts';
+import { headerOf, type HttpAnswer } from '../remote/http-connection.ts';
+import { downloadOf, emptyRead, isEmptyRange, notFound, replaced } from '../remote/http-download.ts';
+import type {
+  BucketLimits,
+  DeleteFailure,
+  PartReceipt,
+  RemoteBucket,
+  RemoteObject,
+  RemoteRange,
+  RemoteRead,
+  RequestOptions,
+} from '../remote/remote-bucket.ts';
+import type { AzureConnection } from './azure-connection.ts';
+import { NO_VERSION, parseBlobs, parseBlobVersions } from './azure-list.ts';
+import type { AzureSpec } from './azure-settings.ts';
+
+const MEBIBYTE = 1024 * 1024;
+/** The service's own limit is 5,000; the lists above count their memory in pages of this size. */
+const PAGE_BLOBS = 1000;
+
+type ListOptions = RequestOptions & { after?: string | undefined; next?: string | undefined };
+
+/**
+ * A container of Azure Blob Storage. Source of all requests: the REST reference of the Blob service.
+ *
+ * A large object is staged as blocks under its name, and committed by their list. Blocks that are never committed cannot be listed by age
+ * or deleted; the service removes them after a week.
+ */
+export class AzureBucket implements RemoteBucket {
+  readonly limits: BucketLimits;
+  readonly conditionalPut: boolean;
+  readonly #connection: AzureConnection;
+  /** Every blob is encrypted at rest; a key of one's own is named by its encryption scope. */
+  readonly #encryption: { encryptionScope?: string };
+  /** Only the answer to a write shows whether the account keeps versions. */
+  #keepsVersions: boolean | undefined;
+
+  constructor(connection: AzureConnection, spec: AzureSpec) {
+    this.#connection = connection;
+    this.conditionalPut = spec.conditionalPut ?? true;
+    this.#encryption = spec.sse?.kmsKeyId === undefined ? {} : { encryptionScope: spec.sse.kmsKeyId };
+    this.limits = {
+      partBytesMin: MEBIBYTE,
+      partBytesMax: 4000 * MEBIBYTE,
+      partsMax: 50_000,
+      deleteKeysMax: deletionsAtOnce(spec),
+    };
+  }
+
+  get description(): string {
+    return this.#connection.description;
+  }
+
+  async put(
+    key: string,
+    body: Uint8Array,
+    { signal, ifAbsent = false }: RequestOptions & { ifAbsent?: boolean },
+  ): Promise<'created' | 'exists'> {
+    const options = {
+      ...this.#encryption,
+      // The service compares it with what arrives, and keeps it.
+      blobHTTPHeaders: { blobContentMD5: hash('md5', body, 'buffer') },
+      conditions: ifAbsent ? { ifNoneMatch: '*' } : {},
+    };
+    return await this.#connection.call<'created' | 'exists'>(
+      (container) => container.getBlockBlobClient(key).upload(body, body.length, options),
+      {
+        action: `Writing ${key}`,
+        signal,
+        statuses: [201],
+        refusals: ifAbsent ? { BlobAlreadyExists: 'exists', ConditionNotMet: 'exists' } : {},
+        read: ({ headers }) => {
+          this.#keepsVersions = headers['x-ms-version-id'] !== undefined;
+          return 'created';
+        },
+      },
+    );
+  }
+
+  /** The service has no range that counts from the end, so that takes a second request, for the size. */
+  async read(
+    key: string,
+    range: RemoteRange,
+    options: RequestOptions & VersionChoice & { etag?: string },
+  ): Promise<RemoteRead> {
+    const { signal, etag } = options;
+    if ('last' in range || isEmptyRange(range)) {
+      const object = await this.#existing(key, options);
+      if (!('last' in range) || range.last === 0 || object.bytes === 0) return emptyRead(object, range);
+      // A blob that is replaced between the two requests gives a range that does not fit its size, which the caller notices.
+      return await this.read(key, { from: Math.max(0, object.bytes - range.last) }, options);
+    }
+    const count = range.to === undefined ? undefined : range.to - range.from;
+    const conditions = etag === undefined ? {} : { ifMatch: etag };
+    const found = await this.#connection.call<RemoteRead | 'outside' | 'replaced'>(
+      (container) => blobOf(container, key, options).download(range.from, count, { conditions }),
+      {
+        action: `Reading ${key}`,
+        signal,
+        statuses: [200, 206],
+        isDownload: true,
+        refusals: { InvalidRange: 'outside', ConditionNotMet: 'replaced' },
+        read: (answer) => {
+          const value = answer.status === 200 ? answer.headers['content-md5']?.toString() : undefined;
+          const checksum = value === undefined ? undefined : { name: 'MD5', value, running: createHash('md5') };
+          return downloadOf(answer, { key, etag: headerOf(answer, 'etag'), checksum });
+        },
+      },
+    );
+    if (found === 'replaced') throw replaced(key, this.description);
+    return found === 'outside' ? emptyRead(await this.#existing(key, options), range) : found;
+  }
+
+  async stat(key: string, options: RequestOptions & VersionChoice): Promise<RemoteObject | undefined> {
+    return await this.#properties(key, options, (answer) => {
+      if (answer.headers['x-ms-meta-hdi_isfolder'] === 'true') return undefined;
+      const modifiedAtMs = Date.parse(headerOf(answer, 'last-modified'));
+      return { key, bytes: Number(headerOf(answer, 'content-length')), modifiedAtMs, etag: headerOf(answer, 'etag') };
+    });
+  }
+
+  async listPage(prefix: string, options: ListOptions): ReturnType<RemoteBucket['listPage']> {
+    const { after, next } = options;
+    // `startFrom` includes the name itself, and a marker takes its place on further pages.
+    const start = after === undefined || next !== undefined || after <= prefix ? {} : { startFrom: after };
+    const page = await this.#list(`Listing ${prefix}`, { prefix, ...start }, options, parseBlobs);
+    return { ...page, objects: page.objects.filter(({ key }) => key !== after) };
+  }
+
+  async listVersionsPage(prefix: string, options: ListOptions): Promise<ReturnType<typeof parseBlobVersions>> {
+    const action = `Listing the versions below ${prefix}`;
+    return await this.#list(action, { prefix, includeVersions: true }, options, parseBlobVersions);
+  }
+
+  async deleteBatch(keys: readonly string[], { signal }: RequestOptions): Promise<DeleteFailure[]> {
+    return await deleteEach(keys, async (key) => {
+      await this.#connection.call((container) => container.getBlobClient(key).delete(), {
+        action: `Deleting ${key}`,
+        signal,
+        statuses: [202],
+        refusals: { BlobNotFound: undefined },
+        read: () => undefined,
+      });
+    });
+  }
+
+  /** The id only keeps the blocks of two writers apart, and the service need not know it. */
+  startUpload(): Promise<string> {
+    return Promise.resolve(randomBytes(12).toString('hex'));
+  }
+
+  async uploadPart(
+    { key, uploadId, partNumber, body }: { key: string; uploadId: string; partNumber: number; body: Uint8Array },
+    { signal }: RequestOptions,
+  ): Promise<PartReceipt> {
+    // All ids of one blob must have the same length.
+    const blockId = Buffer.from(`${uploadId}${String(partNumber).padStart(6, '0')}`).toString('base64');
+    const options = { ...this.#encryption, transactionalContentMD5: hash('md5', body, 'buffer') };
+    return await this.#connection.call(
+      (container) => container.getBlockBlobClient(key).stageBlock(blockId, body, body.length, options),
+      { action: `Writing ${key}`, signal, statuses: [201], read: () => ({ partNumber, etag: blockId }) },
+    );
+  }
+
+  async completeUpload(
+    { key, parts }: { key: string; parts: readonly PartReceipt[] },
+    { signal }: RequestOptions,
+  ): Promise<void> {
+    const blockIds = parts.map(({ etag }) => etag);
+    await this.#connection.call(
+      (container) => container.getBlockBlobClient(key).commitBlockList(blockIds, this.#encryption),
+      { action: `Writing ${key}`, signal, statuses: [201], read: () => undefined },
+    );
+  }
+
+  abortUpload(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  async objectLock(key: string, options: RequestOptions & VersionChoice): Promise<ObjectLock | undefined> {
+    return await this.#properties(key, options, lockOf);
+  }
+
+  /** Needs a container with version-level immutability. */
+  async extendLock(
+    key: string,
+    { retainUntilMs, mode }: LockExtension,
+    options: RequestOptions & VersionChoice,
+  ): Promise<void> {
+    const policy = {
+      expiriesOn: new Date(retainUntilMs),
+      policyMode: mode === 'compliance' ? 'Locked' : 'Unlocked',
+    } as const;
+    await this.#connection.call((container) => blobOf(container, key, options).setImmutabilityPolicy(policy), {
+      action: `Extending the lock of ${key}`,
+      signal: options.signal,
+      statuses: [200],
+      read: () => undefined,
+    });
+  }
+
+  async bucketFacts({ signal }: RequestOptions): Promise<BucketFacts> {
+    const unreadable = ['lifecycle rules and the default period of locks: only Azure Resource Manager shows them'];
+    const headers = await this.#connection
+      .call((container) => container.getProperties(), {
+        action: 'Reading the settings of the container',
+        signal,
+        statuses: [200],
+        read: (answer) => answer.headers,
+      })
+      .catch((error: unknown) => {
+        if (isEtcdOpsError(error, 'CANCELLED')) throw error;
+        unreadable.push(`immutability: ${describeError(error)}`);
+        return undefined;
+      });
+    const locksVersions = headers?.['x-ms-immutable-storage-with-versioning-enabled'] === 'true';
+    const hasPolicy = ['x-ms-has-immutability-policy', 'x-ms-has-legal-hold'].some(
+      (name) => headers?.[name] === 'true',
+    );
+    const keepsVersions = locksVersions || this.#keepsVersions;
+    if (keepsVersions === undefined) unreadable.push('versioning: only a write shows it');
+    const { clockAheadMs } = this.#connection.http;
+    return {
+      unreadable,
+      ...(keepsVersions === undefined ? {} : { versioning: keepsVersions ? 'on' : 'off' }),
+      ...(headers === undefined ? {} : { objectLock: { enabled: locksVersions || hasPolicy, isDefaultUnknown: true } }),
+      ...(clockAheadMs === undefined ? {} : { clockAheadMs }),
+    };
+  }
+
+  close(): void {
+    this.#connection.close();
+  }
+
+  async #existing(key: string, options: RequestOptions & VersionChoice): Promise<RemoteObject> {
+    const object = await this.stat(key, options);
+    if (object === undefined) throw notFound(key, this.description);
+    return object;
+  }
+
+  async #properties<Result>(
+    key: string,
+    options: RequestOptions & VersionChoice,
+    read: (answer: HttpAnswer) => Result | undefined,
+  ): Promise<Result | undefined> {
+    return await this.#connection.call((container) => blobOf(container, key, options).getProperties(), {
+      action: `Reading ${key}`,
+      signal: options.signal,
+      statuses: [200],
+      refusals: { BlobNotFound: undefined },
+      read,
+    });
+  }
+
+  async #list<Page>(
+    action: string,
+    query: ContainerListBlobsOptions,
+    { signal, next }: ListOptions,
+    read: (answer: HttpAnswer) => Page,
+  ): Promise<Page> {
+    const page = { maxPageSize: PAGE_BLOBS, ...(next === undefined ? {} : { continuationToken: next }) };
+    return await this.#connection.call((container) => container.listBlobsFlat(query).byPage(page).next(), {
+      action,
+      signal,
+      statuses: [200],
+      read,
+    });
+  }
+}
+
+function blobOf(container: ContainerClient, key: string, { versionId }: VersionChoice): BlobClient {
+  const blob = container.getBlobClient(key);
+  return versionId === undefined || versionId === NO_VERSION ? blob : blob.withVersion(versionId);
+}
+
+function lockOf({ headers }: HttpAnswer): ObjectLock | undefined {
+  const legalHold = headers['x-ms-legal-hold'] === 'true';
+  const retainUntilMs = Date.parse(String(headers['x-ms-immutability-policy-until-date']));
+  if (Number.isNaN(retainUntilMs)) return legalHold ? { legalHold } : undefined;
+  const isLocked = String(headers['x-ms-immutability-policy-mode']).toLowerCase() === 'locked';
+  return { retainUntilMs, mode: isLocked ? 'compliance' : 'governance', legalHold };
+}

@@ -1,0 +1,137 @@
+import {
+  AnonymousCredential,
+  ContainerClient,
+  newPipeline,
+  StorageSharedKeyCredential,
+  type RequestPolicyFactory,
+  type WebResource,
+} from '@azure/storage-blob';
+import { EtcdOpsError } from '../../base/errors.ts';
+import { element } from '../common/list-page.ts';
+import { unlessAborted } from '../common/part-reader.ts';
+import { StoreHttp, type StoreHttpOptions, type WireRequest } from '../common/store-http.ts';
+import {
+  headerOf,
+  HttpConnection,
+  type Dialect,
+  type HttpAnswer,
+  type HttpCall,
+  type Refusal,
+} from '../remote/http-connection.ts';
+import type { AzureIdentity, AzureSettings, AzureSettingsSource } from './azure-settings.ts';
+
+/**
+ * The oldest version of the service whose lists can start at a name. The SDK would ask for its newest, which reaches the other clouds of
+ * Azure and Azurite months later.
+ */
+const SERVICE_VERSION = '2026-02-06';
+/** Source: "Authorize with Shared Key", on the Date header. */
+const CLOCK_SKEW_MS_MAX = 15 * 60_000;
+
+/** Ends a call of the SDK at the moment when it would send its request. */
+class Signed extends Error {
+  readonly wire: WireRequest;
+
+  constructor({ method, url, headers, body }: WebResource) {
+    super('signed');
+    this.wire = { method, url, headers: headers.rawHeaders(), body: body as string | Uint8Array | undefined };
+  }
+}
+
+const versionPolicy: RequestPolicyFactory = {
+  create: (next) => ({
+    async sendRequest(request) {
+      request.headers.set('x-ms-version', SERVICE_VERSION);
+      return await next.sendRequest(request);
+    },
+  }),
+};
+
+/**
+ * Lets the SDK write and authorise each request, and sends it. The answers are read by the adapter: the SDK takes any page for an answer
+ * of the service, has no limit for silence, and maps every field of every entry of a list.
+ */
+export class AzureConnection implements Dialect {
+  secrets: string[] = [];
+  readonly http: HttpConnection;
+  readonly #container: string;
+  readonly #source: AzureSettingsSource;
+  readonly #tokenHttp: StoreHttp;
+  #settings: AzureSettings;
+  #client: Promise<ContainerClient> | undefined;
+
+  constructor(container: string, source: AzureSettingsSource, settings: AzureSettings, options: StoreHttpOptions) {
+    this.#container = container;
+    this.#source = source;
+    this.#settings = settings;
+    this.http = new HttpConnection(options, this);
+    // The setting for a store's certificate does not lower the protection of an identity.
+    this.#tokenHttp = new StoreHttp({ ...options, insecureSkipVerify: false });
+  }
+
+  get description(): string {
+    return `ABS ${this.#container} at ${this.#settings.endpoint}`;
+  }
+
+  /** @throws EtcdOpsError for every failure. */
+  async call<Result>(ask: (container: ContainerClient) => Promise<unknown>, call: HttpCall<Result>): Promise<Result> {
+    const request = await unlessAborted(this.#signed(ask, call.action), call.signal);
+    const read = (answer: HttpAnswer): Result => {
+      headerOf(answer, 'x-ms-request-id');
+      return call.read(answer);
+    };
+    return await this.http.call(request, { ...call, read });
+  }
+
+  refusalOf({ headers, body }: HttpAnswer): Refusal | undefined {
+    const text = body.toString();
+    const requestId = headers['x-ms-request-id']?.toString();
+    const code = headers['x-ms-error-code']?.toString() ?? (requestId && element(text, 'Code'));
+    if (code === undefined || code === '') return undefined;
+    const isSkewed = code === 'AuthenticationFailed' && Math.abs(this.http.clockAheadMs ?? 0) > CLOCK_SKEW_MS_MAX;
+    // Further lines repeat the id and the time. AuthenticationErrorDetail is left out, because it quotes signatures.
+    const detail = [element(text, 'Message')?.split('\n')[0], element(text, 'HeaderName')].filter(Boolean).join(' ');
+    return { reason: isSkewed ? 'RequestTimeTooSkewed' : code, detail, requestId };
+  }
+
+  close(): void {
+    this.http.close();
+    this.#tokenHttp.close();
+  }
+
+  async #signed(ask: (container: ContainerClient) => Promise<unknown>, action: string): Promise<WireRequest> {
+    const settings = await this.#source.read();
+    if (JSON.stringify(settings) !== JSON.stringify(this.#settings)) this.#client = undefined;
+    this.#settings = settings;
+    const ended = await (this.#client ??= this.#open(settings)).then(ask).catch((error: unknown) => error);
+    if (ended instanceof Signed) return ended.wire;
+    if (ended instanceof EtcdOpsError) throw ended;
+    // Nothing was sent to the store, so it is the token that could not be had.
+    const detail = ended instanceof Error ? ended.message : 'the SDK wrote no request';
+    throw this.http.failure(action, { reason: 'CredentialsProviderError', detail });
+  }
+
+  async #open({ endpoint, identity }: AzureSettings): Promise<ContainerClient> {
+    this.secrets = secretsOf(identity);
+    const credential =
+      identity.kind === 'key'
+        ? new StorageSharedKeyCredential(identity.account, identity.key)
+        : identity.kind === 'sas'
+          ? new AnonymousCredential()
+          : (await import('./azure-tokens.ts')).tokenCredential(identity, this.#tokenHttp);
+    const pipeline = newPipeline(credential, {
+      retryOptions: { maxTries: 1 },
+      httpClient: { sendRequest: (request) => Promise.reject(new Signed(request)) },
+    });
+    pipeline.factories.push(versionPolicy);
+    const query = identity.kind === 'sas' ? `?${identity.token}` : '';
+    return new ContainerClient(`${endpoint}/${this.#container}${query}`, pipeline);
+  }
+}
+
+function secretsOf(identity: AzureIdentity): string[] {
+  if (identity.kind === 'key') return [identity.key];
+  if (identity.kind !== 'sas') return [];
+  const signature = new URLSearchParams(identity.token).get('sig') ?? '';
+  return [identity.token, signature, encodeURIComponent(signature)];
+}

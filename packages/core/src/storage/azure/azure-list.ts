@@ -1,0 +1,67 @@
+import { decodeEntities, element } from '../common/list-page.ts';
+import type { ObjectInfo } from '../common/object-store.ts';
+import { describeAnswer, rootElement, WrongAnswer, type WireAnswer } from '../common/wrong-answer.ts';
+import type { RemoteVersion } from '../remote/remote-bucket.ts';
+
+/** The id of a blob that was written while its account had no versioning. */
+export const NO_VERSION = 'null';
+
+/** Parses a page of List Blobs. */
+export function parseBlobs(answer: WireAnswer): { objects: ObjectInfo[]; next: string | undefined } {
+  const { blobs, next } = pageOf(answer);
+  return { objects: blobs.map(objectOf), next };
+}
+
+/** Parses a page of List Blobs with `include=versions`. */
+export function parseBlobVersions(answer: WireAnswer): { versions: RemoteVersion[]; next: string | undefined } {
+  const { blobs, next } = pageOf(answer);
+  return { versions: blobs.map(versionOf), next };
+}
+
+function pageOf(answer: WireAnswer): { blobs: string[]; next: string | undefined } {
+  const { body } = answer;
+  if (rootElement(body) !== 'EnumerationResults') {
+    throw new WrongAnswer(`${describeAnswer(answer)} instead of EnumerationResults`);
+  }
+  const text = Buffer.from(body.buffer, body.byteOffset, body.length).toString();
+  // The list of an account's containers has the same root.
+  if (!/<Blobs[\s/>]/.test(text)) throw new WrongAnswer('a list without blobs');
+  const [head = '', ...entries] = text.split('<Blob>');
+  const next = element(entries.at(-1) ?? head, 'NextMarker') || element(head, 'NextMarker');
+  // Accounts with hierarchical names list their directories. An encoded name has characters that no key has.
+  const blobs = entries.filter(
+    (blob) => element(blob, 'ResourceType') !== 'directory' && !blob.includes('<Name Encoded="true"'),
+  );
+  return { blobs, next: next === undefined || next === '' ? undefined : decodeEntities(next) };
+}
+
+function objectOf(blob: string): ObjectInfo {
+  const name = element(blob, 'Name');
+  const bytes = Number(element(blob, 'Content-Length'));
+  const modifiedAtMs = Date.parse(element(blob, 'Last-Modified') ?? '');
+  if (name === undefined || !Number.isSafeInteger(bytes) || Number.isNaN(modifiedAtMs)) {
+    throw new WrongAnswer('a list in which a blob has no name, size or time');
+  }
+  return { key: decodeEntities(name), bytes, modifiedAtMs };
+}
+
+function versionOf(blob: string): RemoteVersion {
+  const { key, bytes, modifiedAtMs } = objectOf(blob);
+  const versionId = element(blob, 'VersionId');
+  const contentTag = element(blob, 'Content-MD5') ?? '';
+  return {
+    key,
+    bytes,
+    versionId: versionId ?? NO_VERSION,
+    createdAtMs: timeOfVersion(versionId) ?? modifiedAtMs,
+    isCurrent: versionId === undefined || element(blob, 'IsCurrentVersion') === 'true',
+    isDeleteMarker: false,
+    ...(contentTag === '' ? {} : { contentTag }),
+  };
+}
+
+/** The id is the time at which the version was created, with seven digits after the second. Source: "Blob versioning", Version ID. */
+function timeOfVersion(versionId: string | undefined): number | undefined {
+  const [, second, fraction] = /^([\d:T-]{19})(\.\d+)Z$/.exec(versionId ?? '') ?? [];
+  return second === undefined ? undefined : Date.parse(`${second}Z`) + Number(fraction) * 1000;
+}

@@ -1,0 +1,209 @@
+import { readdir } from 'node:fs/promises';
+import { isIP } from 'node:net';
+import { join } from 'node:path';
+import { EtcdOpsError } from '../../base/errors.ts';
+import { plainValue } from '../../base/plain-value.ts';
+import { CredentialFiles, type CredentialPlace, type CredentialValues } from '../common/credential-files.ts';
+import type { Environment } from '../common/proxy-environment.ts';
+import type { SpecOf } from '../common/store-spec.ts';
+
+export type AzureSpec = SpecOf<'ABS'>;
+
+export type AzureIdentity =
+  /** A token of Kubernetes, which Microsoft Entra exchanges for one of its own. */
+  | { kind: 'workload'; tenantId: string; clientId: string; tokenFile: string; authorityHost: string | undefined }
+  | { kind: 'key'; account: string; key: string }
+  | { kind: 'sas'; token: string }
+  /** The SDK's own chain: a service principal in the environment, the managed identity of the machine, `az login`. */
+  | { kind: 'sdk' };
+
+export interface AzureSettings {
+  /** Address of the storage account, without a slash at its end. */
+  endpoint: string;
+  identity: AzureIdentity;
+}
+
+/** The variables of Azure's command line and of the webhook for workload identity, by the name of the file that holds the same. */
+const VARIABLES = {
+  storageAccount: 'AZURE_STORAGE_ACCOUNT',
+  storageKey: 'AZURE_STORAGE_KEY',
+  sasToken: 'AZURE_STORAGE_SAS_TOKEN',
+  connectionString: 'AZURE_STORAGE_CONNECTION_STRING',
+  endpoint: 'AZURE_STORAGE_SERVICE_ENDPOINT',
+  tenantID: 'AZURE_TENANT_ID',
+  clientID: 'AZURE_CLIENT_ID',
+  tokenPath: 'AZURE_FEDERATED_TOKEN_FILE',
+};
+
+/** Reads the settings anew at each call, so that a changed key needs no restart. */
+export class AzureSettingsSource {
+  readonly #spec: AzureSpec;
+  readonly #environment: Environment;
+  #files: Promise<CredentialFiles | undefined> | undefined;
+
+  constructor(spec: AzureSpec, environment: Environment) {
+    this.#spec = spec;
+    this.#environment = environment;
+  }
+
+  /** @throws EtcdOpsError STORE_CREDENTIALS, CONFIG_INVALID. No message contains a value. */
+  async read(): Promise<AzureSettings> {
+    const spec = this.#spec;
+    const files = await (this.#files ??= credentialFiles(placeOf(spec, this.#environment)));
+    const ofFiles = files === undefined ? {} : await valuesOfFiles(files);
+    // What a store names itself is not mixed with the environment: whoever may write its files must not get the identity of the process.
+    const isOwn = spec.credentials !== undefined;
+    const around = isOwn ? { storageAccount: VARIABLES.storageAccount } : VARIABLES;
+    const values = { ...valuesOfVariables(around, this.#environment), ...ofFiles };
+    const origin = files === undefined ? 'the environment' : isOwn ? files.path : `${files.path} or the environment`;
+    if (isOwn && !['tokenPath', 'storageKey', 'sasToken'].some((name) => name in values)) {
+      throw unusable(`In ${origin} there is no storageKey, sasToken, connectionString or token`);
+    }
+    const { endpoint, account } = locate(spec, values, origin);
+    const identity = this.#identityOf(values, account, origin);
+    if (endpoint.startsWith('http:') && (identity.kind === 'workload' || identity.kind === 'sdk')) {
+      throw unusable(
+        `There is neither a key nor a SAS in ${origin}, and a token is never sent to ${endpoint} without TLS`,
+      );
+    }
+    return { endpoint, identity };
+  }
+
+  #identityOf(values: CredentialValues, account: string | undefined, origin: string): AzureIdentity {
+    const { tenantID, clientID, tokenPath, storageKey, sasToken } = values;
+    if (tokenPath !== undefined && tenantID !== undefined && clientID !== undefined) {
+      const authorityHost = this.#environment['AZURE_AUTHORITY_HOST'];
+      return { kind: 'workload', tenantId: tenantID, clientId: clientID, tokenFile: tokenPath, authorityHost };
+    }
+    if (storageKey !== undefined) {
+      if (account === undefined) throw noAccount();
+      if (!/^[A-Za-z0-9+/]+={0,2}$/.test(storageKey) || storageKey.length % 4 !== 0) {
+        throw unusable(`The storage key in ${origin} is not in base64, as the keys of an account are`);
+      }
+      return { kind: 'key', account, key: storageKey };
+    }
+    if (sasToken !== undefined) {
+      // The portal also offers it as part of a URL.
+      const token = sasToken.slice(sasToken.indexOf('?') + 1);
+      if (/^[\x21-\x7e]+$/.test(token) && new URLSearchParams(token).has('sig')) return { kind: 'sas', token };
+      throw unusable(`The SAS in ${origin} is no query with a signature, as sv=...&sig=... is`);
+    }
+    if (tokenPath !== undefined) {
+      throw unusable(`The token of a workload identity in ${origin} needs clientID and tenantID`);
+    }
+    return { kind: 'sdk' };
+  }
+}
+
+/** The order of Gardener's etcd-backup-restore (getCredentials in abs_snapstore.go). */
+function placeOf({ credentials }: AzureSpec, environment: Environment): CredentialPlace | undefined {
+  if (credentials?.profile !== undefined) {
+    throw new EtcdOpsError('CONFIG_INVALID', {
+      message: 'Azure has no profiles',
+      remedy: 'Use --store-credentials-dir, or sign in with `az login` and give --store-account.',
+    });
+  }
+  const { file, directory } = credentials ?? {
+    file: environment['AZURE_APPLICATION_CREDENTIALS_JSON'],
+    directory: environment['AZURE_APPLICATION_CREDENTIALS'],
+  };
+  if (file !== undefined) return { file };
+  return directory === undefined ? undefined : { directory };
+}
+
+/** A folder of Gardener may hold one JSON file instead of a file for each value. */
+async function credentialFiles(place: CredentialPlace | undefined): Promise<CredentialFiles | undefined> {
+  if (place === undefined || 'file' in place) return place && new CredentialFiles(place);
+  // A folder that cannot be read is reported when its values are.
+  const names = await readdir(place.directory).catch((): string[] => []);
+  const json = names.includes('storageAccount')
+    ? undefined
+    : names.toSorted().find((name) => /^[^.].*\.json$/.test(name));
+  return new CredentialFiles(json === undefined ? place : { file: join(place.directory, json) });
+}
+
+async function valuesOfFiles(files: CredentialFiles): Promise<CredentialValues> {
+  const all = await files.read();
+  const blank = ['storageKey', 'sasToken', 'connectionString', 'token'].filter((name) => all[name] === '');
+  const values = withConnectionString(Object.fromEntries(Object.entries(all).filter(([, value]) => value !== '')));
+  const tokenPath = values['tokenPath'] ?? (values['token'] === undefined ? undefined : join(files.path, 'token'));
+  if (tokenPath !== undefined) return { ...values, tokenPath };
+  // An empty key, or a folder for another provider, must not lead to the identity of the machine.
+  if (values['storageKey'] === undefined && values['sasToken'] === undefined) {
+    if (blank.length > 0) throw unusable(`In ${files.path}, ${blank.join(' and ')} must not be empty`);
+    if (values['endpoint'] === undefined) files.require(values, ['storageAccount']);
+  }
+  return values;
+}
+
+function valuesOfVariables(variables: Readonly<Record<string, string>>, environment: Environment): CredentialValues {
+  const found = Object.entries(variables).flatMap(([name, variable]) => {
+    const value = environment[variable];
+    return value === undefined ? [] : [[name, plainValue(value)] as const];
+  });
+  return withConnectionString(Object.fromEntries(found));
+}
+
+/** Adds the values of `AccountName=...;AccountKey=...`. Source: "Configure Azure Storage connection strings". */
+function withConnectionString(values: CredentialValues): CredentialValues {
+  const text = values['connectionString'];
+  if (text === undefined) return values;
+  const part = (name: string): string | undefined =>
+    new RegExp(`(?:^|;)\\s*${name}=([^;]+)`, 'i').exec(text)?.[1]?.trim();
+  const suffix = part('EndpointSuffix');
+  const parts = {
+    storageAccount: part('AccountName'),
+    storageKey: part('AccountKey'),
+    sasToken: part('SharedAccessSignature'),
+    endpoint: part('BlobEndpoint'),
+    domain: suffix === undefined ? undefined : `blob.${suffix}`,
+  };
+  if (parts.storageKey === undefined && parts.sasToken === undefined) {
+    throw unusable('The connection string has neither AccountKey nor SharedAccessSignature');
+  }
+  const given = Object.entries(parts).filter((entry): entry is [string, string] => entry[1] !== undefined);
+  return { ...values, ...Object.fromEntries(given) };
+}
+
+function locate(
+  spec: AzureSpec,
+  values: CredentialValues,
+  origin: string,
+): { endpoint: string; account: string | undefined } {
+  const named = spec.account ?? values['storageAccount'];
+  if (named !== undefined && !/^[a-z0-9]{3,24}$/.test(named)) {
+    throw unusable(`The storage account in ${origin} is no name of 3 to 24 lower-case letters and digits`);
+  }
+  // An address that came with the credentials belongs to their account.
+  const isOther = spec.account !== undefined && (values['storageAccount'] ?? spec.account) !== spec.account;
+  const written = spec.endpoint ?? (isOther ? undefined : values['endpoint']);
+  if (written === undefined && named === undefined) throw noAccount();
+  const text = written ?? `${named}.${values['domain'] ?? 'blob.core.windows.net'}`;
+  const url = URL.parse(/^https?:\/\//i.test(text) ? text : `https://${text}`);
+  if (url === null || url.search !== '' || url.username !== '') {
+    throw unusable(
+      `The endpoint or domain in ${origin} is no plain address, as https://account.blob.core.windows.net is`,
+    );
+  }
+  const inPath = url.pathname.split('/')[1] || undefined;
+  const account = spec.account ?? inPath ?? named ?? /^([a-z0-9]+)\.(?:\w+\.)?blob\./.exec(url.hostname)?.[1];
+  // An emulator has no host name for each account.
+  const isBare = url.hostname === 'localhost' || isIP(url.hostname.replaceAll(/[[\]]/g, '')) !== 0;
+  const path = inPath ?? (isBare ? account : undefined);
+  if (isBare && path === undefined) throw noAccount();
+  return { endpoint: path === undefined ? url.origin : `${url.origin}/${path}`, account };
+}
+
+function noAccount(): EtcdOpsError {
+  return new EtcdOpsError('CONFIG_INVALID', {
+    message: 'The storage account of the Azure container is not known',
+    remedy: 'Give --store-account, AZURE_STORAGE_ACCOUNT, or a file named storageAccount beside the credentials.',
+  });
+}
+
+function unusable(message: string): EtcdOpsError {
+  return new EtcdOpsError('STORE_CREDENTIALS', {
+    message,
+    remedy: 'Give storageAccount with storageKey or sasToken, or a workload identity: see docs/operations/azure.md.',
+  });
+}

@@ -1,0 +1,47 @@
+import { createHttpHeaders, type HttpClient } from '@azure/core-rest-pipeline';
+import { DefaultAzureCredential, WorkloadIdentityCredential, type TokenCredential } from '@azure/identity';
+import { readDocument, type StoreHttp } from '../common/store-http.ts';
+import type { AzureIdentity } from './azure-settings.ts';
+
+/** Returns the source of tokens for an identity. This file is loaded only for these two kinds, because its library is large. */
+export function tokenCredential(
+  identity: Extract<AzureIdentity, { kind: 'workload' | 'sdk' }>,
+  http: StoreHttp,
+): TokenCredential {
+  if (identity.kind === 'sdk') return new DefaultAzureCredential();
+  const { tenantId, clientId, tokenFile, authorityHost } = identity;
+  return new WorkloadIdentityCredential({
+    tenantId,
+    clientId,
+    tokenFilePath: tokenFile,
+    ...(authorityHost === undefined ? {} : { authorityHost }),
+    // Otherwise the public cloud is asked about the authority, which a private network or another cloud cannot do.
+    disableInstanceDiscovery: true,
+    retryOptions: { maxRetries: 0 },
+    httpClient: clientOf(http),
+  });
+}
+
+/** Gives the requests for tokens the store's CA certificates, proxy rules and limit of silence. */
+function clientOf(http: StoreHttp): HttpClient {
+  return {
+    async sendRequest(request) {
+      const { method, url, body } = request;
+      request.headers.delete('accept-encoding');
+      const sent = {
+        method,
+        url,
+        headers: request.headers.toJSON(),
+        body: typeof body === 'string' ? body : undefined,
+      };
+      const response = await http.send(sent, undefined);
+      const headers = Object.entries(response.headers).map(([name, value]) => [name, String(value)] as const);
+      return {
+        request,
+        status: response.statusCode ?? 0,
+        headers: createHttpHeaders(Object.fromEntries(headers)),
+        bodyAsText: (await readDocument(response)).toString(),
+      };
+    },
+  };
+}

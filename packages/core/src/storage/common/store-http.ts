@@ -1,0 +1,133 @@
+import { request as httpRequest, Agent as HttpAgent, type ClientRequest, type IncomingMessage } from 'node:http';
+import { request as httpsRequest, Agent as HttpsAgent } from 'node:https';
+import { createSecureContext } from 'node:tls';
+
+export interface StoreHttpOptions {
+  /** CA certificates (PEM) to trust instead of the system's. */
+  ca?: string[];
+  insecureSkipVerify?: boolean;
+  /** Maximum time without any transferred byte during a request. */
+  idleTimeoutMs: number;
+  socketsMax: number;
+  /** Returns the variables that name the proxy for an origin. */
+  proxyEnvOf: (origin: string) => NodeJS.ProcessEnv;
+}
+
+export interface WireRequest {
+  method: string;
+  url: string;
+  headers: Readonly<Record<string, string>>;
+  /** Each chunk of an iterable is sent before the next one is asked for, so its source may use one buffer for all. */
+  body?: string | Uint8Array | AsyncIterable<Uint8Array> | undefined;
+}
+
+const ANSWER_BYTES_MAX = 32 * 1024 * 1024;
+const CONNECT_TIMEOUT_MS = 15_000;
+
+export class StoreTimeoutError extends Error {
+  override readonly name = 'TimeoutError';
+}
+
+/**
+ * Sends single requests to a store. The HTTP clients of the providers' libraries limit the time of a whole request, which large parts on
+ * slow connections exceed; this one limits silence. It follows no redirection and repeats nothing.
+ */
+export class StoreHttp {
+  readonly #options: StoreHttpOptions;
+  readonly #agents = new Map<string, HttpAgent>();
+
+  constructor(options: StoreHttpOptions) {
+    this.#options = options;
+  }
+
+  /** Resolves with the head of the answer. The caller must read or destroy its body. */
+  async send({ method, url, headers, body }: WireRequest, signal: AbortSignal | undefined): Promise<IncomingMessage> {
+    const address = new URL(url);
+    const options = { method, headers, agent: this.#agentOf(address), ...(signal === undefined ? {} : { signal }) };
+    const outgoing = address.protocol === 'https:' ? httpsRequest(address, options) : httpRequest(address, options);
+    return await new Promise<IncomingMessage>((resolve, reject) => {
+      let response: IncomingMessage | undefined;
+      // A server that refuses early closes the connection while the body is still being sent: its answer counts, not the broken pipe.
+      outgoing.on('error', (error) => (response === undefined ? reject(error) : response.destroy(error)));
+      outgoing.once('response', (incoming) => {
+        response = incoming;
+        resolve(incoming);
+      });
+      this.#watchSilence(outgoing, () => response);
+      if (typeof body === 'object' && Symbol.asyncIterator in body) {
+        writeAll(outgoing, body).catch((error: unknown) => outgoing.destroy(error as Error));
+      } else {
+        outgoing.end(body);
+      }
+    });
+  }
+
+  close(): void {
+    for (const agent of this.#agents.values()) agent.destroy();
+    this.#agents.clear();
+  }
+
+  #agentOf({ origin, protocol }: URL): HttpAgent {
+    const known = this.#agents.get(origin);
+    if (known !== undefined) return known;
+    const { ca = [], insecureSkipVerify = false, socketsMax: maxSockets, proxyEnvOf } = this.#options;
+    const common = { keepAlive: true, maxSockets, proxyEnv: proxyEnvOf(origin) };
+    const agent =
+      protocol === 'https:'
+        ? new HttpsAgent({
+            ...common,
+            rejectUnauthorized: !insecureSkipVerify,
+            // Created once, because parsing some 150 CA certificates for each connection takes longer than the handshake.
+            ...(ca.length === 0 ? {} : { secureContext: createSecureContext({ ca }) }),
+          })
+        : new HttpAgent(common);
+    this.#agents.set(origin, agent);
+    return agent;
+  }
+
+  #watchSilence(outgoing: ClientRequest, response: () => IncomingMessage | undefined): void {
+    const { idleTimeoutMs } = this.#options;
+    outgoing.once('socket', (socket) => {
+      if (!socket.connecting) return;
+      const timer = setTimeout(() => {
+        outgoing.destroy(new StoreTimeoutError(`no connection within ${CONNECT_TIMEOUT_MS} ms`));
+      }, CONNECT_TIMEOUT_MS);
+      const stop = (): void => clearTimeout(timer);
+      socket.once('connect', stop).once('close', stop);
+    });
+    outgoing.setTimeout(idleTimeoutMs, () => {
+      // Unread data means that the reader is slow, not that the server is silent.
+      if ((response()?.readableLength ?? 0) > 0) {
+        outgoing.setTimeout(idleTimeoutMs);
+        return;
+      }
+      outgoing.destroy(new StoreTimeoutError(`nothing came for ${idleTimeoutMs} ms`));
+    });
+  }
+}
+
+async function writeAll(outgoing: ClientRequest, chunks: AsyncIterable<Uint8Array>): Promise<void> {
+  let written = (): void => {};
+  // A request that never got a connection does not call back.
+  outgoing.once('close', () => written());
+  for await (const chunk of chunks) {
+    if (outgoing.destroyed) return;
+    await new Promise<void>((resolve) => {
+      written = resolve;
+      outgoing.write(chunk, () => resolve());
+    });
+  }
+  outgoing.end();
+}
+
+/** Reads the body of an answer that is a document. */
+export async function readDocument(response: IncomingMessage): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of response as AsyncIterable<Buffer>) {
+    bytes += chunk.length;
+    if (bytes > ANSWER_BYTES_MAX) throw new Error(`an answer of more than ${ANSWER_BYTES_MAX} bytes`);
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks, bytes);
+}

@@ -1,0 +1,100 @@
+import { randomBytes } from 'node:crypto';
+import { writeFile } from 'node:fs/promises';
+import { Readable } from 'node:stream';
+import type { GcsServer } from '@etcd-ops/imitation-stores';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { gcsWorld, hurriedClock, type CloudWorld } from '../testing/cloud-worlds.ts';
+import { lockOf } from './gcs-resources.ts';
+
+const MEBIBYTE = 1024 * 1024;
+const LARGE = randomBytes(15 * MEBIBYTE + 777);
+
+let world: CloudWorld<GcsServer>;
+beforeEach(async () => {
+  world = await gcsWorld();
+});
+afterEach(async () => await world[Symbol.asyncDispose]());
+
+describe('a resumable upload', () => {
+  const upload = async (content: Buffer, as: 'file' | 'stream', spec = {}): Promise<void> => {
+    const store = await world.open({ partsInFlightMax: 1, ...spec }, { clock: hurriedClock() });
+    await writeFile(world.directory.file('large'), content);
+    if (as === 'file') await store.putFile('large', world.directory.file('large'));
+    else await store.putStream('large', Readable.from([content]));
+    expect(world.server.objects.find('large')!.body.equals(content)).toBe(true);
+  };
+  /** The first byte of each request, in MiB. */
+  const offsets = (): number[] =>
+    world.server.seen
+      .flatMap(({ headers }) => /^bytes (\d+)/.exec(headers['content-range'] ?? '')?.[1] ?? [])
+      .map((at) => Number(at) / MEBIBYTE);
+
+  test('sends a file in one request, but in parts where its rate is limited', async () => {
+    await upload(LARGE, 'file');
+    expect(offsets()).toEqual([0]);
+    await upload(LARGE, 'file', { bytesPerSecondMax: MEBIBYTE });
+    expect(offsets()).toEqual([0, 0, 5, 10, 15]);
+  });
+
+  test('skips what a broken request has delivered', async () => {
+    world.server.keptBytesMax = 12 * MEBIBYTE;
+    world.server.faults.add({ operation: 'append', effect: { kind: 'lose-answer' } });
+    await upload(LARGE, 'file');
+    expect(offsets()).toEqual([0, 0, 12, 15]);
+  });
+
+  test('sends again what the store did not keep', async () => {
+    world.server.keptBytesMax = 3 * MEBIBYTE;
+    await upload(LARGE.subarray(0, 10 * MEBIBYTE + 1), 'stream');
+    expect(offsets()).toEqual([0, 3, 5, 8, 10]);
+  });
+
+  test('ends a stream at the edge of a piece, and rounds a part size that Google would refuse', async () => {
+    await upload(LARGE.subarray(0, 12 * MEBIBYTE), 'stream', { partBytes: 6_000_000 });
+    expect(offsets()).toEqual([0, 6]);
+    expect(world.server.seen.at(-1)!.headers['content-range']).toBe(`bytes */${12 * MEBIBYTE}`);
+  });
+
+  test('is cancelled when the store keeps nothing', async () => {
+    world.server.keptBytesMax = 0;
+    await expect(upload(LARGE, 'stream')).rejects.toMatchObject({ code: 'STORE_FAILED' });
+    expect(world.server.sessions.size).toBe(0);
+  });
+
+  test('that the store has lost may be tried again, and an older object does not pass for it', async () => {
+    world.server.objects.write({ key: 'large', body: Buffer.alloc(LARGE.length) }, 1);
+    world.server.faults.add({ operation: 'append', effect: { kind: 'refuse', status: 410, code: 'gone' } });
+    await expect(upload(LARGE, 'file')).rejects.toMatchObject({ code: 'STORE_FAILED', retriable: true });
+  });
+});
+
+test('the settings of a bucket show its policy, and the rules that can meet backups', async () => {
+  world.server.settings = {
+    retentionPolicy: { retentionPeriod: '604800', isLocked: true },
+    lifecycle: {
+      rule: [
+        { action: { type: 'Delete' }, condition: { daysSinceNoncurrentTime: 30 } },
+        { action: { type: 'Delete' }, condition: { age: 90, matchesPrefix: ['a/', 'b/'] } },
+        { action: { type: 'Delete' }, condition: { age: 1, isLive: false } },
+      ],
+    },
+  };
+  expect(await (await world.open()).bucketFacts!()).toMatchObject({
+    versioning: 'off',
+    objectLock: { enabled: true, defaultMode: 'compliance', defaultDays: 7 },
+    lifecycle: [
+      { id: '2', prefix: 'a/', expireAfterDays: 90 },
+      { id: '2', prefix: 'b/', expireAfterDays: 90 },
+    ],
+  });
+});
+
+test("the bucket's policy and holds count as locks", () => {
+  const object = { name: 'a', generation: '1', timeCreated: '2026-12-01T08:00:00Z' };
+  expect(lockOf({ ...object, temporaryHold: true })).toEqual({ legalHold: true });
+  expect(lockOf({ ...object, retentionExpirationTime: '2027-01-01T00:00:00Z' })).toEqual({
+    retainUntilMs: Date.UTC(2027, 0),
+    legalHold: false,
+    ofBucket: true,
+  });
+});

@@ -1,0 +1,385 @@
+import { randomUUID } from 'node:crypto';
+import { crc32c } from '../../base/crc32c.ts';
+import { describeError, isEtcdOpsError } from '../../base/errors.ts';
+import type { BucketFacts, LockExtension, ObjectLock, VersionChoice } from '../common/object-store.ts';
+import { describeAnswer, WrongAnswer } from '../common/wrong-answer.ts';
+import { deleteEach, deletionsAtOnce } from '../remote/delete-each.ts';
+import { headerOf, type HttpAnswer } from '../remote/http-connection.ts';
+import {
+  downloadOf,
+  emptyRead,
+  isEmptyRange,
+  notFound,
+  rangeHeader,
+  replaced,
+  type StoredChecksum,
+} from '../remote/http-download.ts';
+import type {
+  BucketLimits,
+  DeleteFailure,
+  RemoteBucket,
+  RemoteObject,
+  RemoteRange,
+  RemoteRead,
+  RemoteVersion,
+  RequestOptions,
+  UploadPiece,
+} from '../remote/remote-bucket.ts';
+import type { GcsConnection } from './gcs-connection.ts';
+import {
+  factsOf,
+  jsonOf,
+  LISTED_FIELDS,
+  lockOf,
+  objectOf,
+  resourceOf,
+  versionsOf,
+  type GcsObject,
+} from './gcs-resources.ts';
+import type { GcsSpec } from './gcs-settings.ts';
+
+const MEBIBYTE = 1024 * 1024;
+const JSON_TYPE = 'application/json; charset=UTF-8';
+const CONTENT_TYPE = 'application/octet-stream';
+
+type ListOptions = RequestOptions & { after?: string | undefined; next?: string | undefined };
+
+/**
+ * A bucket of Google Cloud Storage. Source of all requests: the reference of the JSON API, and "Perform resumable uploads".
+ *
+ * A large object is a resumable upload. Parts that are composed afterwards could travel in parallel, but they are objects themselves, which
+ * a locked bucket would keep. An upload that is never finished costs nothing, and ends after a week.
+ */
+export class GcsBucket implements RemoteBucket {
+  readonly limits: BucketLimits;
+  readonly conditionalPut: boolean;
+  readonly #connection: GcsConnection;
+  readonly #path: string;
+  /** Every object is encrypted at rest; this names a key of Cloud KMS for it. */
+  readonly #kmsKeyName: string | undefined;
+
+  constructor(connection: GcsConnection, spec: GcsSpec) {
+    this.#connection = connection;
+    this.#path = `/storage/v1/b/${spec.bucket}`;
+    this.#kmsKeyName = spec.sse?.kmsKeyId;
+    this.conditionalPut = spec.conditionalPut ?? true;
+    this.limits = {
+      partBytesMin: MEBIBYTE,
+      partBytesMax: 512 * MEBIBYTE,
+      partsMax: Infinity,
+      deleteKeysMax: deletionsAtOnce(spec),
+    };
+  }
+
+  get description(): string {
+    return this.#connection.description;
+  }
+
+  /** The form with metadata, because the service compares its checksum with what arrives. */
+  async put(
+    key: string,
+    content: Uint8Array,
+    { signal, ifAbsent = false }: RequestOptions & { ifAbsent?: boolean },
+  ): Promise<'created' | 'exists'> {
+    const boundary = randomUUID();
+    const metadata = JSON.stringify({ name: key, crc32c: checksumBytes(crc32c(content)).toString('base64') });
+    const head = `--${boundary}\r\nContent-Type: ${JSON_TYPE}\r\n\r\n${metadata}\r\n--${boundary}\r\nContent-Type: ${CONTENT_TYPE}\r\n\r\n`;
+    const outcome = await this.#connection.call<'created' | 'exists' | 'no bucket'>(
+      {
+        method: 'POST',
+        path: `/upload${this.#path}/o`,
+        query: { uploadType: 'multipart', ifGenerationMatch: ifAbsent ? '0' : undefined, kmsKeyName: this.#kmsKeyName },
+        headers: { 'content-type': `multipart/related; boundary=${boundary}` },
+        body: Buffer.concat([Buffer.from(head), content, Buffer.from(`\r\n--${boundary}--\r\n`)]),
+      },
+      {
+        action: `Writing ${key}`,
+        signal,
+        statuses: [200],
+        refusals: { notFound: 'no bucket', ...(ifAbsent ? { conditionNotMet: 'exists' } : {}) },
+        read: (answer) => {
+          const { bytes } = objectOf(resourceOf(answer, 'object'));
+          if (bytes !== content.length) {
+            throw new WrongAnswer(`an object of ${bytes} instead of ${content.length} bytes`);
+          }
+          return 'created';
+        },
+      },
+    );
+    return this.#inBucket(`Writing ${key}`, outcome);
+  }
+
+  async read(
+    key: string,
+    range: RemoteRange,
+    options: RequestOptions & VersionChoice & { etag?: string },
+  ): Promise<RemoteRead> {
+    const { signal, etag, versionId } = options;
+    const isWhole = 'from' in range && range.from === 0 && range.to === undefined;
+    const download = async (): Promise<RemoteRead | number> =>
+      await this.#connection.call(
+        {
+          method: 'GET',
+          path: this.#pathOf(key),
+          query: { alt: 'media', generation: versionId },
+          headers: isWhole ? {} : { range: rangeHeader(range) },
+        },
+        {
+          action: `Reading ${key}`,
+          signal,
+          statuses: [200, 206, 404, 416],
+          isDownload: true,
+          read: (answer) =>
+            answer.status > 400
+              ? answer.status
+              : downloadOf(answer, { key, etag: headerOf(answer, 'x-goog-generation'), checksum: checksumOf(answer) }),
+        },
+      );
+    const found = isEmptyRange(range) ? 416 : await download();
+    const read = typeof found === 'number' ? await this.#withoutContent(key, range, options) : found;
+    if (etag === undefined || read.object.etag === etag) return read;
+    read.discard();
+    throw replaced(key, this.description);
+  }
+
+  async stat(key: string, options: RequestOptions & VersionChoice): Promise<RemoteObject | undefined> {
+    return await this.#metadata(key, options, objectOf);
+  }
+
+  async listPage(prefix: string, options: ListOptions): ReturnType<RemoteBucket['listPage']> {
+    const { after } = options;
+    // `startOffset` includes the name itself.
+    return await this.#list(`Listing ${prefix}`, { prefix, startOffset: after }, options, (items) => ({
+      objects: items
+        .filter(({ name }) => name !== after)
+        .map(objectOf)
+        .map(({ key, bytes, modifiedAtMs }) => ({ key, bytes, modifiedAtMs })),
+    }));
+  }
+
+  async listVersionsPage(
+    prefix: string,
+    options: ListOptions,
+  ): Promise<{ versions: RemoteVersion[]; next?: string | undefined }> {
+    return await this.#list(`Listing the versions below ${prefix}`, { prefix, versions: 'true' }, options, (items) => ({
+      versions: versionsOf(items),
+    }));
+  }
+
+  async deleteBatch(keys: readonly string[], { signal }: RequestOptions): Promise<DeleteFailure[]> {
+    return await deleteEach(keys, async (key) => await this.#delete(key, { signal }));
+  }
+
+  /** @returns the query of the session's address. Its origin is not followed, because behind a proxy it is not the one that was asked. */
+  async startUpload(key: string, { signal }: RequestOptions): Promise<string> {
+    const session = await this.#connection.call(
+      {
+        method: 'POST',
+        path: `/upload${this.#path}/o`,
+        query: { uploadType: 'resumable', name: key, kmsKeyName: this.#kmsKeyName },
+        headers: { 'content-type': JSON_TYPE, 'x-upload-content-type': CONTENT_TYPE },
+        body: '{}',
+      },
+      {
+        action: `Writing ${key}`,
+        signal,
+        statuses: [200],
+        refusals: { notFound: 'no bucket' },
+        read: (answer): string => {
+          const address = URL.parse(headerOf(answer, 'location'));
+          if (address?.searchParams.has('upload_id') !== true) throw new WrongAnswer('an answer that names no upload');
+          return address.search;
+        },
+      },
+    );
+    return this.#inBucket(`Writing ${key}`, session);
+  }
+
+  async appendUpload(
+    { key, uploadId, offset, bytes, body, total }: UploadPiece,
+    { signal }: RequestOptions,
+  ): Promise<number | 'complete'> {
+    const action = `Writing ${key}`;
+    const checksum = total === undefined ? undefined : checksumBytes(total.crc32c).toString('base64');
+    const headers = {
+      'content-length': String(bytes),
+      'content-range': `bytes ${bytes === 0 ? '*' : `${offset}-${offset + bytes - 1}`}/${total?.bytes ?? '*'}`,
+      ...(offset + bytes === total?.bytes ? { 'x-goog-hash': `crc32c=${checksum}` } : {}),
+    };
+    const stored = await this.#connection.call(
+      { method: 'PUT', path: `/upload${this.#path}/o${uploadId}`, headers, body },
+      { action, signal, statuses: [200, 201, 308, 410], read: storedOf },
+    );
+    if (typeof stored === 'number') return stored;
+    if (stored !== 'gone') {
+      if (Number(stored.size) === total?.bytes && stored.crc32c === checksum) return 'complete';
+      // Google refuses such an upload. An emulator ignores the checksum, and appends a piece twice when it is repeated.
+      await this.#delete(key, { signal, versionId: stored.generation });
+    }
+    const detail = stored === 'gone' ? 'the upload has ended' : 'what arrived is not what was sent';
+    throw this.#connection.http.failure(action, { reason: 'NoSuchUpload', detail });
+  }
+
+  async abortUpload({ key, uploadId }: { key: string; uploadId: string }, { signal }: RequestOptions): Promise<void> {
+    await this.#connection.call(
+      { method: 'DELETE', path: `/upload${this.#path}/o${uploadId}`, headers: { 'content-length': '0' } },
+      { action: `Ending the upload of ${key}`, signal, statuses: [499, 204, 404, 410], read: () => undefined },
+    );
+  }
+
+  async objectLock(key: string, options: RequestOptions & VersionChoice): Promise<ObjectLock | undefined> {
+    return await this.#metadata(key, options, lockOf);
+  }
+
+  /** Needs a bucket with object retention. Without `overrideUnlockedRetention` no lock can be shortened. */
+  async extendLock(
+    key: string,
+    { retainUntilMs, mode }: LockExtension,
+    { signal, versionId }: RequestOptions & VersionChoice,
+  ): Promise<void> {
+    const retainUntilTime = new Date(retainUntilMs).toISOString();
+    await this.#connection.call(
+      {
+        method: 'PATCH',
+        path: this.#pathOf(key),
+        query: { generation: versionId },
+        headers: { 'content-type': JSON_TYPE },
+        body: JSON.stringify({ retention: { mode: mode === 'compliance' ? 'Locked' : 'Unlocked', retainUntilTime } }),
+      },
+      {
+        action: `Extending the lock of ${key}`,
+        signal,
+        statuses: [200],
+        read: (answer) => {
+          if (jsonOf(answer)?.['name'] !== key) {
+            throw new WrongAnswer(`${describeAnswer(answer)} instead of the object`);
+          }
+        },
+      },
+    );
+  }
+
+  async bucketFacts({ signal }: RequestOptions): Promise<BucketFacts> {
+    const facts = await this.#connection
+      .call(
+        { method: 'GET', path: this.#path },
+        {
+          action: 'Reading the settings of the bucket',
+          signal,
+          statuses: [200],
+          read: (answer) => factsOf(resourceOf(answer, 'bucket')),
+        },
+      )
+      .catch((error: unknown) => {
+        if (isEtcdOpsError(error, 'CANCELLED')) throw error;
+        return { unreadable: [`versioning, locks and lifecycle rules: ${describeError(error)}`] };
+      });
+    const { clockAheadMs } = this.#connection.http;
+    return { ...facts, ...(clockAheadMs === undefined ? {} : { clockAheadMs }) };
+  }
+
+  close(): void {
+    this.#connection.http.close();
+  }
+
+  #pathOf(key: string): string {
+    return `${this.#path}/o/${encodeURIComponent(key)}`;
+  }
+
+  /** A request that names no existing object can only miss its bucket. */
+  #inBucket<Result>(action: string, result: Result | 'no bucket'): Result {
+    if (result !== 'no bucket') return result;
+    throw this.#connection.http.failure(action, { reason: 'NoSuchBucket', status: 404, detail: 'it was not found' });
+  }
+
+  /** The refusal of a download is plain text, which any server might have written, so the metadata decide what it meant. */
+  async #withoutContent(key: string, range: RemoteRange, options: RequestOptions & VersionChoice): Promise<RemoteRead> {
+    const object = await this.stat(key, options);
+    if (object === undefined) throw notFound(key, this.description);
+    if (isEmptyRange(range) || object.bytes <= ('from' in range ? range.from : 0)) return emptyRead(object, range);
+    const detail = 'no content of an object that exists';
+    throw this.#connection.http.failure(`Reading ${key}`, { reason: 'WrongAnswer', detail });
+  }
+
+  async #metadata<Result>(
+    key: string,
+    { signal, versionId }: RequestOptions & VersionChoice,
+    read: (object: GcsObject) => Result | undefined,
+  ): Promise<Result | undefined> {
+    return await this.#connection.call(
+      { method: 'GET', path: this.#pathOf(key), query: { generation: versionId } },
+      {
+        action: `Reading ${key}`,
+        signal,
+        statuses: [200],
+        refusals: { notFound: undefined },
+        read: (answer) => read(resourceOf(answer, 'object')),
+      },
+    );
+  }
+
+  async #list<Page extends object>(
+    action: string,
+    query: Record<string, string | undefined>,
+    { signal, next }: ListOptions,
+    read: (items: GcsObject[]) => Page,
+  ): Promise<Page & { next: string | undefined }> {
+    const page = await this.#connection.call<(Page & { next: string | undefined }) | 'no bucket'>(
+      {
+        method: 'GET',
+        path: `${this.#path}/o`,
+        query: { ...query, pageToken: next, fields: LISTED_FIELDS, prettyPrint: 'false' },
+      },
+      {
+        action,
+        signal,
+        statuses: [200],
+        refusals: { notFound: 'no bucket' },
+        read: (answer) => {
+          const { items, nextPageToken } = resourceOf(answer, 'objects');
+          return { ...read(items ?? []), next: nextPageToken || undefined };
+        },
+      },
+    );
+    return this.#inBucket(action, page);
+  }
+
+  async #delete(key: string, { signal, versionId }: RequestOptions & VersionChoice): Promise<void> {
+    await this.#connection.call(
+      { method: 'DELETE', path: this.#pathOf(key), query: { generation: versionId } },
+      {
+        action: `Deleting ${key}`,
+        signal,
+        statuses: [204, 200],
+        refusals: { notFound: undefined },
+        read: (answer) => {
+          // Google answers with 204; fake-gcs-server with 200 and `null`.
+          if (answer.status === 200 && answer.body.toString().trim() !== 'null') {
+            throw new WrongAnswer(describeAnswer(answer));
+          }
+        },
+      },
+    );
+  }
+}
+
+/** The status 308 here means that the upload is incomplete; without `Range`, nothing has arrived. */
+function storedOf(answer: HttpAnswer): number | GcsObject | 'gone' {
+  if (answer.status === 410) return 'gone';
+  if (answer.status !== 308) return resourceOf(answer, 'object');
+  const [, last = -1] = /^bytes=0-(\d+)$/.exec(answer.headers.range ?? '') ?? [];
+  return Number(last) + 1;
+}
+
+function checksumBytes(checksum: number): Buffer {
+  const bytes = Buffer.alloc(4);
+  bytes.writeUInt32BE(checksum);
+  return bytes;
+}
+
+function checksumOf({ headers }: HttpAnswer): StoredChecksum | undefined {
+  const [, value] = /crc32c=([\w+/]+=*)/.exec(String(headers['x-goog-hash'])) ?? [];
+  let sum = 0;
+  const running = { update: (chunk: Uint8Array) => (sum = crc32c(chunk, sum)), digest: () => checksumBytes(sum) };
+  return value === undefined ? undefined : { name: 'CRC-32C', value, running };
+}

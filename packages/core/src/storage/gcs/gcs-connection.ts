@@ -1,0 +1,85 @@
+import { unlessAborted } from '../common/part-reader.ts';
+import type { StoreHttpOptions, WireRequest } from '../common/store-http.ts';
+import {
+  HttpConnection,
+  type Dialect,
+  type HttpAnswer,
+  type HttpCall,
+  type Refusal,
+} from '../remote/http-connection.ts';
+import { jsonOf } from './gcs-resources.ts';
+import type { GcsIdentity, GcsSettings, GcsSettingsSource } from './gcs-settings.ts';
+import type { TokenSource } from './gcs-tokens.ts';
+
+export interface GcsRequest extends Pick<WireRequest, 'method' | 'body'> {
+  /** From the origin on: `/storage/v1/b/backups/o`. */
+  path: string;
+  query?: Readonly<Record<string, string | undefined>>;
+  headers?: WireRequest['headers'];
+}
+
+/** Sends requests of the JSON API with the tokens of Google's library. */
+export class GcsConnection implements Dialect {
+  secrets: string[] = [];
+  readonly http: HttpConnection;
+  readonly #bucket: string;
+  readonly #source: GcsSettingsSource;
+  #endpoint: string;
+  #tokens: { identity: GcsIdentity; source: Promise<TokenSource> } | undefined;
+
+  constructor(bucket: string, source: GcsSettingsSource, settings: GcsSettings, options: StoreHttpOptions) {
+    this.#bucket = bucket;
+    this.#source = source;
+    this.#endpoint = settings.endpoint;
+    this.http = new HttpConnection(options, this);
+  }
+
+  get description(): string {
+    return `GCS ${this.#bucket} at ${this.#endpoint}`;
+  }
+
+  /** @throws EtcdOpsError for every failure. */
+  async call<Result>({ method, path, query = {}, headers, body }: GcsRequest, call: HttpCall<Result>): Promise<Result> {
+    const { endpoint, identity } = await this.#source.read();
+    this.#endpoint = endpoint;
+    const authorization = await unlessAborted(this.#authorization(identity, call.action), call.signal);
+    const given = Object.entries(query).filter((entry): entry is [string, string] => entry[1] !== undefined);
+    const url = `${endpoint}${path}${given.length === 0 ? '' : `?${new URLSearchParams(given).toString()}`}`;
+    return await this.http.call({ method, url, headers: { ...headers, ...authorization }, body }, call);
+  }
+
+  /** Source: "HTTP status and error codes for JSON". */
+  refusalOf(answer: HttpAnswer): Refusal | undefined {
+    const { status, headers, body } = answer;
+    const error = jsonOf(answer)?.['error'] as
+      | { code?: number; message?: string; errors?: { reason?: string }[] }
+      | undefined;
+    // Refusals of downloads and uploads may be plain text, and then only this header shows who wrote them.
+    if (error?.code !== status && headers['x-guploader-uploadid'] === undefined) return undefined;
+    const detail = error?.message ?? body.toString();
+    if (status === 401) {
+      // A token that was revoked would be sent until it expires.
+      this.#tokens = undefined;
+      return { reason: 'authError', detail };
+    }
+    if (status === 404) return { reason: /bucket does not exist/i.test(detail) ? 'NoSuchBucket' : 'notFound', detail };
+    return { reason: status === 412 ? 'conditionNotMet' : (error?.errors?.[0]?.reason ?? `HTTP ${status}`), detail };
+  }
+
+  async #authorization(identity: GcsIdentity, action: string): Promise<Record<string, string>> {
+    if (identity === 'anonymous') return {};
+    if (this.#tokens?.identity !== identity) {
+      this.#tokens = { identity, source: import('./gcs-tokens.ts').then(({ tokenSource }) => tokenSource(identity)) };
+    }
+    try {
+      const headers = await (await this.#tokens.source).getRequestHeaders(`${this.#endpoint}/`);
+      this.secrets = [headers.get('authorization')?.replace(/^Bearer /, '') ?? ''];
+      return Object.fromEntries(headers);
+    } catch (error) {
+      // The library remembers that it found no metadata server, which may only have been slow to start.
+      this.#tokens = undefined;
+      const detail = error instanceof Error ? error.message : 'no token';
+      throw this.http.failure(action, { reason: 'CredentialsProviderError', detail });
+    }
+  }
+}

@@ -1,0 +1,143 @@
+import { definedOnly } from '../common/lifecycle-rules.ts';
+import { wholeSeconds } from '../common/list-page.ts';
+import type { BucketFacts, LifecycleRule, ObjectLock } from '../common/object-store.ts';
+import { describeAnswer, WrongAnswer, type WireAnswer } from '../common/wrong-answer.ts';
+import type { RemoteObject, RemoteVersion } from '../remote/remote-bucket.ts';
+
+/** The fields that are used of the resources Objects and Buckets of the JSON API. Numbers of 64 bits are text. */
+export interface GcsObject {
+  name: string;
+  size?: string;
+  generation: string;
+  timeCreated: string;
+  /** Only a generation that is no longer live has it. */
+  timeDeleted?: string;
+  crc32c?: string;
+  md5Hash?: string;
+  retention?: { mode?: string; retainUntilTime?: string };
+  /** The later end of the object's own retention and the bucket's policy. */
+  retentionExpirationTime?: string;
+  temporaryHold?: boolean;
+  eventBasedHold?: boolean;
+}
+
+interface GcsObjects {
+  items?: GcsObject[];
+  nextPageToken?: string;
+}
+
+interface GcsBucketResource {
+  versioning?: { enabled?: boolean };
+  retentionPolicy?: { retentionPeriod?: string; isLocked?: boolean };
+  objectRetention?: { mode?: string };
+  lifecycle?: { rule?: GcsRule[] };
+}
+
+interface GcsRule {
+  action: { type: string; storageClass?: string };
+  condition?: {
+    age?: number;
+    createdBefore?: string;
+    isLive?: boolean;
+    numNewerVersions?: number;
+    matchesPrefix?: string[];
+    matchesSuffix?: string[];
+  } & Record<string, unknown>;
+}
+
+/** Lists ask for these alone, which makes them a fifth as large. */
+export const LISTED_FIELDS = 'kind,nextPageToken,items(name,size,generation,timeCreated,timeDeleted,md5Hash)';
+
+export function jsonOf({ body }: WireAnswer): Record<string, unknown> | undefined {
+  try {
+    return (JSON.parse(new TextDecoder().decode(body)) as Record<string, unknown> | null) ?? undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+interface Resources {
+  object: GcsObject;
+  objects: GcsObjects;
+  bucket: GcsBucketResource;
+}
+
+/** @throws WrongAnswer unless the answer is a resource of this kind. */
+export function resourceOf<Kind extends keyof Resources>(answer: WireAnswer, kind: Kind): Resources[Kind] {
+  const resource = jsonOf(answer);
+  if (resource?.['kind'] === `storage#${kind}`) return resource as unknown as Resources[Kind];
+  throw new WrongAnswer(`${resource === undefined ? describeAnswer(answer) : 'other JSON'} instead of storage#${kind}`);
+}
+
+/** The time is that of the content: `updated` also changes with a lock. The generation serves as the tag. */
+export function objectOf({ name, size = '0', timeCreated, generation }: GcsObject): RemoteObject {
+  const [bytes, createdAtMs] = [Number(size), Date.parse(timeCreated)];
+  if (
+    typeof name !== 'string' ||
+    !Number.isSafeInteger(bytes) ||
+    Number.isNaN(createdAtMs) ||
+    !/^\d+$/.test(generation)
+  ) {
+    throw new WrongAnswer('an object without name, size, time or generation');
+  }
+  return { key: name, bytes, modifiedAtMs: wholeSeconds(createdAtMs), etag: generation };
+}
+
+export function versionsOf(items: readonly GcsObject[]): RemoteVersion[] {
+  const versions = items.map((item): RemoteVersion => {
+    const { key, bytes, etag } = objectOf(item);
+    // fake-gcs-server writes the year 1 for a time that is not set.
+    const endedAtMs = Date.parse(item.timeDeleted ?? '');
+    return {
+      key,
+      bytes,
+      versionId: etag,
+      createdAtMs: Date.parse(item.timeCreated),
+      isCurrent: !(endedAtMs > 0),
+      isDeleteMarker: false,
+      ...(endedAtMs > 0 ? { endedAtMs } : {}),
+      ...(item.md5Hash === undefined ? {} : { contentTag: item.md5Hash }),
+    };
+  });
+  // The service lists the oldest generation first; the contract wants the newer of two from the same millisecond first.
+  return versions.toSorted((left, right) => Number(BigInt(right.versionId) - BigInt(left.versionId)));
+}
+
+export function lockOf(object: GcsObject): ObjectLock | undefined {
+  const legalHold = object.temporaryHold === true || object.eventBasedHold === true;
+  const ownMs = Date.parse(object.retention?.retainUntilTime ?? '') || 0;
+  const allMs = Date.parse(object.retentionExpirationTime ?? '') || 0;
+  if (ownMs <= 0 && allMs <= 0) return legalHold ? { legalHold } : undefined;
+  if (ownMs < allMs) return { retainUntilMs: allMs, legalHold, ofBucket: true };
+  return { retainUntilMs: ownMs, mode: object.retention?.mode === 'Locked' ? 'compliance' : 'governance', legalHold };
+}
+
+export function factsOf({ versioning, retentionPolicy, objectRetention, lifecycle }: GcsBucketResource): BucketFacts {
+  const policy = retentionPolicy && {
+    defaultMode: retentionPolicy.isLocked === true ? ('compliance' as const) : ('governance' as const),
+    defaultDays: Math.ceil(Number(retentionPolicy.retentionPeriod) / 86_400),
+  };
+  return {
+    unreadable: [],
+    versioning: versioning?.enabled === true ? 'on' : 'off',
+    objectLock: { enabled: policy !== undefined || objectRetention?.mode === 'Enabled', ...policy },
+    lifecycle: (lifecycle?.rule ?? []).flatMap(rulesOf),
+  };
+}
+
+/** Conditions that only generations that are no longer live, or objects with a custom time, can meet. Ours have no custom time. */
+const NOT_FOR_BACKUPS = ['daysSinceNoncurrentTime', 'noncurrentTimeBefore', 'daysSinceCustomTime', 'customTimeBefore'];
+
+/** Rules have no names, and one may have several prefixes. Source: "Object Lifecycle Management". */
+function rulesOf({ action, condition = {} }: GcsRule, index: number): LifecycleRule[] {
+  const { age, createdBefore, isLive, numNewerVersions = 0, matchesPrefix = [''] } = condition;
+  if (isLive === false || numNewerVersions > 0 || NOT_FOR_BACKUPS.some((name) => name in condition)) return [];
+  const days = age ?? (createdBefore === undefined ? 0 : undefined);
+  const effect = {
+    Delete: { expireAfterDays: days, expireByDate: createdBefore },
+    // Every class of Cloud Storage can be read at once, so a move costs money but harms no restore.
+    SetStorageClass: { storageClass: action.storageClass },
+    AbortIncompleteMultipartUpload: { abortUploadsAfterDays: days },
+  }[action.type];
+  return matchesPrefix.map((prefix) => definedOnly({ id: String(index + 1), prefix, ...effect }));
+}

@@ -1,0 +1,142 @@
+import { createPrivateKey } from 'node:crypto';
+import { readdir, stat } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { EtcdOpsError } from '../../base/errors.ts';
+import { readCredentialFile } from '../common/credential-files.ts';
+import { credentialValue } from '../common/credential-value.ts';
+import type { Environment } from '../common/proxy-environment.ts';
+import type { SpecOf } from '../common/store-spec.ts';
+
+export type GcsSpec = SpecOf<'GCS'>;
+
+/** The fields that each type of Google's credential files needs. Sources: AIP-4112, AIP-4113 and AIP-4117. */
+const FIELDS_OF_TYPE = {
+  external_account: ['audience', 'subject_token_type', 'token_url', 'credential_source'],
+  service_account: ['client_email', 'private_key'],
+  authorized_user: ['client_id', 'client_secret', 'refresh_token'],
+};
+
+export interface GoogleCredential extends Record<string, unknown> {
+  type: keyof typeof FIELDS_OF_TYPE;
+}
+
+/** `sdk`: the library's own chain, which is the file of `gcloud auth application-default login`, then the metadata server. */
+export type GcsIdentity = GoogleCredential | 'sdk' | 'anonymous';
+
+export interface GcsSettings {
+  /** The origin of the JSON API. */
+  endpoint: string;
+  identity: GcsIdentity;
+}
+
+/** The names in a secret of Gardener (gcs_snapstore.go of etcd-backup-restore): workload identity first, then a key. */
+const GARDENER_FILES = ['credentialsConfig', 'serviceaccount.json'];
+const ENDPOINT_FILE = 'storageAPIEndpoint';
+
+/** Reads the settings anew at each call, so that a changed key needs no restart. The identity stays the same object while its file does. */
+export class GcsSettingsSource {
+  readonly #spec: GcsSpec;
+  readonly #environment: Environment;
+  #known: { text: string; credential: GoogleCredential } | undefined;
+
+  constructor(spec: GcsSpec, environment: Environment) {
+    this.#spec = spec;
+    this.#environment = environment;
+  }
+
+  /** @throws EtcdOpsError STORE_CREDENTIALS, CONFIG_INVALID. No message contains a value. */
+  async read(): Promise<GcsSettings> {
+    const { directory, file, profile } = this.#spec.credentials ?? {};
+    if (profile !== undefined) {
+      throw new EtcdOpsError('CONFIG_INVALID', {
+        message: 'Google Cloud has no profiles',
+        remedy: 'Use --store-credentials-file, or sign in with `gcloud auth application-default login`.',
+      });
+    }
+    const place = directory ?? file ?? this.#environment['GOOGLE_APPLICATION_CREDENTIALS'];
+    const path = place === undefined ? undefined : await fileAt(place);
+    const endpoint = originOf(
+      this.#spec.endpoint ?? (await endpointBeside(path)) ?? emulatorOf(this.#environment) ?? 'storage.googleapis.com',
+    );
+    // Google never answers without TLS, so this is an emulator. It needs no token, and none is sent where anybody could read it.
+    if (endpoint.startsWith('http:')) return { endpoint, identity: 'anonymous' };
+    if (path === undefined) return { endpoint, identity: 'sdk' };
+    const text = await readCredentialFile(path);
+    if (this.#known?.text !== text) this.#known = { text, credential: parseCredential(path, text) };
+    return { endpoint, identity: this.#known.credential };
+  }
+}
+
+async function fileAt(place: string): Promise<string> {
+  const found = await stat(place).catch(() => undefined);
+  // Reading it names the reason.
+  if (found === undefined) await readCredentialFile(place);
+  if (found?.isDirectory() !== true) return place;
+  const names = await readdir(place).catch((): string[] => []);
+  const others = names.filter((name) => /^[^.].*\.json$/.test(name));
+  const name = GARDENER_FILES.find((known) => names.includes(known)) ?? (others.length === 1 ? others[0] : undefined);
+  if (name !== undefined) return join(place, name);
+  throw unusable(
+    `${place} holds neither ${GARDENER_FILES.join(' nor ')}, and ${others.length} other JSON files instead of one`,
+  );
+}
+
+async function endpointBeside(credentialFile: string | undefined): Promise<string | undefined> {
+  if (credentialFile === undefined) return undefined;
+  const path = join(dirname(credentialFile), ENDPOINT_FILE);
+  if ((await stat(path).catch(() => undefined)) === undefined) return undefined;
+  return credentialValue(ENDPOINT_FILE, await readCredentialFile(path)) || undefined;
+}
+
+/** As in Google's libraries, this variable means plain HTTP unless it has a scheme. */
+function emulatorOf(environment: Environment): string | undefined {
+  const host = environment['STORAGE_EMULATOR_HOST']?.trim();
+  return host === undefined || host.includes('://') ? host : `http://${host}`;
+}
+
+/** Gardener and Google's Go library write the endpoint with the path of the API, `/storage/v1/`. */
+function originOf(text: string): string {
+  const url = URL.parse(text.includes('://') ? text : `https://${text}`);
+  if (url !== null && /^https?:$/.test(url.protocol) && /^(?:\/storage\/v1)?\/?$/.test(url.pathname)) return url.origin;
+  throw new EtcdOpsError('CONFIG_INVALID', {
+    message: `The endpoint in ${ENDPOINT_FILE} or STORAGE_EMULATOR_HOST is no address of Cloud Storage`,
+    remedy: 'Write it as https://storage.googleapis.com.',
+  });
+}
+
+/** The errors of the parsers are dropped, because they would quote the file. */
+function parseCredential(path: string, text: string): GoogleCredential {
+  const credential = parseObject(text) ?? parseObject(Buffer.from(text, 'base64').toString());
+  if (credential === undefined) throw unusable(`The credentials file ${path} is no JSON object`);
+  const type = Object.keys(FIELDS_OF_TYPE).find((known) => known === credential['type']) as
+    | GoogleCredential['type']
+    | undefined;
+  if (type === undefined) {
+    throw unusable(`The type of the credentials file ${path} is none of ${Object.keys(FIELDS_OF_TYPE).join(', ')}`);
+  }
+  const missing = FIELDS_OF_TYPE[type].filter((name) => (credential[name] ?? '') === '');
+  if (missing.length > 0) throw unusable(`The credentials file ${path} lacks ${missing.join(' and ')}`);
+  try {
+    if (type === 'service_account') createPrivateKey(String(credential['private_key']));
+  } catch {
+    throw unusable(`The private_key in ${path} is no key in PEM`);
+  }
+  return { ...credential, type };
+}
+
+function parseObject(text: string): Record<string, unknown> | undefined {
+  try {
+    const parsed: unknown = JSON.parse(text);
+    return typeof parsed === 'object' && parsed !== null ? (parsed as Record<string, unknown>) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function unusable(message: string): EtcdOpsError {
+  return new EtcdOpsError('STORE_CREDENTIALS', {
+    message,
+    remedy:
+      "Give the configuration of a workload identity or a service account's key, as gcloud writes them: see docs/operations/gcs.md.",
+  });
+}

@@ -1,0 +1,41 @@
+import {
+  ExternalAccountClient,
+  GoogleAuth,
+  JWT,
+  UserRefreshClient,
+  type ExternalAccountClientOptions,
+} from 'google-auth-library';
+import type { GcsIdentity } from './gcs-settings.ts';
+
+/** What the identity may do is decided by its roles. The scopes of storage alone cannot be exchanged for a service account's token. */
+const SCOPES = ['https://www.googleapis.com/auth/cloud-platform'];
+const TOKEN_TIMEOUT_MS = 30_000;
+
+/** Gives the headers that authorise a request, and renews their token in time. */
+export interface TokenSource {
+  getRequestHeaders(url: string): Promise<Headers>;
+}
+
+export function tokenSource(identity: Exclude<GcsIdentity, 'anonymous'>): TokenSource {
+  const clientOptions = { transporterOptions: { timeout: TOKEN_TIMEOUT_MS } };
+  // Without a project the library would run gcloud to find one, and storage needs none.
+  if (identity === 'sdk') return new GoogleAuth({ scopes: SCOPES, projectId: 'unused', clientOptions });
+  switch (identity.type) {
+    case 'external_account': {
+      const options = { ...identity, ...clientOptions, scopes: SCOPES } as unknown as ExternalAccountClientOptions;
+      return ExternalAccountClient.fromJSON(options)!;
+    }
+    case 'authorized_user': {
+      const client = new UserRefreshClient(clientOptions);
+      client.fromJSON(identity);
+      return client;
+    }
+    case 'service_account': {
+      const client = new JWT({ ...clientOptions, scopes: SCOPES });
+      client.fromJSON(identity);
+      // The key signs the token itself (AIP-4111), so a backup does not depend on a second service.
+      client.useJWTAccessWithScope = true;
+      return client;
+    }
+  }
+}

@@ -1,0 +1,121 @@
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import { getCACertificates } from 'node:tls';
+import { EtcdOpsError } from '../../base/errors.ts';
+import { proxyEnvironment, type Environment } from '../common/proxy-environment.ts';
+import { readStoreCertificates } from '../common/store-certificates.ts';
+import { parseRetryAfter, storeFailure, type RequestFailure } from '../common/store-failures.ts';
+import { readDocument, StoreHttp, type StoreHttpOptions, type WireRequest } from '../common/store-http.ts';
+import type { RemoteStoreSpec } from '../common/store-spec.ts';
+import { describeAnswer, isRefusalByStatus, WrongAnswer } from '../common/wrong-answer.ts';
+import type { RequestOptions } from './remote-bucket.ts';
+
+const IDLE_TIMEOUT_MS = 60_000;
+const SOCKETS_MAX = 256;
+
+export interface HttpAnswer {
+  status: number;
+  headers: IncomingHttpHeaders;
+  /** Empty while `stream` is set. */
+  body: Buffer;
+  /** The unread content of a download. */
+  stream?: IncomingMessage;
+}
+
+/** A refusal in the words of the service. */
+export type Refusal = Pick<RequestFailure, 'reason' | 'detail' | 'requestId'>;
+
+/** What differs between services in the reading of an answer. */
+export interface Dialect {
+  readonly description: string;
+  /** Texts that no message may contain. */
+  readonly secrets: readonly string[];
+  /** Returns undefined if the answer is no refusal as this service writes them. */
+  refusalOf(answer: HttpAnswer): Refusal | undefined;
+}
+
+export interface HttpCall<Result> extends RequestOptions {
+  /** For messages: `Writing prod/t00000001/...`. */
+  action: string;
+  /** The statuses that `read` understands. */
+  statuses: readonly number[];
+  /** The body of a successful answer is the content of an object, and `read` takes it over. */
+  isDownload?: boolean;
+  /** Results that are no failure of this call, by the reason of the refusal. */
+  refusals?: Readonly<Record<string, NoInfer<Result>>>;
+  /** @throws WrongAnswer if it is not what the service defines. */
+  read: (answer: HttpAnswer) => Result;
+}
+
+/** @throws EtcdOpsError CONFIG_INVALID when the CA certificates cannot be read. */
+export async function httpOptionsOf(spec: RemoteStoreSpec, environment: Environment): Promise<StoreHttpOptions> {
+  return {
+    ca: spec.caFile === undefined ? [] : [...getCACertificates('default'), await readStoreCertificates(spec.caFile)],
+    insecureSkipVerify: spec.insecureSkipVerify ?? false,
+    idleTimeoutMs: spec.requestTimeoutMs ?? IDLE_TIMEOUT_MS,
+    socketsMax: SOCKETS_MAX,
+    proxyEnvOf: (origin) => proxyEnvironment(origin, environment),
+  };
+}
+
+/** Sends the requests of an adapter that reads the answers itself, and turns all that goes wrong into the errors of a store. */
+export class HttpConnection {
+  /** Difference between the store's clock and ours at its last answer. */
+  clockAheadMs: number | undefined;
+  readonly #http: StoreHttp;
+  readonly #dialect: Dialect;
+
+  constructor(options: StoreHttpOptions, dialect: Dialect) {
+    this.#http = new StoreHttp(options);
+    this.#dialect = dialect;
+  }
+
+  /** @throws EtcdOpsError for every failure. */
+  async call<Result>(request: WireRequest, call: HttpCall<Result>): Promise<Result> {
+    let response: IncomingMessage | undefined;
+    try {
+      response = await this.#http.send(request, call.signal);
+      const { statusCode: status = 0, headers } = response;
+      const aheadMs = Date.parse(headers.date ?? '') - Date.now();
+      if (!Number.isNaN(aheadMs)) this.clockAheadMs = aheadMs;
+      const isUnderstood = call.statuses.includes(status);
+      if (isUnderstood && status < 300 && call.isDownload === true) {
+        return call.read({ status, headers, body: Buffer.alloc(0), stream: response });
+      }
+      const answer = { status, headers, body: await readDocument(response) };
+      return isUnderstood ? call.read(answer) : this.#refused(answer, call);
+    } catch (error) {
+      response?.destroy();
+      if (error instanceof EtcdOpsError) throw error;
+      const { code, name, message } = error as NodeJS.ErrnoException;
+      const reason = call.signal?.aborted === true ? 'AbortError' : (code ?? name);
+      throw this.failure(call.action, { reason, detail: message });
+    }
+  }
+
+  failure(action: string, facts: Omit<RequestFailure, 'action' | 'store' | 'secrets'>): EtcdOpsError {
+    return storeFailure({ ...facts, action, store: this.#dialect.description, secrets: this.#dialect.secrets });
+  }
+
+  close(): void {
+    this.#http.close();
+  }
+
+  #refused<Result>(answer: HttpAnswer, { action, refusals = {} }: HttpCall<Result>): Result {
+    const { status, headers } = answer;
+    const refusal =
+      (status >= 400 ? this.#dialect.refusalOf(answer) : undefined) ??
+      (isRefusalByStatus(answer) ? { reason: `HTTP ${status}`, detail: describeAnswer(answer) } : undefined);
+    // A 404 page of another server must not pass for a missing object.
+    if (refusal === undefined) throw new WrongAnswer(`${describeAnswer(answer)} with the status ${status}`);
+    if (Object.hasOwn(refusals, refusal.reason)) return refusals[refusal.reason] as Result;
+    const retryAfterMs = parseRetryAfter(headers['retry-after'], Date.now());
+    throw this.failure(action, { ...refusal, status, retryAfterMs });
+  }
+}
+
+/** @throws WrongAnswer when the header is missing. */
+export function headerOf({ headers }: Pick<HttpAnswer, 'headers'>, name: string): string {
+  const value = headers[name];
+  if (value === undefined || value === '') throw new WrongAnswer(`an answer without the header ${name}`);
+  return String(value);
+}

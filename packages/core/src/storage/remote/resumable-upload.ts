@@ -1,0 +1,160 @@
+import type { FileHandle } from 'node:fs/promises';
+import { crc32c } from '../../base/crc32c.ts';
+import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
+import { isRetriable } from '../../base/retry.ts';
+import { throwIfAborted } from '../common/local-errors.ts';
+import type { WriteOptions } from '../common/object-store.ts';
+import type { PartReader } from '../common/part-reader.ts';
+import type { RemoteBucket, UploadPiece, UploadTotal } from './remote-bucket.ts';
+
+const ABORT_TIMEOUT_MS = 30_000;
+const FILE_READ_BYTES = 1024 * 1024;
+/** Maximum number of consecutive pieces of which the store keeps nothing. */
+const FRUITLESS_MAX = 5;
+
+export interface ResumableUpload extends WriteOptions {
+  bucket: RemoteBucket;
+  /** Complete key in the bucket. */
+  key: string;
+  parts: PartReader;
+  /** A multiple of 256 KiB, as Google demands of every piece but the last. */
+  partBytes: number;
+  /** Parts in one request. They are held in memory until the store has confirmed them. */
+  partsPerPiece: number;
+  /** The file behind `parts`, if it may be sent in one request. */
+  file?: { handle: FileHandle; bytes: number } | undefined;
+}
+
+/**
+ * Uploads an object to a store that takes its bytes in order. Each request waits for the one before, so a file is first sent in a single
+ * request. If that breaks, and for streams, pieces are sent from memory, each with retries. The answer to the first piece tells how much of
+ * the broken request has arrived, and those bytes are skipped. The object becomes visible with its last byte, if its checksum fits.
+ */
+export async function uploadResumably(upload: ResumableUpload): Promise<void> {
+  const { bucket, key, signal } = upload;
+  const before = await bucket.stat(key, { signal });
+  const session = new Session(upload, await bucket.startUpload(key, { signal }));
+  try {
+    await session.sendFile();
+    await session.sendPieces();
+  } catch (error) {
+    if (!isEtcdOpsError(error, 'STORE_NOT_FOUND')) {
+      await session.abort();
+      throw error;
+    }
+    // An earlier attempt may have completed the upload, and only its answer was lost.
+    const found = await bucket.stat(key, { signal });
+    if (found === undefined || found.bytes !== session.total?.bytes || found.etag === before?.etag) {
+      throw new EtcdOpsError('STORE_FAILED', {
+        message: `Writing ${key} failed at ${bucket.description}: the store has lost the unfinished upload`,
+        remedy: 'Write it again.',
+        cause: error,
+      });
+    }
+  }
+  upload.onProgress?.(session.total!.bytes);
+}
+
+class Session {
+  /** Known from the start for a file, and at its end for a stream. */
+  total: UploadTotal | undefined;
+  readonly #upload: ResumableUpload;
+  readonly #uploadId: string;
+  #storedBytes = 0;
+  #isComplete = false;
+
+  constructor(upload: ResumableUpload, uploadId: string) {
+    this.#upload = upload;
+    this.#uploadId = uploadId;
+  }
+
+  async sendFile(): Promise<void> {
+    const { file, signal, onProgress } = this.#upload;
+    if (file === undefined) return;
+    let [bytes, checksum] = [0, 0];
+    for await (const chunk of chunksOf(file.handle, Infinity, { signal })) {
+      bytes += chunk.length;
+      checksum = crc32c(chunk, checksum);
+    }
+    // The reader of the parts reports a file that has changed.
+    if (bytes !== file.bytes) return;
+    this.total = { bytes, crc32c: checksum };
+    try {
+      await this.#append({ offset: 0, bytes, body: chunksOf(file.handle, bytes, { signal, onProgress }) });
+    } catch (error) {
+      if (!isRetriable(error)) throw error;
+    }
+  }
+
+  async sendPieces(): Promise<void> {
+    if (this.#isComplete) return;
+    const { parts, partBytes, partsPerPiece, signal, onProgress } = this.#upload;
+    const buffer = Buffer.allocUnsafeSlow(partBytes * partsPerPiece);
+    for (let offset = 0, checksum = 0; !this.#isComplete; offset += buffer.length) {
+      let filled = 0;
+      do {
+        const part = await parts.next(buffer.subarray(filled, filled + partBytes), signal);
+        filled += part?.body.length ?? 0;
+        if (part === undefined) break;
+      } while (filled < buffer.length);
+      const piece = buffer.subarray(0, filled);
+      checksum = crc32c(piece, checksum);
+      const isLast = filled < buffer.length;
+      if (isLast) this.total = { bytes: offset + filled, crc32c: checksum };
+      await this.#deliver(piece, offset, isLast);
+      onProgress?.(offset + filled);
+    }
+  }
+
+  async abort(): Promise<void> {
+    const { bucket, key } = this.#upload;
+    await bucket
+      .abortUpload({ key, uploadId: this.#uploadId }, { signal: AbortSignal.timeout(ABORT_TIMEOUT_MS) })
+      .catch(() => undefined);
+  }
+
+  /** The store may keep only the beginning of what it was sent. */
+  async #deliver(piece: Buffer, offset: number, isLast: boolean): Promise<void> {
+    const { bucket, key } = this.#upload;
+    const isDelivered = (): boolean => this.#isComplete || (!isLast && this.#storedBytes >= offset + piece.length);
+    for (let fruitless = 0; !isDelivered();) {
+      const from = this.#storedBytes;
+      if (from < offset || from > offset + piece.length || fruitless >= FRUITLESS_MAX) {
+        throw new EtcdOpsError('STORE_FAILED', {
+          message: `Writing ${key} failed at ${bucket.description}: it keeps ${from} of the ${offset + piece.length} bytes that were sent`,
+        });
+      }
+      const body = piece.subarray(from - offset);
+      await this.#append({ offset: from, bytes: body.length, body });
+      fruitless = this.#storedBytes > from ? 0 : fruitless + 1;
+    }
+  }
+
+  async #append(piece: Pick<UploadPiece, 'offset' | 'bytes' | 'body'>): Promise<void> {
+    const { bucket, key, signal } = this.#upload;
+    throwIfAborted(signal, 'Writing', key);
+    const stored = await bucket.appendUpload!(
+      { ...piece, key, uploadId: this.#uploadId, total: this.total },
+      { signal },
+    );
+    if (stored === 'complete') this.#isComplete = true;
+    else this.#storedBytes = stored;
+  }
+}
+
+/** Reads at most `bytesMax` bytes of a file through one buffer. */
+async function* chunksOf(
+  file: FileHandle,
+  bytesMax: number,
+  { signal, onProgress }: { signal: AbortSignal | undefined; onProgress?: WriteOptions['onProgress'] },
+): AsyncGenerator<Buffer> {
+  const buffer = Buffer.allocUnsafeSlow(FILE_READ_BYTES);
+  for (let position = 0; position < bytesMax;) {
+    throwIfAborted(signal, 'Reading', 'the file');
+    const { bytesRead } = await file.read(buffer, 0, Math.min(buffer.length, bytesMax - position), position);
+    if (bytesRead === 0) return;
+    yield buffer.subarray(0, bytesRead);
+    position += bytesRead;
+    if (position < bytesMax) onProgress?.(position);
+  }
+}

@@ -1,0 +1,77 @@
+export interface StoredVersion {
+  key: string;
+  body: Buffer;
+  /** Microseconds since the epoch; no two versions have the same. */
+  createdAtUs: number;
+  /** When it stopped being the current one. */
+  endedAtMs?: number;
+  lock?: { untilMs: number; isLocked: boolean };
+  /** The MD5 or CRC-32C that the service keeps, in base64. */
+  checksum?: string | undefined;
+}
+
+/** The objects of a bucket of Azure or Google, which both keep versions without delete markers. */
+export class VersionedObjects {
+  /** Without versioning, a lock prevents deletion and replacement. */
+  keepsVersions = false;
+  readonly #versions = new Map<string, StoredVersion[]>();
+  #lastUs = 0;
+
+  /** Returns the version that was created at that time, or else the current one. */
+  find(key: string, createdAtUs?: number): StoredVersion | undefined {
+    return this.#versions
+      .get(key)
+      ?.find((one) => (createdAtUs === undefined ? one.endedAtMs === undefined : one.createdAtUs === createdAtUs));
+  }
+
+  isProtected(key: string, nowMs: number): boolean {
+    return !this.keepsVersions && (this.find(key)?.lock?.untilMs ?? 0) > nowMs;
+  }
+
+  write(object: Pick<StoredVersion, 'key' | 'body' | 'checksum'>, nowMs: number): StoredVersion {
+    this.delete(object.key, nowMs);
+    this.#lastUs = Math.max(this.#lastUs + 1, nowMs * 1000);
+    const version = { ...object, createdAtUs: this.#lastUs };
+    this.#versions.set(object.key, [...(this.#versions.get(object.key) ?? []), version]);
+    return version;
+  }
+
+  delete(key: string, nowMs: number): void {
+    const current = this.find(key);
+    if (!this.keepsVersions) this.#versions.delete(key);
+    else if (current !== undefined) current.endedAtMs = nowMs;
+  }
+
+  /** Lists in the order of the keys, the oldest version of each first. `token` is the `next` of the page before. */
+  page(query: { prefix: string; from: string; withVersions: boolean; size: number; token: string | null }): {
+    versions: StoredVersion[];
+    next: string | undefined;
+  } {
+    const [from, fromUs] = query.token === null ? [query.from, 0] : (JSON.parse(atob(query.token)) as [string, number]);
+    const all = [...this.#versions.keys()]
+      .filter((key) => key.startsWith(query.prefix) && key >= from)
+      .toSorted()
+      .flatMap((key) => this.#versions.get(key)!)
+      .filter(({ key, createdAtUs }) => key > from || createdAtUs >= fromUs)
+      .filter(({ endedAtMs }) => query.withVersions || endedAtMs === undefined);
+    const following = all[query.size];
+    return {
+      versions: all.slice(0, query.size),
+      next: following && btoa(JSON.stringify([following.key, following.createdAtUs])),
+    };
+  }
+}
+
+/** Returns the part of an object that a Range header asks for; undefined if it has no byte of it. */
+export function rangeOf(
+  body: Buffer,
+  header: string | undefined,
+): { status: number; headers: Record<string, string>; body: Buffer } | undefined {
+  const [, first, last] = /^bytes=(\d*)-(\d*)$/.exec(header ?? '') ?? [];
+  if (first === undefined) return { status: 200, headers: {}, body };
+  const start = first === '' ? Math.max(0, body.length - Number(last)) : Number(first);
+  const end = first === '' || last === '' ? body.length : Math.min(body.length, Number(last) + 1);
+  if (start >= body.length) return undefined;
+  const headers = { 'content-range': `bytes ${start}-${end - 1}/${body.length}` };
+  return { status: 206, headers, body: body.subarray(start, end) };
+}
