@@ -32,6 +32,8 @@ export class GcsServer extends StorageServer<GcsRequest> {
   readonly sessions = new Map<string, Session>();
   /** Further fields of the bucket's resource, such as `lifecycle`. */
   settings: object = {};
+  /** Further fields of every object's metadata, such as those that follow from a policy of the bucket. */
+  objectFields: object = {};
   pageSize = 1000;
   /** Of one request of an upload no more is kept, as the service may decide. */
   keptBytesMax = Infinity;
@@ -114,7 +116,7 @@ export class GcsServer extends StorageServer<GcsRequest> {
         };
       }
       case 'get':
-        return jsonAnswer(resourceOf(this.#find(request)));
+        return jsonAnswer({ ...resourceOf(this.#find(request)), ...this.objectFields });
       case 'delete':
         this.#find(request);
         this.#refuseProtected(key, nowMs);

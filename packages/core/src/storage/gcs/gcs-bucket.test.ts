@@ -4,7 +4,6 @@ import { Readable } from 'node:stream';
 import type { GcsServer } from '@etcd-ops/imitation-stores';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { gcsWorld, hurriedClock, type CloudWorld } from '../testing/cloud-worlds.ts';
-import { lockOf } from './gcs-resources.ts';
 
 const MEBIBYTE = 1024 * 1024;
 const LARGE = randomBytes(15 * MEBIBYTE + 777);
@@ -89,12 +88,16 @@ test('the settings of a bucket show its policy, and the rules that can meet back
   });
 });
 
-test("the bucket's policy and holds count as locks", () => {
-  const object = { name: 'a', generation: '1', timeCreated: '2026-12-01T08:00:00Z' };
-  expect(lockOf({ ...object, temporaryHold: true })).toEqual({ legalHold: true });
-  expect(lockOf({ ...object, retentionExpirationTime: '2027-01-01T00:00:00Z' })).toEqual({
-    retainUntilMs: Date.UTC(2027, 0),
-    legalHold: false,
-    ofBucket: true,
-  });
+test.for([
+  [{ retentionPolicy: { isLocked: true } }, { mode: 'compliance', ofBucket: true }],
+  [{ retentionPolicy: {}, objectRetention: { mode: 'Enabled' } }, { mode: 'governance', ofBucket: false }],
+] as const)('the policy of a bucket with %j is a lock with %j', async ([settings, expected]) => {
+  world.server.settings = settings;
+  world.server.objectFields = { retentionExpirationTime: '2027-01-01T00:00:00Z', temporaryHold: true };
+  world.server.objects.write({ key: 'a', body: Buffer.from('x') }, 1);
+  const store = await world.open();
+  for (const lock of await Promise.all([store.objectLock!('a'), store.objectLock!('a')])) {
+    expect(lock).toEqual({ ...expected, retainUntilMs: Date.UTC(2027, 0), legalHold: true });
+  }
+  expect(world.server.count('bucket')).toBe(1);
 });

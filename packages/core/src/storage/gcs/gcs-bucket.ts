@@ -31,14 +31,18 @@ import {
   jsonOf,
   LISTED_FIELDS,
   lockOf,
+  lockOfPolicy,
   objectOf,
   resourceOf,
   versionsOf,
+  type GcsBucketResource,
   type GcsObject,
 } from './gcs-resources.ts';
 import type { GcsSpec } from './gcs-settings.ts';
 
 const MEBIBYTE = 1024 * 1024;
+/** The locks of thousands of objects are read at once, and share one reading of the bucket. */
+const POLICY_KEPT_MS = 60_000;
 const JSON_TYPE = 'application/json; charset=UTF-8';
 const CONTENT_TYPE = 'application/octet-stream';
 
@@ -57,6 +61,7 @@ export class GcsBucket implements RemoteBucket {
   readonly #path: string;
   /** Every object is encrypted at rest; this names a key of Cloud KMS for it. */
   readonly #kmsKeyName: string | undefined;
+  #policy: { untilMs: number; resource: Promise<GcsBucketResource | undefined> } | undefined;
 
   constructor(connection: GcsConnection, spec: GcsSpec) {
     this.#connection = connection;
@@ -228,7 +233,13 @@ export class GcsBucket implements RemoteBucket {
   }
 
   async objectLock(key: string, options: RequestOptions & VersionChoice): Promise<ObjectLock | undefined> {
-    return await this.#metadata(key, options, lockOf);
+    const lock = await this.#metadata(key, options, lockOf);
+    if (lock?.ofBucket !== true) return lock;
+    // Only the bucket tells whether its policy can be lifted, and whether single objects can be locked for longer.
+    if (this.#policy === undefined || Date.now() > this.#policy.untilMs) {
+      this.#policy = { untilMs: Date.now() + POLICY_KEPT_MS, resource: this.#resource({}).catch(() => undefined) };
+    }
+    return lockOfPolicy(lock, await this.#policy.resource);
   }
 
   /** Needs a bucket with object retention. Without `overrideUnlockedRetention` no lock can be shortened. */
@@ -260,16 +271,8 @@ export class GcsBucket implements RemoteBucket {
   }
 
   async bucketFacts({ signal }: RequestOptions): Promise<BucketFacts> {
-    const facts = await this.#connection
-      .call(
-        { method: 'GET', path: this.#path },
-        {
-          action: 'Reading the settings of the bucket',
-          signal,
-          statuses: [200],
-          read: (answer) => factsOf(resourceOf(answer, 'bucket')),
-        },
-      )
+    const facts = await this.#resource({ signal })
+      .then(factsOf)
       .catch((error: unknown) => {
         if (isEtcdOpsError(error, 'CANCELLED')) throw error;
         return { unreadable: [`versioning, locks and lifecycle rules: ${describeError(error)}`] };
@@ -280,6 +283,13 @@ export class GcsBucket implements RemoteBucket {
 
   close(): void {
     this.#connection.http.close();
+  }
+
+  async #resource({ signal }: RequestOptions): Promise<GcsBucketResource> {
+    return await this.#connection.call(
+      { method: 'GET', path: this.#path },
+      { action: 'Reading the settings of the bucket', signal, statuses: [200], read: (answer) => resourceOf(answer, 'bucket') },
+    );
   }
 
   #pathOf(key: string): string {

@@ -26,7 +26,7 @@ interface GcsObjects {
   nextPageToken?: string;
 }
 
-interface GcsBucketResource {
+export interface GcsBucketResource {
   versioning?: { enabled?: boolean };
   retentionPolicy?: { retentionPeriod?: string; isLocked?: boolean };
   objectRetention?: { mode?: string };
@@ -110,6 +110,12 @@ export function lockOf(object: GcsObject): ObjectLock | undefined {
   if (ownMs <= 0 && allMs <= 0) return legalHold ? { legalHold } : undefined;
   if (ownMs < allMs) return { retainUntilMs: allMs, legalHold, ofBucket: true };
   return { retainUntilMs: ownMs, mode: object.retention?.mode === 'Locked' ? 'compliance' : 'governance', legalHold };
+}
+
+/** Completes a lock that follows from the bucket's policy. Without the right to read the bucket, it is not taken for irrevocable. */
+export function lockOfPolicy(lock: ObjectLock, bucket: GcsBucketResource | undefined): ObjectLock {
+  const mode = bucket?.retentionPolicy?.isLocked === true ? 'compliance' : 'governance';
+  return { ...lock, mode, ofBucket: bucket?.objectRetention?.mode !== 'Enabled' };
 }
 
 export function factsOf({ versioning, retentionPolicy, objectRetention, lifecycle }: GcsBucketResource): BucketFacts {
