@@ -56,8 +56,8 @@ async function bundledFiles(): Promise<Map<string, string>> {
     cwd: ROOT,
     input: ENTRIES,
     platform: 'node',
-    // urllib loads proxy-agent only for a proxy of its own, which etcd-ops never sets.
-    external: [/^node:/, 'proxy-agent'],
+    // urllib loads proxy-agent only for a proxy of its own, which etcd-ops never sets. Azure's SDK loads Arrow only for lists in that format.
+    external: [/^node:/, 'apache-arrow', 'proxy-agent'],
     plugins: [{ name: 'oss-sdk', transform: withOssSdk }],
     // It does not matter here when one module imports another dynamically and a third one imports it statically.
     checks: { ineffectiveDynamicImport: false },

@@ -39,7 +39,7 @@ async function compare(spec: StoreSpec): Promise<void> {
       });
     const pairs: [TimedRun, TimedRun][] = [];
     for (let run = 0; run < Number(values.runs); run++) pairs.push([await transfer('etcd-ops'), await transfer('library')]);
-    const ratio = median(pairs.map(([ours, theirs]) => Number(ours.stdout) / Number(theirs.stdout)));
+    const ratio = median(pairs.map(([first, second]) => Number(first.stdout) / Number(second.stdout)));
     const [ours, theirs] = [0, 1].map((side) => describe(pairs.map((pair) => pair[side]!)));
     console.log(`${spec.provider} ${direction}: ${ratio.toFixed(2)}; etcd-ops ${ours}; library ${theirs}; load ${loadavg()[0]!.toFixed(1)}`);
   }

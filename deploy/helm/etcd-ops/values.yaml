@@ -20,10 +20,16 @@ store:
   endpoint: ''
   prefix: ''
   # Exactly one of three ways to sign in. First, a secret with the files of a credentials folder: accessKeyID and secretAccessKey.
+  # For the provider ABS it holds storageAccount and storageKey, and for GCS serviceaccount.json, as a secret of Gardener does.
   existingSecret: ''
   # Second, the keys themselves, of which the secret `store` is made.
   accessKeyID: ''
   secretAccessKey: ''
+  # Azure: the storage account, with its key or a SAS. Google: the JSON key of a service account (--set-file). These also set the provider.
+  account: ''
+  storageKey: ''
+  sasToken: ''
+  serviceAccountKey: ''
   # Third, the identity of the pods: see fleet.serviceAccountAnnotations.
   podIdentity: false
   # Public age keys to which all backups are encrypted: [age1...]
@@ -45,6 +51,7 @@ controlPlane:
     existingSecret: ''
     accessKeyID: ''
     secretAccessKey: ''
+    # For Azure and Google: account, storageKey, sasToken and serviceAccountKey, as in `store`.
   # Certificates, keys and manifests of each control-plane node in the backup, encrypted to keys of their own.
   files:
     # Folders: [/etc/kubernetes]

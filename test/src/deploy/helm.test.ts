@@ -232,6 +232,39 @@ test('the small profile has one pod, in which each service keeps its own user, p
   expect(JSON.stringify(named('everybody').spec)).toContain('etcd-ops-nats');
 });
 
+test('the keys of Azure and Google choose the provider, and become the files that it reads', NO_HELM, () => {
+  const filesOf = (objects: Rendered[]) => objects.find(({ stringData }) => stringData !== undefined)!.stringData;
+  const storeOf = (objects: Rendered[]) => objects.find(({ data }) => data?.['clusters.yaml'] !== undefined)!.data!['clusters.yaml'];
+  const azure = render({ store: { bucket: 'backups', account: 'acme', sasToken: 'sv=1&sig=a', endpoint: 'http://azurite:10000/acme' } });
+  expect(filesOf(azure)).toEqual({ storageAccount: 'acme', sasToken: 'sv=1&sig=a' });
+  expect(storeOf(azure)).toMatch(/account: acme[^]*provider: ABS/);
+  expect(JSON.stringify(azure.find(({ metadata }) => metadata.name === 'to-store'))).toContain('"port":10000');
+  expect(JSON.stringify(azure)).not.toContain('azure.workload.identity');
+  const serviceAccountKey = '{\n  "private_key": "a\\nb"\n}\n';
+  const google = render({ store: { bucket: 'backups', serviceAccountKey } });
+  expect(filesOf(google)).toEqual({ 'serviceaccount.json': serviceAccountKey });
+  expect(storeOf(google)).toContain('provider: GCS');
+  expect(JSON.stringify(google)).not.toContain('169.254.169.252');
+
+  const plane = render({ controlPlane: { store: { account: 'acme', storageKey: 'a2V5' }, flags: { bucket: 'az://backups' } } });
+  expect(filesOf(plane)).toEqual({ storageAccount: 'acme', storageKey: 'a2V5' });
+  const { args } = podOf(plane[1]!).containers[0]!;
+  expect(args.filter((arg) => arg.includes('provider'))).toEqual(['--storage-provider=ABS']);
+
+  const refusal = (store: object): string => run(['template'], { store: { bucket: 'backups', ...store } }).stderr;
+  expect(refusal({ storageKey: 'a2V5' })).toContain('name the account');
+  expect(refusal({ provider: 'S3', serviceAccountKey })).toContain('are for the provider GCS, not S3');
+});
+
+test('pods with their own identity get what AKS and GKE need for it', NO_HELM, () => {
+  const store = { bucket: 'backups', podIdentity: true };
+  const pods = render({ store: { ...store, account: 'acme' }, fleet: { profile: 'small' } }).filter(({ kind }) => kind === 'Deployment');
+  expect(pods).not.toEqual([]);
+  for (const { spec } of pods) expect(spec.template).toMatchObject({ metadata: { labels: { 'azure.workload.identity/use': 'true' } } });
+  const policy = render({ store: { ...store, provider: 'GCS' } }).find(({ metadata }) => metadata.name === 'to-store')!;
+  expect(policy.spec.egress).toContainEqual({ to: [{ ipBlock: { cidr: '169.254.169.254/32' } }], ports: [{ port: 80, protocol: 'TCP' }] });
+});
+
 /** A pod without what a release sets itself. */
 function podOf({ spec }: Rendered): PodSpec {
   const { containers, ...rest } = spec.template.spec;

@@ -28,21 +28,25 @@ What the values mean together, as YAML. `store.bucket` is newer than the rest an
 {{- $isBundled := and $isFleet (dig "bundled" (and (not $nats.url) (or $hasStore (not $fleet.enabled))) $nats) }}
 {{- $natsUrl := $nats.url | default (printf "nats://nats.%s.svc:4222" (ternary .Release.Namespace "nats" $isBundled)) }}
 {{- $ownKeys := default dict .Values.controlPlane.store }}
-{{- $isControlPlane := or (not (or $hasStore $wantsOperator)) (not (empty (or $ownKeys.existingSecret $ownKeys.accessKeyID))) }}
+{{- $isControlPlane := or (not (or $hasStore $wantsOperator)) (not (empty (or $ownKeys.existingSecret $ownKeys.accessKeyID $ownKeys.storageKey $ownKeys.sasToken $ownKeys.serviceAccountKey))) }}
 {{- $isSmall := eq (default "" $fleet.profile) "small" }}
 {{- if and $isBundled $nats.url }}{{ fail "fleet.nats: name either the url of your own NATS, or bundled" }}{{ end }}
-{{- $ofChart := list "existingSecret" "accessKeyID" "secretAccessKey" "podIdentity" "allowedNamespaces" "recipients" }}
+{{- $ofChart := list "existingSecret" "accessKeyID" "secretAccessKey" "storageKey" "sasToken" "serviceAccountKey" "podIdentity" "allowedNamespaces" "recipients" }}
 {{- $spec := dict }}
 {{- range $name, $value := $store }}
 {{- if and (not (has $name $ofChart)) (ne (toString $value) "") }}{{ $_ := set $spec $name $value }}{{ end }}
 {{- end }}
 {{- if $hasStore }}
-{{- $ways := compact (list $store.existingSecret (or $store.accessKeyID $store.secretAccessKey) $store.podIdentity) }}
+{{- $ways := compact (list $store.existingSecret (or $store.accessKeyID $store.secretAccessKey) $store.storageKey $store.sasToken $store.serviceAccountKey $store.podIdentity) }}
 {{- if or (ne (len $ways) 1) (ne (empty $store.accessKeyID) (empty $store.secretAccessKey)) }}
-{{- fail "store: give exactly one of: existingSecret; accessKeyID and secretAccessKey; podIdentity" }}
+{{- fail "store: give exactly one of: existingSecret; accessKeyID and secretAccessKey; storageKey; sasToken; serviceAccountKey; podIdentity" }}
 {{- end }}
 {{- if contains "/" $store.bucket }}{{ fail "store.bucket: give only its name; a folder belongs in store.prefix, and the kind of store in store.provider" }}{{ end }}
-{{- $spec = merge $spec (dict "provider" "S3") }}
+{{- $implied := include "etcd-ops.providerOfKeys" $store }}
+{{- $spec = merge $spec (dict "provider" (default "S3" $implied)) }}
+{{- if and $implied (ne $implied $spec.provider) }}{{ fail (printf "store: its keys or its account are for the provider %s, not %s" $implied $spec.provider) }}{{ end }}
+{{- if and $store.accessKeyID (has $spec.provider (list "ABS" "GCS")) }}{{ fail (printf "store.accessKeyID: %s has no such key" $spec.provider) }}{{ end }}
+{{- if and (eq $spec.provider "ABS") (not (or $store.account $store.endpoint $store.existingSecret)) }}{{ fail "store: name the account of the container" }}{{ end }}
 {{- if not $store.podIdentity }}{{ $_ := set $spec "credentials" (dict "directory" "/store") }}{{ end }}
 {{- else if compact (values (omit $store "allowedNamespaces")) }}
 {{- fail "store: name the bucket" }}
@@ -108,4 +112,24 @@ grants it each Secret by name. Their copies stay in memory.
 {{- $_ := set $container "volumeMounts" (concat $container.volumeMounts (list $token (dict "name" "secrets" "mountPath" "/secrets"))) }}
 {{- $memory := dict "name" "secrets" "emptyDir" (dict "medium" "Memory" "sizeLimit" "64Mi") }}
 {{- $_ := set .pod "volumes" (concat .pod.volumes (list (include "etcd-ops.tokenVolume" . | fromYaml) $memory)) }}
+{{- end }}
+
+{{/* The provider to which the keys in the values of a store belong; empty for those of S3 and OSS. */}}
+{{- define "etcd-ops.providerOfKeys" -}}
+{{- if .serviceAccountKey }}GCS{{ else if or .storageKey .sasToken .account }}ABS{{ end }}
+{{- end }}
+
+{{/* The files of a credentials folder for the keys in the values of a store, as JSON. */}}
+{{- define "etcd-ops.storeFiles" -}}
+{{- $files := dict }}
+{{- range $name, $value := pick . "accessKeyID" "secretAccessKey" "storageKey" "sasToken" }}{{ if $value }}{{ $_ := set $files $name $value }}{{ end }}{{ end }}
+{{- with .serviceAccountKey }}{{ $_ := set $files "serviceaccount.json" . }}{{ end }}
+{{- if and $files .account }}{{ $_ := set $files "storageAccount" .account }}{{ end }}
+{{- toJson $files }}
+{{- end }}
+
+{{/* The labels, as JSON, of a pod that opens the store of these settings. The webhook of AKS gives an identity only to pods that ask for it. */}}
+{{- define "etcd-ops.identityLabels" -}}
+{{- $isAzure := and (eq (default "" .store.provider) "ABS") (not .store.credentials) }}
+{{- ternary (dict "azure.workload.identity/use" "true") dict $isAzure | toJson }}
 {{- end }}

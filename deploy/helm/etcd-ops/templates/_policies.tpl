@@ -17,8 +17,15 @@
 {{- if and $settings.operator (ne .object.metadata.name "everybody") }}
 {{- $_ := set (first $spec.podSelector.matchExpressions) "values" (append (get (first $spec.podSelector.matchExpressions) "values") "operator") }}
 {{- end }}
+{{- if and (eq .object.metadata.name "to-store") (eq (default "" $settings.store.provider) "GCS") (not $settings.store.credentials) }}
+{{- /* The metadata server of GKE, with and without Dataplane V2. Source: "About Workload Identity Federation for GKE". */}}
+{{- range $cidr, $port := dict "169.254.169.254/32" 80 "169.254.169.252/32" 988 }}
+{{- $rule := dict "to" (list (dict "ipBlock" (dict "cidr" $cidr))) "ports" (list (dict "port" $port "protocol" "TCP")) }}
+{{- $_ := set $spec "egress" (append $spec.egress $rule) }}
+{{- end }}
+{{- end }}
 {{- if and (eq .object.metadata.name "to-store") $settings.store.endpoint }}
-{{- $endpoint := trimSuffix "/" $settings.store.endpoint }}
+{{- $endpoint := regexFind "^(https?://)?[^/]+" $settings.store.endpoint }}
 {{- $port := regexFind ":[0-9]+$" $endpoint | trimPrefix ":" | default (ternary "80" "443" (hasPrefix "http://" $endpoint)) }}
 {{- $rule := first $spec.egress }}
 {{- if ne $port "443" }}{{ $_ := set $rule "ports" (append $rule.ports (dict "port" (atoi $port) "protocol" "TCP")) }}{{ end }}

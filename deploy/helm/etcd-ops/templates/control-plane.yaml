@@ -8,9 +8,15 @@
 {{- $pod := $object.spec.template.spec }}
 {{- $container := first $pod.containers }}
 {{- $args := list }}
+{{- /* The manifest's provider is S3. */}}
+{{- $implied := include "etcd-ops.providerOfKeys" $values.store }}
+{{- $isOther := or $implied (regexMatch "^(?i)(az|azure|azblob|gs|gcs)://" (toString $values.flags.bucket)) }}
 {{- range $container.args }}
-{{- if not (hasKey $values.flags (regexReplaceAll "^--([^=]+).*$" . "${1}")) }}{{ $args = append $args . }}{{ end }}
+{{- $flag := regexReplaceAll "^--([^=]+).*$" . "${1}" }}
+{{- if not (or (hasKey $values.flags $flag) (and $isOther (eq $flag "storage-provider"))) }}{{ $args = append $args . }}{{ end }}
 {{- end }}
+{{- if and $implied (not (hasKey $values.flags "storage-provider")) }}{{ $args = append $args (printf "--storage-provider=%s" $implied) }}{{ end }}
+{{- with $values.store.account }}{{ $args = append $args (printf "--store-account=%s" .) }}{{ end }}
 {{- /* A window alone drops the deltas before it, which a schedule or a rule of the values kept without one. */}}
 {{- $named := keys $values.flags | join " " }}
 {{- if and (regexMatch "(^| )(schedule|max-backups|garbage-collection-policy|keep-(last|hourly|daily|weekly|monthly|yearly|within))( |$)" $named) (not (regexMatch "point-in-time-window|delta-retention" $named)) }}
@@ -46,8 +52,10 @@
 ---
 {{ toYaml $object }}
 {{- else if not $values.store.existingSecret }}
-{{- $reason := "controlPlane.store: name an existingSecret, or give accessKeyID and secretAccessKey" }}
-{{- $keys := dict "accessKeyID" (required $reason $values.store.accessKeyID) "secretAccessKey" (required $reason $values.store.secretAccessKey) }}
+{{- $keys := include "etcd-ops.storeFiles" $values.store | fromJson }}
+{{- if or (not $keys) (ne (empty $keys.accessKeyID) (empty $keys.secretAccessKey)) }}
+{{- fail "controlPlane.store: name an existingSecret, or give accessKeyID and secretAccessKey, storageKey, sasToken or serviceAccountKey" }}
+{{- end }}
 {{- $_ := set $object "stringData" $keys }}
 ---
 {{ toYaml $object }}

@@ -69,6 +69,7 @@ data:
 {{- with get $values.resources $name }}{{ $_ := set $container "resources" . }}{{ end }}
 {{- /* Variables are read at the start: a change replaces the pods. */}}
 {{- $_ := set $object.spec.template.metadata "annotations" (dict "checksum/settings" (toYaml $environment | sha256sum)) }}
+{{- $_ := merge $object.spec.template.metadata.labels (include "etcd-ops.identityLabels" $settings | fromJson) }}
 {{- include "etcd-ops.mountStore" (dict "pod" $pod "secret" $settings.storeSecret) }}
 {{- if and $settings.operator (ne $name "scheduler") }}
 {{- $component := ternary "services" $name $settings.small }}

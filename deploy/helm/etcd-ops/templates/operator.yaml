@@ -17,7 +17,7 @@ spec:
     matchLabels: { app.kubernetes.io/name: etcd-ops, app.kubernetes.io/component: operator }
   template:
     metadata:
-      labels: { app.kubernetes.io/name: etcd-ops, app.kubernetes.io/component: operator }
+      labels: {{ dict "app.kubernetes.io/name" "etcd-ops" "app.kubernetes.io/component" "operator" | merge (include "etcd-ops.identityLabels" $settings | fromJson) | toJson }}
       annotations:
         checksum/settings: {{ list $settings.natsUrl .Values.fleet.logLevel | toJson | sha256sum }}
     spec:

@@ -1,14 +1,13 @@
 {{- $settings := include "etcd-ops.settings" . | fromYaml }}
-{{- if and $settings.fleet $settings.store.bucket .Values.store.accessKeyID }}
+{{- $files := include "etcd-ops.storeFiles" (default dict .Values.store) | fromJson }}
+{{- if and $settings.fleet $settings.store.bucket $files }}
 apiVersion: v1
 kind: Secret
 metadata:
   name: store
   namespace: {{ .Release.Namespace }}
   labels: {{- include "etcd-ops.labels" . | nindent 4 }}
-stringData:
-  accessKeyID: {{ .Values.store.accessKeyID | quote }}
-  secretAccessKey: {{ .Values.store.secretAccessKey | quote }}
+stringData: {{ toJson $files }}
 {{- end }}
 {{- if and $settings.operator $settings.store }}
 {{- $spec := omit $settings.store "credentials" }}
