@@ -82,6 +82,7 @@ test('the settings of a bucket show its policy, and the rules that can meet back
     versioning: 'off',
     objectLock: { enabled: true, defaultMode: 'compliance', defaultDays: 7 },
     lifecycle: [
+      { id: '1', prefix: '', expireVersionsAfterDays: 30 },
       { id: '2', prefix: 'a/', expireAfterDays: 90 },
       { id: '2', prefix: 'b/', expireAfterDays: 90 },
     ],

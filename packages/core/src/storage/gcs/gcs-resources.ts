@@ -137,6 +137,12 @@ const NOT_FOR_BACKUPS = ['daysSinceNoncurrentTime', 'noncurrentTimeBefore', 'day
 /** Rules have no names, and one may have several prefixes. Source: "Object Lifecycle Management". */
 function rulesOf({ action, condition = {} }: GcsRule, index: number): LifecycleRule[] {
   const { age, createdBefore, isLive, numNewerVersions = 0, matchesPrefix = [''] } = condition;
+  const withEffect = (effect: object | undefined): LifecycleRule[] =>
+    matchesPrefix.map((prefix) => definedOnly({ id: String(index + 1), prefix, ...effect }));
+  const noncurrentDays = condition['daysSinceNoncurrentTime'];
+  if (action.type === 'Delete' && typeof noncurrentDays === 'number') {
+    return withEffect({ expireVersionsAfterDays: noncurrentDays });
+  }
   if (isLive === false || numNewerVersions > 0 || NOT_FOR_BACKUPS.some((name) => name in condition)) return [];
   const days = age ?? (createdBefore === undefined ? 0 : undefined);
   const effect = {
@@ -145,5 +151,5 @@ function rulesOf({ action, condition = {} }: GcsRule, index: number): LifecycleR
     SetStorageClass: { storageClass: action.storageClass },
     AbortIncompleteMultipartUpload: { abortUploadsAfterDays: days },
   }[action.type];
-  return matchesPrefix.map((prefix) => definedOnly({ id: String(index + 1), prefix, ...effect }));
+  return withEffect(effect);
 }
