@@ -25,7 +25,12 @@ for (let megabyte = 0; megabyte < Number(values.megabytes); megabyte++) {
 }
 {
   await using azurite = await startAzurite(['bench']);
-  await compare({ provider: 'ABS', bucket: 'bench', endpoint: azurite.endpoint, credentials: { directory: azurite.credentials } });
+  await compare({
+    provider: 'ABS',
+    bucket: 'bench',
+    endpoint: azurite.endpoint,
+    credentials: { directory: azurite.credentials },
+  });
 }
 await using gcs = await startFakeGcs(['bench']);
 await compare({ provider: 'GCS', bucket: 'bench', endpoint: gcs.endpoint });
@@ -34,14 +39,21 @@ async function compare(spec: StoreSpec): Promise<void> {
   for (const direction of ['upload', 'stream', 'download'] satisfies Direction[]) {
     const file = scratch.file(direction === 'download' ? 'copy' : 'source');
     const transfer = async (who: string): Promise<TimedRun> =>
-      await timedRun([process.execPath, join(import.meta.dirname, 'cloud-transfer.ts'), who, direction, file, JSON.stringify(spec)], {
-        METADATA_SERVER_DETECTION: 'none',
-      });
+      await timedRun(
+        [process.execPath, join(import.meta.dirname, 'cloud-transfer.ts'), who, direction, file, JSON.stringify(spec)],
+        {
+          METADATA_SERVER_DETECTION: 'none',
+        },
+      );
     const pairs: [TimedRun, TimedRun][] = [];
-    for (let run = 0; run < Number(values.runs); run++) pairs.push([await transfer('etcd-ops'), await transfer('library')]);
+    for (let run = 0; run < Number(values.runs); run++) {
+      pairs.push([await transfer('etcd-ops'), await transfer('library')]);
+    }
     const ratio = median(pairs.map(([first, second]) => Number(first.stdout) / Number(second.stdout)));
     const [ours, theirs] = [0, 1].map((side) => describe(pairs.map((pair) => pair[side]!)));
-    console.log(`${spec.provider} ${direction}: ${ratio.toFixed(2)}; etcd-ops ${ours}; library ${theirs}; load ${loadavg()[0]!.toFixed(1)}`);
+    console.log(
+      `${spec.provider} ${direction}: ${ratio.toFixed(2)}; etcd-ops ${ours}; library ${theirs}; load ${loadavg()[0]!.toFixed(1)}`,
+    );
   }
 }
 

@@ -59,9 +59,14 @@ async function azure(): Promise<Transfers> {
 }
 
 async function google(): Promise<Transfers> {
-  const [{ Storage }, { OAuth2Client }] = await Promise.all([import('@google-cloud/storage'), import('google-auth-library')]);
+  const [{ Storage }, { OAuth2Client }] = await Promise.all([
+    import('@google-cloud/storage'),
+    import('google-auth-library'),
+  ]);
   // With a token of its own, the library asks no metadata server.
-  const authClient = new OAuth2Client({ credentials: { access_token: 'unused', expiry_date: Date.now() + 86_400_000 } });
+  const authClient = new OAuth2Client({
+    credentials: { access_token: 'unused', expiry_date: Date.now() + 86_400_000 },
+  });
   const bucket = new Storage({ apiEndpoint: spec.endpoint!, projectId: 'bench', authClient }).bucket(spec.bucket);
   return {
     upload: async () => await bucket.upload(file, { destination: KEY }),

@@ -234,8 +234,11 @@ test('the small profile has one pod, in which each service keeps its own user, p
 
 test('the keys of Azure and Google choose the provider, and become the files that it reads', NO_HELM, () => {
   const filesOf = (objects: Rendered[]) => objects.find(({ stringData }) => stringData !== undefined)!.stringData;
-  const storeOf = (objects: Rendered[]) => objects.find(({ data }) => data?.['clusters.yaml'] !== undefined)!.data!['clusters.yaml'];
-  const azure = render({ store: { bucket: 'backups', account: 'acme', sasToken: 'sv=1&sig=a', endpoint: 'http://azurite:10000/acme' } });
+  const storeOf = (objects: Rendered[]) =>
+    objects.find(({ data }) => data?.['clusters.yaml'] !== undefined)!.data!['clusters.yaml'];
+  const azure = render({
+    store: { bucket: 'backups', account: 'acme', sasToken: 'sv=1&sig=a', endpoint: 'http://azurite:10000/acme' },
+  });
   expect(filesOf(azure)).toEqual({ storageAccount: 'acme', sasToken: 'sv=1&sig=a' });
   expect(storeOf(azure)).toMatch(/account: acme[^]*provider: ABS/);
   expect(JSON.stringify(azure.find(({ metadata }) => metadata.name === 'to-store'))).toContain('"port":10000');
@@ -246,7 +249,9 @@ test('the keys of Azure and Google choose the provider, and become the files tha
   expect(storeOf(google)).toContain('provider: GCS');
   expect(JSON.stringify(google)).not.toContain('169.254.169.252');
 
-  const plane = render({ controlPlane: { store: { account: 'acme', storageKey: 'a2V5' }, flags: { bucket: 'az://backups' } } });
+  const plane = render({
+    controlPlane: { store: { account: 'acme', storageKey: 'a2V5' }, flags: { bucket: 'az://backups' } },
+  });
   expect(filesOf(plane)).toEqual({ storageAccount: 'acme', storageKey: 'a2V5' });
   const { args } = podOf(plane[1]!).containers[0]!;
   expect(args.filter((arg) => arg.includes('provider'))).toEqual(['--storage-provider=ABS']);
@@ -258,11 +263,18 @@ test('the keys of Azure and Google choose the provider, and become the files tha
 
 test('pods with their own identity get what AKS and GKE need for it', NO_HELM, () => {
   const store = { bucket: 'backups', podIdentity: true };
-  const pods = render({ store: { ...store, account: 'acme' }, fleet: { profile: 'small' } }).filter(({ kind }) => kind === 'Deployment');
+  const pods = render({ store: { ...store, account: 'acme' }, fleet: { profile: 'small' } }).filter(
+    ({ kind }) => kind === 'Deployment',
+  );
   expect(pods).not.toEqual([]);
-  for (const { spec } of pods) expect(spec.template).toMatchObject({ metadata: { labels: { 'azure.workload.identity/use': 'true' } } });
+  for (const { spec } of pods) {
+    expect(spec.template).toMatchObject({ metadata: { labels: { 'azure.workload.identity/use': 'true' } } });
+  }
   const policy = render({ store: { ...store, provider: 'GCS' } }).find(({ metadata }) => metadata.name === 'to-store')!;
-  expect(policy.spec.egress).toContainEqual({ to: [{ ipBlock: { cidr: '169.254.169.254/32' } }], ports: [{ port: 80, protocol: 'TCP' }] });
+  expect(policy.spec.egress).toContainEqual({
+    to: [{ ipBlock: { cidr: '169.254.169.254/32' } }],
+    ports: [{ port: 80, protocol: 'TCP' }],
+  });
 });
 
 /** A pod without what a release sets itself. */

@@ -44,7 +44,7 @@ import { viewAnswerSchema, viewRequestSchema } from './view-api.ts';
  */
 const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   attempt: { schema: attemptSchema, hash: '2c6f35ec74a7b916' },
-  'cluster-spec': { schema: clusterSpecSchema, hash: '79ebf424a04b44d7' },
+  'cluster-spec': { schema: clusterSpecSchema, hash: 'c082c0d771774e44' },
   'console-action': { schema: consoleActionSchema, hash: '71637709606c951f' },
   'console-user': { schema: consoleUserSchema, hash: 'f6583f5c320c097c' },
   'dead-letter': { schema: deadLetterSchema, hash: 'fa8e0e6179a7577f' },

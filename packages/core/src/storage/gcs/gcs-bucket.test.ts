@@ -91,7 +91,10 @@ test('the settings of a bucket show its policy, and the rules that can meet back
 
 test.for([
   [{ retentionPolicy: { isLocked: true } }, { mode: 'compliance', ofBucket: true }],
-  [{ retentionPolicy: {}, objectRetention: { mode: 'Enabled' } }, { mode: 'governance', ofBucket: false }],
+  [
+    { retentionPolicy: {}, objectRetention: { mode: 'Enabled' } },
+    { mode: 'governance', ofBucket: false },
+  ],
 ] as const)('the policy of a bucket with %j is a lock with %j', async ([settings, expected]) => {
   world.server.settings = settings;
   world.server.objectFields = { retentionExpirationTime: '2027-01-01T00:00:00Z', temporaryHold: true };

@@ -288,7 +288,12 @@ export class GcsBucket implements RemoteBucket {
   async #resource({ signal }: RequestOptions): Promise<GcsBucketResource> {
     return await this.#connection.call(
       { method: 'GET', path: this.#path },
-      { action: 'Reading the settings of the bucket', signal, statuses: [200], read: (answer) => resourceOf(answer, 'bucket') },
+      {
+        action: 'Reading the settings of the bucket',
+        signal,
+        statuses: [200],
+        read: (answer) => resourceOf(answer, 'bucket'),
+      },
     );
   }
 
