@@ -224,23 +224,23 @@ function dataAdvice({ members, majority, equal, alarms }: Assessed): Advice[] {
   }
   const alarm = alarms.find(({ kind }) => kind === 'CORRUPT');
   const voters = members.filter(({ isLearner }) => !isLearner);
-  const word = (voters.find((one) => one.word === alarm?.member) ?? voters[0])?.word;
+  const answering = voters.filter(({ status }) => status !== undefined);
+  const word = (answering.find((one) => one.word === alarm?.member) ?? answering[0] ?? voters[0])?.word;
   if (alarm === undefined || word === undefined) return [];
   const words = ['recover', 'member', word];
-  return [
-    {
-      problem: 'corrupt-alarm',
-      members: [word],
-      message: {
-        en: 'CORRUPT: etcd refuses writes, because its members held different data.',
-        zh: 'CORRUPT：各成员的数据曾不一致，etcd 拒绝写入。',
-      },
-      command:
-        voters.length === 1
-          ? runCommand(words, 'Compare it with the backups, and disarm the alarm', '将其与备份比较并解除告警')
-          : runCommand(words, 'Compare them, and disarm the alarm', '比较各成员并解除告警'),
-    },
-  ];
+  const message = {
+    en: 'CORRUPT: etcd refuses writes, because its members held different data.',
+    zh: 'CORRUPT：各成员的数据曾不一致，etcd 拒绝写入。',
+  };
+  // The alarm is disarmed only when every voter has been compared.
+  if (equal.value !== 'yes' && voters.some(({ state }) => state === 'unreachable')) {
+    return [{ problem: 'corrupt-alarm', members: named(voters).words, message, manual: GIVE_ENDPOINTS }];
+  }
+  const command =
+    voters.length === 1
+      ? runCommand(words, 'Compare it with the backups, and disarm the alarm', '将其与备份比较并解除告警')
+      : runCommand(words, 'Compare them, and disarm the alarm', '比较各成员并解除告警');
+  return [{ problem: 'corrupt-alarm', members: [word], message, command }];
 }
 
 function spaceAdvice({ room, alarms, listed }: Assessed): Advice | undefined {

@@ -115,6 +115,13 @@ describe('the advice', () => {
     expect(adviceOf(hashed(1), hashed(1), { ...hidden, ...hashed(2) })[0]).toBe('member-differs recover member m3');
   });
 
+  test('for CORRUPT names a member that answers here, and only if all can be compared', () => {
+    const wordsOf = (first: SampleMember) =>
+      sampleCluster([first, hashed(1), hashed(1)], [{ memberId: 1n, kind: 'CORRUPT' }]).advice[0]!.command?.words;
+    expect(wordsOf({ ...hidden, ...hashed(1) })).toEqual(['recover', 'member', 'm2']);
+    expect(wordsOf(hidden)).toBeUndefined();
+  });
+
   test('is to keep the data of a member that has more revisions than the majority', () => {
     const messageOf = (revision: number) => sampleCluster([{}, {}, { status: { revision } }]).advice[0]!.message.en;
     expect(messageOf(9)).toContain('Keep the data directory of m3');
