@@ -29,6 +29,8 @@ const WITHOUT_LOG =
 const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>) => string } = {
   markedForRemoval: ({ count, key }) =>
     `所需的对象中有 ${count} 个已标记为待删除，包括 ${key}：如需保留该 revision，请用 pin 固定。`,
+  onlyPrefixes: ({ prefixes, count }) =>
+    `数据库只包含 ${prefixes.join('、')} 之下的 ${count} 个 key，不含历史。若集群配置了 etcd 用户与角色，它们会全部保留。`,
   pinnedWhileMarked: ({ count }) =>
     `其中 ${count} 个对象此前已标记为待删除，正在进行的清理可能仍会删除它们。请在一分钟后运行 \`list\`，确认该 revision 仍可恢复。`,
   damagedNotUsed: ({ key, problem }) => `${key} 已损坏，未使用：${problem}`,

@@ -22,9 +22,10 @@ export async function forecastRestore(
   }: { isExact?: boolean; tempDir?: string | undefined; signal?: AbortSignal | undefined } = {},
 ): Promise<ForecastRestore> {
   const { plan, changes, wish, bumped } = planned;
-  const { keepHistory, quotaBytes } = changes;
+  const { keepHistory, onlyPrefixes, quotaBytes } = changes;
   const options = {
     keepHistory,
+    onlyPrefixes,
     quotaBytes,
     bumpRevision: bumped?.by,
     skipHashCheck: wish.skipHashCheck ?? false,

@@ -1,5 +1,5 @@
 import type { RestoreChanges } from '@etcd-ops/bus';
-import { DEFAULT_QUOTA_BYTES, durationMs, EtcdOpsError, type RestoreOptions } from '@etcd-ops/core';
+import { DEFAULT_QUOTA_BYTES, durationMs, EtcdOpsError, keyBytes, type RestoreOptions } from '@etcd-ops/core';
 import { ValueError } from '@etcd-ops/messages';
 import { parseHistory } from '@etcd-ops/values';
 
@@ -11,7 +11,7 @@ export type WantedChanges = { [Name in keyof RestoreChanges]?: RestoreChanges[Na
 /** The same changes as options of the engine. */
 export type StateChanges = Pick<
   RestoreOptions,
-  'bumpRevision' | 'leases' | 'leaseUnknownTtlSeconds' | 'dropAlarms' | 'keepHistory' | 'quotaBytes'
+  'bumpRevision' | 'leases' | 'leaseUnknownTtlSeconds' | 'dropAlarms' | 'keepHistory' | 'onlyPrefixes' | 'quotaBytes'
 > & {
   safeBump: boolean;
 };
@@ -34,6 +34,7 @@ export function settleChanges(wanted: WantedChanges, say: SayChange = asField): 
     safeBump: { safeBump: wanted.safeBump ?? false },
     clearAlarms: { dropAlarms: wanted.clearAlarms ?? false },
     keepHistory: history(wanted, say),
+    onlyPrefix: prefixes(wanted, say),
     quotaBackendBytes: quota(wanted),
   };
   return Object.assign({}, ...Object.values(settled)) as StateChanges;
@@ -91,6 +92,15 @@ function history({ keepHistory }: WantedChanges, say: SayChange): Pick<StateChan
     if (!(error instanceof ValueError)) throw error;
     throw usage(`${say('keepHistory', keepHistory)} is not possible`, error.message);
   }
+}
+
+function prefixes({ onlyPrefix, keepHistory = 'none' }: WantedChanges, say: SayChange): Pick<StateChanges, 'onlyPrefixes'> {
+  if (onlyPrefix === undefined) return {};
+  if (onlyPrefix.includes('')) throw usage(`${say('onlyPrefix')} is empty`, 'Name a prefix, or leave it out to restore all keys.');
+  if (history({ keepHistory }, say).keepHistory?.kind !== 'none') {
+    throw usage(`${say('onlyPrefix')} and ${say('keepHistory', keepHistory)} contradict each other`, 'A part of the keys is restored without history; remove one of them.');
+  }
+  return { onlyPrefixes: onlyPrefix.map(keyBytes) };
 }
 
 /** Source: etcd server/storage/quota.go, NewBackendQuota. */

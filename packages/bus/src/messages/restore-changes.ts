@@ -20,6 +20,8 @@ export const restoreChangesShape = {
   clearAlarms: z.boolean().exactOptional(),
   /** History in the restored database: `cluster` (default: as the cluster had it), `all`, `none`, a duration, or a number of revisions. */
   keepHistory: z.union([z.string().min(1).max(64), z.number().int().min(0)]).exactOptional(),
+  /** Restores only the keys with one of these prefixes, without history. */
+  onlyPrefix: z.array(z.string().min(1).max(4_096)).min(1).max(100).exactOptional(),
   /** The quota with which etcd will start; default: the one that the backups record. As for etcd, 0 is its default and -1 is none. */
   quotaBackendBytes: z.number().int().min(-1).exactOptional(),
 };
@@ -35,5 +37,6 @@ export const CHANGES_SINCE = {
   safeBump: 2,
   clearAlarms: 2,
   keepHistory: 4,
+  onlyPrefix: 4,
   quotaBackendBytes: 4,
 } as const satisfies Record<keyof RestoreChanges, number>;

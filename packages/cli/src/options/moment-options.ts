@@ -1,6 +1,6 @@
 import type { PastWords } from '@etcd-ops/core';
 import type { OptionsOf } from './define-command.ts';
-import { boolean, choice, count, duration, text, time } from './flag.ts';
+import { boolean, choice, count, duration, text, texts, time } from './flag.ts';
 import { historyFlags } from './history-options.ts';
 
 /** Each of these flags selects one moment; `others` returns those that it excludes. */
@@ -78,6 +78,13 @@ export const momentFlags = {
 /** Changes to the restored state. */
 export const changeFlags = {
   ...historyFlags,
+  onlyPrefix: texts({
+    section: 'change',
+    value: 'prefix',
+    lineOnly: true,
+    en: "restore only the keys with this prefix, such as one tenant's, without history; can be repeated",
+    zh: '只恢复以此开头的 key（如某个租户的数据），不含历史；可重复指定',
+  }),
   bumpRevision: count({
     section: 'change',
     value: 'revisions',

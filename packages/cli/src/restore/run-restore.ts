@@ -96,11 +96,12 @@ function withWordForOthers(
   const forMirror = options.forMirror === undefined ? '' : ` --for-mirror ${options.forMirror}`;
   const { keepHistory } = wantedHistoryOf(options);
   const history = keepHistory === undefined ? '' : ` --keep-history ${shellWord(keepHistory)}`;
+  const only = options.onlyPrefix?.map((prefix) => ` --only-prefix ${shellWord(prefix)}`).join('') ?? '';
   const word = sameRevisionHint({
     restored: members.length,
     members: initialCluster.length,
     isNamed: options.revision !== undefined || options.snapshot !== undefined,
-    ask: `--revision ${revision} --timeline ${timeline}${history}${forMirror}`,
+    ask: `--revision ${revision} --timeline ${timeline}${history}${only}${forMirror}`,
   });
   return word.length === 0 ? plan : { ...plan, warnings: [...warnings, ...word] };
 }

@@ -11,7 +11,7 @@ const asFlag: SayChange = (name, value) => `--${flagName(name)}${value === undef
  * @throws EtcdOpsError USAGE for flags that contradict each other.
  */
 export function wantedChangesOf(options: Partial<ChangeOptions>): WantedChanges {
-  const { leases, leaseUnknownTtl, bumpRevision, markCompacted, safeBump, clearAlarms } = options;
+  const { leases, leaseUnknownTtl, bumpRevision, markCompacted, safeBump, clearAlarms, onlyPrefix } = options;
   const leaseUnknownTtlSeconds = leaseUnknownTtl === undefined ? undefined : leaseUnknownTtl / 1000;
   const { keepHistory, quotaBackendBytes } = wantedHistoryOf(options);
   // Every field of a request has its flag.
@@ -23,6 +23,7 @@ export function wantedChangesOf(options: Partial<ChangeOptions>): WantedChanges 
     safeBump,
     clearAlarms,
     keepHistory,
+    onlyPrefix,
     quotaBackendBytes,
   } satisfies Record<keyof RestoreChanges, unknown>;
   settleChanges(wanted, asFlag);

@@ -34,6 +34,8 @@ const WITHOUT_LOG =
 const TEXTS = {
   markedForRemoval: ({ count, key }: { count: number; key: string }) =>
     `${count} of the objects that this needs are marked for removal, ${key} among them: pin the revision if it is to stay.`,
+  onlyPrefixes: ({ prefixes, count }: { prefixes: string[]; count: number }) =>
+    `The database has only the ${counted(count, 'key')} below ${prefixes.join(', ')}, without history. If the cluster had users and roles of etcd, it has all of them.`,
   pinnedWhileMarked: ({ count }: { count: number }) =>
     `${count} of its objects had been marked for removal; a garbage collection that runs just now may have counted on that. Run \`list\` in a minute to check that the revision is still restorable.`,
   damagedNotUsed: ({ key, problem }: { key: string; problem: string }) =>

@@ -42,6 +42,8 @@ export interface RestoreOptions {
   inventory?: Inventory | undefined;
   /** Default: as the cluster had it. */
   keepHistory?: KeepHistory | undefined;
+  /** Leaves out all keys that have none of these prefixes, and all history. */
+  onlyPrefixes?: readonly Uint8Array[] | undefined;
   /** The quota that etcd will be started with; Infinity: none. Default: the recorded one, or etcd's default. */
   quotaBytes?: number | undefined;
   /** Keys to decrypt objects; without them, a plan that needs one fails with IDENTITY_MISSING. */

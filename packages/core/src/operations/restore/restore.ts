@@ -22,7 +22,8 @@ import {
   type RestoreReport,
   type RestoreSettings,
 } from './restore-options.ts';
-import type { Warning } from '../../base/warnings.ts';
+import { keyText } from '../../base/key-text.ts';
+import { Warning } from '../../base/warnings.ts';
 import { rewriteRows } from './rewrite-rows.ts';
 import { bytesOfDeltas, type WrittenRows } from './written-rows.ts';
 
@@ -144,6 +145,8 @@ async function buildDatabase(
     return fileBytes;
   });
   const database = outcomeOf(bytes, compaction, history.limits, options);
+  const prefixes = options.onlyPrefixes?.map(keyText);
+  if (prefixes !== undefined) warnings.push(new Warning('onlyPrefixes', { prefixes, count: compaction!.survivors.length }));
   return { fetched, appended, leases, warnings: [...warnings, ...outcomeWarnings(database)], database };
 }
 

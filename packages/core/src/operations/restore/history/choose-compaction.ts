@@ -27,6 +27,12 @@ export interface ChainSizes {
   otherBytes: number;
 }
 
+interface ChooserOptions {
+  keepsTombstones: boolean;
+  /** Other keys do not survive. Rows above the compaction are not filtered, so the limits must leave no history. */
+  onlyPrefixes?: readonly Uint8Array[] | undefined;
+}
+
 /**
  * Finds the lowest compaction at which a database stays within its limits, while its rows are read in order. Compacted at C, it holds the
  * rows that are alive at C and those above C, whose total is known beforehand. So the reading stops at C, and memory is that of the live
@@ -36,6 +42,7 @@ export class CompactionChooser {
   readonly #limits: HistoryLimits;
   readonly #sizes: ChainSizes;
   readonly #keepsTombstones: boolean;
+  readonly #onlyPrefixes: ChooserOptions['onlyPrefixes'];
   readonly #live = new LiveRows();
   readonly #key = new UserKey();
   readonly #read = { rows: 0, bytes: 0 };
@@ -45,10 +52,11 @@ export class CompactionChooser {
   #exceeded: KeptBy | undefined;
   #atLowest: Compaction | undefined;
 
-  constructor(limits: HistoryLimits, sizes: ChainSizes, { keepsTombstones }: { keepsTombstones: boolean }) {
+  constructor(limits: HistoryLimits, sizes: ChainSizes, { keepsTombstones, onlyPrefixes }: ChooserOptions) {
     this.#limits = limits;
     this.#sizes = { ...sizes };
-    this.#keepsTombstones = keepsTombstones;
+    this.#keepsTombstones = keepsTombstones && onlyPrefixes === undefined;
+    this.#onlyPrefixes = onlyPrefixes;
   }
 
   /** Call before each row. Returns the compaction once it is found: no further row is needed. */
@@ -69,6 +77,7 @@ export class CompactionChooser {
     this.#key.find(buffer, start, end);
     this.#read.rows++;
     this.#read.bytes += entryBytes;
+    if (this.#onlyPrefixes?.some((prefix) => this.#key.startsWith(buffer, prefix)) === false) return;
     if (position !== undefined) return this.#live.put(buffer, this.#key, position, entryBytes);
     this.#live.delete(buffer, this.#key);
     if (!this.#keepsTombstones) return;

@@ -16,7 +16,7 @@ const QUOTA_SHARE = 0.9;
 
 export type HistoryOptions = Pick<
   RestoreOptions,
-  'store' | 'plan' | 'inventory' | 'identities' | 'keepHistory' | 'quotaBytes' | 'bumpRevision' | 'isLayered' | 'signal'
+  'store' | 'plan' | 'inventory' | 'identities' | 'keepHistory' | 'onlyPrefixes' | 'quotaBytes' | 'bumpRevision' | 'isLayered' | 'signal'
 >;
 
 /** The bounds within which the compaction of a restored database is chosen. */
@@ -56,14 +56,15 @@ export function roomOf({ quotaBytes = Infinity }: Quota): number {
  * @throws EtcdOpsError USAGE, STORE_FAILED, CANCELLED.
  */
 export async function readHistoryLimits(options: HistoryOptions): Promise<HistoryLimits> {
-  const { store, plan, inventory, signal, keepHistory = { kind: 'cluster' } } = options;
+  const { store, plan, inventory, signal, onlyPrefixes } = options;
+  const keepHistory: KeepHistory = onlyPrefixes === undefined ? (options.keepHistory ?? { kind: 'cluster' }) : { kind: 'none' };
   const facts = inventory === undefined ? {} : await readClusterFacts(store, inventory, plan, { signal });
   const quota = quotaOf(options, facts);
   if (keepHistory.kind === 'cluster') return limitsOfCluster(options, facts, quota);
   const { compactRevision, plainBytes } = plan.full.manifest;
   const lowest = Math.min(await requestedRevision(keepHistory, options), plan.revision);
   // Revision 1 is the empty store: no row is older.
-  const dropsNothing = lowest <= Math.max(compactRevision, 1);
+  const dropsNothing = onlyPrefixes === undefined && lowest <= Math.max(compactRevision, 1);
   const appendedBytesMax = keepHistory.kind === 'needed' ? toleratedBytes(plainBytes) : 0;
   return {
     ...quota,

@@ -1,4 +1,6 @@
 import { blaming } from '../../../base/damaged-object.ts';
+import { EtcdOpsError } from '../../../base/errors.ts';
+import { keyText } from '../../../base/key-text.ts';
 import { Yielder } from '../../../base/yielding.ts';
 import type { BoltFile } from '../../../formats/bolt/bolt-file.ts';
 import { ELEMENT_BYTES } from '../../../formats/bolt/format.ts';
@@ -28,17 +30,32 @@ export interface Chain {
 
 /**
  * The first pass of a restore that drops history: reads the chain up to the compaction that it chooses, and writes nothing.
- * @throws DamagedObjectError naming the full or the delta.
+ * @throws DamagedObjectError naming the full or the delta; EtcdOpsError USAGE when `onlyPrefixes` leaves no key.
  */
 export async function scanChain(chain: Chain, limits: HistoryLimits, options: HistoryOptions): Promise<Compaction> {
-  const { plan, signal } = options;
+  const compaction = await chooseCompaction(chain, limits, options);
+  const { plan, onlyPrefixes } = options;
+  if (onlyPrefixes === undefined || compaction.survivors.length > 0) return compaction;
+  const names = onlyPrefixes.map(keyText).join(', ');
+  throw new EtcdOpsError('USAGE', {
+    message: `At revision ${plan.revision} no key began with ${names}`,
+    remedy: 'Check the spelling; `etcd-ops usage` lists the prefixes of a moment.',
+    facts: {
+      messageZh: `revision ${plan.revision} 时没有以 ${names} 开头的 key`,
+      remedyZh: '请检查拼写；`etcd-ops usage` 可列出某个时刻的前缀。',
+    },
+  });
+}
+
+async function chooseCompaction(chain: Chain, limits: HistoryLimits, options: HistoryOptions): Promise<Compaction> {
+  const { plan, signal, onlyPrefixes } = options;
   const yielder = new Yielder({ signal });
   const span = { after: limits.lowest, to: plan.revision };
   const { chooser, found } = await blaming(plan.full.key, async () => {
     const unreadBytes = chain.deltaBytes + (await bytesOfRows(chain.full, span, yielder));
     const sizes = { unreadBytes, otherBytes: bytesOfOtherBuckets(chain.full) };
     const keepsTombstones = keepsTombstonesAtCompaction(plan.full.manifest.etcdVersion);
-    const begun = new CompactionChooser(limits, sizes, { keepsTombstones });
+    const begun = new CompactionChooser(limits, sizes, { keepsTombstones, onlyPrefixes });
     return { chooser: begun, found: await scanFull(chain.leaves, begun, span, yielder) };
   });
   if (found !== undefined) return found;
