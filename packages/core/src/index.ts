@@ -424,6 +424,9 @@ export {
   type UndeleteStep,
 } from './operations/undelete/undelete-types.ts';
 export type { WriteReport } from './operations/undelete/write-steps.ts';
+export { loadPortable } from './operations/undelete/load-portable.ts';
+export type { PortableObject } from './operations/undelete/portable-objects.ts';
+export type { Relocated } from './operations/undelete/relocate-past.ts';
 export { loadRollback } from './operations/rollback/load-rollback.ts';
 export {
   GUARDED,

@@ -94,11 +94,19 @@ function history({ keepHistory }: WantedChanges, say: SayChange): Pick<StateChan
   }
 }
 
-function prefixes({ onlyPrefix, keepHistory = 'none' }: WantedChanges, say: SayChange): Pick<StateChanges, 'onlyPrefixes'> {
+function prefixes(
+  { onlyPrefix, keepHistory = 'none' }: WantedChanges,
+  say: SayChange,
+): Pick<StateChanges, 'onlyPrefixes'> {
   if (onlyPrefix === undefined) return {};
-  if (onlyPrefix.includes('')) throw usage(`${say('onlyPrefix')} is empty`, 'Name a prefix, or leave it out to restore all keys.');
+  if (onlyPrefix.includes('')) {
+    throw usage(`${say('onlyPrefix')} is empty`, 'Name a prefix, or leave it out to restore all keys.');
+  }
   if (history({ keepHistory }, say).keepHistory?.kind !== 'none') {
-    throw usage(`${say('onlyPrefix')} and ${say('keepHistory', keepHistory)} contradict each other`, 'A part of the keys is restored without history; remove one of them.');
+    throw usage(
+      `${say('onlyPrefix')} and ${say('keepHistory', keepHistory)} contradict each other`,
+      'A part of the keys is restored without history; remove one of them.',
+    );
   }
   return { onlyPrefixes: onlyPrefix.map(keyBytes) };
 }

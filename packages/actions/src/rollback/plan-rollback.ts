@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import {
   GUARDED,
+  keyBytes,
   keyText,
   loadKubernetes,
   loadRollback,
@@ -13,7 +14,7 @@ import { keysThatChange } from '../undelete/changing-keys.ts';
 import { confirmationFrom, heartbeatsSince } from '../undelete/confirm-plan.ts';
 import { describeGuards, describeKey, namesNotFound } from '../undelete/plan-undelete.ts';
 import { describePast } from '../undelete/read-past.ts';
-import { optionsOf } from '../undelete/undelete-request.ts';
+import { LEASE_UNKNOWN_TTL_SECONDS, optionsOf } from '../undelete/undelete-request.ts';
 import { diffOfStep } from './describe-diff.ts';
 import { readRollback, type RollbackSides } from './read-rollback.ts';
 import { checkRollbackRequest, type RollbackContext, type RollbackRequest } from './rollback-request.ts';
@@ -35,6 +36,11 @@ export interface RollbackPlan extends Pick<RollbackSides, 'scope' | 'past' | 'un
  */
 export async function planRollback(request: RollbackRequest, context: RollbackContext): Promise<RollbackPlan> {
   checkRollbackRequest(request);
+  const { isProtectedKey } = await loadRollback();
+  const forbidden = [...(request.keys ?? []), request.prefix ?? ''].find((key) =>
+    isProtectedKey(keyBytes(key).toString('latin1')),
+  );
+  if (forbidden !== undefined) throw neverWritten(forbidden);
   const { cluster, encryption, signal } = context;
   const { store } = cluster;
   const { scope, past, live, head, isPinnable, unfinished, unknown } = await readRollback(request, context);
@@ -62,7 +68,7 @@ export async function planRollback(request: RollbackRequest, context: RollbackCo
     ...unknown,
     ...busy.map(({ key, object }) => ({ key, object, reason: 'busy' as const })),
   ];
-  const changes = await describeChanges({ steps, removals }, request, context);
+  const changes = await describeChanges({ steps, removals, past }, request, context);
   const confirm = GUARDED.filter((word) => changes.some(({ guard }) => guard === word));
   const { deletions: _, ...moment } = describePast(past);
   const result: RollbackResult = {
@@ -88,10 +94,14 @@ function without({ steps, removals }: Writes, skipped: readonly RollbackStep[]):
 }
 
 async function describeChanges(
-  { steps, removals }: Writes,
-  { diffs = 0 }: RollbackRequest,
-  { encryption }: RollbackContext,
+  { steps, removals, past }: Writes & Pick<RollbackPlan, 'past'>,
+  { diffs = 0, leaseUnknownTtlSeconds }: RollbackRequest,
+  { encryption, cluster }: RollbackContext,
 ): Promise<RollbackChange[]> {
+  const guessed = new Set<bigint>();
+  for (const lease of new Set(leaseUnknownTtlSeconds === undefined ? steps.map((step) => step.lease) : [])) {
+    if (lease !== 0n && !past.leaseTtls.has(lease) && (await cluster.keys.grantedTtl(lease)) === 0) guessed.add(lease);
+  }
   const { awaitedBy, openValue } = await loadRollback();
   const describeRemoval = (removal: RollbackRemoval): RollbackChange => {
     const { key, object, today, guard, goesWith, isPending } = removal;
@@ -122,6 +132,7 @@ async function describeChanges(
       action,
       ...(isOrphaned ? { orphaned: true } : {}),
       ...(lease === 0n && (today?.lease ?? 0n) === 0n ? {} : { leased: true }),
+      ...(guessed.has(lease) ? { guessedTtlSeconds: LEASE_UNKNOWN_TTL_SECONDS } : {}),
       ...(diff === undefined ? {} : { diff }),
     });
   }
@@ -168,6 +179,16 @@ export async function confirmedRollback(
     leftOut: [...leftOut, ...[...keys].map((key) => ({ key, reason: 'busy' }))],
   };
   return { ...plan, ...without(plan, skipped), result };
+}
+
+function neverWritten(key: string): SelectionError {
+  return new SelectionError(
+    { en: `${key} is never rolled back`, zh: `${key} 绝不会被回滚` },
+    {
+      en: 'API servers and mirrors keep their present position in it. Leave it out.',
+      zh: 'API server 与镜像用它记录当前位置。请不要选择它。',
+    },
+  );
 }
 
 function nothingSelected(revision: number): SelectionError {

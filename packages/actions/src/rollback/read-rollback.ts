@@ -1,5 +1,6 @@
 import { isEtcdOpsError, type LeftOutKey, type LiveKey, type Moment } from '@etcd-ops/core';
 import { SelectionError } from '../selection/selection-error.ts';
+import { planOutdated } from '../undelete/confirm-plan.ts';
 import { readPast, readSelected, type Past } from '../undelete/read-past.ts';
 import { clusterIdsOf } from '../undelete/undelete-backups.ts';
 import { awaitBackups, endOfBackups, type BackupsEnd } from './await-backups.ts';
@@ -34,25 +35,55 @@ export async function readRollback(request: RollbackRequest, context: RollbackCo
   const unfinished = followed && (await unfinishedRollback(request, repository!));
   const facts = { head, isPinnable: followed !== undefined, unfinished };
 
-  let moment: Moment;
   if (request.lastChange === true) {
     if (followed === undefined) throw noHistory();
-    const { timeline } = followed;
-    let newest: Promise<Moment> | undefined;
-    const scope = await selectScope(
-      request,
-      () => (newest ??= backups.open({ revision: followed.revision, timeline })),
-      context,
-    );
-    const revision = unfinished?.target.revision ?? (await beforeLastChange(scope, request, context));
-    const past =
-      unfinished !== undefined || revision === undefined ? await beforeDeletion(request, revision, context) : undefined;
-    if (past !== undefined) return { ...facts, scope, past, live: await readLive(scope, context), unknown: [] };
-    await awaitBackups(revision!, request, context);
-    moment = await backups.open({ revision: revision!, timeline });
-  } else if (unfinished === undefined) moment = await openNamed(request, followed, head.revision, context);
-  else moment = await backups.open({ revision: unfinished.target.revision, timeline: unfinished.target.timeline });
+    return { ...facts, ...(await readLastChange(request, followed, unfinished?.target.revision, context)) };
+  }
+  const point = unfinished && { revision: unfinished.target.revision, timeline: unfinished.target.timeline };
+  const moment = await (point === undefined
+    ? openNamed(request, followed, head.revision, context)
+    : backups.open(point));
+  return { ...facts, ...(await readAt(moment, request, followed, context)) };
+}
 
+type Keys = Pick<RollbackSides, 'scope' | 'past' | 'live' | 'unknown'>;
+
+/** @param begun The revision of an interrupted rollback, whose own write may be the newest change by now. */
+async function readLastChange(
+  request: RollbackRequest,
+  followed: BackupsEnd,
+  begun: number | undefined,
+  context: RollbackContext,
+): Promise<Keys> {
+  const { backups } = context;
+  const { timeline } = followed;
+  let newest: Promise<Moment> | undefined;
+  const scope = await selectScope(
+    request,
+    () => (newest ??= backups.open({ revision: followed.revision, timeline })),
+    context,
+  );
+  const revision = begun ?? (await beforeLastChange(scope, request, context));
+  const past =
+    begun !== undefined || revision === undefined ? await beforeDeletion(request, revision, context) : undefined;
+  if (past === undefined) await awaitBackups(revision!, request, context);
+  const keys =
+    past === undefined
+      ? await readAt(await backups.open({ revision: revision!, timeline }), request, followed, context)
+      : { scope, past, live: await readLive(scope, context), unknown: [] };
+  // A change during the wait for the backups would be undone, too.
+  if (begun === undefined && (await beforeLastChange(scope, request, context)) !== revision) {
+    throw planOutdated('ROLLBACK_INCOMPLETE');
+  }
+  return keys;
+}
+
+async function readAt(
+  moment: Moment,
+  request: RollbackRequest,
+  followed: BackupsEnd | undefined,
+  context: RollbackContext,
+): Promise<Keys> {
   const selected = await selectScope(request, async () => moment, context);
   const isSameHistory = followed !== undefined && followed.timeline === moment.facts.timeline;
   const { scope: found, unknown } = await withReleases(selected, request, { ...context, moment, isSameHistory });
@@ -60,7 +91,7 @@ export async function readRollback(request: RollbackRequest, context: RollbackCo
   const scope = { ...found, registryPrefixes: withLiveRegistries(found.registryPrefixes, live) };
   const selection = { ...pastSelectionOf(scope), kinds: selected.kinds };
   const past = await readSelected(request, { moment, selection, keepsDeleting: true }, context);
-  return { ...facts, scope, past, live, unknown };
+  return { scope, past, live, unknown };
 }
 
 /** The backups are seconds behind the cluster. A moment in those seconds is awaited, because an older one would undo too much. */

@@ -15,7 +15,10 @@ export function confirmationOf(
   liveRevision: number,
 ): string {
   const { overwrite = false, orphans = false, accept = [] } = request;
-  const hash = createHash('sha256').update(JSON.stringify([overwrite, orphans, accept]));
+  const place = request.toPrefix ?? request.toNamespace;
+  const hash = createHash('sha256').update(
+    JSON.stringify([overwrite, orphans, accept, ...(place === undefined ? [] : [place])]),
+  );
   // Lengths separate the fields, so that different plans never hash the same bytes.
   for (const { key, value, lease } of past.keys) {
     hash.update(`${lease} ${key.length} ${value.length} `).update(key).update(value);

@@ -11,6 +11,7 @@ import {
 import { keysThatChange } from './changing-keys.ts';
 import { confirmationOf } from './confirm-plan.ts';
 import { describePast, type Past } from './read-past.ts';
+import { relocate } from './relocate.ts';
 import type { TargetCluster } from './target-cluster.ts';
 import type { UndeletePlan } from './undelete-plan.ts';
 import { LEASE_UNKNOWN_TTL_SECONDS, optionsOf, type UndeleteRequest } from './undelete-request.ts';
@@ -31,16 +32,18 @@ export async function planUndelete(
 ): Promise<UndeletePlan> {
   const core = await loadUndelete();
   const { store } = cluster;
-  const { keys, registryPrefixes, moment } = past;
+  const { registryPrefixes, moment } = past;
   // Before the keys are read: whatever changes later has a higher revision.
   const head = 'head' in cluster ? await cluster.head() : undefined;
   const options = { ...optionsOf(request, registryPrefixes), encryption };
+  const { keys, ...moved } = await relocate(request, past, store, options);
   const gathered = await core.gatherEvidence(keys, { store, registryPrefixes, encryption, moment });
   const plan = core.planUndelete({ past: keys, ...gathered, options });
   const reverts = plan.steps.filter(({ action }) => action === 'revert');
   const busy = new Set(head === undefined ? [] : await keysThatChange(reverts, { store, signal }));
   const steps = plan.steps.filter((step) => !busy.has(step));
   const leftOut = [
+    ...moved.leftOut,
     ...plan.leftOut,
     ...[...busy].map(({ key, object }) => ({ key, object, reason: 'busy' as const, detail: undefined })),
   ];
@@ -55,7 +58,7 @@ export async function planUndelete(
       orphaned: step.isOrphaned,
       ...(isTtlGuessed(step.lease) ? { guessedTtlSeconds: LEASE_UNKNOWN_TTL_SECONDS } : {}),
     })),
-    ...describeGuards({ ...plan, leftOut }, { past, head, notFound }),
+    ...describeGuards({ ...plan, leftOut, claims: moved.claims ?? plan.claims }, { past, head, notFound }),
   };
   return { request, past, steps, result, confirmation: confirmationOf({ request, past, steps }, head?.revision ?? 0) };
 }
@@ -92,7 +95,11 @@ export function describeKey({ key, object }: { key: Buffer; object: ObjectLocati
 }
 
 /** Returns the keys, objects and namespaces that the request names, and that neither the past nor the cluster has. */
-export async function namesNotFound(request: UndeleteRequest, past: Past, store: TargetStore): Promise<string[]> {
+export async function namesNotFound(
+  request: UndeleteRequest,
+  past: Past,
+  store: Pick<TargetStore, 'read' | 'names'>,
+): Promise<string[]> {
   if (request.keys !== undefined) {
     const found = new Set(past.keys.map(({ key }) => key.toString('latin1')));
     const absent = [...new Set(request.keys)].map(keyBytes).filter((key) => !found.has(key.toString('latin1')));

@@ -12,6 +12,8 @@ const HARMLESS = new Set([
   'infrastructure',
   'protected',
   'kept',
+  'finished',
+  'not-copied',
 ]);
 const NAMED_MAX = 3;
 
@@ -30,11 +32,13 @@ export function missingOf({
   vanished = [],
   changedAgain = [],
   claims = [],
+  refused = [],
 }: UndeleteResult): string[] {
   const keys = [
     ...leftOut.filter((one) => !isHarmless(one)).map(({ key }) => key),
     ...claims.filter(isDataLost).map(({ key }) => key),
     ...notFound,
+    ...refused.map(({ key }) => key),
     ...changedMeanwhile,
     ...vanished.filter(({ generated }) => generated !== true).map(({ key }) => key),
     ...changedAgain.map(({ key }) => key),

@@ -42,6 +42,8 @@ export const CHOICES: WordsOfFields<UndeleteRequest, Exclude<keyof UndeleteReque
   timeline: flag('--timeline'),
   allowOlder: toggle('--allow-older'),
   destination: flag('--destination'),
+  toPrefix: (prefix) => ['--to-prefix', asWord(prefix)],
+  toNamespace: flag('--to-namespace'),
   overwrite: toggle('--overwrite'),
   generated: toggle('--generated'),
   orphans: toggle('--orphans'),

@@ -55,7 +55,7 @@ export const rollbackRequestSchema = z.strictObject({
 });
 export type RollbackRequest = z.infer<typeof rollbackRequestSchema>;
 
-const { deletions: _deletions, returns: _returns, ...sharedShape } = undeleteReportShape;
+const { deletions: _deletions, returns, ...sharedShape } = undeleteReportShape;
 const { time, before, registryPrefixes, otherCluster, terminating, present, leftOut, claims, notFound } = sharedShape;
 
 /** What a plan of rollback says, and after writing its outcome. */
@@ -76,6 +76,7 @@ export const rollbackReportShape = {
         key: keyTextSchema,
         action: z.enum(['create', 'revert', 'delete']),
         orphaned: z.boolean().exactOptional().describe('without ownerReferences'),
+        guessedTtlSeconds: returns.element.shape.guessedTtlSeconds,
         leased: z.boolean().exactOptional().describe('it has a lease now, or had one then'),
         guard: z.enum(GUARDED).exactOptional().describe('the confirmation that its deletion needs'),
         goesWith: keyTextSchema

@@ -15,6 +15,10 @@ export const undeleteRequestSchema = z.strictObject({
   ...readMomentShape,
   /** The id of a deletion, instead of a moment. A selection then narrows it. */
   deletion: deletionIdSchema.exactOptional(),
+  /** Restores the keys below this prefix instead: it replaces `prefix`, or is put before each key. */
+  toPrefix: keyTextSchema.min(1).exactOptional(),
+  /** Restores the objects of one namespace into this one, as new objects. */
+  toNamespace: z.string().min(1).max(63).exactOptional(),
   overwrite: z.boolean().exactOptional(),
   generated: z.boolean().exactOptional(),
   orphans: z.boolean().exactOptional(),

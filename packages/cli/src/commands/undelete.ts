@@ -1,5 +1,5 @@
 import { defineCommand } from '../options/define-command.ts';
-import { boolean, choice, duration, text } from '../options/flag.ts';
+import { boolean, choice, duration, file, text } from '../options/flag.ts';
 import { liveWriteFlags } from '../options/live-write-options.ts';
 
 /** `etcd-ops undelete`: writes deleted keys and objects back to the live cluster. */
@@ -35,6 +35,32 @@ export const undeleteCommand = defineCommand({
     overwrite: boolean({
       en: 'also revert keys changed since then',
       zh: '同时恢复此后被修改过的 key 的原值',
+    }),
+    toPrefix: text({
+      value: 'prefix',
+      form: 'verbatim',
+      lineOnly: true,
+      conflicts: ['to-namespace', 'kubeconfig'],
+      en: 'restore beside the original: this replaces --prefix, or is put before each key',
+      zh: '恢复到原位置之外：用它替换 --prefix，或加在每个 key 之前',
+    }),
+    toNamespace: text({
+      value: 'name',
+      lineOnly: true,
+      en: 'restore the objects into this namespace, as new objects; the original stays as it is',
+      zh: '把对象作为新对象恢复到该命名空间；原对象保持不变',
+    }),
+    kubeconfig: file({
+      lineOnly: true,
+      conflicts: ['nats'],
+      en: 'restore through the API server of this kubeconfig instead of etcd, also into another cluster; objects get new uids',
+      zh: '通过该 kubeconfig 的 API server 而非 etcd 恢复，也可恢复到另一个集群；对象会获得新的 uid',
+    }),
+    context: text({
+      value: 'name',
+      lineOnly: true,
+      en: 'context of --kubeconfig; default: its current one',
+      zh: '--kubeconfig 中的 context；默认为当前 context',
     }),
     generated: boolean({
       en: 'include what controllers recreate (pods, endpoint slices, jobs of cron jobs), events and leases; --kind or naming the keys includes them, too',
@@ -82,6 +108,12 @@ export const undeleteCommand = defineCommand({
       command: 'etcd-ops undelete --namespace shop --cluster-name prod -o yaml > shop.yaml',
       en: 'as manifests, changing nothing',
       zh: '输出为清单文件，不做任何写入',
+    },
+    {
+      command:
+        'etcd-ops undelete --namespace shop --time 1h --cluster-name prod --kubeconfig staging.conf --to-namespace shop-copy',
+      en: 'a copy of a namespace in another cluster',
+      zh: '在另一个集群中创建命名空间的副本',
     },
   ],
   exitCodes: [4, 5, 6, 8, 9, 12, 13],

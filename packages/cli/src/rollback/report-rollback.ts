@@ -3,6 +3,7 @@ import { formatCount, formatTime } from '@etcd-ops/messages';
 import {
   failureRows,
   guardParagraphs,
+  guessedTtlLines,
   paragraphs,
   reportOf,
   tableLines,
@@ -29,6 +30,7 @@ export async function renderRollbackPlan(result: RollbackResult, style: ReportSt
     [...warningLines(result, report), ...(unpinnable === true ? [texts.unpinnable] : [])],
     changeLines(changes, report),
     diffLines(changes, report),
+    guessedTtlLines(changes, report),
     ...(await guardParagraphs(result, report)),
     changes.some(({ leased }) => leased === true) ? [texts.leasedHint] : [],
     guardLines(result, report),

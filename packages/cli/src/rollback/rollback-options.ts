@@ -4,7 +4,10 @@ import { UsageError } from '@etcd-ops/messages';
 import { given, momentFields } from '../moments/remote-reads.ts';
 import { riskOf, type UndeleteCommandOptions } from '../undelete/undelete-options.ts';
 
-type Shared = Omit<UndeleteCommandOptions, 'overwrite' | 'output'>;
+type Shared = Omit<
+  UndeleteCommandOptions,
+  'overwrite' | 'output' | 'toPrefix' | 'toNamespace' | 'kubeconfig' | 'context'
+>;
 
 export interface RollbackCommandOptions extends Shared {
   lastChange: boolean;

@@ -94,6 +94,13 @@ function get(options: Options): Uses {
 }
 
 function undelete(options: Options): Uses {
+  if (isOn(options, 'kubeconfig') && options['output'] !== 'yaml') {
+    const because = { en: 'with --kubeconfig, the API server writes', zh: '使用 --kubeconfig 时由 API server 写入' };
+    return readsMoments(options, {
+      writes: when(!isOn(options, 'plan'), { options: ['kubeconfig'] }),
+      idle: [{ sections: ['etcd', 'write'], options: ['accept', 'allowOtherCluster'], because }],
+    });
+  }
   if (options['output'] !== 'yaml') {
     return readsMoments(options, {
       etcd: 'of-backups',
@@ -102,7 +109,9 @@ function undelete(options: Options): Uses {
     });
   }
   const because = { en: '-o yaml only prints manifests', zh: '-o yaml 只输出清单' };
-  return readsMoments(options, { idle: [{ sections: ['etcd', 'write'], options: ['overwrite', 'yes'], because }] });
+  return readsMoments(options, {
+    idle: [{ sections: ['etcd', 'write'], options: ['overwrite', 'yes', 'kubeconfig'], because }],
+  });
 }
 
 function idleHistory(options: Options): IdleFlags[] {

@@ -6,7 +6,7 @@ import {
   type UndeleteResult,
 } from '@etcd-ops/actions';
 import { loadKubernetes, loadUndelete, REGISTRY_PREFIX, type LeftOutReason } from '@etcd-ops/core';
-import { formatAgo, formatCount, formatTime, renderTable, type Language } from '@etcd-ops/messages';
+import { formatAgo, formatCount, formatTime, oneLine, renderTable, type Language } from '@etcd-ops/messages';
 import { UNDELETE_TEXTS, type UndeleteTexts } from './undelete-texts.ts';
 
 export interface ReportStyle {
@@ -113,7 +113,10 @@ export async function renderOutcome(result: UndeleteResult, style: ReportStyle):
   ]);
 }
 
-function guessedTtlLines(returns: UndeleteResult['returns'], { texts, fullNameOf }: Report): string[] {
+export function guessedTtlLines(
+  returns: readonly Omit<UndeleteResult['returns'][number], 'action'>[],
+  { texts, fullNameOf }: Report,
+): string[] {
   const guessed = returns.filter(({ guessedTtlSeconds }) => guessedTtlSeconds !== undefined);
   const [first] = guessed;
   return first === undefined ? [] : [texts.guessedTtl(guessed.length, fullNameOf(first.key), first.guessedTtlSeconds!)];
@@ -146,9 +149,10 @@ export async function guardParagraphs(result: Guards, report: Report): Promise<s
 
 /** Returns each key that other writers kept from being as planned, with the reason. */
 export function failureRows(result: Guards, { texts, fullNameOf }: Report): string[][] {
-  const { changedMeanwhile = [], changedAgain = [], vanished = [], leftOut } = result;
+  const { changedMeanwhile = [], changedAgain = [], vanished = [], refused = [], leftOut } = result;
   return [
     ...leftOut.filter(({ reason }) => reason === 'busy').map(({ key }) => [fullNameOf(key), texts.because.busy]),
+    ...refused.map(({ key, message }) => [fullNameOf(key), texts.refused(oneLine(message))]),
     ...changedMeanwhile.map((key) => [fullNameOf(key), texts.changedMeanwhile]),
     ...changedAgain.map(({ key }) => [fullNameOf(key), texts.changedAgain]),
     ...vanished.map(({ key, reason, detail }) => [fullNameOf(key), withDetail(texts.vanished[reason], detail)]),

@@ -1,8 +1,11 @@
 import {
+  applyThroughApi,
   applyUndelete,
   assertHasKeys,
   assertWritable,
+  checkDestination,
   describePast,
+  planThroughApi,
   planUndelete,
   predatesNamespace,
   readEncryptionConfig,
@@ -59,9 +62,18 @@ export async function runUndelete(typed: UndeleteCommandOptions, words: readonly
   const history = typed.nats === undefined ? historyOfFlags(typed, { opened, signal: cancel.signal }) : undefined;
   const { options, keys } = await settleWords(typed, words, history);
   const request = requestOf(options, keys);
+  checkDestination(request);
+  if (options.context !== undefined && options.kubeconfig === undefined) {
+    throw new EtcdOpsError('USAGE', {
+      message: '--context needs --kubeconfig',
+      remedy: 'Name the file, such as --kubeconfig ~/.kube/config.',
+    });
+  }
   const run = { options, request, opened, signal: cancel.signal };
   if (options.output === 'yaml') return await printManifests(run);
-  const door = await (options.nats === undefined ? localDoor : natsDoor)(run);
+  const door = await (options.kubeconfig === undefined ? (options.nats === undefined ? localDoor : natsDoor) : apiDoor)(
+    run,
+  );
   const waitMs = options.plan ? 0 : options.wait;
   const planned = await withoutTerminating(door.plan, { waitMs, signal: run.signal, onProgress });
   let { result } = planned;
@@ -81,7 +93,7 @@ async function confirmed(result: UndeleteResult, target: string, { options, requ
   const { returns } = result;
   const allowed = await askOtherCluster(request, result, options);
   assertWritable({ request: allowed, result });
-  if (options.nats === undefined) requireWriter(options);
+  if ((options.nats ?? options.kubeconfig) === undefined) requireWriter(options);
   const reverted = returns.filter(({ action }) => action === 'revert').length;
   await confirm({ what: texts.question(returns.length, reverted, target), yes: options.yes });
   return allowed;
@@ -109,6 +121,22 @@ async function localDoor({ options, request, opened, signal }: Run): Promise<Doo
   };
 }
 
+async function apiDoor({ options, request, opened, signal }: Run): Promise<Door> {
+  const { KubernetesApi } = await import('@etcd-ops/service-kit');
+  const api = opened.use(await KubernetesApi.fromFile(options.kubeconfig!, options.context));
+  const encryption = await readEncryptionConfig(options.encryptionConfig);
+  const context = { api, backups: backupsOfFlags(options, opened, signal), encryption, signal, onProgress };
+  const past = await readPast(request, context);
+  assertHasKeys(past);
+  return {
+    target: api.server,
+    plan: async () => {
+      const plan = await planThroughApi(request, past, context);
+      return { result: plan.result, apply: () => applyThroughApi(plan, context) };
+    },
+  };
+}
+
 async function natsDoor({ options, request, opened, signal }: Run): Promise<Door> {
   const ask = await restorerDoor(options, undeleteOverNats, { opened, signal, onProgress });
   return {
@@ -126,6 +154,12 @@ async function printManifests({ options, request, opened, signal }: Run): Promis
     throw new EtcdOpsError('USAGE', {
       message: 'Restorers do not write manifests',
       remedy: 'Leave --nats away, or see the objects with `etcd-ops get -o yaml`.',
+    });
+  }
+  if ((request.toPrefix ?? request.toNamespace) !== undefined) {
+    throw new EtcdOpsError('USAGE', {
+      message: '-o yaml prints the objects under their own names',
+      remedy: 'Leave --to-prefix and --to-namespace away, or leave -o yaml away to write the copies.',
     });
   }
   const encryption = await readEncryptionConfig(options.encryptionConfig);

@@ -13,6 +13,10 @@ export interface UndeleteCommandOptions
   deletion?: string;
   plan: boolean;
   overwrite: boolean;
+  toPrefix?: string;
+  toNamespace?: string;
+  kubeconfig?: string;
+  context?: string;
   generated: boolean;
   orphans: boolean;
   accept?: string[];
@@ -47,6 +51,8 @@ export function requestOf(options: UndeleteCommandOptions, words: readonly strin
     selector,
     registryPrefix,
     destination,
+    toPrefix: options.toPrefix,
+    toNamespace: options.toNamespace,
     overwrite: options.overwrite || undefined,
     generated: options.generated || undefined,
     orphans: options.orphans || undefined,

@@ -67,6 +67,7 @@ const EN = {
     'release-unknown':
       '--encryption-config FILE shows the state of a Helm release; or name a --time before `helm uninstall`.',
     'address-unknown': '--encryption-config FILE shows the addresses of encrypted services.',
+    'needs-api': '--kubeconfig FILE also copies services, jobs and pods.',
     encrypted: '--encryption-config FILE gives the keys of the API server.',
   } as Partial<Record<LeftOutReason, string>>,
   accept: (risks: string) => `--accept ${risks} writes them at your own risk.`,
@@ -77,6 +78,7 @@ const EN = {
     gone: 'LOST: the volume was deleted',
     taken: 'LOST: the volume belongs to another claim',
     unbound: 'it had no volume',
+    empty: 'NOT COPIED: it gets a new, empty volume',
     unknown: 'unknown: check the disk in your storage system',
   } satisfies Record<ClaimData, string>,
   total: (steps: number, present: number, leftOut: number) =>
@@ -90,6 +92,7 @@ const EN = {
   verified: (written: number, there: number) =>
     `${keys(written)} written, ${formatCount(there)} still there when read back.`,
   changedMeanwhile: 'not written: another writer changed it meanwhile',
+  refused: (message: string) => `refused: ${message}`,
   changedAgain: 'another writer has overwritten it',
   vanished: {
     container: 'gone again with its namespace or definition',
@@ -170,6 +173,11 @@ const ZH: typeof EN = {
     infrastructure: '它描述的是机器或磁盘的现状',
     protected: 'etcd-ops 绝不写入它',
     kept: '已指定保留',
+    finished: '已运行结束，恢复后会再次运行',
+    'no-object': '不是 API server 可接受的对象',
+    'not-copied': '属于整个集群或某个 Helm release，不予复制',
+    'needs-api': '只有 API server 能创建它的副本',
+    refused: 'API server 拒绝读取它',
   },
   notFound: (names) => `备份和集群中都没有 ${names}。`,
   hints: {
@@ -185,6 +193,7 @@ const ZH: typeof EN = {
     'release-unknown':
       '--encryption-config FILE 可读出 Helm release 的状态；也可用 --time 指定 `helm uninstall` 之前的时刻。',
     'address-unknown': '--encryption-config FILE 可读出加密 Service 的地址。',
+    'needs-api': '--kubeconfig FILE 可一并复制 Service、Job 和 Pod。',
     encrypted: '可用 --encryption-config FILE 提供 API server 的密钥。',
   },
   accept: (risks) => `--accept ${risks} 可强制写入，风险自负。`,
@@ -195,6 +204,7 @@ const ZH: typeof EN = {
     gone: '已丢失：卷已被删除',
     taken: '已丢失：卷已属于其他 PVC',
     unbound: '原本没有卷',
+    empty: '未复制：将获得新的空卷',
     unknown: '未知：请在存储系统中检查磁盘',
   },
   total: (steps, present, leftOut) =>
@@ -206,6 +216,7 @@ const ZH: typeof EN = {
   written: (count) => `已写入 ${formatCount(count)} 个 key。`,
   verified: (written, there) => `已写入 ${formatCount(written)} 个 key，回读时 ${formatCount(there)} 个仍然存在。`,
   changedMeanwhile: '未写入：期间被其他写入者修改',
+  refused: (message) => `被拒绝：${message}`,
   changedAgain: '已被其他写入者覆盖',
   vanished: {
     container: '已随其命名空间或定义再次消失',

@@ -84,6 +84,12 @@ export const ETCD_ERROR_CODES = {
     remedy: 'Run the same command again: it shows what is different now.',
     retriable: false,
   },
+  KUBERNETES_FAILED: {
+    exit: 8,
+    cause: 'The API server of Kubernetes does not answer, or does not accept the credential.',
+    remedy: 'Check that `kubectl get namespaces` works with the same kubeconfig, and run the same command again.',
+    retriable: true,
+  },
   ROLLBACK_INCOMPLETE: {
     exit: 8,
     cause: 'Not everything could be rolled back in the live cluster.',

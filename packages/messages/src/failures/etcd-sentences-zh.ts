@@ -61,6 +61,11 @@ export const ETCD_ZH = {
     '部分内容未被写入、被其他写入者修改，或写入后再次消失。',
     '请重新执行同一命令：它会列出当前的差异。',
   ),
+  KUBERNETES_FAILED: remote(
+    '无法使用 Kubernetes 的 API server',
+    'API server 没有响应，或不接受所给的凭证。',
+    '请确认使用同一 kubeconfig 的 `kubectl get namespaces` 能成功，然后重新执行同一命令。',
+  ),
   ROLLBACK_INCOMPLETE: remote(
     '未能在运行中的集群上全部回滚',
     '部分内容未被写入、被其他写入者修改，或尚未删除完毕。',

@@ -56,6 +56,34 @@ export class KubernetesApi implements Disposable {
     return new KubernetesApi(library, config);
   }
 
+  /** Uses one context of a kubeconfig, by default its current one. @throws EtcdOpsError CONFIG_INVALID */
+  static async fromFile(path: string, context?: string): Promise<KubernetesApi> {
+    const library = await import('./client-library.ts');
+    const config = new library.KubeConfig();
+    const invalid = (problem: string, remedy: string): EtcdOpsError =>
+      new EtcdOpsError('CONFIG_INVALID', { message: `The kubeconfig ${path} ${problem}`, remedy });
+    try {
+      config.loadFromFile(path);
+    } catch (error) {
+      // The parser's error would quote the file, with its credentials.
+      const { code = 'it is no valid kubeconfig' } = error as NodeJS.ErrnoException;
+      throw invalid(`cannot be read: ${code}`, 'Name a file with which `kubectl --kubeconfig` works.');
+    }
+    if (context !== undefined) config.setCurrentContext(context);
+    if (config.getCurrentCluster()?.server.startsWith('https://') !== true) {
+      const known = config.getContexts().map(({ name }) => name);
+      throw invalid(
+        `names no API server with https for the context "${config.getCurrentContext() ?? ''}"`,
+        `Choose one with --context; it has ${known.join(', ') || 'none'}.`,
+      );
+    }
+    return new KubernetesApi(library, config);
+  }
+
+  get server(): string {
+    return this.#config.getCurrentCluster()!.server;
+  }
+
   /** Returns undefined when there is no such object. */
   async get<T>(path: string): Promise<T | undefined> {
     return await this.#send<T>('GET', path).catch(unlessMissing);
@@ -104,7 +132,7 @@ export class KubernetesApi implements Disposable {
   async #send<T>(method: string, path: string, body?: object, type = 'application/json'): Promise<T> {
     const { server, proxyUrl } = this.#config.getCurrentCluster()!;
     const options: RequestOptions = { method, headers: { 'content-type': type, 'user-agent': FIELD_MANAGER } };
-    const content = body === undefined ? '' : JSON.stringify(body);
+    const content = body === undefined ? '' : JSON.stringify(body, exactNumbers);
     let answer: { status: number; text: string };
     try {
       // For each request, because tokens of service accounts are rotated.
@@ -119,6 +147,12 @@ export class KubernetesApi implements Disposable {
     if (answer.status < 300 && parsed !== undefined) return parsed as T;
     throw new KubernetesError(answer.status, parsed?.message ?? `The API server answered with status ${answer.status}`);
   }
+}
+
+/** Stored objects have whole numbers beyond 2^53 as bigint. */
+function exactNumbers(_name: string, value: unknown): unknown {
+  const { rawJSON } = JSON as unknown as { rawJSON: (text: string) => unknown };
+  return typeof value === 'bigint' ? rawJSON(value.toString()) : value;
 }
 
 function exchange(url: string, options: RequestOptions, content: string): Promise<{ status: number; text: string }> {

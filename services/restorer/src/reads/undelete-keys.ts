@@ -150,6 +150,8 @@ export async function recorded(
     kind,
     objectName,
     deletion,
+    toPrefix: request.toPrefix,
+    toNamespace: request.toNamespace,
     user,
   };
   const { id, report } = await audited(ops, { kind: 'undelete', cluster, about, write, missingOf });

@@ -146,7 +146,9 @@ async function buildDatabase(
   });
   const database = outcomeOf(bytes, compaction, history.limits, options);
   const prefixes = options.onlyPrefixes?.map(keyText);
-  if (prefixes !== undefined) warnings.push(new Warning('onlyPrefixes', { prefixes, count: compaction!.survivors.length }));
+  if (prefixes !== undefined) {
+    warnings.push(new Warning('onlyPrefixes', { prefixes, count: compaction!.survivors.length }));
+  }
   return { fetched, appended, leases, warnings: [...warnings, ...outcomeWarnings(database)], database };
 }
 

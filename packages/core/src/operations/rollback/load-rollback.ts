@@ -7,7 +7,8 @@ export async function loadRollback() {
     { contentOf, hasSameContent, ownerNamesOf },
     { planRollback },
     { rebaseStep },
-    { isProtectedKey, isRestless },
+    { isRestless },
+    { isProtectedKey },
   ] = await Promise.all([
     import('../../formats/kubernetes/begin-deletion.ts'),
     import('../../formats/kubernetes/helm-release.ts'),
@@ -16,6 +17,7 @@ export async function loadRollback() {
     import('./plan-rollback.ts'),
     import('./rebase-step.ts'),
     import('./untouched-keys.ts'),
+    import('../undelete/protected-keys.ts'),
   ]);
   return {
     awaitedBy,

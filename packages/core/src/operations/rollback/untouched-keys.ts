@@ -1,11 +1,8 @@
 import type { ObjectLocation } from '../../formats/kubernetes/object-key.ts';
 import { internalReason } from '../undelete/generated-objects.ts';
+import { isProtectedKey } from '../undelete/protected-keys.ts';
 import type { LeftOutReason } from '../undelete/undelete-types.ts';
 
-/** API servers agree on compactions through it. Source: k8s.io/apiserver, storage/etcd3/compact.go. */
-const COMPACT_KEY = 'compact_rev_key';
-/** Has the checkpoints of mirrors. */
-const OWN_PREFIX = '/etcd-ops/';
 /** Kubelets and storage drivers write them, and the machines and disks do not go back with them. */
 const INFRASTRUCTURE = new Set<string | undefined>([
   'Node',
@@ -15,11 +12,6 @@ const INFRASTRUCTURE = new Set<string | undefined>([
   'ResourceSlice',
   'CertificateSigningRequest',
 ]);
-
-/** @param key Its bytes as latin1 text. */
-export function isProtectedKey(key: string): boolean {
-  return key === COMPACT_KEY || key.startsWith(OWN_PREFIX);
-}
 
 /** Returns why a rollback neither creates, reverts nor deletes a key. `isAsked`: its kind or key was named. */
 export function untouchedReason(

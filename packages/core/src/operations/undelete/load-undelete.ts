@@ -10,6 +10,7 @@ export async function loadUndelete() {
     { planManifests },
     { SERVICE_PLANS },
     { planUndelete },
+    { belowPrefix, intoNamespace },
     { reserveNodePorts },
     { writeSteps },
   ] = await Promise.all([
@@ -22,9 +23,20 @@ export async function loadUndelete() {
     import('./plan-manifests.ts'),
     import('./plan-memory.ts'),
     import('./plan-undelete.ts'),
+    import('./relocate-past.ts'),
     import('./reserve-node-ports.ts'),
     import('./write-steps.ts'),
   ]);
   const reading = { SERVICE_PLANS, collectPast, gatherEvidence, findRegistries, settleRegistries, selectPast };
-  return { ...reading, keyNameOf, readPastKey, planManifests, planUndelete, reserveNodePorts, writeSteps };
+  return {
+    ...reading,
+    belowPrefix,
+    intoNamespace,
+    keyNameOf,
+    readPastKey,
+    planManifests,
+    planUndelete,
+    reserveNodePorts,
+    writeSteps,
+  };
 }

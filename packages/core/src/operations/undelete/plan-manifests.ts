@@ -28,13 +28,15 @@ export interface ManifestNote<Reason> {
 export interface ManifestPlan {
   /** In the order in which to apply them. */
   manifests: JsonObject[];
+  /** The object of each manifest. */
+  sources: PastObject[];
   omitted: ManifestNote<ManifestOmission>[];
   caveats: ManifestNote<ManifestCaveat>[];
 }
 
 /** Turns past objects into manifests that are safe to apply, and names all that is omitted or changed. */
 export function planManifests(past: readonly ReadPastKey[], { generated }: { generated: boolean }): ManifestPlan {
-  const plan: ManifestPlan = { manifests: [], omitted: [], caveats: [] };
+  const plan: ManifestPlan = { manifests: [], sources: [], omitted: [], caveats: [] };
   const byKey = new Map(past.map((one) => [nameOfKey(one.key), one]));
   const made = new GeneratedObjects(past);
   const placed = past.map((one) => ({ one, key: one.key, object: one.location })).toSorted(byNeed);
@@ -54,6 +56,7 @@ export function planManifests(past: readonly ReadPastKey[], { generated }: { gen
       const manifest = cleanManifest(one.stored.object);
       const caveats = [...adjustClaim(one, manifest, byKey.get(volumeKeyOf(one) ?? '')), ...caveatsOf(one, manifest)];
       plan.manifests.push(manifest);
+      plan.sources.push(one);
       plan.caveats.push(...caveats.map((caveat) => ({ key, object, ...caveat })));
     }
   }

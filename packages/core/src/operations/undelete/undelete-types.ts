@@ -57,6 +57,11 @@ export const LEFT_OUT = {
   infrastructure: 'it describes a machine or disk as it is now',
   protected: 'etcd-ops never writes it',
   kept: 'it is to be kept',
+  finished: 'it had finished, and would run again',
+  'no-object': 'it is no object that an API server takes',
+  'not-copied': 'it belongs to the whole cluster or to a Helm release, and is not copied',
+  'needs-api': 'only the API server can create a copy of it',
+  refused: 'the API server refuses to show it',
 } as const;
 export type LeftOutReason = keyof typeof LEFT_OUT;
 
@@ -104,9 +109,10 @@ export type Refusal = Pick<LeftOutKey, 'reason' | 'detail'>;
  * - `deleting`: the volume exists, but Kubernetes is deleting it.
  * - `gone`, `taken`: the volume was deleted, or belongs to another claim. The claim returns as Lost.
  * - `unbound`: the claim had no volume.
+ * - `empty`: the claim is created in another namespace or cluster, and gets a new volume.
  * - `unknown`: one of the two is encrypted, or the plan restores the object of the volume, which says nothing about its disk.
  */
-export const CLAIM_DATA = ['kept', 'deleting', 'gone', 'taken', 'unbound', 'unknown'] as const;
+export const CLAIM_DATA = ['kept', 'deleting', 'gone', 'taken', 'unbound', 'unknown', 'empty'] as const;
 export type ClaimData = (typeof CLAIM_DATA)[number];
 
 export interface ClaimVolume {

@@ -16,7 +16,16 @@ const QUOTA_SHARE = 0.9;
 
 export type HistoryOptions = Pick<
   RestoreOptions,
-  'store' | 'plan' | 'inventory' | 'identities' | 'keepHistory' | 'onlyPrefixes' | 'quotaBytes' | 'bumpRevision' | 'isLayered' | 'signal'
+  | 'store'
+  | 'plan'
+  | 'inventory'
+  | 'identities'
+  | 'keepHistory'
+  | 'onlyPrefixes'
+  | 'quotaBytes'
+  | 'bumpRevision'
+  | 'isLayered'
+  | 'signal'
 >;
 
 /** The bounds within which the compaction of a restored database is chosen. */
@@ -57,7 +66,8 @@ export function roomOf({ quotaBytes = Infinity }: Quota): number {
  */
 export async function readHistoryLimits(options: HistoryOptions): Promise<HistoryLimits> {
   const { store, plan, inventory, signal, onlyPrefixes } = options;
-  const keepHistory: KeepHistory = onlyPrefixes === undefined ? (options.keepHistory ?? { kind: 'cluster' }) : { kind: 'none' };
+  const keepHistory: KeepHistory =
+    onlyPrefixes === undefined ? (options.keepHistory ?? { kind: 'cluster' }) : { kind: 'none' };
   const facts = inventory === undefined ? {} : await readClusterFacts(store, inventory, plan, { signal });
   const quota = quotaOf(options, facts);
   if (keepHistory.kind === 'cluster') return limitsOfCluster(options, facts, quota);

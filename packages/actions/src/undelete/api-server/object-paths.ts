@@ -1,0 +1,68 @@
+import { EtcdOpsError, type JsonObject, type ObjectLocation } from '@etcd-ops/core';
+import { isKubernetesError, type KubernetesApi, type KubernetesError } from '@etcd-ops/service-kit';
+
+const AT_ONCE = 8;
+
+/** An object as an API server answers. */
+export type ServedObject = JsonObject & { metadata: JsonObject & { uid: string; resourceVersion: string } };
+
+type Place = Pick<ObjectLocation, 'plural' | 'namespace' | 'name'>;
+
+function groupPath(apiVersion: string): string {
+  return `${apiVersion.includes('/') ? '/apis' : '/api'}/${apiVersion.split('/').map(encodeURIComponent).join('/')}`;
+}
+
+export function collectionPath(apiVersion: string, { plural, namespace }: Place): string {
+  const within = namespace === undefined ? '' : `/namespaces/${encodeURIComponent(namespace)}`;
+  return `${groupPath(apiVersion)}${within}/${encodeURIComponent(plural)}`;
+}
+
+/** @param place Its name is latin1 text of the bytes, as in a key. */
+export function objectPath(apiVersion: string, place: Place): string {
+  return `${collectionPath(apiVersion, place)}/${encodeURIComponent(Buffer.from(place.name, 'latin1').toString())}`;
+}
+
+/** Returns the object that an ownerReference names by kind and name, whatever its uid is now. */
+export async function findOwner(
+  api: KubernetesApi,
+  { apiVersion, kind, name }: { apiVersion: string; kind: string; name: string },
+  namespace: string | undefined,
+): Promise<ServedObject | undefined> {
+  const served = await api.get<{ resources: { name: string; kind: string; namespaced: boolean }[] }>(
+    groupPath(apiVersion),
+  );
+  const resource = served?.resources.find((one) => one.kind === kind && !one.name.includes('/'));
+  if (resource === undefined) return undefined;
+  const place = {
+    plural: resource.name,
+    namespace: resource.namespaced ? namespace : undefined,
+    name: Buffer.from(name).toString('latin1'),
+  };
+  return await api.get<ServedObject>(objectPath(apiVersion, place));
+}
+
+/**
+ * Returns the API server's refusal of one object.
+ * @throws EtcdOpsError KUBERNETES_FAILED when it would refuse all: no answer, or no valid credential.
+ */
+export function refusalIn(error: unknown): KubernetesError {
+  if (!isKubernetesError(error)) throw error;
+  if (error.status !== 0 && error.status !== 401) return error;
+  throw new EtcdOpsError('KUBERNETES_FAILED', {
+    message: error.status === 0 ? error.message : 'The API server does not accept the credential of the kubeconfig',
+  });
+}
+
+/** Works on a few items at a time. After a failure it begins no more, and throws when those under way have ended. */
+export async function eachOf<Item>(items: readonly Item[], work: (item: Item) => Promise<void>): Promise<void> {
+  const queue = items.toReversed();
+  const worker = async (): Promise<void> => {
+    try {
+      while (queue.length > 0) await work(queue.pop()!);
+    } finally {
+      queue.length = 0;
+    }
+  };
+  const ended = await Promise.allSettled(Array.from({ length: AT_ONCE }, worker));
+  for (const one of ended) if (one.status === 'rejected') throw one.reason;
+}

@@ -1,0 +1,273 @@
+import {
+  keyBytes,
+  loadDeletions,
+  loadPortable,
+  loadUndelete,
+  type ClaimVolume,
+  type LeftOutKey,
+  type PortableObject,
+  type ReadPastKey,
+  type UndeleteOptions,
+} from '@etcd-ops/core';
+import type { KubernetesApi } from '@etcd-ops/service-kit';
+import { describeGuards, describeKey, namesNotFound } from '../plan-undelete.ts';
+import { describePast, type Past } from '../read-past.ts';
+import { checkDestination } from '../relocate.ts';
+import { wantsGenerated, type UndeleteRequest } from '../undelete-request.ts';
+import type { OnUndeleteProgress, UndeleteResult } from '../undelete-result.ts';
+import { eachOf, findOwner, objectPath, refusalIn, type ServedObject } from './object-paths.ts';
+import { isAsManifest } from './same-manifest.ts';
+
+export interface ApiContext {
+  api: KubernetesApi;
+  encryption?: UndeleteOptions['encryption'];
+  signal?: AbortSignal | undefined;
+  onProgress?: OnUndeleteProgress | undefined;
+}
+
+export interface ApiStep extends PortableObject {
+  /** The object that is replaced; undefined: it is created. */
+  today: ServedObject | undefined;
+  isOrphaned: boolean;
+  /** Owners have lower stages than what they own. */
+  stage: number;
+  /** Of a claim: the released volume that still names the deleted claim's uid. */
+  volume?: ServedObject | undefined;
+}
+
+export interface ApiPlan {
+  request: UndeleteRequest;
+  steps: readonly ApiStep[];
+  /** By their old uids: the uids of the objects that exist. */
+  uids: ReadonlyMap<string, string>;
+  result: UndeleteResult;
+}
+
+type Portable = Awaited<ReturnType<typeof loadPortable>>;
+type Wanted = Pick<ApiStep, keyof PortableObject | 'today' | 'volume'>;
+
+/**
+ * Compares the past with what an API server has, which may be that of another cluster; writes nothing.
+ * @throws EtcdOpsError KUBERNETES_FAILED; SelectionError
+ */
+export async function planThroughApi(request: UndeleteRequest, past: Past, context: ApiContext): Promise<ApiPlan> {
+  checkDestination(request);
+  try {
+    return await new ApiPlanner(request, past, context, await loadPortable()).plan();
+  } catch (error) {
+    throw refusalIn(error);
+  }
+}
+
+class ApiPlanner {
+  readonly #request: UndeleteRequest;
+  readonly #past: Past;
+  readonly #context: ApiContext;
+  readonly #core: Portable;
+  readonly #uids = new Map<string, string>();
+  readonly #present: Buffer[] = [];
+  readonly #leftOut: LeftOutKey[] = [];
+  readonly #claims: ClaimVolume[] = [];
+  readonly #terminating = new Set<string>();
+
+  constructor(request: UndeleteRequest, past: Past, context: ApiContext, core: Portable) {
+    this.#request = request;
+    this.#past = past;
+    this.#context = context;
+    this.#core = core;
+  }
+
+  async plan(): Promise<ApiPlan> {
+    const [request, past] = [this.#request, this.#past];
+    const { portableObjects, resolveOwners, byNeed, NO_EVIDENCE, factsOf } = this.#core;
+    const generated = wantsGenerated(request);
+    const { objects, leftOut } = portableObjects(past.keys, { generated, toNamespace: request.toNamespace });
+    const definitions = portableObjects(await this.#definitionsOf(objects), { generated }).objects;
+    const wanted: Wanted[] = [];
+    const consider = async (one: PortableObject): Promise<void> => void wanted.push(...(await this.#consider(one)));
+    const isNamespace = ({ location }: PortableObject): boolean => location.kind === 'Namespace';
+    await eachOf(objects.filter(isNamespace), consider);
+    await eachOf([...definitions, ...objects.filter((one) => !isNamespace(one))], consider);
+    await this.#findOtherOwners(wanted);
+
+    const candidates = wanted.map((one) => {
+      const { location, stored, value, decrypted } = one.source;
+      const metadata = {
+        uid: factsOf(stored.object).uid,
+        ownerReferences: one.today === undefined ? one.ownerReferences : [],
+      };
+      return {
+        one,
+        location,
+        plain: decrypted?.plain ?? value,
+        stored: { ...stored, object: { metadata } },
+        earliest: 0,
+      };
+    });
+    const evidence = { ...NO_EVIDENCE, ownerUids: new Set(this.#uids.keys()) };
+    const resolved = resolveOwners(candidates, { evidence, orphans: request.orphans ?? false });
+    for (const { candidate, ...refusal } of resolved.leftOut) this.#leaveOut(candidate.one, refusal);
+    const placed = ({ key, location }: ApiStep) => ({ key, object: location });
+    const steps = resolved.returning
+      .map(({ candidate, isOrphaned, stage }): ApiStep => ({ ...candidate.one, isOrphaned, stage }))
+      .toSorted((left, right) => left.stage - right.stage || byNeed(placed(left), placed(right)));
+    const byKey = (left: { key: Buffer }, right: { key: Buffer }): number => Buffer.compare(left.key, right.key);
+    const facts = {
+      present: this.#present,
+      leftOut: [...leftOut, ...this.#leftOut.toSorted(byKey)],
+      claims: this.#claims.toSorted(byKey),
+      terminatingNamespaces: [...this.#terminating],
+    };
+    const nothing = { read: async () => new Map(), names: async () => [] };
+    const result: UndeleteResult = {
+      ...describePast(past),
+      returns: steps.map((step) => ({
+        ...describeKey(placed(step)),
+        action: step.today === undefined ? 'create' : 'revert',
+        orphaned: step.isOrphaned,
+      })),
+      ...describeGuards(facts, { past, head: undefined, notFound: await namesNotFound(request, past, nothing) }),
+    };
+    return { request, steps, uids: this.#uids, result };
+  }
+
+  #leaveOut({ key, location }: PortableObject, refusal: Pick<LeftOutKey, 'reason' | 'detail'>): [] {
+    this.#leftOut.push({ key, object: location, ...refusal });
+    return [];
+  }
+
+  /** Another cluster may lack the definitions of custom resources. They are created if they are missing, without their other resources. */
+  async #definitionsOf(objects: readonly PortableObject[]): Promise<ReadPastKey[]> {
+    const { moment, registryPrefixes } = this.#past;
+    const { readPastKey } = await loadUndelete();
+    const names = new Set(objects.flatMap(({ location }) => this.#core.definitionKeyOf(location) ?? []));
+    for (const { key } of objects) names.delete(key.toString('latin1'));
+    const definitions: ReadPastKey[] = [];
+    for (const key of [...names].map(keyBytes)) {
+      const found = await moment.get(key);
+      if (found === undefined) continue;
+      const pair = { key, value: Buffer.from(found.value), modRevision: found.modRevision, lease: 0n };
+      definitions.push({ ...readPastKey(pair, registryPrefixes, this.#context.encryption), role: 'implied' });
+    }
+    return definitions;
+  }
+
+  async #consider(one: PortableObject): Promise<Wanted[]> {
+    this.#context.signal?.throwIfAborted();
+    const { key, location, manifest, source } = one;
+    const { factsOf, oldUidOf, textIn } = this.#core;
+    const isImplied =
+      source.role !== undefined || (location.kind === 'Namespace' && this.#request.toNamespace !== undefined);
+    let today: ServedObject | undefined;
+    try {
+      // The plan is for the time after a namespace has gone.
+      if (!this.#terminating.has(location.namespace ?? '')) {
+        today = await this.#context.api.get(objectPath(textIn(manifest['apiVersion']), location));
+      }
+    } catch (error) {
+      const { status, message } = refusalIn(error);
+      // The administrator of a namespace may read neither namespaces nor definitions. If one is missing, its objects are refused.
+      const isContainer = location.kind === 'Namespace' || location.kind === 'CustomResourceDefinition';
+      return status === 403 && isContainer && (isImplied || location.kind === 'Namespace')
+        ? []
+        : this.#leaveOut(one, { reason: 'refused', detail: message });
+    }
+    if (today !== undefined && factsOf(today).isBeingDeleted) {
+      if (location.kind !== 'Namespace') return this.#leaveOut(one, { reason: 'terminating' });
+      this.#terminating.add(location.name);
+      today = undefined;
+    }
+    if (today === undefined) return [{ ...one, today, volume: await this.#settleClaim(one) }];
+    this.#uids.set(oldUidOf(one), today.metadata.uid);
+    const isVolume = location.kind === 'PersistentVolumeClaim' || location.kind === 'PersistentVolume';
+    if (isVolume && (await this.#lacksItsDisk(one, today))) return this.#leaveOut(one, { reason: 'volume' });
+    if (isImplied || isVolume || (await isAsManifest(today, manifest))) {
+      this.#present.push(key);
+      return [];
+    }
+    return this.#request.overwrite === true ? [{ ...one, today }] : this.#leaveOut(one, { reason: 'changed' });
+  }
+
+  /** True for an existing claim that should have its old volume, and has another one. */
+  async #lacksItsDisk(one: PortableObject, today: ServedObject): Promise<boolean> {
+    const volume = this.#core.oldVolumeOf(one);
+    return (
+      volume !== undefined && this.#core.fieldAt(today, 'spec', 'volumeName') !== volume && !(await this.#isCopy())
+    );
+  }
+
+  /** A copy is expected to start without data. The uid of the namespace kube-system tells clusters apart. */
+  async #isCopy(): Promise<boolean> {
+    if (this.#request.toNamespace !== undefined) return true;
+    const { api, encryption } = this.#context;
+    const key = Buffer.from(`${this.#past.registryPrefixes[0]}/namespaces/kube-system`);
+    const value = (await this.#past.moment.get(key))?.value;
+    const then = value && (await loadDeletions()).readLifecycle(encryption?.open(key, value) ?? value);
+    const now = await api
+      .get<ServedObject>('/api/v1/namespaces/kube-system')
+      .catch((error: unknown) => void refusalIn(error));
+    return then !== undefined && now !== undefined && then.uid !== now.metadata.uid;
+  }
+
+  /**
+   * A claim gets its old volume if this cluster has it and it is free; otherwise a new, empty one. A volume is never created for it: the
+   * disk may still be in use in the cluster of the backups.
+   * @returns the volume, if it must be freed first.
+   */
+  async #settleClaim(claim: PortableObject): Promise<ServedObject | undefined> {
+    const { oldVolumeOf, oldUidOf, objectIn, fieldAt, factsOf, textIn } = this.#core;
+    const name = oldVolumeOf(claim);
+    if (name === undefined) return undefined;
+    const { key, location: object, manifest } = claim;
+    const note = (data: ClaimVolume['data']): undefined => {
+      this.#claims.push({ key, object, volume: name, data });
+      if (data === 'kept' || data === 'unknown') objectIn(manifest['spec'])['volumeName'] = name;
+      else delete objectIn(manifest['spec'])['volumeName'];
+    };
+    if (this.#request.toNamespace !== undefined) return note('empty');
+    if (
+      this.#past.keys.some(
+        ({ location, role }) => location?.kind === 'PersistentVolume' && location.name === name && role !== 'context',
+      )
+    ) {
+      return note('unknown');
+    }
+    let volume: ServedObject | undefined;
+    try {
+      volume = await this.#context.api.get(
+        objectPath('v1', { plural: 'persistentvolumes', namespace: undefined, name }),
+      );
+    } catch (error) {
+      refusalIn(error);
+      return note('unknown');
+    }
+    if (volume === undefined || factsOf(volume).isBeingDeleted) return note((await this.#isCopy()) ? 'empty' : 'gone');
+    const holder = objectIn(fieldAt(volume, 'spec', 'claimRef'));
+    const isReleased = holder['uid'] === oldUidOf(claim);
+    const isFree =
+      textIn(holder['uid']) === '' &&
+      (textIn(holder['name']) === '' || (holder['name'] === object.name && holder['namespace'] === object.namespace));
+    note(isReleased || isFree ? 'kept' : 'taken');
+    return isReleased ? volume : undefined;
+  }
+
+  /** An owner that is not restored counts if the cluster has an object of its kind and name. */
+  async #findOtherOwners(wanted: readonly Wanted[]): Promise<void> {
+    const { factsOf, oldUidOf } = this.#core;
+    const returning = new Set(wanted.map(oldUidOf));
+    const others = new Map(
+      wanted.flatMap(({ ownerReferences, location }) =>
+        factsOf({ metadata: { ownerReferences } }).owners.map(
+          (owner) => [owner.uid, { owner, namespace: location.namespace }] as const,
+        ),
+      ),
+    );
+    await eachOf([...others.values()], async ({ owner, namespace }) => {
+      if (returning.has(owner.uid) || this.#uids.has(owner.uid)) return;
+      const found = await findOwner(this.#context.api, owner, namespace).catch(
+        (error: unknown) => void refusalIn(error),
+      );
+      if (found !== undefined && !factsOf(found).isBeingDeleted) this.#uids.set(owner.uid, found.metadata.uid);
+    });
+  }
+}

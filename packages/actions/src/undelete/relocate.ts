@@ -1,0 +1,48 @@
+import { keyBytes, loadUndelete, type Relocated, type TargetStore, type UndeleteOptions } from '@etcd-ops/core';
+import { SelectionError } from '../selection/selection-error.ts';
+import type { Past } from './read-past.ts';
+import type { UndeleteRequest } from './undelete-request.ts';
+
+/** A label of RFC 1123, as Kubernetes demands of a namespace. */
+const NAMESPACE_NAME = /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/;
+
+/** @throws SelectionError for a place that is none. */
+export function checkDestination({ toPrefix, toNamespace }: UndeleteRequest): void {
+  if (toPrefix === '' || (toPrefix !== undefined && toNamespace !== undefined)) {
+    throw new SelectionError(
+      { en: 'It is not clear where to restore to', zh: '未明确要恢复到何处' },
+      {
+        en: 'Give either --to-prefix with a prefix, or --to-namespace.',
+        zh: '请给出非空的 --to-prefix，或给出 --to-namespace，二者择一。',
+      },
+    );
+  }
+  if (toNamespace === undefined || NAMESPACE_NAME.test(toNamespace)) return;
+  throw new SelectionError(
+    { en: `"${toNamespace}" cannot be the name of a namespace`, zh: `"${toNamespace}" 不能用作命名空间的名称` },
+    {
+      en: 'It has up to 63 small letters, digits and hyphens.',
+      zh: '名称最多 63 个字符，只能包含小写字母、数字和连字符。',
+    },
+  );
+}
+
+/** Returns the keys of the past under the names that the request gives them. */
+export async function relocate(
+  request: UndeleteRequest,
+  past: Past,
+  store: TargetStore,
+  options: UndeleteOptions,
+): Promise<Relocated> {
+  checkDestination(request);
+  const { prefix = '', toPrefix, toNamespace } = request;
+  const { belowPrefix, intoNamespace } = await loadUndelete();
+  if (toNamespace !== undefined) return intoNamespace(past.keys, toNamespace, { ...options, nowMs: Date.now() });
+  if (toPrefix === undefined) return { keys: past.keys, leftOut: [] };
+  return await belowPrefix(past.keys, {
+    from: keyBytes(prefix),
+    to: keyBytes(toPrefix),
+    store,
+    encryption: options.encryption,
+  });
+}
