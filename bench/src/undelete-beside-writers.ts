@@ -60,7 +60,7 @@ export async function undeleteBesideWriters(
   return seen;
 }
 
-async function latenciesOf(load: ChildProcess): Promise<number[]> {
+export async function latenciesOf(load: ChildProcess): Promise<number[]> {
   load.send('report');
   const [latencies] = (await once(load, 'message')) as [number[]];
   return latencies;

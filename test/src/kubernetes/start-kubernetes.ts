@@ -56,6 +56,8 @@ export function findApiServer(): string | undefined {
 export interface KubernetesOptions {
   /** TLS of etcd; its clients then need a certificate. */
   tls?: CertificateFiles;
+  /** An etcd that it shares with another API server; its owner stops it. */
+  etcd?: TestEtcd;
   /** Default true. */
   controllers?: boolean;
   /** Further flags of the API server. */
@@ -65,6 +67,7 @@ export interface KubernetesOptions {
 /** An API server and its controllers on an etcd of their own, on loopback; without nodes, so pods stay pending. */
 export async function startKubernetes({
   tls,
+  etcd: shared,
   controllers = true,
   flags = [],
 }: KubernetesOptions = {}): Promise<TestKubernetes> {
@@ -72,7 +75,8 @@ export async function startKubernetes({
   await using started = new AsyncDisposableStack();
   const directory = tempDir();
   started.defer(() => directory.remove());
-  const etcd = started.use(await startEtcd(tls === undefined ? {} : { tls: { ...tls, clientCertAuth: true } }));
+  const etcd =
+    shared ?? started.use(await startEtcd(tls === undefined ? {} : { tls: { ...tls, clientCertAuth: true } }));
   const [port = 0, managerPort] = await freePorts(2);
   const certificates = directory.file('certificates');
   await mkdir(certificates);

@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { summarizePlan, type RollbackResult, type UndeleteResult } from '@etcd-ops/actions';
 import { LocalStore, readRetentionRecords } from '@etcd-ops/core';
@@ -327,15 +327,36 @@ describe('undelete through every door', skipFor(reason), () => {
     expect(await other.etcdctl('get', '--print-value-only', '/app/a')).toBe('old\n');
   });
 
-  describe('rollback', () => {
-    const valuesOf = async (prefix: string): Promise<Record<string, string>> => {
-      const values: Record<string, string> = {};
-      for await (const page of keys.scan(Buffer.from(prefix))) {
-        for (const { key, value } of page) values[String(key)] = String(value);
-      }
-      return values;
-    };
+  const valuesOf = async (prefix: string, from = keys): Promise<Record<string, string>> => {
+    const values: Record<string, string> = {};
+    for await (const page of from.scan(Buffer.from(prefix))) {
+      for (const { key, value } of page) values[String(key)] = String(value);
+    }
+    return values;
+  };
 
+  test('one tenant is restored beside itself, and into an etcd of its own', async () => {
+    const revision = await write(['/solo/a', 'old'], ['/solo/b', 'old'], ['/solo-2/a', 'secret of another tenant']);
+    await write(['/solo/a', 'new'], ['/solo/b']);
+    await backUp();
+    const moment = ['--revision', String(revision)];
+    const copy = ['undelete', '--prefix', '/solo/', ...moment, '--yes', '--to-prefix'];
+    await succeed([...copy, '/old/solo/', ...doors.nats]);
+    expect(await valuesOf('/old/')).toEqual({ '/old/solo/a': 'old', '/old/solo/b': 'old' });
+    expect(await valuesOf('/solo/')).toEqual({ '/solo/a': 'new' });
+    const amongObjects = await run([...copy, '/kubernetes.io/configmaps/ops/', ...doors.command]);
+    expectFailure(amongObjects, { code: 'USAGE', exitCode: 2, says: /among the objects of the API server/ });
+
+    const dataDir = scratch.file('solo');
+    await succeed(['restore', ...repository, ...moment, '--only-prefix', '/solo/', '--data-dir', dataDir]);
+    expect(readFileSync(`${dataDir}/member/snap/db`).includes('another tenant')).toBe(false);
+    await using alone = await startEtcd({ dataDir, name: 'default' });
+    using restored = new EtcdKeys({ endpoints: alone.endpoints });
+    expect(await valuesOf('', restored)).toEqual({ '/solo/a': 'old', '/solo/b': 'old' });
+    expect((await restored.readTogether([])).revision).toBe(revision);
+  });
+
+  describe('rollback', () => {
     test('plans the same by command and over NATS, refuses a present without a backup, and is undone', async () => {
       const revision = await write(
         ['/tenant/a', '{"size":1}'],

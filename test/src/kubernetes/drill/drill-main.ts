@@ -4,13 +4,15 @@ import { chaosSeed } from '../../chaos/world/chaos-env.ts';
 import { ACCIDENTS, type AccidentName } from './accidents.ts';
 import { DrillWorld, type WorldOptions } from './drill-world.ts';
 import { missingForDrill, runRound, type Round } from './drill.ts';
+import { ROLLBACK_SCOPES, runRollbackRound, type RollbackRound } from './rollback-round.ts';
 
-/** The long form: `bin/chaos kubernetes --rounds 60 --seed 7`. In each world every accident happens once; `--world` starts with that world. */
+/** The long form: `bin/chaos kubernetes --rounds 60 --seed 7`. In each world every accident and every scope of a rollback happens once; `--world` starts with that world. */
 const { values } = parseArgs({
   options: {
     rounds: { type: 'string', default: '60' },
     seed: { type: 'string' },
     world: { type: 'string', default: '1' },
+    'rollbacks-only': { type: 'boolean', default: false },
   },
 });
 const rounds = Number(values.rounds);
@@ -52,11 +54,18 @@ let [done, failed] = [0, 0];
 for (let index = Number(values.world); done < rounds; index++) {
   const random = new Random(seed * 1_000 + index);
   const options = worldOf(random);
-  const planned = roundsOf(options, random).slice(0, rounds - done);
+  const accidents = roundsOf(options, random);
+  const rollbacks = ROLLBACK_SCOPES.map((scope): RollbackRound => ({
+    seed: random.integer(1, 999_999),
+    scope,
+    isKilled: random.fraction() < 0.5,
+  })).toReversed();
+  const planned = [...(values['rollbacks-only'] ? [] : accidents), ...rollbacks].slice(0, rounds - done);
   process.stdout.write(`seed ${seed}, world ${index}: ${JSON.stringify(options)}\n`);
   await using world = await DrillWorld.start(options, random);
   for (const round of planned) {
-    const { faults, ...facts } = await runRound(world, round);
+    const { faults, ...facts } =
+      'scope' in round ? { faults: await runRollbackRound(world, round) } : await runRound(world, round);
     process.stdout.write(`  round ${++done}: ${JSON.stringify({ ...round, ...facts })}\n`);
     if (faults.length === 0) continue;
     process.stdout.write(faults.map((fault) => `  FAULT ${fault}\n`).join(''));

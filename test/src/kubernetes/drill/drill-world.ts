@@ -11,7 +11,7 @@ import {
   type TempDir,
 } from '@etcd-ops/test-kit';
 import { plainEnvironment } from '../../chaos/world/chaos-env.ts';
-import { runCli, type CliResult } from '../../failures/run-cli.ts';
+import { runCli, type CliOptions, type CliResult } from '../../failures/run-cli.ts';
 import { startKubernetes, type TestKubernetes } from '../start-kubernetes.ts';
 import { listCluster, PATIENCE, settledState, type ClusterState } from './cluster-state.ts';
 import { KmsPlugin } from './kms-plugin.ts';
@@ -87,7 +87,7 @@ export class DrillWorld implements AsyncDisposable {
     const { call } = this.#kubernetes;
     const daemon = await spawnGuarded(
       process.execPath,
-      [programMain(), 'snapshot', '--delta-snapshot-period', '1s', ...this.#repository()],
+      [programMain(), 'snapshot', '--delta-snapshot-period', '1s', ...this.repository()],
       { env: { ...plainEnvironment(), ...this.#toolsVariable() } },
     );
     this.#started.defer(() => daemon.stop());
@@ -97,7 +97,7 @@ export class DrillWorld implements AsyncDisposable {
     await this.#kubernetes.startControllers();
     await eventually(async () => {
       if (!daemon.running) throw new Error(daemon.log());
-      return (await runCli(['get', '/', '--count-only', ...this.#repository()], this.#cliOptions())).exitCode === 0;
+      return (await runCli(['get', '/', '--count-only', ...this.repository()], this.#cliOptions())).exitCode === 0;
     }, PATIENCE);
   }
 
@@ -176,7 +176,12 @@ export class DrillWorld implements AsyncDisposable {
   }
 
   async undelete(args: readonly string[]): Promise<CliResult> {
-    return await runCli(['undelete', ...args, ...this.#repository()], this.#cliOptions());
+    return await runCli(['undelete', ...args, ...this.repository()], this.#cliOptions());
+  }
+
+  /** The arguments name the repository, as those of a printed command do. */
+  async rollback(args: readonly string[], options: Pick<CliOptions, 'onStarted'> = {}): Promise<CliResult> {
+    return await runCli(['rollback', ...args, '--yes', '-o', 'json'], { ...this.#cliOptions(), ...options });
   }
 
   async run(program: 'helm' | 'kubectl', ...args: string[]): Promise<void> {
@@ -184,7 +189,8 @@ export class DrillWorld implements AsyncDisposable {
     await promisify(execFile)(findBinary(program, program === 'helm' ? '3' : '1')!, args, { env });
   }
 
-  #repository(): string[] {
+  /** The flags that name the backups and the cluster. */
+  repository(): string[] {
     const { endpoint } = this.#kubernetes.etcd;
     return ['--bucket', this.scratch.file('backups'), '--cluster-name', 'drill', '--endpoints', endpoint];
   }
