@@ -58,6 +58,7 @@ export { describeAdvice, describeWayOut, Refusal } from './health/way-out.ts';
 // Rollback
 export { diffLines, linesOfText } from './diffs/diff-lines.ts';
 export { applyRollback, assertAllowed } from './rollback/apply-rollback.ts';
+export { planRollbackForPage, rollBackForPage, type RollbackDoor } from './rollback/console-rollback.ts';
 export { confirmedRollback, planRollback, type RollbackPlan } from './rollback/plan-rollback.ts';
 export { rollbackOverNats } from './rollback/remote-rollback.ts';
 export { rollbackCommand, undoRequestOf, withUndoCommand } from './rollback/rollback-command.ts';
@@ -91,6 +92,7 @@ export { assertHasKeys, describePast, readPast, type Past, type PastDescription 
 export { undeleteOverNats, type RemoteContext } from './undelete/remote-undelete.ts';
 export { isHarmless, missingOf, shortfallOf } from './undelete/shortfall.ts';
 export { namerOf, summarizeOutcome, summarizePlan } from './undelete/summarize-plan.ts';
+export { backupsInStore } from './undelete/backups-in-store.ts';
 export { TargetCluster } from './undelete/target-cluster.ts';
 export type { BackupRepository, UndeleteBackups } from './undelete/undelete-backups.ts';
 export { undeleteCommand } from './undelete/undelete-command.ts';
@@ -109,7 +111,7 @@ export { findEtcds } from './verify/installed-etcd.ts';
 export { rehearseRecovery } from './verify/rehearse-recovery.ts';
 
 // Live keys
-export { LiveCluster } from './live/live-cluster.ts';
+export { LiveCluster, type OwnBackups } from './live/live-cluster.ts';
 export { openLivePages, type LiveHandlers, type WatchedChanges } from './live/live-pages.ts';
 export { LiveRefusal } from './live/live-refusal.ts';
 export { LiveSource } from './live/live-source.ts';

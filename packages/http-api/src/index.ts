@@ -193,3 +193,12 @@ export {
   type AuditPage,
   type FleetTasks,
 } from './records.ts';
+export {
+  rollbackOrderSchema,
+  rollbackPlanRequestSchema,
+  rollbackSummarySchema,
+  type GuardedDeletion,
+  type RollbackOrder,
+  type RollbackPlanRequest,
+  type RollbackSummary,
+} from './rollback.ts';

@@ -83,6 +83,18 @@ export const planRequestSchema = z.strictObject({
   generated: z.boolean().exactOptional().describe('Includes what controllers recreate'),
   orphans: z.boolean().exactOptional().describe('Writes objects whose owner is gone without their ownerReferences'),
   leasedKeys: z.enum(['renew', 'leave-out']).exactOptional(),
+  toPrefix: z
+    .string()
+    .min(1)
+    .max(4_096)
+    .exactOptional()
+    .describe('Restores below this prefix: it replaces the selected one, or is put before each key'),
+  toNamespace: z
+    .string()
+    .min(1)
+    .max(63)
+    .exactOptional()
+    .describe('Restores the objects into this namespace, as new objects'),
   registryPrefix: z
     .array(z.string().min(1).max(1_024))
     .min(1)
@@ -148,6 +160,14 @@ export const undeleteLineSchema = z.discriminatedUnion('state', [
     state: z.literal('done'),
     written: z.int(),
     changedMeanwhile: z.array(keySchema).describe('Another writer changed these after the plan, so they were left'),
+    remaining: z
+      .array(keySchema)
+      .exactOptional()
+      .describe('Of a rollback: deleted, but their finalizers have not ended'),
+    undo: z
+      .object({ moment: momentIdSchema, command: z.array(z.string()) })
+      .exactOptional()
+      .describe('Of a rollback: the pinned state before it, and the words of the command that goes back to it'),
     verified: z.int().exactOptional().describe('Written keys that were still there when they were read back'),
     vanished: z
       .array(

@@ -158,6 +158,18 @@ describe('the console beside a daemon', skipFor(reason), () => {
     });
     expect(plan).toMatchObject({ equal: 2 });
     expect(plan.command.slice(-2)).toEqual(['--endpoints', etcd.endpoint]);
+
+    await etcd.etcdctl('put', 'jobs/plain', 'broken');
+    await etcd.etcdctl('put', 'jobs/new', 'waits');
+    await pressByKeyboard(page, page.getByRole('link', { name: 'Roll back instead' }));
+    await page.getByText('- broken').waitFor(WAIT_PAGE);
+    await checkPage(page, 'rollback');
+    await page.getByLabel('Type shop to change 2 keys').fill('shop');
+    await page.getByRole('button', { name: 'Roll back 2 keys' }).click();
+    await page.getByText('2 keys rolled back').waitFor(WAIT_PAGE);
+    expect(await etcd.etcdctl('get', '--prefix', 'jobs/', '--print-value-only')).toBe('runs\nwaits\n');
+    await page.getByRole('link', { name: 'Undo this rollback' }).click();
+    await page.getByText('+ broken').waitFor(WAIT_PAGE);
     await page.close();
   });
 

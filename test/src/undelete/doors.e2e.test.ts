@@ -1,10 +1,10 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { summarizePlan, type RollbackResult, type UndeleteResult } from '@etcd-ops/actions';
-import { LocalStore, readRetentionRecords } from '@etcd-ops/core';
+import { LocalStore, readInventory, readRetentionRecords } from '@etcd-ops/core';
 import { undescribedPaths } from '@etcd-ops/docs';
 import { EtcdKeys } from '@etcd-ops/etcd-client';
-import type { TreePage, UndeleteLine, UndeleteSummary } from '@etcd-ops/http-api';
+import type { RollbackSummary, TreePage, UndeleteLine, UndeleteSummary } from '@etcd-ops/http-api';
 import {
   eventually,
   missingServers,
@@ -357,6 +357,33 @@ describe('undelete through every door', skipFor(reason), () => {
   });
 
   describe('rollback', () => {
+    test('works in a console that writes itself or through restorers, and only for the plan that it showed', async () => {
+      const revision = await write(['/page/a', 'old']);
+      const body = { select: { prefix: '/page/' } };
+      for (const ui of consoles.slice(0, 2)) {
+        await write(['/page/a', 'new'], ['/page/b', 'new']);
+        await backUp();
+        const { timelines } = await readInventory(new LocalStore(scratch.file('store')), 'prod');
+        const path = `clusters/prod/moments/${revision}@${timelines.at(-1)!.timeline}`;
+        const planned = () => ui.ask<RollbackSummary>(`${path}/rollback-plan`, body);
+        const lastLine = async (plan: string): Promise<unknown> =>
+          JSON.parse((await (await ui.send(`${path}/rollback`, { ...body, plan })).text()).trim().split('\n').at(-1)!);
+        const outdated = await planned();
+        expect(outdated).toMatchObject({
+          changes: [
+            { name: '/page/b', action: 'delete' },
+            { name: '/page/a', diff: ['- new', '+ old'] },
+          ],
+        });
+        await write(['/page/c', 'not in the plan']);
+        expect(await lastLine(outdated.plan)).toMatchObject({ state: 'failed' });
+        expect(await valuesOf('/page/')).toEqual({ '/page/a': 'new', '/page/b': 'new', '/page/c': 'not in the plan' });
+        await write(['/page/c']);
+        expect(await lastLine((await planned()).plan)).toMatchObject({ state: 'done', missing: 0, undo: {} });
+        expect(await valuesOf('/page/')).toEqual({ '/page/a': 'old' });
+      }
+    });
+
     test('plans the same by command and over NATS, refuses a present without a backup, and is undone', async () => {
       const revision = await write(
         ['/tenant/a', '{"size":1}'],
@@ -393,7 +420,9 @@ describe('undelete through every door', skipFor(reason), () => {
       expect(undescribedPaths('rollback', result)).toEqual([]);
       expect(await valuesOf('/tenant/')).toEqual(then);
       const { pins } = await readRetentionRecords(new LocalStore(scratch.file('store')), 'prod');
-      expect(pins.map(({ record }) => record)).toMatchObject([{ id: result.undo!.pin, revision: revision + 1 }]);
+      expect(pins.filter(({ record }) => record.revision >= revision)).toMatchObject([
+        { record: { id: result.undo!.pin, revision: revision + 1 } },
+      ]);
       await succeed(['rollback', ...undoArguments(result), '--yes', '--no-pin']);
       expect(await valuesOf('/tenant/')).toEqual(now);
     });

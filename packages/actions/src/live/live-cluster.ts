@@ -1,9 +1,11 @@
-import { loadKubernetes } from '@etcd-ops/core';
+import { EtcdOpsError, loadKubernetes, loadUndelete } from '@etcd-ops/core';
 import type { UndeleteDone, UndeleteSummary, LiveMembers, PlanRequest } from '@etcd-ops/http-api';
 import type { MomentPlace, Reads, RunningKeys } from '@etcd-ops/views';
 import { LiveRefusal } from './live-refusal.ts';
 import { KeyOwners } from './key-owner.ts';
-import { planForPage, undeleteForPage, type UndeleteWork } from '../undelete/console-undelete.ts';
+import { runRollback, type RollbackDoor } from '../rollback/console-rollback.ts';
+import type { UndeleteBackups } from '../undelete/undelete-backups.ts';
+import { planForPage, SEAL, undeleteForPage, type UndeleteWork } from '../undelete/console-undelete.ts';
 import type { ChangesEvent, Live, WatchStart } from './live.ts';
 import { LiveEtcd, type LiveEtcdOptions } from './live-etcd.ts';
 import { LiveKeys } from './live-keys.ts';
@@ -12,6 +14,14 @@ import { liveMembers } from './live-members.ts';
 import { UserAdmin } from './live-users.ts';
 import { watchKeys } from './live-watch.ts';
 import { LiveWrites } from './live-writes.ts';
+
+/** How this process reaches the backups of a cluster itself. A rollback needs that, because it pins the present. */
+export interface OwnBackups {
+  /** @param opened Closes what a request has opened. */
+  open(cluster: string, opened: AsyncDisposableStack): UndeleteBackups;
+  /** With which a command reaches them. */
+  flags(cluster: string): string[];
+}
 
 /** A running cluster that this process connects to. */
 export class LiveCluster implements Live, AsyncDisposable {
@@ -22,8 +32,16 @@ export class LiveCluster implements Live, AsyncDisposable {
   /** With which a command reaches this cluster. */
   readonly flags: readonly string[];
   readonly #etcd: LiveEtcd;
+  readonly #backups: OwnBackups | undefined;
 
-  private constructor(etcd: LiveEtcd, owners: KeyOwners, keys: LiveKeys, flags: readonly string[]) {
+  private constructor(
+    etcd: LiveEtcd,
+    owners: KeyOwners,
+    keys: LiveKeys,
+    flags: readonly string[],
+    backups: OwnBackups | undefined,
+  ) {
+    this.#backups = backups;
     this.#etcd = etcd;
     this.flags = flags;
     this.keys = keys;
@@ -36,11 +54,15 @@ export class LiveCluster implements Live, AsyncDisposable {
    * Connects when the first page asks for something.
    * @param flags With which a command reaches this cluster, if the flags of its backups do not have them.
    */
-  static async open(options: LiveEtcdOptions, flags: readonly string[] = []): Promise<LiveCluster> {
+  static async open(
+    options: LiveEtcdOptions,
+    flags: readonly string[] = [],
+    backups?: OwnBackups,
+  ): Promise<LiveCluster> {
     const etcd = new LiveEtcd(options);
     const kubernetes = await loadKubernetes();
     const owners = new KeyOwners(etcd, kubernetes);
-    return new LiveCluster(etcd, owners, new LiveKeys(etcd, owners, kubernetes), flags);
+    return new LiveCluster(etcd, owners, new LiveKeys(etcd, owners, kubernetes), flags, backups);
   }
 
   async plan(reads: Reads, place: MomentPlace, request: PlanRequest): Promise<UndeleteSummary> {
@@ -53,6 +75,19 @@ export class LiveCluster implements Live, AsyncDisposable {
     if (!this.#etcd.canWrite) throw new LiveRefusal('WRITES_OFF');
     using cluster = this.#etcd.undeleteTarget();
     return await undeleteForPage(reads, work, cluster);
+  }
+
+  rollbackDoor(name: string, writer?: object): RollbackDoor {
+    if (writer !== undefined && !this.#etcd.canWrite) throw new LiveRefusal('WRITES_OFF');
+    const backups = this.#backups;
+    if (backups === undefined) throw noOwnBackups();
+    const run: RollbackDoor['run'] = async (request, write) => {
+      await using opened = new AsyncDisposableStack();
+      using cluster = this.#etcd.undeleteTarget();
+      using memory = (await loadUndelete()).SERVICE_PLANS.begin();
+      return await runRollback(request, write, { backups: backups.open(name, opened), cluster, memory });
+    };
+    return { run, seal: SEAL, flags: [...backups.flags(name), ...this.flags] };
   }
 
   get running(): RunningKeys {
@@ -73,4 +108,15 @@ export class LiveCluster implements Live, AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#etcd[Symbol.asyncDispose]();
   }
+}
+
+function noOwnBackups(): EtcdOpsError {
+  return new EtcdOpsError('USAGE', {
+    message: 'This console reaches the cluster itself, but its backups only through restorers, so it cannot roll back',
+    remedy: 'Start it without --endpoints, so that the restorers write; or run `etcd-ops rollback`.',
+    facts: {
+      messageZh: '此控制台直接连接集群，却只能通过 restorer 读取备份，因此无法回滚',
+      remedyZh: '请在启动时去掉 --endpoints，由 restorer 写入；或运行 `etcd-ops rollback`。',
+    },
+  });
 }

@@ -1,5 +1,6 @@
 import type { LiveChanges, LiveMembers, PlanRequest, UndeleteDone, UndeleteSummary } from '@etcd-ops/http-api';
 import type { MomentPlace, Reads, RunningKeys } from '@etcd-ops/views';
+import type { RollbackDoor } from '../rollback/console-rollback.ts';
 import type { UndeleteWork } from '../undelete/console-undelete.ts';
 import type { LiveKeys } from './live-keys.ts';
 import type { LeaseAdmin } from './live-leases.ts';
@@ -37,4 +38,6 @@ export interface Live {
   plan(reads: Reads, place: MomentPlace, request: PlanRequest): Promise<UndeleteSummary>;
   /** Writes keys of a moment into the cluster, as planned. */
   undelete(reads: Reads, work: UndeleteWork): Promise<UndeleteDone>;
+  /** @param writer Given when the rollback is to be written; `user` is for the audit trail of a fleet. */
+  rollbackDoor(cluster: string, writer?: { user: string | undefined }): RollbackDoor;
 }

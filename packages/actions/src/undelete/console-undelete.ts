@@ -22,7 +22,7 @@ import type { UndeleteRequest } from './undelete-request.ts';
 import type { UndeleteProgress } from './undelete-result.ts';
 
 /** Plans that this process makes are valid until it ends. */
-const SEAL = new PlanSeal(randomUUID());
+export const SEAL = new PlanSeal(randomUUID());
 
 export interface UndeleteWork {
   place: MomentPlace;

@@ -1,4 +1,4 @@
-import { LiveCluster, snapshotDownloads, type Live } from '@etcd-ops/actions';
+import { backupsInStore, LiveCluster, snapshotDownloads, type Live, type OwnBackups } from '@etcd-ops/actions';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { nearestName, openStore, readInventory, type MomentCacheOptions } from '@etcd-ops/core';
 import { LocalReads, RepositorySource, type NearbyClusters } from '@etcd-ops/gateway';
@@ -40,6 +40,7 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
   readonly #options: DaemonClustersOptions;
   readonly #known = new Map<string, Known>();
   readonly #readings = new Map<string, { atMs: number; done: Promise<void> }>();
+  readonly #cache: MomentCacheOptions;
   readonly #files: LocalReads;
 
   readonly snapshots: NearbyClusters['snapshots'] = {
@@ -53,10 +54,9 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
   constructor(options: DaemonClustersOptions) {
     const { cacheSize, cacheAge } = cacheFlags;
     this.#options = options;
-    this.#files = new LocalReads(
-      [],
-      options.cache ?? momentCacheOf({ cacheSize: cacheSize.defaultValue!, cacheAge: cacheAge.defaultValue! }),
-    );
+    this.#cache =
+      options.cache ?? momentCacheOf({ cacheSize: cacheSize.defaultValue!, cacheAge: cacheAge.defaultValue! });
+    this.#files = new LocalReads([], this.#cache);
   }
 
   async prepare(cluster: string): Promise<void> {
@@ -124,7 +124,17 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
       writer === undefined
         ? read
         : { ...reach, auth: opened.use(await writerAccess({ endpoints: spec.endpoints, ...writer })).value.auth! };
-    const live = opened.use(await LiveCluster.open({ read, write: mayWrite ? write : undefined }, flags.etcd));
+    const backups: OwnBackups = {
+      open: (cluster, scope) => {
+        const reachStore = async () => ({
+          store: await openStore(spec.store),
+          identities: await identitiesOf({ identityFile: [...(identityFiles ?? [])] }),
+        });
+        return backupsInStore({ cluster, reach: reachStore, cache: this.#cache }, scope);
+      },
+      flags: () => flags.store,
+    };
+    const live = opened.use(await LiveCluster.open({ read, write: mayWrite ? write : undefined }, flags.etcd, backups));
     return { spec, flags, live, opened };
   }
 

@@ -1,13 +1,17 @@
 import { isEtcdOpsError, type EtcdOpsError } from '@etcd-ops/core';
 import { EtcdCluster, type EtcdAccess } from '@etcd-ops/etcd-client';
-import { LiveCluster } from '@etcd-ops/actions';
+import { LiveCluster, type OwnBackups } from '@etcd-ops/actions';
 import { accessFromFlags } from '../daemon/etcd-access.ts';
 import { writerAccess } from '../daemon/writer-access.ts';
+import type { SourceOptions } from '../moments/open-source.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import type { WriterOptions } from '../options/writer-options.ts';
+import { backupsOfFlags } from '../undelete/flag-backups.ts';
+import { storeFlagsOf } from './source-flags.ts';
 
 export interface LiveOptions extends Partial<EtcdOptions>, WriterOptions {
   allowWrites: boolean;
+  nats?: readonly string[];
 }
 
 export interface OpenedLive {
@@ -30,7 +34,22 @@ export async function openLive(
   const read = opened.use(await accessFromFlags(options)).value;
   const write = mayWrite(options) ? opened.use(await writerAccess(options)).value : undefined;
   const failure = await failureOf(read, signal);
-  return { cluster: await LiveCluster.open({ read, write }, flags), endpoints: read.endpoints, failure };
+  return {
+    cluster: await LiveCluster.open({ read, write }, flags, ownBackups(options, signal)),
+    endpoints: read.endpoints,
+    failure,
+  };
+}
+
+/** The options of `ui` also name a repository or file, unless the backups are those of a fleet. */
+function ownBackups(options: LiveOptions, signal: AbortSignal): OwnBackups | undefined {
+  if (options.nats !== undefined) return undefined;
+  const isFile = 'fromFile' in options || 'dataDir' in options;
+  const sourceOf = (clusterName: string) => ({ ...options, ...(isFile ? {} : { clusterName }), progress: 'none' });
+  return {
+    open: (cluster, opened) => backupsOfFlags(sourceOf(cluster) as unknown as SourceOptions, opened, signal),
+    flags: (cluster) => storeFlagsOf(sourceOf(cluster)),
+  };
 }
 
 export function mayWrite({ allowWrites, writeUsername }: LiveOptions): boolean {

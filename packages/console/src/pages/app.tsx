@@ -16,6 +16,7 @@ import { ShortcutList, useShortcuts } from './parts/shortcuts.tsx';
 import { TopBar } from './parts/top-bar.tsx';
 import { nowOf, StoredNowStrip, WhenStrip } from './parts/when-strip.tsx';
 import { RestorePage } from './restore/restore-page.tsx';
+import { RollbackPage } from './rollback/rollback-page.tsx';
 import { FindLoss } from './timeline/find-loss.tsx';
 import { UndeletePage } from './undelete/undelete-page.tsx';
 import { TimelinePage } from './timeline/timeline-page.tsx';
@@ -78,7 +79,7 @@ function FrameOfCluster({ place: wanted, clusters }: ClusterProps): ReactNode {
 /** The wanted page, or the first one if the cluster has no such page: the address may be that of another cluster. */
 function pageOf(wanted: Page, source: Cluster['source'] | undefined): Page {
   if (source === 'etcd') {
-    return ['timeline', 'fleet', 'restore', 'undelete', 'tasks'].includes(wanted) ? 'keys' : wanted;
+    return ['timeline', 'fleet', 'restore', 'undelete', 'rollback', 'tasks'].includes(wanted) ? 'keys' : wanted;
   }
   return wanted === 'fleet' || wanted === 'tasks' || (wanted === 'restore' && !canRestoreFrom(source))
     ? 'timeline'
@@ -201,6 +202,7 @@ function StoredPages(props: {
         ))}
       {page === 'audit' && <AuditPage />}
       {page === 'usage' && <UsagePage place={place} timeline={timeline} />}
+      {page === 'rollback' && <RollbackPage place={place} moment={moment} />}
       {page === 'undelete' && <UndeletePage place={place} timeline={timeline} moment={moment} />}
     </Suspense>
   );

@@ -9,6 +9,8 @@ import {
   requestOfPage,
   summarizeOutcome,
   summarizePlan,
+  rollbackOverNats,
+  type RollbackDoor,
   undeleteCommand,
   undeleteOverNats,
   type ChangesEvent,
@@ -135,6 +137,22 @@ export class RemoteLive implements Live {
       onProgress: (progress) => reportProgress(progress, onProgress),
     });
     return summarizeOutcome(result);
+  }
+
+  rollbackDoor(cluster: string, writer?: { user: string | undefined }): RollbackDoor {
+    const { writer: bus, seal, flags } = this.#options;
+    const run: RollbackDoor['run'] = async (request, write) => {
+      // First, because it says clearly what is missing when the restorers have no credential.
+      await this.#revision();
+      return await rollbackOverNats(request, {
+        bus,
+        cluster,
+        write: write?.confirmation,
+        user: writer?.user,
+        onProgress: write?.onProgress,
+      });
+    };
+    return { run, seal, flags: ['--cluster-name', cluster, ...flags] };
   }
 
   async #revision(): Promise<number> {

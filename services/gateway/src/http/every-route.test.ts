@@ -55,6 +55,8 @@ const DECIDED: Readonly<Record<string, Right | 'nothing'>> = {
   'GET /clusters/{cluster}/moments/{moment}/snapshot/file': 'read-secrets',
   'POST /clusters/{cluster}/moments/{moment}/plan': 'see',
   'POST /clusters/{cluster}/moments/{moment}/return': 'write',
+  'POST /clusters/{cluster}/moments/{moment}/rollback-plan': 'see',
+  'POST /clusters/{cluster}/moments/{moment}/rollback': 'write',
   'GET /clusters/{cluster}/history': 'read',
   'GET /clusters/{cluster}/live': 'see',
   'GET /clusters/{cluster}/live/tree': 'see',

@@ -26,6 +26,7 @@ import { languageOf, problemOf, problemPage, type DescribeFailure } from './prob
 import { Refusal } from './refusal.ts';
 import type { RouteRight } from './rights.ts';
 import { taskRoutes } from './task-routes.ts';
+import { rollbackRoutes } from './rollback-routes.ts';
 import { undeleteRoutes } from './undelete-routes.ts';
 import { routes } from './routes.ts';
 import { servePages } from './serve-pages.ts';
@@ -120,6 +121,7 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
   await app.register(auditRoutes(trail), { prefix: '/api/v1' });
   await app.register(snapshotRoutes(reads), { prefix: '/api/v1/clusters/:cluster/moments/:moment' });
   await app.register(undeleteRoutes(reads, live), { prefix: '/api/v1/clusters/:cluster/moments/:moment' });
+  await app.register(rollbackRoutes(live), { prefix: '/api/v1/clusters/:cluster/moments/:moment' });
   if (fleet !== undefined) {
     const ofFleet = { ...fleet, reads, describeFailure, running: opened.use(new RunningTasks(fleet.bus)) };
     await app.register(taskRoutes(ofFleet), { prefix: '/api/v1' });

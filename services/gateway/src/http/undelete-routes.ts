@@ -1,5 +1,3 @@
-import { PassThrough } from 'node:stream';
-import { finished } from 'node:stream/promises';
 import { planAgainstBackup } from '@etcd-ops/actions';
 import {
   undeleteSummarySchema,
@@ -7,24 +5,16 @@ import {
   momentPathSchema,
   planRequestSchema,
   problemSchema,
-  type UndeleteDone,
-  type UndeleteLine,
   type UndeleteOrder,
   type UndeleteSummary,
 } from '@etcd-ops/http-api';
 import type { Reads } from '@etcd-ops/views';
-import type { FastifyRequest } from 'fastify';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
-import { z } from 'zod';
 import { answer } from './answers.ts';
 import type { AuditFacts } from './audit.ts';
 import { liveIn, type LiveClusters } from './live-routes.ts';
+import { answerWithProgress, PROGRESS } from './progress-lines.ts';
 import { refuseFor } from './refusal.ts';
-
-const PROGRESS = {
-  description: 'A line of JSON for each step; the last one has the state `done` or `failed`',
-  content: { 'application/x-ndjson': { schema: z.string() } },
-};
 
 /** Routes of a moment that undelete its keys in the live cluster. */
 export function undeleteRoutes(reads: Reads, clusters: LiveClusters): FastifyPluginAsyncZod {
@@ -67,51 +57,25 @@ export function undeleteRoutes(reads: Reads, clusters: LiveClusters): FastifyPlu
       },
       async (request, reply) => {
         const { params, body } = request;
-        request.auditFacts = factsOf(body);
-        const live = liveIn(clusters, params);
-        const lines = new PassThrough();
-        const begun = Promise.withResolvers<void>();
-        // It goes on when the browser leaves: half of a namespace would be worse than all of it.
-        const onProgress = (progress: UndeleteLine): void => {
-          send(lines, progress);
-          begun.resolve();
-        };
-        const work = live
-          .undelete(reads, { place: params, request: body, user: request.session.user, onProgress })
-          .catch(refuseFor('UNDELETE_INCOMPLETE', 'PLAN_OUTDATED'))
-          .catch(refuseFor('PLANS_BUSY', 'PLANS_BUSY'));
-        void reportEnd(request, { lines, work });
-        // A failure before the first progress is an ordinary problem.
-        await Promise.race([begun.promise, work]);
-        request.auditFacts = { ...factsOf(body), result: 'begun' };
-        return await reply
-          .type('application/x-ndjson')
-          .header('x-accel-buffering', 'no')
-          .send(lines as never);
+        await answerWithProgress(request, reply, factsOf(body), (onProgress) =>
+          liveIn(clusters, params).undelete(reads, {
+            place: params,
+            request: body,
+            user: request.session.user,
+            onProgress,
+          }),
+        );
+        return await reply;
       },
     );
   };
 }
 
-function send(lines: PassThrough, progress: UndeleteLine): void {
-  if (!lines.destroyed) lines.write(`${JSON.stringify(progress)}\n`);
-}
-
-/** Sends how the work ended as the last line, and records it. */
-async function reportEnd(
-  request: Pick<FastifyRequest, 'problemOf' | 'recordEnd'>,
-  { lines, work }: { lines: PassThrough; work: Promise<UndeleteDone> },
-): Promise<void> {
-  // Waits forever if the work fails before the answer begins: that is recorded like any other problem.
-  const answered = finished(lines).catch(() => undefined);
-  const end = await work.catch((error: unknown) => ({ state: 'failed' as const, problem: request.problemOf(error) }));
-  send(lines, end);
-  lines.end();
-  await answered;
-  if (end.state === 'failed') request.recordEnd(end.problem.code, { result: 'failed' });
-  else request.recordEnd('ok', { result: 'done', written: end.written });
-}
-
-function factsOf({ select, overwrite }: UndeleteOrder): AuditFacts {
-  return { ...select, overwrite: String(overwrite) };
+function factsOf({ select, overwrite, toPrefix, toNamespace }: UndeleteOrder): AuditFacts {
+  return {
+    ...select,
+    overwrite: String(overwrite),
+    ...(toPrefix && { toPrefix }),
+    ...(toNamespace && { toNamespace }),
+  };
 }

@@ -6,6 +6,7 @@ const PAGES = [
   'keys',
   'usage',
   'undelete',
+  'rollback',
   'fleet',
   'restore',
   'watch',
@@ -26,6 +27,8 @@ export interface Place {
   key?: string | undefined;
   /** JSON of a selection. */
   select?: string | undefined;
+  /** On the page of a rollback: only this Helm release. */
+  release?: string | undefined;
   /** Of the keys that are watched. */
   prefix?: string | undefined;
   /** Another moment, to compare with. */
@@ -45,6 +48,7 @@ const WORDS = [
   'at',
   'key',
   'select',
+  'release',
   'prefix',
   'since',
   'by',
@@ -55,6 +59,11 @@ const WORDS = [
 ] as const satisfies (keyof Place)[];
 
 export type ClusterPlace = Place & { cluster: string };
+
+/** These pages plan a write of keys that were chosen on the page of keys. */
+export function isPlanPage(page: Page): boolean {
+  return page === 'undelete' || page === 'rollback';
+}
 
 export function parsePlace(hash: string): Place {
   const [path = '', query = ''] = hash.replace(/^#\/?/, '').split('?');

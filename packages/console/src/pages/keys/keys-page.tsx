@@ -7,6 +7,7 @@ import { useTexts } from '../base/preferences.ts';
 import { useMoment, useNow } from '../base/queries.ts';
 import { NothingRestorable } from '../parts/failure.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
+import { RollbackLink } from '../rollback/rollback-link.tsx';
 import type { Browsing } from './browsing.ts';
 import { CompareTools } from './compare-tools.tsx';
 import { ComparedWith } from './compared-with.ts';
@@ -174,6 +175,7 @@ function FolderFoot({ place, folder }: { place: ClusterPlace; folder: TreeRow })
           {texts.undeleteAll(name)}
         </a>
       )}
+      <RollbackLink place={place} select={folder.select} />
     </div>
   );
 }

@@ -2,7 +2,7 @@ import type { Cluster } from '@etcd-ops/http-api';
 import type { ReactNode } from 'react';
 import { AccountButton } from '../access/account-button.tsx';
 import { useKnownSession } from '../access/session.ts';
-import { go, hrefOf, type Place } from '../base/place.ts';
+import { go, hrefOf, isPlanPage, type Place } from '../base/place.ts';
 import { isDark, prefer, usePreferences, useTexts } from '../base/preferences.ts';
 import { useFleetTexts } from '../fleet/use-fleet-texts.ts';
 import { useRestoreTexts } from '../restore/restore-texts.ts';
@@ -28,7 +28,7 @@ export function TopBar(props: {
   const texts = useTexts();
   const fleetTexts = useFleetTexts();
   const restoreTexts = useRestoreTexts();
-  const current = place.page === 'undelete' ? 'keys' : place.page;
+  const current = isPlanPage(place.page) ? 'keys' : place.page;
   const isFleet = cluster === undefined || clusters.some(({ source }) => source === 'fleet');
   const source = clusters.find(({ name }) => name === cluster)?.source;
   const hasBackups = source !== 'etcd';
@@ -55,7 +55,7 @@ export function TopBar(props: {
           aria-label={texts.cluster}
           value={cluster}
           onChange={(event) =>
-            go({ page: place.page === 'undelete' ? 'timeline' : place.page, cluster: event.target.value })
+            go({ page: isPlanPage(place.page) ? 'timeline' : place.page, cluster: event.target.value })
           }
         >
           {clusters.map(({ name }) => (

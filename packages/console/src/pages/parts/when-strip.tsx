@@ -1,7 +1,7 @@
 import type { Moment, Point, Timeline } from '@etcd-ops/http-api';
 import { useIsFetching } from '@tanstack/react-query';
 import { type ReactNode, useState } from 'react';
-import { go, type Place } from '../base/place.ts';
+import { go, isPlanPage, type Place } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { age, shortTime } from '../base/times.ts';
 import { useClock } from '../base/use-clock.ts';
@@ -22,7 +22,7 @@ export function useMomentName(): (moment: { revision: number; time?: string | un
 
 /** The same page about now. Keys of now are those of the running cluster, which is compared with nothing. */
 export function nowOf(place: Place): Place {
-  const page = place.page === 'undelete' ? 'keys' : place.page;
+  const page = isPlanPage(place.page) ? 'keys' : place.page;
   return { ...place, page, at: undefined, since: page === 'usage' ? place.since : undefined };
 }
 
@@ -37,7 +37,7 @@ export function WhenStrip(props: { place: Place; moment: Moment; timeline: Timel
   const toNow = (): void => go(nowOf(place));
   return (
     <section className="when" aria-label={texts.chosenMoment}>
-      {place.page === 'undelete' ? (
+      {isPlanPage(place.page) ? (
         <p className="direction">
           <span className="chip">
             <Icon sign="clock" />

@@ -25,27 +25,30 @@ interface UndeleteFormProps {
 
 type Course = UndeleteLine | undefined;
 
-interface Writing {
+interface Writing<Order> {
   course: Course;
   error: Error | undefined;
   isBusy: boolean;
-  write: (request: UndeleteOrder) => Promise<void>;
+  write: (request: Order) => Promise<void>;
   /** Forgets how the last one ended. */
   forget: () => void;
 }
 
 /** Has the server write the keys, and follows it. */
-function useWriting({ cluster, at }: ClusterPlace): Writing {
+export function useWriting<Order extends object>(
+  { cluster, at }: ClusterPlace,
+  route: '/return' | '/rollback',
+): Writing<Order> {
   const queries = useQueryClient();
   const [course, setCourse] = useState<Course>();
   const [error, setError] = useState<Error>();
   const [isBusy, setBusy] = useState(false);
-  const write = async (request: UndeleteOrder): Promise<void> => {
+  const write = async (request: Order): Promise<void> => {
     setBusy(true);
     setError(undefined);
     let last: Course;
     try {
-      const lines = askLines<UndeleteLine>(momentPath(cluster, at!, '/return'), request);
+      const lines = askLines<UndeleteLine>(momentPath(cluster, at!, route), request);
       for await (const line of lines) setCourse((last = line));
       if (last?.state === 'failed') throw new ApiProblem(last.problem);
       if (last?.state !== 'done') throw new TypeError('The answer ended before the work did');
@@ -73,7 +76,7 @@ export function UndeleteForm({ place, plan, request, isOld, onCompare }: Undelet
   const { returns, overwritten, terminating = [], otherCluster } = plan;
   const [typed, setTyped] = useState('');
   const [allowOtherCluster, setAllowOtherCluster] = useState(false);
-  const { course, error, isBusy, write, forget } = useWriting(place);
+  const { course, error, isBusy, write, forget } = useWriting<UndeleteOrder>(place, '/return');
   const compare = (): void => {
     forget();
     setTyped('');
@@ -176,7 +179,7 @@ function Done(props: { place: ClusterPlace; course: UndeleteDone; onCompare: () 
   );
 }
 
-function KeyList({ title, lines }: { title: string; lines: readonly string[] }): ReactNode {
+export function KeyList({ title, lines }: { title: string; lines: readonly string[] }): ReactNode {
   if (lines.length === 0) return null;
   return (
     <>

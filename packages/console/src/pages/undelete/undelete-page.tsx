@@ -17,6 +17,7 @@ import { useMomentName } from '../parts/when-strip.tsx';
 import { UndeleteForm } from './undelete-form.tsx';
 import { Differences } from './differences.tsx';
 import { KindChoices, useKinds } from './kinds.tsx';
+import { OtherWays, useDestination } from './other-ways.tsx';
 import { useUndeleteTexts } from './undelete-texts.ts';
 import { shellCommand } from '@etcd-ops/messages';
 
@@ -45,7 +46,7 @@ export function UndeletePage(props: UndeleteProps): ReactNode {
 }
 
 /** `words`: JSON; absent: every key. */
-function selectionOf(words = '{"prefix":""}'): Selection | undefined {
+export function selectionOf(words = '{"prefix":""}'): Selection | undefined {
   try {
     const parsed: unknown = JSON.parse(words);
     return typeof parsed === 'object' && parsed !== null ? (parsed as Selection) : undefined;
@@ -62,6 +63,7 @@ function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whol
   const nameOf = useMomentName();
   const now = useNow(timeline);
   const undeleteTexts = useUndeleteTexts();
+  const destination = useDestination(whole);
   const [overwrite, setOverwrite] = useState(false);
   const { data: live, error: liveError } = useLive(place.cluster);
   const isRunning = live?.state === 'live';
@@ -74,9 +76,9 @@ function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whol
     isPlaceholderData,
     isFetching,
   } = useQuery({
-    queryKey: ['plan', cluster, at, isRunning ? 'running' : now, select, overwrite],
+    queryKey: ['plan', cluster, at, isRunning ? 'running' : now, select, overwrite, destination.fields],
     queryFn: async () => {
-      const request = { select, overwrite, ...(isRunning ? {} : { now }) };
+      const request = { select, overwrite, ...destination.fields, ...(isRunning ? {} : { now }) };
       return await ask<UndeleteSummary>(momentPath(cluster, at!, '/plan'), {}, request);
     },
     enabled: at !== undefined && now !== undefined && (live !== undefined || liveError !== null),
@@ -112,6 +114,7 @@ function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whol
             <LeftOut plan={plan} />
           </>
         )}
+        <OtherWays place={place} select={select} destination={destination} isRunning={isRunning} />
       </section>
       {plan !== undefined && (hasWork(plan) || isHere) && (
         <Deed
@@ -125,8 +128,8 @@ function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whol
             <UndeleteForm
               place={place}
               plan={plan}
-              request={{ select, overwrite }}
-              isOld={isPlaceholderData || isFetching}
+              request={{ select, overwrite, ...destination.fields }}
+              isOld={isPlaceholderData || isFetching || destination.isTyping}
               onCompare={() => void refetch()}
             />
           ) : (
@@ -142,7 +145,7 @@ function hasWork({ returns, overwritten, changed }: UndeleteSummary): boolean {
   return returns + overwritten + changed > 0;
 }
 
-function nameOfSelection(select: Selection, texts: Texts): string {
+export function nameOfSelection(select: Selection, texts: Texts): string {
   if ('namespace' in select) return texts.ofNamespace(select.namespace);
   if ('keys' in select) return texts.keysPicked(select.keys.length);
   return ('key' in select ? select.key : select.prefix) || texts.everything;
@@ -211,7 +214,7 @@ function Groups({ plan: { groups } }: { plan: UndeleteSummary }): ReactNode {
   );
 }
 
-function LeftOut({ plan }: { plan: UndeleteSummary }): ReactNode {
+export function LeftOut({ plan }: { plan: Pick<UndeleteSummary, 'leftOut' | 'different'> }): ReactNode {
   const texts = useTexts();
   const { language } = usePreferences();
   // Changed keys are listed with their differences.
@@ -303,7 +306,7 @@ function Deed({ plan, overwrite, setOverwrite, isHere, hindrance, children }: De
 }
 
 /** Why the page has only the command, and what gives it a button. */
-function Hindrance({ title, detail, remedy }: Problem): ReactNode {
+export function Hindrance({ title, detail, remedy }: Problem): ReactNode {
   return (
     <section className="hindrance">
       <h3>{title}</h3>

@@ -1,0 +1,32 @@
+import { openMoment, readInventory, type MomentCacheOptions } from '@etcd-ops/core';
+import type { BackupRepository, UndeleteBackups } from './undelete-backups.ts';
+
+interface StoredBackups {
+  cluster: string;
+  /** Called once, when the backups are first needed. */
+  reach: () => Promise<Pick<BackupRepository, 'store' | 'identities'>>;
+  cache: MomentCacheOptions;
+}
+
+/**
+ * Returns the backups of a repository in our own format, for requests that name their moment by a revision.
+ * @param opened Closes the moments when the request has ended.
+ */
+export function backupsInStore(
+  { cluster, reach, cache }: StoredBackups,
+  opened: AsyncDisposableStack,
+): UndeleteBackups {
+  let reached: ReturnType<typeof reach> | undefined;
+  const repository = async (): Promise<BackupRepository> => {
+    const { store, identities } = await (reached ??= reach());
+    return { store, identities, inventory: await readInventory(store, cluster) };
+  };
+  return {
+    repository,
+    open: async ({ revision, timeline }) => {
+      if (revision === undefined) throw new TypeError('the moment needs a revision');
+      const restoreTo = { kind: 'revision' as const, revision, ...(timeline === undefined ? {} : { timeline }) };
+      return opened.use(await openMoment({ ...(await repository()), restoreTo, cache }));
+    },
+  };
+}

@@ -1,0 +1,152 @@
+import type {
+  GuardedDeletion,
+  RollbackOrder,
+  RollbackPlanRequest,
+  RollbackSummary,
+  UndeleteDone,
+} from '@etcd-ops/http-api';
+import { shellCommand } from '@etcd-ops/messages';
+import { useState, type FormEvent, type ReactNode } from 'react';
+import { ApiProblem } from '../base/api.ts';
+import { hrefOf, type ClusterPlace } from '../base/place.ts';
+import { readableKey } from '../keys/readable.ts';
+import { Field } from '../live/field.tsx';
+import { CopyButton } from '../parts/copy-button.tsx';
+import { Failure } from '../parts/failure.tsx';
+import { Icon } from '../parts/icon.tsx';
+import { KeyList, useWriting } from '../undelete/undelete-form.tsx';
+import { useUndeleteTexts } from '../undelete/undelete-texts.ts';
+import { useRollbackTexts } from './rollback-texts.ts';
+
+interface RollbackFormProps {
+  place: ClusterPlace;
+  plan: RollbackSummary;
+  request: RollbackPlanRequest;
+  /** The plan is that of an older choice. */
+  isOld: boolean;
+  onKeep: (kinds: GuardedDeletion[]) => void;
+  /** Makes a new plan. */
+  onCompare: () => void;
+}
+
+/** The button that rolls back, its confirmations, and how far it is. */
+export function RollbackForm({ place, plan, request, isOld, onKeep, onCompare }: RollbackFormProps): ReactNode {
+  const [texts, shared] = [useRollbackTexts(), useUndeleteTexts()];
+  const { cluster } = place;
+  const { counts, confirm, terminating = [] } = plan;
+  const { keep = [] } = request;
+  const [typed, setTyped] = useState('');
+  // A tick holds for the objects that were listed beside it, and ends when a new plan lists others.
+  const [ticked, setTicked] = useState<readonly string[]>([]);
+  const tickOf = (one: RollbackSummary['confirm'][number]): string => JSON.stringify(one);
+  const { course, error, isBusy, write, forget } = useWriting<RollbackOrder>(place, '/rollback');
+  const compare = (): void => {
+    forget();
+    setTyped('');
+    setTicked([]);
+    onCompare();
+  };
+  if (course?.state === 'done') return <Done place={place} course={course} onCompare={compare} />;
+  const total = counts.create + counts.revert + counts.delete;
+  const isConfirmed = (typed === cluster || total === 0) && confirm.every((one) => ticked.includes(tickOf(one)));
+  const canWrite = isConfirmed && !isBusy && !isOld && terminating.length === 0 && (total > 0 || plan.continues);
+  const submit = (event: FormEvent): void => {
+    event.preventDefault();
+    if (canWrite) void write({ ...request, plan: plan.plan, allowDelete: confirm.map(({ kind }) => kind) });
+  };
+  return (
+    <form className="undelete-form" onSubmit={submit}>
+      {confirm.map((one) => (
+        <div key={one.kind}>
+          <label className="overwrite">
+            <input
+              type="checkbox"
+              checked={ticked.includes(tickOf(one))}
+              onChange={({ target }) =>
+                setTicked(target.checked ? [...ticked, tickOf(one)] : ticked.filter((tick) => tick !== tickOf(one)))
+              }
+            />
+            <span>
+              <strong>{texts.allow(texts.guarded[one.kind])}</strong>
+              {one.examples.join(', ') + (one.keys > one.examples.length ? ` + ${one.keys - one.examples.length}` : '')}
+            </span>
+          </label>
+          <button type="button" className="button" onClick={() => onKeep([...keep, one.kind])}>
+            {texts.keep}
+          </button>
+        </div>
+      ))}
+      {keep.length > 0 && (
+        <button type="button" className="button" onClick={() => onKeep([])}>
+          {texts.keepNone}
+        </button>
+      )}
+      {total > 0 && (
+        <Field label={texts.typeName(cluster, total)} value={typed} onChange={(text) => setTyped(text.trim())} />
+      )}
+      {terminating.length > 0 && <p className="plan-warning">{shared.terminating(terminating)}</p>}
+      <button type="submit" className="button main past" disabled={!canWrite}>
+        {texts.button(total)}
+      </button>
+      <div role="status">
+        {course?.state === 'opening' && <p>{texts.pinning}</p>}
+        {course?.state === 'writing' && (
+          <>
+            <p>{shared.writing(course.written, course.keys)}</p>
+            <progress value={course.written} max={course.keys} aria-label={texts.deed} />
+          </>
+        )}
+        {isBusy && <p className="soft small">{shared.goesOn}</p>}
+      </div>
+      {error !== undefined && <Failure error={error} />}
+      {error !== undefined && !(error instanceof ApiProblem) && <p>{shared.lost}</p>}
+      {(error !== undefined || terminating.length > 0) && (
+        <button type="button" className="button" onClick={compare}>
+          {shared.compareAgain}
+        </button>
+      )}
+      {!isBusy && <p className="soft small">{texts.how}</p>}
+    </form>
+  );
+}
+
+function Done({
+  place,
+  course,
+  onCompare,
+}: {
+  place: ClusterPlace;
+  course: UndeleteDone;
+  onCompare: () => void;
+}): ReactNode {
+  const [texts, shared] = [useRollbackTexts(), useUndeleteTexts()];
+  const { verified = 0, missing = 0, changedMeanwhile, vanished = [], remaining = [], undo } = course;
+  const linesOf = (keys: readonly string[]): string[] => keys.map((key) => readableKey(key));
+  return (
+    <div className="undelete-form" role="status">
+      <p className={missing === 0 ? 'restored' : undefined}>
+        {missing === 0 && <Icon sign="check" />}
+        <strong>{texts.done(verified)}</strong>
+      </p>
+      {missing > 0 && <p className="plan-warning">{shared.missing(missing)}</p>}
+      <KeyList title={shared.meanwhile(changedMeanwhile.length)} lines={linesOf(changedMeanwhile)} />
+      <KeyList title={shared.vanished(vanished.length)} lines={linesOf(vanished.map(({ key }) => key))} />
+      <KeyList title={texts.remaining(remaining.length)} lines={linesOf(remaining)} />
+      {undo !== undefined && (
+        <>
+          <a className="button" href={hrefOf({ ...place, at: undo.moment })}>
+            {texts.undo}
+          </a>
+          <h3>{texts.undoCommand}</h3>
+          <pre className="command" tabIndex={0}>
+            {shellCommand(undo.command)}
+          </pre>
+          <CopyButton text={shellCommand(undo.command)} />
+        </>
+      )}
+      <button type="button" className="button" onClick={onCompare}>
+        {shared.compareAgain}
+      </button>
+    </div>
+  );
+}

@@ -1,0 +1,179 @@
+import type { GuardedDeletion, Moment, RollbackPlanRequest, RollbackSummary, Selection } from '@etcd-ops/http-api';
+import { shellCommand } from '@etcd-ops/messages';
+import { keepPreviousData, useQuery } from '@tanstack/react-query';
+import { useState, type ReactNode } from 'react';
+import { useRoleLimit } from '../access/use-role-limit.tsx';
+import { ask, momentPath } from '../base/api.ts';
+import { hrefOf, type ClusterPlace } from '../base/place.ts';
+import { usePreferences, useTexts } from '../base/preferences.ts';
+import { useSettled } from '../base/use-settled.ts';
+import { readableKey } from '../keys/readable.ts';
+import { Field } from '../live/field.tsx';
+import { useLive } from '../live/use-live.ts';
+import { CopyButton } from '../parts/copy-button.tsx';
+import { Failure, Waiting } from '../parts/failure.tsx';
+import { useMomentName } from '../parts/when-strip.tsx';
+import { Hindrance, LeftOut, nameOfSelection, selectionOf } from '../undelete/undelete-page.tsx';
+import { useUndeleteTexts } from '../undelete/undelete-texts.ts';
+import { RollbackForm } from './rollback-form.tsx';
+import { useRollbackTexts } from './rollback-texts.ts';
+
+/** A plan reads the cluster, so it waits until the name of a release is typed. */
+const TYPING_MS = 700;
+
+interface RollbackProps {
+  place: ClusterPlace;
+  moment: Moment | undefined;
+}
+
+/** Shows the plan of a rollback to the chosen moment. An address that names no keys is never taken to mean all of them. */
+export function RollbackPage(props: RollbackProps): ReactNode {
+  const texts = useTexts();
+  const { place } = props;
+  const select = place.select === undefined ? undefined : selectionOf(place.select);
+  if (select !== undefined && place.at !== undefined) {
+    return <RollbackPlan key={`${place.at} ${place.select}`} {...props} select={select} />;
+  }
+  return (
+    <main className="page">
+      <h1>{texts.chooseKey}</h1>
+      <a className="button" href={hrefOf({ ...place, page: 'keys', select: undefined })}>
+        {texts.backToKeys}
+      </a>
+    </main>
+  );
+}
+
+function RollbackPlan({ place, moment, select }: RollbackProps & { select: Selection }): ReactNode {
+  const [common, undeleteTexts, texts] = [useTexts(), useUndeleteTexts(), useRollbackTexts()];
+  const nameOf = useMomentName();
+  const { cluster, at } = place;
+  const { data: live } = useLive(cluster);
+  const { isLimited, note } = useRoleLimit('write', cluster);
+  const [typedRelease, setRelease] = useState(place.release ?? '');
+  const release = useSettled(typedRelease, TYPING_MS);
+  const [keep, setKeep] = useState<GuardedDeletion[]>([]);
+  const [leavesLeased, setLeavesLeased] = useState(false);
+  const request: RollbackPlanRequest = {
+    select,
+    keep,
+    ...(release !== '' && { release }),
+    ...(leavesLeased && { leasedKeys: 'leave-out' }),
+  };
+  const {
+    data: plan,
+    error,
+    refetch,
+    isFetching,
+  } = useQuery({
+    queryKey: ['plan', cluster, 'rollback', at, request],
+    queryFn: async () => await ask<RollbackSummary>(momentPath(cluster, at!, '/rollback-plan'), {}, request),
+    placeholderData: keepPreviousData,
+    staleTime: 0,
+  });
+  const isHere = live?.state === 'live' && live.canWrite && !isLimited && plan?.unpinnable === false;
+  const command = plan && shellCommand(plan.command);
+  return (
+    <main className="undelete rollback">
+      <section aria-labelledby="rollback-title">
+        <h1 id="rollback-title">{texts.title(readableKey(nameOfSelection(select, common)))}</h1>
+        {moment !== undefined && <p className="soft">{texts.to(nameOf(moment))}</p>}
+        {'namespace' in select && select.kinds === undefined && (
+          <Field
+            label={texts.release}
+            hint={texts.releaseHint}
+            value={typedRelease}
+            onChange={(text) => setRelease(text.trim())}
+          />
+        )}
+        {error !== null && <Failure error={error} onRetry={() => void refetch()} />}
+        {plan === undefined && error === null && <Waiting>{common.loading}</Waiting>}
+        {plan !== undefined && (
+          <>
+            {plan.continues && <p className="plan-warning">{texts.continues}</p>}
+            <Changes plan={plan} />
+            <LeftOut plan={plan} />
+          </>
+        )}
+      </section>
+      {plan !== undefined && (
+        <aside aria-labelledby="deed-title">
+          <h2 id="deed-title">{isHere ? texts.deed : common.commandTitle}</h2>
+          {(plan.leased > 0 || leavesLeased) && (
+            <label className="overwrite">
+              <input type="checkbox" checked={leavesLeased} onChange={() => setLeavesLeased(!leavesLeased)} />
+              <span>
+                <strong>{texts.leaveLeased(plan.leased)}</strong>
+                {texts.leaveLeasedWhy}
+              </span>
+            </label>
+          )}
+          {plan.unpinnable && <p className="plan-warning">{texts.unpinnable}</p>}
+          {isHere ? (
+            <RollbackForm
+              place={{ ...place, release: request.release }}
+              plan={plan}
+              request={request}
+              isOld={isFetching || error !== null || release !== typedRelease}
+              onKeep={setKeep}
+              onCompare={() => void refetch()}
+            />
+          ) : (
+            note
+          )}
+          {isHere && <h3>{undeleteTexts.sameCommand}</h3>}
+          <pre className="command" tabIndex={0}>
+            {command}
+          </pre>
+          <CopyButton text={command!} />
+          {!isHere && !isLimited && live?.hindrance !== undefined && <Hindrance {...live.hindrance} />}
+        </aside>
+      )}
+    </main>
+  );
+}
+
+/** Deletions come first: they are what a rollback adds to an undelete. */
+function Changes({ plan: { counts, changes, equal } }: { plan: RollbackSummary }): ReactNode {
+  const texts = useRollbackTexts();
+  const { language } = usePreferences();
+  const actions = (['delete', 'revert', 'create'] as const).filter((action) => counts[action] > 0);
+  if (actions.length === 0) return <p className="nothing-to-do">{texts.nothingToDo}</p>;
+  return (
+    <>
+      {actions.map((action) => {
+        const shown = changes.filter((one) => one.action === action);
+        return (
+          <section key={action} className={`changes ${action}`}>
+            <h2>{`${texts.actions[action]}: ${counts[action].toLocaleString(language)}`}</h2>
+            {shown.some(({ diff }) => diff !== undefined) && <p className="soft small">{texts.legend}</p>}
+            <ul>
+              {shown.map(({ name, diff }) => (
+                <li key={name}>
+                  {readableKey(name)}
+                  {diff !== undefined && <Diff lines={diff} />}
+                </li>
+              ))}
+              {counts[action] > shown.length && (
+                <li className="quiet">+ {(counts[action] - shown.length).toLocaleString(language)}</li>
+              )}
+            </ul>
+          </section>
+        );
+      })}
+      <p className="soft">{`${texts.equal}: ${equal.toLocaleString(language)}`}</p>
+    </>
+  );
+}
+
+function Diff({ lines }: { lines: readonly string[] }): ReactNode {
+  return (
+    <pre>
+      {lines.map((line, index) => (
+        <span key={index} className={line.startsWith('-') ? 'now' : line.startsWith('+') ? 'then' : undefined}>
+          {line}
+        </span>
+      ))}
+    </pre>
+  );
+}

@@ -1,0 +1,84 @@
+import type { GuardedDeletion } from '@etcd-ops/http-api';
+import { usePreferences } from '../base/preferences.ts';
+
+const keys = (value: number): string => `${value.toLocaleString('en')} ${value === 1 ? 'key' : 'keys'}`;
+
+const EN = {
+  open: 'Roll back instead',
+  openWhy: 'A rollback also reverts what was changed, and deletes what was created since.',
+  openFolder: 'Roll back',
+  title: (what: string) => `Roll back ${what}`,
+  to: (then: string) => `Makes these keys of the running cluster as they were at ${then}.`,
+  continues: 'This finishes a rollback that was interrupted.',
+  actions: { create: 'Restored', revert: 'Reverted', delete: 'Deleted' },
+  equal: 'Already equal',
+  nothingToDo: 'Nothing is to be written.',
+  legend: '- is the present, + comes afterwards.',
+  release: 'Only this Helm release',
+  releaseHint: 'name of a release',
+  leaveLeased: (value: number) =>
+    `Leave keys with a lease alone${value === 0 ? '' : ` (${value.toLocaleString('en')})`}`,
+  leaveLeasedWhy: 'They may be locks or sessions of running programs.',
+  deed: 'Roll them back',
+  guarded: {
+    claims: 'claims, and with the reclaim policy Delete the data on their disks',
+    volumes: 'volumes, and with the reclaim policy Delete the data on their disks',
+    namespaces: 'namespaces, with all that is in them',
+    definitions: 'CustomResourceDefinitions, with their resources in all namespaces',
+    encrypted: 'encrypted objects, without running finalizers that they may have',
+  } satisfies Record<GuardedDeletion, string>,
+  allow: (what: string) => `Delete ${what}`,
+  keep: 'Keep these instead',
+  keepNone: 'Plan their deletion again',
+  unpinnable:
+    'These backups do not follow the cluster, so the present cannot be pinned. Only the command can write, with --no-pin.',
+  typeName: (cluster: string, value: number) => `Type ${cluster} to change ${keys(value)}`,
+  button: (value: number) => `Roll back ${keys(value)}`,
+  how: 'The present is pinned first, so this can be undone. A key that another writer changes meanwhile stays as it is.',
+  pinning: 'Pinning the present. This may wait for the next backup.',
+  done: (value: number) => `${keys(value)} rolled back`,
+  remaining: (value: number) => `Kubernetes has not removed ${keys(value)} yet, because finalizers are pending:`,
+  undo: 'Undo this rollback',
+  undoCommand: 'The command that undoes it',
+};
+
+const ZH: typeof EN = {
+  open: '改为回滚',
+  openWhy: '回滚还会还原此后的修改，并删除此后新建的内容。',
+  openFolder: '回滚',
+  title: (what) => `回滚 ${what}`,
+  to: (then) => `使运行中集群的这些 key 与 ${then} 时一致。`,
+  continues: '本次将完成一次被中断的回滚。',
+  actions: { create: '恢复', revert: '还原', delete: '删除' },
+  equal: '已一致',
+  nothingToDo: '没有需要写入的内容。',
+  legend: '- 为现状，+ 为回滚后。',
+  release: '只回滚该 Helm release',
+  releaseHint: 'release 名称',
+  leaveLeased: (value) => `不改动绑定租约的 key${value === 0 ? '' : `（${value.toLocaleString('zh')} 个）`}`,
+  leaveLeasedWhy: '它们可能是运行中程序的锁或会话。',
+  deed: '执行回滚',
+  guarded: {
+    claims: ' PVC；回收策略为 Delete 时磁盘上的数据也会删除',
+    volumes: ' PV；回收策略为 Delete 时磁盘上的数据也会删除',
+    namespaces: '命名空间及其中的全部内容',
+    definitions: ' CustomResourceDefinition 及其在所有命名空间中的资源',
+    encrypted: '加密的对象；即使它们有 finalizer 也不会执行',
+  },
+  allow: (what) => `删除${what}`,
+  keep: '改为保留它们',
+  keepNone: '重新计划删除它们',
+  unpinnable: '这些备份并未跟随该集群，无法固定现状。只能通过命令加 --no-pin 写入。',
+  typeName: (cluster, value) => `输入 ${cluster} 以改动 ${value.toLocaleString('zh')} 个 key`,
+  button: (value) => `回滚 ${value.toLocaleString('zh')} 个 key`,
+  how: '会先固定现状，因此可以撤销。期间被其他写入者修改的 key 保持不变。',
+  pinning: '正在固定现状，可能需要等待下一次备份。',
+  done: (value) => `已回滚 ${value.toLocaleString('zh')} 个 key`,
+  remaining: (value) => `有 ${value.toLocaleString('zh')} 个 key 因 finalizer 未完成而尚未被 Kubernetes 删除：`,
+  undo: '撤销本次回滚',
+  undoCommand: '撤销它的命令',
+};
+
+export function useRollbackTexts(): typeof EN {
+  return usePreferences().language === 'zh' ? ZH : EN;
+}

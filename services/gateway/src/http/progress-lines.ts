@@ -1,0 +1,63 @@
+import { PassThrough } from 'node:stream';
+import { finished } from 'node:stream/promises';
+import type { UndeleteDone, UndeleteLine } from '@etcd-ops/http-api';
+import type { FastifyRequest } from 'fastify';
+import { z } from 'zod';
+import type { AuditFacts } from './audit.ts';
+import { refuseFor } from './refusal.ts';
+
+export const PROGRESS = {
+  description: 'A line of JSON for each step; the last one has the state `done` or `failed`',
+  content: { 'application/x-ndjson': { schema: z.string() } },
+};
+
+interface LinesReply {
+  type(contentType: string): unknown;
+  header(name: string, value: string): unknown;
+  send(payload: never): unknown;
+}
+
+/** Begins a write to a running cluster, and answers with a line for each step. Both its beginning and its end are audited. */
+export async function answerWithProgress(
+  request: Pick<FastifyRequest, 'auditFacts' | 'problemOf' | 'recordEnd'>,
+  reply: LinesReply,
+  facts: AuditFacts,
+  begin: (onProgress: (line: UndeleteLine) => void) => Promise<UndeleteDone>,
+): Promise<void> {
+  request.auditFacts = facts;
+  const lines = new PassThrough();
+  const begun = Promise.withResolvers<void>();
+  // It goes on when the browser leaves: half of a namespace would be worse than all of it.
+  const work = begin((progress) => {
+    send(lines, progress);
+    begun.resolve();
+  })
+    .catch(refuseFor('UNDELETE_INCOMPLETE', 'PLAN_OUTDATED'))
+    .catch(refuseFor('PLANS_BUSY', 'PLANS_BUSY'));
+  void reportEnd(request, { lines, work });
+  // A failure before the first progress is an ordinary problem.
+  await Promise.race([begun.promise, work]);
+  request.auditFacts = { ...facts, result: 'begun' };
+  reply.type('application/x-ndjson');
+  reply.header('x-accel-buffering', 'no');
+  reply.send(lines as never);
+}
+
+function send(lines: PassThrough, progress: UndeleteLine): void {
+  if (!lines.destroyed) lines.write(`${JSON.stringify(progress)}\n`);
+}
+
+/** Sends how the work ended as the last line, and records it. */
+async function reportEnd(
+  request: Pick<FastifyRequest, 'problemOf' | 'recordEnd'>,
+  { lines, work }: { lines: PassThrough; work: Promise<UndeleteDone> },
+): Promise<void> {
+  // Waits forever if the work fails before the answer begins: that is recorded like any other problem.
+  const answered = finished(lines).catch(() => undefined);
+  const end = await work.catch((error: unknown) => ({ state: 'failed' as const, problem: request.problemOf(error) }));
+  send(lines, end);
+  lines.end();
+  await answered;
+  if (end.state === 'failed') request.recordEnd(end.problem.code, { result: 'failed' });
+  else request.recordEnd('ok', { result: 'done', written: end.written });
+}
