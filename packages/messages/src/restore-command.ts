@@ -9,7 +9,7 @@ export interface RestoreCommandRequest {
   initialCluster?: string;
   token?: string | undefined;
   toFile?: string;
-  [option: string]: Value | readonly object[];
+  [option: string]: Value | readonly object[] | readonly string[];
 }
 
 /**
@@ -35,7 +35,8 @@ export function restoreCommandWords(placeFlags: readonly string[], request: Rest
   ];
 }
 
-function flagWords(name: string, value: Value): string[] {
+function flagWords(name: string, value: Value | readonly unknown[]): string[] {
+  if (typeof value === 'object') return value.flatMap((one) => flagWords(name, String(one)));
   if (value === undefined || value === false) return [];
   const flag = `--${name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
   return value === true ? [flag] : [flag, String(value)];

@@ -11,7 +11,6 @@ import { storeFlagsOf } from './source-flags.ts';
 
 export interface LiveOptions extends Partial<EtcdOptions>, WriterOptions {
   allowWrites: boolean;
-  nats?: readonly string[];
 }
 
 export interface OpenedLive {
@@ -43,7 +42,7 @@ export async function openLive(
 
 /** The options of `ui` also name a repository or file, unless the backups are those of a fleet. */
 function ownBackups(options: LiveOptions, signal: AbortSignal): OwnBackups | undefined {
-  if (options.nats !== undefined) return undefined;
+  if ('nats' in options) return undefined;
   const isFile = 'fromFile' in options || 'dataDir' in options;
   const sourceOf = (clusterName: string) => ({ ...options, ...(isFile ? {} : { clusterName }), progress: 'none' });
   return {

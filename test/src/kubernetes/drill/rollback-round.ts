@@ -22,6 +22,8 @@ export interface RollbackRound {
 }
 
 const CLAIM = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', plural: 'persistentvolumeclaims' };
+/** A difference that is still there after this time is no slow controller. */
+const VERDICT_MS = 45_000;
 const ALLOW_ALL = ['--allow-delete', 'claims,volumes,namespaces,definitions'];
 
 /**
@@ -60,7 +62,9 @@ export async function runRollbackRound(world: DrillWorld, { seed, scope, isKille
   };
   const faults: string[] = [];
   const judge = async (what: string, { exitCode, stdout, stderr }: CliResult, wanted: ClusterState): Promise<void> => {
-    const wrong = differences(wanted, await world.settle());
+    let wrong: string[] = [];
+    const isEqual = async (): Promise<boolean> => (wrong = differences(wanted, await world.settle())).length === 0;
+    await eventually(isEqual, { timeoutMs: VERDICT_MS }).catch((error: unknown) => wrong.push(String(error)));
     if (exitCode !== 0 || wrong.length > 0) {
       faults.push(`${what} ended with ${exitCode}: ${stderr}\n${stdout.replaceAll(/\s+/g, ' ')}`, ...wrong);
     }

@@ -19,7 +19,7 @@ const COMPLETED_KINDS = new Set<string | undefined>(['Pod', 'Job']);
 
 /** Past keys under other names, ready for a plan. */
 export interface Relocated {
-  keys: ReadPastKey[];
+  keys: readonly ReadPastKey[];
   /** Under their old names. */
   leftOut: LeftOutKey[];
   /** Replace those of the plan. */
@@ -40,7 +40,7 @@ export async function belowPrefix(
     encryption,
   }: { from: Buffer; to: Buffer; store: TargetStore } & Pick<UndeleteOptions, 'encryption'>,
 ): Promise<Relocated> {
-  const relocated: Relocated = { keys: [], leftOut: [] };
+  const relocated = { keys: [] as ReadPastKey[], leftOut: [] as LeftOutKey[] };
   const originals = new Set(past.map(({ key }) => nameOfKey(key)));
   for (const one of past.filter(({ role }) => role === undefined)) {
     const rest = one.key.subarray(from.length);
