@@ -132,7 +132,7 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
         });
         return backupsInStore({ cluster, reach: reachStore, cache: this.#cache }, scope);
       },
-      flags: () => flags.store,
+      flags: (cluster) => ['--cluster-name', cluster, ...flags.store],
     };
     const live = opened.use(await LiveCluster.open({ read, write: mayWrite ? write : undefined }, flags.etcd, backups));
     return { spec, flags, live, opened };
