@@ -48,6 +48,7 @@ const REACH_ETCD = [
   ...[
     'members',
     'members remove m1',
+    'rollback k',
     'recover space',
     'v2 migrate d',
     'ui',
@@ -62,7 +63,9 @@ const READ_BACKUPS = [
     'history k',
     'diff 1',
     'usage',
+    'deleted',
     'undelete k',
+    'rollback k',
     'restore',
     'status',
     'check',
