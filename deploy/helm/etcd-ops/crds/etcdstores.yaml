@@ -58,6 +58,8 @@ spec:
                   enum:
                     - S3
                     - OSS
+                    - ABS
+                    - GCS
                   description: The kind of store.
                 bucket:
                   type: string
