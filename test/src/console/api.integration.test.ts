@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { writeFile } from 'node:fs/promises';
-import { LocalStore, openFileMoment, readInventory } from '@etcd-ops/core';
+import { writeFile, cp } from 'node:fs/promises';
+import { LocalStore, openFileMoment, readInventory, createPin } from '@etcd-ops/core';
 import { RepositorySource } from '@etcd-ops/gateway';
 import type {
   Activity,
@@ -21,6 +21,7 @@ import type {
 import { skipFor, eventually, missingServers, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { snapshotDownloads } from '@etcd-ops/actions';
+import { putDeltas } from '../restore/recorded-history.ts';
 import { consoleGateway, snapshotSource } from './console-gateway.ts';
 import { MARKUP, RIGHT_TO_LEFT, shopRepository, type ShopRepository } from './shop-repository.ts';
 
@@ -96,10 +97,33 @@ describe('the HTTP API over a repository', skipFor(reason), () => {
     const span = { from: timeAt(-300), to: timeAt(3_300), steps: '120' };
     const { writes, deletes, bursts, isEstimated } = await ask<Activity>('prod/activity', span);
     const sum = (counts: number[]): number => counts.reduce((total, count) => total + count, 0);
-    expect([sum(writes), sum(deletes), isEstimated]).toEqual([83, 25, false]);
+    expect([sum(writes), sum(deletes), isEstimated]).toEqual([84, 25, false]);
     expect(bursts).toMatchObject([
       { deletes: 25, namespace: 'shop', under: '/registry/', before: { timeline: 1, revision: shop.before } },
     ]);
+  });
+
+  test('counts once what a merged delta and its parts both have, and lists a pin with the time of its moment', async () => {
+    await cp(shop.bucket, scratch.file('merged'), { recursive: true });
+    const store = new LocalStore(scratch.file('merged'));
+    const list = async () => await readInventory(store, shop.cluster);
+    const after = (await list()).timelines[0]!.fulls[0]!.revision;
+    await putDeltas(store, shop.snapshot, { after, revisionsEach: 1_000, timeOf: shop.timeOf });
+    const target = { kind: 'revision', revision: shop.before } as const;
+    await createPin(store, { cluster: shop.cluster, reason: 'kept', nowMs: Date.now(), target });
+    const source = new RepositorySource({
+      name: shop.cluster,
+      store,
+      readInventory: list,
+      identities: undefined,
+      isTranslated: false,
+      flags: [],
+    });
+    const span = { from: timeAt(-300), to: timeAt(3_300) };
+    expect(await source.activity({ ...span, steps: 120 })).toEqual(
+      await ask<Activity>('prod/activity', { ...span, steps: '120' }),
+    );
+    expect((await source.timeline()).pins).toMatchObject([{ time: new Date(shop.timeOf(shop.before)).toISOString() }]);
   });
 
   test('finds a moment by time, revision or deletion, and says where there is none', async () => {

@@ -23,6 +23,8 @@ export interface ShopRepository {
   /** The last revision at which the namespace was whole. */
   before: number;
   newest: number;
+  /** When a revision after the full was seen. */
+  timeOf: (revision: number) => number;
 }
 
 /** A cluster whose namespace `shop` was deleted after 38 minutes of usual changes: a full, and deltas of the 50 minutes after it. */
@@ -69,6 +71,9 @@ export async function shopRepository(scratch: TempDir): Promise<ShopRepository> 
   ]);
   await put([['config/limits', '{"requests": 250, "note": "欢迎光临", "big": 12345678901234567890}']]);
   const before = await revision();
+  // As Kubernetes does: the namespace is marked, emptied, and removed last.
+  const marked = { name: 'shop', uid: 'Namespace-undefined-shop', deletionTimestamp: '2026-01-01T00:00:00Z' };
+  await put([['/registry/namespaces/shop', objectOf('Namespace', 'shop', { metadata: marked })]]);
   for (const kind of KINDS) await etcd.etcdctl('del', '--prefix', `/registry/${kind}/shop/`);
   await etcd.etcdctl('del', '/registry/namespaces/shop');
   const gone = await revision();
@@ -87,7 +92,7 @@ export async function shopRepository(scratch: TempDir): Promise<ShopRepository> 
     return fullMs + 39 * MINUTE_MS + Math.round(((wanted - gone) / (newest - gone)) * 11 * MINUTE_MS);
   };
   await putDeltas(store, second, { after, revisionsEach: 25, timeOf });
-  return { bucket, cluster: CLUSTER, snapshot: second, fullMs, before, newest };
+  return { bucket, cluster: CLUSTER, snapshot: second, fullMs, before, newest, timeOf };
 }
 
 function expectDone(outcome: string): void {

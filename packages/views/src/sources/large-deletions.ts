@@ -1,0 +1,115 @@
+import {
+  keyText,
+  loadSummaries,
+  openStoredDelta,
+  type Identities,
+  type Inventory,
+  type ListedDeletion,
+  type ObjectStore,
+  type Summaries,
+  isEtcdOpsError,
+} from '@etcd-ops/core';
+import type { Activity, Selection } from '@etcd-ops/http-api';
+
+type Timeline = Inventory['timelines'][number];
+type Burst = Activity['bursts'][number];
+
+/** Smaller ones are labelled only where there are hardly any others: many programs delete single keys all the time. */
+const KEYS_MIN = 10;
+const FEW_DELETIONS = 3;
+const LABELS_MAX = 5;
+/** More keys are named by their namespace or folder. */
+const NAMED_KEYS_MAX = 20;
+/** The limit of a selection. */
+const SELECTED_KEYS_MAX = 1_000;
+/** A deletion that begins in the time span may end this much later. */
+const LOOK_AHEAD_MS = 15 * 60_000;
+
+interface Reading {
+  store: ObjectStore;
+  identities: Identities | undefined;
+}
+
+/** Returns the largest of the deletions that `etcd-ops deleted` lists for a time span. */
+export async function largeDeletions(
+  inventory: Inventory,
+  timelines: readonly Timeline[],
+  { fromMs, toMs }: { fromMs: number; toMs: number },
+  reading: Reading,
+): Promise<Burst[]> {
+  const summaries = await loadSummaries();
+  const found: { deletion: ListedDeletion; timeline: Timeline }[] = [];
+  for (const timeline of timelines) {
+    const wanted = { timeline: upTo(timeline, toMs + LOOK_AHEAD_MS), identities: reading.identities, sinceMs: fromMs };
+    const { deletions } = await summaries.deletionsSince(reading.store, inventory, wanted).catch((error: unknown) => {
+      // The bars of a long range are still of use, and a shorter one has the labels.
+      if (isEtcdOpsError(error, 'LIMIT_EXCEEDED')) return { deletions: [] };
+      throw error;
+    });
+    for (const deletion of deletions) {
+      if (deletion.time !== undefined && deletion.time.ms < toMs) found.push({ deletion, timeline });
+    }
+  }
+  const isLarge = ({ removals }: ListedDeletion): boolean =>
+    removals.length >= KEYS_MIN || summaries.isContainer(removals[0]!.root);
+  const largest = found
+    .filter(({ deletion }) => found.length <= FEW_DELETIONS || isLarge(deletion))
+    .toSorted((left, right) => right.deletion.removals.length - left.deletion.removals.length)
+    .slice(0, LABELS_MAX);
+  return await Promise.all(
+    largest.map(async ({ deletion, timeline }): Promise<Burst> => {
+      const beganMs = deletion.time!.ms;
+      const endedMs = (await seenMs(timeline, deletion.lastRevision, reading)) ?? beganMs;
+      return {
+        time: new Date(beganMs).toISOString(),
+        seconds: Math.max(0, endedMs - beganMs) / 1_000,
+        deletes: deletion.removals.length,
+        ...nameOf(deletion, summaries),
+        before: { timeline: timeline.timeline, revision: deletion.revision },
+      };
+    }),
+  );
+}
+
+/** The timeline as it was soon after a time, so that a look at last week does not read all that came since. */
+function upTo(timeline: Timeline, timeMs: number): Timeline {
+  const last = timeline.deltas.reduce(
+    (least, delta) => (delta.lastObservedMs >= timeMs ? Math.min(least, delta.last) : least),
+    Infinity,
+  );
+  return {
+    ...timeline,
+    deltas: timeline.deltas.filter(({ first }) => first <= last),
+    fulls: timeline.fulls.filter(({ revision }) => revision <= last),
+  };
+}
+
+function nameOf(
+  { removals }: ListedDeletion,
+  { commonFolder, isContainer }: Summaries,
+): Pick<Burst, 'under' | 'namespace' | 'select'> {
+  const asText = (key: string): string => keyText(Buffer.from(key, 'latin1'));
+  const { root } = removals[0]!;
+  const { kind, name, namespace: own } = root.object?.location ?? {};
+  const all = [...new Set(removals.map(({ removal }) => removal.key))];
+  const under = asText(commonFolder(all));
+  const namespace = kind === 'Namespace' ? name : isContainer(root) ? undefined : own;
+  // Controllers make the dependents of an object again, but not the objects of a definition.
+  const keys = isContainer(root) ? all : [...new Set(removals.map((one) => one.root.key))];
+  const isFolder = root.object === undefined && under !== '';
+  const isWide =
+    kind === 'Namespace' || keys.length > (namespace !== undefined || isFolder ? NAMED_KEYS_MAX : SELECTED_KEYS_MAX);
+  const wide: Selection = namespace === undefined ? { prefix: under } : { namespace };
+  const named: Selection = keys.length === 1 ? { key: asText(keys[0]!) } : { keys: keys.map(asText) };
+  return { under, ...(namespace === undefined ? {} : { namespace }), select: isWide ? wide : named };
+}
+
+async function seenMs(
+  { deltas }: Timeline,
+  revision: number,
+  { store, identities }: Reading,
+): Promise<number | undefined> {
+  const delta = deltas.findLast(({ first, last }) => first <= revision && revision <= last);
+  const times = await (delta && (await openStoredDelta(store, delta, { identities })).times());
+  return times?.find((time) => time.revision >= revision)?.observedMs;
+}
