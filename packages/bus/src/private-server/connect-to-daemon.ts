@@ -3,6 +3,9 @@ import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { connectBus, type Bus } from '../connection.ts';
 import { readConnectionFile } from './start-private-server.ts';
 
+/** The relay shares its event loop with the caller, which may be a daemon that is starting its services. */
+const CONNECT_TIMEOUT_MS = 60_000;
+
 /**
  * Connects to the private server of a state directory, and stays with it when the daemon restarts. Each start has another port and token,
  * and the client library reconnects only to the addresses that it began with. So it gets the address of a relay in this process. The relay
@@ -27,7 +30,7 @@ export async function connectToDaemon(stateDir: string, name: string): Promise<B
   await once(listener.listen(0, '127.0.0.1'), 'listening');
   try {
     const url = `nats://127.0.0.1:${(listener.address() as AddressInfo).port}`;
-    const bus = await connectBus({ url, name, currentToken: () => token });
+    const bus = await connectBus({ url, name, currentToken: () => token, connectTimeoutMs: CONNECT_TIMEOUT_MS });
     void bus.nc.closed().then(() => listener.close());
     return bus;
   } catch (error) {

@@ -30,7 +30,11 @@ export async function serveBesideDaemon(
   const { stateDir, nats, identityFiles, cache, signal } = place;
   await using opened = new AsyncDisposableStack();
   const name = 'etcd-ops ui';
-  const bus = opened.use(await (nats === undefined ? connectToDaemon(stateDir, name) : connectBus({ ...nats, name })));
+  const bus = opened.use(
+    await (nats === undefined
+      ? connectToDaemon(stateDir, name)
+      : connectBus({ ...nats, name, connectTimeoutMs: START_MS })),
+  );
   const lines = new FleetLines(bus);
   const listed = await retry(async () => await lines.read(), { signal, deadlineMs: START_MS, delayMsMax: 500 }).catch(
     (error: unknown) => (signal.aborted ? undefined : Promise.reject(error as Error)),

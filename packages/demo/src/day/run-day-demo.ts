@@ -23,7 +23,7 @@ export async function runDayDemo({ etcdVersion, seed, signal, serve }: DayDemoOp
     () => stage.startAtHome(),
     ({ etcd }) => `etcd ${etcd.version}`,
   );
-  await narrator.step(
+  const newest = await narrator.step(
     {
       en: 'The changes of a day are written, and backed up with the times of that day',
       zh: '写入一天的变更，并按那一天的时间备份',
@@ -34,9 +34,12 @@ export async function runDayDemo({ etcdVersion, seed, signal, serve }: DayDemoOp
   const daemon = await narrator.step({ en: 'A daemon continues these backups', zh: '守护进程接续这些备份' }, () =>
     stage.startDaemon(),
   );
-  await narrator.step({ en: 'It takes a full snapshot of now', zh: '守护进程做一次当前的全量备份' }, () =>
-    new Operator(daemon.bus, DEMO_CLUSTER).takeFull(),
-  );
+  await narrator.step({ en: 'It takes a full snapshot of now', zh: '守护进程做一次当前的全量备份' }, async () => {
+    const operator = new Operator(daemon.bus, DEMO_CLUSTER);
+    // Once the capture runs, the services that it needs have started.
+    await operator.leasesKnown(newest);
+    await operator.takeFull();
+  });
   narrator.chapter({
     en: 'The namespace shop was deleted 12 minutes ago. Find it on the timeline and undelete it. Ctrl+C stops and removes everything.',
     zh: 'namespace shop 在 12 分钟前被删除。请在时间线上找到它并找回。按 Ctrl+C 停止并清理。',
