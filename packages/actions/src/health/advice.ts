@@ -204,7 +204,8 @@ function dataAdvice({ members, majority, equal, alarms }: Assessed): Advice[] {
     const leads = ({ id }: AssessedMember): boolean => members.some(({ status }) => status?.leaderId === id);
     const isHidden = ({ status }: AssessedMember): boolean => status === undefined;
     if (majority.every(isHidden) || diverged.filter(leads).some(isHidden)) {
-      return [{ problem: 'member-differs', members: words, message, manual: GIVE_ENDPOINTS }];
+      const needed = named([...majority, ...diverged].filter(isHidden)).words;
+      return [{ problem: 'member-differs', members: needed, message, manual: GIVE_ENDPOINTS }];
     }
     const command = runCommand(
       ['recover', 'member', ...words],
