@@ -276,6 +276,8 @@ services:
     environment:
       <<: *operator
       TMPDIR: /spool
+      # The home folder is read-only, and `get` and `diff` keep an index.
+      XDG_CACHE_HOME: /spool/cache
     volumes:
       - user-operator:/users/operator:ro
       - user-operator-ops:/users/operator-ops:ro
