@@ -4,6 +4,7 @@ import {
   eventually,
   findBinary,
   programMain,
+  SERVICE_NODE_FLAGS,
   spawnGuarded,
   toolsDirectory,
   type GuardedProcess,
@@ -18,6 +19,9 @@ const OF_IMAGE = {
   ETCD_OPS_STATE_DIR: '/state',
   ETCD_OPS_SPOOL_DIR: '/spool',
   TMPDIR: '/tmp',
+  MALLOC_ARENA_MAX: '2',
+  MALLOC_MMAP_THRESHOLD_: '131072',
+  MALLOC_TRIM_THRESHOLD_: '131072',
 };
 /** Without a volume, nothing can be written there. */
 const READ_ONLY = ['/state', '/spool', '/tmp'].map((path) => [path, `/dev/null${path}`] as const);
@@ -264,7 +268,7 @@ export class PodRunner implements AsyncDisposable {
     const started =
       program === 'nats-server'
         ? await spawnGuarded(findBinary('nats-server', '2.10')!, args, { env })
-        : await spawnGuarded(process.execPath, [programMain(), ...args], { env });
+        : await spawnGuarded(process.execPath, [...SERVICE_NODE_FLAGS, programMain(), ...args], { env });
     this.#processes.push(started);
     return started;
   }
