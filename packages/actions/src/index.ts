@@ -261,3 +261,4 @@ export { protectionDocument, protectionSchema, protectResultSchema } from './ver
 export { applyProtect, planProtect, previewProtect, type Protected, type ProtectPlan } from './versions/protect.ts';
 export { listDeleted, type DeletedRequest } from './deleted/list-deleted.ts';
 export { deletedOverNats } from './deleted/remote-deleted.ts';
+export { deletedForPage } from './deleted/console-deleted.ts';

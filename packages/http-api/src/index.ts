@@ -202,3 +202,4 @@ export {
   type RollbackPlanRequest,
   type RollbackSummary,
 } from './rollback.ts';
+export { deletedQuerySchema, deletedSchema, type Deleted, type DeletedQuery } from './deleted.ts';

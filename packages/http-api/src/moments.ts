@@ -50,6 +50,7 @@ export const selectionSchema = z.union([
       .describe('Only these kinds, named as for kubectl'),
   }),
   z.strictObject({ prefix: z.string().max(262_144) }),
+  z.strictObject({ deletion: z.string().min(1).max(64).describe('Its id; the moment must be the one before it') }),
   z.strictObject({ key: keySchema }),
   z.strictObject({ keys: z.array(keySchema).min(1).max(1_000) }),
 ]);

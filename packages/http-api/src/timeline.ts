@@ -47,7 +47,16 @@ export const timelineSchema = z.object({
     }),
   ),
   forks: z.array(pointSchema.extend({ cause: z.string() })).describe('Where the cluster did not go on as captured'),
-  pins: z.array(pointSchema.extend({ id: z.string(), reason: z.string() })),
+  pins: z.array(
+    pointSchema.extend({
+      id: z.string(),
+      reason: z.string(),
+      alarm: z
+        .object({ deletion: z.string(), time: timeSchema })
+        .exactOptional()
+        .describe('The deletion whose alarm made the pin, and when it began'),
+    }),
+  ),
   restoreMs: z.number().exactOptional().describe('Duration of the last test restore'),
   recoveryMs: z
     .number()

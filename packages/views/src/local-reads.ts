@@ -56,6 +56,7 @@ export class LocalReads implements Reads {
 
   readonly pasts: LocalPasts = {
     kind: 'local',
+    source: (cluster) => this.#source(cluster),
     use: async (place, now, read) =>
       await this.#withBoth(place, now, (moment, later) => read({ moment, later, source: this.#source(place.cluster) })),
   };

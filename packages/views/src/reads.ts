@@ -5,6 +5,8 @@ import type {
   ActivityQuery,
   UndeleteSummary,
   Cluster,
+  Deleted,
+  DeletedQuery,
   FindMomentQuery,
   History,
   HistoryQuery,
@@ -35,6 +37,8 @@ export interface SnapshotChoice {
 /** Opens moments for undelete in this process. */
 export interface LocalPasts {
   kind: 'local';
+  /** @throws EtcdOpsError NO_BACKUP */
+  source(cluster: string): ClusterSource;
   /** Keeps the moment, and a later one, open until `read` has ended. */
   use<Result>(
     place: MomentPlace,
@@ -46,6 +50,7 @@ export interface LocalPasts {
 /** Asks the restorers of a fleet, which have the backups. */
 export interface RemotePasts {
   kind: 'remote';
+  deleted(cluster: string, query: DeletedQuery): Promise<Deleted>;
   /** Returns the selected keys with their values. */
   past(place: MomentPlace, request: PlanRequest): Promise<unknown>;
   /** Compares the moment with a later one, by default the newest. */

@@ -48,6 +48,7 @@ export class RemoteReads implements Reads {
 
   readonly pasts: RemotePasts = {
     kind: 'remote',
+    deleted: async (cluster, query) => await this.#ask({ cluster, view: 'deleted', query }),
     past: async (place, { select, generated, registryPrefix }) =>
       await this.#ask({ ...place, view: 'past', query: { select, generated, registryPrefix } }),
     plan: async (place, request) => {

@@ -10,6 +10,9 @@ import { undescribedPaths } from '@etcd-ops/docs';
 import { EtcdKeys } from '@etcd-ops/etcd-client';
 import { eventually, missingServers, skipFor, startEtcd, startNats, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { checkPage } from '../console/check-pages.ts';
+import { missingBrowser, openBrowser } from '../console/open-browser.ts';
+import { startUi } from '../console/start-ui.ts';
 import { runCli, type CliResult } from '../failures/run-cli.ts';
 import { startEtcdOps, type RunningCommand } from '../run-etcd-ops.ts';
 
@@ -133,6 +136,27 @@ describe('an accident in an encrypted repository', skipFor(missingServers()), ()
       { name: '/services/', isRoutine: true },
     ]);
   });
+
+  test('leads from the alarm in the console to its plan', async (context) => {
+    if (missingBrowser() !== undefined) context.skip(missingBrowser());
+    await using ui = await startUi(...remote, ...etcdFlags, '--allow-writes');
+    await using browser = await openBrowser();
+    const page = await ui.open(browser, '#/timeline?cluster=prod', { locale: 'en-GB' });
+    await page.getByText(/^Deleted at .*: 100 keys below \/config\/$/).waitFor();
+    await checkPage(page, 'deletion-alarm', { inOneTheme: true });
+    await page.getByRole('link', { name: 'All deletions' }).click();
+    await page.getByRole('cell', { name: 'No', exact: true }).waitFor();
+    await checkPage(page, 'deleted', { inOneTheme: true });
+    await page.getByRole('link', { name: /^Undo the deletion of 100 keys/ }).click();
+    await page.getByRole('button', { name: 'Undelete 100 keys', disabled: false }).waitFor();
+    expect(await page.locator('main').textContent()).toContain(received[0]!.deletion!.id);
+    await page.close();
+    const viewport = { width: 390, height: 800 };
+    const narrow = await ui.open(browser, '#/deleted?cluster=prod', { locale: 'zh-CN', viewport });
+    await narrow.getByText('/config/ 下的 100 个 key').waitFor();
+    await checkPage(narrow, 'deleted-narrow', { inOneTheme: true });
+    await narrow.close();
+  }, 600_000);
 
   test('is undone by its id, and by no other', async () => {
     const { id } = received[0]!.deletion!;

@@ -20,7 +20,11 @@ async function planKeys(count: number): Promise<unknown> {
     get: async () => undefined,
   } as unknown as Moment;
   const source = { flags: [] } as unknown as ClusterSource;
-  const pasts: LocalPasts = { kind: 'local', use: (_place, _later, read) => read({ moment, later: moment, source }) };
+  const pasts: LocalPasts = {
+    kind: 'local',
+    source: () => source,
+    use: (_place, _later, read) => read({ moment, later: moment, source }),
+  };
   const body = { select: { prefix: '' }, overwrite: false, now: '5@1' };
   return await planAgainstBackup({ pasts }, { cluster: 'prod', moment: '5@1' }, body);
 }

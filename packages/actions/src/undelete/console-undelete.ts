@@ -18,7 +18,7 @@ import { receivePast, sendPast, type SentPast } from './sent-past.ts';
 import { summarizeOutcome, summarizePlan } from './summarize-plan.ts';
 import type { TargetCluster } from './target-cluster.ts';
 import { undeleteCommand } from './undelete-command.ts';
-import type { UndeleteRequest } from './undelete-request.ts';
+import type { MomentPoint, UndeleteRequest } from './undelete-request.ts';
 import type { UndeleteProgress } from './undelete-result.ts';
 
 /** Plans that this process makes are valid until it ends. */
@@ -39,7 +39,8 @@ export function requestOfPage(place: MomentPlace, body: PlanRequest | UndeleteOr
   // A file has no timelines.
   return {
     ...fieldsOf(select),
-    revision,
+    // A deletion names its own moment.
+    ...('deletion' in select ? {} : { revision }),
     ...(timeline === 0 ? {} : { timeline }),
     ...(overwrite ? { overwrite } : {}),
     ...choices,
@@ -143,13 +144,34 @@ async function withPast<Result>(pasts: Reads['pasts'], asked: Asked, use: UsePas
 async function withLocalPast<Result>(pasts: LocalPasts, { place, body }: Asked, use: UsePast<Result>): Promise<Result> {
   using memory = (await loadUndelete()).SERVICE_PLANS.begin();
   return await pasts.use(place, body.now, async ({ moment, later, source }) => {
-    const backups = { open: async () => moment, repository: async () => await source.repository?.() };
+    await using held = new AsyncDisposableStack();
+    const open = async ({ revision = moment.facts.revision, timeline }: MomentPoint): Promise<Moment> =>
+      revision === moment.facts.revision || !('deletion' in body.select)
+        ? moment
+        : await hold(pasts, { ...place, moment: `${revision}@${timeline}` }, held);
+    const backups = { open, repository: async () => await source.repository?.() };
     return await use({
       past: await readPast(requestOfPage(place, body), { backups, memory }),
       flags: source.flags,
       later,
     });
   });
+}
+
+/** Opens a further moment until `held` is disposed: keys that were edited during a deletion come from later ones. */
+async function hold(pasts: LocalPasts, place: MomentPlace, held: AsyncDisposableStack): Promise<Moment> {
+  const [opened, released] = [Promise.withResolvers<Moment>(), Promise.withResolvers<void>()];
+  const use = pasts
+    .use(place, undefined, async ({ moment }) => {
+      opened.resolve(moment);
+      await released.promise;
+    })
+    .catch(opened.reject);
+  held.defer(async () => {
+    released.resolve();
+    await use;
+  });
+  return await opened.promise;
 }
 
 /** Adapts a moment to the interface of the live cluster. It refuses writes. */

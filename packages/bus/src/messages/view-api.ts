@@ -16,6 +16,7 @@ export const VIEWS = [
   'history',
   'plan',
   'past',
+  'deleted',
 ] as const;
 export type ViewName = (typeof VIEWS)[number];
 

@@ -95,7 +95,7 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   'verify-answer': { schema: verifyAnswerSchema, hash: '9bd1771c372cd57a' },
   'verify-request': { schema: verifyRequestSchema, hash: 'e571dcd3b6f3c882' },
   'view-answer': { schema: viewAnswerSchema, hash: '2f0de854c71f63cf' },
-  'view-request': { schema: viewRequestSchema, hash: '3dfbae2d098716d2' },
+  'view-request': { schema: viewRequestSchema, hash: 'afeeb52a16326ca1' },
 };
 
 test.each(Object.keys(WIRE))('the encoding of %s is unchanged', (name) => {

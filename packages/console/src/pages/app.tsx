@@ -5,6 +5,7 @@ import { ApiProblem } from './base/api.ts';
 import { go, usePlace, type ClusterPlace, type Page, type Place } from './base/place.ts';
 import { useClusters, useMoment, useTimeline } from './base/queries.ts';
 import { ClusterPage } from './cluster/cluster-page.tsx';
+import { AlarmStrip } from './deleted/alarm-strip.tsx';
 import { FleetPage } from './fleet/fleet-page.tsx';
 import { useBrowsing, type Browsing } from './keys/browsing.ts';
 import { focusDifference } from './keys/diff-view.tsx';
@@ -26,6 +27,7 @@ const LIVE_PAGES: ReadonlySet<Page> = new Set(['watch', 'leases', 'users', 'memb
 const LivePages = lazily(async () => (await import('./live/live-pages.tsx')).LivePages);
 
 const StoredRestorePage = lazily(async () => (await import('./restore/stored-restore-page.tsx')).StoredRestorePage);
+const DeletedPage = lazily(async () => (await import('./deleted/deleted-page.tsx')).DeletedPage);
 const UsagePage = lazily(async () => (await import('./usage/usage-page.tsx')).UsagePage);
 
 const TasksPage = lazily<object>(async () => (await import('./records/tasks-page.tsx')).TasksPage);
@@ -79,9 +81,13 @@ function FrameOfCluster({ place: wanted, clusters }: ClusterProps): ReactNode {
 /** The wanted page, or the first one if the cluster has no such page: the address may be that of another cluster. */
 function pageOf(wanted: Page, source: Cluster['source'] | undefined): Page {
   if (source === 'etcd') {
-    return ['timeline', 'fleet', 'restore', 'undelete', 'rollback', 'tasks'].includes(wanted) ? 'keys' : wanted;
+    return ['timeline', 'fleet', 'restore', 'deleted', 'undelete', 'rollback', 'tasks'].includes(wanted)
+      ? 'keys'
+      : wanted;
   }
-  return wanted === 'fleet' || wanted === 'tasks' || (wanted === 'restore' && !canRestoreFrom(source))
+  return wanted === 'fleet' ||
+    wanted === 'tasks' ||
+    (['restore', 'deleted'].includes(wanted) && !canRestoreFrom(source))
     ? 'timeline'
     : wanted;
 }
@@ -137,6 +143,7 @@ function ClusterPages(props: { place: ClusterPlace; isFleet: boolean; canRestore
   document.title = `${cluster} – etcd-ops`;
   return (
     <>
+      {page === 'timeline' && timeline !== undefined && <AlarmStrip cluster={cluster} timeline={timeline} />}
       {isLive && (
         <Suspense fallback={<PendingPage title={cluster} error={null} />}>
           <LivePages place={place} timeline={timeline} browsing={browsing} last={last.data} />
@@ -203,6 +210,7 @@ function StoredPages(props: {
       {page === 'audit' && <AuditPage />}
       {page === 'usage' && <UsagePage place={place} timeline={timeline} />}
       {page === 'rollback' && <RollbackPage place={place} moment={moment} />}
+      {page === 'deleted' && <DeletedPage place={place} timeline={timeline} />}
       {page === 'undelete' && <UndeletePage place={place} timeline={timeline} moment={moment} />}
     </Suspense>
   );

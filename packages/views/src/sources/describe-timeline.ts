@@ -69,7 +69,12 @@ export function describeTimeline(inventory: Inventory, proofs: Proofs, retention
         ? []
         : [{ timeline, revision: record.startedAtRevision, cause: record.cause, ...isoTime(fulls[0]?.createdAtMs) }],
     ),
-    pins: pins.map(({ id, timeline, revision, reason }) => ({ ...pointAt(timeline, revision), id, reason })),
+    pins: pins.map(({ id, timeline, revision, reason, deletion, createdAt }) => ({
+      ...pointAt(timeline, revision),
+      id,
+      reason,
+      ...(deletion === undefined ? {} : { alarm: { deletion, time: createdAt } }),
+    })),
     ...(proofs.restoreMs === undefined ? {} : { restoreMs: proofs.restoreMs }),
     ...(proofs.recovery === undefined ? {} : { recoveryMs: proofs.recovery.recoveryMs }),
     ...(lastProven === undefined ? {} : { provedAt: lastProven.record.provedAt }),

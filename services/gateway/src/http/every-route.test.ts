@@ -58,6 +58,7 @@ const DECIDED: Readonly<Record<string, Right | 'nothing'>> = {
   'POST /clusters/{cluster}/moments/{moment}/rollback-plan': 'see',
   'POST /clusters/{cluster}/moments/{moment}/rollback': 'write',
   'GET /clusters/{cluster}/history': 'read',
+  'GET /clusters/{cluster}/deleted': 'see',
   'GET /clusters/{cluster}/live': 'see',
   'GET /clusters/{cluster}/live/tree': 'see',
   'GET /clusters/{cluster}/live/keys': 'see',

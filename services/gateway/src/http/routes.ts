@@ -29,6 +29,7 @@ import { isSecretKey, type Reads, withoutContent } from '@etcd-ops/views';
 import type { Session } from '../access/session.ts';
 import { acceptsGzip } from './accepts-gzip.ts';
 import { answer } from './answers.ts';
+import { deletedRoutes } from './deleted-routes.ts';
 import { Refusal } from './refusal.ts';
 
 /** @throws Refusal SECRET_HIDDEN for a Secret without the right to its value. */
@@ -105,6 +106,7 @@ export function routes(reads: Reads): FastifyPluginAsyncZod {
         return history;
       },
     );
+    await app.register(deletedRoutes(reads));
     await app.register(momentRoutes(reads), { prefix: '/clusters/:cluster/moments/:moment' });
   };
 }

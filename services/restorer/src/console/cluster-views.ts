@@ -1,8 +1,9 @@
-import { pastForPage, planAgainstBackup } from '@etcd-ops/actions';
+import { deletedForPage, pastForPage, planAgainstBackup } from '@etcd-ops/actions';
 import type { ViewName, ViewRequest } from '@etcd-ops/bus';
 import { EtcdOpsError, readInventory, retentionPolicyOf, type MomentCacheOptions } from '@etcd-ops/core';
 import {
   activityQuerySchema,
+  deletedQuerySchema,
   findMomentQuerySchema,
   historyQuerySchema,
   momentIdSchema,
@@ -86,6 +87,7 @@ const READS: Readonly<Record<ViewName, (reads: LocalReads, place: Place) => Prom
   activity: async (reads, { cluster, query }) => await reads.activity(cluster, parse(activityQuerySchema, query)),
   findMoment: async (reads, { cluster, query }) => await reads.findMoment(cluster, parse(findMomentQuerySchema, query)),
   history: async (reads, { cluster, query }) => await reads.history(cluster, parse(historyQuerySchema, query)),
+  deleted: async (reads, { cluster, query }) => await deletedForPage(reads, cluster, parse(deletedQuerySchema, query)),
   open: async (reads, place) => await reads.open(momentOf(place)),
   tree: async (reads, place) => await reads.tree(momentOf(place), parse(treeQuerySchema, place.query)),
   usage: async (reads, place) => await reads.usage(momentOf(place), parse(usageQuerySchema, place.query)),

@@ -5,6 +5,7 @@ const PAGES = [
   'timeline',
   'keys',
   'usage',
+  'deleted',
   'undelete',
   'rollback',
   'fleet',

@@ -1,4 +1,5 @@
 import type { History } from '@etcd-ops/http-api';
+import { changeLine } from '@etcd-ops/messages';
 import type { ReactNode } from 'react';
 import { go, hrefOf, type ClusterPlace } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
@@ -84,7 +85,11 @@ export function VersionRow(props: {
       <button type="button" aria-current={isCurrent} onClick={onChoose}>
         <strong>{version.isTimeClose || version.time === undefined ? shown : texts.before(shown)}</strong>
         {version.time !== undefined && <code>{version.revision.toLocaleString(language)}</code>}
-        <span>{saidOf(version, texts)}</span>
+        <span>
+          {[saidOf(version, texts), changeLine({ managers: version.managers }, language)]
+            .filter(Boolean)
+            .join(language === 'zh' ? '，' : ', ')}
+        </span>
       </button>
       {isCurrent && changed !== undefined && <a href={changed}>{texts.whatItChanged}</a>}
     </li>

@@ -3,7 +3,7 @@ import { readableKey } from './readable.ts';
 import type { TreeRow } from './tree-data.ts';
 
 /** What an address leads to in the tree. */
-export type TreeTarget = Exclude<Selection, { keys: unknown }>;
+export type TreeTarget = Exclude<Selection, { keys: unknown } | { deletion: string }>;
 
 const USUAL_REGISTRY = /^\/(?:registry|kubernetes\.io|openshift\.io)\//;
 const WITHOUT_NAMESPACE = JSON.stringify(['']);

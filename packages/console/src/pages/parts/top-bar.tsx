@@ -4,6 +4,7 @@ import { AccountButton } from '../access/account-button.tsx';
 import { useKnownSession } from '../access/session.ts';
 import { go, hrefOf, isPlanPage, type Place } from '../base/place.ts';
 import { isDark, prefer, usePreferences, useTexts } from '../base/preferences.ts';
+import { useDeletedTexts } from '../deleted/deleted-texts.ts';
 import { useFleetTexts } from '../fleet/use-fleet-texts.ts';
 import { useRestoreTexts } from '../restore/restore-texts.ts';
 import icon from '../icon.svg';
@@ -27,6 +28,7 @@ export function TopBar(props: {
   const { cluster, at } = place;
   const texts = useTexts();
   const fleetTexts = useFleetTexts();
+  const deletedTexts = useDeletedTexts();
   const restoreTexts = useRestoreTexts();
   const current = isPlanPage(place.page) ? 'keys' : place.page;
   const isFleet = cluster === undefined || clusters.some(({ source }) => source === 'fleet');
@@ -37,6 +39,7 @@ export function TopBar(props: {
   const named = [...(hasBackups ? STORED_PAGES : (['keys', 'usage'] as const)), ...(isLive ? LIVE_PAGES : [])];
   const pages = named.map((page): Choice => ({ name: texts[page], place: { page, cluster, at } }));
   if (isFleet || source === 'repository') {
+    pages.push({ name: deletedTexts.title, place: { page: 'deleted', cluster } });
     pages.push({ name: restoreTexts.restore, place: { page: 'restore', cluster, at } });
   }
   // A fleet has it beside its clusters. With a link, the only user is the one who reads the terminal.

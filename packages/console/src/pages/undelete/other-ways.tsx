@@ -47,6 +47,7 @@ export function OtherWays({
 }): ReactNode {
   const texts = TEXTS[usePreferences().language];
   const rollback = useRollbackTexts();
+  if ('deletion' in select) return null;
   return (
     <div className="elsewhere">
       <Field

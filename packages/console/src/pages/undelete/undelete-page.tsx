@@ -6,6 +6,7 @@ import { ask, momentPath } from '../base/api.ts';
 import { hrefOf, type ClusterPlace } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { useNow } from '../base/queries.ts';
+import { useDeletedTexts } from '../deleted/deleted-texts.ts';
 import { useLive } from '../live/use-live.ts';
 import type { Texts } from '../base/texts-en.ts';
 import { readableKey } from '../keys/readable.ts';
@@ -87,7 +88,10 @@ function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whol
     staleTime: isRunning ? 0 : Infinity,
   });
   const isHere = isRunning && live.canWrite && !isLimited && plan?.plan !== undefined;
-  const what = readableKey(nameOfSelection(select, texts));
+  const deletedTexts = useDeletedTexts();
+  const what = readableKey(
+    'deletion' in select ? deletedTexts.deletion(select.deletion) : nameOfSelection(select, texts),
+  );
   return (
     <main className="undelete">
       <section aria-labelledby="undelete-title">
@@ -146,6 +150,7 @@ function hasWork({ returns, overwritten, changed }: UndeleteSummary): boolean {
 }
 
 export function nameOfSelection(select: Selection, texts: Texts): string {
+  if ('deletion' in select) return select.deletion;
   if ('namespace' in select) return texts.ofNamespace(select.namespace);
   if ('keys' in select) return texts.keysPicked(select.keys.length);
   return ('key' in select ? select.key : select.prefix) || texts.everything;

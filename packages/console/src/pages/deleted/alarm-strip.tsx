@@ -1,0 +1,50 @@
+import type { Timeline } from '@etcd-ops/http-api';
+import type { ReactNode } from 'react';
+import { hrefOf } from '../base/place.ts';
+import { usePreferences } from '../base/preferences.ts';
+import { shortTime } from '../base/times.ts';
+import { useDeletedTexts } from './deleted-texts.ts';
+import { undoHref, useDeleted, wordsOf } from './use-deleted.ts';
+
+const SHOWN_MAX = 3;
+const MINUTE_MS = 60_000;
+
+/** The deletions that raised an alarm and are not back. Releasing the pin of one ends it. */
+export function AlarmStrip({ cluster, timeline }: { cluster: string; timeline: Timeline }): ReactNode {
+  const texts = useDeletedTexts();
+  const { language } = usePreferences();
+  const alarms = timeline.pins.flatMap(({ alarm, timeline: of }) =>
+    of === timeline.newest?.timeline ? (alarm ?? []) : [],
+  );
+  const sinceMs = Math.min(...alarms.map(({ time }) => Date.parse(time))) - MINUTE_MS;
+  const query = alarms.length === 0 ? undefined : { since: new Date(sinceMs).toISOString(), limit: 1_000 };
+  const { data, error } = useDeleted(cluster, timeline, query);
+  if (alarms.length === 0 || (data === undefined && error === null)) return null;
+  const found = alarms.map(({ deletion }) => data?.deletions.find(({ id }) => id === deletion));
+  const open = found.filter((one) => one !== undefined).filter(({ state }) => state !== 'back');
+  if (open.length === 0 && !found.includes(undefined)) return null;
+  return (
+    <aside className="alarm-strip" aria-label={texts.alarm}>
+      {open
+        .toSorted((left, right) => right.revision - left.revision)
+        .slice(0, SHOWN_MAX)
+        .map((one) => (
+          <p key={one.id}>
+            <strong>
+              {texts.deleted(
+                wordsOf(one, language),
+                shortTime(Date.parse(one.time ?? one.before ?? data!.since), language),
+              )}
+            </strong>
+            <a href={undoHref(cluster, data!.timeline, one)} aria-label={texts.undoWhat(wordsOf(one, language))}>
+              {texts.undo}
+            </a>
+          </p>
+        ))}
+      <p>
+        {open.length === 0 && <strong>{texts.alarmUnread}</strong>}
+        <a href={hrefOf({ page: 'deleted', cluster })}>{texts.seeAll}</a>
+      </p>
+    </aside>
+  );
+}

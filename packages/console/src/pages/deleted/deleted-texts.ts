@@ -1,0 +1,68 @@
+import { usePreferences } from '../base/preferences.ts';
+
+const EN = {
+  title: 'Deleted',
+  span: 'Time',
+  day: 'Last day',
+  week: 'Last week',
+  all: 'All backups',
+  routine: 'Show expired leases, events and replaced pods',
+  when: 'When',
+  what: 'What',
+  keys: 'Keys',
+  back: 'Back',
+  states: { deleting: 'Still deleting', deleted: 'No', back: 'Yes', unknown: 'Unknown' },
+  partly: (back: string, of: string) => `${back} of ${of}`,
+  before: 'Before',
+  undo: 'Undo…',
+  undoWhat: (what: string) => `Undo the deletion of ${what}`,
+  notRestorable: 'No backup has the state before',
+  isRoutine: 'Routine',
+  alarm: 'Alarm',
+  pinned: (until: string) => `The state before is pinned until ${until}.`,
+  none: 'No deletion was found in this time.',
+  upTo: (until: string) => `The list ends with the newest backup, of ${until}.`,
+  more: (count: string) => `Show older ones (${count})`,
+  tooMany: (count: string) => `${count} older ones are not shown. \`etcd-ops deleted --limit 0\` lists all.`,
+  gap: (first: string, last: string) =>
+    `What revisions ${first} to ${last} deleted is unknown: no readable delta has them.`,
+  deleted: (what: string, when: string) => `Deleted at ${when}: ${what}`,
+  alarmUnread: 'A deletion raised an alarm. Whether it was undone is unknown.',
+  seeAll: 'All deletions',
+  deletion: (id: string) => `the deletion ${id}`,
+};
+
+const ZH: typeof EN = {
+  title: '已删除',
+  span: '时间范围',
+  day: '最近一天',
+  week: '最近一周',
+  all: '全部备份',
+  routine: '显示租约过期、事件和被替换的 Pod',
+  when: '时间',
+  what: '内容',
+  keys: 'key 数',
+  back: '已恢复',
+  states: { deleting: '仍在删除', deleted: '否', back: '是', unknown: '未知' },
+  partly: (back, of) => `${back} / ${of}`,
+  before: '早于',
+  undo: '撤销…',
+  undoWhat: (what) => `撤销删除：${what}`,
+  notRestorable: '备份中没有删除前的状态',
+  isRoutine: '例行',
+  alarm: '告警',
+  pinned: (until) => `删除前的状态已固定至 ${until}。`,
+  none: '这段时间内未发现删除。',
+  upTo: (until) => `列表截至最新备份（${until}）。`,
+  more: (count) => `显示更早的记录（${count}）`,
+  tooMany: (count) => `另有 ${count} 条更早的记录未显示。\`etcd-ops deleted --limit 0\` 可列出全部。`,
+  gap: (first, last) => `revision ${first} 至 ${last} 没有可读的增量备份，无法得知其间删除了什么。`,
+  deleted: (what, when) => `${when} 删除了：${what}`,
+  alarmUnread: '有删除触发了告警，尚不清楚是否已撤销。',
+  seeAll: '全部删除记录',
+  deletion: (id) => `删除记录 ${id}`,
+};
+
+export function useDeletedTexts(): typeof EN {
+  return usePreferences().language === 'zh' ? ZH : EN;
+}
