@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { findBinary, missingBinary, missingOpenssl, missingServers, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { documentedCommands, exportsOf, type DocumentedCommand } from './recipes/documented-commands.ts';
+import { documentedCommands, exportsOf, writeOutputs, type DocumentedCommand, type Outcome } from './recipes/documented-commands.ts';
 
 const run = promisify(execFile);
 const repository = join(import.meta.dirname, '..', '..');
@@ -31,20 +31,42 @@ function missing(): string | undefined {
   }
 }
 
-interface Outcome {
-  command: string;
-  exitCode: number | null;
-  errors: string;
-}
-
-async function runInWorld(script: string, commands: readonly DocumentedCommand[]): Promise<Outcome[]> {
+async function runInWorld(script: string, commands: readonly DocumentedCommand[], locale = 'C'): Promise<Outcome[]> {
   await using scratch = tempDir();
   mkdirSync(scratch.file('root'));
-  const inside = [process.execPath, join(recipes, script), repository, JSON.stringify(commands)];
+  const inside = [process.execPath, join(recipes, script), repository, JSON.stringify(commands), locale];
   const world = [join(recipes, 'world.sh'), scratch.file('root'), repository];
   const { stdout } = await run('unshare', [...UNSHARE, ...world, ...inside], { maxBuffer: 16 * 1024 * 1024 });
   return JSON.parse(stdout) as Outcome[];
 }
+
+/** bin/refresh-manual runs the pages in each language, and writes what the commands printed into them. */
+const isRefresh = process.env['ETCD_OPS_TEST_REFRESH'] !== undefined;
+const EDITIONS = [{ suffix: '.md', locale: 'C' }, ...(isRefresh ? [{ suffix: '.zh.md', locale: 'zh_CN.UTF-8' }] : [])];
+
+function expectAllDone(outcomes: readonly Outcome[], commands: readonly DocumentedCommand[]): void {
+  expect(outcomes.filter(({ exitCode }) => exitCode !== 0)).toEqual([]);
+  expect(outcomes.map(({ command }) => command)).toEqual(commands.map(({ text }) => text));
+}
+
+function refreshPages(outcomes: readonly Outcome[], commands: readonly DocumentedCommand[]): void {
+  if (!isRefresh) return;
+  for (const [page, own] of Map.groupBy(outcomes, (_, index) => commands[index]!.page)) writeOutputs(repository, page, own);
+}
+
+test.for(EDITIONS)('the tutorial$suffix gets every key back', async ({ suffix, locale }, context) => {
+  const reason = missing();
+  if (reason !== undefined) context.skip(reason);
+  const commands = documentedCommands(repository, `docs/TUTORIAL${suffix}`);
+  const outcomes = await runInWorld('run-tutorial.ts', commands, locale);
+  expectAllDone(outcomes, commands);
+  const config = '/app/config/limits\n250\n/app/config/mode\nstrict\n';
+  expect(outcomes.filter(({ command }) => command.startsWith('etcdctl get')).map(({ output }) => output)).toEqual([
+    config,
+    `${config}/app/orders/1\npaid\n/app/users/1\nadmin\n`,
+  ]);
+  refreshPages(outcomes, commands);
+});
 
 test('every command of README and RECIPES works as pasted', async (context) => {
   const reason = missing();
@@ -60,23 +82,24 @@ test('every command of README and RECIPES works as pasted', async (context) => {
 /** Commands with tests of their own: a table that refreshes, a fleet, keys of the v2 API, and differences between moments. */
 const NOT_IN_RUNBOOKS = /members --(?:watch|nats)|etcd\.copy|etcd-ops diff/;
 
-test('the runbooks repair and restore clusters as pasted', async (context) => {
+test.for(EDITIONS)('the runbooks$suffix repair and restore clusters as pasted', async ({ suffix, locale }, context) => {
   const reason = missing();
   if (reason !== undefined) context.skip(reason);
   const pages = ['maintenance', 'restore', 'distributions'].map((name) => {
-    const page = `docs/operations/${name}.md`;
+    const page = `docs/operations/${name}${suffix}`;
     const exports = exportsOf(repository, page);
     return documentedCommands(repository, page).map((command) => ({ ...command, exports }));
   });
   const commands = pages.flat().filter(({ text }) => !NOT_IN_RUNBOOKS.test(text));
-  const outcomes = await runInWorld('run-runbooks.ts', commands);
-  expect(outcomes.filter(({ exitCode }) => exitCode !== 0)).toEqual([]);
-  expect(outcomes.map(({ command }) => command)).toEqual(commands.map(({ text }) => text));
+  const outcomes = await runInWorld('run-runbooks.ts', commands, locale);
+  expectAllDone(outcomes, commands);
+  refreshPages(outcomes, commands);
 });
 
 const IN_BOTH_LANGUAGES = [
   'README',
   'docs/CONCEPTS',
+  'docs/TUTORIAL',
   'docs/UNDELETE',
   'docs/UNDELETE-KUBERNETES',
   'docs/operations/maintenance',

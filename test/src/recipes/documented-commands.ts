@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 export interface DocumentedCommand {
@@ -9,18 +9,25 @@ export interface DocumentedCommand {
   exports: string[];
 }
 
-/** Also in lists, where blocks are indented. */
-const SHELL_BLOCK = /^ *```sh\n(.*?)^ *```/gms;
+export interface Outcome {
+  command: string;
+  exitCode: number | null;
+  errors: string;
+  /** Standard output and error, as a terminal shows them. */
+  output?: string;
+}
+
+/** A block `sh` has only commands. In a block `console tested`, they follow `$ `, and the other lines are their output. Both may be indented. */
+const BLOCK = /^( *)```(sh|console tested)\n(.*?)^ *```/gms;
+const PROMPTED = /^ *\$ (?:.*\\\n)*.*$/gm;
 
 /** All commands of the shell blocks of a page, in order. */
 export function documentedCommands(repository: string, page: string): DocumentedCommand[] {
   const text = readFileSync(join(repository, page), 'utf8');
-  return [...text.matchAll(SHELL_BLOCK)].flatMap(([, block = '']) => {
+  return [...text.matchAll(BLOCK)].flatMap(([, , kind, block = '']) => {
     const exports: string[] = [];
     const commands: DocumentedCommand[] = [];
-    for (const indented of block.replaceAll(/\\\n\s*/g, '').split('\n')) {
-      const line = indented.trim();
-      if (line === '' || line.startsWith('#')) continue;
+    for (const line of commandsOf(kind!, block)) {
       if (line.startsWith('export ')) exports.push(line);
       else commands.push({ page, text: line, exports: [...exports] });
     }
@@ -28,7 +35,44 @@ export function documentedCommands(repository: string, page: string): Documented
   });
 }
 
+function commandsOf(kind: string, block: string): string[] {
+  const lines = kind === 'sh' ? block : (block.match(PROMPTED) ?? []).join('\n').replaceAll(/^ *\$ /gm, '');
+  return lines
+    .replaceAll(/\\\n\s*/g, '')
+    .split('\n')
+    .map((line) => line.trim())
+    .filter((line) => line !== '' && !line.startsWith('#'));
+}
+
 /** All `export` lines of a page, for pages whose blocks build on each other. */
 export function exportsOf(repository: string, page: string): string[] {
-  return readFileSync(join(repository, page), 'utf8').match(/^ *export .*$/gm) ?? [];
+  return readFileSync(join(repository, page), 'utf8').match(/(?<=^ *(?:\$ )?)export .*$/gm) ?? [];
+}
+
+/** Returns a page with the output of each command below it. A command without an outcome keeps what stands there. */
+export function withOutputs(page: string, outcomes: readonly Outcome[]): string {
+  const unused = [...outcomes];
+  const take = (command: string): string | undefined => {
+    const index = unused.findIndex((one) => one.command === command);
+    return index === -1 ? undefined : unused.splice(index, 1)[0]!.output;
+  };
+  return page.replaceAll(BLOCK, (whole, indent: string, kind: string, block: string) => {
+    if (kind === 'sh') {
+      for (const command of commandsOf(kind, block)) take(command);
+      return whole;
+    }
+    const steps = block.split(/^(?= *\$ )/m).map((step) => {
+      const [typed] = step.match(PROMPTED)!;
+      const output = take(commandsOf(kind, typed)[0]!)?.trimEnd();
+      if (output === undefined) return step;
+      const lines = output === '' ? [] : output.split('\n').map((line) => `${indent}${line}`.trimEnd());
+      return `${[typed, ...lines].join('\n')}\n`;
+    });
+    return `${indent}\`\`\`${kind}\n${steps.join('')}${indent}\`\`\``;
+  });
+}
+
+export function writeOutputs(repository: string, page: string, outcomes: readonly Outcome[]): void {
+  const path = join(repository, page);
+  writeFileSync(path, withOutputs(readFileSync(path, 'utf8'), outcomes));
 }

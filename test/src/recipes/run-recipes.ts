@@ -4,7 +4,7 @@ import { copyFileSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'nod
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { createAuthority, eventually, findBinary, OssServer, S3Server, startEtcd } from '@etcd-ops/test-kit';
-import type { DocumentedCommand } from './documented-commands.ts';
+import type { DocumentedCommand, Outcome } from './documented-commands.ts';
 
 /** Runs inside world.sh: creates what the documentation assumes, runs its commands, and prints the result of each. */
 const [repository, commands] = [process.argv[2]!, JSON.parse(process.argv[3]!) as DocumentedCommand[]];
@@ -20,12 +20,6 @@ const environment: NodeJS.ProcessEnv = {
   ETCD_OPS_DELTA_SNAPSHOT_PERIOD: '1s',
   AWS_APPLICATION_CREDENTIALS: '/etc/etcd-ops/s3',
 };
-
-interface Outcome {
-  command: string;
-  exitCode: number | null;
-  errors: string;
-}
 
 async function shell(text: string, exports: readonly string[] = []): Promise<Outcome> {
   const child = spawn('bash', ['-c', [...exports, text].join('\n')], { cwd: work, env: environment });

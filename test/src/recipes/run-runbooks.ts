@@ -3,7 +3,7 @@ import type { ChildProcess } from 'node:child_process';
 import { appendFileSync, copyFileSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createAuthority, eventually, findBinary } from '@etcd-ops/test-kit';
-import type { DocumentedCommand } from './documented-commands.ts';
+import type { DocumentedCommand, Outcome } from './documented-commands.ts';
 import { Host, Kubelet, writeImitations } from './imitated-hosts.ts';
 
 /** Runs inside world.sh: loses clusters of three etcds with TLS, repairs them with the commands of the runbooks, and prints the result of each. */
@@ -18,6 +18,7 @@ const RECIPIENT = 'age1dkz87g2keu3rt4lnx2aga9yjsh7dj7vzqyzczvu074a790d49d5se3pvl
 const programs = ['etcd', 'etcdctl', 'etcdutl'] as const;
 const env: NodeJS.ProcessEnv = {
   HOME: '/home/node',
+  LANG: process.argv[4],
   ETCDCTL_API: '3',
   ETCD_OPS_TOOLS_DIR: process.env['ETCD_OPS_TOOLS_DIR'],
   PATH: [
@@ -31,7 +32,7 @@ const env: NodeJS.ProcessEnv = {
   // In place of the answer to the question.
   ETCD_OPS_YES: 'true',
 };
-const outcomes: { command: string; exitCode: number | null; errors: string }[] = [];
+const outcomes: Outcome[] = [];
 
 function prepare(): void {
   mkdirSync('/etc/kubernetes', { recursive: true });
@@ -56,13 +57,14 @@ function prepare(): void {
   writeFileSync(join(work, 'files-key.txt'), IDENTITY);
 }
 
-async function run(host: Host, text: string): Promise<{ exitCode: number | null; stdout: string; errors: string }> {
+async function run(host: Host, text: string): Promise<Required<Outcome> & { stdout: string }> {
   const child = host.spawn(text);
-  let [stdout, errors] = ['', ''];
+  let [stdout, errors, output] = ['', '', ''];
   child.stdout!.setEncoding('utf8').on('data', (part: string) => (stdout += part));
   child.stderr!.setEncoding('utf8').on('data', (part: string) => (errors = (errors + part).slice(-2_000)));
+  for (const stream of [child.stdout!, child.stderr!]) stream.on('data', (part: string) => (output += part));
   const [exitCode] = (await once(child, 'exit')) as [number | null];
-  return { exitCode, stdout, errors };
+  return { command: text, exitCode, stdout, errors, output };
 }
 
 async function works(host: Host, text: string): Promise<string> {
@@ -77,8 +79,8 @@ async function next(beginning: string, on: readonly Host[] = [hosts[0]!], expect
   if (command?.text.startsWith(beginning) !== true) throw new Error(`${beginning} was expected, not ${command?.text}`);
   const { text, exports } = command;
   const results = await Promise.all(on.map(async (host) => await run(host, [...exports, text].join('\n'))));
-  const { exitCode, errors } = results.find((one) => one.exitCode !== 0) ?? results[0]!;
-  outcomes.push({ command: text, exitCode: exitCode === expected ? 0 : exitCode, errors });
+  const { exitCode, errors, output } = results.find((one) => one.exitCode !== 0) ?? results[0]!;
+  outcomes.push({ command: text, exitCode: exitCode === expected ? 0 : exitCode, errors, output });
 }
 
 prepare();
@@ -186,6 +188,7 @@ async function maintainCluster(): Promise<void> {
   );
   await next('etcd-ops recover member m3');
   await joined;
+  await next('etcd-ops members');
   await stop(third, fourth);
   // DATA_DIR_IN_USE: the backup is stored, and the live member is still to be stopped.
   await next('etcd-ops recover quorum', [first], 7);
@@ -208,6 +211,7 @@ async function maintainCluster(): Promise<void> {
 
 async function replaceCluster(): Promise<void> {
   rmSync(join(work, 'start'), { recursive: true });
+  await next('etcd-ops list');
   await next('etcd-ops restore');
   for (const [index, host] of three.entries()) {
     rmSync(join(host.root, 'lib/etcd'), { recursive: true, force: true });
@@ -215,6 +219,8 @@ async function replaceCluster(): Promise<void> {
     await startFrom(host, `m${index + 1}`);
   }
   await serves();
+  await eventually(async () => void (await works(first, `etcdctl endpoint health --cluster ${ENDPOINT}`)), WAIT);
+  await next('etcd-ops members');
   await stop(...three);
 }
 
