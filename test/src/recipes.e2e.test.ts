@@ -4,7 +4,13 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { findBinary, missingBinary, missingOpenssl, missingServers, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { documentedCommands, exportsOf, writeOutputs, type DocumentedCommand, type Outcome } from './recipes/documented-commands.ts';
+import {
+  documentedCommands,
+  exportsOf,
+  writeOutputs,
+  type DocumentedCommand,
+  type Outcome,
+} from './recipes/documented-commands.ts';
 
 const run = promisify(execFile);
 const repository = join(import.meta.dirname, '..', '..');
@@ -51,7 +57,8 @@ function expectAllDone(outcomes: readonly Outcome[], commands: readonly Document
 
 function refreshPages(outcomes: readonly Outcome[], commands: readonly DocumentedCommand[]): void {
   if (!isRefresh) return;
-  for (const [page, own] of Map.groupBy(outcomes, (_, index) => commands[index]!.page)) writeOutputs(repository, page, own);
+  for (const [page, own] of Map.groupBy(outcomes, (_, index) => commands[index]!.page))
+    writeOutputs(repository, page, own);
 }
 
 test.for(EDITIONS)('the tutorial$suffix gets every key back', async ({ suffix, locale }, context) => {

@@ -3,6 +3,7 @@ import { COMMANDS, runProgram } from '@etcd-ops/cli';
 import {
   skipFor,
   eventually,
+  freePorts,
   missingServers,
   startEtcd,
   tempDir,
@@ -53,6 +54,14 @@ describe('beside a daemon of a cluster with users', skipFor(missingServers()), (
     await daemon;
     await etcd[Symbol.asyncDispose]();
     await scratch.remove();
+  });
+
+  test("in a container of a fleet, NATS is asked and not the image's state directory", async () => {
+    const [port] = await freePorts(1);
+    const env = { ETCD_OPS_STATE_DIR: scratch.file('empty'), ETCD_OPS_NATS_URL: `nats://127.0.0.1:${port}` };
+    const { stderr } = await run(['get', '/a', '--cluster-name', 'prod'], alone(env));
+    expect(stderr).toContain('ETCD_OPS_NATS_URL');
+    expect(stderr).toContain(`127.0.0.1:${port}`);
   });
 
   test('commands find its store, its endpoints and its user', async () => {

@@ -2,7 +2,9 @@ import { expect, test } from 'vitest';
 import { withOutputs } from './documented-commands.ts';
 
 const page = (...lines: string[]): string =>
-  ['```sh', 'date', '```', '1. Then:', ...['```console tested', ...lines, '```'].map((line) => `   ${line}`)].join('\n');
+  ['```sh', 'date', '```', '1. Then:', ...['```console tested', ...lines, '```'].map((line) => `   ${line}`)].join(
+    '\n',
+  );
 
 test('each command gets its own output, and one that did not run keeps the old one', () => {
   const outputs = [
@@ -11,7 +13,12 @@ test('each command gets its own output, and one that did not run keeps the old o
     ['ls -a -l', 'a\nb\n'],
     ['true', ''],
   ];
-  const outcomes = outputs.map(([command, output]) => ({ command: command!, output: output!, exitCode: 0, errors: '' }));
+  const outcomes = outputs.map(([command, output]) => ({
+    command: command!,
+    output: output!,
+    exitCode: 0,
+    errors: '',
+  }));
   const before = page('$ date', 'old', '$ ls -a \\', '  -l', '$ true', 'old', '$ other', 'old');
   expect(withOutputs(before, outcomes)).toBe(
     page('$ date', 'Tuesday', '$ ls -a \\', '  -l', 'a', 'b', '$ true', '$ other', 'old'),

@@ -15,7 +15,10 @@ const PLACE = '--bucket backups --cluster-name tutorial';
 const PAUSES: readonly [command: RegExp, condition: string][] = [
   [/^etcdctl (?:put|get) /, 'etcdctl endpoint health'],
   [/^etcd-ops status/, `etcd-ops get /app/config/limits ${PLACE} && etcd-ops check`],
-  [/^etcd-ops deleted/, `etcd-ops get /app/config/limits --before-delete ${PLACE} && etcd-ops deleted | grep /app/config/`],
+  [
+    /^etcd-ops deleted/,
+    `etcd-ops get /app/config/limits --before-delete ${PLACE} && etcd-ops deleted | grep /app/config/`,
+  ],
   [/^kill -9/, `etcd-ops get /app/orders/1 ${PLACE}`],
 ];
 

@@ -4,7 +4,7 @@ import type { RemoteOptions } from '../moments/remote-reads.ts';
 import { addressOf } from '../options/etcd-spec.ts';
 import type { Options, Uses } from './command-uses.ts';
 import type { KnownCluster } from './known-cluster.ts';
-import { askFleet, listKnown, type Host, type KnownClusters } from './list-known.ts';
+import { askFleet, fleetOfEnvironment, listKnown, type Host, type KnownClusters } from './list-known.ts';
 import { describeStore, holdsRepository, repositoriesIn } from './places.ts';
 
 export interface Call {
@@ -98,7 +98,10 @@ function isLeftToFleet({ options, uses }: Call): boolean {
 }
 
 async function knownFor({ options, isSet }: Call, host: Host, scope: { withFleet: boolean }): Promise<KnownClusters> {
-  const stateDir = options['stateDir'] as string | undefined;
+  // The image sets ETCD_OPS_STATE_DIR in every container, also in those of a fleet.
+  const isOverruled =
+    options['stateDir'] === host.environment['ETCD_OPS_STATE_DIR'] && fleetOfEnvironment(host) !== undefined;
+  const stateDir = isOverruled ? undefined : (options['stateDir'] as string | undefined);
   if (!scope.withFleet || (!isSet('nats') && stateDir === undefined)) return await listKnown(host, scope);
   return { clusters: await askFleet(isSet('nats') ? { options } : { stateDir }), isComplete: true };
 }

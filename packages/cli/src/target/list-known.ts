@@ -61,7 +61,7 @@ function installedServices(folders: ServiceFolders): Source[] {
   return sources;
 }
 
-function fleetOfEnvironment({ environment }: Host): NatsOptions | undefined {
+export function fleetOfEnvironment({ environment }: Host): NatsOptions | undefined {
   const flags = flagsOf({ flags: natsFlags });
   const { options } = resolveOptions({ flags, given: [], environment, file: [], read: readValue });
   return options['nats'] === undefined ? undefined : options;
