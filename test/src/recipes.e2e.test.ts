@@ -57,8 +57,9 @@ function expectAllDone(outcomes: readonly Outcome[], commands: readonly Document
 
 function refreshPages(outcomes: readonly Outcome[], commands: readonly DocumentedCommand[]): void {
   if (!isRefresh) return;
-  for (const [page, own] of Map.groupBy(outcomes, (_, index) => commands[index]!.page))
+  for (const [page, own] of Map.groupBy(outcomes, (_, index) => commands[index]!.page)) {
     writeOutputs(repository, page, own);
+  }
 }
 
 test.for(EDITIONS)('the tutorial$suffix gets every key back', async ({ suffix, locale }, context) => {

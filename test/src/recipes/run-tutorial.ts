@@ -8,7 +8,7 @@ import type { DocumentedCommand, Outcome } from './documented-commands.ts';
 const [repository, commands] = [process.argv[2]!, JSON.parse(process.argv[3]!) as DocumentedCommand[]];
 const checkout = '/home/node/etcd-ops';
 const WAIT = { timeoutMs: 120_000 };
-const END = /\u0004(\d+)\n$/;
+const END = /<exit (\d+)>\n$/;
 const PLACE = '--bucket backups --cluster-name tutorial';
 
 /** What a reader has waited for before he types a command, as a command that succeeds by then. */
@@ -31,7 +31,7 @@ shell.stdout.setEncoding('utf8').on('data', (part: string) => (shown += part));
 
 async function type(command: string): Promise<Outcome> {
   shown = '';
-  shell.stdin.write(`{ ${command}\n} </dev/null 2>&1; printf '\\004%s\\n' $?\n`);
+  shell.stdin.write(`{ ${command}\n} </dev/null 2>&1; printf '<exit %s>\\n' $?\n`);
   const [, exitCode] = await eventually(() => END.exec(shown) ?? false, WAIT);
   const output = shown.replace(END, '').replaceAll(repository, checkout);
   return { command, exitCode: Number(exitCode), errors: output.slice(-2_000), output };

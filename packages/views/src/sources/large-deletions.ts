@@ -51,7 +51,7 @@ export async function largeDeletions(
     }
   }
   const isLarge = ({ removals }: ListedDeletion): boolean =>
-    removals.length >= KEYS_MIN || summaries.isContainer(removals[0]!.root);
+    removals.length >= KEYS_MIN || summaries.isContainer(removals[0]!.root.object?.location);
   const largest = found
     .filter(({ deletion }) => found.length <= FEW_DELETIONS || isLarge(deletion))
     .toSorted((left, right) => right.deletion.removals.length - left.deletion.removals.length)
@@ -93,9 +93,9 @@ function nameOf(
   const { kind, name, namespace: own } = root.object?.location ?? {};
   const all = [...new Set(removals.map(({ removal }) => removal.key))];
   const under = asText(commonFolder(all));
-  const namespace = kind === 'Namespace' ? name : isContainer(root) ? undefined : own;
+  const namespace = kind === 'Namespace' ? name : isContainer(root.object?.location) ? undefined : own;
   // Controllers make the dependents of an object again, but not the objects of a definition.
-  const keys = isContainer(root) ? all : [...new Set(removals.map((one) => one.root.key))];
+  const keys = isContainer(root.object?.location) ? all : [...new Set(removals.map((one) => one.root.key))];
   const isFolder = root.object === undefined && under !== '';
   const isWide =
     kind === 'Namespace' || keys.length > (namespace !== undefined || isFolder ? NAMED_KEYS_MAX : SELECTED_KEYS_MAX);

@@ -133,8 +133,9 @@ function volumePlace(path: string, pod: Pod, flags: EtcdFlags, { set, container,
     );
   }
   const subPath = mount.subPathExpr === undefined ? mount.subPath : flags.expandAsKubelet(mount.subPathExpr);
-  if (subPath?.includes('$(') === true)
+  if (subPath?.includes('$(') === true) {
     throw new TaskFailure(`The subPathExpr of the volume ${mount.name} cannot be resolved.`);
+  }
   return { path, claim, mountPath: mount.mountPath, ...(subPath === undefined ? {} : { subPath }) };
 }
 
