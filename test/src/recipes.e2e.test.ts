@@ -101,6 +101,8 @@ test.for(EDITIONS)('the runbooks$suffix repair and restore clusters as pasted', 
   const commands = pages.flat().filter(({ text }) => !NOT_IN_RUNBOOKS.test(text));
   const outcomes = await runInWorld('run-runbooks.ts', commands, locale);
   expectAllDone(outcomes, commands);
+  // The replaced member has copied the writes that filled the quota.
+  expect(outcomes.find(({ command }) => command === 'etcd-ops members')?.output).not.toContain('recover space');
   refreshPages(outcomes, commands);
 });
 

@@ -9,6 +9,7 @@ import { requireMember } from './find-member.ts';
 import { pause, until, type ClusterSession } from './member-context.ts';
 import { EFFECT_MS_MAX, performStep } from './perform-step.ts';
 import { needChangeable, refused, UNCOMPARED } from './plan-change.ts';
+import { shrinkJoined } from './shrink-joined.ts';
 
 export interface PromoteOptions {
   timeoutMs: number;
@@ -58,6 +59,7 @@ export async function promoteLearner(
     };
     throw new Refusal('ETCD_UNREACHABLE', { message, wayOut: wayOutOf(cluster, 'member-lost', 'member-cut-off') });
   }
+  await shrinkJoined(member, session);
   isSound ||= sound.value === 'yes';
   const health =
     state === 'healthy'

@@ -1,0 +1,26 @@
+import { QUOTA_SHARE_HIGH } from '../health/assess-cluster.ts';
+import type { AssessedMember } from '../health/assessment.ts';
+import type { ClusterSession } from './member-context.ts';
+
+const DEFRAG_MS_MAX = 480_000;
+
+/**
+ * A member that joins may replay the leader's whole raft log, with all history that the others have compacted and defragmented since. One
+ * file above the quota stops the writes of the whole cluster, so such a member is defragmented at once. etcd does not do that for a learner.
+ */
+export async function shrinkJoined(member: AssessedMember, session: ClusterSession): Promise<void> {
+  const { word, status, quotaShare = 0 } = member;
+  if (status === undefined || quotaShare < QUOTA_SHARE_HIGH) return;
+  const { signal, onProgress } = session.context;
+  if ((quotaShare * status.dbInUseBytes) / status.dbBytes < QUOTA_SHARE_HIGH) {
+    await session.tell(
+      'note',
+      `defragmenting ${word}, whose file has grown with the copied history`,
+      `${word} 的文件因同步历史而变大，正在整理碎片`,
+    );
+    await session.reader.clientOf(member).defragment({ signal, timeoutMs: DEFRAG_MS_MAX });
+  }
+  const { room } = await session.look();
+  if (room.value !== 'no') return;
+  await onProgress({ kind: 'command', text: room.reason, words: ['recover', 'space'] });
+}
