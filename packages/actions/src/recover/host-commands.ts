@@ -10,12 +10,14 @@ import { renderEnvironment } from '../start-files/render.ts';
  */
 export function hostCommands(start: MemberStart, files: string | undefined): LocalizedText {
   const { name, dataDir } = start;
+  // A member that never started has only its id for a name.
+  const address = new URL(start.advertisePeerUrls[0]!).host;
   const settings = files ?? '/etc/etcd/etcd.env';
   const lines = (hint: string): string => `  systemctl stop etcd  # ${hint}\n  ${moveAside(dataDir)}`;
   const environment = files === undefined ? `\n\n${renderEnvironment(start).trimEnd()}\n` : '';
   return {
-    en: `On the host of ${name}:\n${lines('as a static pod: move its manifest away')}\n  # then start etcd with the settings in ${settings}${files === undefined ? ':' : ''}${environment}`,
-    zh: `在 ${name} 的主机上执行：\n${lines('若为静态 Pod：移走其清单')}\n  # 然后用 ${settings} 中的设置启动 etcd${files === undefined ? '：' : ''}${environment}`,
+    en: `On the host of ${name} (${address}):\n${lines('as a static pod: move its manifest away')}\n  # then start etcd with the settings in ${settings}${files === undefined ? ':' : ''}${environment}`,
+    zh: `在 ${name} 的主机（${address}）上执行：\n${lines('若为静态 Pod：移走其清单')}\n  # 然后用 ${settings} 中的设置启动 etcd${files === undefined ? '：' : ''}${environment}`,
   };
 }
 

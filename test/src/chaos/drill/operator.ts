@@ -156,8 +156,9 @@ export class Operator {
     for (let isLast = false; !isLast; await delay(100)) {
       isLast = hasEnded;
       for (const host of waiting) {
-        const settings = join(valueOf('--start-files'), host.name, 'etcd.conf.yml');
-        const isTold = printed.includes(`On the host of ${host.name}`) || printed.includes(`# ${host.name}\n  ssh`);
+        const [, named] = new RegExp(String.raw`On the host of (\S+) \(${new URL(host.peerUrl).host}\)`).exec(printed) ?? [];
+        const settings = join(valueOf('--start-files'), named ?? host.name, 'etcd.conf.yml');
+        const isTold = named !== undefined || printed.includes(`# ${host.name}\n  ssh`);
         if (!isTold || !existsSync(settings)) continue;
         waiting.delete(host);
         await this.#startAnew(
@@ -179,7 +180,8 @@ export class Operator {
     await site.reconnect(host);
     site.renewCertificateOf(host);
     host.membership = {
-      initialCluster: settings['initial-cluster']!,
+      // A member that never started is listed by its id.
+      initialCluster: settings['initial-cluster']!.replace(`${settings['name']}=`, `${host.name}=`),
       token: settings['initial-cluster-token']!,
       state: settings['initial-cluster-state']!,
     };
