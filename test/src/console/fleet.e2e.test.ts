@@ -1,7 +1,15 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
-import { skipFor, eventually, missingServers, startEtcd, tempDir, type TempDir } from '@etcd-ops/test-kit';
+import {
+  skipFor,
+  eventually,
+  missingServers,
+  QUIET_SCHEDULE,
+  startEtcd,
+  tempDir,
+  type TempDir,
+} from '@etcd-ops/test-kit';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startEtcdOps } from '../run-etcd-ops.ts';
@@ -37,7 +45,13 @@ describe('the console beside a daemon', skipFor(reason), () => {
     ];
     const store = { provider: 'Local', bucket: scratch.file('backups') };
     const config = scratch.file('clusters.yaml');
-    writeFileSync(config, JSON.stringify({ defaults: { store }, clusters }));
+    writeFileSync(
+      config,
+      JSON.stringify({
+        defaults: { store, snapshots: { schedule: QUIET_SCHEDULE }, proof: { schedule: QUIET_SCHEDULE } },
+        clusters,
+      }),
+    );
     daemon = startEtcdOps('up', '--config', config, '--restore-root', scratch.file('restored'));
     await eventually(() => existsSync(`${store.bucket}/.etcd-ops/up/nats.json`), WAIT);
     await eventually(() => existsSync(`${store.bucket}/shop`), WAIT);

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import type { Timeline } from '@etcd-ops/http-api';
-import { eventually, tempDir } from '@etcd-ops/test-kit';
+import { eventually, QUIET_SCHEDULE, tempDir } from '@etcd-ops/test-kit';
 import type { Browser, Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { namespaceObjects, OVENS } from '../kubernetes/namespace-objects.ts';
@@ -31,7 +31,8 @@ test('a namespace of a live Kubernetes comes back by keyboard, and every page fi
   const { call, etcd } = kubernetes;
   const store = { provider: 'Local', bucket: scratch.file('bak') };
   const clusters = [{ name: CLUSTER, endpoints: [etcd.endpoint], store, labels: { team: 'payments'.repeat(6) } }];
-  writeFileSync(scratch.file('clusters.yaml'), JSON.stringify({ clusters }));
+  const defaults = { snapshots: { schedule: QUIET_SCHEDULE }, proof: { schedule: QUIET_SCHEDULE } };
+  writeFileSync(scratch.file('clusters.yaml'), JSON.stringify({ defaults, clusters }));
   await using daemon = startEtcdOps('up', '--config', scratch.file('clusters.yaml'), '--restore-root', scratch.path);
   await eventually(() => daemon.errors().includes('A full snapshot was stored'), WAIT);
   await using ui = await startUi('--bucket', store.bucket, '--allow-writes');

@@ -22,7 +22,10 @@ test('a member that rejoins keeps its old data beside an empty place, in its own
   await using scratch = tempDir();
   const dataDir = scratch.file("host's etcd");
   mkdirSync(join(dataDir, 'member', 'old'), { recursive: true });
-  const { en } = hostCommands({ name: 'm1', dataDir, advertisePeerUrls: ['https://10.0.0.1:2380'] } as MemberStart, 'start/m1');
+  const { en } = hostCommands(
+    { name: 'm1', dataDir, advertisePeerUrls: ['https://10.0.0.1:2380'] } as MemberStart,
+    'start/m1',
+  );
   run(en.replace('On the host of m1 (10.0.0.1:2380):', ''), scratch.file('bin'), scratch.path);
   expect(readdirSync(dataDir)).toEqual([expect.stringMatching(/^member\.lost-\d{8}T\d{6}$/)]);
 });

@@ -156,7 +156,8 @@ export class Operator {
     for (let isLast = false; !isLast; await delay(100)) {
       isLast = hasEnded;
       for (const host of waiting) {
-        const [, named] = new RegExp(String.raw`On the host of (\S+) \(${new URL(host.peerUrl).host}\)`).exec(printed) ?? [];
+        const [, named] =
+          new RegExp(String.raw`On the host of (\S+) \(${new URL(host.peerUrl).host}\)`).exec(printed) ?? [];
         const settings = join(valueOf('--start-files'), named ?? host.name, 'etcd.conf.yml');
         const isTold = named !== undefined || printed.includes(`# ${host.name}\n  ssh`);
         if (!isTold || !existsSync(settings)) continue;
