@@ -24,6 +24,8 @@ const LOOK_MS_EACH = 10;
 const SILENCE_MS_MAX = 30_000;
 /** Retention moves the beginning of a range. */
 const LIST_AGE_MS_MAX = 10 * 60_000;
+/** A range that grows is listed as often as its status is written, but the whole fleet at most four times a second. */
+const LIST_MS_EACH = 250;
 const LISTS_MAX = 2;
 
 interface Observed {
@@ -138,7 +140,7 @@ export class BackupObserver {
     const mark = `${accepted.changedAtMs} ${line?.last['full']?.at} ${line?.durable?.timeline}`;
     const isCurrent = listed?.mark === mark;
     if (observed !== undefined && storedUntilMs !== undefined) {
-      if (!isCurrent || nowMs - listed.atMs > LIST_AGE_MS_MAX) this.#askToList(cluster, observed, mark);
+      if (!isCurrent || nowMs - listed.atMs > this.#listAgeMsMax(observed)) this.#askToList(cluster, observed, mark);
       if (listed?.range !== undefined) this.#askForFirstProof(backup, observed);
     }
     const facts = {
@@ -153,6 +155,12 @@ export class BackupObserver {
     // After a change of the leader, the listing is on its way.
     const isListAwaited = observed?.listing !== undefined && listed === undefined && before.restorable !== undefined;
     return isListAwaited || isDeepStrictEqual(status, before) ? undefined : { ...status, observedAt: timeOf(nowMs) };
+  }
+
+  #listAgeMsMax({ line, listed }: Observed): number {
+    const hasGrown = (line.durable?.revision ?? 0) > (listed?.range?.to ?? 0);
+    if (!hasGrown) return LIST_AGE_MS_MAX;
+    return Math.max(this.#operator.settings.operatorStatusPeriodMs, this.#observed.size * LIST_MS_EACH);
   }
 
   #askToList(cluster: string, observed: Observed, mark: string): void {

@@ -21,7 +21,7 @@ const LINE: FleetLine = {
 const FACTS: BackupFacts = {
   accepted: { status: 'True', reason: 'Registered', message: '' },
   line: LINE,
-  listed: { range: { timeline: 1, from: 7, to: 60 }, isCurrent: true },
+  listed: { range: { timeline: 1, from: 7, to: 100 }, isCurrent: true },
   storedUntilMs: NOW - 8_000,
 };
 
@@ -43,9 +43,9 @@ test('a running backup shows its range, proof, lag and recovery time', () => {
   expect(backupStatus({ ...BACKUP, status }, FACTS, NOW + 5_000)).toEqual(status);
 });
 
-test('a range is not extended across a full that has not been listed', () => {
-  const listed = { ...FACTS.listed!, isCurrent: false };
-  expect(backupStatus(BACKUP, { ...FACTS, listed }, NOW).restorable?.toRevision).toBe(60);
+test('a range is not extended to a stored position, which may lie behind a gap', () => {
+  const line = { ...LINE, durable: { timeline: 1, revision: 6_001_001, at: ago(1) } };
+  expect(backupStatus(BACKUP, { ...FACTS, line }, NOW).restorable?.toRevision).toBe(100);
 });
 
 test('while the watcher is silent, the lag grows and the missing revisions are unknown', () => {

@@ -108,21 +108,16 @@ function proofOf(line: FleetLine | undefined): Finding {
   };
 }
 
-/** Deltas extend the listed range. A gap or a new timeline begins with a full, after which the store is listed again. */
+/** Only a listing shows a range: the stored position may lie behind a gap, whose full has not been reported yet. */
 function restorableOf({ listed, line }: BackupFacts): BackupStatus['restorable'] {
   if (listed?.range === undefined || line === undefined) return undefined;
   const { timeline, from, to, fromTime, toTime } = listed.range;
-  const { durable } = line;
-  const end =
-    listed.isCurrent && durable?.timeline === timeline && durable.revision > to
-      ? durable
-      : { revision: to, at: toTime };
   return {
     timeline,
     fromRevision: from,
-    toRevision: end.revision,
+    toRevision: to,
     fromTime: fromTime && timeOf(fromTime),
-    toTime: end.at && timeOf(end.at),
+    toTime: toTime && timeOf(toTime),
   };
 }
 
