@@ -129,18 +129,22 @@ describe('identities, with the libraries as they are bundled', skipFor(missingOp
     credential_source: { file: scratch.file(token) },
   });
 
-  test('Azure: the token of the pod is exchanged once, and comes before a key', async () => {
+  /** After NO_BACKUP, the command opens the store again to look for older versions. */
+  const OPENINGS = 2;
+
+  test('Azure: the token of the pod is exchanged once for each opening, and comes before a key', async () => {
     expect(await listAzure('token')).toContain('NO_BACKUP');
     expect(authorizations(azure)).toEqual([`Bearer ${ISSUED}`]);
-    expect(asked.map((form) => [form.get('client_id'), form.get('scope')])).toEqual([
-      ['client', expect.stringContaining('https://storage.azure.com/.default')],
-    ]);
+    expect(asked.map((form) => [form.get('client_id'), form.get('scope')])).toEqual(
+      Array.from({ length: OPENINGS }, () => ['client', 'https://storage.azure.com/.default']),
+    );
   });
 
-  test('Google: the token of the pod is exchanged once', async () => {
+  test('Google: the token of the pod is exchanged once for each opening', async () => {
     expect(await listGcs('federated', { credentialsConfig: federation('token') })).toContain('NO_BACKUP');
     expect(authorizations(gcs)).toEqual([`Bearer ${ISSUED}`]);
-    expect(asked).toHaveLength(1);
+    expect(asked).toHaveLength(OPENINGS);
+    expect(gcs.seen.length).toBeGreaterThan(OPENINGS);
   });
 
   test('a token that is refused is reported with the reason, and the store is not asked', async () => {

@@ -113,6 +113,7 @@ describe('beside a daemon of a cluster with users', skipFor(missingServers()), (
     members: 'remove none --plan',
     mirror: 'compare --from-cluster',
     recover: 'space --plan',
+    rollback: '/a --revision 2 --plan',
     snapshot: '--once',
     ui: '--port 0',
     undelete: '/a --revision 2 --plan',
