@@ -52,7 +52,7 @@ describe('`etcd-ops demo --ui`', skipFor(missingServers() ?? missingBrowser()), 
     await page.getByRole('treeitem', { name: /^web/, selected: true }).waitFor();
     await page.locator('.code-name', { hasText: 'replicas' }).waitFor();
     await page.locator('.strip path[d^="M"]').first().waitFor();
-    await page.getByRole('button', { name: /Created$/ }).waitFor();
+    await page.getByRole('button', { name: /\bCreated\b/ }).waitFor();
     expect(await page.getByText('FieldsV1').count()).toBe(0);
     await checkPage(page, 'demo-keys');
     await imageForManual(page, 'keys');
@@ -63,7 +63,7 @@ describe('`etcd-ops demo --ui`', skipFor(missingServers() ?? missingBrowser()), 
     page.on('response', (answer) => answers.push(answer.text().catch(() => '')));
     await page.goto(`${keys}&key=/registry/secrets/shop/web`);
     await page.getByText('The value of a Secret is hidden').waitFor();
-    await page.getByRole('button', { name: /Created$/ }).waitFor();
+    await page.getByRole('button', { name: /\bCreated\b/ }).waitFor();
     expect((await Promise.all(answers)).join()).not.toContain(btoa('demo-web'));
     await page.getByRole('button', { name: 'Show the value' }).click();
     await page.getByText(btoa('demo-web')).waitFor();
