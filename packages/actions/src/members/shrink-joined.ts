@@ -1,3 +1,4 @@
+import { disarm } from '@etcd-ops/etcd-client';
 import { QUOTA_SHARE_HIGH } from '../health/assess-cluster.ts';
 import type { AssessedMember } from '../health/assessment.ts';
 import type { ClusterSession } from './member-context.ts';
@@ -9,7 +10,7 @@ const DEFRAG_MS_MAX = 480_000;
  * file above the quota stops the writes of the whole cluster, so such a member is defragmented at once. etcd does not do that for a learner.
  */
 export async function shrinkJoined(member: AssessedMember, session: ClusterSession): Promise<void> {
-  const { word, status, quotaShare = 0 } = member;
+  const { id, word, status, quotaShare = 0 } = member;
   if (status === undefined || quotaShare < QUOTA_SHARE_HIGH) return;
   const { signal, onProgress } = session.context;
   if ((quotaShare * status.dbInUseBytes) / status.dbBytes < QUOTA_SHARE_HIGH) {
@@ -18,7 +19,11 @@ export async function shrinkJoined(member: AssessedMember, session: ClusterSessi
       `defragmenting ${word}, whose file has grown with the copied history`,
       `${word} 的文件因同步历史而变大，正在整理碎片`,
     );
-    await session.reader.clientOf(member).defragment({ signal, timeoutMs: DEFRAG_MS_MAX });
+    const client = session.reader.clientOf(member);
+    await client.defragment({ signal, timeoutMs: DEFRAG_MS_MAX });
+    // It may have raised the alarm while it was still copying.
+    const own = (await session.look()).facts.alarms.filter(({ memberId }) => memberId === id);
+    await disarm(client, 'NOSPACE', own, { signal });
   }
   const { room } = await session.look();
   if (room.value !== 'no') return;
