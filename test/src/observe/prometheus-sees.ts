@@ -8,12 +8,11 @@ const WAIT = { timeoutMs: 60_000, intervalMs: 500 };
 /** Series that do not exist in a new, healthy fleet. */
 const NEVER_HAPPENED = /^etcdops_(?:defrag_duration_seconds_|host_files_|last_deletion_alarm_)/;
 /** Series that need several members, or TLS, which the etcd of these fleets has not. */
-const NOT_OF_A_LONE_MEMBER = /^etcdops_cluster_(?:members_differ|certificate_expiry_days)/;
+const NOT_OF_A_LONE_MEMBER = /\betcdops_cluster_(?:members_differ|certificate_expiry_days)/;
 
 /** Panels that are empty in such a fleet although their series exist; each with the reason. */
 const EMPTY_WHILE_WELL: Readonly<Record<string, string>> = {
   'etcd-ops: cluster: Blocked by defragmentation': 'no member was defragmented',
-  'etcd-ops: cluster: Days until a certificate expires': 'the etcd has no TLS',
   'etcd-ops: fleet: Attempts that failed': 'none failed',
   'etcd-ops: fleet: Histories begun within a day': 'the first one is neither a gap nor a fork',
   'etcd-ops: fleet: Failed proofs': 'none failed',
@@ -55,7 +54,7 @@ export async function prometheusSees(
     ...selectors.filter(
       ({ expr }) => ![NEVER_HAPPENED, NOT_OF_A_LONE_MEMBER, without].some((absent) => absent.test(expr)),
     ),
-    ...panels.filter(({ who }) => !(who in EMPTY_WHILE_WELL)),
+    ...panels.filter(({ who, expr }) => !(who in EMPTY_WHILE_WELL) && !NOT_OF_A_LONE_MEMBER.test(expr)),
   ];
   await eventually(async () => expect((open = await unanswered(prometheus, open))).toEqual([]), WAIT);
   // Queries that may be empty must at least be valid.
