@@ -217,6 +217,8 @@ export class ChaosWorld implements AsyncDisposable {
         store: { provider: 'Local', bucket: this.bucket },
         snapshots: { schedule: '*/15 * * * * *', deltaPeriodMs: 300 },
         retention: { policy: 'LimitBased', maxBackups: 6, gcPeriodMs: 2_000, graceMs: 0 },
+        // The load deletes whole ranges. Their pins would keep old chains, and the checks allow no hole between kept ones.
+        deletionAlarm: { pinsMax: 0 },
         defrag: { enabled: true, schedule: '7/20 * * * * *', minReclaimBytes: MIB },
         timeouts: { connectMs: 3_000, requestMs: 3_000, snapshotMs: 30_000, defragMs: 30_000 },
         eventBytesMax: 64 * MIB,
