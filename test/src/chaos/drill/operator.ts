@@ -156,10 +156,10 @@ export class Operator {
     for (let isLast = false; !isLast; await delay(100)) {
       isLast = hasEnded;
       for (const host of waiting) {
-        const [, named] =
+        const [, toldName] =
           new RegExp(String.raw`On the host of (\S+) \(${new URL(host.peerUrl).host}\)`).exec(printed) ?? [];
-        const settings = join(valueOf('--start-files'), named ?? host.name, 'etcd.conf.yml');
-        const isTold = named !== undefined || printed.includes(`# ${host.name}\n  ssh`);
+        const settings = join(valueOf('--start-files'), toldName ?? host.name, 'etcd.conf.yml');
+        const isTold = toldName !== undefined || printed.includes(`# ${host.name}\n  ssh`);
         if (!isTold || !existsSync(settings)) continue;
         waiting.delete(host);
         await this.#startAnew(
