@@ -1,6 +1,9 @@
 import { z } from 'zod';
 import { HASH_MODES } from '../health/read-members.ts';
 
+/** Time for one member to defragment, where a request names none. */
+export const DEFRAG_TIMEOUT_MS = 480_000;
+
 /** How a member that joins is started. */
 export const joinShape = {
   startDataDir: z.string().optional().describe('its data directory; {name} is the member'),

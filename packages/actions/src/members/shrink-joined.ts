@@ -2,8 +2,7 @@ import { disarm } from '@etcd-ops/etcd-client';
 import { QUOTA_SHARE_HIGH } from '../health/assess-cluster.ts';
 import type { AssessedMember } from '../health/assessment.ts';
 import type { ClusterSession } from './member-context.ts';
-
-const DEFRAG_MS_MAX = 480_000;
+import { DEFRAG_TIMEOUT_MS } from './members-request.ts';
 
 /**
  * A member that joins may replay the leader's whole raft log, with all history that the others have compacted and defragmented since. One
@@ -20,7 +19,7 @@ export async function shrinkJoined(member: AssessedMember, session: ClusterSessi
       `${word} 的文件因同步历史而变大，正在整理碎片`,
     );
     const client = session.reader.clientOf(member);
-    await client.defragment({ signal, timeoutMs: DEFRAG_MS_MAX });
+    await client.defragment({ signal, timeoutMs: DEFRAG_TIMEOUT_MS });
     // It may have raised the alarm while it was still copying.
     const own = (await session.look()).facts.alarms.filter(({ memberId }) => memberId === id);
     await disarm(client, 'NOSPACE', own, { signal });

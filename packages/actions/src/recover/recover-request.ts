@@ -1,6 +1,6 @@
 import { restoreChangesSchema } from '@etcd-ops/bus';
 import { z } from 'zod';
-import { hashField, joinShape } from '../members/members-request.ts';
+import { DEFRAG_TIMEOUT_MS, hashField, joinShape } from '../members/members-request.ts';
 
 const timeoutMs = z.number().min(0).default(1_800_000).describe('time for the hosts to start etcd');
 const stopped = z
@@ -9,7 +9,7 @@ const stopped = z
   .describe('members that give no answer, and are off for certain; URLs at which something else listens');
 
 export const spaceRequestSchema = z.object({
-  defragTimeoutMs: z.number().min(0).default(480_000),
+  defragTimeoutMs: z.number().min(0).default(DEFRAG_TIMEOUT_MS),
   hash: hashField,
 });
 export type SpaceRequest = z.input<typeof spaceRequestSchema>;
