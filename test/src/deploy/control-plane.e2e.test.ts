@@ -77,8 +77,9 @@ test('an API server accepts every manifest, and that for control-plane nodes bac
   await using kubernetes = await startKubernetes({ tls, controllers: false });
   const { call, etcd } = kubernetes;
 
+  // Admission looks for namespaces, accounts and priority classes in caches, which learn of a new object a moment later.
   const create = (object: KubernetesObject, namespace: string): Promise<KubernetesObject> =>
-    call('POST', `${collectionOf(object.kind, namespace)}?fieldValidation=Strict`, object);
+    eventually(() => call('POST', `${collectionOf(object.kind, namespace)}?fieldValidation=Strict`, object));
   // A controller would make it.
   const account = { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'default' } };
   await create(account, 'kube-system');

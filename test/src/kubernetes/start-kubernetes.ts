@@ -107,11 +107,17 @@ export async function startKubernetes({
   // An API server that is asked to stop waits a minute for its watches, and has no state of its own.
   const kill = async (): Promise<void> => void (await Promise.all([manager?.kill(), server?.kill()]));
   started.defer(kill);
+  const isReady = async (): Promise<boolean> => {
+    // It answers requests before its start-up hooks have created the system's roles, namespaces and priority classes.
+    await call('GET', '/readyz');
+    await Promise.all(['default', 'kube-system'].map((name) => call('GET', `/api/v1/namespaces/${name}`)));
+    return true;
+  };
   const restartApiServer = async (): Promise<void> => {
     await kill();
     manager = undefined;
     server = await spawnGuarded(apiServer, serverFlags);
-    await untilAnswered(server, () => call('GET', '/api/v1/namespaces/default'));
+    await untilAnswered(server, isReady);
   };
   const startControllers = async (): Promise<void> => {
     if (manager !== undefined) return;
@@ -226,6 +232,6 @@ function callerOf(port: number): TestKubernetes['call'] {
     asked.on('error', reject).end(content);
     const { status, text } = await promise;
     if (status >= 300) throw new Error(`${method} ${path}: ${status} ${text}`);
-    return JSON.parse(text) as KubernetesObject;
+    return (path === '/readyz' ? {} : JSON.parse(text)) as KubernetesObject;
   };
 }
