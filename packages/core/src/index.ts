@@ -186,6 +186,7 @@ export {
   type RestorableRange,
 } from './repository/coverage.ts';
 export { capturedLater, describeLater } from './repository/captured-later.ts';
+export { findFullBeyond, type FullBeyond } from './repository/full-beyond.ts';
 export { noBackup } from './repository/not-restorable.ts';
 export { groupDoubts } from './repository/proof-doubts.ts';
 export { decodeProofRecord, PROOF_VERDICTS, type ProofRecord } from './repository/proof-record.ts';

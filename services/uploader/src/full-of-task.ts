@@ -1,8 +1,10 @@
 import type { FullTask } from '@etcd-ops/bus';
 import {
   decodeManifest,
+  findFullBeyond,
   isEtcdOpsError,
   parseObjectKey,
+  readInventory,
   timelinePrefix,
   type FullManifest,
   type ObjectStore,
@@ -19,10 +21,11 @@ export interface FullOfTask {
 
 /**
  * Finds the full that an uploader already took for this task but could not report, because it crashed or lost the bus. Reads only manifests
- * that are as young as the task.
+ * that are as young as the task. For a catch-up, the full of another task will do: a watcher cannot look for it and ask for one in a single
+ * step, so it may ask just after that full was stored.
  */
 export async function findFullOfTask(
-  { id, cluster, createdAt }: FullTask,
+  { id, cluster, createdAt, after }: FullTask,
   { store, timeline, signal }: { store: ObjectStore; timeline: number; signal: AbortSignal },
 ): Promise<FullOfTask | undefined> {
   const sinceMs = Date.parse(createdAt) - SKEW_MS_MAX;
@@ -32,7 +35,8 @@ export async function findFullOfTask(
     const manifest = await readManifest(store, key, signal);
     if (manifest?.taskId === id) return { key: parsed.fullKey, manifest };
   }
-  return undefined;
+  if (after === undefined) return undefined;
+  return findFullBeyond(await readInventory(store, cluster, { signal }), { timeline, revision: after })?.full;
 }
 
 /** Skips missing and damaged manifests: they do not belong to the task. */

@@ -47,3 +47,23 @@ it('a full whose uploader was killed between its manifest and the record of the 
   expect(others).toEqual([]);
   expect(await done()).toMatchObject({ taskId: task.id, ok: true, summary: { key: full!.key, revision: 2 } });
 });
+
+it('a second request to catch up from the same revision is answered with the full of the first', async (ctx) => {
+  need(ctx, 'etcd');
+  need(ctx, 'nats-server');
+  await using etcd = await startEtcd();
+  await etcd.etcdctl('put', 'a', 'x');
+  await using world = await World.open(etcd.endpoints, { snapshots: { codec: 'none' } });
+  await using _uploader = await world.startUploader();
+  const catchUp = async (after: number): Promise<unknown> => {
+    await etcd.etcdctl('put', 'a', 'y');
+    const task = { ...fullTask(), cause: 'catch-up', after } as const;
+    await eventually(async () => (await dispatchTask(world.bus, task)) !== 'busy');
+    return await eventually(async () => {
+      const done = (await lastDone(world.bus).get(lastDoneKey('full', CLUSTER)))?.value;
+      return done?.taskId === task.id && done.summary['revision'];
+    });
+  };
+  expect([await catchUp(2), await catchUp(2), await catchUp(3)]).toEqual([3, 3, 5]);
+  expect((await readInventory(world.store, CLUSTER)).timelines[0]?.fulls).toHaveLength(2);
+});

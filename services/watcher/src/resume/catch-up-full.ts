@@ -1,13 +1,19 @@
 import { lastDone, lastDoneKey, type LastDone } from '@etcd-ops/bus';
-import { DeltaCoverage, EtcdOpsError, readInventory, type Inventory, type Revision } from '@etcd-ops/core';
+import {
+  EtcdOpsError,
+  findFullBeyond,
+  readInventory,
+  type FullBeyond,
+  type Inventory,
+  type Revision,
+} from '@etcd-ops/core';
 import { requestFull } from '../capture/full-request.ts';
 import type { CapturedPoint } from './resume-point.ts';
 import type { Tools } from './session-tools.ts';
 
 /** A full in the repository beyond L, and what it means for the history. */
 export interface CaughtUp {
-  /** `covered`: deltas hold every revision in between; `gap`: a compaction removed some of them. */
-  kind: 'covered' | 'gap';
+  kind: FullBeyond['kind'];
   /** S. */
   revision: Revision;
   /** C; -1 when never compacted. */
@@ -15,22 +21,11 @@ export interface CaughtUp {
   digest: string | null;
 }
 
-/**
- * Checks whether the repository reaches beyond L, so that capture can continue from there. The newest full with S > L counts if deltas
- * cover (L, S], or if the cluster was compacted beyond L: then those revisions are lost, and that full is the new base.
- */
-export function findCaughtUp(inventory: Inventory, { timeline, revision }: CapturedPoint): CaughtUp | undefined {
-  const found = inventory.timelines.find((one) => one.timeline === timeline);
-  const reached = new DeltaCoverage(found?.deltas ?? []).reachFrom(revision);
-  const behind = (found?.fulls ?? []).filter((full) => full.revision > revision).toReversed();
-  const answer = (kind: CaughtUp['kind'], full: (typeof behind)[number]): CaughtUp => {
-    const { compactRevision, lastRevisionDigest: digest } = full.manifest;
-    return { kind, revision: full.revision, compactRevision, digest };
-  };
-  const covered = behind.find((full) => full.revision <= reached);
-  if (covered !== undefined) return answer('covered', covered);
-  const [newest] = behind;
-  return newest !== undefined && newest.manifest.compactRevision > revision ? answer('gap', newest) : undefined;
+function findCaughtUp(inventory: Inventory, point: CapturedPoint): CaughtUp | undefined {
+  const found = findFullBeyond(inventory, point);
+  if (found === undefined) return undefined;
+  const { compactRevision, lastRevisionDigest: digest } = found.full.manifest;
+  return { kind: found.kind, revision: found.full.revision, compactRevision, digest };
 }
 
 /**

@@ -1,0 +1,25 @@
+import { DeltaCoverage } from './coverage.ts';
+import type { FullEntry, Inventory } from './inventory.ts';
+
+export interface FullBeyond {
+  /** `covered`: deltas hold every revision in between; `gap`: a compaction removed some of them. */
+  kind: 'covered' | 'gap';
+  full: FullEntry;
+}
+
+/**
+ * Finds the full from which a capture that ended at revision L can continue. The newest full with S > L counts if deltas cover (L, S], or if
+ * the cluster was compacted beyond L: then those revisions are lost, and that full is the new base.
+ */
+export function findFullBeyond(
+  inventory: Inventory,
+  { timeline, revision }: { timeline: number; revision: number },
+): FullBeyond | undefined {
+  const found = inventory.timelines.find((one) => one.timeline === timeline);
+  const reached = new DeltaCoverage(found?.deltas ?? []).reachFrom(revision);
+  const beyond = (found?.fulls ?? []).filter((full) => full.revision > revision).toReversed();
+  const covered = beyond.find((full) => full.revision <= reached);
+  if (covered !== undefined) return { kind: 'covered', full: covered };
+  const [newest] = beyond;
+  return newest !== undefined && newest.manifest.compactRevision > revision ? { kind: 'gap', full: newest } : undefined;
+}
