@@ -40,7 +40,7 @@ spec:
             - { name: ETCD_OPS_NATS_NKEY_FILE, value: /users/restorer/user.nk }
             - { name: ETCD_OPS_NATS_OPS_NKEY_FILE, value: /users/restorer-ops/user.nk }
             - { name: ETCD_OPS_RESTORE_ROOTS, value: /restored }
-            # For `undelete --nats` and the console (docs/UNDELETE.md): one such mount and volume for each cluster, with endpoints, ...
+            # For `undelete --nats` and the console (docs/operations/undelete.md): one such mount and volume for each cluster, with endpoints, ...
             # - { name: ETCD_OPS_UNDELETE_AUTH_DIR, value: /writers }
           ports:
             - { name: http, containerPort: 9100 }

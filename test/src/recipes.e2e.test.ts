@@ -79,7 +79,7 @@ test.for(EDITIONS)('the tutorial$suffix gets every key back', async ({ suffix, l
 test('every command of README and RECIPES works as pasted', async (context) => {
   const reason = missing();
   if (reason !== undefined) context.skip(reason);
-  const all = ['README.md', 'docs/RECIPES.md'].flatMap((page) => documentedCommands(repository, page));
+  const all = ['README.md', 'docs/operations/recipes.md'].flatMap((page) => documentedCommands(repository, page));
   const commands = all.filter(({ text }) => !TESTED_ELSEWHERE.some((pattern) => pattern.test(text)));
   expect(commands.length).toBeGreaterThan(25);
   const outcomes = await runInWorld('run-recipes.ts', commands);
@@ -110,8 +110,8 @@ const IN_BOTH_LANGUAGES = [
   'README',
   'docs/CONCEPTS',
   'docs/TUTORIAL',
-  'docs/UNDELETE',
-  'docs/UNDELETE-KUBERNETES',
+  'docs/operations/undelete',
+  'docs/operations/undelete-kubernetes',
   'docs/operations/maintenance',
   'docs/operations/console',
   'docs/operations/distributions',

@@ -47,7 +47,7 @@ export const restorerSettings = z.object({
     .max(4_096)
     .optional()
     .describe(
-      'Credentials with which `undelete` and `rollback` over NATS and the console read and change running clusters; without it, such requests are not served. docs/UNDELETE.md says who can use them.',
+      'Credentials with which `undelete` and `rollback` over NATS and the console read and change running clusters; without it, such requests are not served. docs/operations/undelete.md says who can use them.',
     ),
   proofEtcd: z
     .string()

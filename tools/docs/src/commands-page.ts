@@ -69,7 +69,7 @@ export function commandsPage(commands: readonly Command[]): string {
 const GUIDES: Readonly<Record<string, string>> = {
   restore: 'operations/restore.md',
   ensure: 'operations/restore.md#before-etcd-starts-ensure',
-  undelete: 'UNDELETE.md',
+  undelete: 'operations/undelete.md',
   rollback: 'operations/rollback.md',
   mirror: 'operations/mirror.md',
   recover: 'operations/maintenance.md',
