@@ -68,7 +68,7 @@ export default defineConfig({
         exclude: ['**/node_modules/**', ...exclude],
         // Loading the modules anew takes two seconds of a processor for each file, so no test replaces one (`vi.mock`).
         isolate: false,
-        setupFiles: ['scripts/test-setup.ts'],
+        setupFiles: ['scripts/test-setup.ts', 'packages/test-kit/src/seed-properties.ts'],
         testTimeout: timeoutMs,
         hookTimeout: timeoutMs,
         maxWorkers: workersMax,

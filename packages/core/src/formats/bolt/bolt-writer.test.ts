@@ -19,8 +19,6 @@ import {
 const scratch = new Scratch();
 afterAll(() => scratch[Symbol.dispose]());
 const BUCKET = 'key';
-/** Bounds the search for a small counter-example, too. */
-const PROPERTY_TIME_MS = 15_000;
 
 /** Edits the right edge of one bucket, commits and opens again. */
 async function expectAfter(
@@ -111,7 +109,7 @@ describe('the right edge', () => {
           }
         },
       ),
-      { numRuns: 60, interruptAfterTimeLimit: PROPERTY_TIME_MS },
+      { numRuns: 60 },
     );
   });
 
@@ -179,7 +177,7 @@ describe('the right edge', () => {
           await expectAfter(path, kept, (writer) => writer.rightEdge(BUCKET, { dropFrom }).finish());
         },
       ),
-      { numRuns: 40, interruptAfterTimeLimit: PROPERTY_TIME_MS },
+      { numRuns: 40 },
     );
   });
 

@@ -60,7 +60,7 @@ describe('write-behind', () => {
         using file = BoltFile.open(behind);
         await checkBoltFile(file);
       }),
-      { numRuns: 10, interruptAfterTimeLimit: 5_000 },
+      { numRuns: 10 },
     );
   });
 

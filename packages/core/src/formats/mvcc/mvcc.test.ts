@@ -108,7 +108,7 @@ describe('HashKV', () => {
         );
         expect(await checkAndHashRows(file)).toBe(referenceHash(rows, last, -1));
       }),
-      { numRuns: 150, interruptAfterTimeLimit: 15_000 },
+      { numRuns: 150 },
     );
   });
 
@@ -180,7 +180,7 @@ test('leases of existing keys are correct for any history', async () => {
       );
       expect(await leasesOfLiveKeys(file, revision)).toEqual(expected);
     }),
-    { numRuns: 80, interruptAfterTimeLimit: 10_000 },
+    { numRuns: 80 },
   );
 });
 
@@ -207,7 +207,7 @@ test('reads the rows above one revision and up to another, in blocks of any size
         expect(found).toEqual(expected.map(({ key, value }) => Buffer.concat([key, value]).toString('hex')));
       },
     ),
-    { numRuns: 80, interruptAfterTimeLimit: 10_000 },
+    { numRuns: 80 },
   );
 });
 

@@ -73,7 +73,7 @@ describe('compactStore', () => {
           expect(await hashKV(after, { revision: at })).toEqual(hash);
         }
       }),
-      { numRuns: 60, interruptAfterTimeLimit: 15_000 },
+      { numRuns: 60 },
     );
   });
 

@@ -95,7 +95,7 @@ describe('findBeforeDelete', () => {
           expect(found!.recreatedAt).toBe(anew);
         }
       }),
-      { numRuns: 20, interruptAfterTimeLimit: 4000 },
+      { numRuns: 20 },
     );
   });
 
@@ -112,7 +112,7 @@ describe('findBeforeDelete', () => {
         const undone = deletions.filter(({ main }) => main > found.revision).map(({ userKey }) => userKey);
         expect(new Set(undone).size).toBe(undone.length);
       }),
-      { numRuns: 20, interruptAfterTimeLimit: 4000 },
+      { numRuns: 20 },
     );
   });
 

@@ -137,7 +137,7 @@ describe('changes between two revisions', () => {
         const changes = await allOf(changesOfMoments(moment.at(from), moment.at(to), { isOneHistory: true }));
         expect(changes.map(({ key: name, change }) => `${name.toString()} ${change}`)).toEqual(expected);
       }),
-      { numRuns: 20, interruptAfterTimeLimit: 20_000 },
+      { numRuns: 20 },
     );
   });
 
@@ -205,7 +205,7 @@ describe('the history of keys', () => {
         expect(await read({ after })).toEqual(all.filter((line) => Number(line.split(' ')[0]) > after));
         expect(await read({ to: after })).toEqual(all.filter((line) => Number(line.split(' ')[0]) <= after));
       }),
-      { numRuns: 15, interruptAfterTimeLimit: 20_000 },
+      { numRuns: 15 },
     );
   });
 

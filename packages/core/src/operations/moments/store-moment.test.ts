@@ -105,7 +105,7 @@ describe('a moment of a file', () => {
           }
         }
       }),
-      { numRuns: 25, interruptAfterTimeLimit: 20_000 },
+      { numRuns: 25 },
     );
   });
 

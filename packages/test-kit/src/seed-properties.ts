@@ -1,0 +1,4 @@
+// Runs before each test file: properties get the same inputs in every run, and other ones with `ETCD_OPS_TEST_SEED`.
+import fc from 'fast-check';
+
+fc.configureGlobal({ seed: Number(process.env['ETCD_OPS_TEST_SEED'] ?? 20_261_226) });
