@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { distinctEtcdVersions, eventually, startEtcd, type TestEtcd } from '@etcd-ops/test-kit';
+import { distinctEtcdVersions, eventually, runEtcdctl, startEtcd, type TestEtcd } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { EtcdConnection } from './grpc/connection.ts';
 import { EtcdCluster } from './index.ts';
@@ -21,6 +21,8 @@ async function raiseCorruptAlarm(etcd: TestEtcd): Promise<void> {
 /** bbolt has no checksums over its pages, so a member starts with a changed value. */
 async function damage(etcd: TestEtcd, member: number): Promise<void> {
   const damaged = etcd.members[member]!;
+  // A follower may not have applied the last write yet.
+  await runEtcdctl({ version: etcd.version, endpoints: [damaged.endpoint] }, 'get', 'a');
   await damaged.stop();
   const path = join(damaged.dataDir, 'member', 'snap', 'db');
   const bytes = await readFile(path);
@@ -35,13 +37,15 @@ test.each(distinctEtcdVersions())('a CORRUPT alarm of etcd %s that names no memb
   await using etcd = await startEtcd({ version, members: 3 });
   await etcd.etcdctl('put', 'a', SOUND);
   await damage(etcd, 0);
-  await raiseCorruptAlarm(etcd);
+  // A request is lost if the members elect a leader meanwhile.
+  await eventually(() => raiseCorruptAlarm(etcd));
   await using cluster = await EtcdCluster.connect({ endpoints: etcd.endpoints });
   await eventually(async () => {
     const all = await Promise.all(cluster.members().map((member) => member.status()));
     return all.every(({ errors }) => errors.some((error) => error.includes('CORRUPT')));
   });
-  const { member } = await cluster.chooseForSnapshot();
+  // Both sound members have to answer within a second of the first one.
+  const { member } = await eventually(() => cluster.chooseForSnapshot());
   expect(etcd.endpoints.slice(1)).toContain(member.endpoint);
 
   const refused = expect.objectContaining({ code: 'ETCD_CORRUPT' });

@@ -53,6 +53,11 @@ async function reaches(watched: WatchRows, revision: number): Promise<void> {
   await eventually(() => watched.lastComplete >= revision);
 }
 
+/** The end of a lease deletes its keys: until then, the store changes without any client. */
+async function whenExpired(member: EtcdMember, leases: readonly bigint[]): Promise<void> {
+  await eventually(async () => (await member.leases()).every((id) => !leases.includes(id)));
+}
+
 describe.each(distinctEtcdVersions())('a watch on etcd %s', (version) => {
   test('delivers the rows of the file: live, late, in fragments and interrupted', async () => {
     await using etcd = await startEtcd({ version, extraFlags: HARD_LOAD_FLAGS });
@@ -67,8 +72,7 @@ describe.each(distinctEtcdVersions())('a watch on etcd %s', (version) => {
 
     const load = { endpoints: etcd.endpoints, operations: 400, txnOpsMax: 500 };
     const first = await hardLoad({ ...load, seed: 11, without: ['compact'] });
-    const expired = new Set(first.shortLeases);
-    await eventually(async () => (await member.leases()).every((id) => !expired.has(id)));
+    await whenExpired(member, first.shortLeases);
     await writeRevisionToCut(etcd.endpoints);
     const { revision } = await member.linearizableRead();
     await reaches(live, revision);
@@ -100,6 +104,7 @@ describe.each(distinctEtcdVersions())('a watch on etcd %s', (version) => {
 
     const second = await hardLoad({ ...load, seed: 12 });
     expect(second.compactions.length).toBeGreaterThan(0);
+    await whenExpired(member, second.shortLeases);
     const head = await member.linearizableRead();
     await reaches(live, head.revision);
     stop.abort();

@@ -101,6 +101,7 @@ describe('a mirror between two running clusters', skipFor(reason), () => {
     await put(source, `${name}/a`, 'first');
     const mirror = start(name, options);
     await eventually(async () => (await valueOf(`${name}/a`)) === 'first' && mirror.state() === 'following');
+    await eventually(async () => (await recordsOf(name)).checkpoint?.copying !== true);
     return mirror;
   }
 

@@ -1,4 +1,4 @@
-import { dispatchTask, lastDone, lastDoneKey, type TaskInput } from '@etcd-ops/bus';
+import { dispatchTask, lastDone, lastDoneKey, TASKS_STREAM, type TaskInput } from '@etcd-ops/bus';
 import {
   BoltFile,
   DeltaEncoder,
@@ -55,6 +55,9 @@ async function run(world: World, wanted: TaskInput): Promise<Record<string, unkn
   const key = lastDoneKey(wanted.kind, CLUSTER);
   const done = async () => (await lastDone(world.bus).get(key))?.value;
   await eventually(async () => (await done())?.taskId === wanted.id);
+  // A task leaves the queue after its result is stored; until then, the next one of its kind is refused.
+  const jsm = await world.bus.jsm();
+  await eventually(async () => (await jsm.streams.info(TASKS_STREAM)).state.messages === 0);
   return (await done())!.summary;
 }
 

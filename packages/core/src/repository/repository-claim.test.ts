@@ -270,9 +270,19 @@ describe('two writers', () => {
   });
 
   test('never run both, however many start at once', async () => {
-    const clock = clockWith(async () => await new Promise((resolve) => setTimeout(resolve, 200)));
     const writers = Array.from({ length: 5 }, (_, index) => String(index + 1).repeat(16));
-    const outcomes = await Promise.allSettled(writers.map((one) => claimOf(one, { clock }).take('other-history')));
+    // A pause outlasts the writes that the others have begun, however slow the disk is.
+    const resting = writers.map(() => Promise.withResolvers<void>());
+    const outcomes = await Promise.allSettled(
+      writers.map(async (one, index) => {
+        const { resolve: rest } = resting[index]!;
+        const clock = clockWith(async () => {
+          rest();
+          await Promise.all(resting.map(({ promise }) => promise));
+        });
+        await claimOf(one, { clock }).take('other-history').finally(rest);
+      }),
+    );
     expect(outcomes.filter(({ status }) => status === 'fulfilled')).toHaveLength(1);
   });
 });

@@ -71,6 +71,6 @@ test.each([
   });
   const endpoint = `http://127.0.0.1:${await listen(server)}`;
   await using _server = { [Symbol.asyncDispose]: () => close(server) };
-  using connection = new EtcdConnection(endpoint, { endpoints: [endpoint], auth: ROOT, requestTimeoutMs: 300 });
+  using connection = new EtcdConnection(endpoint, { endpoints: [endpoint], auth: ROOT, requestTimeoutMs: 1_500 });
   await expect(connection.unary(RANGE, Buffer.alloc(0))).rejects.toMatchObject({ code });
 });

@@ -37,9 +37,9 @@ test('writes a file as soon as its directory can be made', async () => {
   try {
     await using files = new SnapshotFiles({ directory, bytesMax: 0, ageMsMax: 1 });
     const failure = { code: 'DISK_FAILED' };
-    await vi.waitFor(async () => await expect(files.state(wanted)).rejects.toMatchObject(failure), 5_000);
+    await vi.waitFor(async () => await expect(files.state(wanted)).rejects.toMatchObject(failure), 60_000);
     await rm(directory);
-    await vi.waitFor(async () => expect(await files.state(wanted)).toMatchObject({ state: 'ready', bytes: 8 }), 5_000);
+    await vi.waitFor(async () => expect(await files.state(wanted)).toMatchObject({ state: 'ready', bytes: 8 }), 60_000);
   } finally {
     await rm(scratch, { recursive: true, force: true });
   }

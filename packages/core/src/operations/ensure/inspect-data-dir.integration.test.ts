@@ -1,6 +1,6 @@
 import { readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { distinctEtcdVersions, startEtcd } from '@etcd-ops/local-servers';
+import { distinctEtcdVersions, eventually, startEtcd } from '@etcd-ops/local-servers';
 import { expect, test } from 'vitest';
 import { FIRST_WAL_NAME } from '../../formats/datadir/wal-format.ts';
 import { LiveStore } from '../../formats/mvcc/testing/live-store.ts';
@@ -21,6 +21,8 @@ test.each(versions)('a log without a .snap file gives the same verdict as etcd %
   const store = LiveStore.of(etcd);
   let revision = 0;
   for (let index = 0; index < 130; index++) revision = await store.put(`key ${index}`, 'value');
+  // etcd saves raft snapshots in the background.
+  await eventually(() => /"saved snapshot[^"]*","snapshot-index":1\d\d\b/.test(etcd.log()));
   await etcd.kill();
   const { dataDir } = etcd;
   const member = join(dataDir, 'member');

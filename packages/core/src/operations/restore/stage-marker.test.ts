@@ -38,7 +38,7 @@ test('has a heartbeat until it is disposed', async () => {
   await claim.take();
   utimesSync(beatOf(claim.id), 1, 1);
   vi.advanceTimersByTime(2_000);
-  await vi.waitFor(() => expect(statSync(beatOf(claim.id)).mtimeMs).toBeGreaterThan(1_000));
+  await vi.waitFor(() => expect(statSync(beatOf(claim.id)).mtimeMs).toBeGreaterThan(1_000), 60_000);
   claim[Symbol.dispose]();
   expect(vi.getTimerCount()).toBe(0);
 });

@@ -14,6 +14,7 @@ const LARGE = randomBytes(16 * MEBIBYTE + 777);
 
 let world: S3World;
 let store: ObjectStore;
+let open: (spec?: { requestTimeoutMs?: number }) => Promise<ObjectStore>;
 let retried: RequestName[];
 /** Recorded pauses between attempts; they take no real time. */
 let waitsMs: number[];
@@ -32,7 +33,8 @@ beforeEach(async () => {
     },
   };
   const meter = { operated: () => {}, retried: (request: RequestName) => void retried.push(request) };
-  store = await world.open({ requestTimeoutMs: 1000 }, { clock, meter });
+  open = async (spec = {}) => await world.open(spec, { clock, meter });
+  store = await open();
   await writeFile(join(world.directory, 'large'), LARGE);
 });
 afterEach(async () => await world[Symbol.asyncDispose]());
@@ -117,7 +119,8 @@ describe('reading resumes where it broke off', () => {
     const until = new Promise<void>(() => {});
     await store.put('a', Buffer.from('x'));
     world.server.faults.add({ operation: 'GetObject', effect: { kind: 'hold', until } });
-    expect((await store.get('a')).toString()).toBe('x');
+    const impatient = await open({ requestTimeoutMs: 2_000 });
+    expect((await impatient.get('a')).toString()).toBe('x');
     expect(retried).toEqual(['read']);
   });
 

@@ -59,9 +59,10 @@ export class LiveStore implements AsyncDisposable {
     return this.#revision('lease/revoke', { ID: lease });
   }
 
+  /** By id; etcd's own order is by the time that remains, which a restart changes. */
   async leases(): Promise<bigint[]> {
     const answer = await this.#call<{ leases?: { ID: string }[] }>('lease/leases', {});
-    return (answer.leases ?? []).map(({ ID }) => BigInt(ID));
+    return (answer.leases ?? []).map(({ ID }) => BigInt(ID)).toSorted((left, right) => Number(left - right));
   }
 
   async compact(revision: number, physical = true): Promise<void> {
