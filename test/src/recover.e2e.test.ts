@@ -11,6 +11,7 @@ import {
   missingOpenssl,
   missingServers,
   planMembers,
+  runEtcdctl,
   startEtcd,
   startNats,
   tempDir,
@@ -30,6 +31,7 @@ const QUOTA_BYTES = 16 * 1024 * 1024;
 const USER = '--user=root:secret';
 /** AlarmRequest: action ACTIVATE (1), alarm CORRUPT (2), no member. */
 const RAISE_CORRUPT = Buffer.from([0x08, 1, 0x18, 2]);
+const KILL_WHEN_SAID = new URL('recover/kill-when-said.ts', import.meta.url).href;
 
 /** One cluster goes through all failures, in this order. Every write that it acknowledged must be there at the end. */
 describe('three members with TLS and passwords, backed up over NATS, take writes', skipFor(reason), () => {
@@ -38,6 +40,8 @@ describe('three members with TLS and passwords, backed up over NATS, take writes
   /** Of the user root. */
   let certificate: string[];
   let access: EtcdAccess;
+  /** Asks one member: `etcd.etcdctl` adds its --endpoints to those of all members. */
+  let etcdctlAt: (endpoint: string, ...args: string[]) => Promise<string>;
   let etcd: TestEtcd;
   let nats: TestNats;
   let writer: Writer;
@@ -51,6 +55,7 @@ describe('three members with TLS and passwords, backed up over NATS, take writes
     const tls = { ...authority.issue('server'), clientCertAuth: true };
     plans = await planMembers(3, scratch.path);
     etcd = started.use(await startEtcd({ members: plans, tls, extraFlags: [`--quota-backend-bytes=${QUOTA_BYTES}`] }));
+    etcdctlAt = (endpoint, ...args) => runEtcdctl({ version: etcd.version, endpoints: [endpoint], tls }, USER, ...args);
     nats = started.use(await startNats());
     await etcd.etcdctl('put', 'marked', 'x'.repeat(64));
     for (const command of ['user add root:secret', 'user grant-role root root', 'auth enable']) {
@@ -89,7 +94,10 @@ describe('three members with TLS and passwords, backed up over NATS, take writes
   };
   /** What the printed commands do on the host of a member that joins anew. */
   const startAnew = async (name: string): Promise<void> => {
-    await eventually(async () => /unstarted/.test(await memberList()));
+    // etcd asks any of the others for the list, and ends if it is not on it.
+    for (const { endpoint } of etcd.members.filter((one) => one.name !== name)) {
+      await eventually(async () => /unstarted/.test(await etcdctlAt(endpoint, 'member', 'list')));
+    }
     const member = etcd.members.find((one) => one.name === name)!;
     await member.stop();
     await rename(member.dataDir, `${member.dataDir}.lost`).catch(() => undefined);
@@ -108,13 +116,8 @@ describe('three members with TLS and passwords, backed up over NATS, take writes
 
   /** Kills the command when it says that. */
   const killWhenSaid = async (args: readonly string[], said: RegExp): Promise<void> => {
-    let pid = 0;
-    const kill = (): void => {
-      if (pid > 0) process.kill(pid, 'SIGKILL');
-      pid = 0;
-    };
-    const onStderr = (text: string): void => void (said.test(text) && kill());
-    const { exitCode, stderr } = await recover(args, { onStarted: (id) => (pid = id), onStderr });
+    const env = { NODE_OPTIONS: `--import=${KILL_WHEN_SAID}`, KILL_WHEN_SAID: said.source };
+    const { exitCode, stderr } = await recover(args, { env });
     expect(exitCode, stderr).toBe(null);
     expect(stderr).toMatch(said);
   };
@@ -155,8 +158,7 @@ describe('three members with TLS and passwords, backed up over NATS, take writes
     // etcd's own check finds the difference as well: from now on, etcd refuses writes.
     using member = new EtcdMember(etcd.endpoints[1]!, access);
     await member.request({ service: 'Maintenance', name: 'Alarm' }, RAISE_CORRUPT);
-    // A slow machine may be a step further when the kill arrives.
-    await killWhenSaid(again, /was (?:removed|added)/);
+    await killWhenSaid(again, /was removed/);
     await killWhenSaid(again, /was added/);
     await startAnew(name);
     await eventually(async () => (await memberList()).includes(` ${name},`));
@@ -208,7 +210,7 @@ describe('three members with TLS and passwords, backed up over NATS, take writes
     await writer.next();
     const acknowledged = await writer.stop();
     // The survivor has every write: a newer data directory would be used instead of the restorers.
-    await etcd.etcdctl(USER, `--endpoints=${etcd.endpoints[2]}`, 'get', 'marked');
+    await etcdctlAt(etcd.endpoints[2]!, 'get', 'marked');
     await Promise.all([etcd.members[0]!.kill(), etcd.members[1]!.kill()]);
     const refused = await recover(['quorum']);
     expect(refused.stderr).toContain('stored the last state of the live member');
@@ -220,8 +222,9 @@ describe('three members with TLS and passwords, backed up over NATS, take writes
     const again = ['quorum', '--initial-cluster', etcd.initialCluster, '--start-data-dir', place];
     const record = async (): Promise<string> =>
       await readFile(join(scratch.file('bak'), '.etcd-ops', 'prod', 'recover-quorum.json'), 'utf8').catch(() => '');
-    // Before the restorers have accepted the requests, and after it.
-    for (const step of ['"attempt"', '"ids"']) await killWhen(again, async () => (await record()).includes(step));
+    // Before the restorers have accepted the requests, and after it. The record has their ids only until they are done.
+    for (const step of [/"attempt"/, /"ids"|"startRevision"/])
+      await killWhen(again, async () => step.test(await record()));
     const { token } = JSON.parse(await record()) as { token: string };
     const made = documentOf(await recover([...again, '-o', 'json']));
     expect(made).toMatchObject({ members: plans.map(({ name }) => ({ name, pool: name })) });

@@ -12,7 +12,7 @@ import {
 
 /** Starts `snapshot` with short periods. Nothing but the test changes the cluster. */
 export async function startSnapshotDaemon(flags: readonly string[], scratch: TempDir): Promise<GuardedProcess> {
-  const quiet = ['--defrag-schedule', 'never', '--proof-schedule', 'never', '--schedule', '@daily'];
+  const quiet = ['--defrag-schedule', 'never', '--proof-schedule', 'never'];
   const own = ['--state-dir', scratch.file('daemon'), '--http', '127.0.0.1:0', '--delta-snapshot-period', '500ms'];
   return await start([programMain(), 'snapshot', ...flags, ...own, ...quiet], {});
 }
