@@ -407,7 +407,11 @@ describe('restore', skipFor(reason), () => {
         watching = setInterval(() => {
           if (left().length === 0) return;
           clearInterval(watching);
-          process.kill(pid, signal);
+          try {
+            process.kill(pid, signal);
+          } catch {
+            // It has ended already.
+          }
         }, 1);
       },
     });

@@ -97,6 +97,9 @@ describe('a bucket with compliance locks on MinIO', skipFor(missingMinio() ?? mi
       const reach = ['--endpoints', etcd.endpoint, '--state-dir', scratch.file('state')];
       await using daemon = startEtcdOps('snapshot', '--extend-locks', ...periods, ...reach, ...place());
       await eventually(() => daemon.errors().includes('Extended the locks of backups'), PATIENT);
+      // A collection that began before the upload of the full extends only older objects.
+      const full = (await keys()).find((key) => key.endsWith('.db'))!;
+      await eventually(async () => expect((await asDaemon.objectLock!(full))!.retainUntilMs! % DAY_MS).toBe(0));
       for (let round = 0; round < 2; round++) {
         const before = (await keys()).filter((key) => key.includes('/delta/')).length;
         for (let index = 0; index < 4; index++) await etcd.etcdctl('put', `key-${index}`, `value-${round}`);
@@ -106,8 +109,6 @@ describe('a bucket with compliance locks on MinIO', skipFor(missingMinio() ?? mi
       state = await hashOf(etcd);
       daemon.child.kill('SIGTERM');
       expect((await daemon.result).exitCode, daemon.errors()).toBe(0);
-      const full = (await keys()).find((key) => key.endsWith('.db'))!;
-      expect((await asDaemon.objectLock!(full))!.retainUntilMs! % DAY_MS).toBe(0);
     },
   );
 

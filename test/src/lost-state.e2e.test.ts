@@ -1,4 +1,4 @@
-import { rm } from 'node:fs/promises';
+import { rename, rm } from 'node:fs/promises';
 import { eventually, missingServers, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { runCli } from './failures/run-cli.ts';
@@ -24,17 +24,22 @@ test('a daemon whose state directory was removed continues from its backups, and
     expect(restorable, daemon.errors()).toMatchObject([{ timeline: 1 }]);
     return restorable[0]!.to;
   };
+  /** In one step: NATS may create a file in a folder that is being emptied. */
+  const removeState = async (): Promise<void> => {
+    await rename(stateDir, dir.file('removed'));
+    await rm(dir.file('removed'), { recursive: true, maxRetries: 3 });
+  };
   const writeAndAwait = async (): Promise<void> => {
     const answer = JSON.parse(await etcd.etcdctl('put', 'a', 'b', '-w', 'json')) as { header: { revision: number } };
     await eventually(async () => (await restorableTo()) >= answer.header.revision, { intervalMs: 500 });
   };
   await eventually(() => daemon.errors().includes('full-stored'), { timeoutMs: START_MS_MAX });
   await writeAndAwait();
-  await rm(stateDir, { recursive: true });
+  await removeState();
   await eventually(() => daemon.errors().includes('daemon-restarted'));
   await writeAndAwait();
   await etcd.kill();
-  await rm(stateDir, { recursive: true });
+  await removeState();
   daemon.child.kill('SIGTERM');
   expect(await daemon.result).toMatchObject({ exitCode: 0 });
 });

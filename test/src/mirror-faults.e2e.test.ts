@@ -143,7 +143,10 @@ describe('a mirror in trouble', () => {
     expectFailure(await runCli(['mirror', 'skip', '--deletions-below', '/cfg/', ...flags]), forked);
     const { stdout } = await succeed('mirror', 'skip', `${first},${second}`, ...flags);
     expect(stdout).toContain(`revision ${second}, timeline 2`);
-    await eventually(() => succeed('mirror', '--from-repository', '--revision', String(last), ...flags));
+    // The old timeline has a revision of that number, too.
+    const onNew = ['--timeline', '2', '--revision', String(last), '--data-dir', scratch.file('plan')];
+    await eventually(() => succeed('restore', '--plan', ...onNew, ...store));
+    await succeed('mirror', '--from-repository', '--revision', String(last), ...flags);
     expect(await keysAt(target)).toEqual(['/cfg/a', '/cfg/b', '/last', '/old/passed', '/old/pending']);
   });
 });

@@ -18,6 +18,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { expectFailure, runCli, type CliResult } from './failures/run-cli.ts';
 import { CommandProcess } from './mirror/command-process.ts';
 import { comparedOf, positionOf, readState } from './mirror/mirrored-state.ts';
+import { untilStored } from './restore/busy-load.ts';
 
 const reason = missingServers();
 
@@ -252,10 +253,15 @@ describe('etcd-ops mirror beside a daemon', skipFor(reason), () => {
     });
     expect(compared).toMatchObject({ differences: 0, named: [] });
 
+    // From here on, only the test may make revisions.
+    await eventually(async () => expect(await readState(source, 'load/short/')).toEqual({}));
     expect((await runCli(['mirror', 'pause', ...to])).exitCode).toBe(0);
-    await source.etcdctl('put', 'moment', 'wanted');
+    const { header } = JSON.parse(await source.etcdctl('put', 'moment', 'wanted', '-w', 'json')) as {
+      header: { revision: number };
+    };
     const wanted = await readState(source);
-    // The capture notes times to the second.
+    // The capture notes when it saw a revision, to the second.
+    await untilStored(scratch.file('bak'), 'prod', header.revision);
     await delay(1_500);
     const time = new Date().toISOString();
     await delay(1_500);

@@ -62,9 +62,18 @@ describe('status', skipFor(reason), () => {
 
   test('an active capture: no revision is missing, the stored state, the next scheduled tasks', async () => {
     await eventually(async () => (await cluster()).owner?.capture?.watching === true, WAIT);
+    // A first full that came after the writes would leave nothing for a delta.
+    await eventually(async () => (await cluster()).repository?.newestFull !== undefined, WAIT);
     for (let index = 0; index < 5; index++) await etcd.etcdctl('put', `key-${index}`, 'value');
     await eventually(async () => (await cluster()).repository?.newestDelta?.revision === 6, WAIT);
-    await eventually(async () => (await cluster()).owner?.capture?.revision === 6, WAIT);
+    // The watcher reports, and the stream is trimmed, after the delta is stored.
+    await eventually(async () => {
+      expect(await cluster()).toMatchObject({
+        owner: { capture: { revision: 6 } },
+        lag: { revisions: 0 },
+        backlog: { messages: 0 },
+      });
+    }, WAIT);
     const { services, clusters } = await status();
     const told = clusters[0]!;
     expect(services).toEqual(Object.fromEntries(SERVICES.map((name) => [name, true])));

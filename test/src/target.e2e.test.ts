@@ -75,7 +75,9 @@ describe('beside a daemon of a cluster with users', skipFor(missingServers()), (
   });
 
   test('backups in ./default.bak come first', async () => {
-    cpSync(scratch.file('bak', 'prod'), scratch.file('old', 'default.bak', 'prod'), { recursive: true });
+    // The daemon may rename a temporary file meanwhile.
+    const filter = (path: string): boolean => !path.includes('/.etcd-ops-tmp-');
+    cpSync(scratch.file('bak', 'prod'), scratch.file('old', 'default.bak', 'prod'), { recursive: true, filter });
     const { exitCode, stderr } = await run(['list', '--cluster-name', 'prod'], { cwd: scratch.file('old') });
     expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' });
   });

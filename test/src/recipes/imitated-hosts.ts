@@ -16,10 +16,13 @@ for flag; do case $flag in --cluster-reset-restore-path=*) file=\${flag#*=} ;; e
 [ ! -e $db/etcd ] || mv $db/etcd $db/etcd-old
 exec etcdutl snapshot restore "$file" --data-dir $db/etcd --name s1 --initial-cluster s1=http://127.0.0.1:2398 \\
   --initial-cluster-token '' --wal-dir $db/etcd/member/wal --initial-advertise-peer-urls http://127.0.0.1:2398`,
+  // Returns when its ports are free for the next etcd. Nothing reaps orphans here, so it stays as a zombie. Arguments: signal, process.
+  'end-process': `kill -s "$1" "$2" || exit
+while grep -qs '^State:.[^ZX]' /proc/"$2"/task/*/status; do sleep 0.05; done`,
   // A server without data would join the first one; that is not imitated.
   systemctl: `db=/var/lib/rancher/\${2%-server}/server/db
 case $1 in
-stop) [ ! -f $db/pid ] || kill "$(cat $db/pid)" ;;
+stop) [ ! -f $db/pid ] || end-process TERM "$(cat $db/pid)" ;;
 start) [ -d $db/etcd ] || exit 0
   setsid etcd --name s1 --data-dir $db/etcd --listen-peer-urls http://127.0.0.1:2398 --listen-client-urls http://127.0.0.1:2399 \\
     --advertise-client-urls http://127.0.0.1:2399 >/dev/null 2>&1 &
@@ -44,7 +47,8 @@ bootstrap)
   serve-snapshot "\${4#--recover-from=}" talos-1 ;;
 esac`,
   // bindata/etcd of openshift/cluster-etcd-operator: cluster-restore.sh and the restore-pod.yaml that it starts.
-  'disable-etcd.sh': '[ ! -f /var/lib/etcd.pid ] || kill -9 "$(cat /var/lib/etcd.pid)"; rm -f /var/lib/etcd.pid',
+  'disable-etcd.sh':
+    '[ ! -f /var/lib/etcd.pid ] || end-process KILL "$(cat /var/lib/etcd.pid)"; rm -f /var/lib/etcd.pid',
   'cluster-restore.sh': `ls "$1"/static_kuberesources*.tar.gz &&
 serve-snapshot "$(ls -vd "$1"/snapshot*.db | tail -1)" master-0 --mark-compacted --bump-revision 1000000000`,
   oc: 'exit 0',

@@ -158,6 +158,11 @@ async function serves(flags = ENDPOINT): Promise<number> {
   }, WAIT);
 }
 
+/** Two members serve before the third has started. */
+async function allServe(): Promise<void> {
+  for (const number of [1, 2, 3]) await serves(`--endpoints https://10.0.0.${number}:2379 ${TLS}`);
+}
+
 /** Writes until the quota is used up. */
 async function fill(): Promise<void> {
   writeFileSync(join(work, 'large'), 'x'.repeat(1_000_000));
@@ -183,7 +188,8 @@ async function maintainCluster(): Promise<void> {
   await next('etcd-ops usage');
   await stop(third);
   rmSync(join(third.root, 'lib/etcd'), { recursive: true });
-  const joined = eventually(() => existsSync(join(work, 'start/m3/etcd.conf.yml')), WAIT).then(() =>
+  // The file that is written last.
+  const joined = eventually(() => existsSync(join(work, 'start/m3/etcd-pod.yaml')), WAIT).then(() =>
     startFrom(third, 'm3'),
   );
   await next('etcd-ops recover member m3');
@@ -195,7 +201,8 @@ async function maintainCluster(): Promise<void> {
   await stop(first);
   const recovered = next('etcd-ops recover quorum');
   const made = await eventually(
-    () => readdirSync(work).find((name) => existsSync(join(work, name, 'm3/member'))) ?? false,
+    () =>
+      readdirSync(work).find((name) => [1, 2, 3].every((n) => existsSync(join(work, name, `m${n}/member`)))) ?? false,
     WAIT,
   );
   for (const [index, host] of three.entries()) {
@@ -218,8 +225,7 @@ async function replaceCluster(): Promise<void> {
     await works(host, `cp -a restored/m${index + 1} /var/lib/etcd`);
     await startFrom(host, `m${index + 1}`);
   }
-  await serves();
-  await eventually(async () => void (await works(first, `etcdctl endpoint health --cluster ${ENDPOINT}`)), WAIT);
+  await allServe();
   await next('etcd-ops members');
   await stop(...three);
 }
@@ -236,7 +242,7 @@ async function restoreControlPlane(): Promise<void> {
   for (const beginning of ['mkdir', 'while crictl', 'mv /var/lib/etcd ']) await next(beginning, three);
   for (const beginning of ['etcd-ops restore', 'mv /var/lib/etcd-restored', 'rsync', 'rsync']) await next(beginning);
   await next('mv /etc/kubernetes/stopped/etcd.yaml', three);
-  await serves();
+  await allServe();
   await next('crictl exec');
 }
 
@@ -284,6 +290,7 @@ for (const [index, host] of three.entries()) {
   start(host, [...flagsOf(index + 1, 'm'), `--quota-backend-bytes=${QUOTA}`].join(' '));
 }
 await eventually(async () => void (await works(first, `etcdctl put ${KEY} value ${ENDPOINT}`)), WAIT);
+await allServe();
 const files = `--with-files /etc/kubernetes/pki --files-recipients ${RECIPIENT} --files-host cp1`;
 await works(first, `etcd-ops snapshot --once ${ENDPOINT} --bucket /var/backups/etcd --cluster-name prod ${files}`);
 const revision = await serves();

@@ -40,7 +40,12 @@ export async function seenOf(fleet: SecretFleet): Promise<Seen[]> {
   for (const folder of fleet.folders) {
     for (const entry of readdirSync(folder, { recursive: true, withFileTypes: true })) {
       const path = join(entry.parentPath, entry.name);
-      if (entry.isFile()) seen.push([path, readFileSync(path)]);
+      try {
+        if (entry.isFile()) seen.push([path, readFileSync(path)]);
+      } catch (error) {
+        // NATS still runs, and removes the consumers of the stopped services.
+        if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
+      }
     }
   }
   return seen;
