@@ -1,10 +1,9 @@
 import { execFile } from 'node:child_process';
 import { readdirSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { promisify } from 'node:util';
 import { undescribedPaths } from '@etcd-ops/docs';
-import { etcdVersions, eventually, findBinary, missingBinary } from '@etcd-ops/test-kit';
-import { expect, test } from 'vitest';
+import { etcdVersions, eventually, findBinary, missingBinary, tempDir } from '@etcd-ops/test-kit';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { runEtcdOps, startEtcdOps } from './run-etcd-ops.ts';
 
 const run = promisify(execFile);
@@ -53,22 +52,23 @@ test('a missing etcd version is named, together with the available ones', async 
 });
 
 test('Ctrl-C leaves no directory and no process', async () => {
-  const before = demoDirectories();
+  const demoDirectories = ownDemoDirectories();
   await using demo = startEtcdOps('demo');
   await new Promise<void>((resolve) => {
     demo.child.stdout!.on('data', (text: string) => {
       if (text.includes('six services')) resolve();
     });
   });
+  expect(demoDirectories()).toHaveLength(1);
   demo.child.kill('SIGINT');
   const { exitCode } = await demo.result;
   expect(exitCode).toBe(130);
-  expect(demoDirectories()).toEqual(before);
+  expect(demoDirectories()).toEqual([]);
 });
 
 test('--keep suggests commands that work in any directory; Ctrl-C is then a normal end that leaves nothing', async (context) => {
   if (versions.length === 0) context.skip(missingBinary('etcd'));
-  const before = demoDirectories();
+  const demoDirectories = ownDemoDirectories();
   await using demo = startEtcdOps('demo', '--keep');
   let said = '';
   demo.child.stdout!.on('data', (text: string) => (said += text));
@@ -86,9 +86,16 @@ test('--keep suggests commands that work in any directory; Ctrl-C is then a norm
   const { exitCode, stdout, stderr } = await demo.result;
   expect(exitCode, stderr).toBe(0);
   expect(stdout).toContain('Everything is stopped and removed.');
-  expect(demoDirectories()).toEqual(before);
+  expect(demoDirectories()).toEqual([]);
 });
 
-function demoDirectories(): string[] {
-  return readdirSync(tmpdir()).filter((name) => name.startsWith('etcd-ops-demo-'));
+/** Gives the commands of this test a temporary directory of their own, because other tests run demos at the same time. */
+function ownDemoDirectories(): () => string[] {
+  const scratch = tempDir();
+  vi.stubEnv('TMPDIR', scratch.path);
+  onTestFinished(async () => {
+    vi.unstubAllEnvs();
+    await scratch.remove();
+  });
+  return () => readdirSync(scratch.path).filter((name) => name.startsWith('etcd-ops-demo-'));
 }
