@@ -12,6 +12,7 @@ import {
 } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { expectFailure, runCli, type CliResult } from './failures/run-cli.ts';
+import { holdingProxy } from './undelete/holding-proxy.ts';
 
 const KEYS = 10_000;
 const TRANSACTION_KEYS = 100;
@@ -64,8 +65,12 @@ describe('etcd-ops undelete', skipFor(reason), () => {
     await etcd.etcdctl('del', '--prefix', 'shop/');
   }
 
-  function undelete(args: readonly string[], options: Parameters<typeof runCli>[1] = {}): Promise<CliResult> {
-    const where = ['--endpoints', etcd.endpoint, '--cache-dir', scratch.file('cache'), ...repository()];
+  function undelete(
+    args: readonly string[],
+    options: Parameters<typeof runCli>[1] = {},
+    endpoint = etcd.endpoint,
+  ): Promise<CliResult> {
+    const where = ['--endpoints', endpoint, '--cache-dir', scratch.file('cache'), ...repository()];
     return runCli(['undelete', ...args, ...where], options);
   }
 
@@ -93,12 +98,15 @@ describe('etcd-ops undelete', skipFor(reason), () => {
 
   test('after a kill in the middle, a second call finishes the work', async () => {
     const { promise: started, resolve } = Promise.withResolvers<number>();
-    const run = undelete(['--prefix', 'shop/', '--yes'], { onStarted: resolve });
+    using proxy = await holdingProxy(etcd.endpoint, /order 5\d{3} /);
+    const run = undelete(['--prefix', 'shop/', '--yes'], { onStarted: resolve }, proxy.url);
     const pid = await started;
     const last = Buffer.from(nameOf(KEYS / 5));
-    await eventually(async () => (await keys.read([last])).length === 1);
+    await eventually(async () => proxy.isHolding() && (await keys.read([last])).length === 1);
     process.kill(pid, 'SIGKILL');
     expect((await run).exitCode).toBeNull();
+    // Transactions that etcd has accepted come before this one.
+    await etcd.etcdctl('put', 'after-the-kill', 'written');
     const before = await live();
     expect(before.size).toBeGreaterThan(KEYS / 5);
     expect(before.size).toBeLessThan(KEYS);

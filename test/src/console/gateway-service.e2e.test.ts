@@ -1,5 +1,5 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { AUDIT_STREAM, connectBus, inboxPrefix, type Bus } from '@etcd-ops/bus';
+import { AUDIT_STREAM, callApi, connectBus, fleetAnswerSchema, inboxPrefix, type Bus } from '@etcd-ops/bus';
 import { EtcdKeys } from '@etcd-ops/etcd-client';
 import { BusUsers, hashPassword } from '@etcd-ops/gateway';
 import type { UndeleteSummary, Fleet, LiveState } from '@etcd-ops/http-api';
@@ -8,7 +8,8 @@ import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startService, type ServiceProcess } from '../fleet/run-services.ts';
 import { runEtcdOps } from '../run-etcd-ops.ts';
-import { checkPage, pressByKeyboard, typeByKeyboard } from './check-pages.ts';
+import { holdingProxy, type HoldingProxy } from '../undelete/holding-proxy.ts';
+import { checkPage, newPage, pressByKeyboard, typeByKeyboard } from './check-pages.ts';
 import { missingBrowser, openBrowser } from './open-browser.ts';
 import { startUi } from './start-ui.ts';
 
@@ -31,6 +32,7 @@ describe('the service gateway', skipFor(reason), () => {
   let scratch: TempDir;
   let nats: Awaited<ReturnType<typeof startNats>>;
   let etcd: Awaited<ReturnType<typeof startEtcd>>;
+  let proxy: HoldingProxy;
   let ops: Bus;
   let browser: Browser;
   let environment: Record<string, string>;
@@ -42,7 +44,9 @@ describe('the service gateway', skipFor(reason), () => {
     using keys = new EtcdKeys({ endpoints: etcd.endpoints });
     for (let first = 0; first < KEYS; first += TRANSACTION_KEYS) {
       const puts = Array.from({ length: TRANSACTION_KEYS }, (_, index) => Buffer.from(`shop/${first + index}`));
-      await keys.putAll(puts.map((key) => ({ key, value: key, expectedModRevision: 0, lease: 0n })));
+      await keys.putAll(
+        puts.map((key) => ({ key, value: Buffer.from(`value of ${String(key)}`), expectedModRevision: 0, lease: 0n })),
+      );
     }
     const repository = ['--bucket', scratch.file('store'), '--cluster-name', 'prod'];
     const backUp = async (): Promise<void> =>
@@ -86,7 +90,8 @@ describe('the service gateway', skipFor(reason), () => {
     };
     // Only the restorer has the address and the credential of the running cluster.
     mkdirSync(scratch.file('writers/prod'), { recursive: true });
-    writeFileSync(scratch.file('writers/prod/endpoints'), etcd.endpoint);
+    proxy = opened.use(await holdingProxy(etcd.endpoint, /value of shop\/3\d{3}/));
+    writeFileSync(scratch.file('writers/prod/endpoints'), proxy.url);
     opened.use(
       startService('restorer', {
         ...environment,
@@ -98,6 +103,10 @@ describe('the service gateway', skipFor(reason), () => {
       }),
     );
     browser = await openBrowser();
+    await eventually(
+      async () => (await callApi(ops, 'fleet', {}, { answer: fleetAnswerSchema })).clusters.length === 2,
+      WAIT,
+    );
   });
   afterAll(async () => {
     await browser?.close();
@@ -140,10 +149,9 @@ describe('the service gateway', skipFor(reason), () => {
 
   /** Opens the plan for `config/`. */
   async function openPlan(at: Console, options: BrowserContextOptions): Promise<Page> {
-    const context = await browser.newContext({ locale: 'en-GB', timezoneId: 'UTC', ...options });
+    const page = await newPage(browser, options);
     const [name = '', value = ''] = at.cookie.split('=');
-    await context.addCookies([{ name, value, url: at.address }]);
-    const page = await context.newPage();
+    await page.context().addCookies([{ name, value, url: at.address }]);
     const select = JSON.stringify({ prefix: 'config/' });
     const place = new URLSearchParams({ cluster: 'prod', at: WHOLE, select });
     await page.goto(`${at.address}/#/undelete?${place.toString()}`);
@@ -213,10 +221,11 @@ describe('the service gateway', skipFor(reason), () => {
     const { returns, plan } = await planAt(console);
     expect(returns).toBe(KEYS);
     const cut = send(console, `${path}/return`, { ...choice, plan }).then(async (answer) => await answer.text());
-    await eventually(async () => (await etcd.etcdctl('get', 'shop/0')) !== '');
+    await eventually(async () => proxy.isHolding() && (await etcd.etcdctl('get', 'shop/0')) !== '');
     const killed = console.service[Symbol.asyncDispose]();
     await expect(cut).rejects.toBeInstanceOf(TypeError);
     await killed;
+    proxy.release();
     await using next = await startConsole(writer);
     await eventually(async () => {
       const rest = await planAt(next);
