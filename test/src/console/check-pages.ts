@@ -12,6 +12,10 @@ const BUILD = join(import.meta.dirname, '..', '..', '..', 'packages', 'console',
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 /** Only what the test needs: to name the place of everything that is right takes much of the time. */
 const ONLY_VIOLATIONS = { resultTypes: ['violations'], selectors: false };
+/** For every wait in a page: a busy machine may take many times as long as a quiet one. */
+const PATIENCE_MS = 90_000;
+/** A page that is still loading may be replaced while it is measured. A fault of the page stays. */
+const AT_REST = { timeoutMs: 30_000, intervalMs: 250 };
 /** A folder for pictures of every page, to look at. */
 const pictures = process.env['ETCD_OPS_TEST_PICTURES'];
 
@@ -31,6 +35,7 @@ export async function builtPages(folder: string): Promise<string> {
 /** Opens a page that ends with its test: an open one keeps asking and drawing, at the cost of all later tests. */
 export async function newPage(browser: Browser, options: BrowserContextOptions = {}): Promise<Page> {
   const context = await browser.newContext({ locale: 'en-GB', timezoneId: 'UTC', ...options });
+  context.setDefaultTimeout(PATIENCE_MS);
   onTestFinished(async () => await context.close().catch(() => undefined));
   return await context.newPage();
 }
@@ -68,18 +73,23 @@ export async function openConsole(
  */
 export async function checkPage(page: Page, name: string, { inOneTheme = false } = {}): Promise<void> {
   if (pictures !== undefined) await page.screenshot({ path: `${pictures}/${name}.png`, fullPage: true });
-  expect(await page.evaluate('document.documentElement.scrollWidth'), name).toBeLessThanOrEqual(
-    page.viewportSize()!.width,
-  );
+  await eventually(async () => {
+    const width = await page.evaluate<number>('document.documentElement.scrollWidth');
+    expect(width, name).toBeLessThanOrEqual(page.viewportSize()!.width);
+  }, AT_REST);
   if ((await page.evaluate('typeof axe')) === 'undefined') await page.evaluate(AXE);
   const [own, other] = (await page.evaluate(`matchMedia('(prefers-color-scheme: dark)').matches`))
     ? (['dark', 'light'] as const)
     : (['light', 'dark'] as const);
-  expect(await violationsOf(page, {}), name).toEqual([]);
+  await expectNoViolations(page, {}, name);
   if (inOneTheme) return;
   await page.emulateMedia({ colorScheme: other });
-  expect(await violationsOf(page, { runOnly: ['color-contrast'] }), `${name}, ${other}`).toEqual([]);
+  await expectNoViolations(page, { runOnly: ['color-contrast'] }, `${name}, ${other}`);
   await page.emulateMedia({ colorScheme: own });
+}
+
+async function expectNoViolations(page: Page, options: { runOnly?: string[] }, name: string): Promise<void> {
+  await eventually(async () => expect(await violationsOf(page, options), name).toEqual([]), AT_REST);
 }
 
 async function violationsOf(page: Page, options: { runOnly?: string[] }): Promise<string[]> {
@@ -92,7 +102,8 @@ async function violationsOf(page: Page, options: { runOnly?: string[] }): Promis
   );
 }
 
-const STOPS_MAX = 60;
+/** Twice round a page: one that loads meanwhile may move the focus back. */
+const STOPS_MAX = 120;
 /** Runs in the page. The editor of values stands in a shadow tree. */
 const LOOK_OF_FOCUS = `(() => {
   let element = document.activeElement;
@@ -104,9 +115,32 @@ const LOOK_OF_FOCUS = `(() => {
   return { outline: getComputedStyle(shown).outlineStyle, isCovered };
 })()`;
 
+/**
+ * Runs in the page, and ends when it has done what the last key caused: a new address, a timer, and the drawing after them. Browsers
+ * handle further keys before all of these, so a key could go to an element that is about to be replaced.
+ */
+const AFTER_QUEUED_WORK = `(async () => {
+  for (let turn = 0; turn < 2; turn++) {
+    await new Promise((resolve) => setTimeout(resolve));
+    await new Promise((resolve) => {
+      const { port1, port2 } = new MessageChannel();
+      port1.onmessage = resolve;
+      port2.postMessage(0);
+    });
+  }
+})()`;
+
+/** Waits for an element of the page as it is after the last key. */
+async function untilShown(page: Page, wanted: Locator): Promise<void> {
+  await wanted.first().waitFor();
+  await page.evaluate(AFTER_QUEUED_WORK);
+  await wanted.first().waitFor();
+}
+
 /** Presses Tab until the element has the focus, and expects the focus to be visible there. */
 export async function tabTo(page: Page, wanted: Locator): Promise<void> {
-  await wanted.first().waitFor();
+  // Tab passes over an element that is disabled while a request is under way.
+  await untilShown(page, wanted.and(page.locator(':not(:disabled)')));
   // To find an element by its role takes far longer than a key: that is done only where the focus is on an element of its kind.
   const tags = await wanted.evaluateAll((all: { tagName: string }[]) => all.map(({ tagName }) => tagName));
   for (let stop = 0; stop < STOPS_MAX; stop++) {
@@ -117,7 +151,7 @@ export async function tabTo(page: Page, wanted: Locator): Promise<void> {
     if (tags.length > 0 && !tags.includes(tag)) continue;
     if (!(await hasFocus(page, wanted))) continue;
     const look = async (): Promise<unknown> => await page.evaluate(LOOK_OF_FOCUS);
-    await expect.poll(look, { timeout: 10_000 }).toEqual({ outline: 'solid', isCovered: false });
+    await expect.poll(look, { timeout: AT_REST.timeoutMs }).toEqual({ outline: 'solid', isCovered: false });
     return;
   }
   throw new Error(`Tab does not lead to ${String(wanted)}`);
@@ -131,7 +165,7 @@ export async function pressByKeyboard(page: Page, wanted: Locator, key = 'Enter'
 
 /** Goes to the field with Tab unless it has the focus, and types a text in place of its own. */
 export async function typeByKeyboard(page: Page, field: Locator, text: string): Promise<void> {
-  await field.waitFor();
+  await untilShown(page, field);
   if (!(await hasFocus(page, field))) await tabTo(page, field);
   await page.keyboard.press('ControlOrMeta+A');
   await (text === '' ? page.keyboard.press('Backspace') : page.keyboard.type(text));

@@ -258,7 +258,10 @@ describe('the console in a browser', skipFor(reason), () => {
     await page.getByRole('treeitem', { name: 'deployments counting' }).waitFor();
     counted.resolve();
     await page.getByRole('treeitem', { name: 'deployments −6' }).waitFor();
-    expect(await hasFocus(page, page.getByRole('treeitem', { name: /^shop −2\d$/ }))).toBe(true);
+    // Each folder has an answer of its own.
+    const shopFolder = page.getByRole('treeitem', { name: /^shop −2\d$/ });
+    await shopFolder.waitFor();
+    expect(await hasFocus(page, shopFolder)).toBe(true);
     await page.locator('.folder-foot', { hasText: /^shop: 2\d/ }).waitFor();
     expect(complaints).toEqual([]);
     await page.unrouteAll({ behavior: 'ignoreErrors' });
@@ -316,7 +319,8 @@ describe('the console in a browser', skipFor(reason), () => {
 
   test('says what to do when the server is gone, and keeps what was read', async () => {
     const { page } = await open({ viewport: { width: 1600, height: 900 } });
-    await page.getByRole('link', { name: 'Keys', exact: true }).waitFor();
+    // A first request that fails is repeated by itself, and its answer would take the button away.
+    await page.getByRole('button', { name: '25 keys deleted' }).waitFor();
     await page.context().setOffline(true);
     await pressByKeyboard(page, page.getByRole('link', { name: 'Keys', exact: true }));
     await page.getByRole('alert').getByText('The server does not answer').first().waitFor();

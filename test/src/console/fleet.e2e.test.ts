@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
+import type { Timeline } from '@etcd-ops/http-api';
 import {
   skipFor,
   eventually,
@@ -54,7 +55,7 @@ describe('the console beside a daemon', skipFor(reason), () => {
     );
     daemon = startEtcdOps('up', '--config', config, '--restore-root', scratch.file('restored'));
     await eventually(() => existsSync(`${store.bucket}/.etcd-ops/up/nats.json`), WAIT);
-    await eventually(() => existsSync(`${store.bucket}/shop`), WAIT);
+    await eventually(() => daemon.errors().includes('A full snapshot was stored'), WAIT);
     ui = await startUi('--bucket', store.bucket);
   });
   afterAll(async () => {
@@ -155,7 +156,11 @@ describe('the console beside a daemon', skipFor(reason), () => {
       '--allow-writes',
     );
     await writing.ask('clusters/shop/tasks', { kind: 'full' });
-    await eventually(async () => (await writing.send(`clusters/shop/moments?revision=${header.revision}`)).ok, WAIT);
+    // A delta may have the revision sooner, but only the full surely has the TTL of the lease.
+    await eventually(async () => {
+      const { fulls } = await writing.ask<Timeline>('clusters/shop/timeline');
+      return fulls.some(({ revision }) => revision >= header.revision);
+    }, WAIT);
     await etcd.etcdctl('lease', 'revoke', lease);
     await etcd.etcdctl('del', 'jobs/plain');
     const place = new URLSearchParams({ cluster: 'shop', at: `${header.revision}@1`, select: '{"prefix":"jobs/"}' });

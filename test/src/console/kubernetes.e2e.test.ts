@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs';
-import type { Timeline } from '@etcd-ops/http-api';
+import type { LiveState, Timeline } from '@etcd-ops/http-api';
 import { eventually, QUIET_SCHEDULE, tempDir } from '@etcd-ops/test-kit';
 import type { Browser, Page } from 'playwright-core';
 import { expect, test } from 'vitest';
@@ -60,10 +60,22 @@ test('a namespace of a live Kubernetes comes back by keyboard, and every page fi
 
   await using browser = await openBrowser();
   const page = await ui.open(browser, `#/timeline?cluster=${CLUSTER}&at=${at}`, SCREENS[3]);
-  await page.getByRole('button', { name: /keys deleted.*namespace shop/ }).waitFor();
+  // Controllers that pause divide the deletion into several.
+  await page
+    .getByRole('button', { name: /keys deleted.*namespace shop/ })
+    .first()
+    .waitFor();
   await pressByKeyboard(page, page.getByRole('link', { name: /^See the keys at/ }));
   await openInTree(page, /^shop/);
   await pressByKeyboard(page, page.getByRole('link', { name: 'Undelete all of shop…' }));
+  let knownRevision = 0;
+  page.on('response', (answer) => {
+    if (!answer.url().endsWith('/live?')) return;
+    void answer.json().then(
+      (live: LiveState) => (knownRevision = live.state === 'live' ? live.revision : knownRevision),
+      () => undefined,
+    );
+  });
   await pressByKeyboard(page, page.getByRole('button', { name: /^Undelete \d+ keys$/, disabled: false }));
   await page.getByText(/^\d+ keys are back$/).waitFor();
   await checkPage(page, 'kubernetes-undeleted');
@@ -71,6 +83,11 @@ test('a namespace of a live Kubernetes comes back by keyboard, and every page fi
     data: before['data'],
     metadata: { uid: before.metadata.uid },
   });
+  // The keys of now are read at the newest revision that the page knows.
+  const { kvs } = JSON.parse(await etcd.etcdctl('get', DEPLOYMENT, '-w', 'json')) as {
+    kvs: [{ create_revision: number }];
+  };
+  await eventually(() => knownRevision >= kvs[0].create_revision, WAIT);
   await pressByKeyboard(page, page.getByRole('link', { name: 'See them now' }));
   await typeByKeyboard(page, page.getByRole('searchbox'), DEPLOYMENT);
   await pressByKeyboard(page, page.getByRole('button', { name: DEPLOYMENT, exact: true }));

@@ -121,6 +121,8 @@ describe('a running cluster in a browser', skipFor(reason), () => {
     await pressByKeyboard(page, page.getByRole('button', { name: 'Undo' }));
     await page.getByText(/^Undone/).waitFor();
     expect(await valueOf('config/limits')).toBe('{"requests":120}');
+    // Until the page has read the value again, the saved version is the current one.
+    await page.locator('.history-pane li.current', { hasText: /^revision 12/ }).waitFor();
     await pressByKeyboard(page, page.getByRole('button', { name: /^revision 11/ }));
     await page.getByRole('button', { name: 'Edit with this value' }).waitFor();
     await checkPage(page, 'live-version');

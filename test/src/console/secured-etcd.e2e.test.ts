@@ -21,6 +21,8 @@ import { expect, test } from 'vitest';
 import { startUi } from './start-ui.ts';
 
 const WAIT = { timeoutMs: 60_000 };
+/** No number, which could also be part of a port or a time. */
+const NEW_VALUE = 'unlimited';
 
 test('etcd-ops ui reaches an etcd that asks for client certificates and passwords, with each user for its own work', async (context) => {
   const reason = missingServers() ?? missingOpenssl();
@@ -53,10 +55,10 @@ test('etcd-ops ui reaches an etcd that asks for client certificates and password
   const changes = (await send(`${live}/watch?prefix=app/`)).body!.pipeThrough(new TextDecoderStream()).getReader();
   await changes.read();
   const expected = before.value!.modRevision;
-  const change = { key: 'app/limit', expect: expected, put: { text: '250' } };
+  const change = { key: 'app/limit', expect: expected, put: { text: NEW_VALUE } };
   expect(await ask<LiveWriteAnswer>(`${live}/writes`, { changes: [change] })).toMatchObject({ outcome: 'done' });
   let seen = '';
-  while (!seen.includes('250')) seen += (await changes.read()).value ?? '';
+  while (!seen.includes(NEW_VALUE)) seen += (await changes.read()).value ?? '';
   const events = [...seen.matchAll(/^data: (.*)$/gm)].map(([, data = '']) => JSON.parse(data) as LiveChanges);
   expect(events.at(-1)?.changes).toMatchObject([{ key: 'app/limit', action: 'changed' }]);
   await changes.cancel();
@@ -66,7 +68,7 @@ test('etcd-ops ui reaches an etcd that asks for client certificates and password
   // A restarted etcd has forgotten all logins.
   await etcd.restart();
   await eventually(async () => expect((await send(`${live}/value?key=app/limit`)).status).toBe(200), WAIT);
-  expect(ui.errors()).not.toMatch(/liest|schreibt|250/);
+  expect(ui.errors()).not.toMatch(new RegExp(`liest|schreibt|${NEW_VALUE}`));
 });
 
 /** Ann reads the keys below `app/`, Bob writes them, and neither may anything else. */
