@@ -61,7 +61,10 @@ test('a deleted namespace comes back under live controllers', async (context) =>
   ];
   const hasPods = async (): Promise<boolean> => (await namesOf(kubernetes, 'pods')).length === PODS;
   await eventually(hasPods, PATIENCE);
-  const before = await snapshotOf(kubernetes, paths);
+  // The controller writes this annotation after it has made the ReplicaSet, and another one makes the root certificate.
+  const deployment = '/apis/apps/v1/namespaces/shop/deployments/web';
+  await eventually(async () => 'annotations' in (await call('GET', deployment)).metadata, PATIENCE);
+  const before = await eventually(() => snapshotOf(kubernetes, paths), PATIENCE);
   const seen = kubernetes.watch(`${SHOP}/configmaps`);
   await run('snapshot', '--once');
 

@@ -93,6 +93,8 @@ export class PodRunner implements AsyncDisposable {
   readonly #kubernetes: TestKubernetes;
   readonly #directory: string;
   readonly #addresses = new Map<string, string>();
+  /** Of the pods of StatefulSets. They stay, because an upgrade replaces such a pod at any moment, and names are resolved only once. */
+  readonly #podNames = new Map<string, string>();
   readonly #processes: GuardedProcess[] = [];
   /** Apart from those of other test processes, because the pods keep their ports. */
   readonly #network = `127.${1 + ((process.pid >> 8) % 250)}.${process.pid % 256}`;
@@ -169,11 +171,13 @@ export class PodRunner implements AsyncDisposable {
   /** What DNS would answer. The names of pods come first, because they end in those of Services. */
   async #namesIn(namespace: string): Promise<Map<string, string>> {
     const pods = await this.#pods(namespace);
-    const names = new Map<string, string>();
     for (const pod of pods) {
       const { hostname, subdomain } = pod.spec;
-      if (subdomain !== undefined) names.set(`${hostname}.${subdomain}.${namespace}.svc`, this.#addressOf(pod));
+      if (subdomain !== undefined) {
+        this.#podNames.set(`${hostname}.${subdomain}.${namespace}.svc`, this.#addressOf(pod));
+      }
     }
+    const names = new Map(this.#podNames);
     const { items } = await this.#kubernetes.call('GET', `/api/v1/namespaces/${namespace}/services`);
     for (const { metadata, spec } of items as Service[]) {
       const selected = pods.find((pod) =>

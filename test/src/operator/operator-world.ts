@@ -182,11 +182,14 @@ export class OperatorWorld implements AsyncDisposable {
 
   /** Makes it look as if the operator had been killed before it could record what it did. */
   async rewind(resource: string, changes: Status): Promise<void> {
-    const task = await this.kubernetes.call('GET', pathOf(resource));
-    await this.kubernetes.call('PUT', `${pathOf(resource)}/status`, {
-      ...task,
-      status: { ...(task['status'] as Status), ...changes },
-    });
+    // The last write of a killed operator may still arrive.
+    await eventually(async () => {
+      const task = await this.kubernetes.call('GET', pathOf(resource));
+      await this.kubernetes.call('PUT', `${pathOf(resource)}/status`, {
+        ...task,
+        status: { ...(task['status'] as Status), ...changes },
+      });
+    }, WAIT);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -121,9 +121,11 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
     await world.untilReady(`${OWN_NAMESPACE}/etcdstores/shared`, 'Reachable');
     expect(await world.untilPhase(taskAt('early'), 'Succeeded')).toMatchObject({ result: { revision, timeline: 1 } });
     await world.until(BACKUP, ({ recoveryTime, lag }) => recoveryTime !== undefined && lag === '0s');
-    const [head, line] = (await world.kubectl('shop', 'get', 'etcdbackups')).split('\n');
-    expect(head).toMatch(/^NAME +READY +REASON +FROM +TO +PROVEN +LAG +RECOVERY +AGE$/);
-    expect(line).toMatch(new RegExp(`^etcd +True +Current +\\d+ +${revision} .* 0s +[\\d.]+m?s `));
+    await eventually(async () => {
+      const [head, line] = (await world.kubectl('shop', 'get', 'etcdbackups')).split('\n');
+      expect(head).toMatch(/^NAME +READY +REASON +FROM +TO +PROVEN +LAG +RECOVERY +AGE$/);
+      expect(line).toMatch(new RegExp(`^etcd +True +Current +\\d+ +${revision} .* 0s +[\\d.]+m?s `));
+    }, WAIT);
     await eventually(async () => (await world.kubectl('shop', 'get', 'events')).includes('Backups are current.'), WAIT);
   });
 
@@ -377,13 +379,15 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
   test('no value of a Secret is in NATS, the store, a resource, an event or a log', async () => {
     const { store, keys } = await stored();
     const claims = join(world.directory, 'pods', OWN_NAMESPACE, 'claims');
-    const ofNats = readdirSync(claims, { recursive: true, withFileTypes: true }).filter((entry) =>
-      entry.name.endsWith('.blk'),
+    // NATS removes files and folders while they are read.
+    const ofNats = await eventually(() =>
+      readdirSync(claims, { recursive: true, withFileTypes: true })
+        .filter(({ name }) => name.endsWith('.blk'))
+        .map(({ parentPath, name }): Seen => [parentPath, readFileSync(join(parentPath, name))]),
     );
-    const read = (path: string): Buffer => (existsSync(path) ? readFileSync(path) : Buffer.alloc(0));
     const seen: Seen[] = [
       ...world.logs(),
-      ...ofNats.map(({ parentPath, name }): Seen => [parentPath, read(join(parentPath, name))]),
+      ...ofNats,
       ...(await Promise.all(keys.map(async (key): Promise<Seen> => [key, await store.get(key).catch(() => '')]))),
       ['resources', await world.clients.kubectl('get', 'etcd-ops,events', '--all-namespaces', '--output=json')],
     ];

@@ -90,7 +90,8 @@ export async function runRollbackRound(world: DrillWorld, { seed, scope, isKille
       const object = await call('GET', held).catch(() => undefined);
       if (object?.metadata.deletionTimestamp === undefined) continue;
       state.hasRun = true;
-      await call('PUT', held, { ...object, metadata: { ...object.metadata, finalizers: [] } });
+      // After a conflict with another writer, the next turn reads it again.
+      await call('PUT', held, { ...object, metadata: { ...object.metadata, finalizers: [] } }).catch(() => undefined);
     }
     return { result: await ended, hasRun: state.hasRun };
   };

@@ -56,6 +56,11 @@ describe(
         await shop.make(kindOf('v1', 'Pod', 'pods'), 'root', {
           spec: { hostNetwork: true, containers: [{ name: 'a', image: 'example.invalid/a' }] },
         });
+        // The moment has what the controllers make of the Deployment.
+        await eventually(async () => {
+          const { status } = await world.kubernetes.call('GET', shop.pathOf(DEPLOYMENT, 'web'));
+          return (status as { replicas?: number }).replicas === 1;
+        }, PATIENCE);
         // From now on, admission refuses such a pod.
         await edit('/api/v1/namespaces/moving', ({ metadata }) => ({
           metadata: { ...metadata, labels: { 'pod-security.kubernetes.io/enforce': 'baseline' } },
