@@ -82,6 +82,8 @@ test('100 MB at once, one revision of 10,000 operations and values of 1.4 MB, wi
   await using audit = new StreamAudit(world);
   audit.start();
   const [watcher] = world.servicesOf('watcher');
+  // Rows from before the capture would be in no delta.
+  await eventually(() => audit.events > 0, { timeoutMs: WAIT_MS });
   await setStore(world, { diskFull: [world.bucket] });
   await write(world, 'burst', BURST);
   // The stream fills up to its limit, the rest waits in etcd, and metrics and log show it.

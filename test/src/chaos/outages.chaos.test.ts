@@ -81,7 +81,7 @@ test('a full event stream makes the watcher wait, and no event is dropped', asyn
     // Writes some more while the stream is full.
     if (seen > 5) break;
   }
-  expect(isFull()).toBe(true);
+  await eventually(isFull, { timeoutMs: WAIT_MS });
   expect((await streamFacts(world.bus, world.cluster)).bytes).toBeLessThanOrEqual(2 * MIB);
   expect((await watcher!.use()).rssBytesPeak).toBeLessThan(WATCHER_BYTES_MAX);
   await world.heal();

@@ -89,7 +89,9 @@ test('two watchers that both consider themselves owner of a cluster write one hi
     await delay(1_000);
   }
   // Twice an owner is paused for longer than its TTL, and resumes with rows that it has yet to publish, after those of its successor.
-  for (let turn = 0; turn < 2; turn++) {
+  // One that first learns of its successor publishes nothing, so this goes on until a writer was refused.
+  const refused = () => world.servicesOf('watcher').filter((watcher) => watcher.log().includes('BUS_FENCED'));
+  for (let turn = 0; turn < 2 || (turn < 8 && refused().length === 0); turn++) {
     const sleeper = await eventually(() => ownerOf(world), { timeoutMs: WAIT_MS });
     sleeper.pause();
     // One of its own messages may still have been in flight.
@@ -104,6 +106,5 @@ test('two watchers that both consider themselves owner of a cluster write one hi
   }
   await load.stop();
   await checkWorld({ world, audit });
-  const refused = world.servicesOf('watcher').filter((watcher) => watcher.log().includes('BUS_FENCED'));
-  expect(refused.length, 'no writer was ever refused: were there two at all?').toBeGreaterThan(0);
+  expect(refused().length, 'no writer was ever refused: were there two at all?').toBeGreaterThan(0);
 });

@@ -1,4 +1,4 @@
-import { Random } from '@etcd-ops/test-kit';
+import { eventually, Random } from '@etcd-ops/test-kit';
 import { setTimeout as delay } from 'node:timers/promises';
 import { checkWorld } from './checks/check-world.ts';
 import { TickCheck } from './checks/history-check.ts';
@@ -151,6 +151,8 @@ class Storm {
       await load.stop();
       this.#compactions.push(...load.compactions);
     }
+    // etcd refuses to hash the revision at which it was compacted, so that must not stay the newest one.
+    if (load.compactions.length > 0) await eventually(() => world.etcd.etcdctl('put', 'compacted', String(round)));
     return load.operations;
   }
 }

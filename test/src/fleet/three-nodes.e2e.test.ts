@@ -28,7 +28,7 @@ import { StreamAudit } from '../chaos/checks/stream-audit.ts';
 import { clustersOf } from '../chaos/world/watchers.ts';
 import { runEtcdOps } from '../run-etcd-ops.ts';
 import { startService, type ServiceProcess } from './run-services.ts';
-import { leaderOf, NODES, startNodes, whenReplicasAreCurrent } from './three-nodes.ts';
+import { leaderOf, NODES, startNodes, whenReplicasAreCurrent, whenStreamsAreLed } from './three-nodes.ts';
 
 const VERSION = '2.10';
 const WAIT = { timeoutMs: 90_000 };
@@ -123,6 +123,8 @@ test('three nodes with two accounts: nodes are killed under load, and everything
   await first.kill();
   const revision = await goesOn();
   await until(() => audit.events > events);
+  // Each stream elects its next leader by itself, some seconds sooner or later than that of the events.
+  await Promise.all([operator, people].map(whenStreamsAreLed));
   const request = { cluster: CLUSTER, revision, dataDir: `${root}/m1` };
   const { id } = await callApi(people, 'restore', request, { answer: restoreAnswerSchema });
   const job = () => callApi(people, 'job', { id }, { answer: jobAnswerSchema });
@@ -152,6 +154,7 @@ test('three nodes with two accounts: nodes are killed under load, and everything
   await goesOn();
   await second.start();
   await whenReplicasAreCurrent(operator);
+  await whenReplicasAreCurrent(people);
 
   await load.stop();
   await goesOn();

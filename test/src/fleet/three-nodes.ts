@@ -35,8 +35,11 @@ export function startNodes(dir: string, options: { version: string; nkeySeed: st
 
 /** Returns the node that leads a stream. */
 export async function leaderOf(cluster: TestNatsCluster, bus: Bus, stream: string): Promise<TestNats> {
-  const { cluster: group } = await (await bus.jsm()).streams.info(stream);
-  return nodeOf(cluster, group?.leader);
+  // A stalled node causes an election at any time.
+  return await eventually(async () => {
+    const { cluster: group } = await (await bus.jsm()).streams.info(stream);
+    return nodeOf(cluster, group?.leader);
+  });
 }
 
 export function nodeOf(cluster: TestNatsCluster, name: string | undefined): TestNats {
@@ -57,6 +60,20 @@ export async function whenReplicasAreCurrent(bus: Bus): Promise<void> {
         const replicas = cluster?.replicas ?? [];
         const isWhole = cluster?.leader !== undefined && replicas.length === config.num_replicas - 1;
         if (!isWhole || replicas.some(({ current, offline }) => !current || offline)) return false;
+      }
+      return true;
+    },
+    { timeoutMs: CATCH_UP_MS_MAX },
+  );
+}
+
+/** Waits until every stream answers through a leader. */
+export async function whenStreamsAreLed(bus: Bus): Promise<void> {
+  await eventually(
+    async () => {
+      const { streams } = await bus.jsm();
+      for await (const name of streams.names()) {
+        if ((await streams.info(name)).cluster?.leader === undefined) return false;
       }
       return true;
     },
