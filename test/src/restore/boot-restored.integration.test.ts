@@ -185,6 +185,8 @@ async function verifyAtStop(
   );
   try {
     await eventually(() => runEtcdctl({ version, endpoints: [etcd.endpoint] }, 'put', 'verified', 'yes'));
+    // etcd serves before it handles signals, and tells systemd after that.
+    await eventually(() => verified.log().includes('notifying init daemon'));
     verified.signal('SIGTERM');
     const { code } = await verified.exited;
     expect(verified.log()).toContain('verification of persisted state successful');
