@@ -1,9 +1,11 @@
 import { isEtcdOpsError } from '@etcd-ops/core';
 import { eventually, NATS_VERSIONS, natsOrSkip } from '@etcd-ops/test-kit';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { Bus } from '../connection.ts';
 import { apiErrorCode } from '../bus-error.ts';
-import { eventsSubject } from '../names.ts';
+import { eventsStream, eventsSubject } from '../names.ts';
 import { checkContiguous, CLUSTER_ID, rowsEvent, startEvent } from '../testing/rows.ts';
 import { connectImpatientlyTo, connectTo } from '../testing/connect-to.ts';
 import { ensureEventStream } from '../topology.ts';
@@ -260,11 +262,40 @@ describe.each(NATS_VERSIONS)('nats-server %s', (version) => {
     expect(checkContiguous((await readAll(bus)).events).last).toBe(1);
   });
 
+  test.for([0, 10])(
+    'a server that was killed while it began a new file is written and read as before (trimmed: %i)',
+    async (trimmed, context) => {
+      const { server, bus } = await setUp(context);
+      const { writer } = await EventWriter.open(bus, CLUSTER);
+      await writer.publish(startEvent(0));
+      for (let revision = 1; revision <= 40; revision++) await writer.publish(rowsEvent(revision, revision));
+      await trimEvents(bus, CLUSTER, trimmed);
+      // Stopped in good order, so that the trim is on disk.
+      await server.stop();
+      await writeFile(join(server.storeDir, 'jetstream', '$G', 'streams', eventsStream(CLUSTER), 'msgs', '2.blk'), '');
+      await server.start();
+      await eventually(() => bus.disconnects > 0 && bus.connected);
+
+      const { writer: next, last } = await EventWriter.open(bus, CLUSTER);
+      expect(last).toMatchObject({ last: 40 });
+      await next.publish(rowsEvent(41, 41));
+      const { firstSequence } = await streamFacts(bus, CLUSTER);
+      // 2.10 rebuilds its index from the files, which brings trimmed messages back.
+      expect([1, trimmed + 1]).toContain(firstSequence);
+      const { events, skipped } = await readAll(bus, firstSequence);
+      expect(skipped).toEqual([]);
+      expect(events).toHaveLength(43 - firstSequence);
+      await trimEvents(bus, CLUSTER, 30);
+      expect(await streamFacts(bus, CLUSTER)).toMatchObject({ messages: 12, firstSequence: 31, lastSequence: 42 });
+    },
+  );
+
   test('a message stored after its writer had given up is known to the next writer', async (context) => {
     const { server, bus } = await setUp(context);
     await using impatient = await connectImpatientlyTo(server);
-    const { writer } = await EventWriter.open(impatient, CLUSTER);
-    await writer.publish(startEvent(0));
+    await (await EventWriter.open(bus, CLUSTER)).writer.publish(startEvent(0));
+    // The short timeout may also strike before the server is paused.
+    const { writer } = await eventually(() => EventWriter.open(impatient, CLUSTER));
     await server.pause();
     expect(await codeOf(writer.publish(rowsEvent(1, 4)))).toBe('BUS_UNREACHABLE');
     server.resume();

@@ -1,3 +1,4 @@
+import type { StreamState } from 'nats';
 import { toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
 import { eventsStream } from '../names.ts';
@@ -19,12 +20,21 @@ export async function streamFacts(bus: Bus, cluster: string): Promise<StreamFact
   const jsm = await bus.jsm();
   try {
     const { state, config } = await jsm.streams.info(eventsStream(cluster));
-    const { messages, bytes, first_seq: firstSequence, last_seq: lastSequence } = state;
-    const { last_ts: lastStoredAt } = state;
+    const { messages, bytes, last_seq: lastSequence, last_ts: lastStoredAt } = state;
+    const firstSequence = firstSequenceOf(state);
     return { messages, bytes, firstSequence, lastSequence, bytesMax: config.max_bytes, lastStoredAt };
   } catch (error) {
     throw toBusError(error, `Asking for the event stream of ${cluster}`);
   }
+}
+
+/**
+ * nats-server 2.9.10 reports 0 as the first sequence when it was killed between creating a block file and writing to it, and refuses a
+ * consumer from there. The count gives the first sequence instead. If the stream also has a hole, the result is too high, and readers treat
+ * the messages before it as lost.
+ */
+function firstSequenceOf({ first_seq: first, last_seq: last, messages }: StreamState): number {
+  return first === 0 && messages > 0 ? last - messages + 1 : first;
 }
 
 /** Returns whether every sequence from the first to the last has its message. */
