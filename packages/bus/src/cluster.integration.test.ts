@@ -19,10 +19,11 @@ describe.each(NATS_VERSIONS)('three nats-servers %s', (version) => {
 
   test('a read returns the latest write, whichever server answers', async (context) => {
     await using cluster = await clusterOrSkip(context);
-    await using writer = await connectBus({ url: cluster.urls[0]!, name: 'writer' });
+    await using operator = await connectBus({ url: cluster.urls[0]!, name: 'operator' });
     // A newly elected leader may not have received a heartbeat from the other nodes yet.
-    await eventually(() => ensureTopology(writer, { replicas: 3 }));
-    const buses = await Promise.all(cluster.urls.map((url) => connectBus({ url, name: 'reader' })));
+    await eventually(() => ensureTopology(operator, { replicas: 3 }));
+    await using writer = await connectBus({ url: cluster.urls[0]!, name: 'writer', ...PATIENT });
+    const buses = await Promise.all(cluster.urls.map((url) => connectBus({ url, name: 'reader', ...PATIENT })));
     const readers = buses.map(owners);
     const store = owners(writer);
     let stale = 0;

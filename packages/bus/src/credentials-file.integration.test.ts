@@ -3,6 +3,7 @@ import {
   createNatsOperator,
   eventually,
   findBinary,
+  freePorts,
   missingBinary,
   NATS_VERSIONS,
   startNats,
@@ -34,8 +35,8 @@ describe.each(NATS_VERSIONS)('nats-server %s with an operator and JWTs', (versio
     const seen: BusStatus[] = [];
     bus.onStatus((status) => seen.push(status));
     // The credentials expire and are refused several times while there are no others; the client keeps trying to connect.
-    await eventually(() => seen.filter(({ type }) => type === 'error').length >= 4);
-    expect(bus.connected).toBe(false);
+    // Within the second of their expiry the server still accepts them, each time for a moment.
+    await eventually(() => seen.filter(({ type }) => type === 'error').length >= 4 && !bus.connected);
     rmSync(credsFile);
     writeFileSync(credsFile, credentials);
     await bus.whenConnected(AbortSignal.timeout(30_000));
@@ -47,8 +48,9 @@ describe.each(NATS_VERSIONS)('nats-server %s with an operator and JWTs', (versio
 test('errors of a credentials file name the file and do not quote its contents', async () => {
   await using dir = tempDir();
   const path = dir.file('x.creds');
+  const [unused] = await freePorts(1);
   const connect = (options: object): Promise<unknown> =>
-    connectBus({ url: 'nats://127.0.0.1:1', name: 'x', ...options });
+    connectBus({ url: `nats://127.0.0.1:${unused}`, name: 'x', ...options });
   await expect(connect({ credsFile: path })).rejects.toMatchObject({
     code: 'CONFIG_INVALID',
     message: `The NATS credentials file ${path} cannot be read`,

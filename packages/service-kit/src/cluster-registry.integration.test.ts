@@ -6,7 +6,7 @@ import {
   connectBus,
   ensureTopology,
 } from '@etcd-ops/bus';
-import { PATIENT, eventually, findBinary, missingBinary, startNats, tempDir } from '@etcd-ops/test-kit';
+import { eventually, findBinary, missingBinary, startNats, tempDir } from '@etcd-ops/test-kit';
 import { describe, expect, it } from 'vitest';
 import { createLogger } from './logger.ts';
 import { createMetrics } from './metrics.ts';
@@ -25,7 +25,8 @@ describe.each(['2.9', '2.10'])('the clusters on nats-server %s', (version) => {
     skip(findBinary('nats-server', version) === undefined, missingBinary('nats-server', version));
     await using dir = tempDir();
     await using nats = await startNats({ version });
-    await using bus = await connectBus({ url: nats.url, name: 'test', ...PATIENT });
+    // A read that the kill interrupts must time out before the registry's next comparison, which comes after 30 s.
+    await using bus = await connectBus({ url: nats.url, name: 'test', requestTimeoutMs: 10_000 });
     await ensureTopology(bus);
     const put = (name: string, endpoint: string) =>
       clusterSpecs(bus).put(clusterKey(name), { ...base, name, endpoints: [endpoint] });

@@ -3,7 +3,16 @@ import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { connectBus, ensureTopology } from '@etcd-ops/bus';
-import { PATIENT, eventually, findBinary, missingBinary, startNats, tempDir, type TempDir } from '@etcd-ops/test-kit';
+import {
+  PATIENT,
+  eventually,
+  findBinary,
+  freePorts,
+  missingBinary,
+  startNats,
+  tempDir,
+  type TempDir,
+} from '@etcd-ops/test-kit';
 import { expect, it } from 'vitest';
 
 const TOKEN = 'a-token-that-must-not-be-logged';
@@ -24,7 +33,8 @@ function startProcess(dir: TempDir, environment: Record<string, string>) {
   });
   let log = '';
   child.stderr.on('data', (chunk: Buffer) => (log += chunk.toString()));
-  const ended = once(child, 'exit').then(([code, signal]: unknown[]) => ({ code, signal }));
+  // At `exit`, the last lines of the log may still be in the pipe.
+  const ended = once(child, 'close').then(([code, signal]: unknown[]) => ({ code, signal }));
   return {
     child,
     ended,
@@ -120,7 +130,8 @@ it('reports every invalid setting at once and exits with 2', async () => {
 
 it('waits for an unavailable bus, live but not ready, and still drains', async () => {
   await using dir = tempDir();
-  using running = startProcess(dir, { ETCD_OPS_NATS_URL: 'nats://127.0.0.1:9' });
+  const [unused] = await freePorts(1);
+  using running = startProcess(dir, { ETCD_OPS_NATS_URL: `nats://127.0.0.1:${unused}` });
   const url = await running.url();
   await running.logged('Waiting for NATS');
   expect((await fetch(`${url}/livez`)).status).toBe(200);

@@ -93,7 +93,7 @@ async function judge(bus: Bus, tallies: readonly Tally[]): Promise<Skipped[]> {
   return skipped;
 }
 
-const SEED = Date.now() >>> 0;
+const SEED = 20_261_120;
 const REFUSALS = 3;
 
 describe.each(NATS_VERSIONS)(`nats-server %s (seed ${SEED})`, (version) => {

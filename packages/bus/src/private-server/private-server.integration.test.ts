@@ -1,5 +1,5 @@
 import { isEtcdOpsError } from '@etcd-ops/core';
-import { eventually, findBinary, missingBinary, NATS_VERSIONS, tempDir } from '@etcd-ops/test-kit';
+import { eventually, findBinary, missingBinary, NATS_VERSIONS, PATIENT, tempDir } from '@etcd-ops/test-kit';
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { readdir, readFile, stat, writeFile } from 'node:fs/promises';
@@ -45,7 +45,7 @@ describe.each(NATS_VERSIONS)('nats-server %s', (version) => {
     const stateDir = dir.file('state');
     const server = await startPrivateServer({ stateDir, binary });
     expect(await codeOf(connectBus({ url: server.url, name: 'x' }))).toBe('BUS_UNREACHABLE');
-    const bus = await connectBus({ url: server.url, token: server.token, name: 'x' });
+    const bus = await connectBus({ url: server.url, token: server.token, name: 'x', ...PATIENT });
     await (await bus.jsm()).streams.add({ name: 'KEPT', subjects: ['kept'] });
     await bus.js.publish('kept', 'x');
     await bus.close();
@@ -66,7 +66,7 @@ describe.each(NATS_VERSIONS)('nats-server %s', (version) => {
 
     await using again = await startPrivateServer({ stateDir, binary });
     expect(again.token).not.toBe(server.token);
-    await using second = await connectBus({ url: again.url, token: again.token, name: 'x' });
+    await using second = await connectBus({ url: again.url, token: again.token, name: 'x', ...PATIENT });
     expect((await (await second.jsm()).streams.info('KEPT')).state.messages).toBe(1);
   });
 

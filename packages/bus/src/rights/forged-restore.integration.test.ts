@@ -106,6 +106,7 @@ describe.each(NATS_VERSIONS)('nats-server %s: a forged restore', (version) => {
     const { by, run } = ATTACKS[name]!;
     await using attacker = await connectAs(world.server, by);
     const heard = listen(world.restorer, 'etcdops.restore');
+    await world.restorer.nc.flush();
     for (const target of TARGETS) await run(attacker, target);
     await world.settle(attacker);
     // In CORE the request may be in the queue, but no service there processes restores.

@@ -1,4 +1,4 @@
-import { stat } from 'node:fs/promises';
+import { readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { cutTail, eventually } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
@@ -48,8 +48,14 @@ test('a service without permission to purge the queue reports what the operator 
     }
     // The server records deliveries on disk only after its answers: wait for that.
     const state = join(server.storeDir, 'jetstream', 'CORE', 'streams', TASKS_STREAM, 'obs', 'gc', 'o.dat');
-    await eventually(async () => (await stat(state)).mtimeMs > nearlyAllMs);
+    const recorded = await eventually(async () => {
+      if ((await stat(state)).mtimeMs <= nearlyAllMs) return false;
+      const bytes = await readFile(state);
+      return bytes.length > 0 && bytes;
+    });
     await server.kill();
+    // The server empties the file before each write, and the kill may have come in between.
+    await writeFile(state, recorded);
     expect(await cutTail(server.storeDir, 4_000, (stream) => stream === TASKS_STREAM, 'CORE')).toBe(1);
     await server.start();
     await eventually(() => events.some(({ type }) => type === 'tasks-unreadable'));

@@ -232,7 +232,8 @@ describe.each(NATS_VERSIONS)('nats-server %s', (version) => {
       const { messages } = await pull(bus, { stream: TASKS_STREAM, consumer, batch: 1, expiresMs: 5_000 });
       expect(messages).toHaveLength(1);
     }
-    const { count } = work({ attemptsMax: 2, ackWaitMs: 300, handler: () => Promise.resolve({}) });
+    // With a second slot, a fourth delivery could overtake the third.
+    const { count } = work({ concurrencyMax: 1, attemptsMax: 2, ackWaitMs: 300, handler: () => Promise.resolve({}) });
     // There may be several dead letters: if writing one takes too long, the task is redelivered.
     await eventually(() => count('dead') >= 1);
     expect(count('started')).toBe(0);
@@ -444,6 +445,8 @@ describe.each(NATS_VERSIONS)('nats-server %s', (version) => {
     const { server, bus, work } = await setUp(context, { failing: true });
     let calls = 0;
     const { count } = work({
+      // With a second slot, a further redelivery could report the task at the same time.
+      concurrencyMax: 1,
       ackWaitMs: 1_000,
       // If the redelivery counted as an attempt, the task would become a dead letter.
       attemptsMax: 1,
@@ -456,7 +459,8 @@ describe.each(NATS_VERSIONS)('nats-server %s', (version) => {
     await dispatchTask(bus, gcTask('a', { id: 'once' }));
     await eventually(() => count('bus-failed') > 0);
     await server.start();
-    await eventually(() => count('done') === 1);
+    // The worker's connection may be back before the test's, which drops what is sent until then.
+    await eventually(() => count('done') === 1 && bus.connected);
     expect([calls, count('started'), count('dead')]).toEqual([1, 1, 0]);
     expect(await history(bus)).toMatchObject([{ taskId: 'once', ok: true, summary: { dataDir: '/restored' } }]);
     expect(await queued(bus)).toBe(0);

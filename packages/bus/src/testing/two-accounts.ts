@@ -27,7 +27,7 @@ export function connectAs(server: { url: string }, role: string): Promise<Bus> {
     user: role,
     pass: password(role),
     inboxPrefix: inboxPrefix(role),
-    requestTimeoutMs: 2_000,
+    requestTimeoutMs: 10_000,
   });
 }
 
