@@ -64,9 +64,10 @@ async function makeHoles(etcd: TestEtcd): Promise<void> {
   for (let write = 0; write < 60; write++) await client.put('k').value(value);
   client.close();
   await using cluster = await EtcdCluster.connect({ endpoints: etcd.endpoints });
-  const leader = cluster.members()[0]!;
-  const { revision } = await leader.status();
-  await leader.compact(revision, { physical: true });
+  const first = cluster.members()[0]!;
+  // Its status would give an older revision while it lags behind the leader.
+  const { revision } = await first.linearizableRead();
+  await first.compact(revision, { physical: true });
   await eventually(async () => {
     // Pages that a transaction frees are free for others only once the next one has begun.
     await etcd.etcdctl('put', 'k2', 'x');

@@ -123,10 +123,12 @@ describe.each(['2.9', '2.10'])('two schedulers on nats-server %s', (version) => 
     const { seq } = await bus.js.publish(eventsSubject('prod'), 'b');
     await eventually(() => expect(deltas.seen.at(-1)).toMatchObject({ cutSequence: seq }));
     await eventually(() => expect(collections.seen.length).toBeGreaterThan(0));
-    const deltasBefore = deltas.seen.length;
-    const fullsBefore = fulls.seen.length;
-    await eventually(() => expect(fulls.seen.length).toBeGreaterThan(fullsBefore + 2));
-    expect(deltas.seen.length).toBe(deltasBefore);
+    await eventually(async () => (await positions(bus).get(positionKey('prod')))?.value.sequence === seq);
+    // A scheduler that looked between the two messages finds the head moved at the next tick, and asks once more.
+    const calmFrom = new Date(Date.now() + 1_000).toISOString();
+    const later = (tasks: Task[]): Task[] => tasks.filter(({ tick }) => tick === undefined || tick > calmFrom);
+    await eventually(() => later(fulls.seen).length >= 2);
+    expect(later(deltas.seen)).toEqual([]);
 
     for (const { seen } of [fulls, deltas, collections]) {
       const ticks = seen.map((task) => task.tick).filter((tick) => tick !== undefined);

@@ -35,7 +35,11 @@ it('the last state of a cluster that was recreated empty is pinned, and causes a
   const { retention } = await readInventory(world.store, CLUSTER);
   // Includes not only the last full, but also what was captured after it.
   expect(retention?.pins.map(({ record }) => [record.timeline, record.revision, record.endedBy])).toEqual([[1, 8, 2]]);
-  const { summary } = (await lastDone(world.bus).get(lastDoneKey('full', CLUSTER)))!.value;
+  // The task is recorded after its full is stored.
+  const { summary } = await eventually(async () => {
+    const done = (await lastDone(world.bus).get(lastDoneKey('full', CLUSTER)))!.value;
+    return done.summary['timeline'] === 2 && done;
+  });
   expect(summary['lostKeys']).toEqual({ before: 6, now: 0 });
 
   await removePin(world.store, { cluster: CLUSTER, id: alarm!.pin! });

@@ -27,7 +27,7 @@ import {
   type ObjectStore,
 } from '@etcd-ops/core';
 import { EtcdCluster } from '@etcd-ops/etcd-client';
-import { eventually, HARD_LOAD_FLAGS, hardLoad, startEtcd } from '@etcd-ops/test-kit';
+import { eventually, HARD_LOAD_FLAGS, hardLoad, PATIENT, startEtcd } from '@etcd-ops/test-kit';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -100,7 +100,7 @@ describe('delta tasks', () => {
   it('of two uploaders create one set of objects', async (ctx) => {
     need(ctx, 'nats-server');
     await using world = await World.open(['127.0.0.1:1']);
-    await using other = await connectBus({ url: world.nats.url, name: 'other' });
+    await using other = await connectBus({ url: world.nats.url, name: 'other', ...PATIENT });
     await writeEvents(world.bus, 25);
     const expected = await expectedDeltas(world);
     const { lastSequence } = await streamFacts(world.bus, CLUSTER);
@@ -313,7 +313,8 @@ describe.each(versions.length === 0 ? ['none'] : versions)('uploader on etcd %s'
       await eventually(async () => (await readInventory(world.store, CLUSTER)).timelines[0]?.fulls.length === 1);
       await load(1);
       const loading = load(2);
-      expect(await dispatchTask(world.bus, fullTask())).toBe('accepted');
+      // The task of the first full may still be running.
+      await eventually(async () => (await dispatchTask(world.bus, fullTask())) === 'accepted');
       await loading;
       await watcher.kill();
       const while_away = load(3);
@@ -322,6 +323,8 @@ describe.each(versions.length === 0 ? ['none'] : versions)('uploader on etcd %s'
       const witness = await liveHash(etcd);
       await eventually(async () => (await world.capturedRevision()) >= witness.revision);
       await world.flush(witness.revision);
+      // Between its file and its manifest, the second full would count as incomplete.
+      await eventually(async () => (await readInventory(world.store, CLUSTER)).timelines[0]!.fulls.length >= 2);
       const inventory = await readInventory(world.store, CLUSTER);
       expect(inventory).toMatchObject({ foreign: [], incomplete: [], damaged: [] });
       expect(inventory.timelines).toHaveLength(1);

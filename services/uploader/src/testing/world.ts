@@ -28,6 +28,7 @@ import {
   eventually,
   findBinary,
   missingBinary,
+  PATIENT,
   spawnGuarded,
   startNats,
   tempDir,
@@ -85,7 +86,7 @@ export class World implements AsyncDisposable {
     await using stack = new AsyncDisposableStack();
     const dir = stack.use(tempDir());
     const nats = stack.use(await startNats());
-    const bus = stack.use(await connectBus({ url: nats.url, name: 'uploader' }));
+    const bus = stack.use(await connectBus({ url: nats.url, name: 'uploader', ...PATIENT }));
     await ensureTopology(bus);
     await ensureEventStream(bus, CLUSTER, { bytesMax: EVENT_BYTES });
     const spec = clusterSpecSchema.parse({

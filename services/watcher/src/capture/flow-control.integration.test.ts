@@ -28,7 +28,8 @@ describe('flow control', () => {
     await ensureEventStream(world.bus, CLUSTER, { bytesMax: 256 * MIB });
     await eventually(async () => (await world.capturedRevision()) === head);
     await eventually(async () => (await watcher.metric('watcher_lag_revisions')) === 0);
-    expect(await watcher.metric('watcher_sessions_total')).toBeGreaterThan(1);
+    // The cancelled watch may have delivered everything, and the next session begins after a pause.
+    await eventually(async () => (await watcher.metric('watcher_sessions_total')) > 1);
     expect(await watcher.metric('watcher_blocked_seconds_total')).toBeGreaterThan(0);
     await expectSameRows(world, etcd.endpoint, { after: 1, timeline: 1, dir: dir.path });
     expect((await world.starts()).map(({ cause }) => cause)).toEqual(['first']);
@@ -68,7 +69,8 @@ describe('flow control', () => {
     }));
     await client.kv.txn({ success });
     client.close();
-    await burst(etcd, 40, { valueBytes: 1_400_000 });
+    // Few writers, because etcd gives up a write that has waited behind others for 7 s.
+    await burst(etcd, 40, { valueBytes: 1_400_000, writers: 4 });
     expect(await expectSameRows(world, etcd.endpoint, { after: 1, timeline: 1, dir: dir.path })).toBe(10_040);
   });
 

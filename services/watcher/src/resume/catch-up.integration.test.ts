@@ -83,6 +83,8 @@ describe.each(versions.length === 0 ? ['none'] : versions)('catching up on etcd 
   };
   const firstFullIsStored = async (world: World): Promise<void> => {
     await eventually(async () => (await readInventory(world.store, CLUSTER)).timelines[0]?.fulls.length === 1);
+    // Its task ends later. An uploader that is stopped before then may leave it in the queue.
+    await eventually(async () => (await world.fullCauses()).length === 0);
   };
 
   /** The same with its first full, and 500 revisions that were not captured. */

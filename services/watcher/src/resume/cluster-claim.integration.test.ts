@@ -1,9 +1,10 @@
 import { dispatchTask, positionKey, positions, streamFacts, type StartEvent } from '@etcd-ops/bus';
-import { listWriters, readWriters, repositoryHead } from '@etcd-ops/core';
+import { listWriters, readInventory, readWriters, repositoryHead } from '@etcd-ops/core';
 import {
   etcdVersions,
   eventually,
   findBinary,
+  freePorts,
   missingBinary,
   startEtcd,
   tempDir,
@@ -19,18 +20,24 @@ const reason =
     : findBinary('nats-server') === undefined
       ? missingBinary('nats-server')
       : undefined;
-/** Members of an etcd started without flags. The cluster id is derived from them, so all such clusters share it. */
-const DEFAULT_PEERS = [
-  '--initial-advertise-peer-urls=http://localhost:2380',
-  '--initial-cluster=m1=http://localhost:2380',
-];
-const FAST = { writerRenewMs: 500, reconnectDelayMsMax: 500 };
+/** Stands for port 2380, where something else may listen on this machine. */
+const PEER_URL = `http://127.0.0.1:${(await freePorts(1))[0]}`;
+/** All etcds that are started without flags have the same member. The cluster id is derived from it, so they share that, too. */
+const DEFAULT_PEERS = [`--initial-advertise-peer-urls=${PEER_URL}`, `--initial-cluster=m1=${PEER_URL}`];
+/** A writer's record lasts for three renewal intervals, which must outlast a slow disk. */
+const FAST = { writerRenewMs: 10_000, reconnectDelayMsMax: 500 };
 
 const startDefault = (): Promise<TestEtcd> => startEtcd({ token: 'etcd-cluster', extraFlags: DEFAULT_PEERS });
 const causes = (starts: readonly StartEvent[]): unknown[] => starts.map(({ cause, timeline }) => [cause, timeline]);
 const isRefused = ({ service }: Watcher): boolean => service.health().detail.includes('is in use by another daemon');
 
-/** Stores what was captured; resolves when the head of the cluster is durable. */
+/** Another cluster may take over two renewal intervals after a stop, so the interval is shortened first. */
+async function handOver(watcher: Watcher): Promise<void> {
+  watcher.settings.writerRenewMs = 500;
+  await watcher.stop();
+}
+
+/** Stores what was captured; resolves when the head of the cluster is durable, and the first full is stored. */
 async function store(world: World, etcd: TestEtcd): Promise<void> {
   const head = await headOf(etcd);
   await eventually(async () => {
@@ -46,6 +53,7 @@ async function store(world: World, etcd: TestEtcd): Promise<void> {
     await dispatchTask(world.bus, { ...task, cutSequence: lastSequence, cause: 'flush' });
     return ((await positions(world.bus).get(positionKey(CLUSTER)))?.value.revision ?? 0) >= head;
   });
+  await eventually(async () => (await readInventory(world.store, CLUSTER)).timelines[0]!.fulls.length > 0);
 }
 
 it('two default clusters on one repository: the second waits, takes over when the first stops, and then the first waits', async (context) => {
@@ -74,7 +82,7 @@ it('two default clusters on one repository: the second waits, takes over when th
   expect((await two.events()).events.filter(({ kind }) => kind === 'rows')).toEqual([]);
   expect(await repositoryHead(one.store, CLUSTER)).toMatchObject({ timeline: 1, revision: 3, newestTimeline: 1 });
 
-  await a.stop();
+  await handOver(a);
   await b.watching();
   expect(causes(await two.starts()).at(-1)).toEqual(['fork', 2]);
   await store(two, second);
@@ -86,7 +94,7 @@ it('two default clusters on one repository: the second waits, takes over when th
 
   await using again = await one.startWatcher(FAST);
   await eventually(() => isRefused(again));
-  await b.stop();
+  await handOver(b);
   await again.watching();
   expect(causes(await one.starts()).at(-1)).toEqual(['fork', 3]);
 });

@@ -164,10 +164,11 @@ describe.each(versions.length === 0 ? ['none'] : versions)('forks and gaps on et
       await using world = await World.open(etcd);
       const { leader, survivor } = await leaderAndFollower(etcd);
       const last = await captureDuring(world, etcd, async () => {
-        await burst(etcd, 3);
+        // A stall can cause an election, which fails the writes in flight.
+        await eventually(() => burst(etcd, 3));
         await survivor.kill();
         // Captured from the leader, but never replicated to the survivor.
-        await burst({ endpoints: [leader.endpoint] }, 9);
+        await eventually(() => burst({ endpoints: [leader.endpoint] }, 9));
       });
       await etcd.kill();
       await survivor.restart(['--force-new-cluster']);

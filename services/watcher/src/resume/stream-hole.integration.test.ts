@@ -39,13 +39,15 @@ describe.each(NATS_VERSIONS)('messages lost in the middle of the stream (nats-se
   }
 
   /** Captures, makes some of it durable, captures on, and takes messages out of the middle of the rest. */
-  async function lose(world: World, etcd: TestEtcd): Promise<{ reached: number }> {
+  async function lose(world: World, etcd: TestEtcd, { isCompacted = false } = {}): Promise<{ reached: number }> {
     await put(etcd, 5);
     await becomesDurable(world, etcd);
     const reached = await headOf(etcd);
     await put(etcd, 12, 'more');
     const head = await headOf(etcd);
     await eventually(async () => (await world.capturedRevision()) >= head, WAIT);
+    // Before the loss: a delta task that is still running can make the watcher notice it at once.
+    if (isCompacted) await compact(etcd, head);
     const jsm = await world.bus.jsm();
     const { lastSequence } = await streamFacts(world.bus, CLUSTER);
     for (let sequence = lastSequence - 8; sequence <= lastSequence - 4; sequence++) {
@@ -98,9 +100,8 @@ describe.each(NATS_VERSIONS)('messages lost in the middle of the stream (nats-se
     await using _uploader = await world.spawnUploader();
     await using watcher = await world.startWatcher(SETTINGS);
     await watcher.watching();
-    const { reached } = await lose(world, etcd);
+    const { reached } = await lose(world, etcd, { isCompacted: true });
     const head = await headOf(etcd);
-    await compact(etcd, head);
     await becomesDurable(world, etcd);
     expect(await watcher.metric('watcher_starts_total', { cause: 'gap' })).toBe(1);
     await eventually(async () => {

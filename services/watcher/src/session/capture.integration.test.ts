@@ -245,7 +245,8 @@ describe('watcher', () => {
     // There is no uploader that would store and trim, so the stream only grows.
     await ensureEventStream(world.bus, CLUSTER, { bytesMax: 256 * 1024 * 1024 });
     await expectSameRows(world, etcd.endpoint, { after: 1, timeline: 1, dir: dir.path });
-    expect(watcher.service.health().ready).toBe(true);
+    // After a long wait the watch was cancelled, and is just being opened again.
+    await eventually(() => watcher.service.health().ready);
   });
 
   it('two watchers share one cluster without a gap or a repetition', async (ctx) => {

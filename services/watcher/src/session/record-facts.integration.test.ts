@@ -1,10 +1,14 @@
 import { readClusterFacts, readInventory } from '@etcd-ops/core';
 import { distinctEtcdVersions, eventually, startEtcd } from '@etcd-ops/test-kit';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { CLUSTER, put, World } from '../testing/world.ts';
 
 // The oldest version has its quota only in its metrics.
 test.each(distinctEtcdVersions().slice(0, 1))('records the facts of etcd %s up to the stop', async (version) => {
+  // A stopping watcher waits only 1.5 s for its last sample and record, and a sync of the disk may take longer.
+  const timeout = AbortSignal.timeout.bind(AbortSignal);
+  const patient = vi.spyOn(AbortSignal, 'timeout').mockImplementation((ms) => timeout(Math.max(ms, 30_000)));
+  onTestFinished(() => patient.mockRestore());
   await using etcd = await startEtcd({ version, extraFlags: ['--quota-backend-bytes=40000000'] });
   await using world = await World.open(etcd);
   {

@@ -32,7 +32,7 @@ import {
 } from '@etcd-ops/test-kit';
 import { join } from 'node:path';
 import { createWatcherService } from '../service.ts';
-import { watcherSettings } from '../settings.ts';
+import { watcherSettings, type WatcherSettings } from '../settings.ts';
 
 export const CLUSTER = 'prod.eu';
 /** For a watcher whose nats-server is killed: the answer to a request in flight is lost, which only its timeout shows. */
@@ -135,6 +135,8 @@ export class World implements AsyncDisposable {
 
   /** Reads on from the last event of the call before: tests ask again and again, also in streams of a hundred megabytes. */
   async capturedRevision(): Promise<number> {
+    // A request that is sent before the connection is back is lost, which only its timeout shows.
+    await this.bus.whenConnected();
     const { disconnects } = this.bus;
     const facts = await streamFacts(this.bus, CLUSTER);
     const { firstSequence, lastSequence } = facts;
@@ -174,13 +176,15 @@ export class Watcher implements AsyncDisposable {
     this.log = log;
     this.#stack = stack;
     this.context = context;
-    this.service = createWatcherService(this.context, watcherSettings.parse({ ...FAST, ...settings }));
+    this.settings = watcherSettings.parse({ ...FAST, ...settings });
+    this.service = createWatcherService(this.context, this.settings);
     this.#done = this.service.run(this.#stop.signal);
   }
 
   /** Its warnings, one per line. */
   readonly log: readonly string[];
   readonly context: ServiceContext;
+  readonly settings: WatcherSettings;
   readonly service;
 
   static async start(
@@ -279,18 +283,18 @@ export const put = async (etcd: Pick<TestEtcd, 'endpoints'>, count: number, pref
   client.close();
 };
 
-/** Writes this number of revisions with 64 parallel writers. */
+/** Writes this number of revisions with parallel writers. */
 export const burst = async (
   etcd: Pick<TestEtcd, 'endpoints'>,
   revisions: number,
-  { valueBytes = 100, prefix = 'burst' }: { valueBytes?: number; prefix?: string } = {},
+  options: { valueBytes?: number; prefix?: string; writers?: number } = {},
 ): Promise<void> => {
+  const { valueBytes = 100, prefix = 'burst', writers = 64 } = options;
   const client = await openEtcd3({ endpoints: etcd.endpoints });
   const value = Buffer.alloc(valueBytes, 'v');
   let started = 0;
   const writer = async (): Promise<void> => {
     while (started < revisions) await client.put(`${prefix}/${started++ % 500}`).value(value);
   };
-  await Promise.all(Array.from({ length: 64 }, writer));
-  client.close();
+  await Promise.all(Array.from({ length: writers }, writer)).finally(() => client.close());
 };
