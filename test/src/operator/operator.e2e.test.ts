@@ -302,6 +302,8 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
     const restore = taskAt('back');
     const untilStep = (step: string) => world.until(restore, (status) => status.step === step);
     const revision = await node.put('/shop/price', '43');
+    // A task fails for a revision that the watcher has not captured yet.
+    await untilStored(revision);
     const last = await node.put('/shop/price', 'a mistake');
     await world.apply('shop', task('back', { restore: { statefulSetName: 'etcd', to: { revision } } }));
     expect((await world.approve(restore)).plan).toMatchObject({
