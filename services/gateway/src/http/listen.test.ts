@@ -5,7 +5,7 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { connect } from 'node:tls';
 import { createAuthority, eventually, missingOpenssl, tempDir } from '@etcd-ops/test-kit';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { followTlsFiles, readTlsPair } from './listen.ts';
 
 test('new connections get a renewed certificate, also when its two files are written one after the other', async (context) => {
@@ -36,6 +36,27 @@ test('new connections get a renewed certificate, also when its two files are wri
   await eventually(async () => expect(await nameNow()).toBe('CN=renewed'));
   server.close();
   await scratch.remove();
+});
+
+test('the files are not read again while a look at them is running', async () => {
+  await using scratch = tempDir();
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+  onTestFinished(() => void vi.useRealTimers());
+  let looks = 0;
+  const files = {
+    keyFile: scratch.file('tls.key'),
+    get certFile() {
+      looks++;
+      return scratch.file('tls.crt');
+    },
+  };
+  using _following = followTlsFiles(createServer(), files, { cert: '', key: '' }, { everyMs: 20 });
+  vi.advanceTimersByTime(60);
+  expect(looks).toBe(1);
+  await eventually(() => {
+    vi.advanceTimersByTime(20);
+    return looks === 2;
+  });
 });
 
 test('files that cannot be used are reported once per cause', async (context) => {

@@ -65,7 +65,11 @@ export function followTlsFiles(
 ): Disposable {
   let { cert, key } = current;
   let failed = { message: '', times: 0 };
+  let isReading = false;
   const renew = async (): Promise<void> => {
+    // One look at a time: a slow one would end with older contents than the next.
+    if (isReading) return;
+    isReading = true;
     try {
       const next = await readTlsPair(files);
       if (next.cert !== cert || next.key !== key) apply(server, next, files);
@@ -76,6 +80,8 @@ export function followTlsFiles(
       failed = { message, times: message === failed.message ? failed.times + 1 : 1 };
       // At the first time, the files may just be being written.
       if (failed.times === 2) onFailure(error);
+    } finally {
+      isReading = false;
     }
   };
   const timer = setInterval(() => void renew(), everyMs).unref();
