@@ -56,7 +56,7 @@ test('errors of a credentials file name the file and do not quote its contents',
     message: `The NATS credentials file ${path} cannot be read`,
   });
   const { seed } = createUserKey();
-  writeFileSync(path, `${seed.slice(0, -3)}AAA`);
+  writeFileSync(path, `${seed.slice(0, -3)}${seed.endsWith('AAA') ? 'BAA' : 'AAA'}`);
   for (const options of [{ credsFile: path }, { nkeyFile: path }]) {
     const refused = expect.objectContaining({ message: `The NATS credentials file ${path} holds none` });
     await expect(connect(options)).rejects.toEqual(refused);

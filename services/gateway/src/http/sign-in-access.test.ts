@@ -68,7 +68,9 @@ test('signs in and out, with nothing secret in the audit', async () => {
   expect((await ask('GET', { cookie })).json()).toMatchObject({ isSignedIn: false });
 
   const second = cookieOf(await signIn());
-  await users.save('ada', { ...(await users.find('ada'))!, passwordChangedAt: new Date().toISOString() });
+  // The session may have begun in this very millisecond.
+  const passwordChangedAt = new Date(Date.now() + 1).toISOString();
+  await users.save('ada', { ...(await users.find('ada'))!, passwordChangedAt });
   expect((await ask('GET', { cookie: second })).json(), 'after a new password').toMatchObject({ isSignedIn: false });
 
   await signIn({}, PASSWORD, 'ada');
