@@ -36,8 +36,8 @@ const omittedEvents = (count: number): LocalizedText => ({
 const CAVEATS: Readonly<Record<ManifestCaveat, LocalizedText>> = {
   token: { en: 'Without their old token; Kubernetes issues a new one', zh: '不含旧 token，Kubernetes 会签发新 token' },
   'volume-retained': {
-    en: 'With a manifest that binds their volume again; remove it if the volume now serves another claim or its disk is gone',
-    zh: '附带重新绑定其卷的清单；若该卷已被其他 PVC 使用或磁盘已不存在，请删除该清单',
+    en: 'With a manifest that binds their volume again; remove it before a second apply, and if the volume now serves another claim or its disk is gone',
+    zh: '附带重新绑定其卷的清单；再次应用之前，或该卷已被其他 PVC 使用、磁盘已不存在时，请删除该清单',
   },
   'volume-deleted': {
     en: 'Without their volume, which was gone or had the policy Delete: they get a new, empty one',

@@ -109,8 +109,15 @@ async function undo(world: DrillWorld, { isApplied }: Accident, flags: readonly 
   if (isApplied !== true) return await world.undelete([...flags, '--yes', '-o', 'json']);
   const result = await world.undelete([...flags, '-o', 'yaml']);
   const file = world.scratch.file('manifests.yaml');
-  await writeFile(file, result.stdout);
+  let manifests = result.stdout;
+  if (manifests === '') return result;
   // A pod is refused until its namespace has a service account.
-  if (result.stdout !== '') await eventually(() => world.run('kubectl', 'apply', '--filename', file));
+  await eventually(async () => {
+    await writeFile(file, manifests);
+    // As undelete says, a volume is applied only once.
+    const documents = manifests.split(/^---\n/m).filter((one) => !/^kind: PersistentVolume$/m.test(one));
+    manifests = documents.join('---\n');
+    await world.run('kubectl', 'apply', '--filename', file);
+  });
   return result;
 }

@@ -172,6 +172,16 @@ describe('manifests', () => {
     ]);
   });
 
+  test('leave the account default to Kubernetes, unless somebody has changed it', async () => {
+    const { manifests, notes } = await manifestsOf({
+      'serviceaccounts/shop/app': { kind: 'ServiceAccount' },
+      'serviceaccounts/shop/default': { kind: 'ServiceAccount' },
+      'serviceaccounts/till/default': { kind: 'ServiceAccount', imagePullSecrets: [{ name: 'registry' }] },
+    });
+    expect(notes).toEqual(['default generated']);
+    expect(manifests).toMatchObject([{ imagePullSecrets: [{ name: 'registry' }] }, { metadata: { name: 'app' } }]);
+  });
+
   test('free a retained volume for its claim, and do not wait for a deleted one', async () => {
     const retained = await manifestsOf({ [CLAIM]: claim, [DISK]: volumeOf('Retain') }, /shop/);
     expect(retained.manifests).toMatchObject([{ spec: { claimRef: { name: 'data', uid: '' } } }, claim]);

@@ -34,8 +34,18 @@ export interface ManifestPlan {
   caveats: ManifestNote<ManifestCaveat>[];
 }
 
+export interface ManifestOptions {
+  /** Includes what controllers create. */
+  generated: boolean;
+  /** For a client that accepts an object that exists already. */
+  keepsDefaultAccount?: boolean;
+}
+
 /** Turns past objects into manifests that are safe to apply, and names all that is omitted or changed. */
-export function planManifests(past: readonly ReadPastKey[], { generated }: { generated: boolean }): ManifestPlan {
+export function planManifests(
+  past: readonly ReadPastKey[],
+  { generated, keepsDefaultAccount = false }: ManifestOptions,
+): ManifestPlan {
   const plan: ManifestPlan = { manifests: [], sources: [], omitted: [], caveats: [] };
   const byKey = new Map(past.map((one) => [nameOfKey(one.key), one]));
   const made = new GeneratedObjects(past);
@@ -48,7 +58,8 @@ export function planManifests(past: readonly ReadPastKey[], { generated }: { gen
     // A volume that was not selected is needed only to free it for its claim.
     if (one.role === 'context' && !isRetained(one.stored)) continue;
     const isAsked = generated && one.role === undefined;
-    const isMade = !isAsked && (made.reasonOf(one) !== undefined || isPublishedCa(one.location));
+    const comesWithNamespace = isPublishedCa(one.location) || (!keepsDefaultAccount && isBareDefaultAccount(one));
+    const isMade = !isAsked && (made.reasonOf(one) !== undefined || comesWithNamespace);
     const omission =
       isMade || internalReason(one.location) !== undefined ? { reason: 'generated' as const } : omissionOf(one);
     if (omission !== undefined) plan.omitted.push({ key, object, ...omission });
@@ -71,6 +82,14 @@ function omissionOf({ stored, value, location, role }: PastObject): Finding<Mani
   if (stored.form === 'unreadable') return { reason: 'unreadable', detail: stored.problem };
   if (isBeingDeleted(stored)) return { reason: 'deleted-then' };
   return isFinished(location.kind, stored.object) ? { reason: 'finished' } : undefined;
+}
+
+/** Kubernetes creates it in each new namespace, at the moment at which `kubectl apply` would, and then kubectl fails. */
+function isBareDefaultAccount({ location, stored }: PastObject): boolean {
+  if (location.kind !== 'ServiceAccount' || location.name !== 'default' || !('object' in stored)) return false;
+  const { apiVersion: _version, kind: _kind, metadata, ...settings } = cleanManifest(stored.object);
+  const { name: _name, namespace: _namespace, ...marks } = objectIn(metadata);
+  return Object.keys({ ...settings, ...marks }).length === 0;
 }
 
 /** Without its status, a finished Job or Pod would run again. */

@@ -37,7 +37,7 @@ export function portableObjects(
 ): { objects: PortableObject[]; leftOut: LeftOutKey[] } {
   const { manifests, sources, omitted } = planManifests(
     past.filter(({ role }) => role !== 'context'),
-    { generated },
+    { generated, keepsDefaultAccount: true },
   );
   const leftOut = omitted.map(({ key, object, reason }): LeftOutKey => ({
     key,
