@@ -126,7 +126,7 @@ function idleHistory(options: Options): IdleFlags[] {
 }
 
 function restore(options: Options): Uses {
-  const places = { options: ['toFile', 'dataDir'], otherwise: `${String(options['name'])}.etcd` };
+  const places = { options: ['filesTo', 'toFile', 'dataDir'], otherwise: `${String(options['name'])}.etcd` };
   const isAll = isOn(options, 'allMembers') && !isOn(options, 'dataDir');
   return {
     repository: when(!isOn(options, 'fromFile'), 'finds'),

@@ -245,6 +245,7 @@ test.each([
   ['members remove m1 -e a:1', 'etcd at a:1'],
   ['recover space --bucket /b', 'the cluster etcd.bak, whose backups are in /b'],
   ['restore --data-dir /d', '/d'],
+  ['restore --files-to /f', '/f'],
   ['ensure --data-dir /d', '/d'],
   ['gc apply --bucket s3://b/f', 'the backups of etcd.bak in s3://b/f'],
   ['snapshot --once --bucket /b', 'the backups of etcd.bak in /b'],
