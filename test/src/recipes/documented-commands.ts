@@ -19,12 +19,14 @@ export interface Outcome {
 
 /** A block `sh` has only commands. In a block `console tested`, they follow `$ `, and the other lines are their output. Both may be indented. */
 const BLOCK = /^( *)```(sh|console tested)\n(.*?)^ *```/gms;
+/** A block `console recorded` looks the same. No test runs its commands: record-task-pages.ts runs them for their output. */
+export const RECORDED_BLOCK = /^( *)```(console recorded)\n(.*?)^ *```/gms;
 const PROMPTED = /^ *\$ (?:.*\\\n)*.*$/gm;
 
 /** All commands of the shell blocks of a page, in order. */
-export function documentedCommands(repository: string, page: string): DocumentedCommand[] {
+export function documentedCommands(repository: string, page: string, blocks = BLOCK): DocumentedCommand[] {
   const text = readFileSync(join(repository, page), 'utf8');
-  return [...text.matchAll(BLOCK)].flatMap(([, , kind, block = '']) => {
+  return [...text.matchAll(blocks)].flatMap(([, , kind, block = '']) => {
     const exports: string[] = [];
     const commands: DocumentedCommand[] = [];
     for (const line of commandsOf(kind!, block)) {
@@ -50,13 +52,13 @@ export function exportsOf(repository: string, page: string): string[] {
 }
 
 /** Returns a page with the output of each command below it. A command without an outcome keeps what stands there. */
-export function withOutputs(page: string, outcomes: readonly Outcome[]): string {
+export function withOutputs(page: string, outcomes: readonly Outcome[], blocks = BLOCK): string {
   const unused = [...outcomes];
   const take = (command: string): string | undefined => {
     const index = unused.findIndex((one) => one.command === command);
     return index === -1 ? undefined : unused.splice(index, 1)[0]!.output;
   };
-  return page.replaceAll(BLOCK, (whole, indent: string, kind: string, block: string) => {
+  return page.replaceAll(blocks, (whole, indent: string, kind: string, block: string) => {
     if (kind === 'sh') {
       for (const command of commandsOf(kind, block)) take(command);
       return whole;

@@ -1,0 +1,190 @@
+#!/bin/bash
+# Runs inside world.sh: gives small clusters the history and the faults that the task pages describe, and runs the commands of their
+# blocks `console recorded`. Prints page, command and output of each, every field ended by a NUL.
+# Usage: task-pages.sh REPOSITORY LOCALE
+set -u
+repository=$1
+export LANG=$2 HOME=/home/node
+PATH=$repository/bin:$repository/.tools/deb/age/usr/bin:$PATH
+mkdir -p ~/work && cd ~/work || exit
+exec 3>&1 >&2
+
+fail() {
+  echo "task-pages.sh: $1" && tail -n 5 ./*.log
+  exit 1
+}
+
+# show PAGE EXIT_CODE COMMAND
+show() {
+  output=$(eval "$3" 2>&1 </dev/null)
+  code=$?
+  [ "$code" = "$2" ] || fail "$3 ended with $code instead of $2: $output"
+  printf '%s\0' "$1" "$3" "$output" >&3
+}
+
+await() {
+  for _ in $(seq 30); do
+    eval "$1" >await.log 2>&1 && return
+    sleep 2
+  done
+  fail "never true: $1"
+}
+
+stop() {
+  kill "$1"
+  wait "$1" 2>/dev/null || true
+}
+
+# start_etcd NAME CLIENT_URL PEER_URL [FLAG...]
+start_etcd() {
+  etcd --name "$1" --data-dir "/var/lib/$1" --listen-client-urls "$2" --advertise-client-urls "$2" --listen-peer-urls "$3" \
+    --initial-advertise-peer-urls "$3" --initial-cluster "$1=$3" "${@:4}" 2>"etcd-$1.log" &
+  await "grep -q 'ready to serve' etcd-$1.log"
+}
+
+start_prod() {
+  start_etcd m1 https://10.0.0.1:2379 http://10.0.0.1:2380 --cert-file client.crt --key-file client.key --trusted-ca-file ca.crt "$@"
+  prod=$!
+}
+
+start_daemon() {
+  etcd-ops snapshot --delta-snapshot-period 1s --schedule @daily --http 127.0.0.1:9100 2>daemon.log &
+  daemon=$!
+  await 'grep -qE "full-stored|capture-resumed" daemon.log'
+}
+
+start_nats() {
+  nats-server -js -a 127.0.0.1 -p 4222 -sd "$(mktemp -d -p ~)" 2>nats.log &
+  nats=$!
+  await 'grep -q "Server is ready" nats.log'
+}
+
+ctl() { etcdctl --endpoints https://10.0.0.1:2379 --cacert ca.crt --cert client.crt --key client.key "$@" >/dev/null; }
+
+put_stored() {
+  ctl put "$1" "$2"
+  await "etcd-ops get $1 --print-value-only | grep -qx $2"
+}
+
+LANG=C etcd-ops setup >setup.log
+for server in etcd nats-server; do PATH=$PATH:$(dirname "$(grep -o "/.*/$server\$" setup.log)"); done
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 365 -subj /CN=etcd -addext subjectAltName=IP:10.0.0.1 \
+  -keyout client.key -out client.crt 2>openssl.log
+cp client.crt ca.crt
+export ETCD_OPS_BUCKET=/var/backups/etcd ETCD_OPS_CLUSTER_NAME=prod
+export ETCD_OPS_ENDPOINTS=https://10.0.0.1:2379 ETCD_OPS_CACERT=ca.crt ETCD_OPS_CERT=client.crt ETCD_OPS_KEY=client.key
+
+# A cluster with a history and an accident.
+start_prod
+start_etcd staging http://10.0.0.2:2379 http://10.0.0.2:2380
+start_etcd standby http://10.0.0.3:2379 http://10.0.0.3:2380
+ctl put /config/limits 100
+ctl put /config/mode strict
+for number in $(seq 30); do ctl put "/routes/$number" "10.1.0.$number:8080"; done
+start_daemon
+put_stored /config/limits 250
+put_stored /config/quota 20
+ctl del --prefix /config/
+await 'etcd-ops deleted | grep /config/'
+show moments 0 'etcd-ops history /config/limits --diff'
+show moments 0 'etcd-ops diff 33 latest --prefix /config/'
+show moments 0 'etcd-ops get --prefix /config/ --before-delete'
+show moments 0 'etcd-ops usage'
+show undelete 0 'etcd-ops undelete --prefix /config/ --plan'
+show undelete 0 'etcd-ops undelete --prefix /config/ --yes'
+put_stored /orders/1 paid
+show monitoring 0 'etcd-ops check'
+
+# The store refuses writes for a while.
+mount --bind -o ro /var/backups/etcd/prod /var/backups/etcd/prod
+ctl put /orders/2 paid
+await 'etcd-ops status -o json | grep -q STORE_'
+sleep 10
+show monitoring 0 'etcd-ops status'
+umount -l /var/backups/etcd/prod
+await 'etcd-ops get /orders/2 | grep -q paid'
+await 'LANG=C etcd-ops status | grep -q "none at present"'
+show monitoring 0 'etcd-ops check --no-etcd --no-probe --max-age 1h --max-delta-age 5m'
+
+# A second daemon takes the same name for another cluster.
+env -u ETCD_OPS_CACERT -u ETCD_OPS_CERT -u ETCD_OPS_KEY etcd-ops snapshot --endpoints http://10.0.0.2:2379 --state-dir /var/lib/etcd-ops \
+  --http 127.0.0.1:9101 2>second.log &
+second=$!
+await 'grep -q REPOSITORY_IN_USE second.log'
+show restore 0 'etcd-ops status --state-dir /var/lib/etcd-ops'
+stop $second
+stop $daemon
+
+show mirror 0 'etcd-ops mirror --from-repository --to-endpoints http://10.0.0.3:2379 --log-level warn'
+show mirror 0 'etcd-ops mirror status --to-endpoints http://10.0.0.3:2379'
+show mirror 0 'etcd-ops mirror compare --to-endpoints http://10.0.0.3:2379'
+
+# A delta is lost, and returns from a copy.
+show copies 0 'etcd-ops copy --to-bucket /data/second-disk'
+rm "$(find /var/backups/etcd/prod/t00000001/delta -type f | sort | sed -n 2p)"
+show restore 5 'etcd-ops restore --bucket /var/backups/etcd --cluster-name prod --data-dir /var/lib/etcd-restored'
+show restore 0 'etcd-ops copy --bucket /data/second-disk --cluster-name prod --to-bucket /var/backups/etcd'
+show restore 0 'etcd-ops verify --bucket /var/backups/etcd --cluster-name prod'
+
+show copies 0 'etcd-ops export --layout gardener --to-dir ~/default.bkp --to-cluster-name etcd-main'
+show copies 0 'etcd-ops list --bucket ~/default.bkp --cluster-name etcd-main'
+show copies 0 'etcd-ops import --from-dir ~/default.bkp --from-cluster-name etcd-main --cluster-name etcd-main'
+
+mkdir -p /etc/kubernetes/pki && cp ca.crt /etc/kubernetes/pki/ && cp client.key /etc/kubernetes/pki/sa.key
+age-keygen -o files-key.txt 2>age.log && age-keygen -y files-key.txt >files-key.pub
+show kubernetes 0 'etcd-ops snapshot --once --with-files /etc/kubernetes --files-recipients "$(cat files-key.pub)" --log-level warn'
+show kubernetes 0 'etcd-ops restore --files-to /var/tmp/files --identity-file files-key.txt'
+
+show retention 0 'etcd-ops gc plan --keep-daily 30 --keep-monthly 12 --point-in-time-window 7d'
+show retention 0 'etcd-ops verify --prove --newest'
+show retention 0 'etcd-ops pin 35 --reason "before the upgrade" --until 30d'
+show retention 0 "etcd-ops verify --then 'etcdctl get /config/limits | grep -q .'"
+show retention 11 "etcd-ops verify --then 'etcdctl get /config/timeout | grep -q .'"
+show restore 0 'etcd-ops ensure --bucket /var/backups/etcd --cluster-name prod --data-dir /var/lib/etcd'
+
+# The cluster is restored to an earlier revision, and later replaced by an empty one.
+stop $prod && rm -r /var/lib/m1
+etcd-ops restore --revision 35 --data-dir /var/lib/m1 --name m1 --initial-cluster m1=http://10.0.0.1:2380 \
+  --initial-advertise-peer-urls http://10.0.0.1:2380 >restore.log 2>&1
+start_prod
+start_daemon
+await 'grep -q full-stored daemon.log'
+show restore 0 'etcd-ops list --bucket /var/backups/etcd --cluster-name prod'
+etcd-ops unpin "$(LANG=C etcd-ops list | sed -n 's/.*replaced or restored (\(.*\))$/\1/p')" >unpin.log 2>&1
+stop $daemon
+stop $prod && rm -r /var/lib/m1
+start_prod --initial-cluster-token another
+start_daemon
+await 'grep -q full-stored daemon.log'
+show restore 8 'etcd-ops check --no-etcd --no-probe --bucket /var/backups/etcd --cluster-name prod'
+stop $daemon
+
+# A fleet, which then loses its NATS.
+unset "${!ETCD_OPS_@}"
+cat >clusters.yaml <<'END'
+stateDir: /var/lib/etcd-ops-up
+http: 127.0.0.1:9100
+clusters:
+  - name: prod
+    endpoints: [https://10.0.0.1:2379]
+    tls: { caFile: ca.crt, certFile: client.crt, keyFile: client.key }
+    store: { provider: Local, bucket: /var/backups/fleet }
+END
+show fleet 0 'etcd-ops up --config clusters.yaml --check'
+start_nats
+export ETCD_OPS_NATS_URL=nats://nats:4222
+etcd-ops up --config clusters.yaml --nats $ETCD_OPS_NATS_URL 2>up.log &
+up=$!
+await 'grep -q full-stored up.log'
+show fleet 0 'etcd-ops cluster add --cluster-name staging --endpoints http://10.0.0.2:2379 --bucket /var/backups/fleet --label env=staging'
+await '[ "$(grep -c full-stored up.log)" -ge 2 ]'
+show fleet 0 'etcd-ops cluster list'
+show fleet 0 'etcd-ops cluster edit --cluster-name staging --set snapshots.schedule="0 */6 * * *"'
+stop $up
+stop $nats
+start_nats
+show fleet 0 'etcd-ops fleet rebuild --from-store --bucket /var/backups/fleet --dry-run'
+show fleet 0 'etcd-ops fleet rebuild --from-store --bucket /var/backups/fleet --yes'
+etcd-ops up --config clusters.yaml --nats $ETCD_OPS_NATS_URL 2>up.log &
+await '[ "$(LANG=C etcd-ops status | grep -c "up to date with etcd")" = 2 ]'
+show fleet 0 'etcd-ops cluster remove --cluster-name staging --yes'
