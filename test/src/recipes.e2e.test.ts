@@ -118,6 +118,12 @@ const IN_BOTH_LANGUAGES = [
   'docs/operations/mirror',
   'docs/operations/moments',
   'docs/operations/restore',
+  'docs/operations/copies',
+  'docs/operations/fleet',
+  'docs/operations/kubernetes',
+  'docs/operations/monitoring',
+  'docs/operations/retention',
+  'docs/operations/storage',
 ];
 
 test('pages in both languages have the same commands', () => {
