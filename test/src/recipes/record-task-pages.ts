@@ -11,7 +11,6 @@ const EDITIONS = [
   { suffix: '.md', locale: 'C' },
   { suffix: '.zh.md', locale: 'zh_CN.UTF-8' },
 ];
-const RECORD = /([^\0]*)\0([^\0]*)\0([^\0]*)\0/g;
 
 async function runScenario(locale: string): Promise<string> {
   await using root = tempDir();
@@ -34,9 +33,11 @@ function writePage(page: string, outcomes: readonly Outcome[]): void {
 }
 
 for (const { suffix, locale } of EDITIONS) {
-  const records = (await runScenario(locale)).matchAll(RECORD);
-  for (const [name, own] of Map.groupBy(records, (record) => record[1]!)) {
-    const outcomes = own.map(([, , command = '', output = '']) => ({ command, output, exitCode: null, errors: '' }));
-    writePage(`docs/operations/${name}${suffix}`, outcomes);
+  const fields = (await runScenario(locale)).split('\0');
+  const pages = new Map<string, Outcome[]>();
+  for (let index = 0; index + 3 <= fields.length; index += 3) {
+    const [name = '', command = '', output = ''] = fields.slice(index, index + 3);
+    pages.set(name, [...(pages.get(name) ?? []), { command, output, exitCode: null, errors: '' }]);
   }
+  for (const [name, outcomes] of pages) writePage(`docs/operations/${name}${suffix}`, outcomes);
 }
