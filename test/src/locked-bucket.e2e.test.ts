@@ -137,6 +137,20 @@ describe('a bucket with compliance locks on MinIO', skipFor(missingMinio() ?? mi
     });
   });
 
+  test('with only the newest delta deleted, no older state passes for the newest', async () => {
+    const key = (await keys()).findLast((one) => one.includes('/delta/'))!;
+    const bytes = await asDaemon.get(key);
+    await asDaemon.delete([key]);
+    const says = new RegExp(`deleted backups reach revision ${state.revision}\\.`);
+    const expected = { code: 'NEWEST_NOT_RESTORABLE', exitCode: 5, says, remedy: /--store-as-of/ };
+    expectFailure(await run('restore', '--data-dir', 'never'), expected);
+    const older = await run('restore', '--allow-older', '--data-dir', 'older');
+    expect(older.exitCode, older.stderr).toBe(0);
+    expect(older.stdout + older.stderr).toContain('More was captured');
+    await asDaemon.put(key, bytes);
+    await json('restore', '--plan', '--data-dir', 'never');
+  });
+
   test('after every object was overwritten and deleted, the error names the last whole moment', async () => {
     const all = await keys();
     for (const key of all) await asDaemon.put(key, Buffer.from('scrambled'));

@@ -122,6 +122,7 @@ export {
 } from './operations/versions/extend-locks.ts';
 export type { ForeignChanges } from './operations/versions/find-foreign-changes.ts';
 export { readProtection, type ProtectedRange, type Protection } from './operations/versions/locked-points.ts';
+export { findHiddenNewer, type HiddenNewer } from './operations/versions/find-hidden-newer.ts';
 export { lookBehind, type VersionsView } from './operations/versions/look-behind.ts';
 export { isKeyPart } from './storage/common/key-rules.ts';
 export { checkCredentials, openStore } from './storage/open-store.ts';

@@ -39,6 +39,9 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>) => st
     `存疑：该计划需要 ${objects(facts)}，但它与其他备份不一致（${facts.reason}）。详见 \`verify --prove\`。`,
   moreCaptured: (facts) =>
     `备份中还有更新的内容：${later(facts)}${facts.unusable === '' ? '' : `：${facts.unusable}`}。`,
+  newerHidden: ({ timeline, revision }) =>
+    `还有更新的备份：bucket 的历史版本中，已被删除的备份到达时间线 ${timeline} 的 revision ${revision}。读取方法见 \`etcd-ops check\`。`,
+  versionsNotSeen: ({ code }) => `无法确定是否有更新的备份被删除：未能列出 bucket 的版本（${code}）。`,
   revisionInOtherTimelines: ({ others, revision, timeline }) =>
     `时间线 ${others} 也有 revision ${revision}；此处为最新的时间线 ${timeline} 中的那个。可用 --timeline 指定其他时间线。`,
   fullCut: ({ full, revision }) =>

@@ -24,6 +24,7 @@ import {
   terminatingInPlan,
   Warning,
 } from '@etcd-ops/core';
+import { refuseHiddenNewer } from '../versions/refuse-hidden-newer.ts';
 import { adoptRepository } from './adopted-repository.ts';
 import { originOf, writersOf, type BackupOrigin } from './backup-origin.ts';
 import { formerNameLines } from './former-name.ts';
@@ -88,7 +89,11 @@ async function inRepository(
 ): Promise<Found> {
   const { restoreTo, beforeDelete } = await settleMoment(store, inventory, to, { identities, signal });
   const found = await planRestoreFrom(store, inventory, restoreTo, { identities, signal, allowOlder });
-  const plan = { ...found, warnings: [...formerNameLines(inventory), ...found.warnings] };
+  const hidden =
+    to.kind === 'latest'
+      ? await refuseHiddenNewer(store, inventory, found, { only: to.timeline !== undefined, allowOlder, signal })
+      : [];
+  const plan = { ...found, warnings: [...formerNameLines(inventory), ...found.warnings, ...hidden] };
   return {
     plan,
     beforeDelete,

@@ -47,6 +47,10 @@ const TEXTS = {
     description,
   }: LaterFacts & { description: string; laterTimeline?: number; gapFirst?: number; gapLast?: number }) =>
     `More was captured than this: ${description}.`,
+  newerHidden: ({ timeline, revision }: { timeline: number; revision: number }) =>
+    `More was captured than this: deleted backups in the versions of the bucket reach revision ${revision} of timeline ${timeline}. \`etcd-ops check\` tells how to read them.`,
+  versionsNotSeen: ({ code }: { code: string }) =>
+    `Whether newer backups were deleted is not known: the versions of the bucket could not be listed (${code}).`,
   revisionInOtherTimelines: ({ others, revision, timeline }: { others: string; revision: number; timeline: number }) =>
     `Timeline ${others} holds a revision ${revision} too; this is that of timeline ${timeline}, the newest. --timeline names another.`,
   fullCut: ({ full, revision }: { full: number; revision: number }) =>

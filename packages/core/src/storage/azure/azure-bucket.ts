@@ -125,16 +125,13 @@ export class AzureBucket implements RemoteBucket {
   }
 
   async listPage(prefix: string, options: ListOptions): ReturnType<RemoteBucket['listPage']> {
-    const { after, next } = options;
-    // `startFrom` includes the name itself, and a marker takes its place on further pages.
-    const start = after === undefined || next !== undefined || after <= prefix ? {} : { startFrom: after };
-    const page = await this.#list(`Listing ${prefix}`, { prefix, ...start }, options, parseBlobs);
-    return { ...page, objects: page.objects.filter(({ key }) => key !== after) };
+    const page = await this.#list(`Listing ${prefix}`, rangeOf(prefix, options), options, parseBlobs);
+    return { ...page, objects: page.objects.filter(({ key }) => key !== options.after) };
   }
 
   async listVersionsPage(prefix: string, options: ListOptions): Promise<ReturnType<typeof parseBlobVersions>> {
     const action = `Listing the versions below ${prefix}`;
-    return await this.#list(action, { prefix, includeVersions: true }, options, parseBlobVersions);
+    return await this.#list(action, { ...rangeOf(prefix, options), includeVersions: true }, options, parseBlobVersions);
   }
 
   async deleteBatch(keys: readonly string[], { signal }: RequestOptions): Promise<DeleteFailure[]> {
@@ -271,6 +268,11 @@ export class AzureBucket implements RemoteBucket {
       read,
     });
   }
+}
+
+/** `startFrom` includes the name itself, and a marker takes its place on further pages. */
+function rangeOf(prefix: string, { after, next }: ListOptions): ContainerListBlobsOptions {
+  return after === undefined || next !== undefined || after <= prefix ? { prefix } : { prefix, startFrom: after };
 }
 
 function blobOf(container: ContainerClient, key: string, { versionId }: VersionChoice): BlobClient {

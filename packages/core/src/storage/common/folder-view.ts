@@ -38,6 +38,10 @@ export function folderView(store: ObjectStore, { shown, real }: { shown: string;
       async *list(prefix, options) {
         for await (const found of versions.list(inside(prefix), options)) yield { ...found, key: outside(found.key) };
       },
+      async page(prefix, { after, ...options }) {
+        const { histories, isLast } = await versions.page(inside(prefix), { ...options, after: inside(after) });
+        return { histories: histories.map((found) => ({ ...found, key: outside(found.key) })), isLast };
+      },
       isHidden: async (key) => await versions.isHidden(inside(key)),
       ofKey: async (key, options) => await versions.ofKey(inside(key), options),
       stream: (key, versionId, options) => versions.stream(inside(key), versionId, options),

@@ -171,6 +171,14 @@ export interface ObjectStore {
 export interface StoreVersions {
   /** Lists every key below `prefix` (empty or ending in `/`) that has a version, also deleted keys, in ascending key order. */
   list(prefix: string, options?: { signal?: AbortSignal }): AsyncIterable<KeyHistory>;
+  /**
+   * Lists with one request the first keys above `after` that begin with `prefix`, which may be any text. Each of them has all its versions.
+   * `isLast`: no key follows.
+   */
+  page(
+    prefix: string,
+    options: { after: string; signal?: AbortSignal },
+  ): Promise<{ histories: KeyHistory[]; isLast: boolean }>;
   /** Returns the versions of one key, oldest first; none if it never existed. */
   ofKey(key: string, options?: { signal?: AbortSignal }): Promise<ObjectVersion[]>;
   /** Returns whether a delete marker hides the key. It needs no permission to list versions. Undefined where the provider does not tell. */

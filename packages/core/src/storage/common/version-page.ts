@@ -8,6 +8,12 @@ export interface VersionPage {
   next?: string | undefined;
 }
 
+/** Where a page of versions begins. */
+export interface VersionPlace {
+  after?: string | undefined;
+  next?: string | undefined;
+}
+
 const ENTRY = /<(Version|DeleteMarker)(?:\s[^>]*)?>([^]*?)<\/\1>/g;
 
 /**
@@ -28,9 +34,9 @@ export function parseVersionPage(body: Buffer): VersionPage {
   return { versions, next: JSON.stringify([decode(keyMarker), decode(element(rest, 'NextVersionIdMarker') ?? '')]) };
 }
 
-/** Returns the two markers that request the page `next`. */
-export function versionMarkers(next: string | undefined): { key?: string; versionId?: string } {
-  if (next === undefined) return {};
+/** Returns the two markers that request the page `next`, or the first page after a key. */
+export function versionMarkers({ after, next }: VersionPlace): { key?: string; versionId?: string } {
+  if (next === undefined) return after === undefined ? {} : { key: after };
   const [key, versionId] = JSON.parse(next) as [string, string];
   return versionId === '' ? { key } : { key, versionId };
 }

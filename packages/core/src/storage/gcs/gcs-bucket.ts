@@ -166,7 +166,8 @@ export class GcsBucket implements RemoteBucket {
     prefix: string,
     options: ListOptions,
   ): Promise<{ versions: RemoteVersion[]; next?: string | undefined }> {
-    return await this.#list(`Listing the versions below ${prefix}`, { prefix, versions: 'true' }, options, (items) => ({
+    const query = { prefix, startOffset: options.after, versions: 'true' };
+    return await this.#list(`Listing the versions below ${prefix}`, query, options, (items) => ({
       versions: versionsOf(items),
     }));
   }

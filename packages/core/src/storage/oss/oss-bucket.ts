@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { EtcdOpsError } from '../../base/errors.ts';
 import type { BucketFacts, LockExtension, ObjectInfo, ObjectLock, VersionChoice } from '../common/object-store.ts';
-import type { VersionPage } from '../common/version-page.ts';
+import type { VersionPage, VersionPlace } from '../common/version-page.ts';
 import { ossBucketFacts, wormOf } from './oss-bucket-facts.ts';
 import type { OssCalls } from './oss-calls.ts';
 import { combineCrc64, crc64 } from './oss-crc64.ts';
@@ -217,10 +217,7 @@ export class OssBucket implements RemoteBucket {
     await extendOssRetention(this.#calls, { bucket: this.#bucket, key }, lock, options);
   }
 
-  async listVersionsPage(
-    prefix: string,
-    options: RequestOptions & { next?: string | undefined },
-  ): Promise<VersionPage> {
+  async listVersionsPage(prefix: string, options: RequestOptions & VersionPlace): Promise<VersionPage> {
     return await listOssVersions(this.#calls, { bucket: this.#bucket, prefix }, options);
   }
 

@@ -176,11 +176,12 @@ export interface RemoteBucket {
   /**
    * Present if the service can keep versions. Lists one page of the versions and delete markers, current ones included, of all keys that
    * begin with `prefix`, which here may be any text. The pages follow the order of the keys; within a page any order will do, except that of
-   * two versions of a key with the same `createdAtMs` the newer MUST come first. `next` requests the following page.
+   * two versions of a key with the same `createdAtMs` the newer MUST come first. `next` requests the following page. `after` begins with
+   * `prefix` and lets the first page begin there; the page may still have that key, and earlier ones if the server ignores it.
    */
   listVersionsPage?(
     prefix: string,
-    options: RequestOptions & { next?: string | undefined },
+    options: RequestOptions & { after?: string | undefined; next?: string | undefined },
   ): Promise<{ versions: RemoteVersion[]; next?: string | undefined }>;
   /** Present if the service says, in its answer for a missing object, that a delete marker hides it. */
   hasDeleteMarker?(key: string, options: RequestOptions): Promise<boolean>;

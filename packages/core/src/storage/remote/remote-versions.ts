@@ -16,6 +16,15 @@ export function remoteVersions(bucket: RemoteBucket, above: string): StoreVersio
         if (isKey(key.slice(above.length))) yield { key: key.slice(above.length), versions };
       }
     },
+    async page(prefix, { after, signal }) {
+      const { versions, next } = await bucket.listVersionsPage!(above + prefix, { after: above + after, signal });
+      const groups = [...Map.groupBy(versions.toSorted(byKey), ({ key }) => key.slice(above.length))];
+      // The versions of the last key may go on in the next page.
+      const histories = (next === undefined ? groups : groups.slice(0, -1))
+        .filter(([key]) => key > after && isKey(key))
+        .map(([key, own]) => oldestFirst({ key, versions: own }));
+      return { histories, isLast: next === undefined };
+    },
     async ofKey(key, { signal } = {}) {
       assertKey(key);
       // A key sorts before all longer keys that begin with it.

@@ -14,7 +14,7 @@ import {
 import { Readable } from 'node:stream';
 import { EtcdOpsError } from '../../base/errors.ts';
 import type { BucketFacts, LockExtension, ObjectInfo, ObjectLock, VersionChoice } from '../common/object-store.ts';
-import type { VersionPage } from '../common/version-page.ts';
+import type { VersionPage, VersionPlace } from '../common/version-page.ts';
 import type {
   BucketLimits,
   DeleteFailure,
@@ -260,10 +260,7 @@ export class S3Bucket implements RemoteBucket {
     await extendS3Lock(this.#connection, this.#at(key, options), lock, options);
   }
 
-  async listVersionsPage(
-    prefix: string,
-    options: RequestOptions & { next?: string | undefined },
-  ): Promise<VersionPage> {
+  async listVersionsPage(prefix: string, options: RequestOptions & VersionPlace): Promise<VersionPage> {
     return await listS3Versions(this.#connection, { bucket: this.#spec.bucket, prefix }, options);
   }
 

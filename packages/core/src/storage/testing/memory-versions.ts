@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { EtcdOpsError } from '../../base/errors.ts';
 import type { BucketFacts, LockExtension, ObjectLock, ObjectStore, VersionChoice } from '../common/object-store.ts';
+import type { VersionPlace } from '../common/version-page.ts';
 import type { RemoteBucket, RemoteObject, RemoteRange, RemoteRead, RemoteVersion } from '../remote/remote-bucket.ts';
 import { RemoteStore } from '../remote/remote-store.ts';
 
@@ -24,6 +25,7 @@ export class MemoryVersions implements RemoteBucket {
   facts: BucketFacts = { versioning: 'on', unreadable: [] };
   /** As with a key service: equal contents have different tags. */
   hasRandomTags = false;
+  pageVersions = Infinity;
   readonly #deletions: 'marker' | 'time' | 'unrecorded';
   readonly #kept: Kept[] = [];
   #written = 0;
@@ -74,16 +76,24 @@ export class MemoryVersions implements RemoteBucket {
   }
 
   async listPage(prefix: string, { after = '' }: { after?: string | undefined }): ReturnType<RemoteBucket['listPage']> {
-    const { versions } = await this.listVersionsPage(prefix);
-    const objects = versions
+    const objects = this.#kept
+      .filter(({ key }) => key.startsWith(prefix))
       .filter(({ key, isCurrent, isDeleteMarker }) => isCurrent && !isDeleteMarker && key > after)
       .map(({ key, bytes, createdAtMs }) => ({ key, bytes, modifiedAtMs: createdAtMs }));
     return { objects: objects.toSorted((left, right) => (left.key < right.key ? -1 : 1)) };
   }
 
-  async listVersionsPage(prefix: string): Promise<{ versions: RemoteVersion[] }> {
-    const found = this.#kept.filter(({ key }) => key.startsWith(prefix)).toReversed();
-    return { versions: found.map((version) => ({ ...version })) };
+  async listVersionsPage(
+    prefix: string,
+    { after = '', next = '0' }: VersionPlace,
+  ): Promise<{ versions: RemoteVersion[]; next?: string }> {
+    const found = this.#kept
+      .filter(({ key }) => key.startsWith(prefix) && key > after)
+      .toReversed()
+      .toSorted((left, right) => Number(left.key > right.key) - Number(left.key < right.key));
+    const end = Number(next) + this.pageVersions;
+    const versions = found.slice(Number(next), end).map((version) => ({ ...version }));
+    return end < found.length ? { versions, next: String(end) } : { versions };
   }
 
   async objectLock(key: string, version: VersionChoice): Promise<ObjectLock | undefined> {

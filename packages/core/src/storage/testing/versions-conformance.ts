@@ -83,6 +83,17 @@ function testHistories(store: () => ObjectStore, { deletions }: VersionsUnderTes
     expect(currentVersion(versions)?.bytes).toBe(10);
   });
 
+  test('one page begins after a key that need not exist, and ends with the prefix', async () => {
+    for (const name of ['t1/a', 't1/c', 't2/a', 'w']) await store().put(`page/${name}`, Buffer.from(name));
+    await store().delete(['page/t1/c']);
+    const { histories, isLast } = await store().versions!.page('page/t', { after: 'page/t1/b' });
+    expect(histories.map(({ key, versions }) => [key, currentVersion(versions) !== undefined])).toEqual([
+      ['page/t1/c', false],
+      ['page/t2/a', true],
+    ]);
+    expect(isLast).toBe(true);
+  });
+
   test('a key that never existed has no versions, also where a longer key begins with it', async () => {
     await store().put('never/ab', Buffer.from('x'));
     expect(await store().versions!.ofKey('never/a')).toEqual([]);

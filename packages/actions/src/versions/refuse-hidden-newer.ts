@@ -1,0 +1,65 @@
+import {
+  EtcdOpsError,
+  findHiddenNewer,
+  Warning,
+  type HiddenNewer,
+  type Inventory,
+  type ObjectStore,
+  type RestorePlan,
+} from '@etcd-ops/core';
+import { describeChanges } from './describe-changes.ts';
+import { ALLOW_VERSIONS } from './explain-by-versions.ts';
+
+interface Options {
+  /** The timeline was asked for by its number. */
+  only: boolean;
+  allowOlder: boolean | undefined;
+  signal: AbortSignal | undefined;
+}
+
+/**
+ * Makes sure that a plan of the newest state is not the newest only because later backups were deleted.
+ * @returns a warning where an older state is allowed, or where the versions of the bucket cannot be listed.
+ * @throws EtcdOpsError NEWEST_NOT_RESTORABLE, CANCELLED.
+ */
+export async function refuseHiddenNewer(
+  store: ObjectStore,
+  inventory: Inventory,
+  plan: RestorePlan,
+  { allowOlder, ...options }: Options,
+): Promise<Warning[]> {
+  const found = await findHiddenNewer(store, inventory, plan, options);
+  if (found.kind === 'none') return [];
+  if (found.kind === 'unknown') return [new Warning('versionsNotSeen', { code: found.code })];
+  if (allowOlder === true) return [new Warning('newerHidden', { timeline: found.timeline, revision: found.revision })];
+  throw refusal(plan, found);
+}
+
+const UNREAD = {
+  what: { en: 'they cannot be read', zh: '无法读取这些版本' },
+  remedy: ALLOW_VERSIONS,
+};
+
+function refusal({ timeline, revision }: RestorePlan, hidden: Extract<HiddenNewer, { kind: 'hidden' }>): EtcdOpsError {
+  const described = hidden.changes && describeChanges(hidden.changes);
+  const { what, remedy } = described ?? UNREAD;
+  const laterTimeline = hidden.timeline === timeline ? undefined : hidden.timeline;
+  const reach = {
+    en: `revision ${hidden.revision}${laterTimeline === undefined ? '' : ` of timeline ${laterTimeline}`}`,
+    zh: `${laterTimeline === undefined ? '' : `时间线 ${laterTimeline} 的`} revision ${hidden.revision}`,
+  };
+  return new EtcdOpsError('NEWEST_NOT_RESTORABLE', {
+    message: `Revision ${revision} of timeline ${timeline} is the newest that can be restored, but deleted backups reach ${reach.en}. The bucket has versions: ${what.en}`,
+    remedy: `${remedy.en} To accept the older state, give --allow-older to \`restore\` or \`ensure\`.`,
+    facts: {
+      revision,
+      timeline,
+      capturedTo: hidden.revision,
+      laterTimeline,
+      versions: described === undefined ? 'unreadable' : 'changed',
+      storeAsOf: described?.asOf,
+      messageZh: `最新只能恢复到时间线 ${timeline} 的 revision ${revision}，但已被删除的备份到达${reach.zh}。该 bucket 保留有版本：${what.zh}`,
+      remedyZh: `${remedy.zh}若接受较旧的状态，请给 \`restore\` 或 \`ensure\` 加上 --allow-older。`,
+    },
+  });
+}
