@@ -4,6 +4,7 @@ import { openStore, type ObjectStore } from '@etcd-ops/core';
 import { undescribedPaths } from '@etcd-ops/docs';
 import {
   eventually,
+  freePorts,
   missingMinio,
   missingServers,
   skipFor,
@@ -138,16 +139,16 @@ describe('a bucket with compliance locks on MinIO', skipFor(missingMinio() ?? mi
   });
 
   test('with only the newest delta deleted, no older state passes for the newest', async () => {
-    const key = (await keys()).findLast((one) => one.includes('/delta/'))!;
-    const bytes = await asDaemon.get(key);
-    await asDaemon.delete([key]);
+    const newest = (await keys()).filter((key) => new RegExp(`/delta/\\d+-0*${state.revision}-`).test(key));
+    const contents = await Promise.all(newest.map((key) => asDaemon.get(key)));
+    await asDaemon.delete(newest);
     const says = new RegExp(`deleted backups reach revision ${state.revision}\\.`);
     const expected = { code: 'NEWEST_NOT_RESTORABLE', exitCode: 5, says, remedy: /--store-as-of/ };
     expectFailure(await run('restore', '--data-dir', 'never'), expected);
     const older = await run('restore', '--allow-older', '--data-dir', 'older');
     expect(older.exitCode, older.stderr).toBe(0);
     expect(older.stdout + older.stderr).toContain('More was captured');
-    await asDaemon.put(key, bytes);
+    for (const [at, key] of newest.entries()) await asDaemon.put(key, contents[at]!);
     await json('restore', '--plan', '--data-dir', 'never');
   });
 
@@ -176,6 +177,15 @@ describe('a bucket with compliance locks on MinIO', skipFor(missingMinio() ?? mi
     await json('restore', '--store-as-of', asOf, '--data-dir', 'restored');
     await using restored = await startEtcd({ dataDir: scratch.file('restored') });
     expect(await hashOf(restored)).toEqual(state);
+  });
+
+  test('recover quorum plans the new cluster from that moment', async () => {
+    const nowhere = `http://127.0.0.1:${(await freePorts(1))[0]}`;
+    const lost = ['--endpoints', nowhere, '--initial-cluster', `m1=${nowhere}`, '--state-dir', 'recovery'];
+    const elsewhere = ['--start-data-dir', scratch.file('none'), '--plan', '-o', 'json'];
+    const { exitCode, stdout, stderr } = await run('recover', 'quorum', '--store-as-of', asOf, ...lost, ...elsewhere);
+    expect(exitCode, stderr).toBe(0);
+    expect(JSON.parse(stdout)).toMatchObject({ revision: state.revision });
   });
 
   test('the hidden versions can be locked for longer, and rescued into a clean place', async () => {

@@ -33,6 +33,8 @@ export interface QuorumContext extends MemberContext, BackupsContext {
   clusterName: string;
   /** Holds the record with which a later call continues. */
   stateDir: string;
+  /** The backups are opened as they were at an earlier time. */
+  readsPast?: boolean | undefined;
   /** Connects to the services of a fleet, whose restorers may make the data on the members' hosts. */
   connect?: (() => Promise<Bus>) | undefined;
   onRestoreProgress?: OnRestoreProgress | undefined;
@@ -57,6 +59,12 @@ export type QuorumStep =
 export type QuorumPlan = QuorumStep & AsyncDisposable & { request: SettledQuorumRequest; notes: LocalizedText[] };
 
 const PLAN_TIMEOUT_MS = 70_000;
+
+/** A full that is stored now would pass for saved, and the restore would not see it. */
+const NOT_INTO_THE_PAST = {
+  en: 'the last state of the live members is not backed up, because --store-as-of only reads; once they are stopped, name a data directory of theirs with --from-data-dir',
+  zh: '--store-as-of 只读取存储，因此不备份存活成员的最后状态；请在其停止后用 --from-data-dir 指定其中一个数据目录',
+};
 
 /**
  * Plans the next step towards a new cluster with the newest state that a live member, a data directory or the backups have. Changes nothing.
@@ -85,6 +93,7 @@ async function nextStep(
     if (found === 'over') earlier = undefined;
   }
   const last = await readLastState(access, signal);
+  if (context.readsPast === true && !('en' in last.backup)) last.backup = NOT_INTO_THE_PAST;
   if ('en' in last.backup) notes.push(last.backup);
   // The restorers of a fleet may reach a store that this host cannot.
   const backups = await orError(context.openBackups);

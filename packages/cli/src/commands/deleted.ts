@@ -1,3 +1,4 @@
+import { asOfFlags } from '../options/as-of-option.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
 import { boolean, count, time } from '../options/flag.ts';
@@ -50,6 +51,7 @@ export const deletedCommand = defineCommand({
     ...remoteReadFlags,
     ...identityFlags,
     ...repositoryFlagsBesideKeys,
+    ...asOfFlags,
     ...findingDaemonFlags,
     ...destinationFlags,
     ...adoptingFlags,

@@ -1,3 +1,4 @@
+import { asOfFlags } from '../options/as-of-option.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { boolean, choice, directory, files, place, text } from '../options/flag.ts';
 import { outputFlags, progressFlags } from '../options/general-flags.ts';
@@ -56,6 +57,12 @@ export const importCommand = defineCommand({
     }),
     ...packingFlags,
     ...repositoryFlags,
+    storeAsOf: {
+      ...asOfFlags.storeAsOf,
+      conflicts: ['from-dir', 'from-files'],
+      en: 'read the versioned bucket of --from-bucket as it was at this time',
+      zh: '按该时刻的状态读取 --from-bucket（须已开启版本控制）',
+    },
     ...uploadFlags,
     ...outputFlags,
     ...progressFlags,

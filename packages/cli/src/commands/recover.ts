@@ -1,3 +1,4 @@
+import { asOfFlags } from '../options/as-of-option.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { etcdFlags } from '../options/etcd-options.ts';
 import { boolean, choice, directory, duration, type Flag, list, text } from '../options/flag.ts';
@@ -99,6 +100,7 @@ export const recoverCommand = defineCommand({
     ...identityFlags,
     ...etcdFlags,
     ...repositoryFlags,
+    storeAsOf: { ...forQuorum(asOfFlags.storeAsOf), section: 'store', conflicts: [] },
     stateDir: directory({
       section: 'daemon',
       defaultText: { en: '<bucket>/.etcd-ops/<cluster>', zh: '<bucket>/.etcd-ops/<cluster>' },
@@ -136,15 +138,17 @@ export const recoverCommand = defineCommand({
   ],
   exitCodes: [3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13],
   run: async (options, action, members) => {
-    if (action === 'member') {
-      const { runRecoverMember } = await import('../recover/run-member.ts');
-      return await runRecoverMember(options, members);
-    }
     if (action === 'quorum') {
       const { runRecoverQuorum } = await import('../recover/run-quorum.ts');
       return await runRecoverQuorum(options);
     }
+    // These two back up the running cluster, so they need the store as it is.
+    const { storeAsOf: _, ...present } = options;
+    if (action === 'member') {
+      const { runRecoverMember } = await import('../recover/run-member.ts');
+      return await runRecoverMember(present, members);
+    }
     const { runRecoverSpace } = await import('../recover/run-space.ts');
-    await runRecoverSpace(options);
+    await runRecoverSpace(present);
   },
 });

@@ -8,6 +8,7 @@ import type { EtcdOptions } from '../options/etcd-options.ts';
 import { addressOf, ENDPOINTS_DEFAULT } from '../options/etcd-spec.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { notPossible } from '../options/resolve-options.ts';
+import type { ChosenStoreOptions } from '../store/chosen-store.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 
 type Reach = Partial<EtcdOptions>;
@@ -38,7 +39,7 @@ export interface EtcdctlContext {
  * cluster, even if the variables now name another one.
  * @throws UsageError for a variable that cannot be read; EtcdOpsError when the store cannot be searched for the repository.
  */
-export async function withEtcdctlVariables<Options extends Reach & RepositoryOptions>(
+export async function withEtcdctlVariables<Options extends Reach & ChosenStoreOptions>(
   options: Options,
   { environment = processEnvironment(), tell = printNotice, withUser = true }: EtcdctlContext = {},
 ): Promise<Options> {
@@ -46,7 +47,8 @@ export async function withEtcdctlVariables<Options extends Reach & RepositoryOpt
   if (Object.keys(found).length === 0) return options;
   // They name the default endpoint and nothing else: a daemon must also start while its store is unreachable.
   if (isDefault(found)) return { ...options, ...found };
-  const store = await openGivenStore(storeSpec(options));
+  // With --destination, --store-as-of is meant for that store, and this one may keep no versions.
+  const store = await openGivenStore(storeSpec(options), options.destination === undefined ? options : {});
   try {
     const { used, reason } = await fitting(store, options, found);
     const isChinese = languageOf(environment) === 'zh';

@@ -1,9 +1,10 @@
 import { existsSync } from 'node:fs';
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
-import { openStore } from '@etcd-ops/core';
+import { openStore, storeAsOf } from '@etcd-ops/core';
 import { withEtcdctlVariables } from '../daemon/etcdctl-variables.ts';
 import { connectFleet, type NatsOptions, specOf } from '@etcd-ops/daemon';
 import { passwordFileOf } from '../daemon/password-file.ts';
+import type { AsOfOptions } from '../options/as-of-option.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import { etcdSpecOf, withoutReplacedUsers } from '../options/etcd-spec.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
@@ -11,7 +12,7 @@ import { optionsOfStore } from '../store/options-of-store.ts';
 import { storeSpec } from '../store/store-spec.ts';
 import { readStoredSpec } from '../store/stored-specs.ts';
 
-type ClusterOptions = EtcdOptions & RepositoryOptions & NatsOptions;
+type ClusterOptions = EtcdOptions & RepositoryOptions & AsOfOptions & NatsOptions;
 
 export interface ClusterToChange<Options> extends AsyncDisposable {
   readonly cluster: ClusterSpec;
@@ -35,8 +36,7 @@ export async function clusterToChange<Options extends ClusterOptions>(
   const place = managed?.store ?? storeSpec(options);
   const own = etcdSpecOf({ ...options, ...password.options });
   const { endpoints, tls, auth, maintenanceAuth } = own;
-  const stored =
-    managed === undefined ? await recordedSpec(place, options.clusterName) : withoutReplacedUsers(managed, own);
+  const stored = managed === undefined ? await recordedSpec(place, options) : withoutReplacedUsers(managed, own);
   const isNamed = options.endpoints !== undefined || stored === undefined;
   const cluster = clusterSpecSchema.parse({
     ...(stored ?? { version: 1, name: options.clusterName }),
@@ -62,10 +62,12 @@ async function managedSpec(options: ClusterOptions): Promise<ClusterSpec> {
   return (await specOf(bus, options.clusterName)).spec;
 }
 
-async function recordedSpec(place: ClusterSpec['store'], cluster: string): Promise<ClusterSpec | undefined> {
+async function recordedSpec(place: ClusterSpec['store'], options: ClusterOptions): Promise<ClusterSpec | undefined> {
   const store = await openStore(place);
   try {
-    const spec = (await readStoredSpec(store, cluster))?.spec;
+    // The record may have been forged since, and it names the endpoints.
+    const view = options.storeAsOf === undefined ? store : await storeAsOf(store, options.storeAsOf);
+    const spec = (await readStoredSpec(view, options.clusterName))?.spec;
     return spec && withoutLostPasswords(spec);
   } finally {
     await store.close?.();

@@ -16,6 +16,7 @@ import {
   type ObjectStore,
   makeScratch,
 } from '@etcd-ops/core';
+import type { AsOfOptions } from '../options/as-of-option.ts';
 import { packingOf, type PackingOptions } from '../options/packing-options.ts';
 import type { RepositoryOptions, UploadOptions } from '../options/repository-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
@@ -26,7 +27,7 @@ import { storeSpec } from '../store/store-spec.ts';
 import { listSnapshotFiles, snapshotFileSource } from './snapshot-files.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 
-export interface ImportOptions extends RepositoryOptions, Partial<UploadOptions>, PackingOptions {
+export interface ImportOptions extends RepositoryOptions, AsOfOptions, Partial<UploadOptions>, PackingOptions {
   fromFiles?: string[];
   fromDir?: string;
   fromBucket?: string;
@@ -94,7 +95,7 @@ async function jobOf(options: ImportOptions, signal: AbortSignal): Promise<Impor
 async function sourceOf(options: ImportOptions): Promise<ObjectStore> {
   const { fromDir, fromBucket } = options;
   if (fromDir !== undefined) return new LocalStore(fromDir);
-  if (fromBucket !== undefined) return await openGivenStore(storeSpec({ ...options, bucket: fromBucket }));
+  if (fromBucket !== undefined) return await openGivenStore(storeSpec({ ...options, bucket: fromBucket }), options);
   throw new EtcdOpsError('USAGE', {
     message: 'No source is given',
     remedy: 'Give --from-dir, --from-bucket or --from-files.',

@@ -6,6 +6,7 @@ import type { BackupFirstOptions } from '../first-backup/backup-first.ts';
 import { clusterToChange } from '../first-backup/cluster-to-change.ts';
 import { showEvent, type StartMemberOptions } from '../members/member-events.ts';
 import { withReachFlags } from '../members/reach-flags.ts';
+import type { AsOfOptions } from '../options/as-of-option.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import type { HistoryOptions } from '../options/history-options.ts';
 import type { IdentityOptions } from '../options/packing-options.ts';
@@ -16,6 +17,7 @@ export interface RecoverOptions
   extends
     EtcdOptions,
     RepositoryOptions,
+    AsOfOptions,
     IdentityOptions,
     HistoryOptions,
     StartMemberOptions,
@@ -52,6 +54,7 @@ export async function runRecovery(given: RecoverOptions, repair: (recovery: Reco
     access: etcdAccess(cluster),
     clusterName: options.clusterName,
     stateDir,
+    readsPast: options.storeAsOf !== undefined,
     signal,
     onProgress: (event) => showEvent(event, options),
     async takeFull(wish) {

@@ -224,7 +224,7 @@ export const COMMAND_USES: Readonly<Record<string, (options: Options, words: rea
     fleet: 'asks',
     writes: when(!isOn(options, 'plan'), 'etcd'),
     idle: idleIf(action !== 'quorum', {
-      options: ['keepHistory', 'quotaBackendBytes'],
+      options: ['keepHistory', 'quotaBackendBytes', 'storeAsOf'],
       because: { en: 'only recover quorum restores a database', zh: '只有 recover quorum 才会恢复数据库' },
     }),
   }),
