@@ -179,6 +179,12 @@ describe('a bucket with compliance locks on MinIO', skipFor(missingMinio() ?? mi
     expect(await hashOf(restored)).toEqual(state);
   });
 
+  test('status shows that moment without a daemon', async () => {
+    const { exitCode, stdout, stderr } = await run('status', '--store-as-of', asOf);
+    expect(exitCode, stderr).toBe(0);
+    expect(stdout).toContain(`to ${state.revision} of timeline 1`);
+  });
+
   test('recover quorum plans the new cluster from that moment', async () => {
     const nowhere = `http://127.0.0.1:${(await freePorts(1))[0]}`;
     const lost = ['--endpoints', nowhere, '--initial-cluster', `m1=${nowhere}`, '--state-dir', 'recovery'];

@@ -101,14 +101,18 @@ describe('a versioned bucket in the imitation of OSS', skipFor(missingServers())
     expect(isAllowed({ operation: 'PutBucketVersioning', query: new Map() })).toBe(false);
   });
 
-  test('where the versions may not be listed, a hidden repository is not taken for a new one', async () => {
-    const bucket = server.bucket(BUCKET);
-    for (const key of bucket.keys()) bucket.remove(key, Date.now());
+  test('where the versions may not be listed, a restore warns, and a hidden repository is not taken for a new one', async () => {
     server.faults.add({
       operation: 'ListObjectVersions',
       times: Infinity,
       effect: { kind: 'refuse', status: 403, code: 'AccessDenied' },
     });
+    const { warnings } = JSON.parse(await succeeds('restore', '--data-dir', 'unsure', '-o', 'json')) as {
+      warnings: string[];
+    };
+    expect(warnings).toContainEqual(expect.stringContaining('could not be listed (STORE_DENIED)'));
+    const bucket = server.bucket(BUCKET);
+    for (const key of bucket.keys()) bucket.remove(key, Date.now());
     const expected = { code: 'STORE_DENIED', exitCode: 9, says: /may be hidden in the versions/ };
     expectFailure(await run('ensure', '--allow-new', '--data-dir', 'data'), expected);
   });

@@ -7,3 +7,9 @@ test('a printed command repeats where cluster and backups are, and no password',
     '--endpoints a:1 --bucket /b --etcd-username root --nats nats://n:4222 --insecure-skip-tls-verify',
   );
 });
+
+test('only the same recovery goes on with the past of the bucket', () => {
+  const line = ['recover', 'quorum', '--store-as-of', '2026-11-20T06:00:00Z'];
+  expect(reachFlags(['recover', 'quorum'], line)).toEqual(line.slice(2));
+  expect(reachFlags(['recover', 'space'], line)).toEqual([]);
+});

@@ -1,4 +1,5 @@
 import { Refusal } from '@etcd-ops/actions';
+import { asOfFlags } from '../options/as-of-option.ts';
 import { etcdFlags } from '../options/etcd-options.ts';
 import { flagsOf, spellings } from '../options/flag-index.ts';
 import { directory, type Flag } from '../options/flag.ts';
@@ -21,7 +22,15 @@ const START = {
 /** Further flags that a repair keeps when it advises to run it again. */
 const REPEATED: Readonly<Record<string, Record<string, Flag>>> = {
   member: START,
-  quorum: { ...START, ...historyFlags, clientUrls: VALUE, dataDir: VALUE, fromDataDir: VALUE, pools: VALUE },
+  quorum: {
+    ...START,
+    ...historyFlags,
+    ...asOfFlags,
+    clientUrls: VALUE,
+    dataDir: VALUE,
+    fromDataDir: VALUE,
+    pools: VALUE,
+  },
 };
 
 /**

@@ -18,6 +18,7 @@ import {
   requestOptions,
   stateDirectory,
 } from '@etcd-ops/daemon';
+import type { AsOfOptions } from '../options/as-of-option.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { processEnvironment } from '@etcd-ops/service-kit';
@@ -30,7 +31,7 @@ import { describeCluster, type Status, type ReportedCluster } from './cluster-st
 /** Maximum number of clusters whose etcd is queried as well. */
 const ASKED_MAX = 20;
 
-export interface StatusOptions extends RepositoryOptions, NatsOptions, OpsOptions {
+export interface StatusOptions extends RepositoryOptions, AsOfOptions, NatsOptions, OpsOptions {
   stateDir?: string;
   output: 'table' | 'json';
 }
@@ -73,7 +74,8 @@ export async function runStatus(options: StatusOptions): Promise<void> {
   else if ('answer' in asked || clusters.length > 0) {
     emitText(renderStatus(status, nowMs, language));
   }
-  if ('failure' in asked) throw asked.failure;
+  // A question about the past of a bucket is answered without a daemon, which is usually stopped by then.
+  if ('failure' in asked && !(options.storeAsOf !== undefined && isStored)) throw asked.failure;
 }
 
 function knows(clusters: readonly ReportedCluster[], name: string): boolean {
