@@ -10,6 +10,8 @@ export interface ObjectVersion {
   versionId: string;
   /** When it was written, in milliseconds by the store's clock and as exactly as the store tells it. It may have a fraction. */
   createdAtMs: number;
+  /** Orders the versions of a key that have the same `createdAtMs`, where the listing does not. The newer one has the higher number. */
+  ordinal?: number;
   /** When it was deleted or replaced, if the provider tells that. */
   endedAtMs?: number;
   /** It is what a request without a version id finds, or the delete marker that hides the key now. */

@@ -84,7 +84,7 @@ export function objectOf({ name, size = '0', timeCreated, generation }: GcsObjec
 }
 
 export function versionsOf(items: readonly GcsObject[]): RemoteVersion[] {
-  const versions = items.map((item): RemoteVersion => {
+  return items.map((item): RemoteVersion => {
     const { key, bytes, etag } = objectOf(item);
     // fake-gcs-server writes the year 1 for a time that is not set.
     const endedAtMs = Date.parse(item.timeDeleted ?? '');
@@ -93,14 +93,14 @@ export function versionsOf(items: readonly GcsObject[]): RemoteVersion[] {
       bytes,
       versionId: etag,
       createdAtMs: Date.parse(item.timeCreated),
+      // The service lists the oldest generation first, and a page may end between two of the same millisecond.
+      ordinal: Number(etag),
       isCurrent: !(endedAtMs > 0),
       isDeleteMarker: false,
       ...(endedAtMs > 0 ? { endedAtMs } : {}),
       ...(item.md5Hash === undefined ? {} : { contentTag: item.md5Hash }),
     };
   });
-  // The service lists the oldest generation first; the contract wants the newer of two from the same millisecond first.
-  return versions.toSorted((left, right) => Number(BigInt(right.versionId) - BigInt(left.versionId)));
 }
 
 export function lockOf(object: GcsObject): ObjectLock | undefined {

@@ -176,8 +176,10 @@ export interface RemoteBucket {
   /**
    * Present if the service can keep versions. Lists one page of the versions and delete markers, current ones included, of all keys that
    * begin with `prefix`, which here may be any text. The pages follow the order of the keys; within a page any order will do, except that of
-   * two versions of a key with the same `createdAtMs` the newer MUST come first. `next` requests the following page. `after` begins with
-   * `prefix` and lets the first page begin there; the page may still have that key, and earlier ones if the server ignores it.
+   * two versions of a key with the same `createdAtMs` the newer MUST come first, or have the higher `ordinal`.
+   *
+   * `next` requests the following page. `after` is a key with that prefix at which the first page begins. The page may still have that key,
+   * and earlier ones if the server ignores it.
    */
   listVersionsPage?(
     prefix: string,

@@ -78,7 +78,9 @@ function byKey(left: Pick<RemoteVersion, 'key'>, right: Pick<RemoteVersion, 'key
 /** Amazon S3 and OSS tell whole seconds. Within one, the listing has the newer version first, and the sort is stable. */
 function oldestFirst({ key, versions }: KeyHistory): KeyHistory {
   const order = (left: ObjectVersion, right: ObjectVersion): number =>
-    left.createdAtMs - right.createdAtMs || Number(left.isCurrent) - Number(right.isCurrent);
+    left.createdAtMs - right.createdAtMs ||
+    Number(left.isCurrent) - Number(right.isCurrent) ||
+    (left.ordinal ?? 0) - (right.ordinal ?? 0);
   return { key, versions: versions.toReversed().toSorted(order) };
 }
 
