@@ -1,4 +1,4 @@
-import { readFile, stat, writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { cutTail, eventually } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
@@ -13,13 +13,16 @@ import { ensureTopology } from '../topology.ts';
 const VERSION = '2.9';
 /** Each has more than 200 bytes. */
 const TASKS = 24;
+/** Offset of the last delivered sequence in a consumer's file, while all sequences are below 128. */
+const DELIVERED_AT = 5;
 
 test('a service without permission to purge the queue reports what the operator has to do, and processes all readable tasks', async (context) => {
   await using server = await twoAccountsOrSkip(context, VERSION);
   await using operator = await connectAs(server, 'operator');
   await ensureTopology(operator, { part: 'core' });
   await using scheduler = await connectAs(server, 'scheduler');
-  await using bus = await connectAs(server, 'garbage-collector');
+  // What it asks while the server is away is asked again only after the timeout.
+  await using bus = await connectAs(server, 'garbage-collector', 2_000);
   const refused = refusalsOf(bus);
   const events: TaskEvent[] = [];
   const done: string[] = [];
@@ -40,18 +43,15 @@ test('a service without permission to purge the queue reports what the operator 
   try {
     // This task is never processed, which keeps the queue's file in place.
     await ask('stays', 'full');
-    let nearlyAllMs = 0;
     for (let n = 1; n <= TASKS; n++) {
-      if (n === TASKS - 1) nearlyAllMs = Date.now();
       await ask(`before-${n}`);
       await eventually(async () => done.length === n && (await queued()) === 1);
     }
     // The server records deliveries on disk only after its answers: wait for that.
     const state = join(server.storeDir, 'jetstream', 'CORE', 'streams', TASKS_STREAM, 'obs', 'gc', 'o.dat');
     const recorded = await eventually(async () => {
-      if ((await stat(state)).mtimeMs <= nearlyAllMs) return false;
       const bytes = await readFile(state);
-      return bytes.length > 0 && bytes;
+      return bytes[DELIVERED_AT] === TASKS + 1 && bytes;
     });
     await server.kill();
     // The server empties the file before each write, and the kill may have come in between.

@@ -20,14 +20,14 @@ export function twoAccountsOrSkip(context: Parameters<typeof natsOrSkip>[0], ver
 }
 
 /** Connects as one of the roles. */
-export function connectAs(server: { url: string }, role: string): Promise<Bus> {
+export function connectAs(server: { url: string }, role: string, requestTimeoutMs = 10_000): Promise<Bus> {
   return connectBus({
     url: server.url,
     name: role,
     user: role,
     pass: password(role),
     inboxPrefix: inboxPrefix(role),
-    requestTimeoutMs: 10_000,
+    requestTimeoutMs,
   });
 }
 
