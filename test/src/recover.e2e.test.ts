@@ -223,8 +223,9 @@ describe('three members with TLS and passwords, backed up over NATS, take writes
     const record = async (): Promise<string> =>
       await readFile(join(scratch.file('bak'), '.etcd-ops', 'prod', 'recover-quorum.json'), 'utf8').catch(() => '');
     // Before the restorers have accepted the requests, and after it. The record has their ids only until they are done.
-    for (const step of [/"attempt"/, /"ids"|"startRevision"/])
+    for (const step of [/"attempt"/, /"ids"|"startRevision"/]) {
       await killWhen(again, async () => step.test(await record()));
+    }
     const { token } = JSON.parse(await record()) as { token: string };
     const made = documentOf(await recover([...again, '-o', 'json']));
     expect(made).toMatchObject({ members: plans.map(({ name }) => ({ name, pool: name })) });
