@@ -316,6 +316,8 @@ describe('undelete through every door', skipFor(reason), () => {
     expect([exitCode, stdout]).toEqual([8, expect.stringContaining('60 s is a guess')]);
     await write(['/locks/one']);
     await succeed([...undelete, '--lease-unknown-ttl', '900s', ...doors.command]);
+    // Its lease has the guessed TTL of the one before, and its end would add a revision during a later test.
+    await write(['/locks/one']);
   });
 
   test('another cluster is written to only with a confirmation of its own', async () => {
