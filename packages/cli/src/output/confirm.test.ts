@@ -38,4 +38,5 @@ test('--yes skips the prompt', async () => {
 test('without a terminal the step is refused, and the error names --yes', async () => {
   const asked = confirm({ what: 'Three fulls are deleted.', yes: false, input: new PassThrough(), output: terminal() });
   await expect(asked).rejects.toMatchObject({ code: 'USAGE', remedy: expect.stringContaining('--yes') as unknown });
+  await expect(asked).rejects.toMatchObject({ facts: { remedyZh: expect.stringContaining('--yes') as unknown } });
 });

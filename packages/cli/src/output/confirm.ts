@@ -1,6 +1,7 @@
 import { createInterface } from 'node:readline/promises';
 import type { Readable, Writable } from 'node:stream';
 import { EtcdOpsError } from '@etcd-ops/core';
+import { ownText } from '@etcd-ops/messages';
 
 export interface ConfirmOptions {
   /** Describes what will happen, as a sentence: `3 fulls and 12 deltas of prod are deleted.` */
@@ -28,6 +29,7 @@ export async function confirm({
       message: `Confirmation needed: ${what}`,
       cause: new Error('Without a terminal, the command cannot ask for confirmation.'),
       remedy: 'Add --yes to confirm.',
+      facts: { messageZh: `没有终端，无法请求确认：${what}`, remedyZh: '请加上 --yes 以确认。' },
     });
   }
   const prompt = createInterface({ input, output });
@@ -35,7 +37,8 @@ export async function confirm({
     const ended = new AbortController();
     // A closed terminal or Ctrl-C counts as no.
     prompt.once('close', () => ended.abort());
-    const answer = await prompt.question(`${what}\nGo on? [y/N] `, { signal: ended.signal }).catch(() => '');
+    const question = ownText({ en: 'Go on?', zh: '是否继续？' });
+    const answer = await prompt.question(`${what}\n${question} [y/N] `, { signal: ended.signal }).catch(() => '');
     if (/^y(es)?$/i.test(answer.trim())) return;
   } finally {
     prompt.close();
