@@ -59,6 +59,11 @@ export const recoverCommand = defineCommand({
       zh: 'member、space：用 HashKV 比较各成员；auto 会比较，但 space 在数据库超过 100 MB 时跳过',
     }),
     ...joinFlags,
+    clientUrls: {
+      ...joinFlags.clientUrls,
+      en: 'client URLs of the new member; quorum: name=url for each member',
+      zh: '新成员的客户端地址；quorum：每个成员写作 name=url',
+    },
     initialCluster: text({
       section: 'member',
       value: 'members',
