@@ -6,6 +6,7 @@ import {
   freePorts,
   missingServers,
   startEtcd,
+  startNats,
   tempDir,
   type TempDir,
   type TestEtcd,
@@ -140,6 +141,25 @@ describe('beside a daemon of a cluster with users', skipFor(missingServers()), (
       }
     },
   );
+});
+
+test('status finds a daemon that was given a NATS', skipFor(missingServers()), async () => {
+  await using scratch = tempDir();
+  await using etcd = await startEtcd();
+  await using nats = await startNats();
+  const options = { cwd: scratch.path, env: { XDG_STATE_HOME: scratch.file('state') } };
+  const started = Promise.withResolvers<number>();
+  const args = ['snapshot', '--bucket', scratch.file('bak'), '--endpoints', etcd.endpoint, '--nats', nats.url];
+  const daemon = runCli(args, { ...options, onStarted: started.resolve, timeoutMs: 600_000 });
+  try {
+    await eventually(async () => {
+      const { exitCode, stderr } = await runCli(['status'], options);
+      expect(exitCode, stderr).toBe(0);
+    }, WAIT);
+  } finally {
+    process.kill(await started.promise, 'SIGTERM');
+    await daemon;
+  }
 });
 
 test.each(COMMANDS)('etcd-ops $name shows no password of a call that it refuses', async ({ name }) => {

@@ -13,7 +13,7 @@ export { isCaptured } from './run/last-writes.ts';
 export { startLastingDaemon } from './run/lasting-daemon.ts';
 export { leaveRepository } from './run/leave-repository.ts';
 export { localDaemon } from './run/local-daemon.ts';
-export { natsAccess, type NatsOptions, inboxRole } from './run/nats-access.ts';
+export { natsAccess, natsOptionsOf, type NatsOptions, inboxRole } from './run/nats-access.ts';
 export { type OpsOptions, requestOptions, opsOptions } from './run/ops-options.ts';
 export { assertSameCluster } from './run/same-cluster.ts';
 export { readSpecOrFaults, type ReadSpec } from './run/spec-faults.ts';

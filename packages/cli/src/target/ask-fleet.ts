@@ -1,5 +1,5 @@
 import { callApi, statusAnswerSchema } from '@etcd-ops/bus';
-import { connectFleet, type NatsAccess, type NatsOptions, readSpecs } from '@etcd-ops/daemon';
+import { connectFleet, type NatsAccess, type NatsOptions, natsOptionsOf, readSpecs } from '@etcd-ops/daemon';
 import { connectTo } from '../first-backup/connect-requests.ts';
 import { connectReader, type RemoteOptions } from '../moments/remote-reads.ts';
 import { knownBySpec, type KnownCluster } from './known-cluster.ts';
@@ -30,7 +30,8 @@ export async function clustersOfFleet({
     stateDir === undefined
       ? { en: 'the fleet', zh: '多集群配置' }
       : { en: `the daemon of ${stateDir}`, zh: `${stateDir} 的守护进程` };
-  const about = { source, identityFile, stateDir: access === undefined ? stateDir : undefined };
+  const reach = access === undefined ? { stateDir } : { nats: natsOptionsOf(access) };
+  const about = { source, identityFile, ...reach };
   return (await readSpecs(bus)).flatMap(({ spec }) => (spec === undefined ? [] : [knownBySpec(spec, about)]));
 }
 

@@ -15,6 +15,8 @@ export interface KnownCluster {
   etcd: Options;
   /** Of a daemon with a private NATS. */
   stateDir?: string | undefined;
+  /** Of a daemon that was given a NATS: the flags that lead there. */
+  nats?: Options | undefined;
   identityFile?: readonly string[] | undefined;
   /** Variables that the SDK of its store needs. */
   variables?: Readonly<Record<string, string>> | undefined;

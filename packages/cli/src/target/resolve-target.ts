@@ -108,6 +108,8 @@ function withFound(command: Command, { options, uses, isSet }: Call, { cluster, 
     clusterName: cluster?.name ?? name,
     identityFile: cluster?.identityFile,
     stateDir: isUsable(directory) ? directory : undefined,
+    // Other commands do without the daemon, and --nats would give their work to a fleet.
+    ...(command.name === 'status' && options['storeAsOf'] === undefined ? cluster?.nats : {}),
   };
   const isOpen = ([key, value]: [string, unknown]): boolean =>
     value !== undefined && key in command.flags && !isSet(key);

@@ -46,6 +46,21 @@ export function natsAccess(options: NatsOptions): NatsAccess | undefined {
   };
 }
 
+/** The reverse of `natsAccess`: returns the options that lead to the same NATS. */
+export function natsOptionsOf({ url, tls, ...access }: NatsAccess): Record<keyof NatsOptions, unknown> {
+  return {
+    nats: [url].flat(),
+    natsTokenFile: access.tokenFile,
+    natsUser: access.user,
+    natsPasswordFile: access.passwordFile,
+    natsNkey: access.nkeyFile,
+    natsCreds: access.credsFile,
+    natsCacert: tls?.caFile,
+    natsCert: tls?.certFile,
+    natsKey: tls?.keyFile,
+  };
+}
+
 /**
  * Returns the role whose inbox answers come to: a user may subscribe only below its own. A key or credentials file does not name the role, so
  * it is `usual` then. Undefined without any of them.
