@@ -49,10 +49,11 @@ async function compare(spec: StoreSpec): Promise<void> {
     for (let run = 0; run < Number(values.runs); run++) {
       pairs.push([await transfer('etcd-ops'), await transfer('library')]);
     }
-    const ratio = median(pairs.map(([first, second]) => Number(first.stdout) / Number(second.stdout)));
+    const ratios = pairs.map(([first, second]) => Number(first.stdout) / Number(second.stdout));
+    const ratio = `${median(ratios).toFixed(2)} (${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)})`;
     const [ours, theirs] = [0, 1].map((side) => describe(pairs.map((pair) => pair[side]!)));
     console.log(
-      `${spec.provider} ${direction}: ${ratio.toFixed(2)}; etcd-ops ${ours}; library ${theirs}; load ${loadavg()[0]!.toFixed(1)}`,
+      `${spec.provider} ${direction}: ${ratio}; etcd-ops ${ours}; library ${theirs}; load ${loadavg()[0]!.toFixed(1)}`,
     );
   }
 }
