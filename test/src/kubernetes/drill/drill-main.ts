@@ -60,7 +60,12 @@ for (let index = Number(values.world); done < rounds; index++) {
     scope,
     isKilled: random.fraction() < 0.5,
   })).toReversed();
-  const planned = [...(values['rollbacks-only'] ? [] : accidents), ...rollbacks].slice(0, rounds - done);
+  // A rollback leaves out most kinds that it cannot read, and the judge wants all of them back.
+  const isReadable = options.kms !== true || options.encrypted.every((resource) => resource === 'secrets');
+  const planned = [...(values['rollbacks-only'] ? [] : accidents), ...(isReadable ? rollbacks : [])].slice(
+    0,
+    rounds - done,
+  );
   process.stdout.write(`seed ${seed}, world ${index}: ${JSON.stringify(options)}\n`);
   await using world = await DrillWorld.start(options, random);
   for (const round of planned) {

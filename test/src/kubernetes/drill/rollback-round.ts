@@ -53,6 +53,8 @@ export async function runRollbackRound(world: DrillWorld, { seed, scope, isKille
     release: ['-n', namespace, '--release', 'news'],
   }[scope];
   const keyFlags = world.options.encrypted.length === 0 ? [] : ['--encryption-config', world.encryptionConfig];
+  // No file has the keys of a KMS, so the finalizers of what it encrypts stay unseen.
+  if (world.options.kms === true) keyFlags.push('--allow-delete', 'encrypted');
   const args = [...selection, '--revision', String(revision), ...keyFlags, ...world.repository()];
   const isSelected = ({ object: { metadata } }: Listed): boolean => {
     const release = (metadata['annotations'] as Record<string, string> | undefined)?.['meta.helm.sh/release-namespace'];
@@ -65,7 +67,9 @@ export async function runRollbackRound(world: DrillWorld, { seed, scope, isKille
     let wrong: string[] = [];
     const isEqual = async (): Promise<boolean> => (wrong = differences(wanted, await world.settle())).length === 0;
     await eventually(isEqual, { timeoutMs: VERDICT_MS }).catch((error: unknown) => wrong.push(String(error)));
-    if (exitCode !== 0 || wrong.length > 0) {
+    // Below a KMS, the release of a changed Secret is unknown, so the command cannot promise that all is back.
+    const isUnsure = exitCode === 8 && world.options.kms === true && scope === 'release';
+    if ((exitCode !== 0 && !isUnsure) || wrong.length > 0) {
       faults.push(`${what} ended with ${exitCode}: ${stderr}\n${stdout.replaceAll(/\s+/g, ' ')}`, ...wrong);
     }
   };
