@@ -36,6 +36,9 @@ export function faultsOfUndelete(states: States, result: CliResult, excuses: rea
     ...(report.changedMeanwhile ?? []).map((key) => ({ key, reason: 'changed-meanwhile' })),
   ];
   const lostVolumes = (report.claims ?? []).flatMap(({ volume, data }) => (data === 'gone' ? [volume] : []));
+  // An encrypted object hides its owners, so it is written even if one of them had to stay out.
+  const mayLackOwner = mentions.some(({ reason }) => reason === 'encryption-key');
+  const isExcused = (reason: string): boolean => excuses.includes(reason) || (reason === 'vanished' && mayLackOwner);
   const faults: string[] = [];
   let named = 0;
   for (const old of [...before.values()].filter(isTracked)) {
@@ -45,7 +48,7 @@ export function faultsOfUndelete(states: States, result: CliResult, excuses: rea
     named++;
     if (old.object.kind === 'PersistentVolume' && lostVolumes.includes(old.object.metadata.name)) continue;
     if (mention === undefined) faults.push(`${old.path} is not named, and ${difference}`);
-    else if (!excuses.includes(mention.reason)) faults.push(`${old.path} is left out without need: ${mention.reason}`);
+    else if (!isExcused(mention.reason)) faults.push(`${old.path} is left out without need: ${mention.reason}`);
   }
   if (named > 0 && result.exitCode === 0) faults.push(`undelete ended with 0, although ${named} objects are not back`);
   if (named === 0 && result.exitCode !== 0 && excuses.length === 0) {
