@@ -7,6 +7,7 @@ import {
   type UndeleteStep,
 } from '@etcd-ops/core';
 import { assertWritable, ttlsOf, writeProgress } from '../undelete/apply-undelete.ts';
+import { collectorPause } from '../undelete/await-collector.ts';
 import { isRecreatedByControllers, readBack } from '../undelete/read-back.ts';
 import { awaitRemovals } from './await-removals.ts';
 import type { RollbackPlan } from './plan-rollback.ts';
@@ -42,6 +43,7 @@ export async function applyRollback(plan: RollbackPlan, context: RollbackContext
     store,
     signal,
     ttlOf: ttlsOf(request, past),
+    beforeStage: await collectorPause(puts, { encryption, signal, onProgress }),
     liveLeases: await leasesThatLive(plan, context),
     rebase: (key, today) => {
       const step = rebaseStep(byKey.get(key)!, today, { encryption, nowMs: Date.now() });

@@ -1,4 +1,5 @@
 import { EtcdOpsError, keyText, loadUndelete, type UndeleteOptions } from '@etcd-ops/core';
+import { collectorPause } from './await-collector.ts';
 import type { UndeletePlan } from './undelete-plan.ts';
 import { isRecreatedByControllers, readBack } from './read-back.ts';
 import type { IncompleteCode } from './shortfall.ts';
@@ -27,7 +28,14 @@ export async function applyUndelete(
   const onWritten = writeProgress(steps, onProgress);
   const { reserveNodePorts, writeSteps } = await loadUndelete();
   await reserveNodePorts(steps, { store, registryPrefixes: past.registryPrefixes, encryption });
-  const report = await writeSteps(steps, { store, ttlOf: ttlsOf(request, past), signal, onProgress: onWritten });
+  const beforeStage = await collectorPause(steps, { encryption, signal, onProgress });
+  const report = await writeSteps(steps, {
+    store,
+    ttlOf: ttlsOf(request, past),
+    beforeStage,
+    signal,
+    onProgress: onWritten,
+  });
   onProgress?.({ phase: 'read-back' });
   const skipped = new Set(report.changedMeanwhile);
   const written = steps.filter(({ key }) => !skipped.has(key));

@@ -63,7 +63,7 @@ export async function askRestorer<Page extends PlanPage>(
       ...(signal === undefined ? {} : { signal }),
       onProgress: (phase, bytesDone, bytesTotal, { keysDone, keysTotal }) => {
         if (phase === 'pinned' || phase === 'await-deletions') return;
-        if (phase === 'await-backups' || phase === 'read-back') onProgress?.({ phase });
+        if (phase === 'await-backups' || phase === 'await-collector' || phase === 'read-back') onProgress?.({ phase });
         else if (keysDone === undefined || keysTotal === undefined) onOpening?.(phase, bytesDone, bytesTotal);
         else onProgress?.({ phase: 'write', keysDone, keysTotal, bytesDone, bytesTotal });
       },

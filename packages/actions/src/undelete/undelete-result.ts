@@ -34,6 +34,8 @@ export type UndeleteProgress =
   /** The cluster has deleted keys that the backups do not show yet. */
   | { phase: 'await-backups' }
   | { phase: 'await-namespaces'; namespaces: readonly string[] }
+  /** Kubernetes' garbage collector has to learn of a restored kind. */
+  | { phase: 'await-collector' }
   | { phase: 'write'; keysDone: number; keysTotal: number; bytesDone: number; bytesTotal: number }
   | { phase: 'read-back' };
 

@@ -42,6 +42,7 @@ export function requireWriter({
 export function onProgress(progress: UndeleteProgress): void {
   const texts = UNDELETE_TEXTS[terminalLanguage()];
   if (progress.phase === 'await-backups') process.stderr.write(`etcd-ops: ${texts.awaitBackups}\n`);
+  if (progress.phase === 'await-collector') process.stderr.write(`etcd-ops: ${texts.awaitCollector}\n`);
   if (progress.phase === 'await-namespaces') {
     process.stderr.write(`etcd-ops: ${texts.awaitNamespaces(progress.namespaces.join(', '))}\n`);
   }

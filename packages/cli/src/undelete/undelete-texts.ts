@@ -86,6 +86,7 @@ const EN = {
   question: (steps: number, reverted: number, target: string) =>
     `${keys(steps)} will be written to ${target}${reverted === 0 ? '' : `, ${formatCount(reverted)} of them over what was written since`}.`,
   awaitBackups: 'waiting for the backups to reach the newest changes of the cluster',
+  awaitCollector: 'waiting a minute until the garbage collector knows the restored kind: it would delete resources',
   awaitNamespaces: (names: string) =>
     `waiting until ${names} is deleted: until then, Kubernetes deletes what is written`,
   written: (count: number) => `${keys(count)} written.`,
@@ -212,6 +213,7 @@ const ZH: typeof EN = {
   question: (steps, reverted, target) =>
     `将向 ${target} 写入 ${formatCount(steps)} 个 key${reverted === 0 ? '' : `，其中 ${formatCount(reverted)} 个会覆盖此后写入的内容`}。`,
   awaitBackups: '正在等待备份追上集群的最新变更',
+  awaitCollector: '等待约一分钟，直到垃圾回收器得知恢复的资源类型：否则它会删除这些资源',
   awaitNamespaces: (names) => `正在等待 ${names} 删除完成：在此之前，Kubernetes 会删除写入的对象`,
   written: (count) => `已写入 ${formatCount(count)} 个 key。`,
   verified: (written, there) => `已写入 ${formatCount(written)} 个 key，回读时 ${formatCount(there)} 个仍然存在。`,

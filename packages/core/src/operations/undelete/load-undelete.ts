@@ -3,6 +3,7 @@ export async function loadUndelete() {
   const [
     { keyNameOf },
     { collectPast },
+    { definitionKeyOf },
     { gatherEvidence },
     { findRegistries, settleRegistries },
     { selectPast },
@@ -16,6 +17,7 @@ export async function loadUndelete() {
   ] = await Promise.all([
     import('./cluster-evidence.ts'),
     import('./collect-past.ts'),
+    import('./definitions.ts'),
     import('./gather-evidence.ts'),
     import('./find-registries.ts'),
     import('./past-selection.ts'),
@@ -31,6 +33,7 @@ export async function loadUndelete() {
   return {
     ...reading,
     belowPrefix,
+    definitionKeyOf,
     intoNamespace,
     keyNameOf,
     readPastKey,

@@ -32,6 +32,8 @@ export interface WriteOptions {
    * @returns a step that keeps this change, `done` if it needs none, or undefined to leave the key alone.
    */
   rebase?: ((key: Buffer, today: LiveKey) => WriteStep | 'done' | undefined) | undefined;
+  /** Awaited before each stage but the first, once the earlier ones are written. */
+  beforeStage?: ((stage: number) => Promise<void>) | undefined;
   signal?: AbortSignal | undefined;
   onProgress?: ((written: number, bytes: number) => void) | undefined;
   clock?: Clock;
@@ -66,6 +68,7 @@ export async function writeSteps(steps: readonly WriteStep[], options: WriteOpti
       if (next > stage) {
         await Promise.all(underWay);
         await clock.sleep(STAGE_PAUSE_MS, signal);
+        await options.beforeStage?.(next);
       } else {
         while (underWay.size >= pace.atOnce) await Promise.race(underWay);
         if (pace.restMs > 0) await clock.sleep(pace.restMs, signal);

@@ -1,0 +1,63 @@
+import {
+  loadDeletions,
+  loadUndelete,
+  systemClock,
+  type Clock,
+  type UndeleteOptions,
+  type UndeleteStep,
+} from '@etcd-ops/core';
+import type { OnUndeleteProgress } from './undelete-result.ts';
+
+/**
+ * The garbage collector looks for new kinds every 30 s, and its watch of a deleted kind tries again after up to 60 s: 30 s with a jitter of
+ * 100 %. Sources: kube-controller-manager's `startGarbageCollectorController`; the backoff of client-go's `Reflector`.
+ */
+const NEW_KIND_MS = 65_000;
+
+type Step = Pick<UndeleteStep, 'key' | 'value' | 'object' | 'stage' | 'expectedModRevision'>;
+
+interface Context {
+  encryption?: UndeleteOptions['encryption'];
+  signal?: AbortSignal | undefined;
+  onProgress?: OnUndeleteProgress | undefined;
+  clock?: Pick<Clock, 'sleep'>;
+}
+
+/**
+ * Returns what the writer must await before each stage. Until the garbage collector watches a restored kind, it learns of a resource only
+ * from that resource's dependents. It then checks the resource's own owners against its memory of deleted uids, and deletes it. So the
+ * dependents of a resource that has owners wait until the collector can know the kind.
+ */
+export async function collectorPause(
+  steps: readonly Step[],
+  { encryption, signal, onProgress, clock = systemClock }: Context,
+): Promise<(stage: number) => Promise<void>> {
+  let pauseAfter = await firstEndangeredStage(steps, encryption);
+  return async (stage) => {
+    if (stage <= pauseAfter) return;
+    pauseAfter = Infinity;
+    onProgress?.({ phase: 'await-collector' });
+    await clock.sleep(NEW_KIND_MS, signal);
+  };
+}
+
+async function firstEndangeredStage(steps: readonly Step[], encryption: Context['encryption']): Promise<number> {
+  const newKinds = new Set(
+    steps
+      .filter(
+        ({ object, expectedModRevision }) => object?.kind === 'CustomResourceDefinition' && expectedModRevision === 0,
+      )
+      .map(({ key }) => key.toString('latin1')),
+  );
+  if (newKinds.size === 0) return Infinity;
+  const [{ readLifecycle }, { definitionKeyOf }] = await Promise.all([loadDeletions(), loadUndelete()]);
+  const objects = steps.flatMap(({ key, value, object, stage }) => {
+    const lifecycle = readLifecycle(encryption?.open(key, value) ?? value);
+    if (object === undefined || lifecycle === undefined) return [];
+    return [{ ...lifecycle, stage, isOfNewKind: newKinds.has(definitionKeyOf(object) ?? '') }];
+  });
+  const owners = new Set(objects.flatMap(({ ownerUids }) => ownerUids));
+  return objects
+    .filter(({ isOfNewKind, uid, ownerUids }) => isOfNewKind && ownerUids.length > 0 && owners.has(uid))
+    .reduce((first, { stage }) => Math.min(first, stage), Infinity);
+}
