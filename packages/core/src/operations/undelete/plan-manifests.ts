@@ -5,7 +5,7 @@ import type { ObjectLocation } from '../../formats/kubernetes/object-key.ts';
 import type { JsonObject } from '../../formats/kubernetes/stored-object.ts';
 import { isRetained, volumeKeyOf } from './claim-volumes.ts';
 import { encryptionOf } from './cluster-evidence.ts';
-import { GeneratedObjects, internalReason, isPublishedCa } from './generated-objects.ts';
+import { GeneratedObjects, internalReason, isDefaultAccount, isPublishedCa } from './generated-objects.ts';
 import type { PastObject, ReadPastKey } from './read-past.ts';
 import { nameOfKey } from './undelete-types.ts';
 import { byNeed } from './write-order.ts';
@@ -86,7 +86,7 @@ function omissionOf({ stored, value, location, role }: PastObject): Finding<Mani
 
 /** Kubernetes creates it in each new namespace, at the moment at which `kubectl apply` would, and then kubectl fails. */
 function isBareDefaultAccount({ location, stored }: PastObject): boolean {
-  if (location.kind !== 'ServiceAccount' || location.name !== 'default' || !('object' in stored)) return false;
+  if (!isDefaultAccount(location) || !('object' in stored)) return false;
   const { apiVersion: _version, kind: _kind, metadata, ...settings } = cleanManifest(stored.object);
   const { name: _name, namespace: _namespace, ...marks } = objectIn(metadata);
   return Object.keys({ ...settings, ...marks }).length === 0;

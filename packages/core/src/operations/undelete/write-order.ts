@@ -1,7 +1,7 @@
 import type { ObjectLocation } from '../../formats/kubernetes/object-key.ts';
 import { isContainer } from './containers.ts';
 import { isCustom } from './definitions.ts';
-import { isPublishedCa } from './generated-objects.ts';
+import { isDefaultAccount, isPublishedCa } from './generated-objects.ts';
 import type { Candidate, Returning } from './resolve-owners.ts';
 import type { PastKey } from './undelete-types.ts';
 
@@ -42,7 +42,7 @@ function rankOf({ object }: Placed): number {
 }
 
 export function isMadeWithNamespace(location: ObjectLocation): boolean {
-  return isPublishedCa(location) || (location.kind === 'ServiceAccount' && location.name === 'default');
+  return isPublishedCa(location) || isDefaultAccount(location);
 }
 
 /** Their controllers create revisions and claims at once where they find none. */
