@@ -1,5 +1,6 @@
 import type { BucketFacts, LockExtension, ObjectInfo, ObjectLock, VersionChoice } from '../common/object-store.ts';
 import type { ObjectVersion } from '../common/object-versions.ts';
+import type { VersionPlace } from '../common/version-page.ts';
 
 /** Limits of one kind of server. */
 export interface BucketLimits {
@@ -183,7 +184,7 @@ export interface RemoteBucket {
    */
   listVersionsPage?(
     prefix: string,
-    options: RequestOptions & { after?: string | undefined; next?: string | undefined },
+    options: RequestOptions & VersionPlace,
   ): Promise<{ versions: RemoteVersion[]; next?: string | undefined }>;
   /** Present if the service says, in its answer for a missing object, that a delete marker hides it. */
   hasDeleteMarker?(key: string, options: RequestOptions): Promise<boolean>;
