@@ -128,6 +128,7 @@ export { isKeyPart } from './storage/common/key-rules.ts';
 export { checkCredentials, openStore } from './storage/open-store.ts';
 export {
   describeStoreSpec,
+  placeOfObject,
   resolveStorePaths,
   storePlace,
   storeSpecSchema,

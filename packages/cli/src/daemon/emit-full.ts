@@ -1,25 +1,21 @@
-import { join, resolve } from 'node:path';
 import type { ClusterSpec, LastDone } from '@etcd-ops/bus';
-import { schemeOf } from '@etcd-ops/store-providers';
+import { placeOfObject } from '@etcd-ops/core';
 import { emitFacts, emitJson, emitText } from '../output/emit.ts';
 import type { ProgressLine } from '../output/progress-line.ts';
 import { formatBytes, formatCount, formatNumberOf, ownText, revisionOfTimeline } from '@etcd-ops/messages';
 import type { StoredHostFiles } from '@etcd-ops/daemon';
 
-export interface FullAudience {
+interface FullAudience {
   output: 'table' | 'json';
   progress: ProgressLine;
-  /** Receives the result instead of standard output. */
-  report?: (full: LastDone['summary']) => void;
 }
 
 /** One line on a terminal, with the place of the backup; a table for scripts that read it. */
 export function emitFull(
   { name: cluster, store }: ClusterSpec,
   { summary }: Pick<LastDone, 'summary'>,
-  { output, progress, report }: FullAudience,
+  { output, progress }: FullAudience,
 ): void {
-  if (report !== undefined) return report(summary);
   if (output === 'json') return emitJson({ cluster, full: summary });
   const { key, revision, timeline, bytes } = summary;
   const files = summary['hostFiles'] as StoredHostFiles | undefined;
@@ -35,8 +31,8 @@ export function emitFull(
     const size = formatBytes(Number(bytes));
     return emitText(
       ownText({
-        en: `Stored revision ${formatCount(Number(revision))} of ${cluster} (${size}): ${placeOf(store, String(key))}${files === undefined ? '' : `\nand beside it ${filesOfHost}`}`,
-        zh: `已保存 ${cluster} 的 revision ${formatCount(Number(revision))}（${size}）：${placeOf(store, String(key))}${files === undefined ? '' : `\n同时保存了 ${filesOfHost}`}`,
+        en: `Stored revision ${formatCount(Number(revision))} of ${cluster} (${size}): ${placeOfObject(store, String(key))}${files === undefined ? '' : `\nand beside it ${filesOfHost}`}`,
+        zh: `已保存 ${cluster} 的 revision ${formatCount(Number(revision))}（${size}）：${placeOfObject(store, String(key))}${files === undefined ? '' : `\n同时保存了 ${filesOfHost}`}`,
       }),
     );
   }
@@ -47,11 +43,4 @@ export function emitFull(
     ...(files === undefined ? [] : [[{ en: 'beside it', zh: '同时保存' }, filesOfHost]]),
   ];
   emitFacts(cluster, rows);
-}
-
-/** As file managers and the storage's own tools name it. */
-export function placeOf(store: ClusterSpec['store'], key: string): string {
-  if (store.provider === 'Local') return join(resolve(store.bucket), key);
-  const prefix = store.prefix === undefined ? '' : `${store.prefix.replace(/\/$/, '')}/`;
-  return `${schemeOf(store.provider)}${store.bucket}/${prefix}${key}`;
 }

@@ -1,6 +1,5 @@
 import type { Bus } from '@etcd-ops/bus';
 import { expect, test } from 'vitest';
-import { ProgressLine } from '../output/progress-line.ts';
 import { followProgress } from './follow-progress.ts';
 
 test("shows the progress of this cluster's full until the scope ends, and skips unreadable messages", () => {
@@ -14,12 +13,10 @@ test("shows the progress of this cluster's full until the scope ends, and skips 
       return { unsubscribe: () => (ended += 1) };
     },
   };
-  let nowMs = 0;
-  const written: string[] = [];
-  const line = new ProgressLine({ write: (text) => written.push(text) }, 'json', () => nowMs);
+  const seen: unknown[] = [];
+  const line = { update: (...progress: unknown[]) => void seen.push(progress), clear: () => void seen.push('clear') };
   const at = new Date(0).toISOString();
   const say = (document: unknown): void => {
-    nowMs += 2_000;
     tell(null, { string: () => (typeof document === 'string' ? document : JSON.stringify(document)) });
   };
   {
@@ -32,9 +29,6 @@ test("shows the progress of this cluster's full until the scope ends, and skips 
     tell(new Error('permissions'), { string: () => '' });
   }
   expect(subscriptions).toEqual(['etcdops.progress.full.etcd=2Ebak.*']);
-  expect(written.map((text) => JSON.parse(text) as unknown)).toMatchObject([
-    { progress: { phase: 'snapshot', bytesDone: 5, bytesTotal: 10 } },
-    { progress: { phase: 'store', bytesDone: 7, bytesTotal: 0 } },
-  ]);
+  expect(seen).toEqual([['snapshot', 5, 10], ['store', 7, 0], 'clear']);
   expect(ended).toBe(1);
 });

@@ -1,23 +1,28 @@
 import { progressSchema, progressSubject, type Bus } from '@etcd-ops/bus';
-import type { ProgressLine } from '../output/progress-line.ts';
+
+export interface FullProgress {
+  update(phase: string, bytesDone: number, bytesTotal: number): void;
+  /** No update follows for now. */
+  clear(): void;
+}
 
 /**
- * Shows the progress of a cluster's full, as its worker reports it on the bus, until the scope ends. Lost or unreadable messages are
+ * Passes on the progress of a cluster's full, as its worker reports it on the bus, until the scope ends. Lost or unreadable messages are
  * skipped.
  */
-export function followProgress(bus: Bus, cluster: string, line: ProgressLine): Disposable {
+export function followProgress(bus: Bus, cluster: string, receiver: FullProgress): Disposable {
   const subject = progressSubject('full', cluster, 'any').replace(/[^.]+$/, '*');
   const subscription = bus.nc.subscribe(subject, {
     callback: (error, message) => {
       if (error !== null) return;
       const progress = parsed(message.string());
-      if (progress !== undefined) line.update(progress.phase, progress.bytesDone, progress.bytesTotal ?? 0);
+      if (progress !== undefined) receiver.update(progress.phase, progress.bytesDone, progress.bytesTotal ?? 0);
     },
   });
   return {
     [Symbol.dispose]() {
       subscription.unsubscribe();
-      line.clear();
+      receiver.clear();
     },
   };
 }

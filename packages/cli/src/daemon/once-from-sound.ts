@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { soundMembersForBackup } from '@etcd-ops/actions';
-import type { ClusterSpec } from '@etcd-ops/bus';
+import type { ClusterSpec, LastDone } from '@etcd-ops/bus';
 import { openStore } from '@etcd-ops/core';
 import { etcdAccess, recordSpec } from '@etcd-ops/service-kit';
 import { runOnce, type OnceOptions } from './run-once.ts';
@@ -10,7 +10,7 @@ import { runOnce, type OnceOptions } from './run-once.ts';
  * As `runOnce`; if the members hold different data, from those of the majority.
  * @throws EtcdOpsError PROOF_FAILED when they differ and there is no majority; as `runOnce`.
  */
-export async function runOnceFromSound(options: OnceOptions): Promise<void> {
+export async function runOnceFromSound(options: OnceOptions): Promise<LastDone> {
   const { cluster, logger, signal } = options;
   // The uploader compares, too, but hashes only small databases, and cannot choose other endpoints than the given ones.
   const sound = await soundMembersForBackup(etcdAccess(cluster), { hash: 'always', signal });
@@ -19,15 +19,15 @@ export async function runOnceFromSound(options: OnceOptions): Promise<void> {
     { cluster: cluster.name, ...sound },
     'The members hold different data; the backup is taken from the majority',
   );
-  await runOnceFrom(sound.endpoints, options);
+  return await runOnceFrom(sound.endpoints, options);
 }
 
 /** The services of a fleet or daemon choose a member by themselves, so this one runs beside them, with a state directory of its own. */
-export async function runOnceFrom(endpoints: readonly string[], options: OnceOptions): Promise<void> {
+export async function runOnceFrom(endpoints: readonly string[], options: OnceOptions): Promise<LastDone> {
   const { cluster, signal } = options;
   const stateDir = join(options.stateDir, 'sound-members');
   try {
-    await runOnce({ ...options, cluster: { ...cluster, endpoints: [...endpoints] }, stateDir, nats: undefined });
+    return await runOnce({ ...options, cluster: { ...cluster, endpoints: [...endpoints] }, stateDir, nats: undefined });
   } finally {
     await rm(stateDir, { recursive: true, force: true });
     await keepEndpoints(cluster, signal).catch(() => undefined);

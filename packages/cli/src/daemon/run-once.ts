@@ -31,8 +31,7 @@ import {
   unlessBusy,
 } from '@etcd-ops/daemon';
 import { awaitFull } from './await-full.ts';
-import { emitFull, type FullAudience } from './emit-full.ts';
-import { followProgress } from './follow-progress.ts';
+import { followProgress, type FullProgress } from './follow-progress.ts';
 
 const POLL_MS = 50;
 /** Timeout for the watch to reach the revision of the full; the next run captures what is missing then. */
@@ -41,11 +40,12 @@ const FIRST_FULL_GRACE_MS = 10_000;
 /** Maximum time between another process locking the state directory and its accepting requests. */
 const START_GRACE_MS = 15_000;
 
-export interface OnceOptions extends FullAudience {
+export interface OnceOptions {
   stateDir: string;
   cluster: ClusterSpec;
   nats: NatsAccess | undefined;
   logger: Logger;
+  progress: FullProgress;
   signal: AbortSignal;
 }
 
@@ -55,7 +55,7 @@ export interface OnceOptions extends FullAudience {
  * has `--allow-stale`.
  * @throws EtcdOpsError ETCD_* when the cluster cannot be reached, BACKUP_RUNNING, else the failure of the full.
  */
-export async function runOnce(options: OnceOptions): Promise<void> {
+export async function runOnce(options: OnceOptions): Promise<LastDone> {
   const { cluster, nats, stateDir } = options;
   const head = await readHead(cluster, options.signal);
   const isStaleAllowed = cluster.snapshots.allowStale === true;
@@ -69,8 +69,7 @@ export async function runOnce(options: OnceOptions): Promise<void> {
   }
   const services = head !== undefined && cluster.snapshots.deltaPeriodMs > 0 ? 'capture' : 'full';
   const found = await startOrFind(options, services);
-  if ('token' in found) await askDaemon(found, head, options);
-  else await runAlone(found, head, services, options);
+  return 'token' in found ? await askDaemon(found, head, options) : await runAlone(found, head, services, options);
 }
 
 /** Starts the services, or returns the daemon that runs on the state directory. */
@@ -105,7 +104,7 @@ function backupRunning(stateDir: string, { daemonPid }: ConnectionFile): EtcdOps
   });
 }
 
-async function askDaemon(running: ConnectionFile, head: number | undefined, options: OnceOptions): Promise<void> {
+async function askDaemon(running: ConnectionFile, head: number | undefined, options: OnceOptions): Promise<LastDone> {
   const { cluster, logger, stateDir } = options;
   logger.info({ cluster: cluster.name, stateDir }, 'A daemon already runs here; requesting the full snapshot from it');
   const bus = await connectBus({ url: running.url, token: running.token, name: 'etcd-ops snapshot --once' });
@@ -113,7 +112,7 @@ async function askDaemon(running: ConnectionFile, head: number | undefined, opti
   try {
     await assertSameCluster(bus, cluster, options.signal);
     using _ = followProgress(bus, cluster.name, options.progress);
-    const done = await fullDone(bus, head, options, async () => {
+    return await fullDone(bus, head, options, async () => {
       const request = { cluster: cluster.name, kind: 'full' };
       try {
         return (await callApi(bus, 'snapshot', request, { answer: snapshotAnswerSchema })).outcome;
@@ -123,7 +122,6 @@ async function askDaemon(running: ConnectionFile, head: number | undefined, opti
         throw error;
       }
     });
-    emitFull(cluster, done, options);
   } finally {
     await bus.close();
   }
@@ -135,7 +133,7 @@ async function runAlone(
   head: number | undefined,
   services: ServiceSet,
   options: OnceOptions,
-): Promise<void> {
+): Promise<LastDone> {
   const { cluster, logger } = options;
   await using daemon = started;
   const { bus } = daemon;
@@ -166,7 +164,7 @@ async function runAlone(
   }
   // Stopping flushes what was captured.
   await daemon.stop();
-  emitFull(cluster, done, options);
+  return done;
 }
 
 /** A watcher that begins a history requests the first full itself; a second request would make an equal one. */

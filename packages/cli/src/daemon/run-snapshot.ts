@@ -31,7 +31,7 @@ import {
 } from '@etcd-ops/daemon';
 import { identitiesAtStart } from './identities-at-start.ts';
 import { clusterFromOptions, type ClusterOptions } from './cluster-from-options.ts';
-import { emitFull, type FullAudience } from './emit-full.ts';
+import { emitFull } from './emit-full.ts';
 import { notificationsFromOptions } from './notifications-from-options.ts';
 import { runOnceFromSound } from './once-from-sound.ts';
 
@@ -80,9 +80,14 @@ export async function runSnapshot(options: SnapshotOptions, beside = ALONE): Pro
   const stateDir = options.stateDir ?? stateDirectory(options);
   if (once) {
     using cancel = cancelOnSignal();
-    const audience = withFiles(cluster, hostFiles, { output, progress: line });
-    await runOnceFromSound({ stateDir, cluster, nats, logger, ...audience, signal: cancel.signal });
-    await audience.finish();
+    const full = await runOnceFromSound({ stateDir, cluster, nats, logger, progress: line, signal: cancel.signal });
+    const audience = { output, progress: line };
+    // If the files of the host cannot be stored, the result names the full alone, and the command fails.
+    const files = await hostFiles?.storeBeside(String(full.summary['key'])).catch((error: unknown) => {
+      emitFull(cluster, full, audience);
+      throw error;
+    });
+    emitFull(cluster, files === undefined ? full : { summary: { ...full.summary, hostFiles: files } }, audience);
     return await v2;
   }
   const notifications = await notificationsFromOptions(options);
@@ -118,27 +123,6 @@ export async function runSnapshot(options: SnapshotOptions, beside = ALONE): Pro
     );
   if (options.standby !== true) return await run(await start());
   await runWhenElected({ cluster, stateDir, http, logger, addMetrics, start, run, cancelOnSignal });
-}
-
-/** With files of the host, the result is printed after they are stored. If they cannot be, it names the full alone, and the command fails. */
-function withFiles(
-  cluster: ClusterSpec,
-  hostFiles: HostFilesBackup | undefined,
-  audience: FullAudience,
-): FullAudience & { finish: () => Promise<void> } {
-  if (hostFiles === undefined) return { ...audience, finish: () => Promise.resolve() };
-  let summary: Parameters<NonNullable<FullAudience['report']>>[0] = {};
-  return {
-    ...audience,
-    report: (full) => (summary = full),
-    finish: async () => {
-      const files = await hostFiles.storeBeside(String(summary['key'])).catch((error: unknown) => {
-        emitFull(cluster, { summary }, audience);
-        throw error;
-      });
-      emitFull(cluster, { summary: { ...summary, hostFiles: files } }, audience);
-    },
-  };
 }
 
 export interface RunOptions {

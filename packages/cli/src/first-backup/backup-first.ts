@@ -1,18 +1,17 @@
 import type { FullWish, TakenFull } from '@etcd-ops/actions';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { EtcdOpsError, openStore, readInventory } from '@etcd-ops/core';
+import { openStore, placeOfObject, readInventory } from '@etcd-ops/core';
 import { createLogger } from '@etcd-ops/service-kit';
-import { placeOf } from '../daemon/emit-full.ts';
 import { localDaemon, type NatsOptions, type OpsOptions } from '@etcd-ops/daemon';
 import { runOnceFrom } from '../daemon/once-from-sound.ts';
 import { runOnce, type OnceOptions } from '../daemon/run-once.ts';
-import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
+import type { FullProgress } from '../daemon/follow-progress.ts';
 import { connectRequests, connectTo } from './connect-requests.ts';
 import { storedByServices, takeFull } from './take-full.ts';
 
 export interface BackupFirstOptions extends NatsOptions, OpsOptions {
   stateDir: string;
-  progress: ProgressMode;
+  progress: FullProgress;
 }
 
 /**
@@ -34,7 +33,7 @@ export async function backupFirst(
     snapshots: isStale ? { ...snapshots, allowStale: true } : snapshots,
     ...(isStale && endpoints !== undefined ? { endpoints: [...endpoints] } : {}),
   };
-  const progress = new ProgressLine(process.stderr, options.progress);
+  const { progress } = options;
   try {
     // Services take no full from a cluster without a quorum.
     const { stateDir } = options;
@@ -43,11 +42,11 @@ export async function backupFirst(
       await using bus = await connectRequests(options);
       const full = await takeFull(bus, cluster, { progress, signal });
       const captured = await storedByServices(bus, cluster, full.revision, signal);
-      return { ...full, place: placeOf(cluster.store, full.key), captured };
+      return { ...full, place: placeOfObject(cluster.store, full.key), captured };
     }
     const full = await takeFullHere(cluster, soundEndpoints, { stateDir, progress, signal });
     const captured = await capturedHere(cluster, full.revision, { ...options, signal });
-    return { ...full, place: placeOf(cluster.store, full.key), captured };
+    return { ...full, place: placeOfObject(cluster.store, full.key), captured };
   } finally {
     progress.clear();
   }
@@ -55,7 +54,7 @@ export async function backupFirst(
 
 interface FullHereOptions {
   stateDir: string;
-  progress: ProgressLine;
+  progress: FullProgress;
   signal: AbortSignal;
 }
 
@@ -66,18 +65,9 @@ async function takeFullHere(
 ): Promise<{ key: string; revision: number }> {
   // Its failure is thrown with the cause; log lines would hide the steps of the command.
   const logger = createLogger({ level: 'silent', name: 'etcd-ops' });
-  let full: Record<string, unknown> | undefined;
-  const once: OnceOptions = {
-    ...options,
-    cluster,
-    nats: undefined,
-    logger,
-    output: 'json',
-    report: (summary) => (full = summary),
-  };
-  await (soundEndpoints === undefined ? runOnce(once) : runOnceFrom(soundEndpoints, once));
-  if (full !== undefined) return { key: String(full['key']), revision: Number(full['revision']) };
-  throw new EtcdOpsError('NO_BACKUP', { message: 'The backup before the change was not stored' });
+  const once: OnceOptions = { ...options, cluster, nats: undefined, logger };
+  const { summary } = await (soundEndpoints === undefined ? runOnce(once) : runOnceFrom(soundEndpoints, once));
+  return { key: String(summary['key']), revision: Number(summary['revision']) };
 }
 
 async function capturedHere(

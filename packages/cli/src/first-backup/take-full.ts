@@ -1,7 +1,7 @@
 import { callApi, snapshotAnswerSchema, statusAnswerSchema, type Bus, type ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
-import type { ProgressLine } from '../output/progress-line.ts';
 import { awaitJob, pause } from '@etcd-ops/actions';
+import type { FullProgress } from '../daemon/follow-progress.ts';
 
 const PAUSE_MS = 500;
 /** How long to wait for the changes up to the full. What is missing then stays in etcd. */
@@ -14,7 +14,7 @@ const STORED_MS_MAX = 30_000;
 export async function takeFull(
   bus: Bus,
   { name: cluster, timeouts }: ClusterSpec,
-  { progress, signal }: { progress: ProgressLine; signal: AbortSignal },
+  { progress, signal }: { progress: FullProgress; signal: AbortSignal },
 ): Promise<{ key: string; revision: number }> {
   const deadline = performance.now() + timeouts.snapshotMs;
   for (;;) {

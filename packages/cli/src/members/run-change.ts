@@ -102,14 +102,14 @@ async function backUp(
   options: ChangeOptions,
   signal: AbortSignal,
 ): Promise<TakenFull> {
-  const { backupFirst } = await import('../first-backup/backup-first.ts');
+  const { runBackup } = await import('../first-backup/run-backup.ts');
   const { clusterName = spec?.name ?? REPOSITORY } = options;
   const named = { ...options, clusterName };
   const stateDir = options.stateDir ?? stateDirectory(named);
-  if (spec !== undefined) return await backupFirst(spec, wish, { ...options, stateDir }, signal);
+  if (spec !== undefined) return await runBackup(spec, wish, { ...options, stateDir }, signal);
   const { clusterToChange } = await import('../first-backup/cluster-to-change.ts');
   await using target = await clusterToChange(named);
-  return await backupFirst(target.cluster, wish, { ...options, stateDir }, signal);
+  return await runBackup(target.cluster, wish, { ...options, stateDir }, signal);
 }
 
 function readChange({ peerUrls }: ChangeOptions, action: ChangeAction, word: string | undefined): Change {

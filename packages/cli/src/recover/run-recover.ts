@@ -2,7 +2,7 @@ import type { HashMode, MemberRecoveryContext, QuorumContext } from '@etcd-ops/a
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { stateDirectory } from '@etcd-ops/daemon';
 import { etcdAccess } from '@etcd-ops/service-kit';
-import type { BackupFirstOptions } from '../first-backup/backup-first.ts';
+import type { BackupOptions } from '../first-backup/run-backup.ts';
 import { clusterToChange } from '../first-backup/cluster-to-change.ts';
 import { showEvent, type StartMemberOptions } from '../members/member-events.ts';
 import { withReachFlags } from '../members/reach-flags.ts';
@@ -21,7 +21,7 @@ export interface RecoverOptions
     IdentityOptions,
     HistoryOptions,
     StartMemberOptions,
-    Omit<BackupFirstOptions, 'stateDir'> {
+    Omit<BackupOptions, 'stateDir'> {
   stateDir?: string;
   peerUrls?: string[];
   initialCluster?: string;
@@ -58,8 +58,8 @@ export async function runRecovery(given: RecoverOptions, repair: (recovery: Reco
     signal,
     onProgress: (event) => showEvent(event, options),
     async takeFull(wish) {
-      const { backupFirst } = await import('../first-backup/backup-first.ts');
-      return await backupFirst(cluster, wish, { ...options, stateDir }, signal);
+      const { runBackup } = await import('../first-backup/run-backup.ts');
+      return await runBackup(cluster, wish, { ...options, stateDir }, signal);
     },
     async openBackups() {
       const { openBackups } = await import('../restore/restore-source.ts');

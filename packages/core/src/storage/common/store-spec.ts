@@ -1,8 +1,9 @@
-import { isAbsolute, resolve } from 'node:path';
+import { isAbsolute, join, resolve } from 'node:path';
 import {
   providerOf,
   REMOTE_PROVIDER_NAMES,
   REMOTE_PROVIDERS,
+  schemeOf,
   type RemoteProvider,
   type RemoteProviderName,
 } from '@etcd-ops/store-providers';
@@ -170,4 +171,11 @@ export function storePlace(spec: StoreSpec): string {
 export function describeStoreSpec(spec: StoreSpec): string {
   const prefix = spec.provider === 'Local' || spec.prefix === undefined ? '' : `/${spec.prefix.replace(/\/$/, '')}`;
   return `${spec.provider} ${spec.bucket}${prefix}`;
+}
+
+/** Returns where an object lies, as file managers and the storage's own tools name it. */
+export function placeOfObject(store: StoreSpec, key: string): string {
+  if (store.provider === 'Local') return join(resolve(store.bucket), key);
+  const prefix = store.prefix === undefined ? '' : `${store.prefix.replace(/\/$/, '')}/`;
+  return `${schemeOf(store.provider)}${store.bucket}/${prefix}${key}`;
 }

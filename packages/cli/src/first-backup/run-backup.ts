@@ -1,0 +1,19 @@
+import type { FullWish, TakenFull } from '@etcd-ops/actions';
+import type { ClusterSpec } from '@etcd-ops/bus';
+import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
+import { backupFirst, type BackupFirstOptions } from './backup-first.ts';
+
+export interface BackupOptions extends Omit<BackupFirstOptions, 'progress'> {
+  progress: ProgressMode;
+}
+
+/** Takes the backup before a change, and shows its progress. A command loads this file only then, because it holds all services. */
+export async function runBackup(
+  cluster: ClusterSpec,
+  wish: FullWish,
+  options: BackupOptions,
+  signal: AbortSignal,
+): Promise<TakenFull> {
+  const progress = new ProgressLine(process.stderr, options.progress);
+  return await backupFirst(cluster, wish, { ...options, progress }, signal);
+}
