@@ -27,13 +27,13 @@ import {
   warnOfV2Keys,
   type RegisteredDaemon,
   HostFilesBackup,
+  runOnceFromSound,
   runWhenElected,
 } from '@etcd-ops/daemon';
 import { identitiesAtStart } from './identities-at-start.ts';
 import { clusterFromOptions, type ClusterOptions } from './cluster-from-options.ts';
 import { emitFull } from './emit-full.ts';
 import { notificationsFromOptions } from './notifications-from-options.ts';
-import { runOnceFromSound } from './once-from-sound.ts';
 
 export interface SnapshotOptions
   extends RehearsalOptions, ClusterOptions, IdentityOptions, WithFilesOptions, NotifyOptions, NatsOptions {

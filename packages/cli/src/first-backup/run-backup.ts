@@ -1,7 +1,7 @@
 import type { FullWish, TakenFull } from '@etcd-ops/actions';
 import type { ClusterSpec } from '@etcd-ops/bus';
+import { backupFirst, type BackupFirstOptions } from '@etcd-ops/daemon';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
-import { backupFirst, type BackupFirstOptions } from './backup-first.ts';
 
 export interface BackupOptions extends Omit<BackupFirstOptions, 'progress'> {
   progress: ProgressMode;

@@ -10,8 +10,8 @@ import {
   type QuorumPlan,
   type QuorumRecord,
 } from '@etcd-ops/actions';
+import { connectRequests } from '@etcd-ops/daemon';
 import { formatCount, ownText } from '@etcd-ops/messages';
-import { connectRequests } from '../first-backup/connect-requests.ts';
 import { wantedHistoryOf } from '../options/history-options.ts';
 import { confirm } from '../output/confirm.ts';
 import { emitFacts, emitJson } from '../output/emit.ts';

@@ -1,6 +1,5 @@
 import { callApi, statusAnswerSchema } from '@etcd-ops/bus';
-import { connectFleet, type NatsAccess, type NatsOptions, natsOptionsOf, readSpecs } from '@etcd-ops/daemon';
-import { connectTo } from '../first-backup/connect-requests.ts';
+import { connectFleet, connectTo, type NatsAccess, type NatsOptions, natsOptionsOf, readSpecs } from '@etcd-ops/daemon';
 import { connectReader, type RemoteOptions } from '../moments/remote-reads.ts';
 import { knownBySpec, type KnownCluster } from './known-cluster.ts';
 

@@ -18,18 +18,13 @@ import {
 import { describeError, EtcdOpsError, isEtcdOpsError, readInventory, openStore } from '@etcd-ops/core';
 import { EtcdCluster } from '@etcd-ops/etcd-client';
 import { etcdAccess, type Logger } from '@etcd-ops/service-kit';
-import {
-  assertSameCluster,
-  type Daemon,
-  flush,
-  isCaptured,
-  leaveRepository,
-  LOOK_TIMEOUT_MS_MAX,
-  type NatsAccess,
-  type ServiceSet,
-  startDaemon,
-  unlessBusy,
-} from '@etcd-ops/daemon';
+import { LOOK_TIMEOUT_MS_MAX } from '../run/check-etcd.ts';
+import { flush } from '../run/final-delta.ts';
+import { isCaptured } from '../run/last-writes.ts';
+import { leaveRepository } from '../run/leave-repository.ts';
+import { assertSameCluster } from '../run/same-cluster.ts';
+import { type Daemon, type NatsAccess, type ServiceSet, startDaemon } from '../run/start-daemon.ts';
+import { unlessBusy } from '../run/unless-busy.ts';
 import { awaitFull } from './await-full.ts';
 import { followProgress, type FullProgress } from './follow-progress.ts';
 

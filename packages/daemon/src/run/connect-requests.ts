@@ -1,13 +1,8 @@
 import { connectBus, inboxPrefix, type Bus } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
-import {
-  inboxRole,
-  natsAccess,
-  type NatsAccess,
-  type NatsOptions,
-  type OpsOptions,
-  requestOptions,
-} from '@etcd-ops/daemon';
+import { inboxRole, natsAccess, type NatsOptions } from './nats-access.ts';
+import { type OpsOptions, requestOptions } from './ops-options.ts';
+import type { NatsAccess } from './start-daemon.ts';
 
 /**
  * Connects to the services of a fleet that answer operators' requests.

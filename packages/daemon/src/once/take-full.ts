@@ -1,7 +1,7 @@
 import { callApi, snapshotAnswerSchema, statusAnswerSchema, type Bus, type ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { awaitJob, pause } from '@etcd-ops/actions';
-import type { FullProgress } from '../daemon/follow-progress.ts';
+import type { FullProgress } from './follow-progress.ts';
 
 const PAUSE_MS = 500;
 /** How long to wait for the changes up to the full. What is missing then stays in etcd. */

@@ -2,11 +2,13 @@ import type { FullWish, TakenFull } from '@etcd-ops/actions';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { openStore, placeOfObject, readInventory } from '@etcd-ops/core';
 import { createLogger } from '@etcd-ops/service-kit';
-import { localDaemon, type NatsOptions, type OpsOptions } from '@etcd-ops/daemon';
-import { runOnceFrom } from '../daemon/once-from-sound.ts';
-import { runOnce, type OnceOptions } from '../daemon/run-once.ts';
-import type { FullProgress } from '../daemon/follow-progress.ts';
-import { connectRequests, connectTo } from './connect-requests.ts';
+import { localDaemon } from '../run/local-daemon.ts';
+import type { NatsOptions } from '../run/nats-access.ts';
+import type { OpsOptions } from '../run/ops-options.ts';
+import { runOnceFrom } from './once-from-sound.ts';
+import { runOnce, type OnceOptions } from './run-once.ts';
+import type { FullProgress } from './follow-progress.ts';
+import { connectRequests, connectTo } from '../run/connect-requests.ts';
 import { storedByServices, takeFull } from './take-full.ts';
 
 export interface BackupFirstOptions extends NatsOptions, OpsOptions {
