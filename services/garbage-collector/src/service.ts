@@ -1,5 +1,5 @@
 import { fleetId, type ClusterSpec } from '@etcd-ops/bus';
-import { describeWriter, EtcdOpsError, otherWriters, type ObjectStore } from '@etcd-ops/core';
+import { describeWriter, EtcdOpsError, otherWriters, type ObjectStore, extendLocks, lockFailure, planLocks, readInventory } from '@etcd-ops/core';
 import {
   createTaskService,
   joinServices,
@@ -11,7 +11,6 @@ import {
 } from '@etcd-ops/service-kit';
 import { collectGarbage, type CollectReport } from './collect.ts';
 import { runCopyTask } from './copy-task.ts';
-import { keepLocked } from './keep-locked.ts';
 import { AbandonedSweep } from './sweep-abandoned.ts';
 import { garbageCollectorSettings, type GarbageCollectorSettings } from './settings.ts';
 
@@ -221,4 +220,20 @@ function observe(metrics: GcMetrics, cluster: string, report: CollectReport): vo
   metrics.pending.set({ cluster, stage: 'refused' }, refused.count);
   metrics.refused.add({ cluster }, refused.problems.length);
   metrics.swept.add({ cluster }, swept);
+}
+
+/**
+ * Keeps all that a restore point needs locked as long as the point itself; returns the number of extended locks.
+ * @throws EtcdOpsError when the store has no locks, or refuses to extend one; the others are extended all the same.
+ */
+async function keepLocked(
+  store: ObjectStore,
+  { cluster, nowMs, signal }: { cluster: string; nowMs: number; signal: AbortSignal },
+): Promise<number> {
+  const inventory = await readInventory(store, cluster, { signal });
+  if (inventory.timelines.every(({ fulls }) => fulls.length === 0)) return 0;
+  const report = await extendLocks(store, await planLocks(store, inventory, { nowMs, signal }), { signal });
+  const failure = lockFailure(report);
+  if (failure !== undefined) throw failure;
+  return report.extended.length;
 }

@@ -1,33 +1,36 @@
-import {
-  apiEndpoint,
-  jobAnswerSchema,
-  jobRequestSchema,
-  listAnswerSchema,
-  listRequestSchema,
-  planAnswerSchema,
-  planRequestSchema,
-  restoreAnswerSchema,
-  restoreRequestSchema,
-  runningServices,
-  snapshotAnswerSchema,
-  snapshotRequestSchema,
-  statusAnswerSchema,
-  statusRequestSchema,
-  verifyAnswerSchema,
-  verifyRequestSchema,
-  type ApiEndpoint,
-} from '@etcd-ops/bus';
-import { readInventory } from '@etcd-ops/core';
+import { apiEndpoint, jobAnswerSchema, jobRequestSchema, listAnswerSchema, listRequestSchema, planAnswerSchema, planRequestSchema, restoreAnswerSchema, restoreRequestSchema, runningServices, snapshotAnswerSchema, snapshotRequestSchema, statusAnswerSchema, statusRequestSchema, verifyAnswerSchema, verifyRequestSchema, type ApiEndpoint, type ListAnswer } from '@etcd-ops/bus';
+import { readInventory, describeFulls, restorableRanges, type Inventory } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { acceptRestore, acceptSnapshot, acceptVerify, specOf } from './accept-request.ts';
 import type { IdentitiesAtHand } from './identities-at-hand.ts';
-import { listRepository } from './list-repository.ts';
 import { planOfRequest } from './plan-of-request.ts';
 import type { ProgressMemory } from './progress-memory.ts';
 import { isAccepted, readJob } from './read-job.ts';
 import { readStatus } from './read-status.ts';
 import { readable } from './readable.ts';
 import type { RestorerSettings } from './settings.ts';
+
+/** The answer must fit into one message; the newest fulls matter most. */
+const FULLS_MAX = 1_000;
+
+/** The moments that a repository can be restored to. */
+function listRepository(inventory: Inventory): ListAnswer {
+  const deltas = inventory.timelines.flatMap((timeline) => timeline.deltas);
+  return {
+    cluster: inventory.cluster,
+    ranges: restorableRanges(inventory).map(({ timeline, from, to, fromTimeMs, toTimeMs }) => ({
+      timeline,
+      from,
+      to,
+      ...(fromTimeMs === undefined ? {} : { fromTime: new Date(fromTimeMs).toISOString() }),
+      ...(toTimeMs === undefined ? {} : { toTime: new Date(toTimeMs).toISOString() }),
+    })),
+    fulls: inventory.timelines
+      .flatMap((found) => describeFulls(found).map((full) => ({ timeline: found.timeline, ...full })))
+      .slice(-FULLS_MAX),
+    deltas: { count: deltas.length, bytes: deltas.reduce((sum, { bytes }) => sum + bytes, 0) },
+  };
+}
 
 /**
  * `etcdops.restore`, `.snapshot`, `.verify`, `.job`, `.list`, `.status` and `.plan`: requests are checked and answered at once, and the

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { explainByVersions, openLivePages } from '@etcd-ops/actions';
+import { explainByVersions, openLivePages, findEtcds, rehearseRecovery } from '@etcd-ops/actions';
 import {
   serveApi,
   storeOf,
@@ -9,7 +9,7 @@ import {
   type TaskContext,
   type TaskOutcome,
 } from '@etcd-ops/bus';
-import { EtcdOpsError, guardReserve, makeScratch, type ObjectStore } from '@etcd-ops/core';
+import { EtcdOpsError, guardReserve, makeScratch, type ObjectStore, type Rehearsal } from '@etcd-ops/core';
 import {
   createTaskService,
   etcdOpsVersion,
@@ -31,10 +31,28 @@ import { createProofMetrics, type ProofMetrics } from './proof-metrics.ts';
 import { ReadSessions } from './reads/read-sessions.ts';
 import { createDeletedApi, createReadsApi, createRollbackApi, createUndeleteApi } from './reads/reads-api.ts';
 import { findUnreportedRestore, runRestoreTask, type RestoreSource } from './restore-task.ts';
-import { scheduledRehearsal } from './scheduled-rehearsal.ts';
 import type { RestorerSettings } from './settings.ts';
 import { assertStillExpected } from './start-deadline.ts';
 import { runVerifyTask } from './verify-task.ts';
+
+/** A check that hangs must not block the proofs of other clusters. */
+const CHECK_MS_MAX = 30 * 60_000;
+
+/**
+ * Returns the rehearsal for this restorer's proofs; undefined where no etcd is installed. The output of the check is discarded, because it
+ * may hold values.
+ * @throws EtcdOpsError BINARY_MISSING when an etcd or a check is configured and no etcd runs: the check must not seem to pass.
+ */
+function scheduledRehearsal({ proofEtcd, proofCommand }: RestorerSettings): Rehearsal | undefined {
+  const etcds = proofEtcd === 'none' ? [] : findEtcds(proofEtcd);
+  const check = proofCommand === undefined ? undefined : { command: proofCommand, timeoutMs: CHECK_MS_MAX };
+  if (etcds.length > 0) return rehearseRecovery({ etcds, isOpen: false, check });
+  if (check === undefined) return undefined;
+  throw new EtcdOpsError('BINARY_MISSING', {
+    message: 'A check of restored clusters is configured, but there is no etcd to start',
+    remedy: 'Install etcd, or name it in ETCD_OPS_PROOF_ETCD.',
+  });
+}
 
 /** Opened moments that are not read for this long are removed. */
 const READ_CACHE_AGE_MS = 24 * 3_600_000;

@@ -2,9 +2,27 @@ import { hasPossiblePort, LEVEL_MAX, storePlace, storeSpecSchema } from '@etcd-o
 import { z } from 'zod';
 import { deletionAlarmSpecSchema } from './deletion-alarm.ts';
 import { destinationsSchema } from './destination-spec.ts';
-import { encryptionSpecSchema } from './encryption-spec.ts';
 import { retentionSchema } from './retention-spec.ts';
 import { nameSchema, periodMsSchema } from './task-base.ts';
+
+/** Checksum and kind are checked on use: a wrong recipient makes the backup fail, and never leaves it unencrypted. */
+const recipientSchema = z
+  .string()
+  .max(4096)
+  .regex(/^age1[0-9a-z]+$/, 'an age recipient: age1...');
+
+/** Recipients of encrypted backups. Public keys only: the identities stay where restores run. */
+const encryptionSpecSchema = z
+  .strictObject({
+    recipients: z.array(recipientSchema).min(1).max(20).exactOptional(),
+    /** File with one recipient per line, read at each backup on the hosts that write backups. */
+    recipientsFile: z.string().min(1).max(4096).exactOptional(),
+  })
+  .refine(
+    ({ recipients, recipientsFile }) => recipients !== undefined || recipientsFile !== undefined,
+    'recipients or recipientsFile must be given',
+  );
+type EncryptionSpec = z.infer<typeof encryptionSpecSchema>;
 
 const pathSchema = z.string().min(1).max(4096);
 /** Checks the shape only; the scheduler validates the rest, see its `parseSchedule`. */

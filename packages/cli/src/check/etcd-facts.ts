@@ -1,9 +1,8 @@
 import { assessCluster, MemberReader, orError, type ClusterFacts, type EndpointFacts } from '@etcd-ops/actions';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { isEtcdOpsError, type EtcdOpsError } from '@etcd-ops/core';
-import { EtcdCluster, EtcdMember, type EtcdAccess } from '@etcd-ops/etcd-client';
+import { EtcdCluster, EtcdMember, type EtcdAccess, getFromEtcd, type EtcdTlsAccess } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
-import { clockAheadOf } from './http-clock.ts';
 import type { EtcdFacts } from './judge-etcd.ts';
 
 /** Long enough for a busy etcd, and short enough for an interactive check. */
@@ -66,4 +65,25 @@ function unusable({ endpoints }: EtcdAccess, failure: EtcdOpsError): ClusterFact
     listFailure: failure,
     failure,
   };
+}
+
+/**
+ * Returns how far the clock of a member is ahead of ours. etcd's API has no time in it, but each response of its HTTP side has a `Date`
+ * header, in whole seconds. Returns undefined when the time cannot be read, for whatever reason, because this request serves no other
+ * purpose.
+ */
+async function clockAheadOf(endpoint: string, tls: EtcdTlsAccess | undefined): Promise<number | undefined> {
+  try {
+    const askedMs = Date.now();
+    const date = await getFromEtcd({ endpoint, tls, path: '/version' }, ({ headers }) => headers.date);
+    const answeredMs = Date.now();
+    const serverMs = date === undefined ? Number.NaN : Date.parse(date);
+    if (Number.isNaN(serverMs)) return undefined;
+    // `Date` is truncated to seconds, so add half a second; compare with the midpoint between request and response.
+    const aheadMs = serverMs + 500 - (askedMs + answeredMs) / 2;
+    const doubtMs = 500 + (answeredMs - askedMs) / 2;
+    return Math.sign(aheadMs) * Math.max(0, Math.abs(aheadMs) - doubtMs);
+  } catch {
+    return undefined;
+  }
 }

@@ -18,10 +18,6 @@ import {
 import { deletedListSchema } from '@etcd-ops/bus';
 import { demoSchema } from '@etcd-ops/demo';
 import { z } from 'zod';
-import { checkSchema } from '../check/check-document.ts';
-import { compactSchema } from '../compact/compact-document.ts';
-import { copySchema } from '../copy/copy-document.ts';
-import { snapshotSchema } from '../daemon/snapshot-document.ts';
 import {
   applySchema,
   clusterChangesSchema,
@@ -29,21 +25,137 @@ import {
   clusterShownSchema,
   rebuildSchema,
 } from '../fleet/fleet-documents.ts';
-import { hashSchema } from '../inspect/hash-document.ts';
 import { INSPECT_DOCUMENTS } from '../inspect/inspect-documents.ts';
 import { exportPlanSchema, exportSchema, importPlanSchema, importSchema } from '../layouts/layout-documents.ts';
-import { mergeSchema } from '../merge/merge-document.ts';
 import { diffSchema, getSchema, historySchema, usageSchema } from '../moments/moment-documents.ts';
-import { notifySchema } from '../notify/notify-document.ts';
 import { filesPlanSchema, filesRestoredSchema } from '../restore/files-documents.ts';
 import { objectInfoSchema, repositoryInfoSchema } from '../restore/info-documents.ts';
 import { listSchema } from '../restore/list-document.ts';
 import { gcAppliedSchema, gcPlanSchema, pinSchema, unpinSchema } from '../retention/retention-documents.ts';
-import { setupSchema } from '../setup/setup-document.ts';
 import { statusSchema } from '../status/status-document.ts';
-import { fleetCheckSchema } from '../up/check-document.ts';
-import { v2ExportedSchema, v2MigratedSchema } from '../v2/v2-documents.ts';
 import { verifySchema } from '../verify/verify-document.ts';
+
+/** `check -o json`. */
+const checkSchema = z.object({
+  cluster: z.string(),
+  counts: z.object({ ok: z.int(), skip: z.int(), warn: z.int(), fail: z.int() }),
+  findings: z.array(
+    z.object({
+      level: z.string().describe('ok, skip, warn or fail'),
+      id: z.string().describe('for programs: etcd.quorum, store.lifecycle, backup.full, ...'),
+      what: z.string(),
+      why: z.string(),
+      remedy: z.string().optional(),
+      code: z.string().optional(),
+    }),
+  ),
+});
+
+/** `compact -o json`. */
+const compactSchema = z.object({
+  base: z.string().describe('the original full, and how many deltas were added'),
+  deltas: z.int().describe('the original full, and how many deltas were added'),
+  rowsKept: z.int(),
+  rowsDropped: z.int(),
+  bytesBefore: z.int(),
+  durationMs: z.number(),
+  warnings: z.array(z.string()),
+  key: z.string(),
+  timeline: z.int(),
+  revision: z.int(),
+  compactRevision: z.int(),
+  storedBytes: z.int(),
+  plainBytes: z.int(),
+});
+
+/** `copy -o json`. */
+const copySchema = z.object({
+  cluster: z.string(),
+  planned: z.object({ objects: z.int(), bytes: z.int() }),
+  copied: z.object({ objects: z.int(), bytes: z.int() }),
+  present: z.object({ objects: z.int(), bytes: z.int() }),
+  damaged: z.array(z.object({ key: z.string(), reason: z.string() })),
+  incomplete: z.array(z.object({ key: z.string(), missing: z.string(), bytes: z.int(), modifiedAtMs: z.number() })),
+  gone: z.array(z.string().describe('removed during the copy')),
+  foreign: z.int(),
+  warnings: z.array(z.string()),
+  holdProblem: z.string().describe('why the source is not held').optional(),
+  dryRun: z.boolean(),
+  from: z.string(),
+  to: z.string(),
+  durationMs: z.number(),
+});
+
+/** `snapshot --once -o json`. */
+const snapshotSchema = z.object({
+  cluster: z.string(),
+  full: z.record(
+    z.string(),
+    z
+      .unknown()
+      .describe(
+        'the stored full: key, timeline, revision, compactRevision, bytes, plainBytes, ...; with --with-files also hostFiles',
+      ),
+  ),
+});
+
+/** `hash -o json`. */
+const hashSchema = z.object({ path: z.string(), hash: z.int(), revision: z.int(), compactRevision: z.int() });
+
+/** `merge -o json`. */
+const mergeSchema = z.object({
+  dryRun: z.boolean(),
+  windows: z.array(
+    z.object({
+      key: z.string().optional(),
+      mergedBytes: z.int().optional(),
+      rows: z.int().optional(),
+      timeline: z.int(),
+      windowMs: z.number(),
+      first: z.int(),
+      last: z.int(),
+      inputs: z.int(),
+      bytes: z.int(),
+    }),
+  ),
+});
+
+/** `notify test -o json`. */
+const notifySchema = z.object({
+  channels: z.array(
+    z.object({
+      channel: z.string().describe('webhook or command'),
+      isDelivered: z.boolean(),
+      reason: z.string().describe('why not').optional(),
+    }),
+  ),
+  on: z.array(z.string()).describe('the events that these receivers get'),
+});
+
+/** `setup -o json`. */
+const setupSchema = z.object({
+  programs: z.array(z.object({ name: z.string(), version: z.string(), path: z.string() })),
+});
+
+/** `apply --check -o json`. */
+const fleetCheckSchema = z.object({
+  clusters: z.array(z.object({ name: z.string(), endpoints: z.array(z.string()) })),
+  warnings: z.array(z.string()),
+});
+
+/** `v2 migrate -o json`. */
+const v2MigratedSchema = z.object({
+  isPlan: z.boolean(),
+  written: z.int(),
+  present: z.int().describe('with the same value in v3'),
+  different: z.array(z.string().describe('keys with another value in v3, which stays')),
+  expired: z.int(),
+});
+
+/** `v2 export -o json`. */
+const v2ExportedSchema = z.object({
+  keys: z.array(z.object({ key: z.string(), value: z.string(), expiresAt: z.string().optional() })),
+});
 
 const OUTPUT = '`-o json`';
 

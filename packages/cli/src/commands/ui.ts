@@ -1,9 +1,8 @@
 import { asOfFlags } from '../options/as-of-option.ts';
-import { accessFlags } from '../options/access-options.ts';
 import { writeClustersFlag } from '../options/console-options.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
-import { boolean, count, directory } from '../options/flag.ts';
+import { boolean, count, directory, file } from '../options/flag.ts';
 import { progressFlags } from '../options/general-flags.ts';
 import { cacheFlags, fileSourceFlags } from '../options/keys-options.ts';
 import { adoptingFlags } from '../options/layout-options.ts';
@@ -12,6 +11,14 @@ import { remoteReadFlags } from '../options/nats-options.ts';
 import { identityFlags } from '../options/packing-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 import { writerFlags } from '../options/writer-options.ts';
+
+const accessFlags = {
+  accessFile: file({
+    en: 'YAML file: users sign in, also from other machines; docs/operations/console.md describes it',
+    zh: 'YAML 文件：用户需登录，可从其他机器访问；说明见 docs/operations/console.md',
+    defaultText: { en: 'only this machine, by a link', zh: '仅限本机，通过链接访问' },
+  }),
+};
 
 /** `etcd-ops ui`: shows a repository, a file or a running cluster in the browser. */
 export const uiCommand = defineCommand({

@@ -1,20 +1,6 @@
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
-import {
-  apiEndpoint,
-  fleetAnswerSchema,
-  fleetRequestSchema,
-  liveRequestSchema,
-  pinAnswerSchema,
-  pinRequestSchema,
-  settingsAnswerSchema,
-  settingsRequestSchema,
-  viewAnswerSchema,
-  viewRequestSchema,
-  type ApiEndpoint,
-  type LiveRequest,
-  type ViewRequest,
-} from '@etcd-ops/bus';
+import { apiEndpoint, fleetAnswerSchema, fleetRequestSchema, liveRequestSchema, pinAnswerSchema, pinRequestSchema, settingsAnswerSchema, settingsRequestSchema, viewAnswerSchema, viewRequestSchema, type ApiEndpoint, type LiveRequest, type ViewRequest, clusterSpecSchema, type ClusterSpec, type SettingsAnswer } from '@etcd-ops/bus';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { specOf } from '../accept-request.ts';
 import type { ReadPart } from '../reads/read-parts.ts';
@@ -22,10 +8,33 @@ import type { ReadSessions } from '../reads/read-sessions.ts';
 import type { IdentitiesAtHand } from '../identities-at-hand.ts';
 import { changePin } from './change-pin.ts';
 import type { ClusterViews } from './cluster-views.ts';
-import { listSettings } from './list-settings.ts';
 import { isChange, type LiveClusters } from './live-clusters.ts';
 import { memberPools } from './member-pools.ts';
 import { FleetReader } from './read-fleet.ts';
+
+const VALUE_LENGTH_MAX = 4_096;
+
+/** Lists the settings of a cluster by their path. Those that a spec without them would have are defaults. */
+function listSettings(spec: ClusterSpec, restoreRoots: readonly string[]): SettingsAnswer {
+  const { version, name, endpoints, store, managedBy = 'file' } = spec;
+  const defaults = new Map(flatten(clusterSpecSchema.parse({ version, name, endpoints, store })));
+  const { version: _, managedBy: _by, ...given } = spec;
+  const settings = flatten(given).map(([path, value]) => {
+    const isGiven = ['name', 'endpoints', 'store'].includes(path.split('.')[0]!);
+    return { name: path, value: value.slice(0, VALUE_LENGTH_MAX), isDefault: !isGiven && defaults.get(path) === value };
+  });
+  return { cluster: name, managedBy, restoreRoots: [...restoreRoots], settings };
+}
+
+function flatten(value: object, prefix = ''): [string, string][] {
+  return Object.entries(value).flatMap(([name, inner]: [string, unknown]): [string, string][] => {
+    const path = `${prefix}${name}`;
+    if (typeof inner === 'object' && inner !== null && !Array.isArray(inner)) return flatten(inner, `${path}.`);
+    const isText = typeof inner === 'string';
+    const isPlainList = Array.isArray(inner) && inner.every((one) => typeof one !== 'object');
+    return [[path, isText ? inner : isPlainList ? inner.join(', ') : JSON.stringify(inner)]];
+  });
+}
 
 const compress = promisify(gzip);
 

@@ -2,9 +2,9 @@ import { randomUUID } from 'node:crypto';
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Identities } from '../../formats/encryption/identities.ts';
-import { restorableRanges } from '../../repository/coverage.ts';
+import { restorableRanges, type RestorableRange } from '../../repository/coverage.ts';
 import { readStoredLeases } from '../../repository/stored-leases.ts';
-import type { DeltaEntry, Inventory, LeaseEntry } from '../../repository/inventory.ts';
+import type { DeltaEntry, Inventory, LeaseEntry, TimelineInventory } from '../../repository/inventory.ts';
 import { without, type RestorePlan } from '../../repository/plan-restore.ts';
 import type { ProofRecord } from '../../repository/proof-record.ts';
 import { DamagedObjectError } from '../../base/damaged-object.ts';
@@ -13,10 +13,8 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { ChainWitnesses } from './chain-witnesses.ts';
 import { checkDeltaObject, type DigestClaim } from './check-delta-object.ts';
 import { checkFullObject } from './check-full-object.ts';
-import { claimsFor } from './digest-claims.ts';
 import { findDisagreement } from './find-disagreement.ts';
 import type { ExpectedHash } from './hash-comparison.ts';
-import { leftFinding } from './left-finding.ts';
 import { listingFindings } from './listing-findings.ts';
 import { PROOF_REMEDY, proofFindings } from './proof-findings.ts';
 import { proveChain } from './prove-chain.ts';
@@ -332,3 +330,41 @@ const LEASES_REMEDY =
   'Restores warn, and assume a TTL for leases that only this object records. Find the cause (disk, store, another writer), and take a full snapshot now.';
 const GONE_REMEDY =
   'It was lost or removed; restores avoid it where they can. Find the cause, and take a full snapshot now.';
+
+/**
+ * Returns the digests that each delta must match: those of the fulls whose last revision it contains. (The check of a delta itself covers
+ * the digest in its footer.) By key of the delta.
+ */
+function claimsFor(inventory: Inventory, deltas: readonly DeltaEntry[]): Map<string, DigestClaim[]> {
+  const timelines = new Map<number, TimelineInventory>(inventory.timelines.map((found) => [found.timeline, found]));
+  const claims = new Map<string, DigestClaim[]>();
+  for (const { key, timeline, first, last } of deltas) {
+    const fulls = timelines.get(timeline)?.fulls ?? [];
+    const found = fulls.flatMap((full): DigestClaim[] => {
+      const { lastRevisionDigest: digest } = full.manifest;
+      return digest === null || full.revision < first || full.revision > last
+        ? []
+        : [{ revision: full.revision, digest, key: full.key }];
+    });
+    if (found.length > 0) claims.set(key, found);
+  }
+  return claims;
+}
+
+/** Reports what can still be restored when an object in the middle is damaged. `before`: with it; `left`: without it. */
+function leftFinding(before: readonly RestorableRange[], left: readonly RestorableRange[]): Finding {
+  const ranges = (found: typeof left): string[] => found.map(({ timeline, from, to }) => `${timeline}/${from}-${to}`);
+  if (ranges(before).join() === ranges(left).join()) {
+    const why = 'everything can still be restored without it, by another chain';
+    return { id: 'left', kind: 'note', what: 'the damage', why, remedy: 'Restores avoid it automatically.' };
+  }
+  const still = left.map(({ timeline, from, to }) => `${from} to ${to} (timeline ${timeline})`).join(', ');
+  const why = `without what is damaged, these revisions can be restored: ${still === '' ? 'none' : still}`;
+  return {
+    id: 'left',
+    kind: 'partial',
+    what: 'what is left',
+    why,
+    remedy: 'Take a full now: `etcd-ops snapshot --once`.',
+  };
+}

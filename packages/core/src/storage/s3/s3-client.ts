@@ -2,12 +2,33 @@ import { createSecureContext, getCACertificates, type SecureContext } from 'node
 import { S3Client, type S3ClientConfig } from '@aws-sdk/client-s3';
 import { fromTokenFile } from '@aws-sdk/credential-provider-web-identity';
 import { useChecksums, type UploadChecksums } from './s3-checksums.ts';
-import { encryptWith } from './s3-customer-key.ts';
 import { refuseWrongAnswers } from './s3-defined-answers.ts';
 import { isAmazon, type S3Place } from './s3-places.ts';
 import { leaveLargeBodiesUnsigned } from './s3-unsigned-payload.ts';
-import type { S3Identity, S3Settings } from './s3-settings.ts';
+import type { S3Identity, S3Settings, S3CustomerKey } from './s3-settings.ts';
 import type { S3StoreSpec } from '../common/store-spec.ts';
+
+/** Requests for the data or metadata of an object. S3 refuses each of them without the key with which the object was written. */
+const COMMANDS = [
+  'PutObjectCommand',
+  'GetObjectCommand',
+  'HeadObjectCommand',
+  'CreateMultipartUploadCommand',
+  'UploadPartCommand',
+];
+
+/** Encrypts and reads objects with a key that is sent with each request (SSE-C). The SDK adds the key's MD5. */
+function encryptWith(client: S3Client, { algorithm, key }: S3CustomerKey): void {
+  client.middlewareStack.add(
+    (next, context) => async (args) => {
+      if (!COMMANDS.includes(context.commandName ?? '')) return await next(args);
+      const input = { ...args.input, SSECustomerAlgorithm: algorithm, SSECustomerKey: key };
+      return await next({ ...args, input });
+    },
+    // Runs before the SDK's own step for such keys.
+    { step: 'initialize', name: 'encryptWith', priority: 'high' },
+  );
+}
 
 const CONNECT_TIMEOUT_MS = 10_000;
 const REQUEST_TIMEOUT_MS_DEFAULT = 60_000;
