@@ -5,6 +5,17 @@ export function shellWord(word: string): string {
   return PLAIN.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
 }
 
+/** As `shellWord`, but control characters are escaped so that a person sees them. That form needs bash, zsh or a shell of POSIX 2024. */
+export function visibleShellWord(word: string): string {
+  if (!/\p{Cc}/u.test(word)) return shellWord(word);
+  return `$'${word.replaceAll(/[\\']/g, (found) => `\\${found}`).replaceAll(/\p{Cc}/gu, escapeControl)}'`;
+}
+
+function escapeControl(letter: string): string {
+  const names: Readonly<Record<string, string>> = { '\n': String.raw`\n`, '\r': String.raw`\r`, '\t': String.raw`\t` };
+  return names[letter] ?? `\\x${letter.codePointAt(0)!.toString(16).padStart(2, '0')}`;
+}
+
 /** Formats a command for a POSIX shell on one line. */
 export function shellLine(words: readonly string[]): string {
   return words.map(shellWord).join(' ');

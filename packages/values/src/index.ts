@@ -1,5 +1,5 @@
 export { parseEndpoints } from './endpoints.ts';
-export { isRepository, shellWord, oldBucket, oldRepository } from './old-places.ts';
+export { isRepository, oldBucket, oldRepository } from './old-places.ts';
 export { parsePath } from './paths.ts';
 export { parsePlace } from './places.ts';
 export { PROCESSES, type ServiceName } from './service-names.ts';

@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
-import type { LocalizedText } from '@etcd-ops/messages';
+import { visibleShellWord, type LocalizedText } from '@etcd-ops/messages';
 
 /** Returns whether a folder is a repository, of etcd-ops or of a tool whose backups it reads. */
 export function isRepository(path: string): boolean {
@@ -32,10 +32,10 @@ export function oldBucket(written: string, now: string | undefined, directory = 
   const typed = written.startsWith('/') ? written : `./${written}`;
   return {
     message: {
-      en: `${shown(written)} does not mean the folder ${shellWord(old)} any more, and that folder holds backups`,
-      zh: `${shown(written)} 不再表示目录 ${shellWord(old)}，而该目录中存有备份`,
+      en: `${shown(written)} does not mean the folder ${visibleShellWord(old)} any more, and that folder holds backups`,
+      zh: `${shown(written)} 不再表示目录 ${visibleShellWord(old)}，而该目录中存有备份`,
     },
-    remedy: wayTo(old, isPlain(typed) ? `--bucket ${shellWord(typed)}` : undefined),
+    remedy: wayTo(old, isPlain(typed) ? `--bucket ${visibleShellWord(typed)}` : undefined),
   };
 }
 
@@ -43,22 +43,22 @@ export function oldBucket(written: string, now: string | undefined, directory = 
 export function oldRepository(old: string, now: string): OldPlace | undefined {
   if (old === now || !isRepository(old)) return undefined;
   const isFree = !isRepository(now);
-  const command = isFree ? `mv ${shellWord(old)} ${shellWord(now)}` : undefined;
+  const command = isFree ? `mv ${visibleShellWord(old)} ${visibleShellWord(now)}` : undefined;
   const folder = relative(join(old, '..'), old);
   return {
     message: {
-      en: `The blanks, quotes or line ends around the name of the cluster are no part of it any more, and ${shellWord(old)} holds backups under the old name`,
-      zh: `集群名称两端的空白、引号或换行不再属于名称，而 ${shellWord(old)} 中存有旧名称下的备份`,
+      en: `The blanks, quotes or line ends around the name of the cluster are no part of it any more, and ${visibleShellWord(old)} holds backups under the old name`,
+      zh: `集群名称两端的空白、引号或换行不再属于名称，而 ${visibleShellWord(old)} 中存有旧名称下的备份`,
     },
     remedy: {
-      en: `${command === undefined ? '' : `Go on with them: ${command}. `}Read them: --cluster-name ${shellWord(folder)}.`,
-      zh: `${command === undefined ? '' : `继续使用：${command}。`}读取：--cluster-name ${shellWord(folder)}。`,
+      en: `${command === undefined ? '' : `Go on with them: ${command}. `}Read them: --cluster-name ${visibleShellWord(folder)}.`,
+      zh: `${command === undefined ? '' : `继续使用：${command}。`}读取：--cluster-name ${visibleShellWord(folder)}。`,
     },
   };
 }
 
 function wayTo(old: string, flag: string | undefined): LocalizedText {
-  const aside = `mv ${shellWord(old)} ${shellWord(`${old.replace(/[\p{Cc}\s"']+$/u, '')}-old`)}`;
+  const aside = `mv ${visibleShellWord(old)} ${visibleShellWord(`${old.replace(/[\p{Cc}\s"']+$/u, '')}-old`)}`;
   if (flag === undefined) {
     return { en: `Give it a plain name, and use that: ${aside}.`, zh: `请改为普通名称后使用：${aside}。` };
   }
@@ -73,18 +73,5 @@ function isPlain(text: string): boolean {
 }
 
 function shown(text: string): string {
-  return /\p{Cc}/u.test(text) ? shellWord(text) : text;
-}
-
-/** As bash reads it back. */
-export function shellWord(text: string): string {
-  if (/^[\w./:=@%+,-][\w./:=@%+,~-]*$/.test(text)) return text;
-  if (!/[\p{Cc}']/u.test(text)) return `'${text}'`;
-  const escaped = text.replaceAll(/[\\']/g, (found) => `\\${found}`).replaceAll(/\p{Cc}/gu, escapeControl);
-  return `$'${escaped}'`;
-}
-
-function escapeControl(letter: string): string {
-  const names: Readonly<Record<string, string>> = { '\n': String.raw`\n`, '\r': String.raw`\r`, '\t': String.raw`\t` };
-  return names[letter] ?? `\\x${letter.codePointAt(0)!.toString(16).padStart(2, '0')}`;
+  return /\p{Cc}/u.test(text) ? visibleShellWord(text) : text;
 }

@@ -1,5 +1,5 @@
 import { RECEIPT_NAME, type MemberSpec } from '@etcd-ops/core';
-import type { LocalizedText } from '@etcd-ops/messages';
+import { shellWord, type LocalizedText } from '@etcd-ops/messages';
 import { fileName } from '../start-files/member-file-name.ts';
 import type { MemberStart } from '../start-files/member-start.ts';
 import { renderEnvironment } from '../start-files/render.ts';
@@ -96,9 +96,4 @@ export function placeOf(path: string, member: string): string {
 function moveAside(dataDir: string): string {
   const data = shellWord(`${dataDir}/member`);
   return `mv ${data} ${data}.lost-$(date +%Y%m%dT%H%M%S)`;
-}
-
-/** Quotes a word for a POSIX shell. */
-function shellWord(text: string): string {
-  return /^[\w./@:-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }

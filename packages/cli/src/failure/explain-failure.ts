@@ -1,9 +1,9 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { SelectionError } from '@etcd-ops/actions';
-import { UsageError } from '@etcd-ops/messages';
+import { UsageError, visibleShellWord } from '@etcd-ops/messages';
 import { decodeClusterName, EtcdOpsError, isEtcdOpsError, isKeyPart, nearestName } from '@etcd-ops/core';
-import { isRepository, shellWord } from '@etcd-ops/values';
+import { isRepository } from '@etcd-ops/values';
 
 const NAMES_SHOWN_MAX = 8;
 
@@ -48,7 +48,7 @@ function noBackup(error: EtcdOpsError, { bucket, clusterName }: { bucket: string
         `The name of the folder ${from} has characters that are not allowed in object keys: it was copied or renamed by hand.`,
       ),
       facts: { ...error.facts, folder: bucket },
-      remedy: `Give it a plain name, and use that as --cluster-name: mv ${shellWord(from!)} ${shellWord(to!)}.`,
+      remedy: `Give it a plain name, and use that as --cluster-name: mv ${visibleShellWord(from!)} ${visibleShellWord(to!)}.`,
     });
   }
   // Its repository is there, so the name is not the mistake.

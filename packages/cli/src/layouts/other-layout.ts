@@ -7,9 +7,8 @@ import {
   type ForeignRepository,
   type ObjectStore,
 } from '@etcd-ops/core';
-import { shellWord } from '@etcd-ops/values';
 import type { RepositoryOptions } from '../options/repository-options.ts';
-import { formatTime, fullsAndDeltas, type LocalizedText } from '@etcd-ops/messages';
+import { formatTime, fullsAndDeltas, visibleShellWord, type LocalizedText } from '@etcd-ops/messages';
 
 export const LAYOUT_NAMES: Record<ForeignLayout, LocalizedText> = {
   seed: { en: 'the older etcd-ops', zh: '旧版 etcd-ops' },
@@ -94,8 +93,8 @@ export async function orOtherLayout<T>(
 function placeFlags({ storageProvider, bucket, storeFolder, clusterName }: RepositoryOptions): string {
   return [
     ...(storageProvider === 'Local' ? [] : ['--storage-provider', storageProvider]),
-    ...['--bucket', shellWord(bucket)],
-    ...(storeFolder === undefined ? [] : ['--store-folder', shellWord(storeFolder)]),
-    ...['--cluster-name', shellWord(clusterName)],
+    ...['--bucket', visibleShellWord(bucket)],
+    ...(storeFolder === undefined ? [] : ['--store-folder', visibleShellWord(storeFolder)]),
+    ...['--cluster-name', visibleShellWord(clusterName)],
   ].join(' ');
 }
