@@ -363,6 +363,7 @@ export {
 export { MomentCache, type MomentCacheOptions } from './operations/moments/moment-cache.ts';
 export { openFileMoment } from './operations/moments/open-file-moment.ts';
 export { openMoment, openPlannedMoment } from './operations/moments/open-moment.ts';
+export { isDefaultAccount } from './formats/kubernetes/default-account.ts';
 export type { EncryptionConfig, EncryptionRule } from './formats/kubernetes/encryption-config.ts';
 export type { RulesFault } from './formats/kubernetes/encryption-rules.ts';
 export { loadEncryption } from './formats/kubernetes/load-encryption.ts';

@@ -1,4 +1,4 @@
-import { keyText, loadDeletions, retry, systemClock, type UndeleteOptions, type UndeleteStep } from '@etcd-ops/core';
+import { isDefaultAccount, keyText, loadDeletions, retry, systemClock, type UndeleteOptions, type UndeleteStep } from '@etcd-ops/core';
 import type { Past } from './read-past.ts';
 import type { TargetCluster } from './target-cluster.ts';
 import type { UndeleteResult, VanishedKey } from './undelete-result.ts';
@@ -79,5 +79,5 @@ async function explain(
 
 /** A controller makes the default service account of a new namespace, and may be quicker than undelete. */
 export function isRecreatedByControllers({ object, isGenerated }: UndeleteStep): boolean {
-  return isGenerated === true || (object?.kind === 'ServiceAccount' && object.name === 'default');
+  return isGenerated === true || isDefaultAccount(object);
 }

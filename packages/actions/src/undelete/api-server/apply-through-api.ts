@@ -1,4 +1,4 @@
-import { cancelled, keyText, loadPortable, systemClock, type JsonObject, type LeftOutKey } from '@etcd-ops/core';
+import { cancelled, isDefaultAccount, keyText, loadPortable, systemClock, type JsonObject, type LeftOutKey } from '@etcd-ops/core';
 import { isKubernetesError } from '@etcd-ops/service-kit';
 import { assertWritable } from '../apply-undelete.ts';
 import { describeKey } from '../plan-undelete.ts';
@@ -139,7 +139,7 @@ class ApiWriter {
       if (today === undefined) throw error;
       if (await isAsManifest(today, manifest)) return today;
       // A controller makes this one with each namespace, without the settings that it had.
-      return location.kind === 'ServiceAccount' && location.name === 'default'
+      return isDefaultAccount(location)
         ? await this.#replace(step, today)
         : undefined;
     }

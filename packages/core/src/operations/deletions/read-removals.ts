@@ -1,3 +1,4 @@
+import { isDefaultAccount } from '../../formats/kubernetes/default-account.ts';
 import { isUninstalling, releaseRecordOf } from '../../formats/kubernetes/helm-release.ts';
 import { locateIn, type ObjectLocation } from '../../formats/kubernetes/object-key.ts';
 import { hasDeletionTimestamp, readLifecycle } from '../../formats/kubernetes/object-lifecycle.ts';
@@ -202,7 +203,7 @@ export class Lives {
     const { created = 0, written = 0, lease = 0n, marked } = life ?? {};
     const object = life && removedObject(life);
     const { kind, name = '', namespace = '' } = object?.location ?? {};
-    if (kind === 'ServiceAccount' && name === 'default') {
+    if (isDefaultAccount(object?.location)) {
       const writes = this.#namespaceWrites.get(namespace);
       if (writes !== undefined) writes.beforeEmptied = writes.last;
     }

@@ -90,11 +90,6 @@ export function isPublishedCa({ kind, name }: ObjectLocation): boolean {
   return kind === 'ConfigMap' && name === 'kube-root-ca.crt';
 }
 
-/** True for the ServiceAccount that a controller creates in each namespace. */
-export function isDefaultAccount({ kind, name }: ObjectLocation): boolean {
-  return kind === 'ServiceAccount' && name === 'default';
-}
-
 /** True for the kinds that hold the revisions of a workload, which `kubectl rollout undo` and a paused Deployment need. */
 export function isHistory({ kind }: ObjectLocation): boolean {
   return kind === 'ReplicaSet' || kind === 'ControllerRevision';

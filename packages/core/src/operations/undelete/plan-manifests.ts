@@ -5,10 +5,11 @@ import type { ObjectLocation } from '../../formats/kubernetes/object-key.ts';
 import type { JsonObject } from '../../formats/kubernetes/stored-object.ts';
 import { isRetained, volumeKeyOf } from './claim-volumes.ts';
 import { encryptionOf } from './cluster-evidence.ts';
-import { GeneratedObjects, internalReason, isDefaultAccount, isPublishedCa } from './generated-objects.ts';
+import { GeneratedObjects, internalReason, isPublishedCa } from './generated-objects.ts';
 import type { PastObject, ReadPastKey } from './read-past.ts';
 import { nameOfKey } from './undelete-types.ts';
 import { byNeed } from './write-order.ts';
+import { isDefaultAccount } from '../../formats/kubernetes/default-account.ts';
 
 /** In JSON: the number in place of a name, which no name in a built-in object looks like. */
 const UNKNOWN_FIELD = /"(\?\d+)":\[/;

@@ -1,9 +1,10 @@
 import type { ObjectLocation } from '../../formats/kubernetes/object-key.ts';
 import { isContainer } from './containers.ts';
 import { isCustom } from './definitions.ts';
-import { isDefaultAccount, isPublishedCa } from './generated-objects.ts';
+import { isPublishedCa } from './generated-objects.ts';
 import type { Candidate, Returning } from './resolve-owners.ts';
 import type { PastKey } from './undelete-types.ts';
+import { isDefaultAccount } from '../../formats/kubernetes/default-account.ts';
 
 /**
  * Kinds that others need come first, so that they are written in one transaction with the namespace. Otherwise, a controller creates a
