@@ -405,6 +405,7 @@ export {
   isStoredNamespace,
   NAMESPACE_KEY,
   OPENSHIFT_PREFIXES,
+  prefixesOfCluster,
   REGISTRY_PREFIX,
   REGISTRY_WITNESS,
 } from './formats/kubernetes/registry-prefixes.ts';

@@ -1,7 +1,7 @@
 import {
   isStoredNamespace,
   loadKubernetes,
-  OPENSHIFT_PREFIXES,
+  prefixesOfCluster,
   REGISTRY_WITNESS,
   selectionOfObjects,
 } from '@etcd-ops/core';
@@ -20,9 +20,7 @@ export async function requireRegistry(
   const { selectObjects } = await loadKubernetes();
   if (await isInAny(sources, selectionOfObjects(selectObjects({ kinds: ['namespaces'], registryPrefixes })))) return;
   const given = registryPrefixes?.map((prefix) => prefix.replace(/\/$/, '')) ?? [];
-  const clusters = [...(await registriesIn(sources))].map((prefix) =>
-    prefix === OPENSHIFT_PREFIXES[0] ? OPENSHIFT_PREFIXES : [prefix],
-  );
+  const clusters = [...(await registriesIn(sources))].map(prefixesOfCluster);
   // OpenShift's second prefix has no namespaces, and may be named alone.
   if (clusters.length === 0 || clusters.flat().some((prefix) => given.includes(prefix))) return;
   const flag = `--registry-prefix ${shellWord(clusters[0]!.join(','))}`;

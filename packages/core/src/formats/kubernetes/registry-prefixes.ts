@@ -4,6 +4,11 @@ export const REGISTRY_PREFIX = '/registry';
 /** OpenShift stores the kinds of Kubernetes below the first, and its own below the second, which has no namespaces. */
 export const OPENSHIFT_PREFIXES: readonly string[] = ['/kubernetes.io', '/openshift.io'];
 
+/** Returns all prefixes of the cluster whose namespaces lie below this one. */
+export function prefixesOfCluster(prefix: string): readonly string[] {
+  return prefix === OPENSHIFT_PREFIXES[0] ? OPENSHIFT_PREFIXES : [prefix];
+}
+
 /** Every API server creates this namespace and refuses to delete it, so its key shows the prefix. */
 export const REGISTRY_WITNESS = '/namespaces/default';
 

@@ -4,7 +4,7 @@ import { locateObject, normalPrefix } from '../../formats/kubernetes/object-key.
 import {
   isStoredNamespace,
   NAMESPACE_KEY,
-  OPENSHIFT_PREFIXES,
+  prefixesOfCluster,
   REGISTRY_PREFIX,
 } from '../../formats/kubernetes/registry-prefixes.ts';
 import { prefixRange, type Moment } from '../moments/moment.ts';
@@ -31,7 +31,7 @@ export async function settleRegistries(words: Partial<PastWords>, find: () => Pr
     !path.startsWith(`${REGISTRY_PREFIX}/`) &&
     (words.prefix === undefined ? looksLikeObject(path) : /^(\/|$)/.test(path));
   if (paths.length > 0 && !paths.some(mayBeElsewhere)) return given;
-  const clusters = (await find()).map((prefix) => (prefix === OPENSHIFT_PREFIXES[0] ? OPENSHIFT_PREFIXES : [prefix]));
+  const clusters = (await find()).map(prefixesOfCluster);
   const touches = (root: string): boolean =>
     paths.some((path) => path.startsWith(`${root}/`) || `${root}/`.startsWith(path));
   const meant = paths.length === 0 ? clusters : clusters.filter((roots) => roots.some(touches));
