@@ -18,6 +18,12 @@ export interface Uses {
   writes?: 'repository' | 'etcd' | 'fleet' | { options: readonly string[]; otherwise?: string } | undefined;
   /** It compares the ids of the clusters itself, so the known backups may go with other endpoints. */
   checksCluster?: boolean;
+  /** A user who is named as for etcdctl also writes the keys. */
+  writesAsUser?: boolean;
+  /** It takes the state directory of a known cluster only while its daemon runs. */
+  needsRunningDaemon?: boolean;
+  /** It also takes the NATS of a known daemon. Other commands do without the daemon, and --nats would give their work to a fleet. */
+  takesNats?: boolean;
   /** Its standard error is a log for programs, unless it is a terminal. */
   logs?: boolean;
   idle?: readonly IdleFlags[];
@@ -105,6 +111,7 @@ function undelete(options: Options): Uses {
     return readsMoments(options, {
       etcd: 'of-backups',
       checksCluster: true,
+      writesAsUser: true,
       writes: when(!isOn(options, 'plan'), 'etcd'),
     });
   }
@@ -231,8 +238,9 @@ export const COMMAND_USES: Readonly<Record<string, (options: Options, words: rea
   restore,
   rollback: undelete,
   snapshot: () => ({ repository: 'creates', etcd: 'of-backups', writes: 'repository', logs: true }),
-  status: () => ({ repository: 'finds', fleet: 'shows' }),
-  ui,
+  status: (options) => ({ repository: 'finds', fleet: 'shows', takesNats: !isOn(options, 'storeAsOf') }),
+  // The console fails on a state directory whose daemon is stopped, where it could show the backups.
+  ui: (options) => ({ ...ui(options), needsRunningDaemon: true }),
   'ui-user': (options, [action]) => ({
     writes: when(action !== 'list', isOn(options, 'nats') ? 'fleet' : { options: ['usersFile'] }),
   }),

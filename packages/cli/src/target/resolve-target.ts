@@ -61,7 +61,7 @@ export async function resolveTarget(command: Command, given: GivenCall, host: Ta
   const target = describeTarget(options, uses);
   if (target !== undefined && !isForPrograms(options) && (uses.logs !== true || host.isTerminal)) host.tell(target);
   if (uses.etcd === undefined) return { options, [Symbol.asyncDispose]: async () => undefined };
-  return await withPasswordFile(options, { isWriter: isPerson && ['undelete', 'rollback'].includes(command.name) });
+  return await withPasswordFile(options, { isWriter: isPerson && uses.writesAsUser === true });
 }
 
 /** The services of a fleet read the store as it is, and their answer would pass for that of the past. */
@@ -100,16 +100,14 @@ function namesEndpoints({ environment }: Host): boolean {
 
 function withFound(command: Command, { options, uses, isSet }: Call, { cluster, name, stateDir }: Found): Options {
   const directory = cluster?.stateDir ?? stateDir;
-  // The console fails on a state directory whose daemon is stopped, where it could show the backups.
   const isUsable = (path: string | undefined): boolean =>
-    command.name !== 'ui' || (uses.fleet !== undefined && path !== undefined && existsSync(join(path, 'nats.json')));
+    uses.needsRunningDaemon !== true || (uses.fleet !== undefined && path !== undefined && existsSync(join(path, 'nats.json')));
   const known = {
     ...cluster?.store,
     clusterName: cluster?.name ?? name,
     identityFile: cluster?.identityFile,
     stateDir: isUsable(directory) ? directory : undefined,
-    // Other commands do without the daemon, and --nats would give their work to a fleet.
-    ...(command.name === 'status' && options['storeAsOf'] === undefined ? cluster?.nats : {}),
+    ...(uses.takesNats === true ? cluster?.nats : {}),
   };
   const isOpen = ([key, value]: [string, unknown]): boolean =>
     value !== undefined && key in command.flags && !isSet(key);
