@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs';
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
-import { openStore, storeAsOf } from '@etcd-ops/core';
 import { withEtcdctlVariables } from '../daemon/etcdctl-variables.ts';
 import { connectFleet, type NatsOptions, specOf } from '@etcd-ops/daemon';
 import { passwordFileOf } from '../daemon/password-file.ts';
@@ -8,6 +7,7 @@ import type { AsOfOptions } from '../options/as-of-option.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import { etcdSpecOf, withoutReplacedUsers } from '../options/etcd-spec.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
+import { openGivenStore } from '../store/open-given-store.ts';
 import { optionsOfStore } from '../store/options-of-store.ts';
 import { storeSpec } from '../store/store-spec.ts';
 import { readStoredSpec } from '../store/stored-specs.ts';
@@ -63,11 +63,10 @@ async function managedSpec(options: ClusterOptions): Promise<ClusterSpec> {
 }
 
 async function recordedSpec(place: ClusterSpec['store'], options: ClusterOptions): Promise<ClusterSpec | undefined> {
-  const store = await openStore(place);
+  // As of --store-as-of: the record may have been forged since, and it names the endpoints.
+  const store = await openGivenStore(place, options);
   try {
-    // The record may have been forged since, and it names the endpoints.
-    const view = options.storeAsOf === undefined ? store : await storeAsOf(store, options.storeAsOf);
-    const spec = (await readStoredSpec(view, options.clusterName))?.spec;
+    const spec = (await readStoredSpec(store, options.clusterName))?.spec;
     return spec && withoutLostPasswords(spec);
   } finally {
     await store.close?.();
