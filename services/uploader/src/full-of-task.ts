@@ -20,14 +20,20 @@ export interface FullOfTask {
 }
 
 /**
- * Finds the full that an uploader already took for this task but could not report, because it crashed or lost the bus. Reads only manifests
- * that are as young as the task. For a catch-up, the full of another task will do: a watcher cannot look for it and ask for one in a single
- * step, so it may ask just after that full was stored.
+ * Finds the full that an uploader already took for this task but could not report, because it crashed or lost the bus. For a catch-up, the
+ * full of another task will do: a watcher cannot look for it and ask for one in a single step, so it may ask just after that full was
+ * stored. For other tasks, only manifests that are as young as the task are read.
  */
 export async function findFullOfTask(
   { id, cluster, createdAt, after }: FullTask,
   { store, timeline, signal }: { store: ObjectStore; timeline: number; signal: AbortSignal },
 ): Promise<FullOfTask | undefined> {
+  if (after !== undefined) {
+    const inventory = await readInventory(store, cluster, { signal });
+    const fulls = inventory.timelines.find((one) => one.timeline === timeline)?.fulls ?? [];
+    const own = fulls.find(({ manifest }) => manifest.taskId === id);
+    return own ?? findFullBeyond(inventory, { timeline, revision: after })?.full;
+  }
   const sinceMs = Date.parse(createdAt) - SKEW_MS_MAX;
   for await (const { key } of store.list(`${timelinePrefix(cluster, timeline)}full/`, { signal })) {
     const parsed = parseObjectKey(key);
@@ -35,8 +41,7 @@ export async function findFullOfTask(
     const manifest = await readManifest(store, key, signal);
     if (manifest?.taskId === id) return { key: parsed.fullKey, manifest };
   }
-  if (after === undefined) return undefined;
-  return findFullBeyond(await readInventory(store, cluster, { signal }), { timeline, revision: after })?.full;
+  return undefined;
 }
 
 /** Skips missing and damaged manifests: they do not belong to the task. */
