@@ -2,6 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { EtcdOpsError } from '@etcd-ops/core';
+import { ownText } from '@etcd-ops/messages';
 import { askHidden, type Conversation } from '../output/ask-hidden.ts';
 
 const OWNER_ONLY = 0o600;
@@ -31,13 +32,12 @@ export async function passwordFileOf(
   if (etcdPassword !== undefined && etcdPasswordFile !== undefined) {
     throw new EtcdOpsError('USAGE', {
       message: 'Both --etcd-password and --etcd-password-file are given',
-      remedy: 'Omit --etcd-password: a file keeps the password out of the process list.',
-    });
+      remedy: 'Omit --etcd-password: a file keeps the password out of the process list.', facts: { messageZh: '同时给出了 --etcd-password 与 --etcd-password-file', remedyZh: '请去掉 --etcd-password：使用文件可避免密码出现在进程列表中。' } });
   }
   if (etcdPasswordFile !== undefined) return nothing({});
   const { name, password = etcdPassword } = splitUser(options);
   if (name === undefined) return nothing({});
-  const given = password ?? (await askHidden(`Password of the etcd user ${name}: `, terminal));
+  const given = password ?? (await askHidden(ownText({ en: `Password of the etcd user ${name}: `, zh: `etcd 用户 ${name} 的密码：` }), terminal));
   if (given === undefined) return nothing({});
   const directory = await mkdtemp(join(tmpdir(), 'etcd-ops-secret-'));
   const path = join(directory, 'password');

@@ -21,6 +21,7 @@ import {
 import { describeFailure } from '@etcd-ops/actions';
 import { numberOf, ownText } from '@etcd-ops/messages';
 import { emitJson, emitText } from '../output/emit.ts';
+import { say } from '../output/say.ts';
 import { reportCheck } from '../up/check-fleet.ts';
 import { natsOfFile } from '../up/run-up.ts';
 
@@ -50,7 +51,8 @@ export async function runApply(options: ApplyOptions): Promise<void> {
       const reason = `${message} (${why})`;
       if (reason === told) return;
       told = reason;
-      process.stderr.write(`etcd-ops: waiting for NATS, up to ${options.wait / 1000} s: ${reason}\n`);
+      const seconds = options.wait / 1000;
+      say({ en: `waiting for NATS, up to ${seconds} s: ${reason}`, zh: `正在等待 NATS，最多 ${seconds} 秒：${reason}` });
     },
   });
   if (options.output === 'json') emitJson(changes);

@@ -1,4 +1,5 @@
 import { keyText, type JsonObject, type KeyValue, type Kubernetes } from '@etcd-ops/core';
+import type { LocalizedText } from '@etcd-ops/messages';
 import { renderYaml } from '../output/render-object.ts';
 import type { PairPrinter } from './print-pairs.ts';
 import { metadataOf, withoutManagers } from './shown-object.ts';
@@ -10,7 +11,7 @@ import { metadataOf, withoutManagers } from './shown-object.ts';
 export function objectPrinter(
   format: 'yaml' | 'json',
   { readStoredObject, formatJson }: Kubernetes,
-  tell: (text: string) => void,
+  tell: (text: LocalizedText) => void,
 ): PairPrinter {
   let shown = 0;
   const isJson = format === 'json';
@@ -20,13 +21,14 @@ export function objectPrinter(
       const stored = readStoredObject(pair.value);
       if (stored.form === 'encrypted') {
         const { provider, keyName } = stored.encryption;
-        tell(
+        tell({ en:
           `${keyText(pair.key)} is encrypted at rest (${provider}, key ${keyName}): ${provider === 'kms' ? 'only the API server opens it' : 'see --encryption-config'}`,
-        );
+ zh: `${keyText(pair.key)} 已静态加密（${provider}，密钥 ${keyName}）：${provider === 'kms' ? '只有 API server 能解密' : '见 --encryption-config'}`,
+ });
         return [];
       }
       if (stored.form === 'unreadable') {
-        tell(`${keyText(pair.key)} holds no Kubernetes object: ${stored.problem}`);
+        tell({ en: `${keyText(pair.key)} holds no Kubernetes object: ${stored.problem}`, zh: `${keyText(pair.key)} 的值不是 Kubernetes 对象：${stored.problem}` });
         return [];
       }
       const object = withRevision(withoutManagers(stored.object), pair);

@@ -100,10 +100,6 @@ function sayNone(request: KeysRequest, revision: number): void {
   });
 }
 
-function tell(text: string): void {
-  process.stderr.write(`etcd-ops: ${text}\n`);
-}
-
 /** Loads the client of the bus only now, because it is as much code as a read of backups needs. */
 async function openRemote(options: GetOptions, request: RemoteKeysOptions): Promise<ReadableKeys & AsyncDisposable> {
   const { openRemoteKeys } = await import('./remote-keys.ts');
@@ -122,7 +118,7 @@ async function printerOf(options: GetOptions, kubernetes: Kubernetes | undefined
   const { output } = options;
   if (kubernetes !== undefined && (output === 'yaml' || output === 'json')) {
     const { objectPrinter } = await import('./print-objects.ts');
-    return objectPrinter(output, kubernetes, tell);
+    return objectPrinter(output, kubernetes, say);
   }
   const format = output === 'yaml' ? 'simple' : output;
   return pairPrinter(format, { ...options, isTerminal: process.stdout.isTTY });

@@ -1,6 +1,6 @@
 import { text } from 'node:stream/consumers';
 import { promptHidden } from '../output/ask-hidden.ts';
-import { UsageError } from '@etcd-ops/messages';
+import { ownText, UsageError } from '@etcd-ops/messages';
 
 /** NIST SP 800-63B asks for at least 8, and for 15 where the password is the only factor. */
 const LENGTH_MIN = 12;
@@ -12,9 +12,9 @@ const LENGTH_MIN = 12;
 export async function askPassword(user: string): Promise<string> {
   const { stdin } = process;
   const password = stdin.isTTY
-    ? await askHidden(`Password for ${user}: `)
+    ? await askHidden(ownText({ en: `Password for ${user}: `, zh: `${user} 的密码：` }))
     : (await text(stdin)).replace(/^\uFEFF/, '').replace(/\r?\n$/, '');
-  if (stdin.isTTY && password !== (await askHidden('Again: '))) {
+  if (stdin.isTTY && password !== (await askHidden(ownText({ en: 'Again: ', zh: '请再输入一次：' })))) {
     throw new UsageError([{ message: { en: 'The two passwords differ', zh: '两次输入的密码不一致' } }]);
   }
   if (password.length >= LENGTH_MIN) return password;

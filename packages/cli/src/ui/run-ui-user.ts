@@ -9,7 +9,7 @@ import {
   type Users,
 } from '@etcd-ops/gateway';
 import { labelsOf, natsAccess, type NatsOptions, type OpsOptions, replicasOf, requestOptions } from '@etcd-ops/daemon';
-import { type LocalizedText, renderTable, UsageError } from '@etcd-ops/messages';
+import { type LocalizedText, ownText, renderTable, UsageError } from '@etcd-ops/messages';
 import { emitText } from '../output/emit.ts';
 import { askPassword } from './ask-password.ts';
 
@@ -44,7 +44,7 @@ export async function runUiUser(
       );
     }
     await users.save(name, { ...(await newPassword(name)), grants: [grantOf(options)] });
-    return emitText(`${name} may sign in.`);
+    return emitText(ownText({ en: `${name} may sign in.`, zh: `${name} 已可以登录。` }));
   }
   if (known === undefined) {
     throw usage(
@@ -76,13 +76,13 @@ async function change(
 ): Promise<void> {
   if (action === 'remove') {
     await users.remove(name);
-    return emitText(`${name} may no longer sign in.`);
+    return emitText(ownText({ en: `${name} may no longer sign in.`, zh: `${name} 已不能再登录。` }));
   }
   await users.save(name, {
     ...known,
     ...(action === 'role' ? { grants: [grantOf(options)] } : await newPassword(name)),
   });
-  emitText(action === 'role' ? `${name} has another role.` : `${name} has a new password.`);
+  emitText(action === 'role' ? ownText({ en: `${name} has another role.`, zh: `${name} 的角色已更改。` }) : ownText({ en: `${name} has a new password.`, zh: `${name} 的密码已更改。` }));
 }
 
 function nameOf(written: string | undefined, action: UiUserAction): string {
@@ -108,18 +108,19 @@ function grantOf({ role, label, secrets }: UiUserOptions): Grant {
 }
 
 function renderUsers(users: ReadonlyMap<string, User>): string {
-  if (users.size === 0) return 'There are no users.';
+  if (users.size === 0) return ownText({ en: 'There are no users.', zh: '没有用户。' });
   const rows = [...users].flatMap(([name, { grants }]) =>
     grants.map(({ role, clusters = {}, secrets }) => [
       name,
       role,
       Object.entries(clusters)
         .map((label) => label.join('='))
-        .join(',') || 'all',
-      secrets === true || role === 'admin' ? 'yes' : 'no',
+        .join(',') || ownText({ en: 'all', zh: '全部' }),
+      ownText(secrets === true || role === 'admin' ? { en: 'yes', zh: '是' } : { en: 'no', zh: '否' }),
     ]),
   );
-  return renderTable(['user', 'role', 'clusters', 'secrets'], rows);
+  const headings = [{ en: 'user', zh: '用户' }, { en: 'role', zh: '角色' }, { en: 'clusters', zh: '集群' }, { en: 'secrets', zh: 'Secret' }];
+  return renderTable(headings.map(ownText), rows);
 }
 
 function usage(message: LocalizedText, remedy: LocalizedText): UsageError {
