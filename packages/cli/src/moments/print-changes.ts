@@ -10,7 +10,7 @@ import {
 } from '@etcd-ops/messages';
 import type { EncryptionAtRestOptions } from '../options/kubernetes-options.ts';
 import { openDecryption } from './open-decryption.ts';
-import { diffText } from './value-diff.ts';
+import { diffText } from './render-diff.ts';
 
 /** The value of a key on both sides. */
 export interface ValuesOfChange {

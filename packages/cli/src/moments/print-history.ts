@@ -3,7 +3,7 @@ import { ByteOutput } from '../output/byte-output.ts';
 import { changeLine, formatBytes, formatCount, formatTime, ownText, terminalLanguage } from '@etcd-ops/messages';
 import type { EncryptionAtRestOptions } from '../options/kubernetes-options.ts';
 import { openDecryption } from './open-decryption.ts';
-import { diffText } from './value-diff.ts';
+import { diffText } from './render-diff.ts';
 
 interface HistoryPrintOptions extends EncryptionAtRestOptions {
   diff: boolean;

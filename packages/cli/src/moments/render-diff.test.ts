@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { diffValues } from './value-diff.ts';
+import { diffValues } from './render-diff.ts';
 
 test.each([
   { before: 'a\nb\nc', after: 'a\nc\nd\n', lines: ['  a', '- b', '  c', '+ d'] },
