@@ -88,7 +88,7 @@ export class LiveWrites {
       keys,
       examples: examples.map(keyText),
       isOwned: await this.#owners.ownsSome(bytes, examples[0]),
-      canUndo: keys <= UNDO_KEYS_MAX && (await this.#canReturn(bytes, { revision, reveals })),
+      canUndo: keys <= UNDO_KEYS_MAX && (await this.#canUndelete(bytes, { revision, reveals })),
     };
   }
 
@@ -114,7 +114,7 @@ export class LiveWrites {
   }
 
   /** Returns whether the keys of a prefix may be sent back with their values, and are small enough for it. */
-  async #canReturn(prefix: Uint8Array, { revision, reveals }: UndoOptions & { revision: number }): Promise<boolean> {
+  async #canUndelete(prefix: Uint8Array, { revision, reveals }: UndoOptions & { revision: number }): Promise<boolean> {
     let bytes = 0;
     for await (const { key, value } of (await this.#etcd.moment(revision)).range(prefixRange(prefix))) {
       bytes += key.length + value.length;

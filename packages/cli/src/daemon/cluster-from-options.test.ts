@@ -45,7 +45,7 @@ test('invalid schedules are reported with their flags before anything starts', a
   await expect(clusterOf('--max-backups', '0')).rejects.toThrow(/--max-backups: /);
 });
 
-test('care of the live cluster: a window and a threshold for defragmentation, and the history that etcd keeps', async () => {
+test('maintenance of the live cluster: a window and a threshold for defragmentation, and the history that etcd keeps', async () => {
   const { defrag, compaction } = await clusterOf(
     ...['--defrag-schedule', '0 2 * * *', '--defrag-window', '3h', '--defrag-threshold', '40'],
     ...['--etcd-keep-history', '1d', '--etcd-keep-revisions=1000'],

@@ -19,7 +19,7 @@ import {
 } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { askCluster } from './cluster-past.ts';
-import { noteReturns, raiseAlarms } from './raise-alarms.ts';
+import { noteUndeleted, raiseAlarms } from './raise-alarms.ts';
 import { reviewChanges, watchBefore } from './review-changes.ts';
 
 export interface ReviewOptions {
@@ -98,7 +98,7 @@ export class DeletionReview {
     const raising = { cluster: spec.name, taskId, settings, tools, store, logger, nowMs: clock.now(), signal };
     const raised = await raiseAlarms(watch, accidents, raising);
     const { unreported: _, ...rest } = watch;
-    this.#watch = { ...rest, ...raised, alarms: noteReturns(raised.alarms, delta, tools) };
+    this.#watch = { ...rest, ...raised, alarms: noteUndeleted(raised.alarms, delta, tools) };
     for (const { alarm } of raised.alarms.filter((one) => !before.alarms.includes(one))) {
       const { id: deletion, what, name, keys, pin } = alarm;
       logger.warn({ cluster: spec.name, deletion, what, name, keys, pin }, 'DELETED: this may be an accident');

@@ -60,7 +60,7 @@ export async function raiseAlarms(
 }
 
 /** Notes the alarms whose keys a delta created again. */
-export function noteReturns(
+export function noteUndeleted(
   alarms: DeletionWatch['alarms'],
   { changes, timeline, observedMs }: { changes: ChangeSummary; timeline: number; observedMs: number },
   tools: Summaries,

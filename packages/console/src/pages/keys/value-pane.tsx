@@ -62,7 +62,7 @@ export function ValuePane({ place, at, since, browsing, name, reveals, onReveal 
           </code>
         </div>
         {since !== undefined && data?.value !== undefined && data.isEqual !== true && (
-          <ReturnActions place={place} browsing={browsing} name={name} lastName={lastName} />
+          <UndeleteActions place={place} browsing={browsing} name={name} lastName={lastName} />
         )}
       </header>
       {error !== null && <Failure error={error} onRetry={() => void refetch()} />}
@@ -76,7 +76,7 @@ export function ValuePane({ place, at, since, browsing, name, reveals, onReveal 
 }
 
 /** Undeletes the key, alone or with others. */
-function ReturnActions(props: Pick<ValueProps, 'place' | 'browsing' | 'name'> & { lastName: string }): ReactNode {
+function UndeleteActions(props: Pick<ValueProps, 'place' | 'browsing' | 'name'> & { lastName: string }): ReactNode {
   const { place, browsing, name, lastName } = props;
   const texts = useTexts();
   const { picked, togglePicked } = browsing;
