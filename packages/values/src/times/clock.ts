@@ -5,7 +5,7 @@ import { DAY_MS, HOUR_MS, MINUTE_MS } from './zones.ts';
 /** Hours, minutes, seconds and their fraction. A sign before the hours begins an offset. */
 const WITH_COLONS = /(?<![\d+:.-])(\d\d?):(\d\d)(?::(\d\d)(?:[.,](\d+))?)?(?![\d:])/;
 const CHINESE = /(?<!\d)(\d\d?) ?[点时][钟整]?(?: ?(\d\d?|半)(?!\d) ?分?(?: ?(\d\d?) ?秒)?)?/;
-const HOUR_ALONE = /(?<![\d:.])(\d\d?)(?= ?(?:[ap]\.?m\b|o'clock))/;
+const HOUR_ALONE = /(?<![\d:.])(\d\d?)(?= ?(?:[ap]\.?m\b|o'clock|in the ))/;
 
 /**
  * Takes the time of day, in milliseconds since midnight.
@@ -29,15 +29,18 @@ export function takeClock(phrase: Phrase): number | undefined {
 
 /** Returns the hour from 0 to 23. */
 function takeHalfOfDay(phrase: Phrase, hour: number): number {
-  if (phrase.take(/中午/) !== undefined) return hour <= 2 ? hour + 12 : hour;
-  if (phrase.take(/\ba\.?m\b\.?|凌晨|早上|早晨|上午/) !== undefined) {
+  const isEvening = phrase.take(/晚上|傍晚|\b(?:in the )?evening\b/) !== undefined;
+  const isMorning = phrase.take(/凌晨|早上|早晨|上午|\b(?:in the )?morning\b/) !== undefined;
+  const isAfternoon = phrase.take(/下午|\b(?:in the )?afternoon\b/) !== undefined;
+  const isAm = phrase.take(/\ba\.?m\b\.?/) !== undefined || isMorning;
+  const isPm = phrase.take(/\bp\.?m\b\.?/) !== undefined || isAfternoon || isEvening;
+  if (isAm && isPm) throw notATime();
+  if (!isAm && !isPm && phrase.take(/中午/) !== undefined) return hour <= 2 ? hour + 12 : hour;
+  if (isAm) {
     if (hour > 12) throw notATime();
     return hour % 12;
   }
-  if (phrase.take(/晚上|傍晚/) !== undefined) {
-    // "One o'clock at night" is on the next day for some speakers, and on the same day for others.
-    if (hour < 5 || hour === 12) throw notATime();
-    return (hour % 12) + 12;
-  }
-  return phrase.take(/\bp\.?m\b\.?|下午/) === undefined || hour >= 12 ? hour : hour + 12;
+  // "One o'clock at night" is on the next day for some speakers, and on the same day for others.
+  if (isEvening && (hour < 5 || hour === 12)) throw notATime();
+  return isPm && hour < 12 ? hour + 12 : hour;
 }

@@ -12,10 +12,11 @@ const SEED = { seed: 20_261_226, numRuns: 300 };
 const SPELLINGS: Readonly<Record<string, readonly string[]>> = {
   '2026-12-26T03:12:00Z': ['now', '现在', '0s'],
   '2026-12-26T03:02:00Z': [
-    ...['10m', '-10m', 'now-10m', '10 min', '10m ago', '10 minutes ago', 'Ten Minutes Ago', '600s'],
+    ...['10m', '-10m', 'now-10m', '10 min', '10m ago', '10 minutes ago', 'Ten Minutes Ago', '600s', 'PT10M', '-PT10M'],
     ...['10分钟前', '10 分钟之前', '十分钟前', '１０分鐘前'],
   ],
   '2026-12-26T02:42:00Z': ['half an hour ago', '半小时前', '半个小时前', '0.5h'],
+  '2026-12-26T02:27:00Z': ['forty-five minutes ago', 'forty five min ago'],
   '2026-12-26T01:42:00Z': ['1h30m', '1 hour and 30 minutes ago', '一个半小时前', '1小时30分钟前'],
   '2026-12-26T02:12:00Z': ['an hour ago', '1 hr ago', '一小时前'],
   '2026-12-24T03:12:00Z': ['2d', '2 days ago', '两天前'],
@@ -24,16 +25,17 @@ const SPELLINGS: Readonly<Record<string, readonly string[]>> = {
   '2026-12-29T03:12:00Z': ['in 3 days', '+3d', '3天后'],
   '2026-12-25T06:00:00Z': [
     ...['yesterday 14:00', '14:00 yesterday', 'Yesterday at 2pm', 'yesterday, 2:00 p.m.', '14:00', '2 PM'],
+    ...['yesterday afternoon at 2', 'yesterday at 2 in the afternoon'],
     ...['Friday 14:00', 'last fri 14:00', '1 day ago 14:00', 'yesterday 06:00 UTC', 'yesterday 07:00 Europe/Berlin'],
     ...['昨天 14:00', '昨天14点', '昨天下午两点', '昨天 １４：００', '周五 14:00', '本周五下午2点', '12月25日 14:00'],
   ],
-  '2026-12-25T12:30:00Z': ['昨晚8点半', '昨天晚上八点三十分'],
+  '2026-12-25T12:30:00Z': ['last night at 8:30', 'yesterday evening 8:30 pm', '昨晚8点半', '昨天晚上八点三十分'],
   '2026-12-18T06:00:00Z': ['上周五 14:00'],
   '2026-12-24T04:00:00Z': ['the day before yesterday at noon', '前天中午12点', 'thu 12 pm'],
   '2026-12-25T16:00:00Z': ['today', '2026-12-26', '20261226', 'Dec 26', '12am', '2026-12-25 24:00'],
   '2025-12-31T01:00:00Z': ['Dec 31 09:00'],
   '2026-12-26T01:25:00Z': [
-    ...['9:25', '09:25:00', 'today 9:25am', '2026/12/26 09:25', '2026.12.26 9:25', '2026-12-26T09:25'],
+    ...['9:25', '09:25:00', 'today 9:25am', 'this morning at 9:25', '2026/12/26 09:25', '2026.12.26 9:25', '2026-12-26T09:25'],
     ...['2026-12-26T01:25:00Z', '2026-12-26t01:25z', '2026-12-26T09:25:00+08:00', '2026-12-25T20:25:00-05:00'],
     ...['2026-12-26 06:55 +0530', '2026-12-26 09:25 UTC+8', '2026-12-26 02:25 CET', '2026-12-26 10:25 Asia/Tokyo'],
     ...['2026-12-25 20:25 America/New_York', '2026-12-25 22:25 america/argentina/buenos_aires'],
@@ -90,7 +92,7 @@ test('no part of a text is ignored', () => {
   const texts = [
     ...['', '10', '184467', 'UTC', 'ago', '14.03', '26/12/26', '2026-11/05 06:00Z', '2026-12-26-09:25', '2026年'],
     ...['yesterday evening', 'next friday', '14:00 15:00', '14:00 XYZ', '10 fortnights ago', '13 am', '晚上12点'],
-    ...['yesterday 2026-12-20', '99999999 days ago', 'constructor', 'Dec 2026'],
+    ...['yesterday 2026-12-20', '99999999 days ago', 'constructor', 'last night', 'this morning 9 pm', 'last night at 1', 'Dec 2026'],
   ];
   for (const text of texts) expect.soft(() => parseTime(text, context), text).toThrow(/A time looks like/);
 });

@@ -113,6 +113,10 @@ function expanded(text: string): string {
     .replace(COMPACT, (...[, year, month, day, hour, minute, second = '00']: (string | undefined)[]) =>
       hour === undefined ? `${year}-${month}-${day}` : `${year}-${month}-${day} ${hour}:${minute}:${second}`,
     )
+    .replace(/\blast night\b/, 'yesterday evening')
+    .replace(/\btonight\b/, 'today evening')
+    .replace(/\bthis (?=morning|afternoon|evening)/, 'today ')
+    .replace(/(?<=(?:morning|afternoon|evening) at )(\d\d?)$/, '$1:00')
     .replace(/([昨今])晚上?/, '$1天 晚上')
     .replace(/([昨今])[早晨]上?/, '$1天 早上');
 }

@@ -30,6 +30,7 @@ export function plainWords(typed: string): string {
     .replaceAll(/\p{sc=Han}/gu, (letter) => TRADITIONAL[letter] ?? letter)
     .replaceAll(/(?:星期|礼拜|周)([日天一二三四五六])/g, (_, day: string) => ` ${chineseWeekday(day)} `)
     .replaceAll(/[零一二三四五六七八九十]+/g, chineseNumber)
+    .replaceAll(/\b([a-z]+ty)[ -]([a-z]+)\b/g, compoundNumber)
     .replaceAll(/\b[a-z]+\b/g, englishNumber)
     .replaceAll(/\s+/g, ' ')
     .trim();
@@ -44,6 +45,12 @@ function chineseNumber(numeral: string): string {
   const digits = numeral.replaceAll(/[^十]/g, (digit) => String(CHINESE_DIGITS.indexOf(digit)));
   const [, tens, ones] = /^(\d?)十(\d?)$/.exec(digits) ?? [];
   return tens === undefined ? digits : `${tens === '' ? 1 : tens}${ones === '' ? 0 : ones}`;
+}
+
+/** `forty-five` is 45. */
+function compoundNumber(words: string, tens: string, ones: string): string {
+  const digit = ENGLISH_NUMBERS.slice(0, 9).indexOf(ones) + 1;
+  return Object.hasOwn(ENGLISH_TENS, tens) && digit > 0 ? String(ENGLISH_TENS[tens]! + digit) : words;
 }
 
 function englishNumber(word: string): string {

@@ -19,6 +19,8 @@ const UNITS: readonly (readonly [RegExp, Span])[] = [
   [/^(?:y|yrs?|years?|年)$/, { ms: 0, months: 12 }],
 ];
 const PART = /(\d+(?:\.\d+)?) ?([a-z]+|\p{sc=Han}+)/gu;
+/** ISO 8601, without months: there, M means minutes only after the T. */
+const ISO_DURATION = /^-?p(?=\d|t\d)(\d+w)?(\d+d)?(?:t(\d+h)?(\d+m)?(\d+s)?)?$/i;
 const PAST = /^(?:now ?)?- ?(.+)$|^(.+?) ?(?:ago|earlier|[以之]?前)$/;
 const FUTURE = /^(?:(?:now ?)?\+ ?|in )(.+)$|^(.+?) ?(?:from now|later|[以之]?后)$/;
 
@@ -37,7 +39,7 @@ export function parseFromNow(text: string, nowMs: number, sign: 1 | -1): number 
 
 /** @throws TimeError for `10M`, which is minutes for some programs and months for others. */
 export function refuseCapitalM(typed: string): void {
-  if (!/\dM(?![A-Za-z])/.test(typed)) return;
+  if (!/\dM(?![A-Za-z])/.test(typed) || ISO_DURATION.test(typed.trim())) return;
   throw new TimeError({
     en: 'M is ambiguous; write m for minutes, or the word months.',
     zh: 'M 有歧义；分钟请写 m，月请写“个月”。',
@@ -46,6 +48,7 @@ export function refuseCapitalM(typed: string): void {
 
 function parseSpan(written: string): Span | undefined {
   const text = written
+    .replace(ISO_DURATION, '$1$2$3$4$5')
     .replace(/\bhalf (?:an? )?(?=[a-z])/, '0.5 ')
     .replaceAll(/\ban? (?=[a-z])/g, '1 ')
     .replace(/(\d+) ?个半/, '$1.5个')
