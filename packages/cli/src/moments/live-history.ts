@@ -10,6 +10,7 @@ import {
 import { EtcdCluster, type WatchSink } from '@etcd-ops/etcd-client';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import { accessFromFlags } from '../daemon/etcd-access.ts';
+import { say } from '../output/say.ts';
 
 interface LiveHistoryOptions {
   selection: KeySelection;
@@ -43,9 +44,10 @@ export async function readLiveHistory(
     if (compactRevision === undefined || compactRevision < startRevision) {
       throw new EtcdOpsError('ETCD_FAILED', { message: `The running cluster ended the watch: ${end.reason}` });
     }
-    process.stderr.write(
-      `etcd-ops: the running cluster has compacted its revisions ${startRevision} to ${compactRevision - 1}\n`,
-    );
+    say({
+      en: `the running cluster has compacted its revisions ${startRevision} to ${compactRevision - 1}`,
+      zh: `运行中的集群已压缩 revision ${startRevision} 至 ${compactRevision - 1}`,
+    });
     startRevision = compactRevision;
   }
   return entries;
