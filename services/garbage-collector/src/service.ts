@@ -1,5 +1,14 @@
 import { fleetId, type ClusterSpec } from '@etcd-ops/bus';
-import { describeWriter, EtcdOpsError, otherWriters, type ObjectStore, extendLocks, lockFailure, planLocks, readInventory } from '@etcd-ops/core';
+import {
+  describeWriter,
+  EtcdOpsError,
+  otherWriters,
+  type ObjectStore,
+  extendLocks,
+  lockFailure,
+  planLocks,
+  readInventory,
+} from '@etcd-ops/core';
 import {
   createTaskService,
   joinServices,

@@ -1,4 +1,23 @@
-import { apiEndpoint, jobAnswerSchema, jobRequestSchema, listAnswerSchema, listRequestSchema, planAnswerSchema, planRequestSchema, restoreAnswerSchema, restoreRequestSchema, runningServices, snapshotAnswerSchema, snapshotRequestSchema, statusAnswerSchema, statusRequestSchema, verifyAnswerSchema, verifyRequestSchema, type ApiEndpoint, type ListAnswer } from '@etcd-ops/bus';
+import {
+  apiEndpoint,
+  jobAnswerSchema,
+  jobRequestSchema,
+  listAnswerSchema,
+  listRequestSchema,
+  planAnswerSchema,
+  planRequestSchema,
+  restoreAnswerSchema,
+  restoreRequestSchema,
+  runningServices,
+  snapshotAnswerSchema,
+  snapshotRequestSchema,
+  statusAnswerSchema,
+  statusRequestSchema,
+  verifyAnswerSchema,
+  verifyRequestSchema,
+  type ApiEndpoint,
+  type ListAnswer,
+} from '@etcd-ops/bus';
 import { readInventory, describeFulls, restorableRanges, type Inventory } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { acceptRestore, acceptSnapshot, acceptVerify, specOf } from './accept-request.ts';

@@ -67,7 +67,12 @@ export function planMembers(cluster: Assessment, wanted: Wanted): MemberSteps {
   ) {
     throw new EtcdOpsError('USAGE', {
       message: 'With several members, each URL needs the name of its member',
-      remedy: 'Write them as m4=https://10.0.0.4:2380,m5=https://10.0.0.5:2380.', facts: { messageZh: '有多个成员时，每个 URL 都需要带上成员名称', remedyZh: '请写成 m4=https://10.0.0.4:2380,m5=https://10.0.0.5:2380。' } });
+      remedy: 'Write them as m4=https://10.0.0.4:2380,m5=https://10.0.0.5:2380.',
+      facts: {
+        messageZh: '有多个成员时，每个 URL 都需要带上成员名称',
+        remedyZh: '请写成 m4=https://10.0.0.4:2380,m5=https://10.0.0.5:2380。',
+      },
+    });
   }
   const asked = wanted.members.map((word) => planRejoin(cluster, word, wanted));
   const all = [...new Map(asked.map((one) => [one.member?.id ?? one.name, one])).values()];

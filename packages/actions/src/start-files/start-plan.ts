@@ -98,7 +98,12 @@ function parseClientUrls(text: string): MemberSpec[] {
   try {
     return parseInitialCluster(text);
   } catch (error) {
-    throw new EtcdOpsError('USAGE', { message: '--client-urls cannot be read', remedy: REMEDY, cause: error, facts: { messageZh: '无法解析 --client-urls' } });
+    throw new EtcdOpsError('USAGE', {
+      message: '--client-urls cannot be read',
+      remedy: REMEDY,
+      cause: error,
+      facts: { messageZh: '无法解析 --client-urls' },
+    });
   }
 }
 

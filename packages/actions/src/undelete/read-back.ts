@@ -1,4 +1,12 @@
-import { isDefaultAccount, keyText, loadDeletions, retry, systemClock, type UndeleteOptions, type UndeleteStep } from '@etcd-ops/core';
+import {
+  isDefaultAccount,
+  keyText,
+  loadDeletions,
+  retry,
+  systemClock,
+  type UndeleteOptions,
+  type UndeleteStep,
+} from '@etcd-ops/core';
 import type { Past } from './read-past.ts';
 import type { TargetCluster } from './target-cluster.ts';
 import type { UndeleteResult, VanishedKey } from './undelete-result.ts';

@@ -50,7 +50,11 @@ const SHOWN_MAX = 20;
  */
 export async function runCopy(options: CopyOptions): Promise<void> {
   const { parallel, bandwidth, dryRun, pins, clusterName } = options;
-  if (parallel < 1 || parallel > 64) throw new EtcdOpsError('USAGE', { message: '--parallel is a count from 1 to 64', facts: { messageZh: '--parallel 应为 1 到 64' } });
+  if (parallel < 1 || parallel > 64)
+    throw new EtcdOpsError('USAGE', {
+      message: '--parallel is a count from 1 to 64',
+      facts: { messageZh: '--parallel 应为 1 到 64' },
+    });
   const specs = await specsOf(options);
   using cancel = cancelOnSignal();
   const [source, target] = [await openGivenStore(specs.source, options), await openGivenStore(specs.target)];
@@ -85,7 +89,9 @@ async function specsOf(options: CopyOptions): Promise<{ source: StoreSpec; targe
   if (toBucket === undefined) {
     throw new EtcdOpsError('USAGE', {
       message: 'No target is given',
-      remedy: 'Give --to-bucket, and --to-storage-provider unless it is a folder.', facts: { messageZh: '没有给出目标', remedyZh: '请给出 --to-bucket；目标不是目录时还需 --to-storage-provider。' } });
+      remedy: 'Give --to-bucket, and --to-storage-provider unless it is a folder.',
+      facts: { messageZh: '没有给出目标', remedyZh: '请给出 --to-bucket；目标不是目录时还需 --to-storage-provider。' },
+    });
   }
   const { minChunkSize: _, maxParallelChunkUploads: __, storeSse: ___, storeSseKmsKeyId: ____, ...read } = options;
   const to = { ...repositoryOf(options, { clusterName, bucket: toBucket }), ...partsOf(options) };
@@ -94,7 +100,9 @@ async function specsOf(options: CopyOptions): Promise<{ source: StoreSpec; targe
   if (options.storeAsOf === undefined && storePlace(specs.source) === storePlace(specs.target)) {
     throw new EtcdOpsError('USAGE', {
       message: 'Source and target are the same place',
-      remedy: 'Give another --to-bucket.', facts: { messageZh: '源与目标是同一位置', remedyZh: '请给出另一个 --to-bucket。' } });
+      remedy: 'Give another --to-bucket.',
+      facts: { messageZh: '源与目标是同一位置', remedyZh: '请给出另一个 --to-bucket。' },
+    });
   }
   return specs;
 }

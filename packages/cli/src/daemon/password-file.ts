@@ -32,12 +32,22 @@ export async function passwordFileOf(
   if (etcdPassword !== undefined && etcdPasswordFile !== undefined) {
     throw new EtcdOpsError('USAGE', {
       message: 'Both --etcd-password and --etcd-password-file are given',
-      remedy: 'Omit --etcd-password: a file keeps the password out of the process list.', facts: { messageZh: '同时给出了 --etcd-password 与 --etcd-password-file', remedyZh: '请去掉 --etcd-password：使用文件可避免密码出现在进程列表中。' } });
+      remedy: 'Omit --etcd-password: a file keeps the password out of the process list.',
+      facts: {
+        messageZh: '同时给出了 --etcd-password 与 --etcd-password-file',
+        remedyZh: '请去掉 --etcd-password：使用文件可避免密码出现在进程列表中。',
+      },
+    });
   }
   if (etcdPasswordFile !== undefined) return nothing({});
   const { name, password = etcdPassword } = splitUser(options);
   if (name === undefined) return nothing({});
-  const given = password ?? (await askHidden(ownText({ en: `Password of the etcd user ${name}: `, zh: `etcd 用户 ${name} 的密码：` }), terminal));
+  const given =
+    password ??
+    (await askHidden(
+      ownText({ en: `Password of the etcd user ${name}: `, zh: `etcd 用户 ${name} 的密码：` }),
+      terminal,
+    ));
   if (given === undefined) return nothing({});
   const directory = await mkdtemp(join(tmpdir(), 'etcd-ops-secret-'));
   const path = join(directory, 'password');

@@ -52,7 +52,10 @@ export async function runApply(options: ApplyOptions): Promise<void> {
       if (reason === told) return;
       told = reason;
       const seconds = options.wait / 1000;
-      say({ en: `waiting for NATS, up to ${seconds} s: ${reason}`, zh: `正在等待 NATS，最多 ${seconds} 秒：${reason}` });
+      say({
+        en: `waiting for NATS, up to ${seconds} s: ${reason}`,
+        zh: `正在等待 NATS，最多 ${seconds} 秒：${reason}`,
+      });
     },
   });
   if (options.output === 'json') emitJson(changes);

@@ -229,7 +229,10 @@ async function remove(bus: Bus, name: string, options: ClusterCommandOptions): P
   const change = { cluster: name, action: 'removed' as const, backups, warnings: fileWarning(spec) };
   if (options.dryRun) return change;
   await confirm({
-    what: ownText({ en: `The cluster ${name} is no longer backed up. Its backups stay in ${backups}.`, zh: `将不再备份集群 ${name}。其备份仍保留在 ${backups}。` }),
+    what: ownText({
+      en: `The cluster ${name} is no longer backed up. Its backups stay in ${backups}.`,
+      zh: `将不再备份集群 ${name}。其备份仍保留在 ${backups}。`,
+    }),
     yes: options.yes,
   });
   if (!(await clusterSpecs(bus).delete(clusterKey(name), revision))) throw changed(name);

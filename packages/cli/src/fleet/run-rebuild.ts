@@ -48,7 +48,9 @@ export async function runRebuild(options: RebuildOptions): Promise<void> {
   if (!options.fromStore) {
     throw new EtcdOpsError('USAGE', {
       message: 'A fleet can be rebuilt from its store only',
-      remedy: 'Give --from-store and the flags of the store.', facts: { messageZh: '多集群服务只能从其存储重建', remedyZh: '请给出 --from-store 以及存储的参数。' } });
+      remedy: 'Give --from-store and the flags of the store.',
+      facts: { messageZh: '多集群服务只能从其存储重建', remedyZh: '请给出 --from-store 以及存储的参数。' },
+    });
   }
   const place = storeSpec({ ...options, clusterName: '' });
   const store = await openGivenStore(place, options);
@@ -74,7 +76,10 @@ export async function runRebuild(options: RebuildOptions): Promise<void> {
   if (options.output === 'table' || (!options.yes && !options.dryRun)) process.stderr.write(`${render(steps)}\n`);
   if (!options.dryRun && toAdd.length > 0) {
     const names = toAdd.map(({ name }) => name).join(', ');
-    await confirm({ what: ownText({ en: `${names}: managed from now on.`, zh: `${names}：从现在起纳入管理。` }), yes: options.yes });
+    await confirm({
+      what: ownText({ en: `${names}: managed from now on.`, zh: `${names}：从现在起纳入管理。` }),
+      yes: options.yes,
+    });
     for (const spec of toAdd) await create(bus, spec, options.replicas);
   }
   if (options.output === 'json') return emitJson({ dryRun: options.dryRun, clusters: steps.map(withEnglishWarnings) });

@@ -56,7 +56,12 @@ export async function writeNatsConfig(options: NatsConfigOptions): Promise<void>
   if (unknown.length > 0) {
     throw new EtcdOpsError('USAGE', {
       message: `There is no role ${unknown.join(', ')}`,
-      remedy: `Roles are ${ROLES.map(({ name }) => name).join(', ')}.`, facts: { messageZh: `没有角色 ${unknown.join('、')}`, remedyZh: `现有角色为 ${ROLES.map(({ name }) => name).join('、')}。` } });
+      remedy: `Roles are ${ROLES.map(({ name }) => name).join(', ')}.`,
+      facts: {
+        messageZh: `没有角色 ${unknown.join('、')}`,
+        remedyZh: `现有角色为 ${ROLES.map(({ name }) => name).join('、')}。`,
+      },
+    });
   }
   const secrets = await openSecrets(options);
   const credentials = new Map<Role, Credential>();
@@ -114,7 +119,12 @@ function parseNode(text: string): Node {
   if (name !== undefined && host !== undefined) return { name, host };
   throw new EtcdOpsError('USAGE', {
     message: `${JSON.stringify(text)} is not a node`,
-    remedy: 'Give each as name=host: --node n1=10.0.0.1,n2=10.0.0.2,n3=10.0.0.3.', facts: { messageZh: `${JSON.stringify(text)} 不是节点`, remedyZh: '请把每个节点写成 name=host：--node n1=10.0.0.1,n2=10.0.0.2,n3=10.0.0.3。' } });
+    remedy: 'Give each as name=host: --node n1=10.0.0.1,n2=10.0.0.2,n3=10.0.0.3.',
+    facts: {
+      messageZh: `${JSON.stringify(text)} 不是节点`,
+      remedyZh: '请把每个节点写成 name=host：--node n1=10.0.0.1,n2=10.0.0.2,n3=10.0.0.3。',
+    },
+  });
 }
 
 function clusterOf(name: string, nodes: readonly Node[], tls: TlsFiles | undefined) {
@@ -133,7 +143,12 @@ function tlsOf({ tlsCa, tlsCert, tlsKey, verifyClients }: NatsConfigOptions): Tl
   if (tlsCa === undefined && tlsCert === undefined && tlsKey === undefined && !verifyClients) return undefined;
   throw new EtcdOpsError('USAGE', {
     message: 'TLS needs --tls-ca, --tls-cert and --tls-key together',
-    remedy: 'Give all three as paths on the hosts of NATS; {name} in them is the name of the node.', facts: { messageZh: 'TLS 需要同时给出 --tls-ca、--tls-cert 与 --tls-key', remedyZh: '三者都是 NATS 主机上的路径；其中的 {name} 表示节点名称。' } });
+    remedy: 'Give all three as paths on the hosts of NATS; {name} in them is the name of the node.',
+    facts: {
+      messageZh: 'TLS 需要同时给出 --tls-ca、--tls-cert 与 --tls-key',
+      remedyZh: '三者都是 NATS 主机上的路径；其中的 {name} 表示节点名称。',
+    },
+  });
 }
 
 function named({ caFile, certFile, keyFile }: TlsFiles, node: string): TlsFiles {

@@ -42,7 +42,10 @@ export interface ExportOptions extends RepositoryOptions, Partial<UploadOptions>
 export async function runExport(options: ExportOptions): Promise<void> {
   const { layout } = options;
   if (layout === undefined) {
-    throw new EtcdOpsError('USAGE', { message: 'No target format is given: use --layout seed or --layout gardener', facts: { messageZh: '没有给出目标格式：请用 --layout seed 或 --layout gardener' } });
+    throw new EtcdOpsError('USAGE', {
+      message: 'No target format is given: use --layout seed or --layout gardener',
+      facts: { messageZh: '没有给出目标格式：请用 --layout seed 或 --layout gardener' },
+    });
   }
   using cancel = cancelOnSignal();
   const { signal } = cancel;
@@ -98,7 +101,9 @@ async function targetOf(options: ExportOptions): Promise<ObjectStore> {
   if (toBucket !== undefined) return await openGivenStore(storeSpec({ ...options, bucket: toBucket }));
   throw new EtcdOpsError('USAGE', {
     message: 'No target is given',
-    remedy: 'Give --to-dir or --to-bucket.', facts: { messageZh: '没有给出目标', remedyZh: '请给出 --to-dir 或 --to-bucket。' } });
+    remedy: 'Give --to-dir or --to-bucket.',
+    facts: { messageZh: '没有给出目标', remedyZh: '请给出 --to-dir 或 --to-bucket。' },
+  });
 }
 
 function timelineOf(inventory: Inventory, wanted: number | undefined): TimelineInventory {

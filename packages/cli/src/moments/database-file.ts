@@ -36,7 +36,12 @@ export async function openDatabaseFile(options: DatabaseFileOptions, context: Co
     throw new EtcdOpsError('USAGE', {
       message: `${options.fromFile} is a ${kind}, which holds no keys by itself`,
       remedy:
-        'Name a full, or the repository with --bucket and --cluster-name; `etcd-ops inspect` shows what a file is.', facts: { messageZh: `${options.fromFile} 的类型是 ${kind}，其本身不含 key`, remedyZh: '请指定全量备份，或用 --bucket 与 --cluster-name 指定仓库；`etcd-ops inspect` 可查看文件类型。' } });
+        'Name a full, or the repository with --bucket and --cluster-name; `etcd-ops inspect` shows what a file is.',
+      facts: {
+        messageZh: `${options.fromFile} 的类型是 ${kind}，其本身不含 key`,
+        remedyZh: '请指定全量备份，或用 --bucket 与 --cluster-name 指定仓库；`etcd-ops inspect` 可查看文件类型。',
+      },
+    });
   }
   const { tempDir } = options;
   const identities = await identitiesOf(options);
@@ -64,9 +69,12 @@ async function databaseOf(dataDir: string, { signal }: Context): Promise<Databas
     });
   }
   if (state.kind === 'broken') {
- say({ en: `${dataDir}: ${state.reason}`, zh: `${dataDir} 已损坏：${state.reason}` });
- } else if (state.facts.entriesAhead > 0) {
-    say({ en: `Not shown: ${state.facts.entriesAhead} entries of the log of ${dataDir} that its database does not have yet`, zh: `未显示：${dataDir} 的日志中尚未写入数据库的 ${state.facts.entriesAhead} 个条目` });
+    say({ en: `${dataDir}: ${state.reason}`, zh: `${dataDir} 已损坏：${state.reason}` });
+  } else if (state.facts.entriesAhead > 0) {
+    say({
+      en: `Not shown: ${state.facts.entriesAhead} entries of the log of ${dataDir} that its database does not have yet`,
+      zh: `未显示：${dataDir} 的日志中尚未写入数据库的 ${state.facts.entriesAhead} 个条目`,
+    });
   }
   const path = join(dataDir, 'member', 'snap', 'db');
   return { path, isTemporary: false, [Symbol.asyncDispose]: () => Promise.resolve() };

@@ -21,14 +21,17 @@ export function objectPrinter(
       const stored = readStoredObject(pair.value);
       if (stored.form === 'encrypted') {
         const { provider, keyName } = stored.encryption;
-        tell({ en:
-          `${keyText(pair.key)} is encrypted at rest (${provider}, key ${keyName}): ${provider === 'kms' ? 'only the API server opens it' : 'see --encryption-config'}`,
- zh: `${keyText(pair.key)} 已静态加密（${provider}，密钥 ${keyName}）：${provider === 'kms' ? '只有 API server 能解密' : '见 --encryption-config'}`,
- });
+        tell({
+          en: `${keyText(pair.key)} is encrypted at rest (${provider}, key ${keyName}): ${provider === 'kms' ? 'only the API server opens it' : 'see --encryption-config'}`,
+          zh: `${keyText(pair.key)} 已静态加密（${provider}，密钥 ${keyName}）：${provider === 'kms' ? '只有 API server 能解密' : '见 --encryption-config'}`,
+        });
         return [];
       }
       if (stored.form === 'unreadable') {
-        tell({ en: `${keyText(pair.key)} holds no Kubernetes object: ${stored.problem}`, zh: `${keyText(pair.key)} 的值不是 Kubernetes 对象：${stored.problem}` });
+        tell({
+          en: `${keyText(pair.key)} holds no Kubernetes object: ${stored.problem}`,
+          zh: `${keyText(pair.key)} 的值不是 Kubernetes 对象：${stored.problem}`,
+        });
         return [];
       }
       const object = withRevision(withoutManagers(stored.object), pair);

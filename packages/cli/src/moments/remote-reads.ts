@@ -26,7 +26,11 @@ export interface RemoteReader extends AsyncDisposable {
 export async function connectReader(options: RemoteOptions): Promise<RemoteReader> {
   const asked = requestOptions(options);
   const access = natsAccess(asked);
-  if (access === undefined) throw new EtcdOpsError('USAGE', { message: '--nats names no server', facts: { messageZh: '--nats 没有指明服务器' } });
+  if (access === undefined)
+    throw new EtcdOpsError('USAGE', {
+      message: '--nats names no server',
+      facts: { messageZh: '--nats 没有指明服务器' },
+    });
   // Loaded only now, as in run-get.ts.
   const { connectBus, inboxPrefix } = await import('@etcd-ops/bus');
   const role = inboxRole(asked, 'reader-ops');
@@ -103,7 +107,12 @@ export function remoteWord(word: MomentWord): string {
   if (word.kind === 'revision') return `${word.revision}${word.timeline === undefined ? '' : `@${word.timeline}`}`;
   throw new EtcdOpsError('USAGE', {
     message: 'Restorers compare backups only, not the live cluster',
-    remedy: 'Leave --nats away to compare with `live`, and name the repository.', facts: { messageZh: 'restorer 只比较备份，不读取运行中的集群', remedyZh: '要与 `live` 比较，请去掉 --nats 并指定仓库。' } });
+    remedy: 'Leave --nats away to compare with `live`, and name the repository.',
+    facts: {
+      messageZh: 'restorer 只比较备份，不读取运行中的集群',
+      remedyZh: '要与 `live` 比较，请去掉 --nats 并指定仓库。',
+    },
+  });
 }
 
 export function isoTime(ms: number | undefined): string | undefined {

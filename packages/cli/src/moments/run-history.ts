@@ -60,7 +60,10 @@ export async function runHistory(typed: HistoryOptions, words: readonly string[]
   const onProgress = (phase: string, done: number, total: number): void => line.update(phase, done, total);
   if (namesFile(options)) {
     if (options.since !== undefined) {
-      throw new EtcdOpsError('USAGE', { message: 'A file has no times: --since is for repositories', facts: { messageZh: '文件中没有时间：--since 只适用于仓库' } });
+      throw new EtcdOpsError('USAGE', {
+        message: 'A file has no times: --since is for repositories',
+        facts: { messageZh: '文件中没有时间：--since 只适用于仓库' },
+      });
     }
     await using file = await openDatabaseFile(options, { signal, onProgress });
     const stored = historyOfFile(file.path, { ...selection, to: options.revision, signal });

@@ -42,7 +42,10 @@ export async function runNotify(options: NotifyCommandOptions): Promise<void> {
 async function settingsOf(options: NotifyCommandOptions): Promise<Notifications | undefined> {
   const ofFlags = await notificationsFromOptions(options);
   if (options.file !== undefined && ofFlags !== undefined) {
-    throw new EtcdOpsError('USAGE', { message: 'Both --file and --notify-... flags name receivers', facts: { messageZh: '--file 与 --notify-... 参数同时指定了接收方' } });
+    throw new EtcdOpsError('USAGE', {
+      message: 'Both --file and --notify-... flags name receivers',
+      facts: { messageZh: '--file 与 --notify-... 参数同时指定了接收方' },
+    });
   }
   if (options.file !== undefined) return (await readFleetFile(options.file)).settings.notifications;
   if (ofFlags !== undefined) return ofFlags;

@@ -34,7 +34,12 @@ function endpointsOf({ endpoints = [...ENDPOINTS_DEFAULT], insecureTransport }: 
   if (plain.length > 0) {
     throw new EtcdOpsError('USAGE', {
       message: `${plain.join(', ')} is plain text, which --insecure-transport false forbids`,
-      remedy: 'Write https://, or omit --insecure-transport false.', facts: { messageZh: `${plain.join('、')} 是明文连接，而 --insecure-transport false 禁止明文`, remedyZh: '请写 https://，或去掉 --insecure-transport false。' } });
+      remedy: 'Write https://, or omit --insecure-transport false.',
+      facts: {
+        messageZh: `${plain.join('、')} 是明文连接，而 --insecure-transport false 禁止明文`,
+        remedyZh: '请写 https://，或去掉 --insecure-transport false。',
+      },
+    });
   }
   return endpoints.map((endpoint) => (endpoint.includes('://') ? endpoint : `https://${endpoint}`));
 }

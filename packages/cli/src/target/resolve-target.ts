@@ -101,7 +101,8 @@ function namesEndpoints({ environment }: Host): boolean {
 function withFound(command: Command, { options, uses, isSet }: Call, { cluster, name, stateDir }: Found): Options {
   const directory = cluster?.stateDir ?? stateDir;
   const isUsable = (path: string | undefined): boolean =>
-    uses.needsRunningDaemon !== true || (uses.fleet !== undefined && path !== undefined && existsSync(join(path, 'nats.json')));
+    uses.needsRunningDaemon !== true ||
+    (uses.fleet !== undefined && path !== undefined && existsSync(join(path, 'nats.json')));
   const known = {
     ...cluster?.store,
     clusterName: cluster?.name ?? name,

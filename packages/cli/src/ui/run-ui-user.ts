@@ -82,7 +82,11 @@ async function change(
     ...known,
     ...(action === 'role' ? { grants: [grantOf(options)] } : await newPassword(name)),
   });
-  emitText(action === 'role' ? ownText({ en: `${name} has another role.`, zh: `${name} 的角色已更改。` }) : ownText({ en: `${name} has a new password.`, zh: `${name} 的密码已更改。` }));
+  emitText(
+    action === 'role'
+      ? ownText({ en: `${name} has another role.`, zh: `${name} 的角色已更改。` })
+      : ownText({ en: `${name} has a new password.`, zh: `${name} 的密码已更改。` }),
+  );
 }
 
 function nameOf(written: string | undefined, action: UiUserAction): string {
@@ -119,7 +123,12 @@ function renderUsers(users: ReadonlyMap<string, User>): string {
       ownText(secrets === true || role === 'admin' ? { en: 'yes', zh: '是' } : { en: 'no', zh: '否' }),
     ]),
   );
-  const headings = [{ en: 'user', zh: '用户' }, { en: 'role', zh: '角色' }, { en: 'clusters', zh: '集群' }, { en: 'secrets', zh: 'Secret' }];
+  const headings = [
+    { en: 'user', zh: '用户' },
+    { en: 'role', zh: '角色' },
+    { en: 'clusters', zh: '集群' },
+    { en: 'secrets', zh: 'Secret' },
+  ];
   return renderTable(headings.map(ownText), rows);
 }
 

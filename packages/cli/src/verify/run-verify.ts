@@ -104,7 +104,8 @@ export async function runVerify(given: VerifyOptions): Promise<void> {
 /** Proving all chains takes long, and is not what one who asks for a boot waits for. */
 function withImplied(options: VerifyOptions): VerifyOptions {
   if (!options.boot && options.then === undefined) return options;
-  if (options.then?.trim() === '') throw new EtcdOpsError('USAGE', { message: '--then needs a command', facts: { messageZh: '--then 需要一条命令' } });
+  if (options.then?.trim() === '')
+    throw new EtcdOpsError('USAGE', { message: '--then needs a command', facts: { messageZh: '--then 需要一条命令' } });
   const newest = options.newest || (!options.prove && options.timeline === undefined);
   return { ...options, boot: true, prove: true, newest };
 }
@@ -113,7 +114,9 @@ function depthOf({ quick, prove, againstCluster, record }: VerifyOptions): Verif
   if (prove) return 'prove';
   if (againstCluster || record) {
     throw new EtcdOpsError('USAGE', {
-      message: `--${againstCluster ? 'against-cluster' : 'record'} needs --prove: give both`, facts: { messageZh: `--${againstCluster ? 'against-cluster' : 'record'} 需要与 --prove 一同给出` } });
+      message: `--${againstCluster ? 'against-cluster' : 'record'} needs --prove: give both`,
+      facts: { messageZh: `--${againstCluster ? 'against-cluster' : 'record'} 需要与 --prove 一同给出` },
+    });
   }
   return quick ? 'quick' : 'read';
 }
@@ -128,7 +131,12 @@ async function adoptedFor(
   if (options.record) {
     throw new EtcdOpsError('USAGE', {
       message: 'Proofs of backups of another tool cannot be recorded beside them',
-      remedy: 'Omit --record, or `import` the backups first.', facts: { messageZh: '无法在其他工具的备份旁记录验证结果', remedyZh: '请去掉 --record，或先用 `import` 导入这些备份。' } });
+      remedy: 'Omit --record, or `import` the backups first.',
+      facts: {
+        messageZh: '无法在其他工具的备份旁记录验证结果',
+        remedyZh: '请去掉 --record，或先用 `import` 导入这些备份。',
+      },
+    });
   }
   const { snapshot, revision, newest, timeline, tempDir, progress } = options;
   const scope: AdoptScope =

@@ -35,7 +35,15 @@ const SPELLINGS: Readonly<Record<string, readonly string[]>> = {
   '2026-12-25T16:00:00Z': ['today', '2026-12-26', '20261226', 'Dec 26', '12am', '2026-12-25 24:00'],
   '2025-12-31T01:00:00Z': ['Dec 31 09:00'],
   '2026-12-26T01:25:00Z': [
-    ...['9:25', '09:25:00', 'today 9:25am', 'this morning at 9:25', '2026/12/26 09:25', '2026.12.26 9:25', '2026-12-26T09:25'],
+    ...[
+      '9:25',
+      '09:25:00',
+      'today 9:25am',
+      'this morning at 9:25',
+      '2026/12/26 09:25',
+      '2026.12.26 9:25',
+      '2026-12-26T09:25',
+    ],
     ...['2026-12-26T01:25:00Z', '2026-12-26t01:25z', '2026-12-26T09:25:00+08:00', '2026-12-25T20:25:00-05:00'],
     ...['2026-12-26 06:55 +0530', '2026-12-26 09:25 UTC+8', '2026-12-26 02:25 CET', '2026-12-26 10:25 Asia/Tokyo'],
     ...['2026-12-25 20:25 America/New_York', '2026-12-25 22:25 america/argentina/buenos_aires'],
@@ -92,7 +100,15 @@ test('no part of a text is ignored', () => {
   const texts = [
     ...['', '10', '184467', 'UTC', 'ago', '14.03', '26/12/26', '2026-11/05 06:00Z', '2026-12-26-09:25', '2026年'],
     ...['yesterday evening', 'next friday', '14:00 15:00', '14:00 XYZ', '10 fortnights ago', '13 am', '晚上12点'],
-    ...['yesterday 2026-12-20', '99999999 days ago', 'constructor', 'last night', 'this morning 9 pm', 'last night at 1', 'Dec 2026'],
+    ...[
+      'yesterday 2026-12-20',
+      '99999999 days ago',
+      'constructor',
+      'last night',
+      'this morning 9 pm',
+      'last night at 1',
+      'Dec 2026',
+    ],
   ];
   for (const text of texts) expect.soft(() => parseTime(text, context), text).toThrow(/A time looks like/);
 });

@@ -1,6 +1,23 @@
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
-import { apiEndpoint, fleetAnswerSchema, fleetRequestSchema, liveRequestSchema, pinAnswerSchema, pinRequestSchema, settingsAnswerSchema, settingsRequestSchema, viewAnswerSchema, viewRequestSchema, type ApiEndpoint, type LiveRequest, type ViewRequest, clusterSpecSchema, type ClusterSpec, type SettingsAnswer } from '@etcd-ops/bus';
+import {
+  apiEndpoint,
+  fleetAnswerSchema,
+  fleetRequestSchema,
+  liveRequestSchema,
+  pinAnswerSchema,
+  pinRequestSchema,
+  settingsAnswerSchema,
+  settingsRequestSchema,
+  viewAnswerSchema,
+  viewRequestSchema,
+  type ApiEndpoint,
+  type LiveRequest,
+  type ViewRequest,
+  clusterSpecSchema,
+  type ClusterSpec,
+  type SettingsAnswer,
+} from '@etcd-ops/bus';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { specOf } from '../accept-request.ts';
 import type { ReadPart } from '../reads/read-parts.ts';

@@ -1,4 +1,12 @@
-import { cancelled, isDefaultAccount, keyText, loadPortable, systemClock, type JsonObject, type LeftOutKey } from '@etcd-ops/core';
+import {
+  cancelled,
+  isDefaultAccount,
+  keyText,
+  loadPortable,
+  systemClock,
+  type JsonObject,
+  type LeftOutKey,
+} from '@etcd-ops/core';
 import { isKubernetesError } from '@etcd-ops/service-kit';
 import { assertWritable } from '../apply-undelete.ts';
 import { describeKey } from '../plan-undelete.ts';
@@ -139,9 +147,7 @@ class ApiWriter {
       if (today === undefined) throw error;
       if (await isAsManifest(today, manifest)) return today;
       // A controller makes this one with each namespace, without the settings that it had.
-      return isDefaultAccount(location)
-        ? await this.#replace(step, today)
-        : undefined;
+      return isDefaultAccount(location) ? await this.#replace(step, today) : undefined;
     }
   }
 
