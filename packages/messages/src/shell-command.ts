@@ -1,4 +1,5 @@
-const PLAIN = /^[\w@%+=:,./-]+$/;
+/** A shell expands no tilde after a slash. */
+const PLAIN = /^(?:[\w@%+=:,./-]|(?<=\/)~)+$/;
 
 /** Quotes a word for a POSIX shell, where it needs quotes. */
 export function shellWord(word: string): string {
