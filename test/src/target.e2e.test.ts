@@ -156,6 +156,14 @@ test('status finds a daemon that was given a NATS', skipFor(missingServers()), a
       const { exitCode, stderr } = await runCli(['status'], options);
       expect(exitCode, stderr).toBe(0);
     }, WAIT);
+    const second = ['--cluster-name', 'second', '--bucket', scratch.file('bak'), '--endpoints', etcd.endpoint];
+    const added = await runCli(['cluster', 'add', '--nats', nats.url, ...second], options);
+    expect(added.exitCode, added.stderr).toBe(0);
+    await eventually(async () => {
+      const { exitCode, stdout, stderr } = await runCli(['status'], options);
+      expect(exitCode, stderr).toBe(0);
+      expect(stdout).toMatch(/^second\b/m);
+    }, WAIT);
   } finally {
     process.kill(await started.promise, 'SIGTERM');
     await daemon;

@@ -217,6 +217,7 @@ export {
   memberRecoveryResult,
   planMemberRecovery,
   type MemberRecoveryContext,
+  type MemberRecoveryPlan,
 } from './recover/recover-member.ts';
 export {
   applyQuorumRecovery,

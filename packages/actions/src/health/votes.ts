@@ -47,10 +47,18 @@ export function describeVotes({
   };
 }
 
-function consequence({ voters, mayFail, unknown }: Votes, { value }: Fact): LocalizedText {
+function consequence({ voters, healthy, needed, mayFail, unknown }: Votes, { value }: Fact): LocalizedText {
   if (value === 'no') return { en: 'the cluster takes no writes.', zh: '集群无法写入。' };
   if (value === 'unknown') {
     return { en: 'it is not known whether there is a quorum.', zh: '无法确定是否达到法定人数。' };
+  }
+  // Members that differ or cannot be reached from here are not counted as healthy, but may still vote.
+  const voting = needed + mayFail;
+  if (mayFail > 0 && voting > healthy) {
+    return {
+      en: `${voting} still vote, so ${mayFail} more may fail.`,
+      zh: `仍有 ${voting} 个成员参与投票，因此还可以再故障 ${mayFail} 个。`,
+    };
   }
   if (mayFail > 0) return { en: `${mayFail} more may fail.`, zh: `还可以再故障 ${mayFail} 个。` };
   if (unknown > 0 || voters === 0) {

@@ -274,7 +274,7 @@ function weigh(cluster: Assessment, change: { voters: number; healthy: number },
   const isKnown = !members.some((member) => !member.isLearner && member.state === 'unreachable' && !hasVote(member));
   const said = {
     en: `${votes.voters} voting members, ${before} ${isKnown ? '' : 'known to be '}healthy: ${what.en} leaves ${healthy} of ${voters}, ${result.en}`,
-    zh: `${votes.voters} 个投票成员，${isKnown ? '' : '已知 '}${before} 个健康：${what.zh}后为 ${healthy}/${voters}，${result.zh}`,
+    zh: `${votes.voters} 个投票成员，${isKnown ? '' : '已知 '}${before} 个健康：${what.zh}后共有 ${voters} 个，其中 ${healthy} 个健康，${result.zh}`,
   };
   if (spare >= 0) return said;
   throw refused(

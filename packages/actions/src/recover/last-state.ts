@@ -1,6 +1,7 @@
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { EtcdMember, type EtcdAccess } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/messages';
+import { describeFailure, describeFailureIn } from '../failures/describe-failure.ts';
 import { orError } from '../health/ask-endpoint.ts';
 import { listeningAddresses } from '../health/ask-peers.ts';
 import { assessCluster } from '../health/assess-cluster.ts';
@@ -32,11 +33,8 @@ export async function readLastState(access: EtcdAccess, signal: AbortSignal): Pr
     const isRefused = cluster.code === 'ETCD_WRONG_CLUSTER' || isAccessFailure(cluster);
     // TLS files that cannot be read fail also where nothing listens.
     if (isRefused && (await listeningAddresses(access.endpoints)).length > 0) throw cluster;
-    const { message } = cluster;
-    return {
-      cluster,
-      backup: { en: `no old member can be asked (${message})`, zh: `无法访问任何旧成员（${message}）` },
-    };
+    const [en, zh] = [describeFailure(cluster).message, describeFailureIn('zh', cluster)!.message];
+    return { cluster, backup: { en: `no old member can be asked (${en})`, zh: `无法访问任何旧成员（${zh}）` } };
   }
   const { quorum, equal, majority, votes, alarms, members, facts } = cluster;
   const isUndecided = equal.value === 'no' && majority.length === 0;

@@ -6,5 +6,7 @@ export const failureSchema = z.object({
   message: z.string().max(4096),
   /** What to do, if more specific than the remedy of the code. */
   remedy: z.string().max(1024).exactOptional(),
+  /** The values of the message, from which a reader builds the message in another language. */
+  facts: z.record(z.string(), z.union([z.string(), z.number()])).exactOptional(),
 });
 export type Failure = z.infer<typeof failureSchema>;

@@ -1,5 +1,7 @@
-import { ERROR_CODES, isEtcdOpsError } from '@etcd-ops/core';
+import { ERROR_CODES, isEtcdOpsError, type FailureFacts } from '@etcd-ops/core';
 import type { Failure } from '../messages/failure.ts';
+
+const FACT_LENGTH_MAX = 1024;
 
 /**
  * Converts an error for records and notifications. Messages are copied only from our own errors; others may quote secrets, so only their
@@ -8,11 +10,22 @@ import type { Failure } from '../messages/failure.ts';
 export function failureOf(error: unknown): Failure {
   if (isEtcdOpsError(error)) {
     const { code, message, remedy } = error;
-    const failure = { code, message: message.slice(0, 4096) };
+    const facts = sendable(error.facts);
+    const failure = { code, message: message.slice(0, 4096), ...(Object.keys(facts).length === 0 ? {} : { facts }) };
     return remedy === ERROR_CODES[code].remedy ? failure : { ...failure, remedy: remedy.slice(0, 1024) };
   }
   const name = error instanceof Error ? error.name : typeof error;
   return { code: 'INTERNAL', message: `Unexpected ${name}; the log of the worker has the details.` };
+}
+
+/** JSON turns a number that is not finite into null, which would make the whole record unreadable. */
+function sendable(facts: FailureFacts): Record<string, string | number> {
+  const sent: Record<string, string | number> = {};
+  for (const [name, value] of Object.entries(facts)) {
+    if (typeof value === 'string') sent[name] = value.slice(0, FACT_LENGTH_MAX);
+    else if (value !== undefined && Number.isFinite(value)) sent[name] = value;
+  }
+  return sent;
 }
 
 /** Failure of a worker that ended without recording a cause. */

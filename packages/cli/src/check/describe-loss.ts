@@ -9,13 +9,14 @@ export function describeLoss({ what, before, now }: LostState): string {
     : `the endpoints now belong to another cluster: ${now.clusterId}, before ${before.clusterId}, ${since}`;
 }
 
-export function remedyOfLoss({ before: { timeline, revision }, pin }: LostState): string {
+export function remedyOfLoss({ what, before: { timeline, revision }, pin }: LostState): string {
+  const expected = what === 'cluster' ? 'That is expected after `recover quorum` or a restore with a new token. ' : '';
   const restore = `The state before is restorable: --revision ${revision} --timeline ${timeline}.`;
   const end =
     pin === undefined
       ? 'The alarm ends when retention removes that state.'
       : `If the change was intended, release it: \`etcd-ops unpin ${pin}\`.`;
-  return `${restore} ${end}`;
+  return `${expected}${restore} ${end}`;
 }
 
 export function describeLossZh({ what, before, now }: LostState): string {
@@ -25,8 +26,9 @@ export function describeLossZh({ what, before, now }: LostState): string {
     : `endpoint 现属于另一个集群：${now.clusterId}，此前为 ${before.clusterId}，${since}`;
 }
 
-export function remedyOfLossZh({ before: { timeline, revision }, pin }: LostState): string {
+export function remedyOfLossZh({ what, before: { timeline, revision }, pin }: LostState): string {
+  const expected = what === 'cluster' ? '若刚执行过 `recover quorum` 或使用新 token 的恢复，这属于正常现象。' : '';
   const end =
     pin === undefined ? '保留策略清理该状态后，告警结束。' : `若属有意更改，请解除保留：\`etcd-ops unpin ${pin}\`。`;
-  return `此前的状态可以恢复：--revision ${revision} --timeline ${timeline}。${end}`;
+  return `${expected}此前的状态可以恢复：--revision ${revision} --timeline ${timeline}。${end}`;
 }

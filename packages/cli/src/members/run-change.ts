@@ -27,6 +27,7 @@ import type { ProgressMode } from '../output/progress-line.ts';
 import { say } from '../output/say.ts';
 import { refuseExistingFiles, showEvent, type StartMemberOptions } from './member-events.ts';
 import { findTargets, type Target, type TargetOptions } from './members-targets.ts';
+import { planLines } from './plan-lines.ts';
 import { withReachFlags } from './reach-flags.ts';
 
 export type ChangeAction = Change['kind'];
@@ -148,7 +149,7 @@ function report(result: MemberChangeResult, { why, start }: MemberChangePlan, { 
   if (output === 'json') return emitJson(result);
   const { isPlan, steps, startFiles = [] } = result;
   const lines = [
-    ...(isPlan ? [ownText(why), ...steps.map(({ step, member }) => `  ${step} ${member}`)] : []),
+    ...(isPlan ? [why, ...planLines(steps)].map((line) => ownText(line)) : []),
     ...(steps.length === 0 ? [ownText({ en: 'Nothing is left to do.', zh: '无需任何操作。' })] : []),
     ...(start === undefined ? [] : nextSteps(start, startFiles).map((text) => ownText(text))),
   ];

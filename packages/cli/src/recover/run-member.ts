@@ -1,6 +1,7 @@
 import { applyMemberRecovery, memberRecoveryResult, planMemberRecovery } from '@etcd-ops/actions';
 import { ownText, UsageError } from '@etcd-ops/messages';
 import { refuseExistingFiles } from '../members/member-events.ts';
+import { planLines, recoverySteps } from '../members/plan-lines.ts';
 import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { say } from '../output/say.ts';
@@ -21,10 +22,10 @@ export async function runRecoverMember(given: RecoverOptions, members: readonly 
   }
   await runRecovery(given, async ({ options, context }) => {
     const plan = await planMemberRecovery({ ...options, members: [...members], timeoutMs: options.timeout }, context);
-    const { why, steps, rejoins, alsoRemoved } = plan;
+    const { why, rejoins, alsoRemoved } = plan;
     if (options.plan) {
       if (options.output === 'json') return emitJson(memberRecoveryResult(plan, true));
-      return emitText([ownText(why), ...steps.map((step) => `  ${step}`)].join('\n'));
+      return emitText([why, ...planLines(recoverySteps(plan))].map((line) => ownText(line)).join('\n'));
     }
     // After a member was added, the files of an interrupted call may exist.
     for (const { name, steps: own } of rejoins) if (own.includes('add')) refuseExistingFiles(name, options);

@@ -161,6 +161,22 @@ test('speaks Chinese as well, with the remedies of known failures', () => {
   expect(text).not.toMatch(/\b(last|next|ago|nothing|none|full|delta)\b/);
 });
 
+test('in Chinese, a failure has the remedy for its own cause, and the original below it', () => {
+  const failure = {
+    of: 'delta',
+    at: iso(30),
+    code: 'STORE_FAILED',
+    message: 'Writing prod/a failed (EROFS)',
+    remedy: 'Mount it writable.',
+    facts: { key: 'prod/a', systemError: 'EROFS' },
+  };
+  const status = { daemon: { running: true }, clusters: [{ cluster: 'prod', last: {}, failures: [failure] }] };
+  const text = renderStatus(status, NOW, 'zh');
+  expect(text).toMatch(/：存储操作失败：prod\/a \(STORE_FAILED\)\n +处理 +文件系统是只读的：请重新以可写方式挂载/);
+  expect(text).toMatch(/\n +详情 +Writing prod\/a failed \(EROFS\)\. Mount it writable\./);
+  expect(renderStatus(status, NOW)).toMatch(/failed \(EROFS\) \(STORE_FAILED\)\n +do +Mount it writable\.$/);
+});
+
 test('shows how far behind each mirror is, on purpose or not, and one that is silent', () => {
   const report = { version: 1, at: iso(3), state: 'following', target: 'https://b:2379' } as const;
   const rows = rowsOf({

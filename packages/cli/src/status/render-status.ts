@@ -1,16 +1,14 @@
 import type { LastDone } from '@etcd-ops/bus';
-import { ERROR_CODES, type ErrorCode } from '@etcd-ops/core';
+import { ERROR_CODES, EtcdOpsError, type ErrorCode } from '@etcd-ops/core';
 import {
-  FAILURES_ZH,
   formatAgo,
   formatAhead,
   formatTime,
   type Language,
   oneLine,
   renderTable,
-  say,
 } from '@etcd-ops/messages';
-import { QUOTA_SHARE_HIGH } from '@etcd-ops/actions';
+import { describeFailureIn, QUOTA_SHARE_HIGH } from '@etcd-ops/actions';
 import { alarmRows } from './alarm-rows.ts';
 import type { RepositoryStatus } from './repository-status.ts';
 import type { ClusterStatus, Status } from './cluster-status.ts';
@@ -164,11 +162,14 @@ class StatusRows {
     const { failures } = this.#cluster;
     const { rows, noError, attempts: tries, comma, colon } = this.#texts;
     if (failures.length === 0) return [[rows['last error'], noError]];
-    return failures.flatMap(({ of, at, code, message, remedy, attempts = 1 }): Row[] => {
+    return failures.flatMap((failure): Row[] => {
+      const { of, at, code, attempts = 1 } = failure;
+      const { message, remedy, details } = failureIn(this.#language, failure);
       const head = `${this.#kind(of)}${comma}${this.#at(at)}${attempts === 1 ? '' : tries(attempts)}`;
       return [
-        [rows.ERROR, `${head}${colon}${oneLine(message)} (${code})`],
-        [rows.do, this.#language === 'zh' && Object.hasOwn(ERROR_CODES, code) ? remedyZh(code as ErrorCode) : remedy],
+        [rows.ERROR, `${head}${colon}${message} (${code})`],
+        [rows.do, remedy],
+        ...(details === undefined ? [] : [[rows.details, details] satisfies Row]),
       ];
     });
   }
@@ -236,8 +237,23 @@ class StatusRows {
   }
 }
 
-function remedyZh(code: ErrorCode): string {
-  return say(FAILURES_ZH[code].remedy, {});
+/** A translation is followed by the original, as in the errors of commands: it has details for which the translation has no parameters. */
+function failureIn(
+  language: Language,
+  failure: ClusterStatus['failures'][number],
+): { message: string; remedy: string; details?: string } {
+  const { facts = {}, remedy } = failure;
+  const message = oneLine(failure.message);
+  if (!Object.hasOwn(ERROR_CODES, failure.code)) return { message, remedy };
+  const code = failure.code as ErrorCode;
+  const translated = describeFailureIn(language, new EtcdOpsError(code, { message, facts }));
+  if (translated === undefined) return { message, remedy };
+  const original = remedy === ERROR_CODES[code].remedy ? message : `${message.replace(/\.$/, '')}. ${remedy}`;
+  // Older services send no facts, and most translations need them.
+  if (failure.facts === undefined) {
+    return { message, remedy: translated.remedy, ...(original === message ? {} : { details: remedy }) };
+  }
+  return { message: translated.message, remedy: translated.remedy, details: original };
 }
 
 /** Returns undefined for a delta task that had nothing to store. */

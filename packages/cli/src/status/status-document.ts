@@ -134,6 +134,7 @@ export const statusSchema = z.object({
             of: z.string().describe('capture, or a kind of task'),
             at: z.string(),
             remedy: z.string(),
+            facts: z.record(z.string(), z.unknown()).describe('the values of the message').optional(),
             attempts: z.int().optional(),
           })
           .describe('unresolved failures, newest first'),

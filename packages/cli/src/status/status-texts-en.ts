@@ -30,6 +30,7 @@ export const STATUS_TEXTS_EN: StatusTexts = {
     'last error': 'last error',
     ERROR: 'ERROR',
     do: '  do',
+    details: '  details',
     repository: 'repository',
     restorable: 'restorable',
     proven: 'proven',

@@ -28,6 +28,7 @@ export const STATUS_TEXTS_ZH: StatusTexts = {
     'last error': '最近错误',
     ERROR: '错误',
     do: '  处理',
+    details: '  详情',
     repository: '仓库',
     restorable: '可恢复',
     proven: '已验证',

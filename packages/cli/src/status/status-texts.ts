@@ -69,6 +69,7 @@ export type RowName =
   | 'last error'
   | 'ERROR'
   | 'do'
+  | 'details'
   | 'repository'
   | 'restorable'
   | 'proven'

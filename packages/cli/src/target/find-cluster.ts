@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { isEtcdOpsError, nearestName } from '@etcd-ops/core';
 import { UsageError, type LocalizedText } from '@etcd-ops/messages';
 import type { RemoteOptions } from '../moments/remote-reads.ts';
@@ -20,6 +21,8 @@ export interface Found {
   name?: string | undefined;
   /** The daemon of all candidates, for commands that show several clusters. */
   stateDir?: string | undefined;
+  /** The same for a daemon that was given a NATS: the flags that lead there. */
+  nats?: Options | undefined;
 }
 
 const NAMES_SHOWN_MAX = 8;
@@ -73,6 +76,8 @@ export async function findCluster(call: Call, host: Host): Promise<Found> {
   if (candidates.length === 1 && (isComplete || hasStore || name !== undefined)) return { cluster: first };
   const isOneDaemon = first.stateDir !== undefined && candidates.every(({ stateDir }) => stateDir === first.stateDir);
   if (uses.fleet === 'shows' && uses.etcd !== 'alone' && isOneDaemon) return { stateDir: first.stateDir };
+  const isOneNats = first.nats !== undefined && candidates.every(({ nats }) => isDeepStrictEqual(nats, first.nats));
+  if (uses.takesNats === true && isOneNats) return { nats: first.nats };
   const choice = several(candidates);
   if (needsStore || needsName || (needsEtcd && uses.writes === 'etcd')) throw new UsageError([choice]);
   if (needsEtcd) {

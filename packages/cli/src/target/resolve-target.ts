@@ -98,7 +98,8 @@ function namesEndpoints({ environment }: Host): boolean {
   return (environment['ETCDCTL_ENDPOINTS'] ?? '').trim() !== '';
 }
 
-function withFound(command: Command, { options, uses, isSet }: Call, { cluster, name, stateDir }: Found): Options {
+function withFound(command: Command, { options, uses, isSet }: Call, found: Found): Options {
+  const { cluster, name, stateDir, nats } = found;
   const directory = cluster?.stateDir ?? stateDir;
   const isUsable = (path: string | undefined): boolean =>
     uses.needsRunningDaemon !== true ||
@@ -108,7 +109,7 @@ function withFound(command: Command, { options, uses, isSet }: Call, { cluster, 
     clusterName: cluster?.name ?? name,
     identityFile: cluster?.identityFile,
     stateDir: isUsable(directory) ? directory : undefined,
-    ...(uses.takesNats === true ? cluster?.nats : {}),
+    ...(uses.takesNats === true ? (cluster?.nats ?? nats) : {}),
   };
   const isOpen = ([key, value]: [string, unknown]): boolean =>
     value !== undefined && key in command.flags && !isSet(key);

@@ -1,6 +1,22 @@
 import type { ErrorCode } from '@etcd-ops/core';
 import { at, type FailureSentences } from './sentence.ts';
 
+const NEEDS_RIGHTS = '运行 etcd-ops 的用户需要备份目录的读、写和进入权限。';
+
+/** Remedies for a store in a local folder, by the error code of the operating system. */
+const LOCAL_REMEDIES: Readonly<Record<string, string>> = {
+  ENOSPC: '文件系统已满：请释放空间，或减少保留的备份（max-backups）。',
+  EDQUOT: '磁盘配额已用尽：请调高配额，或减少保留的备份（max-backups）。',
+  EACCES: NEEDS_RIGHTS,
+  EPERM: NEEDS_RIGHTS,
+  EROFS: '文件系统是只读的：请重新以可写方式挂载，或在内核日志中查找原因。',
+  EIO: '磁盘出现故障：请查看内核日志，并且不要再信任其中的数据。',
+  EMFILE: '打开的文件过多：请调高进程的上限（ulimit -n）。',
+  ENFILE: '本机打开的文件过多。',
+  ENOTDIR: '需要目录的位置上有一个文件：请将其移走。',
+  ESTALE: '网络文件系统丢失了该目录：请重新挂载。',
+};
+
 /** Failures of the store. */
 export const STORE_ZH = {
   STORE_NOT_FOUND: {
@@ -17,9 +33,9 @@ export const STORE_ZH = {
     what: ({ key, foreignAnswer }) =>
       foreignAnswer === undefined ? `存储操作失败${at(key)}` : '应答的不是对象存储，而是登录页、网关或其他服务',
     why: '存储拒绝了请求或发生故障。',
-    remedy: ({ foreignAnswer }) =>
+    remedy: ({ foreignAnswer, systemError }) =>
       foreignAnswer === undefined
-        ? '请检查存储是否可达、有权限且未满。'
+        ? (LOCAL_REMEDIES[systemError ?? ''] ?? '请检查存储是否可达、有权限且未满。')
         : '请检查 --store-endpoint（含端口）、--store-addressing，以及存储之前的代理与登录页。',
   },
   STORE_REFUSED: {

@@ -44,7 +44,7 @@ export function storeError(action: string, key: string, error: unknown): EtcdOps
     });
   }
   const remedy = REMEDIES[code];
-  const facts = { key };
+  const facts = remedy === undefined ? { key } : { key, systemError: code };
   const message = `${action} ${key} failed${code === '' ? '' : ` (${code})`}`;
   return new EtcdOpsError(
     'STORE_FAILED',

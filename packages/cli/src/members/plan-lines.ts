@@ -1,0 +1,62 @@
+import type { MemberChangeResult, MemberRecoveryPlan } from '@etcd-ops/actions';
+import type { LocalizedText } from '@etcd-ops/messages';
+
+type Step = MemberRecoveryPlan['steps'][number] | MemberChangeResult['steps'][number]['step'];
+
+const addLearner = (name: string): LocalizedText => ({
+  en: `Add ${name} as a learner, which has no vote yet.`,
+  zh: `将 ${name} 添加为 learner（暂无投票权）。`,
+});
+
+const SENTENCES: Readonly<Record<Step, (name: string) => LocalizedText>> = {
+  backup: () => ({ en: 'Take a full snapshot.', zh: '做一次全量备份。' }),
+  remove: (name) => ({ en: `Remove ${name} from the cluster.`, zh: `将 ${name} 移出集群。` }),
+  add: addLearner,
+  'add-learner': addLearner,
+  start: (name) => ({
+    en: `Wait until you have started etcd on the host of ${name}, with the commands that are printed then.`,
+    zh: `等待你在 ${name} 的主机上启动 etcd，届时会给出所需的命令。`,
+  }),
+  promote: (name) => ({
+    en: `Give ${name} its vote once it has copied the data.`,
+    zh: `待 ${name} 复制完数据后，给予其投票权。`,
+  }),
+  update: (name) => ({ en: `Change the peer URLs of ${name}.`, zh: `修改 ${name} 的 peer URL。` }),
+  'move-leader': (name) => ({ en: `Make ${name} the leader.`, zh: `让 ${name} 成为 leader。` }),
+  compare: () => ({ en: 'Compare the member with the backups.', zh: '将该成员与备份比较。' }),
+  disarm: () => ({ en: 'Disarm the alarm CORRUPT if the data is equal.', zh: '若数据一致，则解除 CORRUPT 告警。' }),
+};
+
+/** Returns a numbered sentence for each step. */
+export function planLines(steps: readonly { step: Step; member: string }[]): LocalizedText[] {
+  return steps.map(({ step, member }, index) => {
+    const { en, zh } = SENTENCES[step](member);
+    return { en: `  ${index + 1}. ${en}`, zh: `  ${index + 1}. ${zh}` };
+  });
+}
+
+/** Returns the steps of a recovery in their order. Lost members are removed first; a damaged one still votes, and waits for its turn. */
+export function recoverySteps({
+  steps,
+  rejoins,
+  alsoRemoved,
+}: Pick<MemberRecoveryPlan, 'steps' | 'rejoins' | 'alsoRemoved'>): { step: Step; member: string }[] {
+  const ofCluster = (...wanted: Step[]) =>
+    steps.filter((step) => wanted.includes(step)).map((step) => ({ step, member: '' }));
+  const ofMembers = (members: typeof rejoins, ...wanted: Step[]) =>
+    members.flatMap(({ name, steps: own }) =>
+      own.filter((step) => wanted.includes(step)).map((step) => ({ step, member: name })),
+    );
+  const isDamaged = ({ member }: (typeof rejoins)[number]): boolean => member?.sound.value === 'no';
+  const lost = [...rejoins, ...alsoRemoved].filter((one) => !isDamaged(one));
+  return [
+    ...ofCluster('backup'),
+    ...ofMembers(lost, 'remove'),
+    ...rejoins.flatMap((one) => [
+      ...(isDamaged(one) ? ofMembers([one], 'remove') : []),
+      ...ofMembers([one], 'add', 'start', 'promote'),
+    ]),
+    ...ofMembers(alsoRemoved.filter(({ member }) => member?.name !== '').slice(0, 1), 'add'),
+    ...ofCluster('compare', 'disarm'),
+  ];
+}
