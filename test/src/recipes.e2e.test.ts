@@ -87,8 +87,8 @@ test('every command of README and RECIPES works as pasted', async (context) => {
   expect(outcomes.map(({ command }) => command).toSorted()).toEqual(commands.map(({ text }) => text).toSorted());
 });
 
-/** Commands with tests of their own: a table that refreshes, a fleet, keys of the v2 API, and differences between moments. */
-const NOT_IN_RUNBOOKS = /members --(?:watch|nats)|etcd\.copy|etcd-ops diff/;
+/** Commands with tests of their own: a table that refreshes, and a fleet. */
+const NOT_IN_RUNBOOKS = /members --(?:watch|nats)/;
 
 test.for(EDITIONS)('the runbooks$suffix repair and restore clusters as pasted', async ({ suffix, locale }, context) => {
   const reason = missing();
@@ -118,7 +118,12 @@ const IN_BOTH_LANGUAGES = [
   'docs/operations/mirror',
   'docs/operations/moments',
   'docs/operations/restore',
+  'docs/operations/azure',
   'docs/operations/copies',
+  'docs/operations/encryption',
+  'docs/operations/gcs',
+  'docs/operations/locked-buckets',
+  'docs/operations/recipes',
   'docs/operations/fleet',
   'docs/operations/kubernetes',
   'docs/operations/monitoring',

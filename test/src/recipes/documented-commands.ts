@@ -22,6 +22,12 @@ const BLOCK = /^( *)```(sh|console tested)\n(.*?)^ *```/gms;
 /** A block `console recorded` looks the same. No test runs its commands: record-task-pages.ts runs them for their output. */
 export const RECORDED_BLOCK = /^( *)```(console recorded)\n(.*?)^ *```/gms;
 const PROMPTED = /^ *\$ (?:.*\\\n)*.*$/gm;
+const TIME = /\d{4}-\d\d-\d\dT[\d:.]+Z/g;
+
+/** A time in a command is another one in each run. */
+export function isSameCommand(left: string, right: string): boolean {
+  return left.replaceAll(TIME, '') === right.replaceAll(TIME, '');
+}
 
 /** All commands of the shell blocks of a page, in order. */
 export function documentedCommands(repository: string, page: string, blocks = BLOCK): DocumentedCommand[] {
@@ -54,9 +60,9 @@ export function exportsOf(repository: string, page: string): string[] {
 /** Returns a page with the output of each command below it. A command without an outcome keeps what stands there. */
 export function withOutputs(page: string, outcomes: readonly Outcome[], blocks = BLOCK): string {
   const unused = [...outcomes];
-  const take = (command: string): string | undefined => {
-    const index = unused.findIndex((one) => one.command === command);
-    return index === -1 ? undefined : unused.splice(index, 1)[0]!.output;
+  const take = (command: string): Outcome | undefined => {
+    const index = unused.findIndex((one) => isSameCommand(one.command, command));
+    return index === -1 ? undefined : unused.splice(index, 1)[0];
   };
   return page.replaceAll(blocks, (whole, indent: string, kind: string, block: string) => {
     if (kind === 'sh') {
@@ -64,9 +70,12 @@ export function withOutputs(page: string, outcomes: readonly Outcome[], blocks =
       return whole;
     }
     const steps = block.split(/^(?= *\$ )/m).map((step) => {
-      const [typed] = step.match(PROMPTED)!;
-      const output = take(commandsOf(kind, typed)[0]!)?.trimEnd();
-      if (output === undefined) return step;
+      const [written] = step.match(PROMPTED)!;
+      const outcome = take(commandsOf(kind, written)[0]!);
+      if (outcome?.output === undefined) return step;
+      const output = outcome.output.trimEnd();
+      const times = [...outcome.command.matchAll(TIME)];
+      const typed = written.replaceAll(TIME, () => times.shift()![0]);
       const lines = output === '' ? [] : output.split('\n').map((line) => `${indent}${line}`.trimEnd());
       return `${[typed, ...lines].join('\n')}\n`;
     });

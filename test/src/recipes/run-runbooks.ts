@@ -188,6 +188,7 @@ async function maintainCluster(): Promise<void> {
   await next('etcd-ops usage');
   await stop(third);
   rmSync(join(third.root, 'lib/etcd'), { recursive: true });
+  await next('etcd-ops recover member m3');
   // The file that is written last.
   const joined = eventually(() => existsSync(join(work, 'start/m3/etcd-pod.yaml')), WAIT).then(() =>
     startFrom(third, 'm3'),

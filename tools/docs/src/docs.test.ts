@@ -7,7 +7,7 @@ import { COMMANDS, EXIT_CODES, flagsOf } from '@etcd-ops/cli';
 import { commandsPage } from './commands-page.ts';
 import { JSON_FIELDS } from './json-fields.ts';
 import { declaredMetrics } from './declared-metrics.ts';
-import { failureTables, withFailureTables } from './failure-table.ts';
+import { FAILURE_PAGES, failureTables, withFailureTables } from './failure-table.ts';
 import { withMessageTables } from './messages-tables.ts';
 import { logsPage } from './logs-page.ts';
 import { metricsPage } from './metrics-page.ts';
@@ -21,9 +21,9 @@ test('docs/COMMANDS.md matches the command definitions', () => {
   expect(docs('COMMANDS.md') === commandsPage(COMMANDS), remedy).toBe(true);
 });
 
-test('docs/operations/failures.md matches the exit codes and failures in the code', () => {
-  const page = docs('operations/failures.md');
-  expect(page === withFailureTables(page), remedy).toBe(true);
+test.each(['en', 'zh'] as const)('the page of failures (%s) matches the exit codes and failures in the code', (language) => {
+  const page = docs(FAILURE_PAGES[language]);
+  expect(page === withFailureTables(page, language), remedy).toBe(true);
 });
 
 test('docs/METRICS.md matches the metrics that the services declare, and names each once', () => {
@@ -64,8 +64,8 @@ test('every failure has a documented exit code, and a reason and remedy in full 
     expect(EXIT_CODES, code).toHaveProperty(String(exit));
     expect(cause, code).toMatch(/^([A-Z`]|etcd ).*\.$/);
     expect(what, code).toMatch(/^([A-Z`]|etcd ).*\.$/);
-    const [, failures = ''] = failureTables().split(`\n- **${exit}**: `);
-    expect(failures.split('\n- ')[0]).toMatch(new RegExp(`^  - \`(?:\\w+, )*${code}[,\`]`, 'm'));
+    const [, failures = ''] = failureTables().split(`\n## ${exit}: `);
+    expect(failures.split('\n## ')[0]).toContain(`\n| \`${code}\``);
   }
 });
 

@@ -6,7 +6,7 @@ import { COMMANDS } from '@etcd-ops/cli';
 import { commandsPage } from './commands-page.ts';
 import { dashboardFiles } from './dashboards/dashboard-files.ts';
 import { definitionFiles } from './definition-files.ts';
-import { withFailureTables } from './failure-table.ts';
+import { FAILURE_PAGES, withFailureTables } from './failure-table.ts';
 import { logsPage } from './logs-page.ts';
 import { withMessageTables } from './messages-tables.ts';
 import { metricsPage } from './metrics-page.ts';
@@ -18,8 +18,10 @@ const ROOT = join(import.meta.dirname, '..', '..', '..');
 const DOCS = join(ROOT, 'docs');
 
 writeFileSync(join(DOCS, 'COMMANDS.md'), commandsPage(COMMANDS));
-const failures = join(DOCS, 'operations', 'failures.md');
-writeFileSync(failures, withFailureTables(readFileSync(failures, 'utf8')));
+for (const language of ['en', 'zh'] as const) {
+  const failures = join(DOCS, FAILURE_PAGES[language]);
+  writeFileSync(failures, withFailureTables(readFileSync(failures, 'utf8'), language));
+}
 writeFileSync(join(DOCS, 'METRICS.md'), metricsPage());
 writeFileSync(join(DOCS, 'LOGS.md'), logsPage());
 writeFileSync(join(DOCS, 'SETTINGS.md'), settingsPage());

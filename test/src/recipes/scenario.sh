@@ -1,0 +1,90 @@
+# shellcheck shell=bash
+# The common beginning of the scenarios *-pages.sh, which run inside world.sh with the arguments REPOSITORY LOCALE. A scenario runs the
+# commands of blocks `console recorded`, and prints page, command and output of each, every field ended by a NUL.
+set -u
+repository=$1
+export LANG=$2 HOME=/home/node TMPDIR=/var/tmp
+PATH=$repository/bin:$repository/.tools/deb/age/usr/bin:$PATH
+mkdir -p ~/work && cd ~/work || exit
+exec 3>&1 >&2
+
+fail() {
+  echo "${0##*/}: $1" && tail -n 5 ./*.log
+  exit 1
+}
+
+# show PAGE EXIT_CODE COMMAND: after another exit code, the command is not recorded, and the scenario fails at its end.
+show() {
+  output=$(eval "$3" 2>&1 </dev/null)
+  code=$?
+  [ "$code" = "$2" ] || {
+    echo "${0##*/}: $3 ended with $code instead of $2: $output"
+    trap 'exit 1' EXIT
+    return
+  }
+  printf '%s\0' "$1" "$3" "$output" >&3
+}
+
+await() {
+  for _ in $(seq 90); do
+    eval "$1" >await.log 2>&1 && return
+    sleep 1
+  done
+  fail "never true: $1"
+}
+
+stop() {
+  kill "$1"
+  wait "$1" 2>/dev/null || true
+}
+
+# start_etcd NAME CLIENT_URL PEER_URL [FLAG...]
+start_etcd() {
+  etcd --name "$1" --data-dir "/var/lib/$1" --listen-client-urls "$2" --advertise-client-urls "$2" --listen-peer-urls "$3" \
+    --initial-advertise-peer-urls "$3" --initial-cluster "$1=$3" "${@:4}" 2>"etcd-$1.log" &
+  await "grep -q 'ready to serve' etcd-$1.log"
+}
+
+start_prod() {
+  start_etcd m1 https://10.0.0.1:2379 http://10.0.0.1:2380 --cert-file client.crt --key-file client.key --trusted-ca-file ca.crt "$@"
+  prod=$!
+}
+
+# start_daemon [FLAG...]
+start_daemon() {
+  : >daemon.log
+  etcd-ops snapshot --delta-snapshot-period 1s --schedule @daily --http 127.0.0.1:9100 "$@" 2>daemon.log &
+  daemon=$!
+  await 'grep -qE "full-stored|capture-resumed" daemon.log'
+}
+
+start_nats() {
+  nats-server -js -a 127.0.0.1 -p 4222 -sd "$(mktemp -d -p ~)" 2>nats.log &
+  nats=$!
+  await 'grep -q "Server is ready" nats.log'
+}
+
+# use_built NAME...: puts programs that bin/test has fetched on the PATH.
+use_built() {
+  for name; do
+    for folder in "$repository/.tools/built/$name"-[0-9]*/bin; do
+      [ -d "$folder" ] || fail "$name is missing: bin/test fetches it where micromamba is installed"
+      PATH=$folder:$PATH
+    done
+  done
+}
+
+ctl() { etcdctl --endpoints https://10.0.0.1:2379 --cacert ca.crt --cert client.crt --key client.key "$@" >/dev/null; }
+
+put_stored() {
+  ctl put "$1" "$2"
+  await "etcd-ops get $1 --print-value-only | grep -qx $2"
+}
+
+LANG=C etcd-ops setup >setup.log
+for server in etcd nats-server; do PATH=$PATH:$(dirname "$(grep -o "/.*/$server\$" setup.log)"); done
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 365 -subj /CN=etcd -addext subjectAltName=IP:10.0.0.1 \
+  -keyout client.key -out client.crt 2>openssl.log
+cp client.crt ca.crt
+export ETCD_OPS_BUCKET=/var/backups/etcd ETCD_OPS_CLUSTER_NAME=prod
+export ETCD_OPS_ENDPOINTS=https://10.0.0.1:2379 ETCD_OPS_CACERT=ca.crt ETCD_OPS_CERT=client.crt ETCD_OPS_KEY=client.key

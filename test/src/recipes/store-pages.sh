@@ -1,0 +1,67 @@
+#!/bin/bash
+# Encrypted backups, backups in the emulators of the clouds, and a locked bucket on MinIO whose key is stolen.
+. "${0%/*}/scenario.sh"
+
+use_built minio mc
+node "$repository/test/src/recipes/serve-emulators.ts" >emulators.log 2>&1 &
+MINIO_ROOT_USER=administrator MINIO_ROOT_PASSWORD=secret-of-minio MINIO_UPDATE=off MINIO_BROWSER=off \
+  minio server --quiet --address 10.0.0.9:9000 /data/minio >minio.log 2>&1 &
+export MC_HOST_minio=http://administrator:secret-of-minio@10.0.0.9:9000
+start_prod
+ctl put /config/limits 100
+
+show encryption 0 'age-keygen -o key.txt'
+show encryption 0 'age-keygen -o escrow.txt'
+show encryption 0 '(age-keygen -y key.txt && age-keygen -y escrow.txt) > recipients.txt'
+show encryption 0 'etcd-ops snapshot --once --encryption-recipients-file recipients.txt --log-level warn'
+show encryption 0 'etcd-ops check --no-etcd --no-probe --identity-file escrow.txt'
+show encryption 13 'etcd-ops restore --data-dir restored'
+show encryption 0 'etcd-ops restore --data-dir restored --identity-file key.txt'
+rm -rf restored
+
+# check_cloud PAGE FLAGS_OF_THE_STORE
+check_cloud() {
+  eval "start_daemon $2 --enable-compression true --state-dir /var/lib/state-$1"
+  show "$1" 0 "etcd-ops check --no-etcd $2"
+  stop $daemon
+}
+
+unset ETCD_OPS_BUCKET ETCD_OPS_CLUSTER_NAME
+await 'grep -q ready emulators.log'
+AZURE_APPLICATION_CREDENTIALS=/etc/etcd-ops/azure check_cloud azure '--bucket az://etcd-backups --cluster-name prod'
+STORAGE_EMULATOR_HOST=$(cat /etc/etcd-ops/gcs/endpoint) check_cloud gcs '--bucket gs://etcd-backups --cluster-name prod'
+ALICLOUD_APPLICATION_CREDENTIALS=/etc/etcd-ops/oss check_cloud storage '--storage-provider OSS --bucket bak-bucket --cluster-name prod-etcd-bak'
+
+mkdir -m 700 /etc/etcd-ops/s3
+echo administrator >/etc/etcd-ops/s3/accessKeyID
+echo secret-of-minio >/etc/etcd-ops/s3/secretAccessKey
+echo http://10.0.0.9:9000 >/etc/etcd-ops/s3/endpoint
+export AWS_APPLICATION_CREDENTIALS=/etc/etcd-ops/s3
+await 'mc mb minio/off-site'
+off_site="--storage-provider S3 --bucket off-site --cluster-name prod"
+show copies 0 "off_site=\"$off_site\""
+show copies 0 'etcd-ops copy --kept-only --keep-daily 30 --bucket /var/backups/etcd --cluster-name prod --to-storage-provider S3 --to-bucket off-site'
+show copies 0 'etcd-ops gc apply --yes --keep-daily 30 $off_site'
+show copies 0 'etcd-ops check --no-etcd --no-probe --max-age 25h --max-delta-age 15m $off_site'
+
+show locked-buckets 0 'mc mb --with-lock minio/etcd-backups'
+show locked-buckets 0 'mc retention set --default compliance 30d minio/etcd-backups'
+show locked-buckets 0 'mc ilm rule add --noncurrent-expire-days 30 --expire-delete-marker minio/etcd-backups'
+export ETCD_OPS_STORAGE_PROVIDER=S3 ETCD_OPS_BUCKET=etcd-backups ETCD_OPS_CLUSTER_NAME=prod
+start_daemon --state-dir /var/lib/state-s3
+put_stored /config/limits 250
+put_stored /orders/1 paid
+show storage 0 'etcd-ops check --no-etcd --storage-provider S3 --bucket etcd-backups --cluster-name prod'
+stop $daemon
+show locked-buckets 0 'etcd-ops list'
+show locked-buckets 0 'etcd-ops protect --yes'
+
+mc rm "$(mc find minio/etcd-backups/prod/t00000001/delta | sort | tail -n 1)" >rm.log
+show locked-buckets 5 'etcd-ops restore --data-dir restored'
+mc rm --recursive --force minio/etcd-backups/prod/ >rm.log
+show locked-buckets 6 'etcd-ops restore --data-dir restored'
+whole=$(echo "$output" | grep -om 1 -- '--store-as-of [0-9T:.-]*Z')
+show locked-buckets 0 "etcd-ops list $whole"
+show locked-buckets 0 "etcd-ops protect $whole --until 31d --yes"
+show locked-buckets 0 "etcd-ops copy $whole --to-bucket rescue"
+show locked-buckets 0 'etcd-ops verify --storage-provider Local --bucket rescue'
