@@ -14,7 +14,10 @@ const PLACE = '--bucket backups --cluster-name tutorial';
 /** What a reader has waited for before he types a command, as a command that succeeds by then. */
 const PAUSES: readonly [command: RegExp, condition: string][] = [
   [/^etcdctl (?:put|get) /, 'etcdctl endpoint health'],
-  [/^etcd-ops status/, `etcd-ops get /app/config/limits ${PLACE} && etcd-ops check && LANG=C etcd-ops status | grep 'up to date'`],
+  [
+    /^etcd-ops status/,
+    `etcd-ops get /app/config/limits ${PLACE} && etcd-ops check && LANG=C etcd-ops status | grep 'up to date'`,
+  ],
   [
     /^etcd-ops deleted/,
     `etcd-ops get /app/config/limits --before-delete ${PLACE} && etcd-ops deleted | grep /app/config/`,

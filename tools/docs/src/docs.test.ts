@@ -21,10 +21,13 @@ test('docs/COMMANDS.md matches the command definitions', () => {
   expect(docs('COMMANDS.md') === commandsPage(COMMANDS), remedy).toBe(true);
 });
 
-test.each(['en', 'zh'] as const)('the page of failures (%s) matches the exit codes and failures in the code', (language) => {
-  const page = docs(FAILURE_PAGES[language]);
-  expect(page === withFailureTables(page, language), remedy).toBe(true);
-});
+test.each(['en', 'zh'] as const)(
+  'the page of failures (%s) matches the exit codes and failures in the code',
+  (language) => {
+    const page = docs(FAILURE_PAGES[language]);
+    expect(page === withFailureTables(page, language), remedy).toBe(true);
+  },
+);
 
 test('docs/METRICS.md matches the metrics that the services declare, and names each once', () => {
   const page = docs('METRICS.md');

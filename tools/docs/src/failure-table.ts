@@ -17,7 +17,9 @@ const HEADINGS: LocalizedText = { en: '| error | what happened | what to do |', 
 export function failureTables(language: Language = 'en'): string {
   const codes = Object.keys(ERROR_CODES) as ErrorCode[];
   const sections = Object.entries(EXIT_CODES).map(([exitCode, meaning]) => {
-    const rows = codes.filter((code) => String(ERROR_CODES[code].exit) === exitCode).map((code) => rowOf(code, language));
+    const rows = codes
+      .filter((code) => String(ERROR_CODES[code].exit) === exitCode)
+      .map((code) => rowOf(code, language));
     const title = `## ${exitCode}${language === 'zh' ? '：' : ': '}${meaning[language]}`;
     return [title, ...(rows.length === 0 ? [] : ['', HEADINGS[language], '|---|---|---|', ...rows])].join('\n');
   });

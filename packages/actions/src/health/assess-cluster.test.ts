@@ -18,8 +18,18 @@ describe('the quorum', () => {
   test.each<[string, SampleMember[], string, string]>([
     ['all answer', [{}, {}, {}], 'yes', '3 healthy; a quorum is 2: 1 more may fail.'],
     ['one is stopped', [{}, {}, stopped], 'yes', '2 healthy; a quorum is 2: one more failure stops all writes.'],
-    ['only one can be reached', [{}, hidden, hidden], 'yes', '2 not reachable from here; a quorum is 2: 3 still vote, so 1 more may'],
-    ['one differs', [hashed(1), hashed(1), hashed(2)], 'yes', '2 healthy, 1 with other data; a quorum is 2: 3 still vote, so 1 more'],
+    [
+      'only one can be reached',
+      [{}, hidden, hidden],
+      'yes',
+      '2 not reachable from here; a quorum is 2: 3 still vote, so 1 more may',
+    ],
+    [
+      'one differs',
+      [hashed(1), hashed(1), hashed(2)],
+      'yes',
+      '2 healthy, 1 with other data; a quorum is 2: 3 still vote, so 1 more',
+    ],
     ['two are stopped', [{}, stopped, stopped], 'no', '1 healthy; a quorum is 2: the cluster takes no writes.'],
     ['one has no leader, and two are silent', [{}, silent, silent], 'unknown', 'it is not known whether'],
     ['one of two has no leader', [{}, silent], 'no', 'takes no writes'],

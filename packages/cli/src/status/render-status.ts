@@ -1,13 +1,6 @@
 import type { LastDone } from '@etcd-ops/bus';
 import { ERROR_CODES, EtcdOpsError, type ErrorCode } from '@etcd-ops/core';
-import {
-  formatAgo,
-  formatAhead,
-  formatTime,
-  type Language,
-  oneLine,
-  renderTable,
-} from '@etcd-ops/messages';
+import { formatAgo, formatAhead, formatTime, type Language, oneLine, renderTable } from '@etcd-ops/messages';
 import { describeFailureIn, QUOTA_SHARE_HIGH } from '@etcd-ops/actions';
 import { alarmRows } from './alarm-rows.ts';
 import type { RepositoryStatus } from './repository-status.ts';
