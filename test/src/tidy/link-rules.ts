@@ -36,6 +36,7 @@ function prose(text: string): string {
 export function anchorsOf({ text }: RepositoryFile): Set<string> {
   const headings = [...text.replaceAll(/^```[\s\S]*?^```/gm, '').matchAll(/^#+ (.+)$/gm)].map(([, title = '']) =>
     title
+      .replaceAll(/<a id="[^"]+"><\/a>/g, '')
       .toLowerCase()
       .replaceAll(/[^\p{L}\p{N}\s_-]/gu, '')
       .replaceAll(' ', '-'),
