@@ -30,7 +30,7 @@ async function runScenario(name: string, locale: string): Promise<(Outcome & { n
   const [printed, [exitCode]] = await Promise.all([text(child.stdout), once(child, 'close')]);
   // What the other commands printed is still written.
   if (exitCode !== 0) process.exitCode = 1;
-  const fields = printed.split('\0');
+  const fields = printed.replaceAll(repository, '/home/node/etcd-ops').split('\0');
   return Array.from({ length: Math.floor(fields.length / 3) }, (_, index) => {
     const [page = '', command = '', output = ''] = fields.slice(3 * index);
     return { name: page, command, output, exitCode: null, errors: '' };
