@@ -3,7 +3,8 @@
 . "${0%/*}/scenario.sh"
 
 use_built kubernetes helm
-ln -s "$repository/deploy" deploy
+# Without links, of which Helm would warn.
+cp -rL "$repository/deploy" deploy
 openssl genrsa -out accounts.key 2048 2>openssl.log
 echo 'token-of-the-manual,admin,1,"system:masters"' >tokens.csv
 export KUBECONFIG=$PWD/kubeconfig
