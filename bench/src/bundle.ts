@@ -22,7 +22,7 @@ export async function bundledScript(name: string, directory: string): Promise<st
   await using bundle = await rolldown({
     input: join(import.meta.dirname, name),
     platform: 'node',
-    external: [/^node:/, 'ali-oss', 'etcd3'],
+    external: [/^node:/, 'ali-oss', 'apache-arrow', 'etcd3'],
     checks: { ineffectiveDynamicImport: false },
   });
   const file = `${basename(name, '.ts')}.mjs`;

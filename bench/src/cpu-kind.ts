@@ -12,16 +12,16 @@ export interface CpuKind {
 /**
  * The kinds of CPU that can be measured here: SHA-256 runs four to ten times as fast with SHA instructions. Where the CPU has them, OpenSSL
  * and Go can be configured not to use them. Sources: OPENSSL_ia32cap(3), bit 29 of EBX of CPUID leaf 7; Go's internal/cpu,
- * `GODEBUG=cpu.sha=off`.
+ * `GODEBUG=cpu.sha=off`. The first kind is the CPU as it is; the second doubles the time of a benchmark, so it has to be asked for.
  */
-export function cpuKinds(): CpuKind[] {
+export function cpuKinds({ alsoWithoutSha = false } = {}): CpuKind[] {
   const model = cpus()[0]?.model.trim() ?? 'unknown CPU';
   const flags = flagsOfCpu();
   if (!flags.has('sha_ni') && !flags.has('sha2')) {
     return [{ name: `${model}, without SHA instructions`, hasShaInstructions: false, env: {} }];
   }
   const asItIs = { name: `${model}, with SHA instructions`, hasShaInstructions: true, env: {} };
-  if (process.arch !== 'x64') return [asItIs];
+  if (!alsoWithoutSha || process.arch !== 'x64') return [asItIs];
   const env = { OPENSSL_ia32cap: ':~0x20000000', GODEBUG: 'cpu.sha=off' };
   return [asItIs, { name: `${model}, SHA instructions hidden`, hasShaInstructions: false, env }];
 }

@@ -2,11 +2,11 @@
  * Compares the engine with the official programs, `cp`, and the checkout of an earlier release in one run:
  *
  *     node bench/src/engine-bench.ts [--runs 5] [--shapes 100mb,1gb,peer,peerOld,rows300] [--jobs restore,check,...] [--scratch DIR] [--out FILE]
- *         [--released DIR]
+ *         [--released DIR] [--also-without-sha]
  *
- * Contestants of a job take turns, so that other load on the machine affects all of them. Prints one table of medians and ratios for each
- * kind of CPU (with SHA instructions, and with them hidden), and writes every single run to the file. Needs GNU time. Official programs are
- * searched in `.tools/deb`, gardener's `etcdbrctl` in `.tools/built`, and both on PATH.
+ * Contestants of a job take turns, so that other load on the machine affects all of them. Prints a table of medians and ratios, with
+ * `--also-without-sha` a second one for the CPU with its SHA instructions hidden, and writes every single run to the file. Needs GNU time.
+ * Official programs are searched in `.tools/deb`, gardener's `etcdbrctl` in `.tools/built`, and both on PATH.
  */
 import { appendFile, mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { cpus, loadavg, tmpdir, totalmem } from 'node:os';
@@ -29,6 +29,7 @@ const { values } = parseArgs({
     shapes: { type: 'string', default: '100mb,1gb,peer,rows300' },
     scratch: { type: 'string', default: tmpdir() },
     out: { type: 'string' },
+    'also-without-sha': { type: 'boolean', default: false },
     released: { type: 'string' },
   },
 });
@@ -51,7 +52,10 @@ try {
   };
   // The scripts of this folder get the same compile cache that bin/etcd-ops uses.
   process.env['NODE_COMPILE_CACHE'] ??= join(root, '.tools', 'compile-cache');
-  const kinds = cpuKinds().map((kind) => ({ kind, rows: [] as string[][] }));
+  const kinds = cpuKinds({ alsoWithoutSha: values['also-without-sha'] }).map((kind) => ({
+    kind,
+    rows: [] as string[][],
+  }));
   const names = kinds.map(({ kind }) => kind.name).join('; ');
   say(`${date}: ${cpus().length} x ${names}; ${Math.round(totalmem() / 2 ** 30)} GiB, node ${process.version}`);
   for (const name of values.shapes.split(',')) {

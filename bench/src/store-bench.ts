@@ -2,9 +2,11 @@
  * Measures the cost of a full snapshot from etcd to the store, for whole processes in one run:
  *
  *     node bench/src/store-bench.ts [--runs 5] [--shape 1gb] [--jobs disk,codecs,s3] [--endpoint URL] [--scratch DIR] [--out FILE]
+ *         [--also-without-sha]
  *
  * `disk` compares the product, and its stream alone, with `etcdctl snapshot save`; `codecs` the product with compression; `s3` compares it
- * with saving and uploading one after the other. Contestants of a job take turns, on each kind of CPU. An etcd is started on generated data, unless `--endpoint` names one.
+ * with saving and uploading one after the other. Contestants of a job take turns.
+ * `--also-without-sha` repeats the jobs with the CPU's SHA instructions hidden. An etcd is started on generated data, unless `--endpoint` names one.
  * Needs GNU time, etcdctl 3.5 and, for `s3`, versitygw.
  */
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -39,6 +41,7 @@ const { values } = parseArgs({
     endpoint: { type: 'string' },
     scratch: { type: 'string', default: tmpdir() },
     out: { type: 'string' },
+    'also-without-sha': { type: 'boolean', default: false },
   },
 });
 const BUCKET = 'bench';
@@ -56,7 +59,7 @@ try {
   await using etcd = values.endpoint === undefined ? await startEtcd() : undefined;
   const endpoint = etcd?.endpoint ?? values.endpoint!;
   const jobs = values.jobs.split(',');
-  for (const kind of cpuKinds()) {
+  for (const kind of cpuKinds({ alsoWithoutSha: values['also-without-sha'] })) {
     say(`\n${kind.name}\n`);
     if (jobs.includes('disk')) await runJob(diskJob(endpoint, kind));
     if (jobs.includes('codecs')) await runJob(codecsJob(endpoint, kind));
