@@ -75,7 +75,7 @@ function planAdd(cluster: Assessment, { name, peerUrls }: { name: string; peerUr
   const { members, votes } = cluster;
   const why = {
     en: `${name} joins as a learner: it has no vote yet, so the quorum stays ${votes.needed} of ${votes.voters}`,
-    zh: `${name} 以 learner 身份加入：尚无投票权，法定人数仍为 ${votes.needed}/${votes.voters}`,
+    zh: `${name} 以 learner 身份加入：尚无投票权，投票成员仍为 ${votes.voters} 个，法定人数仍为 ${votes.needed}`,
   };
   const same = members.find((member) => hasUrls(member, peerUrls));
   // Added by an earlier call; perhaps not started yet.
