@@ -83,6 +83,7 @@ etcd-ops restore --revision 35 --data-dir /var/lib/m1 --name m1 --initial-cluste
 start_prod
 start_daemon
 await 'grep -q full-stored daemon.log'
+await 'etcd-ops list | grep "before timeline 2"'
 show restore 0 'etcd-ops list --bucket /var/backups/etcd --cluster-name prod'
 etcd-ops unpin "$(LANG=C etcd-ops list | sed -n 's/.*replaced or restored (\(.*\))$/\1/p')" >unpin.log 2>&1
 stop $daemon
@@ -90,6 +91,8 @@ stop $prod && rm -r /var/lib/m1
 start_prod --initial-cluster-token another
 start_daemon
 await 'grep -q full-stored daemon.log'
+# The pin may follow the full, with the first delta of its timeline.
+await 'etcd-ops list | grep "before timeline 3"'
 show restore 8 'etcd-ops check --no-etcd --no-probe --bucket /var/backups/etcd --cluster-name prod'
 stop $daemon
 
