@@ -83,7 +83,8 @@ test('two clusters with one name: the second waits, takes over from a killed dae
   });
   expect(stdout).toContain('most keys are gone: 1 are left of 8');
   const across = await runEtcdOps('diff', '5@1', 'latest', ...repository);
-  expect(across.stderr).toContain('To list what was made since, add --timeline 1.');
+  expect(across.stdout).toMatch(/created.*first7 +\(only in timeline 1\)/);
+  expect(across.stderr).toContain('--timeline 1 compares within that timeline alone.');
   expect((await runEtcdOps('diff', '2', 'latest', '--timeline', '1', ...repository)).stdout).toMatch(/created.*first7/);
 
   const membersOf = (plan: typeof first): string[] => [

@@ -333,9 +333,11 @@ export { Semaphore } from './storage/common/semaphore.ts';
 export {
   compareMoments,
   compareStates,
+  momentsOf,
   type ComparedSide,
   type Comparison,
 } from './operations/moments/compare-states.ts';
+export { compareToLatest } from './operations/moments/compare-to-latest.ts';
 export { selectedMoment, selectionOfObjects, spanOf, type KeySelection } from './operations/moments/selected-moment.ts';
 export { reportUsage, type UsageReport, type UsageTotals } from './operations/moments/usage-report.ts';
 export { LargestFirst } from './operations/moments/largest-first.ts';

@@ -31,6 +31,8 @@ export const diffAnswerSchema = z.object({
       key: keyTextSchema,
       change: z.enum(['created', 'changed', 'deleted']),
       revision: revisionSchema.exactOptional(),
+      /** Only this earlier timeline has the change; `latest` lacks it. */
+      timeline: timelineSchema.exactOptional(),
       bytes: z.number().int().min(0),
       before: valueSchema.exactOptional(),
       after: valueSchema.exactOptional(),

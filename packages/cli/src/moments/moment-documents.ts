@@ -82,6 +82,7 @@ export const diffSchema = z.object({
       key: z.string(),
       change: z.string(),
       revision: z.int().describe('last one that touched the key; absent where a deletion left no trace'),
+      timeline: z.int().describe('only this earlier timeline has the change; `latest` lacks it').optional(),
       bytes: z.int(),
       before: z.string().describe('in base64').optional(),
       after: z.string().describe('in base64').optional(),

@@ -11,6 +11,7 @@ import {
 import type { EncryptionAtRestOptions } from '../options/kubernetes-options.ts';
 import { openDecryption } from './open-decryption.ts';
 import { diffText } from './render-diff.ts';
+import { noteDroppedChanges } from './timeline-notes.ts';
 
 /** The value of a key on both sides. */
 export interface ValuesOfChange {
@@ -51,10 +52,15 @@ export async function printChanges<Change extends KeyChange>(
   const { before, after, changes, valuesOf } = compared;
   const words = CHANGE_WORDS[terminalLanguage()];
   const counts = { created: 0, changed: 0, deleted: 0 };
+  const dropped = { count: 0, timeline: Infinity };
   await output.write(isJson ? documentStart(before, after) : sidesText(before, after));
   const textOf = (change: Change, values?: ValuesOfChange): string => {
     const isFirst = counts.created + counts.changed + counts.deleted === 0;
     counts[change.change]++;
+    if (change.timeline !== undefined) {
+      dropped.count++;
+      dropped.timeline = Math.min(dropped.timeline, change.timeline);
+    }
     return isJson ? `${isFirst ? '' : ','}\n${changeDocument(change, values)}` : changeLine(change, words);
   };
   if (valuesOf === undefined && Symbol.iterator in changes) {
@@ -75,6 +81,7 @@ export async function printChanges<Change extends KeyChange>(
   if (isJson) await output.write(`\n],"created":${created},"changed":${changed},"deleted":${deleted}}\n`);
   else await output.write(totalsText(counts));
   await output.flush();
+  if (dropped.count > 0) noteDroppedChanges(dropped.count, dropped.timeline);
   if (total > 0) await compared.requireFound?.({ isEmpty: false });
   decryption?.assertAllDecrypted();
 }
@@ -88,17 +95,25 @@ export async function valuesIn(
   return { before: old?.value, after: fresh?.value };
 }
 
-function changeLine({ key, change, revision }: KeyChange, words: ChangeWords): string {
+function changeLine({ key, change, revision, timeline }: KeyChange, words: ChangeWords): string {
   const at = revision === undefined ? '' : formatCount(revision);
-  return `${MARKS[change]} ${words[change]}  ${at.padStart(13)}  ${keyText(key)}\n`;
+  const only =
+    timeline === undefined
+      ? ''
+      : ownText({ en: `  (only in timeline ${timeline})`, zh: `  （仅见于时间线 ${timeline}）` });
+  return `${MARKS[change]} ${words[change]}  ${at.padStart(13)}  ${keyText(key)}${only}\n`;
 }
 
 /** Written by hand, because `JSON.stringify` of a hundred thousand objects takes longer than finding what changed. */
-function changeDocument({ key, change, revision, storedBytes }: KeyChange, values: ValuesOfChange | undefined): string {
+function changeDocument(
+  { key, change, revision, storedBytes, timeline }: KeyChange,
+  values: ValuesOfChange | undefined,
+): string {
   const at = revision === undefined ? '' : `,"revision":${revision}`;
+  const only = timeline === undefined ? '' : `,"timeline":${timeline}`;
   const before = values?.before === undefined ? '' : `,"before":"${base64(values.before)}"`;
   const after = values?.after === undefined ? '' : `,"after":"${base64(values.after)}"`;
-  return `{"key":${quoted(keyText(key))},"change":"${change}"${at},"bytes":${storedBytes}${before}${after}}`;
+  return `{"key":${quoted(keyText(key))},"change":"${change}"${at}${only},"bytes":${storedBytes}${before}${after}}`;
 }
 
 /** The text of a key has no control characters. */

@@ -46,9 +46,9 @@ export async function readRemoteChanges(
       'before',
       'after',
     )) {
-      const { key, change, revision, bytes: storedBytes } = one;
+      const { key, change, revision, timeline, bytes: storedBytes } = one;
       const values = { before: valueOf(one.before), after: valueOf(one.after) };
-      yield { key: keyBytes(key), change, revision, storedBytes, values };
+      yield { key: keyBytes(key), change, revision, timeline, storedBytes, values };
     }
   }
   return { before: sideOf(first.from), after: sideOf(first.to), changes: changes() };

@@ -2,7 +2,9 @@ import { momentSource, namesObjects, type KeySource, type KeysRequest } from '@e
 import {
   compareMoments,
   compareStates,
+  compareToLatest,
   EtcdOpsError,
+  momentsOf,
   openMoment,
   planRestoreFrom,
   type Comparison,
@@ -25,7 +27,7 @@ import { openSource, type SourceOptions } from './open-source.ts';
 import { printChanges, valuesIn } from './print-changes.ts';
 import type { RemoteChange } from './remote-lists.ts';
 import { connectReader, given, keysFields, remoteWord, requireFoundRemotely } from './remote-reads.ts';
-import { noteOtherTimelines, noteRestoreBetween } from './timeline-notes.ts';
+import { noteOtherTimelines } from './timeline-notes.ts';
 import { historyOfFlags, newestOfFlags } from './flag-sources.ts';
 import { settleWords } from './selection-words.ts';
 import { requestOf, wantedKeys, type WantedKeys } from './wanted-keys.ts';
@@ -63,11 +65,8 @@ export async function runDiff(typed: DiffOptions, from: string, more: readonly s
   const { compared, wanted } = namesFile(options)
     ? await compareInFile(before, after, context)
     : await compareInRepository(before, after, context);
-  const { moments } = compared;
-  const values =
-    options.values && moments !== undefined ? { valuesOf: (one: KeyChange) => valuesIn(moments, one) } : {};
+  const values = options.values ? { valuesOf: (one: KeyChange) => valuesIn(momentsOf(compared, one)!, one) } : {};
   await printChanges({ ...compared, ...values, requireFound: wanted.requireFound }, options);
-  if (after.kind === 'latest') noteRestoreBetween(compared);
 }
 
 /** The second argument is the later moment, unless it is none and can be a key or a kind: `diff 10m /app/ --prefix`, `diff 10m cm -A`. */
@@ -113,7 +112,6 @@ async function diffRemotely(
     { ...compared, requireFound, ...(values ? { valuesOf: (one) => one.values } : {}) },
     options,
   );
-  if (after.kind === 'latest') noteRestoreBetween(compared);
 }
 
 interface Compared {
@@ -175,7 +173,7 @@ async function compareInRepository(before: MomentWord, after: MomentWord, contex
   const wanted = await select([later, earlier].map((plan) => momentSource(() => open(plan))));
   const line = new ProgressLine(process.stderr, options.progress);
   try {
-    const compared = await compareStates({
+    const states = {
       store,
       inventory,
       identities,
@@ -185,8 +183,12 @@ async function compareInRepository(before: MomentWord, after: MomentWord, contex
       before: earlier,
       after: later,
       open,
-      onBytes: (done, total) => line.update('deltas', done, total),
-    });
+      onBytes: (done: number, total: number) => line.update('deltas', done, total),
+    };
+    const compared =
+      after.kind === 'latest' && before.kind !== 'live' && options.timeline === undefined
+        ? await compareToLatest({ ...states, from: before, before: earlier!, after: later! })
+        : await compareStates(states);
     return { compared, wanted };
   } finally {
     line.clear();

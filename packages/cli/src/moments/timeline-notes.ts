@@ -1,14 +1,12 @@
-import type { ComparedSide, RestorePlan } from '@etcd-ops/core';
+import type { RestorePlan } from '@etcd-ops/core';
 import { formatCount, localize, terminalLanguage, warningIn, type LocalizedText } from '@etcd-ops/messages';
 
-/** After a restore, `latest` is on the new timeline, which lacks all that the old one received after the restored moment. */
-export function noteRestoreBetween({ before, after }: { before: ComparedSide; after: ComparedSide }): void {
-  const { timeline: old } = before;
-  if (old === undefined || after.timeline === undefined || old >= after.timeline) return;
-  const revision = formatCount(before.revision);
+/** Explains the changes that `diff` marked with a timeline. */
+export function noteDroppedChanges(count: number, timeline: number): void {
+  const number = formatCount(count);
   note({
-    en: `The cluster was restored or replaced in between: latest is on timeline ${after.timeline}, and lacks what timeline ${old} received after revision ${revision}. To list what was made since, add --timeline ${old}.`,
-    zh: `其间集群被恢复或替换过：latest 位于时间线 ${after.timeline}，不含时间线 ${old} 在 revision ${revision} 之后的变更。要列出此后产生的内容，请加上 --timeline ${old}。`,
+    en: `The cluster was restored or replaced in between, so latest lacks ${number} of these changes: they are marked with their timeline. --timeline ${timeline} compares within that timeline alone.`,
+    zh: `其间集群被恢复或替换过，因此 latest 不含其中 ${number} 项变更；这些变更已标出所属的时间线。加上 --timeline ${timeline} 可只在该时间线内比较。`,
   });
 }
 

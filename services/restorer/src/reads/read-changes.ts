@@ -1,5 +1,14 @@
 import type { DiffRequest } from '@etcd-ops/bus';
-import { compareStates, keyText, planRestoreFrom, type ComparedSide, type Moment } from '@etcd-ops/core';
+import {
+  compareStates,
+  compareToLatest,
+  keyText,
+  momentsOf,
+  planRestoreFrom,
+  type ComparedSide,
+  type Moment,
+  type RestorePlan,
+} from '@etcd-ops/core';
 import { momentOfWord } from './moment-of-word.ts';
 import { openPlanned, openRepository, type ReadContext } from './read-context.ts';
 import type { ReadPart } from './read-parts.ts';
@@ -20,7 +29,7 @@ export async function* readChanges(
   const sides = [later, earlier].map((plan) => ({ revision: plan.revision, timeline: plan.timeline }));
   const selection = await requestedKeys(request, { repository, context, moments: sides });
   using opened = new DisposableStack();
-  const compared = await compareStates({
+  const states = {
     store,
     inventory,
     identities,
@@ -29,15 +38,27 @@ export async function* readChanges(
     values,
     before: earlier,
     after: later,
-    open: async (plan): Promise<Moment> => opened.use(await openPlanned(repository, plan!, context)).moment,
-    onBytes: (bytesDone, bytesTotal) => onProgress({ phase: 'deltas', bytesDone, bytesTotal }),
-  });
+    open: async (plan: RestorePlan | undefined): Promise<Moment> =>
+      opened.use(await openPlanned(repository, plan!, context)).moment,
+    onBytes: (bytesDone: number, bytesTotal: number) => onProgress({ phase: 'deltas', bytesDone, bytesTotal }),
+  };
+  const compared =
+    after.kind === 'latest' && timeline === undefined
+      ? await compareToLatest({ ...states, from: before })
+      : await compareStates(states);
   yield { facts: { from: describeSide(compared.before), to: describeSide(compared.after) } };
-  const { moments } = compared;
-  for await (const { key, change, revision, storedBytes } of compared.changes) {
+  for await (const one of compared.changes) {
+    const { key, change, revision, storedBytes } = one;
+    const moments = momentsOf(compared, one);
     yield {
       list: 'changes',
-      entry: { key: keyText(key), change, ...(revision === undefined ? {} : { revision }), bytes: storedBytes },
+      entry: {
+        key: keyText(key),
+        change,
+        ...(revision === undefined ? {} : { revision }),
+        ...(one.timeline === undefined ? {} : { timeline: one.timeline }),
+        bytes: storedBytes,
+      },
       ...(values && moments !== undefined
         ? { bytes: { before: (await moments.before.get(key))?.value, after: (await moments.after.get(key))?.value } }
         : {}),

@@ -8,4 +8,6 @@ export interface KeyChange {
   revision: Revision | undefined;
   /** Size of the stored KeyValue afterwards; 0 for a deletion. */
   storedBytes: number;
+  /** Set where only this timeline has the change, which ended before that of the later side began. */
+  timeline?: number | undefined;
 }

@@ -18,6 +18,13 @@ export interface Comparison {
   after: ComparedSide;
   changes: AsyncIterable<KeyChange> | Iterable<KeyChange>;
   moments?: { before: Moment; after: Moment };
+  /** The same for the changes of earlier timelines, by timeline. */
+  earlierMoments?: ReadonlyMap<number, Comparison['moments']>;
+}
+
+/** The two open states between which a change was found. */
+export function momentsOf({ moments, earlierMoments }: Comparison, { timeline }: KeyChange): Comparison['moments'] {
+  return timeline === undefined ? moments : earlierMoments?.get(timeline);
 }
 
 export interface CompareStatesOptions {

@@ -7,11 +7,11 @@ export interface Pairing<Left, Right> {
 
 /** Merges two sequences that are sorted by key, both in the same direction. */
 export async function* sideBySide<Left extends { key: Buffer }, Right extends { key: Buffer }>(
-  lefts: AsyncIterable<Left>,
+  lefts: AsyncIterable<Left> | Iterable<Left>,
   rights: AsyncIterable<Right> | Iterable<Right>,
   { descending = false }: { descending?: boolean | undefined } = {},
 ): AsyncGenerator<Pairing<Left, Right>, void, undefined> {
-  const leftKeys = lefts[Symbol.asyncIterator]();
+  const leftKeys = Symbol.asyncIterator in lefts ? lefts[Symbol.asyncIterator]() : lefts[Symbol.iterator]();
   const rightKeys = Symbol.asyncIterator in rights ? rights[Symbol.asyncIterator]() : rights[Symbol.iterator]();
   const sign = descending ? -1 : 1;
   let left = await next(leftKeys);

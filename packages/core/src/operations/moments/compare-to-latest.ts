@@ -1,0 +1,58 @@
+import { rangesOf } from '../../repository/coverage.ts';
+import type { Inventory } from '../../repository/inventory.ts';
+import { planRestore, type RestorePlan, type RestoreTarget } from '../../repository/plan-restore.ts';
+import type { KeyChange } from './changes.ts';
+import { compareStates, type CompareStatesOptions, type Comparison } from './compare-states.ts';
+import { sideBySide } from './side-by-side.ts';
+
+export interface CompareToLatestOptions extends CompareStatesOptions {
+  before: RestorePlan;
+  after: RestorePlan;
+  /** How the earlier state was named. */
+  from: RestoreTarget;
+}
+
+/**
+ * Lists all that changed since a state. After a restore, the latest state lacks what the timeline before it received last. So the end of each
+ * timeline in between is compared, too. A key is listed once, as the newest timeline changed it.
+ */
+export async function compareToLatest(options: CompareToLatestOptions): Promise<Comparison> {
+  const { inventory, before, after, from } = options;
+  const compared = await compareStates(options);
+  const first = from.kind === 'revision' && from.timeline === undefined ? inherited(inventory, before) : before;
+  const ended = inventory.timelines.filter(
+    ({ timeline, fulls }) => timeline >= first.timeline && timeline < after.timeline && fulls.length > 0,
+  );
+  if (ended.length === 0) return compared;
+  let { changes } = compared;
+  const earlierMoments = new Map<number, Comparison['moments']>();
+  for (const { timeline } of ended.toReversed()) {
+    const end = planRestore(inventory, { kind: 'latest', timeline }, { allowOlder: true });
+    const earlier = await compareStates({
+      ...options,
+      before: timeline < before.timeline ? first : before,
+      after: end,
+    });
+    earlierMoments.set(timeline, earlier.moments);
+    changes = withEarlier(changes, earlier.changes, timeline);
+  }
+  return { ...compared, changes, earlierMoments };
+}
+
+/** A revision alone means the newest timeline that has it. If that began with it or later, it was made in the timeline before. */
+function inherited(inventory: Inventory, plan: RestorePlan): RestorePlan {
+  const { revision } = plan;
+  const timelines = inventory.timelines.filter(({ timeline, fulls }) => timeline <= plan.timeline && fulls.length > 0);
+  const [own, earlier] = timelines.toReversed();
+  if (earlier === undefined || revision > own!.fulls[0]!.revision) return plan;
+  if (!rangesOf(earlier).some(({ from, to }) => from <= revision && revision <= to)) return plan;
+  return inherited(inventory, planRestore(inventory, { kind: 'revision', revision, timeline: earlier.timeline }));
+}
+
+async function* withEarlier(
+  later: Comparison['changes'],
+  earlier: Comparison['changes'],
+  timeline: number,
+): AsyncGenerator<KeyChange, void, undefined> {
+  for await (const { left, right } of sideBySide(later, earlier)) yield left ?? { ...right!, timeline };
+}
