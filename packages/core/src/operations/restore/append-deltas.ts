@@ -1,16 +1,18 @@
 import { EtcdOpsError } from '../../base/errors.ts';
 import { Yielder } from '../../base/yielding.ts';
 import type { RightEdge } from '../../formats/bolt/right-edge.ts';
-import type { LeaseRecord } from '../../formats/mvcc/lease-record.ts';
 import { REVISION_KEY_BYTES, type Revision } from '../../formats/rows/revision.ts';
 import type { RowBlock } from '../../formats/rows/row-block.ts';
 import { asDamageOf, DamagedObjectError } from '../../base/damaged-object.ts';
+import type { ChainLeases } from './chain-leases.ts';
 import type { FetchedDelta } from './fetch-deltas.ts';
 import { leaseOfRow } from './row-lease.ts';
 
 export interface AppendDeltasOptions {
   deltas: AsyncIterable<FetchedDelta>;
   edge: RightEdge;
+  /** Gets the lease records. */
+  leases?: ChainLeases;
   /** Awaited after each block: limits the amount of unwritten data. */
   settle?: () => Promise<void>;
   /** Last revision of the file: rows up to it are skipped. */
@@ -27,8 +29,6 @@ export interface AppendedDeltas {
   lastRevision: Revision;
   rows: number;
   rowBytes: number;
-  /** Lease records of all deltas, in order. */
-  leaseRecords: LeaseRecord[];
   /** Leases that the appended rows refer to, each with the last revision that does. */
   referencedLeases: Map<bigint, Revision>;
 }
@@ -45,7 +45,6 @@ export async function appendDeltas(options: AppendDeltasOptions): Promise<Append
     lastRevision: options.after,
     rows: 0,
     rowBytes: 0,
-    leaseRecords: [],
     referencedLeases: new Map(),
   };
   for await (const { entry, reader } of options.deltas) {
@@ -54,7 +53,8 @@ export async function appendDeltas(options: AppendDeltasOptions): Promise<Append
     const clipAt = appended.lastRevision;
     const range = { fromRevision: clipAt + 1, toRevision: upTo, signal };
     try {
-      appended.leaseRecords.push(...(await reader.leases()));
+      const records = await reader.leases();
+      await options.leases?.takeDelta(clipAt, records);
       for await (const block of reader.rowBlocks({ ...range, isTransient: true })) {
         const from = block.firstRowAbove(clipAt);
         const to = block.firstRowAbove(upTo);

@@ -54,7 +54,6 @@ async function appendRows(
     lastRevision: revision,
     rows: 0,
     rowBytes: 0,
-    leaseRecords: [],
     referencedLeases: facts.referencedLeases,
   };
   if (!cutFull && deltas.length === 0 && settings.bumpedRevision === undefined) return appended;
@@ -78,6 +77,7 @@ async function appendRows(
         onBytes,
       }),
       edge,
+      leases: facts.chainLeases,
       settle,
       after: facts.info.revision,
       upTo: revision,

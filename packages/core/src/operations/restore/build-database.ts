@@ -13,7 +13,8 @@ import { readStoreInfo, ROW_BUCKET, type StoreInfo } from '../../formats/mvcc/st
 import type { AppendedDeltas } from './append-deltas.ts';
 import { DamagedObjectError } from '../../base/damaged-object.ts';
 import { planLeases, type LeasePlan } from './lease-plan.ts';
-import { readLeaseHints, readLeaseRecords } from './lease-hints.ts';
+import { ChainLeases } from './chain-leases.ts';
+import { readLeaseHints } from './lease-hints.ts';
 import type { RestoreOptions, RestoreSettings } from './restore-options.ts';
 import { Warning } from '../../base/warnings.ts';
 
@@ -23,6 +24,8 @@ export interface FullFacts {
   info: StoreInfo;
   /** Leases in the full. */
   leases: Map<bigint, StoredLease>;
+  /** Takes what the rest of the chain says about leases. */
+  chainLeases: ChainLeases;
   /** For a truncated full: leases of the keys that exist at the plan's revision. */
   referencedLeases: Map<bigint, Revision>;
 }
@@ -43,7 +46,8 @@ export async function readFullFacts(file: BoltFile, options: RestoreOptions): Pr
   }
   const leases = readLeases(file);
   const live = cutFull ? await leasesOfLiveKeys(file, revision, { signal: options.signal }) : [];
-  return { info, leases, referencedLeases: new Map([...live].map((id) => [id, revision])) };
+  const chainLeases = new ChainLeases(options, leases);
+  return { info, leases, chainLeases, referencedLeases: new Map([...live].map((id) => [id, revision])) };
 }
 
 /** Selects the leases, and writes the new membership into the store. */
@@ -55,23 +59,22 @@ export async function writeStoreBuckets(
   settings: RestoreSettings,
 ): Promise<{ leases: LeasePlan; warnings: Warning[] }> {
   const { revision } = options.plan;
+  await facts.chainLeases.finish();
+  const { ledger, warnings } = facts.chainLeases;
   const input = {
-    revision,
-    fullRevision: facts.info.revision,
+    ledger,
     base: new Map([...facts.leases].map(([id, { ttlSeconds }]) => [id, ttlSeconds])),
     referenced: appended.referencedLeases,
     unknownTtlSeconds: settings.leaseUnknownTtlSeconds,
   };
-  const learned = await readLeaseRecords(options.store, options.plan.leases ?? [], options);
-  const records = [...appended.leaseRecords, ...learned.records];
-  const { warnings } = learned;
-  let leases = planLeases({ ...input, records });
+  let leases = planLeases(input);
   if (leases.unknown.length > 0) {
     const { leaseDeltas = [], leaseObjects = [] } = options;
     const sources = { deltas: leaseDeltas, leases: leaseObjects };
     const hints = await readLeaseHints(options.store, sources, new Set(leases.unknown), options);
     warnings.push(...hints.warnings);
-    leases = planLeases({ ...input, records: [...records, ...hints.records.filter(isLater(revision))] });
+    ledger.add(hints.records.filter(isLater(revision)));
+    leases = planLeases(input);
   }
   const rows = leaseRows(leases, facts, settings);
   const source = { bucketEntries: (name: string) => storedEntries(writer, name, settings.bumpedRevision) };

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { LeaseRecord } from '../../formats/mvcc/lease-record.ts';
-import { planLeases, type LeasePlanInput } from './lease-plan.ts';
+import { LeaseLedger, planLeases, type LeasePlanInput } from './lease-plan.ts';
 import { leaseOfRow } from './row-lease.ts';
 
 const record = (
@@ -16,17 +16,19 @@ const record = (
   grantedTtlSeconds,
 });
 
-function plan(input: Partial<LeasePlanInput>): {
+type Input = Omit<LeasePlanInput, 'ledger'> & { revision: number; fullRevision: number; records: LeaseRecord[] };
+
+function plan({ revision = 100, fullRevision = 1, base = new Map(), records = [], ...input }: Partial<Input>): {
   ttls: [bigint, number][];
   kept: number;
   fromDeltas: number;
   unknown: bigint[];
 } {
+  const ledger = new LeaseLedger({ revision, fullRevision, ofFull: base });
+  ledger.add(records);
   const { ttlSeconds, ...rest } = planLeases({
-    revision: 100,
-    fullRevision: 1,
-    base: new Map(),
-    records: [],
+    base,
+    ledger,
     referenced: new Map(),
     unknownTtlSeconds: 60,
     ...input,
@@ -87,6 +89,25 @@ describe('planLeases', () => {
   test('keeps a lease without keys if it was known by the revision', () => {
     expect(plan({ records: [record(5n, 100, 'file', 20), record(6n, 101, 'ttl', 20)] }).ttls).toEqual([[5n, 20]]);
   });
+});
+
+test('the ledger does not grow with leases that ended before the compaction', () => {
+  const base = new Map([[1n, 30]]);
+  const ledger = new LeaseLedger({ revision: 1e6, fullRevision: 1, ofFull: base });
+  // Lease 1 is in the full and ends; 2 ends and is granted again; 3 stays.
+  ledger.add([record(1n, 2, 'gone'), record(2n, 2, 'gone'), record(2n, 3, 'ttl', 20), record(3n, 3, 'ttl', 40)]);
+  let sizeMax = 0;
+  for (let at = 10; at < 100_000; at++) {
+    ledger.add([record(BigInt(at), at, 'ttl', 5), record(BigInt(at), at + 1, 'gone')]);
+    ledger.compactedAt(at);
+    sizeMax = Math.max(sizeMax, ledger.facts.size);
+  }
+  expect(sizeMax).toBeLessThan(20_000);
+  const { ttlSeconds } = planLeases({ base, ledger, referenced: new Map([[99_999n, 99_999]]), unknownTtlSeconds: 60 });
+  expect([...ttlSeconds]).toEqual([
+    [2n, 20],
+    [3n, 40],
+  ]);
 });
 
 describe('leaseOfRow', () => {

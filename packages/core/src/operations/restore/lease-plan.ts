@@ -1,16 +1,14 @@
 import type { LeaseRecord } from '../../formats/mvcc/lease-record.ts';
 import type { Revision } from '../../formats/rows/revision.ts';
 
+/** New leases between two searches for ended ones; about 2 MB. */
+const SWEEP_LEASES_MIN = 8_192;
+
 export interface LeasePlanInput {
-  /** The revision to restore. */
-  revision: Revision;
-  /** Revision of the full: its leases replace older lease records. */
-  fullRevision: Revision;
   /** Granted TTLs, in seconds, of the leases in the full. */
   base: ReadonlyMap<bigint, number>;
-  /** Lease records of the deltas, in order, including those queried after `revision`. */
-  records: readonly LeaseRecord[];
-  /** Leases that rows up to `revision` refer to, each with the last revision that does. */
+  ledger: LeaseLedger;
+  /** Leases that the restored rows refer to, each with the last revision that does. */
   referenced: ReadonlyMap<bigint, Revision>;
   unknownTtlSeconds: number;
 }
@@ -29,7 +27,7 @@ export interface LeasePlan {
  * to, with an assumed TTL if necessary. A surplus lease is harmless: it expires.
  */
 export function planLeases(input: LeasePlanInput): LeasePlan {
-  const facts = gatherFacts(input);
+  const { facts } = input.ledger;
   const plan: LeasePlan = { ttlSeconds: new Map(), kept: 0, fromDeltas: 0, unknown: [] };
   const candidates = new Set([...input.base.keys(), ...input.referenced.keys()]);
   for (const [id, fact] of facts) if (fact.known !== undefined) candidates.add(id);
@@ -57,25 +55,59 @@ interface LeaseFacts {
   gone?: Revision;
 }
 
-function gatherFacts({ records, revision, fullRevision }: LeasePlanInput): Map<bigint, LeaseFacts> {
-  const facts = new Map<bigint, LeaseFacts>();
-  // The leases of a truncated full are from after the revision: the records are closer to it.
-  const outdatedBelow = fullRevision <= revision ? fullRevision : 0;
-  for (const record of records) {
-    const fact = facts.get(record.id) ?? {};
-    const { askedAtRevision } = record;
-    const isOutdated = askedAtRevision < outdatedBelow;
-    const inTime = askedAtRevision <= revision && !isOutdated;
-    if (record.source === 'gone') {
-      if (inTime) fact.gone = Math.max(fact.gone ?? 0, askedAtRevision);
-    } else if (record.grantedTtlSeconds > 0 && inTime) {
-      if (fact.known === undefined || fact.known.askedAtRevision <= askedAtRevision) fact.known = record;
-    } else if (record.grantedTtlSeconds > 0 && isBetterHint(record, fact.hint, revision)) {
-      fact.hint = record;
-    }
-    facts.set(record.id, fact);
+export interface LedgerScope {
+  /** The revision to restore. */
+  revision: Revision;
+  /** Revision of the full: its leases replace older lease records. */
+  fullRevision: Revision;
+  /** The leases in the full. */
+  ofFull: ReadonlyMap<bigint, unknown>;
+}
+
+/** What lease records say about each lease at one revision. */
+export class LeaseLedger {
+  readonly facts = new Map<bigint, LeaseFacts>();
+  /** Leases that had ended by this revision may be missing. */
+  forgottenUpTo: Revision = -1;
+  readonly #scope: LedgerScope;
+  #sweep = { atSize: SWEEP_LEASES_MIN, upTo: -1 };
+
+  constructor(scope: LedgerScope) {
+    this.#scope = scope;
   }
-  return facts;
+
+  /** Takes the next records, including those queried after the revision. */
+  add(records: readonly LeaseRecord[]): void {
+    const { revision, fullRevision } = this.#scope;
+    // The leases of a truncated full are from after the revision: the records are closer to it.
+    const outdatedBelow = fullRevision <= revision ? fullRevision : 0;
+    for (const record of records) {
+      const fact = this.facts.get(record.id) ?? {};
+      const { askedAtRevision } = record;
+      const inTime = askedAtRevision <= revision && askedAtRevision >= outdatedBelow;
+      if (record.source === 'gone' && inTime) fact.gone = Math.max(fact.gone ?? 0, askedAtRevision);
+      else if (record.source === 'gone' || record.grantedTtlSeconds <= 0) continue;
+      else if (!inTime) fact.hint = isBetterHint(record, fact.hint, revision) ? record : fact.hint!;
+      else if (fact.known === undefined || fact.known.askedAtRevision <= askedAtRevision) fact.known = record;
+      this.facts.set(record.id, fact);
+    }
+  }
+
+  /**
+   * Notes that the database will be compacted at least at `revision`. None of its rows then names a lease that had ended before, so memory
+   * need not grow with the chain. A lease stays for one more sweep, because etcd reports it as ended a little before it deletes its keys.
+   */
+  compactedAt(revision: Revision): void {
+    const { atSize, upTo } = this.#sweep;
+    if (this.facts.size < atSize) return;
+    for (const [id, { gone = Infinity, known, hint }] of this.facts) {
+      const seen = Math.max(known?.askedAtRevision ?? 0, hint?.askedAtRevision ?? 0);
+      if (gone <= upTo && seen <= gone && !this.#scope.ofFull.has(id)) this.facts.delete(id);
+    }
+    this.forgottenUpTo = upTo;
+    const { size } = this.facts;
+    this.#sweep = { atSize: size + Math.max(SWEEP_LEASES_MIN, size / 4), upTo: revision };
+  }
 }
 
 /** Prefers later records, the oldest of them first; among those before the full, the newest. */

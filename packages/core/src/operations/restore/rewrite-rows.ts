@@ -23,6 +23,7 @@ export async function rewriteRows(job: RowsJob): Promise<WrittenRows> {
   using chain = await openChain({ ...options, settings, sizes: history.sizes, spoolDir, ...progress });
   fetching.end();
   const facts = await blaming(full.key, () => readFullFacts(chain.full, options));
+  chain.deltas.leases = facts.chainLeases;
   const compaction = await scanChain(chain, history.limits, options);
 
   const writer = opened.use(BoltWriter.create(path, { pageSize: chain.full.pageSize, writeBehind: true }));

@@ -1,11 +1,11 @@
 import { asDamageOf } from '../../../base/damaged-object.ts';
 import type { DeltaReader } from '../../../formats/delta/delta-reader.ts';
-import type { LeaseRecord } from '../../../formats/mvcc/lease-record.ts';
 import type { Revision } from '../../../formats/rows/revision.ts';
 import type { RowBlock } from '../../../formats/rows/row-block.ts';
 import type { DeltaEntry } from '../../../repository/inventory.ts';
 import type { RestorePlan } from '../../../repository/plan-restore.ts';
 import { requireOfChain } from '../append-deltas.ts';
+import type { ChainLeases } from '../chain-leases.ts';
 import { fetchDeltas, type FetchDeltasOptions } from '../fetch-deltas.ts';
 
 /** A delta of a plan, with the revisions that it contributes: those after `after`, up to `to`. */
@@ -40,8 +40,8 @@ type Fetching = Omit<FetchDeltasOptions, 'deltas' | 'onBytes'>;
 
 /** Reads the rows of a plan's deltas, any number of times. The first reading of a delta checks all of it, and takes its lease records. */
 export class ChainDeltas {
-  /** Of the deltas that were read so far, in order. */
-  readonly leaseRecords: LeaseRecord[] = [];
+  /** Gets the lease records; set it before the first reading. */
+  leases: ChainLeases | undefined;
   readonly #plan: RestorePlan;
   readonly #links: ChainLink[];
   readonly #fetching: Fetching;
@@ -83,10 +83,18 @@ export class ChainDeltas {
     }
   }
 
+  /** Makes the next reading the first one again. */
+  restart(): void {
+    this.#firsts.length = 1;
+    this.#bytesOpened = 0;
+    this.leases?.restart();
+  }
+
   async #takeFirst({ entry, after, to }: ChainLink, reader: DeltaReader): Promise<void> {
     const { full, timeline } = this.#plan;
     requireOfChain({ entry, reader }, { clusterId: BigInt(`0x${full.manifest.clusterId}`), timeline });
-    for (const record of await reader.leases()) this.leaseRecords.push(record);
+    const records = await reader.leases();
+    await this.leases?.takeDelta(after, records);
     await reader.checkUnread({ fromRevision: after + 1, toRevision: to, signal: this.#fetching.signal });
     this.#firsts.push(this.#firsts.at(-1)! + reader.index.reduce((sum, { rowCount }) => sum + rowCount, 0));
     this.#onBytes?.((this.#bytesOpened += entry.bytes));

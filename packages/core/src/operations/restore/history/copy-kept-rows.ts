@@ -36,7 +36,6 @@ export async function copyKeptRows(
     lastRevision: Math.max(compaction.revision, Math.min(full.revision, revision)),
     rows: 0,
     rowBytes: 0,
-    leaseRecords: chain.deltas.leaseRecords,
     referencedLeases: new Map(),
   };
   const yielder = new Yielder({ signal });

@@ -1,0 +1,62 @@
+import type { Warning } from '../../base/warnings.ts';
+import type { LeaseRecord } from '../../formats/mvcc/lease-record.ts';
+import type { Revision } from '../../formats/rows/revision.ts';
+import { readLeaseRecords } from './lease-hints.ts';
+import { LeaseLedger } from './lease-plan.ts';
+import type { RestoreOptions } from './restore-options.ts';
+
+/** Lease objects that are read together. */
+const OBJECTS_AT_ONCE = 32;
+
+type Source = Pick<RestoreOptions, 'store' | 'plan' | 'identities' | 'signal'>;
+
+/** Gathers the lease records of a plan, from its deltas and its lease objects, in the order in which they were learned. */
+export class ChainLeases {
+  ledger: LeaseLedger;
+  warnings: Warning[] = [];
+  readonly #source: Source;
+  readonly #ofFull: ReadonlyMap<bigint, unknown>;
+  #objectsTaken = 0;
+
+  /** `ofFull`: the leases in the full. */
+  constructor(source: Source, ofFull: ReadonlyMap<bigint, unknown>) {
+    this.#source = source;
+    this.#ofFull = ofFull;
+    this.ledger = this.#newLedger();
+  }
+
+  /** Takes the records of the delta that continues the revision `after`. */
+  async takeDelta(after: Revision, records: readonly LeaseRecord[]): Promise<void> {
+    await this.#takeObjects(after);
+    this.ledger.add(records);
+  }
+
+  /** Call after the last delta. */
+  async finish(): Promise<void> {
+    await this.#takeObjects(Infinity);
+  }
+
+  /** Begins again with the first delta. */
+  restart(): void {
+    this.ledger = this.#newLedger();
+    this.warnings = [];
+    this.#objectsTaken = 0;
+  }
+
+  /** Takes at least the objects up to a revision. An early one does no harm, because each record names its own revision. */
+  async #takeObjects(upTo: Revision): Promise<void> {
+    const { store, plan } = this.#source;
+    const { leases = [] } = plan;
+    while (this.#objectsTaken < leases.length && leases[this.#objectsTaken]!.revision <= upTo) {
+      const entries = leases.slice(this.#objectsTaken, (this.#objectsTaken += OBJECTS_AT_ONCE));
+      const { records, warnings } = await readLeaseRecords(store, entries, this.#source);
+      this.ledger.add(records);
+      this.warnings.push(...warnings);
+    }
+  }
+
+  #newLedger(): LeaseLedger {
+    const { revision, full } = this.#source.plan;
+    return new LeaseLedger({ revision, fullRevision: full.revision, ofFull: this.#ofFull });
+  }
+}
