@@ -12,6 +12,8 @@ export interface RowsAboveOptions {
   upTo?: Revision | undefined;
   /** A block ends with the row that reaches this size; default 256 KiB. */
   blockBytes?: number | undefined;
+  /** Gets the stored KeyValue at [start, end); default: all rows are wanted. */
+  isWanted?: ((bytes: Buffer, start: number, end: number) => boolean) | undefined;
 }
 
 /**
@@ -34,7 +36,9 @@ export function* rowsAbove(
     // Blocks are yielded between leaves only: the consumer may read the file, which invalidates a leaf's views.
     for (let entry = leaf.first; entry < leaf.count && !ended; entry++) {
       ended = rowMain(leaf, entry) > upTo;
-      if (!ended) builder.appendEncoded(leaf.key(entry), leaf.value(entry));
+      const start = leaf.keyOffset(entry) + leaf.keyLength(entry);
+      if (ended || options.isWanted?.(leaf.buffer, start, start + leaf.valueLength(entry)) === false) continue;
+      builder.appendEncoded(leaf.key(entry), leaf.value(entry));
     }
     if (builder.byteLength >= blockBytes) yield parse(file, builder);
     if (ended) break;

@@ -1,3 +1,4 @@
+import { compareBytes } from '../../base/compare-bytes.ts';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
 import { isStoredNamespace, NAMESPACE_KEY } from '../../formats/kubernetes/registry-prefixes.ts';
@@ -11,16 +12,18 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { prefixRange } from '../moments/moment.ts';
 import { isStoredPlain } from '../restore/fetch-full.ts';
 import { fileOfFull } from '../restore/rows-of-full.ts';
+import { UserKey } from '../restore/user-key.ts';
 
 /** Kubernetes creates its namespaces and roles first and seldom changes them, so they are among the oldest rows. */
 const PROBED_BYTES = 2 * 1024 ** 2;
 /** The most that a plan fetches of a full, and of deltas. */
 const PLAN_BYTES_MAX = 64 * 1024 ** 2;
+const NAMESPACES = Buffer.from('/namespaces/');
 
 /** Returns the Kubernetes namespaces that are being deleted in a database. Reads only the first rows of one that is not of Kubernetes. */
 export async function terminatingNamespaces(path: string, signal?: AbortSignal): Promise<string[]> {
   using file = BoltFile.open(path);
-  return beginsWithObjects(file) ? await terminatingIn(rowsAbove(file, 0), Infinity, signal) : [];
+  return beginsWithObjects(file) ? await terminatingIn(namespaceRows(file), Infinity, signal) : [];
 }
 
 /**
@@ -44,7 +47,7 @@ export async function terminatingInPlan(
   // The first full of a new cluster may be older than its first object.
   if (file !== undefined && full.revision > 1 && !beginsWithObjects(file)) return [];
   async function* rows(): AsyncGenerator<RowBlock> {
-    if (hasAllRows) yield* rowsAbove(file, 0);
+    if (hasAllRows) yield* namespaceRows(file);
     for (const delta of newest.toReversed()) {
       const opened = await openStoredDelta(store, delta, options);
       yield* opened.rowBlocks({ fromRevision: full.revision + 1, toRevision: revision, signal });
@@ -72,6 +75,19 @@ async function terminatingIn(
     else names.delete(key);
   });
   return [...names.values()].toSorted();
+}
+
+/** The rows that may be of namespaces. The others are not copied, because the restore of a Kubernetes cluster waits for this. */
+function namespaceRows(file: BoltFile): Iterable<RowBlock> {
+  const key = new UserKey();
+  const isWanted = (bytes: Buffer, start: number, end: number): boolean => {
+    key.find(bytes, start, end);
+    let nameStart = key.end;
+    while (nameStart > key.start && bytes[nameStart - 1] !== NAMESPACES[0]) nameStart--;
+    const from = nameStart - NAMESPACES.length;
+    return from >= key.start && compareBytes(bytes, from, nameStart, NAMESPACES, 0, NAMESPACES.length) === 0;
+  };
+  return rowsAbove(file, 0, { isWanted });
 }
 
 function beginsWithObjects(file: BoltFile): boolean {
