@@ -269,13 +269,12 @@ async function planNewest(
     zh: `将在本机用数据目录 ${found.dataDir} 恢复全部成员：其 revision 为 ${found.revision}${beyond.zh}`,
   });
   const { by } = planSafeBump(inventoryOf(backups)!, { revision: found.revision, nowMs: Date.now() });
-  const ofDirectory = await planClusterRestore(
-    { ...wish, skipHashCheck: true, bumpRevision: by, markCompacted: true },
-    { backups: { kind: 'file', path: found.database }, signal, onProgress },
-  );
   // A data directory does not tell the settings of its etcd, such as the quota.
-  const readSettings = isEtcdOpsError(ofBackups) ? undefined : ofBackups?.readSettings;
-  return readSettings === undefined ? ofDirectory : { ...ofDirectory, readSettings };
+  const settings = isEtcdOpsError(ofBackups) ? undefined : await ofBackups?.readSettings?.();
+  return await planClusterRestore(
+    { ...wish, skipHashCheck: true, bumpRevision: by, markCompacted: true },
+    { backups: { kind: 'file', path: found.database, settings }, signal, onProgress },
+  );
 }
 
 function backupsAreNewest(revision: number): LocalizedText {

@@ -169,7 +169,7 @@ async function inForeign(
 
 async function inFile(
   wish: RestoreWish,
-  { path, etcdVersion }: Backups<'file'>,
+  { path, etcdVersion, settings }: Backups<'file'>,
   { signal }: RestoreContext,
 ): Promise<Found> {
   const { to, skipHashCheck = false } = wish;
@@ -190,10 +190,17 @@ async function inFile(
   if (skipHashCheck) await inspectStore(resolve(path), { checkHash: false, signal });
   const beforeDelete = await beforeDeleteInFile(path, to, { skipHashCheck, signal });
   const revision = beforeDelete?.revision ?? (to.kind === 'revision' ? to.revision : undefined);
-  const { store, plan, target } = await planSnapshotFile(path, { revision, skipHashCheck, etcdVersion, signal });
+  const { store, plan, target } = await planSnapshotFile(path, {
+    revision,
+    skipHashCheck,
+    etcdVersion,
+    settings,
+    signal,
+  });
   return {
     plan,
     beforeDelete,
+    ...(settings && { readSettings: () => Promise.resolve(settings) }),
     forecast: (options) => forecastDatabase({ ...options, store, plan, verify: false }),
     readTerminating: () => terminatingInPlan(store, plan, { signal }),
     run: async ({ receipt, ...options }) => {

@@ -1,5 +1,5 @@
 import type { RestoreTask } from '@etcd-ops/bus';
-import type { ForeignRepository, Identities, Inventory, ObjectStore, PastWords } from '@etcd-ops/core';
+import type { ForeignRepository, Identities, Inventory, MemberSettings, ObjectStore, PastWords } from '@etcd-ops/core';
 import type { WantedChanges } from './restore-changes.ts';
 
 type Options = Pick<RestoreTask, 'target' | 'allowOlder' | 'skipHashCheck' | 'maxFetchers'>;
@@ -20,8 +20,8 @@ export type RestoreBackups =
   /** The repository of another tool. The needed part is converted in `tempDir`. */
   | { kind: 'foreign'; store: ObjectStore; repository: ForeignRepository; tempDir?: string | undefined }
   /** A file of `etcdctl snapshot save`, or with `skipHashCheck` a copied database. */
-  /** `etcdVersion`: the etcd that wrote the log beside the file, such as `3.5.16`. */
-  | { kind: 'file'; path: string; etcdVersion?: string | undefined };
+  /** `etcdVersion`: the etcd that wrote the log beside the file, such as `3.5.16`. `settings`: of its cluster, which no file tells. */
+  | { kind: 'file'; path: string; etcdVersion?: string | undefined; settings?: MemberSettings | undefined };
 
 export type OnRestoreProgress = (phase: string, done: number, total: number) => void;
 

@@ -7,10 +7,12 @@ import {
   EtcdOpsError,
   type EtcdTarget,
   type FullEntry,
+  type MemberSettings,
   type ObjectStore,
   readStoreInfo,
   recogniseFile,
   type RestorePlan,
+  storedQuota,
   type StoreInfo,
   targetOfStore,
   transferDamage,
@@ -40,6 +42,7 @@ export async function planSnapshotFile(
   options: {
     revision?: number | undefined;
     etcdVersion?: string | undefined;
+    settings?: MemberSettings | undefined;
     skipHashCheck: boolean;
     signal: AbortSignal | undefined;
   },
@@ -70,6 +73,7 @@ export async function planSnapshotFile(
     });
   }
   const full = entryOf(path, { bytes, info });
+  if (options.settings !== undefined) full.manifest.member = storedQuota(options.settings);
   const unchecked = options.skipHashCheck ? [new Warning('hashNotChecked', {})] : [];
   const deltas = revision > info.revision ? deltasOf(log) : [];
   const plan: RestorePlan = {

@@ -1,6 +1,6 @@
 import { EtcdOpsError, isEtcdOpsError } from '../../../base/errors.ts';
 import type { Revision } from '../../../formats/rows/revision.ts';
-import { readClusterFacts, type ClusterFacts } from '../../../repository/cluster-facts.ts';
+import { describeQuota, readClusterFacts, type ClusterFacts } from '../../../repository/cluster-facts.ts';
 import type { Inventory } from '../../../repository/inventory.ts';
 import { resolveTime } from '../../../repository/resolve-time.ts';
 import type { RestoreOptions } from '../restore-options.ts';
@@ -68,7 +68,10 @@ export async function readHistoryLimits(options: HistoryOptions): Promise<Histor
   const { store, plan, inventory, signal, onlyPrefixes } = options;
   const keepHistory: KeepHistory =
     onlyPrefixes === undefined ? (options.keepHistory ?? { kind: 'cluster' }) : { kind: 'none' };
-  const facts = inventory === undefined ? {} : await readClusterFacts(store, inventory, plan, { signal });
+  const facts =
+    inventory === undefined
+      ? describeQuota(plan.full.manifest.member?.quotaBytes)
+      : await readClusterFacts(store, inventory, plan, { signal });
   const quota = quotaOf(options, facts);
   if (keepHistory.kind === 'cluster') return limitsOfCluster(options, facts, quota);
   const { compactRevision, plainBytes } = plan.full.manifest;
