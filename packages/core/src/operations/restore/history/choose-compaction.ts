@@ -29,6 +29,8 @@ export interface ChainSizes {
 
 interface ChooserOptions {
   keepsTombstones: boolean;
+  /** `unreadBytes` lacks the rows of the full: they are only measured, until `endSurvey`. */
+  isSurvey?: boolean;
   /** Other keys do not survive. Rows above the compaction are not filtered, so the limits must leave no history. */
   onlyPrefixes?: readonly Uint8Array[] | undefined;
 }
@@ -51,8 +53,15 @@ export class CompactionChooser {
   #revision: Revision = -1;
   #exceeded: KeptBy | undefined;
   #atLowest: Compaction | undefined;
+  #isSurvey: boolean;
+  #surveyedBytes = 0;
 
-  constructor(limits: HistoryLimits, sizes: ChainSizes, { keepsTombstones, onlyPrefixes }: ChooserOptions) {
+  constructor(
+    limits: HistoryLimits,
+    sizes: ChainSizes,
+    { keepsTombstones, onlyPrefixes, isSurvey = false }: ChooserOptions,
+  ) {
+    this.#isSurvey = isSurvey;
     this.#limits = limits;
     this.#sizes = { ...sizes };
     this.#keepsTombstones = keepsTombstones && onlyPrefixes === undefined;
@@ -62,8 +71,11 @@ export class CompactionChooser {
   /** Call before each row. Returns the compaction once it is found: no further row is needed. */
   reach(main: Revision): Compaction | undefined {
     if (main === this.#revision) return undefined;
-    if (main > this.#limits.lowest) {
-      const found = this.#judge(Math.max(this.#revision, this.#limits.lowest));
+    const { lowest, lowestBy } = this.#limits;
+    if (main > lowest && this.#isSurvey) {
+      this.#atLowest ??= this.#compaction(lowest, lowestBy, this.#keepsTombstonesAt(lowest));
+    } else if (main > lowest) {
+      const found = this.#judge(Math.max(this.#revision, lowest));
       if (found !== undefined) return found;
     }
     this.#revision = main;
@@ -85,9 +97,26 @@ export class CompactionChooser {
     this.#tombstones.bytes += entryBytes;
   }
 
-  /** Counts a row of `unreadBytes` as read. */
+  /** Counts a row above `lowest` as read. */
   pass(entryBytes: number): void {
-    this.#sizes.unreadBytes -= entryBytes;
+    if (this.#isSurvey) this.#surveyedBytes += entryBytes;
+    else this.#sizes.unreadBytes -= entryBytes;
+  }
+
+  /**
+   * Call after the last row of the full. Returns the compaction if it is `lowest`, and undefined if it lies further on: a database only
+   * shrinks as its compaction rises. Otherwise it was passed, and a new chooser has to find it with these sizes.
+   */
+  endSurvey(): Compaction | ChainSizes | undefined {
+    const atLowest = this.#atLowest;
+    this.#isSurvey = false;
+    if (atLowest === undefined) return undefined;
+    atLowest.entryBytes += this.#surveyedBytes;
+    if (this.#exceededBy(atLowest.revision, atLowest.entryBytes) === undefined) return atLowest;
+    if (fileBytesMax(atLowest.entryBytes) > this.#limits.roomBytes) this.#atLowest = undefined;
+    this.#exceeded = this.#exceededBy(this.#revision, this.#entryBytes(this.#keepsTombstones));
+    if (this.#exceeded !== undefined) return undefined;
+    return { ...this.#sizes, unreadBytes: this.#sizes.unreadBytes + this.#surveyedBytes };
   }
 
   /** Call after the last row. */
@@ -108,20 +137,31 @@ export class CompactionChooser {
   }
 
   #judge(revision: Revision): Compaction | undefined {
-    const { lowest, lowestBy, highest, clusterBytes, roomBytes } = this.#limits;
-    const keepsTombstones = this.#keepsTombstones && revision === this.#revision;
-    const bytes = fileBytesMax(this.#entryBytes(keepsTombstones));
-    const bytesMax = Math.max(targetBytes(clusterBytes), revision === lowest ? this.#limits.toleratedBytes : 0);
-    const exceeded = revision < highest && bytes > bytesMax ? 'size' : bytes > roomBytes ? 'quota' : undefined;
+    const { lowest, lowestBy, highest, roomBytes } = this.#limits;
+    const keepsTombstones = this.#keepsTombstonesAt(revision);
+    const entryBytes = this.#entryBytes(keepsTombstones);
+    const exceeded = this.#exceededBy(revision, entryBytes);
     if (exceeded === undefined) {
       const keptBy = revision === lowest ? lowestBy : revision === highest ? 'cluster' : this.#exceeded!;
       return this.#compaction(revision, keptBy, keepsTombstones);
     }
-    if (revision === lowest && bytes <= roomBytes) {
+    if (revision === lowest && fileBytesMax(entryBytes) <= roomBytes) {
       this.#atLowest = this.#compaction(revision, lowestBy, keepsTombstones);
     }
     this.#exceeded = exceeded;
     return undefined;
+  }
+
+  /** The limit that a database of this compaction and size exceeds. */
+  #exceededBy(revision: Revision, entryBytes: number): KeptBy | undefined {
+    const { lowest, highest, clusterBytes, roomBytes } = this.#limits;
+    const bytes = fileBytesMax(entryBytes);
+    const bytesMax = Math.max(targetBytes(clusterBytes), revision === lowest ? this.#limits.toleratedBytes : 0);
+    return revision < highest && bytes > bytesMax ? 'size' : bytes > roomBytes ? 'quota' : undefined;
+  }
+
+  #keepsTombstonesAt(revision: Revision): boolean {
+    return this.#keepsTombstones && revision === this.#revision;
   }
 
   #entryBytes(keepsTombstones: boolean): number {

@@ -21,8 +21,9 @@ export class FullLeaves {
     this.end = file.meta.highWaterMark * LEAF_POSITIONS;
   }
 
-  /** The first pass, which may stop early. */
+  /** The first pass, which may stop early, or be repeated. */
   *all(): Generator<LeafView, void, undefined> {
+    this.#pages.length = 0;
     for (const leaf of this.#file.bucket(ROW_BUCKET)!.leaves()) {
       this.first = (this.#pages.push(leaf.id) - 1) * LEAF_POSITIONS;
       yield leaf;

@@ -34,6 +34,8 @@ export interface Chain {
  */
 export async function scanChain(chain: Chain, limits: HistoryLimits, options: HistoryOptions): Promise<Compaction> {
   const compaction = await chooseCompaction(chain, limits, options);
+  // The end of the chain can show that its early history fits after all, and those rows name leases that have ended.
+  if (compaction.revision < (chain.deltas.leases?.ledger.forgottenUpTo ?? -1)) chain.deltas.restart();
   const { plan, onlyPrefixes } = options;
   if (onlyPrefixes === undefined || compaction.survivors.length > 0) return compaction;
   const names = onlyPrefixes.map(keyText).join(', ');
@@ -48,26 +50,44 @@ export async function scanChain(chain: Chain, limits: HistoryLimits, options: Hi
 }
 
 async function chooseCompaction(chain: Chain, limits: HistoryLimits, options: HistoryOptions): Promise<Compaction> {
-  const { plan, signal, onlyPrefixes } = options;
+  const { plan, signal } = options;
   const yielder = new Yielder({ signal });
-  const span = { after: limits.lowest, to: plan.revision };
-  const { chooser, found } = await blaming(plan.full.key, async () => {
-    const unreadBytes = chain.deltaBytes + (await bytesOfRows(chain.full, span, yielder));
-    const sizes = { unreadBytes, otherBytes: bytesOfOtherBuckets(chain.full) };
-    const keepsTombstones = keepsTombstonesAtCompaction(plan.full.manifest.etcdVersion);
-    const begun = new CompactionChooser(limits, sizes, { keepsTombstones, onlyPrefixes });
-    return { chooser: begun, found: await scanFull(chain.leaves, begun, span, yielder) };
-  });
+  const { chooser, found } = await blaming(plan.full.key, () => chooseInFull(chain, limits, options, yielder));
   if (found !== undefined) return found;
   let reached = plan.full.revision;
   for await (const rows of chain.deltas.blocks()) {
     reached = requireContiguous(rows.block, rows.from, rows.to, reached, rows.objectKey);
     const inDelta = scanBlock(rows, chooser);
     if (inDelta !== undefined) return inDelta;
+    chain.deltas.leases?.ledger.compactedAt(reached);
     await yielder.tick(rows.block.bytes.length);
   }
   if (reached < plan.revision) throw endsEarly(reached, plan.revision);
   return chooser.finish();
+}
+
+/** Reads the full. Without `found`, the chooser continues with the deltas. */
+async function chooseInFull(
+  { full, leaves, deltaBytes }: Chain,
+  limits: HistoryLimits,
+  { plan, onlyPrefixes }: HistoryOptions,
+  yielder: Yielder,
+): Promise<{ chooser: CompactionChooser; found: Compaction | undefined }> {
+  const span = { after: limits.lowest, to: plan.revision };
+  const rules = { keepsTombstones: keepsTombstonesAtCompaction(plan.full.manifest.etcdVersion), onlyPrefixes };
+  let sizes = { unreadBytes: deltaBytes, otherBytes: bytesOfOtherBuckets(full) };
+  // Behind so many changes the compaction seldom lies in the full, so one reading both measures it and takes its rows.
+  if (deltaBytes > limits.clusterBytes / 2) {
+    const chooser = new CompactionChooser(limits, sizes, { ...rules, isSurvey: true });
+    await scanFull(leaves, chooser, span, yielder);
+    const surveyed = chooser.endSurvey();
+    if (surveyed === undefined || 'survivors' in surveyed) return { chooser, found: surveyed };
+    sizes = surveyed;
+  } else {
+    sizes.unreadBytes += await bytesOfRows(full, span, yielder);
+  }
+  const chooser = new CompactionChooser(limits, sizes, rules);
+  return { chooser, found: await scanFull(leaves, chooser, span, yielder) };
 }
 
 interface Span {
