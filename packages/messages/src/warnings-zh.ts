@@ -69,6 +69,8 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>) => st
     `数据库为 ${megabytes(facts.bytes)}，超过了${quotaOf(facts)}，etcd 将拒绝写入。请少保留一些历史（--keep-history），或用 --quota-backend-bytes=${facts.neededBytes} 启动 etcd。`,
   liveKeysOverQuota: (facts) =>
     `仅现存的 key 就占 ${megabytes(facts.bytes)}，超过了${quotaOf(facts)}。除非以更高的配额启动，否则 etcd 将拒绝写入：--quota-backend-bytes=${facts.neededBytes}。`,
+  diskTooSmall: ({ path, neededBytes, freeBytes }) =>
+    `恢复约需 ${megabytes(neededBytes)}，而 ${path} 所在的磁盘只有 ${megabytes(freeBytes)} 可用。请腾出空间，或指定其他磁盘上的目录。`,
   temporaryFilesLeft: ({ path, problem }) => `无法删除 ${path} 旁的临时文件：${problem}`,
   sameRevisionForOthers: ({ ask }) => `其他成员都必须恢复到相同的 revision：${ask}，即使届时已有更新的备份。`,
   formerName: ({ former, cluster }) => `这些是 ${former} 的备份：其目录被复制或改名为 ${cluster}。`,

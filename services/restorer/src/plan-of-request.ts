@@ -14,17 +14,19 @@ export async function planOfRequest(
   { identities, signal }: { identities: Identities | undefined; signal: AbortSignal },
 ): Promise<PlanAnswer> {
   const spec = specOf(context, request.cluster);
+  let members: readonly { dataDir: string }[] = [];
   if (request.dataDir !== undefined || request.dataDirs !== undefined) {
     const { pool, dataDirs } = await checkedTask(request, context, settings);
     // The directories of another pool are on another host. Only those below the roots may be looked into.
-    if (pool === 'any') for (const { dataDir } of dataDirs) await refuseOccupied(dataDir);
+    if (pool === 'any') members = dataDirs;
+    for (const { dataDir } of members) await refuseOccupied(dataDir);
   }
   const { to, options } = settleRequest(request);
   const store = await context.openStore(storeOf(spec, request.destination));
   const inventory = await readInventory(store, spec.name, { signal });
   const backups = { kind: 'repository', store, inventory, identities } as const;
   await using planned = await planClusterRestore({ to, ...options }, { backups, signal, nowMs: context.clock.now() });
-  const forecast = await forecastRestore(planned, { signal });
+  const forecast = await forecastRestore(planned, { members, signal });
   const { plan } = forecast;
   const { cluster, timeline, revision, full, cutFull, deltas, bytesToFetch, expectedDbBytes, warnings } = plan;
   return {

@@ -1,4 +1,5 @@
 import { describeError, isEtcdOpsError, Warning, type DatabaseOutcome } from '@etcd-ops/core';
+import { diskWarnings } from './disk-warnings.ts';
 import type { PlannedRestore } from './plan-restore.ts';
 
 export interface ForecastRestore extends Pick<
@@ -9,17 +10,21 @@ export interface ForecastRestore extends Pick<
   database: DatabaseOutcome | undefined;
 }
 
+interface ForecastRestoreOptions {
+  isExact?: boolean;
+  tempDir?: string | undefined;
+  /** Those that this host would write: their disks are checked for room. */
+  members?: readonly { dataDir: string }[] | undefined;
+  signal?: AbortSignal | undefined;
+}
+
 /**
  * Adds the expected database, beside its quota, to a plan that is shown. `isExact` reads a long chain as the restore would, so that the
  * size of the live keys is known. A plan needs neither a key nor sound objects, so a forecast that fails is only a warning.
  */
 export async function forecastRestore(
   planned: PlannedRestore,
-  {
-    isExact = false,
-    tempDir,
-    signal,
-  }: { isExact?: boolean; tempDir?: string | undefined; signal?: AbortSignal | undefined } = {},
+  { isExact = false, tempDir, members = [], signal }: ForecastRestoreOptions = {},
 ): Promise<ForecastRestore> {
   const { plan, changes, wish, bumped } = planned;
   const { keepHistory, onlyPrefixes, quotaBytes } = changes;
@@ -38,9 +43,13 @@ export async function forecastRestore(
       const forecast = await planned.forecast?.({ ...options, exact });
       if (forecast === undefined) break;
       const { warnings, ...database } = forecast;
+      const disks = await diskWarnings(
+        database,
+        members.map(({ dataDir }) => dataDir),
+      );
       const expected = {
         expectedDbBytes: database.bytes,
-        warnings: [...plan.warnings, ...warnings, ...terminating, ...problems],
+        warnings: [...plan.warnings, ...warnings, ...disks, ...terminating, ...problems],
       };
       return { ...planned, plan: { ...plan, ...expected }, database };
     } catch (error) {

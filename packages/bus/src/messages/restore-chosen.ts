@@ -13,6 +13,7 @@ export const databaseOutcomeSchema = z.object({
     .optional()
     .describe('rows of the backups that are left out'),
   liveBytes: z.number().int().optional().describe('size with the live keys alone'),
+  unpackedBytes: z.number().int().optional().describe('in a plan: further room that the unpacked full takes meanwhile'),
   overQuota: z.string().optional().describe('history or live-keys: etcd will refuse writes'),
 });
 

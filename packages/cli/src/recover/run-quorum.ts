@@ -45,7 +45,11 @@ export async function runRecoverQuorum(given: RecoverOptions): Promise<void> {
     if (options.plan) {
       if (plan.kind === 'here') {
         emitPlan(
-          await forecastRestore(plan.restore, { isExact: true, signal: context.signal }),
+          await forecastRestore(plan.restore, {
+            isExact: true,
+            members: plan.directories.members,
+            signal: context.signal,
+          }),
           plan.directories,
           options.output,
         );

@@ -54,6 +54,7 @@ export function emitPlan(planned: ForecastRestore, { members }: MemberPlan, outp
     [{ en: 'to fetch', zh: '需读取' }, formatBytes(plan.bytesToFetch)],
     [DATABASE, { en: `about ${size}`, zh: `约 ${size}` }],
     ...outcomeRows(planned.database),
+    ...unpackedRows(planned.database?.unpackedBytes),
     ...members.map(({ member, dataDir }) => [member, dataDir]),
     ...noteRows(plan.warnings),
   ]);
@@ -176,6 +177,20 @@ export function outcomeRows(database: DatabaseOutcome | undefined): string[][] {
     ],
   ];
   return rows.map((row) => row.map(ownText));
+}
+
+function unpackedRows(bytes: number | undefined): FactRow[] {
+  if (bytes === undefined) return [];
+  const size = formatBytes(bytes);
+  return [
+    [
+      { en: 'disk', zh: '磁盘' },
+      {
+        en: `${size} more for the unpacked full, until the restore ends`,
+        zh: `恢复结束之前，解包的全量备份另需 ${size}`,
+      },
+    ],
+  ];
 }
 
 function memberRows(

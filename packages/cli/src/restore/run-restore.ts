@@ -42,7 +42,7 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
   const starts = (await files?.startsOf(members, restoring, options)) ?? [];
   if (options.plan === true) {
     return emitPlan(
-      await forecastRestore(restoring, { isExact: true, tempDir: options.tempDir, signal }),
+      await forecastRestore(restoring, { isExact: true, tempDir: options.tempDir, members: members.members, signal }),
       members,
       output,
     );

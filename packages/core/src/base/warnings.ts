@@ -83,6 +83,8 @@ const TEXTS = {
     `The database of ${megabytes(facts.bytes)} exceeds ${quotaOf(facts)}, so etcd will refuse writes. Keep less history (--keep-history), or start etcd with --quota-backend-bytes=${facts.neededBytes}.`,
   liveKeysOverQuota: (facts: QuotaFacts) =>
     `The live keys alone take ${megabytes(facts.bytes)} and exceed ${quotaOf(facts)}, so etcd will refuse writes unless it is started with a higher one: --quota-backend-bytes=${facts.neededBytes}.`,
+  diskTooSmall: (facts: { path: string; neededBytes: number; freeBytes: number }) =>
+    `The restore needs about ${megabytes(facts.neededBytes)} on the disk of ${facts.path}, which has ${megabytes(facts.freeBytes)} free. Free space there, or name a directory on another disk.`,
   temporaryFilesLeft: ({ path, problem }: { path: string; problem: string }) =>
     `Temporary files beside ${path} could not be removed: ${problem}`,
   sameRevisionForOthers: ({ ask }: { ask: string }) =>

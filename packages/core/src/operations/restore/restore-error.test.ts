@@ -1,24 +1,32 @@
 import { expect, test } from 'vitest';
+import { EtcdOpsError } from '../../base/errors.ts';
 import { restoreError } from './restore-error.ts';
 
-const plan = { expectedDbBytes: 2_400_000_000 };
+const forecast = async () => ({ bytes: 2_400_000_000 });
 const failure = (code: string): Error => Object.assign(new Error(`${code}: write`), { code, syscall: 'write' });
 
-test('names the required space for a full disk, and not for other disk errors', () => {
+test('names the required space for a full disk, and not for other disk errors', async () => {
   for (const code of ['ENOSPC', 'EDQUOT']) {
-    expect(restoreError(failure(code), { plan })).toMatchObject({
+    expect(await restoreError(failure(code), undefined, forecast)).toMatchObject({
       code: 'DISK_FAILED',
       remedy: expect.stringMatching(/about 2400 MB .* 64 MB more/),
     });
   }
-  expect(restoreError(failure('EROFS'), { plan })).toMatchObject({
+  expect(await restoreError(failure('EROFS'), undefined, forecast)).toMatchObject({
     code: 'DISK_FAILED',
     remedy: expect.stringContaining('rights'),
   });
 });
 
-test('does not change an error that is not from the system, unless the restore was cancelled', () => {
+test('counts the unpacked full when the pages of a new file find no room', async () => {
+  const error = new EtcdOpsError('DISK_FAILED', { message: 'Cannot write db at 8192', cause: failure('ENOSPC') });
+  expect(await restoreError(error, undefined, async () => ({ bytes: 3e8, unpackedBytes: 4e8 }))).toMatchObject({
+    remedy: expect.stringMatching(/about 300 MB .* another 400 MB/),
+  });
+});
+
+test('does not change an error that is not from the system, unless the restore was cancelled', async () => {
   const error = new Error('a defect');
-  expect(restoreError(error, { plan })).toBe(error);
-  expect(restoreError(error, { plan, signal: AbortSignal.abort() })).toMatchObject({ code: 'CANCELLED' });
+  expect(await restoreError(error, undefined, forecast)).toBe(error);
+  expect(await restoreError(error, AbortSignal.abort(), forecast)).toMatchObject({ code: 'CANCELLED' });
 });

@@ -1,29 +1,42 @@
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
 import { WAL_FILE_BYTES } from '../../formats/datadir/wal-format.ts';
-import type { RestorePlan } from '../../repository/plan-restore.ts';
+import type { DatabaseOutcome } from './history/keep-history.ts';
 
 const MB = 1_000_000;
 
-/** Converts an error during a restore: system errors are attributed to its directories. */
-export function restoreError(
+/** Converts an error during a restore: system errors are attributed to its directories. `forecast` is called only for a full disk. */
+export async function restoreError(
   error: unknown,
-  { signal, plan }: { signal?: AbortSignal | undefined; plan: Pick<RestorePlan, 'expectedDbBytes'> },
-): unknown {
+  signal: AbortSignal | undefined,
+  forecast: () => Promise<Pick<DatabaseOutcome, 'bytes' | 'unpackedBytes'>>,
+): Promise<unknown> {
   if (signal?.aborted === true) {
     return new EtcdOpsError('CANCELLED', {
       message: 'The restore was cancelled; nothing was left behind',
       cause: error,
     });
   }
-  if (isEtcdOpsError(error) || !(error instanceof Error) || !('syscall' in error)) return error;
-  const details = { message: 'The restore could not write its directory; nothing was left behind', cause: error };
-  if (!('code' in error) || (error.code !== 'ENOSPC' && error.code !== 'EDQUOT')) {
-    return new EtcdOpsError('DISK_FAILED', details);
-  }
+  const cause = isEtcdOpsError(error, 'DISK_FAILED') && isDiskFull(error.cause) ? error.cause : error;
+  if (isEtcdOpsError(cause) || !(cause instanceof Error) || !('syscall' in cause)) return error;
+  const details = { message: 'The restore could not write its directory; nothing was left behind', cause };
+  if (!isDiskFull(cause)) return new EtcdOpsError('DISK_FAILED', details);
+  const { bytes, unpackedBytes } = await forecast();
   // The restored log is sparse, and etcd allocates its full size as soon as it starts.
-  const [database, log] = [plan.expectedDbBytes, WAL_FILE_BYTES].map((bytes) => Math.ceil(bytes / MB));
+  const [database, log] = [bytes, WAL_FILE_BYTES].map(megabytes);
+  const unpacked = unpackedBytes === undefined ? undefined : megabytes(unpackedBytes);
   return new EtcdOpsError('DISK_FAILED', {
     ...details,
-    remedy: `Each member needs about ${database} MB for its database, and etcd ${log} MB more for its log when it starts: free space for that, or name a directory on another disk.`,
+    remedy: `Each member needs about ${database} MB for its database, and etcd ${log} MB more for its log when it starts${unpacked === undefined ? '' : `. The unpacked full takes another ${unpacked} MB until the restore ends`}: free space for that, or name a directory on another disk.`,
+    facts: {
+      remedyZh: `每个成员的数据库约需 ${database} MB，etcd 启动时其日志另需 ${log} MB${unpacked === undefined ? '' : `；恢复结束之前，解包的全量备份还要占用 ${unpacked} MB`}。请腾出空间，或指定其他磁盘上的目录。`,
+    },
   });
+}
+
+function isDiskFull(error: unknown): boolean {
+  return error instanceof Error && 'code' in error && (error.code === 'ENOSPC' || error.code === 'EDQUOT');
+}
+
+function megabytes(bytes: number): number {
+  return Math.ceil(bytes / MB);
 }

@@ -8,6 +8,7 @@ import { cloneOrCopy, syncFile } from '../../base/file-copy/clone-file.ts';
 import { blaming } from '../../base/damaged-object.ts';
 import { appendToFull } from './append-to-full.ts';
 import { outcomeOf, outcomeWarnings } from './history/database-outcome.ts';
+import { forecastDatabase } from './history/forecast-database.ts';
 import type { DatabaseOutcome } from './history/keep-history.ts';
 import { planHistory } from './history/plan-history.ts';
 import { keepLastingAlarms } from './lasting-alarms.ts';
@@ -50,7 +51,8 @@ export async function restore(options: RestoreOptions): Promise<RestoreReport> {
     return { ...report, phaseMs: phases.elapsedMs };
   } catch (error) {
     await stages?.discard();
-    throw restoreError(error, options);
+    const roughly = { bytes: options.plan.expectedDbBytes };
+    throw await restoreError(error, options.signal, () => forecastDatabase(options).catch(() => roughly));
   }
 }
 

@@ -1,6 +1,8 @@
 import { tmpdir } from 'node:os';
+import { EtcdOpsError, isEtcdOpsError } from '../../../base/errors.ts';
 import { makeScratch } from '../../../base/scratch-directory.ts';
 import type { Warning } from '../../../base/warnings.ts';
+import { isStoredPlain } from '../fetch-full.ts';
 import { FETCHERS_DEFAULT, type RestoreOptions } from '../restore-options.ts';
 import { outcomeOf, outcomeWarnings } from './database-outcome.ts';
 import { fileBytesExpected } from './file-size.ts';
@@ -30,7 +32,10 @@ export async function forecastDatabase(options: ForecastOptions): Promise<Databa
   const outcome = history.isAppended
     ? outcomeOf(await appendedBytesOf(history, options), undefined, history.limits, options)
     : await (options.exact === undefined ? estimate : scan)(history, options);
-  return { ...outcome, warnings: outcomeWarnings(outcome) };
+  const { store, plan } = options;
+  const isInPlace = isStoredPlain(plan.full) && store.localPath?.(plan.full.key) !== undefined;
+  const unpacked = history.isAppended || isInPlace ? {} : { unpackedBytes: plan.full.manifest.plainBytes };
+  return { ...outcome, ...unpacked, warnings: outcomeWarnings(outcome) };
 }
 
 async function estimate(history: HistoryPlan, options: ForecastOptions): Promise<DatabaseOutcome> {
@@ -43,9 +48,13 @@ async function estimate(history: HistoryPlan, options: ForecastOptions): Promise
 
 async function scan({ limits, sizes }: HistoryPlan, options: ForecastOptions): Promise<DatabaseOutcome> {
   const { verify = true, skipHashCheck = false } = options;
-  await using scratch = await makeScratch(options.exact?.scratchDir ?? tmpdir());
+  const scratchDir = options.exact?.scratchDir ?? tmpdir();
+  await using scratch = await makeScratch(scratchDir);
   const settings = { verify, skipHashCheck, sha256: false, fetchersMax: FETCHERS_DEFAULT };
-  using chain = await openChain({ ...options, settings, sizes, spoolDir: scratch.path });
+  using chain = await openChain({ ...options, settings, sizes, spoolDir: scratch.path }).catch((cause: unknown) => {
+    if (isEtcdOpsError(cause) || !(cause instanceof Error && 'syscall' in cause)) throw cause;
+    throw new EtcdOpsError('DISK_FAILED', { message: `The full cannot be unpacked in ${scratchDir}`, cause });
+  });
   const compaction = await scanChain(chain, limits, options);
   return outcomeOf(fileBytesExpected(compaction.entryBytes), compaction, limits, options);
 }

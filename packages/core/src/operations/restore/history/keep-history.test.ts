@@ -148,6 +148,16 @@ describe('without such facts', () => {
     await expectCompacted(report, busy);
   });
 
+  test('finds a compaction inside the full, although it first read all of that', async () => {
+    const repository = await repositoryOfRows(scratch, busy, { fullRevision: 601 });
+    const report = await restored(repository);
+    const { plainBytes } = report.plan.full.manifest;
+    expect(report.compactRevision).toBeLessThan(600);
+    expect(report.databaseBytes).toBeLessThanOrEqual(plainBytes);
+    expect(report.databaseBytes).toBeGreaterThan(plainBytes * 0.9);
+    await expectCompacted(report, busy);
+  });
+
   test('appends a short chain to its full', async () => {
     const repository = await repositoryOfRows(scratch, busy, BUSY);
     const report = await restored(repository, { restoreTo: { kind: 'revision', revision: 510 } });
@@ -164,6 +174,29 @@ describe('without such facts', () => {
     const rows = rewrites({ revisions: 500, keys: 450 });
     const report = await restored(await repositoryOfRows(scratch, rows, { fullRevision: 10 }));
     expect(report).toMatchObject({ compactRevision: -1, warnings: [] });
+    await expectCompacted(report, rows);
+  });
+
+  test.each([
+    ['is left out', 5, 'size'],
+    ['fits after all', 600, 'all'],
+  ])('no ended lease comes back from a chain with many of them whose history %s', async (_, keys, keptBy) => {
+    const rows = rowsOfHistory(
+      Array.from({ length: 600 }, (__, at) => [{ key: `k${at % keys}`, valueBytes: 20_000, lease: BigInt(at + 1) }]),
+    );
+    const repository = await repositoryOfRows(scratch, rows, { fullRevision: 2, deltas: [] });
+    for (let first = 1; first < rows.length; first += 50) {
+      const part = rows.slice(first, first + 50);
+      const leases = part.flatMap(({ main, lease }) =>
+        Array.from({ length: 50 }, (__, other) => lease + BigInt(other * 1_000)).flatMap((id) => [
+          { id, askedAtRevision: main, source: 'ttl' as const, grantedTtlSeconds: 9 },
+          { id, askedAtRevision: main, source: 'gone' as const, grantedTtlSeconds: 0 },
+        ]),
+      );
+      await repository.addDelta(part, { leases });
+    }
+    const report = await restored(repository);
+    expect(report).toMatchObject({ database: { keptBy }, leases: { fromDeltas: 0, unknown: [] } });
     await expectCompacted(report, rows);
   });
 
@@ -255,6 +288,18 @@ describe('on request', () => {
     expect(readStoreInfo(file)).toMatchObject({ revision: 2_001, scheduledCompact: 2_001, finishedCompact: 1_001 });
     expect(scannedEntries(file.bucket('key')!)).toHaveLength(51);
   });
+});
+
+test('the forecast counts a full that has to be unpacked beside the database', async () => {
+  const repository = await repositoryOfRows(scratch, busy, BUSY);
+  const inventory = await repository.inventory();
+  const unpacked = async (store: ObjectStore, revision: number): Promise<number | undefined> => {
+    const plan = planRestore(inventory, { kind: 'revision', revision });
+    return (await forecastDatabase({ store, inventory, plan })).unpackedBytes;
+  };
+  expect(await unpacked(remote(repository.store), 1_001)).toBe(inventory.timelines[0]!.fulls[0]!.bytes);
+  expect(await unpacked(remote(repository.store), 400)).toBeUndefined();
+  expect(await unpacked(repository.store, 1_001)).toBeUndefined();
 });
 
 test('the forecast agrees with the restore', async () => {

@@ -38,6 +38,8 @@ export interface DatabaseOutcome extends Quota {
   dropped?: { rows: number; bytes: number };
   /** Size of a file of the live keys alone; only where the rows were read up to the restored revision. */
   liveBytes?: number;
+  /** Only in a forecast: room for the unpacked full, which lies beside the file until that is written. */
+  unpackedBytes?: number;
   /** etcd would refuse writes: with the history that was asked for, or even without any. */
   overQuota?: 'history' | 'live-keys';
 }
