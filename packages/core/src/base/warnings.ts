@@ -10,8 +10,12 @@ type DroppedFacts = { revision: number; rows: number; bytes: number };
 /** A database of `bytes` that does not fit its quota; `neededBytes` is a quota that leaves room. */
 type QuotaFacts = { bytes: number; quotaBytes: number; isQuotaAssumed: boolean; neededBytes: number };
 
+/** Not `toLocaleString`, whose first call takes 20 ms of a restore. */
+const grouped = (number: number): string =>
+  String(number).replace(/\d+/, (whole) => whole.replaceAll(/\B(?=(?:\d{3})+$)/g, ','));
+
 const megabytes = (bytes: number): string =>
-  `${(bytes / 1e6).toLocaleString('en-US', { maximumFractionDigits: bytes < 1e6 ? 3 : 1 })} MB`;
+  `${grouped(bytes < 1e6 ? Math.round(bytes / 1e3) / 1e3 : Math.round(bytes / 1e5) / 10)} MB`;
 
 const droppedHistory = ({ revision, rows, bytes }: DroppedFacts): string =>
   `History before revision ${revision} is left out (${counted(rows, 'row')}, ${megabytes(bytes)})`;
@@ -24,8 +28,7 @@ const quotaOf = ({ quotaBytes, isQuotaAssumed }: QuotaFacts): string =>
 
 const andMore = ({ key, others }: DoubtFacts): string => (others === 0 ? key : `${key} and ${others} more`);
 
-const counted = (count: number, noun: string): string =>
-  `${count.toLocaleString('en-US')} ${noun}${count === 1 ? '' : 's'}`;
+const counted = (count: number, noun: string): string => `${grouped(count)} ${noun}${count === 1 ? '' : 's'}`;
 
 const WITHOUT_LOG =
   'if this etcd was killed, the writes of its last moments are in its log alone, and they are missing here. To have them, restore from `member/snap/db` in a copy of the whole `member` directory, with the log of a separate --wal-dir as `member/wal`.';

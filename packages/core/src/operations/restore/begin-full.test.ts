@@ -67,11 +67,20 @@ test.each([
   };
   flip();
   onTestFinished(flip);
-  await expect(restoreLarge()).rejects.toMatchObject({
-    objectKey: large.fullKey,
-    message: expect.stringContaining('have the CRC-32'),
-  });
+  for (const kind of ['all', 'none'] as const) {
+    await expect(restoreLarge({ keepHistory: { kind } })).rejects.toMatchObject({
+      objectKey: large.fullKey,
+      message: expect.stringContaining('have the CRC-32'),
+    });
+  }
   expect([dataDir, `${dataDir}.part`].filter((left) => existsSync(left))).toEqual([]);
+});
+
+test('leaves out the history of a large full, which another thread checks meanwhile', async () => {
+  const { database } = await restoreLarge({ keepHistory: { kind: 'none' } });
+  expect(database.dropped?.rows).toBe(large.rows.length - 100);
+  using file = BoltFile.open(join(dataDir, 'member', 'snap', 'db'));
+  await checkBoltFile(file);
 });
 
 test('can be cancelled during the copy', async () => {

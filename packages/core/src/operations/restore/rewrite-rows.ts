@@ -5,7 +5,7 @@ import { copyOtherBuckets } from '../../formats/mvcc/copy-buckets.ts';
 import { PhaseProgress } from '../../base/phase-progress.ts';
 import { readFullFacts } from './build-database.ts';
 import { copyKeptRows } from './history/copy-kept-rows.ts';
-import { checkUnreadRuns, openChain } from './history/open-chain.ts';
+import { openChain } from './history/open-chain.ts';
 import { scanChain } from './history/scan-chain.ts';
 import { bytesOfDeltas, finishRows, settling, syncBehind, type RowsJob, type WrittenRows } from './written-rows.ts';
 
@@ -20,7 +20,7 @@ export async function rewriteRows(job: RowsJob): Promise<WrittenRows> {
   const fetching = phases.begin('full', full.manifest.storedBytes);
   const reading = phases.begin('rows', bytesOfDeltas(options));
   const progress = { onFullBytes: fetching.onBytes, onDeltaBytes: reading.onBytes };
-  using chain = await openChain({ ...options, settings, sizes: history.sizes, spoolDir, ...progress });
+  await using chain = await openChain({ ...options, settings, sizes: history.sizes, spoolDir, ...progress });
   fetching.end();
   const facts = await blaming(full.key, () => readFullFacts(chain.full, options));
   chain.deltas.leases = facts.chainLeases;
@@ -36,7 +36,7 @@ export async function rewriteRows(job: RowsJob): Promise<WrittenRows> {
   await blaming(full.key, async () => {
     const compactRevision = compaction.revision > 0 ? compaction.revision : undefined;
     await copyOtherBuckets(chain.full, writer, compactRevision, new PhaseProgress({ signal, settle }));
-    await checkUnreadRuns(chain.fetched.lower, signal);
+    await chain.checkUnread();
   });
   reading.end();
   const method = chain.fetched.method === 'streamed' ? 'streamed' : 'copied';

@@ -51,10 +51,12 @@ async function scan({ limits, sizes }: HistoryPlan, options: ForecastOptions): P
   const scratchDir = options.exact?.scratchDir ?? tmpdir();
   await using scratch = await makeScratch(scratchDir);
   const settings = { verify, skipHashCheck, sha256: false, fetchersMax: FETCHERS_DEFAULT };
-  using chain = await openChain({ ...options, settings, sizes, spoolDir: scratch.path }).catch((cause: unknown) => {
-    if (isEtcdOpsError(cause) || !(cause instanceof Error && 'syscall' in cause)) throw cause;
-    throw new EtcdOpsError('DISK_FAILED', { message: `The full cannot be unpacked in ${scratchDir}`, cause });
-  });
+  await using chain = await openChain({ ...options, settings, sizes, spoolDir: scratch.path }).catch(
+    (cause: unknown) => {
+      if (isEtcdOpsError(cause) || !(cause instanceof Error && 'syscall' in cause)) throw cause;
+      throw new EtcdOpsError('DISK_FAILED', { message: `The full cannot be unpacked in ${scratchDir}`, cause });
+    },
+  );
   const compaction = await scanChain(chain, limits, options);
   return outcomeOf(fileBytesExpected(compaction.entryBytes), compaction, limits, options);
 }

@@ -13,18 +13,18 @@ export class FullLeaves {
   first = 0;
   /** A position above those of all rows. */
   readonly end: number;
-  readonly #file: BoltFile;
+  readonly file: BoltFile;
   readonly #pages: number[] = [];
 
   constructor(file: BoltFile) {
-    this.#file = file;
+    this.file = file;
     this.end = file.meta.highWaterMark * LEAF_POSITIONS;
   }
 
   /** The first pass, which may stop early, or be repeated. */
   *all(): Generator<LeafView, void, undefined> {
     this.#pages.length = 0;
-    for (const leaf of this.#file.bucket(ROW_BUCKET)!.leaves()) {
+    for (const leaf of this.file.bucket(ROW_BUCKET)!.leaves()) {
       this.first = (this.#pages.push(leaf.id) - 1) * LEAF_POSITIONS;
       yield leaf;
     }
@@ -32,7 +32,7 @@ export class FullLeaves {
 
   /** The second pass: the leaves with one of these ascending positions, and those with rows from `revision` on, which `all` has reached. */
   *some(positions: Float64Array, revision: Revision): Generator<LeafView, void, undefined> {
-    const bucket = this.#file.bucket(ROW_BUCKET)!;
+    const bucket = this.file.bucket(ROW_BUCKET)!;
     const fromKey = encodeRevisionKey(Math.max(revision, 0));
     const [reached] = bucket.leaves({ fromKey });
     // The only leaf of an inline bucket has no page of its own.
@@ -45,7 +45,7 @@ export class FullLeaves {
       if (index >= tail) break;
       if (index === last) continue;
       last = index;
-      this.#file.pages.load(this.#pages[index]!, page, false);
+      this.file.pages.load(this.#pages[index]!, page, false);
       this.first = index * LEAF_POSITIONS;
       yield page;
     }

@@ -3,9 +3,12 @@ import { blaming } from '../../../base/damaged-object.ts';
 import { Yielder } from '../../../base/yielding.ts';
 import { BoltFile } from '../../../formats/bolt/bolt-file.ts';
 import { LowerReader, type LowerFile } from '../../../formats/bolt/lower-file.ts';
+import { isCopiedByRuns } from '../copy-by-runs.ts';
 import { fetchFull, type FetchedFull } from '../fetch-full.ts';
+import { createFullCheck } from '../full-check.ts';
 import type { RestoreSettings } from '../restore-options.ts';
 import { ChainDeltas } from './chain-deltas.ts';
+import { checkBeside } from './check-beside.ts';
 import { FullLeaves } from './full-leaves.ts';
 import type { HistoryOptions } from './history-limits.ts';
 import type { DeltaSizes } from './measure-deltas.ts';
@@ -23,8 +26,10 @@ export interface OpenChainOptions extends HistoryOptions {
   onDeltaBytes?: (bytes: number) => void;
 }
 
-export interface OpenedChain extends Chain, Disposable {
+export interface OpenedChain extends Chain, AsyncDisposable {
   fetched: FetchedFull;
+  /** Checks the parts of a full in place that no pass has read: a restore reports damage anywhere in an object. */
+  checkUnread(): Promise<void>;
 }
 
 /**
@@ -50,8 +55,16 @@ export async function openChain(options: OpenChainOptions): Promise<OpenedChain>
   });
   const { lower } = fetched;
   const deltaBytes = await sizes.exactly();
-  const file = await blaming(full.key, async () => BoltFile.open(path, { lower, cacheBytes: CACHE_BYTES }));
-  const leaves = new FullLeaves(file);
+  await using opened = new AsyncDisposableStack();
+  const openFull = async (pages: LowerFile | undefined): Promise<BoltFile> =>
+    opened.use(await blaming(full.key, async () => BoltFile.open(path, { lower: pages, cacheBytes: CACHE_BYTES })));
+  const file = await openFull(lower);
+  const check = createFullCheck(full, checks);
+  const beside =
+    lower?.runs !== undefined && isCopiedByRuns(check, full.manifest.storedBytes)
+      ? opened.use(checkBeside(full, { path: lower.path, runs: check.runs, signal }))
+      : undefined;
+  const leaves = new FullLeaves(beside === undefined ? file : await openFull({ ...lower!, runs: undefined }));
   const fetching = {
     store,
     spoolDir,
@@ -68,11 +81,20 @@ export async function openChain(options: OpenChainOptions): Promise<OpenedChain>
     { ...fetching, sha256: sha256 ? 'all' : 'small' },
     options.onDeltaBytes,
   );
-  return { full: file, leaves, deltas, deltaBytes, fetched, [Symbol.dispose]: () => file.close() };
+  const kept = opened.move();
+  return {
+    full: file,
+    leaves,
+    deltas,
+    deltaBytes,
+    fetched,
+    checkRead: async () => await beside?.finish(),
+    checkUnread: () => checkUnreadRuns(beside === undefined ? lower : undefined, signal),
+    [Symbol.asyncDispose]: () => kept.disposeAsync(),
+  };
 }
 
-/** Checks the parts of a full in place that no pass has read: a restore reports damage anywhere in an object. */
-export async function checkUnreadRuns(lower: LowerFile | undefined, signal: AbortSignal | undefined): Promise<void> {
+async function checkUnreadRuns(lower: LowerFile | undefined, signal: AbortSignal | undefined): Promise<void> {
   if (lower?.runs === undefined) return;
   const yielder = new Yielder({ signal });
   using reader = new LowerReader(lower);

@@ -26,6 +26,8 @@ export interface Chain {
   deltas: ChainDeltas;
   /** Size of the rows that the deltas contribute. */
   deltaBytes: number;
+  /** Another thread may check a large full while its leaves are read. Waits for that. */
+  checkRead(): Promise<void>;
 }
 
 /**
@@ -33,7 +35,7 @@ export interface Chain {
  * @throws DamagedObjectError naming the full or the delta; EtcdOpsError USAGE when `onlyPrefixes` leaves no key.
  */
 export async function scanChain(chain: Chain, limits: HistoryLimits, options: HistoryOptions): Promise<Compaction> {
-  const compaction = await chooseCompaction(chain, limits, options);
+  const compaction = await chooseCompaction(chain, limits, options).finally(() => chain.checkRead());
   // The end of the chain can show that its early history fits after all, and those rows name leases that have ended.
   if (compaction.revision < (chain.deltas.leases?.ledger.forgottenUpTo ?? -1)) chain.deltas.restart();
   const { plan, onlyPrefixes } = options;
@@ -84,7 +86,7 @@ async function chooseInFull(
     if (surveyed === undefined || 'survivors' in surveyed) return { chooser, found: surveyed };
     sizes = surveyed;
   } else {
-    sizes.unreadBytes += await bytesOfRows(full, span, yielder);
+    sizes.unreadBytes += await bytesOfRows(leaves.file, span, yielder);
   }
   const chooser = new CompactionChooser(limits, sizes, rules);
   return { chooser, found: await scanFull(leaves, chooser, span, yielder) };
