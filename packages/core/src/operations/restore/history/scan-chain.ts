@@ -80,10 +80,10 @@ async function chooseInFull(
   let sizes = { unreadBytes: deltaBytes, otherBytes: bytesOfOtherBuckets(full) };
   // Behind so many changes the compaction seldom lies in the full, so one reading both measures it and takes its rows.
   if (deltaBytes > limits.clusterBytes / 2) {
-    const chooser = new CompactionChooser(limits, sizes, { ...rules, isSurvey: true });
-    await scanFull(leaves, chooser, span, yielder);
-    const surveyed = chooser.endSurvey();
-    if (surveyed === undefined || 'survivors' in surveyed) return { chooser, found: surveyed };
+    const survey = new CompactionChooser(limits, sizes, { ...rules, isSurvey: true });
+    await scanFull(leaves, survey, span, yielder);
+    const surveyed = survey.endSurvey();
+    if (surveyed === undefined || 'survivors' in surveyed) return { chooser: survey, found: surveyed };
     sizes = surveyed;
   } else {
     sizes.unreadBytes += await bytesOfRows(leaves.file, span, yielder);
