@@ -18,6 +18,11 @@ etcdbrctl_version=0.43.0
 # Of the tag's source: what the proxy gives is held against it.
 etcdbrctl_sum='h1:7qH7dxClgyxKtPYgE7iajCyelez75+kB+oH/Tz2Hk2s='
 etcdbrctl_mod_sum='h1:eTHNWlHZ8d9LwHetkwognSm73BgwMwSBIQvjJozltjQ='
+# A real provider of OpenID Connect. Its module has no /v2 in its name, so Go knows a release only by its commit.
+dex_version=2.44.0
+dex_module_version=0.0.0-20250829100637-2dce75009acf
+dex_sum='h1:O+VbO9TSI8wFEO+hc7xYVJyBYN4c4+d2xTzg0Fu1X38='
+dex_mod_sum='h1:uzTJvlPkHtzvxywVasaQPe+f54XVV3M1hwPZ4o25COs='
 # A real API server with its controllers, in whose cluster undelete is tried.
 kubernetes_version=1.36.3
 kubernetes_sum='h1:qDQdoMiluAE2Eab6Fa52YV+WjiGz9mZFFoagEA6cI+o='
@@ -69,6 +74,14 @@ build_etcdbrctl() {
   fetch_env go mod edit "-replace=$otelgrpc=$otelgrpc@v0.46.0" || return 1
   require_with_sums "$module" "$1" "$etcdbrctl_sum" "$etcdbrctl_mod_sum" || return 1
   fetch_env go build -ldflags='-s -w' -o bin/etcdbrctl "$module"
+}
+
+build_dex() {
+  module=github.com/dexidp/dex
+  require_with_sums "$module" "$dex_module_version" "$dex_sum" "$dex_mod_sum" || return 1
+  # Its go.mod takes its API from a folder that the module does not have; the same is published as this version.
+  fetch_env go mod edit "-require=$module/api/v2@v2.4.0" || return 1
+  fetch_env go build -ldflags="-s -w -X main.version=v$1" -o bin/dex "$module/cmd/dex"
 }
 
 build_kubernetes() {
@@ -144,6 +157,7 @@ ensure_built_programs() {
   ensure_built nats "$nats_version" 'a minute'
   # It takes a gigabyte of modules: only where it is asked for.
   [ -z "${ETCD_OPS_BUILD_PEERS:-}" ] || ensure_built etcdbrctl "$etcdbrctl_version" 'some minutes'
+  [ -z "${ETCD_OPS_BUILD_PEERS:-}" ] || ensure_built dex "$dex_version" 'some minutes'
   # Two gigabytes of modules and 2,400 packages.
   [ -z "${ETCD_OPS_BUILD_KUBERNETES:-}" ] || ensure_built kubernetes "$kubernetes_version" 'half an hour'
   [ -z "${ETCD_OPS_BUILD_KUBERNETES:-}" ] || ensure_built helm "$helm_version" 'some minutes'

@@ -23,3 +23,4 @@ export { findVersitygw, startVersitygw, type LocalS3Gateway } from './start-vers
 export { tempDir, type TempDir } from './temp-dir.ts';
 export { QUIET_SCHEDULE, QUIET_VARIABLES, quietVariablesFor } from './quiet-schedule.ts';
 export { skipFor } from './skip-for.ts';
+export { findBuiltFile } from './start-emulator.ts';

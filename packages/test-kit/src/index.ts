@@ -3,6 +3,7 @@ export {
   etcdVersions,
   eventually,
   findBinary,
+  findBuiltFile,
   findVersitygw,
   freePorts,
   initialClusterOf,

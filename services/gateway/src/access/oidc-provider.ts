@@ -72,7 +72,9 @@ export class OidcProvider {
     const hasMore = !isWhole && configuration.serverMetadata().userinfo_endpoint !== undefined;
     const more = hasMore ? await fetchUserInfo(configuration, tokens.access_token, identity.sub) : {};
     const claims: Record<string, unknown> = { ...more, ...identity };
-    const name = claims[userClaim];
+    // Dex and Google often send no preferred_username, and their `sub` tells a reader of the audit trail nothing.
+    const email = claims['email_verified'] === true ? claims['email'] : undefined;
+    const name = [claims[userClaim], email].find((one): one is string => typeof one === 'string' && one !== '');
     const groups = [claims[groupsClaim] ?? []].flat();
     // Only groups with a grant: some users have hundreds, and a cookie holds 4 KiB.
     const named = new Set(grants.flatMap((grant) => grant.groups ?? []));
@@ -81,7 +83,7 @@ export class OidcProvider {
     return {
       hasTooManyGroups: isElsewhere && named.size > 0 && claims[groupsClaim] === undefined,
       way: 'oidc',
-      user: typeof name === 'string' && name !== '' ? name : identity.sub,
+      user: name ?? identity.sub,
       groups: groups.filter((group): group is string => typeof group === 'string' && named.has(group)),
     };
   }

@@ -128,3 +128,12 @@ test('a user whose groups Entra leaves out is told so, and is not signed in with
   const signedIn = await signInAt({ ...USUAL, claims: () => ({ _claim_names: { groups: 'src1' } }) });
   expect(signedIn).toMatchObject({ status: 403, line: { outcome: 'TOO_MANY_GROUPS', about: { user: 'lin' } } });
 });
+
+test.for([
+  [{ preferred_username: 'Lin', email: 'lin@example.com', email_verified: true }, 'Lin'],
+  [{ email: 'lin@example.com', email_verified: true }, 'lin@example.com'],
+  [{ email: 'ada@example.com', email_verified: false }, 'lin'],
+] as const)('a user with the claims %j is named %s', async ([claims, user]) => {
+  const { line } = await signInAt({ ...USUAL, claims: () => ({ groups: ['platform'], ...claims }) });
+  expect(line).toMatchObject({ user });
+});
