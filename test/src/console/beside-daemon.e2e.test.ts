@@ -6,6 +6,7 @@ import { promisify } from 'node:util';
 import type {
   LiveState,
   RestorePlan,
+  RollbackSummary,
   SnapshotPlan,
   SnapshotState,
   Timeline,
@@ -95,7 +96,7 @@ describe('the console of a daemon', skipFor(missingServers() ?? missingOpenssl()
     await promisify(execFile)(COMMAND, [...words, ...more], { cwd: scratch.file('restored'), env });
   };
 
-  test('reaches every cluster as the daemon does, writes only where allowed, and offers an undelete that works', async () => {
+  test('reaches every cluster as the daemon does, writes only where allowed, and offers an undelete and a rollback that work', async () => {
     expect(await daemon.ask<LiveState>('clusters/plain/live')).toMatchObject({ state: 'live', canWrite: false });
     const removal = { changes: [{ key: 'app/limit', expect: 2 }] };
     expect(await daemon.ask('clusters/plain/live/writes', removal)).toMatchObject({ code: 'WRITES_OFF' });
@@ -114,6 +115,13 @@ describe('the console of a daemon', skipFor(missingServers() ?? missingOpenssl()
     expect(command.join(' ')).not.toContain('geheim');
     await runOffered(command, '--yes');
     expect(await daemon.ask('clusters/secured/live/value?key=app/limit')).toMatchObject({ value: { text: '100' } });
+
+    const added = { changes: [{ key: 'app/added', expect: 0, put: { text: 'later' } }] };
+    expect(await daemon.ask('clusters/secured/live/writes', added)).toMatchObject({ outcome: 'done' });
+    const select = { prefix: 'app/' };
+    const rollback = await daemon.ask<RollbackSummary>(`clusters/secured/moments/${at}/rollback-plan`, { select });
+    await runOffered(rollback.command, '--yes');
+    expect(await daemon.ask('clusters/secured/live/value?key=app/added')).not.toHaveProperty('value');
   });
 
   test('a separate console admits the users of its file, and goes on after a restart of the daemon', async () => {
@@ -175,6 +183,9 @@ describe('the console of a daemon', skipFor(missingServers() ?? missingOpenssl()
       async () => (plan = await daemon.ask<RestorePlan>('clusters/plain/restore-plan', order)).answering?.length === 1,
       WAIT,
     );
+    const asFile = await daemon.ask<RestorePlan>('clusters/plain/restore-plan', { ...order, asFile: true });
+    await runOffered(asFile.command);
+    expect(existsSync(scratch.file(`restored/plain-${asFile.revision}.db`))).toBe(true);
     await runOffered(plan!.command);
     expect(await daemon.ask('clusters/plain/restore-plan', order)).toMatchObject({
       status: expect.any(Number),

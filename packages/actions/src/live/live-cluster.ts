@@ -98,7 +98,7 @@ export class LiveCluster implements Live, AsyncDisposable {
   }
 
   async members(): Promise<LiveMembers> {
-    return await liveMembers(this.#etcd.access);
+    return await liveMembers(this.#etcd.access, this.flags);
   }
 
   watch(start: WatchStart): AsyncIterable<ChangesEvent> {

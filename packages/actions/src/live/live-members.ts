@@ -7,17 +7,22 @@ import { readMembers } from '../health/read-members.ts';
 import { describeAdvice } from '../health/way-out.ts';
 
 /** Assesses the cluster for the console. The page asks every few seconds, so the members are compared by revision only. */
-export async function liveMembers(access: EtcdAccess): Promise<LiveMembers> {
-  return describeMembers(assessCluster(await readMembers(access, { hash: 'never' })));
+export async function liveMembers(access: EtcdAccess, flags: readonly string[]): Promise<LiveMembers> {
+  return describeMembers(assessCluster(await readMembers(access, { hash: 'never' })), flags);
 }
 
-export function describeMembers(cluster: Assessment): LiveMembers {
+/** Only the commands that write keys know these. */
+const WRITER_FLAGS = new Set(['--write-username', '--write-password-file']);
+
+/** @param given The flags with which a command reaches the cluster. */
+export function describeMembers(cluster: Assessment, given: readonly string[] = []): LiveMembers {
+  const flags = given.filter((word, index) => !WRITER_FLAGS.has(word) && !WRITER_FLAGS.has(given[index - 1] ?? ''));
   const isUnasked = ({ endpoint, state }: AssessedMember): boolean => endpoint === undefined && state === 'unreachable';
   return {
     members: cluster.members.filter((member) => !isUnasked(member)).map(describeMember),
     unasked: cluster.members.filter(isUnasked).map(({ word }) => word),
     alarms: cluster.alarms,
-    advice: cluster.advice.map((advice) => ({ problem: advice.problem, ...describeAdvice(advice) })),
+    advice: cluster.advice.map((advice) => ({ problem: advice.problem, ...describeAdvice(advice, flags) })),
     ...lowestQuota(cluster),
   };
 }

@@ -2,7 +2,7 @@ import { connectBus, connectToDaemon } from '@etcd-ops/bus';
 import type { MomentCacheOptions } from '@etcd-ops/core';
 import type { Daemon, NatsAccess } from '@etcd-ops/daemon';
 import { FleetLines, RemoteReads } from '@etcd-ops/gateway';
-import { shellCommand } from '@etcd-ops/messages';
+import { shellLine } from '@etcd-ops/messages';
 import { retry, whenAborted } from '@etcd-ops/service-kit';
 import type { ConsoleOptions } from '../options/console-options.ts';
 import { say } from '../output/say.ts';
@@ -63,7 +63,7 @@ export async function serveBesideDaemon(
   process.stdout.write(`\n  ${link()}\n\n`);
   if (!hasUsers) {
     // Enter prints no further link here: a daemon in the background that reads its terminal is stopped by the shell.
-    const another = shellCommand(['etcd-ops', 'ui', ...(nats === undefined ? ['--state-dir', stateDir] : flags)]);
+    const another = shellLine(['etcd-ops', 'ui', ...(nats === undefined ? ['--state-dir', stateDir] : flags)]);
     say({
       en: `Open this link in a browser on this machine. It works once; \`${another}\` opens another console.`,
       zh: `请在本机浏览器中打开此链接。链接仅可使用一次；\`${another}\` 可另开一个控制台。`,

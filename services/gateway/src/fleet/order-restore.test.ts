@@ -27,3 +27,15 @@ test('a restore has the token of its plan, and without one a new token', () => {
   const others = [1, 2].map(() => restoreRequest('prod', order).token);
   expect(new Set(['etcd-cluster', token, ...others]).size).toBe(4);
 });
+
+test('the command for a snapshot file has every flag of the store, or asks the fleet', () => {
+  const plan = { revision: 7, timeline: 2, deltas: [], warnings: [] } as unknown as PlanAnswer;
+  const members = [{ name: 'default', peerUrl: 'http://localhost:2380', dataDir: '/restored/file' }];
+  const order = { members, isWatched: true, asFile: true as const };
+  const commandWith = (...flags: string[]): string =>
+    describeRestore(plan, { cluster: 'prod', order, restoreMs: undefined, flags }).command.join(' ');
+  expect(commandWith('--storage-provider', 'S3', '--bucket', 'b')).toBe(
+    'etcd-ops restore --storage-provider S3 --bucket b --cluster-name prod --revision 7 --timeline 2 --safe-bump --to-file prod-7.db',
+  );
+  expect(commandWith('--nats', 'nats://nats:4222')).toMatch(/^nats --server nats:\/\/nats:4222 .*"snapshotFile":true/);
+});

@@ -79,7 +79,9 @@ export function commandOf(request: Parameters<typeof restoreCommandWords>[1], fl
   if (flags.includes('--nats') && server !== undefined) {
     return ['nats', '--server', server, 'req', 'etcdops.restore', JSON.stringify(request)];
   }
-  return restoreCommandWords(flags, request);
+  // A restorer writes a snapshot file into a new directory; the command writes it where it runs.
+  const file = request['snapshotFile'] === true ? { toFile: `${request.cluster}-${request.revision}.db` } : {};
+  return restoreCommandWords(flags, { ...request, ...file });
 }
 
 function initialCluster({ members }: RestoreOrder): string {

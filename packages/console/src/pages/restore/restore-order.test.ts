@@ -1,14 +1,6 @@
 import type { ClusterMember } from '@etcd-ops/http-api';
 import { expect, test } from 'vitest';
-import {
-  directoriesCommand,
-  fileCommand,
-  hostOrderOf,
-  orderOf,
-  readPeers,
-  votersOf,
-  writePeers,
-} from './restore-order.ts';
+import { directoriesCommand, hostOrderOf, orderOf, readPeers, votersOf, writePeers } from './restore-order.ts';
 
 const member = (name: string, isLearner = false): ClusterMember => ({
   name,
@@ -68,12 +60,9 @@ test('the members can be others than those of the lost cluster', () => {
   expect(wrong.map(readPeers)).toEqual(wrong.map(() => undefined));
 });
 
-test('a snapshot file has a directory of its own, and a command for the same moment', () => {
+test('a snapshot file has a directory of its own', () => {
   const order = orderOf({ ...answers, wanted: 'file', moment: { revision: 7, timeline: 2 } }, votersOf([member('a')]));
   expect(order).toMatchObject({ asFile: true, members: [{ name: 'default', dataDir: '/restored/prod/snapshot' }] });
-  expect(fileCommand(['etcd-ops', 'restore', '--bucket', '/b'], 'prod', order).join(' ')).toBe(
-    'etcd-ops restore --bucket /b --cluster-name prod --revision 7 --timeline 2 --safe-bump --to-file prod.db',
-  );
 });
 
 test('data directories of one member or all come from the command for the file', () => {

@@ -82,20 +82,6 @@ export function hostOrderOf(order: RestoreOrder, pools: ReadonlyMap<string, stri
   };
 }
 
-/** Writes the snapshot file on the machine where the command runs. */
-export function fileCommand(planned: readonly string[], cluster: string, order: RestoreOrder): string[] {
-  const bucket = planned.indexOf('--bucket');
-  const { revision, timeline } = order;
-  const place = bucket < 0 ? [] : planned.slice(bucket, bucket + 2);
-  return restoreCommandWords(place, {
-    cluster,
-    revision,
-    timeline,
-    safeBump: order.isWatched,
-    toFile: `${cluster}.db`,
-  });
-}
-
 /** Writes data directories instead of a file: the command for the file, with other last words. */
 export function directoriesCommand(
   fileWords: readonly string[],

@@ -11,7 +11,7 @@ import { shellCommand } from '@etcd-ops/messages';
 import { StartCommands, StillRuns } from './after-restore.tsx';
 import { FileSum } from './file-sum.tsx';
 import { PlanFacts } from './plan-facts.tsx';
-import { fileCommand, type Wanted } from './restore-order.ts';
+import type { Wanted } from './restore-order.ts';
 import { useRestoreTexts } from './restore-texts.ts';
 import { SameCommand } from './same-command.tsx';
 import type { Restore } from './use-restore.ts';
@@ -37,8 +37,6 @@ export function Summary({ cluster, order, wanted, restore, isRunning, isReady, o
   const { refetch, isPlaceholderData } = plan;
   const data = begun?.plan ?? plan.data;
   const error = begun === undefined ? plan.error : null;
-  const words = wanted === 'file' ? fileCommand(data?.command ?? [], cluster, order) : (data?.command ?? []);
-  const command = words.length === 0 ? '' : shellCommand(words);
   return (
     <aside aria-labelledby="summary">
       <section className="summary">
@@ -83,7 +81,7 @@ export function Summary({ cluster, order, wanted, restore, isRunning, isReady, o
           </>
         )}
       </section>
-      {data !== undefined && <SameCommand command={command} />}
+      {data !== undefined && <SameCommand command={shellCommand(data.command)} />}
     </aside>
   );
 }
