@@ -122,6 +122,11 @@ export class Documents<T> {
    * cannot read are left out.
    */
   async all(prefix = ''): Promise<Stored<T>[]> {
+    return await this.matching(`${prefix}>`);
+  }
+
+  /** As `all`, for the keys that match a subject filter, such as `position.*`. */
+  async matching(key: string): Promise<Stored<T>[]> {
     let isComplete = false;
     let stop = (): void => undefined;
     // Called at once when all entries have arrived, before there is an iterator; else after the last one.
@@ -129,7 +134,6 @@ export class Documents<T> {
       isComplete = true;
       stop();
     };
-    const key = prefix === '' ? '>' : `${prefix}>`;
     const watch = (kv: KV) => kv.watch({ key, initializedFn });
     const iterator = await this.#try('Reading', (kv) => repeated(() => watch(kv)));
     stop = () => iterator.stop();

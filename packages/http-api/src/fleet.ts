@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { timeSchema } from './common.ts';
+import { revisionSchema, timeSchema } from './common.ts';
 
 /** States of a cluster, the worst first. */
 export const CLUSTER_STATES = {
@@ -36,6 +36,18 @@ export const describedFailureSchema = z.object({
 });
 export type DescribedFailure = z.infer<typeof describedFailureSchema>;
 
+const openDeletionSchema = z.object({
+  id: z.string().exactOptional().describe('For the selection `deletion` of a plan; absent: several deletions added up'),
+  at: timeSchema,
+  what: z.enum(['namespace', 'definition', 'keys']),
+  name: z.string().describe('Of the namespace or CRD, or the prefix of the keys'),
+  keys: z.int().describe('Gone when the alarm was raised'),
+  keysBefore: z.int().exactOptional(),
+  timeline: z.int(),
+  revision: revisionSchema.describe('The last one before it'),
+  others: z.int().describe('Older alarms that are open, too'),
+});
+
 export const fleetClusterSchema = z.object({
   name: z.string(),
   labels: z.record(z.string(), z.string()),
@@ -44,9 +56,16 @@ export const fleetClusterSchema = z.object({
   since: timeSchema.exactOptional().describe('Since when it is in this state, if known'),
   counts: z.tuple([z.number(), z.number()]).exactOptional().describe('Of the state: members, keys or bytes, and all'),
   failure: describedFailureSchema.exactOptional(),
+  deletion: openDeletionSchema
+    .exactOptional()
+    .describe('In the list of clusters: the newest open alarm. It makes `urgency` bad, whatever the state'),
   restorableTo: timeSchema.exactOptional().describe('Every change before it is stored; absent: nothing is'),
   proof: z
-    .object({ at: timeSchema, verdict: z.string() })
+    .object({
+      at: timeSchema,
+      verdict: z.string(),
+      revision: revisionSchema.exactOptional().describe('Proven up to here'),
+    })
     .exactOptional()
     .describe('The last restore that was compared with the cluster'),
   behind: z.int().exactOptional().describe('Revisions that are not captured yet'),

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
-import type { Timeline } from '@etcd-ops/http-api';
+import type { Fleet, Timeline } from '@etcd-ops/http-api';
 import {
   skipFor,
   eventually,
@@ -73,7 +73,6 @@ describe('the console beside a daemon', skipFor(reason), () => {
     await page.getByRole('heading', { name: '1 of 2 clusters needs you' }).waitFor(WAIT_PAGE);
     expect(await page.getByRole('row').nth(2).textContent()).toContain('gone');
     await checkPage(page, 'fleet');
-    await imageForManual(page, 'fleet', 420);
     await page.keyboard.press('/');
     await page.keyboard.type('env=prod');
     await pressByKeyboard(page, page.getByRole('link', { name: 'shop', exact: true }));
@@ -190,6 +189,30 @@ describe('the console beside a daemon', skipFor(reason), () => {
     await page.getByRole('link', { name: 'Undo this rollback' }).click();
     await page.getByText('+ broken').waitFor(WAIT_PAGE);
     await page.close();
+  });
+
+  test('the list has the alarm of a deletion, with its keys and its plan, until its pin is released', async () => {
+    const keys = Array.from({ length: 24 }, (_, index) => `/config/flag-${index}`);
+    await Promise.all(keys.map(async (key) => await etcd.etcdctl('put', key, 'on')));
+    await etcd.etcdctl('del', '--prefix', '/config/');
+    await ui.ask('clusters/shop/tasks', { kind: 'delta' });
+    const deletionOf = async (): Promise<object | undefined> =>
+      (await ui.ask<Fleet>('fleet')).clusters.find(({ name }) => name === 'shop')!.deletion;
+    await eventually(async () => (await deletionOf()) !== undefined, WAIT);
+    const page = await open({ viewport: { width: 1440, height: 900 } });
+    await page.getByRole('row', { name: /Keys deleted.*24 of 24 keys below \/config\// }).waitFor(WAIT_PAGE);
+    await checkPage(page, 'fleet-alarm');
+    await imageForManual(page, 'fleet', 420);
+    await page.getByRole('link', { name: 'See what was there: shop' }).click();
+    await page.getByRole('treeitem', { name: /^flag-0.*gone now/ }).waitFor(WAIT_PAGE);
+    await page.goBack();
+    await page.getByRole('link', { name: 'Undelete…: shop' }).click();
+    await page.getByRole('heading', { name: 'Undelete 24 keys below /config/' }).waitFor(WAIT_PAGE);
+
+    await page.getByRole('link', { name: 'Timeline' }).click();
+    const pin = page.getByRole('listitem').filter({ hasText: 'the state before the deletion' });
+    await pin.getByRole('button', { name: 'Release' }).click();
+    await eventually(async () => (await deletionOf()) === undefined, WAIT);
   });
 
   test('speaks Chinese, is dark, and fits a phone', async () => {

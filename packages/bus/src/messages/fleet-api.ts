@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { deletionAlarmSchema } from './deletion-alarm.ts';
 import { failureSchema } from './failure.ts';
 import { mirrorReportSchema } from './mirror-report.ts';
 import { captureFactsSchema } from './owner.ts';
@@ -38,6 +39,15 @@ const provenSchema = z.object({
   recoveryMs: z.number().min(0).exactOptional(),
 });
 
+/** The alarms of deletions that are neither undone nor ended by releasing their pin. */
+const openAlarmsSchema = z.object({
+  open: z.number().int().min(1),
+  newest: deletionAlarmSchema
+    .pick({ at: true, what: true, name: true, keys: true, keysBefore: true, timeline: true, revision: true })
+    /** Without an id, several deletions added up to the alarm. */
+    .extend({ id: deletionAlarmSchema.shape.id.exactOptional() }),
+});
+
 export const fleetLineSchema = z.object({
   cluster: nameSchema,
   labels: z.record(z.string(), z.string()).exactOptional(),
@@ -49,6 +59,7 @@ export const fleetLineSchema = z.object({
   proven: provenSchema.exactOptional(),
   /** Mirrors that reported within the last days. */
   mirrors: z.array(mirrorReportSchema).exactOptional(),
+  deletions: openAlarmsSchema.exactOptional(),
   schedules: schedulesSchema,
   failures: z.array(standingFailureSchema),
 });

@@ -54,7 +54,7 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   'diff-answer': { schema: diffAnswerSchema, hash: 'ad4ef6b26ff2c39b' },
   'diff-request': { schema: diffRequestSchema, hash: 'c6094bf1206ae68b' },
   'ended-session': { schema: endedSessionSchema, hash: '1894f2ead0066080' },
-  'fleet-answer': { schema: fleetAnswerSchema, hash: '0c9b05d045431cd6' },
+  'fleet-answer': { schema: fleetAnswerSchema, hash: '4e725da95372fafb' },
   'fleet-request': { schema: fleetRequestSchema, hash: '206f012b7bb6a5c6' },
   'get-answer': { schema: getAnswerSchema, hash: '0a7640eef3f3592b' },
   'get-request': { schema: getRequestSchema, hash: '32f42e2ff1672f94' },

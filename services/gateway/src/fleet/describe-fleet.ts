@@ -36,10 +36,20 @@ const CLUSTERS_IN_TURN = 100;
 export async function describeFleet({ atMs, clusters }: FleetLinesAnswer, describe: Describe): Promise<Fleet> {
   const described: FleetCluster[] = [];
   for (const line of clusters) {
-    described.push(describeLine(line, atMs, describe));
+    described.push(withDeletion(describeLine(line, atMs, describe), line));
     if (described.length % CLUSTERS_IN_TURN === 0) await nextTurn();
   }
-  return { asOf: new Date(atMs).toISOString(), clusters: described.toSorted(byUrgency) };
+  return { asOf: new Date(atMs).toISOString(), clusters: described.toSorted(worstFirst) };
+}
+
+/** An accident is no state of the cluster or its backups, which may be fine. It needs somebody all the same. */
+function withDeletion(cluster: FleetCluster, { deletions }: FleetLine): FleetCluster {
+  if (deletions === undefined) return cluster;
+  return { ...cluster, urgency: 'bad', deletion: { ...deletions.newest, others: deletions.open - 1 } };
+}
+
+function worstFirst(left: FleetCluster, right: FleetCluster): number {
+  return Number(right.urgency === 'bad') - Number(left.urgency === 'bad') || byUrgency(left, right);
 }
 
 export function describeLine(line: FleetLine, nowMs: number, describe: Describe): FleetCluster {
@@ -61,7 +71,7 @@ export function describeLine(line: FleetLine, nowMs: number, describe: Describe)
     ...(counts === undefined ? {} : { counts }),
     ...(failure === undefined ? {} : { failure: describeStanding(failure, describe) }),
     ...(restorableTo === undefined ? {} : { restorableTo: new Date(restorableTo).toISOString() }),
-    ...(proven === undefined ? {} : { proof: { at: proven.at, verdict: proven.verdict } }),
+    ...(proven === undefined ? {} : { proof: proofOf(proven) }),
     ...(revision === undefined || headRevision === undefined ? {} : { behind: Math.max(0, headRevision - revision) }),
     ...(bytes === undefined ? {} : { databaseBytes: bytes }),
     ...(capture?.etcd?.quotaBytes === undefined ? {} : { quotaBytes: capture.etcd.quotaBytes }),
@@ -70,6 +80,10 @@ export function describeLine(line: FleetLine, nowMs: number, describe: Describe)
     ...(last['full'] === undefined ? {} : { lastFull: { at: last['full'].at, ok: last['full'].ok } }),
     ...(next === undefined ? {} : { nextFull: next }),
   };
+}
+
+function proofOf({ at, verdict, revision }: NonNullable<FleetLine['proven']>): NonNullable<FleetCluster['proof']> {
+  return { at, verdict, ...(revision === undefined ? {} : { revision }) };
 }
 
 export function describeStanding(failure: FleetLine['failures'][number], describe: Describe): DescribedFailure {

@@ -25,3 +25,21 @@ test('describes and compresses a list once for all its readers, and shows each o
   expect(namesIn(plain.toString())).toEqual(['b']);
   expect(describe).toHaveBeenCalledTimes(2);
 });
+
+test('a cluster with an open alarm keeps its state, and stands among those that need somebody', async () => {
+  const at = '2026-12-20T02:58:41Z';
+  const newest = { at, what: 'namespace', name: 'shop', keys: 214, timeline: 1, revision: 9 } as const;
+  const clusters = [
+    { ...lineOf('a'), failures: [] },
+    { ...lineOf('b'), failures: [], deletions: { open: 2, newest } },
+    lineOf('c'),
+  ];
+  const describe: Describe = ({ message }) => ({ message, why: message, remedy: '' });
+  const options = { describe, maySee: () => true, isCompressed: false };
+  const body = await new WrittenFleet().of({ atMs: 0, clusters }, 'en', options);
+  expect((JSON.parse(body.toString()) as Fleet).clusters).toMatchObject([
+    { name: 'c', state: 'backup-fails', urgency: 'bad' },
+    { name: 'b', state: 'first-backup', urgency: 'bad', deletion: { name: 'shop', others: 1 } },
+    { name: 'a', state: 'first-backup', urgency: 'look' },
+  ]);
+});

@@ -18,6 +18,7 @@ import {
   type ClusterSpec,
   type SettingsAnswer,
 } from '@etcd-ops/bus';
+import { readRetentionRecords } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { specOf } from '../accept-request.ts';
 import type { ReadPart } from '../reads/read-parts.ts';
@@ -27,6 +28,7 @@ import { changePin } from './change-pin.ts';
 import type { ClusterViews } from './cluster-views.ts';
 import { isChange, type LiveClusters } from './live-clusters.ts';
 import { memberPools } from './member-pools.ts';
+import { OpenAlarms } from './open-alarms.ts';
 import { FleetReader } from './read-fleet.ts';
 
 const VALUE_LENGTH_MAX = 4_096;
@@ -54,6 +56,7 @@ function flatten(value: object, prefix = ''): [string, string][] {
 }
 
 const compress = promisify(gzip);
+const PINS_TIMEOUT_MS = 10_000;
 
 interface ConsoleContext {
   context: ServiceContext;
@@ -63,7 +66,12 @@ interface ConsoleContext {
 
 /** `etcdops.fleet`, `.settings` and `.pin`: what a console needs besides the requests of the command line. */
 export function createConsoleApi({ context, identitiesAtHand, restoreRoots }: ConsoleContext): ApiEndpoint[] {
-  const fleet = new FleetReader(context, () => context.clusters.all());
+  const alarms = new OpenAlarms(async (cluster) => {
+    const store = await context.openStore(specOf(context, cluster).store);
+    const { pins } = await readRetentionRecords(store, cluster, { signal: AbortSignal.timeout(PINS_TIMEOUT_MS) });
+    return pins.map(({ record }) => record.id);
+  });
+  const fleet = new FleetReader(context, () => context.clusters.all(), alarms);
   return [
     apiEndpoint({
       name: 'fleet',
@@ -89,8 +97,12 @@ export function createConsoleApi({ context, identitiesAtHand, restoreRoots }: Co
       description: 'Keeps a restore point regardless of retention, or releases a pin',
       request: pinRequestSchema,
       answer: pinAnswerSchema,
-      handler: async (request, { signal }) =>
-        await changePin(request, { context, identities: await identitiesAtHand(request.cluster), signal }),
+      handler: async (request, { signal }) => {
+        const identities = await identitiesAtHand(request.cluster);
+        const answer = await changePin(request, { context, identities, signal });
+        alarms.forget(request.cluster);
+        return answer;
+      },
     }),
   ];
 }

@@ -1,6 +1,7 @@
 import {
   attempts,
   clusterKey,
+  deletionWatches,
   failureSchema,
   lastDone,
   mirrorReports,
@@ -8,6 +9,7 @@ import {
   positions,
   type Bus,
   type ClusterSpec,
+  type DeletionWatch,
   type FleetAnswer,
   type FleetLine,
   type LastDone,
@@ -22,6 +24,7 @@ import { z } from 'zod';
 import { durableState } from '../durable-state.ts';
 import { knownMirrors } from '../known-mirrors.ts';
 import { captureFailure, endedFailures, schedulesOf, standingAttempt } from '../read-status.ts';
+import type { OpenAlarms } from './open-alarms.ts';
 
 /** A page must fit into a message; the default limit of NATS is 1 MiB. */
 const PAGE_BYTES_MAX = 400 * 1024;
@@ -33,6 +36,7 @@ const MESSAGE_LENGTH_MAX = 400;
 interface Known {
   owner?: Owner;
   position?: Position;
+  watch?: DeletionWatch;
   done: Map<string, LastDone>;
   attempts: StandingFailure[];
   mirrors: Stored<MirrorReport>[];
@@ -42,11 +46,13 @@ interface Known {
 export class FleetReader {
   readonly #buses: { bus: Bus; ops: Bus };
   readonly #specs: () => readonly ClusterSpec[];
+  readonly #alarms: OpenAlarms;
   #read: { atMs: number; lines: Promise<FleetLine[]> } | undefined;
 
-  constructor(buses: { bus: Bus; ops: Bus }, specs: () => readonly ClusterSpec[]) {
+  constructor(buses: { bus: Bus; ops: Bus }, specs: () => readonly ClusterSpec[], alarms: OpenAlarms) {
     this.#buses = buses;
     this.#specs = specs;
+    this.#alarms = alarms;
   }
 
   async page(after: string | undefined): Promise<FleetAnswer> {
@@ -69,8 +75,11 @@ export class FleetReader {
 
   async #lines(): Promise<FleetLine[]> {
     const known = await readAll(this.#buses);
-    return this.#specs()
-      .map((spec) => lineOf(spec, known.get(clusterKey(spec.name)) ?? nothing()))
+    const clusters = this.#specs().map((spec) => [spec, known.get(clusterKey(spec.name)) ?? nothing()] as const);
+    const watches = clusters.flatMap(([{ name }, { watch }]) => (watch === undefined ? [] : [[name, watch] as const]));
+    const alarms = await this.#alarms.of(new Map(watches), Date.now());
+    return clusters
+      .map(([spec, facts]) => lineOf(spec, facts, alarms.get(spec.name)))
       .toSorted((left, right) => (left.cluster < right.cluster ? -1 : 1));
   }
 }
@@ -80,9 +89,10 @@ function nothing(): Known {
 }
 
 async function readAll({ bus, ops }: { bus: Bus; ops: Bus }): Promise<Map<string, Known>> {
-  const [held, durable, done, restores, tried, reports] = await Promise.all([
+  const [held, durable, watches, done, restores, tried, reports] = await Promise.all([
     owners(bus).all(),
-    positions(bus).all('position.'),
+    positions(bus).matching('position.*'),
+    deletionWatches(bus).matching('position.*.deletions'),
     lastDone(bus).all('last.'),
     // Restores are recorded in the account that requests come from.
     bus === ops ? [] : lastDone(ops).all('last.restore.'),
@@ -97,6 +107,7 @@ async function readAll({ bus, ops }: { bus: Bus; ops: Bus }): Promise<Map<string
   };
   for (const { key, value } of held) of(key).owner = value;
   for (const { key, value } of durable) of(key.split('.')[1]!).position = value;
+  for (const { key, value } of watches) of(key.split('.')[1]!).watch = value;
   for (const { key, value } of [...done, ...restores]) {
     const [, kind = '', cluster = '', destination] = key.split('.');
     of(cluster).done.set(destination === undefined ? kind : `${kind}.${destination}`, value);
@@ -109,7 +120,8 @@ async function readAll({ bus, ops }: { bus: Bus; ops: Bus }): Promise<Map<string
   return known;
 }
 
-function lineOf(spec: ClusterSpec, { owner, position, done, attempts: tried, mirrors: reports }: Known): FleetLine {
+function lineOf(spec: ClusterSpec, known: Known, deletions: FleetLine['deletions']): FleetLine {
+  const { owner, position, done, attempts: tried, mirrors: reports } = known;
   const failures = [...captureFailure(owner), ...tried, ...endedFailures([...done])];
   const durable = durableState(position, done.get('full'));
   const mirrors = knownMirrors(reports, spec.name, Date.now());
@@ -123,6 +135,7 @@ function lineOf(spec: ClusterSpec, { owner, position, done, attempts: tried, mir
     last: Object.fromEntries([...done].map(([kind, one]) => [kind, finished(one)])),
     ...(proven === undefined ? {} : { proven }),
     ...(mirrors.length === 0 ? {} : { mirrors }),
+    ...(deletions === undefined ? {} : { deletions }),
     schedules: schedulesOf(spec),
     failures: failures
       .toSorted((left, right) => Date.parse(right.at) - Date.parse(left.at))

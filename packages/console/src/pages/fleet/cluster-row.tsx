@@ -7,8 +7,9 @@ import { formatBytes } from '../base/sizes.ts';
 import { age, clockTime, DAY_MS, dayTime, shortTime } from '../base/times.ts';
 import { useClock } from '../base/use-clock.ts';
 import { Icon } from '../parts/icon.tsx';
+import { placesOfDeletion } from './deletion-places.ts';
 import { useFleetTexts } from './use-fleet-texts.ts';
-import { reasonOf, isDown } from './state-words.ts';
+import { isDown, provenWords, reasonsOf, wordOf } from './state-words.ts';
 import { barsPath } from '../timeline/view.ts';
 
 const HEIGHT = 20;
@@ -55,22 +56,25 @@ export function ClusterRow(props: {
   const texts = useFleetTexts();
   const { language } = usePreferences();
   const { name, state, urgency, proof, behind, labels, written, lastFull, nextFull } = cluster;
-  const reason = reasonOf(cluster, texts, language);
   return (
     <div role="row" className={`board-row ${urgency}`} {...place}>
       <span role="cell" className={`cell state-word ${urgency}`}>
         <Icon sign={state === 'no-answer' ? 'ring' : SIGNS[urgency]} />
-        <span>{texts.states[state]}</span>
+        <span>{wordOf(cluster, texts)}</span>
       </span>
       <span role="cell" className="cell c-name">
         <a href={hrefOf({ page: 'timeline', cluster: name })} tabIndex={isCurrent ? 0 : -1} onFocus={onFocus}>
           {name}
         </a>
-        {reason !== undefined && <small title={reason}>{reason}</small>}
+        {reasonsOf(cluster, texts, language).map((reason) => (
+          <small key={reason} title={reason}>
+            {reason}
+          </small>
+        ))}
       </span>
       <Restorable cluster={cluster} />
       <span role="cell" className="cell c-proof">
-        {proof === undefined ? texts.never : shortTime(Date.parse(proof.at), language)}
+        {provenWords(proof, texts, language)}
       </span>
       <span role="cell" className="cell c-behind">
         {behind === undefined ? <NotKnown /> : grouped(behind)}
@@ -97,7 +101,7 @@ export function ClusterRow(props: {
         {Object.values(labels).join(', ')}
       </span>
       <span role="cell" className="cell c-step">
-        <NextStep cluster={cluster} />
+        <NextStep cluster={cluster} isCurrent={isCurrent} />
       </span>
     </div>
   );
@@ -171,24 +175,31 @@ function Size({ cluster: { databaseBytes, quotaBytes, isAlmostFull } }: { cluste
   );
 }
 
-function NextStep({ cluster }: { cluster: FleetCluster }): ReactNode {
+function NextStep({ cluster, isCurrent }: { cluster: FleetCluster; isCurrent: boolean }): ReactNode {
   const texts = useFleetTexts();
-  const { name, state, urgency, since } = cluster;
+  const { name, state, urgency, since, deletion } = cluster;
   if (urgency === 'fine') return null;
-  const isRestore = isDown(cluster);
-  const [words, place]: [string, Place] = isRestore
-    ? [texts.restore, { page: 'restore' }]
-    : state === 'keys-lost'
-      ? [texts.seeThen, { page: 'keys', lost: since ?? '' }]
-      : [texts.seeCause, { page: 'timeline' }];
-  return (
+  const step = (words: string, place: Place, className?: string): ReactNode => (
     <a
-      className={isRestore ? 'button main' : undefined}
+      className={className}
       href={hrefOf({ ...place, cluster: name })}
-      tabIndex={-1}
+      tabIndex={isCurrent ? 0 : -1}
       aria-label={`${words}: ${name}`}
     >
       {words}
     </a>
   );
+  if (isDown(cluster)) return step(texts.restore, { page: 'restore' }, 'button main');
+  if (deletion !== undefined) {
+    const { keys, undelete } = placesOfDeletion(name, deletion);
+    return (
+      <>
+        {step(texts.undelete, undelete, 'urgent')}
+        {step(texts.seeThen, keys)}
+      </>
+    );
+  }
+  return state === 'keys-lost'
+    ? step(texts.seeThen, { page: 'keys', lost: since ?? '' })
+    : step(texts.seeCause, { page: 'timeline' });
 }

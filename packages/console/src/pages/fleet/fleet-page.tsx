@@ -13,7 +13,7 @@ import { Prose } from '../parts/prose.tsx';
 import { Segments } from '../parts/segments.tsx';
 import { useFleetTexts } from './use-fleet-texts.ts';
 import { Scoreboard } from './scoreboard.tsx';
-import { matchesWords } from './state-words.ts';
+import { matchesWords, wordOf } from './state-words.ts';
 
 const REFRESH_MS = 5_000;
 const FRESH_MS = 60_000;
@@ -76,7 +76,9 @@ function Board({ clusters, asOf }: { clusters: readonly FleetCluster[]; asOf: st
   const filter = FILTERS.find((one) => one === state) ?? 'all';
   const show = (words: string, only: Filter): void =>
     adjust({ page: 'fleet', find: words === '' ? undefined : words, state: only === 'all' ? undefined : only });
-  const matching = clusters.filter((cluster) => matchesWords(cluster, typed, texts.states[cluster.state]));
+  const matching = clusters.filter((cluster) =>
+    matchesWords(cluster, typed, `${wordOf(cluster, texts)} ${texts.states[cluster.state]}`),
+  );
   const shown = matching.filter(({ urgency }) => filter === 'all' || urgency === filter);
   const count = (wanted: Filter): number =>
     wanted === 'all' ? matching.length : matching.filter(({ urgency }) => urgency === wanted).length;

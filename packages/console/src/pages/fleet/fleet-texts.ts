@@ -37,6 +37,8 @@ const EN = {
   failedFull: (time: string) => `failed ${time}`,
   nothing: 'Nothing yet',
   never: 'Not yet',
+  proofFailed: 'Failed',
+  proofOpen: 'Inconclusive',
   notKnown: 'Not known',
   ofQuota: (quota: string) => `of ${quota}`,
   noMatch: (text: string) => `No cluster matches “${text}”`,
@@ -88,6 +90,10 @@ const EN = {
   failedAt: (what: string, time: string) => `${what} failed at ${time}`,
   capture: 'Capture',
   restore: 'Restore…',
+  deleted: 'Keys deleted',
+  deletedAt: (what: string, time: string, others: number) =>
+    `Deleted at ${time}: ${what}${others === 0 ? '' : `, and ${grouped(others)} more`}`,
+  undelete: 'Undelete…',
   seeThen: 'See what was there',
   seeCause: 'See the cause',
 };
@@ -124,6 +130,8 @@ const ZH: FleetTexts = {
   failedFull: (time) => `失败于 ${time}`,
   nothing: '尚无',
   never: '尚未',
+  proofFailed: '失败',
+  proofOpen: '尚无结论',
   notKnown: '未知',
   ofQuota: (quota) => `/ ${quota}`,
   noMatch: (text) => `没有与“${text}”匹配的集群`,
@@ -174,6 +182,9 @@ const ZH: FleetTexts = {
   failedAt: (what, time) => `${what}于 ${time} 失败`,
   capture: '捕获',
   restore: '恢复…',
+  deleted: 'key 被删除',
+  deletedAt: (what, time, others) => `${time} 删除了：${what}${others === 0 ? '' : `，另有 ${others} 次`}`,
+  undelete: '找回…',
   seeThen: '查看当时的内容',
   seeCause: '查看原因',
 };

@@ -1,8 +1,10 @@
 import type { ClusterState, FleetCluster } from '@etcd-ops/http-api';
+import { deletionInWords } from '@etcd-ops/messages';
 import { grouped } from '../base/grouped.ts';
 import type { Language } from '../base/preferences.ts';
 import { shortTime } from '../base/times.ts';
 import { TASK_NAMES } from '../cluster/task-names.ts';
+import { readableKey } from '../keys/readable.ts';
 import type { FleetTexts } from './fleet-texts.ts';
 
 type Told = Pick<FleetCluster, 'state' | 'since' | 'counts' | 'failure'>;
@@ -31,6 +33,44 @@ export function reasonOf(cluster: Told, texts: FleetTexts, language: Language): 
     fine: () => undefined,
   };
   return reasons[state]();
+}
+
+/** These states come before a deletion: keys cannot be undeleted, or most of them are gone. */
+const BEFORE_DELETION: ReadonlySet<ClusterState> = new Set([
+  'no-quorum',
+  'corrupt',
+  'refuses-writes',
+  'keys-lost',
+  'not-captured',
+]);
+
+/** Returns the word for a cluster in the list. */
+export function wordOf({ state, deletion }: Pick<FleetCluster, 'state' | 'deletion'>, texts: FleetTexts): string {
+  return deletion === undefined || BEFORE_DELETION.has(state) ? texts.states[state] : texts.deleted;
+}
+
+/** Returns what the list says below the name of a cluster: its deletion, its state, or both. */
+export function reasonsOf(
+  cluster: Told & Pick<FleetCluster, 'deletion'>,
+  texts: FleetTexts,
+  language: Language,
+): string[] {
+  const { state, deletion } = cluster;
+  const reason = reasonOf(cluster, texts, language);
+  const ofState = reason === undefined ? [] : [reason];
+  if (deletion === undefined) return ofState;
+  const what = deletionInWords({ ...deletion, name: readableKey(deletion.name) })[language];
+  const deleted = texts.deletedAt(what, shortTime(Date.parse(deletion.at), language), deletion.others);
+  return BEFORE_DELETION.has(state) ? [...ofState, deleted] : [deleted, ...ofState];
+}
+
+/** Returns when a restore was proven. A proof that failed, or had nothing to compare with, has proven nothing. */
+export function provenWords(proof: FleetCluster['proof'], texts: FleetTexts, language: Language): string {
+  if (proof === undefined) return texts.never;
+  if (proof.verdict === 'failed') return texts.proofFailed;
+  return proof.verdict === 'ok' || proof.revision !== undefined
+    ? shortTime(Date.parse(proof.at), language)
+    : texts.proofOpen;
 }
 
 /** One short sentence. The page of the cluster has the whole message. */

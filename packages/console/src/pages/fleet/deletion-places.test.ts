@@ -1,0 +1,16 @@
+import { expect, test } from 'vitest';
+import { placesOfDeletion } from './deletion-places.ts';
+
+const FACTS = { at: '2026-12-20T02:58:41Z', keys: 214, timeline: 2, revision: 900, others: 0 };
+
+test.each([
+  [{ id: 'd1', what: 'namespace', name: 'shop' }, { select: '{"namespace":"shop"}' }, '{"namespace":"shop"}'],
+  [{ id: 'd1', what: 'definition', name: 'widgets.example.com' }, { find: '/widgets' }, '{"deletion":"d1"}'],
+  [{ id: 'd1', what: 'keys', name: '/config/' }, { select: '{"prefix":"/config/"}' }, '{"deletion":"d1"}'],
+  [{ what: 'keys', name: '/config/' }, { select: '{"prefix":"/config/"}' }, '{"prefix":"/config/"}'],
+] as const)('the alarm %j leads to the state before it', (deletion, shown, select) => {
+  expect(placesOfDeletion('prod', { ...FACTS, ...deletion })).toEqual({
+    keys: { page: 'keys', cluster: 'prod', at: '900@2', ...shown },
+    undelete: { page: 'undelete', cluster: 'prod', at: '900@2', select },
+  });
+});

@@ -1,0 +1,66 @@
+import type { DeletionAlarm, DeletionWatch } from '@etcd-ops/bus';
+import { expect, test } from 'vitest';
+import { OpenAlarms } from './open-alarms.ts';
+
+const NOW = Date.parse('2026-12-20T03:12:00Z');
+const MINUTE_MS = 60_000;
+
+const alarmOf = (id: string, more: Partial<DeletionAlarm> = {}): DeletionAlarm => ({
+  id,
+  at: '2026-12-20T02:58:41.000Z',
+  what: 'namespace',
+  name: id,
+  keys: 214,
+  timeline: 2,
+  revision: 900,
+  command: ['etcd-ops', 'undelete', '--deletion', id],
+  pin: `pin-${id}`,
+  pinnedUntil: '2026-12-23T02:58:41.000Z',
+  ...more,
+});
+
+function watchOf(...alarms: DeletionAlarm[]): DeletionWatch {
+  const raised = alarms.map((alarm) => ({ alarm, raisedMs: NOW, taskId: 't', awaited: [] as string[] }));
+  return { timeline: 2, alarms: raised } as DeletionWatch;
+}
+
+test('an alarm is open until its keys are back, its pin ends, or a restore begins another timeline', async () => {
+  let pins = ['pin-shop', 'pin-pay', 'pin-back', 'pin-restored', 'pin-expired'];
+  const alarms = new OpenAlarms(async () => pins);
+  const watch = watchOf(
+    alarmOf('shop'),
+    alarmOf('pay'),
+    alarmOf('back', { backAt: '2026-12-20T03:00:00.000Z' }),
+    alarmOf('restored', { timeline: 1 }),
+    alarmOf('expired', { pinnedUntil: '2026-12-20T03:00:00.000Z' }),
+  );
+  const openAt = async (nowMs: number) => (await alarms.of(new Map([['prod', watch]]), nowMs)).get('prod');
+  expect(await openAt(NOW)).toMatchObject({ open: 2, newest: { id: 'pay' } });
+  pins = ['pin-shop'];
+  expect(await openAt(NOW + 1)).toMatchObject({ open: 2 });
+  expect(await openAt(NOW + MINUTE_MS)).toMatchObject({ open: 1, newest: { id: 'shop' } });
+  pins = [];
+  alarms.forget('prod');
+  expect(await openAt(NOW + MINUTE_MS)).toBeUndefined();
+});
+
+test('an alarm stays open while its store fails, and a sum of deletions has no id', async () => {
+  const alarms = new OpenAlarms(() => Promise.reject(new Error('denied')));
+  const sum = alarmOf('first', { what: 'keys', name: '/a/', command: ['etcd-ops', 'undelete', '--prefix=/a/'] });
+  const open = (await alarms.of(new Map([['prod', watchOf(sum)]]), NOW)).get('prod');
+  expect(open).toMatchObject({ open: 1, newest: { name: '/a/' } });
+  expect(open?.newest).not.toHaveProperty('id');
+});
+
+test('the stores of many clusters with alarms are read a few at a time, each in its turn', async () => {
+  const asked: string[] = [];
+  const alarms = new OpenAlarms(async (cluster) => {
+    asked.push(cluster);
+    return ['pin-shop'];
+  });
+  const watches = new Map(Array.from({ length: 12 }, (_, index) => [`c${index}`, watchOf(alarmOf('shop'))]));
+  expect((await alarms.of(watches, NOW)).size).toBe(12);
+  expect(asked).toHaveLength(8);
+  await alarms.of(watches, NOW + MINUTE_MS);
+  expect(new Set(asked).size).toBe(12);
+});
