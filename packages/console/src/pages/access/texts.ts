@@ -23,7 +23,8 @@ const EN = {
   sessionOverWhy: 'Sign in to go on. The page behind stays as it is, with all that you typed.',
   newTabWhy: 'It opens a new tab. Come back here afterwards.',
   linkOver: 'This browser has no access any more',
-  linkOverWhy: 'The console was started again. Open the new link that it printed, then come back here.',
+  linkOverWhy:
+    'The console was started again, or the browser lost its cookie. Open a new link of the console, then come back here.',
   noRole: 'You have no role yet',
   noRoleWhy: (user: string) => `You are signed in as ${user}, but no cluster is open to you.`,
   noRoleRemedy: 'Ask an admin of this console for a role.',
@@ -47,7 +48,7 @@ const ZH: typeof EN = {
   sessionOverWhy: '请登录以继续。后面的页面保持原样，已输入的内容不会丢失。',
   newTabWhy: '将打开新标签页，完成后请返回此处。',
   linkOver: '此浏览器已无访问权限',
-  linkOverWhy: '控制台已重新启动。请打开它输出的新链接，然后返回此处。',
+  linkOverWhy: '控制台已重新启动，或浏览器丢失了 cookie。请打开控制台的新链接，然后返回此处。',
   noRole: '您尚无角色',
   noRoleWhy: (user) => `您已以 ${user} 身份登录，但没有可访问的集群。`,
   noRoleRemedy: '请联系本控制台的管理员授予角色。',

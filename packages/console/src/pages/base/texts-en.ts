@@ -1,5 +1,6 @@
 const count = (value: number, one: string, many = `${one}s`): string =>
   `${value.toLocaleString('en')} ${value === 1 ? one : many}`;
+const are = (value: number): string => (value === 1 ? 'is' : 'are');
 
 /** Texts of the pages; `texts-zh.ts` has the Chinese ones. */
 export const TEXTS_EN = {
@@ -79,6 +80,7 @@ export const TEXTS_EN = {
   whole: 'All',
   overview: 'All stored history; choose what the timeline shows',
   fork: 'Restored here',
+  alarmPin: (deletion: string) => `the state before the deletion ${deletion}`,
   notStored: 'Not in the backups',
   stepCounts: (writes: number, deletes: number | undefined) =>
     deletes === undefined
@@ -152,6 +154,8 @@ export const TEXTS_EN = {
   written: (times: number, since: number) =>
     `written ${times.toLocaleString('en')} times since revision ${since.toLocaleString('en')}`,
   cut: 'Only its beginning is shown.',
+  nowIs: (name: string) => `“Now” is the backup of ${name}.`,
+  useNewer: 'Use the newest',
   compareNow: 'Compare with now',
   compareOther: 'Compare with another moment',
   compareWith: (name: string) => `Compare with ${name}`,
@@ -182,14 +186,14 @@ export const TEXTS_EN = {
   undeleteTitle: (what: string) => `Undelete ${what}`,
   everything: 'every key',
   asItWas: (then: string, now: string) => `As it was at ${then}, compared with the backup of ${now}.`,
-  areUndeleted: 'are undeleted',
-  areOverwritten: 'are overwritten',
-  stayChanged: 'changed since, and stay',
-  areEqual: 'are equal',
+  areUndeleted: (value: number) => `${are(value)} undeleted`,
+  areOverwritten: (value: number) => `${are(value)} overwritten`,
+  stayChanged: (value: number) => `changed since, and stay${value === 1 ? 's' : ''}`,
+  areEqual: (value: number) => `${are(value)} equal`,
   nothingToDo: 'Nothing is missing or changed.',
   allLeftOut: (value: number) =>
     `Nothing would be written. ${count(value, 'key')} ${value === 1 ? 'is' : 'are'} not as before, and left out for the reasons below.`,
-  areLeftOut: 'are left out',
+  areLeftOut: (value: number) => `${are(value)} left out`,
   inOrder: 'In this order',
   undeleted: 'Undeleted',
   overwritten: 'Overwritten',

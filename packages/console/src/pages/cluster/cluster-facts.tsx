@@ -18,12 +18,13 @@ import { Tasks } from './tasks.tsx';
 
 const REFRESH_MS = 3_000;
 
-export function useClusterState(cluster: string): Repeated<ClusterDetails> {
+export function useClusterState(cluster: string, enabled = true): Repeated<ClusterDetails> {
   const { language } = usePreferences();
   const query = useQuery({
     queryKey: ['state', cluster, language],
     queryFn: async () => await ask<ClusterDetails>(clusterPath(cluster, 'state')),
     refetchInterval: REFRESH_MS,
+    enabled,
     // After a change of the language.
     placeholderData: keepPreviousData,
   });

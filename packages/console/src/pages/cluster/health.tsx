@@ -4,6 +4,7 @@ import { usePreferences, useTexts } from '../base/preferences.ts';
 import { formatBytes } from '../base/sizes.ts';
 import { age, shortTime } from '../base/times.ts';
 import { useClock } from '../base/use-clock.ts';
+import { withLastAnswers } from '../live/last-answers.ts';
 import { useLive } from '../live/use-live.ts';
 import { useMembers } from '../live/use-members.ts';
 import { Icon } from '../parts/icon.tsx';
@@ -19,11 +20,7 @@ export function Health({ details, isOld }: { details: ClusterDetails; isOld: boo
   const watchedMs = Date.parse(seenAt ?? '') || 0;
   const isLive = live.data !== undefined && live.data.members.length > 0 && live.dataUpdatedAt > watchedMs;
   const { members: seen, alarms } = isLive ? live.data! : details;
-  const members = seen.map((member) => {
-    const watched = details.members.find(({ name }) => name === member.name);
-    const answeredAt = watched?.answers === true ? seenAt : watched?.answeredAt;
-    return answeredAt === undefined ? member : { ...member, answeredAt };
-  });
+  const members = withLastAnswers(seen, details);
   const seenMs = isLive ? live.dataUpdatedAt : watchedMs;
   const isUnknown = isLive ? live.error !== null : isSilent || isOld;
   return (

@@ -3,17 +3,19 @@ import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { useState, type FormEvent, type ReactNode } from 'react';
 import { useRoleLimit } from '../access/use-role-limit.tsx';
 import { ask, clusterPath } from '../base/api.ts';
-import { usePreferences } from '../base/preferences.ts';
+import { usePreferences, useTexts } from '../base/preferences.ts';
 import { shortTime } from '../base/times.ts';
 import { Failure } from '../parts/failure.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
+import { pinWords } from '../timeline/overview.tsx';
 import { useClusterTexts } from './cluster-texts.ts';
 
 /** Moments that are kept regardless of retention, and what retention removes next. */
 export function Pins(props: { cluster: string; timeline: Timeline; moment: Moment | undefined }): ReactNode {
   const { cluster, timeline, moment } = props;
   const texts = useClusterTexts();
+  const common = useTexts();
   const nameOf = useMomentName();
   const queries = useQueryClient();
   const { isLimited, note, noteId } = useRoleLimit('operate', cluster);
@@ -41,7 +43,7 @@ export function Pins(props: { cluster: string; timeline: Timeline; moment: Momen
         {timeline.pins.map((one) => (
           <li key={one.id}>
             <span>
-              <Icon sign="flag" /> {nameOf(one)}: {one.reason}
+              <Icon sign="flag" /> {nameOf(one)}: {pinWords(one, common)}
             </span>
             <button
               type="button"

@@ -2,8 +2,10 @@ import type { Moment } from '@etcd-ops/http-api';
 import type { ReactNode } from 'react';
 import { go, type ClusterPlace } from '../base/place.ts';
 import { useTexts } from '../base/preferences.ts';
+import { useMoment } from '../base/queries.ts';
 import { OtherMoment } from '../parts/other-moment.tsx';
 import { useFoundMoment } from '../parts/use-found-moment.ts';
+import { useMomentName } from '../parts/when-strip.tsx';
 
 /** Chooses the second moment of a comparison. Whichever is earlier is the one whose keys are shown. */
 export function CompareTools(props: { place: ClusterPlace; at: string; since: Moment | undefined }): ReactNode {
@@ -23,5 +25,23 @@ export function CompareTools(props: { place: ClusterPlace; at: string; since: Mo
         </button>
       )}
     </details>
+  );
+}
+
+/** Past keys are compared with a backup, which lacks what was written since: an undelete, for example. */
+export function WhichNow(props: { cluster: string; now: string; onNewest: (() => void) | undefined }): ReactNode {
+  const { cluster, now, onNewest } = props;
+  const texts = useTexts();
+  const nameOf = useMomentName();
+  const { data } = useMoment(cluster, now);
+  return (
+    <p className="which-now">
+      {texts.nowIs(nameOf(data ?? { revision: parseInt(now) }))}
+      {onNewest !== undefined && (
+        <button type="button" onClick={onNewest}>
+          {texts.useNewer}
+        </button>
+      )}
+    </p>
   );
 }

@@ -33,9 +33,11 @@ interface KeyTreeProps {
 /** The tree of folders and keys. After a failure, the reader can load it again. */
 export function KeyTree(props: KeyTreeProps): ReactNode {
   const [attempt, setAttempt] = useState(0);
+  // Some rows get their names when they are loaded.
+  const { language } = usePreferences();
   return (
     <Tree
-      key={`${attempt}/${JSON.stringify(props.browsing.target)}`}
+      key={`${attempt}/${language}/${JSON.stringify(props.browsing.target)}`}
       {...props}
       onRetry={() => setAttempt(attempt + 1)}
     />

@@ -9,7 +9,7 @@ import { NothingRestorable } from '../parts/failure.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
 import { RollbackLink } from '../rollback/rollback-link.tsx';
 import type { Browsing } from './browsing.ts';
-import { CompareTools } from './compare-tools.tsx';
+import { CompareTools, WhichNow } from './compare-tools.tsx';
 import { ComparedWith } from './compared-with.ts';
 import { HistoryPane } from './history-pane.tsx';
 import { KeyTree } from './key-tree.tsx';
@@ -23,7 +23,10 @@ import { ValuePane } from './value-pane.tsx';
 /** The keys of the chosen moment or of now, and the value and history of one of them. */
 export function KeysPage(props: { place: ClusterPlace; timeline: Timeline; browsing: Browsing }): ReactNode {
   const { place, timeline, browsing } = props;
-  const now = useNow(timeline);
+  const opened = useNow(timeline);
+  const [renewed, setRenewed] = useState<string>();
+  const now = renewed ?? opened;
+  const newest = timeline.newest && `${timeline.newest.revision}@${timeline.newest.timeline}`;
   const at = place.at ?? now;
   if (at === undefined || now === undefined) {
     return <NothingRestorable />;
@@ -37,6 +40,7 @@ export function KeysPage(props: { place: ClusterPlace; timeline: Timeline; brows
           place={place}
           at={at}
           now={now}
+          onNewest={newest === now ? undefined : () => setRenewed(newest)}
           browsing={browsing}
           hasObjects={hasObjects}
         />
@@ -49,11 +53,13 @@ interface OpenProps {
   place: ClusterPlace;
   at: string;
   now: string;
+  /** Compares with a backup that came after the page was opened; undefined: none did. */
+  onNewest: (() => void) | undefined;
   browsing: Browsing;
   hasObjects: boolean;
 }
 
-function OpenKeys({ place, at, now, browsing, hasObjects }: OpenProps): ReactNode {
+function OpenKeys({ place, at, now, onNewest, browsing, hasObjects }: OpenProps): ReactNode {
   const texts = useTexts();
   const { cluster, key } = place;
   const { text, inValues, separator, setBy, setOnlyDifferences } = browsing;
@@ -95,6 +101,9 @@ function OpenKeys({ place, at, now, browsing, hasObjects }: OpenProps): ReactNod
               </label>
             )}
             <CompareTools place={place} at={at} since={other} />
+            {place.at !== undefined && place.since === undefined && (
+              <WhichNow cluster={cluster} now={now} onNewest={onNewest} />
+            )}
           </TreeTools>
           {text.trim() === '' ? (
             <KeyTree
@@ -163,7 +172,9 @@ function FolderFoot({ place, folder }: { place: ClusterPlace; folder: TreeRow })
   const { keys, gone, changed, added } = folder;
   const isCounted = keys !== undefined;
   const changes =
-    gone + changed + added === 0 ? texts.noDifference : `${texts.gone(gone, isNow)}, ${texts.changed(changed)}`;
+    gone + changed + added === 0
+      ? texts.noDifference
+      : `${texts.gone(gone, isNow)}${texts.comma}${texts.changed(changed)}`;
   const name = readableKey(folder.name);
   return (
     <div className="folder-foot">

@@ -73,7 +73,9 @@ export function LiveHistoryPane(props: LiveHistoryProps): ReactNode {
         </p>
       )}
       {backups.isOther && <p className="quiet small">{liveTexts.otherTimeline}</p>}
-      {backups.error !== null && <Failure error={backups.error} onRetry={backups.retry} />}
+      {backups.error !== null && backups.error.message !== error?.message && (
+        <Failure error={backups.error} onRetry={backups.retry} />
+      )}
       {backups.versions !== undefined && <HistoryEnd history={backups} count={versions.length} />}
     </section>
   );

@@ -14,6 +14,8 @@ import { UsagePage } from '../usage/usage-page.tsx';
 import { UsersPage } from './users-page.tsx';
 import { WatchPage } from './watch-page.tsx';
 
+const TITLES = ['usage', 'watch', 'leases', 'users', 'members'] as const;
+
 /** The pages of a running cluster. */
 export function LivePages(props: {
   place: ClusterPlace;
@@ -30,7 +32,11 @@ export function LivePages(props: {
     return (
       <>
         {strip}
-        <PendingPage title={texts.keys} error={error} onRetry={() => void refetch()} />
+        <PendingPage
+          title={texts[TITLES.find((page) => page === place.page) ?? 'keys']}
+          error={error}
+          onRetry={() => void refetch()}
+        />
       </>
     );
   }

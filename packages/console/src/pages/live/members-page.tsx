@@ -1,10 +1,13 @@
 import type { ReactNode } from 'react';
 import type { ClusterPlace } from '../base/place.ts';
 import { usePreferences } from '../base/preferences.ts';
+import { useClusters } from '../base/queries.ts';
 import { shortTime } from '../base/times.ts';
+import { useClusterState } from '../cluster/cluster-facts.tsx';
 import { useClusterTexts } from '../cluster/cluster-texts.ts';
 import { MemberTable, Sizes, Asked } from '../cluster/health.tsx';
 import { Failure, PendingPage } from '../parts/failure.tsx';
+import { withLastAnswers } from './last-answers.ts';
 import { useAdminTexts } from './texts/use-admin-texts.ts';
 import { useMembers } from './use-members.ts';
 
@@ -15,8 +18,12 @@ export function MembersPage({ place }: { place: ClusterPlace }): ReactNode {
   const { cluster } = place;
   const clusterTexts = useClusterTexts();
   const { data, error, refetch, dataUpdatedAt } = useMembers(cluster);
+  // The watcher of a fleet knows since when a member is silent, also if this page was not open then.
+  const isFleet = useClusters().data?.some(({ source }) => source === 'fleet') === true;
+  const { data: watched } = useClusterState(cluster, isFleet);
   if (data === undefined) return <PendingPage title={texts.members} error={error} onRetry={() => void refetch()} />;
-  const { members, unasked, alarms, quotaBytes, advice = [] } = data;
+  const members = withLastAnswers(data.members, watched);
+  const { unasked, alarms, quotaBytes, advice = [] } = data;
   const silent = members.filter(({ answers }) => !answers).length;
   const sizes = members.flatMap((member) => member.databaseBytes ?? []);
   const databaseBytes = sizes.length === 0 ? undefined : Math.max(...sizes);

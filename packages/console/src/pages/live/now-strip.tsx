@@ -1,12 +1,16 @@
 import type { Moment, Timeline } from '@etcd-ops/http-api';
 import type { ReactNode } from 'react';
+import { ApiProblem } from '../base/api.ts';
 import { go, type ClusterPlace } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
-import { age } from '../base/times.ts';
+import { age, shortTime } from '../base/times.ts';
 import { useClock } from '../base/use-clock.ts';
+import { useClusterTexts } from '../cluster/cluster-texts.ts';
+import { Icon } from '../parts/icon.tsx';
 import { MomentSwitch } from '../parts/moment-switch.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
 import { useLiveTexts } from './texts/use-live-texts.ts';
+import { useLive } from './use-live.ts';
 
 /** Shows that the page is about now, with the way to a moment of the backups. */
 export function NowStrip(props: {
@@ -25,11 +29,15 @@ export function NowStrip(props: {
   const { language } = usePreferences();
   const nowMs = useClock();
   const nameOf = useMomentName();
+  const clusterTexts = useClusterTexts();
+  const { error, dataUpdatedAt } = useLive(place.cluster);
+  // A refusal is an answer.
+  const isSilent = error !== null && !(error instanceof ApiProblem && error.problem.status < 500);
   const backup = timeline?.newest;
   const then = last?.id ?? (backup === undefined ? undefined : `${backup.revision}@${backup.timeline}`);
   const newer = shown === undefined ? 0 : newest - shown.revision;
   return (
-    <section className="when live" aria-label={liveTexts.runningCluster}>
+    <section className={isSilent ? 'when live silent' : 'when live'} aria-label={liveTexts.runningCluster}>
       {then === undefined ? (
         <p className="direction">
           <span className="now-dot" />
@@ -43,6 +51,12 @@ export function NowStrip(props: {
         />
       )}
       <p className="facts">
+        {isSilent && (
+          <span className="state-word bad" role="status">
+            <Icon sign="bad" />
+            {dataUpdatedAt === 0 ? clusterTexts.silent : clusterTexts.silentSince(shortTime(dataUpdatedAt, language))}
+          </span>
+        )}
         {shown !== undefined && (
           <>
             <code>{texts.revision(shown.revision.toLocaleString(language))}</code>

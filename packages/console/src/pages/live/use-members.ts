@@ -1,14 +1,21 @@
 import type { LiveMembers } from '@etcd-ops/http-api';
-import { useQuery } from '@tanstack/react-query';
+import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { ask } from '../base/api.ts';
 import { useRepeated, type Repeated } from '../base/use-repeated.ts';
+import { withLastAnswers } from './last-answers.ts';
 import { LIVE_MS, livePath } from './use-live.ts';
 
 /** Asks the members of the running cluster, again and again. */
 export function useMembers(cluster: string, enabled = true): Repeated<LiveMembers> {
+  const queries = useQueryClient();
   const query = useQuery({
     queryKey: ['live-members', cluster],
-    queryFn: async () => await ask<LiveMembers>(livePath(cluster, '/members')),
+    queryFn: async ({ queryKey }): Promise<LiveMembers> => {
+      const { data, dataUpdatedAt = 0 } = queries.getQueryState<LiveMembers>(queryKey) ?? {};
+      const answer = await ask<LiveMembers>(livePath(cluster, '/members'));
+      const earlier = data && { members: data.members, seenAt: new Date(dataUpdatedAt).toISOString() };
+      return { ...answer, members: withLastAnswers(answer.members, earlier) };
+    },
     refetchInterval: LIVE_MS,
     enabled,
   });

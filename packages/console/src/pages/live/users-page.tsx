@@ -3,6 +3,7 @@ import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 import { ask } from '../base/api.ts';
 import type { ClusterPlace } from '../base/place.ts';
+import { Asked } from '../cluster/health.tsx';
 import { Failure, PendingPage } from '../parts/failure.tsx';
 import { Prose } from '../parts/prose.tsx';
 import type { ActProps } from './act-props.ts';
@@ -21,7 +22,7 @@ export function UsersPage({ place, canWrite }: { place: ClusterPlace; canWrite: 
   const queries = useQueryClient();
   const acting = useActing();
   const [removed, setRemoved] = useState<UserAction & { action: 'delete-user' | 'delete-role' }>();
-  const { data, error, refetch } = useQuery({
+  const { data, error, refetch, dataUpdatedAt } = useQuery({
     queryKey: ['live-users', path],
     queryFn: async () => await ask<LiveUsers>(path),
   });
@@ -44,6 +45,7 @@ export function UsersPage({ place, canWrite }: { place: ClusterPlace; canWrite: 
           <Prose text={data.isEnforced ? texts.enforced : texts.notEnforced} />
         </p>
       )}
+      <Asked atMs={dataUpdatedAt} />
       {!canWrite && <NoWrites cluster={place.cluster} />}
       {acting.error !== undefined && <Failure error={acting.error} />}
       <UserTable data={data} isDisabled={isDisabled} act={act} />

@@ -1,5 +1,7 @@
+import type { Right } from '@etcd-ops/http-api';
 import type { ReactNode } from 'react';
 import { useKnownSession } from '../access/session.ts';
+import { useAccessTexts } from '../access/texts.ts';
 import { ApiProblem } from '../base/api.ts';
 import { useTexts } from '../base/preferences.ts';
 import { Icon } from './icon.tsx';
@@ -14,6 +16,8 @@ export function Failure({ error, onRetry }: { error: Error; onRetry?: () => void
     error instanceof ApiProblem
       ? error.problem
       : { title: texts.noAnswer, detail: texts.noAnswerWhy, remedy, code: '' };
+  const { notInRole } = useAccessTexts();
+  const needs = error instanceof ApiProblem && told.code === 'NOT_ALLOWED' ? error.problem.needs : undefined;
   return (
     <section className="failure" role="alert">
       <Icon sign="bad" />
@@ -27,7 +31,7 @@ export function Failure({ error, onRetry }: { error: Error; onRetry?: () => void
           </p>
         )}
         <p>
-          <Prose text={told.remedy} />
+          <Prose text={needs === undefined ? told.remedy : notInRole(needs as Right)} />
         </p>
         {told.code !== '' && <p className="quiet small">{told.code}</p>}
         {onRetry !== undefined && (

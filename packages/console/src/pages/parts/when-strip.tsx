@@ -7,7 +7,7 @@ import { age, shortTime } from '../base/times.ts';
 import { useClock } from '../base/use-clock.ts';
 import { useSettled } from '../base/use-settled.ts';
 import { useActivity } from '../timeline/use-activity.ts';
-import { barsPath, percentOf, STEPS, viewOf } from '../timeline/view.ts';
+import { barsOfBursts, barsPath, percentOf, RANGES, STEPS, viewOf } from '../timeline/view.ts';
 import { Icon } from './icon.tsx';
 import { MomentSwitch } from './moment-switch.tsx';
 import { TimeText } from './time-text.tsx';
@@ -89,7 +89,7 @@ const WRITES_PX = 18;
 const DELETES_PX = 10;
 const CALM_MS = 400;
 
-/** Writes and deletes of the hour around the moment. */
+/** Writes and deletes of the hour around the moment; of less while the backups are younger. */
 function Strip({ cluster, timeMs, timeline }: { cluster: string; timeMs: number; timeline: Timeline }): ReactNode {
   // The keys come first: both are read from the same backups.
   const asked = useIsFetching({ predicate: ({ queryKey }) => !String(queryKey[0]).startsWith('live') });
@@ -97,8 +97,14 @@ function Strip({ cluster, timeMs, timeline }: { cluster: string; timeMs: number;
   const [enabled, setEnabled] = useState(false);
   if (isCalm && !enabled) setEnabled(true);
   const [nowMs] = useState(Date.parse(timeline.asOf));
-  const view = viewOf('hour', Math.max(nowMs, timeMs), timeMs);
-  const { writes = [], deletes = [] } = useActivity(cluster, view, { timeline: undefined, enabled }).data ?? {};
+  const storedMs = nowMs - Date.parse(timeline.ranges[0]?.fromTime ?? '');
+  const range = (['fiveMinutes', 'quarter'] as const).find((name) => storedMs < RANGES[name] * 0.9) ?? 'hour';
+  const view = viewOf(range, Math.max(nowMs, timeMs), timeMs);
+  const {
+    writes = [],
+    deletes = [],
+    bursts = [],
+  } = useActivity(cluster, view, { timeline: undefined, enabled }).data ?? {};
   return (
     <div className="strip" aria-hidden="true">
       <svg viewBox={`0 0 ${STEPS} ${WRITES_PX + DELETES_PX}`} preserveAspectRatio="none">
@@ -107,6 +113,15 @@ function Strip({ cluster, timeMs, timeline }: { cluster: string; timeMs: number;
           className="removed"
           transform={`translate(0 ${WRITES_PX})`}
           d={barsPath(deletes, { most: Math.max(0, ...deletes), height: DELETES_PX, up: false })}
+        />
+        <path
+          className="many"
+          transform={`translate(0 ${WRITES_PX})`}
+          d={barsPath(barsOfBursts(view, deletes, bursts), {
+            most: Math.max(0, ...deletes),
+            height: DELETES_PX,
+            up: false,
+          })}
         />
       </svg>
       <i className="line" />

@@ -7,7 +7,7 @@ import { forgetKept, useKept } from '../base/use-kept.ts';
 import { useClusterState } from '../cluster/cluster-facts.tsx';
 import { useSettings } from '../cluster/settings.tsx';
 import { Field } from '../live/field.tsx';
-import { PendingPage } from '../parts/failure.tsx';
+import { PendingPage, Waiting } from '../parts/failure.tsx';
 import { lazily } from '../parts/lazily.tsx';
 import { Directories } from './directories.tsx';
 import { useHostRestores } from './host-restores.ts';
@@ -146,13 +146,15 @@ function Wizard({
         <WhoWatches isWatched={isWatched} setIsWatched={setIsWatched} />
       </div>
       {downloaded !== undefined ? (
-        <Happens
-          cluster={cluster}
-          shown={downloaded}
-          isWatched={isWatched}
-          directories={undefined}
-          onBegin={() => setBegun(newest)}
-        />
+        <Suspense fallback={<Waiting>{texts.planning}</Waiting>}>
+          <Happens
+            cluster={cluster}
+            shown={downloaded}
+            isWatched={isWatched}
+            directories={undefined}
+            onBegin={() => setBegun(newest)}
+          />
+        </Suspense>
       ) : wanted === 'hosts' ? (
         <HostSummary cluster={cluster} hosts={hosts} isRunning={isRunning} isReady={isReady} onAnother={onAnother} />
       ) : (

@@ -1,4 +1,4 @@
-import type { CSSProperties, ReactNode } from 'react';
+import { useSyncExternalStore, type CSSProperties, type ReactNode } from 'react';
 import { hrefOf } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { shortTime } from '../base/times.ts';
@@ -24,10 +24,11 @@ export function Bursts(props: {
   const { cluster, view, bursts, onChoose } = props;
   const texts = useTexts();
   const { language } = usePreferences();
+  const width = useSyncExternalStore(onResize, () => innerWidth);
   const shown = bursts.filter(({ time }) => isInView(view, Date.parse(time)));
   if (shown.length === 0) return null;
   const shares = shown.map(({ time }) => shareOf(view, Date.parse(time)));
-  const sides = sidesOf(shares, LABEL_PX / (Math.min(innerWidth, CHART_PX_MAX) - MARGINS_PX));
+  const sides = sidesOf(shares, LABEL_PX / (Math.min(width, CHART_PX_MAX) - MARGINS_PX));
   return (
     <ul className="bursts">
       {shown.map((burst, index) => {
@@ -57,6 +58,11 @@ export function Bursts(props: {
       })}
     </ul>
   );
+}
+
+function onResize(listener: () => void): () => void {
+  addEventListener('resize', listener);
+  return () => removeEventListener('resize', listener);
 }
 
 /** Gives each label, in the order of their importance, the side of its bar on which it covers no other label. */

@@ -6,6 +6,7 @@ import { formatBytes } from '../base/sizes.ts';
 import { Icon } from '../parts/icon.tsx';
 import { Bursts } from './bursts.tsx';
 import {
+  barsOfBursts,
   barsPath,
   eventsOf,
   isInView,
@@ -218,11 +219,8 @@ function Lanes({
 }: Pick<ChartProps, 'view' | 'timeline' | 'activity' | 'storedMs'>): ReactNode {
   const texts = useTexts();
   const { language } = usePreferences();
-  const { writes = [], deletes = [] } = activity ?? {};
+  const { writes = [], deletes = [], bursts = [] } = activity ?? {};
   const [mostWrites, mostDeletes] = [Math.max(0, ...writes), Math.max(0, ...deletes)];
-  const many = new Set(
-    activity?.bursts.map(({ time }) => Math.floor(shareOf(view, Date.parse(time)) * deletes.length)),
-  );
   const box = (height: number): string => `0 0 ${Math.max(1, writes.length)} ${height}`;
   return (
     <>
@@ -246,10 +244,7 @@ function Lanes({
           <path d={barsPath(deletes, { most: mostDeletes, height: DELETES_PX, up: false })} />
           <path
             className="many"
-            d={barsPath(
-              deletes.map((count, step) => (many.has(step) ? count : 0)),
-              { most: mostDeletes, height: DELETES_PX, up: false },
-            )}
+            d={barsPath(barsOfBursts(view, deletes, bursts), { most: mostDeletes, height: DELETES_PX, up: false })}
           />
         </svg>
       </div>

@@ -36,7 +36,12 @@ export function MomentPanel({ place, timeline, moment, choice, bursts, isDown }:
   const source = useClusters().data?.find(({ name }) => name === place.cluster)?.source;
   const canRestore = source === 'fleet' || source === 'repository';
   const burst = bursts.find(({ before }) => `${before.revision}@${before.timeline}` === moment?.id);
-  const keys = burst === undefined ? { ...place, page: 'keys' as const } : placeOfBurst(place.cluster, 'keys', burst);
+  // A cluster that is down has no current keys to show.
+  const stored = isDown && place.at === undefined ? timeline.newest : undefined;
+  const at = stored === undefined ? place.at : `${stored.revision}@${stored.timeline}`;
+  const shown = moment ?? stored;
+  const keys =
+    burst === undefined ? { ...place, page: 'keys' as const, at } : placeOfBurst(place.cluster, 'keys', burst);
   return (
     <section className="moment-panel" aria-label={texts.chosenMoment}>
       <MomentField moment={moment} choice={choice} hasTimes={hasTimes} />
@@ -57,7 +62,7 @@ export function MomentPanel({ place, timeline, moment, choice, bursts, isDown }:
         </a>
       )}
       <a className={isDown ? 'button' : 'button main past'} href={hrefOf(keys)}>
-        {moment === undefined ? texts.seeKeysNow : texts.seeKeysAt(nameOf(moment))}
+        {shown === undefined ? texts.seeKeysNow : texts.seeKeysAt(nameOf(shown))}
       </a>
     </section>
   );

@@ -117,9 +117,14 @@ function Signs(props: {
   );
 }
 
+/** The reason of an alarm's pin is stored in English. */
+export function pinWords({ reason, alarm }: Timeline['pins'][number], texts: Texts): string {
+  return alarm === undefined ? readable(reason) : texts.alarmPin(alarm.deletion);
+}
+
 function signsOf({ pins, forks, gaps }: Timeline, texts: Texts): [Sign, string, Point][] {
   const signs = [
-    ...pins.map((pin): [Sign, string, Point] => ['flag', readable(pin.reason), pin]),
+    ...pins.map((pin): [Sign, string, Point] => ['flag', pinWords(pin, texts), pin]),
     ...forks.map((fork): [Sign, string, Point] => ['fork', texts.fork, fork]),
     ...gaps.slice(-GAPS_NAMED).map(({ after }): [Sign, string, Point] => ['ring', texts.gap, after]),
   ];

@@ -74,7 +74,8 @@ function Headline(props: { timeline: Timeline; restorableTo: string | undefined 
     const [from, to] = [first.from.toLocaleString(language), newest.revision.toLocaleString(language)];
     return <Lead title={texts.fileHolds(from, to)}>{texts.fileHoldsWhy}</Lead>;
   }
-  const since = shortTime(Date.parse(first.fromTime ?? newest.time), language);
+  // Rounded up, as by `etcd-ops list`: the second before it cannot be restored.
+  const since = shortTime(Math.ceil(Date.parse(first.fromTime ?? newest.time) / 1_000) * 1_000, language);
   const proof = provedAt === undefined ? texts.neverProven : texts.provenAt(shortTime(Date.parse(provedAt), language));
   return (
     <Lead title={texts.restorableTo(texts.ago(age(nowMs - Date.parse(restorableTo ?? newest.time), texts)))}>

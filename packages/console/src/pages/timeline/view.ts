@@ -135,6 +135,12 @@ export function barsPath(
     .join('');
 }
 
+/** Returns the deletes of the steps in which a labelled deletion began, and 0 for the others. */
+export function barsOfBursts(view: View, deletes: readonly number[], bursts: Activity['bursts']): number[] {
+  const steps = new Set(bursts.map(({ time }) => Math.floor(shareOf(view, Date.parse(time)) * deletes.length)));
+  return deletes.map((count, step) => (steps.has(step) ? count : 0));
+}
+
 /** The words of a mark behind this share of the chart stand on its left. */
 export const LATE_SHARE = 0.8;
 

@@ -7,6 +7,7 @@ import { hrefOf, type ClusterPlace } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { useNow } from '../base/queries.ts';
 import { useDeletedTexts } from '../deleted/deleted-texts.ts';
+import { useDeleted, wordsOf } from '../deleted/use-deleted.ts';
 import { useLive } from '../live/use-live.ts';
 import type { Texts } from '../base/texts-en.ts';
 import { readableKey } from '../keys/readable.ts';
@@ -88,10 +89,7 @@ function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whol
     staleTime: isRunning ? 0 : Infinity,
   });
   const isHere = isRunning && live.canWrite && !isLimited && plan?.plan !== undefined;
-  const deletedTexts = useDeletedTexts();
-  const what = readableKey(
-    'deletion' in select ? deletedTexts.deletion(select.deletion) : nameOfSelection(select, texts),
-  );
+  const what = useWhat(select, { place, timeline, moment });
   return (
     <main className="undelete">
       <section aria-labelledby="undelete-title">
@@ -145,6 +143,21 @@ function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whol
   );
 }
 
+/** Names the selection. A deletion is named by its id until the list of deletions has said what it removed. */
+function useWhat(select: Selection, { place, timeline, moment }: UndeleteProps): string {
+  const texts = useTexts();
+  const deletedTexts = useDeletedTexts();
+  const { language } = usePreferences();
+  const time = 'deletion' in select ? moment?.time : undefined;
+  // The time of a moment may be that of the deletion after it, or a little later.
+  const query =
+    time === undefined ? undefined : { since: new Date(Date.parse(time) - 60_000).toISOString(), limit: 1_000 };
+  const { data } = useDeleted(place.cluster, timeline, query);
+  if (!('deletion' in select)) return readableKey(nameOfSelection(select, texts));
+  const found = data?.deletions.find(({ id }) => id === select.deletion);
+  return found === undefined ? readableKey(deletedTexts.deletion(select.deletion)) : wordsOf(found, language);
+}
+
 function hasWork({ returns, overwritten, changed }: UndeleteSummary): boolean {
   return returns + overwritten + changed > 0;
 }
@@ -180,7 +193,7 @@ function Sums({ plan }: { plan: UndeleteSummary }): ReactNode {
         .map(([name, count, words]) => (
           <div key={name} className={name} style={{ flexGrow: count }}>
             <dd>{count.toLocaleString(language)}</dd>
-            <dt>{words}</dt>
+            <dt>{words(count)}</dt>
           </div>
         ))}
     </dl>
