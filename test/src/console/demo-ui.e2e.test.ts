@@ -31,7 +31,7 @@ describe('`etcd-ops demo --ui`', skipFor(missingServers() ?? missingBrowser()), 
     await page.getByRole('cell', { name: 'Answers' }).waitFor();
     await page.mouse.move(0, 0);
     await checkPage(page, 'demo-timeline');
-    await imageForManual(page, 'timeline', 680);
+    await imageForManual(page, 'timeline');
 
     const plot = (await page.locator('.plot').boundingBox())!;
     await page.mouse.move(plot.x + plot.width * 0.3, plot.y + 40);
