@@ -4,6 +4,8 @@ const FIELDS_MAX = 3;
 const VALUE_LENGTH_MAX = 40;
 /** What would break the line, or move the cursor of a terminal. */
 const UNSAFE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
+/** Stands for the manager of a request to the subresource `scale` that set 0 replicas: Kubernetes records none. */
+const UNNAMED_SCALER = 'unknown (scale)';
 
 const TEXTS = {
   en: {
@@ -11,6 +13,7 @@ const TEXTS = {
     changed: (path: string) => `${path} changed`,
     more: (count: number) => `${count} more`,
     by: (names: string) => `by ${names}`,
+    unnamedScaler: 'kubectl-scale or another client of /scale',
     comma: ', ',
   },
   zh: {
@@ -18,6 +21,7 @@ const TEXTS = {
     changed: (path: string) => `${path} 已修改`,
     more: (count: number) => `另有 ${count} 处`,
     by: (names: string) => `修改者 ${names}`,
+    unnamedScaler: 'kubectl-scale 或 /scale 的其他客户端',
     comma: '，',
   },
 };
@@ -39,11 +43,12 @@ export function changeLine({ managers = [], fields = [], moreFields = 0 }: Noted
     const [old, fresh] = [valueOf(before), valueOf(after)];
     return old === fresh ? texts.changed(path) : `${path} ${old} -> ${fresh}`;
   });
+  const names = managers.map((name) => (name === UNNAMED_SCALER ? texts.unnamedScaler : name));
   const more = fields.length - parts.length + moreFields;
   return [
     ...parts,
     ...(more > 0 ? [texts.more(more)] : []),
-    ...(managers.length > 0 ? [texts.by(managers.join(', '))] : []),
+    ...(managers.length > 0 ? [texts.by(names.join(', '))] : []),
   ]
     .join(texts.comma)
     .replaceAll(UNSAFE, (character) =>

@@ -3,7 +3,7 @@ import { fieldAt, textIn } from './object-facts.ts';
 import type { JsonObject, JsonValue } from './stored-object.ts';
 
 /**
- * Returns the field managers that the API server recorded for a write, such as `kubectl-edit` or `kubectl (scale)`. Empty when the
+ * Returns the field managers that the API server recorded for a write, such as `kubectl-edit` or `kube-controller-manager (scale)`. Empty when the
  * records do not tell: a write that only removes fields, or sets a deletionTimestamp, may leave no trace.
  * Source: k8s.io/apimachinery, pkg/util/managedfields/internal/managedfieldsupdater.go and scalehandler.go.
  * @param before Undefined for the write that created the object.
@@ -45,6 +45,8 @@ function identityOf(entry: JsonObject): string {
 
 function nameOf(entry: JsonObject): string {
   const [manager, subresource] = [textIn(entry['manager']), textIn(entry['subresource'])];
+  // `kubectl scale` sets no field manager, so it gets the first word of its user agent. The other commands are named like this.
+  if (subresource === 'scale' && /^kubectl(?:\.exe)?$/.test(manager)) return 'kubectl-scale';
   return subresource === '' || subresource === 'status' ? manager : `${manager} (${subresource})`;
 }
 

@@ -35,8 +35,8 @@ test('each write has its manager, also without a new time in its entry', async (
   ]);
   expect(notes).toEqual([
     { managers: ['helm'] },
-    { managers: ['kubectl (scale)'], fields: [{ path: 'spec.replicas', before: '3', after: '0' }] },
-    { managers: ['kubectl (scale)'], fields: [{ path: 'spec.replicas', before: '0', after: '5' }] },
+    { managers: ['kubectl-scale'], fields: [{ path: 'spec.replicas', before: '3', after: '0' }] },
+    { managers: ['kubectl-scale'], fields: [{ path: 'spec.replicas', before: '0', after: '5' }] },
     { managers: ['helm'], fields: [{ path: 'spec.containers.web.image', before: 'a', after: 'b' }] },
   ]);
 });
