@@ -28,9 +28,9 @@ export function startsOf({ kind, ok, summary }: TaskResult): StartFact[] {
   );
 }
 
-/** Deletions for which a delta task raised an alarm. */
+/** Deletions for which a delta task, or the catch-up of a full, raised an alarm. */
 export function alarmsOf({ kind, ok, summary }: TaskResult): DeletionAlarm[] {
-  if (kind !== 'delta' || !ok) return [];
+  if ((kind !== 'delta' && kind !== 'full') || !ok) return [];
   return recordsOf(summary['alarms']).flatMap((alarm) => deletionAlarmSchema.safeParse(alarm).data ?? []);
 }
 

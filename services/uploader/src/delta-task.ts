@@ -114,7 +114,7 @@ async function cutOnce(
     deltaObjectBytesMax,
     packing,
     signal,
-    onRows: (rows, fromRow, event) => review?.addRows(rows, fromRow, event),
+    onRows: (rows, from, event) => review?.addRows(rows, { from, to: rows.rowCount }, event),
     onUnanchored: ({ sequence }) => {
       isAllKnown = false;
       logger.error({ cluster, sequence }, 'Ignored events that do not follow any recorded position');

@@ -11,8 +11,10 @@ import {
   type ObjectStore,
   type Packing,
   type Revision,
+  type RowBlock,
 } from '@etcd-ops/core';
 import { randomBytes } from 'node:crypto';
+import type { DeletionReview } from './deletions/deletion-review.ts';
 
 export interface FileDeltasOptions {
   /** A checked database file whose C is at or below `after`: above it, every row is present. */
@@ -29,6 +31,7 @@ export interface FileDeltasOptions {
   deltaObjectBytesMax: number;
   packing: Packing;
   store: ObjectStore;
+  review?: DeletionReview | undefined;
   signal: AbortSignal;
 }
 
@@ -45,7 +48,7 @@ export interface StoredFileDeltas {
  * encrypted: then their epoch is random, because the manifest contains the hash of the file unencrypted.
  */
 export async function storeFileDeltas(options: FileDeltasOptions): Promise<StoredFileDeltas> {
-  const { path, after, store, signal } = options;
+  const { path, after, store, review, signal } = options;
   const stored: StoredFileDeltas = { keys: [], bytes: 0, revision: after };
   const yielder = new Yielder({ signal });
   using file = BoltFile.open(path);
@@ -60,6 +63,11 @@ export async function storeFileDeltas(options: FileDeltasOptions): Promise<Store
     stored.keys.push(key);
     stored.bytes += storedBytes;
     stored.revision = last;
+    await review?.review(delta.facts);
+  };
+  const add = (encoder: DeltaEncoder, block: RowBlock, from: number, to: number): void => {
+    encoder.addRows(block, from, to);
+    review?.addRows(block, { from, to }, { last: encoder.lastRevision, observedMs: options.beganMs });
   };
   const isEncrypted = options.packing.recipients !== undefined;
   const epoch = isEncrypted ? randomBytes(16).toString('hex') : options.fileSha256.slice(0, 32);
@@ -70,13 +78,13 @@ export async function storeFileDeltas(options: FileDeltasOptions): Promise<Store
     if (encoder.lastRevision > 0 && encoder.byteLength + block.bytes.length > options.deltaObjectBytesMax) {
       // The rest of its last revision belongs to the same object.
       from = block.firstRowAbove(encoder.lastRevision);
-      encoder.addRows(block, 0, from);
+      add(encoder, block, 0, from);
       if (from < block.rowCount) {
         await put(encoder);
         encoder = newEncoder({ ...options, epoch });
       }
     }
-    encoder.addRows(block, from);
+    add(encoder, block, from, block.rowCount);
   }
   if (encoder.lastRevision === 0) return stored;
   encoder.addLeases(leaseRecords(file));

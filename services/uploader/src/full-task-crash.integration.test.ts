@@ -1,4 +1,4 @@
-import { dispatchTask, lastDone, lastDoneKey } from '@etcd-ops/bus';
+import { deletionWatches, deletionWatchKey, dispatchTask, lastDone, lastDoneKey, type FullTask } from '@etcd-ops/bus';
 import { readInventory } from '@etcd-ops/core';
 import { eventually, startEtcd } from '@etcd-ops/test-kit';
 import { writeFile } from 'node:fs/promises';
@@ -66,4 +66,28 @@ it('a second request to catch up from the same revision is answered with the ful
   };
   expect([await catchUp(2), await catchUp(2), await catchUp(3)]).toEqual([3, 3, 5]);
   expect((await readInventory(world.store, CLUSTER)).timelines[0]?.fulls).toHaveLength(2);
+});
+
+it('a deletion among the revisions that are caught up from a full raises an alarm, with a pin', async (ctx) => {
+  need(ctx, 'etcd');
+  need(ctx, 'nats-server');
+  await using etcd = await startEtcd();
+  for (const key of ['/app/a', '/app/b', '/app/c']) await etcd.etcdctl('put', key, 'x');
+  await using world = await World.open(etcd.endpoints, { snapshots: { codec: 'none' }, deletionAlarm: { keysMin: 3 } });
+  await using _uploader = await world.startUploader();
+  const summaryOf = async (task: FullTask): Promise<unknown> => {
+    await eventually(async () => (await dispatchTask(world.bus, task)) !== 'busy');
+    return await eventually(async () => {
+      const done = (await lastDone(world.bus).get(lastDoneKey('full', CLUSTER)))?.value;
+      return done?.taskId === task.id && done.summary;
+    });
+  };
+  await summaryOf(fullTask());
+  await etcd.etcdctl('del', '--prefix', '/app/');
+  const alarm = { name: '/app/', keys: 3, revision: 4, pin: expect.any(String) as string };
+  expect(await summaryOf({ ...fullTask(), cause: 'catch-up', after: 4 })).toMatchObject({ alarms: [alarm] });
+  // Earlier revisions may still wait in the stream, and must not count as reviewed.
+  const watch = await deletionWatches(world.bus).get(deletionWatchKey(CLUSTER));
+  expect(watch?.value).toMatchObject({ revision: 0, alarms: [{ alarm }] });
+  expect((await readInventory(world.store, CLUSTER)).summaries).toMatchObject([{ first: 5, last: 5 }]);
 });

@@ -16,6 +16,7 @@ import type { EtcdCluster } from '@etcd-ops/etcd-client';
 import { keepSpec, type Clock, type Logger } from '@etcd-ops/service-kit';
 import { findAnchor, type HistoryAnchor } from './anchor.ts';
 import { checkFull, checkFullAgain, forked, type CheckedFull } from './check-full.ts';
+import type { DeletionReview } from './deletions/deletion-review.ts';
 import { manifestOf } from './manifest-of-full.ts';
 import type { UploaderMetrics } from './metrics.ts';
 import { proveEdgeOfFull } from './edge-proof.ts';
@@ -42,6 +43,8 @@ export interface FullTaskOptions {
   logger: Logger;
   metrics: UploaderMetrics;
   clock: Clock;
+  /** For the rows of a catch-up. */
+  review?: DeletionReview | undefined;
   context: Pick<TaskContext, 'signal' | 'progress' | 'lastDone'>;
 }
 
@@ -225,7 +228,7 @@ async function nextTimeline(store: ObjectStore, { timeline }: HistoryAnchor, clu
 async function catchUp(
   { after }: FullTask,
   facts: { spooled: SpooledSnapshot; checked: CheckedFull; timeline: number; clusterId: bigint },
-  { spec, store, packing, deltaObjectBytesMax, metrics, logger, context }: FullTaskOptions,
+  { spec, store, packing, deltaObjectBytesMax, metrics, logger, review, context }: FullTaskOptions,
 ): Promise<StoredFileDeltas | undefined> {
   const { spooled, checked, timeline, clusterId } = facts;
   if (after === undefined || checked.info.compactRevision > after || checked.info.revision < after) return undefined;
@@ -241,6 +244,7 @@ async function catchUp(
     deltaObjectBytesMax,
     packing,
     store,
+    review,
     signal: context.signal,
   });
   metrics.deltas.add({ cluster }, stored.keys.length);

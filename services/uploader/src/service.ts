@@ -91,11 +91,16 @@ function createFullService(
       const spec = specOf(context, task.cluster);
       const store = await openStore(spec.store);
       await using loan = await etcd.borrow(spec, { signal: taskContext.signal });
+      const packing = await packingOf(spec);
+      const reviewed = { spec, taskId: task.id, context, store, packing, isCatchUp: true, signal: taskContext.signal };
+      const review =
+        task.after === undefined ? undefined : new DeletionReview({ ...reviewed, tools: await loadSummaries() });
       const options = {
         spec,
         bus,
         store,
-        packing: await packingOf(spec),
+        packing,
+        review,
         etcd: loan.cluster,
         spool,
         spoolBytesMax,
@@ -104,7 +109,9 @@ function createFullService(
         metrics,
         clock,
       };
-      return await runFullTask(task, { ...options, context: taskContext });
+      const outcome = await runFullTask(task, { ...options, context: taskContext });
+      const alarms = (await review?.alarms({ isRepeated: taskContext.attempt > 1 })) ?? [];
+      return alarms.length === 0 ? outcome : { ...outcome, summary: { ...outcome.summary, alarms } };
     },
   });
 }

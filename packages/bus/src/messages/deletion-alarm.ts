@@ -83,6 +83,18 @@ export const deletionWatchSchema = z.object({
   cascadeUntilMs: z.number(),
   /** Namespaces and definitions that wait for their content to go. */
   terminating: z.array(z.object({ key: z.string(), revision: revisionSchema })),
+  /** The recent writes of encrypted namespaces and definitions. `isLikely`: one sign says that it set a deletionTimestamp. */
+  suspects: z
+    .array(
+      z.object({
+        key: z.string(),
+        revision: revisionSchema,
+        atMs: z.number(),
+        bytes: countSchema,
+        isLikely: z.boolean(),
+      }),
+    )
+    .exactOptional(),
   /** The newest deletion of each area, which the next delta may continue. */
   open: z.array(
     z.object({

@@ -9,6 +9,7 @@ import {
 } from '@etcd-ops/bus';
 import {
   describeError,
+  EtcdOpsError,
   isEtcdOpsError,
   type ChangeSummary,
   type FinishedDelta,
@@ -19,8 +20,11 @@ import {
 } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { askCluster } from './cluster-past.ts';
-import { noteUndeleted, raiseAlarms } from './raise-alarms.ts';
-import { reviewChanges, watchBefore } from './review-changes.ts';
+import { joinAlarms, noteUndeleted, raiseAlarms } from './raise-alarms.ts';
+import { EVENTS_MAX, reviewChanges, watchBefore } from './review-changes.ts';
+
+/** A delta task and the catch-up of a full may write at the same time. */
+const WRITES_MAX = 5;
 
 export interface ReviewOptions {
   spec: ClusterSpec;
@@ -29,10 +33,12 @@ export interface ReviewOptions {
   context: Pick<ServiceContext, 'bus' | 'etcd' | 'logger' | 'clock'>;
   store: ObjectStore;
   packing: Packing;
+  /** The rows come from a full. Earlier ones may still wait in the stream, so of what it learns, only the alarms are shared. */
+  isCatchUp?: boolean;
   signal: AbortSignal;
 }
 
-/** Looks for deletions in the rows of a delta task: stores their summaries, and raises alarms. Its failures never fail a backup. */
+/** Looks for deletions in the rows of a task: stores their summaries, and raises alarms. Its failures never fail a backup. */
 export class DeletionReview {
   readonly #options: ReviewOptions;
   readonly #scanner: InstanceType<Summaries['ChangeScanner']>;
@@ -41,7 +47,7 @@ export class DeletionReview {
 
   constructor(options: ReviewOptions) {
     this.#options = options;
-    this.#scanner = new options.tools.ChangeScanner({ remembers: false });
+    this.#scanner = new options.tools.ChangeScanner({ remembers: false, eventsMax: EVENTS_MAX });
   }
 
   /** Forgets rows that went into no delta. */
@@ -50,8 +56,12 @@ export class DeletionReview {
     this.#times = [];
   }
 
-  addRows(rows: RowBlock, fromRow: number, { last, observedMs }: { last: number; observedMs: number }): void {
-    this.#scanner.add(rows, fromRow, rows.rowCount);
+  addRows(
+    rows: RowBlock,
+    { from, to }: { from: number; to: number },
+    { last, observedMs }: { last: number; observedMs: number },
+  ): void {
+    this.#scanner.add(rows, from, to);
     // As in the delta, times never decrease.
     this.#times.push({ revision: last, observedMs: Math.max(observedMs, this.#times.at(-1)?.observedMs ?? 0) });
   }
@@ -79,10 +89,10 @@ export class DeletionReview {
   }
 
   async #review(facts: FinishedDelta['facts']): Promise<void> {
-    const { spec, tools, context, store, taskId, signal } = this.#options;
+    const { spec, tools, context, store, taskId, isCatchUp = false, signal } = this.#options;
     const { timeline, firstRevision: first, lastRevision: last, lastObservedMs: observedMs, clusterId } = facts;
     const stored = await this.#read();
-    const before = watchBefore(stored?.value, timeline, first);
+    const before = watchBefore((isCatchUp ? this.#watch : undefined) ?? stored?.value, timeline, first);
     this.#watch = before;
     if (before.revision >= last) return;
     const changes = this.#scanner.take(first, last, [
@@ -99,11 +109,27 @@ export class DeletionReview {
     const raised = await raiseAlarms(watch, accidents, raising);
     const { unreported: _, ...rest } = watch;
     this.#watch = { ...rest, ...raised, alarms: noteUndeleted(raised.alarms, delta, tools) };
-    for (const { alarm } of raised.alarms.filter((one) => !before.alarms.includes(one))) {
+    const fresh = raised.alarms.filter((one) => !before.alarms.includes(one));
+    for (const { alarm } of fresh) {
       const { id: deletion, what, name, keys, pin } = alarm;
       logger.warn({ cluster: spec.name, deletion, what, name, keys, pin }, 'DELETED: this may be an accident');
     }
-    await deletionWatches(context.bus).put(deletionWatchKey(spec.name), this.#watch);
+    if (!isCatchUp || fresh.length > 0 || raised.unreported !== before.unreported)
+      await this.#save(this.#watch, stored);
+  }
+
+  /** Keeps the alarms that another task has stored meanwhile. */
+  async #save(own: DeletionWatch, read: Stored<DeletionWatch> | undefined): Promise<void> {
+    const { spec, context, isCatchUp } = this.#options;
+    const [documents, key] = [deletionWatches(context.bus), deletionWatchKey(spec.name)];
+    for (let writes = 0, stored = read; writes < WRITES_MAX; writes++, stored = await this.#read()) {
+      const base = isCatchUp === true ? (stored?.value ?? watchBefore(undefined, own.timeline, 1)) : own;
+      const alarms = joinAlarms(own.alarms, stored?.value.alarms ?? [], context.clock.now());
+      const watch = { ...base, alarms, ...(own.unreported && { unreported: own.unreported }) };
+      const written = await (stored ? documents.update(key, watch, stored.revision) : documents.put(key, watch));
+      if (written !== undefined) return;
+    }
+    throw new EtcdOpsError('BUS_FAILED', { message: `Other uploaders changed ${key} ${WRITES_MAX} times meanwhile` });
   }
 
   /** Without its summary, readers read the deltas; the alarm must not depend on it. */

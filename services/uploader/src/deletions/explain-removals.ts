@@ -110,7 +110,8 @@ async function readWrites(
       const found = answers?.[index];
       if (found === undefined) continue;
       if (tools.isObjectValue(found.value)) registries.learn(event.key);
-      writes.set(event, { revision: found.modRevision, key: event.key, write: tools.writeOf(found) });
+      const hiddenBytes = event.hiddenBytes && found.value.length;
+      writes.set(event, { revision: found.modRevision, key: event.key, write: tools.writeOf(found), hiddenBytes });
     }
   }
   return writes;

@@ -31,6 +31,9 @@ export interface AccidentContext {
   /** When the last revision of the delta was seen. */
   observedMs: number;
   ownedKinds: ReadonlySet<string>;
+  /** Keys of encrypted namespaces and definitions whose deletion was recognised only now. */
+  revealed: ReadonlySet<string>;
+  omitted: ChangeSummary['omitted'];
 }
 
 type Memory = Pick<DeletionWatch, 'revision' | 'open' | 'tallies'>;
@@ -80,7 +83,10 @@ class AccidentFinder {
       root !== removal && isContainer(root.object?.location);
     const own = deletion.removals.filter((one) => !isContent(one) && !this.#isIgnored(one));
     const lost = own.filter((one) => (one.removal.ended ?? 0) > this.#judged && this.#isLoss(one));
-    const container = own.find(({ removal }) => isContainer(removal.object?.location) && removal.began > this.#judged);
+    const container = own.find(
+      ({ removal: { key, object, began } }) =>
+        isContainer(object?.location) && (began > this.#judged || this.#context.revealed.has(key)),
+    );
     if (container !== undefined && own.length === 1) return this.#ofContainer(deletion, container);
     const share = lost.length === 0 ? undefined : await this.#ofShare(deletion, lost);
     return share ?? (container && this.#ofContainer(deletion, container));
@@ -102,7 +108,7 @@ class AccidentFinder {
       id,
       what: kind === 'Namespace' ? 'namespace' : 'definition',
       name,
-      keys: removals.length,
+      keys: this.#count(removals),
       revision,
       atMs: time?.ms ?? this.#context.observedMs,
       isSum: false,
@@ -113,7 +119,7 @@ class AccidentFinder {
   async #ofShare(deletion: ListedDeletion, lost: readonly SummaryRemoval[]): Promise<Accident | undefined> {
     const lastRevision = lost.reduce((last, { removal }) => Math.max(last, removal.ended!), 0);
     const open = this.#continue(deletion, lastRevision);
-    const tallies = [...creationsByPrefix(lost)].map(([prefix, created]) => this.#tally(prefix, created, open));
+    const tallies = [...byPrefix(lost)].map(([prefix, own]) => this.#tally(prefix, own, open));
     const close = (): undefined => {
       open.isRaised = true;
       for (const { all } of tallies) all.checkAt = NEVER;
@@ -146,8 +152,13 @@ class AccidentFinder {
     return open;
   }
 
-  /** @param created For each removed key, the revision that created it; 0 if unknown. */
-  #tally(prefix: string, created: readonly number[], { id, revision, atMs, lastMs }: Open): Tally {
+  /** Includes the keys that a sample stands for. */
+  #count(removals: readonly SummaryRemoval[]): number {
+    const { omitted } = this.#context;
+    return removals.reduce((sum, { removal }) => sum + (omitted?.get(removal.key) ?? 0), removals.length);
+  }
+
+  #tally(prefix: string, lost: readonly SummaryRemoval[], { id, revision, atMs, lastMs }: Open): Tally {
     const fresh = (): Loss => ({ id, revision, atMs, keys: 0, checkAt: this.#context.settings.keysMin });
     const known = this.#tallies.get(prefix);
     const isRecent =
@@ -155,7 +166,9 @@ class AccidentFinder {
     const newest = known?.newest.id === id ? known.newest : fresh();
     const tally = { prefix, lastMs, newest, all: isRecent ? known.all : fresh() };
     // A key that came and went since is no loss. Counted, a queue would make the expiry of its neighbours look like one.
-    for (const loss of [tally.newest, tally.all]) loss.keys += created.filter((one) => one <= loss.revision).length;
+    for (const loss of [tally.newest, tally.all]) {
+      loss.keys += this.#count(lost.filter(({ removal }) => removal.created <= loss.revision));
+    }
     this.#tallies.set(prefix, tally);
     return tally;
   }
@@ -222,12 +235,11 @@ function dueLosses(tallies: readonly Tally[]): { prefix: string; loss: Loss }[] 
   ];
 }
 
-function creationsByPrefix(lost: readonly SummaryRemoval[]): Map<string, number[]> {
-  const found = new Map<string, number[]>();
+function byPrefix(lost: readonly SummaryRemoval[]): Map<string, SummaryRemoval[]> {
+  const found = new Map<string, SummaryRemoval[]>();
   for (const one of lost) {
-    const { created } = one.removal;
     for (const prefix of prefixesOf(one)) {
-      if (found.get(prefix)?.push(created) === undefined) found.set(prefix, [created]);
+      if (found.get(prefix)?.push(one) === undefined) found.set(prefix, [one]);
     }
   }
   return found;

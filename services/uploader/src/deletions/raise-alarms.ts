@@ -59,6 +59,15 @@ export async function raiseAlarms(
   return { alarms: alarms.slice(-REMEMBERED_MAX), ...(unreported && { unreported }) };
 }
 
+/** Adds the alarms of the last day that only another task knows. */
+export function joinAlarms(own: Alarms['alarms'], others: Alarms['alarms'], nowMs: number): Alarms['alarms'] {
+  const isNew = ({ alarm, raisedMs }: Alarms['alarms'][number]): boolean =>
+    nowMs - raisedMs < DAY_MS && !own.some((one) => one.alarm.id === alarm.id);
+  return [...own, ...others.filter(isNew)]
+    .toSorted((left, right) => left.raisedMs - right.raisedMs)
+    .slice(-REMEMBERED_MAX);
+}
+
 /** Notes the alarms whose keys a delta created again. */
 export function noteUndeleted(
   alarms: DeletionWatch['alarms'],

@@ -177,6 +177,84 @@ test.each(['/registry', '/tenants/a'])(
   },
 );
 
+test('of a very large deletion only a sample is kept, and its alarm has the exact number', async () => {
+  const cluster = await withKeys([...numbered('/big/', 5_000), ...numbered('/other/', 3_000)]);
+  cluster.object('/registry/namespaces/shop');
+  await cluster.pass(10_000);
+  cluster.eventsMax = 100;
+  const summaries = cluster.summaries.length;
+  cluster.delete(...numbered('/big/', 5_000));
+  cluster.object('/registry/namespaces/shop', GOING);
+  cluster.delete('/registry/namespaces/shop');
+  await cluster.pass(10_000);
+  expect(cluster.accidents).toMatchObject([{ name: '/big/', keys: 5_000, keysBefore: 5_000 }, { name: 'shop' }]);
+  expect([cluster.summaries.length, cluster.watch!.terminating]).toEqual([summaries, []]);
+});
+
+describe('an encrypted namespace', () => {
+  const [namespace, account] = ['/registry/namespaces/shop', '/registry/serviceaccounts/shop/default'];
+  const hidden = (key: string, bytes = 300) => ({ key, value: 'k8s:enc:aescbc:v1:key1:'.padEnd(bytes, 'x') });
+
+  test.each([
+    { sign: 'its conditions', follow: (cluster: SimulatedCluster) => cluster.write(hidden(namespace, 1_200)) },
+    { sign: 'its default account', follow: (cluster: SimulatedCluster) => cluster.delete(account) },
+  ])('is known by $sign to be going, and is listed from its mark', async ({ follow }) => {
+    await using scratch = tempDir();
+    const store = new LocalStore(scratch.file('store'));
+    const cluster = new SimulatedCluster({ store });
+    cluster.write(hidden(namespace), hidden(account), hidden('/registry/secrets/shop/db'));
+    await cluster.pass(18_000);
+    const { revision } = cluster;
+    cluster.write(hidden(namespace, 316));
+    await cluster.pass(5_000);
+    follow(cluster);
+    await cluster.pass(7_000);
+    expect(cluster.accidents).toMatchObject([{ what: 'namespace', name: 'shop', revision }]);
+    cluster.write(hidden(namespace, 1_216));
+    cluster.delete(...cluster.keys('/registry/se'));
+    await cluster.pass(10_000);
+    cluster.delete(namespace);
+    await cluster.pass(10_000);
+    const inventory = await readInventory(store, 'prod');
+    const { deletionsSince } = await loadSummaries();
+    const { deletions } = await deletionsSince(store, inventory, { timeline: inventory.timelines[0]!, sinceMs: 0 });
+    expect(deletions.map(({ id, removals }) => [id, removals.length])).toEqual(
+      cluster.accidents.map(({ id }) => [id, 3]),
+    );
+  });
+
+  test('or definition is pinned from before its mark, not from before its end', async () => {
+    const definition = '/registry/apiextensions.k8s.io/customresourcedefinitions/widgets.example.com';
+    const widget = '/registry/example.com/widgets/shop/a';
+    const cluster = new SimulatedCluster();
+    cluster.write(hidden(definition), hidden(widget));
+    cluster.write(hidden(definition));
+    await cluster.pass(9_000);
+    const { revision } = cluster;
+    cluster.write(hidden(definition));
+    cluster.write(hidden(definition));
+    cluster.delete(widget);
+    await cluster.pass(5_000);
+    cluster.write(hidden(definition));
+    cluster.delete(definition);
+    await cluster.pass(10_000);
+    expect(cluster.accidents).toMatchObject([{ what: 'definition', name: 'widgets.example.com', revision }]);
+  });
+
+  test('raises nothing when it is edited, or when its default account is replaced', async () => {
+    const cluster = new SimulatedCluster();
+    cluster.write(hidden(namespace), hidden(account));
+    for (const bytes of [400, 1_200, 1_216, 1_300]) {
+      await cluster.pass(6_000);
+      cluster.write(hidden(namespace, bytes));
+    }
+    cluster.delete(account);
+    cluster.write(hidden(account));
+    await cluster.pass(10_000);
+    expect(cluster.accidents).toEqual([]);
+  });
+});
+
 test('writes alone ask the cluster nothing, and thirty deltas share a summary', async () => {
   const cluster = new SimulatedCluster();
   for (let delta = 0; delta < 60; delta++) {

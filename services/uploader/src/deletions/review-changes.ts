@@ -3,6 +3,7 @@ import type { ChangeSummary, KeyEvent, ListedDeletion, Summaries, SummaryRemoval
 import type { ClusterPast } from './cluster-past.ts';
 import { explainRemovals } from './explain-removals.ts';
 import { findAccidents, type Accident } from './find-accidents.ts';
+import { findHiddenMarks } from './hidden-marks.ts';
 
 /** Deltas without deletions share a summary, which is stored at one of these limits. Until then, readers read the deltas. */
 const PENDING_DELTAS_MAX = 30;
@@ -11,6 +12,8 @@ const PENDING_CREATIONS_MAX = 512;
 /** The garbage collector of Kubernetes acts within seconds, and a Pod takes 30 s to stop. */
 const CASCADE_MS = 60_000;
 const TERMINATING_MAX = 100;
+/** For the scanner of a delta. Each takes about 1 kB until the review has ended. */
+export const EVENTS_MAX = 20_000;
 
 export interface ReviewContext {
   tools: Summaries;
@@ -62,18 +65,24 @@ export async function reviewChanges(
   const { timeline, changes, observedMs } = delta;
   const registries = new tools.KnownRegistries([...before.registries, ...changes.registries]);
   const keys = before.terminating.map(({ key }) => key);
-  const { writes, ownedKinds } = await explainRemovals(changes.events, {
+  const relevant = withoutExpiredEvents(before, changes.events, registries.learned);
+  const { writes, ownedKinds } = await explainRemovals(relevant, {
     tools,
     cluster,
     registries,
     terminating: keys,
   });
-  const events = [...writes, ...changes.events];
+  const hidden = findHiddenMarks(before, delta, { earlier: writes, tools });
+  const events = [...hidden.marks.map(markOf), ...writes, ...relevant];
+  const times = new Map(changes.times);
+  for (const { revision, atMs: ms } of hidden.marks) times.set(revision, { ms, earliestMs: ms, isClose: true });
   const marks = events.length === 0 ? [] : before.terminating.map(markOf);
   const removals = tools.removalsOf([{ ...changes, events: [...marks, ...events] }], registries);
-  const deletions = await tools.listDeletions(removals, { timeline, times: changes.times });
+  const deletions = await tools.listDeletions(removals, { timeline, times });
+  const revealed = new Set(hidden.marks.map(({ key }) => key));
+  const { omitted } = changes;
   const { accidents, open, tallies } = settings.enabled
-    ? await findAccidents(deletions, before, { ...context, times: changes.times, observedMs, ownedKinds })
+    ? await findAccidents(deletions, before, { ...context, times, observedMs, ownedKinds, revealed, omitted })
     : { accidents: [], open: [], tallies: [] };
   const isNewObject = ({ root }: SummaryRemoval): boolean => root.object !== undefined && root.began >= changes.first;
   const hasCascade = deletions.some(({ isRoutine, removals: own }) => !isRoutine && own.some(isNewObject));
@@ -82,8 +91,8 @@ export async function reviewChanges(
     tools,
     isCascade: before.observedMs < cascadeUntilMs && cascadeUntilMs > 0,
   });
-  const { pending: _, ...rest } = before;
-  const { summary, pending } = summarize(before, delta, { ...kept, registries: registries.learned, tools });
+  const { pending: _pending, suspects: _suspects, ...rest } = before;
+  const { summary, pending } = summarize(before, delta, { ...kept, times, registries: registries.learned, tools });
   const terminating = removals
     .filter(({ removal }) => tools.isContainer(removal.object?.location) && removal.ended === undefined)
     .map(({ removal }) => ({ key: removal.key, revision: removal.began }))
@@ -96,10 +105,27 @@ export async function reviewChanges(
     ...(pending && { pending }),
     cascadeUntilMs,
     terminating: events.length === 0 ? before.terminating : terminating.slice(-TERMINATING_MAX),
+    ...(hidden.suspects.length > 0 && { suspects: hidden.suspects }),
     open,
     tallies,
   };
   return { watch, summary, accidents };
+}
+
+/** Most tombstones of Kubernetes are those of events. They matter only as the content of a namespace that is being deleted. */
+function withoutExpiredEvents(
+  { terminating, suspects = [] }: DeletionWatch,
+  events: readonly KeyEvent[],
+  registries: readonly string[],
+): readonly KeyEvent[] {
+  const mayBeContent =
+    terminating.length + suspects.length > 0 || events.some(({ key }) => key.includes('/namespaces/'));
+  if (mayBeContent) return events;
+  const known = new Set(registries);
+  return events.filter(({ key, write }) => {
+    const end = key.indexOf('/events/');
+    return end === -1 || write !== undefined || !known.has(key.slice(0, end));
+  });
 }
 
 function markOf({ key, revision }: DeletionWatch['terminating'][number]): KeyEvent {
@@ -135,8 +161,16 @@ function keptEvents(
 function summarize(
   { pending: earlier }: DeletionWatch,
   { changes, bytes }: ReviewedDelta,
-  { events, hidesMore, registries, tools }: Kept & { registries: string[]; tools: Summaries },
+  {
+    events,
+    hidesMore,
+    times: all,
+    registries,
+    tools,
+  }: Kept & Pick<ChangeSummary, 'times' | 'registries'> & { tools: Summaries },
 ): { summary?: ChangeSummary; pending?: DeletionWatch['pending'] } {
+  // Readers read the deltas instead.
+  if (changes.omitted !== undefined) return {};
   const first = earlier?.first ?? changes.first;
   const creations = Buffer.concat([Buffer.from(earlier?.creations ?? '', 'base64'), changes.creations]);
   const size = { deltas: (earlier?.deltas ?? 0) + 1, bytes: (earlier?.bytes ?? 0) + bytes };
@@ -148,6 +182,6 @@ function summarize(
     return { pending: { first, ...size, creations: creations.toString('base64') } };
   }
   const revisions = new Set(events.map(({ revision }) => revision));
-  const times = new Map([...changes.times].filter(([revision]) => revisions.has(revision)));
+  const times = new Map([...all].filter(([revision]) => revisions.has(revision)));
   return { summary: { first, last: changes.last, events, times, creations, registries } };
 }

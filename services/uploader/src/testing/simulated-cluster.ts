@@ -12,7 +12,7 @@ import {
 } from '@etcd-ops/core';
 import type { ClusterPast } from '../deletions/cluster-past.ts';
 import type { Accident } from '../deletions/find-accidents.ts';
-import { reviewChanges, watchBefore } from '../deletions/review-changes.ts';
+import { EVENTS_MAX, reviewChanges, watchBefore } from '../deletions/review-changes.ts';
 
 export const SIMULATION_BEGINS_MS = Date.UTC(2026, 10, 20);
 const DELTA_PERIOD_MS = 10_000;
@@ -29,6 +29,7 @@ export class SimulatedCluster {
   /** False: questions get no answer. */
   isReachable = true;
   requests = 0;
+  eventsMax = EVENTS_MAX;
   watch: DeletionWatch | undefined;
   readonly #settings: AlarmSettings;
   readonly #store: ObjectStore | undefined;
@@ -101,7 +102,7 @@ export class SimulatedCluster {
     const rows = RowBlock.parse(this.#rows.take());
     const [first, { revision: last, observedMs }] = [times[0]!.revision, times.at(-1)!];
     const before = watchBefore(this.watch, 1, first);
-    const scanner = new tools.ChangeScanner({ remembers: false });
+    const scanner = new tools.ChangeScanner({ remembers: false, eventsMax: this.eventsMax });
     scanner.add(rows, 0, rows.rowCount);
     const changes = scanner.take(first, last, [{ revision: first - 1, observedMs: before.observedMs }, ...times]);
     const delta = { timeline: 1, changes, bytes: rows.bytes.length, observedMs };

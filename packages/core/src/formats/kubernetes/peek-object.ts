@@ -9,6 +9,8 @@ const ENCRYPTED = Buffer.from('k8s:enc:');
 const [CUSTOM_JSON, BUILT_IN_JSON] = [Buffer.from('{"apiVersion"'), Buffer.from('{"kind"')];
 const FIELD_NAME = Buffer.from('deletionTimestamp');
 const RECORD_NAME = Buffer.from('sh.helm.release.v1.');
+const NAMESPACES = Buffer.from('/namespaces/');
+const DEFINITIONS = Buffer.from('/customresourcedefinitions/');
 const SLASH = 0x2f;
 
 /** Field numbers: runtime.Unknown.raw, an object's metadata, and ObjectMeta.deletionTimestamp. */
@@ -51,9 +53,23 @@ export function mayBeMarked(bytes: Buffer, start: number, end: number, form: Obj
 
 /** Whether a key is that of one of Helm's records. */
 export function namesReleaseRecord(bytes: Buffer, start: number, end: number): boolean {
+  return beginsWith(bytes, nameStart(bytes, start, end), end, RECORD_NAME);
+}
+
+/** Whether a key ends like that of a namespace or a CustomResourceDefinition. */
+export function namesContainer(bytes: Buffer, start: number, end: number): boolean {
+  return isInFolder(bytes, start, end, NAMESPACES) || isInFolder(bytes, start, end, DEFINITIONS);
+}
+
+function isInFolder(bytes: Buffer, start: number, end: number, folder: Buffer): boolean {
+  const at = nameStart(bytes, start, end) - folder.length;
+  return at >= start && beginsWith(bytes, at, end, folder);
+}
+
+function nameStart(bytes: Buffer, start: number, end: number): number {
   let name = end;
   while (name > start && bytes[name - 1] !== SLASH) name--;
-  return beginsWith(bytes, name, end, RECORD_NAME);
+  return name;
 }
 
 function beginsWith(bytes: Buffer, start: number, end: number, wanted: Buffer): boolean {

@@ -1,6 +1,7 @@
 import type { ObservedTime } from '../../formats/delta/delta-format.ts';
 import {
   mayBeMarked,
+  namesContainer,
   namesReleaseRecord,
   objectFormOf,
   type ObjectForm,
@@ -21,6 +22,15 @@ const [VERSION, VALUE, LEASE] = [0x20, 0x2a, 0x30];
 /** Of the first objects each, and then one in so many, is looked at for its registry. API servers renew leases all the time. */
 const LEARNED_FROM = 64;
 const REMEMBERED_MAX = 500_000;
+/** Beyond the limit of events, so many tombstones are kept before the distance between them doubles. */
+const SAMPLES_A_STEP = 512;
+
+export interface ScannerOptions {
+  /** Explains a tombstone by an earlier row of its key. This is costly, and for callers that cannot ask the cluster. */
+  remembers: boolean;
+  /** Limits memory: of further tombstones, only a sample is kept, and those of namespaces and definitions. */
+  eventsMax?: number;
+}
 
 /** Collects what rows say about deletions. An ordinary write costs a look at a few of its bytes. */
 export class ChangeScanner {
@@ -29,13 +39,20 @@ export class ChangeScanner {
   readonly #hash = new KeyHash();
   /** The last write of leased keys, and the first one of objects. */
   readonly #remembered: Map<string, KeyEvent> | undefined;
+  readonly #eventsMax: number;
+  /** Objects whose mark is among the events. Their later writes tell nothing new. */
+  readonly #marked = new Set<string>();
   #events: KeyEvent[] = [];
+  #omitted = new Map<string, number>();
+  /** The newest tombstone of the sample, and how many were left out since. */
+  #sample = { key: '', skipped: 0, skips: 0 };
   #creations = new DataView(new ArrayBuffer(0));
   #creationBytes = 0;
+  #samples = 0;
   #objects = 0;
 
-  /** @param remembers Explains a tombstone by an earlier row of its key. This is costly, and for callers that cannot ask the cluster. */
-  constructor({ remembers }: { remembers: boolean }) {
+  constructor({ remembers, eventsMax = Infinity }: ScannerOptions) {
+    this.#eventsMax = eventsMax;
     this.#remembered = remembers ? new Map() : undefined;
   }
 
@@ -48,8 +65,11 @@ export class ChangeScanner {
       const end = offsets[row + 1]!;
       key.find(data, offsets[row]! + (isTombstone ? TOMBSTONE_KEY_BYTES : REVISION_KEY_BYTES), end);
       if (key.start === key.end) continue;
-      if (isTombstone) this.#addTombstone(block.main(row), data.toString('latin1', key.start, key.end));
-      else this.#addPut(block, row, end);
+      if (!isTombstone) this.#addPut(block, row, end);
+      else if (this.#events.length < this.#eventsMax || namesContainer(data, key.start, key.end)) {
+        this.#addTombstone(block.main(row), this.#name(data));
+      } else if (this.#sample.skipped < this.#sample.skips) this.#sample.skipped++;
+      else this.#addSample(block.main(row), this.#name(data));
     }
   }
 
@@ -65,21 +85,41 @@ export class ChangeScanner {
       if (time !== undefined) seen.set(revision, time);
     }
     const creations = Buffer.from(this.#creations.buffer.slice(0, this.#creationBytes));
+    this.#endSample('', 0);
+    const omitted = events.length < this.#eventsMax ? undefined : this.#omitted;
     this.#events = [];
+    this.#omitted = new Map();
+    this.#samples = 0;
+    this.#marked.clear();
     this.#creationBytes = 0;
-    return { first, last, events, times: seen, creations, registries: this.#registries.learned };
+    const registries = this.#registries.learned;
+    return { first, last, events, times: seen, creations, registries, ...(omitted && { omitted }) };
   }
 
   #addTombstone(revision: Revision, key: string): void {
     const before = this.#remembered?.get(key);
     if (before !== undefined) this.#events.push(before);
     this.#remembered?.delete(key);
+    if (this.#marked.size > 0) this.#marked.delete(key);
     this.#events.push({ revision, key });
+  }
+
+  #addSample(revision: Revision, key: string): void {
+    this.#addTombstone(revision, key);
+    this.#endSample(key, 2 ** Math.floor(this.#samples++ / SAMPLES_A_STEP));
+  }
+
+  #endSample(next: string, skips: number): void {
+    const { key, skipped } = this.#sample;
+    if (skipped > 0) this.#omitted.set(key, (this.#omitted.get(key) ?? 0) + skipped);
+    this.#sample = { key: next, skipped: 0, skips };
   }
 
   #addPut(block: RowBlock, row: number, end: number): void {
     const { data } = block;
-    let [at, isCreation, isLeased] = [this.#key.end, false, false];
+    let at = this.#key.end;
+    let isCreation = false;
+    let isLeased = false;
     let form: ObjectForm | undefined;
     let isMarked = false;
     while (at < end && !isLeased) {
@@ -108,19 +148,24 @@ export class ChangeScanner {
     if (isLeased) return;
     if (isCreation) this.#addCreation(data, block.main(row));
     else isMarked ||= form !== 'encrypted' && namesReleaseRecord(data, this.#key.start, this.#key.end);
-    if (isMarked || form === 'encrypted') this.#addMark(block, row, { isMarked, isCreation });
+    if (form === 'encrypted') {
+      // An encrypted namespace or definition hides its deletionTimestamp, so each of its later writes may be the one.
+      if (!isCreation && namesContainer(data, this.#key.start, this.#key.end)) this.#addMark(block, row, true);
+    } else if (isMarked) this.#addMark(block, row, false);
     else if (isCreation && this.#remembered !== undefined) this.#remember(block, row, true);
   }
 
-  /** An encrypted namespace hides its deletionTimestamp, so each of its later writes may be the one. */
-  #addMark(block: RowBlock, row: number, { isMarked, isCreation }: { isMarked: boolean; isCreation: boolean }): void {
+  #addMark(block: RowBlock, row: number, isHidden: boolean): void {
     const key = this.#name(block.data);
-    if (!isMarked && (isCreation || !key.includes('/namespaces/'))) return;
-    const write = writeOf(scanKeyValue(block.value(row)));
-    if (isMarked && write.lifecycle?.isBeingDeleted !== true) return;
+    const isContainer = namesContainer(block.data, this.#key.start, this.#key.end);
+    if (!isContainer && (this.#marked.has(key) || this.#events.length >= this.#eventsMax)) return;
+    const pair = scanKeyValue(block.value(row));
+    const write = writeOf(pair);
+    if (!isHidden && write.lifecycle?.isBeingDeleted !== true) return;
     this.#registries.learn(key);
     this.#remembered?.delete(key);
-    this.#events.push({ revision: block.main(row), key, write });
+    this.#marked.add(key);
+    this.#events.push({ revision: block.main(row), key, write, ...(isHidden && { hiddenBytes: pair.value.length }) });
   }
 
   #remember(block: RowBlock, row: number, isWorthIt: boolean): void {

@@ -17,6 +17,8 @@ export interface KeyEvent {
   key: string;
   /** Undefined: a tombstone. */
   write?: KeyWrite | undefined;
+  /** Size of the value of an encrypted namespace or definition. Not stored. */
+  hiddenBytes?: number | undefined;
 }
 
 /** What the revisions from `first` to `last` say about deletions. */
@@ -31,6 +33,8 @@ export interface ChangeSummary {
   creations: Buffer;
   /** Prefixes below which API servers keep their objects. */
   registries: string[];
+  /** Beyond a scanner's limit: for a tombstone in `events`, the number of those after it that were left out. Such a summary is not stored. */
+  omitted?: ReadonlyMap<string, number> | undefined;
 }
 
 /** The two halves of a `KeyHash`, and the low 32 bits of the revision: u32 each. */

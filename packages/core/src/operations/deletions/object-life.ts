@@ -10,11 +10,16 @@ export interface ObjectLife extends ObjectLifecycle {
   isHook?: boolean | undefined;
 }
 
-/** Returns undefined for an encrypted or unreadable value. Decodes all of an object only if it mentions Helm. */
+const HELM = Buffer.from('helm.');
+/** Parts of the annotations of a release's objects and hooks, and of the type of its records. Pods have only the label `helm.sh/chart`. */
+const OF_HELM = ['helm.sh/release', 'helm.sh/hook', 'sh.helm.release.v1.'].map((text) => Buffer.from(text));
+
+/** Returns undefined for an encrypted or unreadable value. Decodes all of an object only if it may be part of a release. */
 export function readObjectLife(value: Uint8Array): ObjectLife | undefined {
   const lifecycle = readLifecycle(value);
   if (lifecycle === undefined) return undefined;
-  if (!Buffer.from(value.buffer, value.byteOffset, value.length).includes('helm.sh/')) return lifecycle;
+  const bytes = Buffer.from(value.buffer, value.byteOffset, value.length);
+  if (!bytes.includes(HELM) || !OF_HELM.some((part) => bytes.includes(part))) return lifecycle;
   const stored = readStoredObject(value);
   const isBeingDeleted = lifecycle.isBeingDeleted || isUninstalling(stored);
   return { ...lifecycle, isBeingDeleted, releaseName: releaseNameOf(stored), isHook: isDeleteHook(stored) };

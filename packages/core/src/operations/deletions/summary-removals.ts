@@ -42,7 +42,12 @@ export function removalsOf(
 }
 
 function byRevision(left: KeyEvent, right: KeyEvent): number {
-  return left.revision - right.revision;
+  return left.revision - right.revision || Number(isMark(right)) - Number(isMark(left));
+}
+
+/** The mark of an encrypted namespace is recognised later, so another summary may have the same write without it. */
+function isMark({ write }: KeyEvent): boolean {
+  return write?.lifecycle?.isBeingDeleted === true;
 }
 
 function followLives(events: readonly KeyEvent[], registryPrefixes: readonly string[]): Removal[] {
@@ -60,6 +65,8 @@ function followLives(events: readonly KeyEvent[], registryPrefixes: readonly str
     const before = newest.get(key);
     // Summaries may overlap.
     if (before?.revision === revision) continue;
+    // A write that cannot be read does not take a mark away.
+    if (before !== undefined && isMark(before) && event.write !== undefined && !event.write.lifecycle) continue;
     newest.set(key, event);
     if (event.write !== undefined) write(key, revision, event.write);
     else {

@@ -55,3 +55,12 @@ test('keeps every edge of a timeline with a failed one', () => {
   expect(obsoleteEvidence(inventory, [...edges, proof(50)], [])).toEqual([proof(50).key]);
   expect(obsoleteEvidence(inventory, [edges[0]!], [])).toEqual([edges[0]!.key]);
 });
+
+test('removes summaries that another contains, and those of deletions that cannot be undone', () => {
+  const summary = (first: number, last: number) => {
+    return { key: `${first}-${last}`, timeline: 1, first, last, isEmpty: false, isEncrypted: false, bytes: 1 };
+  };
+  const spans = [summary(10, 80), summary(81, 90), summary(110, 140), summary(160, 190), summary(170, 175)];
+  const summaries = [...spans, summary(250, 260)];
+  expect(obsoleteEvidence({ ...inventory, summaries }, [], [])).toEqual(['10-80', '110-140', '170-175']);
+});

@@ -1,0 +1,107 @@
+import type { DeletionWatch } from '@etcd-ops/bus';
+import type { ChangeSummary, KeyEvent, Summaries } from '@etcd-ops/core';
+
+/**
+ * The mark makes a namespace 15 bytes longer, or one block of AES. Five seconds later the controller removes the content, and writes five
+ * conditions into the status. Source: k8s.io/kubernetes, pkg/controller/namespace (namespaceDeletionGracePeriod, and
+ * deletion/status_condition_utils.go).
+ */
+const MARK_BYTES_MAX = 17;
+const CONDITIONS_BYTES_MIN = 600;
+const CONTROLLER_WAITS_MS = 4_000;
+/** Controllers put these back at once, unless their namespace is being deleted. */
+const STANDARD_OBJECT = /^(.*)\/(?:serviceaccounts\/([^/]+)\/default|configmaps\/([^/]+)\/kube-root-ca\.crt)$/s;
+/**
+ * The API server answers the mark of a definition at once with a condition, and then removes its resources. Source:
+ * k8s.io/apiextensions-apiserver, pkg/controller/finalizer/crd_finalizer.go.
+ */
+const FINALIZER_MS = 1_000;
+const DEFINITION = /^(.*)\/apiextensions\.k8s\.io\/customresourcedefinitions\/([^./]+)\.([^/]+)$/s;
+/** A controller may have others to empty first. */
+const SUSPECT_MS = 120_000;
+const SUSPECTS_MAX = 100;
+
+type Suspect = NonNullable<DeletionWatch['suspects']>[number];
+
+export interface HiddenMarks {
+  /** Writes that turned out to be the beginning of a deletion. They may be older than the delta. */
+  marks: Suspect[];
+  /** For the next delta. */
+  suspects: Suspect[];
+}
+
+/**
+ * An encrypted namespace or definition hides its deletionTimestamp. This recognises the write that set it by what follows.
+ * @param earlier The writes before those of the delta, as the cluster told them.
+ */
+export function findHiddenMarks(
+  { suspects: known = [], terminating }: DeletionWatch,
+  { changes, observedMs }: { changes: ChangeSummary; observedMs: number },
+  { earlier, tools }: { earlier: readonly KeyEvent[]; tools: Summaries },
+): HiddenMarks {
+  if (known.length === 0 && changes.events.every(({ hiddenBytes }) => hiddenBytes === undefined)) {
+    return { marks: [], suspects: [] };
+  }
+  const suspects = new Map(known.map((one) => [one.key, { ...one }]));
+  const marked = new Set(terminating.map(({ key }) => key));
+  const sizes = new Map(earlier.map(({ key, hiddenBytes }) => [key, hiddenBytes]));
+  const marks: Suspect[] = [];
+  /** Where the resources of suspect definitions are. */
+  const folders = new Map(known.flatMap(({ key }) => resourcesOf(key).map((folder) => [folder, key] as const)));
+  const reveal = (suspect: Suspect): void => {
+    marks.push(suspect);
+    marked.add(suspect.key);
+    suspects.delete(suspect.key);
+  };
+  const recent = (key: string, atMs: number): Suspect | undefined => {
+    const suspect = suspects.get(key);
+    return suspect !== undefined && atMs - suspect.atMs <= SUSPECT_MS ? suspect : undefined;
+  };
+
+  const noteWrite = (write: Omit<Suspect, 'isLikely'>): void => {
+    const { key, atMs, bytes } = write;
+    const last = recent(key, atMs);
+    const [folder] = resourcesOf(key);
+    if (folder !== undefined) {
+      folders.set(folder, key);
+      const goesOn = last !== undefined && (last.isLikely || atMs - last.atMs <= FINALIZER_MS);
+      if (!goesOn) suspects.set(key, { ...write, isLikely: false });
+      return;
+    }
+    const growth = bytes - (suspects.get(key)?.bytes ?? sizes.get(key) ?? NaN);
+    const hasConditions = growth >= CONDITIONS_BYTES_MIN;
+    if (last?.isLikely === true && hasConditions && atMs - last.atMs >= CONTROLLER_WAITS_MS) reveal(last);
+    else suspects.set(key, { ...write, isLikely: growth >= 0 && growth <= MARK_BYTES_MAX });
+  };
+
+  const noteRemoval = ({ key, revision }: KeyEvent, atMs: number): void => {
+    const own = recent(key, atMs);
+    if (own?.isLikely === true && DEFINITION.test(key)) reveal(own);
+    marked.delete(key);
+    suspects.delete(key);
+    for (const [folder, definition] of folders) {
+      const suspect = key.startsWith(folder) ? suspects.get(definition) : undefined;
+      if (suspect !== undefined && atMs - suspect.atMs <= 2 * FINALIZER_MS) suspect.isLikely = true;
+    }
+    const [, registry, ofAccount, ofMap] = STANDARD_OBJECT.exec(key) ?? [];
+    const namespace = registry === undefined ? undefined : recent(`${registry}/namespaces/${ofAccount ?? ofMap}`, atMs);
+    if (namespace !== undefined && tools.createdAmong([tools.hashOfKey(key)], changes, revision).size === 0) {
+      reveal(namespace);
+    }
+  };
+
+  for (const event of changes.events) {
+    const { key, revision, write, hiddenBytes: bytes } = event;
+    const atMs = changes.times.get(revision)?.ms ?? observedMs;
+    if (write === undefined) noteRemoval(event, atMs);
+    else if (bytes !== undefined && !marked.has(key)) noteWrite({ key, revision, atMs, bytes });
+  }
+  const open = [...suspects.keys()].flatMap((key) => recent(key, observedMs) ?? []);
+  return { marks, suspects: open.toSorted((left, right) => left.revision - right.revision).slice(-SUSPECTS_MAX) };
+}
+
+/** Returns the folder of a definition's resources; none for another key. */
+function resourcesOf(key: string): string[] {
+  const [, registry, plural, group] = DEFINITION.exec(key) ?? [];
+  return registry === undefined ? [] : [`${registry}/${group}/${plural}/`];
+}
