@@ -3,6 +3,7 @@ import {
   applyCollection,
   EtcdOpsError,
   planCollection,
+  removeObsoleteEvidence,
   retentionPolicyOf,
   type Collection,
   type CollectionOptions,
@@ -61,6 +62,8 @@ export async function runGc(options: GcOptions, action: 'plan' | 'apply'): Promi
         'Everything else was done. Give the credentials the right to delete, or wait until a lock ends; later runs try it again.',
     });
   }
+  // As the service does. Summaries name deleted keys, so they must not outlast their backups.
+  await removeObsoleteEvidence(store, collection.inventory, { signal: cancel.signal });
 }
 
 /** @throws EtcdOpsError CONFIG_INVALID naming the flag. */
