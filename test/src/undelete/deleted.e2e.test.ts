@@ -159,7 +159,9 @@ describe('an accident in an encrypted repository', skipFor(missingServers()), ()
   }, 600_000);
 
   test('is undone by its id, and by no other', async () => {
-    const { id } = received[0]!.deletion!;
+    const { id, pin } = received[0]!.deletion!;
+    await succeed('unpin', pin!, ...repository);
+    expect(await succeed('status', ...repository, ...remote.slice(0, 2))).toContain('the state before is NOT pinned');
     const mistyped = id.replace(/.$/, (digit) => (digit === '0' ? '1' : '0'));
     expect((await run('undelete', '--deletion', mistyped, ...local, ...etcdFlags, '--yes')).exitCode).toBe(2);
     await succeed('undelete', '--deletion', id, ...local, ...etcdFlags, '--yes');

@@ -23,6 +23,22 @@ const ZH: typeof EN = {
   more: (count) => `一天内另有 ${count} 次，见 \`etcd-ops deleted\``,
 };
 
+/**
+ * Takes from each alarm a pin that has expired or was released.
+ * @param pins The ids of those in the repository; undefined if that was not read.
+ */
+export function withPinsLeft(
+  standing: StandingAlarms,
+  pins: readonly string[] | undefined,
+  nowMs: number,
+): StandingAlarms {
+  const alarms = standing.alarms.map((alarm) => {
+    const { pin = '', pinnedUntil = '', ...unpinned } = alarm;
+    return Date.parse(pinnedUntil) > nowMs && pins?.includes(pin) !== false ? alarm : unpinned;
+  });
+  return { ...standing, alarms };
+}
+
 /** The rows of `status` for the alarms of the last day. */
 export function alarmRows(
   standing: StandingAlarms | undefined,

@@ -58,14 +58,17 @@ export interface RepositoryAnswer {
 }
 
 /** Reports an unreadable store as part of the status, because the daemon's own status is still useful without it. */
-export async function readRepositoryStatus(options: RepositoryOptions & AsOfOptions): Promise<RepositoryAnswer> {
+export async function readRepositoryStatus(
+  options: RepositoryOptions & AsOfOptions,
+): Promise<RepositoryAnswer & { pins?: string[] }> {
   try {
     const store = await openGivenStore(storeSpec(options), options);
     const [inventory, proofs] = await Promise.all([
       readInventory(store, options.clusterName),
       readProofs(store, options.clusterName),
     ]);
-    return { repository: { store: store.description, ...statusOf(inventory), ...provenOf(proofs) } };
+    const pins = (inventory.retention?.pins ?? []).map(({ record }) => record.id);
+    return { repository: { store: store.description, ...statusOf(inventory), ...provenOf(proofs) }, pins };
   } catch (error) {
     if (!isEtcdOpsError(error)) throw error;
     return { repositoryError: { code: error.code, message: describeError(error) } };

@@ -23,6 +23,7 @@ import type { RepositoryOptions } from '../options/repository-options.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { processEnvironment } from '@etcd-ops/service-kit';
 import { languageOf, type Language } from '@etcd-ops/messages';
+import { withPinsLeft } from './alarm-rows.ts';
 import { readEtcdHealth, type EtcdHealth } from './etcd-health.ts';
 import { renderStatus } from './render-status.ts';
 import { readRepositoryStatus } from './repository-status.ts';
@@ -46,20 +47,26 @@ export async function runStatus(options: StatusOptions): Promise<void> {
   const stateDir = options.stateDir ?? stateDirectory(options);
   const nats = natsAccess(requestOptions(options));
   const language = options.output === 'json' ? 'en' : languageOf(processEnvironment());
-  const [asked, repository] = await Promise.all([ask(nats, stateDir, language), readRepositoryStatus(options)]);
+  const [asked, { pins, ...repository }] = await Promise.all([
+    ask(nats, stateDir, language),
+    readRepositoryStatus(options),
+  ]);
   const nowMs = Date.now();
   const reported = 'answer' in asked ? asked.answer.clusters : [];
   const health = 'answer' in asked ? asked.health : new Map<string, EtcdHealth>();
   const ofHost = await readHostFilesFailures(stateDir);
+  const isStored = (repository.repository?.fulls ?? 0) > 0;
   const clusters = reported.map((given) => {
     const isOfHost = given.cluster === clusterName || reported.length === 1;
     const one = isOfHost ? { ...given, failures: [...ofHost, ...(given.failures ?? [])] } : given;
     const etcd = health.get(one.cluster);
     const described = describeCluster(one, nowMs, one.cluster === clusterName ? repository : {});
+    const isRead = one.cluster === clusterName && isStored;
+    if (one.deletions !== undefined)
+      described.deletions = withPinsLeft(one.deletions, isRead ? pins : undefined, nowMs);
     return etcd === undefined ? described : { ...described, etcd };
   });
   // The daemon may back up other clusters than the default name; that name is shown only if it has a repository.
-  const isStored = (repository.repository?.fulls ?? 0) > 0;
   // When a fleet does not respond, a missing repository of the default name has no meaning; in particular, it does not mean that nothing
   // can be restored.
   if (isStored ? !knows(reported, clusterName) : 'failure' in asked && nats === undefined) {
