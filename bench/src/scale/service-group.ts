@@ -27,6 +27,8 @@ interface StartOptions {
   counts: ServiceCounts;
   /** For `up`: a file that names one of the clusters. */
   fleetFile: string;
+  /** Default: this one. */
+  checkout?: string | undefined;
   signal: AbortSignal;
 }
 
@@ -47,7 +49,7 @@ const QUIET = ['info', 'debug', 'trace'];
 /** All services of a fleet, each in a separate process. */
 export class ServiceGroup implements AsyncDisposable {
   readonly #running: Running[] = [];
-  readonly #main: string;
+  #main: string;
   readonly #options: StartOptions;
 
   private constructor(main: string, options: StartOptions) {
@@ -56,18 +58,30 @@ export class ServiceGroup implements AsyncDisposable {
   }
 
   static async start(options: StartOptions): Promise<ServiceGroup> {
-    const group = new ServiceGroup(await bundledProgram(), options);
+    const group = new ServiceGroup(await bundledProgram(options.checkout), options);
     try {
-      const starts = Object.entries(options.counts).flatMap(([name, count]) =>
-        Array.from({ length: count }, async (_, index) => await group.#spawn(name as ServiceName, index)),
-      );
-      await Promise.all(starts);
-      await group.#allReady();
+      await group.#spawnAll();
       return group;
     } catch (error) {
       await group[Symbol.asyncDispose]();
       throw error;
     }
+  }
+
+  /** Stops all services, and starts those of a checkout instead. */
+  async restart(checkout: string | undefined): Promise<void> {
+    this.#main = await bundledProgram(checkout);
+    await this.stop();
+    this.#running.length = 0;
+    await this.#spawnAll();
+  }
+
+  async #spawnAll(): Promise<void> {
+    const starts = Object.entries(this.#options.counts).flatMap(([name, count]) =>
+      Array.from({ length: count }, async (_, index) => await this.#spawn(name as ServiceName, index)),
+    );
+    await Promise.all(starts);
+    await this.#allReady();
   }
 
   readings(): ServiceReading[] {

@@ -22,6 +22,8 @@ export interface ScaleOptions {
   replicas: number;
   counts: ServiceCounts;
   nodeFlags: readonly string[];
+  /** Whose services run first; default: this one. */
+  checkout?: string;
   signal: AbortSignal;
 }
 
@@ -88,6 +90,7 @@ export class ScaleStage implements AsyncDisposable {
         nodeFlags: options.nodeFlags,
         counts: options.counts,
         fleetFile,
+        checkout: options.checkout,
         signal: options.signal,
       }),
     );

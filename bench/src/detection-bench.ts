@@ -1,0 +1,141 @@
+/**
+ * Measures what looking for deletions costs, beside a checkout of 0.2, which does not look for them:
+ *
+ *     node bench/src/detection-bench.ts --beside ../etcd-ops-0.2 [--seconds 20] [--rate 2000] [--shapes updates,kubernetes,queue]
+ *
+ * A daemon of each version (`snapshot`: watcher, uploader and scheduler in one process) captures the same etcd at the same time, so other
+ * load on the machine disturbs both alike. Deltas have the default period. Needs Linux.
+ */
+import { randomBytes } from 'node:crypto';
+import { readdirSync, readFileSync } from 'node:fs';
+import { loadavg } from 'node:os';
+import { resolve } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+import { EtcdKeys } from '@etcd-ops/etcd-client';
+import {
+  findBinary,
+  SERVICE_NODE_FLAGS,
+  serviceEnvironment,
+  spawnGuarded,
+  startEtcd,
+  tempDir,
+} from '@etcd-ops/local-servers';
+import { bundledProgram } from './bundle.ts';
+import { memoryOf, until } from './scale/process-facts.ts';
+
+const { values } = parseArgs({
+  options: {
+    beside: { type: 'string' },
+    seconds: { type: 'string', default: '20' },
+    rate: { type: 'string', default: '2000' },
+    shapes: { type: 'string', default: 'updates,kubernetes' },
+    /** Further flags of Node, such as --cpu-prof. */
+    'node-flags': { type: 'string', default: '' },
+  },
+});
+if (values.beside === undefined) throw new Error('Name a checkout of 0.2 with --beside');
+
+const PERIOD_MS = 10_000;
+const TICK_MS = 10;
+
+type Write = [key: string, value?: Buffer, isLeased?: boolean];
+
+const field = (number: number, bytes: Buffer): Buffer =>
+  Buffer.concat([Buffer.of((number << 3) | 2, (bytes.length & 0x7f) | 0x80, bytes.length >> 7), bytes]);
+const text = (bytes: number): Buffer => Buffer.from(randomBytes(bytes / 2).toString('hex'));
+
+/** An object with a controller, as protobuf. */
+function objectValue(bytes: number, isMarked = false): Buffer {
+  const mark = isMarked ? [field(9, Buffer.of(8, 1))] : [];
+  const owner = field(13, Buffer.concat([field(4, text(36)), Buffer.of(6 << 3, 1)]));
+  const metadata = Buffer.concat([...[1, 3, 5].map((number) => field(number, text(36))), ...mark, owner]);
+  const object = Buffer.concat([field(1, metadata), field(2, text(bytes))]);
+  return Buffer.concat([Buffer.from('k8s\0'), field(1, field(1, Buffer.from('v1'))), field(2, object)]);
+}
+
+function kubernetesWrite(index: number): Write {
+  const [round, step] = [Math.floor(index / 50), index % 50];
+  const pod = (age: number): string => `/registry/pods/shop/web-${round - age}`;
+  const event = (age: number): string => `/registry/events/shop/web-${round - age}.${step % 3}`;
+  if (step < 5) return [pod(step), objectValue(3_000)];
+  if (step < 7) return [pod(500), objectValue(3_000, true)];
+  if (step < 8) return [pod(500)];
+  if (step < 11) return [event(0), objectValue(500), true];
+  if (step < 14) return [event(100)];
+  if (step >= 18) return [`/registry/leases/kube-node-lease/node-${index % 1_000}`, objectValue(400)];
+  const custom = { apiVersion: 'example.com/v1', kind: 'Widget', metadata: {}, spec: text(1_500).toString() };
+  return [`/registry/example.com/widgets/shop/w-${index % 200}`, Buffer.from(JSON.stringify(custom))];
+}
+
+const SHAPES: Record<string, { about: string; write: (index: number) => Write }> = {
+  updates: { about: '200 B, no deletion', write: (index) => [`/bench/${index % 1_000}`, text(200)] },
+  kubernetes: { about: 'leases, pods, events and custom objects; 8 % deletions', write: kubernetesWrite },
+  queue: {
+    about: '200 B; every second event is a deletion',
+    write: (index) => (index % 2 === 0 ? [`/queue/${index}`, text(200)] : [`/queue/${index - 201}`]),
+  },
+};
+
+/** Of all threads, in microseconds. */
+function cpuOf(pid: number): number {
+  const threads = readdirSync(`/proc/${pid}/task`);
+  const nanoseconds = threads.map((id) => Number.parseInt(readFileSync(`/proc/${pid}/task/${id}/schedstat`, 'utf8')));
+  return nanoseconds.reduce((sum, one) => sum + one, 0) / 1_000;
+}
+
+await using opened = new AsyncDisposableStack();
+const scratch = opened.use(tempDir());
+const etcd = opened.use(await startEtcd({ extraFlags: ['--unsafe-no-fsync'] }));
+const keys = opened.use(new EtcdKeys({ endpoints: etcd.endpoints }));
+const lease = await keys.grantLease(3_600);
+
+async function startDaemon(name: string, root?: string): Promise<number> {
+  const flags = [...SERVICE_NODE_FLAGS, ...values['node-flags'].split(' ').filter(Boolean)];
+  const place = ['--bucket', scratch.file(name), '--state-dir', scratch.file(`${name}-state`)];
+  const daemon = await spawnGuarded(
+    process.execPath,
+    [
+      ...[...flags, await bundledProgram(root), 'snapshot', '--endpoints', etcd.endpoint, ...place],
+      ...['--delta-snapshot-period', `${PERIOD_MS}ms`],
+    ],
+    { env: { ...process.env, ...serviceEnvironment(), ETCD_OPS_NATS_SERVER: findBinary('nats-server') } },
+  );
+  opened.defer(() => daemon.stop());
+  const message = (): string => daemon.log();
+  await until(() => message().includes('A full snapshot was stored'), { timeoutMs: 60_000, message });
+  return daemon.pid;
+}
+
+const written = new Map<string, number>();
+
+/** Makes one revision for each event, at the rate if etcd keeps up. Returns the number of events. */
+async function load(shape: string, ms: number): Promise<number> {
+  const first = written.get(shape) ?? 0;
+  let next = first;
+  for (const begunMs = performance.now(); performance.now() - begunMs < ms;) {
+    const due = Math.min(first + ((performance.now() - begunMs) * Number(values.rate)) / 1_000, next + 200);
+    const writes: Promise<unknown>[] = [delay(TICK_MS)];
+    while (next < due) {
+      const [key, value, isLeased = false] = SHAPES[shape]!.write(next++);
+      writes.push(keys.write([], [{ key: Buffer.from(key), value, lease: isLeased ? lease : 0n }]));
+    }
+    await Promise.all(writes);
+  }
+  written.set(shape, next);
+  return next - first;
+}
+
+const pids = await Promise.all([startDaemon('this'), startDaemon('old', resolve(values.beside))]);
+for (const shape of values.shapes.split(',')) {
+  // Compiles the code for this shape, and stores the last delta of the one before.
+  await load(shape, PERIOD_MS + 2_000);
+  const before = pids.map(cpuOf);
+  const events = await load(shape, Number(values.seconds) * 1_000);
+  const [own, old] = pids.map((pid, index) => (cpuOf(pid) - before[index]!) / events) as [number, number];
+  const [ownMb, oldMb] = pids.map((pid) => memoryOf(pid).peakMb.toFixed(0));
+  console.log(
+    `${shape} (${SHAPES[shape]!.about}), ${events} events: ${own.toFixed(1)} us of CPU for each, ${old.toFixed(1)} beside it, ` +
+      `ratio ${(own / old).toFixed(3)}; peak ${ownMb} MB and ${oldMb} MB; load ${loadavg()[0]!.toFixed(1)}`,
+  );
+}
