@@ -75,10 +75,10 @@ export { rollbackShortfall, unequalOf } from './rollback/rollback-shortfall.ts';
 export { fileAsRepository } from './restore/snapshot-file.ts';
 export { applyThroughApi } from './undelete/api-server/apply-through-api.ts';
 export { planThroughApi } from './undelete/api-server/plan-through-api.ts';
-export { checkDestination } from './undelete/relocate.ts';
+export { assertNoKubeTarget, checkDestination } from './undelete/relocate.ts';
 export { applyUndelete, assertWritable } from './undelete/apply-undelete.ts';
 export { predatesNamespace, withoutTerminating } from './undelete/await-namespaces.ts';
-export { confirmedPlan } from './undelete/confirm-plan.ts';
+export { confirmedPlan, planOutdated } from './undelete/confirm-plan.ts';
 export {
   pastForPage,
   planAgainstBackup,

@@ -166,7 +166,12 @@ export {
 } from './messages/notification.ts';
 export { type CaptureFacts, type EtcdFacts, type Owner } from './messages/owner.ts';
 export { planAnswerSchema, planRequestSchema, type PlanAnswer, type PlanRequest } from './messages/plan-api.ts';
-export { undeleteAnswerSchema, undeleteRequestSchema, type UndeleteRequest } from './messages/undelete-api.ts';
+export {
+  kubeTargetSchema,
+  undeleteAnswerSchema,
+  undeleteRequestSchema,
+  type UndeleteRequest,
+} from './messages/undelete-api.ts';
 export { recordChange } from './tasks/record-change.ts';
 export { type MirrorReport } from './messages/mirror-report.ts';
 export { type Position } from './messages/position.ts';

@@ -10,6 +10,10 @@ const { generated, orphans, leasedKeys, registryPrefix } = planRequestSchema.sha
 export const rollbackPlanRequestSchema = z.strictObject({
   select: selectionSchema,
   release: z.string().min(1).max(253).exactOptional().describe('Only this Helm release of the selected namespace'),
+  lastChange: z
+    .boolean()
+    .exactOptional()
+    .describe('Undoes the newest change of the one key; the moment of the path is ignored'),
   keep: z.array(guardedSchema).max(10).exactOptional().describe('Does not delete these, nor what they would go with'),
   generated,
   orphans,
@@ -32,6 +36,7 @@ const { equal, leftOut, command, plan, terminating, notFound } = undeleteSummary
 
 export const rollbackSummarySchema = z.object({
   counts: z.object({ create: z.int(), revert: z.int(), delete: z.int() }),
+  revision: z.int().describe('The one that the keys go back to'),
   equal,
   changes: z
     .array(

@@ -95,6 +95,11 @@ export const planRequestSchema = z.strictObject({
     .max(63)
     .exactOptional()
     .describe('Restores the objects into this namespace, as new objects'),
+  kubeTarget: z
+    .string()
+    .regex(/^[A-Za-z0-9][\w.-]{0,62}$/)
+    .exactOptional()
+    .describe('Restores through this API server of the restorers instead of etcd'),
   registryPrefix: z
     .array(z.string().min(1).max(1_024))
     .min(1)
@@ -139,6 +144,8 @@ export const undeleteSummarySchema = z.object({
     .object({ backups: z.string(), live: z.string() })
     .exactOptional()
     .describe('The backups are of another cluster than the live one: writing needs `allowOtherCluster`'),
+  emptyClaims: z.array(z.string()).exactOptional().describe('Claims that do not get their data back'),
+  kubeTargets: z.array(z.string()).exactOptional().describe('What `kubeTarget` may name'),
   notFound: z.array(z.string()).exactOptional().describe('Named keys that neither the moment nor the cluster has'),
 });
 export type UndeleteSummary = z.infer<typeof undeleteSummarySchema>;
@@ -180,6 +187,10 @@ export const undeleteLineSchema = z.discriminatedUnion('state', [
       )
       .exactOptional()
       .describe('Written, and gone again'),
+    refused: z
+      .array(z.object({ key: keySchema, status: z.int(), message: z.string() }))
+      .exactOptional()
+      .describe('With `kubeTarget`: objects that the API server or its admission did not take'),
     missing: z.int().exactOptional().describe('Number of keys that were asked for and are not back'),
   }),
   z.object({ state: z.literal('failed'), problem: problemSchema }),

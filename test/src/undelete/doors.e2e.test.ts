@@ -349,6 +349,17 @@ describe('undelete through every door', skipFor(reason), () => {
     const amongObjects = await run([...copy, '/kubernetes.io/configmaps/ops/', ...doors.command]);
     expectFailure(amongObjects, { code: 'USAGE', exitCode: 2, says: /among the objects of the API server/ });
 
+    const { timelines } = await readInventory(new LocalStore(scratch.file('store')), 'prod');
+    const path = `clusters/prod/moments/${revision}@${timelines.at(-1)!.timeline}`;
+    for (const [index, ui] of consoles.entries()) {
+      const body = { select: { prefix: '/solo/' }, toPrefix: `/old/${index}/` };
+      const { plan } = await ui.ask<UndeleteSummary>(`${path}/plan`, body);
+      await (await ui.send(`${path}/return`, { ...body, plan })).text();
+      expect(Object.values(await valuesOf(body.toPrefix))).toEqual(['old', 'old']);
+      // A target that is not there never means etcd.
+      expect((await ui.send(`${path}/plan`, { select: body.select, kubeTarget: 'staging' })).ok).toBe(false);
+    }
+
     const dataDir = scratch.file('solo');
     await succeed(['restore', ...repository, ...moment, '--only-prefix', '/solo/', '--data-dir', dataDir]);
     expect(readFileSync(`${dataDir}/member/snap/db`).includes('another tenant')).toBe(false);
@@ -383,6 +394,20 @@ describe('undelete through every door', skipFor(reason), () => {
         await write(['/page/c']);
         expect(await lastLine((await planned()).plan)).toMatchObject({ state: 'done', missing: 0, undo: {} });
         expect(await valuesOf('/page/')).toEqual({ '/page/a': 'old' });
+
+        await write(['/page/last', 'first']);
+        const before = await write(['/page/last', 'second']);
+        await write(['/page/last', 'third']);
+        await backUp();
+        const last = { select: { key: '/page/last' }, lastChange: true };
+        const undoing = await ui.ask<RollbackSummary>(`${path}/rollback-plan`, last);
+        expect(undoing).toMatchObject({
+          revision: before,
+          command: expect.arrayContaining(['--last-change']) as string[],
+        });
+        await (await ui.send(`${path}/rollback`, { ...last, plan: undoing.plan })).text();
+        expect(await valuesOf('/page/last')).toEqual({ '/page/last': 'second' });
+        await write(['/page/last']);
       }
     });
 

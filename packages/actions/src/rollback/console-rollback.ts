@@ -50,10 +50,12 @@ export async function runRollback(
 
 function rollbackOfPage(
   place: MomentPlace,
-  { select, release, keep, ...choices }: RollbackPlanRequest,
+  { select, release, keep, lastChange, ...choices }: RollbackPlanRequest,
 ): RollbackRequest {
+  const atMoment = requestOfPage(place, { select, overwrite: false, ...choices });
+  const { revision: _revision, timeline: _timeline, ...timeless } = atMoment;
   return {
-    ...requestOfPage(place, { select, overwrite: false, ...choices }),
+    ...(lastChange === true ? { ...timeless, lastChange } : atMoment),
     ...(release && { release }),
     ...(keep?.length && { keep }),
   };
@@ -78,6 +80,7 @@ export async function planRollbackForPage(
   const { create = [], revert = [], delete: deleted = [] } = Object.groupBy(changes, ({ action }) => action);
   return {
     counts: { create: create.length, revert: revert.length, delete: deleted.length },
+    revision: result.revision,
     equal: result.present,
     changes: [deleted, revert, create]
       .flatMap((ofAction) => ofAction.slice(0, CHANGES_MAX))

@@ -7,8 +7,8 @@ import type { UndeleteRequest } from './undelete-request.ts';
 const NAMESPACE_NAME = /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/;
 
 /** @throws SelectionError for a place that is none. */
-export function checkDestination({ toPrefix, toNamespace }: UndeleteRequest): void {
-  if (toPrefix === '' || (toPrefix !== undefined && toNamespace !== undefined)) {
+export function checkDestination({ toPrefix, toNamespace, kubeTarget }: UndeleteRequest): void {
+  if (toPrefix === '' || (toPrefix !== undefined && (toNamespace ?? kubeTarget) !== undefined)) {
     throw new SelectionError(
       { en: 'It is not clear where to restore to', zh: '未明确要恢复到何处' },
       {
@@ -27,6 +27,21 @@ export function checkDestination({ toPrefix, toNamespace }: UndeleteRequest): vo
   );
 }
 
+/** @throws SelectionError: only restorers have Kubernetes targets, and no other door may write to etcd instead. */
+export function assertNoKubeTarget({ kubeTarget }: UndeleteRequest): void {
+  if (kubeTarget === undefined) return;
+  throw new SelectionError(
+    {
+      en: 'Only the restorers of a fleet have Kubernetes targets',
+      zh: '只有多集群部署的 restorer 才有 Kubernetes 目标',
+    },
+    {
+      en: 'Add --nats, or name a file of this host with `etcd-ops undelete --kubeconfig`.',
+      zh: '请加上 --nats，或用 `etcd-ops undelete --kubeconfig` 指定本机的文件。',
+    },
+  );
+}
+
 /** Returns the keys of the past under the names that the request gives them. */
 export async function relocate(
   request: UndeleteRequest,
@@ -35,6 +50,7 @@ export async function relocate(
   options: UndeleteOptions,
 ): Promise<Relocated> {
   checkDestination(request);
+  assertNoKubeTarget(request);
   const { prefix = '', toPrefix, toNamespace } = request;
   const { belowPrefix, intoNamespace } = await loadUndelete();
   if (toNamespace !== undefined) return intoNamespace(past.keys, toNamespace, { ...options, nowMs: Date.now() });

@@ -9,6 +9,8 @@ export interface RemoteUndelete {
   moment: MomentDescription;
   result: UndeleteResult;
   confirmation: string;
+  /** What `kubeTarget` may name. */
+  kubeTargets?: string[] | undefined;
 }
 
 export interface RemoteContext {
@@ -27,7 +29,7 @@ export interface RemoteContext {
 /** Has a restorer plan a request, and with `write` apply it, with the restorer's own credential for etcd. */
 export async function undeleteOverNats(request: UndeleteRequest, context: RemoteContext): Promise<RemoteUndelete> {
   const answer = await askRestorer('undelete', request, undeleteAnswerSchema, context);
-  const { moment, plan: confirmation, present = 0, returns, leftOut, changedMeanwhile, ...rest } = answer;
+  const { moment, plan: confirmation, kubeTargets, present = 0, returns, leftOut, changedMeanwhile, ...rest } = answer;
   // Restorers of 0.2 use the prefixes of the request, and do not name them.
   const registryPrefixes = rest.registryPrefixes ?? request.registryPrefix ?? [REGISTRY_PREFIX];
   const described = await keyDescriber(registryPrefixes);
@@ -41,7 +43,7 @@ export async function undeleteOverNats(request: UndeleteRequest, context: Remote
     leftOut: leftOut.map(described),
     ...(context.write === undefined ? {} : { changedMeanwhile: changedMeanwhile.map(({ key }) => key) }),
   };
-  return { moment, result, confirmation };
+  return { moment, result, confirmation, kubeTargets };
 }
 
 type PlanPage = Pick<z.infer<typeof undeleteAnswerSchema>, 'moment' | 'plan' | 'next' | 'progress'> & { read: string };

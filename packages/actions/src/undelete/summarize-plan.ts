@@ -21,7 +21,7 @@ export async function namerOf({
 export async function summarizePlan(
   result: UndeleteResult,
 ): Promise<Omit<UndeleteSummary, 'comparedWith' | 'command'>> {
-  const { returns, leftOut, present, terminating, otherCluster, notFound } = result;
+  const { returns, leftOut, present, terminating, otherCluster, notFound, claims = [] } = result;
   const nameOf = await namerOf(result);
   const examplesOf = (entries: readonly { key: string }[]): string[] =>
     entries.slice(0, EXAMPLES_MAX).map(({ key }) => nameOf(key));
@@ -35,10 +35,12 @@ export async function summarizePlan(
   );
   const changed = leftOut.filter(({ reason }) => ['changed', 'recreated', 'uninstalled'].includes(reason));
   const different = [...returns.filter(({ action }) => action !== 'create'), ...changed].slice(0, DIFFERENT_MAX);
+  const emptied = claims.filter(({ data }) => data !== 'kept' && data !== 'unknown');
   const guessed = returns.flatMap(({ guessedTtlSeconds }) => guessedTtlSeconds ?? []);
   return {
     ...counts(returns),
     ...(guessed.length === 0 ? {} : { guessedTtl: { keys: guessed.length, seconds: guessed[0]! } }),
+    ...(emptied.length === 0 ? {} : { emptyClaims: emptied.map(({ key }) => nameOf(key)) }),
     changed: changed.length,
     equal: present,
     groups: [...groups].map(([name, steps]) => ({ name, ...counts(steps), examples: examplesOf(steps) })),
@@ -56,12 +58,13 @@ export async function summarizePlan(
 
 /** Returns the last line of the answer to a write. */
 export function summarizeOutcome(result: UndeleteResult): UndeleteDone {
-  const { written = 0, changedMeanwhile = [], changedAgain = [], verified, vanished = [], leftOut } = result;
+  const { written = 0, changedMeanwhile = [], changedAgain = [], verified, vanished = [], refused, leftOut } = result;
   const busy = leftOut.filter(({ reason }) => reason === 'busy');
   return {
     state: 'done',
     written,
     changedMeanwhile: [...changedMeanwhile, ...[...busy, ...changedAgain].map(({ key }) => key)],
+    ...(refused && { refused }),
     // Restorers of 0.2 do not read back.
     ...(verified === undefined ? {} : { verified, vanished, missing: missingOf(result).length }),
   };

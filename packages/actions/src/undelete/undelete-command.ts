@@ -44,6 +44,7 @@ export const CHOICES: WordsOfFields<UndeleteRequest, Exclude<keyof UndeleteReque
   destination: flag('--destination'),
   toPrefix: (prefix) => ['--to-prefix', asWord(prefix)],
   toNamespace: flag('--to-namespace'),
+  kubeTarget: flag('--kube-target'),
   overwrite: toggle('--overwrite'),
   generated: toggle('--generated'),
   orphans: toggle('--orphans'),

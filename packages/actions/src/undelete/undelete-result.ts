@@ -21,10 +21,6 @@ export const undeleteResultSchema = z.object({
     .array(z.string())
     .exactOptional()
     .describe('changed by another writer after the plan, and left alone'),
-  refused: z
-    .array(z.object({ key: z.string(), status: z.int().describe('of HTTP'), message: z.string() }))
-    .exactOptional()
-    .describe('with --kubeconfig: objects that the API server or its admission did not take'),
 });
 export type UndeleteResult = z.infer<typeof undeleteResultSchema>;
 export type ReportedDeletion = NonNullable<UndeleteResult['deletions']>[number];

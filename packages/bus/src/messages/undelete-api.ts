@@ -7,6 +7,9 @@ import { undeleteReportShape } from './undelete-report.ts';
 
 const { key: _key, ...selectionShape } = keysShape;
 
+/** The name of a kubeconfig that restorers have; never a path. */
+export const kubeTargetSchema = z.string().regex(/^[A-Za-z0-9][\w.-]{0,62}$/);
+
 /** `etcdops.undelete`: plans which keys to undelete in the live cluster, and writes them when the plan is confirmed. */
 export const undeleteRequestSchema = z.strictObject({
   cluster: nameSchema,
@@ -19,6 +22,8 @@ export const undeleteRequestSchema = z.strictObject({
   toPrefix: keyTextSchema.min(1).exactOptional(),
   /** Restores the objects of one namespace into this one, as new objects. */
   toNamespace: z.string().min(1).max(63).exactOptional(),
+  /** Restores through the API server of the restorers' file `<name>.kubeconfig` instead of etcd. */
+  kubeTarget: kubeTargetSchema.exactOptional(),
   overwrite: z.boolean().exactOptional(),
   generated: z.boolean().exactOptional(),
   orphans: z.boolean().exactOptional(),
@@ -42,6 +47,8 @@ export const undeleteAnswerSchema = z.object({
   moment: momentFactsSchema.exactOptional(),
   /** Identifies the plan, for `write`. */
   plan: digestSchema.unwrap().exactOptional(),
+  /** What `kubeTarget` may name for this cluster. */
+  kubeTargets: z.array(z.string()).exactOptional(),
   ...undeleteReportShape,
   ...pageShape,
   progress: pageShape.progress

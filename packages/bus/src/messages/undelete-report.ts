@@ -77,6 +77,10 @@ export const undeleteReportShape = {
   notFound: z.array(z.string()).exactOptional().describe('named, but neither in the backups nor in the cluster'),
   written: count.exactOptional(),
   changedMeanwhile: z.array(z.object({ key: keyTextSchema })),
+  refused: z
+    .array(z.object({ key: keyTextSchema, status: z.int().describe('of HTTP'), message: z.string() }))
+    .exactOptional()
+    .describe('through an API server: objects that it or its admission did not take'),
   verified: count.exactOptional().describe('written keys that were still there when they were read back'),
   vanished: z
     .array(

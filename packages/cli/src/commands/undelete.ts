@@ -40,7 +40,7 @@ export const undeleteCommand = defineCommand({
       value: 'prefix',
       form: 'verbatim',
       lineOnly: true,
-      conflicts: ['to-namespace', 'kubeconfig'],
+      conflicts: ['to-namespace', 'kubeconfig', 'kube-target'],
       en: 'restore beside the original: this replaces --prefix, or is put before each key',
       zh: '恢复到原位置之外：用它替换 --prefix，或加在每个 key 之前',
     }),
@@ -52,7 +52,7 @@ export const undeleteCommand = defineCommand({
     }),
     kubeconfig: file({
       lineOnly: true,
-      conflicts: ['nats'],
+      conflicts: ['kube-target'],
       en: 'restore through the API server of this kubeconfig instead of etcd, also into another cluster; objects get new uids',
       zh: '通过该 kubeconfig 的 API server 而非 etcd 恢复，也可恢复到另一个集群；对象会获得新的 uid',
     }),
@@ -61,6 +61,12 @@ export const undeleteCommand = defineCommand({
       lineOnly: true,
       en: 'context of --kubeconfig; default: its current one',
       zh: '--kubeconfig 中的 context；默认为当前 context',
+    }),
+    kubeTarget: text({
+      value: 'name',
+      lineOnly: true,
+      en: 'like --kubeconfig, with --nats: the restorers use their file <name>.kubeconfig',
+      zh: '作用同 --kubeconfig，用于 --nats：restorer 使用它们自己的文件 <name>.kubeconfig',
     }),
     generated: boolean({
       en: 'include what controllers recreate (pods, endpoint slices, jobs of cron jobs), events and leases; --kind or naming the keys includes them, too',

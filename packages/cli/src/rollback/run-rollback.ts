@@ -6,7 +6,6 @@ import {
   rollbackOverNats,
   rollbackShortfall,
   TargetCluster,
-  withoutTerminating,
   withUndoCommand,
   type RollbackProgress,
   type RollbackRequest,
@@ -15,37 +14,18 @@ import {
 import { terminalLanguage } from '@etcd-ops/messages';
 import { writerAccess } from '../daemon/writer-access.ts';
 import { historyOfFlags } from '../moments/flag-sources.ts';
-import { factsOf } from '../moments/remote-reads.ts';
 import { settleWords } from '../moments/selection-words.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { confirm } from '../output/confirm.ts';
-import { emitJson, emitText } from '../output/emit.ts';
-import { askOtherCluster, canAsk, onProgress, requireWriter, restorerDoor } from '../undelete/door-steps.ts';
+import { askOtherCluster, canAsk, onProgress, requireWriter } from '../undelete/door-steps.ts';
 import { backupsOfFlags } from '../undelete/flag-backups.ts';
+import { natsDoor, planAndWrite, type Door, type Run } from '../undelete/write-door.ts';
 import { reachFlagsOf } from './reach-flags.ts';
 import { renderRollbackOutcome, renderRollbackPlan } from './report-rollback.ts';
 import { ownDeletion, rollbackRequestOf, type RollbackCommandOptions } from './rollback-options.ts';
 import { ROLLBACK_TEXTS } from './rollback-texts.ts';
 
-/** A plan that this process or a restorer has made, and the way to have it written. */
-interface Planned {
-  result: RollbackResult;
-  /** @param request The plan's, with what the user has confirmed since. */
-  apply: (request: RollbackRequest) => Promise<RollbackResult>;
-}
-
-interface Door {
-  /** Where keys are written, for the question. */
-  target: string;
-  plan: () => Promise<Planned>;
-}
-
-interface Run {
-  options: RollbackCommandOptions;
-  request: RollbackRequest;
-  opened: AsyncDisposableStack;
-  signal: AbortSignal;
-}
+type RollbackRun = Run<RollbackCommandOptions, RollbackRequest>;
 
 /** Shows the plan, asks for confirmation, and reports the outcome with the command that undoes it. */
 export async function runRollback(typed: RollbackCommandOptions, words: readonly string[]): Promise<void> {
@@ -56,27 +36,23 @@ export async function runRollback(typed: RollbackCommandOptions, words: readonly
   const { options, keys } = await settleWords(typed, words, history);
   const request = rollbackRequestOf(options, keys);
   const run = { options, request, opened, signal };
-  const door = await (options.nats === undefined ? localDoor : natsDoor)(run);
-  const planned = await withoutTerminating(door.plan, { waitMs: options.plan ? 0 : options.wait, signal, onProgress });
-  let { result } = planned;
-  const style = { language: terminalLanguage(), showAll: options.showAll, nowMs: Date.now() };
-  if (options.output === 'table') emitText(await renderRollbackPlan(result, style));
-  const hasWork = result.changes.length > 0 || (result.terminating ?? result.continues) !== undefined;
-  if (!options.plan && hasWork) {
-    result = withUndoCommand(
-      await planned.apply(await confirmed(result, door.target, run)),
-      request,
-      reachFlagsOf(options),
-    );
-    if (options.output === 'table') emitText(await renderRollbackOutcome(result, style));
-  }
-  if (options.output === 'json') emitJson(result);
-  const shortfall = options.plan ? undefined : rollbackShortfall(result);
-  if (shortfall !== undefined) throw shortfall;
+  const door = await (options.nats === undefined ? localDoor(run) : natsDoor(run, rollbackOverNats));
+  await planAndWrite(door, run, {
+    renderPlan: renderRollbackPlan,
+    hasWork: ({ changes, continues }) => changes.length > 0 || continues !== undefined,
+    confirmed: (result) => confirmed(result, door.target, run),
+    completed: (result) => withUndoCommand(result, request, reachFlagsOf(options)),
+    renderOutcome: renderRollbackOutcome,
+    shortfallOf: rollbackShortfall,
+  });
 }
 
 /** Each kind of guarded deletion has a question of its own, which --yes does not answer. */
-async function confirmed(result: RollbackResult, target: string, { options, request }: Run): Promise<RollbackRequest> {
+async function confirmed(
+  result: RollbackResult,
+  target: string,
+  { options, request }: RollbackRun,
+): Promise<RollbackRequest> {
   const texts = ROLLBACK_TEXTS[terminalLanguage()];
   const { changes, confirm: guards = [] } = result;
   let allowed = await askOtherCluster(request, result, options);
@@ -97,7 +73,12 @@ async function confirmed(result: RollbackResult, target: string, { options, requ
   return allowed;
 }
 
-async function localDoor({ options, request, opened, signal }: Run): Promise<Door> {
+async function localDoor({
+  options,
+  request,
+  opened,
+  signal,
+}: RollbackRun): Promise<Door<RollbackRequest, RollbackResult>> {
   const texts = ROLLBACK_TEXTS[terminalLanguage()];
   const encryption = await readEncryptionConfig(options.encryptionConfig);
   const access = opened.use(await writerAccess(options)).value;
@@ -127,18 +108,6 @@ async function localDoor({ options, request, opened, signal }: Run): Promise<Doo
         }
       };
       return { result: plan.result, apply };
-    },
-  };
-}
-
-async function natsDoor({ options, request, opened, signal }: Run): Promise<Door> {
-  const ask = await restorerDoor(options, rollbackOverNats, { opened, signal, onProgress });
-  return {
-    target: options.clusterName,
-    plan: async () => {
-      const { moment, result, confirmation } = await ask(request);
-      factsOf(moment);
-      return { result, apply: async (allowed) => (await ask(allowed, confirmation)).result };
     },
   };
 }

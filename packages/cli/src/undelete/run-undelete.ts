@@ -2,6 +2,7 @@ import {
   applyThroughApi,
   applyUndelete,
   assertHasKeys,
+  assertNoKubeTarget,
   assertWritable,
   checkDestination,
   describePast,
@@ -14,7 +15,6 @@ import {
   TargetCluster,
   undeleteOverNats,
   wantsGenerated,
-  withoutTerminating,
   type UndeleteRequest,
   type UndeleteResult,
 } from '@etcd-ops/actions';
@@ -22,37 +22,19 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import { terminalLanguage } from '@etcd-ops/messages';
 import { writerAccess } from '../daemon/writer-access.ts';
 import { historyOfFlags } from '../moments/flag-sources.ts';
-import { factsOf } from '../moments/remote-reads.ts';
 import { settleWords } from '../moments/selection-words.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { confirm } from '../output/confirm.ts';
-import { emitJson, emitText } from '../output/emit.ts';
-import { askOtherCluster, onProgress, requireWriter, restorerDoor } from './door-steps.ts';
+import { askOtherCluster, onProgress, requireWriter } from './door-steps.ts';
 import { emitManifests } from './emit-manifests.ts';
 import { backupsOfFlags } from './flag-backups.ts';
 import { renderMoment, renderOutcome, renderPlan } from './report-undelete.ts';
 import { requestOf, type UndeleteCommandOptions } from './undelete-options.ts';
 import { UNDELETE_TEXTS } from './undelete-texts.ts';
+import { natsDoor, planAndWrite, type Door, type Run } from './write-door.ts';
 
-/** A plan that this process or a restorer has made, and the way to have it written. */
-interface Planned {
-  result: UndeleteResult;
-  /** @param request The plan's, with what the user has confirmed since. */
-  apply: (request: UndeleteRequest) => Promise<UndeleteResult>;
-}
-
-interface Door {
-  /** Where keys are written, for the question. */
-  target: string;
-  plan: () => Promise<Planned>;
-}
-
-interface Run {
-  options: UndeleteCommandOptions;
-  request: UndeleteRequest;
-  opened: AsyncDisposableStack;
-  signal: AbortSignal;
-}
+type UndeleteRun = Run<UndeleteCommandOptions, UndeleteRequest>;
+type UndeleteDoor = Door<UndeleteRequest, UndeleteResult>;
 
 /** Shows the plan, asks for confirmation, and reports what is back. */
 export async function runUndelete(typed: UndeleteCommandOptions, words: readonly string[]): Promise<void> {
@@ -63,32 +45,40 @@ export async function runUndelete(typed: UndeleteCommandOptions, words: readonly
   const { options, keys } = await settleWords(typed, words, history);
   const request = requestOf(options, keys);
   checkDestination(request);
+  if (options.kubeconfig !== undefined && options.nats !== undefined) throw neverSent();
+  if (options.nats === undefined) assertNoKubeTarget(request);
   if (options.context !== undefined && options.kubeconfig === undefined) {
     throw new EtcdOpsError('USAGE', {
       message: '--context needs --kubeconfig',
       remedy: 'Name the file, such as --kubeconfig ~/.kube/config.',
+      facts: { messageZh: '--context 需要 --kubeconfig', remedyZh: '请指定该文件，如 --kubeconfig ~/.kube/config。' },
     });
   }
   const run = { options, request, opened, signal: cancel.signal };
   if (options.output === 'yaml') return await printManifests(run);
-  const door = await (options.kubeconfig === undefined ? (options.nats === undefined ? localDoor : natsDoor) : apiDoor)(
-    run,
-  );
-  const waitMs = options.plan ? 0 : options.wait;
-  const planned = await withoutTerminating(door.plan, { waitMs, signal: run.signal, onProgress });
-  let { result } = planned;
-  const style = { language: terminalLanguage(), showAll: options.showAll, nowMs: Date.now() };
-  if (options.output === 'table') emitText(await renderPlan(result, style));
-  if (!options.plan && (result.returns.length > 0 || result.terminating !== undefined)) {
-    result = await planned.apply(await confirmed(result, door.target, run));
-    if (options.output === 'table') emitText(await renderOutcome(result, style));
-  }
-  if (options.output === 'json') emitJson(result);
-  const shortfall = options.plan ? undefined : shortfallOf(result);
-  if (shortfall !== undefined) throw shortfall;
+  const door = await doorOf(run);
+  await planAndWrite(door, run, {
+    renderPlan,
+    hasWork: ({ returns }) => returns.length > 0,
+    confirmed: (result) => confirmed(result, door.target, run),
+    renderOutcome,
+    shortfallOf,
+  });
 }
 
-async function confirmed(result: UndeleteResult, target: string, { options, request }: Run): Promise<UndeleteRequest> {
+async function doorOf(run: UndeleteRun): Promise<UndeleteDoor> {
+  const { kubeconfig, nats, kubeTarget } = run.options;
+  if (kubeconfig !== undefined) return await apiDoor(run);
+  if (nats === undefined) return await localDoor(run);
+  const door = await natsDoor(run, undeleteOverNats);
+  return { ...door, target: kubeTarget ?? door.target };
+}
+
+async function confirmed(
+  result: UndeleteResult,
+  target: string,
+  { options, request }: UndeleteRun,
+): Promise<UndeleteRequest> {
   const texts = UNDELETE_TEXTS[terminalLanguage()];
   const { returns } = result;
   const allowed = await askOtherCluster(request, result, options);
@@ -99,7 +89,7 @@ async function confirmed(result: UndeleteResult, target: string, { options, requ
   return allowed;
 }
 
-async function localDoor({ options, request, opened, signal }: Run): Promise<Door> {
+async function localDoor({ options, request, opened, signal }: UndeleteRun): Promise<UndeleteDoor> {
   const encryption = await readEncryptionConfig(options.encryptionConfig);
   const access = opened.use(await writerAccess(options)).value;
   const cluster = opened.use(new TargetCluster(access, signal));
@@ -121,7 +111,7 @@ async function localDoor({ options, request, opened, signal }: Run): Promise<Doo
   };
 }
 
-async function apiDoor({ options, request, opened, signal }: Run): Promise<Door> {
+async function apiDoor({ options, request, opened, signal }: UndeleteRun): Promise<UndeleteDoor> {
   const { KubernetesApi } = await import('@etcd-ops/service-kit');
   const api = opened.use(await KubernetesApi.fromFile(options.kubeconfig!, options.context));
   const encryption = await readEncryptionConfig(options.encryptionConfig);
@@ -137,19 +127,18 @@ async function apiDoor({ options, request, opened, signal }: Run): Promise<Door>
   };
 }
 
-async function natsDoor({ options, request, opened, signal }: Run): Promise<Door> {
-  const ask = await restorerDoor(options, undeleteOverNats, { opened, signal, onProgress });
-  return {
-    target: options.clusterName,
-    plan: async () => {
-      const { moment, result, confirmation } = await ask(request);
-      factsOf(moment);
-      return { result, apply: async (allowed) => (await ask(allowed, confirmation)).result };
+function neverSent(): EtcdOpsError {
+  return new EtcdOpsError('USAGE', {
+    message: '--kubeconfig cannot be used with --nats: a kubeconfig is never sent to restorers',
+    remedy: 'Leave --nats away, or choose a kubeconfig that the restorers have with --kube-target.',
+    facts: {
+      messageZh: '--kubeconfig 不能与 --nats 同用：kubeconfig 绝不会发送给 restorer',
+      remedyZh: '请去掉 --nats，或用 --kube-target 选择 restorer 已有的 kubeconfig。',
     },
-  };
+  });
 }
 
-async function printManifests({ options, request, opened, signal }: Run): Promise<void> {
+async function printManifests({ options, request, opened, signal }: UndeleteRun): Promise<void> {
   if (options.nats !== undefined) {
     throw new EtcdOpsError('USAGE', {
       message: 'Restorers do not write manifests',

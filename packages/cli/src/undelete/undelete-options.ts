@@ -17,6 +17,7 @@ export interface UndeleteCommandOptions
   toNamespace?: string;
   kubeconfig?: string;
   context?: string;
+  kubeTarget?: string;
   generated: boolean;
   orphans: boolean;
   accept?: string[];
@@ -53,6 +54,7 @@ export function requestOf(options: UndeleteCommandOptions, words: readonly strin
     destination,
     toPrefix: options.toPrefix,
     toNamespace: options.toNamespace,
+    kubeTarget: options.kubeTarget,
     overwrite: options.overwrite || undefined,
     generated: options.generated || undefined,
     orphans: options.orphans || undefined,

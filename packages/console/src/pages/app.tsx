@@ -209,7 +209,7 @@ function StoredPages(props: {
         ))}
       {page === 'audit' && <AuditPage />}
       {page === 'usage' && <UsagePage place={place} timeline={timeline} />}
-      {page === 'rollback' && <RollbackPage place={place} moment={moment} />}
+      {page === 'rollback' && <RollbackPage place={place} timeline={timeline} moment={moment} />}
       {page === 'deleted' && <DeletedPage place={place} timeline={timeline} />}
       {page === 'undelete' && <UndeletePage place={place} timeline={timeline} moment={moment} />}
     </Suspense>

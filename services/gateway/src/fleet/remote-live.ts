@@ -113,13 +113,14 @@ export class RemoteLive implements Live {
     const revision = await this.#revision();
     const { writer: bus, seal, flags } = this.#options;
     const asked = requestOfPage(place, request);
-    const { result, confirmation } = await undeleteOverNats(asked, { bus, cluster: place.cluster });
+    const { result, confirmation, kubeTargets } = await undeleteOverNats(asked, { bus, cluster: place.cluster });
     const found = result.registryPrefixes === undefined ? {} : { registryPrefix: result.registryPrefixes };
     return {
       ...(await summarizePlan(result)),
       comparedWith: { revision, time: new Date().toISOString() },
       command: undeleteCommand({ ...asked, ...found }, ['--cluster-name', place.cluster, ...flags]),
       plan: seal.close(confirmation),
+      ...(kubeTargets && { kubeTargets }),
     };
   }
 

@@ -71,11 +71,12 @@ export function undeleteRoutes(reads: Reads, clusters: LiveClusters): FastifyPlu
   };
 }
 
-function factsOf({ select, overwrite, toPrefix, toNamespace }: UndeleteOrder): AuditFacts {
+function factsOf({ select, overwrite, toPrefix, toNamespace, kubeTarget }: UndeleteOrder): AuditFacts {
   return {
     ...select,
     overwrite: String(overwrite),
     ...(toPrefix && { toPrefix }),
     ...(toNamespace && { toNamespace }),
+    ...(kubeTarget && { kubeTarget }),
   };
 }

@@ -1,21 +1,26 @@
 import {
+  applyThroughApi,
   applyUndelete,
   assertHasKeys,
   assertWritable,
   confirmedPlan,
   missingOf,
+  planOutdated,
+  planThroughApi,
   planUndelete,
   readPast,
   TargetCluster,
+  type Past,
   type UndeleteBackups,
   type UndeleteProgress,
   type UndeleteResult,
 } from '@etcd-ops/actions';
 import type { Bus, UndeleteRequest } from '@etcd-ops/bus';
 import { loadUndelete } from '@etcd-ops/core';
-import type { Logger } from '@etcd-ops/service-kit';
+import { KubernetesApi, type Logger } from '@etcd-ops/service-kit';
 import { specOf } from '../accept-request.ts';
 import { audited } from './audited-change.ts';
+import { kubeconfigOf, kubeTargetsOf } from './kube-targets.ts';
 import {
   describeMoment,
   openRepository,
@@ -47,25 +52,82 @@ export async function* undeleteKeys(
 
 async function planAndWrite(request: UndeleteRequest, context: UndeleteContext): Promise<ReadPart[]> {
   const { signal } = context;
-  const access = await writerAccessOf(specOf(context.service, request.cluster), context);
-  using cluster = new TargetCluster(access, signal);
   using opened = new DisposableStack();
-  using memory = (await loadUndelete()).SERVICE_PLANS.begin();
-  const backups = requestedBackups(request, context, opened);
   const onProgress = (progress: UndeleteProgress): void =>
     context.onProgress(progress.phase === 'write' ? progress : { phase: progress.phase, bytesDone: 0, bytesTotal: 0 });
-  const past = await readPast(request, { backups, cluster, memory, signal, onProgress });
+  const door = await (request.kubeTarget === undefined ? etcdDoor : apiDoor)(request, {
+    ...context,
+    opened,
+    onProgress,
+  });
+  using memory = (await loadUndelete()).SERVICE_PLANS.begin();
+  const backups = requestedBackups(request, context, opened);
+  const past = await readPast(request, { backups, ...door.reads, memory, signal, onProgress });
   assertHasKeys(past);
-  const plan = await planUndelete(request, past, { cluster, signal });
+  const plan = await door.plan(past);
   let { result } = plan;
   if (request.write !== undefined) {
-    assertWritable(plan);
-    const confirmed = await confirmedPlan(plan, request.write, cluster);
-    const write = () => applyUndelete(confirmed, { cluster, signal, onProgress });
-    result = await recorded(write, { request, planned: confirmed.result }, context);
+    assertWritable({ request, result });
+    const { planned, write } = await plan.confirmed(request.write);
+    result = await recorded(write, { request, planned }, context);
   }
   const moment = describeMoment({ ...past.moment.facts, cluster: request.cluster });
-  return [{ facts: { moment, plan: plan.confirmation } }, ...partsOf(result)];
+  const kubeTargets = [...(await kubeTargetsOf(request.cluster, context.credentials)).keys()];
+  const facts = { moment, plan: plan.confirmation, ...(kubeTargets.length > 0 && { kubeTargets }) };
+  return [{ facts }, ...partsOf(result)];
+}
+
+/** Where a request is written: to etcd, or through an API server. */
+interface Door {
+  reads: { cluster?: TargetCluster };
+  plan: (past: Past) => Promise<{
+    result: UndeleteResult;
+    confirmation: string;
+    /** Throws unless this is the plan that the client has seen. */
+    confirmed: (seen: string) => Promise<{ planned: UndeleteResult; write: () => Promise<UndeleteResult> }>;
+  }>;
+}
+
+type DoorContext = Omit<UndeleteContext, 'onProgress'> & {
+  opened: DisposableStack;
+  onProgress: (progress: UndeleteProgress) => void;
+};
+
+async function etcdDoor(request: UndeleteRequest, context: DoorContext): Promise<Door> {
+  const { opened, signal, onProgress } = context;
+  const access = await writerAccessOf(specOf(context.service, request.cluster), context);
+  const cluster = opened.use(new TargetCluster(access, signal));
+  return {
+    reads: { cluster },
+    plan: async (past) => {
+      const plan = await planUndelete(request, past, { cluster, signal });
+      const confirmed = async (seen: string) => {
+        const same = await confirmedPlan(plan, seen, cluster);
+        return { planned: same.result, write: () => applyUndelete(same, { cluster, signal, onProgress }) };
+      };
+      return { ...plan, confirmed };
+    },
+  };
+}
+
+async function apiDoor(
+  request: UndeleteRequest,
+  { credentials, opened, signal, onProgress }: DoorContext,
+): Promise<Door> {
+  const api = opened.use(
+    await KubernetesApi.fromFile(await kubeconfigOf(request.kubeTarget!, request.cluster, credentials)),
+  );
+  return {
+    reads: {},
+    plan: async (past) => {
+      const plan = await planThroughApi(request, past, { api, signal });
+      const confirmed = async (seen: string) => {
+        if (seen !== plan.confirmation) throw planOutdated();
+        return { planned: plan.result, write: () => applyThroughApi(plan, { api, signal, onProgress }) };
+      };
+      return { ...plan, confirmed };
+    },
+  };
 }
 
 /** @param opened Closes the moments when the request has ended. */
@@ -105,7 +167,7 @@ function partsOf({
   changedMeanwhile = [],
   ...rest
 }: UndeleteResult): ReadPart[] {
-  const { deletions, claims, vanished, changedAgain, ...facts } = rest;
+  const { deletions, claims, refused, vanished, changedAgain, ...facts } = rest;
   return [
     { facts: { ...facts, ...(facts.verified === undefined ? {} : { vanished: [], changedAgain: [] }) } },
     ...listedParts('deletions', deletions),
@@ -119,6 +181,7 @@ function partsOf({
       'changedMeanwhile',
       changedMeanwhile.map((key) => ({ key })),
     ),
+    ...listedParts('refused', refused),
     ...listedParts('vanished', vanished),
     ...listedParts(
       'changedAgain',
@@ -152,6 +215,7 @@ export async function recorded(
     deletion,
     toPrefix: request.toPrefix,
     toNamespace: request.toNamespace,
+    kubeTarget: request.kubeTarget,
     user,
   };
   const { id, report } = await audited(ops, { kind: 'undelete', cluster, about, write, missingOf });

@@ -17,9 +17,12 @@ const PLAIN_NAME = /^[A-Za-z0-9][A-Za-z0-9._-]*$/;
  * @throws EtcdOpsError ETCD_AUTH when the cluster has no such directory; CONFIG_INVALID for a file that cannot be read as text.
  */
 export async function writerAccess(cluster: string, directory: string | undefined): Promise<EtcdAccess> {
-  const name = PLAIN_NAME.test(cluster) ? cluster : clusterKey(cluster);
-  if (directory === undefined) throw notAllowed(cluster, join('$ETCD_OPS_UNDELETE_AUTH_DIR', name));
-  return await accessIn(join(directory, name), cluster);
+  if (directory === undefined) throw notAllowed(cluster, credentialsFolder(cluster, '$ETCD_OPS_UNDELETE_AUTH_DIR'));
+  return await accessIn(credentialsFolder(cluster, directory), cluster);
+}
+
+export function credentialsFolder(cluster: string, directory: string): string {
+  return join(directory, PLAIN_NAME.test(cluster) ? cluster : clusterKey(cluster));
 }
 
 /**

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import {
   keyBytes,
   loadDeletions,
@@ -41,6 +42,8 @@ export interface ApiPlan {
   /** By their old uids: the uids of the objects that exist. */
   uids: ReadonlyMap<string, string>;
   result: UndeleteResult;
+  /** Identifies the plan for a client that confirms it in a second request. */
+  confirmation: string;
 }
 
 type Portable = Awaited<ReturnType<typeof loadPortable>>;
@@ -128,7 +131,21 @@ class ApiPlanner {
       })),
       ...describeGuards(facts, { past, head: undefined, notFound: await namesNotFound(request, past, nothing) }),
     };
-    return { request, steps, uids: this.#uids, result };
+    return { request, steps, uids: this.#uids, result, confirmation: this.#confirmationOf(steps) };
+  }
+
+  /** A new status of an object with a generation outdates no plan. */
+  #confirmationOf(steps: readonly ApiStep[]): string {
+    const hash = createHash('sha256').update(this.#context.api.server);
+    for (const { key, source, today, isOrphaned } of steps) {
+      const version = today && [today.metadata.uid, today.metadata['generation'] ?? today.metadata.resourceVersion];
+      hash
+        .update(JSON.stringify([key.toString('latin1'), source.value.length, version, isOrphaned]))
+        .update(source.value);
+    }
+    for (const claim of this.#claims.map(({ key, data }) => `${key.toString('latin1')} ${data}`).toSorted())
+      hash.update(claim);
+    return hash.digest('hex');
   }
 
   #leaveOut({ key, location }: PortableObject, refusal: Pick<LeftOutKey, 'reason' | 'detail'>): [] {

@@ -8,6 +8,7 @@ import { formatBytes } from '../base/sizes.ts';
 import type { Texts } from '../base/texts-en.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
+import { LastChangeLink } from '../rollback/rollback-link.tsx';
 import { readable } from './readable.ts';
 import { useHistory, type StoredVersions } from './use-history.ts';
 
@@ -25,6 +26,7 @@ export function HistoryPane(props: { place: ClusterPlace; at: string; name: stri
   return (
     <section className="history-pane" aria-labelledby="history-title">
       <h2 id="history-title">{texts.history}</h2>
+      <LastChangeLink cluster={cluster} name={name} />
       {error !== null && <Failure error={error} onRetry={history.retry} />}
       {versions === undefined && error === null && <Waiting>{texts.loading}</Waiting>}
       {versions !== undefined && (

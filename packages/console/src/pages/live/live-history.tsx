@@ -7,6 +7,7 @@ import { useTexts } from '../base/preferences.ts';
 import { VersionRow, type Version, HistoryEnd } from '../keys/history-pane.tsx';
 import { useHistory, type StoredVersions } from '../keys/use-history.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
+import { LastChangeLink } from '../rollback/rollback-link.tsx';
 import { useLiveTexts } from './texts/use-live-texts.ts';
 import { livePath } from './use-live.ts';
 
@@ -55,6 +56,7 @@ export function LiveHistoryPane(props: LiveHistoryProps): ReactNode {
   return (
     <section className="history-pane live" aria-labelledby="history-title">
       <h2 id="history-title">{texts.history}</h2>
+      {hasBackups && <LastChangeLink cluster={cluster} name={name} />}
       {error !== null && <Failure error={error} onRetry={() => void refetch()} />}
       {data === undefined && error === null && <Waiting>{liveTexts.loading}</Waiting>}
       <ol>

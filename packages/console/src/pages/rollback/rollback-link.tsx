@@ -18,3 +18,18 @@ export function RollbackLink({ place, select }: { place: ClusterPlace; select: S
     </a>
   );
 }
+
+/** Leads to the plan that undoes the newest change of a key. */
+export function LastChangeLink({ cluster, name }: { cluster: string; name: string }): ReactNode {
+  const texts = useRollbackTexts();
+  const { data: live } = useLive(cluster);
+  if (live?.state !== 'live') return null;
+  return (
+    <a
+      className="button last-change"
+      href={hrefOf({ page: 'rollback', cluster, select: JSON.stringify({ key: name }) })}
+    >
+      {texts.openLast}
+    </a>
+  );
+}

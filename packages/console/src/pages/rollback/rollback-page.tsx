@@ -1,4 +1,11 @@
-import type { GuardedDeletion, Moment, RollbackPlanRequest, RollbackSummary, Selection } from '@etcd-ops/http-api';
+import type {
+  GuardedDeletion,
+  Moment,
+  RollbackPlanRequest,
+  RollbackSummary,
+  Selection,
+  Timeline,
+} from '@etcd-ops/http-api';
 import { shellCommand } from '@etcd-ops/messages';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
@@ -6,12 +13,13 @@ import { useRoleLimit } from '../access/use-role-limit.tsx';
 import { ask, momentPath } from '../base/api.ts';
 import { hrefOf, type ClusterPlace } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
+import { useNow } from '../base/queries.ts';
 import { useSettled } from '../base/use-settled.ts';
 import { readableKey } from '../keys/readable.ts';
 import { Field } from '../live/field.tsx';
 import { useLive } from '../live/use-live.ts';
 import { CopyButton } from '../parts/copy-button.tsx';
-import { Failure, Waiting } from '../parts/failure.tsx';
+import { Failure, NothingRestorable, Waiting } from '../parts/failure.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
 import { Hindrance, LeftOut, nameOfSelection, selectionOf } from '../undelete/undelete-page.tsx';
 import { useUndeleteTexts } from '../undelete/undelete-texts.ts';
@@ -23,15 +31,19 @@ const TYPING_MS = 700;
 
 interface RollbackProps {
   place: ClusterPlace;
+  timeline: Timeline;
   moment: Moment | undefined;
 }
 
-/** Shows the plan of a rollback to the chosen moment. An address that names no keys is never taken to mean all of them. */
+/**
+ * Shows the plan of a rollback to the chosen moment, or without one that of the last change of a key. An address that names no keys is
+ * never taken to mean all of them.
+ */
 export function RollbackPage(props: RollbackProps): ReactNode {
   const texts = useTexts();
   const { place } = props;
   const select = place.select === undefined ? undefined : selectionOf(place.select);
-  if (select !== undefined && place.at !== undefined) {
+  if (select !== undefined && (place.at !== undefined || 'key' in select)) {
     return <RollbackPlan key={`${place.at} ${place.select}`} {...props} select={select} />;
   }
   return (
@@ -44,10 +56,13 @@ export function RollbackPage(props: RollbackProps): ReactNode {
   );
 }
 
-function RollbackPlan({ place, moment, select }: RollbackProps & { select: Selection }): ReactNode {
+function RollbackPlan({ place, timeline, moment, select }: RollbackProps & { select: Selection }): ReactNode {
   const [common, undeleteTexts, texts] = [useTexts(), useUndeleteTexts(), useRollbackTexts()];
   const nameOf = useMomentName();
-  const { cluster, at } = place;
+  const { cluster } = place;
+  const isLastChange = place.at === undefined;
+  const now = useNow(timeline);
+  const at = place.at ?? now;
   const { data: live } = useLive(cluster);
   const { isLimited, note } = useRoleLimit('write', cluster);
   const [typedRelease, setRelease] = useState(place.release ?? '');
@@ -57,6 +72,7 @@ function RollbackPlan({ place, moment, select }: RollbackProps & { select: Selec
   const request: RollbackPlanRequest = {
     select,
     keep,
+    ...(isLastChange && { lastChange: true }),
     ...(release !== '' && { release }),
     ...(leavesLeased && { leasedKeys: 'leave-out' }),
   };
@@ -66,8 +82,10 @@ function RollbackPlan({ place, moment, select }: RollbackProps & { select: Selec
     refetch,
     isFetching,
   } = useQuery({
-    queryKey: ['plan', cluster, 'rollback', at, request],
+    // Plans are made again after each write. The next last change would be the rollback itself.
+    queryKey: [isLastChange ? 'last-change' : 'plan', cluster, 'rollback', at, request],
     queryFn: async () => await ask<RollbackSummary>(momentPath(cluster, at!, '/rollback-plan'), {}, request),
+    enabled: at !== undefined,
     placeholderData: keepPreviousData,
     staleTime: 0,
   });
@@ -76,8 +94,13 @@ function RollbackPlan({ place, moment, select }: RollbackProps & { select: Selec
   return (
     <main className="undelete rollback">
       <section aria-labelledby="rollback-title">
-        <h1 id="rollback-title">{texts.title(readableKey(nameOfSelection(select, common)))}</h1>
-        {moment !== undefined && <p className="soft">{texts.to(nameOf(moment))}</p>}
+        <h1 id="rollback-title">
+          {(isLastChange ? texts.lastTitle : texts.title)(readableKey(nameOfSelection(select, common)))}
+        </h1>
+        {isLastChange
+          ? plan !== undefined && <p className="soft">{texts.lastWhy(plan.revision)}</p>
+          : moment !== undefined && <p className="soft">{texts.to(nameOf(moment))}</p>}
+        {at === undefined && <NothingRestorable />}
         {'namespace' in select && select.kinds === undefined && (
           <Field
             label={texts.release}
@@ -87,7 +110,7 @@ function RollbackPlan({ place, moment, select }: RollbackProps & { select: Selec
           />
         )}
         {error !== null && <Failure error={error} onRetry={() => void refetch()} />}
-        {plan === undefined && error === null && <Waiting>{common.loading}</Waiting>}
+        {at !== undefined && plan === undefined && error === null && <Waiting>{common.loading}</Waiting>}
         {plan !== undefined && (
           <>
             {plan.continues && <p className="plan-warning">{texts.continues}</p>}
@@ -111,7 +134,7 @@ function RollbackPlan({ place, moment, select }: RollbackProps & { select: Selec
           {plan.unpinnable && <p className="plan-warning">{texts.unpinnable}</p>}
           {isHere ? (
             <RollbackForm
-              place={{ ...place, release: request.release }}
+              place={{ ...place, at, release: request.release }}
               plan={plan}
               request={request}
               isOld={isFetching || error !== null || release !== typedRelease}

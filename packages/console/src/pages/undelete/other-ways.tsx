@@ -12,44 +12,78 @@ const TEXTS = {
     namespace: 'Restore into another namespace',
     prefix: 'Restore below another prefix',
     hint: 'empty: where they were',
+    through: 'Write through',
+    etcd: 'etcd of this cluster',
+    apiServer: (name: string) => `API server ${name}`,
   },
-  zh: { namespace: '恢复到另一个命名空间', prefix: '恢复到另一个前缀之下', hint: '留空则恢复到原位置' },
+  zh: {
+    namespace: '恢复到另一个命名空间',
+    prefix: '恢复到另一个前缀之下',
+    hint: '留空则恢复到原位置',
+    through: '写入途径',
+    etcd: '本集群的 etcd',
+    apiServer: (name: string) => `API server ${name}`,
+  },
 };
 
 export interface Destination {
   /** The fields of the plan's request. */
-  fields: Pick<PlanRequest, 'toPrefix' | 'toNamespace'>;
+  fields: Pick<PlanRequest, 'toPrefix' | 'toNamespace' | 'kubeTarget'>;
   /** The plan is not yet for what is typed. */
   isTyping: boolean;
   typed: string;
   setTyped: (text: string) => void;
+  /** Empty: etcd. */
+  setKubeTarget: (name: string) => void;
 }
 
 /** Where the keys are restored, if not in their old place. */
 export function useDestination(select: Selection): Destination {
   const [typed, setTyped] = useState('');
   const settled = useSettled(typed, TYPING_MS);
-  const fields = settled === '' ? {} : 'namespace' in select ? { toNamespace: settled } : { toPrefix: settled };
-  return { fields, isTyping: typed !== settled, typed, setTyped };
+  const [kubeTarget, setKubeTarget] = useState('');
+  const beside = settled === '' ? {} : 'namespace' in select ? { toNamespace: settled } : { toPrefix: settled };
+  const fields = { ...beside, ...(kubeTarget !== '' && { kubeTarget }) };
+  return { fields, isTyping: typed !== settled, typed, setTyped, setKubeTarget };
 }
 
-/** Offers to restore beside the original, and to roll back instead. */
+/** Offers to restore beside the original or through an API server, and to roll back instead. */
 export function OtherWays({
   place,
   select,
   destination,
   isRunning,
+  kubeTargets,
 }: {
   place: ClusterPlace;
   select: Selection;
   destination: Destination;
   isRunning: boolean;
+  /** Undefined while there is no plan. */
+  kubeTargets: readonly string[] | undefined;
 }): ReactNode {
   const texts = TEXTS[usePreferences().language];
   const rollback = useRollbackTexts();
-  if ('deletion' in select) return null;
+  const { kubeTarget } = destination.fields;
+  // A target that fails has no plan, and must not take the way back with it.
+  const targets = kubeTargets ?? (kubeTarget === undefined ? [] : [kubeTarget]);
+  const through = targets.length > 0 && (
+    <label className="field">
+      {texts.through}
+      <select value={kubeTarget ?? ''} onChange={({ target }) => destination.setKubeTarget(target.value)}>
+        <option value="">{texts.etcd}</option>
+        {targets.map((name) => (
+          <option key={name} value={name}>
+            {texts.apiServer(name)}
+          </option>
+        ))}
+      </select>
+    </label>
+  );
+  if ('deletion' in select) return through && <div className="elsewhere">{through}</div>;
   return (
     <div className="elsewhere">
+      {through}
       <Field
         label={'namespace' in select ? texts.namespace : texts.prefix}
         hint={texts.hint}

@@ -142,14 +142,16 @@ export function UndeleteForm({ place, plan, request, isOld, onCompare }: Undelet
           </button>
         </>
       )}
-      {!isBusy && <p className="soft small">{`${texts.how} ${texts.undo}`}</p>}
+      {!isBusy && (
+        <p className="soft small">{request.kubeTarget === undefined ? `${texts.how} ${texts.undo}` : texts.how}</p>
+      )}
     </form>
   );
 }
 
 function Done(props: { place: ClusterPlace; course: UndeleteDone; onCompare: () => void }): ReactNode {
   const { place, course, onCompare } = props;
-  const { written, verified = written, changedMeanwhile, vanished = [], missing = 0 } = course;
+  const { written, verified = written, changedMeanwhile, vanished = [], refused = [], missing = 0 } = course;
   const texts = useUndeleteTexts();
   return (
     <div className="undelete-form" role="status">
@@ -161,6 +163,10 @@ function Done(props: { place: ClusterPlace; course: UndeleteDone; onCompare: () 
       <KeyList
         title={texts.meanwhile(changedMeanwhile.length)}
         lines={changedMeanwhile.map((key) => readableKey(key))}
+      />
+      <KeyList
+        title={texts.refused(refused.length)}
+        lines={refused.map(({ key, message }) => `${readableKey(key)}: ${message}`)}
       />
       <KeyList
         title={texts.vanished(vanished.length)}

@@ -90,6 +90,8 @@ function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whol
   });
   const isHere = isRunning && live.canWrite && !isLimited && plan?.plan !== undefined;
   const what = useWhat(select, { place, timeline, moment });
+  // Differences are shown between two values of one key in this cluster.
+  const isInPlace = Object.keys(destination.fields).length === 0;
   return (
     <main className="undelete">
       <section aria-labelledby="undelete-title">
@@ -100,23 +102,34 @@ function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whol
           <>
             <p className="soft">
               {plan.plan !== undefined
-                ? undeleteTexts.withCluster(nameOf(moment))
+                ? undeleteTexts.withCluster(nameOf(moment), destination.fields.kubeTarget)
                 : texts.asItWas(nameOf(moment), nameOf(plan.comparedWith))}
             </p>
             <Sums plan={plan} />
+            {plan.emptyClaims !== undefined && (
+              <p className="plan-warning">{undeleteTexts.emptyClaims(plan.emptyClaims)}</p>
+            )}
             <Groups plan={plan} />
             <KindChoices plan={plan} kinds={kinds} />
-            <Differences
-              plan={plan}
-              cluster={cluster}
-              at={at!}
-              thenName={nameOf(moment)}
-              now={isRunning ? undefined : now}
-            />
-            <LeftOut plan={plan} />
+            {isInPlace && (
+              <Differences
+                plan={plan}
+                cluster={cluster}
+                at={at!}
+                thenName={nameOf(moment)}
+                now={isRunning ? undefined : now}
+              />
+            )}
+            <LeftOut plan={isInPlace ? plan : { leftOut: plan.leftOut }} />
           </>
         )}
-        <OtherWays place={place} select={select} destination={destination} isRunning={isRunning} />
+        <OtherWays
+          place={place}
+          select={select}
+          destination={destination}
+          isRunning={isRunning}
+          kubeTargets={plan?.kubeTargets}
+        />
       </section>
       {plan !== undefined && (hasWork(plan) || isHere) && (
         <Deed

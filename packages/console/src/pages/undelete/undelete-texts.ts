@@ -3,7 +3,11 @@ import { usePreferences } from '../base/preferences.ts';
 const keys = (value: number): string => `${value.toLocaleString('en')} ${value === 1 ? 'key' : 'keys'}`;
 
 const EN = {
-  withCluster: (then: string) => `As it was at ${then}, compared with the running cluster.`,
+  withCluster: (then: string, kubeTarget?: string) =>
+    `As it was at ${then}, compared with ${kubeTarget === undefined ? 'the running cluster' : `the API server ${kubeTarget}`}.`,
+  emptyClaims: (names: readonly string[]) => `These claims do not get their data back: ${names.join(', ')}.`,
+  refused: (value: number) =>
+    `The API server refused ${value === 1 ? '1 object' : `${value.toLocaleString('en')} objects`}:`,
   title: 'Undelete them',
   button: (value: number) => `Undelete ${keys(value)}`,
   typeName: (cluster: string, overwritten: number) => `Type ${cluster} to overwrite ${keys(overwritten)}`,
@@ -47,7 +51,10 @@ export type UndeleteTexts = typeof EN;
 const number = (value: number): string => value.toLocaleString('zh-CN');
 
 const ZH: UndeleteTexts = {
-  withCluster: (then) => `恢复为 ${then} 的状态，与运行中的集群比较。`,
+  withCluster: (then, kubeTarget) =>
+    `恢复为 ${then} 的状态，与${kubeTarget === undefined ? '运行中的集群' : ` API server ${kubeTarget} `}比较。`,
+  emptyClaims: (names) => `这些 PVC 的数据不会恢复：${names.join('、')}。`,
+  refused: (value) => `API server 拒绝了 ${number(value)} 个对象：`,
   title: '找回',
   button: (value) => `找回 ${number(value)} 个 key`,
   typeName: (cluster, overwritten) => `输入 ${cluster} 以覆盖 ${number(overwritten)} 个 key`,

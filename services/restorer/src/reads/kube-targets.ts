@@ -1,0 +1,37 @@
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { kubeTargetSchema } from '@etcd-ops/bus';
+import { EtcdOpsError } from '@etcd-ops/core';
+import { credentialsFolder } from './writer-access.ts';
+
+const SUFFIX = '.kubeconfig';
+
+/**
+ * Returns by name the kubeconfigs that the operator has put beside the credential of a cluster. A request only chooses among them: a
+ * kubeconfig can run programs and name files, so none is ever taken from a request.
+ */
+export async function kubeTargetsOf(cluster: string, directory: string | undefined): Promise<Map<string, string>> {
+  if (directory === undefined) return new Map();
+  const folder = credentialsFolder(cluster, directory);
+  const files = await readdir(folder).catch(() => []);
+  const names = files.filter((file) => file.endsWith(SUFFIX)).map((file) => file.slice(0, -SUFFIX.length));
+  const valid = names.filter((name) => kubeTargetSchema.safeParse(name).success);
+  return new Map(valid.toSorted().map((name) => [name, join(folder, name + SUFFIX)]));
+}
+
+/** @throws EtcdOpsError USAGE for a name that the operator has not given. */
+export async function kubeconfigOf(name: string, cluster: string, directory: string | undefined): Promise<string> {
+  const targets = await kubeTargetsOf(cluster, directory);
+  const path = targets.get(name);
+  if (path !== undefined) return path;
+  const known = [...targets.keys()].join(', ');
+  const wanted = join(credentialsFolder(cluster, directory ?? '$ETCD_OPS_UNDELETE_AUTH_DIR'), name + SUFFIX);
+  throw new EtcdOpsError('USAGE', {
+    message: `The restorers have no Kubernetes target "${name}" for ${cluster}; they have ${known || 'none'}`,
+    remedy: `Put its kubeconfig into ${wanted} on the restorers.`,
+    facts: {
+      messageZh: `restorer 没有为 ${cluster} 配置名为 "${name}" 的 Kubernetes 目标；已有：${known || '无'}`,
+      remedyZh: `请把它的 kubeconfig 放到各 restorer 的 ${wanted}。`,
+    },
+  });
+}
