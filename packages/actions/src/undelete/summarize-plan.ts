@@ -35,7 +35,7 @@ export async function summarizePlan(
   );
   const changed = leftOut.filter(({ reason }) => ['changed', 'recreated', 'uninstalled'].includes(reason));
   const different = [...returns.filter(({ action }) => action !== 'create'), ...changed].slice(0, DIFFERENT_MAX);
-  const emptied = claims.filter(({ data }) => data !== 'kept' && data !== 'unknown');
+  const emptied = claims.filter(({ data }) => ['gone', 'taken', 'empty'].includes(data));
   const guessed = returns.flatMap(({ guessedTtlSeconds }) => guessedTtlSeconds ?? []);
   return {
     ...counts(returns),
