@@ -10,7 +10,6 @@ import {
 } from '@etcd-ops/bus';
 import { clusterOfBackup } from '@etcd-ops/service-kit';
 import { conditionIn, describeThrown, timeOf } from '../control/conditions.ts';
-import { pause } from '../control/loop-tools.ts';
 import { WorkQueue } from '../control/work-queue.ts';
 import type { Operator } from '../operator.ts';
 import { BACKUPS, type BackupStatus, type EtcdBackup } from '../resources/etcd-backup.ts';
@@ -72,7 +71,8 @@ export class BackupObserver {
       if (backups.list().length > 0) await this.#look();
       else this.#answeredAtMs = context.clock.now();
       for (const backup of backups.list()) this.#offerStatus(backup);
-      await pause(Math.max(LOOK_MS_MIN, backups.list().length * LOOK_MS_EACH), { clock: context.clock, signal });
+      const pauseMs = Math.max(LOOK_MS_MIN, backups.list().length * LOOK_MS_EACH);
+      await context.clock.sleep(pauseMs, signal).catch(() => undefined);
     }
     await this.#lists.ended();
   }

@@ -1,6 +1,5 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { backupOfCluster, secretsOf, type SecretUse } from '@etcd-ops/service-kit';
-import { pause } from '../control/loop-tools.ts';
 import type { Operator } from '../operator.ts';
 import { GROUP } from '../resources/fields.ts';
 import { RBAC, SecretAccess } from './secret-access.ts';
@@ -59,7 +58,7 @@ export class SecretGrants {
       this.#compared.resolve();
       // One namespace that refuses must not keep the others from being corrected.
       for (const place of [...this.#grants.keys()]) if (!signal.aborted) await this.#write(place).catch(warn);
-      await pause(COMPARE_MS, { clock: context.clock, signal });
+      await context.clock.sleep(COMPARE_MS, signal).catch(() => undefined);
     }
     this.#compared.resolve();
   }

@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
 import type { Condition, Resource } from '../resources/fields.ts';
-import { pause, type LoopTools } from './loop-tools.ts';
+import type { LoopTools } from './loop-tools.ts';
 
 const PAUSE_MS = 200;
 /** Events are hints: beyond this, the oldest are dropped. */
@@ -63,7 +63,7 @@ export class EventRecorder {
           logger.debug({ namespace, error }, 'Could not write an event');
         });
       }
-      await pause(PAUSE_MS, this.#tools);
+      await this.#tools.clock.sleep(PAUSE_MS, this.#tools.signal).catch(() => undefined);
     }
   }
 }

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
 import { isKubernetesError } from '@etcd-ops/service-kit';
-import { pause, type LoopTools } from './loop-tools.ts';
+import type { LoopTools } from './loop-tools.ts';
 
 const NAME = 'etcd-ops-operator';
 /** Attempts to take or renew the Lease within its duration. */
@@ -38,7 +38,7 @@ export class Leadership {
     while (!signal.aborted) {
       const sinceMs = performance.now();
       if ((await this.#claim()) !== 'held') {
-        await pause((seconds * 1000) / ATTEMPTS, { clock, signal });
+        await clock.sleep((seconds * 1000) / ATTEMPTS, signal).catch(() => undefined);
         continue;
       }
       logger.info('This replica of the operator leads');
@@ -61,7 +61,7 @@ export class Leadership {
       setTimeout(() => term.abort(), askedMs + seconds * 1000 * STOP_SHARE - performance.now());
     let deadline = stopAfter(sinceMs);
     for (;;) {
-      await pause((seconds * 1000) / ATTEMPTS, { clock, signal: term.signal });
+      await clock.sleep((seconds * 1000) / ATTEMPTS, term.signal).catch(() => undefined);
       if (term.signal.aborted) break;
       const askedMs = performance.now();
       const outcome = await this.#claim();

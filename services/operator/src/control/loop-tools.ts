@@ -7,8 +7,3 @@ export interface LoopTools {
   clock: Clock;
   signal: AbortSignal;
 }
-
-/** Ends early, and without an error, when the signal is aborted. */
-export async function pause(ms: number, { clock, signal }: Pick<LoopTools, 'clock' | 'signal'>): Promise<void> {
-  await clock.sleep(ms, signal).catch(() => undefined);
-}

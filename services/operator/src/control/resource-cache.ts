@@ -1,7 +1,7 @@
 import type { ListWatch } from '@kubernetes/client-node';
 import { cancelled } from '@etcd-ops/service-kit';
 import { pathOf, type Kind, type Metadata, type Resource } from '../resources/fields.ts';
-import { pause, type LoopTools } from './loop-tools.ts';
+import type { LoopTools } from './loop-tools.ts';
 
 const RESTART_MS = 2_000;
 
@@ -20,7 +20,7 @@ export class ResourceCache<One extends Resource<unknown, unknown>> {
 
   /** Resolves when all resources are listed. @throws EtcdOpsError CANCELLED */
   async start(): Promise<void> {
-    const { logger, signal } = this.#tools;
+    const { logger, clock, signal } = this.#tools;
     const informer = this.#informer;
     const listed = Promise.withResolvers<void>();
     const begin = async (): Promise<void> => {
@@ -33,7 +33,7 @@ export class ResourceCache<One extends Resource<unknown, unknown>> {
     const restart = (error: unknown): void => {
       if (signal.aborted) return;
       logger.warn({ kind: this.#kind.kind, error }, 'Reopening the watch on a kind of resources');
-      void pause(RESTART_MS, this.#tools).then(() => (signal.aborted ? undefined : begin()));
+      void clock.sleep(RESTART_MS, signal).then(begin, () => undefined);
     };
     informer.on('error', restart);
     // They are larger than the rest, and nothing here reads them.

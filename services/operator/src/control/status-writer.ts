@@ -1,6 +1,6 @@
 import { cancelled, isKubernetesError } from '@etcd-ops/service-kit';
 import { pathOf, type Kind, type Resource } from '../resources/fields.ts';
-import { pause, type LoopTools } from './loop-tools.ts';
+import type { LoopTools } from './loop-tools.ts';
 
 /** Between the end of one write and the next, so that a fleet of any size writes fewer than five statuses a second. */
 const PAUSE_MS = 250;
@@ -74,14 +74,15 @@ export class StatusWriter {
   }
 
   async run(): Promise<void> {
-    for (let turn = 0; !this.#tools.signal.aborted; turn++) {
+    const { clock, signal } = this.#tools;
+    for (let turn = 0; !signal.aborted; turn++) {
       // Every fourth turn begins at the other end, so that busy tasks do not freeze all other statuses.
       const order = turn % 4 === 3 ? (['condition', 'figures', 'task'] as const) : URGENCIES;
       const queue = order.map((urgency) => this.#waiting[urgency]).find(({ size }) => size > 0);
       const [key, first] = queue?.entries().next().value ?? [];
       if (key !== undefined) queue?.delete(key);
       await first?.write();
-      await pause(first === undefined ? IDLE_MS : PAUSE_MS, this.#tools);
+      await clock.sleep(first === undefined ? IDLE_MS : PAUSE_MS, signal).catch(() => undefined);
     }
     for (const { abandon } of this.#waiting.task.values()) abandon?.();
   }
