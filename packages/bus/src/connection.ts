@@ -226,7 +226,7 @@ function connectionOptions(options: BusOptions, servers: string[]): ConnectionOp
     ...(user === undefined || passwordFile !== undefined ? {} : { user }),
     ...(pass === undefined ? {} : { pass }),
     ...(inboxPrefix === undefined ? {} : { inboxPrefix }),
-    ...(tls === undefined ? {} : { tls: tlsOfFiles(tls) }),
+    ...(tls === undefined ? {} : { tls: tlsOfFiles(tls, servers) }),
     ...authenticatorOf(options),
   };
 }

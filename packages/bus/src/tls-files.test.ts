@@ -1,4 +1,5 @@
 import { writeFileSync } from 'node:fs';
+import type { ConnectionOptions, PeerCertificate } from 'node:tls';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { tlsOfFiles } from './tls-files.ts';
@@ -10,7 +11,7 @@ test('an indented certificate is used as if it were not, and a renewed one witho
   const caFile = dir.file('ca.pem');
   writeFileSync(caFile, pem('CERTIFICATE', 'Zmlyc3Q=').replaceAll(/^/gm, '    '));
   const options = tlsOfFiles({ caFile });
-  expect({ ...options }).toEqual({});
+  expect(Object.keys(options)).toEqual(['checkServerIdentity']);
   expect([options.ca, options.cert, options.key]).toEqual([pem('CERTIFICATE', 'Zmlyc3Q='), undefined, undefined]);
   writeFileSync(caFile, pem('CERTIFICATE', 'c2Vjb25k'));
   expect(options.ca).toBe(pem('CERTIFICATE', 'c2Vjb25k'));
@@ -26,4 +27,14 @@ test('a file that cannot be used is named with the reason before anything connec
   expect(() => tlsOfFiles({ keyFile })).toThrow(refused('the key is encrypted with a password'));
   writeFileSync(keyFile, pem('CERTIFICATE', 'c2VjcmV0'));
   expect(() => tlsOfFiles({ keyFile })).toThrow(refused('it holds a certificate, and no private key'));
+});
+
+test('a server that is named by its address may have a certificate for that address alone', () => {
+  const { checkServerIdentity } = tlsOfFiles({}, ['tls://10.0.0.1:4222', 'nats.example.com']) as ConnectionOptions;
+  const isAccepted = (host: string, subjectaltname: string): boolean =>
+    checkServerIdentity!(host, { subject: {}, subjectaltname } as PeerCertificate) === undefined;
+  expect(isAccepted('localhost', 'IP Address:10.0.0.1')).toBe(true);
+  expect(isAccepted('localhost', 'DNS:localhost')).toBe(true);
+  expect(isAccepted('localhost', 'IP Address:10.0.0.2')).toBe(false);
+  expect(isAccepted('nats.example.com', 'IP Address:10.0.0.1')).toBe(false);
 });

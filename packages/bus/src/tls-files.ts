@@ -1,4 +1,6 @@
 import { readFileSync } from 'node:fs';
+import { isIP } from 'node:net';
+import { checkServerIdentity, type PeerCertificate } from 'node:tls';
 import type { ConnectionOptions } from 'nats';
 import { EtcdOpsError, NotTextError, readPem, TEXT_REMEDY, UnusablePemError, type PemUse } from '@etcd-ops/core';
 
@@ -15,11 +17,25 @@ type TlsOptions = NonNullable<ConnectionOptions['tls']>;
  * certificate needs no restart.
  * @throws EtcdOpsError CONFIG_INVALID when a file cannot be used now.
  */
-export function tlsOfFiles(files: BusTlsFiles): TlsOptions {
-  const options = new FollowedTls(files);
+export function tlsOfFiles(files: BusTlsFiles, servers: readonly string[] = []): TlsOptions {
+  const options = Object.assign(new FollowedTls(files), { checkServerIdentity: identityCheck(servers) });
   // Reads each file once: the client would report only that the connection failed.
   void [options.ca, options.cert, options.key];
   return options as TlsOptions;
+}
+
+/** The client gives Node no name for a server that is named by its address, and Node then expects `localhost` (`startTLS` in nats 2.29). */
+function identityCheck(servers: readonly string[]) {
+  const hosts = servers.map(
+    (server) => URL.parse(server.includes('://') ? server : `nats://${server}`)?.hostname ?? '',
+  );
+  const addresses = hosts.map((host) => host.replaceAll(/[[\]]/g, '')).filter((host) => isIP(host) !== 0);
+  return (host: string, certificate: PeerCertificate): Error | undefined => {
+    const problems = [...(host === 'localhost' ? addresses : []), host].map((one) =>
+      checkServerIdentity(one, certificate),
+    );
+    return problems.includes(undefined) ? undefined : problems[0];
+  };
 }
 
 /** Getters of a class are not copied with the other options, so the client always asks them. */
