@@ -72,6 +72,9 @@ fleet:
     # Whether the chart installs NATS. Default: true without a url. But `enabled: true` above without store.bucket means
     # nats://nats.nats.svc:4222.
     # bundled: true
+    # Turns TLS on. The services trust ca.crt of this secret. The bundled NATS also takes tls.crt and tls.key from it, for servers and
+    # clients, with the names nats.NAMESPACE.svc and *.nats-nodes.NAMESPACE.svc.
+    tlsSecret: ''
     # Copies of each stream, and nodes of the bundled NATS: 1, 3 or 5. Default: 3; 1 for the bundled NATS of the small profile.
     # replicas: 3
     # Of each bundled node. While the store is away, each cluster keeps up to eventBytesMax here: 256 MiB by default.

@@ -1,6 +1,15 @@
 import { join } from 'node:path';
 import { ROLES } from '@etcd-ops/bus';
-import { eventually, QUIET_SCHEDULE, S3Server, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
+import {
+  createAuthority,
+  eventually,
+  missingOpenssl,
+  QUIET_SCHEDULE,
+  S3Server,
+  skipFor,
+  startEtcd,
+  tempDir,
+} from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { runCli } from '../failures/run-cli.ts';
 import { startKubernetes, type KubernetesObject, type TestKubernetes } from '../kubernetes/start-kubernetes.ts';
@@ -11,7 +20,7 @@ const SERVICES = { scheduler: 2, watcher: 3, uploader: 2, 'garbage-collector': 1
 const ACCOUNT = { accessKeyId: 'AKIDOFTHECHART', secretAccessKey: 'the/secret+of: the #chart' };
 const WAIT = { timeoutMs: 180_000, intervalMs: 1_000 };
 
-describe('the chart on a real API server', skipFor(missingForChart()), () => {
+describe('the chart on a real API server', skipFor(missingForChart() ?? missingOpenssl()), () => {
   const started = new AsyncDisposableStack();
   let kubernetes: TestKubernetes;
   let clients: Clients;
@@ -78,7 +87,7 @@ describe('the chart on a real API server', skipFor(missingForChart()), () => {
     await expect(kubectl(asNats, '-n', namespace, 'create', 'secret', 'generic', 'other')).rejects.toThrow(/forbidden/);
     await expect(install(namespace, { store, fleet: { profile: 'small' } })).rejects.toThrow(/runs with 3/);
 
-    // An upgrade to one pod, with a first cluster; every pod is replaced.
+    // An upgrade to one pod, with a first cluster and with TLS for NATS; every pod is replaced.
     await Promise.all([...services, ...nodes].map((pod) => pod.kill()));
     await kubectl('-n', namespace, 'delete', 'job', '--all', '--cascade=foreground');
     const cluster = {
@@ -87,9 +96,13 @@ describe('the chart on a real API server', skipFor(missingForChart()), () => {
       snapshots: { schedule: QUIET_SCHEDULE, deltaPeriodMs: 1_000 },
       proof: { schedule: QUIET_SCHEDULE },
     };
+    const subjectAltName = nodes.map(({ address }) => `IP:${address}`).join(',');
+    const { caFile, certFile, keyFile } = createAuthority(scratch, 'nats').issue('nats', { subjectAltName });
+    const files = [`--from-file=ca.crt=${caFile}`, `--from-file=tls.crt=${certFile}`, `--from-file=tls.key=${keyFile}`];
+    await kubectl('-n', namespace, 'create', 'secret', 'generic', 'certificate', ...files);
     await install(namespace, {
       store,
-      fleet: { profile: 'small', nats: { replicas: 3 }, config: { clusters: [cluster] } },
+      fleet: { profile: 'small', nats: { replicas: 3, tlsSecret: 'certificate' }, config: { clusters: [cluster] } },
     });
     await startNats();
     expect(await keysIn(namespace)).toEqual(keys);
@@ -97,6 +110,8 @@ describe('the chart on a real API server', skipFor(missingForChart()), () => {
     const all = await run('services');
     expect([...all.containers.keys()].toSorted()).toEqual(Object.keys(SERVICES).toSorted());
     await all.untilReady();
+    const list = ['cluster', 'list', `--nats=nats://${nodes[0]!.address}:4222`, `--nats-nkey=${operator}`];
+    expect((await runCli([...list, `--nats-cacert=${caFile}`])).stdout).toContain('prod');
     await etcd.etcdctl('put', '/shop/price', 'forty-two');
     const backup = [
       ...['--bucket=s3://backups', `--store-endpoint=${s3.endpoint}`, `--store-region=${s3.region}`],

@@ -36,6 +36,7 @@ interface Variable {
 }
 interface Container {
   name: string;
+  image: string;
   command?: string[];
   args?: string[];
   env?: Variable[];
@@ -299,14 +300,15 @@ function withNames(text: string, names: ReadonlyMap<string, string>): string {
   return [...names].reduce((changed, [name, address]) => changed.replaceAll(name, address), text);
 }
 
-/** `nats-config` lets the server listen on all addresses, and names a path that only the next container has. */
+/** `nats-config` lets the server listen on all addresses, and names paths that only the next container has. */
 async function adaptNatsFiles(folders: ReadonlyMap<string, string>, address: string): Promise<void> {
   const folder = folders.get('config');
   if (folder === undefined) return;
   for (const name of await readdir(folder)) {
     const path = join(folder, name);
     const text = (await readFile(path, 'utf8')).replaceAll('"0.0.0.0:', `"${address}:`);
-    await writeFile(path, text.replace('"/data"', JSON.stringify(folders.get('data'))));
+    const stored = text.replace('"/data"', JSON.stringify(folders.get('data')));
+    await writeFile(path, stored.replaceAll('"/tls/', `"${folders.get('tls')}/`));
   }
 }
 

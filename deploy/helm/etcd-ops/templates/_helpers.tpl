@@ -57,6 +57,7 @@ operator: {{ and $isFleet $wantsOperator }}
 small: {{ $isSmall }}
 bundledNats: {{ $isBundled }}
 natsUrl: {{ $natsUrl | quote }}
+natsTlsSecret: {{ default "" $nats.tlsSecret | quote }}
 natsReplicas: {{ $nats.replicas | default (ternary 1 3 (and $isSmall $isBundled)) }}
 networkPolicies: {{ dig "networkPolicies" "enabled" true $fleet }}
 store: {{ toJson $spec }}
@@ -112,6 +113,17 @@ grants it each Secret by name. Their copies stay in memory.
 {{- $_ := set $container "volumeMounts" (concat $container.volumeMounts (list $token (dict "name" "secrets" "mountPath" "/secrets"))) }}
 {{- $memory := dict "name" "secrets" "emptyDir" (dict "medium" "Memory" "sizeLimit" "64Mi") }}
 {{- $_ := set .pod "volumes" (concat .pod.volumes (list (include "etcd-ops.tokenVolume" . | fromYaml) $memory)) }}
+{{- end }}
+
+{{/* Makes .pod trust the CA in .secret for NATS, and insist on TLS. It does not see the key of the servers. */}}
+{{- define "etcd-ops.trustNats" -}}
+{{- if .secret }}
+{{- $container := first .pod.containers }}
+{{- $_ := set $container "env" (append $container.env (dict "name" "ETCD_OPS_NATS_CA_FILE" "value" "/nats-ca/ca.crt")) }}
+{{- $_ := set $container "volumeMounts" (append $container.volumeMounts (dict "name" "nats-ca" "mountPath" "/nats-ca" "readOnly" true)) }}
+{{- $source := dict "secretName" .secret "items" (list (dict "key" "ca.crt" "path" "ca.crt")) }}
+{{- $_ := set .pod "volumes" (append .pod.volumes (dict "name" "nats-ca" "secret" $source)) }}
+{{- end }}
 {{- end }}
 
 {{/* The provider to which the keys in the values of a store belong; empty for those of S3 and OSS. */}}

@@ -58,6 +58,7 @@
 {{- end }}
 {{- $_ := set $pod "volumes" $volumes }}
 {{- $_ := set $container "volumeMounts" $mounts }}
+{{- include "etcd-ops.trustNats" (dict "pod" $pod "secret" $settings.natsTlsSecret) }}
 {{- end }}
 {{- if or $settings.networkPolicies (ne $object.kind "NetworkPolicy") }}
 ---

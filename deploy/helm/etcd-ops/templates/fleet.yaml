@@ -23,7 +23,7 @@
 {{- $clusters := toYaml $config }}
 {{- $environment := dict "ETCD_OPS_NATS_URL" $settings.natsUrl "NATS_REPLICAS" (toString $settings.natsReplicas) "ETCD_OPS_LOG_LEVEL" $values.logLevel }}
 {{- /* Jobs cannot be changed: with anything that the job uses, the names of the config map and of the job change. */}}
-{{- $hash := list $clusters $environment $values.console.enabled .Values.image .Values.imagePullSecrets .Chart.AppVersion | toJson | sha256sum | trunc 10 }}
+{{- $hash := list $clusters $environment $values.console.enabled .Values.image .Values.imagePullSecrets .Chart.AppVersion $settings.natsTlsSecret | toJson | sha256sum | trunc 10 }}
 ---
 apiVersion: v1
 kind: ConfigMap
@@ -59,6 +59,8 @@ data:
 {{- $_ := set $object.metadata "name" (printf "%s-%s" $name $hash) }}
 {{- $container := first $object.spec.template.spec.containers }}
 {{- if $values.console.enabled }}{{ $_ := set $container "args" (append $container.args "--console") }}{{ end }}
+{{- include "etcd-ops.trustNats" (dict "pod" $object.spec.template.spec "secret" $settings.natsTlsSecret) }}
+{{- if $settings.natsTlsSecret }}{{ $_ := set $container "args" (append $container.args "--nats-cacert=$(ETCD_OPS_NATS_CA_FILE)") }}{{ end }}
 {{- range $object.spec.template.spec.volumes }}
 {{- if eq .name "clusters" }}{{ $_ := set .configMap "name" (printf "clusters-%s" $hash) }}{{ end }}
 {{- end }}
@@ -71,6 +73,7 @@ data:
 {{- $_ := set $object.spec.template.metadata "annotations" (dict "checksum/settings" (toYaml $environment | sha256sum)) }}
 {{- $_ := merge $object.spec.template.metadata.labels (include "etcd-ops.identityLabels" $settings | fromJson) }}
 {{- include "etcd-ops.mountStore" (dict "pod" $pod "secret" $settings.storeSecret) }}
+{{- include "etcd-ops.trustNats" (dict "pod" $pod "secret" $settings.natsTlsSecret) }}
 {{- if and $settings.operator (ne $name "scheduler") }}
 {{- $component := ternary "services" $name $settings.small }}
 {{- $readers = append $readers $component | uniq }}

@@ -115,6 +115,11 @@ spec:
             # Each cluster reserves room for a long outage of the store, which few ever use. So the sum may exceed the volume.
             - --max-file-store=1TiB
             - --secrets-namespace={{ $namespace }}
+            {{- if $settings.natsTlsSecret }}
+            - --tls-ca=/tls/ca.crt
+            - --tls-cert=/tls/tls.crt
+            - --tls-key=/tls/tls.key
+            {{- end }}
             {{- if gt $count 1 }}
             - --node={{ join "," $nodes }}
             - --route-password
@@ -152,7 +157,13 @@ spec:
           volumeMounts:
             - { name: config, mountPath: /nats, readOnly: true }
             - { name: data, mountPath: /data }
+            {{- if $settings.natsTlsSecret }}
+            - { name: tls, mountPath: /tls, readOnly: true }
+            {{- end }}
       volumes:
+        {{- with $settings.natsTlsSecret }}
+        - { name: tls, secret: { secretName: {{ quote . }}, defaultMode: 0440 } }
+        {{- end }}
         - { name: config, emptyDir: { medium: Memory, sizeLimit: 4Mi } }
         - { name: tmp, emptyDir: { sizeLimit: 64Mi } }
         - {{ include "etcd-ops.tokenVolume" . | fromYaml | toJson }}

@@ -49,6 +49,9 @@ spec:
           env:
             - { name: ETCD_OPS_NATS_NKEY_FILE, value: /users/operator/user.nk }
             - { name: ETCD_OPS_NATS_OPS_NKEY_FILE, value: /users/operator-ops/user.nk }
+            {{- if $settings.natsTlsSecret }}
+            - { name: ETCD_OPS_NATS_CA_FILE, value: /nats-ca/ca.crt }
+            {{- end }}
             - { name: ETCD_OPS_SECRETS_DIR, value: /secrets }
             - { name: ETCD_OPS_OPERATOR_NAMESPACE, value: {{ .Release.Namespace | quote }} }
             - { name: ETCD_OPS_OPERATOR_IMAGE, value: {{ include "etcd-ops.image" . | quote }} }
@@ -79,7 +82,13 @@ spec:
             - { name: tmp, mountPath: /tmp }
             - { name: state, mountPath: /state }
             - { name: spool, mountPath: /spool }
+            {{- if $settings.natsTlsSecret }}
+            - { name: nats-ca, mountPath: /nats-ca, readOnly: true }
+            {{- end }}
       volumes:
+        {{- with $settings.natsTlsSecret }}
+        - { name: nats-ca, secret: { secretName: {{ quote . }}, items: [{ key: ca.crt, path: ca.crt }] } }
+        {{- end }}
         - { name: nats-operator, secret: { secretName: nats-operator, defaultMode: 0440 } }
         - { name: nats-operator-ops, secret: { secretName: nats-operator-ops, defaultMode: 0440 } }
         - {{ include "etcd-ops.tokenVolume" . | fromYaml | toJson }}
