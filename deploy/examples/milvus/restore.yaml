@@ -1,4 +1,4 @@
-# Restores the newest state. Stop all Deployments of Milvus first.
+# Restores the last state before the loss. Stop all Deployments of Milvus first.
 apiVersion: etcd-ops.io/v1alpha1
 kind: EtcdTask
 metadata:

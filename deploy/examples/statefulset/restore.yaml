@@ -8,5 +8,5 @@ spec:
   backupName: etcd
   restore:
     statefulSetName: etcd
-    # Default: the newest state.
+    # Default: the newest state, or the last one before all volumes were lost.
     # to: { time: '2026-12-01T10:00:00Z' }

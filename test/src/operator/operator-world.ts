@@ -10,7 +10,7 @@ export const ACCOUNT = { accessKeyId: 'AKIDOFTHEPLATFORM', secretAccessKey: 'fir
 export const WAIT = { timeoutMs: 180_000, intervalMs: 200 };
 const LEASE = `/apis/coordination.k8s.io/v1/namespaces/${OWN_NAMESPACE}/leases/etcd-ops-operator`;
 /** So that no test waits for a period. */
-const QUICK = { ETCD_OPS_SECRETS_REFRESH_MS: '500', ETCD_OPS_OPERATOR_STATUS_PERIOD_MS: '1000' };
+export const QUICK = { ETCD_OPS_SECRETS_REFRESH_MS: '500', ETCD_OPS_OPERATOR_STATUS_PERIOD_MS: '1000' };
 
 export interface Status {
   conditions?: { type: string; status: string; reason: string; message: string; observedGeneration: number }[];
@@ -180,14 +180,14 @@ export class OperatorWorld implements AsyncDisposable {
     return status;
   }
 
-  /** Makes it look as if the operator had been killed before it could record what it did. */
-  async rewind(resource: string, changes: Status): Promise<void> {
+  /** Makes it look as if the operator had been killed before it could record what it did. Without changes, the status is lost. */
+  async rewind(resource: string, changes: Status | undefined): Promise<void> {
     // The last write of a killed operator may still arrive.
     await eventually(async () => {
       const task = await this.kubernetes.call('GET', pathOf(resource));
       await this.kubernetes.call('PUT', `${pathOf(resource)}/status`, {
         ...task,
-        status: { ...(task['status'] as Status), ...changes },
+        status: changes && { ...(task['status'] as Status), ...changes },
       });
     }, WAIT);
   }

@@ -281,6 +281,17 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
     await world.rewind(taskAt('routes'), { phase: 'Running' });
     await world.untilPhase(taskAt('routes'), 'Succeeded');
     expect(await node.get('/shop/routes/a')).toBe('');
+
+    await world.kubectl(
+      'shop',
+      'wait',
+      'etcdtask/routes',
+      '--for=jsonpath={.metadata.annotations.etcd-ops\\.io/outcome}',
+      '--timeout=3m',
+    );
+    await world.rewind(taskAt('routes'), undefined);
+    expect((await world.untilPhase(taskAt('routes'), 'Succeeded')).message).toContain('It is not repeated.');
+    expect(await node.get('/shop/routes/a')).toBe('');
   });
 
   test('a rollback reverts and deletes', async () => {
@@ -288,7 +299,10 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
     await node.put('/shop/flags/old', 'off');
     await node.put('/shop/flags/new', 'on');
     await world.apply('shop', task('flags', { rollback: { prefix: '/shop/flags/', to: { revision } } }));
-    expect((await world.approve(taskAt('flags'))).plan!.changes.toSorted()).toEqual([
+    // An equal plan has another id, so that no approval counts twice.
+    const { plan: lost } = await world.untilPhase(taskAt('flags'), 'AwaitingApproval');
+    await world.rewind(taskAt('flags'), undefined);
+    expect((await world.approve(taskAt('flags'), lost!.id)).plan!.changes.toSorted()).toEqual([
       'delete /shop/flags/new',
       'revert /shop/flags/old',
     ]);

@@ -75,13 +75,15 @@ const rollbackSchema = z
 
 const restoreSchema = z.object({
   statefulSetName: objectNameSchema.describe('The StatefulSet in this namespace that runs the etcd of the backup.'),
-  to: momentSchema.optional().describe('Default: the newest state when the plan is made.'),
+  to: momentSchema
+    .optional()
+    .describe('Default: the newest state, or the one before etcd started anew within the last day.'),
   replicas: z
     .int()
     .min(1)
     .max(9)
     .optional()
-    .describe('The number of members. Default: the replicas of the StatefulSet.'),
+    .describe('The number of members. Default: the replicas of the StatefulSet, or at 0 its `--initial-cluster`.'),
   container: labelSchema.optional().describe('Default: the only container, or the one named `etcd`.'),
   dataDir: z
     .string()

@@ -11,7 +11,7 @@ import { asideName } from '../volume-job/volume-names.ts';
 import { planMembers } from './plan-members.ts';
 import { findStatefulSet, planRestore } from './plan-restore.ts';
 import { statefulSetPath, type StatefulSet } from './stateful-set.ts';
-import { VolumeJobs } from './volume-jobs.ts';
+import { restoreId, VolumeJobs } from './volume-jobs.ts';
 
 type Step = (typeof RESTORE_STEPS)[number];
 
@@ -157,7 +157,7 @@ async function start(run: TaskRun): Promise<number | undefined> {
 async function check(run: TaskRun): Promise<number | undefined> {
   const { context, signal } = run.operator;
   const { raisedRevision = 0, plan } = run.status;
-  const aside = `The old data is in ${asideName(run.tag('restore'))} in each data directory.`;
+  const aside = `The old data is in ${asideName(restoreId(run))} in each data directory.`;
   let waitsFor: string;
   try {
     const access = await context.etcd.accessOf(run.cluster());

@@ -72,6 +72,11 @@ test('the task names what a file of settings hides', () => {
   expect(warnings).toHaveLength(1);
 });
 
+test('a StatefulSet that is stopped has the members of its initial cluster', () => {
+  const stopped = setOf({ ...PLAIN, args: [...PLAIN.args, `--initial-cluster=${TWO}`] }, { replicas: 0 });
+  expect(initialClusterOf(plan(stopped).members)).toBe(TWO);
+});
+
 test('a log on a volume of its own is found', () => {
   const volumeMounts = [
     { name: 'data', mountPath: '/var/lib/etcd' },
@@ -86,6 +91,7 @@ test('a log on a volume of its own is found', () => {
 
 test.for<[string, StatefulSet]>([
   ['would delete its volumes', setOf(PLAIN, { persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' } })],
+  ['by a snapshot of its own', setOf({ ...PLAIN, env: [POD, { name: 'ETCD_DISASTER_RECOVERY', value: 'yes' }] })],
   ['is scaled to 0', setOf(PLAIN, { replicas: 0 })],
   ['is not on a PersistentVolumeClaim', setOf(PLAIN, { volumeClaimTemplates: [] })],
   ['is not on a PersistentVolumeClaim', setOf({ ...PLAIN, args: [...PLAIN.args, '--data-dir=/var/lib/etcd2'] })],

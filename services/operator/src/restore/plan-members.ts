@@ -28,7 +28,13 @@ export interface PlannedMembers {
 export function planMembers(set: StatefulSet, restore: Restore): PlannedMembers {
   const { name, namespace } = set.metadata;
   const { replicas: running = 1, ordinals, persistentVolumeClaimRetentionPolicy: retention } = set.spec;
-  const { replicas = running } = restore;
+  const container = etcdContainer(set, restore);
+  const podAt = (index: number) => {
+    const ordinal = (ordinals?.start ?? 0) + index;
+    const pod: Pod = { name: `${name}-${ordinal}`, namespace, ordinal };
+    return { pod, flags: new EtcdFlags(container, pod) };
+  };
+  const { replicas = running === 0 ? initialSize(podAt(0).flags) : running } = restore;
   if (retention?.whenScaled === 'Delete') {
     throw new TaskFailure(
       `Stopping ${name} would delete its volumes. Set its persistentVolumeClaimRetentionPolicy.whenScaled to Retain.`,
@@ -40,17 +46,18 @@ export function planMembers(set: StatefulSet, restore: Restore): PlannedMembers 
   if (running !== 0 && running !== replicas) {
     throw new TaskFailure(`${name} has ${running} replicas, and the task names ${replicas}.`);
   }
-  const container = etcdContainer(set, restore);
-  const pods = Array.from({ length: replicas }, (_, index) => {
-    const ordinal = (ordinals?.start ?? 0) + index;
-    const pod: Pod = { name: `${name}-${ordinal}`, namespace, ordinal };
-    return { pod, flags: new EtcdFlags(container, pod) };
-  });
+  const pods = Array.from({ length: replicas }, (_, index) => podAt(index));
   const members = pods.map(({ pod, flags }) =>
     memberOf(pod, flags, { set, container, restore, isAlone: replicas === 1 }),
   );
   checkDistinct(members);
   const { flags } = pods[0]!;
+  // Bitnami's start script then deletes the data directory of each member that finds no quorum (etcd_initialize in libetcd.sh).
+  if (/^(?:1|yes|true)$/i.test(known(flags.get('disaster-recovery')) ?? '')) {
+    throw new TaskFailure(
+      `With ETCD_DISASTER_RECOVERY, ${name} would replace the restored data by a snapshot of its own. Set disasterRecovery.enabled=false in its chart first.`,
+    );
+  }
   const isHidden = flags.hasConfigFile || container.envFrom !== undefined;
   return {
     members,
@@ -77,6 +84,12 @@ export function etcdContainer({ metadata, spec }: StatefulSet, { container: want
 
 export function initialClusterOf(members: readonly PlannedMember[]): string {
   return members.flatMap(({ name, peerUrls }) => peerUrls.map((url) => `${name}=${url}`)).join(',');
+}
+
+/** The number of members in `--initial-cluster`; 0 if that is not known. A member may be listed with several URLs. */
+function initialSize(flags: EtcdFlags): number {
+  const entries = known(flags.get('initial-cluster'))?.split(',') ?? [];
+  return new Set(entries.map((entry) => entry.split('=')[0])).size;
 }
 
 interface Surroundings {

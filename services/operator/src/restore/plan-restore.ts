@@ -1,6 +1,8 @@
+import { callApi, listAnswerSchema } from '@etcd-ops/bus';
 import type { TaskPlan } from '../resources/etcd-task.ts';
 import { momentFields, NOT_THE_PRESENT, planMoment, storeWaitingChanges } from '../tasks/moments.ts';
 import { TaskFailure, TaskWaits, type TaskRun } from '../tasks/task-run.ts';
+import { defaultMoment, type DefaultMoment } from './default-moment.ts';
 import { pauseFirst } from './other-owners.ts';
 import { planMembers } from './plan-members.ts';
 import { statefulSetPath, type StatefulSet } from './stateful-set.ts';
@@ -33,13 +35,20 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
     );
   }
   const isCurrent = (await storeWaitingChanges(run)) || to !== undefined;
-  const { timeline, revision, latestObserved, database, warnings: ofBackups } = await planMoment(run, momentFields(to));
+  const chosen = to === undefined ? await chooseMoment(run) : { to, warnings: [] };
+  const {
+    timeline,
+    revision,
+    latestObserved,
+    database,
+    warnings: ofBackups,
+  } = await planMoment(run, momentFields(chosen.to));
   if (database?.overQuota === 'live-keys') {
     throw new TaskFailure(
       `The keys of revision ${revision} exceed the quota of etcd, which would refuse all writes. Restore it by command.`,
     );
   }
-  const warnings = [...ofSet, ...ofBackups, ...(isCurrent ? [] : [NOT_THE_PRESENT])];
+  const warnings = [...chosen.warnings, ...ofSet, ...ofBackups, ...(isCurrent ? [] : [NOT_THE_PRESENT])];
   const owners = pauseFirst(set);
   const reached = latestObserved === undefined ? '' : `, reached by ${latestObserved}`;
   return {
@@ -63,4 +72,10 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
     clusterToken,
     members,
   };
+}
+
+async function chooseMoment(run: TaskRun): Promise<DefaultMoment> {
+  const { ops, clock } = run.operator.context;
+  const { ranges } = await callApi(ops, 'list', { cluster: run.cluster().name }, { answer: listAnswerSchema });
+  return defaultMoment(ranges, clock.now());
 }

@@ -36,6 +36,11 @@ export function accessSecretName({ metadata }: EtcdTask): string {
   return `etcd-ops-restore-${metadata.uid}`;
 }
 
+/** Names Jobs and folders. It differs between plans, so that what was restored for an earlier one is never taken as done. */
+export function restoreId(run: TaskRun): string {
+  return run.tag(`restore ${run.status.plan?.id}`);
+}
+
 /** The Jobs of a restore, one for each member and step. They belong to the task, and get no credential of the store. */
 export class VolumeJobs {
   readonly #run: TaskRun;
@@ -61,7 +66,8 @@ export class VolumeJobs {
       const failure = reached('Failed');
       if (reached('Complete') !== undefined) state.done++;
       else if (failure !== undefined) {
-        state.failed ??= { name, why: (await this.#lastWords(name)) ?? failure.message ?? 'unknown' };
+        const why = (await this.#lastWords(name)) ?? failure.message ?? 'unknown';
+        state.failed ??= { name, why: why.replace(/\.?$/, '.') };
       }
     }
     return state;
@@ -92,7 +98,7 @@ export class VolumeJobs {
   }
 
   #nameOf(step: Step, index: number): string {
-    return `etcd-ops-${this.#run.tag('restore')}-${step}-${index}`;
+    return `etcd-ops-${restoreId(this.#run)}-${step}-${index}`;
   }
 
   #metadataOf(name: string) {
@@ -129,7 +135,7 @@ export class VolumeJobs {
     const mounts = new Mounts();
     const settings = {
       jobStep: step,
-      jobId: this.#run.tag('restore'),
+      jobId: restoreId(this.#run),
       jobDataDir: mounts.ofClaim('data', member.data),
       jobWalDir: member.wal && mounts.ofClaim('wal', member.wal),
       ...(step === 'fill' ? this.#fillSettings(member, mounts) : {}),

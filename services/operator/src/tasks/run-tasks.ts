@@ -13,7 +13,16 @@ import { advanceLiveChange } from './live-change.ts';
 import { advancePin } from './pin-task.ts';
 import { advanceProof, advanceSnapshot } from './queued-tasks.ts';
 import { ROLLBACK } from './rollback-task.ts';
-import { FINALIZER, isFinished, TaskFailure, TaskRun, TaskWaits, typeOf, type Advance } from './task-run.ts';
+import {
+  FINALIZER,
+  isFinished,
+  recordedOutcome,
+  TaskFailure,
+  TaskRun,
+  TaskWaits,
+  typeOf,
+  type Advance,
+} from './task-run.ts';
 import { UNDELETE } from './undelete-task.ts';
 
 const CONCURRENCY_MAX = 16;
@@ -98,8 +107,8 @@ export async function runTasks(
   const look = (task: EtcdTask): void => {
     const { uid, annotations, deletionTimestamp, finalizers = [] } = task.metadata;
     const key = keyOf(task.metadata);
-    const state = `${uid} ${annotations?.[APPROVAL]} ${deletionTimestamp}`;
-    if (isFinished(task) && !finalizers.includes(FINALIZER)) seen.delete(key);
+    const state = `${uid} ${annotations?.[APPROVAL]} ${deletionTimestamp} ${task.status?.phase === undefined}`;
+    if (isFinished(task) && recordedOutcome(task) !== undefined && !finalizers.includes(FINALIZER)) seen.delete(key);
     else if (seen.get(key) !== state) {
       seen.set(key, state);
       queue.add(key);
@@ -124,6 +133,9 @@ function isRival(other: EtcdTask, task: EtcdTask): boolean {
 async function advance(run: TaskRun): Promise<number | undefined> {
   const isDeleted = run.task.metadata.deletionTimestamp !== undefined;
   let againMs: number | undefined;
+  const outcome = run.status.phase === undefined ? recordedOutcome(run.task) : undefined;
+  if (outcome !== undefined)
+    await run.finish(outcome, 'The task had ended before its status was lost. It is not repeated.');
   if (!isFinished(run.task) && (!isDeleted || run.status.phase === 'Running')) {
     try {
       againMs = await ADVANCE[typeOf(run.task)](run);
@@ -131,6 +143,7 @@ async function advance(run: TaskRun): Promise<number | undefined> {
       againMs = await handle(error, run);
     }
   }
+  if (isFinished(run.task) && !isDeleted) await run.recordOutcome();
   if (run.status.phase !== 'Running') await run.setFinalizer(false);
   return againMs;
 }

@@ -16,6 +16,8 @@ import { GROUP, pathOf } from '../resources/fields.ts';
 
 /** Keeps a task from vanishing while it has stopped a StatefulSet. */
 export const FINALIZER = `${GROUP}/restore`;
+/** A second record of a task's end, for when its status is lost: tools that restore or copy resources keep annotations, and drop statuses. */
+export const OUTCOME = `${GROUP}/outcome`;
 /** A change of the progress alone is written at most this often. */
 const PROGRESS_MS = 2_000;
 const MESSAGE_LENGTH_MAX = 2_000;
@@ -39,6 +41,19 @@ export function typeOf({ spec }: EtcdTask): TaskType {
 
 export function isFinished({ status }: EtcdTask): boolean {
   return status?.phase === 'Succeeded' || status?.phase === 'Failed';
+}
+
+/** Returns the end that the annotation records, unless it was copied from a task with another name or spec. */
+export function recordedOutcome(task: EtcdTask): 'Succeeded' | 'Failed' | undefined {
+  return (['Succeeded', 'Failed'] as const).find(
+    (phase) => task.metadata.annotations?.[OUTCOME] === outcomeText(task, phase),
+  );
+}
+
+function outcomeText({ metadata: { namespace, name }, spec }: EtcdTask, phase: string): string {
+  // The API server sorts the fields of a custom resource.
+  const hash = createHash('sha256').update(JSON.stringify([namespace, name, spec]));
+  return `${phase} ${hash.digest('hex').slice(0, 10)}`;
 }
 
 export interface TaskSurroundings {
@@ -92,11 +107,14 @@ export class TaskRun {
     return createHash('sha256').update(`${this.#task.metadata.uid} ${purpose}`).digest('hex').slice(0, 8);
   }
 
-  /** Shows a plan and waits for its approval. The id depends on the uid, so an approval in a manifest never starts a second task. */
+  /**
+   * Shows a plan and waits for its approval. No id comes twice, not even for an equal plan: an approval that is left in a manifest, or on a
+   * task whose status was lost, starts nothing.
+   */
   async propose(plan: Omit<TaskPlan, 'id'>, why = ''): Promise<undefined> {
-    const hash = createHash('sha256').update(this.#task.metadata.uid).update(JSON.stringify(plan));
+    const { namespace, name, uid, resourceVersion } = this.#task.metadata;
+    const hash = createHash('sha256').update(JSON.stringify([uid, resourceVersion, plan]));
     const id = `plan-${hash.digest('hex').slice(0, 10)}`;
-    const { namespace, name } = this.#task.metadata;
     const pause = plan.pauseFirst === undefined ? '' : ` First: ${plan.pauseFirst.join(' ')}`;
     const approve = `kubectl -n ${namespace} annotate --overwrite etcdtask ${name} ${APPROVAL}=${id}`;
     const message = `${why}${plan.summary}${pause} To approve: ${approve}`;
@@ -144,6 +162,15 @@ export class TaskRun {
     );
     const reason = phase === 'Running' ? (step ?? phase) : phase;
     this.operator.events.record(this.#task, { reason, message, isWarning: phase === 'Failed' || step === 'Undo' });
+  }
+
+  async recordOutcome(): Promise<void> {
+    const { metadata } = this.#task;
+    const { phase = 'Pending' } = this.status;
+    if (recordedOutcome(this.#task) === phase) return;
+    const annotations = { [OUTCOME]: outcomeText(this.#task, phase) };
+    const { resourceVersion } = metadata;
+    this.#task = await this.operator.api.patch(pathOf(TASKS, metadata), { metadata: { annotations, resourceVersion } });
   }
 
   async setFinalizer(isWanted: boolean): Promise<void> {

@@ -42,3 +42,11 @@ test('a volume that was not filled keeps its data', async () => {
     'holds no restored data',
   );
 });
+
+test("the note with which Bitnami's image would delete the restored data goes aside, too", async () => {
+  const note = 'Member 1 removed from cluster 2';
+  expect(await swapped({ ...OLD_DATA, ...NEW_DATA, ...LOG_DONE, 'member_removal.log': note })).toEqual({
+    ...DONE,
+    [`data/${ASIDE}/member_removal.log`]: note,
+  });
+});

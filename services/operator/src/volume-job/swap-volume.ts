@@ -1,12 +1,14 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { EtcdOpsError, findLockHolder, renameDurably } from '@etcd-ops/core';
 import type { JobSettings } from './job-settings.ts';
 import { asideName, CONTENT, FILLED, stagedName } from './volume-names.ts';
 
 /** What etcd keeps in a data directory; `member_id` is from the scripts of Bitnami's image. */
 const OF_DATA = /^(?:member|member_id)$/;
+/** Beside the data directory. Where its preStop hook has left this file, Bitnami's image empties that directory at the next start. */
+const REMOVAL_LOG = 'member_removal.log';
 /** Segments of the log, and what etcd makes beside them. */
 const OF_WAL = /\.(?:wal|tmp|broken)$/;
 
@@ -30,6 +32,8 @@ export async function swapVolume(settings: Pick<JobSettings, 'jobId' | 'jobDataD
   // The log first, because the staged folder of the data tells whether there is work left.
   if (walDir !== undefined) await swap(walDir, id, OF_WAL);
   await swap(dataDir, id, OF_DATA);
+  const beside = dirname(dataDir);
+  if (existsSync(join(beside, REMOVAL_LOG))) await move([REMOVAL_LOG], beside, join(dataDir, asideName(id)));
 }
 
 async function swap(directory: string, id: string, isEtcds: RegExp): Promise<void> {
