@@ -43,7 +43,7 @@ export function documentedCommands(repository: string, page: string, blocks = BL
   });
 }
 
-function commandsOf(kind: string, block: string): string[] {
+export function commandsOf(kind: string, block: string): string[] {
   const lines = kind === 'sh' ? block : (block.match(PROMPTED) ?? []).join('\n').replaceAll(/^ *\$ /gm, '');
   return lines
     .replaceAll(/\\\n\s*/g, '')

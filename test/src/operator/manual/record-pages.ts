@@ -1,0 +1,65 @@
+import { execFileSync } from 'node:child_process';
+import { join, resolve } from 'node:path';
+import { parseArgs } from 'node:util';
+import { tempDir } from '@etcd-ops/test-kit';
+import { missingForChart } from '../../deploy/helm-release.ts';
+import { apisix, milvus, plainStatefulSet } from './example-stories.ts';
+import { kamaji } from './kamaji-story.ts';
+import { ManualWorld, REPOSITORY } from './manual-world.ts';
+import { operatorPage } from './operator-story.ts';
+
+/**
+ * Part of bin/refresh-manual: follows helm.md, operator.md and examples.md on a real API server, and writes the output into their blocks
+ * `console recorded`. It runs in namespaces of its own, where the names of Services resolve.
+ * Usage: record-pages.ts [--rendered DIRECTORY] [STORY...]
+ * The story `helm` is the rest of helm.md, and needs the story `statefulset`.
+ * The directory may have `<namespace>.yaml` from `helm template` of a product's chart, which then replaces its stand-in.
+ */
+const STORIES = { operator: operatorPage, statefulset: plainStatefulSet, apisix, milvus, kamaji };
+const UNSHARE = ['--map-root-user', '--net', '--mount', '--pid', '--fork', '--kill-child'];
+
+const { values, positionals } = parseArgs({
+  options: { inside: { type: 'boolean' }, rendered: { type: 'string' } },
+  allowPositionals: true,
+});
+
+async function record(): Promise<void> {
+  await using world = await ManualWorld.start(values.rendered);
+  const helm = world.page('helm');
+  await helm.section('Install')();
+  const isWhole = positionals.length === 0;
+  const chosen = Object.entries(STORIES).filter(([name]) => isWhole || positionals.includes(name));
+  const failures = await Promise.all(
+    chosen.map(([, story]) =>
+      story(world).then(
+        () => [],
+        (error: unknown) => [error],
+      ),
+    ),
+  );
+  world.writePages();
+  if (failures.flat().length > 0) throw new AggregateError(failures.flat(), world.logs());
+  if (!isWhole && !positionals.includes('helm')) return;
+  await using _ = await world.forwardNats();
+  await helm.section('Add a cluster')();
+  await helm.section('Upgrade the release')();
+  await helm.section('Keys')();
+  await helm.section('Uninstall')();
+  world.writePages();
+}
+
+const missing = missingForChart();
+if (missing !== undefined) {
+  process.stderr.write(`The pages of the chart and the operator keep their output: ${missing}\n`);
+} else if (values.inside === true) {
+  await record();
+} else {
+  await using root = tempDir();
+  const world = [join(REPOSITORY, 'test', 'src', 'recipes', 'world.sh'), root.path, REPOSITORY];
+  const rendered = values.rendered === undefined ? [] : [`--rendered=${resolve(values.rendered)}`];
+  const inside = [process.execPath, import.meta.filename, '--inside', ...rendered, ...positionals];
+  const env = Object.entries(process.env).filter(([name]) =>
+    /^(?:PATH|ETCD_OPS_(?:TOOLS_DIR|TEST_PROGRAM))$/.test(name),
+  );
+  execFileSync('unshare', [...UNSHARE, ...world, ...inside], { env: Object.fromEntries(env), stdio: 'inherit' });
+}

@@ -1,0 +1,72 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import {
+  commandsOf,
+  documentedCommands,
+  RECORDED_BLOCK,
+  withOutputs,
+  type Outcome,
+} from '../../recipes/documented-commands.ts';
+
+export type Variables = Readonly<Record<string, string>>;
+/** Runs a command, and returns what a terminal shows. Fails unless it ends with 0. */
+export type Shell = (command: string, variables: Variables) => Promise<string>;
+/** Runs the next block of a section, and returns the output of its last command. */
+export type NextBlock = (variables?: Variables) => Promise<string>;
+
+/** A page of docs/operations with its Chinese twin. The commands are read from the page, so what it shows is what has run. */
+export class RecordedPage {
+  readonly #repository: string;
+  readonly #name: string;
+  readonly #shell: Shell;
+  readonly #english: Outcome[] = [];
+  readonly #chinese: Outcome[] = [];
+
+  constructor(repository: string, name: string, shell: Shell) {
+    this.#repository = repository;
+    this.#name = `docs/operations/${name}`;
+    this.#shell = shell;
+    const [english, chinese] = ['.md', '.zh.md'].map((suffix) =>
+      documentedCommands(repository, this.#name + suffix, RECORDED_BLOCK).map(({ text }) => text),
+    );
+    if (english!.join() !== chinese!.join()) throw new Error(`${name}.md and its twin have different commands`);
+  }
+
+  section(heading: string): NextBlock {
+    const blocks = [...this.#textOf(heading).matchAll(RECORDED_BLOCK)];
+    return async (variables = {}) => {
+      const [, , kind = '', block] = blocks.shift() ?? [];
+      if (block === undefined) throw new Error(`"${heading}" of ${this.#name}.md has no further block`);
+      let output = '';
+      for (const command of commandsOf(kind, block)) {
+        output = await this.#shell(command, variables);
+        // kubectl and Helm speak English only.
+        const translated = command.startsWith('etcd-ops ')
+          ? await this.#shell(command, { ...variables, LANG: 'zh_CN.UTF-8' })
+          : output;
+        this.#english.push({ command, output, exitCode: 0, errors: '' });
+        this.#chinese.push({ command, output: translated, exitCode: 0, errors: '' });
+      }
+      return output;
+    };
+  }
+
+  /** Returns the first block of YAML in a section. */
+  manifest(heading: string): string {
+    return /^```yaml\n(.*?)^```/ms.exec(this.#textOf(heading))![1]!;
+  }
+
+  write(): void {
+    for (const [suffix, outcomes] of Object.entries({ '.md': this.#english, '.zh.md': this.#chinese })) {
+      const path = join(this.#repository, this.#name + suffix);
+      writeFileSync(path, withOutputs(readFileSync(path, 'utf8'), outcomes, RECORDED_BLOCK));
+    }
+  }
+
+  #textOf(heading: string): string {
+    const sections = readFileSync(join(this.#repository, `${this.#name}.md`), 'utf8').split(/^## /m);
+    const found = sections.find((section) => section.startsWith(`${heading}\n`));
+    if (found === undefined) throw new Error(`${this.#name}.md has no section "${heading}"`);
+    return found;
+  }
+}
