@@ -134,8 +134,9 @@ async function advance(run: TaskRun): Promise<number | undefined> {
   const isDeleted = run.task.metadata.deletionTimestamp !== undefined;
   let againMs: number | undefined;
   const outcome = run.status.phase === undefined ? recordedOutcome(run.task) : undefined;
-  if (outcome !== undefined)
+  if (outcome !== undefined) {
     await run.finish(outcome, 'The task had ended before its status was lost. It is not repeated.');
+  }
   if (!isFinished(run.task) && (!isDeleted || run.status.phase === 'Running')) {
     try {
       againMs = await ADVANCE[typeOf(run.task)](run);

@@ -78,10 +78,11 @@ export class Kubelet implements AsyncDisposable {
       const { processes, untilReady } = await this.#start(pod);
       this.processes.set(`${namespace}/${name}`, processes);
       const isJob = pod.metadata.labels['job-name'] !== undefined;
-      if (!isJob)
+      if (!isJob) {
         untilReady()
           .then(() => this.#report(pod, 'Running', { running: {} }))
           .catch(() => undefined);
+      }
       await Promise.race([gone, ...processes.map(({ exited }) => exited)]);
       await Promise.all(processes.map((one) => one.stop()));
       if (isJob && !deleted.aborted) {

@@ -104,9 +104,8 @@ export class ManualWorld implements AsyncDisposable {
   /** Applies what a product's chart has rendered, if that was given; otherwise its stand-in. */
   async installEtcd(namespace: Namespace, standIn: readonly object[]): Promise<void> {
     const path = join(this.#rendered ?? '', `${namespace}.yaml`);
-    if (this.#rendered !== undefined && existsSync(path))
-      await this.run(`kubectl -n ${namespace} apply -f "$FILE"`, { FILE: path });
-    else await this.apply(namespace, standIn);
+    if (this.#rendered === undefined || !existsSync(path)) return await this.apply(namespace, standIn);
+    await this.run(`kubectl -n ${namespace} apply -f "$FILE"`, { FILE: path });
   }
 
   /** Returns a shell for the first member of an etcd, in which `etcdctl` works, once all members answer. */

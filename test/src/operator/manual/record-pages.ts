@@ -12,7 +12,7 @@ import { operatorPage } from './operator-story.ts';
  * Part of bin/refresh-manual: follows helm.md, operator.md and examples.md on a real API server, and writes the output into their blocks
  * `console recorded`. It runs in namespaces of its own, where the names of Services resolve.
  * Usage: record-pages.ts [--rendered DIRECTORY] [STORY...]
- * The story `helm` is the rest of helm.md, and needs the story `statefulset`.
+ * The story `helm` is the rest of helm.md, and needs another story before it.
  * The directory may have `<namespace>.yaml` from `helm template` of a product's chart, which then replaces its stand-in.
  */
 const STORIES = { operator: operatorPage, statefulset: plainStatefulSet, apisix, milvus, kamaji };
