@@ -325,7 +325,7 @@ spec:
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                       description: The StatefulSet in this namespace that runs the etcd of the backup.
                     to:
-                      description: "Default: the newest state when the plan is made."
+                      description: "Default: the newest state, or the one before etcd started anew within the last day."
                       type: object
                       properties:
                         revision:
@@ -357,7 +357,7 @@ spec:
                         - rule: "((has(self.revision) ? 1 : 0) + (has(self.time) ? 1 : 0) + (has(self.beforeDelete) ? 1 : 0) + (has(self.beforeDeletePrefix) ? 1 : 0)) <= 1"
                           message: name one moment
                     replicas:
-                      description: "The number of members. Default: the replicas of the StatefulSet."
+                      description: "The number of members. Default: the replicas of the StatefulSet, or at 0 its `--initial-cluster`."
                       type: integer
                       minimum: 1
                       maximum: 9
