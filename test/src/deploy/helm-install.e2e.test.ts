@@ -104,6 +104,10 @@ describe('the chart on a real API server', skipFor(missingForChart() ?? missingO
       store,
       fleet: { profile: 'small', nats: { replicas: 3, tlsSecret: 'certificate' }, config: { clusters: [cluster] } },
     });
+    // As the manual says: nodes with and without TLS cannot join each other.
+    const isSeen = '--for=jsonpath={.status.observedGeneration}=2';
+    await kubectl('-n', namespace, 'wait', 'statefulset/nats', isSeen, '--timeout=3m');
+    await kubectl('-n', namespace, 'delete', 'pod', '-l', 'app.kubernetes.io/component=nats', '--ignore-not-found');
     await startNats();
     expect(await keysIn(namespace)).toEqual(keys);
     expect(await (await run('apply')).untilComplete()).toContain('new: prod');
