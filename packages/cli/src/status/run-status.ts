@@ -62,8 +62,9 @@ export async function runStatus(options: StatusOptions): Promise<void> {
     const etcd = health.get(one.cluster);
     const described = describeCluster(one, nowMs, one.cluster === clusterName ? repository : {});
     const isRead = one.cluster === clusterName && isStored;
-    if (one.deletions !== undefined)
+    if (one.deletions !== undefined) {
       described.deletions = withPinsLeft(one.deletions, isRead ? pins : undefined, nowMs);
+    }
     return etcd === undefined ? described : { ...described, etcd };
   });
   // The daemon may back up other clusters than the default name; that name is shown only if it has a repository.

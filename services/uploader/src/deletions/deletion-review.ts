@@ -114,8 +114,9 @@ export class DeletionReview {
       const { id: deletion, what, name, keys, pin } = alarm;
       logger.warn({ cluster: spec.name, deletion, what, name, keys, pin }, 'DELETED: this may be an accident');
     }
-    if (!isCatchUp || fresh.length > 0 || raised.unreported !== before.unreported)
+    if (!isCatchUp || fresh.length > 0 || raised.unreported !== before.unreported) {
       await this.#save(this.#watch, stored);
+    }
   }
 
   /** Keeps the alarms that another task has stored meanwhile. */

@@ -143,8 +143,9 @@ class ApiPlanner {
         .update(JSON.stringify([key.toString('latin1'), source.value.length, version, isOrphaned]))
         .update(source.value);
     }
-    for (const claim of this.#claims.map(({ key, data }) => `${key.toString('latin1')} ${data}`).toSorted())
+    for (const claim of this.#claims.map(({ key, data }) => `${key.toString('latin1')} ${data}`).toSorted()) {
       hash.update(claim);
+    }
     return hash.digest('hex');
   }
 
