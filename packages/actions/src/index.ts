@@ -142,7 +142,7 @@ export { readSettingsText } from './settings/settings-text.ts';
 
 // Mirrors
 export { compareMirror } from './mirror/compare-mirror.ts';
-export type { MirrorContext, MirrorSource } from './mirror/mirror-context.ts';
+export { listMirrors, type MirrorContext, type MirrorSource } from './mirror/mirror-context.ts';
 export { mirrorOrderSchema, type MirrorOrder, type NamedRevision } from './mirror/mirror-request.ts';
 export {
   mirrorComparisonSchema,

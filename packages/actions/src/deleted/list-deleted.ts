@@ -17,7 +17,8 @@ export interface DeletedContext extends Pick<SearchContext, 'encryption' | 'sign
 }
 
 /**
- * Lists what was deleted, newest first. Reads summaries and deltas; a full only for labels, and for kinds that no deleted key tells.
+ * Lists what was deleted, newest first. Reads summaries and deltas; a full only for labels, for kinds that no deleted key tells, and to
+ * tell an empty list from a misspelt name.
  * @throws EtcdOpsError NO_BACKUP, IDENTITY_MISSING, LIMIT_EXCEEDED, STORE_FAILED, CANCELLED; SelectionError.
  */
 export async function listDeleted(
@@ -43,8 +44,9 @@ export async function listDeleted(
   });
   const selection = await selectedAmong(request, found, { ...context, repository, timeline: timeline.timeline });
   const isWanted = ({ removals }: ListedDeletion): boolean =>
-    selection === undefined || removals.some(({ removal }) => selection(removal.key));
+    selection === undefined || removals.some(({ removal }) => selection.isSelected(removal.key));
   const wanted = found.deletions.filter(isWanted);
+  if (wanted.length === 0) await selection?.requireFound();
   const { limit = LIMIT } = request;
   return {
     cluster: inventory.cluster,

@@ -1,5 +1,6 @@
 import { loadDeletions, REGISTRY_PREFIX, type ListedDeletion } from '@etcd-ops/core';
 import { repositorySource, type KeySource } from '../selection/key-sources.ts';
+import { requireNamed } from '../selection/require-named.ts';
 import { namesObjects } from '../selection/select-keys.ts';
 import { decryptionOf, selectionOf, type SearchContext } from '../undelete/search-deletions.ts';
 import type { BackupRepository } from '../undelete/undelete-backups.ts';
@@ -14,15 +15,22 @@ export function givenRegistries({ registryPrefix = [REGISTRY_PREFIX] }: Selectio
   return registryPrefix.map((prefix) => `/${prefix.split('/').filter(Boolean).join('/')}`);
 }
 
+export interface SelectedAmong {
+  /** Takes a key as latin1 text. */
+  isSelected: (key: string) => boolean;
+  /** @throws SelectionError for a name that the backups have never had. */
+  requireFound: () => Promise<void>;
+}
+
 /**
- * Returns the test for the keys, as latin1 text, that a request selects; undefined when it selects nothing in particular.
+ * Returns the keys that a request selects; undefined when it selects nothing in particular.
  * @throws SelectionError; EtcdOpsError USAGE.
  */
 export async function selectedAmong(
   request: Selection,
   { deletions, registries }: { deletions: readonly ListedDeletion[]; registries: readonly string[] },
   context: Pick<SearchContext, 'encryption' | 'signal'> & { repository: BackupRepository; timeline: number },
-): Promise<((key: string) => boolean) | undefined> {
+): Promise<SelectedAmong | undefined> {
   if ((request.keys ?? request.prefix) === undefined && !namesObjects(request)) return undefined;
   const { repository, timeline, signal, encryption } = context;
   const history = repositorySource(() => Promise.resolve(repository), { timeline, signal });
@@ -36,5 +44,12 @@ export async function selectedAmong(
     labels: { sources: [history], counts: 'last', decrypt: decryptionOf(encryption) },
   });
   const { targetOf } = (await loadDeletions()).scopeOf(selected);
-  return (key) => targetOf(key) !== undefined;
+  return {
+    isSelected: (key) => targetOf(key) !== undefined,
+    requireFound: () =>
+      requireNamed(
+        selected,
+        repositorySource(() => Promise.resolve(repository), { signal }),
+      ),
+  };
 }

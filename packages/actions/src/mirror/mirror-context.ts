@@ -2,6 +2,7 @@ import { EtcdOpsError, type Inventory, type RestorePlan, type RestoreTarget } fr
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/messages';
 import type { Checkpoint, Orders } from './records/checkpoint.ts';
+import { MIRRORS_PREFIX } from './records/key-mapping.ts';
 import type { ReadableState } from './records/source-state.ts';
 import { MirrorTarget } from './records/target.ts';
 
@@ -54,6 +55,18 @@ export interface LoadedMirror extends MirrorContext {
   target: MirrorTarget;
   /** At which they were read. */
   targetRevision: number;
+}
+
+/** Returns the names of the mirrors that have begun at a target. */
+export async function listMirrors(keys: EtcdKeys): Promise<string[]> {
+  const names: string[] = [];
+  for await (const page of keys.scan(Buffer.from(MIRRORS_PREFIX), { keysOnly: true })) {
+    for (const { key } of page) {
+      const [, name] = /^(.+)\/checkpoint$/s.exec(key.toString('utf8', MIRRORS_PREFIX.length)) ?? [];
+      if (name !== undefined) names.push(name);
+    }
+  }
+  return names;
 }
 
 export async function loadMirror(context: MirrorContext): Promise<LoadedMirror> {

@@ -9,11 +9,14 @@ import {
   type RollbackRemoval,
   type RollbackStep,
 } from '@etcd-ops/core';
+import { momentSource } from '../selection/key-sources.ts';
+import { requireNamed } from '../selection/require-named.ts';
 import { SelectionError } from '../selection/selection-error.ts';
 import { keysThatChange } from '../undelete/changing-keys.ts';
 import { confirmationFrom, heartbeatsSince } from '../undelete/confirm-plan.ts';
 import { describeGuards, describeKey, namesNotFound } from '../undelete/plan-undelete.ts';
 import { describePast } from '../undelete/read-past.ts';
+import { selectionOf } from '../undelete/search-deletions.ts';
 import { LEASE_UNKNOWN_TTL_SECONDS, optionsOf } from '../undelete/undelete-request.ts';
 import { diffOfStep } from './describe-diff.ts';
 import { readRollback, type RollbackSides } from './read-rollback.ts';
@@ -44,7 +47,7 @@ export async function planRollback(request: RollbackRequest, context: RollbackCo
   const { cluster, encryption, signal } = context;
   const { store } = cluster;
   const { scope, past, live, head, isPinnable, unfinished, unknown } = await readRollback(request, context);
-  if (past.keys.length + live.size === 0 && unfinished === undefined) throw nothingSelected(past.moment.facts.revision);
+  if (past.keys.length + live.size === 0 && unfinished === undefined) throw await nothingSelected(request, past);
   const { keep = [], release, kind, keys } = request;
   const options = {
     ...optionsOf(request, past.registryPrefixes),
@@ -191,12 +194,30 @@ function neverWritten(key: string): SelectionError {
   );
 }
 
-function nothingSelected(revision: number): SelectionError {
+/** Suggests the nearest name of the moment, where one is misspelt. */
+async function nothingSelected(
+  request: RollbackRequest,
+  { moment, registryPrefixes }: RollbackPlan['past'],
+): Promise<SelectionError> {
+  const { revision } = moment.facts;
+  const source = momentSource(() => Promise.resolve(moment));
+  let remedy = { en: 'Check the spelling, and the name of the cluster.', zh: '请检查拼写与集群名称。' };
+  try {
+    if (request.selector === undefined) {
+      await requireNamed(
+        await selectionOf(request, () => Promise.resolve([...registryPrefixes]), { sources: { moments: [source] } }),
+        source,
+      );
+    }
+  } catch (error) {
+    if (!(error instanceof SelectionError)) throw error;
+    remedy = error.said.remedy;
+  }
   return new SelectionError(
     {
       en: `None of these keys exists, neither now nor at revision ${revision}`,
       zh: `这些 key 现在不存在，revision ${revision} 时也不存在`,
     },
-    { en: 'Check the spelling, and the name of the cluster.', zh: '请检查拼写与集群名称。' },
+    remedy,
   );
 }

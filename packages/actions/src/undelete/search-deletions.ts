@@ -12,7 +12,7 @@ import {
   type UndeleteOptions,
 } from '@etcd-ops/core';
 import { momentSource, repositorySource } from '../selection/key-sources.ts';
-import { NamedKeys } from '../selection/named-keys.ts';
+import { requireNamed } from '../selection/require-named.ts';
 import { namesObjects, selectObjectWords, type SelectContext } from '../selection/select-keys.ts';
 import type { LabelContext } from '../selection/select-labels.ts';
 import { SelectionError } from '../selection/selection-error.ts';
@@ -150,14 +150,10 @@ async function withSuggestion(
   { repository, selected }: FoundDeletions,
   signal: AbortSignal | undefined,
 ): Promise<EtcdOpsError> {
-  if (selected.by === 'prefix') return error;
-  const request = selected.by === 'keys' ? { key: selected.keys[0] } : {};
-  const objects = selected.by === 'objects' ? { objects: { ...selected, keys: undefined } } : {};
-  const named = await NamedKeys.of(request, { ranges: selected.ranges, ...objects });
   try {
-    await named.requireFound(
-      { moments: [repositorySource(() => Promise.resolve(repository), { signal })] },
-      { isEmpty: true },
+    await requireNamed(
+      selected,
+      repositorySource(() => Promise.resolve(repository), { signal }),
     );
     return error;
   } catch (found) {

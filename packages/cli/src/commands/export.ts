@@ -1,7 +1,7 @@
 import { asOfFlags } from '../options/as-of-option.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
-import { boolean, bytes, choice, clusterName, count, directory, place } from '../options/flag.ts';
+import { boolean, bytes, choice, clusterName, count, directory, place, revision } from '../options/flag.ts';
 import { outputFlags, progressFlags } from '../options/general-flags.ts';
 import { identityFlags } from '../options/packing-options.ts';
 import { findingFlags } from '../options/nats-options.ts';
@@ -38,9 +38,8 @@ export const exportCommand = defineCommand({
       en: 'its folder there: --cluster-name of older etcd-ops, --store-prefix of gardener',
       zh: '其中的目录：旧版 etcd-ops 的 --cluster-name，gardener 的 --store-prefix',
     }),
-    revision: count({
+    revision: revision({
       section: 'point',
-      value: 'revision',
       behindAt: 'timeline',
       defaultText: { en: 'the newest', zh: '最新' },
       en: 'last revision to write',

@@ -1,7 +1,6 @@
 import { defineCommand } from '../options/define-command.ts';
-import { count, directory } from '../options/flag.ts';
+import { count, directory, revision } from '../options/flag.ts';
 import { outputFlags, progressFlags } from '../options/general-flags.ts';
-import { withZeroForNewest } from '../options/keys-options.ts';
 import { identityFlags } from '../options/packing-options.ts';
 
 /** `etcd-ops hash`: prints the HashKV of a file, for comparison with a live etcd. */
@@ -21,15 +20,11 @@ export const hashCommand = defineCommand({
     zh: '数据库文件或数据目录',
   },
   flags: {
-    revision: withZeroForNewest(
-      count({
-        aliases: ['rev'],
-        value: 'revision',
-        defaultText: { en: 'the newest of the file', zh: '文件中的最新 revision' },
-        en: 'ignore later revisions',
-        zh: '计算到该 revision',
-      }),
-    ),
+    revision: revision({
+      defaultText: { en: 'the newest of the file', zh: '文件中的最新 revision' },
+      en: 'ignore later revisions',
+      zh: '计算到该 revision',
+    }),
     compactRevision: count({
       value: 'revision',
       defaultText: { en: "the file's own", zh: '文件自身的压缩 revision' },

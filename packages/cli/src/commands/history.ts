@@ -1,9 +1,9 @@
 import { asOfFlags } from '../options/as-of-option.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
-import { boolean, count, time } from '../options/flag.ts';
+import { boolean, count, time, revision } from '../options/flag.ts';
 import { outputFlags, progressFlags } from '../options/general-flags.ts';
-import { fileSourceFlags, keysFlags, repositoryFlagsBesideKeys, withZeroForNewest } from '../options/keys-options.ts';
+import { fileSourceFlags, keysFlags, repositoryFlagsBesideKeys } from '../options/keys-options.ts';
 import { encryptionAtRestFlags, kubernetesFlags } from '../options/kubernetes-options.ts';
 import { adoptingFlags } from '../options/layout-options.ts';
 import { liveFlag } from '../options/live-options.ts';
@@ -38,16 +38,12 @@ export const historyCommand = defineCommand({
     }),
     since: time({ section: 'point', en: 'changes after this time', zh: '只列出该时间之后的修改' }),
     time: time({ section: 'point', conflicts: ['revision'], en: 'changes up to this time', zh: '只列到该时间' }),
-    revision: withZeroForNewest(
-      count({
-        section: 'point',
-        value: 'revision',
-        behindAt: 'timeline',
-        aliases: ['rev'],
-        en: 'changes up to this revision',
-        zh: '只列到该 revision',
-      }),
-    ),
+    revision: revision({
+      section: 'point',
+      behindAt: 'timeline',
+      en: 'changes up to this revision',
+      zh: '只列到该 revision',
+    }),
     timeline: count({
       section: 'point',
       value: 'number',

@@ -1,7 +1,7 @@
 import { asOfFlags } from '../options/as-of-option.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
-import { boolean, bytes, count, directory, text } from '../options/flag.ts';
+import { boolean, bytes, count, directory, text, revision } from '../options/flag.ts';
 import { etcdFlags } from '../options/etcd-options.ts';
 import { outputFlags, progressFlags } from '../options/general-flags.ts';
 import { identityFlags } from '../options/packing-options.ts';
@@ -63,9 +63,8 @@ export const verifyCommand = defineCommand({
       en: 'only this full and the deltas after it',
       zh: '只校验该全量备份及其后的增量备份',
     }),
-    revision: count({
+    revision: revision({
       section: 'point',
-      value: 'revision',
       behindAt: 'timeline',
       conflicts: ['snapshot', 'newest'],
       en: 'only objects needed for this revision',

@@ -19,7 +19,7 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import { stateDirectory, type OpsOptions } from '@etcd-ops/daemon';
 import { ownText, UsageError, type LocalizedText } from '@etcd-ops/messages';
 import type { EtcdOptions } from '../options/etcd-options.ts';
-import type { RepositoryOptions } from '../options/repository-options.ts';
+import { type RepositoryOptions, DEFAULT_CLUSTER } from '../options/repository-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
@@ -48,9 +48,6 @@ export interface ChangeOptions
   hash: HashMode;
   output: 'table' | 'json';
 }
-
-/** The default of --cluster-name in other commands. */
-const REPOSITORY = 'etcd.bak';
 
 /**
  * Changes the members of one cluster: plans, asks before a removal, and reports each step.
@@ -108,7 +105,7 @@ async function backUp(
   signal: AbortSignal,
 ): Promise<TakenFull> {
   const { runBackup } = await import('../first-backup/run-backup.ts');
-  const { clusterName = spec?.name ?? REPOSITORY } = options;
+  const { clusterName = spec?.name ?? DEFAULT_CLUSTER } = options;
   const named = { ...options, clusterName };
   const stateDir = options.stateDir ?? stateDirectory(named);
   if (spec !== undefined) return await runBackup(spec, wish, { ...options, stateDir }, signal);

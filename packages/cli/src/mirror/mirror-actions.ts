@@ -1,6 +1,7 @@
 import {
   applyMirrorOrder,
   compareMirror,
+  listMirrors,
   planMirrorOrder,
   readMirrorStatus,
   type MirrorContext,
@@ -8,6 +9,7 @@ import {
 import { EtcdOpsError } from '@etcd-ops/core';
 import { formatNumberOf, terminalLanguage } from '@etcd-ops/messages';
 import type { MirrorAction } from '../options/mirror-options.ts';
+import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { ProgressLine } from '../output/progress-line.ts';
 import { say } from '../output/say.ts';
@@ -31,10 +33,11 @@ export async function runMirrorCommand(
   if (action === 'run') return await runMirror(options);
   using cancel = cancelOnSignal();
   const { signal } = cancel;
-  const { mirrorName: name = options.clusterName, output } = options;
+  const { output } = options;
   const line = new ProgressLine(process.stderr, options.progress);
   await using opened = new AsyncDisposableStack();
   const { keys, endpoints } = opened.use(await openTarget(options, signal));
+  const name = options.mirrorName ?? (await mirrorOfCluster(options.clusterName, keys));
   const source = mirrorSource(options, { opened, line, signal });
   const context: MirrorContext = { name, keys, endpoints, source, waitMs: options.wait, signal, onProgress: say };
   if (order !== undefined) {
@@ -50,6 +53,15 @@ export async function runMirrorCommand(
   line.clear();
   emitComparison(comparison, output);
   if (comparison.differences.length > 0) throw differs(comparison.differences.length);
+}
+
+/** Where no cluster is named, the only mirror of the target is meant. */
+async function mirrorOfCluster(cluster: string, keys: MirrorContext['keys']): Promise<string> {
+  if (cluster !== DEFAULT_CLUSTER) return cluster;
+  const [only = cluster, ...others] = await listMirrors(keys);
+  if (only === cluster || others.length > 0) return cluster;
+  say({ en: `Mirror ${only}, the only one at the target`, zh: `镜像 ${only}（目标中唯一的镜像）` });
+  return only;
 }
 
 function differs(count: number): EtcdOpsError {

@@ -218,3 +218,9 @@ export function etcdRelease(spec: FlagSpec): Flag<string | undefined> {
     throw new ValueError({ en: 'Write the whole release, such as 3.5.16.', zh: '请写完整的版本号，如 3.5.16。' });
   });
 }
+
+/** A revision as etcdctl takes it: also as --rev, and 0 is the newest. */
+export function revision(spec: FlagSpec): Flag<number | undefined> {
+  const flag = count({ value: 'revision', aliases: ['rev'], ...spec });
+  return { ...flag, parse: (given) => flag.parse(given) || undefined };
+}

@@ -1,16 +1,11 @@
 import type { OptionsOf } from './define-command.ts';
 import { bytes, choice, directory, duration, file, type Flag, type FlagSpec, text } from './flag.ts';
 import { momentFlags } from './moment-options.ts';
-import { repositoryFlags } from './repository-options.ts';
+import { repositoryFlags, DEFAULT_CLUSTER } from './repository-options.ts';
 
 /** A flag for a key, which is never trimmed. Its value may be left out; it is then ''. */
 function maybeEmpty(spec: FlagSpec): Flag<string | undefined> {
   return { ...text({ bare: '', form: 'verbatim', ...spec }), parse: (given) => given };
-}
-
-/** `--rev 0` is the newest revision for etcdctl. */
-export function withZeroForNewest(flag: Flag<number | undefined>): Flag<number | undefined> {
-  return { ...flag, parse: (given) => flag.parse(given) || undefined };
 }
 
 /** Selects keys: the same flags on every command that reads from a moment, with etcdctl's semantics. */
@@ -27,7 +22,6 @@ export const keysFlags = {
 /** Selects the moment to read: the flags of restore, plus --before-delete without a value for the selected keys. */
 export const readMomentFlags = {
   ...momentFlags,
-  revision: withZeroForNewest({ ...momentFlags.revision, aliases: ['rev'] }),
   beforeDelete: maybeEmpty({
     section: 'point',
     value: 'key',
@@ -45,7 +39,7 @@ export const repositoryFlagsBesideKeys = {
     value: 'name',
     aliases: ['store-prefix'],
     settingNames: ['prefix'],
-    default: 'etcd.bak',
+    default: DEFAULT_CLUSTER,
     en: repositoryFlags.clusterName.en,
     zh: repositoryFlags.clusterName.zh,
   }),

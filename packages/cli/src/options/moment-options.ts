@@ -1,6 +1,6 @@
 import type { PastWords } from '@etcd-ops/core';
 import type { OptionsOf } from './define-command.ts';
-import { boolean, choice, count, duration, text, texts, time } from './flag.ts';
+import { boolean, choice, count, duration, text, texts, time, revision } from './flag.ts';
 import { historyFlags } from './history-options.ts';
 
 /** Each of these flags selects one moment; `others` returns those that it excludes. */
@@ -22,9 +22,8 @@ export const OLDER_WILL_DO = {
 
 /** Selects the moment to restore. */
 export const momentFlags = {
-  revision: count({
+  revision: revision({
     section: 'point',
-    value: 'revision',
     behindAt: 'timeline',
     conflicts: others('revision'),
     en: 'this revision; 184467@2 is that of timeline 2',

@@ -177,7 +177,9 @@ class ArgumentReader implements ReadArguments {
     const [next] = this.#rest;
     const isBoolean = named.flag.kind === 'boolean';
     if (inline !== undefined) {
-      this.given.push({ named, spelling, text: inline });
+      // kubectl says where its dry run takes place.
+      const isDryRun = isBoolean && spelling === '--dry-run' && /^(?:client|server)$/.test(inline);
+      this.given.push({ named, spelling, text: isDryRun ? 'true' : inline });
     } else if (isBoolean && !(next !== undefined && SWITCH_WORD.test(next))) {
       this.given.push({ named, spelling, text: 'true' });
     } else if (named.flag.bare !== undefined && (next === undefined || next.startsWith('-'))) {

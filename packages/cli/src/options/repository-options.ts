@@ -2,6 +2,8 @@ import { STORE_PROVIDERS } from '@etcd-ops/store-providers';
 import type { OptionsOf } from './define-command.ts';
 import { boolean, bytes, choice, clusterName, count, directory, file, place, text } from './flag.ts';
 
+export const DEFAULT_CLUSTER = 'etcd.bak';
+
 /** Location of the backups: the same flags on every command that reads or writes them, with the names and defaults of the older etcd-ops. */
 export const repositoryFlags = {
   storageProvider: choice(STORE_PROVIDERS, {
@@ -21,7 +23,7 @@ export const repositoryFlags = {
   clusterName: clusterName({
     section: 'repository',
     aliases: ['prefix', 'store-prefix'],
-    default: 'etcd.bak',
+    default: DEFAULT_CLUSTER,
     en: 'repository of the cluster: a folder in the bucket',
     zh: 'bucket 下该集群的备份目录',
   }),

@@ -7,6 +7,7 @@ import type { Options, Uses } from './command-uses.ts';
 import type { KnownCluster } from './known-cluster.ts';
 import { askFleet, fleetOfEnvironment, listKnown, type Host, type KnownClusters } from './list-known.ts';
 import { describeStore, holdsRepository, repositoriesIn } from './places.ts';
+import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
 
 export interface Call {
   options: Options;
@@ -43,7 +44,8 @@ export async function findCluster(call: Call, host: Host): Promise<Found> {
 
   const isLocal = (options['storageProvider'] ?? 'Local') === 'Local';
   const isHere =
-    isLocal && holdsRepository(String(options['bucket']), (options['clusterName'] as string | undefined) ?? 'etcd.bak');
+    isLocal &&
+    holdsRepository(String(options['bucket']), (options['clusterName'] as string | undefined) ?? DEFAULT_CLUSTER);
   // Backups in the default folder count like a flag that names it.
   const hasStore = isHere || isSet('bucket') || isSet('storageProvider');
   const needsStore = uses.repository !== undefined && !hasStore;

@@ -1,0 +1,30 @@
+import { keyBytes, prefixRange, type SelectedPast } from '@etcd-ops/core';
+import { isInAny, type KeySource } from './key-sources.ts';
+import { NamedKeys } from './named-keys.ts';
+import { didYouMean, SelectionError } from './selection-error.ts';
+
+/**
+ * Call it when a selection of past keys gave nothing.
+ * @throws SelectionError for a key, object or namespace that the source does not have, with the nearest one, and for a pattern as a prefix.
+ */
+export async function requireNamed(selected: SelectedPast, source: KeySource): Promise<void> {
+  if (selected.by === 'prefix') return await refusePattern(selected.prefix, source);
+  const { ranges } = selected;
+  const all =
+    selected.by === 'keys'
+      ? selected.keys.map((key) => NamedKeys.of({ key }, { ranges }))
+      : [NamedKeys.of({}, { ranges, objects: { ...selected, keys: undefined } })];
+  for (const named of await Promise.all(all)) await named.requireFound({ moments: [source] }, { isEmpty: true });
+}
+
+async function refusePattern(prefix: string, source: KeySource): Promise<void> {
+  const wildcard = prefix.search(/[*?]/);
+  if (wildcard === -1 || (await isInAny([source], { ranges: [prefixRange(keyBytes(prefix))] }))) return;
+  throw new SelectionError(
+    {
+      en: `No key begins with "${prefix}": a prefix is no pattern`,
+      zh: `没有以 "${prefix}" 开头的 key：前缀不是通配模式`,
+    },
+    didYouMean(`--prefix '${prefix.slice(0, wildcard)}'`),
+  );
+}
