@@ -13,6 +13,7 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { text as textOf } from 'node:stream/consumers';
+import { openCodePack } from '../packages/cli/src/code-pack.ts';
 import { OssServer } from '../packages/imitation-stores/src/index.ts';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { bundleProgram } from './bundle.ts';
@@ -51,11 +52,12 @@ test('the second run of a command compiles nothing, and a damaged cache only cos
   // A failed run calls only some of the functions: the next one writes the cache again.
   const completion = join(cache, 'etcd-ops', basename(home), 'completion');
   expect(start('completion', 'none').status).toBe(2);
-  const failedBytes = statSync(join(completion, 'start.js')).size;
-  expect(readdirSync(completion)).toContain('partial');
+  expect(openCodePack(completion)?.isPartial).toBe(true);
+  const failedNames = openCodePack(completion)!.names;
   expect(start('completion', 'bash').status).toBe(0);
-  expect(readdirSync(completion)).not.toContain('partial');
-  expect(statSync(join(completion, 'start.js')).size).toBeGreaterThanOrEqual(failedBytes);
+  expect(openCodePack(completion)?.isPartial).toBe(false);
+  // The chunks that only the failed run has loaded stay.
+  expect(openCodePack(completion)?.names).toEqual(expect.arrayContaining([...failedNames]));
 
   const version = (): void => {
     const ended = start('version');
@@ -64,19 +66,32 @@ test('the second run of a command compiles nothing, and a damaged cache only cos
   };
   const kept = join(cache, 'etcd-ops', basename(home), 'version');
   version();
-  const names = readdirSync(kept);
-  expect(names).toContain('start.js');
-  const sizeOf = (name: string): number => statSync(join(kept, name)).size;
-  // An entry may hold nothing but the names of its chunks.
-  const largest = join(kept, names.toSorted((left, right) => sizeOf(right) - sizeOf(left))[0]!);
-  const writtenMs = (): number => statSync(largest).mtimeMs;
-  const firstMs = writtenMs();
+  const { names } = openCodePack(kept)!;
+  expect(names).toContain('./start.js');
+  const { ino } = statSync(kept);
   version();
-  expect(writtenMs()).toBe(firstMs);
-  writeFileSync(largest, readFileSync(largest).subarray(0, 1_000));
+  expect(statSync(kept).ino).toBe(ino);
+  const whole = readFileSync(kept);
+  for (const bytes of [0, 100, whole.length - 1]) {
+    writeFileSync(kept, whole.subarray(0, bytes));
+    version();
+    expect(openCodePack(kept)?.names).toEqual(names);
+  }
+  // The cache of another version is not run.
+  writeFileSync(kept, whole.toString('latin1').replaceAll('function start(', 'function other('), 'latin1');
   version();
-  expect(statSync(largest).size).toBeGreaterThan(1_000);
-  expect(readdirSync(kept)).toEqual(names);
+  expect(openCodePack(kept)?.read('./start.js')?.source).toContain('function start(');
+});
+
+test('a command that lists backups loads nothing that restores them', () => {
+  const cache = join(home, 'list-cache');
+  const env = { ...process.env, NODE_COMPILE_CACHE: cache };
+  spawnSync(process.execPath, [join(home, 'lib', 'main.js'), 'list', '--bucket', directory, '--cluster-name', 'none'], { env });
+  const pack = openCodePack(join(cache, 'etcd-ops', basename(home), 'list'))!;
+  const loaded = pack.names.map((name) => pack.read(name)!.source).join('');
+  expect(loaded.includes('function readInventory(')).toBe(true);
+  expect(texts.join('').includes('function restoreAround(')).toBe(true);
+  expect(loaded.includes('function restoreAround(')).toBe(false);
 });
 
 test('its text takes one byte per character, because each process keeps it in memory', () => {

@@ -25,7 +25,7 @@ const OSS_SDK = {
 
 /** Modules that every command loads: in one file instead of thirty. They import nothing from the core. */
 const BASE =
-  /\/packages\/(?:cli\/src\/options\/(?!etcd-spec|unknown-names)[a-z-]+|store-providers\/src\/providers|values\/src\/(?:values|endpoints|paths|places|old-places|service-names)|messages\/src\/(?:language|language-env|localize|layout|usage-error))\.ts$/;
+  /\/packages\/(?:cli\/src\/options\/(?!core-packing|etcd-spec|unknown-names)[a-z-]+|store-providers\/src\/providers|values\/src\/(?:values|endpoints|paths|places|old-places|service-names)|messages\/src\/(?:language|language-env|localize|layout|usage-error))\.ts$/;
 
 /** Number of bundles kept, for processes that still run from older ones. */
 const KEPT = 5;

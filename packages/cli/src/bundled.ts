@@ -1,8 +1,9 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, dirname, join } from 'node:path';
 import { constants, Script } from 'node:vm';
-import type { keepCode } from './code-cache.ts';
+import type { CompiledChunk, keepCode } from './code-cache.ts';
+import { openCodePack, type CodePack } from './code-pack.ts';
 import type { start } from './start.ts';
 
 /**
@@ -14,9 +15,9 @@ import type { start } from './start.ts';
 const HOME = import.meta.dirname;
 const requireBuiltin = createRequire(import.meta.url);
 const loaded = new Map<string, { exports: unknown }>();
-const compiled: { name: string; script: Script }[] = [];
-const cache = cacheDirectory();
-const isPartial = cache !== undefined && existsSync(join(cache, 'partial'));
+const compiled = new Map<string, CompiledChunk>();
+const cache = cacheFile();
+const pack = cache === undefined ? undefined : openCurrentPack(cache);
 let hasNew = false;
 
 type Wrapper = (
@@ -28,26 +29,36 @@ type Wrapper = (
 ) => void;
 
 function load(name: string): unknown {
-  if (!name.startsWith('./')) return requireBuiltin(name) as unknown;
+  if (!name.startsWith('./')) return process.getBuiltinModule(name) ?? (requireBuiltin(name) as unknown);
   const known = loaded.get(name);
   if (known !== undefined) return known.exports;
   const module = { exports: {} };
   loaded.set(name, module);
-  const filename = join(HOME, name);
-  const cachedData = cache === undefined ? undefined : readIfThere(join(cache, name));
-  // The bundle is ASCII: latin1 needs no decoding.
-  const source = `(function (exports, require, module, __filename, __dirname) {${readFileSync(filename, 'latin1')}\n})`;
+  const filename = `${HOME}${name.slice(1)}`;
+  const kept = pack?.read(name);
+  const source = kept?.source ?? sourceOf(name);
   const importModuleDynamically = constants.USE_MAIN_CONTEXT_DEFAULT_LOADER;
-  const script = new Script(source, { filename, cachedData, importModuleDynamically });
-  const isNew = cachedData === undefined || script.cachedDataRejected === true;
+  const script = new Script(source, { filename, cachedData: kept?.code, importModuleDynamically });
+  const isNew = kept === undefined || script.cachedDataRejected === true;
   hasNew ||= isNew;
-  if (isNew || isPartial) compiled.push({ name, script });
+  if (cache !== undefined && (isNew || pack?.isPartial === true)) compiled.set(name, { source, script });
   (script.runInThisContext() as Wrapper)(module.exports, load, module, filename, HOME);
   return module.exports;
 }
 
+function sourceOf(name: string): string {
+  // The bundle is ASCII: latin1 needs no decoding.
+  return `(function (exports, require, module, __filename, __dirname) {${readFileSync(join(HOME, name), 'latin1')}\n})`;
+}
+
+/** Another version may have run from a folder of the same name. The first chunk tells, because it names the others by their hashes. */
+function openCurrentPack(path: string): CodePack | undefined {
+  const found = openCodePack(path);
+  return found?.read('./start.js')?.source === sourceOf('./start.js') ? found : undefined;
+}
+
 /** Each command has its own cache, because commands run different functions; so does one that only shows its plan. */
-function cacheDirectory(): string | undefined {
+function cacheFile(): string | undefined {
   const root = process.env['NODE_COMPILE_CACHE'];
   const [command = '', ...args] = process.argv.slice(2);
   if (root === undefined || root === '' || !/^[a-z][a-z-]{0,30}$/.test(command)) return undefined;
@@ -55,17 +66,9 @@ function cacheDirectory(): string | undefined {
   return join(root, 'etcd-ops', basename(dirname(HOME)), `${command}${plan}`);
 }
 
-function readIfThere(path: string): Buffer | undefined {
-  try {
-    return readFileSync(path);
-  } catch {
-    return undefined;
-  }
-}
-
 process.once('exit', (exitCode) => {
   const hasFailed = exitCode !== 0;
-  if (cache === undefined || compiled.length === 0 || (hasFailed && !hasNew)) return;
-  (load('./code-cache.js') as { keepCode: typeof keepCode }).keepCode(cache, compiled, { isPartial: hasFailed });
+  if (cache === undefined || compiled.size === 0 || (hasFailed && !hasNew)) return;
+  (load('./code-cache.js') as { keepCode: typeof keepCode }).keepCode(cache, compiled, { pack, isPartial: hasFailed });
 });
 void (load('./start.js') as { start: typeof start }).start(process, process.env);

@@ -2,6 +2,7 @@
  * Returns the columns that a text takes on a terminal: two for Chinese characters, full-width marks and emoji, none for combining marks.
  */
 export function displayWidth(text: string): number {
+  if (/^[ -~]*$/.test(text)) return text.length;
   let width = 0;
   for (const character of text) {
     if (!/\p{Mn}/u.test(character)) width += isWide(character.codePointAt(0)!) ? 2 : 1;

@@ -70,7 +70,7 @@ export async function readCommandLine(
   if (resolved.used.size > 0) {
     const [{ settlePlaces }, { encodeClusterName }] = await Promise.all([
       import('../options/settle-places.ts'),
-      import('@etcd-ops/core'),
+      import('./core-values.ts'),
     ]);
     problems.push(...settlePlaces(resolved, encodeClusterName));
   }
@@ -134,7 +134,7 @@ function withArticle(noun: string): string {
 /** Loads the core only when there are values to read: help, version and completion do not need it. */
 async function valueReader({ given }: ReadArguments, environment: Environment): Promise<Pick<OptionSources, 'read'>> {
   if (given.length === 0 && variablesForFlags(environment).length === 0) return {};
-  const { readValue } = await import('@etcd-ops/core');
+  const { readValue } = await import('./core-values.ts');
   return { read: readValue };
 }
 

@@ -65,7 +65,7 @@ export async function identitiesOf({
 }: IdentityOptions): Promise<Identities | undefined> {
   if (identityFile.length === 0 && identityCommand === undefined) return undefined;
   // Loaded only here, because help also reads the flags above.
-  const core = await import('@etcd-ops/core');
+  const core = await import('./core-packing.ts');
   return await core.Identities.from({ files: identityFile, command: identityCommand });
 }
 
@@ -84,7 +84,7 @@ export function recipientsSpecOf(
 /** @throws EtcdOpsError CONFIG_INVALID for an invalid recipient, or a level that the codec does not support. */
 export async function packingOf(options: PackingOptions): Promise<Packing> {
   const spec: RecipientsSpec | undefined = recipientsSpecOf(options);
-  const core = await import('@etcd-ops/core');
+  const core = await import('./core-packing.ts');
   const codec = options.enableCompression ? options.compressionPolicy : 'none';
   const { compressionLevel = core.LEVEL_DEFAULT } = options;
   if (codec !== 'none' && (compressionLevel < 1 || compressionLevel > core.LEVEL_MAX[codec])) {

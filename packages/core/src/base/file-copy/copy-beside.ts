@@ -2,7 +2,6 @@ import { once } from 'node:events';
 import type { FileHandle } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { extname } from 'node:path';
-import { Worker } from 'node:worker_threads';
 import { cancelled } from '../clock.ts';
 import type { CopiedPiece, CopyJob } from './copy-job.ts';
 
@@ -55,6 +54,8 @@ export async function copyBeside(source: FileHandle, target: FileHandle, options
   const runThread = async (): Promise<void> => {
     const resourceLimits = { maxYoungGenerationSizeMb: 2, maxOldGenerationSizeMb: 32 };
     // Node.js delivers all messages of a thread before its exit.
+    // Loaded only here: most commands start no thread, and it takes a millisecond.
+    const { Worker } = process.getBuiltinModule('node:worker_threads');
     await once(new Worker(THREAD, { workerData: job, resourceLimits }).on('message', take), 'exit');
   };
   const start = (): Promise<void> => runThread().catch(fail);

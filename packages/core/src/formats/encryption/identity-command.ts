@@ -1,4 +1,3 @@
-import { spawn } from 'node:child_process';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { decodeLines, NotTextError } from '../../base/text-file.ts';
 import { commandWords } from './command-words.ts';
@@ -94,6 +93,8 @@ function run(program: string, args: readonly string[], givenMs: number | undefin
   const timeoutMs = givenMs ?? (isAtTerminal ? AT_TERMINAL_TIMEOUT_MS : TIMEOUT_MS);
   const { promise, resolve, reject } = Promise.withResolvers<Buffer>();
   // Questions of the program reach a person. Elsewhere its standard error would be our log, and is kept out of it.
+  // Loaded only here: most commands start no program, and it takes a millisecond.
+  const { spawn } = process.getBuiltinModule('node:child_process');
   const child = spawn(program, args, {
     stdio: isAtTerminal ? ['inherit', 'pipe', 'inherit'] : ['ignore', 'pipe', 'pipe'],
   });

@@ -18,7 +18,10 @@ export const NAMESPACE_KEY = /^(.*)\/namespaces\/([^/]+)$/s;
 /** The start of a namespace as protobuf, encrypted, as CBOR (its self-describing tag), or as JSON. */
 const STORED_NAMESPACE = /^k8s\W|^\u00D9\u00D9\u00F7|^\{.*"kind":\s*"Namespace"/s;
 
+/** Spares most other values the conversion to text. */
+const FIRST_BYTES: ReadonlySet<number | undefined> = new Set([0x6b, 0xd9, 0x7b]);
+
 /** Whether the value of a {@link NAMESPACE_KEY} was written by an API server. */
 export function isStoredNamespace(value: Uint8Array): boolean {
-  return STORED_NAMESPACE.test(Buffer.from(value).toString('latin1'));
+  return FIRST_BYTES.has(value[0]) && STORED_NAMESPACE.test(Buffer.from(value).toString('latin1'));
 }

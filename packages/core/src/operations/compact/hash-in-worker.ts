@@ -1,5 +1,4 @@
 import { extname } from 'node:path';
-import { Worker } from 'node:worker_threads';
 import { EtcdOpsError } from '../../base/errors.ts';
 
 /** Same extension as this module: the bundle contains JavaScript. */
@@ -16,6 +15,8 @@ export interface HashJob {
  * @throws EtcdOpsError DISK_FAILED, CANCELLED
  */
 export async function hashInWorker(job: HashJob, signal?: AbortSignal): Promise<Buffer> {
+  // Loaded only here: most commands start no thread, and it takes a millisecond.
+  const { Worker } = process.getBuiltinModule('node:worker_threads');
   const worker = new Worker(THREAD, {
     workerData: job,
     resourceLimits: { maxYoungGenerationSizeMb: 2, maxOldGenerationSizeMb: 32 },

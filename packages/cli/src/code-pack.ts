@@ -1,0 +1,70 @@
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+
+/**
+ * The cache of one command is one file, because opening two for each of a hundred chunks takes a tenth of a short command's time. It has
+ * the length of its index (4 bytes, little-endian), the index as JSON, and then the code and the source of each chunk.
+ */
+export interface PackIndex {
+  /** Written by a run that failed. */
+  isPartial: boolean;
+  /** Length of all that follows the index. */
+  bytes: number;
+  chunks: Record<string, [offset: number, codeBytes: number, sourceBytes: number]>;
+}
+
+export interface PackedChunk {
+  /** Valid until the next chunk is read. */
+  code: Buffer;
+  source: string;
+}
+
+export interface CodePack {
+  isPartial: boolean;
+  names: readonly string[];
+  read: (name: string) => PackedChunk | undefined;
+}
+
+const INDEX_BYTES_MAX = 1024 * 1024;
+
+/** The file stays open, so another process may replace it. Undefined when it is missing or not whole. */
+export function openCodePack(path: string): CodePack | undefined {
+  let file: number | undefined;
+  try {
+    file = openSync(path, 'r');
+    const read = readerOf(file);
+    const indexBytes = Math.min(read(0, 4).readUInt32LE(), INDEX_BYTES_MAX);
+    const { isPartial, bytes, chunks } = JSON.parse(read(4, indexBytes).toString('latin1')) as PackIndex;
+    const start = 4 + indexBytes;
+    if (fstatSync(file).size !== start + bytes) throw new Error(`${path} is not whole`);
+    const readChunk = (name: string): PackedChunk | undefined => {
+      const entry = chunks[name];
+      if (entry === undefined) return undefined;
+      const [offset, codeBytes, sourceBytes] = entry;
+      try {
+        const both = read(start + offset, codeBytes + sourceBytes);
+        return { code: both.subarray(0, codeBytes), source: both.toString('latin1', codeBytes) };
+      } catch {
+        return undefined;
+      }
+    };
+    return { isPartial, names: Object.keys(chunks), read: readChunk };
+  } catch {
+    if (file !== undefined) closeSync(file);
+    return undefined;
+  }
+}
+
+/** Reads into one buffer, because touching fresh memory costs more than the reading. A service does not keep that buffer. */
+function readerOf(file: number): (position: number, length: number) => Buffer {
+  let shared: WeakRef<Buffer> | undefined;
+  return (position, length) => {
+    let buffer = shared?.deref();
+    if (buffer === undefined || buffer.length < length) {
+      // Pages that are never written cost nothing.
+      buffer = Buffer.allocUnsafeSlow(Math.max(length, 2 * INDEX_BYTES_MAX));
+      shared = new WeakRef(buffer);
+    }
+    if (readSync(file, buffer, 0, length, position) !== length) throw new Error('The cache ends too early');
+    return buffer.subarray(0, length);
+  };
+}
