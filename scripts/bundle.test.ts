@@ -86,7 +86,9 @@ test('the second run of a command compiles nothing, and a damaged cache only cos
 test('a command that lists backups loads nothing that restores them', () => {
   const cache = join(home, 'list-cache');
   const env = { ...process.env, NODE_COMPILE_CACHE: cache };
-  spawnSync(process.execPath, [join(home, 'lib', 'main.js'), 'list', '--bucket', directory, '--cluster-name', 'none'], { env });
+  spawnSync(process.execPath, [join(home, 'lib', 'main.js'), 'list', '--bucket', directory, '--cluster-name', 'none'], {
+    env,
+  });
   const pack = openCodePack(join(cache, 'etcd-ops', basename(home), 'list'))!;
   const loaded = pack.names.map((name) => pack.read(name)!.source).join('');
   expect(loaded.includes('function readInventory(')).toBe(true);
