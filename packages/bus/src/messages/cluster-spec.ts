@@ -22,7 +22,6 @@ const encryptionSpecSchema = z
     ({ recipients, recipientsFile }) => recipients !== undefined || recipientsFile !== undefined,
     'recipients or recipientsFile must be given',
   );
-type EncryptionSpec = z.infer<typeof encryptionSpecSchema>;
 
 const pathSchema = z.string().min(1).max(4096);
 /** Checks the shape only; the scheduler validates the rest, see its `parseSchedule`. */

@@ -14,7 +14,6 @@ const copyTaskSchema = z.object({
   /** Name of the destination in the cluster's spec. */
   destination: destinationNameSchema,
 });
-type CopyTask = z.infer<typeof copyTaskSchema>;
 
 /** Defragments the members of a cluster one after the other. */
 const defragTaskSchema = z.object({
@@ -22,7 +21,6 @@ const defragTaskSchema = z.object({
   kind: z.literal('defrag'),
   cause: z.enum(['schedule', 'quota', 'request']),
 });
-type DefragTask = z.infer<typeof defragTaskSchema>;
 
 /** Applies the retention policy to a cluster's repository. */
 const gcTaskSchema = z.object({
@@ -30,7 +28,6 @@ const gcTaskSchema = z.object({
   kind: z.literal('gc'),
   cause: z.enum(['schedule', 'full', 'request']),
 });
-type GcTask = z.infer<typeof gcTaskSchema>;
 
 /** Merges the small deltas of past windows. */
 const mergeTaskSchema = z.object({
@@ -40,7 +37,6 @@ const mergeTaskSchema = z.object({
   /** Instead, merges the newest full and its deltas into an interim full. A restorer of 0.2 ignores this, and reports no `base`. */
   interim: z.literal(true).exactOptional(),
 });
-type MergeTask = z.infer<typeof mergeTaskSchema>;
 
 /** Requests a hash of the running cluster's contents, if one is available for free or the spec allows the cost. */
 const witnessTaskSchema = z.object({
@@ -48,7 +44,6 @@ const witnessTaskSchema = z.object({
   kind: z.literal('witness'),
   cause: z.enum(['schedule', 'request']),
 });
-type WitnessTask = z.infer<typeof witnessTaskSchema>;
 
 export const taskSchema = z.discriminatedUnion('kind', [
   fullTaskSchema,

@@ -50,11 +50,12 @@ const SHOWN_MAX = 20;
  */
 export async function runCopy(options: CopyOptions): Promise<void> {
   const { parallel, bandwidth, dryRun, pins, clusterName } = options;
-  if (parallel < 1 || parallel > 64)
+  if (parallel < 1 || parallel > 64) {
     throw new EtcdOpsError('USAGE', {
       message: '--parallel is a count from 1 to 64',
       facts: { messageZh: '--parallel 应为 1 到 64' },
     });
+  }
   const specs = await specsOf(options);
   using cancel = cancelOnSignal();
   const [source, target] = [await openGivenStore(specs.source, options), await openGivenStore(specs.target)];

@@ -26,11 +26,12 @@ export interface RemoteReader extends AsyncDisposable {
 export async function connectReader(options: RemoteOptions): Promise<RemoteReader> {
   const asked = requestOptions(options);
   const access = natsAccess(asked);
-  if (access === undefined)
+  if (access === undefined) {
     throw new EtcdOpsError('USAGE', {
       message: '--nats names no server',
       facts: { messageZh: '--nats 没有指明服务器' },
     });
+  }
   // Loaded only now, as in run-get.ts.
   const { connectBus, inboxPrefix } = await import('@etcd-ops/bus');
   const role = inboxRole(asked, 'reader-ops');

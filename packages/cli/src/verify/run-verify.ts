@@ -104,8 +104,9 @@ export async function runVerify(given: VerifyOptions): Promise<void> {
 /** Proving all chains takes long, and is not what one who asks for a boot waits for. */
 function withImplied(options: VerifyOptions): VerifyOptions {
   if (!options.boot && options.then === undefined) return options;
-  if (options.then?.trim() === '')
+  if (options.then?.trim() === '') {
     throw new EtcdOpsError('USAGE', { message: '--then needs a command', facts: { messageZh: '--then 需要一条命令' } });
+  }
   const newest = options.newest || (!options.prove && options.timeline === undefined);
   return { ...options, boot: true, prove: true, newest };
 }

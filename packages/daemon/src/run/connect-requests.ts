@@ -11,11 +11,12 @@ import type { NatsAccess } from './start-daemon.ts';
 export async function connectRequests(options: NatsOptions & OpsOptions): Promise<Bus> {
   const asked = requestOptions(options);
   const access = natsAccess(asked);
-  if (access === undefined)
+  if (access === undefined) {
     throw new EtcdOpsError('USAGE', {
       message: '--nats names no server',
       facts: { messageZh: '--nats 没有指明服务器' },
     });
+  }
   const role = inboxRole(asked, 'operator-ops');
   return await connectTo({ ...access, ...(role === undefined ? {} : { inboxPrefix: inboxPrefix(role) }) });
 }
