@@ -105,7 +105,7 @@ test('worker threads are where the program looks for them', () => {
   expect(new Set(threads.map(([, name]) => name))).toEqual(new Set(['copy-thread', 'scan-thread', 'sha256-worker']));
   for (const [, name] of threads) expect(existsSync(join(home, 'lib', `${name}.js`))).toBe(true);
   // A worker whose file is given in another form would not be found.
-  expect(texts.flatMap((text) => [...text.matchAll(/new Worker\(([^,)]+)/g)].map(([, what]) => what))).toEqual(
+  expect(texts.flatMap((text) => [...text.matchAll(/new (?:threads\.)?Worker\(([^,)]+)/g)].map(([, what]) => what))).toEqual(
     expect.not.arrayContaining([expect.stringContaining('.ts')]),
   );
 });

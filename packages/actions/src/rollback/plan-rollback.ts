@@ -47,7 +47,7 @@ export async function planRollback(request: RollbackRequest, context: RollbackCo
   const { cluster, encryption, signal } = context;
   const { store } = cluster;
   const { scope, past, live, head, isPinnable, unfinished, unknown } = await readRollback(request, context);
-  if (past.keys.length + live.size === 0 && unfinished === undefined) throw await nothingSelected(request, past);
+  if (past.keys.length + live.size === 0 && unfinished === undefined) throw await nothingSelected(request, past, context);
   const { keep = [], release, kind, keys } = request;
   const options = {
     ...optionsOf(request, past.registryPrefixes),
@@ -198,9 +198,10 @@ function neverWritten(key: string): SelectionError {
 async function nothingSelected(
   request: RollbackRequest,
   { moment, registryPrefixes }: RollbackPlan['past'],
+  { backups }: RollbackContext,
 ): Promise<SelectionError> {
-  const { revision } = moment.facts;
-  const source = momentSource(() => Promise.resolve(moment));
+  const { revision, timeline } = moment.facts;
+  const source = momentSource(() => backups.open(timeline === undefined ? { revision } : { revision, timeline }));
   let remedy = { en: 'Check the spelling, and the name of the cluster.', zh: '请检查拼写与集群名称。' };
   try {
     if (request.selector === undefined) {

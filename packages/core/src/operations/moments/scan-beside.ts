@@ -1,6 +1,6 @@
 import { on } from 'node:events';
 import { extname } from 'node:path';
-import type { Worker as Thread } from 'node:worker_threads';
+import type { Worker } from 'node:worker_threads';
 import { BESIDE_BYTES_MIN } from '../../base/file-copy/copy-beside.ts';
 import type { RunChecksums } from '../../base/run-checksums.ts';
 import type { BoltFile } from '../../formats/bolt/bolt-file.ts';
@@ -16,7 +16,7 @@ export interface ScanJob {
 }
 
 interface Thread {
-  worker: Thread;
+  worker: Worker;
   messages: AsyncIterable<[ScannedRows | null]>;
   /** The full that it began with. */
   full: LowerFile | undefined;
@@ -25,7 +25,7 @@ interface Thread {
 /** One scan of the rows of a database. A large file is read and checked on another thread while this one uses the rows. */
 export class ScanBeside implements AsyncDisposable {
   readonly #bytesMin: number;
-  readonly #workers: Thread[] = [];
+  readonly #workers: Worker[] = [];
   #early: Thread | undefined;
 
   constructor(bytesMin = BESIDE_BYTES_MIN) {
@@ -75,8 +75,8 @@ export class ScanBeside implements AsyncDisposable {
   #start(full?: LowerFile): Thread {
     const workerData = full && jobOf(full.path, full);
     // Loaded only here: most commands start no thread, and it takes a millisecond.
-    const { Worker } = process.getBuiltinModule('node:worker_threads');
-    const worker = new Worker(THREAD, { workerData, resourceLimits: { maxYoungGenerationSizeMb: 2 } });
+    const threads = process.getBuiltinModule('node:worker_threads');
+    const worker = new threads.Worker(THREAD, { workerData, resourceLimits: { maxYoungGenerationSizeMb: 2 } });
     this.#workers.push(worker.on('error', () => undefined));
     return { worker, messages: on(worker, 'message', { close: ['exit'] }) as Thread['messages'], full };
   }
