@@ -105,9 +105,9 @@ test('worker threads are where the program looks for them', () => {
   expect(new Set(threads.map(([, name]) => name))).toEqual(new Set(['copy-thread', 'scan-thread', 'sha256-worker']));
   for (const [, name] of threads) expect(existsSync(join(home, 'lib', `${name}.js`))).toBe(true);
   // A worker whose file is given in another form would not be found.
-  expect(texts.flatMap((text) => [...text.matchAll(/new (?:threads\.)?Worker\(([^,)]+)/g)].map(([, what]) => what))).toEqual(
-    expect.not.arrayContaining([expect.stringContaining('.ts')]),
-  );
+  expect(
+    texts.flatMap((text) => [...text.matchAll(/new (?:threads\.)?Worker\(([^,)]+)/g)].map(([, what]) => what)),
+  ).toEqual(expect.not.arrayContaining([expect.stringContaining('.ts')]));
 });
 
 test('it needs no library beside it: that of OSS speaks to a bucket, that of etcd finds its protocol', async () => {

@@ -79,7 +79,8 @@ async function findById(
   const isOpenShift = own.some((prefix) => OPENSHIFT_PREFIXES.includes(prefix));
   const registryPrefixes = own.length === 0 ? given : isOpenShift ? OPENSHIFT_PREFIXES : own;
   const among = { deletions: [deletion], registries: own };
-  const isSelected = (await selectedAmong(request, among, { ...context, repository, timeline }))?.isSelected ?? (() => true);
+  const isSelected =
+    (await selectedAmong(request, among, { ...context, repository, timeline }))?.isSelected ?? (() => true);
 
   const { what, name } = nameDeletion(deletion, { ...kubernetes, ...summaries });
   const keys = new Set(deletion.members.map(({ key }) => key));
