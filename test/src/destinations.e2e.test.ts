@@ -99,7 +99,8 @@ test('two destinations, each with its own retention: an unavailable one delays n
   expect(undescribedPaths('status', told)).toEqual([]);
   expect(told.clusters[0]!.destinations).toMatchObject([{ name: 'near', last: { ok: true } }, { name: 'far' }]);
   expect(told.clusters[0]!.failures.map(({ of }) => of)).toEqual(['copy far']);
-  const table = await runEtcdOps('status', '--nats', nats.url);
+  const table = await runEtcdOps('status', '--nats', nats.url, '--cluster-name', 'prod');
+  expect(table.stdout).not.toContain('default.bak');
   expect(table.stdout).toMatch(/destination near +copy done .*Local /);
   const missed = await fulls(stores.first);
 

@@ -3,6 +3,7 @@ import type { OptionsOf } from './define-command.ts';
 import { boolean, bytes, choice, clusterName, count, directory, file, place, text } from './flag.ts';
 
 export const DEFAULT_CLUSTER = 'etcd.bak';
+export const DEFAULT_BUCKET = 'default.bak';
 
 /** Location of the backups: the same flags on every command that reads or writes them, with the names and defaults of the older etcd-ops. */
 export const repositoryFlags = {
@@ -16,7 +17,7 @@ export const repositoryFlags = {
     completes: 'directory',
     section: 'repository',
     aliases: ['store-container'],
-    default: 'default.bak',
+    default: DEFAULT_BUCKET,
     en: 'bucket, or folder (Local), of the repositories',
     zh: '对象存储 bucket 或主机目录（Local）',
   }),

@@ -1,3 +1,4 @@
+import { basename } from 'node:path';
 import {
   callApi,
   clusterKey,
@@ -19,7 +20,7 @@ import {
   stateDirectory,
 } from '@etcd-ops/daemon';
 import type { AsOfOptions } from '../options/as-of-option.ts';
-import type { RepositoryOptions } from '../options/repository-options.ts';
+import { DEFAULT_BUCKET, type RepositoryOptions } from '../options/repository-options.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { processEnvironment } from '@etcd-ops/service-kit';
 import { languageOf, type Language } from '@etcd-ops/messages';
@@ -56,11 +57,13 @@ export async function runStatus(options: StatusOptions): Promise<void> {
   const health = 'answer' in asked ? asked.health : new Map<string, EtcdHealth>();
   const ofHost = await readHostFilesFailures(stateDir);
   const isStored = (repository.repository?.fulls ?? 0) > 0;
+  // A fleet has stores of its own, about which an empty default folder on this host says nothing.
+  const isElsewhere = nats !== undefined && !isStored && basename(options.bucket) === DEFAULT_BUCKET;
   const clusters = reported.map((given) => {
     const isOfHost = given.cluster === clusterName || reported.length === 1;
     const one = isOfHost ? { ...given, failures: [...ofHost, ...(given.failures ?? [])] } : given;
     const etcd = health.get(one.cluster);
-    const described = describeCluster(one, nowMs, one.cluster === clusterName ? repository : {});
+    const described = describeCluster(one, nowMs, one.cluster === clusterName && !isElsewhere ? repository : {});
     const isRead = one.cluster === clusterName && isStored;
     if (one.deletions !== undefined) {
       described.deletions = withPinsLeft(one.deletions, isRead ? pins : undefined, nowMs);
