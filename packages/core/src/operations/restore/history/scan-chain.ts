@@ -35,7 +35,13 @@ export interface Chain {
  * @throws DamagedObjectError naming the full or the delta; EtcdOpsError USAGE when `onlyPrefixes` leaves no key.
  */
 export async function scanChain(chain: Chain, limits: HistoryLimits, options: HistoryOptions): Promise<Compaction> {
-  const compaction = await chooseCompaction(chain, limits, options).finally(() => chain.checkRead());
+  let compaction: Compaction;
+  try {
+    compaction = await chooseCompaction(chain, limits, options);
+  } finally {
+    // Damage in the full is the cause of whatever else went wrong.
+    await chain.checkRead();
+  }
   // The end of the chain can show that its early history fits after all, and those rows name leases that have ended.
   if (compaction.revision < (chain.deltas.leases?.ledger.forgottenUpTo ?? -1)) chain.deltas.restart();
   const { plan, onlyPrefixes } = options;
