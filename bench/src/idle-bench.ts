@@ -3,8 +3,8 @@
  *
  *     node bench/src/idle-bench.ts --beside ../etcd-ops-0.2 [--clusters 1000] [--seconds 30]
  *
- * The fleet is that of scale.ts. Its clusters get their first full once. Then three `up` of each version take it over in turn, with the
- * same NATS and store. Needs Linux.
+ * The fleet is that of scale.ts. Its clusters get their first full once. Then one `up` of each version takes it over in turn, with the
+ * same NATS and store. Several would still be handing clusters to each other during the measurement. Needs Linux.
  */
 import { resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -28,7 +28,7 @@ const LOOK_MS = 2_000;
 
 const clusters = Number(values.clusters);
 const { signal } = new AbortController();
-const options = { clusters, real: 0, replicas: 1, counts: { up: 3 }, nodeFlags: SERVICE_NODE_FLAGS, signal };
+const options = { clusters, real: 0, replicas: 1, counts: { up: 1 }, nodeFlags: SERVICE_NODE_FLAGS, signal };
 // The other version writes the first state, which every later one must read.
 await using stage = await ScaleStage.open({ ...options, checkout: resolve(values.beside) });
 const { services, standIn, s3 } = stage;
