@@ -16,7 +16,10 @@ const EN = {
   deletion: {
     transaction: (count, first) =>
       count === 1 ? `${first} was deleted` : `one transaction deleted ${keys(count)}, the first being ${first}`,
-    series: (count, first) => `${keys(count)} were deleted in quick succession, the first being ${first}`,
+    series: (count, first) =>
+      count === 1
+        ? `${first} was deleted`
+        : `${keys(count)} were deleted in quick succession, the first being ${first}`,
     lease: (count, first) => `${keys(count)} with a lease went, the first being ${first}`,
     object: (count, first) => `${first} was deleted${count > 1 ? `, and ${keys(count)} in all` : ''}`,
   } satisfies Record<ReportedDeletion['kind'], (count: number, first: string) => string>,
