@@ -29,7 +29,7 @@ test('a command gets the times of the run that its output is from', () => {
   const pageAt = (time: string, output: string): string =>
     ['```console tested', `$ etcd-ops list --store-as-of ${time}`, output, '```'].join('\n');
   const command = 'etcd-ops list --store-as-of 2026-12-26T07:36:14.339Z';
-  expect(withOutputs(pageAt('2026-11-20T06:00:00Z', 'old'), [{ command, output: 'new', exitCode: 0, errors: '' }])).toBe(
-    pageAt('2026-12-26T07:36:14.339Z', 'new'),
-  );
+  expect(
+    withOutputs(pageAt('2026-11-20T06:00:00Z', 'old'), [{ command, output: 'new', exitCode: 0, errors: '' }]),
+  ).toBe(pageAt('2026-12-26T07:36:14.339Z', 'new'));
 });

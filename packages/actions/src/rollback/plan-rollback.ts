@@ -47,8 +47,9 @@ export async function planRollback(request: RollbackRequest, context: RollbackCo
   const { cluster, encryption, signal } = context;
   const { store } = cluster;
   const { scope, past, live, head, isPinnable, unfinished, unknown } = await readRollback(request, context);
-  if (past.keys.length + live.size === 0 && unfinished === undefined)
+  if (past.keys.length + live.size === 0 && unfinished === undefined) {
     throw await nothingSelected(request, past, context);
+  }
   const { keep = [], release, kind, keys } = request;
   const options = {
     ...optionsOf(request, past.registryPrefixes),
