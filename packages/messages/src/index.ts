@@ -7,7 +7,7 @@ export { FAILURES_ZH } from './failures/sentences-zh.ts';
 export { ownText, terminalLanguage } from './language-env.ts';
 export { languageOf, type LocalizedText, type Language } from './language.ts';
 export { displayWidth, wrap, type TwoColumnRow, twoColumns } from './layout.ts';
-export { localize } from './localize.ts';
+export { inEachLanguage, localize } from './localize.ts';
 export { oneLine } from './one-line.ts';
 export { restoreCommandWords } from './restore-command.ts';
 export { systemErrorZh } from './system-errors-zh.ts';

@@ -4,3 +4,8 @@ import type { Language, LocalizedText } from './language.ts';
 export function localize(text: string | LocalizedText, language: Language): string {
   return typeof text === 'string' ? text : text[language];
 }
+
+/** Builds a text from a function that writes it in one language. */
+export function inEachLanguage(write: (language: Language) => string): LocalizedText {
+  return { en: write('en'), zh: write('zh') };
+}

@@ -130,7 +130,10 @@ export class LiveWrites {
     if ('base64' in put) return Buffer.from(put.base64, 'base64');
     const { pair } = await this.#etcd.read(key, put.revision);
     if (pair !== undefined) return Buffer.from(pair.value);
-    throw new EtcdOpsError('USAGE', { message: `${keyText(key)} did not exist at revision ${put.revision}` });
+    throw new EtcdOpsError('USAGE', {
+      message: `${keyText(key)} did not exist at revision ${put.revision}`,
+      facts: { messageZh: `${keyText(key)} 在 revision ${put.revision} 时不存在` },
+    });
   }
 
   #requireWriter(): void {

@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { lchown, readdir } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { EtcdOpsError } from '@etcd-ops/core';
+import type { LocalizedText } from '@etcd-ops/messages';
 
 export interface Owner {
   uid: number;
@@ -22,16 +23,26 @@ const ACCOUNT_FILES: AccountFiles = { passwd: '/etc/passwd', group: '/etc/group'
  */
 export function parseOwner(text: string, files: AccountFiles = ACCOUNT_FILES): Owner {
   const [user = '', group, ...rest] = text.split(':');
-  if (user === '' || rest.length > 0) throw usage(`--owner ${text} is not user or user:group`);
+  if (user === '' || rest.length > 0) {
+    throw usage({
+      en: `--owner ${text} is not user or user:group`,
+      zh: `--owner ${text} 不是 user 或 user:group 的形式`,
+    });
+  }
   const account = lookUp(files.passwd, user);
-  if (account === undefined && !isNumber(user)) throw usage(`--owner: this host has no user '${user}'`);
+  if (account === undefined && !isNumber(user)) {
+    throw usage({ en: `--owner: this host has no user '${user}'`, zh: `--owner：本机没有用户 '${user}'` });
+  }
   const uid = account === undefined ? Number(user) : Number(account[2]);
   const gid = groupOf(group, account, files);
   if (gid === undefined) {
     throw usage(
       group === undefined || group === ''
-        ? `--owner ${text}: the user ${user} has no group here`
-        : `--owner: this host has no group '${group}'`,
+        ? {
+            en: `--owner ${text}: the user ${user} has no group here`,
+            zh: `--owner ${text}：用户 ${user} 在本机没有所属的用户组`,
+          }
+        : { en: `--owner: this host has no group '${group}'`, zh: `--owner：本机没有用户组 '${group}'` },
     );
   }
   requireRights({ uid, gid }, text);
@@ -107,13 +118,18 @@ function requireRights({ uid, gid }: Owner, text: string): void {
   throw new EtcdOpsError('USAGE', {
     message: `--owner ${text}: only root can give files to another user, and this process runs as ${ownUid}:${ownGid}`,
     remedy: `Run it with sudo, or omit --owner and run afterwards: sudo chown -R ${uid}:${gid} <data-dir>`,
+    facts: {
+      messageZh: `--owner ${text}：只有 root 才能把文件属主改为其他用户，而当前进程以 ${ownUid}:${ownGid} 运行`,
+      remedyZh: `请用 sudo 运行；或去掉 --owner，之后再执行：sudo chown -R ${uid}:${gid} <data-dir>`,
+    },
   });
 }
 
-function usage(message: string): EtcdOpsError {
+function usage(message: LocalizedText): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
-    message,
+    message: message.en,
     remedy: 'Give names that exist on this host, or numbers: --owner 998:996',
+    facts: { messageZh: message.zh, remedyZh: '请使用本机已有的名称，或数字 ID：--owner 998:996' },
   });
 }
 

@@ -1,6 +1,6 @@
 import type { RestoreChanges } from '@etcd-ops/bus';
 import { DEFAULT_QUOTA_BYTES, durationMs, EtcdOpsError, keyBytes, type RestoreOptions } from '@etcd-ops/core';
-import { ValueError } from '@etcd-ops/messages';
+import { localize, type LocalizedText, ValueError } from '@etcd-ops/messages';
 import { parseHistory } from '@etcd-ops/values';
 
 /** `leaseUnknownTtl` is `leaseUnknownTtlSeconds` in the syntax of the flag, as requests over NATS may have it. */
@@ -18,6 +18,8 @@ export type StateChanges = Pick<
 
 /** Formats an option as the caller writes it: `--bump-revision 5`, or `"bumpRevision":5`. */
 export type SayChange = (name: keyof WantedChanges, value?: string | number) => string;
+
+const REMOVE_ONE = { en: 'Remove one of them.', zh: '请去掉其中一个。' };
 
 const asField: SayChange = (name, value) =>
   value === undefined ? name : `${JSON.stringify(name)}:${JSON.stringify(value)}`;
@@ -47,19 +49,37 @@ function bump(
   // 0 means none, as in etcdutl.
   const by = bumpRevision === 0 ? undefined : bumpRevision;
   if (by !== undefined && safeBump) {
-    throw usage(`${say('bumpRevision')} and ${say('safeBump')} contradict each other`, 'Remove one of them.');
+    throw usage(
+      {
+        en: `${say('bumpRevision')} and ${say('safeBump')} contradict each other`,
+        zh: `${say('bumpRevision')} 与 ${say('safeBump')} 不能同时使用`,
+      },
+      REMOVE_ONE,
+    );
   }
   // etcdutl also requires both: with a bump alone, watchers would continue in a history that is not theirs.
   if (by !== undefined && !markCompacted) {
     throw usage(
-      `${say('bumpRevision')} needs ${say('markCompacted')}`,
-      `Write ${say('bumpRevision', by)} and ${say('markCompacted')}, or let ${say('safeBump')} choose.`,
+      {
+        en: `${say('bumpRevision')} needs ${say('markCompacted')}`,
+        zh: `${say('bumpRevision')} 必须与 ${say('markCompacted')} 一起使用`,
+      },
+      {
+        en: `Write ${say('bumpRevision', by)} and ${say('markCompacted')}, or let ${say('safeBump')} choose.`,
+        zh: `请同时指定 ${say('bumpRevision', by)} 和 ${say('markCompacted')}，或改用 ${say('safeBump')} 自动计算。`,
+      },
     );
   }
   if (markCompacted && by === undefined && !safeBump) {
     throw usage(
-      `${say('markCompacted')} has no effect without a raised revision`,
-      `Add ${say('bumpRevision')}, or let ${say('safeBump')} choose it.`,
+      {
+        en: `${say('markCompacted')} has no effect without a raised revision`,
+        zh: `不提升 revision 时，${say('markCompacted')} 不起作用`,
+      },
+      {
+        en: `Add ${say('bumpRevision')}, or let ${say('safeBump')} choose it.`,
+        zh: `请加上 ${say('bumpRevision')}，或用 ${say('safeBump')} 自动计算。`,
+      },
     );
   }
   return by;
@@ -68,17 +88,32 @@ function bump(
 function unknownTtl(wanted: WantedChanges, say: SayChange): Pick<StateChanges, 'leaseUnknownTtlSeconds'> {
   const { leases, leaseUnknownTtl, leaseUnknownTtlSeconds } = wanted;
   if (leaseUnknownTtl !== undefined && leaseUnknownTtlSeconds !== undefined) {
-    throw usage('leaseUnknownTtl and leaseUnknownTtlSeconds are the same', 'Remove one of them.');
+    throw usage(
+      {
+        en: 'leaseUnknownTtl and leaseUnknownTtlSeconds are the same',
+        zh: 'leaseUnknownTtl 与 leaseUnknownTtlSeconds 是同一项设置',
+      },
+      REMOVE_ONE,
+    );
   }
   const seconds = leaseUnknownTtl === undefined ? leaseUnknownTtlSeconds : durationMs(leaseUnknownTtl)! / 1000;
   if (seconds === undefined) return {};
   if (leases === 'drop') {
-    throw usage(`${say('leases', 'drop')} and ${say('leaseUnknownTtl')} contradict each other`, 'Remove one of them.');
+    throw usage(
+      {
+        en: `${say('leases', 'drop')} and ${say('leaseUnknownTtl')} contradict each other`,
+        zh: `${say('leases', 'drop')} 与 ${say('leaseUnknownTtl')} 不能同时使用`,
+      },
+      REMOVE_ONE,
+    );
   }
   if (seconds < 1 || !Number.isInteger(seconds)) {
     throw usage(
-      `${say('leaseUnknownTtl', `${seconds}s`)} is not possible`,
-      'etcd counts TTLs in whole seconds, from 1s on.',
+      {
+        en: `${say('leaseUnknownTtl', `${seconds}s`)} is not possible`,
+        zh: `${say('leaseUnknownTtl', `${seconds}s`)} 无效`,
+      },
+      { en: 'etcd counts TTLs in whole seconds, from 1s on.', zh: 'etcd 的 TTL 必须是整数秒，最小为 1s。' },
     );
   }
   return { leaseUnknownTtlSeconds: seconds };
@@ -90,7 +125,10 @@ function history({ keepHistory }: WantedChanges, say: SayChange): Pick<StateChan
     return { keepHistory: parseHistory(String(keepHistory)) };
   } catch (error) {
     if (!(error instanceof ValueError)) throw error;
-    throw usage(`${say('keepHistory', keepHistory)} is not possible`, error.message);
+    throw usage(
+      { en: `${say('keepHistory', keepHistory)} is not possible`, zh: `${say('keepHistory', keepHistory)} 无效` },
+      { en: error.message, zh: localize(error.said, 'zh') },
+    );
   }
 }
 
@@ -100,12 +138,21 @@ function prefixes(
 ): Pick<StateChanges, 'onlyPrefixes'> {
   if (onlyPrefix === undefined) return {};
   if (onlyPrefix.includes('')) {
-    throw usage(`${say('onlyPrefix')} is empty`, 'Name a prefix, or leave it out to restore all keys.');
+    throw usage(
+      { en: `${say('onlyPrefix')} is empty`, zh: `${say('onlyPrefix')} 为空` },
+      { en: 'Name a prefix, or leave it out to restore all keys.', zh: '请指定前缀；若要恢复全部 key，请去掉该参数。' },
+    );
   }
   if (history({ keepHistory }, say).keepHistory?.kind !== 'none') {
     throw usage(
-      `${say('onlyPrefix')} and ${say('keepHistory', keepHistory)} contradict each other`,
-      'A part of the keys is restored without history; remove one of them.',
+      {
+        en: `${say('onlyPrefix')} and ${say('keepHistory', keepHistory)} contradict each other`,
+        zh: `${say('onlyPrefix')} 与 ${say('keepHistory', keepHistory)} 不能同时使用`,
+      },
+      {
+        en: 'A part of the keys is restored without history; remove one of them.',
+        zh: '只恢复部分 key 时不保留历史；请去掉其中一个。',
+      },
     );
   }
   return { onlyPrefixes: onlyPrefix.map(keyBytes) };
@@ -117,6 +164,10 @@ function quota({ quotaBackendBytes: bytes }: WantedChanges): Pick<StateChanges, 
   return { quotaBytes: bytes < 0 ? Infinity : bytes === 0 ? DEFAULT_QUOTA_BYTES : bytes };
 }
 
-function usage(message: string, remedy: string): EtcdOpsError {
-  return new EtcdOpsError('USAGE', { message, remedy });
+function usage(message: LocalizedText, remedy: LocalizedText): EtcdOpsError {
+  return new EtcdOpsError('USAGE', {
+    message: message.en,
+    remedy: remedy.en,
+    facts: { messageZh: message.zh, remedyZh: remedy.zh },
+  });
 }

@@ -1,8 +1,18 @@
+import type { LocalizedText } from '@etcd-ops/messages';
 import { isAlias, isCollection, isNode, isPair, type Document } from 'yaml';
 
 /** Explains why a valid YAML document cannot be converted to data; for users. */
 export class NoPlainValue extends Error {
-  readonly remedy = 'Write the value out where it is needed, instead of *alias and &anchor.';
+  readonly remedy = {
+    en: 'Write the value out where it is needed, instead of *alias and &anchor.',
+    zh: '请在需要的位置直接写出该值，不要使用 *alias 和 &anchor。',
+  };
+  readonly said: LocalizedText;
+
+  constructor(said: LocalizedText) {
+    super(said.en);
+    this.said = said;
+  }
 }
 
 /** Far more than a file of 10,000 clusters holds. The limit of the library counts uses of an anchor instead, and ends at 100. */
@@ -14,7 +24,10 @@ const VALUES_MAX = 5_000_000;
  */
 export function plainValue(document: Document.Parsed): unknown {
   if (sizeOf(document.contents, new Map()) > VALUES_MAX) {
-    throw new NoPlainValue('its aliases multiply each other to an enormous size');
+    throw new NoPlainValue({
+      en: 'its aliases multiply each other to an enormous size',
+      zh: '别名层层嵌套，展开后过大',
+    });
   }
   return document.toJS({ maxAliasCount: -1 });
 }
@@ -23,9 +36,16 @@ export function plainValue(document: Document.Parsed): unknown {
 function sizeOf(node: unknown, anchors: Map<string, number | undefined>): number {
   if (isPair(node)) return sizeOf(node.key, anchors) + sizeOf(node.value, anchors);
   if (isAlias(node)) {
-    if (!anchors.has(node.source)) throw new NoPlainValue(`*${node.source} has no anchor before it`);
+    if (!anchors.has(node.source)) {
+      throw new NoPlainValue({
+        en: `*${node.source} has no anchor before it`,
+        zh: `*${node.source} 之前没有对应的锚点`,
+      });
+    }
     const size = anchors.get(node.source);
-    if (size === undefined) throw new NoPlainValue('an alias refers to the value that contains it');
+    if (size === undefined) {
+      throw new NoPlainValue({ en: 'an alias refers to the value that contains it', zh: '别名引用了包含它自身的值' });
+    }
     return size;
   }
   if (!isNode(node)) return 1;

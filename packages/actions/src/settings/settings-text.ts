@@ -1,5 +1,5 @@
 import { decodeLines, EtcdOpsError, NotTextError, readBounded, TEXT_REMEDY } from '@etcd-ops/core';
-import { localize, type LocalizedText, systemErrorZh, UsageError, type UsageProblem } from '@etcd-ops/messages';
+import { type LocalizedText, systemErrorZh, UsageError, type UsageProblem } from '@etcd-ops/messages';
 import { CST, Lexer } from 'yaml';
 
 const TEXT_REMEDY_ZH = '请将文件另存为 UTF-8，或转换：`iconv -f <其编码> -t UTF-8`。';
@@ -7,7 +7,7 @@ const TEXT_REMEDY_ZH = '请将文件另存为 UTF-8，或转换：`iconv -f <其
 interface SettingsFile {
   code: 'USAGE' | 'CONFIG_INVALID';
   bytesMax: number;
-  remedy: string | LocalizedText;
+  remedy: LocalizedText;
   mayBeEmpty?: boolean;
   /** What the path `-` stands for. */
   openInput?: () => AsyncIterable<Buffer>;
@@ -30,7 +30,7 @@ export async function readSettingsText(
       if (code === 'USAGE' || cause instanceof NotTextError) throw new UsageError([problemOf(path, cause, remedy)]);
       throw new EtcdOpsError(code, {
         message: `The file ${path} cannot be read`,
-        remedy: localize(remedy, 'en'),
+        remedy: remedy.en,
         cause,
       });
     });
@@ -69,7 +69,7 @@ async function readInput(input: AsyncIterable<Buffer>, bytesMax: number): Promis
   return Buffer.concat(chunks);
 }
 
-function problemOf(path: string, error: unknown, remedy: string | LocalizedText): UsageProblem {
+function problemOf(path: string, error: unknown, remedy: LocalizedText): UsageProblem {
   if (error instanceof NotTextError) {
     return {
       message: {

@@ -1,4 +1,5 @@
 import { EtcdOpsError, parseInitialCluster, type MemberSettings, type MemberSpec } from '@etcd-ops/core';
+import type { LocalizedText } from '@etcd-ops/messages';
 import { carrySettings, isSecure } from './carry-settings.ts';
 import { readMemberConfig, type MemberConfig } from './member-config.ts';
 import type { MemberStart, PlannedStart, TlsFiles } from './member-start.ts';
@@ -84,12 +85,16 @@ function clientUrlsOf(members: readonly MemberSpec[], given: string | undefined)
   const said = new Map(given === undefined ? [] : parseClientUrls(given).map((one) => [one.name, one.peerUrls]));
   for (const { name, peerUrls } of members) {
     const own = said.get(name) ?? (given === undefined ? [defaultClientUrl(peerUrls[0]!)] : undefined);
-    if (own === undefined) throw usage(`--client-urls names no URL of ${name}`);
+    if (own === undefined) {
+      throw usage({ en: `--client-urls names no URL of ${name}`, zh: `--client-urls 中没有 ${name} 的 URL` });
+    }
     urls.set(name, own);
   }
   const all = [...urls.values()].flat();
   const twice = all.find((url, index) => all.indexOf(url) !== index);
-  if (twice !== undefined) throw usage(`Two members would serve clients at ${twice}`);
+  if (twice !== undefined) {
+    throw usage({ en: `Two members would serve clients at ${twice}`, zh: `有两个成员会使用同一个客户端地址 ${twice}` });
+  }
   return urls;
 }
 
@@ -102,7 +107,7 @@ function parseClientUrls(text: string): MemberSpec[] {
       message: '--client-urls cannot be read',
       remedy: REMEDY,
       cause: error,
-      facts: { messageZh: '无法解析 --client-urls' },
+      facts: { messageZh: '无法解析 --client-urls', remedyZh: REMEDY_ZH },
     });
   }
 }
@@ -138,7 +143,12 @@ function tlsFiles(kind: 'server' | 'peer', { cacert, cert, key }: StartOptions):
 }
 
 const REMEDY = 'Name the client URL of every member: --client-urls m1=https://10.0.0.1:2379,m2=https://10.0.0.2:2379';
+const REMEDY_ZH = '请给出每个成员的客户端 URL：--client-urls m1=https://10.0.0.1:2379,m2=https://10.0.0.2:2379';
 
-function usage(message: string): EtcdOpsError {
-  return new EtcdOpsError('USAGE', { message, remedy: REMEDY });
+function usage(message: LocalizedText): EtcdOpsError {
+  return new EtcdOpsError('USAGE', {
+    message: message.en,
+    remedy: REMEDY,
+    facts: { messageZh: message.zh, remedyZh: REMEDY_ZH },
+  });
 }

@@ -131,7 +131,10 @@ export async function selectionOf(
   if (
     [request.keys, request.prefix, namesObjects(request) || undefined].filter((way) => way !== undefined).length !== 1
   ) {
-    throw new EtcdOpsError('USAGE', { message: 'Name keys, a prefix, or objects by namespace, kind and objectName' });
+    throw new EtcdOpsError('USAGE', {
+      message: 'Name keys, a prefix, or objects by namespace, kind and objectName',
+      facts: { messageZh: '请指定 key、前缀，或用 namespace、kind 和 objectName 指定对象' },
+    });
   }
   const registryPrefixes = await settleRegistries(words, find);
   const objects = namesObjects(request)

@@ -1,6 +1,5 @@
 import { applyEnsure, planEnsure, type EnsureContext, type EnsureRequest } from '@etcd-ops/actions';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { ownText } from '@etcd-ops/messages';
 import type { AdoptingOptions } from '../options/layout-options.ts';
 import type { ChangeOptions } from '../options/moment-options.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
@@ -45,7 +44,7 @@ export async function runEnsure(options: EnsureOptions): Promise<void> {
       en: `${dataDir}: ${reason.en}. It is moved aside, and a backup restored.`,
       zh: `${dataDir}：${reason.zh}。将把它移开，并从备份恢复。`,
     };
-    if (moveAside) await confirm({ what: ownText(what), yes: options.yes });
+    if (moveAside) await confirm({ what, yes: options.yes });
   }
   const ensured = await withProgress(options.progress, (onProgress) => applyEnsure(plan, { ...context, onProgress }));
   emitEnsured(ensured, options.output);

@@ -116,7 +116,10 @@ async function readClusters(path: string): Promise<ClusterSpec[]> {
     code: 'CONFIG_INVALID',
     bytesMax: FILE_BYTES_MAX,
     openInput: () => process.stdin,
-    remedy: 'Name a file of one cluster, or of many as `up` has them, with --file; - is standard input.',
+    remedy: {
+      en: 'Name a file of one cluster, or of many as `up` has them, with --file; - is standard input.',
+      zh: '请用 --file 指定单个集群的文件，或 `up` 所用的多集群文件；- 表示标准输入。',
+    },
   });
   if (path === '-') return parseClusters(text, { name: 'standard input', directory: '.' });
   return parseClusters(text, { name: basename(path), directory: dirname(resolve(path)) });
@@ -173,7 +176,12 @@ function isThere(names: readonly string[]): EtcdOpsError {
 async function edit(bus: Bus, name: string, options: ClusterCommandOptions): Promise<Changed> {
   const { file, set = [], unset = [], revision } = options;
   if (file === undefined && set.length + unset.length === 0) {
-    throw new UsageError([{ message: 'No change is given', remedy: 'Give --set, --unset or --file.' }]);
+    throw new UsageError([
+      {
+        message: { en: 'No change is given', zh: '没有指定任何修改' },
+        remedy: { en: 'Give --set, --unset or --file.', zh: '请给出 --set、--unset 或 --file。' },
+      },
+    ]);
   }
   const stored = await specOf(bus, name);
   if (revision !== undefined && revision !== stored.revision) throw changed(name, stored.revision);
@@ -205,8 +213,11 @@ function replacement(specs: readonly ClusterSpec[], name: string): ClusterSpec {
   if (found !== undefined) return found;
   throw new UsageError([
     {
-      message: `The file holds no cluster ${name}`,
-      remedy: 'A cluster cannot be renamed: its name is also that of its repository.',
+      message: { en: `The file holds no cluster ${name}`, zh: `文件中没有集群 ${name}` },
+      remedy: {
+        en: 'A cluster cannot be renamed: its name is also that of its repository.',
+        zh: '集群不能改名：集群名称同时也是其备份仓库的名称。',
+      },
     },
   ]);
 }
@@ -229,10 +240,10 @@ async function remove(bus: Bus, name: string, options: ClusterCommandOptions): P
   const change = { cluster: name, action: 'removed' as const, backups, warnings: fileWarning(spec) };
   if (options.dryRun) return change;
   await confirm({
-    what: ownText({
+    what: {
       en: `The cluster ${name} is no longer backed up. Its backups stay in ${backups}.`,
       zh: `将不再备份集群 ${name}。其备份仍保留在 ${backups}。`,
-    }),
+    },
     yes: options.yes,
   });
   if (!(await clusterSpecs(bus).delete(clusterKey(name), revision))) throw changed(name);

@@ -77,7 +77,7 @@ export async function runRebuild(options: RebuildOptions): Promise<void> {
   if (!options.dryRun && toAdd.length > 0) {
     const names = toAdd.map(({ name }) => name).join(', ');
     await confirm({
-      what: ownText({ en: `${names}: managed from now on.`, zh: `${names}：从现在起纳入管理。` }),
+      what: { en: `${names}: managed from now on.`, zh: `${names}：从现在起纳入管理。` },
       yes: options.yes,
     });
     for (const spec of toAdd) await create(bus, spec, options.replicas);

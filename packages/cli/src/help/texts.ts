@@ -27,5 +27,5 @@ export const TEXTS = {
     en: '0 done, 1 unexpected failure, 2 usage, 130 cancelled',
     zh: '0 成功，1 意外错误，2 用法错误，130 已取消',
   },
-  seeOperations: { en: 'see docs/operations/failures.md', zh: '详见 docs/operations/failures.md' },
+  seeOperations: { en: 'see docs/operations/failures.md', zh: '详见 docs/operations/failures.zh.md' },
 } as const;

@@ -87,7 +87,7 @@ export async function runChange(options: ChangeOptions, action: ChangeAction, wo
         en: `${why.en}. A removed member cannot return with its data.`,
         zh: `${why.zh}。被移除的成员不能再带着原有数据加入。`,
       };
-      await confirm({ what: ownText(what), yes: options.yes });
+      await confirm({ what, yes: options.yes });
     }
     say(why);
     const result = await applyMemberChange(plan, context);

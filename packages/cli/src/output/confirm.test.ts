@@ -2,6 +2,8 @@ import { PassThrough } from 'node:stream';
 import { expect, test } from 'vitest';
 import { confirm } from './confirm.ts';
 
+const what = { en: 'Three fulls are deleted.', zh: '将删除 3 个全量备份。' };
+
 function terminal(): PassThrough & { isTTY: boolean } {
   return Object.assign(new PassThrough(), { isTTY: true });
 }
@@ -9,7 +11,7 @@ function terminal(): PassThrough & { isTTY: boolean } {
 async function ask(answer: string | undefined): Promise<string> {
   const input = terminal();
   const output = terminal();
-  const asked = confirm({ what: 'Three fulls are deleted.', yes: false, input, output });
+  const asked = confirm({ what, yes: false, input, output });
   if (answer === undefined) input.end();
   else input.write(`${answer}\n`);
   return await asked.then(
@@ -31,12 +33,13 @@ test.each([
 
 test('--yes skips the prompt', async () => {
   const output = terminal();
-  await confirm({ what: 'x', yes: true, input: terminal(), output });
+  await confirm({ what, yes: true, input: terminal(), output });
   expect(output.read()).toBeNull();
 });
 
 test('without a terminal the step is refused, and the error names --yes', async () => {
-  const asked = confirm({ what: 'Three fulls are deleted.', yes: false, input: new PassThrough(), output: terminal() });
+  const asked = confirm({ what, yes: false, input: new PassThrough(), output: terminal() });
   await expect(asked).rejects.toMatchObject({ code: 'USAGE', remedy: expect.stringContaining('--yes') as unknown });
   await expect(asked).rejects.toMatchObject({ facts: { remedyZh: expect.stringContaining('--yes') as unknown } });
+  await expect(asked).rejects.toMatchObject({ facts: { messageZh: expect.stringContaining(what.zh) as unknown } });
 });

@@ -1,11 +1,11 @@
 import { createInterface } from 'node:readline/promises';
 import type { Readable, Writable } from 'node:stream';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { ownText } from '@etcd-ops/messages';
+import { type LocalizedText, ownText } from '@etcd-ops/messages';
 
 export interface ConfirmOptions {
   /** Describes what will happen, as a sentence: `3 fulls and 12 deltas of prod are deleted.` */
-  what: string;
+  what: LocalizedText;
   /** The value of --yes. */
   yes: boolean;
   input?: Readable & { isTTY?: boolean };
@@ -26,10 +26,10 @@ export async function confirm({
   if (yes) return;
   if (input.isTTY !== true || output.isTTY !== true) {
     throw new EtcdOpsError('USAGE', {
-      message: `Confirmation needed: ${what}`,
+      message: `Confirmation needed: ${ownText(what)}`,
       cause: new Error('Without a terminal, the command cannot ask for confirmation.'),
       remedy: 'Add --yes to confirm.',
-      facts: { messageZh: `没有终端，无法请求确认：${what}`, remedyZh: '请加上 --yes 以确认。' },
+      facts: { messageZh: `没有终端，无法请求确认：${what.zh}`, remedyZh: '请加上 --yes 以确认。' },
     });
   }
   const prompt = createInterface({ input, output });
@@ -38,7 +38,9 @@ export async function confirm({
     // A closed terminal or Ctrl-C counts as no.
     prompt.once('close', () => ended.abort());
     const question = ownText({ en: 'Go on?', zh: '是否继续？' });
-    const answer = await prompt.question(`${what}\n${question} [y/N] `, { signal: ended.signal }).catch(() => '');
+    const answer = await prompt
+      .question(`${ownText(what)}\n${question} [y/N] `, { signal: ended.signal })
+      .catch(() => '');
     if (/^y(es)?$/i.test(answer.trim())) return;
   } finally {
     prompt.close();

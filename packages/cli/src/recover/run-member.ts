@@ -36,7 +36,7 @@ export async function runRecoverMember(given: RecoverOptions, members: readonly 
         en: `${removed.join(', ')}: removed from the cluster, to join anew with the data of the others.`,
         zh: `将从集群中移除 ${removed.join('、')}，之后以其他成员的数据重新加入。`,
       };
-      await confirm({ what: ownText(what), yes: options.yes });
+      await confirm({ what, yes: options.yes });
     }
     const result = await applyMemberRecovery(plan, context);
     if (options.output === 'json') emitJson(result);

@@ -11,7 +11,7 @@ import {
   type QuorumRecord,
 } from '@etcd-ops/actions';
 import { connectRequests } from '@etcd-ops/daemon';
-import { formatCount, ownText } from '@etcd-ops/messages';
+import { formatCount } from '@etcd-ops/messages';
 import { wantedHistoryOf } from '../options/history-options.ts';
 import { confirm } from '../output/confirm.ts';
 import { emitFacts, emitJson } from '../output/emit.ts';
@@ -77,7 +77,7 @@ async function makeData(plan: QuorumPlan, context: QuorumContext, options: Recov
       en: `A new cluster is made of ${names.join(', ')}. Every old member must stay stopped: returning ones could form a second cluster.`,
       zh: `将以 ${names.join('、')} 组成新集群。所有旧成员必须保持停止：它们一旦恢复运行，就可能组成第二个集群。`,
     };
-    await confirm({ what: ownText(what), yes: options.yes });
+    await confirm({ what, yes: options.yes });
   }
   const { record, onHosts, report, finished } = await withProgress(options.progress, (onRestoreProgress) =>
     applyQuorumRecovery(plan, { ...context, onRestoreProgress }),

@@ -27,7 +27,7 @@ export async function runRecoverSpace(given: RecoverOptions): Promise<void> {
       return emitText([ownText(plan.why), ...plan.steps.map((step) => `  ${step}`)].join('\n'));
     }
     say(plan.why);
-    if (plan.steps.includes('backup')) await confirm({ what: ownText(QUESTION), yes: options.yes });
+    if (plan.steps.includes('backup')) await confirm({ what: QUESTION, yes: options.yes });
     const result = await applySpaceRecovery(plan, context);
     if (options.output === 'json') emitJson(result);
     else report(result);

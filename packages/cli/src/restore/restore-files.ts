@@ -32,6 +32,10 @@ export async function runRestoreFiles(options: RestoreFilesOptions): Promise<voi
     throw new EtcdOpsError('USAGE', {
       message: '--before-delete-prefix selects a moment of etcd, not of files',
       remedy: 'Choose the files with --time, --revision or --snapshot.',
+      facts: {
+        messageZh: '--before-delete-prefix 选择的是 etcd 数据的恢复点，不适用于文件',
+        remedyZh: '请用 --time、--revision 或 --snapshot 选择文件。',
+      },
     });
   }
   const { store, inventory } = await readLayout(options);

@@ -34,7 +34,7 @@ export function describeReason({ code, reason }: RetentionDecision): string {
 }
 
 /** `3 fulls`. */
-export function countOfKind(count: number, kind: RetentionDecision['kind']): string {
+export function countOfKind(count: number, kind: RetentionDecision['kind']): LocalizedText {
   const { en, zh } = KINDS[kind];
-  return ownText({ en: `${formatCount(count)} ${en}${count === 1 ? '' : 's'}`, zh: `${formatCount(count)} 个${zh}` });
+  return { en: `${formatCount(count)} ${en}${count === 1 ? '' : 's'}`, zh: `${formatCount(count)} 个${zh}` };
 }

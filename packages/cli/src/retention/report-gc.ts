@@ -11,7 +11,9 @@ import {
 } from '@etcd-ops/core';
 import { emitJson, emitText } from '../output/emit.ts';
 import {
+  inEachLanguage,
   ownText,
+  revisionRange,
   type LocalizedText,
   formatBytes,
   formatCount,
@@ -80,8 +82,8 @@ export function emitPlan(collection: Collection, { settings, output }: GcContext
       ...section(ownText({ en: 'Becomes unrestorable', zh: '将不再可恢复' }), rangeTable(losses.lost)),
       ...section(ownText({ en: 'Stays restorable', zh: '仍可恢复' }), rangeTable(losses.left)),
       ownText({
-        en: `${countObjects(plan.remove)} to remove; ${countObjects(plan.keep)} stay.`,
-        zh: `删除：${countObjects(plan.remove)}；保留：${countObjects(plan.keep)}。`,
+        en: `${countObjects(plan.remove).en} to remove; ${countObjects(plan.keep).en} stay.`,
+        zh: `删除：${countObjects(plan.remove).zh}；保留：${countObjects(plan.keep).zh}。`,
       }),
     ].join('\n'),
   );
@@ -118,18 +120,21 @@ export function emitApplied(collection: Collection, report: CollectionReport, { 
   const lines = [
     report.removed.length === 0
       ? undefined
-      : ownText({ en: `Removed: ${countObjects(report.removed)}.`, zh: `已删除：${countObjects(report.removed)}。` }),
+      : ownText({
+          en: `Removed: ${countObjects(report.removed).en}.`,
+          zh: `已删除：${countObjects(report.removed).zh}。`,
+        }),
     report.marked.length === 0 || settings.graceMs === 0
       ? undefined
       : ownText({
-          en: `Marked: ${countObjects(report.marked)}${after}.`,
-          zh: `已标记：${countObjects(report.marked)}${after}。`,
+          en: `Marked: ${countObjects(report.marked).en}${after}.`,
+          zh: `已标记：${countObjects(report.marked).zh}${after}。`,
         }),
     waiting.length === 0
       ? undefined
       : ownText({
-          en: `Marked before, and not due yet: ${countObjects(waiting)}.`,
-          zh: `此前已标记，尚未到期：${countObjects(waiting)}。`,
+          en: `Marked before, and not due yet: ${countObjects(waiting).en}.`,
+          zh: `此前已标记，尚未到期：${countObjects(waiting).zh}。`,
         }),
     ...stage.held.map(({ decision, hold }) =>
       ownText({
@@ -160,37 +165,35 @@ export function emitApplied(collection: Collection, report: CollectionReport, { 
 }
 
 /** Describes what will be removed, for the confirmation prompt. */
-export function describeRemoval({ stage, losses }: Collection, { graceMs }: { graceMs: number }): string {
+export function describeRemoval({ stage, losses }: Collection, { graceMs }: { graceMs: number }): LocalizedText {
   const { mark, remove } = stage;
   const now = graceMs === 0 ? [...remove, ...mark] : remove;
   const later = graceMs === 0 ? [] : mark;
   const lost = losses.lost.slice(-3).map(({ timeline, from, to }) => {
-    const span =
-      from === to ? formatCount(from) : `${formatCount(from)} ${ownText({ en: 'to', zh: '至' })} ${formatCount(to)}`;
-    return ownText({ en: `${span} of timeline ${timeline}`, zh: `时间线 ${timeline} 的 ${span}` });
+    const span = from === to ? { en: formatCount(from), zh: formatCount(from) } : revisionRange(from, to);
+    return { en: `${span.en} of timeline ${timeline}`, zh: `时间线 ${timeline} 的 ${span.zh}` };
   });
-  return [
+  const sentences = [
     now.length === 0
       ? undefined
-      : ownText({ en: `${countObjects(now)} are removed.`, zh: `将删除 ${countObjects(now)}。` }),
+      : { en: `${countObjects(now).en} are removed.`, zh: `将删除 ${countObjects(now).zh}。` },
     later.length === 0
       ? undefined
-      : ownText({
-          en: `${countObjects(later)} are marked, and removed by a run in ${describeDuration(graceMs)} or later.`,
-          zh: `将标记 ${countObjects(later)}，由 ${describeDuration(graceMs)} 之后的清理删除。`,
-        }),
+      : {
+          en: `${countObjects(later).en} are marked, and removed by a run in ${describeDuration(graceMs)} or later.`,
+          zh: `将标记 ${countObjects(later).zh}，由 ${describeDuration(graceMs)} 之后的清理删除。`,
+        },
     lost.length === 0
-      ? ownText({
+      ? {
           en: 'Every revision that can be restored now stays restorable.',
           zh: '现在可恢复的 revision 都仍可恢复。',
-        })
-      : ownText({
-          en: `Then these revisions cannot be restored any more: ${losses.lost.length > 3 ? `${losses.lost.length - 3} older ranges, ` : ''}${lost.join(', ')}.`,
-          zh: `此后以下 revision 将无法恢复：${losses.lost.length > 3 ? `${losses.lost.length - 3} 个更早的范围、` : ''}${lost.join('、')}。`,
-        }),
-  ]
-    .filter((line) => line !== undefined)
-    .join(' ');
+        }
+      : {
+          en: `Then these revisions cannot be restored any more: ${losses.lost.length > 3 ? `${losses.lost.length - 3} older ranges, ` : ''}${lost.map(({ en }) => en).join(', ')}.`,
+          zh: `此后以下 revision 将无法恢复：${losses.lost.length > 3 ? `${losses.lost.length - 3} 个更早的范围、` : ''}${lost.map(({ zh }) => zh).join('、')}。`,
+        },
+  ].filter((sentence) => sentence !== undefined);
+  return inEachLanguage((language) => sentences.map((sentence) => sentence[language]).join(' '));
 }
 
 interface StagedDecision {
@@ -252,7 +255,7 @@ function keptTable(kept: readonly RetentionDecision[]): string[] {
   const rows = [
     ...shown.map((decision) => [nameOf(decision), formatBytes(decision.bytes), describeReason(decision)]),
     ...[...others.values()].map((group) => [
-      countOfKind(group.length, group[0]!.kind),
+      ownText(countOfKind(group.length, group[0]!.kind)),
       formatBytes(sum(group)),
       describeReason(group[0]!),
     ]),
@@ -350,14 +353,14 @@ function totalOf(decisions: readonly RetentionDecision[]): { things: number; obj
 }
 
 /** `3 fulls and 12 deltas (1.2 GB)`. */
-function countObjects(decisions: readonly RetentionDecision[]): string {
+function countObjects(decisions: readonly RetentionDecision[]): LocalizedText {
   const kinds = Map.groupBy(decisions, ({ kind }) => kind);
   const counts = [...kinds].map(([kind, group]) => countOfKind(group.length, kind));
-  if (counts.length === 0) return ownText({ en: 'nothing', zh: '无' });
-  return ownText({
-    en: `${counts.join(' and ')} (${formatBytes(sum(decisions))})`,
-    zh: `${counts.join('、')}（${formatBytes(sum(decisions))}）`,
-  });
+  if (counts.length === 0) return { en: 'nothing', zh: '无' };
+  return {
+    en: `${counts.map(({ en }) => en).join(' and ')} (${formatBytes(sum(decisions))})`,
+    zh: `${counts.map(({ zh }) => zh).join('、')}（${formatBytes(sum(decisions))}）`,
+  };
 }
 
 function sum(decisions: readonly RetentionDecision[]): number {

@@ -36,7 +36,7 @@ export async function runProtect(options: ProtectOptions, word: string | undefin
     signal: cancel.signal,
   };
   const plan = await planProtect({ cluster, point, untilMs, mode }, context);
-  if (!options.plan && plan.changes.length > 0) await confirm({ what: ownText(question(plan)), yes: options.yes });
+  if (!options.plan && plan.changes.length > 0) await confirm({ what: question(plan), yes: options.yes });
   const done = await (options.plan ? previewProtect : applyProtect)(plan, context);
   if (options.output === 'json') emitJson(done.result);
   else emitText([ownText(summary(done)), ...protectionLines(done.protection)].join('\n'));

@@ -11,7 +11,7 @@ import {
   type RollbackRequest,
   type RollbackResult,
 } from '@etcd-ops/actions';
-import { terminalLanguage } from '@etcd-ops/messages';
+import { inEachLanguage, terminalLanguage } from '@etcd-ops/messages';
 import { writerAccess } from '../daemon/writer-access.ts';
 import { historyOfFlags } from '../moments/flag-sources.ts';
 import { settleWords } from '../moments/selection-words.ts';
@@ -53,7 +53,6 @@ async function confirmed(
   target: string,
   { options, request }: RollbackRun,
 ): Promise<RollbackRequest> {
-  const texts = ROLLBACK_TEXTS[terminalLanguage()];
   const { changes, confirm: guards = [] } = result;
   let allowed = await askOtherCluster(request, result, options);
   if (canAsk(options)) {
@@ -62,14 +61,21 @@ async function confirmed(
       const names = changes
         .filter((one) => one.guard === guard)
         .map(({ namespace, name = '' }) => (namespace === undefined ? name : `${namespace}/${name}`));
-      await confirm({ what: texts.guardQuestion(texts.guarded[guard], names), yes: false });
+      const what = inEachLanguage((language) => {
+        const texts = ROLLBACK_TEXTS[language];
+        return texts.guardQuestion(texts.guarded[guard], names);
+      });
+      await confirm({ what, yes: false });
     }
     allowed = { ...allowed, allowDelete: guards };
   }
   assertAllowed({ request: allowed, result });
   if (options.nats === undefined) requireWriter(options);
   const deleted = changes.filter(({ action }) => action === 'delete').length;
-  if (changes.length > 0) await confirm({ what: texts.question(changes.length, deleted, target), yes: options.yes });
+  if (changes.length > 0) {
+    const what = inEachLanguage((language) => ROLLBACK_TEXTS[language].question(changes.length, deleted, target));
+    await confirm({ what, yes: options.yes });
+  }
   return allowed;
 }
 

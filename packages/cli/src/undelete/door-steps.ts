@@ -1,6 +1,6 @@
 import type { RemoteContext, UndeleteProgress, UndeleteResult } from '@etcd-ops/actions';
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
-import { terminalLanguage } from '@etcd-ops/messages';
+import { inEachLanguage, terminalLanguage } from '@etcd-ops/messages';
 import { connectReader, type RemoteOptions } from '../moments/remote-reads.ts';
 import type { EncryptionAtRestOptions } from '../options/kubernetes-options.ts';
 import { confirm } from '../output/confirm.ts';
@@ -19,7 +19,7 @@ export async function askOtherCluster<Request extends { allowOtherCluster?: bool
 ): Promise<Request> {
   if (otherCluster === undefined || request.allowOtherCluster === true || !canAsk(options)) return request;
   await confirm({
-    what: UNDELETE_TEXTS[terminalLanguage()].otherCluster(otherCluster.backups, otherCluster.live),
+    what: inEachLanguage((language) => UNDELETE_TEXTS[language].otherCluster(otherCluster.backups, otherCluster.live)),
     yes: false,
   });
   return { ...request, allowOtherCluster: true };
@@ -58,6 +58,10 @@ export async function restorerDoor<Request, Answer>(
     throw new EtcdOpsError('USAGE', {
       message: 'The keys of --encryption-config are never sent to restorers',
       remedy: 'Leave --nats away, and name the repository and the endpoints.',
+      facts: {
+        messageZh: '--encryption-config 中的密钥不会发送给 restorer',
+        remedyZh: '请去掉 --nats，直接指定备份仓库和 endpoint。',
+      },
     });
   }
   const reader = opened.use(await connectReader(options));

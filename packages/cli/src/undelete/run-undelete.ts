@@ -19,7 +19,7 @@ import {
   type UndeleteResult,
 } from '@etcd-ops/actions';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { terminalLanguage } from '@etcd-ops/messages';
+import { inEachLanguage, terminalLanguage } from '@etcd-ops/messages';
 import { writerAccess } from '../daemon/writer-access.ts';
 import { historyOfFlags } from '../moments/flag-sources.ts';
 import { settleWords } from '../moments/selection-words.ts';
@@ -79,13 +79,13 @@ async function confirmed(
   target: string,
   { options, request }: UndeleteRun,
 ): Promise<UndeleteRequest> {
-  const texts = UNDELETE_TEXTS[terminalLanguage()];
   const { returns } = result;
   const allowed = await askOtherCluster(request, result, options);
   assertWritable({ request: allowed, result });
   if ((options.nats ?? options.kubeconfig) === undefined) requireWriter(options);
   const reverted = returns.filter(({ action }) => action === 'revert').length;
-  await confirm({ what: texts.question(returns.length, reverted, target), yes: options.yes });
+  const what = inEachLanguage((language) => UNDELETE_TEXTS[language].question(returns.length, reverted, target));
+  await confirm({ what, yes: options.yes });
   return allowed;
 }
 
@@ -143,12 +143,20 @@ async function printManifests({ options, request, opened, signal }: UndeleteRun)
     throw new EtcdOpsError('USAGE', {
       message: 'Restorers do not write manifests',
       remedy: 'Leave --nats away, or see the objects with `etcd-ops get -o yaml`.',
+      facts: {
+        messageZh: 'restorer 不输出 manifest',
+        remedyZh: '请去掉 --nats，或用 `etcd-ops get -o yaml` 查看这些对象。',
+      },
     });
   }
   if ((request.toPrefix ?? request.toNamespace) !== undefined) {
     throw new EtcdOpsError('USAGE', {
       message: '-o yaml prints the objects under their own names',
       remedy: 'Leave --to-prefix and --to-namespace away, or leave -o yaml away to write the copies.',
+      facts: {
+        messageZh: '-o yaml 只按对象原来的名称输出',
+        remedyZh: '请去掉 --to-prefix 和 --to-namespace；若要写入副本，请去掉 -o yaml。',
+      },
     });
   }
   const encryption = await readEncryptionConfig(options.encryptionConfig);

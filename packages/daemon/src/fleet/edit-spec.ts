@@ -1,6 +1,6 @@
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
 import { parse } from 'yaml';
-import { localize, UsageError, type UsageProblem } from '@etcd-ops/messages';
+import { localize, type LocalizedText, UsageError, type UsageProblem } from '@etcd-ops/messages';
 import { type ReadSpec, readSpecOrFaults } from '../run/spec-faults.ts';
 import { readWrittenSpec } from './written-spec.ts';
 import { resolveSpec } from './resolve-spec.ts';
@@ -29,8 +29,15 @@ export function editSpec(spec: ClusterSpec, edit: SpecEdit, directory: string): 
     const equals = flag === '--set' ? written.indexOf('=') : written.length;
     const path = written.slice(0, Math.max(0, equals)).split('.');
     const problem = pathProblem(path, equals);
-    if (problem === undefined) assign(edited, path, flag === '--set' ? valueOf(written.slice(equals + 1)) : undefined);
-    else problems.push({ message: `${flag} ${written}: ${problem.said}`, remedy: problem.remedy });
+    if (problem === undefined) {
+      assign(edited, path, flag === '--set' ? valueOf(written.slice(equals + 1)) : undefined);
+    } else {
+      const { said, remedy } = problem;
+      problems.push({
+        message: { en: `${flag} ${written}: ${said.en}`, zh: `${flag} ${written}：${said.zh}` },
+        remedy,
+      });
+    }
   }
   if (problems.length > 0) throw new UsageError(problems);
   const read = readWrittenSpec(clusterSpecSchema, withFleetDefaults(edited), { directory, isNew: false });
@@ -52,23 +59,35 @@ function specOrFaults(read: ReadSpec): ClusterSpec {
           en: `${at === '' ? 'the cluster' : at}: ${localize(issue.message, 'en')}`,
           zh: `${at === '' ? '集群' : at}: ${localize(issue.message, 'zh')}`,
         },
-        remedy: 'Correct the value; `etcd-ops cluster show` prints all fields.',
+        remedy: {
+          en: 'Correct the value; `etcd-ops cluster show` prints all fields.',
+          zh: '请更正该值；`etcd-ops cluster show` 会列出所有字段。',
+        },
       };
     }),
   );
 }
 
-function pathProblem(path: readonly string[], equals: number): { said: string; remedy: string } | undefined {
+function pathProblem(
+  path: readonly string[],
+  equals: number,
+): { said: LocalizedText; remedy: LocalizedText } | undefined {
   if (equals < 1 || path.some((part) => part === '' || part === '__proto__' || part === 'constructor')) {
     return {
-      said: 'this is not path=value',
-      remedy: 'Write it as --set snapshots.schedule="0 * * * *", or --unset snapshots.schedule.',
+      said: { en: 'this is not path=value', zh: '不是 path=value 的形式' },
+      remedy: {
+        en: 'Write it as --set snapshots.schedule="0 * * * *", or --unset snapshots.schedule.',
+        zh: '请写成 --set snapshots.schedule="0 * * * *" 或 --unset snapshots.schedule。',
+      },
     };
   }
   if (!FIXED.includes(path[0]!)) return undefined;
   return {
-    said: `${path[0]!} cannot be changed`,
-    remedy: 'Add a cluster of the other name, and remove this one; backups stay under their name.',
+    said: { en: `${path[0]!} cannot be changed`, zh: `${path[0]!} 不能修改` },
+    remedy: {
+      en: 'Add a cluster of the other name, and remove this one; backups stay under their name.',
+      zh: '请以新名称添加集群，再移除当前集群；已有备份仍保留在原名称下。',
+    },
   };
 }
 

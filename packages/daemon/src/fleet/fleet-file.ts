@@ -11,11 +11,17 @@ import { resolveSettings } from './resolve-settings.ts';
 import { resolveSpec } from './resolve-spec.ts';
 
 const SECOND_DOCUMENT = {
-  problem: 'a second document begins here, after ---',
-  remedy: 'Write all clusters below one `clusters:`, or a file for each document.',
+  problem: { en: 'a second document begins here, after ---', zh: '--- 之后出现了第二个文档' },
+  remedy: {
+    en: 'Write all clusters below one `clusters:`, or a file for each document.',
+    zh: '请把所有集群写在同一个 `clusters:` 下，或每个文档单独存为一个文件。',
+  },
 };
 const FILE_BYTES_MAX = 16 * 1024 * 1024;
-const CORRECT = 'Correct the value; docs/operations/fleet.md shows a whole file.';
+const CORRECT = {
+  en: 'Correct the value; docs/operations/fleet.md shows a whole file.',
+  zh: '请更正该值；完整示例见 docs/operations/fleet.zh.md。',
+};
 /** `managedBy` is set by the program that registers a cluster, not by its file. */
 const fileSpecSchema = clusterSpecFields.omit({ managedBy: true }).check(checkClusterSpec);
 
@@ -35,7 +41,7 @@ export async function readFleetFile(path: string, { mayBeEmpty = false } = {}): 
     code: 'CONFIG_INVALID',
     bytesMax: FILE_BYTES_MAX,
     openInput: () => process.stdin,
-    remedy: 'Name the file of the clusters with --config.',
+    remedy: { en: 'Name the file of the clusters with --config.', zh: '请用 --config 指定集群配置文件。' },
   });
   const name = basename(path);
   const place = { name, directory: dirname(resolve(path)) };
@@ -64,14 +70,22 @@ interface Place {
 
 function readerOf(text: string, place: Place): FleetReader {
   if (text.length > FILE_BYTES_MAX) {
-    throw wrongFile(place.name, [{ line: 1, problem: 'the file is too large', remedy: 'Split it.' }]);
+    throw wrongFile(place.name, [
+      {
+        line: 1,
+        problem: { en: 'the file is too large', zh: '文件过大' },
+        remedy: { en: 'Split it.', zh: '请拆分该文件。' },
+      },
+    ]);
   }
   const { document, lines, faults } = readYaml(text, { uniqueKeys: true, merge: true });
   if (faults.length > 0) {
     throw wrongFile(
       place.name,
       faults.map(({ line, code, problem }) =>
-        code === 'MULTIPLE_DOCS' ? { line, ...SECOND_DOCUMENT } : { line, problem, remedy: 'Correct the YAML there.' },
+        code === 'MULTIPLE_DOCS'
+          ? { line, ...SECOND_DOCUMENT }
+          : { line, problem, remedy: { en: 'Correct the YAML there.', zh: '请更正该处的 YAML。' } },
       ),
     );
   }
@@ -81,7 +95,7 @@ function readerOf(text: string, place: Place): FleetReader {
 interface FleetProblem {
   line: number;
   problem: string | LocalizedText;
-  remedy: string;
+  remedy: LocalizedText;
 }
 
 /** Sorts the mistakes by line, the order in which users correct them. */
@@ -132,7 +146,14 @@ class FleetReader {
       const clusters = this.#cluster(value, {}, []);
       if (this.#problems.length === 0) return clusters;
     } else {
-      this.#add([], 'this is not a cluster', 'Write name, endpoints and store; docs/operations/fleet.md shows it.');
+      this.#add(
+        [],
+        { en: 'this is not a cluster', zh: '这不是集群的配置' },
+        {
+          en: 'Write name, endpoints and store; docs/operations/fleet.md shows it.',
+          zh: '请填写 name、endpoints 和 store；示例见 docs/operations/fleet.zh.md。',
+        },
+      );
     }
     throw wrongFile(this.#place.name, this.#problems);
   }
@@ -142,7 +163,7 @@ class FleetReader {
       return plainValue(this.#document);
     } catch (error) {
       if (!(error instanceof NoPlainValue)) throw error;
-      throw wrongFile(this.#place.name, [{ line: 1, problem: error.message, remedy: error.remedy }]);
+      throw wrongFile(this.#place.name, [{ line: 1, problem: error.said, remedy: error.remedy }]);
     }
   }
 
@@ -153,7 +174,7 @@ class FleetReader {
     this.#addIssues(read.issues, prefix, { written, defaults });
     for (const { path: at, message } of read.schedules) {
       const path = this.#whereWritten(at, prefix, { written, defaults });
-      this.#add(path, named(`${subject(written)}${at.join('.')}`, message), CORRECT);
+      this.#add(path, ofCluster(written, named(at.join('.'), message)), CORRECT);
     }
     return [];
   }
@@ -167,8 +188,14 @@ class FleetReader {
       const line = this.#lineOf(['clusters', index, 'name']);
       this.#problems.push({
         line,
-        problem: `the cluster ${name} is already defined in line ${this.#lineOf(['clusters', first, 'name'])}`,
-        remedy: 'Give each cluster a name of its own; it is the name of its repository, too.',
+        problem: {
+          en: `the cluster ${name} is already defined in line ${this.#lineOf(['clusters', first, 'name'])}`,
+          zh: `集群 ${name} 已在第 ${this.#lineOf(['clusters', first, 'name'])} 行定义`,
+        },
+        remedy: {
+          en: 'Give each cluster a name of its own; it is the name of its repository, too.',
+          zh: '请为每个集群使用不同的名称；它同时也是备份仓库的名称。',
+        },
       });
     }
   }
@@ -186,9 +213,14 @@ class FleetReader {
       const path = this.#whereWritten(issue.path, prefix, merged);
       const at = issue.path.map(String).join('.');
       const missing = issue.code === 'invalid_type' && !this.#has(path);
-      const problem = missing ? `${at} is missing` : `${at === '' ? 'the file' : at}: ${issue.message}`;
-      const remedy = missing ? `Add it: ${at}: ...` : remedyOf(issue);
-      this.#add(path, `${subject(merged?.written)}${problem}`, remedy);
+      const problem = missing
+        ? { en: `${at} is missing`, zh: `缺少 ${at}` }
+        : {
+            en: `${at === '' ? 'the file' : at}: ${issue.message}`,
+            zh: `${at === '' ? '文件' : at}: ${issue.message}`,
+          };
+      const remedy = missing ? { en: `Add it: ${at}: ...`, zh: `请添加：${at}: ...` } : remedyOf(issue);
+      this.#add(path, ofCluster(merged?.written, problem), remedy);
     }
   }
 
@@ -198,12 +230,16 @@ class FleetReader {
     merged: { written: Record<string, unknown>; defaults: Record<string, unknown> } | undefined,
   ): void {
     const path = this.#whereWritten(issuePath, prefix, merged);
-    const problem = `${subject(merged?.written)}there is no setting '${issuePath.map(String).join('.')}'`;
-    this.#add(path, problem, 'Remove it, or correct its spelling; docs/operations/fleet.md shows a whole file.');
+    const at = issuePath.map(String).join('.');
+    const problem = ofCluster(merged?.written, { en: `there is no setting '${at}'`, zh: `没有 '${at}' 这项设置` });
+    this.#add(path, problem, {
+      en: 'Remove it, or correct its spelling; docs/operations/fleet.md shows a whole file.',
+      zh: '请删除该项或更正拼写；完整示例见 docs/operations/fleet.zh.md。',
+    });
   }
 
   /** Reports a wrong line in `defaults` once, not for every cluster. */
-  #add(path: Path, problem: string | LocalizedText, remedy: string): void {
+  #add(path: Path, problem: string | LocalizedText, remedy: LocalizedText): void {
     const found = { line: this.#lineOf(path), problem, remedy };
     const inDefaults = path[0] === 'defaults';
     const key = (text: string | LocalizedText): string =>
@@ -256,10 +292,14 @@ function clustersAlone(value: unknown): FleetFile {
 }
 
 /** YAML converts unquoted text that looks like a number or boolean. */
-function remedyOf({ code, message }: z.core.$ZodIssue): string {
+function remedyOf({ code, message }: z.core.$ZodIssue): LocalizedText {
   if (code === 'invalid_type') {
-    if (message.endsWith('expected array, received string')) return 'Write it as a list: [...].';
-    if (/expected string, received (?:number|boolean)$/.test(message)) return 'Write it in quotes.';
+    if (message.endsWith('expected array, received string')) {
+      return { en: 'Write it as a list: [...].', zh: '请写成列表：[...]。' };
+    }
+    if (/expected string, received (?:number|boolean)$/.test(message)) {
+      return { en: 'Write it in quotes.', zh: '请加上引号。' };
+    }
   }
   return CORRECT;
 }
@@ -268,7 +308,10 @@ function named(place: string, message: string | LocalizedText): LocalizedText {
   return { en: `${place}: ${localize(message, 'en')}`, zh: `${place}: ${localize(message, 'zh')}` };
 }
 
-function subject(written: Record<string, unknown> | undefined): string {
-  if (written === undefined) return '';
-  return typeof written['name'] === 'string' ? `the cluster ${written['name']}: ` : 'a cluster: ';
+function ofCluster(written: Record<string, unknown> | undefined, { en, zh }: LocalizedText): LocalizedText {
+  if (written === undefined) return { en, zh };
+  const { name } = written;
+  return typeof name === 'string'
+    ? { en: `the cluster ${name}: ${en}`, zh: `集群 ${name}：${zh}` }
+    : { en: `a cluster: ${en}`, zh: `某个集群：${zh}` };
 }

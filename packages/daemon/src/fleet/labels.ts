@@ -7,7 +7,12 @@ export function labelsOf(written: readonly string[] = []): Record<string, string
     written.map((label): [string, string] => {
       const equals = label.indexOf('=');
       if (equals > 0) return [label.slice(0, equals), label.slice(equals + 1)];
-      throw new UsageError([{ message: `--label ${label} is not key=value`, remedy: 'Write it as env=production.' }]);
+      throw new UsageError([
+        {
+          message: { en: `--label ${label} is not key=value`, zh: `--label ${label} 不是 key=value 的形式` },
+          remedy: { en: 'Write it as env=production.', zh: '请写成 env=production。' },
+        },
+      ]);
     }),
   );
 }

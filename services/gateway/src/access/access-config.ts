@@ -63,7 +63,10 @@ function isNetwork(text: string): boolean {
 }
 
 const FILE_BYTES_MAX = 1024 * 1024;
-const REMEDY = 'docs/operations/console.md lists the settings.';
+const REMEDY = {
+  en: 'docs/operations/console.md lists the settings.',
+  zh: '各项设置见 docs/operations/console.zh.md。',
+};
 
 /**
  * Reads the settings of a console with users. Paths in it are relative to its directory.
@@ -105,7 +108,7 @@ function withSecretNear(oidc: OidcConfig, near: (file: string) => string): OidcC
 function invalid(path: string, reason: string): EtcdOpsError {
   return new EtcdOpsError('CONFIG_INVALID', {
     message: `The access settings in ${path} are not valid: ${reason}`,
-    remedy: REMEDY,
+    remedy: REMEDY.en,
   });
 }
 
