@@ -27,6 +27,7 @@ import {
 } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startEtcdOps } from '../run-etcd-ops.ts';
+import { offeredRepair, runCopied } from './offered-commands.ts';
 import { startWithUi, type RunningUi } from './start-ui.ts';
 
 const WAIT = { timeoutMs: 120_000 };
@@ -190,6 +191,18 @@ describe('the console of a daemon', skipFor(missingServers() ?? missingOpenssl()
     expect(await daemon.ask('clusters/plain/restore-plan', order)).toMatchObject({
       status: expect.any(Number),
       title: expect.stringContaining('restored/m1'),
+    });
+
+    // A repair takes a backup first, so it needs the store as well.
+    const [peerPort] = await freePorts(1);
+    await eventually(
+      () => plain.etcdctl('member', 'add', 'm2', '--learner', `--peer-urls=http://127.0.0.1:${peerPort}`),
+      WAIT,
+    );
+    const repair = await offeredRepair(daemon.ask, 'plain');
+    expect(repair).toContain(`--cluster-name plain --bucket ${scratch.file('store')} --endpoints ${plain.endpoint}`);
+    expect(JSON.parse(await runCopied(`${repair} --plan -o json`, scratch))).toMatchObject({
+      steps: expect.arrayContaining(['promote']),
     });
 
     // The restored member takes the place of the old one.

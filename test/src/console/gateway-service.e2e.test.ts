@@ -1,15 +1,27 @@
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { AUDIT_STREAM, callApi, connectBus, fleetAnswerSchema, inboxPrefix, type Bus } from '@etcd-ops/bus';
 import { EtcdKeys } from '@etcd-ops/etcd-client';
 import { BusUsers, hashPassword } from '@etcd-ops/gateway';
-import type { UndeleteSummary, Fleet, LiveState } from '@etcd-ops/http-api';
-import { skipFor, eventually, missingServers, startEtcd, startNats, tempDir, type TempDir } from '@etcd-ops/test-kit';
+import type { UndeleteSummary, Fleet, LiveState, RestorePlan } from '@etcd-ops/http-api';
+import {
+  skipFor,
+  eventually,
+  freePorts,
+  missingBinary,
+  missingServers,
+  startEtcd,
+  startNats,
+  tempDir,
+  type TempDir,
+} from '@etcd-ops/test-kit';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { findNatsCli } from '../fleet/nats-cli.ts';
 import { startService, type ServiceProcess } from '../fleet/run-services.ts';
 import { runEtcdOps } from '../run-etcd-ops.ts';
 import { holdingProxy, type HoldingProxy } from '../undelete/holding-proxy.ts';
 import { checkPage, newPage, pressByKeyboard, typeByKeyboard } from './check-pages.ts';
+import { offeredRepair, runCopied } from './offered-commands.ts';
 import { missingBrowser, openBrowser } from './open-browser.ts';
 import { startUi } from './start-ui.ts';
 
@@ -90,12 +102,14 @@ describe('the service gateway', skipFor(reason), () => {
     };
     // Only the restorer has the address and the credential of the running cluster.
     mkdirSync(scratch.file('writers/prod'), { recursive: true });
+    mkdirSync(scratch.file('restored'));
     proxy = opened.use(await holdingProxy(etcd.endpoint, /value of shop\/3\d{3}/));
     writeFileSync(scratch.file('writers/prod/endpoints'), proxy.url);
     opened.use(
       startService('restorer', {
         ...environment,
         ETCD_OPS_UNDELETE_AUTH_DIR: scratch.file('writers'),
+        ETCD_OPS_RESTORE_ROOTS: scratch.file('restored'),
         ETCD_OPS_NATS_USER: 'restorer',
         ETCD_OPS_NATS_PASSWORD_FILE: secretFile('restorer'),
         ETCD_OPS_NATS_OPS_USER: 'restorer-ops',
@@ -246,8 +260,28 @@ describe('the service gateway', skipFor(reason), () => {
     const change = { key: 'from-ui', expect: 0, put: { text: 'here' } };
     expect(await allowed.ask('clusters/prod/live/writes', { changes: [change] })).toMatchObject({ outcome: 'done' });
     expect(await etcd.etcdctl('get', '--print-value-only', 'from-ui')).toBe('here\n');
+    // The restorer words the advice, and the console knows how a command reaches the fleet.
+    const [peerPort] = await freePorts(1);
+    await etcd.etcdctl('member', 'add', 'm2', '--learner', `--peer-urls=http://127.0.0.1:${peerPort}`);
+    expect(await offeredRepair(allowed.ask, 'prod')).toContain(
+      `--cluster-name prod --nats ${nats.url} --nats-user operator-ops`,
+    );
     await using refused = await start('gateway');
     await eventually(() => refused.errors().includes('this NATS user may not order writes'));
     expect(await refused.ask('clusters/prod/live')).toMatchObject({ state: 'none' });
+  });
+
+  test('the offered `nats req` restores, with the user and the password of the console', async (context) => {
+    const program = findNatsCli();
+    if (program === undefined) return context.skip(missingBinary('nats', '0'));
+    await using ui = await startUi(
+      ...['--nats', nats.url, '--nats-user', 'gateway'],
+      ...['--nats-password-file', scratch.file('nats/users/gateway/password')],
+    );
+    const dataDir = scratch.file("restored/ada's copy");
+    const order = { isWatched: false, members: [{ name: 'm1', peerUrl: etcd.peerUrls[0], dataDir }] };
+    const { command } = await ui.ask<RestorePlan>('clusters/prod/restore-plan', order);
+    expect(JSON.parse(await runCopied(command, scratch, { program }))).toHaveProperty('id');
+    await eventually(() => existsSync(`${dataDir}/member/snap/db`), WAIT);
   });
 });

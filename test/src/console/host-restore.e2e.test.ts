@@ -4,14 +4,17 @@ import {
   eventually,
   missingServers,
   planMembers,
+  runEtcdctl,
   startEtcd,
   startNats,
   tempDir,
+  type TempDir,
   type TestEtcd,
 } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { startRestorer, startSnapshotDaemon } from '../recover/processes.ts';
 import { arrowTo, checkPage, pressByKeyboard, tabTo, typeByKeyboard } from './check-pages.ts';
+import { offeredRepair, runCopied } from './offered-commands.ts';
 import { missingBrowser, openBrowser } from './open-browser.ts';
 import { startUi } from './start-ui.ts';
 
@@ -75,6 +78,8 @@ test('by keyboard alone: the restorer on each host restores its member, a failed
   const restoresOf = (log: string): number => log.match(/"kind":"restore"[^\n]*"Task done"/g)?.length ?? 0;
   await eventually(() => expect(restorers.map((restorer) => restoresOf(restorer.log()))).toEqual([1, 1, 1]));
 
+  await replaceAsOffered(etcd, nats.url, scratch);
+
   await etcd.kill();
   const cluster = opened.use(await startEtcd({ members: restored }));
   expect(await cluster.etcdctl('get', 'order', '--print-value-only')).toBe('paid\n');
@@ -87,6 +92,30 @@ test('by keyboard alone: the restorer on each host restores its member, a failed
   const [first] = hashes;
   expect(hashes.map(({ HashKV }) => HashKV.hash)).toEqual(members.map(() => first!.HashKV.hash));
 });
+
+/** The last member loses its disk, and joins anew by the command of the page Members. */
+async function replaceAsOffered(etcd: TestEtcd, natsUrl: string, scratch: TempDir): Promise<void> {
+  await using ui = await startUi('--nats', natsUrl, '--endpoints', etcd.endpoints.join(','));
+  const lost = etcd.members.at(-1)!;
+  await lost.kill();
+  rmSync(lost.dataDir, { recursive: true });
+  const command = await offeredRepair(ui.ask, 'prod', lost.name);
+  expect(command).toContain(`--cluster-name prod --nats ${natsUrl} --endpoints ${etcd.endpoint}`);
+  const listAt = (endpoint: string): Promise<string> =>
+    runEtcdctl({ version: etcd.version, endpoints: [endpoint] }, 'member', 'list');
+  const startAnew = async (): Promise<void> => {
+    // etcd asks any of the others for the list, and ends if it is not on it.
+    for (const { endpoint } of etcd.members.slice(0, -1)) {
+      await eventually(async () => (await listAt(endpoint)).includes('unstarted'), WAIT);
+    }
+    await lost.spawn(['--initial-cluster-state=existing']);
+  };
+  await Promise.all([runCopied(`${command} --yes`, scratch), startAnew()]);
+  await eventually(
+    async () => expect((await listAt(lost.endpoint)).match(/, started, .*false/g)).toHaveLength(3),
+    WAIT,
+  );
+}
 
 async function headerOf(etcd: TestEtcd): Promise<{ clusterId: number; revision: number }> {
   const { header } = JSON.parse(await etcd.etcdctl('get', 'order', '-w', 'json')) as {

@@ -1,12 +1,13 @@
 import { writeFileSync } from 'node:fs';
-import type { LiveState, Timeline } from '@etcd-ops/http-api';
-import { eventually, QUIET_SCHEDULE, tempDir } from '@etcd-ops/test-kit';
+import type { LiveState, LiveValue, Timeline } from '@etcd-ops/http-api';
+import { eventually, findBinary, missingBinary, QUIET_SCHEDULE, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import type { Browser, Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { namespaceObjects, OVENS } from '../kubernetes/namespace-objects.ts';
-import { findApiServer, NO_API_SERVER, startKubernetes } from '../kubernetes/start-kubernetes.ts';
+import { findApiServer, NO_API_SERVER, startKubernetes, type TestKubernetes } from '../kubernetes/start-kubernetes.ts';
 import { startEtcdOps } from '../run-etcd-ops.ts';
 import { checkPage, openInTree, pressByKeyboard, typeByKeyboard } from './check-pages.ts';
+import { runCopied } from './offered-commands.ts';
 import { missingBrowser, openBrowser } from './open-browser.ts';
 import { MARKUP } from './shop-repository.ts';
 import { startUi, type RunningUi } from './start-ui.ts';
@@ -26,6 +27,7 @@ const SCREENS = [
 test('a namespace of a live Kubernetes comes back by keyboard, and every page fits three widths', async (context) => {
   if (findApiServer() === undefined) context.skip(NO_API_SERVER);
   if (missingBrowser() !== undefined) context.skip(missingBrowser());
+  if (findBinary('kubectl', '1') === undefined) context.skip(missingBinary('kubectl'));
   await using scratch = tempDir();
   await using kubernetes = await startKubernetes();
   const { call, etcd } = kubernetes;
@@ -99,7 +101,26 @@ test('a namespace of a live Kubernetes comes back by keyboard, and every page fi
   await call('PUT', `${SHOP}/configmaps/web`, { ...(await call('GET', `${SHOP}/configmaps/web`)), data: { a: '2' } });
   await checkEveryPage(browser, ui, at);
   await checkLostServer(browser, ui, at);
+  await runOfferedKubectl(ui, kubernetes, scratch);
 }, 900_000);
+
+/** Edits and deletes an object of a namespace and a cluster-wide one by the commands that stand beside their keys. */
+async function runOfferedKubectl(ui: RunningUi, { call, kubeconfig }: TestKubernetes, scratch: TempDir): Promise<void> {
+  const program = findBinary('kubectl', '1')!;
+  const env = { KUBECONFIG: kubeconfig, KUBE_EDITOR: 'sed -i s/unedited/edited/' };
+  const metadata = { name: 'offered', labels: { state: 'unedited' } };
+  for (const [collection, key] of [
+    [`${SHOP}/configmaps`, '/registry/configmaps/shop/offered'],
+    ['/apis/rbac.authorization.k8s.io/v1/clusterroles', '/registry/clusterroles/offered'],
+  ] as const) {
+    await call('POST', collection, { metadata });
+    const { owner } = await ui.ask<LiveValue>(`clusters/${CLUSTER}/live/value?key=${key}`);
+    await runCopied(owner!.edit!, scratch, { program, env });
+    expect(await call('GET', `${collection}/offered`)).toMatchObject({ metadata: { labels: { state: 'edited' } } });
+    await runCopied(owner!.delete!, scratch, { program, env });
+    await expect(call('GET', `${collection}/offered`)).rejects.toThrow(': 404 ');
+  }
+}
 
 /** Name, page, address, and an element that the complete page has. */
 function pagesAt(at: string): [string, string, Record<string, string>, string][] {

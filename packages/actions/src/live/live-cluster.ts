@@ -23,6 +23,11 @@ export interface OwnBackups {
   flags(cluster: string): string[];
 }
 
+export interface LiveClusterOptions extends LiveEtcdOptions {
+  /** With which `recover` and `members` reach the cluster and its store. They take a backup before a change. */
+  repairFlags?: readonly string[];
+}
+
 /** A running cluster that this process connects to. */
 export class LiveCluster implements Live, AsyncDisposable {
   readonly keys: LiveKeys;
@@ -33,6 +38,7 @@ export class LiveCluster implements Live, AsyncDisposable {
   readonly flags: readonly string[];
   readonly #etcd: LiveEtcd;
   readonly #backups: OwnBackups | undefined;
+  #repairFlags: readonly string[] = [];
 
   private constructor(
     etcd: LiveEtcd,
@@ -55,14 +61,16 @@ export class LiveCluster implements Live, AsyncDisposable {
    * @param flags With which a command reaches this cluster, if the flags of its backups do not have them.
    */
   static async open(
-    options: LiveEtcdOptions,
+    { repairFlags = [], ...options }: LiveClusterOptions,
     flags: readonly string[] = [],
     backups?: OwnBackups,
   ): Promise<LiveCluster> {
     const etcd = new LiveEtcd(options);
     const kubernetes = await loadKubernetes();
     const owners = new KeyOwners(etcd, kubernetes);
-    return new LiveCluster(etcd, owners, new LiveKeys(etcd, owners, kubernetes), flags, backups);
+    const cluster = new LiveCluster(etcd, owners, new LiveKeys(etcd, owners, kubernetes), flags, backups);
+    cluster.#repairFlags = repairFlags;
+    return cluster;
   }
 
   async plan(reads: Reads, place: MomentPlace, request: PlanRequest): Promise<UndeleteSummary> {
@@ -97,8 +105,8 @@ export class LiveCluster implements Live, AsyncDisposable {
     };
   }
 
-  async members(): Promise<LiveMembers> {
-    return await liveMembers(this.#etcd.access, this.flags);
+  async members(flags = this.#repairFlags): Promise<LiveMembers> {
+    return await liveMembers(this.#etcd.access, flags);
   }
 
   watch(start: WatchStart): AsyncIterable<ChangesEvent> {

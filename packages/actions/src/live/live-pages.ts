@@ -21,6 +21,7 @@ import { LiveCluster } from './live-cluster.ts';
 const WATCH_MS = 2_500;
 
 const reveals = { reveals: z.boolean() };
+const membersSchema = z.object({ flags: z.array(z.string()).optional() });
 const watchSchema = liveWatchQuerySchema.extend({ after: z.string().max(32).exactOptional() });
 
 /** Changes after a position. */
@@ -44,7 +45,7 @@ const CALLS: Readonly<Record<LiveCall, (live: Live, query: unknown, signal: Abor
     return await keys.value(parsed, parsed);
   },
   history: async ({ keys }, query) => await keys.history(liveValueQuerySchema.parse(query)),
-  members: async (live) => await live.members(),
+  members: async (live, query) => await live.members(membersSchema.parse(query).flags),
   watch: async (live, query, signal) => await changesOf(live, watchSchema.parse(query), signal),
   leases: async ({ leases }) => await leases.list(),
   users: async ({ users }) => await users.list(),

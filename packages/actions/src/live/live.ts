@@ -29,7 +29,8 @@ export interface Live {
   readonly writes: PublicOf<LiveWrites>;
   readonly leases: PublicOf<LeaseAdmin>;
   readonly users: PublicOf<UserAdmin>;
-  members(): Promise<LiveMembers>;
+  /** @param flags For the commands in its advice, if the caller reaches the cluster in another way. */
+  members(flags?: readonly string[]): Promise<LiveMembers>;
   /** Yields the changes below a prefix as they happen. */
   watch(start: WatchStart): AsyncIterable<ChangesEvent>;
   /** For comparisons with its backups. */

@@ -7,7 +7,7 @@ import type { SourceOptions } from '../moments/open-source.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import type { WriterOptions } from '../options/writer-options.ts';
 import { backupsOfFlags } from '../undelete/flag-backups.ts';
-import { storeFlagsOf } from './source-flags.ts';
+import { etcdFlagsOf, storeFlagsOf } from './source-flags.ts';
 
 export interface LiveOptions extends Partial<EtcdOptions>, WriterOptions {
   allowWrites: boolean;
@@ -22,19 +22,25 @@ export interface OpenedLive {
 
 /**
  * Opens the running cluster that --endpoints names.
- * @param context `flags`: added to the commands that the pages show.
+ * @param context `flags`: added to the commands that the pages show. `place`: the flags with which a repair finds the backups.
  * @returns undefined without --endpoints.
  */
 export async function openLive(
   options: LiveOptions,
-  { signal, opened, flags }: { signal: AbortSignal; opened: AsyncDisposableStack; flags?: readonly string[] },
+  {
+    signal,
+    opened,
+    flags,
+    place,
+  }: { signal: AbortSignal; opened: AsyncDisposableStack; flags?: readonly string[]; place: readonly string[] },
 ): Promise<OpenedLive | undefined> {
   if (options.endpoints === undefined) return undefined;
   const read = opened.use(await accessFromFlags(options)).value;
   const write = mayWrite(options) ? opened.use(await writerAccess(options)).value : undefined;
   const failure = await failureOf(read, signal);
+  const repairFlags = [...place, ...etcdFlagsOf(options)];
   return {
-    cluster: await LiveCluster.open({ read, write }, flags, ownBackups(options, signal)),
+    cluster: await LiveCluster.open({ read, write, repairFlags }, flags, ownBackups(options, signal)),
     endpoints: read.endpoints,
     failure,
   };

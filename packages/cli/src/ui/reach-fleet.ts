@@ -4,7 +4,7 @@ import { repositoryFlags } from '../options/repository-options.ts';
 import { say } from '../output/say.ts';
 import type { OpenedFleet } from './open-fleet.ts';
 import { mayWrite, openLive, type LiveOptions, type OpenedLive } from './open-live.ts';
-import { etcdFlagsOf } from './source-flags.ts';
+import { etcdFlagsOf, repositoryFlagsOf } from './source-flags.ts';
 
 /**
  * Gives the console of a fleet or daemon the access to running clusters that the flags ask for.
@@ -32,8 +32,13 @@ export async function reachFleet(
     return undefined;
   }
   const reached = { ...options, endpoints: options.endpoints ?? (await endpointsOf(fleet.bus, name)) };
+  const place = [
+    '--cluster-name',
+    name,
+    ...(isDaemon ? repositoryFlagsOf({ ...options, clusterName: undefined }) : fleet.flags),
+  ];
   // `undelete --nats` has the restorers write, and takes no address of etcd.
-  const live = await openLive(reached, { ...context, flags: isDaemon ? etcdFlagsOf(reached) : [] });
+  const live = await openLive(reached, { ...context, flags: isDaemon ? etcdFlagsOf(reached) : [], place });
   return { name, live: live! };
 }
 

@@ -15,7 +15,7 @@ import { openFleet, type FleetOptions } from './open-fleet.ts';
 import { openLive, type LiveOptions, type OpenedLive } from './open-live.ts';
 import { reachFleet } from './reach-fleet.ts';
 import { serveConsole } from './serve-console.ts';
-import { etcdFlagsOf, storeFlagsOf } from './source-flags.ts';
+import { etcdFlagsOf, repositoryFlagsOf, storeFlagsOf } from './source-flags.ts';
 
 export interface UiOptions
   extends RepositorySourceOptions, FileSourceOptions, CacheOptions, LiveOptions, Omit<FleetOptions, 'layout'> {
@@ -65,7 +65,7 @@ async function openLocal(
   context: Pick<Context, 'signal' | 'opened'>,
 ): Promise<{ reads: LocalReads; place: string; name: string; live: OpenedLive | undefined }> {
   const cache = momentCacheOf(options);
-  const live = await openLive(options, { ...context, flags: etcdFlagsOf(options) });
+  const live = await openLive(options, { ...context, flags: etcdFlagsOf(options), place: repositoryFlagsOf(options) });
   const source = await openClusterSource(options, { ...context, cache, live });
   const { name, place } = source.facts;
   return { reads: new LocalReads([source], cache), place: `${name}, ${place}`, name, live };

@@ -24,6 +24,7 @@ const STORE_FLAGS: Flags = {
   identityFile: identityFlags.identityFile,
 };
 const SOURCE_FLAGS: Flags = { ...fileSourceFlags, ...STORE_FLAGS, ...REACH_FLAGS };
+const FLEET_FLAGS: Flags = { ...natsFlags, ...natsOpsFlags };
 
 type Given = Readonly<Record<string, unknown>>;
 
@@ -33,6 +34,15 @@ export function storeFlagsOf(options: Given): string[] {
   const isFolder = !isFile && options['storageProvider'] === 'Local';
   const bucket = isFolder ? { bucket: resolve(String(options['bucket'])) } : {};
   return flagsOf({ ...withAbsolutePaths(options), ...bucket }, { ...fileSourceFlags, ...STORE_FLAGS });
+}
+
+/** Returns the flags of the repository alone: a repair adds a backup to it, and takes none of those for reading. */
+export function repositoryFlagsOf(options: object): string[] {
+  const given = withAbsolutePaths(options as Given);
+  const { storageProvider = 'Local', bucket } = given;
+  const isFolder =
+    storageProvider === 'Local' && typeof bucket === 'string' && bucket !== repositoryFlags.bucket.defaultValue;
+  return flagsOf({ ...given, ...(isFolder ? { bucket: resolve(bucket) } : {}) }, repositoryFlags);
 }
 
 /** Returns the flags with which another command writes to the same running cluster, in any directory. None of them contains a secret. */
@@ -48,7 +58,7 @@ export function etcdFlagsOf(options: object): string[] {
 }
 
 function withAbsolutePaths(options: Given): Given {
-  const flags: Flags = { ...SOURCE_FLAGS, ...USER_FLAGS };
+  const flags: Flags = { ...SOURCE_FLAGS, ...USER_FLAGS, ...FLEET_FLAGS };
   const absolute = (path: unknown): unknown => (typeof path === 'string' && path !== '-' ? resolve(path) : path);
   return Object.fromEntries(
     Object.entries(options).map(([key, value]) => {
@@ -60,7 +70,7 @@ function withAbsolutePaths(options: Given): Given {
 
 /** Returns the flags with which another command reaches the same fleet. None of them contains a secret. */
 export function fleetFlagsOf({ nats = [], ...options }: { nats?: readonly string[] }): string[] {
-  return flagsOf({ ...options, nats: nats.map(withoutCredentials) }, { ...natsFlags, ...natsOpsFlags });
+  return flagsOf({ ...withAbsolutePaths(options), nats: nats.map(withoutCredentials) }, FLEET_FLAGS);
 }
 
 /** Returns the flags that gave these options, without those that are at their default. */

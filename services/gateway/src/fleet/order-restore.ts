@@ -3,6 +3,7 @@ import { type PlanAnswer, type RestoreChanges, restoreChangesSchema, type Restor
 import type { RestoreOrder, RestorePlan } from '@etcd-ops/http-api';
 import { restoreCommandWords } from '@etcd-ops/messages';
 import { EtcdOpsError } from '@etcd-ops/core';
+import { natsCommand } from './nats-command.ts';
 
 /** The cluster id follows from the token and the members. With the old id, a member that still runs would join the restored cluster. */
 export function newClusterToken(): string {
@@ -75,10 +76,7 @@ export function factsOf(plan: PlanAnswer, expectedMs: number | undefined): Omit<
 
 /** A fleet is asked over NATS, as the page does; beside a daemon, the command reads its repository. */
 export function commandOf(request: Parameters<typeof restoreCommandWords>[1], flags: readonly string[]): string[] {
-  const server = flags[flags.indexOf('--nats') + 1];
-  if (flags.includes('--nats') && server !== undefined) {
-    return ['nats', '--server', server, 'req', 'etcdops.restore', JSON.stringify(request)];
-  }
+  if (flags.includes('--nats')) return natsCommand('etcdops.restore', request, flags);
   // A restorer writes a snapshot file into a new directory; the command writes it where it runs.
   const file = request['snapshotFile'] === true ? { toFile: `${request.cluster}-${request.revision}.db` } : {};
   return restoreCommandWords(flags, { ...request, ...file });

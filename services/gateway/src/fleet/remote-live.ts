@@ -71,7 +71,7 @@ export class RemoteLive implements Live {
   };
 
   async members(): Promise<LiveMembers> {
-    return await this.#ask('members');
+    return await this.#ask('members', { flags: ['--cluster-name', this.#cluster, ...this.#options.flags] });
   }
 
   /** Restorers keep no watch open between requests: each one continues where the last answer ended. */
