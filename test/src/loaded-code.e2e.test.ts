@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
@@ -15,17 +15,16 @@ const LIBRARIES = {
   google: 'BaseExternalAccountClient',
 };
 
-/** Returns the libraries in the chunks that a command loads: the bundle caches the code of exactly those. */
+/** Returns the libraries in the chunks that a command loads: its cache file holds the source of exactly those. */
 async function librariesOf(program: string, args: readonly string[]): Promise<string[]> {
   await using scratch = tempDir();
   const env = { NODE_COMPILE_CACHE: scratch.file('cache'), XDG_STATE_HOME: scratch.path };
   const place = ['--bucket', scratch.path, '--cluster-name', 'none'];
   spawnSync(process.execPath, [program, ...args, ...place], { env, cwd: scratch.path });
   const lib = dirname(program);
-  const chunks = readdirSync(join(env.NODE_COMPILE_CACHE, 'etcd-ops', basename(dirname(lib)), args[0]!));
-  const code = chunks.filter((name) => name.endsWith('.js')).map((name) => readFileSync(join(lib, name), 'latin1'));
+  const code = readFileSync(join(env.NODE_COMPILE_CACHE, 'etcd-ops', basename(dirname(lib)), args[0]!), 'latin1');
   return Object.entries(LIBRARIES)
-    .filter(([, name]) => code.some((text) => text.includes(name)))
+    .filter(([, name]) => code.includes(name))
     .map(([library]) => library);
 }
 
