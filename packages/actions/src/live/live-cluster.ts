@@ -38,18 +38,19 @@ export class LiveCluster implements Live, AsyncDisposable {
   readonly flags: readonly string[];
   readonly #etcd: LiveEtcd;
   readonly #backups: OwnBackups | undefined;
-  #repairFlags: readonly string[] = [];
+  readonly #repairFlags: readonly string[];
 
   private constructor(
     etcd: LiveEtcd,
     owners: KeyOwners,
     keys: LiveKeys,
-    flags: readonly string[],
+    { flags, repairFlags }: { flags: readonly string[]; repairFlags: readonly string[] },
     backups: OwnBackups | undefined,
   ) {
     this.#backups = backups;
     this.#etcd = etcd;
     this.flags = flags;
+    this.#repairFlags = repairFlags;
     this.keys = keys;
     this.writes = new LiveWrites(etcd, owners);
     this.leases = new LeaseAdmin(etcd, owners);
@@ -68,9 +69,7 @@ export class LiveCluster implements Live, AsyncDisposable {
     const etcd = new LiveEtcd(options);
     const kubernetes = await loadKubernetes();
     const owners = new KeyOwners(etcd, kubernetes);
-    const cluster = new LiveCluster(etcd, owners, new LiveKeys(etcd, owners, kubernetes), flags, backups);
-    cluster.#repairFlags = repairFlags;
-    return cluster;
+    return new LiveCluster(etcd, owners, new LiveKeys(etcd, owners, kubernetes), { flags, repairFlags }, backups);
   }
 
   async plan(reads: Reads, place: MomentPlace, request: PlanRequest): Promise<UndeleteSummary> {
