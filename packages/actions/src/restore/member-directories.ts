@@ -1,12 +1,6 @@
 import { resolve } from 'node:path';
-import {
-  checkMemberSpecs,
-  EtcdOpsError,
-  parseInitialCluster,
-  type MemberSpec,
-  type RestoreMember,
-} from '@etcd-ops/core';
-import type { LocalizedText } from '@etcd-ops/messages';
+import { checkMemberSpecs, parseInitialCluster, type MemberSpec, type RestoreMember } from '@etcd-ops/core';
+import { usageFailure } from '../failures/usage-failure.ts';
 import { fileName } from '../start-files/member-file-name.ts';
 
 /** etcd's documentation advises against more than seven members: they make a cluster slower, not safer. */
@@ -44,7 +38,7 @@ export function planMemberDirectories(options: MemberOptions): MemberPlan {
     return { initialCluster, token, members: [memberAt(spec, options, { several: false })] };
   }
   if (options.initialAdvertisePeerUrls !== undefined) {
-    throw usage(
+    throw usageFailure(
       {
         en: '--initial-advertise-peer-urls belongs to one member, but --all-members restores all of them',
         zh: '--initial-advertise-peer-urls 只适用于单个成员，而 --all-members 会恢复所有成员',
@@ -53,7 +47,7 @@ export function planMemberDirectories(options: MemberOptions): MemberPlan {
     );
   }
   if (initialCluster.length > ALL_MEMBERS_MAX) {
-    throw usage(
+    throw usageFailure(
       {
         en: `--initial-cluster names ${initialCluster.length} members, and --all-members makes at most ${ALL_MEMBERS_MAX}`,
         zh: `--initial-cluster 列出了 ${initialCluster.length} 个成员，而 --all-members 最多恢复 ${ALL_MEMBERS_MAX} 个`,
@@ -70,7 +64,7 @@ function refuseShared(members: MemberPlan['members']): void {
   for (const [index, { dataDir, member }] of members.entries()) {
     const other = members.slice(0, index).find((one) => one.dataDir === dataDir);
     if (other === undefined) continue;
-    throw usage(
+    throw usageFailure(
       {
         en: `The members ${other.member} and ${member} would share the directory ${dataDir}`,
         zh: `成员 ${other.member} 与 ${member} 会使用同一个目录 ${dataDir}`,
@@ -109,7 +103,7 @@ function ownMember(initialCluster: readonly MemberSpec[], options: MemberOptions
   const own = initialCluster.find((member) => member.name === options.name);
   if (own === undefined) {
     const names = initialCluster.map(({ name }) => name).join(', ');
-    throw usage(
+    throw usageFailure(
       {
         en: `The member '${options.name}' is not in --initial-cluster, which names ${names}`,
         zh: `--initial-cluster 中没有成员 '${options.name}'，只有 ${names}`,
@@ -123,19 +117,11 @@ function ownMember(initialCluster: readonly MemberSpec[], options: MemberOptions
   if (options.initialAdvertisePeerUrls === undefined) return own;
   const [advertised] = checkMemberSpecs([{ name: own.name, peerUrls: options.initialAdvertisePeerUrls }]);
   if (own.peerUrls.join() === advertised!.peerUrls.join()) return own;
-  throw usage(
+  throw usageFailure(
     {
       en: `--initial-cluster names ${own.peerUrls.join(' ')} for ${own.name}, but --initial-advertise-peer-urls says ${advertised!.peerUrls.join(' ')}`,
       zh: `--initial-cluster 中 ${own.name} 的地址是 ${own.peerUrls.join(' ')}，而 --initial-advertise-peer-urls 是 ${advertised!.peerUrls.join(' ')}`,
     },
     { en: 'Give the same URLs in both.', zh: '请在两处填写相同的 URL。' },
   );
-}
-
-function usage(message: LocalizedText, remedy: LocalizedText): EtcdOpsError {
-  return new EtcdOpsError('USAGE', {
-    message: message.en,
-    remedy: remedy.en,
-    facts: { messageZh: message.zh, remedyZh: remedy.zh },
-  });
 }

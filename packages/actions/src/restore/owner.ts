@@ -3,6 +3,7 @@ import { lchown, readdir } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/messages';
+import { usageFailure } from '../failures/usage-failure.ts';
 
 export interface Owner {
   uid: number;
@@ -126,10 +127,9 @@ function requireRights({ uid, gid }: Owner, text: string): void {
 }
 
 function usage(message: LocalizedText): EtcdOpsError {
-  return new EtcdOpsError('USAGE', {
-    message: message.en,
-    remedy: 'Give names that exist on this host, or numbers: --owner 998:996',
-    facts: { messageZh: message.zh, remedyZh: '请使用本机已有的名称，或数字 ID：--owner 998:996' },
+  return usageFailure(message, {
+    en: 'Give names that exist on this host, or numbers: --owner 998:996',
+    zh: '请使用本机已有的名称，或数字 ID：--owner 998:996',
   });
 }
 

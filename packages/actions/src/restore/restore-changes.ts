@@ -1,7 +1,8 @@
 import type { RestoreChanges } from '@etcd-ops/bus';
-import { DEFAULT_QUOTA_BYTES, durationMs, EtcdOpsError, keyBytes, type RestoreOptions } from '@etcd-ops/core';
-import { localize, type LocalizedText, ValueError } from '@etcd-ops/messages';
+import { DEFAULT_QUOTA_BYTES, durationMs, keyBytes, type RestoreOptions } from '@etcd-ops/core';
+import { localize, ValueError } from '@etcd-ops/messages';
 import { parseHistory } from '@etcd-ops/values';
+import { usageFailure } from '../failures/usage-failure.ts';
 
 /** `leaseUnknownTtl` is `leaseUnknownTtlSeconds` in the syntax of the flag, as requests over NATS may have it. */
 export type WantedChanges = { [Name in keyof RestoreChanges]?: RestoreChanges[Name] | undefined } & {
@@ -49,7 +50,7 @@ function bump(
   // 0 means none, as in etcdutl.
   const by = bumpRevision === 0 ? undefined : bumpRevision;
   if (by !== undefined && safeBump) {
-    throw usage(
+    throw usageFailure(
       {
         en: `${say('bumpRevision')} and ${say('safeBump')} contradict each other`,
         zh: `${say('bumpRevision')} 与 ${say('safeBump')} 不能同时使用`,
@@ -59,7 +60,7 @@ function bump(
   }
   // etcdutl also requires both: with a bump alone, watchers would continue in a history that is not theirs.
   if (by !== undefined && !markCompacted) {
-    throw usage(
+    throw usageFailure(
       {
         en: `${say('bumpRevision')} needs ${say('markCompacted')}`,
         zh: `${say('bumpRevision')} 必须与 ${say('markCompacted')} 一起使用`,
@@ -71,7 +72,7 @@ function bump(
     );
   }
   if (markCompacted && by === undefined && !safeBump) {
-    throw usage(
+    throw usageFailure(
       {
         en: `${say('markCompacted')} has no effect without a raised revision`,
         zh: `不提升 revision 时，${say('markCompacted')} 不起作用`,
@@ -88,7 +89,7 @@ function bump(
 function unknownTtl(wanted: WantedChanges, say: SayChange): Pick<StateChanges, 'leaseUnknownTtlSeconds'> {
   const { leases, leaseUnknownTtl, leaseUnknownTtlSeconds } = wanted;
   if (leaseUnknownTtl !== undefined && leaseUnknownTtlSeconds !== undefined) {
-    throw usage(
+    throw usageFailure(
       {
         en: 'leaseUnknownTtl and leaseUnknownTtlSeconds are the same',
         zh: 'leaseUnknownTtl 与 leaseUnknownTtlSeconds 是同一项设置',
@@ -99,7 +100,7 @@ function unknownTtl(wanted: WantedChanges, say: SayChange): Pick<StateChanges, '
   const seconds = leaseUnknownTtl === undefined ? leaseUnknownTtlSeconds : durationMs(leaseUnknownTtl)! / 1000;
   if (seconds === undefined) return {};
   if (leases === 'drop') {
-    throw usage(
+    throw usageFailure(
       {
         en: `${say('leases', 'drop')} and ${say('leaseUnknownTtl')} contradict each other`,
         zh: `${say('leases', 'drop')} 与 ${say('leaseUnknownTtl')} 不能同时使用`,
@@ -108,7 +109,7 @@ function unknownTtl(wanted: WantedChanges, say: SayChange): Pick<StateChanges, '
     );
   }
   if (seconds < 1 || !Number.isInteger(seconds)) {
-    throw usage(
+    throw usageFailure(
       {
         en: `${say('leaseUnknownTtl', `${seconds}s`)} is not possible`,
         zh: `${say('leaseUnknownTtl', `${seconds}s`)} 无效`,
@@ -125,7 +126,7 @@ function history({ keepHistory }: WantedChanges, say: SayChange): Pick<StateChan
     return { keepHistory: parseHistory(String(keepHistory)) };
   } catch (error) {
     if (!(error instanceof ValueError)) throw error;
-    throw usage(
+    throw usageFailure(
       { en: `${say('keepHistory', keepHistory)} is not possible`, zh: `${say('keepHistory', keepHistory)} 无效` },
       { en: error.message, zh: localize(error.said, 'zh') },
     );
@@ -138,13 +139,13 @@ function prefixes(
 ): Pick<StateChanges, 'onlyPrefixes'> {
   if (onlyPrefix === undefined) return {};
   if (onlyPrefix.includes('')) {
-    throw usage(
+    throw usageFailure(
       { en: `${say('onlyPrefix')} is empty`, zh: `${say('onlyPrefix')} 为空` },
       { en: 'Name a prefix, or leave it out to restore all keys.', zh: '请指定前缀；若要恢复全部 key，请去掉该参数。' },
     );
   }
   if (history({ keepHistory }, say).keepHistory?.kind !== 'none') {
-    throw usage(
+    throw usageFailure(
       {
         en: `${say('onlyPrefix')} and ${say('keepHistory', keepHistory)} contradict each other`,
         zh: `${say('onlyPrefix')} 与 ${say('keepHistory', keepHistory)} 不能同时使用`,
@@ -162,12 +163,4 @@ function prefixes(
 function quota({ quotaBackendBytes: bytes }: WantedChanges): Pick<StateChanges, 'quotaBytes'> {
   if (bytes === undefined) return {};
   return { quotaBytes: bytes < 0 ? Infinity : bytes === 0 ? DEFAULT_QUOTA_BYTES : bytes };
-}
-
-function usage(message: LocalizedText, remedy: LocalizedText): EtcdOpsError {
-  return new EtcdOpsError('USAGE', {
-    message: message.en,
-    remedy: remedy.en,
-    facts: { messageZh: message.zh, remedyZh: remedy.zh },
-  });
 }
