@@ -1,7 +1,17 @@
 import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  truncateSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
 import { basename, join } from 'node:path';
-import { listWalOffsets, overwrite } from './ensure/damage.ts';
 import {
   etcdVersions,
   findBinary,
@@ -312,3 +322,26 @@ describe.for(['3.4', '3.5'])('ensure before etcd %s', (release) => {
     expect(broken.stderr).toContain('nothing was touched');
   });
 });
+
+/** Returns the offset of each record in a log segment. */
+function listWalOffsets(path: string): number[] {
+  const bytes = readFileSync(path);
+  const offsets: number[] = [];
+  for (let offset = 0; offset + 8 <= bytes.length;) {
+    const field = bytes.readBigUInt64LE(offset);
+    if (field === 0n) break;
+    offsets.push(offset);
+    const length = Number(field & 0x00ff_ffff_ffff_ffffn);
+    offset += 8 + length + ((8 - (length % 8)) % 8);
+  }
+  return offsets;
+}
+
+function overwrite(path: string, offset: number, bytes: Buffer): void {
+  const descriptor = openSync(path, 'r+');
+  try {
+    writeSync(descriptor, bytes, 0, bytes.length, offset);
+  } finally {
+    closeSync(descriptor);
+  }
+}

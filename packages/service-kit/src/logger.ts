@@ -9,8 +9,9 @@ import {
 } from 'pino';
 import type { LogLevel } from './config/base-settings.ts';
 import { eventOf } from './log-events/index-of-events.ts';
-import { prettyLine } from './pretty-line.ts';
 import { REDACTED, Redaction, SECRET_PATHS } from './redaction.ts';
+
+const NOT_IN_PRETTY_LINE = new Set(['level', 'time', 'name', 'service', 'msg', 'pid', 'hostname']);
 
 /**
  * One event, one line: a fixed message that is named in `log-events`, and everything variable as fields. `error` holds what was thrown.
@@ -69,4 +70,31 @@ export function serializeError(error: unknown, depth = 0): unknown {
   if (isEtcdOpsError(error)) return { code: error.code, message: error.message, remedy: error.remedy, ...cause };
   const code = 'code' in error && ['string', 'number'].includes(typeof error.code) ? { code: error.code } : {};
   return { type: error.name, message: error.message, ...code, stack: error.stack, ...cause };
+}
+
+/** Turns a JSON log line into `06:00:01.123 INFO  scheduler Dispatched a task cluster=prod kind=full`. */
+function prettyLine(line: string): string {
+  let record: unknown;
+  try {
+    record = JSON.parse(line);
+  } catch {
+    return line;
+  }
+  if (typeof record !== 'object' || record === null) return line;
+  const fields = new Map(Object.entries(record));
+  const time = String(fields.get('time') ?? '').slice(11, 23);
+  const level = String(fields.get('level') ?? '')
+    .toUpperCase()
+    .padEnd(5);
+  const source = String(fields.get('service') ?? fields.get('name') ?? '');
+  const rest = [...fields].filter(([key]) => !NOT_IN_PRETTY_LINE.has(key)).map(([key, value]) => `${key}=${shown(value)}`);
+  return `${[time, level, source, String(fields.get('msg') ?? ''), ...rest].filter((part) => part !== '').join(' ')}\n`;
+}
+
+function shown(value: unknown): string {
+  if (typeof value === 'string') return /[\s"=]/.test(value) ? JSON.stringify(value) : value;
+  if (typeof value === 'object' && value !== null && 'code' in value && 'message' in value) {
+    return JSON.stringify(`${String(value.code)}: ${String(value.message)}`);
+  }
+  return JSON.stringify(value) ?? 'undefined';
 }

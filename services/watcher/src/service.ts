@@ -1,16 +1,31 @@
-import type { ClusterSpec } from '@etcd-ops/bus';
-import { Pace, runClusterJobs, type Service, type ServiceContext, type ServiceHealth } from '@etcd-ops/service-kit';
+import {
+  clusterKey,
+  dispatchTask,
+  owners,
+  type Bus,
+  type CaptureFacts,
+  type ClusterSpec,
+  type FullTask,
+  type Owner,
+} from '@etcd-ops/bus';
+import {
+  Pace,
+  retry,
+  runClusterJobs,
+  type Service,
+  type ServiceContext,
+  type ServiceHealth,
+} from '@etcd-ops/service-kit';
 import { randomUUID } from 'node:crypto';
+import { readRepositoryPoint } from './resume/captured-points.ts';
 import { ClusterCapture } from './session/cluster-capture.ts';
-import { requestFirstFull } from './session/first-full.ts';
 import { FairShare } from './fleet/fair-share.ts';
 import { ClusterClaim } from './resume/cluster-claim.ts';
 import { Fleet } from './fleet/fleet.ts';
 import type { WatcherSettings } from './settings.ts';
 import { createCaptureMetrics, expectCapture, type CaptureMetrics } from './metrics.ts';
 import { OpeningSlots } from './session/opening-slots.ts';
-import { createOwnerKey } from './fleet/owner-key.ts';
-import { holdOwnership, type Spread } from './fleet/ownership.ts';
+import { holdOwnership, type OwnerKey, type Spread } from './fleet/ownership.ts';
 
 /** Pause between giving back two clusters, so that watchers below their share are counted in between. */
 const YIELD_PAUSE_MS = 2_000;
@@ -179,4 +194,67 @@ function healthOf(captures: ReadonlyMap<string, ClusterCapture>): ServiceHealth 
       ? `watching ${captures.size} clusters`
       : `${waiting.length} of ${captures.size} clusters wait: ${said.join('; ')}`;
   return { live: true, ready: waiting.length === 0, detail };
+}
+
+/**
+ * Requests the very first full of a cluster whose deltas are off. Such a cluster has no capture, only fulls by schedule; without this
+ * request a new cluster would have no backup until the next scheduled one. Any number of watchers may call this; only one full is taken.
+ */
+async function requestFirstFull(spec: ClusterSpec, context: ServiceContext, signal: AbortSignal): Promise<void> {
+  const { bus, clock, logger } = context;
+  const messageId = `full/${spec.name}/first`;
+  const task: FullTask = {
+    version: 1,
+    id: messageId,
+    kind: 'full',
+    cluster: spec.name,
+    pool: 'any',
+    cause: 'first',
+    createdAt: new Date(clock.now()).toISOString(),
+  };
+  await retry(
+    async () => {
+      if ((await readRepositoryPoint(context, spec))?.hasFull === true) return;
+      const outcome = await dispatchTask(bus, task, { messageId });
+      logger.info({ cluster: spec.name, outcome }, 'Deltas are turned off; requested only the first full snapshot');
+    },
+    { signal, clock },
+  );
+}
+
+/** The key of one cluster in the bucket of owners, as this watcher uses it. */
+function createOwnerKey(options: {
+  bus: Bus;
+  cluster: string;
+  watcher: string;
+  now: () => number;
+  /** Facts about the capture that each renewal carries. */
+  facts?: () => CaptureFacts | undefined;
+  /** The key of a dead owner, which is replaced while its revision is unchanged. */
+  abandoned?: () => { revision: number } | undefined;
+}): OwnerKey {
+  const { bus, watcher, now, facts = () => undefined, abandoned = () => undefined } = options;
+  const bucket = owners(bus);
+  const key = clusterKey(options.cluster);
+  const value: Owner = { version: 1, watcher, since: new Date(now()).toISOString() };
+  const renewed = (): Owner => {
+    const capture = facts();
+    return capture === undefined ? value : { ...value, capture };
+  };
+  return {
+    async create() {
+      const left = abandoned();
+      const taken = left === undefined ? undefined : await bucket.update(key, value, left.revision);
+      if (taken !== undefined) return taken;
+      const created = await bucket.create(key, value);
+      if (created !== undefined) return created;
+      // The answer to a renewal was lost: the key is ours at a revision that we do not know.
+      const held = await bucket.get(key);
+      return held?.value.watcher === watcher ? held.revision : undefined;
+    },
+    renew: (revision) => bucket.update(key, renewed(), revision),
+    async release(revision) {
+      await bucket.delete(key, revision);
+    },
+  };
 }

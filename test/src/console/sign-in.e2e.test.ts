@@ -1,4 +1,5 @@
-import { execFile } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -10,7 +11,10 @@ import { checkPage, pressByKeyboard, tabTo, typeByKeyboard, builtPages, newPage 
 import { consoleGateway } from './console-gateway.ts';
 import { missingBrowser, openBrowser } from './open-browser.ts';
 import { shopRepository, type ShopRepository } from './shop-repository.ts';
-import { startOidcServer, type OidcServer } from './start-oidc-server.ts';
+
+interface OidcServer extends AsyncDisposable {
+  issuer: string;
+}
 
 const reason = missingServers() ?? missingBrowser();
 const ROOT = join(import.meta.dirname, '..', '..', '..');
@@ -181,3 +185,21 @@ describe('signing in to the console', skipFor(reason), () => {
     expect(JSON.stringify(gateway.audit)).not.toMatch(/stolen|secret of/);
   });
 });
+
+/** Starts a small real provider as a process of its own. */
+async function startOidcServer(port: number, secret: string, redirectUri: string): Promise<OidcServer> {
+  const script = join(import.meta.dirname, 'oidc-server.ts');
+  const child = spawn(process.execPath, [script, String(port), secret, redirectUri], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  const closed = once(child, 'close');
+  const started = await Promise.race([once(child.stdout, 'data'), closed.then(() => undefined)]);
+  if (started === undefined) throw new Error('The provider did not start');
+  return {
+    issuer: `http://127.0.0.1:${port}`,
+    [Symbol.asyncDispose]: async () => {
+      child.kill();
+      await closed;
+    },
+  };
+}

@@ -1,13 +1,20 @@
 import { statSync } from 'node:fs';
 import { rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { distinctWarnings, EtcdOpsError, Warning, type DataDirState, type RestoreAroundReport } from '@etcd-ops/core';
+import {
+  distinctWarnings,
+  EtcdOpsError,
+  moveAside,
+  Warning,
+  type DataDirState,
+  type MovedAside,
+  type RestoreAroundReport,
+} from '@etcd-ops/core';
 import { applyClusterRestore } from '../restore/apply-restore.ts';
 import { describeRestore } from '../restore/describe-restore.ts';
 import { giveMembersTo, missingParents, type Owner } from '../restore/owner.ts';
 import { planClusterRestore } from '../restore/plan-restore.ts';
 import type { EnsureResult } from './ensure-result.ts';
-import { moveBoth } from './move-both.ts';
 import { olderStateWarnings, wantedMoment } from './one-of-several.ts';
 import type { EnsureContext, EnsurePlan, EnsureRestore } from './plan-ensure.ts';
 
@@ -85,4 +92,29 @@ function describeState(state: DataDirState): Record<string, unknown> {
     clusterId: facts.clusterId.toString(16),
     consistentIndex: Number(facts.consistentIndex),
   };
+}
+
+/**
+ * Moves a data directory aside, and its log if that is elsewhere: both or neither.
+ * @throws EtcdOpsError DISK_FAILED
+ */
+async function moveBoth(paths: {
+  dataDir: string;
+  walDir: string | undefined;
+  stamp: string;
+}): Promise<MovedAside[]> {
+  const { dataDir, walDir, stamp } = paths;
+  const moved: MovedAside[] = [];
+  try {
+    if (hasEntries(dataDir)) moved.push(await moveAside(dataDir, { what: 'member', stamp }));
+    if (walDir !== undefined && hasEntries(walDir)) moved.push(await moveAside(walDir, { what: 'wal', stamp }));
+    return moved;
+  } catch (error) {
+    for (const one of moved.toReversed()) await one.undo();
+    throw new EtcdOpsError('DISK_FAILED', { message: `${dataDir} could not be moved aside`, cause: error });
+  }
+}
+
+function hasEntries(path: string): boolean {
+  return statSync(path, { throwIfNoEntry: false }) !== undefined;
 }

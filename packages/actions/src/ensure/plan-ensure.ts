@@ -1,5 +1,9 @@
+import { join } from 'node:path';
 import {
+  backedUpDigest,
+  BoltFile,
   describeError,
+  digestOfRevision,
   ERROR_CODES,
   EtcdOpsError,
   headOf,
@@ -7,8 +11,11 @@ import {
   isEtcdOpsError,
   planRestore,
   planRestoreFrom,
+  type DataDirFacts,
   type DataDirState,
+  type Identities,
   type Inventory,
+  type ObjectStore,
   type RestorePlan,
 } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/messages';
@@ -22,7 +29,6 @@ import { ensureRequestSchema, type EnsureRequest, type SettledEnsureRequest } fr
 import { refuseForeignBackups } from './foreign-backups.ts';
 import { knownClusters } from './known-cluster.ts';
 import { besideRestoredWarnings, refuseAlone, wantedMoment } from './one-of-several.ts';
-import { wentOwnWay } from './went-own-way.ts';
 
 type Repository = Exclude<RestoreBackups, { kind: 'file' }>;
 
@@ -181,4 +187,24 @@ async function planRestoring(wanted: EnsureRestore, signal: AbortSignal): Promis
     warnings: plan.warnings,
     origin: backups.kind === 'repository' ? originOf(plan, writers) : undefined,
   };
+}
+
+/**
+ * Returns whether a database that ends before the newest backup has other rows at its end than the backup of that revision. If so, it is
+ * not an old copy: it was restored to an earlier point and written to, or forced into a new cluster, while capture was not running. What
+ * cannot be compared (compacted, before the first full) counts as equal.
+ */
+async function wentOwnWay(
+  { dataDir, facts }: { dataDir: string; facts: DataDirFacts },
+  backup: { store: ObjectStore; inventory: Inventory; newest: RestorePlan; identities: Identities | undefined },
+  signal: AbortSignal,
+): Promise<boolean> {
+  const { revision } = facts;
+  using file = BoltFile.open(join(dataDir, 'member', 'snap', 'db'));
+  const own = digestOfRevision(file, revision);
+  if (own === null) return false;
+  const { store, inventory, newest, identities } = backup;
+  const { timeline } = newest;
+  const stored = await backedUpDigest(store, inventory, { revision, timeline, identities, signal });
+  return stored !== undefined && stored !== own.digest;
 }

@@ -1,10 +1,12 @@
 import {
   isEtcdOpsError,
   keyBytes,
+  keyText,
+  OPENSHIFT_PREFIXES,
+  prefixRange,
+  REGISTRY_PREFIX,
   type HistoryEntry,
   type Kubernetes,
-  REGISTRY_PREFIX,
-  OPENSHIFT_PREFIXES,
 } from '@etcd-ops/core';
 import type {
   LiveHistory,
@@ -21,7 +23,7 @@ import type {
 import {
   describeHistory,
   isSecretKey,
-  type ObjectOutline,
+  NO_COUNTS,
   objectTree,
   outlineObjects,
   readValue,
@@ -29,13 +31,13 @@ import {
   searchValues,
   usageLevel,
   withoutContent,
+  type ObjectOutline,
 } from '@etcd-ops/views';
 import { deletedVersions } from './deleted-versions.ts';
 import type { KeyOwners } from './key-owner.ts';
 import type { LiveEtcd } from './live-etcd.ts';
 import { liveTree } from './live-tree.ts';
 import { liveUsage } from './live-usage.ts';
-import { permittedFolders } from './permitted-folders.ts';
 
 const VERSIONS_MAX = 100;
 
@@ -159,4 +161,34 @@ function shownRegistries(found: readonly string[]): readonly string[] {
 
 async function* oldestFirst(entries: readonly HistoryEntry[]): AsyncGenerator<HistoryEntry> {
   yield* entries.toReversed();
+}
+
+/** Returns the prefixes that the user may read, for a user who may not read all keys. etcd tells each user about their own roles. */
+async function permittedFolders(etcd: LiveEtcd): Promise<TreePage> {
+  const { user } = etcd;
+  if (user === undefined) return { items: [] };
+  const { roles } = await etcd.call(
+    'UserGet',
+    async ({ auth }, options) => await auth.userGet({ name: user }, options),
+  );
+  const answers = await Promise.all(
+    roles.map(
+      async (role) => await etcd.call('RoleGet', async ({ auth }, options) => await auth.roleGet({ role }, options)),
+    ),
+  );
+  const prefixes = answers
+    .flatMap(({ perm }) => perm)
+    .filter(
+      ({ permType, key, range_end: end }) => permType !== 'Write' && end.equals(prefixRange(key).to ?? Buffer.alloc(0)),
+    )
+    .map(({ key }) => key)
+    .toSorted((left, right) => Buffer.compare(left, right));
+  return {
+    items: prefixes.map((prefix) => ({
+      name: keyText(prefix),
+      node: prefix.toString('base64url'),
+      ...NO_COUNTS,
+      select: { prefix: keyText(prefix) },
+    })),
+  };
 }

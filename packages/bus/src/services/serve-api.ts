@@ -1,12 +1,21 @@
 import { EtcdOpsError } from '@etcd-ops/core';
-import { ErrorCode, NatsError, type Service, type ServiceMsg } from 'nats';
+import { ErrorCode, nanos, NatsError, type Service, type ServiceMsg } from 'nats';
 import { z } from 'zod';
 import { toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
 import { API_NAME } from '../names.ts';
 import { errorBody, statusOf, type ApiErrorBody } from './api-error.ts';
-import { noteAnswer } from './endpoint-stats.ts';
 import { invalidRequest } from './invalid-request.ts';
+
+/** Statistics that the client library keeps per endpoint and shows in `nats micro stats`. */
+interface EndpointStats {
+  name: string;
+  num_requests: number;
+  num_errors: number;
+  processing_time: number;
+  average_processing_time: number;
+  last_error?: string;
+}
 
 export interface ApiEndpoint<Request = unknown, Answer = unknown> {
   /** Last token of the subject: `restore` in `etcdops.restore`. */
@@ -190,4 +199,32 @@ function tooLate(endpoint: string, timeoutMs: number): EtcdOpsError {
     message: `${endpoint} was not answered within ${timeoutMs} ms`,
     remedy: 'Ask again; the log of the service may name the cause of the delay.',
   });
+}
+
+/**
+ * Corrects the statistics of an endpoint. The library measures only until the handler returns, which for an asynchronous handler is before
+ * the work, and counts only thrown errors, which our handlers never produce. Its counters are not part of its public interface: if they are
+ * not found, its own values remain.
+ */
+function noteAnswer(
+  service: Service,
+  endpoint: string,
+  answer: { elapsedMs: number; errorCode?: string | undefined },
+): void {
+  const stats = countersOf(service, endpoint);
+  if (stats === undefined) return;
+  // Rounded to whole nanoseconds, because Go programs cannot parse fractions here.
+  stats.processing_time += Math.round(nanos(answer.elapsedMs));
+  stats.average_processing_time = Math.round(stats.processing_time / Math.max(1, stats.num_requests));
+  if (answer.errorCode === undefined) return;
+  stats.num_errors++;
+  // Only the code: readers of the statistics must not see the contents of other users' requests.
+  stats.last_error = answer.errorCode;
+}
+
+function countersOf(service: Service, endpoint: string): EndpointStats | undefined {
+  const { handlers } = service as unknown as { handlers?: { name?: string; stats?: EndpointStats }[] };
+  if (!Array.isArray(handlers)) return undefined;
+  const stats = handlers.find(({ name }) => name === endpoint)?.stats;
+  return typeof stats?.num_requests === 'number' ? stats : undefined;
 }

@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
@@ -13,8 +14,11 @@ import { failureOf, vanished } from './failure-of.ts';
 import { progressPublisher } from './task-progress.ts';
 import { isAlreadyDone, TaskRecords } from './task-records.ts';
 import { UnreportedWork, type DoneWork } from './unreported-work.ts';
-import { whileConnected } from './while-connected.ts';
 import type { FindUnreported, TaskOutcome, TaskHandler } from './task-handler.ts';
+
+const NATS_PAUSE_MS = 1_000;
+/** Maximum number of attempts: some minutes, including the time that each may take to fail. */
+const NATS_TRIES_MAX = 60;
 
 /**
  * Maximum number of attempts, optionally depending on the last finished task of the kind, and on the task. With Infinity the task stays in
@@ -293,5 +297,27 @@ export class TaskRunner<K extends Task['kind']> {
       ...(task.tick === undefined ? {} : { tick: task.tick }),
       worker: this.#options.worker,
     };
+  }
+}
+
+/**
+ * Retries a NATS operation until it succeeds, as long as there is a connection. A bucket that is electing its leader is back soon, and a
+ * task handed back in the meantime would count as attempted at its next delivery. Without a connection the queue redelivers the task to
+ * another worker.
+ * @throws the last error
+ */
+async function whileConnected<T>(
+  bus: Bus,
+  { signal, onFailure }: { signal: AbortSignal; onFailure: (error: unknown) => void },
+  action: () => Promise<T>,
+): Promise<T> {
+  for (let tries = 1; ; tries++) {
+    try {
+      return await action();
+    } catch (error) {
+      if (tries === NATS_TRIES_MAX || !bus.connected || signal.aborted) throw error;
+      onFailure(error);
+      await delay(NATS_PAUSE_MS, undefined, { signal }).catch(() => {});
+    }
   }
 }

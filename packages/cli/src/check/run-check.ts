@@ -1,5 +1,12 @@
 import { clusterSpecSchema } from '@etcd-ops/bus';
-import { EtcdOpsError, isEtcdOpsError, lookBehind, readProtection, readRetentionRecords } from '@etcd-ops/core';
+import {
+  EtcdOpsError,
+  isEtcdOpsError,
+  lookBehind,
+  readProtection,
+  readRetentionRecords,
+  type PinRecord,
+} from '@etcd-ops/core';
 import type { AsOfOptions } from '../options/as-of-option.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import { etcdSpecOf } from '../options/etcd-spec.ts';
@@ -7,11 +14,10 @@ import { identitiesOf, type IdentityOptions } from '../options/packing-options.t
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
-import { renderTable, terminalLanguage, type Language } from '@etcd-ops/messages';
+import { formatTime, renderTable, terminalLanguage, type Language } from '@etcd-ops/messages';
 import { storeSpec } from '../store/store-spec.ts';
-import { CHECK_LEVELS, skip, type CheckFinding, type CheckLevel } from './check-finding.ts';
+import { CHECK_LEVELS, fail, ok, skip, type CheckFinding, type CheckLevel } from './check-finding.ts';
 import { judgeBackups, unknownBackups } from './judge-backups.ts';
-import { judgeDeletions } from './judge-deletions.ts';
 import { judgeEtcd } from './judge-etcd.ts';
 import { judgeStore } from './judge-store.ts';
 import { judgeChanges, judgeProtection } from './judge-versions.ts';
@@ -19,6 +25,8 @@ import { readBackupFacts, type FoundBackups } from './backup-facts.ts';
 import { readEtcdFacts, type FoundEtcd } from './etcd-facts.ts';
 import { readStoreFacts } from './store-facts.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
+
+const ABOUT_DELETIONS = { id: 'backup.deletion', what: { en: 'deletions', zh: '删除告警' } };
 
 export interface CheckOptions extends RepositoryOptions, EtcdOptions, IdentityOptions, AsOfOptions {
   etcd: boolean;
@@ -132,4 +140,24 @@ export function render(findings: readonly CheckFinding[], language: Language = '
     ];
   });
   return renderTable(isChinese ? ['', '项目', '结果'] : ['', 'what', 'found'], rows);
+}
+
+/** An alarm stands as long as its pin does: that is all that the store knows of it. */
+function judgeDeletions(pins: readonly PinRecord[], nowMs: number): CheckFinding[] {
+  const standing = pins.filter(({ deletion, until = '' }) => deletion !== undefined && Date.parse(until) > nowMs);
+  if (standing.length === 0) return [ok({ ...ABOUT_DELETIONS, why: { en: 'no alarm has a pin', zh: '没有告警所建的固定点' } })];
+  return standing.map(({ id, deletion, createdAt }) =>
+    fail({
+      ...ABOUT_DELETIONS,
+      why: {
+        en: `the deletion ${deletion} of ${formatTime(createdAt)} raised an alarm`,
+        zh: `${formatTime(createdAt)} 的删除 ${deletion} 触发了告警`,
+      },
+      remedy: {
+        en: `\`etcd-ops deleted\` shows it, and \`etcd-ops undelete --deletion ${deletion}\` undoes it. \`etcd-ops unpin ${id}\` ends this finding.`,
+        zh: `\`etcd-ops deleted\` 可查看，\`etcd-ops undelete --deletion ${deletion}\` 可撤销。\`etcd-ops unpin ${id}\` 可消除此项。`,
+      },
+      code: 'DELETION_ALARM',
+    }),
+  );
 }

@@ -28,12 +28,100 @@ import {
 import { INSPECT_DOCUMENTS } from '../inspect/inspect-documents.ts';
 import { exportPlanSchema, exportSchema, importPlanSchema, importSchema } from '../layouts/layout-documents.ts';
 import { diffSchema, getSchema, historySchema, usageSchema } from '../moments/moment-documents.ts';
-import { filesPlanSchema, filesRestoredSchema } from '../restore/files-documents.ts';
-import { objectInfoSchema, repositoryInfoSchema } from '../restore/info-documents.ts';
 import { listSchema } from '../restore/list-document.ts';
 import { gcAppliedSchema, gcPlanSchema, pinSchema, unpinSchema } from '../retention/retention-documents.ts';
 import { statusSchema } from '../status/status-document.ts';
-import { verifySchema } from '../verify/verify-document.ts';
+
+/** `info -o json` of a repository. */
+const repositoryInfoSchema = z.object({
+  kind: z.string().describe('repository'),
+  layout: z.string().optional(),
+  cluster: z.string(),
+  store: z.string(),
+  clusterId: z.string().optional(),
+  etcdVersion: z.string().optional(),
+  timelines: z.int(),
+  fulls: z.int(),
+  fullBytes: z.int(),
+  deltas: z.int(),
+  deltaBytes: z.int(),
+  headRevision: z.int().optional(),
+  newestTime: z.string().optional(),
+  newestFull: z.string().optional(),
+  incomplete: z.int(),
+  damaged: z.int(),
+  foreign: z.int(),
+});
+
+/** `info -o json` of an object. */
+const objectInfoSchema = z
+  .object({
+    kind: z.string().describe('full or delta'),
+    key: z.string(),
+  })
+  .catchall(
+    z
+      .unknown()
+      .describe(
+        'the manifest, or the footer of a delta (encrypted, without a key: its unencrypted part); see FORMAT.md',
+      ),
+  );
+
+/** `restore --files-to -o json`. */
+const filesRestoredSchema = z.object({
+  key: z.string(),
+  host: z.string(),
+  revision: z.int(),
+  createdAt: z.string(),
+  directory: z.string(),
+  written: z.int(),
+  unchanged: z.int(),
+});
+
+/** `restore --files-to --plan -o json`. */
+const filesPlanSchema = z.object({
+  key: z.string(),
+  host: z.string(),
+  files: z.array(
+    z.object({
+      target: z.string().optional(),
+      bytes: z.int().optional(),
+      path: z.string(),
+      type: z.string().describe('file, directory or symlink'),
+      mode: z.string().describe('octal'),
+      uid: z.int(),
+      gid: z.int(),
+      modified: z.string(),
+    }),
+  ),
+});
+
+/** `verify -o json`. */
+const verifySchema = z.object({
+  restorable: z.array(z.object({ timeline: z.int(), from: z.int(), to: z.int() })),
+  cluster: z.string(),
+  depth: z.string(),
+  verdict: z
+    .string()
+    .describe(
+      'sound; partial: not all can be restored, or read here; failed: two things that must be equal differ, or a test restore did not pass; damaged',
+    ),
+  fulls: z.int(),
+  deltas: z.int(),
+  bytesRead: z.int(),
+  proofs: z.array(
+    z.record(z.string(), z.unknown().describe('with --prove, one for each chain: a proof record, see FORMAT.md')),
+  ),
+  findings: z.array(
+    z.object({
+      kind: z.string().describe('damaged, failed, partial or note'),
+      what: z.string(),
+      why: z.string(),
+      remedy: z.string(),
+    }),
+  ),
+  durationMs: z.number(),
+});
 
 /** `check -o json`. */
 const checkSchema = z.object({

@@ -1,3 +1,4 @@
+import { text } from 'node:stream/consumers';
 import { connectBus, ensureConsoleTopology, inboxPrefix } from '@etcd-ops/bus';
 import {
   BusUsers,
@@ -10,8 +11,11 @@ import {
 } from '@etcd-ops/gateway';
 import { labelsOf, natsAccess, type NatsOptions, type OpsOptions, replicasOf, requestOptions } from '@etcd-ops/daemon';
 import { type LocalizedText, ownText, renderTable, UsageError } from '@etcd-ops/messages';
+import { promptHidden } from '../output/ask-hidden.ts';
 import { emitText } from '../output/emit.ts';
-import { askPassword } from './ask-password.ts';
+
+/** NIST SP 800-63B asks for at least 8, and for 15 where the password is the only factor. */
+const PASSWORD_LENGTH_MIN = 12;
 
 export interface UiUserOptions extends NatsOptions, OpsOptions {
   usersFile: string;
@@ -134,4 +138,33 @@ function renderUsers(users: ReadonlyMap<string, User>): string {
 
 function usage(message: LocalizedText, remedy: LocalizedText): UsageError {
   return new UsageError([{ message, remedy }]);
+}
+
+/**
+ * Asks twice on a terminal, without showing the letters; otherwise reads standard input.
+ * @throws UsageError for a short password, or if the two differ.
+ */
+async function askPassword(user: string): Promise<string> {
+  const { stdin } = process;
+  const password = stdin.isTTY
+    ? await askHidden(ownText({ en: `Password for ${user}: `, zh: `${user} 的密码：` }))
+    : (await text(stdin)).replace(/^\uFEFF/, '').replace(/\r?\n$/, '');
+  if (stdin.isTTY && password !== (await askHidden(ownText({ en: 'Again: ', zh: '请再输入一次：' })))) {
+    throw new UsageError([{ message: { en: 'The two passwords differ', zh: '两次输入的密码不一致' } }]);
+  }
+  if (password.length >= PASSWORD_LENGTH_MIN) return password;
+  throw new UsageError([
+    {
+      message: {
+        en: `The password has fewer than ${PASSWORD_LENGTH_MIN} characters`,
+        zh: `密码少于 ${PASSWORD_LENGTH_MIN} 个字符`,
+      },
+      remedy: { en: 'Use a longer one, such as four random words.', zh: '请使用更长的密码，例如四个随机单词。' },
+    },
+  ]);
+}
+
+/** Ctrl+C and Ctrl+D answer nothing. */
+async function askHidden(question: string): Promise<string> {
+  return await promptHidden(question, { input: process.stdin, output: process.stderr }).catch(() => '');
 }

@@ -3,20 +3,25 @@ import { resolve } from 'node:path';
 import {
   EtcdOpsError,
   holdObjects,
+  makeScratch,
   parseObjectKey,
   readInventory,
+  restorableRanges,
   verifyRepository,
   writeProof,
   type AdoptScope,
+  type ExpectedHash,
   type Finding,
+  type Inventory,
   type ObjectStore,
   type ProofRecord,
   type RestoreTarget,
   type VerifyDepth,
   type VerifyReport,
   type VerifyScope,
-  makeScratch,
 } from '@etcd-ops/core';
+import { EtcdCluster } from '@etcd-ops/etcd-client';
+import { accessFromFlags } from '../daemon/etcd-access.ts';
 import { adoptWithProgress } from '../layouts/adopted-repository.ts';
 import { readLayout, type ReadLayout } from '../layouts/read-layout.ts';
 import type { LayoutOptions } from '../options/layout-options.ts';
@@ -28,7 +33,6 @@ import { emitJson, emitText } from '../output/emit.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
 import type { AdoptedRepository } from '@etcd-ops/actions';
 import { formatNumberOf, terminalLanguage } from '@etcd-ops/messages';
-import { hashOfCluster } from './cluster-hash.ts';
 import { openRehearsal, type BootOptions } from './open-rehearsal.ts';
 import { renderReport, reportDocument } from './render-report.ts';
 
@@ -200,5 +204,36 @@ function emit(report: VerifyReport, { output, boot }: VerifyOptions): void {
   throw new EtcdOpsError(code, {
     message: `The repository of ${cluster} ${what}: ${formatNumberOf(count, 'finding')}`,
     remedy: 'Each finding above says what to do.',
+  });
+}
+
+/**
+ * Returns the hash of the live cluster at the end of its backups. Queries a healthy follower if there is one, because a member serves no
+ * other requests while it hashes.
+ * @throws EtcdOpsError ETCD_...; ETCD_COMPACTED when the cluster is compacted beyond the backups' end, ETCD_WRONG_CLUSTER.
+ */
+async function hashOfCluster(
+  given: EtcdOptions & RepositoryOptions,
+  inventory: Inventory,
+  signal: AbortSignal,
+): Promise<ExpectedHash> {
+  await using access = await accessFromFlags(given);
+  const end = restorableRanges(inventory).at(-1);
+  if (end === undefined) {
+    throw new EtcdOpsError('NO_BACKUP', { message: 'There is nothing to compare with the cluster' });
+  }
+  await using cluster = await EtcdCluster.connect(access.value, { signal });
+  requireSameCluster(cluster, inventory, end.timeline);
+  const member = await cluster.pickForSnapshot({ signal });
+  const { hash, revision, compactRevision } = await member.hashKV(end.to, { signal });
+  return { with: 'cluster', revision, compactRevision: compactRevision > 0 ? compactRevision : -1, hash };
+}
+
+function requireSameCluster({ clusterId }: EtcdCluster, inventory: Inventory, timeline: number): void {
+  const found = inventory.timelines.find((one) => one.timeline === timeline)?.fulls.at(-1);
+  if (found === undefined || found.manifest.clusterId === clusterId.toString(16)) return;
+  throw new EtcdOpsError('ETCD_WRONG_CLUSTER', {
+    message: `The cluster has the id ${clusterId.toString(16)}, the newest backup is of ${found.manifest.clusterId}`,
+    remedy: 'Check --endpoints and --cluster-name.',
   });
 }

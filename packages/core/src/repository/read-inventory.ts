@@ -3,9 +3,9 @@ import { runBounded } from '../base/run-bounded.ts';
 import { DELTA_BYTES_MIN } from '../formats/delta/delta-format.ts';
 import type { ObjectInfo, ObjectStore } from '../storage/common/object-store.ts';
 import { DOCUMENT_BYTES_MAX } from '../base/checked-json.ts';
-import { attachHostFiles, hostFilesEntry } from './attach-host-files.ts';
 import type { FactsEntry } from './facts-record.ts';
 import { decodeManifest, type FullManifest } from './full-manifest.ts';
+import { fullId, type HostFilesKeyFacts } from './host-files-key.ts';
 import {
   clusterPrefix,
   manifestKey,
@@ -21,6 +21,15 @@ import { formerName } from './renamed-folder.ts';
 import { decodeTimelineRecord } from './repository-records.ts';
 import type { SummaryEntry } from './summary-key.ts';
 import type { HostFilesEntry, TimelineInventory, IncompleteEntry, DamagedEntry, Inventory } from './inventory.ts';
+
+/** What a listing shows of fulls and of the files beside them. */
+interface ListedHostFiles {
+  hostFiles: readonly HostFilesEntry[];
+  /** By key. */
+  fulls: ReadonlyMap<string, FullKeyFacts>;
+  /** By the key of the full. */
+  manifests: ReadonlyMap<string, ObjectInfo>;
+}
 
 /** Number of manifests read in parallel. */
 const READS_PARALLEL = 16;
@@ -285,4 +294,28 @@ class InventoryBuilder {
 
 function compareKeys(left: { key: string }, right: { key: string }): number {
   return left.key < right.key ? -1 : left.key > right.key ? 1 : 0;
+}
+
+function hostFilesEntry({ key, bytes, modifiedAtMs }: ObjectInfo, facts: HostFilesKeyFacts): HostFilesEntry {
+  const { cluster, timeline, revision, createdAtMs, host } = facts;
+  return { key, bytes, modifiedAtMs, cluster, timeline, revision, createdAtMs, host };
+}
+
+/**
+ * Adds the files of hosts to their fulls, and returns those whose full is gone. Files beside a damaged or incomplete full belong to neither:
+ * they stay as long as any part of that full does.
+ */
+function attachHostFiles(timelines: readonly TimelineInventory[], listed: ListedHostFiles): HostFilesEntry[] {
+  if (listed.hostFiles.length === 0) return [];
+  const usable = new Map(timelines.flatMap(({ fulls }) => fulls).map((full) => [fullId(full), full]));
+  const present = new Set([...listed.fulls.values()].map(fullId));
+  for (const key of listed.manifests.keys()) {
+    const parsed = parseObjectKey(key);
+    if (parsed?.kind === 'full') present.add(fullId(parsed));
+  }
+  return listed.hostFiles.filter((entry) => {
+    const full = usable.get(fullId(entry));
+    if (full !== undefined) (full.hostFiles ??= []).push(entry);
+    return full === undefined && !present.has(fullId(entry));
+  });
 }

@@ -4,8 +4,11 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import {
   callApi,
+  clusterKey,
+  clusterSpecs,
   connectBus,
   dispatchTask,
+  fleetId,
   lastDone,
   lastDoneKey,
   readConnectionFile,
@@ -15,18 +18,19 @@ import {
   type ConnectionFile,
   type LastDone,
 } from '@etcd-ops/bus';
-import { describeError, EtcdOpsError, isEtcdOpsError, readInventory, openStore } from '@etcd-ops/core';
-import { EtcdCluster } from '@etcd-ops/etcd-client';
+import { describeError, endWriter, EtcdOpsError, isEtcdOpsError, openStore, readInventory } from '@etcd-ops/core';
+import { EtcdCluster, type ResponseHeader } from '@etcd-ops/etcd-client';
 import { etcdAccess, type Logger } from '@etcd-ops/service-kit';
 import { LOOK_TIMEOUT_MS_MAX } from '../run/check-etcd.ts';
 import { flush } from '../run/final-delta.ts';
 import { isCaptured } from '../run/last-writes.ts';
-import { leaveRepository } from '../run/leave-repository.ts';
-import { assertSameCluster } from '../run/same-cluster.ts';
 import { type Daemon, type NatsAccess, type ServiceSet, startDaemon } from '../run/start-daemon.ts';
 import { unlessBusy } from '../run/unless-busy.ts';
 import { awaitFull } from './await-full.ts';
 import { followProgress, type FullProgress } from './follow-progress.ts';
+
+/** The store may be unreachable; the record then expires by itself. */
+const LEAVE_TIMEOUT_MS = 3_000;
 
 const POLL_MS = 50;
 /** Timeout for the watch to reach the revision of the full; the next run captures what is missing then. */
@@ -221,4 +225,50 @@ async function caughtUp(bus: Bus, cluster: string, revision: number, options: On
     'The newest changes were not captured in time; the next run captures them',
   );
   return false;
+}
+
+/**
+ * Ends the writer record of a single backup without deltas. The uploader writes it for a few minutes, and the watcher of a daemon renews it;
+ * here there is no watcher, and the next backup from another host or container would be refused meanwhile.
+ */
+async function leaveRepository(bus: Bus, { name: cluster, store }: ClusterSpec, logger: Logger): Promise<void> {
+  const signal = AbortSignal.timeout(LEAVE_TIMEOUT_MS);
+  try {
+    await endWriter(await openStore(store), { cluster, writer: await fleetId(bus), signal });
+  } catch (error) {
+    logger.debug({ cluster, reason: describeError(error) }, 'Could not renew the writer record');
+  }
+}
+
+/**
+ * Makes sure that the given endpoints lead to the cluster that a daemon backs up: it takes the backup from its own endpoints. Clusters may
+ * have equal ids, but the revisions of one cluster never go back between reads in turn. A cluster that cannot be reached is left to the
+ * daemon to report.
+ * @throws EtcdOpsError ETCD_WRONG_CLUSTER.
+ */
+async function assertSameCluster(bus: Bus, given: ClusterSpec, signal: AbortSignal): Promise<void> {
+  const backedUp = (await clusterSpecs(bus).get(clusterKey(given.name)))?.value;
+  if (backedUp === undefined) return;
+  const [own, others] = [given, backedUp].map(({ endpoints }) => endpoints.toSorted().join(', '));
+  if (own === others) return;
+  const heads = [await headOf(given, signal), await headOf(backedUp, signal), await headOf(given, signal)];
+  const [before, theirs, after] = heads;
+  if (before === undefined || theirs === undefined || after === undefined) return;
+  const isOne =
+    before.clusterId === theirs.clusterId && before.revision <= theirs.revision && theirs.revision <= after.revision;
+  if (isOne) return;
+  throw new EtcdOpsError('ETCD_WRONG_CLUSTER', {
+    message: `The daemon that runs here backs up another cluster as ${given.name}: that at ${others}, not that at ${own}`,
+    remedy:
+      'For a backup of the cluster at these endpoints, name its own repository with --cluster-name; for one of the other cluster, leave --endpoints away.',
+  });
+}
+
+async function headOf(cluster: ClusterSpec, signal: AbortSignal): Promise<ResponseHeader | undefined> {
+  try {
+    await using etcd = await EtcdCluster.connect(etcdAccess(cluster), { signal });
+    return (await etcd.chooseForWatch({ signal })).head;
+  } catch {
+    return undefined;
+  }
 }

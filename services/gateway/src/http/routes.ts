@@ -1,9 +1,12 @@
+import { deletedForPage } from '@etcd-ops/actions';
 import { keyBytes } from '@etcd-ops/core';
 import {
   activityQuerySchema,
   activitySchema,
   clusterPathSchema,
   clusterSchema,
+  deletedQuerySchema,
+  deletedSchema,
   findMomentQuerySchema,
   historyQuerySchema,
   historySchema,
@@ -19,8 +22,8 @@ import {
   usageSchema,
   valueQuerySchema,
   valueSchema,
-  type TreePage,
   type History,
+  type TreePage,
   type Value,
 } from '@etcd-ops/http-api';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
@@ -29,7 +32,6 @@ import { isSecretKey, type Reads, withoutContent } from '@etcd-ops/views';
 import type { Session } from '../access/session.ts';
 import { acceptsGzip } from './accepts-gzip.ts';
 import { answer } from './answers.ts';
-import { deletedRoutes } from './deleted-routes.ts';
 import { Refusal } from './refusal.ts';
 
 /** @throws Refusal SECRET_HIDDEN for a Secret without the right to its value. */
@@ -201,6 +203,24 @@ function wholeRoutes(reads: Reads): FastifyPluginAsyncZod {
         },
       },
       async ({ params, query }) => await reads.usage(params, query),
+    );
+  };
+}
+
+/** The list names keys and has no values. */
+function deletedRoutes(reads: Reads): FastifyPluginAsyncZod {
+  return async (app) => {
+    app.get(
+      '/clusters/:cluster/deleted',
+      {
+        config: { needs: 'see' },
+        schema: {
+          ...answer('What was deleted, newest first', deletedSchema),
+          params: clusterPathSchema,
+          querystring: deletedQuerySchema,
+        },
+      },
+      async ({ params, query }) => await deletedForPage(reads, params.cluster, query),
     );
   };
 }

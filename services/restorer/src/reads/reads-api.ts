@@ -1,3 +1,4 @@
+import { listDeleted } from '@etcd-ops/actions';
 import {
   apiEndpoint,
   deletedAnswerSchema,
@@ -16,11 +17,11 @@ import {
   usageRequestSchema,
   viewAnswerSchema,
   type ApiEndpoint,
+  type DeletedRequest,
 } from '@etcd-ops/bus';
 import { z } from 'zod';
 import { readChanges } from './read-changes.ts';
-import type { ReadContext } from './read-context.ts';
-import { readDeleted } from './read-deleted.ts';
+import { openRepository, type ReadContext } from './read-context.ts';
 import { readHistory } from './read-history.ts';
 import { readKeys } from './read-keys.ts';
 import type { ReadPart } from './read-parts.ts';
@@ -134,4 +135,19 @@ function readEndpoint<Request>(sessions: ReadSessions, { read, ...endpoint }: Re
     ...endpoint,
     handler: (request) => sessions.begin(endpoint.name, (context) => read(request, context)),
   });
+}
+
+/** Implements `etcdops.deleted`. */
+async function* readDeleted(
+  request: DeletedRequest,
+  context: ReadContext,
+): AsyncGenerator<ReadPart, void, undefined> {
+  const { signal, onProgress } = context;
+  const { deletions, gaps, ...list } = await listDeleted(request, await openRepository(request, context), {
+    signal,
+    onBytes: (bytesDone, bytesTotal) => onProgress({ phase: 'history', bytesDone, bytesTotal }),
+  });
+  yield { facts: { list } };
+  for (const entry of deletions) yield { list: 'deletions', entry };
+  for (const entry of gaps) yield { list: 'gaps', entry };
 }

@@ -1,8 +1,16 @@
 import { EventWriter, type ClusterSpec, type FullTask } from '@etcd-ops/bus';
-import { describeError, isEtcdOpsError, type WriterFacts } from '@etcd-ops/core';
-import { listMembers, type EtcdMember, type ResponseHeader } from '@etcd-ops/etcd-client';
+import { describeError, isEtcdOpsError, storedQuota, type WriterFacts } from '@etcd-ops/core';
+import {
+  findCompactRevision,
+  listMembers,
+  readMemberQuota,
+  type EtcdMember,
+  type MemberStatus,
+  type ResponseHeader,
+} from '@etcd-ops/etcd-client';
 import type { Pace, ServiceContext } from '@etcd-ops/service-kit';
 import { backlogNeedsGuard } from '../capture/backlog-guard.ts';
+import { FactsRecorder } from '../capture/facts-recorder.ts';
 import { beginHistory } from '../resume/begin-history.ts';
 import type { CaptureMemory } from '../capture/capture-memory.ts';
 import { CaptureWatch } from '../capture/capture-watch.ts';
@@ -17,8 +25,7 @@ import type { ClusterClaim, SeenCluster } from '../resume/cluster-claim.ts';
 import type { CaptureTelemetry } from '../metrics.ts';
 import { askMissedLeases, leaveLeases } from '../resume/missed-leases.ts';
 import { isBaseMissing, type RepositoryPoint } from '../resume/resume-point.ts';
-import type { NewHistory, OpenWatch, SessionTools, WatchInSegments } from '../resume/session-tools.ts';
-import { recordFacts } from './record-facts.ts';
+import type { NewHistory, OpenWatch, SessionTools, Tools, WatchInSegments } from '../resume/session-tools.ts';
 import { SideWork } from './side-work.ts';
 import { WatchGauge } from '../capture/watch-gauge.ts';
 import { whereCaptureEnds, type StreamTail } from '../resume/where-capture-ends.ts';
@@ -265,4 +272,31 @@ function abortLater(target: AbortController, signal: AbortSignal, delayMs: numbe
     signal.removeEventListener('abort', begin);
     clearTimeout(timer);
   };
+}
+
+/** Starts recording the facts of a session's member, from the captured point on. */
+function recordFacts(
+  { timeline, revision }: { timeline: number; revision: number },
+  { spec, context, member, claim, telemetry }: Tools<'spec' | 'context' | 'member' | 'claim' | 'telemetry'>,
+): FactsRecorder {
+  let status: MemberStatus | undefined;
+  return new FactsRecorder({
+    cluster: spec.name,
+    timeline,
+    revision,
+    deltaPeriodMs: spec.snapshots.deltaPeriodMs,
+    sample: async (known, signal) => {
+      // In this order, because a size from before a defragmentation must not stand for a revision after it.
+      const compaction = await findCompactRevision(member, known, { signal });
+      status = await member.status({ signal });
+      return { ...compaction, databaseBytes: status.dbBytes };
+    },
+    describeMember: async () => ({
+      memberId: (status?.memberId ?? 0n).toString(16),
+      ...storedQuota(await readMemberQuota(member.endpoint, await context.etcd.accessOf(spec), status)),
+    }),
+    openStore: async () => (claim.isHeld ? await context.openStore(spec.store) : undefined),
+    clock: context.clock,
+    logger: telemetry.logger,
+  });
 }

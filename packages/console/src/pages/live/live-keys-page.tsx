@@ -4,15 +4,18 @@ import { go, type ClusterPlace } from '../base/place.ts';
 import { useTexts } from '../base/preferences.ts';
 import { mayLeave } from '../base/unsaved.ts';
 import type { Browsing } from '../keys/browsing.ts';
+import { readable } from '../keys/readable.ts';
+import { Failure } from '../parts/failure.tsx';
+import { Icon } from '../parts/icon.tsx';
 import { CreatePane, type NewKey } from './create-pane.tsx';
 import { DeletePrefix } from './delete-prefix.tsx';
 import { LiveTreePane } from './live-tree-pane.tsx';
 import { LiveValuePanes } from './live-value-pane.tsx';
 import { NoWrites } from './no-writes.tsx';
-import { NoticeBar } from './notice-bar.tsx';
 import { NowStrip } from './now-strip.tsx';
+import { useLiveTexts } from './texts/use-live-texts.ts';
 import { type Live } from './use-live.ts';
-import { useWrites } from './use-writes.ts';
+import { useWrites, type Writes } from './use-writes.ts';
 
 interface LiveKeysProps {
   place: ClusterPlace;
@@ -97,6 +100,33 @@ export function LiveKeysPage({ place, live, browsing, timeline, last }: LiveKeys
           onEnd={() => setDeletes(undefined)}
         />
       )}
+    </>
+  );
+}
+
+/** Tells what was written last, with a button that undoes it. */
+function NoticeBar({ writes }: { writes: Writes }): ReactNode {
+  const texts = useLiveTexts();
+  const { notice, error, isBusy } = writes;
+  return (
+    <>
+      <div role="status" className="notice-place">
+        {notice !== undefined && (
+          <div className="notice">
+            <Icon sign="check" />
+            <p>{readable(notice.text)}</p>
+            {notice.undo.length > 0 && (
+              <button type="button" className="button" disabled={isBusy} onClick={() => void writes.undo()}>
+                {texts.undo}
+              </button>
+            )}
+            <button type="button" className="button bare" onClick={() => writes.setNotice(undefined)}>
+              {texts.dismiss}
+            </button>
+          </div>
+        )}
+      </div>
+      {error !== undefined && <Failure error={error} />}
     </>
   );
 }

@@ -1,4 +1,5 @@
 import type { LiveValue, ShownValue } from '@etcd-ops/http-api';
+import { shellCommand } from '@etcd-ops/messages';
 import { useQuery, type UseQueryResult } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 import { ask } from '../base/api.ts';
@@ -20,7 +21,6 @@ import { contentOf } from './edit-content.ts';
 import { EditPane } from './edit-pane.tsx';
 import { LiveHistoryPane } from './live-history.tsx';
 import { NoWrites } from './no-writes.tsx';
-import { OwnerNote } from './owner-note.tsx';
 import { useLiveTexts } from './texts/use-live-texts.ts';
 import { LIVE_MS, livePath } from './use-live.ts';
 import type { Writes } from './use-writes.ts';
@@ -262,6 +262,27 @@ function Absent(): ReactNode {
     <div className="absent">
       <strong>{texts.absent}</strong>
       <p>{texts.absentWhy}</p>
+    </div>
+  );
+}
+
+/** How to change an object of Kubernetes, whose key is not written here. */
+function OwnerNote(props: { owner: NonNullable<LiveValue['owner']>; exists: boolean }): ReactNode {
+  const texts = useLiveTexts();
+  const { owner, exists } = props;
+  if (owner.edit === undefined || !exists) return <p className="quiet small">{texts.ownedWithoutCommand}</p>;
+  return (
+    <div className="owner">
+      <p className="soft small">{texts.ownedByApiServer}</p>
+      {[owner.edit, owner.delete ?? []].map((words) => {
+        const command = shellCommand(words);
+        return (
+          <p key={command}>
+            <code>{command}</code>
+            <CopyButton text={command} />
+          </p>
+        );
+      })}
     </div>
   );
 }

@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { ageHeaderBytes, makeAgeHeader, openAgeHeader } from './age-header.ts';
 import { AGE_CHUNK_BYTES, AGE_NONCE_BYTES, AGE_TAG_BYTES, AgePayload, damagedAge } from './age-payload.ts';
-import { BlockCutter } from './block-cutter.ts';
 import type { ClearDeltaFacts } from './clear-facts.ts';
 import type { Identities } from './identities.ts';
 import type { Recipients } from './recipients.ts';
@@ -74,4 +73,37 @@ async function* byBlocks(
     for (const block of cutter.add(bytes)) yield* turn(block, index++, false);
   }
   yield* turn(cutter.last(), index, true);
+}
+
+/** Cuts a stream of bytes into blocks of one size. A block that may be the last is held back until more bytes arrive. */
+class BlockCutter {
+  readonly #held: Buffer;
+  #heldBytes = 0;
+
+  constructor(blockBytes: number) {
+    this.#held = Buffer.allocUnsafeSlow(blockBytes);
+  }
+
+  /**
+   * Yields complete blocks, except the last. Each block is valid until the next is requested; `bytes` must not change until the generator
+   * ends.
+   */
+  *add(bytes: Buffer): Generator<Buffer, void, undefined> {
+    const size = this.#held.length;
+    let offset = 0;
+    if (this.#heldBytes > 0) {
+      offset = bytes.copy(this.#held, this.#heldBytes);
+      this.#heldBytes += offset;
+      if (offset === bytes.length) return;
+      this.#heldBytes = 0;
+      yield this.#held;
+    }
+    for (; bytes.length - offset > size; offset += size) yield bytes.subarray(offset, offset + size);
+    this.#heldBytes = bytes.copy(this.#held, 0, offset);
+  }
+
+  /** Returns the last block, which is empty only if there were no bytes at all. */
+  last(): Buffer {
+    return this.#held.subarray(0, this.#heldBytes);
+  }
 }

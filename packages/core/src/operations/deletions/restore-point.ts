@@ -1,5 +1,6 @@
 import { EtcdOpsError } from '../../base/errors.ts';
 import { selectObjects } from '../../formats/kubernetes/select-objects.ts';
+import { KeyHash, KeyTable } from '../../formats/mvcc/key-table.ts';
 import type { Revision } from '../../formats/rows/revision.ts';
 import type { Inventory } from '../../repository/inventory.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
@@ -8,9 +9,8 @@ import { selectPast, type PastWords } from '../undelete/past-selection.ts';
 import { BackupHistory } from './backup-history.ts';
 import type { BeforeDelete, BeforeDeleteOptions, WantedDeletion } from './before-delete.ts';
 import { scopeOf } from './deletion-scope.ts';
-import type { Deletion, HistorySegment } from './deletion-types.ts';
+import type { Deletion, HistoryRow, HistorySegment } from './deletion-types.ts';
 import { findDeletions, type FindOptions } from './find-deletions.ts';
-import { KeyCounts } from './key-counts.ts';
 import { noDeletion } from './no-deletion.ts';
 
 /** Implements `findBeforeDelete`. */
@@ -81,4 +81,28 @@ function commonRevision(deletions: readonly Deletion[]): Revision {
       remedyZh: '请每次只选择一个对象或命名空间，或用 --revision 指定其中一个 revision。',
     },
   });
+}
+
+/** Counts existing keys, revision by revision. Memory: 30 bytes for each key, and 16 for each row that changes their number. */
+class KeyCounts {
+  readonly #states = new KeyTable();
+  readonly #hash = new KeyHash();
+  readonly #revisions: Revision[] = [];
+  readonly #counts: number[] = [];
+
+  /** Revisions must ascend. */
+  add({ key, revision, isTombstone }: HistoryRow): void {
+    this.#hash.update(Buffer.from(key, 'latin1'), 0, key.length);
+    const slot = this.#states.find(this.#hash);
+    const existed = slot !== -1 && this.#states.value(slot) === 1;
+    if (slot === -1) this.#states.insert(this.#hash, isTombstone ? 0 : 1);
+    else this.#states.set(slot, isTombstone ? 0 : 1);
+    if (existed !== isTombstone) return;
+    this.#revisions.push(revision);
+    this.#counts.push((this.#counts.at(-1) ?? 0) + (isTombstone ? -1 : 1));
+  }
+
+  at(revision: Revision): number {
+    return this.#counts[this.#revisions.findLastIndex((one) => one <= revision)] ?? 0;
+  }
 }

@@ -3,15 +3,16 @@ import { mkdir, rm } from 'node:fs/promises';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import { encodeRaftFiles, writeRaftFiles } from '../../formats/datadir/raft-files.ts';
 import { hashKV } from '../../formats/mvcc/hash-kv.ts';
+import { decodeAlarm, type StoredAlarm } from '../../formats/mvcc/store-info.ts';
 import { checkDatabase, writeLastKeys, writeStoreBuckets } from './build-database.ts';
 import { cloneOrCopy, syncFile } from '../../base/file-copy/clone-file.ts';
 import { blaming } from '../../base/damaged-object.ts';
 import { appendToFull } from './append-to-full.ts';
 import { outcomeOf, outcomeWarnings } from './history/database-outcome.ts';
 import { forecastDatabase } from './history/forecast-database.ts';
-import type { DatabaseOutcome } from './history/keep-history.ts';
+import { roomOf } from './history/history-limits.ts';
+import type { DatabaseOutcome, Quota } from './history/keep-history.ts';
 import { planHistory } from './history/plan-history.ts';
-import { keepLastingAlarms } from './lasting-alarms.ts';
 import type { LeasePlan } from './lease-plan.ts';
 import { MemberStages } from './member-stages.ts';
 import { Phases } from './phases.ts';
@@ -183,4 +184,27 @@ function bumpOf({ plan }: RestoreOptions, { bumpedRevision }: RestoreSettings): 
 async function hashOf(path: string, signal: AbortSignal | undefined): Promise<NonNullable<RestoreReport['hashKv']>> {
   using file = BoltFile.open(path);
   return await hashKV(file, { signal });
+}
+
+/**
+ * Removes the full's NOSPACE alarm from a database that has room below its quota, and returns the alarms that stay. etcd raises it again if
+ * it is wrong. It stays where nothing shows that it is outdated: the quota is only assumed, and the file is still the full's.
+ */
+function keepLastingAlarms({ writer, facts, compaction }: WrittenRows, quota: Quota): StoredAlarm[] {
+  const { alarms } = facts.info;
+  const isJudged = quota.quotaSource !== 'default' || compaction !== undefined;
+  if (!isJudged || writer.fileBytes > roomOf(quota) || !alarms.some(isOfSpace)) return alarms;
+  const kept = [];
+  const cursor = writer.bucket('alarm')!.cursor();
+  for (let found = cursor.first(); found; found = cursor.next()) {
+    if (!isOfSpace(decodeAlarm(cursor.key))) {
+      kept.push({ key: Buffer.from(cursor.key), value: Buffer.from(cursor.value) });
+    }
+  }
+  writer.replaceBucket('alarm', kept);
+  return alarms.filter((alarm) => !isOfSpace(alarm));
+}
+
+function isOfSpace({ alarm }: StoredAlarm): boolean {
+  return alarm === 'NOSPACE';
 }

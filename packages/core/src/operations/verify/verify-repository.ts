@@ -16,14 +16,15 @@ import { checkFullObject } from './check-full-object.ts';
 import { findDisagreement } from './find-disagreement.ts';
 import type { ExpectedHash } from './hash-comparison.ts';
 import { listingFindings } from './listing-findings.ts';
-import { PROOF_REMEDY, proofFindings } from './proof-findings.ts';
 import { proveChain } from './prove-chain.ts';
 import { outcomeFindings, planOutcome, proveOutcome, withOutcome, type Rehearsal } from './prove-outcome.ts';
 import { wasRemovedMeanwhile } from './removed-meanwhile.ts';
 import { SharedRevisions, type Disagreement } from './shared-revisions.ts';
-import { isUnreadableHere, unreadableFinding } from './unreadable.ts';
+import { asIt, isUnreadableHere, UNREADABLE_REMEDY, unreadableFinding } from './unreadable.ts';
 import { verdictOf, type Finding, type VerifyDepth, type VerifyReport } from './verify-report.ts';
 import { leasesOf, scopeOf, type Scoped, type VerifyScope } from './verify-scope.ts';
+
+const PROOF_REMEDY = 'Do not trust this chain alone. See "A proof failed" in docs/operations/retention.md.';
 
 export interface VerifyOptions {
   store: ObjectStore;
@@ -367,4 +368,29 @@ function leftFinding(before: readonly RestorableRange[], left: readonly Restorab
     why,
     remedy: 'Take a full now: `etcd-ops snapshot --once`.',
   };
+}
+
+/** Findings from the proof of a chain: why it failed or is open, and which comparisons were not possible. */
+function proofFindings(record: ProofRecord): Finding[] {
+  const { verdict, full, to, problem, comparisons = [], isUnreadable: isLocked = false } = record;
+  const findings: Finding[] = [];
+  const what = `the chain ${full} to ${to}`;
+  const why = problem === undefined ? verdict : asIt(full, problem);
+  if (verdict === 'failed') findings.push({ id: 'differs', kind: 'failed', what, why, remedy: PROOF_REMEDY });
+  else if (verdict === 'open') {
+    const remedy = isLocked ? UNREADABLE_REMEDY : 'The next full of the cluster, or the next witness, proves it.';
+    findings.push({ id: isLocked ? 'unreadable' : 'unproven', kind: isLocked ? 'partial' : 'note', what, why, remedy });
+  }
+  for (const { outcome, key, with: other, revision, reason } of comparisons) {
+    if (outcome !== 'unusable') continue;
+    const remedy = 'None: it proves nothing about this chain.';
+    findings.push({
+      id: 'not-comparable',
+      kind: 'note',
+      what: key ?? `the ${other} at ${revision}`,
+      why: `unusable: ${reason}`,
+      remedy,
+    });
+  }
+  return findings;
 }

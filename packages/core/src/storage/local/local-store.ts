@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { lstatSync } from 'node:fs';
-import { lstat, open, rm } from 'node:fs/promises';
+import { lstat, open, readdir, rm } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { syncDirectory } from '../../base/atomic-file.ts';
 import { describeRoom, requireRoom, withinReserve, type ReserveRefusal } from '../../base/disk-reserve.ts';
@@ -27,7 +27,6 @@ import {
   parentOf,
   TEMPORARY_PREFIX,
 } from './local-paths.ts';
-import { sweepDirectory } from './local-sweep.ts';
 import type {
   ObjectInfo,
   ObjectStore,
@@ -272,4 +271,34 @@ function refusal(key: string): ReserveRefusal {
 function rangeOf(bytes: number, { offset = 0, length = Infinity }: ReadOptions): { start: number; end: number } {
   const start = offset < 0 ? Math.max(0, bytes + offset) : Math.min(offset, bytes);
   return { start, end: Math.min(bytes, start + length) };
+}
+
+/** Removes the temporary files below a directory that were last written before `modifiedBeforeMs`; returns their number. */
+async function sweepDirectory(
+  directory: string,
+  modifiedBeforeMs: number,
+  signal: AbortSignal | undefined,
+): Promise<number> {
+  throwIfAborted(signal, 'Sweeping', directory);
+  let swept = 0;
+  for (const entry of await readdir(directory, { withFileTypes: true })) {
+    const path = join(directory, entry.name);
+    if (entry.isDirectory()) swept += await sweepDirectory(path, modifiedBeforeMs, signal);
+    if (!entry.isFile() || !entry.name.startsWith(TEMPORARY_PREFIX)) continue;
+    if (await isUntouchedSince(path, modifiedBeforeMs)) {
+      await rm(path, { force: true });
+      swept++;
+    }
+  }
+  return swept;
+}
+
+/** Also returns false for files that their writer has renamed or removed in the meantime. */
+async function isUntouchedSince(path: string, modifiedBeforeMs: number): Promise<boolean> {
+  try {
+    return (await lstat(path)).mtimeMs < modifiedBeforeMs;
+  } catch (error) {
+    if (isNotThere(error)) return false;
+    throw error;
+  }
 }

@@ -1,11 +1,20 @@
-import { systemClock } from '../../base/clock.ts';
-import { limitedBucket } from './limited-bucket.ts';
+import { systemClock, type Clock } from '../../base/clock.ts';
 import type { ObjectStore } from '../common/object-store.ts';
+import { Semaphore } from '../common/semaphore.ts';
 import type { OpenStoreOptions } from '../common/store-meter.ts';
+import { Bandwidth } from './bandwidth.ts';
+import { aroundEachRequest } from './each-request.ts';
 import type { RemoteBucket } from './remote-bucket.ts';
 import { RemoteStore } from './remote-store.ts';
 import { retryingBucket } from './retrying-bucket.ts';
 import { PART_BYTES_MIN, PARTS_IN_FLIGHT_MAX_DEFAULT, type RemoteStoreSpec } from '../common/store-spec.ts';
+
+interface BucketLoadLimits {
+  requestsInFlightMax: number;
+  /** Upload rate. */
+  bytesPerSecondMax?: number | undefined;
+  clock: Clock;
+}
 
 const REQUESTS_IN_FLIGHT_MAX_DEFAULT = 32;
 /** Retry deadline: a command reports an unreachable store after this time; daemons retry their tasks. */
@@ -36,5 +45,25 @@ export function remoteStoreOf(
     partBytes: spec.partBytes ?? PART_BYTES_MIN,
     partsInFlightMax: spec.partsInFlightMax ?? PARTS_IN_FLIGHT_MAX_DEFAULT,
     isPaced: spec.bytesPerSecondMax !== undefined,
+  });
+}
+
+/**
+ * Limits the concurrent requests and the upload rate of one process. A reader releases its slot at the first byte, so that readers that
+ * depend on each other cannot deadlock.
+ */
+function limitedBucket(inner: RemoteBucket, limits: BucketLoadLimits): RemoteBucket {
+  const slots = new Semaphore(limits.requestsInFlightMax);
+  const { bytesPerSecondMax, clock } = limits;
+  const bandwidth = bytesPerSecondMax === undefined ? undefined : new Bandwidth(bytesPerSecondMax, clock);
+  return aroundEachRequest(inner, async ({ bytes, signal }, send) => {
+    // Wait for bandwidth first: a waiting request must not hold a slot that a small one could use.
+    await bandwidth?.take(bytes, signal);
+    await slots.acquire(signal);
+    try {
+      return await send();
+    } finally {
+      slots.release();
+    }
   });
 }
