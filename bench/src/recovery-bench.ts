@@ -1,11 +1,12 @@
 /**
  * Measures the time from the start of a restore until the first write to its cluster succeeds:
  *
- *     node bench/src/recovery-bench.ts [--runs 5] [--shapes busyWorst,busy3gb,busy30gb] [--scratch DIR] [--released DIR]
+ *     node bench/src/recovery-bench.ts [--runs 5] [--shapes busyWorst,busy3gb,busy30gb,peerOld] [--scratch DIR] [--released DIR]
  *
  * The load is 20,000 objects of 3 kB that are rewritten all the time, in a file of 370 MB. The peer is `etcdutl snapshot restore` of such a
  * file, as if a snapshot of the last instant existed. `--released` names a checkout of 0.2, which writes all history: its etcd gets a quota
- * that lets it start. Contestants take turns. Needs GNU time and etcd 3.5.
+ * that lets it start. `peerOld` is the short chain of `engine-bench.ts`, of which little history is left out. Contestants take turns. Needs
+ * GNU time and etcd 3.5.
  */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { loadavg, tmpdir } from 'node:os';
@@ -22,6 +23,7 @@ import { touchMemory } from './touch-memory.ts';
 const BUDGETS: Partial<Record<ShapeName, { of: string; ratio: number }>> = {
   busyWorst: { of: 'etcdutl', ratio: 1 },
   busy3gb: { of: 'released', ratio: 0.4 },
+  peerOld: { of: 'released', ratio: 1 },
 };
 const RSS_BYTES_MAX = 150 * 2 ** 20;
 /** Also allowed for each live key: 64 bytes and its length. */
@@ -45,7 +47,7 @@ interface Recovery extends TimedRun {
 const { values } = parseArgs({
   options: {
     runs: { type: 'string', default: '5' },
-    shapes: { type: 'string', default: 'busyWorst,busy3gb,busy30gb' },
+    shapes: { type: 'string', default: 'busyWorst,busy3gb,busy30gb,peerOld' },
     scratch: { type: 'string', default: tmpdir() },
     released: { type: 'string' },
   },
