@@ -186,8 +186,8 @@ function unpackedRows(bytes: number | undefined): FactRow[] {
     [
       { en: 'disk', zh: '磁盘' },
       {
-        en: `${size} more for the unpacked full, until the restore ends`,
-        zh: `恢复结束之前，解包的全量备份另需 ${size}`,
+        en: `${size} more until the restore ends: the full is unpacked with all its rows`,
+        zh: `恢复结束之前另需 ${size}：全量备份连同其所有行一起解包`,
       },
     ],
   ];

@@ -2,7 +2,7 @@ import { LiveRows } from '../../../formats/mvcc/live-rows.ts';
 import type { Revision } from '../../../formats/rows/revision.ts';
 import { UserKey } from '../user-key.ts';
 import { fileBytesMax } from './file-size.ts';
-import { targetBytes, toleratedBytes, type HistoryLimits } from './history-limits.ts';
+import { targetBytes, toleratedForLiveKeys, type HistoryLimits } from './history-limits.ts';
 import type { KeptBy } from './keep-history.ts';
 
 /** A compaction, and the rows at or below it that stay. All later rows stay too. Sizes are those of entries in leaves. */
@@ -127,7 +127,7 @@ export class CompactionChooser {
     const found = this.#judge(revision);
     // The cluster's file held at least its live keys, whatever its size was before.
     const atLowest = this.#atLowest;
-    const bytesMax = Math.min(toleratedBytes(liveEntryBytes), this.#limits.roomBytes);
+    const bytesMax = Math.min(toleratedForLiveKeys(liveEntryBytes, this.#limits), this.#limits.roomBytes);
     if (atLowest !== undefined && fileBytesMax(atLowest.entryBytes) <= bytesMax) return { ...atLowest, liveEntryBytes };
     const { lowest, lowestBy } = this.#limits;
     return {

@@ -4,6 +4,7 @@ import { describeQuota, readClusterFacts, type ClusterFacts } from '../../../rep
 import type { Inventory } from '../../../repository/inventory.ts';
 import { resolveTime } from '../../../repository/resolve-time.ts';
 import type { RestoreOptions } from '../restore-options.ts';
+import { fileBytesMax } from './file-size.ts';
 import { DEFAULT_QUOTA_BYTES, type KeepHistory, type KeptBy, type Quota } from './keep-history.ts';
 
 /** A restored file may be this much larger than the cluster's was, so that a short chain is simply appended to its full. */
@@ -13,6 +14,17 @@ const SLACK_BYTES = 4_000_000;
 const SAMPLE_ERROR_BYTES = 2_000_000;
 /** A restored file has no free pages, so every write enlarges it until the first compaction: a tenth of the quota stays free for that. */
 const QUOTA_SHARE = 0.9;
+/**
+ * Where backups record no quota, only the size of the full is known to have fitted it. A file below this size stays within that, because a
+ * small quota may lie just above it, and a second pass costs little. A larger one is taken to have etcd's default quota.
+ */
+const SMALL_FILE_BYTES = DEFAULT_QUOTA_BYTES / 8;
+/** Changes of this share of a small full are still appended: a cluster with less room than that was about to stop anyway. */
+const SMALL_GROWTH_SHARE = 0.01;
+/** The most that stays free for writes below the size of a small full; etcd's largest request has 1.5 MiB by default. */
+const SMALL_ROOM_BYTES = 2_000_000;
+/** etcd fills its leaves to nine tenths at most, so its file of the live keys had room for this much history in dense ones. */
+const DENSE_GAIN_SHARE = 1 / 16;
 
 export type HistoryOptions = Pick<
   RestoreOptions,
@@ -43,11 +55,19 @@ export interface HistoryLimits extends Quota {
   toleratedBytes: number;
   /** The share of the quota that the file may take. */
   roomBytes: number;
+  /** Neither the quota nor the size of the file at this revision is known. */
+  isGuessed?: boolean;
 }
 
 /** The largest file that still counts as having the size of a cluster's file. */
-export function toleratedBytes(clusterBytes: number): number {
+function toleratedBytes(clusterBytes: number): number {
   return clusterBytes * GROWTH_MAX + SLACK_BYTES;
+}
+
+/** The largest file that is accepted for a cluster of which only the live keys show how large it was. */
+export function toleratedForLiveKeys(liveEntryBytes: number, { isGuessed }: HistoryLimits): number {
+  if (isGuessed !== true || liveEntryBytes >= SMALL_FILE_BYTES) return toleratedBytes(liveEntryBytes);
+  return Math.max(fileBytesMax(liveEntryBytes * (1 + DENSE_GAIN_SHARE)), SLACK_BYTES);
 }
 
 /** The size to which history is cut when a file would be larger than tolerated. */
@@ -92,18 +112,9 @@ export async function readHistoryLimits(options: HistoryOptions): Promise<Histor
 }
 
 function limitsOfCluster(options: HistoryOptions, facts: ClusterFacts, quota: Quota): HistoryLimits {
-  const { plan, bumpRevision, isLayered = false } = options;
-  const { compactRevision, plainBytes } = plan.full.manifest;
-  // A later full says nothing about the size at an earlier revision. A layered one takes no space.
-  const clusterBytes = facts.dbSizeBytes ?? (plan.cutFull && !isLayered ? 0 : plainBytes);
-  const roomBytes = roomOf(quota);
-  const tolerated = toleratedBytes(clusterBytes) - (facts.dbSizeBytes === undefined ? 0 : SAMPLE_ERROR_BYTES);
-  const sizes = {
-    clusterBytes,
-    roomBytes,
-    toleratedBytes: tolerated,
-    appendedBytesMax: Math.min(tolerated, roomBytes),
-  };
+  const { plan, bumpRevision } = options;
+  const { compactRevision } = plan.full.manifest;
+  const sizes = sizesOfCluster(options, facts, quota);
   // After a bump etcd compacts all history when it starts.
   if (bumpRevision !== undefined) {
     return { ...quota, ...sizes, lowest: plan.revision, lowestBy: 'request', highest: plan.revision };
@@ -112,6 +123,27 @@ function limitsOfCluster(options: HistoryOptions, facts: ClusterFacts, quota: Qu
   const isLastKnown = plan.deltas.length === 0;
   const highest = Math.max(lowest, facts.compactRevisionMax ?? (isLastKnown ? lowest : Infinity));
   return { ...quota, ...sizes, lowest, lowestBy: lowest > compactRevision ? 'cluster' : 'all', highest };
+}
+
+type SizeLimits = Omit<HistoryLimits, keyof Quota | 'lowest' | 'lowestBy' | 'highest'>;
+
+function sizesOfCluster({ plan, isLayered }: HistoryOptions, { dbSizeBytes }: ClusterFacts, quota: Quota): SizeLimits {
+  // A later full says nothing about the size at an earlier revision. A layered one takes no space.
+  const bytes = dbSizeBytes ?? (plan.cutFull && isLayered !== true ? 0 : plan.full.manifest.plainBytes);
+  const roomBytes = roomOf(quota);
+  const isGuessed = dbSizeBytes === undefined && quota.quotaSource === 'default';
+  if (isGuessed && bytes < SMALL_FILE_BYTES) {
+    return {
+      isGuessed,
+      roomBytes,
+      clusterBytes: Math.max(bytes * QUOTA_SHARE, bytes - SMALL_ROOM_BYTES),
+      toleratedBytes: bytes,
+      appendedBytesMax: Math.max(bytes + fileBytesMax(bytes * SMALL_GROWTH_SHARE), SLACK_BYTES),
+    };
+  }
+  const tolerated = toleratedBytes(bytes) - (dbSizeBytes === undefined ? 0 : SAMPLE_ERROR_BYTES);
+  const appendedBytesMax = Math.min(tolerated, roomBytes);
+  return { isGuessed, roomBytes, clusterBytes: bytes, toleratedBytes: tolerated, appendedBytesMax };
 }
 
 function quotaOf({ quotaBytes: given }: HistoryOptions, facts: ClusterFacts): Quota {

@@ -139,11 +139,11 @@ describe('without such facts', () => {
   test('keeps the newest history that fits the size of the full, and says what was dropped', async () => {
     const report = await restored(await repositoryOfRows(scratch, busy, BUSY));
     const { plainBytes } = report.plan.full.manifest;
-    expect(report.databaseBytes).toBeLessThanOrEqual(plainBytes);
-    expect(report.databaseBytes).toBeGreaterThan(plainBytes * 0.9);
+    expect(report.databaseBytes).toBeLessThanOrEqual(plainBytes * 0.9);
+    expect(report.databaseBytes).toBeGreaterThan(plainBytes * 0.8);
     const rows = busy.length - compacted(busy, report).length;
     expect(report.warnings.map(String)).toEqual([
-      expect.stringContaining(`History before revision ${report.compactRevision} is left out (${rows} rows, 14.4 MB)`),
+      expect.stringContaining(`History before revision ${report.compactRevision} is left out (${rows} rows, 15 MB)`),
     ]);
     await expectCompacted(report, busy);
   });
@@ -153,15 +153,34 @@ describe('without such facts', () => {
     const report = await restored(repository);
     const { plainBytes } = report.plan.full.manifest;
     expect(report.compactRevision).toBeLessThan(600);
-    expect(report.databaseBytes).toBeLessThanOrEqual(plainBytes);
-    expect(report.databaseBytes).toBeGreaterThan(plainBytes * 0.9);
+    expect(report.databaseBytes).toBeLessThanOrEqual(plainBytes * 0.9);
+    expect(report.databaseBytes).toBeGreaterThan(plainBytes * 0.8);
     await expectCompacted(report, busy);
   });
 
-  test('appends a short chain to its full', async () => {
+  test('a few changes do not lift a small database above its full, which may have been just below the quota', async () => {
     const repository = await repositoryOfRows(scratch, busy, BUSY);
-    const report = await restored(repository, { restoreTo: { kind: 'revision', revision: 510 } });
-    expect(report).toMatchObject({ compactRevision: -1, rowsAppended: 209, warnings: [] });
+    const report = await restored(repository, { restoreTo: { kind: 'revision', revision: 330 } });
+    expect(report.databaseBytes).toBeLessThanOrEqual(report.plan.full.manifest.plainBytes * 0.9);
+    expect(idsOf(report)).toEqual(['historyCutToSize']);
+    await expectCompacted(report, busy);
+  });
+
+  test('live keys that outgrew the full bring no long history along', async () => {
+    const rows = rewrites({ revisions: 500, keys: 350 });
+    const report = await restored(await repositoryOfRows(scratch, rows, { fullRevision: 10 }));
+    expect(report.database).toMatchObject({ compactRevision: 501, keptBy: 'size' });
+    await expectCompacted(report, rows);
+  });
+
+  test.each([
+    ['within a given quota', 301, 510, 20e6],
+    ['of a hundredth of its size', 301, 303, undefined],
+    ['of a tiny database', 11, 180, undefined],
+  ])('appends a short chain %s to its full', async (_, fullRevision, revision, quotaBytes) => {
+    const repository = await repositoryOfRows(scratch, busy.slice(0, revision), { fullRevision });
+    const report = await restored(repository, { restoreTo: { kind: 'revision', revision }, quotaBytes });
+    expect(report).toMatchObject({ compactRevision: -1, rowsAppended: revision - fullRevision, warnings: [] });
     const full = readFileSync(repository.store.localPath(report.full.key)!).subarray(8_192, -32);
     expect(
       readFileSync(report.path)
@@ -171,7 +190,7 @@ describe('without such facts', () => {
   });
 
   test('keeps the history of a cluster that grew by new keys', async () => {
-    const rows = rewrites({ revisions: 500, keys: 450 });
+    const rows = rewrites({ revisions: 500, keys: 480 });
     const report = await restored(await repositoryOfRows(scratch, rows, { fullRevision: 10 }));
     expect(report).toMatchObject({ compactRevision: -1, warnings: [] });
     await expectCompacted(report, rows);
@@ -298,14 +317,14 @@ test('the forecast counts a full that has to be unpacked beside the database', a
     return (await forecastDatabase({ store, inventory, plan })).unpackedBytes;
   };
   expect(await unpacked(remote(repository.store), 1_001)).toBe(inventory.timelines[0]!.fulls[0]!.bytes);
-  expect(await unpacked(remote(repository.store), 400)).toBeUndefined();
+  expect(await unpacked(remote(repository.store), 302)).toBeUndefined();
   expect(await unpacked(repository.store, 1_001)).toBeUndefined();
 });
 
 test('the forecast agrees with the restore', async () => {
   const repository = await repositoryOfRows(scratch, busy, { ...BUSY, codec: 'zstd' });
   const inventory = await repository.inventory();
-  for (const [revision, quotaBytes] of [[400], [1_001], [1_001, 3e6], [1_001, 800_000]] as const) {
+  for (const [revision, quotaBytes] of [[302], [400], [1_001], [1_001, 3e6], [1_001, 800_000]] as const) {
     const restoreTo = { kind: 'revision', revision } as const;
     const request = { store: repository.store, inventory, plan: planRestore(inventory, restoreTo), quotaBytes };
     const report = await restored(repository, { restoreTo, quotaBytes });
