@@ -82,3 +82,22 @@ test('the state before is the pinned end of the old timeline, not its last full'
   const time = new Date(minute(90)).toISOString();
   expect(lostStates(pinned(inventory, old, 2, 40))).toMatchObject([{ before: { timeline: 1, revision: 40, time } }]);
 });
+
+test('the alarm begins with the first full of the new timeline, before its record and the pin exist', () => {
+  const old = full(10, 500);
+  const stored = inventoryOf([old, full(2, 0, anew)], [{ first: 11, last: 40, lastObservedMs: minute(90) }]);
+  const begin = { version: 1, kind: 'timeline', clusterId: 'a', startedAtRevision: 1, cause: 'first' } as const;
+  const recordedUpTo = (last: number): Inventory => ({
+    ...stored,
+    timelines: stored.timelines.map((one) => {
+      const { timeline } = one;
+      return timeline > last ? one : { ...one, record: { ...begin, timeline, startedAt: '2026-11-20T07:00:00.000Z' } };
+    }),
+  });
+  const early = lostStates(recordedUpTo(1));
+  expect(early).toMatchObject([{ what: 'keys', before: { timeline: 1, revision: 40, keys: 500 } }]);
+  expect(early[0]).not.toHaveProperty('pin');
+  expect(lostStates(pinned(recordedUpTo(1), old, 2, 40))).toMatchObject([{ pin: '1795154400000-0123abcd' }]);
+  // With the record, a missing pin was released.
+  expect(lostStates(recordedUpTo(2))).toEqual([]);
+});

@@ -1,6 +1,7 @@
 import { restorableRanges } from './coverage.ts';
 import type { FullManifest } from './full-manifest.ts';
 import type { FullEntry, Inventory } from './inventory.ts';
+import type { PinRecord } from './retention-records.ts';
 
 /** A loss that an operator should know about before the backups of the old state are removed. */
 export interface LostState {
@@ -9,7 +10,10 @@ export interface LostState {
   /** The pinned last state of the old timeline, otherwise the last full before the loss; and the newest full. `keys` are those of a full. */
   before: { timeline: number; revision: number; clusterId: string; keys?: number; time: string };
   now: { timeline: number; revision: number; clusterId: string; keys?: number; time: string };
-  /** The pin that keeps the old state; removing it ends the alarm. Absent: the state is kept as long as the retention rules keep it. */
+  /**
+   * The pin that keeps the old state; removing it ends the alarm. Absent: within a timeline, the state is kept as long as the retention rules
+   * keep it; after a fork, the pin comes with the next delta.
+   */
   pin?: string;
 }
 
@@ -42,7 +46,8 @@ export function lostStates(inventory: Inventory): LostState[] {
   const newest = inventory.timelines.flatMap(({ fulls }) => fulls.toSorted(byTime)).at(-1);
   if (newest === undefined) return [];
   const found = inventory.timelines.flatMap(({ fulls }) => fulls);
-  const forks = (inventory.retention?.pins ?? []).flatMap(({ record }): LostState[] => {
+  const pinned: TimelineEnd[] = (inventory.retention?.pins ?? []).map(({ record }) => record);
+  const forks = [...pinned, ...endsNotPinned(inventory, newest, pinned)].flatMap((record): LostState[] => {
     const before = found.find(({ key }) => key === record.full);
     if (record.endedBy === undefined || before === undefined || newest.timeline < record.endedBy) return [];
     const what = areMostKeysLost(before.manifest, newest.manifest)
@@ -56,10 +61,30 @@ export function lostStates(inventory: Inventory): LostState[] {
       (range) => range.timeline === timeline && range.to === revision,
     )?.toTimeMs;
     const time = endMs === undefined ? before.manifest.createdAt : new Date(endMs).toISOString();
-    return [{ what, before: { ...factsOf(before), revision, time }, now: factsOf(newest), pin: record.id }];
+    const pin = record.id === undefined ? {} : { pin: record.id };
+    return [{ what, before: { ...factsOf(before), revision, time }, now: factsOf(newest), ...pin }];
   });
   const drop = suddenDrop(inventory.timelines.find(({ timeline }) => timeline === newest.timeline)?.fulls ?? []);
   return drop === undefined ? forks : [...forks, { what: 'keys', before: factsOf(drop), now: factsOf(newest) }];
+}
+
+/** The last state of a timeline, and the id of its pin. */
+type TimelineEnd = Pick<PinRecord, 'timeline' | 'revision' | 'full' | 'endedBy'> & { id?: string };
+
+/**
+ * The first full of a timeline may be stored a delta period before the record of that timeline, and the pin comes with the record. Returns
+ * what that pin will keep.
+ */
+function endsNotPinned(inventory: Inventory, newest: FullEntry, pinned: readonly TimelineEnd[]): TimelineEnd[] {
+  const endedBy = newest.timeline;
+  const begun = inventory.timelines.find(({ timeline }) => timeline === endedBy)!;
+  if (begun.record !== undefined || begun.deltas.length > 0 || pinned.some((pin) => pin.endedBy === endedBy)) return [];
+  const last = restorableRanges(inventory).findLast(({ timeline }) => timeline < endedBy);
+  const ended = inventory.timelines.find(({ timeline }) => timeline === last?.timeline);
+  const full = ended?.fulls.at(-1);
+  // Backups of other tools have no records at all.
+  if (last === undefined || full === undefined || ended?.record === undefined) return [];
+  return [{ timeline: last.timeline, revision: last.to, full: full.key, endedBy }];
 }
 
 /** The last full of a timeline before most of its keys disappeared at once and did not come back. */
