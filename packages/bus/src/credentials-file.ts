@@ -62,9 +62,10 @@ function followed(path: string, parse: (bytes: Uint8Array) => Authenticator): Au
     } catch (cause) {
       const isMissing = cause instanceof Error && 'syscall' in cause;
       const notText = cause instanceof NotTextError ? `, line ${cause.line}: ${cause.message}` : undefined;
+      const notTextZh = cause instanceof NotTextError ? `第 ${cause.line} 行：${cause.reason.zh}` : undefined;
       // The library's own message would quote the file's contents.
       throw new EtcdOpsError('CONFIG_INVALID', {
-        message: `The NATS credentials file ${path}${notText ?? (isMissing ? ' cannot be read' : ' holds none')}`,
+        message: { en: `The NATS credentials file ${path}${notText ?? (isMissing ? ' cannot be read' : ' holds none')}`, zh: `NATS 凭证文件 ${path} ${notTextZh ?? (isMissing ? '无法读取' : '中没有凭证')}` },
         ...(isMissing ? { cause } : {}),
       });
     }

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { checkServerIdentity, type PeerCertificate } from 'node:tls';
 import type { ConnectionOptions } from 'nats';
-import { EtcdOpsError, NotTextError, readPem, TEXT_REMEDY, UnusablePemError, type PemUse } from '@etcd-ops/core';
+import { EtcdOpsError, NotTextError, readPem, UnusablePemError, type PemUse } from '@etcd-ops/core';
 
 export interface BusTlsFiles {
   caFile?: string;
@@ -67,9 +67,9 @@ function read(path: string | undefined, use: PemUse): string | undefined {
     const isUnusable = cause instanceof UnusablePemError || cause instanceof NotTextError;
     throw new EtcdOpsError('CONFIG_INVALID', {
       message: isUnusable
-        ? `The TLS file ${path} for NATS cannot be used: ${cause.message}`
-        : `The TLS file ${path} for NATS cannot be read`,
-      ...(isUnusable ? { remedy: cause instanceof UnusablePemError ? cause.remedy : TEXT_REMEDY } : { cause }),
+        ? { en: `The TLS file ${path} for NATS cannot be used: ${cause.message}`, zh: `NATS 的 TLS 文件 ${path} 无法使用：${cause.reason.zh}` }
+        : { en: `The TLS file ${path} for NATS cannot be read`, zh: `无法读取 NATS 的 TLS 文件 ${path}` },
+      ...(isUnusable ? { remedy: cause.remedy } : { cause }),
       facts: { path },
     });
   }

@@ -16,7 +16,7 @@ export { startLastingDaemon } from './run/lasting-daemon.ts';
 export { localDaemon } from './run/local-daemon.ts';
 export { natsAccess, natsOptionsOf, type NatsOptions, inboxRole } from './run/nats-access.ts';
 export { type OpsOptions, requestOptions, opsOptions } from './run/ops-options.ts';
-export { readSpecOrFaults, type ReadSpec } from './run/spec-faults.ts';
+export { faultsOf, readSpecOrFaults, type ReadSpec } from './run/spec-faults.ts';
 export { startDaemon, type Daemon, type DaemonOptions, type NatsAccess, type ServiceSet } from './run/start-daemon.ts';
 export { warnOfV2Keys } from './run/v2-keys.ts';
 export { runService } from './run/run-service.ts';

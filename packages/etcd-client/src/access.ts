@@ -1,4 +1,4 @@
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, type LocalizedText } from '@etcd-ops/core';
 
 export const CONNECT_TIMEOUT_DEFAULT_MS = 5_000;
 export const REQUEST_TIMEOUT_DEFAULT_MS = 10_000;
@@ -57,20 +57,20 @@ export function parseEndpoint(endpoint: string, tls: EtcdTlsAccess | undefined):
   try {
     url = new URL(hasScheme ? endpoint : `${secureByDefault ? 'https' : 'http'}://${endpoint}`);
   } catch (error) {
-    throw invalid(endpoint, 'is not host:port or a URL', error);
+    throw invalid(endpoint, { en: 'is not host:port or a URL', zh: '既不是 host:port，也不是 URL' }, error);
   }
   if (url.protocol !== 'http:' && url.protocol !== 'https:') {
-    throw invalid(endpoint, 'must begin with http:// or https://');
+    throw invalid(endpoint, { en: 'must begin with http:// or https://', zh: '必须以 http:// 或 https:// 开头' });
   }
   if (url.username !== '' || url.password !== '') {
-    throw invalid('with a password in it', 'is refused; use the auth settings');
+    throw new EtcdOpsError('CONFIG_INVALID', { message: { en: 'The etcd endpoint with a password in it is refused; use the auth settings', zh: 'etcd 的 endpoint 中不能带密码；请使用认证设置' } });
   }
-  if (url.pathname !== '/' || url.search !== '' || url.hash !== '') throw invalid(endpoint, 'must end after the port');
+  if (url.pathname !== '/' || url.search !== '' || url.hash !== '') throw invalid(endpoint, { en: 'must end after the port', zh: '在端口之后不能再有内容' });
   // The URL parser drops the scheme's default port, even when it was written out.
   const port = url.port === '' ? (url.protocol === 'https:' ? '443' : '80') : url.port;
   return { endpoint, target: `${url.hostname}:${port}`, secure: url.protocol === 'https:' };
 }
 
-function invalid(endpoint: string, rule: string, cause?: unknown): EtcdOpsError {
-  return new EtcdOpsError('CONFIG_INVALID', { message: `The etcd endpoint ${endpoint} ${rule}`, cause });
+function invalid(endpoint: string, rule: LocalizedText, cause?: unknown): EtcdOpsError {
+  return new EtcdOpsError('CONFIG_INVALID', { message: { en: `The etcd endpoint ${endpoint} ${rule.en}`, zh: `etcd 的 endpoint ${endpoint} ${rule.zh}` }, cause });
 }

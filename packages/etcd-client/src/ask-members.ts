@@ -60,7 +60,7 @@ export function noMember(what: string, failures: readonly unknown[]): EtcdOpsErr
   );
   const code = telling?.code ?? known[0]?.code ?? 'ETCD_UNREACHABLE';
   const details = known.map((failure) => failure.message).join('; ');
-  return new EtcdOpsError(code, {
+  return EtcdOpsError.relayed(code, {
     message: `etcd: ${what}${details === '' ? '' : ` (${details})`}`,
     facts: telling?.facts ?? known[0]?.facts ?? {},
     cause: telling ?? failures[0],

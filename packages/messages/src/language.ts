@@ -1,8 +1,6 @@
-/** A text for people, in both languages of this tool. */
-export interface LocalizedText {
-  readonly en: string;
-  readonly zh: string;
-}
+import type { LocalizedText } from '@etcd-ops/core';
+
+export type { LocalizedText };
 
 export type Language = keyof LocalizedText;
 

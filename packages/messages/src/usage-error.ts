@@ -1,10 +1,9 @@
 import type { LocalizedText } from './language.ts';
-import { localize } from './localize.ts';
 
 /** A mistake in the arguments or settings, and how to correct it. */
 export interface UsageProblem {
-  message: string | LocalizedText;
-  remedy?: string | LocalizedText;
+  message: LocalizedText;
+  remedy?: LocalizedText;
 }
 
 /**
@@ -16,7 +15,7 @@ export class UsageError extends Error {
   readonly problems: readonly UsageProblem[];
 
   constructor(problems: readonly UsageProblem[]) {
-    super(problems.map(({ message }) => localize(message, 'en')).join('; '));
+    super(problems.map(({ message }) => message.en).join('; '));
     this.problems = problems;
   }
 }
@@ -24,12 +23,12 @@ export class UsageError extends Error {
 /** Thrown by the parser of a value; describes a valid value. */
 export class ValueError extends Error {
   override readonly name = 'ValueError';
-  readonly said: string | LocalizedText;
+  readonly said: LocalizedText;
   /** The value holds a password: messages must not repeat it. */
   readonly isSecret: boolean;
 
-  constructor(said: string | LocalizedText, { isSecret = false }: { isSecret?: boolean } = {}) {
-    super(localize(said, 'en'));
+  constructor(said: LocalizedText, { isSecret = false }: { isSecret?: boolean } = {}) {
+    super(said.en);
     this.said = said;
     this.isSecret = isSecret;
   }

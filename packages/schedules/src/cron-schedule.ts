@@ -1,4 +1,4 @@
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, joinTexts, type LocalizedText } from '@etcd-ops/core';
 import { createTask, parse, validateDetailed } from 'node-cron';
 import type { Schedule } from './schedule.ts';
 import { WallClock } from './wall-clock.ts';
@@ -12,6 +12,7 @@ const DAY_MS = 86_400_000;
 const SIGHT_MS = 29 * 366 * DAY_MS;
 /** The largest value of each field, from seconds to the day of the week. */
 const FIELD_MAXIMA = [59, 59, 23, 31, 12, 6];
+const FIELDS_ZH: Readonly<Record<string, string>> = { second: '秒', minute: '分', hour: '时', dayOfMonth: '日', month: '月', dayOfWeek: '星期' };
 
 interface TimeOfDay {
   seconds: readonly number[];
@@ -74,7 +75,11 @@ function candidatesIn(quarterMs: number, wallClock: WallClock, times: TimeOfDay)
 function createMatcher(expression: string, timezone: string, shown: string): (date: Date) => boolean {
   const checked = validateDetailed(expression);
   if (!checked.valid) {
-    throw invalid(shown, checked.errors.map(({ field, message }) => `${field}: ${message}`).join('; '));
+    const reasons = checked.errors.map(({ field, message }) => ({
+      en: `${field}: ${message}`,
+      zh: FIELDS_ZH[field] === undefined ? '应为五个或六个 cron 字段' : `“${FIELDS_ZH[field]}”字段无效`,
+    }));
+    throw invalid(shown, joinTexts(reasons));
   }
   try {
     const task = createTask(expression, () => undefined, { timezone });
@@ -82,7 +87,8 @@ function createMatcher(expression: string, timezone: string, shown: string): (da
     matcher(new Date(0));
     return matcher;
   } catch (error) {
-    throw invalid(shown, error instanceof Error ? error.message : String(error));
+    const reason = error instanceof Error ? error.message : String(error);
+    throw invalid(shown, { en: reason, zh: `无法在时区 ${timezone} 中使用` });
   }
 }
 
@@ -107,6 +113,6 @@ function variants(expression: string): string[] {
   return [fields.with(dayOfWeek, '*').join(' '), fields.with(dayOfMonth, '*').join(' ')];
 }
 
-function invalid(expression: string, reason: string): EtcdOpsError {
-  return new EtcdOpsError('CONFIG_INVALID', { message: `${JSON.stringify(expression)} is not a schedule: ${reason}` });
+function invalid(expression: string, reason: LocalizedText): EtcdOpsError {
+  return new EtcdOpsError('CONFIG_INVALID', { message: { en: `${JSON.stringify(expression)} is not a schedule: ${reason.en}`, zh: `${JSON.stringify(expression)} 不是有效的计划：${reason.zh}` } });
 }

@@ -68,7 +68,7 @@ describe('scheduleProblems', () => {
       'defrag.schedule',
     ]);
     expect(scheduleProblems(spec({ timezone: 'Mars/Olympus' }))).toEqual([
-      { path: ['timezone'], message: expect.stringContaining('Mars/Olympus') },
+      { path: ['timezone'], message: { en: 'there is no time zone "Mars/Olympus"', zh: '没有时区 "Mars/Olympus"' } },
     ]);
   });
 });

@@ -1,5 +1,5 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError, type LocalizedText } from '@etcd-ops/core';
 import { cronSchedule } from './cron-schedule.ts';
 import { periodSchedule, type Schedule } from './schedule.ts';
 
@@ -43,12 +43,12 @@ export function parseSchedule(text: string, timezone = 'UTC'): Schedule {
 
 function readSchedule(text: string, timezone: string): Schedule {
   const [, zone = timezone, rest = ''] = /^\s*(?:(?:CRON_)?TZ=(\S*)\s+)?(.*?)\s*$/s.exec(text) ?? [];
-  if (!isTimezone(zone)) throw invalid(text, `there is no time zone ${zone}`);
+  if (!isTimezone(zone)) throw invalid(text, { en: `there is no time zone ${zone}`, zh: `没有时区 ${zone}` });
   if (!rest.startsWith('@')) return cronSchedule(rest, zone);
   const every = /^@every\s+(\S+)$/.exec(rest)?.[1];
   if (every !== undefined) return periodSchedule(parsePeriod(every, text));
   const expression = NAMED[rest];
-  if (expression === undefined) throw invalid(text, `it is one of ${Object.keys(NAMED).join(', ')}, @every <duration>`);
+  if (expression === undefined) throw invalid(text, { en: `it is one of ${Object.keys(NAMED).join(', ')}, @every <duration>`, zh: `只能是 ${Object.keys(NAMED).join('、')} 或 @every <时长>` });
   return cronSchedule(expression, zone);
 }
 
@@ -64,18 +64,18 @@ export function scheduleProblems({
   defrag,
   proof,
   timezone,
-}: Scheduled): { path: string[]; message: string }[] {
-  const problems: { path: string[]; message: string }[] = [];
+}: Scheduled): { path: string[]; message: LocalizedText }[] {
+  const problems: { path: string[]; message: LocalizedText }[] = [];
   const attempt = (path: string[], parse: () => unknown): void => {
     try {
       parse();
     } catch (error) {
       if (!isEtcdOpsError(error, 'CONFIG_INVALID')) throw error;
-      problems.push({ path, message: error.message });
+      problems.push({ path, message: error.localizedMessage });
     }
   };
   if (!isTimezone(timezone)) {
-    return [{ path: ['timezone'], message: `there is no time zone ${JSON.stringify(timezone)}` }];
+    return [{ path: ['timezone'], message: { en: `there is no time zone ${JSON.stringify(timezone)}`, zh: `没有时区 ${JSON.stringify(timezone)}` } }];
   }
   attempt(['snapshots', 'schedule'], () => parseSchedule(snapshots.schedule, timezone));
   if (proof.enabled) attempt(['proof', 'schedule'], () => parseSchedule(proof.schedule, timezone));
@@ -96,11 +96,11 @@ function parsePeriod(written: string, text: string): number {
   const whole = parts.map(([part]) => part).join('') === written;
   const periodMs = parts.reduce((sum, [, count, unit]) => sum + Number(count) * UNITS_MS[unit!]!, 0);
   if (!whole || !Number.isInteger(periodMs) || periodMs < PERIOD_MS_MIN || periodMs > PERIOD_MS_MAX) {
-    throw invalid(text, '@every needs a duration from 1s to a year, as 30s, 20m or 1h30m');
+    throw invalid(text, { en: '@every needs a duration from 1s to a year, as 30s, 20m or 1h30m', zh: '@every 需要 1s 到一年之间的时长，如 30s、20m 或 1h30m' });
   }
   return periodMs;
 }
 
-function invalid(text: string, reason: string): EtcdOpsError {
-  return new EtcdOpsError('CONFIG_INVALID', { message: `${JSON.stringify(text)} is not a schedule: ${reason}` });
+function invalid(text: string, reason: LocalizedText): EtcdOpsError {
+  return new EtcdOpsError('CONFIG_INVALID', { message: { en: `${JSON.stringify(text)} is not a schedule: ${reason.en}`, zh: `${JSON.stringify(text)} 不是有效的计划：${reason.zh}` } });
 }

@@ -110,8 +110,8 @@ export function specOf({ clusters }: Pick<ServiceContext, 'clusters'>, cluster: 
   const spec = clusters.get(cluster);
   if (spec !== undefined) return spec;
   throw new EtcdOpsError('USAGE', {
-    message: `There is no managed cluster ${JSON.stringify(cluster)}`,
-    remedy: "`nats req etcdops.status '{}'` shows the managed clusters.",
+    message: { en: `There is no managed cluster ${JSON.stringify(cluster)}`, zh: `没有名为 ${JSON.stringify(cluster)} 的受管集群` },
+    remedy: { en: "`nats req etcdops.status '{}'` shows the managed clusters.", zh: "`nats req etcdops.status '{}'` 可列出受管集群。" },
   });
 }
 

@@ -110,7 +110,7 @@ function withRealNames(error: unknown, names: ReadonlyMap<string, string>): unkn
     message = message.replaceAll(new RegExp(`${pinned}(?!\\d)`, 'g'), () => real);
   }
   if (message === error.message) return error;
-  return new EtcdOpsError(error.code, { message, remedy: error.remedy, cause: error });
+  return EtcdOpsError.relayed(error.code, { message, remedy: error.remedy, cause: error });
 }
 
 function codeOf(error: unknown): string | undefined {

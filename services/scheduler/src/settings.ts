@@ -1,3 +1,4 @@
+import { brokenRule } from '@etcd-ops/core';
 import { integerSetting } from '@etcd-ops/service-kit';
 import { z } from 'zod';
 import { notificationsSchema } from './notify/notification-settings.ts';
@@ -10,7 +11,7 @@ function jsonSetting<T extends z.ZodType>(schema: T) {
     try {
       return JSON.parse(value);
     } catch {
-      context.addIssue({ code: 'custom', message: 'must be JSON' });
+      context.addIssue({ ...brokenRule({ en: 'must be JSON', zh: '必须是 JSON' }) });
       return z.NEVER;
     }
   });

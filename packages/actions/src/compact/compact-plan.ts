@@ -103,10 +103,9 @@ function durationOf(text: string): number {
   } catch (cause) {
     const message = `--keep-history ${text}: it is a duration, as 24h, or a number of revisions`;
     throw new EtcdOpsError('USAGE', {
-      message,
-      cause,
-      facts: { messageZh: `--keep-history ${text}：应为时长（如 24h）或 revision 个数` },
-    });
+message: { en: message, zh: `--keep-history ${text}：应为时长（如 24h）或 revision 个数` },
+cause,
+});
   }
 }
 

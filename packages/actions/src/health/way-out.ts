@@ -33,12 +33,7 @@ export class Refusal extends EtcdOpsError {
   constructor(code: ErrorCode, details: RefusalDetails, flags: readonly string[] = []) {
     const { message, wayOut, facts, cause } = details;
     const remedy = describeWayOut(wayOut, flags);
-    super(code, {
-      message: message.en,
-      ...(remedy.en === '' ? {} : { remedy: remedy.en }),
-      facts: { ...facts, messageZh: message.zh, ...(remedy.zh === '' ? {} : { remedyZh: remedy.zh }) },
-      cause,
-    });
+    super(code, { message, ...(remedy.en === '' ? {} : { remedy }), facts: facts ?? {}, cause });
     this.details = details;
   }
 

@@ -115,15 +115,9 @@ function refusePacked(file: string, path: string): void {
   const what = encryption === undefined ? `compressed (${codec})` : 'encrypted';
   const whatZh = encryption === undefined ? `已压缩（${codec}）` : '已加密';
   throw new EtcdOpsError('USAGE', {
-    message: `${file} is ${what}, and --from-file reads a plain snapshot`,
-    remedy:
-      'Unpack it first: `age --decrypt -i key.txt`, then `gzip -dc` or `zstd -dc`; or restore from its repository by --snapshot.',
-    facts: {
-      messageZh: `${file} ${whatZh}，而 --from-file 只能读取未压缩、未加密的快照`,
-      remedyZh:
-        '请先解密、解压：`age --decrypt -i key.txt`，再执行 `gzip -dc` 或 `zstd -dc`；或用 --snapshot 从其备份仓库恢复。',
-    },
-  });
+message: { en: `${file} is ${what}, and --from-file reads a plain snapshot`, zh: `${file} ${whatZh}，而 --from-file 只能读取未压缩、未加密的快照` },
+remedy: { en: 'Unpack it first: `age --decrypt -i key.txt`, then `gzip -dc` or `zstd -dc`; or restore from its repository by --snapshot.', zh: '请先解密、解压：`age --decrypt -i key.txt`，再执行 `gzip -dc` 或 `zstd -dc`；或用 --snapshot 从其备份仓库恢复。' },
+});
 }
 
 function sizeOf(path: string): number {

@@ -6,7 +6,7 @@ export class SelectionError extends EtcdOpsError {
   readonly said: { message: LocalizedText; remedy: LocalizedText };
 
   constructor(message: LocalizedText, remedy: LocalizedText) {
-    super('USAGE', { message: message.en, remedy: remedy.en });
+    super('USAGE', { message, remedy });
     this.said = { message, remedy };
   }
 }

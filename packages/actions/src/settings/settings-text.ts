@@ -2,8 +2,6 @@ import { decodeLines, EtcdOpsError, NotTextError, readBounded, TEXT_REMEDY } fro
 import { type LocalizedText, systemErrorZh, UsageError, type UsageProblem } from '@etcd-ops/messages';
 import { CST, Lexer } from 'yaml';
 
-const TEXT_REMEDY_ZH = '请将文件另存为 UTF-8，或转换：`iconv -f <其编码> -t UTF-8`。';
-
 interface SettingsFile {
   code: 'USAGE' | 'CONFIG_INVALID';
   bytesMax: number;
@@ -29,8 +27,8 @@ export async function readSettingsText(
     .catch((cause: unknown) => {
       if (code === 'USAGE' || cause instanceof NotTextError) throw new UsageError([problemOf(path, cause, remedy)]);
       throw new EtcdOpsError(code, {
-        message: `The file ${path} cannot be read`,
-        remedy: remedy.en,
+        message: { en: `The file ${path} cannot be read`, zh: `无法读取文件 ${path}` },
+        remedy,
         cause,
       });
     });
@@ -51,7 +49,7 @@ function decodeYaml(bytes: Buffer): string {
       const isComment = token.startsWith('#') && previous !== CST.SCALAR;
       const broken = isComment ? -1 : token.indexOf('\uFFFD');
       line += (broken < 0 ? token : token.slice(0, broken)).split('\n').length - 1;
-      if (broken >= 0) throw new NotTextError(line, error.message);
+      if (broken >= 0) throw new NotTextError(line, error.reason);
       previous = token;
     }
     return text;
@@ -74,9 +72,9 @@ function problemOf(path: string, error: unknown, remedy: LocalizedText): UsagePr
     return {
       message: {
         en: `The file ${path}, line ${error.line}: ${error.message}`,
-        zh: `文件 ${path} 第 ${error.line} 行：既不是有效的 UTF-8，也不是 UTF-16`,
+        zh: `文件 ${path} 第 ${error.line} 行：${error.reason.zh}`,
       },
-      remedy: { en: TEXT_REMEDY, zh: TEXT_REMEDY_ZH },
+      remedy: TEXT_REMEDY,
     };
   }
   const reason = error instanceof Error ? error.message : String(error);

@@ -132,9 +132,8 @@ export async function selectionOf(
     [request.keys, request.prefix, namesObjects(request) || undefined].filter((way) => way !== undefined).length !== 1
   ) {
     throw new EtcdOpsError('USAGE', {
-      message: 'Name keys, a prefix, or objects by namespace, kind and objectName',
-      facts: { messageZh: '请指定 key、前缀，或用 namespace、kind 和 objectName 指定对象' },
-    });
+message: { en: 'Name keys, a prefix, or objects by namespace, kind and objectName', zh: '请指定 key、前缀，或用 namespace、kind 和 objectName 指定对象' },
+});
   }
   const registryPrefixes = await settleRegistries(words, find);
   const objects = namesObjects(request)
@@ -162,7 +161,7 @@ async function withSuggestion(
   } catch (found) {
     if (!(found instanceof SelectionError)) throw found;
     const { code, message, facts } = error;
-    return new EtcdOpsError(code, { message, facts, remedy: `${found.message}. ${found.remedy} ${error.remedy}` });
+    return EtcdOpsError.relayed(code, { message, facts, remedy: `${found.message}. ${found.remedy} ${error.remedy}` });
   }
 }
 
@@ -205,11 +204,7 @@ export async function backupsReach(
 
 function deletedAfterBackups(key: Buffer, newest: number): EtcdOpsError {
   return new EtcdOpsError('NEWEST_NOT_RESTORABLE', {
-    message: `${keyText(key)} was deleted after the newest backup, of revision ${newest}, and its last value is unknown`,
-    remedy: `Check that the backups are running, and try again. --revision ${newest} takes the values of that backup.`,
-    facts: {
-      messageZh: `${keyText(key)} 在最新备份（revision ${newest}）之后被删除，其最后的值未知`,
-      remedyZh: `请确认备份仍在运行，然后重试。--revision ${newest} 可使用该备份中的值。`,
-    },
-  });
+message: { en: `${keyText(key)} was deleted after the newest backup, of revision ${newest}, and its last value is unknown`, zh: `${keyText(key)} 在最新备份（revision ${newest}）之后被删除，其最后的值未知` },
+remedy: { en: `Check that the backups are running, and try again. --revision ${newest} takes the values of that backup.`, zh: `请确认备份仍在运行，然后重试。--revision ${newest} 可使用该备份中的值。` },
+});
 }

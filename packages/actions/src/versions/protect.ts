@@ -57,8 +57,9 @@ export async function planProtect(request: ProtectRequest, context: ProtectConte
   const { store, identities, signal } = context;
   const nowMs = Date.now();
   if (untilMs !== undefined && untilMs <= nowMs) {
-    const facts = { messageZh: `--until ${isoOf(untilMs)} 已经过去` };
-    throw new EtcdOpsError('USAGE', { message: `--until ${isoOf(untilMs)} has passed`, facts });
+    throw new EtcdOpsError('USAGE', {
+message: { en: `--until ${isoOf(untilMs)} has passed`, zh: `--until ${isoOf(untilMs)} 已经过去` },
+});
   }
   const inventory = await readInventory(store, cluster, { signal });
   if (inventory.timelines.every(({ fulls }) => fulls.length === 0)) throw noBackup(inventory);

@@ -23,16 +23,10 @@ export async function refuseHiddenRepository(context: VersionsContext): Promise<
   if (!view.hadBackups && described === undefined) return [];
   const { what, remedy } = described ?? OTHER_TIME;
   throw new EtcdOpsError('NO_BACKUP', {
-    message: `No new cluster is begun: ${store.description} shows no backup of ${cluster}, but its versions hold some: ${what.en}`,
-    remedy: `${remedy.en} ${NEW_NAME.en}`,
-    facts: {
-      cluster,
-      versions: 'changed',
-      storeAsOf: described?.asOf,
-      messageZh: `不会创建新集群：存储中看不到 ${cluster} 的备份，但其历史版本中有：${what.zh}`,
-      remedyZh: `${remedy.zh}${NEW_NAME.zh}`,
-    },
-  });
+message: { en: `No new cluster is begun: ${store.description} shows no backup of ${cluster}, but its versions hold some: ${what.en}`, zh: `不会创建新集群：存储中看不到 ${cluster} 的备份，但其历史版本中有：${what.zh}` },
+remedy: { en: `${remedy.en} ${NEW_NAME.en}`, zh: `${remedy.zh}${NEW_NAME.zh}` },
+facts: { cluster, versions: 'changed', storeAsOf: described?.asOf },
+});
 }
 
 const OTHER_TIME = {
@@ -58,12 +52,8 @@ async function withoutListing(
     ];
   }
   throw new EtcdOpsError(error.code, {
-    message: `No new cluster is begun: backups of ${cluster} may be hidden in the versions of the bucket. ${error.message}`,
-    remedy: `${ALLOW_VERSIONS.en} ${NEW_NAME.en}`,
-    facts: {
-      messageZh: `不会创建新集群：${cluster} 的备份可能隐藏在 bucket 的历史版本中，但无法列出这些版本`,
-      remedyZh: `${ALLOW_VERSIONS.zh}${NEW_NAME.zh}`,
-    },
-    cause: error.cause,
-  });
+message: { en: `No new cluster is begun: backups of ${cluster} may be hidden in the versions of the bucket. ${error.message}`, zh: `不会创建新集群：${cluster} 的备份可能隐藏在 bucket 的历史版本中，但无法列出这些版本` },
+remedy: { en: `${ALLOW_VERSIONS.en} ${NEW_NAME.en}`, zh: `${ALLOW_VERSIONS.zh}${NEW_NAME.zh}` },
+cause: error.cause,
+});
 }

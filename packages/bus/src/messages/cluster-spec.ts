@@ -1,4 +1,4 @@
-import { hasPossiblePort, LEVEL_MAX, storePlace, storeSpecSchema } from '@etcd-ops/core';
+import { brokenRule, hasPossiblePort, LEVEL_MAX, rule, storePlace, storeSpecSchema } from '@etcd-ops/core';
 import { z } from 'zod';
 import { deletionAlarmSpecSchema } from './deletion-alarm.ts';
 import { destinationsSchema } from './destination-spec.ts';
@@ -9,7 +9,7 @@ import { nameSchema, periodMsSchema } from './task-base.ts';
 const recipientSchema = z
   .string()
   .max(4096)
-  .regex(/^age1[0-9a-z]+$/, 'an age recipient: age1...');
+  .regex(/^age1[0-9a-z]+$/, rule({ en: 'an age recipient: age1...', zh: '应为 age 接收者：age1...' }));
 
 /** Recipients of encrypted backups. Public keys only: the identities stay where restores run. */
 const encryptionSpecSchema = z
@@ -20,7 +20,7 @@ const encryptionSpecSchema = z
   })
   .refine(
     ({ recipients, recipientsFile }) => recipients !== undefined || recipientsFile !== undefined,
-    'recipients or recipientsFile must be given',
+    rule({ en: 'recipients or recipientsFile must be given', zh: '必须给出 recipients 或 recipientsFile' }),
   );
 
 const pathSchema = z.string().min(1).max(4096);
@@ -30,15 +30,15 @@ const cronSchema = z
   .max(256)
   .regex(
     /^\s*((CRON_)?TZ=\S+\s+)?(@\w+(\s+\w+)?|[^@\s]\S*(\s+\S+){4,5})\s*$/,
-    'five or six cron fields, @hourly, @daily, ... or @every 20m',
+    rule({ en: 'five or six cron fields, @hourly, @daily, ... or @every 20m', zh: '应为五个或六个 cron 字段，或 @hourly、@daily、@every 20m 等' }),
   );
 const bytesSchema = z.number().int().min(1).max(Number.MAX_SAFE_INTEGER);
 
 const endpointSchema = z
   .string()
   .max(1024)
-  .regex(/^(https?:\/\/)?[^\s/@]+$/, 'host:port or http(s)://host:port, without credentials')
-  .refine(hasPossiblePort, 'a port is a number from 1 to 65535');
+  .regex(/^(https?:\/\/)?[^\s/@]+$/, rule({ en: 'host:port or http(s)://host:port, without credentials', zh: '应为 host:port 或 http(s)://host:port，不带凭证' }))
+  .refine(hasPossiblePort, rule({ en: 'a port is a number from 1 to 65535', zh: '端口应为 1 到 65535 的数字' }));
 
 const credentialSchema = z.strictObject({ username: z.string().min(1).max(256), passwordFile: pathSchema });
 
@@ -58,7 +58,7 @@ const snapshotsFields = z.strictObject({
 
 const snapshotsSchema = snapshotsFields.refine(
   ({ codec, compressionLevel = 1 }) => compressionLevel <= LEVEL_MAX[codec],
-  { path: ['compressionLevel'], message: 'gzip and zlib have levels 1 to 9, zstd 1 to 19, none has no level but 1' },
+  { path: ['compressionLevel'], ...rule({ en: 'gzip and zlib have levels 1 to 9, zstd 1 to 19, none has no level but 1', zh: 'gzip 与 zlib 的级别为 1 到 9，zstd 为 1 到 19，none 只能是 1' }) },
 );
 
 const defragSchema = z.strictObject({
@@ -83,7 +83,7 @@ const compactionSchema = z
   })
   .refine(
     ({ keepMs, keepRevisions }) => keepMs !== undefined || keepRevisions !== undefined,
-    'keepMs or keepRevisions',
+    rule({ en: 'keepMs or keepRevisions', zh: '需要 keepMs 或 keepRevisions' }),
   );
 
 /** How backups are proved, and which hashes are requested from the cluster. */
@@ -122,7 +122,7 @@ const mergingSchema = z.strictObject({
     .max(8)
     .refine(
       (windows) => windows.every((window, index) => index === 0 || isWholeMultiple(window, windows[index - 1]!)),
-      'each must be a whole multiple of the one before it',
+      rule({ en: 'each must be a whole multiple of the one before it', zh: '每一项都必须是前一项的整数倍' }),
     )
     .default([300_000, 3_600_000, 86_400_000]),
   /** Time after the end of a window before its deltas are merged. */
@@ -140,7 +140,7 @@ const timeoutsSchema = z.strictObject({
 
 const labelKeySchema = z
   .string()
-  .regex(/^[A-Za-z0-9]([A-Za-z0-9._/-]{0,61}[A-Za-z0-9])?$/, 'letters, digits, dots, dashes, underscores and slashes');
+  .regex(/^[A-Za-z0-9]([A-Za-z0-9._/-]{0,61}[A-Za-z0-9])?$/, rule({ en: 'letters, digits, dots, dashes, underscores and slashes', zh: '只能包含字母、数字、点、短横线、下划线和斜杠' }));
 
 /** The fields of a cluster's spec, for schemas that omit some of them; `checkClusterSpec` checks rules across fields. */
 export const clusterSpecFields = z.strictObject({
@@ -198,9 +198,8 @@ export function checkClusterSpec(context: {
   for (const [index, destination] of destinations.entries()) {
     if (storePlace(destination.store) !== storePlace(store)) continue;
     context.issues.push({
-      code: 'custom',
+      ...brokenRule({ en: "the same place as the cluster's own store", zh: '与集群自己的存储是同一位置' }),
       path: ['destinations', index, 'store'],
-      message: "the same place as the cluster's own store",
       input: destination.store,
     });
   }

@@ -1,4 +1,4 @@
-import { DELTA_RETENTIONS, keepRulesOf, POLICY_NAMES } from '@etcd-ops/core';
+import { DELTA_RETENTIONS, keepRulesOf, POLICY_NAMES, rule } from '@etcd-ops/core';
 import { z } from 'zod';
 import { periodMsSchema } from './task-base.ts';
 
@@ -41,6 +41,5 @@ export const retentionSchema = z
   })
   .refine((retention) => retention.policy !== 'KeepRules' || keepRulesOf(retention).length > 0, {
     path: ['policy'],
-    message:
-      'KeepRules needs a rule: keepLast, keepHourly, keepDaily, keepWeekly, keepMonthly, keepYearly or keepWithinMs',
+    ...rule({ en: 'KeepRules needs a rule: keepLast, keepHourly, keepDaily, keepWeekly, keepMonthly, keepYearly or keepWithinMs', zh: 'KeepRules 至少需要一条规则：keepLast、keepHourly、keepDaily、keepWeekly、keepMonthly、keepYearly 或 keepWithinMs' }),
   });

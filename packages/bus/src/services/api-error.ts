@@ -33,7 +33,7 @@ export function errorBody(error: unknown): ApiErrorBody {
 export function errorOf(body: ApiErrorBody): EtcdOpsError {
   const { code, message, remedy } = body.error;
   if (!isErrorCode(code)) return new EtcdOpsError('BUS_FAILED', { message: `${code}: ${message}` });
-  return new EtcdOpsError(code, { message, ...(remedy === undefined ? {} : { remedy }) });
+  return EtcdOpsError.relayed(code, { message, ...(remedy === undefined ? {} : { remedy }) });
 }
 
 function isErrorCode(code: string): code is ErrorCode {

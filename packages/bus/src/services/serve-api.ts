@@ -180,8 +180,8 @@ function parseBody(message: ServiceMsg): unknown {
     return JSON.parse(message.string());
   } catch (cause) {
     throw new EtcdOpsError('USAGE', {
-      message: 'The request is no JSON',
-      remedy: `Write it as \`nats req ${API_NAME}.status '{"cluster":"prod"}'\`: names and texts in double quotes.`,
+      message: { en: 'The request is no JSON', zh: '请求不是 JSON' },
+      remedy: { en: `Write it as \`nats req ${API_NAME}.status '{"cluster":"prod"}'\`: names and texts in double quotes.`, zh: `请写成 \`nats req ${API_NAME}.status '{"cluster":"prod"}'\`：名称和文本都用双引号。` },
       cause,
     });
   }

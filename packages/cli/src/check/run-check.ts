@@ -122,7 +122,7 @@ function emit(findings: readonly CheckFinding[], { output, strict, clusterName }
   const first = bad.find(({ level }) => level === 'fail') ?? bad[0];
   if (first === undefined) return;
   const more = bad.length === 1 ? '' : ` (and ${bad.length - 1} more)`;
-  throw new EtcdOpsError(first.code ?? 'ETCD_FAILED', {
+  throw EtcdOpsError.relayed(first.code ?? 'ETCD_FAILED', {
     message: `The check of ${clusterName} failed: ${first.what}: ${first.why}${more}`,
     remedy: first.remedy ?? 'Each line above says what to do.',
     facts: first.id === 'backup.changes' ? { versions: 'changed' } : {},

@@ -1,13 +1,12 @@
 import { clusterSpecSchema, type ClusterSpec, type ClusterSpecInput } from '@etcd-ops/bus';
-import { EtcdOpsError } from '@etcd-ops/core';
-import { readSpecOrFaults } from '@etcd-ops/daemon';
+import { EtcdOpsError, joinTexts } from '@etcd-ops/core';
+import { faultsOf, readSpecOrFaults } from '@etcd-ops/daemon';
 import type { AlarmOptions } from '../options/alarm-options.ts';
 import { etcdSpecOf } from '../options/etcd-spec.ts';
 import { recipientsSpecOf, type PackingOptions } from '../options/packing-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { FLAGS_OF_RETENTION, retentionSpec, type RetentionFlagOptions } from '../options/retention-options.ts';
 import { storeSpec } from '../store/store-spec.ts';
-import { localize } from '@etcd-ops/messages';
 
 /** Flags that describe a backed-up cluster. */
 export interface ClusterOptions extends RepositoryOptions, PackingOptions, RetentionFlagOptions, AlarmOptions {
@@ -82,11 +81,11 @@ export function clusterFromOptions(options: ClusterOptions): ClusterSpec {
   };
   const read = readSpecOrFaults(clusterSpecSchema, input);
   if (read.spec !== undefined) return read.spec;
-  const said = [...read.issues, ...read.schedules].map(
-    ({ path, message }) => `${flagOf(path)}: ${localize(message, 'en')}`,
+  const said = joinTexts(
+    faultsOf(read).map(({ path, message: { en, zh } }) => ({ en: `${flagOf(path)}: ${en}`, zh: `${flagOf(path)}：${zh}` })),
   );
   throw new EtcdOpsError('CONFIG_INVALID', {
-    message: `The configuration of the cluster is invalid: ${said.join('; ')}`,
+    message: { en: `The configuration of the cluster is invalid: ${said.en}`, zh: `集群配置无效：${said.zh}` },
   });
 }
 

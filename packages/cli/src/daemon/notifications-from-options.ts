@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { issueText } from '@etcd-ops/core';
 import { UsageError } from '@etcd-ops/messages';
 import { notificationsSchema, readWebhook, type Notifications } from '@etcd-ops/scheduler';
 import type { NotifyOptions } from '../options/alarm-options.ts';
@@ -40,10 +41,11 @@ export async function notificationsFromOptions(options: NotifyOptions): Promise<
   const { data, error } = notificationsSchema.safeParse(input);
   if (data === undefined) {
     throw new UsageError(
-      error.issues.map(({ path: field, message }) => {
-        const name = field.filter((part) => typeof part === 'string').join('.');
+      error.issues.map((issue) => {
+        const { en, zh } = issueText(issue);
+        const name = issue.path.filter((part) => typeof part === 'string').join('.');
         const flag = FLAGS_OF_FIELDS[name] ?? name;
-        return { message: { en: `${flag}: ${message}`, zh: `${flag} 无效：${message}` } };
+        return { message: { en: `${flag}: ${en}`, zh: `${flag} 无效：${zh}` } };
       }),
     );
   }

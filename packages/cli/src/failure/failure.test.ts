@@ -45,7 +45,7 @@ test('raw OpenSSL errors are not shown as the reason', () => {
 });
 
 test('several usage mistakes are reported together', () => {
-  const { exitCode, lines } = told(new UsageError([{ message: 'a', remedy: 'Do b.' }, { message: 'c' }]));
+  const { exitCode, lines } = told(new UsageError([{ message: { en: 'a', zh: '甲' }, remedy: { en: 'Do b.', zh: '乙。' } }, { message: { en: 'c', zh: '丙' } }]));
   expect(exitCode).toBe(2);
   expect(lines).toEqual([
     'etcd-ops: 2 settings are wrong',
@@ -70,7 +70,7 @@ const ENGLISH = /\b[a-z]+ [a-z]+ [a-z]+\b/;
 test.each(Object.keys(ERROR_CODES) as ErrorCode[])(
   '%s is described in Chinese, followed by the original message',
   (code) => {
-    const { exitCode, lines } = told(new EtcdOpsError(code, { message: 'The original message' }), CHINESE);
+    const { exitCode, lines } = told(EtcdOpsError.relayed(code, { message: 'The original message' }), CHINESE);
     expect(exitCode).toBe(ERROR_CODES[code].exit);
     expect(lines).toHaveLength(5);
     expect(lines[0]).toMatch(/^etcd-ops: .*\p{Script=Han}/u);
@@ -138,7 +138,7 @@ test('for programs a failure is one JSON document in every language', () => {
       },
     },
   });
-  expect(document(new UsageError([{ message: 'a' }, { message: 'b' }]), 'en')).toMatchObject({
+  expect(document(new UsageError([{ message: { en: 'a', zh: '甲' } }, { message: { en: 'b', zh: '乙' } }]), 'en')).toMatchObject({
     error: { code: 'USAGE', exitCode: 2, message: 'a; b', problems: [{ message: 'a' }, { message: 'b' }] },
   });
   expect(document(new TypeError('x'), 'en')).toMatchObject({ error: { code: 'UNEXPECTED', exitCode: 1 } });

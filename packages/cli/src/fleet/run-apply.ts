@@ -84,8 +84,8 @@ async function connect(options: NatsOptions, fleet: Fleet, role: string): Promis
   const access = natsAccess(options) ?? natsOfFile(fleet);
   if (access === undefined) {
     throw new EtcdOpsError('CONFIG_INVALID', {
-      message: 'No NATS is named',
-      remedy: 'Add --nats nats://host:4222, or `nats: { url: ... }` to the file.',
+      message: { en: 'No NATS is named', zh: '没有指定 NATS' },
+      remedy: { en: 'Add --nats nats://host:4222, or `nats: { url: ... }` to the file.', zh: '请加上 --nats nats://host:4222，或在文件中写 `nats: { url: ... }`。' },
     });
   }
   return await connectBus({ ...access, name: `etcd-ops apply (${role})`, inboxPrefix: inboxPrefix(role) });

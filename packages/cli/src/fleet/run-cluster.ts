@@ -165,11 +165,11 @@ export async function create(bus: Bus, spec: ClusterSpec, replicas: number): Pro
 
 function isThere(names: readonly string[]): EtcdOpsError {
   return new EtcdOpsError('CONFIG_INVALID', {
-    message: `There is a cluster ${names.join(', ')} already`,
+    message: { en: `There is a cluster ${names.join(', ')} already`, zh: `集群 ${names.join('、')} 已存在` },
     cause: new Error(
       'The name is also the name of the repository, and two clusters in one repository would damage the backups of each other.',
     ),
-    remedy: 'Give the new one another name, or change the one that is there with `etcd-ops cluster edit`.',
+    remedy: { en: 'Give the new one another name, or change the one that is there with `etcd-ops cluster edit`.', zh: '请为新集群换一个名称，或用 `etcd-ops cluster edit` 修改已有的集群。' },
   });
 }
 

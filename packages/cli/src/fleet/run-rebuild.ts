@@ -47,10 +47,9 @@ interface Step {
 export async function runRebuild(options: RebuildOptions): Promise<void> {
   if (!options.fromStore) {
     throw new EtcdOpsError('USAGE', {
-      message: 'A fleet can be rebuilt from its store only',
-      remedy: 'Give --from-store and the flags of the store.',
-      facts: { messageZh: '多集群服务只能从其存储重建', remedyZh: '请给出 --from-store 以及存储的参数。' },
-    });
+message: { en: 'A fleet can be rebuilt from its store only', zh: '多集群服务只能从其存储重建' },
+remedy: { en: 'Give --from-store and the flags of the store.', zh: '请给出 --from-store 以及存储的参数。' },
+});
   }
   const place = storeSpec({ ...options, clusterName: '' });
   const store = await openGivenStore(place, options);

@@ -64,7 +64,7 @@ async function unpack(path: string, plain: string, options: PlainDatabaseOptions
     if (signal.aborted) throw new EtcdOpsError('CANCELLED', { message: 'The operation was cancelled', cause: error });
     if (isEtcdOpsError(error, 'IDENTITY_MISSING')) throw error;
     if (isEtcdOpsError(error)) {
-      throw new EtcdOpsError(error.code, { message: `${path}: ${error.message}`, cause: error.cause });
+      throw EtcdOpsError.relayed(error.code, { message: `${path}: ${error.message}`, cause: error.cause });
     }
     throw new EtcdOpsError('DISK_FAILED', { message: `${path} could not be unpacked`, cause: error });
   }

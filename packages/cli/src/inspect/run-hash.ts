@@ -54,13 +54,9 @@ async function hashOf(
   const { kind, codec, encryption, bytes } = recogniseFile(path);
   if (kind !== 'database') {
     throw new EtcdOpsError('USAGE', {
-      message: `${path} is of the kind ${kind}: only a database has a HashKV`,
-      remedy: 'Name a full, a copied db or a data directory.',
-      facts: {
-        messageZh: `${path} 的类型是 ${kind}，只有数据库才有 HashKV`,
-        remedyZh: '请指定全量备份、复制出的 db 或数据目录。',
-      },
-    });
+message: { en: `${path} is of the kind ${kind}: only a database has a HashKV`, zh: `${path} 的类型是 ${kind}，只有数据库才有 HashKV` },
+remedy: { en: 'Name a full, a copied db or a data directory.', zh: '请指定全量备份、复制出的 db 或数据目录。' },
+});
   }
   await using plain = await plainDatabase(path, { codec, encryption, identities, bytes, tempDir, signal, onProgress });
   using database = BoltFile.open(plain.path);
@@ -108,13 +104,9 @@ export function checkHashRange(
   const { compactRevision } = wanted;
   if (compactRevision === undefined || (compactRevision >= info.compactRevision && compactRevision <= revision)) return;
   throw new EtcdOpsError('USAGE', {
-    message: `--compact-revision ${compactRevision} is not between ${Math.max(info.compactRevision, 0)}, where ${path} is compacted, and the revision ${revision}`,
-    remedy: 'Rows that compaction removed cannot be hashed; omit --compact-revision for the hash as the file is.',
-    facts: {
-      messageZh: `--compact-revision ${compactRevision} 不在 ${path} 的压缩点 ${Math.max(info.compactRevision, 0)} 与 revision ${revision} 之间`,
-      remedyZh: '已被压缩删除的行无法计算哈希；去掉 --compact-revision 即按文件现状计算。',
-    },
-  });
+message: { en: `--compact-revision ${compactRevision} is not between ${Math.max(info.compactRevision, 0)}, where ${path} is compacted, and the revision ${revision}`, zh: `--compact-revision ${compactRevision} 不在 ${path} 的压缩点 ${Math.max(info.compactRevision, 0)} 与 revision ${revision} 之间` },
+remedy: { en: 'Rows that compaction removed cannot be hashed; omit --compact-revision for the hash as the file is.', zh: '已被压缩删除的行无法计算哈希；去掉 --compact-revision 即按文件现状计算。' },
+});
 }
 
 function emit(path: string, result: HashKVResult, output: 'table' | 'json'): void {

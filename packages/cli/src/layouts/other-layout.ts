@@ -81,7 +81,7 @@ export async function orOtherLayout<T>(
     if (foreign === undefined) throw error;
     const { code, message, facts, cause, remedy } = error;
     const said = otherLayoutLine(describeOther(options, foreign)).en;
-    throw new EtcdOpsError(code, {
+    throw EtcdOpsError.relayed(code, {
       message,
       facts,
       cause,

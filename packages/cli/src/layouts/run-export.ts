@@ -43,9 +43,8 @@ export async function runExport(options: ExportOptions): Promise<void> {
   const { layout } = options;
   if (layout === undefined) {
     throw new EtcdOpsError('USAGE', {
-      message: 'No target format is given: use --layout seed or --layout gardener',
-      facts: { messageZh: '没有给出目标格式：请用 --layout seed 或 --layout gardener' },
-    });
+message: { en: 'No target format is given: use --layout seed or --layout gardener', zh: '没有给出目标格式：请用 --layout seed 或 --layout gardener' },
+});
   }
   using cancel = cancelOnSignal();
   const { signal } = cancel;
@@ -100,10 +99,9 @@ async function targetOf(options: ExportOptions): Promise<ObjectStore> {
   if (toDir !== undefined) return new LocalStore(toDir);
   if (toBucket !== undefined) return await openGivenStore(storeSpec({ ...options, bucket: toBucket }));
   throw new EtcdOpsError('USAGE', {
-    message: 'No target is given',
-    remedy: 'Give --to-dir or --to-bucket.',
-    facts: { messageZh: '没有给出目标', remedyZh: '请给出 --to-dir 或 --to-bucket。' },
-  });
+message: { en: 'No target is given', zh: '没有给出目标' },
+remedy: { en: 'Give --to-dir or --to-bucket.', zh: '请给出 --to-dir 或 --to-bucket。' },
+});
 }
 
 function timelineOf(inventory: Inventory, wanted: number | undefined): TimelineInventory {

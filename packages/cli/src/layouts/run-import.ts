@@ -97,10 +97,9 @@ async function sourceOf(options: ImportOptions): Promise<ObjectStore> {
   if (fromDir !== undefined) return new LocalStore(fromDir);
   if (fromBucket !== undefined) return await openGivenStore(storeSpec({ ...options, bucket: fromBucket }), options);
   throw new EtcdOpsError('USAGE', {
-    message: 'No source is given',
-    remedy: 'Give --from-dir, --from-bucket or --from-files.',
-    facts: { messageZh: '没有给出来源', remedyZh: '请给出 --from-dir、--from-bucket 或 --from-files。' },
-  });
+message: { en: 'No source is given', zh: '没有给出来源' },
+remedy: { en: 'Give --from-dir, --from-bucket or --from-files.', zh: '请给出 --from-dir、--from-bucket 或 --from-files。' },
+});
 }
 
 function clusterIdOf({ clusterId = '0' }: ImportOptions): bigint {
@@ -108,11 +107,8 @@ function clusterIdOf({ clusterId = '0' }: ImportOptions): bigint {
   const id = hex !== undefined ? BigInt(`0x${hex}`) : DECIMAL_ID.test(clusterId) ? BigInt(clusterId) : undefined;
   if (id !== undefined && BigInt.asUintN(64, id) === id) return id;
   throw new EtcdOpsError('USAGE', {
-    message: `--cluster-id ${clusterId}: an id is up to 16 hex digits, or the 17 to 20 digits of etcdctl`,
-    facts: {
-      messageZh: `--cluster-id ${clusterId}：ID 应为至多 16 位十六进制数，或 etcdctl 输出的 17 至 20 位十进制数`,
-    },
-  });
+message: { en: `--cluster-id ${clusterId}: an id is up to 16 hex digits, or the 17 to 20 digits of etcdctl`, zh: `--cluster-id ${clusterId}：ID 应为至多 16 位十六进制数，或 etcdctl 输出的 17 至 20 位十进制数` },
+});
 }
 
 function emitPlan(plan: readonly ImportStep[], { output }: ImportOptions): void {

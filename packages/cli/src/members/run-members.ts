@@ -47,7 +47,7 @@ export async function runMembers(options: MembersOptions): Promise<void> {
       const { cluster, access, problem } = target;
       const facts =
         access === undefined
-          ? new EtcdOpsError('CONFIG_INVALID', { message: problem ?? 'Its configuration cannot be read' })
+          ? new EtcdOpsError('CONFIG_INVALID', { message: { en: problem ?? 'Its configuration cannot be read', zh: '无法读取该集群的配置' } })
           : await orError(async () => await readMembers(access, { signal, hash, quotas }));
       const named = cluster === undefined ? {} : { cluster };
       const isNamed = cluster === undefined || options.clusterName !== undefined;
@@ -125,7 +125,7 @@ export function troubleOf(
   const named = (error: EtcdOpsError | undefined): EtcdOpsError | undefined => {
     if (cluster === undefined || error === undefined) return error;
     const { code, message, remedy, cause } = error;
-    return new EtcdOpsError(code, {
+    return EtcdOpsError.relayed(code, {
       message: `${cluster}: ${message}`,
       facts: { ...error.facts, ...facts },
       remedy,

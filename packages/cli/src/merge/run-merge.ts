@@ -79,10 +79,9 @@ function windowsOf({ windows }: MergeOptions): number[] {
       return parseDuration(text);
     } catch (cause) {
       throw new EtcdOpsError('USAGE', {
-        message: `--windows ${text}: a duration looks like 5m or 1h`,
-        cause,
-        facts: { messageZh: `--windows ${text}：时长应写作 5m 或 1h` },
-      });
+message: { en: `--windows ${text}: a duration looks like 5m or 1h`, zh: `--windows ${text}：时长应写作 5m 或 1h` },
+cause,
+});
     }
   });
 }

@@ -34,14 +34,9 @@ export async function openDatabaseFile(options: DatabaseFileOptions, context: Co
   const { kind, codec, encryption, bytes } = recogniseFile(path);
   if (kind !== 'database') {
     throw new EtcdOpsError('USAGE', {
-      message: `${options.fromFile} is a ${kind}, which holds no keys by itself`,
-      remedy:
-        'Name a full, or the repository with --bucket and --cluster-name; `etcd-ops inspect` shows what a file is.',
-      facts: {
-        messageZh: `${options.fromFile} 的类型是 ${kind}，其本身不含 key`,
-        remedyZh: '请指定全量备份，或用 --bucket 与 --cluster-name 指定仓库；`etcd-ops inspect` 可查看文件类型。',
-      },
-    });
+message: { en: `${options.fromFile} is a ${kind}, which holds no keys by itself`, zh: `${options.fromFile} 的类型是 ${kind}，其本身不含 key` },
+remedy: { en: 'Name a full, or the repository with --bucket and --cluster-name; `etcd-ops inspect` shows what a file is.', zh: '请指定全量备份，或用 --bucket 与 --cluster-name 指定仓库；`etcd-ops inspect` 可查看文件类型。' },
+});
   }
   const { tempDir } = options;
   const identities = await identitiesOf(options);

@@ -1,4 +1,4 @@
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, issueTexts, joinTexts } from '@etcd-ops/core';
 import { readFleetFile } from '@etcd-ops/daemon';
 import { ownText } from '@etcd-ops/messages';
 import { eventsWanted, schedulerSettings, sendTestNotification, type Notifications } from '@etcd-ops/scheduler';
@@ -43,15 +43,14 @@ async function settingsOf(options: NotifyCommandOptions): Promise<Notifications 
   const ofFlags = await notificationsFromOptions(options);
   if (options.file !== undefined && ofFlags !== undefined) {
     throw new EtcdOpsError('USAGE', {
-      message: 'Both --file and --notify-... flags name receivers',
-      facts: { messageZh: '--file 与 --notify-... 参数同时指定了接收方' },
-    });
+message: { en: 'Both --file and --notify-... flags name receivers', zh: '--file 与 --notify-... 参数同时指定了接收方' },
+});
   }
   if (options.file !== undefined) return (await readFleetFile(options.file)).settings.notifications;
   if (ofFlags !== undefined) return ofFlags;
   const given = processEnvironment()[VARIABLE] || undefined;
   const { data, error } = schedulerSettings.shape.schedulerNotifications.safeParse(given);
   if (error === undefined) return data;
-  const faults = error.issues.map(({ path, message }) => [...path, message].join(': '));
-  throw new EtcdOpsError('CONFIG_INVALID', { message: `${VARIABLE} is invalid: ${faults.join('; ')}` });
+  const faults = joinTexts(issueTexts(error.issues, (path) => path.join(': ')));
+  throw new EtcdOpsError('CONFIG_INVALID', { message: { en: `${VARIABLE} is invalid: ${faults.en}`, zh: `${VARIABLE} 无效：${faults.zh}` } });
 }

@@ -1,5 +1,5 @@
 import { PassThrough } from 'node:stream';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { confirm } from './confirm.ts';
 
 const what = { en: 'Three fulls are deleted.', zh: '将删除 3 个全量备份。' };
@@ -42,4 +42,11 @@ test('without a terminal the step is refused, and the error names --yes', async 
   await expect(asked).rejects.toMatchObject({ code: 'USAGE', remedy: expect.stringContaining('--yes') as unknown });
   await expect(asked).rejects.toMatchObject({ facts: { remedyZh: expect.stringContaining('--yes') as unknown } });
   await expect(asked).rejects.toMatchObject({ facts: { messageZh: expect.stringContaining(what.zh) as unknown } });
+});
+
+test('the message for logs and JSON is English in a Chinese terminal, too', async () => {
+  vi.stubEnv('LC_ALL', 'zh_CN.UTF-8');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const asked = confirm({ what, yes: false, input: new PassThrough(), output: terminal() });
+  await expect(asked).rejects.toMatchObject({ message: 'Confirmation needed: Three fulls are deleted.' });
 });

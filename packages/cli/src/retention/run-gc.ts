@@ -1,13 +1,5 @@
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
-import {
-  applyCollection,
-  EtcdOpsError,
-  planCollection,
-  removeObsoleteEvidence,
-  retentionPolicyOf,
-  type Collection,
-  type CollectionOptions,
-} from '@etcd-ops/core';
+import { applyCollection, type Collection, type CollectionOptions, EtcdOpsError, issueTexts, joinTexts, planCollection, removeObsoleteEvidence, retentionPolicyOf } from '@etcd-ops/core';
 import { FLAGS_OF_RETENTION, retentionSpec, type RetentionFlagOptions } from '../options/retention-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { confirm } from '../output/confirm.ts';
@@ -70,11 +62,11 @@ export async function runGc(options: GcOptions, action: 'plan' | 'apply'): Promi
 export function checkedRetention(options: RetentionFlagOptions): ClusterSpec['retention'] {
   const parsed = clusterSpecSchema.shape.retention.safeParse(retentionSpec(options));
   if (parsed.success) return parsed.data;
-  const said = parsed.error.issues.map(({ path, message }) => {
+  const said = issueTexts(parsed.error.issues, (path) => {
     const field = ['retention', ...path].join('.');
-    return `${FLAGS_OF_RETENTION[field] ?? field}: ${message}`;
+    return FLAGS_OF_RETENTION[field] ?? field;
   });
-  throw new EtcdOpsError('CONFIG_INVALID', { message: `The policy cannot be used: ${said.join('; ')}` });
+  throw new EtcdOpsError('CONFIG_INVALID', { message: { en: `The policy cannot be used: ${joinTexts(said).en}`, zh: `保留策略无法使用：${joinTexts(said).zh}` } });
 }
 
 function requireBackup({ inventory }: Collection, { store, cluster }: CollectionOptions): void {

@@ -239,7 +239,7 @@ function failureIn(
   const message = oneLine(failure.message);
   if (!Object.hasOwn(ERROR_CODES, failure.code)) return { message, remedy };
   const code = failure.code as ErrorCode;
-  const translated = describeFailureIn(language, new EtcdOpsError(code, { message, facts }));
+  const translated = describeFailureIn(language, EtcdOpsError.relayed(code, { message, facts }));
   if (translated === undefined) return { message, remedy };
   const original = remedy === ERROR_CODES[code].remedy ? message : `${message.replace(/\.$/, '')}. ${remedy}`;
   // Older services send no facts, and most translations need them.

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { EtcdOpsError, resolveStorePaths, storeSpecSchema } from '@etcd-ops/core';
+import { EtcdOpsError, issueText, resolveStorePaths, storeSpecSchema } from '@etcd-ops/core';
 import { providerOf, type RemoteProviderName } from '@etcd-ops/store-providers';
 import { flagName } from '../options/define-command.ts';
 import type { RepositoryOptions, UploadOptions } from '../options/repository-options.ts';
@@ -40,7 +40,7 @@ export function storeSpec(options: StoreOptions, before = ''): ClusterSpec['stor
   const own = Object.entries(providerOf(storageProvider).flags).find(([, flag]) => flag.setting === setting);
   const field = own?.[0] ?? FLAG_OF_FIELD[setting];
   throw new EtcdOpsError('CONFIG_INVALID', {
-    message: `${field === undefined ? 'The store' : `--${before}${flagName(field)}`} cannot be used: ${issue.message}`,
+    message: { en: `${field === undefined ? 'The store' : `--${before}${flagName(field)}`} cannot be used: ${issue.message}`, zh: `${field === undefined ? '存储设置' : `--${before}${flagName(field)} `}无法使用：${issueText(issue).zh}` },
   });
 }
 
@@ -71,7 +71,7 @@ function ownFieldsOf(
     if (typeof given !== 'string' || given === 'auto') continue;
     if (values !== undefined && !Object.hasOwn(values, given)) {
       throw new EtcdOpsError('CONFIG_INVALID', {
-        message: `--${before}${flagName(key)} ${given} is not for ${provider}, which has ${Object.keys(values).join(' and ')}`,
+        message: { en: `--${before}${flagName(key)} ${given} is not for ${provider}, which has ${Object.keys(values).join(' and ')}`, zh: `--${before}${flagName(key)} ${given} 不适用于 ${provider}，它支持 ${Object.keys(values).join(' 和 ')}` },
       });
     }
     fields[setting] = values === undefined ? given : values[given];
@@ -92,7 +92,7 @@ function sseOf({ storeSse, storeSseKmsKeyId }: StoreOptions): Record<string, unk
   if (storeSse !== undefined) return definedOf({ mode: storeSse, kmsKeyId: storeSseKmsKeyId });
   if (storeSseKmsKeyId === undefined) return undefined;
   throw new EtcdOpsError('CONFIG_INVALID', {
-    message: '--store-sse-kms-key-id names a key, but --store-sse KMS is not given',
+    message: { en: '--store-sse-kms-key-id names a key, but --store-sse KMS is not given', zh: '--store-sse-kms-key-id 指定了密钥，却没有给出 --store-sse KMS' },
   });
 }
 

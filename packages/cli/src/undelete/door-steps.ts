@@ -56,13 +56,9 @@ export async function restorerDoor<Request, Answer>(
 ): Promise<(request: Request, write?: string) => Promise<Answer>> {
   if (options.encryptionConfig !== undefined) {
     throw new EtcdOpsError('USAGE', {
-      message: 'The keys of --encryption-config are never sent to restorers',
-      remedy: 'Leave --nats away, and name the repository and the endpoints.',
-      facts: {
-        messageZh: '--encryption-config 中的密钥不会发送给 restorer',
-        remedyZh: '请去掉 --nats，直接指定备份仓库和 endpoint。',
-      },
-    });
+message: { en: 'The keys of --encryption-config are never sent to restorers', zh: '--encryption-config 中的密钥不会发送给 restorer' },
+remedy: { en: 'Leave --nats away, and name the repository and the endpoints.', zh: '请去掉 --nats，直接指定备份仓库和 endpoint。' },
+});
   }
   const reader = opened.use(await connectReader(options));
   const context = { ...given, bus: reader.bus, cluster: options.clusterName, onOpening: reader.onProgress };

@@ -109,7 +109,9 @@ export async function runVerify(given: VerifyOptions): Promise<void> {
 function withImplied(options: VerifyOptions): VerifyOptions {
   if (!options.boot && options.then === undefined) return options;
   if (options.then?.trim() === '') {
-    throw new EtcdOpsError('USAGE', { message: '--then needs a command', facts: { messageZh: '--then 需要一条命令' } });
+    throw new EtcdOpsError('USAGE', {
+message: { en: '--then needs a command', zh: '--then 需要一条命令' },
+});
   }
   const newest = options.newest || (!options.prove && options.timeline === undefined);
   return { ...options, boot: true, prove: true, newest };
@@ -119,9 +121,8 @@ function depthOf({ quick, prove, againstCluster, record }: VerifyOptions): Verif
   if (prove) return 'prove';
   if (againstCluster || record) {
     throw new EtcdOpsError('USAGE', {
-      message: `--${againstCluster ? 'against-cluster' : 'record'} needs --prove: give both`,
-      facts: { messageZh: `--${againstCluster ? 'against-cluster' : 'record'} 需要与 --prove 一同给出` },
-    });
+message: { en: `--${againstCluster ? 'against-cluster' : 'record'} needs --prove: give both`, zh: `--${againstCluster ? 'against-cluster' : 'record'} 需要与 --prove 一同给出` },
+});
   }
   return quick ? 'quick' : 'read';
 }
@@ -135,13 +136,9 @@ async function adoptedFor(
   if (foreign === undefined || options.quick) return undefined;
   if (options.record) {
     throw new EtcdOpsError('USAGE', {
-      message: 'Proofs of backups of another tool cannot be recorded beside them',
-      remedy: 'Omit --record, or `import` the backups first.',
-      facts: {
-        messageZh: '无法在其他工具的备份旁记录验证结果',
-        remedyZh: '请去掉 --record，或先用 `import` 导入这些备份。',
-      },
-    });
+message: { en: 'Proofs of backups of another tool cannot be recorded beside them', zh: '无法在其他工具的备份旁记录验证结果' },
+remedy: { en: 'Omit --record, or `import` the backups first.', zh: '请去掉 --record，或先用 `import` 导入这些备份。' },
+});
   }
   const { snapshot, revision, newest, timeline, tempDir, progress } = options;
   const scope: AdoptScope =

@@ -1,19 +1,28 @@
 import { ERROR_CODES, type ErrorCode } from './error-codes.ts';
+import type { LocalizedText } from './localized-text.ts';
+import type { MirrorFailure } from './mirror-failures.ts';
 
 /** Named parameters of a message, used to build the sentence in other languages. */
 export type FailureFacts = Readonly<Record<string, string | number | undefined>>;
 
 export interface ErrorDetails {
   /** What happened to which object, in one sentence that names the file, key, endpoint or revision. */
-  message: string;
+  message: string | LocalizedText;
   /** Replaces the code's general remedy by a more specific one. */
-  remedy?: string;
+  remedy?: string | LocalizedText;
   /** `key`, `path`, `revision`, `endpoint` and other parameters that translated sentences need; never a secret. */
   facts?: FailureFacts;
   cause?: unknown;
   /** The same call would fail again, although errors with this code can usually be retried. */
   isFinal?: boolean;
 }
+
+/** Codes that cover hundreds of different mistakes, so that no sentence of the code could say what is wrong. */
+type MistakeCode = 'USAGE' | 'CONFIG_INVALID';
+
+/** Details that bring their Chinese text, or name it. */
+type TranslatedDetails = ErrorDetails &
+  ({ message: LocalizedText; remedy?: LocalizedText } | { facts: { ofMirror: MirrorFailure } });
 
 /**
  * An operational failure, described for people: what failed (message), why (cause), what to do (remedy). Programming errors do not use this
@@ -26,12 +35,30 @@ export class EtcdOpsError extends Error {
   readonly facts: FailureFacts;
   readonly #isFinal: boolean;
 
-  constructor(code: ErrorCode, details: ErrorDetails) {
-    super(details.message, details.cause === undefined ? undefined : { cause: details.cause });
+  /** A mistake of the user needs its texts in both languages. Other codes have a Chinese sentence, which is built from the facts. */
+  constructor(code: ErrorCode, details: TranslatedDetails);
+  constructor(code: Exclude<ErrorCode, MistakeCode>, details: ErrorDetails);
+  constructor(code: ErrorCode, { message, remedy, facts, cause, isFinal = false }: ErrorDetails) {
+    super(typeof message === 'string' ? message : message.en, cause === undefined ? undefined : { cause });
     this.code = code;
-    this.remedy = details.remedy ?? ERROR_CODES[code].remedy;
-    this.facts = details.facts ?? {};
-    this.#isFinal = details.isFinal ?? false;
+    this.remedy = (typeof remedy === 'object' ? remedy.en : remedy) ?? ERROR_CODES[code].remedy;
+    // As facts, the Chinese texts travel with the failure through records and messages.
+    this.facts = {
+      ...facts,
+      ...(typeof message === 'object' ? { messageZh: message.zh } : {}),
+      ...(typeof remedy === 'object' ? { remedyZh: remedy.zh } : {}),
+    };
+    this.#isFinal = isFinal;
+  }
+
+  /** Passes on a failure whose code and text come from elsewhere: from another error, a record or an answer. */
+  static relayed(code: ErrorCode, details: ErrorDetails): EtcdOpsError {
+    return new EtcdOpsError(code as Exclude<ErrorCode, MistakeCode>, details);
+  }
+
+  /** The message of a mistake in both languages, to be quoted in another message. */
+  get localizedMessage(): LocalizedText {
+    return { en: this.message, zh: String(this.facts['messageZh'] ?? this.message) };
   }
 
   /** True when the same call may succeed later without any change by a person. */

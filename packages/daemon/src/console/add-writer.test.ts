@@ -22,7 +22,7 @@ test('the console does not wait for a user that NATS refuses, and has running cl
 });
 
 test('a wrong setting ends the service, also when it is found later', async () => {
-  const wrong = new EtcdOpsError('CONFIG_INVALID', { message: 'no key in this file' });
+  const wrong = new EtcdOpsError('CONFIG_INVALID', { message: { en: 'no key in this file', zh: '该文件中没有密钥' } });
   await expect(addWriter({}, Promise.reject(wrong), { signal, clock: new ManualClock() })).rejects.toBe(wrong);
   const clock = new ManualClock();
   const connecting = Promise.withResolvers<Bus>();

@@ -1,7 +1,7 @@
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
 import { parse } from 'yaml';
-import { localize, type LocalizedText, UsageError, type UsageProblem } from '@etcd-ops/messages';
-import { type ReadSpec, readSpecOrFaults } from '../run/spec-faults.ts';
+import { type LocalizedText, UsageError, type UsageProblem } from '@etcd-ops/messages';
+import { faultsOf, type ReadSpec, readSpecOrFaults } from '../run/spec-faults.ts';
 import { readWrittenSpec } from './written-spec.ts';
 import { resolveSpec } from './resolve-spec.ts';
 import { withFleetDefaults } from './fleet-defaults.ts';
@@ -52,12 +52,12 @@ export function checkSpec(value: unknown): ClusterSpec {
 function specOrFaults(read: ReadSpec): ClusterSpec {
   if (read.spec !== undefined) return read.spec;
   throw new UsageError(
-    [...read.issues, ...read.schedules].map((issue): UsageProblem => {
+    faultsOf(read).map((issue): UsageProblem => {
       const at = issue.path.map(String).join('.');
       return {
         message: {
-          en: `${at === '' ? 'the cluster' : at}: ${localize(issue.message, 'en')}`,
-          zh: `${at === '' ? '集群' : at}: ${localize(issue.message, 'zh')}`,
+          en: `${at === '' ? 'the cluster' : at}: ${issue.message.en}`,
+          zh: `${at === '' ? '集群' : at}：${issue.message.zh}`,
         },
         remedy: {
           en: 'Correct the value; `etcd-ops cluster show` prints all fields.',

@@ -98,7 +98,7 @@ async function pemOf(
     return readPem(bytes, use);
   } catch (error) {
     if (!(error instanceof UnusablePemError) && !(error instanceof NotTextError)) throw error;
-    warnings.push({ en: `${where}: ${path}: ${error.message}`, zh: `${where}：无法使用 ${path}：${error.message}` });
+    warnings.push({ en: `${where}: ${path}: ${error.message}`, zh: `${where}：无法使用 ${path}：${error.reason.zh}` });
     return undefined;
   }
 }
@@ -143,7 +143,7 @@ async function secretWarnings(where: string, path: string | undefined): Promise<
     if (!(error instanceof NotTextError)) throw error;
     warnings.push({
       en: `${where}: ${path}, line ${error.line}: ${error.message}`,
-      zh: `${where}：无法使用 ${path} 第 ${error.line} 行：${error.message}`,
+      zh: `${where}：无法使用 ${path} 第 ${error.line} 行：${error.reason.zh}`,
     });
   }
   return warnings;
@@ -171,6 +171,6 @@ async function attempt(where: string, work: () => Promise<unknown>): Promise<Loc
     return [];
   } catch (error) {
     if (!isEtcdOpsError(error)) throw error;
-    return [{ en: `${where}: ${error.message}`, zh: `无法使用 ${where}：${error.message}` }];
+    return [{ en: `${where}: ${error.message}`, zh: `无法使用 ${where}：${error.localizedMessage.zh}` }];
   }
 }

@@ -1,10 +1,11 @@
 import { basename, dirname, resolve } from 'node:path';
+import { issueText } from '@etcd-ops/core';
 import { checkClusterSpec, clusterSpecFields, type ClusterSpec } from '@etcd-ops/bus';
 import { isNode, type Document, type LineCounter } from 'yaml';
 import type { z } from 'zod';
 import { withEtcdConfigRefused, NoPlainValue, plainValue, readSettingsText, readYaml } from '@etcd-ops/actions';
 import { plainSettings, readWrittenSpec } from './written-spec.ts';
-import { localize, type LocalizedText, UsageError, type UsageProblem } from '@etcd-ops/messages';
+import { type LocalizedText, UsageError, type UsageProblem } from '@etcd-ops/messages';
 import { isPlain, withFleetDefaults } from './fleet-defaults.ts';
 import { emptyFleetFileSchema, fleetFileSchema, type FleetFile } from './fleet-schema.ts';
 import { resolveSettings } from './resolve-settings.ts';
@@ -94,7 +95,7 @@ function readerOf(text: string, place: Place): FleetReader {
 
 interface FleetProblem {
   line: number;
-  problem: string | LocalizedText;
+  problem: LocalizedText;
   remedy: LocalizedText;
 }
 
@@ -105,8 +106,8 @@ function wrongFile(name: string, problems: readonly FleetProblem[]): UsageError 
       .toSorted((left, right) => left.line - right.line)
       .map(({ line, problem, remedy }): UsageProblem => {
         const message = {
-          en: `${name}, line ${line}: ${localize(problem, 'en')}`,
-          zh: `${name} 第 ${line} 行：${localize(problem, 'zh')}`,
+          en: `${name}, line ${line}: ${problem.en}`,
+          zh: `${name} 第 ${line} 行：${problem.zh}`,
         };
         return { message, remedy };
       }),
@@ -217,7 +218,7 @@ class FleetReader {
         ? { en: `${at} is missing`, zh: `缺少 ${at}` }
         : {
             en: `${at === '' ? 'the file' : at}: ${issue.message}`,
-            zh: `${at === '' ? '文件' : at}: ${issue.message}`,
+            zh: `${at === '' ? '文件' : at}：${issueText(issue).zh}`,
           };
       const remedy = missing ? { en: `Add it: ${at}: ...`, zh: `请添加：${at}: ...` } : remedyOf(issue);
       this.#add(path, ofCluster(merged?.written, problem), remedy);
@@ -239,11 +240,11 @@ class FleetReader {
   }
 
   /** Reports a wrong line in `defaults` once, not for every cluster. */
-  #add(path: Path, problem: string | LocalizedText, remedy: LocalizedText): void {
+  #add(path: Path, problem: LocalizedText, remedy: LocalizedText): void {
     const found = { line: this.#lineOf(path), problem, remedy };
     const inDefaults = path[0] === 'defaults';
-    const key = (text: string | LocalizedText): string =>
-      localize(text, 'en').replace(/^(the cluster .+?|a cluster): /, '');
+    const key = (text: LocalizedText): string =>
+      text.en.replace(/^(the cluster .+?|a cluster): /, '');
     if (inDefaults && this.#problems.some((one) => one.line === found.line && key(one.problem) === key(problem))) {
       return;
     }
@@ -304,8 +305,8 @@ function remedyOf({ code, message }: z.core.$ZodIssue): LocalizedText {
   return CORRECT;
 }
 
-function named(place: string, message: string | LocalizedText): LocalizedText {
-  return { en: `${place}: ${localize(message, 'en')}`, zh: `${place}: ${localize(message, 'zh')}` };
+function named(place: string, message: LocalizedText): LocalizedText {
+  return { en: `${place}: ${message.en}`, zh: `${place}：${message.zh}` };
 }
 
 function ofCluster(written: Record<string, unknown> | undefined, { en, zh }: LocalizedText): LocalizedText {

@@ -46,12 +46,12 @@ export async function specOf(bus: Bus, name: string): Promise<StoredSpec> {
   const names = (await readSpecs(bus)).map((one) => one.name);
   const nearest = nearestName(name, names);
   throw new EtcdOpsError('CONFIG_INVALID', {
-    message: `There is no cluster ${name}`,
+    message: { en: `There is no cluster ${name}`, zh: `没有名为 ${name} 的集群` },
     cause: new Error(names.length === 0 ? 'No cluster is managed.' : `${names.length} others are managed.`),
     remedy:
       nearest === undefined
-        ? 'List them with `etcd-ops cluster list`.'
-        : `Did you mean --cluster-name ${nearest}? \`etcd-ops cluster list\` shows them all.`,
+        ? { en: 'List them with `etcd-ops cluster list`.', zh: '请用 `etcd-ops cluster list` 列出所有集群。' }
+        : { en: `Did you mean --cluster-name ${nearest}? \`etcd-ops cluster list\` shows them all.`, zh: `是否想写 --cluster-name ${nearest}？\`etcd-ops cluster list\` 可列出所有集群。` },
   });
 }
 

@@ -50,7 +50,7 @@ function parseName(text: string): string {
     return name;
   } catch (error) {
     if (!isEtcdOpsError(error)) throw error;
-    throw new ValueError(error.message);
+    throw new ValueError(error.localizedMessage);
   }
 }
 

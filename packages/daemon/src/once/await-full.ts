@@ -58,7 +58,7 @@ export async function awaitFull(
         const isOverdue = clock.now() - failedMs > FORK_GRACE_MS;
         forked.set(done.taskId, isOverdue ? Infinity : failedMs);
         if (forked.size > FORKS_MAX) {
-          throw new EtcdOpsError(failure.code, { message: failure.message, remedy: IF_FORKED });
+          throw EtcdOpsError.relayed(failure.code, { message: failure.message, remedy: IF_FORKED });
         }
         if (isOverdue) accepted = false;
       }
@@ -81,7 +81,7 @@ function asFailure(cluster: string, { summary }: LastDone): EtcdOpsError {
     failure.code !== undefined && Object.hasOwn(ERROR_CODES, failure.code)
       ? (failure.code as ErrorCode)
       : 'ETCD_FAILED';
-  return new EtcdOpsError(code, {
+  return EtcdOpsError.relayed(code, {
     message: `No full snapshot of ${cluster} was stored: ${failure.message ?? 'no reason is recorded'}`,
   });
 }

@@ -1,3 +1,4 @@
+import { issueText } from '@etcd-ops/core';
 import { checkClusterSpec, clusterSpecFields, type ClusterSpec } from '@etcd-ops/bus';
 import { scheduleProblems } from '@etcd-ops/schedules';
 import type { z } from 'zod';
@@ -6,7 +7,7 @@ import type { LocalizedText } from '@etcd-ops/messages';
 /** A mistake that a schema cannot detect: an invalid schedule, or a value in no known spelling. */
 export interface SpecFault {
   path: readonly PropertyKey[];
-  message: string | LocalizedText;
+  message: LocalizedText;
 }
 
 export type ReadSpec =
@@ -30,6 +31,11 @@ export function readSpecOrFaults(schema: z.ZodType<ClusterSpec>, value: unknown)
     issues: [...issues, ...joinIssues(value).filter(isUnreported)],
     schedules: scheduleProblems(schedulesOf(value)).filter(isUnreported),
   };
+}
+
+/** Returns all mistakes of a spec that could not be read. */
+export function faultsOf({ issues, schedules }: Exclude<ReadSpec, { spec: ClusterSpec }>): SpecFault[] {
+  return [...issues.map((issue) => ({ path: issue.path, message: issueText(issue) })), ...schedules];
 }
 
 type Schedules = Parameters<typeof scheduleProblems>[0];

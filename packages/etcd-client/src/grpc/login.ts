@@ -56,7 +56,7 @@ export async function readPassword(auth: EtcdAuth): Promise<string> {
   if (auth.password !== undefined) return auth.password;
   if (auth.passwordFile === undefined) {
     throw new EtcdOpsError('CONFIG_INVALID', {
-      message: `The etcd user ${auth.username} has neither password nor password file`,
+      message: { en: `The etcd user ${auth.username} has neither password nor password file`, zh: `etcd 用户 ${auth.username} 既没有密码，也没有密码文件` },
     });
   }
   try {

@@ -6,7 +6,6 @@ import {
   isEtcdOpsError,
   NotTextError,
   readPem,
-  TEXT_REMEDY,
   UnusablePemError,
   type PemUse,
 } from '@etcd-ops/core';
@@ -100,7 +99,7 @@ export class TlsFiles {
 function load(tls: EtcdTlsAccess): TlsMaterial {
   const { ca, cert, key } = readTlsFiles(tls);
   if ((key === undefined) !== (cert === undefined)) {
-    throw new EtcdOpsError('CONFIG_INVALID', { message: 'A TLS certificate and its key must be given together' });
+    throw new EtcdOpsError('CONFIG_INVALID', { message: { en: 'A TLS certificate and its key must be given together', zh: 'TLS 证书与其私钥必须同时给出' } });
   }
   const fingerprint = createHash('sha256');
   for (const pem of [ca, cert, key]) fingerprint.update(`${pem?.length ?? -1}:`).update(pem ?? '');
@@ -148,7 +147,7 @@ function readFile(path: string | undefined, use: PemUse): string | undefined {
     if (!(error instanceof UnusablePemError) && !(error instanceof NotTextError)) throw error;
     throw new EtcdOpsError('ETCD_TLS', {
       message: `The TLS file ${path} cannot be used: ${error.message}`,
-      remedy: error instanceof UnusablePemError ? error.remedy : TEXT_REMEDY,
+      remedy: error.remedy,
       facts: { path },
     });
   }

@@ -1,3 +1,4 @@
+import type { MirrorFailure } from '@etcd-ops/core';
 import type { FailureSentences } from './sentence.ts';
 
 const END_BEFORE = '若要阻止它到达目标，可在它之前结束镜像：`etcd-ops mirror promote REVISION`。';
@@ -104,4 +105,4 @@ export const MIRROR_ZH: Readonly<Record<string, FailureSentences>> = {
     why: '复制所需的时间超过了源保留历史的时长。',
     remedy: '请在首次复制完成之前降低源的压缩频率，或去掉 --from-cluster，改从备份复制。',
   },
-};
+} satisfies Record<MirrorFailure, FailureSentences>;

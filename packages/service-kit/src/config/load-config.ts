@@ -1,4 +1,4 @@
-import { EtcdOpsError, nearestName, plainValue } from '@etcd-ops/core';
+import { EtcdOpsError, issueText, joinTexts, nearestName, plainValue } from '@etcd-ops/core';
 import type { z } from 'zod';
 
 export const ENVIRONMENT_PREFIX = 'ETCD_OPS_';
@@ -66,11 +66,12 @@ function invalid(error: z.ZodError, environment: Environment): EtcdOpsError {
     const key = String(issue.path[0] ?? '');
     const name = key === '' ? 'settings' : environmentName(key);
     const missing = key !== '' && (environment[name] ?? '').trim() === '';
-    return `${name}: ${missing ? 'is required' : issue.message}`;
+    const { en, zh } = missing ? { en: 'is required', zh: '必须给出' } : issueText(issue);
+    return { en: `${name}: ${en}`, zh: `${name}：${zh}` };
   });
   return new EtcdOpsError('CONFIG_INVALID', {
-    message: `${lines.length === 1 ? 'A setting is' : `${lines.length} settings are`} wrong: ${lines.join('; ')}`,
-    remedy: `Correct ${lines.length === 1 ? 'the variable' : 'the variables'} named and start again.`,
+    message: { en: `${lines.length === 1 ? 'A setting is' : `${lines.length} settings are`} wrong: ${joinTexts(lines).en}`, zh: `有 ${lines.length} 处设置有误：${joinTexts(lines).zh}` },
+    remedy: { en: `Correct ${lines.length === 1 ? 'the variable' : 'the variables'} named and start again.`, zh: '请更正所指的环境变量，然后重新启动。' },
   });
 }
 

@@ -1,3 +1,4 @@
+import { rule } from '@etcd-ops/core';
 import { z } from 'zod';
 
 /** Building blocks of settings: environment values are texts, so each of these reads a text (or takes the typed value from code). */
@@ -9,7 +10,7 @@ export function integerSetting(options: { min: number; max: number; default: num
       z
         .string()
         .trim()
-        .regex(/^-?\d+$/, 'must be a whole number')
+        .regex(/^-?\d+$/, rule({ en: 'must be a whole number', zh: '必须是整数' }))
         .transform(Number),
     ])
     .pipe(z.number().int().min(options.min).max(options.max))

@@ -59,8 +59,8 @@ export class FileSource implements ClusterSource {
     const { revision: newest, compactRevision, shown } = this.#options;
     if (time !== undefined || beforeDelete !== undefined) {
       throw new EtcdOpsError('USAGE', {
-        message: `${shown} is a file, which records no times`,
-        remedy: `Name a revision from ${Math.max(1, compactRevision)} to ${newest}.`,
+        message: { en: `${shown} is a file, which records no times`, zh: `${shown} 是单个文件，其中没有记录时间` },
+        remedy: { en: `Name a revision from ${Math.max(1, compactRevision)} to ${newest}.`, zh: `请指定 ${Math.max(1, compactRevision)} 到 ${newest} 之间的 revision。` },
       });
     }
     if (revision < Math.max(1, compactRevision) || revision > newest) {

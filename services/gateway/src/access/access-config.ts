@@ -3,7 +3,7 @@ import { isIP } from 'node:net';
 import { dirname, resolve } from 'node:path';
 import { NoPlainValue, plainValue, readSettingsText, readYaml } from '@etcd-ops/actions';
 import { SESSION_AGE_MS_MAX } from '@etcd-ops/bus';
-import { durationMs, EtcdOpsError } from '@etcd-ops/core';
+import { durationMs, EtcdOpsError, issueText, joinTexts, type LocalizedText, rule } from '@etcd-ops/core';
 import { z } from 'zod';
 import { grantSchema } from './grants.ts';
 
@@ -12,7 +12,7 @@ const durationSchema = (byDefault: string) =>
     .string()
     .default(byDefault)
     .transform((text) => durationMs(text) ?? 0)
-    .refine((ms) => ms > 0, 'must be a duration such as 12h');
+    .refine((ms) => ms > 0, rule({ en: 'must be a duration such as 12h', zh: '必须是时长，如 12h' }));
 
 const oidcSchema = z.strictObject({
   issuer: z.url(),
@@ -34,25 +34,25 @@ export const accessConfigSchema = z
   .strictObject({
     listen: z
       .string()
-      .regex(/^(\[[0-9a-fA-F:]+\]|[^:[\]]+):\d{1,5}$/, 'must be an address and a port, such as 0.0.0.0:8443')
+      .regex(/^(\[[0-9a-fA-F:]+\]|[^:[\]]+):\d{1,5}$/, rule({ en: 'must be an address and a port, such as 0.0.0.0:8443', zh: '必须是地址加端口，如 0.0.0.0:8443' }))
       .default('127.0.0.1:8080'),
     /** As browsers reach this server. */
     url: z.url({ protocol: /^https?$/ }).exactOptional(),
     tls: z.strictObject({ certFile: z.string().min(1), keyFile: z.string().min(1) }).exactOptional(),
     /** Addresses or networks whose X-Forwarded headers are believed. */
     proxies: z
-      .array(z.string().refine(isNetwork, 'must be an address such as 10.0.0.7, or a network such as 10.0.0.0/8'))
+      .array(z.string().refine(isNetwork, rule({ en: 'must be an address such as 10.0.0.7, or a network such as 10.0.0.0/8', zh: '必须是地址（如 10.0.0.7）或网段（如 10.0.0.0/8）' })))
       .default([]),
     usersFile: z.string().min(1).exactOptional(),
     /** In a fleet: signs the cookies of all replicas. Without it, each start has a new key, which ends all sessions. */
     sessionKeyFile: z.string().min(1).exactOptional(),
     idle: durationSchema('1h'),
-    lifetime: durationSchema('12h').refine((ms) => ms <= SESSION_AGE_MS_MAX, 'must be at most 7d'),
+    lifetime: durationSchema('12h').refine((ms) => ms <= SESSION_AGE_MS_MAX, rule({ en: 'must be at most 7d', zh: '不能超过 7d' })),
     oidc: oidcSchema.exactOptional(),
   })
   .refine(({ oidc, url }) => oidc === undefined || url !== undefined, {
     path: ['url'],
-    message: 'is needed for oidc: the provider sends browsers back to it',
+    ...rule({ en: 'is needed for oidc: the provider sends browsers back to it', zh: '是 oidc 必需的：身份提供方会把浏览器重定向回该地址' }),
   });
 export type AccessConfig = z.infer<typeof accessConfigSchema>;
 
@@ -75,7 +75,11 @@ const REMEDY = {
 export async function readAccessConfig(path: string): Promise<AccessConfig> {
   const { data, error } = accessConfigSchema.safeParse(await readSettings(path));
   if (error !== undefined) {
-    throw invalid(path, error.issues.map(({ path: at, message }) => `${at.join('.')} ${message}`.trim()).join('; '));
+    const reasons = error.issues.map((issue) => {
+      const [at, { en, zh }] = [issue.path.join('.'), issueText(issue)];
+      return { en: `${at} ${en}`.trim(), zh: `${at} ${zh}`.trim() };
+    });
+    throw invalid(path, joinTexts(reasons));
   }
   const near = (file: string): string => resolve(dirname(path), file);
   const { tls, usersFile, sessionKeyFile, oidc, ...rest } = data;
@@ -92,12 +96,12 @@ async function readSettings(path: string): Promise<unknown> {
   const text = await readSettingsText(path, { code: 'CONFIG_INVALID', bytesMax: FILE_BYTES_MAX, remedy: REMEDY });
   const { document, faults } = readYaml(text, { uniqueKeys: true });
   if (faults.length > 0) {
-    throw invalid(path, faults.map(({ line, problem }) => `line ${line}: ${problem.en}`).join('; '));
+    throw invalid(path, joinTexts(faults.map(({ line, problem }) => ({ en: `line ${line}: ${problem.en}`, zh: `第 ${line} 行：${problem.zh}` }))));
   }
   try {
     return plainValue(document) ?? {};
   } catch (error) {
-    throw error instanceof NoPlainValue ? invalid(path, error.message) : error;
+    throw error instanceof NoPlainValue ? invalid(path, error.said) : error;
   }
 }
 
@@ -105,10 +109,10 @@ function withSecretNear(oidc: OidcConfig, near: (file: string) => string): OidcC
   return oidc.clientSecretFile === undefined ? oidc : { ...oidc, clientSecretFile: near(oidc.clientSecretFile) };
 }
 
-function invalid(path: string, reason: string): EtcdOpsError {
+function invalid(path: string, reason: LocalizedText): EtcdOpsError {
   return new EtcdOpsError('CONFIG_INVALID', {
-    message: `The access settings in ${path} are not valid: ${reason}`,
-    remedy: REMEDY.en,
+    message: { en: `The access settings in ${path} are not valid: ${reason.en}`, zh: `${path} 中的访问设置无效：${reason.zh}` },
+    remedy: REMEDY,
   });
 }
 
@@ -119,14 +123,14 @@ function invalid(path: string, reason: string): EtcdOpsError {
 export async function readSecretFile(path: string, lengthMin = 1): Promise<string> {
   const secret = await readFile(path, 'utf8').catch((cause: unknown) => {
     throw new EtcdOpsError('CONFIG_INVALID', {
-      message: `The file ${path} cannot be read`,
-      remedy: 'Create it, readable for the user of this process.',
+      message: { en: `The file ${path} cannot be read`, zh: `无法读取文件 ${path}` },
+      remedy: { en: 'Create it, readable for the user of this process.', zh: '请创建该文件，并使此进程的用户可读。' },
       cause,
     });
   });
   if (secret.trim().length >= lengthMin) return secret.trim();
   throw new EtcdOpsError('CONFIG_INVALID', {
-    message: `The secret in ${path} is shorter than ${lengthMin} characters`,
-    remedy: 'Write a random one, for example with `openssl rand -hex 32`.',
+    message: { en: `The secret in ${path} is shorter than ${lengthMin} characters`, zh: `${path} 中的密钥不足 ${lengthMin} 个字符` },
+    remedy: { en: 'Write a random one, for example with `openssl rand -hex 32`.', zh: '请写入随机值，例如用 `openssl rand -hex 32` 生成。' },
   });
 }

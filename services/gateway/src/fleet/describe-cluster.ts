@@ -10,8 +10,8 @@ export function lineOf({ clusters }: FleetLinesAnswer, name: string): FleetLine 
   const line = clusters.find(({ cluster }) => cluster === name);
   if (line !== undefined) return line;
   throw new EtcdOpsError('USAGE', {
-    message: `There is no managed cluster ${name}`,
-    remedy: 'Choose one in the list.',
+    message: { en: `There is no managed cluster ${name}`, zh: `没有名为 ${name} 的受管集群` },
+    remedy: { en: 'Choose one in the list.', zh: '请在列表中选择。' },
   });
 }
 

@@ -92,7 +92,7 @@ export function describeStanding(failure: FleetLine['failures'][number], describ
   if (!Object.hasOwn(ERROR_CODES, code)) {
     return { of, at, code, title: message, detail: message, remedy: remedy ?? '' };
   }
-  const error = new EtcdOpsError(code as ErrorCode, { message, ...(remedy === undefined ? {} : { remedy }) });
+  const error = EtcdOpsError.relayed(code as ErrorCode, { message, ...(remedy === undefined ? {} : { remedy }) });
   const described = describe(error);
   return { of, at, code, title: described.message, detail: described.why, remedy: described.remedy };
 }

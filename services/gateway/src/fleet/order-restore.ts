@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { type PlanAnswer, type RestoreChanges, restoreChangesSchema, type RestoreRequest } from '@etcd-ops/bus';
 import type { RestoreOrder, RestorePlan } from '@etcd-ops/http-api';
 import { restoreCommandWords } from '@etcd-ops/messages';
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, issueTexts, joinTexts } from '@etcd-ops/core';
 import { natsCommand } from './nats-command.ts';
 
 /** The cluster id follows from the token and the members. With the old id, a member that still runs would join the restored cluster. */
@@ -31,10 +31,10 @@ export function restoreRequest(cluster: string, order: RestoreOrder): RestoreReq
 export function changesOf({ changes = {} }: Pick<RestoreOrder, 'changes'>): RestoreChanges {
   const { data, error } = restoreChangesSchema.safeParse(changes);
   if (data !== undefined) return data;
-  const problems = error.issues.map(({ path, message }) => `${['changes', ...path].join('.')}: ${message}`);
+  const problems = issueTexts(error.issues, (path) => ['changes', ...path].join('.'));
   throw new EtcdOpsError('USAGE', {
-    message: problems.join('; '),
-    remedy: 'docs/MESSAGES.md lists the fields of a restore.',
+    message: joinTexts(problems),
+    remedy: { en: 'docs/MESSAGES.md lists the fields of a restore.', zh: 'docs/MESSAGES.md 列出了恢复请求的字段。' },
   });
 }
 

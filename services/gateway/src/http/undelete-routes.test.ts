@@ -43,7 +43,7 @@ test('a fleet plans against its newest backup, and names the command that undele
   const asked: unknown[] = [];
   const plan = async (...[, request]: Parameters<RemotePasts['plan']>): Promise<never> => {
     asked.push(request);
-    throw new EtcdOpsError('USAGE', { message: 'the test ends here' });
+    throw new EtcdOpsError('USAGE', { message: { en: 'the test ends here', zh: '测试到此结束' } });
   };
   expect(await ask({ plan }, '/plan', SELECT)).toMatchObject({ code: 'USAGE', title: 'the test ends here' });
   expect(asked).toEqual([SELECT]);

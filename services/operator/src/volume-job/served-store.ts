@@ -32,7 +32,7 @@ export async function openServedStore(url: string, accessDir: string): Promise<O
     });
     if (response.statusCode === 200) return response;
     const { code, message } = failureSchema.parse(JSON.parse(await text(response)));
-    throw new EtcdOpsError(code in ERROR_CODES ? (code as ErrorCode) : 'STORE_FAILED', { message });
+    throw EtcdOpsError.relayed(code in ERROR_CODES ? (code as ErrorCode) : 'STORE_FAILED', { message });
   };
 
   const retried = async <Result>(attempt: () => Promise<Result>, signal: AbortSignal | undefined): Promise<Result> =>

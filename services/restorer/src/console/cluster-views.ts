@@ -1,6 +1,6 @@
 import { deletedForPage, pastForPage, planAgainstBackup } from '@etcd-ops/actions';
 import type { ViewName, ViewRequest } from '@etcd-ops/bus';
-import { EtcdOpsError, readInventory, retentionPolicyOf, type MomentCacheOptions } from '@etcd-ops/core';
+import { EtcdOpsError, issueText, type MomentCacheOptions, readInventory, retentionPolicyOf } from '@etcd-ops/core';
 import {
   activityQuerySchema,
   deletedQuerySchema,
@@ -106,9 +106,10 @@ function momentOf({ cluster, moment }: Place): { cluster: string; moment: string
 function parse<Value>(schema: z.ZodType<Value>, given: unknown): Value {
   const parsed = schema.safeParse(given);
   if (parsed.success) return parsed.data;
-  const [issue] = parsed.error.issues;
+  const issue = parsed.error.issues[0]!;
+  const [field, { en, zh }] = [issue.path.join('.'), issueText(issue)];
   throw new EtcdOpsError('USAGE', {
-    message: `The request does not fit: ${issue?.path.join('.') ?? ''} ${issue?.message ?? ''}`.trim(),
-    remedy: 'The HTTP API of the console describes the fields of each view.',
+    message: { en: `The request does not fit: ${field} ${en}`, zh: `请求不符合格式：${field} ${zh}` },
+    remedy: { en: 'The HTTP API of the console describes the fields of each view.', zh: '控制台的 HTTP API 文档说明了各视图的字段。' },
   });
 }

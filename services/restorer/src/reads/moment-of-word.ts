@@ -20,10 +20,10 @@ function parseWord(typed: string): MomentWord {
     return parseMomentWord(typed, { nowMs: Date.now() });
   } catch (error) {
     if (!(error instanceof TimeError)) throw error;
-    throw noMoment(typed, error.isTimeLike ? error.message : undefined);
+    throw noMoment(typed, error.isTimeLike ? error.said : undefined);
   }
 }
 
-function noMoment(typed: string, why = 'write a time, a revision, one of a timeline (184467@2), or latest'): Error {
-  return usage(`${JSON.stringify(typed)} is no moment: ${why}`);
+function noMoment(typed: string, why = { en: 'write a time, a revision, one of a timeline (184467@2), or latest', zh: '请写时间、revision、某条时间线的 revision（184467@2）或 latest' }): Error {
+  return usage({ en: `${JSON.stringify(typed)} is no moment: ${why.en}`, zh: `${JSON.stringify(typed)} 不是时刻：${why.zh}` });
 }

@@ -1,5 +1,5 @@
 import { momentSource, repositorySource, selectKeys, type KeysRequest, type SelectedKeys } from '@etcd-ops/actions';
-import { EtcdOpsError, makeScratch } from '@etcd-ops/core';
+import { EtcdOpsError, type LocalizedText, makeScratch } from '@etcd-ops/core';
 import { openRequested, type MomentRequest, type ReadContext, type ReadRepository } from './read-context.ts';
 
 interface Lookup {
@@ -28,6 +28,6 @@ export async function requestedKeys(
   return await selectKeys(request, { sources: { moments: sources, history }, labels });
 }
 
-export function usage(message: string): EtcdOpsError {
-  return new EtcdOpsError('USAGE', { message, remedy: 'docs/MESSAGES.md lists the fields of each request.' });
+export function usage(message: LocalizedText): EtcdOpsError {
+  return new EtcdOpsError('USAGE', { message, remedy: { en: 'docs/MESSAGES.md lists the fields of each request.', zh: 'docs/MESSAGES.md 列出了各请求的字段。' } });
 }

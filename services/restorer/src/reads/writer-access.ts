@@ -60,7 +60,7 @@ async function accessIn(own: string, cluster: string): Promise<EtcdAccess> {
     try {
       return decodeLines(await readBounded(path, FILE_BYTES_MAX));
     } catch (cause) {
-      throw new EtcdOpsError('CONFIG_INVALID', { message: `The file ${path} cannot be read`, cause });
+      throw new EtcdOpsError('CONFIG_INVALID', { message: { en: `The file ${path} cannot be read`, zh: `无法读取文件 ${path}` }, cause });
     }
   };
   const endpoints = (await textOf('endpoints'))

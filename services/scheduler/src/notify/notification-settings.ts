@@ -1,3 +1,4 @@
+import { rule } from '@etcd-ops/core';
 import { NOTIFIED_EVENTS, type NotifiedEventKind } from '@etcd-ops/bus';
 import { z } from 'zod';
 import { CHAT_FORMATS } from './chat-formats.ts';
@@ -18,7 +19,7 @@ export const notificationsSchema = z
         /** Signs messages to DingTalk and Feishu. */
         secretFile: pathSchema.exactOptional(),
       })
-      .refine(({ url, urlFile }) => (url === undefined) !== (urlFile === undefined), 'needs either url or urlFile')
+      .refine(({ url, urlFile }) => (url === undefined) !== (urlFile === undefined), rule({ en: 'needs either url or urlFile', zh: 'url 与 urlFile 必须且只能给出一个' }))
       .exactOptional(),
     /** A program with its arguments. It gets the JSON on standard input, without a shell. */
     command: z.array(z.string().min(1).max(4_096)).min(1).max(64).exactOptional(),
@@ -30,7 +31,7 @@ export const notificationsSchema = z
     timeoutMs: z.number().int().min(100).max(60_000).default(10_000),
     attemptsMax: z.number().int().min(1).max(10).default(5),
   })
-  .refine(({ webhook, command }) => webhook !== undefined || command !== undefined, 'needs a webhook or a command');
+  .refine(({ webhook, command }) => webhook !== undefined || command !== undefined, rule({ en: 'needs a webhook or a command', zh: '需要 webhook 或 command' }));
 
 export type Notifications = z.output<typeof notificationsSchema>;
 

@@ -1,4 +1,5 @@
 import { EtcdOpsError } from '../../base/errors.ts';
+import type { LocalizedText } from '../../base/localized-text.ts';
 
 /** One member of the restored cluster: its name and the peer URLs it advertises. */
 export interface MemberSpec {
@@ -24,7 +25,7 @@ export function parseInitialCluster(text: string): MemberSpec[] {
   for (const part of text.split(',')) {
     if (part === '') continue;
     const equals = part.indexOf('=');
-    if (equals < 0) throw usage(`'${part}' has no peer URL; write it as name=http://host:2380`);
+    if (equals < 0) throw usage({ en: `'${part}' has no peer URL; write it as name=http://host:2380`, zh: `'${part}' 没有 peer URL；请写成 name=http://host:2380` });
     const name = part.slice(0, equals);
     const urls = urlsByName.get(name) ?? [];
     urls.push(part.slice(equals + 1));
@@ -35,18 +36,18 @@ export function parseInitialCluster(text: string): MemberSpec[] {
 
 /** Checks and normalises members given as objects; parseInitialCluster uses it as well. */
 export function checkMemberSpecs(specs: readonly MemberSpec[]): MemberSpec[] {
-  if (specs.length === 0) throw usage('it names no member');
-  if (specs.length > MEMBERS_MAX) throw usage(`it names ${specs.length} members; ${MEMBERS_MAX} is the limit`);
+  if (specs.length === 0) throw usage({ en: 'it names no member', zh: '没有列出任何成员' });
+  if (specs.length > MEMBERS_MAX) throw usage({ en: `it names ${specs.length} members; ${MEMBERS_MAX} is the limit`, zh: `列出了 ${specs.length} 个成员，上限是 ${MEMBERS_MAX} 个` });
   const names = new Set<string>();
   const seenUrls = new Set<string>();
   return specs.map((spec) => {
     checkName(spec.name);
-    if (names.has(spec.name)) throw usage(`the member '${spec.name}' is there twice`);
+    if (names.has(spec.name)) throw usage({ en: `the member '${spec.name}' is there twice`, zh: `成员 '${spec.name}' 出现了两次` });
     names.add(spec.name);
-    if (spec.peerUrls.length === 0) throw usage(`the member '${spec.name}' has no peer URL`);
+    if (spec.peerUrls.length === 0) throw usage({ en: `the member '${spec.name}' has no peer URL`, zh: `成员 '${spec.name}' 没有 peer URL` });
     const peerUrls = spec.peerUrls.map((url) => normalisePeerUrl(spec.name, url)).sort(compareUtf8);
     for (const url of peerUrls) {
-      if (seenUrls.has(url)) throw usage(`the peer URL ${url} is there twice`);
+      if (seenUrls.has(url)) throw usage({ en: `the peer URL ${url} is there twice`, zh: `peer URL ${url} 出现了两次` });
       seenUrls.add(url);
     }
     return { name: spec.name, peerUrls };
@@ -54,15 +55,15 @@ export function checkMemberSpecs(specs: readonly MemberSpec[]): MemberSpec[] {
 }
 
 function checkName(name: string): void {
-  if (name === '') throw usage('a member has an empty name');
+  if (name === '') throw usage({ en: 'a member has an empty name', zh: '有成员的名称为空' });
   if (!name.isWellFormed() || Buffer.byteLength(name) > NAME_BYTES_MAX) {
-    throw usage(`a member's name must be at most ${NAME_BYTES_MAX} bytes of UTF-8`);
+    throw usage({ en: `a member's name must be at most ${NAME_BYTES_MAX} bytes of UTF-8`, zh: `成员名称须为 UTF-8，且不超过 ${NAME_BYTES_MAX} 字节` });
   }
   // oxlint-disable-next-line no-control-regex -- Go releases escape control characters differently, and no real name contains them.
   if (/[\u0000-\u001f\u007f]/.test(name)) {
-    throw usage(`the member name ${JSON.stringify(name)} holds a control character`);
+    throw usage({ en: `the member name ${JSON.stringify(name)} holds a control character`, zh: `成员名称 ${JSON.stringify(name)} 含有控制字符` });
   }
-  if (name.includes(',') || name.includes('=')) throw usage(`the member name '${name}' must not hold ',' or '='`);
+  if (name.includes(',') || name.includes('=')) throw usage({ en: `the member name '${name}' must not hold ',' or '='`, zh: `成员名称 '${name}' 不能含有 ',' 或 '='` });
 }
 
 function normalisePeerUrl(name: string, text: string): string {
@@ -70,22 +71,22 @@ function normalisePeerUrl(name: string, text: string): string {
   const match = HTTP_URL.exec(url) ?? UNIX_URL.exec(url);
   // Go lower-cases the scheme and keeps the host unchanged.
   if (match !== null && match[2] !== '') return `${match[1]!.toLowerCase()}://${match[2]!}`;
-  const subject = `the peer URL '${url}' of '${name}'`;
+  const subject = { en: `the peer URL '${url}' of '${name}'`, zh: `'${name}' 的 peer URL '${url}'` };
   if (!/^(https?|unixs?):\/\//i.test(url)) {
-    throw usage(`${subject} must begin with http://, https://, unix:// or unixs://`);
+    throw usage({ en: `${subject.en} must begin with http://, https://, unix:// or unixs://`, zh: `${subject.zh} 必须以 http://、https://、unix:// 或 unixs:// 开头` });
   }
-  if (/^https?:\/\/[^/?#]+\//i.test(url)) throw usage(`${subject} must not have a path`);
-  if (/[@?#]/.test(url)) throw usage(`${subject} must not have a user, query or fragment`);
-  throw usage(`${subject} must have the form http://host:port`);
+  if (/^https?:\/\/[^/?#]+\//i.test(url)) throw usage({ en: `${subject.en} must not have a path`, zh: `${subject.zh} 不能带路径` });
+  if (/[@?#]/.test(url)) throw usage({ en: `${subject.en} must not have a user, query or fragment`, zh: `${subject.zh} 不能带用户名、查询参数或片段` });
+  throw usage({ en: `${subject.en} must have the form http://host:port`, zh: `${subject.zh} 必须写成 http://host:port` });
 }
 
 function compareUtf8(left: string, right: string): number {
   return Buffer.compare(Buffer.from(left), Buffer.from(right));
 }
 
-function usage(rule: string): EtcdOpsError {
+function usage(rule: LocalizedText): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
-    message: `Initial cluster: ${rule}`,
-    remedy: 'Give every member as name=peer-URL, separated by commas, the same text for every member.',
+    message: { en: `Initial cluster: ${rule.en}`, zh: `初始集群（--initial-cluster）有误：${rule.zh}` },
+    remedy: { en: 'Give every member as name=peer-URL, separated by commas, the same text for every member.', zh: '请把每个成员写成 name=peer-URL，用逗号分隔；所有成员使用相同的内容。' },
   });
 }

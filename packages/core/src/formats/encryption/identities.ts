@@ -1,5 +1,6 @@
 import type { Decrypter } from 'age-encryption';
 import { inspect } from 'node:util';
+import type { LocalizedText } from '../../base/localized-text.ts';
 import { plainValue } from '../../base/plain-value.ts';
 import { identitiesOfCommand, type KeyText } from './identity-command.ts';
 import { invalidKeys, readKeyFile } from './key-file.ts';
@@ -47,7 +48,7 @@ export class Identities {
     command?: string | undefined;
   }): Promise<Identities> {
     const sources: KeyText[] = [];
-    for (const path of files) sources.push({ name: path, text: await readKeyFile(path, 'identity file') });
+    for (const path of files) sources.push({ name: path, text: await readKeyFile(path, { en: 'identity file', zh: '密钥（identity）文件' }) });
     if (command !== undefined) sources.push(await identitiesOfCommand(command));
     const secrets: string[] = [];
     const fingerprints: string[] = [];
@@ -56,13 +57,13 @@ export class Identities {
       for (const [index, line] of whole.split('\n').entries()) {
         const text = plainValue(line);
         if (text === '' || text.startsWith('#')) continue;
-        fingerprints.push(await fingerprintOfSecret(text, `${name}, line ${index + 1}`));
+        fingerprints.push(await fingerprintOfSecret(text, { en: `${name}, line ${index + 1}`, zh: `${name} 第 ${index + 1} 行` }));
         secrets.push(text);
       }
-      if (secrets.length === before) throw invalidKeys(`${name} holds no identity`);
+      if (secrets.length === before) throw invalidKeys({ en: `${name} holds no identity`, zh: `${name} 中没有密钥（identity）` });
     }
     if (secrets.length > IDENTITIES_MAX) {
-      throw invalidKeys(`${secrets.length} identities are more than ${IDENTITIES_MAX}`);
+      throw invalidKeys({ en: `${secrets.length} identities are more than ${IDENTITIES_MAX}`, zh: `有 ${secrets.length} 个密钥，超过了上限 ${IDENTITIES_MAX}` });
     }
     return new Identities(secrets, fingerprints);
   }
@@ -115,23 +116,23 @@ export class Identities {
   }
 }
 
-async function fingerprintOfSecret(text: string, where: string): Promise<string> {
+async function fingerprintOfSecret(text: string, where: LocalizedText): Promise<string> {
   if (text.startsWith('-----BEGIN AGE ENCRYPTED FILE') || text.startsWith('age-encryption.org/')) {
     throw invalidKeys(
-      `${where}: the identity file is itself encrypted`,
-      'Decrypt it to a place in memory first: `age --decrypt key.age > /dev/shm/key.txt`.',
+      { en: `${where.en}: the identity file is itself encrypted`, zh: `${where.zh}：密钥文件本身已加密` },
+      { en: 'Decrypt it to a place in memory first: `age --decrypt key.age > /dev/shm/key.txt`.', zh: '请先把它解密到内存中：`age --decrypt key.age > /dev/shm/key.txt`。' },
     );
   }
   if (/^-----BEGIN|^ssh-/.test(text)) {
-    throw invalidKeys(`${where} is an SSH key, which etcd-ops does not decrypt with`, 'Use a key of `age-keygen`.');
+    throw invalidKeys({ en: `${where.en} is an SSH key, which etcd-ops does not decrypt with`, zh: `${where.zh}是 SSH 密钥，etcd-ops 不用它解密` }, { en: 'Use a key of `age-keygen`.', zh: '请使用 `age-keygen` 生成的密钥。' });
   }
-  if (text.startsWith('AGE-PLUGIN-')) throw invalidKeys(`${where} needs an age plugin, and etcd-ops runs none`);
+  if (text.startsWith('AGE-PLUGIN-')) throw invalidKeys({ en: `${where.en} needs an age plugin, and etcd-ops runs none`, zh: `${where.zh}需要 age 插件，而 etcd-ops 不运行插件` });
   const { Decrypter, identityToRecipient } = await import('age-encryption');
   try {
     new Decrypter().addIdentity(text);
     return fingerprintOf(await identityToRecipient(text));
   } catch {
     // The library's message might quote its input.
-    throw invalidKeys(`${where} is not an age identity`, 'A line of a key file looks like AGE-SECRET-KEY-1...');
+    throw invalidKeys({ en: `${where.en} is not an age identity`, zh: `${where.zh}不是 age 密钥` }, { en: 'A line of a key file looks like AGE-SECRET-KEY-1...', zh: '密钥文件中的一行形如 AGE-SECRET-KEY-1...' });
   }
 }

@@ -72,7 +72,7 @@ const PLAN_CODES: readonly ErrorCode[] = [
 export async function restoreAround(options: RestoreAroundOptions): Promise<RestoreAroundReport> {
   const { inventory, restoreTo, allowOlder, safeBump: wanted, onPlan, receipt, ...rest } = options;
   if (wanted !== undefined && wanted !== false && rest.bumpRevision !== undefined) {
-    throw new EtcdOpsError('USAGE', { message: 'Either a bump is given, or a safe one is to be computed' });
+    throw new EtcdOpsError('USAGE', { message: { en: 'Either a bump is given, or a safe one is to be computed', zh: '指定 revision 提升量与自动计算安全的提升量只能二选一' } });
   }
   const { store, identities, signal } = options;
   const exclude = new Set<string>();

@@ -1,5 +1,6 @@
 import { join, resolve } from 'node:path';
 import { EtcdOpsError } from '../../base/errors.ts';
+import type { LocalizedText } from '../../base/localized-text.ts';
 import type { MemberSpec } from '../../formats/datadir/initial-cluster.ts';
 import { computeMembership, memberByName, type Member, type Membership } from '../../formats/datadir/membership.ts';
 import { ETCD_TARGETS, targetOfVersion, type EtcdTarget } from '../../formats/datadir/store-buckets.ts';
@@ -159,21 +160,21 @@ export function directoriesOf(members: readonly { dataDir: string; walDir?: stri
 /** @throws EtcdOpsError USAGE naming what is wrong. Resolves links, and changes no file. */
 export function settleOptions(options: RestoreOptions): RestoreSettings {
   const membership = computeMembership(options.initialCluster, options.token);
-  if (options.dataDirs.length === 0) throw usage('No data directory is named');
+  if (options.dataDirs.length === 0) throw usage({ en: 'No data directory is named', zh: '没有指定数据目录' });
   const members = options.dataDirs.map((wanted) => settleMember(wanted, membership));
   checkPlaces(directoriesOf(members), options);
   if (new Set(members.map(({ member }) => member.id)).size !== members.length) {
-    throw usage('A member has two data directories');
+    throw usage({ en: 'A member has two data directories', zh: '同一个成员有两个数据目录' });
   }
   const { etcdVersion } = options.plan.full.manifest;
   const target = options.target ?? targetOfVersion(etcdVersion);
   if (target === undefined) {
     throw usage(
-      `The full was made by etcd '${etcdVersion}': name the target release line (${ETCD_TARGETS.join(', ')})`,
+      { en: `The full was made by etcd '${etcdVersion}': name the target release line (${ETCD_TARGETS.join(', ')})`, zh: `该全量备份由 etcd '${etcdVersion}' 生成：请指定目标版本系列（${ETCD_TARGETS.join('、')}）` },
     );
   }
   if (options.lastKeys !== undefined && options.bumpRevision !== undefined) {
-    throw usage('Keys cannot be added to a store whose revision is raised');
+    throw usage({ en: 'Keys cannot be added to a store whose revision is raised', zh: '提升 revision 时不能再添加 key' });
   }
   return {
     membership,
@@ -207,11 +208,11 @@ function bumpedRevision({ bumpRevision, plan }: RestoreOptions): Revision | unde
 
 function bounded(name: string, value: number, max: number): number {
   if (!Number.isSafeInteger(value) || value < 1 || value > max) {
-    throw usage(`${name} must be a whole number from 1 to ${max}, not ${value}`);
+    throw usage({ en: `${name} must be a whole number from 1 to ${max}, not ${value}`, zh: `${name} 必须是 1 到 ${max} 的整数，而不是 ${value}` });
   }
   return value;
 }
 
-function usage(message: string): EtcdOpsError {
+function usage(message: LocalizedText): EtcdOpsError {
   return new EtcdOpsError('USAGE', { message });
 }

@@ -1,6 +1,6 @@
 import { EtcdOpsError } from '../../base/errors.ts';
 import { readPem, UnusablePemError } from '../../base/pem.ts';
-import { NotTextError, readBounded, TEXT_REMEDY } from '../../base/text-file.ts';
+import { NotTextError, readBounded } from '../../base/text-file.ts';
 
 /** Maximum file size. The CA bundle of a whole system has some 250 kB. */
 const FILE_BYTES_MAX = 16 * 1024 * 1024;
@@ -15,13 +15,13 @@ export async function readStoreCertificates(path: string): Promise<string> {
   } catch (cause) {
     if (cause instanceof UnusablePemError || cause instanceof NotTextError) {
       throw new EtcdOpsError('CONFIG_INVALID', {
-        message: `The CA certificates of the store, ${path}, cannot be used: ${cause.message}`,
-        remedy: cause instanceof UnusablePemError ? cause.remedy : TEXT_REMEDY,
+        message: { en: `The CA certificates of the store, ${path}, cannot be used: ${cause.message}`, zh: `存储的 CA 证书 ${path} 无法使用：${cause.reason.zh}` },
+        remedy: cause.remedy,
       });
     }
     throw new EtcdOpsError('CONFIG_INVALID', {
-      message: `The CA certificates of the store cannot be read from ${path}`,
-      remedy: 'Name a readable file of certificates (PEM) with --store-cacert.',
+      message: { en: `The CA certificates of the store cannot be read from ${path}`, zh: `无法从 ${path} 读取存储的 CA 证书` },
+      remedy: { en: 'Name a readable file of certificates (PEM) with --store-cacert.', zh: '请用 --store-cacert 指定可读的证书文件（PEM）。' },
       cause,
     });
   }

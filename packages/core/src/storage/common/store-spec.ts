@@ -10,6 +10,7 @@ import {
 import { z } from 'zod';
 import { hasPossiblePort } from '../../base/endpoint-port.ts';
 import { lazily } from '../../base/lazily.ts';
+import { rule } from '../../base/schema-issues.ts';
 import { isKeyPart, KEY_BYTES_MAX } from './key-rules.ts';
 
 /** The smallest part that S3 accepts; also the default of the older etcd-ops. */
@@ -20,7 +21,7 @@ export const PARTS_IN_FLIGHT_MAX_DEFAULT = 5;
 const pathSchema = lazily(() => z.string().min(1).max(4096));
 const positiveInteger = lazily(() => z.number().int().min(1).max(Number.MAX_SAFE_INTEGER));
 const bucketNameSchema = lazily(() =>
-  z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._-]{1,254}$/, 'the name of a bucket: letters, digits, dots and dashes'),
+  z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._-]{1,254}$/, rule({ en: 'the name of a bucket: letters, digits, dots and dashes', zh: 'bucket 名称只能包含字母、数字、点和短横线' })),
 );
 const prefixSchema = lazily(() =>
   z
@@ -28,7 +29,7 @@ const prefixSchema = lazily(() =>
     .max(KEY_BYTES_MAX / 2)
     .refine(
       (prefix) => prefix.replace(/\/$/, '').split('/').every(isKeyPart),
-      'a path of letters, digits, dots, dashes, underscores and =',
+      rule({ en: 'a path of letters, digits, dots, dashes, underscores and =', zh: '路径只能包含字母、数字、点、短横线、下划线和 =' }),
     ),
 );
 /** Must not contain secrets, nor anything after the host that could be mistaken for a path. */
@@ -36,8 +37,8 @@ const endpointSchema = lazily(() =>
   z
     .string()
     .max(1024)
-    .regex(/^(https?:\/\/)?[^\s/@?#]+\/?$/, 'host, host:port or http(s)://host:port, without credentials and path')
-    .refine(hasPossiblePort, 'a port is a number from 1 to 65535'),
+    .regex(/^(https?:\/\/)?[^\s/@?#]+\/?$/, rule({ en: 'host, host:port or http(s)://host:port, without credentials and path', zh: '应为 host、host:port 或 http(s)://host:port，不带凭证和路径' }))
+    .refine(hasPossiblePort, rule({ en: 'a port is a number from 1 to 65535', zh: '端口应为 1 到 65535 的数字' })),
 );
 
 function endpointWithPath({ pattern, shown }: NonNullable<RemoteProvider['endpointPath']>): z.ZodString {
@@ -48,7 +49,7 @@ function endpointWithPath({ pattern, shown }: NonNullable<RemoteProvider['endpoi
   return z
     .string()
     .max(1024)
-    .refine(isEndpoint, `host, host:port or http(s)://host:port, without credentials; the only path is ${shown}`);
+    .refine(isEndpoint, rule({ en: `host, host:port or http(s)://host:port, without credentials; the only path is ${shown}`, zh: `应为 host、host:port 或 http(s)://host:port，不带凭证；路径只能是 ${shown}` }));
 }
 
 /** Location of secrets on the hosts that open the store; never the secrets themselves. Default: the SDK's own chain and environment. */
@@ -62,7 +63,7 @@ const credentialsSchema = lazily(() =>
       /** A profile of the SDK's shared configuration. */
       profile: z.string().min(1).max(256).exactOptional(),
     })
-    .refine((given) => Object.keys(given).length === 1, 'exactly one of directory, file and profile'),
+    .refine((given) => Object.keys(given).length === 1, rule({ en: 'exactly one of directory, file and profile', zh: 'directory、file 和 profile 必须且只能给出一个' })),
 );
 
 const encryptionSchema = lazily(() =>
@@ -81,7 +82,7 @@ const remoteFields = lazily(() => ({
   endpoint: endpointSchema().exactOptional(),
   region: z
     .string()
-    .regex(/^[A-Za-z0-9-]{1,64}$/, 'letters, digits and dashes')
+    .regex(/^[A-Za-z0-9-]{1,64}$/, rule({ en: 'letters, digits and dashes', zh: '只能包含字母、数字和短横线' }))
     .exactOptional(),
   /** CA certificates (PEM) to trust in addition to the system's. */
   caFile: pathSchema().exactOptional(),

@@ -1,0 +1,21 @@
+/** Failures of a mirror that share a general code; the fact `ofMirror` tells them apart. */
+export type MirrorFailure =
+  | 'unknown'
+  | 'paused'
+  | 'checkpoint-gone'
+  | 'skip-passed'
+  | 'skip-forked'
+  | 'skip-no-timeline'
+  | 'skip-not-stored'
+  | 'skip-not-replayed'
+  | 'skips-too-many'
+  | 'pattern'
+  | 'end-passed'
+  | 'end-in-future'
+  | 'end-without-backups'
+  | 'end-not-stored'
+  | 'end-not-reached'
+  | 'mixed'
+  | 'differs'
+  | 'position-compacted'
+  | 'copy-compacted';

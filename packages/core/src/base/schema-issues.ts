@@ -1,0 +1,57 @@
+import type { z } from 'zod';
+import zhCN from 'zod/v4/locales/zh-CN.js';
+import type { LocalizedText } from './localized-text.ts';
+
+/** Zod copies unknown properties of an issue. This one is a function, so the JSON in the message of a ZodError stays English. */
+interface Translated {
+  inChinese: () => string;
+}
+
+const TYPES_ZH: Readonly<Record<string, string>> = {
+  string: '文本',
+  number: '数字',
+  int: '整数',
+  boolean: ' true 或 false',
+  array: '列表',
+  object: '一组设置',
+  record: '一组键值',
+};
+
+/** The message of a check in a schema of settings: `.regex(pattern, rule({ en, zh }))`. */
+export function rule({ en, zh }: LocalizedText): { error: (issue: object) => string } {
+  return {
+    error: (issue) => {
+      Object.assign(issue, { inChinese: () => zh } satisfies Translated);
+      return en;
+    },
+  };
+}
+
+/** The same for an issue that a check adds itself. */
+export function brokenRule({ en, zh }: LocalizedText): Translated & { code: 'custom'; message: string } {
+  return { code: 'custom', message: en, inChinese: () => zh };
+}
+
+/** Returns what a schema found wrong, in both languages: the text of our own rule, or that of zod's locale. */
+export function issueText(issue: z.core.$ZodIssue): LocalizedText {
+  return { en: issue.message, zh: (issue as Partial<Translated>).inChinese?.() ?? generalZh(issue) };
+}
+
+function generalZh(issue: z.core.$ZodIssue): string {
+  if (issue.code === 'custom') return issue.message;
+  // The locale would name the type of the input, which a finished issue no longer has.
+  if (issue.code === 'invalid_type') return `应为${TYPES_ZH[issue.expected] ?? ` ${issue.expected}`}`;
+  const said = zhCN().localeError(issue as z.core.$ZodRawIssue);
+  return (typeof said === 'string' ? said : said?.message) ?? issue.message;
+}
+
+/** Returns `place: what is wrong` for each issue. */
+export function issueTexts(
+  issues: readonly z.core.$ZodIssue[],
+  placeOf: (path: readonly PropertyKey[]) => string,
+): LocalizedText[] {
+  return issues.map((issue) => {
+    const [place, { en, zh }] = [placeOf(issue.path), issueText(issue)];
+    return place === '' ? { en, zh } : { en: `${place}: ${en}`, zh: `${place}：${zh}` };
+  });
+}
