@@ -181,8 +181,8 @@ export class LocalReads implements Reads {
     const source = this.#sources.get(cluster);
     if (source !== undefined) return source;
     throw new EtcdOpsError('NO_BACKUP', {
-      message: `There is no cluster ${cluster}`,
-      remedy: `Available: ${[...this.#sources.keys()].join(', ')}.`,
+      message: { en: `There is no cluster ${cluster}`, zh: `没有名为 ${cluster} 的集群` },
+      remedy: { en: `Available: ${[...this.#sources.keys()].join(', ')}.`, zh: `现有：${[...this.#sources.keys()].join('、')}。` },
     });
   }
 

@@ -85,7 +85,7 @@ export async function acceptSnapshot(
   } else {
     const { lastSequence } = await streamFacts(bus, spec.name);
     if (lastSequence < 1) {
-      throw new EtcdOpsError('NOTHING_TO_DO', { message: `No event of ${spec.name} was captured yet` });
+      throw new EtcdOpsError('NOTHING_TO_DO', { message: { en: `No event of ${spec.name} was captured yet`, zh: `尚未捕获 ${spec.name} 的任何事件` } });
     }
     task = { ...base, kind, cutSequence: lastSequence, cause: 'flush' };
   }

@@ -69,8 +69,8 @@ async function compactRevisionOf(
   if (revision !== undefined) {
     if (revision >= 1 && revision <= head) return revision;
     throw new EtcdOpsError('REVISION_NOT_RESTORABLE', {
-      message: `Revision ${revision} is not one of 1 to ${head}, which the backups hold`,
-      remedy: `Only timeline ${timeline}, the newest, is compacted. \`restore --timeline\` reaches the revisions of earlier ones.`,
+      message: { en: `Revision ${revision} is not one of 1 to ${head}, which the backups hold`, zh: `revision ${revision} 不在备份所含的 1 至 ${head} 之内` },
+      remedy: { en: `Only timeline ${timeline}, the newest, is compacted. \`restore --timeline\` reaches the revisions of earlier ones.`, zh: `只压缩最新的时间线 ${timeline}。较早时间线的 revision 可用 \`restore --timeline\` 恢复。` },
     });
   }
   if (keepHistory === undefined) return head;
@@ -111,7 +111,7 @@ cause,
 
 function noHistory(compactAt: number, { revision, timeline }: RestorePlan): EtcdOpsError {
   return new EtcdOpsError('REVISION_NOT_RESTORABLE', {
-    message: `No full of timeline ${timeline} holds the history from revision ${compactAt} on and leads up to ${revision}`,
-    remedy: 'Keep less history; `list` shows the fulls and where each was compacted.',
+    message: { en: `No full of timeline ${timeline} holds the history from revision ${compactAt} on and leads up to ${revision}`, zh: `时间线 ${timeline} 中没有既包含自 revision ${compactAt} 起的历史、又能到达 ${revision} 的全量备份` },
+    remedy: { en: 'Keep less history; `list` shows the fulls and where each was compacted.', zh: '请少保留一些历史；`list` 会列出各全量备份及其压缩位置。' },
   });
 }

@@ -48,7 +48,7 @@ export class LiveEtcd implements AsyncDisposable {
   ): Promise<Answer> {
     const access = writes ? this.#options.write : this.#options.read;
     if (access === undefined) {
-      throw new EtcdOpsError('ETCD_AUTH', { message: 'There is no credential for writing', remedy: 'Give one.' });
+      throw new EtcdOpsError('ETCD_AUTH', { message: { en: 'There is no credential for writing', zh: '没有用于写入的凭证' }, remedy: { en: 'Give one.', zh: '请提供凭证。' } });
     }
     const user = (access.auth ?? access.maintenanceAuth)?.username;
     try {

@@ -68,8 +68,8 @@ export async function planSnapshotFile(
   const lowest = Math.max(info.compactRevision, 1);
   if (revision > newest || revision < lowest) {
     throw new EtcdOpsError('REVISION_NOT_RESTORABLE', {
-      message: `${file} holds the revisions ${lowest} to ${newest}, not ${revision}`,
-      remedy: 'Omit --revision for its newest state.',
+      message: { en: `${file} holds the revisions ${lowest} to ${newest}, not ${revision}`, zh: `${file} 包含 revision ${lowest} 至 ${newest}，没有 ${revision}` },
+      remedy: { en: 'Omit --revision for its newest state.', zh: '去掉 --revision 即为其最新状态。' },
     });
   }
   const full = entryOf(path, { bytes, info });
@@ -124,8 +124,8 @@ function sizeOf(path: string): number {
   const facts = statSync(path, { throwIfNoEntry: false });
   if (facts?.isFile() === true) return facts.size;
   throw new EtcdOpsError('STORE_NOT_FOUND', {
-    message: facts === undefined ? `There is no file ${path}` : `${path} is not a file`,
-    remedy: 'Name the file that `etcdctl snapshot save` wrote.',
+    message: facts === undefined ? { en: `There is no file ${path}`, zh: `文件 ${path} 不存在` } : { en: `${path} is not a file`, zh: `${path} 不是文件` },
+    remedy: { en: 'Name the file that `etcdctl snapshot save` wrote.', zh: '请指定 `etcdctl snapshot save` 生成的文件。' },
   });
 }
 

@@ -11,6 +11,7 @@ import {
   type TargetDeletions,
   type UndeleteOptions,
 } from '@etcd-ops/core';
+import { describeFailureIn } from '../failures/describe-failure.ts';
 import { momentSource, repositorySource } from '../selection/key-sources.ts';
 import { requireNamed } from '../selection/require-named.ts';
 import { namesObjects, selectObjectWords, type SelectContext } from '../selection/select-keys.ts';
@@ -161,7 +162,11 @@ async function withSuggestion(
   } catch (found) {
     if (!(found instanceof SelectionError)) throw found;
     const { code, message, facts } = error;
-    return EtcdOpsError.relayed(code, { message, facts, remedy: `${found.message}. ${found.remedy} ${error.remedy}` });
+    const remedy = {
+      en: `${found.message}. ${found.remedy} ${error.remedy}`,
+      zh: `${found.said.message.zh}。${found.said.remedy.zh}${describeFailureIn('zh', error)!.remedy}`,
+    };
+    return EtcdOpsError.relayed(code, { message, facts, remedy });
   }
 }
 

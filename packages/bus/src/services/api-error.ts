@@ -1,5 +1,6 @@
-import { ERROR_CODES, EtcdOpsError, isEtcdOpsError, type ErrorCode } from '@etcd-ops/core';
+import { ERROR_CODES, type ErrorCode, EtcdOpsError, type FailureFacts, isEtcdOpsError } from '@etcd-ops/core';
 import { z } from 'zod';
+import { failureSchema } from '../messages/failure.ts';
 
 /** Body of every error answer. The code is one of core's registry, or INTERNAL. */
 export const apiErrorSchema = z.object({
@@ -29,11 +30,23 @@ export function errorBody(error: unknown): ApiErrorBody {
   return { error: { code: 'INTERNAL', message: 'Unexpected error; the log of the service has the details.' } };
 }
 
+/** Header of an error answer: the facts of the failure as JSON, from which the caller builds its Chinese text. */
+export const FACTS_HEADER = 'Etcd-Ops-Facts';
+
 /** Recreates the remote error from an error answer. */
-export function errorOf(body: ApiErrorBody): EtcdOpsError {
+export function errorOf(body: ApiErrorBody, factsHeader = ''): EtcdOpsError {
   const { code, message, remedy } = body.error;
   if (!isErrorCode(code)) return new EtcdOpsError('BUS_FAILED', { message: `${code}: ${message}` });
-  return EtcdOpsError.relayed(code, { message, ...(remedy === undefined ? {} : { remedy }) });
+  return EtcdOpsError.relayed(code, { message, facts: factsIn(factsHeader), ...(remedy === undefined ? {} : { remedy }) });
+}
+
+/** Older services send no facts, and the English text is complete without them. */
+function factsIn(header: string): FailureFacts {
+  try {
+    return failureSchema.shape.facts.parse(JSON.parse(header)) ?? {};
+  } catch {
+    return {};
+  }
 }
 
 function isErrorCode(code: string): code is ErrorCode {

@@ -4,7 +4,7 @@ import type { z } from 'zod';
 import { toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
 import { apiSubject } from '../names.ts';
-import { apiErrorSchema, errorOf } from './api-error.ts';
+import { apiErrorSchema, errorOf, FACTS_HEADER } from './api-error.ts';
 
 const TIMEOUT_MS = 12_000;
 
@@ -29,7 +29,7 @@ export async function callApi<Answer>(
   const body = parse(subject, message);
   if ((message.headers?.get(ServiceErrorCodeHeader) ?? '') !== '') {
     const failure = apiErrorSchema.safeParse(body);
-    if (failure.success) throw errorOf(failure.data);
+    if (failure.success) throw errorOf(failure.data, message.headers?.get(FACTS_HEADER));
     throw new EtcdOpsError('BUS_MESSAGE_INVALID', { message: `${subject} failed and gave no reason` });
   }
   const answer = options.answer.safeParse(body);
@@ -54,8 +54,8 @@ function parse(subject: string, message: Msg): unknown {
 
 function notServed(subject: string, cause: unknown): EtcdOpsError {
   return new EtcdOpsError('BUS_UNREACHABLE', {
-    message: `No service answers requests to ${subject}`,
-    remedy: 'Start the service that answers them: the restorer, or `etcd-ops up`.',
+    message: { en: `No service answers requests to ${subject}`, zh: `没有服务应答发往 ${subject} 的请求` },
+    remedy: { en: 'Start the service that answers them: the restorer, or `etcd-ops up`.', zh: '请启动应答这些请求的服务：restorer 或 `etcd-ops up`。' },
     cause,
   });
 }

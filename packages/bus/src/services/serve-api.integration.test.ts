@@ -39,7 +39,7 @@ describe.each(NATS_VERSIONS)('nats-server %s', (version) => {
       answer,
       handler: async ({ do: what }, { signal }) => {
         if (what === 'reject') return Promise.reject(new Error('password=hunter2'));
-        if (what === 'refuse') throw new EtcdOpsError('TARGET_OCCUPIED', { message: '/data holds a member' });
+        if (what === 'refuse') throw new EtcdOpsError('TARGET_OCCUPIED', { message: { en: '/data holds a member', zh: '/data 中已有成员' } });
         if (what === 'hang') await delay(60_000, undefined, { signal }).catch(() => aborted.push(signal.aborted));
         if (what === 'slow') await delay(300);
         if (what === 'wait') {
@@ -140,6 +140,13 @@ describe.each(NATS_VERSIONS)('nats-server %s', (version) => {
     const raw = await bus.nc.request('etcdops.restore', 'no json', { timeout: 60_000 });
     expect(raw.headers?.get('Nats-Service-Error-Code')).toBe('400');
     expect(raw.json()).toMatchObject({ error: { code: 'USAGE', message: 'The request is no JSON' } });
+  });
+
+  test('the Chinese text of a refusal reaches the caller', async (context) => {
+    const { ask } = await setUp(context);
+    await expect(ask({ do: 'refuse' })).rejects.toMatchObject({
+      localizedMessage: { en: '/data holds a member', zh: '/data 中已有成员' },
+    });
   });
 
   test('a handler that hangs is answered with a timeout error', async (context) => {

@@ -1,10 +1,11 @@
 import { EtcdOpsError } from '@etcd-ops/core';
-import { ErrorCode, nanos, NatsError, type Service, type ServiceMsg } from 'nats';
+import { ErrorCode, headers, nanos, NatsError, type Service, type ServiceMsg } from 'nats';
 import { z } from 'zod';
 import { toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
 import { API_NAME } from '../names.ts';
-import { errorBody, statusOf, type ApiErrorBody } from './api-error.ts';
+import { failureOf } from '../tasks/failure-of.ts';
+import { type ApiErrorBody, errorBody, FACTS_HEADER, statusOf } from './api-error.ts';
 import { invalidRequest } from './invalid-request.ts';
 
 /** Statistics that the client library keeps per endpoint and shows in `nats micro stats`. */
@@ -117,6 +118,7 @@ async function answer(endpoint: ApiEndpoint, message: ServiceMsg, options: Answe
   limits.running++;
   let body: unknown;
   let failure: ApiErrorBody | undefined;
+  const added = headers();
   try {
     if (limits.running > limits.concurrentMax) throw tooMany(limits.concurrentMax);
     const request = endpoint.request.safeParse(parseBody(message));
@@ -126,11 +128,13 @@ async function answer(endpoint: ApiEndpoint, message: ServiceMsg, options: Answe
     } else failure = invalidRequest(request.error, endpoint, options.name);
   } catch (error) {
     failure = errorBody(error);
+    const { facts } = failureOf(error);
+    if (facts !== undefined) added.set(FACTS_HEADER, JSON.stringify(facts));
     options.onError?.(endpoint.name, error);
   } finally {
     limits.running--;
   }
-  if (!respond(message, body, failure)) {
+  if (!respond(message, body, failure, added)) {
     const tooLarge = new EtcdOpsError('LIMIT_EXCEEDED', {
       message: `The answer of ${endpoint.name} is larger than the NATS server accepts (max_payload)`,
       remedy: 'Ask for less, or raise max_payload of the NATS server.',
@@ -143,10 +147,10 @@ async function answer(endpoint: ApiEndpoint, message: ServiceMsg, options: Answe
 }
 
 /** Returns false when the body is larger than the server allows. */
-function respond(message: ServiceMsg, body: unknown, failure: ApiErrorBody | undefined): boolean {
+function respond(message: ServiceMsg, body: unknown, failure: ApiErrorBody | undefined, added = headers()): boolean {
   try {
     if (failure === undefined) message.respond(JSON.stringify(body));
-    else message.respondError(statusOf(failure), failure.error.code, Buffer.from(JSON.stringify(failure)));
+    else message.respondError(statusOf(failure), failure.error.code, Buffer.from(JSON.stringify(failure)), { headers: added });
     return true;
   } catch (error) {
     // Otherwise the connection is closed: the caller's request times out, other requests are not affected.

@@ -53,8 +53,10 @@ function finding(level: CheckLevel, { id, what, why, remedy, code }: Facts & Par
 /** Returns what a failure says, and what to do about it, in both languages. */
 export function failureTexts(failure: EtcdOpsError): { why: LocalizedText; remedy: LocalizedText; code: ErrorCode } {
   const { message, remedy } = describeFailureIn('zh', failure)!;
+  // The general sentence of a code lacks the details.
+  const isTranslated = failure.facts['messageZh'] !== undefined;
   return {
-    why: { en: failure.message, zh: `${message}（${failure.message}）` },
+    why: { en: failure.message, zh: isTranslated ? message : `${message}（${failure.message}）` },
     remedy: { en: failure.remedy, zh: remedy },
     code: failure.code,
   };

@@ -122,9 +122,9 @@ function emit(findings: readonly CheckFinding[], { output, strict, clusterName }
   const first = bad.find(({ level }) => level === 'fail') ?? bad[0];
   if (first === undefined) return;
   const more = bad.length === 1 ? '' : ` (and ${bad.length - 1} more)`;
-  throw EtcdOpsError.relayed(first.code ?? 'ETCD_FAILED', {
-    message: `The check of ${clusterName} failed: ${first.what}: ${first.why}${more}`,
-    remedy: first.remedy ?? 'Each line above says what to do.',
+  throw new EtcdOpsError(first.code ?? 'ETCD_FAILED', {
+    message: { en: `The check of ${clusterName} failed: ${first.what}: ${first.why}${more}`, zh: `${clusterName} 的检查未通过：${first.zh.what}：${first.zh.why}${more === '' ? '' : `（另有 ${bad.length - 1} 项）`}` },
+    remedy: { en: first.remedy ?? 'Each line above says what to do.', zh: first.zh.remedy ?? '处理方法见上面的各行。' },
     facts: first.id === 'backup.changes' ? { versions: 'changed' } : {},
   });
 }

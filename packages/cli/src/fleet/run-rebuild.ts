@@ -61,8 +61,8 @@ remedy: { en: 'Give --from-store and the flags of the store.', zh: '请给出 --
   }
   if (stored.length === 0) {
     throw new EtcdOpsError('NO_BACKUP', {
-      message: `There is no repository in ${describeStoreSpec(place)}`,
-      remedy: 'Name the store of the fleet with --storage-provider, --bucket and --store-folder.',
+      message: { en: `There is no repository in ${describeStoreSpec(place)}`, zh: `${describeStoreSpec(place)} 中没有备份仓库` },
+      remedy: { en: 'Name the store of the fleet with --storage-provider, --bucket and --store-folder.', zh: '请用 --storage-provider、--bucket 与 --store-folder 指定多集群服务的存储。' },
     });
   }
   await using bus = await connectFleet(options);

@@ -71,15 +71,15 @@ async function databaseOf(path: string, signal: AbortSignal): Promise<string> {
   const database = join(path, 'member', 'snap', 'db');
   if (!existsSync(database)) {
     throw new EtcdOpsError('STORE_NOT_FOUND', {
-      message: `${path} holds no database (member/snap/db)`,
-      remedy: 'Check the path.',
+      message: { en: `${path} holds no database (member/snap/db)`, zh: `${path} 中没有数据库（member/snap/db）` },
+      remedy: { en: 'Check the path.', zh: '请检查路径。' },
     });
   }
   const state = await inspectDataDir({ dataDir: path, checkPages: false, signal });
   if (state.kind !== 'running') return database;
   throw new EtcdOpsError('DATA_DIR_IN_USE', {
-    message: `An etcd has ${state.path} open`,
-    remedy: 'Ask it (`etcdctl endpoint hashkv`), or stop it first.',
+    message: { en: `An etcd has ${state.path} open`, zh: `有 etcd 正在使用 ${state.path}` },
+    remedy: { en: 'Ask it (`etcdctl endpoint hashkv`), or stop it first.', zh: '请直接询问它（`etcdctl endpoint hashkv`），或先停止它。' },
   });
 }
 
@@ -97,8 +97,8 @@ export function checkHashRange(
   const revision = wanted.revision || info.revision;
   if (revision < lowest || revision > info.revision) {
     throw new EtcdOpsError('REVISION_NOT_RESTORABLE', {
-      message: `${path} holds the revisions ${lowest} to ${info.revision}, not ${revision}`,
-      remedy: 'Omit --revision for its newest one.',
+      message: { en: `${path} holds the revisions ${lowest} to ${info.revision}, not ${revision}`, zh: `${path} 包含 revision ${lowest} 至 ${info.revision}，没有 ${revision}` },
+      remedy: { en: 'Omit --revision for its newest one.', zh: '去掉 --revision 即为其最新的 revision。' },
     });
   }
   const { compactRevision } = wanted;

@@ -1,3 +1,4 @@
+import { describeFailureIn } from '@etcd-ops/actions';
 import {
   EtcdOpsError,
   isEtcdOpsError,
@@ -80,12 +81,12 @@ export async function orOtherLayout<T>(
     const foreign = await findForeign(store, options.clusterName, signal);
     if (foreign === undefined) throw error;
     const { code, message, facts, cause, remedy } = error;
-    const said = otherLayoutLine(describeOther(options, foreign)).en;
+    const said = otherLayoutLine(describeOther(options, foreign));
     throw EtcdOpsError.relayed(code, {
       message,
       facts,
       cause,
-      remedy: `${remedy} ${said}.`,
+      remedy: { en: `${remedy} ${said.en}.`, zh: `${describeFailureIn('zh', error)!.remedy}${said.zh}。` },
     });
   }
 }

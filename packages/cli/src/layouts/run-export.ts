@@ -59,7 +59,7 @@ message: { en: 'No target format is given: use --layout seed or --layout gardene
   const work = links.filter(({ writesFull, reached, to }) => writesFull || reached < to);
   if (work.length === 0) {
     throw new EtcdOpsError('NOTHING_TO_DO', {
-      message: `${target.description} already has everything up to ${links.at(-1)!.to}`,
+      message: { en: `${target.description} already has everything up to ${links.at(-1)!.to}`, zh: `${target.description} 已有直到 ${links.at(-1)!.to} 的全部内容` },
     });
   }
   if (options.dryRun) return emitPlan(work, options);
@@ -117,8 +117,8 @@ function requireBase({ fulls, timeline }: TimelineInventory, upTo: number): void
   const lowest = fulls[0]!.revision;
   if (lowest <= upTo) return;
   throw new EtcdOpsError('REVISION_NOT_RESTORABLE', {
-    message: `The first full of timeline ${timeline} is at revision ${lowest}, above ${upTo}: the other tools cannot begin below it`,
-    remedy: `Ask for --revision ${lowest} or more; \`etcd-ops restore\` itself can restore older revisions.`,
+    message: { en: `The first full of timeline ${timeline} is at revision ${lowest}, above ${upTo}: the other tools cannot begin below it`, zh: `时间线 ${timeline} 的第一个全量备份位于 revision ${lowest}，高于 ${upTo}：其他工具无法从更早处开始` },
+    remedy: { en: `Ask for --revision ${lowest} or more; \`etcd-ops restore\` itself can restore older revisions.`, zh: `请指定 --revision ${lowest} 或更大的值；\`etcd-ops restore\` 本身可以恢复更早的 revision。` },
   });
 }
 

@@ -59,7 +59,7 @@ export async function runImport(options: ImportOptions): Promise<void> {
   const plan = await planImport(job, target);
   if (plan.every(({ action }) => action === 'there')) {
     throw new EtcdOpsError('NOTHING_TO_DO', {
-      message: `All ${plan.length} snapshots are in ${options.clusterName} already`,
+      message: { en: `All ${plan.length} snapshots are in ${options.clusterName} already`, zh: `${plan.length} 个快照都已在 ${options.clusterName} 中` },
     });
   }
   if (options.dryRun) return emitPlan(plan, options);
@@ -79,7 +79,7 @@ async function jobOf(options: ImportOptions, signal: AbortSignal): Promise<Impor
   if (fromFiles !== undefined) {
     const items = await listSnapshotFiles(fromFiles);
     if (items.length > 0) return { source: snapshotFileSource, items };
-    throw new EtcdOpsError('NO_BACKUP', { message: `There is no snapshot in ${fromFiles.join(', ')}` });
+    throw new EtcdOpsError('NO_BACKUP', { message: { en: `There is no snapshot in ${fromFiles.join(', ')}`, zh: `${fromFiles.join('、')} 中没有快照` } });
   }
   const source = await sourceOf(options);
   const wanted = layout === 'auto' ? {} : { layout };
@@ -87,8 +87,8 @@ async function jobOf(options: ImportOptions, signal: AbortSignal): Promise<Impor
   const items = repository === undefined ? [] : importItemsOf(repository);
   if (items.length > 0) return { source, items };
   throw new EtcdOpsError('NO_BACKUP', {
-    message: `${source.description} holds no full snapshot of another tool in ${fromClusterName}/`,
-    remedy: 'Look for Backup-<date>/ or v2/: --from-cluster-name is the folder above it.',
+    message: { en: `${source.description} holds no full snapshot of another tool in ${fromClusterName}/`, zh: `${source.description} 的 ${fromClusterName}/ 中没有其他工具的全量备份` },
+    remedy: { en: 'Look for Backup-<date>/ or v2/: --from-cluster-name is the folder above it.', zh: '请查找 Backup-<日期>/ 或 v2/：--from-cluster-name 是它的上一级目录。' },
   });
 }
 

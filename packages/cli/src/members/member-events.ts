@@ -40,7 +40,7 @@ export function refuseExistingFiles(name: string, { startFiles }: StartMemberOpt
   const directory = startFiles === undefined ? undefined : join(resolve(startFiles), fileName(name));
   if (directory === undefined || !existsSync(directory)) return;
   throw new EtcdOpsError('TARGET_OCCUPIED', {
-    message: `--start-files: ${directory} already exists`,
-    remedy: 'Name another directory with --start-files; nothing is replaced.',
+    message: { en: `--start-files: ${directory} already exists`, zh: `--start-files：${directory} 已存在` },
+    remedy: { en: 'Name another directory with --start-files; nothing is replaced.', zh: '请用 --start-files 指定其他目录；不会覆盖任何内容。' },
   });
 }

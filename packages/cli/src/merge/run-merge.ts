@@ -44,7 +44,7 @@ export async function runMerge(options: MergeOptions): Promise<void> {
   const jobs = planMerges(inventory, policy, Date.now());
   if (jobs.length === 0) {
     throw new EtcdOpsError('NOTHING_TO_DO', {
-      message: `${options.clusterName} has no completed window with more than one delta`,
+      message: { en: `${options.clusterName} has no completed window with more than one delta`, zh: `${options.clusterName} 没有包含多个增量的已结束时间窗口` },
     });
   }
   if (options.dryRun) return emit(jobs, [], options);

@@ -53,14 +53,14 @@ async function databaseOf(dataDir: string, { signal }: Context): Promise<Databas
   if (state.kind === 'running') {
     const who = state.pid === undefined ? 'An etcd' : `The process ${state.pid}`;
     throw new EtcdOpsError('DATA_DIR_IN_USE', {
-      message: `${who} has ${state.path} open: data read from it now may be incomplete`,
-      remedy: 'Read a snapshot of it with --from-file (`etcdctl snapshot save`), or its backups.',
+      message: { en: `${who} has ${state.path} open: data read from it now may be incomplete`, zh: `有 etcd 正在使用 ${state.path}：现在读到的数据可能不完整` },
+      remedy: { en: 'Read a snapshot of it with --from-file (`etcdctl snapshot save`), or its backups.', zh: '请用 --from-file 读取它的快照（`etcdctl snapshot save`），或读取它的备份。' },
     });
   }
   if (state.kind === 'missing' || state.kind === 'foreign') {
     throw new EtcdOpsError('DATA_DIR_FOREIGN', {
-      message: `${dataDir} is not an etcd data directory: ${state.kind === 'foreign' ? state.reason : 'it is empty'}`,
-      remedy: 'Name the directory that holds `member`.',
+      message: { en: `${dataDir} is not an etcd data directory: ${state.kind === 'foreign' ? state.reason : 'it is empty'}`, zh: `${dataDir} 不是 etcd 的数据目录` },
+      remedy: { en: 'Name the directory that holds `member`.', zh: '请指定包含 `member` 的目录。' },
     });
   }
   if (state.kind === 'broken') {

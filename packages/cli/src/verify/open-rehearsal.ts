@@ -18,8 +18,8 @@ export async function openRehearsal(options: BootOptions, store: ObjectStore, li
   const etcds = findEtcds(options.etcdBinary);
   if (etcds.length === 0) {
     throw new EtcdOpsError('BINARY_MISSING', {
-      message: '--boot starts an etcd, and there is none on PATH',
-      remedy: 'Install etcd, or name it with --etcd-binary.',
+      message: { en: '--boot starts an etcd, and there is none on PATH', zh: '--boot 需要启动 etcd，但 PATH 中没有' },
+      remedy: { en: 'Install etcd, or name it with --etcd-binary.', zh: '请安装 etcd，或用 --etcd-binary 指定。' },
     });
   }
   const stored = await readStoredSpec(store, options.clusterName);

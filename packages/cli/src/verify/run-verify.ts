@@ -174,9 +174,9 @@ async function keep(store: ObjectStore, record: ProofRecord, signal: AbortSignal
 
 /** Error code, and thereby exit code, for each verdict. */
 const FAILURES = {
-  partial: { code: 'REVISION_NOT_RESTORABLE', what: 'is sound, but not all of it can be restored, or read here' },
-  failed: { code: 'PROOF_FAILED', what: 'holds things that must be equal but differ' },
-  damaged: { code: 'OBJECT_DAMAGED', what: 'holds damaged objects' },
+  partial: { code: 'REVISION_NOT_RESTORABLE', what: { en: 'is sound, but not all of it can be restored, or read here', zh: '完好，但并非全部都能恢复或在此读取' } },
+  failed: { code: 'PROOF_FAILED', what: { en: 'holds things that must be equal but differ', zh: '中应当一致的内容不一致' } },
+  damaged: { code: 'OBJECT_DAMAGED', what: { en: 'holds damaged objects', zh: '中有损坏的对象' } },
 } as const;
 
 function emit(report: VerifyReport, { output, boot }: VerifyOptions): void {
@@ -187,20 +187,20 @@ function emit(report: VerifyReport, { output, boot }: VerifyOptions): void {
   if (verdict === 'failed' && outcome?.failure !== undefined) {
     throw new EtcdOpsError('PROOF_FAILED', {
       message: `The test restore of ${cluster} failed. ${outcome.failure.problem}`,
-      remedy: 'Each finding above says what to do.',
+      remedy: { en: 'Each finding above says what to do.', zh: '处理方法见上面的各条结果。' },
       facts: { step: outcome.failure.step },
     });
   }
   if (verdict === 'sound' && boot && outcome === undefined) {
-    const message = `No etcd was started, because retention removed backups of ${cluster} while they were read`;
-    throw new EtcdOpsError('REVISION_NOT_RESTORABLE', { message, remedy: 'Run the command again.' });
+    const message = { en: `No etcd was started, because retention removed backups of ${cluster} while they were read`, zh: `读取期间保留策略删除了 ${cluster} 的备份，因此没有启动 etcd` };
+    throw new EtcdOpsError('REVISION_NOT_RESTORABLE', { message, remedy: { en: 'Run the command again.', zh: '请重新运行该命令。' } });
   }
   if (verdict === 'sound') return;
   const { code, what } = FAILURES[verdict];
   const count = findings.filter(({ kind }) => kind !== 'note').length;
   throw new EtcdOpsError(code, {
-    message: `The repository of ${cluster} ${what}: ${formatNumberOf(count, 'finding')}`,
-    remedy: 'Each finding above says what to do.',
+    message: { en: `The repository of ${cluster} ${what.en}: ${formatNumberOf(count, 'finding')}`, zh: `${cluster} 的仓库${what.zh}：共 ${count} 项发现` },
+    remedy: { en: 'Each finding above says what to do.', zh: '处理方法见上面的各条结果。' },
   });
 }
 
@@ -217,7 +217,7 @@ async function hashOfCluster(
   await using access = await accessFromFlags(given);
   const end = restorableRanges(inventory).at(-1);
   if (end === undefined) {
-    throw new EtcdOpsError('NO_BACKUP', { message: 'There is nothing to compare with the cluster' });
+    throw new EtcdOpsError('NO_BACKUP', { message: { en: 'There is nothing to compare with the cluster', zh: '没有可与集群比较的备份' } });
   }
   await using cluster = await EtcdCluster.connect(access.value, { signal });
   requireSameCluster(cluster, inventory, end.timeline);
@@ -230,7 +230,7 @@ function requireSameCluster({ clusterId }: EtcdCluster, inventory: Inventory, ti
   const found = inventory.timelines.find((one) => one.timeline === timeline)?.fulls.at(-1);
   if (found === undefined || found.manifest.clusterId === clusterId.toString(16)) return;
   throw new EtcdOpsError('ETCD_WRONG_CLUSTER', {
-    message: `The cluster has the id ${clusterId.toString(16)}, the newest backup is of ${found.manifest.clusterId}`,
-    remedy: 'Check --endpoints and --cluster-name.',
+    message: { en: `The cluster has the id ${clusterId.toString(16)}, the newest backup is of ${found.manifest.clusterId}`, zh: `集群的 ID 是 ${clusterId.toString(16)}，而最新的备份属于 ${found.manifest.clusterId}` },
+    remedy: { en: 'Check --endpoints and --cluster-name.', zh: '请检查 --endpoints 与 --cluster-name。' },
   });
 }

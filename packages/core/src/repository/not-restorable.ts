@@ -31,7 +31,7 @@ export function noBackup(inventory: Inventory, timeline?: number): EtcdOpsError 
     return new EtcdOpsError('NO_BACKUP', {
       message,
       facts,
-      ...(timeline === undefined ? {} : { remedy: '`etcd-ops list` shows the timelines.' }),
+      ...(timeline === undefined ? {} : { remedy: { en: '`etcd-ops list` shows the timelines.', zh: '`etcd-ops list` 会列出各时间线。' } }),
     });
   }
   return new EtcdOpsError(code ?? 'NO_BACKUP', {

@@ -64,13 +64,13 @@ export async function readPassword(auth: EtcdAuth): Promise<string> {
   } catch (error) {
     if (error instanceof NotTextError) {
       throw new EtcdOpsError('ETCD_AUTH', {
-        message: `The password file ${auth.passwordFile} of the etcd user ${auth.username}, line ${error.line}: ${error.message}`,
+        message: { en: `The password file ${auth.passwordFile} of the etcd user ${auth.username}, line ${error.line}: ${error.message}`, zh: `etcd 用户 ${auth.username} 的密码文件 ${auth.passwordFile} 第 ${error.line} 行：${error.reason.zh}` },
         remedy: TEXT_REMEDY,
       });
     }
     throw new EtcdOpsError('ETCD_AUTH', {
-      message: `The password file ${auth.passwordFile} of the etcd user ${auth.username} cannot be read`,
-      remedy: 'Check the path and its rights.',
+      message: { en: `The password file ${auth.passwordFile} of the etcd user ${auth.username} cannot be read`, zh: `无法读取 etcd 用户 ${auth.username} 的密码文件 ${auth.passwordFile}` },
+      remedy: { en: 'Check the path and its rights.', zh: '请检查路径及其权限。' },
       cause: error,
     });
   }

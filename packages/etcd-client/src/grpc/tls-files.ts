@@ -146,7 +146,7 @@ function readFile(path: string | undefined, use: PemUse): string | undefined {
   } catch (error) {
     if (!(error instanceof UnusablePemError) && !(error instanceof NotTextError)) throw error;
     throw new EtcdOpsError('ETCD_TLS', {
-      message: `The TLS file ${path} cannot be used: ${error.message}`,
+      message: { en: `The TLS file ${path} cannot be used: ${error.message}`, zh: `TLS 文件 ${path} 无法使用：${error.reason.zh}` },
       remedy: error.remedy,
       facts: { path },
     });
@@ -159,7 +159,7 @@ function unusable({ caFile, certFile, keyFile }: EtcdTlsAccess, error: unknown):
   const files = [caFile, certFile, keyFile].filter((path) => path !== undefined).join(', ');
   return new EtcdOpsError('ETCD_TLS', {
     message: mismatch
-      ? `The TLS key ${keyFile} does not belong to the certificate ${certFile}`
+      ? { en: `The TLS key ${keyFile} does not belong to the certificate ${certFile}`, zh: `TLS 私钥 ${keyFile} 与证书 ${certFile} 不匹配` }
       : `The TLS files cannot be used: ${files}`,
     facts: { path: files },
     cause: error,

@@ -159,7 +159,7 @@ const TARGET = {
     what: ({ path }) => `不能单独恢复该成员${at(path)}`,
     why: '单独恢复的成员会与其他成员不一致：它缺少其他成员已达成一致的写入，或起点不同。',
     remedy:
-      '若该成员是首次启动，请为 ensure 加上 --initial-cluster-state=existing；若其他成员的数据还在，请用 `etcdctl member remove` 与 `member add` 替换该成员；若全部丢失，请把所有成员恢复到同一 revision。',
+      '若该成员是首次启动，请为 ensure 加上 --initial-cluster-state=existing；若其他成员的数据还在，请用 `etcdctl member remove` 与 `member add` 替换该成员；若全部丢失，请为每个成员加上 --all-members-lost。',
   },
   DATA_DIR_FOREIGN: {
     what: ({ path }) => `该目录不是本集群的数据${at(path)}`,

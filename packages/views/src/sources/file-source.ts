@@ -65,8 +65,8 @@ export class FileSource implements ClusterSource {
     }
     if (revision < Math.max(1, compactRevision) || revision > newest) {
       throw new EtcdOpsError('REVISION_NOT_RESTORABLE', {
-        message: `${shown} holds the revisions ${Math.max(1, compactRevision)} to ${newest}, not ${revision}`,
-        remedy: 'Name one of these.',
+        message: { en: `${shown} holds the revisions ${Math.max(1, compactRevision)} to ${newest}, not ${revision}`, zh: `${shown} 包含 revision ${Math.max(1, compactRevision)} 至 ${newest}，没有 ${revision}` },
+        remedy: { en: 'Name one of these.', zh: '请指定其中之一。' },
         facts: { path: shown, revision },
       });
     }

@@ -76,8 +76,8 @@ export class SnapshotFiles implements AsyncDisposable {
     const ready = this.#files.get(nameOf(wanted))?.ready;
     if (ready === undefined) {
       throw new EtcdOpsError('STORE_NOT_FOUND', {
-        message: 'The snapshot file does not exist any more',
-        remedy: 'Have it written again.',
+        message: { en: 'The snapshot file does not exist any more', zh: '该快照文件已不存在' },
+        remedy: { en: 'Have it written again.', zh: '请重新生成。' },
       });
     }
     return { name: fileName(wanted), bytes: ready.bytes, content: createReadStream(ready.path) };

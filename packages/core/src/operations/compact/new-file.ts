@@ -72,5 +72,5 @@ function isAlive(pid: number): boolean {
 }
 
 function occupied(path: string): EtcdOpsError {
-  return new EtcdOpsError('TARGET_OCCUPIED', { message: `${path} exists already` });
+  return new EtcdOpsError('TARGET_OCCUPIED', { message: { en: `${path} exists already`, zh: `${path} 已存在` } });
 }
