@@ -7,7 +7,7 @@ export { SyncBehind } from './base/file-copy/sync-behind.ts';
 export { RunSummer, type RunChecksums } from './base/run-checksums.ts';
 export { newFileSink } from './base/new-file-sink.ts';
 export { writeFully } from './base/write-fully.ts';
-export { describeError, EtcdOpsError, isEtcdOpsError, type FailureFacts } from './base/errors.ts';
+export { describeError, EtcdOpsError, isEtcdOpsError, type FailureFacts, type SpecificCode } from './base/errors.ts';
 export { joinTexts, type LocalizedText } from './base/localized-text.ts';
 export type { MirrorFailure } from './base/mirror-failures.ts';
 export { brokenRule, issueText, issueTexts, rule } from './base/schema-issues.ts';

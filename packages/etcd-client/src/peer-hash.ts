@@ -1,4 +1,4 @@
-import { describeError, EtcdOpsError, type ErrorCode } from '@etcd-ops/core';
+import { describeError, EtcdOpsError, type SpecificCode } from '@etcd-ops/core';
 import type { EtcdTlsAccess } from './access.ts';
 import { bodyOf, getFromEtcd } from './etcd-http.ts';
 import { LONG_REQUEST_TIMEOUT_MS, type HashKv } from './etcd-member.ts';
@@ -25,7 +25,7 @@ interface HashAnswer {
  */
 export async function hashOfPeer(options: PeerHashOptions): Promise<Omit<HashKv, 'memberId'>> {
   const { peerUrl: endpoint, clusterId, revision, tls, signal } = options;
-  let code: ErrorCode = 'ETCD_UNREACHABLE';
+  let code: SpecificCode = 'ETCD_UNREACHABLE';
   try {
     // A member that hangs must not get the time that a large database needs.
     await getFromEtcd({ endpoint, tls, path: '/version', signal }, bodyOf);

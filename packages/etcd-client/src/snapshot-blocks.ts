@@ -168,5 +168,5 @@ export class SnapshotBlocks {
 
 function named(error: unknown, endpoint: string): EtcdOpsError {
   const code = isEtcdOpsError(error) ? error.code : 'ETCD_FAILED';
-  return new EtcdOpsError(code, { message: `Snapshot at ${endpoint}: ${describeError(error)}`, cause: error });
+  return EtcdOpsError.relayed(code, { message: `Snapshot at ${endpoint}: ${describeError(error)}`, cause: error });
 }

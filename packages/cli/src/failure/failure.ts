@@ -1,5 +1,5 @@
 import { ERROR_CODES, EtcdOpsError } from '@etcd-ops/core';
-import { FAILURES_ZH, type Language, localize, UsageError, type UsageProblem } from '@etcd-ops/messages';
+import { FAILURES_ZH, type Language, UsageError, type UsageProblem } from '@etcd-ops/messages';
 import { describeFailureIn, describeFailure, type FailureDescription } from '@etcd-ops/actions';
 
 const UNEXPECTED_EXIT_CODE = 1;
@@ -65,8 +65,8 @@ function failureTextZh(
 function mistakesIn(problems: readonly UsageProblem[], language: Language): { message: string; remedy: string }[] {
   const general = language === 'zh' ? String(FAILURES_ZH.USAGE.remedy) : ERROR_CODES.USAGE.remedy;
   return problems.map(({ message, remedy }) => ({
-    message: localize(message, language),
-    remedy: remedy === undefined ? general : localize(remedy, language),
+    message: message[language],
+    remedy: remedy === undefined ? general : remedy[language],
   }));
 }
 

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
-import type { ErrorCode } from './error-codes.ts';
-import { EtcdOpsError } from './errors.ts';
+import { EtcdOpsError, type SpecificCode } from './errors.ts';
 
 /** Maximum size of a repository document (manifest, timeline.json, cluster.json). */
 export const DOCUMENT_BYTES_MAX = 1024 * 1024;
@@ -19,7 +18,7 @@ export interface DocumentKind<T> {
   name: string;
   version: number;
   schema: () => z.ZodType<T>;
-  damage: ErrorCode;
+  damage: SpecificCode;
 }
 
 /**

@@ -20,6 +20,9 @@ export interface ErrorDetails {
 /** Codes that cover hundreds of different mistakes, so that no sentence of the code could say what is wrong. */
 type MistakeCode = 'USAGE' | 'CONFIG_INVALID';
 
+/** Codes whose Chinese sentence is built from the facts of the failure. */
+export type SpecificCode = Exclude<ErrorCode, MistakeCode>;
+
 /** Details that bring their Chinese text, or name it. */
 type TranslatedDetails = ErrorDetails &
   ({ message: LocalizedText; remedy?: LocalizedText } | { facts: { ofMirror: MirrorFailure } });
@@ -37,7 +40,7 @@ export class EtcdOpsError extends Error {
 
   /** A mistake of the user needs its texts in both languages. Other codes have a Chinese sentence, which is built from the facts. */
   constructor(code: ErrorCode, details: TranslatedDetails);
-  constructor(code: Exclude<ErrorCode, MistakeCode>, details: ErrorDetails);
+  constructor(code: SpecificCode, details: ErrorDetails);
   constructor(code: ErrorCode, { message, remedy, facts, cause, isFinal = false }: ErrorDetails) {
     super(typeof message === 'string' ? message : message.en, cause === undefined ? undefined : { cause });
     this.code = code;
@@ -53,7 +56,7 @@ export class EtcdOpsError extends Error {
 
   /** Passes on a failure whose code and text come from elsewhere: from another error, a record or an answer. */
   static relayed(code: ErrorCode, details: ErrorDetails): EtcdOpsError {
-    return new EtcdOpsError(code as Exclude<ErrorCode, MistakeCode>, details);
+    return new EtcdOpsError(code as SpecificCode, details);
   }
 
   /** The message of a mistake in both languages, to be quoted in another message. */

@@ -38,7 +38,7 @@ export function noBackup(inventory: Inventory, timeline?: number): EtcdOpsError 
     message,
     facts,
     remedy:
-      'Take a new full while the cluster lives (`etcd-ops snapshot --once`), or bring back an undamaged copy of these files; `etcd-ops list` names all of them.',
+      { en: 'Take a new full while the cluster lives (`etcd-ops snapshot --once`), or bring back an undamaged copy of these files; `etcd-ops list` names all of them.', zh: '趁集群还在，执行 `etcd-ops snapshot --once` 重新备份，或找回这些文件的完好副本；`etcd-ops list` 会列出它们。' },
   });
 }
 

@@ -1,5 +1,5 @@
 import { status } from '@grpc/grpc-js';
-import { EtcdOpsError, type ErrorCode } from '@etcd-ops/core';
+import { EtcdOpsError, type SpecificCode } from '@etcd-ops/core';
 
 /** Result of a call that ended with a status other than OK: gRPC's code and message. */
 export interface CallStatus {
@@ -22,7 +22,7 @@ export interface CallPlace {
  * etcd's error texts, most specific first. etcd answers many auth failures with code 2 or 14, and an expired token with 16, 2 or (watch)
  * inside a response, so the text is checked before the code. Source: etcd's api/v3rpc/rpctypes/error.go and server/auth/store.go.
  */
-const TEXTS: readonly (readonly [RegExp, ErrorCode])[] = [
+const TEXTS: readonly (readonly [RegExp, SpecificCode])[] = [
   [/required revision has been compacted/, 'ETCD_COMPACTED'],
   [
     /invalid auth token|permission denied|user name is empty|authentication failed|revision (in header|of auth store) is old/,
@@ -98,7 +98,7 @@ export function cancelled(place: CallPlace, reason: unknown): EtcdOpsError {
   return new EtcdOpsError('CANCELLED', { message: `${place.call} at ${place.endpoint} was cancelled`, cause: reason });
 }
 
-function codeOf({ code, details }: CallStatus): ErrorCode {
+function codeOf({ code, details }: CallStatus): SpecificCode {
   for (const [text, result] of TEXTS) if (text.test(details)) return result;
   switch (code) {
     case status.UNAUTHENTICATED:

@@ -1,5 +1,4 @@
-import { EtcdOpsError, type ErrorDetails } from '../../base/errors.ts';
-import type { ErrorCode } from '../../base/error-codes.ts';
+import { type ErrorDetails, EtcdOpsError, type SpecificCode } from '../../base/errors.ts';
 
 /** Facts about a failed request. */
 export interface RequestFailure {
@@ -62,7 +61,7 @@ export class WrongAnswerError extends EtcdOpsError {
 }
 
 /** Error codes of S3 and OSS (which share most of them), of node, Azure and Google, grouped by what the user has to do. */
-const CODE_OF_REASON: Readonly<Record<string, ErrorCode>> = {
+const CODE_OF_REASON: Readonly<Record<string, SpecificCode>> = {
   NoSuchBucket: 'STORE_NO_BUCKET',
   PermanentRedirect: 'STORE_NO_BUCKET',
   TemporaryRedirect: 'STORE_NO_BUCKET',
@@ -182,7 +181,7 @@ export function parseRetryAfter(value: string | undefined, nowMs: number): numbe
 }
 
 /** Without an answer the connection failed; node has many error codes for that. */
-function codeOfStatus(status: number | undefined): ErrorCode {
+function codeOfStatus(status: number | undefined): SpecificCode {
   if (status === undefined) return 'STORE_UNREACHABLE';
   if (status === 408) return 'STORE_UNREACHABLE';
   if (status === 429 || status >= 500) return status === 501 ? 'STORE_REFUSED' : 'STORE_BUSY';
@@ -192,7 +191,7 @@ function codeOfStatus(status: number | undefined): ErrorCode {
   return status >= 400 ? 'STORE_REFUSED' : 'STORE_FAILED';
 }
 
-function sentenceOf(reason: string, code: ErrorCode): string {
+function sentenceOf(reason: string, code: SpecificCode): string {
   switch (code) {
     case 'STORE_NO_BUCKET':
       return `there is no such bucket here (${reason})`;
