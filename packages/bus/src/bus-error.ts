@@ -66,14 +66,23 @@ export function toBusError(error: unknown, what: string): EtcdOpsError {
   if (error instanceof NatsError && error.code === ErrorCode.NoResponders) {
     return new EtcdOpsError('BUS_UNREACHABLE', {
       message: { en: `${what}: no service answered`, zh: 'NATS 上没有服务应答' },
-      remedy: { en: 'Check that JetStream is enabled and that the requested service runs.', zh: '请确认已启用 JetStream，且所请求的服务正在运行。' },
+      remedy: {
+        en: 'Check that JetStream is enabled and that the requested service runs.',
+        zh: '请确认已启用 JetStream，且所请求的服务正在运行。',
+      },
       cause: error,
     });
   }
   if (error instanceof NatsError && isRefusedLogin(error)) {
     return new EtcdOpsError('BUS_UNREACHABLE', {
-      message: { en: `${what}: NATS refused the credentials or their permissions`, zh: 'NATS 拒绝了凭证，或凭证权限不足' },
-      remedy: { en: 'Check the token, user or credentials file given for NATS.', zh: '请检查为 NATS 给出的 token、用户或凭证文件。' },
+      message: {
+        en: `${what}: NATS refused the credentials or their permissions`,
+        zh: 'NATS 拒绝了凭证，或凭证权限不足',
+      },
+      remedy: {
+        en: 'Check the token, user or credentials file given for NATS.',
+        zh: '请检查为 NATS 给出的 token、用户或凭证文件。',
+      },
       cause: error,
     });
   }

@@ -65,7 +65,10 @@ function followed(path: string, parse: (bytes: Uint8Array) => Authenticator): Au
       const notTextZh = cause instanceof NotTextError ? `第 ${cause.line} 行：${cause.reason.zh}` : undefined;
       // The library's own message would quote the file's contents.
       throw new EtcdOpsError('CONFIG_INVALID', {
-        message: { en: `The NATS credentials file ${path}${notText ?? (isMissing ? ' cannot be read' : ' holds none')}`, zh: `NATS 凭证文件 ${path} ${notTextZh ?? (isMissing ? '无法读取' : '中没有凭证')}` },
+        message: {
+          en: `The NATS credentials file ${path}${notText ?? (isMissing ? ' cannot be read' : ' holds none')}`,
+          zh: `NATS 凭证文件 ${path} ${notTextZh ?? (isMissing ? '无法读取' : '中没有凭证')}`,
+        },
         ...(isMissing ? { cause } : {}),
       });
     }

@@ -67,7 +67,10 @@ function read(path: string | undefined, use: PemUse): string | undefined {
     const isUnusable = cause instanceof UnusablePemError || cause instanceof NotTextError;
     throw new EtcdOpsError('CONFIG_INVALID', {
       message: isUnusable
-        ? { en: `The TLS file ${path} for NATS cannot be used: ${cause.message}`, zh: `NATS 的 TLS 文件 ${path} 无法使用：${cause.reason.zh}` }
+        ? {
+            en: `The TLS file ${path} for NATS cannot be used: ${cause.message}`,
+            zh: `NATS 的 TLS 文件 ${path} 无法使用：${cause.reason.zh}`,
+          }
         : { en: `The TLS file ${path} for NATS cannot be read`, zh: `无法读取 NATS 的 TLS 文件 ${path}` },
       ...(isUnusable ? { remedy: cause.remedy } : { cause }),
       facts: { path },

@@ -63,14 +63,23 @@ export function parseEndpoint(endpoint: string, tls: EtcdTlsAccess | undefined):
     throw invalid(endpoint, { en: 'must begin with http:// or https://', zh: '必须以 http:// 或 https:// 开头' });
   }
   if (url.username !== '' || url.password !== '') {
-    throw new EtcdOpsError('CONFIG_INVALID', { message: { en: 'The etcd endpoint with a password in it is refused; use the auth settings', zh: 'etcd 的 endpoint 中不能带密码；请使用认证设置' } });
+    throw new EtcdOpsError('CONFIG_INVALID', {
+      message: {
+        en: 'The etcd endpoint with a password in it is refused; use the auth settings',
+        zh: 'etcd 的 endpoint 中不能带密码；请使用认证设置',
+      },
+    });
   }
-  if (url.pathname !== '/' || url.search !== '' || url.hash !== '') throw invalid(endpoint, { en: 'must end after the port', zh: '在端口之后不能再有内容' });
+  if (url.pathname !== '/' || url.search !== '' || url.hash !== '')
+    throw invalid(endpoint, { en: 'must end after the port', zh: '在端口之后不能再有内容' });
   // The URL parser drops the scheme's default port, even when it was written out.
   const port = url.port === '' ? (url.protocol === 'https:' ? '443' : '80') : url.port;
   return { endpoint, target: `${url.hostname}:${port}`, secure: url.protocol === 'https:' };
 }
 
 function invalid(endpoint: string, rule: LocalizedText, cause?: unknown): EtcdOpsError {
-  return new EtcdOpsError('CONFIG_INVALID', { message: { en: `The etcd endpoint ${endpoint} ${rule.en}`, zh: `etcd 的 endpoint ${endpoint} ${rule.zh}` }, cause });
+  return new EtcdOpsError('CONFIG_INVALID', {
+    message: { en: `The etcd endpoint ${endpoint} ${rule.en}`, zh: `etcd 的 endpoint ${endpoint} ${rule.zh}` },
+    cause,
+  });
 }

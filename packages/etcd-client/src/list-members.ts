@@ -15,8 +15,14 @@ export async function listMembers(
   if (list.length > 0 && list.every(({ id }) => id !== 0n)) return list;
   const { endpoint } = client;
   throw new EtcdOpsError('ETCD_FAILED', {
-    message: { en: `${endpoint} is a gRPC proxy, which does not list the members`, zh: `${endpoint} 是 gRPC 代理，它不会列出成员` },
-    remedy: { en: 'Give the client URL of a member with --endpoints.', zh: '请用 --endpoints 给出某个成员的客户端 URL。' },
+    message: {
+      en: `${endpoint} is a gRPC proxy, which does not list the members`,
+      zh: `${endpoint} 是 gRPC 代理，它不会列出成员`,
+    },
+    remedy: {
+      en: 'Give the client URL of a member with --endpoints.',
+      zh: '请用 --endpoints 给出某个成员的客户端 URL。',
+    },
     facts: { endpoint },
   });
 }

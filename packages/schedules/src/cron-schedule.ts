@@ -12,7 +12,14 @@ const DAY_MS = 86_400_000;
 const SIGHT_MS = 29 * 366 * DAY_MS;
 /** The largest value of each field, from seconds to the day of the week. */
 const FIELD_MAXIMA = [59, 59, 23, 31, 12, 6];
-const FIELDS_ZH: Readonly<Record<string, string>> = { second: '秒', minute: '分', hour: '时', dayOfMonth: '日', month: '月', dayOfWeek: '星期' };
+const FIELDS_ZH: Readonly<Record<string, string>> = {
+  second: '秒',
+  minute: '分',
+  hour: '时',
+  dayOfMonth: '日',
+  month: '月',
+  dayOfWeek: '星期',
+};
 
 interface TimeOfDay {
   seconds: readonly number[];
@@ -114,5 +121,10 @@ function variants(expression: string): string[] {
 }
 
 function invalid(expression: string, reason: LocalizedText): EtcdOpsError {
-  return new EtcdOpsError('CONFIG_INVALID', { message: { en: `${JSON.stringify(expression)} is not a schedule: ${reason.en}`, zh: `${JSON.stringify(expression)} 不是有效的计划：${reason.zh}` } });
+  return new EtcdOpsError('CONFIG_INVALID', {
+    message: {
+      en: `${JSON.stringify(expression)} is not a schedule: ${reason.en}`,
+      zh: `${JSON.stringify(expression)} 不是有效的计划：${reason.zh}`,
+    },
+  });
 }

@@ -48,7 +48,11 @@ function readSchedule(text: string, timezone: string): Schedule {
   const every = /^@every\s+(\S+)$/.exec(rest)?.[1];
   if (every !== undefined) return periodSchedule(parsePeriod(every, text));
   const expression = NAMED[rest];
-  if (expression === undefined) throw invalid(text, { en: `it is one of ${Object.keys(NAMED).join(', ')}, @every <duration>`, zh: `只能是 ${Object.keys(NAMED).join('、')} 或 @every <时长>` });
+  if (expression === undefined)
+    throw invalid(text, {
+      en: `it is one of ${Object.keys(NAMED).join(', ')}, @every <duration>`,
+      zh: `只能是 ${Object.keys(NAMED).join('、')} 或 @every <时长>`,
+    });
   return cronSchedule(expression, zone);
 }
 
@@ -75,7 +79,15 @@ export function scheduleProblems({
     }
   };
   if (!isTimezone(timezone)) {
-    return [{ path: ['timezone'], message: { en: `there is no time zone ${JSON.stringify(timezone)}`, zh: `没有时区 ${JSON.stringify(timezone)}` } }];
+    return [
+      {
+        path: ['timezone'],
+        message: {
+          en: `there is no time zone ${JSON.stringify(timezone)}`,
+          zh: `没有时区 ${JSON.stringify(timezone)}`,
+        },
+      },
+    ];
   }
   attempt(['snapshots', 'schedule'], () => parseSchedule(snapshots.schedule, timezone));
   if (proof.enabled) attempt(['proof', 'schedule'], () => parseSchedule(proof.schedule, timezone));
@@ -96,11 +108,19 @@ function parsePeriod(written: string, text: string): number {
   const whole = parts.map(([part]) => part).join('') === written;
   const periodMs = parts.reduce((sum, [, count, unit]) => sum + Number(count) * UNITS_MS[unit!]!, 0);
   if (!whole || !Number.isInteger(periodMs) || periodMs < PERIOD_MS_MIN || periodMs > PERIOD_MS_MAX) {
-    throw invalid(text, { en: '@every needs a duration from 1s to a year, as 30s, 20m or 1h30m', zh: '@every 需要 1s 到一年之间的时长，如 30s、20m 或 1h30m' });
+    throw invalid(text, {
+      en: '@every needs a duration from 1s to a year, as 30s, 20m or 1h30m',
+      zh: '@every 需要 1s 到一年之间的时长，如 30s、20m 或 1h30m',
+    });
   }
   return periodMs;
 }
 
 function invalid(text: string, reason: LocalizedText): EtcdOpsError {
-  return new EtcdOpsError('CONFIG_INVALID', { message: { en: `${JSON.stringify(text)} is not a schedule: ${reason.en}`, zh: `${JSON.stringify(text)} 不是有效的计划：${reason.zh}` } });
+  return new EtcdOpsError('CONFIG_INVALID', {
+    message: {
+      en: `${JSON.stringify(text)} is not a schedule: ${reason.en}`,
+      zh: `${JSON.stringify(text)} 不是有效的计划：${reason.zh}`,
+    },
+  });
 }

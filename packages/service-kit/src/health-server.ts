@@ -47,7 +47,10 @@ export async function startHealthServer(options: HealthServerOptions): Promise<H
     server.once('error', (cause) =>
       reject(
         new EtcdOpsError('CONFIG_INVALID', {
-          message: { en: `Cannot listen on ${host}:${options.port} for health and metrics`, zh: `无法在 ${host}:${options.port} 上提供健康检查与指标` },
+          message: {
+            en: `Cannot listen on ${host}:${options.port} for health and metrics`,
+            zh: `无法在 ${host}:${options.port} 上提供健康检查与指标`,
+          },
           cause,
         }),
       ),

@@ -182,7 +182,10 @@ export class LocalReads implements Reads {
     if (source !== undefined) return source;
     throw new EtcdOpsError('NO_BACKUP', {
       message: { en: `There is no cluster ${cluster}`, zh: `没有名为 ${cluster} 的集群` },
-      remedy: { en: `Available: ${[...this.#sources.keys()].join(', ')}.`, zh: `现有：${[...this.#sources.keys()].join('、')}。` },
+      remedy: {
+        en: `Available: ${[...this.#sources.keys()].join(', ')}.`,
+        zh: `现有：${[...this.#sources.keys()].join('、')}。`,
+      },
     });
   }
 

@@ -170,7 +170,9 @@ class Collector {
 function specOf({ clusters }: ServiceContext, cluster: string): ClusterSpec {
   const spec = clusters.get(cluster);
   if (spec === undefined) {
-    throw new EtcdOpsError('CONFIG_INVALID', { message: { en: `The cluster ${cluster} is not managed`, zh: `集群 ${cluster} 未被管理` } });
+    throw new EtcdOpsError('CONFIG_INVALID', {
+      message: { en: `The cluster ${cluster} is not managed`, zh: `集群 ${cluster} 未被管理` },
+    });
   }
   return spec;
 }

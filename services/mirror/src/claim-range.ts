@@ -55,9 +55,15 @@ async function refuseOverlap({ name, keys, mapping }: ClaimOptions): Promise<voi
       const { prefix, toPrefix } = decodeCheckpoint(key, value);
       if (!mapping.overlaps(new KeyMapping(prefix, toPrefix))) continue;
       throw new EtcdOpsError('MIRROR_RANGE_OCCUPIED', {
-        message: { en: `The mirror ${other} already writes to "${toPrefix}" at the target`, zh: `镜像 ${other} 已在写入目标的 "${toPrefix}"` },
+        message: {
+          en: `The mirror ${other} already writes to "${toPrefix}" at the target`,
+          zh: `镜像 ${other} 已在写入目标的 "${toPrefix}"`,
+        },
         facts: { key: toPrefix },
-        remedy: { en: 'Give each mirror a prefix of its own with --to-prefix, or continue that one with --mirror-name.', zh: '请用 --to-prefix 为每个镜像指定单独的前缀，或用 --mirror-name 继续那个镜像。' },
+        remedy: {
+          en: 'Give each mirror a prefix of its own with --to-prefix, or continue that one with --mirror-name.',
+          zh: '请用 --to-prefix 为每个镜像指定单独的前缀，或用 --mirror-name 继续那个镜像。',
+        },
       });
     }
   }
@@ -80,9 +86,15 @@ export function refuseOther({ source, prefix, toPrefix }: Checkpoint, { name, cl
   const known = new KeyMapping(prefix, toPrefix);
   if (known.equals(mapping) && source.cluster === cluster) return;
   throw new EtcdOpsError('MIRROR_RANGE_OCCUPIED', {
-    message: { en: `The mirror ${name} at the target copies ${source.cluster} (${known.toString()}), not ${cluster} (${mapping.toString()})`, zh: `目标中的镜像 ${name} 复制的是 ${source.cluster}（${known.toString()}），而不是 ${cluster}（${mapping.toString()}）` },
+    message: {
+      en: `The mirror ${name} at the target copies ${source.cluster} (${known.toString()}), not ${cluster} (${mapping.toString()})`,
+      zh: `目标中的镜像 ${name} 复制的是 ${source.cluster}（${known.toString()}），而不是 ${cluster}（${mapping.toString()}）`,
+    },
     facts: { key: toPrefix },
-    remedy: { en: 'Give this one a name of its own with --mirror-name, or repeat the prefixes of the first call.', zh: '请用 --mirror-name 为这个镜像指定单独的名称，或沿用首次运行时的前缀。' },
+    remedy: {
+      en: 'Give this one a name of its own with --mirror-name, or repeat the prefixes of the first call.',
+      zh: '请用 --mirror-name 为这个镜像指定单独的名称，或沿用首次运行时的前缀。',
+    },
   });
 }
 

@@ -117,10 +117,15 @@ export class StateCopier {
     const source = this.#options.target.checkpoint?.source;
     if (source === undefined || source.timeline !== timeline || source.clusterId === clusterId) return;
     throw new EtcdOpsError('MIRROR_RANGE_OCCUPIED', {
-      message: { en: `The target mirrors the cluster ${source.clusterId}, and the source is ${clusterId}`, zh: `目标镜像的是集群 ${source.clusterId}，而源是 ${clusterId}` },
+      message: {
+        en: `The target mirrors the cluster ${source.clusterId}, and the source is ${clusterId}`,
+        zh: `目标镜像的是集群 ${source.clusterId}，而源是 ${clusterId}`,
+      },
       facts: { key: keyText(this.#options.mapping.toPrefix) },
-      remedy:
-        { en: 'Check --bucket and --cluster-name, or --endpoints; or give this mirror a name and a prefix of its own. With --from-cluster, add --replace if the source was restored.', zh: '请检查 --bucket 与 --cluster-name，或 --endpoints；也可为此镜像指定单独的名称与前缀。使用 --from-cluster 且源做过恢复时，请加上 --replace。' },
+      remedy: {
+        en: 'Check --bucket and --cluster-name, or --endpoints; or give this mirror a name and a prefix of its own. With --from-cluster, add --replace if the source was restored.',
+        zh: '请检查 --bucket 与 --cluster-name，或 --endpoints；也可为此镜像指定单独的名称与前缀。使用 --from-cluster 且源做过恢复时，请加上 --replace。',
+      },
     });
   }
 

@@ -85,7 +85,9 @@ export async function acceptSnapshot(
   } else {
     const { lastSequence } = await streamFacts(bus, spec.name);
     if (lastSequence < 1) {
-      throw new EtcdOpsError('NOTHING_TO_DO', { message: { en: `No event of ${spec.name} was captured yet`, zh: `尚未捕获 ${spec.name} 的任何事件` } });
+      throw new EtcdOpsError('NOTHING_TO_DO', {
+        message: { en: `No event of ${spec.name} was captured yet`, zh: `尚未捕获 ${spec.name} 的任何事件` },
+      });
     }
     task = { ...base, kind, cutSequence: lastSequence, cause: 'flush' };
   }
@@ -110,8 +112,14 @@ export function specOf({ clusters }: Pick<ServiceContext, 'clusters'>, cluster: 
   const spec = clusters.get(cluster);
   if (spec !== undefined) return spec;
   throw new EtcdOpsError('USAGE', {
-    message: { en: `There is no managed cluster ${JSON.stringify(cluster)}`, zh: `没有名为 ${JSON.stringify(cluster)} 的受管集群` },
-    remedy: { en: "`nats req etcdops.status '{}'` shows the managed clusters.", zh: "`nats req etcdops.status '{}'` 可列出受管集群。" },
+    message: {
+      en: `There is no managed cluster ${JSON.stringify(cluster)}`,
+      zh: `没有名为 ${JSON.stringify(cluster)} 的受管集群`,
+    },
+    remedy: {
+      en: "`nats req etcdops.status '{}'` shows the managed clusters.",
+      zh: "`nats req etcdops.status '{}'` 可列出受管集群。",
+    },
   });
 }
 

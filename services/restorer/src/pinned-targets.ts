@@ -58,7 +58,12 @@ async function canPin(): Promise<boolean> {
 
 async function openPlace({ root, path }: PlaceBelowRoot, pins: AsyncDisposableStack): Promise<string> {
   if (inUse.has(path)) {
-    throw new EtcdOpsError('TARGET_OCCUPIED', { message: { en: `${path}: another restore of this process works on it`, zh: `${path}：此进程的另一个恢复任务正在使用它` } });
+    throw new EtcdOpsError('TARGET_OCCUPIED', {
+      message: {
+        en: `${path}: another restore of this process works on it`,
+        zh: `${path}：此进程的另一个恢复任务正在使用它`,
+      },
+    });
   }
   inUse.add(path);
   pins.defer(() => void inUse.delete(path));

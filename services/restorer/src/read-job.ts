@@ -95,7 +95,13 @@ function endOfLast({ ok, finishedAt, summary }: LastDone): Ended {
 
 function unknown(id: string): EtcdOpsError {
   return new EtcdOpsError('STORE_NOT_FOUND', {
-    message: { en: `No request with the id ${JSON.stringify(id)} is known`, zh: `没有 ID 为 ${JSON.stringify(id)} 的请求` },
-    remedy: { en: 'Ids are known for a week; the history (etcdops.done.>) knows older results.', zh: 'ID 保留一周；更早的结果见历史记录（etcdops.done.>）。' },
+    message: {
+      en: `No request with the id ${JSON.stringify(id)} is known`,
+      zh: `没有 ID 为 ${JSON.stringify(id)} 的请求`,
+    },
+    remedy: {
+      en: 'Ids are known for a week; the history (etcdops.done.>) knows older results.',
+      zh: 'ID 保留一周；更早的结果见历史记录（etcdops.done.>）。',
+    },
   });
 }

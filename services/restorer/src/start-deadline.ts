@@ -40,8 +40,14 @@ export async function assertServed(bus: Bus, pool: string): Promise<void> {
     await delay(LOOK_PAUSE_MS);
   }
   throw new EtcdOpsError('BUS_UNREACHABLE', {
-    message: { en: `No restorer serves the pool ${JSON.stringify(pool)}: nothing was queued`, zh: `没有 restorer 服务于 pool ${JSON.stringify(pool)}：请求未排队` },
-    remedy: { en: 'Start one there (ETCD_OPS_RESTORE_POOL), or name another pool.', zh: '请在那里启动一个（ETCD_OPS_RESTORE_POOL），或指定其他 pool。' },
+    message: {
+      en: `No restorer serves the pool ${JSON.stringify(pool)}: nothing was queued`,
+      zh: `没有 restorer 服务于 pool ${JSON.stringify(pool)}：请求未排队`,
+    },
+    remedy: {
+      en: 'Start one there (ETCD_OPS_RESTORE_POOL), or name another pool.',
+      zh: '请在那里启动一个（ETCD_OPS_RESTORE_POOL），或指定其他 pool。',
+    },
   });
 }
 

@@ -119,7 +119,9 @@ function createFullService(
 function specOf({ clusters }: ServiceContext, cluster: string): ClusterSpec {
   const spec = clusters.get(cluster);
   if (spec === undefined) {
-    throw new EtcdOpsError('CONFIG_INVALID', { message: { en: `The cluster ${cluster} is not managed any more`, zh: `集群 ${cluster} 已不再被管理` } });
+    throw new EtcdOpsError('CONFIG_INVALID', {
+      message: { en: `The cluster ${cluster} is not managed any more`, zh: `集群 ${cluster} 已不再被管理` },
+    });
   }
   return spec;
 }

@@ -69,8 +69,14 @@ async function compactRevisionOf(
   if (revision !== undefined) {
     if (revision >= 1 && revision <= head) return revision;
     throw new EtcdOpsError('REVISION_NOT_RESTORABLE', {
-      message: { en: `Revision ${revision} is not one of 1 to ${head}, which the backups hold`, zh: `revision ${revision} 不在备份所含的 1 至 ${head} 之内` },
-      remedy: { en: `Only timeline ${timeline}, the newest, is compacted. \`restore --timeline\` reaches the revisions of earlier ones.`, zh: `只压缩最新的时间线 ${timeline}。较早时间线的 revision 可用 \`restore --timeline\` 恢复。` },
+      message: {
+        en: `Revision ${revision} is not one of 1 to ${head}, which the backups hold`,
+        zh: `revision ${revision} 不在备份所含的 1 至 ${head} 之内`,
+      },
+      remedy: {
+        en: `Only timeline ${timeline}, the newest, is compacted. \`restore --timeline\` reaches the revisions of earlier ones.`,
+        zh: `只压缩最新的时间线 ${timeline}。较早时间线的 revision 可用 \`restore --timeline\` 恢复。`,
+      },
     });
   }
   if (keepHistory === undefined) return head;
@@ -103,15 +109,21 @@ function durationOf(text: string): number {
   } catch (cause) {
     const message = `--keep-history ${text}: it is a duration, as 24h, or a number of revisions`;
     throw new EtcdOpsError('USAGE', {
-message: { en: message, zh: `--keep-history ${text}：应为时长（如 24h）或 revision 个数` },
-cause,
-});
+      message: { en: message, zh: `--keep-history ${text}：应为时长（如 24h）或 revision 个数` },
+      cause,
+    });
   }
 }
 
 function noHistory(compactAt: number, { revision, timeline }: RestorePlan): EtcdOpsError {
   return new EtcdOpsError('REVISION_NOT_RESTORABLE', {
-    message: { en: `No full of timeline ${timeline} holds the history from revision ${compactAt} on and leads up to ${revision}`, zh: `时间线 ${timeline} 中没有既包含自 revision ${compactAt} 起的历史、又能到达 ${revision} 的全量备份` },
-    remedy: { en: 'Keep less history; `list` shows the fulls and where each was compacted.', zh: '请少保留一些历史；`list` 会列出各全量备份及其压缩位置。' },
+    message: {
+      en: `No full of timeline ${timeline} holds the history from revision ${compactAt} on and leads up to ${revision}`,
+      zh: `时间线 ${timeline} 中没有既包含自 revision ${compactAt} 起的历史、又能到达 ${revision} 的全量备份`,
+    },
+    remedy: {
+      en: 'Keep less history; `list` shows the fulls and where each was compacted.',
+      zh: '请少保留一些历史；`list` 会列出各全量备份及其压缩位置。',
+    },
   });
 }

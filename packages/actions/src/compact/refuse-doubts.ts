@@ -12,8 +12,13 @@ export function refuseDoubts(
   const hit = doubts.find(({ key }) => used.has(key));
   if (hit === undefined) return;
   throw new EtcdOpsError('PROOF_FAILED', {
-    message: { en: `The newest backup of ${cluster} needs ${hit.key}, which is in doubt: ${hit.reason}. A full snapshot made from it would hide the problem`, zh: `${cluster} 的最新备份需要 ${hit.key}，而它已存疑；由它生成的全量备份会掩盖问题` },
-    remedy:
-      { en: 'Take a full of the running cluster (`etcd-ops snapshot --once`); see "A proof failed" in docs/operations/retention.md.', zh: '请对运行中的集群做一次全量备份（`etcd-ops snapshot --once`）；参见 docs/operations/retention.zh.md。' },
+    message: {
+      en: `The newest backup of ${cluster} needs ${hit.key}, which is in doubt: ${hit.reason}. A full snapshot made from it would hide the problem`,
+      zh: `${cluster} 的最新备份需要 ${hit.key}，而它已存疑；由它生成的全量备份会掩盖问题`,
+    },
+    remedy: {
+      en: 'Take a full of the running cluster (`etcd-ops snapshot --once`); see "A proof failed" in docs/operations/retention.md.',
+      zh: '请对运行中的集群做一次全量备份（`etcd-ops snapshot --once`）；参见 docs/operations/retention.zh.md。',
+    },
   });
 }

@@ -35,7 +35,13 @@ function refusePlainCopy({ full, deltas, cluster }: RestorePlan, { recipients }:
   if (!encrypted || recipients !== undefined) return;
   const to = full.manifest.encryption?.recipients.join(' and ') ?? 'recipients named in its deltas';
   throw new EtcdOpsError('USAGE', {
-message: { en: `The newest backup of ${cluster} is encrypted to ${to}, and the new full would be stored unencrypted`, zh: `${cluster} 的最新备份已加密给 ${to}，而新的全量备份将不加密` },
-remedy: { en: 'Name the recipients, as for backing up: --encryption-recipients or --encryption-recipients-file.', zh: '请像备份时一样指定接收者：--encryption-recipients 或 --encryption-recipients-file。' },
-});
+    message: {
+      en: `The newest backup of ${cluster} is encrypted to ${to}, and the new full would be stored unencrypted`,
+      zh: `${cluster} 的最新备份已加密给 ${to}，而新的全量备份将不加密`,
+    },
+    remedy: {
+      en: 'Name the recipients, as for backing up: --encryption-recipients or --encryption-recipients-file.',
+      zh: '请像备份时一样指定接收者：--encryption-recipients 或 --encryption-recipients-file。',
+    },
+  });
 }

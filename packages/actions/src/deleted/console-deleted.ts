@@ -16,9 +16,15 @@ export async function deletedForPage(
   const repository = await pasts.source(cluster).repository?.();
   if (repository === undefined) {
     throw new EtcdOpsError('USAGE', {
-message: { en: 'The console lists deletions only from a repository of etcd-ops', zh: '控制台只能列出 etcd-ops 仓库中的删除记录' },
-remedy: { en: 'For the backups of another tool, run `etcd-ops deleted`.', zh: '其他工具的备份请使用 `etcd-ops deleted`。' },
-});
+      message: {
+        en: 'The console lists deletions only from a repository of etcd-ops',
+        zh: '控制台只能列出 etcd-ops 仓库中的删除记录',
+      },
+      remedy: {
+        en: 'For the backups of another tool, run `etcd-ops deleted`.',
+        zh: '其他工具的备份请使用 `etcd-ops deleted`。',
+      },
+    });
   }
   const { routine, namespace, ...rest } = query;
   const request = {

@@ -141,14 +141,20 @@ function rangeOfKey(key: string): KeyRange {
 
 function unknownId(id: string): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
-message: { en: `The backups have no deletion with the id "${id}"`, zh: `备份中没有 ID 为 "${id}" 的删除记录` },
-remedy: { en: '`etcd-ops deleted` lists the ids of this cluster. They look like 48213-a3f9.', zh: '`etcd-ops deleted` 可列出该集群的 ID，形如 48213-a3f9。' },
-});
+    message: { en: `The backups have no deletion with the id "${id}"`, zh: `备份中没有 ID 为 "${id}" 的删除记录` },
+    remedy: {
+      en: '`etcd-ops deleted` lists the ids of this cluster. They look like 48213-a3f9.',
+      zh: '`etcd-ops deleted` 可列出该集群的 ID，形如 48213-a3f9。',
+    },
+  });
 }
 
 function twoMoments(): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
-message: { en: 'A deletion is undone from the moment before it, but another moment is named as well', zh: '撤销删除时使用的是删除之前的时刻，却又指定了另一个时刻' },
-remedy: { en: 'Name either the deletion or the moment.', zh: '请只指定其中之一。' },
-});
+    message: {
+      en: 'A deletion is undone from the moment before it, but another moment is named as well',
+      zh: '撤销删除时使用的是删除之前的时刻，却又指定了另一个时刻',
+    },
+    remedy: { en: 'Name either the deletion or the moment.', zh: '请只指定其中之一。' },
+  });
 }

@@ -55,8 +55,14 @@ export async function refuseAlone(
   const now =
     newest === undefined ? '' : `: --revision ${newest.revision} --timeline ${newest.timeline} is the newest now`;
   throw new EtcdOpsError('MEMBER_ALONE', {
-    message: { en: `${path}: ${reason}; but the backup keeps growing, so each member would get a different revision`, zh: `不能单独恢复 ${path}：备份仍在增长，各成员会得到不同的 revision` },
-    remedy: { en: `Name one revision for all members${now}. Remove both flags when all members have started.`, zh: `请为所有成员指定同一个 revision${newest === undefined ? '' : `：目前最新的是 --revision ${newest.revision} --timeline ${newest.timeline}`}。所有成员启动后，请去掉这两个参数。` },
+    message: {
+      en: `${path}: ${reason}; but the backup keeps growing, so each member would get a different revision`,
+      zh: `不能单独恢复 ${path}：备份仍在增长，各成员会得到不同的 revision`,
+    },
+    remedy: {
+      en: `Name one revision for all members${now}. Remove both flags when all members have started.`,
+      zh: `请为所有成员指定同一个 revision${newest === undefined ? '' : `：目前最新的是 --revision ${newest.revision} --timeline ${newest.timeline}`}。所有成员启动后，请去掉这两个参数。`,
+    },
     facts: { path },
   });
 }

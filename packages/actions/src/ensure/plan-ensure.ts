@@ -102,8 +102,14 @@ export async function planEnsure(given: EnsureRequest, context: EnsureContext): 
         return { ...found, action: 'new', warnings: [BEGINS_EMPTY, ...doubts] };
       }
       throw new EtcdOpsError('NO_BACKUP', {
-        message: { en: `${dataDir} holds no data, and ${backups.store.description} no backup of ${context.clusterName}`, zh: `${dataDir} 中没有数据，${backups.store.description} 中也没有 ${context.clusterName} 的备份` },
-        remedy: { en: 'Check --bucket and --cluster-name; for the first start of a new cluster give --allow-new.', zh: '请检查 --bucket 与 --cluster-name；新集群首次启动时请加上 --allow-new。' },
+        message: {
+          en: `${dataDir} holds no data, and ${backups.store.description} no backup of ${context.clusterName}`,
+          zh: `${dataDir} 中没有数据，${backups.store.description} 中也没有 ${context.clusterName} 的备份`,
+        },
+        remedy: {
+          en: 'Check --bucket and --cluster-name; for the first start of a new cluster give --allow-new.',
+          zh: '请检查 --bucket 与 --cluster-name；新集群首次启动时请加上 --allow-new。',
+        },
       });
     case 'restore': {
       const { reason, moveAside } = decision;
@@ -158,7 +164,12 @@ function refusal({ code, reason }: Extract<Decision, { action: 'refuse' }>, data
     message: reason.startsWith(dataDir) ? reason : `${dataDir}: ${reason}`,
     facts: { path: dataDir },
     ...(code === 'DATA_DIR_BROKEN'
-      ? { remedy: { en: 'There is no backup to restore from: check --bucket and --cluster-name; nothing was touched.', zh: '没有可用于恢复的备份：请检查 --bucket 与 --cluster-name；未改动任何内容。' } }
+      ? {
+          remedy: {
+            en: 'There is no backup to restore from: check --bucket and --cluster-name; nothing was touched.',
+            zh: '没有可用于恢复的备份：请检查 --bucket 与 --cluster-name；未改动任何内容。',
+          },
+        }
       : {}),
   });
 }

@@ -119,7 +119,13 @@ export class LiveCluster implements Live, AsyncDisposable {
 
 function noOwnBackups(): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
-message: { en: 'This console reaches the cluster itself, but its backups only through restorers, so it cannot roll back', zh: '此控制台直接连接集群，却只能通过 restorer 读取备份，因此无法回滚' },
-remedy: { en: 'Start it without --endpoints, so that the restorers write; or run `etcd-ops rollback`.', zh: '请在启动时去掉 --endpoints，由 restorer 写入；或运行 `etcd-ops rollback`。' },
-});
+    message: {
+      en: 'This console reaches the cluster itself, but its backups only through restorers, so it cannot roll back',
+      zh: '此控制台直接连接集群，却只能通过 restorer 读取备份，因此无法回滚',
+    },
+    remedy: {
+      en: 'Start it without --endpoints, so that the restorers write; or run `etcd-ops rollback`.',
+      zh: '请在启动时去掉 --endpoints，由 restorer 写入；或运行 `etcd-ops rollback`。',
+    },
+  });
 }

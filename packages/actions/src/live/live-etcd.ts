@@ -48,7 +48,10 @@ export class LiveEtcd implements AsyncDisposable {
   ): Promise<Answer> {
     const access = writes ? this.#options.write : this.#options.read;
     if (access === undefined) {
-      throw new EtcdOpsError('ETCD_AUTH', { message: { en: 'There is no credential for writing', zh: '没有用于写入的凭证' }, remedy: { en: 'Give one.', zh: '请提供凭证。' } });
+      throw new EtcdOpsError('ETCD_AUTH', {
+        message: { en: 'There is no credential for writing', zh: '没有用于写入的凭证' },
+        remedy: { en: 'Give one.', zh: '请提供凭证。' },
+      });
     }
     const user = (access.auth ?? access.maintenanceAuth)?.username;
     try {

@@ -131,8 +131,11 @@ export class LiveWrites {
     const { pair } = await this.#etcd.read(key, put.revision);
     if (pair !== undefined) return Buffer.from(pair.value);
     throw new EtcdOpsError('USAGE', {
-message: { en: `${keyText(key)} did not exist at revision ${put.revision}`, zh: `${keyText(key)} 在 revision ${put.revision} 时不存在` },
-});
+      message: {
+        en: `${keyText(key)} did not exist at revision ${put.revision}`,
+        zh: `${keyText(key)} 在 revision ${put.revision} 时不存在`,
+      },
+    });
   }
 
   #requireWriter(): void {

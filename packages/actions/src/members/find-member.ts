@@ -26,9 +26,12 @@ export function findMember<Member extends MemberInfo>(members: readonly Member[]
 function ambiguousName(name: string, members: readonly MemberInfo[]): EtcdOpsError {
   const listed = members.map(({ id, peerUrls }) => `${id.toString(16)} (${peerUrls.join(', ')})`).join(', ');
   return new EtcdOpsError('USAGE', {
-message: { en: `${members.length} members are called ${name}: ${listed}`, zh: `有 ${members.length} 个成员名为 ${name}：${listed}` },
-remedy: { en: 'Name the member by its id or peer URL.', zh: '请用 ID 或 peer URL 指定成员。' },
-});
+    message: {
+      en: `${members.length} members are called ${name}: ${listed}`,
+      zh: `有 ${members.length} 个成员名为 ${name}：${listed}`,
+    },
+    remedy: { en: 'Name the member by its id or peer URL.', zh: '请用 ID 或 peer URL 指定成员。' },
+  });
 }
 
 /** @throws EtcdOpsError USAGE that lists the members. */
@@ -58,7 +61,10 @@ export function unknownMember(members: readonly MemberInfo[], word: string, hint
         }
       : { en: `Did you mean ${nearest}?`, zh: `是否想写 ${nearest}？` };
   return new EtcdOpsError('USAGE', {
-message: { en: `There is no member ${word}; there are ${names.join(', ')}`, zh: `没有成员 ${word}；现有成员：${names.join('、')}` },
-remedy: { en: `${en} ${hint.en}`.trimEnd(), zh: `${zh}${hint.zh}` },
-});
+    message: {
+      en: `There is no member ${word}; there are ${names.join(', ')}`,
+      zh: `没有成员 ${word}；现有成员：${names.join('、')}`,
+    },
+    remedy: { en: `${en} ${hint.en}`.trimEnd(), zh: `${zh}${hint.zh}` },
+  });
 }

@@ -14,10 +14,16 @@ export function newMember(name: string, peerUrls: readonly string[]): MemberSpec
     return parseInitialCluster(peerUrls.map((url) => `${name}=${url}`).join(','))[0]!;
   } catch (error) {
     throw new EtcdOpsError('USAGE', {
-message: { en: `${name} cannot be added at ${peerUrls.join(', ')}`, zh: `无法在 ${peerUrls.join(', ')} 添加 ${name}` },
-cause: error,
-remedy: { en: 'Write it as: members add m4 --peer-urls https://10.0.0.4:2380.', zh: '请写成：members add m4 --peer-urls https://10.0.0.4:2380。' },
-});
+      message: {
+        en: `${name} cannot be added at ${peerUrls.join(', ')}`,
+        zh: `无法在 ${peerUrls.join(', ')} 添加 ${name}`,
+      },
+      cause: error,
+      remedy: {
+        en: 'Write it as: members add m4 --peer-urls https://10.0.0.4:2380.',
+        zh: '请写成：members add m4 --peer-urls https://10.0.0.4:2380。',
+      },
+    });
   }
 }
 

@@ -41,5 +41,8 @@ export async function followJob(
 function failureOf({ kind, cluster, failure }: JobAnswer): EtcdOpsError {
   const code = failure !== undefined && Object.hasOwn(ERROR_CODES, failure.code) ? failure.code : 'BUS_FAILED';
   const reason = failure?.message ?? 'the services have no record of it any more';
-  return EtcdOpsError.relayed(code as ErrorCode, { message: `The ${kind} of ${cluster} failed: ${reason}`, facts: failure?.facts ?? {} });
+  return EtcdOpsError.relayed(code as ErrorCode, {
+    message: `The ${kind} of ${cluster} failed: ${reason}`,
+    facts: failure?.facts ?? {},
+  });
 }

@@ -151,15 +151,23 @@ function notStarted(missing: readonly string[], timeoutMs: number): EtcdOpsError
 function besideOld(cause: EtcdOpsError): EtcdOpsError {
   return new EtcdOpsError('DATA_DIR_IN_USE', {
     message: { en: `An old member runs beside the new cluster: ${cause.message}`, zh: '有旧成员与新集群同时在运行' },
-    remedy: { en: 'Stop etcd on its host, and run the printed command for that host; then run the same command again.', zh: '请在其主机上停止 etcd，并执行为该主机输出的命令；然后重新执行同一命令。' },
+    remedy: {
+      en: 'Stop etcd on its host, and run the printed command for that host; then run the same command again.',
+      zh: '请在其主机上停止 etcd，并执行为该主机输出的命令；然后重新执行同一命令。',
+    },
   });
 }
 
 function ofUnknownCluster(peerUrls: readonly string[]): EtcdOpsError {
   return new EtcdOpsError('DATA_DIR_IN_USE', {
-    message: { en: `An etcd runs at ${peerUrls.join(', ')}, but answers no client, and does not say whether it belongs to the old or the new cluster`, zh: `${peerUrls.join('、')} 上有 etcd 在运行，但它不响应客户端，也无法确定它属于旧集群还是新集群` },
-    remedy:
-      { en: 'Stop an old member. New ones answer once most of them run: start the others with the printed commands. Then run the same command again.', zh: '若是旧成员，请停止它。新成员要在多数启动之后才会响应：请用输出的命令启动其余成员，然后重新执行同一命令。' },
+    message: {
+      en: `An etcd runs at ${peerUrls.join(', ')}, but answers no client, and does not say whether it belongs to the old or the new cluster`,
+      zh: `${peerUrls.join('、')} 上有 etcd 在运行，但它不响应客户端，也无法确定它属于旧集群还是新集群`,
+    },
+    remedy: {
+      en: 'Stop an old member. New ones answer once most of them run: start the others with the printed commands. Then run the same command again.',
+      zh: '若是旧成员，请停止它。新成员要在多数启动之后才会响应：请用输出的命令启动其余成员，然后重新执行同一命令。',
+    },
   });
 }
 
@@ -168,7 +176,13 @@ function oldRuns(members: readonly MemberFacts[]): EtcdOpsError {
   const answering = members.filter(({ status }) => status !== undefined);
   const endpoints = (answering.length === 0 ? members : answering).flatMap(({ endpoint }) => endpoint ?? []);
   return new EtcdOpsError('DATA_DIR_IN_USE', {
-    message: { en: `An old member runs again at ${endpoints.join(', ')}: together with others it could form a second cluster`, zh: `旧成员又在 ${endpoints.join('、')} 上运行：它可能与其他旧成员组成第二个集群` },
-    remedy: { en: 'Stop etcd there, and run the printed command for that host; then run the same command again.', zh: '请停止那里的 etcd，并执行为该主机输出的命令；然后重新执行同一命令。' },
+    message: {
+      en: `An old member runs again at ${endpoints.join(', ')}: together with others it could form a second cluster`,
+      zh: `旧成员又在 ${endpoints.join('、')} 上运行：它可能与其他旧成员组成第二个集群`,
+    },
+    remedy: {
+      en: 'Stop etcd there, and run the printed command for that host; then run the same command again.',
+      zh: '请停止那里的 etcd，并执行为该主机输出的命令；然后重新执行同一命令。',
+    },
   });
 }

@@ -200,8 +200,14 @@ async function readCandidate(
 
 function foreign({ dataDir, clusterId }: Candidate, expected: bigint): EtcdOpsError {
   return new EtcdOpsError('DATA_DIR_FOREIGN', {
-    message: { en: `${dataDir} is the data of cluster ${clusterId.toString(16)}, not of ${expected.toString(16)}`, zh: `${dataDir} 是集群 ${clusterId.toString(16)} 的数据，而不是 ${expected.toString(16)} 的` },
-    remedy: { en: 'Check --from-data-dir, --bucket and --cluster-name; nothing was touched.', zh: '请检查 --from-data-dir、--bucket 与 --cluster-name；未改动任何内容。' },
+    message: {
+      en: `${dataDir} is the data of cluster ${clusterId.toString(16)}, not of ${expected.toString(16)}`,
+      zh: `${dataDir} 是集群 ${clusterId.toString(16)} 的数据，而不是 ${expected.toString(16)} 的`,
+    },
+    remedy: {
+      en: 'Check --from-data-dir, --bucket and --cluster-name; nothing was touched.',
+      zh: '请检查 --from-data-dir、--bucket 与 --cluster-name；未改动任何内容。',
+    },
     facts: { path: dataDir },
   });
 }

@@ -60,9 +60,15 @@ export function obstacleOf(old: OldCluster, answers: ReadonlyMap<string, Address
   const unknown = stopped.find((word) => !names.includes(word) && !isAmong(word, [...peerUrls, ...endpoints]));
   if (unknown !== undefined) {
     throw new EtcdOpsError('USAGE', {
-message: { en: `--stopped: there is no member ${unknown}; there are ${names.join(', ')}`, zh: `--stopped：没有成员 ${unknown}；现有成员为 ${names.join('、')}` },
-remedy: { en: 'Name the members as in --initial-cluster: --stopped m2,m3.', zh: '请按 --initial-cluster 中的名称书写：--stopped m2,m3。' },
-});
+      message: {
+        en: `--stopped: there is no member ${unknown}; there are ${names.join(', ')}`,
+        zh: `--stopped：没有成员 ${unknown}；现有成员为 ${names.join('、')}`,
+      },
+      remedy: {
+        en: 'Name the members as in --initial-cluster: --stopped m2,m3.',
+        zh: '请按 --initial-cluster 中的名称书写：--stopped m2,m3。',
+      },
+    });
   }
   const having = (answer: AddressAnswer, urls: readonly string[]): string[] =>
     urls.filter((url) => answers.get(url) === answer);

@@ -66,9 +66,15 @@ export function planMembers(cluster: Assessment, wanted: Wanted): MemberSteps {
     [wanted.peerUrls, wanted.clientUrls].flat().some((url) => url?.includes('=') === false)
   ) {
     throw new EtcdOpsError('USAGE', {
-message: { en: 'With several members, each URL needs the name of its member', zh: '有多个成员时，每个 URL 都需要带上成员名称' },
-remedy: { en: 'Write them as m4=https://10.0.0.4:2380,m5=https://10.0.0.5:2380.', zh: '请写成 m4=https://10.0.0.4:2380,m5=https://10.0.0.5:2380。' },
-});
+      message: {
+        en: 'With several members, each URL needs the name of its member',
+        zh: '有多个成员时，每个 URL 都需要带上成员名称',
+      },
+      remedy: {
+        en: 'Write them as m4=https://10.0.0.4:2380,m5=https://10.0.0.5:2380.',
+        zh: '请写成 m4=https://10.0.0.4:2380,m5=https://10.0.0.5:2380。',
+      },
+    });
   }
   const asked = wanted.members.map((word) => planRejoin(cluster, word, wanted));
   const all = [...new Map(asked.map((one) => [one.member?.id ?? one.name, one])).values()];

@@ -323,9 +323,12 @@ function readPools(words: readonly string[]): Map<string, string> {
       const at = word.lastIndexOf('=');
       if (at > 0 && at < word.length - 1) return [word.slice(0, at), word.slice(at + 1)];
       throw new EtcdOpsError('USAGE', {
-message: { en: `--pools: ${word} names no pool`, zh: `--pools：${word} 没有指明 pool` },
-remedy: { en: 'Write --pools m1=host-a,m2=host-b: the member, and ETCD_OPS_RESTORE_POOL of the restorer on its host.', zh: '请写 --pools m1=host-a,m2=host-b：成员名称，以及其主机上 restorer 的 ETCD_OPS_RESTORE_POOL。' },
-});
+        message: { en: `--pools: ${word} names no pool`, zh: `--pools：${word} 没有指明 pool` },
+        remedy: {
+          en: 'Write --pools m1=host-a,m2=host-b: the member, and ETCD_OPS_RESTORE_POOL of the restorer on its host.',
+          zh: '请写 --pools m1=host-a,m2=host-b：成员名称，以及其主机上 restorer 的 ETCD_OPS_RESTORE_POOL。',
+        },
+      });
     }),
   );
 }

@@ -117,9 +117,15 @@ function requireRights({ uid, gid }: Owner, text: string): void {
   const [ownUid, ownGid] = [process.geteuid?.(), process.getegid?.()];
   if (ownUid === 0 || (ownUid === uid && ownGid === gid)) return;
   throw new EtcdOpsError('USAGE', {
-message: { en: `--owner ${text}: only root can give files to another user, and this process runs as ${ownUid}:${ownGid}`, zh: `--owner ${text}：只有 root 才能把文件属主改为其他用户，而当前进程以 ${ownUid}:${ownGid} 运行` },
-remedy: { en: `Run it with sudo, or omit --owner and run afterwards: sudo chown -R ${uid}:${gid} <data-dir>`, zh: `请用 sudo 运行；或去掉 --owner，之后再执行：sudo chown -R ${uid}:${gid} <data-dir>` },
-});
+    message: {
+      en: `--owner ${text}: only root can give files to another user, and this process runs as ${ownUid}:${ownGid}`,
+      zh: `--owner ${text}：只有 root 才能把文件属主改为其他用户，而当前进程以 ${ownUid}:${ownGid} 运行`,
+    },
+    remedy: {
+      en: `Run it with sudo, or omit --owner and run afterwards: sudo chown -R ${uid}:${gid} <data-dir>`,
+      zh: `请用 sudo 运行；或去掉 --owner，之后再执行：sudo chown -R ${uid}:${gid} <data-dir>`,
+    },
+  });
 }
 
 function usage(message: LocalizedText): EtcdOpsError {

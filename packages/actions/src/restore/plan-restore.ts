@@ -175,15 +175,27 @@ async function inFile(
   const { to, skipHashCheck = false } = wish;
   if (to.kind === 'time' || to.kind === 'snapshot' || to.timeline !== undefined) {
     throw new EtcdOpsError('USAGE', {
-message: { en: 'A file has neither times nor timelines nor other snapshots in it', zh: '单个文件中没有时间、时间线，也没有其他快照' },
-remedy: { en: 'With --from-file, --revision and --before-delete choose a moment; omit --time, --snapshot and --timeline.', zh: '使用 --from-file 时，请用 --revision 或 --before-delete 选择恢复点，并去掉 --time、--snapshot 和 --timeline。' },
-});
+      message: {
+        en: 'A file has neither times nor timelines nor other snapshots in it',
+        zh: '单个文件中没有时间、时间线，也没有其他快照',
+      },
+      remedy: {
+        en: 'With --from-file, --revision and --before-delete choose a moment; omit --time, --snapshot and --timeline.',
+        zh: '使用 --from-file 时，请用 --revision 或 --before-delete 选择恢复点，并去掉 --time、--snapshot 和 --timeline。',
+      },
+    });
   }
   if (wish.safeBump === true) {
     throw new EtcdOpsError('USAGE', {
-message: { en: 'A file does not show how far its cluster has advanced since, so no safe bump can be computed', zh: '无法从文件得知集群此后又写入了多少，因此算不出安全的 revision 提升量' },
-remedy: { en: 'Name one that is large enough: --bump-revision 1000000000 --mark-compacted.', zh: '请指定一个足够大的值：--bump-revision 1000000000 --mark-compacted。' },
-});
+      message: {
+        en: 'A file does not show how far its cluster has advanced since, so no safe bump can be computed',
+        zh: '无法从文件得知集群此后又写入了多少，因此算不出安全的 revision 提升量',
+      },
+      remedy: {
+        en: 'Name one that is large enough: --bump-revision 1000000000 --mark-compacted.',
+        zh: '请指定一个足够大的值：--bump-revision 1000000000 --mark-compacted。',
+      },
+    });
   }
   // Without a hash to verify the bytes, check every page, row and lease, as `inspect` does.
   if (skipHashCheck) await inspectStore(resolve(path), { checkHash: false, signal });

@@ -68,7 +68,10 @@ export async function planSnapshotFile(
   const lowest = Math.max(info.compactRevision, 1);
   if (revision > newest || revision < lowest) {
     throw new EtcdOpsError('REVISION_NOT_RESTORABLE', {
-      message: { en: `${file} holds the revisions ${lowest} to ${newest}, not ${revision}`, zh: `${file} 包含 revision ${lowest} 至 ${newest}，没有 ${revision}` },
+      message: {
+        en: `${file} holds the revisions ${lowest} to ${newest}, not ${revision}`,
+        zh: `${file} 包含 revision ${lowest} 至 ${newest}，没有 ${revision}`,
+      },
       remedy: { en: 'Omit --revision for its newest state.', zh: '去掉 --revision 即为其最新状态。' },
     });
   }
@@ -115,17 +118,29 @@ function refusePacked(file: string, path: string): void {
   const what = encryption === undefined ? `compressed (${codec})` : 'encrypted';
   const whatZh = encryption === undefined ? `已压缩（${codec}）` : '已加密';
   throw new EtcdOpsError('USAGE', {
-message: { en: `${file} is ${what}, and --from-file reads a plain snapshot`, zh: `${file} ${whatZh}，而 --from-file 只能读取未压缩、未加密的快照` },
-remedy: { en: 'Unpack it first: `age --decrypt -i key.txt`, then `gzip -dc` or `zstd -dc`; or restore from its repository by --snapshot.', zh: '请先解密、解压：`age --decrypt -i key.txt`，再执行 `gzip -dc` 或 `zstd -dc`；或用 --snapshot 从其备份仓库恢复。' },
-});
+    message: {
+      en: `${file} is ${what}, and --from-file reads a plain snapshot`,
+      zh: `${file} ${whatZh}，而 --from-file 只能读取未压缩、未加密的快照`,
+    },
+    remedy: {
+      en: 'Unpack it first: `age --decrypt -i key.txt`, then `gzip -dc` or `zstd -dc`; or restore from its repository by --snapshot.',
+      zh: '请先解密、解压：`age --decrypt -i key.txt`，再执行 `gzip -dc` 或 `zstd -dc`；或用 --snapshot 从其备份仓库恢复。',
+    },
+  });
 }
 
 function sizeOf(path: string): number {
   const facts = statSync(path, { throwIfNoEntry: false });
   if (facts?.isFile() === true) return facts.size;
   throw new EtcdOpsError('STORE_NOT_FOUND', {
-    message: facts === undefined ? { en: `There is no file ${path}`, zh: `文件 ${path} 不存在` } : { en: `${path} is not a file`, zh: `${path} 不是文件` },
-    remedy: { en: 'Name the file that `etcdctl snapshot save` wrote.', zh: '请指定 `etcdctl snapshot save` 生成的文件。' },
+    message:
+      facts === undefined
+        ? { en: `There is no file ${path}`, zh: `文件 ${path} 不存在` }
+        : { en: `${path} is not a file`, zh: `${path} 不是文件` },
+    remedy: {
+      en: 'Name the file that `etcdctl snapshot save` wrote.',
+      zh: '请指定 `etcdctl snapshot save` 生成的文件。',
+    },
   });
 }
 

@@ -107,16 +107,28 @@ export function assertAllowed({ request, result }: Pick<RollbackPlan, 'request' 
   assertWritable({ request, result }, 'ROLLBACK_INCOMPLETE');
   if (result.unpinnable === true && request.withoutPin !== true) {
     throw new EtcdOpsError('USAGE', {
-message: { en: 'These backups do not follow this cluster, so the rollback could not be undone; nothing was written', zh: '这些备份并未跟随此集群，回滚将无法撤销；未写入任何内容' },
-remedy: { en: 'Save the present with `etcd-ops snapshot --once` or `etcdctl snapshot save`, and add --no-pin.', zh: '请先用 `etcd-ops snapshot --once` 或 `etcdctl snapshot save` 保存现状，再加上 --no-pin。' },
-});
+      message: {
+        en: 'These backups do not follow this cluster, so the rollback could not be undone; nothing was written',
+        zh: '这些备份并未跟随此集群，回滚将无法撤销；未写入任何内容',
+      },
+      remedy: {
+        en: 'Save the present with `etcd-ops snapshot --once` or `etcdctl snapshot save`, and add --no-pin.',
+        zh: '请先用 `etcd-ops snapshot --once` 或 `etcdctl snapshot save` 保存现状，再加上 --no-pin。',
+      },
+    });
   }
   const open = result.confirm?.filter((word) => request.allowDelete?.includes(word) !== true) ?? [];
   if (open.length === 0) return;
   const [first] = result.changes.filter(({ guard }) => guard === open[0]);
   const words = open.join(',');
   throw new EtcdOpsError('USAGE', {
-message: { en: `Deleting ${first!.key} needs a confirmation of its own; nothing was written`, zh: `删除 ${first!.key} 需要单独确认；未写入任何内容` },
-remedy: { en: `Check the deletions in the plan. --allow-delete ${words} confirms them, and --keep ${words} rolls back without them.`, zh: `请核对计划中的删除项。--allow-delete ${words} 表示确认，--keep ${words} 则在回滚时保留它们。` },
-});
+    message: {
+      en: `Deleting ${first!.key} needs a confirmation of its own; nothing was written`,
+      zh: `删除 ${first!.key} 需要单独确认；未写入任何内容`,
+    },
+    remedy: {
+      en: `Check the deletions in the plan. --allow-delete ${words} confirms them, and --keep ${words} rolls back without them.`,
+      zh: `请核对计划中的删除项。--allow-delete ${words} 表示确认，--keep ${words} 则在回滚时保留它们。`,
+    },
+  });
 }

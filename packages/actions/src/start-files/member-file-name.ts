@@ -9,9 +9,9 @@ export function fileName(name: string): string {
   if (safe === '.' || safe === '..') {
     const message = `The member ${name} has a name that cannot be used for a directory`;
     throw new EtcdOpsError('USAGE', {
-message: { en: message, zh: `成员名称 ${name} 不能用作目录名` },
-remedy: { en: 'Give the member another name.', zh: '请为该成员换一个名称。' },
-});
+      message: { en: message, zh: `成员名称 ${name} 不能用作目录名` },
+      remedy: { en: 'Give the member another name.', zh: '请为该成员换一个名称。' },
+    });
   }
   return safe;
 }

@@ -105,10 +105,10 @@ function parseClientUrls(text: string): MemberSpec[] {
     return parseInitialCluster(text);
   } catch (error) {
     throw new EtcdOpsError('USAGE', {
-message: { en: '--client-urls cannot be read', zh: '无法解析 --client-urls' },
-remedy: { en: REMEDY, zh: REMEDY_ZH },
-cause: error,
-});
+      message: { en: '--client-urls cannot be read', zh: '无法解析 --client-urls' },
+      remedy: { en: REMEDY, zh: REMEDY_ZH },
+      cause: error,
+    });
   }
 }
 

@@ -77,13 +77,25 @@ export function assertWritable(
   const { terminating, otherCluster } = result;
   if (otherCluster !== undefined && request.allowOtherCluster !== true) {
     throw new EtcdOpsError('ETCD_WRONG_CLUSTER', {
-message: { en: `The backups are of the cluster ${otherCluster.backups}, but the endpoints belong to ${otherCluster.live}; nothing was written`, zh: `备份属于集群 ${otherCluster.backups}，而 endpoints 属于 ${otherCluster.live}；未写入任何内容` },
-remedy: { en: 'Check --endpoints and --cluster-name. To write into another cluster on purpose, add --allow-other-cluster.', zh: '请检查 --endpoints 与 --cluster-name。确实要写入另一个集群时，请加上 --allow-other-cluster。' },
-});
+      message: {
+        en: `The backups are of the cluster ${otherCluster.backups}, but the endpoints belong to ${otherCluster.live}; nothing was written`,
+        zh: `备份属于集群 ${otherCluster.backups}，而 endpoints 属于 ${otherCluster.live}；未写入任何内容`,
+      },
+      remedy: {
+        en: 'Check --endpoints and --cluster-name. To write into another cluster on purpose, add --allow-other-cluster.',
+        zh: '请检查 --endpoints 与 --cluster-name。确实要写入另一个集群时，请加上 --allow-other-cluster。',
+      },
+    });
   }
   if (terminating === undefined) return;
   throw new EtcdOpsError(code, {
-message: { en: `The namespace ${terminating.join(', ')} is still being deleted; nothing was written`, zh: `命名空间 ${terminating.join('、')} 仍在删除中；未写入任何内容` },
-remedy: { en: `See what blocks it with \`kubectl get namespace ${terminating.join(' ')} -o yaml\` (finalizers), or wait longer with --wait.`, zh: `请用 \`kubectl get namespace ${terminating.join(' ')} -o yaml\` 查看阻塞原因（finalizers），或用 --wait 延长等待。` },
-});
+    message: {
+      en: `The namespace ${terminating.join(', ')} is still being deleted; nothing was written`,
+      zh: `命名空间 ${terminating.join('、')} 仍在删除中；未写入任何内容`,
+    },
+    remedy: {
+      en: `See what blocks it with \`kubectl get namespace ${terminating.join(' ')} -o yaml\` (finalizers), or wait longer with --wait.`,
+      zh: `请用 \`kubectl get namespace ${terminating.join(' ')} -o yaml\` 查看阻塞原因（finalizers），或用 --wait 延长等待。`,
+    },
+  });
 }

@@ -74,7 +74,10 @@ export async function confirmedPlan(
 
 export function planOutdated(code: IncompleteCode = 'UNDELETE_INCOMPLETE'): EtcdOpsError {
   return new EtcdOpsError(code, {
-message: { en: 'The cluster has changed since the plan was made; nothing was written', zh: '制定计划后集群已发生变化；未写入任何内容' },
-remedy: { en: 'Ask for the plan again, and confirm that one.', zh: '请重新获取计划并确认。' },
-});
+    message: {
+      en: 'The cluster has changed since the plan was made; nothing was written',
+      zh: '制定计划后集群已发生变化；未写入任何内容',
+    },
+    remedy: { en: 'Ask for the plan again, and confirm that one.', zh: '请重新获取计划并确认。' },
+  });
 }

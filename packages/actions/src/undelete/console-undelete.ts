@@ -105,8 +105,8 @@ export async function planAgainstBackup(
   if (pasts.kind === 'remote') return await pasts.plan(place, body);
   if (body.now === undefined) {
     throw new EtcdOpsError('USAGE', {
-message: { en: 'The plan needs `now`: a later moment', zh: '生成计划需要 `now`：一个更晚的时刻' },
-});
+      message: { en: 'The plan needs `now`: a later moment', zh: '生成计划需要 `now`：一个更晚的时刻' },
+    });
   }
   const request = requestOfPage(place, body);
   return await withLocalPast(pasts, { place, body }, async ({ past, flags, later }) => {

@@ -82,9 +82,15 @@ export function describePast({ moment, time, deletions, registryPrefixes }: Past
 export function assertHasKeys({ keys, moment }: Past): void {
   if (keys.length > 0) return;
   throw new EtcdOpsError('USAGE', {
-message: { en: `At revision ${moment.facts.revision} none of these keys existed`, zh: `revision ${moment.facts.revision} 时不存在这些 key` },
-remedy: { en: 'Check the spelling, or name another moment with --time or --revision.', zh: '请检查拼写，或用 --time、--revision 指定其他时刻。' },
-});
+    message: {
+      en: `At revision ${moment.facts.revision} none of these keys existed`,
+      zh: `revision ${moment.facts.revision} 时不存在这些 key`,
+    },
+    remedy: {
+      en: 'Check the spelling, or name another moment with --time or --revision.',
+      zh: '请检查拼写，或用 --time、--revision 指定其他时刻。',
+    },
+  });
 }
 
 async function readNamedMoment(request: UndeleteRequest, context: ReadPastContext): Promise<Past> {

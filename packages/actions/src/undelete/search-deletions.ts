@@ -133,8 +133,11 @@ export async function selectionOf(
     [request.keys, request.prefix, namesObjects(request) || undefined].filter((way) => way !== undefined).length !== 1
   ) {
     throw new EtcdOpsError('USAGE', {
-message: { en: 'Name keys, a prefix, or objects by namespace, kind and objectName', zh: '请指定 key、前缀，或用 namespace、kind 和 objectName 指定对象' },
-});
+      message: {
+        en: 'Name keys, a prefix, or objects by namespace, kind and objectName',
+        zh: '请指定 key、前缀，或用 namespace、kind 和 objectName 指定对象',
+      },
+    });
   }
   const registryPrefixes = await settleRegistries(words, find);
   const objects = namesObjects(request)
@@ -209,7 +212,13 @@ export async function backupsReach(
 
 function deletedAfterBackups(key: Buffer, newest: number): EtcdOpsError {
   return new EtcdOpsError('NEWEST_NOT_RESTORABLE', {
-message: { en: `${keyText(key)} was deleted after the newest backup, of revision ${newest}, and its last value is unknown`, zh: `${keyText(key)} 在最新备份（revision ${newest}）之后被删除，其最后的值未知` },
-remedy: { en: `Check that the backups are running, and try again. --revision ${newest} takes the values of that backup.`, zh: `请确认备份仍在运行，然后重试。--revision ${newest} 可使用该备份中的值。` },
-});
+    message: {
+      en: `${keyText(key)} was deleted after the newest backup, of revision ${newest}, and its last value is unknown`,
+      zh: `${keyText(key)} 在最新备份（revision ${newest}）之后被删除，其最后的值未知`,
+    },
+    remedy: {
+      en: `Check that the backups are running, and try again. --revision ${newest} takes the values of that backup.`,
+      zh: `请确认备份仍在运行，然后重试。--revision ${newest} 可使用该备份中的值。`,
+    },
+  });
 }

@@ -56,7 +56,13 @@ export function incomplete(missing: readonly string[], code: IncompleteCode): Et
   if (missing.length === 0) return undefined;
   const more = missing.length > NAMED_MAX ? ` and ${missing.length - NAMED_MAX} more` : '';
   return new EtcdOpsError(code, {
-message: { en: `Not as it was before: ${missing.slice(0, NAMED_MAX).join(', ')}${more}`, zh: `未能恢复原状：${missing.slice(0, NAMED_MAX).join('、')}（共 ${missing.length} 个）` },
-remedy: { en: 'The report says why for each. Remove the cause and run the same command again: it continues with what is missing.', zh: '报告中列出了各自的原因。排除后重新执行同一命令，即可继续恢复缺失的部分。' },
-});
+    message: {
+      en: `Not as it was before: ${missing.slice(0, NAMED_MAX).join(', ')}${more}`,
+      zh: `未能恢复原状：${missing.slice(0, NAMED_MAX).join('、')}（共 ${missing.length} 个）`,
+    },
+    remedy: {
+      en: 'The report says why for each. Remove the cause and run the same command again: it continues with what is missing.',
+      zh: '报告中列出了各自的原因。排除后重新执行同一命令，即可继续恢复缺失的部分。',
+    },
+  });
 }

@@ -14,7 +14,10 @@ export function findEtcds(named: string | undefined): Binary[] {
   });
   if (named === undefined || found.length > 0) return found;
   throw new EtcdOpsError('BINARY_MISSING', {
-    message: { en: `${named} does not run as an etcd: it prints no version`, zh: `${named} 不能作为 etcd 运行：它没有输出版本` },
+    message: {
+      en: `${named} does not run as an etcd: it prints no version`,
+      zh: `${named} 不能作为 etcd 运行：它没有输出版本`,
+    },
     remedy: { en: 'Name the program etcd itself, not its folder.', zh: '请指定 etcd 程序本身，而不是其目录。' },
     facts: { path: named },
   });

@@ -66,9 +66,9 @@ function withMore(
 ): EtcdOpsError {
   const zh = describeFailureIn('zh', error)!.message;
   return new EtcdOpsError(error.code, {
-message: { en: `${error.message.replace(/\.$/, '')}. ${what.en}`, zh: `${zh}。${what.zh}` },
-remedy,
-facts: { ...error.facts, ...facts, ofCluster: undefined },
-cause: error.cause,
-});
+    message: { en: `${error.message.replace(/\.$/, '')}. ${what.en}`, zh: `${zh}。${what.zh}` },
+    remedy,
+    facts: { ...error.facts, ...facts, ofCluster: undefined },
+    cause: error.cause,
+  });
 }

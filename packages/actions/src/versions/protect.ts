@@ -58,8 +58,8 @@ export async function planProtect(request: ProtectRequest, context: ProtectConte
   const nowMs = Date.now();
   if (untilMs !== undefined && untilMs <= nowMs) {
     throw new EtcdOpsError('USAGE', {
-message: { en: `--until ${isoOf(untilMs)} has passed`, zh: `--until ${isoOf(untilMs)} 已经过去` },
-});
+      message: { en: `--until ${isoOf(untilMs)} has passed`, zh: `--until ${isoOf(untilMs)} 已经过去` },
+    });
   }
   const inventory = await readInventory(store, cluster, { signal });
   if (inventory.timelines.every(({ fulls }) => fulls.length === 0)) throw noBackup(inventory);

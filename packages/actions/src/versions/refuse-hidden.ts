@@ -23,10 +23,13 @@ export async function refuseHiddenRepository(context: VersionsContext): Promise<
   if (!view.hadBackups && described === undefined) return [];
   const { what, remedy } = described ?? OTHER_TIME;
   throw new EtcdOpsError('NO_BACKUP', {
-message: { en: `No new cluster is begun: ${store.description} shows no backup of ${cluster}, but its versions hold some: ${what.en}`, zh: `不会创建新集群：存储中看不到 ${cluster} 的备份，但其历史版本中有：${what.zh}` },
-remedy: { en: `${remedy.en} ${NEW_NAME.en}`, zh: `${remedy.zh}${NEW_NAME.zh}` },
-facts: { cluster, versions: 'changed', storeAsOf: described?.asOf },
-});
+    message: {
+      en: `No new cluster is begun: ${store.description} shows no backup of ${cluster}, but its versions hold some: ${what.en}`,
+      zh: `不会创建新集群：存储中看不到 ${cluster} 的备份，但其历史版本中有：${what.zh}`,
+    },
+    remedy: { en: `${remedy.en} ${NEW_NAME.en}`, zh: `${remedy.zh}${NEW_NAME.zh}` },
+    facts: { cluster, versions: 'changed', storeAsOf: described?.asOf },
+  });
 }
 
 const OTHER_TIME = {
@@ -52,8 +55,11 @@ async function withoutListing(
     ];
   }
   throw new EtcdOpsError(error.code, {
-message: { en: `No new cluster is begun: backups of ${cluster} may be hidden in the versions of the bucket. ${error.message}`, zh: `不会创建新集群：${cluster} 的备份可能隐藏在 bucket 的历史版本中，但无法列出这些版本` },
-remedy: { en: `${ALLOW_VERSIONS.en} ${NEW_NAME.en}`, zh: `${ALLOW_VERSIONS.zh}${NEW_NAME.zh}` },
-cause: error.cause,
-});
+    message: {
+      en: `No new cluster is begun: backups of ${cluster} may be hidden in the versions of the bucket. ${error.message}`,
+      zh: `不会创建新集群：${cluster} 的备份可能隐藏在 bucket 的历史版本中，但无法列出这些版本`,
+    },
+    remedy: { en: `${ALLOW_VERSIONS.en} ${NEW_NAME.en}`, zh: `${ALLOW_VERSIONS.zh}${NEW_NAME.zh}` },
+    cause: error.cause,
+  });
 }

@@ -30,14 +30,23 @@ const cronSchema = z
   .max(256)
   .regex(
     /^\s*((CRON_)?TZ=\S+\s+)?(@\w+(\s+\w+)?|[^@\s]\S*(\s+\S+){4,5})\s*$/,
-    rule({ en: 'five or six cron fields, @hourly, @daily, ... or @every 20m', zh: '应为五个或六个 cron 字段，或 @hourly、@daily、@every 20m 等' }),
+    rule({
+      en: 'five or six cron fields, @hourly, @daily, ... or @every 20m',
+      zh: '应为五个或六个 cron 字段，或 @hourly、@daily、@every 20m 等',
+    }),
   );
 const bytesSchema = z.number().int().min(1).max(Number.MAX_SAFE_INTEGER);
 
 const endpointSchema = z
   .string()
   .max(1024)
-  .regex(/^(https?:\/\/)?[^\s/@]+$/, rule({ en: 'host:port or http(s)://host:port, without credentials', zh: '应为 host:port 或 http(s)://host:port，不带凭证' }))
+  .regex(
+    /^(https?:\/\/)?[^\s/@]+$/,
+    rule({
+      en: 'host:port or http(s)://host:port, without credentials',
+      zh: '应为 host:port 或 http(s)://host:port，不带凭证',
+    }),
+  )
   .refine(hasPossiblePort, rule({ en: 'a port is a number from 1 to 65535', zh: '端口应为 1 到 65535 的数字' }));
 
 const credentialSchema = z.strictObject({ username: z.string().min(1).max(256), passwordFile: pathSchema });
@@ -58,7 +67,13 @@ const snapshotsFields = z.strictObject({
 
 const snapshotsSchema = snapshotsFields.refine(
   ({ codec, compressionLevel = 1 }) => compressionLevel <= LEVEL_MAX[codec],
-  { path: ['compressionLevel'], ...rule({ en: 'gzip and zlib have levels 1 to 9, zstd 1 to 19, none has no level but 1', zh: 'gzip 与 zlib 的级别为 1 到 9，zstd 为 1 到 19，none 只能是 1' }) },
+  {
+    path: ['compressionLevel'],
+    ...rule({
+      en: 'gzip and zlib have levels 1 to 9, zstd 1 to 19, none has no level but 1',
+      zh: 'gzip 与 zlib 的级别为 1 到 9，zstd 为 1 到 19，none 只能是 1',
+    }),
+  },
 );
 
 const defragSchema = z.strictObject({
@@ -138,9 +153,13 @@ const timeoutsSchema = z.strictObject({
   defragMs: periodMsSchema.default(480_000),
 });
 
-const labelKeySchema = z
-  .string()
-  .regex(/^[A-Za-z0-9]([A-Za-z0-9._/-]{0,61}[A-Za-z0-9])?$/, rule({ en: 'letters, digits, dots, dashes, underscores and slashes', zh: '只能包含字母、数字、点、短横线、下划线和斜杠' }));
+const labelKeySchema = z.string().regex(
+  /^[A-Za-z0-9]([A-Za-z0-9._/-]{0,61}[A-Za-z0-9])?$/,
+  rule({
+    en: 'letters, digits, dots, dashes, underscores and slashes',
+    zh: '只能包含字母、数字、点、短横线、下划线和斜杠',
+  }),
+);
 
 /** The fields of a cluster's spec, for schemas that omit some of them; `checkClusterSpec` checks rules across fields. */
 export const clusterSpecFields = z.strictObject({

@@ -6,7 +6,10 @@ import { periodMsSchema } from './task-base.ts';
 /** The name becomes part of subjects, ids and terminal output. */
 export const destinationNameSchema = z
   .string()
-  .regex(/^[A-Za-z0-9][A-Za-z0-9_-]{0,39}$/, rule({ en: 'up to 40 letters, digits, dashes and underscores', zh: '最多 40 个字母、数字、短横线和下划线' }));
+  .regex(
+    /^[A-Za-z0-9][A-Za-z0-9_-]{0,39}$/,
+    rule({ en: 'up to 40 letters, digits, dashes and underscores', zh: '最多 40 个字母、数字、短横线和下划线' }),
+  );
 
 /** An additional store of a cluster. It receives copies of the objects in the first store that its own retention would keep. */
 const destinationSchema = z.strictObject({
@@ -26,5 +29,11 @@ function areUnique(values: readonly string[]): boolean {
 export const destinationsSchema = z
   .array(destinationSchema)
   .max(16)
-  .refine((all) => areUnique(all.map(({ name }) => name)), rule({ en: 'each destination needs a name of its own', zh: '每个副本位置都需要不同的名称' }))
-  .refine((all) => areUnique(all.map(({ store }) => storePlace(store))), rule({ en: 'two destinations are the same place', zh: '有两个副本位置是同一位置' }));
+  .refine(
+    (all) => areUnique(all.map(({ name }) => name)),
+    rule({ en: 'each destination needs a name of its own', zh: '每个副本位置都需要不同的名称' }),
+  )
+  .refine(
+    (all) => areUnique(all.map(({ store }) => storePlace(store))),
+    rule({ en: 'two destinations are the same place', zh: '有两个副本位置是同一位置' }),
+  );

@@ -15,7 +15,10 @@ export function storeOf(
   if (found !== undefined) return found.store;
   const known = destinations.length === 0 ? 'it has none' : `it has ${destinations.map((one) => one.name).join(', ')}`;
   throw new EtcdOpsError('CONFIG_INVALID', {
-    message: { en: `The cluster ${name} has no destination ${destination}; ${known}`, zh: `集群 ${name} 没有名为 ${destination} 的副本位置；现有：${destinations.map((one) => one.name).join('、') || '无'}` },
+    message: {
+      en: `The cluster ${name} has no destination ${destination}; ${known}`,
+      zh: `集群 ${name} 没有名为 ${destination} 的副本位置；现有：${destinations.map((one) => one.name).join('、') || '无'}`,
+    },
     remedy,
   });
 }

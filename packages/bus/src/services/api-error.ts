@@ -37,7 +37,11 @@ export const FACTS_HEADER = 'Etcd-Ops-Facts';
 export function errorOf(body: ApiErrorBody, factsHeader = ''): EtcdOpsError {
   const { code, message, remedy } = body.error;
   if (!isErrorCode(code)) return new EtcdOpsError('BUS_FAILED', { message: `${code}: ${message}` });
-  return EtcdOpsError.relayed(code, { message, facts: factsIn(factsHeader), ...(remedy === undefined ? {} : { remedy }) });
+  return EtcdOpsError.relayed(code, {
+    message,
+    facts: factsIn(factsHeader),
+    ...(remedy === undefined ? {} : { remedy }),
+  });
 }
 
 /** Older services send no facts, and the English text is complete without them. */

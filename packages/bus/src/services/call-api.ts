@@ -55,7 +55,10 @@ function parse(subject: string, message: Msg): unknown {
 function notServed(subject: string, cause: unknown): EtcdOpsError {
   return new EtcdOpsError('BUS_UNREACHABLE', {
     message: { en: `No service answers requests to ${subject}`, zh: `没有服务应答发往 ${subject} 的请求` },
-    remedy: { en: 'Start the service that answers them: the restorer, or `etcd-ops up`.', zh: '请启动应答这些请求的服务：restorer 或 `etcd-ops up`。' },
+    remedy: {
+      en: 'Start the service that answers them: the restorer, or `etcd-ops up`.',
+      zh: '请启动应答这些请求的服务：restorer 或 `etcd-ops up`。',
+    },
     cause,
   });
 }

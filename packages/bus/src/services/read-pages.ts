@@ -56,7 +56,10 @@ async function askAgain<Page>(bus: Bus, endpoint: string, answer: z.ZodType<Page
 function readerGone(cause: unknown): EtcdOpsError {
   return new EtcdOpsError('BUS_UNREACHABLE', {
     message: { en: 'The restorer that was reading does not answer any more', zh: '正在读取的 restorer 不再应答' },
-    remedy: { en: 'Repeat the command: another restorer starts again.', zh: '请重新执行命令：另一个 restorer 会从头开始。' },
+    remedy: {
+      en: 'Repeat the command: another restorer starts again.',
+      zh: '请重新执行命令：另一个 restorer 会从头开始。',
+    },
     cause,
   });
 }

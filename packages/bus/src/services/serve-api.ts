@@ -150,7 +150,10 @@ async function answer(endpoint: ApiEndpoint, message: ServiceMsg, options: Answe
 function respond(message: ServiceMsg, body: unknown, failure: ApiErrorBody | undefined, added = headers()): boolean {
   try {
     if (failure === undefined) message.respond(JSON.stringify(body));
-    else message.respondError(statusOf(failure), failure.error.code, Buffer.from(JSON.stringify(failure)), { headers: added });
+    else
+      message.respondError(statusOf(failure), failure.error.code, Buffer.from(JSON.stringify(failure)), {
+        headers: added,
+      });
     return true;
   } catch (error) {
     // Otherwise the connection is closed: the caller's request times out, other requests are not affected.
@@ -185,7 +188,10 @@ function parseBody(message: ServiceMsg): unknown {
   } catch (cause) {
     throw new EtcdOpsError('USAGE', {
       message: { en: 'The request is no JSON', zh: '请求不是 JSON' },
-      remedy: { en: `Write it as \`nats req ${API_NAME}.status '{"cluster":"prod"}'\`: names and texts in double quotes.`, zh: `请写成 \`nats req ${API_NAME}.status '{"cluster":"prod"}'\`：名称和文本都用双引号。` },
+      remedy: {
+        en: `Write it as \`nats req ${API_NAME}.status '{"cluster":"prod"}'\`: names and texts in double quotes.`,
+        zh: `请写成 \`nats req ${API_NAME}.status '{"cluster":"prod"}'\`：名称和文本都用双引号。`,
+      },
       cause,
     });
   }

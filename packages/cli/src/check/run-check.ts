@@ -123,7 +123,10 @@ function emit(findings: readonly CheckFinding[], { output, strict, clusterName }
   if (first === undefined) return;
   const more = bad.length === 1 ? '' : ` (and ${bad.length - 1} more)`;
   throw new EtcdOpsError(first.code ?? 'ETCD_FAILED', {
-    message: { en: `The check of ${clusterName} failed: ${first.what}: ${first.why}${more}`, zh: `${clusterName} 的检查未通过：${first.zh.what}：${first.zh.why}${more === '' ? '' : `（另有 ${bad.length - 1} 项）`}` },
+    message: {
+      en: `The check of ${clusterName} failed: ${first.what}: ${first.why}${more}`,
+      zh: `${clusterName} 的检查未通过：${first.zh.what}：${first.zh.why}${more === '' ? '' : `（另有 ${bad.length - 1} 项）`}`,
+    },
     remedy: { en: first.remedy ?? 'Each line above says what to do.', zh: first.zh.remedy ?? '处理方法见上面的各行。' },
     facts: first.id === 'backup.changes' ? { versions: 'changed' } : {},
   });
@@ -145,7 +148,8 @@ export function render(findings: readonly CheckFinding[], language: Language = '
 /** An alarm stands as long as its pin does: that is all that the store knows of it. */
 function judgeDeletions(pins: readonly PinRecord[], nowMs: number): CheckFinding[] {
   const standing = pins.filter(({ deletion, until = '' }) => deletion !== undefined && Date.parse(until) > nowMs);
-  if (standing.length === 0) return [ok({ ...ABOUT_DELETIONS, why: { en: 'no alarm has a pin', zh: '没有告警所建的固定点' } })];
+  if (standing.length === 0)
+    return [ok({ ...ABOUT_DELETIONS, why: { en: 'no alarm has a pin', zh: '没有告警所建的固定点' } })];
   return standing.map(({ id, deletion, createdAt }) =>
     fail({
       ...ABOUT_DELETIONS,

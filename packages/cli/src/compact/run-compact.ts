@@ -90,7 +90,10 @@ export async function runCompact(options: CompactOptions): Promise<void> {
 function requireWork({ full, deltas, revision, cluster }: RestorePlan, compactAt: number): void {
   if (deltas.length > 0 || full.revision !== revision || full.manifest.compactRevision < compactAt) return;
   throw new EtcdOpsError('NOTHING_TO_DO', {
-    message: { en: `The newest full of ${cluster} is at revision ${revision}, its head, and compacted at ${compactAt} already: ${full.key}`, zh: `${cluster} 的最新全量备份已在最新的 revision ${revision}，且已压缩到 ${compactAt}：${full.key}` },
+    message: {
+      en: `The newest full of ${cluster} is at revision ${revision}, its head, and compacted at ${compactAt} already: ${full.key}`,
+      zh: `${cluster} 的最新全量备份已在最新的 revision ${revision}，且已压缩到 ${compactAt}：${full.key}`,
+    },
   });
 }
 

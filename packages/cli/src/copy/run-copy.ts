@@ -52,8 +52,8 @@ export async function runCopy(options: CopyOptions): Promise<void> {
   const { parallel, bandwidth, dryRun, pins, clusterName } = options;
   if (parallel < 1 || parallel > 64) {
     throw new EtcdOpsError('USAGE', {
-message: { en: '--parallel is a count from 1 to 64', zh: '--parallel 应为 1 到 64' },
-});
+      message: { en: '--parallel is a count from 1 to 64', zh: '--parallel 应为 1 到 64' },
+    });
   }
   const specs = await specsOf(options);
   using cancel = cancelOnSignal();
@@ -88,9 +88,12 @@ async function specsOf(options: CopyOptions): Promise<{ source: StoreSpec; targe
   const { clusterName, toBucket } = options;
   if (toBucket === undefined) {
     throw new EtcdOpsError('USAGE', {
-message: { en: 'No target is given', zh: '没有给出目标' },
-remedy: { en: 'Give --to-bucket, and --to-storage-provider unless it is a folder.', zh: '请给出 --to-bucket；目标不是目录时还需 --to-storage-provider。' },
-});
+      message: { en: 'No target is given', zh: '没有给出目标' },
+      remedy: {
+        en: 'Give --to-bucket, and --to-storage-provider unless it is a folder.',
+        zh: '请给出 --to-bucket；目标不是目录时还需 --to-storage-provider。',
+      },
+    });
   }
   const { minChunkSize: _, maxParallelChunkUploads: __, storeSse: ___, storeSseKmsKeyId: ____, ...read } = options;
   const to = { ...repositoryOf(options, { clusterName, bucket: toBucket }), ...partsOf(options) };
@@ -98,9 +101,9 @@ remedy: { en: 'Give --to-bucket, and --to-storage-provider unless it is a folder
   // From its own past, a bucket gets back what was deleted.
   if (options.storeAsOf === undefined && storePlace(specs.source) === storePlace(specs.target)) {
     throw new EtcdOpsError('USAGE', {
-message: { en: 'Source and target are the same place', zh: '源与目标是同一位置' },
-remedy: { en: 'Give another --to-bucket.', zh: '请给出另一个 --to-bucket。' },
-});
+      message: { en: 'Source and target are the same place', zh: '源与目标是同一位置' },
+      remedy: { en: 'Give another --to-bucket.', zh: '请给出另一个 --to-bucket。' },
+    });
   }
   return specs;
 }

@@ -82,7 +82,10 @@ export function clusterFromOptions(options: ClusterOptions): ClusterSpec {
   const read = readSpecOrFaults(clusterSpecSchema, input);
   if (read.spec !== undefined) return read.spec;
   const said = joinTexts(
-    faultsOf(read).map(({ path, message: { en, zh } }) => ({ en: `${flagOf(path)}: ${en}`, zh: `${flagOf(path)}：${zh}` })),
+    faultsOf(read).map(({ path, message: { en, zh } }) => ({
+      en: `${flagOf(path)}: ${en}`,
+      zh: `${flagOf(path)}：${zh}`,
+    })),
   );
   throw new EtcdOpsError('CONFIG_INVALID', {
     message: { en: `The configuration of the cluster is invalid: ${said.en}`, zh: `集群配置无效：${said.zh}` },

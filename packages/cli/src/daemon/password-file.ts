@@ -31,9 +31,15 @@ export async function passwordFileOf(
   const { etcdPassword, etcdPasswordFile } = options;
   if (etcdPassword !== undefined && etcdPasswordFile !== undefined) {
     throw new EtcdOpsError('USAGE', {
-message: { en: 'Both --etcd-password and --etcd-password-file are given', zh: '同时给出了 --etcd-password 与 --etcd-password-file' },
-remedy: { en: 'Omit --etcd-password: a file keeps the password out of the process list.', zh: '请去掉 --etcd-password：使用文件可避免密码出现在进程列表中。' },
-});
+      message: {
+        en: 'Both --etcd-password and --etcd-password-file are given',
+        zh: '同时给出了 --etcd-password 与 --etcd-password-file',
+      },
+      remedy: {
+        en: 'Omit --etcd-password: a file keeps the password out of the process list.',
+        zh: '请去掉 --etcd-password：使用文件可避免密码出现在进程列表中。',
+      },
+    });
   }
   if (etcdPasswordFile !== undefined) return nothing({});
   const { name, password = etcdPassword } = splitUser(options);

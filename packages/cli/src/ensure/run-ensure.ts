@@ -38,7 +38,9 @@ export async function runEnsure(options: EnsureOptions): Promise<void> {
   if (plan.action === 'restored') {
     const { dataDir, reason, moveAside } = plan;
     if (options.check) {
-      throw new EtcdOpsError('DATA_DIR_BROKEN', { message: { en: `${dataDir} would be restored: ${reason.en}`, zh: `将会恢复 ${dataDir}：${reason.zh}` } });
+      throw new EtcdOpsError('DATA_DIR_BROKEN', {
+        message: { en: `${dataDir} would be restored: ${reason.en}`, zh: `将会恢复 ${dataDir}：${reason.zh}` },
+      });
     }
     const what = {
       en: `${dataDir}: ${reason.en}. It is moved aside, and a backup restored.`,

@@ -48,7 +48,10 @@ function noBackup(error: EtcdOpsError, { bucket, clusterName }: { bucket: string
         `The name of the folder ${from} has characters that are not allowed in object keys: it was copied or renamed by hand.`,
       ),
       facts: { ...error.facts, folder: bucket },
-      remedy: { en: `Give it a plain name, and use that as --cluster-name: mv ${visibleShellWord(from!)} ${visibleShellWord(to!)}.`, zh: `该目录名含有对象名中不允许的字符。请改用简单的名称，并以它作为 --cluster-name：mv ${visibleShellWord(from!)} ${visibleShellWord(to!)}。` },
+      remedy: {
+        en: `Give it a plain name, and use that as --cluster-name: mv ${visibleShellWord(from!)} ${visibleShellWord(to!)}.`,
+        zh: `该目录名含有对象名中不允许的字符。请改用简单的名称，并以它作为 --cluster-name：mv ${visibleShellWord(from!)} ${visibleShellWord(to!)}。`,
+      },
     });
   }
   // Its repository is there, so the name is not the mistake.

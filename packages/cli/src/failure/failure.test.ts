@@ -45,7 +45,12 @@ test('raw OpenSSL errors are not shown as the reason', () => {
 });
 
 test('several usage mistakes are reported together', () => {
-  const { exitCode, lines } = told(new UsageError([{ message: { en: 'a', zh: '甲' }, remedy: { en: 'Do b.', zh: '乙。' } }, { message: { en: 'c', zh: '丙' } }]));
+  const { exitCode, lines } = told(
+    new UsageError([
+      { message: { en: 'a', zh: '甲' }, remedy: { en: 'Do b.', zh: '乙。' } },
+      { message: { en: 'c', zh: '丙' } },
+    ]),
+  );
   expect(exitCode).toBe(2);
   expect(lines).toEqual([
     'etcd-ops: 2 settings are wrong',
@@ -138,7 +143,9 @@ test('for programs a failure is one JSON document in every language', () => {
       },
     },
   });
-  expect(document(new UsageError([{ message: { en: 'a', zh: '甲' } }, { message: { en: 'b', zh: '乙' } }]), 'en')).toMatchObject({
+  expect(
+    document(new UsageError([{ message: { en: 'a', zh: '甲' } }, { message: { en: 'b', zh: '乙' } }]), 'en'),
+  ).toMatchObject({
     error: { code: 'USAGE', exitCode: 2, message: 'a; b', problems: [{ message: 'a' }, { message: 'b' }] },
   });
   expect(document(new TypeError('x'), 'en')).toMatchObject({ error: { code: 'UNEXPECTED', exitCode: 1 } });

@@ -85,7 +85,10 @@ async function connect(options: NatsOptions, fleet: Fleet, role: string): Promis
   if (access === undefined) {
     throw new EtcdOpsError('CONFIG_INVALID', {
       message: { en: 'No NATS is named', zh: '没有指定 NATS' },
-      remedy: { en: 'Add --nats nats://host:4222, or `nats: { url: ... }` to the file.', zh: '请加上 --nats nats://host:4222，或在文件中写 `nats: { url: ... }`。' },
+      remedy: {
+        en: 'Add --nats nats://host:4222, or `nats: { url: ... }` to the file.',
+        zh: '请加上 --nats nats://host:4222，或在文件中写 `nats: { url: ... }`。',
+      },
     });
   }
   return await connectBus({ ...access, name: `etcd-ops apply (${role})`, inboxPrefix: inboxPrefix(role) });

@@ -169,7 +169,10 @@ function isThere(names: readonly string[]): EtcdOpsError {
     cause: new Error(
       'The name is also the name of the repository, and two clusters in one repository would damage the backups of each other.',
     ),
-    remedy: { en: 'Give the new one another name, or change the one that is there with `etcd-ops cluster edit`.', zh: '请为新集群换一个名称，或用 `etcd-ops cluster edit` 修改已有的集群。' },
+    remedy: {
+      en: 'Give the new one another name, or change the one that is there with `etcd-ops cluster edit`.',
+      zh: '请为新集群换一个名称，或用 `etcd-ops cluster edit` 修改已有的集群。',
+    },
   });
 }
 

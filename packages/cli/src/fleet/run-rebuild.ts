@@ -47,9 +47,9 @@ interface Step {
 export async function runRebuild(options: RebuildOptions): Promise<void> {
   if (!options.fromStore) {
     throw new EtcdOpsError('USAGE', {
-message: { en: 'A fleet can be rebuilt from its store only', zh: '多集群服务只能从其存储重建' },
-remedy: { en: 'Give --from-store and the flags of the store.', zh: '请给出 --from-store 以及存储的参数。' },
-});
+      message: { en: 'A fleet can be rebuilt from its store only', zh: '多集群服务只能从其存储重建' },
+      remedy: { en: 'Give --from-store and the flags of the store.', zh: '请给出 --from-store 以及存储的参数。' },
+    });
   }
   const place = storeSpec({ ...options, clusterName: '' });
   const store = await openGivenStore(place, options);
@@ -61,8 +61,14 @@ remedy: { en: 'Give --from-store and the flags of the store.', zh: '请给出 --
   }
   if (stored.length === 0) {
     throw new EtcdOpsError('NO_BACKUP', {
-      message: { en: `There is no repository in ${describeStoreSpec(place)}`, zh: `${describeStoreSpec(place)} 中没有备份仓库` },
-      remedy: { en: 'Name the store of the fleet with --storage-provider, --bucket and --store-folder.', zh: '请用 --storage-provider、--bucket 与 --store-folder 指定多集群服务的存储。' },
+      message: {
+        en: `There is no repository in ${describeStoreSpec(place)}`,
+        zh: `${describeStoreSpec(place)} 中没有备份仓库`,
+      },
+      remedy: {
+        en: 'Name the store of the fleet with --storage-provider, --bucket and --store-folder.',
+        zh: '请用 --storage-provider、--bucket 与 --store-folder 指定多集群服务的存储。',
+      },
     });
   }
   await using bus = await connectFleet(options);

@@ -55,9 +55,12 @@ export async function writeNatsConfig(options: NatsConfigOptions): Promise<void>
   const unknown = rotate.filter((name) => ROLES.every((role) => role.name !== name));
   if (unknown.length > 0) {
     throw new EtcdOpsError('USAGE', {
-message: { en: `There is no role ${unknown.join(', ')}`, zh: `没有角色 ${unknown.join('、')}` },
-remedy: { en: `Roles are ${ROLES.map(({ name }) => name).join(', ')}.`, zh: `现有角色为 ${ROLES.map(({ name }) => name).join('、')}。` },
-});
+      message: { en: `There is no role ${unknown.join(', ')}`, zh: `没有角色 ${unknown.join('、')}` },
+      remedy: {
+        en: `Roles are ${ROLES.map(({ name }) => name).join(', ')}.`,
+        zh: `现有角色为 ${ROLES.map(({ name }) => name).join('、')}。`,
+      },
+    });
   }
   const secrets = await openSecrets(options);
   const credentials = new Map<Role, Credential>();
@@ -114,9 +117,12 @@ function parseNode(text: string): Node {
   const [, name, host] = /^([A-Za-z0-9_-]{1,64})=([A-Za-z0-9._-]{1,253})$/.exec(text) ?? [];
   if (name !== undefined && host !== undefined) return { name, host };
   throw new EtcdOpsError('USAGE', {
-message: { en: `${JSON.stringify(text)} is not a node`, zh: `${JSON.stringify(text)} 不是节点` },
-remedy: { en: 'Give each as name=host: --node n1=10.0.0.1,n2=10.0.0.2,n3=10.0.0.3.', zh: '请把每个节点写成 name=host：--node n1=10.0.0.1,n2=10.0.0.2,n3=10.0.0.3。' },
-});
+    message: { en: `${JSON.stringify(text)} is not a node`, zh: `${JSON.stringify(text)} 不是节点` },
+    remedy: {
+      en: 'Give each as name=host: --node n1=10.0.0.1,n2=10.0.0.2,n3=10.0.0.3.',
+      zh: '请把每个节点写成 name=host：--node n1=10.0.0.1,n2=10.0.0.2,n3=10.0.0.3。',
+    },
+  });
 }
 
 function clusterOf(name: string, nodes: readonly Node[], tls: TlsFiles | undefined) {
@@ -134,9 +140,15 @@ function tlsOf({ tlsCa, tlsCert, tlsKey, verifyClients }: NatsConfigOptions): Tl
   }
   if (tlsCa === undefined && tlsCert === undefined && tlsKey === undefined && !verifyClients) return undefined;
   throw new EtcdOpsError('USAGE', {
-message: { en: 'TLS needs --tls-ca, --tls-cert and --tls-key together', zh: 'TLS 需要同时给出 --tls-ca、--tls-cert 与 --tls-key' },
-remedy: { en: 'Give all three as paths on the hosts of NATS; {name} in them is the name of the node.', zh: '三者都是 NATS 主机上的路径；其中的 {name} 表示节点名称。' },
-});
+    message: {
+      en: 'TLS needs --tls-ca, --tls-cert and --tls-key together',
+      zh: 'TLS 需要同时给出 --tls-ca、--tls-cert 与 --tls-key',
+    },
+    remedy: {
+      en: 'Give all three as paths on the hosts of NATS; {name} in them is the name of the node.',
+      zh: '三者都是 NATS 主机上的路径；其中的 {name} 表示节点名称。',
+    },
+  });
 }
 
 function named({ caFile, certFile, keyFile }: TlsFiles, node: string): TlsFiles {

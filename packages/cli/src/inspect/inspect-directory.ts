@@ -75,22 +75,40 @@ function describe({ state, store, wal, snapshot, damages }: InspectedMember, dat
 /** @throws EtcdOpsError for a path that cannot be inspected as a data directory. */
 function refuse(state: InspectedMember['state'], dataDir: string): void {
   if (state.kind === 'missing') {
-    throw new EtcdOpsError('STORE_NOT_FOUND', { message: { en: `${dataDir} is empty`, zh: `${dataDir} 是空的` }, remedy: { en: 'Check the path.', zh: '请检查路径。' } });
+    throw new EtcdOpsError('STORE_NOT_FOUND', {
+      message: { en: `${dataDir} is empty`, zh: `${dataDir} 是空的` },
+      remedy: { en: 'Check the path.', zh: '请检查路径。' },
+    });
   }
   if (state.kind === 'running') {
     const who = state.pid === undefined ? 'An etcd' : `The process ${state.pid}`;
     throw new EtcdOpsError('DATA_DIR_IN_USE', {
-      message: { en: `${who} has ${state.path} open: data read from it now may be incomplete`, zh: `有 etcd 正在使用 ${state.path}：现在读到的数据可能不完整` },
-      remedy: { en: 'Stop that etcd first, or inspect a snapshot of it (`etcdctl snapshot save`).', zh: '请先停止该 etcd，或检查它的快照（`etcdctl snapshot save`）。' },
+      message: {
+        en: `${who} has ${state.path} open: data read from it now may be incomplete`,
+        zh: `有 etcd 正在使用 ${state.path}：现在读到的数据可能不完整`,
+      },
+      remedy: {
+        en: 'Stop that etcd first, or inspect a snapshot of it (`etcdctl snapshot save`).',
+        zh: '请先停止该 etcd，或检查它的快照（`etcdctl snapshot save`）。',
+      },
     });
   }
   if (state.kind === 'foreign') {
     const isRepository = statSync(join(dataDir, 'cluster.json'), { throwIfNoEntry: false })?.isFile() === true;
     throw new EtcdOpsError('DATA_DIR_FOREIGN', {
-      message: { en: `${dataDir} is not an etcd data directory: ${state.reason}`, zh: `${dataDir} 不是 etcd 的数据目录` },
+      message: {
+        en: `${dataDir} is not an etcd data directory: ${state.reason}`,
+        zh: `${dataDir} 不是 etcd 的数据目录`,
+      },
       remedy: isRepository
-        ? { en: 'It is a repository: `etcd-ops list` and `etcd-ops info` show it.', zh: '它是备份仓库：可用 `etcd-ops list` 与 `etcd-ops info` 查看。' }
-        : { en: 'Name a data directory (it holds `member`), or one file.', zh: '请指定数据目录（其中有 `member`），或单个文件。' },
+        ? {
+            en: 'It is a repository: `etcd-ops list` and `etcd-ops info` show it.',
+            zh: '它是备份仓库：可用 `etcd-ops list` 与 `etcd-ops info` 查看。',
+          }
+        : {
+            en: 'Name a data directory (it holds `member`), or one file.',
+            zh: '请指定数据目录（其中有 `member`），或单个文件。',
+          },
     });
   }
 }

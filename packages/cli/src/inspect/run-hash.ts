@@ -54,9 +54,12 @@ async function hashOf(
   const { kind, codec, encryption, bytes } = recogniseFile(path);
   if (kind !== 'database') {
     throw new EtcdOpsError('USAGE', {
-message: { en: `${path} is of the kind ${kind}: only a database has a HashKV`, zh: `${path} 的类型是 ${kind}，只有数据库才有 HashKV` },
-remedy: { en: 'Name a full, a copied db or a data directory.', zh: '请指定全量备份、复制出的 db 或数据目录。' },
-});
+      message: {
+        en: `${path} is of the kind ${kind}: only a database has a HashKV`,
+        zh: `${path} 的类型是 ${kind}，只有数据库才有 HashKV`,
+      },
+      remedy: { en: 'Name a full, a copied db or a data directory.', zh: '请指定全量备份、复制出的 db 或数据目录。' },
+    });
   }
   await using plain = await plainDatabase(path, { codec, encryption, identities, bytes, tempDir, signal, onProgress });
   using database = BoltFile.open(plain.path);
@@ -79,7 +82,10 @@ async function databaseOf(path: string, signal: AbortSignal): Promise<string> {
   if (state.kind !== 'running') return database;
   throw new EtcdOpsError('DATA_DIR_IN_USE', {
     message: { en: `An etcd has ${state.path} open`, zh: `有 etcd 正在使用 ${state.path}` },
-    remedy: { en: 'Ask it (`etcdctl endpoint hashkv`), or stop it first.', zh: '请直接询问它（`etcdctl endpoint hashkv`），或先停止它。' },
+    remedy: {
+      en: 'Ask it (`etcdctl endpoint hashkv`), or stop it first.',
+      zh: '请直接询问它（`etcdctl endpoint hashkv`），或先停止它。',
+    },
   });
 }
 
@@ -97,16 +103,25 @@ export function checkHashRange(
   const revision = wanted.revision || info.revision;
   if (revision < lowest || revision > info.revision) {
     throw new EtcdOpsError('REVISION_NOT_RESTORABLE', {
-      message: { en: `${path} holds the revisions ${lowest} to ${info.revision}, not ${revision}`, zh: `${path} 包含 revision ${lowest} 至 ${info.revision}，没有 ${revision}` },
+      message: {
+        en: `${path} holds the revisions ${lowest} to ${info.revision}, not ${revision}`,
+        zh: `${path} 包含 revision ${lowest} 至 ${info.revision}，没有 ${revision}`,
+      },
       remedy: { en: 'Omit --revision for its newest one.', zh: '去掉 --revision 即为其最新的 revision。' },
     });
   }
   const { compactRevision } = wanted;
   if (compactRevision === undefined || (compactRevision >= info.compactRevision && compactRevision <= revision)) return;
   throw new EtcdOpsError('USAGE', {
-message: { en: `--compact-revision ${compactRevision} is not between ${Math.max(info.compactRevision, 0)}, where ${path} is compacted, and the revision ${revision}`, zh: `--compact-revision ${compactRevision} 不在 ${path} 的压缩点 ${Math.max(info.compactRevision, 0)} 与 revision ${revision} 之间` },
-remedy: { en: 'Rows that compaction removed cannot be hashed; omit --compact-revision for the hash as the file is.', zh: '已被压缩删除的行无法计算哈希；去掉 --compact-revision 即按文件现状计算。' },
-});
+    message: {
+      en: `--compact-revision ${compactRevision} is not between ${Math.max(info.compactRevision, 0)}, where ${path} is compacted, and the revision ${revision}`,
+      zh: `--compact-revision ${compactRevision} 不在 ${path} 的压缩点 ${Math.max(info.compactRevision, 0)} 与 revision ${revision} 之间`,
+    },
+    remedy: {
+      en: 'Rows that compaction removed cannot be hashed; omit --compact-revision for the hash as the file is.',
+      zh: '已被压缩删除的行无法计算哈希；去掉 --compact-revision 即按文件现状计算。',
+    },
+  });
 }
 
 function emit(path: string, result: HashKVResult, output: 'table' | 'json'): void {

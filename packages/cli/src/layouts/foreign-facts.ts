@@ -28,7 +28,10 @@ export async function foreignFacts(
   const object = repository.objects.find(({ key }) => key === named || key.endsWith(`/${named}`));
   if (object === undefined) {
     throw new EtcdOpsError('STORE_NOT_FOUND', {
-      message: { en: `${store.description} has no object ${named} of ${repository.inventory.cluster}`, zh: `${store.description} 中没有 ${repository.inventory.cluster} 的对象 ${named}` },
+      message: {
+        en: `${store.description} has no object ${named} of ${repository.inventory.cluster}`,
+        zh: `${store.description} 中没有 ${repository.inventory.cluster} 的对象 ${named}`,
+      },
       remedy: { en: '`etcd-ops list -o json` shows what there is.', zh: '`etcd-ops list -o json` 可列出已有的对象。' },
     });
   }

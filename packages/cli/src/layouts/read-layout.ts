@@ -68,7 +68,13 @@ async function readCopiedFolder(
 function nothingOf(layout: ForeignLayout, store: ObjectStore, folder: string): EtcdOpsError {
   const place = layout === 'seed' ? `${folder}/Backup-<date>/` : `${folder}/v2/`;
   return new EtcdOpsError('NO_BACKUP', {
-    message: { en: `${store.description} holds no Full-... or Incr-... in ${place}`, zh: `${store.description} 的 ${place} 中没有 Full-... 或 Incr-...` },
-    remedy: { en: 'Check --bucket (the container) and --cluster-name (the prefix, without /v2 at its end).', zh: '请检查 --bucket（容器）与 --cluster-name（前缀，末尾不带 /v2）。' },
+    message: {
+      en: `${store.description} holds no Full-... or Incr-... in ${place}`,
+      zh: `${store.description} 的 ${place} 中没有 Full-... 或 Incr-...`,
+    },
+    remedy: {
+      en: 'Check --bucket (the container) and --cluster-name (the prefix, without /v2 at its end).',
+      zh: '请检查 --bucket（容器）与 --cluster-name（前缀，末尾不带 /v2）。',
+    },
   });
 }

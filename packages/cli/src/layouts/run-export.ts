@@ -43,8 +43,11 @@ export async function runExport(options: ExportOptions): Promise<void> {
   const { layout } = options;
   if (layout === undefined) {
     throw new EtcdOpsError('USAGE', {
-message: { en: 'No target format is given: use --layout seed or --layout gardener', zh: '没有给出目标格式：请用 --layout seed 或 --layout gardener' },
-});
+      message: {
+        en: 'No target format is given: use --layout seed or --layout gardener',
+        zh: '没有给出目标格式：请用 --layout seed 或 --layout gardener',
+      },
+    });
   }
   using cancel = cancelOnSignal();
   const { signal } = cancel;
@@ -59,7 +62,10 @@ message: { en: 'No target format is given: use --layout seed or --layout gardene
   const work = links.filter(({ writesFull, reached, to }) => writesFull || reached < to);
   if (work.length === 0) {
     throw new EtcdOpsError('NOTHING_TO_DO', {
-      message: { en: `${target.description} already has everything up to ${links.at(-1)!.to}`, zh: `${target.description} 已有直到 ${links.at(-1)!.to} 的全部内容` },
+      message: {
+        en: `${target.description} already has everything up to ${links.at(-1)!.to}`,
+        zh: `${target.description} 已有直到 ${links.at(-1)!.to} 的全部内容`,
+      },
     });
   }
   if (options.dryRun) return emitPlan(work, options);
@@ -99,9 +105,9 @@ async function targetOf(options: ExportOptions): Promise<ObjectStore> {
   if (toDir !== undefined) return new LocalStore(toDir);
   if (toBucket !== undefined) return await openGivenStore(storeSpec({ ...options, bucket: toBucket }));
   throw new EtcdOpsError('USAGE', {
-message: { en: 'No target is given', zh: '没有给出目标' },
-remedy: { en: 'Give --to-dir or --to-bucket.', zh: '请给出 --to-dir 或 --to-bucket。' },
-});
+    message: { en: 'No target is given', zh: '没有给出目标' },
+    remedy: { en: 'Give --to-dir or --to-bucket.', zh: '请给出 --to-dir 或 --to-bucket。' },
+  });
 }
 
 function timelineOf(inventory: Inventory, wanted: number | undefined): TimelineInventory {
@@ -117,8 +123,14 @@ function requireBase({ fulls, timeline }: TimelineInventory, upTo: number): void
   const lowest = fulls[0]!.revision;
   if (lowest <= upTo) return;
   throw new EtcdOpsError('REVISION_NOT_RESTORABLE', {
-    message: { en: `The first full of timeline ${timeline} is at revision ${lowest}, above ${upTo}: the other tools cannot begin below it`, zh: `时间线 ${timeline} 的第一个全量备份位于 revision ${lowest}，高于 ${upTo}：其他工具无法从更早处开始` },
-    remedy: { en: `Ask for --revision ${lowest} or more; \`etcd-ops restore\` itself can restore older revisions.`, zh: `请指定 --revision ${lowest} 或更大的值；\`etcd-ops restore\` 本身可以恢复更早的 revision。` },
+    message: {
+      en: `The first full of timeline ${timeline} is at revision ${lowest}, above ${upTo}: the other tools cannot begin below it`,
+      zh: `时间线 ${timeline} 的第一个全量备份位于 revision ${lowest}，高于 ${upTo}：其他工具无法从更早处开始`,
+    },
+    remedy: {
+      en: `Ask for --revision ${lowest} or more; \`etcd-ops restore\` itself can restore older revisions.`,
+      zh: `请指定 --revision ${lowest} 或更大的值；\`etcd-ops restore\` 本身可以恢复更早的 revision。`,
+    },
   });
 }
 

@@ -59,7 +59,10 @@ export async function runImport(options: ImportOptions): Promise<void> {
   const plan = await planImport(job, target);
   if (plan.every(({ action }) => action === 'there')) {
     throw new EtcdOpsError('NOTHING_TO_DO', {
-      message: { en: `All ${plan.length} snapshots are in ${options.clusterName} already`, zh: `${plan.length} 个快照都已在 ${options.clusterName} 中` },
+      message: {
+        en: `All ${plan.length} snapshots are in ${options.clusterName} already`,
+        zh: `${plan.length} 个快照都已在 ${options.clusterName} 中`,
+      },
     });
   }
   if (options.dryRun) return emitPlan(plan, options);
@@ -79,7 +82,9 @@ async function jobOf(options: ImportOptions, signal: AbortSignal): Promise<Impor
   if (fromFiles !== undefined) {
     const items = await listSnapshotFiles(fromFiles);
     if (items.length > 0) return { source: snapshotFileSource, items };
-    throw new EtcdOpsError('NO_BACKUP', { message: { en: `There is no snapshot in ${fromFiles.join(', ')}`, zh: `${fromFiles.join('、')} 中没有快照` } });
+    throw new EtcdOpsError('NO_BACKUP', {
+      message: { en: `There is no snapshot in ${fromFiles.join(', ')}`, zh: `${fromFiles.join('、')} 中没有快照` },
+    });
   }
   const source = await sourceOf(options);
   const wanted = layout === 'auto' ? {} : { layout };
@@ -87,8 +92,14 @@ async function jobOf(options: ImportOptions, signal: AbortSignal): Promise<Impor
   const items = repository === undefined ? [] : importItemsOf(repository);
   if (items.length > 0) return { source, items };
   throw new EtcdOpsError('NO_BACKUP', {
-    message: { en: `${source.description} holds no full snapshot of another tool in ${fromClusterName}/`, zh: `${source.description} 的 ${fromClusterName}/ 中没有其他工具的全量备份` },
-    remedy: { en: 'Look for Backup-<date>/ or v2/: --from-cluster-name is the folder above it.', zh: '请查找 Backup-<日期>/ 或 v2/：--from-cluster-name 是它的上一级目录。' },
+    message: {
+      en: `${source.description} holds no full snapshot of another tool in ${fromClusterName}/`,
+      zh: `${source.description} 的 ${fromClusterName}/ 中没有其他工具的全量备份`,
+    },
+    remedy: {
+      en: 'Look for Backup-<date>/ or v2/: --from-cluster-name is the folder above it.',
+      zh: '请查找 Backup-<日期>/ 或 v2/：--from-cluster-name 是它的上一级目录。',
+    },
   });
 }
 
@@ -97,9 +108,12 @@ async function sourceOf(options: ImportOptions): Promise<ObjectStore> {
   if (fromDir !== undefined) return new LocalStore(fromDir);
   if (fromBucket !== undefined) return await openGivenStore(storeSpec({ ...options, bucket: fromBucket }), options);
   throw new EtcdOpsError('USAGE', {
-message: { en: 'No source is given', zh: '没有给出来源' },
-remedy: { en: 'Give --from-dir, --from-bucket or --from-files.', zh: '请给出 --from-dir、--from-bucket 或 --from-files。' },
-});
+    message: { en: 'No source is given', zh: '没有给出来源' },
+    remedy: {
+      en: 'Give --from-dir, --from-bucket or --from-files.',
+      zh: '请给出 --from-dir、--from-bucket 或 --from-files。',
+    },
+  });
 }
 
 function clusterIdOf({ clusterId = '0' }: ImportOptions): bigint {
@@ -107,8 +121,11 @@ function clusterIdOf({ clusterId = '0' }: ImportOptions): bigint {
   const id = hex !== undefined ? BigInt(`0x${hex}`) : DECIMAL_ID.test(clusterId) ? BigInt(clusterId) : undefined;
   if (id !== undefined && BigInt.asUintN(64, id) === id) return id;
   throw new EtcdOpsError('USAGE', {
-message: { en: `--cluster-id ${clusterId}: an id is up to 16 hex digits, or the 17 to 20 digits of etcdctl`, zh: `--cluster-id ${clusterId}：ID 应为至多 16 位十六进制数，或 etcdctl 输出的 17 至 20 位十进制数` },
-});
+    message: {
+      en: `--cluster-id ${clusterId}: an id is up to 16 hex digits, or the 17 to 20 digits of etcdctl`,
+      zh: `--cluster-id ${clusterId}：ID 应为至多 16 位十六进制数，或 etcdctl 输出的 17 至 20 位十进制数`,
+    },
+  });
 }
 
 function emitPlan(plan: readonly ImportStep[], { output }: ImportOptions): void {

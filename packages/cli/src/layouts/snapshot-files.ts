@@ -20,7 +20,10 @@ export async function listSnapshotFiles(paths: readonly string[]): Promise<Impor
     const facts = await stat(path).catch((cause: unknown) => {
       throw new EtcdOpsError('STORE_NOT_FOUND', {
         message: { en: `There is no file ${given}`, zh: `文件 ${given} 不存在` },
-        remedy: { en: 'Name files of `etcdctl snapshot save` or of k3s, or a directory of them.', zh: '请指定 `etcdctl snapshot save` 或 k3s 生成的文件，或它们所在的目录。' },
+        remedy: {
+          en: 'Name files of `etcdctl snapshot save` or of k3s, or a directory of them.',
+          zh: '请指定 `etcdctl snapshot save` 或 k3s 生成的文件，或它们所在的目录。',
+        },
         cause,
       });
     });

@@ -41,6 +41,9 @@ export function refuseExistingFiles(name: string, { startFiles }: StartMemberOpt
   if (directory === undefined || !existsSync(directory)) return;
   throw new EtcdOpsError('TARGET_OCCUPIED', {
     message: { en: `--start-files: ${directory} already exists`, zh: `--start-files：${directory} 已存在` },
-    remedy: { en: 'Name another directory with --start-files; nothing is replaced.', zh: '请用 --start-files 指定其他目录；不会覆盖任何内容。' },
+    remedy: {
+      en: 'Name another directory with --start-files; nothing is replaced.',
+      zh: '请用 --start-files 指定其他目录；不会覆盖任何内容。',
+    },
   });
 }

@@ -61,9 +61,15 @@ export async function runChange(options: ChangeOptions, action: ChangeAction, wo
   const [target, ...more] = found.targets;
   if (target?.access === undefined || more.length > 0) {
     throw new EtcdOpsError('USAGE', {
-message: { en: `members ${action} changes one cluster, but ${found.targets.length} are selected`, zh: `members ${action} 只变更一个集群，但选中了 ${found.targets.length} 个` },
-remedy: { en: 'Name it with --cluster-name, or with --endpoints.', zh: '请用 --cluster-name 或 --endpoints 指定。' },
-});
+      message: {
+        en: `members ${action} changes one cluster, but ${found.targets.length} are selected`,
+        zh: `members ${action} 只变更一个集群，但选中了 ${found.targets.length} 个`,
+      },
+      remedy: {
+        en: 'Name it with --cluster-name, or with --endpoints.',
+        zh: '请用 --cluster-name 或 --endpoints 指定。',
+      },
+    });
   }
   const context: MemberContext = {
     access: target.access,

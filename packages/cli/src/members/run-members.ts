@@ -47,7 +47,9 @@ export async function runMembers(options: MembersOptions): Promise<void> {
       const { cluster, access, problem } = target;
       const facts =
         access === undefined
-          ? new EtcdOpsError('CONFIG_INVALID', { message: { en: problem ?? 'Its configuration cannot be read', zh: '无法读取该集群的配置' } })
+          ? new EtcdOpsError('CONFIG_INVALID', {
+              message: { en: problem ?? 'Its configuration cannot be read', zh: '无法读取该集群的配置' },
+            })
           : await orError(async () => await readMembers(access, { signal, hash, quotas }));
       const named = cluster === undefined ? {} : { cluster };
       const isNamed = cluster === undefined || options.clusterName !== undefined;

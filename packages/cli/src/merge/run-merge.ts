@@ -44,7 +44,10 @@ export async function runMerge(options: MergeOptions): Promise<void> {
   const jobs = planMerges(inventory, policy, Date.now());
   if (jobs.length === 0) {
     throw new EtcdOpsError('NOTHING_TO_DO', {
-      message: { en: `${options.clusterName} has no completed window with more than one delta`, zh: `${options.clusterName} 没有包含多个增量的已结束时间窗口` },
+      message: {
+        en: `${options.clusterName} has no completed window with more than one delta`,
+        zh: `${options.clusterName} 没有包含多个增量的已结束时间窗口`,
+      },
     });
   }
   if (options.dryRun) return emit(jobs, [], options);
@@ -79,9 +82,12 @@ function windowsOf({ windows }: MergeOptions): number[] {
       return parseDuration(text);
     } catch (cause) {
       throw new EtcdOpsError('USAGE', {
-message: { en: `--windows ${text}: a duration looks like 5m or 1h`, zh: `--windows ${text}：时长应写作 5m 或 1h` },
-cause,
-});
+        message: {
+          en: `--windows ${text}: a duration looks like 5m or 1h`,
+          zh: `--windows ${text}：时长应写作 5m 或 1h`,
+        },
+        cause,
+      });
     }
   });
 }

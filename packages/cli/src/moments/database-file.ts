@@ -34,9 +34,15 @@ export async function openDatabaseFile(options: DatabaseFileOptions, context: Co
   const { kind, codec, encryption, bytes } = recogniseFile(path);
   if (kind !== 'database') {
     throw new EtcdOpsError('USAGE', {
-message: { en: `${options.fromFile} is a ${kind}, which holds no keys by itself`, zh: `${options.fromFile} 的类型是 ${kind}，其本身不含 key` },
-remedy: { en: 'Name a full, or the repository with --bucket and --cluster-name; `etcd-ops inspect` shows what a file is.', zh: '请指定全量备份，或用 --bucket 与 --cluster-name 指定仓库；`etcd-ops inspect` 可查看文件类型。' },
-});
+      message: {
+        en: `${options.fromFile} is a ${kind}, which holds no keys by itself`,
+        zh: `${options.fromFile} 的类型是 ${kind}，其本身不含 key`,
+      },
+      remedy: {
+        en: 'Name a full, or the repository with --bucket and --cluster-name; `etcd-ops inspect` shows what a file is.',
+        zh: '请指定全量备份，或用 --bucket 与 --cluster-name 指定仓库；`etcd-ops inspect` 可查看文件类型。',
+      },
+    });
   }
   const { tempDir } = options;
   const identities = await identitiesOf(options);
@@ -53,13 +59,22 @@ async function databaseOf(dataDir: string, { signal }: Context): Promise<Databas
   if (state.kind === 'running') {
     const who = state.pid === undefined ? 'An etcd' : `The process ${state.pid}`;
     throw new EtcdOpsError('DATA_DIR_IN_USE', {
-      message: { en: `${who} has ${state.path} open: data read from it now may be incomplete`, zh: `有 etcd 正在使用 ${state.path}：现在读到的数据可能不完整` },
-      remedy: { en: 'Read a snapshot of it with --from-file (`etcdctl snapshot save`), or its backups.', zh: '请用 --from-file 读取它的快照（`etcdctl snapshot save`），或读取它的备份。' },
+      message: {
+        en: `${who} has ${state.path} open: data read from it now may be incomplete`,
+        zh: `有 etcd 正在使用 ${state.path}：现在读到的数据可能不完整`,
+      },
+      remedy: {
+        en: 'Read a snapshot of it with --from-file (`etcdctl snapshot save`), or its backups.',
+        zh: '请用 --from-file 读取它的快照（`etcdctl snapshot save`），或读取它的备份。',
+      },
     });
   }
   if (state.kind === 'missing' || state.kind === 'foreign') {
     throw new EtcdOpsError('DATA_DIR_FOREIGN', {
-      message: { en: `${dataDir} is not an etcd data directory: ${state.kind === 'foreign' ? state.reason : 'it is empty'}`, zh: `${dataDir} 不是 etcd 的数据目录` },
+      message: {
+        en: `${dataDir} is not an etcd data directory: ${state.kind === 'foreign' ? state.reason : 'it is empty'}`,
+        zh: `${dataDir} 不是 etcd 的数据目录`,
+      },
       remedy: { en: 'Name the directory that holds `member`.', zh: '请指定包含 `member` 的目录。' },
     });
   }

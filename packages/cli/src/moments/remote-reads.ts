@@ -28,8 +28,8 @@ export async function connectReader(options: RemoteOptions): Promise<RemoteReade
   const access = natsAccess(asked);
   if (access === undefined) {
     throw new EtcdOpsError('USAGE', {
-message: { en: '--nats names no server', zh: '--nats 没有指明服务器' },
-});
+      message: { en: '--nats names no server', zh: '--nats 没有指明服务器' },
+    });
   }
   // Loaded only now, as in run-get.ts.
   const { connectBus, inboxPrefix } = await import('@etcd-ops/bus');
@@ -106,9 +106,15 @@ export function remoteWord(word: MomentWord): string {
   if (word.kind === 'time') return isoTime(word.timeMs)!;
   if (word.kind === 'revision') return `${word.revision}${word.timeline === undefined ? '' : `@${word.timeline}`}`;
   throw new EtcdOpsError('USAGE', {
-message: { en: 'Restorers compare backups only, not the live cluster', zh: 'restorer 只比较备份，不读取运行中的集群' },
-remedy: { en: 'Leave --nats away to compare with `live`, and name the repository.', zh: '要与 `live` 比较，请去掉 --nats 并指定仓库。' },
-});
+    message: {
+      en: 'Restorers compare backups only, not the live cluster',
+      zh: 'restorer 只比较备份，不读取运行中的集群',
+    },
+    remedy: {
+      en: 'Leave --nats away to compare with `live`, and name the repository.',
+      zh: '要与 `live` 比较，请去掉 --nats 并指定仓库。',
+    },
+  });
 }
 
 export function isoTime(ms: number | undefined): string | undefined {

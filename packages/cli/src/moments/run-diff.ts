@@ -136,9 +136,9 @@ async function compareInFile(before: MomentWord, after: MomentWord, context: Con
     if (word.kind === 'latest') return file;
     if (word.kind === 'revision' && word.timeline === undefined) return file.at(word.revision);
     throw new EtcdOpsError('USAGE', {
-message: { en: 'A file has neither times nor timelines', zh: '文件中没有时间与时间线' },
-remedy: { en: 'Name revisions of it, latest or live.', zh: '请指定其中的 revision、latest 或 live。' },
-});
+      message: { en: 'A file has neither times nor timelines', zh: '文件中没有时间与时间线' },
+      remedy: { en: 'Name revisions of it, latest or live.', zh: '请指定其中的 revision、latest 或 live。' },
+    });
   };
   const [earlier, later] = [await momentAt(before), await momentAt(after)];
   const wanted = await select([later, earlier].map((moment) => momentSource(() => Promise.resolve(moment))));

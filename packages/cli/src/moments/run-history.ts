@@ -61,8 +61,8 @@ export async function runHistory(typed: HistoryOptions, words: readonly string[]
   if (namesFile(options)) {
     if (options.since !== undefined) {
       throw new EtcdOpsError('USAGE', {
-message: { en: 'A file has no times: --since is for repositories', zh: '文件中没有时间：--since 只适用于仓库' },
-});
+        message: { en: 'A file has no times: --since is for repositories', zh: '文件中没有时间：--since 只适用于仓库' },
+      });
     }
     await using file = await openDatabaseFile(options, { signal, onProgress });
     const stored = historyOfFile(file.path, { ...selection, to: options.revision, signal });

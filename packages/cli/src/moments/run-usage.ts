@@ -224,7 +224,10 @@ async function readEarlier(since: string, options: UsageOptions): Promise<Earlie
   const word = await readMomentWord(since, options);
   if (word.kind === 'time' || word.kind === 'revision') return word;
   throw new EtcdOpsError('USAGE', {
-message: { en: `--since ${since} names no earlier moment`, zh: `--since ${since} 不是更早的时刻` },
-remedy: { en: 'Name a time (2026-11-20T06:00:00Z) or a revision (184467).', zh: '请指定时间（2026-11-20T06:00:00Z）或 revision（184467）。' },
-});
+    message: { en: `--since ${since} names no earlier moment`, zh: `--since ${since} 不是更早的时刻` },
+    remedy: {
+      en: 'Name a time (2026-11-20T06:00:00Z) or a revision (184467).',
+      zh: '请指定时间（2026-11-20T06:00:00Z）或 revision（184467）。',
+    },
+  });
 }

@@ -43,8 +43,11 @@ async function settingsOf(options: NotifyCommandOptions): Promise<Notifications 
   const ofFlags = await notificationsFromOptions(options);
   if (options.file !== undefined && ofFlags !== undefined) {
     throw new EtcdOpsError('USAGE', {
-message: { en: 'Both --file and --notify-... flags name receivers', zh: '--file 与 --notify-... 参数同时指定了接收方' },
-});
+      message: {
+        en: 'Both --file and --notify-... flags name receivers',
+        zh: '--file 与 --notify-... 参数同时指定了接收方',
+      },
+    });
   }
   if (options.file !== undefined) return (await readFleetFile(options.file)).settings.notifications;
   if (ofFlags !== undefined) return ofFlags;
@@ -52,5 +55,7 @@ message: { en: 'Both --file and --notify-... flags name receivers', zh: '--file 
   const { data, error } = schedulerSettings.shape.schedulerNotifications.safeParse(given);
   if (error === undefined) return data;
   const faults = joinTexts(issueTexts(error.issues, (path) => path.join(': ')));
-  throw new EtcdOpsError('CONFIG_INVALID', { message: { en: `${VARIABLE} is invalid: ${faults.en}`, zh: `${VARIABLE} 无效：${faults.zh}` } });
+  throw new EtcdOpsError('CONFIG_INVALID', {
+    message: { en: `${VARIABLE} is invalid: ${faults.en}`, zh: `${VARIABLE} 无效：${faults.zh}` },
+  });
 }

@@ -33,9 +33,15 @@ function endpointsOf({ endpoints = [...ENDPOINTS_DEFAULT], insecureTransport }: 
   const plain = endpoints.filter((endpoint) => endpoint.startsWith('http://'));
   if (plain.length > 0) {
     throw new EtcdOpsError('USAGE', {
-message: { en: `${plain.join(', ')} is plain text, which --insecure-transport false forbids`, zh: `${plain.join('、')} 是明文连接，而 --insecure-transport false 禁止明文` },
-remedy: { en: 'Write https://, or omit --insecure-transport false.', zh: '请写 https://，或去掉 --insecure-transport false。' },
-});
+      message: {
+        en: `${plain.join(', ')} is plain text, which --insecure-transport false forbids`,
+        zh: `${plain.join('、')} 是明文连接，而 --insecure-transport false 禁止明文`,
+      },
+      remedy: {
+        en: 'Write https://, or omit --insecure-transport false.',
+        zh: '请写 https://，或去掉 --insecure-transport false。',
+      },
+    });
   }
   return endpoints.map((endpoint) => (endpoint.includes('://') ? endpoint : `https://${endpoint}`));
 }
@@ -82,8 +88,14 @@ function credential(
   if (username === undefined) return undefined;
   if (passwordFile !== undefined) return { username, passwordFile: resolve(passwordFile) };
   throw new EtcdOpsError('CONFIG_INVALID', {
-    message: { en: `The user ${username.split(':', 1)[0]} has no password`, zh: `用户 ${username.split(':', 1)[0]} 没有密码` },
-    remedy: { en: `Give ${flag}; a password on the command line would be visible to everybody on the host.`, zh: `请给出 ${flag}；写在命令行上的密码会被本机所有用户看到。` },
+    message: {
+      en: `The user ${username.split(':', 1)[0]} has no password`,
+      zh: `用户 ${username.split(':', 1)[0]} 没有密码`,
+    },
+    remedy: {
+      en: `Give ${flag}; a password on the command line would be visible to everybody on the host.`,
+      zh: `请给出 ${flag}；写在命令行上的密码会被本机所有用户看到。`,
+    },
   });
 }
 

@@ -89,8 +89,11 @@ export async function packingOf(options: PackingOptions): Promise<Packing> {
   const { compressionLevel = core.LEVEL_DEFAULT } = options;
   if (codec !== 'none' && (compressionLevel < 1 || compressionLevel > core.LEVEL_MAX[codec])) {
     throw new core.EtcdOpsError('CONFIG_INVALID', {
-      message: `--compression-level: ${codec} has the levels 1 to ${core.LEVEL_MAX[codec]}, and no ${compressionLevel}`,
-      remedy: 'Give a level that the codec has.',
+      message: {
+        en: `--compression-level: ${codec} has the levels 1 to ${core.LEVEL_MAX[codec]}, and no ${compressionLevel}`,
+        zh: `--compression-level：${codec} 的级别为 1 到 ${core.LEVEL_MAX[codec]}，没有 ${compressionLevel}`,
+      },
+      remedy: { en: 'Give a level that the codec has.', zh: '请给出该压缩算法支持的级别。' },
     });
   }
   return { codec, compressionLevel, recipients: spec === undefined ? undefined : await core.readRecipients(spec) };

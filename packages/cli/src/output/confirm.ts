@@ -26,10 +26,10 @@ export async function confirm({
   if (yes) return;
   if (input.isTTY !== true || output.isTTY !== true) {
     throw new EtcdOpsError('USAGE', {
-message: { en: `Confirmation needed: ${what.en}`, zh: `没有终端，无法请求确认：${what.zh}` },
-cause: new Error('Without a terminal, the command cannot ask for confirmation.'),
-remedy: { en: 'Add --yes to confirm.', zh: '请加上 --yes 以确认。' },
-});
+      message: { en: `Confirmation needed: ${what.en}`, zh: `没有终端，无法请求确认：${what.zh}` },
+      cause: new Error('Without a terminal, the command cannot ask for confirmation.'),
+      remedy: { en: 'Add --yes to confirm.', zh: '请加上 --yes 以确认。' },
+    });
   }
   const prompt = createInterface({ input, output });
   try {

@@ -30,9 +30,15 @@ export async function runRestoreFiles(options: RestoreFilesOptions): Promise<voi
   const { filesTo, filesHost = hostname(), filesOverwrite, output } = options;
   if (options.beforeDeletePrefix !== undefined) {
     throw new EtcdOpsError('USAGE', {
-message: { en: '--before-delete-prefix selects a moment of etcd, not of files', zh: '--before-delete-prefix 选择的是 etcd 数据的恢复点，不适用于文件' },
-remedy: { en: 'Choose the files with --time, --revision or --snapshot.', zh: '请用 --time、--revision 或 --snapshot 选择文件。' },
-});
+      message: {
+        en: '--before-delete-prefix selects a moment of etcd, not of files',
+        zh: '--before-delete-prefix 选择的是 etcd 数据的恢复点，不适用于文件',
+      },
+      remedy: {
+        en: 'Choose the files with --time, --revision or --snapshot.',
+        zh: '请用 --time、--revision 或 --snapshot 选择文件。',
+      },
+    });
   }
   const { store, inventory } = await readLayout(options);
   const entry = chooseHostFiles(inventory, filesHost, targetOf(options, undefined));

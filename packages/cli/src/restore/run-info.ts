@@ -96,8 +96,14 @@ async function objectFacts(
   }
   const kind = parseObjectKey(object)?.kind;
   throw new EtcdOpsError('STORE_NOT_FOUND', {
-    message: { en: `${store.description} has no ${kind ?? 'object'} ${object} of ${inventory.cluster}`, zh: `${store.description} 中没有 ${inventory.cluster} 的对象 ${object}` },
-    remedy: { en: '`etcd-ops list` shows the fulls; `etcd-ops list -o json` the deltas, too.', zh: '`etcd-ops list` 列出全量备份；`etcd-ops list -o json` 还会列出增量。' },
+    message: {
+      en: `${store.description} has no ${kind ?? 'object'} ${object} of ${inventory.cluster}`,
+      zh: `${store.description} 中没有 ${inventory.cluster} 的对象 ${object}`,
+    },
+    remedy: {
+      en: '`etcd-ops list` shows the fulls; `etcd-ops list -o json` the deltas, too.',
+      zh: '`etcd-ops list` 列出全量备份；`etcd-ops list -o json` 还会列出增量。',
+    },
   });
 }
 

@@ -51,7 +51,10 @@ export async function startsOf(
     if (isContinued || !existsSync(taken)) continue;
     throw new EtcdOpsError('TARGET_OCCUPIED', {
       message: { en: `--start-files: ${taken} already exists`, zh: `--start-files：${taken} 已存在` },
-      remedy: { en: 'Name another directory with --start-files; nothing is replaced.', zh: '请用 --start-files 指定其他目录；不会覆盖任何内容。' },
+      remedy: {
+        en: 'Name another directory with --start-files; nothing is replaced.',
+        zh: '请用 --start-files 指定其他目录；不会覆盖任何内容。',
+      },
     });
   }
   const etcdVersion = options.target ?? plan.full.manifest.etcdVersion;

@@ -1,5 +1,15 @@
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
-import { applyCollection, type Collection, type CollectionOptions, EtcdOpsError, issueTexts, joinTexts, planCollection, removeObsoleteEvidence, retentionPolicyOf } from '@etcd-ops/core';
+import {
+  applyCollection,
+  type Collection,
+  type CollectionOptions,
+  EtcdOpsError,
+  issueTexts,
+  joinTexts,
+  planCollection,
+  removeObsoleteEvidence,
+  retentionPolicyOf,
+} from '@etcd-ops/core';
 import { FLAGS_OF_RETENTION, retentionSpec, type RetentionFlagOptions } from '../options/retention-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { confirm } from '../output/confirm.ts';
@@ -66,7 +76,9 @@ export function checkedRetention(options: RetentionFlagOptions): ClusterSpec['re
     const field = ['retention', ...path].join('.');
     return FLAGS_OF_RETENTION[field] ?? field;
   });
-  throw new EtcdOpsError('CONFIG_INVALID', { message: { en: `The policy cannot be used: ${joinTexts(said).en}`, zh: `保留策略无法使用：${joinTexts(said).zh}` } });
+  throw new EtcdOpsError('CONFIG_INVALID', {
+    message: { en: `The policy cannot be used: ${joinTexts(said).en}`, zh: `保留策略无法使用：${joinTexts(said).zh}` },
+  });
 }
 
 function requireBackup({ inventory }: Collection, { store, cluster }: CollectionOptions): void {

@@ -19,14 +19,20 @@ export async function runPin(options: PinOptions, point: string): Promise<void> 
   const nowMs = Date.now();
   if (reason === undefined) {
     throw new EtcdOpsError('USAGE', {
-message: { en: 'A pin needs a reason', zh: 'pin 需要说明原因' },
-remedy: { en: 'Give a reason for later readers, such as --reason "before the upgrade".', zh: '请为日后查看的人写明原因，如 --reason "升级之前"。' },
-});
+      message: { en: 'A pin needs a reason', zh: 'pin 需要说明原因' },
+      remedy: {
+        en: 'Give a reason for later readers, such as --reason "before the upgrade".',
+        zh: '请为日后查看的人写明原因，如 --reason "升级之前"。',
+      },
+    });
   }
   if (until !== undefined && until <= nowMs) {
     throw new EtcdOpsError('USAGE', {
-message: { en: `--until ${new Date(until).toISOString()} has passed`, zh: `--until ${new Date(until).toISOString()} 已经过去` },
-});
+      message: {
+        en: `--until ${new Date(until).toISOString()} has passed`,
+        zh: `--until ${new Date(until).toISOString()} 已经过去`,
+      },
+    });
   }
   const [store, identities] = [await openChosenStore(options), await identitiesOf(options)];
   const target = await pointOf(point, options);
@@ -90,7 +96,10 @@ export async function pointOf(
   if (word.kind === 'revision') return { ...chosen, ...word };
   if (word.kind === 'latest') return { kind: 'latest', ...chosen };
   throw new EtcdOpsError('USAGE', {
-message: { en: 'Only backups can be pinned or protected, not the live cluster', zh: '只能固定或保护备份，而不是运行中的集群' },
-remedy: { en: 'Write latest for the newest state that is backed up.', zh: '最新已备份的状态请写 latest。' },
-});
+    message: {
+      en: 'Only backups can be pinned or protected, not the live cluster',
+      zh: '只能固定或保护备份，而不是运行中的集群',
+    },
+    remedy: { en: 'Write latest for the newest state that is backed up.', zh: '最新已备份的状态请写 latest。' },
+  });
 }

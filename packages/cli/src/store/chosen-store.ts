@@ -5,7 +5,10 @@ import type { RepositoryOptions } from '../options/repository-options.ts';
 import { storeSpec } from './store-spec.ts';
 import { openGivenStore } from './open-given-store.ts';
 
-const BY_ITSELF = { en: "Name the destination's own --storage-provider and --bucket instead of --destination.", zh: '请去掉 --destination，直接给出该副本位置的 --storage-provider 与 --bucket。' };
+const BY_ITSELF = {
+  en: "Name the destination's own --storage-provider and --bucket instead of --destination.",
+  zh: '请去掉 --destination，直接给出该副本位置的 --storage-provider 与 --bucket。',
+};
 
 export type ChosenStoreOptions = RepositoryOptions & DestinationOptions & AsOfOptions;
 
@@ -37,12 +40,17 @@ export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<Stor
     if (stored?.spec === undefined) {
       const { problem = `it holds no repository of ${cluster}` } = stored ?? {};
       throw new EtcdOpsError('CONFIG_INVALID', {
-        message: { en: `${store.description} has no record of the destination ${name}: ${problem}`, zh: `${store.description} 中没有副本位置 ${name} 的记录：${stored === undefined ? `其中没有 ${cluster} 的仓库` : '无法读取其中记录的配置'}` },
+        message: {
+          en: `${store.description} has no record of the destination ${name}: ${problem}`,
+          zh: `${store.description} 中没有副本位置 ${name} 的记录：${stored === undefined ? `其中没有 ${cluster} 的仓库` : '无法读取其中记录的配置'}`,
+        },
         remedy: BY_ITSELF,
       });
     }
-    const remedy =
-      { en: 'Give one of these. Changes since the newest full, delta or garbage collection are not recorded there yet.', zh: '请指定其中之一。最近一次全量备份、增量或垃圾回收之后的更改尚未记录在那里。' };
+    const remedy = {
+      en: 'Give one of these. Changes since the newest full, delta or garbage collection are not recorded there yet.',
+      zh: '请指定其中之一。最近一次全量备份、增量或垃圾回收之后的更改尚未记录在那里。',
+    };
     return storeOf(stored.spec, name, remedy);
   } finally {
     await store.close?.();

@@ -18,7 +18,10 @@ export async function openGivenStore(spec: StoreSpec, { storeAsOf: asOfMs }: AsO
 
 function inFuture(time: string): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
-message: { en: `--store-as-of ${time} lies in the future`, zh: `--store-as-of ${time} 是未来的时间` },
-remedy: { en: 'Check the date and the time zone; a time that ends in Z is UTC.', zh: '请检查日期与时区；以 Z 结尾的时间是 UTC。' },
-});
+    message: { en: `--store-as-of ${time} lies in the future`, zh: `--store-as-of ${time} 是未来的时间` },
+    remedy: {
+      en: 'Check the date and the time zone; a time that ends in Z is UTC.',
+      zh: '请检查日期与时区；以 Z 结尾的时间是 UTC。',
+    },
+  });
 }

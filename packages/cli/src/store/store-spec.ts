@@ -40,7 +40,10 @@ export function storeSpec(options: StoreOptions, before = ''): ClusterSpec['stor
   const own = Object.entries(providerOf(storageProvider).flags).find(([, flag]) => flag.setting === setting);
   const field = own?.[0] ?? FLAG_OF_FIELD[setting];
   throw new EtcdOpsError('CONFIG_INVALID', {
-    message: { en: `${field === undefined ? 'The store' : `--${before}${flagName(field)}`} cannot be used: ${issue.message}`, zh: `${field === undefined ? '存储设置' : `--${before}${flagName(field)} `}无法使用：${issueText(issue).zh}` },
+    message: {
+      en: `${field === undefined ? 'The store' : `--${before}${flagName(field)}`} cannot be used: ${issue.message}`,
+      zh: `${field === undefined ? '存储设置' : `--${before}${flagName(field)} `}无法使用：${issueText(issue).zh}`,
+    },
   });
 }
 
@@ -71,7 +74,10 @@ function ownFieldsOf(
     if (typeof given !== 'string' || given === 'auto') continue;
     if (values !== undefined && !Object.hasOwn(values, given)) {
       throw new EtcdOpsError('CONFIG_INVALID', {
-        message: { en: `--${before}${flagName(key)} ${given} is not for ${provider}, which has ${Object.keys(values).join(' and ')}`, zh: `--${before}${flagName(key)} ${given} 不适用于 ${provider}，它支持 ${Object.keys(values).join(' 和 ')}` },
+        message: {
+          en: `--${before}${flagName(key)} ${given} is not for ${provider}, which has ${Object.keys(values).join(' and ')}`,
+          zh: `--${before}${flagName(key)} ${given} 不适用于 ${provider}，它支持 ${Object.keys(values).join(' 和 ')}`,
+        },
       });
     }
     fields[setting] = values === undefined ? given : values[given];
@@ -92,7 +98,10 @@ function sseOf({ storeSse, storeSseKmsKeyId }: StoreOptions): Record<string, unk
   if (storeSse !== undefined) return definedOf({ mode: storeSse, kmsKeyId: storeSseKmsKeyId });
   if (storeSseKmsKeyId === undefined) return undefined;
   throw new EtcdOpsError('CONFIG_INVALID', {
-    message: { en: '--store-sse-kms-key-id names a key, but --store-sse KMS is not given', zh: '--store-sse-kms-key-id 指定了密钥，却没有给出 --store-sse KMS' },
+    message: {
+      en: '--store-sse-kms-key-id names a key, but --store-sse KMS is not given',
+      zh: '--store-sse-kms-key-id 指定了密钥，却没有给出 --store-sse KMS',
+    },
   });
 }
 

@@ -40,10 +40,13 @@ export async function serveConsole(
   const address = await listening.catch((cause: unknown) => {
     const where = signIn?.config.listen ?? `127.0.0.1:${port}`;
     throw new EtcdOpsError('USAGE', {
-message: { en: `The console cannot listen on ${where}`, zh: `控制台无法监听 ${where}` },
-remedy: { en: 'Choose another port, or end the program that has it.', zh: '请另选端口，或结束占用该端口的程序。' },
-cause,
-});
+      message: { en: `The console cannot listen on ${where}`, zh: `控制台无法监听 ${where}` },
+      remedy: {
+        en: 'Choose another port, or end the program that has it.',
+        zh: '请另选端口，或结束占用该端口的程序。',
+      },
+      cause,
+    });
   });
   if (signIn !== undefined) return { link: () => signIn.config.url ?? address, hasUsers: true };
   return { link: () => `${address}${gateway.newLink()}`, hasUsers: false };

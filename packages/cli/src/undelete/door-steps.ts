@@ -34,8 +34,14 @@ export function requireWriter({
 }): void {
   if (etcdUsername === undefined || writeUsername !== undefined) return;
   throw new EtcdOpsError('ETCD_AUTH', {
-    message: { en: `The user ${etcdUsername} of the backups has read permission only; nothing was written`, zh: `备份所用的用户 ${etcdUsername} 只有读权限；未写入任何内容` },
-    remedy: { en: 'Name a user that may write these keys with --write-username and --write-password-file.', zh: '请用 --write-username 与 --write-password-file 指定有权写入这些 key 的用户。' },
+    message: {
+      en: `The user ${etcdUsername} of the backups has read permission only; nothing was written`,
+      zh: `备份所用的用户 ${etcdUsername} 只有读权限；未写入任何内容`,
+    },
+    remedy: {
+      en: 'Name a user that may write these keys with --write-username and --write-password-file.',
+      zh: '请用 --write-username 与 --write-password-file 指定有权写入这些 key 的用户。',
+    },
   });
 }
 
@@ -56,9 +62,15 @@ export async function restorerDoor<Request, Answer>(
 ): Promise<(request: Request, write?: string) => Promise<Answer>> {
   if (options.encryptionConfig !== undefined) {
     throw new EtcdOpsError('USAGE', {
-message: { en: 'The keys of --encryption-config are never sent to restorers', zh: '--encryption-config 中的密钥不会发送给 restorer' },
-remedy: { en: 'Leave --nats away, and name the repository and the endpoints.', zh: '请去掉 --nats，直接指定备份仓库和 endpoint。' },
-});
+      message: {
+        en: 'The keys of --encryption-config are never sent to restorers',
+        zh: '--encryption-config 中的密钥不会发送给 restorer',
+      },
+      remedy: {
+        en: 'Leave --nats away, and name the repository and the endpoints.',
+        zh: '请去掉 --nats，直接指定备份仓库和 endpoint。',
+      },
+    });
   }
   const reader = opened.use(await connectReader(options));
   const context = { ...given, bus: reader.bus, cluster: options.clusterName, onOpening: reader.onProgress };
@@ -76,7 +88,10 @@ remedy: { en: 'Leave --nats away, and name the repository and the endpoints.', z
 function notServed(cause: EtcdOpsError): EtcdOpsError {
   return new EtcdOpsError('BUS_UNREACHABLE', {
     message: cause.message,
-    remedy: { en: 'Restorers write to clusters only with ETCD_OPS_UNDELETE_AUTH_DIR, and only for operators (operator-ops).', zh: 'restorer 只有设置了 ETCD_OPS_UNDELETE_AUTH_DIR 才会写入集群，且只接受运维人员（operator-ops）的请求。' },
+    remedy: {
+      en: 'Restorers write to clusters only with ETCD_OPS_UNDELETE_AUTH_DIR, and only for operators (operator-ops).',
+      zh: 'restorer 只有设置了 ETCD_OPS_UNDELETE_AUTH_DIR 才会写入集群，且只接受运维人员（operator-ops）的请求。',
+    },
     cause,
   });
 }

@@ -49,9 +49,12 @@ export async function runUndelete(typed: UndeleteCommandOptions, words: readonly
   if (options.nats === undefined) assertNoKubeTarget(request);
   if (options.context !== undefined && options.kubeconfig === undefined) {
     throw new EtcdOpsError('USAGE', {
-message: { en: '--context needs --kubeconfig', zh: '--context 需要 --kubeconfig' },
-remedy: { en: 'Name the file, such as --kubeconfig ~/.kube/config.', zh: '请指定该文件，如 --kubeconfig ~/.kube/config。' },
-});
+      message: { en: '--context needs --kubeconfig', zh: '--context 需要 --kubeconfig' },
+      remedy: {
+        en: 'Name the file, such as --kubeconfig ~/.kube/config.',
+        zh: '请指定该文件，如 --kubeconfig ~/.kube/config。',
+      },
+    });
   }
   const run = { options, request, opened, signal: cancel.signal };
   if (options.output === 'yaml') return await printManifests(run);
@@ -128,23 +131,35 @@ async function apiDoor({ options, request, opened, signal }: UndeleteRun): Promi
 
 function neverSent(): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
-message: { en: '--kubeconfig cannot be used with --nats: a kubeconfig is never sent to restorers', zh: '--kubeconfig 不能与 --nats 同用：kubeconfig 绝不会发送给 restorer' },
-remedy: { en: 'Leave --nats away, or choose a kubeconfig that the restorers have with --kube-target.', zh: '请去掉 --nats，或用 --kube-target 选择 restorer 已有的 kubeconfig。' },
-});
+    message: {
+      en: '--kubeconfig cannot be used with --nats: a kubeconfig is never sent to restorers',
+      zh: '--kubeconfig 不能与 --nats 同用：kubeconfig 绝不会发送给 restorer',
+    },
+    remedy: {
+      en: 'Leave --nats away, or choose a kubeconfig that the restorers have with --kube-target.',
+      zh: '请去掉 --nats，或用 --kube-target 选择 restorer 已有的 kubeconfig。',
+    },
+  });
 }
 
 async function printManifests({ options, request, opened, signal }: UndeleteRun): Promise<void> {
   if (options.nats !== undefined) {
     throw new EtcdOpsError('USAGE', {
-message: { en: 'Restorers do not write manifests', zh: 'restorer 不输出 manifest' },
-remedy: { en: 'Leave --nats away, or see the objects with `etcd-ops get -o yaml`.', zh: '请去掉 --nats，或用 `etcd-ops get -o yaml` 查看这些对象。' },
-});
+      message: { en: 'Restorers do not write manifests', zh: 'restorer 不输出 manifest' },
+      remedy: {
+        en: 'Leave --nats away, or see the objects with `etcd-ops get -o yaml`.',
+        zh: '请去掉 --nats，或用 `etcd-ops get -o yaml` 查看这些对象。',
+      },
+    });
   }
   if ((request.toPrefix ?? request.toNamespace) !== undefined) {
     throw new EtcdOpsError('USAGE', {
-message: { en: '-o yaml prints the objects under their own names', zh: '-o yaml 只按对象原来的名称输出' },
-remedy: { en: 'Leave --to-prefix and --to-namespace away, or leave -o yaml away to write the copies.', zh: '请去掉 --to-prefix 和 --to-namespace；若要写入副本，请去掉 -o yaml。' },
-});
+      message: { en: '-o yaml prints the objects under their own names', zh: '-o yaml 只按对象原来的名称输出' },
+      remedy: {
+        en: 'Leave --to-prefix and --to-namespace away, or leave -o yaml away to write the copies.',
+        zh: '请去掉 --to-prefix 和 --to-namespace；若要写入副本，请去掉 -o yaml。',
+      },
+    });
   }
   const encryption = await readEncryptionConfig(options.encryptionConfig);
   const past = await readPast(request, { backups: backupsOfFlags(options, opened, signal), encryption, signal });

@@ -110,8 +110,8 @@ function withImplied(options: VerifyOptions): VerifyOptions {
   if (!options.boot && options.then === undefined) return options;
   if (options.then?.trim() === '') {
     throw new EtcdOpsError('USAGE', {
-message: { en: '--then needs a command', zh: '--then 需要一条命令' },
-});
+      message: { en: '--then needs a command', zh: '--then 需要一条命令' },
+    });
   }
   const newest = options.newest || (!options.prove && options.timeline === undefined);
   return { ...options, boot: true, prove: true, newest };
@@ -121,8 +121,11 @@ function depthOf({ quick, prove, againstCluster, record }: VerifyOptions): Verif
   if (prove) return 'prove';
   if (againstCluster || record) {
     throw new EtcdOpsError('USAGE', {
-message: { en: `--${againstCluster ? 'against-cluster' : 'record'} needs --prove: give both`, zh: `--${againstCluster ? 'against-cluster' : 'record'} 需要与 --prove 一同给出` },
-});
+      message: {
+        en: `--${againstCluster ? 'against-cluster' : 'record'} needs --prove: give both`,
+        zh: `--${againstCluster ? 'against-cluster' : 'record'} 需要与 --prove 一同给出`,
+      },
+    });
   }
   return quick ? 'quick' : 'read';
 }
@@ -136,9 +139,15 @@ async function adoptedFor(
   if (foreign === undefined || options.quick) return undefined;
   if (options.record) {
     throw new EtcdOpsError('USAGE', {
-message: { en: 'Proofs of backups of another tool cannot be recorded beside them', zh: '无法在其他工具的备份旁记录验证结果' },
-remedy: { en: 'Omit --record, or `import` the backups first.', zh: '请去掉 --record，或先用 `import` 导入这些备份。' },
-});
+      message: {
+        en: 'Proofs of backups of another tool cannot be recorded beside them',
+        zh: '无法在其他工具的备份旁记录验证结果',
+      },
+      remedy: {
+        en: 'Omit --record, or `import` the backups first.',
+        zh: '请去掉 --record，或先用 `import` 导入这些备份。',
+      },
+    });
   }
   const { snapshot, revision, newest, timeline, tempDir, progress } = options;
   const scope: AdoptScope =
@@ -174,8 +183,14 @@ async function keep(store: ObjectStore, record: ProofRecord, signal: AbortSignal
 
 /** Error code, and thereby exit code, for each verdict. */
 const FAILURES = {
-  partial: { code: 'REVISION_NOT_RESTORABLE', what: { en: 'is sound, but not all of it can be restored, or read here', zh: '完好，但并非全部都能恢复或在此读取' } },
-  failed: { code: 'PROOF_FAILED', what: { en: 'holds things that must be equal but differ', zh: '中应当一致的内容不一致' } },
+  partial: {
+    code: 'REVISION_NOT_RESTORABLE',
+    what: { en: 'is sound, but not all of it can be restored, or read here', zh: '完好，但并非全部都能恢复或在此读取' },
+  },
+  failed: {
+    code: 'PROOF_FAILED',
+    what: { en: 'holds things that must be equal but differ', zh: '中应当一致的内容不一致' },
+  },
   damaged: { code: 'OBJECT_DAMAGED', what: { en: 'holds damaged objects', zh: '中有损坏的对象' } },
 } as const;
 
@@ -192,14 +207,23 @@ function emit(report: VerifyReport, { output, boot }: VerifyOptions): void {
     });
   }
   if (verdict === 'sound' && boot && outcome === undefined) {
-    const message = { en: `No etcd was started, because retention removed backups of ${cluster} while they were read`, zh: `读取期间保留策略删除了 ${cluster} 的备份，因此没有启动 etcd` };
-    throw new EtcdOpsError('REVISION_NOT_RESTORABLE', { message, remedy: { en: 'Run the command again.', zh: '请重新运行该命令。' } });
+    const message = {
+      en: `No etcd was started, because retention removed backups of ${cluster} while they were read`,
+      zh: `读取期间保留策略删除了 ${cluster} 的备份，因此没有启动 etcd`,
+    };
+    throw new EtcdOpsError('REVISION_NOT_RESTORABLE', {
+      message,
+      remedy: { en: 'Run the command again.', zh: '请重新运行该命令。' },
+    });
   }
   if (verdict === 'sound') return;
   const { code, what } = FAILURES[verdict];
   const count = findings.filter(({ kind }) => kind !== 'note').length;
   throw new EtcdOpsError(code, {
-    message: { en: `The repository of ${cluster} ${what.en}: ${formatNumberOf(count, 'finding')}`, zh: `${cluster} 的仓库${what.zh}：共 ${count} 项发现` },
+    message: {
+      en: `The repository of ${cluster} ${what.en}: ${formatNumberOf(count, 'finding')}`,
+      zh: `${cluster} 的仓库${what.zh}：共 ${count} 项发现`,
+    },
     remedy: { en: 'Each finding above says what to do.', zh: '处理方法见上面的各条结果。' },
   });
 }
@@ -217,7 +241,9 @@ async function hashOfCluster(
   await using access = await accessFromFlags(given);
   const end = restorableRanges(inventory).at(-1);
   if (end === undefined) {
-    throw new EtcdOpsError('NO_BACKUP', { message: { en: 'There is nothing to compare with the cluster', zh: '没有可与集群比较的备份' } });
+    throw new EtcdOpsError('NO_BACKUP', {
+      message: { en: 'There is nothing to compare with the cluster', zh: '没有可与集群比较的备份' },
+    });
   }
   await using cluster = await EtcdCluster.connect(access.value, { signal });
   requireSameCluster(cluster, inventory, end.timeline);
@@ -230,7 +256,10 @@ function requireSameCluster({ clusterId }: EtcdCluster, inventory: Inventory, ti
   const found = inventory.timelines.find((one) => one.timeline === timeline)?.fulls.at(-1);
   if (found === undefined || found.manifest.clusterId === clusterId.toString(16)) return;
   throw new EtcdOpsError('ETCD_WRONG_CLUSTER', {
-    message: { en: `The cluster has the id ${clusterId.toString(16)}, the newest backup is of ${found.manifest.clusterId}`, zh: `集群的 ID 是 ${clusterId.toString(16)}，而最新的备份属于 ${found.manifest.clusterId}` },
+    message: {
+      en: `The cluster has the id ${clusterId.toString(16)}, the newest backup is of ${found.manifest.clusterId}`,
+      zh: `集群的 ID 是 ${clusterId.toString(16)}，而最新的备份属于 ${found.manifest.clusterId}`,
+    },
     remedy: { en: 'Check --endpoints and --cluster-name.', zh: '请检查 --endpoints 与 --cluster-name。' },
   });
 }

@@ -1,5 +1,5 @@
 import type { ErrorCode } from './error-codes.ts';
-import { describeError, EtcdOpsError, isEtcdOpsError, type FailureFacts } from './errors.ts';
+import { describeError, EtcdOpsError, type FailureFacts, isEtcdOpsError, type SpecificCode } from './errors.ts';
 
 /** An object of the repository that must not be used; the caller may plan again without it. */
 export class DamagedObjectError extends EtcdOpsError {
@@ -13,7 +13,8 @@ export class DamagedObjectError extends EtcdOpsError {
     details: { rule: string; cause?: unknown; remedy?: string; facts?: FailureFacts },
   ) {
     const { rule, cause, remedy, facts } = details;
-    super(code, {
+    // The code is that of another failure, and damage is never a mistake of the user.
+    super(code as SpecificCode, {
       message: `${objectKey}: ${rule}`,
       cause,
       facts: { key: objectKey, ...facts },

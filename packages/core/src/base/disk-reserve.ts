@@ -93,6 +93,9 @@ function configuredReserve(): number | undefined {
   if (text === '') return undefined;
   if (/^\d{1,15}$/.test(text)) return Number(text);
   throw new EtcdOpsError('CONFIG_INVALID', {
-    message: { en: `${RESERVE_VARIABLE} is a number of bytes, and ${text} is none`, zh: `${RESERVE_VARIABLE} 应为字节数，而 ${text} 不是` },
+    message: {
+      en: `${RESERVE_VARIABLE} is a number of bytes, and ${text} is none`,
+      zh: `${RESERVE_VARIABLE} 应为字节数，而 ${text} 不是`,
+    },
   });
 }

@@ -42,8 +42,14 @@ export function readPem(bytes: Uint8Array, use: PemUse): string {
   const locked = wanted.find(({ label, body }) => label.startsWith('ENCRYPTED') || /Proc-Type:.*ENCRYPTED/.test(body));
   if (locked !== undefined) {
     throw new UnusablePemError(
-      { en: 'the key is encrypted with a password, which etcd-ops cannot ask for', zh: '私钥有密码保护，而 etcd-ops 无法询问该密码' },
-      { en: 'Decrypt it into a file that only this user may read: `openssl pkey -in <file> -out <new file>`.', zh: '请把它解密到只有当前用户可读的文件：`openssl pkey -in <文件> -out <新文件>`。' },
+      {
+        en: 'the key is encrypted with a password, which etcd-ops cannot ask for',
+        zh: '私钥有密码保护，而 etcd-ops 无法询问该密码',
+      },
+      {
+        en: 'Decrypt it into a file that only this user may read: `openssl pkey -in <file> -out <new file>`.',
+        zh: '请把它解密到只有当前用户可读的文件：`openssl pkey -in <文件> -out <新文件>`。',
+      },
     );
   }
   return wanted.map(render).join('');
@@ -61,41 +67,64 @@ function refuseOthers(labels: readonly string[], use: PemUse): void {
   if (labels.some((label) => label === 'PKCS7' || label === 'CMS')) {
     throw new UnusablePemError(
       { en: 'it is a PKCS #7 bundle (.p7b)', zh: '它是 PKCS #7 证书包（.p7b）' },
-      { en: 'Take the certificates out of it: `openssl pkcs7 -print_certs -in <file> -out <new file>`.', zh: '请从中取出证书：`openssl pkcs7 -print_certs -in <文件> -out <新文件>`。' },
+      {
+        en: 'Take the certificates out of it: `openssl pkcs7 -print_certs -in <file> -out <new file>`.',
+        zh: '请从中取出证书：`openssl pkcs7 -print_certs -in <文件> -out <新文件>`。',
+      },
     );
   }
   const isSwapped = labels.some((label) => isWanted(label, use === 'key' ? 'certificates' : 'key'));
   if (isSwapped) {
     throw new UnusablePemError(
-      use === 'key' ? { en: 'it holds a certificate, and no private key', zh: '其中是证书，没有私钥' } : { en: 'it holds a private key, and no certificate', zh: '其中是私钥，没有证书' },
+      use === 'key'
+        ? { en: 'it holds a certificate, and no private key', zh: '其中是证书，没有私钥' }
+        : { en: 'it holds a private key, and no certificate', zh: '其中是私钥，没有证书' },
       { en: 'Certificate and key are swapped: name each where it belongs.', zh: '证书与私钥写反了：请对调。' },
     );
   }
   if (labels.includes('OPENSSH PRIVATE KEY')) {
     throw new UnusablePemError(
       { en: 'it is a key of OpenSSH', zh: '它是 OpenSSH 的密钥' },
-      { en: 'TLS needs PKCS #8: `openssl pkey`, or `ssh-keygen -p -m PKCS8 -f <copy of the file>` converts one.', zh: 'TLS 需要 PKCS #8：可用 `openssl pkey` 或 `ssh-keygen -p -m PKCS8 -f <文件的副本>` 转换。' },
+      {
+        en: 'TLS needs PKCS #8: `openssl pkey`, or `ssh-keygen -p -m PKCS8 -f <copy of the file>` converts one.',
+        zh: 'TLS 需要 PKCS #8：可用 `openssl pkey` 或 `ssh-keygen -p -m PKCS8 -f <文件的副本>` 转换。',
+      },
     );
   }
   throw new UnusablePemError(
-    { en: `it holds ${labels.join(', ')}, and ${use === 'key' ? 'no private key' : 'no certificate'}`, zh: `其中是 ${labels.join('、')}，没有${use === 'key' ? '私钥' : '证书'}` },
-    use === 'key' ? { en: 'Name the private key in PEM format.', zh: '请指定 PEM 格式的私钥。' } : { en: 'Name the certificate in PEM format.', zh: '请指定 PEM 格式的证书。' },
+    {
+      en: `it holds ${labels.join(', ')}, and ${use === 'key' ? 'no private key' : 'no certificate'}`,
+      zh: `其中是 ${labels.join('、')}，没有${use === 'key' ? '私钥' : '证书'}`,
+    },
+    use === 'key'
+      ? { en: 'Name the private key in PEM format.', zh: '请指定 PEM 格式的私钥。' }
+      : { en: 'Name the certificate in PEM format.', zh: '请指定 PEM 格式的证书。' },
   );
 }
 
 function noBlocks(text: string, use: PemUse): UnusablePemError {
   const what = use === 'key' ? 'private key' : 'certificate';
   const whatZh = use === 'key' ? '私钥' : '证书';
-  if (text.trim() === '') return new UnusablePemError({ en: 'it is empty', zh: '它是空的' }, { en: `Name the file of the ${what} in PEM format.`, zh: `请指定 PEM 格式的${whatZh}文件。` });
+  if (text.trim() === '')
+    return new UnusablePemError(
+      { en: 'it is empty', zh: '它是空的' },
+      { en: `Name the file of the ${what} in PEM format.`, zh: `请指定 PEM 格式的${whatZh}文件。` },
+    );
   if (text.includes('-----BEGIN ')) {
     return new UnusablePemError(
       { en: `its ${what} has no end: the file is cut off`, zh: `${whatZh}没有结尾：文件被截断了` },
-      { en: 'Copy it again, from -----BEGIN to the line -----END.', zh: '请重新复制，从 -----BEGIN 到 -----END 一行。' },
+      {
+        en: 'Copy it again, from -----BEGIN to the line -----END.',
+        zh: '请重新复制，从 -----BEGIN 到 -----END 一行。',
+      },
     );
   }
   return new UnusablePemError(
     { en: 'it holds nothing in PEM format', zh: '其中没有 PEM 格式的内容' },
-    { en: `Name the file of the ${what}; it begins with -----BEGIN.`, zh: `请指定${whatZh}文件；它以 -----BEGIN 开头。` },
+    {
+      en: `Name the file of the ${what}; it begins with -----BEGIN.`,
+      zh: `请指定${whatZh}文件；它以 -----BEGIN 开头。`,
+    },
   );
 }
 
@@ -120,9 +149,18 @@ function fromDer(bytes: Uint8Array, use: PemUse): string {
     }
   }
   throw new UnusablePemError(
-    { en: 'it is binary (DER or PKCS #12), and PEM is needed', zh: '它是二进制格式（DER 或 PKCS #12），而这里需要 PEM' },
+    {
+      en: 'it is binary (DER or PKCS #12), and PEM is needed',
+      zh: '它是二进制格式（DER 或 PKCS #12），而这里需要 PEM',
+    },
     use === 'key'
-      ? { en: 'Convert it: `openssl pkey -inform DER -in <file> -out <new file>`, or `openssl pkcs12 -in <file> -nodes -out <new file>` for .pfx and .p12.', zh: '请转换：`openssl pkey -inform DER -in <文件> -out <新文件>`；.pfx 与 .p12 用 `openssl pkcs12 -in <文件> -nodes -out <新文件>`。' }
-      : { en: 'Convert it: `openssl pkcs7 -inform DER -print_certs -in <file> -out <new file>`, or `openssl pkcs12 -in <file> -nokeys -out <new file>` for .pfx and .p12.', zh: '请转换：`openssl pkcs7 -inform DER -print_certs -in <文件> -out <新文件>`；.pfx 与 .p12 用 `openssl pkcs12 -in <文件> -nokeys -out <新文件>`。' },
+      ? {
+          en: 'Convert it: `openssl pkey -inform DER -in <file> -out <new file>`, or `openssl pkcs12 -in <file> -nodes -out <new file>` for .pfx and .p12.',
+          zh: '请转换：`openssl pkey -inform DER -in <文件> -out <新文件>`；.pfx 与 .p12 用 `openssl pkcs12 -in <文件> -nodes -out <新文件>`。',
+        }
+      : {
+          en: 'Convert it: `openssl pkcs7 -inform DER -print_certs -in <file> -out <new file>`, or `openssl pkcs12 -in <file> -nokeys -out <new file>` for .pfx and .p12.',
+          zh: '请转换：`openssl pkcs7 -inform DER -print_certs -in <文件> -out <新文件>`；.pfx 与 .p12 用 `openssl pkcs12 -in <文件> -nokeys -out <新文件>`。',
+        },
   );
 }

@@ -15,7 +15,10 @@ export class NotTextError extends Error {
   }
 }
 
-export const TEXT_REMEDY = { en: 'Save the file as UTF-8, or convert it: `iconv -f <its encoding> -t UTF-8`.', zh: '请将文件另存为 UTF-8，或转换：`iconv -f <其编码> -t UTF-8`。' };
+export const TEXT_REMEDY = {
+  en: 'Save the file as UTF-8, or convert it: `iconv -f <its encoding> -t UTF-8`.',
+  zh: '请将文件另存为 UTF-8，或转换：`iconv -f <其编码> -t UTF-8`。',
+};
 
 /**
  * Decodes text as editors and shells save it: UTF-8, or UTF-16 as written by PowerShell's `>`, with or without a byte-order mark. Code
@@ -24,17 +27,27 @@ export const TEXT_REMEDY = { en: 'Save the file as UTF-8, or convert it: `iconv 
  */
 export function decodeText(bytes: Uint8Array): string {
   const encoding = encodingOf(bytes);
-  if (encoding === 'utf-32') throw new NotTextError(1, { en: 'it is UTF-32, and neither UTF-8 nor UTF-16', zh: '它是 UTF-32，而不是 UTF-8 或 UTF-16' });
+  if (encoding === 'utf-32')
+    throw new NotTextError(1, {
+      en: 'it is UTF-32, and neither UTF-8 nor UTF-16',
+      zh: '它是 UTF-32，而不是 UTF-8 或 UTF-16',
+    });
   try {
     // The decoder removes one byte-order mark.
     const text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
     const zero = text.indexOf('\0');
     if (zero < 0) return text;
-    throw new NotTextError(lineAt(text, zero), { en: 'it holds a zero byte, so it is not text', zh: '其中含有零字节，不是文本' });
+    throw new NotTextError(lineAt(text, zero), {
+      en: 'it holds a zero byte, so it is not text',
+      zh: '其中含有零字节，不是文本',
+    });
   } catch (error) {
     if (error instanceof NotTextError) throw error;
     const line = encoding === 'utf-8' ? firstBrokenLine(bytes) : 1;
-    throw new NotTextError(line, { en: 'it is neither valid UTF-8 nor UTF-16', zh: '既不是有效的 UTF-8，也不是 UTF-16' });
+    throw new NotTextError(line, {
+      en: 'it is neither valid UTF-8 nor UTF-16',
+      zh: '既不是有效的 UTF-8，也不是 UTF-16',
+    });
   }
 }
 

@@ -12,7 +12,12 @@ const ENCODED = /^(?:[A-Za-z0-9_-]|=[0-9A-F]{2})+$/;
  */
 export function encodeClusterName(name: string): string {
   if (name === '' || !name.isWellFormed()) {
-    throw new EtcdOpsError('CONFIG_INVALID', { message: { en: `${JSON.stringify(name)} is not a name for a cluster`, zh: `${JSON.stringify(name)} 不能用作集群名称` } });
+    throw new EtcdOpsError('CONFIG_INVALID', {
+      message: {
+        en: `${JSON.stringify(name)} is not a name for a cluster`,
+        zh: `${JSON.stringify(name)} 不能用作集群名称`,
+      },
+    });
   }
   const parts = Array.from(Buffer.from(name, 'utf8'), (byte) => {
     const letter = String.fromCharCode(byte);
@@ -21,7 +26,10 @@ export function encodeClusterName(name: string): string {
   const encoded = parts.join('');
   if (encoded.length > ENCODED_BYTES_MAX) {
     throw new EtcdOpsError('CONFIG_INVALID', {
-      message: { en: `The cluster name ${JSON.stringify(`${name.slice(0, 60)}...`)} is too long: encoded it has ${encoded.length} letters, and ${ENCODED_BYTES_MAX} are allowed`, zh: `集群名称 ${JSON.stringify(`${name.slice(0, 60)}...`)} 过长：编码后有 ${encoded.length} 个字符，最多允许 ${ENCODED_BYTES_MAX} 个` },
+      message: {
+        en: `The cluster name ${JSON.stringify(`${name.slice(0, 60)}...`)} is too long: encoded it has ${encoded.length} letters, and ${ENCODED_BYTES_MAX} are allowed`,
+        zh: `集群名称 ${JSON.stringify(`${name.slice(0, 60)}...`)} 过长：编码后有 ${encoded.length} 个字符，最多允许 ${ENCODED_BYTES_MAX} 个`,
+      },
     });
   }
   return encoded;

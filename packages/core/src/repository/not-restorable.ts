@@ -31,14 +31,18 @@ export function noBackup(inventory: Inventory, timeline?: number): EtcdOpsError 
     return new EtcdOpsError('NO_BACKUP', {
       message,
       facts,
-      ...(timeline === undefined ? {} : { remedy: { en: '`etcd-ops list` shows the timelines.', zh: '`etcd-ops list` 会列出各时间线。' } }),
+      ...(timeline === undefined
+        ? {}
+        : { remedy: { en: '`etcd-ops list` shows the timelines.', zh: '`etcd-ops list` 会列出各时间线。' } }),
     });
   }
   return new EtcdOpsError(code ?? 'NO_BACKUP', {
     message,
     facts,
-    remedy:
-      { en: 'Take a new full while the cluster lives (`etcd-ops snapshot --once`), or bring back an undamaged copy of these files; `etcd-ops list` names all of them.', zh: '趁集群还在，执行 `etcd-ops snapshot --once` 重新备份，或找回这些文件的完好副本；`etcd-ops list` 会列出它们。' },
+    remedy: {
+      en: 'Take a new full while the cluster lives (`etcd-ops snapshot --once`), or bring back an undamaged copy of these files; `etcd-ops list` names all of them.',
+      zh: '趁集群还在，执行 `etcd-ops snapshot --once` 重新备份，或找回这些文件的完好副本；`etcd-ops list` 会列出它们。',
+    },
   });
 }
 

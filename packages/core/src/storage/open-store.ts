@@ -46,7 +46,10 @@ async function openPlain(spec: StoreSpec, options: OpenStoreOptions): Promise<Ob
 async function adapterOf({ provider }: RemoteStoreSpec): Promise<Adapter<RemoteStoreSpec>> {
   if (Object.hasOwn(ADAPTERS, provider)) return await ADAPTERS[provider]();
   throw new EtcdOpsError('CONFIG_INVALID', {
-    message: { en: `The store provider ${JSON.stringify(provider)} is not supported by this version`, zh: `本版本不支持存储类型 ${JSON.stringify(provider)}` },
+    message: {
+      en: `The store provider ${JSON.stringify(provider)} is not supported by this version`,
+      zh: `本版本不支持存储类型 ${JSON.stringify(provider)}`,
+    },
     remedy: { en: `Use one of: ${STORE_PROVIDERS.join(', ')}.`, zh: `请使用以下之一：${STORE_PROVIDERS.join('、')}。` },
   });
 }

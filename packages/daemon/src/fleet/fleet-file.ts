@@ -243,8 +243,7 @@ class FleetReader {
   #add(path: Path, problem: LocalizedText, remedy: LocalizedText): void {
     const found = { line: this.#lineOf(path), problem, remedy };
     const inDefaults = path[0] === 'defaults';
-    const key = (text: LocalizedText): string =>
-      text.en.replace(/^(the cluster .+?|a cluster): /, '');
+    const key = (text: LocalizedText): string => text.en.replace(/^(the cluster .+?|a cluster): /, '');
     if (inDefaults && this.#problems.some((one) => one.line === found.line && key(one.problem) === key(problem))) {
       return;
     }

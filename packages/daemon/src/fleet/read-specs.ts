@@ -51,7 +51,10 @@ export async function specOf(bus: Bus, name: string): Promise<StoredSpec> {
     remedy:
       nearest === undefined
         ? { en: 'List them with `etcd-ops cluster list`.', zh: '请用 `etcd-ops cluster list` 列出所有集群。' }
-        : { en: `Did you mean --cluster-name ${nearest}? \`etcd-ops cluster list\` shows them all.`, zh: `是否想写 --cluster-name ${nearest}？\`etcd-ops cluster list\` 可列出所有集群。` },
+        : {
+            en: `Did you mean --cluster-name ${nearest}? \`etcd-ops cluster list\` shows them all.`,
+            zh: `是否想写 --cluster-name ${nearest}？\`etcd-ops cluster list\` 可列出所有集群。`,
+          },
   });
 }
 

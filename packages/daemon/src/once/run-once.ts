@@ -258,9 +258,14 @@ async function assertSameCluster(bus: Bus, given: ClusterSpec, signal: AbortSign
     before.clusterId === theirs.clusterId && before.revision <= theirs.revision && theirs.revision <= after.revision;
   if (isOne) return;
   throw new EtcdOpsError('ETCD_WRONG_CLUSTER', {
-    message: { en: `The daemon that runs here backs up another cluster as ${given.name}: that at ${others}, not that at ${own}`, zh: `本机运行的守护进程以 ${given.name} 的名称备份的是另一个集群：位于 ${others}，而不是 ${own}` },
-    remedy:
-      { en: 'For a backup of the cluster at these endpoints, name its own repository with --cluster-name; for one of the other cluster, leave --endpoints away.', zh: '要备份这些 endpoints 上的集群，请用 --cluster-name 指定单独的仓库；要备份另一个集群，请去掉 --endpoints。' },
+    message: {
+      en: `The daemon that runs here backs up another cluster as ${given.name}: that at ${others}, not that at ${own}`,
+      zh: `本机运行的守护进程以 ${given.name} 的名称备份的是另一个集群：位于 ${others}，而不是 ${own}`,
+    },
+    remedy: {
+      en: 'For a backup of the cluster at these endpoints, name its own repository with --cluster-name; for one of the other cluster, leave --endpoints away.',
+      zh: '要备份这些 endpoints 上的集群，请用 --cluster-name 指定单独的仓库；要备份另一个集群，请去掉 --endpoints。',
+    },
   });
 }
 

@@ -81,7 +81,10 @@ export class HostFilesBackup {
     if (paths.length === 0) return undefined;
     if (Buffer.byteLength(host) > HOST_BYTES_MAX) {
       throw new EtcdOpsError('CONFIG_INVALID', {
-        message: { en: `--files-host ${host} has more than ${HOST_BYTES_MAX} bytes`, zh: `--files-host ${host} 超过了 ${HOST_BYTES_MAX} 字节` },
+        message: {
+          en: `--files-host ${host} has more than ${HOST_BYTES_MAX} bytes`,
+          zh: `--files-host ${host} 超过了 ${HOST_BYTES_MAX} 字节`,
+        },
         remedy: { en: 'Give the name of the host.', zh: '请给出主机名。' },
       });
     }
@@ -163,8 +166,14 @@ async function ownRecipients(
 ): Promise<Recipients> {
   if (filesRecipients === undefined && filesRecipientsFile === undefined) {
     throw new EtcdOpsError('CONFIG_INVALID', {
-      message: { en: '--with-files needs --files-recipients: certificates and keys are stored encrypted only', zh: '--with-files 需要 --files-recipients：证书与密钥只能加密保存' },
-      remedy: { en: 'Run `age-keygen -o files-key.txt` on a machine that makes no backups, and give the public key.', zh: '请在不做备份的机器上运行 `age-keygen -o files-key.txt`，并给出其公钥。' },
+      message: {
+        en: '--with-files needs --files-recipients: certificates and keys are stored encrypted only',
+        zh: '--with-files 需要 --files-recipients：证书与密钥只能加密保存',
+      },
+      remedy: {
+        en: 'Run `age-keygen -o files-key.txt` on a machine that makes no backups, and give the public key.',
+        zh: '请在不做备份的机器上运行 `age-keygen -o files-key.txt`，并给出其公钥。',
+      },
     });
   }
   const recipients = await readRecipients({ recipients: filesRecipients, recipientsFile: filesRecipientsFile });
@@ -175,8 +184,17 @@ async function ownRecipients(
   if (shared === undefined) return recipients;
   throw new EtcdOpsError('CONFIG_INVALID', {
     message: ofBackup.includes(shared)
-      ? { en: `--files-recipients: ${shared}... is a recipient of the backup, too, and services that restore may hold its key`, zh: `--files-recipients：${shared}... 同时也是备份的接收者，而负责恢复的服务可能持有其密钥` }
-      : { en: `--files-recipients: --identity-file gives the services the key of ${shared}...`, zh: `--files-recipients：--identity-file 把 ${shared}... 的密钥交给了各服务` },
-    remedy: { en: 'Make a key for the files alone, and keep it away from the services: `age-keygen -o files-key.txt`.', zh: '请为文件单独生成密钥，且不要交给各服务：`age-keygen -o files-key.txt`。' },
+      ? {
+          en: `--files-recipients: ${shared}... is a recipient of the backup, too, and services that restore may hold its key`,
+          zh: `--files-recipients：${shared}... 同时也是备份的接收者，而负责恢复的服务可能持有其密钥`,
+        }
+      : {
+          en: `--files-recipients: --identity-file gives the services the key of ${shared}...`,
+          zh: `--files-recipients：--identity-file 把 ${shared}... 的密钥交给了各服务`,
+        },
+    remedy: {
+      en: 'Make a key for the files alone, and keep it away from the services: `age-keygen -o files-key.txt`.',
+      zh: '请为文件单独生成密钥，且不要交给各服务：`age-keygen -o files-key.txt`。',
+    },
   });
 }

@@ -13,7 +13,10 @@ export async function localDaemon(stateDir: string): Promise<{ url: string; toke
   if (connection !== undefined) return { url: connection.url, token: connection.token };
   if (await isForbidden(join(stateDir, 'nats.json'))) {
     throw new EtcdOpsError('BUS_UNREACHABLE', {
-      message: { en: `The state directory ${stateDir} belongs to another user, so its daemon cannot be asked`, zh: `状态目录 ${stateDir} 属于另一个用户，因此无法询问其守护进程` },
+      message: {
+        en: `The state directory ${stateDir} belongs to another user, so its daemon cannot be asked`,
+        zh: `状态目录 ${stateDir} 属于另一个用户，因此无法询问其守护进程`,
+      },
       remedy: { en: 'Ask as the user who runs `etcd-ops snapshot`.', zh: '请以运行 `etcd-ops snapshot` 的用户执行。' },
     });
   }

@@ -26,8 +26,14 @@ export function natsAccess(options: NatsOptions): NatsAccess | undefined {
   if (nats === undefined || nats.length === 0) {
     if (!given) return undefined;
     throw new EtcdOpsError('CONFIG_INVALID', {
-      message: { en: 'There are credentials for NATS, but --nats names no server', zh: '给出了 NATS 的凭证，但 --nats 没有指明服务器' },
-      remedy: { en: 'Add --nats nats://host:4222, or omit the credentials: the private server needs none.', zh: '请加上 --nats nats://host:4222，或去掉凭证：私有服务器不需要它们。' },
+      message: {
+        en: 'There are credentials for NATS, but --nats names no server',
+        zh: '给出了 NATS 的凭证，但 --nats 没有指明服务器',
+      },
+      remedy: {
+        en: 'Add --nats nats://host:4222, or omit the credentials: the private server needs none.',
+        zh: '请加上 --nats nats://host:4222，或去掉凭证：私有服务器不需要它们。',
+      },
     });
   }
   const tls = {

@@ -56,7 +56,10 @@ export async function readPassword(auth: EtcdAuth): Promise<string> {
   if (auth.password !== undefined) return auth.password;
   if (auth.passwordFile === undefined) {
     throw new EtcdOpsError('CONFIG_INVALID', {
-      message: { en: `The etcd user ${auth.username} has neither password nor password file`, zh: `etcd 用户 ${auth.username} 既没有密码，也没有密码文件` },
+      message: {
+        en: `The etcd user ${auth.username} has neither password nor password file`,
+        zh: `etcd 用户 ${auth.username} 既没有密码，也没有密码文件`,
+      },
     });
   }
   try {
@@ -64,12 +67,18 @@ export async function readPassword(auth: EtcdAuth): Promise<string> {
   } catch (error) {
     if (error instanceof NotTextError) {
       throw new EtcdOpsError('ETCD_AUTH', {
-        message: { en: `The password file ${auth.passwordFile} of the etcd user ${auth.username}, line ${error.line}: ${error.message}`, zh: `etcd 用户 ${auth.username} 的密码文件 ${auth.passwordFile} 第 ${error.line} 行：${error.reason.zh}` },
+        message: {
+          en: `The password file ${auth.passwordFile} of the etcd user ${auth.username}, line ${error.line}: ${error.message}`,
+          zh: `etcd 用户 ${auth.username} 的密码文件 ${auth.passwordFile} 第 ${error.line} 行：${error.reason.zh}`,
+        },
         remedy: TEXT_REMEDY,
       });
     }
     throw new EtcdOpsError('ETCD_AUTH', {
-      message: { en: `The password file ${auth.passwordFile} of the etcd user ${auth.username} cannot be read`, zh: `无法读取 etcd 用户 ${auth.username} 的密码文件 ${auth.passwordFile}` },
+      message: {
+        en: `The password file ${auth.passwordFile} of the etcd user ${auth.username} cannot be read`,
+        zh: `无法读取 etcd 用户 ${auth.username} 的密码文件 ${auth.passwordFile}`,
+      },
       remedy: { en: 'Check the path and its rights.', zh: '请检查路径及其权限。' },
       cause: error,
     });

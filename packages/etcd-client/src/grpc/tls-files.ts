@@ -1,14 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { createSecureContext, type SecureContext } from 'node:tls';
-import {
-  EtcdOpsError,
-  isEtcdOpsError,
-  NotTextError,
-  readPem,
-  UnusablePemError,
-  type PemUse,
-} from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError, NotTextError, readPem, UnusablePemError, type PemUse } from '@etcd-ops/core';
 import type { EtcdTlsAccess } from '../access.ts';
 
 /** Minimum interval between two checks of the files; they are checked when calls are made. */
@@ -99,7 +92,9 @@ export class TlsFiles {
 function load(tls: EtcdTlsAccess): TlsMaterial {
   const { ca, cert, key } = readTlsFiles(tls);
   if ((key === undefined) !== (cert === undefined)) {
-    throw new EtcdOpsError('CONFIG_INVALID', { message: { en: 'A TLS certificate and its key must be given together', zh: 'TLS 证书与其私钥必须同时给出' } });
+    throw new EtcdOpsError('CONFIG_INVALID', {
+      message: { en: 'A TLS certificate and its key must be given together', zh: 'TLS 证书与其私钥必须同时给出' },
+    });
   }
   const fingerprint = createHash('sha256');
   for (const pem of [ca, cert, key]) fingerprint.update(`${pem?.length ?? -1}:`).update(pem ?? '');
@@ -146,7 +141,10 @@ function readFile(path: string | undefined, use: PemUse): string | undefined {
   } catch (error) {
     if (!(error instanceof UnusablePemError) && !(error instanceof NotTextError)) throw error;
     throw new EtcdOpsError('ETCD_TLS', {
-      message: { en: `The TLS file ${path} cannot be used: ${error.message}`, zh: `TLS 文件 ${path} 无法使用：${error.reason.zh}` },
+      message: {
+        en: `The TLS file ${path} cannot be used: ${error.message}`,
+        zh: `TLS 文件 ${path} 无法使用：${error.reason.zh}`,
+      },
       remedy: error.remedy,
       facts: { path },
     });
@@ -159,7 +157,10 @@ function unusable({ caFile, certFile, keyFile }: EtcdTlsAccess, error: unknown):
   const files = [caFile, certFile, keyFile].filter((path) => path !== undefined).join(', ');
   return new EtcdOpsError('ETCD_TLS', {
     message: mismatch
-      ? { en: `The TLS key ${keyFile} does not belong to the certificate ${certFile}`, zh: `TLS 私钥 ${keyFile} 与证书 ${certFile} 不匹配` }
+      ? {
+          en: `The TLS key ${keyFile} does not belong to the certificate ${certFile}`,
+          zh: `TLS 私钥 ${keyFile} 与证书 ${certFile} 不匹配`,
+        }
       : `The TLS files cannot be used: ${files}`,
     facts: { path: files },
     cause: error,

@@ -70,8 +70,14 @@ function invalid(error: z.ZodError, environment: Environment): EtcdOpsError {
     return { en: `${name}: ${en}`, zh: `${name}：${zh}` };
   });
   return new EtcdOpsError('CONFIG_INVALID', {
-    message: { en: `${lines.length === 1 ? 'A setting is' : `${lines.length} settings are`} wrong: ${joinTexts(lines).en}`, zh: `有 ${lines.length} 处设置有误：${joinTexts(lines).zh}` },
-    remedy: { en: `Correct ${lines.length === 1 ? 'the variable' : 'the variables'} named and start again.`, zh: '请更正所指的环境变量，然后重新启动。' },
+    message: {
+      en: `${lines.length === 1 ? 'A setting is' : `${lines.length} settings are`} wrong: ${joinTexts(lines).en}`,
+      zh: `有 ${lines.length} 处设置有误：${joinTexts(lines).zh}`,
+    },
+    remedy: {
+      en: `Correct ${lines.length === 1 ? 'the variable' : 'the variables'} named and start again.`,
+      zh: '请更正所指的环境变量，然后重新启动。',
+    },
   });
 }
 

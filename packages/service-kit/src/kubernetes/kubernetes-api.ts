@@ -50,7 +50,10 @@ export class KubernetesApi implements Disposable {
     if ((config.getCurrentCluster()?.server ?? ASSUMED_SERVER) === ASSUMED_SERVER) {
       throw new EtcdOpsError('CONFIG_INVALID', {
         message: { en: 'No API server of Kubernetes is known', zh: '不知道 Kubernetes API 服务器的地址' },
-        remedy: { en: 'Mount the token of a service account into the pod, or set KUBECONFIG.', zh: '请把 service account 的 token 挂载到 pod 中，或设置 KUBECONFIG。' },
+        remedy: {
+          en: 'Mount the token of a service account into the pod, or set KUBECONFIG.',
+          zh: '请把 service account 的 token 挂载到 pod 中，或设置 KUBECONFIG。',
+        },
       });
     }
     return new KubernetesApi(library, config);
@@ -61,20 +64,38 @@ export class KubernetesApi implements Disposable {
     const library = await import('./client-library.ts');
     const config = new library.KubeConfig();
     const invalid = (problem: LocalizedText, remedy: LocalizedText): EtcdOpsError =>
-      new EtcdOpsError('CONFIG_INVALID', { message: { en: `The kubeconfig ${path} ${problem.en}`, zh: `kubeconfig ${path} ${problem.zh}` }, remedy });
+      new EtcdOpsError('CONFIG_INVALID', {
+        message: { en: `The kubeconfig ${path} ${problem.en}`, zh: `kubeconfig ${path} ${problem.zh}` },
+        remedy,
+      });
     try {
       config.loadFromFile(path);
     } catch (error) {
       // The parser's error would quote the file, with its credentials.
       const { code } = error as NodeJS.ErrnoException;
-      throw invalid({ en: `cannot be read: ${code ?? 'it is no valid kubeconfig'}`, zh: `无法读取：${code ?? '它不是有效的 kubeconfig'}` }, { en: 'Name a file with which `kubectl --kubeconfig` works.', zh: '请指定 `kubectl --kubeconfig` 可以使用的文件。' });
+      throw invalid(
+        {
+          en: `cannot be read: ${code ?? 'it is no valid kubeconfig'}`,
+          zh: `无法读取：${code ?? '它不是有效的 kubeconfig'}`,
+        },
+        {
+          en: 'Name a file with which `kubectl --kubeconfig` works.',
+          zh: '请指定 `kubectl --kubeconfig` 可以使用的文件。',
+        },
+      );
     }
     if (context !== undefined) config.setCurrentContext(context);
     if (config.getCurrentCluster()?.server.startsWith('https://') !== true) {
       const known = config.getContexts().map(({ name }) => name);
       throw invalid(
-        { en: `names no API server with https for the context "${config.getCurrentContext() ?? ''}"`, zh: `没有为 context "${config.getCurrentContext() ?? ''}" 指定 https 的 API 服务器` },
-        { en: `Choose one with --context; it has ${known.join(', ') || 'none'}.`, zh: `请用 --context 选择；现有：${known.join('、') || '无'}。` },
+        {
+          en: `names no API server with https for the context "${config.getCurrentContext() ?? ''}"`,
+          zh: `没有为 context "${config.getCurrentContext() ?? ''}" 指定 https 的 API 服务器`,
+        },
+        {
+          en: `Choose one with --context; it has ${known.join(', ') || 'none'}.`,
+          zh: `请用 --context 选择；现有：${known.join('、') || '无'}。`,
+        },
       );
     }
     return new KubernetesApi(library, config);

@@ -91,8 +91,14 @@ export class SecretFiles implements AsyncDisposable {
     const reference = { ...parsed, provider };
     if (!this.isEnabled) {
       throw new EtcdOpsError('CONFIG_INVALID', {
-        message: { en: `This process reads no Secrets of Kubernetes, and the cluster refers to ${path}`, zh: `此进程不读取 Kubernetes Secret，而集群引用了 ${path}` },
-        remedy: { en: 'Set ETCD_OPS_SECRETS_DIR for the service; the chart does that with operator.enabled.', zh: '请为该服务设置 ETCD_OPS_SECRETS_DIR；chart 在 operator.enabled 时会自动设置。' },
+        message: {
+          en: `This process reads no Secrets of Kubernetes, and the cluster refers to ${path}`,
+          zh: `此进程不读取 Kubernetes Secret，而集群引用了 ${path}`,
+        },
+        remedy: {
+          en: 'Set ETCD_OPS_SECRETS_DIR for the service; the chart does that with operator.enabled.',
+          zh: '请为该服务设置 ETCD_OPS_SECRETS_DIR；chart 在 operator.enabled 时会自动设置。',
+        },
       });
     }
     const place = placeOf(reference);

@@ -154,7 +154,10 @@ function namesIn(node: string): string[] {
     // Not JSON: refused below.
   }
   throw new EtcdOpsError('USAGE', {
-    message: { en: `${JSON.stringify(node.slice(0, 100))} is no part of this map`, zh: `${JSON.stringify(node.slice(0, 100))} 不是此图的一部分` },
+    message: {
+      en: `${JSON.stringify(node.slice(0, 100))} is no part of this map`,
+      zh: `${JSON.stringify(node.slice(0, 100))} 不是此图的一部分`,
+    },
     remedy: { en: 'Take the `node` of a part from an answer.', zh: '请使用应答中某一部分的 `node`。' },
   });
 }

@@ -60,12 +60,18 @@ export class FileSource implements ClusterSource {
     if (time !== undefined || beforeDelete !== undefined) {
       throw new EtcdOpsError('USAGE', {
         message: { en: `${shown} is a file, which records no times`, zh: `${shown} 是单个文件，其中没有记录时间` },
-        remedy: { en: `Name a revision from ${Math.max(1, compactRevision)} to ${newest}.`, zh: `请指定 ${Math.max(1, compactRevision)} 到 ${newest} 之间的 revision。` },
+        remedy: {
+          en: `Name a revision from ${Math.max(1, compactRevision)} to ${newest}.`,
+          zh: `请指定 ${Math.max(1, compactRevision)} 到 ${newest} 之间的 revision。`,
+        },
       });
     }
     if (revision < Math.max(1, compactRevision) || revision > newest) {
       throw new EtcdOpsError('REVISION_NOT_RESTORABLE', {
-        message: { en: `${shown} holds the revisions ${Math.max(1, compactRevision)} to ${newest}, not ${revision}`, zh: `${shown} 包含 revision ${Math.max(1, compactRevision)} 至 ${newest}，没有 ${revision}` },
+        message: {
+          en: `${shown} holds the revisions ${Math.max(1, compactRevision)} to ${newest}, not ${revision}`,
+          zh: `${shown} 包含 revision ${Math.max(1, compactRevision)} 至 ${newest}，没有 ${revision}`,
+        },
         remedy: { en: 'Name one of these.', zh: '请指定其中之一。' },
         facts: { path: shown, revision },
       });

@@ -133,7 +133,10 @@ export class SnapshotFiles implements AsyncDisposable {
 function snapshotsOf({ snapshots, facts }: ClusterSource): NonNullable<ClusterSource['snapshots']> {
   if (snapshots !== undefined) return snapshots;
   throw new EtcdOpsError('USAGE', {
-    message: { en: `The console writes no snapshot files of ${facts.name}`, zh: `控制台不能为 ${facts.name} 生成快照文件` },
+    message: {
+      en: `The console writes no snapshot files of ${facts.name}`,
+      zh: `控制台不能为 ${facts.name} 生成快照文件`,
+    },
     remedy: { en: 'Use `etcd-ops restore --to-file`.', zh: '请使用 `etcd-ops restore --to-file`。' },
   });
 }

@@ -34,25 +34,42 @@ export const accessConfigSchema = z
   .strictObject({
     listen: z
       .string()
-      .regex(/^(\[[0-9a-fA-F:]+\]|[^:[\]]+):\d{1,5}$/, rule({ en: 'must be an address and a port, such as 0.0.0.0:8443', zh: '必须是地址加端口，如 0.0.0.0:8443' }))
+      .regex(
+        /^(\[[0-9a-fA-F:]+\]|[^:[\]]+):\d{1,5}$/,
+        rule({ en: 'must be an address and a port, such as 0.0.0.0:8443', zh: '必须是地址加端口，如 0.0.0.0:8443' }),
+      )
       .default('127.0.0.1:8080'),
     /** As browsers reach this server. */
     url: z.url({ protocol: /^https?$/ }).exactOptional(),
     tls: z.strictObject({ certFile: z.string().min(1), keyFile: z.string().min(1) }).exactOptional(),
     /** Addresses or networks whose X-Forwarded headers are believed. */
     proxies: z
-      .array(z.string().refine(isNetwork, rule({ en: 'must be an address such as 10.0.0.7, or a network such as 10.0.0.0/8', zh: '必须是地址（如 10.0.0.7）或网段（如 10.0.0.0/8）' })))
+      .array(
+        z.string().refine(
+          isNetwork,
+          rule({
+            en: 'must be an address such as 10.0.0.7, or a network such as 10.0.0.0/8',
+            zh: '必须是地址（如 10.0.0.7）或网段（如 10.0.0.0/8）',
+          }),
+        ),
+      )
       .default([]),
     usersFile: z.string().min(1).exactOptional(),
     /** In a fleet: signs the cookies of all replicas. Without it, each start has a new key, which ends all sessions. */
     sessionKeyFile: z.string().min(1).exactOptional(),
     idle: durationSchema('1h'),
-    lifetime: durationSchema('12h').refine((ms) => ms <= SESSION_AGE_MS_MAX, rule({ en: 'must be at most 7d', zh: '不能超过 7d' })),
+    lifetime: durationSchema('12h').refine(
+      (ms) => ms <= SESSION_AGE_MS_MAX,
+      rule({ en: 'must be at most 7d', zh: '不能超过 7d' }),
+    ),
     oidc: oidcSchema.exactOptional(),
   })
   .refine(({ oidc, url }) => oidc === undefined || url !== undefined, {
     path: ['url'],
-    ...rule({ en: 'is needed for oidc: the provider sends browsers back to it', zh: '是 oidc 必需的：身份提供方会把浏览器重定向回该地址' }),
+    ...rule({
+      en: 'is needed for oidc: the provider sends browsers back to it',
+      zh: '是 oidc 必需的：身份提供方会把浏览器重定向回该地址',
+    }),
   });
 export type AccessConfig = z.infer<typeof accessConfigSchema>;
 
@@ -96,7 +113,12 @@ async function readSettings(path: string): Promise<unknown> {
   const text = await readSettingsText(path, { code: 'CONFIG_INVALID', bytesMax: FILE_BYTES_MAX, remedy: REMEDY });
   const { document, faults } = readYaml(text, { uniqueKeys: true });
   if (faults.length > 0) {
-    throw invalid(path, joinTexts(faults.map(({ line, problem }) => ({ en: `line ${line}: ${problem.en}`, zh: `第 ${line} 行：${problem.zh}` }))));
+    throw invalid(
+      path,
+      joinTexts(
+        faults.map(({ line, problem }) => ({ en: `line ${line}: ${problem.en}`, zh: `第 ${line} 行：${problem.zh}` })),
+      ),
+    );
   }
   try {
     return plainValue(document) ?? {};
@@ -111,7 +133,10 @@ function withSecretNear(oidc: OidcConfig, near: (file: string) => string): OidcC
 
 function invalid(path: string, reason: LocalizedText): EtcdOpsError {
   return new EtcdOpsError('CONFIG_INVALID', {
-    message: { en: `The access settings in ${path} are not valid: ${reason.en}`, zh: `${path} 中的访问设置无效：${reason.zh}` },
+    message: {
+      en: `The access settings in ${path} are not valid: ${reason.en}`,
+      zh: `${path} 中的访问设置无效：${reason.zh}`,
+    },
     remedy: REMEDY,
   });
 }
@@ -130,7 +155,13 @@ export async function readSecretFile(path: string, lengthMin = 1): Promise<strin
   });
   if (secret.trim().length >= lengthMin) return secret.trim();
   throw new EtcdOpsError('CONFIG_INVALID', {
-    message: { en: `The secret in ${path} is shorter than ${lengthMin} characters`, zh: `${path} 中的密钥不足 ${lengthMin} 个字符` },
-    remedy: { en: 'Write a random one, for example with `openssl rand -hex 32`.', zh: '请写入随机值，例如用 `openssl rand -hex 32` 生成。' },
+    message: {
+      en: `The secret in ${path} is shorter than ${lengthMin} characters`,
+      zh: `${path} 中的密钥不足 ${lengthMin} 个字符`,
+    },
+    remedy: {
+      en: 'Write a random one, for example with `openssl rand -hex 32`.',
+      zh: '请写入随机值，例如用 `openssl rand -hex 32` 生成。',
+    },
   });
 }

@@ -47,7 +47,10 @@ export class FileUsers implements Users {
       if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return new Map();
       throw new EtcdOpsError('CONFIG_INVALID', {
         message: { en: `The users in ${this.#path} cannot be read`, zh: `无法读取 ${this.#path} 中的用户` },
-        remedy: { en: 'Restore the file from a backup, or remove it and add the users again with `etcd-ops ui-user add`.', zh: '请从备份恢复该文件，或删除它并用 `etcd-ops ui-user add` 重新添加用户。' },
+        remedy: {
+          en: 'Restore the file from a backup, or remove it and add the users again with `etcd-ops ui-user add`.',
+          zh: '请从备份恢复该文件，或删除它并用 `etcd-ops ui-user add` 重新添加用户。',
+        },
         // Without the cause of a JSON error, which would quote the file.
         cause: cause instanceof SyntaxError || cause instanceof z.ZodError ? new Error('it is damaged') : cause,
       });

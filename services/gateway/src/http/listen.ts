@@ -41,8 +41,14 @@ export async function readTlsPair({ certFile, keyFile }: TlsFiles): Promise<TlsP
       return readPem(await readFile(path), use);
     } catch (cause) {
       throw new EtcdOpsError('CONFIG_INVALID', {
-        message: { en: `The file ${path} has no usable ${use === 'key' ? 'private key' : 'certificate'}`, zh: `文件 ${path} 中没有可用的${use === 'key' ? '私钥' : '证书'}` },
-        remedy: { en: 'Name PEM files of a certificate and its key in `tls`.', zh: '请在 `tls` 中指定证书及其私钥的 PEM 文件。' },
+        message: {
+          en: `The file ${path} has no usable ${use === 'key' ? 'private key' : 'certificate'}`,
+          zh: `文件 ${path} 中没有可用的${use === 'key' ? '私钥' : '证书'}`,
+        },
+        remedy: {
+          en: 'Name PEM files of a certificate and its key in `tls`.',
+          zh: '请在 `tls` 中指定证书及其私钥的 PEM 文件。',
+        },
         cause,
       });
     }
@@ -93,8 +99,14 @@ function apply(server: Server, pair: TlsPair, { certFile, keyFile }: TlsFiles): 
     server.setSecureContext(pair);
   } catch (cause) {
     throw new EtcdOpsError('CONFIG_INVALID', {
-      message: { en: `The certificate in ${certFile} cannot be used with the key in ${keyFile}`, zh: `${certFile} 中的证书与 ${keyFile} 中的私钥不能一起使用` },
-      remedy: { en: 'Write the renewed certificate and its key into these files; they are read again every 30 s.', zh: '请把更新后的证书及其私钥写入这两个文件；它们每 30 秒重新读取一次。' },
+      message: {
+        en: `The certificate in ${certFile} cannot be used with the key in ${keyFile}`,
+        zh: `${certFile} 中的证书与 ${keyFile} 中的私钥不能一起使用`,
+      },
+      remedy: {
+        en: 'Write the renewed certificate and its key into these files; they are read again every 30 s.',
+        zh: '请把更新后的证书及其私钥写入这两个文件；它们每 30 秒重新读取一次。',
+      },
       cause,
     });
   }

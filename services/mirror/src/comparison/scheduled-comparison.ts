@@ -286,7 +286,13 @@ function differenceOf(source: KeyDigest | undefined, target: KeyDigest | undefin
 
 function compactedTooSoon(): EtcdOpsError {
   return new EtcdOpsError('ETCD_COMPACTED', {
-    message: { en: 'The target compacts its history faster than the comparison can read it', zh: '目标压缩历史的速度快于比较读取的速度' },
-    remedy: { en: 'Compact it less often, or compare now and then with `etcd-ops mirror compare`.', zh: '请降低其压缩频率，或不时用 `etcd-ops mirror compare` 比较。' },
+    message: {
+      en: 'The target compacts its history faster than the comparison can read it',
+      zh: '目标压缩历史的速度快于比较读取的速度',
+    },
+    remedy: {
+      en: 'Compact it less often, or compare now and then with `etcd-ops mirror compare`.',
+      zh: '请降低其压缩频率，或不时用 `etcd-ops mirror compare` 比较。',
+    },
   });
 }

@@ -62,7 +62,10 @@ export async function clusterOf(declaration: Declaration): Promise<ClusterSpec> 
   };
   // The schema tells an absent field from an undefined one.
   const { data: spec, error } = clusterSpecSchema.safeParse(JSON.parse(JSON.stringify(written)));
-  const problems = spec === undefined ? error.issues : scheduleProblems(spec).map(({ path, message }) => ({ path, message: message.en }));
+  const problems =
+    spec === undefined
+      ? error.issues
+      : scheduleProblems(spec).map(({ path, message }) => ({ path, message: message.en }));
   if (spec === undefined || problems.length > 0) throw invalid(problems);
   if (spec.encryption !== undefined) {
     await readRecipients(spec.encryption).catch((cause: unknown) => {

@@ -1,5 +1,13 @@
 import type { PinAnswer, PinRequest } from '@etcd-ops/bus';
-import { createPin, EtcdOpsError, type Identities, type LocalizedText, readRetentionRecords, removePin, sendWarnings } from '@etcd-ops/core';
+import {
+  createPin,
+  EtcdOpsError,
+  type Identities,
+  type LocalizedText,
+  readRetentionRecords,
+  removePin,
+  sendWarnings,
+} from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { specOf } from '../accept-request.ts';
 
@@ -28,7 +36,8 @@ export async function changePin(request: PinRequest, { context, identities, sign
   }
   const nowMs = context.clock.now();
   if (reason === undefined) throw usage({ en: 'A pin needs a reason', zh: '固定需要说明原因' });
-  if (until !== undefined && Date.parse(until) <= nowMs) throw usage({ en: `${until} has passed`, zh: `${until} 已经过去` });
+  if (until !== undefined && Date.parse(until) <= nowMs)
+    throw usage({ en: `${until} has passed`, zh: `${until} 已经过去` });
   const onTimeline = timeline === undefined ? {} : { timeline };
   const { record, warnings } = await createPin(store, {
     cluster,
@@ -49,5 +58,11 @@ function placeOf(record: { timeline: number; revision: number } | undefined): Pi
 }
 
 function usage(message: LocalizedText): EtcdOpsError {
-  return new EtcdOpsError('USAGE', { message, remedy: { en: 'Give a reason for later readers, and a time to come.', zh: '请为日后查看的人写明原因，并给出未来的时间。' } });
+  return new EtcdOpsError('USAGE', {
+    message,
+    remedy: {
+      en: 'Give a reason for later readers, and a time to come.',
+      zh: '请为日后查看的人写明原因，并给出未来的时间。',
+    },
+  });
 }

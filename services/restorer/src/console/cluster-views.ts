@@ -110,6 +110,9 @@ function parse<Value>(schema: z.ZodType<Value>, given: unknown): Value {
   const [field, { en, zh }] = [issue.path.join('.'), issueText(issue)];
   throw new EtcdOpsError('USAGE', {
     message: { en: `The request does not fit: ${field} ${en}`, zh: `请求不符合格式：${field} ${zh}` },
-    remedy: { en: 'The HTTP API of the console describes the fields of each view.', zh: '控制台的 HTTP API 文档说明了各视图的字段。' },
+    remedy: {
+      en: 'The HTTP API of the console describes the fields of each view.',
+      zh: '控制台的 HTTP API 文档说明了各视图的字段。',
+    },
   });
 }

@@ -27,7 +27,13 @@ export async function kubeconfigOf(name: string, cluster: string, directory: str
   const known = [...targets.keys()].join(', ');
   const wanted = join(credentialsFolder(cluster, directory ?? '$ETCD_OPS_UNDELETE_AUTH_DIR'), name + SUFFIX);
   throw new EtcdOpsError('USAGE', {
-message: { en: `The restorers have no Kubernetes target "${name}" for ${cluster}; they have ${known || 'none'}`, zh: `restorer 没有为 ${cluster} 配置名为 "${name}" 的 Kubernetes 目标；已有：${known || '无'}` },
-remedy: { en: `Put its kubeconfig into ${wanted} on the restorers.`, zh: `请把它的 kubeconfig 放到各 restorer 的 ${wanted}。` },
-});
+    message: {
+      en: `The restorers have no Kubernetes target "${name}" for ${cluster}; they have ${known || 'none'}`,
+      zh: `restorer 没有为 ${cluster} 配置名为 "${name}" 的 Kubernetes 目标；已有：${known || '无'}`,
+    },
+    remedy: {
+      en: `Put its kubeconfig into ${wanted} on the restorers.`,
+      zh: `请把它的 kubeconfig 放到各 restorer 的 ${wanted}。`,
+    },
+  });
 }

@@ -24,6 +24,15 @@ function parseWord(typed: string): MomentWord {
   }
 }
 
-function noMoment(typed: string, why = { en: 'write a time, a revision, one of a timeline (184467@2), or latest', zh: '请写时间、revision、某条时间线的 revision（184467@2）或 latest' }): Error {
-  return usage({ en: `${JSON.stringify(typed)} is no moment: ${why.en}`, zh: `${JSON.stringify(typed)} 不是时刻：${why.zh}` });
+function noMoment(
+  typed: string,
+  why = {
+    en: 'write a time, a revision, one of a timeline (184467@2), or latest',
+    zh: '请写时间、revision、某条时间线的 revision（184467@2）或 latest',
+  },
+): Error {
+  return usage({
+    en: `${JSON.stringify(typed)} is no moment: ${why.en}`,
+    zh: `${JSON.stringify(typed)} 不是时刻：${why.zh}`,
+  });
 }

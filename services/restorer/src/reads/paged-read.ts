@@ -58,6 +58,9 @@ export class PagedRead implements AsyncDisposable {
 export function noSuchPage(): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: { en: 'This page is no longer available', zh: '该页已失效' },
-    remedy: { en: 'Ask for the first page again: each is kept for a minute.', zh: '请从第一页重新请求：每页只保留一分钟。' },
+    remedy: {
+      en: 'Ask for the first page again: each is kept for a minute.',
+      zh: '请从第一页重新请求：每页只保留一分钟。',
+    },
   });
 }

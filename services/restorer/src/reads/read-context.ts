@@ -87,7 +87,12 @@ function momentOf(request: MomentRequest): RestoreWish['to'] {
   const target = targetOfRequest(Object.fromEntries(Object.entries(named).filter(([, value]) => value !== undefined)));
   if (request.beforeDeleteSelected === undefined) return target;
   if (target.kind !== 'latest') {
-    throw new EtcdOpsError('USAGE', { message: { en: 'Name one moment: a revision, a time, a snapshot or one deletion', zh: '只能指定一个时刻：revision、时间、快照或一次删除' } });
+    throw new EtcdOpsError('USAGE', {
+      message: {
+        en: 'Name one moment: a revision, a time, a snapshot or one deletion',
+        zh: '只能指定一个时刻：revision、时间、快照或一次删除',
+      },
+    });
   }
   return { ...target, kind: 'before-delete-objects', objects: deletedObjectsOf(request) };
 }

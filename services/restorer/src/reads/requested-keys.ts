@@ -29,5 +29,8 @@ export async function requestedKeys(
 }
 
 export function usage(message: LocalizedText): EtcdOpsError {
-  return new EtcdOpsError('USAGE', { message, remedy: { en: 'docs/MESSAGES.md lists the fields of each request.', zh: 'docs/MESSAGES.md 列出了各请求的字段。' } });
+  return new EtcdOpsError('USAGE', {
+    message,
+    remedy: { en: 'docs/MESSAGES.md lists the fields of each request.', zh: 'docs/MESSAGES.md 列出了各请求的字段。' },
+  });
 }

@@ -60,7 +60,10 @@ async function accessIn(own: string, cluster: string): Promise<EtcdAccess> {
     try {
       return decodeLines(await readBounded(path, FILE_BYTES_MAX));
     } catch (cause) {
-      throw new EtcdOpsError('CONFIG_INVALID', { message: { en: `The file ${path} cannot be read`, zh: `无法读取文件 ${path}` }, cause });
+      throw new EtcdOpsError('CONFIG_INVALID', {
+        message: { en: `The file ${path} cannot be read`, zh: `无法读取文件 ${path}` },
+        cause,
+      });
     }
   };
   const endpoints = (await textOf('endpoints'))
@@ -81,8 +84,14 @@ async function accessIn(own: string, cluster: string): Promise<EtcdAccess> {
 
 function notAllowed(cluster: string, path: string): EtcdOpsError {
   return new EtcdOpsError('ETCD_AUTH', {
-    message: { en: `Restorers may not write to ${cluster}: they have no credential for it`, zh: `restorer 没有 ${cluster} 的写入凭证，因此不能写入` },
-    remedy: { en: `Put one into ${path} on the restorers: endpoints, and where etcd needs them username, password, ca.crt, tls.crt and tls.key.`, zh: `请把凭证放到各 restorer 的 ${path}：endpoints，以及 etcd 需要时的 username、password、ca.crt、tls.crt 与 tls.key。` },
+    message: {
+      en: `Restorers may not write to ${cluster}: they have no credential for it`,
+      zh: `restorer 没有 ${cluster} 的写入凭证，因此不能写入`,
+    },
+    remedy: {
+      en: `Put one into ${path} on the restorers: endpoints, and where etcd needs them username, password, ca.crt, tls.crt and tls.key.`,
+      zh: `请把凭证放到各 restorer 的 ${path}：endpoints，以及 etcd 需要时的 username、password、ca.crt、tls.crt 与 tls.key。`,
+    },
     facts: { path },
   });
 }

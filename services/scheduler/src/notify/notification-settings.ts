@@ -19,7 +19,10 @@ export const notificationsSchema = z
         /** Signs messages to DingTalk and Feishu. */
         secretFile: pathSchema.exactOptional(),
       })
-      .refine(({ url, urlFile }) => (url === undefined) !== (urlFile === undefined), rule({ en: 'needs either url or urlFile', zh: 'url 与 urlFile 必须且只能给出一个' }))
+      .refine(
+        ({ url, urlFile }) => (url === undefined) !== (urlFile === undefined),
+        rule({ en: 'needs either url or urlFile', zh: 'url 与 urlFile 必须且只能给出一个' }),
+      )
       .exactOptional(),
     /** A program with its arguments. It gets the JSON on standard input, without a shell. */
     command: z.array(z.string().min(1).max(4_096)).min(1).max(64).exactOptional(),
@@ -31,7 +34,10 @@ export const notificationsSchema = z
     timeoutMs: z.number().int().min(100).max(60_000).default(10_000),
     attemptsMax: z.number().int().min(1).max(10).default(5),
   })
-  .refine(({ webhook, command }) => webhook !== undefined || command !== undefined, rule({ en: 'needs a webhook or a command', zh: '需要 webhook 或 command' }));
+  .refine(
+    ({ webhook, command }) => webhook !== undefined || command !== undefined,
+    rule({ en: 'needs a webhook or a command', zh: '需要 webhook 或 command' }),
+  );
 
 export type Notifications = z.output<typeof notificationsSchema>;
 

@@ -125,16 +125,18 @@ export async function readWebhook({
   format,
 }: WebhookSettings): Promise<ReadWebhook> {
   const target = url ?? readValue(await readSmall(urlFile!), 'word');
-  if (!URL.canParse(target) || !/^https?:/.test(target)) throw unusable({ en: `${urlFile} holds no URL of http or https`, zh: `${urlFile} 中没有 http 或 https 的 URL` });
+  if (!URL.canParse(target) || !/^https?:/.test(target))
+    throw unusable({ en: `${urlFile} holds no URL of http or https`, zh: `${urlFile} 中没有 http 或 https 的 URL` });
   const headers = new Headers(headersFile === undefined ? {} : headersIn(await readSmall(headersFile), headersFile));
   headers.set('content-type', 'application/json');
   const name = format ?? chatFormatOf(new URL(target)) ?? 'json';
   const secret = secretFile === undefined ? undefined : readValue(await readSmall(secretFile), 'word');
   if (secret === '') throw unusable({ en: `${secretFile} holds no secret`, zh: `${secretFile} 中没有密钥` });
   if (secret !== undefined && name !== 'dingtalk' && name !== 'feishu') {
-    throw unusable(
-      { en: `Only the formats dingtalk and feishu are signed with a secret, and this webhook has the format ${name}`, zh: `只有 dingtalk 与 feishu 格式使用密钥签名，而此 webhook 的格式是 ${name}` },
-    );
+    throw unusable({
+      en: `Only the formats dingtalk and feishu are signed with a secret, and this webhook has the format ${name}`,
+      zh: `只有 dingtalk 与 feishu 格式使用密钥签名，而此 webhook 的格式是 ${name}`,
+    });
   }
   return { url: new URL(target), headers, chat: name === 'json' ? undefined : CHATS[name], secret };
 }
@@ -143,7 +145,11 @@ function headersIn(text: string, path: string): [string, string][] {
   const lines = text.split('\n').filter((line) => line.trim() !== '');
   return lines.map((line, index): [string, string] => {
     const match = /^([!#$%&'*+.^_`|~0-9A-Za-z-]+):[ \t]*([\t\x20-\x7e]*)$/.exec(line);
-    if (match === null) throw unusable({ en: `Line ${index + 1} of ${path} is not 'Name: value'`, zh: `${path} 第 ${index + 1} 行不是 'Name: value' 的形式` });
+    if (match === null)
+      throw unusable({
+        en: `Line ${index + 1} of ${path} is not 'Name: value'`,
+        zh: `${path} 第 ${index + 1} 行不是 'Name: value' 的形式`,
+      });
     return [match[1]!, match[2]!];
   });
 }
@@ -152,7 +158,10 @@ async function readSmall(path: string): Promise<string> {
   try {
     return decodeLines(await readBounded(path, FILE_BYTES_MAX)).trim();
   } catch (cause) {
-    throw unusable({ en: `The file ${path} of the notifications cannot be read`, zh: `无法读取通知设置的文件 ${path}` }, cause);
+    throw unusable(
+      { en: `The file ${path} of the notifications cannot be read`, zh: `无法读取通知设置的文件 ${path}` },
+      cause,
+    );
   }
 }
 

@@ -127,7 +127,13 @@ function decode<Schema extends z.ZodType>(schema: Schema, key: Buffer, value: Bu
   const result = schema.safeParse(document);
   if (result.success) return result.data;
   throw new EtcdOpsError('CONFIG_INVALID', {
-    message: { en: `The key ${key.toString()} at the target is not one that this version of etcd-ops wrote`, zh: `目标中的 key ${key.toString()} 不是本版本的 etcd-ops 写入的` },
-    remedy: { en: 'Upgrade etcd-ops if a newer one wrote it; otherwise delete the key, and begin with --replace.', zh: '若它由更新的版本写入，请升级 etcd-ops；否则请删除该 key，并用 --replace 重新开始。' },
+    message: {
+      en: `The key ${key.toString()} at the target is not one that this version of etcd-ops wrote`,
+      zh: `目标中的 key ${key.toString()} 不是本版本的 etcd-ops 写入的`,
+    },
+    remedy: {
+      en: 'Upgrade etcd-ops if a newer one wrote it; otherwise delete the key, and begin with --replace.',
+      zh: '若它由更新的版本写入，请升级 etcd-ops；否则请删除该 key，并用 --replace 重新开始。',
+    },
   });
 }

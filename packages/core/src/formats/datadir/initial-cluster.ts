@@ -25,7 +25,11 @@ export function parseInitialCluster(text: string): MemberSpec[] {
   for (const part of text.split(',')) {
     if (part === '') continue;
     const equals = part.indexOf('=');
-    if (equals < 0) throw usage({ en: `'${part}' has no peer URL; write it as name=http://host:2380`, zh: `'${part}' 没有 peer URL；请写成 name=http://host:2380` });
+    if (equals < 0)
+      throw usage({
+        en: `'${part}' has no peer URL; write it as name=http://host:2380`,
+        zh: `'${part}' 没有 peer URL；请写成 name=http://host:2380`,
+      });
     const name = part.slice(0, equals);
     const urls = urlsByName.get(name) ?? [];
     urls.push(part.slice(equals + 1));
@@ -37,17 +41,24 @@ export function parseInitialCluster(text: string): MemberSpec[] {
 /** Checks and normalises members given as objects; parseInitialCluster uses it as well. */
 export function checkMemberSpecs(specs: readonly MemberSpec[]): MemberSpec[] {
   if (specs.length === 0) throw usage({ en: 'it names no member', zh: '没有列出任何成员' });
-  if (specs.length > MEMBERS_MAX) throw usage({ en: `it names ${specs.length} members; ${MEMBERS_MAX} is the limit`, zh: `列出了 ${specs.length} 个成员，上限是 ${MEMBERS_MAX} 个` });
+  if (specs.length > MEMBERS_MAX)
+    throw usage({
+      en: `it names ${specs.length} members; ${MEMBERS_MAX} is the limit`,
+      zh: `列出了 ${specs.length} 个成员，上限是 ${MEMBERS_MAX} 个`,
+    });
   const names = new Set<string>();
   const seenUrls = new Set<string>();
   return specs.map((spec) => {
     checkName(spec.name);
-    if (names.has(spec.name)) throw usage({ en: `the member '${spec.name}' is there twice`, zh: `成员 '${spec.name}' 出现了两次` });
+    if (names.has(spec.name))
+      throw usage({ en: `the member '${spec.name}' is there twice`, zh: `成员 '${spec.name}' 出现了两次` });
     names.add(spec.name);
-    if (spec.peerUrls.length === 0) throw usage({ en: `the member '${spec.name}' has no peer URL`, zh: `成员 '${spec.name}' 没有 peer URL` });
+    if (spec.peerUrls.length === 0)
+      throw usage({ en: `the member '${spec.name}' has no peer URL`, zh: `成员 '${spec.name}' 没有 peer URL` });
     const peerUrls = spec.peerUrls.map((url) => normalisePeerUrl(spec.name, url)).sort(compareUtf8);
     for (const url of peerUrls) {
-      if (seenUrls.has(url)) throw usage({ en: `the peer URL ${url} is there twice`, zh: `peer URL ${url} 出现了两次` });
+      if (seenUrls.has(url))
+        throw usage({ en: `the peer URL ${url} is there twice`, zh: `peer URL ${url} 出现了两次` });
       seenUrls.add(url);
     }
     return { name: spec.name, peerUrls };
@@ -57,13 +68,23 @@ export function checkMemberSpecs(specs: readonly MemberSpec[]): MemberSpec[] {
 function checkName(name: string): void {
   if (name === '') throw usage({ en: 'a member has an empty name', zh: '有成员的名称为空' });
   if (!name.isWellFormed() || Buffer.byteLength(name) > NAME_BYTES_MAX) {
-    throw usage({ en: `a member's name must be at most ${NAME_BYTES_MAX} bytes of UTF-8`, zh: `成员名称须为 UTF-8，且不超过 ${NAME_BYTES_MAX} 字节` });
+    throw usage({
+      en: `a member's name must be at most ${NAME_BYTES_MAX} bytes of UTF-8`,
+      zh: `成员名称须为 UTF-8，且不超过 ${NAME_BYTES_MAX} 字节`,
+    });
   }
   // oxlint-disable-next-line no-control-regex -- Go releases escape control characters differently, and no real name contains them.
   if (/[\u0000-\u001f\u007f]/.test(name)) {
-    throw usage({ en: `the member name ${JSON.stringify(name)} holds a control character`, zh: `成员名称 ${JSON.stringify(name)} 含有控制字符` });
+    throw usage({
+      en: `the member name ${JSON.stringify(name)} holds a control character`,
+      zh: `成员名称 ${JSON.stringify(name)} 含有控制字符`,
+    });
   }
-  if (name.includes(',') || name.includes('=')) throw usage({ en: `the member name '${name}' must not hold ',' or '='`, zh: `成员名称 '${name}' 不能含有 ',' 或 '='` });
+  if (name.includes(',') || name.includes('='))
+    throw usage({
+      en: `the member name '${name}' must not hold ',' or '='`,
+      zh: `成员名称 '${name}' 不能含有 ',' 或 '='`,
+    });
 }
 
 function normalisePeerUrl(name: string, text: string): string {
@@ -73,11 +94,22 @@ function normalisePeerUrl(name: string, text: string): string {
   if (match !== null && match[2] !== '') return `${match[1]!.toLowerCase()}://${match[2]!}`;
   const subject = { en: `the peer URL '${url}' of '${name}'`, zh: `'${name}' 的 peer URL '${url}'` };
   if (!/^(https?|unixs?):\/\//i.test(url)) {
-    throw usage({ en: `${subject.en} must begin with http://, https://, unix:// or unixs://`, zh: `${subject.zh} 必须以 http://、https://、unix:// 或 unixs:// 开头` });
+    throw usage({
+      en: `${subject.en} must begin with http://, https://, unix:// or unixs://`,
+      zh: `${subject.zh} 必须以 http://、https://、unix:// 或 unixs:// 开头`,
+    });
   }
-  if (/^https?:\/\/[^/?#]+\//i.test(url)) throw usage({ en: `${subject.en} must not have a path`, zh: `${subject.zh} 不能带路径` });
-  if (/[@?#]/.test(url)) throw usage({ en: `${subject.en} must not have a user, query or fragment`, zh: `${subject.zh} 不能带用户名、查询参数或片段` });
-  throw usage({ en: `${subject.en} must have the form http://host:port`, zh: `${subject.zh} 必须写成 http://host:port` });
+  if (/^https?:\/\/[^/?#]+\//i.test(url))
+    throw usage({ en: `${subject.en} must not have a path`, zh: `${subject.zh} 不能带路径` });
+  if (/[@?#]/.test(url))
+    throw usage({
+      en: `${subject.en} must not have a user, query or fragment`,
+      zh: `${subject.zh} 不能带用户名、查询参数或片段`,
+    });
+  throw usage({
+    en: `${subject.en} must have the form http://host:port`,
+    zh: `${subject.zh} 必须写成 http://host:port`,
+  });
 }
 
 function compareUtf8(left: string, right: string): number {
@@ -87,6 +119,9 @@ function compareUtf8(left: string, right: string): number {
 function usage(rule: LocalizedText): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: { en: `Initial cluster: ${rule.en}`, zh: `初始集群（--initial-cluster）有误：${rule.zh}` },
-    remedy: { en: 'Give every member as name=peer-URL, separated by commas, the same text for every member.', zh: '请把每个成员写成 name=peer-URL，用逗号分隔；所有成员使用相同的内容。' },
+    remedy: {
+      en: 'Give every member as name=peer-URL, separated by commas, the same text for every member.',
+      zh: '请把每个成员写成 name=peer-URL，用逗号分隔；所有成员使用相同的内容。',
+    },
   });
 }

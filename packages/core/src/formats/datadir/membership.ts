@@ -28,7 +28,10 @@ export function computeMembership(specs: readonly MemberSpec[], token: string): 
   for (let index = 1; index < members.length; index++) {
     if (members[index]!.id === members[index - 1]!.id) {
       throw new EtcdOpsError('USAGE', {
-        message: { en: `The members '${members[index - 1]!.name}' and '${members[index]!.name}' have the same id`, zh: `成员 '${members[index - 1]!.name}' 与 '${members[index]!.name}' 的 ID 相同` },
+        message: {
+          en: `The members '${members[index - 1]!.name}' and '${members[index]!.name}' have the same id`,
+          zh: `成员 '${members[index - 1]!.name}' 与 '${members[index]!.name}' 的 ID 相同`,
+        },
       });
     }
   }
@@ -41,7 +44,10 @@ export function memberByName(membership: Membership, name: string): Member {
   if (member === undefined) {
     const names = membership.members.map((candidate) => `'${candidate.name}'`).join(', ');
     throw new EtcdOpsError('USAGE', {
-      message: { en: `The member '${name}' is not in the initial cluster, which names ${names}`, zh: `成员 '${name}' 不在初始集群中；其中的成员为 ${names}` },
+      message: {
+        en: `The member '${name}' is not in the initial cluster, which names ${names}`,
+        zh: `成员 '${name}' 不在初始集群中；其中的成员为 ${names}`,
+      },
     });
   }
   return member;

@@ -4,8 +4,10 @@ import { invalidKeys } from './key-file.ts';
 const PIECE = /(?<space>\s+)|'(?<single>[^']*)'|"(?<double>(?:[^"\\]|\\[^])*)"|\\(?<escaped>[^])|(?<plain>[^\s'"\\]+)/y;
 /** A shell would act on these, so whoever writes them expects one. */
 const OF_SHELL = /[|;&<>`$]/;
-const NO_SHELL =
-  { en: 'No shell runs it. Put pipes and variables into a script and name that, or quote the character if it is meant as it is.', zh: '它不经过 shell 运行。请把管道和变量写进脚本并指定该脚本；若就是指该字符本身，请加引号。' };
+const NO_SHELL = {
+  en: 'No shell runs it. Put pipes and variables into a script and name that, or quote the character if it is meant as it is.',
+  zh: '它不经过 shell 运行。请把管道和变量写进脚本并指定该脚本；若就是指该字符本身，请加引号。',
+};
 
 /**
  * Splits the text of `--identity-command` into a program and its arguments. A JSON list of strings is taken as it is.
@@ -13,7 +15,8 @@ const NO_SHELL =
  */
 export function commandWords(text: string): [program: string, ...args: string[]] {
   const [program = '', ...args] = text.trimStart().startsWith('[') ? listedWords(text) : splitWords(text);
-  if (program === '' || text.includes('\0')) throw invalidKeys({ en: '--identity-command names no program', zh: '--identity-command 没有指定程序' });
+  if (program === '' || text.includes('\0'))
+    throw invalidKeys({ en: '--identity-command names no program', zh: '--identity-command 没有指定程序' });
   return [program, ...args];
 }
 
@@ -24,7 +27,11 @@ function splitWords(text: string): string[] {
     PIECE.lastIndex = at;
     const { space, single, double, escaped, plain } = PIECE.exec(text)?.groups ?? unclosed();
     const special = OF_SHELL.exec(plain ?? '')?.[0];
-    if (special !== undefined) throw invalidKeys({ en: `--identity-command contains ${special}`, zh: `--identity-command 中含有 ${special}` }, NO_SHELL);
+    if (special !== undefined)
+      throw invalidKeys(
+        { en: `--identity-command contains ${special}`, zh: `--identity-command 中含有 ${special}` },
+        NO_SHELL,
+      );
     if (space !== undefined) isOpen = false;
     // A backslash at the end of a line continues it.
     else if (escaped !== '\n') {
@@ -37,7 +44,10 @@ function splitWords(text: string): string[] {
 }
 
 function unclosed(): never {
-  throw invalidKeys({ en: '--identity-command has a quote that is not closed, or ends in a backslash', zh: '--identity-command 中的引号没有闭合，或以反斜杠结尾' });
+  throw invalidKeys({
+    en: '--identity-command has a quote that is not closed, or ends in a backslash',
+    zh: '--identity-command 中的引号没有闭合，或以反斜杠结尾',
+  });
 }
 
 function listedWords(text: string): string[] {
@@ -50,7 +60,10 @@ function listedWords(text: string): string[] {
     // Reported below: the parser's message would quote the text.
   }
   throw invalidKeys(
-    { en: '--identity-command begins with [ but is no JSON list of strings', zh: '--identity-command 以 [ 开头，却不是 JSON 字符串列表' },
+    {
+      en: '--identity-command begins with [ but is no JSON list of strings',
+      zh: '--identity-command 以 [ 开头，却不是 JSON 字符串列表',
+    },
     { en: 'Write ["program", "argument"].', zh: '请写成 ["program", "argument"]。' },
   );
 }

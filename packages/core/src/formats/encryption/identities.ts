@@ -48,7 +48,8 @@ export class Identities {
     command?: string | undefined;
   }): Promise<Identities> {
     const sources: KeyText[] = [];
-    for (const path of files) sources.push({ name: path, text: await readKeyFile(path, { en: 'identity file', zh: '密钥（identity）文件' }) });
+    for (const path of files)
+      sources.push({ name: path, text: await readKeyFile(path, { en: 'identity file', zh: '密钥（identity）文件' }) });
     if (command !== undefined) sources.push(await identitiesOfCommand(command));
     const secrets: string[] = [];
     const fingerprints: string[] = [];
@@ -57,13 +58,19 @@ export class Identities {
       for (const [index, line] of whole.split('\n').entries()) {
         const text = plainValue(line);
         if (text === '' || text.startsWith('#')) continue;
-        fingerprints.push(await fingerprintOfSecret(text, { en: `${name}, line ${index + 1}`, zh: `${name} 第 ${index + 1} 行` }));
+        fingerprints.push(
+          await fingerprintOfSecret(text, { en: `${name}, line ${index + 1}`, zh: `${name} 第 ${index + 1} 行` }),
+        );
         secrets.push(text);
       }
-      if (secrets.length === before) throw invalidKeys({ en: `${name} holds no identity`, zh: `${name} 中没有密钥（identity）` });
+      if (secrets.length === before)
+        throw invalidKeys({ en: `${name} holds no identity`, zh: `${name} 中没有密钥（identity）` });
     }
     if (secrets.length > IDENTITIES_MAX) {
-      throw invalidKeys({ en: `${secrets.length} identities are more than ${IDENTITIES_MAX}`, zh: `有 ${secrets.length} 个密钥，超过了上限 ${IDENTITIES_MAX}` });
+      throw invalidKeys({
+        en: `${secrets.length} identities are more than ${IDENTITIES_MAX}`,
+        zh: `有 ${secrets.length} 个密钥，超过了上限 ${IDENTITIES_MAX}`,
+      });
     }
     return new Identities(secrets, fingerprints);
   }
@@ -120,19 +127,35 @@ async function fingerprintOfSecret(text: string, where: LocalizedText): Promise<
   if (text.startsWith('-----BEGIN AGE ENCRYPTED FILE') || text.startsWith('age-encryption.org/')) {
     throw invalidKeys(
       { en: `${where.en}: the identity file is itself encrypted`, zh: `${where.zh}：密钥文件本身已加密` },
-      { en: 'Decrypt it to a place in memory first: `age --decrypt key.age > /dev/shm/key.txt`.', zh: '请先把它解密到内存中：`age --decrypt key.age > /dev/shm/key.txt`。' },
+      {
+        en: 'Decrypt it to a place in memory first: `age --decrypt key.age > /dev/shm/key.txt`.',
+        zh: '请先把它解密到内存中：`age --decrypt key.age > /dev/shm/key.txt`。',
+      },
     );
   }
   if (/^-----BEGIN|^ssh-/.test(text)) {
-    throw invalidKeys({ en: `${where.en} is an SSH key, which etcd-ops does not decrypt with`, zh: `${where.zh}是 SSH 密钥，etcd-ops 不用它解密` }, { en: 'Use a key of `age-keygen`.', zh: '请使用 `age-keygen` 生成的密钥。' });
+    throw invalidKeys(
+      {
+        en: `${where.en} is an SSH key, which etcd-ops does not decrypt with`,
+        zh: `${where.zh}是 SSH 密钥，etcd-ops 不用它解密`,
+      },
+      { en: 'Use a key of `age-keygen`.', zh: '请使用 `age-keygen` 生成的密钥。' },
+    );
   }
-  if (text.startsWith('AGE-PLUGIN-')) throw invalidKeys({ en: `${where.en} needs an age plugin, and etcd-ops runs none`, zh: `${where.zh}需要 age 插件，而 etcd-ops 不运行插件` });
+  if (text.startsWith('AGE-PLUGIN-'))
+    throw invalidKeys({
+      en: `${where.en} needs an age plugin, and etcd-ops runs none`,
+      zh: `${where.zh}需要 age 插件，而 etcd-ops 不运行插件`,
+    });
   const { Decrypter, identityToRecipient } = await import('age-encryption');
   try {
     new Decrypter().addIdentity(text);
     return fingerprintOf(await identityToRecipient(text));
   } catch {
     // The library's message might quote its input.
-    throw invalidKeys({ en: `${where.en} is not an age identity`, zh: `${where.zh}不是 age 密钥` }, { en: 'A line of a key file looks like AGE-SECRET-KEY-1...', zh: '密钥文件中的一行形如 AGE-SECRET-KEY-1...' });
+    throw invalidKeys(
+      { en: `${where.en} is not an age identity`, zh: `${where.zh}不是 age 密钥` },
+      { en: 'A line of a key file looks like AGE-SECRET-KEY-1...', zh: '密钥文件中的一行形如 AGE-SECRET-KEY-1...' },
+    );
   }
 }

@@ -46,7 +46,10 @@ async function ask(command: string, timeoutMs: number | undefined): Promise<KeyT
   if (IDENTITY.test(program)) {
     throw invalidKeys(
       { en: '--identity-command is a key, not a program', zh: '--identity-command 的值是密钥，而不是程序' },
-      { en: 'Name a program that prints the key, or use --identity-file.', zh: '请指定一个输出密钥的程序，或使用 --identity-file。' },
+      {
+        en: 'Name a program that prints the key, or use --identity-file.',
+        zh: '请指定一个输出密钥的程序，或使用 --identity-file。',
+      },
     );
   }
   const output = await run(program, args, timeoutMs);
@@ -54,8 +57,14 @@ async function ask(command: string, timeoutMs: number | undefined): Promise<KeyT
   const text = keyTextIn(textOf(output));
   if (text !== undefined) return { text, name };
   throw invalidKeys(
-    { en: `${name} (--identity-command) ${output.length === 0 ? 'is empty' : 'holds no age identity'}`, zh: `--identity-command 的输出${output.length === 0 ? '是空的' : '中没有 age 密钥'}` },
-    { en: 'It must print AGE-SECRET-KEY-1... as it is, in Base64, or as a value in JSON.', zh: '它必须输出 AGE-SECRET-KEY-1...：原样、Base64 编码，或作为 JSON 中的值。' },
+    {
+      en: `${name} (--identity-command) ${output.length === 0 ? 'is empty' : 'holds no age identity'}`,
+      zh: `--identity-command 的输出${output.length === 0 ? '是空的' : '中没有 age 密钥'}`,
+    },
+    {
+      en: 'It must print AGE-SECRET-KEY-1... as it is, in Base64, or as a value in JSON.',
+      zh: '它必须输出 AGE-SECRET-KEY-1...：原样、Base64 编码，或作为 JSON 中的值。',
+    },
   );
 }
 
@@ -112,7 +121,12 @@ function run(program: string, args: readonly string[], givenMs: number | undefin
   child.stdout!.on('data', (chunk: Buffer) => {
     output = Buffer.concat([output, chunk]);
     if (output.length <= OUTPUT_BYTES_MAX) return;
-    reject(invalidKeys({ en: `${program} (--identity-command) printed more than ${OUTPUT_BYTES_MAX} bytes, which is no key`, zh: `${program}（--identity-command）输出超过 ${OUTPUT_BYTES_MAX} 字节，不可能是密钥` }));
+    reject(
+      invalidKeys({
+        en: `${program} (--identity-command) printed more than ${OUTPUT_BYTES_MAX} bytes, which is no key`,
+        zh: `${program}（--identity-command）输出超过 ${OUTPUT_BYTES_MAX} 字节，不可能是密钥`,
+      }),
+    );
   });
   child.stderr?.setEncoding('utf8').on('data', (text: string) => {
     if (complaint.length < OUTPUT_BYTES_MAX) complaint += text;
@@ -134,8 +148,14 @@ function run(program: string, args: readonly string[], givenMs: number | undefin
 
 function notStarted(program: string, code: string | undefined): EtcdOpsError {
   return invalidKeys(
-    { en: `The program ${program} of --identity-command ${code === 'ENOENT' ? 'was not found' : `cannot be started (${code})`}`, zh: `--identity-command 的程序 ${program} ${code === 'ENOENT' ? '不存在' : `无法启动（${code}）`}` },
-    { en: 'Install it and make it executable, or give its whole path.', zh: '请安装它并赋予执行权限，或给出完整路径。' },
+    {
+      en: `The program ${program} of --identity-command ${code === 'ENOENT' ? 'was not found' : `cannot be started (${code})`}`,
+      zh: `--identity-command 的程序 ${program} ${code === 'ENOENT' ? '不存在' : `无法启动（${code}）`}`,
+    },
+    {
+      en: 'Install it and make it executable, or give its whole path.',
+      zh: '请安装它并赋予执行权限，或给出完整路径。',
+    },
   );
 }
 

@@ -13,9 +13,19 @@ export async function readKeyFile(path: string, what: LocalizedText): Promise<st
     return decodeLines(await readBounded(path, FILE_BYTES_MAX));
   } catch (cause) {
     if (cause instanceof NotTextError) {
-      throw invalidKeys({ en: `The ${what.en} ${path}, line ${cause.line}: ${cause.message}`, zh: `${what.zh} ${path} 第 ${cause.line} 行：${cause.reason.zh}` }, TEXT_REMEDY);
+      throw invalidKeys(
+        {
+          en: `The ${what.en} ${path}, line ${cause.line}: ${cause.message}`,
+          zh: `${what.zh} ${path} 第 ${cause.line} 行：${cause.reason.zh}`,
+        },
+        TEXT_REMEDY,
+      );
     }
-    throw invalidKeys({ en: `The ${what.en} ${path} cannot be read`, zh: `无法读取${what.zh} ${path}` }, { en: 'Check the path and its permissions.', zh: '请检查路径及其权限。' }, cause);
+    throw invalidKeys(
+      { en: `The ${what.en} ${path} cannot be read`, zh: `无法读取${what.zh} ${path}` },
+      { en: 'Check the path and its permissions.', zh: '请检查路径及其权限。' },
+      cause,
+    );
   }
 }
 

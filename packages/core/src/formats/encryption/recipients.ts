@@ -38,14 +38,20 @@ export async function readRecipients({ recipients = [], recipientsFile }: Recipi
 /** @throws EtcdOpsError CONFIG_INVALID */
 export async function checkRecipients(given: readonly string[]): Promise<Recipients> {
   const texts = [...new Set(given.map(plainValue))];
-  if (texts.length === 0) throw invalidKeys({ en: 'Encryption is asked for, and there is no recipient', zh: '要求加密，却没有接收者' });
-  if (texts.length > RECIPIENTS_MAX) throw invalidKeys({ en: `${texts.length} recipients are more than ${RECIPIENTS_MAX}`, zh: `有 ${texts.length} 个接收者，超过了上限 ${RECIPIENTS_MAX}` });
+  if (texts.length === 0)
+    throw invalidKeys({ en: 'Encryption is asked for, and there is no recipient', zh: '要求加密，却没有接收者' });
+  if (texts.length > RECIPIENTS_MAX)
+    throw invalidKeys({
+      en: `${texts.length} recipients are more than ${RECIPIENTS_MAX}`,
+      zh: `有 ${texts.length} 个接收者，超过了上限 ${RECIPIENTS_MAX}`,
+    });
   for (const text of texts) await checkOne(text);
   const hybrids = texts.filter(isHybrid).length;
   if (hybrids > 0 && hybrids < texts.length) {
-    throw invalidKeys(
-      { en: 'Post-quantum recipients (age1pq1...) and others are mixed: the others would undo what the first are for', zh: '后量子接收者（age1pq1...）与其他接收者混用：后者会使前者失去意义' },
-    );
+    throw invalidKeys({
+      en: 'Post-quantum recipients (age1pq1...) and others are mixed: the others would undo what the first are for',
+      zh: '后量子接收者（age1pq1...）与其他接收者混用：后者会使前者失去意义',
+    });
   }
   return { texts, fingerprints: texts.map(fingerprintOf) };
 }
@@ -55,18 +61,27 @@ async function checkOne(text: string): Promise<void> {
   if (/^AGE-SECRET-KEY-/i.test(text)) {
     throw invalidKeys(
       { en: 'A recipient is a secret key', zh: '有一个接收者其实是私钥' },
-      { en: 'Remove it from the configuration and treat it as exposed; the recipient is the line "# public key: age1..." of its key file.', zh: '请将它从配置中删除，并视为已泄露；接收者是密钥文件中的 "# public key: age1..." 一行。' },
+      {
+        en: 'Remove it from the configuration and treat it as exposed; the recipient is the line "# public key: age1..." of its key file.',
+        zh: '请将它从配置中删除，并视为已泄露；接收者是密钥文件中的 "# public key: age1..." 一行。',
+      },
     );
   }
   if (/^(?:ssh-|ecdsa-)/.test(text)) {
     throw invalidKeys(
-      { en: `${shown} is an SSH key, which etcd-ops does not encrypt to`, zh: `${shown} 是 SSH 密钥，etcd-ops 不用它加密` },
+      {
+        en: `${shown} is an SSH key, which etcd-ops does not encrypt to`,
+        zh: `${shown} 是 SSH 密钥，etcd-ops 不用它加密`,
+      },
       { en: 'Create a separate key: `age-keygen -o key.txt`.', zh: '请另建一个密钥：`age-keygen -o key.txt`。' },
     );
   }
   if (/^age1(?:tag|tagpq)1/.test(text) || (/^age1[a-z0-9-]+1/.test(text) && !isHybrid(text) && text.length !== 62)) {
     throw invalidKeys(
-      { en: `${shown} needs an age plugin to be decrypted, and etcd-ops runs none`, zh: `${shown} 解密时需要 age 插件，而 etcd-ops 不运行插件` },
+      {
+        en: `${shown} needs an age plugin to be decrypted, and etcd-ops runs none`,
+        zh: `${shown} 解密时需要 age 插件，而 etcd-ops 不运行插件`,
+      },
       { en: 'Create a separate key: `age-keygen -o key.txt`.', zh: '请另建一个密钥：`age-keygen -o key.txt`。' },
     );
   }
@@ -76,7 +91,10 @@ async function checkOne(text: string): Promise<void> {
   } catch (cause) {
     throw invalidKeys(
       { en: `${shown} is not an age recipient`, zh: `${shown} 不是 age 接收者` },
-      { en: 'A recipient looks like age1ql3z7h... and ends in a checksum: copy the whole of it.', zh: '接收者形如 age1ql3z7h...，末尾是校验和：请完整复制。' },
+      {
+        en: 'A recipient looks like age1ql3z7h... and ends in a checksum: copy the whole of it.',
+        zh: '接收者形如 age1ql3z7h...，末尾是校验和：请完整复制。',
+      },
       cause,
     );
   }

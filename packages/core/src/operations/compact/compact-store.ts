@@ -110,13 +110,21 @@ export async function compactStore(
 function settleRevision(path: string, store: StoreRevisions, options: CompactStoreOptions): Revision | undefined {
   const { revision, keepHistory = false } = options;
   if (keepHistory && revision !== undefined) {
-    throw new EtcdOpsError('USAGE', { message: { en: 'Either a revision to compact at is given, or the history is kept', zh: '指定压缩 revision 与保留历史只能二选一' } });
+    throw new EtcdOpsError('USAGE', {
+      message: {
+        en: 'Either a revision to compact at is given, or the history is kept',
+        zh: '指定压缩 revision 与保留历史只能二选一',
+      },
+    });
   }
   if (keepHistory) return undefined;
   if (revision === undefined) return store.revision;
   if (!Number.isSafeInteger(revision) || revision < 1) {
     throw new EtcdOpsError('USAGE', {
-      message: { en: `The revision ${revision} to compact at is not a whole number above 0`, zh: `压缩 revision ${revision} 不是正整数` },
+      message: {
+        en: `The revision ${revision} to compact at is not a whole number above 0`,
+        zh: `压缩 revision ${revision} 不是正整数`,
+      },
     });
   }
   if (revision < store.compactRevision) {

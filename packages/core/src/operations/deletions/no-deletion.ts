@@ -16,9 +16,15 @@ export function noDeletion(words: Partial<PastWords>, { timelines }: Inventory, 
     'To go back to an earlier state without a deletion, name it with --time or --revision; `etcd-ops list` shows how far the backups reach.',
   ];
   return new EtcdOpsError(code, {
-message: { en: `The backups of timeline ${timeline} contain no deletion of ${describeSelection(words)}`, zh: `时间线 ${timeline} 的备份中没有所选内容的删除记录` },
-remedy: { en: remedy.join(' '), zh: `${older === undefined ? '' : `若删除发生在集群恢复之前，请加上 --timeline ${older}。`}请检查拼写。若要回到更早的状态，请用 --time 或 --revision 指定；\`etcd-ops list\` 可显示备份的范围。` },
-});
+    message: {
+      en: `The backups of timeline ${timeline} contain no deletion of ${describeSelection(words)}`,
+      zh: `时间线 ${timeline} 的备份中没有所选内容的删除记录`,
+    },
+    remedy: {
+      en: remedy.join(' '),
+      zh: `${older === undefined ? '' : `若删除发生在集群恢复之前，请加上 --timeline ${older}。`}请检查拼写。若要回到更早的状态，请用 --time 或 --revision 指定；\`etcd-ops list\` 可显示备份的范围。`,
+    },
+  });
 }
 
 function describeSelection({ keys = [], prefix, namespaces, kinds, names }: Partial<PastWords>): string {

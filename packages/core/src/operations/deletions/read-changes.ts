@@ -167,7 +167,10 @@ export function isUnusable(error: unknown): boolean {
 
 function tooMany(): EtcdOpsError {
   return new EtcdOpsError('LIMIT_EXCEEDED', {
-message: { en: `More than ${EVENTS_MAX} keys were removed in this time`, zh: `这段时间内被删除的 key 超过 ${EVENTS_MAX} 个` },
-remedy: { en: 'Name a shorter time with --since.', zh: '请用 --since 指定更短的时间。' },
-});
+    message: {
+      en: `More than ${EVENTS_MAX} keys were removed in this time`,
+      zh: `这段时间内被删除的 key 超过 ${EVENTS_MAX} 个`,
+    },
+    remedy: { en: 'Name a shorter time with --since.', zh: '请用 --since 指定更短的时间。' },
+  });
 }

@@ -30,7 +30,12 @@ export async function findRestorePoint(
   const registryPrefixes = await settleRegistries(words, () => history.registries());
   const selected = selectPast({ ...words, registryPrefixes }, { selectObjects });
   if (selected === undefined || [key, prefix, namespace].includes('')) {
-    throw new EtcdOpsError('USAGE', { message: { en: 'One key, prefix or namespace, of one byte or more, must be named', zh: '必须指定一个非空的 key、前缀或命名空间' } });
+    throw new EtcdOpsError('USAGE', {
+      message: {
+        en: 'One key, prefix or namespace, of one byte or more, must be named',
+        zh: '必须指定一个非空的 key、前缀或命名空间',
+      },
+    });
   }
   const scope = scopeOf(selected);
   const counted: { segment: HistorySegment; counts: KeyCounts }[] = [];
@@ -74,9 +79,15 @@ function commonRevision(deletions: readonly Deletion[]): Revision {
   const revisions = [...new Set(deletions.map(({ revision }) => revision))].toSorted((left, right) => left - right);
   if (revisions.length === 1) return revisions[0]!;
   throw new EtcdOpsError('USAGE', {
-message: { en: `The selected objects went in ${revisions.length} deletions, after the revisions ${revisions.join(', ')}`, zh: `所选对象分 ${revisions.length} 次被删除，分别在 revision ${revisions.join('、')} 之后` },
-remedy: { en: 'Select one object or namespace at a time, or name one of these revisions with --revision.', zh: '请每次只选择一个对象或命名空间，或用 --revision 指定其中一个 revision。' },
-});
+    message: {
+      en: `The selected objects went in ${revisions.length} deletions, after the revisions ${revisions.join(', ')}`,
+      zh: `所选对象分 ${revisions.length} 次被删除，分别在 revision ${revisions.join('、')} 之后`,
+    },
+    remedy: {
+      en: 'Select one object or namespace at a time, or name one of these revisions with --revision.',
+      zh: '请每次只选择一个对象或命名空间，或用 --revision 指定其中一个 revision。',
+    },
+  });
 }
 
 /** Counts existing keys, revision by revision. Memory: 30 bytes for each key, and 16 for each row that changes their number. */

@@ -98,7 +98,10 @@ async function missingFiles(files: readonly HostFile[], tree: Tree, overwrite: b
   const names = occupied.slice(0, SHOWN_MAX).map((path) => shownPath(path).slice(1));
   throw new EtcdOpsError('TARGET_OCCUPIED', {
     message: `${shownPath(tree.root.subarray(1))} already has other files in these places: ${names.join(', ')}${more}`,
-    remedy: { en: 'Nothing was written. Restore to an empty directory and compare, or replace them with --files-overwrite.', zh: '未写入任何内容。请恢复到空目录后比较，或用 --files-overwrite 覆盖它们。' },
+    remedy: {
+      en: 'Nothing was written. Restore to an empty directory and compare, or replace them with --files-overwrite.',
+      zh: '未写入任何内容。请恢复到空目录后比较，或用 --files-overwrite 覆盖它们。',
+    },
     facts: { path: shownPath(tree.root.subarray(1)) },
   });
 }

@@ -42,7 +42,10 @@ export function recogniseFile(path: string): RecognisedFile {
   const facts = statSync(path, { throwIfNoEntry: false });
   if (facts?.isFile() !== true) {
     throw new EtcdOpsError('STORE_NOT_FOUND', {
-      message: facts === undefined ? { en: `There is no file ${path}`, zh: `文件 ${path} 不存在` } : { en: `${path} is not a regular file`, zh: `${path} 不是普通文件` },
+      message:
+        facts === undefined
+          ? { en: `There is no file ${path}`, zh: `文件 ${path} 不存在` }
+          : { en: `${path} is not a regular file`, zh: `${path} 不是普通文件` },
       remedy: { en: 'Check the path.', zh: '请检查路径。' },
     });
   }

@@ -55,8 +55,14 @@ export function planExport(
   const head = Math.max(...fulls.map(({ revision }) => coverage.reachFrom(revision)));
   if (known > head) {
     throw new EtcdOpsError('TARGET_OCCUPIED', {
-      message: { en: `The target holds revision ${known} already, and this timeline ends at ${head}`, zh: `目标中已有 revision ${known}，而该时间线止于 ${head}` },
-      remedy: { en: 'It is the history of another cluster or timeline: export into an empty folder.', zh: '那是另一个集群或时间线的历史：请导出到空目录。' },
+      message: {
+        en: `The target holds revision ${known} already, and this timeline ends at ${head}`,
+        zh: `目标中已有 revision ${known}，而该时间线止于 ${head}`,
+      },
+      remedy: {
+        en: 'It is the history of another cluster or timeline: export into an empty folder.',
+        zh: '那是另一个集群或时间线的历史：请导出到空目录。',
+      },
     });
   }
   const reachThere = new DeltaCoverage(

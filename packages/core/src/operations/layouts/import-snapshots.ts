@@ -108,8 +108,14 @@ function requireOwn(inventory: Inventory, store: ObjectStore): void {
   );
   if (captured === undefined) return;
   throw new EtcdOpsError('TARGET_OCCUPIED', {
-    message: { en: `${inventory.cluster} in ${store.description} holds backups of its own`, zh: `${store.description} 中的 ${inventory.cluster} 已有自己的备份` },
-    remedy: { en: `Import them under a name of their own: --cluster-name ${inventory.cluster}-before. \`list\` and \`restore\` also read them where they are, with --layout seed or --layout gardener.`, zh: `请以单独的名称导入：--cluster-name ${inventory.cluster}-before。加上 --layout seed 或 --layout gardener，\`list\` 与 \`restore\` 也能就地读取它们。` },
+    message: {
+      en: `${inventory.cluster} in ${store.description} holds backups of its own`,
+      zh: `${store.description} 中的 ${inventory.cluster} 已有自己的备份`,
+    },
+    remedy: {
+      en: `Import them under a name of their own: --cluster-name ${inventory.cluster}-before. \`list\` and \`restore\` also read them where they are, with --layout seed or --layout gardener.`,
+      zh: `请以单独的名称导入：--cluster-name ${inventory.cluster}-before。加上 --layout seed 或 --layout gardener，\`list\` 与 \`restore\` 也能就地读取它们。`,
+    },
   });
 }
 

@@ -152,7 +152,10 @@ function makePrivate(path: string): void {
     const own = process.getuid?.() ?? uid;
     if (uid !== own && own !== 0) {
       throw new EtcdOpsError('CONFIG_INVALID', {
-        message: { en: `${path} belongs to another user, who could read what is put there`, zh: `${path} 属于另一个用户，对方可以读取放入其中的内容` },
+        message: {
+          en: `${path} belongs to another user, who could read what is put there`,
+          zh: `${path} 属于另一个用户，对方可以读取放入其中的内容`,
+        },
         remedy: { en: 'Name a directory of your own with --cache-dir.', zh: '请用 --cache-dir 指定属于自己的目录。' },
         facts: { path },
       });

@@ -72,7 +72,12 @@ const PLAN_CODES: readonly ErrorCode[] = [
 export async function restoreAround(options: RestoreAroundOptions): Promise<RestoreAroundReport> {
   const { inventory, restoreTo, allowOlder, safeBump: wanted, onPlan, receipt, ...rest } = options;
   if (wanted !== undefined && wanted !== false && rest.bumpRevision !== undefined) {
-    throw new EtcdOpsError('USAGE', { message: { en: 'Either a bump is given, or a safe one is to be computed', zh: '指定 revision 提升量与自动计算安全的提升量只能二选一' } });
+    throw new EtcdOpsError('USAGE', {
+      message: {
+        en: 'Either a bump is given, or a safe one is to be computed',
+        zh: '指定 revision 提升量与自动计算安全的提升量只能二选一',
+      },
+    });
   }
   const { store, identities, signal } = options;
   const exclude = new Set<string>();
@@ -127,8 +132,14 @@ function bumpFor(
 function refuseForSome({ by }: SafeBump, { dataDirs, initialCluster }: RestoreAroundOptions): void {
   if (dataDirs.length >= initialCluster.length) return;
   throw new EtcdOpsError('MEMBER_ALONE', {
-    message: { en: `A safe bump changes with time, and only ${dataDirs.length} of ${initialCluster.length} members would get this one`, zh: `安全的提升量随时间变化，而 ${initialCluster.length} 个成员中只有 ${dataDirs.length} 个会得到这次的值` },
-    remedy: { en: `Restore all members at once, or give all of them the same bump: by ${by} revisions, marked compacted (--bump-revision ${by} --mark-compacted), is safe for now.`, zh: `请一次恢复所有成员，或为它们指定相同的提升量：目前 --bump-revision ${by} --mark-compacted 是安全的。` },
+    message: {
+      en: `A safe bump changes with time, and only ${dataDirs.length} of ${initialCluster.length} members would get this one`,
+      zh: `安全的提升量随时间变化，而 ${initialCluster.length} 个成员中只有 ${dataDirs.length} 个会得到这次的值`,
+    },
+    remedy: {
+      en: `Restore all members at once, or give all of them the same bump: by ${by} revisions, marked compacted (--bump-revision ${by} --mark-compacted), is safe for now.`,
+      zh: `请一次恢复所有成员，或为它们指定相同的提升量：目前 --bump-revision ${by} --mark-compacted 是安全的。`,
+    },
     facts: { path: dataDirs[0]?.dataDir },
   });
 }

@@ -169,12 +169,16 @@ export function settleOptions(options: RestoreOptions): RestoreSettings {
   const { etcdVersion } = options.plan.full.manifest;
   const target = options.target ?? targetOfVersion(etcdVersion);
   if (target === undefined) {
-    throw usage(
-      { en: `The full was made by etcd '${etcdVersion}': name the target release line (${ETCD_TARGETS.join(', ')})`, zh: `该全量备份由 etcd '${etcdVersion}' 生成：请指定目标版本系列（${ETCD_TARGETS.join('、')}）` },
-    );
+    throw usage({
+      en: `The full was made by etcd '${etcdVersion}': name the target release line (${ETCD_TARGETS.join(', ')})`,
+      zh: `该全量备份由 etcd '${etcdVersion}' 生成：请指定目标版本系列（${ETCD_TARGETS.join('、')}）`,
+    });
   }
   if (options.lastKeys !== undefined && options.bumpRevision !== undefined) {
-    throw usage({ en: 'Keys cannot be added to a store whose revision is raised', zh: '提升 revision 时不能再添加 key' });
+    throw usage({
+      en: 'Keys cannot be added to a store whose revision is raised',
+      zh: '提升 revision 时不能再添加 key',
+    });
   }
   return {
     membership,
@@ -208,7 +212,10 @@ function bumpedRevision({ bumpRevision, plan }: RestoreOptions): Revision | unde
 
 function bounded(name: string, value: number, max: number): number {
   if (!Number.isSafeInteger(value) || value < 1 || value > max) {
-    throw usage({ en: `${name} must be a whole number from 1 to ${max}, not ${value}`, zh: `${name} 必须是 1 到 ${max} 的整数，而不是 ${value}` });
+    throw usage({
+      en: `${name} must be a whole number from 1 to ${max}, not ${value}`,
+      zh: `${name} 必须是 1 到 ${max} 的整数，而不是 ${value}`,
+    });
   }
   return value;
 }

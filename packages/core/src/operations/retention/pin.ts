@@ -117,7 +117,10 @@ export async function removePin(
   if (found.length !== 1) {
     const known = keys.map(idOf).join(', ');
     throw new EtcdOpsError('STORE_NOT_FOUND', {
-      message: { en: `Cluster ${cluster} has no pin ${id}${known === '' ? '; nothing is pinned' : `; its pins: ${known}`}`, zh: `集群 ${cluster} 没有固定点 ${id}；现有：${known || '无'}` },
+      message: {
+        en: `Cluster ${cluster} has no pin ${id}${known === '' ? '; nothing is pinned' : `; its pins: ${known}`}`,
+        zh: `集群 ${cluster} 没有固定点 ${id}；现有：${known || '无'}`,
+      },
       remedy: { en: '`etcd-ops list` shows the pins.', zh: '`etcd-ops list` 会列出固定点。' },
     });
   }

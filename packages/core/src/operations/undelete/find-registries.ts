@@ -38,9 +38,15 @@ export async function settleRegistries(words: Partial<PastWords>, find: () => Pr
   if (meant.length === 0 || (paths.length === 0 && meant.flat().includes(REGISTRY_PREFIX))) return given;
   if (meant.length === 1 || paths.length > 0) return meant.flat();
   throw new EtcdOpsError('USAGE', {
-message: { en: `This etcd has the objects of ${meant.length} Kubernetes clusters, below ${meant.flat().join(', ')}`, zh: `此 etcd 中有 ${meant.length} 个 Kubernetes 集群的对象，位于 ${meant.flat().join('、')} 之下` },
-remedy: { en: `Choose one, such as --registry-prefix ${meant[0]!.join(',')}, or name a key or prefix.`, zh: `请选择其一，如 --registry-prefix ${meant[0]!.join(',')}；或指定 key 或前缀。` },
-});
+    message: {
+      en: `This etcd has the objects of ${meant.length} Kubernetes clusters, below ${meant.flat().join(', ')}`,
+      zh: `此 etcd 中有 ${meant.length} 个 Kubernetes 集群的对象，位于 ${meant.flat().join('、')} 之下`,
+    },
+    remedy: {
+      en: `Choose one, such as --registry-prefix ${meant[0]!.join(',')}, or name a key or prefix.`,
+      zh: `请选择其一，如 --registry-prefix ${meant[0]!.join(',')}；或指定 key 或前缀。`,
+    },
+  });
 }
 
 function looksLikeObject(key: string): boolean {

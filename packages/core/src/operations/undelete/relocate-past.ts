@@ -77,17 +77,26 @@ async function refuseRegistries(keys: readonly ReadPastKey[], store: TargetStore
     if (!isStoredNamespace(value) || own.get(name)?.equals(value) === true) continue;
     const [key, root] = [keyText(witnesses.get(name)!), name.slice(0, -REGISTRY_WITNESS.length)];
     throw new EtcdOpsError('USAGE', {
-message: { en: `The copy ${key} would lie among the objects of the API server below ${root}/`, zh: `副本 ${key} 会落在 API server 位于 ${root}/ 之下的对象中` },
-remedy: { en: 'Choose a prefix outside of it. To copy objects, use --to-namespace or --kubeconfig.', zh: '请选择其外的前缀。复制对象请使用 --to-namespace 或 --kubeconfig。' },
-});
+      message: {
+        en: `The copy ${key} would lie among the objects of the API server below ${root}/`,
+        zh: `副本 ${key} 会落在 API server 位于 ${root}/ 之下的对象中`,
+      },
+      remedy: {
+        en: 'Choose a prefix outside of it. To copy objects, use --to-namespace or --kubeconfig.',
+        zh: '请选择其外的前缀。复制对象请使用 --to-namespace 或 --kubeconfig。',
+      },
+    });
   }
 }
 
 function notBeside(key: Buffer): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
-message: { en: `The copy ${keyText(key)} would take the name of a selected key, or of one that etcd-ops never writes`, zh: `副本 ${keyText(key)} 会占用所选 key 或 etcd-ops 绝不写入的 key 的名称` },
-remedy: { en: 'Choose another --to-prefix.', zh: '请换一个 --to-prefix。' },
-});
+    message: {
+      en: `The copy ${keyText(key)} would take the name of a selected key, or of one that etcd-ops never writes`,
+      zh: `副本 ${keyText(key)} 会占用所选 key 或 etcd-ops 绝不写入的 key 的名称`,
+    },
+    remedy: { en: 'Choose another --to-prefix.', zh: '请换一个 --to-prefix。' },
+  });
 }
 
 /**

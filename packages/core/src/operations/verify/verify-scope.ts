@@ -125,7 +125,12 @@ function targetOf(timeline: TimelineInventory, full: FullEntry, to: number): Cha
 function timelineOf(inventory: Inventory, timeline: number): TimelineInventory {
   const found = inventory.timelines.find((one) => one.timeline === timeline);
   if (found !== undefined) return found;
-  throw new EtcdOpsError('NO_BACKUP', { message: { en: `Cluster ${inventory.cluster} has no timeline ${timeline}`, zh: `集群 ${inventory.cluster} 没有时间线 ${timeline}` } });
+  throw new EtcdOpsError('NO_BACKUP', {
+    message: {
+      en: `Cluster ${inventory.cluster} has no timeline ${timeline}`,
+      zh: `集群 ${inventory.cluster} 没有时间线 ${timeline}`,
+    },
+  });
 }
 
 /** The lease objects that a restore of the verified chains may read. */

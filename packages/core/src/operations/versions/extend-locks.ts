@@ -203,36 +203,51 @@ export function lockFailure({ failed, untried }: LockReport): EtcdOpsError | und
   if (first === undefined) return undefined;
   const count = failed.length + untried;
   return new EtcdOpsError(first.error.code, {
-message: { en: `The locks of ${count} objects were not extended: ${describeError(first.error)}`, zh: `有 ${count} 个对象的锁定未能延长，如 ${first.key}` },
-remedy: { en: 'The credentials need the permission to read and to set the retention of objects, for this length of time.', zh: '凭证需要有读取和设置对象保留期的权限，且允许该时长。' },
-facts: { key: first.key },
-});
+    message: {
+      en: `The locks of ${count} objects were not extended: ${describeError(first.error)}`,
+      zh: `有 ${count} 个对象的锁定未能延长，如 ${first.key}`,
+    },
+    remedy: {
+      en: 'The credentials need the permission to read and to set the retention of objects, for this length of time.',
+      zh: '凭证需要有读取和设置对象保留期的权限，且允许该时长。',
+    },
+    facts: { key: first.key },
+  });
 }
 
 function notLockable({ description }: ObjectStore): EtcdOpsError {
   return new EtcdOpsError('STORE_REFUSED', {
-message: { en: `${description} does not lock objects`, zh: `${description} 未开启对象锁定` },
-remedy: { en: 'Use a bucket with object lock: docs/operations/locked-buckets.md.', zh: '请使用已开启对象锁定的 bucket，见 docs/operations/locked-buckets.zh.md。' },
-});
+    message: { en: `${description} does not lock objects`, zh: `${description} 未开启对象锁定` },
+    remedy: {
+      en: 'Use a bucket with object lock: docs/operations/locked-buckets.md.',
+      zh: '请使用已开启对象锁定的 bucket，见 docs/operations/locked-buckets.zh.md。',
+    },
+  });
 }
 
 function lockedByBucket({ description }: ObjectStore): EtcdOpsError {
   return new EtcdOpsError('STORE_REFUSED', {
-message: { en: `${description} locks all objects by one policy, so single locks cannot be extended`, zh: `${description} 用同一条策略锁定所有对象，无法单独延长` },
-remedy: { en: 'Make the policy of the bucket longer by the time between two fulls.', zh: '请将 bucket 的保留策略再延长两次全量备份的间隔。' },
-});
+    message: {
+      en: `${description} locks all objects by one policy, so single locks cannot be extended`,
+      zh: `${description} 用同一条策略锁定所有对象，无法单独延长`,
+    },
+    remedy: {
+      en: 'Make the policy of the bucket longer by the time between two fulls.',
+      zh: '请将 bucket 的保留策略再延长两次全量备份的间隔。',
+    },
+  });
 }
 
 function noTime({ description }: ObjectStore): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
-message: { en: `${description} has no default time for locks`, zh: `${description} 没有默认的锁定时长` },
-remedy: { en: 'Give --until.', zh: '请指定 --until。' },
-});
+    message: { en: `${description} has no default time for locks`, zh: `${description} 没有默认的锁定时长` },
+    remedy: { en: 'Give --until.', zh: '请指定 --until。' },
+  });
 }
 
 function noMode({ description }: ObjectStore): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
-message: { en: `${description} has no default mode for locks`, zh: `${description} 没有默认的锁定模式` },
-remedy: { en: 'Give --lock-mode compliance or governance.', zh: '请指定 --lock-mode compliance 或 governance。' },
-});
+    message: { en: `${description} has no default mode for locks`, zh: `${description} 没有默认的锁定模式` },
+    remedy: { en: 'Give --lock-mode compliance or governance.', zh: '请指定 --lock-mode compliance 或 governance。' },
+  });
 }

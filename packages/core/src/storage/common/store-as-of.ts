@@ -27,9 +27,15 @@ export async function storeAsOf(store: ObjectStore, timeMs: number): Promise<Obj
     return new PastStore(store, versions, timeMs);
   }
   throw new EtcdOpsError('CONFIG_INVALID', {
-message: { en: `--store-as-of needs a bucket with versioning, and ${store.description} keeps no versions`, zh: `--store-as-of 需要已开启版本控制的 bucket，而 ${store.description} 不保留版本` },
-remedy: { en: 'Leave it out. For the keys of etcd at an earlier time, give --time.', zh: '请去掉该参数。若要查看 etcd 在较早时刻的数据，请使用 --time。' },
-});
+    message: {
+      en: `--store-as-of needs a bucket with versioning, and ${store.description} keeps no versions`,
+      zh: `--store-as-of 需要已开启版本控制的 bucket，而 ${store.description} 不保留版本`,
+    },
+    remedy: {
+      en: 'Leave it out. For the keys of etcd at an earlier time, give --time.',
+      zh: '请去掉该参数。若要查看 etcd 在较早时刻的数据，请使用 --time。',
+    },
+  });
 }
 
 class PastStore implements ObjectStore {

@@ -15,13 +15,22 @@ export async function readStoreCertificates(path: string): Promise<string> {
   } catch (cause) {
     if (cause instanceof UnusablePemError || cause instanceof NotTextError) {
       throw new EtcdOpsError('CONFIG_INVALID', {
-        message: { en: `The CA certificates of the store, ${path}, cannot be used: ${cause.message}`, zh: `存储的 CA 证书 ${path} 无法使用：${cause.reason.zh}` },
+        message: {
+          en: `The CA certificates of the store, ${path}, cannot be used: ${cause.message}`,
+          zh: `存储的 CA 证书 ${path} 无法使用：${cause.reason.zh}`,
+        },
         remedy: cause.remedy,
       });
     }
     throw new EtcdOpsError('CONFIG_INVALID', {
-      message: { en: `The CA certificates of the store cannot be read from ${path}`, zh: `无法从 ${path} 读取存储的 CA 证书` },
-      remedy: { en: 'Name a readable file of certificates (PEM) with --store-cacert.', zh: '请用 --store-cacert 指定可读的证书文件（PEM）。' },
+      message: {
+        en: `The CA certificates of the store cannot be read from ${path}`,
+        zh: `无法从 ${path} 读取存储的 CA 证书`,
+      },
+      remedy: {
+        en: 'Name a readable file of certificates (PEM) with --store-cacert.',
+        zh: '请用 --store-cacert 指定可读的证书文件（PEM）。',
+      },
       cause,
     });
   }

@@ -21,7 +21,13 @@ export const PARTS_IN_FLIGHT_MAX_DEFAULT = 5;
 const pathSchema = lazily(() => z.string().min(1).max(4096));
 const positiveInteger = lazily(() => z.number().int().min(1).max(Number.MAX_SAFE_INTEGER));
 const bucketNameSchema = lazily(() =>
-  z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._-]{1,254}$/, rule({ en: 'the name of a bucket: letters, digits, dots and dashes', zh: 'bucket 名称只能包含字母、数字、点和短横线' })),
+  z.string().regex(
+    /^[A-Za-z0-9][A-Za-z0-9._-]{1,254}$/,
+    rule({
+      en: 'the name of a bucket: letters, digits, dots and dashes',
+      zh: 'bucket 名称只能包含字母、数字、点和短横线',
+    }),
+  ),
 );
 const prefixSchema = lazily(() =>
   z
@@ -29,7 +35,10 @@ const prefixSchema = lazily(() =>
     .max(KEY_BYTES_MAX / 2)
     .refine(
       (prefix) => prefix.replace(/\/$/, '').split('/').every(isKeyPart),
-      rule({ en: 'a path of letters, digits, dots, dashes, underscores and =', zh: '路径只能包含字母、数字、点、短横线、下划线和 =' }),
+      rule({
+        en: 'a path of letters, digits, dots, dashes, underscores and =',
+        zh: '路径只能包含字母、数字、点、短横线、下划线和 =',
+      }),
     ),
 );
 /** Must not contain secrets, nor anything after the host that could be mistaken for a path. */
@@ -37,7 +46,13 @@ const endpointSchema = lazily(() =>
   z
     .string()
     .max(1024)
-    .regex(/^(https?:\/\/)?[^\s/@?#]+\/?$/, rule({ en: 'host, host:port or http(s)://host:port, without credentials and path', zh: '应为 host、host:port 或 http(s)://host:port，不带凭证和路径' }))
+    .regex(
+      /^(https?:\/\/)?[^\s/@?#]+\/?$/,
+      rule({
+        en: 'host, host:port or http(s)://host:port, without credentials and path',
+        zh: '应为 host、host:port 或 http(s)://host:port，不带凭证和路径',
+      }),
+    )
     .refine(hasPossiblePort, rule({ en: 'a port is a number from 1 to 65535', zh: '端口应为 1 到 65535 的数字' })),
 );
 
@@ -49,7 +64,13 @@ function endpointWithPath({ pattern, shown }: NonNullable<RemoteProvider['endpoi
   return z
     .string()
     .max(1024)
-    .refine(isEndpoint, rule({ en: `host, host:port or http(s)://host:port, without credentials; the only path is ${shown}`, zh: `应为 host、host:port 或 http(s)://host:port，不带凭证；路径只能是 ${shown}` }));
+    .refine(
+      isEndpoint,
+      rule({
+        en: `host, host:port or http(s)://host:port, without credentials; the only path is ${shown}`,
+        zh: `应为 host、host:port 或 http(s)://host:port，不带凭证；路径只能是 ${shown}`,
+      }),
+    );
 }
 
 /** Location of secrets on the hosts that open the store; never the secrets themselves. Default: the SDK's own chain and environment. */
@@ -63,7 +84,10 @@ const credentialsSchema = lazily(() =>
       /** A profile of the SDK's shared configuration. */
       profile: z.string().min(1).max(256).exactOptional(),
     })
-    .refine((given) => Object.keys(given).length === 1, rule({ en: 'exactly one of directory, file and profile', zh: 'directory、file 和 profile 必须且只能给出一个' })),
+    .refine(
+      (given) => Object.keys(given).length === 1,
+      rule({ en: 'exactly one of directory, file and profile', zh: 'directory、file 和 profile 必须且只能给出一个' }),
+    ),
 );
 
 const encryptionSchema = lazily(() =>

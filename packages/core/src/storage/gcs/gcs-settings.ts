@@ -50,7 +50,10 @@ export class GcsSettingsSource {
     if (profile !== undefined) {
       throw new EtcdOpsError('CONFIG_INVALID', {
         message: { en: 'Google Cloud has no profiles', zh: 'Google Cloud 没有 profile' },
-        remedy: { en: 'Use --store-credentials-file, or sign in with `gcloud auth application-default login`.', zh: '请使用 --store-credentials-file，或用 `gcloud auth application-default login` 登录。' },
+        remedy: {
+          en: 'Use --store-credentials-file, or sign in with `gcloud auth application-default login`.',
+          zh: '请使用 --store-credentials-file，或用 `gcloud auth application-default login` 登录。',
+        },
       });
     }
     const place = directory ?? file ?? this.#environment['GOOGLE_APPLICATION_CREDENTIALS'];
@@ -99,7 +102,10 @@ function originOf(text: string): string {
   const url = URL.parse(text.includes('://') ? text : `https://${text}`);
   if (url !== null && /^https?:$/.test(url.protocol) && /^(?:\/storage\/v1)?\/?$/.test(url.pathname)) return url.origin;
   throw new EtcdOpsError('CONFIG_INVALID', {
-    message: { en: `The endpoint in ${ENDPOINT_FILE} or STORAGE_EMULATOR_HOST is no address of Cloud Storage`, zh: `${ENDPOINT_FILE} 或 STORAGE_EMULATOR_HOST 中的 endpoint 不是 Cloud Storage 的地址` },
+    message: {
+      en: `The endpoint in ${ENDPOINT_FILE} or STORAGE_EMULATOR_HOST is no address of Cloud Storage`,
+      zh: `${ENDPOINT_FILE} 或 STORAGE_EMULATOR_HOST 中的 endpoint 不是 Cloud Storage 的地址`,
+    },
     remedy: { en: 'Write it as https://storage.googleapis.com.', zh: '请写成 https://storage.googleapis.com。' },
   });
 }

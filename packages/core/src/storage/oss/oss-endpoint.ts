@@ -30,8 +30,14 @@ export function parseOssEndpoint(
   if (given === undefined) {
     if (plainRegion === undefined) {
       throw new EtcdOpsError('CONFIG_INVALID', {
-        message: { en: `Neither endpoint nor region is known for the OSS bucket ${bucket}`, zh: `不知道 OSS bucket ${bucket} 的 endpoint 或 region` },
-        remedy: { en: 'Write a file storageEndpoint beside the credentials, or name the endpoint or region of the bucket.', zh: '请在凭证旁放一个 storageEndpoint 文件，或指定该 bucket 的 endpoint 或 region。' },
+        message: {
+          en: `Neither endpoint nor region is known for the OSS bucket ${bucket}`,
+          zh: `不知道 OSS bucket ${bucket} 的 endpoint 或 region`,
+        },
+        remedy: {
+          en: 'Write a file storageEndpoint beside the credentials, or name the endpoint or region of the bucket.',
+          zh: '请在凭证旁放一个 storageEndpoint 文件，或指定该 bucket 的 endpoint 或 region。',
+        },
       });
     }
     return { url: `https://oss-${plainRegion}.aliyuncs.com`, region: plainRegion, addressing: 'virtual' };
@@ -58,7 +64,13 @@ function parseUrl(given: string): URL {
     /^[A-Za-z0-9._:[\]-]+$/.test(url.host);
   if (plain) return url;
   throw new EtcdOpsError('CONFIG_INVALID', {
-    message: { en: 'The OSS endpoint is not one: a host, or a URL without path or credentials, is expected', zh: 'OSS endpoint 无效：应为主机名，或不带路径与凭证的 URL' },
-    remedy: { en: 'For example: oss-cn-hangzhou.aliyuncs.com, or https://oss-cn-hangzhou-internal.aliyuncs.com.', zh: '例如 oss-cn-hangzhou.aliyuncs.com 或 https://oss-cn-hangzhou-internal.aliyuncs.com。' },
+    message: {
+      en: 'The OSS endpoint is not one: a host, or a URL without path or credentials, is expected',
+      zh: 'OSS endpoint 无效：应为主机名，或不带路径与凭证的 URL',
+    },
+    remedy: {
+      en: 'For example: oss-cn-hangzhou.aliyuncs.com, or https://oss-cn-hangzhou-internal.aliyuncs.com.',
+      zh: '例如 oss-cn-hangzhou.aliyuncs.com 或 https://oss-cn-hangzhou-internal.aliyuncs.com。',
+    },
   });
 }

@@ -117,8 +117,14 @@ export function ossSdk(
     });
   } catch (error) {
     throw new EtcdOpsError('CONFIG_INVALID', {
-      message: { en: `The OSS bucket ${bucket} cannot be addressed: ${error instanceof Error ? error.message : 'refused by the SDK'}`, zh: `OSS bucket ${bucket} 的名称或 endpoint 无效` },
-      remedy: { en: 'A bucket has 3 to 63 lower-case letters, digits and dashes; an endpoint is a host or a URL.', zh: 'bucket 名称由 3 到 63 个小写字母、数字和短横线组成；endpoint 是主机名或 URL。' },
+      message: {
+        en: `The OSS bucket ${bucket} cannot be addressed: ${error instanceof Error ? error.message : 'refused by the SDK'}`,
+        zh: `OSS bucket ${bucket} 的名称或 endpoint 无效`,
+      },
+      remedy: {
+        en: 'A bucket has 3 to 63 lower-case letters, digits and dashes; an endpoint is a host or a URL.',
+        zh: 'bucket 名称由 3 到 63 个小写字母、数字和短横线组成；endpoint 是主机名或 URL。',
+      },
     });
   }
 }

@@ -148,7 +148,10 @@ function sizesOfCluster({ plan, isLayered }: HistoryOptions, { dbSizeBytes }: Cl
 
 function quotaOf({ quotaBytes: given }: HistoryOptions, facts: ClusterFacts): Quota {
   if (given !== undefined) {
-    if (!(given > 0)) throw new EtcdOpsError('USAGE', { message: { en: `quotaBytes must be above 0, not ${given}`, zh: `quotaBytes 必须大于 0，而不是 ${given}` } });
+    if (!(given > 0))
+      throw new EtcdOpsError('USAGE', {
+        message: { en: `quotaBytes must be above 0, not ${given}`, zh: `quotaBytes 必须大于 0，而不是 ${given}` },
+      });
     return { quotaBytes: given === Infinity ? undefined : given, quotaSource: 'given' };
   }
   if (facts.isQuotaOff === true) return { quotaBytes: undefined, quotaSource: 'recorded' };
@@ -197,5 +200,7 @@ async function revisionBefore(ms: number, options: HistoryOptions): Promise<Revi
 
 function whole(name: string, value: number): number {
   if (Number.isFinite(value) && value >= 0) return Math.ceil(value);
-  throw new EtcdOpsError('USAGE', { message: { en: `${name} must not be negative, and is ${value}`, zh: `${name} 不能为负数，当前为 ${value}` } });
+  throw new EtcdOpsError('USAGE', {
+    message: { en: `${name} must not be negative, and is ${value}`, zh: `${name} 不能为负数，当前为 ${value}` },
+  });
 }

@@ -48,9 +48,15 @@ export async function scanChain(chain: Chain, limits: HistoryLimits, options: Hi
   if (onlyPrefixes === undefined || compaction.survivors.length > 0) return compaction;
   const names = onlyPrefixes.map(keyText).join(', ');
   throw new EtcdOpsError('USAGE', {
-message: { en: `At revision ${plan.revision} no key began with ${names}`, zh: `revision ${plan.revision} 时没有以 ${names} 开头的 key` },
-remedy: { en: 'Check the spelling; `etcd-ops usage` lists the prefixes of a moment.', zh: '请检查拼写；`etcd-ops usage` 可列出某个时刻的前缀。' },
-});
+    message: {
+      en: `At revision ${plan.revision} no key began with ${names}`,
+      zh: `revision ${plan.revision} 时没有以 ${names} 开头的 key`,
+    },
+    remedy: {
+      en: 'Check the spelling; `etcd-ops usage` lists the prefixes of a moment.',
+      zh: '请检查拼写；`etcd-ops usage` 可列出某个时刻的前缀。',
+    },
+  });
 }
 
 async function chooseCompaction(chain: Chain, limits: HistoryLimits, options: HistoryOptions): Promise<Compaction> {
