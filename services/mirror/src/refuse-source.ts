@@ -94,8 +94,14 @@ export async function unlessDenied<Result>(read: () => Promise<Result>): Promise
 /** The target is the source itself, and both ranges overlap. */
 export function copiesItself({ toPrefix }: KeyMapping): EtcdOpsError {
   return new EtcdOpsError('MIRROR_ONTO_SOURCE', {
-    message: 'The target is the source itself, and the mirror would copy its own copies',
+    message: {
+      en: 'The target is the source itself, and the mirror would copy its own copies',
+      zh: '目标就是源本身，镜像会反复复制自己的副本',
+    },
     facts: { key: keyText(toPrefix) },
-    remedy: 'Check --endpoints and --to-endpoints, or name a --to-prefix that does not overlap with --prefix.',
+    remedy: {
+      en: 'Check --endpoints and --to-endpoints, or name a --to-prefix that does not overlap with --prefix.',
+      zh: '请检查 --endpoints 与 --to-endpoints，或指定与 --prefix 不重叠的 --to-prefix。',
+    },
   });
 }

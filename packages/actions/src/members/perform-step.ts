@@ -59,8 +59,14 @@ export async function performStep(
   });
   if (after === undefined) {
     throw new EtcdOpsError('ETCD_TIMEOUT', {
-      message: `etcd has accepted the step ${step.kind} ${subjectOf(step)}, but its members do not show it`,
-      remedy: 'Look at `etcd-ops members`, and run the same command again.',
+      message: {
+        en: `etcd has accepted the step ${step.kind} ${subjectOf(step)}, but its members do not show it`,
+        zh: `etcd 已接受步骤 ${step.kind} ${subjectOf(step)}，但各成员尚未体现该变更`,
+      },
+      remedy: {
+        en: 'Look at `etcd-ops members`, and run the same command again.',
+        zh: '请查看 `etcd-ops members`，然后重新执行同一命令。',
+      },
     });
   }
   await onProgress({ kind: 'done', text: describeStep(step) });

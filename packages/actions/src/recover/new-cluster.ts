@@ -143,8 +143,14 @@ export async function compareNewMembers(
 function notStarted(missing: readonly string[], timeoutMs: number): EtcdOpsError {
   const names = missing.length === 0 ? 'The new cluster' : missing.join(', ');
   return new EtcdOpsError('ETCD_UNREACHABLE', {
-    message: `${names} did not start within ${Math.round(timeoutMs / 1_000)} s`,
-    remedy: 'Run the printed commands for each host; then run the same command again: it compares the members.',
+    message: {
+      en: `${names} did not start within ${Math.round(timeoutMs / 1_000)} s`,
+      zh: `${names} 未在 ${Math.round(timeoutMs / 1_000)} 秒内启动`,
+    },
+    remedy: {
+      en: 'Run the printed commands for each host; then run the same command again: it compares the members.',
+      zh: '请在每台主机上执行输出的命令，然后重新执行同一命令：它会比较各成员。',
+    },
   });
 }
 

@@ -71,8 +71,14 @@ export async function giveTo(owner: Owner, path: string, madeParents: readonly s
     }
   } catch (error) {
     throw new EtcdOpsError('DISK_FAILED', {
-      message: `${path} is restored, but its owner could not be changed to ${owner.uid}:${owner.gid}`,
-      remedy: `Run: chown -R ${owner.uid}:${owner.gid} ${path}`,
+      message: {
+        en: `${path} is restored, but its owner could not be changed to ${owner.uid}:${owner.gid}`,
+        zh: `${path} 已恢复，但无法把属主改为 ${owner.uid}:${owner.gid}`,
+      },
+      remedy: {
+        en: `Run: chown -R ${owner.uid}:${owner.gid} ${path}`,
+        zh: `请执行：chown -R ${owner.uid}:${owner.gid} ${path}`,
+      },
       cause: error,
     });
   }

@@ -54,9 +54,14 @@ export async function planSnapshotFile(
   refusePacked(file, path);
   if (!options.skipHashCheck && bytes % 512 !== TRAILER_BYTES) {
     throw new EtcdOpsError('SNAPSHOT_HASH_MISMATCH', {
-      message: `${file} does not end with the SHA-256 that \`snapshot save\` appends`,
-      remedy:
-        'If it is a db file copied out of a data directory, say so with --skip-hash-check; its content cannot be checked then.',
+      message: {
+        en: `${file} does not end with the SHA-256 that \`snapshot save\` appends`,
+        zh: `${file} 末尾没有 \`snapshot save\` 附加的 SHA-256`,
+      },
+      remedy: {
+        en: 'If it is a db file copied out of a data directory, say so with --skip-hash-check; its content cannot be checked then.',
+        zh: '若它是从数据目录复制出的 db 文件，请加上 --skip-hash-check；此时无法校验其内容。',
+      },
     });
   }
   const info = readInfo(path);

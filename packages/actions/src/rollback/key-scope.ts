@@ -91,7 +91,10 @@ export async function* readNamed(
 
 function tooMuch(): EtcdOpsError {
   return new EtcdOpsError('LIMIT_EXCEEDED', {
-    message: `The selected keys of the cluster have more than ${LIVE_BYTES_MAX / 1024 ** 3} GiB`,
-    remedy: 'Roll them back in parts: by namespace, kind or prefix.',
+    message: {
+      en: `The selected keys of the cluster have more than ${LIVE_BYTES_MAX / 1024 ** 3} GiB`,
+      zh: `集群中所选的 key 超过 ${LIVE_BYTES_MAX / 1024 ** 3} GiB`,
+    },
+    remedy: { en: 'Roll them back in parts: by namespace, kind or prefix.', zh: '请按命名空间、类型或前缀分批回滚。' },
   });
 }

@@ -47,8 +47,11 @@ export async function beforeLastChange(
   }
   if (version === undefined) return undefined;
   throw new EtcdOpsError('LIMIT_EXCEEDED', {
-    message: `None of the last ${WRITES_MAX} writes of ${keyText(key)} changed its content`,
-    remedy: 'Name the moment with --time or --revision.',
+    message: {
+      en: `None of the last ${WRITES_MAX} writes of ${keyText(key)} changed its content`,
+      zh: `${keyText(key)} 最近的 ${WRITES_MAX} 次写入都没有改变其内容`,
+    },
+    remedy: { en: 'Name the moment with --time or --revision.', zh: '请用 --time 或 --revision 指定时刻。' },
   });
 }
 

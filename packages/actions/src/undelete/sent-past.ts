@@ -87,7 +87,13 @@ export async function receivePast(sent: SentPast): Promise<Past> {
 
 function tooLarge(): EtcdOpsError {
   return new EtcdOpsError('LIMIT_EXCEEDED', {
-    message: `The selected keys have more than ${SENT_BYTES_MAX / 1024 ** 2} MiB, the limit for sending them to a console`,
-    remedy: 'Choose a namespace or a longer prefix, or run `etcd-ops undelete`.',
+    message: {
+      en: `The selected keys have more than ${SENT_BYTES_MAX / 1024 ** 2} MiB, the limit for sending them to a console`,
+      zh: `所选的 key 超过 ${SENT_BYTES_MAX / 1024 ** 2} MiB，即发送给控制台的上限`,
+    },
+    remedy: {
+      en: 'Choose a namespace or a longer prefix, or run `etcd-ops undelete`.',
+      zh: '请选择一个命名空间或更长的前缀，或运行 `etcd-ops undelete`。',
+    },
   });
 }

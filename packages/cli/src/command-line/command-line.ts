@@ -110,7 +110,9 @@ function readPositional(command: Command, { positional }: ReadArguments, problem
   }
   if (argument === undefined) return undefined;
   const choices = argument.choices === undefined ? '' : `: ${argument.choices.join(', ')}`;
-  const remedy = { en: `Name ${argument.en}${choices}.`, zh: `请给出${argument.zh}${choices}。` };
+  const wantedZh =
+    argument.choices === undefined ? `：${argument.zh}` : ` ${argument.choices.join('、')} 之一（${argument.zh}）`;
+  const remedy = { en: `Name ${argument.en}${choices}.`, zh: `请给出${wantedZh}。` };
   if (first === undefined && argument.required) {
     problems.push({
       message: {

@@ -141,11 +141,17 @@ function emit(
   const { damaged, cluster } = report;
   if (damaged.length === 0) return;
   throw new EtcdOpsError('OBJECT_DAMAGED', {
-    message: `${formatNumberOf(damaged.length, 'object')} of ${cluster} in ${facts.from} are damaged or in doubt, and were not copied: ${damaged
-      .slice(0, 3)
-      .map(({ key }) => key)
-      .join(', ')}`,
-    remedy: 'Everything else is copied. `etcd-ops verify` shows the details.',
+    message: {
+      en: `${formatNumberOf(damaged.length, 'object')} of ${cluster} in ${facts.from} are damaged or in doubt, and were not copied: ${damaged
+        .slice(0, 3)
+        .map(({ key }) => key)
+        .join(', ')}`,
+      zh: `${facts.from} 中 ${cluster} 有 ${damaged.length} 个对象已损坏或存疑，未被复制`,
+    },
+    remedy: {
+      en: 'Everything else is copied. `etcd-ops verify` shows the details.',
+      zh: '其余内容均已复制。`etcd-ops verify` 可显示详情。',
+    },
   });
 }
 

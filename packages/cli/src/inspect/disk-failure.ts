@@ -4,8 +4,8 @@ import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 export function asDiskFailure(error: unknown, path: string): unknown {
   if (isEtcdOpsError(error) || !(error instanceof Error) || !('syscall' in error)) return error;
   return new EtcdOpsError('DISK_FAILED', {
-    message: `${path} cannot be read`,
-    remedy: 'Check its permissions, and the disk.',
+    message: { en: `${path} cannot be read`, zh: `无法读取 ${path}` },
+    remedy: { en: 'Check its permissions, and the disk.', zh: '请检查其权限以及磁盘。' },
     cause: error,
   });
 }

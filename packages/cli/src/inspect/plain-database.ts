@@ -75,8 +75,8 @@ async function makeDirectory(parent: string): Promise<string> {
     return await mkdtemp(join(parent, 'etcd-ops-inspect-'));
   } catch (error) {
     throw new EtcdOpsError('DISK_FAILED', {
-      message: `No directory can be made in ${parent}`,
-      remedy: 'Name another one with --temp-dir.',
+      message: { en: `No directory can be made in ${parent}`, zh: `无法在 ${parent} 中创建目录` },
+      remedy: { en: 'Name another one with --temp-dir.', zh: '请用 --temp-dir 指定其他目录。' },
       cause: error,
     });
   }

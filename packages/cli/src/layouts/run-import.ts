@@ -181,9 +181,14 @@ function emitReport(report: ImportReport, { output, clusterName }: ImportOptions
   }
   if (damaged.length === 0) return;
   throw new EtcdOpsError('OBJECT_DAMAGED', {
-    message: `${formatNumberOf(damaged.length, 'snapshot')} could not be imported`,
+    message: {
+      en: `${formatNumberOf(damaged.length, 'snapshot')} could not be imported`,
+      zh: `有 ${damaged.length} 个快照未能导入`,
+    },
     cause: new Error('Damaged snapshots are left out; the report names each with its reason.'),
-    remedy:
-      'The others are imported. Keep the source until retention would have removed them; `list` shows which revisions are missing.',
+    remedy: {
+      en: 'The others are imported. Keep the source until retention would have removed them; `list` shows which revisions are missing.',
+      zh: '其余均已导入。在保留策略本应删除它们之前，请保留源；`list` 可显示缺少哪些 revision。',
+    },
   });
 }

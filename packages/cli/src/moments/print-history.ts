@@ -81,8 +81,11 @@ class LastValues {
     else this.#values.set(name, put);
     if (this.#bytes <= HELD_BYTES_MAX) return before;
     throw new EtcdOpsError('LIMIT_EXCEEDED', {
-      message: `The values of these keys are more than ${formatBytes(HELD_BYTES_MAX)}`,
-      remedy: 'Name a longer prefix, or omit --diff.',
+      message: {
+        en: `The values of these keys are more than ${formatBytes(HELD_BYTES_MAX)}`,
+        zh: `这些 key 的值超过 ${formatBytes(HELD_BYTES_MAX)}`,
+      },
+      remedy: { en: 'Name a longer prefix, or omit --diff.', zh: '请指定更长的前缀，或去掉 --diff。' },
     });
   }
 }

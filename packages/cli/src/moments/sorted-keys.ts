@@ -33,8 +33,14 @@ export async function* sortedRange(
     bytes += pair.key.length + pair.value.length + ENTRY_BYTES;
     if (bytes > SORTED_BYTES_MAX) {
       throw new EtcdOpsError('LIMIT_EXCEEDED', {
-        message: `More than ${SORTED_BYTES_MAX / 1024 ** 2} MiB of memory would be needed to sort by ${sortBy}`,
-        remedy: 'Name a longer prefix, or omit --sort-by: keys come in their own order at any size.',
+        message: {
+          en: `More than ${SORTED_BYTES_MAX / 1024 ** 2} MiB of memory would be needed to sort by ${sortBy}`,
+          zh: `按 ${sortBy} 排序需要超过 ${SORTED_BYTES_MAX / 1024 ** 2} MiB 的内存`,
+        },
+        remedy: {
+          en: 'Name a longer prefix, or omit --sort-by: keys come in their own order at any size.',
+          zh: '请指定更长的前缀，或去掉 --sort-by：按 key 本身的顺序输出没有大小限制。',
+        },
       });
     }
   }

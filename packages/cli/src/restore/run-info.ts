@@ -90,8 +90,14 @@ async function objectFacts(
   const half = inventory.incomplete.find(({ key }) => isNamed(key, object));
   if (half !== undefined) {
     throw new EtcdOpsError('OBJECT_DAMAGED', {
-      message: `${half.key} is half of a full: its ${half.missing} is missing`,
-      remedy: 'An upload is running, or was interrupted; the garbage collector removes it later.',
+      message: {
+        en: `${half.key} is half of a full: its ${half.missing} is missing`,
+        zh: `${half.key} 只是全量备份的一半：缺少其 ${half.missing}`,
+      },
+      remedy: {
+        en: 'An upload is running, or was interrupted; the garbage collector removes it later.',
+        zh: '上传仍在进行或已中断；垃圾回收稍后会删除它。',
+      },
     });
   }
   const kind = parseObjectKey(object)?.kind;

@@ -59,9 +59,14 @@ export async function runGc(options: GcOptions, action: 'plan' | 'apply'): Promi
   if (refused !== undefined) {
     const others = report.refused.length + report.untried - 1;
     throw new EtcdOpsError('STORE_FAILED', {
-      message: `The store refused to delete ${refused.key}${others === 0 ? '' : ` and ${others} more`}: ${refused.problem}`,
-      remedy:
-        'Everything else was done. Give the credentials the right to delete, or wait until a lock ends; later runs try it again.',
+      message: {
+        en: `The store refused to delete ${refused.key}${others === 0 ? '' : ` and ${others} more`}: ${refused.problem}`,
+        zh: `存储拒绝删除 ${refused.key}${others === 0 ? '' : ` 及另外 ${others} 个对象`}`,
+      },
+      remedy: {
+        en: 'Everything else was done. Give the credentials the right to delete, or wait until a lock ends; later runs try it again.',
+        zh: '其余均已完成。请授予凭证删除权限，或等待锁定到期；之后的运行会再次尝试。',
+      },
     });
   }
   // As the service does. Summaries name deleted keys, so they must not outlast their backups.

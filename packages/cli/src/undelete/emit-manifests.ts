@@ -84,7 +84,13 @@ export async function emitManifests(past: readonly ReadPastKey[], options: { gen
   const unread = omitted.filter(({ reason }) => reason === 'encrypted' || reason === 'unreadable');
   if (unread.length === 0) return;
   throw new EtcdOpsError('UNDELETE_INCOMPLETE', {
-    message: `The manifests lack ${formatNumberOf(unread.length, 'key')} that could not be read`,
-    remedy: "Give the API server's keys with --encryption-config, or run undelete without -o yaml.",
+    message: {
+      en: `The manifests lack ${formatNumberOf(unread.length, 'key')} that could not be read`,
+      zh: `manifest 中缺少 ${unread.length} 个无法读取的 key`,
+    },
+    remedy: {
+      en: "Give the API server's keys with --encryption-config, or run undelete without -o yaml.",
+      zh: '请用 --encryption-config 给出 API server 的密钥，或在运行 undelete 时去掉 -o yaml。',
+    },
   });
 }

@@ -62,8 +62,14 @@ export async function runV2(
   }
   if (done.different.length === 0) return;
   throw new EtcdOpsError('UNDELETE_INCOMPLETE', {
-    message: `${formatNumberOf(done.different.length, 'key')} exist in v3 with another value: ${done.different.slice(0, 3).join(', ')}`,
-    remedy: 'Delete them there if those of v2 count, or keep both with --to-prefix.',
+    message: {
+      en: `${formatNumberOf(done.different.length, 'key')} exist in v3 with another value: ${done.different.slice(0, 3).join(', ')}`,
+      zh: `有 ${done.different.length} 个 key 在 v3 中已存在且值不同：${done.different.slice(0, 3).join('、')}`,
+    },
+    remedy: {
+      en: 'Delete them there if those of v2 count, or keep both with --to-prefix.',
+      zh: '若以 v2 的值为准，请先在 v3 中删除它们；或用 --to-prefix 保留两者。',
+    },
   });
 }
 

@@ -230,8 +230,11 @@ function planSnapshot(inventory: Inventory, key: string): RestorePlan {
   const kind = parseObjectKey(key)?.kind;
   const hint = kind === 'delta' || kind === 'manifest' ? `; it names a ${kind}` : '';
   throw new EtcdOpsError('STORE_NOT_FOUND', {
-    message: `Cluster ${inventory.cluster} has no full snapshot ${key}${hint}`,
-    remedy: '`list` shows the fulls; give the key of one.',
+    message: {
+      en: `Cluster ${inventory.cluster} has no full snapshot ${key}${hint}`,
+      zh: `集群 ${inventory.cluster} 没有全量备份 ${key}`,
+    },
+    remedy: { en: '`list` shows the fulls; give the key of one.', zh: '`list` 会列出全量备份；请给出其中一个的 key。' },
     facts: { key, cluster: inventory.cluster },
   });
 }

@@ -45,9 +45,14 @@ async function openEnded(bus: Bus): Promise<BusEndedSessions> {
       await ensureConsoleTopology(bus, await replicasOf(bus));
     } catch (cause) {
       throw new EtcdOpsError('BUS_FAILED', {
-        message: 'This NATS server has no place for the users of a console',
-        remedy:
-          'Create it with `etcd-ops apply --console`, or with `etcd-ops ui-user list --nats ...` as the user operator-ops.',
+        message: {
+          en: 'This NATS server has no place for the users of a console',
+          zh: '该 NATS 服务器上没有保存控制台用户的位置',
+        },
+        remedy: {
+          en: 'Create it with `etcd-ops apply --console`, or with `etcd-ops ui-user list --nats ...` as the user operator-ops.',
+          zh: '请用 `etcd-ops apply --console` 创建，或以用户 operator-ops 执行 `etcd-ops ui-user list --nats ...`。',
+        },
         cause,
       });
     }

@@ -40,9 +40,12 @@ export async function replicasOf(bus: Bus): Promise<number> {
     return (await jsm.streams.info(TASKS_STREAM)).config.num_replicas;
   } catch (error) {
     throw new EtcdOpsError('BUS_FAILED', {
-      message: 'This NATS server has no streams of etcd-ops',
+      message: { en: 'This NATS server has no streams of etcd-ops', zh: '该 NATS 服务器上没有 etcd-ops 的 stream' },
       cause: error,
-      remedy: 'Create them with `etcd-ops apply`, or with `etcd-ops fleet rebuild` from the store.',
+      remedy: {
+        en: 'Create them with `etcd-ops apply`, or with `etcd-ops fleet rebuild` from the store.',
+        zh: '请用 `etcd-ops apply` 创建，或用 `etcd-ops fleet rebuild` 从存储重建。',
+      },
     });
   }
 }

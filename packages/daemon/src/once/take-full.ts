@@ -28,8 +28,14 @@ export async function takeFull(
     }
     if (performance.now() > deadline) {
       throw new EtcdOpsError('ETCD_TIMEOUT', {
-        message: `An earlier full snapshot of ${cluster} has not ended in time, so no new one was begun`,
-        remedy: 'Look at `etcd-ops status`: it shows whether an uploader runs, and its last error.',
+        message: {
+          en: `An earlier full snapshot of ${cluster} has not ended in time, so no new one was begun`,
+          zh: `${cluster} 之前的全量备份未能及时结束，因此没有开始新的备份`,
+        },
+        remedy: {
+          en: 'Look at `etcd-ops status`: it shows whether an uploader runs, and its last error.',
+          zh: '请查看 `etcd-ops status`：它会显示 uploader 是否在运行及其最近的错误。',
+        },
       });
     }
     await pause(PAUSE_MS, signal);

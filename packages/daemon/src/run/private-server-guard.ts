@@ -29,16 +29,25 @@ export function createPrivateServerGuard(options: {
         if (hasEnded) {
           onLost();
           throw new EtcdOpsError('BUS_FAILED', {
-            message: 'The private nats-server of this daemon ended',
-            remedy: `See ${join(stateDir, 'nats', 'nats.log')}.`,
+            message: { en: 'The private nats-server of this daemon ended', zh: '此守护进程的私有 nats-server 已退出' },
+            remedy: {
+              en: `See ${join(stateDir, 'nats', 'nats.log')}.`,
+              zh: `请查看 ${join(stateDir, 'nats', 'nats.log')}。`,
+            },
           });
         }
         if (await isMissing(join(stateDir, 'nats.json'))) {
           onLost();
           throw new EtcdOpsError('DISK_FAILED', {
-            message: `The state directory ${stateDir} was removed while the daemon ran`,
+            message: {
+              en: `The state directory ${stateDir} was removed while the daemon ran`,
+              zh: `状态目录 ${stateDir} 在守护进程运行期间被删除`,
+            },
             facts: { path: stateDir },
-            remedy: 'Stop the daemon before its state directory is removed.',
+            remedy: {
+              en: 'Stop the daemon before its state directory is removed.',
+              zh: '删除状态目录之前，请先停止守护进程。',
+            },
           });
         }
       }

@@ -72,7 +72,7 @@ export const ETCD_ZH = {
     '请重新执行同一命令：它会列出当前的差异。',
   ),
   MEMBER_CHANGE_REFUSED: {
-    what: ({ reasonZh, endpoint }) => `成员变更被拒绝${at(reasonZh, endpoint)}`,
+    what: ({ endpoint }) => `成员变更被拒绝${at(endpoint)}`,
     why: '该变更可能使集群失去法定人数（quorum），或 etcd 目前不允许。',
     remedy: '请用 `etcd-ops members` 查看，并先让所有成员恢复健康。',
   },

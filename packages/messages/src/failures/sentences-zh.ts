@@ -55,8 +55,7 @@ const REPOSITORY = {
   NO_BACKUP: {
     what: ({ cluster, timeline, damaged, incomplete, key }) =>
       [
-        `集群${cluster === undefined ? '' : ` ${cluster} `}没有完整的全量备份`,
-        ...(timeline === undefined ? [] : [`时间线 ${timeline}`]),
+        `集群${cluster === undefined ? '' : ` ${cluster} `}${timeline === undefined ? '' : `的时间线 ${timeline} `}没有完整的全量备份`,
         ...(damaged === undefined || damaged === 0 ? [] : [`已损坏 ${damaged} 个${at(key)}`]),
         ...(incomplete === undefined || incomplete === 0 ? [] : [`不完整 ${incomplete} 个${at(key)}`]),
       ].join('；'),

@@ -224,7 +224,13 @@ export class MirrorTarget {
 
 export function tooLarge({ key, value }: KeyWrite): EtcdOpsError {
   return new EtcdOpsError('LIMIT_EXCEEDED', {
-    message: `The target refuses the value of ${keyText(key)}: ${value?.length ?? 0} bytes are more than its --max-request-bytes allows`,
-    remedy: 'Start the etcd of the target with a higher --max-request-bytes; the mirror then continues.',
+    message: {
+      en: `The target refuses the value of ${keyText(key)}: ${value?.length ?? 0} bytes are more than its --max-request-bytes allows`,
+      zh: `目标拒绝了 ${keyText(key)} 的值：${value?.length ?? 0} 字节超过了其 --max-request-bytes`,
+    },
+    remedy: {
+      en: 'Start the etcd of the target with a higher --max-request-bytes; the mirror then continues.',
+      zh: '请用更大的 --max-request-bytes 启动目标 etcd；镜像随后会继续。',
+    },
   });
 }

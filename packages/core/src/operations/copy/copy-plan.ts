@@ -89,8 +89,14 @@ function assertOneOrigin({ source, target }: CopySides, targetName: string): voi
     if (record === undefined || own === undefined || isDeepStrictEqual(record, own)) continue;
     const { cluster } = source.inventory;
     throw new EtcdOpsError('STORE_EXISTS', {
-      message: `${targetName} has backups of another cluster under the name ${cluster}: the cluster ${record.clusterId}, since ${record.startedAt}. Those to be copied are of the cluster ${own.clusterId}, since ${own.startedAt}`,
-      remedy: 'Nothing was copied. Give each cluster a destination of its own: another bucket or folder.',
+      message: {
+        en: `${targetName} has backups of another cluster under the name ${cluster}: the cluster ${record.clusterId}, since ${record.startedAt}. Those to be copied are of the cluster ${own.clusterId}, since ${own.startedAt}`,
+        zh: `${targetName} 中名为 ${cluster} 的备份属于另一个集群 ${record.clusterId}，而要复制的属于集群 ${own.clusterId}`,
+      },
+      remedy: {
+        en: 'Nothing was copied. Give each cluster a destination of its own: another bucket or folder.',
+        zh: '未复制任何内容。请为每个集群使用单独的副本位置：另一个 bucket 或目录。',
+      },
       facts: { key: timelineRecordKey(cluster, timeline) },
     });
   }
@@ -198,9 +204,14 @@ class CopyPlanner {
 
 export function otherObject(key: string, targetName: string): EtcdOpsError {
   return new EtcdOpsError('STORE_EXISTS', {
-    message: `${key} exists in ${targetName} with other content than in the source`,
-    remedy:
-      'Nothing was overwritten. Copy into an empty folder, or find out who else writes there: one repository has one writer and one origin.',
+    message: {
+      en: `${key} exists in ${targetName} with other content than in the source`,
+      zh: `${targetName} 中已有 ${key}，且内容与源不同`,
+    },
+    remedy: {
+      en: 'Nothing was overwritten. Copy into an empty folder, or find out who else writes there: one repository has one writer and one origin.',
+      zh: '未覆盖任何内容。请复制到空目录，或查明还有谁在写入：一个仓库只能有一个写入者和一个来源。',
+    },
     facts: { key },
   });
 }

@@ -18,7 +18,7 @@ export function noDeletion(words: Partial<PastWords>, { timelines }: Inventory, 
   return new EtcdOpsError(code, {
     message: {
       en: `The backups of timeline ${timeline} contain no deletion of ${describeSelection(words)}`,
-      zh: `时间线 ${timeline} 的备份中没有所选内容的删除记录`,
+      zh: `时间线 ${timeline} 的备份中没有以下内容的删除记录：${describeSelectionZh(words).trim()}`,
     },
     remedy: {
       en: remedy.join(' '),
@@ -33,4 +33,12 @@ function describeSelection({ keys = [], prefix, namespaces, kinds, names }: Part
   const named = names === undefined ? '' : ` named ${names.join(', ')}`;
   const within = namespaces === undefined ? '' : ` in the namespace ${namespaces.join(', ')}`;
   return `${kinds?.join(', ') ?? 'objects'}${named}${within}`;
+}
+
+function describeSelectionZh({ keys = [], prefix, namespaces, kinds, names }: Partial<PastWords>): string {
+  if (prefix !== undefined) return ` ${prefix} 下的 key`;
+  if (keys.length > 0) return ` ${keys.join('、')}`;
+  const within = namespaces === undefined ? '' : `命名空间 ${namespaces.join('、')} 中`;
+  const named = names === undefined ? '' : `名为 ${names.join('、')} `;
+  return `${within}${named}${within === '' && named === '' ? '' : '的'}${kinds === undefined ? '对象' : ` ${kinds.join('、')}`}`;
 }

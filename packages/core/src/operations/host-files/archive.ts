@@ -66,8 +66,11 @@ export async function unpackHostFiles(name: string, packed: Buffer): Promise<Hos
     assertTree(files);
   } catch (cause) {
     throw new EtcdOpsError('OBJECT_DAMAGED', {
-      message: `${name} does not hold the files of a host`,
-      remedy: 'Use the files beside another full: `etcd-ops list` shows them.',
+      message: { en: `${name} does not hold the files of a host`, zh: `${name} 中不是主机的文件` },
+      remedy: {
+        en: 'Use the files beside another full: `etcd-ops list` shows them.',
+        zh: '请使用另一个全量备份旁的文件：`etcd-ops list` 会列出它们。',
+      },
       facts: { key: name },
       cause,
     });

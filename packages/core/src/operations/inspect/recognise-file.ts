@@ -60,8 +60,11 @@ export function recogniseFile(path: string): RecognisedFile {
   if (kind !== undefined) return { kind, codec, bytes: facts.size };
   const begins = head.length === 0 ? 'it is empty' : `it begins with ${head.subarray(0, 16).toString('hex')}`;
   throw new EtcdOpsError('OBJECT_DAMAGED', {
-    message: `${path} is not a file of etcd or etcd-ops: ${begins}`,
-    remedy: 'Name a full, a delta, a manifest, a .wal, a .snap, a db or a data directory.',
+    message: { en: `${path} is not a file of etcd or etcd-ops: ${begins}`, zh: `${path} 不是 etcd 或 etcd-ops 的文件` },
+    remedy: {
+      en: 'Name a full, a delta, a manifest, a .wal, a .snap, a db or a data directory.',
+      zh: '请指定全量备份、增量、manifest、.wal、.snap、db 或数据目录。',
+    },
   });
 }
 

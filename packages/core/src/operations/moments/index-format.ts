@@ -46,7 +46,10 @@ export interface IndexedRow {
 /** Only the cache has indexes, so a damaged one can be rebuilt at any time. */
 export function indexDamaged(path: string, rule: string): EtcdOpsError {
   return new EtcdOpsError('DISK_FAILED', {
-    message: `${path} is damaged: ${rule}`,
-    remedy: 'Remove the folder that contains it; the next call builds the index again.',
+    message: { en: `${path} is damaged: ${rule}`, zh: `索引 ${path} 已损坏` },
+    remedy: {
+      en: 'Remove the folder that contains it; the next call builds the index again.',
+      zh: '请删除它所在的目录；下次调用会重建索引。',
+    },
   });
 }

@@ -164,8 +164,8 @@ function makePrivate(path: string): void {
   } catch (cause) {
     if (cause instanceof EtcdOpsError) throw cause;
     throw new EtcdOpsError('DISK_FAILED', {
-      message: `The cache directory ${path} cannot be created`,
-      remedy: 'Name another directory with --cache-dir.',
+      message: { en: `The cache directory ${path} cannot be created`, zh: `无法创建缓存目录 ${path}` },
+      remedy: { en: 'Name another directory with --cache-dir.', zh: '请用 --cache-dir 指定其他目录。' },
       facts: { path },
       cause,
     });

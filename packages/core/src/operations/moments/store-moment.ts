@@ -160,7 +160,10 @@ export class StoreMoment implements StoredMoment {
     if (value !== undefined) return scanKeyValue(value);
     throw new EtcdOpsError('BOLT_DAMAGED', {
       message: `${file.path}: page ${page} does not hold the row of revision ${main} that its index names: the file was changed since`,
-      remedy: 'Repeat the call: the index of a changed file is built again.',
+      remedy: {
+        en: 'Repeat the call: the index of a changed file is built again.',
+        zh: '请重新执行：文件改变后会重建其索引。',
+      },
     });
   }
 }

@@ -78,6 +78,9 @@ export async function readWholeTail(
 function tooMuch(segments: readonly WalSegment[], afterIndex: number): EtcdOpsError {
   return new EtcdOpsError('LIMIT_EXCEEDED', {
     message: `${segments.at(-1)?.path}: the log holds more than ${TAIL_BYTES_MAX} bytes behind entry ${afterIndex}, the last that the database has`,
-    remedy: 'Start an etcd of the same version from a copy of the directory, and take a snapshot of it.',
+    remedy: {
+      en: 'Start an etcd of the same version from a copy of the directory, and take a snapshot of it.',
+      zh: '请用该目录的副本启动相同版本的 etcd，再对它做快照。',
+    },
   });
 }

@@ -67,9 +67,14 @@ export function livePins(records: RetentionRecords, nowMs: number): StoredRecord
   const unreadable = records.damaged.find(({ kind }) => kind === 'pin');
   if (unreadable !== undefined) {
     throw new EtcdOpsError('MANIFEST_DAMAGED', {
-      message: `The pin ${unreadable.key} cannot be read, so what it protects is unknown: ${unreadable.reason}`,
-      remedy:
-        'Nothing is removed until it is gone: `etcd-ops unpin` takes it away by its id, and `pin` makes a new one.',
+      message: {
+        en: `The pin ${unreadable.key} cannot be read, so what it protects is unknown: ${unreadable.reason}`,
+        zh: `无法读取固定点 ${unreadable.key}，因此不知道它保护的是什么`,
+      },
+      remedy: {
+        en: 'Nothing is removed until it is gone: `etcd-ops unpin` takes it away by its id, and `pin` makes a new one.',
+        zh: '在它消失之前不会删除任何内容：`etcd-ops unpin` 可按 ID 解除它，`pin` 可重新固定。',
+      },
     });
   }
   return records.pins.filter(({ record }) => record.until === undefined || Date.parse(record.until) > nowMs);

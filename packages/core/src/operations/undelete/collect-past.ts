@@ -100,7 +100,10 @@ function isMarked({ stored }: ReadPastKey): boolean {
 
 function tooMuch(): EtcdOpsError {
   return new EtcdOpsError('LIMIT_EXCEEDED', {
-    message: `The selected keys have more than ${PAST_BYTES_MAX / 1024 ** 3} GiB`,
-    remedy: 'Restore them in parts: by namespace, kind or prefix.',
+    message: {
+      en: `The selected keys have more than ${PAST_BYTES_MAX / 1024 ** 3} GiB`,
+      zh: `所选的 key 超过 ${PAST_BYTES_MAX / 1024 ** 3} GiB`,
+    },
+    remedy: { en: 'Restore them in parts: by namespace, kind or prefix.', zh: '请按命名空间、类型或前缀分批恢复。' },
   });
 }

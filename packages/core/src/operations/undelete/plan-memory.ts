@@ -43,9 +43,14 @@ export const SERVICE_PLANS = new PlanMemory(256 * MIB);
 
 function tooLarge(bytesMax: number): EtcdOpsError {
   return new EtcdOpsError('LIMIT_EXCEEDED', {
-    message: `The selected keys need more than ${bytesMax / MIB} MiB of memory, the limit for a plan of a service`,
-    remedy:
-      'Choose a namespace or a longer prefix, or run `etcd-ops undelete` without --nats where it can read the backups itself.',
+    message: {
+      en: `The selected keys need more than ${bytesMax / MIB} MiB of memory, the limit for a plan of a service`,
+      zh: `所选的 key 需要超过 ${bytesMax / MIB} MiB 的内存，即服务中单个计划的上限`,
+    },
+    remedy: {
+      en: 'Choose a namespace or a longer prefix, or run `etcd-ops undelete` without --nats where it can read the backups itself.',
+      zh: '请选择一个命名空间或更长的前缀，或在能直接读取备份的地方运行 `etcd-ops undelete`（不带 --nats）。',
+    },
   });
 }
 

@@ -218,7 +218,13 @@ class StepWriter {
 
 function tooLarge({ key, value }: WriteStep): EtcdOpsError {
   return new EtcdOpsError('LIMIT_EXCEEDED', {
-    message: `etcd refuses the value of ${nameOfKey(key)}: ${value?.length ?? 0} bytes are more than its --max-request-bytes allows`,
-    remedy: 'Start etcd with a higher --max-request-bytes and run the same command again.',
+    message: {
+      en: `etcd refuses the value of ${nameOfKey(key)}: ${value?.length ?? 0} bytes are more than its --max-request-bytes allows`,
+      zh: `etcd 拒绝了 ${nameOfKey(key)} 的值：${value?.length ?? 0} 字节超过了其 --max-request-bytes`,
+    },
+    remedy: {
+      en: 'Start etcd with a higher --max-request-bytes and run the same command again.',
+      zh: '请用更大的 --max-request-bytes 启动 etcd，然后重新执行同一命令。',
+    },
   });
 }

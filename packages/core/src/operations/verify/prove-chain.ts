@@ -253,7 +253,10 @@ async function makeScratch(scratch: string, plan: RestorePlan, options: ProveCha
   }
   await rm(scratch, { recursive: true, force: true });
   throw new EtcdOpsError('DISK_FAILED', {
-    message: `${scratchDir} does not have the ${needed} free bytes that the proof needs`,
-    remedy: 'Make room, or name another scratch directory.',
+    message: {
+      en: `${scratchDir} does not have the ${needed} free bytes that the proof needs`,
+      zh: `${scratchDir} 没有验证所需的 ${needed} 字节可用空间`,
+    },
+    remedy: { en: 'Make room, or name another scratch directory.', zh: '请腾出空间，或指定其他临时目录。' },
   });
 }
