@@ -102,6 +102,13 @@ describe.each(distinctEtcdVersions())('a watch on etcd %s', (version) => {
     }
     expect(splits).toBeGreaterThan(0);
 
+    const parts = new WatchRows();
+    const inParts = member.watch({ startRevision: 1, partBytes: 50_000, sink: parts });
+    await reaches(parts, revision);
+    inParts.cancel();
+    expectSameRows(parts, file);
+    expect(parts.incompleteBatches).toBeGreaterThan(0);
+
     const second = await hardLoad({ ...load, seed: 12 });
     expect(second.compactions.length).toBeGreaterThan(0);
     await whenExpired(member, second.shortLeases);

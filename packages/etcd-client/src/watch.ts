@@ -13,7 +13,7 @@ import { WatchScanner, type RowSink, type WatchResponseFacts } from './wire/watc
 export interface WatchSink extends RowSink {
   /** etcd accepted the watch. `headerRevision` is the store's revision at that time. */
   created(headerRevision: number, clusterId: bigint, memberId: bigint): void;
-  /** The end of one response; `complete` is false when the last revision continues in the next response (`fragment`). */
+  /** The end of one response; `complete` is false when the last revision continues in the next response (`fragment`, `partBytes`). */
   batch(complete: boolean, headerRevision: number): void;
   /** etcd reports the store's revision, without events. */
   progress(headerRevision: number): void;
@@ -24,8 +24,13 @@ export interface WatchOptions {
   startRevision: number;
   /** Default: all keys. */
   range?: WatchRange | undefined;
-  /** Lets etcd split large responses: see WatchSink.batch. */
+  /**
+   * Lets etcd split large responses: see WatchSink.batch. etcd measures the whole fragment again for each event that it adds
+   * (`sendFragments` in v3rpc/watch.go), which takes it a minute for 2 MB of small rows.
+   */
   fragment?: boolean | undefined;
+  /** Splits larger responses on this side while they arrive, with the same effect on the sink. A watch in segments ignores it. */
+  partBytes?: number | undefined;
   signal?: AbortSignal | undefined;
   /** Timeout for etcd to accept the watch; default `requestTimeoutMs`. */
   createTimeoutMs?: number | undefined;
@@ -48,6 +53,8 @@ export class Watch {
   #call: MessageCall | undefined;
   #token: CallToken | undefined;
   #createTimer: NodeJS.Timeout | undefined;
+  /** Of a response whose last part is still to come. */
+  #begun: WatchResponseFacts | undefined;
   #created = false;
   #loggedInAgain = false;
   #paused = false;
@@ -99,6 +106,7 @@ export class Watch {
       startRevision,
       range,
       fragment = false,
+      partBytes,
       createTimeoutMs = this.#connection.requestTimeoutMs,
     } = this.#options;
     try {
@@ -107,7 +115,8 @@ export class Watch {
       if (this.#ended) return;
       const call = this.#connection.stream(WATCH_METHOD, token, {
         ...REQUIRE_LEADER,
-        onMessage: (message) => this.#onMessage(call, message),
+        partBytes,
+        onMessage: (message, isPart) => this.#onMessage(call, message, isPart),
         onEnd: (outcome) => this.#onEnd(call, outcome),
       });
       this.#call = call;
@@ -127,16 +136,25 @@ export class Watch {
     if (!this.#paused) this.#call?.readNext();
   }
 
-  #onMessage(call: MessageCall, message: Buffer): void {
+  #onMessage(call: MessageCall, message: Buffer, isPart: boolean): void {
     if (this.#ended || call !== this.#call) return;
     try {
-      const facts = this.#scanner.scan(message);
-      if (!this.#ended) this.#deliver(facts);
+      const facts = this.#scanner.scan(message, this.#begun);
+      this.#begun = isPart ? facts : undefined;
+      if (this.#ended) return;
+      if (isPart) this.#deliverPart(facts);
+      else this.#deliver(facts);
     } catch (error) {
       this.#fail(error);
     }
     // After an expired login, the call has been replaced.
     if (!this.#ended && call === this.#call) this.#readNext();
+  }
+
+  /** etcd writes the fields of a response in the order of their numbers, so the header comes before the events. */
+  #deliverPart({ header, eventCount }: WatchResponseFacts): void {
+    if (header !== undefined) this.#onHeader(header);
+    if (eventCount > 0) this.#options.sink.batch(false, header?.revision ?? 0);
   }
 
   #deliver(facts: WatchResponseFacts): void {

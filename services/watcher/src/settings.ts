@@ -21,11 +21,14 @@ export const watcherSettings = z.object({
   lingerMs: integerSetting({ min: 0, max: 1_000, default: 5 }).describe(
     'In a steady flow, one frame is sent in this time, with everything that arrives meanwhile.',
   ),
+  busyLingerMs: integerSetting({ min: 0, max: 1_000, default: 20 }).describe(
+    'The same for a flow that has lasted some seconds; fewer frames take less CPU of watcher, NATS and uploader.',
+  ),
   gatheredBytesMax: integerSetting({ min: KIB, max: 1024 * MIB, default: 8 * MIB }).describe(
     'Rows gathered in memory before the watch is paused.',
   ),
   fragmentRowBytesMin: integerSetting({ min: 0, max: 1024 * MIB, default: 4 * KIB }).describe(
-    'Above this mean row size, etcd is asked to split its responses (`fragment`).',
+    'Above this mean row size, etcd is asked to split its responses (`fragment`) in a catch-up in segments.',
   ),
   plainRevisionsMax: integerSetting({ min: 1, max: 1_000_000, default: 10_000 }).describe(PLAIN),
   plainBytesMax: integerSetting({ min: 1, max: 1024 * MIB, default: 16 * MIB }).describe(PLAIN),

@@ -4,6 +4,8 @@ import { Random } from '@etcd-ops/core';
 import { eventually } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { close, GRPC, listen } from '../testing/http2-answers.ts';
+import { ByteReader } from '../wire/byte-reader.ts';
+import { ByteWriter } from '../wire/byte-writer.ts';
 import { prefixed } from './call-frame.ts';
 import { RECEIVE_MESSAGE_BYTES_MAX } from './channel-options.ts';
 import type { CallStatus } from './etcd-failure.ts';
@@ -31,7 +33,11 @@ async function serve(answer: (stream: ServerHttp2Stream) => void) {
   };
 }
 
-function open(target: string, onMessage: (message: Buffer, call: MessageCall) => void) {
+function open(
+  target: string,
+  onMessage: (message: Buffer, call: MessageCall, isPart: boolean) => void,
+  partBytes?: number,
+) {
   const ends: CallStatus[] = [];
   const call: MessageCall = new MessageCall({
     address: { endpoint: target, target, secure: false },
@@ -40,7 +46,8 @@ function open(target: string, onMessage: (message: Buffer, call: MessageCall) =>
     path: '/service/Method',
     token: undefined,
     requireLeader: true,
-    onMessage: (message) => onMessage(message, call),
+    partBytes,
+    onMessage: (message, isPart) => onMessage(message, call, isPart),
     onEnd: (outcome) => void ends.push(outcome),
   });
   return { call, ends };
@@ -76,6 +83,34 @@ test.each([1, 2, 3])('messages arrive complete and in order, however they are sp
   expect(got.map((message) => message.length)).toEqual(messages.map((message) => message.length));
   expect(got.every((message, index) => message.equals(messages[index]!))).toBe(true);
   expect(server.headers[0]).toMatchObject({ hasleader: 'true' });
+});
+
+test.each([1, 2, 3])('large messages arrive in parts of whole fields (seed %i)', async (seed) => {
+  const random = new Random(seed);
+  const partBytes = 20_000;
+  const messageOf = (lengths: readonly number[]): Buffer =>
+    lengths
+      .reduce((writer, length) => writer.bytes(11, random.bytes(length)).integer(2, length), new ByteWriter())
+      .finish();
+  const small = (count: number): number[] => Array.from({ length: count }, () => random.integer(1, 300));
+  const messages = [small(3), small(4_000), [], [700_000, ...small(500), 300_000], small(1)].map(messageOf);
+  const sizes = Array.from({ length: 7 }, () => random.integer(1, 40_000));
+  await using server = await serve((stream) => writePieces(stream, Buffer.concat(messages.map(prefixed)), sizes));
+  const got: Buffer[][] = [[]];
+  const onMessage = (message: Buffer, call: MessageCall, isPart: boolean): void => {
+    got.at(-1)!.push(Buffer.from(message));
+    if (!isPart) got.push([]);
+    if (random.pick([true, false])) call.readNext();
+    else setImmediate(() => call.readNext());
+  };
+  const { call, ends } = open(server.target, onMessage, partBytes);
+  call.readNext();
+  await eventually(() => ends.length > 0);
+  expect(ends).toEqual([{ code: status.OK, details: '' }]);
+  expect(messages.map((message, index) => message.equals(Buffer.concat(got[index]!)))).not.toContain(false);
+  expect(Math.max(...got[1]!.map(({ length }) => length))).toBeLessThan(partBytes + 64 * 1024);
+  // Throws at a field that is cut.
+  for (const reader of got.flat().map((part) => new ByteReader(part))) while (!reader.done) reader.skip(reader.tag());
 });
 
 test('a message arrives only when it was requested, and never before readNext returns', async () => {

@@ -1,5 +1,6 @@
 import { status } from '@grpc/grpc-js';
 import { freeBuffer } from '@etcd-ops/core';
+import { wholeFieldsLength } from '../wire/whole-fields.ts';
 import { ByteCall, type ByteCallOptions } from './byte-call.ts';
 import type { CallBesideOptions } from './call-beside.ts';
 import { PREFIX_BYTES } from './call-frame.ts';
@@ -9,7 +10,12 @@ import type { UnaryOutcome } from './unary-call.ts';
 
 export interface MessageCallOptions extends Omit<ByteCallOptions, 'request' | 'onData'> {
   /** Receives one message, which is valid only during the call. The next one comes only after `readNext`. */
-  onMessage(message: Buffer): void;
+  onMessage(message: Buffer, isPart: boolean): void;
+  /**
+   * Passes on a larger message in parts of about this size while it arrives, each of whole protobuf fields. `isPart` is false for the last
+   * one. The size limit then applies to a field, not to the message.
+   */
+  partBytes?: number | undefined;
 }
 
 /**
@@ -30,10 +36,12 @@ export class MessageCall {
   /** Received bytes that have not been parsed yet. */
   #chunk: Buffer = NOTHING;
   #position = 0;
-  /** State of the current message: bytes read of its prefix, its length, and bytes collected so far. */
+  /** State of the current message: bytes read of its prefix, its length without earlier parts, and bytes collected so far. */
   #prefixBytes = 0;
   #length = 0;
   #gathered = 0;
+  /** Length of the part that was delivered last, and is still in the buffer. */
+  #delivered = 0;
   #buffer: Buffer = NOTHING;
   #wanted = false;
   #reading = false;
@@ -98,7 +106,7 @@ export class MessageCall {
         const message = this.#next();
         if (message === undefined) continue;
         this.#wanted = false;
-        this.#options.onMessage(message);
+        this.#options.onMessage(message, this.#delivered > 0);
       }
     } finally {
       this.#reading = false;
@@ -107,18 +115,19 @@ export class MessageCall {
     if (this.#prefixBytes === 0 || this.#ended) this.#free();
   }
 
-  /** Pauses only between two messages: after the last delivered one, and before the next is requested. */
+  /** Pauses only between two messages or parts: after the last delivered one, and before the next is requested. */
   #pause(): void {
-    this.#free();
+    if (this.#prefixBytes === 0) this.#free();
     this.#paused = true;
     this.#call.pause();
   }
 
-  /** Parses on in the chunk; returns a message when one is complete. */
+  /** Parses on in the chunk; returns a message or a part when one is complete. */
   #next(): Buffer | undefined {
     if (this.#prefixBytes < PREFIX_BYTES) {
       if (!this.#prefix(this.#chunk[this.#position++]!)) return undefined;
     }
+    if (this.#delivered > 0) this.#dropPart();
     const chunk = this.#chunk;
     const left = this.#length - this.#gathered;
     const end = Math.min(this.#position + left, chunk.length);
@@ -129,13 +138,28 @@ export class MessageCall {
       this.#prefixBytes = 0;
       return chunk.subarray(start, end);
     }
-    if (this.#gathered === 0) this.#reserve(this.#length);
+    this.#reserve(this.#gathered + end - start);
     chunk.copy(this.#buffer, this.#gathered, start, end);
     this.#gathered += end - start;
-    if (!isWhole) return undefined;
+    if (!isWhole) return this.#part();
     this.#gathered = 0;
     this.#prefixBytes = 0;
     return this.#buffer.subarray(0, this.#length);
+  }
+
+  #part(): Buffer | undefined {
+    if (this.#gathered < (this.#options.partBytes ?? Infinity)) return undefined;
+    this.#delivered = wholeFieldsLength(this.#buffer, this.#gathered);
+    if (this.#delivered > 0) return this.#buffer.subarray(0, this.#delivered);
+    if (this.#gathered > RECEIVE_MESSAGE_BYTES_MAX) this.#refuse();
+    return undefined;
+  }
+
+  #dropPart(): void {
+    this.#buffer.copyWithin(0, this.#delivered, this.#gathered);
+    this.#gathered -= this.#delivered;
+    this.#length -= this.#delivered;
+    this.#delivered = 0;
   }
 
   /** Consumes one byte of the prefix; returns true when it was the last one. */
@@ -147,16 +171,24 @@ export class MessageCall {
     }
     this.#length = this.#length * 0x100 + byte;
     if (this.#prefixBytes < PREFIX_BYTES) return false;
-    if (this.#length <= RECEIVE_MESSAGE_BYTES_MAX) return true;
-    const details = `a message of ${this.#length} bytes is larger than max (${RECEIVE_MESSAGE_BYTES_MAX})`;
-    this.fail({ code: status.RESOURCE_EXHAUSTED, details });
+    if (this.#length <= RECEIVE_MESSAGE_BYTES_MAX || this.#options.partBytes !== undefined) return true;
+    this.#refuse();
     return false;
   }
 
-  #reserve(bytes: number): void {
-    if (bytes <= this.#buffer.length) return;
+  #refuse(): void {
+    const details = `a message of ${this.#length} bytes is larger than max (${RECEIVE_MESSAGE_BYTES_MAX})`;
+    this.fail({ code: status.RESOURCE_EXHAUSTED, details });
+  }
+
+  /** Makes room for the whole message, or for a part: that grows until it has a whole field. */
+  #reserve(needed: number): void {
+    if (needed <= this.#buffer.length) return;
+    const bytes = Math.min(this.#length, 2 * Math.max(needed, this.#options.partBytes ?? Infinity));
+    const larger = Buffer.allocUnsafeSlow(Math.ceil(bytes / BUFFER_BYTES_STEP) * BUFFER_BYTES_STEP);
+    this.#buffer.copy(larger, 0, 0, this.#gathered);
     this.#free();
-    this.#buffer = Buffer.allocUnsafeSlow(Math.ceil(bytes / BUFFER_BYTES_STEP) * BUFFER_BYTES_STEP);
+    this.#buffer = larger;
   }
 
   #free(): void {

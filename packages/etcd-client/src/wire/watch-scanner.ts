@@ -1,5 +1,6 @@
 import { ByteSlice } from '@etcd-ops/core';
 import { ByteReader, malformed } from './byte-reader.ts';
+import { RepeatedNumber } from './repeated-number.ts';
 import { decodeHeader, type ResponseHeader } from './responses.ts';
 
 /** Receives the rows of a watch: called synchronously, in order. Nothing is allocated per event. */
@@ -35,7 +36,13 @@ const KV_MOD_REVISION = 0x18;
 const KV_VERSION = 0x20;
 const KV_VALUE = 0x2a;
 const KV_LEASE = 0x30;
-/** `events` of a WatchResponse. */
+/** Tags of a ResponseHeader. */
+const HEADER_CLUSTER_ID = 0x08;
+const HEADER_MEMBER_ID = 0x10;
+const HEADER_REVISION = 0x18;
+const HEADER_RAFT_TERM = 0x20;
+/** `header` and `events` of a WatchResponse. */
+const RESPONSE_HEADER = (1 << 3) | 2;
 export const RESPONSE_EVENT = (11 << 3) | 2;
 
 const NOTHING = Buffer.alloc(0);
@@ -50,9 +57,11 @@ export class WatchScanner {
   stopped = false;
   readonly #reader = new ByteReader(Buffer.alloc(0));
   readonly #value = new ByteSlice();
-  // Events of one lease usually follow one another: the last id is kept, so that it is not created again each time.
-  #lease = 0n;
-  #leaseBytes = Buffer.alloc(0);
+  readonly #clusterId = new RepeatedNumber('uint64');
+  readonly #memberId = new RepeatedNumber('uint64');
+  readonly #raftTerm = new RepeatedNumber('uint64');
+  /** Events of one lease usually follow one another. */
+  readonly #lease = new RepeatedNumber('int64');
 
   constructor(sink: RowSink) {
     this.#sink = sink;
@@ -60,10 +69,10 @@ export class WatchScanner {
 
   /**
    * Passes each event to the sink and returns the other fields.
+   * @param facts Those of the earlier parts of the same response.
    * @throws EtcdOpsError ETCD_FAILED when the bytes are malformed; rows before the error have already been delivered.
    */
-  scan(message: Buffer): WatchResponseFacts {
-    const facts = emptyFacts();
+  scan(message: Buffer, facts = emptyFacts()): WatchResponseFacts {
     const reader = this.#reader;
     reader.reset(message);
     while (reader.position < message.length && !this.stopped) {
@@ -72,6 +81,9 @@ export class WatchScanner {
         const length = reader.length();
         this.#event(reader.position + length);
         facts.eventCount++;
+      } else if (tag === RESPONSE_HEADER) {
+        const length = reader.length();
+        facts.header = this.#header(reader.position + length);
       } else {
         readFact(facts, reader, tag);
       }
@@ -139,7 +151,7 @@ export class WatchScanner {
       } else {
         reader.position = tag === KV_MOD_REVISION || tag === KV_LEASE ? position : fieldStart;
         if (tag === KV_MOD_REVISION) mainRevision = reader.number();
-        else if (tag === KV_LEASE) lease = this.#leaseId();
+        else if (tag === KV_LEASE) lease = this.#lease.read(reader);
         else reader.skip(reader.tag());
         position = reader.position;
       }
@@ -150,27 +162,23 @@ export class WatchScanner {
     else this.#sink.row(mainRevision, false, this.#value.move(bytes, start, end), lease);
   }
 
-  #leaseId(): bigint {
+  /** A busy watch gets a response for each revision, and their headers differ only in it. */
+  #header(end: number): ResponseHeader {
     const reader = this.#reader;
-    const start = reader.position;
-    const known = this.#leaseBytes;
-    const knownEnd = start + known.length;
-    if (known.length > 0 && knownEnd <= reader.end && equalAt(reader.bytes, start, known)) {
-      reader.position = knownEnd;
-      return this.#lease;
+    const messageEnd = reader.end;
+    const header = { clusterId: 0n, memberId: 0n, revision: 0, raftTerm: 0n };
+    reader.end = end;
+    while (reader.position < end) {
+      const tag = reader.tag();
+      if (tag === HEADER_CLUSTER_ID) header.clusterId = this.#clusterId.read(reader);
+      else if (tag === HEADER_MEMBER_ID) header.memberId = this.#memberId.read(reader);
+      else if (tag === HEADER_REVISION) header.revision = reader.number();
+      else if (tag === HEADER_RAFT_TERM) header.raftTerm = this.#raftTerm.read(reader);
+      else reader.skip(tag);
     }
-    this.#lease = reader.int64();
-    this.#leaseBytes = Buffer.from(reader.bytes.subarray(start, reader.position));
-    return this.#lease;
+    reader.end = messageEnd;
+    return header;
   }
-}
-
-/** A varint marks its own end, so equal bytes mean an equal number. */
-function equalAt(bytes: Buffer, offset: number, expected: Buffer): boolean {
-  for (let index = 0; index < expected.length; index++) {
-    if (bytes[offset + index] !== expected[index]) return false;
-  }
-  return true;
 }
 
 export function emptyFacts(): WatchResponseFacts {

@@ -93,14 +93,14 @@ export class CaptureMemory {
 
   /**
    * Returns true when etcd should split responses. Splitting bounds their size, but its cost grows with the square of the events in a
-   * fragment: a minute for 2 MB of small rows. So it is requested where rows are large; while the row size is unknown, where the backlog is
-   * large.
+   * fragment, so the deletion of a large prefix would arrive minutes late. A plain watch splits responses itself. Segments wait in memory
+   * as whole responses: for them it is requested where rows are large; while the row size is unknown, where the backlog is large.
    */
-  wantsFragments(rowBytesMin: number, revisionsBehind: number, revisionBytes = this.#revisionBytesHint): boolean {
+  wantsFragments(rowBytesMin: number, segments?: { revisionsBehind: number; revisionBytes: number }): boolean {
     if (this.#fragmentAlways) return true;
+    if (segments === undefined) return false;
     if (this.#rowCount >= ROWS_SEEN_MIN) return this.#rowBytes / this.#rowCount >= rowBytesMin;
-    if (revisionBytes === undefined) return true;
-    return Math.min(revisionsBehind, RESPONSE_REVISIONS_MAX) * revisionBytes > WHOLE_BYTES_MAX;
+    return Math.min(segments.revisionsBehind, RESPONSE_REVISIONS_MAX) * segments.revisionBytes > WHOLE_BYTES_MAX;
   }
 
   /** A revision that is missing for the second time will not arrive any more. */

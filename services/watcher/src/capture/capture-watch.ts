@@ -23,6 +23,9 @@ export interface CaptureWatchOptions {
   signal: AbortSignal;
 }
 
+/** A response has up to a thousand revisions of any size. In parts it takes little memory, and a pause takes effect inside it. */
+const PART_BYTES = 512 * 1024;
+
 /** Why this side ended a watch, so that the next session chooses again how to catch up; `hole`: where it continues. */
 export type GivenUp = 'stalled' | 'behind' | 'hole';
 
@@ -64,7 +67,7 @@ export class CaptureWatch implements WatchSink {
     const common = { startRevision: anchor, fragment, signal, sink: this };
     this.#watch =
       segments === undefined
-        ? member.watch(common)
+        ? member.watch({ ...common, partBytes: PART_BYTES })
         : member.watchSegments({ ...common, headRevision: segments.headRevision, segments: segments.limits });
     this.closed = this.#watch.closed.then((end) => this.#close(end));
   }

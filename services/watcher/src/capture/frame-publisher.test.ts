@@ -12,7 +12,14 @@ import { createCaptureMetrics } from '../metrics.ts';
 
 /** Creates a capture from revision 5 on, with a member and a writer that the test controls. */
 function world(
-  options: { compacted?: number; guardBacklogs?: boolean; holdAcks?: boolean; lingerMs?: number; clock?: Clock } = {},
+  options: {
+    compacted?: number;
+    guardBacklogs?: boolean;
+    holdAcks?: boolean;
+    lingerMs?: number;
+    busyLingerMs?: number;
+    clock?: Clock;
+  } = {},
 ) {
   const closed = Promise.withResolvers<WatchEnd>();
   const asked: number[] = [];
@@ -75,9 +82,20 @@ function world(
   };
   const trigger = { published: () => undefined } as unknown as DeltaTrigger;
   const guardBacklogs = options.guardBacklogs ?? true;
-  const { lingerMs = 0, clock = systemClock } = options;
+  const { lingerMs = 0, busyLingerMs = 0, clock = systemClock } = options;
   const publisher = new FramePublisher(
-    { writer, telemetry, leases, trigger, guardBacklogs, leaseRecordsPerFrameMax: 10, lingerMs, clock, signal },
+    {
+      writer,
+      telemetry,
+      leases,
+      trigger,
+      guardBacklogs,
+      leaseRecordsPerFrameMax: 10,
+      lingerMs,
+      busyLingerMs,
+      clock,
+      signal,
+    },
     { timeline: 1, clusterId: 7n, revision: 5, digest: null, digestRows: 0 },
   );
   const done = publisher.run(watch);
@@ -128,6 +146,20 @@ describe('FramePublisher', () => {
     closed.resolve({ kind: 'aborted' });
     await done;
     expect(sleeps).toHaveLength(1);
+  });
+
+  it('sends a burst of 200 frames at once, and a flow that goes on at the longer interval', async () => {
+    const sleeps: number[] = [];
+    const clock: Clock = { now: Date.now, sleep: (ms) => Promise.resolve(void sleeps.push(ms)) };
+    const { batch, published, done, closed } = world({ busyLingerMs: 3_600_000, clock });
+    batch([5], 5);
+    for (let frames = 1; frames <= 210; frames++) {
+      batch([5 + frames], 5 + frames);
+      while (published.length < frames) await new Promise((resolve) => setImmediate(resolve));
+    }
+    expect(sleeps.map((ms) => Math.round(ms / 3_600_000))).toEqual(Array.from({ length: 9 }, () => 1));
+    closed.resolve({ kind: 'aborted' });
+    await done;
   });
 
   it('publishes every complete revision that arrived before the watch ended', async () => {

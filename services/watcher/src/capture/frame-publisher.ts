@@ -10,6 +10,9 @@ import type { LeaseTracker } from '../leases/lease-tracker.ts';
 import type { CaptureTelemetry } from '../metrics.ts';
 import type { RevisionHole } from './revision-assembler.ts';
 
+/** A frame has one time for all its revisions, so a burst keeps the short interval and its exact times. */
+const BURST_FRAMES = 200;
+
 /** Why publishing from a watch ended. */
 export type PublishEnd =
   | { kind: 'watch'; end: WatchEnd }
@@ -28,6 +31,8 @@ export interface PublisherOptions {
   leaseRecordsPerFrameMax: number;
   /** At most one frame per interval, unless more than one frame is waiting. */
   lingerMs: number;
+  /** The same interval once the flow is `BURST_FRAMES` ahead of it. */
+  busyLingerMs: number;
   guardBacklogs: boolean;
   clock: Clock;
   /** Aborted when no later session in this process continues: pending lease queries are then awaited after the watch has ended. */
@@ -60,6 +65,8 @@ export class FramePublisher {
   readonly #options: PublisherOptions;
   #point: PublishedPoint;
   #takenAtMs = -Infinity;
+  /** When the frames so far would have been taken at the interval of a busy flow. */
+  #pacedMs = -Infinity;
   #isAdmitted = false;
 
   constructor(options: PublisherOptions, point: PublishedPoint) {
@@ -96,7 +103,7 @@ export class FramePublisher {
       const overtaken = await this.#guard(watch);
       if (overtaken !== undefined) return { kind: 'overtaken', first: overtaken };
       const frame = watch.gatherer.take();
-      this.#takenAtMs = performance.now();
+      this.#noteTaken();
       const records = leases.take(leaseRecordsPerFrameMax);
       if (frame !== undefined || records.length > 0) {
         await this.#publish(frame ?? this.#frameWithoutRows(), records);
@@ -116,8 +123,18 @@ export class FramePublisher {
     return stopping?.aborted === true && !signal.aborted && leases.pendingCount > 0;
   }
 
+  #noteTaken(): void {
+    const { busyLingerMs } = this.#options;
+    const nowMs = performance.now();
+    this.#takenAtMs = nowMs;
+    // Full frames do not wait, and must not make later ones wait longer.
+    this.#pacedMs = Math.min(Math.max(this.#pacedMs, nowMs), nowMs + BURST_FRAMES * busyLingerMs) + busyLingerMs;
+  }
+
   async #linger(watch: CaptureWatch): Promise<void> {
-    const leftMs = this.#takenAtMs + this.#options.lingerMs - performance.now();
+    const { lingerMs, busyLingerMs } = this.#options;
+    const dueMs = Math.max(this.#takenAtMs + lingerMs, this.#pacedMs - BURST_FRAMES * busyLingerMs);
+    const leftMs = dueMs - performance.now();
     if (leftMs > 0 && !watch.gatherer.full && watch.end === undefined) await this.#options.clock.sleep(leftMs);
   }
 

@@ -151,7 +151,7 @@ async function capture(
     deltaBytesMax: spec.snapshots.deltaBytesMax,
   });
   const guardBacklogs = backlogNeedsGuard(open.version ?? (await versionOf(member)));
-  const { leaseRecordsPerFrameMax, lingerMs } = settings;
+  const { leaseRecordsPerFrameMax, lingerMs, busyLingerMs } = settings;
   const facts = recordFacts(open.point, tools);
   const publisher = new FramePublisher(
     {
@@ -162,6 +162,7 @@ async function capture(
       guardBacklogs,
       leaseRecordsPerFrameMax,
       lingerMs,
+      busyLingerMs,
       clock,
       stopping: tools.signal,
       admit: () => tools.claim.admit(tools.signal),
@@ -211,19 +212,22 @@ async function versionOf(member: EtcdMember): Promise<string> {
 }
 
 function createWatch(
-  { member, head, settings, memory, context, telemetry, signal }: SessionOptions,
+  { member, settings, memory, context, telemetry, signal }: SessionOptions,
   leases: LeaseTracker,
   { anchor, recorded, segments }: { anchor: number; recorded: string | null; segments: WatchInSegments | undefined },
 ): CaptureWatch {
   const { segmentRevisions, segmentsWaitingBytesMax: bytesMax } = settings;
-  const revisionsBehind = (segments?.headRevision ?? head.revision) - anchor;
+  const backlog = segments && {
+    revisionsBehind: segments.headRevision - anchor,
+    revisionBytes: segments.revisionBytes,
+  };
   let pausedAtMs = 0;
   return new CaptureWatch({
     member,
     anchor,
     recorded,
     limits: settings,
-    fragment: memory.wantsFragments(settings.fragmentRowBytesMin, revisionsBehind, segments?.revisionBytes),
+    fragment: memory.wantsFragments(settings.fragmentRowBytesMin, backlog),
     ...(segments === undefined
       ? {}
       : {

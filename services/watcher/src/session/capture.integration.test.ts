@@ -29,8 +29,7 @@ describe.each(versions.length === 0 ? ['none'] : versions)('watcher on etcd %s',
     await using etcd = await startEtcd({ version, extraFlags: HARD_LOAD_FLAGS });
     await put(etcd, 3);
     await using world = await World.open(etcd, version.startsWith('3.4') ? { natsVersion: '2.9' } : {});
-    // Limits that keep a compaction from overtaking the watcher, which would cause a gap (tested elsewhere). Transactions stay small as
-    // well, because a new watcher requests fragments, which cost etcd the square of their events: 20 s for 3,000 operations.
+    // Limits that keep a compaction from overtaking the watcher, which would cause a gap (tested elsewhere).
     const limits = { operations: 250, valueBytesMax: 300_000, txnOpsMax: 500, without: ['compact'] } as const;
     const load = (seed: number) => hardLoad({ endpoints: etcd.endpoints, seed, ...limits });
     {

@@ -1,0 +1,27 @@
+import type { ByteReader } from './byte-reader.ts';
+
+/** Reads a field of 64 bits that is mostly the same as the last time. Comparing its bytes costs far less than creating a bigint. */
+export class RepeatedNumber {
+  readonly #type: 'int64' | 'uint64';
+  #value = 0n;
+  #bytes: readonly number[] = [0];
+
+  constructor(type: 'int64' | 'uint64') {
+    this.#type = type;
+  }
+
+  read(reader: ByteReader): bigint {
+    const { bytes, position: start } = reader;
+    const known = this.#bytes;
+    let equal = 0;
+    while (equal < known.length && bytes[start + equal] === known[equal]) equal++;
+    // A varint marks its own end, so equal bytes mean an equal number.
+    if (equal === known.length && start + equal <= reader.end) {
+      reader.position = start + equal;
+    } else {
+      this.#value = reader[this.#type]();
+      this.#bytes = [...bytes.subarray(start, reader.position)];
+    }
+    return this.#value;
+  }
+}
