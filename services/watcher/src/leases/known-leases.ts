@@ -5,6 +5,8 @@ export interface KnownLease {
   epoch: number;
   /** Number of deletions that had been seen when it was last asked about. */
   deletions: number;
+  /** Answers in a row that repeated the recorded TTL. */
+  confirmations: number;
 }
 
 /**

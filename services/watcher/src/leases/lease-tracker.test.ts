@@ -200,6 +200,27 @@ describe('LeaseTracker', () => {
     expect(asked).toHaveLength(50);
   });
 
+  it('asks only once a second about an id whose answer stays the same, and still notices a new TTL', async () => {
+    const { live, asked, tracker, settle, advance } = world({ leaseAsksPerSecondMax: 100_000 });
+    live.set(1n, 60);
+    const putAfterDeletion = async (): Promise<void> => {
+      tracker.tombstone();
+      tracker.sight(1n);
+      await settle();
+    };
+    for (let put = 0; put < 30; put++) {
+      await putAfterDeletion();
+      advance(100);
+    }
+    expect(asked).toHaveLength(21);
+    tracker.take(9);
+    live.set(1n, 3_600);
+    await putAfterDeletion();
+    await tracker.listIfDue();
+    await settle();
+    expect(tracker.take(9)).toMatchObject([{ id: 1n, grantedTtlSeconds: 3_600 }]);
+  });
+
   it('detects it also when its last key was written before the next listing', async () => {
     const { live, asked, tracker, settle, advance } = world();
     live.set(1n, 60).set(2n, 60);

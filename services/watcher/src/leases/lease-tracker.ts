@@ -17,6 +17,8 @@ const RECORDS_MAX = 65_536;
 const RECHECKS_MAX = 1_000;
 /** Rate of such requests that do not wait for the next listing: in a busy cluster, every put follows a deletion. */
 const EARLY_RECHECKS_PER_SECOND = 20;
+/** After so many equal answers, a lease is asked about only once a second: Kubernetes gives one lease to the events of a whole minute. */
+const CONFIRMATIONS_MAX = 20;
 
 /**
  * Learns the TTL of each lease that a captured put names. Grants send no watch event, so a lease is asked about when it is first seen,
@@ -121,7 +123,8 @@ export class LeaseTracker {
     if (known !== undefined) {
       const isDue = known.epoch !== this.#epoch;
       if (!isDue && known.deletions === this.#deletions) return;
-      if (!this.#recheck(id, known, isDue)) {
+      const isSteady = !isDue && known.confirmations >= CONFIRMATIONS_MAX;
+      if (isSteady || !this.#recheck(id, known, isDue)) {
         if (this.#deferred.size < RECHECKS_MAX) this.#deferred.add(id);
         return;
       }
@@ -234,7 +237,7 @@ export class LeaseTracker {
       this.#skippedCount++;
       return false;
     }
-    this.#known.set(id, { grantedTtlSeconds: -1, epoch: this.#epoch, deletions: this.#deletions });
+    this.#known.set(id, { grantedTtlSeconds: -1, epoch: this.#epoch, deletions: this.#deletions, confirmations: 0 });
     return true;
   }
 
@@ -290,11 +293,15 @@ export class LeaseTracker {
     // An id can be granted again with another TTL: ask again when it is next seen.
     if (gone) this.#known.delete(id);
     else if (known === undefined) {
-      this.#known.set(id, { grantedTtlSeconds, epoch: this.#epoch, deletions: this.#deletions });
+      this.#known.set(id, { grantedTtlSeconds, epoch: this.#epoch, deletions: this.#deletions, confirmations: 0 });
     } else if (known.grantedTtlSeconds === grantedTtlSeconds) {
+      known.confirmations++;
       if (!this.#records.some((record) => record.id === id)) this.#unsettled.settled(id);
       return;
-    } else known.grantedTtlSeconds = grantedTtlSeconds;
+    } else {
+      known.grantedTtlSeconds = grantedTtlSeconds;
+      known.confirmations = 0;
+    }
     this.#learned({ id, grantedTtlSeconds, askedAtRevision: answer.revision, source: gone ? 'gone' : 'ttl' });
   }
 
