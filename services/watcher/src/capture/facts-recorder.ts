@@ -92,12 +92,16 @@ export class FactsRecorder {
       await clock.sleep(pauseMs, this.#wake.signal).catch(() => undefined);
       if (signal.aborted) return;
       const hadRows = this.#bytes > 0;
+      const isFirst = this.#latest === undefined;
       this.#bytes = 0;
       this.#wake = new AbortController();
       this.#isIdle = !hadRows;
       await this.#sample(signal);
       if (clock.now() - this.#storedAtMs >= this.#periodMs) await this.#store(signal);
       pauseMs = hadRows || this.#pending.length > 0 ? this.#periodMs : Math.min(2 * pauseMs, IDLE_MS_MAX);
+      // A cluster that is idle from the start goes to the longest interval at once. The random part spreads those of a fleet.
+      const isIdleFromStart = isFirst && !hadRows && this.#latest !== undefined && this.#pending.length === 0;
+      if (isIdleFromStart) pauseMs = this.#periodMs + (IDLE_MS_MAX - this.#periodMs) * Math.random();
       if (hadRows) await clock.sleep(SAMPLE_MS_MIN, signal).catch(() => undefined);
     }
   }
