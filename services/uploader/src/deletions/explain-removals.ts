@@ -36,7 +36,9 @@ export async function explainRemovals(events: readonly KeyEvent[], context: Expl
     asked.flatMap(({ events: own }) => (own.length === 1 ? own : [own[0]!, own.at(-1)!])),
     context,
   );
-  const plain = all.filter(({ location }) => location === undefined);
+  // Without a lease among the keys that were read, none of the others is taken for expired.
+  const hasLeases = writes.values().some(({ write }) => write!.lease !== 0n);
+  const plain = hasLeases ? all.filter(({ location }) => location === undefined) : [];
   await forgetLiveLeases(plain, writes, context.cluster);
   const objects = Map.groupBy(
     asked.filter(({ location, events: own }) => location !== undefined && writes.has(own[0]!)),
@@ -65,7 +67,7 @@ function unexplained(events: readonly KeyEvent[], { tools, registries, terminati
       if (write !== undefined) continue;
       const last = found.at(-1);
       if (last?.location === undefined && last?.events[0]!.revision === revision) last.events.push(event);
-      else found.push({ folder: /^\/?(?:[^/]*\/){1,2}/.exec(key)?.[0] ?? '', events: [event] });
+      else found.push({ folder: folderOf(key), events: [event] });
     } else if (tools.isContainer(location)) {
       // Only its first deletionTimestamp is the beginning of a deletion.
       if (!isKnown) found.push({ folder: key, events: [event], location });
@@ -78,6 +80,13 @@ function unexplained(events: readonly KeyEvent[], { tools, registries, terminati
     }
   }
   return found;
+}
+
+/** Returns the first two folders of a plain key. */
+function folderOf(key: string): string {
+  const first = key.indexOf('/', 1);
+  const end = first === -1 ? key.indexOf('/') : Math.max(first, key.indexOf('/', first + 1));
+  return key.slice(0, end + 1);
 }
 
 /** Takes from all folders in turn, and of each the largest revisions first. */

@@ -74,10 +74,11 @@ export function noteUndeleted(
   { changes, timeline, observedMs }: { changes: ChangeSummary; timeline: number; observedMs: number },
   tools: Summaries,
 ): DeletionWatch['alarms'] {
+  // An alarm stays for a day, and nearly no delta creates one of its keys.
+  const allAwaited = alarms.flatMap(({ awaited }) => awaited);
+  if (tools.createdAmong(allAwaited, changes, 0).size === 0) return alarms;
   const removed = new Map(
-    changes.events.flatMap(({ key, revision, write }) =>
-      write || alarms.length === 0 ? [] : [[tools.hashOfKey(key), revision] as const],
-    ),
+    changes.events.flatMap(({ key, revision, write }) => (write ? [] : [[tools.hashOfKey(key), revision] as const])),
   );
   return alarms.map((one) => {
     if (one.awaited.length === 0 || one.alarm.timeline !== timeline) return one;

@@ -74,7 +74,7 @@ export async function reviewChanges(
   });
   const hidden = findHiddenMarks(before, delta, { earlier: writes, tools });
   const events = [...hidden.marks.map(markOf), ...writes, ...relevant];
-  const times = new Map(changes.times);
+  const times = hidden.marks.length === 0 ? changes.times : new Map(changes.times);
   for (const { revision, atMs: ms } of hidden.marks) times.set(revision, { ms, earliestMs: ms, isClose: true });
   const marks = events.length === 0 ? [] : before.terminating.map(markOf);
   const removals = tools.removalsOf([{ ...changes, events: [...marks, ...events] }], registries);
@@ -145,6 +145,7 @@ function keptEvents(
   deletions: readonly ListedDeletion[],
   { tools, isCascade }: { tools: Summaries; isCascade: boolean },
 ): Kept {
+  if (deletions.every(({ isRoutine }) => !isRoutine)) return { events: [...events], hidesMore: false };
   const routine = new Set<string>();
   const commanded = new Set<string>();
   let hidesMore = false;
@@ -181,7 +182,10 @@ function summarize(
   if (!isDue && !hidesMore && events.length === 0) {
     return { pending: { first, ...size, creations: creations.toString('base64') } };
   }
-  const revisions = new Set(events.map(({ revision }) => revision));
-  const times = new Map([...all].filter(([revision]) => revisions.has(revision)));
+  const times: ChangeSummary['times'] = new Map();
+  for (const { revision } of events) {
+    const time = all.get(revision);
+    if (time !== undefined) times.set(revision, time);
+  }
   return { summary: { first, last: changes.last, events, times, creations, registries } };
 }

@@ -80,9 +80,15 @@ export class ChangeScanner {
   take(first: Revision, last: Revision, times: readonly ObservedTime[]): ChangeSummary {
     const events = this.#events;
     const seen = new Map<Revision, RevisionTime>();
+    let previous: RevisionTime | undefined;
     for (const { revision } of events) {
       const time = revision < first || seen.has(revision) ? undefined : timeAmong(times, revision);
-      if (time !== undefined) seen.set(revision, time);
+      if (time === undefined) continue;
+      // The revisions of one frame share an object.
+      const isSame =
+        previous?.ms === time.ms && previous.earliestMs === time.earliestMs && previous.isClose === time.isClose;
+      if (previous === undefined || !isSame) previous = time;
+      seen.set(revision, previous);
     }
     const creations = Buffer.from(this.#creations.buffer.slice(0, this.#creationBytes));
     this.#endSample('', 0);

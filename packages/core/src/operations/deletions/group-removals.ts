@@ -21,9 +21,14 @@ export type TimeOf = (revision: Revision) => Promise<RevisionTime | undefined>;
 
 /** Newest first. */
 export function strikesOf(removals: readonly CausedRemoval[]): Strike[] {
-  return [...Map.groupBy(removals, ({ root }) => root.began)]
-    .map(([revision, found]) => ({ revision, removals: found }))
-    .toSorted((left, right) => right.revision - left.revision);
+  const strikes: Strike[] = [];
+  // Not grouped in a map: most strikes have one removal, and an array that has grown takes several times the memory.
+  for (const one of removals.toSorted((left, right) => right.root.began - left.root.began)) {
+    const last = strikes.at(-1);
+    if (last?.revision === one.root.began) last.removals.push(one);
+    else strikes.push({ revision: one.root.began, removals: [one] });
+  }
+  return strikes;
 }
 
 /** Returns the lease whose end would have had this effect: etcd removes all keys of a lease in one transaction. */
@@ -55,12 +60,16 @@ export class DeletionBuilder {
 
   /** Adds the strike before the first one, if the same command made it. */
   async takes(earlier: Strike): Promise<boolean> {
-    // A command removes what existed when it began, and each key once.
-    if (this.#lastCreated > earlier.revision) return false;
-    if (earlier.removals.some(({ removal }) => this.#keys.has(removal.key))) return false;
-    const isSame = (await this.#isCloseInTime(earlier)) ?? this.#guess(earlier);
-    if (isSame) this.#add(earlier);
-    return isSame;
+    if (!this.#mayTake(earlier)) return false;
+    const laterTime = await this.#timeOf(this.first.revision);
+    return this.#takesAt(earlier, await this.#timeOf(earlier.revision), laterTime);
+  }
+
+  /** The same without waiting, for times that are in memory: a queue has a strike for each of its keys. */
+  takesAmong(earlier: Strike, times: ReadonlyMap<Revision, RevisionTime>): boolean {
+    return (
+      this.#mayTake(earlier) && this.#takesAt(earlier, times.get(earlier.revision), times.get(this.first.revision))
+    );
   }
 
   async finish(dependentsOf: (removal: Removal) => readonly Removal[]): Promise<Deletion> {
@@ -69,15 +78,17 @@ export class DeletionBuilder {
     const members: DeletedKey[] = [];
     const dependents = new Map<string, DeletedKey>();
     let lastRevision = 0;
-    for (const { removal, root } of this.#strikes.flatMap(({ removals }) => removals)) {
-      // What controllers write while they take an object down is not worth having back.
-      const deleted = ({ key, written }: Removal): DeletedKey => ({
-        key,
-        revision: written > revision ? root.began - 1 : revision,
-      });
-      members.push(deleted(removal));
-      for (const dependent of dependentsOf(removal)) dependents.set(dependent.key, deleted(dependent));
-      lastRevision = Math.max(lastRevision, removal.ended ?? removal.began);
+    // What controllers write while they take an object down is not worth having back.
+    const deleted = ({ key, written }: Removal, root: Removal): DeletedKey => ({
+      key,
+      revision: written > revision ? root.began - 1 : revision,
+    });
+    for (const { removals } of this.#strikes) {
+      for (const { removal, root } of removals) {
+        members.push(deleted(removal, root));
+        for (const dependent of dependentsOf(removal)) dependents.set(dependent.key, deleted(dependent, root));
+        lastRevision = Math.max(lastRevision, removal.ended ?? removal.began);
+      }
     }
     const time = await this.#timeOf(first.revision);
     return {
@@ -98,6 +109,17 @@ export class DeletionBuilder {
     return rootCount(this.first) === 1 && this.first.removals[0]!.root.object !== undefined ? 'object' : 'transaction';
   }
 
+  /** A command removes what existed when it began, and each key once. */
+  #mayTake({ revision, removals }: Strike): boolean {
+    return this.#lastCreated <= revision && !removals.some(({ removal }) => this.#keys.has(removal.key));
+  }
+
+  #takesAt(earlier: Strike, time: RevisionTime | undefined, laterTime: RevisionTime | undefined): boolean {
+    const isSame = isCloseInTime(time, laterTime) ?? this.#guess(earlier);
+    if (isSame) this.#add(earlier);
+    return isSame;
+  }
+
   #add(strike: Strike): void {
     this.#strikes.push(strike);
     for (const { removal, root } of strike.removals) {
@@ -107,21 +129,19 @@ export class DeletionBuilder {
     }
   }
 
-  /** Undefined when the recorded times do not tell. */
-  async #isCloseInTime({ revision }: Strike): Promise<boolean | undefined> {
-    const later = await this.#timeOf(this.first.revision);
-    const earlier = await this.#timeOf(revision);
-    if (later === undefined || earlier === undefined) return undefined;
-    if ((later.earliestMs ?? 0) - earlier.ms > DELETION_GAP_MS) return false;
-    return later.isClose && earlier.isClose ? true : undefined;
-  }
-
   /** A loop removes one key at a time, soon after each other, and nothing edits those keys meanwhile. */
   #guess(earlier: Strike): boolean {
     this.#isGuessed = true;
     if (this.first.revision - earlier.revision > UNTIMED_GAP_REVISIONS) return false;
     return this.#lastWritten < earlier.revision && [earlier, this.first].every(isSingle);
   }
+}
+
+/** Undefined when the recorded times do not tell. */
+function isCloseInTime(earlier: RevisionTime | undefined, later: RevisionTime | undefined): boolean | undefined {
+  if (later === undefined || earlier === undefined) return undefined;
+  if ((later.earliestMs ?? 0) - earlier.ms > DELETION_GAP_MS) return false;
+  return later.isClose && earlier.isClose ? true : undefined;
 }
 
 function rootCount({ removals }: Strike): number {

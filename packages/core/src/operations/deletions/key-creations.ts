@@ -21,10 +21,14 @@ export function createdAmong(hashes: readonly string[], summary: Created, after:
 }
 
 /** Returns the revisions that created each of the keys; no entry for a key without any. */
-export function creationsOf(keys: Iterable<string>, summaries: readonly Created[]): Map<string, Revision[]> {
+export function creationsOf(keys: readonly string[], summaries: readonly Created[]): Map<string, Revision[]> {
   if (summaries.every(({ creations }) => creations.length === 0)) return new Map();
-  return revisionsOf([...new Set(keys)], summaries, (key, hash) => {
-    hash.update(Buffer.from(key, 'latin1'), 0, key.length);
+  // One conversion for all keys, which are hashed in their order.
+  const bytes = Buffer.from(keys.join(''), 'latin1');
+  let start = 0;
+  return revisionsOf(keys, summaries, (key, hash) => {
+    hash.update(bytes, start, start + key.length);
+    start += key.length;
   });
 }
 

@@ -12,6 +12,8 @@ const USUAL = [REGISTRY_PREFIX, ...OPENSHIFT_PREFIXES];
  */
 export class KnownRegistries {
   readonly #learned: Set<string>;
+  /** The last answer, and the folder of its key: neighbours are asked about in a row. */
+  #last: { folder: string; registry: string | undefined } | undefined;
 
   constructor(learned: Iterable<string> = []) {
     this.#learned = new Set(learned);
@@ -22,13 +24,19 @@ export class KnownRegistries {
   }
 
   of(key: string): string | undefined {
-    return prefixesOf(key).find((prefix) => this.#learned.has(prefix) || USUAL.includes(prefix));
+    const folder = key.slice(0, key.lastIndexOf('/') + 1);
+    if (this.#last?.folder !== folder) {
+      const registry = prefixesOf(folder).find((prefix) => this.#learned.has(prefix) || USUAL.includes(prefix));
+      this.#last = { folder, registry };
+    }
+    return this.#last.registry;
   }
 
   /** @param key One whose value is an object. */
   learn(key: string): void {
     const prefix = this.of(key) ?? prefixesOf(key).find((one) => locateObject(key, one)?.kind !== undefined);
     if (prefix !== undefined && this.#learned.size < LEARNED_MAX) this.#learned.add(prefix);
+    this.#last = undefined;
   }
 }
 

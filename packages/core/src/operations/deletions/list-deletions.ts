@@ -30,13 +30,16 @@ export async function listDeletions(
     for (let next = 0; next < strikes.length;) {
       const from = next;
       const builder = new DeletionBuilder(strikes[next++]!, timeOf);
-      while (next < strikes.length && (await builder.takes(strikes[next]!))) next++;
+      while (next < strikes.length && builder.takesAmong(strikes[next]!, times)) next++;
       const deletion = await builder.finish(() => []);
-      const own = strikes.slice(from, next).toReversed();
+      const own: SummaryRemoval[] = [];
+      for (let index = next - 1; index >= from; index--) {
+        for (const one of strikes[index]!.removals) own.push(one as SummaryRemoval);
+      }
       deletions.push({
         ...deletion,
         id: deletionId(timeline, deletion.revision + 1, deletion.firstKey),
-        removals: own.flatMap((strike) => strike.removals as SummaryRemoval[]),
+        removals: own,
         area,
         isRoutine: isRoutineStrike(builder.first),
       });

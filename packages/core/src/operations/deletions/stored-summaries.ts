@@ -93,16 +93,16 @@ export async function readSummary(
 
 async function encodeSummary(summary: ChangeSummary, timeline: number): Promise<Buffer> {
   const { first, last, events, times, creations, registries } = summary;
-  const tombstones = Map.groupBy(
-    events.filter(({ write }) => write === undefined),
-    ({ revision }) => revision,
-  );
+  const tombstones = new Map<number, string[]>();
+  for (const { revision, key, write } of events) {
+    if (write === undefined && tombstones.get(revision)?.push(key) === undefined) tombstones.set(revision, [key]);
+  }
   const document: SummaryDocument = {
     timeline,
     first,
     last,
     registries,
-    tombstones: [...tombstones].map(([revision, own]) => [revision, own.map(({ key }) => key)]),
+    tombstones: [...tombstones],
     writes: events.flatMap(({ revision, key, write }) =>
       write === undefined
         ? []

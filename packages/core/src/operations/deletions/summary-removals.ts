@@ -70,7 +70,8 @@ function followLives(events: readonly KeyEvent[], registryPrefixes: readonly str
     newest.set(key, event);
     if (event.write !== undefined) write(key, revision, event.write);
     else {
-      if (before?.write === undefined) write(key, 0, UNKNOWN_WRITE);
+      // Without a write, an object would pass for a plain key.
+      if (before?.write === undefined && registryPrefixes.length > 0) write(key, 0, UNKNOWN_WRITE);
       lives.remove(key, revision);
     }
   }
