@@ -4,15 +4,17 @@
  *     node bench/src/detection-bench.ts --beside ../etcd-ops-0.2 [--seconds 20] [--rate 2000] [--shapes updates,kubernetes,queue]
  *
  * A daemon of each version (`snapshot`: watcher, uploader and scheduler in one process) captures the same etcd at the same time, so other
- * load on the machine disturbs both alike. Deltas have the default period. Needs Linux.
+ * load on the machine disturbs both alike. Deltas have the default period. The ratio includes every change since 0.2. So the
+ * stored deltas are then reviewed again in another process, which shows what detection alone costs. Needs Linux.
  */
+import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
-import { EtcdKeys } from '@etcd-ops/etcd-client';
+import { parseArgs, promisify } from 'node:util';
+import { EtcdKeys, EtcdMember } from '@etcd-ops/etcd-client';
 import {
   findBinary,
   SERVICE_NODE_FLAGS,
@@ -29,7 +31,7 @@ const { values } = parseArgs({
     beside: { type: 'string' },
     seconds: { type: 'string', default: '20' },
     rate: { type: 'string', default: '2000' },
-    shapes: { type: 'string', default: 'updates,kubernetes' },
+    shapes: { type: 'string', default: 'updates,kubernetes,queue' },
     /** Further flags of Node, such as --cpu-prof. */
     'node-flags': { type: 'string', default: '' },
   },
@@ -38,6 +40,8 @@ if (values.beside === undefined) throw new Error('Name a checkout of 0.2 with --
 
 const PERIOD_MS = 10_000;
 const TICK_MS = 10;
+const CLUSTER = 'bench';
+const REVIEW_COST = join(import.meta.dirname, '../../services/uploader/src/testing/review-cost.ts');
 
 type Write = [key: string, value?: Buffer, isLeased?: boolean];
 
@@ -88,6 +92,7 @@ await using opened = new AsyncDisposableStack();
 const scratch = opened.use(tempDir());
 const etcd = opened.use(await startEtcd({ extraFlags: ['--unsafe-no-fsync'] }));
 const keys = opened.use(new EtcdKeys({ endpoints: etcd.endpoints }));
+const member = opened.use(new EtcdMember(etcd.endpoint, { endpoints: [] }));
 const lease = await keys.grantLease(3_600);
 
 async function startDaemon(name: string, root?: string): Promise<number> {
@@ -97,7 +102,7 @@ async function startDaemon(name: string, root?: string): Promise<number> {
     process.execPath,
     [
       ...[...flags, await bundledProgram(root), 'snapshot', '--endpoints', etcd.endpoint, ...place],
-      ...['--delta-snapshot-period', `${PERIOD_MS}ms`],
+      ...['--delta-snapshot-period', `${PERIOD_MS}ms`, '--cluster-name', CLUSTER],
     ],
     { env: { ...process.env, ...serviceEnvironment(), ETCD_OPS_NATS_SERVER: findBinary('nats-server') } },
   );
@@ -127,15 +132,38 @@ async function load(shape: string, ms: number): Promise<number> {
 }
 
 const pids = await Promise.all([startDaemon('this'), startDaemon('old', resolve(values.beside))]);
+const measured: { shape: string; revisions: string; old: number }[] = [];
 for (const shape of values.shapes.split(',')) {
   // Compiles the code for this shape, and stores the last delta of the one before.
   await load(shape, PERIOD_MS + 2_000);
+  const { revision: first } = await member.linearizableRead();
   const before = pids.map(cpuOf);
   const events = await load(shape, Number(values.seconds) * 1_000);
   const [own, old] = pids.map((pid, index) => (cpuOf(pid) - before[index]!) / events) as [number, number];
+  measured.push({ shape, revisions: `${first}-${(await member.linearizableRead()).revision}`, old });
   const [ownMb, oldMb] = pids.map((pid) => memoryOf(pid).peakMb.toFixed(0));
   console.log(
     `${shape} (${SHAPES[shape]!.about}), ${events} events: ${own.toFixed(1)} us of CPU for each, ${old.toFixed(1)} beside it, ` +
       `ratio ${(own / old).toFixed(3)}; peak ${ownMb} MB and ${oldMb} MB; load ${loadavg()[0]!.toFixed(1)}`,
+  );
+}
+
+const { stdout } = await promisify(execFile)(
+  process.execPath,
+  [
+    ...SERVICE_NODE_FLAGS,
+    REVIEW_COST,
+    etcd.endpoint,
+    scratch.file('this'),
+    CLUSTER,
+    ...measured.map(({ revisions }) => revisions),
+  ],
+  { env: { ...process.env, ...serviceEnvironment() } },
+);
+const costs = JSON.parse(stdout) as number[];
+for (const [index, { shape, old }] of measured.entries()) {
+  const cost = costs[index]!;
+  console.log(
+    `${shape}, detection alone: ${cost.toFixed(1)} us for each event, ${((100 * cost) / old).toFixed(1)} % of the CPU beside it`,
   );
 }

@@ -1,16 +1,17 @@
 /**
- * Measures what an idle fleet costs, with this checkout and then with another one:
+ * Measures what an idle fleet costs, with this checkout and with another one:
  *
- *     node bench/src/idle-bench.ts --beside ../etcd-ops-0.2 [--clusters 1000] [--seconds 30]
+ *     node bench/src/idle-bench.ts --beside ../etcd-ops-0.2 [--clusters 1000] [--seconds 60]
  *
- * The fleet is that of scale.ts. Its clusters get their first full once. Then one `up` of each version takes it over in turn, with the
- * same NATS and store. Several would still be handing clusters to each other during the measurement. Needs Linux.
+ * Each version has a fleet like that of scale.ts, in one `up`. Both are measured at the same time, so other load on the machine disturbs
+ * them alike, and both meet the same ticks of their schedules. Needs Linux.
  */
+import { loadavg } from 'node:os';
 import { resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { SERVICE_NODE_FLAGS } from '@etcd-ops/local-servers';
-import { describeWindow, measureFor } from './scale/measure.ts';
+import { describeWindow, measureFor, type Window } from './scale/measure.ts';
 import { sum, until } from './scale/process-facts.ts';
 import { ScaleStage } from './scale/stage.ts';
 
@@ -18,45 +19,53 @@ const { values } = parseArgs({
   options: {
     beside: { type: 'string' },
     clusters: { type: 'string', default: '1000' },
-    seconds: { type: 'string', default: '30' },
+    seconds: { type: 'string', default: '60' },
   },
 });
 if (values.beside === undefined) throw new Error('Name another checkout with --beside');
 
-const WAIT = { timeoutMs: 300_000, message: () => 'The fleet did not start' };
-const LOOK_MS = 2_000;
+const START_MS_MAX = 240_000;
+/** A new capture looks at the members of its cluster within ten seconds. */
+const SETTLE_MS = 15_000;
 
 const clusters = Number(values.clusters);
 const { signal } = new AbortController();
 const options = { clusters, real: 0, replicas: 1, counts: { up: 1 }, nodeFlags: SERVICE_NODE_FLAGS, signal };
-// The other version writes the first state, which every later one must read.
-await using stage = await ScaleStage.open({ ...options, checkout: resolve(values.beside) });
-const { services, standIn, s3 } = stage;
 const begunMs = performance.now();
+await using own = await ScaleStage.open(options);
+await using old = await ScaleStage.open({ ...options, checkout: resolve(values.beside) });
+const fleets = [
+  { name: 'this checkout', stage: own },
+  { name: values.beside, stage: old },
+];
 
-/** Waits until all clusters are watched, and the store is left alone. */
-async function becomeCalm(): Promise<void> {
-  await until(async () => (await standIn.ask({})).watched >= clusters, WAIT);
-  const requests = async (): Promise<number> => sum(Object.values((await s3.ask({})).requests));
-  await until(async () => {
-    const before = await requests();
-    await delay(LOOK_MS);
-    return (await requests()) - before <= clusters / 100;
-  }, WAIT);
+async function start({ name, stage }: (typeof fleets)[number]): Promise<void> {
+  await stage.register({ isBackedUp: true });
+  let watched = 0;
+  await until(async () => (watched = (await stage.standIn.ask({})).watched) >= clusters, {
+    timeoutMs: START_MS_MAX,
+    message: () => `${name} watches only ${watched} clusters`,
+  });
+  console.log(`${name} watches ${clusters} clusters after ${((performance.now() - begunMs) / 1_000).toFixed(0)} s`);
 }
 
-async function measure(name: string, checkout: string | undefined): Promise<{ cores: number; mb: number }> {
-  await services.restart(checkout);
-  await becomeCalm();
-  console.log(`${name}, after ${((performance.now() - begunMs) / 1_000).toFixed(0)} s:`);
-  const window = await measureFor(stage, Number(values.seconds));
-  console.log(describeWindow(window, clusters).join('\n'));
-  const [from, to] = [window.from, window.to].map((one) => sum(one.services.map(({ cpuSeconds }) => cpuSeconds)));
-  return { cores: (to! - from!) / window.seconds, mb: sum(window.to.services.map(({ rssMb }) => rssMb)) };
+function costOf({ from, to }: Window): { cpu: number; mb: number } {
+  const [before, after] = [from, to].map(({ services }) => sum(services.map(({ cpuSeconds }) => cpuSeconds)));
+  return { cpu: after! - before!, mb: sum(to.services.map(({ rssMb }) => rssMb)) };
 }
 
-await stage.register();
-await until(async () => (await s3.ask({ suffix: '.db.json' })).found >= clusters, WAIT);
-const old = await measure(values.beside, resolve(values.beside));
-const own = await measure('this checkout', undefined);
-console.log(`ratio of CPU ${(own.cores / old.cores).toFixed(2)}, of memory ${(own.mb / old.mb).toFixed(2)}`);
+await Promise.all(fleets.map(start));
+await delay(SETTLE_MS);
+const windows = await Promise.all(fleets.map(({ stage }) => measureFor(stage, Number(values.seconds))));
+for (const [index, { name, stage }] of fleets.entries()) {
+  console.log([`${name}, idle for ${values.seconds} s:`, ...describeWindow(windows[index]!, clusters)].join('\n'));
+  for (const [text, count] of await stage.services.complaints()) console.log(`  warned ${count} times: ${text}`);
+  const { watched, calls } = windows[index]!.to.standIn;
+  const fulls = calls['Maintenance/Snapshot'] ?? 0;
+  if (watched < clusters || fulls > 1) throw new Error(`${name} was not idle: ${watched} watches, ${fulls} fulls`);
+}
+const [ownCost, oldCost] = [costOf(windows[0]!), costOf(windows[1]!)];
+console.log(
+  `ratio of CPU ${(ownCost.cpu / oldCost.cpu).toFixed(2)}, of memory ${(ownCost.mb / oldCost.mb).toFixed(2)}; ` +
+    `load ${loadavg()[0]!.toFixed(1)}`,
+);

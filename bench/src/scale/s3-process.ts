@@ -1,4 +1,12 @@
 /** An S3 server in memory that counts its requests, in a separate process. */
+import {
+  decodeClusterRecord,
+  decodeManifest,
+  decodeTimelineRecord,
+  encodeClusterRecord,
+  encodeManifest,
+  encodeTimelineRecord,
+} from '@etcd-ops/core';
 import { S3Server } from '@etcd-ops/test-kit';
 import type { S3Question, S3Report } from './s3.ts';
 
@@ -14,10 +22,33 @@ function count(): void {
   }
 }
 
+const COPIED = /(?:\.db|\.db\.json|cluster\.json|timeline\.json)$/;
+/** Listed once, because each listing after a write sorts all keys. */
+let originals: string[] | undefined;
+
+function copy({ first, cluster, clusterId }: NonNullable<S3Question['copy']>): void {
+  const objects = server.bucket(bucket);
+  const recordOf = (key: string, body: Buffer): Buffer => {
+    if (key.endsWith('.db.json')) return encodeManifest({ ...decodeManifest(body), cluster, clusterId });
+    if (key.endsWith('cluster.json')) return encodeClusterRecord({ ...decodeClusterRecord(body), cluster, clusterId });
+    return encodeTimelineRecord({ ...decodeTimelineRecord(body), clusterId });
+  };
+  originals ??= objects.keys().filter((key) => key.includes(`${first}/`) && COPIED.test(key));
+  for (const key of originals) {
+    const original = objects.object(key)!;
+    const { body, modifiedAtMs } = original;
+    objects.write(
+      key.replace(first, cluster),
+      key.endsWith('.db') ? original : { body: recordOf(key, body), modifiedAtMs },
+    );
+  }
+}
+
 setInterval(count, 1_000);
 process.on('message', (question: S3Question) => {
   count();
-  const keys = server.bucket(bucket).keys();
+  if (question.copy !== undefined) copy(question.copy);
+  const keys = question.copy === undefined ? server.bucket(bucket).keys() : [];
   const report: S3Report = {
     endpoint: server.endpoint,
     requests,

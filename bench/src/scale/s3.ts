@@ -6,6 +6,8 @@ export interface S3Question {
   suffix?: string;
   /** Lists the keys with this prefix. */
   prefix?: string;
+  /** Copies the fulls and records of the cluster `first` to another one. The answer has no count of objects. */
+  copy?: { first: string; cluster: string; clusterId: string };
 }
 
 export interface S3Report {

@@ -49,7 +49,7 @@ const QUIET = ['info', 'debug', 'trace'];
 /** All services of a fleet, each in a separate process. */
 export class ServiceGroup implements AsyncDisposable {
   readonly #running: Running[] = [];
-  #main: string;
+  readonly #main: string;
   readonly #options: StartOptions;
 
   private constructor(main: string, options: StartOptions) {
@@ -66,14 +66,6 @@ export class ServiceGroup implements AsyncDisposable {
       await group[Symbol.asyncDispose]();
       throw error;
     }
-  }
-
-  /** Stops all services, and starts those of a checkout instead. */
-  async restart(checkout: string | undefined): Promise<void> {
-    this.#main = await bundledProgram(checkout);
-    await this.stop();
-    this.#running.length = 0;
-    await this.#spawnAll();
   }
 
   async #spawnAll(): Promise<void> {

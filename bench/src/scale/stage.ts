@@ -10,6 +10,7 @@ import {
 } from '@etcd-ops/bus';
 import { startEtcd, tempDir, type LocalEtcd } from '@etcd-ops/local-servers';
 import { writeFile } from 'node:fs/promises';
+import { copierOfFirst } from './copy-first.ts';
 import { ScaleNats } from './nats.ts';
 import { S3_ACCOUNT, SCALE_BUCKET, startS3, type S3Process } from './s3.ts';
 import { ServiceGroup, type ServiceCounts } from './service-group.ts';
@@ -22,7 +23,7 @@ export interface ScaleOptions {
   replicas: number;
   counts: ServiceCounts;
   nodeFlags: readonly string[];
-  /** Whose services run first; default: this one. */
+  /** Whose services run; default: this one. */
   checkout?: string;
   signal: AbortSignal;
 }
@@ -101,8 +102,12 @@ export class ScaleStage implements AsyncDisposable {
     return this.#options.clusters + this.#options.real;
   }
 
-  /** Registers all clusters at once, like `etcd-ops apply` with a file: a stream and a spec for each. */
-  async register(): Promise<void> {
+  /**
+   * Registers all clusters at once, like `etcd-ops apply` with a file: a stream and a spec for each.
+   * @param isBackedUp For `up` and imitated clusters: they need no first full.
+   */
+  async register({ isBackedUp = false } = {}): Promise<void> {
+    const copyFirst = isBackedUp ? await copierOfFirst(this.bus, this.s3, standInName(0)) : undefined;
     const { endpoint } = await this.s3.ask({});
     const { endpoints } = await this.standIn.ask({ endpoints: true });
     const all = [
@@ -110,14 +115,15 @@ export class ScaleStage implements AsyncDisposable {
       ...this.etcds.map((etcd, index) => this.#spec(realName(index), etcd.endpoints, endpoint)),
     ];
     const specs = clusterSpecs(this.bus);
-    const rest = all.values();
+    const rest = all.entries();
     const writer = async (): Promise<void> => {
-      for (const spec of rest) {
+      for (const [index, spec] of rest) {
         this.signal.throwIfAborted();
         // This cluster is in the configuration file of the `up` processes.
         if (this.#options.counts.up !== undefined && spec.name === standInName(0)) continue;
         const { replicas } = this.#options;
         await ensureEventStream(this.bus, spec.name, { bytesMax: spec.eventBytesMax, replicas });
+        await copyFirst?.(spec.name, index);
         await specs.put(clusterKey(spec.name), spec);
       }
     };

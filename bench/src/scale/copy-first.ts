@@ -1,0 +1,37 @@
+import { EventWriter, lastDone, lastDoneKey, positionKey, positions, type Bus } from '@etcd-ops/bus';
+import { until } from './process-facts.ts';
+import type { S3Process } from './s3.ts';
+
+/** Gives a cluster that is not registered yet the backups and records of the first one. */
+export type CopyFirst = (cluster: string, index: number) => Promise<void>;
+
+/**
+ * A thousand first fulls take five minutes, but the imitated clusters differ only in their ids, which follow each other. So this waits for
+ * the first full and position of one cluster, and the others begin with copies, as in a fleet that has run before.
+ */
+export async function copierOfFirst(bus: Bus, s3: S3Process, first: string): Promise<CopyFirst> {
+  const read = async () => ({
+    position: (await positions(bus).get(positionKey(first)))?.value,
+    full: (await lastDone(bus).get(lastDoneKey('full', first)))?.value,
+  });
+  await until(async () => !Object.values(await read()).includes(undefined), {
+    timeoutMs: 60_000,
+    message: () => `${first} got no backup`,
+  });
+  const { position, full } = await read();
+  const firstId = String(full!.summary['clusterId']);
+  const done = { version: 1, taskId: 'copied', finishedAt: new Date().toISOString(), ok: true, summary: {} } as const;
+  return async (cluster, index) => {
+    const clusterId = BigInt(`0x${firstId}`) + BigInt(index);
+    const id = clusterId.toString(16);
+    await s3.ask({ copy: { first, cluster, clusterId: id } });
+    const { timeline, revision, digest } = position!;
+    const { writer } = await EventWriter.open(bus, cluster);
+    const start = { timeline, clusterId, revision, digest, observedMs: Date.now(), leasesAskedTo: revision };
+    const { sequence } = await writer.publish({ kind: 'start', cause: 'first', ...start });
+    await positions(bus).put(positionKey(cluster), { ...position!, clusterId: id, sequence });
+    const summary = { ...full!.summary, clusterId: id, key: String(full!.summary['key']).replace(first, cluster) };
+    await lastDone(bus).put(lastDoneKey('full', cluster), { ...full!, summary });
+    for (const kind of ['gc', 'merge'] as const) await lastDone(bus).put(lastDoneKey(kind, cluster), done);
+  };
+}
