@@ -1,7 +1,7 @@
 /**
  * Measures what looking for deletions costs, beside a checkout of 0.2, which does not look for them:
  *
- *     node bench/src/detection-bench.ts --beside ../etcd-ops-0.2 [--seconds 20] [--rate 2000] [--shapes updates,kubernetes,queue]
+ *     node bench/src/detection-bench.ts --beside ../etcd-ops-0.2 [--seconds 20] [--warm-up 32] [--rate 2000] [--shapes updates,kubernetes,queue]
  *
  * A daemon of each version (`snapshot`: watcher, uploader and scheduler in one process) captures the same etcd at the same time, so other
  * load on the machine disturbs both alike. Deltas have the default period. The ratio includes every change since 0.2. So the
@@ -30,6 +30,8 @@ const { values } = parseArgs({
   options: {
     beside: { type: 'string' },
     seconds: { type: 'string', default: '20' },
+    /** Seconds of each shape that are not measured. V8 compiles the review during its first three deltas. */
+    'warm-up': { type: 'string', default: '32' },
     rate: { type: 'string', default: '2000' },
     shapes: { type: 'string', default: 'updates,kubernetes,queue' },
     /** Further flags of Node, such as --cpu-prof. */
@@ -135,7 +137,7 @@ const pids = await Promise.all([startDaemon('this'), startDaemon('old', resolve(
 const measured: { shape: string; revisions: string; old: number }[] = [];
 for (const shape of values.shapes.split(',')) {
   // Compiles the code for this shape, and stores the last delta of the one before.
-  await load(shape, PERIOD_MS + 2_000);
+  await load(shape, Number(values['warm-up']) * 1_000);
   const { revision: first } = await member.linearizableRead();
   const before = pids.map(cpuOf);
   const events = await load(shape, Number(values.seconds) * 1_000);
