@@ -6,7 +6,12 @@ export { settingsNotes } from './start-files/settings-notes.ts';
 export type { MemberStart } from './start-files/member-start.ts';
 export { planStart } from './start-files/start-plan.ts';
 export { writeStartFiles, type StartFiles } from './start-files/write-start-files.ts';
-export { describeFailureIn, describeFailure, type FailureDescription } from './failures/describe-failure.ts';
+export {
+  describeFailureIn,
+  describeFailure,
+  failureLine,
+  type FailureDescription,
+} from './failures/describe-failure.ts';
 
 // Compacting backups
 export { planCompaction, type HistoryOptions } from './compact/compact-plan.ts';

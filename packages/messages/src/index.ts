@@ -10,7 +10,7 @@ export { displayWidth, wrap, type TwoColumnRow, twoColumns } from './layout.ts';
 export { inEachLanguage, localize } from './localize.ts';
 export { oneLine } from './one-line.ts';
 export { restoreCommandWords } from './restore-command.ts';
-export { systemErrorZh } from './system-errors-zh.ts';
+export { quotedSystemErrorZh, systemErrorZh } from './system-errors-zh.ts';
 export { formatCount, formatDuration, formatBytes, renderTable, formatNumberOf } from './table.ts';
 export { UsageError, type UsageProblem, ValueError } from './usage-error.ts';
 export { sentWarningsIn, warningIn } from './warnings-zh.ts';

@@ -28,3 +28,9 @@ export function systemErrorZh(error: unknown): string | undefined {
   const code = error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : '';
   return Object.hasOwn(SYSTEM_ERRORS_ZH, code) ? `${SYSTEM_ERRORS_ZH[code]}（${code}）` : undefined;
 }
+
+/** The same for a system error that a library quotes in its text, as gRPC does. */
+export function quotedSystemErrorZh(text: string): string | undefined {
+  const code = text.match(/\bE[A-Z_]+\b/g)?.find((word) => Object.hasOwn(SYSTEM_ERRORS_ZH, word));
+  return code === undefined ? undefined : `${SYSTEM_ERRORS_ZH[code]}（${code}）`;
+}

@@ -1,5 +1,14 @@
 import { describeError, ERROR_CODES, type EtcdOpsError } from '@etcd-ops/core';
-import { FAILURES_ZH, type Language, MIRROR_ZH, oneLine, say, systemErrorZh } from '@etcd-ops/messages';
+import {
+  FAILURES_ZH,
+  type Language,
+  type LocalizedText,
+  MIRROR_ZH,
+  oneLine,
+  quotedSystemErrorZh,
+  say,
+  systemErrorZh,
+} from '@etcd-ops/messages';
 
 /** What happened, why, and what to do, in one language. */
 export interface FailureDescription {
@@ -28,6 +37,14 @@ export function describeFailureIn(language: Language, error: EtcdOpsError): Fail
     why: system === undefined ? why : `${why.replace(/。$/, '')}：${system}。`,
     remedy: String(remedyZh ?? say(remedy, error.facts)),
   };
+}
+
+/** The message in both languages, for a line of a report. Details that have no translation follow in English. */
+export function failureLine(error: EtcdOpsError): LocalizedText {
+  const { message } = describeFailureIn('zh', error)!;
+  if (error.facts['messageZh'] !== undefined) return { en: error.message, zh: message };
+  const system = systemReason(error) ?? quotedSystemErrorZh(error.message);
+  return { en: error.message, zh: system === undefined ? `${message}（${error.message}）` : `${message}，${system}` };
 }
 
 /** Returns the innermost cause that the message does not contain yet. */

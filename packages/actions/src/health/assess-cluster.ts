@@ -1,4 +1,5 @@
 import { memberWords } from '@etcd-ops/etcd-client';
+import { failureLine } from '../failures/describe-failure.ts';
 import { adviceFor } from './advice.ts';
 import type { AssessedMember, Assessment, Fact, MemberState } from './assessment.ts';
 import { hashRange } from './hash-members.ts';
@@ -70,7 +71,7 @@ const NOT_LISTED = unknown('the members are not known', '成员列表未知');
 
 function judgeList({ listFailure }: ClusterFacts): Judged {
   if (listFailure === undefined) return yes('a member has listed them', '已从成员处获得列表');
-  return unknown(listFailure.message, `无法获得成员列表（${listFailure.message}）`);
+  return unknown(listFailure.message, `无法获得成员列表：${failureLine(listFailure).zh}`);
 }
 
 /** A member without a leader shows only that it is in no quorum itself: the members that cannot be asked may have one. */

@@ -114,10 +114,11 @@ export class MemberReader implements Disposable {
     const atMs = Date.now();
     const call = { signal, timeoutMs: this.#timeoutMs };
     const urls = [...new Set(this.#access.endpoints)];
-    if (urls.length === 0)
+    if (urls.length === 0) {
       throw new EtcdOpsError('CONFIG_INVALID', {
         message: { en: 'No etcd endpoint is given', zh: '没有给出 etcd 的 endpoint' },
       });
+    }
     const given = await Promise.all(urls.map((url) => this.#at(url)).map((client) => this.#ask(client, call)));
     const failure = failureOf(given);
     if (failure === undefined) this.#expect(given.find(({ facts }) => facts.status !== undefined)!);

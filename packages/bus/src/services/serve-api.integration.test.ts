@@ -39,10 +39,11 @@ describe.each(NATS_VERSIONS)('nats-server %s', (version) => {
       answer,
       handler: async ({ do: what }, { signal }) => {
         if (what === 'reject') return Promise.reject(new Error('password=hunter2'));
-        if (what === 'refuse')
+        if (what === 'refuse') {
           throw new EtcdOpsError('TARGET_OCCUPIED', {
             message: { en: '/data holds a member', zh: '/data 中已有成员' },
           });
+        }
         if (what === 'hang') await delay(60_000, undefined, { signal }).catch(() => aborted.push(signal.aborted));
         if (what === 'slow') await delay(300);
         if (what === 'wait') {

@@ -150,10 +150,11 @@ async function answer(endpoint: ApiEndpoint, message: ServiceMsg, options: Answe
 function respond(message: ServiceMsg, body: unknown, failure: ApiErrorBody | undefined, added = headers()): boolean {
   try {
     if (failure === undefined) message.respond(JSON.stringify(body));
-    else
+    else {
       message.respondError(statusOf(failure), failure.error.code, Buffer.from(JSON.stringify(failure)), {
         headers: added,
       });
+    }
     return true;
   } catch (error) {
     // Otherwise the connection is closed: the caller's request times out, other requests are not affected.

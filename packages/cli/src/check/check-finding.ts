@@ -1,4 +1,4 @@
-import { describeFailureIn } from '@etcd-ops/actions';
+import { describeFailureIn, failureLine } from '@etcd-ops/actions';
 import type { ErrorCode, EtcdOpsError } from '@etcd-ops/core';
 import type { Language, LocalizedText } from '@etcd-ops/messages';
 
@@ -52,11 +52,9 @@ function finding(level: CheckLevel, { id, what, why, remedy, code }: Facts & Par
 
 /** Returns what a failure says, and what to do about it, in both languages. */
 export function failureTexts(failure: EtcdOpsError): { why: LocalizedText; remedy: LocalizedText; code: ErrorCode } {
-  const { message, remedy } = describeFailureIn('zh', failure)!;
-  // The general sentence of a code lacks the details.
-  const isTranslated = failure.facts['messageZh'] !== undefined;
+  const { remedy } = describeFailureIn('zh', failure)!;
   return {
-    why: { en: failure.message, zh: isTranslated ? message : `${message}（${failure.message}）` },
+    why: failureLine(failure),
     remedy: { en: failure.remedy, zh: remedy },
     code: failure.code,
   };

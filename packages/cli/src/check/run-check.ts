@@ -148,8 +148,9 @@ export function render(findings: readonly CheckFinding[], language: Language = '
 /** An alarm stands as long as its pin does: that is all that the store knows of it. */
 function judgeDeletions(pins: readonly PinRecord[], nowMs: number): CheckFinding[] {
   const standing = pins.filter(({ deletion, until = '' }) => deletion !== undefined && Date.parse(until) > nowMs);
-  if (standing.length === 0)
+  if (standing.length === 0) {
     return [ok({ ...ABOUT_DELETIONS, why: { en: 'no alarm has a pin', zh: '没有告警所建的固定点' } })];
+  }
   return standing.map(({ id, deletion, createdAt }) =>
     fail({
       ...ABOUT_DELETIONS,

@@ -10,16 +10,20 @@ const schema = z.object({
   }),
   count: z.number().min(1),
   list: z.array(z.string()),
+  mode: z.enum(['on', 'off']),
+  store: z.discriminatedUnion('kind', [z.object({ kind: z.literal('a') }), z.object({ kind: z.literal('b') })]),
 });
-const error = schema.safeParse({ name: 'b', even: 1, own: '', count: 0, list: 'x' }).error!;
+const error = schema.safeParse({ name: 'b', even: 1, own: '', count: 0, list: 'x', mode: 'x', store: {} }).error!;
 
 test('our rules and those of zod are told in both languages', () => {
   expect(issueTexts(error.issues, (path) => path.join('.'))).toEqual([
     { en: 'name: begins with a', zh: 'name：以 a 开头' },
     { en: 'even: is even', zh: 'even：是偶数' },
     { en: 'own: is never right', zh: 'own：总是不对' },
-    { en: 'count: Too small: expected number to be >=1', zh: 'count：数值过小：期望 number >=1' },
+    { en: 'count: Too small: expected number to be >=1', zh: 'count：不能小于 1' },
     { en: 'list: Invalid input: expected array, received string', zh: 'list：应为列表' },
+    { en: 'mode: Invalid option: expected one of "on"|"off"', zh: 'mode：无效选项：期望以下之一 "on"|"off"' },
+    { en: "store.kind: Invalid discriminator value. Expected 'a' | 'b'", zh: 'store.kind：只能是 a、b 之一' },
   ]);
 });
 

@@ -41,8 +41,21 @@ function generalZh(issue: z.core.$ZodIssue): string {
   if (issue.code === 'custom') return issue.message;
   // The locale would name the type of the input, which a finished issue no longer has.
   if (issue.code === 'invalid_type') return `应为${TYPES_ZH[issue.expected] ?? ` ${issue.expected}`}`;
+  // It also leaves the names of types in English, and omits the options of a union.
+  if (issue.code === 'too_small')
+    return limitZh(issue, issue.inclusive === true ? '不能小于' : '必须大于', issue.minimum);
+  if (issue.code === 'too_big')
+    return limitZh(issue, issue.inclusive === true ? '不能大于' : '必须小于', issue.maximum);
+  if (issue.code === 'invalid_union' && 'options' in issue && issue.options !== undefined) {
+    return `只能是 ${issue.options.map(String).join('、')} 之一`;
+  }
   const said = zhCN().localeError(issue as z.core.$ZodRawIssue);
   return (typeof said === 'string' ? said : said?.message) ?? issue.message;
+}
+
+function limitZh({ origin }: { origin: string }, relation: string, limit: number | bigint): string {
+  const subject = origin === 'string' ? '长度' : origin === 'array' ? '项数' : '';
+  return `${subject}${relation} ${limit}`;
 }
 
 /** Returns `place: what is wrong` for each issue. */
