@@ -70,8 +70,9 @@ export function parseEndpoint(endpoint: string, tls: EtcdTlsAccess | undefined):
       },
     });
   }
-  if (url.pathname !== '/' || url.search !== '' || url.hash !== '')
+  if (url.pathname !== '/' || url.search !== '' || url.hash !== '') {
     throw invalid(endpoint, { en: 'must end after the port', zh: '在端口之后不能再有内容' });
+  }
   // The URL parser drops the scheme's default port, even when it was written out.
   const port = url.port === '' ? (url.protocol === 'https:' ? '443' : '80') : url.port;
   return { endpoint, target: `${url.hostname}:${port}`, secure: url.protocol === 'https:' };

@@ -54,10 +54,11 @@ export class EtcdCluster implements AsyncDisposable {
    */
   static async connect(access: EtcdAccess, options: ConnectOptions = {}): Promise<EtcdCluster> {
     const { endpoints, connectTimeoutMs = CONNECT_TIMEOUT_DEFAULT_MS } = access;
-    if (endpoints.length === 0)
+    if (endpoints.length === 0) {
       throw new EtcdOpsError('CONFIG_INVALID', {
         message: { en: 'No etcd endpoint is given', zh: '没有给出 etcd 的 endpoint' },
       });
+    }
     const members: EtcdMember[] = [];
     try {
       const files = openTlsFiles(endpoints, access);

@@ -48,11 +48,12 @@ function readSchedule(text: string, timezone: string): Schedule {
   const every = /^@every\s+(\S+)$/.exec(rest)?.[1];
   if (every !== undefined) return periodSchedule(parsePeriod(every, text));
   const expression = NAMED[rest];
-  if (expression === undefined)
+  if (expression === undefined) {
     throw invalid(text, {
       en: `it is one of ${Object.keys(NAMED).join(', ')}, @every <duration>`,
       zh: `只能是 ${Object.keys(NAMED).join('、')} 或 @every <时长>`,
     });
+  }
   return cronSchedule(expression, zone);
 }
 

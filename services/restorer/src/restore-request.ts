@@ -84,11 +84,12 @@ export function targetOfRequest(request: Moment): RestoreTarget {
   if (below !== undefined) return { kind: 'before-delete-prefix', prefix: below, ...onTimeline };
   if (namespace !== undefined) return { kind: 'before-delete-namespace', namespace, ...onTimeline };
   if (snapshot === undefined) return { kind: 'latest', ...onTimeline };
-  if (timeline !== undefined)
+  if (timeline !== undefined) {
     throw usage({
       en: 'A snapshot already belongs to one timeline: remove the timeline',
       zh: '快照已属于某条时间线：请去掉 timeline',
     });
+  }
   return { kind: 'snapshot', key: snapshot };
 }
 
@@ -103,8 +104,9 @@ export function scopeOfRequest({ revision, snapshot, all, timeline }: VerifyRequ
   const onTimeline = timeline === undefined ? {} : { timeline };
   if (revision !== undefined) return { kind: 'revision', revision, ...onTimeline };
   if (all === true) return { kind: 'all', ...onTimeline };
-  if (timeline !== undefined)
+  if (timeline !== undefined) {
     throw usage({ en: 'timeline needs revision, or all', zh: 'timeline 需要与 revision 或 all 一同给出' });
+  }
   return snapshot === undefined ? { kind: 'newest' } : { kind: 'snapshot', key: snapshot };
 }
 
@@ -154,8 +156,9 @@ export function settleRequest(request: RestoreRequest): { to: RestoreTarget; opt
 }
 
 function dataDirsOf({ dataDir, dataDirs }: RestoreRequest, members: ReadonlySet<string>): RestoreTask['dataDirs'] {
-  if (dataDirs !== undefined && dataDir !== undefined)
+  if (dataDirs !== undefined && dataDir !== undefined) {
     throw usage({ en: 'Name dataDir or dataDirs, not both', zh: 'dataDir 与 dataDirs 只能指定一个' });
+  }
   if (dataDirs !== undefined) {
     const foreign = dataDirs.find(({ member }) => !members.has(member));
     if (foreign === undefined) return dataDirs;
@@ -164,8 +167,9 @@ function dataDirsOf({ dataDir, dataDirs }: RestoreRequest, members: ReadonlySet<
       zh: `dataDirs 中有 ${foreign.member}，而 initialCluster 的成员是 ${[...members].join('、')}`,
     });
   }
-  if (dataDir === undefined)
+  if (dataDir === undefined) {
     throw usage({ en: 'Name the data directory to restore into', zh: '请指定要恢复到的数据目录' });
+  }
   const [member] = members;
   if (member === undefined || members.size !== 1) {
     throw usage({

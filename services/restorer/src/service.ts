@@ -272,9 +272,10 @@ async function inScratch(
 
 function specOf({ clusters }: ServiceContext, cluster: string): ClusterSpec {
   const spec = clusters.get(cluster);
-  if (spec === undefined)
+  if (spec === undefined) {
     throw new EtcdOpsError('USAGE', {
       message: { en: `The cluster ${cluster} is not managed`, zh: `集群 ${cluster} 未被管理` },
     });
+  }
   return spec;
 }

@@ -1,4 +1,5 @@
 import type { LocalizedText } from '@etcd-ops/messages';
+import { failureLine } from '../failures/describe-failure.ts';
 import {
   type MANUAL_STEPS,
   PROBLEMS,
@@ -66,7 +67,7 @@ function accessAdvice({ facts: { endpoints }, members }: Assessed): Advice | und
   return {
     problem: 'access',
     members: named(members.filter((member) => isAccessFailure(member.failure))).words,
-    message: { en: `${failure.message.replace(/\.$/, '')}.`, zh: `证书或登录被拒绝（${failure.message}）。` },
+    message: { en: `${failure.message.replace(/\.$/, '')}.`, zh: `证书或登录被拒绝：${failureLine(failure).zh}。` },
     manual: manual('fix-access', failure.remedy, '请检查 CA、证书、私钥、用户和密码。'),
   };
 }

@@ -220,17 +220,17 @@ function tooLate(endpoint: string, timeoutMs: number): EtcdOpsError {
 function noteAnswer(
   service: Service,
   endpoint: string,
-  answer: { elapsedMs: number; errorCode?: string | undefined },
+  outcome: { elapsedMs: number; errorCode?: string | undefined },
 ): void {
   const stats = countersOf(service, endpoint);
   if (stats === undefined) return;
   // Rounded to whole nanoseconds, because Go programs cannot parse fractions here.
-  stats.processing_time += Math.round(nanos(answer.elapsedMs));
+  stats.processing_time += Math.round(nanos(outcome.elapsedMs));
   stats.average_processing_time = Math.round(stats.processing_time / Math.max(1, stats.num_requests));
-  if (answer.errorCode === undefined) return;
+  if (outcome.errorCode === undefined) return;
   stats.num_errors++;
   // Only the code: readers of the statistics must not see the contents of other users' requests.
-  stats.last_error = answer.errorCode;
+  stats.last_error = outcome.errorCode;
 }
 
 function countersOf(service: Service, endpoint: string): EndpointStats | undefined {

@@ -44,10 +44,11 @@ export async function runV2(
   }
   using cancel = cancelOnSignal();
   const keys = await readV2Keys({ dataDir, walDir: options.walDir, signal: cancel.signal });
-  if (keys.length === 0)
+  if (keys.length === 0) {
     throw new EtcdOpsError('NOTHING_TO_DO', {
       message: { en: `${dataDir} holds no keys of the v2 API`, zh: `${dataDir} 中没有 v2 API 的 key` },
     });
+  }
   if (action === 'export') return print(keys, options.output);
   const done = await migrate(keys, options);
   if (options.output === 'json') emitJson(done);

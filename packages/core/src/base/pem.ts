@@ -105,11 +105,12 @@ function refuseOthers(labels: readonly string[], use: PemUse): void {
 function noBlocks(text: string, use: PemUse): UnusablePemError {
   const what = use === 'key' ? 'private key' : 'certificate';
   const whatZh = use === 'key' ? '私钥' : '证书';
-  if (text.trim() === '')
+  if (text.trim() === '') {
     return new UnusablePemError(
       { en: 'it is empty', zh: '它是空的' },
       { en: `Name the file of the ${what} in PEM format.`, zh: `请指定 PEM 格式的${whatZh}文件。` },
     );
+  }
   if (text.includes('-----BEGIN ')) {
     return new UnusablePemError(
       { en: `its ${what} has no end: the file is cut off`, zh: `${whatZh}没有结尾：文件被截断了` },

@@ -42,10 +42,12 @@ function generalZh(issue: z.core.$ZodIssue): string {
   // The locale would name the type of the input, which a finished issue no longer has.
   if (issue.code === 'invalid_type') return `应为${TYPES_ZH[issue.expected] ?? ` ${issue.expected}`}`;
   // It also leaves the names of types in English, and omits the options of a union.
-  if (issue.code === 'too_small')
+  if (issue.code === 'too_small') {
     return limitZh(issue, issue.inclusive === true ? '不能小于' : '必须大于', issue.minimum);
-  if (issue.code === 'too_big')
+  }
+  if (issue.code === 'too_big') {
     return limitZh(issue, issue.inclusive === true ? '不能大于' : '必须小于', issue.maximum);
+  }
   if (issue.code === 'invalid_union' && 'options' in issue && issue.options !== undefined) {
     return `只能是 ${issue.options.map(String).join('、')} 之一`;
   }

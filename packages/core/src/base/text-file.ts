@@ -27,11 +27,12 @@ export const TEXT_REMEDY = {
  */
 export function decodeText(bytes: Uint8Array): string {
   const encoding = encodingOf(bytes);
-  if (encoding === 'utf-32')
+  if (encoding === 'utf-32') {
     throw new NotTextError(1, {
       en: 'it is UTF-32, and neither UTF-8 nor UTF-16',
       zh: '它是 UTF-32，而不是 UTF-8 或 UTF-16',
     });
+  }
   try {
     // The decoder removes one byte-order mark.
     const text = new TextDecoder(encoding, { fatal: true }).decode(bytes);

@@ -36,8 +36,9 @@ export async function changePin(request: PinRequest, { context, identities, sign
   }
   const nowMs = context.clock.now();
   if (reason === undefined) throw usage({ en: 'A pin needs a reason', zh: '固定需要说明原因' });
-  if (until !== undefined && Date.parse(until) <= nowMs)
+  if (until !== undefined && Date.parse(until) <= nowMs) {
     throw usage({ en: `${until} has passed`, zh: `${until} 已经过去` });
+  }
   const onTimeline = timeline === undefined ? {} : { timeline };
   const { record, warnings } = await createPin(store, {
     cluster,

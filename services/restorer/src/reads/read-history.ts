@@ -21,8 +21,9 @@ export async function* readHistory(
   context: ReadContext,
 ): AsyncGenerator<ReadPart, void, undefined> {
   const { since, time, revision, timeline: wanted, values = false, fields = true } = request;
-  if (time !== undefined && revision !== undefined)
+  if (time !== undefined && revision !== undefined) {
     throw usage({ en: 'Name a time or a revision to end with, not both', zh: '结束位置只能是时间或 revision 之一' });
+  }
   const repository = await openRepository(request, context);
   const keys = await requestedKeys(request, { repository, context });
   const { store, inventory, identities } = repository;

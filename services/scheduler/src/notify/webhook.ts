@@ -125,8 +125,9 @@ export async function readWebhook({
   format,
 }: WebhookSettings): Promise<ReadWebhook> {
   const target = url ?? readValue(await readSmall(urlFile!), 'word');
-  if (!URL.canParse(target) || !/^https?:/.test(target))
+  if (!URL.canParse(target) || !/^https?:/.test(target)) {
     throw unusable({ en: `${urlFile} holds no URL of http or https`, zh: `${urlFile} 中没有 http 或 https 的 URL` });
+  }
   const headers = new Headers(headersFile === undefined ? {} : headersIn(await readSmall(headersFile), headersFile));
   headers.set('content-type', 'application/json');
   const name = format ?? chatFormatOf(new URL(target)) ?? 'json';
@@ -145,11 +146,12 @@ function headersIn(text: string, path: string): [string, string][] {
   const lines = text.split('\n').filter((line) => line.trim() !== '');
   return lines.map((line, index): [string, string] => {
     const match = /^([!#$%&'*+.^_`|~0-9A-Za-z-]+):[ \t]*([\t\x20-\x7e]*)$/.exec(line);
-    if (match === null)
+    if (match === null) {
       throw unusable({
         en: `Line ${index + 1} of ${path} is not 'Name: value'`,
         zh: `${path} 第 ${index + 1} 行不是 'Name: value' 的形式`,
       });
+    }
     return [match[1]!, match[2]!];
   });
 }

@@ -25,11 +25,12 @@ export function parseInitialCluster(text: string): MemberSpec[] {
   for (const part of text.split(',')) {
     if (part === '') continue;
     const equals = part.indexOf('=');
-    if (equals < 0)
+    if (equals < 0) {
       throw usage({
         en: `'${part}' has no peer URL; write it as name=http://host:2380`,
         zh: `'${part}' 没有 peer URL；请写成 name=http://host:2380`,
       });
+    }
     const name = part.slice(0, equals);
     const urls = urlsByName.get(name) ?? [];
     urls.push(part.slice(equals + 1));
@@ -41,24 +42,28 @@ export function parseInitialCluster(text: string): MemberSpec[] {
 /** Checks and normalises members given as objects; parseInitialCluster uses it as well. */
 export function checkMemberSpecs(specs: readonly MemberSpec[]): MemberSpec[] {
   if (specs.length === 0) throw usage({ en: 'it names no member', zh: '没有列出任何成员' });
-  if (specs.length > MEMBERS_MAX)
+  if (specs.length > MEMBERS_MAX) {
     throw usage({
       en: `it names ${specs.length} members; ${MEMBERS_MAX} is the limit`,
       zh: `列出了 ${specs.length} 个成员，上限是 ${MEMBERS_MAX} 个`,
     });
+  }
   const names = new Set<string>();
   const seenUrls = new Set<string>();
   return specs.map((spec) => {
     checkName(spec.name);
-    if (names.has(spec.name))
+    if (names.has(spec.name)) {
       throw usage({ en: `the member '${spec.name}' is there twice`, zh: `成员 '${spec.name}' 出现了两次` });
+    }
     names.add(spec.name);
-    if (spec.peerUrls.length === 0)
+    if (spec.peerUrls.length === 0) {
       throw usage({ en: `the member '${spec.name}' has no peer URL`, zh: `成员 '${spec.name}' 没有 peer URL` });
+    }
     const peerUrls = spec.peerUrls.map((url) => normalisePeerUrl(spec.name, url)).sort(compareUtf8);
     for (const url of peerUrls) {
-      if (seenUrls.has(url))
+      if (seenUrls.has(url)) {
         throw usage({ en: `the peer URL ${url} is there twice`, zh: `peer URL ${url} 出现了两次` });
+      }
       seenUrls.add(url);
     }
     return { name: spec.name, peerUrls };
@@ -80,11 +85,12 @@ function checkName(name: string): void {
       zh: `成员名称 ${JSON.stringify(name)} 含有控制字符`,
     });
   }
-  if (name.includes(',') || name.includes('='))
+  if (name.includes(',') || name.includes('=')) {
     throw usage({
       en: `the member name '${name}' must not hold ',' or '='`,
       zh: `成员名称 '${name}' 不能含有 ',' 或 '='`,
     });
+  }
 }
 
 function normalisePeerUrl(name: string, text: string): string {
@@ -99,13 +105,15 @@ function normalisePeerUrl(name: string, text: string): string {
       zh: `${subject.zh} 必须以 http://、https://、unix:// 或 unixs:// 开头`,
     });
   }
-  if (/^https?:\/\/[^/?#]+\//i.test(url))
+  if (/^https?:\/\/[^/?#]+\//i.test(url)) {
     throw usage({ en: `${subject.en} must not have a path`, zh: `${subject.zh} 不能带路径` });
-  if (/[@?#]/.test(url))
+  }
+  if (/[@?#]/.test(url)) {
     throw usage({
       en: `${subject.en} must not have a user, query or fragment`,
       zh: `${subject.zh} 不能带用户名、查询参数或片段`,
     });
+  }
   throw usage({
     en: `${subject.en} must have the form http://host:port`,
     zh: `${subject.zh} 必须写成 http://host:port`,

@@ -15,8 +15,9 @@ const NO_SHELL = {
  */
 export function commandWords(text: string): [program: string, ...args: string[]] {
   const [program = '', ...args] = text.trimStart().startsWith('[') ? listedWords(text) : splitWords(text);
-  if (program === '' || text.includes('\0'))
+  if (program === '' || text.includes('\0')) {
     throw invalidKeys({ en: '--identity-command names no program', zh: '--identity-command 没有指定程序' });
+  }
   return [program, ...args];
 }
 
@@ -27,11 +28,12 @@ function splitWords(text: string): string[] {
     PIECE.lastIndex = at;
     const { space, single, double, escaped, plain } = PIECE.exec(text)?.groups ?? unclosed();
     const special = OF_SHELL.exec(plain ?? '')?.[0];
-    if (special !== undefined)
+    if (special !== undefined) {
       throw invalidKeys(
         { en: `--identity-command contains ${special}`, zh: `--identity-command 中含有 ${special}` },
         NO_SHELL,
       );
+    }
     if (space !== undefined) isOpen = false;
     // A backslash at the end of a line continues it.
     else if (escaped !== '\n') {

@@ -48,8 +48,9 @@ export class Identities {
     command?: string | undefined;
   }): Promise<Identities> {
     const sources: KeyText[] = [];
-    for (const path of files)
+    for (const path of files) {
       sources.push({ name: path, text: await readKeyFile(path, { en: 'identity file', zh: '密钥（identity）文件' }) });
+    }
     if (command !== undefined) sources.push(await identitiesOfCommand(command));
     const secrets: string[] = [];
     const fingerprints: string[] = [];
@@ -63,8 +64,9 @@ export class Identities {
         );
         secrets.push(text);
       }
-      if (secrets.length === before)
+      if (secrets.length === before) {
         throw invalidKeys({ en: `${name} holds no identity`, zh: `${name} 中没有密钥（identity）` });
+      }
     }
     if (secrets.length > IDENTITIES_MAX) {
       throw invalidKeys({
@@ -142,11 +144,12 @@ async function fingerprintOfSecret(text: string, where: LocalizedText): Promise<
       { en: 'Use a key of `age-keygen`.', zh: '请使用 `age-keygen` 生成的密钥。' },
     );
   }
-  if (text.startsWith('AGE-PLUGIN-'))
+  if (text.startsWith('AGE-PLUGIN-')) {
     throw invalidKeys({
       en: `${where.en} needs an age plugin, and etcd-ops runs none`,
       zh: `${where.zh}需要 age 插件，而 etcd-ops 不运行插件`,
     });
+  }
   const { Decrypter, identityToRecipient } = await import('age-encryption');
   try {
     new Decrypter().addIdentity(text);

@@ -38,13 +38,15 @@ export async function readRecipients({ recipients = [], recipientsFile }: Recipi
 /** @throws EtcdOpsError CONFIG_INVALID */
 export async function checkRecipients(given: readonly string[]): Promise<Recipients> {
   const texts = [...new Set(given.map(plainValue))];
-  if (texts.length === 0)
+  if (texts.length === 0) {
     throw invalidKeys({ en: 'Encryption is asked for, and there is no recipient', zh: '要求加密，却没有接收者' });
-  if (texts.length > RECIPIENTS_MAX)
+  }
+  if (texts.length > RECIPIENTS_MAX) {
     throw invalidKeys({
       en: `${texts.length} recipients are more than ${RECIPIENTS_MAX}`,
       zh: `有 ${texts.length} 个接收者，超过了上限 ${RECIPIENTS_MAX}`,
     });
+  }
   for (const text of texts) await checkOne(text);
   const hybrids = texts.filter(isHybrid).length;
   if (hybrids > 0 && hybrids < texts.length) {

@@ -148,10 +148,11 @@ function sizesOfCluster({ plan, isLayered }: HistoryOptions, { dbSizeBytes }: Cl
 
 function quotaOf({ quotaBytes: given }: HistoryOptions, facts: ClusterFacts): Quota {
   if (given !== undefined) {
-    if (!(given > 0))
+    if (!(given > 0)) {
       throw new EtcdOpsError('USAGE', {
         message: { en: `quotaBytes must be above 0, not ${given}`, zh: `quotaBytes 必须大于 0，而不是 ${given}` },
       });
+    }
     return { quotaBytes: given === Infinity ? undefined : given, quotaSource: 'given' };
   }
   if (facts.isQuotaOff === true) return { quotaBytes: undefined, quotaSource: 'recorded' };
