@@ -92,6 +92,7 @@ export const deletionWatchSchema = z.object({
         atMs: z.number(),
         bytes: countSchema,
         isLikely: z.boolean(),
+        hasSizeOfMark: z.boolean().exactOptional(),
       }),
     )
     .exactOptional(),

@@ -7,6 +7,7 @@ export type PastKey = Pick<KeyValue, 'createRevision' | 'modRevision' | 'lease' 
 
 /** What a tombstone does not tell and the running cluster still knows. An answer is undefined where it does not. Keys are latin1 text. */
 export interface ClusterPast {
+  /** The revision 0 is the newest. */
   read(questions: readonly { key: string; revision: number }[]): Promise<(PastKey | undefined)[] | undefined>;
   /** @param revision 0: the newest. */
   count(prefix: string, revision: number): Promise<number | undefined>;

@@ -102,9 +102,9 @@ export class DeletionReview {
     const delta = { timeline, changes, bytes: facts.rowBytes, observedMs };
     const settings = { ...ALARM_DEFAULTS, ...spec.deletionAlarm };
     await using cluster = askCluster(spec, context, { clusterId, signal });
-    const { watch, summary, accidents } = await reviewChanges(before, delta, { tools, cluster, settings });
-    if (summary !== undefined) await this.#store(summary, timeline);
     const { logger, clock } = context;
+    const { watch, summary, accidents } = await reviewChanges(before, delta, { tools, cluster, settings, clock });
+    if (summary !== undefined) await this.#store(summary, timeline);
     const raising = { cluster: spec.name, taskId, settings, tools, store, logger, nowMs: clock.now(), signal };
     const raised = await raiseAlarms(watch, accidents, raising);
     const { unreported: _, ...rest } = watch;

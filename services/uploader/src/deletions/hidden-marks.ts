@@ -7,8 +7,8 @@ import type { ChangeSummary, KeyEvent, Summaries } from '@etcd-ops/core';
  * deletion/status_condition_utils.go).
  */
 const MARK_BYTES_MAX = 17;
-const CONDITIONS_BYTES_MIN = 600;
-const CONTROLLER_WAITS_MS = 4_000;
+export const CONDITIONS_BYTES_MIN = 600;
+export const CONTROLLER_WAITS_MS = 4_000;
 /** Controllers put these back at once, unless their namespace is being deleted. */
 const STANDARD_OBJECT = /^(.*)\/(?:serviceaccounts\/([^/]+)\/default|configmaps\/([^/]+)\/kube-root-ca\.crt)$/s;
 /**
@@ -16,12 +16,19 @@ const STANDARD_OBJECT = /^(.*)\/(?:serviceaccounts\/([^/]+)\/default|configmaps\
  * k8s.io/apiextensions-apiserver, pkg/controller/finalizer/crd_finalizer.go.
  */
 const FINALIZER_MS = 1_000;
+/**
+ * The mark of a definition adds a time, a finalizer and the condition InstanceDeletionPending, about 320 bytes. The answer replaces that
+ * condition by one that is 44 bytes shorter. The ranges allow for blocks of AES. Source: pkg/registry/customresourcedefinition/etcd.go.
+ */
+const DEFINITION_MARK_BYTES = { min: 288, max: 352 };
+const DEFINITION_ANSWER_BYTES = { min: -48, max: -32 };
 const DEFINITION = /^(.*)\/apiextensions\.k8s\.io\/customresourcedefinitions\/([^./]+)\.([^/]+)$/s;
 /** A controller may have others to empty first. */
 const SUSPECT_MS = 120_000;
 const SUSPECTS_MAX = 100;
 
-type Suspect = NonNullable<DeletionWatch['suspects']>[number];
+export type Suspect = NonNullable<DeletionWatch['suspects']>[number];
+type Write = Pick<Suspect, 'key' | 'revision' | 'atMs' | 'bytes'>;
 
 export interface HiddenMarks {
   /** Writes that turned out to be the beginning of a deletion. They may be older than the delta. */
@@ -58,15 +65,24 @@ export function findHiddenMarks(
     return suspect !== undefined && atMs - suspect.atMs <= SUSPECT_MS ? suspect : undefined;
   };
 
-  const noteWrite = (write: Omit<Suspect, 'isLikely'>): void => {
+  const noteDefinition = (write: Write, last: Suspect | undefined): void => {
+    const { key, atMs, bytes } = write;
+    const growth = bytes - (sizes.get(key) ?? last?.bytes ?? NaN);
+    sizes.set(key, bytes);
+    const isAnswer = last !== undefined && atMs - last.atMs <= FINALIZER_MS;
+    if (isAnswer && last.hasSizeOfMark === true && isWithin(growth, DEFINITION_ANSWER_BYTES)) return reveal(last);
+    if (last?.isLikely === true) return;
+    if (isWithin(growth, DEFINITION_MARK_BYTES)) suspects.set(key, { ...write, isLikely: false, hasSizeOfMark: true });
+    else if (!isAnswer) suspects.set(key, { ...write, isLikely: false });
+  };
+
+  const noteWrite = (write: Write): void => {
     const { key, atMs, bytes } = write;
     const last = recent(key, atMs);
     const [folder] = resourcesOf(key);
     if (folder !== undefined) {
       folders.set(folder, key);
-      const goesOn = last !== undefined && (last.isLikely || atMs - last.atMs <= FINALIZER_MS);
-      if (!goesOn) suspects.set(key, { ...write, isLikely: false });
-      return;
+      return noteDefinition(write, last);
     }
     const growth = bytes - (suspects.get(key)?.bytes ?? sizes.get(key) ?? NaN);
     const hasConditions = growth >= CONDITIONS_BYTES_MIN;
@@ -98,6 +114,10 @@ export function findHiddenMarks(
   }
   const open = [...suspects.keys()].flatMap((key) => recent(key, observedMs) ?? []);
   return { marks, suspects: open.toSorted((left, right) => left.revision - right.revision).slice(-SUSPECTS_MAX) };
+}
+
+function isWithin(bytes: number, { min, max }: { min: number; max: number }): boolean {
+  return bytes >= min && bytes <= max;
 }
 
 /** Returns the folder of a definition's resources; none for another key. */

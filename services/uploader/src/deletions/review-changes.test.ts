@@ -241,6 +241,52 @@ describe('an encrypted namespace', () => {
     expect(cluster.accidents).toMatchObject([{ what: 'definition', name: 'widgets.example.com', revision }]);
   });
 
+  test.each([
+    { then: 'conditions', raised: 1, follow: (cluster: SimulatedCluster) => cluster.write(hidden(namespace, 1_200)) },
+    { then: 'no account', raised: 1, follow: (cluster: SimulatedCluster) => cluster.delete(account) },
+    { then: 'no change', raised: 0, follow: () => undefined },
+    { then: 'a new account', raised: 0, follow: (cluster: SimulatedCluster) => cluster.write(hidden(account)) },
+  ])('with $then just after a delta gives that delta $raised alarms', async ({ raised, follow }) => {
+    const cluster = new SimulatedCluster();
+    cluster.write(hidden(namespace), hidden(account));
+    await cluster.pass(15_100);
+    const { revision } = cluster;
+    cluster.write(hidden(namespace, 316));
+    cluster.meanwhile = () => {
+      cluster.meanwhile = () => undefined;
+      follow(cluster);
+    };
+    await cluster.pass(4_900);
+    const expected = Array.from({ length: raised }, () => ({ what: 'namespace', name: 'shop', revision }));
+    expect(cluster.accidents).toMatchObject(expected);
+    await cluster.pass(10_000);
+    expect(cluster.accidents).toMatchObject(expected);
+  });
+
+  test.each([
+    { sizes: [1_320, 1_276], pauseMs: 0, raised: 1 },
+    { sizes: [1_320, 1_288], pauseMs: 200, raised: 1 },
+    { sizes: [1_320, 1_276], pauseMs: 3_000, raised: 0 },
+    { sizes: [1_320, 1_330], pauseMs: 0, raised: 0 },
+    { sizes: [1_900, 1_856], pauseMs: 0, raised: 0 },
+  ])('or definition of $sizes bytes, $pauseMs ms apart, has $raised alarms while it stays', async (given) => {
+    const definition = '/registry/apiextensions.k8s.io/customresourcedefinitions/widgets.example.com';
+    const cluster = new SimulatedCluster();
+    cluster.write(hidden(definition, 1_000));
+    await cluster.pass(19_900);
+    const { revision } = cluster;
+    for (const bytes of given.sizes) {
+      cluster.write(hidden(definition, bytes));
+      await cluster.pass(given.pauseMs);
+    }
+    await cluster.pass(20_000);
+    const expected = Array.from({ length: given.raised }, () => ({ what: 'definition', revision }));
+    expect(cluster.accidents).toMatchObject(expected);
+    cluster.delete(definition);
+    await cluster.pass(10_000);
+    expect(cluster.accidents).toHaveLength(1);
+  });
+
   test('raises nothing when it is edited, or when its default account is replaced', async () => {
     const cluster = new SimulatedCluster();
     cluster.write(hidden(namespace), hidden(account));

@@ -1,5 +1,6 @@
 import type { AlarmSettings, DeletionWatch } from '@etcd-ops/bus';
-import type { ChangeSummary, KeyEvent, ListedDeletion, Summaries, SummaryRemoval } from '@etcd-ops/core';
+import type { ChangeSummary, Clock, KeyEvent, ListedDeletion, Summaries, SummaryRemoval } from '@etcd-ops/core';
+import { awaitController } from './await-controller.ts';
 import type { ClusterPast } from './cluster-past.ts';
 import { explainRemovals } from './explain-removals.ts';
 import { findAccidents, type Accident } from './find-accidents.ts';
@@ -19,6 +20,7 @@ export interface ReviewContext {
   tools: Summaries;
   cluster: ClusterPast;
   settings: AlarmSettings;
+  clock: Pick<Clock, 'now' | 'sleep'>;
 }
 
 export interface ReviewedDelta {
@@ -72,7 +74,7 @@ export async function reviewChanges(
     registries,
     terminating: keys,
   });
-  const hidden = findHiddenMarks(before, delta, { earlier: writes, tools });
+  const hidden = await awaitController(findHiddenMarks(before, delta, { earlier: writes, tools }), context);
   const events = [...hidden.marks.map(markOf), ...writes, ...relevant];
   const times = hidden.marks.length === 0 ? changes.times : new Map(changes.times);
   for (const { revision, atMs: ms } of hidden.marks) times.set(revision, { ms, earliestMs: ms, isClose: true });

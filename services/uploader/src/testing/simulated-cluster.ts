@@ -12,7 +12,7 @@ import {
 } from '@etcd-ops/core';
 import type { ClusterPast } from '../deletions/cluster-past.ts';
 import type { Accident } from '../deletions/find-accidents.ts';
-import { EVENTS_MAX, reviewChanges, watchBefore } from '../deletions/review-changes.ts';
+import { EVENTS_MAX, reviewChanges, watchBefore, type ReviewContext } from '../deletions/review-changes.ts';
 
 export const SIMULATION_BEGINS_MS = Date.UTC(2026, 10, 20);
 const DELTA_PERIOD_MS = 10_000;
@@ -31,6 +31,8 @@ export class SimulatedCluster {
   requests = 0;
   eventsMax = EVENTS_MAX;
   watch: DeletionWatch | undefined;
+  /** What happens in the cluster while a review waits. */
+  meanwhile: () => void = () => undefined;
   readonly #settings: AlarmSettings;
   readonly #store: ObjectStore | undefined;
   /** Oldest first; without `pair` a tombstone. */
@@ -106,7 +108,8 @@ export class SimulatedCluster {
     scanner.add(rows, 0, rows.rowCount);
     const changes = scanner.take(first, last, [{ revision: first - 1, observedMs: before.observedMs }, ...times]);
     const delta = { timeline: 1, changes, bytes: rows.bytes.length, observedMs };
-    const review = await reviewChanges(before, delta, { tools, cluster: this.#past(), settings: this.#settings });
+    const context = { tools, cluster: this.#past(), settings: this.#settings, clock: this.#reviewClock() };
+    const review = await reviewChanges(before, delta, context);
     // As between two uploaders.
     this.watch = JSON.parse(JSON.stringify(review.watch)) as DeletionWatch;
     this.accidents.push(...review.accidents);
@@ -120,13 +123,22 @@ export class SimulatedCluster {
     if (review.summary !== undefined) await tools.putSummary(this.#store, review.summary, place);
   }
 
+  #reviewClock(): ReviewContext['clock'] {
+    let nowMs = this.#cutMs;
+    const sleep = async (ms: number): Promise<void> => {
+      nowMs += ms;
+      this.meanwhile();
+    };
+    return { now: () => nowMs, sleep };
+  }
+
   #past(): ClusterPast {
     const answer = <Answer>(give: () => Answer): Promise<Answer | undefined> => {
       this.requests++;
       return Promise.resolve(this.isReachable ? give() : undefined);
     };
     return {
-      read: (questions) => answer(() => questions.map(({ key, revision }) => this.#at(key, revision))),
+      read: (questions) => answer(() => questions.map(({ key, revision }) => this.#at(key, revision || this.revision))),
       count: (prefix, revision) => answer(() => this.keys(prefix, revision || this.revision).length),
       isLeaseLive: (lease) => answer(() => this.liveLeases.has(lease)),
     };
