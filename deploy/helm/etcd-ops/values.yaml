@@ -93,6 +93,10 @@ fleet:
   resources: {}
   # The volume into which the restorer writes restores that are requested over NATS.
   restored: { size: 64Gi, className: '' }
+  # API servers through which the restorers may undelete (--kube-target, and the console), by the cluster of the backups and a name. Each
+  # is a kubeconfig in a secret, by default in its key `kubeconfig`: { prod: { staging: { secret: staging-admin, key: value } } }.
+  # The restorers may then reach the ports 443 and 6443.
+  kubeTargets: {}
   # For store.podIdentity: { eks.amazonaws.com/role-arn: arn:aws:iam::111122223333:role/etcd-ops }
   serviceAccountAnnotations: {}
   # The services may reach DNS, NATS, port 2379, port 443 and the port of store.endpoint.

@@ -181,6 +181,26 @@ test('the chart renders the manifests of deploy/kubernetes, and refuses wrong va
   expect(wrong.stderr).toContain('wacher');
 });
 
+test('the restorer gets the kubeconfigs of its targets and a way to them, also without a console', NO_HELM, () => {
+  const kubeTargets = { prod: { staging: { secret: 'staging-admin', key: 'value' }, lab: { secret: 'lab' } } };
+  const config = { clusters: [{ name: 'prod', endpoints: ['10.0.0.1:2379'] }] };
+  const store = { bucket: 'backups', existingSecret: 'mine' };
+  const objects = render({ store, operator: { enabled: false }, fleet: { config, kubeTargets } });
+  const pod = objects
+    .filter(({ kind }) => kind === 'Deployment')
+    .find(({ metadata }) => ['restorer', 'services'].includes(metadata.name))!;
+  const sources = [
+    { secret: { name: 'lab', items: [{ key: 'kubeconfig', path: 'prod/lab.kubeconfig' }] } },
+    { secret: { name: 'staging-admin', items: [{ key: 'value', path: 'prod/staging.kubeconfig' }] } },
+  ];
+  expect(podOf(pod).volumes.find(({ name }) => name === 'writers')).toMatchObject({ projected: { sources } });
+  expect(JSON.stringify(podOf(pod).containers)).toContain('ETCD_OPS_UNDELETE_AUTH_DIR');
+  const policy = objects.find(({ metadata }) => metadata.name === 'to-api-server')!;
+  expect(policy.spec).toMatchObject({ podSelector: { matchExpressions: [{ values: [pod.metadata.name] }] } });
+  const nameless = { store, fleet: { config, kubeTargets: { prod: { staging: { key: 'value' } } } } };
+  expect(run(['template'], nameless).stderr).toContain('secret');
+});
+
 test('the values of 0.2 keep their NATS, and a bucket brings one', NO_HELM, () => {
   const clusters = [{ name: 'prod', endpoints: ['10.0.0.1:2379'] }];
   const store = { bucket: 'backups', existingSecret: 'mine' };

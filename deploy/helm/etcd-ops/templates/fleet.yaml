@@ -33,7 +33,8 @@ metadata:
 data:
   clusters.yaml: |
     {{- $clusters | nindent 4 }}
-{{- $isWriting := and $values.console.enabled $values.console.writers }}
+{{- $writers := and $values.console.enabled $values.console.writers | default dict }}
+{{- $kubeTargets := $values.kubeTargets | default dict }}
 {{- $inOnePod := list }}
 {{- $readers := list }}
 {{- $files := "files/kubernetes/{settings,apply,scheduler,watcher,uploader,garbage-collector,maintainer,restorer,disruption-budgets,network-policies}.yaml" }}
@@ -79,15 +80,22 @@ data:
 {{- $readers = append $readers $component | uniq }}
 {{- include "etcd-ops.readSecrets" (dict "pod" $pod "account" (printf "etcd-ops-%s" $component)) }}
 {{- end }}
-{{- if and (eq $name "restorer") $isWriting }}
+{{- if and (eq $name "restorer") (or $writers $kubeTargets) }}
 {{- $sources := list }}
-{{- range $cluster, $secret := $values.console.writers }}
+{{- range $cluster, $secret := $writers }}
 {{- $items := list }}
 {{- range list "endpoints" "username" "password" "ca.crt" "tls.crt" "tls.key" }}
 {{- $items = append $items (dict "key" . "path" (printf "%s/%s" $cluster .)) }}
 {{- end }}
 {{- /* Optional, because not every etcd needs all of them. */}}
 {{- $sources = append $sources (dict "secret" (dict "name" $secret "optional" true "items" $items)) }}
+{{- end }}
+{{- range $cluster, $targets := $kubeTargets }}
+{{- range $target, $source := $targets }}
+{{- $item := dict "key" ($source.key | default "kubeconfig") "path" (printf "%s/%s.kubeconfig" $cluster $target) }}
+{{- /* Optional, so that a target that is gone does not keep the restorer from starting. */}}
+{{- $sources = append $sources (dict "secret" (dict "name" $source.secret "optional" true "items" (list $item))) }}
+{{- end }}
 {{- end }}
 {{- $_ := set $container "env" (append $container.env (dict "name" "ETCD_OPS_UNDELETE_AUTH_DIR" "value" "/writers")) }}
 {{- $_ := set $container "volumeMounts" (append $container.volumeMounts (dict "name" "writers" "mountPath" "/writers" "readOnly" true)) }}
@@ -119,7 +127,9 @@ metadata:
   {{- end }}
 automountServiceAccountToken: false
 {{- end }}
-{{- if and $readers $settings.networkPolicies }}
+{{- $apiClients := $readers }}
+{{- if $kubeTargets }}{{ $apiClients = append $apiClients (ternary "services" "restorer" $settings.small) | uniq }}{{ end }}
+{{- if and $apiClients $settings.networkPolicies }}
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -130,7 +140,7 @@ metadata:
 spec:
   podSelector:
     matchExpressions:
-      - { key: app.kubernetes.io/component, operator: In, values: {{ toJson $readers }} }
+      - { key: app.kubernetes.io/component, operator: In, values: {{ toJson $apiClients }} }
   policyTypes: [Egress]
   egress:
     - ports:
