@@ -179,6 +179,8 @@ describe('the console beside a daemon', skipFor(reason), () => {
 
     await etcd.etcdctl('put', 'jobs/plain', 'broken');
     await etcd.etcdctl('put', 'jobs/new', 'waits');
+    // A rollback waits until the backups have the present.
+    await writing.ask('clusters/shop/tasks', { kind: 'delta' });
     await pressByKeyboard(page, page.getByRole('link', { name: 'Roll back instead' }));
     await page.getByText('- broken').waitFor(WAIT_PAGE);
     await checkPage(page, 'rollback');
@@ -186,8 +188,13 @@ describe('the console beside a daemon', skipFor(reason), () => {
     await page.getByRole('button', { name: 'Roll back 2 keys' }).click();
     await page.getByText('2 keys rolled back').waitFor(WAIT_PAGE);
     expect(await etcd.etcdctl('get', '--prefix', 'jobs/', '--print-value-only')).toBe('runs\nwaits\n');
+    await writing.ask('clusters/shop/tasks', { kind: 'delta' });
     await page.getByRole('link', { name: 'Undo this rollback' }).click();
     await page.getByText('+ broken').waitFor(WAIT_PAGE);
+    await page.getByLabel('Type shop to change 2 keys').fill('shop');
+    await page.getByRole('button', { name: 'Roll back 2 keys' }).click();
+    await page.getByText('2 keys rolled back').waitFor(WAIT_PAGE);
+    expect(await etcd.etcdctl('get', '--prefix', 'jobs/', '--print-value-only')).toContain('waits\nbroken\n');
     await page.close();
   });
 
