@@ -91,6 +91,7 @@ export {
   requestOfPage,
   type UndeleteWork,
 } from './undelete/console-undelete.ts';
+export { KubeTarget } from './undelete/api-server/console-target.ts';
 export { PlanSeal } from './undelete/plan-seal.ts';
 export { planUndelete } from './undelete/plan-undelete.ts';
 export { assertHasKeys, describePast, readPast, type Past, type PastDescription } from './undelete/read-past.ts';

@@ -99,7 +99,7 @@ export const planRequestSchema = z.strictObject({
     .string()
     .regex(/^[A-Za-z0-9][\w.-]{0,62}$/)
     .exactOptional()
-    .describe('Restores through this API server of the restorers instead of etcd'),
+    .describe('Restores through this API server of the restorers or the console instead of etcd'),
   registryPrefix: z
     .array(z.string().min(1).max(1_024))
     .min(1)

@@ -136,7 +136,8 @@ type UsePast<Result> = (opened: {
   later?: Moment | undefined;
 }) => Promise<Result>;
 
-async function withPast<Result>(pasts: Reads['pasts'], asked: Asked, use: UsePast<Result>): Promise<Result> {
+/** Holds the selected keys of a page's moment while `use` runs. */
+export async function withPast<Result>(pasts: Reads['pasts'], asked: Asked, use: UsePast<Result>): Promise<Result> {
   if (pasts.kind === 'local') return await withLocalPast(pasts, asked, use);
   const { place, body } = asked;
   const past = await receivePast((await pasts.past(place, body)) as SentPast);

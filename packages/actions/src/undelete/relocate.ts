@@ -27,7 +27,7 @@ export function checkDestination({ toPrefix, toNamespace, kubeTarget }: Undelete
   );
 }
 
-/** @throws SelectionError: only restorers have Kubernetes targets, and no other door may write to etcd instead. */
+/** @throws SelectionError: a door that lacks the Kubernetes target must not write to etcd instead. */
 export function assertNoKubeTarget({ kubeTarget }: UndeleteRequest): void {
   if (kubeTarget === undefined) return;
   throw new SelectionError(

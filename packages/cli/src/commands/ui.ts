@@ -2,7 +2,7 @@ import { asOfFlags } from '../options/as-of-option.ts';
 import { writeClustersFlag } from '../options/console-options.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
-import { boolean, count, directory, file } from '../options/flag.ts';
+import { boolean, count, directory, file, text } from '../options/flag.ts';
 import { progressFlags } from '../options/general-flags.ts';
 import { cacheFlags, fileSourceFlags } from '../options/keys-options.ts';
 import { adoptingFlags } from '../options/layout-options.ts';
@@ -42,6 +42,18 @@ export const uiCommand = defineCommand({
       zh: '允许页面以 --etcd-username 的权限修改运行中的集群；指定 --nats 而无 --endpoints 时由 restorer 写入',
     }),
     ...writeClustersFlag,
+    kubeconfig: file({
+      lineOnly: true,
+      conflicts: ['nats'],
+      en: 'let the undelete page also restore through the API server of this kubeconfig; it writes with --allow-writes',
+      zh: '让找回页面也能通过该 kubeconfig 的 API server 恢复；指定 --allow-writes 时才会写入',
+    }),
+    context: text({
+      value: 'name',
+      lineOnly: true,
+      en: 'context of --kubeconfig; default: its current one',
+      zh: '--kubeconfig 中的 context；默认为当前 context',
+    }),
     ...fileSourceFlags,
     ...cacheFlags,
     ...identityFlags,

@@ -12,13 +12,14 @@ import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { ProgressLine } from '../output/progress-line.ts';
 import { localize, type LocalizedText, terminalLanguage } from '@etcd-ops/messages';
 import { openFleet, type FleetOptions } from './open-fleet.ts';
-import { openLive, type LiveOptions, type OpenedLive } from './open-live.ts';
+import { openKubeTarget, type KubeTargetFlags } from './open-kube-target.ts';
+import { openLive, type OpenedLive } from './open-live.ts';
 import { reachFleet } from './reach-fleet.ts';
 import { serveConsole } from './serve-console.ts';
 import { etcdFlagsOf, repositoryFlagsOf, storeFlagsOf } from './source-flags.ts';
 
 export interface UiOptions
-  extends RepositorySourceOptions, FileSourceOptions, CacheOptions, LiveOptions, Omit<FleetOptions, 'layout'> {
+  extends RepositorySourceOptions, FileSourceOptions, CacheOptions, KubeTargetFlags, Omit<FleetOptions, 'layout'> {
   port: number;
   writeClusters?: string[];
   accessFile?: string;
@@ -35,6 +36,7 @@ export async function runUi(options: UiOptions): Promise<void> {
   const { signal } = cancel;
   using _heap = startHeapCollector();
   await using opened = new AsyncDisposableStack();
+  const kubeTarget = await openKubeTarget(options, opened);
   const fleet = namesFile(options) ? undefined : await openFleet(options, opened);
   const served =
     fleet === undefined
@@ -47,6 +49,7 @@ export async function runUi(options: UiOptions): Promise<void> {
       reads: served.reads,
       fleet: fleet?.fleet,
       live: new Map(live === undefined ? [] : [[name, live.cluster]]),
+      kubeTarget,
       isDaemon: fleet?.isDaemon === true,
       port: options.port,
       accessFile: options.accessFile,

@@ -6,7 +6,7 @@ import { createGateway, listenFor, listenLocally, type GatewayOptions } from '@e
 import { etcdOpsVersion } from '@etcd-ops/service-kit';
 import { reportFailure } from '../failure/failure.ts';
 
-interface ServedConsole extends Pick<GatewayOptions, 'reads' | 'fleet' | 'live'> {
+interface ServedConsole extends Pick<GatewayOptions, 'reads' | 'fleet' | 'live' | 'kubeTarget'> {
   /** The fleet is a daemon on this machine. */
   isDaemon: boolean;
   port: number;

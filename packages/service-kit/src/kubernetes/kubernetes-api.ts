@@ -101,6 +101,10 @@ export class KubernetesApi implements Disposable {
     return new KubernetesApi(library, config);
   }
 
+  get context(): string {
+    return this.#config.getCurrentContext();
+  }
+
   get server(): string {
     return this.#config.getCurrentCluster()!.server;
   }

@@ -7,7 +7,7 @@ import type { Reads } from '@etcd-ops/views';
 import { ClusterLabels } from '../fleet/cluster-labels.ts';
 import { PlanSeal } from '@etcd-ops/actions';
 import { RemoteLive } from '../fleet/remote-live.ts';
-import type { LiveCluster } from '@etcd-ops/actions';
+import type { KubeTarget, LiveCluster } from '@etcd-ops/actions';
 import { RunningTasks } from '../fleet/running-tasks.ts';
 import { auditRoutes, RecentActions, storedActions } from './audit-routes.ts';
 import { recordActions, type Audit } from './audit.ts';
@@ -40,6 +40,8 @@ export interface GatewayOptions {
   fleet?: FleetConnection | undefined;
   /** Running clusters that this process connects to; closed with the server. */
   live?: ReadonlyMap<string, LiveCluster>;
+  /** An API server through which this process undeletes. */
+  kubeTarget?: KubeTarget | undefined;
   version: string;
   /** Directory of the built pages; without it, only the API is served. */
   pages?: string | undefined;
@@ -120,7 +122,7 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
   const trail = fleet === undefined || signIn === undefined ? recent : storedActions(fleet.bus);
   await app.register(auditRoutes(trail), { prefix: '/api/v1' });
   await app.register(snapshotRoutes(reads), { prefix: '/api/v1/clusters/:cluster/moments/:moment' });
-  await app.register(undeleteRoutes(reads, live), { prefix: '/api/v1/clusters/:cluster/moments/:moment' });
+  await app.register(undeleteRoutes(reads, live, options.kubeTarget), { prefix: '/api/v1/clusters/:cluster/moments/:moment' });
   await app.register(rollbackRoutes(live), { prefix: '/api/v1/clusters/:cluster/moments/:moment' });
   if (fleet !== undefined) {
     const ofFleet = { ...fleet, reads, describeFailure, running: opened.use(new RunningTasks(fleet.bus)) };

@@ -1,14 +1,15 @@
-import { planAgainstBackup } from '@etcd-ops/actions';
+import { planAgainstBackup, type KubeTarget } from '@etcd-ops/actions';
 import {
   undeleteSummarySchema,
   undeleteOrderSchema,
   momentPathSchema,
   planRequestSchema,
   problemSchema,
+  type PlanRequest,
   type UndeleteOrder,
   type UndeleteSummary,
 } from '@etcd-ops/http-api';
-import type { Reads } from '@etcd-ops/views';
+import type { MomentPlace, Reads } from '@etcd-ops/views';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { answer } from './answers.ts';
 import type { AuditFacts } from './audit.ts';
@@ -16,8 +17,17 @@ import { liveIn, type LiveClusters } from './live-routes.ts';
 import { answerWithProgress, PROGRESS } from './progress-lines.ts';
 import { refuseFor } from './refusal.ts';
 
-/** Routes of a moment that undelete its keys in the live cluster. */
-export function undeleteRoutes(reads: Reads, clusters: LiveClusters): FastifyPluginAsyncZod {
+/** Routes of a moment that undelete its keys in the live cluster, or through an API server. */
+export function undeleteRoutes(reads: Reads, clusters: LiveClusters, own?: KubeTarget): FastifyPluginAsyncZod {
+  const targetOf = ({ kubeTarget }: Pick<PlanRequest, 'kubeTarget'>): KubeTarget | undefined =>
+    kubeTarget === own?.name ? own : undefined;
+  const planOf = async (place: MomentPlace, body: PlanRequest): Promise<UndeleteSummary> => {
+    const door = targetOf(body) ?? (body.now === undefined ? clusters.get(place.cluster) : undefined);
+    if (door !== undefined) return await door.plan(reads, place, body);
+    // Without a running cluster, a fleet compares with the newest backup.
+    const summary = await planAgainstBackup(reads, place, body);
+    return { ...summary, command: [...summary.command, ...(clusters.flagsOf?.(place.cluster) ?? [])] };
+  };
   return async (app) => {
     const ofMoment = { params: momentPathSchema };
     app.post(
@@ -31,17 +41,10 @@ export function undeleteRoutes(reads: Reads, clusters: LiveClusters): FastifyPlu
         },
       },
       async ({ params, body }) => {
-        const live = body.now === undefined ? clusters.get(params.cluster) : undefined;
-        // Without a running cluster, a fleet compares with the newest backup.
-        const withReach = (summary: UndeleteSummary): UndeleteSummary => ({
-          ...summary,
-          command: [...summary.command, ...(clusters.flagsOf?.(params.cluster) ?? [])],
-        });
-        const plan =
-          live === undefined ? planAgainstBackup(reads, params, body).then(withReach) : live.plan(reads, params, body);
-        return await plan
+        const summary = await planOf(params, body)
           .catch(refuseFor('LIMIT_EXCEEDED', 'PLAN_TOO_LARGE'))
           .catch(refuseFor('PLANS_BUSY', 'PLANS_BUSY'));
+        return own === undefined ? summary : { ...summary, kubeTargets: [own.name] };
       },
     );
     app.post(
@@ -58,7 +61,7 @@ export function undeleteRoutes(reads: Reads, clusters: LiveClusters): FastifyPlu
       async (request, reply) => {
         const { params, body } = request;
         await answerWithProgress(request, reply, factsOf(body), (onProgress) =>
-          liveIn(clusters, params).undelete(reads, {
+          (targetOf(body) ?? liveIn(clusters, params)).undelete(reads, {
             place: params,
             request: body,
             user: request.session.user,

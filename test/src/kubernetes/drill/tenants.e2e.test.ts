@@ -1,8 +1,10 @@
 import type { RollbackResult, UndeleteResult } from '@etcd-ops/actions';
 import { EtcdKeys } from '@etcd-ops/etcd-client';
+import type { UndeleteSummary } from '@etcd-ops/http-api';
 import { eventually, Random, skipFor } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { chaosSeed } from '../../chaos/world/chaos-env.ts';
+import { startUi, type RunningUi } from '../../console/start-ui.ts';
 import { startKubernetes, type KubernetesObject, type TestKubernetes } from '../start-kubernetes.ts';
 import { isTracked, listCluster, PATIENCE, type ClusterState } from './cluster-state.ts';
 import { DrillWorld } from './drill-world.ts';
@@ -117,6 +119,26 @@ describe(
         const again = await undelete(['--kubeconfig', other.kubeconfig, '--plan']);
         expect(again.returns.map(({ name }) => name)).toEqual(['root']);
         expect(again.leftOut.filter(({ reason }) => reason === 'changed')).toEqual([]);
+      });
+
+      test('a console without access to etcd writes through it, if it may and the plan still holds', async () => {
+        const flags = [...world.repository().slice(0, 4), '--cache-dir', world.scratch.file('cache')];
+        const start = (...more: string[]) => startUi(...flags, '--kubeconfig', other.kubeconfig, ...more);
+        await using looking = await start();
+        await using writing = await start('--allow-writes');
+        const moment = `${source[3]}@1`;
+        const path = `clusters/drill/moments/${moment}`;
+        const select = { namespace: 'moving', kinds: ['networkpolicies'] };
+        const { kubeTargets = [] } = await looking.ask<UndeleteSummary>(`${path}/plan`, { select, now: moment });
+        const body = { select, toNamespace: 'paged', kubeTarget: kubeTargets[0]! };
+        const { plan, command } = await writing.ask<UndeleteSummary>(`${path}/plan`, body);
+        expect(command).toEqual(expect.arrayContaining(['--kubeconfig', other.kubeconfig]));
+        expect(await looking.ask(`${path}/plan`, body)).toSatisfy((seen: object) => 'returns' in seen && !('plan' in seen));
+        const write = async (ui: RunningUi): Promise<string> => (await ui.send(`${path}/return`, { ...body, plan })).text();
+        expect(await write(looking)).toContain('WRITES_OFF');
+        expect(await write(writing)).toContain('"missing":0');
+        await other.call('GET', '/apis/networking.k8s.io/v1/namespaces/paged/networkpolicies/web');
+        expect(await write(writing)).not.toContain('"done"');
       });
 
       test('a namespace is copied beside the original in etcd', async () => {

@@ -71,6 +71,7 @@ function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whol
   const isRunning = live?.state === 'live';
   const { isLimited, note } = useRoleLimit('write', place.cluster);
   const { cluster, at } = place;
+  const { kubeTarget } = destination.fields;
   const {
     data: plan,
     error,
@@ -86,9 +87,11 @@ function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whol
     enabled: at !== undefined && now !== undefined && (live !== undefined || liveError !== null),
     placeholderData: keepPreviousData,
     // A running cluster changes: its plan is made again whenever the page is opened. Stored moments stay as they are.
-    staleTime: isRunning ? 0 : Infinity,
+    staleTime: isRunning || kubeTarget !== undefined ? 0 : Infinity,
   });
-  const isHere = isRunning && live.canWrite && !isLimited && plan?.plan !== undefined;
+  // An API server needs no way to etcd, and its plan has a confirmation only if it may be written.
+  const canWrite = kubeTarget !== undefined || (isRunning && live.canWrite);
+  const isHere = canWrite && !isLimited && plan?.plan !== undefined;
   const what = useWhat(select, { place, timeline, moment });
   // Differences are shown between two values of one key in this cluster.
   const isInPlace = Object.keys(destination.fields).length === 0;
@@ -101,8 +104,8 @@ function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whol
         {plan !== undefined && moment !== undefined && (
           <>
             <p className="soft">
-              {plan.plan !== undefined
-                ? undeleteTexts.withCluster(nameOf(moment), destination.fields.kubeTarget)
+              {(plan.plan ?? kubeTarget) !== undefined
+                ? undeleteTexts.withCluster(nameOf(moment), kubeTarget)
                 : texts.asItWas(nameOf(moment), nameOf(plan.comparedWith))}
             </p>
             <Sums plan={plan} />
@@ -137,7 +140,7 @@ function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whol
           overwrite={overwrite}
           setOverwrite={setOverwrite}
           isHere={isHere}
-          hindrance={isLimited ? undefined : live?.hindrance}
+          hindrance={isLimited || kubeTarget !== undefined ? undefined : live?.hindrance}
         >
           {isHere ? (
             <UndeleteForm
@@ -317,7 +320,7 @@ function Deed({ plan, overwrite, setOverwrite, isHere, hindrance, children }: De
       <p className="soft small">
         {plan.command.includes('--nats')
           ? undeleteTexts.commandOverNats
-          : plan.command.includes('--endpoints')
+          : plan.command.includes('--endpoints') || plan.command.includes('--kubeconfig')
             ? texts.commandHereWhy
             : texts.commandWhy}
       </p>

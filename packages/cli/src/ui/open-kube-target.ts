@@ -1,0 +1,37 @@
+import { resolve } from 'node:path';
+import { KubeTarget } from '@etcd-ops/actions';
+import { UsageError } from '@etcd-ops/messages';
+import { KubernetesApi } from '@etcd-ops/service-kit';
+import { mayWrite, type LiveOptions } from './open-live.ts';
+
+export interface KubeTargetFlags extends LiveOptions {
+  kubeconfig?: string;
+  context?: string;
+  writeClusters?: string[];
+}
+
+/**
+ * Reads the kubeconfig once, so that a later `kubectl config use-context` does not change where the pages write.
+ * @returns undefined without --kubeconfig.
+ */
+export async function openKubeTarget(
+  options: KubeTargetFlags,
+  opened: AsyncDisposableStack,
+): Promise<KubeTarget | undefined> {
+  const { kubeconfig, context, writeClusters } = options;
+  if (kubeconfig === undefined) {
+    if (context === undefined) return undefined;
+    throw new UsageError([
+      {
+        message: { en: '--context needs --kubeconfig', zh: '--context 需要 --kubeconfig' },
+        remedy: { en: 'Name the file that has this context.', zh: '请指定包含该 context 的文件。' },
+      },
+    ]);
+  }
+  const api = opened.use(await KubernetesApi.fromFile(kubeconfig, context));
+  return new KubeTarget({
+    api,
+    flags: ['--kubeconfig', resolve(kubeconfig), '--context', api.context],
+    mayWrite: (cluster) => writeClusters?.includes(cluster) ?? mayWrite(options),
+  });
+}
