@@ -1,5 +1,6 @@
 import { isEtcdOpsError, type LeftOutKey, type LiveKey, type Moment } from '@etcd-ops/core';
 import { SelectionError } from '../selection/selection-error.ts';
+import type { SeenRevision } from '../undelete/changing-keys.ts';
 import { planOutdated } from '../undelete/confirm-plan.ts';
 import { readPast, readSelected, type Past } from '../undelete/read-past.ts';
 import { clusterIdsOf } from '../undelete/undelete-backups.ts';
@@ -17,7 +18,7 @@ export interface RollbackSides {
   past: Past;
   live: Map<string, LiveKey>;
   /** Read before the keys: whatever changed later has a higher revision. */
-  head: { clusterId: string; revision: number };
+  head: { clusterId: string } & SeenRevision;
   /** The backups follow this cluster, so they can keep its present. */
   isPinnable: boolean;
   unfinished: RollbackPins | undefined;
@@ -28,7 +29,7 @@ export interface RollbackSides {
 /** Reads the selected keys at the moment and in the running cluster. */
 export async function readRollback(request: RollbackRequest, context: RollbackContext): Promise<RollbackSides> {
   const { backups, cluster } = context;
-  const head = await cluster.head();
+  const head = { ...(await cluster.head()), seenMs: performance.now() };
   const repository = await backups.repository(false);
   const end = repository && endOfBackups(repository);
   const followed = repository && clusterIdsOf(repository, end?.timeline).includes(head.clusterId) ? end : undefined;

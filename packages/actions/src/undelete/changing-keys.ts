@@ -8,13 +8,28 @@ const HEARTBEAT_WRITES = 3;
 
 export type GuardedKey = Pick<UndeleteStep, 'key' | 'expectedModRevision'>;
 
+/** A revision that the cluster had, and when that was known, by `performance.now()`. */
+export interface SeenRevision {
+  revision: number;
+  seenMs: number;
+}
+
+interface Observing {
+  store: TargetStore;
+  signal: AbortSignal | undefined;
+  /** Keys that were not written after it have been observed since then, while the plan was made. */
+  since?: SeenRevision;
+}
+
 /** Returns the steps whose keys change while they are observed: to revert them would be in vain. */
 export async function keysThatChange<Step extends GuardedKey>(
   steps: readonly Step[],
-  { store, signal }: { store: TargetStore; signal: AbortSignal | undefined },
+  { store, signal, since }: Observing,
 ): Promise<Step[]> {
   if (steps.length === 0) return [];
-  await systemClock.sleep(OBSERVED_MS, signal);
+  const isAtRest = since !== undefined && steps.every(({ expectedModRevision }) => expectedModRevision <= since.revision);
+  const observedMs = isAtRest ? performance.now() - since.seenMs : 0;
+  if (observedMs < OBSERVED_MS) await systemClock.sleep(OBSERVED_MS - observedMs, signal);
   const live = await store.read(steps.map(({ key }) => key));
   return steps.filter(
     ({ key, expectedModRevision }) => live.get(key.toString('latin1'))?.modRevision !== expectedModRevision,
