@@ -11,6 +11,7 @@ import { collectorPause } from '../undelete/await-collector.ts';
 import { isRecreatedByControllers, readBack } from '../undelete/read-back.ts';
 import { awaitRemovals } from './await-removals.ts';
 import type { RollbackPlan } from './plan-rollback.ts';
+import { plannedKeys } from './planned-keys.ts';
 import { pinPresent, releaseTarget, undoPointOf } from './rollback-pins.ts';
 import { waitMsOf, type RollbackContext } from './rollback-request.ts';
 import type { RollbackResult } from './rollback-result.ts';
@@ -58,7 +59,7 @@ export async function applyRollback(plan: RollbackPlan, context: RollbackContext
   const begun = removals.filter(
     ({ key, goesWith }) => !skipped.has(key) && !spared.has(goesWith?.toString('latin1') ?? ''),
   );
-  const removed = await awaitRemovals(begun, waitMsOf(request), context);
+  const removed = await awaitRemovals(begun, { waitMs: waitMsOf(request), planned: plan }, context);
   // GitOps or an operator may put the newer content back.
   const isOverwritten = (step: UndeleteStep, today: Buffer): boolean => {
     if (step.action !== 'revert' || step.isGenerated === true) return false;
@@ -69,7 +70,7 @@ export async function applyRollback(plan: RollbackPlan, context: RollbackContext
   };
   const held = await readBack(
     puts.filter(({ key }) => !skipped.has(key)),
-    { cluster, past, encryption, signal, isOverwritten },
+    { cluster, past, encryption, signal, isOverwritten, store: plannedKeys(plan, cluster) },
   );
   if (pins !== undefined) await releaseTarget(pins, context);
   return {

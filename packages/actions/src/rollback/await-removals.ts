@@ -7,6 +7,7 @@ import {
   type LiveKey,
   type RollbackRemoval,
 } from '@etcd-ops/core';
+import { plannedKeys, type PlannedScope } from './planned-keys.ts';
 import type { RollbackContext } from './rollback-request.ts';
 import type { RollbackResult } from './rollback-result.ts';
 
@@ -22,7 +23,7 @@ export interface RemovalsOutcome {
 /** Reads the deleted keys until Kubernetes has run their finalizers and removed them, or the time is up. */
 export async function awaitRemovals(
   removals: readonly RollbackRemoval[],
-  waitMs: number,
+  { waitMs, planned: among }: { waitMs: number; planned: PlannedScope },
   context: RollbackContext,
 ): Promise<RemovalsOutcome> {
   const { cluster, encryption, signal, onProgress } = context;
@@ -32,12 +33,13 @@ export async function awaitRemovals(
     const [then, now] = [planned, today].map(({ value }) => readLifecycle(encryption?.open(key, value) ?? value)?.uid);
     return then === undefined || now === undefined ? planned.createRevision === today.createRevision : then === now;
   };
+  const store = plannedKeys(among, cluster, { keysOnly: removals.every(({ object }) => object === undefined) });
   const endsMs = Date.now() + waitMs;
   const createdAgain: { key: string }[] = [];
   let waiting = removals;
   for (let round = 0; ; round++) {
     const keys = waiting.map(({ key }) => key);
-    const live = await retry(() => cluster.store.read(keys), { signal, deadlineMs: RETRY_DEADLINE_MS });
+    const live = await retry(() => store.read(keys), { signal, deadlineMs: RETRY_DEADLINE_MS });
     const todayOf = ({ key }: RollbackRemoval): LiveKey | undefined => live.get(key.toString('latin1'));
     waiting = waiting.filter((one) => {
       const today = todayOf(one);

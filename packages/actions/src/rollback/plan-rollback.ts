@@ -19,11 +19,12 @@ import { describePast } from '../undelete/read-past.ts';
 import { selectionOf } from '../undelete/search-deletions.ts';
 import { LEASE_UNKNOWN_TTL_SECONDS, optionsOf } from '../undelete/undelete-request.ts';
 import { diffOfStep } from './describe-diff.ts';
+import { plannedKeys, type PlannedScope } from './planned-keys.ts';
 import { readRollback, type RollbackSides } from './read-rollback.ts';
 import { checkRollbackRequest, type RollbackContext, type RollbackRequest } from './rollback-request.ts';
 import type { RollbackChange, RollbackResult } from './rollback-result.ts';
 
-export interface RollbackPlan extends Pick<RollbackSides, 'scope' | 'past' | 'unfinished'> {
+export interface RollbackPlan extends PlannedScope, Pick<RollbackSides, 'past' | 'unfinished'> {
   request: RollbackRequest;
   steps: readonly RollbackStep[];
   removals: readonly RollbackRemoval[];
@@ -62,10 +63,11 @@ export async function planRollback(request: RollbackRequest, context: RollbackCo
     await loadRollback()
   ).planRollback({ past: past.keys, selected: live, moment: past.moment, store, options, nowMs: Date.now() });
 
+  const scopeKeysMax = live.size + plan.steps.filter(({ today }) => today === undefined).length;
   // The writer keeps up with the status of an object, but to revert a heartbeat would be in vain.
   const busy = await keysThatChange(
     plan.steps.filter(({ object, today }) => object === undefined && today !== undefined),
-    { store, signal, since: head },
+    { store: plannedKeys({ scope, scopeKeysMax }, cluster, { keysOnly: true }), signal, since: head },
   );
   const { steps, removals } = without(plan, busy);
   const leftOut: LeftOutKey[] = [
@@ -88,7 +90,7 @@ export async function planRollback(request: RollbackRequest, context: RollbackCo
     await hashOf({ steps, removals }, past.moment.facts.revision, context),
     head.revision,
   );
-  return { request, scope, past, unfinished, steps, removals, result, confirmation };
+  return { request, scope, scopeKeysMax, past, unfinished, steps, removals, result, confirmation };
 }
 
 type Writes = Pick<RollbackPlan, 'steps' | 'removals'>;

@@ -16,6 +16,6 @@ test.each([
   const at = (modRevision: number) => ({ value: Buffer.of(), modRevision, lease: 0n });
   const read: TargetStore['read'] = async () => new Map(Object.entries({ calm: at(given.planned), busy: at(9) }));
   const since = { revision: 7, seenMs: 10_000 - given.agoMs };
-  const changing = await keysThatChange(steps, { store: { read } as TargetStore, signal: undefined, since });
+  const changing = await keysThatChange(steps, { store: { read }, signal: undefined, since });
   expect({ changing, waitedMs }).toEqual({ changing: [steps[1]], waitedMs: given.waitedMs });
 });

@@ -15,7 +15,7 @@ export interface SeenRevision {
 }
 
 interface Observing {
-  store: TargetStore;
+  store: Pick<TargetStore, 'read'>;
   signal: AbortSignal | undefined;
   /** Keys that were not written after it have been observed since then, while the plan was made. */
   since?: SeenRevision;

@@ -4,6 +4,7 @@ import {
   loadDeletions,
   retry,
   systemClock,
+  type TargetStore,
   type UndeleteOptions,
   type UndeleteStep,
 } from '@etcd-ops/core';
@@ -21,6 +22,8 @@ interface ReadBackContext {
   past: Past;
   encryption: UndeleteOptions['encryption'];
   signal: AbortSignal | undefined;
+  /** Reads the written keys. Default: that of the cluster. */
+  store?: Pick<TargetStore, 'read'>;
   /** Whether another writer has changed the content of an object again. Default: never. */
   isOverwritten?: (step: UndeleteStep, today: Buffer) => boolean;
 }
@@ -28,7 +31,7 @@ interface ReadBackContext {
 /** Reads the written keys again, after the controllers have had time for the objects among them. */
 export async function readBack(
   steps: readonly UndeleteStep[],
-  { cluster, past, encryption, signal, isOverwritten = () => false }: ReadBackContext,
+  { cluster, past, encryption, signal, store = cluster.store, isOverwritten = () => false }: ReadBackContext,
 ): Promise<Pick<UndeleteResult, 'verified' | 'vanished' | 'changedAgain'>> {
   const { readLifecycle } = await loadDeletions();
   // Controllers write to objects all the time; another uid means that ours was deleted. An encrypted value tells neither.
@@ -43,7 +46,7 @@ export async function readBack(
   for (let known = -1; known < gone.size;) {
     known = gone.size;
     if (hasObjects) await systemClock.sleep(SETTLED_MS, signal);
-    const read = () => cluster.store.read(steps.map(({ key }) => key));
+    const read = () => store.read(steps.map(({ key }) => key));
     const live = await retry(read, { signal, deadlineMs: RETRY_DEADLINE_MS });
     changedAgain.length = 0;
     for (const step of steps) {

@@ -1,0 +1,45 @@
+import type { LiveKey, TargetStore } from '@etcd-ops/core';
+import type { TargetCluster } from '../undelete/target-cluster.ts';
+import type { KeyScope } from './key-scope.ts';
+
+/** Fewer keys are read by their names as quickly. */
+const SCANNED_KEYS_MIN = 1_000;
+/** A key that is asked for by name costs both sides about as much as this many keys of a range. */
+const NAME_COST = 4;
+
+/** The keys of a plan among those of the cluster. */
+export interface PlannedScope {
+  scope: KeyScope;
+  /** The most keys that the scope has before, during or after the rollback. */
+  scopeKeysMax: number;
+}
+
+/**
+ * Returns a reader of the keys that a rollback writes. It reads their prefix instead of each name, if they are a large part of it.
+ * @param keysOnly The values are not needed, and may be empty.
+ */
+export function plannedKeys(
+  { scope, scopeKeysMax }: PlannedScope,
+  { store, keys: etcd }: Pick<TargetCluster, 'store' | 'keys'>,
+  { keysOnly = false } = {},
+): Pick<TargetStore, 'read'> {
+  const [prefix] = scope.isSelected === undefined && scope.prefixes.length === 1 ? scope.prefixes : [];
+  async function* namesBelow(below: Buffer): AsyncGenerator<Iterable<[string, LiveKey]>, void, undefined> {
+    for await (const page of etcd.scan(below, { keysOnly })) {
+      yield page.map((found) => [found.key.toString('latin1'), found]);
+    }
+  }
+  const read: TargetStore['read'] = async (keys) => {
+    const isLargePart = keys.length >= Math.max(SCANNED_KEYS_MIN, scopeKeysMax / NAME_COST);
+    if (prefix === undefined || !isLargePart) return await store.read(keys);
+    const [start, wanted] = [prefix.toString('latin1'), new Set(keys.map((key) => key.toString('latin1')))];
+    // Objects that go with a selected one may lie elsewhere.
+    const outside = [...wanted].filter((name) => !name.startsWith(start));
+    const live = await store.read(outside.map((name) => Buffer.from(name, 'latin1')));
+    for await (const page of keysOnly ? namesBelow(prefix) : store.scan(prefix)) {
+      for (const [name, today] of page) if (wanted.has(name)) live.set(name, today);
+    }
+    return live;
+  };
+  return { read };
+}
