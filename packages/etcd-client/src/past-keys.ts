@@ -2,7 +2,7 @@ import { prefixRange } from '@etcd-ops/core';
 import type { EtcdMember } from './etcd-member.ts';
 import type { CallOptions } from './grpc/connection.ts';
 import { encodeRanges } from './wire/key-requests.ts';
-import { decodeTransaction, type FoundKey } from './wire/key-responses.ts';
+import { decodeRange, decodeTransaction, type FoundKey } from './wire/key-responses.ts';
 import { encodeRange, LOWEST_KEY } from './wire/requests.ts';
 import { decodeRangeCount } from './wire/responses.ts';
 
@@ -31,4 +31,20 @@ export async function countPastKeys(
   const range = { key: prefix.length === 0 ? LOWEST_KEY : prefix, rangeEnd: prefixRange(prefix).to ?? LOWEST_KEY };
   const request = encodeRange({ ...range, countOnly: true, revision });
   return decodeRangeCount(await member.request({ service: 'KV', name: 'Range' }, request, options));
+}
+
+/**
+ * Returns the first keys with a prefix at a revision.
+ * @throws EtcdOpsError ETCD_COMPACTED.
+ */
+export async function firstPastKeys(
+  member: EtcdMember,
+  { prefix, revision, limit }: { prefix: Uint8Array; revision: number; limit: number },
+  options: CallOptions,
+): Promise<Buffer[]> {
+  const range = { key: prefix.length === 0 ? LOWEST_KEY : prefix, rangeEnd: prefixRange(prefix).to ?? LOWEST_KEY };
+  const request = encodeRange({ ...range, keysOnly: true, limit, revision });
+  return decodeRange(await member.request({ service: 'KV', name: 'Range' }, request, options)).keys.map(
+    ({ key }) => key,
+  );
 }

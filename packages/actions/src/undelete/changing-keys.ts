@@ -27,7 +27,8 @@ export async function keysThatChange<Step extends GuardedKey>(
   { store, signal, since }: Observing,
 ): Promise<Step[]> {
   if (steps.length === 0) return [];
-  const isAtRest = since !== undefined && steps.every(({ expectedModRevision }) => expectedModRevision <= since.revision);
+  const isAtRest =
+    since !== undefined && steps.every(({ expectedModRevision }) => expectedModRevision <= since.revision);
   const observedMs = isAtRest ? performance.now() - since.seenMs : 0;
   if (observedMs < OBSERVED_MS) await systemClock.sleep(OBSERVED_MS - observedMs, signal);
   const live = await store.read(steps.map(({ key }) => key));

@@ -92,7 +92,8 @@ export const deletionWatchSchema = z.object({
         atMs: z.number(),
         bytes: countSchema,
         isLikely: z.boolean(),
-        hasSizeOfMark: z.boolean().exactOptional(),
+        /** Of a definition: how far its writes had the sizes with which a deletion begins. */
+        sizesOf: z.enum(['mark', 'answer']).exactOptional(),
       }),
     )
     .exactOptional(),

@@ -122,7 +122,9 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
   const trail = fleet === undefined || signIn === undefined ? recent : storedActions(fleet.bus);
   await app.register(auditRoutes(trail), { prefix: '/api/v1' });
   await app.register(snapshotRoutes(reads), { prefix: '/api/v1/clusters/:cluster/moments/:moment' });
-  await app.register(undeleteRoutes(reads, live, options.kubeTarget), { prefix: '/api/v1/clusters/:cluster/moments/:moment' });
+  await app.register(undeleteRoutes(reads, live, options.kubeTarget), {
+    prefix: '/api/v1/clusters/:cluster/moments/:moment',
+  });
   await app.register(rollbackRoutes(live), { prefix: '/api/v1/clusters/:cluster/moments/:moment' });
   if (fleet !== undefined) {
     const ofFleet = { ...fleet, reads, describeFailure, running: opened.use(new RunningTasks(fleet.bus)) };

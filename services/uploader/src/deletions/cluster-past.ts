@@ -1,6 +1,6 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { describeError, isEtcdOpsError, type KeyValue } from '@etcd-ops/core';
-import { countPastKeys, readPastKeys, type EtcdMember } from '@etcd-ops/etcd-client';
+import { countPastKeys, firstPastKeys, readPastKeys, type EtcdMember } from '@etcd-ops/etcd-client';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 
 export type PastKey = Pick<KeyValue, 'createRevision' | 'modRevision' | 'lease' | 'value'>;
@@ -11,11 +11,14 @@ export interface ClusterPast {
   read(questions: readonly { key: string; revision: number }[]): Promise<(PastKey | undefined)[] | undefined>;
   /** @param revision 0: the newest. */
   count(prefix: string, revision: number): Promise<number | undefined>;
+  /** A few keys with which a prefix begins. */
+  firstKeys(prefix: string, revision: number): Promise<string[] | undefined>;
   isLeaseLive(lease: bigint): Promise<boolean | undefined>;
 }
 
 /** For all questions about one delta. The delta is stored already, but its position waits. */
 const ASKING_MS_MAX = 10_000;
+const FIRST_KEYS = 8;
 
 /** Connects with the first question, so a delta without removals costs the cluster nothing. */
 export function askCluster(
@@ -54,6 +57,11 @@ export function askCluster(
     },
     count: (prefix, revision) =>
       ask((member, options) => countPastKeys(member, { prefix: bytesOf(prefix), revision }, options)),
+    firstKeys: (prefix, revision) =>
+      ask(async (member, options) => {
+        const found = await firstPastKeys(member, { prefix: bytesOf(prefix), revision, limit: FIRST_KEYS }, options);
+        return found.map((key) => key.toString('latin1'));
+      }),
     isLeaseLive: (lease) =>
       ask(async (member, options) => (await member.leaseTimeToLive(lease, options)).ttlSeconds > 0),
     [Symbol.asyncDispose]: () => opened.disposeAsync(),

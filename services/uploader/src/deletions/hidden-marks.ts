@@ -18,10 +18,11 @@ const STANDARD_OBJECT = /^(.*)\/(?:serviceaccounts\/([^/]+)\/default|configmaps\
 const FINALIZER_MS = 1_000;
 /**
  * The mark of a definition adds a time, a finalizer and the condition InstanceDeletionPending, about 320 bytes. The answer replaces that
- * condition by one that is 44 bytes shorter. The ranges allow for blocks of AES. Source: pkg/registry/customresourcedefinition/etcd.go.
+ * condition by one that is 44 bytes shorter, and may add 62 to managedFields. The ranges allow for blocks of AES. Source:
+ * pkg/registry/customresourcedefinition/etcd.go.
  */
 const DEFINITION_MARK_BYTES = { min: 288, max: 352 };
-const DEFINITION_ANSWER_BYTES = { min: -48, max: -32 };
+const DEFINITION_ANSWER_BYTES = { min: -48, max: 32 };
 const DEFINITION = /^(.*)\/apiextensions\.k8s\.io\/customresourcedefinitions\/([^./]+)\.([^/]+)$/s;
 /** A controller may have others to empty first. */
 const SUSPECT_MS = 120_000;
@@ -70,9 +71,9 @@ export function findHiddenMarks(
     const growth = bytes - (sizes.get(key) ?? last?.bytes ?? NaN);
     sizes.set(key, bytes);
     const isAnswer = last !== undefined && atMs - last.atMs <= FINALIZER_MS;
-    if (isAnswer && last.hasSizeOfMark === true && isWithin(growth, DEFINITION_ANSWER_BYTES)) return reveal(last);
+    if (isAnswer && last.sizesOf === 'mark' && isWithin(growth, DEFINITION_ANSWER_BYTES)) last.sizesOf = 'answer';
     if (last?.isLikely === true) return;
-    if (isWithin(growth, DEFINITION_MARK_BYTES)) suspects.set(key, { ...write, isLikely: false, hasSizeOfMark: true });
+    if (isWithin(growth, DEFINITION_MARK_BYTES)) suspects.set(key, { ...write, isLikely: false, sizesOf: 'mark' });
     else if (!isAnswer) suspects.set(key, { ...write, isLikely: false });
   };
 
@@ -121,7 +122,7 @@ function isWithin(bytes: number, { min, max }: { min: number; max: number }): bo
 }
 
 /** Returns the folder of a definition's resources; none for another key. */
-function resourcesOf(key: string): string[] {
+export function resourcesOf(key: string): string[] {
   const [, registry, plural, group] = DEFINITION.exec(key) ?? [];
   return registry === undefined ? [] : [`${registry}/${group}/${plural}/`];
 }

@@ -264,21 +264,24 @@ describe('an encrypted namespace', () => {
   });
 
   test.each([
-    { sizes: [1_320, 1_276], pauseMs: 0, raised: 1 },
-    { sizes: [1_320, 1_288], pauseMs: 200, raised: 1 },
-    { sizes: [1_320, 1_276], pauseMs: 3_000, raised: 0 },
-    { sizes: [1_320, 1_330], pauseMs: 0, raised: 0 },
-    { sizes: [1_900, 1_856], pauseMs: 0, raised: 0 },
+    { sizes: [1_319, 1_337], pauseMs: 0, isMarked: true, raised: 1 },
+    { sizes: [1_320, 1_276], pauseMs: 200, isMarked: true, raised: 1 },
+    { sizes: [1_319, 1_337], pauseMs: 0, isMarked: false, raised: 0 },
+    { sizes: [1_319, 1_337], pauseMs: 3_000, isMarked: true, raised: 0 },
+    { sizes: [1_319, 1_400], pauseMs: 0, isMarked: true, raised: 0 },
+    { sizes: [1_900, 1_918], pauseMs: 0, isMarked: true, raised: 0 },
   ])('or definition of $sizes bytes, $pauseMs ms apart, has $raised alarms while it stays', async (given) => {
     const definition = '/registry/apiextensions.k8s.io/customresourcedefinitions/widgets.example.com';
     const cluster = new SimulatedCluster();
-    cluster.write(hidden(definition, 1_000));
+    const widget = '/registry/example.com/widgets/shop/a';
+    cluster.write(hidden(definition, 1_000), hidden(widget));
     await cluster.pass(19_900);
     const { revision } = cluster;
     for (const bytes of given.sizes) {
       cluster.write(hidden(definition, bytes));
       await cluster.pass(given.pauseMs);
     }
+    if (given.isMarked) cluster.write(hidden(widget));
     await cluster.pass(20_000);
     const expected = Array.from({ length: given.raised }, () => ({ what: 'definition', revision }));
     expect(cluster.accidents).toMatchObject(expected);

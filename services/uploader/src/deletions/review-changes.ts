@@ -1,7 +1,7 @@
 import type { AlarmSettings, DeletionWatch } from '@etcd-ops/bus';
 import type { ChangeSummary, Clock, KeyEvent, ListedDeletion, Summaries, SummaryRemoval } from '@etcd-ops/core';
-import { awaitController } from './await-controller.ts';
 import type { ClusterPast } from './cluster-past.ts';
+import { confirmSuspects } from './confirm-suspects.ts';
 import { explainRemovals } from './explain-removals.ts';
 import { findAccidents, type Accident } from './find-accidents.ts';
 import { findHiddenMarks } from './hidden-marks.ts';
@@ -74,7 +74,7 @@ export async function reviewChanges(
     registries,
     terminating: keys,
   });
-  const hidden = await awaitController(findHiddenMarks(before, delta, { earlier: writes, tools }), context);
+  const hidden = await confirmSuspects(findHiddenMarks(before, delta, { earlier: writes, tools }), context);
   const events = [...hidden.marks.map(markOf), ...writes, ...relevant];
   const times = hidden.marks.length === 0 ? changes.times : new Map(changes.times);
   for (const { revision, atMs: ms } of hidden.marks) times.set(revision, { ms, earliestMs: ms, isClose: true });

@@ -140,6 +140,7 @@ export class SimulatedCluster {
     return {
       read: (questions) => answer(() => questions.map(({ key, revision }) => this.#at(key, revision || this.revision))),
       count: (prefix, revision) => answer(() => this.keys(prefix, revision || this.revision).length),
+      firstKeys: (prefix, revision) => answer(() => this.keys(prefix, revision).slice(0, 8)),
       isLeaseLive: (lease) => answer(() => this.liveLeases.has(lease)),
     };
   }

@@ -133,8 +133,11 @@ describe(
         const body = { select, toNamespace: 'paged', kubeTarget: kubeTargets[0]! };
         const { plan, command } = await writing.ask<UndeleteSummary>(`${path}/plan`, body);
         expect(command).toEqual(expect.arrayContaining(['--kubeconfig', other.kubeconfig]));
-        expect(await looking.ask(`${path}/plan`, body)).toSatisfy((seen: object) => 'returns' in seen && !('plan' in seen));
-        const write = async (ui: RunningUi): Promise<string> => (await ui.send(`${path}/return`, { ...body, plan })).text();
+        expect(await looking.ask(`${path}/plan`, body)).toSatisfy(
+          (seen: object) => 'returns' in seen && !('plan' in seen),
+        );
+        const write = async (ui: RunningUi): Promise<string> =>
+          (await ui.send(`${path}/return`, { ...body, plan })).text();
         expect(await write(looking)).toContain('WRITES_OFF');
         expect(await write(writing)).toContain('"missing":0');
         await other.call('GET', '/apis/networking.k8s.io/v1/namespaces/paged/networkpolicies/web');
