@@ -50,7 +50,7 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   'dead-letter': { schema: deadLetterSchema, hash: 'f007a9057e9c003a' },
   'deleted-answer': { schema: deletedAnswerSchema, hash: '351e75b883ba3f09' },
   'deleted-request': { schema: deletedRequestSchema, hash: 'f1dd422753b95fb8' },
-  'deletion-watch': { schema: deletionWatchSchema, hash: 'c42a789514a83ca7' },
+  'deletion-watch': { schema: deletionWatchSchema, hash: 'b08aa3d146883bac' },
   'diff-answer': { schema: diffAnswerSchema, hash: '492a9f75e4046986' },
   'diff-request': { schema: diffRequestSchema, hash: 'c6094bf1206ae68b' },
   'ended-session': { schema: endedSessionSchema, hash: '1894f2ead0066080' },
