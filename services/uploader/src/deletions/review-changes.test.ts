@@ -242,11 +242,11 @@ describe('an encrypted namespace', () => {
   });
 
   test.each([
-    { then: 'conditions', raised: 1, follow: (cluster: SimulatedCluster) => cluster.write(hidden(namespace, 1_200)) },
-    { then: 'no account', raised: 1, follow: (cluster: SimulatedCluster) => cluster.delete(account) },
-    { then: 'no change', raised: 0, follow: () => undefined },
-    { then: 'a new account', raised: 0, follow: (cluster: SimulatedCluster) => cluster.write(hidden(account)) },
-  ])('with $then just after a delta gives that delta $raised alarms', async ({ raised, follow }) => {
+    { sign: 'conditions', raised: 1, follow: (cluster: SimulatedCluster) => cluster.write(hidden(namespace, 1_200)) },
+    { sign: 'no account', raised: 1, follow: (cluster: SimulatedCluster) => cluster.delete(account) },
+    { sign: 'no change', raised: 0, follow: () => undefined },
+    { sign: 'a new account', raised: 0, follow: (cluster: SimulatedCluster) => cluster.write(hidden(account)) },
+  ])('with $sign just after a delta gives that delta $raised alarms', async ({ raised, follow }) => {
     const cluster = new SimulatedCluster();
     cluster.write(hidden(namespace), hidden(account));
     await cluster.pass(15_100);
