@@ -79,7 +79,7 @@ test('two clusters with one name: the second waits, takes over from a killed dae
   await eventually(async () => (await fulls()).includes(2));
   const { stdout } = await eventually(async () => {
     const found = await runEtcdOps('check', ...repository, '--no-etcd', '--no-probe');
-    return found.stdout.includes('sudden loss') && found;
+    return /sudden loss.*etcd-ops unpin/.test(found.stdout) && found;
   });
   expect(stdout).toContain('most keys are gone: 1 are left of 8');
   const across = await runEtcdOps('diff', '5@1', 'latest', ...repository);

@@ -26,9 +26,12 @@ it('the last state of a cluster that was recreated empty is pinned, and causes a
   await rm(etcd.dataDir, { recursive: true });
   await etcd.restart();
   await eventually(async () => (await fulls()) === 2);
+  // The alarm does not wait for the pin, which comes with a delta task.
+  await eventually(async () => expect(await lost()).toMatchObject([{ before: { timeline: 1, revision: 8 } }]));
   await eventually(async () => {
     await world.flush(1);
-    return (await lost()).length > 0;
+    const { timelines } = await readInventory(world.store, CLUSTER);
+    return timelines[1]?.record !== undefined;
   });
   const [alarm] = await lost();
   expect(alarm).toMatchObject({ what: 'keys', before: { timeline: 1, keys: 6 }, now: { timeline: 2, keys: 0 } });
