@@ -92,6 +92,8 @@ describe('status', skipFor(reason), () => {
     expect(stdout).toMatch(/captured +revision 6 of timeline 1; up to date with etcd/);
     expect(stdout).toMatch(/last delta +to revision 6, /);
     expect(stdout).toMatch(/last error +none/);
+    const byStateDir = await runCli(['status', '--state-dir', scratch.file('bak', '.etcd-ops', 'prod')]);
+    expect(byStateDir.stdout).toMatch(/restorable +revisions 1 to 6/);
   });
 
   test('an etcd that is down: the error is shown with its time and remedy', async () => {

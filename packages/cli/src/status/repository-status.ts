@@ -10,6 +10,7 @@ import {
   type LostState,
   type Proofs,
   type ProvenChain,
+  type StoreSpec,
 } from '@etcd-ops/core';
 import { newestSeen } from '../check/newest-seen.ts';
 import type { AsOfOptions } from '../options/as-of-option.ts';
@@ -60,9 +61,11 @@ export interface RepositoryAnswer {
 /** Reports an unreadable store as part of the status, because the daemon's own status is still useful without it. */
 export async function readRepositoryStatus(
   options: RepositoryOptions & AsOfOptions,
+  /** Takes the place of the store that the options name. */
+  spec?: StoreSpec,
 ): Promise<RepositoryAnswer & { pins?: string[] }> {
   try {
-    const store = await openGivenStore(storeSpec(options), options);
+    const store = await openGivenStore(spec ?? storeSpec(options), options);
     const [inventory, proofs] = await Promise.all([
       readInventory(store, options.clusterName),
       readProofs(store, options.clusterName),

@@ -6,6 +6,7 @@ import {
   connectBus,
   statusAnswerSchema,
   type Bus,
+  type ClusterSpec,
   type StatusAnswer,
 } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
@@ -44,14 +45,16 @@ export interface StatusOptions extends RepositoryOptions, AsOfOptions, NatsOptio
  * @throws EtcdOpsError BUS_UNREACHABLE when no daemon runs there, or it does not respond.
  */
 export async function runStatus(options: StatusOptions): Promise<void> {
-  const { clusterName } = options;
   const stateDir = options.stateDir ?? stateDirectory(options);
   const nats = natsAccess(requestOptions(options));
   const language = options.output === 'json' ? 'en' : languageOf(processEnvironment());
-  const [asked, { pins, ...repository }] = await Promise.all([
-    ask(nats, stateDir, language),
-    readRepositoryStatus(options),
-  ]);
+  const [asked, named] = await Promise.all([ask(nats, stateDir, language), readRepositoryStatus(options)]);
+  // With only its state directory named, a daemon's own backups are meant, not the empty default folder.
+  const isUnnamed = named.repository?.fulls === 0 && basename(options.bucket) === DEFAULT_BUCKET;
+  const own = isUnnamed && 'answer' in asked ? onlyLocal(asked.specs) : undefined;
+  const clusterName = own?.name ?? options.clusterName;
+  const { pins, ...repository } =
+    own === undefined ? named : await readRepositoryStatus({ ...options, clusterName }, own.store);
   const nowMs = Date.now();
   const reported = 'answer' in asked ? asked.answer.clusters : [];
   const health = 'answer' in asked ? asked.health : new Map<string, EtcdHealth>();
@@ -93,18 +96,26 @@ function knows(clusters: readonly ReportedCluster[], name: string): boolean {
   return clusters.some(({ cluster }) => cluster === name);
 }
 
+/** A remote store is left alone, because its credentials are in the daemon's environment. */
+function onlyLocal([first, ...others]: readonly ClusterSpec[]): ClusterSpec | undefined {
+  return others.length === 0 && first?.store.provider === 'Local' ? first : undefined;
+}
+
+async function specsOf({ clusters }: StatusAnswer, bus: Bus): Promise<ClusterSpec[]> {
+  const specs = clusterSpecs(bus);
+  const found = await Promise.all(
+    clusters.slice(0, ASKED_MAX).map(({ cluster }) => specs.get(clusterKey(cluster)).catch(() => undefined)),
+  );
+  return found.flatMap((entry) => (entry === undefined ? [] : [entry.value]));
+}
+
 /** Queries the etcds of the clusters that a daemon on this host backs up. */
-async function healthOf({ clusters }: StatusAnswer, bus: Bus, language: Language): Promise<Map<string, EtcdHealth>> {
+async function healthOf(specs: readonly ClusterSpec[], language: Language): Promise<Map<string, EtcdHealth>> {
   const health = new Map<string, EtcdHealth>();
   await Promise.all(
-    clusters.slice(0, ASKED_MAX).map(async ({ cluster }) => {
-      const spec = (
-        await clusterSpecs(bus)
-          .get(clusterKey(cluster))
-          .catch(() => undefined)
-      )?.value;
-      const found = spec === undefined ? undefined : await readEtcdHealth(spec, language);
-      if (found !== undefined) health.set(cluster, found);
+    specs.map(async (spec) => {
+      const found = await readEtcdHealth(spec, language);
+      if (found !== undefined) health.set(spec.name, found);
     }),
   );
   return health;
@@ -114,14 +125,17 @@ async function ask(
   nats: NatsAccess | undefined,
   stateDir: string,
   language: Language,
-): Promise<{ answer: StatusAnswer; health: Map<string, EtcdHealth> } | { failure: EtcdOpsError }> {
+): Promise<
+  { answer: StatusAnswer; specs: ClusterSpec[]; health: Map<string, EtcdHealth> } | { failure: EtcdOpsError }
+> {
   try {
     const connection = nats ?? (await localDaemon(stateDir));
     const bus = await connectBus({ ...connection, name: 'etcd-ops status' });
     try {
       const answer = await callApi(bus, 'status', {}, { answer: statusAnswerSchema });
       // The clusters of a fleet may be unreachable from here, and there may be a thousand of them.
-      return { answer, health: nats === undefined ? await healthOf(answer, bus, language) : new Map() };
+      const specs = nats === undefined ? await specsOf(answer, bus) : [];
+      return { answer, specs, health: await healthOf(specs, language) };
     } finally {
       await bus.close();
     }
