@@ -12,7 +12,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { SERVICE_NODE_FLAGS } from '@etcd-ops/local-servers';
 import { describeWindow, measureFor, type Window } from './scale/measure.ts';
-import { sum, until } from './scale/process-facts.ts';
+import { sum } from './scale/process-facts.ts';
 import { ScaleStage } from './scale/stage.ts';
 
 const { values } = parseArgs({
@@ -25,6 +25,7 @@ const { values } = parseArgs({
 if (values.beside === undefined) throw new Error('Name another checkout with --beside');
 
 const START_MS_MAX = 240_000;
+const LOOK_MS = 5_000;
 /** A new capture looks at the members of its cluster within ten seconds. */
 const SETTLE_MS = 15_000;
 
@@ -41,12 +42,13 @@ const fleets = [
 
 async function start({ name, stage }: (typeof fleets)[number]): Promise<void> {
   await stage.register({ isBackedUp: true });
-  let watched = 0;
-  await until(async () => (watched = (await stage.standIn.ask({})).watched) >= clusters, {
-    timeoutMs: START_MS_MAX,
-    message: () => `${name} watches only ${watched} clusters`,
-  });
-  console.log(`${name} watches ${clusters} clusters after ${((performance.now() - begunMs) / 1_000).toFixed(0)} s`);
+  for (let watched = 0; watched < clusters;) {
+    await delay(LOOK_MS);
+    ({ watched } = await stage.standIn.ask({}));
+    const ms = performance.now() - begunMs;
+    console.log(`${name} watches ${watched} clusters after ${(ms / 1_000).toFixed(0)} s`);
+    if (ms > START_MS_MAX) throw new Error(`${name} did not start. It needs two cores without other load.`);
+  }
 }
 
 function costOf({ from, to }: Window): { cpu: number; mb: number } {

@@ -2,6 +2,8 @@ import { EventWriter, lastDone, lastDoneKey, positionKey, positions, type Bus } 
 import { until } from './process-facts.ts';
 import type { S3Process } from './s3.ts';
 
+const DAY_MS = 86_400_000;
+
 /** Gives a cluster that is not registered yet the backups and records of the first one. */
 export type CopyFirst = (cluster: string, index: number) => Promise<void>;
 
@@ -21,6 +23,8 @@ export async function copierOfFirst(bus: Bus, s3: S3Process, first: string): Pro
   const { position, full } = await read();
   const firstId = String(full!.summary['clusterId']);
   const done = { version: 1, taskId: 'copied', finishedAt: new Date().toISOString(), ok: true, summary: {} } as const;
+  // A merge is due at the end of each window with a new backup. For a cluster that has long been idle, all of those are over.
+  const mergedTo = new Date(Date.now() + 2 * DAY_MS).toISOString();
   return async (cluster, index) => {
     const clusterId = BigInt(`0x${firstId}`) + BigInt(index);
     const id = clusterId.toString(16);
@@ -32,6 +36,7 @@ export async function copierOfFirst(bus: Bus, s3: S3Process, first: string): Pro
     await positions(bus).put(positionKey(cluster), { ...position!, clusterId: id, sequence });
     const summary = { ...full!.summary, clusterId: id, key: String(full!.summary['key']).replace(first, cluster) };
     await lastDone(bus).put(lastDoneKey('full', cluster), { ...full!, summary });
-    for (const kind of ['gc', 'merge'] as const) await lastDone(bus).put(lastDoneKey(kind, cluster), done);
+    await lastDone(bus).put(lastDoneKey('gc', cluster), done);
+    await lastDone(bus).put(lastDoneKey('merge', cluster), { ...done, tick: mergedTo });
   };
 }

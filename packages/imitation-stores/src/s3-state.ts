@@ -52,7 +52,7 @@ export class S3Bucket {
   }
 
   write(key: string, object: Omit<S3Object, 'etag'> & { etag?: string }): S3Object {
-    if (!this.#objects.has(key)) this.#sortedKeys = undefined;
+    if (!this.#objects.has(key)) this.#sortedKeys &&= inserted(this.#sortedKeys, key);
     const { defaultLock } = this;
     const written: S3Object = {
       ...object,
@@ -74,4 +74,16 @@ export class S3Bucket {
   remove(key: string): void {
     if (this.#objects.delete(key)) this.#sortedKeys = undefined;
   }
+}
+
+/** A fleet lists after each write, and sorting its thousands of keys again would take most of the server's time. */
+function inserted(sorted: string[], key: string): string[] {
+  const bytes = Buffer.from(key);
+  let [low, high] = [0, sorted.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (Buffer.compare(Buffer.from(sorted[middle]!), bytes) < 0) low = middle + 1;
+    else high = middle;
+  }
+  return sorted.toSpliced(low, 0, key);
 }
