@@ -60,7 +60,7 @@ async function open() {
   await vi.waitFor(() => expect(call.readNext).toHaveBeenCalled());
   const hear = (message: Buffer): void => {
     call.receivedBytes += message.length;
-    say.onMessage(message);
+    say.onMessage(message, false);
   };
   return { watch, call, hear, sink, mains };
 }

@@ -37,7 +37,7 @@ export async function explainRemovals(events: readonly KeyEvent[], context: Expl
     context,
   );
   // Without a lease among the keys that were read, none of the others is taken for expired.
-  const hasLeases = writes.values().some(({ write }) => write!.lease !== 0n);
+  const hasLeases = [...writes.values()].some(({ write }) => write!.lease !== 0n);
   const plain = hasLeases ? all.filter(({ location }) => location === undefined) : [];
   await forgetLiveLeases(plain, writes, context.cluster);
   const objects = Map.groupBy(
