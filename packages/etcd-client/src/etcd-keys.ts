@@ -99,14 +99,14 @@ export class EtcdKeys implements Disposable {
 
   /**
    * Returns all keys with a prefix in key order, page by page. Without a `revision`, a change between two pages is visible in the later
-   * one. `from`: begins with this key.
+   * one. `from`: begins with this key. `valuesMax`: pages grow up to this many values.
    */
   async *scan(
     prefix: Uint8Array,
-    { keysOnly = false, revision = 0, from = prefix } = {},
+    { keysOnly = false, revision = 0, from = prefix, valuesMax = PAGE_KEYS_MAX } = {},
   ): AsyncGenerator<FoundKey[], void, undefined> {
     const scope = new PageScope(prefixRange(prefix).to);
-    const limitMax = keysOnly ? PAGE_NAMES_MAX : PAGE_KEYS_MAX;
+    const limitMax = keysOnly ? PAGE_NAMES_MAX : valuesMax;
     let key = from.length === 0 ? LOWEST_KEY : Buffer.from(from);
     for (let limit = keysOnly ? PAGE_NAMES_MAX : KEYS_A_REQUEST; ;) {
       const page = await this.#range({ key, rangeEnd: scope.to ?? LOWEST_KEY, limit, keysOnly, revision });

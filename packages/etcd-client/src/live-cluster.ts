@@ -6,6 +6,8 @@ type LiveKeys = Awaited<ReturnType<TargetStore['read']>>;
 
 /** As between the transactions of undelete: requests to a distant etcd are far enough apart anyway. */
 const REST_MS_MAX = 5;
+/** On two cores, a page of 1,000 values of 1 kB held other writers up for about 10 ms. */
+const PAGE_VALUES_MAX = 250;
 
 /** Adapts the live cluster to the interface that the steps of undelete use. */
 export function liveCluster(keys: EtcdKeys, clock: Clock = systemClock): TargetStore {
@@ -16,7 +18,7 @@ export function liveCluster(keys: EtcdKeys, clock: Clock = systemClock): TargetS
       return byName(found);
     },
     scan: async function* (prefix) {
-      for await (const page of rested(keys.scan(prefix), clock)) yield byName(page);
+      for await (const page of rested(keys.scan(prefix, { valuesMax: PAGE_VALUES_MAX }), clock)) yield byName(page);
     },
     names: async (prefix) => {
       const names: Buffer[] = [];
