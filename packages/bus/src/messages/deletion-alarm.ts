@@ -44,6 +44,7 @@ export const deletionAlarmSchema = z.object({
   timeline: timelineSchema,
   revision: revisionSchema.describe('the last one before the deletion'),
   command: z.array(z.string()).describe('undoes it'),
+  isSum: z.boolean().describe('of several deletions, of which `id` is the first').exactOptional(),
   pin: z.string().describe('absent: the state before is not pinned').exactOptional(),
   pinnedUntil: isoTimeSchema.exactOptional(),
   backAt: isoTimeSchema.describe('when a sample of its keys existed again').exactOptional(),

@@ -46,7 +46,7 @@ test('an alarm is open until its keys are back, its pin ends, or a restore begin
 
 test('an alarm stays open while its store fails, and a sum of deletions has no id', async () => {
   const alarms = new OpenAlarms(() => Promise.reject(new Error('denied')));
-  const sum = alarmOf('first', { what: 'keys', name: '/a/', command: ['etcd-ops', 'undelete', '--prefix=/a/'] });
+  const sum = alarmOf('first', { what: 'keys', name: '/a/', isSum: true });
   const open = (await alarms.of(new Map([['prod', watchOf(sum)]]), NOW)).get('prod');
   expect(open).toMatchObject({ open: 1, newest: { name: '/a/' } });
   expect(open?.newest).not.toHaveProperty('id');

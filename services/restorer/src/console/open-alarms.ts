@@ -84,9 +84,9 @@ function notUndone(watch: DeletionWatch, nowMs: number): DeletionAlarm[] {
 }
 
 function summaryOf(alarm: DeletionAlarm): Open['newest'] {
-  const { id, at, what, name, keys, keysBefore, timeline, revision, command } = alarm;
+  const { id, at, what, name, keys, keysBefore, timeline, revision, isSum = false } = alarm;
   return {
-    ...(command.includes('--deletion') ? { id } : {}),
+    ...(isSum ? {} : { id }),
     at,
     what,
     name,

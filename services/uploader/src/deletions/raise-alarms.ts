@@ -1,3 +1,4 @@
+import { undeleteCommand } from '@etcd-ops/actions';
 import type { AlarmSettings, DeletionAlarm, DeletionWatch } from '@etcd-ops/bus';
 import {
   createPin,
@@ -93,7 +94,7 @@ export function noteUndeleted(
 function describeAccident(accident: Accident, timeline: number, cluster: string): DeletionAlarm {
   const { id, what, keys, keysBefore, revision, atMs, isSum } = accident;
   const name = keyText(Buffer.from(accident.name.slice(0, NAME_LENGTH_MAX), 'latin1'));
-  const selection = isSum ? [`--prefix=${name}`, '--revision', String(revision)] : ['--deletion', id];
+  const selection = isSum ? { prefix: name, revision } : { deletion: id };
   return {
     id,
     at: new Date(atMs).toISOString(),
@@ -103,7 +104,8 @@ function describeAccident(accident: Accident, timeline: number, cluster: string)
     ...(keysBefore === undefined ? {} : { keysBefore }),
     timeline,
     revision,
-    command: ['etcd-ops', 'undelete', ...selection, '--cluster-name', cluster],
+    command: [...undeleteCommand(selection, []), '--cluster-name', cluster],
+    ...(isSum ? { isSum } : {}),
   };
 }
 
