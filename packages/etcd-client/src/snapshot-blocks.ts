@@ -1,10 +1,9 @@
-import { status } from '@grpc/grpc-js';
 import { describeError, EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import type { ByteCall } from './grpc/byte-call.ts';
 import { RECEIVE_MESSAGE_BYTES_MAX } from './grpc/channel-options.ts';
 import type { EtcdConnection, RpcMethod } from './grpc/connection.ts';
 import type { CallToken } from './grpc/member-logins.ts';
-import type { CallStatus } from './grpc/etcd-failure.ts';
+import { unanswered, type CallStatus } from './grpc/etcd-failure.ts';
 import { EMPTY_REQUEST } from './wire/requests.ts';
 import { SnapshotScanner } from './wire/snapshot-scanner.ts';
 
@@ -155,7 +154,7 @@ export class SnapshotBlocks {
   async #wait(): Promise<void> {
     const details = `no answer for ${this.#silenceTimeoutMs} ms`;
     this.#silence = setTimeout(() => {
-      this.#call.fail({ code: status.DEADLINE_EXCEEDED, details });
+      this.#call.fail(unanswered(details));
     }, this.#silenceTimeoutMs);
     await new Promise<void>((resolve) => {
       this.#wake = resolve;

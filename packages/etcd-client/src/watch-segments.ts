@@ -1,7 +1,7 @@
 import { status } from '@grpc/grpc-js';
 import { freeBuffer } from '@etcd-ops/core';
 import { REQUIRE_LEADER, type EtcdConnection } from './grpc/connection.ts';
-import type { CallStatus } from './grpc/etcd-failure.ts';
+import { unanswered, type CallStatus } from './grpc/etcd-failure.ts';
 import type { MessageCall } from './grpc/message-call.ts';
 import { peekWatchResponse, type WatchPeek } from './watch-segments-peek.ts';
 import { SegmentQueue, type QueuedResponse, type SegmentLimits } from './watch-segments-queue.ts';
@@ -112,7 +112,7 @@ export class SegmentedWatch {
     const bytesBefore = call.receivedBytes;
     this.#silenceTimer = setTimeout(() => {
       if (call.receivedBytes > bytesBefore) this.#limitSilence(call);
-      else call.fail({ code: status.DEADLINE_EXCEEDED, details: `no answer for ${createTimeoutMs} ms` });
+      else call.fail(unanswered(`no answer for ${createTimeoutMs} ms`));
     }, createTimeoutMs);
   }
 

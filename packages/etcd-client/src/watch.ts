@@ -2,7 +2,7 @@ import { status } from '@grpc/grpc-js';
 import { isEtcdOpsError } from '@etcd-ops/core';
 import { REQUIRE_LEADER, type EtcdConnection } from './grpc/connection.ts';
 import type { CallToken } from './grpc/member-logins.ts';
-import type { CallStatus } from './grpc/etcd-failure.ts';
+import { unanswered, type CallStatus } from './grpc/etcd-failure.ts';
 import type { MessageCall } from './grpc/message-call.ts';
 import { endOfFailure, endOfStream, reportEnd, WATCH_METHOD, type WatchEnd } from './watch-end.ts';
 import { encodeWatchCreate, encodeWatchProgress, type WatchRange } from './wire/requests.ts';
@@ -123,7 +123,7 @@ export class Watch {
       call.send(encodeWatchCreate({ startRevision, fragment, range }));
       clearTimeout(this.#createTimer);
       this.#createTimer = setTimeout(() => {
-        call.fail({ code: status.DEADLINE_EXCEEDED, details: `no answer for ${createTimeoutMs} ms` });
+        call.fail(unanswered(`no answer for ${createTimeoutMs} ms`));
       }, createTimeoutMs);
       this.#readNext();
     } catch (error) {

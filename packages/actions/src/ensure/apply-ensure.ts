@@ -80,7 +80,9 @@ export function ensureResult(ensured: Ensured): EnsureResult {
 
 /** Converts ids to hex, as in all output. */
 function describeState(state: DataDirState): Record<string, unknown> {
-  if (state.kind === 'broken') return { ...state, clusterId: state.clusterId?.toString(16) };
+  if (state.kind === 'broken') {
+    return { kind: state.kind, reason: state.reason, clusterId: state.clusterId?.toString(16) };
+  }
   if (state.kind !== 'healthy') return state;
   const { startRevision: start, ...facts } = state.facts;
   return {
@@ -98,11 +100,7 @@ function describeState(state: DataDirState): Record<string, unknown> {
  * Moves a data directory aside, and its log if that is elsewhere: both or neither.
  * @throws EtcdOpsError DISK_FAILED
  */
-async function moveBoth(paths: {
-  dataDir: string;
-  walDir: string | undefined;
-  stamp: string;
-}): Promise<MovedAside[]> {
+async function moveBoth(paths: { dataDir: string; walDir: string | undefined; stamp: string }): Promise<MovedAside[]> {
   const { dataDir, walDir, stamp } = paths;
   const moved: MovedAside[] = [];
   try {

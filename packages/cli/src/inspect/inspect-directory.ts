@@ -41,7 +41,7 @@ function describe({ state, store, wal, snapshot, damages }: InspectedMember, dat
   refuse(state, dataDir);
   // Each part reports its own damage; only contradictions between parts are added here.
   const judged =
-    state.kind === 'broken' && !damages.some(({ message }) => state.reason.includes(message))
+    state.kind === 'broken' && !damages.some(({ code }) => code === state.damage)
       ? [new EtcdOpsError('DATA_DIR_BROKEN', { message: `${dataDir}: ${state.reason}` })]
       : [];
   const identity =

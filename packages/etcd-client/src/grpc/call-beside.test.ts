@@ -105,7 +105,7 @@ test.each<[string, (stream: ServerHttp2Stream) => void, status, string]>([
 
 test('a call without an answer ends at its timeout, or when it is cancelled', async () => {
   await using world = await scene(() => undefined);
-  const late = { code: status.DEADLINE_EXCEEDED, details: 'no answer within 0.05 s' };
+  const late = { code: status.DEADLINE_EXCEEDED, details: 'no answer within 0.05 s', isUnanswered: true };
   expect(await world.beside({ timeoutMs: 50 })).toEqual({ ok: false, failure: late });
   const unwanted = new AbortController();
   const outcome = world.beside({ signal: unwanted.signal });

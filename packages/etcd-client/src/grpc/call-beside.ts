@@ -2,7 +2,7 @@ import { constants, type ClientHttp2Session } from 'node:http2';
 import { status } from '@grpc/grpc-js';
 import { outcomeOfHeaders, outcomeOfReset, outcomeOfResponse } from './byte-outcome.ts';
 import { headersOf, PREFIX_BYTES, prefixed, type CallHead } from './call-frame.ts';
-import type { CallStatus } from './etcd-failure.ts';
+import { unanswered, type CallStatus } from './etcd-failure.ts';
 import type { UnaryOutcome } from './unary-call.ts';
 
 export interface CallBesideOptions extends CallHead {
@@ -36,7 +36,7 @@ export function callBeside(
     };
     const abort = (): void => breakOff({ code: status.CANCELLED, details: 'cancelled here' });
     const timer = setTimeout(() => {
-      breakOff({ code: status.DEADLINE_EXCEEDED, details: `no answer within ${timeoutMs / 1_000} s` });
+      breakOff(unanswered(`no answer within ${timeoutMs / 1_000} s`));
     }, timeoutMs);
     stream.on('response', (headers) => {
       said = outcomeOfHeaders(headers) ?? outcomeOfResponse(headers);

@@ -5,6 +5,13 @@ import { EtcdOpsError, type SpecificCode } from '@etcd-ops/core';
 export interface CallStatus {
   code: status;
   details: string;
+  /** This client gave up on a call that etcd did not answer. */
+  isUnanswered?: true;
+}
+
+/** The end of a call that etcd did not answer in time. */
+export function unanswered(details: string): CallStatus {
+  return { code: status.DEADLINE_EXCEEDED, details, isUnanswered: true };
 }
 
 export interface CallPlace {
@@ -55,7 +62,12 @@ export function etcdFailure(place: CallPlace, failure: CallStatus): EtcdOpsError
   const explanation = code === 'ETCD_AUTH' ? refusal(place, said) : undefined;
   return new EtcdOpsError(code, {
     message: `${place.call} at ${place.endpoint}: ${explanation === undefined ? said : `${explanation} (etcd: ${said})`}`,
-    facts: { endpoint: place.endpoint, user: place.user, needs: place.needs },
+    facts: {
+      endpoint: place.endpoint,
+      user: place.user,
+      needs: place.needs,
+      ...(explanation === undefined ? {} : { etcdSaid: said }),
+    },
     isFinal: code === 'ETCD_FAILED' && failure.code === status.INVALID_ARGUMENT,
   });
 }
@@ -98,7 +110,7 @@ export function cancelled(place: CallPlace, reason: unknown): EtcdOpsError {
   return new EtcdOpsError('CANCELLED', { message: `${place.call} at ${place.endpoint} was cancelled`, cause: reason });
 }
 
-function codeOf({ code, details }: CallStatus): SpecificCode {
+function codeOf({ code, details, isUnanswered }: CallStatus): SpecificCode {
   for (const [text, result] of TEXTS) if (text.test(details)) return result;
   switch (code) {
     case status.UNAUTHENTICATED:
@@ -106,7 +118,7 @@ function codeOf({ code, details }: CallStatus): SpecificCode {
       return 'ETCD_AUTH';
     case status.DEADLINE_EXCEEDED:
       // A deadline without a connection (grpc-js names the peer once it has one) points to the network, not to etcd.
-      return details.includes('remote_addr=') || details.includes('no answer') ? 'ETCD_TIMEOUT' : 'ETCD_UNREACHABLE';
+      return isUnanswered === true || details.includes('remote_addr=') ? 'ETCD_TIMEOUT' : 'ETCD_UNREACHABLE';
     case status.UNAVAILABLE:
       // A server that is stopping, or does not speak TLS, causes the same text.
       if (/disconnected before secure TLS/.test(details)) return 'ETCD_UNREACHABLE';

@@ -68,7 +68,6 @@ export class ClientLogin implements Disposable {
 
 /** Only etcd's own words: the caller adds the call and the user. */
 function refusalOf(error: unknown): [status, string] {
-  const said = describeError(error);
-  const code = isEtcdOpsError(error, 'ETCD_AUTH') ? status.UNAUTHENTICATED : status.UNAVAILABLE;
-  return [code, /\(etcd: (.*)\)$/s.exec(said)?.[1] ?? said];
+  if (!isEtcdOpsError(error, 'ETCD_AUTH')) return [status.UNAVAILABLE, describeError(error)];
+  return [status.UNAUTHENTICATED, String(error.facts['etcdSaid'] ?? describeError(error))];
 }

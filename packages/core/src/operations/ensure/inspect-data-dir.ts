@@ -1,6 +1,6 @@
 import { lstatSync, readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { describeError, isEtcdOpsError } from '../../base/errors.ts';
+import { describeError, isEtcdOpsError, type EtcdOpsError } from '../../base/errors.ts';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import { checkBoltFile } from '../../formats/bolt/check.ts';
 import { digestOfRevision, readStoreInfo, type StoreInfo } from '../../formats/mvcc/store-info.ts';
@@ -41,7 +41,8 @@ export type DataDirState =
   | { kind: 'missing' }
   | { kind: 'foreign'; reason: string }
   | { kind: 'running'; path: string; pid: number | undefined }
-  | { kind: 'broken'; reason: string; clusterId: bigint | undefined }
+  /** `damage`: the code of a part that cannot be read; absent when a part is missing, or contradicts another. */
+  | { kind: 'broken'; reason: string; clusterId: bigint | undefined; damage?: EtcdOpsError['code'] }
   | { kind: 'healthy'; facts: DataDirFacts; warnings: Warning[] };
 
 export interface InspectOptions {
@@ -76,7 +77,7 @@ export async function inspectDataDir(options: InspectOptions): Promise<DataDirSt
   const walPaths = segments.ok ? segments.value.map(({ path }) => path) : [];
   const holder = await findLockHolder([databasePath, ...walPaths.toReversed()]);
   if (holder !== undefined) return { kind: 'running', ...holder };
-  if (!segments.ok) return { kind: 'broken', reason: segments.reason, clusterId: undefined };
+  if (!segments.ok) return brokenBy(segments.error, undefined);
   let clusterId: bigint | undefined;
   try {
     if (segments.value.length === 0) throw new Broken(`${walDir} holds no write-ahead log`);
@@ -84,10 +85,15 @@ export async function inspectDataDir(options: InspectOptions): Promise<DataDirSt
     clusterId = wal.clusterId;
     return await inspectMember({ snapDir, databasePath, wal, segments: segments.value }, options);
   } catch (error) {
-    const reason = brokenReason(error);
-    if (reason === undefined) throw error;
-    return { kind: 'broken', reason, clusterId };
+    return brokenBy(error, clusterId);
   }
+}
+
+/** @throws the error if it is no evidence of damage. */
+function brokenBy(error: unknown, clusterId: bigint | undefined): DataDirState {
+  const reason = brokenReason(error);
+  if (reason === undefined) throw error;
+  return { kind: 'broken', reason, clusterId, ...(isEtcdOpsError(error) ? { damage: error.code } : {}) };
 }
 
 class Broken extends Error {}
@@ -256,12 +262,11 @@ function isFile(path: string): boolean {
   return lstatSync(path, { throwIfNoEntry: false })?.isFile() === true;
 }
 
-function attempt<T>(work: () => T): { ok: true; value: T } | { ok: false; reason: string } {
+function attempt<T>(work: () => T): { ok: true; value: T } | { ok: false; error: unknown } {
   try {
     return { ok: true, value: work() };
   } catch (error) {
-    const reason = brokenReason(error);
-    if (reason === undefined) throw error;
-    return { ok: false, reason };
+    if (brokenReason(error) === undefined) throw error;
+    return { ok: false, error };
   }
 }
