@@ -240,6 +240,7 @@ export {
   type OnHostsResult,
   type SpaceResult,
 } from './recover/recover-result.ts';
+export { recoverySteps } from './recover/recovery-order.ts';
 export { applySpaceRecovery, planSpaceRecovery, spaceResult } from './recover/recover-space.ts';
 
 // Restore

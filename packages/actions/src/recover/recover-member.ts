@@ -18,6 +18,7 @@ import {
   type SettledMemberRequest,
 } from './recover-request.ts';
 import type { MemberRecoveryResult } from './recover-result.ts';
+import { recoveryStages, type RecoveryStage } from './recovery-order.ts';
 
 export interface MemberRecoveryPlan extends MemberSteps {
   request: SettledMemberRequest;
@@ -119,20 +120,10 @@ class MemberRun {
   }
 
   async toEnd(): Promise<void> {
-    const { rejoins, alsoRemoved, steps, cluster } = this.#plan;
-    if (steps.includes('backup')) await this.#session.backUp(cluster);
-    await this.#look();
-    if (steps.includes('remove')) await this.#removeLost();
-    for (const rejoin of rejoins.filter((one) => one.steps.length > 0)) await this.#rejoin(rejoin);
-    if (steps.includes('compare')) await this.#compareAlone();
-    if (steps.includes('disarm')) await this.#disarm();
-    const [next] = alsoRemoved.filter(({ member }) => member?.name !== '');
-    if (next !== undefined) {
-      // As a learner it stays in the member list, so that `members` reminds of it.
-      await this.#perform({ kind: 'add-learner', name: next.name, peerUrls: next.peerUrls });
-      const text = { en: 'still to be replaced', zh: '仍需更换' };
-      await this.#context.onProgress({ kind: 'command', text, words: rejoinWords(alsoRemoved) });
-    }
+    const { cluster } = this.#plan;
+    // The stage of a backup ends with a look of its own.
+    if (!this.#plan.steps.includes('backup')) await this.#look();
+    for (const stage of recoveryStages(this.#plan)) await this.#run(stage);
     const damaged = cluster.members.filter(({ id, sound }) => sound.value === 'no' && this.#find(id) !== undefined);
     if (damaged.length === 0) return;
     const words = damaged.map(({ word }) => word);
@@ -140,11 +131,33 @@ class MemberRun {
     await this.#context.onProgress({ kind: 'command', text, words: ['recover', 'member', ...words] });
   }
 
-  /** Damaged members still vote, and are removed only when it is their turn. */
-  async #removeLost(): Promise<void> {
+  async #run(stage: RecoveryStage): Promise<void> {
+    switch (stage.kind) {
+      case 'backup':
+        await this.#session.backUp(this.#plan.cluster);
+        return await this.#look();
+      case 'remove-lost':
+        return await this.#removeLost(stage.lost);
+      case 'rejoin':
+        return await this.#rejoin(stage.rejoin);
+      case 'compare':
+        return await this.#compareAlone();
+      case 'disarm':
+        return await this.#disarm();
+      case 'remind':
+        return await this.#remind(stage.rejoin);
+    }
+  }
+
+  async #remind({ name, peerUrls }: Rejoin): Promise<void> {
+    await this.#perform({ kind: 'add-learner', name, peerUrls });
+    const text = { en: 'still to be replaced', zh: '仍需更换' };
+    await this.#context.onProgress({ kind: 'command', text, words: rejoinWords(this.#plan.alsoRemoved) });
+  }
+
+  async #removeLost(lost: readonly Rejoin[]): Promise<void> {
     const { rejoins, alsoRemoved } = this.#plan;
     const removed = [...rejoins.filter(({ steps }) => steps.includes('remove')), ...alsoRemoved];
-    const lost = removed.filter(({ member }) => member!.sound.value !== 'no');
     // The backup may have taken long.
     const back = lost.find(
       ({ member }) => this.#find(member!.id)?.state === 'healthy' || this.#find(member!.id)?.isConnected,

@@ -1,6 +1,6 @@
-import type { MemberRecoveryPlan } from '@etcd-ops/actions';
+import { recoverySteps, type MemberRecoveryPlan } from '@etcd-ops/actions';
 import { expect, test } from 'vitest';
-import { planLines, recoverySteps } from './plan-lines.ts';
+import { planLines } from './plan-lines.ts';
 
 test('the plan of a recovery names each step in a sentence, and gives a vote only to the named members', () => {
   const steps: MemberRecoveryPlan['steps'] = ['backup', 'remove', 'add', 'start', 'promote'];
@@ -16,5 +16,8 @@ test('the plan of a recovery names each step in a sentence, and gives a vote onl
     '  6. Give m4 its vote once it has copied the data.',
     '  7. Add m5 as a learner, which has no vote yet.',
   ]);
+  // The member that was not asked for is added last, after the proof that all others are equal.
+  const withAlarm = recoverySteps({ ...plan, steps: [...steps, 'disarm'] });
+  expect(withAlarm.slice(-2).map(({ step }) => step)).toEqual(['disarm', 'add']);
   expect(lines[1]!.zh).toBe('  2. 将 m4 移出集群。');
 });

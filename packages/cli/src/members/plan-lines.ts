@@ -34,29 +34,3 @@ export function planLines(steps: readonly { step: Step; member: string }[]): Loc
     return { en: `  ${index + 1}. ${en}`, zh: `  ${index + 1}. ${zh}` };
   });
 }
-
-/** Returns the steps of a recovery in their order. Lost members are removed first; a damaged one still votes, and waits for its turn. */
-export function recoverySteps({
-  steps,
-  rejoins,
-  alsoRemoved,
-}: Pick<MemberRecoveryPlan, 'steps' | 'rejoins' | 'alsoRemoved'>): { step: Step; member: string }[] {
-  const ofCluster = (...wanted: Step[]) =>
-    steps.filter((step) => wanted.includes(step)).map((step) => ({ step, member: '' }));
-  const ofMembers = (members: typeof rejoins, ...wanted: Step[]) =>
-    members.flatMap(({ name, steps: own }) =>
-      own.filter((step) => wanted.includes(step)).map((step) => ({ step, member: name })),
-    );
-  const isDamaged = ({ member }: (typeof rejoins)[number]): boolean => member?.sound.value === 'no';
-  const lost = [...rejoins, ...alsoRemoved].filter((one) => !isDamaged(one));
-  return [
-    ...ofCluster('backup'),
-    ...ofMembers(lost, 'remove'),
-    ...rejoins.flatMap((one) => [
-      ...(isDamaged(one) ? ofMembers([one], 'remove') : []),
-      ...ofMembers([one], 'add', 'start', 'promote'),
-    ]),
-    ...ofMembers(alsoRemoved.filter(({ member }) => member?.name !== '').slice(0, 1), 'add'),
-    ...ofCluster('compare', 'disarm'),
-  ];
-}

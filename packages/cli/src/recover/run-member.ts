@@ -1,7 +1,7 @@
-import { applyMemberRecovery, memberRecoveryResult, planMemberRecovery } from '@etcd-ops/actions';
+import { applyMemberRecovery, memberRecoveryResult, planMemberRecovery, recoverySteps } from '@etcd-ops/actions';
 import { ownText, UsageError } from '@etcd-ops/messages';
 import { refuseExistingFiles } from '../members/member-events.ts';
-import { planLines, recoverySteps } from '../members/plan-lines.ts';
+import { planLines } from '../members/plan-lines.ts';
 import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { say } from '../output/say.ts';

@@ -1,0 +1,40 @@
+import type { MemberStep, MemberSteps, Rejoin } from './plan-member.ts';
+
+export type RecoveryStage =
+  | { kind: 'backup' | 'compare' | 'disarm' }
+  | { kind: 'remove-lost'; lost: Rejoin[] }
+  | { kind: 'rejoin'; rejoin: Rejoin }
+  /** A removed member that was not asked for stays in the member list as a learner, so that `members` reminds of it. */
+  | { kind: 'remind'; rejoin: Rejoin };
+
+type Planned = Omit<MemberSteps, 'why'>;
+
+/** The order of a recovery, as it is shown and as it is done. Lost members are removed first; a damaged one still votes, and waits for its turn. */
+export function recoveryStages({ steps, rejoins, alsoRemoved }: Planned): RecoveryStage[] {
+  const ifPlanned = (kind: 'backup' | 'compare' | 'disarm'): RecoveryStage[] =>
+    steps.includes(kind) ? [{ kind }] : [];
+  const lost = [...rejoins, ...alsoRemoved].filter(
+    (one) => one.steps.includes('remove') && one.member?.sound.value !== 'no',
+  );
+  const reminded = alsoRemoved.find(({ member }) => member?.name !== '');
+  return [
+    ...ifPlanned('backup'),
+    ...(steps.includes('remove') ? [{ kind: 'remove-lost' as const, lost }] : []),
+    ...rejoins.filter((one) => one.steps.length > 0).map((rejoin) => ({ kind: 'rejoin' as const, rejoin })),
+    ...ifPlanned('compare'),
+    ...ifPlanned('disarm'),
+    ...(reminded === undefined ? [] : [{ kind: 'remind' as const, rejoin: reminded }]),
+  ];
+}
+
+/** Returns the single steps of those stages. `member` is empty for a step of the whole cluster. */
+export function recoverySteps(plan: Planned): { step: MemberStep; member: string }[] {
+  return recoveryStages(plan).flatMap((stage): { step: MemberStep; member: string }[] => {
+    if (stage.kind === 'remove-lost') return stage.lost.map(({ name }) => ({ step: 'remove', member: name }));
+    if (stage.kind === 'remind') return [{ step: 'add', member: stage.rejoin.name }];
+    if (stage.kind !== 'rejoin') return [{ step: stage.kind, member: '' }];
+    const { name, steps, member } = stage.rejoin;
+    const left = steps.filter((step) => step !== 'backup' && (step !== 'remove' || member?.sound.value === 'no'));
+    return left.map((step) => ({ step, member: name }));
+  });
+}
