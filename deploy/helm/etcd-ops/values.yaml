@@ -115,7 +115,7 @@ fleet:
     sessionSecret: console-session
     # client-secret: of access.oidc
     oidcSecret: ''
-    # Lets operators bring keys back and change running clusters: for each cluster a secret with endpoints and, where etcd needs them,
+    # Lets operators undelete keys and change running clusters: for each cluster a secret with endpoints and, where etcd needs them,
     # username, password, ca.crt, tls.crt and tls.key: { prod: etcd-prod-writer }.
     writers: {}
     # More settings of docs/operations/console.md: { proxies: [10.0.0.0/8], idle: 2h, oidc: { issuer: ... } }

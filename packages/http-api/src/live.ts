@@ -103,7 +103,7 @@ export const livePrefixSchema = z.object({
   keys: z.int(),
   examples: z.array(keySchema).describe('The first of them'),
   isOwned: z.boolean().describe('Some belong to the API server of Kubernetes'),
-  canUndo: z.boolean().describe('Few and small enough to be brought back with one click'),
+  canUndo: z.boolean().describe('Few and small enough to be undeleted with one click'),
 });
 export type LivePrefix = z.infer<typeof livePrefixSchema>;
 

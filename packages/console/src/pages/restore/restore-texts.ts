@@ -79,7 +79,7 @@ const EN = {
   doneWhy: 'The directories are complete. Stop the old members before you start etcd from them.',
   goesOn: 'It continues if you close this page.',
   stillRuns: (members: readonly string[]) =>
-    `The cluster still runs (${members.join(', ')}). A restore makes a second one, without its later writes. To bring keys back into the running cluster, undelete them instead.`,
+    `The cluster still runs (${members.join(', ')}). A restore makes a second one, without its later writes. If only keys were deleted, undelete them in the running cluster instead.`,
   start: (member: string) => `Start ${member}`,
   startWhy: 'Check the addresses and the paths of certificates, and add the other flags of your members.',
   noStart: 'Start each member with its usual flags, and with its restored directory as --data-dir.',
