@@ -97,7 +97,7 @@ export const clusterTokenSchema = z.string().min(1).max(128);
 
 export const restoreOrderSchema = z.strictObject({
   changes: z
-    .record(z.string(), z.union([z.string(), z.number(), z.boolean()]))
+    .record(z.string(), z.union([z.string(), z.number(), z.boolean(), z.array(z.string())]))
     .exactOptional()
     .describe('Changes to the restored state, named as in the request `etcdops.restore`: `keepHistory`, `leases`, ...'),
   revision: revisionSchema.min(1).exactOptional().describe('Absent: the newest state'),

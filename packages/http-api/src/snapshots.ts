@@ -21,6 +21,7 @@ export const snapshotPlanSchema = z.object({
   continuesAt: revisionSchema.exactOptional(),
   ...warningsShape,
   command: z.array(z.string()).describe('Writes the same file: the words of a command line'),
+  commandStart: z.array(z.string()).describe('The same without the file, to which data directories can be added'),
 });
 export type SnapshotPlan = z.infer<typeof snapshotPlanSchema>;
 

@@ -131,6 +131,10 @@ export const undeleteSummarySchema = z.object({
     .describe('The first keys that changed since, whether they are overwritten or stay'),
   comparedWith: z.object({ revision: revisionSchema, time: timeSchema.exactOptional() }),
   command: z.array(z.string()).describe('Does the same: the words of a command line'),
+  commandUses: z
+    .enum(['nats', 'endpoints', 'kubeconfig'])
+    .exactOptional()
+    .describe('How the command reaches the running cluster; absent: it has no flag for that'),
   plan: z.string().exactOptional().describe('Confirms this plan; only of a comparison with the running cluster'),
   terminating: z
     .array(z.string())

@@ -9,7 +9,7 @@ export { languageOf, type LocalizedText, type Language } from './language.ts';
 export { displayWidth, wrap, type TwoColumnRow, twoColumns } from './layout.ts';
 export { inEachLanguage, localize } from './localize.ts';
 export { oneLine } from './one-line.ts';
-export { restoreCommandWords } from './restore-command.ts';
+export { dataDirWords, restoreCommandWords, restoreFlagWords } from './restore-command.ts';
 export { quotedSystemErrorZh, systemErrorZh } from './system-errors-zh.ts';
 export { formatCount, formatDuration, formatBytes, renderTable, formatNumberOf } from './table.ts';
 export { UsageError, type UsageProblem, ValueError } from './usage-error.ts';

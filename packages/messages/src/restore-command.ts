@@ -17,22 +17,40 @@ export interface RestoreCommandRequest {
  * Options need no entry here, because a field has the name of its flag.
  */
 export function restoreCommandWords(placeFlags: readonly string[], request: RestoreCommandRequest): string[] {
-  const { cluster, revision, timeline, dataDirs = [], initialCluster, token, toFile, ...rest } = request;
+  return ['etcd-ops', 'restore', ...placeFlags, ...restoreFlagWords(request)];
+}
+
+/** Returns the flags of that command that come from the request. */
+export function restoreFlagWords(request: RestoreCommandRequest): string[] {
+  const { cluster, revision, timeline, dataDirs, initialCluster, token, toFile, ...rest } = request;
   // These say which restorer does the work, and what it writes into its directory.
   const { pool: _, startWithin: __, snapshotFile: ___, leaseUnknownTtlSeconds: seconds, ...options } = rest;
   const leaseUnknownTtl = typeof seconds === 'number' ? { leaseUnknownTtl: `${seconds}s` } : {};
+  return [
+    ...wordsOf({ clusterName: cluster, revision, timeline, ...options, ...leaseUnknownTtl }),
+    ...(toFile === undefined ? dataDirWords({ dataDirs, initialCluster, token }) : wordsOf({ toFile })),
+  ];
+}
+
+/** Returns the last words of that command, which name the data directories and their cluster. */
+export function dataDirWords({
+  dataDirs = [],
+  initialCluster,
+  token,
+}: {
+  dataDirs: RestoreCommandRequest['dataDirs'];
+  initialCluster: string | undefined;
+  token: string | undefined;
+}): string[] {
   const members =
     dataDirs.length > 1
       ? { allMembers: true, dataDir: patternOf(dataDirs[0]!) }
       : { name: dataDirs[0]?.member, dataDir: dataDirs[0]?.dataDir };
-  const place = toFile === undefined ? { ...members, initialCluster, initialClusterToken: token } : { toFile };
-  const flags = { clusterName: cluster, revision, timeline, ...options, ...leaseUnknownTtl, ...place };
-  return [
-    'etcd-ops',
-    'restore',
-    ...placeFlags,
-    ...Object.entries(flags).flatMap(([name, value]) => flagWords(name, value)),
-  ];
+  return wordsOf({ ...members, initialCluster, initialClusterToken: token });
+}
+
+function wordsOf(flags: Readonly<Record<string, Value | readonly unknown[]>>): string[] {
+  return Object.entries(flags).flatMap(([name, value]) => flagWords(name, value));
 }
 
 function flagWords(name: string, value: Value | readonly unknown[]): string[] {

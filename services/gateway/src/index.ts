@@ -19,6 +19,7 @@ export { type Grant, type Labels } from './access/grants.ts';
 export { hashPassword } from './access/password-hash.ts';
 export { userNameSchema, type User, type Users } from './access/users.ts';
 export { EitherUsers } from './access/either-users.ts';
+export { type NatsReach } from './fleet/nats-command.ts';
 export { type NearbyClusters } from './fleet/nearby-clusters.ts';
 export { FleetLines } from './fleet/fleet-lines.ts';
 export { type FleetConnection } from './http/fleet-routes.ts';

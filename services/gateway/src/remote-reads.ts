@@ -25,7 +25,7 @@ import type {
 } from '@etcd-ops/http-api';
 import type { MomentPlace, Reads, RemotePasts, RunningKeys, SnapshotChoice } from '@etcd-ops/views';
 import type { NearbyClusters } from './fleet/nearby-clusters.ts';
-import { placeFlags } from './http/fleet-routes.ts';
+import { commandReach } from './http/fleet-routes.ts';
 import { Refusal } from './http/refusal.ts';
 import type { FleetLines } from './fleet/fleet-lines.ts';
 import { packedAnswer, unpack } from './fleet/packed-answer.ts';
@@ -56,9 +56,9 @@ export class RemoteReads implements Reads {
       const now = request.now ?? (await this.#newest(place.cluster));
       const plan = await this.#ask<UndeleteSummary>({ ...place, view: 'plan', query: { ...request, now } });
 
-      return { ...plan, command: [...plan.command, ...placeFlags(this.#options, place.cluster)] };
+      return { ...plan, command: [...plan.command, ...commandReach(this.#options, place.cluster).flags] };
     },
-    flags: (cluster) => ['--cluster-name', cluster, ...placeFlags(this.#options, cluster)],
+    flags: (cluster) => ['--cluster-name', cluster, ...commandReach(this.#options, cluster).flags],
   };
 
   constructor(options: RemoteReadsOptions) {

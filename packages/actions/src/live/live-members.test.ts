@@ -14,7 +14,7 @@ test('tells a lost member from one whose address is not known, and says what to 
   ]);
   expect(unasked).toEqual(['m4']);
   expect(advice?.[0]?.en).toContain('`etcd-ops recover member m3`');
-  const flags = ['--endpoints', 'https://a:2379', '--write-username', 'root', '--cacert', '/ca.pem'];
+  const flags = ['--endpoints', 'https://a:2379', '--cacert', '/ca.pem'];
   expect(describeMembers(cluster, flags).advice?.[0]?.en).toContain(
     '`etcd-ops recover member m3 --endpoints https://a:2379 --cacert /ca.pem`',
   );

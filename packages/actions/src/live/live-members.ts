@@ -11,12 +11,8 @@ export async function liveMembers(access: EtcdAccess, flags: readonly string[]):
   return describeMembers(assessCluster(await readMembers(access, { hash: 'never' })), flags);
 }
 
-/** Only the commands that write keys know these. */
-const WRITER_FLAGS = new Set(['--write-username', '--write-password-file']);
-
-/** @param given The flags with which a command reaches the cluster. */
-export function describeMembers(cluster: Assessment, given: readonly string[] = []): LiveMembers {
-  const flags = given.filter((word, index) => !WRITER_FLAGS.has(word) && !WRITER_FLAGS.has(given[index - 1] ?? ''));
+/** @param flags With which a repair reaches the cluster. */
+export function describeMembers(cluster: Assessment, flags: readonly string[] = []): LiveMembers {
   const isUnasked = ({ endpoint, state }: AssessedMember): boolean => endpoint === undefined && state === 'unreachable';
   return {
     members: cluster.members.filter((member) => !isUnasked(member)).map(describeMember),

@@ -20,6 +20,7 @@ export const snapshotDownloads: SnapshotWriter = {
       ...(bumped === undefined ? {} : { continuesAt: bumped.revision }),
       ...sendWarnings(plan.warnings),
       command: restoreCommandWords(flags, { ...state, safeBump: isWatched, toFile: `${name}-${state.revision}.db` }),
+      commandStart: restoreCommandWords(flags, { ...state, safeBump: isWatched }),
     };
   },
 

@@ -16,9 +16,7 @@ export async function withVersions(error: unknown, options: Readonly<Record<stri
   try {
     const { openChosenStore } = await import('../store/chosen-store.ts');
     const store = await openChosenStore(options as ChosenStoreOptions);
-    const explained = await explainByVersions(error, { store, cluster });
-    await store.close?.();
-    return explained;
+    return await explainByVersions(error, { store, cluster }).finally(async () => await store.close?.());
   } catch {
     // The first failure is the one to report.
     return error;

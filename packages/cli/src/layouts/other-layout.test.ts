@@ -2,12 +2,14 @@ import { copyFileSync, cpSync, existsSync, mkdirSync, mkdtempSync, rmSync } from
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { ForeignRepository } from '@etcd-ops/core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { typeCommand } from '../command-line/testing/type-command.ts';
 import { importCommand } from '../commands/import.ts';
 import { listCommand } from '../commands/list.ts';
 import { restoreCommand } from '../commands/restore.ts';
-import type { OtherLayout } from './other-layout.ts';
+import type { RepositoryOptions } from '../options/repository-options.ts';
+import { describeOther, type OtherLayout } from './other-layout.ts';
 
 const GOLDEN = fileURLToPath(new URL('../../../core/src/formats/bolt/golden/etcd-3.4.23-snapshot.db', import.meta.url));
 let directory: string;
@@ -50,4 +52,12 @@ test('a copied folder is restored, and called what it is: backups of another nam
   expect(await typeCommand(listCommand, ...place)).toMatch(said);
   const report = await typeCommand(restoreCommand, ...place, '--data-dir', join(directory, 'rescued'), '-o', 'json');
   expect(JSON.parse(report)).toMatchObject({ warnings: expect.arrayContaining([expect.stringMatching(said)]) });
+});
+
+test('the command for backups of another tool names the endpoint of their store', () => {
+  const options = { storageProvider: 'S3', bucket: 'b', clusterName: 'prod', storeEndpoint: 'https://minio:9000' };
+  const foreign = { layout: 'gardener', objects: [{ kind: 'full', createdSeconds: 1 }] };
+  expect(describeOther(options as RepositoryOptions, foreign as unknown as ForeignRepository).command).toBe(
+    'etcd-ops restore --layout gardener --storage-provider S3 --bucket b --cluster-name prod --store-endpoint https://minio:9000 --data-dir <directory>',
+  );
 });

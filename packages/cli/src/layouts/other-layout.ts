@@ -8,8 +8,15 @@ import {
   type ForeignRepository,
   type ObjectStore,
 } from '@etcd-ops/core';
-import type { RepositoryOptions } from '../options/repository-options.ts';
-import { formatTime, fullsAndDeltas, visibleShellWord, type LocalizedText } from '@etcd-ops/messages';
+import { flagWords } from '../options/flag-words.ts';
+import { repositoryFlags, type RepositoryOptions } from '../options/repository-options.ts';
+import {
+  formatTime,
+  fullsAndDeltas,
+  restoreCommandWords,
+  visibleShellWord,
+  type LocalizedText,
+} from '@etcd-ops/messages';
 
 export const LAYOUT_NAMES: Record<ForeignLayout, LocalizedText> = {
   seed: { en: 'the older etcd-ops', zh: '旧版 etcd-ops' },
@@ -46,13 +53,14 @@ export async function findForeign(
 export function describeOther(options: RepositoryOptions, { layout, objects }: ForeignRepository): OtherLayout {
   const times = objects.map(({ createdSeconds }) => createdSeconds * 1000);
   const fulls = objects.filter(({ kind }) => kind === 'full').length;
+  const words = restoreCommandWords(['--layout', layout, ...flagWords(options, repositoryFlags)], {});
   return {
     layout,
     fulls,
     deltas: objects.length - fulls,
     fromTime: new Date(Math.min(...times)).toISOString(),
     toTime: new Date(Math.max(...times)).toISOString(),
-    command: `etcd-ops restore --layout ${layout} ${placeFlags(options)} --data-dir <directory>`,
+    command: `${words.map((word) => visibleShellWord(word)).join(' ')} --data-dir <directory>`,
   };
 }
 
@@ -89,13 +97,4 @@ export async function orOtherLayout<T>(
       remedy: { en: `${remedy} ${said.en}.`, zh: `${describeFailureIn('zh', error)!.remedy}${said.zh}。` },
     });
   }
-}
-
-function placeFlags({ storageProvider, bucket, storeFolder, clusterName }: RepositoryOptions): string {
-  return [
-    ...(storageProvider === 'Local' ? [] : ['--storage-provider', storageProvider]),
-    ...['--bucket', visibleShellWord(bucket)],
-    ...(storeFolder === undefined ? [] : ['--store-folder', visibleShellWord(storeFolder)]),
-    ...['--cluster-name', visibleShellWord(clusterName)],
-  ].join(' ');
 }

@@ -1,6 +1,8 @@
 import { fileURLToPath } from 'node:url';
+import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { typeCommand } from '../command-line/testing/type-command.ts';
+import { importCommand } from '../commands/import.ts';
 import { restoreCommand } from '../commands/restore.ts';
 
 const GOLDEN = fileURLToPath(new URL('../../../core/src/formats/bolt/golden/etcd-3.4.23-snapshot.db', import.meta.url));
@@ -24,3 +26,14 @@ test.each([[[]], [['--skip-hash-check']]])(
     expect(await plan('m2', named)).toMatchObject({ revision: first.revision });
   },
 );
+
+test('the flags named for the other members have every change to the state', async () => {
+  await using scratch = tempDir();
+  const place = ['--bucket', scratch.file('store'), '--cluster-name', 'prod'];
+  await typeCommand(importCommand, '--from-files', GOLDEN, ...place);
+  const cluster = ['--name', 'm1', '--initial-cluster', 'm1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380'];
+  const changes = '--bump-revision 1000 --mark-compacted --keep-history none --leases drop';
+  const words = [...place, ...cluster, ...changes.split(' '), '--plan', '-o', 'json'];
+  const { revision, warnings } = JSON.parse(await typeCommand(restoreCommand, ...words)) as Plan;
+  expect(warnings).toContainEqual(expect.stringContaining(`--revision ${revision} --timeline 1 ${changes},`));
+});

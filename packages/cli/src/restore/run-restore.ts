@@ -10,13 +10,13 @@ import {
   type PlannedRestore,
 } from '@etcd-ops/actions';
 import { type RestoreOptions as CoreRestoreOptions, type RestorePlan, sameRevisionHint, Warning } from '@etcd-ops/core';
-import { shellWord } from '@etcd-ops/messages';
+import { restoreFlagWords, shellLine } from '@etcd-ops/messages';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { withProgress } from '../output/progress-line.ts';
 import { emitFile, emitPlan, emitReport } from './report.ts';
 import { planSource } from './restore-source.ts';
-import { wantedHistoryOf } from '../options/history-options.ts';
 import type { RestoreOptions } from './restore-options.ts';
+import { wantedChangesOf } from './state-changes.ts';
 
 /**
  * Plans a restore, prints the plan, restores and reports. A signal cancels it and removes everything written.
@@ -92,16 +92,15 @@ function withWordForOthers(
       ],
     };
   }
-  // It adds keys, which all members must have.
-  const forMirror = options.forMirror === undefined ? '' : ` --for-mirror ${options.forMirror}`;
-  const { keepHistory } = wantedHistoryOf(options);
-  const history = keepHistory === undefined ? '' : ` --keep-history ${shellWord(keepHistory)}`;
-  const only = options.onlyPrefix?.map((prefix) => ` --only-prefix ${shellWord(prefix)}`).join('') ?? '';
+  // All members must begin with equal data, so they need every change, and the keys of a mirror.
+  const { leases, ...changes } = wantedChangesOf(options);
+  const { forMirror } = options;
+  const state = { revision, timeline, ...changes, leases: leases === 'renew' ? undefined : leases, forMirror };
   const word = sameRevisionHint({
     restored: members.length,
     members: initialCluster.length,
     isNamed: options.revision !== undefined || options.snapshot !== undefined,
-    ask: `--revision ${revision} --timeline ${timeline}${history}${only}${forMirror}`,
+    ask: shellLine(restoreFlagWords(state)),
   });
   return word.length === 0 ? plan : { ...plan, warnings: [...warnings, ...word] };
 }

@@ -11,7 +11,7 @@ import { identitiesOf } from '../options/packing-options.ts';
 import { writerAccess } from '../daemon/writer-access.ts';
 import { optionsOfEtcd } from '../options/etcd-spec.ts';
 import { optionsOfStore } from '../store/options-of-store.ts';
-import { etcdFlagsOf, repositoryFlagsOf, storeFlagsOf } from './source-flags.ts';
+import { etcdFlagsOf, repairEtcdFlagsOf, repositoryFlagsOf, storeFlagsOf } from './source-flags.ts';
 
 export interface DaemonClustersOptions extends Pick<
   ConsoleOptions,
@@ -134,7 +134,7 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
       },
       flags: (cluster) => ['--cluster-name', cluster, ...flags.store],
     };
-    const repairFlags = ['--cluster-name', spec.name, ...repositoryFlagsOf(store), ...flags.etcd];
+    const repairFlags = ['--cluster-name', spec.name, ...repositoryFlagsOf(store), ...repairEtcdFlagsOf(etcd)];
     const options = { read, write: mayWrite ? write : undefined, repairFlags };
     const live = opened.use(await LiveCluster.open(options, flags.etcd, backups));
     return { spec, flags, live, opened };

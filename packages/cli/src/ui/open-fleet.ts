@@ -26,7 +26,7 @@ import type { RemoteReadOptions } from '../options/nats-options.ts';
 import { type RepositoryOptions, repositoryFlags } from '../options/repository-options.ts';
 import { DaemonClusters, refuseUnknownClusters } from './daemon-clusters.ts';
 import { mayWrite, type LiveOptions } from './open-live.ts';
-import { fleetFlagsOf, flagsOf } from './source-flags.ts';
+import { fleetFlagsOf, flagsOf, natsReachOf } from './source-flags.ts';
 
 export interface FleetOptions extends RemoteReadOptions, RepositoryOptions, IdentityOptions, LiveOptions, CacheOptions {
   writeClusters?: string[];
@@ -76,7 +76,8 @@ export async function openFleet(options: FleetOptions, opened: AsyncDisposableSt
   const flags = named === undefined ? flagsOf(repositoryOf(options)) : fleetFlagsOf(options);
   const nearby = stateDir === undefined ? undefined : opened.use(clustersOfDaemon(options, { bus, stateDir }));
   const reads = new RemoteReads({ bus, lines, place, flags, nearby });
-  return { reads, fleet: { bus, lines, flags, nearby }, place, isDaemon: named === undefined };
+  const nats = named === undefined ? undefined : natsReachOf(options);
+  return { reads, fleet: { bus, lines, flags, nats, nearby }, place, isDaemon: named === undefined };
 }
 
 function clustersOfDaemon(options: FleetOptions, { bus, stateDir }: { bus: Bus; stateDir: string }): DaemonClusters {

@@ -7,7 +7,7 @@ import type { SourceOptions } from '../moments/open-source.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import type { WriterOptions } from '../options/writer-options.ts';
 import { backupsOfFlags } from '../undelete/flag-backups.ts';
-import { etcdFlagsOf, storeFlagsOf } from './source-flags.ts';
+import { repairEtcdFlagsOf, storeFlagsOf } from './source-flags.ts';
 
 export interface LiveOptions extends Partial<EtcdOptions>, WriterOptions {
   allowWrites: boolean;
@@ -38,7 +38,7 @@ export async function openLive(
   const read = opened.use(await accessFromFlags(options)).value;
   const write = mayWrite(options) ? opened.use(await writerAccess(options)).value : undefined;
   const failure = await failureOf(read, signal);
-  const repairFlags = [...place, ...etcdFlagsOf(options)];
+  const repairFlags = [...place, ...repairEtcdFlagsOf(options)];
   return {
     cluster: await LiveCluster.open({ read, write, repairFlags }, flags, ownBackups(options, signal)),
     endpoints: read.endpoints,

@@ -53,8 +53,9 @@ export async function serveBesideDaemon(
       reaches: () => true,
     }),
   );
-  const flags = nats === undefined ? [] : ['--nats', `nats://${bus.nc.getServer()}`];
-  const fleet = { bus, lines, flags, nearby };
+  const server = `nats://${bus.nc.getServer()}`;
+  const flags = nats === undefined ? [] : ['--nats', server];
+  const fleet = { bus, lines, flags, nats: nats === undefined ? undefined : { servers: [server] }, nearby };
   const reads = new RemoteReads({ ...fleet, place: stateDir });
   const { link, hasUsers } = await serveConsole(
     { reads, fleet, isDaemon: nats === undefined, port: options.uiPort ?? 0, accessFile: options.uiAccessFile },

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { fleetFlagsOf } from './source-flags.ts';
+import { fleetFlagsOf, natsReachOf, repairEtcdFlagsOf } from './source-flags.ts';
 
 test('commands for the same fleet have no password of the addresses of NATS', () => {
   const nats = ['nats://ada:p@ss@10.0.0.5:4222', 'ada:secret@b:4222', 'tls://token@[::1]:4222', 'nats://c:4222'];
@@ -8,4 +8,15 @@ test('commands for the same fleet have no password of the addresses of NATS', ()
     ...['--nats', 'nats://10.0.0.5:4222', '--nats', 'b:4222', '--nats', 'tls://[::1]:4222', '--nats', 'nats://c:4222'],
     ...['--nats-user', 'reader-ops'],
   ]);
+});
+
+test('another program reaches the fleet as the user of the account OPS, if there is one', () => {
+  const options = { nats: ['tls://ada:secret@a'], natsUser: 'ada', natsPasswordFile: '/ada', natsCacert: '/ca' };
+  expect(natsReachOf(options)).toEqual({ servers: ['tls://a'], user: 'ada', passwordFile: '/ada', cacert: '/ca' });
+  expect(natsReachOf({ ...options, natsOpsNkey: '/nk' })).toEqual({ servers: ['tls://a'], nkey: '/nk', cacert: '/ca' });
+});
+
+test('a repair gets no user for writing', () => {
+  const options = { endpoints: ['https://a:2379'], writeUsername: 'root', cacert: '/ca.pem' };
+  expect(repairEtcdFlagsOf(options)).toEqual(['--endpoints', 'https://a:2379', '--cacert', '/ca.pem']);
 });

@@ -53,7 +53,7 @@ function createGatewayService(
       const lines = new FleetLines(bus);
       const place = `nats://${bus.nc.getServer()}`;
       const flags = ['--nats', place];
-      const fleet: FleetConnection = { bus, absence: 'WRITER_MISSING', lines, flags };
+      const fleet: FleetConnection = { bus, absence: 'WRITER_MISSING', lines, flags, nats: { servers: [place] } };
       opened.defer(async () => await fleet.writer?.close());
       const { failure } = await addWriter(fleet, connectWriter(settings, connectAs), { signal });
       const create = async (): Promise<Gateway> =>

@@ -1,6 +1,6 @@
 import { hostRestoreRequest, type PlanAnswer } from '@etcd-ops/bus';
 import type { HostRestoreOrder, HostRestorePlan, HostRestoreStart, RestoreHost } from '@etcd-ops/http-api';
-import { changesOf, commandOf, factsOf, newClusterToken } from './order-restore.ts';
+import { changesOf, commandOf, factsOf, newClusterToken, type CommandReach } from './order-restore.ts';
 
 /** The request for the plan of one member. It is refused if no restorer serves the pool. */
 export function hostPlanRequest(
@@ -31,16 +31,15 @@ export function hostStartRequest(cluster: string, start: HostRestoreStart): Retu
   return hostRestoreRequest({ ...state, ...bumped }, host, { initialCluster, token, changes: changesOf(start) });
 }
 
-interface PlanContext {
+interface PlanContext extends CommandReach {
   cluster: string;
   order: HostRestoreOrder;
   /** Duration of the last test restore of this cluster. */
   restoreMs: number | undefined;
-  flags: readonly string[];
 }
 
 export function describeHostRestore(plan: PlanAnswer, context: PlanContext): HostRestorePlan {
-  const { cluster, order, restoreMs, flags } = context;
+  const { cluster, order, restoreMs, ...reach } = context;
   const { initialCluster, hosts } = order;
   // The hosts work at the same time.
   const facts = factsOf(plan, restoreMs);
@@ -53,6 +52,6 @@ export function describeHostRestore(plan: PlanAnswer, context: PlanContext): Hos
     changes: order.changes ?? {},
     ...(continuesAt === undefined ? {} : { continuesAt }),
   };
-  const commands = hosts.map((host) => commandOf(hostStartRequest(cluster, { ...state, initialCluster, host }), flags));
+  const commands = hosts.map((host) => commandOf(hostStartRequest(cluster, { ...state, initialCluster, host }), reach));
   return { ...facts, token, commands };
 }

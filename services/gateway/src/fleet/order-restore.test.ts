@@ -1,6 +1,7 @@
 import type { PlanAnswer } from '@etcd-ops/bus';
+import { restoreOrderSchema } from '@etcd-ops/http-api';
 import { expect, test } from 'vitest';
-import { describeRestore, restoreRequest } from './order-restore.ts';
+import { describeRestore, restoreRequest, type CommandReach } from './order-restore.ts';
 
 test('the command restores each member into its own directory, also below a folder with the name of one', () => {
   const plan = { revision: 7, timeline: 1, deltas: [], bytesToFetch: 1, expectedDbBytes: 1, warnings: [] };
@@ -18,6 +19,12 @@ test('the command restores each member into its own directory, also below a fold
   expect(command[command.indexOf('--data-dir') + 1]).toBe('/restored/prod-a/{name}');
 });
 
+test('an order may have a change that is a list', () => {
+  const members = [{ name: 'a', peerUrl: 'https://a:2380', dataDir: '/restored/a' }];
+  const order = restoreOrderSchema.parse({ members, isWatched: false, changes: { onlyPrefix: ['/a/', '/b/'] } });
+  expect(restoreRequest('prod', order).onlyPrefix).toEqual(['/a/', '/b/']);
+});
+
 test('a restore has the token of its plan, and without one a new token', () => {
   const plan = { revision: 7, timeline: 1, deltas: [], warnings: [] } as unknown as PlanAnswer;
   const order = { members: [{ name: 'a', peerUrl: 'https://a:2380', dataDir: '/restored/a' }], isWatched: false };
@@ -32,10 +39,12 @@ test('the command for a snapshot file has every flag of the store, or asks the f
   const plan = { revision: 7, timeline: 2, deltas: [], warnings: [] } as unknown as PlanAnswer;
   const members = [{ name: 'default', peerUrl: 'http://localhost:2380', dataDir: '/restored/file' }];
   const order = { members, isWatched: true, asFile: true as const };
-  const commandWith = (...flags: string[]): string =>
-    describeRestore(plan, { cluster: 'prod', order, restoreMs: undefined, flags }).command.join(' ');
-  expect(commandWith('--storage-provider', 'S3', '--bucket', 'b')).toBe(
+  const commandWith = (reach: CommandReach): string =>
+    describeRestore(plan, { cluster: 'prod', order, restoreMs: undefined, ...reach }).command.join(' ');
+  expect(commandWith({ flags: ['--storage-provider', 'S3', '--bucket', 'b'] })).toBe(
     'etcd-ops restore --storage-provider S3 --bucket b --cluster-name prod --revision 7 --timeline 2 --safe-bump --to-file prod-7.db',
   );
-  expect(commandWith('--nats', 'nats://nats:4222')).toMatch(/^nats --server nats:\/\/nats:4222 .*"snapshotFile":true/);
+  expect(commandWith({ flags: [], nats: { servers: ['nats://nats:4222'] } })).toMatch(
+    /^nats --server nats:\/\/nats:4222 .*"snapshotFile":true/,
+  );
 });

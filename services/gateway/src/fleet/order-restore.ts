@@ -3,7 +3,7 @@ import { type PlanAnswer, type RestoreChanges, restoreChangesSchema, type Restor
 import type { RestoreOrder, RestorePlan } from '@etcd-ops/http-api';
 import { restoreCommandWords } from '@etcd-ops/messages';
 import { EtcdOpsError, issueTexts, joinTexts } from '@etcd-ops/core';
-import { natsCommand } from './nats-command.ts';
+import { natsCommand, type NatsReach } from './nats-command.ts';
 
 /** The cluster id follows from the token and the members. With the old id, a member that still runs would join the restored cluster. */
 export function newClusterToken(): string {
@@ -38,22 +38,28 @@ export function changesOf({ changes = {} }: Pick<RestoreOrder, 'changes'>): Rest
   });
 }
 
-interface PlanContext {
+/** How a printed command reaches the backups of a cluster. */
+export interface CommandReach {
+  flags: readonly string[];
+  /** Present when only the restorers of a fleet reach them. */
+  nats?: NatsReach | undefined;
+}
+
+interface PlanContext extends CommandReach {
   cluster: string;
   order: RestoreOrder;
   /** Duration of the last test restore of this cluster. */
   restoreMs: number | undefined;
-  flags: readonly string[];
 }
 
-export function describeRestore(plan: PlanAnswer, { cluster, order, restoreMs, flags }: PlanContext): RestorePlan {
+export function describeRestore(plan: PlanAnswer, { cluster, order, restoreMs, ...reach }: PlanContext): RestorePlan {
   const { revision, timeline } = plan;
   const { token = newClusterToken() } = order;
   return {
     token,
     ...factsOf(plan, restoreMs === undefined ? undefined : restoreMs * order.members.length),
     // The revision is fixed, so that the command means the same tomorrow.
-    command: commandOf(restoreRequest(cluster, { ...order, revision, timeline, token }), flags),
+    command: commandOf(restoreRequest(cluster, { ...order, revision, timeline, token }), reach),
   };
 }
 
@@ -75,8 +81,8 @@ export function factsOf(plan: PlanAnswer, expectedMs: number | undefined): Omit<
 }
 
 /** A fleet is asked over NATS, as the page does; beside a daemon, the command reads its repository. */
-export function commandOf(request: Parameters<typeof restoreCommandWords>[1], flags: readonly string[]): string[] {
-  if (flags.includes('--nats')) return natsCommand('etcdops.restore', request, flags);
+export function commandOf(request: Parameters<typeof restoreCommandWords>[1], { flags, nats }: CommandReach): string[] {
+  if (nats !== undefined) return natsCommand('etcdops.restore', request, nats);
   // A restorer writes a snapshot file into a new directory; the command writes it where it runs.
   const file = request['snapshotFile'] === true ? { toFile: `${request.cluster}-${request.revision}.db` } : {};
   return restoreCommandWords(flags, { ...request, ...file });

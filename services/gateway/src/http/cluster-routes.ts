@@ -29,7 +29,7 @@ import { describeDetails, lineOf } from '../fleet/describe-cluster.ts';
 import { describeStanding } from '../fleet/describe-fleet.ts';
 import { describeRestore, restoreRequest } from '../fleet/order-restore.ts';
 import type { RunningTasks } from '../fleet/running-tasks.ts';
-import { describeFor, type FleetRoutesOptions, placeFlags } from './fleet-routes.ts';
+import { commandReach, describeFor, type FleetRoutesOptions } from './fleet-routes.ts';
 import { hostRestoreRoutes } from './host-restore-routes.ts';
 
 /** A plan for the moment before a deletion may take a minute. */
@@ -150,7 +150,7 @@ function restoreRoutes(options: FleetRoutesOptions & { reads: Reads }): FastifyP
           callApi(bus, 'plan', request, { answer: planAnswerSchema, timeoutMs: PLAN_TIMEOUT_MS }),
           reads.timeline(cluster),
         ]);
-        const described = describeRestore(plan, { cluster, order, restoreMs, flags: placeFlags(options, cluster) });
+        const described = describeRestore(plan, { cluster, order, restoreMs, ...commandReach(options, cluster) });
         if (order.asFile === true) return described;
         const restored = { ...described, initialCluster: request.initialCluster!, dataDirs: request.dataDirs! };
         return { ...described, ...afterRestore(restored, lineOf(await lines.read(), cluster), Date.now()) };

@@ -4,7 +4,9 @@ import type { FastifyRequest } from 'fastify';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import type { Describe } from '../fleet/describe-fleet.ts';
 import type { FleetLines } from '../fleet/fleet-lines.ts';
+import type { NatsReach } from '../fleet/nats-command.ts';
 import type { NearbyClusters } from '../fleet/nearby-clusters.ts';
+import type { CommandReach } from '../fleet/order-restore.ts';
 import { WrittenFleet } from '../fleet/written-fleet.ts';
 import { acceptsGzip } from './accepts-gzip.ts';
 import { languageOf, type DescribeFailure } from './problems.ts';
@@ -20,16 +22,19 @@ export interface FleetConnection {
   lines: FleetLines;
   /** Flags with which a command reaches the same NATS: `--nats`, `nats://...`. */
   flags: readonly string[];
+  /** The same for other programs; absent: the NATS is a daemon's own. */
+  nats?: NatsReach | undefined;
   /** Beside a daemon. */
   nearby?: NearbyClusters | undefined;
 }
 
-/** Returns the flags with which a command reaches the backups of a cluster, without its name. */
-export function placeFlags(
-  { flags, nearby }: Pick<FleetConnection, 'flags' | 'nearby'>,
+/** Returns how a command reaches the backups of a cluster. The flags do not name the cluster. */
+export function commandReach(
+  { flags, nats, nearby }: Pick<FleetConnection, 'flags' | 'nats' | 'nearby'>,
   cluster: string,
-): readonly string[] {
-  return nearby?.flags(cluster)?.store ?? flags;
+): CommandReach {
+  const store = nearby?.flags(cluster)?.store;
+  return store === undefined ? { flags, nats } : { flags: store };
 }
 
 export interface FleetRoutesOptions extends FleetConnection {

@@ -169,6 +169,10 @@ function liveClusters(
   return {
     get: (cluster) => own.get(cluster) ?? fleet?.nearby?.live(cluster) ?? remote(cluster),
     flagsOf: (cluster) => own.get(cluster)?.flags ?? fleet?.nearby?.flags(cluster)?.etcd ?? [],
+    commandUses: (cluster) => {
+      if (fleet?.nearby?.flags(cluster) !== undefined) return 'endpoints';
+      return fleet?.nats !== undefined ? 'nats' : own.has(cluster) ? 'endpoints' : undefined;
+    },
     absence,
   };
 }

@@ -45,6 +45,7 @@ test('each member is restored by its own restorer, all to the planned data, and 
       bus: { nc },
       lines: { read: async () => ({ clusters: [{ cluster: 'prod' }] }) },
       flags: ['--nats', 'nats://n:4222'],
+      nats: { servers: ['nats://n:4222'] },
     } as unknown as FleetConnection,
     describeFailure: (_language, { message, remedy }) => ({ message, why: message, remedy }),
   });

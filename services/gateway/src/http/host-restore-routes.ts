@@ -11,9 +11,9 @@ import { afterRestore } from '../fleet/after-restore.ts';
 import { lineOf } from '../fleet/describe-cluster.ts';
 import { describeHostRestore, hostPlanRequest, hostStartRequest } from '../fleet/order-host-restore.ts';
 import { clusterAnswer } from './answers.ts';
-import { type FleetConnection, placeFlags } from './fleet-routes.ts';
+import { commandReach, type FleetConnection } from './fleet-routes.ts';
 
-type HostRestoreOptions = Pick<FleetConnection, 'bus' | 'flags' | 'lines' | 'nearby'> & {
+type HostRestoreOptions = Pick<FleetConnection, 'bus' | 'flags' | 'lines' | 'nats' | 'nearby'> & {
   reads: Pick<Reads, 'timeline'>;
   planTimeoutMs: number;
 };
@@ -45,7 +45,7 @@ export function hostRestoreRoutes(options: HostRestoreOptions): FastifyPluginAsy
           cluster,
           order,
           restoreMs,
-          flags: placeFlags(options, cluster),
+          ...commandReach(options, cluster),
         });
         const restored = { ...described, initialCluster: order.initialCluster, dataDirs: order.hosts };
         return { ...described, ...afterRestore(restored, lineOf(await options.lines.read(), cluster), Date.now()) };

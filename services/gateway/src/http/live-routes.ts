@@ -34,6 +34,8 @@ export interface LiveClusters {
   get(cluster: string): Live | undefined;
   /** Flags with which a command reaches a running cluster, also one that does not answer now. */
   flagsOf?(cluster: string): readonly string[];
+  /** Whether a command writes to it through the restorers or by itself; undefined: neither is known to work. */
+  commandUses?(cluster: string): 'nats' | 'endpoints' | undefined;
   /** Why there is no access to the others. */
   absence: RefusalCode;
 }

@@ -44,7 +44,13 @@ export function undeleteRoutes(reads: Reads, clusters: LiveClusters, own?: KubeT
         const summary = await planOf(params, body)
           .catch(refuseFor('LIMIT_EXCEEDED', 'PLAN_TOO_LARGE'))
           .catch(refuseFor('PLANS_BUSY', 'PLANS_BUSY'));
-        return own === undefined ? summary : { ...summary, kubeTargets: [own.name] };
+        const isOwnTarget = own !== undefined && body.kubeTarget === own.name;
+        const commandUses = isOwnTarget ? ('kubeconfig' as const) : clusters.commandUses?.(params.cluster);
+        return {
+          ...summary,
+          ...(commandUses === undefined ? {} : { commandUses }),
+          ...(own === undefined ? {} : { kubeTargets: [own.name] }),
+        };
       },
     );
     app.post(

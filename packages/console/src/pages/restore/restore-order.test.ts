@@ -65,14 +65,14 @@ test('a snapshot file has a directory of its own', () => {
   expect(order).toMatchObject({ asFile: true, members: [{ name: 'default', dataDir: '/restored/prod/snapshot' }] });
 });
 
-test('data directories of one member or all come from the command for the file', () => {
-  const file = ['etcd-ops', 'restore', '--bucket', '/b', '--revision', '7', '--to-file', 'prod-7.db'];
+test('data directories of one member or all follow the start of the command', () => {
+  const start = ['etcd-ops', 'restore', '--bucket', '/b', '--revision', '7'];
   const directory = '/srv/{name}';
-  expect(directoriesCommand(file, { members: 'a=http://a:2380', directory, token: 't' }).join(' ')).toBe(
+  expect(directoriesCommand(start, { members: 'a=http://a:2380', directory, token: 't' }).join(' ')).toBe(
     'etcd-ops restore --bucket /b --revision 7 --name a --data-dir /srv/a --initial-cluster a=http://a:2380 --initial-cluster-token t',
   );
   const members = 'a=http://a:2380,b=http://b:2380';
-  expect(directoriesCommand(file, { members, directory, token: 't' }).slice(6)).toEqual([
+  expect(directoriesCommand(start, { members, directory, token: 't' }).slice(6)).toEqual([
     ...['--all-members', '--data-dir', directory, '--initial-cluster', members, '--initial-cluster-token', 't'],
   ]);
 });

@@ -1,5 +1,5 @@
 import type { ClusterMember, HostRestoreOrder, Moment, RestoreOrder } from '@etcd-ops/http-api';
-import { restoreCommandWords } from '@etcd-ops/messages';
+import { dataDirWords } from '@etcd-ops/messages';
 
 /** `hosts`: the whole cluster, each member on its own host. */
 export type Wanted = 'all' | 'hosts' | 'one' | 'file';
@@ -82,9 +82,9 @@ export function hostOrderOf(order: RestoreOrder, pools: ReadonlyMap<string, stri
   };
 }
 
-/** Writes data directories instead of a file: the command for the file, with other last words. */
+/** Writes data directories instead of a file: `commandStart` names the backups and the state. */
 export function directoriesCommand(
-  fileWords: readonly string[],
+  commandStart: readonly string[],
   { members, directory, token }: { members: string; directory: string; token: string },
 ): string[] {
   const names = members.split(',').map((member) => member.split('=')[0]!.trim());
@@ -92,6 +92,5 @@ export function directoriesCommand(
     member,
     dataDir: all.length === 1 ? directory.replaceAll('{name}', member) : directory,
   }));
-  const [, , ...state] = fileWords.slice(0, fileWords.indexOf('--to-file'));
-  return restoreCommandWords(state, { dataDirs, initialCluster: members.trim(), token });
+  return [...commandStart, ...dataDirWords({ dataDirs, initialCluster: members.trim(), token })];
 }

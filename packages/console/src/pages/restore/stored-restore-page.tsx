@@ -111,7 +111,7 @@ export function Happens(props: {
     },
     placeholderData: keepPreviousData,
   });
-  const words = directories === undefined ? data?.command : directoriesCommand(data?.command ?? [], directories);
+  const words = directories === undefined ? data?.command : directoriesCommand(data?.commandStart ?? [], directories);
   const command = words === undefined ? '' : shellCommand(words);
   return (
     <aside aria-labelledby="summary">

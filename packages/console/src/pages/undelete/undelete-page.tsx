@@ -318,9 +318,9 @@ function Deed({ plan, overwrite, setOverwrite, isHere, hindrance, children }: De
       </pre>
       <CopyButton text={command} />
       <p className="soft small">
-        {plan.command.includes('--nats')
+        {plan.commandUses === 'nats'
           ? undeleteTexts.commandOverNats
-          : plan.command.includes('--endpoints') || plan.command.includes('--kubeconfig')
+          : plan.commandUses !== undefined
             ? texts.commandHereWhy
             : texts.commandWhy}
       </p>
