@@ -72,7 +72,7 @@ async function databaseOf(dataDir: string, { signal }: Context): Promise<Databas
   if (state.kind === 'missing' || state.kind === 'foreign') {
     throw new EtcdOpsError('DATA_DIR_FOREIGN', {
       message: {
-        en: `${dataDir} is not an etcd data directory: ${state.kind === 'foreign' ? state.reason : 'it is empty'}`,
+        en: `${dataDir} is not an etcd data directory: ${state.kind === 'foreign' ? state.reason : 'it is empty or does not exist'}`,
         zh: `${dataDir} 不是 etcd 的数据目录`,
       },
       remedy: { en: 'Name the directory that holds `member`.', zh: '请指定包含 `member` 的目录。' },

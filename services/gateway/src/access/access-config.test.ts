@@ -3,10 +3,10 @@ import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { readAccessConfig } from './access-config.ts';
 
-test('a file of comments has defaults, and paths are relative to it', async () => {
+test('absent settings have defaults, and paths are relative to it', async () => {
   await using scratch = tempDir();
   const path = scratch.file('access.yaml');
-  await writeFile(path, '# nothing yet\n');
+  await writeFile(path, '{}\n');
   expect(await readAccessConfig(path)).toMatchObject({ listen: '127.0.0.1:8080', idle: 3_600_000, proxies: [] });
   await writeFile(path, '\uFEFFusersFile: people.json\r\nproxies: [10.0.0.0/8, "::1"]\r\nidle: 30m\r\n');
   const read = await readAccessConfig(path);
@@ -37,8 +37,10 @@ test('every mistake is named, with its place', async () => {
 test('an empty file is refused, and odd blanks are read as in other settings files', async () => {
   await using scratch = tempDir();
   const path = scratch.file('access.yaml');
-  await writeFile(path, '');
-  await expect(readAccessConfig(path)).rejects.toThrow('is empty');
+  for (const text of ['', '# listen: 127.0.0.1:25620\n', '---\n']) {
+    await writeFile(path, text);
+    await expect(readAccessConfig(path)).rejects.toThrow('is empty');
+  }
   await writeFile(path, 'listen:\u00A0127.0.0.1:25620\nidle：2h\n');
   expect(await readAccessConfig(path)).toMatchObject({ listen: '127.0.0.1:25620', idle: 7_200_000 });
 });

@@ -121,7 +121,10 @@ async function readSettings(path: string): Promise<unknown> {
     );
   }
   try {
-    return plainValue(document) ?? {};
+    const settings = plainValue(document) ?? undefined;
+    // An empty device means that no file is wanted.
+    if (settings !== undefined || path === '/dev/null') return settings ?? {};
+    throw invalid(path, { en: 'the file is empty, apart from comments', zh: '除注释外，该文件是空的' });
   } catch (error) {
     throw error instanceof NoPlainValue ? invalid(path, error.said) : error;
   }
