@@ -17,6 +17,12 @@ const NOT_IN_SYNC = /in sync with leader/;
 const UNHEALTHY = /unhealthy cluster|not enough started members/;
 /** A cluster that etcd calls unhealthy for longer has lost a member, and waiting does not help. */
 const UNHEALTHY_MS_MAX = 20_000;
+/**
+ * The id of a new member is a hash of its peer URLs and the current second (computeMemberId in server/etcdserver/api/membership/member.go).
+ * So a member that is added, removed and added again within one second gets a removed id, which etcd reports as not found.
+ */
+const ID_REMOVED = /member not found/;
+const ID_REMOVED_MS_MAX = 3_000;
 /** Time for a change that etcd has accepted to show in the answers of the members. */
 export const EFFECT_MS_MAX = 30_000;
 
@@ -39,6 +45,8 @@ export async function performStep(
       await perform(step, client, signal);
       break;
     } catch (error) {
+      const hasOldId = step.kind === 'add-learner' && isEtcdOpsError(error) && ID_REMOVED.test(error.message);
+      if (hasOldId && performance.now() - startedMs < ID_REMOVED_MS_MAX) continue;
       if (!isEtcdOpsError(error, 'MEMBER_CHANGE_REFUSED')) throw error;
       const isUnhealthy = UNHEALTHY.test(error.message);
       const patienceMs = isUnhealthy ? UNHEALTHY_MS_MAX : NOT_IN_SYNC.test(error.message) ? timeoutMs : 0;

@@ -128,6 +128,19 @@ describe('without any front door', skipped, () => {
     },
   );
 
+  test('a member can be added again in the second of its removal', async () => {
+    await using etcd = await startEtcd({ extraFlags });
+    const context = contextOf(etcd);
+    const change = async (one: Change) =>
+      await applyMemberChange(await planMemberChange({ change: one, backup: false }, context), context);
+    const peerUrl = `http://127.0.0.1:${(await freePorts(1))[0]}`;
+    for (let round = 1; round <= 3; round++) {
+      await change({ kind: 'add', name: 'm2', peerUrls: [peerUrl] });
+      expect(await etcd.etcdctl('member', 'list')).toContain(peerUrl);
+      await change({ kind: 'remove', member: peerUrl });
+    }
+  });
+
   test('a frozen member is no vote to count on', async () => {
     await using etcd = await startEtcd({ members: 3, extraFlags });
     const { members } = assessCluster(await readMembers({ endpoints: etcd.endpoints }, { hash: 'never' }));
