@@ -39,7 +39,10 @@ export async function confirmSuspects(hidden: HiddenMarks, waiting: Waiting): Pr
   );
   const going = due.filter((_, index) => verdicts[index]);
   // Over time, controllers write all resources of a definition that stays.
-  const judged = ({ sizesOf: _, ...rest }: Suspect): Suspect => rest;
+  const judged = (suspect: Suspect): Suspect => {
+    const { sizesOf: _, ...rest } = suspect;
+    return rest;
+  };
   const suspects = hidden.suspects
     .filter((one) => !going.includes(one))
     .map((one) => (due.includes(one) && nowMs - one.atMs > MARKING_MS ? judged(one) : one));
