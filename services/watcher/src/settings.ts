@@ -19,10 +19,7 @@ export const watcherSettings = z.object({
     'A frame is closed at the first revision border at or above this size.',
   ),
   lingerMs: integerSetting({ min: 0, max: 1_000, default: 5 }).describe(
-    'In a steady flow, one frame is sent in this time, with everything that arrives meanwhile.',
-  ),
-  busyLingerMs: integerSetting({ min: 0, max: 1_000, default: 20 }).describe(
-    'The same for a flow that has lasted some seconds; fewer frames take less CPU of watcher, NATS and uploader.',
+    'In a steady flow, one frame is sent in this time, with everything that arrives meanwhile; after some seconds in four times that, up to 20.',
   ),
   gatheredBytesMax: integerSetting({ min: KIB, max: 1024 * MIB, default: 8 * MIB }).describe(
     'Rows gathered in memory before the watch is paused.',

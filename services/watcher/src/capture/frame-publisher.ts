@@ -12,6 +12,12 @@ import type { RevisionHole } from './revision-assembler.ts';
 
 /** A frame has one time for all its revisions, so a burst keeps the short interval and its exact times. */
 const BURST_FRAMES = 200;
+const BUSY_LINGER_MS_MAX = 20;
+
+/** Fewer frames take less CPU of watcher, NATS and uploader. Whoever has set a short interval keeps a short one. */
+export function busyLingerOf(lingerMs: number): number {
+  return Math.min(4 * lingerMs, BUSY_LINGER_MS_MAX);
+}
 
 /** Why publishing from a watch ended. */
 export type PublishEnd =

@@ -18,7 +18,7 @@ import { readRepositoryPoint } from '../resume/captured-points.ts';
 import type { WatcherSettings } from '../settings.ts';
 import { DeltaTrigger } from '../capture/delta-trigger.ts';
 import { DurabilityCheck } from './durability-check.ts';
-import { FramePublisher, type PublishEnd } from '../capture/frame-publisher.ts';
+import { busyLingerOf, FramePublisher, type PublishEnd } from '../capture/frame-publisher.ts';
 import { resumeCapture } from '../resume/resume-capture.ts';
 import { LeaseTracker } from '../leases/lease-tracker.ts';
 import type { ClusterClaim, SeenCluster } from '../resume/cluster-claim.ts';
@@ -151,7 +151,7 @@ async function capture(
     deltaBytesMax: spec.snapshots.deltaBytesMax,
   });
   const guardBacklogs = backlogNeedsGuard(open.version ?? (await versionOf(member)));
-  const { leaseRecordsPerFrameMax, lingerMs, busyLingerMs } = settings;
+  const { leaseRecordsPerFrameMax, lingerMs } = settings;
   const facts = recordFacts(open.point, tools);
   const publisher = new FramePublisher(
     {
@@ -162,7 +162,7 @@ async function capture(
       guardBacklogs,
       leaseRecordsPerFrameMax,
       lingerMs,
-      busyLingerMs,
+      busyLingerMs: busyLingerOf(lingerMs),
       clock,
       stopping: tools.signal,
       admit: () => tools.claim.admit(tools.signal),
