@@ -16,7 +16,11 @@ export async function withVersions(error: unknown, options: Readonly<Record<stri
   try {
     const { openChosenStore } = await import('../store/chosen-store.ts');
     const store = await openChosenStore(options as ChosenStoreOptions);
-    return await explainByVersions(error, { store, cluster }).finally(async () => await store.close?.());
+    try {
+      return await explainByVersions(error, { store, cluster });
+    } finally {
+      await store.close?.();
+    }
   } catch {
     // The first failure is the one to report.
     return error;
