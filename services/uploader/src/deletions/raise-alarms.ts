@@ -78,8 +78,11 @@ export function noteUndeleted(
   // An alarm stays for a day, and nearly no delta creates one of its keys.
   const allAwaited = alarms.flatMap(({ awaited }) => awaited);
   if (tools.createdAmong(allAwaited, changes, 0).size === 0) return alarms;
+  const events = changes.events
+    .concat(changes.ofQueues ?? [])
+    .toSorted((left, right) => left.revision - right.revision);
   const removed = new Map(
-    changes.events.flatMap(({ key, revision, write }) => (write ? [] : [[tools.hashOfKey(key), revision] as const])),
+    events.flatMap(({ key, revision, write }) => (write ? [] : [[tools.hashOfKey(key), revision] as const])),
   );
   return alarms.map((one) => {
     if (one.awaited.length === 0 || one.alarm.timeline !== timeline) return one;

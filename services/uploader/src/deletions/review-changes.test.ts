@@ -191,6 +191,48 @@ test('of a very large deletion only a sample is kept, and its alarm has the exac
   expect([cluster.summaries.length, cluster.watch!.terminating]).toEqual([summaries, []]);
 });
 
+describe('a busy queue', () => {
+  const item = (index: number): string => `/queue/${index}`;
+  /** Keeps 100 items in the queue, for two deltas. */
+  async function withQueue(meanwhile: (cluster: SimulatedCluster, step: number) => void): Promise<SimulatedCluster> {
+    const cluster = await withKeys([...numbered('/queue/', 100), ...numbered('/config/', 100)]);
+    for (let step = 0; step < 2_000; step++) {
+      cluster.write({ key: item(step + 100) });
+      cluster.delete(item(step));
+      meanwhile(cluster, step);
+      await cluster.pass(10);
+    }
+    await cluster.pass(10_000);
+    return cluster;
+  }
+
+  test('raises no alarm, and its summaries have each deletion with its time', async () => {
+    const { accidents, summaries } = await withQueue(() => undefined);
+    expect(accidents).toEqual([]);
+    const timed = summaries.flatMap(({ events, times }) =>
+      events.filter(({ write, revision }) => write === undefined && times.has(revision)).map(({ key }) => key),
+    );
+    expect(timed.toSorted()).toEqual(numbered('/queue/', 2_000).toSorted());
+  });
+
+  test('does not hide a loop in another folder', async () => {
+    const { accidents } = await withQueue((cluster, step) => {
+      if (step >= 500 && step < 600) cluster.delete(`/config/${step - 500}`);
+    });
+    expect(accidents).toMatchObject([{ name: '/config/', keys: 100, keysBefore: 100 }]);
+  });
+
+  test.each([
+    { how: 'one request', purge: (cluster: SimulatedCluster, keys: string[]) => cluster.delete(...keys) },
+    { how: 'a loop', purge: (cluster: SimulatedCluster, keys: string[]) => keys.forEach((key) => cluster.delete(key)) },
+  ])('does not hide that it is purged by $how', async ({ purge }) => {
+    const { accidents } = await withQueue((cluster, step) => {
+      if (step === 1_999) purge(cluster, cluster.keys('/queue/'));
+    });
+    expect(accidents).toMatchObject([{ name: '/queue/', keysBefore: 100 }]);
+  });
+});
+
 describe('an encrypted namespace', () => {
   const [namespace, account] = ['/registry/namespaces/shop', '/registry/serviceaccounts/shop/default'];
   const hidden = (key: string, bytes = 300) => ({ key, value: 'k8s:enc:aescbc:v1:key1:'.padEnd(bytes, 'x') });

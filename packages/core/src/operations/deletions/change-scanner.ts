@@ -15,6 +15,7 @@ import { CREATION_BYTES, type ChangeSummary, type KeyEvent, type KeyWrite } from
 import type { RevisionTime } from './deletion-types.ts';
 import { KnownRegistries } from './known-registries.ts';
 import { readObjectLife } from './object-life.ts';
+import { QueueFolders } from './queue-folders.ts';
 import { timeAmong } from './revision-times.ts';
 
 /** Tags of mvccpb.KeyValue. */
@@ -28,7 +29,10 @@ const SAMPLES_A_STEP = 512;
 export interface ScannerOptions {
   /** Explains a tombstone by an earlier row of its key. This is costly, and for callers that cannot ask the cluster. */
   remembers: boolean;
-  /** Limits memory: of further tombstones, only a sample is kept, and those of namespaces and definitions. */
+  /**
+   * Limits memory: of further tombstones, only a sample is kept, and those of namespaces and definitions. Also sets up to twice as many
+   * tombstones of queues apart.
+   */
   eventsMax?: number;
 }
 
@@ -42,7 +46,9 @@ export class ChangeScanner {
   readonly #eventsMax: number;
   /** Objects whose mark is among the events. Their later writes tell nothing new. */
   readonly #marked = new Set<string>();
+  readonly #queues: QueueFolders | undefined;
   #events: KeyEvent[] = [];
+  #ofQueues: KeyEvent[] = [];
   #omitted = new Map<string, number>();
   /** The newest tombstone of the sample, and how many were left out since. */
   #sample = { key: '', skipped: 0, skips: 0 };
@@ -53,6 +59,7 @@ export class ChangeScanner {
 
   constructor({ remembers, eventsMax = Infinity }: ScannerOptions) {
     this.#eventsMax = eventsMax;
+    this.#queues = eventsMax === Infinity ? undefined : new QueueFolders();
     this.#remembered = remembers ? new Map() : undefined;
   }
 
@@ -66,6 +73,7 @@ export class ChangeScanner {
       key.find(data, offsets[row]! + (isTombstone ? TOMBSTONE_KEY_BYTES : REVISION_KEY_BYTES), end);
       if (key.start === key.end) continue;
       if (!isTombstone) this.#addPut(block, row, end);
+      else if (this.#isOfQueue(block, row)) this.#ofQueues.push({ revision: block.main(row), key: this.#name(data) });
       else if (this.#events.length < this.#eventsMax || namesContainer(data, key.start, key.end)) {
         this.#addTombstone(block.main(row), this.#name(data));
       } else if (this.#sample.skipped < this.#sample.skips) this.#sample.skipped++;
@@ -78,10 +86,10 @@ export class ChangeScanner {
    * @param times Those of the rows, after the last one that is known before them.
    */
   take(first: Revision, last: Revision, times: readonly ObservedTime[]): ChangeSummary {
-    const events = this.#events;
+    const [events, ofQueues] = [this.#events, this.#ofQueues];
     const seen = new Map<Revision, RevisionTime>();
     let previous: RevisionTime | undefined;
-    for (const { revision } of events) {
+    for (const { revision } of events.concat(ofQueues)) {
       const time = revision < first || seen.has(revision) ? undefined : timeAmong(times, revision);
       if (time === undefined) continue;
       // The revisions of one frame share an object.
@@ -94,12 +102,21 @@ export class ChangeScanner {
     this.#endSample('', 0);
     const omitted = events.length < this.#eventsMax ? undefined : this.#omitted;
     this.#events = [];
+    this.#ofQueues = [];
+    this.#queues?.clear();
     this.#omitted = new Map();
     this.#samples = 0;
     this.#marked.clear();
     this.#creationBytes = 0;
     const registries = this.#registries.learned;
-    return { first, last, events, times: seen, creations, registries, ...(omitted && { omitted }) };
+    return { first, last, events, ofQueues, times: seen, creations, registries, ...(omitted && { omitted }) };
+  }
+
+  /** Several tombstones of one revision are the deletion of a range, or the end of a lease. */
+  #isOfQueue(block: RowBlock, row: number): boolean {
+    if (this.#queues === undefined || this.#ofQueues.length >= 2 * this.#eventsMax) return false;
+    const isAlone = !isTombstoneBeside(block, row, row - 1) && !isTombstoneBeside(block, row, row + 1);
+    return isAlone && this.#queues.deleted(block.data, this.#key);
   }
 
   #addTombstone(revision: Revision, key: string): void {
@@ -146,6 +163,8 @@ export class ChangeScanner {
     }
     if (form === undefined) {
       if (isCreation) this.#addCreation(data, block.main(row));
+      // Only the cluster can tell whether a leased key has expired.
+      if (isCreation && !isLeased) this.#queues?.created(data, this.#key);
       if (this.#remembered !== undefined) this.#remember(block, row, isLeased);
       return;
     }
@@ -198,6 +217,10 @@ export class ChangeScanner {
   #name(data: Buffer): string {
     return data.toString('latin1', this.#key.start, this.#key.end);
   }
+}
+
+function isTombstoneBeside(block: RowBlock, row: number, other: number): boolean {
+  return other >= 0 && other < block.rowCount && block.isTombstone(other) && block.main(other) === block.main(row);
 }
 
 export function isObjectValue(value: Uint8Array): boolean {

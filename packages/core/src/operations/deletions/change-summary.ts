@@ -27,6 +27,8 @@ export interface ChangeSummary {
   last: Revision;
   /** A write may be older than `first`. */
   events: KeyEvent[];
+  /** Tombstones that a scanner kept out of `events`, because new keys of their folder make up for them. They are stored as events. */
+  ofQueues?: KeyEvent[] | undefined;
   /** When the revisions of tombstones and deletionTimestamps were seen. */
   times: Map<Revision, RevisionTime>;
   /** The keys that were created, `CREATION_BYTES` each. */
