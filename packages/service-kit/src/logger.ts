@@ -87,7 +87,9 @@ function prettyLine(line: string): string {
     .toUpperCase()
     .padEnd(5);
   const source = String(fields.get('service') ?? fields.get('name') ?? '');
-  const rest = [...fields].filter(([key]) => !NOT_IN_PRETTY_LINE.has(key)).map(([key, value]) => `${key}=${shown(value)}`);
+  const rest = [...fields]
+    .filter(([key]) => !NOT_IN_PRETTY_LINE.has(key))
+    .map(([key, value]) => `${key}=${shown(value)}`);
   return `${[time, level, source, String(fields.get('msg') ?? ''), ...rest].filter((part) => part !== '').join(' ')}\n`;
 }
 

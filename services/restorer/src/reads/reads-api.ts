@@ -138,10 +138,7 @@ function readEndpoint<Request>(sessions: ReadSessions, { read, ...endpoint }: Re
 }
 
 /** Implements `etcdops.deleted`. */
-async function* readDeleted(
-  request: DeletedRequest,
-  context: ReadContext,
-): AsyncGenerator<ReadPart, void, undefined> {
+async function* readDeleted(request: DeletedRequest, context: ReadContext): AsyncGenerator<ReadPart, void, undefined> {
   const { signal, onProgress } = context;
   const { deletions, gaps, ...list } = await listDeleted(request, await openRepository(request, context), {
     signal,
