@@ -8,6 +8,7 @@ import { wayOutOf } from '../health/need-facts.ts';
 import type { HashMode } from '../health/read-members.ts';
 import { Refusal } from '../health/way-out.ts';
 import { requireMember } from './find-member.ts';
+import { fitsAfterDefrag } from './fits-after-defrag.ts';
 import { pause, until, type ClusterSession } from './member-context.ts';
 import { DEFRAG_TIMEOUT_MS } from './members-request.ts';
 import { EFFECT_MS_MAX, performStep } from './perform-step.ts';
@@ -61,7 +62,7 @@ export async function promoteLearner(
     };
     throw new Refusal('ETCD_UNREACHABLE', { message, wayOut: wayOutOf(cluster, 'member-lost', 'member-cut-off') });
   }
-  await shrinkJoined(member, session);
+  await shrinkJoined(member, cluster, session);
   isSound ||= sound.value === 'yes';
   const health =
     state === 'healthy'
@@ -147,11 +148,11 @@ function uncompared({ word, sound, state }: AssessedMember, cluster: Assessment)
  * A member that joins may replay the leader's whole raft log, with all history that the others have compacted and defragmented since. One
  * file above the quota stops the writes of the whole cluster, so such a member is defragmented at once. etcd does not do that for a learner.
  */
-async function shrinkJoined(member: AssessedMember, session: ClusterSession): Promise<void> {
+async function shrinkJoined(member: AssessedMember, { members }: Assessment, session: ClusterSession): Promise<void> {
   const { id, word, status, quotaShare = 0 } = member;
   if (status === undefined || quotaShare < QUOTA_SHARE_HIGH) return;
   const { signal, onProgress } = session.context;
-  if ((quotaShare * status.dbInUseBytes) / status.dbBytes < QUOTA_SHARE_HIGH) {
+  if (fitsAfterDefrag(member, members)) {
     await session.tell(
       'note',
       `defragmenting ${word}, whose file has grown with the copied history`,

@@ -1,0 +1,16 @@
+import { QUOTA_SHARE_HIGH } from '../health/assess-cluster.ts';
+
+interface Sized {
+  status?: { dbBytes: number; dbInUseBytes: number } | undefined;
+  quotaShare?: number | undefined;
+}
+
+/**
+ * Whether a defragmentation would bring a member well below its quota. Its own bytes in use can be too many: pages that a compaction has
+ * freed count as used until later writes release them. All members hold the same rows, so the smallest figure is the closest.
+ */
+export function fitsAfterDefrag({ status, quotaShare }: Sized, members: readonly Sized[]): boolean {
+  if (status === undefined || quotaShare === undefined) return false;
+  const inUseBytes = Math.min(status.dbInUseBytes, ...members.flatMap((one) => one.status?.dbInUseBytes ?? []));
+  return (quotaShare * inUseBytes) / status.dbBytes < QUOTA_SHARE_HIGH;
+}
