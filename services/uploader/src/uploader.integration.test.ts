@@ -245,6 +245,25 @@ describe('a position that was lost', () => {
     expect(timeline!.deltas.at(-1)!.last).toBe(35);
   });
 
+  it('before it was recorded makes a later task store the same rows again, with those that came since', async (ctx) => {
+    need(ctx, 'nats-server');
+    await using world = await World.open(['127.0.0.1:1']);
+    const cut = async (store: ObjectStore) =>
+      await runDeltaTask(deltaTask((await streamFacts(world.bus, CLUSTER)).lastSequence), world.taskOptions({ store }));
+    await writeEvents(world.bus, 1);
+    await cut(world.store);
+    await writeEvents(world.bus, 1, 12);
+    const unrecorded = proxy<ObjectStore>(world.store, {
+      put: (...args) => world.store.put(...args).then(() => Promise.reject(new Error('given up'))),
+    });
+    await expect(cut(unrecorded)).rejects.toThrow('given up');
+    await writeEvents(world.bus, 1, 13);
+    await cut(world.store);
+    const [timeline] = (await readInventory(world.store, CLUSTER)).timelines;
+    expect(timeline!.deltas.map(({ first, last }) => `${first}-${last}`)).toEqual(['11-11', '12-12', '12-13']);
+    expect((await positions(world.bus).get(positionKey(CLUSTER)))?.value).toMatchObject({ revision: 13 });
+  });
+
   it('drops the sequences of a tail that the stream lost', async (ctx) => {
     need(ctx, 'nats-server');
     await using world = await World.open(['127.0.0.1:1']);

@@ -12,7 +12,7 @@ import {
   TASKS_STREAM,
   type Bus,
 } from '@etcd-ops/bus';
-import { LocalStore, readInventory } from '@etcd-ops/core';
+import { LocalStore, readInventory, restorableRanges } from '@etcd-ops/core';
 import {
   QUIET_SCHEDULE,
   etcdVersions,
@@ -24,6 +24,7 @@ import {
   tempDir,
 } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
+import { checkDeltas } from '../chaos/checks/repository-check.ts';
 import { StreamAudit } from '../chaos/checks/stream-audit.ts';
 import { clustersOf } from '../chaos/world/watchers.ts';
 import { runEtcdOps } from '../run-etcd-ops.ts';
@@ -163,8 +164,10 @@ test('three nodes with two accounts: nodes are killed under load, and everything
     expect(timeline).toBe(1);
     expect(await durable()).toBeGreaterThanOrEqual(acknowledged);
   }
-  const { timelines } = await readInventory(store, CLUSTER);
-  timelines[0]!.deltas.reduce((earlier, delta) => (expect(delta.first).toBe(earlier.last + 1), delta));
+  // A node may die between a delta and the record of its position, so that the next delta begins with the same rows.
+  const inventory = await readInventory(store, CLUSTER);
+  checkDeltas(inventory, [], { mayOverlap: true });
+  expect(restorableRanges(inventory)).toHaveLength(1);
   // The configuration is already applied: a second run changes nothing.
   const again = await apply();
   expect(again.stdout, again.stderr).toContain('nothing to change');

@@ -193,13 +193,13 @@ export function checkGaps(inventory: Inventory, compactions: readonly number[]):
 
 /**
  * Captured events must have become deltas without a hole, even where a full could restore the missing revisions: only a compaction explains
- * a hole. No revision may be in two deltas, unless NATS lost its tail and the recorded position with it: then the rows after an older
+ * a hole. No revision may be in two deltas, unless NATS lost a recorded position or could not record it: then the rows after an older
  * position are cut again, and readers clip them.
  */
 export function checkDeltas(
   inventory: Inventory,
   compactions: readonly number[],
-  options: { positionsWereLost: boolean },
+  options: { mayOverlap: boolean },
 ): void {
   for (const { timeline, fulls, deltas: all } of inventory.timelines) {
     // Deltas that no full needs any more may be in the middle of their removal.
@@ -209,7 +209,7 @@ export function checkDeltas(
       const hole = `the revisions behind ${reached} and below ${first} of timeline ${timeline}`;
       const isHonest = compactions.some((compacted) => reached < compacted && compacted < first);
       if (first > reached + 1 && !isHonest) throw new Error(`No delta holds ${hole}, and no compaction explains it`);
-      if (first <= reached && !options.positionsWereLost) {
+      if (first <= reached && !options.mayOverlap) {
         throw new Error(`The delta ${key} repeats what another one holds: ${hole}`);
       }
       reached = Math.max(reached, last);
