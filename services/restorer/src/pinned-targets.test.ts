@@ -100,4 +100,13 @@ describe('withPinnedTargets', () => {
     );
     await expect(failing).rejects.toThrow(`${dir.file('x')}: it holds 'member'`);
   });
+
+  it('keeps the facts and the Chinese remedy of an error, with the requested paths', async () => {
+    await using dir = tempDir();
+    const failing = withPinnedTargets(target(dir.file('x')), [dir.path], ([pinned]) => {
+      const [path, remedy] = [pinned!.dataDir, { en: 'Free space.', zh: '请腾出空间。' }];
+      return Promise.reject(new EtcdOpsError('DISK_FAILED', { message: `${path}: full`, remedy, facts: { path } }));
+    });
+    await expect(failing).rejects.toMatchObject({ facts: { path: dir.file('x'), remedyZh: '请腾出空间。' } });
+  });
 });

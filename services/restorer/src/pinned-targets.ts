@@ -110,12 +110,22 @@ async function keep(opening: Promise<FileHandle>, path: string, pins: AsyncDispo
 /** Users know the paths that they asked for. */
 function withRealNames(error: unknown, names: ReadonlyMap<string, string>): unknown {
   if (!isEtcdOpsError(error)) return error;
-  let { message } = error;
-  for (const [pinned, real] of names) {
-    message = message.replaceAll(new RegExp(`${pinned}(?!\\d)`, 'g'), () => real);
-  }
+  const named = (text: string): string =>
+    [...names].reduce(
+      (sofar, [pinned, real]) => sofar.replaceAll(new RegExp(`${pinned}(?!\\d)`, 'g'), () => real),
+      text,
+    );
+  const message = named(error.message);
   if (message === error.message) return error;
-  return EtcdOpsError.relayed(error.code, { message, remedy: error.remedy, cause: error });
+  const facts = Object.entries(error.facts).map(
+    ([name, fact]) => [name, typeof fact === 'string' ? named(fact) : fact] as const,
+  );
+  return EtcdOpsError.relayed(error.code, {
+    message,
+    remedy: error.remedy,
+    facts: Object.fromEntries(facts),
+    cause: error,
+  });
 }
 
 function codeOf(error: unknown): string | undefined {

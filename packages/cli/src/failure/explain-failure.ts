@@ -13,15 +13,7 @@ const NAMES_SHOWN_MAX = 8;
  */
 export function explainFailure(error: unknown, options: Readonly<Record<string, unknown>>): unknown {
   if (error instanceof SelectionError) return new UsageError([error.said]);
-  const { bucket, clusterName, storageProvider, dataDir } = options;
-  if (isEtcdOpsError(error, 'DISK_FAILED') && typeof dataDir === 'string' && !error.message.includes(dataDir)) {
-    return new EtcdOpsError('DISK_FAILED', {
-      message: `${dataDir}: ${error.message}`,
-      remedy: error.remedy,
-      facts: { path: dataDir, ...error.facts },
-      cause: error.cause,
-    });
-  }
+  const { bucket, clusterName, storageProvider } = options;
   const isLocal = typeof storageProvider === 'string' && storageProvider.toLowerCase() === 'local';
   if (!isEtcdOpsError(error, 'NO_BACKUP') || !isLocal) return error;
   if (typeof bucket !== 'string' || typeof clusterName !== 'string') return error;

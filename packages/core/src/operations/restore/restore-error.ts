@@ -4,12 +4,15 @@ import type { DatabaseOutcome } from './history/keep-history.ts';
 
 const MB = 1_000_000;
 
-/** Converts an error during a restore: system errors are attributed to its directories. `forecast` is called only for a full disk. */
-export async function restoreError(
-  error: unknown,
-  signal: AbortSignal | undefined,
-  forecast: () => Promise<Pick<DatabaseOutcome, 'bytes' | 'unpackedBytes'>>,
-): Promise<unknown> {
+interface FailedRestore {
+  dataDirs: readonly string[];
+  signal?: AbortSignal | undefined;
+  /** Called only for a full disk. */
+  forecast: () => Promise<Pick<DatabaseOutcome, 'bytes' | 'unpackedBytes'>>;
+}
+
+/** Converts an error during a restore: system errors are attributed to its directories. */
+export async function restoreError(error: unknown, { dataDirs, signal, forecast }: FailedRestore): Promise<unknown> {
   if (signal?.aborted === true) {
     return new EtcdOpsError('CANCELLED', {
       message: 'The restore was cancelled; nothing was left behind',
@@ -18,7 +21,9 @@ export async function restoreError(
   }
   const cause = isEtcdOpsError(error, 'DISK_FAILED') && isDiskFull(error.cause) ? error.cause : error;
   if (isEtcdOpsError(cause) || !(cause instanceof Error) || !('syscall' in cause)) return error;
-  const details = { message: 'The restore could not write its directory; nothing was left behind', cause };
+  const path = dataDirs.join(', ');
+  const message = `${path}: The restore could not write its directory; nothing was left behind`;
+  const details = { message, facts: { path }, cause };
   if (!isDiskFull(cause)) return new EtcdOpsError('DISK_FAILED', details);
   const { bytes, unpackedBytes } = await forecast();
   // The restored log is sparse, and etcd allocates its full size as soon as it starts.

@@ -53,7 +53,11 @@ export async function restore(options: RestoreOptions): Promise<RestoreReport> {
   } catch (error) {
     await stages?.discard();
     const roughly = { bytes: options.plan.expectedDbBytes };
-    throw await restoreError(error, options.signal, () => forecastDatabase(options).catch(() => roughly));
+    throw await restoreError(error, {
+      dataDirs: options.dataDirs.map(({ dataDir }) => dataDir),
+      signal: options.signal,
+      forecast: () => forecastDatabase(options).catch(() => roughly),
+    });
   }
 }
 
