@@ -161,7 +161,7 @@ function withoutBackups(error: unknown, state: DataDirState, dataDir: string): E
 
 function refusal({ code, reason }: Extract<Decision, { action: 'refuse' }>, dataDir: string): EtcdOpsError {
   return new EtcdOpsError(code, {
-    message: reason.startsWith(dataDir) ? reason : `${dataDir}: ${reason}`,
+    message: `${dataDir} cannot be used: ${reason}`,
     facts: { path: dataDir },
     ...(code === 'DATA_DIR_BROKEN'
       ? {

@@ -94,7 +94,10 @@ function storeBuckets(file: BoltFile): { rows: Bucket; meta: Bucket } {
   const rows = file.bucket(ROW_BUCKET);
   const meta = file.bucket('meta');
   if (rows !== undefined && meta !== undefined) return { rows, meta };
-  throw damaged(`${file.path} has no bucket ${rows === undefined ? ROW_BUCKET : 'meta'}: it is not an etcd database`);
+  throw new EtcdOpsError('MVCC_DAMAGED', {
+    message: `${file.path} has no bucket ${rows === undefined ? ROW_BUCKET : 'meta'}: it is not an etcd database`,
+    facts: { path: file.path },
+  });
 }
 
 function digestRows(
@@ -120,7 +123,11 @@ function readCompactRevision(meta: Bucket, name: string): Revision {
 function readUint64(bucket: Bucket, name: string): bigint | undefined {
   const value = bucket.get(name);
   if (value === undefined) return undefined;
-  if (value.length !== 8) throw damaged(`Bucket ${bucket.name}: ${name} has ${value.length} bytes instead of 8`);
+  if (value.length !== 8) {
+    throw new EtcdOpsError('MVCC_DAMAGED', {
+      message: `Bucket ${bucket.name}: ${name} has ${value.length} bytes instead of 8`,
+    });
+  }
   return value.readBigUInt64BE();
 }
 
@@ -144,8 +151,4 @@ export function decodeAlarm(key: Buffer): StoredAlarm {
     } else scanner.skip();
   }
   return alarm;
-}
-
-function damaged(message: string): EtcdOpsError {
-  return new EtcdOpsError('MVCC_DAMAGED', { message });
 }

@@ -77,7 +77,7 @@ export async function inspectStore(path: string, options: InspectStoreOptions = 
 
 /** Adds the path to the error: the code that reads rows does not know it. */
 function namingFile(path: string, error: unknown): unknown {
-  if (!isEtcdOpsError(error, 'MVCC_DAMAGED') || error.message.startsWith(path)) return error;
+  if (!isEtcdOpsError(error, 'MVCC_DAMAGED') || error.facts['path'] !== undefined) return error;
   return new EtcdOpsError('MVCC_DAMAGED', { message: `${path}: ${error.message}`, facts: { path }, cause: error });
 }
 
