@@ -17,8 +17,9 @@ export function liveCluster(keys: EtcdKeys, clock: Clock = systemClock): TargetS
       for await (const page of rested(keys.readPages(wanted), clock)) found.push(...page);
       return byName(found);
     },
-    scan: async function* (prefix) {
-      for await (const page of rested(keys.scan(prefix, { valuesMax: PAGE_VALUES_MAX }), clock)) yield byName(page);
+    scan: async function* (prefix, { keysOnly = false } = {}) {
+      const pages = keys.scan(prefix, { keysOnly, valuesMax: PAGE_VALUES_MAX });
+      for await (const page of rested(pages, clock)) yield byName(page);
     },
     names: async (prefix) => {
       const names: Buffer[] = [];

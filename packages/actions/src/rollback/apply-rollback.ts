@@ -70,7 +70,7 @@ export async function applyRollback(plan: RollbackPlan, context: RollbackContext
   };
   const held = await readBack(
     puts.filter(({ key }) => !skipped.has(key)),
-    { cluster, past, encryption, signal, isOverwritten, store: plannedKeys(plan, cluster) },
+    { cluster, past, encryption, signal, isOverwritten, store: plannedKeys(plan, cluster.store) },
   );
   if (pins !== undefined) await releaseTarget(pins, context);
   return {

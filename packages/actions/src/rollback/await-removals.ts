@@ -33,7 +33,7 @@ export async function awaitRemovals(
     const [then, now] = [planned, today].map(({ value }) => readLifecycle(encryption?.open(key, value) ?? value)?.uid);
     return then === undefined || now === undefined ? planned.createRevision === today.createRevision : then === now;
   };
-  const store = plannedKeys(among, cluster, { keysOnly: removals.every(({ object }) => object === undefined) });
+  const store = plannedKeys(among, cluster.store, { keysOnly: removals.every(({ object }) => object === undefined) });
   const endsMs = Date.now() + waitMs;
   const createdAgain: { key: string }[] = [];
   let waiting = removals;

@@ -67,7 +67,7 @@ export async function planRollback(request: RollbackRequest, context: RollbackCo
   // The writer keeps up with the status of an object, but to revert a heartbeat would be in vain.
   const busy = await keysThatChange(
     plan.steps.filter(({ object, today }) => object === undefined && today !== undefined),
-    { store: plannedKeys({ scope, scopeKeysMax }, cluster, { keysOnly: true }), signal, since: head },
+    { store: plannedKeys({ scope, scopeKeysMax }, cluster.store, { keysOnly: true }), signal, since: head },
   );
   const { steps, removals } = without(plan, busy);
   const leftOut: LeftOutKey[] = [

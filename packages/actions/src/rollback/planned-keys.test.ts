@@ -1,6 +1,5 @@
 import type { LiveKey } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
-import type { TargetCluster } from '../undelete/target-cluster.ts';
 import { plannedKeys } from './planned-keys.ts';
 
 const names = Array.from({ length: 2_000 }, (_, index) => `t/${index}`);
@@ -24,17 +23,13 @@ test.each([
       const asked = new Set(keys.map(String));
       return new Map(where((name) => asked.has(name)));
     },
-    async *scan(prefix: Buffer) {
+    async *scan(prefix: Buffer, { keysOnly = false } = {}) {
+      expect(keysOnly).toBe(given.keysOnly);
       yield new Map(where((name) => name.startsWith(String(prefix))));
     },
   };
-  const keys = {
-    async *scan(prefix: Buffer) {
-      yield where((name) => name.startsWith(String(prefix))).map(([name, one]) => ({ ...one, key: Buffer.from(name) }));
-    },
-  };
   const scope = { prefixes: [Buffer.from('t/')], keys: [], registryPrefixes: [] };
-  const reader = plannedKeys({ ...given, scope }, { store, keys } as unknown as TargetCluster, given);
+  const reader = plannedKeys({ ...given, scope }, store, given);
   const live = await reader.read([...names, 'beside'].map((name) => Buffer.from(name)));
   const revisionsOf = (entries: Iterable<[string, LiveKey]>) =>
     Object.fromEntries([...entries].map(([name, { modRevision }]) => [name, modRevision]));

@@ -1,5 +1,4 @@
-import type { LiveKey, TargetStore } from '@etcd-ops/core';
-import type { TargetCluster } from '../undelete/target-cluster.ts';
+import type { TargetStore } from '@etcd-ops/core';
 import type { KeyScope } from './key-scope.ts';
 
 /** Fewer keys are read by their names as quickly. */
@@ -20,15 +19,10 @@ export interface PlannedScope {
  */
 export function plannedKeys(
   { scope, scopeKeysMax }: PlannedScope,
-  { store, keys: etcd }: Pick<TargetCluster, 'store' | 'keys'>,
+  store: Pick<TargetStore, 'read' | 'scan'>,
   { keysOnly = false } = {},
 ): Pick<TargetStore, 'read'> {
   const [prefix] = scope.isSelected === undefined && scope.prefixes.length === 1 ? scope.prefixes : [];
-  async function* namesBelow(below: Buffer): AsyncGenerator<Iterable<[string, LiveKey]>, void, undefined> {
-    for await (const page of etcd.scan(below, { keysOnly })) {
-      yield page.map((found) => [found.key.toString('latin1'), found]);
-    }
-  }
   const read: TargetStore['read'] = async (keys) => {
     const isLargePart = keys.length >= Math.max(SCANNED_KEYS_MIN, scopeKeysMax / NAME_COST);
     if (prefix === undefined || !isLargePart) return await store.read(keys);
@@ -36,7 +30,7 @@ export function plannedKeys(
     // Objects that go with a selected one may lie elsewhere.
     const outside = [...wanted].filter((name) => !name.startsWith(start));
     const live = await store.read(outside.map((name) => Buffer.from(name, 'latin1')));
-    for await (const page of keysOnly ? namesBelow(prefix) : store.scan(prefix)) {
+    for await (const page of store.scan(prefix, { keysOnly })) {
       for (const [name, today] of page) if (wanted.has(name)) live.set(name, today);
     }
     return live;

@@ -24,8 +24,8 @@ export type PutOutcome = 'done' | 'conflict' | 'too-large' | 'no-lease';
 export interface TargetStore {
   /** By `nameOfKey`; absent keys have no entry. */
   read(keys: readonly Buffer[]): Promise<Map<string, LiveKey>>;
-  /** Everything below a prefix, in pages, in order. */
-  scan(prefix: Buffer): AsyncIterable<ReadonlyMap<string, LiveKey>>;
+  /** Everything below a prefix, in pages, in order. With `keysOnly`, the values may be empty. */
+  scan(prefix: Buffer, options?: { keysOnly?: boolean }): AsyncIterable<ReadonlyMap<string, LiveKey>>;
   /** Keys below a prefix, without values. */
   names(prefix: Buffer): Promise<Buffer[]>;
   /** One transaction: all or nothing. */
