@@ -47,7 +47,7 @@ export class DeletionReview {
 
   constructor(options: ReviewOptions) {
     this.#options = options;
-    this.#scanner = new options.tools.ChangeScanner({ remembers: false, eventsMax: EVENTS_MAX });
+    this.#scanner = new options.tools.ChangeScanner({ remembers: false, eventsMax: EVENTS_MAX, setsQueuesApart: true });
   }
 
   /** Forgets rows that went into no delta. */

@@ -104,7 +104,7 @@ export class SimulatedCluster {
     const rows = RowBlock.parse(this.#rows.take());
     const [first, { revision: last, observedMs }] = [times[0]!.revision, times.at(-1)!];
     const before = watchBefore(this.watch, 1, first);
-    const scanner = new tools.ChangeScanner({ remembers: false, eventsMax: this.eventsMax });
+    const scanner = new tools.ChangeScanner({ remembers: false, eventsMax: this.eventsMax, setsQueuesApart: true });
     scanner.add(rows, 0, rows.rowCount);
     const changes = scanner.take(first, last, [{ revision: first - 1, observedMs: before.observedMs }, ...times]);
     const delta = { timeline: 1, changes, bytes: rows.bytes.length, observedMs };

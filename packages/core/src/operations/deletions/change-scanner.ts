@@ -29,11 +29,10 @@ const SAMPLES_A_STEP = 512;
 export interface ScannerOptions {
   /** Explains a tombstone by an earlier row of its key. This is costly, and for callers that cannot ask the cluster. */
   remembers: boolean;
-  /**
-   * Limits memory: of further tombstones, only a sample is kept, and those of namespaces and definitions. Also sets up to twice as many
-   * tombstones of queues apart.
-   */
+  /** Limits memory: of further tombstones, only a sample is kept, and those of namespaces and definitions. */
   eventsMax?: number;
+  /** Lists the tombstones of queues in `ofQueues` instead of `events`, up to twice `eventsMax`, so that a review can skip them. */
+  setsQueuesApart?: boolean;
 }
 
 /** Collects what rows say about deletions. An ordinary write costs a look at a few of its bytes. */
@@ -57,9 +56,9 @@ export class ChangeScanner {
   #samples = 0;
   #objects = 0;
 
-  constructor({ remembers, eventsMax = Infinity }: ScannerOptions) {
+  constructor({ remembers, eventsMax = Infinity, setsQueuesApart = false }: ScannerOptions) {
     this.#eventsMax = eventsMax;
-    this.#queues = eventsMax === Infinity ? undefined : new QueueFolders();
+    this.#queues = setsQueuesApart ? new QueueFolders() : undefined;
     this.#remembered = remembers ? new Map() : undefined;
   }
 
