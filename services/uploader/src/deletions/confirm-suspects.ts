@@ -7,6 +7,7 @@ import {
   type HiddenMarks,
   type Suspect,
 } from './hidden-marks.ts';
+import { standardObjectsOf } from './standard-objects.ts';
 
 /** After the mark. The controller begins at five seconds; a namespace that is whole two seconds later is left to the next delta. */
 const AWAITED_MS = 7_000;
@@ -16,7 +17,6 @@ const ASKED_MS = 10_000;
 const MARKING_MS = 2_000;
 const POLL_MS = 150;
 const SUSPECTS_MAX = 16;
-const NAMESPACE = /^(.*)\/namespaces\/([^/]+)$/s;
 
 interface Waiting {
   cluster: ClusterPast;
@@ -32,7 +32,7 @@ export async function confirmSuspects(hidden: HiddenMarks, waiting: Waiting): Pr
   const nowMs = waiting.clock.now();
   const isDue = ({ key, atMs, isLikely, sizesOf }: Suspect): boolean =>
     sizesOf === 'answer' ||
-    (isLikely && NAMESPACE.test(key) && nowMs - atMs >= CONTROLLER_WAITS_MS && nowMs - atMs <= ASKED_MS);
+    (isLikely && standardObjectsOf(key).length > 0 && nowMs - atMs >= CONTROLLER_WAITS_MS && nowMs - atMs <= ASKED_MS);
   const due = hidden.suspects.filter(isDue).slice(0, SUSPECTS_MAX);
   const verdicts = await Promise.all(
     due.map((one) => (one.sizesOf === 'answer' ? losesResources(one, waiting) : isEmptied(one, waiting))),
@@ -58,8 +58,7 @@ async function losesResources({ key, revision }: Suspect, { cluster }: Waiting):
 
 /** Looks for the signs that `findHiddenMarks` finds in a delta. */
 async function isEmptied({ key, revision, atMs, bytes }: Suspect, { cluster, clock }: Waiting): Promise<boolean> {
-  const [, registry, name] = NAMESPACE.exec(key)!;
-  const standard = [`${registry}/serviceaccounts/${name}/default`, `${registry}/configmaps/${name}/kube-root-ca.crt`];
+  const standard = standardObjectsOf(key);
   const atMark = await cluster.read(standard.map((one) => ({ key: one, revision })));
   const questions = [key, ...standard.filter((_, index) => atMark?.[index] !== undefined)].map((one) => ({
     key: one,

@@ -1,5 +1,6 @@
 import type { DeletionWatch } from '@etcd-ops/bus';
 import type { ChangeSummary, KeyEvent, Summaries } from '@etcd-ops/core';
+import { namespaceOfStandardObject } from './standard-objects.ts';
 
 /**
  * The mark makes a namespace 15 bytes longer, or one block of AES. Five seconds later the controller removes the content, and writes five
@@ -9,8 +10,6 @@ import type { ChangeSummary, KeyEvent, Summaries } from '@etcd-ops/core';
 const MARK_BYTES_MAX = 17;
 export const CONDITIONS_BYTES_MIN = 600;
 export const CONTROLLER_WAITS_MS = 4_000;
-/** Controllers put these back at once, unless their namespace is being deleted. */
-const STANDARD_OBJECT = /^(.*)\/(?:serviceaccounts\/([^/]+)\/default|configmaps\/([^/]+)\/kube-root-ca\.crt)$/s;
 /**
  * The API server answers the mark of a definition at once with a condition, and then removes its resources. Source:
  * k8s.io/apiextensions-apiserver, pkg/controller/finalizer/crd_finalizer.go.
@@ -100,8 +99,8 @@ export function findHiddenMarks(
       const suspect = key.startsWith(folder) ? suspects.get(definition) : undefined;
       if (suspect !== undefined && atMs - suspect.atMs <= 2 * FINALIZER_MS) suspect.isLikely = true;
     }
-    const [, registry, ofAccount, ofMap] = STANDARD_OBJECT.exec(key) ?? [];
-    const namespace = registry === undefined ? undefined : recent(`${registry}/namespaces/${ofAccount ?? ofMap}`, atMs);
+    const namespaceKey = namespaceOfStandardObject(key);
+    const namespace = namespaceKey === undefined ? undefined : recent(namespaceKey, atMs);
     if (namespace !== undefined && tools.createdAmong([tools.hashOfKey(key)], changes, revision).size === 0) {
       reveal(namespace);
     }
