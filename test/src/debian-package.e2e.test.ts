@@ -53,6 +53,8 @@ test('it is installed, backs up the etcd of the host, is upgraded and purged, an
     'units: ',
     'upgrade: stop etcd-ops-snapshot.service;--no-block start etcd-ops-snapshot.service;',
     'settings: ETCD_OPS_DELTA_SNAPSHOT_PERIOD=1s',
+    'listed without flags: yes',
+    'undeleted without flags: value',
     'restored: first second ',
     'purged: backups are as before',
     'left: /etc/etcd-ops/identity.txt ',

@@ -79,6 +79,14 @@ dpkg --install /tmp/later.deb >&2
 echo "upgrade: $(grep -E 'stop|start' /tmp/systemctl.log | tr '\n' ';')"
 echo "settings: $(cat /etc/etcd-ops/snapshot.env)"
 start second
+
+# As with sudo: the commands find the backups and the etcd of the service by themselves.
+echo "listed without flags: $(etcd-ops list -o json | grep -q '"key":' && echo yes)"
+stored=$(count_backups)
+ETCDCTL_API=3 etcdctl del first >&2
+until [ "$(count_backups)" -gt "$stored" ]; do sleep 0.5; done
+etcd-ops undelete first --yes >&2
+echo "undeleted without flags: $(ETCDCTL_API=3 etcdctl get first --print-value-only)"
 stop
 etcd-ops restore --bucket /var/lib/etcd-ops/backups --data-dir /tmp/restored >&2
 echo "restored: $(grep -a -o -E 'first|second' /tmp/restored/member/snap/db | sort -u | tr '\n' ' ')"
