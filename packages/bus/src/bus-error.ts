@@ -55,7 +55,10 @@ export function toBusError(error: unknown, what: string): EtcdOpsError {
   if (code !== undefined && code !== API_ERROR.jetStreamUnavailable) {
     const remedy =
       code === API_ERROR.noPeers
-        ? 'The NATS cluster has fewer connected nodes than the stream has replicas. If all nodes are up, restart the one that `nats server report jetstream` does not list.'
+        ? {
+            en: 'The NATS cluster has fewer connected nodes than the stream has replicas. If all nodes are up, restart the one that `nats server report jetstream` does not list.',
+            zh: 'NATS 集群中已连接的节点少于该 stream 的副本数。若所有节点都在运行，请重启 `nats server report jetstream` 未列出的那个节点。',
+          }
         : undefined;
     return new EtcdOpsError('BUS_FAILED', {
       message: `${what}: ${text} (JetStream ${code})`,

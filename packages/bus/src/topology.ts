@@ -275,6 +275,9 @@ function differs(wanted: Config, field: keyof StreamConfig, found: unknown): Etc
   const values = `${field} is ${JSON.stringify(found)} and must be ${JSON.stringify(wanted[field])}`;
   return new EtcdOpsError('BUS_FAILED', {
     message: `The stream ${wanted.name} has settings that etcd-ops cannot use: ${values}`,
-    remedy: 'Remove the stream, or run nats-server 2.9 or newer.',
+    remedy: {
+      en: 'Remove the stream, or run nats-server 2.9 or newer.',
+      zh: '请删除该 stream，或使用 nats-server 2.9 或更新版本。',
+    },
   });
 }

@@ -141,6 +141,6 @@ function assertDone(result: TaskResult): TaskResult {
   const { code, message } = result.failure ?? { code: 'unknown', message: 'no cause was recorded' };
   throw new EtcdOpsError('BUS_FAILED', {
     message: `The ${result.kind} task failed: ${code}: ${message}`,
-    remedy: 'The log of the daemon says more.',
+    remedy: { en: 'The log of the daemon says more.', zh: '详情请查看守护进程的日志。' },
   });
 }

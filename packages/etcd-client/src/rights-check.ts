@@ -77,7 +77,7 @@ export async function checkRights(member: EtcdMember, options: CallOptions = {})
       missing.push({
         credential,
         calls,
-        error: new EtcdOpsError('ETCD_AUTH', { message: sentence, remedy, facts: error.facts, cause: error }),
+        error: EtcdOpsError.relayed('ETCD_AUTH', { message: sentence, remedy, facts: error.facts, cause: error }),
       });
     }
   }

@@ -24,7 +24,10 @@ export class OrdersChanged extends EtcdOpsError {
   constructor() {
     super('MIRROR_RANGE_OCCUPIED', {
       message: 'Another process writes to the target for the same mirror, or gave it new orders',
-      remedy: 'See `etcd-ops mirror status`. Let only one process run each mirror; the next run continues this one.',
+      remedy: {
+        en: 'See `etcd-ops mirror status`. Let only one process run each mirror; the next run continues this one.',
+        zh: '请查看 `etcd-ops mirror status`。每个镜像只应由一个进程运行；下次运行会从这里继续。',
+      },
     });
   }
 }

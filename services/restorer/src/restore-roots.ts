@@ -1,6 +1,7 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import { lstat, realpath } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join, normalize, sep } from 'node:path';
+import type { LocalizedText } from '@etcd-ops/messages';
 
 /** A target with links resolved. */
 export interface PlaceBelowRoot {
@@ -19,7 +20,10 @@ export async function assertBelowRoots(target: string, roots: readonly string[])
   if (!isAbsolute(target)) throw refused(target, 'it is not an absolute path');
   if (target.includes('\0')) throw refused(target, 'it is not a path');
   if (roots.length === 0) {
-    const remedy = 'Name directories for restores in ETCD_OPS_RESTORE_ROOTS of the restorers, and start them again.';
+    const remedy = {
+      en: 'Name directories for restores in ETCD_OPS_RESTORE_ROOTS of the restorers, and start them again.',
+      zh: '请在 restorer 的 ETCD_OPS_RESTORE_ROOTS 中指定用于恢复的目录，然后重启它们。',
+    };
     throw refused(target, 'this restorer has no restore roots', remedy);
   }
   const real = await realPathOf(normalize(target));
@@ -33,7 +37,10 @@ export async function assertBelowRoots(target: string, roots: readonly string[])
   }
   if (isRoot) {
     const reason = 'it is a restore root itself, and a restore makes a directory below one';
-    throw refused(target, reason, `Name a directory in it, as ${join(target, 'm1')}.`);
+    throw refused(target, reason, {
+      en: `Name a directory in it, as ${join(target, 'm1')}.`,
+      zh: `请指定其下的一个目录，如 ${join(target, 'm1')}。`,
+    });
   }
   throw refused(target, 'it lies outside of the restore roots');
 }
@@ -59,7 +66,7 @@ async function isLink(path: string): Promise<boolean> {
   );
 }
 
-export function refused(target: string, reason: string, remedy?: string): EtcdOpsError {
+export function refused(target: string, reason: string, remedy?: LocalizedText): EtcdOpsError {
   return new EtcdOpsError('TARGET_REFUSED', {
     message: `${JSON.stringify(target.slice(0, 400))} is refused: ${reason}`,
     ...(remedy === undefined ? {} : { remedy }),

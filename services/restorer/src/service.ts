@@ -50,7 +50,10 @@ function scheduledRehearsal({ proofEtcd, proofCommand }: RestorerSettings): Rehe
   if (check === undefined) return undefined;
   throw new EtcdOpsError('BINARY_MISSING', {
     message: 'A check of restored clusters is configured, but there is no etcd to start',
-    remedy: 'Install etcd, or name it in ETCD_OPS_PROOF_ETCD.',
+    remedy: {
+      en: 'Install etcd, or name it in ETCD_OPS_PROOF_ETCD.',
+      zh: '请安装 etcd，或用 ETCD_OPS_PROOF_ETCD 指定其路径。',
+    },
   });
 }
 

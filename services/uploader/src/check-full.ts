@@ -94,6 +94,9 @@ function assertHolds(file: BoltFile, info: StoreInfo, cluster: string, anchor: H
 export function forked(cluster: string, anchor: HistoryAnchor, evidence: string): EtcdOpsError {
   return new EtcdOpsError('CLUSTER_FORKED', {
     message: `${cluster} does not continue from revision ${anchor.revision} of timeline ${anchor.timeline}: ${evidence}. The full snapshot was not stored`,
-    remedy: 'The watcher begins a new timeline and asks for a full snapshot of it; no action is needed.',
+    remedy: {
+      en: 'The watcher begins a new timeline and asks for a full snapshot of it; no action is needed.',
+      zh: 'watcher 会开始新的时间线并为其请求全量快照；无需任何操作。',
+    },
   });
 }

@@ -109,6 +109,9 @@ function damaged(rule: string): EtcdOpsError {
 function tooLarge(path: string, bytes: number, bytesMax: number): EtcdOpsError {
   return new EtcdOpsError('LIMIT_EXCEEDED', {
     message: `A snapshot of ${bytes} bytes is larger than the ${bytesMax} that the spool at ${path} may take`,
-    remedy: 'Raise ETCD_OPS_SPOOL_BYTES_MAX if the size is right.',
+    remedy: {
+      en: 'Raise ETCD_OPS_SPOOL_BYTES_MAX if the size is right.',
+      zh: '若该大小无误，请调大 ETCD_OPS_SPOOL_BYTES_MAX。',
+    },
   });
 }

@@ -92,7 +92,10 @@ async function soundEndpoints(
   if (endpoints.length === 0) {
     throw new EtcdOpsError('PROOF_FAILED', {
       message: `No backup is taken, because the members hold different data (${reason}), and only ${sound.endpoints.join(', ')} lead to the majority`,
-      remedy: 'Add them to --endpoints, and run `etcd-ops members`: it names the command that repairs the cluster.',
+      remedy: {
+        en: 'Add them to --endpoints, and run `etcd-ops members`: it names the command that repairs the cluster.',
+        zh: '请把它们加入 --endpoints，并运行 `etcd-ops members`：它会给出修复集群的命令。',
+      },
     });
   }
   if (endpoints.length === etcd.members().length) return undefined;

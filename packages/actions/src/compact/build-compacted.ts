@@ -82,7 +82,7 @@ async function build(options: BuildOptions, isLayered: boolean): Promise<BuiltSt
   if (found !== expected) {
     throw new EtcdOpsError('PROOF_FAILED', {
       message: `The compacted database hashes to ${found} at revision ${revision}, the restored rows to ${expected}; nothing was stored`,
-      remedy: 'This is a defect of etcd-ops: please report it.',
+      remedy: { en: 'This is a defect of etcd-ops: please report it.', zh: '这是 etcd-ops 的缺陷，请报告。' },
     });
   }
   if (!isAtHead) await checkBoltFile(file, { signal });

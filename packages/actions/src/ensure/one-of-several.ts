@@ -18,8 +18,14 @@ export function wantedMoment({ revision, timeline }: Pick<SeveralOptions, 'revis
 }
 
 /** The first full may exist before the last member of a new cluster starts: its empty directory then looks like a lost one. */
-const FIRST_START =
-  'If this member starts for the first time, give --initial-cluster-state=existing to ensure: its directory stays empty, and the other members send it their data; remove the flag once it has started. ';
+const FIRST_START = {
+  en: 'If this member starts for the first time, give --initial-cluster-state=existing to ensure: its directory stays empty, and the other members send it their data; remove the flag once it has started. ',
+  zh: '若该成员是首次启动，请为 ensure 加上 --initial-cluster-state=existing：其目录保持为空，数据由其他成员发送；启动之后请去掉该参数。',
+};
+const REPLACE_OR_ALL = {
+  en: 'If the others have their data, start them and replace this member: etcdctl member remove, member add, an empty directory and --initial-cluster-state=existing, here and for etcd. If all members are lost, give --all-members-lost to each.',
+  zh: '若其他成员的数据还在，请启动它们并替换该成员：etcdctl member remove、member add，使用空目录，并在此处和 etcd 上都加 --initial-cluster-state=existing。若全部成员都已丢失，请为每个成员加上 --all-members-lost。',
+};
 
 /**
  * Refuses to restore one member of a cluster alone: all members must be restored together, to the same revision. A single restored member
@@ -45,9 +51,9 @@ export async function refuseAlone(
         : `other members answer at ${live.join(', ')}`;
     throw new EtcdOpsError('MEMBER_ALONE', {
       message: `${path}: ${reason}; but ${others}`,
-      remedy:
-        (isMissing ? FIRST_START : '') +
-        'If the others have their data, start them and replace this member: etcdctl member remove, member add, an empty directory and --initial-cluster-state=existing, here and for etcd. If all members are lost, give --all-members-lost to each.',
+      remedy: isMissing
+        ? { en: FIRST_START.en + REPLACE_OR_ALL.en, zh: FIRST_START.zh + REPLACE_OR_ALL.zh }
+        : REPLACE_OR_ALL,
       facts: { path },
     });
   }

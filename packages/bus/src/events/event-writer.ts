@@ -261,7 +261,10 @@ export class EventWriter {
   #tooLarge(bytes: number): EtcdOpsError {
     return new EtcdOpsError('BUS_FAILED', {
       message: `A message of ${bytes} bytes does not fit into ${this.#stream} with its limit of ${this.#streamBytesMax}`,
-      remedy: 'Raise eventBytesMax of the cluster above the size of its largest revision.',
+      remedy: {
+        en: 'Raise eventBytesMax of the cluster above the size of its largest revision.',
+        zh: '请把该集群的 eventBytesMax 调到大于其最大 revision 的大小。',
+      },
     });
   }
 

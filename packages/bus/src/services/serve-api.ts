@@ -137,7 +137,10 @@ async function answer(endpoint: ApiEndpoint, message: ServiceMsg, options: Answe
   if (!respond(message, body, failure, added)) {
     const tooLarge = new EtcdOpsError('LIMIT_EXCEEDED', {
       message: `The answer of ${endpoint.name} is larger than the NATS server accepts (max_payload)`,
-      remedy: 'Ask for less, or raise max_payload of the NATS server.',
+      remedy: {
+        en: 'Ask for less, or raise max_payload of the NATS server.',
+        zh: '请缩小请求的范围，或调大 NATS 服务器的 max_payload。',
+      },
     });
     failure = errorBody(tooLarge);
     options.onError?.(endpoint.name, tooLarge);
@@ -201,14 +204,17 @@ function parseBody(message: ServiceMsg): unknown {
 function tooMany(concurrentMax: number): EtcdOpsError {
   return new EtcdOpsError('BUS_FAILED', {
     message: `More than ${concurrentMax} requests at the same time`,
-    remedy: 'Ask again in a moment.',
+    remedy: { en: 'Ask again in a moment.', zh: '请稍后再试。' },
   });
 }
 
 function tooLate(endpoint: string, timeoutMs: number): EtcdOpsError {
   return new EtcdOpsError('BUS_FAILED', {
     message: `${endpoint} was not answered within ${timeoutMs} ms`,
-    remedy: 'Ask again; the log of the service may name the cause of the delay.',
+    remedy: {
+      en: 'Ask again; the log of the service may name the cause of the delay.',
+      zh: '请重试；该服务的日志可能会给出延迟的原因。',
+    },
   });
 }
 

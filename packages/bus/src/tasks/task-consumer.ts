@@ -77,7 +77,10 @@ async function freeOrTell(bus: Bus, { kind, onUnreadable }: TaskConsumerOptions)
   } catch (cause) {
     if (!(cause instanceof NatsError && cause.isPermissionError())) throw cause;
     const message = `${TASKS_STREAM} holds tasks that NATS can no longer read; they block new ${kind} tasks for their clusters`;
-    const remedy = `As the operator of the account: \`nats stream purge ${TASKS_STREAM}\`. Scheduled tasks are dispatched again by themselves.`;
+    const remedy = {
+      en: `As the operator of the account: \`nats stream purge ${TASKS_STREAM}\`. Scheduled tasks are dispatched again by themselves.`,
+      zh: `请以该账户的 operator 身份执行 \`nats stream purge ${TASKS_STREAM}\`。定时任务会自动重新派发。`,
+    };
     onUnreadable?.(new EtcdOpsError('BUS_FAILED', { message, remedy, cause }));
   }
 }

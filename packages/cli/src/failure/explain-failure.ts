@@ -29,7 +29,10 @@ function noBackup(error: EtcdOpsError, { bucket, clusterName }: { bucket: string
       message: error.message,
       cause: new Error(found),
       facts: { ...error.facts, folder: bucket },
-      remedy: 'Name the folder that `etcd-ops snapshot` writes to with --bucket.',
+      remedy: {
+        en: 'Name the folder that `etcd-ops snapshot` writes to with --bucket.',
+        zh: '请用 --bucket 指定 `etcd-ops snapshot` 写入的目录。',
+      },
     });
   }
   if (found.includes(clusterName) && !isKeyPart(clusterName)) {

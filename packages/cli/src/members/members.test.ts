@@ -29,7 +29,7 @@ test('in Chinese, too, the first line of an error names the cluster of a fleet',
 test('the error of one cluster of a fleet keeps its cause and remedy', () => {
   const cause = new Error('connect ECONNREFUSED 10.0.0.1:2379');
   const details = { message: 'no endpoint answers', remedy: 'Start etcd there.', cause };
-  const failure = new EtcdOpsError('ETCD_UNREACHABLE', details);
+  const failure = EtcdOpsError.relayed('ETCD_UNREACHABLE', details);
   expect(troubleOf({ cluster: 'prod', failure }, 'auto')).toMatchObject({
     ...details,
     message: 'prod: no endpoint answers',

@@ -33,7 +33,10 @@ function etcd(): { version: string; path: string } {
   throw new EtcdOpsError('BINARY_MISSING', {
     message: 'There is no etcd on PATH',
     facts: { program: 'etcd' },
-    remedy: 'Install etcd 3.4 or newer (Debian: apt install etcd-server). Only `etcd-ops demo` needs it.',
+    remedy: {
+      en: 'Install etcd 3.4 or newer (Debian: apt install etcd-server). Only `etcd-ops demo` needs it.',
+      zh: '请安装 etcd 3.4 或更新版本（Debian：apt install etcd-server）。只有 `etcd-ops demo` 需要它。',
+    },
   });
 }
 
@@ -43,6 +46,6 @@ function runningVersion(name: 'etcd' | 'nats-server', path: string): string {
   throw new EtcdOpsError('BINARY_MISSING', {
     message: `${path} does not run on this machine: it prints no version`,
     facts: { program: name },
-    remedy: `Install a ${name} that was built for this machine.`,
+    remedy: { en: `Install a ${name} that was built for this machine.`, zh: `请安装为本机构建的 ${name}。` },
   });
 }

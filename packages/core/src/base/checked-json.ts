@@ -88,7 +88,10 @@ function unknownVersion<T>(kind: DocumentKind<T>, version: unknown): EtcdOpsErro
   if (typeof version !== 'number') return damaged(kind, 'it has no version');
   return new EtcdOpsError(kind.damage, {
     message: `The ${kind.name} has version ${version}, and this etcd-ops reads version ${kind.version}`,
-    remedy: 'If it is sound, a newer etcd-ops wrote it: use that version or a later one.',
+    remedy: {
+      en: 'If it is sound, a newer etcd-ops wrote it: use that version or a later one.',
+      zh: '若该文件完好，则它是由更新版本的 etcd-ops 写入的：请使用该版本或更新的版本。',
+    },
   });
 }
 

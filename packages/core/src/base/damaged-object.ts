@@ -1,5 +1,6 @@
 import type { ErrorCode } from './error-codes.ts';
 import { describeError, EtcdOpsError, type FailureFacts, isEtcdOpsError, type SpecificCode } from './errors.ts';
+import type { LocalizedText } from './localized-text.ts';
 
 /** An object of the repository that must not be used; the caller may plan again without it. */
 export class DamagedObjectError extends EtcdOpsError {
@@ -10,7 +11,7 @@ export class DamagedObjectError extends EtcdOpsError {
   constructor(
     code: ErrorCode,
     objectKey: string,
-    details: { rule: string; cause?: unknown; remedy?: string; facts?: FailureFacts },
+    details: { rule: string; cause?: unknown; remedy?: LocalizedText; facts?: FailureFacts },
   ) {
     const { rule, cause, remedy, facts } = details;
     // The code is that of another failure, and damage is never a mistake of the user.
@@ -22,6 +23,20 @@ export class DamagedObjectError extends EtcdOpsError {
     });
     this.rule = rule;
     this.objectKey = objectKey;
+  }
+
+  /** The same damage, with the newest state that can be restored without the object. */
+  withNewest({ revision, timeline }: { revision: number; timeline: number }): DamagedObjectError {
+    const flags = `--revision ${revision} --timeline ${timeline}`;
+    return new DamagedObjectError(this.code, this.objectKey, {
+      rule: this.rule,
+      cause: this.cause,
+      facts: { newest: revision, timeline },
+      remedy: {
+        en: `Without it, revision ${revision} of timeline ${timeline} is the newest that can be restored; ask for it with ${flags}.`,
+        zh: `不使用该对象时，最新可恢复到 revision ${revision}：加上 ${flags}。`,
+      },
+    });
   }
 }
 

@@ -70,7 +70,10 @@ export async function guardReserve<Result>(
   const refuse: ReserveRefusal = (room) =>
     new EtcdOpsError('DISK_FAILED', {
       message: `The disk of the scratch directory ${directory} is too full: it has ${describeRoom(room)}`,
-      remedy: 'Free space there, or set ETCD_OPS_SCRATCH_DIR to a larger disk.',
+      remedy: {
+        en: 'Free space there, or set ETCD_OPS_SCRATCH_DIR to a larger disk.',
+        zh: '请腾出空间，或把 ETCD_OPS_SCRATCH_DIR 设到更大的磁盘上。',
+      },
       facts: { path: directory },
     });
   await requireRoom(directory, 0, refuse);

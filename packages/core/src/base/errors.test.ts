@@ -23,6 +23,8 @@ test('a mistake without its Chinese text does not compile', () => {
     new EtcdOpsError('USAGE', { message: { en: message.en } }),
     // @ts-expect-error The remedy is in English only.
     new EtcdOpsError('USAGE', { message, remedy: remedy.en }),
+    // @ts-expect-error So it is with any other code, whose general remedy would be shown in its place.
+    new EtcdOpsError('LIMIT_EXCEEDED', { message: message.en, remedy: remedy.en }),
     // @ts-expect-error No Chinese sentence has this name.
     new EtcdOpsError('USAGE', { message: message.en, facts: { ofMirror: 'unheard-of' } }),
   ];

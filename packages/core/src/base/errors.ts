@@ -9,7 +9,7 @@ export interface ErrorDetails {
   /** What happened to which object, in one sentence that names the file, key, endpoint or revision. */
   message: string | LocalizedText;
   /** Replaces the code's general remedy by a more specific one. */
-  remedy?: string | LocalizedText;
+  remedy?: LocalizedText;
   /** `key`, `path`, `revision`, `endpoint` and other parameters that translated sentences need; never a secret. */
   facts?: FailureFacts;
   cause?: unknown;
@@ -23,9 +23,27 @@ type MistakeCode = 'USAGE' | 'CONFIG_INVALID';
 /** Codes whose Chinese sentence is built from the facts of the failure. */
 export type SpecificCode = Exclude<ErrorCode, MistakeCode>;
 
+/** Details whose remedy may be English only, because the Chinese one is built from their facts. */
+export interface RelayedDetails extends Omit<ErrorDetails, 'remedy'> {
+  remedy?: string | LocalizedText;
+}
+
 /** Details that bring their Chinese text, or name it. */
-type TranslatedDetails = ErrorDetails &
-  ({ message: LocalizedText; remedy?: LocalizedText } | { facts: { ofMirror: MirrorFailure } });
+type TranslatedDetails =
+  | (ErrorDetails & { message: LocalizedText })
+  | (RelayedDetails & { facts: { ofMirror: MirrorFailure } });
+
+/** Codes whose Chinese remedy is built from facts, such as the restorable revisions. */
+type FactualRemedyCode =
+  | 'REVISION_NOT_RESTORABLE'
+  | 'TIME_NOT_RESTORABLE'
+  | 'NEWEST_NOT_RESTORABLE'
+  | 'NO_BACKUP'
+  | 'HOST_FILES_MISSING'
+  | 'REPOSITORY_IN_USE';
+
+/** Facts that choose among the Chinese remedies of a store's failure. */
+type StoreRemedyFacts = { systemError: string } | { foreignAnswer: string } | { speaks: 'http' };
 
 /**
  * An operational failure, described for people: what failed (message), why (cause), what to do (remedy). Programming errors do not use this
@@ -38,10 +56,15 @@ export class EtcdOpsError extends Error {
   readonly facts: FailureFacts;
   readonly #isFinal: boolean;
 
-  /** A mistake of the user needs its texts in both languages. Other codes have a Chinese sentence, which is built from the facts. */
+  /**
+   * A mistake of the user needs its message in both languages; other codes have a Chinese sentence, which is built from the facts. A remedy
+   * needs both languages, unless facts give the Chinese one.
+   */
   constructor(code: ErrorCode, details: TranslatedDetails);
   constructor(code: SpecificCode, details: ErrorDetails);
-  constructor(code: ErrorCode, { message, remedy, facts, cause, isFinal = false }: ErrorDetails) {
+  constructor(code: FactualRemedyCode, details: RelayedDetails);
+  constructor(code: 'STORE_FAILED' | 'STORE_TLS', details: RelayedDetails & { facts: StoreRemedyFacts });
+  constructor(code: ErrorCode, { message, remedy, facts, cause, isFinal = false }: RelayedDetails) {
     super(typeof message === 'string' ? message : message.en, cause === undefined ? undefined : { cause });
     this.code = code;
     this.remedy = (typeof remedy === 'object' ? remedy.en : remedy) ?? ERROR_CODES[code].remedy;
@@ -55,8 +78,8 @@ export class EtcdOpsError extends Error {
   }
 
   /** Passes on a failure whose code and text come from elsewhere: from another error, a record or an answer. */
-  static relayed(code: ErrorCode, details: ErrorDetails): EtcdOpsError {
-    return new EtcdOpsError(code as SpecificCode, details);
+  static relayed(code: ErrorCode, details: RelayedDetails): EtcdOpsError {
+    return new EtcdOpsError(code as FactualRemedyCode, details);
   }
 
   /** The message of a mistake in both languages, to be quoted in another message. */

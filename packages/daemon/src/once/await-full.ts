@@ -9,7 +9,10 @@ const GRACE_MS = 60_000;
 /** Time for the watcher to begin a new timeline after a full snapshot was refused as one of another history. */
 const FORK_GRACE_MS = 15_000;
 const FORKS_MAX = 2;
-const IF_FORKED = 'The members may hold different data: `etcd-ops members --hash` compares them.';
+const IF_FORKED = {
+  en: 'The members may hold different data: `etcd-ops members --hash` compares them.',
+  zh: '各成员的数据可能不一致：可用 `etcd-ops members --hash` 比较。',
+};
 
 /** The tasks for the full snapshots of one cluster. */
 export interface FullTasks {

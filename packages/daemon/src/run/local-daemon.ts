@@ -24,7 +24,10 @@ export async function localDaemon(stateDir: string): Promise<{ url: string; toke
     message: `No daemon runs on the state directory ${stateDir}`,
     cause: new Error('No NATS server of an etcd-ops daemon runs there.'),
     facts: { path: stateDir },
-    remedy: 'Start `etcd-ops snapshot`, or name its state directory with --state-dir.',
+    remedy: {
+      en: 'Start `etcd-ops snapshot`, or name its state directory with --state-dir.',
+      zh: '请启动 `etcd-ops snapshot`，或用 --state-dir 指定其状态目录。',
+    },
   });
 }
 

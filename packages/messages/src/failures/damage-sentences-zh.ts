@@ -1,15 +1,10 @@
-import type { ErrorCode, FailureFacts } from '@etcd-ops/core';
+import type { ErrorCode } from '@etcd-ops/core';
 import { at, type FailureSentences } from './sentence.ts';
-
-const withoutIt =
-  (otherwise: string) =>
-  ({ newest }: FailureFacts): string =>
-    newest === undefined ? otherwise : `不使用该对象时，最新可恢复到 revision ${newest}：加上 --revision ${newest}。`;
 
 const damagedFile = (what: string, why: string): FailureSentences => ({
   what: ({ key, path }) => `${what}${at(key, path)}`,
   why,
-  remedy: withoutIt('改用另一个全量备份；`etcd-ops list` 会列出所有全量备份。'),
+  remedy: '改用另一个全量备份；`etcd-ops list` 会列出所有全量备份。',
 });
 
 /** Damaged files and objects. */

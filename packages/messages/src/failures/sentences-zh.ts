@@ -249,10 +249,7 @@ const HOUSE = {
   BINARY_MISSING: {
     what: ({ program }) => `缺少所需的程序${at(program)}`,
     why: '找不到该程序。',
-    remedy: ({ program }) =>
-      program === 'nats-server'
-        ? '请安装 nats-server 2.9 或更新版本，用 ETCD_OPS_NATS_SERVER 指定其路径，或用 --nats 连接已有的服务器。'
-        : '请安装它，或把它放到 PATH 中。',
+    remedy: '请安装它，或把它放到 PATH 中。',
   },
   STATE_DIR_LOCKED: {
     what: ({ path }) => `状态目录正被另一个守护进程使用${at(path)}`,

@@ -83,6 +83,9 @@ function serviceAccountKey(value: Buffer, shown: string): Buffer {
 function unusable(message: string): EtcdOpsError {
   return new EtcdOpsError('STORE_CREDENTIALS', {
     message,
-    remedy: "Put a key of the store into it. Tokens and roles work only as the pods' own identity.",
+    remedy: {
+      en: "Put a key of the store into it. Tokens and roles work only as the pods' own identity.",
+      zh: '请把存储的密钥放入其中。token 和角色只能作为 Pod 自身的身份使用。',
+    },
   });
 }

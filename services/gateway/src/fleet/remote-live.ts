@@ -180,6 +180,9 @@ export class RemoteLive implements Live {
 function tooLarge(): EtcdOpsError {
   return new EtcdOpsError('LIMIT_EXCEEDED', {
     message: 'This change is larger than a message of NATS; nothing was written',
-    remedy: 'Raise max_payload of the NATS servers, or write the value with etcdctl.',
+    remedy: {
+      en: 'Raise max_payload of the NATS servers, or write the value with etcdctl.',
+      zh: '请调大 NATS 服务器的 max_payload，或用 etcdctl 写入该值。',
+    },
   });
 }

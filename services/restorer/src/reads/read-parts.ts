@@ -35,7 +35,7 @@ export function* entriesOf({ entry, bytes = {} }: ListedPart, sizeMax: number): 
   if (step <= 0) {
     throw new EtcdOpsError('LIMIT_EXCEEDED', {
       message: `A key is too long for a message of ${sizeMax} bytes`,
-      remedy: 'Read the repository itself: leave --nats away.',
+      remedy: { en: 'Read the repository itself: leave --nats away.', zh: '请直接读取仓库：去掉 --nats。' },
     });
   }
   const chunks = fields.flatMap(([name, value]) =>

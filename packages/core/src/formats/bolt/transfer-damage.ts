@@ -7,7 +7,10 @@ const TRAILER_BYTES = 32;
 const HEAD_BYTES = 8 * 1024 * 1024;
 /** By chance, one line end in 256 follows a CR. This many in a row mean that the file was transferred as text. */
 const LINE_ENDS_MIN = 8;
-const AGAIN = 'Copy or save it again, or use another copy; nothing can be restored from this one.';
+const AGAIN = {
+  en: 'Copy or save it again, or use another copy; nothing can be restored from this one.',
+  zh: '请重新复制或保存，或使用另一份副本；这一份无法用于恢复。',
+};
 
 /**
  * Why a file can be no snapshot any more, where it shows at once: it is empty, was cut off, or was copied as text. Undefined for a whole
@@ -23,15 +26,18 @@ export function transferDamage(path: string, name = path): EtcdOpsError | undefi
     const head = Buffer.alloc(Math.min(size, HEAD_BYTES));
     const read = head.subarray(0, readSync(descriptor, head, 0, head.length, 0));
     if (isTextOfShell(read)) {
-      return damaged(
-        "was written as text, as PowerShell's `>` does",
-        'Save it again, with the name of the file as argument.',
-      );
+      return damaged("was written as text, as PowerShell's `>` does", {
+        en: 'Save it again, with the name of the file as argument.',
+        zh: '请重新保存，并把文件名作为参数给出。',
+      });
     }
     if (size % 512 !== TRAILER_BYTES && hasOnlyCrlf(read)) {
       return damaged(
         'was copied as text: each byte 0A in it became 0D 0A, as FTP in text mode and `autocrlf` of git do',
-        "Copy it again in binary mode. Where the original is gone, `perl -pe 's/\\r\\n/\\n/' <file> > <new file>` undoes it; the hash at its end then proves it.",
+        {
+          en: "Copy it again in binary mode. Where the original is gone, `perl -pe 's/\\r\\n/\\n/' <file> > <new file>` undoes it; the hash at its end then proves it.",
+          zh: "请以二进制模式重新复制。若原文件已不存在，可用 `perl -pe 's/\\r\\n/\\n/' <file> > <new file>` 还原；文件末尾的哈希可以验证结果。",
+        },
       );
     }
     const pages = pageBytes(descriptor, path);

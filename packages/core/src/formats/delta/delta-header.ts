@@ -73,13 +73,19 @@ function assertNoKey(bytes: Buffer): void {
   if (keyId.every((byte) => byte === 0)) return;
   throw new EtcdOpsError('DELTA_DAMAGED', {
     message: `Delta, byte ${KEY_ID_OFFSET}: it names the key ${keyId.toString('hex')}, and no version of etcd-ops writes one there`,
-    remedy: 'If the object is sound, another program wrote it: use that one.',
+    remedy: {
+      en: 'If the object is sound, another program wrote it: use that one.',
+      zh: '若该对象完好，则它是由其他程序写入的：请使用那个程序。',
+    },
   });
 }
 
 export function unknownVersion(version: number): EtcdOpsError {
   return new EtcdOpsError('DELTA_DAMAGED', {
     message: `Delta, byte 8: it has version ${version}, and this etcd-ops reads version ${DELTA_VERSION}`,
-    remedy: 'If the object is sound, a newer etcd-ops wrote it: use that version or a later one.',
+    remedy: {
+      en: 'If the object is sound, a newer etcd-ops wrote it: use that version or a later one.',
+      zh: '若该对象完好，则它是由更新版本的 etcd-ops 写入的：请使用该版本或更新的版本。',
+    },
   });
 }

@@ -43,7 +43,7 @@ export async function makeAgeHeader(recipients: Recipients, delta?: ClearDeltaFa
   if (fileKey === undefined || ageHeaderBytes(header) !== header.length) {
     throw new EtcdOpsError('LIMIT_EXCEEDED', {
       message: `The header of an encrypted object would have ${header.length} bytes`,
-      remedy: 'Name fewer recipients.',
+      remedy: { en: 'Name fewer recipients.', zh: '请减少接收者（recipient）的数量。' },
     });
   }
   return { header, fileKey };
@@ -125,9 +125,18 @@ function identityMissing(
     identities === undefined
       ? 'no identity was given'
       : `the identities given are of ${identities.fingerprints.join(', ')}`;
-  const find = facts === undefined ? '' : ` Its key file holds ${facts.recipients[0]} in the line "# public key".`;
+  const find =
+    facts === undefined
+      ? { en: '', zh: '' }
+      : {
+          en: ` Its key file holds ${facts.recipients[0]} in the line "# public key".`,
+          zh: `该密钥文件的 "# public key" 一行中写有 ${facts.recipients[0]}。`,
+        };
   return new EtcdOpsError('IDENTITY_MISSING', {
     message: `${name} is encrypted to ${to}, and ${given}`,
-    remedy: `Give the identity with --identity-file, or ETCD_OPS_IDENTITY_FILE for services.${find}`,
+    remedy: {
+      en: `Give the identity with --identity-file, or ETCD_OPS_IDENTITY_FILE for services.${find.en}`,
+      zh: `请用 --identity-file 给出密钥（identity）文件；服务请用 ETCD_OPS_IDENTITY_FILE。${find.zh}`,
+    },
   });
 }

@@ -1,5 +1,6 @@
 import { EtcdOpsError } from '../../base/errors.ts';
 import { keyText } from '../../base/key-text.ts';
+import type { LocalizedText } from '../../base/localized-text.ts';
 
 /** Limits of one set: certificates, keys and manifests need far less, and all of it is held in memory. */
 export const HOST_FILE_BYTES_MAX = 16 * 1024 * 1024;
@@ -31,7 +32,7 @@ export interface FileProblem {
   problem: 'missing' | 'rights' | 'kind' | 'size' | 'changing' | 'unreadable';
   /** Completes the sentence: `/etc/x cannot be backed up: ...`. */
   why: string;
-  remedy?: string;
+  remedy?: LocalizedText;
   cause?: unknown;
 }
 

@@ -49,7 +49,10 @@ export async function readHostFiles(paths: readonly string[], exclude: readonly 
     } catch (error) {
       if (!(error instanceof ChangedError)) throw error;
       if (attempt === ATTEMPTS_MAX) {
-        const remedy = 'Name only files that are at rest; leave logs and databases out with --files-exclude.';
+        const remedy = {
+          en: 'Name only files that are at rest; leave logs and databases out with --files-exclude.',
+          zh: '请只指定不会变动的文件；用 --files-exclude 排除日志和数据库。',
+        };
         throw refusedFile(error.path, { problem: 'changing', why: 'it keeps changing', remedy });
       }
       await delay(PAUSE_MS * attempt);
@@ -114,7 +117,11 @@ class Reader {
       this.files.push({ ...facts, type: 'file', content: await this.#read(path, stats) });
     } else {
       const why = `it is a ${kindOf(stats)}`;
-      throw refusedFile(shown(path), { problem: 'kind', why, remedy: 'Leave it out with --files-exclude.' });
+      throw refusedFile(shown(path), {
+        problem: 'kind',
+        why,
+        remedy: { en: 'Leave it out with --files-exclude.', zh: '请用 --files-exclude 排除它。' },
+      });
     }
   }
 
@@ -176,7 +183,10 @@ function shown(path: Buffer): string {
 }
 
 function tooMuch(path: Buffer, why: string): Error {
-  const remedy = 'Name only certificates, keys, configuration and manifests; leave the rest out with --files-exclude.';
+  const remedy = {
+    en: 'Name only certificates, keys, configuration and manifests; leave the rest out with --files-exclude.',
+    zh: '请只指定证书、密钥、配置和清单；其余的用 --files-exclude 排除。',
+  };
   return refusedFile(shown(path), { problem: 'size', why, remedy });
 }
 
@@ -192,7 +202,11 @@ function unreadable(path: Buffer, error: unknown): Error {
   if (code === 'ENOENT' || code === 'ENOTDIR' || code === 'ELOOP') return new ChangedError(shown(path));
   if (code === 'EACCES') {
     const why = 'this user may not read it';
-    return refusedFile(shown(path), { problem: 'rights', why, remedy: 'Run the backup as root.' });
+    return refusedFile(shown(path), {
+      problem: 'rights',
+      why,
+      remedy: { en: 'Run the backup as root.', zh: '请以 root 运行备份。' },
+    });
   }
   return refusedFile(shown(path), { problem: 'unreadable', why: 'it cannot be read', cause: error });
 }

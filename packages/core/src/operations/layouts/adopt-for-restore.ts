@@ -82,13 +82,7 @@ function requireAnotherWay(inventory: Inventory, scope: AdoptScope, damage: Dama
 
 function withNewest(inventory: Inventory, damage: DamagedObjectError): DamagedObjectError {
   try {
-    const { revision, timeline } = planRestore(inventory, { kind: 'latest' }, { allowOlder: true });
-    return new DamagedObjectError(damage.code, damage.objectKey, {
-      rule: damage.rule,
-      cause: damage.cause,
-      facts: { newest: revision, timeline },
-      remedy: `Without it, revision ${revision} of timeline ${timeline} is the newest that can be restored; ask for it with --revision ${revision} --timeline ${timeline}.`,
-    });
+    return damage.withNewest(planRestore(inventory, { kind: 'latest' }, { allowOlder: true }));
   } catch {
     return damage;
   }

@@ -189,7 +189,10 @@ class CachedRuns extends SingleRuns {
       rmSync(path, { recursive: true, force: true });
       throw new DamagedObjectError('OBJECT_DAMAGED', full, {
         rule: `it was damaged after it had been checked: ${describeError(cause)}`,
-        remedy: 'Try again: the moment is then restored from other backups, if there are any.',
+        remedy: {
+          en: 'Try again: the moment is then restored from other backups, if there are any.',
+          zh: '请重试：若有其他备份，该时刻会改用它们恢复。',
+        },
         cause,
       });
     }

@@ -19,7 +19,9 @@ export function revisionMissing(
   return new EtcdOpsError('REVISION_NOT_RESTORABLE', {
     message: `${source} holds ${held}, not ${wanted}`,
     remedy:
-      lowest === newest ? 'Name this revision, or omit it.' : 'Name one of these, or omit it for the newest state.',
+      lowest === newest
+        ? { en: 'Name this revision, or omit it.', zh: '请指定该 revision，或将其省略。' }
+        : { en: 'Name one of these, or omit it for the newest state.', zh: '请指定其中之一；省略则使用最新状态。' },
     facts: { path: source, revision: wanted },
   });
 }

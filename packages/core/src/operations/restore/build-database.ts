@@ -153,7 +153,10 @@ export function checkDatabase(
   if (found.some((value, index) => value !== expected[index])) {
     throw new EtcdOpsError('PROOF_FAILED', {
       message: `The restored file is at revision, compact revision and raft index ${found.join(', ')}; it should be at ${expected.join(', ')}`,
-      remedy: 'This is a defect of etcd-ops: nothing was left behind; please report it with the plan.',
+      remedy: {
+        en: 'This is a defect of etcd-ops: nothing was left behind; please report it with the plan.',
+        zh: '这是 etcd-ops 的缺陷：未留下任何文件；请连同恢复计划一起报告。',
+      },
     });
   }
   return file.fileBytes;

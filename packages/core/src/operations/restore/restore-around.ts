@@ -172,11 +172,8 @@ function withAlternative(
   exclude: ReadonlySet<string>,
   timeline: number,
 ): DamagedObjectError {
-  const { code, objectKey, rule, cause } = damage;
   try {
-    const { revision } = planRestore(inventory, { kind: 'latest', timeline }, { exclude, allowOlder: true });
-    const remedy = `Without it, revision ${revision} of timeline ${timeline} is the newest that can be restored; ask for it with --revision ${revision} --timeline ${timeline}.`;
-    return new DamagedObjectError(code, objectKey, { rule, cause, remedy, facts: { newest: revision, timeline } });
+    return damage.withNewest(planRestore(inventory, { kind: 'latest', timeline }, { exclude, allowOlder: true }));
   } catch {
     return damage;
   }

@@ -189,7 +189,13 @@ async function extendOne(
   if (lock instanceof EtcdOpsError) return refusal ?? lock;
   if ((lock?.retainUntilMs ?? 0) >= retainUntilMs) return undefined;
   const message = `${store.description} accepted a later lock for ${key}, but does not show it`;
-  return refusal ?? new EtcdOpsError('STORE_REFUSED', { message, remedy: 'Allow the credentials to read locks.' });
+  return (
+    refusal ??
+    new EtcdOpsError('STORE_REFUSED', {
+      message,
+      remedy: { en: 'Allow the credentials to read locks.', zh: '请授予该凭证读取对象锁的权限。' },
+    })
+  );
 }
 
 function asFailure(error: unknown): EtcdOpsError {

@@ -210,6 +210,9 @@ function noAccount(): EtcdOpsError {
 function unusable(message: string): EtcdOpsError {
   return new EtcdOpsError('STORE_CREDENTIALS', {
     message,
-    remedy: 'Give storageAccount with storageKey or sasToken, or a workload identity: see docs/operations/azure.md.',
+    remedy: {
+      en: 'Give storageAccount with storageKey or sasToken, or a workload identity: see docs/operations/azure.md.',
+      zh: '请给出 storageAccount 以及 storageKey 或 sasToken，或使用工作负载身份；参见 docs/operations/azure.md。',
+    },
   });
 }

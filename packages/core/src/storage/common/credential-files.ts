@@ -51,7 +51,7 @@ export class CredentialFiles {
     if (missing.length === 0) return this.#refuseOddLetters(values);
     throw new EtcdOpsError('STORE_CREDENTIALS', {
       message: `In ${this.path}, ${missing.join(' and ')} ${missing.length === 1 ? 'is' : 'are'} missing`,
-      remedy: `It must hold ${names.join(', ')}.`,
+      remedy: { en: `It must hold ${names.join(', ')}.`, zh: `其中必须包含 ${names.join('、')}。` },
     });
   }
 
@@ -62,7 +62,10 @@ export class CredentialFiles {
       if (code === undefined) continue;
       throw new EtcdOpsError('STORE_CREDENTIALS', {
         message: `In ${this.path}, ${name} holds the character U+${code.toString(16).toUpperCase().padStart(4, '0')}, which is not ASCII`,
-        remedy: 'Type it again with an English keyboard: full-width and invisible characters look like plain ones.',
+        remedy: {
+          en: 'Type it again with an English keyboard: full-width and invisible characters look like plain ones.',
+          zh: '请用英文输入法重新输入：全角字符和不可见字符看起来与普通字符无异。',
+        },
       });
     }
   }
@@ -81,7 +84,10 @@ function unreadable(error: unknown, path: string): EtcdOpsError {
   if (isEtcdOpsError(error)) return error;
   return new EtcdOpsError('STORE_CREDENTIALS', {
     message: `The credentials of the store cannot be read from ${pathOf(error) ?? path}${codeOf(error)}`,
-    remedy: 'Name an existing folder or file that this user may read.',
+    remedy: {
+      en: 'Name an existing folder or file that this user may read.',
+      zh: '请指定一个存在且当前用户可读的目录或文件。',
+    },
   });
 }
 
@@ -153,8 +159,10 @@ function parseJson(path: string, text: string): CredentialValues {
 function notJson(path: string, what: string): EtcdOpsError {
   return new EtcdOpsError('STORE_CREDENTIALS', {
     message: `The credentials file ${path} is ${what}`,
-    remedy:
-      'Write one object, as {"accessKeyID": "...", ...}. A configuration of the SDK is read with --store-profile instead.',
+    remedy: {
+      en: 'Write one object, as {"accessKeyID": "...", ...}. A configuration of the SDK is read with --store-profile instead.',
+      zh: '请写成一个对象，如 {"accessKeyID": "...", ...}。SDK 的配置文件请改用 --store-profile 读取。',
+    },
   });
 }
 

@@ -44,12 +44,9 @@ export function storeError(action: string, key: string, error: unknown): EtcdOps
     });
   }
   const remedy = REMEDIES[code];
-  const facts = remedy === undefined ? { key } : { key, systemError: code };
   const message = `${action} ${key} failed${code === '' ? '' : ` (${code})`}`;
-  return new EtcdOpsError(
-    'STORE_FAILED',
-    remedy === undefined ? { message, facts, cause: error } : { message, remedy, facts, cause: error },
-  );
+  if (remedy === undefined) return new EtcdOpsError('STORE_FAILED', { message, facts: { key }, cause: error });
+  return new EtcdOpsError('STORE_FAILED', { message, remedy, facts: { key, systemError: code }, cause: error });
 }
 
 export function throwIfAborted(signal: AbortSignal | undefined, action: string, key: string): void {

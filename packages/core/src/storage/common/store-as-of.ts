@@ -145,7 +145,10 @@ class PastStore implements ObjectStore {
   #readOnly(): EtcdOpsError {
     return new EtcdOpsError('STORE_REFUSED', {
       message: `${this.description}, can only be read`,
-      remedy: 'Leave out --store-as-of, or what writes to the store.',
+      remedy: {
+        en: 'Leave out --store-as-of, or what writes to the store.',
+        zh: '请去掉 --store-as-of，或去掉会写入存储的操作。',
+      },
     });
   }
 }

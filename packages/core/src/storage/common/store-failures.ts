@@ -1,4 +1,5 @@
 import { type ErrorDetails, EtcdOpsError, type SpecificCode } from '../../base/errors.ts';
+import type { LocalizedText } from '../../base/localized-text.ts';
 
 /** Facts about a failed request. */
 export interface RequestFailure {
@@ -122,22 +123,46 @@ const CODE_OF_REASON: Readonly<Record<string, SpecificCode>> = {
   rateLimitExceeded: 'STORE_BUSY',
 };
 
-const REMEDY_OF_REASON: Readonly<Record<string, string>> = {
-  InvalidObjectState:
-    'Restore the object first (`aws s3api restore-object`, `ossutil restore`), which takes hours, then try again; and take away the lifecycle rule that archives backups.',
-  ExpiredToken:
-    'The session token has run out: renew it where it comes from; a changed file is picked up without a restart.',
-  SecurityTokenExpired:
-    'The session token has run out: renew it where it comes from; a changed file is picked up without a restart.',
-  BlobArchived:
-    'Rehydrate the blob first (`az storage blob set-tier --tier Hot`), which takes hours, then try again; and take away the lifecycle rule that archives backups.',
-  AuthenticationFailed: 'The key does not belong to the account, or the SAS has run out or is for another container.',
-  AuthorizationFailure: "Check the key, and whether the account's firewall lets this host in.",
-  AuthorizationPermissionMismatch: 'Grant the role or the permissions of a SAS that docs/operations/azure.md lists.',
-  PermanentRedirect:
-    'The bucket is at another endpoint or in another region: correct --store-region or --store-endpoint.',
-  AuthorizationHeaderMalformed: 'The bucket is in another region: correct --store-region.',
-  SignatureDoesNotMatch: 'The secret does not match the access key (and a proxy must not change requests).',
+const TOKEN_EXPIRED = {
+  en: 'The session token has run out: renew it where it comes from; a changed file is picked up without a restart.',
+  zh: '会话 token 已过期：请在其来源处续期；文件变更后无需重启即可生效。',
+};
+
+const REMEDY_OF_REASON: Readonly<Record<string, LocalizedText>> = {
+  InvalidObjectState: {
+    en: 'Restore the object first (`aws s3api restore-object`, `ossutil restore`), which takes hours, then try again; and take away the lifecycle rule that archives backups.',
+    zh: '请先解冻该对象（`aws s3api restore-object`、`ossutil restore`，需要数小时），然后重试；并删除会归档备份的生命周期规则。',
+  },
+  ExpiredToken: TOKEN_EXPIRED,
+  SecurityTokenExpired: TOKEN_EXPIRED,
+  BlobArchived: {
+    en: 'Rehydrate the blob first (`az storage blob set-tier --tier Hot`), which takes hours, then try again; and take away the lifecycle rule that archives backups.',
+    zh: '请先解冻该 blob（`az storage blob set-tier --tier Hot`，需要数小时），然后重试；并删除会归档备份的生命周期规则。',
+  },
+  AuthenticationFailed: {
+    en: 'The key does not belong to the account, or the SAS has run out or is for another container.',
+    zh: '密钥不属于该账户，或 SAS 已过期或属于另一个容器。',
+  },
+  AuthorizationFailure: {
+    en: "Check the key, and whether the account's firewall lets this host in.",
+    zh: '请检查密钥，以及该账户的防火墙是否允许本机访问。',
+  },
+  AuthorizationPermissionMismatch: {
+    en: 'Grant the role or the permissions of a SAS that docs/operations/azure.md lists.',
+    zh: '请授予 docs/operations/azure.md 所列的角色或 SAS 权限。',
+  },
+  PermanentRedirect: {
+    en: 'The bucket is at another endpoint or in another region: correct --store-region or --store-endpoint.',
+    zh: '该 bucket 位于其他端点或地域：请更正 --store-region 或 --store-endpoint。',
+  },
+  AuthorizationHeaderMalformed: {
+    en: 'The bucket is in another region: correct --store-region.',
+    zh: '该 bucket 位于其他地域：请更正 --store-region。',
+  },
+  SignatureDoesNotMatch: {
+    en: 'The secret does not match the access key (and a proxy must not change requests).',
+    zh: 'secret 与 access key 不匹配（代理也不得改动请求）。',
+  },
 };
 
 /**

@@ -142,7 +142,9 @@ function parseObject(text: string): Record<string, unknown> | undefined {
 function unusable(message: string): EtcdOpsError {
   return new EtcdOpsError('STORE_CREDENTIALS', {
     message,
-    remedy:
-      "Give the configuration of a workload identity or a service account's key, as gcloud writes them: see docs/operations/gcs.md.",
+    remedy: {
+      en: "Give the configuration of a workload identity or a service account's key, as gcloud writes them: see docs/operations/gcs.md.",
+      zh: '请给出由 gcloud 生成的工作负载身份配置或服务账号密钥；参见 docs/operations/gcs.md。',
+    },
   });
 }

@@ -69,7 +69,10 @@ export async function linkIfAbsent(temporary: string, target: string): Promise<'
     if (!['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS'].includes(code)) throw error;
     throw new EtcdOpsError('STORE_FAILED', {
       message: `The file system of ${dirname(target)} has no hard links, which a conditional write needs`,
-      remedy: 'Put the bucket on a file system with hard links (ext4, xfs, btrfs, zfs, NFS), or use an object store.',
+      remedy: {
+        en: 'Put the bucket on a file system with hard links (ext4, xfs, btrfs, zfs, NFS), or use an object store.',
+        zh: '请把 bucket 放在支持硬链接的文件系统上（ext4、xfs、btrfs、zfs、NFS），或使用对象存储。',
+      },
       cause: error,
     });
   } finally {

@@ -39,7 +39,10 @@ function assertInside(realRoot: string, relative: string, real: string): string 
   if (real === join(realRoot, relative)) return real;
   throw new EtcdOpsError('STORE_FAILED', {
     message: `${join(realRoot, relative)} leads through a symbolic link to ${real}`,
-    remedy: 'Links are not followed inside a bucket: make the bucket itself the link, or mount the other disk there.',
+    remedy: {
+      en: 'Links are not followed inside a bucket: make the bucket itself the link, or mount the other disk there.',
+      zh: 'bucket 内部的符号链接不会被跟随：请让 bucket 本身成为链接，或把另一块磁盘挂载到该位置。',
+    },
   });
 }
 

@@ -234,7 +234,10 @@ export class OssBucket implements RemoteBucket {
     if (typeof stated !== 'string' || stated === own) return;
     throw new EtcdOpsError(again ? 'STORE_FAILED' : 'OBJECT_DAMAGED', {
       message: `${this.description} received other bytes of ${key} than were sent: their CRC-64 is ${stated}, not ${own}`,
-      remedy: 'Something between this host and the store changes the data: look for a proxy, and for faulty memory.',
+      remedy: {
+        en: 'Something between this host and the store changes the data: look for a proxy, and for faulty memory.',
+        zh: '本机与存储之间有东西改动了数据：请排查代理和内存故障。',
+      },
     });
   }
 }

@@ -118,6 +118,9 @@ function parseJson<T>(text: string, schema: z.ZodType<T>, name: string): T {
 function unusable(name: string, reason: string): EtcdOpsError {
   return new EtcdOpsError('STORE_CREDENTIALS', {
     message: `The credentials for OSS in ${name} cannot be used: ${reason}`,
-    remedy: 'Name a profile of the mode AK or StsToken of a file that the user that etcd-ops runs as may read.',
+    remedy: {
+      en: 'Name a profile of the mode AK or StsToken of a file that the user that etcd-ops runs as may read.',
+      zh: '请指定模式为 AK 或 StsToken 的 profile，且运行 etcd-ops 的用户能读取其文件。',
+    },
   });
 }

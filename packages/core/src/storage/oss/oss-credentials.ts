@@ -85,8 +85,10 @@ export class OssCredentialChain {
     }
     throw new NoCredentialsError({
       message: `No credentials for OSS were found; looked in ${this.#sources.map(({ name }) => name).join(', ')}`,
-      remedy:
-        'Set ALICLOUD_APPLICATION_CREDENTIALS to a directory with the files accessKeyID, accessKeySecret and storageEndpoint.',
+      remedy: {
+        en: 'Set ALICLOUD_APPLICATION_CREDENTIALS to a directory with the files accessKeyID, accessKeySecret and storageEndpoint.',
+        zh: '请把 ALICLOUD_APPLICATION_CREDENTIALS 设为一个目录，其中包含 accessKeyID、accessKeySecret 和 storageEndpoint 三个文件。',
+      },
     });
   }
 

@@ -88,14 +88,20 @@ function wrongPlace(
   if (code === 'AccessDenied' && right !== undefined) {
     return new EtcdOpsError('STORE_NO_BUCKET', {
       message: `${action} failed: the OSS bucket ${bucket} is not at ${endpoint.url} but at ${right}`,
-      remedy: `Write ${right} into the file storageEndpoint, or give it with --store-endpoint.`,
+      remedy: {
+        en: `Write ${right} into the file storageEndpoint, or give it with --store-endpoint.`,
+        zh: `请把 ${right} 写入文件 storageEndpoint，或用 --store-endpoint 给出。`,
+      },
       cause,
     });
   }
   if (code === 'InvalidArgument' && /signing region/i.test(words)) {
     return new EtcdOpsError('STORE_NO_BUCKET', {
       message: `${action} failed: ${endpoint.url} is not in the region ${endpoint.region ?? 'unknown'}`,
-      remedy: 'Correct --store-region, or leave it out where the endpoint names its region.',
+      remedy: {
+        en: 'Correct --store-region, or leave it out where the endpoint names its region.',
+        zh: '请更正 --store-region；若端点中已含地域，可将其省略。',
+      },
       cause,
     });
   }

@@ -106,7 +106,10 @@ async function* checked(
     if (count === bytes && running.decimal !== crc) {
       throw new EtcdOpsError('OBJECT_DAMAGED', {
         message: `The object ${key} was changed on its way from OSS: its CRC-64 is ${running.decimal}, not ${crc}`,
-        remedy: 'Read it again. If this recurs, something between this host and the store changes the data.',
+        remedy: {
+          en: 'Read it again. If this recurs, something between this host and the store changes the data.',
+          zh: '请重新读取。若再次出现，说明本机与存储之间有东西改动了数据。',
+        },
       });
     }
     yield chunk;

@@ -183,8 +183,10 @@ function refusalCode(text: string): string {
 function unusable(name: string, reason: string, cause?: unknown): EtcdOpsError {
   return new EtcdOpsError('STORE_CREDENTIALS', {
     message: `No credentials for OSS could be obtained from ${name}: ${reason}`,
-    remedy:
-      'Check that the role exists, that it trusts this machine or service account, and that its service can be reached.',
+    remedy: {
+      en: 'Check that the role exists, that it trusts this machine or service account, and that its service can be reached.',
+      zh: '请确认该角色存在、信任本机或该服务账号，并且能连接到签发凭证的服务。',
+    },
     ...(cause === undefined ? {} : { cause }),
   });
 }
@@ -192,7 +194,10 @@ function unusable(name: string, reason: string, cause?: unknown): EtcdOpsError {
 function unreachable(name: string, reason: string, cause: unknown): EtcdOpsError {
   return new EtcdOpsError('STORE_UNREACHABLE', {
     message: `No credentials for OSS could be obtained from ${name}: ${reason}`,
-    remedy: 'Check the network connection to the service that issues credentials; the request is retried by itself.',
+    remedy: {
+      en: 'Check the network connection to the service that issues credentials; the request is retried by itself.',
+      zh: '请检查到签发凭证的服务的网络连接；请求会自动重试。',
+    },
     cause,
   });
 }

@@ -50,7 +50,10 @@ export function contentRange(header: string | undefined, length = 0): { start: n
 export function replaced(key: string, store: string): EtcdOpsError {
   return new EtcdOpsError('STORE_REFUSED', {
     message: `The object ${key} at ${store} was replaced while it was read`,
-    remedy: 'Read it again; only etcd-ops should write to a repository.',
+    remedy: {
+      en: 'Read it again; only etcd-ops should write to a repository.',
+      zh: '请重新读取；仓库只应由 etcd-ops 写入。',
+    },
   });
 }
 
@@ -73,7 +76,10 @@ async function* checked(
     if (count === bytes && running.digest().toString('base64') !== value) {
       throw new EtcdOpsError('OBJECT_DAMAGED', {
         message: `The object ${key} was changed on its way from the store: its ${name} is not ${value}`,
-        remedy: 'Read it again. If this recurs, something between this host and the store changes the data.',
+        remedy: {
+          en: 'Read it again. If this recurs, something between this host and the store changes the data.',
+          zh: '请重新读取。若再次出现，说明本机与存储之间有东西改动了数据。',
+        },
       });
     }
     yield chunk;

@@ -96,7 +96,7 @@ async function complete(
 function tooManyParts({ key, partBytes, bucket }: MultipartUpload): EtcdOpsError {
   return new EtcdOpsError('LIMIT_EXCEEDED', {
     message: `${key} is larger than ${bucket.limits.partsMax} parts of ${partBytes} bytes`,
-    remedy: 'Raise --min-chunk-size.',
+    remedy: { en: 'Raise --min-chunk-size.', zh: '请调大 --min-chunk-size。' },
   });
 }
 

@@ -148,6 +148,9 @@ function isWithin({ after, until }: Stretch, key: string): boolean {
 function outOfOrder(bucket: RemoteBucket, key: string, last: string): EtcdOpsError {
   return new EtcdOpsError('STORE_REFUSED', {
     message: `${bucket.description} lists ${JSON.stringify(key)} after ${JSON.stringify(last)}, not in the order of bytes`,
-    remedy: 'Use a bucket that lists in order (a general purpose bucket, no directory bucket).',
+    remedy: {
+      en: 'Use a bucket that lists in order (a general purpose bucket, no directory bucket).',
+      zh: '请使用按顺序列出对象的 bucket（通用 bucket，而非目录 bucket）。',
+    },
   });
 }

@@ -77,7 +77,10 @@ function assertRange(bucket: RemoteBucket, key: string, wanted: RemoteRange, rea
   read.discard();
   throw new EtcdOpsError('STORE_REFUSED', {
     message: `Reading ${key} failed at ${bucket.description}: bytes ${read.start} to ${read.end} came instead of ${from} to ${to}`,
-    remedy: 'The store, or a proxy before it, must answer requests for ranges.',
+    remedy: {
+      en: 'The store, or a proxy before it, must answer requests for ranges.',
+      zh: '存储及其之前的代理必须支持按范围读取（Range）的请求。',
+    },
   });
 }
 

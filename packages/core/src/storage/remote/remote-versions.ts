@@ -88,6 +88,9 @@ function oldestFirst({ key, versions }: KeyHistory): KeyHistory {
 function disorder(bucket: RemoteBucket, prefix: string, what: string): EtcdOpsError {
   return new EtcdOpsError('STORE_REFUSED', {
     message: `Listing the versions below ${prefix} failed at ${bucket.description}: the list ${what}`,
-    remedy: 'The store, or a proxy before it, must list versions page by page, in the order of their keys.',
+    remedy: {
+      en: 'The store, or a proxy before it, must list versions page by page, in the order of their keys.',
+      zh: '存储及其之前的代理必须按 key 的顺序分页列出版本。',
+    },
   });
 }

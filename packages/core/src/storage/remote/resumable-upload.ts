@@ -47,7 +47,7 @@ export async function uploadResumably(upload: ResumableUpload): Promise<void> {
     if (found === undefined || found.bytes !== session.total?.bytes || found.etag === before?.etag) {
       throw new EtcdOpsError('STORE_FAILED', {
         message: `Writing ${key} failed at ${bucket.description}: the store has lost the unfinished upload`,
-        remedy: 'Write it again.',
+        remedy: { en: 'Write it again.', zh: '请重新写入。' },
         cause: error,
       });
     }

@@ -54,6 +54,6 @@ export function sdkListPage(
   // A truncated list that passes for a complete one would corrupt plans and garbage collection.
   throw new EtcdOpsError('STORE_REFUSED', {
     message: `Listing ${prefix}: ${store} says that the list is truncated, but gives no continuation token`,
-    remedy: 'The store must support ListObjectsV2.',
+    remedy: { en: 'The store must support ListObjectsV2.', zh: '存储必须支持 ListObjectsV2。' },
   });
 }
