@@ -1,4 +1,4 @@
-import { isEtcdOpsError } from '@etcd-ops/core';
+import { exitProcess, isEtcdOpsError } from '@etcd-ops/core';
 import type { z } from 'zod';
 import { baseSettings, type BaseSettings } from './config/base-settings.ts';
 import { loadServiceConfig, unknownVariables, type Environment } from './config/load-config.ts';
@@ -42,12 +42,12 @@ export async function runMain<Shape extends z.ZodRawShape>(options: MainOptions<
     },
     onForce: (signalName, exitCode) => {
       logger.warn({ signal: signalName, exitCode }, 'Forced to exit');
-      process.exit(exitCode);
+      exitProcess(exitCode);
     },
   });
   process.on('uncaughtException', (error) => {
     logger.fatal({ error }, 'Uncaught exception');
-    process.exit(1);
+    exitProcess(1);
   });
   try {
     const environment = options.environment ?? processEnvironment();
@@ -75,11 +75,11 @@ export async function runMain<Shape extends z.ZodRawShape>(options: MainOptions<
       readsClusters: options.readsClusters ?? true,
     });
     logger.info('Ended');
-    process.exit(0);
+    exitProcess(0);
   } catch (error) {
-    if (stop.signal.aborted && isEtcdOpsError(error, 'CANCELLED')) process.exit(0);
+    if (stop.signal.aborted && isEtcdOpsError(error, 'CANCELLED')) exitProcess(0);
     logger.fatal({ error }, 'Failed');
-    process.exit(isEtcdOpsError(error) ? error.exitCode : 1);
+    exitProcess(isEtcdOpsError(error) ? error.exitCode : 1);
   }
 }
 

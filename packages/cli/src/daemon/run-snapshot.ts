@@ -1,5 +1,5 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { EtcdOpsError, readRecipients } from '@etcd-ops/core';
+import { EtcdOpsError, exitProcess, readRecipients } from '@etcd-ops/core';
 import { parseEndpoint } from '@etcd-ops/etcd-client';
 import {
   createLogger,
@@ -141,7 +141,7 @@ export async function runUntilSignal(
       logger.info({ signal }, 'Draining; storing the last delta');
       void daemon.stop();
     },
-    onForce: (_, exitCode) => process.exit(exitCode),
+    onForce: (_, exitCode) => exitProcess(exitCode),
   });
   // Only after the listeners are set: a script may wait for this line and send the signal at once.
   logger.info({ ...announce, httpPort: daemon.httpPort }, 'Backing up');

@@ -1,3 +1,5 @@
+import { exitProcess } from '@etcd-ops/core';
+
 const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 const CANCELLED_EXIT_CODE = 130;
 
@@ -9,7 +11,7 @@ export interface SignalledCancel extends Disposable {
 export function cancelOnSignal(): SignalledCancel {
   const cancel = new AbortController();
   const onSignal = (): void => {
-    if (cancel.signal.aborted) process.exit(CANCELLED_EXIT_CODE);
+    if (cancel.signal.aborted) exitProcess(CANCELLED_EXIT_CODE);
     cancel.abort();
   };
   for (const name of SIGNALS) process.on(name, onSignal);
