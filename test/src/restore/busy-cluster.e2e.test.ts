@@ -2,7 +2,7 @@ import { Random } from '@etcd-ops/core';
 import { etcdVersions, missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { startEtcdOps } from '../run-etcd-ops.ts';
-import { BusyLoad, storedRevision, untilStored } from './busy-load.ts';
+import { BusyLoad, storedRevision, untilSampled, untilStored } from './busy-load.ts';
 import { judgeRestored } from './judge-restored.ts';
 
 const SEED = Number(process.env['ETCD_OPS_TEST_SEED'] ?? 20_261_226);
@@ -16,16 +16,21 @@ const versions = etcdVersions({ withBuilt: true });
 
 /** About 45 MB of changes to 2 MB of keys, with compactions, defragmentations, and phases without either that reach the quota. */
 async function run(load: BusyLoad, random: Random, bucket: string): Promise<void> {
+  // A daemon that gets no CPU would first see the file when this load has made it large again.
+  const defragment = async (): Promise<void> => {
+    await load.defragment();
+    await untilSampled(bucket, CLUSTER, await load.look());
+  };
   for (let write = 0; write < WRITES; write++) {
     if (!(await load.write(VALUE_BYTES))) {
       await untilStored(bucket, CLUSTER, load.revision);
       await load.compact(load.revision);
-      await load.defragment();
+      await defragment();
       await load.disarm();
     }
     // Only what is stored: a compaction ahead of the capture would leave a gap.
     if (random.fraction() < 0.04) await load.compact(await storedRevision(bucket, CLUSTER));
-    if (random.fraction() < 0.015) await load.defragment();
+    if (random.fraction() < 0.015) await defragment();
     if (random.fraction() < 0.15 || write === WRITES - 1) await load.checkpoint();
   }
 }

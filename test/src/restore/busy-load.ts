@@ -1,4 +1,4 @@
-import { LocalStore, planRestore, readInventory, type Random } from '@etcd-ops/core';
+import { LocalStore, planRestore, readClusterFacts, readInventory, type Random } from '@etcd-ops/core';
 import { EtcdMember, openEtcd3 } from '@etcd-ops/etcd-client';
 import { eventually } from '@etcd-ops/test-kit';
 
@@ -15,6 +15,8 @@ export interface Checkpoint {
 const KEYS = 24;
 const LEASE_TTL_SECONDS = 3_600;
 const CAPTURE_TIMEOUT_MS = 120_000;
+/** A commit after a defragmentation may add pages before the file is sampled. */
+const LATE_PAGES_BYTES = 1_000_000;
 
 /** One client that rewrites and deletes a few large keys, and maintains its cluster as an operator would. */
 export class BusyLoad implements Disposable {
@@ -87,10 +89,14 @@ export class BusyLoad implements Disposable {
     await this.#client.maintenance.alarm({ action: 'Deactivate', memberID: String(memberId), alarm: 'Nospace' });
   }
 
-  async checkpoint(): Promise<Checkpoint> {
+  async look(): Promise<Checkpoint> {
     const { hash, compactRevision } = await this.#member.hashKV();
     const { dbBytes } = await this.#member.status();
-    const checkpoint = { revision: this.#revision, compactRevision, hash, databaseBytes: dbBytes };
+    return { revision: this.#revision, compactRevision, hash, databaseBytes: dbBytes };
+  }
+
+  async checkpoint(): Promise<Checkpoint> {
+    const checkpoint = await this.look();
     this.checkpoints.push(checkpoint);
     return checkpoint;
   }
@@ -113,4 +119,17 @@ export async function storedRevision(bucket: string, cluster: string): Promise<n
 
 export async function untilStored(bucket: string, cluster: string, revision: number): Promise<void> {
   await eventually(async () => (await storedRevision(bucket, cluster)) >= revision, { timeoutMs: CAPTURE_TIMEOUT_MS });
+}
+
+/** Waits until the backups know the compaction of a checkpoint, and a file of at most its size. */
+export async function untilSampled(bucket: string, cluster: string, at: Checkpoint): Promise<void> {
+  const store = new LocalStore(bucket);
+  const isSampled = async (): Promise<boolean> => {
+    const moment = { timeline: 1, revision: at.revision };
+    const facts = await readClusterFacts(store, await readInventory(store, cluster), moment);
+    // A compaction at revision 1 drops nothing, and no read shows it.
+    const isCompacted = Math.max(facts.compactRevision ?? 1, 1) >= at.compactRevision;
+    return isCompacted && (facts.dbSizeBytes ?? Infinity) <= at.databaseBytes + LATE_PAGES_BYTES;
+  };
+  await eventually(isSampled, { timeoutMs: CAPTURE_TIMEOUT_MS });
 }
