@@ -197,6 +197,20 @@ export function storeFailure(failure: RequestFailure): EtcdOpsError {
   return new EtcdOpsError(code, { message, cause, ...(remedy === undefined ? {} : { remedy }) });
 }
 
+/**
+ * The bytes that arrived do not have the checksum that the store named.
+ * @param mismatch Completes the sentence: `its CRC-64 is 1, not 2`.
+ */
+export function changedOnItsWay(key: string, { from, mismatch }: { from: string; mismatch: string }): EtcdOpsError {
+  return new EtcdOpsError('OBJECT_DAMAGED', {
+    message: `The object ${key} was changed on its way from ${from}: ${mismatch}`,
+    remedy: {
+      en: 'Read it again. If this recurs, something between this host and the store changes the data.',
+      zh: '请重新读取。若再次出现，说明本机与存储之间有东西改动了数据。',
+    },
+  });
+}
+
 /** Parses the delay in an answer's `Retry-After` header: seconds or a date. */
 export function parseRetryAfter(value: string | undefined, nowMs: number): number | undefined {
   if (value === undefined) return undefined;

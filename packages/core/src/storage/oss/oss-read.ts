@@ -4,6 +4,7 @@ import { ossVersion } from './oss-versions.ts';
 import type { OssCalls } from './oss-calls.ts';
 import { Crc64 } from './oss-crc64.ts';
 import type { RemoteObject, RemoteRange, RemoteRead, RequestOptions } from '../remote/remote-bucket.ts';
+import { changedOnItsWay } from '../common/store-failures.ts';
 
 interface Wanted extends RequestOptions, VersionChoice {
   key: string;
@@ -104,13 +105,7 @@ async function* checked(
     running.update(chunk);
     count += chunk.length;
     if (count === bytes && running.decimal !== crc) {
-      throw new EtcdOpsError('OBJECT_DAMAGED', {
-        message: `The object ${key} was changed on its way from OSS: its CRC-64 is ${running.decimal}, not ${crc}`,
-        remedy: {
-          en: 'Read it again. If this recurs, something between this host and the store changes the data.',
-          zh: '请重新读取。若再次出现，说明本机与存储之间有东西改动了数据。',
-        },
-      });
+      throw changedOnItsWay(key, { from: 'OSS', mismatch: `its CRC-64 is ${running.decimal}, not ${crc}` });
     }
     yield chunk;
   }

@@ -1,6 +1,7 @@
 import { EtcdOpsError } from '../../base/errors.ts';
 import { headerOf, type HttpAnswer } from './http-connection.ts';
 import type { RemoteObject, RemoteRange, RemoteRead } from './remote-bucket.ts';
+import { changedOnItsWay } from '../common/store-failures.ts';
 
 /** A checksum that the store keeps for an object. */
 export interface StoredChecksum {
@@ -74,13 +75,7 @@ async function* checked(
     running.update(chunk);
     count += chunk.length;
     if (count === bytes && running.digest().toString('base64') !== value) {
-      throw new EtcdOpsError('OBJECT_DAMAGED', {
-        message: `The object ${key} was changed on its way from the store: its ${name} is not ${value}`,
-        remedy: {
-          en: 'Read it again. If this recurs, something between this host and the store changes the data.',
-          zh: '请重新读取。若再次出现，说明本机与存储之间有东西改动了数据。',
-        },
-      });
+      throw changedOnItsWay(key, { from: 'the store', mismatch: `its ${name} is not ${value}` });
     }
     yield chunk;
   }
