@@ -110,11 +110,10 @@ async function keep(opening: Promise<FileHandle>, path: string, pins: AsyncDispo
 /** Users know the paths that they asked for. */
 function withRealNames(error: unknown, names: ReadonlyMap<string, string>): unknown {
   if (!isEtcdOpsError(error)) return error;
-  const named = (text: string): string =>
-    [...names].reduce(
-      (sofar, [pinned, real]) => sofar.replaceAll(new RegExp(`${pinned}(?!\\d)`, 'g'), () => real),
-      text,
-    );
+  const named = (text: string): string => {
+    for (const [pinned, real] of names) text = text.replaceAll(new RegExp(`${pinned}(?!\\d)`, 'g'), () => real);
+    return text;
+  };
   const message = named(error.message);
   if (message === error.message) return error;
   const facts = Object.entries(error.facts).map(
