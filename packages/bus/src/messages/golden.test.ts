@@ -103,14 +103,15 @@ describe.each(names)('%s', (name) => {
     expect(readTolerantly(schema, ahead, name).value).toEqual(V1[name]);
     expect(ahead).toEqual(AHEAD[name]);
   });
+});
 
-  test('is refused in a later version with a clear message', () => {
-    if (!('version' in V1[name]!)) return;
-    const later = { ...V1[name], version: 2 };
-    expect(() => readTolerantly(schema, later, 'The thing')).toThrow(
-      'The thing has version 2, and this etcd-ops reads version 1',
-    );
-  });
+const versioned = names.filter((name) => V1[name]?.['version'] !== undefined);
+
+test.each(versioned)('%s is refused in a later version with a clear message', (name) => {
+  const later = { ...V1[name], version: 2 };
+  expect(() => readTolerantly(SCHEMAS[name]!, later, 'The thing')).toThrow(
+    'The thing has version 2, and this etcd-ops reads version 1',
+  );
 });
 
 test('a restore that a version 1 worker would do differently has version 2, and is left to newer workers', () => {

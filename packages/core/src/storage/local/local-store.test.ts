@@ -71,10 +71,10 @@ test('move renames a file on the same device, and refuses anything but an ordina
   });
 });
 
-test('move to another device copies and then removes the file', async () => {
-  const other = await mkdtemp('/dev/shm/local-store-').catch(() => undefined);
-  if (other === undefined || (await stat(other)).dev === (await stat(folder)).dev) return;
+test('move to another device copies and then removes the file', async (context) => {
+  const other = await mkdtemp('/dev/shm/local-store-').catch(() => context.skip('/dev/shm cannot be written'));
   try {
+    context.skip((await stat(other)).dev === (await stat(folder)).dev, '/dev/shm is no other device');
     await writeFile(join(other, 'spool'), 'far away');
     const store = new LocalStore(join(folder, 'devices'));
     await store.putFile('a/b', join(other, 'spool'), { move: true });
@@ -166,8 +166,8 @@ test('errors of the file system are reported with a remedy', async () => {
   expect(failure('ENAMETOOLONG')).toMatchObject({ code: 'STORE_KEY_INVALID' });
 });
 
-test('a directory without permissions gives STORE_FAILED', async () => {
-  if (process.getuid?.() === 0) return; // root may do anything
+test('a directory without permissions gives STORE_FAILED', async (context) => {
+  context.skip(process.getuid?.() === 0, 'root may write everywhere');
   const root = join(folder, 'forbidden');
   await mkdir(root, { mode: 0o500 });
   await expect(new LocalStore(root).put('a/b', Buffer.from('x'))).rejects.toMatchObject({

@@ -89,9 +89,9 @@ function testFiles(store: () => ObjectStore, scratch: () => string): void {
 }
 
 export function testSweeping(store: () => ObjectStore): void {
-  test('a sweep keeps objects and recent remains', async () => {
+  test('a sweep keeps objects and recent remains', async (context) => {
+    context.skip(store().sweepAbandoned === undefined, 'this store leaves no remains to sweep');
     await store().put('sweep/object', Buffer.from('x'));
-    if (store().sweepAbandoned === undefined) return;
     const nowMs = Date.now();
     expect(await store().sweepAbandoned!('sweep/', { olderThanMs: 3_600_000, nowMs })).toBe(0);
     expect(await store().sweepAbandoned!('absent/', { olderThanMs: 0, nowMs: nowMs + 3_600_000 })).toBe(0);

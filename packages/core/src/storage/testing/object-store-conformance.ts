@@ -112,8 +112,8 @@ function testWriting(store: () => ObjectStore, scratch: () => string): void {
     expect((await store().get('write/b')).toString()).toBe('new');
   });
 
-  test('of concurrent writers with ifAbsent exactly one creates the object', async () => {
-    if (!store().capabilities.conditionalPut) return;
+  test('of concurrent writers with ifAbsent exactly one creates the object', async (context) => {
+    context.skip(!store().capabilities.conditionalPut, 'this store has no conditional writes');
     for (let round = 0; round < 5; round++) {
       const key = `write/race-${round}`;
       const bodies = Array.from({ length: 16 }, (_, writer) => Buffer.alloc(10_000, `writer ${writer} `));
