@@ -3,6 +3,7 @@ import {
   chmodSync,
   chownSync,
   cpSync,
+  existsSync,
   mkdirSync,
   readdirSync,
   readFileSync,
@@ -324,6 +325,17 @@ describe('restore', skipFor(reason), () => {
       expect(stdout).toContain('More was captured than this');
     }
     expect(left()).toEqual(['ensured', 'etcd']);
+  });
+
+  test('commands end and name the directory where its parent takes no entries', async (context) => {
+    if (!existsSync('/proc/self')) context.skip('only Linux has /proc');
+    const repository = ['--bucket', files.bucket, '--cluster-name', 'prod'];
+    const disk = { code: 'DISK_FAILED', exitCode: 12, says: /\/proc\/none/ } as const;
+    expectFailure(await runCli(['restore', ...repository, '--data-dir', '/proc/none/etcd']), disk);
+    expectFailure(await runCli(['verify', ...repository, '--temp-dir', '/proc/none']), disk);
+    expectFailure(await runCli(['get', 'k', ...repository, '--cache-dir', '/proc/none']), disk);
+    const copy = await runCli(['copy', ...repository, '--to-bucket', '/proc/none']);
+    expectFailure(copy, { ...disk, code: 'STORE_FAILED', exitCode: 9 });
   });
 
   test('the other commands also distinguish damaged backups from missing ones', async () => {

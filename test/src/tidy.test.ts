@@ -21,6 +21,7 @@ import {
   noTestIsRetried,
   skipsSayWhy,
   noTestRunsAlone,
+  parentsAreMadeByCore,
   proseCitesNamesNotLines,
 } from './tidy/text-rules.ts';
 
@@ -189,6 +190,17 @@ const rules: Readonly<Record<string, RuleCase>> = {
     bad: [
       [source('packages/core/src/a.test.ts', "vi.mock('./a.ts');")],
       [source('packages/core/src/a.test.ts', "  vi.doMock('./a.ts');")],
+    ],
+  },
+  'missing parents are made by makeDirectories': {
+    rule: parentsAreMadeByCore,
+    good: [
+      source('packages/core/src/a.ts', 'await mkdir(path);', 'await rm(path, { recursive: true });'),
+      source('packages/core/src/a.test.ts', 'await mkdir(path, { recursive: true });'),
+    ],
+    bad: [
+      [source('packages/core/src/a.ts', 'await mkdir(dirname(path), { recursive: true, mode: 0o700 });')],
+      [source('services/watcher/src/a.ts', 'mkdirSync(path, {', '  recursive: true,', '});')],
     ],
   },
   'prose cites names, not lines': {

@@ -140,6 +140,7 @@ export {
 export { DURATION_PATTERN, durationMs } from './base/duration.ts';
 export { hasPossiblePort } from './base/endpoint-port.ts';
 export { exitProcess } from './base/exit-process.ts';
+export { makeDirectories, makeDirectoriesSync } from './base/make-directories.ts';
 export { machineId, placeOfPids, processStart } from './base/process-start.ts';
 export { nearestName } from './base/nearest-name.ts';
 export { scanWal } from './formats/datadir/scan-wal.ts';

@@ -1,6 +1,5 @@
-import { mkdir } from 'node:fs/promises';
 import type { Bus, ClusterSpec } from '@etcd-ops/bus';
-import { EtcdOpsError, type ObjectStore } from '@etcd-ops/core';
+import { EtcdOpsError, makeDirectories, type ObjectStore } from '@etcd-ops/core';
 import { busSpecSource } from './bus-spec-source.ts';
 import { ClusterRegistry, type SpecSource } from './cluster-registry.ts';
 import { systemClock, type Clock } from './clock.ts';
@@ -58,7 +57,7 @@ const NO_CLUSTERS: SpecSource = {
 export async function createServiceContext(options: ServiceContextOptions): Promise<ServiceContext> {
   const { bus, logger, metrics, clock = systemClock, readsClusters = true } = options;
   for (const directory of [options.stateDir, options.spoolDir]) {
-    await mkdir(directory, { recursive: true, mode: 0o700 }).catch((cause: unknown) => {
+    await makeDirectories(directory, 0o700).catch((cause: unknown) => {
       throw new EtcdOpsError('DISK_FAILED', { message: `Cannot make the directory ${directory}`, cause });
     });
   }

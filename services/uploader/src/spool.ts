@@ -1,4 +1,4 @@
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, makeDirectories } from '@etcd-ops/core';
 import { randomUUID } from 'node:crypto';
 import { mkdir, readdir, rm, stat, statfs, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -28,7 +28,7 @@ export class Spool implements AsyncDisposable {
     const owner = await thisOwner();
     const directory = join(root, directoryName(owner, randomUUID()));
     try {
-      await mkdir(root, { recursive: true, mode: 0o700 });
+      await makeDirectories(root, 0o700);
       await sweep(root, owner);
       await mkdir(directory, { mode: 0o700 });
     } catch (cause) {

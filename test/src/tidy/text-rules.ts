@@ -12,6 +12,8 @@ function find(files: readonly RepositoryFile[], isRead: (path: string) => boolea
     .flatMap((file) => [...file.text.matchAll(pattern)].map((match) => ({ file, found: match[0].trim() })));
 }
 
+const PRODUCT = /^(?:services\/|packages\/(?:actions|bus|cli|core|daemon|demo|service-kit|views)\/).*\.ts$/;
+
 const isProse = (path: string): boolean => path.endsWith('.md');
 
 /** Vitest refuses this too, but only when the file is part of the run. */
@@ -51,6 +53,14 @@ export const noModuleIsReplaced: Rule = (files) =>
   find(files, isTestFile, /^[ \t]*vi\.(?:mock|doMock)\(/gm).map(
     ({ file }) => `${file.path} replaces a module; pass what it needs as an argument`,
   );
+
+/** Node's own can try for ever; `makeDirectories` says when. The loader of the bundle runs before that function is loaded. */
+export const parentsAreMadeByCore: Rule = (files) =>
+  find(
+    files,
+    (path) => PRODUCT.test(path) && !isTestFile(path) && !path.endsWith('/code-cache.ts'),
+    /\bmkdir(?:Sync)?\([^;]*?\brecursive: true/g,
+  ).map(({ file }) => `${file.path} calls mkdir with recursive; use makeDirectories`);
 
 /** Line numbers change, names stay. */
 export const proseCitesNamesNotLines: Rule = (files) =>

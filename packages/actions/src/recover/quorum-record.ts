@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
-import { mkdir, readFile, rm } from 'node:fs/promises';
+import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { computeMembership, parseInitialCluster, writeFileAtomic } from '@etcd-ops/core';
+import { computeMembership, makeDirectories, parseInitialCluster, writeFileAtomic } from '@etcd-ops/core';
 import { z } from 'zod';
 import { placeFor } from '../restore/member-directories.ts';
 import { placeOf } from './host-commands.ts';
@@ -49,7 +49,7 @@ export async function readRecord(stateDir: string): Promise<QuorumRecord | undef
 }
 
 export async function writeRecord(stateDir: string, record: QuorumRecord): Promise<void> {
-  await mkdir(stateDir, { recursive: true, mode: 0o700 });
+  await makeDirectories(stateDir, 0o700);
   await writeFileAtomic(join(stateDir, FILE_NAME), Buffer.from(`${JSON.stringify(record)}\n`));
 }
 

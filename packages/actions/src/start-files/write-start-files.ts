@@ -1,6 +1,6 @@
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, makeDirectories } from '@etcd-ops/core';
 import { fileName } from './member-file-name.ts';
 import { etcdImage } from './etcd-image.ts';
 import { renderConfig, renderEnvironment, renderPod, renderUnit } from './render.ts';
@@ -40,7 +40,7 @@ export async function writeStartFiles(
 async function writeNew(directory: string, name: string, text: string): Promise<void> {
   const path = join(directory, name);
   try {
-    await mkdir(directory, { recursive: true });
+    await makeDirectories(directory);
     await writeFile(path, text, { flag: 'wx' });
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'EEXIST') {

@@ -1,4 +1,4 @@
-import { describeError, EtcdOpsError } from '@etcd-ops/core';
+import { describeError, EtcdOpsError, makeDirectories } from '@etcd-ops/core';
 import { randomBytes } from 'node:crypto';
 import { chmod, mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
@@ -57,9 +57,9 @@ export async function startPrivateServer(options: PrivateServerOptions): Promise
   let lock: StateLock | undefined;
   let child: GuardedChild | undefined;
   try {
-    await mkdir(stateDir, { recursive: true, mode: 0o700 });
+    await makeDirectories(stateDir, 0o700);
     lock = await lockStateDir(stateDir);
-    for (const directory of [paths.nats, paths.run]) await mkdir(directory, { recursive: true, mode: 0o700 });
+    for (const directory of [paths.nats, paths.run]) await makeDirectories(directory, 0o700);
     // mkdir does not change the mode of an existing directory.
     await chmod(paths.nats, 0o700);
     await stopOrphan(paths);

@@ -1,6 +1,6 @@
-import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, makeDirectories } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/messages';
 
 export interface WantedSecret {
@@ -61,7 +61,7 @@ async function readIfThere(path: string): Promise<string | undefined> {
 export async function replaceFile(path: string, text: string, mode: number): Promise<void> {
   const temporary = `${path}.part`;
   try {
-    await mkdir(dirname(path), { recursive: true, mode: 0o700 });
+    await makeDirectories(dirname(path), 0o700);
     await rm(temporary, { force: true });
     await writeFile(temporary, text, { mode, flag: 'wx' });
     await rename(temporary, path);

@@ -1,8 +1,9 @@
 import { randomUUID } from 'node:crypto';
-import { mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { EtcdOpsError } from './errors.ts';
 import { keepTouched } from './keep-touched.ts';
+import { makeDirectories } from './make-directories.ts';
 import { placeOfPids, processStart } from './process-start.ts';
 
 const NAME = /^compact-[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/;
@@ -33,7 +34,7 @@ export interface ScratchDirectory extends AsyncDisposable {
 export async function makeScratch(root: string): Promise<ScratchDirectory> {
   const path = join(resolve(root), `compact-${randomUUID()}`);
   try {
-    await mkdir(path, { recursive: true, mode: 0o700 });
+    await makeDirectories(path, 0o700);
     const marker: Marker = { pid: process.pid, start: processStart(process.pid) ?? '', place: placeOfPids() };
     await writeFile(join(path, MARKER), JSON.stringify(marker));
   } catch (error) {

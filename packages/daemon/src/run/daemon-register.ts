@@ -1,6 +1,6 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join, resolve } from 'node:path';
-import { placeOfPids, processStart } from '@etcd-ops/core';
+import { makeDirectoriesSync, placeOfPids, processStart } from '@etcd-ops/core';
 import type { NatsAccess } from './start-daemon.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -39,7 +39,7 @@ export function registerDaemon(daemon: Omit<RegisteredDaemon, 'pid'>, environmen
     place: placeOfPids(),
   };
   attempt(() => {
-    mkdirSync(directory, { recursive: true, mode: 0o700 });
+    makeDirectoriesSync(directory, 0o700);
     for (const old of entriesIn(directory)) if (!isRunning(old)) rmSync(join(directory, `${old.pid}.json`));
     writeFileSync(path, `${JSON.stringify(entry)}\n`, { mode: 0o600 });
   });

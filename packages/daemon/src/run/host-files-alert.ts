@@ -1,5 +1,6 @@
-import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { makeDirectories } from '@etcd-ops/core';
 import { failureOf, standingFailureSchema, type StandingFailure } from '@etcd-ops/bus';
 import type { Metrics } from '@etcd-ops/service-kit';
 
@@ -41,7 +42,7 @@ export class HostFilesAlert {
   async raise(error: unknown): Promise<void> {
     this.#isRaised = true;
     const failure: StandingFailure = { of: 'host files', at: new Date().toISOString(), ...failureOf(error) };
-    await mkdir(this.#stateDir, { recursive: true, mode: 0o700 })
+    await makeDirectories(this.#stateDir, 0o700)
       .then(() => writeFile(join(this.#stateDir, FAILURE_FILE), JSON.stringify(failure)))
       .catch(() => undefined);
   }

@@ -1,7 +1,7 @@
-import { mkdir, mkdtemp, rename, rm, symlink, writeFile } from 'node:fs/promises';
+import { mkdtemp, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, makeDirectories } from '@etcd-ops/core';
 import { systemClock, type Clock } from '../clock.ts';
 import type { Logger } from '../logger.ts';
 import { isKubernetesError, KubernetesApi } from './kubernetes-api.ts';
@@ -139,9 +139,7 @@ export class SecretFiles implements AsyncDisposable {
   /** Processes of one pod may share the directory. */
   #rootFolder(): Promise<string> {
     const { directory = '' } = this.#options;
-    return (this.#root ??= mkdir(directory, { recursive: true, mode: 0o700 }).then(() =>
-      mkdtemp(join(directory, 'p')),
-    ));
+    return (this.#root ??= makeDirectories(directory, 0o700).then(() => mkdtemp(join(directory, 'p'))));
   }
 
   #refresh(place: string, kept: Kept): Promise<void> {
@@ -168,7 +166,7 @@ export class SecretFiles implements AsyncDisposable {
     const { namespace, name, key: wanted, provider = '' } = reference;
     const values = wanted === undefined ? storeValues(provider, secret.values, `${namespace}/${name}`) : secret.values;
     const link = join(await this.#rootFolder(), place);
-    await mkdir(dirname(link), { recursive: true });
+    await makeDirectories(dirname(link));
     const folder = await mkdtemp(`${link}_`);
     for (const [key, value] of values) await writeFile(join(folder, key), value, { mode: 0o600 });
     // One rename changes all files, so that a certificate never stands beside the key of another one.

@@ -2,7 +2,14 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { applyClusterRestore, giveTo, missingParents, planClusterRestore, type Owner } from '@etcd-ops/actions';
-import { Identities, parseInitialCluster, readInventory, writeFileAtomic, type ObjectStore } from '@etcd-ops/core';
+import {
+  Identities,
+  makeDirectories,
+  parseInitialCluster,
+  readInventory,
+  writeFileAtomic,
+  type ObjectStore,
+} from '@etcd-ops/core';
 import type { JobSettings } from './job-settings.ts';
 import { CONTENT, FILLED, STAGED, stagedName } from './volume-names.ts';
 
@@ -44,7 +51,7 @@ export async function fillVolume(settings: JobSettings, store: ObjectStore, sign
 
 /** Removes what restores that were given up have staged. */
 async function prepare(directory: string, staged: string): Promise<void> {
-  await mkdir(directory, { recursive: true, mode: 0o700 });
+  await makeDirectories(directory, 0o700);
   for (const name of await readdir(directory)) {
     if (STAGED.test(name)) await rm(join(directory, name), { recursive: true });
   }

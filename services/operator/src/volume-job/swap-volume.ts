@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, rm } from 'node:fs/promises';
+import { readdir, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { EtcdOpsError, findLockHolder, renameDurably } from '@etcd-ops/core';
+import { EtcdOpsError, findLockHolder, makeDirectories, renameDurably } from '@etcd-ops/core';
 import type { JobSettings } from './job-settings.ts';
 import { asideName, CONTENT, FILLED, stagedName } from './volume-names.ts';
 
@@ -41,7 +41,7 @@ async function swap(directory: string, id: string, isEtcds: RegExp): Promise<voi
   // The folder gets its name when all old files are in it. From then on, etcd's files in the directory are new ones.
   if (!existsSync(aside)) {
     const part = `${aside}.part`;
-    await mkdir(part, { recursive: true, mode: 0o700 });
+    await makeDirectories(part, 0o700);
     await move(
       (await readdir(directory)).filter((name) => isEtcds.test(name)),
       directory,

@@ -1,6 +1,7 @@
-import { chmod, mkdir, open, type FileHandle } from 'node:fs/promises';
+import { chmod, open, type FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import { syncDirectory } from '../../base/atomic-file.ts';
+import { makeDirectories } from '../../base/make-directories.ts';
 import { memberJson, type Membership } from './membership.ts';
 import { ProtoWriter } from './proto-writer.ts';
 import { encodeConfState, encodeRaftSnapshot, raftSnapshotName } from './raft-snapshot.ts';
@@ -79,7 +80,7 @@ export async function writeRaftFiles(
 
 /** Creates a directory and its missing parents with access for the owner only. */
 export async function makePrivateDirectory(path: string): Promise<void> {
-  await mkdir(path, { recursive: true, mode: 0o700 });
+  await makeDirectories(path, 0o700);
 }
 
 async function writeNewFile(path: string, bytes: Buffer, fileBytes: number): Promise<void> {

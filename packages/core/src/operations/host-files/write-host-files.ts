@@ -18,6 +18,7 @@ import {
 } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
+import { makeDirectories } from '../../base/make-directories.ts';
 import { shownPath, type HostFile } from './host-file.ts';
 
 const SHOWN_MAX = 5;
@@ -50,7 +51,7 @@ export async function writeHostFiles(
   const { overwrite = false, keepOwners = process.geteuid?.() === 0 } = options;
   const directory = resolve(options.directory);
   try {
-    await mkdir(directory, { recursive: true, mode: 0o700 });
+    await makeDirectories(directory, 0o700);
     const tree = new Tree(await realpath(directory, { encoding: 'buffer' }), keepOwners);
     const missing = await missingFiles(files, tree, overwrite);
     // Parents first.

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { mkdir, open, rm } from 'node:fs/promises';
+import { open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { freeBuffer } from '../../base/free-buffer.ts';
@@ -19,6 +19,7 @@ import type { DeltaEntry, LeaseEntry } from '../../repository/inventory.ts';
 import { deltaKey } from '../../repository/object-key.ts';
 import { readAhead, WriteBehind } from '../../base/file-copy/copy-with-hash.ts';
 import { blaming, DamagedObjectError } from '../../base/damaged-object.ts';
+import { makeDirectories } from '../../base/make-directories.ts';
 import { fetchDeltas } from '../restore/fetch-deltas.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { checkDeltaObject } from '../verify/check-delta-object.ts';
@@ -76,7 +77,7 @@ export async function mergeDeltas(job: MergeJob, options: MergeOptions): Promise
     });
   }
   const scratch = join(scratchDir, `merge-${process.pid}-${randomUUID()}`);
-  await mkdir(scratch, { recursive: true, mode: 0o700 }).catch((cause: unknown) => {
+  await makeDirectories(scratch, 0o700).catch((cause: unknown) => {
     throw new EtcdOpsError('DISK_FAILED', { message: `The scratch directory ${scratch} cannot be created`, cause });
   });
   try {

@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
-import { chmodSync, mkdirSync, readdirSync, readFileSync, statfsSync, statSync, utimesSync } from 'node:fs';
+import { chmodSync, readdirSync, readFileSync, statfsSync, statSync, utimesSync } from 'node:fs';
 import { rename, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { EtcdOpsError } from '../../base/errors.ts';
+import { makeDirectoriesSync } from '../../base/make-directories.ts';
 import type { RunChecksums } from '../../base/run-checksums.ts';
 import type { LowerFile } from '../../formats/bolt/lower-file.ts';
 import { makeScratch, type ScratchDirectory } from '../../base/scratch-directory.ts';
@@ -147,7 +148,7 @@ export class MomentCache {
 /** The values in an etcd are secrets. */
 function makePrivate(path: string): void {
   try {
-    mkdirSync(path, { recursive: true, mode: 0o700 });
+    makeDirectoriesSync(path, 0o700);
     const { uid, mode } = statSync(path);
     const own = process.getuid?.() ?? uid;
     if (uid !== own && own !== 0) {

@@ -2,6 +2,7 @@ import { readdirSync } from 'node:fs';
 import { lstat, mkdir, readdir, rename, rm, rmdir } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { syncDirectory } from '../../base/atomic-file.ts';
+import { makeDirectories } from '../../base/make-directories.ts';
 import { occupies, WORK_INSIDE } from '../../formats/datadir/broken-name.ts';
 import { systemErrorCode } from '../../storage/common/local-errors.ts';
 import { Claim, isAtWork, readMarker, type StageMarker } from './stage-marker.ts';
@@ -247,7 +248,7 @@ async function isEmptyDirectory(target: string): Promise<boolean> {
  */
 async function makeParents(target: string): Promise<string[]> {
   const parent = dirname(target);
-  const first = await mkdir(parent, { recursive: true, mode: 0o755 });
+  const first = await makeDirectories(parent, 0o755);
   if (first === undefined) return [];
   const made: string[] = [];
   for (let path = parent; path.length >= first.length; path = dirname(path)) made.push(path);

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { mkdir, open, rm } from 'node:fs/promises';
+import { open, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { Yielder } from '../../base/yielding.ts';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
@@ -12,6 +12,7 @@ import { readStoreInfo, ROW_BUCKET } from '../../formats/mvcc/store-info.ts';
 import type { FullEntry } from '../../repository/inventory.ts';
 import { readAhead, SnapshotHasher } from '../../base/file-copy/copy-with-hash.ts';
 import { asUnopened, blaming, DamagedObjectError } from '../../base/damaged-object.ts';
+import { makeDirectories } from '../../base/make-directories.ts';
 import { fetchFull, isStoredPlain } from '../restore/fetch-full.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 
@@ -38,7 +39,7 @@ export async function checkFullObject(options: CheckFullOptions): Promise<void> 
     return await blaming(full.key, async () => await checkDatabase(local, full, signal));
   }
   const path = join(scratchDir, `full-${process.pid}-${randomUUID()}`, 'db');
-  await mkdir(dirname(path), { recursive: true, mode: 0o700 });
+  await makeDirectories(dirname(path), 0o700);
   try {
     const { onBytes } = options;
     const watched = onBytes === undefined ? {} : { onBytes };

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { mkdir, rm, statfs } from 'node:fs/promises';
+import { rm, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describeError, EtcdOpsError } from '../../base/errors.ts';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
@@ -11,6 +11,7 @@ import type { FullEntry, TimelineInventory } from '../../repository/inventory.ts
 import { planRestore, type RestorePlan } from '../../repository/plan-restore.ts';
 import type { ProofComparison, ProofRecord } from '../../repository/proof-record.ts';
 import { DamagedObjectError } from '../../base/damaged-object.ts';
+import { makeDirectories } from '../../base/make-directories.ts';
 import { fetchFull } from '../restore/fetch-full.ts';
 import type { RestoreReport } from '../restore/restore-options.ts';
 import { restore } from '../restore/restore.ts';
@@ -245,7 +246,7 @@ async function makeScratch(scratch: string, plan: RestorePlan, options: ProveCha
     });
   }
   try {
-    await mkdir(scratch, { recursive: true, mode: 0o700 });
+    await makeDirectories(scratch, 0o700);
     const { bavail, bsize } = await statfs(scratch);
     if (bavail * bsize >= needed + SPACE_LEFT_MIN) return;
   } catch (cause) {

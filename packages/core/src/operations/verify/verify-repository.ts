@@ -8,6 +8,7 @@ import type { DeltaEntry, Inventory, LeaseEntry, TimelineInventory } from '../..
 import { without, type RestorePlan } from '../../repository/plan-restore.ts';
 import type { ProofRecord } from '../../repository/proof-record.ts';
 import { DamagedObjectError } from '../../base/damaged-object.ts';
+import { makeDirectories } from '../../base/make-directories.ts';
 import { DeltaMemory } from '../restore/fetch-deltas.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { ChainWitnesses } from './chain-witnesses.ts';
@@ -92,7 +93,7 @@ class Verification {
     const beganMs = performance.now();
     for (const finding of listingFindings(inventory, this.#scoped.timeline)) this.#note(finding);
     if (depth !== 'quick') {
-      await mkdir(scratchDir, { recursive: true, mode: 0o700 });
+      await makeDirectories(scratchDir, 0o700);
       await this.#readFulls();
       await this.#readDeltas();
       await this.#readLeases();

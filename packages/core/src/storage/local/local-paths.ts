@@ -3,6 +3,7 @@ import { lchown, mkdir, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { syncDirectory } from '../../base/atomic-file.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
+import { makeDirectories } from '../../base/make-directories.ts';
 import { isNotThere, systemErrorCode } from '../common/local-errors.ts';
 
 /** Prefix of files that are being written. It begins with a dot, which no part of a key does. */
@@ -80,7 +81,18 @@ export class DirectoryMaker {
   }
 
   async #makeRoot(): Promise<string> {
-    const firstMade = await mkdir(this.#root, { recursive: true, mode: DIRECTORY_MODE });
+    const firstMade = await makeDirectories(this.#root, DIRECTORY_MODE).catch((cause: unknown) => {
+      // `storeError` would take this code for a missing object.
+      if (systemErrorCode(cause) !== 'ENOENT') throw cause;
+      throw new EtcdOpsError('STORE_FAILED', {
+        message: {
+          en: `The bucket directory ${this.#root} cannot be created`,
+          zh: `无法创建 bucket 目录 ${this.#root}`,
+        },
+        remedy: { en: 'Name a directory on a disk.', zh: '请指定磁盘上的目录。' },
+        cause,
+      });
+    });
     const top = dirname(firstMade ?? this.#root);
     for (let made = this.#root; made !== top; made = dirname(made)) await syncDirectory(dirname(made));
     this.#durable.add('');

@@ -1,0 +1,61 @@
+import { mkdirSync, statSync } from 'node:fs';
+import { mkdir, stat } from 'node:fs/promises';
+import { dirname } from 'node:path';
+
+/**
+ * Creates a directory and its missing parents, as `mkdir -p` does. Node's `recursive` option tries for ever where a parent exists but
+ * takes no entries: below /proc, or in a working directory that was deleted.
+ * @returns the topmost directory that was created; undefined if all existed.
+ */
+export async function makeDirectories(path: string, mode = 0o777): Promise<string | undefined> {
+  try {
+    return await makeOne(path, mode);
+  } catch (error) {
+    if (!lacksParent(path, error)) throw error;
+    const top = await makeDirectories(dirname(path), mode);
+    const own = await makeOne(path, mode);
+    return top ?? own;
+  }
+}
+
+/** The blocking form of `makeDirectories`. */
+export function makeDirectoriesSync(path: string, mode = 0o777): void {
+  try {
+    makeOneSync(path, mode);
+  } catch (error) {
+    if (!lacksParent(path, error)) throw error;
+    makeDirectoriesSync(dirname(path), mode);
+    makeOneSync(path, mode);
+  }
+}
+
+function lacksParent(path: string, error: unknown): boolean {
+  return (error as NodeJS.ErrnoException).code === 'ENOENT' && dirname(path) !== path;
+}
+
+/** A directory that exists need not fail with EEXIST: some file systems check the rights first. */
+async function makeOne(path: string, mode: number): Promise<string | undefined> {
+  try {
+    await mkdir(path, mode);
+    return path;
+  } catch (error) {
+    if ((await stat(path).catch(() => undefined))?.isDirectory()) return undefined;
+    throw error;
+  }
+}
+
+function makeOneSync(path: string, mode: number): void {
+  try {
+    mkdirSync(path, mode);
+  } catch (error) {
+    if (!isDirectorySync(path)) throw error;
+  }
+}
+
+function isDirectorySync(path: string): boolean {
+  try {
+    return statSync(path).isDirectory();
+  } catch {
+    return false;
+  }
+}
