@@ -444,6 +444,14 @@ describe('without any server', () => {
     expect(result.stderr).toContain('Did you mean --bucket?');
   });
 
+  test('a working directory that was deleted is named', async () => {
+    const through = ['sh', '-c', 'cd "$(mktemp -d)" && rmdir "$PWD" && exec "$@"', 'sh'];
+    const args = ['restore', '--data-dir', 'etcd'];
+    const expected = { code: 'USAGE', exitCode: 2, says: /working directory was deleted/ };
+    expectFailure(await runCli(args, { through }), expected);
+    expectChineseFailure(await runCli(args, { through, env: CHINESE }), expected);
+  });
+
   test('a misspelt command names the nearest one', async () => {
     expectFailure(await runCli(['snapshott']), {
       code: 'USAGE',

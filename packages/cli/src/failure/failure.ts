@@ -23,10 +23,11 @@ export interface FailureDocument extends FailureDescription {
 
 /** Prints what happened, why and what to do; returns the exit code of the failure. */
 export function reportFailure(
-  error: unknown,
+  thrown: unknown,
   output: { write(text: string): unknown },
   audience: FailureAudience = { language: 'en', format: 'text' },
 ): number {
+  const error = lacksWorkingDirectory(thrown) ? noWorkingDirectory() : thrown;
   if (audience.format === 'json') {
     const document = failureDocument(error, audience.language);
     output.write(`${JSON.stringify({ error: document })}\n`);
@@ -45,6 +46,27 @@ export function reportFailure(
   const told = describeFailureIn(audience.language, error);
   output.write(told === undefined ? failureText(error, english) : failureTextZh(error, { told, english }));
   return error.exitCode;
+}
+
+/** Node throws this wherever a relative path is resolved. */
+function lacksWorkingDirectory(error: unknown): boolean {
+  const { code, syscall } = (error ?? {}) as Partial<NodeJS.ErrnoException>;
+  return code === 'ENOENT' && syscall === 'uv_cwd';
+}
+
+function noWorkingDirectory(): UsageError {
+  return new UsageError([
+    {
+      message: {
+        en: 'The working directory was deleted, so relative paths lead nowhere',
+        zh: '当前工作目录已被删除，无法解析相对路径',
+      },
+      remedy: {
+        en: 'Change to a directory that exists, and run the command again.',
+        zh: '请切换到存在的目录，再重新运行该命令。',
+      },
+    },
+  ]);
 }
 
 function failureText({ code, exitCode }: EtcdOpsError, { message, why, remedy }: FailureDescription): string {
