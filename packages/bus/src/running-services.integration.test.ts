@@ -1,12 +1,17 @@
 import { eventually, NATS_VERSIONS } from '@etcd-ops/test-kit';
+import { AckPolicy } from 'nats';
+import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { followStream } from './follow-stream.ts';
-import { DONE_SUBJECTS, HISTORY_STREAM, watcherKey } from './names.ts';
+import { DONE_SUBJECTS, HISTORY_STREAM, taskDurable, taskFilter, TASKS_STREAM, watcherKey } from './names.ts';
 import { runningServices } from './running-services.ts';
 import { owners } from './state.ts';
 import { runTasks } from './tasks/run-tasks.ts';
 import { connectAs, twoAccountsOrSkip } from './testing/two-accounts.ts';
 import { ensureTopology } from './topology.ts';
+
+/** One more than a page of nats-server's list of consumers. */
+const POOLS = 257;
 
 describe.each(NATS_VERSIONS)('nats-server %s', (version) => {
   test('a service counts as running while an instance does its work, checked with the permissions of a restorer', async (context) => {
@@ -39,5 +44,65 @@ describe.each(NATS_VERSIONS)('nats-server %s', (version) => {
     expect(await runningServices(restorer)).toMatchObject({ ...seen, scheduler: false, uploader: false });
     // With the permissions of an older version, services that cannot be looked up are omitted.
     expect(await runningServices(watcher)).toEqual({ watcher: true });
+  });
+
+  test('services are unknown, not missing, when NATS refuses to list their consumers', async (context) => {
+    await using server = await twoAccountsOrSkip(context, version);
+    await using operator = await connectAs(server, 'operator');
+    await ensureTopology(operator, { part: 'core' });
+    await (await operator.jsm()).streams.delete(TASKS_STREAM);
+    await using restorer = await connectAs(server, 'restorer');
+    expect(await runningServices(restorer)).toEqual({ scheduler: false, watcher: false });
+  });
+
+  test('a worker is found behind the consumers of many pools', async (context) => {
+    await using server = await twoAccountsOrSkip(context, version);
+    await using operator = await connectAs(server, 'operator');
+    await ensureTopology(operator, { part: 'core' });
+    const { consumers } = await operator.jsm();
+    // The list is sorted by name, so these come before `full`.
+    for (let number = 0; number < POOLS; number++) {
+      const pool = `site${number}`;
+      await consumers.add(TASKS_STREAM, {
+        durable_name: taskDurable('delta', pool),
+        filter_subject: taskFilter('delta', pool),
+        ack_policy: AckPolicy.Explicit,
+        mem_storage: true,
+      });
+    }
+
+    const stop = new AbortController();
+    await using uploader = await connectAs(server, 'uploader');
+    await using restorer = await connectAs(server, 'restorer');
+    const handler = () => Promise.resolve({});
+    const work = runTasks(uploader, { kind: 'full', concurrencyMax: 1, handler, signal: stop.signal });
+    await eventually(async () => (await consumers.info(TASKS_STREAM, 'full').catch(() => undefined))?.num_waiting);
+    const services = await runningServices(restorer);
+    stop.abort();
+    await work;
+    expect(services).toMatchObject({ uploader: true, maintainer: false });
+  });
+
+  test('readers of the history that leave during a check do not disturb it', async (context) => {
+    await using server = await twoAccountsOrSkip(context, version);
+    await using operator = await connectAs(server, 'operator');
+    await ensureTopology(operator, { part: 'core' });
+    await using restorer = await connectAs(server, 'restorer');
+    const { consumers } = await operator.jsm();
+
+    const stop = new AbortController();
+    async function comeAndGo(name: string): Promise<void> {
+      while (!stop.signal.aborted) {
+        await consumers.add(HISTORY_STREAM, { name, ack_policy: AckPolicy.None, mem_storage: true });
+        await consumers.delete(HISTORY_STREAM, name);
+      }
+    }
+    const readers = ['a', 'b', 'c', 'd'].map(comeAndGo);
+    const checks = await Promise.allSettled(
+      Array.from({ length: 200 }, (_, index) => delay(index * 2).then(() => runningServices(restorer))),
+    );
+    stop.abort();
+    await Promise.all(readers);
+    for (const check of checks) expect(check).toMatchObject({ status: 'fulfilled', value: { scheduler: false } });
   });
 });

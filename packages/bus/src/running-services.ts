@@ -1,4 +1,4 @@
-import { NatsError, type ConsumerInfo } from 'nats';
+import { NatsError, type ApiError, type ConsumerInfo } from 'nats';
 import { setTimeout as delay } from 'node:timers/promises';
 import { toBusError } from './bus-error.ts';
 import type { Bus } from './connection.ts';
@@ -7,6 +7,19 @@ import { owners } from './state.ts';
 
 /** Whether at least one instance of each service runs, by service name. Services whose state could not be determined are absent. */
 export type RunningServices = Record<string, boolean>;
+
+/** An answer of `jsConsumerListRequest` in nats-server's `jetstream_api.go`. */
+interface ConsumerPage {
+  /** Set in a refusal, which also has an empty list of consumers. */
+  error?: ApiError;
+  /** Before 2.10.4, a consumer that is being deleted is listed as null. */
+  consumers: (ConsumerInfo | null)[];
+  /** The consumers whose node did not answer. */
+  missing?: string[];
+  total: number;
+  /** The size of a full page: 256. */
+  limit: number;
+}
 
 /** Kinds of tasks per service. A running worker is recognised by its pull requests for them. */
 const WORKERS: Readonly<Record<string, readonly TaskKind[]>> = {
@@ -56,15 +69,23 @@ function isAsked({ num_waiting, num_ack_pending }: ConsumerInfo): boolean {
 }
 
 /**
- * Returns undefined when the list is not available or incomplete: the permissions are those of an older version, or a NATS node is down.
+ * Returns undefined when the list is not available or incomplete: the permissions are those of an older version, JetStream refuses to
+ * answer, or a NATS node is down.
  */
 async function consumersOf(bus: Bus, stream: string): Promise<ConsumerInfo[] | undefined> {
+  const found: ConsumerInfo[] = [];
   try {
-    // The client's own list does not report nodes that failed to answer.
-    const timeout = bus.requestTimeoutMs;
-    const answer = await bus.nc.request(`$JS.API.CONSUMER.LIST.${stream}`, '{"offset":0}', { timeout });
-    const { consumers, missing } = answer.json<{ consumers?: ConsumerInfo[]; missing?: string[] }>();
-    return (missing ?? []).length === 0 ? consumers : undefined;
+    for (let offset = 0; ;) {
+      // The client's own list does not report nodes that failed to answer.
+      const answer = await bus.nc.request(`$JS.API.CONSUMER.LIST.${stream}`, JSON.stringify({ offset }), {
+        timeout: bus.requestTimeoutMs,
+      });
+      const { error, consumers, missing = [], total, limit } = answer.json<ConsumerPage>();
+      if (error !== undefined || missing.length > 0) return undefined;
+      found.push(...consumers.filter((one) => one !== null));
+      offset += limit;
+      if (offset >= total) return found;
+    }
   } catch (error) {
     if (error instanceof NatsError && error.isPermissionError()) return undefined;
     throw toBusError(error, `Looking for the services that read ${stream}`);
