@@ -1,13 +1,16 @@
+import type { Language } from '@etcd-ops/messages';
+import { SERVICES } from '@etcd-ops/values';
 import { expect, test } from 'vitest';
 import { renderStatus } from './render-status.ts';
 import type { ClusterStatus } from './cluster-status.ts';
 
 const NOW = Date.parse('2026-11-20T12:00:00Z');
 const iso = (secondsAgo: number): string => new Date(NOW - secondsAgo * 1_000).toISOString();
+const ALL_RUN = Object.fromEntries(SERVICES.map((name) => [name, true]));
 
 function rowsOf(cluster: Partial<ClusterStatus>, running = true): Map<string, string> {
-  const status = { daemon: { running }, clusters: [{ cluster: 'prod', last: {}, failures: [], ...cluster }] };
-  const lines = renderStatus(status, NOW).split('\n');
+  const clusters = [{ cluster: 'prod', last: {}, failures: [], ...cluster }];
+  const lines = renderStatus({ daemon: { running }, services: ALL_RUN, clusters }, NOW).split('\n');
   return new Map(lines.map((line) => [line.split(/ {2,}/)[0]!.trim(), line.replace(/^.*? {2,}/, '')]));
 }
 
@@ -22,15 +25,24 @@ const STORED = {
   failedProofs: [],
 };
 
+function linesOf(services: Record<string, boolean> | undefined, language: Language = 'en'): string[] {
+  const status = { daemon: { running: true }, ...(services && { services }), clusters: [] };
+  return renderStatus(status, NOW, language).split('\n');
+}
+
 test('a missing service is reported first, with the way to start it', () => {
-  const told = (services?: Record<string, boolean>): string[] =>
-    renderStatus({ daemon: { running: true }, ...(services && { services }), clusters: [] }, NOW).split('\n');
-  expect(told({ uploader: false, watcher: true, scheduler: false })).toEqual([
-    'NO UPLOADER RUNS: no full and no delta is stored. Start one: etcd-ops service uploader',
+  expect(linesOf({ ...ALL_RUN, uploader: false, scheduler: false })).toEqual([
     'NO SCHEDULER RUNS: no schedule is followed. Start one: etcd-ops service scheduler',
+    'NO UPLOADER RUNS: no full and no delta is stored. Start one: etcd-ops service uploader',
   ]);
-  expect(told({ uploader: true })).toEqual(['']);
-  expect(told()).toEqual(['']);
+  expect(linesOf(ALL_RUN)).toEqual(['']);
+});
+
+test('services that could not be looked up are named as unknown', () => {
+  const seen = { scheduler: true, watcher: true, uploader: true, restorer: true };
+  expect(linesOf(seen)).toEqual(['It is unknown whether these services run: garbage-collector, maintainer.']);
+  expect(linesOf(seen, 'zh')).toEqual(['无法确定以下服务是否在运行：garbage-collector、maintainer。']);
+  expect(linesOf(undefined)).toEqual([`It is unknown whether these services run: ${SERVICES.join(', ')}.`]);
 });
 
 test('shows what can be restored, what is proven, and how long a restore takes', () => {

@@ -2,6 +2,7 @@ import type { LastDone } from '@etcd-ops/bus';
 import { ERROR_CODES, EtcdOpsError, type ErrorCode } from '@etcd-ops/core';
 import { formatAgo, formatAhead, formatTime, type Language, oneLine, renderTable } from '@etcd-ops/messages';
 import { describeFailureIn, QUOTA_SHARE_HIGH } from '@etcd-ops/actions';
+import { SERVICES } from '@etcd-ops/values';
 import { alarmRows } from './alarm-rows.ts';
 import type { RepositoryStatus } from './repository-status.ts';
 import type { ClusterStatus, Status } from './cluster-status.ts';
@@ -17,7 +18,7 @@ const STATUS_TEXTS: Readonly<Record<Language, StatusTexts>> = { en: STATUS_TEXTS
 /** A mirror reports every few seconds. */
 const MIRROR_SILENT_MS = 60_000;
 
-/** Renders a sentence for each missing service, then a table for each cluster. */
+/** Renders a sentence for each missing service and one for those of unknown state, then a table for each cluster. */
 export function renderStatus(
   { daemon, services = {}, clusters }: Status,
   nowMs: number,
@@ -25,6 +26,7 @@ export function renderStatus(
 ): string {
   const texts = STATUS_TEXTS[language];
   const missing = Object.keys(services).filter((name) => services[name] === false);
+  const unknown = daemon.running ? SERVICES.filter((name) => services[name] === undefined) : [];
   const tables = clusters.map((cluster) => {
     const rows = new StatusRows(cluster, nowMs, language);
     return renderTable([cluster.cluster, ''], daemon.running ? rows.live() : rows.stored());
@@ -32,6 +34,7 @@ export function renderStatus(
   return [
     ...(daemon.running ? [] : [texts.daemonSilent]),
     ...(missing.length === 0 ? [] : [missing.map(texts.serviceMissing).join('\n')]),
+    ...(unknown.length === 0 ? [] : [texts.servicesUnknown(unknown)]),
     ...tables,
   ].join('\n\n');
 }

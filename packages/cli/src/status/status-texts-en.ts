@@ -49,6 +49,7 @@ export const STATUS_TEXTS_EN: StatusTexts = {
   daemonSilent: 'The daemon does not answer: this is what the repository shows.',
   serviceMissing: (service) =>
     `NO ${service.toUpperCase()} RUNS: ${WORK_OF[service] ?? 'its work is not done'}. Start one: etcd-ops service ${service}`,
+  servicesUnknown: (services) => `It is unknown whether these services run: ${services.join(', ')}.`,
   notWatched: 'no watcher captures this cluster',
   watchedBy: (watcher, since) => `by ${watcher} since ${since}`,
   watching: (by) => `watching, ${by}`,

@@ -59,6 +59,7 @@ export const STATUS_TEXTS_ZH: StatusTexts = {
   daemonSilent: '守护进程没有响应：以下仅为仓库中的内容。',
   serviceMissing: (service) =>
     `没有运行中的 ${service}：${WORK_OF[service] ?? '其工作无人执行'}。启动：etcd-ops service ${service}`,
+  servicesUnknown: (services) => `无法确定以下服务是否在运行：${services.join('、')}。`,
   notWatched: '没有 watcher 捕获该集群',
   watchedBy: (watcher, since) => `由 ${watcher} 执行，始于 ${since}`,
   watching: (by) => `进行中，${by}`,

@@ -11,6 +11,7 @@ export interface StatusTexts {
   readonly dated: (time: string, distance: string) => string;
   readonly daemonSilent: string;
   readonly serviceMissing: (service: string) => string;
+  readonly servicesUnknown: (services: readonly string[]) => string;
   readonly notWatched: string;
   readonly watchedBy: (watcher: string, since: string) => string;
   readonly watching: (by: string) => string;
