@@ -5,21 +5,23 @@ import { randomInt } from 'node:crypto';
 
 /**
  * Below the range from which operating systems assign ports: so no connection or other server can take a port while its server starts or
- * restarts.
+ * restarts. Above 10080, the highest port to which `fetch` and browsers refuse to connect (Fetch standard, "Port blocking").
  */
-const FIRST = 10_000;
-const LAST = 15_999;
+export const FIRST_PORT = 10_081;
+export const LAST_PORT = 15_999;
 
 /** Random start, so that processes try different ports. */
-let next = randomInt(FIRST, LAST + 1);
+let next = randomInt(FIRST_PORT, LAST_PORT + 1);
 
 /** Returns `count` different free ports, which this function gives to no other process while this one runs. */
 export async function freePorts(count: number): Promise<number[]> {
   const ports: number[] = [];
   for (let tries = 0; ports.length < count; tries++) {
-    if (tries > LAST - FIRST) throw new Error(`There are no ${count} free ports from ${FIRST} to ${LAST}`);
+    if (tries > LAST_PORT - FIRST_PORT) {
+      throw new Error(`There are no ${count} free ports from ${FIRST_PORT} to ${LAST_PORT}`);
+    }
     const port = next;
-    next = port === LAST ? FIRST : port + 1;
+    next = port === LAST_PORT ? FIRST_PORT : port + 1;
     if ((await reserve(port)) && (await isFree(port))) ports.push(port);
   }
   return ports;
