@@ -113,6 +113,14 @@ test('a secret for a format without signatures is refused', async () => {
   await expect(chat.send('hello')).rejects.toMatchObject({ code: 'CONFIG_INVALID' });
 });
 
+test('a port that fetch never connects to is named as the cause', async () => {
+  const settings = notificationsSchema.parse({ webhook: { url: 'http://127.0.0.1:10080/send?access_token=t0ken' } });
+  const sent = new Webhook(settings.webhook!, settings, systemClock).send(notificationOf(['hello']), signal);
+  await expect(sent).rejects.toMatchObject({
+    message: 'The webhook needs another port: Node.js blocks HTTP requests to port 10080',
+  });
+});
+
 test('only the hosts of the services have their formats', () => {
   const formats = ['oapi.dingtalk.com', 'oapi.dingtalk.com.example'].map((host) =>
     chatFormatOf(new URL(`https://${host}/`)),

@@ -65,6 +65,12 @@ export class Webhook {
       if (chat === undefined) await response.body?.cancel();
       else answer = await beginningOf(response);
     } catch (error) {
+      if (isBlockedPort(error)) {
+        throw new DeliveryError(
+          `The webhook needs another port: Node.js blocks HTTP requests to port ${url.port}`,
+          true,
+        );
+      }
       throw new DeliveryError(`The webhook does not answer: ${reasonOf(error)}`, true);
     }
     const { status } = response;
@@ -73,6 +79,11 @@ export class Webhook {
     const isPassing = status >= 500 || status === 408 || status === 429;
     throw new DeliveryError(`The webhook answers ${status}`, isPassing, chat && status === 429 ? askedMs : undefined);
   }
+}
+
+/** `fetch` refuses ports such as 6000 and 10080 (Fetch standard, "Port blocking") with an error that has no code. */
+function isBlockedPort(error: unknown): boolean {
+  return error instanceof Error && error.cause instanceof Error && error.cause.message === 'bad port';
 }
 
 async function beginningOf({ body }: Response): Promise<string> {
