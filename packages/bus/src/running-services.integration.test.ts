@@ -3,10 +3,11 @@ import { AckPolicy } from 'nats';
 import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { followStream } from './follow-stream.ts';
-import { DONE_SUBJECTS, HISTORY_STREAM, taskDurable, taskFilter, TASKS_STREAM, watcherKey } from './names.ts';
+import { ANY_POOL, DONE_SUBJECTS, HISTORY_STREAM, taskDurable, taskFilter, TASKS_STREAM, watcherKey } from './names.ts';
 import { runningServices } from './running-services.ts';
 import { owners } from './state.ts';
 import { runTasks } from './tasks/run-tasks.ts';
+import { isPoolServed } from './tasks/served-pools.ts';
 import { connectAs, twoAccountsOrSkip } from './testing/two-accounts.ts';
 import { ensureTopology } from './topology.ts';
 
@@ -76,7 +77,7 @@ describe.each(NATS_VERSIONS)('nats-server %s', (version) => {
     await using restorer = await connectAs(server, 'restorer');
     const handler = () => Promise.resolve({});
     const work = runTasks(uploader, { kind: 'full', concurrencyMax: 1, handler, signal: stop.signal });
-    await eventually(async () => (await consumers.info(TASKS_STREAM, 'full').catch(() => undefined))?.num_waiting);
+    await eventually(() => isPoolServed(operator, { kind: 'full', pool: ANY_POOL }));
     const services = await runningServices(restorer);
     stop.abort();
     await work;
