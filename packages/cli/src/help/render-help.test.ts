@@ -2,9 +2,10 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { COMMANDS } from '../commands/command-list.ts';
 import { flagsOf } from '../options/flag-index.ts';
+import { SECTIONS } from '../options/sections.ts';
 import { EXIT_CODES } from './exit-codes.ts';
 import { displayWidth, type Language, languageOf, wrap } from '@etcd-ops/messages';
-import { renderCommandHelp, renderProgramHelp } from './render-help.ts';
+import { flagRow, renderCommandHelp, renderProgramHelp } from './render-help.ts';
 
 const WIDTH = 100;
 
@@ -16,10 +17,33 @@ function pages(language: Language, width = WIDTH): string[] {
   ];
 }
 
+function fixture(name: string): string {
+  return join(import.meta.dirname, 'fixtures', name);
+}
+
+/** Lists each group of flags once, one line for each flag. A flag that commands word differently has a line for each wording. */
+function flagGroups(language: Language): string {
+  const groups = Map.groupBy(
+    COMMANDS.flatMap((command) => flagsOf(command).map((named) => ({ command, named }))),
+    ({ command, named: { flag } }) => (flag.section === undefined ? command.name : SECTIONS[flag.section][language]),
+  );
+  const texts = [...groups].map(([heading, members]) => {
+    const lines = members.map(({ named }) => flagRow(named, language)).map(({ left, right }) => `${left}  ${right}\n`);
+    return `${heading}\n${[...new Set(lines)].join('')}`;
+  });
+  return texts.join('\n');
+}
+
 describe.each(['en', 'zh'] as const)('help in %s', (language) => {
-  test('matches its snapshot (vitest -u after an intended change)', async () => {
-    const text = pages(language).join(`${'='.repeat(WIDTH)}\n`);
-    await expect(text).toMatchFileSnapshot(join(import.meta.dirname, 'fixtures', `help.${language}.txt`));
+  test('the pages match their snapshot (vitest -u after an intended change)', async () => {
+    const options = { language, width: WIDTH };
+    const withoutFlags = COMMANDS.map((command) => renderCommandHelp({ ...command, flags: {} }, options));
+    const text = [renderProgramHelp(COMMANDS, '0.0.0', options), ...withoutFlags].join(`${'='.repeat(WIDTH)}\n`);
+    await expect(text).toMatchFileSnapshot(fixture(`help.${language}.txt`));
+  });
+
+  test('the flags match their snapshot (vitest -u after an intended change)', async () => {
+    await expect(flagGroups(language)).toMatchFileSnapshot(fixture(`flags.${language}.txt`));
   });
 
   test.each([50, 80, 100])('fits a terminal of %i columns, except where a single word is longer', (width) => {
