@@ -26,7 +26,7 @@ import {
   findBinary,
 } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startEtcdOps } from '../run-etcd-ops.ts';
+import { startEtcdOps } from '../fixture/run-etcd-ops.ts';
 import { offeredRepair, runCopied } from './offered-commands.ts';
 import { startWithUi, type RunningUi } from './start-ui.ts';
 

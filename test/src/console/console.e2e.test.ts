@@ -3,7 +3,7 @@ import type { Timeline, TreePage } from '@etcd-ops/http-api';
 import { skipFor, missingServers, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startEtcdOps } from '../run-etcd-ops.ts';
+import { startEtcdOps } from '../fixture/run-etcd-ops.ts';
 import {
   arrowTo,
   builtPages,

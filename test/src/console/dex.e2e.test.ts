@@ -14,7 +14,7 @@ import {
 } from '@etcd-ops/test-kit';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startEtcdOps, type RunningCommand } from '../run-etcd-ops.ts';
+import { startEtcdOps, type RunningCommand } from '../fixture/run-etcd-ops.ts';
 import { newPage } from './check-pages.ts';
 import { missingBrowser, openBrowser } from './open-browser.ts';
 

@@ -13,7 +13,7 @@ import {
 } from '@etcd-ops/test-kit';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startEtcdOps } from '../run-etcd-ops.ts';
+import { startEtcdOps } from '../fixture/run-etcd-ops.ts';
 import { arrowTo, checkPage, pressByKeyboard, tabTo, imageForManual } from './check-pages.ts';
 import { missingBrowser, openBrowser } from './open-browser.ts';
 import { startUi, type RunningUi } from './start-ui.ts';

@@ -18,7 +18,7 @@ import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { findNatsCli } from '../fleet/nats-cli.ts';
 import { startService, type ServiceProcess } from '../fleet/run-services.ts';
-import { runEtcdOps } from '../run-etcd-ops.ts';
+import { runEtcdOps } from '../fixture/run-etcd-ops.ts';
 import { holdingProxy, type HoldingProxy } from '../undelete/holding-proxy.ts';
 import { checkPage, newPage, pressByKeyboard, typeByKeyboard } from './check-pages.ts';
 import { offeredRepair, runCopied } from './offered-commands.ts';

@@ -5,7 +5,7 @@ import type { Browser, Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { namespaceObjects, OVENS } from '../kubernetes/namespace-objects.ts';
 import { findApiServer, NO_API_SERVER, startKubernetes, type TestKubernetes } from '../kubernetes/start-kubernetes.ts';
-import { startEtcdOps } from '../run-etcd-ops.ts';
+import { startEtcdOps } from '../fixture/run-etcd-ops.ts';
 import { checkPage, openInTree, pressByKeyboard, typeByKeyboard } from './check-pages.ts';
 import { runCopied } from './offered-commands.ts';
 import { missingBrowser, openBrowser } from './open-browser.ts';

@@ -1,6 +1,6 @@
 import { eventually } from '@etcd-ops/test-kit';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
-import { startEtcdOps, type RunningCommand } from '../run-etcd-ops.ts';
+import { startEtcdOps, type RunningCommand } from '../fixture/run-etcd-ops.ts';
 import { newPage } from './check-pages.ts';
 
 export interface RunningUi extends AsyncDisposable {

@@ -3,7 +3,7 @@ import { undescribedPaths } from '@etcd-ops/docs';
 import { LocalStore, readInventory } from '@etcd-ops/core';
 import { eventually, missingServers, QUIET_SCHEDULE, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { runEtcdOps, startEtcdOps } from '../run-etcd-ops.ts';
+import { runEtcdOps, startEtcdOps } from '../fixture/run-etcd-ops.ts';
 
 const reason = missingServers();
 const WAIT = { timeoutMs: 60_000 };

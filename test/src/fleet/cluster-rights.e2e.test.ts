@@ -3,7 +3,7 @@ import { clusterSpecSchema } from '@etcd-ops/bus';
 import { clusterRecordKey, encodeClusterRecord, LocalStore } from '@etcd-ops/core';
 import { findBinary, missingBinary, startNats, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { runEtcdOps } from '../run-etcd-ops.ts';
+import { runEtcdOps } from '../fixture/run-etcd-ops.ts';
 
 test('with minimal permissions an operator rebuilds a fleet and changes its clusters; a read-only user cannot', async (context) => {
   if (findBinary('nats-server') === undefined) return context.skip(missingBinary('nats-server'));

@@ -10,7 +10,7 @@ import {
 } from '@etcd-ops/bus';
 import { createNatsOperator, eventually, findBinary, missingBinary, startNats, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { runEtcdOps } from '../run-etcd-ops.ts';
+import { runEtcdOps } from '../fixture/run-etcd-ops.ts';
 import { startService } from './run-services.ts';
 
 const SERVICES = ['scheduler', 'watcher', 'uploader', 'garbage-collector', 'maintainer', 'restorer'];

@@ -9,7 +9,7 @@ import {
   tempDir,
 } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { startEtcdOps } from '../run-etcd-ops.ts';
+import { startEtcdOps } from '../fixture/run-etcd-ops.ts';
 import { findNatsCli, runNats } from './nats-cli.ts';
 
 const WAIT = { timeoutMs: 60_000, intervalMs: 250 };

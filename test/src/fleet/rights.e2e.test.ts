@@ -27,7 +27,7 @@ import {
 import { expect, test } from 'vitest';
 import { missingPrometheus, startPrometheus } from '../observe/prometheus.ts';
 import { prometheusSees } from '../observe/prometheus-sees.ts';
-import { runEtcdOps } from '../run-etcd-ops.ts';
+import { runEtcdOps } from '../fixture/run-etcd-ops.ts';
 import { startService, type ServiceProcess } from './run-services.ts';
 
 const SERVICES = ['scheduler', 'watcher', 'uploader', 'garbage-collector', 'maintainer', 'restorer'];

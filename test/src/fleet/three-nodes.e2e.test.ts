@@ -27,7 +27,7 @@ import { expect, test } from 'vitest';
 import { checkDeltas } from '../chaos/checks/repository-check.ts';
 import { StreamAudit } from '../chaos/checks/stream-audit.ts';
 import { clustersOf } from '../chaos/world/watchers.ts';
-import { runEtcdOps } from '../run-etcd-ops.ts';
+import { runEtcdOps } from '../fixture/run-etcd-ops.ts';
 import { startService, type ServiceProcess } from './run-services.ts';
 import { leaderOf, NODES, startNodes, whenReplicasAreCurrent, whenStreamsAreLed } from './three-nodes.ts';
 

@@ -6,7 +6,7 @@ import { etcdVersions, missingServers, skipFor, startEtcd, tempDir, type TempDir
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { untilStored } from '../restore/busy-load.ts';
 import { judgeRestored, type LostCluster } from '../restore/judge-restored.ts';
-import { runEtcdOps, startEtcdOps } from '../run-etcd-ops.ts';
+import { runEtcdOps, startEtcdOps } from '../fixture/run-etcd-ops.ts';
 import type { RecordedRelease } from './record-release.ts';
 
 const FIXTURES = join(import.meta.dirname, 'fixtures');

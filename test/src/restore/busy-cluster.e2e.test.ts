@@ -1,7 +1,7 @@
 import { Random } from '@etcd-ops/core';
 import { etcdVersions, missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { startEtcdOps } from '../run-etcd-ops.ts';
+import { startEtcdOps } from '../fixture/run-etcd-ops.ts';
 import { BusyLoad, storedRevision, untilSampled, untilStored } from './busy-load.ts';
 import { judgeRestored } from './judge-restored.ts';
 

@@ -4,7 +4,7 @@ import { BoltFile, hashKV, LocalStore, readInventory, restoreAround } from '@etc
 import { EtcdMember, openEtcd3 } from '@etcd-ops/etcd-client';
 import { initialClusterOf, planMembers, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect } from 'vitest';
-import { runEtcdOps } from '../run-etcd-ops.ts';
+import { runEtcdOps } from '../fixture/run-etcd-ops.ts';
 import type { Checkpoint } from './busy-load.ts';
 
 export interface LostCluster {

@@ -4,7 +4,7 @@ import { connectBus, inboxPrefix, type Bus } from '@etcd-ops/bus';
 import { openEtcd3 } from '@etcd-ops/etcd-client';
 import { S3Server, startEtcd, startNats, type TempDir, type TestEtcd, type TestNats } from '@etcd-ops/test-kit';
 import { startService, type ServiceProcess } from '../fleet/run-services.ts';
-import { runEtcdOps, type CommandResult } from '../run-etcd-ops.ts';
+import { runEtcdOps, type CommandResult } from '../fixture/run-etcd-ops.ts';
 import { splitLogin } from './nats-logins.ts';
 import { recordingProxy, type RecordingProxy } from './recording-proxy.ts';
 import { SecretFiles } from './secret-files.ts';

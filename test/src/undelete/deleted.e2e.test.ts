@@ -14,7 +14,7 @@ import { checkPage } from '../console/check-pages.ts';
 import { missingBrowser, openBrowser } from '../console/open-browser.ts';
 import { startUi } from '../console/start-ui.ts';
 import { runCli, type CliResult } from '../failures/run-cli.ts';
-import { startEtcdOps, type RunningCommand } from '../run-etcd-ops.ts';
+import { startEtcdOps, type RunningCommand } from '../fixture/run-etcd-ops.ts';
 
 const PATIENCE = { timeoutMs: 180_000 };
 const VALUE = 'a-value-that-no-alarm-has';

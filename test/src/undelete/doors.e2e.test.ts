@@ -20,7 +20,7 @@ import { startUi, type RunningUi } from '../console/start-ui.ts';
 import { CHINESE, expectFailure, runCli, type CliResult } from '../failures/run-cli.ts';
 import { startService } from '../fleet/run-services.ts';
 import { undoArguments } from '../rollback/run-rollback.ts';
-import { startEtcdOps } from '../run-etcd-ops.ts';
+import { startEtcdOps } from '../fixture/run-etcd-ops.ts';
 
 const PATIENCE = { timeoutMs: 180_000 };
 const reason = missingServers();

@@ -6,7 +6,7 @@ import { EtcdKeys } from '@etcd-ops/etcd-client';
 import { eventually, Random, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { runCli } from '../failures/run-cli.ts';
 import type { RunRollback } from '../rollback/run-rollback.ts';
-import { startEtcdOps } from '../run-etcd-ops.ts';
+import { startEtcdOps } from '../fixture/run-etcd-ops.ts';
 import { causeAccident, LOCK_TTL_SECONDS, type Accident, type AccidentWorld, type Stored } from './accidents.ts';
 import { rollbackRound, type RollbackStory } from './rollback-round.ts';
 

@@ -1,0 +1,107 @@
+import {
+  etcdVersions,
+  eventually,
+  findBinary,
+  initialClusterOf,
+  missingBinary,
+  planMembers,
+  startEtcd,
+  tempDir,
+} from '@etcd-ops/test-kit';
+import { expect, test } from 'vitest';
+import { runEtcdOps, startEtcdOps, type CommandResult, type RunningCommand } from '../fixture/run-etcd-ops.ts';
+
+const reason =
+  etcdVersions().length === 0
+    ? missingBinary('etcd')
+    : findBinary('nats-server') === undefined
+      ? missingBinary('nats-server')
+      : undefined;
+
+test('two clusters with one name: the second waits, takes over from a killed daemon, and neither host gets the data of the other', async (context) => {
+  if (reason !== undefined) return context.skip(reason);
+  await using scratch = tempDir();
+  const repository = ['--bucket', scratch.file('backups'), '--cluster-name', 'prod'];
+  const first = await planMembers(1, scratch.file('first'));
+  const second = await planMembers(1, scratch.file('second'));
+  await using one = await startEtcd({ members: first });
+  await using two = await startEtcd({ members: second });
+  for (let index = 0; index < 8; index++) await one.etcdctl('put', `first${index}`, 'x');
+  await two.etcdctl('put', 'second', 'x');
+  const daemon = (name: string, endpoint: string): RunningCommand =>
+    startEtcdOps(
+      'snapshot',
+      ...repository,
+      '--endpoints',
+      endpoint,
+      '--state-dir',
+      scratch.file(name),
+      '--http',
+      '127.0.0.1:0',
+    );
+  const status = (name: string): Promise<CommandResult> =>
+    runEtcdOps('status', ...repository, '--state-dir', scratch.file(name));
+  /** The timeline of each full. */
+  const fulls = async (): Promise<number[]> => {
+    const { exitCode, stdout } = await runEtcdOps('list', ...repository, '-o', 'json');
+    if (exitCode !== 0) return [];
+    const { timelines } = JSON.parse(stdout) as { timelines: { timeline: number; fulls: unknown[] }[] };
+    return timelines.flatMap((found) => found.fulls.map(() => found.timeline));
+  };
+
+  await using a = daemon('a', one.endpoint);
+  await eventually(async () => (await fulls()).length === 1);
+  await using b = daemon('b', two.endpoint);
+  await eventually(() => b.errors().includes('REPOSITORY_IN_USE'));
+  expect(b.errors()).toContain('--cluster-name prod-2');
+  // The log comes first; what `status` reads follows with the next message to NATS.
+  const waiting = await eventually(async () => {
+    const { stdout: said } = await status('b');
+    return said.includes('is in use by another daemon') && said;
+  });
+  expect(waiting).toMatch(/capture +WAITING/);
+  const once = await runEtcdOps(
+    'snapshot',
+    '--once',
+    ...repository,
+    '--endpoints',
+    two.endpoint,
+    '--state-dir',
+    scratch.file('c'),
+  );
+  expect(once.exitCode, once.stderr).toBe(9);
+  expect(once.stderr).toContain('REPOSITORY_IN_USE');
+  expect(await fulls()).toEqual([1]);
+
+  // Its process is gone, so the other daemon does not have to wait until its record expires.
+  a.child.kill('SIGKILL');
+  await a.result;
+  await eventually(async () => (await fulls()).includes(2));
+  const { stdout } = await eventually(async () => {
+    const found = await runEtcdOps('check', ...repository, '--no-etcd', '--no-probe');
+    return /sudden loss.*etcd-ops unpin/.test(found.stdout) && found;
+  });
+  expect(stdout).toContain('most keys are gone: 1 are left of 8');
+  const across = await runEtcdOps('diff', '5@1', 'latest', ...repository);
+  expect(across.stdout).toMatch(/created.*first7 +\(only in timeline 1\)/);
+  expect(across.stderr).toContain('--timeline 1 compares within that timeline alone.');
+  expect((await runEtcdOps('diff', '2', 'latest', '--timeline', '1', ...repository)).stdout).toMatch(/created.*first7/);
+
+  const membersOf = (plan: typeof first): string[] => [
+    ...['--name', 'm1', '--initial-cluster', initialClusterOf(plan), '--initial-cluster-token', one.token],
+  ];
+  const ensure = (dir: string, plan: typeof first, ...flags: string[]): Promise<CommandResult> =>
+    runEtcdOps('ensure', ...repository, ...membersOf(plan), '--data-dir', scratch.file(dir), '--yes', ...flags);
+  const refused = await ensure('lost', first);
+  expect(refused.exitCode, refused.stderr).toBe(7);
+  expect(refused.stderr).toContain('BACKUP_OF_OTHERS');
+  const own = await ensure('lost', first, '--timeline', '1');
+  expect(own.exitCode, own.stderr).toBe(0);
+  expect(own.stdout).toMatch(/data of +cluster .*members m1, last seen/);
+  const allowed = await ensure('allowed', first, '--allow-other-cluster');
+  expect(allowed.exitCode, allowed.stderr).toBe(0);
+  const other = await ensure('moved', second);
+  expect(other.exitCode, other.stderr).toBe(0);
+  b.child.kill('SIGTERM');
+  expect((await b.result).exitCode).toBe(0);
+});

@@ -1,0 +1,189 @@
+import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
+import { COMMANDS, runProgram } from '@etcd-ops/cli';
+import {
+  skipFor,
+  eventually,
+  freePorts,
+  missingServers,
+  startEtcd,
+  startNats,
+  tempDir,
+  type TempDir,
+  type TestEtcd,
+} from '@etcd-ops/test-kit';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { runCli, type CliOptions, type CliResult } from '../failures/run-cli.ts';
+
+const PASSWORD = 'Marked-7f3a';
+const WAIT = { timeoutMs: 120_000 };
+
+describe('beside a daemon of a cluster with users', skipFor(missingServers()), () => {
+  let scratch: TempDir;
+  let etcd: TestEtcd;
+  let daemon: Promise<CliResult>;
+  let pid: number;
+  let repository: string[];
+
+  /** In an empty folder, as the user of the daemon. */
+  const run = (args: readonly string[], options: CliOptions = {}): Promise<CliResult> =>
+    runCli(args, {
+      cwd: scratch.file('empty'),
+      ...options,
+      env: { XDG_STATE_HOME: scratch.file('state'), ...options.env },
+    });
+  /** As another user, who knows no daemon. */
+  const alone = (env: Record<string, string> = {}): CliOptions => ({ env: { XDG_STATE_HOME: '/dev/null', ...env } });
+  const etcdctl = (...args: string[]): Promise<unknown> => etcd.etcdctl('--user', `root:${PASSWORD}`, ...args);
+
+  beforeAll(async () => {
+    scratch = tempDir();
+    mkdirSync(scratch.file('empty'));
+    etcd = await startEtcd();
+    await etcd.etcdctl('user', 'add', `root:${PASSWORD}`);
+    await etcd.etcdctl('auth', 'enable');
+    await etcdctl('put', '/a', 'one');
+    repository = ['--bucket', scratch.file('bak'), '--cluster-name', 'prod'];
+    const reach = ['--endpoints', etcd.endpoint, '--user', `root:${PASSWORD}`];
+    daemon = run(['snapshot', ...repository, ...reach, '--delta-snapshot-period', '300ms'], {
+      onStarted: (started) => (pid = started),
+      timeoutMs: 600_000,
+    });
+    await eventually(async () => (await run(['get', '/a', ...repository])).exitCode === 0, WAIT);
+  });
+  afterAll(async () => {
+    process.kill(pid, 'SIGTERM');
+    await daemon;
+    await etcd[Symbol.asyncDispose]();
+    await scratch.remove();
+  });
+
+  test("in a container of a fleet, NATS is asked and not the image's state directory", async () => {
+    const [port] = await freePorts(1);
+    const env = { ETCD_OPS_STATE_DIR: scratch.file('empty'), ETCD_OPS_NATS_URL: `nats://127.0.0.1:${port}` };
+    const { stderr } = await run(['get', '/a', '--cluster-name', 'prod'], alone(env));
+    expect(stderr).toContain('ETCD_OPS_NATS_URL');
+    expect(stderr).toContain(`127.0.0.1:${port}`);
+  });
+
+  test('commands find its store, its endpoints and its user', async () => {
+    for (const line of ['list', 'status', 'members list', 'get /a --live', 'list --cluster-name prod']) {
+      const { exitCode, stderr } = await run(line.split(' '));
+      expect(exitCode, stderr).toBe(0);
+      expect(stderr).toContain('etcd-ops: Cluster prod, known from the daemon of ');
+    }
+    const asked = await run(['get', '/a', '--state-dir', scratch.file('bak', '.etcd-ops', 'prod')], alone());
+    expect(asked.stdout, asked.stderr).toBe('/a\none\n');
+  });
+
+  test('backups in ./default.bak come first', async () => {
+    // The daemon may rename a temporary file meanwhile.
+    const filter = (path: string): boolean => !path.includes('/.etcd-ops-tmp-');
+    cpSync(scratch.file('bak', 'prod'), scratch.file('old', 'default.bak', 'prod'), { recursive: true, filter });
+    const { exitCode, stderr } = await run(['list', '--cluster-name', 'prod'], { cwd: scratch.file('old') });
+    expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' });
+  });
+
+  test('the running cluster is read with a password from each source', async () => {
+    const [endpoints, user] = [etcd.endpoint, `root:${PASSWORD}`];
+    writeFileSync(scratch.file('settings.yaml'), JSON.stringify({ endpoints, user }));
+    for (const [args, env] of [
+      [['--endpoints', endpoints, '--user', user], {}],
+      [[], { ETCD_OPS_ENDPOINTS: endpoints, ETCD_OPS_USER: user }],
+      [['--endpoints', endpoints], { ETCDCTL_USER: 'root', ETCDCTL_PASSWORD: PASSWORD }],
+      [['--config', scratch.file('settings.yaml')], {}],
+    ] as const) {
+      const { stdout, stderr } = await run(['get', '/a', '--live', ...args], alone(env));
+      expect(stdout, stderr).toBe('/a\none\n');
+    }
+  });
+
+  test('undelete names its target first, and writes as the user that is typed', async () => {
+    await etcdctl('put', '/b', 'two');
+    await etcdctl('del', '/b');
+    await eventually(async () => (await run(['history', '/b', ...repository])).stdout.includes('delete'), WAIT);
+    const { exitCode, stderr } = await run(['undelete', '/b', '--user', `root:${PASSWORD}`, '--yes']);
+    expect(exitCode, stderr).toBe(0);
+    expect(stderr.split('\n')[1]).toBe(`etcd-ops: Target: etcd at ${etcd.endpoint}`);
+    expect(JSON.stringify(await etcdctl('get', '/b'))).toContain('two');
+  });
+
+  const LINES: Readonly<Record<string, string>> = {
+    check: '--no-probe',
+    cluster: 'add --check',
+    diff: 'latest live',
+    get: '/a --live',
+    history: '/a --live',
+    members: 'remove none --plan',
+    mirror: 'compare --from-cluster',
+    recover: 'space --plan',
+    rollback: '/a --revision 2 --plan',
+    snapshot: '--once',
+    ui: '--port 0',
+    undelete: '/a --revision 2 --plan',
+    v2: 'migrate none',
+    verify: '--against-cluster',
+  };
+
+  test.each(COMMANDS.filter(({ flags }) => 'etcdUsername' in flags))(
+    'etcd-ops $name shows neither a right nor a wrong password',
+    async ({ name, flags }) => {
+      for (const user of [`root:${PASSWORD}`, `root:${PASSWORD}-wrong`]) {
+        const args = [name, ...LINES[name]!.split(' '), '--endpoints', etcd.endpoint, '--user', user];
+        if ('toEndpoints' in flags) args.push('--to-endpoints', etcd.endpoint, '--to-etcd-username', user);
+        if (name === 'snapshot') args.push('--bucket', scratch.file('once'));
+        else if ('bucket' in flags) args.push(...repository);
+        let child: number;
+        const stop = (text: string): void =>
+          void (name === 'ui' && /\n +http:/.test(text) && process.kill(child, 'SIGKILL'));
+        const { stdout, stderr } = await run(args, { ...alone(), onStarted: (one) => (child = one), onStdout: stop });
+        expect(stderr).not.toMatch(/There is no flag|cannot be read/);
+        expect(stdout + stderr).not.toContain(PASSWORD);
+      }
+    },
+  );
+});
+
+test('status finds a daemon that was given a NATS', skipFor(missingServers()), async () => {
+  await using scratch = tempDir();
+  await using etcd = await startEtcd();
+  await using nats = await startNats();
+  const options = { cwd: scratch.path, env: { XDG_STATE_HOME: scratch.file('state') } };
+  const started = Promise.withResolvers<number>();
+  const args = ['snapshot', '--bucket', scratch.file('bak'), '--endpoints', etcd.endpoint, '--nats', nats.url];
+  const daemon = runCli(args, { ...options, onStarted: started.resolve, timeoutMs: 600_000 });
+  try {
+    await eventually(async () => {
+      const { exitCode, stderr } = await runCli(['status'], options);
+      expect(exitCode, stderr).toBe(0);
+    }, WAIT);
+    const second = ['--cluster-name', 'second', '--bucket', scratch.file('bak'), '--endpoints', etcd.endpoint];
+    const added = await runCli(['cluster', 'add', '--nats', nats.url, ...second], options);
+    expect(added.exitCode, added.stderr).toBe(0);
+    await eventually(async () => {
+      const { exitCode, stdout, stderr } = await runCli(['status'], options);
+      expect(exitCode, stderr).toBe(0);
+      expect(stdout).toMatch(/^second\b/m);
+    }, WAIT);
+  } finally {
+    process.kill(await started.promise, 'SIGTERM');
+    await daemon;
+  }
+});
+
+test.each(COMMANDS)('etcd-ops $name shows no password of a call that it refuses', async ({ name }) => {
+  const user = `root:${PASSWORD}`;
+  const calls = [
+    [name, '--user', user, '--etcd-username', 'other'],
+    [name, `--password=${PASSWORD}`, '--etcd-password', 'other', '-ojson'],
+    [name, '--endpoints', `https://${user}@a:1`, '--bucket', `s3://${user}@b`, `nats://${user}@n`],
+    [`--user=${user}`, name],
+    [`--user=${user}`, `--password=${PASSWORD}`, `${name}s`],
+  ];
+  for (const args of calls) {
+    let shown = '';
+    const output = { write: (text: string) => (shown += text) };
+    // The unknown flag makes sure that no command starts.
+    expect(await runProgram([...args, '--unknown'], { environment: {}, stdout: output, stderr: output })).toBe(2);
+    expect(shown, args.join(' ')).not.toContain(PASSWORD);
+  }
+});

@@ -1,0 +1,122 @@
+import { undescribedPaths } from '@etcd-ops/docs';
+import {
+  skipFor,
+  eventually,
+  missingServers,
+  startEtcd,
+  tempDir,
+  type TempDir,
+  type TestEtcd,
+} from '@etcd-ops/test-kit';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { startEtcdOps, type RunningCommand } from '../fixture/run-etcd-ops.ts';
+import { runCli, type CliResult } from '../failures/run-cli.ts';
+
+/** Half a year from now, so that no defragmentation begins during the test. */
+const FAR_MONTH = ((new Date().getUTCMonth() + 6) % 12) + 1;
+const SERVICES = ['scheduler', 'watcher', 'uploader', 'garbage-collector', 'restorer', 'maintainer'];
+const WAIT = { timeoutMs: 60_000 };
+const reason = missingServers();
+
+interface Cluster {
+  cluster: string;
+  lag?: { revisions: number; seconds: number };
+  owner?: { capture?: { watching: boolean; revision?: number } };
+  backlog?: { messages: number };
+  next?: Record<string, string>;
+  failures: { of: string; code: string; remedy: string; at: string }[];
+  repository?: { newestFull?: { bytes: number }; newestDelta?: { revision: number }; restorable?: { to: number } };
+}
+
+describe('status', skipFor(reason), () => {
+  let scratch: TempDir;
+  let etcd: TestEtcd;
+  let daemon: RunningCommand;
+  let repository: string[];
+
+  beforeAll(async () => {
+    scratch = tempDir();
+    etcd = await startEtcd();
+    repository = ['--bucket', scratch.file('bak'), '--cluster-name', 'prod'];
+    daemon = startEtcdOps(
+      'snapshot',
+      ...repository,
+      ...['--endpoints', etcd.endpoint, '--delta-snapshot-period', '500ms', '--timezone', 'Asia/Shanghai'],
+      ...['--defrag-schedule', `0 0 1 ${FAR_MONTH} *`],
+    );
+  });
+  afterAll(async () => {
+    await daemon?.[Symbol.asyncDispose]();
+    await etcd?.[Symbol.asyncDispose]();
+    await scratch?.remove();
+  });
+
+  const ask = (...more: string[]): Promise<CliResult> => runCli(['status', ...repository, ...more]);
+  async function status(): Promise<{ services?: Record<string, boolean>; clusters: Cluster[] }> {
+    const { stdout } = await ask('-o', 'json');
+    const document = JSON.parse(stdout || '{"clusters":[]}') as { clusters: Cluster[] };
+    expect(undescribedPaths('status', document)).toEqual([]);
+    return document;
+  }
+  const cluster = async (): Promise<Cluster> => (await status()).clusters[0]!;
+
+  test('an active capture: no revision is missing, the stored state, the next scheduled tasks', async () => {
+    await eventually(async () => (await cluster()).owner?.capture?.watching === true, WAIT);
+    // A first full that came after the writes would leave nothing for a delta.
+    await eventually(async () => (await cluster()).repository?.newestFull !== undefined, WAIT);
+    for (let index = 0; index < 5; index++) await etcd.etcdctl('put', `key-${index}`, 'value');
+    await eventually(async () => (await cluster()).repository?.newestDelta?.revision === 6, WAIT);
+    // The watcher reports, and the stream is trimmed, after the delta is stored.
+    await eventually(async () => {
+      expect(await cluster()).toMatchObject({
+        owner: { capture: { revision: 6 } },
+        lag: { revisions: 0 },
+        backlog: { messages: 0 },
+      });
+    }, WAIT);
+    const { services, clusters } = await status();
+    const told = clusters[0]!;
+    expect(services).toEqual(Object.fromEntries(SERVICES.map((name) => [name, true])));
+    expect(told).toMatchObject({
+      cluster: 'prod',
+      lag: { revisions: 0, seconds: 0 },
+      backlog: { messages: 0 },
+      failures: [],
+      repository: { newestFull: { bytes: expect.any(Number) as number }, restorable: { to: 6 } },
+    });
+    expect(Object.keys(told.next ?? {})).toEqual(['full', 'delta', 'gc', 'defrag']);
+    // Midnight in Shanghai.
+    expect(told.next?.['defrag']).toMatch(/T16:00:00\.000Z$/);
+    const { stdout, exitCode } = await ask();
+    expect(exitCode).toBe(0);
+    expect(stdout).toMatch(/captured +revision 6 of timeline 1; up to date with etcd/);
+    expect(stdout).toMatch(/last delta +to revision 6, /);
+    expect(stdout).toMatch(/last error +none/);
+    const byStateDir = await runCli(['status', '--state-dir', scratch.file('bak', '.etcd-ops', 'prod')]);
+    expect(byStateDir.stdout).toMatch(/restorable +revisions 1 to 6/);
+  });
+
+  test('an etcd that is down: the error is shown with its time and remedy', async () => {
+    await etcd.kill();
+    await eventually(async () => (await cluster()).failures.some(({ of }) => of === 'capture'), WAIT);
+    const [failure] = (await cluster()).failures;
+    expect(failure).toMatchObject({ of: 'capture', code: 'ETCD_UNREACHABLE', remedy: expect.stringContaining('etcd') });
+    const { stdout, exitCode } = await ask();
+    expect(exitCode).toBe(0);
+    expect(stdout).toMatch(/ERROR +capture, .* ago\)/);
+    expect(stdout).toMatch(/ {2}do +Check the endpoints/);
+    await etcd.restart();
+    await eventually(async () => (await cluster()).failures.length === 0, WAIT);
+  });
+
+  test('without a daemon: only the facts of the repository, and exit code 10', async () => {
+    daemon.child.kill('SIGTERM');
+    expect((await daemon.result).exitCode).toBe(0);
+    const { stdout, stderr, exitCode } = await ask();
+    expect(exitCode).toBe(10);
+    expect(stderr).toContain('No daemon runs');
+    expect(stdout).toContain('what the repository shows');
+    expect(stdout).toMatch(/restorable +revisions 1 to 6 of timeline 1/);
+    expect((await cluster()).repository?.restorable?.to).toBe(6);
+  });
+});

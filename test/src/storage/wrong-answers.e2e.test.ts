@@ -1,0 +1,106 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import {
+  etcdVersions,
+  eventually,
+  findBinary,
+  FOREIGN_ANSWERS,
+  missingBinary,
+  S3Server,
+  startEtcd,
+  tempDir,
+} from '@etcd-ops/test-kit';
+import { expect, test } from 'vitest';
+import { runEtcdOps, startEtcdOps, type RunningCommand } from '../fixture/run-etcd-ops.ts';
+
+const reason =
+  etcdVersions().length === 0
+    ? missingBinary('etcd')
+    : findBinary('nats-server') === undefined
+      ? missingBinary('nats-server')
+      : undefined;
+const account = { accessKeyId: 'AKIDOFTHETESTS', secretAccessKey: 'the-secret-of-this-test' };
+/** The calls that a daemon makes while it maintains backups; the one that stores them is last. */
+const OPERATIONS = ['GetObject', 'ListObjectsV2', 'DeleteObjects', 'PutObject'];
+/** Attempts until a request is given up, so that its task fails as well. */
+const ATTEMPTS = 3;
+
+const EFFECTS = [
+  ...Object.values(FOREIGN_ANSWERS).map((answer) => ({ kind: 'foreign-answer', answer }) as const),
+  { kind: 'without-header', name: 'etag' } as const,
+];
+
+interface Listed {
+  damaged: unknown[];
+  gaps: unknown[];
+  restorable: { timeline: number; to: number }[];
+  timelines: { deltas: { last: number }[] }[];
+}
+
+test('backups and collections go on after a store has answered nonsense to each kind of call, and nothing is lost', async (context) => {
+  if (reason !== undefined) return context.skip(reason);
+  await using scratch = tempDir();
+  await using etcd = await startEtcd();
+  const s3 = await S3Server.start({ accounts: [account], buckets: ['backups'] });
+  await using _ = { [Symbol.asyncDispose]: () => s3.close() };
+  mkdirSync(scratch.file('keys'));
+  writeFileSync(scratch.file('keys', 'accessKeyID'), account.accessKeyId);
+  writeFileSync(scratch.file('keys', 'secretAccessKey'), account.secretAccessKey);
+  const repository = [
+    ...['--storage-provider', 'S3', '--bucket', 'backups', '--store-endpoint', s3.endpoint],
+    ...['--store-credentials-dir', scratch.file('keys'), '--cluster-name', 'prod'],
+  ];
+  const backUp = (schedule: string): RunningCommand =>
+    startEtcdOps(
+      ...['snapshot', ...repository, '--endpoints', etcd.endpoint, '--state-dir', scratch.file('state')],
+      ...['--http', '127.0.0.1:0', '--schedule', schedule, '--delta-snapshot-period', '1s'],
+      ...['--garbage-collection-policy', 'LimitBased', '--max-backups', '2'],
+      ...['--garbage-collection-period', '1s', '--garbage-collection-grace', '0s'],
+    );
+  const stop = async ({ child, result }: RunningCommand): Promise<void> => {
+    expect(child.exitCode).toBeNull();
+    child.kill('SIGTERM');
+    expect((await result).exitCode).toBe(0);
+  };
+  let written = 0;
+  const put = async (): Promise<unknown> => await etcd.etcdctl('put', `key${written++}`, 'value');
+  /** Of the calls that store, counts only those for deltas. */
+  const count = (operation: string): number =>
+    s3.seen.filter(
+      (seen) => seen.operation === operation && (operation !== 'PutObject' || seen.url.includes('/delta/')),
+    ).length;
+  /** Answers calls with each kind of nonsense in turn. */
+  const confuse = async (operation: string): Promise<void> => {
+    const before = count(operation);
+    for (let turn = 0; turn < 10 * EFFECTS.length; turn++) {
+      s3.faults.add({ operation, effect: EFFECTS[(before + turn) % EFFECTS.length]! });
+    }
+    await eventually(async () => (await put(), count(operation) >= before + 2 * ATTEMPTS));
+    s3.faults.clear();
+  };
+
+  {
+    await using daemon = backUp('@every 2s');
+    await eventually(async () => (await put(), OPERATIONS.every((operation) => count(operation) > 0)));
+    for (const operation of OPERATIONS.slice(0, -1)) await confuse(operation);
+    await stop(daemon);
+  }
+  // Without further fulls: each holds every revision, and would hide a lost delta.
+  await using daemon = backUp('@yearly');
+  const before = count('PutObject');
+  await eventually(async () => (await put(), count('PutObject') > before));
+  await confuse('PutObject');
+
+  await put();
+  const list = async (): Promise<Listed> =>
+    JSON.parse((await runEtcdOps('list', ...repository, '-o', 'json')).stdout) as Listed;
+  // Revision 1 is the empty cluster.
+  const last = written + 1;
+  const listed = await eventually(async () => {
+    const found = await list();
+    return found.timelines.at(-1)?.deltas.at(-1)?.last === last && found;
+  });
+  expect(listed).toMatchObject({ damaged: [], gaps: [], restorable: [{ timeline: 1, to: last }] });
+  await stop(daemon);
+  const verified = await runEtcdOps('verify', ...repository);
+  expect(verified.exitCode, verified.stdout + verified.stderr).toBe(0);
+});

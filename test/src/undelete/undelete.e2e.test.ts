@@ -1,0 +1,177 @@
+import { writeFile } from 'node:fs/promises';
+import { undescribedPaths } from '@etcd-ops/docs';
+import { EtcdKeys } from '@etcd-ops/etcd-client';
+import {
+  skipFor,
+  eventually,
+  missingServers,
+  startEtcd,
+  tempDir,
+  type TempDir,
+  type TestEtcd,
+} from '@etcd-ops/test-kit';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { expectFailure, runCli, type CliResult } from '../failures/run-cli.ts';
+import { holdingProxy } from './holding-proxy.ts';
+
+const KEYS = 10_000;
+const TRANSACTION_KEYS = 100;
+const reason = missingServers();
+
+interface Undeleted {
+  returns: { key: string; action: string }[];
+  present: number;
+  leftOut: { key: string; reason: string }[];
+  written?: number;
+  changedMeanwhile?: string[];
+}
+
+const nameOf = (index: number): string => `shop/${String(index).padStart(5, '0')}`;
+const valueOf = (index: number): string => `order ${index} ${'.'.repeat(index % 300)}`;
+const NAMES = Array.from({ length: KEYS }, (_, index) => nameOf(index));
+
+describe('etcd-ops undelete', skipFor(reason), () => {
+  let scratch: TempDir;
+  let etcd: TestEtcd;
+  let keys: EtcdKeys;
+
+  beforeAll(async () => {
+    scratch = tempDir();
+    etcd = await startEtcd();
+    keys = new EtcdKeys({ endpoints: etcd.endpoints });
+    for (let start = 0; start < KEYS; start += TRANSACTION_KEYS) {
+      const names = NAMES.slice(start, start + TRANSACTION_KEYS);
+      const puts = names.map((name, index) => ({ key: Buffer.from(name), value: Buffer.from(valueOf(start + index)) }));
+      await keys.putAll(puts.map((put) => ({ ...put, expectedModRevision: 0, lease: 0n })));
+    }
+    await backUp();
+    await remove();
+    await backUp();
+  });
+  afterAll(async () => {
+    keys?.[Symbol.dispose]();
+    await etcd?.[Symbol.asyncDispose]();
+    await scratch?.remove();
+  });
+
+  const repository = (): string[] => ['--bucket', scratch.file('bak'), '--cluster-name', 'prod'];
+
+  async function backUp(): Promise<void> {
+    const { exitCode, stderr } = await runCli(['snapshot', '--once', '--endpoints', etcd.endpoint, ...repository()]);
+    expect(exitCode, stderr).toBe(0);
+  }
+
+  async function remove(): Promise<void> {
+    await etcd.etcdctl('del', '--prefix', 'shop/');
+  }
+
+  function undelete(
+    args: readonly string[],
+    options: Parameters<typeof runCli>[1] = {},
+    endpoint = etcd.endpoint,
+  ): Promise<CliResult> {
+    const where = ['--endpoints', endpoint, '--cache-dir', scratch.file('cache'), ...repository()];
+    return runCli(['undelete', ...args, ...where], options);
+  }
+
+  async function undeleted(args: readonly string[], exitCode = 0): Promise<Undeleted> {
+    const result = await undelete([...args, '-o', 'json']);
+    expect(result.exitCode, result.stderr).toBe(exitCode);
+    const document = JSON.parse(result.stdout) as Undeleted;
+    expect(undescribedPaths('undelete', document)).toEqual([]);
+    return document;
+  }
+
+  async function live(): Promise<Map<string, string>> {
+    const found = await keys.read(NAMES.map((name) => Buffer.from(name)));
+    return new Map(found.map(({ key, value }) => [key.toString(), value.toString()]));
+  }
+
+  test('without a confirmation nothing is written', async () => {
+    const plan = await undeleted(['--prefix', 'shop/', '--plan']);
+    expect([plan.returns.length, plan.present, plan.written]).toEqual([KEYS, 0, undefined]);
+    expectFailure(await undelete(['--prefix', 'shop/']), { code: 'USAGE', exitCode: 2, remedy: /--yes/ });
+    expect((await live()).size).toBe(0);
+    expectFailure(await undelete([]), { code: 'USAGE', exitCode: 2, says: /Nothing is selected/ });
+    expectFailure(await undelete(['--prefix', 'shop/', '--kind', 'pod']), { code: 'USAGE', exitCode: 2 });
+  });
+
+  test('after a kill in the middle, a second call finishes the work', async () => {
+    const { promise: started, resolve } = Promise.withResolvers<number>();
+    using proxy = await holdingProxy(etcd.endpoint, /order 5\d{3} /);
+    const run = undelete(['--prefix', 'shop/', '--yes'], { onStarted: resolve }, proxy.url);
+    const pid = await started;
+    const last = Buffer.from(nameOf(KEYS / 5));
+    await eventually(async () => proxy.isHolding() && (await keys.read([last])).length === 1);
+    process.kill(pid, 'SIGKILL');
+    expect((await run).exitCode).toBeNull();
+    // Transactions that etcd has accepted come before this one.
+    await etcd.etcdctl('put', 'after-the-kill', 'written');
+    const before = await live();
+    expect(before.size).toBeGreaterThan(KEYS / 5);
+    expect(before.size).toBeLessThan(KEYS);
+    const rest = await undeleted(['--prefix', 'shop/', '--yes']);
+    expect([rest.present, rest.written]).toEqual([before.size, KEYS - before.size]);
+    expect([...(await live())]).toEqual(NAMES.map((name, index) => [name, valueOf(index)]));
+    expect(await undeleted(['--prefix', 'shop/', '--yes'])).toMatchObject({ present: KEYS, returns: [] });
+  });
+
+  test('other clients keep writing, and none of their writes is overwritten', async () => {
+    await remove();
+    const written = new Map<string, string>();
+    const writing = new AbortController();
+    const write = async (): Promise<void> => {
+      for (let index = KEYS - 1; index >= 0 && !writing.signal.aborted; index -= 37) {
+        const [name, value] = [nameOf(index), `written meanwhile ${index}`];
+        await etcd.etcdctl('put', name, value);
+        written.set(name, value);
+      }
+    };
+    const writer = write();
+    await eventually(() => written.size > 0);
+    const result = await undelete(['--prefix', 'shop/', '--yes', '-o', 'json']);
+    writing.abort();
+    await writer;
+    // Exit code 8 means that the keys changed after the plan, which depends on timing.
+    expect([0, 8], result.stderr).toContain(result.exitCode);
+    const { leftOut, changedMeanwhile = [] } = JSON.parse(result.stdout) as Undeleted;
+    const now = await live();
+    expect(now.size).toBe(KEYS);
+    for (const [index, name] of NAMES.entries()) expect(now.get(name)).toBe(written.get(name) ?? valueOf(index));
+    for (const name of [...leftOut.map(({ key }) => key), ...changedMeanwhile]) expect(written.has(name)).toBe(true);
+  });
+
+  test('changed keys are reverted on request; single keys from another revision', async () => {
+    await etcd.etcdctl('put', nameOf(1), 'a setting that was overwritten');
+    expect(await undeleted([nameOf(1), '--yes'])).toMatchObject({ leftOut: [{ key: nameOf(1), reason: 'changed' }] });
+    expect(await undeleted([nameOf(1), '--overwrite', '--yes'])).toMatchObject({
+      returns: [{ key: nameOf(1), action: 'revert' }],
+      written: 1,
+    });
+    expect((await keys.read([Buffer.from(nameOf(1))]))[0]?.value.toString()).toBe(valueOf(1));
+  });
+
+  test('it writes with its own credential', async () => {
+    await etcd.etcdctl('del', nameOf(2));
+    for (const args of [
+      ['user', 'add', 'root:root'],
+      ['user', 'grant-role', 'root', 'root'],
+      ['role', 'add', 'reader'],
+      ['role', 'grant-permission', 'reader', 'read', '', '--from-key=true'],
+      ['user', 'add', 'reader:reads'],
+      ['user', 'grant-role', 'reader', 'reader'],
+      ['auth', 'enable'],
+    ]) {
+      await etcd.etcdctl(...args);
+    }
+    const reader = ['--etcd-username', 'reader', '--etcd-password', 'reads'];
+    const plan = await undeleted([nameOf(2), ...reader, '--plan']);
+    expect(plan.returns).toHaveLength(1);
+    const refused = { code: 'ETCD_AUTH', exitCode: 8, remedy: /--write-username/ };
+    expectFailure(await undelete([nameOf(2), ...reader, '--yes']), refused);
+    const password = scratch.file('password');
+    await writeFile(password, 'root\n');
+    const writer = ['--write-username', 'root', '--write-password-file', password];
+    expect(await undeleted([nameOf(2), ...reader, ...writer, '--yes'])).toMatchObject({ written: 1 });
+  });
+});

@@ -1,0 +1,68 @@
+import { LocalStore, readProofs, type ProofOutcome } from '@etcd-ops/core';
+import { skipFor, distinctEtcdVersions, findBinary, missingServers, startEtcd, tempDir } from '@etcd-ops/test-kit';
+import { readdir, writeFile } from 'node:fs/promises';
+import { describe, expect, test } from 'vitest';
+import { runCli } from '../failures/run-cli.ts';
+
+const QUOTA = '--quota-backend-bytes=40000000';
+const versions = distinctEtcdVersions();
+
+interface Report {
+  verdict: string;
+  proofs: { outcome?: ProofOutcome }[];
+}
+
+describe('etcd-ops verify --boot', skipFor(missingServers()), () => {
+  test.each([versions[0]!, versions.at(-1)!])('serves a protected etcd %s to the check alone', async (version) => {
+    await using scratch = tempDir();
+    await using etcd = await startEtcd({ version, extraFlags: [QUOTA] });
+    await etcd.etcdctl('put', 'answer', '42');
+    await etcd.etcdctl('user', 'add', 'root:secret');
+    await etcd.etcdctl('auth', 'enable');
+    await writeFile(scratch.file('password'), 'secret');
+    const repository = ['--bucket', scratch.file('store'), '--cluster-name', 'prod'];
+    const login = ['--endpoints', etcd.endpoint, '--user', 'root', '--etcd-password-file', scratch.file('password')];
+    const taken = await runCli(['snapshot', '--once', ...repository, ...login]);
+    expect(taken.exitCode, taken.stderr).toBe(0);
+
+    const etcdctl = findBinary('etcdctl', version)!;
+    const check = [
+      `test "$(${etcdctl} get '' --prefix --print-value-only)" = 42`,
+      `! env -u ETCDCTL_CERT -u ETCDCTL_KEY ${etcdctl} get answer --command-timeout 300ms 2>/dev/null`,
+      'echo "checked $RESTORED_REVISION"',
+    ].join(' && ');
+    const flags = [...repository, '--temp-dir', scratch.file('tmp'), '-o', 'json'];
+    // The variables of the host's own cluster must reach neither etcd nor the check.
+    const env = { ETCDCTL_USER: 'nobody:wrong', ETCD_CONFIG_FILE: scratch.file('missing.yml') };
+    const { exitCode, stdout, stderr } = await runCli(['verify', '--then', check, ...flags], { env });
+    expect(exitCode, stdout + stderr).toBe(0);
+    expect(stderr).toContain('checked 2');
+    const { outcome } = (JSON.parse(stdout) as Report).proofs[0]!;
+    expect(outcome).toMatchObject({ quotaBytes: 40_000_000, recovery: { etcdVersion: version, isChecked: true } });
+    expect(await readdir(scratch.file('tmp'))).toEqual([]);
+  });
+
+  test('a failed check and a quota that is too small fail the proof, until a later one passes', async () => {
+    await using scratch = tempDir();
+    await using etcd = await startEtcd({ extraFlags: [QUOTA] });
+    await etcd.etcdctl('put', 'answer', '42');
+    const repository = ['--bucket', scratch.file('store'), '--cluster-name', 'prod'];
+    const backUp = async () => await runCli(['snapshot', '--once', ...repository, '--endpoints', etcd.endpoint]);
+    const verify = async (...args: string[]) => await runCli(['verify', '--record', ...repository, ...args]);
+    expect((await backUp()).exitCode).toBe(0);
+
+    const tooSmall = await verify('--prove', '--quota-backend-bytes', '10000');
+    expect([tooSmall.exitCode, tooSmall.stdout]).toEqual([11, expect.stringContaining('Raise --quota-backend-bytes')]);
+    const unchecked = await verify('--then', 'echo "$ETCDCTL_ENDPOINTS"; exit 3');
+    expect([unchecked.exitCode, unchecked.stderr]).toEqual([11, expect.stringMatching(/^http:\/\/127\.0\.0\.1:/m)]);
+    expect((await runCli(['status', ...repository])).stdout).toMatch(/PROOF FAILED.*exit code 3/s);
+
+    await etcd.etcdctl('put', 'answer', '43');
+    expect((await backUp()).exitCode).toBe(0);
+    const booted = await verify('--boot');
+    expect([booted.exitCode, booted.stdout]).toEqual([0, expect.stringContaining('until the first write')]);
+    const { chains } = await readProofs(new LocalStore(scratch.file('store')), 'prod');
+    expect(chains.filter(({ record }) => record.verdict === 'failed')).toEqual([]);
+    expect((await runCli(['status', ...repository])).stdout).toContain('to the first write');
+  });
+});
