@@ -117,22 +117,37 @@ describe('selecting keys and objects', skipFor(missingServers()), () => {
     expect(await keysOf('get ov,deploy -n shop -l app!=api', fleet)).toEqual([web, oven]);
     expect(await keysOf('diff 2 latest ov -A', fleet)).toEqual([oven]);
     expect((await run('get deploymnt -A', fleet)).stderr).toContain('Did you mean deployment?');
-    expect((await run('get /app/limit', fleet)).exitCode).toBe(2);
+    expect(await run('get /app/limit', fleet)).toMatchObject({
+      exitCode: 0,
+      stdout: '',
+      stderr: expect.stringContaining('found nowhere') as string,
+    });
     expect((await run('list', fleet)).stderr).toContain('Cluster prod, known from the fleet');
   });
 
   test.each([
     ['diff 2 latest --kind deploymnt', 'Did you mean deployment?'],
-    ['diff 2 latest deploy/wbe -n shop', 'Did you mean deployments/web -n shop?'],
-    ['get deploy api -n blog', 'Did you mean deployments/api -n shop?'],
-    ['history cm -n shpo', 'Did you mean -n shop?'],
-    ['get /app/limist', 'Did you mean /app/limits?'],
-    ['get /registry/', 'Did you mean --prefix /registry/?'],
     ['get secrets -A -l app=web', 'The labels of encrypted objects are not known'],
   ])('%s is refused', async (line, says) => {
     const { exitCode, stdout, stderr } = await run(line);
     expect({ exitCode, stdout }, stderr).toEqual({ exitCode: 2, stdout: '' });
     expect(stderr).toContain(says);
+  });
+
+  test.each([
+    ['diff 2 latest deploy/wbe -n shop', /No key differs/, 'Did you mean deployments/web -n shop?'],
+    ['get deploy api -n blog', /^$/, 'Did you mean deployments/api -n shop?'],
+    ['history cm -n shpo', /^No stored revision/, 'Did you mean -n shop?'],
+    ['get /app/limist', /^$/, 'Did you mean /app/limits?'],
+    ['get /registry/', /^$/, 'Did you mean --prefix /registry/?'],
+    ['get --namespace never -o json', /"items": ?\[\s*\]/, 'The namespace never is found nowhere'],
+    ['history /never -o json', /^\{.*\[\s*\]\s*\}\s*$/s, 'The key "/never" is found nowhere'],
+    ['usage -n never -o json', /^\{/, 'The namespace never is found nowhere'],
+  ])('%s gives the empty answer with a hint', async (line, answer, hint) => {
+    const { exitCode, stdout, stderr } = await run(line);
+    expect(exitCode, stderr).toBe(0);
+    expect(stdout).toMatch(answer);
+    expect(stderr).toContain(hint);
   });
 
   test('what once existed is no typing error', async () => {

@@ -69,7 +69,6 @@ await 'kubectl apply -f shop-objects.yaml'
 kubectl -n shop create deployment web --image registry.example.com/web:1 >kubectl.log
 start_daemon
 await 'kubectl -n shop get pods | grep -q web && kubectl -n shop get pvc | grep -q Bound'
-show naming 2 'etcd-ops diff 1 latest deploy/wbe -n shop'
 kubectl delete namespace shop >kubectl.log
 put_stored /mark 1
 show undelete-kubernetes 0 'etcd-ops undelete -n shop --plan'

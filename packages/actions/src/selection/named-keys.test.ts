@@ -18,7 +18,7 @@ function sourceOf(names: readonly string[]): KeySource {
 async function explainEmpty(request: KeysRequest, keys: readonly string[]): Promise<unknown> {
   const sources = { moments: [sourceOf(keys)] };
   const named = await NamedKeys.of(request, await selectKeys(request, { sources }));
-  return await named.requireFound(sources, { isEmpty: true });
+  return await named.explainMissing(sources, { isEmpty: true });
 }
 
 test.each([

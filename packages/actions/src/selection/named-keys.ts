@@ -7,6 +7,7 @@ import {
   nearestName,
   prefixRange,
   selectionOfObjects,
+  type EtcdOpsError,
   type KeySelection,
   type ObjectSelection,
 } from '@etcd-ops/core';
@@ -59,27 +60,21 @@ export class NamedKeys {
   }
 
   /**
-   * Call it after reading. `isEmpty`: nothing was read.
-   * @returns notes for what is not an error: a prefix without keys, and a search that could not be finished.
-   * @throws SelectionError for a key, object or namespace that no source has ever had, and for the wrong registry prefix.
+   * Explains what a read did not find. An empty answer is true also for a name that never existed, so that is a hint and no error.
+   * @param read `isEmpty`: the read found nothing at all.
+   * @returns hints about names that no source has ever had, about a prefix without keys, or about a search that could not be finished.
+   * @throws SelectionError for the wrong registry prefix, because the objects exist below another one.
    */
-  async requireFound(sources: KeySources, { isEmpty }: { isEmpty: boolean }): Promise<LocalizedText[]> {
-    if (!isEmpty && this.selection.isSelected === undefined) return [];
+  async explainMissing(sources: KeySources, read: { isEmpty: boolean }): Promise<LocalizedText[]> {
+    if (!read.isEmpty && this.selection.isSelected === undefined) return [];
     try {
-      if (isEmpty && this.#objects !== undefined) {
-        await requireRegistry(this.#objects.registryPrefixes, sources.moments);
-      }
-      for (const one of this.#unseen) {
-        if (await isInAny(allOf(sources), one.selection)) continue;
-        const [moment] = sources.moments;
-        const message = { en: `${one.what.en} is found nowhere`, zh: `任何地方都找不到${one.what.zh}` };
-        throw new SelectionError(message, (moment && (await one.suggest(moment))) ?? CHECK_SPELLING);
-      }
+      const unknown = await this.findUnknown(sources, read);
+      if (unknown !== undefined) return [hintFrom(unknown)];
       const prefix = this.#prefix;
       if (prefix === undefined || (await isInAny(sources.moments, this.selection))) return [];
       return [emptyPrefix(prefix)];
     } catch (error) {
-      if (error instanceof SelectionError || !isEtcdOpsError(error) || error.code === 'CANCELLED') throw error;
+      if (!isFailedSearch(error)) throw error;
       return [
         {
           en: `It is not known whether these keys ever existed: ${error.message}`,
@@ -88,6 +83,30 @@ export class NamedKeys {
       ];
     }
   }
+
+  /**
+   * Returns the error for the first key, object or namespace that no source has ever had.
+   * @throws SelectionError for the wrong registry prefix.
+   */
+  async findUnknown(sources: KeySources, { isEmpty }: { isEmpty: boolean }): Promise<SelectionError | undefined> {
+    if (isEmpty && this.#objects !== undefined) await requireRegistry(this.#objects.registryPrefixes, sources.moments);
+    for (const one of this.#unseen) {
+      if (await isInAny(allOf(sources), one.selection)) continue;
+      const [moment] = sources.moments;
+      const message = { en: `${one.what.en} is found nowhere`, zh: `任何地方都找不到${one.what.zh}` };
+      return new SelectionError(message, (moment && (await one.suggest(moment))) ?? CHECK_SPELLING);
+    }
+    return undefined;
+  }
+}
+
+/** The search for a name reads more than the command itself, so its failure must not replace the command's own result. */
+export function isFailedSearch(error: unknown): error is EtcdOpsError {
+  return isEtcdOpsError(error) && !(error instanceof SelectionError) && error.code !== 'CANCELLED';
+}
+
+function hintFrom({ said: { message, remedy } }: SelectionError): LocalizedText {
+  return { en: `${message.en}. ${remedy.en}`, zh: `${message.zh}。${remedy.zh}` };
 }
 
 function emptyPrefix(prefix: string): LocalizedText {

@@ -1,6 +1,6 @@
 import { keyBytes, prefixRange, type SelectedPast } from '@etcd-ops/core';
 import { isInAny, type KeySource } from './key-sources.ts';
-import { NamedKeys } from './named-keys.ts';
+import { isFailedSearch, NamedKeys } from './named-keys.ts';
 import { didYouMean, SelectionError } from './selection-error.ts';
 
 /**
@@ -14,7 +14,14 @@ export async function requireNamed(selected: SelectedPast, source: KeySource): P
     selected.by === 'keys'
       ? selected.keys.map((key) => NamedKeys.of({ key }, { ranges }))
       : [NamedKeys.of({}, { ranges, objects: { ...selected, keys: undefined } })];
-  for (const named of await Promise.all(all)) await named.requireFound({ moments: [source] }, { isEmpty: true });
+  try {
+    for (const named of await Promise.all(all)) {
+      const unknown = await named.findUnknown({ moments: [source] }, { isEmpty: true });
+      if (unknown !== undefined) throw unknown;
+    }
+  } catch (error) {
+    if (!isFailedSearch(error)) throw error;
+  }
 }
 
 async function refusePattern(prefix: string, source: KeySource): Promise<void> {

@@ -24,7 +24,7 @@ interface Printed<Change extends KeyChange> {
   after: ComparedSide;
   changes: AsyncIterable<Change> | Iterable<Change>;
   /** Fails for a misspelt key, about which "No key differs" would mislead. */
-  requireFound?: (read: { isEmpty: boolean }) => Promise<void>;
+  explainMissing?: (read: { isEmpty: boolean }) => Promise<void>;
   /** Absent: no values are printed. */
   valuesOf?: ((change: Change) => ValuesOfChange | Promise<ValuesOfChange>) | undefined;
 }
@@ -77,12 +77,12 @@ export async function printChanges<Change extends KeyChange>(
   }
   const { created, changed, deleted } = counts;
   const total = created + changed + deleted;
-  if (total === 0) await compared.requireFound?.({ isEmpty: true });
+  if (total === 0) await compared.explainMissing?.({ isEmpty: true });
   if (isJson) await output.write(`\n],"created":${created},"changed":${changed},"deleted":${deleted}}\n`);
   else await output.write(totalsText(counts));
   await output.flush();
   if (dropped.count > 0) noteDroppedChanges(dropped.count, dropped.timeline);
-  if (total > 0) await compared.requireFound?.({ isEmpty: false });
+  if (total > 0) await compared.explainMissing?.({ isEmpty: false });
   decryption?.assertAllDecrypted();
 }
 

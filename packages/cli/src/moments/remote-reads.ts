@@ -1,4 +1,4 @@
-import { namesObjects, SelectionError, type KeysRequest } from '@etcd-ops/actions';
+import { namesObjects, type KeysRequest } from '@etcd-ops/actions';
 import type { Bus, MomentDescription } from '@etcd-ops/bus';
 import { EtcdOpsError, type MomentFacts } from '@etcd-ops/core';
 import { inboxRole, natsAccess, requestOptions } from '@etcd-ops/daemon';
@@ -6,6 +6,7 @@ import { sentWarningsIn, terminalLanguage } from '@etcd-ops/messages';
 import type { MomentOptions } from '../options/moment-options.ts';
 import type { RemoteReadOptions } from '../options/nats-options.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
+import { say } from '../output/say.ts';
 import type { MomentWord } from '@etcd-ops/values';
 
 export interface RemoteOptions extends RemoteReadOptions {
@@ -60,11 +61,8 @@ export function keysFields(request: KeysRequest): object {
   });
 }
 
-/**
- * Asks the restorers whether what a request names has ever existed, after an empty answer.
- * @throws SelectionError when it has not.
- */
-export async function requireFoundRemotely(
+/** After an empty answer, asks the restorers whether what a request names has ever existed, and prints a hint if not. */
+export async function explainMissingRemotely(
   request: KeysRequest,
   options: RemoteOptions,
   signal: AbortSignal,
@@ -80,10 +78,10 @@ export async function requireFoundRemotely(
   const { entries } = await readRemoteHistory(reader, { ...reader.cluster, ...keysFields(named) }, signal);
   for await (const _ of entries) return;
   const what = key ?? (names.length === 0 ? namespace! : names).join(', ');
-  throw new SelectionError(
-    { en: `"${what}" is found nowhere on the newest timeline`, zh: `最新的时间线中找不到 "${what}"` },
-    { en: 'Check the spelling, and the name of the cluster.', zh: '请检查拼写与集群名称。' },
-  );
+  say({
+    en: `"${what}" is found nowhere on the newest timeline. Check the spelling, and the name of the cluster.`,
+    zh: `最新的时间线中找不到 "${what}"。请检查拼写与集群名称。`,
+  });
 }
 
 /** The fields of a request that select a moment. */

@@ -26,7 +26,7 @@ import { openRepository, type ReadableRepository } from './open-repository.ts';
 import { openSource, type SourceOptions } from './open-source.ts';
 import { printChanges, valuesIn } from './print-changes.ts';
 import type { RemoteChange } from './remote-lists.ts';
-import { connectReader, given, keysFields, remoteWord, requireFoundRemotely } from './remote-reads.ts';
+import { connectReader, given, keysFields, remoteWord, explainMissingRemotely } from './remote-reads.ts';
 import { noteOtherTimelines } from './timeline-notes.ts';
 import { historyOfFlags, newestOfFlags } from './flag-sources.ts';
 import { settleWords } from './selection-words.ts';
@@ -66,7 +66,7 @@ export async function runDiff(typed: DiffOptions, from: string, more: readonly s
     ? await compareInFile(before, after, context)
     : await compareInRepository(before, after, context);
   const values = options.values ? { valuesOf: (one: KeyChange) => valuesIn(momentsOf(compared, one)!, one) } : {};
-  await printChanges({ ...compared, ...values, requireFound: wanted.requireFound }, options);
+  await printChanges({ ...compared, ...values, explainMissing: wanted.explainMissing }, options);
 }
 
 /** The second argument is the later moment, unless it is none and can be a key or a kind: `diff 10m /app/ --prefix`, `diff 10m cm -A`. */
@@ -105,11 +105,11 @@ async function diffRemotely(
   };
   const { readRemoteChanges } = await import('./remote-lists.ts');
   const compared = await readRemoteChanges(reader, request, signal);
-  const requireFound = async ({ isEmpty }: { isEmpty: boolean }): Promise<void> => {
-    if (isEmpty) await requireFoundRemotely(selection, options, signal);
+  const explainMissing = async ({ isEmpty }: { isEmpty: boolean }): Promise<void> => {
+    if (isEmpty) await explainMissingRemotely(selection, options, signal);
   };
   await printChanges<RemoteChange>(
-    { ...compared, requireFound, ...(values ? { valuesOf: (one) => one.values } : {}) },
+    { ...compared, explainMissing, ...(values ? { valuesOf: (one) => one.values } : {}) },
     options,
   );
 }

@@ -16,7 +16,7 @@ import { openDecryption } from './open-decryption.ts';
 import { openSource } from './open-source.ts';
 import { pairPrinter, type PairPrinter } from './print-pairs.ts';
 import type { RemoteKeysOptions } from './remote-keys.ts';
-import { requireFoundRemotely } from './remote-reads.ts';
+import { explainMissingRemotely } from './remote-reads.ts';
 import { sortedRange, type ReadableKeys } from './sorted-keys.ts';
 import { historyOfFlags, newestOfFlags, type SourcesContext } from './flag-sources.ts';
 import { settleWords } from './selection-words.ts';
@@ -30,7 +30,7 @@ export async function runGet(options: GetOptions, words: readonly string[]): Pro
   using cancel = cancelOnSignal();
   await using opened = new AsyncDisposableStack();
   const context = { opened, signal: cancel.signal };
-  const { source, request, requireFound } = await (options.nats === undefined ? readHere : readRemotely)(
+  const { source, request, explainMissing } = await (options.nats === undefined ? readHere : readRemotely)(
     options,
     words,
     context,
@@ -49,15 +49,15 @@ export async function runGet(options: GetOptions, words: readonly string[]): Pro
   }
   await output.flush();
   decryption?.assertAllDecrypted();
-  // A count is how a script asks whether a key exists, so none is an answer there.
-  if (printed !== undefined) await requireFound({ isEmpty: printed === 0 });
+  // A count is how a script asks quickly whether a key exists, so the history is not searched for a hint there.
+  if (printed !== undefined) await explainMissing({ isEmpty: printed === 0 });
   if (printed === 0 && request.prefix === undefined) sayNone(request, source.facts.revision);
 }
 
 interface Read {
   source: ReadableKeys;
   request: KeysRequest;
-  requireFound: WantedKeys['requireFound'];
+  explainMissing: WantedKeys['explainMissing'];
 }
 
 async function readHere(given: GetOptions, words: readonly string[], context: SourcesContext): Promise<Read> {
@@ -74,7 +74,7 @@ async function readHere(given: GetOptions, words: readonly string[], context: So
   const labels = isBeforeDeletion ? { sources: [history!] } : {};
   const wanted = await wantedKeys(request, given, { sources: { moments: [moment], history }, labels });
   const options = withDeletion(settled.options, { ...request, kind: wanted.kinds, labelled: wanted.labelled });
-  return { source: selectedMoment(await open(options), wanted), request, requireFound: wanted.requireFound };
+  return { source: selectedMoment(await open(options), wanted), request, explainMissing: wanted.explainMissing };
 }
 
 async function readRemotely(
@@ -86,10 +86,10 @@ async function readRemotely(
   const request = requestOf(settled, { end: true });
   const options = withDeletion(settled.options, request);
   const source = opened.use(await openRemote(options, { selection: request, isBare: isBare(options), signal }));
-  const requireFound = async ({ isEmpty }: { isEmpty: boolean }): Promise<void> => {
-    if (isEmpty) await requireFoundRemotely(request, options, signal);
+  const explainMissing = async ({ isEmpty }: { isEmpty: boolean }): Promise<void> => {
+    if (isEmpty) await explainMissingRemotely(request, options, signal);
   };
-  return { source, request, requireFound };
+  return { source, request, explainMissing };
 }
 
 function sayNone(request: KeysRequest, revision: number): void {

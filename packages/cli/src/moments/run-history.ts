@@ -20,7 +20,7 @@ import type { SelectionOptions } from './key-selection.ts';
 import { openRepository, type RepositorySourceOptions } from './open-repository.ts';
 import { namesFile, openDatabaseFile } from './database-file.ts';
 import { printHistory } from './print-history.ts';
-import { connectReader, given, isoTime, keysFields, requireFoundRemotely } from './remote-reads.ts';
+import { connectReader, given, isoTime, keysFields, explainMissingRemotely } from './remote-reads.ts';
 import { noteEarlierTimeline } from './timeline-notes.ts';
 import { historyOfFlags } from './flag-sources.ts';
 import { settleWords } from './selection-words.ts';
@@ -66,7 +66,7 @@ export async function runHistory(typed: HistoryOptions, words: readonly string[]
     }
     await using file = await openDatabaseFile(options, { signal, onProgress });
     const stored = historyOfFile(file.path, { ...selection, to: options.revision, signal });
-    return await printHistory(checked(stored, wanted.requireFound), {}, options);
+    return await printHistory(checked(stored, wanted.explainMissing), {}, options);
   }
   await using repository = await openRepository(options, signal);
   const { store, inventory, identities } = repository;
@@ -96,7 +96,7 @@ export async function runHistory(typed: HistoryOptions, words: readonly string[]
       ? undefined
       : () => keyHistory(store, chainTo(timeline, after), { ...selection, identities, signal, to: after });
   await printHistory(
-    checked(clearing(all, line), wanted.requireFound),
+    checked(clearing(all, line), wanted.explainMissing),
     { cluster: inventory.cluster, timeline: timeline.timeline },
     options,
     earlier,
@@ -126,7 +126,7 @@ async function historyRemotely(options: HistoryOptions, selection: KeysRequest, 
   }
   const { timeline, entries } = await readRemoteHistory(reader, request, signal);
   const found = checked(entries, async ({ isEmpty }) => {
-    if (isEmpty) await requireFoundRemotely(selection, options, signal);
+    if (isEmpty) await explainMissingRemotely(selection, options, signal);
   });
   await printHistory(found, { cluster: options.clusterName, timeline }, options, () => state);
 }
@@ -150,15 +150,15 @@ async function* clearing(entries: AsyncIterable<HistoryEntry>, line: ProgressLin
   line.clear();
 }
 
-/** An empty history of a misspelt key fails before it is called empty. */
+/** Explains an empty history before the report calls it empty. */
 async function* checked(
   entries: AsyncIterable<HistoryEntry>,
-  requireFound: WantedKeys['requireFound'],
+  explainMissing: WantedKeys['explainMissing'],
 ): AsyncGenerator<HistoryEntry> {
   let isEmpty = true;
   for await (const entry of entries) {
     isEmpty = false;
     yield entry;
   }
-  await requireFound({ isEmpty });
+  await explainMissing({ isEmpty });
 }

@@ -19,7 +19,7 @@ import type { SelectionOptions } from './key-selection.ts';
 import type { MomentWord } from '@etcd-ops/values';
 import { readMomentWord } from '../store/read-moment-word.ts';
 import { openSource, type SourceOptions } from './open-source.ts';
-import { connectReader, given, keysFields, momentFields, remoteWord, requireFoundRemotely } from './remote-reads.ts';
+import { connectReader, given, keysFields, momentFields, remoteWord, explainMissingRemotely } from './remote-reads.ts';
 import { historyOfFlags } from './flag-sources.ts';
 import { settleWords } from './selection-words.ts';
 import { requestOf, wantedKeys } from './wanted-keys.ts';
@@ -93,7 +93,7 @@ async function readUsage(options: UsageOptions, since: EarlierWord | undefined, 
   await using before = since && (await openEarlier(moment, since, { options, signal }));
   const [now, earlier] = [selectedMoment(moment, selection), before && selectedMoment(before, selection)];
   const report = await reportUsage(now, earlier, { depth, limit });
-  await selection.requireFound({ isEmpty: report.total.revisions === 0 });
+  await selection.explainMissing({ isEmpty: report.total.revisions === 0 });
   return { report, facts: moment.facts, since: before?.facts.revision };
 }
 
@@ -108,7 +108,7 @@ async function askForUsage(
   const asked = { ...keysFields(request), ...momentFields(options), ...own };
   const { readRemoteUsage } = await import('./remote-lists.ts');
   const usage = await readRemoteUsage(reader, { ...reader.cluster, ...asked }, signal);
-  if (usage.report.total.revisions === 0) await requireFoundRemotely(request, options, signal);
+  if (usage.report.total.revisions === 0) await explainMissingRemotely(request, options, signal);
   return usage;
 }
 

@@ -19,10 +19,10 @@ export interface WantedKeys extends KeySelection {
   /** The keys that its selector has matched. */
   labelled: ReadonlySet<string> | undefined;
   /**
-   * Call it after reading, and before saying that there is nothing.
-   * @throws SelectionError for a key, object or namespace that is found nowhere.
+   * Prints a hint for a key, object or namespace that is found nowhere. Call it after reading.
+   * @throws SelectionError for the wrong registry prefix.
    */
-  requireFound: (read: { isEmpty: boolean }) => Promise<void>;
+  explainMissing: (read: { isEmpty: boolean }) => Promise<void>;
 }
 
 interface Takes {
@@ -68,8 +68,8 @@ export async function wantedKeys(
     ...named.selection,
     kinds: selected.objects?.kinds?.slice(),
     labelled: selected.objects?.keys,
-    requireFound: async (read) => {
-      for (const note of await named.requireFound(sources, read)) say(note);
+    explainMissing: async (read) => {
+      for (const note of await named.explainMissing(sources, read)) say(note);
     },
   };
 }
