@@ -1,14 +1,8 @@
 import { availableParallelism, totalmem } from 'node:os';
 import { defineConfig } from 'vitest/config';
+import { ProgressReporter } from './scripts/test-progress.ts';
+import { TEST_KINDS } from './scripts/test-tiers.ts';
 import { TotalsReporter } from './scripts/totals-reporter.ts';
-
-interface World {
-  readonly name: string;
-  readonly include: string[];
-  readonly exclude?: string[];
-  readonly timeoutMs: number;
-  readonly workersMax: number;
-}
 
 const tests = (suffix: string): string[] => [
   `{packages,services,tools}/*/src/**/*${suffix}`,
@@ -28,21 +22,12 @@ function workers(perCore: number): number {
 }
 
 /**
- * The suffix of a file picks its world. Worlds run one after another, each with as many files at once as keep the cores busy:
- * integration tests wait for elections, timeouts and restarts most of their time, commands and pages a third of it, storms hardly ever.
+ * Files at once for each core, by group. The quick tier gets no more than the cores, so that no test waits for a processor. Integration tests
+ * wait for elections, timeouts and restarts most of their time, commands and pages a third of it, storms hardly ever.
  */
-const worlds: readonly World[] = [
-  {
-    name: 'unit',
-    include: tests('.test.ts'),
-    exclude: ['**/*.{integration,e2e,chaos}.test.ts'],
-    timeoutMs: 120_000,
-    workersMax: workers(1),
-  },
-  { name: 'integration', include: tests('.integration.test.ts'), timeoutMs: 240_000, workersMax: workers(2.5) },
-  { name: 'e2e', include: tests('.e2e.test.ts'), timeoutMs: 360_000, workersMax: workers(1.5) },
-  { name: 'chaos', include: tests('.chaos.test.ts'), timeoutMs: 240_000, workersMax: workers(1) },
-];
+const WORKERS_PER_CORE = [1, 2.5, 1.5, 1];
+/** It only limits how long a hung test delays the report. No test relies on it. */
+const TIMEOUT_MS = 360_000;
 
 const reportDirectory = process.env['ETCD_OPS_TEST_REPORT_DIR'];
 
@@ -59,20 +44,26 @@ export default defineConfig({
     allowOnly: false,
     passWithNoTests: false,
     teardownTimeout: 30_000,
-    reporters: reportDirectory === undefined ? ['default'] : ['default', new TotalsReporter(reportDirectory)],
-    projects: worlds.map(({ name, include, exclude = [], timeoutMs, workersMax }, index) => ({
+    reporters:
+      reportDirectory === undefined ? ['default'] : [new ProgressReporter(), new TotalsReporter(reportDirectory)],
+    projects: TEST_KINDS.map(({ name, suffix, group }) => ({
       extends: true as const,
       test: {
         name,
-        include,
-        exclude: ['**/node_modules/**', ...exclude],
+        include: tests(suffix),
+        exclude: [
+          '**/node_modules/**',
+          ...TEST_KINDS.filter((other) => other.name !== name && other.suffix.endsWith(suffix)).map(
+            (other) => `**/*${other.suffix}`,
+          ),
+        ],
         // Loading the modules anew takes two seconds of a processor for each file, so no test replaces one (`vi.mock`).
         isolate: false,
         setupFiles: ['scripts/test-setup.ts', 'packages/test-kit/src/seed-properties.ts'],
-        testTimeout: timeoutMs,
-        hookTimeout: timeoutMs,
-        maxWorkers: workersMax,
-        sequence: { groupOrder: index },
+        testTimeout: TIMEOUT_MS,
+        hookTimeout: TIMEOUT_MS,
+        maxWorkers: workers(WORKERS_PER_CORE[group]!),
+        sequence: { groupOrder: group },
       },
     })),
   },

@@ -285,6 +285,22 @@ ensure_servers() {
   unlock
 }
 
+# One etcd and one nats-server for the quick tests, unless the machine has them: those of Debian 13 where its packages can be had, else the
+# host's own. Without them those tests are skipped, so this never ends the run.
+ensure_test_server() {
+  ! has_server etcd etcdctl nats-server || return 0
+  if ! can_unpack_debian; then
+    say 'etcd, etcdctl and nats-server are not all on PATH, and there is no apt-get to fetch them with; tests that need them are skipped'
+    return 0
+  fi
+  lock
+  say 'fetching etcd and nats-server for the tests (one time) ...'
+  host_suite=$(host_release)
+  has_server etcd etcdctl nats-server || fetch_servers trixie || fetch_servers "${host_suite#* }" ||
+    say "etcd and nats-server could not be fetched, tests that need them are skipped: $(cause)"
+  unlock
+}
+
 # The versions that tests compare: 3.4 with nats-server 2.9, 3.5 with 2.10. Without them those tests are skipped, so this never ends the run.
 ensure_test_servers() {
   for suite in bookworm trixie; do

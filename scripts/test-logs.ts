@@ -48,15 +48,19 @@ export function forgetEndedProcesses(): void {
   ended = [];
 }
 
-/** Writes one file for each process that runs, or has ended since `forgetEndedProcesses`. Returns false when none has logged anything. */
+/**
+ * Writes one file for each process that runs, or has ended since `forgetEndedProcesses`. Those that still run sort last.
+ * @returns false when none has logged anything.
+ */
 export function writeProcessLogs(directory: string): boolean {
   const logs = [...ended, ...running].filter(({ bytes }) => bytes > 0);
   if (logs.length === 0) return false;
   mkdirSync(directory, { recursive: true });
-  for (const { child, chunks } of logs) {
+  for (const [index, { child, chunks }] of logs.entries()) {
     const state = child.signalCode ?? child.exitCode ?? 'running';
     const head = Buffer.from(`# ${child.spawnargs.join(' ')}\n# ${state}\n`);
-    writeFileSync(join(directory, `${child.pid}-${basename(child.spawnfile)}.log`), Buffer.concat([head, ...chunks]));
+    const name = `${String(index).padStart(3, '0')}-${basename(child.spawnfile)}-${child.pid}.log`;
+    writeFileSync(join(directory, name), Buffer.concat([head, ...chunks]));
   }
   return true;
 }

@@ -6,11 +6,15 @@ it('fetches nothing for a test of pure functions', () => {
 });
 
 it('finds programs that a helper of the test starts', () => {
-  expect(needsOf(['packages/cli/src/completion/completion-script.test.ts'])).toContain('shells');
-  expect(needsOf(['tools/docs/src/observe.test.ts'])).toContain('prometheus');
+  expect(needsOf(['packages/cli/src/completion/completion-script.slow.test.ts'])).toContain('shells');
+  expect(needsOf(['tools/docs/src/observe.slow.test.ts'])).toContain('prometheus');
   expect(needsOf(['test/src/console/console.e2e.test.ts'])).toEqual(['servers', 'browser']);
 });
 
 it('fetches servers for each test with real servers', () => {
   expect(needsOf(['test/src/chaos/outages.chaos.test.ts'])).toEqual(['servers']);
+});
+
+it('fetches one version of the servers, and nothing else, for the quick tier', () => {
+  expect(needsOf(['test/src/backup/backup.quick.test.ts', 'scripts/test-needs.test.ts'])).toEqual(['server']);
 });

@@ -2,8 +2,12 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { importsOf } from '../test/src/tidy/imports.ts';
+import { kindOfTest } from './test-tiers.ts';
 
-/** Patterns that show that a test, or a file it imports from its own package, needs a program. */
+/**
+ * Patterns that show that a test, or a file it imports from its own package, needs a program. `servers` are all versions of etcd and NATS;
+ * the quick tier needs only one of each, which is `server`.
+ */
 const NEEDS = {
   servers:
     /\b(?:startEtcd|startNats\w*|startCluster|etcdVersions|distinctEtcdVersions|missingServers|runEtcdctl|runEtcdutl)\b|findBinary\(\s*'(?:etcd|nats-server)'/,
@@ -16,17 +20,18 @@ const NEEDS = {
   azurite: /\bstartAzurite\b/,
   gcs: /\bstartFakeGcs\b/,
 } as const;
-export type Need = keyof typeof NEEDS;
+export type Need = keyof typeof NEEDS | 'server';
 
-/** Tests with real servers start them through many helpers, so they always need them; unit tests name what they use. */
+/** Tests with real servers start them through many helpers, so they always need them. The quick tier needs no other program. */
 export function needsOf(tests: readonly string[]): Need[] {
+  const slow = tests.filter((test) => kindOfTest(test).tier === 'slow');
   const texts = new Map<string, string>();
-  for (const test of tests) collect(test, texts);
-  const needed = (Object.keys(NEEDS) as Need[]).filter((need) =>
-    [...texts.values()].some((text) => NEEDS[need].test(text)),
+  for (const test of slow) collect(test, texts);
+  const hasRealParts = slow.some((test) => kindOfTest(test).name !== 'slow');
+  const needed = (Object.keys(NEEDS) as (keyof typeof NEEDS)[]).filter(
+    (need) => (need === 'servers' && hasRealParts) || [...texts.values()].some((text) => NEEDS[need].test(text)),
   );
-  const hasRealParts = tests.some((test) => /\.(?:integration|e2e|chaos)\.test\.ts$/.test(test));
-  return hasRealParts && !needed.includes('servers') ? ['servers', ...needed] : needed;
+  return tests.some((test) => kindOfTest(test).name === 'quick') ? ['server', ...needed] : needed;
 }
 
 function collect(path: string, texts: Map<string, string>): void {

@@ -49,12 +49,18 @@ it('groups skipped tests by reason', () => {
     { test: 'c > 3', reason: 'no docker' },
   ];
   expect(judge({ ...finished, skipped: 3, skips }, 0).lines).toEqual([
-    'skipped 2: no docker',
-    '  a > 1',
-    '  c > 3',
-    'skipped 1: no etcd 3.5',
-    '  b > 2',
+    'skipped 2: no docker (a, c)',
+    'skipped 1: no etcd 3.5 (b)',
     '3 passed, 0 failed, 3 skipped',
+  ]);
+});
+
+it('names the five slowest files of a larger run', () => {
+  const files = [3, 1, 6, 2, 5, 4].map((seconds) => ({ path: `${seconds}.test.ts`, ms: seconds * 1000 }));
+  expect(judge({ ...finished, files }, 0).lines).toEqual([
+    'slowest files:',
+    ...[6, 5, 4, 3, 2].map((seconds) => `    ${seconds}.0 s  ${seconds}.test.ts`),
+    '3 passed, 0 failed, 0 skipped',
   ]);
 });
 

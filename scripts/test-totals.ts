@@ -1,5 +1,5 @@
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 
 /** Totals that the vitest reporter passes to the summary. `running` remains when a run crashed. */
 export interface TestTotals {
@@ -12,10 +12,13 @@ export interface TestTotals {
   readonly skips: readonly { readonly test: string; readonly reason: string }[];
   /** Failed tests, each with the folder of the logs of its processes. */
   readonly failures?: readonly { readonly test: string; readonly logs?: string | undefined }[];
+  /** The time of each file, with the loading of its imports. */
+  readonly files?: readonly { readonly path: string; readonly ms: number }[];
 }
 
 export const emptyTotals: TestTotals = { state: 'running', passed: 0, failed: 0, skipped: 0, troubles: [], skips: [] };
 
+const SLOWEST_SHOWN = 5;
 const fileName = 'totals.json';
 
 export function writeTotals(directory: string, totals: TestTotals): void {
@@ -42,16 +45,7 @@ export interface Verdict {
 export function judge(totals: TestTotals | undefined, exitCode: number): Verdict {
   const { passed, skipped } = totals ?? emptyTotals;
   let { failed } = totals ?? emptyTotals;
-  const lines: string[] = [];
-
-  const reasons = new Map<string, string[]>();
-  for (const { test, reason } of totals?.skips ?? []) {
-    reasons.set(reason, [...(reasons.get(reason) ?? []), test]);
-  }
-  for (const [reason, tests] of reasons) {
-    lines.push(`skipped ${tests.length}: ${reason}`, ...tests.map((test) => `  ${test}`));
-  }
-
+  const lines = [...slowestFiles(totals?.files ?? []), ...skipsByReason(totals?.skips ?? [])];
   for (const { test, logs } of totals?.failures ?? []) {
     lines.push(`failed: ${test}`, ...(logs === undefined ? [] : [`  logs: ${logs}`]));
   }
@@ -68,4 +62,18 @@ export function judge(totals: TestTotals | undefined, exitCode: number): Verdict
 
   lines.push(`${passed} passed, ${failed} failed, ${skipped} skipped`);
   return { green: exitCode === 0 && failed === 0 && passed > 0, lines };
+}
+
+function slowestFiles(files: NonNullable<TestTotals['files']>): string[] {
+  if (files.length <= SLOWEST_SHOWN) return [];
+  const slowest = files.toSorted((left, right) => right.ms - left.ms).slice(0, SLOWEST_SHOWN);
+  return ['slowest files:', ...slowest.map(({ path, ms }) => `${(ms / 1000).toFixed(1).padStart(7)} s  ${path}`)];
+}
+
+/** Returns one line for each reason, which names the files if there are few. */
+function skipsByReason(skips: TestTotals['skips']): string[] {
+  return [...Map.groupBy(skips, ({ reason }) => reason)].map(([reason, tests]) => {
+    const files = [...new Set(tests.map(({ test }) => basename(test.split(' > ', 1)[0]!)))];
+    return `skipped ${tests.length}: ${reason} (${files.length > 2 ? `${files.length} files` : files.join(', ')})`;
+  });
 }

@@ -15,7 +15,8 @@ beforeEach(() => {
   writeFileSync(
     join(directory, 'vitest.config.ts'),
     `import { TotalsReporter } from ${JSON.stringify(join(import.meta.dirname, 'totals-reporter.ts'))};
-     export default { test: { pool: 'forks', allowOnly: false, setupFiles: [${JSON.stringify(join(import.meta.dirname, 'test-setup.ts'))}], reporters: [new TotalsReporter(${JSON.stringify(join(directory, 'report'))})] } };`,
+     import { ProgressReporter } from ${JSON.stringify(join(import.meta.dirname, 'test-progress.ts'))};
+     export default { test: { pool: 'forks', allowOnly: false, setupFiles: [${JSON.stringify(join(import.meta.dirname, 'test-setup.ts'))}], reporters: [new ProgressReporter(), new TotalsReporter(${JSON.stringify(join(directory, 'report'))})] } };`,
   );
 });
 
@@ -26,6 +27,7 @@ afterEach(() => {
 interface Run {
   readonly code: number | null;
   readonly totals: TestTotals | undefined;
+  readonly output: string;
 }
 
 /** Runs a real vitest with these files. */
@@ -34,12 +36,12 @@ function runVitest(files: Readonly<Record<string, string>>, ...options: string[]
     writeFileSync(join(directory, name), `import { beforeAll, describe, expect, it } from 'vitest';\n${body}\n`);
   }
   const vitest = join(root, 'node_modules', 'vitest', 'vitest.mjs');
-  const { status } = spawnSync(process.execPath, [vitest, 'run', '--root', directory, ...options], {
+  const { status, stdout, stderr } = spawnSync(process.execPath, [vitest, 'run', '--root', directory, ...options], {
     env: { ...process.env, NO_COLOR: '1', ETCD_OPS_TEST_LOG_DIR: join(directory, 'logs') },
-    stdio: 'ignore',
+    encoding: 'utf8',
     timeout: 60_000,
   });
-  return { code: status, totals: readTotals(join(directory, 'report')) };
+  return { code: status, totals: readTotals(join(directory, 'report')), output: stdout + stderr };
 }
 
 const green = ({ code, totals }: Run): boolean => judge(totals, code ?? 137).green;
@@ -56,6 +58,7 @@ it('counts tests, and keeps the reasons of skipped ones', () => {
     failed: 1,
     skipped: 2,
     troubles: [],
+    files: [{ path: 'a.test.ts', ms: expect.any(Number) as number }],
     skips: [
       { test: 'a.test.ts > soon', reason: 'no docker' },
       { test: 'a.test.ts > later', reason: 'to do' },
@@ -88,6 +91,7 @@ it.each([
   const run = runVitest({ 'a.test.ts': body, 'b.test.ts': `it('good', () => {});` });
   expect(run.totals).toMatchObject({ state: 'finished', failed: 1 });
   expect(run.totals?.troubles).toEqual([expect.stringMatching(trouble)]);
+  expect(run.output).toMatch(/^FAILED a\.test\.ts$|Unhandled error/m);
   expect(green(run)).toBe(false);
 });
 
@@ -120,7 +124,7 @@ it('is red when no file matches', () => {
 });
 
 it('names the reason of a skipped suite, and keeps the logs of a failed test only', () => {
-  const { totals } = runVitest({
+  const { totals, output } = runVitest({
     'a.test.ts': `import { execFile } from 'node:child_process';
       import { skipFor } from ${JSON.stringify(join(root, 'packages/local-servers/src/skip-for.ts'))};
       const run = (word) => new Promise((resolve) => execFile('sh', ['-c', 'echo $0 happened >&2', word], (_, __, log) => resolve(log)));
@@ -138,4 +142,17 @@ it('names the reason of a skipped suite, and keeps the logs of a failed test onl
     expect.stringMatching(/\nsomething happened\n$/),
   ]);
   expect(judge(totals, 1).lines).toContain(`  logs: ${logs}`);
+  expect(output).toMatch(/FAILED a\.test\.ts > bad\n.*expected 1 to be 2.*\n {2}something happened\n/s);
+  expect(output).not.toContain('nothing happened');
+});
+
+it('prints a command that repeats only the failed test, whatever its name', () => {
+  const files = {
+    'a.test.ts': `describe("--it's", () => { it('costs $5 (or [more])?', () => { expect(1).toBe(2); }); it('good', () => {}); });`,
+  };
+  const printed = /^Repeat it: .*bin\/test (.*)$/m.exec(runVitest(files).output)![1]!;
+  const words = spawnSync('sh', ['-c', `printf '%s\\n' ${printed}`], { encoding: 'utf8' })
+    .stdout.trimEnd()
+    .split('\n');
+  expect(runVitest(files, ...words).totals).toMatchObject({ passed: 0, failed: 1, skipped: 0 });
 });

@@ -38,8 +38,11 @@ export class TotalsReporter implements Reporter {
     if (reason === 'interrupted') {
       troubles.push('the run was interrupted');
     }
+    const files: { path: string; ms: number }[] = [];
     for (const module of modules) {
       const path = relative(this.#root, module.moduleId);
+      const { collectDuration, duration } = module.diagnostic();
+      files.push({ path, ms: collectDuration + duration });
       let failedHere = 0;
       for (const test of module.children.allTests()) {
         const result = test.result();
@@ -68,6 +71,7 @@ export class TotalsReporter implements Reporter {
       troubles,
       skips,
       failures,
+      files,
     };
     writeTotals(this.#directory, finished);
   }

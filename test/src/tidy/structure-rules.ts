@@ -145,11 +145,14 @@ export const relativeImportsStayInside: Rule = (files) =>
 /** A test that no project of vitest.config.ts includes would never run, without any warning. */
 export const testsAreFound: Rule = (files) =>
   files
-    .filter(({ path }) => /\.(?:test|spec|integration|e2e|chaos)\.[cm]?[jt]sx?$/.test(path))
+    .filter(({ path }) => /\.(?:test|spec|quick|slow|integration|e2e|chaos)\.[cm]?[jt]sx?$/.test(path))
     .filter(
       ({ path }) => !/^(?:(?:(?:packages|services|tools)\/[^/]+|test|bench)\/src|scripts)\/.+\.test\.ts$/.test(path),
     )
-    .map(({ path }) => `${path} is never run: tests are src/**/name[.integration|.e2e|.chaos].test.ts of a package`);
+    .map(
+      ({ path }) =>
+        `${path} is never run: tests are src/**/name[.quick|.slow|.integration|.e2e|.chaos].test.ts of a package`,
+    );
 
 const FRONT_DOORS =
   /\bprocess\.(?:stdout|stderr|stdin|exit)|\bconsole\.\w+\(|from '(?:node:(?:readline|tty)[^']*|fastify|@fastify\/[^']+)'/;

@@ -1,0 +1,28 @@
+import { expect, test } from 'vitest';
+import { vitestArguments } from './test-tiers.ts';
+
+const QUICK = ['--project=quick', '--project=unit'];
+const SLOW = ['--project=slow', '--project=integration', '--project=e2e', '--project=chaos'];
+
+test.each([
+  [[], QUICK],
+  [['--coverage'], [...QUICK, '--coverage']],
+  [['--slow'], SLOW],
+  [['--all'], [...QUICK, ...SLOW]],
+  [['bolt'], [...QUICK, ...SLOW, 'bolt']],
+  [
+    ['-t', 'a torn page'],
+    [...QUICK, ...SLOW, '-t', 'a torn page'],
+  ],
+  [['--testNamePattern=torn'], [...QUICK, ...SLOW, '--testNamePattern=torn']],
+  [
+    ['--slow', 'mirror'],
+    [...SLOW, 'mirror'],
+  ],
+  [
+    ['--project', 'chaos'],
+    ['--project', 'chaos'],
+  ],
+])('bin/test %j chooses its tiers', (given, expected) => {
+  expect(vitestArguments(given)).toEqual(expected);
+});

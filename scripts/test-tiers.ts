@@ -1,0 +1,44 @@
+/** One kind of test file. Its suffix says what it needs, and in which tier it runs. */
+export interface TestKind {
+  /** The name of its project in vitest. */
+  readonly name: string;
+  readonly suffix: string;
+  readonly tier: 'quick' | 'slow';
+  /** Kinds of one group share their workers, and groups run one after another. */
+  readonly group: number;
+}
+
+export const TEST_KINDS: readonly TestKind[] = [
+  { name: 'quick', suffix: '.quick.test.ts', tier: 'quick', group: 0 },
+  { name: 'unit', suffix: '.test.ts', tier: 'quick', group: 0 },
+  { name: 'slow', suffix: '.slow.test.ts', tier: 'slow', group: 0 },
+  { name: 'integration', suffix: '.integration.test.ts', tier: 'slow', group: 1 },
+  { name: 'e2e', suffix: '.e2e.test.ts', tier: 'slow', group: 2 },
+  { name: 'chaos', suffix: '.chaos.test.ts', tier: 'slow', group: 3 },
+];
+
+/** The suffix of unit tests ends all other suffixes, too, so the longest one decides. */
+export function kindOfTest(path: string): TestKind {
+  const matching = TEST_KINDS.filter(({ suffix }) => path.endsWith(suffix));
+  return matching.toSorted((left, right) => right.suffix.length - left.suffix.length)[0]!;
+}
+
+/**
+ * Turns the arguments of `bin/test` into those of vitest. Without `--slow` or `--all` it chooses the quick tier, unless a filter or a
+ * project is named: whoever names a test wants it from either tier.
+ */
+export function vitestArguments(given: readonly string[]): string[] {
+  const passed = given.filter((word) => word !== '--slow' && word !== '--all');
+  if (passed.some((word) => word.startsWith('--project'))) return passed;
+  const hasFilter = passed.some((word) => !word.startsWith('-') || /^(?:-t|--testNamePattern)=/.test(word));
+  const tier = given.includes('--slow') ? 'slow' : 'quick';
+  const isAll = given.includes('--all') || (hasFilter && tier === 'quick');
+  const kinds = TEST_KINDS.filter((kind) => isAll || kind.tier === tier);
+  return [...kinds.map(({ name }) => `--project=${name}`), ...passed];
+}
+
+// Prints them quoted for the shell: eval "set -- $(node test-tiers.ts "$@")"
+if (import.meta.main) {
+  const quoted = vitestArguments(process.argv.slice(2)).map((word) => `'${word.replaceAll("'", String.raw`'\''`)}'`);
+  console.log(quoted.join(' '));
+}
