@@ -1,7 +1,7 @@
 export { runProgram } from './program.ts';
 export { COMMANDS } from './commands/command-list.ts';
 export { EXIT_CODES } from './help/exit-codes.ts';
-export { flagRow, usageOf } from './help/render-help.ts';
+export { exitCodesText, flagRow, usageOf } from './help/render-help.ts';
 export { TEXTS } from './help/texts.ts';
 export { wrapCommand } from './help/wrap-command.ts';
 export { type Command, TASKS, type TaskName } from './options/define-command.ts';

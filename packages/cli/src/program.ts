@@ -3,6 +3,7 @@ import { languageOf, localize, type LocalizedText } from '@etcd-ops/messages';
 import type { Command } from './options/define-command.ts';
 import { respell } from './options/etcdctl-spelling.ts';
 import { readCommandLine, type CommandLine } from './command-line/command-line.ts';
+import { HELP_FLAGS } from './options/read-arguments.ts';
 import { secretMask } from './options/hide-secrets.ts';
 import type { ServiceFolders } from './target/installed-service.ts';
 import type { Target } from './target/resolve-target.ts';
@@ -38,14 +39,15 @@ async function dispatch(args: readonly string[], context: ProgramContext): Promi
   const [first, ...rest] = respelt;
 
   if (first === '-v' || first === '--version') return void context.stdout.write(`etcd-ops ${version()}\n`);
-  if (first === undefined || first === '-h' || first === '--help') return await printHelp(undefined, context);
-  if (first === 'help') {
-    return await printHelp(rest[0] === undefined ? undefined : await loadCommand(rest[0]), context);
+  if (first === undefined || first === 'help' || HELP_FLAGS.has(first)) {
+    return await printHelp(first === 'help' ? rest : respelt, context);
   }
   const command = await loadCommand(first);
   context.hideArguments?.(command, rest);
   const line = await readCommandLine(command, rest, context.environment);
-  if (line.kind === 'help') return await printHelp(command, context);
+  if (line.kind === 'help') {
+    return await printHelp([first, line.detail === 'all' ? '--help-all' : (line.action ?? '--help')], context);
+  }
   const said = note === undefined ? [] : [localize(note, languageOf(context.environment))];
   for (const told of [...said, ...line.notes]) context.stderr.write(`etcd-ops: ${told}\n`);
   await using target = await targetOf(command, line, context);
@@ -75,13 +77,9 @@ async function targetOf(
   return await resolveTarget(command, { options, words, used }, host);
 }
 
-/** Prints the page of a command, or the first page. */
-async function printHelp(command: Command | undefined, { environment, stdout }: ProgramContext): Promise<void> {
-  const { helpOptions, renderCommandHelp, renderProgramHelp } = await import('./help/render-help.ts');
-  const page = helpOptions(environment, stdout.columns);
-  if (command !== undefined) return void stdout.write(renderCommandHelp(command, page));
-  const { COMMANDS } = await import('./commands/command-list.ts');
-  stdout.write(renderProgramHelp(COMMANDS, version(), page));
+async function printHelp(words: readonly string[], { environment, stdout }: ProgramContext): Promise<void> {
+  const { helpOptions, helpPage } = await import('./command-line/help-page.ts');
+  stdout.write(await helpPage(words, helpOptions(environment, stdout.columns)));
 }
 
 /** Detects the output format even for an invalid command line, so that a program that requested JSON also gets errors as JSON. */

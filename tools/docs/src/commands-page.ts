@@ -9,7 +9,7 @@ const HEAD = `# Commands
 
 <!-- made by tools/docs/src/write-docs.ts -->
 
-Flags with their defaults, and JSON fields. Examples and exit codes: \`etcd-ops COMMAND --help\`.
+Flags with their defaults, and JSON fields. \`etcd-ops COMMAND -h\` shows examples and the common flags on one screen, and \`--help-all\` shows all flags and exit codes. \`etcd-ops help all\` lists the commands, and the topics for shared flags, such as \`etcd-ops help storage\`.
 
 **Flags** are written \`--flag value\` or \`--flag=value\`; switches \`--flag\`, \`--flag=false\` or \`--no-flag\`. Lists are comma separated and may be repeated. Durations: \`10s\`, \`1m30s\`; sizes: \`10485760\`, \`10MB\`, \`10Mi\`; times: \`10m\`, \`yesterday 14:00\`, \`2026-11-20T06:00:00Z\` ([all forms, and how a cluster is found](operations/naming.md)).
 
@@ -117,11 +117,11 @@ function sharedPart(shared: SharedFlags, commands: readonly Command[]): string[]
   return [
     '## Shared flags',
     '',
-    `Every command takes \`--config\`; those that print data take \`--output\` (\`-o\`), slow ones \`--progress\`, those that ask for confirmation \`--yes\` (\`-y\`). \`--dry-run\` (also \`--plan\`) shows what would be done, and changes nothing: ${planning.join(', ')}. Below, commands name only the flags of their own; their help lists which of these they take, too:`,
+    `Every command takes \`--config\`; those that print data take \`--output\` (\`-o\`), slow ones \`--progress\`, those that ask for confirmation \`--yes\` (\`-y\`). \`--dry-run\` (also \`--plan\`) shows what would be done, and changes nothing: ${planning.join(', ')}. Below, commands name only the flags of their own; their \`--help-all\` lists which of these they take, too:`,
     '',
     ...shared.lines,
     '',
-    `**Other spellings**, which the help names beside their flag: ${codeList(spellings)}.`,
+    `**Other spellings**, which \`--help-all\` names beside their flag: ${codeList(spellings)}.`,
     '',
     ...unneededList(commands),
   ];

@@ -1,6 +1,7 @@
 import {
   type Command,
   EXIT_CODES,
+  exitCodesText,
   flagRow,
   flagsOf,
   SECTION_NAMES,
@@ -28,7 +29,7 @@ export interface ManOptions {
   readonly version: string;
 }
 
-/** Returns the manual pages by file name: `etcd-ops.1`, and one per command, made from the tables that `--help` prints. */
+/** Returns the manual pages by file name: `etcd-ops.1`, and one per command, made from the tables that `--help-all` prints. */
 export function manPages(commands: readonly Command[], options: ManOptions): Map<string, string> {
   const pages = new Map([['etcd-ops.1', programPage(commands, options)]]);
   for (const command of commands) pages.set(`etcd-ops-${command.name}.1`, commandPage(command, options));
@@ -46,7 +47,7 @@ function programPage(commands: readonly Command[], { language, version }: ManOpt
     ...head('etcd-ops', { summary: TEXTS.tagline[language], language, version }),
     roff(`etcd-ops ${TEXTS.command[language]} ${TEXTS.flags[language]}`),
     heading(HEADINGS.description[language]),
-    roff(TEXTS.more[language]),
+    roff(TEXTS.pages[language]),
     ...tasks,
     heading(TEXTS.settings[language]),
     roff(TEXTS.precedence[language]),
@@ -66,13 +67,17 @@ function commandPage(command: Command, { language, version }: ManOptions): strin
       .flatMap(({ left, right }) => term(left.trim(), right));
     return members.length === 0 ? [] : [heading(SECTIONS[section][language]), ...rows];
   });
-  const codes = (command.exitCodes ?? []).map((code) => `${code} ${EXIT_CODES[code]![language]}`);
+  const actions = Object.entries(command.help.actions ?? {}).flatMap(([name, action]) =>
+    term(`${name} ${action.argument ?? ''}`.trim(), action.about[language]),
+  );
+  const instead = (command.help.instead ?? []).flatMap((other) => term(`etcd-ops ${other.command}`, other[language]));
   return join([
     ...head(`etcd-ops-${command.name}`, { summary: command.summary[language], language, version }),
     roff(usageOf(command, language)),
     heading(HEADINGS.description[language]),
     roff(command.description[language]),
     ...(argument === undefined ? [] : term(`<${argument.name}>`, `${argument[language]}${choices}`)),
+    ...actions,
     heading(TEXTS.examples[language]),
     ...command.examples.flatMap((example) => [
       '.PP',
@@ -84,7 +89,8 @@ function commandPage(command: Command, { language, version }: ManOptions): strin
     ]),
     ...sections,
     heading(TEXTS.exitCodes[language]),
-    roff([TEXTS.commonExits[language], ...codes].join(language === 'zh' ? '，' : ', ')),
+    roff(exitCodesText(command, language)),
+    ...(instead.length === 0 ? [] : [heading(TEXTS.instead[language]), ...instead]),
     heading(HEADINGS.seeAlso[language]),
     roff('etcd-ops(1)'),
   ]);

@@ -1,7 +1,7 @@
 import { languageOf, UsageError, type UsageProblem } from '@etcd-ops/messages';
 import type { Command } from '../options/define-command.ts';
 import { flagsOf, type NamedFlag, readsConfigFile } from '../options/flag-index.ts';
-import { readArguments, type ReadArguments } from '../options/read-arguments.ts';
+import { type HelpDetail, readArguments, type ReadArguments } from '../options/read-arguments.ts';
 import { type OptionSources, resolveOptions, type ResolvedOptions, variablesOf } from '../options/resolve-options.ts';
 import { understoodTime } from '../options/understood-time.ts';
 import type { ConfigFile } from './config-file.ts';
@@ -29,7 +29,7 @@ const PREFIX = 'ETCD_OPS_';
 type Environment = Readonly<Record<string, string | undefined>>;
 
 export type CommandLine =
-  | { readonly kind: 'help' }
+  | { readonly kind: 'help'; readonly detail: HelpDetail; readonly action: string | undefined }
   | {
       readonly kind: 'run';
       readonly options: Record<string, unknown>;
@@ -50,7 +50,7 @@ export async function readCommandLine(
 ): Promise<CommandLine> {
   const flags = flagsOf(command);
   const read = readArguments(args, flags);
-  if (read.helpAsked) return { kind: 'help' };
+  if (read.helpAsked !== undefined) return { kind: 'help', detail: read.helpAsked, action: read.positional[0] };
   const problems: UsageProblem[] = [...read.problems];
   if (read.unknown.length > 0) {
     const [{ unknownFlag }, { COMMANDS }] = await Promise.all([

@@ -46,11 +46,24 @@ export const applyCommand = defineCommand({
     ...natsOpsFlags,
     ...outputFlags,
   },
+  help: {
+    flags: ['config', 'check', 'prune', 'replicas'],
+    instead: [
+      { command: 'up', en: 'to run the services, too', zh: '还要同时运行各服务' },
+      { command: 'cluster', en: 'to change one cluster without a file', zh: '要不用文件而修改单个集群' },
+    ],
+  },
   examples: [
     {
       command: 'etcd-ops apply --config clusters.yaml --nats nats://10.0.0.5:4222',
       en: 'register the clusters of the file',
       zh: '登记文件中的集群',
+    },
+    { command: 'etcd-ops apply --config clusters.yaml --check', en: 'only check the file', zh: '只检查文件' },
+    {
+      command: 'etcd-ops apply --config clusters.yaml --nats nats://10.0.0.5:4222 --prune',
+      en: 'also stop backing up clusters that the file no longer has',
+      zh: '同时停止备份文件中已没有的集群',
     },
   ],
   exitCodes: [10],

@@ -10,7 +10,7 @@ import { repositoryFlags } from '../options/repository-options.ts';
 /** `etcd-ops check`: checks that everything is in place, and that the backups are recent enough. */
 export const checkCommand = defineCommand({
   name: 'check',
-  task: 'look',
+  task: 'monitor',
   summary: {
     en: 'check etcd, the store and the age of backups, for monitoring',
     zh: '检查 etcd、存储与备份是否正常，可用于监控',
@@ -59,18 +59,34 @@ export const checkCommand = defineCommand({
     ...etcdFlags,
     ...outputFlags,
   },
+  help: {
+    about: {
+      en: 'Checks etcd, the store and the backups, and prints one line for each check, with cause and remedy. The exit code is 0 unless a check fails. Needs no daemon.',
+      zh: '检查 etcd、存储与备份，每项一行，并给出原因和处理办法。没有失败项时退出码为 0。无需守护进程。',
+    },
+    flags: ['maxAge', 'maxDeltaAge', 'maxProofAge', 'etcd', 'strict'],
+    instead: [
+      { command: 'status', en: 'for a short answer that people read', zh: '想得到供人阅读的简短结论' },
+      { command: 'verify', en: 'to read every backup and test a restore', zh: '要读取全部备份并试做恢复' },
+    ],
+  },
   examples: [
+    { command: 'etcd-ops check', en: 'beside the daemon', zh: '在守护进程所在的主机上' },
+    {
+      command: 'etcd-ops check --max-age 25h --max-delta-age 5m --strict',
+      en: 'for monitoring: also fail on old backups and on warnings',
+      zh: '用于监控：备份过旧或有警告时也失败',
+    },
+    {
+      command: 'etcd-ops check --no-etcd --bucket /var/backups/etcd --cluster-name prod',
+      en: 'from a host without access to etcd',
+      zh: '在无法访问 etcd 的主机上',
+    },
     {
       command:
         'etcd-ops check --endpoints https://10.0.0.1:2379 --cacert ca.crt --bucket /var/backups/etcd --cluster-name prod',
       en: 'everything',
       zh: '各项是否正常？',
-    },
-    {
-      command:
-        'etcd-ops check --no-etcd --max-age 1h --max-delta-age 5m --bucket /var/backups/etcd --cluster-name prod',
-      en: 'the age of the backups, from a monitoring host without access to etcd',
-      zh: '用于监控，只看存储：备份是否足够新？',
     },
   ],
   exitCodes: [4, 5, 6, 8, 9, 11, 12, 13],

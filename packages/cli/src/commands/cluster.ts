@@ -57,14 +57,14 @@ export const clusterCommand = defineCommand({
     }),
     set: texts({
       value: 'path=value',
-      en: 'edit: new YAML value of a field, such as snapshots.schedule="0 * * * *"; repeatable',
-      zh: 'edit：字段的新值，如 snapshots.schedule="0 * * * *"；可重复；值为 YAML',
+      en: 'edit: new YAML value of a field, such as snapshots.schedule="0 * * * *"',
+      zh: 'edit：字段的新值，如 snapshots.schedule="0 * * * *"；值为 YAML',
       notInFile: true,
     }),
     unset: texts({
       value: 'path',
-      en: 'edit: reset a field to its default, or remove it; repeatable',
-      zh: 'edit：将字段恢复为新集群的默认值或删除；可重复',
+      en: 'edit: reset a field to its default, or remove it',
+      zh: 'edit：将字段恢复为新集群的默认值或删除',
       notInFile: true,
     }),
     revision: count({
@@ -75,8 +75,8 @@ export const clusterCommand = defineCommand({
     }),
     label: texts({
       value: 'key=value',
-      en: 'add: a label; list: only clusters with it; repeatable',
-      zh: 'add：标签；list：只列出带有该标签的集群；可重复',
+      en: 'add: a label; list: only clusters with it',
+      zh: 'add：标签；list：只列出带有该标签的集群',
     }),
     check: boolean({
       en: 'add, edit: fail if etcd cannot be reached; by default that is a warning',
@@ -121,7 +121,65 @@ export const clusterCommand = defineCommand({
     ...yesFlags,
     ...outputFlags,
   },
+  help: {
+    about: {
+      en: 'Manages which clusters a daemon or fleet backs up. Running services follow within seconds.',
+      zh: '管理守护进程或多集群部署要备份哪些集群。运行中的服务数秒内生效。',
+    },
+    flags: ['clusterName', 'nats'],
+    instead: [
+      { command: 'apply', en: 'to keep the clusters in a file', zh: '要用文件管理集群' },
+      { command: 'members', en: 'to change the members of an etcd', zh: '要更改 etcd 的成员' },
+    ],
+    actions: {
+      add: {
+        summary: { en: 'start backing up a cluster', zh: '开始备份一个集群' },
+        about: {
+          en: 'Adds a cluster, from the flags of `snapshot` or from a file.',
+          zh: '按 `snapshot` 的参数或文件添加集群。',
+        },
+        flags: ['clusterName', 'endpoints', 'bucket', 'file', 'check', 'dryRun'],
+      },
+      edit: {
+        summary: { en: 'change its settings', zh: '修改其设置' },
+        about: {
+          en: 'Changes the settings of a cluster. A cluster of a file follows that file again at the next apply.',
+          zh: '修改集群的设置。来自文件的集群在下次应用该文件时仍以文件为准。',
+        },
+        flags: ['clusterName', 'set', 'unset', 'dryRun'],
+      },
+      remove: {
+        summary: { en: 'stop backing it up', zh: '停止备份' },
+        about: {
+          en: 'Stops the backups of a cluster. The existing ones stay.',
+          zh: '停止备份某个集群，已有备份保留。',
+        },
+        flags: ['clusterName', 'dryRun', 'yes'],
+      },
+      list: {
+        summary: { en: 'list the clusters', zh: '列出集群' },
+        about: { en: 'Lists the clusters that are backed up.', zh: '列出正在备份的集群。' },
+        flags: ['label', 'output'],
+      },
+      show: {
+        summary: { en: 'print the settings of one', zh: '输出某个集群的设置' },
+        about: { en: 'Prints the settings of a cluster.', zh: '输出某个集群的设置。' },
+        flags: ['clusterName', 'output'],
+      },
+    },
+  },
   examples: [
+    { command: 'etcd-ops cluster list', en: 'all clusters of the daemon', zh: '守护进程的全部集群' },
+    {
+      command: 'etcd-ops cluster add --file prod.yaml --nats nats://nats:4222',
+      en: 'add a cluster to a fleet',
+      zh: '向多集群部署添加一个集群',
+    },
+    {
+      command: 'etcd-ops cluster edit --cluster-name prod --set snapshots.schedule="0 * * * *"',
+      en: 'change a schedule without a restart',
+      zh: '修改计划，无需重启',
+    },
     {
       command:
         'etcd-ops cluster add --nats nats://nats:4222 --cluster-name prod --endpoints https://10.0.0.1:2379 --cacert /etc/pki/ca.crt --bucket /var/backups/etcd',
@@ -129,16 +187,12 @@ export const clusterCommand = defineCommand({
       zh: '从现在起备份一个新集群',
     },
     {
-      command:
-        'etcd-ops cluster edit --nats nats://nats:4222 --cluster-name prod --set snapshots.schedule="0 */6 * * *"',
-      en: 'change a schedule without a restart',
-      zh: '修改计划，无需重启',
-    },
-    {
       command: 'etcd-ops cluster list --nats nats://nats:4222 --label env=production',
       en: 'the clusters of one kind',
       zh: '列出某一类集群',
     },
+    { command: 'etcd-ops cluster show --cluster-name prod', en: 'the settings of one cluster', zh: '某个集群的设置' },
+    { command: 'etcd-ops cluster remove --cluster-name prod', en: 'stop its backups', zh: '停止其备份' },
   ],
   exitCodes: [8, 10],
   run: async (options, action) => {

@@ -60,6 +60,17 @@ export const compactCommand = defineCommand({
     ...autoCompactionFlags,
     ...embedded,
   },
+  help: {
+    about: {
+      en: 'Combines the newest full and its deltas into a new full, so that a restore reads less. It needs no etcd, and removes nothing.',
+      zh: '把最新的全量备份及其增量合并为新的全量备份，使恢复时读取更少。不需要 etcd，也不删除任何内容。',
+    },
+    flags: ['keepHistory', 'revision', 'tempDir'],
+    instead: [
+      { command: 'recover space', en: 'to compact a running etcd', zh: '要压缩运行中的 etcd' },
+      { command: 'gc', en: 'to remove old backups', zh: '要删除旧备份' },
+    ],
+  },
   examples: [
     {
       command: 'etcd-ops compact --bucket /var/backups/etcd --cluster-name prod',
@@ -67,9 +78,14 @@ export const compactCommand = defineCommand({
       zh: '在最新 revision 生成一个新的全量备份',
     },
     {
-      command: 'etcd-ops compact --keep-history 24h --bucket /var/backups/etcd --cluster-name prod',
+      command: 'etcd-ops compact --keep-history 24h',
       en: 'one that can still restore every revision of the last day',
       zh: '仍可恢复最近一天内的每个 revision',
+    },
+    {
+      command: 'etcd-ops compact --revision 184467',
+      en: 'one that keeps the history from this revision on',
+      zh: '保留从该 revision 起的历史',
     },
   ],
   exitCodes: [3, 4, 5, 6, 9, 11, 12, 13],

@@ -16,6 +16,7 @@ export function completionCommand(commands: () => readonly Command[]): Command {
     },
     argument: { name: 'shell', required: true, choices: SHELLS, en: 'for which shell', zh: 'shell 类型' },
     flags: {},
+    help: { flags: [] },
     examples: [
       { command: 'source <(etcd-ops completion bash)', en: 'bash, this session', zh: 'bash，当前会话' },
       { command: 'etcd-ops completion zsh > "${fpath[1]}/_etcd-ops"', en: 'zsh, for good', zh: 'zsh，长期生效' },

@@ -71,30 +71,38 @@ export const copyCommand = defineCommand({
     ...outputFlags,
     ...progressFlags,
   },
+  help: {
+    about: {
+      en: 'Copies the backups that another store lacks. It can be interrupted and repeated, deletes nothing, and needs no key for encrypted backups.',
+      zh: '复制另一个存储中缺少的备份。可以中断和重复执行，不删除任何内容；加密的备份无需密钥。',
+    },
+    flags: ['toBucket', 'newest', 'since', 'bandwidth', 'dryRun'],
+    instead: [
+      { command: 'import, export', en: 'for the format of another tool', zh: '涉及其他工具的格式时' },
+      { command: 'mirror', en: 'to copy keys into another etcd', zh: '要把 key 复制到另一个 etcd' },
+    ],
+  },
   examples: [
     {
-      command:
-        'etcd-ops copy --bucket /var/backups/etcd --cluster-name prod --to-storage-provider S3 --to-bucket off-site',
-      en: 'everything; repeat it at any time',
-      zh: '把全部备份复制到第二个位置；可随时再次执行',
+      command: 'etcd-ops copy --to-bucket s3://off-site',
+      en: 'everything that is missing there',
+      zh: '复制目标中缺少的全部内容',
+    },
+    {
+      command: 'etcd-ops copy --newest --to-bucket /mnt/usb --bandwidth 10Mi',
+      en: 'the newest state onto a disk, with limited bandwidth',
+      zh: '限速把最新状态复制到磁盘',
+    },
+    {
+      command: 'etcd-ops copy --since 7d --to-bucket s3://off-site --dry-run',
+      en: 'show how much the last week needs',
+      zh: '查看最近一周所需的数据量',
     },
     {
       command:
         'etcd-ops copy --kept-only --keep-daily 30 --bucket /var/backups/etcd --cluster-name prod --to-storage-provider S3 --to-bucket off-site',
       en: 'keep one full a day for a month off-site, independently of the source',
       zh: '异地按天保留一个月，与本地保留策略无关',
-    },
-    {
-      command:
-        'etcd-ops copy --newest --bucket /var/backups/etcd --cluster-name prod --to-bucket /mnt/usb --bandwidth 10Mi',
-      en: 'the newest chain onto a disk, with limited bandwidth',
-      zh: '限速将最新的链复制到磁盘',
-    },
-    {
-      command:
-        'etcd-ops copy --dry-run --since 2026-11-20T06:00:00Z --storage-provider S3 --bucket backups --cluster-name prod --to-bucket /tmp/look',
-      en: 'show the amount',
-      zh: '需要复制多少内容？',
     },
   ],
   exitCodes: [4, 5, 6, 9],

@@ -58,16 +58,32 @@ export const deletedCommand = defineCommand({
     ...outputFlags,
     ...progressFlags,
   },
-  examples: [
-    {
-      command: 'etcd-ops deleted --cluster-name prod',
-      en: 'the deletions of the last day',
-      zh: '最近一天删除了什么？',
+  help: {
+    about: {
+      en: 'Lists each deletion with its time, what went, whether it is back, and the id that undoes it. Needs only the backups.',
+      zh: '列出每次删除的时间、内容、是否已找回，以及用于撤销的 ID。只需要备份。',
     },
+    flags: ['since', 'prefix', 'namespace', 'limit', 'routine'],
+    instead: [
+      { command: 'undelete', en: 'to bring the keys back', zh: '要找回这些 key' },
+      {
+        command: 'history',
+        en: 'to see all changes of a key, not only its deletion',
+        zh: '想查看某个 key 的全部变更，而不只是删除',
+      },
+    ],
+  },
+  examples: [
+    { command: 'etcd-ops deleted', en: 'the deletions of the last day', zh: '最近一天的删除' },
     {
-      command: 'etcd-ops deleted --namespace shop --since 7d --cluster-name prod',
+      command: 'etcd-ops deleted -n shop --since 7d',
       en: 'those of a week in one namespace',
       zh: '某个命名空间一周内的删除',
+    },
+    {
+      command: 'etcd-ops deleted --prefix /config/ --bucket /var/backups/etcd --cluster-name prod',
+      en: 'those below a prefix, without a daemon',
+      zh: '某个前缀下的删除，无需守护进程',
     },
   ],
   exitCodes: [4, 6, 9, 13],

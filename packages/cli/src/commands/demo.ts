@@ -32,7 +32,13 @@ export const demoCommand = defineCommand({
     seed: count({ value: 'number', default: 20_261_120, en: 'seed for the generated load', zh: '负载的随机种子' }),
     ...outputFlags,
   },
+  help: { flags: ['ui', 'keep', 'etcdVersion'] },
   examples: [
+    {
+      command: 'etcd-ops demo',
+      en: 'back up, lose and restore an etcd, in under a minute',
+      zh: '一分钟内完成备份、销毁与恢复',
+    },
     { command: 'etcd-ops demo --ui', en: 'undo an accident in the browser', zh: '在浏览器中撤销一次误删' },
     {
       command: 'etcd-ops demo --keep',

@@ -55,17 +55,28 @@ export const diffCommand = defineCommand({
     ...outputFlags,
     ...progressFlags,
   },
+  help: {
+    about: {
+      en: 'Lists the keys created, changed and deleted between two moments. A moment is a time, a revision, `latest`, or `live` for the running cluster.',
+      zh: '列出两个时刻之间新建、修改和删除的 key。时刻可以是时间、revision、`latest`，或表示运行中集群的 `live`。',
+    },
+    flags: ['values', 'prefix', 'namespace', 'output'],
+    instead: [
+      { command: 'history', en: 'to see each change on the way', zh: '想查看其间的每次变更' },
+      { command: 'rollback', en: 'to undo the changes', zh: '要撤销这些变化' },
+    ],
+  },
   examples: [
+    { command: 'etcd-ops diff 1h', en: 'the changes of the last hour', zh: '最近一小时的变化' },
     {
-      command: 'etcd-ops diff 2026-11-20T06:00:00Z 2026-11-20T07:00:00Z --cluster-name prod',
-      en: 'the changes of an hour',
-      zh: '这一小时内发生了什么？',
+      command: 'etcd-ops diff 06:00 07:00 -n shop',
+      en: 'those of one namespace between two times',
+      zh: '某个命名空间在两个时刻之间的变化',
     },
     {
-      command:
-        'etcd-ops diff 2026-11-20T06:00:00Z live --prefix /config/ --values --cluster-name prod --endpoints https://10.0.0.1:2379',
-      en: 'the running cluster compared with 06:00, with values',
-      zh: '集群当前与当时相比，哪些值不同？',
+      command: 'etcd-ops diff 1h live --prefix /config/ --values',
+      en: 'the running cluster compared with an hour ago, with values',
+      zh: '比较运行中的集群与一小时前的值',
     },
   ],
   exitCodes: [4, 5, 6, 8, 9, 12, 13],

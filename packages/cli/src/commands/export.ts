@@ -81,18 +81,36 @@ export const exportCommand = defineCommand({
     ...outputFlags,
     ...progressFlags,
   },
+  help: {
+    about: {
+      en: "Writes the backups in the format of older etcd-ops or of gardener's etcd-backup-restore, as a way back during a migration. It writes only what is missing, and removes nothing.",
+      zh: '按旧版 etcd-ops 或 gardener etcd-backup-restore 的格式写出备份，为迁移保留退路。只写出缺少的部分，不删除任何内容。',
+    },
+    flags: ['layout', 'toDir', 'toClusterName', 'newest', 'dryRun'],
+    instead: [
+      {
+        command: 'restore --to-file',
+        en: 'for a file like that of `etcdctl snapshot save`',
+        zh: '需要与 `etcdctl snapshot save` 相同的文件',
+      },
+      { command: 'copy', en: 'to keep the format of this program', zh: '要保持本程序的格式' },
+    ],
+  },
   examples: [
     {
-      command:
-        'etcd-ops export --layout gardener --bucket /var/backups/etcd --cluster-name prod --to-dir ~/default.bkp --to-cluster-name etcd-main',
+      command: 'etcd-ops export --layout gardener --to-dir ~/default.bkp --to-cluster-name etcd-main',
       en: 'for `etcdbrctl restore --store-prefix etcd-main`',
-      zh: '导出后可用 `etcdbrctl restore --store-prefix etcd-main` 恢复',
+      zh: '供 `etcdbrctl restore --store-prefix etcd-main` 使用',
     },
     {
-      command:
-        'etcd-ops export --layout seed --newest --bucket /var/backups/etcd --cluster-name prod --to-dir default.bak',
-      en: 'only the newest chain, for older etcd-ops',
-      zh: '为旧版 etcd-ops 只导出最新的链',
+      command: 'etcd-ops export --layout seed --newest --to-dir old.bak',
+      en: 'only the newest state, for older etcd-ops',
+      zh: '为旧版 etcd-ops 只导出最新状态',
+    },
+    {
+      command: 'etcd-ops export --layout gardener --to-bucket backups --dry-run',
+      en: 'show what would be written',
+      zh: '查看将写出的内容',
     },
   ],
   exitCodes: [3, 4, 6, 7, 9, 13],

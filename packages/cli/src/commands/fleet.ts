@@ -58,11 +58,29 @@ export const fleetCommand = defineCommand({
     ...yesFlags,
     ...outputFlags,
   },
+  help: {
+    about: {
+      en: 'Registers the clusters again after NATS was lost, from the records beside their backups. Check the endpoints before you confirm: anyone who can write to the store can change them.',
+      zh: 'NATS 丢失后，根据备份旁的记录重新登记各集群。确认前请核对 endpoints：能写入存储的人也能修改这些记录。',
+    },
+    flags: ['bucket', 'nats', 'thisStore', 'dryRun'],
+    instead: [{ command: 'apply', en: 'when you still have the file of clusters', zh: '集群配置文件仍在时' }],
+  },
   examples: [
     {
-      command: 'etcd-ops fleet rebuild --from-store --bucket /var/backups/etcd --nats nats://nats:4222 --dry-run',
+      command: 'etcd-ops fleet rebuild --bucket /var/backups/etcd --nats nats://nats:4222 --dry-run',
       en: 'show the clusters that would be registered',
-      zh: '会恢复哪些集群？',
+      zh: '查看将登记哪些集群',
+    },
+    {
+      command: 'etcd-ops fleet rebuild --bucket /var/backups/etcd --nats nats://nats:4222',
+      en: 'register them',
+      zh: '登记这些集群',
+    },
+    {
+      command: 'etcd-ops fleet rebuild --bucket s3://off-site --nats nats://nats:4222 --this-store',
+      en: 'from a copy, which then takes the new backups',
+      zh: '从副本重建，此后备份到该副本',
     },
   ],
   exitCodes: [6, 9, 10],

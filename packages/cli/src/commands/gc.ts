@@ -30,17 +30,51 @@ export const gcCommand = defineCommand({
     ...yesFlags,
     ...outputFlags,
   },
+  help: {
+    about: {
+      en: 'Applies retention rules to the backups by hand; the daemon does that by itself. The newest backups and pinned ones always stay.',
+      zh: '手动对备份应用保留规则；守护进程会自动执行。最新的和被固定的备份始终保留。',
+    },
+    flags: ['keepDaily', 'keepWithin', 'pointInTimeWindow', 'maxBackups'],
+    instead: [
+      { command: 'pin', en: 'to keep one moment regardless of the rules', zh: '要不受规则影响地保留某个时刻' },
+      { command: 'recover space', en: 'to free space in etcd itself', zh: '要释放 etcd 自身的空间' },
+    ],
+    actions: {
+      plan: {
+        summary: { en: 'show what would be removed, and why', zh: '显示将删除的内容及原因' },
+        about: {
+          en: 'Shows which backups the rules would remove, and which moments could then no longer be restored. It changes nothing.',
+          zh: '显示规则将删除哪些备份，以及哪些时刻将无法再恢复。不做任何改动。',
+        },
+        flags: ['keepDaily', 'keepWithin', 'pointInTimeWindow', 'maxBackups'],
+      },
+      apply: {
+        summary: { en: 'remove it', zh: '执行删除' },
+        about: {
+          en: 'Marks backups for removal, and removes those that were marked at least the grace period ago. Give it the same rules as the daemon.',
+          zh: '标记要删除的备份，并删除标记已超过宽限期的备份。请使用与守护进程相同的规则。',
+        },
+        flags: ['keepDaily', 'keepWithin', 'pointInTimeWindow', 'maxBackups', 'garbageCollectionGrace', 'yes'],
+        instead: [{ command: 'gc plan', en: 'to see the effect first', zh: '想先查看效果' }],
+      },
+    },
+  },
   examples: [
     {
-      command: 'etcd-ops gc plan --bucket /var/backups/etcd --cluster-name prod --keep-hourly 24 --keep-daily 7',
+      command: 'etcd-ops gc plan --keep-hourly 24 --keep-daily 7',
       en: 'show what these rules would remove',
-      zh: '按这些规则会删除什么？哪些时刻将无法恢复？',
+      zh: '查看这些规则将删除什么',
     },
     {
-      command:
-        'etcd-ops gc apply --bucket /var/backups/etcd --cluster-name prod --keep-daily 30 --point-in-time-window 7d --yes',
-      en: 'one full a day for a month, and every moment of a week, without confirmation',
-      zh: '每天一份全量保留一个月，一周内任意时刻可恢复；不再询问',
+      command: 'etcd-ops gc apply --keep-daily 30 --point-in-time-window 7d',
+      en: 'keep one full a day for a month, and every moment of a week',
+      zh: '每天一份全量保留一个月，一周内任意时刻可恢复',
+    },
+    {
+      command: 'etcd-ops gc plan --config etcd-ops.yaml',
+      en: 'with the settings file of the daemon',
+      zh: '使用守护进程的配置文件',
     },
   ],
   exitCodes: [4, 6, 9],

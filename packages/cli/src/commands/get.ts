@@ -88,22 +88,32 @@ export const getCommand = defineCommand({
     ...pairOutputFlags,
     ...progressFlags,
   },
+  help: {
+    about: {
+      en: 'Reads keys as they were at any moment, with the flags and formats of `etcdctl get`. Needs only the backups or a snapshot file.',
+      zh: '读取任意时刻的 key，参数与输出格式同 `etcdctl get`。只需要备份或快照文件。',
+    },
+    flags: ['time', 'prefix', 'namespace', 'keysOnly', 'live', 'fromFile'],
+    instead: [
+      { command: 'history', en: 'to see each change of a key', zh: '想查看某个 key 的每次变更' },
+      { command: 'undelete', en: 'to write deleted keys back', zh: '要把被删除的 key 写回集群' },
+    ],
+  },
   examples: [
     {
-      command: 'etcd-ops get /config/limits --cluster-name prod --time 2026-11-20T06:00:00Z',
-      en: 'the value at 06:00',
-      zh: '六点时它的值是什么？',
+      command: 'etcd-ops get /config/limits --time "yesterday 14:00"',
+      en: 'a value as it was',
+      zh: '某个 key 当时的值',
     },
     {
-      command: 'etcd-ops get --prefix /registry/secrets/shop/ --keys-only --before-delete --cluster-name prod',
+      command: 'etcd-ops get --prefix /config/ --keys-only --before-delete',
       en: 'the keys before their deletion',
-      zh: '删除之前有哪些 key？',
+      zh: '删除之前有哪些 key',
     },
     {
-      command:
-        'etcd-ops get --namespace shop --kind deployment --time 2026-11-20T06:00:00Z --cluster-name prod -o yaml',
-      en: 'deployments of a namespace, as in kubectl',
-      zh: '某个 namespace 的 Deployment，形式同 kubectl',
+      command: 'etcd-ops get deploy -n shop --time 1h -o yaml',
+      en: 'Kubernetes objects an hour ago, as in kubectl',
+      zh: '一小时前的 Kubernetes 对象，形式同 kubectl',
     },
     {
       command: 'etcd-ops get --prefix /config/ --from-file snapshot.db -w json',

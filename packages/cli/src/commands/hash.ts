@@ -40,7 +40,18 @@ export const hashCommand = defineCommand({
     ...outputFlags,
     ...progressFlags,
   },
+  help: {
+    flags: ['revision', 'compactRevision', 'output'],
+    instead: [
+      { command: 'members --hash', en: 'to compare the members of a running cluster', zh: '要比较运行中集群的各成员' },
+    ],
+  },
   examples: [
+    {
+      command: 'etcd-ops hash /var/lib/etcd',
+      en: 'the data directory of a stopped etcd',
+      zh: '已停止的 etcd 的数据目录',
+    },
     { command: 'etcd-ops hash snapshot.db --revision 184467', en: 'at one revision', zh: '某个 revision' },
     {
       command: 'etcd-ops hash snapshot.db --revision 184467 --compact-revision 180000 -o json',

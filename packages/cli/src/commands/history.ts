@@ -67,16 +67,28 @@ export const historyCommand = defineCommand({
     ...outputFlags,
     ...progressFlags,
   },
+  help: {
+    about: {
+      en: 'Lists the writes and deletions of a key or prefix, oldest first, as far back as the backups go.',
+      zh: '按时间先后列出某个 key 或前缀的每次写入与删除，直到备份所及的最早时刻。',
+    },
+    flags: ['since', 'diff', 'prefix', 'namespace', 'live'],
+    instead: [
+      { command: 'diff', en: 'to compare two moments', zh: '想比较两个时刻' },
+      { command: 'deleted', en: 'to list only deletions', zh: '只想列出删除' },
+    ],
+  },
   examples: [
+    { command: 'etcd-ops history /config/limits --diff', en: 'all changes of a key', zh: '某个 key 的全部变更' },
     {
-      command: 'etcd-ops history /config/limits --cluster-name prod --diff',
-      en: 'all changes of a key',
-      zh: '何时改了什么？',
+      command: 'etcd-ops history --prefix /config/ --since 2h',
+      en: 'the changes below a prefix in two hours',
+      zh: '某个前缀下两小时内的变更',
     },
     {
-      command: 'etcd-ops history --prefix /registry/secrets/shop/ --since 2026-11-20T06:00:00Z --cluster-name prod',
-      en: 'all changes below a prefix since 06:00',
-      zh: '六点以来某前缀下的所有修改',
+      command: 'etcd-ops history deploy/web -n shop',
+      en: 'who changed an object, and which fields',
+      zh: '谁修改了某个对象的哪些字段',
     },
   ],
   exitCodes: [4, 6, 9, 13],

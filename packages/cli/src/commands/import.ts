@@ -67,6 +67,17 @@ export const importCommand = defineCommand({
     ...outputFlags,
     ...progressFlags,
   },
+  help: {
+    about: {
+      en: 'Copies backups of older etcd-ops, gardener, `etcdctl snapshot save` or k3s into a new repository, and checks them. The source is never changed. Import before the daemon first starts.',
+      zh: '把旧版 etcd-ops、gardener、`etcdctl snapshot save` 或 k3s 的备份复制到新仓库并校验。不改动来源。请在守护进程首次启动前导入。',
+    },
+    flags: ['fromFiles', 'fromDir', 'fromClusterName', 'dryRun'],
+    instead: [
+      { command: 'restore', en: 'to restore such a backup: it needs no import', zh: '要恢复这类备份：无需先导入' },
+      { command: 'copy', en: 'for backups of this program', zh: '备份来自本程序时' },
+    ],
+  },
   examples: [
     {
       command:
@@ -76,15 +87,20 @@ export const importCommand = defineCommand({
     },
     {
       command:
-        'etcd-ops import --from-dir default.bak --from-cluster-name etcd.bak --bucket /var/backups/etcd --cluster-name prod --enable-compression --compression-policy zstd',
-      en: 'everything of older etcd-ops, compressed again',
-      zh: '导入旧版 etcd-ops 的全部备份并重新压缩',
-    },
-    {
-      command:
         'etcd-ops import --from-files /var/lib/rancher/k3s/server/db/snapshots --bucket /var/backups/etcd --cluster-name k3s',
       en: 'all snapshots of a k3s server',
       zh: '导入 k3s 服务器的全部快照',
+    },
+    {
+      command: 'etcd-ops import --from-files snapshot.db --bucket /var/backups/etcd --cluster-name prod',
+      en: 'a file of `etcdctl snapshot save`',
+      zh: '导入 etcdctl snapshot save 的文件',
+    },
+    {
+      command:
+        'etcd-ops import --from-dir default.bak --from-cluster-name etcd.bak --bucket /var/backups/etcd --cluster-name prod --enable-compression --compression-policy zstd',
+      en: 'everything of older etcd-ops, compressed again',
+      zh: '导入旧版 etcd-ops 的全部备份并重新压缩',
     },
   ],
   exitCodes: [3, 4, 6, 7, 9, 12],

@@ -31,16 +31,24 @@ export const infoCommand = defineCommand({
     ...adoptingFlags,
     ...outputFlags,
   },
+  help: {
+    flags: ['bucket', 'clusterName', 'output'],
+    instead: [
+      { command: 'list', en: 'to see all backups, and what they restore', zh: '想查看全部备份及可恢复的范围' },
+      { command: 'inspect', en: 'for a file outside a repository', zh: '文件不在仓库中时' },
+    ],
+  },
   examples: [
-    {
-      command: 'etcd-ops info --bucket /var/backups/etcd --cluster-name prod',
-      en: 'the repository',
-      zh: '仓库概况',
-    },
+    { command: 'etcd-ops info --bucket /var/backups/etcd --cluster-name prod', en: 'the repository', zh: '仓库概况' },
     {
       command: 'etcd-ops info --cluster-name prod 00000000000000184467-1795154400000.db',
       en: 'one full',
       zh: '查看一个全量备份',
+    },
+    {
+      command: 'etcd-ops info -o json',
+      en: 'for programs, beside the daemon',
+      zh: '在守护进程所在的主机上，JSON 输出',
     },
   ],
   exitCodes: [4, 6, 9],

@@ -30,6 +30,13 @@ export const inspectCommand = defineCommand({
     ...outputFlags,
     ...progressFlags,
   },
+  help: {
+    flags: ['walDir', 'identityFile', 'output'],
+    instead: [
+      { command: 'verify', en: 'to check a whole repository', zh: '要校验整个仓库' },
+      { command: 'get --from-file', en: 'to read the keys of a file', zh: '要读取文件中的 key' },
+    ],
+  },
   examples: [
     {
       command: 'etcd-ops inspect snapshot.db',

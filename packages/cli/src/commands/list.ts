@@ -16,16 +16,29 @@ export const listCommand = defineCommand({
     zh: '列出仓库中的全量备份、增量备份、可恢复的 revision 与时间范围以及缺口。只读取存储。',
   },
   flags: { ...repositoryFlags, ...asOfFlags, ...findingFlags, ...destinationFlags, ...layoutFlags, ...outputFlags },
+  help: {
+    flags: ['bucket', 'clusterName', 'output'],
+    instead: [
+      {
+        command: 'status',
+        en: 'to see whether all is well, and what to do if not',
+        zh: '想知道是否一切正常，以及该怎么办',
+      },
+      { command: 'verify', en: 'to read every backup and test a restore', zh: '要读取全部备份并试做恢复' },
+      { command: 'get', en: 'to read the keys in the backups', zh: '要读取备份中的 key' },
+    ],
+  },
   examples: [
+    { command: 'etcd-ops list', en: 'beside the daemon', zh: '在守护进程所在的主机上' },
     {
       command: 'etcd-ops list --bucket /var/backups/etcd --cluster-name prod',
-      en: 'for people',
-      zh: '可以恢复到哪些时刻？',
+      en: 'a repository in a folder',
+      zh: '目录中的仓库',
     },
     {
-      command: 'etcd-ops list --bucket /var/backups/etcd --cluster-name prod -o json',
-      en: 'for programs',
-      zh: '同上，JSON 输出',
+      command: 'etcd-ops list --bucket s3://backups --cluster-name prod -o json',
+      en: 'one in S3, for programs',
+      zh: 'S3 中的仓库，JSON 输出',
     },
   ],
   exitCodes: [6, 9],

@@ -51,12 +51,9 @@ export function isCommand(name: string): boolean {
   return Object.hasOwn(LOADERS, name);
 }
 
-/** @throws UsageError that names the nearest command. */
-export async function loadCommand(name: string): Promise<Command> {
+/** @throws UsageError that names the nearest command, or the nearest of `otherNames`. */
+export async function loadCommand(name: string, otherNames: readonly string[] = []): Promise<Command> {
   if (isCommand(name)) return await LOADERS[name]!();
-  const [{ unknownCommand }, { COMMANDS }] = await Promise.all([
-    import('../options/unknown-names.ts'),
-    import('./command-list.ts'),
-  ]);
-  throw unknownCommand(name, COMMANDS);
+  const { unknownCommand } = await import('../options/unknown-names.ts');
+  throw unknownCommand(name, [...Object.keys(LOADERS), 'help', ...otherNames]);
 }

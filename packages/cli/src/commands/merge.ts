@@ -45,17 +45,21 @@ export const mergeCommand = defineCommand({
     ...outputFlags,
     ...progressFlags,
   },
+  help: {
+    about: {
+      en: 'Merges small deltas by five minutes, hour and day, so that a restore reads fewer objects. The daemon does this by itself. It needs no etcd, and removes nothing.',
+      zh: '按 5 分钟、小时和天合并小的增量备份，使恢复时读取更少的对象。守护进程会自动执行。不需要 etcd，也不删除任何内容。',
+    },
+    flags: ['dryRun', 'windows', 'settle'],
+    instead: [
+      { command: 'compact', en: 'to turn the deltas into a new full', zh: '要把增量合并为新的全量备份' },
+      { command: 'gc', en: 'to remove old backups', zh: '要删除旧备份' },
+    ],
+  },
   examples: [
-    {
-      command: 'etcd-ops merge --dry-run --bucket /var/backups/etcd --cluster-name prod',
-      en: 'show what would be merged',
-      zh: '将会合并哪些内容？',
-    },
-    {
-      command: 'etcd-ops merge --bucket /var/backups/etcd --cluster-name prod',
-      en: 'merge',
-      zh: '执行合并',
-    },
+    { command: 'etcd-ops merge --dry-run', en: 'show what would be merged', zh: '查看将合并的内容' },
+    { command: 'etcd-ops merge --bucket /var/backups/etcd --cluster-name prod', en: 'merge', zh: '执行合并' },
+    { command: 'etcd-ops merge --windows 1h,1d', en: 'only by hours and days', zh: '只按小时和天合并' },
   ],
   exitCodes: [3, 4, 9, 12, 13],
   run: async (options) => {

@@ -110,11 +110,78 @@ export const mirrorCommand = defineCommand({
     ...outputFlags,
     ...progressFlags,
   },
+  help: {
+    about: {
+      en: 'Copies the keys of a cluster into a second etcd, and then every change. After an interruption it continues where it stopped.',
+      zh: '把集群的 key 复制到另一个 etcd，并持续同步之后的每次变更。中断后从原处继续。',
+    },
+    flags: ['toEndpoints', 'delay', 'prefix', 'fromCluster'],
+    instead: [{ command: 'copy', en: 'to copy the backups into another store', zh: '要把备份复制到另一个存储' }],
+    actions: {
+      status: {
+        summary: { en: 'show how far the target has got', zh: '显示目标的同步进度' },
+        about: {
+          en: 'Shows the state of a mirror, as it is recorded at the target.',
+          zh: '显示镜像记录在目标中的状态。',
+        },
+        flags: ['toEndpoints', 'mirrorName', 'output'],
+      },
+      pause: {
+        summary: { en: 'stop applying changes', zh: '暂停应用变更' },
+        about: {
+          en: 'Holds the target at its present revision until `mirror resume`.',
+          zh: '让目标停在当前 revision，直到执行 `mirror resume`。',
+        },
+        flags: ['toEndpoints', 'mirrorName'],
+      },
+      resume: {
+        summary: { en: 'continue after a pause', zh: '暂停后继续' },
+        about: { en: 'Lets a paused mirror apply changes again.', zh: '让已暂停的镜像继续应用变更。' },
+        flags: ['toEndpoints', 'mirrorName'],
+      },
+      skip: {
+        argument: '[revision...]',
+        summary: { en: 'leave out a mistake before it arrives', zh: '在误操作到达之前将其跳过' },
+        about: {
+          en: 'Leaves out revisions that a delayed or paused mirror has not applied yet.',
+          zh: '跳过延迟或暂停的镜像尚未应用的 revision。',
+        },
+        flags: ['toEndpoints', 'deletionsBelow', 'mirrorName'],
+      },
+      promote: {
+        argument: '[revision]',
+        summary: { en: 'end the mirror, so that clients can use the target', zh: '结束镜像，以便客户端改用目标' },
+        about: {
+          en: 'Brings the target to a revision or time, by default the newest, and ends the mirror there.',
+          zh: '使目标到达某个 revision 或时间（默认最新），并在该处结束镜像。',
+        },
+        flags: ['toEndpoints', 'time', 'wait', 'mirrorName'],
+      },
+      compare: {
+        summary: { en: 'list the keys that differ', zh: '列出不一致的 key' },
+        about: {
+          en: 'Compares the target with the source, and lists the keys that differ.',
+          zh: '比较目标与源，列出不一致的 key。',
+        },
+        flags: ['toEndpoints', 'repair', 'mirrorName'],
+      },
+    },
+  },
   examples: [
     {
       command: 'etcd-ops mirror --cluster-name prod --to-endpoints https://10.1.0.1:2379',
       en: 'follow prod, beside its daemon',
       zh: '在守护进程所在主机上持续跟随 prod',
+    },
+    {
+      command: 'etcd-ops mirror --delay 1h --to-endpoints https://10.1.0.1:2379',
+      en: 'stay an hour behind',
+      zh: '始终落后一小时',
+    },
+    {
+      command: 'etcd-ops mirror --from-cluster --endpoints https://10.0.0.1:2379 --to-endpoints https://10.1.0.1:2379',
+      en: 'follow a cluster that is not backed up',
+      zh: '跟随一个没有备份的集群',
     },
     {
       command:
@@ -123,19 +190,39 @@ export const mirrorCommand = defineCommand({
       zh: '使目标达到最新备份的状态，适合 crontab',
     },
     {
-      command: 'etcd-ops mirror --from-cluster --endpoints https://10.0.0.1:2379 --to-endpoints https://10.1.0.1:2379',
-      en: 'follow a cluster that is not backed up',
-      zh: '跟随一个没有备份的集群',
+      command: 'etcd-ops mirror status --to-endpoints https://10.1.0.1:2379',
+      en: 'how far the target has got',
+      zh: '查看目标的同步进度',
     },
     {
-      command: 'etcd-ops mirror --delay 1h --cluster-name prod --to-endpoints https://10.1.0.1:2379',
-      en: 'stay an hour behind',
-      zh: '始终落后一小时',
+      command: 'etcd-ops mirror pause --to-endpoints https://10.1.0.1:2379',
+      en: 'hold the target where it is',
+      zh: '让目标停在当前位置',
+    },
+    {
+      command: 'etcd-ops mirror resume --to-endpoints https://10.1.0.1:2379',
+      en: 'follow the source again',
+      zh: '继续跟随源集群',
     },
     {
       command: 'etcd-ops mirror skip 184467 --cluster-name prod --to-endpoints https://10.1.0.1:2379',
       en: 'leave out a mistake before it arrives',
       zh: '在误操作到达之前将其跳过',
+    },
+    {
+      command: 'etcd-ops mirror promote --to-endpoints https://10.1.0.1:2379',
+      en: 'catch up, then end the mirror',
+      zh: '追上源集群后结束镜像',
+    },
+    {
+      command: 'etcd-ops mirror promote --time "today 09:00" --to-endpoints https://10.1.0.1:2379',
+      en: 'end at the moment before an accident',
+      zh: '在事故发生前的时刻结束',
+    },
+    {
+      command: 'etcd-ops mirror compare --to-endpoints https://10.1.0.1:2379',
+      en: 'list the keys that differ',
+      zh: '列出不一致的 key',
     },
   ],
   check: checkMirrorPrefixes,

@@ -53,6 +53,7 @@ export const natsConfigCommand = defineCommand({
     verifyClients: boolean({ en: 'require client certificates from that CA', zh: '客户端也必须持有该 CA 的证书' }),
     rotate: list({ value: 'roles', en: 'create new secrets for these roles', zh: '为这些角色重新生成密钥' }),
   },
+  help: { flags: ['dir', 'node', 'auth', 'tlsCa', 'tlsCert', 'tlsKey', 'rotate'] },
   examples: [
     { command: 'etcd-ops nats-config --dir /etc/nats', en: 'one server', zh: '单个服务器' },
     {
@@ -60,6 +61,11 @@ export const natsConfigCommand = defineCommand({
         'etcd-ops nats-config --dir nats --node n1=nats-1,n2=nats-2,n3=nats-3 --tls-ca /tls/ca.pem --tls-cert /tls/{name}.pem --tls-key /tls/{name}.key',
       en: 'three nodes with TLS',
       zh: '三节点并启用 TLS',
+    },
+    {
+      command: 'etcd-ops nats-config --dir /etc/nats --rotate watcher',
+      en: 'a new secret for one role',
+      zh: '为某个角色重新生成密钥',
     },
   ],
   exitCodes: [10, 12],

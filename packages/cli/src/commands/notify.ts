@@ -6,7 +6,7 @@ import { outputFlags } from '../options/general-flags.ts';
 /** `etcd-ops notify test`: sends a test message to the receivers of notifications. */
 export const notifyCommand = defineCommand({
   name: 'notify',
-  task: 'backup',
+  task: 'monitor',
   summary: { en: 'send a test notification', zh: '发送一条测试通知' },
   description: {
     en: 'Sends one test message to each receiver, and says whether it was taken. The receivers are those of the flags, which `snapshot` has too; or of the file of `up`; or of ETCD_OPS_SCHEDULER_NOTIFICATIONS. Exit code 12 means that one of them did not take it.',
@@ -23,7 +23,19 @@ export const notifyCommand = defineCommand({
     ...notifyFlags,
     ...outputFlags,
   },
+  help: {
+    about: {
+      en: 'Sends one test message to each receiver of notifications, and says whether it was taken. `snapshot` has the same flags.',
+      zh: '向每个通知接收方发送一条测试消息，并报告对方是否接受。`snapshot` 使用相同的参数。',
+    },
+    flags: ['notifyUrl', 'notifyUrlFile', 'notifyFormat', 'notifySecretFile', 'file'],
+  },
   examples: [
+    {
+      command: 'etcd-ops notify test --notify-url https://hooks.example.com/etcd',
+      en: 'a webhook',
+      zh: '一个 webhook',
+    },
     {
       command:
         'etcd-ops notify test --notify-url-file hook-url --notify-format dingtalk --notify-secret-file hook-secret',

@@ -39,12 +39,31 @@ export const pinCommand = defineCommand({
     ...identityFlags,
     ...outputFlags,
   },
+  help: {
+    flags: ['reason', 'until'],
+    instead: [
+      {
+        command: 'protect',
+        en: 'to keep it even from someone with the keys of the store',
+        zh: '要防止持有存储密钥的人将其删除',
+      },
+    ],
+  },
   examples: [
     {
-      command:
-        'etcd-ops pin 184467 --reason "before the upgrade to 1.31" --until 2026-12-31T00:00:00Z --bucket /var/backups/etcd --cluster-name prod',
-      en: 'keep revision 184467 until the end of the year',
-      zh: '将 revision 184467 保留到年底',
+      command: 'etcd-ops pin 184467 --reason "before the upgrade"',
+      en: 'keep a revision until `unpin`',
+      zh: '保留某个 revision，直到执行 `unpin`',
+    },
+    {
+      command: 'etcd-ops pin "yesterday 14:00" --reason audit --until 30d',
+      en: 'keep a moment for a month',
+      zh: '把某个时刻保留一个月',
+    },
+    {
+      command: 'etcd-ops pin 184467 --reason audit --bucket /var/backups/etcd --cluster-name prod',
+      en: 'without a daemon',
+      zh: '无需守护进程',
     },
   ],
   exitCodes: [5, 6, 9],

@@ -46,14 +46,25 @@ export const protectCommand = defineCommand({
     ...yesFlags,
     ...outputFlags,
   },
+  help: {
+    about: {
+      en: 'Extends the locks of a bucket with object lock, so that all that a restore point needs stays locked. A lock in compliance mode cannot be taken back.',
+      zh: '延长已开启对象锁定的 bucket 中的锁定，使恢复点所需的全部对象保持锁定。compliance 模式的锁定无法撤销。',
+    },
+    flags: ['until', 'plan', 'lockMode'],
+    instead: [
+      { command: 'pin', en: 'to keep a moment from retention, in any store', zh: '要在任意存储中使某个时刻不被清理' },
+    ],
+  },
   examples: [
+    { command: 'etcd-ops protect --plan', en: 'show which locks would be extended', zh: '查看将延长哪些锁定' },
     {
-      command: 'etcd-ops protect --storage-provider S3 --bucket etcd-backups --cluster-name prod',
+      command: 'etcd-ops protect --bucket s3://backups --cluster-name prod',
       en: 'keep each full locked as long as its deltas',
       zh: '让每个全量备份与其增量备份锁定得一样久',
     },
     {
-      command: 'etcd-ops protect 184467 --until 365d --storage-provider S3 --bucket etcd-backups --cluster-name prod',
+      command: 'etcd-ops protect 184467 --until 365d',
       en: 'nobody can destroy revision 184467 for a year',
       zh: '一年内任何人都无法销毁 revision 184467',
     },

@@ -124,21 +124,89 @@ export const recoverCommand = defineCommand({
     ...outputFlags,
     ...progressFlags,
   },
+  help: {
+    about: {
+      en: 'Repairs an etcd cluster. Each repair shows its plan and asks first, and continues after an interruption. `etcd-ops status` tells which one is needed.',
+      zh: '修复 etcd 集群。每种修复都先显示计划并请求确认，中断后可以继续。`etcd-ops status` 会指出需要哪一种。',
+    },
+    flags: ['plan', 'yes'],
+    instead: [
+      { command: 'undelete', en: 'when the cluster works, but keys are gone', zh: '集群正常，只是 key 被删除时' },
+      { command: 'restore', en: 'to go back to an earlier moment in a new cluster', zh: '要在新集群中回到较早的时刻' },
+    ],
+    actions: {
+      space: {
+        summary: { en: 'the database is full, and etcd refuses writes', zh: '数据库已满，etcd 拒绝写入' },
+        about: {
+          en: 'Frees a full database: takes a backup, compacts the history that is in the backups, defragments each member, disarms the alarm NOSPACE, and tests a write. No current key is deleted.',
+          zh: '释放已满的数据库：先备份，再压缩备份中已有的历史，逐个成员整理碎片，解除 NOSPACE 告警并测试写入。不删除任何现存的 key。',
+        },
+        flags: ['plan', 'yes', 'endpoints'],
+        instead: [{ command: 'usage', en: 'to see which keys fill the database', zh: '想知道哪些 key 占满了数据库' }],
+      },
+      member: {
+        argument: '<name>...',
+        summary: {
+          en: 'a member is lost or damaged, and the majority still runs',
+          zh: '有成员丢失或损坏，多数成员仍在运行',
+        },
+        about: {
+          en: 'Replaces lost or damaged members with the data of a sound leader. It prints the commands for their hosts, waits until they have caught up, and gives them their vote back.',
+          zh: '用完好的 leader 的数据更换丢失或损坏的成员：给出要在其主机上执行的命令，等待数据同步完成，再恢复其投票权。',
+        },
+        flags: ['plan', 'startFiles', 'startDataDir', 'peerUrls', 'timeout', 'yes'],
+        instead: [
+          { command: 'recover quorum', en: 'when most members are lost', zh: '多数成员已丢失时' },
+          { command: 'members add', en: 'to make the cluster larger', zh: '要扩大集群' },
+        ],
+      },
+      quorum: {
+        summary: { en: 'most or all members are lost', zh: '多数或全部成员已丢失' },
+        about: {
+          en: 'Builds a new cluster from the newest state there is: that of a surviving member, its disk, or the backups. It saves what a survivor has, tells you when to stop the old members, and writes a data directory for each new one.',
+          zh: '用现存最新的状态（幸存的成员、其磁盘或备份）建立新集群：先保存幸存成员的数据，提示何时停止旧成员，再为每个新成员生成数据目录。',
+        },
+        flags: ['plan', 'startFiles', 'stopped', 'fromDataDir', 'initialCluster'],
+        instead: [
+          { command: 'recover member', en: 'when the majority still runs', zh: '多数成员仍在运行时' },
+          { command: 'restore', en: 'to go back to an earlier moment', zh: '要回到较早的时刻' },
+        ],
+      },
+    },
+  },
   examples: [
     {
-      command: 'etcd-ops recover space --bucket /var/backups/etcd --cluster-name prod',
+      command: 'etcd-ops recover space',
       en: 'etcd says "database space exceeded"',
       zh: 'etcd 报告 "database space exceeded"',
     },
+    { command: 'etcd-ops recover member m3 --start-files start', en: 'the disk of m3 is lost', zh: 'm3 的磁盘损坏' },
     {
-      command: 'etcd-ops recover member m3 --bucket /var/backups/etcd --cluster-name prod --start-files start',
-      en: 'the disk of m3 is lost',
-      zh: 'm3 的磁盘损坏',
-    },
-    {
-      command: 'etcd-ops recover quorum --bucket /var/backups/etcd --cluster-name prod --start-files start',
+      command: 'etcd-ops recover quorum --start-files start',
       en: 'two of three members are lost',
       zh: '三个成员丢失了两个',
+    },
+    {
+      command: 'etcd-ops recover space --plan',
+      en: 'show what would be compacted and freed',
+      zh: '查看将压缩和释放多少空间',
+    },
+    {
+      command: 'etcd-ops recover space --endpoints 10.0.0.1:2379 --bucket /var/backups/etcd --cluster-name prod',
+      en: 'without a daemon on this host',
+      zh: '本机没有守护进程时',
+    },
+    { command: 'etcd-ops recover member m3 --plan', en: 'show the steps first', zh: '先查看步骤' },
+    {
+      command: 'etcd-ops recover member m3 --peer-urls https://10.0.0.9:2380',
+      en: 'm3 returns on another host',
+      zh: 'm3 换到另一台主机',
+    },
+    { command: 'etcd-ops recover quorum --plan', en: 'show the steps first', zh: '先查看步骤' },
+    {
+      command: 'etcd-ops recover quorum --stopped m2,m3 --from-data-dir m1.etcd',
+      en: 'the hosts of m2 and m3 are off; keep the writes in a copy of the data of m1',
+      zh: 'm2、m3 的主机已停机；保留 m1 数据副本中的写入',
     },
   ],
   exitCodes: [3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13],

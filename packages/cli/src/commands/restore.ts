@@ -54,8 +54,8 @@ export const restoreCommand = defineCommand({
   name: 'restore',
   task: 'recover',
   summary: {
-    en: 'restore any moment into a data directory that etcd boots from',
-    zh: '把任意时刻恢复为 etcd 可直接启动的数据目录',
+    en: 'rebuild a lost cluster from the backups, as of any moment',
+    zh: '从备份重建已丢失的集群，可恢复到任意时刻',
   },
   description: {
     en: 'Restores the newest state, a revision or a time into a new etcd data directory. Needs only the store.',
@@ -120,6 +120,22 @@ export const restoreCommand = defineCommand({
     ...chunkFlags,
     ...serviceEndpointFlags,
   },
+  help: {
+    flags: ['dataDir', 'time', 'plan', 'initialCluster', 'allMembers', 'startFiles', 'safeBump'],
+    instead: [
+      {
+        command: 'recover quorum',
+        en: 'when a member or its disk survives: it saves the newest writes',
+        zh: '仍有成员或其磁盘幸存时：可保住最新的写入',
+      },
+      {
+        command: 'undelete',
+        en: 'when the cluster runs, and only keys are gone',
+        zh: '集群仍在运行，只是 key 被删除时',
+      },
+      { command: 'list', en: 'to see which moments can be restored', zh: '想查看可以恢复到哪些时刻' },
+    ],
+  },
   examples: [
     {
       command: 'etcd-ops restore --bucket /var/backups/etcd --cluster-name prod --data-dir /var/lib/etcd-restored',
@@ -127,9 +143,14 @@ export const restoreCommand = defineCommand({
       zh: '恢复最新状态',
     },
     {
-      command: 'etcd-ops restore --cluster-name prod --data-dir restored --time 2026-11-20T06:00:00Z --plan',
-      en: 'show what a restore to 06:00 would do',
-      zh: '查看恢复到六点的计划',
+      command: 'etcd-ops restore --time "yesterday 14:00" --data-dir restored --plan',
+      en: 'show what a restore to an earlier time would do',
+      zh: '查看恢复到较早时刻的计划',
+    },
+    {
+      command: 'etcd-ops restore --from-file snapshot.db --data-dir restored',
+      en: 'a file of `etcdctl snapshot save`',
+      zh: '从 etcdctl snapshot save 的文件恢复',
     },
     {
       command:
@@ -168,11 +189,6 @@ export const restoreCommand = defineCommand({
       command: 'etcd-ops restore --cluster-name prod --files-to / --identity-file files-key.txt',
       en: "this host's certificates, keys and manifests, back in place",
       zh: '把本机的证书、密钥和清单放回原处',
-    },
-    {
-      command: 'etcd-ops restore --from-file snapshot.db --data-dir /var/lib/etcd-restored',
-      en: 'a file of `etcdctl snapshot save`',
-      zh: '从 etcdctl snapshot save 的文件恢复',
     },
   ],
   exitCodes: [4, 5, 6, 7, 9, 12, 13],

@@ -9,8 +9,8 @@ export const rollbackCommand = defineCommand({
   name: 'rollback',
   task: 'recover',
   summary: {
-    en: 'make a prefix, namespace, Helm release or object of the live cluster equal to a past moment',
-    zh: '把运行中集群的某个前缀、命名空间、Helm release 或对象回滚到过去的时刻',
+    en: 'take a prefix, namespace or Helm release back to a past moment',
+    zh: '把某个前缀、命名空间或 Helm release 回滚到过去的时刻',
   },
   description: {
     en: 'Restores what was deleted, reverts what was changed, and deletes what was created since the moment. It shows the plan with diffs, pins the present, writes after confirmation, and prints the command that undoes it. Other keys and concurrent writes are never touched. Exit code 8 means that something is not as it was. After an interruption, run the same command again.',
@@ -89,19 +89,34 @@ export const rollbackCommand = defineCommand({
     ...liveWriteFlags,
     time: { ...time, textOption: 'timeText' },
   },
+  help: {
+    about: {
+      en: 'Makes a part of the running cluster equal to a past moment: it restores what was deleted, reverts what was changed, and deletes what was created. It shows a plan, asks first, and prints the command that undoes it.',
+      zh: '使运行中集群的一部分回到过去的时刻：找回被删除的，还原被修改的，删除新建的。先显示计划并请求确认，最后给出撤销本次回滚的命令。',
+    },
+    flags: ['time', 'prefix', 'namespace', 'release', 'lastChange', 'plan'],
+    instead: [
+      {
+        command: 'undelete',
+        en: 'to bring back deleted keys and leave all others alone',
+        zh: '只想找回被删除的 key，其余保持不变',
+      },
+      { command: 'diff', en: 'to see what has changed', zh: '想查看发生了哪些变化' },
+    ],
+  },
   examples: [
     {
-      command: 'etcd-ops rollback --prefix /tenants/a/ --time 20m --cluster-name prod --plan',
-      en: 'what has changed for one tenant in 20 minutes',
-      zh: '某个租户在 20 分钟内发生了哪些变化',
+      command: 'etcd-ops rollback --prefix /tenants/a/ --time 20m --plan',
+      en: 'show what has changed for one tenant in 20 minutes',
+      zh: '查看某个租户 20 分钟内的变化',
     },
     {
-      command: 'etcd-ops rollback --release shop --namespace shop --time "today 09:00" --cluster-name prod',
+      command: 'etcd-ops rollback --release shop -n shop --time "today 09:00"',
       en: 'a Helm release as it was before a bad upgrade',
       zh: '把 Helm release 回滚到升级出错之前',
     },
     {
-      command: 'etcd-ops rollback deploy/web -n shop --last-change --cluster-name prod',
+      command: 'etcd-ops rollback deploy/web -n shop --last-change',
       en: 'undo the newest edit of one object',
       zh: '撤销某个对象最近一次修改',
     },

@@ -12,11 +12,25 @@ export const serviceCommand = defineCommand({
   },
   argument: { name: 'name', required: true, choices: PROCESSES, en: 'which service', zh: '哪个服务' },
   flags: {},
+  help: {
+    flags: [],
+    instead: [{ command: 'up', en: 'to run all services in one process', zh: '要在一个进程中运行全部服务' }],
+  },
   examples: [
     {
       command: 'ETCD_OPS_NATS_URL=nats://10.0.0.5:4222 etcd-ops service watcher',
       en: 'a watcher of a fleet',
       zh: '运行一个 watcher',
+    },
+    {
+      command: 'ETCD_OPS_NATS_URL=nats://10.0.0.5:4222 etcd-ops service uploader',
+      en: 'an uploader, which stores the backups',
+      zh: '运行一个 uploader，由它保存备份',
+    },
+    {
+      command: 'ETCD_OPS_NATS_URL=nats://10.0.0.5:4222 etcd-ops service scheduler',
+      en: 'a scheduler, which starts the tasks',
+      zh: '运行一个 scheduler，由它发起任务',
     },
   ],
   exitCodes: [10],

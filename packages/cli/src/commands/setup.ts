@@ -11,7 +11,20 @@ export const setupCommand = defineCommand({
     zh: '获取 `snapshot`、`up` 和 `demo` 要启动的程序（若尚未安装）：在 Debian 和 Ubuntu 上取自系统软件包，无需 root，存放在用户目录中。不启动任何程序。此后这些命令无需联网即可启动。',
   },
   flags: { ...outputFlags },
-  examples: [{ command: 'etcd-ops setup', en: 'while the machine has a network', zh: '联网时提前准备' }],
+  help: { flags: ['output'] },
+  examples: [
+    { command: 'etcd-ops setup', en: 'while the machine has a network', zh: '联网时提前准备' },
+    {
+      command: 'etcd-ops setup -o json',
+      en: 'show which programs are used, for scripts',
+      zh: '显示将使用的程序，JSON 输出',
+    },
+    {
+      command: 'etcd-ops setup && etcd-ops demo',
+      en: 'and then try that everything works',
+      zh: '随后试一试是否一切可用',
+    },
+  ],
   exitCodes: [12, 69],
   run: async ({ output }) => {
     const { runSetup } = await import('../setup/run-setup.ts');

@@ -19,10 +19,7 @@ import { serviceEndpointFlags } from '../options/unneeded-flags.ts';
 export const snapshotCommand = defineCommand({
   name: 'snapshot',
   task: 'backup',
-  summary: {
-    en: 'back up a cluster: full snapshots on schedule, deltas between them',
-    zh: '备份集群：定期全量备份，其间持续增量备份',
-  },
+  summary: { en: 'back up a cluster continuously, or once', zh: '持续备份一个集群，或只备份一次' },
   description: {
     en: 'Backs up one etcd cluster until stopped: full snapshots on schedule, and every change between them. SIGTERM stores the last delta first.',
     zh: '持续备份一个 etcd 集群：定期全量备份，并记录其间的每一次变更。收到 SIGTERM 时写完最后一个增量备份再退出。',
@@ -89,17 +86,26 @@ export const snapshotCommand = defineCommand({
     },
     ...serviceEndpointFlags,
   },
+  help: {
+    flags: ['endpoints', 'bucket', 'clusterName', 'once', 'ui', 'schedule'],
+    instead: [{ command: 'up', en: 'to back up several clusters in one process', zh: '要在一个进程中备份多个集群' }],
+  },
   examples: [
     {
-      command: 'etcd-ops snapshot',
-      en: 'the etcd on this host, into ./default.bak/etcd.bak',
-      zh: '备份本机 etcd 到 ./default.bak/etcd.bak',
+      command: 'etcd-ops snapshot --bucket /var/backups/etcd --cluster-name prod',
+      en: 'the etcd on this host',
+      zh: '备份本机的 etcd',
     },
     {
       command:
-        'etcd-ops snapshot --endpoints https://10.0.0.1:2379 --cacert ca.crt --cert client.crt --key client.key --bucket /var/backups/etcd --cluster-name prod',
-      en: 'a cluster with TLS',
-      zh: '备份启用 TLS 的集群',
+        'etcd-ops snapshot --endpoints https://10.0.0.1:2379 --cacert ca.crt --cert client.crt --key client.key --bucket s3://backups --cluster-name prod',
+      en: 'a cluster with TLS, into S3',
+      zh: '把启用 TLS 的集群备份到 S3',
+    },
+    {
+      command: 'etcd-ops snapshot --once --bucket /var/backups/etcd --cluster-name prod',
+      en: 'one backup now, then exit',
+      zh: '立即备份一次后退出',
     },
     {
       command:

@@ -8,11 +8,8 @@ import { repositoryFlags } from '../options/repository-options.ts';
 /** `etcd-ops status`: shows the state of the running daemon. */
 export const statusCommand = defineCommand({
   name: 'status',
-  task: 'look',
-  summary: {
-    en: 'show the state of backups: captured, stored, failed, due next',
-    zh: '查看备份状态：捕获进度、已保存的备份、错误与下次计划',
-  },
+  task: 'monitor',
+  summary: { en: 'show whether all is well, and what to do if not', zh: '查看是否一切正常，以及该怎么办' },
   description: {
     en: 'Shows capture and its lag, last and next tasks, and failures of the running daemon, or with --nats of a fleet, and the state of the repository. Without a daemon it shows only the repository and returns exit code 10.',
     zh: '查询正在运行的守护进程（或用 --nats 查询整套服务）：已捕获到哪个 revision、落后多少、最近的任务、下次计划与错误；并读取仓库。没有守护进程时只显示仓库内容，退出码为 10。',
@@ -33,16 +30,29 @@ export const statusCommand = defineCommand({
     ...natsOpsFlags,
     ...outputFlags,
   },
+  help: {
+    flags: ['clusterName', 'bucket', 'output'],
+    instead: [
+      {
+        command: 'check',
+        en: 'for monitoring: its exit code tells of each failure',
+        zh: '用于监控：退出码反映每种故障',
+      },
+      { command: 'members', en: 'to see each member of the cluster', zh: '想查看集群的每个成员' },
+      { command: 'list', en: 'to see each backup', zh: '想查看每个备份' },
+    ],
+  },
   examples: [
+    { command: 'etcd-ops status', en: 'beside the daemon', zh: '在守护进程所在的主机上' },
     {
       command: 'etcd-ops status --bucket /var/backups/etcd --cluster-name prod',
-      en: 'the daemon that backs up prod',
-      zh: '备份 prod 的守护进程',
+      en: 'one cluster, by its backups',
+      zh: '按备份位置指定集群',
     },
     {
       command: 'etcd-ops status --nats nats://10.0.0.5:4222 -o json',
       en: 'all clusters of a fleet, for programs',
-      zh: '整个集群的状态，JSON 输出',
+      zh: '全部集群，JSON 输出',
     },
   ],
   exitCodes: [10],

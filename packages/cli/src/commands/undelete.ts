@@ -6,10 +6,7 @@ import { liveWriteFlags } from '../options/live-write-options.ts';
 export const undeleteCommand = defineCommand({
   name: 'undelete',
   task: 'recover',
-  summary: {
-    en: 'undo the deletion of keys or Kubernetes objects in the live cluster',
-    zh: '把已删除的 key 或 Kubernetes 对象恢复到运行中的集群',
-  },
+  summary: { en: 'bring back deleted keys or Kubernetes objects', zh: '找回被删除的 key 或 Kubernetes 对象' },
   description: {
     en: 'Compares a past moment, by default the one before the newest deletion, with the live cluster, shows the plan, writes it after confirmation, and reads it back. Exit code 8 means that something is not back. Newer values are overwritten only with --overwrite. After an interruption, run the same command again.',
     zh: '将某个时刻与运行中的集群比较，列出将恢复的内容，确认后写入并回读。退出码 8 表示有内容未能恢复。除非指定 --overwrite，否则绝不覆盖此后写入的内容。未指定时刻时，自动查找删除之前的时刻。中断后重新执行同一命令即可完成。',
@@ -92,11 +89,33 @@ export const undeleteCommand = defineCommand({
     }),
     ...liveWriteFlags,
   },
+  help: {
+    about: {
+      en: 'Writes deleted keys back into the running cluster, as they were just before the deletion. It shows a plan and asks first. Keys that exist now stay as they are.',
+      zh: '把被删除的 key 按删除前一刻的样子写回运行中的集群。先显示计划并请求确认。现存的 key 保持不变。',
+    },
+    flags: ['prefix', 'namespace', 'deletion', 'plan', 'overwrite', 'yes'],
+    instead: [
+      { command: 'deleted', en: 'to find out what was deleted', zh: '想知道删除了什么' },
+      { command: 'rollback', en: 'when keys were also changed or created by mistake', zh: '还有 key 被误改或误建时' },
+      { command: 'restore', en: 'when the cluster itself is lost', zh: '整个集群已丢失时' },
+    ],
+  },
   examples: [
     {
-      command: 'etcd-ops undelete --namespace shop --cluster-name prod --endpoints https://10.0.0.1:2379 --plan',
-      en: 'show the plan for a deleted namespace',
-      zh: '命名空间被误删：能恢复什么？',
+      command: 'etcd-ops undelete --prefix /config/ --plan',
+      en: 'show which keys below a prefix would come back',
+      zh: '查看某个前缀下将找回哪些 key',
+    },
+    {
+      command: 'etcd-ops undelete --namespace shop',
+      en: 'bring back a Kubernetes namespace',
+      zh: '找回一个 Kubernetes 命名空间',
+    },
+    {
+      command: 'etcd-ops undelete --deletion 41-16c7',
+      en: 'undo one deletion that `etcd-ops deleted` lists',
+      zh: '撤销 `etcd-ops deleted` 列出的某次删除',
     },
     {
       command:

@@ -20,11 +20,17 @@ export const unpinCommand = defineCommand({
     zh: 'list 显示的 pin id，或其最后八位',
   },
   flags: { ...repositoryFlags, ...findingFlags, ...destinationFlags, ...outputFlags },
+  help: {
+    flags: ['bucket', 'clusterName'],
+    instead: [{ command: 'list', en: 'to see the pins and their ids', zh: '想查看全部 pin 及其 id' }],
+  },
   examples: [
+    { command: 'etcd-ops unpin 1795154400000-0123abcd', en: 'by its id', zh: '按 id 取消' },
+    { command: 'etcd-ops unpin 0123abcd', en: 'by the end of its id', zh: '按 id 的末尾取消' },
     {
-      command: 'etcd-ops unpin 1795154400000-0123abcd --bucket /var/backups/etcd --cluster-name prod',
-      en: 'by its id',
-      zh: '按 id 取消',
+      command: 'etcd-ops unpin 0123abcd --bucket /var/backups/etcd --cluster-name prod',
+      en: 'without a daemon',
+      zh: '无需守护进程',
     },
   ],
   exitCodes: [9],

@@ -11,8 +11,8 @@ import { natsFlags } from '../options/nats-options.ts';
 /** `etcd-ops up`: runs all services for all clusters of a file. */
 export const upCommand = defineCommand({
   name: 'up',
-  task: 'fleet',
-  summary: { en: 'back up the clusters of a file', zh: '按配置文件备份多个集群' },
+  task: 'backup',
+  summary: { en: 'back up the clusters of a file, in one process', zh: '在一个进程中备份配置文件里的多个集群' },
   description: {
     en: 'Runs all services in one process for the clusters of a YAML file, with a private NATS server or a given one. Changes of the file apply without a restart, also after SIGHUP; an invalid file changes nothing. SIGTERM stores the last deltas first.',
     zh: '在一个进程中为 YAML 文件中的所有集群运行全部服务，使用内置或指定的 NATS。SIGHUP 或文件变化会热加载；文件有误时保持原状。SIGTERM 会写完最后的增量备份。',
@@ -53,6 +53,17 @@ export const upCommand = defineCommand({
     ...rehearsalFlags,
     ...natsFlags,
     ...logFlags,
+  },
+  help: {
+    flags: ['config', 'check', 'ui', 'http'],
+    instead: [
+      {
+        command: 'snapshot',
+        en: 'for one cluster, with flags in place of a file',
+        zh: '只有一个集群，且想用参数代替文件',
+      },
+      { command: 'apply', en: 'when the services run as separate processes', zh: '各服务以独立进程运行时' },
+    ],
   },
   examples: [
     {

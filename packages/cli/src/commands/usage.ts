@@ -58,12 +58,13 @@ export const usageCommand = defineCommand({
     ...outputFlags,
     ...progressFlags,
   },
+  help: {
+    flags: ['depth', 'since', 'prefix', 'limit', 'fromFile'],
+    instead: [{ command: 'recover space', en: 'to free a full database', zh: '要释放已满的数据库' }],
+  },
   examples: [
-    {
-      command: 'etcd-ops usage --cluster-name prod --since 2026-11-19T06:00:00Z',
-      en: 'the largest prefixes, and their growth since yesterday',
-      zh: '哪些内容占用空间？自昨天以来增长了多少？',
-    },
+    { command: 'etcd-ops usage', en: 'the largest prefixes', zh: '占用最多的前缀' },
+    { command: 'etcd-ops usage --since 1d', en: 'what has grown in a day', zh: '一天内的增长' },
     {
       command: 'etcd-ops usage --from-file snapshot.db --prefix /registry/secrets/ --depth 3',
       en: 'secrets by namespace, from a snapshot file',

@@ -42,6 +42,33 @@ export const v2Command = defineCommand({
     ...reachFlags,
     ...outputFlags,
   },
+  help: {
+    about: {
+      en: 'Reads the keys of the v2 API from the data directory of a stopped etcd. No v3 backup includes them, and etcd 3.6 drops them.',
+      zh: '从已停止的 etcd 的数据目录读取 v2 API 的 key。v3 备份不包含它们，etcd 3.6 会将其丢弃。',
+    },
+    flags: ['walDir'],
+    actions: {
+      export: {
+        argument: '<data-dir>',
+        summary: { en: 'print the keys', zh: '输出这些 key' },
+        about: {
+          en: 'Prints the keys of the v2 API that the data directory of a stopped etcd holds.',
+          zh: '输出已停止的 etcd 的数据目录中 v2 API 的 key。',
+        },
+        flags: ['walDir', 'output'],
+      },
+      migrate: {
+        argument: '<data-dir>',
+        summary: { en: 'write them into a v3 cluster', zh: '将其写入 v3 集群' },
+        about: {
+          en: 'Writes the keys of the v2 API into a v3 cluster under the same names, unless a key exists already. Keys that expire get a lease. Stop the old etcd first, or the last writes may be missing.',
+          zh: '以相同名称把 v2 API 的 key 写入 v3 集群，已存在的 key 不会被覆盖；会过期的 key 使用租约。请先停止旧的 etcd，否则可能缺少最后的写入。',
+        },
+        flags: ['endpoints', 'toPrefix', 'plan', 'walDir'],
+      },
+    },
+  },
   examples: [
     {
       command: 'etcd-ops v2 export /var/lib/etcd -o json',
@@ -52,6 +79,11 @@ export const v2Command = defineCommand({
       command: 'etcd-ops v2 migrate /var/lib/etcd.copy --endpoints https://10.0.0.1:2379',
       en: 'write them into v3',
       zh: '写入 v3',
+    },
+    {
+      command: 'etcd-ops v2 migrate /var/lib/etcd.copy --to-prefix /v2 --plan',
+      en: 'show what would be written below a prefix',
+      zh: '查看将写入某个前缀下的内容',
     },
   ],
   exitCodes: [3, 4, 8],

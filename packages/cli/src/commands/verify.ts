@@ -12,7 +12,7 @@ import { repositoryFlags } from '../options/repository-options.ts';
 /** `etcd-ops verify`: checks that the stored backups are intact, complete, and equal to what the cluster held. */
 export const verifyCommand = defineCommand({
   name: 'verify',
-  task: 'look',
+  task: 'monitor',
   summary: { en: 'check that backups are sound, and prove what they restore', zh: '校验备份是否完好，并验证其可恢复' },
   description: {
     en: 'Reads every byte: checksums, the structure of fulls and deltas, and that neighbours hold the same rows. --quick reads only the listing and manifests. --prove also restores chains in scratch space and compares their HashKV with the next full and with witnesses: hashes that members of the cluster reported. It fails, too, if the restored database would not fit the quota. --boot also starts an etcd on the result and writes to it. Needs only the store. Exit codes: 0 sound, 4 damaged, 11 a proof failed, 5 not everything can be restored, or read here.',
@@ -106,16 +106,24 @@ export const verifyCommand = defineCommand({
     ...outputFlags,
     ...progressFlags,
   },
-  examples: [
-    {
-      command: 'etcd-ops verify --quick --bucket /var/backups/etcd --cluster-name prod',
-      en: 'check for missing objects',
-      zh: '是否缺少内容？',
+  help: {
+    about: {
+      en: 'Reads every byte of the backups and checks it. With --prove it also restores them in scratch space, and compares the result with what the cluster held. Needs only the store.',
+      zh: '读取并校验备份的每个字节。使用 --prove 时还会在临时目录中恢复，并与集群当时的内容比较。只需要存储。',
     },
+    flags: ['quick', 'prove', 'boot', 'newest'],
+    instead: [
+      { command: 'check', en: 'for a quick check that monitoring can repeat', zh: '需要可供监控反复执行的快速检查' },
+      { command: 'inspect', en: 'for one file or data directory', zh: '只检查单个文件或数据目录' },
+    ],
+  },
+  examples: [
+    { command: 'etcd-ops verify --quick', en: 'check for missing objects', zh: '检查是否缺少内容' },
+    { command: 'etcd-ops verify --prove --newest', en: 'test a restore of the newest state', zh: '试做最新状态的恢复' },
     {
-      command: 'etcd-ops verify --prove --newest --bucket /var/backups/etcd --cluster-name prod',
-      en: 'test a restore of the newest state',
-      zh: '现在恢复能否得到集群当时的内容？',
+      command: 'etcd-ops verify --boot --bucket /var/backups/etcd --cluster-name prod',
+      en: 'also start an etcd on the result, and measure the time',
+      zh: '还在恢复结果上启动 etcd 并计时',
     },
     {
       command:

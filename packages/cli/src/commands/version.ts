@@ -8,7 +8,12 @@ export const versionCommand = defineCommand({
   summary: { en: 'print the version', zh: '显示版本' },
   description: { en: 'Prints the version of etcd-ops, Node.js and the platform.', zh: '显示版本及运行环境。' },
   flags: { ...outputFlags },
-  examples: [{ command: 'etcd-ops version -o json', en: 'for programs', zh: 'JSON 输出' }],
+  help: { flags: ['output'] },
+  examples: [
+    { command: 'etcd-ops version', en: 'for people', zh: '供人阅读' },
+    { command: 'etcd-ops -v', en: 'the same, shorter', zh: '同上，更简短' },
+    { command: 'etcd-ops version -o json', en: 'for programs', zh: 'JSON 输出' },
+  ],
   run: async ({ output }) => {
     const [{ version }, { emitJson, emitText }] = await Promise.all([
       import('../version.ts'),

@@ -1,6 +1,6 @@
 import type { Command } from '../options/define-command.ts';
 import { flagsOf, type NamedFlag } from '../options/flag-index.ts';
-import { completedFlags, longSpellings } from './completed-flags.ts';
+import { completedFlags, helpWords, longSpellings } from './completed-flags.ts';
 
 /** Works with bash 3.2, as on macOS, and needs no bash-completion package. */
 export function bashCompletion(commands: readonly Command[]): string {
@@ -15,8 +15,8 @@ _etcd_ops() {
   done
   COMPREPLY=()
   case $command in
-    '') COMPREPLY=($(compgen -W '${[...commands.map(({ name }) => name), 'help', '--help', '--version'].join(' ')}' -- "$word")) ;;
-    help) COMPREPLY=($(compgen -W '${commands.map(({ name }) => name).join(' ')}' -- "$word")) ;;
+    '') COMPREPLY=($(compgen -W '${[...commands.map(({ name }) => name), 'help', '--help', '--help-all', '--version'].join(' ')}' -- "$word")) ;;
+    help) COMPREPLY=($(compgen -W '${helpWords(commands)}' -- "$word")) ;;
 ${commands.map(commandCase).join('\n')}
   esac
 }
@@ -27,7 +27,7 @@ complete -o filenames -o bashdefault -F _etcd_ops etcd-ops
 function commandCase(command: Command): string {
   const flags = completedFlags(flagsOf(command));
   const values = flags.flatMap(valueCase);
-  const words = [...flags.flatMap(longSpellings), '--help'];
+  const words = [...flags.flatMap(longSpellings), '--help', '--help-all'];
   const { choices = [], completes } = command.argument ?? {};
   const argument = completes === 'file' ? '-f' : `-W '${choices.join(' ')}'`;
   return `    ${command.name})

@@ -1,3 +1,5 @@
+import { TOPIC_NAMES } from '../help/topic-list.ts';
+import type { Command } from '../options/define-command.ts';
 import type { NamedFlag } from '../options/flag-index.ts';
 
 /** Flags that are accepted but have no effect are not offered. */
@@ -8,4 +10,9 @@ export function completedFlags(flags: readonly NamedFlag[]): NamedFlag[] {
 /** The name that help shows, and its negated form. Other spellings are accepted but not offered. */
 export function longSpellings({ name, flag }: NamedFlag): string[] {
   return flag.kind === 'boolean' ? [`--${name}`, `--no-${name}`] : [`--${name}`];
+}
+
+/** Returns the words that may follow `etcd-ops help`, separated by spaces. */
+export function helpWords(commands: readonly Command[]): string {
+  return [...commands.map(({ name }) => name), 'all', ...TOPIC_NAMES].join(' ');
 }

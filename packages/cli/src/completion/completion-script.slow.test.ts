@@ -23,6 +23,8 @@ afterAll(() => rmSync(scratch, { recursive: true, force: true, maxRetries: 5 }))
 const CASES = [
   { line: 'etcd-ops rest', offers: ['restore'] },
   { line: 'etcd-ops help sn', offers: ['snapshot'] },
+  { line: 'etcd-ops help sto', offers: ['storage'] },
+  { line: 'etcd-ops restore --help-', offers: ['--help-all'] },
   { line: 'etcd-ops service ', offers: [...PROCESSES] },
   { line: 'etcd-ops restore --initial-cluster-', offers: ['--initial-cluster-token'] },
   { line: 'etcd-ops restore --no-skip', offers: ['--no-skip-hash-check'] },

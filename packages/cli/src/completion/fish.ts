@@ -1,6 +1,6 @@
 import type { Command } from '../options/define-command.ts';
 import { flagsOf, type NamedFlag } from '../options/flag-index.ts';
-import { completedFlags } from './completed-flags.ts';
+import { completedFlags, helpWords } from './completed-flags.ts';
 
 /** True when the first word that is not a flag is the given one, or when there is none yet. */
 const FIRST_WORD_FUNCTION = `function __etcd_ops_first_word
@@ -20,8 +20,9 @@ export function fishCompletion(commands: readonly Command[]): string {
     FIRST_WORD_FUNCTION,
     'complete -c etcd-ops -f',
     'complete -c etcd-ops -s h -l help -d "show help"',
+    'complete -c etcd-ops -l help-all -d "show all flags"',
     'complete -c etcd-ops -n __etcd_ops_first_word -s v -l version -d "show the version"',
-    `complete -c etcd-ops -n '__etcd_ops_first_word help' -a ${quote(commands.map(({ name }) => name).join(' '))}`,
+    `complete -c etcd-ops -n '__etcd_ops_first_word help' -a ${quote(helpWords(commands))}`,
     ...commands.flatMap(commandLines),
   ].join('\n');
 }

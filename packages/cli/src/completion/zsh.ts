@@ -1,3 +1,4 @@
+import { TOPIC_NAMES } from '../help/topic-list.ts';
 import type { Command } from '../options/define-command.ts';
 import { flagsOf, type NamedFlag } from '../options/flag-index.ts';
 import { completedFlags } from './completed-flags.ts';
@@ -18,7 +19,7 @@ ${commands.map(({ name, summary }) => `    ${quote(`${name}:${escapeColons(summa
     rest)
       case $line[1] in
 ${commands.map(commandCase).join('\n')}
-        help) _describe command commands ;;
+        help) _describe command commands; compadd all ${TOPIC_NAMES.join(' ')} ;;
       esac ;;
   esac
 }
@@ -32,6 +33,7 @@ function commandCase(command: Command): string {
     ...completedFlags(flagsOf(command)).flatMap(flagSpecs),
     ...(values === undefined ? [] : [quote(`1:${name}:${values}`)]),
     quote('--help[show help]'),
+    quote('--help-all[show all flags]'),
   ];
   return `        ${command.name}) _arguments ${specs.join(' \\\n          ')} ;;`;
 }

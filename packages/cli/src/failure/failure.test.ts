@@ -57,7 +57,7 @@ test('several usage mistakes are reported together', () => {
     '  - a',
     '    do: Do b.',
     '  - c',
-    '    do: Correct the option named; --help lists them all.',
+    '    do: Correct the option named; --help-all lists them all.',
     '  (USAGE, exit code 2)',
   ]);
 });

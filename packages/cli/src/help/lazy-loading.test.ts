@@ -19,6 +19,7 @@ test.each([
   { args: ['--help'] },
   { args: ['restore', '--help'] },
   { args: ['snapshot', '--help'] },
+  { args: ['help', 'storage'] },
   { args: ['version'] },
   { args: ['-v'] },
   { args: ['completion', 'bash'] },

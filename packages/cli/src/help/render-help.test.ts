@@ -1,19 +1,42 @@
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { COMMANDS } from '../commands/command-list.ts';
+import type { Command } from '../options/define-command.ts';
 import { flagsOf } from '../options/flag-index.ts';
 import { SECTIONS } from '../options/sections.ts';
 import { EXIT_CODES } from './exit-codes.ts';
 import { displayWidth, type Language, languageOf, wrap } from '@etcd-ops/messages';
-import { flagRow, renderCommandHelp, renderProgramHelp } from './render-help.ts';
+import { renderAllCommands, renderFirstPage } from './program-pages.ts';
+import { flagRow, type HelpOptions, renderFullHelp } from './render-help.ts';
+import { examplesOfAction, renderShortHelp } from './short-help.ts';
+import { TOPIC_NAMES } from './topic-list.ts';
+import { renderTopic } from './topics.ts';
 
 const WIDTH = 100;
 
-function pages(language: Language, width = WIDTH): string[] {
+/** The height of a terminal window that a short page must fit. */
+const SCREEN_LINES = 40;
+
+function actionsOf(command: Command): string[] {
+  return Object.keys(command.help.actions ?? {});
+}
+
+function shortPages(options: HelpOptions): string[] {
+  return [
+    renderFirstPage(COMMANDS, '0.0.0', options),
+    ...COMMANDS.flatMap((command) =>
+      [undefined, ...actionsOf(command)].map((action) => renderShortHelp(command, action, options)),
+    ),
+  ];
+}
+
+function pages(language: Language, width: number): string[] {
   const options = { language, width };
   return [
-    renderProgramHelp(COMMANDS, '0.0.0', options),
-    ...COMMANDS.map((command) => renderCommandHelp(command, options)),
+    ...shortPages(options),
+    renderAllCommands(COMMANDS, options),
+    ...TOPIC_NAMES.map((topic) => renderTopic(topic, options)),
+    ...COMMANDS.map((command) => renderFullHelp(command, options)),
   ];
 }
 
@@ -35,10 +58,8 @@ function flagGroups(language: Language): string {
 }
 
 describe.each(['en', 'zh'] as const)('help in %s', (language) => {
-  test('the pages match their snapshot (vitest -u after an intended change)', async () => {
-    const options = { language, width: WIDTH };
-    const withoutFlags = COMMANDS.map((command) => renderCommandHelp({ ...command, flags: {} }, options));
-    const text = [renderProgramHelp(COMMANDS, '0.0.0', options), ...withoutFlags].join(`${'='.repeat(WIDTH)}\n`);
+  test('the short pages match their snapshot (vitest -u after an intended change)', async () => {
+    const text = shortPages({ language, width: WIDTH }).join(`${'='.repeat(WIDTH)}\n`);
     await expect(text).toMatchFileSnapshot(fixture(`help.${language}.txt`));
   });
 
@@ -55,9 +76,14 @@ describe.each(['en', 'zh'] as const)('help in %s', (language) => {
     expect(wide.filter((line) => !flagAndValue.test(line))).toEqual([]);
   });
 
-  test('contains every flag of every command', () => {
+  test('each short page fits one screen of 80 columns', () => {
+    const long = shortPages({ language, width: 80 }).filter((page) => page.split('\n').length - 1 > SCREEN_LINES);
+    expect(long.map((page) => `${page.split('\n')[0]}: ${page.split('\n').length - 1} lines`)).toEqual([]);
+  });
+
+  test('--help-all contains every flag of every command', () => {
     for (const command of COMMANDS) {
-      const page = renderCommandHelp(command, { language, width: WIDTH });
+      const page = renderFullHelp(command, { language, width: WIDTH });
       for (const { name } of flagsOf(command)) expect(page, command.name).toContain(`--${name}`);
     }
   });
@@ -72,7 +98,11 @@ test('each flag is described in both languages, without a full stop', () => {
     expect(command.summary.en).toMatch(/^[a-z].*[^.]$/);
     expect(command.description.en).toMatch(/\.$/);
     expect(command.description.zh).toMatch(/。$/);
-    expect(command.examples.length, command.name).toBeGreaterThan(0);
+    expect(command.examples.length, command.name).toBeGreaterThanOrEqual(3);
+    for (const action of actionsOf(command)) {
+      expect(command.argument?.choices, command.name).toContain(action);
+      expect(examplesOfAction(command, action), `${command.name} ${action}`).not.toEqual([]);
+    }
     for (const code of command.exitCodes ?? []) expect(EXIT_CODES).toHaveProperty(String(code));
   }
 });

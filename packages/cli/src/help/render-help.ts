@@ -1,18 +1,11 @@
-import { type Command, type CommandSpec, TASKS, type TaskName } from '../options/define-command.ts';
+import { type Language, type TwoColumnRow, twoColumns, wrap } from '@etcd-ops/messages';
+import type { Command, Example } from '../options/define-command.ts';
 import { flagsOf, type NamedFlag, writtenDefault } from '../options/flag-index.ts';
+import type { HelpDetail } from '../options/read-arguments.ts';
 import { SECTION_NAMES, SECTIONS } from '../options/sections.ts';
 import { EXIT_CODES } from './exit-codes.ts';
-import { type Language, languageOf, type TwoColumnRow, twoColumns, wrap } from '@etcd-ops/messages';
 import { TEXTS } from './texts.ts';
 import { wrapCommand } from './wrap-command.ts';
-
-const WIDTH_MIN = 50;
-const WIDTH_MAX = 120;
-
-/** On a narrow terminal the meanings keep more than half of the line. */
-function flagColumnsMax(width: number): number {
-  return Math.min(38, Math.floor(width * 0.4));
-}
 
 export interface HelpOptions {
   language: Language;
@@ -20,89 +13,43 @@ export interface HelpOptions {
   width: number;
 }
 
-/** Uses the width of the terminal, within a readable range. */
-export function helpOptions(
-  environment: Readonly<Record<string, string | undefined>>,
-  columns: number | undefined,
-): HelpOptions {
-  return { language: languageOf(environment), width: Math.max(WIDTH_MIN, Math.min(WIDTH_MAX, columns ?? 100)) };
-}
-
-/** Renders the first page: commands grouped by task. */
-export function renderProgramHelp(
-  commands: readonly Command[],
-  version: string,
-  { language, width }: HelpOptions,
-): string {
-  const say = (text: keyof typeof TEXTS): string => TEXTS[text][language];
-  const nameColumns = Math.max(...commands.map((command) => command.name.length));
-  const tasks = (Object.keys(TASKS) as TaskName[]).flatMap((task) => {
-    const members = commands.filter((command) => command.task === task);
-    if (members.length === 0) return [];
-    const rows = members.map((command) => ({
-      left: command.name.padEnd(nameColumns),
-      right: command.summary[language],
-    }));
-    return ['', TASKS[task][language], ...twoColumns(rows, { width, leftMax: nameColumns })];
-  });
-  const examples = ['demo', 'snapshot', 'list', 'restore'].flatMap(
-    (name) => commands.find((command) => command.name === name)?.examples.slice(0, 1) ?? [],
-  );
-  return [
-    ...wrap(`etcd-ops ${version}: ${say('tagline')}`, width),
-    '',
-    `${say('usage')}etcd-ops ${say('command')} ${say('flags')}`,
-    ...tasks,
-    '',
-    say('examples'),
-    ...exampleLines(examples, { language, width }),
-    '',
-    say('settings'),
-    ...wrap(say('precedence'), width - 2).map((line) => `  ${line}`),
-    '',
-    ...wrap(say('more'), width),
-    '',
-  ].join('\n');
-}
-
-/** Renders the page of one command. */
-export function renderCommandHelp(command: Command, { language, width }: HelpOptions): string {
-  const say = (text: keyof typeof TEXTS): string => TEXTS[text][language];
+/** Renders the page of `--help-all`, with every example, flag and exit code of a command. */
+export function renderFullHelp(command: Command, options: HelpOptions): string {
+  const { language, width } = options;
+  const indented = (text: string): string[] => wrap(text, width - 2).map((line) => `  ${line}`);
   const flags = flagsOf(command);
-  return [
-    `${say('usage')}${usageOf(command, language)}`,
-    '',
-    ...wrap(command.description[language], width),
-    ...(command.examples.length === 0
-      ? []
-      : ['', say('examples'), ...exampleLines(command.examples, { language, width })]),
-    ...argumentLines(command, { language, width }),
-    ...SECTION_NAMES.flatMap((section) => {
-      const members = flags.filter(({ flag }) => flag.kind !== 'unneeded' && (flag.section ?? 'own') === section);
-      if (members.length === 0) return [];
-      return [
-        '',
-        SECTIONS[section][language],
-        ...twoColumns(
-          members.map((named) => flagRow(named, language)),
-          { width, leftMax: flagColumnsMax(width) },
-        ),
-      ];
-    }),
-    ...unneededLines(flags, { language, width }),
-    '',
-    say('settings'),
-    ...wrap(say('precedence'), width - 2).map((line) => `  ${line}`),
-    '',
-    `${say('exitCodes')} (${say('seeOperations')})`,
-    ...wrap(
-      [say('commonExits'), ...(command.exitCodes ?? []).map((code) => `${code} ${EXIT_CODES[code]![language]}`)].join(
-        language === 'zh' ? '，' : ', ',
-      ),
-      width - 2,
-    ).map((line) => `  ${line}`),
-    '',
-  ].join('\n');
+  const flagSections = SECTION_NAMES.map((name) => {
+    const members = flags.filter(({ flag }) => flag.kind !== 'unneeded' && (flag.section ?? 'own') === name);
+    const rows = members.map((named) => flagRow(named, language));
+    return section(SECTIONS[name][language], table(rows, options));
+  });
+  return page([
+    [`${TEXTS.usage[language]}${usageOf(command, language)}`],
+    wrap(command.description[language], width),
+    section(TEXTS.examples[language], exampleLines(command.examples, options)),
+    argumentLines(command, options),
+    ...flagSections,
+    unneededLines(flags, options),
+    section(TEXTS.settings[language], indented(TEXTS.precedence[language])),
+    section(TEXTS.exitCodes[language], indented(exitCodesText(command, language))),
+  ]);
+}
+
+/** Joins the blocks that are not empty, with a blank line between them. */
+export function page(blocks: readonly (readonly string[])[]): string {
+  const texts = blocks.filter((lines) => lines.length > 0).map((lines) => `${lines.join('\n')}\n`);
+  return texts.join('\n');
+}
+
+/** A heading without lines is left out. */
+export function section(heading: string, lines: readonly string[]): string[] {
+  return lines.length === 0 ? [] : [heading, ...lines];
+}
+
+/** By default the meanings keep more than half of a narrow line. */
+export function table(rows: readonly TwoColumnRow[], options: { width: number; leftMax?: number }): string[] {
+  const { width, leftMax = Math.min(38, Math.floor(width * 0.4)) } = options;
+  return rows.length === 0 ? [] : twoColumns(rows, { width, leftMax });
 }
 
 /** `etcd-ops get <key> [flags]` */
@@ -111,7 +58,12 @@ export function usageOf({ name, argument }: Command, language: Language): string
   return ['etcd-ops', name, ...words, TEXTS.flags[language]].join(' ');
 }
 
-function exampleLines(examples: CommandSpec['examples'], { language, width }: HelpOptions): string[] {
+export function exitCodesText({ exitCodes = [] }: Command, language: Language): string {
+  const own = exitCodes.map((code) => `${code} ${EXIT_CODES[code]![language]}`);
+  return [TEXTS.commonExits[language], ...own].join(TEXTS.semicolon[language]);
+}
+
+export function exampleLines(examples: readonly Example[], { language, width }: HelpOptions): string[] {
   return examples
     .flatMap((example) => [
       ...wrap(example[language], width - 4).map((line) => `# ${line}`),
@@ -120,30 +72,25 @@ function exampleLines(examples: CommandSpec['examples'], { language, width }: He
     .map((line) => `  ${line}`);
 }
 
-function argumentLines({ argument }: Command, { language, width }: HelpOptions): string[] {
+export function argumentLines({ argument }: Command, options: HelpOptions): string[] {
   if (argument === undefined) return [];
+  const { language } = options;
   const choices = argument.choices === undefined ? '' : ` (${argument.choices.join(', ')})`;
-  return [
-    '',
-    TEXTS.argument[language],
-    ...twoColumns([{ left: `<${argument.name}>`, right: `${argument[language]}${choices}` }], {
-      width,
-      leftMax: flagColumnsMax(width),
-    }),
-  ];
+  const row = { left: `<${argument.name}>`, right: `${argument[language]}${choices}` };
+  return section(TEXTS.argument[language], table([row], options));
 }
 
-/** Returns a flag as it is typed, and its meaning with choices, default and other names. */
-export function flagRow({ name, flag }: NamedFlag, language: Language): TwoColumnRow {
+/** Returns a flag as it is typed, and its meaning with choices and default. With all details it also has its other names. */
+export function flagRow({ name, flag }: NamedFlag, language: Language, detail: HelpDetail = 'all'): TwoColumnRow {
   const short = flag.short === undefined ? '    ' : `-${flag.short}, `;
   const value = flag.kind === 'boolean' ? '' : ` <${flag.value ?? 'value'}>`;
+  const aliases = (flag.aliases ?? []).map((alias) => `--${alias}`).join(', ');
+  const repetition = flag.form === 'verbatim' ? TEXTS.repeatable : TEXTS.commaSeparated;
   const notes = [
     ...(flag.choices !== undefined && flag.value !== flag.choices.join('|') ? [flag.choices.join(', ')] : []),
-    ...(flag.kind === 'list' ? [TEXTS.repeatable[language]] : []),
+    ...(detail === 'all' && flag.kind === 'list' ? [repetition[language]] : []),
     ...defaultNote(flag, language),
-    ...(flag.aliases === undefined
-      ? []
-      : [`${TEXTS.also[language]} ${flag.aliases.map((alias) => `--${alias}`).join(', ')}`]),
+    ...(detail === 'all' && aliases !== '' ? [`${TEXTS.also[language]} ${aliases}`] : []),
   ];
   return {
     left: `${short}--${name}${value}`,
@@ -163,10 +110,9 @@ function unneededLines(flags: readonly NamedFlag[], { language, width }: HelpOpt
     flags.filter(({ flag }) => flag.kind === 'unneeded'),
     ({ flag }) => flag[language],
   );
-  if (byReason.size === 0) return [];
   const lines = [...byReason].flatMap(([reason, members]) => [
     ...wrap(members.map(({ name }) => `--${name}`).join(', '), width - 2).map((line) => `  ${line}`),
     ...wrap(reason, width - 6).map((line) => `      ${line}`),
   ]);
-  return ['', TEXTS.notNeeded[language], ...lines];
+  return section(TEXTS.notNeeded[language], lines);
 }

@@ -18,6 +18,7 @@ export const consoleFlags = {
     zh: '同时在本机提供控制台，并输出其链接',
   }),
   uiPort: count({
+    value: 'port',
     section: 'console',
     default: 0,
     defaultText: { en: 'any free one', zh: '任意空闲端口' },

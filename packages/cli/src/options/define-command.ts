@@ -26,11 +26,35 @@ export interface Example extends LocalizedText {
   readonly command: string;
 }
 
-/** Headings of the first page of help, by task. */
+/** What the short page of a command or action shows, besides its first three examples. The page must fit one screen. */
+export interface ShortHelp<Key extends string = string> {
+  /** What it does; default: the description of the command. */
+  readonly about?: LocalizedText;
+  /** The flags that most calls need. */
+  readonly flags: readonly Key[];
+  /** Commands that do a similar job, each with the case in which it is the better one. */
+  readonly instead?: readonly Example[];
+}
+
+/** The page of `etcd-ops recover space`. Its examples are those of the command that name the action. */
+export interface ActionHelp<Key extends string = string> extends ShortHelp<Key> {
+  /** What follows the action on the command line: `<name>...`. */
+  readonly argument?: string;
+  /** Half a line for the page of the command. */
+  readonly summary: LocalizedText;
+  readonly about: LocalizedText;
+}
+
+export interface CommandHelp<Key extends string = string> extends ShortHelp<Key> {
+  readonly actions?: Readonly<Record<string, ActionHelp<Key>>>;
+}
+
+/** Headings of the list of all commands. */
 export const TASKS = {
   try: { en: 'Try it', zh: '快速体验' },
   backup: { en: 'Back up', zh: '备份' },
   recover: { en: 'Recover', zh: '恢复' },
+  monitor: { en: 'Monitor', zh: '监控' },
   look: { en: 'Inspect', zh: '查看' },
   maintain: { en: 'Maintain backups', zh: '维护备份' },
   fleet: { en: 'Run a fleet', zh: '多集群管理' },
@@ -52,12 +76,14 @@ export interface ResolvedCall {
 export interface CommandSpec<F extends Flags = Flags> {
   readonly name: string;
   readonly task: TaskName;
-  /** Half a line for the first page of help, without a full stop. */
+  /** Half a line for lists of commands, without a full stop. */
   readonly summary: LocalizedText;
-  /** Full sentences for the command's own page. */
+  /** Full sentences for `--help-all` and the manual page. */
   readonly description: LocalizedText;
   readonly argument?: ArgumentSpec;
   readonly flags: F;
+  readonly help: CommandHelp<NoInfer<keyof F & string>>;
+  /** `--help` shows the first three, and `--help-all` the others, too. */
   readonly examples: readonly Example[];
   /** Specific exit codes of this command, in addition to 0, 1, 2 and 130. */
   readonly exitCodes?: readonly number[];

@@ -1,4 +1,5 @@
 import { type LocalizedText, UsageError } from '@etcd-ops/messages';
+import { HELP_FLAGS } from './read-arguments.ts';
 
 export interface Respelt {
   readonly args: readonly string[];
@@ -20,7 +21,9 @@ const OURS_FOR_THEIRS: Readonly<Record<string, string>> = {
   defrag: 'recover space',
   endpoint: 'members',
   hashkv: 'members --hash',
+  'make-mirror': 'mirror',
   member: 'members',
+  migrate: 'v2 migrate',
   'move-leader': 'members move-leader',
 };
 
@@ -43,8 +46,8 @@ export function respell(args: readonly string[], isOurs: (name: string) => boole
     {
       message: { en: `${first} is a command of etcdctl`, zh: `${first} 是 etcdctl 的命令` },
       remedy: {
-        en: `${ours === undefined ? 'Type' : `Type etcd-ops ${ours}, or`} etcdctl ${first} ...; \`etcd-ops --help\` lists what etcd-ops does.`,
-        zh: `请用 ${ours === undefined ? '' : `etcd-ops ${ours}，或 `}etcdctl ${first} ...；\`etcd-ops --help\` 列出 etcd-ops 的全部子命令。`,
+        en: `${ours === undefined ? 'Type' : `Type etcd-ops ${ours}, or`} etcdctl ${first} ...; \`etcd-ops help all\` lists what etcd-ops does.`,
+        zh: `请用 ${ours === undefined ? '' : `etcd-ops ${ours}，或 `}etcdctl ${first} ...；\`etcd-ops help all\` 列出 etcd-ops 的全部子命令。`,
       },
     },
   ]);
@@ -52,7 +55,7 @@ export function respell(args: readonly string[], isOurs: (name: string) => boole
 
 /** etcdctl and kubectl take flags before the command. A word after a flag may be its value, so one that follows none is preferred. */
 function withCommandFirst(args: readonly string[], isOurs: (name: string) => boolean): Respelt {
-  if (/^(?:-[hv]|--help|--version)$/.test(args[0]!)) return { args };
+  if (/^(?:-[hv]|--help|--help-all|--version)$/.test(args[0]!)) return { args };
   const commands = [...args.keys()].filter((index) => isOurs(args[index]!) || args[index] === 'member');
   const at = commands.find((index) => !/^-[^=]*$/.test(args[index - 1]!)) ?? commands[0];
   if (at === undefined) return { args };
@@ -84,6 +87,8 @@ function respellSnapshot(args: readonly string[], at: number): Respelt {
   const written = isFile ? file : '<file>';
   const command = verb === 'restore' ? ['restore', '--from-file', written] : ['inspect', written];
   if (!isFile) {
+    const help = rest.filter((argument) => HELP_FLAGS.has(argument));
+    if (help.length > 0) return { args: [command[0]!, ...help] };
     throw new UsageError([
       {
         message: { en: `snapshot ${verb} needs a file`, zh: `snapshot ${verb} 需要一个文件` },

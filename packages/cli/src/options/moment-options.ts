@@ -81,8 +81,8 @@ export const changeFlags = {
     section: 'change',
     value: 'prefix',
     lineOnly: true,
-    en: "restore only the keys with this prefix, such as one tenant's, without history; can be repeated",
-    zh: '只恢复以此开头的 key（如某个租户的数据），不含历史；可重复指定',
+    en: "restore only the keys with this prefix, such as one tenant's, without history",
+    zh: '只恢复以此开头的 key（如某个租户的数据），不含历史',
   }),
   bumpRevision: count({
     section: 'change',

@@ -4,6 +4,10 @@ import type { UsageProblem } from '@etcd-ops/messages';
 /** Values accepted after a switch. Digits and single letters are excluded, because they may be file names. */
 const SWITCH_WORD = /^(?:true|false|yes|no|on|off)$/i;
 
+export const HELP_FLAGS: ReadonlySet<string> = new Set(['-h', '--help', '--help-all']);
+
+export type HelpDetail = 'short' | 'all';
+
 /** A value on the command line, as written. */
 export interface GivenValue {
   readonly named: NamedFlag;
@@ -15,7 +19,7 @@ export interface GivenValue {
 export interface ReadArguments {
   readonly given: readonly GivenValue[];
   readonly positional: readonly string[];
-  readonly helpAsked: boolean;
+  readonly helpAsked: HelpDetail | undefined;
   /** Spellings that match no flag, without their values; the caller suggests the nearest name. */
   readonly unknown: readonly string[];
   readonly problems: readonly UsageProblem[];
@@ -36,7 +40,7 @@ class ArgumentReader implements ReadArguments {
   readonly positional: string[] = [];
   readonly unknown: string[] = [];
   readonly problems: UsageProblem[] = [];
-  helpAsked = false;
+  helpAsked: HelpDetail | undefined;
   readonly #rest: string[];
   readonly #byName: ReadonlyMap<string, NamedFlag>;
   readonly #byShort: ReadonlyMap<string, NamedFlag>;
@@ -79,8 +83,8 @@ class ArgumentReader implements ReadArguments {
       this.#readValue(joined, { spelling: argument.slice(0, 2), inline: argument.slice(2) });
       return;
     }
-    if (spelling === '--help' || spelling === '-h') {
-      this.helpAsked = true;
+    if (HELP_FLAGS.has(spelling)) {
+      this.helpAsked = spelling === '--help-all' ? 'all' : (this.helpAsked ?? 'short');
       return;
     }
     if (this.#widened !== undefined && spelling === `--${this.#widened.flag.widened!.by}`) {

@@ -4,29 +4,26 @@ import type { Command } from './define-command.ts';
 import { flagsByName, flagsOf, type NamedFlag, spellings } from './flag-index.ts';
 import { variablesOf } from './resolve-options.ts';
 
-export function unknownCommand(name: string, commands: readonly Command[]): UsageError {
+export function unknownCommand(name: string, names: readonly string[]): UsageError {
   if (name.startsWith('-')) {
     return new UsageError([
       {
         message: { en: `${name} stands before the command`, zh: `${name} 写在了子命令之前` },
         remedy: {
-          en: 'Write the command first: etcd-ops <command> [flags]; `etcd-ops --help` lists them.',
-          zh: '请先写子命令：etcd-ops <子命令> [参数]；`etcd-ops --help` 列出全部子命令。',
+          en: 'Write the command first: etcd-ops <command> [flags]; `etcd-ops help all` lists them.',
+          zh: '请先写子命令：etcd-ops <子命令> [参数]；`etcd-ops help all` 列出全部子命令。',
         },
       },
     ]);
   }
-  const nearest = nearestName(
-    name,
-    commands.map((command) => command.name),
-  );
+  const nearest = nearestName(name, names);
   const suggestion = nearest === undefined ? NO_SUGGESTION : didYouMean(nearest);
   return new UsageError([
     {
       message: { en: `There is no command ${name}`, zh: `没有子命令 ${name}` },
       remedy: {
-        en: `${suggestion.en}\`etcd-ops --help\` lists all commands.`,
-        zh: `${suggestion.zh}\`etcd-ops --help\` 列出全部子命令。`,
+        en: `${suggestion.en}\`etcd-ops help all\` lists all commands.`,
+        zh: `${suggestion.zh}\`etcd-ops help all\` 列出全部子命令。`,
       },
     },
   ]);
@@ -47,8 +44,8 @@ export function unknownFlag(spelling: string, command: Command, commands: readon
       zh: `etcd-ops ${command.name} 没有参数 ${spelling}`,
     },
     remedy: {
-      en: `${suggestion.en}\`etcd-ops ${command.name} --help\` lists all flags.`,
-      zh: `${suggestion.zh}\`etcd-ops ${command.name} --help\` 列出全部参数。`,
+      en: `${suggestion.en}\`etcd-ops ${command.name} --help-all\` lists all flags.`,
+      zh: `${suggestion.zh}\`etcd-ops ${command.name} --help-all\` 列出全部参数。`,
     },
   };
 }

@@ -11,7 +11,7 @@ export const ERROR_CODES = {
   USAGE: {
     exit: 2,
     cause: 'The command line or configuration is wrong.',
-    remedy: 'Correct the option named; --help lists them all.',
+    remedy: 'Correct the option named; --help-all lists them all.',
     retriable: false,
   },
   CONFIG_INVALID: {

@@ -178,7 +178,7 @@ const TARGET = {
 } satisfies Partial<Record<ErrorCode, FailureSentences>>;
 
 const HOUSE = {
-  USAGE: { what: '用法错误', why: '命令行或配置有误。', remedy: '请更正所指的参数；--help 列出全部参数。' },
+  USAGE: { what: '用法错误', why: '命令行或配置有误。', remedy: '请更正所指的参数；--help-all 列出全部参数。' },
   CONFIG_INVALID: { what: '配置无效', why: '某个配置值缺失、未知或超出范围。', remedy: '请更正所指的设置。' },
   BACKUP_STALE: {
     what: '备份或其验证过旧',

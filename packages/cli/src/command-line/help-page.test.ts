@@ -1,0 +1,92 @@
+import { describe, expect, test } from 'vitest';
+import { COMMANDS } from '../commands/command-list.ts';
+import { isCommand, loadCommand } from '../commands/load-command.ts';
+import { TOPIC_NAMES } from '../help/topic-list.ts';
+import { flagsOf, spellings } from '../options/flag-index.ts';
+import { runProgram } from '../program.ts';
+import { readCommandLine } from './command-line.ts';
+
+async function type(line: string): Promise<{ exitCode: number; stdout: string; stderr: string }> {
+  const printed = { stdout: '', stderr: '' };
+  const exitCode = await runProgram(line.split(' ').filter(Boolean), {
+    environment: {},
+    stdout: { write: (text) => (printed.stdout += text) },
+    stderr: { write: (text) => (printed.stderr += text) },
+  });
+  return { exitCode, ...printed };
+}
+
+test.each([
+  { lines: ['', '-h', '--help', 'help', 'help help', 'help -h'], has: 'Get started', lacks: 'nats-config' },
+  { lines: ['help all', '--help-all', 'help --all'], has: 'nats-config', lacks: 'Get started' },
+  {
+    lines: ['restore -h', 'restore --help', 'help restore', '-h restore', 'snapshot restore --help'],
+    has: 'Usage: etcd-ops restore',
+    lacks: '--max-fetchers',
+  },
+  {
+    lines: ['restore --help-all', 'restore --help-all -h', 'help restore --all'],
+    has: '--max-fetchers',
+    lacks: 'Common flags',
+  },
+  {
+    lines: ['recover space --help', 'recover -h space', 'help recover space', 'recover space --bucket b --plan -h'],
+    has: 'Usage: etcd-ops recover space',
+    lacks: 'quorum',
+  },
+  { lines: ['recover -h', 'recover nonsense -h', 'recover constructor -h'], has: 'Actions', lacks: '--stopped' },
+  { lines: ['help storage', 'help storage, etcd, time'], has: '--store-endpoint', lacks: '--endpoints' },
+])('$lines print the same page', async ({ lines, has, lacks }) => {
+  const [first, ...others] = await Promise.all(lines.map(type));
+  expect(first).toMatchObject({ exitCode: 0, stderr: '' });
+  expect(first!.stdout).toContain(has);
+  expect(first!.stdout).not.toContain(lacks);
+  for (const other of others) expect(other).toEqual(first);
+});
+
+test.each([
+  { line: 'help stroage', says: 'Did you mean storage?' },
+  { line: 'help restor', says: 'Did you mean restore?' },
+  { line: 'make-mirror', says: 'Type etcd-ops mirror' },
+  { line: 'migrate', says: 'Type etcd-ops v2 migrate' },
+])('$line is refused with: $says', async ({ line, says }) => {
+  const { exitCode, stderr } = await type(line);
+  expect(exitCode).toBe(2);
+  expect(stderr).toContain(says);
+});
+
+test('no topic has the name of a command', () => {
+  expect(['all', ...TOPIC_NAMES].filter(isCommand)).toEqual([]);
+});
+
+/** Returns the arguments of the first call of etcd-ops in a line for a shell. */
+function argumentsOf(line: string): string[] {
+  const words = line.slice(line.indexOf('etcd-ops ')).match(/(?:[^\s"')]+|"[^"]*"|'[^']*')+/g)!;
+  const end = words.findIndex((word) => word === '>' || word === '&&');
+  return words.slice(1, end < 0 ? undefined : end).map((word) => word.replaceAll(/"([^"]*)"|'([^']*)'/g, '$1$2'));
+}
+
+describe.each(COMMANDS)('$name', (command) => {
+  test('accepts each of its examples', async () => {
+    for (const example of command.examples) {
+      const [name, ...args] = argumentsOf(example.command);
+      if (name === '-v') continue;
+      expect(name).toBe(command.name);
+      // The file of an example does not exist here.
+      const line = args.map((word, index) => (args[index - 1] === '--config' ? '/dev/null' : word));
+      await expect(readCommandLine(command, line, {}), example.command).resolves.toMatchObject({ kind: 'run' });
+    }
+  });
+
+  test('refers only to commands, actions and flags that exist', async () => {
+    const references = [command.help, ...Object.values(command.help.actions ?? {})]
+      .flatMap(({ instead = [] }) => instead)
+      .flatMap((other) => other.command.split(', '));
+    for (const reference of references) {
+      const [name, ...words] = reference.split(' ');
+      const other = await loadCommand(name!);
+      const known = [...(other.argument?.choices ?? []), ...flagsOf(other).flatMap(spellings)];
+      expect(known).toEqual(expect.arrayContaining(words));
+    }
+  });
+});

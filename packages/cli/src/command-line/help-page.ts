@@ -1,0 +1,41 @@
+import { languageOf } from '@etcd-ops/messages';
+import { loadCommand } from '../commands/load-command.ts';
+import { FIRST_PAGE, renderAllCommands, renderFirstPage } from '../help/program-pages.ts';
+import { type HelpOptions, renderFullHelp } from '../help/render-help.ts';
+import { renderShortHelp } from '../help/short-help.ts';
+import { isTopic, TOPIC_NAMES } from '../help/topic-list.ts';
+import { version } from '../version.ts';
+
+const WIDTH_MIN = 50;
+const WIDTH_MAX = 120;
+
+/** Uses the width of the terminal, within a readable range. */
+export function helpOptions(
+  environment: Readonly<Record<string, string | undefined>>,
+  columns: number | undefined,
+): HelpOptions {
+  // A terminal that was never given a size reports 0 columns.
+  return { language: languageOf(environment), width: Math.max(WIDTH_MIN, Math.min(WIDTH_MAX, columns || 100)) };
+}
+
+/**
+ * Returns the page for the words after `etcd-ops help`: a topic, or a command and perhaps its action. It loads only the commands that the
+ * page shows.
+ * @throws UsageError that names the nearest command or topic.
+ */
+export async function helpPage(words: readonly string[], options: HelpOptions): Promise<string> {
+  const isAllAsked = words.includes('--help-all') || words.includes('--all');
+  // The last line of a page, `etcd-ops help storage, etcd, time`, may be pasted whole.
+  const names = words.filter((word) => !word.startsWith('-')).flatMap((word) => word.split(/[,、]/));
+  const [name = isAllAsked ? 'all' : 'help', action] = names;
+  if (name === 'help') {
+    const shown = FIRST_PAGE.flatMap(({ commands }) => commands);
+    return renderFirstPage(await Promise.all(shown.map((one) => loadCommand(one))), version(), options);
+  }
+  if (name === 'all' || name === 'commands' || name === 'topics') {
+    return renderAllCommands((await import('../commands/command-list.ts')).COMMANDS, options);
+  }
+  if (isTopic(name)) return (await import('../help/topics.ts')).renderTopic(name, options);
+  const command = await loadCommand(name, ['all', ...TOPIC_NAMES]);
+  return isAllAsked ? renderFullHelp(command, options) : renderShortHelp(command, action, options);
+}

@@ -1,0 +1,40 @@
+import type { LocalizedText } from '@etcd-ops/messages';
+import type { Command } from '../options/define-command.ts';
+
+/** The topics of `etcd-ops help TOPIC`. Their pages are in topics.ts, which loads all shared flags and is therefore loaded on demand. */
+export const TOPIC_SUMMARIES = {
+  storage: {
+    en: 'where backups are: a folder, S3, OSS, Azure or Google',
+    zh: '备份的位置：目录、S3、OSS、Azure 或 Google',
+  },
+  etcd: { en: 'how to reach etcd: endpoints, certificates and users', zh: '如何连接 etcd：endpoints、证书与用户' },
+  time: { en: 'how to write a time, a revision or a duration', zh: '时间、revision 与时长的写法' },
+  keys: { en: 'how to select keys and Kubernetes objects', zh: '如何选择 key 与 Kubernetes 对象' },
+  retention: { en: 'how often backups are taken, and how long they are kept', zh: '备份的频率与保留时长' },
+  encryption: { en: 'how backups are compressed and encrypted', zh: '备份的压缩与加密' },
+  nats: { en: 'how to reach the services of a fleet', zh: '如何连接多集群部署的服务' },
+  settings: { en: 'flags as variables, or in a file', zh: '用环境变量或文件给出参数' },
+  'exit-codes': { en: 'what each exit code means', zh: '各退出码的含义' },
+} as const satisfies Record<string, LocalizedText>;
+
+export type TopicName = keyof typeof TOPIC_SUMMARIES;
+export const TOPIC_NAMES = Object.keys(TOPIC_SUMMARIES) as TopicName[];
+
+/** A command that has one of these flags refers to the topic. */
+const FLAGS_OF_TOPICS: Partial<Record<TopicName, readonly string[]>> = {
+  storage: ['storageProvider'],
+  etcd: ['endpoints'],
+  time: ['time', 'since', 'until', 'timeline'],
+  keys: ['kind'],
+  retention: ['keepDaily'],
+  encryption: ['encryptionRecipients'],
+  nats: ['nats'],
+};
+
+export function isTopic(name: string): name is TopicName {
+  return Object.hasOwn(TOPIC_SUMMARIES, name);
+}
+
+export function topicsFor({ flags }: Command): TopicName[] {
+  return TOPIC_NAMES.filter((topic) => FLAGS_OF_TOPICS[topic]?.some((key) => key in flags));
+}

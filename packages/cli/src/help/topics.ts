@@ -1,0 +1,146 @@
+import { type LocalizedText, wrap } from '@etcd-ops/messages';
+import { asOfFlags } from '../options/as-of-option.ts';
+import { type Example, flagName, type Flags } from '../options/define-command.ts';
+import { etcdFlags } from '../options/etcd-options.ts';
+import { configFlag } from '../options/general-flags.ts';
+import { keysFlags } from '../options/keys-options.ts';
+import { encryptionAtRestFlags, kubernetesFlags } from '../options/kubernetes-options.ts';
+import { momentFlags } from '../options/moment-options.ts';
+import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
+import { identityFlags, packingFlags } from '../options/packing-options.ts';
+import { repositoryFlags, uploadFlags } from '../options/repository-options.ts';
+import { lockFlags, retentionFlags } from '../options/retention-options.ts';
+import { scheduleFlags } from '../options/schedule-options.ts';
+import { writerFlags } from '../options/writer-options.ts';
+import { EXIT_CODES } from './exit-codes.ts';
+import { flagRow, type HelpOptions, page, section, table } from './render-help.ts';
+import { TEXTS } from './texts.ts';
+import type { TopicName } from './topic-list.ts';
+
+interface Topic {
+  readonly text: LocalizedText;
+  /** Values as they are typed, each with its meaning. */
+  readonly forms?: readonly Example[];
+  readonly flags?: Flags;
+}
+
+const TOPICS: Readonly<Record<TopicName, Topic>> = {
+  storage: {
+    text: {
+      en: '--bucket names the store, and --cluster-name the folder of one cluster in it. Beside a running daemon or the installed service, commands find both by themselves. Credentials come from the usual variables and files of each cloud, such as AWS_ACCESS_KEY_ID.',
+      zh: '--bucket 指定存储，--cluster-name 指定其中某个集群的目录。本机有运行中的守护进程或已安装的服务时，命令会自动找到二者。凭证取自各家云常用的环境变量与文件，如 AWS_ACCESS_KEY_ID。',
+    },
+    forms: [
+      { command: '/var/backups/etcd', en: 'a folder on this host', zh: '本机目录' },
+      {
+        command: 's3://bucket/folder',
+        en: 'S3; another server with --store-endpoint',
+        zh: 'S3；其他服务器用 --store-endpoint 指定',
+      },
+      { command: 'oss://bucket/folder', en: 'Alibaba Cloud OSS', zh: '阿里云 OSS' },
+      { command: 'az://container/folder', en: 'Azure Blob Storage', zh: 'Azure Blob Storage' },
+      { command: 'gs://bucket/folder', en: 'Google Cloud Storage', zh: 'Google Cloud Storage' },
+    ],
+    flags: { ...repositoryFlags, ...asOfFlags, ...uploadFlags },
+  },
+  etcd: {
+    text: {
+      en: 'The flags are those of etcdctl, and its variables work too: ETCDCTL_ENDPOINTS, ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY, ETCDCTL_USER and ETCDCTL_PASSWORD. Beside a running daemon or the installed service, commands take the endpoints and certificates from there.',
+      zh: '参数与 etcdctl 相同，其环境变量同样有效：ETCDCTL_ENDPOINTS、ETCDCTL_CACERT、ETCDCTL_CERT、ETCDCTL_KEY、ETCDCTL_USER 和 ETCDCTL_PASSWORD。本机有运行中的守护进程或已安装的服务时，命令会沿用其 endpoints 与证书。',
+    },
+    flags: { ...etcdFlags, ...writerFlags },
+  },
+  time: {
+    text: {
+      en: 'Every flag for a time takes these forms. A time without a zone is in that of this host. The command prints the instant that it understood, and refuses a time with several meanings. Durations are written 30s, 10m, 1h30m, 7d, 2w or 1mo (30 days).',
+      zh: '所有表示时间的参数都接受以下写法。未注明时区时使用本机时区。命令会输出它所理解的时刻；有歧义的时间会被拒绝。时长写作 30s、10m、1h30m、7d、2w 或 1mo（30 天）。',
+    },
+    forms: [
+      { command: '10m', en: 'before now; also "10 minutes ago"', zh: '距今多久；也可写 10分钟前' },
+      { command: '14:03', en: 'the last such time of day', zh: '最近一次到达该钟点的时刻' },
+      {
+        command: '"yesterday 14:00"',
+        en: 'a day and a time; also "Friday 2pm"',
+        zh: '日期加时间；也可写 "昨天 14:00"',
+      },
+      {
+        command: '2026-11-20T06:00:00Z',
+        en: 'with a zone; also "09:25 Asia/Shanghai"',
+        zh: '带时区；也可写 "09:25 Asia/Shanghai"',
+      },
+      { command: '@1795154400', en: 'Unix seconds or milliseconds', zh: 'Unix 秒或毫秒' },
+    ],
+    flags: momentFlags,
+  },
+  keys: {
+    text: {
+      en: 'get, history, diff, usage, deleted, undelete and rollback take keys as etcdctl does, and Kubernetes objects as kubectl does.',
+      zh: 'get、history、diff、usage、deleted、undelete 和 rollback 按 etcdctl 的写法接受 key，按 kubectl 的写法接受 Kubernetes 对象。',
+    },
+    forms: [
+      { command: '/app/limits', en: 'one key', zh: '单个 key' },
+      { command: '--prefix /app/', en: 'all keys that begin so', zh: '以此开头的所有 key' },
+      { command: '-n shop', en: 'a namespace with its objects', zh: '一个命名空间及其中的对象' },
+      { command: 'deploy,svc -n shop', en: 'some kinds in it', zh: '其中的某些类型' },
+      { command: 'deploy/web -n shop', en: 'one object', zh: '单个对象' },
+      { command: '-l app=web', en: 'objects with a label', zh: '带有某个标签的对象' },
+    ],
+    flags: { ...keysFlags, ...kubernetesFlags, ...encryptionAtRestFlags },
+  },
+  retention: {
+    text: {
+      en: 'A full is a complete snapshot, and deltas hold every change between two fulls. A moment can be restored while a full before it and the deltas up to it are kept. `etcd-ops gc plan` shows what a set of rules would remove.',
+      zh: '全量备份是完整的快照，增量备份保存两次全量之间的每一次变更。只要某个时刻之前的全量备份及其后的增量都还在，就能恢复到该时刻。`etcd-ops gc plan` 可显示一组规则将删除什么。',
+    },
+    flags: { schedule: scheduleFlags.schedule, ...retentionFlags, ...lockFlags },
+  },
+  encryption: {
+    text: {
+      en: 'Backups are encrypted with age. `age-keygen -o key.txt` makes a pair of keys: the daemon gets the public one (the recipient), and commands that read backups get the file (the identity). Keep a copy of that file elsewhere, because nothing can be restored without it.',
+      zh: '备份使用 age 加密。`age-keygen -o key.txt` 生成一对密钥：守护进程使用公钥（recipient），读取备份的命令使用该文件（identity）。请在别处保存该文件的副本，没有它就无法恢复。',
+    },
+    flags: { ...packingFlags, ...identityFlags },
+  },
+  nats: {
+    text: {
+      en: 'The services of etcd-ops talk over NATS. `snapshot` and `up` start a private server, and commands on the same host find it, so you need these flags only for a fleet with a NATS of its own. With --nats, a command asks that fleet instead of reading the store itself. `etcd-ops nats-config` writes the users and their rights.',
+      zh: 'etcd-ops 的各服务通过 NATS 通信。`snapshot` 和 `up` 会启动内置的服务器，同一主机上的命令能自动找到它；只有使用独立 NATS 的多集群部署才需要这些参数。给出 --nats 时，命令向该部署查询，而不是自己读取存储。`etcd-ops nats-config` 可生成用户及其权限。',
+    },
+    flags: { ...natsFlags, ...natsOpsFlags },
+  },
+  settings: {
+    text: TEXTS.precedence,
+    forms: [
+      { command: '--max-backups 48', en: 'the flag', zh: '命令行参数' },
+      { command: 'ETCD_OPS_MAX_BACKUPS=48', en: 'its variable', zh: '对应的环境变量' },
+      {
+        command: 'max-backups: 48',
+        en: 'in the file, for all commands or below the name of one',
+        zh: '写在文件中，对所有子命令生效，或写在某个子命令的名称之下',
+      },
+    ],
+    flags: { config: configFlag },
+  },
+  'exit-codes': {
+    text: {
+      en: 'Exit code 0 means that all that was asked for has happened. Every failure prints its cause and what to do on standard error.',
+      zh: '退出码 0 表示所要求的操作已全部完成。每次失败都会在标准错误上给出原因和处理办法。',
+    },
+    forms: Object.entries(EXIT_CODES).map(([code, meaning]) => ({ command: code, ...meaning })),
+  },
+};
+
+/** Renders the page of `etcd-ops help TOPIC`. */
+export function renderTopic(name: TopicName, options: HelpOptions): string {
+  const { language, width } = options;
+  const { text, forms = [], flags = {} } = TOPICS[name];
+  const formRows = forms.map((form) => ({ left: form.command, right: form[language] }));
+  const flagRows = Object.entries(flags)
+    .filter(([, flag]) => flag.kind !== 'unneeded')
+    .map(([key, flag]) => flagRow({ key, name: flagName(key), flag }, language, 'short'));
+  return page([
+    wrap(text[language], width),
+    table(formRows, options),
+    section(TEXTS.topicFlags[language], table(flagRows, options)),
+  ]);
+}
