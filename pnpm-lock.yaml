@@ -243,9 +243,24 @@ importers:
       '@etcd-ops/gateway':
         specifier: workspace:*
         version: link:../services/gateway
+      '@etcd-ops/kubernetes':
+        specifier: workspace:*
+        version: link:../packages/kubernetes
+      '@etcd-ops/local-servers':
+        specifier: workspace:*
+        version: link:../packages/local-servers
       '@etcd-ops/scheduler':
         specifier: workspace:*
         version: link:../services/scheduler
+      '@etcd-ops/test':
+        specifier: workspace:*
+        version: link:../test
+      '@etcd-ops/test-kit':
+        specifier: workspace:*
+        version: link:../test/kit
+      '@etcd-ops/test-servers':
+        specifier: workspace:*
+        version: link:../test/servers
       '@etcd-ops/watcher':
         specifier: workspace:*
         version: link:../services/watcher
@@ -259,15 +274,6 @@ importers:
         specifier: 'catalog:'
         version: 1.2.19
     devDependencies:
-      '@etcd-ops/local-servers':
-        specifier: workspace:*
-        version: link:../packages/local-servers
-      '@etcd-ops/test':
-        specifier: workspace:*
-        version: link:../test
-      '@etcd-ops/test-kit':
-        specifier: workspace:*
-        version: link:../packages/test-kit
       '@types/node':
         specifier: 'catalog:'
         version: 24.10.1
@@ -292,21 +298,18 @@ importers:
       '@etcd-ops/http-api':
         specifier: workspace:*
         version: link:../http-api
+      '@etcd-ops/kubernetes':
+        specifier: workspace:*
+        version: link:../kubernetes
       '@etcd-ops/local-servers':
         specifier: workspace:*
         version: link:../local-servers
-      '@etcd-ops/messages':
-        specifier: workspace:*
-        version: link:../messages
-      '@etcd-ops/schedules':
-        specifier: workspace:*
-        version: link:../schedules
       '@etcd-ops/service-kit':
         specifier: workspace:*
         version: link:../service-kit
-      '@etcd-ops/values':
+      '@etcd-ops/texts':
         specifier: workspace:*
-        version: link:../values
+        version: link:../texts
       '@etcd-ops/views':
         specifier: workspace:*
         version: link:../views
@@ -328,7 +331,7 @@ importers:
     devDependencies:
       '@etcd-ops/test-kit':
         specifier: workspace:*
-        version: link:../test-kit
+        version: link:../../test/kit
       '@types/node':
         specifier: 'catalog:'
         version: 24.10.1
@@ -344,6 +347,9 @@ importers:
       '@etcd-ops/core':
         specifier: workspace:*
         version: link:../core
+      '@etcd-ops/kubernetes':
+        specifier: workspace:*
+        version: link:../kubernetes
       nats:
         specifier: 'catalog:'
         version: 2.29.3(patch_hash=af5b4962c9f8eb67c81211b5f006d0648bfb5e1e9fe6d1a82946d051ffa19211)
@@ -353,7 +359,7 @@ importers:
     devDependencies:
       '@etcd-ops/test-kit':
         specifier: workspace:*
-        version: link:../test-kit
+        version: link:../../test/kit
       '@types/node':
         specifier: 'catalog:'
         version: 24.10.1
@@ -393,15 +399,15 @@ importers:
       '@etcd-ops/gateway':
         specifier: workspace:*
         version: link:../../services/gateway
+      '@etcd-ops/kubernetes':
+        specifier: workspace:*
+        version: link:../kubernetes
       '@etcd-ops/local-servers':
         specifier: workspace:*
         version: link:../local-servers
       '@etcd-ops/maintainer':
         specifier: workspace:*
         version: link:../../services/maintainer
-      '@etcd-ops/messages':
-        specifier: workspace:*
-        version: link:../messages
       '@etcd-ops/mirror':
         specifier: workspace:*
         version: link:../../services/mirror
@@ -411,21 +417,15 @@ importers:
       '@etcd-ops/scheduler':
         specifier: workspace:*
         version: link:../../services/scheduler
-      '@etcd-ops/schedules':
-        specifier: workspace:*
-        version: link:../schedules
       '@etcd-ops/service-kit':
         specifier: workspace:*
         version: link:../service-kit
-      '@etcd-ops/store-providers':
+      '@etcd-ops/texts':
         specifier: workspace:*
-        version: link:../store-providers
+        version: link:../texts
       '@etcd-ops/uploader':
         specifier: workspace:*
         version: link:../../services/uploader
-      '@etcd-ops/values':
-        specifier: workspace:*
-        version: link:../values
       '@etcd-ops/watcher':
         specifier: workspace:*
         version: link:../../services/watcher
@@ -450,7 +450,7 @@ importers:
     devDependencies:
       '@etcd-ops/test-kit':
         specifier: workspace:*
-        version: link:../test-kit
+        version: link:../../test/kit
       '@types/node':
         specifier: 'catalog:'
         version: 24.10.1
@@ -475,12 +475,9 @@ importers:
       '@etcd-ops/http-api':
         specifier: workspace:*
         version: link:../http-api
-      '@etcd-ops/messages':
+      '@etcd-ops/texts':
         specifier: workspace:*
-        version: link:../messages
-      '@etcd-ops/values':
-        specifier: workspace:*
-        version: link:../values
+        version: link:../texts
       '@headless-tree/core':
         specifier: 'catalog:'
         version: 1.7.0
@@ -536,12 +533,6 @@ importers:
       '@azure/storage-blob':
         specifier: 'catalog:'
         version: 12.34.0
-      '@etcd-ops/store-providers':
-        specifier: workspace:*
-        version: link:../store-providers
-      '@noble/ciphers':
-        specifier: 'catalog:'
-        version: 2.4.0
       '@smithy/core':
         specifier: 'catalog:'
         version: 3.41.0
@@ -551,9 +542,6 @@ importers:
       ali-oss:
         specifier: 'catalog:'
         version: 6.23.0
-      cborg:
-        specifier: 'catalog:'
-        version: 6.1.5
       google-auth-library:
         specifier: 'catalog:'
         version: 11.4.1
@@ -564,12 +552,12 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
-      '@etcd-ops/imitation-stores':
-        specifier: workspace:*
-        version: link:../imitation-stores
       '@etcd-ops/local-servers':
         specifier: workspace:*
         version: link:../local-servers
+      '@etcd-ops/test-servers':
+        specifier: workspace:*
+        version: link:../../test/servers
       '@types/node':
         specifier: 'catalog:'
         version: 24.10.1
@@ -609,9 +597,6 @@ importers:
       '@etcd-ops/maintainer':
         specifier: workspace:*
         version: link:../../services/maintainer
-      '@etcd-ops/messages':
-        specifier: workspace:*
-        version: link:../messages
       '@etcd-ops/operator':
         specifier: workspace:*
         version: link:../../services/operator
@@ -621,18 +606,15 @@ importers:
       '@etcd-ops/scheduler':
         specifier: workspace:*
         version: link:../../services/scheduler
-      '@etcd-ops/schedules':
-        specifier: workspace:*
-        version: link:../schedules
       '@etcd-ops/service-kit':
         specifier: workspace:*
         version: link:../service-kit
+      '@etcd-ops/texts':
+        specifier: workspace:*
+        version: link:../texts
       '@etcd-ops/uploader':
         specifier: workspace:*
         version: link:../../services/uploader
-      '@etcd-ops/values':
-        specifier: workspace:*
-        version: link:../values
       '@etcd-ops/watcher':
         specifier: workspace:*
         version: link:../../services/watcher
@@ -648,7 +630,7 @@ importers:
         version: link:../local-servers
       '@etcd-ops/test-kit':
         specifier: workspace:*
-        version: link:../test-kit
+        version: link:../../test/kit
       '@types/node':
         specifier: 'catalog:'
         version: 24.10.1
@@ -676,12 +658,12 @@ importers:
       '@etcd-ops/local-servers':
         specifier: workspace:*
         version: link:../local-servers
-      '@etcd-ops/messages':
-        specifier: workspace:*
-        version: link:../messages
       '@etcd-ops/service-kit':
         specifier: workspace:*
         version: link:../service-kit
+      '@etcd-ops/texts':
+        specifier: workspace:*
+        version: link:../texts
       etcd3:
         specifier: 'catalog:'
         version: 1.1.2
@@ -704,6 +686,9 @@ importers:
       '@etcd-ops/core':
         specifier: workspace:*
         version: link:../core
+      '@etcd-ops/kubernetes':
+        specifier: workspace:*
+        version: link:../kubernetes
       '@grpc/grpc-js':
         specifier: 'catalog:'
         version: 1.14.7
@@ -713,7 +698,7 @@ importers:
     devDependencies:
       '@etcd-ops/test-kit':
         specifier: workspace:*
-        version: link:../test-kit
+        version: link:../../test/kit
       '@types/node':
         specifier: 'catalog:'
         version: 24.10.1
@@ -737,11 +722,30 @@ importers:
         specifier: 'catalog:'
         version: 5.1.0(@opentelemetry/api@1.10.0)(@types/node@24.10.1)(vite@8.4.2(@types/node@24.10.1)(yaml@2.9.1))
 
-  packages/imitation-stores:
+  packages/kubernetes:
+    dependencies:
+      '@etcd-ops/core':
+        specifier: workspace:*
+        version: link:../core
+      '@kubernetes/client-node':
+        specifier: 'catalog:'
+        version: 2.0.2(bare-buffer@3.7.4)
+      '@noble/ciphers':
+        specifier: 'catalog:'
+        version: 2.4.0
+      cborg:
+        specifier: 'catalog:'
+        version: 6.1.5
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
     devDependencies:
       '@types/node':
         specifier: 'catalog:'
         version: 24.10.1
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
       vitest:
         specifier: 'catalog:'
         version: 5.1.0(@opentelemetry/api@1.10.0)(@types/node@24.10.1)(vite@8.4.2(@types/node@24.10.1)(yaml@2.9.1))
@@ -751,44 +755,6 @@ importers:
       '@types/node':
         specifier: 'catalog:'
         version: 24.10.1
-      vitest:
-        specifier: 'catalog:'
-        version: 5.1.0(@opentelemetry/api@1.10.0)(@types/node@24.10.1)(vite@8.4.2(@types/node@24.10.1)(yaml@2.9.1))
-
-  packages/messages:
-    dependencies:
-      '@etcd-ops/core':
-        specifier: workspace:*
-        version: link:../core
-    devDependencies:
-      '@types/node':
-        specifier: 'catalog:'
-        version: 24.10.1
-      fast-check:
-        specifier: 'catalog:'
-        version: 4.10.2
-      vitest:
-        specifier: 'catalog:'
-        version: 5.1.0(@opentelemetry/api@1.10.0)(@types/node@24.10.1)(vite@8.4.2(@types/node@24.10.1)(yaml@2.9.1))
-
-  packages/schedules:
-    dependencies:
-      '@etcd-ops/bus':
-        specifier: workspace:*
-        version: link:../bus
-      '@etcd-ops/core':
-        specifier: workspace:*
-        version: link:../core
-      node-cron:
-        specifier: 'catalog:'
-        version: 4.6.0
-    devDependencies:
-      '@types/node':
-        specifier: 'catalog:'
-        version: 24.10.1
-      fast-check:
-        specifier: 'catalog:'
-        version: 4.10.2
       vitest:
         specifier: 'catalog:'
         version: 5.1.0(@opentelemetry/api@1.10.0)(@types/node@24.10.1)(vite@8.4.2(@types/node@24.10.1)(yaml@2.9.1))
@@ -804,9 +770,12 @@ importers:
       '@etcd-ops/etcd-client':
         specifier: workspace:*
         version: link:../etcd-client
-      '@kubernetes/client-node':
+      '@etcd-ops/kubernetes':
+        specifier: workspace:*
+        version: link:../kubernetes
+      node-cron:
         specifier: 'catalog:'
-        version: 2.0.2(bare-buffer@3.7.4)
+        version: 4.6.0
       pino:
         specifier: 'catalog:'
         version: 10.4.0
@@ -819,7 +788,7 @@ importers:
     devDependencies:
       '@etcd-ops/test-kit':
         specifier: workspace:*
-        version: link:../test-kit
+        version: link:../../test/kit
       '@types/node':
         specifier: 'catalog:'
         version: 24.10.1
@@ -830,48 +799,11 @@ importers:
         specifier: 'catalog:'
         version: 5.1.0(@opentelemetry/api@1.10.0)(@types/node@24.10.1)(vite@8.4.2(@types/node@24.10.1)(yaml@2.9.1))
 
-  packages/store-providers:
-    dependencies:
-      zod:
-        specifier: 'catalog:'
-        version: 4.6.7
-
-  packages/test-kit:
+  packages/texts:
     dependencies:
       '@etcd-ops/core':
         specifier: workspace:*
         version: link:../core
-      '@etcd-ops/imitation-stores':
-        specifier: workspace:*
-        version: link:../imitation-stores
-      '@etcd-ops/local-servers':
-        specifier: workspace:*
-        version: link:../local-servers
-      etcd3:
-        specifier: 'catalog:'
-        version: 1.1.2
-      nats:
-        specifier: 'catalog:'
-        version: 2.29.3(patch_hash=af5b4962c9f8eb67c81211b5f006d0648bfb5e1e9fe6d1a82946d051ffa19211)
-    devDependencies:
-      '@types/node':
-        specifier: 'catalog:'
-        version: 24.10.1
-      fast-check:
-        specifier: 'catalog:'
-        version: 4.10.2
-      vitest:
-        specifier: 'catalog:'
-        version: 5.1.0(@opentelemetry/api@1.10.0)(@types/node@24.10.1)(vite@8.4.2(@types/node@24.10.1)(yaml@2.9.1))
-
-  packages/values:
-    dependencies:
-      '@etcd-ops/messages':
-        specifier: workspace:*
-        version: link:../messages
-      '@etcd-ops/store-providers':
-        specifier: workspace:*
-        version: link:../store-providers
     devDependencies:
       '@types/node':
         specifier: 'catalog:'
@@ -891,6 +823,9 @@ importers:
       '@etcd-ops/http-api':
         specifier: workspace:*
         version: link:../http-api
+      '@etcd-ops/kubernetes':
+        specifier: workspace:*
+        version: link:../kubernetes
       yaml:
         specifier: 'catalog:'
         version: 2.9.1
@@ -922,7 +857,7 @@ importers:
     devDependencies:
       '@etcd-ops/test-kit':
         specifier: workspace:*
-        version: link:../../packages/test-kit
+        version: link:../../test/kit
       '@types/node':
         specifier: 'catalog:'
         version: 24.10.1
@@ -950,15 +885,12 @@ importers:
       '@etcd-ops/http-api':
         specifier: workspace:*
         version: link:../../packages/http-api
-      '@etcd-ops/messages':
-        specifier: workspace:*
-        version: link:../../packages/messages
-      '@etcd-ops/schedules':
-        specifier: workspace:*
-        version: link:../../packages/schedules
       '@etcd-ops/service-kit':
         specifier: workspace:*
         version: link:../../packages/service-kit
+      '@etcd-ops/texts':
+        specifier: workspace:*
+        version: link:../../packages/texts
       '@etcd-ops/views':
         specifier: workspace:*
         version: link:../../packages/views
@@ -990,9 +922,12 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
+      '@etcd-ops/kubernetes':
+        specifier: workspace:*
+        version: link:../../packages/kubernetes
       '@etcd-ops/test-kit':
         specifier: workspace:*
-        version: link:../../packages/test-kit
+        version: link:../../test/kit
       '@types/node':
         specifier: 'catalog:'
         version: 24.10.1
@@ -1023,7 +958,7 @@ importers:
     devDependencies:
       '@etcd-ops/test-kit':
         specifier: workspace:*
-        version: link:../../packages/test-kit
+        version: link:../../test/kit
       '@types/node':
         specifier: 'catalog:'
         version: 24.10.1
@@ -1057,7 +992,7 @@ importers:
     devDependencies:
       '@etcd-ops/test-kit':
         specifier: workspace:*
-        version: link:../../packages/test-kit
+        version: link:../../test/kit
       '@types/node':
         specifier: 'catalog:'
         version: 24.10.1
@@ -1085,18 +1020,15 @@ importers:
       '@etcd-ops/http-api':
         specifier: workspace:*
         version: link:../../packages/http-api
-      '@etcd-ops/schedules':
+      '@etcd-ops/kubernetes':
         specifier: workspace:*
-        version: link:../../packages/schedules
+        version: link:../../packages/kubernetes
       '@etcd-ops/service-kit':
         specifier: workspace:*
         version: link:../../packages/service-kit
-      '@etcd-ops/store-providers':
+      '@etcd-ops/texts':
         specifier: workspace:*
-        version: link:../../packages/store-providers
-      '@etcd-ops/values':
-        specifier: workspace:*
-        version: link:../../packages/values
+        version: link:../../packages/texts
       '@kubernetes/client-node':
         specifier: 'catalog:'
         version: 2.0.2(bare-buffer@3.7.4)
@@ -1106,7 +1038,7 @@ importers:
     devDependencies:
       '@etcd-ops/test-kit':
         specifier: workspace:*
-        version: link:../../packages/test-kit
+        version: link:../../test/kit
       '@types/node':
         specifier: 'catalog:'
         version: 24.10.1
@@ -1131,15 +1063,15 @@ importers:
       '@etcd-ops/http-api':
         specifier: workspace:*
         version: link:../../packages/http-api
-      '@etcd-ops/messages':
+      '@etcd-ops/kubernetes':
         specifier: workspace:*
-        version: link:../../packages/messages
+        version: link:../../packages/kubernetes
       '@etcd-ops/service-kit':
         specifier: workspace:*
         version: link:../../packages/service-kit
-      '@etcd-ops/values':
+      '@etcd-ops/texts':
         specifier: workspace:*
-        version: link:../../packages/values
+        version: link:../../packages/texts
       '@etcd-ops/views':
         specifier: workspace:*
         version: link:../../packages/views
@@ -1149,7 +1081,7 @@ importers:
     devDependencies:
       '@etcd-ops/test-kit':
         specifier: workspace:*
-        version: link:../../packages/test-kit
+        version: link:../../test/kit
       '@types/node':
         specifier: 'catalog:'
         version: 24.10.1
@@ -1171,22 +1103,19 @@ importers:
       '@etcd-ops/etcd-client':
         specifier: workspace:*
         version: link:../../packages/etcd-client
-      '@etcd-ops/messages':
-        specifier: workspace:*
-        version: link:../../packages/messages
-      '@etcd-ops/schedules':
-        specifier: workspace:*
-        version: link:../../packages/schedules
       '@etcd-ops/service-kit':
         specifier: workspace:*
         version: link:../../packages/service-kit
+      '@etcd-ops/texts':
+        specifier: workspace:*
+        version: link:../../packages/texts
       zod:
         specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
       '@etcd-ops/test-kit':
         specifier: workspace:*
-        version: link:../../packages/test-kit
+        version: link:../../test/kit
       '@types/node':
         specifier: 'catalog:'
         version: 24.10.1
@@ -1211,6 +1140,9 @@ importers:
       '@etcd-ops/etcd-client':
         specifier: workspace:*
         version: link:../../packages/etcd-client
+      '@etcd-ops/kubernetes':
+        specifier: workspace:*
+        version: link:../../packages/kubernetes
       '@etcd-ops/service-kit':
         specifier: workspace:*
         version: link:../../packages/service-kit
@@ -1220,7 +1152,7 @@ importers:
     devDependencies:
       '@etcd-ops/test-kit':
         specifier: workspace:*
-        version: link:../../packages/test-kit
+        version: link:../../test/kit
       '@types/node':
         specifier: 'catalog:'
         version: 24.10.1
@@ -1254,7 +1186,7 @@ importers:
     devDependencies:
       '@etcd-ops/test-kit':
         specifier: workspace:*
-        version: link:../../packages/test-kit
+        version: link:../../test/kit
       '@types/node':
         specifier: 'catalog:'
         version: 24.10.1
@@ -1299,7 +1231,7 @@ importers:
         version: link:../packages/service-kit
       '@etcd-ops/test-kit':
         specifier: workspace:*
-        version: link:../packages/test-kit
+        version: link:kit
     devDependencies:
       '@apidevtools/swagger-parser':
         specifier: 'catalog:'
@@ -1338,6 +1270,47 @@ importers:
         specifier: 'catalog:'
         version: 2.9.1
 
+  test/kit:
+    dependencies:
+      '@etcd-ops/core':
+        specifier: workspace:*
+        version: link:../../packages/core
+      '@etcd-ops/local-servers':
+        specifier: workspace:*
+        version: link:../../packages/local-servers
+      '@etcd-ops/test-servers':
+        specifier: workspace:*
+        version: link:../servers
+      etcd3:
+        specifier: 'catalog:'
+        version: 1.1.2
+      nats:
+        specifier: 'catalog:'
+        version: 2.29.3(patch_hash=af5b4962c9f8eb67c81211b5f006d0648bfb5e1e9fe6d1a82946d051ffa19211)
+    devDependencies:
+      '@types/node':
+        specifier: 'catalog:'
+        version: 24.10.1
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.0(@opentelemetry/api@1.10.0)(@types/node@24.10.1)(vite@8.4.2(@types/node@24.10.1)(yaml@2.9.1))
+
+  test/servers:
+    dependencies:
+      '@etcd-ops/local-servers':
+        specifier: workspace:*
+        version: link:../../packages/local-servers
+    devDependencies:
+      '@types/node':
+        specifier: 'catalog:'
+        version: 24.10.1
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.0(@opentelemetry/api@1.10.0)(@types/node@24.10.1)(vite@8.4.2(@types/node@24.10.1)(yaml@2.9.1))
+
   tools/docs:
     dependencies:
       '@etcd-ops/actions':
@@ -1364,9 +1337,6 @@ importers:
       '@etcd-ops/maintainer':
         specifier: workspace:*
         version: link:../../services/maintainer
-      '@etcd-ops/messages':
-        specifier: workspace:*
-        version: link:../../packages/messages
       '@etcd-ops/mirror':
         specifier: workspace:*
         version: link:../../services/mirror
@@ -1382,6 +1352,9 @@ importers:
       '@etcd-ops/service-kit':
         specifier: workspace:*
         version: link:../../packages/service-kit
+      '@etcd-ops/texts':
+        specifier: workspace:*
+        version: link:../../packages/texts
       '@etcd-ops/uploader':
         specifier: workspace:*
         version: link:../../services/uploader

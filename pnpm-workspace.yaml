@@ -1,8 +1,10 @@
 packages:
   - packages/*
   - services/*
-  - tools/*
+  - tools/docs
   - test
+  - test/kit
+  - test/servers
   - bench
 
 # One version of each library for the whole house.
@@ -67,7 +69,7 @@ catalog:
   '@codemirror/state': 6.7.6
   '@codemirror/view': 6.44.3
 
-# The repository brings its own pnpm along (bin/bootstrap.sh): never fetch another one.
+# The repository brings its own pnpm along (tools/launch/bootstrap.sh): never fetch another one.
 pmOnFail: ignore
 # protobufjs (through etcd3) only prints a notice in its install script.
 allowBuilds:

@@ -1,13 +1,13 @@
 import { availableParallelism, totalmem } from 'node:os';
 import { defineConfig } from 'vitest/config';
-import { ProgressReporter } from './scripts/test-progress.ts';
-import { TEST_KINDS } from './scripts/test-tiers.ts';
-import { TotalsReporter } from './scripts/totals-reporter.ts';
+import { ProgressReporter } from './tools/test/test-progress.ts';
+import { TEST_KINDS } from './tools/test/test-tiers.ts';
+import { TotalsReporter } from './tools/test/totals-reporter.ts';
 
 const tests = (suffix: string): string[] => [
-  `{packages,services,tools}/*/src/**/*${suffix}`,
+  `{packages,services,test}/*/src/**/*${suffix}`,
   `{test,bench}/src/**/*${suffix}`,
-  `scripts/**/*${suffix}`,
+  `tools/**/*${suffix}`,
 ];
 
 /** A file with its servers takes up to about this much memory. */
@@ -59,7 +59,7 @@ export default defineConfig({
         ],
         // Loading the modules anew takes two seconds of a processor for each file, so no test replaces one (`vi.mock`).
         isolate: false,
-        setupFiles: ['scripts/test-setup.ts', 'packages/test-kit/src/seed-properties.ts'],
+        setupFiles: ['tools/test/test-setup.ts', 'test/kit/src/seed-properties.ts'],
         testTimeout: TIMEOUT_MS,
         hookTimeout: TIMEOUT_MS,
         maxWorkers: workers(WORKERS_PER_CORE[group]!),

@@ -19,11 +19,14 @@ RUN --mount=type=cache,id=etcd-ops-pnpm,target=/pnpm pnpm fetch --prod --store-d
 COPY packages packages
 COPY services services
 COPY tsconfig.base.json ./
-COPY scripts/bundle.ts scripts/
+# The lockfile links the packages to these two, which only their tests use.
+COPY test/kit/package.json test/kit/
+COPY test/servers/package.json test/servers/
+COPY tools/build/bundle.ts tools/build/
 # All that a process loads becomes a few files (docs/DESIGN.md), and only these are in the image.
 RUN --mount=type=cache,id=etcd-ops-pnpm,target=/pnpm \
     pnpm install --prod --frozen-lockfile --offline --ignore-scripts --store-dir /pnpm --filter etcd-ops --filter '@etcd-ops/cli...' \
- && name=$(node scripts/bundle.ts /bundle) \
+ && name=$(node tools/build/bundle.ts /bundle) \
  && mv "/bundle/$name" /program
 
 FROM ${BASE_IMAGE}

@@ -1,3 +1,7 @@
+import { readFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import {
   clusterKey,
   clusterSpecs,
@@ -17,18 +21,13 @@ import {
   findBinary,
   freePorts,
   missingBinary,
-  SERVICE_NODE_FLAGS,
-  serviceEnvironment,
   spawnGuarded,
   startEtcd,
   tempDir,
   type GuardedProcess,
   type LocalEtcd,
 } from '@etcd-ops/local-servers';
-import { readFileSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { SERVICE_NODE_FLAGS, serviceEnvironment } from '@etcd-ops/test-servers';
 import { bundledProgram } from './bundle.ts';
 
 export const CLUSTER = 'bench';

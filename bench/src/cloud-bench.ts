@@ -12,7 +12,8 @@ import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { StoreSpec } from '@etcd-ops/core';
-import { startAzurite, startFakeGcs, tempDir } from '@etcd-ops/local-servers';
+import { tempDir } from '@etcd-ops/local-servers';
+import { startAzurite, startFakeGcs } from '@etcd-ops/test-servers';
 import type { Direction } from './cloud-transfer.ts';
 import { median, timedRun, type TimedRun } from './timed-run.ts';
 

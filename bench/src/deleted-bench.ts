@@ -9,15 +9,8 @@
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
-import {
-  DeltaEncoder,
-  deltaKey,
-  encodeKeyValue,
-  loadSummaries,
-  LocalStore,
-  RowBlock,
-  RowBlockBuilder,
-} from '@etcd-ops/core';
+import { DeltaEncoder, deltaKey, encodeKeyValue, LocalStore, RowBlock, RowBlockBuilder } from '@etcd-ops/core';
+import { loadSummaries } from '@etcd-ops/kubernetes/deletions';
 import { tempDir } from '@etcd-ops/test-kit';
 
 const ROWS_A_DELTA = 8_000;

@@ -15,14 +15,8 @@ import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs, promisify } from 'node:util';
 import { EtcdKeys, EtcdMember } from '@etcd-ops/etcd-client';
-import {
-  findBinary,
-  SERVICE_NODE_FLAGS,
-  serviceEnvironment,
-  spawnGuarded,
-  startEtcd,
-  tempDir,
-} from '@etcd-ops/local-servers';
+import { findBinary, spawnGuarded, startEtcd, tempDir } from '@etcd-ops/local-servers';
+import { SERVICE_NODE_FLAGS, serviceEnvironment } from '@etcd-ops/test-servers';
 import { bundledProgram } from './bundle.ts';
 import { memoryOf, until } from './scale/process-facts.ts';
 

@@ -10,7 +10,7 @@ import { loadavg } from 'node:os';
 import { resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { SERVICE_NODE_FLAGS } from '@etcd-ops/local-servers';
+import { SERVICE_NODE_FLAGS } from '@etcd-ops/test-servers';
 import { describeWindow, measureFor, type Window } from './scale/measure.ts';
 import { sum } from './scale/process-facts.ts';
 import { ScaleStage } from './scale/stage.ts';

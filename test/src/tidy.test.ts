@@ -8,7 +8,7 @@ import {
   actionsKnowNoFrontDoor,
   arrowsPointDown,
   noLiteralIsSpread,
-  packagesHaveOneDoor,
+  packagesListTheirExports,
   relativeImportsStayInside,
   testsAreFound,
   type Rule,
@@ -47,11 +47,13 @@ const rules: Readonly<Record<string, RuleCase>> = {
     good: [source('packages/core/src/a.ts', 'const a = { ...b, ...(c ? { d } : {}) };')],
     bad: [[source('packages/core/src/a.ts', joined('const a = { ..', '.{ b, c }, d };'))]],
   },
-  'a package has one door with names on it': {
-    rule: packagesHaveOneDoor,
+  'a package lists its exports': {
+    rule: packagesListTheirExports,
     good: [
       manifest('packages/core'),
       source('packages/core/src/index.ts', "export { a, type B } from './a.ts';", "export type { C } from './c.ts';"),
+      manifest('packages/bus', { exports: { './a': './src/a/index.ts' } }),
+      source('packages/bus/src/a/index.ts', "export { a } from './a.ts';"),
       file('vitest.config.ts', 'export default {};'),
     ],
     bad: [
@@ -60,6 +62,7 @@ const rules: Readonly<Record<string, RuleCase>> = {
       [
         manifest('packages/core', { exports: { '.': './src/index.ts', './a': './src/a.ts' } }),
         file('packages/core/src/index.ts'),
+        file('packages/core/src/a.ts'),
       ],
       [source('packages/core/src/index.ts', "export * from './a.ts';")],
       [source('packages/core/src/index.ts', 'export const a = 1;')],
@@ -72,6 +75,7 @@ const rules: Readonly<Record<string, RuleCase>> = {
     good: [
       ...services,
       source('packages/bus/src/a.ts', "import { a } from '@etcd-ops/core';"),
+      source('packages/bus/src/a.ts', "import { a } from '@etcd-ops/core/providers';"),
       source('packages/bus/src/a.test.ts', "import { a } from '@etcd-ops/test-kit';"),
       source('packages/cli/src/a.ts', "import { a } from '@etcd-ops/watcher';"),
       source('packages/core/src/a.test.ts', "import { a } from '@etcd-ops/local-servers';"),
@@ -93,13 +97,15 @@ const rules: Readonly<Record<string, RuleCase>> = {
       [source('packages/cli/src/a.ts', "import { a } from '@etcd-ops/test-kit';")],
       [source('packages/bus/src/a.ts', "import { a } from '@etcd-ops/core/src/a.ts';")],
       [source('packages/core/src/a.ts', "import { a } from '@etcd-ops/core';")],
+      [source('packages/core/src/a.ts', "import { a } from '@etcd-ops/kubernetes/objects';")],
+      [source('packages/bus/src/a.ts', "import { a } from '@etcd-ops/core/testing';")],
       [source('packages/new-one/src/a.ts', "import { a } from '@etcd-ops/bus';")],
       [manifest('packages/core', { devDependencies: { '@etcd-ops/bus': '' } })],
       [manifest('packages/core', { devDependencies: { '@etcd-ops/test-kit': '' } })],
       [source('packages/core/src/a.test.ts', "import { a } from '@etcd-ops/test-kit';")],
       [source('packages/core/src/a.ts', "import { a } from '@etcd-ops/local-servers';")],
       [source('packages/local-servers/src/a.ts', "import { a } from '@etcd-ops/core';")],
-      [source('packages/test-kit/src/a.ts', "import { a } from '@etcd-ops/bus';")],
+      [source('test/kit/src/a.ts', "import { a } from '@etcd-ops/bus';")],
       [manifest('packages/bus', { dependencies: { '@etcd-ops/test-kit': '' } })],
       [...services, manifest('services/watcher', { dependencies: { '@etcd-ops/uploader': '' } })],
     ],
@@ -134,7 +140,7 @@ const rules: Readonly<Record<string, RuleCase>> = {
     rule: relativeImportsStayInside,
     good: [
       source('packages/core/src/a/b.ts', "import { a } from '../c.ts';"),
-      source('vitest.config.ts', "import './scripts/a.ts';"),
+      source('vitest.config.ts', "import './tools/build/a.ts';"),
     ],
     bad: [
       [source('packages/bus/src/a.ts', "import { a } from '../../core/src/index.ts';")],
@@ -149,7 +155,7 @@ const rules: Readonly<Record<string, RuleCase>> = {
       file('services/watcher/src/a.integration.test.ts'),
       file('test/src/a.e2e.test.ts'),
       file('test/src/a.chaos.test.ts'),
-      file('scripts/a.test.ts'),
+      file('tools/build/a.test.ts'),
     ],
     bad: [
       [file('packages/core/test/a.test.ts')],
@@ -250,7 +256,7 @@ const rules: Readonly<Record<string, RuleCase>> = {
     ],
     bad: [
       [file('docs/a.md', joined('in /work', '/main/bin'))],
-      [file('scripts/a.ts', joined('"/root', '/etcd-ops"'))],
+      [file('tools/build/a.ts', joined('"/root', '/etcd-ops"'))],
       [file('docs/a.md', joined('(/home', '/anna/etcd)'))],
       [file('docs/a.md', joined('/Users', '/anna'))],
     ],

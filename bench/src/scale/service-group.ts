@@ -1,6 +1,7 @@
-import { freePorts, serviceEnvironment, spawnGuarded, type GuardedProcess } from '@etcd-ops/local-servers';
 import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { freePorts, spawnGuarded, type GuardedProcess } from '@etcd-ops/local-servers';
+import { serviceEnvironment } from '@etcd-ops/test-servers';
 import { bundledProgram } from '../bundle.ts';
 import { cpuSecondsOf, forgetPeak, memoryOf, until, type MemoryFacts } from './process-facts.ts';
 

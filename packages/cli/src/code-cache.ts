@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import type { Script } from 'node:vm';
 import type { CodePack, PackIndex } from './code-pack.ts';
 
-/** Number of bundles whose code is kept; the same as in `scripts/bundle.ts`. */
+/** Number of bundles whose code is kept; the same as in `tools/build/bundle.ts`. */
 const KEPT = 5;
 
 export interface CompiledChunk {

@@ -1,5 +1,5 @@
 import { isCommand, loadCommand } from './commands/load-command.ts';
-import { languageOf, localize, type LocalizedText } from '@etcd-ops/messages';
+import { languageOf, localize, type LocalizedText } from '@etcd-ops/texts';
 import type { Command } from './options/define-command.ts';
 import { respell } from './options/etcdctl-spelling.ts';
 import { readCommandLine, type CommandLine } from './command-line/command-line.ts';

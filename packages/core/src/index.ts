@@ -25,12 +25,13 @@ export { writeSnapshot, type WrittenSnapshot } from './operations/compact/write-
 export { finishKilledSnapshot, writeSignedSnapshot } from './operations/compact/signed-snapshot.ts';
 export { checkAndHashRows } from './formats/mvcc/check-store.ts';
 export { hashKV, type HashKVOptions, type HashKVResult } from './formats/mvcc/hash-kv.ts';
-export { scanKeyValue, type KeyValue } from './formats/mvcc/key-value.ts';
+export { ProtoScanner, scanKeyValue, type KeyValue } from './formats/mvcc/key-value.ts';
 export { readLeases } from './formats/mvcc/leases.ts';
 export { leasesOfLiveKeys } from './formats/mvcc/live-leases.ts';
 export {
   decodeRevisionKey,
   encodeRevisionKey,
+  REVISION_KEY_BYTES,
   TOMBSTONE_KEY_BYTES,
   writeRevisionKey,
   type Revision,
@@ -45,7 +46,7 @@ export {
   type LeaseRecord,
 } from './formats/mvcc/lease-record.ts';
 export type { BucketFacts, LifecycleRule, ObjectStore } from './storage/common/object-store.ts';
-export { decryptBuffer } from './formats/encryption/age-buffer.ts';
+export { decryptBuffer, encryptBuffer } from './formats/encryption/age-buffer.ts';
 export { readSourceFacts } from './formats/encryption/age-source.ts';
 export { decryptStage, encryptStage, type ByteStage } from './formats/encryption/age-stream.ts';
 export { Identities } from './formats/encryption/identities.ts';
@@ -71,7 +72,7 @@ export { compressStream, decompressStream } from './formats/codec/codec-stream.t
 export { decodeDelta } from './formats/delta/decode-delta.ts';
 export { DeltaEncoder, type FinishedDelta } from './formats/delta/delta-encoder.ts';
 export { DeltaReader } from './formats/delta/delta-reader.ts';
-export { DELTA_BYTES_MAX } from './formats/delta/delta-format.ts';
+export { DELTA_BYTES_MAX, type ObservedTime } from './formats/delta/delta-format.ts';
 export { decodeClusterName, encodeClusterName } from './repository/cluster-name.ts';
 export {
   clusterPrefix,
@@ -113,7 +114,7 @@ export {
   type RetryOptions,
 } from './base/retry.ts';
 export { STORE_OPERATIONS, type RequestName, type StoreMeter } from './storage/common/store-meter.ts';
-export { STORE_PROVIDERS, type StoreProvider } from '@etcd-ops/store-providers';
+export { STORE_PROVIDERS, type StoreProvider } from './storage/providers/providers.ts';
 export { folderView } from './storage/common/folder-view.ts';
 export { storeAsOf } from './storage/common/store-as-of.ts';
 export {
@@ -145,7 +146,7 @@ export { machineId, placeOfPids, processStart } from './base/process-start.ts';
 export { nearestName } from './base/nearest-name.ts';
 export { scanWal } from './formats/datadir/scan-wal.ts';
 export { makeScratch, type ScratchDirectory } from './base/scratch-directory.ts';
-export { DamagedObjectError, layeredIfSound } from './base/damaged-object.ts';
+export { asDamageOf, blaming, DamagedObjectError, layeredIfSound } from './base/damaged-object.ts';
 export {
   restoreAround,
   type RestoreAroundOptions,
@@ -170,7 +171,6 @@ export {
   type KeepHistory,
 } from './operations/restore/history/keep-history.ts';
 export { backedUpDigest } from './operations/restore/backed-up-digest.ts';
-export { findBeforeDelete, type BeforeDelete } from './operations/deletions/before-delete.ts';
 export { planSafeBump, type SafeBump } from './operations/restore/safe-bump.ts';
 export {
   distinctWarnings,
@@ -237,7 +237,7 @@ export {
   type ReserveRefusal,
 } from './base/disk-reserve.ts';
 export { decodeWitness, type WitnessRecord } from './repository/witness-record.ts';
-export { openStoredDelta, readDeltaEnd } from './repository/delta-source.ts';
+export { openStoredDelta, readDeltaEnd, type OpenDeltaOptions } from './repository/delta-source.ts';
 export { canOpenNewest, type NewestOpens } from './repository/can-open-newest.ts';
 export {
   checksumFields,
@@ -261,13 +261,13 @@ export { nameOfLeases, putLeases, readStoredLeases } from './repository/stored-l
 export { decodeManifest, encodeManifest, type FullManifest } from './repository/full-manifest.ts';
 export { describeFulls } from './repository/describe-fulls.ts';
 export { supersededFulls } from './repository/superseded-fulls.ts';
-export { seenMsAtOrBelow, seenMsOf, seenMsOfSources } from './repository/full-times.ts';
+export { reachedMsOf, seenMsAtOrBelow, seenMsOf, seenMsOfSources } from './repository/full-times.ts';
 export type { DamagedEntry, DeltaEntry, FullEntry, Inventory, TimelineInventory } from './repository/inventory.ts';
 export { readInventory } from './repository/read-inventory.ts';
 export { readRepositoryNames } from './repository/repository-names.ts';
 export { chooseDeltas } from './repository/choose-deltas.ts';
 export { refuseOccupied } from './operations/restore/staged-directory.ts';
-export { planRestore, type RestorePlan, type RestoreTarget } from './repository/plan-restore.ts';
+export { planRestore, timelinesFor, type RestorePlan, type RestoreTarget } from './repository/plan-restore.ts';
 export { headOf, repositoryHead, type RepositoryHead } from './repository/repository-head.ts';
 export {
   decodeClusterRecord,
@@ -343,7 +343,7 @@ export {
   type Comparison,
 } from './operations/moments/compare-states.ts';
 export { compareToLatest } from './operations/moments/compare-to-latest.ts';
-export { selectedMoment, selectionOfObjects, spanOf, type KeySelection } from './operations/moments/selected-moment.ts';
+export { selectedMoment, spanOf, type KeySelection } from './operations/moments/selected-moment.ts';
 export { reportUsage, type UsageReport, type UsageTotals } from './operations/moments/usage-report.ts';
 export { LargestFirst } from './operations/moments/largest-first.ts';
 export { usageItems, usageOf, type UsageItem } from './operations/moments/usage.ts';
@@ -370,83 +370,7 @@ export {
 export { MomentCache, type MomentCacheOptions } from './operations/moments/moment-cache.ts';
 export { openFileMoment } from './operations/moments/open-file-moment.ts';
 export { openMoment, openPlannedMoment } from './operations/moments/open-moment.ts';
-export { isDefaultAccount } from './formats/kubernetes/default-account.ts';
-export type { EncryptionConfig, EncryptionRule } from './formats/kubernetes/encryption-config.ts';
-export type { RulesFault } from './formats/kubernetes/encryption-rules.ts';
-export { loadEncryption } from './formats/kubernetes/load-encryption.ts';
-export { loadKubernetes, type Kubernetes } from './formats/kubernetes/load-kubernetes.ts';
 
-export type { JsonObject, JsonValue } from './formats/kubernetes/stored-object.ts';
-export type { KindWord } from './formats/kubernetes/kind-words.ts';
-export type { ObjectSelection } from './formats/kubernetes/select-objects.ts';
-export type { ObjectLocation } from './formats/kubernetes/object-key.ts';
-export type { TargetStore } from './operations/undelete/target-store.ts';
-export { loadUndelete } from './operations/undelete/load-undelete.ts';
-export type { PastSelection } from './operations/undelete/collect-past.ts';
-export { terminatingInPlan, terminatingNamespaces } from './operations/deletions/terminating-namespaces.ts';
-export { loadDeletions } from './operations/deletions/load-deletions.ts';
-export { fieldChanges } from './formats/kubernetes/field-changes.ts';
-export {
-  changedFields,
-  chainTo,
-  notedHistory,
-  type ChangeNote,
-  type NotedEntry,
-} from './operations/moments/noted-history.ts';
-export { loadSummaries, type Summaries } from './operations/deletions/load-summaries.ts';
-export type { ChangeSummary, KeyEvent, KeyWrite } from './operations/deletions/change-summary.ts';
-export type { ListedDeletion } from './operations/deletions/list-deletions.ts';
-export type { SummaryRemoval } from './operations/deletions/summary-removals.ts';
-export type { BackupHistory } from './operations/deletions/backup-history.ts';
-export {
-  DELETION_KINDS,
-  type DeletedKey,
-  type Deletion,
-  type DeletionScope,
-  type HistoryRow,
-  type HistorySegment,
-  type RevisionTime,
-  type TargetDeletions,
-} from './operations/deletions/deletion-types.ts';
-export {
-  isStoredNamespace,
-  NAMESPACE_KEY,
-  OPENSHIFT_PREFIXES,
-  prefixesOfCluster,
-  REGISTRY_PREFIX,
-  REGISTRY_WITNESS,
-} from './formats/kubernetes/registry-prefixes.ts';
-export type { PastWords, SelectedPast } from './operations/undelete/past-selection.ts';
-export type { ManifestCaveat, ManifestNote, ManifestOmission } from './operations/undelete/plan-manifests.ts';
-export type { ReadPastKey } from './operations/undelete/read-past.ts';
-export {
-  ACCEPTABLE,
-  CLAIM_DATA,
-  isAcceptedRisk,
-  isDataLost,
-  LEFT_OUT,
-  type AcceptedRisk,
-  type ClaimData,
-  type ClaimVolume,
-  type LeftOutKey,
-  type LeftOutReason,
-  type LiveKey,
-  type UndeleteOptions,
-  type UndeletePlan,
-  type UndeleteStep,
-} from './operations/undelete/undelete-types.ts';
-export type { WriteReport } from './operations/undelete/write-steps.ts';
-export { loadPortable } from './operations/undelete/load-portable.ts';
-export type { PortableObject } from './operations/undelete/portable-objects.ts';
-export type { Relocated } from './operations/undelete/relocate-past.ts';
-export { loadRollback } from './operations/rollback/load-rollback.ts';
-export {
-  GUARDED,
-  type Guarded,
-  type Removal as RollbackRemoval,
-  type RollbackStep,
-  type RollbackSteps,
-} from './operations/rollback/rollback-types.ts';
 export { FullFollower, type NewestFull } from './operations/host-files/follow-fulls.ts';
 export type { HostFile } from './operations/host-files/host-file.ts';
 export { readHostFiles } from './operations/host-files/read-host-files.ts';
@@ -461,3 +385,12 @@ export { writeHostFiles } from './operations/host-files/write-host-files.ts';
 export type { HostFilesEntry } from './repository/inventory.ts';
 export { readRetentionRecords } from './repository/read-retention-records.ts';
 export { encodeKeyValue } from './formats/mvcc/encode-key-value.ts';
+export { readLeaseRecords } from './operations/restore/lease-hints.ts';
+export { fileOfFull } from './operations/restore/rows-of-full.ts';
+export { KeyHash, KeyTable } from './formats/mvcc/key-table.ts';
+export { UserKey } from './operations/restore/user-key.ts';
+export { outermostSummaries, summaryKey, type SummaryEntry } from './repository/summary-key.ts';
+export type { KeySpan } from './formats/mvcc/live-rows.ts';
+export { lazily } from './base/lazily.ts';
+export { compareBytes } from './base/compare-bytes.ts';
+export { isStoredPlain } from './operations/restore/fetch-full.ts';

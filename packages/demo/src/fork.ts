@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { BoltFile, hashKV, LocalStore, planRestore, readInventory, restore, parseInitialCluster } from '@etcd-ops/core';
 import type { Daemon } from '@etcd-ops/daemon';
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 import { CaptureMeter } from './capture-meter.ts';
 import type { Narrator } from './narrator.ts';
 import { Operator } from './operator.ts';

@@ -1,4 +1,4 @@
-import { formatDuration, type LocalizedText, ownText } from '@etcd-ops/messages';
+import { formatDuration, type LocalizedText, ownText } from '@etcd-ops/texts';
 
 /** Prints the steps of the demo: one line per step, with its duration; on a terminal the running step shows its progress. */
 export class Narrator {

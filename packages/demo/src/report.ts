@@ -6,7 +6,7 @@ import {
   type LocalizedText,
   ownText,
   renderTable,
-} from '@etcd-ops/messages';
+} from '@etcd-ops/texts';
 import type { z } from 'zod';
 import type { ForkResult } from './fork.ts';
 import type { LoadTotals } from './load.ts';

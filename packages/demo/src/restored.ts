@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { describeError } from '@etcd-ops/core';
-import { formatDuration, type LocalizedText } from '@etcd-ops/messages';
+import { formatDuration, type LocalizedText } from '@etcd-ops/texts';
 import { compareStates, readLiveState, type Comparison, type LiveState } from './live-state.ts';
 import type { Narrator } from './narrator.ts';
 import type { Operator } from './operator.ts';

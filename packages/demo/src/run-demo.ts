@@ -12,7 +12,7 @@ import { Operator } from './operator.ts';
 import { DEMO_CLUSTER, Stage, type RunningEtcd } from './stage.ts';
 import { type DemoReport, describeReport, renderReport } from './report.ts';
 import { restoreAndCompare, type RestoreResult } from './restored.ts';
-import { formatBytes, formatCount } from '@etcd-ops/messages';
+import { formatBytes, formatCount } from '@etcd-ops/texts';
 import { readBackStore } from './read-back.ts';
 import type { Daemon } from '@etcd-ops/daemon';
 

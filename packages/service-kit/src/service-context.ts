@@ -4,7 +4,7 @@ import { busSpecSource } from './bus-spec-source.ts';
 import { ClusterRegistry, type SpecSource } from './cluster-registry.ts';
 import { systemClock, type Clock } from './clock.ts';
 import { EtcdConnections } from './etcd-connections.ts';
-import { SecretFiles } from './kubernetes/secret-files.ts';
+import { SecretFiles } from './secrets/secret-files.ts';
 import type { Logger } from './logger.ts';
 import type { Metrics } from './metrics.ts';
 import { StoreConnections } from './store-connections.ts';

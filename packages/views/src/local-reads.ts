@@ -1,12 +1,4 @@
-import {
-  EtcdOpsError,
-  fieldChanges,
-  keyBytes,
-  loadKubernetes,
-  type MomentCacheOptions,
-  sendWarnings,
-  type StoredMoment,
-} from '@etcd-ops/core';
+import { EtcdOpsError, keyBytes, type MomentCacheOptions, sendWarnings, type StoredMoment } from '@etcd-ops/core';
 import type {
   Activity,
   ActivityQuery,
@@ -29,6 +21,7 @@ import type {
   ValueQuery,
   ValueSearchQuery,
 } from '@etcd-ops/http-api';
+import { fieldChanges, loadKubernetes } from '@etcd-ops/kubernetes/objects';
 import { describeHistory } from './keys/describe-history.ts';
 import { KeptAnswers } from './keys/kept-answers.ts';
 import { hasSameValue } from './keys/key-tree.ts';

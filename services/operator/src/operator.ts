@@ -1,4 +1,5 @@
-import type { KubernetesApi, ServiceContext } from '@etcd-ops/service-kit';
+import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
+import type { ServiceContext } from '@etcd-ops/service-kit';
 import type { EventRecorder } from './control/event-recorder.ts';
 import type { ResourceCache } from './control/resource-cache.ts';
 import type { StatusWriter } from './control/status-writer.ts';

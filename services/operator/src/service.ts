@@ -1,5 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
-import { KubernetesApi, runMain, type Service, type ServiceContext } from '@etcd-ops/service-kit';
+import { KubernetesApi } from '@etcd-ops/kubernetes/api';
+import { runMain, type Service, type ServiceContext } from '@etcd-ops/service-kit';
 import { Leadership } from './control/leadership.ts';
 import { lead } from './lead.ts';
 import { serveRepositories } from './restore/repository-server.ts';

@@ -3,7 +3,6 @@ import {
   describeError,
   holdObjects,
   isEtcdOpsError,
-  loadSummaries,
   mergeDeltas,
   planMerges,
   readInventory,
@@ -14,6 +13,7 @@ import {
   type ObjectStore,
   type Recipients,
 } from '@etcd-ops/core';
+import { loadSummaries } from '@etcd-ops/kubernetes/deletions';
 import type { Clock, Logger } from '@etcd-ops/service-kit';
 import type { FailedMerges } from './failed-merges.ts';
 import type { ProofMetrics } from './proof-metrics.ts';

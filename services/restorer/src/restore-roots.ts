@@ -1,7 +1,7 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import { lstat, realpath } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join, normalize, sep } from 'node:path';
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 
 /** A target with links resolved. */
 export interface PlaceBelowRoot {

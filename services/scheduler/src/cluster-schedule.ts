@@ -5,7 +5,7 @@ import { DISPATCHED_KINDS } from './dispatched-kinds.ts';
 import { copyIsDue, decideAtStart, dueDelta, gcIsDue, leavesWork, mergeIsDue } from './decisions.ts';
 import { jitterMs } from './jitter.ts';
 import { DISPATCH_DEADLINE_MS_MAX, dispatchTick, kindTicks } from './kind-ticks.ts';
-import { dueTick, parseSchedule, partOfPeriod, periodSchedule, type Schedule } from '@etcd-ops/schedules';
+import { dueTick, parseSchedule, partOfPeriod, periodSchedule, type Schedule } from '@etcd-ops/service-kit/schedules';
 import { ticks } from './ticks.ts';
 import type { ClusterScheduleOptions } from './cluster-schedule-options.ts';
 

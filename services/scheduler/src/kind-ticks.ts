@@ -1,7 +1,7 @@
 import type { ClusterScheduleOptions } from './cluster-schedule-options.ts';
 import type { DispatchedKind } from './dispatched-kinds.ts';
 import { jitterMs } from './jitter.ts';
-import type { Schedule } from '@etcd-ops/schedules';
+import type { Schedule } from '@etcd-ops/service-kit/schedules';
 import { ticks } from './ticks.ts';
 
 /** A tick older than this is not requested when the bus returns; the schedule continues with the next. */

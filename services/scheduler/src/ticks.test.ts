@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { ManualClock } from '@etcd-ops/test-kit';
 import { describe, expect, it } from 'vitest';
-import { cronSchedule, dueTick, partOfPeriod, periodSchedule } from '@etcd-ops/schedules';
+import { cronSchedule, dueTick, partOfPeriod, periodSchedule } from '@etcd-ops/service-kit/schedules';
 import { ticks, type TicksOptions } from './ticks.ts';
 
 function follow(options: Partial<TicksOptions> & { clock: ManualClock }, schedule = periodSchedule(1_000)) {

@@ -1,5 +1,5 @@
 import type { Clock } from '@etcd-ops/service-kit';
-import { dueTick, type Schedule } from '@etcd-ops/schedules';
+import { dueTick, type Schedule } from '@etcd-ops/service-kit/schedules';
 
 /** Sleeps are split into pieces of this length, so that a changed clock is noticed. */
 const NAP_MS_MAX = 20_000;

@@ -1,5 +1,6 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { EtcdOpsError, loadSummaries } from '@etcd-ops/core';
+import { EtcdOpsError } from '@etcd-ops/core';
+import { loadSummaries } from '@etcd-ops/kubernetes/deletions';
 import { createTaskService, keepSpec, packingOf, type Service, type ServiceContext } from '@etcd-ops/service-kit';
 import { DeletionReview } from './deletions/deletion-review.ts';
 import { runDeltaTask } from './delta-task.ts';

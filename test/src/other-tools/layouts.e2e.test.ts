@@ -29,7 +29,7 @@ const version = etcdVersions().findLast((found) => found.startsWith('3.5.'));
 /** Operations that a replay through etcd cannot repeat: one key twice in a transaction, and more operations than etcd accepts in one. */
 const NOT_REPLAYABLE: readonly HardLoadOperation[] = ['txnOverlappingDeletes', 'txnNested', 'txnRangeDelete', 'txnBig'];
 
-/** Finds gardener's program, which bin/build-with-go.sh builds on request. */
+/** Finds gardener's program, which tools/test/build-with-go.sh builds on request. */
 function findEtcdbrctl(): string | undefined {
   const built = join(toolsDirectory(), 'built');
   const found = (existsSync(built) ? readdirSync(built) : [])

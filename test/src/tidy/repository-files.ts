@@ -31,7 +31,7 @@ function readDirectory(root: string, directory: string): RepositoryFile[] {
 
 /** `packages/core` of `packages/core/src/index.ts`; undefined for files that belong to the root. */
 export function packageDirectory(path: string): string | undefined {
-  return /^(?:(?:packages|services|tools)\/[^/]+|test|bench)(?=\/)/.exec(path)?.[0];
+  return /^(?:(?:packages|services)\/[^/]+|tools\/docs|test\/(?:kit|servers)|test|bench)(?=\/)/.exec(path)?.[0];
 }
 
 export function isTestFile(path: string): boolean {

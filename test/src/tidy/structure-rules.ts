@@ -9,38 +9,30 @@ const scope = '@etcd-ops/';
 
 /** The project's packages that each package may import. Dependencies point downward only, and a service never imports another service. */
 const belowPackages: Readonly<Record<string, readonly string[]>> = {
-  'store-providers': [],
-  core: ['store-providers'],
-  messages: ['core'],
-  values: ['messages', 'store-providers'],
-  'etcd-client': ['core'],
-  bus: ['core'],
-  'service-kit': ['core', 'bus', 'etcd-client'],
-  schedules: ['core', 'bus'],
-  'http-api': [],
-  views: ['core', 'http-api', 'messages', 'values'],
-  actions: [
-    'core',
-    'bus',
-    'etcd-client',
-    'service-kit',
-    'schedules',
-    'http-api',
-    'views',
-    'messages',
-    'values',
-    'local-servers',
-  ],
-  console: ['http-api', 'messages', 'values'],
-  'imitation-stores': [],
+  core: [],
   'local-servers': [],
-  'test-kit': ['core', 'imitation-stores', 'local-servers'],
+  'http-api': [],
+  texts: ['core'],
+  kubernetes: ['core'],
+  'etcd-client': ['core', 'kubernetes'],
+  bus: ['core', 'kubernetes'],
+  'service-kit': ['core', 'kubernetes', 'bus', 'etcd-client'],
+  views: ['core', 'kubernetes', 'http-api', 'texts'],
+  actions: ['core', 'kubernetes', 'bus', 'etcd-client', 'service-kit', 'http-api', 'views', 'texts', 'local-servers'],
+  console: ['http-api', 'texts'],
 };
-/**
- * Tests of these packages cannot use test-kit, which depends on them: turbo refuses the cycle. Their tests with servers are in test/src.
- */
-const belowTestKit = belowPackages['test-kit'] ?? [];
-const belowServices = [...(belowPackages['actions'] ?? []), 'actions', 'store-providers'];
+const belowServices = [...(belowPackages['actions'] ?? []), 'actions', 'http-api'];
+const belowTestSupport: Readonly<Record<string, readonly string[]>> = {
+  'test/servers': ['local-servers'],
+  'test/kit': ['core', 'local-servers', 'test-servers'],
+};
+
+/** A package cannot be tested with support that builds on it, because the workspace would have a cycle. */
+function mayTestWith(directory: string, name: string): boolean {
+  const support = { 'test-servers': 'test/servers', 'test-kit': 'test/kit' }[name];
+  if (support === undefined) return name === 'local-servers';
+  return support !== directory && belowTestSupport[support]?.includes(posix.basename(directory)) === false;
+}
 
 /** TypeScript does not check the properties of a spread object for unknown names, so a literal is never spread directly. */
 export const noLiteralIsSpread: Rule = (files) =>
@@ -48,32 +40,26 @@ export const noLiteralIsSpread: Rule = (files) =>
     .filter(({ path, text }) => isTypeScript(path) && /(?:^|[{,])\s*\.\.\.\{/m.test(text))
     .map(({ path }) => `${path} spreads an object literal; write its properties in place`);
 
-/** Each package has one entry point: `exports` names only src/index.ts, and that file lists its exports one by one. */
-export const packagesHaveOneDoor: Rule = (files) => {
-  const problems: string[] = [];
-  for (const { path, text } of files) {
+/** A package is entered through the `index.ts` files that its `exports` name, and these list their names one by one. */
+export const packagesListTheirExports: Rule = (files) => {
+  const paths = new Set(files.map(({ path }) => path));
+  return files.flatMap(({ path, text }) => {
     const directory = packageDirectory(path);
-    if (directory === undefined) continue;
+    if (directory === undefined) return [];
     if (path === `${directory}/package.json`) {
-      const manifest = JSON.parse(text) as { exports?: unknown };
-      if (JSON.stringify(manifest.exports) !== '{".":"./src/index.ts"}') {
-        problems.push(`${path} must export exactly { ".": "./src/index.ts" }`);
-      }
-      if (!files.some((file) => file.path === `${directory}/src/index.ts`)) {
-        problems.push(`${directory} has no src/index.ts`);
-      }
+      const { exports } = JSON.parse(text) as { exports?: unknown };
+      if (typeof exports !== 'object' || exports === null) return [`${path} must list its entries in "exports"`];
+      return Object.values(exports as Record<string, string>)
+        .filter((entry) => !entry.endsWith('/index.ts') || !paths.has(posix.join(directory, entry)))
+        .map((entry) => `${path} exports ${entry}, which is not an existing index.ts`);
     }
-    if (path === `${directory}/src/index.ts` && !listsNamesOnly(text)) {
-      problems.push(`${path} must hold nothing but "export { name } from './file.ts'"`);
-    }
-    if (isTypeScript(path) && /^[ \t]*export\s+default\b/m.test(text)) {
-      problems.push(`${path} has a default export; exports have names`);
-    }
-    if (isTypeScript(path) && /^[ \t]*export\s+(?:type\s+)?\*/m.test(text)) {
-      problems.push(`${path} exports with a star; exports are listed one by one`);
-    }
-  }
-  return problems;
+    if (!isTypeScript(path)) return [];
+    return [
+      path.endsWith('/index.ts') && !listsNamesOnly(text) && `must hold nothing but "export { name } from './file.ts'"`,
+      /^[ \t]*export\s+default\b/m.test(text) && 'has a default export; exports have names',
+      /^[ \t]*export\s+(?:type\s+)?\*/m.test(text) && 'exports with a star; exports are listed one by one',
+    ].flatMap((problem) => (problem === false ? [] : `${path} ${problem}`));
+  });
 };
 
 function listsNamesOnly(text: string): boolean {
@@ -92,21 +78,20 @@ export const arrowsPointDown: Rule = (files) => {
     const allowed = directory === undefined ? undefined : allowedImports(directory, serviceNames);
     if (directory === undefined || allowed === undefined) return [];
     const own = posix.basename(directory);
-    const mayTestWith = (name: string): boolean =>
-      ['imitation-stores', 'local-servers'].includes(name) || (name === 'test-kit' && !belowTestKit.includes(own));
     if (path === `${directory}/package.json`) {
       return declared(text)
-        .filter(({ name, development }) => !allowed.includes(name) && !(development && mayTestWith(name)))
+        .filter(({ name, development }) => !allowed.includes(name) && !(development && mayTestWith(directory, name)))
         .map(({ name }) => `${path} depends on ${scope}${name}, which does not lie below ${own}`);
     }
     if (!isTypeScript(path)) return [];
     return importsOf(text)
       .filter((name) => name.startsWith(scope))
-      .map((name) => name.slice(scope.length))
-      .flatMap((name) => {
+      .map((name) => name.slice(scope.length).split('/'))
+      .flatMap(([name = '', subpath]) => {
         if (name === own) return `${path} imports its own package by name; inside a package import the file`;
-        if (name.includes('/')) return `${path} imports ${scope}${name}; a package has one door, its index.ts`;
-        if (allowed.includes(name) || (mayTestWith(name) && isTestFile(path))) return [];
+        if (subpath === 'src') return `${path} imports a file of ${scope}${name}; import one of its entries`;
+        if (subpath === 'testing' && !isTestFile(path)) return `${path} imports the test support of ${scope}${name}`;
+        if (allowed.includes(name) || (mayTestWith(directory, name) && isTestFile(path))) return [];
         return `${path} imports ${scope}${name}, which does not lie below ${own}`;
       });
   });
@@ -115,9 +100,9 @@ export const arrowsPointDown: Rule = (files) => {
 /** Undefined: may import everything, because no package imports it. */
 function allowedImports(directory: string, serviceNames: readonly string[]): readonly string[] | undefined {
   if (directory.startsWith('services/')) return belowServices;
-  if (!directory.startsWith('packages/')) return undefined;
+  if (!directory.startsWith('packages/')) return belowTestSupport[directory];
   const name = posix.basename(directory);
-  const belowDaemon = [...belowServices, 'console', 'local-servers', ...serviceNames];
+  const belowDaemon = [...belowServices, 'console', ...serviceNames];
   if (name === 'daemon') return belowDaemon;
   if (name === 'demo') return [...belowDaemon, 'daemon'];
   return name === 'cli' ? [...belowDaemon, 'daemon', 'demo'] : (belowPackages[name] ?? []);
@@ -147,7 +132,7 @@ export const testsAreFound: Rule = (files) =>
   files
     .filter(({ path }) => /\.(?:test|spec|quick|slow|integration|e2e|chaos)\.[cm]?[jt]sx?$/.test(path))
     .filter(
-      ({ path }) => !/^(?:(?:(?:packages|services|tools)\/[^/]+|test|bench)\/src|scripts)\/.+\.test\.ts$/.test(path),
+      ({ path }) => !/^(?:(?:(?:packages|services|test)\/[^/]+|test|bench)\/src|tools)\/.+\.test\.ts$/.test(path),
     )
     .map(
       ({ path }) =>

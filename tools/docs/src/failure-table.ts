@@ -1,6 +1,6 @@
 import { ERROR_CODES, type ErrorCode } from '@etcd-ops/core';
 import { EXIT_CODES } from '@etcd-ops/cli';
-import { FAILURES_ZH, say, type Language, type LocalizedText } from '@etcd-ops/messages';
+import { FAILURES_ZH, say, type Language, type LocalizedText } from '@etcd-ops/texts';
 
 const BEGIN = '<!-- made by tools/docs/src/write-docs.ts -->';
 const END = '<!-- end of what is made -->';

@@ -12,7 +12,7 @@ import {
   usageOf,
   wrapCommand,
 } from '@etcd-ops/cli';
-import type { Language } from '@etcd-ops/messages';
+import type { Language } from '@etcd-ops/texts';
 
 const HEADINGS = {
   name: { en: 'NAME', zh: '名称' },

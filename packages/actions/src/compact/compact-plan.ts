@@ -9,7 +9,7 @@ import {
   type ObjectStore,
   type RestorePlan,
 } from '@etcd-ops/core';
-import { parseDuration } from '@etcd-ops/values';
+import { parseDuration } from '@etcd-ops/texts/parse';
 
 export interface HistoryOptions {
   /** Revision to compact at. */

@@ -1,16 +1,12 @@
+import { EtcdOpsError, keyAfter, prefixRange, type KeyRange } from '@etcd-ops/core';
 import {
-  EtcdOpsError,
-  keyAfter,
   loadDeletions,
-  loadKubernetes,
   loadSummaries,
-  OPENSHIFT_PREFIXES,
-  prefixRange,
   type BackupHistory,
   type DeletedKey,
-  type KeyRange,
   type ListedDeletion,
-} from '@etcd-ops/core';
+} from '@etcd-ops/kubernetes/deletions';
+import { loadKubernetes, OPENSHIFT_PREFIXES } from '@etcd-ops/kubernetes/objects';
 import { backupsReach, type FoundDeletions, type SearchContext } from '../undelete/search-deletions.ts';
 import { clusterIdsOf } from '../undelete/undelete-backups.ts';
 import { namesMoment, type UndeleteRequest } from '../undelete/undelete-request.ts';

@@ -1,14 +1,12 @@
 import type { DeletedList, ListedDeletionFacts } from '@etcd-ops/bus';
+import { keyText, type PinRecord } from '@etcd-ops/core';
 import {
-  keyText,
-  loadKubernetes,
   loadSummaries,
-  type Kubernetes,
   type ListedDeletion,
-  type PinRecord,
   type Summaries,
   type SummaryRemoval,
-} from '@etcd-ops/core';
+} from '@etcd-ops/kubernetes/deletions';
+import { loadKubernetes, type Kubernetes } from '@etcd-ops/kubernetes/objects';
 
 const EXAMPLES_MAX = 5;
 const KINDS_MAX = 4;

@@ -1,5 +1,6 @@
 import type { DeletedList, DeletedRequest as DeletedMessage } from '@etcd-ops/bus';
-import { loadSummaries, noBackup, restorableRanges, type ListedDeletion, type TimelineInventory } from '@etcd-ops/core';
+import { noBackup, restorableRanges, type TimelineInventory } from '@etcd-ops/core';
+import { loadSummaries, type ListedDeletion } from '@etcd-ops/kubernetes/deletions';
 import type { BackupRepository } from '../undelete/undelete-backups.ts';
 import { describeDeletions } from './describe-deletion.ts';
 import { givenRegistries, selectedAmong } from './select-deleted.ts';

@@ -1,4 +1,5 @@
-import { loadDeletions, REGISTRY_PREFIX, type ListedDeletion } from '@etcd-ops/core';
+import { loadDeletions, type ListedDeletion } from '@etcd-ops/kubernetes/deletions';
+import { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import { repositorySource, type KeySource } from '../selection/key-sources.ts';
 import { requireNamed } from '../selection/require-named.ts';
 import { namesObjects } from '../selection/select-keys.ts';

@@ -1,5 +1,5 @@
 import { type DataDirFacts, type DataDirState, digestFits, type RestorePlan, type Warning } from '@etcd-ops/core';
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 import { isForeign, type KnownClusters } from './known-cluster.ts';
 
 /** The newest restorable state of the repository; undefined when it holds no backup. */

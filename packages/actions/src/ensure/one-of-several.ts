@@ -1,7 +1,7 @@
 import { EtcdOpsError, type DataDirState, type RestorePlan, type RestoreTarget } from '@etcd-ops/core';
 import { listeningAddresses } from '../health/ask-peers.ts';
 import type { MemberPlan } from '../restore/member-directories.ts';
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 import { wasRestored } from './decide.ts';
 
 export interface SeveralOptions {

@@ -18,7 +18,7 @@ import {
   type ObjectStore,
   type RestorePlan,
 } from '@etcd-ops/core';
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 import { originOf, writersOf, type BackupOrigin } from '../restore/backup-origin.ts';
 import { planMemberDirectories, type MemberPlan } from '../restore/member-directories.ts';
 import { parseOwner, type Owner } from '../restore/owner.ts';

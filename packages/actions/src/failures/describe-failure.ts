@@ -8,7 +8,7 @@ import {
   quotedSystemErrorZh,
   say,
   systemErrorZh,
-} from '@etcd-ops/messages';
+} from '@etcd-ops/texts';
 
 /** What happened, why, and what to do, in one language. */
 export interface FailureDescription {

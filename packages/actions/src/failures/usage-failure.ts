@@ -1,5 +1,5 @@
 import { EtcdOpsError } from '@etcd-ops/core';
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 
 /** A request that cannot be followed. */
 export function usageFailure(message: LocalizedText, remedy: LocalizedText): EtcdOpsError {

@@ -1,4 +1,4 @@
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 import { failureLine } from '../failures/describe-failure.ts';
 import {
   type MANUAL_STEPS,

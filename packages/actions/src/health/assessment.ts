@@ -1,5 +1,5 @@
 import type { AlarmKind } from '@etcd-ops/etcd-client';
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 import type { ClusterFacts, MemberFacts } from './member-facts.ts';
 
 export const FACT_VALUES = ['yes', 'no', 'unknown'] as const;

@@ -1,5 +1,5 @@
 import { describeError } from '@etcd-ops/core';
-import { oneLine, type Language } from '@etcd-ops/messages';
+import { oneLine, type Language } from '@etcd-ops/texts';
 import { z } from 'zod';
 import {
   FACT_VALUES,

@@ -1,6 +1,6 @@
 import type { EtcdFacts, FleetLine } from '@etcd-ops/bus';
 import { CLUSTER_STATES, type ClusterState, type FleetCluster } from '@etcd-ops/http-api';
-import { parseSchedule } from '@etcd-ops/schedules';
+import { parseSchedule } from '@etcd-ops/service-kit/schedules';
 import { QUOTA_SHARE_HIGH } from './assess-cluster.ts';
 
 type Failure = FleetLine['failures'][number];

@@ -1,5 +1,5 @@
 import type { ErrorCode, EtcdOpsError } from '@etcd-ops/core';
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 import type { Assessment, Problem, WayOut } from './assessment.ts';
 import { isAccessFailure } from './member-facts.ts';
 import { describeVotes } from './votes.ts';

@@ -1,4 +1,4 @@
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 import type { AssessedMember, Assessment, Fact, Votes } from './assessment.ts';
 
 /** A majority of all voting members, including stopped ones. */

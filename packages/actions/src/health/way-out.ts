@@ -1,5 +1,5 @@
 import { EtcdOpsError, type ErrorCode, type FailureFacts } from '@etcd-ops/core';
-import { shellLine, type LocalizedText } from '@etcd-ops/messages';
+import { shellLine, type LocalizedText } from '@etcd-ops/texts';
 import type { Advice, WayOut } from './assessment.ts';
 
 /**

@@ -1,4 +1,5 @@
-import { EtcdOpsError, loadKubernetes, type KeyRange } from '@etcd-ops/core';
+import { EtcdOpsError, type KeyRange } from '@etcd-ops/core';
+import { loadKubernetes } from '@etcd-ops/kubernetes/objects';
 import { expect, test } from 'vitest';
 import { KeyOwners } from './key-owner.ts';
 import type { LiveEtcd } from './live-etcd.ts';

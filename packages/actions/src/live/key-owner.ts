@@ -1,5 +1,6 @@
-import { isEtcdOpsError, type Kubernetes, OPENSHIFT_PREFIXES, REGISTRY_PREFIX } from '@etcd-ops/core';
+import { isEtcdOpsError } from '@etcd-ops/core';
 import type { LiveValue } from '@etcd-ops/http-api';
+import { type Kubernetes, OPENSHIFT_PREFIXES, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import type { LiveEtcd } from './live-etcd.ts';
 import { OtherRegistries } from './other-registries.ts';
 

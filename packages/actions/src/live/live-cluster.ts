@@ -1,5 +1,7 @@
-import { EtcdOpsError, loadKubernetes, loadUndelete } from '@etcd-ops/core';
+import { EtcdOpsError } from '@etcd-ops/core';
 import type { UndeleteDone, UndeleteSummary, LiveMembers, PlanRequest } from '@etcd-ops/http-api';
+import { loadKubernetes } from '@etcd-ops/kubernetes/objects';
+import { loadUndelete } from '@etcd-ops/kubernetes/undelete';
 import type { MomentPlace, Reads, RunningKeys } from '@etcd-ops/views';
 import { LiveRefusal } from './live-refusal.ts';
 import { KeyOwners } from './key-owner.ts';

@@ -1,13 +1,4 @@
-import {
-  isEtcdOpsError,
-  keyBytes,
-  keyText,
-  OPENSHIFT_PREFIXES,
-  prefixRange,
-  REGISTRY_PREFIX,
-  type HistoryEntry,
-  type Kubernetes,
-} from '@etcd-ops/core';
+import { isEtcdOpsError, keyBytes, keyText, prefixRange, type HistoryEntry } from '@etcd-ops/core';
 import type {
   LiveHistory,
   LiveSearchQuery,
@@ -20,6 +11,7 @@ import type {
   TreePage,
   Usage,
 } from '@etcd-ops/http-api';
+import { OPENSHIFT_PREFIXES, REGISTRY_PREFIX, type Kubernetes } from '@etcd-ops/kubernetes/objects';
 import {
   describeHistory,
   isSecretKey,

@@ -1,4 +1,5 @@
-import { isEtcdOpsError, isStoredNamespace, REGISTRY_WITNESS } from '@etcd-ops/core';
+import { isEtcdOpsError } from '@etcd-ops/core';
+import { isStoredNamespace, REGISTRY_WITNESS } from '@etcd-ops/kubernetes/objects';
 import type { LiveEtcd } from './live-etcd.ts';
 import { liveTree } from './live-tree.ts';
 

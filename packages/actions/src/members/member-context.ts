@@ -1,6 +1,6 @@
 import { EtcdOpsError, isEtcdOpsError, steadyClock, type Clock } from '@etcd-ops/core';
 import type { EtcdAccess } from '@etcd-ops/etcd-client';
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 import { assessCluster } from '../health/assess-cluster.ts';
 import type { Assessment } from '../health/assessment.ts';
 import { soundEndpoints } from '../health/backup-members.ts';

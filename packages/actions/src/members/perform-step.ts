@@ -1,6 +1,6 @@
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { changeMembers, type EtcdMember } from '@etcd-ops/etcd-client';
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 import type { AssessedMember, Assessment } from '../health/assessment.ts';
 import { memberName } from '../health/member-facts.ts';
 import { isAmong } from '../health/member-urls.ts';

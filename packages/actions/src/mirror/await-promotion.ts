@@ -1,5 +1,5 @@
 import { EtcdOpsError, systemClock } from '@etcd-ops/core';
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 import type { LoadedMirror } from './mirror-context.ts';
 import { hasReachedEnd } from './records/promotion.ts';
 

@@ -1,6 +1,6 @@
 import { EtcdOpsError, type Inventory, type RestorePlan, type RestoreTarget } from '@etcd-ops/core';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 import type { Checkpoint, Orders } from './records/checkpoint.ts';
 import { MIRRORS_PREFIX } from './records/key-mapping.ts';
 import type { ReadableState } from './records/source-state.ts';

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { EtcdOpsError } from '@etcd-ops/core';
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 import { changeOrders, loadBegunMirror, type LoadedMirror, type MirrorContext } from './mirror-context.ts';
 import type { MirrorOrder } from './mirror-request.ts';
 import type { MirrorStatus } from './mirror-result.ts';

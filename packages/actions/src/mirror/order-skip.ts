@@ -1,5 +1,5 @@
 import { EtcdOpsError } from '@etcd-ops/core';
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 import { changeOrders } from './mirror-context.ts';
 import { SKIPS_MAX, type Checkpoint, type Skip } from './records/checkpoint.ts';
 import type { MirrorTarget } from './records/target.ts';

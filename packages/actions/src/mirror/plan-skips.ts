@@ -1,5 +1,5 @@
 import { chooseDeltas, EtcdOpsError, keyBytes, systemClock } from '@etcd-ops/core';
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 import {
   hasBegun,
   storedEnd,

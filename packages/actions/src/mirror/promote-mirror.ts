@@ -1,4 +1,5 @@
-import { EtcdOpsError, systemClock, REGISTRY_PREFIX } from '@etcd-ops/core';
+import { EtcdOpsError, systemClock } from '@etcd-ops/core';
+import { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import { awaitPromotion } from './await-promotion.ts';
 import { changeOrders, hasBegun, sourceHead, storedTimelines, type LoadedMirror } from './mirror-context.ts';
 import type { MirrorOrder } from './mirror-request.ts';

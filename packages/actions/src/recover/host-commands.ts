@@ -1,5 +1,5 @@
 import { RECEIPT_NAME, type MemberSpec } from '@etcd-ops/core';
-import { shellWord, type LocalizedText } from '@etcd-ops/messages';
+import { shellWord, type LocalizedText } from '@etcd-ops/texts';
 import { fileName } from '../start-files/member-file-name.ts';
 import type { MemberStart } from '../start-files/member-start.ts';
 import { renderEnvironment } from '../start-files/render.ts';

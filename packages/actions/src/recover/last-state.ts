@@ -1,6 +1,6 @@
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { EtcdMember, type EtcdAccess } from '@etcd-ops/etcd-client';
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 import { describeFailure, describeFailureIn } from '../failures/describe-failure.ts';
 import { orError } from '../health/ask-endpoint.ts';
 import { listeningAddresses } from '../health/ask-peers.ts';

@@ -10,7 +10,7 @@ import {
   readStoreInfo,
   scanWal,
 } from '@etcd-ops/core';
-import { shellLine, type LocalizedText } from '@etcd-ops/messages';
+import { shellLine, type LocalizedText } from '@etcd-ops/texts';
 import { manual } from '../health/advice.ts';
 import { Refusal } from '../health/way-out.ts';
 import type { RestoreBackups } from '../restore/restore-request.ts';

@@ -1,6 +1,6 @@
 import { EtcdOpsError, type MemberSpec } from '@etcd-ops/core';
 import type { EtcdTlsAccess } from '@etcd-ops/etcd-client';
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 import { manual, runCommand } from '../health/advice.ts';
 import { askAddresses, clusterOfPeer, type PeerAnswer } from '../health/ask-peers.ts';
 import { isAmong } from '../health/member-urls.ts';

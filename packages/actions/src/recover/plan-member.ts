@@ -1,5 +1,5 @@
 import { EtcdOpsError } from '@etcd-ops/core';
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 import { GIVE_ENDPOINTS, manual, runCommand } from '../health/advice.ts';
 import type { AssessedMember, Assessment } from '../health/assessment.ts';
 import { isAccessFailure } from '../health/member-facts.ts';

@@ -10,7 +10,7 @@ import {
   type MemberSpec,
 } from '@etcd-ops/core';
 import { memberWords } from '@etcd-ops/etcd-client';
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 import { manual, runCommand } from '../health/advice.ts';
 import { orError } from '../health/ask-endpoint.ts';
 import { Refusal } from '../health/way-out.ts';

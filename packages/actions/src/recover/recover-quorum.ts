@@ -1,6 +1,6 @@
 import { callApi, hostRestoreRequest, restoreAnswerSchema, type Bus } from '@etcd-ops/bus';
 import { finishKilledRestore, isEtcdOpsError, parseInitialCluster, type RestoreAroundReport } from '@etcd-ops/core';
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 import { DATA_DIR } from '../members/plan-join.ts';
 import { applyClusterRestore } from '../restore/apply-restore.ts';
 import { describeRestore } from '../restore/describe-restore.ts';

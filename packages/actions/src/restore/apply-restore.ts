@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import {
   distinctWarnings,
-  terminatingNamespaces,
   Warning,
   writeSnapshot,
   type RestoreAroundReport,
   type WrittenSnapshot,
 } from '@etcd-ops/core';
+import { terminatingNamespaces } from '@etcd-ops/kubernetes/deletions';
 import type { PlannedRestore, RunOptions } from './plan-restore.ts';
 import type { RestoreContext } from './restore-request.ts';
 

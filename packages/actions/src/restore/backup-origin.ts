@@ -6,7 +6,7 @@ import {
   type RestorePlan,
   type WriterEntry,
 } from '@etcd-ops/core';
-import { formatTime, type Language } from '@etcd-ops/messages';
+import { formatTime, type Language } from '@etcd-ops/texts';
 
 /** Origin of the data in a backup, for users to check before they start etcd on it. */
 export interface BackupOrigin {

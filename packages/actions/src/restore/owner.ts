@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { lchown, readdir } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { EtcdOpsError } from '@etcd-ops/core';
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 import { usageFailure } from '../failures/usage-failure.ts';
 
 export interface Owner {

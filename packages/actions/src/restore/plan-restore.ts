@@ -2,7 +2,6 @@ import { resolve } from 'node:path';
 import {
   readClusterFacts,
   type MemberSettings,
-  type BeforeDelete,
   type DatabaseForecast,
   distinctWarnings,
   EtcdOpsError,
@@ -21,9 +20,9 @@ import {
   type RestorePlan,
   type RestoreTarget,
   type SafeBump,
-  terminatingInPlan,
   Warning,
 } from '@etcd-ops/core';
+import { type BeforeDelete, terminatingInPlan } from '@etcd-ops/kubernetes/deletions';
 import { refuseHiddenNewer } from '../versions/refuse-hidden-newer.ts';
 import { adoptRepository } from './adopted-repository.ts';
 import { originOf, writersOf, type BackupOrigin } from './backup-origin.ts';

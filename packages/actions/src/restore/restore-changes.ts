@@ -1,7 +1,7 @@
 import type { RestoreChanges } from '@etcd-ops/bus';
 import { DEFAULT_QUOTA_BYTES, durationMs, keyBytes, type RestoreOptions } from '@etcd-ops/core';
-import { localize, ValueError } from '@etcd-ops/messages';
-import { parseHistory } from '@etcd-ops/values';
+import { localize, ValueError } from '@etcd-ops/texts';
+import { parseHistory } from '@etcd-ops/texts/parse';
 import { usageFailure } from '../failures/usage-failure.ts';
 
 /** `leaseUnknownTtl` is `leaseUnknownTtlSeconds` in the syntax of the flag, as requests over NATS may have it. */

@@ -1,5 +1,6 @@
 import type { RestoreTask } from '@etcd-ops/bus';
-import type { ForeignRepository, Identities, Inventory, MemberSettings, ObjectStore, PastWords } from '@etcd-ops/core';
+import type { ForeignRepository, Identities, Inventory, MemberSettings, ObjectStore } from '@etcd-ops/core';
+import type { PastWords } from '@etcd-ops/kubernetes/undelete';
 import type { WantedChanges } from './restore-changes.ts';
 
 type Options = Pick<RestoreTask, 'target' | 'allowOlder' | 'skipHashCheck' | 'maxFetchers'>;

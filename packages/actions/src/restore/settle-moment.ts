@@ -1,12 +1,6 @@
-import {
-  findBeforeDelete,
-  type BeforeDelete,
-  type Identities,
-  type Inventory,
-  type ObjectStore,
-  type PastWords,
-  type RestoreTarget as CoreTarget,
-} from '@etcd-ops/core';
+import type { Identities, Inventory, ObjectStore, RestoreTarget as CoreTarget } from '@etcd-ops/core';
+import { findBeforeDelete, type BeforeDelete } from '@etcd-ops/kubernetes/deletions';
+import type { PastWords } from '@etcd-ops/kubernetes/undelete';
 import type { KeysRequest } from '../selection/select-keys.ts';
 import type { WantedMoment } from './restore-request.ts';
 

@@ -1,5 +1,5 @@
 import { sendWarnings } from '@etcd-ops/core';
-import { restoreCommandWords } from '@etcd-ops/messages';
+import { restoreCommandWords } from '@etcd-ops/texts';
 import type { SnapshotSource, SnapshotWriter, StateId } from '@etcd-ops/views';
 import { applyRestoreToFile } from './apply-restore.ts';
 import { planClusterRestore, type PlannedRestore } from './plan-restore.ts';

@@ -1,11 +1,6 @@
-import {
-  EtcdOpsError,
-  keyText,
-  loadRollback,
-  loadUndelete,
-  type RollbackStep,
-  type UndeleteStep,
-} from '@etcd-ops/core';
+import { EtcdOpsError, keyText } from '@etcd-ops/core';
+import { loadRollback, type RollbackStep } from '@etcd-ops/kubernetes/rollback';
+import { loadUndelete, type UndeleteStep } from '@etcd-ops/kubernetes/undelete';
 import { assertWritable, ttlsOf, writeProgress } from '../undelete/apply-undelete.ts';
 import { collectorPause } from '../undelete/await-collector.ts';
 import { isRecreatedByControllers, readBack } from '../undelete/read-back.ts';

@@ -1,12 +1,7 @@
-import {
-  keyText,
-  loadDeletions,
-  loadRollback,
-  retry,
-  systemClock,
-  type LiveKey,
-  type RollbackRemoval,
-} from '@etcd-ops/core';
+import { keyText, retry, systemClock } from '@etcd-ops/core';
+import { loadDeletions } from '@etcd-ops/kubernetes/deletions';
+import { loadRollback, type RollbackRemoval } from '@etcd-ops/kubernetes/rollback';
+import type { LiveKey } from '@etcd-ops/kubernetes/undelete';
 import { plannedKeys, type PlannedScope } from './planned-keys.ts';
 import type { RollbackContext } from './rollback-request.ts';
 import type { RollbackResult } from './rollback-result.ts';

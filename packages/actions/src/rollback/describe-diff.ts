@@ -1,4 +1,7 @@
-import { asText, loadRollback, type JsonObject, type RollbackStep, type UndeleteOptions } from '@etcd-ops/core';
+import { asText } from '@etcd-ops/core';
+import type { JsonObject } from '@etcd-ops/kubernetes/objects';
+import { loadRollback, type RollbackStep } from '@etcd-ops/kubernetes/rollback';
+import type { UndeleteOptions } from '@etcd-ops/kubernetes/undelete';
 import { isSecretKey, isSecretValue } from '@etcd-ops/views';
 import { diffLines, linesOfText } from '../diffs/diff-lines.ts';
 

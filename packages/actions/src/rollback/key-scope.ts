@@ -1,4 +1,5 @@
-import { EtcdOpsError, keyAfter, prefixRange, type LiveKey, type Moment, type PastSelection } from '@etcd-ops/core';
+import { EtcdOpsError, keyAfter, prefixRange, type Moment } from '@etcd-ops/core';
+import type { LiveKey, PastSelection } from '@etcd-ops/kubernetes/undelete';
 import type { TargetCluster } from '../undelete/target-cluster.ts';
 import type { RollbackContext } from './rollback-request.ts';
 

@@ -1,13 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
-import {
-  EtcdOpsError,
-  isEtcdOpsError,
-  keyText,
-  loadDeletions,
-  loadKubernetes,
-  loadRollback,
-  type Moment,
-} from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError, keyText, type Moment } from '@etcd-ops/core';
+import { loadDeletions } from '@etcd-ops/kubernetes/deletions';
+import { loadKubernetes } from '@etcd-ops/kubernetes/objects';
+import { loadRollback } from '@etcd-ops/kubernetes/rollback';
 import { SelectionError } from '../selection/selection-error.ts';
 import { awaitBackups } from './await-backups.ts';
 import { liveVersions, type KeyScope } from './key-scope.ts';

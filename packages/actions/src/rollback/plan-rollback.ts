@@ -1,14 +1,8 @@
 import { createHash } from 'node:crypto';
-import {
-  GUARDED,
-  keyBytes,
-  keyText,
-  loadKubernetes,
-  loadRollback,
-  type LeftOutKey,
-  type RollbackRemoval,
-  type RollbackStep,
-} from '@etcd-ops/core';
+import { keyBytes, keyText } from '@etcd-ops/core';
+import { loadKubernetes } from '@etcd-ops/kubernetes/objects';
+import { GUARDED, loadRollback, type RollbackRemoval, type RollbackStep } from '@etcd-ops/kubernetes/rollback';
+import type { LeftOutKey } from '@etcd-ops/kubernetes/undelete';
 import { momentSource } from '../selection/key-sources.ts';
 import { requireNamed } from '../selection/require-named.ts';
 import { SelectionError } from '../selection/selection-error.ts';

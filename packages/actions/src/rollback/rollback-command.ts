@@ -1,4 +1,4 @@
-import { shellLine } from '@etcd-ops/messages';
+import { shellLine } from '@etcd-ops/texts';
 import {
   CHOICES,
   flag,

@@ -3,12 +3,12 @@ import {
   createPin,
   EtcdOpsError,
   isEtcdOpsError,
-  loadKubernetes,
-  loadRollback,
   readRetentionRecords,
   removePin,
   type PinRecord,
 } from '@etcd-ops/core';
+import { loadKubernetes } from '@etcd-ops/kubernetes/objects';
+import { loadRollback } from '@etcd-ops/kubernetes/rollback';
 import type { BackupRepository } from '../undelete/undelete-backups.ts';
 import { awaitBackups, endOfBackups } from './await-backups.ts';
 import { liveVersions, versionsIn, type KeyScope, type KeyVersions } from './key-scope.ts';

@@ -1,4 +1,7 @@
-import { loadKubernetes, loadRollback, type LeftOutKey, type Moment, type ObjectLocation } from '@etcd-ops/core';
+import type { Moment } from '@etcd-ops/core';
+import { loadKubernetes, type ObjectLocation } from '@etcd-ops/kubernetes/objects';
+import { loadRollback } from '@etcd-ops/kubernetes/rollback';
+import type { LeftOutKey } from '@etcd-ops/kubernetes/undelete';
 import { liveVersions, readNamed, versionsIn, type KeyScope } from './key-scope.ts';
 import type { RollbackContext, RollbackRequest } from './rollback-request.ts';
 

@@ -1,4 +1,6 @@
-import { isStoredNamespace, keyBytes, loadKubernetes, loadUndelete, NAMESPACE_KEY, type Moment } from '@etcd-ops/core';
+import { keyBytes, type Moment } from '@etcd-ops/core';
+import { isStoredNamespace, loadKubernetes, NAMESPACE_KEY } from '@etcd-ops/kubernetes/objects';
+import { loadUndelete } from '@etcd-ops/kubernetes/undelete';
 import { momentSource } from '../selection/key-sources.ts';
 import { decryptionOf, selectionOf } from '../undelete/search-deletions.ts';
 import type { KeyScope } from './key-scope.ts';

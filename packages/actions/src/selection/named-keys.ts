@@ -3,15 +3,13 @@ import {
   keyAfter,
   keyBytes,
   keyText,
-  loadKubernetes,
   nearestName,
   prefixRange,
-  selectionOfObjects,
   type EtcdOpsError,
   type KeySelection,
-  type ObjectSelection,
 } from '@etcd-ops/core';
-import type { LocalizedText } from '@etcd-ops/messages';
+import { loadKubernetes, selectionOfObjects, type ObjectSelection } from '@etcd-ops/kubernetes/objects';
+import type { LocalizedText } from '@etcd-ops/texts';
 import { allOf, isInAny, type KeySource, type KeySources } from './key-sources.ts';
 import { requireRegistry } from './require-registry.ts';
 import type { KeysRequest, SelectedKeys } from './select-keys.ts';

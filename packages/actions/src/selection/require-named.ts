@@ -1,4 +1,5 @@
-import { keyBytes, prefixRange, type SelectedPast } from '@etcd-ops/core';
+import { keyBytes, prefixRange } from '@etcd-ops/core';
+import type { SelectedPast } from '@etcd-ops/kubernetes/undelete';
 import { isInAny, type KeySource } from './key-sources.ts';
 import { isFailedSearch, NamedKeys } from './named-keys.ts';
 import { didYouMean, SelectionError } from './selection-error.ts';

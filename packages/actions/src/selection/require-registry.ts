@@ -4,8 +4,8 @@ import {
   prefixesOfCluster,
   REGISTRY_WITNESS,
   selectionOfObjects,
-} from '@etcd-ops/core';
-import { shellWord } from '@etcd-ops/messages';
+} from '@etcd-ops/kubernetes/objects';
+import { shellWord } from '@etcd-ops/texts';
 import { isInAny, type KeySource } from './key-sources.ts';
 import { SelectionError } from './selection-error.ts';
 

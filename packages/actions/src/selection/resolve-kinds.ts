@@ -1,4 +1,5 @@
-import { loadKubernetes, nearestName, selectionOfObjects, type KindWord, type Kubernetes } from '@etcd-ops/core';
+import { nearestName } from '@etcd-ops/core';
+import { loadKubernetes, selectionOfObjects, type KindWord, type Kubernetes } from '@etcd-ops/kubernetes/objects';
 import { z } from 'zod';
 import { allOf, type FoundKey, type KeySource, type KeySources } from './key-sources.ts';
 import { didYouMean, SelectionError } from './selection-error.ts';

@@ -1,13 +1,6 @@
-import {
-  keyAfter,
-  keyBytes,
-  loadKubernetes,
-  prefixRange,
-  selectionOfObjects,
-  type KeySelection,
-  type ObjectSelection,
-} from '@etcd-ops/core';
-import type { LocalizedText } from '@etcd-ops/messages';
+import { keyAfter, keyBytes, prefixRange, type KeySelection } from '@etcd-ops/core';
+import { loadKubernetes, selectionOfObjects, type ObjectSelection } from '@etcd-ops/kubernetes/objects';
+import type { LocalizedText } from '@etcd-ops/texts';
 import type { KeySources } from './key-sources.ts';
 import { resolveKinds } from './resolve-kinds.ts';
 import { labelledKeys, type LabelContext } from './select-labels.ts';

@@ -1,5 +1,6 @@
-import { loadKubernetes, type KeySelection } from '@etcd-ops/core';
-import { formatCount } from '@etcd-ops/messages';
+import type { KeySelection } from '@etcd-ops/core';
+import { loadKubernetes } from '@etcd-ops/kubernetes/objects';
+import { formatCount } from '@etcd-ops/texts';
 import type { KeySource } from './key-sources.ts';
 import { SelectionError } from './selection-error.ts';
 

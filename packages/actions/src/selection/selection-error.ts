@@ -1,5 +1,5 @@
 import { EtcdOpsError } from '@etcd-ops/core';
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 
 /** A selection that names nothing, with its sentences in each language. */
 export class SelectionError extends EtcdOpsError {

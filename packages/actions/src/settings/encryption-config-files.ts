@@ -1,5 +1,5 @@
-import { loadEncryption, type EncryptionConfig, type RulesFault } from '@etcd-ops/core';
-import { UsageError, type LocalizedText } from '@etcd-ops/messages';
+import { loadEncryption, type EncryptionConfig, type RulesFault } from '@etcd-ops/kubernetes/encryption';
+import { UsageError, type LocalizedText } from '@etcd-ops/texts';
 import { NoPlainValue, plainValue } from './plain-value.ts';
 import { readYaml } from './read-yaml.ts';
 import { readSettingsText } from './settings-text.ts';

@@ -1,4 +1,4 @@
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 import { isAlias, isCollection, isNode, isPair, type Document } from 'yaml';
 
 /** Explains why a valid YAML document cannot be converted to data; for users. */

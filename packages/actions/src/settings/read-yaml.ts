@@ -6,7 +6,7 @@ import {
   type ParseOptions,
   type SchemaOptions,
 } from 'yaml';
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 import { likelyMistake, ordinaryYaml } from './ordinary-yaml.ts';
 
 export interface YamlFault {

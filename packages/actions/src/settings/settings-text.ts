@@ -1,5 +1,5 @@
 import { decodeLines, EtcdOpsError, NotTextError, readBounded, TEXT_REMEDY } from '@etcd-ops/core';
-import { type LocalizedText, systemErrorZh, UsageError, type UsageProblem } from '@etcd-ops/messages';
+import { type LocalizedText, systemErrorZh, UsageError, type UsageProblem } from '@etcd-ops/texts';
 import { CST, Lexer } from 'yaml';
 
 interface SettingsFile {

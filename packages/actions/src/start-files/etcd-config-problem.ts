@@ -1,4 +1,4 @@
-import { UsageError, type UsageProblem } from '@etcd-ops/messages';
+import { UsageError, type UsageProblem } from '@etcd-ops/texts';
 import { isSetting, parseMemberConfig } from './member-config.ts';
 
 /** Only a server has these; many other keys of etcd, such as `name` and `data-dir`, are flags of etcd-ops as well. */

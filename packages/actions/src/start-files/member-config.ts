@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { parseEnv } from 'node:util';
 import { decodeLines, describeError } from '@etcd-ops/core';
-import { systemErrorZh, UsageError, type LocalizedText } from '@etcd-ops/messages';
+import { systemErrorZh, UsageError, type LocalizedText } from '@etcd-ops/texts';
 import { readYaml } from '../settings/read-yaml.ts';
 import { durationText, ETCD_SETTINGS, typedValue } from './etcd-settings.ts';
 

@@ -1,4 +1,4 @@
-import { oneLine } from '@etcd-ops/messages';
+import { oneLine } from '@etcd-ops/texts';
 import { stringify } from 'yaml';
 import { ETCD_SETTINGS, typedValue } from './etcd-settings.ts';
 import { settingsNotes } from './settings-notes.ts';

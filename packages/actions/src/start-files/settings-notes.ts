@@ -1,4 +1,4 @@
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 import type { MemberStart } from './member-start.ts';
 
 /** Tells where the settings in the start files of a member come from, and which ones could not be known. */

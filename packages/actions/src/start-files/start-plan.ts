@@ -1,5 +1,5 @@
 import { EtcdOpsError, parseInitialCluster, type MemberSettings, type MemberSpec } from '@etcd-ops/core';
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 import { usageFailure } from '../failures/usage-failure.ts';
 import { carrySettings, isSecure } from './carry-settings.ts';
 import { readMemberConfig, type MemberConfig } from './member-config.ts';

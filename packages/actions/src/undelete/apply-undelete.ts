@@ -1,4 +1,5 @@
-import { EtcdOpsError, keyText, loadUndelete, type UndeleteOptions } from '@etcd-ops/core';
+import { EtcdOpsError, keyText } from '@etcd-ops/core';
+import { loadUndelete, type UndeleteOptions } from '@etcd-ops/kubernetes/undelete';
 import { collectorPause } from './await-collector.ts';
 import type { UndeletePlan } from './undelete-plan.ts';
 import { isRecreatedByControllers, readBack } from './read-back.ts';

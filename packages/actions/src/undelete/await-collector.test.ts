@@ -1,4 +1,4 @@
-import { loadKubernetes } from '@etcd-ops/core';
+import { loadKubernetes } from '@etcd-ops/kubernetes/objects';
 import { expect, test } from 'vitest';
 import { collectorPause } from './await-collector.ts';
 

@@ -1,11 +1,6 @@
-import {
-  loadDeletions,
-  loadUndelete,
-  systemClock,
-  type Clock,
-  type UndeleteOptions,
-  type UndeleteStep,
-} from '@etcd-ops/core';
+import { systemClock, type Clock } from '@etcd-ops/core';
+import { loadDeletions } from '@etcd-ops/kubernetes/deletions';
+import { loadUndelete, type UndeleteOptions, type UndeleteStep } from '@etcd-ops/kubernetes/undelete';
 import type { OnUndeleteProgress } from './undelete-result.ts';
 
 /**

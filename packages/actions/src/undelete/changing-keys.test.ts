@@ -1,4 +1,5 @@
-import { systemClock, type TargetStore } from '@etcd-ops/core';
+import { systemClock } from '@etcd-ops/core';
+import type { TargetStore } from '@etcd-ops/kubernetes/undelete';
 import { afterEach, expect, test, vi } from 'vitest';
 import { keysThatChange } from './changing-keys.ts';
 

@@ -1,4 +1,5 @@
-import { isEtcdOpsError, systemClock, type TargetStore, type UndeleteStep } from '@etcd-ops/core';
+import { isEtcdOpsError, systemClock } from '@etcd-ops/core';
+import type { TargetStore, UndeleteStep } from '@etcd-ops/kubernetes/undelete';
 import type { TargetCluster } from './target-cluster.ts';
 
 /** How long keys are observed before they are overwritten. */

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { EtcdOpsError, loadUndelete, prefixRange, type Moment, type TargetStore } from '@etcd-ops/core';
+import { EtcdOpsError, prefixRange, type Moment } from '@etcd-ops/core';
 import type {
   PlanRequest,
   Selection,
@@ -8,6 +8,7 @@ import type {
   UndeleteOrder,
   UndeleteSummary,
 } from '@etcd-ops/http-api';
+import { loadUndelete, type TargetStore } from '@etcd-ops/kubernetes/undelete';
 import { parseMomentId, type LocalPasts, type MomentPlace, type Reads } from '@etcd-ops/views';
 import { applyUndelete } from './apply-undelete.ts';
 import { confirmedPlan, planOutdated } from './confirm-plan.ts';

@@ -1,13 +1,11 @@
+import { keyBytes, keyText } from '@etcd-ops/core';
+import { loadKubernetes, type ObjectLocation } from '@etcd-ops/kubernetes/objects';
 import {
-  keyBytes,
-  keyText,
-  loadKubernetes,
   loadUndelete,
-  type ObjectLocation,
   type TargetStore,
   type UndeleteOptions,
   type UndeletePlan as CorePlan,
-} from '@etcd-ops/core';
+} from '@etcd-ops/kubernetes/undelete';
 import { keysThatChange } from './changing-keys.ts';
 import { confirmationOf } from './confirm-plan.ts';
 import { describePast, type Past } from './read-past.ts';

@@ -1,13 +1,7 @@
-import {
-  isDefaultAccount,
-  keyText,
-  loadDeletions,
-  retry,
-  systemClock,
-  type TargetStore,
-  type UndeleteOptions,
-  type UndeleteStep,
-} from '@etcd-ops/core';
+import { keyText, retry, systemClock } from '@etcd-ops/core';
+import { loadDeletions } from '@etcd-ops/kubernetes/deletions';
+import { isDefaultAccount } from '@etcd-ops/kubernetes/objects';
+import type { TargetStore, UndeleteOptions, UndeleteStep } from '@etcd-ops/kubernetes/undelete';
 import type { Past } from './read-past.ts';
 import type { TargetCluster } from './target-cluster.ts';
 import type { UndeleteResult, VanishedKey } from './undelete-result.ts';

@@ -1,20 +1,14 @@
+import { EtcdOpsError, keyAfter, keyText, type Moment, type MomentFacts } from '@etcd-ops/core';
 import {
-  EtcdOpsError,
-  keyAfter,
-  keyText,
   loadDeletions,
-  loadKubernetes,
-  loadUndelete,
   type BackupHistory,
   type DeletedKey,
   type Deletion,
-  type Moment,
-  type MomentFacts,
-  type PastSelection,
-  type ReadPastKey,
   type RevisionTime,
   type TargetDeletions,
-} from '@etcd-ops/core';
+} from '@etcd-ops/kubernetes/deletions';
+import { loadKubernetes } from '@etcd-ops/kubernetes/objects';
+import { loadUndelete, type PastSelection, type ReadPastKey } from '@etcd-ops/kubernetes/undelete';
 import { deletionToUndo } from '../deleted/deletion-to-undo.ts';
 import { momentSource } from '../selection/key-sources.ts';
 import {

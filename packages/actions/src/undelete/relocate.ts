@@ -1,4 +1,5 @@
-import { keyBytes, loadUndelete, type Relocated, type TargetStore, type UndeleteOptions } from '@etcd-ops/core';
+import { keyBytes } from '@etcd-ops/core';
+import { loadUndelete, type Relocated, type TargetStore, type UndeleteOptions } from '@etcd-ops/kubernetes/undelete';
 import { SelectionError } from '../selection/selection-error.ts';
 import type { Past } from './read-past.ts';
 import type { UndeleteRequest } from './undelete-request.ts';

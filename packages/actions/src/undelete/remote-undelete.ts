@@ -1,5 +1,6 @@
 import { readPages, undeleteAnswerSchema, type Bus, type MomentDescription } from '@etcd-ops/bus';
-import { EtcdOpsError, keyBytes, loadKubernetes, REGISTRY_PREFIX } from '@etcd-ops/core';
+import { EtcdOpsError, keyBytes } from '@etcd-ops/core';
+import { loadKubernetes, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import type { z } from 'zod';
 import { describeKey } from './plan-undelete.ts';
 import type { UndeleteRequest } from './undelete-request.ts';

@@ -1,16 +1,12 @@
+import { EtcdOpsError, keyText, systemClock } from '@etcd-ops/core';
 import {
-  EtcdOpsError,
-  keyText,
   loadDeletions,
-  loadKubernetes,
-  loadUndelete,
-  systemClock,
   type BackupHistory,
   type DeletionScope,
-  type SelectedPast,
   type TargetDeletions,
-  type UndeleteOptions,
-} from '@etcd-ops/core';
+} from '@etcd-ops/kubernetes/deletions';
+import { loadKubernetes } from '@etcd-ops/kubernetes/objects';
+import { loadUndelete, type SelectedPast, type UndeleteOptions } from '@etcd-ops/kubernetes/undelete';
 import { describeFailureIn } from '../failures/describe-failure.ts';
 import { momentSource, repositorySource } from '../selection/key-sources.ts';
 import { requireNamed } from '../selection/require-named.ts';

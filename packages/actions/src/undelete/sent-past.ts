@@ -1,4 +1,6 @@
-import { EtcdOpsError, loadUndelete, REGISTRY_PREFIX, type ReadPastKey } from '@etcd-ops/core';
+import { EtcdOpsError } from '@etcd-ops/core';
+import { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
+import { loadUndelete, type ReadPastKey } from '@etcd-ops/kubernetes/undelete';
 import type { Past } from './read-past.ts';
 
 /** The answer is in memory three times while a restorer encodes it. */

@@ -1,5 +1,6 @@
-import { keyBytes, keyText, loadKubernetes, REGISTRY_PREFIX } from '@etcd-ops/core';
+import { keyBytes, keyText } from '@etcd-ops/core';
 import type { UndeleteDone, UndeleteSummary } from '@etcd-ops/http-api';
+import { loadKubernetes, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import { missingOf } from './shortfall.ts';
 import type { UndeleteResult } from './undelete-result.ts';
 

@@ -1,4 +1,5 @@
-import { asHex, keyBytes, REGISTRY_PREFIX } from '@etcd-ops/core';
+import { asHex, keyBytes } from '@etcd-ops/core';
+import { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import type { UndeleteRequest } from './undelete-request.ts';
 
 type Words<Value> = (value: Value) => string[];

@@ -1,4 +1,4 @@
-import type { UndeleteStep } from '@etcd-ops/core';
+import type { UndeleteStep } from '@etcd-ops/kubernetes/undelete';
 import type { Past } from './read-past.ts';
 import type { UndeleteRequest } from './undelete-request.ts';
 import type { UndeleteResult } from './undelete-result.ts';

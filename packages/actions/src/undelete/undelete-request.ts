@@ -1,5 +1,6 @@
 import type { UndeleteRequest as UndeleteMessage } from '@etcd-ops/bus';
-import { REGISTRY_PREFIX, type PastWords, type UndeleteOptions } from '@etcd-ops/core';
+import { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
+import type { PastWords, UndeleteOptions } from '@etcd-ops/kubernetes/undelete';
 
 /** What to undelete, from when, and how. Its schema is `undeleteRequestSchema` of the bus, without the fields of the envelope. */
 export type UndeleteRequest = Omit<UndeleteMessage, 'cluster' | 'write' | 'user'>;

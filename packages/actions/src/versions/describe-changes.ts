@@ -1,5 +1,5 @@
 import type { ForeignChanges } from '@etcd-ops/core';
-import { formatCount, formatNumberOf, type LocalizedText } from '@etcd-ops/messages';
+import { formatCount, formatNumberOf, type LocalizedText } from '@etcd-ops/texts';
 
 type PastState = NonNullable<ForeignChanges['whole']>;
 

@@ -1,5 +1,5 @@
 import { EtcdOpsError, isEtcdOpsError, lookBehind, type ErrorCode, type ObjectStore } from '@etcd-ops/core';
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 import { describeFailureIn } from '../failures/describe-failure.ts';
 import { describeChanges } from './describe-changes.ts';
 

@@ -1,5 +1,5 @@
 import { clusterRecordKey, EtcdOpsError, lookBehind, type VersionsView } from '@etcd-ops/core';
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 import { describeChanges } from './describe-changes.ts';
 import { ALLOW_VERSIONS, type VersionsContext } from './explain-by-versions.ts';
 

@@ -1,4 +1,4 @@
-import { GUARDED } from '@etcd-ops/core';
+import { GUARDED } from '@etcd-ops/kubernetes/rollback';
 import { z } from 'zod';
 import { keysShape, keyTextSchema, momentFactsSchema, readMomentShape } from './read-api.ts';
 import { isoTimeSchema, revisionSchema, timelineSchema } from './task-base.ts';

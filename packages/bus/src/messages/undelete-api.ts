@@ -1,4 +1,4 @@
-import { ACCEPTABLE } from '@etcd-ops/core';
+import { ACCEPTABLE } from '@etcd-ops/kubernetes/undelete';
 import { z } from 'zod';
 import { deletionIdSchema } from './deleted-api.ts';
 import { keysShape, keyTextSchema, momentFactsSchema, pageShape, readMomentShape } from './read-api.ts';

@@ -1,4 +1,5 @@
-import { CLAIM_DATA, DELETION_KINDS } from '@etcd-ops/core';
+import { DELETION_KINDS } from '@etcd-ops/kubernetes/deletions';
+import { CLAIM_DATA } from '@etcd-ops/kubernetes/undelete';
 import { z } from 'zod';
 import { keyTextSchema } from './read-api.ts';
 import { isoTimeSchema, revisionSchema } from './task-base.ts';

@@ -1,5 +1,5 @@
 import type { LostState } from '@etcd-ops/core';
-import { formatCount, formatTime } from '@etcd-ops/messages';
+import { formatCount, formatTime } from '@etcd-ops/texts';
 
 /** Describes what was lost and since when, without a full stop. */
 export function describeLoss({ what, before, now }: LostState): string {

@@ -6,7 +6,7 @@ import {
   formatDuration,
   formatNumberOf,
   type LocalizedText,
-} from '@etcd-ops/messages';
+} from '@etcd-ops/texts';
 import { describeLoss, describeLossZh, remedyOfLoss, remedyOfLossZh } from './describe-loss.ts';
 import { fail, ok, skip, warn, type CheckFinding } from './check-finding.ts';
 

@@ -1,5 +1,5 @@
 import type { ErrorCode } from '@etcd-ops/core';
-import { formatDuration, type LocalizedText } from '@etcd-ops/messages';
+import { formatDuration, type LocalizedText } from '@etcd-ops/texts';
 import { fail, ok, skip, warn, type CheckFinding } from './check-finding.ts';
 
 /** Tolerated difference: servers report whole seconds, and a response takes time. */

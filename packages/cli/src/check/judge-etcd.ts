@@ -9,7 +9,7 @@ import {
 } from '@etcd-ops/actions';
 import type { EtcdOpsError } from '@etcd-ops/core';
 import type { MissingRight } from '@etcd-ops/etcd-client';
-import { formatBytes, formatCount, type LocalizedText } from '@etcd-ops/messages';
+import { formatBytes, formatCount, type LocalizedText } from '@etcd-ops/texts';
 import { fail, failureTexts, ok, skip, warn, type CheckFinding } from './check-finding.ts';
 import { judgeClock } from './judge-clock.ts';
 

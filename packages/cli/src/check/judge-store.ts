@@ -1,5 +1,5 @@
 import type { BucketFacts, EtcdOpsError, LifecycleRule } from '@etcd-ops/core';
-import { formatBytes, type LocalizedText } from '@etcd-ops/messages';
+import { formatBytes, type LocalizedText } from '@etcd-ops/texts';
 import { fail, failureTexts, ok, skip, warn, type CheckFinding } from './check-finding.ts';
 import { judgeClock } from './judge-clock.ts';
 

@@ -1,6 +1,6 @@
 import { ALLOW_VERSIONS, describeChanges } from '@etcd-ops/actions';
 import type { ProtectedRange, Protection, VersionsView } from '@etcd-ops/core';
-import { formatCount, formatTime, type LocalizedText } from '@etcd-ops/messages';
+import { formatCount, formatTime, type LocalizedText } from '@etcd-ops/texts';
 import { fail, ok, skip, warn, type CheckFinding } from './check-finding.ts';
 
 /** Judges whether others have deleted or replaced backups. A bucket without versions cannot show that, and gets no finding. */

@@ -1,4 +1,4 @@
-import { isInFuture } from '@etcd-ops/messages';
+import { isInFuture } from '@etcd-ops/texts';
 import { seenMsAtOrBelow, type FullEntry, type TimelineInventory } from '@etcd-ops/core';
 
 export interface SeenFull {

@@ -14,7 +14,7 @@ import { identitiesOf, type IdentityOptions } from '../options/packing-options.t
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
-import { formatTime, renderTable, terminalLanguage, type Language } from '@etcd-ops/messages';
+import { formatTime, renderTable, terminalLanguage, type Language } from '@etcd-ops/texts';
 import { storeSpec } from '../store/store-spec.ts';
 import { CHECK_LEVELS, fail, ok, skip, type CheckFinding, type CheckLevel } from './check-finding.ts';
 import { judgeBackups, unknownBackups } from './judge-backups.ts';

@@ -4,7 +4,7 @@ import { restoreCommand } from '../commands/restore.ts';
 import { serviceCommand } from '../commands/service.ts';
 import { snapshotCommand } from '../commands/snapshot.ts';
 import { COMMANDS } from '../commands/command-list.ts';
-import { localize, UsageError } from '@etcd-ops/messages';
+import { localize, UsageError } from '@etcd-ops/texts';
 import { readCommandLine } from './command-line.ts';
 import { type Command, variableName } from '../options/define-command.ts';
 import { flagsByName, flagsOf, spellings } from '../options/flag-index.ts';

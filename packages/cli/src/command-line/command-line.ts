@@ -1,4 +1,4 @@
-import { languageOf, UsageError, type UsageProblem } from '@etcd-ops/messages';
+import { languageOf, UsageError, type UsageProblem } from '@etcd-ops/texts';
 import type { Command } from '../options/define-command.ts';
 import { flagsOf, type NamedFlag, readsConfigFile } from '../options/flag-index.ts';
 import { type HelpDetail, readArguments, type ReadArguments } from '../options/read-arguments.ts';

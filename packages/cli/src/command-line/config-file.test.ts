@@ -4,7 +4,7 @@ import { restoreCommand } from '../commands/restore.ts';
 import { snapshotCommand } from '../commands/snapshot.ts';
 import { flagsOf } from '../options/flag-index.ts';
 import { resolveOptions } from '../options/resolve-options.ts';
-import { localize, UsageError } from '@etcd-ops/messages';
+import { localize, UsageError } from '@etcd-ops/texts';
 import { type ConfigFile, parseConfigFile } from './config-file.ts';
 
 const SOUND = `

@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 import { readValue } from '@etcd-ops/core';
-import { type LocalizedText, UsageError, type UsageProblem, ValueError } from '@etcd-ops/messages';
+import { type LocalizedText, UsageError, type UsageProblem, ValueError } from '@etcd-ops/texts';
 import { type Command, variableName } from '../options/define-command.ts';
 import { flagsOf, type NamedFlag, settingsByName } from '../options/flag-index.ts';
 import { type FileValue, notPossible } from '../options/resolve-options.ts';

@@ -1,4 +1,4 @@
-import { languageOf } from '@etcd-ops/messages';
+import { languageOf } from '@etcd-ops/texts';
 import { loadCommand } from '../commands/load-command.ts';
 import { FIRST_PAGE, renderAllCommands, renderFirstPage } from '../help/program-pages.ts';
 import { type HelpOptions, renderFullHelp } from '../help/render-help.ts';

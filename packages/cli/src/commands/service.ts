@@ -1,4 +1,4 @@
-import { PROCESSES } from '@etcd-ops/values';
+import { PROCESSES } from '@etcd-ops/texts/parse';
 import { defineCommand } from '../options/define-command.ts';
 
 /** `etcd-ops service NAME`: runs one service as a separate process, configured by `ETCD_OPS_*` variables. */

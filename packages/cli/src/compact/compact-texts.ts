@@ -1,4 +1,4 @@
-import { formatCount, formatNumberOf, type Language } from '@etcd-ops/messages';
+import { formatCount, formatNumberOf, type Language } from '@etcd-ops/texts';
 
 interface CompactTexts {
   readonly header: readonly [string, string];

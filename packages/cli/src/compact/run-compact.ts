@@ -15,7 +15,7 @@ import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ownWarnings } from '../output/own-warnings.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
-import { formatBytes, formatDuration, renderTable, terminalLanguage } from '@etcd-ops/messages';
+import { formatBytes, formatDuration, renderTable, terminalLanguage } from '@etcd-ops/texts';
 import { storeSpec } from '../store/store-spec.ts';
 import { planCompaction, storeCompacted, type HistoryOptions } from '@etcd-ops/actions';
 import { COMPACT_TEXTS } from './compact-texts.ts';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { COMMANDS } from '../commands/command-list.ts';
-import { PROCESSES } from '@etcd-ops/values';
+import { PROCESSES } from '@etcd-ops/texts/parse';
 import { completionScript } from './completion-script.ts';
 import { SHELLS } from './shells.ts';
 import { askShell, sourcedByZsh } from './testing/ask-shell.ts';

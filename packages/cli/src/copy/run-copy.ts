@@ -16,7 +16,7 @@ import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ownWarnings } from '../output/own-warnings.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
-import { formatBytes, formatCount, formatDuration, formatNumberOf, numberOf, ownText } from '@etcd-ops/messages';
+import { formatBytes, formatCount, formatDuration, formatNumberOf, numberOf, ownText } from '@etcd-ops/texts';
 import { chosenStoreSpec, type ChosenStoreOptions } from '../store/chosen-store.ts';
 import { storeSpec } from '../store/store-spec.ts';
 import { retentionZone } from '../retention/retention-zone.ts';

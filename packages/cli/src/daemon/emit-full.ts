@@ -2,7 +2,7 @@ import type { ClusterSpec, LastDone } from '@etcd-ops/bus';
 import { placeOfObject } from '@etcd-ops/core';
 import { emitFacts, emitJson, emitText } from '../output/emit.ts';
 import type { ProgressLine } from '../output/progress-line.ts';
-import { formatBytes, formatCount, formatNumberOf, ownText, revisionOfTimeline } from '@etcd-ops/messages';
+import { formatBytes, formatCount, formatNumberOf, ownText, revisionOfTimeline } from '@etcd-ops/texts';
 import type { StoredHostFiles } from '@etcd-ops/daemon';
 
 interface FullAudience {

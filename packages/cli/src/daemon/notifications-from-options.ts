@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { issueText } from '@etcd-ops/core';
-import { UsageError } from '@etcd-ops/messages';
+import { UsageError } from '@etcd-ops/texts';
 import { notificationsSchema, readWebhook, type Notifications } from '@etcd-ops/scheduler';
 import type { NotifyOptions } from '../options/alarm-options.ts';
 

@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { ownText } from '@etcd-ops/messages';
+import { ownText } from '@etcd-ops/texts';
 import { askHidden, type Conversation } from '../output/ask-hidden.ts';
 
 const OWNER_ONLY = 0o600;

@@ -1,6 +1,6 @@
 import type { DeletedList, ListedDeletionFacts } from '@etcd-ops/bus';
-import { REGISTRY_PREFIX } from '@etcd-ops/core';
-import { deletionInWords, formatCount, formatTime, renderTable, type Language } from '@etcd-ops/messages';
+import { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
+import { deletionInWords, formatCount, formatTime, renderTable, type Language } from '@etcd-ops/texts';
 
 const EN = {
   headings: ['id', 'time', 'keys', 'back', 'what'],

@@ -1,7 +1,7 @@
 import { deletedOverNats, listDeleted, readEncryptionConfig, type DeletedRequest } from '@etcd-ops/actions';
 import type { DeletedList } from '@etcd-ops/bus';
 import { DamagedObjectError } from '@etcd-ops/core';
-import { terminalLanguage } from '@etcd-ops/messages';
+import { terminalLanguage } from '@etcd-ops/texts';
 import { historyOfFlags } from '../moments/flag-sources.ts';
 import { openRepository, type RepositorySourceOptions } from '../moments/open-repository.ts';
 import { connectReader, given, isoTime } from '../moments/remote-reads.ts';

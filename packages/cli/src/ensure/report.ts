@@ -1,6 +1,6 @@
 import { ensureResult, type Ensured } from '@etcd-ops/actions';
 import { Warning, type DataDirFacts } from '@etcd-ops/core';
-import { formatCount, ownText, type LocalizedText } from '@etcd-ops/messages';
+import { formatCount, ownText, type LocalizedText } from '@etcd-ops/texts';
 import { emitFacts, emitJson, type FactRow } from '../output/emit.ts';
 import { noteRows } from '../output/own-warnings.ts';
 import { changeRows, describeObserved, originRows } from '../restore/report.ts';

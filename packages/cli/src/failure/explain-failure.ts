@@ -1,9 +1,9 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { SelectionError } from '@etcd-ops/actions';
-import { UsageError, visibleShellWord } from '@etcd-ops/messages';
+import { UsageError, visibleShellWord } from '@etcd-ops/texts';
 import { decodeClusterName, EtcdOpsError, isEtcdOpsError, isKeyPart, nearestName } from '@etcd-ops/core';
-import { isRepository } from '@etcd-ops/values';
+import { isRepository } from '@etcd-ops/texts/parse';
 
 const NAMES_SHOWN_MAX = 8;
 

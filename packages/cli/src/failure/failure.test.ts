@@ -1,6 +1,6 @@
 import { ERROR_CODES, EtcdOpsError, type ErrorCode } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
-import { UsageError } from '@etcd-ops/messages';
+import { UsageError } from '@etcd-ops/texts';
 import { reportFailure, type FailureAudience } from './failure.ts';
 
 function told(error: unknown, audience?: FailureAudience): { exitCode: number; lines: string[] } {

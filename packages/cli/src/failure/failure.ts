@@ -1,5 +1,5 @@
 import { ERROR_CODES, EtcdOpsError } from '@etcd-ops/core';
-import { FAILURES_ZH, type Language, UsageError, type UsageProblem } from '@etcd-ops/messages';
+import { FAILURES_ZH, type Language, UsageError, type UsageProblem } from '@etcd-ops/texts';
 import { describeFailureIn, describeFailure, type FailureDescription } from '@etcd-ops/actions';
 
 const UNEXPECTED_EXIT_CODE = 1;

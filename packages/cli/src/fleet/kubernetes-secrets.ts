@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { UsageError } from '@etcd-ops/messages';
+import { UsageError } from '@etcd-ops/texts';
 import {
   ApiException,
   CoreV1Api,

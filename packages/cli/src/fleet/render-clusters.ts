@@ -1,7 +1,7 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { describeStoreSpec } from '@etcd-ops/core';
 import { stringify } from 'yaml';
-import { formatDuration, ownText, renderTable } from '@etcd-ops/messages';
+import { formatDuration, ownText, renderTable } from '@etcd-ops/texts';
 import type { ListedSpec, StoredSpec } from '@etcd-ops/daemon';
 
 export function renderClusters(clusters: readonly ListedSpec[]): string {

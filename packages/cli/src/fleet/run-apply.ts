@@ -19,7 +19,7 @@ import {
   readFleetFile,
 } from '@etcd-ops/daemon';
 import { describeFailure } from '@etcd-ops/actions';
-import { numberOf, ownText } from '@etcd-ops/messages';
+import { numberOf, ownText } from '@etcd-ops/texts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { say } from '../output/say.ts';
 import { reportCheck } from '../up/check-fleet.ts';

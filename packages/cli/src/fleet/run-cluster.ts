@@ -20,7 +20,7 @@ import {
 import { readSettingsText } from '@etcd-ops/actions';
 import { clusterFromOptions, type ClusterOptions } from '../daemon/cluster-from-options.ts';
 import { withEtcdctlVariables } from '../daemon/etcdctl-variables.ts';
-import { type LocalizedText, ownText, UsageError } from '@etcd-ops/messages';
+import { type LocalizedText, ownText, UsageError } from '@etcd-ops/texts';
 import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { renderClusters, renderSpec } from './render-clusters.ts';

@@ -13,7 +13,7 @@ import {
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
-import { type LocalizedText, ownText, renderTable } from '@etcd-ops/messages';
+import { type LocalizedText, ownText, renderTable } from '@etcd-ops/texts';
 import { storeSpec } from '../store/store-spec.ts';
 import { create } from './run-cluster.ts';
 import { isSamePlace, readStoredSpecs, type StoredConfiguration } from '../store/stored-specs.ts';

@@ -13,7 +13,7 @@ import {
   type TlsFiles,
 } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { ownText, UsageError } from '@etcd-ops/messages';
+import { ownText, UsageError } from '@etcd-ops/texts';
 import { emitText } from '../output/emit.ts';
 import { replaceFile, secretsInFolder, type NatsSecrets } from './nats-secrets.ts';
 

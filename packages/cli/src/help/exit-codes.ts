@@ -1,4 +1,4 @@
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 
 /** Meaning of each exit code of the process; source for docs/operations/failures.md and the help pages. */
 export const EXIT_CODES: Readonly<Record<number, LocalizedText>> = {

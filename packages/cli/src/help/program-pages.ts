@@ -1,4 +1,4 @@
-import { type LocalizedText, twoColumns, type TwoColumnRow, wrap } from '@etcd-ops/messages';
+import { type LocalizedText, twoColumns, type TwoColumnRow, wrap } from '@etcd-ops/texts';
 import { type Command, TASKS, type TaskName } from '../options/define-command.ts';
 import { type HelpOptions, page, table } from './render-help.ts';
 import { TEXTS } from './texts.ts';

@@ -5,7 +5,7 @@ import type { Command } from '../options/define-command.ts';
 import { flagsOf } from '../options/flag-index.ts';
 import { SECTIONS } from '../options/sections.ts';
 import { EXIT_CODES } from './exit-codes.ts';
-import { displayWidth, type Language, languageOf, wrap } from '@etcd-ops/messages';
+import { displayWidth, type Language, languageOf, wrap } from '@etcd-ops/texts';
 import { renderAllCommands, renderFirstPage } from './program-pages.ts';
 import { flagRow, type HelpOptions, renderFullHelp } from './render-help.ts';
 import { examplesOfAction, renderShortHelp } from './short-help.ts';

@@ -1,4 +1,4 @@
-import { type Language, type TwoColumnRow, twoColumns, wrap } from '@etcd-ops/messages';
+import { type Language, type TwoColumnRow, twoColumns, wrap } from '@etcd-ops/texts';
 import type { Command, Example } from '../options/define-command.ts';
 import { flagsOf, type NamedFlag, writtenDefault } from '../options/flag-index.ts';
 import type { HelpDetail } from '../options/read-arguments.ts';

@@ -1,4 +1,4 @@
-import { type Language, type TwoColumnRow, wrap } from '@etcd-ops/messages';
+import { type Language, type TwoColumnRow, wrap } from '@etcd-ops/texts';
 import type { ActionHelp, Command, Example, ShortHelp } from '../options/define-command.ts';
 import { flagsOf } from '../options/flag-index.ts';
 import {

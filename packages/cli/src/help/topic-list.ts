@@ -1,4 +1,4 @@
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 import type { Command } from '../options/define-command.ts';
 
 /** The topics of `etcd-ops help TOPIC`. Their pages are in topics.ts, which loads all shared flags and is therefore loaded on demand. */

@@ -1,4 +1,4 @@
-import { type LocalizedText, wrap } from '@etcd-ops/messages';
+import { type LocalizedText, wrap } from '@etcd-ops/texts';
 import { asOfFlags } from '../options/as-of-option.ts';
 import { type Example, flagName, type Flags } from '../options/define-command.ts';
 import { etcdFlags } from '../options/etcd-options.ts';

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { COMMANDS } from '../commands/command-list.ts';
-import { displayWidth } from '@etcd-ops/messages';
+import { displayWidth } from '@etcd-ops/texts';
 import { wrapCommand } from './wrap-command.ts';
 
 test('a command breaks before flags, and fits where no single word is longer', () => {

@@ -1,4 +1,4 @@
-import { displayWidth } from '@etcd-ops/messages';
+import { displayWidth } from '@etcd-ops/texts';
 
 const WORDS = /(?:[^\s"']+|"[^"]*"|'[^']*')+/g;
 const CONTINUES = ' \\';

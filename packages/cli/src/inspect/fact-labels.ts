@@ -1,4 +1,4 @@
-import { formatBytes, formatCount, ownText, terminalLanguage } from '@etcd-ops/messages';
+import { formatBytes, formatCount, ownText, terminalLanguage } from '@etcd-ops/texts';
 import type { z } from 'zod';
 import type { INSPECT_DOCUMENTS } from './inspect-documents.ts';
 

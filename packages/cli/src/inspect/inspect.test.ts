@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { encodeLeaseObject, EtcdOpsError, Warning } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/local-servers';
 import { expect, test } from 'vitest';
-import { renderTable } from '@etcd-ops/messages';
+import { renderTable } from '@etcd-ops/texts';
 import { inspectFile } from './inspect-file.ts';
 import type { Inspection } from './inspection.ts';
 import { inspectionDocument, inspectionRows } from './render-inspection.ts';

@@ -1,4 +1,4 @@
-import { ownText } from '@etcd-ops/messages';
+import { ownText } from '@etcd-ops/texts';
 import type { Inspection } from './inspection.ts';
 import { factLabel, factValue } from './fact-labels.ts';
 import { noteRows } from '../output/own-warnings.ts';

@@ -14,7 +14,7 @@ import { identitiesOf, type IdentityOptions } from '../options/packing-options.t
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
-import { ownText, renderTable } from '@etcd-ops/messages';
+import { ownText, renderTable } from '@etcd-ops/texts';
 import { asDiskFailure } from './disk-failure.ts';
 import { plainDatabase } from './plain-database.ts';
 

@@ -10,13 +10,7 @@ import {
 } from '@etcd-ops/core';
 import { flagWords } from '../options/flag-words.ts';
 import { repositoryFlags, type RepositoryOptions } from '../options/repository-options.ts';
-import {
-  formatTime,
-  fullsAndDeltas,
-  restoreCommandWords,
-  visibleShellWord,
-  type LocalizedText,
-} from '@etcd-ops/messages';
+import { formatTime, fullsAndDeltas, restoreCommandWords, visibleShellWord, type LocalizedText } from '@etcd-ops/texts';
 
 export const LAYOUT_NAMES: Record<ForeignLayout, LocalizedText> = {
   seed: { en: 'the older etcd-ops', zh: '旧版 etcd-ops' },

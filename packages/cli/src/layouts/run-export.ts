@@ -18,7 +18,7 @@ import type { RepositoryOptions, UploadOptions } from '../options/repository-opt
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
-import { formatBytes, formatCount, fullsAndDeltas, ownText, renderTable, revisionRange } from '@etcd-ops/messages';
+import { formatBytes, formatCount, fullsAndDeltas, ownText, renderTable, revisionRange } from '@etcd-ops/texts';
 import { openChosenStore } from '../store/chosen-store.ts';
 import { storeSpec } from '../store/store-spec.ts';
 import { openGivenStore } from '../store/open-given-store.ts';

@@ -22,7 +22,7 @@ import type { RepositoryOptions, UploadOptions } from '../options/repository-opt
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
-import { formatCount, formatNumberOf, fullsAndDeltas, ownText, renderTable } from '@etcd-ops/messages';
+import { formatCount, formatNumberOf, fullsAndDeltas, ownText, renderTable } from '@etcd-ops/texts';
 import { storeSpec } from '../store/store-spec.ts';
 import { listSnapshotFiles, snapshotFileSource } from './snapshot-files.ts';
 import { openGivenStore } from '../store/open-given-store.ts';

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileName, hostCommands, settingsNotes, writeStartFiles, type MemberEvent } from '@etcd-ops/actions';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { shellLine } from '@etcd-ops/messages';
+import { shellLine } from '@etcd-ops/texts';
 import { say, tell } from '../output/say.ts';
 import { reachFlags } from './reach-flags.ts';
 

@@ -1,7 +1,7 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import { describe, expect, test } from 'vitest';
 import { reportFailure } from '../failure/failure.ts';
-import { displayWidth } from '@etcd-ops/messages';
+import { displayWidth } from '@etcd-ops/texts';
 import { hashed, sampleCluster } from '@etcd-ops/actions';
 import { renderMembers } from './render-members.ts';
 import { troubleOf } from './run-members.ts';

@@ -1,5 +1,5 @@
 import type { MemberChangeResult, MemberRecoveryPlan } from '@etcd-ops/actions';
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 
 type Step = MemberRecoveryPlan['steps'][number] | MemberChangeResult['steps'][number]['step'];
 

@@ -1,4 +1,4 @@
-import { formatBytes, formatCount, type Language, type LocalizedText, oneLine } from '@etcd-ops/messages';
+import { formatBytes, formatCount, type Language, type LocalizedText, oneLine } from '@etcd-ops/texts';
 import {
   describeAdvice,
   describeFailureIn,

@@ -17,7 +17,7 @@ import {
 } from '@etcd-ops/actions';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { stateDirectory, type OpsOptions } from '@etcd-ops/daemon';
-import { ownText, UsageError, type LocalizedText } from '@etcd-ops/messages';
+import { ownText, UsageError, type LocalizedText } from '@etcd-ops/texts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import { type RepositoryOptions, DEFAULT_CLUSTER } from '../options/repository-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';

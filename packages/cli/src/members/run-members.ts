@@ -14,7 +14,7 @@ import {
   wayOutOf,
   type HashMode,
 } from '@etcd-ops/actions';
-import { languageOf } from '@etcd-ops/messages';
+import { languageOf } from '@etcd-ops/texts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { findTargets, type Target, type TargetOptions } from './members-targets.ts';

@@ -3,7 +3,6 @@ import { resolve } from 'node:path';
 import {
   EtcdOpsError,
   holdObjects,
-  loadSummaries,
   mergeDeltas,
   planMerges,
   readInventory,
@@ -11,13 +10,14 @@ import {
   type MergeJob,
   makeScratch,
 } from '@etcd-ops/core';
+import { loadSummaries } from '@etcd-ops/kubernetes/deletions';
+import { formatBytes, formatCount, formatDuration, ownText, renderTable, revisionRange } from '@etcd-ops/texts';
+import { parseDuration } from '@etcd-ops/texts/parse';
 import { identitiesOf, packingOf, type IdentityOptions, type PackingOptions } from '../options/packing-options.ts';
 import type { RepositoryOptions, UploadOptions } from '../options/repository-options.ts';
-import { parseDuration } from '@etcd-ops/values';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
-import { formatBytes, formatCount, formatDuration, ownText, renderTable, revisionRange } from '@etcd-ops/messages';
 import { storeSpec } from '../store/store-spec.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 

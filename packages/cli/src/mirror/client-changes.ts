@@ -1,5 +1,5 @@
 import type { ClientChanges } from '@etcd-ops/actions';
-import type { Language } from '@etcd-ops/messages';
+import type { Language } from '@etcd-ops/texts';
 
 /** A line for each change. */
 export function describeChanges(changes: ClientChanges, language: Language): string {

@@ -7,7 +7,7 @@ import {
   type MirrorContext,
 } from '@etcd-ops/actions';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { formatNumberOf, terminalLanguage } from '@etcd-ops/messages';
+import { formatNumberOf, terminalLanguage } from '@etcd-ops/texts';
 import type { MirrorAction } from '../options/mirror-options.ts';
 import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';

@@ -1,5 +1,5 @@
 import type { MirrorStatus } from '@etcd-ops/actions';
-import { formatCount, formatNumberOf, type Language } from '@etcd-ops/messages';
+import { formatCount, formatNumberOf, type Language } from '@etcd-ops/texts';
 
 const EN = {
   labels: {

@@ -3,7 +3,7 @@ import { KeyMapping } from '@etcd-ops/actions';
 import { accessFromFlags } from '../daemon/etcd-access.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import type { MirrorFlags, TargetEtcdOptions } from '../options/mirror-options.ts';
-import { UsageError } from '@etcd-ops/messages';
+import { UsageError } from '@etcd-ops/texts';
 
 interface OpenEtcd extends AsyncDisposable {
   keys: EtcdKeys;

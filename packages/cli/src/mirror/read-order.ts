@@ -1,5 +1,5 @@
 import { SKIPS_MAX, type MirrorOrder, type NamedRevision } from '@etcd-ops/actions';
-import { UsageError, type LocalizedText } from '@etcd-ops/messages';
+import { UsageError, type LocalizedText } from '@etcd-ops/texts';
 import type { MirrorAction } from '../options/mirror-options.ts';
 import type { MirrorCommandOptions } from './mirror-command-options.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { MirrorAction } from '../options/mirror-options.ts';
-import { UsageError } from '@etcd-ops/messages';
+import { UsageError } from '@etcd-ops/texts';
 import { refuseStrayFlags } from './refuse-stray-flags.ts';
 
 type Given = Partial<Parameters<typeof refuseStrayFlags>[0]>;

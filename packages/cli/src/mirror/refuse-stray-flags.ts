@@ -1,5 +1,5 @@
 import type { MirrorAction } from '../options/mirror-options.ts';
-import { UsageError } from '@etcd-ops/messages';
+import { UsageError } from '@etcd-ops/texts';
 import type { MirrorCommandOptions } from './mirror-command-options.ts';
 
 type Given = Pick<MirrorCommandOptions, 'revision' | 'time' | 'deletionsBelow' | 'repair' | 'fromRepository' | 'delay'>;

@@ -8,7 +8,7 @@ import {
   oneLine,
   renderTable,
   terminalLanguage,
-} from '@etcd-ops/messages';
+} from '@etcd-ops/texts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { MIRROR_TEXTS, type MirrorTexts } from './mirror-texts.ts';
 

@@ -1,6 +1,7 @@
-import { keyText, type EncryptionConfig, type KeyValue } from '@etcd-ops/core';
 import { readEncryptionConfig } from '@etcd-ops/actions';
-import { formatCount, formatNumberOf, UsageError } from '@etcd-ops/messages';
+import { keyText, type KeyValue } from '@etcd-ops/core';
+import type { EncryptionConfig } from '@etcd-ops/kubernetes/encryption';
+import { formatCount, formatNumberOf, UsageError } from '@etcd-ops/texts';
 
 const ENCRYPTED = Buffer.from('k8s:enc:');
 

@@ -1,13 +1,6 @@
 import { keyText, type ComparedSide, type KeyChange, type Moment } from '@etcd-ops/core';
 import { ByteOutput } from '../output/byte-output.ts';
-import {
-  formatCount,
-  formatNumberOf,
-  formatReached,
-  ownText,
-  terminalLanguage,
-  type Language,
-} from '@etcd-ops/messages';
+import { formatCount, formatNumberOf, formatReached, ownText, terminalLanguage, type Language } from '@etcd-ops/texts';
 import type { EncryptionAtRestOptions } from '../options/kubernetes-options.ts';
 import { openDecryption } from './open-decryption.ts';
 import { diffText } from './render-diff.ts';

@@ -1,6 +1,7 @@
-import { EtcdOpsError, keyText, notedHistory, type HistoryEntry, type KeyValue, type NotedEntry } from '@etcd-ops/core';
+import { EtcdOpsError, keyText, type HistoryEntry, type KeyValue } from '@etcd-ops/core';
+import { notedHistory, type NotedEntry } from '@etcd-ops/kubernetes/objects';
+import { changeLine, formatBytes, formatCount, formatTime, ownText, terminalLanguage } from '@etcd-ops/texts';
 import { ByteOutput } from '../output/byte-output.ts';
-import { changeLine, formatBytes, formatCount, formatTime, ownText, terminalLanguage } from '@etcd-ops/messages';
 import type { EncryptionAtRestOptions } from '../options/kubernetes-options.ts';
 import { openDecryption } from './open-decryption.ts';
 import { diffText } from './render-diff.ts';

@@ -1,5 +1,6 @@
-import { keyText, type JsonObject, type KeyValue, type Kubernetes } from '@etcd-ops/core';
-import type { LocalizedText } from '@etcd-ops/messages';
+import { keyText, type KeyValue } from '@etcd-ops/core';
+import type { JsonObject, Kubernetes } from '@etcd-ops/kubernetes/objects';
+import type { LocalizedText } from '@etcd-ops/texts';
 import { renderYaml } from '../output/render-object.ts';
 import type { PairPrinter } from './print-pairs.ts';
 import { metadataOf, withoutManagers } from './shown-object.ts';

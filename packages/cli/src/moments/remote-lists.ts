@@ -12,10 +12,10 @@ import {
   keyBytes,
   type ComparedSide,
   type HistoryEntry,
-  type NotedEntry,
   type KeyChange,
   type UsageReport,
 } from '@etcd-ops/core';
+import type { NotedEntry } from '@etcd-ops/kubernetes/objects';
 import type { ValuesOfChange } from './print-changes.ts';
 import { given, factsOf, leaseOf, valueOf, type RemoteReader } from './remote-reads.ts';
 

@@ -2,12 +2,12 @@ import { namesObjects, type KeysRequest } from '@etcd-ops/actions';
 import type { Bus, MomentDescription } from '@etcd-ops/bus';
 import { EtcdOpsError, type MomentFacts } from '@etcd-ops/core';
 import { inboxRole, natsAccess, requestOptions } from '@etcd-ops/daemon';
-import { sentWarningsIn, terminalLanguage } from '@etcd-ops/messages';
+import { sentWarningsIn, terminalLanguage } from '@etcd-ops/texts';
 import type { MomentOptions } from '../options/moment-options.ts';
 import type { RemoteReadOptions } from '../options/nats-options.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
 import { say } from '../output/say.ts';
-import type { MomentWord } from '@etcd-ops/values';
+import type { MomentWord } from '@etcd-ops/texts/parse';
 
 export interface RemoteOptions extends RemoteReadOptions {
   clusterName: string;

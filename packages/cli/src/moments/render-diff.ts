@@ -1,5 +1,6 @@
 import { diffLines, linesOfText } from '@etcd-ops/actions';
-import { asText, loadKubernetes } from '@etcd-ops/core';
+import { asText } from '@etcd-ops/core';
+import { loadKubernetes } from '@etcd-ops/kubernetes/objects';
 import { forTerminal } from './shown-bytes.ts';
 import { withoutManagers } from './shown-object.ts';
 

@@ -20,7 +20,7 @@ import { ProgressLine } from '../output/progress-line.ts';
 import { momentCacheOf } from './cache-env.ts';
 import { namesFile } from './database-file.ts';
 import type { SelectionOptions } from './key-selection.ts';
-import { parseMomentWord, TimeError, type MomentWord } from '@etcd-ops/values';
+import { parseMomentWord, TimeError, type MomentWord } from '@etcd-ops/texts/parse';
 import { readMomentWord } from '../store/read-moment-word.ts';
 import { openRepository, type ReadableRepository } from './open-repository.ts';
 import { openSource, type SourceOptions } from './open-source.ts';

@@ -1,12 +1,6 @@
 import { momentSource, namesObjects, type KeysRequest } from '@etcd-ops/actions';
-import {
-  loadKubernetes,
-  selectedMoment,
-  type KeyValue,
-  type Kubernetes,
-  type Moment,
-  type StoredMoment,
-} from '@etcd-ops/core';
+import { selectedMoment, type KeyValue, type Moment, type StoredMoment } from '@etcd-ops/core';
+import { loadKubernetes, type Kubernetes } from '@etcd-ops/kubernetes/objects';
 import { ByteOutput } from '../output/byte-output.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { say } from '../output/say.ts';

@@ -1,6 +1,5 @@
 import type { KeysRequest } from '@etcd-ops/actions';
 import {
-  chainTo,
   EtcdOpsError,
   historyOfFile,
   keyHistory,
@@ -10,6 +9,7 @@ import {
   type HistoryEntry,
   type KeySelection,
 } from '@etcd-ops/core';
+import { chainTo } from '@etcd-ops/kubernetes/objects';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import type { FileSourceOptions } from '../options/keys-options.ts';
 import type { EncryptionAtRestOptions, KubernetesOptions } from '../options/kubernetes-options.ts';

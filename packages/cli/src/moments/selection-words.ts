@@ -1,5 +1,6 @@
 import { isInAny, namesObjects, SelectionError, type KeySource } from '@etcd-ops/actions';
-import { keyAfter, keyBytes, loadKubernetes, prefixRange } from '@etcd-ops/core';
+import { keyAfter, keyBytes, prefixRange } from '@etcd-ops/core';
+import { loadKubernetes } from '@etcd-ops/kubernetes/objects';
 import type { KubernetesOptions } from '../options/kubernetes-options.ts';
 import { say } from '../output/say.ts';
 import type { SelectionOptions } from './key-selection.ts';

@@ -1,4 +1,4 @@
-import type { JsonObject } from '@etcd-ops/core';
+import type { JsonObject } from '@etcd-ops/kubernetes/objects';
 
 /** Removes `metadata.managedFields`, which records who set which field, as kubectl does without --show-managed-fields. */
 export function withoutManagers(object: JsonObject): JsonObject {

@@ -1,5 +1,5 @@
 import type { RestorePlan } from '@etcd-ops/core';
-import { formatCount, localize, terminalLanguage, warningIn, type LocalizedText } from '@etcd-ops/messages';
+import { formatCount, localize, terminalLanguage, warningIn, type LocalizedText } from '@etcd-ops/texts';
 
 /** Explains the changes that `diff` marked with a timeline. */
 export function noteDroppedChanges(count: number, timeline: number): void {

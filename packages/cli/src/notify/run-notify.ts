@@ -1,6 +1,6 @@
 import { EtcdOpsError, issueTexts, joinTexts } from '@etcd-ops/core';
 import { readFleetFile } from '@etcd-ops/daemon';
-import { ownText } from '@etcd-ops/messages';
+import { ownText } from '@etcd-ops/texts';
 import { eventsWanted, schedulerSettings, sendTestNotification, type Notifications } from '@etcd-ops/scheduler';
 import { processEnvironment, systemClock } from '@etcd-ops/service-kit';
 import { noReceiver, notificationsFromOptions } from '../daemon/notifications-from-options.ts';

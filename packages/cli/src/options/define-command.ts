@@ -1,4 +1,4 @@
-import type { LocalizedText, UsageProblem } from '@etcd-ops/messages';
+import type { LocalizedText, UsageProblem } from '@etcd-ops/texts';
 import type { Flag } from './flag.ts';
 
 /** Keyed by the name that the command uses (`dataDir`); the flag is the same in kebab case (`--data-dir`). */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { respell } from './etcdctl-spelling.ts';
-import { localize, UsageError } from '@etcd-ops/messages';
+import { localize, UsageError } from '@etcd-ops/texts';
 
 const ours = new Set(['snapshot', 'restore', 'inspect', 'compact']);
 const of = (line: string) => respell(line.split(' '), (name) => ours.has(name));

@@ -1,4 +1,4 @@
-import { type LocalizedText, UsageError } from '@etcd-ops/messages';
+import { type LocalizedText, UsageError } from '@etcd-ops/texts';
 import { HELP_FLAGS } from './read-arguments.ts';
 
 export interface Respelt {

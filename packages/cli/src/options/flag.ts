@@ -1,5 +1,5 @@
 import type { ValueForm } from '@etcd-ops/core';
-import { type LocalizedText, ValueError } from '@etcd-ops/messages';
+import { type LocalizedText, ValueError } from '@etcd-ops/texts';
 import type { SectionName } from './sections.ts';
 import {
   parseBoolean,
@@ -15,7 +15,7 @@ import {
   parseWord,
   type TimeContext,
   type TypedTime,
-} from '@etcd-ops/values';
+} from '@etcd-ops/texts/parse';
 
 /** Description of a flag of any kind; source for help, completion, variables, configuration keys and docs/COMMANDS.md. */
 export interface FlagSpec extends LocalizedText {

@@ -1,5 +1,5 @@
-import { UsageError, ValueError } from '@etcd-ops/messages';
-import { historyOfAutoCompaction, parseHistory, parseQuota } from '@etcd-ops/values';
+import { UsageError, ValueError } from '@etcd-ops/texts';
+import { historyOfAutoCompaction, parseHistory, parseQuota } from '@etcd-ops/texts/parse';
 import type { OptionsOf } from './define-command.ts';
 import { bytes, choice, text, type Flag } from './flag.ts';
 

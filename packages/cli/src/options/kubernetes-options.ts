@@ -1,4 +1,4 @@
-import type { REGISTRY_PREFIX } from '@etcd-ops/core';
+import type { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import type { OptionsOf } from './define-command.ts';
 import { boolean, files, list, text } from './flag.ts';
 

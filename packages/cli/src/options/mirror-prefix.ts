@@ -1,4 +1,4 @@
-import { shellWord, type UsageProblem } from '@etcd-ops/messages';
+import { shellWord, type UsageProblem } from '@etcd-ops/texts';
 import type { ResolvedCall } from './define-command.ts';
 
 /** Names of clusters have slashes only inside. */

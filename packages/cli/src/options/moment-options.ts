@@ -1,4 +1,4 @@
-import type { PastWords } from '@etcd-ops/core';
+import type { PastWords } from '@etcd-ops/kubernetes/undelete';
 import type { OptionsOf } from './define-command.ts';
 import { boolean, choice, count, duration, text, texts, time, revision } from './flag.ts';
 import { historyFlags } from './history-options.ts';

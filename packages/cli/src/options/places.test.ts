@@ -7,8 +7,8 @@ import type { Command } from './define-command.ts';
 import { copyCommand } from '../commands/copy.ts';
 import { readCommandLine } from '../command-line/command-line.ts';
 import { snapshotCommand } from '../commands/snapshot.ts';
-import { oldBucket, parsePlace } from '@etcd-ops/values';
-import { localize, UsageError, ValueError } from '@etcd-ops/messages';
+import { oldBucket, parsePlace } from '@etcd-ops/texts/parse';
+import { localize, UsageError, ValueError } from '@etcd-ops/texts';
 
 test.each([
   ['backups', undefined, { provider: 'Local', bucket: 'backups' }],

@@ -1,4 +1,4 @@
-import { STORE_PROVIDERS } from '@etcd-ops/store-providers';
+import { STORE_PROVIDERS } from '@etcd-ops/core/providers';
 import type { OptionsOf } from './define-command.ts';
 import { boolean, bytes, choice, clusterName, count, directory, file, place, text } from './flag.ts';
 

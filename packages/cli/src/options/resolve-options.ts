@@ -1,9 +1,9 @@
 import type { readValue } from '@etcd-ops/core';
-import type { TypedTime } from '@etcd-ops/values';
+import type { TypedTime } from '@etcd-ops/texts/parse';
 import { variableName } from './define-command.ts';
 import type { NamedFlag } from './flag-index.ts';
 import type { GivenValue } from './read-arguments.ts';
-import { type UsageProblem, ValueError } from '@etcd-ops/messages';
+import { type UsageProblem, ValueError } from '@etcd-ops/texts';
 
 /** A value from the configuration file; a list has several texts. */
 export interface FileValue {

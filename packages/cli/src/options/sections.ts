@@ -1,4 +1,4 @@
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 
 /** Headings for flags in help, in this order; a command's own flags come first. */
 export const SECTIONS = {

@@ -1,9 +1,9 @@
 import { join, resolve } from 'node:path';
 import type { encodeClusterName } from '@etcd-ops/core';
-import type { StoreProvider } from '@etcd-ops/store-providers';
-import { oldBucket, oldRepository, parsePlace } from '@etcd-ops/values';
+import type { StoreProvider } from '@etcd-ops/core/providers';
+import { oldBucket, oldRepository, parsePlace } from '@etcd-ops/texts/parse';
 import { notPossible, type ResolvedOptions } from './resolve-options.ts';
-import { type UsageProblem, ValueError } from '@etcd-ops/messages';
+import { type UsageProblem, ValueError } from '@etcd-ops/texts';
 
 /** Options that together describe a location; a second store has separate ones. */
 const PLACES = [

@@ -3,7 +3,7 @@ import { restoreCommand } from '../commands/restore.ts';
 import { snapshotCommand } from '../commands/snapshot.ts';
 import { readCommandLine } from '../command-line/command-line.ts';
 import type { Command } from './define-command.ts';
-import { localize, UsageError } from '@etcd-ops/messages';
+import { localize, UsageError } from '@etcd-ops/texts';
 
 async function optionsOf(command: Command, line: string, environment = {}): Promise<Record<string, unknown>> {
   const read = await readCommandLine(command, line.split(' '), environment);

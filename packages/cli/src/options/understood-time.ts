@@ -1,5 +1,5 @@
-import type { LocalizedText } from '@etcd-ops/messages';
-import { describeTime, type TypedTime } from '@etcd-ops/values';
+import type { LocalizedText } from '@etcd-ops/texts';
+import { describeTime, type TypedTime } from '@etcd-ops/texts/parse';
 
 /** Returns whether a program reads the output, so that standard error holds no sentence that it did not hold before. */
 export function isForPrograms({ output, progress }: { output?: unknown; progress?: unknown }): boolean {

@@ -1,5 +1,5 @@
 import { nearestName } from '@etcd-ops/core';
-import { type LocalizedText, UsageError, type UsageProblem } from '@etcd-ops/messages';
+import { type LocalizedText, UsageError, type UsageProblem } from '@etcd-ops/texts';
 import type { Command } from './define-command.ts';
 import { flagsByName, flagsOf, type NamedFlag, spellings } from './flag-index.ts';
 import { variablesOf } from './resolve-options.ts';

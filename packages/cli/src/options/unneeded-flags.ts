@@ -1,4 +1,4 @@
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 import { unneeded } from './flag.ts';
 
 const NO_EMBEDDED_ETCD: LocalizedText = {

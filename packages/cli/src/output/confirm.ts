@@ -1,7 +1,7 @@
 import { createInterface } from 'node:readline/promises';
 import type { Readable, Writable } from 'node:stream';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { type LocalizedText, ownText } from '@etcd-ops/messages';
+import { type LocalizedText, ownText } from '@etcd-ops/texts';
 
 export interface ConfirmOptions {
   /** Describes what will happen, as a sentence: `3 fulls and 12 deltas of prod are deleted.` */

@@ -1,4 +1,4 @@
-import { ownText, renderTable, type LocalizedText } from '@etcd-ops/messages';
+import { ownText, renderTable, type LocalizedText } from '@etcd-ops/texts';
 
 /**
  * Prints data for programs: one JSON document on standard output. Ids are already hex strings; any remaining bigint becomes decimal text.

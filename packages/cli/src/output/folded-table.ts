@@ -1,4 +1,4 @@
-import { displayWidth, renderTable } from '@etcd-ops/messages';
+import { displayWidth, renderTable } from '@etcd-ops/texts';
 
 const GAP_WIDTH = 2;
 /** The last column holds sentences, which wrap within the room that is left. */

@@ -1,4 +1,4 @@
-import { type LocalizedText, ownText, terminalLanguage, warningIn } from '@etcd-ops/messages';
+import { type LocalizedText, ownText, terminalLanguage, warningIn } from '@etcd-ops/texts';
 import type { Warning } from '@etcd-ops/core';
 
 /** Returns warnings about a restore point in the user's language. Only for text: in JSON they are always English. */

@@ -1,4 +1,4 @@
-import { formatBytes } from '@etcd-ops/messages';
+import { formatBytes } from '@etcd-ops/texts';
 
 export type ProgressMode = 'auto' | 'plain' | 'json' | 'none';
 

@@ -1,4 +1,4 @@
-import type { JsonObject, JsonValue } from '@etcd-ops/core';
+import type { JsonObject, JsonValue } from '@etcd-ops/kubernetes/objects';
 import { Document, visit } from 'yaml';
 
 /** Plain text that kubectl reads as a number, but the `yaml` library's 1.1 schema does not. */

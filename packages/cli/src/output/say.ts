@@ -1,4 +1,4 @@
-import { type LocalizedText, terminalLanguage } from '@etcd-ops/messages';
+import { type LocalizedText, terminalLanguage } from '@etcd-ops/texts';
 
 /** Prints a line for people, in their language. */
 export function tell(said: LocalizedText): void {

@@ -1,5 +1,5 @@
 import { applyMemberRecovery, memberRecoveryResult, planMemberRecovery, recoverySteps } from '@etcd-ops/actions';
-import { ownText, UsageError } from '@etcd-ops/messages';
+import { ownText, UsageError } from '@etcd-ops/texts';
 import { refuseExistingFiles } from '../members/member-events.ts';
 import { planLines } from '../members/plan-lines.ts';
 import { confirm } from '../output/confirm.ts';

@@ -11,7 +11,7 @@ import {
   type QuorumRecord,
 } from '@etcd-ops/actions';
 import { connectRequests } from '@etcd-ops/daemon';
-import { formatCount } from '@etcd-ops/messages';
+import { formatCount } from '@etcd-ops/texts';
 import { wantedHistoryOf } from '../options/history-options.ts';
 import { confirm } from '../output/confirm.ts';
 import { emitFacts, emitJson } from '../output/emit.ts';

@@ -1,5 +1,5 @@
 import { applySpaceRecovery, planSpaceRecovery, spaceResult, type SpaceResult } from '@etcd-ops/actions';
-import { formatBytes, formatCount, ownText, renderTable } from '@etcd-ops/messages';
+import { formatBytes, formatCount, ownText, renderTable } from '@etcd-ops/texts';
 import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { say } from '../output/say.ts';

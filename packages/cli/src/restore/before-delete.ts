@@ -1,5 +1,5 @@
-import type { BeforeDelete } from '@etcd-ops/core';
-import { formatCount, ownText } from '@etcd-ops/messages';
+import type { BeforeDelete } from '@etcd-ops/kubernetes/deletions';
+import { formatCount, ownText } from '@etcd-ops/texts';
 
 /** Returns one line for the table. */
 export function describeBeforeDelete(found: BeforeDelete): string {

@@ -1,5 +1,5 @@
 import { chains, groupDoubts, type Inventory, type ProofRecord, type Proofs } from '@etcd-ops/core';
-import { formatCount, formatDuration, formatTime, ownText } from '@etcd-ops/messages';
+import { formatCount, formatDuration, formatTime, ownText } from '@etcd-ops/texts';
 
 /** Describes the proofs: `restorable to ..., proven ..., restore takes ...`, and the problem of a failed one. */
 export function proofLines(inventory: Inventory, proofs: Proofs): string[] {

@@ -10,13 +10,13 @@ import {
   type StartFiles,
 } from '@etcd-ops/actions';
 import {
-  type BeforeDelete,
   type DatabaseOutcome,
   type RestoreAroundReport,
   type SafeBump,
   writtenLeases,
   type WrittenSnapshot,
 } from '@etcd-ops/core';
+import type { BeforeDelete } from '@etcd-ops/kubernetes/deletions';
 import {
   formatBytes,
   formatCount,
@@ -27,7 +27,7 @@ import {
   ownText,
   revisionOfTimeline,
   terminalLanguage,
-} from '@etcd-ops/messages';
+} from '@etcd-ops/texts';
 import { emitFacts, emitJson, type FactRow } from '../output/emit.ts';
 import { noteRows } from '../output/own-warnings.ts';
 import { describeBeforeDelete } from './before-delete.ts';

@@ -11,7 +11,7 @@ import {
 } from '@etcd-ops/core';
 import { readLayout } from '../layouts/read-layout.ts';
 import { emitJson, emitText } from '../output/emit.ts';
-import { formatBytes, formatCount, formatNumberOf, formatTime, ownText, renderTable } from '@etcd-ops/messages';
+import { formatBytes, formatCount, formatNumberOf, formatTime, ownText, renderTable } from '@etcd-ops/texts';
 import { identitiesOf } from '../options/packing-options.ts';
 import { targetOf, type SourceOptions } from './restore-source.ts';
 

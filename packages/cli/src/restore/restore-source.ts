@@ -1,5 +1,6 @@
 import { planClusterRestore, type PlannedRestore, type RestoreBackups, type RestoreWish } from '@etcd-ops/actions';
-import type { BeforeDelete, EtcdTarget, RestoreTarget } from '@etcd-ops/core';
+import type { EtcdTarget, RestoreTarget } from '@etcd-ops/core';
+import type { BeforeDelete } from '@etcd-ops/kubernetes/deletions';
 import { orOtherLayout } from '../layouts/other-layout.ts';
 import { readLayout } from '../layouts/read-layout.ts';
 import type { AdoptingOptions } from '../options/layout-options.ts';

@@ -1,7 +1,7 @@
 import type { DeltaEntry, FullEntry, Inventory } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
-import { displayWidth } from '@etcd-ops/messages';
-import { parseTime } from '@etcd-ops/values';
+import { displayWidth } from '@etcd-ops/texts';
+import { parseTime } from '@etcd-ops/texts/parse';
 import { renderInventory } from './run-list.ts';
 
 const START_MS = Date.parse('2026-11-20T06:00:00Z');

@@ -30,7 +30,7 @@ import {
   fullsAndDeltas,
   ownText,
   renderTable,
-} from '@etcd-ops/messages';
+} from '@etcd-ops/texts';
 import type { ChosenStoreOptions } from '../store/chosen-store.ts';
 import { describeProofs, proofLines } from './describe-proofs.ts';
 import { protectionLines } from '../retention/render-protection.ts';

@@ -10,7 +10,7 @@ import {
   type PlannedRestore,
 } from '@etcd-ops/actions';
 import { type RestoreOptions as CoreRestoreOptions, type RestorePlan, sameRevisionHint, Warning } from '@etcd-ops/core';
-import { restoreFlagWords, shellLine } from '@etcd-ops/messages';
+import { restoreFlagWords, shellLine } from '@etcd-ops/texts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { withProgress } from '../output/progress-line.ts';
 import { emitFile, emitPlan, emitReport } from './report.ts';

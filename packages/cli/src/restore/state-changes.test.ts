@@ -3,7 +3,7 @@ import { settleChanges, type StateChanges } from '@etcd-ops/actions';
 import { describe, expect, test } from 'vitest';
 import { restoreCommand } from '../commands/restore.ts';
 import { readCommandLine } from '../command-line/command-line.ts';
-import { UsageError } from '@etcd-ops/messages';
+import { UsageError } from '@etcd-ops/texts';
 import { describeBeforeDelete } from './before-delete.ts';
 import { wantedChangesOf } from './state-changes.ts';
 

@@ -1,5 +1,5 @@
 import { describeDuration, policyNameOf, retentionPolicyOf, type PolicySettings } from '@etcd-ops/core';
-import { ownText, type LocalizedText } from '@etcd-ops/messages';
+import { ownText, type LocalizedText } from '@etcd-ops/texts';
 
 /** Describes a policy in a sentence or two. */
 export function describePolicy(settings: PolicySettings): string {

@@ -1,5 +1,5 @@
 import type { RetentionDecision } from '@etcd-ops/core';
-import { formatCount, ownText, type LocalizedText } from '@etcd-ops/messages';
+import { formatCount, ownText, type LocalizedText } from '@etcd-ops/texts';
 
 const KINDS: Readonly<Record<RetentionDecision['kind'], LocalizedText>> = {
   full: { en: 'full', zh: '全量备份' },

@@ -1,5 +1,5 @@
 import type { ProtectedRange, Protection } from '@etcd-ops/core';
-import { formatCount, formatTime, ownText, renderTable } from '@etcd-ops/messages';
+import { formatCount, formatTime, ownText, renderTable } from '@etcd-ops/texts';
 
 const ROWS_MAX = 12;
 const DAY_MS = 86_400_000;

@@ -20,7 +20,7 @@ import {
   formatReached,
   formatTime,
   renderTable,
-} from '@etcd-ops/messages';
+} from '@etcd-ops/texts';
 import { describePolicy, describeSettings } from './describe-policy.ts';
 import { countOfKind, describeReason } from './gc-texts.ts';
 

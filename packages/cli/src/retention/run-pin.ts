@@ -2,7 +2,7 @@ import { createPin, EtcdOpsError, removePin, type RestoreTarget } from '@etcd-op
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 import { emitFacts, emitJson, emitText } from '../output/emit.ts';
 import { noteRows } from '../output/own-warnings.ts';
-import { formatBytes, formatCount, formatTime, numberOf, ownText, revisionOfTimeline } from '@etcd-ops/messages';
+import { formatBytes, formatCount, formatTime, numberOf, ownText, revisionOfTimeline } from '@etcd-ops/texts';
 import { openChosenStore, type ChosenStoreOptions } from '../store/chosen-store.ts';
 import { readMomentWord } from '../store/read-moment-word.ts';
 

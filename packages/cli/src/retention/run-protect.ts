@@ -6,7 +6,7 @@ import {
   ownText,
   revisionOfTimeline,
   type LocalizedText,
-} from '@etcd-ops/messages';
+} from '@etcd-ops/texts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { confirm } from '../output/confirm.ts';

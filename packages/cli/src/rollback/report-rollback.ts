@@ -1,5 +1,5 @@
 import type { RollbackChange, RollbackResult } from '@etcd-ops/actions';
-import { formatCount, formatTime } from '@etcd-ops/messages';
+import { formatCount, formatTime } from '@etcd-ops/texts';
 import {
   failureRows,
   guardParagraphs,

@@ -1,6 +1,6 @@
 import { checkRollbackRequest, type MomentPoint, type RollbackRequest } from '@etcd-ops/actions';
-import { GUARDED, type Guarded } from '@etcd-ops/core';
-import { UsageError } from '@etcd-ops/messages';
+import { GUARDED, type Guarded } from '@etcd-ops/kubernetes/rollback';
+import { UsageError } from '@etcd-ops/texts';
 import { given, momentFields } from '../moments/remote-reads.ts';
 import { riskOf, type UndeleteCommandOptions } from '../undelete/undelete-options.ts';
 

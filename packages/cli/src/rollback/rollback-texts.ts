@@ -1,5 +1,5 @@
-import type { Guarded } from '@etcd-ops/core';
-import { formatCount, formatNumberOf, type Language } from '@etcd-ops/messages';
+import type { Guarded } from '@etcd-ops/kubernetes/rollback';
+import { formatCount, formatNumberOf, type Language } from '@etcd-ops/texts';
 
 const NAMES_MAX = 10;
 const keys = (count: number): string => formatNumberOf(count, 'key');

@@ -11,7 +11,7 @@ import {
   type RollbackRequest,
   type RollbackResult,
 } from '@etcd-ops/actions';
-import { inEachLanguage, terminalLanguage } from '@etcd-ops/messages';
+import { inEachLanguage, terminalLanguage } from '@etcd-ops/texts';
 import { writerAccess } from '../daemon/writer-access.ts';
 import { historyOfFlags } from '../moments/flag-sources.ts';
 import { settleWords } from '../moments/selection-words.ts';

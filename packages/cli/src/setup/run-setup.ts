@@ -2,7 +2,7 @@ import { findNatsServer } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { askVersion, findBinary } from '@etcd-ops/local-servers';
 import { emitJson, emitText } from '../output/emit.ts';
-import { ownText, renderTable } from '@etcd-ops/messages';
+import { ownText, renderTable } from '@etcd-ops/texts';
 
 /**
  * Prints the programs that other commands start, and where they were found.

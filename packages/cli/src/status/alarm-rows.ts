@@ -1,5 +1,5 @@
 import type { StandingAlarms } from '@etcd-ops/bus';
-import { deletionInWords, formatTime, shellLine, type Language } from '@etcd-ops/messages';
+import { deletionInWords, formatTime, shellLine, type Language } from '@etcd-ops/texts';
 
 /** Older ones are counted. */
 const ALARMS_MAX = 5;

@@ -1,6 +1,6 @@
 import type { RunningServices, StandingFailure, StatusAnswer } from '@etcd-ops/bus';
 import { ERROR_CODES, type ErrorCode } from '@etcd-ops/core';
-import { nextTicks, type NextTicks } from '@etcd-ops/schedules';
+import { nextTicks, type NextTicks } from '@etcd-ops/service-kit/schedules';
 import type { EtcdHealth } from './etcd-health.ts';
 import type { RepositoryAnswer } from './repository-status.ts';
 

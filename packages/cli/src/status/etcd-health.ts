@@ -8,7 +8,7 @@ import {
   type VerdictResult,
 } from '@etcd-ops/actions';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import type { Language } from '@etcd-ops/messages';
+import type { Language } from '@etcd-ops/texts';
 import { etcdAccess } from '@etcd-ops/service-kit';
 
 /** The assessment of a cluster, as far as `status` shows it. */

@@ -1,5 +1,5 @@
-import type { Language } from '@etcd-ops/messages';
-import { SERVICES } from '@etcd-ops/values';
+import type { Language } from '@etcd-ops/texts';
+import { SERVICES } from '@etcd-ops/texts/parse';
 import { expect, test } from 'vitest';
 import { renderStatus } from './render-status.ts';
 import type { ClusterStatus } from './cluster-status.ts';

@@ -24,7 +24,7 @@ import type { AsOfOptions } from '../options/as-of-option.ts';
 import { DEFAULT_BUCKET, type RepositoryOptions } from '../options/repository-options.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { processEnvironment } from '@etcd-ops/service-kit';
-import { languageOf, type Language } from '@etcd-ops/messages';
+import { languageOf, type Language } from '@etcd-ops/texts';
 import { withPinsLeft } from './alarm-rows.ts';
 import { readEtcdHealth, type EtcdHealth } from './etcd-health.ts';
 import { renderStatus } from './render-status.ts';

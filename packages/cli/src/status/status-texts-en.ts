@@ -1,5 +1,5 @@
 import { describeLoss, remedyOfLoss } from '../check/describe-loss.ts';
-import { formatBytes, formatCount, formatDuration, formatLag, formatNumberOf, formatSpan } from '@etcd-ops/messages';
+import { formatBytes, formatCount, formatDuration, formatLag, formatNumberOf, formatSpan } from '@etcd-ops/texts';
 import type { StatusTexts } from './status-texts.ts';
 
 /** Consequences of a missing service. */

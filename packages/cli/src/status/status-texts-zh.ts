@@ -1,4 +1,4 @@
-import { formatBytes, formatCount, formatDuration, formatLag, formatSpan } from '@etcd-ops/messages';
+import { formatBytes, formatCount, formatDuration, formatLag, formatSpan } from '@etcd-ops/texts';
 import { describeLossZh, remedyOfLossZh } from '../check/describe-loss.ts';
 import type { StatusTexts } from './status-texts.ts';
 

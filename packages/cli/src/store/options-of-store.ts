@@ -1,5 +1,5 @@
 import type { StoreSpec } from '@etcd-ops/core';
-import { providerOf } from '@etcd-ops/store-providers';
+import { providerOf } from '@etcd-ops/core/providers';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 
 type StoreOptions = Omit<RepositoryOptions, 'clusterName'>;

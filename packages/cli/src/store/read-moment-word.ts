@@ -1,6 +1,6 @@
 import { readInventory } from '@etcd-ops/core';
-import { UsageError } from '@etcd-ops/messages';
-import { parseMomentWord, TimeError, withNewestRevision, type MomentWord } from '@etcd-ops/values';
+import { UsageError } from '@etcd-ops/texts';
+import { parseMomentWord, TimeError, withNewestRevision, type MomentWord } from '@etcd-ops/texts/parse';
 import { understoodTime } from '../options/understood-time.ts';
 import { say } from '../output/say.ts';
 import { openChosenStore, type ChosenStoreOptions } from './chosen-store.ts';

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, issueText, resolveStorePaths, storeSpecSchema } from '@etcd-ops/core';
-import { providerOf, type RemoteProviderName } from '@etcd-ops/store-providers';
+import { providerOf, type RemoteProviderName } from '@etcd-ops/core/providers';
 import { flagName } from '../options/define-command.ts';
 import type { RepositoryOptions, UploadOptions } from '../options/repository-options.ts';
 

@@ -1,4 +1,4 @@
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 import type { SectionName } from '../options/sections.ts';
 
 export type Options = Readonly<Record<string, unknown>>;

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 import { ENDPOINTS_DEFAULT } from '../options/etcd-spec.ts';
 import { withoutUserinfo } from '../options/hide-secrets.ts';
 import type { Options, Uses } from './command-uses.ts';

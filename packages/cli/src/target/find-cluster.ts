@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isEtcdOpsError, nearestName } from '@etcd-ops/core';
-import { UsageError, type LocalizedText } from '@etcd-ops/messages';
+import { UsageError, type LocalizedText } from '@etcd-ops/texts';
 import type { RemoteOptions } from '../moments/remote-reads.ts';
 import { addressOf } from '../options/etcd-spec.ts';
 import type { Options, Uses } from './command-uses.ts';

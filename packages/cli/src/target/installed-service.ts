@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseEnv } from 'node:util';
 import { readFleetFile, stateDirectory } from '@etcd-ops/daemon';
-import { providerOf, REMOTE_PROVIDER_NAMES } from '@etcd-ops/store-providers';
+import { providerOf, REMOTE_PROVIDER_NAMES } from '@etcd-ops/core/providers';
 import { readCommandLine } from '../command-line/command-line.ts';
 import { snapshotCommand } from '../commands/snapshot.ts';
 import { etcdctlOptions } from '../daemon/etcdctl-variables.ts';

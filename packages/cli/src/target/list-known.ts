@@ -2,7 +2,7 @@ import { accessSync, constants, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeError, isEtcdOpsError, readValue } from '@etcd-ops/core';
 import { registeredDaemons, type NatsOptions } from '@etcd-ops/daemon';
-import { UsageError, type LocalizedText } from '@etcd-ops/messages';
+import { UsageError, type LocalizedText } from '@etcd-ops/texts';
 import { flagsOf } from '../options/flag-index.ts';
 import { natsFlags } from '../options/nats-options.ts';
 import { resolveOptions } from '../options/resolve-options.ts';

@@ -1,8 +1,8 @@
 import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { decodeClusterName } from '@etcd-ops/core';
-import { schemeOf, type RemoteProviderName } from '@etcd-ops/store-providers';
-import { isRepository } from '@etcd-ops/values';
+import { schemeOf, type RemoteProviderName } from '@etcd-ops/core/providers';
+import { isRepository } from '@etcd-ops/texts/parse';
 import type { Options } from './command-uses.ts';
 
 /** Returns the clusters with backups in a local bucket; none where it cannot be read. */

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { UsageError } from '@etcd-ops/messages';
+import { UsageError } from '@etcd-ops/texts';
 import type { Command } from '../options/define-command.ts';
 import { addressOf } from '../options/etcd-spec.ts';
 import type { UsedFlag } from '../options/resolve-options.ts';

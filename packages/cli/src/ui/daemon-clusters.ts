@@ -2,7 +2,7 @@ import { backupsInStore, LiveCluster, snapshotDownloads, type Live, type OwnBack
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { nearestName, openStore, readInventory, type MomentCacheOptions } from '@etcd-ops/core';
 import { LocalReads, RepositorySource, type NearbyClusters } from '@etcd-ops/gateway';
-import { UsageError } from '@etcd-ops/messages';
+import { UsageError } from '@etcd-ops/texts';
 import { etcdAccess } from '@etcd-ops/service-kit';
 import { momentCacheOf } from '../moments/cache-env.ts';
 import type { ConsoleOptions } from '../options/console-options.ts';

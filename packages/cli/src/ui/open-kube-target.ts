@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { KubeTarget } from '@etcd-ops/actions';
-import { UsageError } from '@etcd-ops/messages';
-import { KubernetesApi } from '@etcd-ops/service-kit';
+import { KubernetesApi } from '@etcd-ops/kubernetes/api';
+import { UsageError } from '@etcd-ops/texts';
 import { mayWrite, type LiveOptions } from './open-live.ts';
 
 export interface KubeTargetFlags extends LiveOptions {

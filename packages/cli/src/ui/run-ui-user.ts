@@ -10,7 +10,7 @@ import {
   type Users,
 } from '@etcd-ops/gateway';
 import { labelsOf, natsAccess, type NatsOptions, type OpsOptions, replicasOf, requestOptions } from '@etcd-ops/daemon';
-import { type LocalizedText, ownText, renderTable, UsageError } from '@etcd-ops/messages';
+import { type LocalizedText, ownText, renderTable, UsageError } from '@etcd-ops/texts';
 import { promptHidden } from '../output/ask-hidden.ts';
 import { emitText } from '../output/emit.ts';
 

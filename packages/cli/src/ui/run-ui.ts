@@ -10,7 +10,7 @@ import type { CacheOptions, FileSourceOptions } from '../options/keys-options.ts
 import { repositoryFlags } from '../options/repository-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { ProgressLine } from '../output/progress-line.ts';
-import { localize, type LocalizedText, terminalLanguage } from '@etcd-ops/messages';
+import { localize, type LocalizedText, terminalLanguage } from '@etcd-ops/texts';
 import { openFleet, type FleetOptions } from './open-fleet.ts';
 import { openKubeTarget, type KubeTargetFlags } from './open-kube-target.ts';
 import { openLive, type OpenedLive } from './open-live.ts';

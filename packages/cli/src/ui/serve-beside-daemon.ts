@@ -2,7 +2,7 @@ import { connectBus, connectToDaemon } from '@etcd-ops/bus';
 import type { MomentCacheOptions } from '@etcd-ops/core';
 import type { Daemon, NatsAccess } from '@etcd-ops/daemon';
 import { FleetLines, RemoteReads } from '@etcd-ops/gateway';
-import { shellLine } from '@etcd-ops/messages';
+import { shellLine } from '@etcd-ops/texts';
 import { retry, whenAborted } from '@etcd-ops/service-kit';
 import type { ConsoleOptions } from '../options/console-options.ts';
 import { say } from '../output/say.ts';

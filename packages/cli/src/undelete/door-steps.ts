@@ -1,6 +1,6 @@
 import type { RemoteContext, UndeleteProgress, UndeleteResult } from '@etcd-ops/actions';
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
-import { inEachLanguage, terminalLanguage } from '@etcd-ops/messages';
+import { inEachLanguage, terminalLanguage } from '@etcd-ops/texts';
 import { connectReader, type RemoteOptions } from '../moments/remote-reads.ts';
 import type { EncryptionAtRestOptions } from '../options/kubernetes-options.ts';
 import { confirm } from '../output/confirm.ts';

@@ -1,4 +1,5 @@
-import type { JsonObject, ReadPastKey } from '@etcd-ops/core';
+import type { JsonObject } from '@etcd-ops/kubernetes/objects';
+import type { ReadPastKey } from '@etcd-ops/kubernetes/undelete';
 import { afterEach, expect, test, vi } from 'vitest';
 import { emitManifests } from './emit-manifests.ts';
 

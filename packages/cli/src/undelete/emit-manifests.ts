@@ -1,14 +1,13 @@
+import { EtcdOpsError, keyText } from '@etcd-ops/core';
+import { loadKubernetes } from '@etcd-ops/kubernetes/objects';
 import {
-  EtcdOpsError,
-  keyText,
-  loadKubernetes,
   loadUndelete,
   type ManifestCaveat,
   type ManifestNote,
   type ManifestOmission,
   type ReadPastKey,
-} from '@etcd-ops/core';
-import { formatCount, formatNumberOf, oneLine, terminalLanguage, type LocalizedText } from '@etcd-ops/messages';
+} from '@etcd-ops/kubernetes/undelete';
+import { formatCount, formatNumberOf, oneLine, terminalLanguage, type LocalizedText } from '@etcd-ops/texts';
 import { joinYaml, renderYaml } from '../output/render-object.ts';
 
 const OMITTED: Readonly<Record<ManifestOmission, LocalizedText>> = {

@@ -5,8 +5,9 @@ import {
   type ReportedDeletion,
   type UndeleteResult,
 } from '@etcd-ops/actions';
-import { loadKubernetes, loadUndelete, REGISTRY_PREFIX, type LeftOutReason } from '@etcd-ops/core';
-import { formatAgo, formatCount, formatTime, oneLine, renderTable, type Language } from '@etcd-ops/messages';
+import { loadKubernetes, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
+import { loadUndelete, type LeftOutReason } from '@etcd-ops/kubernetes/undelete';
+import { formatAgo, formatCount, formatTime, oneLine, renderTable, type Language } from '@etcd-ops/texts';
 import { UNDELETE_TEXTS, type UndeleteTexts } from './undelete-texts.ts';
 
 export interface ReportStyle {

@@ -19,7 +19,7 @@ import {
   type UndeleteResult,
 } from '@etcd-ops/actions';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { inEachLanguage, terminalLanguage } from '@etcd-ops/messages';
+import { inEachLanguage, terminalLanguage } from '@etcd-ops/texts';
 import { writerAccess } from '../daemon/writer-access.ts';
 import { historyOfFlags } from '../moments/flag-sources.ts';
 import { settleWords } from '../moments/selection-words.ts';
@@ -114,7 +114,7 @@ async function localDoor({ options, request, opened, signal }: UndeleteRun): Pro
 }
 
 async function apiDoor({ options, request, opened, signal }: UndeleteRun): Promise<UndeleteDoor> {
-  const { KubernetesApi } = await import('@etcd-ops/service-kit');
+  const { KubernetesApi } = await import('@etcd-ops/kubernetes/api');
   const api = opened.use(await KubernetesApi.fromFile(options.kubeconfig!, options.context));
   const encryption = await readEncryptionConfig(options.encryptionConfig);
   const context = { api, backups: backupsOfFlags(options, opened, signal), encryption, signal, onProgress };

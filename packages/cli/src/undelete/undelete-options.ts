@@ -1,6 +1,6 @@
 import type { MomentPoint, UndeleteRequest } from '@etcd-ops/actions';
-import { ACCEPTABLE, isAcceptedRisk, type AcceptedRisk } from '@etcd-ops/core';
-import { UsageError } from '@etcd-ops/messages';
+import { ACCEPTABLE, isAcceptedRisk, type AcceptedRisk } from '@etcd-ops/kubernetes/undelete';
+import { UsageError } from '@etcd-ops/texts';
 import type { SourceOptions } from '../moments/open-source.ts';
 import { given, momentFields } from '../moments/remote-reads.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';

@@ -1,6 +1,6 @@
 import type { ReportedDeletion, UndeleteResult } from '@etcd-ops/actions';
-import { LEFT_OUT, type ClaimData, type LeftOutReason } from '@etcd-ops/core';
-import { formatCount, formatNumberOf, type Language } from '@etcd-ops/messages';
+import { LEFT_OUT, type ClaimData, type LeftOutReason } from '@etcd-ops/kubernetes/undelete';
+import { formatCount, formatNumberOf, type Language } from '@etcd-ops/texts';
 
 type Vanished = NonNullable<UndeleteResult['vanished']>[number]['reason'];
 

@@ -1,6 +1,6 @@
 import { withoutTerminating, type RemoteContext, type UndeleteResult } from '@etcd-ops/actions';
 import type { MomentDescription } from '@etcd-ops/bus';
-import { terminalLanguage, type Language } from '@etcd-ops/messages';
+import { terminalLanguage, type Language } from '@etcd-ops/texts';
 import { factsOf } from '../moments/remote-reads.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { onProgress, restorerDoor } from './door-steps.ts';

@@ -1,7 +1,7 @@
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { loadUndelete, type TargetStore, type UndeleteOptions, type UndeletePlan } from '@etcd-ops/core';
 import { EtcdKeys, liveCluster, openEtcd3 } from '@etcd-ops/etcd-client';
+import { loadUndelete, type TargetStore, type UndeleteOptions, type UndeletePlan } from '@etcd-ops/kubernetes/undelete';
 import { etcdVersions, faultProxy, startEtcd, type TestEtcd } from '@etcd-ops/test-kit';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 
 const OPTIONS: UndeleteOptions = {
   overwrite: false,

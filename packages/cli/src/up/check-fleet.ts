@@ -1,7 +1,7 @@
 import { describeStoreSpec } from '@etcd-ops/core';
 import { clusterFileWarnings, type Fleet, settingsFileWarnings, sharedEndpoints } from '@etcd-ops/daemon';
 import { emitJson, emitText } from '../output/emit.ts';
-import { type LocalizedText, ownText, renderTable } from '@etcd-ops/messages';
+import { type LocalizedText, ownText, renderTable } from '@etcd-ops/texts';
 import { say } from '../output/say.ts';
 
 /**

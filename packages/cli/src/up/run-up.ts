@@ -23,7 +23,7 @@ import { parseAddress, runUntilSignal, warnOfPlainText, ALONE } from '../daemon/
 import type { RehearsalOptions } from '../options/rehearsal-options.ts';
 import { identitiesAtStart } from '../daemon/identities-at-start.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
-import { UsageError } from '@etcd-ops/messages';
+import { UsageError } from '@etcd-ops/texts';
 import { reportCheck } from './check-fleet.ts';
 
 const LOOK_PERIOD_MS = 1_000;

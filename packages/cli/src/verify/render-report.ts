@@ -1,5 +1,5 @@
 import type { ProofOutcome, ProofRecord, VerifyReport } from '@etcd-ops/core';
-import { formatBytes, formatCount, formatDuration, renderTable, type Language } from '@etcd-ops/messages';
+import { formatBytes, formatCount, formatDuration, renderTable, type Language } from '@etcd-ops/texts';
 import { VERIFY_TEXTS, type VerifyTexts } from './verify-texts.ts';
 
 export function reportDocument({ restorable, findings, ...report }: VerifyReport): unknown {

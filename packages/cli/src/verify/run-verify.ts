@@ -32,7 +32,7 @@ import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
 import type { AdoptedRepository } from '@etcd-ops/actions';
-import { formatNumberOf, terminalLanguage } from '@etcd-ops/messages';
+import { formatNumberOf, terminalLanguage } from '@etcd-ops/texts';
 import { openRehearsal, type BootOptions } from './open-rehearsal.ts';
 import { renderReport, reportDocument } from './render-report.ts';
 

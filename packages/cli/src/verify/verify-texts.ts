@@ -1,5 +1,5 @@
 import type { Finding, ProofComparison, VerifyReport } from '@etcd-ops/core';
-import { formatNumberOf, type Language } from '@etcd-ops/messages';
+import { formatNumberOf, type Language } from '@etcd-ops/texts';
 
 export interface VerifyTexts {
   readonly header: readonly [string, string];

@@ -1,20 +1,20 @@
 import { randomBytes } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
-import {
-  ContainerSASPermissions,
-  generateBlobSASQueryParameters,
-  StorageSharedKeyCredential,
-} from '@azure/storage-blob';
+import { tempDir } from '@etcd-ops/local-servers';
 import {
   missingAzurite,
   missingFakeGcs,
   skipFor,
   startAzurite,
   startFakeGcs,
-  tempDir,
   type LocalAzurite,
   type LocalFakeGcs,
-} from '@etcd-ops/local-servers';
+} from '@etcd-ops/test-servers';
+import {
+  ContainerSASPermissions,
+  generateBlobSASQueryParameters,
+  StorageSharedKeyCredential,
+} from '@azure/storage-blob';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { collect } from './common/collect.ts';
 import type { ObjectStore } from './common/object-store.ts';

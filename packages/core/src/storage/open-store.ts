@@ -1,4 +1,4 @@
-import { STORE_PROVIDERS, type RemoteProviderName } from '@etcd-ops/store-providers';
+import { STORE_PROVIDERS, type RemoteProviderName } from './providers/providers.ts';
 import { EtcdOpsError } from '../base/errors.ts';
 import { meteredStore } from './metered-store.ts';
 import type { ObjectStore } from './common/object-store.ts';

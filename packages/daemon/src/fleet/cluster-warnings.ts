@@ -1,6 +1,6 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { describeError } from '@etcd-ops/core';
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 import { checkEtcd } from '../run/check-etcd.ts';
 
 /** Lists clusters that already have an endpoint of this one: an etcd with two names is backed up twice. */

@@ -1,6 +1,6 @@
 import { clusterSpecSchema } from '@etcd-ops/bus';
 import { expect, test } from 'vitest';
-import { localize, UsageError } from '@etcd-ops/messages';
+import { localize, UsageError } from '@etcd-ops/texts';
 import { editSpec } from './edit-spec.ts';
 
 const SPEC = clusterSpecSchema.parse({

@@ -1,6 +1,6 @@
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
 import { parse } from 'yaml';
-import { type LocalizedText, UsageError, type UsageProblem } from '@etcd-ops/messages';
+import { type LocalizedText, UsageError, type UsageProblem } from '@etcd-ops/texts';
 import { faultsOf, type ReadSpec, readSpecOrFaults } from '../run/spec-faults.ts';
 import { readWrittenSpec } from './written-spec.ts';
 import { resolveSpec } from './resolve-spec.ts';

@@ -13,7 +13,7 @@ import {
   type PemUse,
 } from '@etcd-ops/core';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 import type { Fleet } from './fleet-file.ts';
 
 const FILE_BYTES_MAX = 1024 * 1024;

@@ -1,6 +1,6 @@
 import { homedir } from 'node:os';
 import { describe, expect, test } from 'vitest';
-import { localize, UsageError } from '@etcd-ops/messages';
+import { localize, UsageError } from '@etcd-ops/texts';
 import { parseClusters, parseFleet, type Fleet } from './fleet-file.ts';
 
 const read = (text: string): Fleet => parseFleet(text, { name: 'fleet.yaml', directory: '/etc/etcd-ops' });

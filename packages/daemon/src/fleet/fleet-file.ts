@@ -5,7 +5,7 @@ import { isNode, type Document, type LineCounter } from 'yaml';
 import type { z } from 'zod';
 import { withEtcdConfigRefused, NoPlainValue, plainValue, readSettingsText, readYaml } from '@etcd-ops/actions';
 import { plainSettings, readWrittenSpec } from './written-spec.ts';
-import { type LocalizedText, UsageError, type UsageProblem } from '@etcd-ops/messages';
+import { type LocalizedText, UsageError, type UsageProblem } from '@etcd-ops/texts';
 import { isPlain, withFleetDefaults } from './fleet-defaults.ts';
 import { emptyFleetFileSchema, fleetFileSchema, type FleetFile } from './fleet-schema.ts';
 import { resolveSettings } from './resolve-settings.ts';

@@ -1,5 +1,5 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { UsageError } from '@etcd-ops/messages';
+import { UsageError } from '@etcd-ops/texts';
 
 /** @throws UsageError for text that is not `key=value`. */
 export function labelsOf(written: readonly string[] = []): Record<string, string> {

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { readValue, STORE_PROVIDERS } from '@etcd-ops/core';
-import { oldBucket, parsePlace } from '@etcd-ops/values';
-import { ValueError } from '@etcd-ops/messages';
+import { oldBucket, parsePlace } from '@etcd-ops/texts/parse';
+import { ValueError } from '@etcd-ops/texts';
 import type { SpecFault } from '../run/spec-faults.ts';
 import { type Path, valueAt, withValueAt } from './value-paths.ts';
 

@@ -9,8 +9,8 @@ import {
   parseDuration,
   parseEndpoints,
   parsePath,
-} from '@etcd-ops/values';
-import { ValueError } from '@etcd-ops/messages';
+} from '@etcd-ops/texts/parse';
+import { ValueError } from '@etcd-ops/texts';
 import { type ReadSpec, readSpecOrFaults, type SpecFault } from '../run/spec-faults.ts';
 import { mapTexts, type Path, valueAt, withValueAt } from './value-paths.ts';
 import { withPlaces } from './written-places.ts';

@@ -1,5 +1,5 @@
 import { runMain } from '@etcd-ops/service-kit';
-import type { PROCESSES } from '@etcd-ops/values';
+import type { PROCESSES } from '@etcd-ops/texts/parse';
 
 /** Runs a service exactly as its own `main.ts` does; each service is loaded only on request. Never returns. */
 export async function runService(name: (typeof PROCESSES)[number]): Promise<never> {

@@ -1,8 +1,8 @@
 import { issueText } from '@etcd-ops/core';
 import { checkClusterSpec, clusterSpecFields, type ClusterSpec } from '@etcd-ops/bus';
-import { scheduleProblems } from '@etcd-ops/schedules';
+import { scheduleProblems } from '@etcd-ops/service-kit/schedules';
 import type { z } from 'zod';
-import type { LocalizedText } from '@etcd-ops/messages';
+import type { LocalizedText } from '@etcd-ops/texts';
 
 /** A mistake that a schema cannot detect: an invalid schedule, or a value in no known spelling. */
 export interface SpecFault {

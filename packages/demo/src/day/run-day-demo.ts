@@ -1,5 +1,5 @@
 import type { Daemon } from '@etcd-ops/daemon';
-import { formatCount } from '@etcd-ops/messages';
+import { formatCount } from '@etcd-ops/texts';
 import { Narrator } from '../narrator.ts';
 import { Operator } from '../operator.ts';
 import { Stage, DEMO_CLUSTER } from '../stage.ts';

@@ -1,12 +1,12 @@
+import type { HistoryEntry } from '@etcd-ops/core';
+import type { History } from '@etcd-ops/http-api';
 import {
   changedFields,
   fieldChanges,
-  type HistoryEntry,
   type JsonObject,
   type JsonValue,
   type Kubernetes,
-} from '@etcd-ops/core';
-import type { History } from '@etcd-ops/http-api';
+} from '@etcd-ops/kubernetes/objects';
 import { isoTime } from '../sources/cluster-source.ts';
 import { readValue } from './show-value.ts';
 

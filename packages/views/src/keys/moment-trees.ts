@@ -1,5 +1,6 @@
-import { loadKubernetes, type Moment } from '@etcd-ops/core';
+import type { Moment } from '@etcd-ops/core';
 import type { TreePage, TreeQuery } from '@etcd-ops/http-api';
+import { loadKubernetes } from '@etcd-ops/kubernetes/objects';
 import { KeptAnswers } from './kept-answers.ts';
 import { endOfFolder, keyTree } from './key-tree.ts';
 import {

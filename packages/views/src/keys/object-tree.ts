@@ -1,12 +1,7 @@
-import {
-  loadUndelete,
-  prefixRange,
-  type KeyRange,
-  type Kubernetes,
-  type Moment,
-  REGISTRY_PREFIX,
-} from '@etcd-ops/core';
+import { prefixRange, type KeyRange, type Moment } from '@etcd-ops/core';
 import type { TreeItem, TreePage } from '@etcd-ops/http-api';
+import { type Kubernetes, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
+import { loadUndelete } from '@etcd-ops/kubernetes/undelete';
 import { countedChanges, keyTree, NO_COUNTS, type Counts, type TreeOptions } from './key-tree.ts';
 import { onceForFolder } from './once-for-folder.ts';
 

@@ -1,5 +1,6 @@
-import { keyAfter, keyBytes, keyText, loadKubernetes, type KeyValue, type Moment } from '@etcd-ops/core';
+import { keyAfter, keyBytes, keyText, type KeyValue, type Moment } from '@etcd-ops/core';
 import type { SearchPage, SearchQuery, ValueSearchQuery } from '@etcd-ops/http-api';
+import { loadKubernetes } from '@etcd-ops/kubernetes/objects';
 import { isSecretKey, isSecretValue } from './secret-keys.ts';
 import { readValue } from './show-value.ts';
 

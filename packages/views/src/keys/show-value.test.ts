@@ -1,4 +1,5 @@
-import { loadKubernetes, type HistoryEntry, type KeyValue } from '@etcd-ops/core';
+import type { HistoryEntry, KeyValue } from '@etcd-ops/core';
+import { loadKubernetes } from '@etcd-ops/kubernetes/objects';
 import { expect, test } from 'vitest';
 import { describeHistory } from './describe-history.ts';
 import { readValue } from './show-value.ts';

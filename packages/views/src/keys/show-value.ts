@@ -1,5 +1,6 @@
-import { asText, type JsonValue, type KeyValue, type Kubernetes } from '@etcd-ops/core';
+import { asText, type KeyValue } from '@etcd-ops/core';
 import type { ShownValue } from '@etcd-ops/http-api';
+import type { JsonValue, Kubernetes } from '@etcd-ops/kubernetes/objects';
 import { formatYaml, withWrittenNumbers } from './written-json.ts';
 
 const TEXT_BYTES_MAX = 1_000_000;

@@ -1,12 +1,6 @@
-import {
-  EtcdOpsError,
-  prefixRange,
-  type KeyRange,
-  type Kubernetes,
-  type Moment,
-  REGISTRY_PREFIX,
-} from '@etcd-ops/core';
+import { EtcdOpsError, prefixRange, type KeyRange, type Moment } from '@etcd-ops/core';
 import type { Usage, UsagePart, UsageQuery } from '@etcd-ops/http-api';
+import { type Kubernetes, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import { childOf, itemOf } from './key-tree.ts';
 import { onceForFolder } from './once-for-folder.ts';
 

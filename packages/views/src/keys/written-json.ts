@@ -1,4 +1,4 @@
-import type { JsonValue } from '@etcd-ops/core';
+import type { JsonValue } from '@etcd-ops/kubernetes/objects';
 import { stringify, type ScalarTag } from 'yaml';
 
 /** Source: the proposal "JSON.parse source text access", which Node has and TypeScript's library does not declare yet. */

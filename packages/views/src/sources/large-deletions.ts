@@ -1,15 +1,13 @@
 import {
   keyText,
-  loadSummaries,
   openStoredDelta,
   type Identities,
   type Inventory,
-  type ListedDeletion,
   type ObjectStore,
-  type Summaries,
   isEtcdOpsError,
 } from '@etcd-ops/core';
 import type { Activity, Selection } from '@etcd-ops/http-api';
+import { loadSummaries, type ListedDeletion, type Summaries } from '@etcd-ops/kubernetes/deletions';
 
 type Timeline = Inventory['timelines'][number];
 type Burst = Activity['bursts'][number];

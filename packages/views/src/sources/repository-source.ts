@@ -1,5 +1,4 @@
 import {
-  findBeforeDelete,
   type HistoryEntry,
   type Identities,
   type Inventory,
@@ -17,6 +16,7 @@ import {
   type StoredMoment,
 } from '@etcd-ops/core';
 import type { Activity, ActivityQuery, Cluster, FindMomentQuery, Moment, Timeline } from '@etcd-ops/http-api';
+import { findBeforeDelete } from '@etcd-ops/kubernetes/deletions';
 import {
   type ClusterSource,
   isoTime,

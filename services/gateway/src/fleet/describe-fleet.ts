@@ -3,7 +3,7 @@ import { byUrgency, currentEtcd, databaseBytes, isAlmostFull, judgeCluster, rest
 import type { FleetLine } from '@etcd-ops/bus';
 import { EtcdOpsError, ERROR_CODES, type ErrorCode } from '@etcd-ops/core';
 import { CLUSTER_STATES, type DescribedFailure, type Fleet, type FleetCluster } from '@etcd-ops/http-api';
-import { nextTicks } from '@etcd-ops/schedules';
+import { nextTicks } from '@etcd-ops/service-kit/schedules';
 import type { FailureDescription } from '../http/failure-description.ts';
 import type { FleetLinesAnswer } from './fleet-lines.ts';
 

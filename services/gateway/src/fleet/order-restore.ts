@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { type PlanAnswer, type RestoreChanges, restoreChangesSchema, type RestoreRequest } from '@etcd-ops/bus';
 import type { RestoreOrder, RestorePlan } from '@etcd-ops/http-api';
-import { restoreCommandWords } from '@etcd-ops/messages';
+import { restoreCommandWords } from '@etcd-ops/texts';
 import { EtcdOpsError, issueTexts, joinTexts } from '@etcd-ops/core';
 import { natsCommand, type NatsReach } from './nats-command.ts';
 

@@ -1,10 +1,11 @@
 import { gzipSync } from 'node:zlib';
+import { PlanSeal } from '@etcd-ops/actions';
 import type { Bus, LiveRequest } from '@etcd-ops/bus';
-import { EtcdOpsError, loadKubernetes } from '@etcd-ops/core';
+import { EtcdOpsError } from '@etcd-ops/core';
+import { loadKubernetes } from '@etcd-ops/kubernetes/objects';
 import { noResponders } from '@etcd-ops/test-kit';
 import type { Reads } from '@etcd-ops/views';
 import { expect, test } from 'vitest';
-import { PlanSeal } from '@etcd-ops/actions';
 import { RemoteLive } from './remote-live.ts';
 
 const STATE = { state: 'live', revision: 7 };

@@ -1,5 +1,5 @@
 import type { SentWarnings } from '@etcd-ops/core';
-import { sentWarningsIn, type Language } from '@etcd-ops/messages';
+import { sentWarningsIn, type Language } from '@etcd-ops/texts';
 import type { FastifyInstance } from 'fastify';
 import { languageOf } from './problems.ts';
 

@@ -1,8 +1,8 @@
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
 import { describeError, readRecipients } from '@etcd-ops/core';
-import { scheduleProblems } from '@etcd-ops/schedules';
+import { scheduleProblems } from '@etcd-ops/service-kit/schedules';
 import { clusterOfBackup, NAMESPACE_LABEL, secretPath } from '@etcd-ops/service-kit';
-import { parseDuration } from '@etcd-ops/values';
+import { parseDuration } from '@etcd-ops/texts/parse';
 import type { EtcdBackup } from '../resources/etcd-backup.ts';
 import type { EtcdStore } from '../resources/etcd-store.ts';
 import { GROUP, type SecretValue } from '../resources/fields.ts';

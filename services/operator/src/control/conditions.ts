@@ -1,5 +1,5 @@
 import { failureOf, type Failure } from '@etcd-ops/bus';
-import { isKubernetesError } from '@etcd-ops/service-kit';
+import { isKubernetesError } from '@etcd-ops/kubernetes/api';
 import type { Condition } from '../resources/fields.ts';
 
 const MESSAGE_LENGTH_MAX = 2_000;

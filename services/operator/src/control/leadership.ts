@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
-import { isKubernetesError } from '@etcd-ops/service-kit';
+import { isKubernetesError } from '@etcd-ops/kubernetes/api';
 import type { LoopTools } from './loop-tools.ts';
 
 const NAME = 'etcd-ops-operator';

@@ -1,4 +1,5 @@
-import type { Clock, KubernetesApi, Logger } from '@etcd-ops/service-kit';
+import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
+import type { Clock, Logger } from '@etcd-ops/service-kit';
 
 /** What every loop of the operator needs. */
 export interface LoopTools {

@@ -1,4 +1,5 @@
-import { createLogger, type Clock, type KubernetesApi } from '@etcd-ops/service-kit';
+import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
+import { createLogger, type Clock } from '@etcd-ops/service-kit';
 import { expect, test } from 'vitest';
 import { BACKUPS } from '../resources/etcd-backup.ts';
 import { StatusWriter } from './status-writer.ts';

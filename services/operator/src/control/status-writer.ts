@@ -1,4 +1,5 @@
-import { cancelled, isKubernetesError } from '@etcd-ops/service-kit';
+import { isKubernetesError } from '@etcd-ops/kubernetes/api';
+import { cancelled } from '@etcd-ops/service-kit';
 import { pathOf, type Kind, type Resource } from '../resources/fields.ts';
 import type { LoopTools } from './loop-tools.ts';
 

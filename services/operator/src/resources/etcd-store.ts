@@ -1,4 +1,4 @@
-import { REMOTE_PROVIDER_NAMES } from '@etcd-ops/store-providers';
+import { REMOTE_PROVIDER_NAMES } from '@etcd-ops/core/providers';
 import { z } from 'zod';
 import {
   conditionColumn,

@@ -1,4 +1,4 @@
-import { GUARDED } from '@etcd-ops/core';
+import { GUARDED } from '@etcd-ops/kubernetes/rollback';
 import { z } from 'zod';
 import {
   conditionsSchema,

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { checkRestoredCluster } from '@etcd-ops/actions';
 import { isEtcdOpsError } from '@etcd-ops/core';
-import { isKubernetesError } from '@etcd-ops/service-kit';
+import { isKubernetesError } from '@etcd-ops/kubernetes/api';
 import { describeThrown, timeOf } from '../control/conditions.ts';
 import type { RESTORE_STEPS, TaskStatus } from '../resources/etcd-task.ts';
 import { planMoment, storeWaitingChanges } from '../tasks/moments.ts';

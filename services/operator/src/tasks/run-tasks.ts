@@ -1,6 +1,6 @@
-import { isEtcdOpsError } from '@etcd-ops/core';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { isKubernetesError } from '@etcd-ops/service-kit';
+import { isEtcdOpsError } from '@etcd-ops/core';
+import { isKubernetesError } from '@etcd-ops/kubernetes/api';
 import { conditionIn, describeThrown } from '../control/conditions.ts';
 import { nameOf } from '../control/resource-cache.ts';
 import { WorkQueue } from '../control/work-queue.ts';

@@ -1,5 +1,5 @@
 import type { RestoreTarget } from '@etcd-ops/core';
-import { parseMomentWord, TimeError, type MomentWord } from '@etcd-ops/values';
+import { parseMomentWord, TimeError, type MomentWord } from '@etcd-ops/texts/parse';
 import { usage } from './requested-keys.ts';
 
 /**

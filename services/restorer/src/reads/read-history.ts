@@ -1,15 +1,6 @@
 import type { HistoryRequest } from '@etcd-ops/bus';
-import {
-  chainTo,
-  keyHistory,
-  keyText,
-  makeScratch,
-  noBackup,
-  notedHistory,
-  resolveTime,
-  spanOf,
-  type NotedEntry,
-} from '@etcd-ops/core';
+import { keyHistory, keyText, makeScratch, noBackup, resolveTime, spanOf } from '@etcd-ops/core';
+import { chainTo, notedHistory, type NotedEntry } from '@etcd-ops/kubernetes/objects';
 import { openRepository, type ReadContext } from './read-context.ts';
 import { leaseField } from './read-keys.ts';
 import type { ListedPart, ReadPart } from './read-parts.ts';

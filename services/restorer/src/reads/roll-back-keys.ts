@@ -9,7 +9,7 @@ import {
   type RollbackResult,
 } from '@etcd-ops/actions';
 import type { RollbackRequest } from '@etcd-ops/bus';
-import { loadUndelete } from '@etcd-ops/core';
+import { loadUndelete } from '@etcd-ops/kubernetes/undelete';
 import { specOf } from '../accept-request.ts';
 import { audited } from './audited-change.ts';
 import { describeMoment, type ReadContext } from './read-context.ts';

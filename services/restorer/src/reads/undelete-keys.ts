@@ -16,8 +16,9 @@ import {
   type UndeleteResult,
 } from '@etcd-ops/actions';
 import type { Bus, UndeleteRequest } from '@etcd-ops/bus';
-import { loadUndelete } from '@etcd-ops/core';
-import { KubernetesApi, type Logger } from '@etcd-ops/service-kit';
+import { KubernetesApi } from '@etcd-ops/kubernetes/api';
+import { loadUndelete } from '@etcd-ops/kubernetes/undelete';
+import type { Logger } from '@etcd-ops/service-kit';
 import { specOf } from '../accept-request.ts';
 import { audited } from './audited-change.ts';
 import { kubeconfigOf, kubeTargetsOf } from './kube-targets.ts';

@@ -1,5 +1,5 @@
 import type { NotifiedEvent } from '@etcd-ops/bus';
-import type { Language } from '@etcd-ops/messages';
+import type { Language } from '@etcd-ops/texts';
 import type { ChatFormat } from './chat-formats.ts';
 
 /** A chat is read by people: beyond this many messages, events are only counted. */

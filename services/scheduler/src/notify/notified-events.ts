@@ -7,7 +7,7 @@ import {
   type NotifiedEvent,
   type TaskResult,
 } from '@etcd-ops/bus';
-import { deletionInWords, formatTime, shellLine, type Language, type LocalizedText } from '@etcd-ops/messages';
+import { deletionInWords, formatTime, shellLine, type Language, type LocalizedText } from '@etcd-ops/texts';
 import {
   alarmsOf,
   chainProofs,

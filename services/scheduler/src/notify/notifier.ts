@@ -12,7 +12,7 @@ import {
   type Notification,
 } from '@etcd-ops/bus';
 import { describeError } from '@etcd-ops/core';
-import type { Language } from '@etcd-ops/messages';
+import type { Language } from '@etcd-ops/texts';
 import { retry, retryDelayMs, type Clock, type Logger } from '@etcd-ops/service-kit';
 import type { SchedulerMetrics } from '../metrics.ts';
 import { channelsOf, type Channel } from './deliver.ts';

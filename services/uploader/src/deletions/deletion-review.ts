@@ -11,13 +11,12 @@ import {
   describeError,
   EtcdOpsError,
   isEtcdOpsError,
-  type ChangeSummary,
   type FinishedDelta,
   type ObjectStore,
   type Packing,
   type RowBlock,
-  type Summaries,
 } from '@etcd-ops/core';
+import type { ChangeSummary, Summaries } from '@etcd-ops/kubernetes/deletions';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { askCluster } from './cluster-past.ts';
 import { joinAlarms, noteUndeleted, raiseAlarms } from './raise-alarms.ts';

@@ -1,4 +1,5 @@
-import type { KeyEvent, KeyWrite, ObjectLocation, Summaries } from '@etcd-ops/core';
+import type { KeyEvent, KeyWrite, Summaries } from '@etcd-ops/kubernetes/deletions';
+import type { ObjectLocation } from '@etcd-ops/kubernetes/objects';
 import type { ClusterPast } from './cluster-past.ts';
 
 /** Requests for one delta. Beyond them, the keys of a folder are taken to be like those that were read. */

@@ -1,5 +1,5 @@
 import type { AlarmSettings, DeletionAlarm, DeletionWatch } from '@etcd-ops/bus';
-import type { ChangeSummary, ListedDeletion, Summaries, SummaryRemoval } from '@etcd-ops/core';
+import type { ChangeSummary, ListedDeletion, Summaries, SummaryRemoval } from '@etcd-ops/kubernetes/deletions';
 import type { ClusterPast } from './cluster-past.ts';
 
 /** Deletions below a prefix add up while they follow each other within this time, and for at most that long. */

@@ -1,5 +1,5 @@
 import type { DeletionWatch } from '@etcd-ops/bus';
-import type { ChangeSummary, KeyEvent, Summaries } from '@etcd-ops/core';
+import type { ChangeSummary, KeyEvent, Summaries } from '@etcd-ops/kubernetes/deletions';
 import { namespaceOfStandardObject } from './standard-objects.ts';
 
 /**

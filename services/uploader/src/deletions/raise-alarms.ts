@@ -6,10 +6,9 @@ import {
   isEtcdOpsError,
   keyText,
   readRetentionRecords,
-  type ChangeSummary,
   type ObjectStore,
-  type Summaries,
 } from '@etcd-ops/core';
+import type { ChangeSummary, Summaries } from '@etcd-ops/kubernetes/deletions';
 import type { Logger } from '@etcd-ops/service-kit';
 import type { Accident } from './find-accidents.ts';
 

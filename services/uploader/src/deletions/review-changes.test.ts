@@ -1,5 +1,6 @@
 import { ALARM_DEFAULTS, deletionWatchSchema, standingAlarms } from '@etcd-ops/bus';
-import { loadSummaries, LocalStore, readInventory, type ListedDeletion } from '@etcd-ops/core';
+import { LocalStore, readInventory } from '@etcd-ops/core';
+import { loadSummaries, type ListedDeletion } from '@etcd-ops/kubernetes/deletions';
 import { createLogger } from '@etcd-ops/service-kit';
 import { tempDir } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';

@@ -1,5 +1,12 @@
 import type { AlarmSettings, DeletionWatch } from '@etcd-ops/bus';
-import type { ChangeSummary, Clock, KeyEvent, ListedDeletion, Summaries, SummaryRemoval } from '@etcd-ops/core';
+import type { Clock } from '@etcd-ops/core';
+import type {
+  ChangeSummary,
+  KeyEvent,
+  ListedDeletion,
+  Summaries,
+  SummaryRemoval,
+} from '@etcd-ops/kubernetes/deletions';
 import type { ClusterPast } from './cluster-past.ts';
 import { confirmSuspects } from './confirm-suspects.ts';
 import { explainRemovals } from './explain-removals.ts';

@@ -4,7 +4,8 @@
  *
  *     review-cost.ts ENDPOINT FOLDER CLUSTER FIRST-LAST...
  */
-import { loadSummaries, LocalStore, openStoredDelta, readInventory, RowBlock, STORED_PLAIN } from '@etcd-ops/core';
+import { LocalStore, openStoredDelta, readInventory, RowBlock, STORED_PLAIN } from '@etcd-ops/core';
+import { loadSummaries } from '@etcd-ops/kubernetes/deletions';
 import { DeletionReview } from '../deletions/deletion-review.ts';
 import { World } from './world.ts';
 

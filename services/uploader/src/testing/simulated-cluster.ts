@@ -3,13 +3,12 @@ import {
   DeltaEncoder,
   deltaKey,
   encodeKeyValue,
-  loadSummaries,
   RowBlock,
   RowBlockBuilder,
-  type ChangeSummary,
   type KeyValue,
   type ObjectStore,
 } from '@etcd-ops/core';
+import { loadSummaries, type ChangeSummary } from '@etcd-ops/kubernetes/deletions';
 import type { ClusterPast } from '../deletions/cluster-past.ts';
 import type { Accident } from '../deletions/find-accidents.ts';
 import { EVENTS_MAX, reviewChanges, watchBefore, type ReviewContext } from '../deletions/review-changes.ts';

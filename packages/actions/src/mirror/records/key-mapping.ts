@@ -1,5 +1,5 @@
 import { EtcdOpsError, keyBytes, keyText, prefixRange } from '@etcd-ops/core';
-import { shellWord } from '@etcd-ops/messages';
+import { shellWord } from '@etcd-ops/texts';
 
 /** Everything below it belongs to mirrors: their checkpoints, orders and lease records. It is never copied, nor compared. */
 export const MIRRORS_PREFIX = '/etcd-ops/mirror/';

@@ -1,13 +1,7 @@
-import {
-  cancelled,
-  isDefaultAccount,
-  keyText,
-  loadPortable,
-  systemClock,
-  type JsonObject,
-  type LeftOutKey,
-} from '@etcd-ops/core';
-import { isKubernetesError } from '@etcd-ops/service-kit';
+import { cancelled, keyText, systemClock } from '@etcd-ops/core';
+import { isKubernetesError } from '@etcd-ops/kubernetes/api';
+import { isDefaultAccount, type JsonObject } from '@etcd-ops/kubernetes/objects';
+import { loadPortable, type LeftOutKey } from '@etcd-ops/kubernetes/undelete';
 import { assertWritable } from '../apply-undelete.ts';
 import { describeKey } from '../plan-undelete.ts';
 import type { UndeleteResult, VanishedKey } from '../undelete-result.ts';

@@ -1,5 +1,5 @@
 import type { PlanRequest, UndeleteDone, UndeleteSummary } from '@etcd-ops/http-api';
-import type { KubernetesApi } from '@etcd-ops/service-kit';
+import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
 import type { MomentPlace, Reads } from '@etcd-ops/views';
 import { LiveRefusal } from '../../live/live-refusal.ts';
 import { planOutdated } from '../confirm-plan.ts';

@@ -1,5 +1,6 @@
-import { EtcdOpsError, type JsonObject, type ObjectLocation } from '@etcd-ops/core';
-import { isKubernetesError, type KubernetesApi, type KubernetesError } from '@etcd-ops/service-kit';
+import { EtcdOpsError } from '@etcd-ops/core';
+import { isKubernetesError, type KubernetesApi, type KubernetesError } from '@etcd-ops/kubernetes/api';
+import type { JsonObject, ObjectLocation } from '@etcd-ops/kubernetes/objects';
 
 const AT_ONCE = 8;
 

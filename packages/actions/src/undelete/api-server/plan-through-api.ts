@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
+import { keyBytes } from '@etcd-ops/core';
+import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
+import { loadDeletions } from '@etcd-ops/kubernetes/deletions';
 import {
-  keyBytes,
-  loadDeletions,
   loadPortable,
   loadUndelete,
   type ClaimVolume,
@@ -9,8 +10,7 @@ import {
   type PortableObject,
   type ReadPastKey,
   type UndeleteOptions,
-} from '@etcd-ops/core';
-import type { KubernetesApi } from '@etcd-ops/service-kit';
+} from '@etcd-ops/kubernetes/undelete';
 import { describeGuards, describeKey, namesNotFound } from '../plan-undelete.ts';
 import { describePast, type Past } from '../read-past.ts';
 import { checkDestination } from '../relocate.ts';

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { loadKubernetes, type JsonObject, type JsonValue } from '@etcd-ops/core';
+import { loadKubernetes, type JsonObject, type JsonValue } from '@etcd-ops/kubernetes/objects';
 
 /** Whether an object that an API server has is what a manifest says, apart from what controllers add. */
 export async function isAsManifest(served: JsonObject, manifest: JsonObject): Promise<boolean> {

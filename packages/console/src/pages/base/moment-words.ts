@@ -1,5 +1,5 @@
-import { localize, type Language } from '@etcd-ops/messages';
-import { parseMomentWord, TimeError, withNewestRevision } from '@etcd-ops/values';
+import { localize, type Language } from '@etcd-ops/texts';
+import { parseMomentWord, TimeError, withNewestRevision } from '@etcd-ops/texts/parse';
 
 /** Meaning of a typed moment. */
 export type MomentWords =

@@ -1,5 +1,5 @@
 import type { Deleted, DeletedQuery, Timeline } from '@etcd-ops/http-api';
-import { deletionInWords, type Language } from '@etcd-ops/messages';
+import { deletionInWords, type Language } from '@etcd-ops/texts';
 import { keepPreviousData, useQuery, type UseQueryResult } from '@tanstack/react-query';
 import { ask, clusterPath } from '../base/api.ts';
 import { hrefOf } from '../base/place.ts';

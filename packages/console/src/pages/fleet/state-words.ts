@@ -1,5 +1,5 @@
 import type { ClusterState, FleetCluster } from '@etcd-ops/http-api';
-import { deletionInWords } from '@etcd-ops/messages';
+import { deletionInWords } from '@etcd-ops/texts';
 import { grouped } from '../base/grouped.ts';
 import type { Language } from '../base/preferences.ts';
 import { shortTime } from '../base/times.ts';

@@ -1,5 +1,5 @@
 import type { History } from '@etcd-ops/http-api';
-import { changeLine } from '@etcd-ops/messages';
+import { changeLine } from '@etcd-ops/texts';
 import type { ReactNode } from 'react';
 import { go, hrefOf, type ClusterPlace } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';

@@ -1,5 +1,5 @@
 import type { LiveValue, ShownValue } from '@etcd-ops/http-api';
-import { shellCommand } from '@etcd-ops/messages';
+import { shellCommand } from '@etcd-ops/texts';
 import { useQuery, type UseQueryResult } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 import { ask } from '../base/api.ts';

@@ -1,5 +1,5 @@
 import type { RestorePlan } from '@etcd-ops/http-api';
-import { shellCommand } from '@etcd-ops/messages';
+import { shellCommand } from '@etcd-ops/texts';
 import type { ReactNode } from 'react';
 import { CopyButton } from '../parts/copy-button.tsx';
 import { Icon } from '../parts/icon.tsx';

@@ -2,7 +2,7 @@ import type { RestorePlan } from '@etcd-ops/http-api';
 import type { ReactNode } from 'react';
 import { Failure, Waiting } from '../parts/failure.tsx';
 import { Icon } from '../parts/icon.tsx';
-import { shellCommand } from '@etcd-ops/messages';
+import { shellCommand } from '@etcd-ops/texts';
 import { StillRuns } from './after-restore.tsx';
 import type { HostStart } from './begin-on-hosts.ts';
 import type { HostRestores } from './host-restores.ts';

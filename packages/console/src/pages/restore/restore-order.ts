@@ -1,5 +1,5 @@
 import type { ClusterMember, HostRestoreOrder, Moment, RestoreOrder } from '@etcd-ops/http-api';
-import { dataDirWords } from '@etcd-ops/messages';
+import { dataDirWords } from '@etcd-ops/texts';
 
 /** `hosts`: the whole cluster, each member on its own host. */
 export type Wanted = 'all' | 'hosts' | 'one' | 'file';

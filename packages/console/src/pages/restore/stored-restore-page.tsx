@@ -7,7 +7,7 @@ import { useKept } from '../base/use-kept.ts';
 import { Field } from '../live/field.tsx';
 import { Failure, NothingRestorable, Waiting } from '../parts/failure.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
-import { shellCommand } from '@etcd-ops/messages';
+import { shellCommand } from '@etcd-ops/texts';
 import { StillRuns } from './after-restore.tsx';
 import { PlanFacts } from './plan-facts.tsx';
 import { Choice, Question, WhichMoment, WhoWatches } from './question.tsx';

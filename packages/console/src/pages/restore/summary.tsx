@@ -7,7 +7,7 @@ import { formatBytes } from '../base/sizes.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Prose } from '../parts/prose.tsx';
-import { shellCommand } from '@etcd-ops/messages';
+import { shellCommand } from '@etcd-ops/texts';
 import { StartCommands, StillRuns } from './after-restore.tsx';
 import { FileSum } from './file-sum.tsx';
 import { PlanFacts } from './plan-facts.tsx';

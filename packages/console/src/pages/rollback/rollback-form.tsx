@@ -5,7 +5,7 @@ import type {
   RollbackSummary,
   UndeleteDone,
 } from '@etcd-ops/http-api';
-import { shellCommand } from '@etcd-ops/messages';
+import { shellCommand } from '@etcd-ops/texts';
 import { useState, type FormEvent, type ReactNode } from 'react';
 import { ApiProblem } from '../base/api.ts';
 import { hrefOf, type ClusterPlace } from '../base/place.ts';

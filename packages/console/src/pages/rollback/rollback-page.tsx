@@ -6,7 +6,7 @@ import type {
   Selection,
   Timeline,
 } from '@etcd-ops/http-api';
-import { shellCommand } from '@etcd-ops/messages';
+import { shellCommand } from '@etcd-ops/texts';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 import { useRoleLimit } from '../access/use-role-limit.tsx';

@@ -1,5 +1,5 @@
 import type { Activity, Moment, Timeline } from '@etcd-ops/http-api';
-import { formatDuration } from '@etcd-ops/messages';
+import { formatDuration } from '@etcd-ops/texts';
 import { useState, type ReactNode } from 'react';
 import type { ClusterPlace } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';

@@ -21,7 +21,7 @@ import { Differences } from './differences.tsx';
 import { KindChoices, useKinds } from './kinds.tsx';
 import { OtherWays, useDestination } from './other-ways.tsx';
 import { useUndeleteTexts } from './undelete-texts.ts';
-import { shellCommand } from '@etcd-ops/messages';
+import { shellCommand } from '@etcd-ops/texts';
 
 interface UndeleteProps {
   place: ClusterPlace;

@@ -1,8 +1,8 @@
-import { skipFor } from '@etcd-ops/local-servers';
 import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
+import { skipFor } from '@etcd-ops/test-servers';
 import { describe, expect, test } from 'vitest';
 import type { Codec } from './codec.ts';
 import { compressStream, decompressStream } from './codec-stream.ts';

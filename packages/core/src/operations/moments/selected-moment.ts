@@ -1,17 +1,7 @@
 import { compareBytes } from '../../base/compare-bytes.ts';
 import type { KeyValue } from '../../formats/mvcc/key-value.ts';
 import type { Revision } from '../../formats/rows/revision.ts';
-import type { ObjectSelector } from '../../formats/kubernetes/select-objects.ts';
-import {
-  prefixRange,
-  type KeyRange,
-  type KeyRows,
-  type KeyVersion,
-  type Moment,
-  type MomentFacts,
-  type MomentKey,
-  type StoredMoment,
-} from './moment.ts';
+import type { KeyRange, KeyRows, KeyVersion, Moment, MomentFacts, MomentKey, StoredMoment } from './moment.ts';
 
 /** The keys that a reader wants. */
 export interface KeySelection {
@@ -19,14 +9,6 @@ export interface KeySelection {
   ranges: readonly KeyRange[];
   /** Filters the keys in the ranges; gets the key's bytes as latin1 text. Default: all are selected. */
   isSelected?: ((key: string) => boolean) | undefined;
-}
-
-/** The keys of selected Kubernetes objects. */
-export function selectionOfObjects(selector: ObjectSelector): KeySelection {
-  return {
-    ranges: selector.prefixes.map((prefix) => prefixRange(Buffer.from(prefix))),
-    isSelected: (key) => selector.select(key) !== undefined,
-  };
 }
 
 /** The range from the first selected key to the last one. */

@@ -1,5 +1,5 @@
 import { writeFile } from 'node:fs/promises';
-import { AzureServer } from '@etcd-ops/imitation-stores';
+import { AzureServer } from '@etcd-ops/test-servers';
 import { expect, test } from 'vitest';
 import { describeError } from '../../base/errors.ts';
 import { azureWorld } from '../testing/cloud-worlds.ts';

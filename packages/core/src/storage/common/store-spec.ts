@@ -1,13 +1,13 @@
 import { isAbsolute, join, resolve } from 'node:path';
+import { z } from 'zod';
 import {
   providerOf,
   REMOTE_PROVIDER_NAMES,
   REMOTE_PROVIDERS,
   schemeOf,
-  type RemoteProvider,
   type RemoteProviderName,
-} from '@etcd-ops/store-providers';
-import { z } from 'zod';
+} from '../providers/providers.ts';
+import type { RemoteProvider } from '../providers/remote-provider.ts';
 import { hasPossiblePort } from '../../base/endpoint-port.ts';
 import { lazily } from '../../base/lazily.ts';
 import { rule } from '../../base/schema-issues.ts';

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { Readable } from 'node:stream';
-import type { GcsServer } from '@etcd-ops/imitation-stores';
+import type { GcsServer } from '@etcd-ops/test-servers';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { gcsWorld, hurriedClock, type CloudWorld } from '../testing/cloud-worlds.ts';
 

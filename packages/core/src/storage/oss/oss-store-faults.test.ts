@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { OssServer, type OssAccount, type OssFault } from '@etcd-ops/imitation-stores';
+import { OssServer, type OssAccount, type OssFault } from '@etcd-ops/test-servers';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock, type Clock } from '../../base/clock.ts';
 import { describeError } from '../../base/errors.ts';

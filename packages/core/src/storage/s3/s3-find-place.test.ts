@@ -1,6 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { FOREIGN_ANSWERS } from '@etcd-ops/imitation-stores';
+import { FOREIGN_ANSWERS } from '@etcd-ops/test-servers';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { ACCOUNT, BUCKET, S3World } from '../testing/s3-world.ts';
 import { S3Bucket } from './s3-bucket.ts';

@@ -4,14 +4,8 @@ import { once } from 'node:events';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import {
-  skipFor,
-  eventually,
-  findVersitygw,
-  missingBinary,
-  startVersitygw,
-  type LocalS3Gateway,
-} from '@etcd-ops/local-servers';
+import { eventually, missingBinary } from '@etcd-ops/local-servers';
+import { skipFor, findVersitygw, startVersitygw, type LocalS3Gateway } from '@etcd-ops/test-servers';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { collect } from '../common/collect.ts';
 import { describeObjectStore } from '../testing/object-store-conformance.ts';

@@ -1,4 +1,4 @@
-import { FOREIGN_ANSWERS } from '@etcd-ops/imitation-stores';
+import { FOREIGN_ANSWERS } from '@etcd-ops/test-servers';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { collect } from '../common/collect.ts';
 import type { ObjectStore } from '../common/object-store.ts';

@@ -1,0 +1,3 @@
+export { Scratch } from '../formats/bolt/testing/scratch.ts';
+export { rowsOfHistory, writeModelStore, type ModelRow, type Operation } from '../formats/mvcc/testing/model-store.ts';
+export { TestRepository } from '../operations/restore/testing/repository-of.ts';

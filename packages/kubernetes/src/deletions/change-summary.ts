@@ -1,0 +1,63 @@
+import type { Revision } from '@etcd-ops/core';
+import type { RevisionTime } from './deletion-types.ts';
+import type { ObjectLife } from './object-life.ts';
+
+/** What a write says about the life of its key. It has no part of the value but the uids of an object and its owners, and the name of its release. */
+export interface KeyWrite {
+  created: Revision;
+  /** 0n also for a lease that outlived the key: it was not the cause. */
+  lease: bigint;
+  /** Undefined for plain keys and encrypted objects. */
+  lifecycle?: ObjectLife | undefined;
+}
+
+/** A tombstone, or a write that explains one. Keys are latin1 text. */
+export interface KeyEvent {
+  revision: Revision;
+  key: string;
+  /** Undefined: a tombstone. */
+  write?: KeyWrite | undefined;
+  /** Size of the value of an encrypted namespace or definition. Not stored. */
+  hiddenBytes?: number | undefined;
+}
+
+/** What the revisions from `first` to `last` say about deletions. */
+export interface ChangeSummary {
+  first: Revision;
+  last: Revision;
+  /** A write may be older than `first`. */
+  events: KeyEvent[];
+  /** Tombstones that a scanner kept out of `events`, because new keys of their folder make up for them. They are stored as events. */
+  ofQueues?: KeyEvent[] | undefined;
+  /** When the revisions of tombstones and deletionTimestamps were seen. */
+  times: Map<Revision, RevisionTime>;
+  /** The keys that were created, `CREATION_BYTES` each. */
+  creations: Buffer;
+  /** Prefixes below which API servers keep their objects. */
+  registries: string[];
+  /** Beyond a scanner's limit: for a tombstone in `events`, the number of those after it that were left out. Such a summary is not stored. */
+  omitted?: ReadonlyMap<string, number> | undefined;
+}
+
+/** The two halves of a `KeyHash`, and the low 32 bits of the revision: u32 each. */
+export const CREATION_BYTES = 12;
+
+export function isEmptySummary({ events, creations }: ChangeSummary): boolean {
+  return events.length === 0 && creations.length === 0;
+}
+
+/** @param summaries In order. */
+export function joinSummaries(summaries: readonly ChangeSummary[]): ChangeSummary {
+  return {
+    first: summaries[0]!.first,
+    last: summaries.at(-1)!.last,
+    events: summaries.flatMap(({ events }) => events),
+    times: new Map(summaries.flatMap(({ times }) => [...times])),
+    creations: Buffer.concat(summaries.map(({ creations }) => creations)),
+    registries: [...new Set(summaries.flatMap(({ registries }) => registries))],
+  };
+}
+
+export function emptySummary(first: Revision, last: Revision): ChangeSummary {
+  return { first, last, events: [], times: new Map(), creations: Buffer.alloc(0), registries: [] };
+}

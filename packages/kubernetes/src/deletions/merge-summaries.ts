@@ -1,0 +1,51 @@
+import { outermostSummaries, type ObjectStore, type OpenDeltaOptions, type SummaryEntry } from '@etcd-ops/core';
+import { joinSummaries, type ChangeSummary } from './change-summary.ts';
+import { isUnusable, type Span } from './read-changes.ts';
+import { putSummary, readSummary, type PutSummaryOptions } from './stored-summaries.ts';
+
+/** Stored size of the summaries that become one. Larger ones would cost a reader more than they save. */
+const JOINED_BYTES_MAX = 4 * 1024 * 1024;
+
+/**
+ * Joins the neighbouring summaries that end within the revisions of a merged delta. Retention then removes them.
+ * @returns the number of new summaries.
+ * @throws EtcdOpsError IDENTITY_MISSING, STORE_FAILED, CANCELLED.
+ */
+export async function mergeSummaries(
+  store: ObjectStore,
+  all: readonly SummaryEntry[] | undefined,
+  options: Span & PutSummaryOptions & OpenDeltaOptions,
+): Promise<number> {
+  const { first, last, timeline, recipients } = options;
+  const within = outermostSummaries(all, timeline).filter(
+    (entry) => first <= entry.last && entry.last <= last && (recipients !== undefined || !entry.isEncrypted),
+  );
+  let created = 0;
+  for (const run of runsOf(within).filter(({ length }) => length > 1)) {
+    const summaries: ChangeSummary[] = [];
+    try {
+      for (const entry of run) summaries.push(await readSummary(store, entry, options));
+    } catch (error) {
+      if (isUnusable(error)) continue;
+      throw error;
+    }
+    await putSummary(store, joinSummaries(summaries), options);
+    created++;
+  }
+  return created;
+}
+
+function runsOf(entries: readonly SummaryEntry[]): SummaryEntry[][] {
+  const runs: SummaryEntry[][] = [];
+  let bytes = 0;
+  for (const entry of entries) {
+    const run = runs.at(-1);
+    bytes += entry.bytes;
+    if (run !== undefined && entry.first <= run.at(-1)!.last + 1 && bytes <= JOINED_BYTES_MAX) run.push(entry);
+    else {
+      runs.push([entry]);
+      bytes = entry.bytes;
+    }
+  }
+  return runs;
+}

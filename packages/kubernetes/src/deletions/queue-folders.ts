@@ -1,0 +1,50 @@
+import { KeyHash, type KeySpan } from '@etcd-ops/core';
+
+const SLASH = 0x2f;
+/** A creation makes up for a deletion only while it is among the last so many, so filling a folder and then emptying it is no queue. */
+const AHEAD_MAX = 100;
+/** A folder is a queue once so many of its deletions were made up for. */
+const MATCHED_MIN = 200;
+const FOLDERS_MAX = 1_000;
+
+interface Folder {
+  /** Creations that no deletion has used up. */
+  ahead: number;
+  matched: number;
+}
+
+/** Recognises the folders in which keys are created as fast as they are deleted. Makes no string of a key. */
+export class QueueFolders {
+  readonly #hash = new KeyHash();
+  readonly #folders = new Map<number, Folder>();
+
+  created(data: Uint8Array, key: KeySpan): void {
+    const id = this.#idOf(data, key);
+    if (id === undefined) return;
+    const folder = this.#folders.get(id);
+    if (folder !== undefined) folder.ahead = Math.min(folder.ahead + 1, AHEAD_MAX);
+    else if (this.#folders.size < FOLDERS_MAX) this.#folders.set(id, { ahead: 1, matched: 0 });
+  }
+
+  /** Returns whether the key was in a queue, and a creation makes up for it. */
+  deleted(data: Uint8Array, key: KeySpan): boolean {
+    const id = this.#folders.size === 0 ? undefined : this.#idOf(data, key);
+    const folder = id === undefined ? undefined : this.#folders.get(id);
+    if (folder === undefined || folder.ahead === 0) return false;
+    folder.ahead--;
+    return ++folder.matched > MATCHED_MIN;
+  }
+
+  clear(): void {
+    this.#folders.clear();
+  }
+
+  /** Has 30 bits, which V8 keeps without an allocation. Undefined for a key without a folder. */
+  #idOf(data: Uint8Array, { start, end }: KeySpan): number | undefined {
+    let last = end - 1;
+    while (last >= start && data[last] !== SLASH) last--;
+    if (last < start) return undefined;
+    this.#hash.update(data, start, last);
+    return this.#hash.low >>> 2;
+  }
+}

@@ -1,0 +1,182 @@
+import {
+  asDamageOf,
+  chooseDeltas,
+  DeltaCoverage,
+  EtcdOpsError,
+  isEtcdOpsError,
+  openStoredDelta,
+  outermostSummaries,
+  Yielder,
+  type DeltaEntry,
+  type DeltaReader,
+  type ObjectStore,
+  type OpenDeltaOptions,
+  type Revision,
+  type SummaryEntry,
+  type TimelineInventory,
+} from '@etcd-ops/core';
+import { ChangeScanner } from './change-scanner.ts';
+import type { ChangeSummary } from './change-summary.ts';
+import { readSummary } from './stored-summaries.ts';
+
+/** Objects that are fetched ahead of their use. */
+const AHEAD = 16;
+/** Smaller deltas are fetched with one request. */
+const WHOLE_BYTES_MAX = 2 * 1024 * 1024;
+/** About 400 MB of memory. */
+const EVENTS_MAX = 1_000_000;
+
+/** The revisions from `first` to `last`. */
+export interface Span {
+  first: Revision;
+  last: Revision;
+}
+
+/** Revisions whose deletions are unknown. */
+export interface UnreadSpan extends Span {
+  /** The delta that cannot be read; absent: no delta has them. */
+  damaged?: string;
+}
+
+export interface ReadChangesOptions extends OpenDeltaOptions {
+  timeline: TimelineInventory;
+  /** Where these cover a revision, its delta is not read. */
+  summaries: readonly SummaryEntry[] | undefined;
+  onBytes?: ((done: number, total: number) => void) | undefined;
+}
+
+export interface ReadChanges {
+  /** In order; they may begin before the span and end after it. */
+  summaries: ChangeSummary[];
+  unread: UnreadSpan[];
+  /** Stored size of the deltas that had to be read. */
+  deltaBytes: number;
+}
+
+/**
+ * Reads what a span of revisions says about deletions: from summaries, and from the deltas where one is missing or damaged. Reads no full.
+ * @throws EtcdOpsError IDENTITY_MISSING, LIMIT_EXCEEDED, STORE_FAILED, CANCELLED.
+ */
+export async function readChanges(store: ObjectStore, span: Span, options: ReadChangesOptions): Promise<ReadChanges> {
+  const { timeline, onBytes } = options;
+  const summaries: ChangeSummary[] = [];
+  let events = 0;
+  const add = (summary: ChangeSummary): void => {
+    if ((events += summary.events.length) > EVENTS_MAX) throw tooMany();
+    summaries.push(summary);
+  };
+  const entries = outermostSummaries(options.summaries, timeline.timeline).filter((one) => overlaps(one, span));
+  for await (const { result } of ahead(entries, (entry) => readSummary(store, entry, options))) {
+    if (result.status === 'fulfilled') add(result.value);
+    else if (!isUnusable(result.reason)) throw result.reason;
+  }
+  const runs = new DeltaCoverage(timeline.deltas).runs.map(({ from, to }) => ({ first: from, last: to }));
+  const open = without(span, summaries);
+  const unread: UnreadSpan[] = open.flatMap((one) => without(one, runs));
+  const parts = open.flatMap((one) => runs.flatMap((run) => partsOf(timeline.deltas, one, run)));
+  const deltaBytes = parts.reduce((sum, { delta }) => sum + delta.bytes, 0);
+  const scanner = new ChangeScanner({ remembers: true });
+  const openPart = ({ delta }: Part): Promise<DeltaReader> =>
+    openStoredDelta(store, delta, { ...options, isWhole: delta.bytes <= WHOLE_BYTES_MAX });
+  let bytesDone = 0;
+  for await (const { item: part, result } of ahead(parts, openPart)) {
+    const { first, last, delta } = part;
+    try {
+      if (result.status === 'rejected') throw result.reason;
+      add(await scanPart(result.value, part, { scanner, signal: options.signal }));
+    } catch (error) {
+      if (!isUnusable(asDamageOf(delta.key, error))) throw error;
+      scanner.take(first, last, []);
+      unread.push({ first, last, damaged: delta.key });
+    }
+    onBytes?.((bytesDone += delta.bytes), deltaBytes);
+  }
+  return { summaries: summaries.toSorted(byFirst), unread: unread.toSorted(byFirst), deltaBytes };
+}
+
+interface Part extends Span {
+  delta: DeltaEntry;
+  /** When the revision before the delta was seen; 0 if unknown. */
+  beforeMs: number;
+}
+
+function partsOf(deltas: readonly DeltaEntry[], span: Span, run: Span): Part[] {
+  if (!overlaps(span, run)) return [];
+  const [first, last] = [Math.max(span.first, run.first), Math.min(span.last, run.last)];
+  const chosen = chooseDeltas(deltas, first - 1, last) ?? [];
+  return chosen.map((delta, index) => {
+    const before = chosen[index - 1] ?? deltas.findLast((one) => one.last < delta.first);
+    return {
+      delta,
+      first: Math.max(first, (chosen[index - 1]?.last ?? 0) + 1),
+      last: Math.min(last, delta.last),
+      beforeMs: before?.lastObservedMs ?? 0,
+    };
+  });
+}
+
+async function scanPart(
+  reader: DeltaReader,
+  { delta, first, last, beforeMs }: Part,
+  { scanner, signal }: { scanner: ChangeScanner; signal: AbortSignal | undefined },
+): Promise<ChangeSummary> {
+  const yielder = new Yielder({ signal });
+  for await (const block of reader.rowBlocks({ fromRevision: first, toRevision: last, signal })) {
+    scanner.add(block, block.firstRowAbove(first - 1), block.firstRowAbove(last));
+    await yielder.tick(block.bytes.length);
+  }
+  return scanner.take(first, last, [{ revision: delta.first - 1, observedMs: beforeMs }, ...(await reader.times())]);
+}
+
+/** Yields the outcome of `read` for each item in order, and starts the next ones meanwhile. */
+async function* ahead<Item, Value>(
+  items: readonly Item[],
+  read: (item: Item) => Promise<Value>,
+): AsyncGenerator<{ item: Item; result: PromiseSettledResult<Value> }> {
+  const start = (item: Item) => Promise.allSettled([read(item)]);
+  const running = items.slice(0, AHEAD).map(start);
+  try {
+    for (const [index, item] of items.entries()) {
+      const [result] = await running.shift()!;
+      if (index + AHEAD < items.length) running.push(start(items[index + AHEAD]!));
+      yield { item, result };
+    }
+  } finally {
+    await Promise.all(running);
+  }
+}
+
+/** @param others By their first revision. */
+function without({ first, last }: Span, others: readonly Span[]): Span[] {
+  const rest: Span[] = [];
+  let next = first;
+  for (const other of others) {
+    if (other.first > last) break;
+    if (other.first > next) rest.push({ first: next, last: other.first - 1 });
+    next = Math.max(next, other.last + 1);
+  }
+  return next > last ? rest : [...rest, { first: next, last }];
+}
+
+function overlaps(left: Span, right: Span): boolean {
+  return left.first <= right.last && right.first <= left.last;
+}
+
+function byFirst(left: Span, right: Span): number {
+  return left.first - right.first;
+}
+
+/** Retention may remove an object between the listing and its read. */
+export function isUnusable(error: unknown): boolean {
+  return isEtcdOpsError(error) && ['DELTA_DAMAGED', 'OBJECT_DAMAGED', 'STORE_NOT_FOUND'].includes(error.code);
+}
+
+function tooMany(): EtcdOpsError {
+  return new EtcdOpsError('LIMIT_EXCEEDED', {
+    message: {
+      en: `More than ${EVENTS_MAX} keys were removed in this time`,
+      zh: `这段时间内被删除的 key 超过 ${EVENTS_MAX} 个`,
+    },
+    remedy: { en: 'Name a shorter time with --since.', zh: '请用 --since 指定更短的时间。' },
+  });
+}

@@ -1,0 +1,111 @@
+import { EtcdOpsError, KeyHash, KeyTable, type Inventory, type ObjectStore, type Revision } from '@etcd-ops/core';
+import { selectObjects } from '../objects/select-objects.ts';
+import { settleRegistries } from '../undelete/find-registries.ts';
+import { selectPast, type PastWords } from '../undelete/past-selection.ts';
+import { BackupHistory } from './backup-history.ts';
+import type { BeforeDelete, BeforeDeleteOptions, WantedDeletion } from './before-delete.ts';
+import { scopeOf } from './deletion-scope.ts';
+import type { Deletion, HistoryRow, HistorySegment } from './deletion-types.ts';
+import { findDeletions, type FindOptions } from './find-deletions.ts';
+import { noDeletion } from './no-deletion.ts';
+
+/** Implements `findBeforeDelete`. */
+export async function findRestorePoint(
+  store: ObjectStore,
+  inventory: Inventory,
+  { key, prefix, namespace, objects, timeline }: WantedDeletion,
+  options: BeforeDeleteOptions,
+): Promise<BeforeDelete> {
+  const words: Partial<PastWords> = {
+    keys: key === undefined ? undefined : [key],
+    prefix,
+    namespaces: namespace === undefined ? undefined : [namespace],
+    ...objects,
+  };
+  await using history = new BackupHistory(store, inventory, { ...options, timeline });
+  const registryPrefixes = await settleRegistries(words, () => history.registries());
+  const selected = selectPast({ ...words, registryPrefixes }, { selectObjects });
+  if (selected === undefined || [key, prefix, namespace].includes('')) {
+    throw new EtcdOpsError('USAGE', {
+      message: {
+        en: 'One key, prefix or namespace, of one byte or more, must be named',
+        zh: '必须指定一个非空的 key、前缀或命名空间',
+      },
+    });
+  }
+  const scope = scopeOf(selected);
+  const counted: { segment: HistorySegment; counts: KeyCounts }[] = [];
+  const creations: Revision[] = [];
+  const observe: FindOptions['observe'] = (segment) => {
+    if (scope.isNamed) {
+      return {
+        onChange: (row) => {
+          if (row.isTombstone || scope.targetOf(row.key) === undefined) return;
+          if (row.put().createRevision === row.revision) creations.push(row.revision);
+        },
+      };
+    }
+    const counts = new KeyCounts();
+    counted.push({ segment, counts });
+    return { onLife: (row) => void (scope.targetOf(row.key) !== undefined && counts.add(row)) };
+  };
+  const found = [...(await findDeletions(history, scope, { observe })).values()].map(({ newest }) => newest);
+  if (found.length === 0) throw noDeletion(words, inventory, history.timeline.timeline);
+  const revision = commonRevision(found);
+  const lastRevision = Math.max(...found.map((one) => one.lastRevision));
+  const countAt = (wanted: Revision, inSegmentOf: Revision): number =>
+    (counted.find(({ segment }) => segment.after < inSegmentOf) ?? counted.at(-1))?.counts.at(wanted) ?? 0;
+  const [recreatedAt] = creations.filter((one) => one > lastRevision).toSorted((left, right) => left - right);
+  return {
+    ...(key === undefined ? {} : { key }),
+    ...(prefix === undefined ? {} : { prefix }),
+    ...(namespace === undefined ? {} : { namespace }),
+    timeline: history.timeline.timeline,
+    revision,
+    objectKey: history.objectKeyOf(revision + 1),
+    ...(recreatedAt === undefined ? {} : { recreatedAt }),
+    ...(scope.isNamed
+      ? {}
+      : { keysBefore: countAt(revision, revision + 1), keysAfter: countAt(lastRevision, lastRevision) }),
+  };
+}
+
+/** @throws EtcdOpsError USAGE when the selected objects went in several deletions: no single state is the one before each. */
+function commonRevision(deletions: readonly Deletion[]): Revision {
+  const revisions = [...new Set(deletions.map(({ revision }) => revision))].toSorted((left, right) => left - right);
+  if (revisions.length === 1) return revisions[0]!;
+  throw new EtcdOpsError('USAGE', {
+    message: {
+      en: `The selected objects went in ${revisions.length} deletions, after the revisions ${revisions.join(', ')}`,
+      zh: `所选对象分 ${revisions.length} 次被删除，分别在 revision ${revisions.join('、')} 之后`,
+    },
+    remedy: {
+      en: 'Select one object or namespace at a time, or name one of these revisions with --revision.',
+      zh: '请每次只选择一个对象或命名空间，或用 --revision 指定其中一个 revision。',
+    },
+  });
+}
+
+/** Counts existing keys, revision by revision. Memory: 30 bytes for each key, and 16 for each row that changes their number. */
+class KeyCounts {
+  readonly #states = new KeyTable();
+  readonly #hash = new KeyHash();
+  readonly #revisions: Revision[] = [];
+  readonly #counts: number[] = [];
+
+  /** Revisions must ascend. */
+  add({ key, revision, isTombstone }: HistoryRow): void {
+    this.#hash.update(Buffer.from(key, 'latin1'), 0, key.length);
+    const slot = this.#states.find(this.#hash);
+    const existed = slot !== -1 && this.#states.value(slot) === 1;
+    if (slot === -1) this.#states.insert(this.#hash, isTombstone ? 0 : 1);
+    else this.#states.set(slot, isTombstone ? 0 : 1);
+    if (existed !== isTombstone) return;
+    this.#revisions.push(revision);
+    this.#counts.push((this.#counts.at(-1) ?? 0) + (isTombstone ? -1 : 1));
+  }
+
+  at(revision: Revision): number {
+    return this.#counts[this.#revisions.findLastIndex((one) => one <= revision)] ?? 0;
+  }
+}

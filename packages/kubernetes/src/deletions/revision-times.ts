@@ -1,0 +1,84 @@
+import {
+  isEtcdOpsError,
+  openStoredDelta,
+  reachedMsOf,
+  type DeltaEntry,
+  type ObjectStore,
+  type ObservedTime,
+  type OpenDeltaOptions,
+  type Revision,
+  type TimelineInventory,
+} from '@etcd-ops/core';
+import type { RevisionTime } from './deletion-types.ts';
+
+/** Removals that follow each other within this time are one deletion: a loop or a tool is quicker, a person at a prompt slower. */
+export const DELETION_GAP_MS = 2_500;
+const CAUGHT_UP_MIN = 20;
+
+/** A restore goes around a damaged delta, so its times and lease records are merely unknown. */
+export async function unlessDamaged<Item>(read: () => Promise<readonly Item[]>): Promise<readonly Item[]> {
+  try {
+    return await read();
+  } catch (error) {
+    if (isEtcdOpsError(error) && ['DELTA_DAMAGED', 'OBJECT_DAMAGED', 'STORE_NOT_FOUND'].includes(error.code)) return [];
+    throw error;
+  }
+}
+
+/** @param times Those of a delta, after the last one that is known before it. */
+export function timeAmong(times: readonly ObservedTime[], revision: Revision): RevisionTime | undefined {
+  let [low, high] = [1, times.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (times[middle]!.revision < revision) low = middle + 1;
+    else high = middle;
+  }
+  const [before, seen] = [times[low - 1], times[low]];
+  if (before === undefined || seen === undefined) return undefined;
+  // Several revisions that are first seen together after a pause may have been caught up with, as after a restart of the watcher. A
+  // few are also how a quick loop begins.
+  const count = seen.revision - before.revision;
+  const isClose = count === 1 || seen.observedMs - before.observedMs <= DELETION_GAP_MS;
+  return {
+    ms: seen.observedMs,
+    isClose,
+    earliestMs: isClose || count < CAUGHT_UP_MIN ? seen.observedMs : before.observedMs,
+  };
+}
+
+/** Looks up when revisions were reached. Neighbouring revisions cost one read. */
+export class RevisionTimes {
+  readonly #store: ObjectStore;
+  readonly #timeline: TimelineInventory;
+  readonly #options: OpenDeltaOptions;
+  #last: { delta: DeltaEntry; times: readonly ObservedTime[] } | undefined;
+
+  constructor(store: ObjectStore, timeline: TimelineInventory, options: OpenDeltaOptions) {
+    this.#store = store;
+    this.#timeline = timeline;
+    this.#options = options;
+  }
+
+  async of(revision: Revision): Promise<RevisionTime | undefined> {
+    return timeAmong(await this.#timesAround(revision), revision) ?? this.#timeOfFull(revision);
+  }
+
+  /** Returns the times in the delta of the revision, after the last one that is known before that delta. */
+  async #timesAround(revision: Revision): Promise<readonly ObservedTime[]> {
+    const has = ({ first, last }: DeltaEntry): boolean => first <= revision && revision <= last;
+    if (this.#last !== undefined && has(this.#last.delta)) return this.#last.times;
+    const { deltas } = this.#timeline;
+    const delta = deltas.findLast(has);
+    if (delta === undefined) return [];
+    const own = await unlessDamaged(async () => (await openStoredDelta(this.#store, delta, this.#options)).times());
+    const observedMs = deltas.findLast(({ last }) => last < delta.first)?.lastObservedMs ?? 0;
+    this.#last = { delta, times: [{ revision: delta.first - 1, observedMs }, ...own] };
+    return this.#last.times;
+  }
+
+  #timeOfFull(revision: Revision): RevisionTime | undefined {
+    const full = this.#timeline.fulls.find((one) => one.revision >= revision);
+    const ms = full === undefined ? 0 : reachedMsOf(full);
+    return ms > 0 ? { ms, isClose: false } : undefined;
+  }
+}

@@ -1,0 +1,114 @@
+import {
+  asDamageOf,
+  chains,
+  chooseDeltas,
+  keyMatcher,
+  REVISION_KEY_BYTES,
+  scanKeyValue,
+  TOMBSTONE_KEY_BYTES,
+  UserKey,
+  Yielder,
+  type DeltaEntry,
+  type FullEntry,
+  type KeyRange,
+  type Revision,
+  type RowBlock,
+  type TimelineInventory,
+} from '@etcd-ops/core';
+import type { HistorySegment, VisitRow } from './deletion-types.ts';
+
+/** Revisions above `after` up to `to`: those of deltas above a full, or without deltas those in the full itself. */
+export interface SegmentPlan {
+  full: FullEntry;
+  deltas: readonly DeltaEntry[];
+  after: Revision;
+  to: Revision;
+}
+
+/** Divides the revisions whose predecessor can be restored, newest first. Prefers deltas, which are smaller than fulls. */
+export function planSegments(timeline: TimelineInventory): SegmentPlan[] {
+  const all = chains(timeline);
+  const endBelow = (limit: Revision): Revision => Math.max(0, ...all.map(({ to }) => (to < limit ? to : 0)));
+  const plans: SegmentPlan[] = [];
+  for (let top = endBelow(Infinity); top > 1;) {
+    const to = top;
+    const below = all.findLast((chain) => chain.full.revision < to && to <= chain.to);
+    const [around] = all
+      .filter(({ from, full }) => from < to && to <= full.revision)
+      .toSorted((a, b) => a.from - b.from);
+    if (below !== undefined) {
+      top = below.full.revision;
+      plans.push({ full: below.full, deltas: chooseDeltas(timeline.deltas, top, to) ?? [], after: top, to });
+    } else if (around !== undefined) {
+      top = Math.max(around.from, endBelow(to));
+      plans.push({ full: around.full, deltas: [], after: top, to });
+    } else top = endBelow(to);
+  }
+  return plans;
+}
+
+type Blocks = AsyncIterable<RowBlock> | Iterable<RowBlock>;
+
+export interface SegmentReader {
+  fullRows(full: FullEntry, after: Revision): Promise<Blocks>;
+  deltaRows(delta: DeltaEntry, after: Revision, to: Revision): Promise<Blocks>;
+  signal: AbortSignal | undefined;
+}
+
+export function storedSegment({ full, deltas, after, to }: SegmentPlan, reader: SegmentReader): HistorySegment {
+  const read = async (from: Revision, range: KeyRange, visit: VisitRow): Promise<void> => {
+    let reached = from;
+    const scan = async (objectKey: string, last: Revision, open: () => Promise<Blocks>): Promise<void> => {
+      if (last <= reached) return;
+      try {
+        await visitRows(await open(), { range, after: reached, to: last, signal: reader.signal }, visit);
+      } catch (error) {
+        throw asDamageOf(objectKey, error);
+      }
+      reached = last;
+    };
+    await scan(full.key, Math.min(full.revision, to), () => reader.fullRows(full, reached));
+    for (const delta of deltas) {
+      const last = Math.min(delta.last, to);
+      await scan(delta.key, last, () => reader.deltaRows(delta, reached, last));
+    }
+  };
+  return {
+    after,
+    to,
+    changes: (range, visit) => read(after, range, visit),
+    lives: (range, _keys, visit) => read(0, range, visit),
+  };
+}
+
+interface RowSpan {
+  range: KeyRange;
+  after: Revision;
+  to: Revision;
+  signal: AbortSignal | undefined;
+}
+
+export async function visitRows(blocks: Blocks, { range, after, to, signal }: RowSpan, visit: VisitRow): Promise<void> {
+  const matches = keyMatcher(range);
+  const key = new UserKey();
+  const yielder = new Yielder({ signal });
+  for await (const block of blocks) {
+    const { data, offsets } = block;
+    const last = block.firstRowAbove(to);
+    for (let row = block.firstRowAbove(after); row < last; row++) {
+      const isTombstone = block.isTombstone(row);
+      const start = offsets[row]! + (isTombstone ? TOMBSTONE_KEY_BYTES : REVISION_KEY_BYTES);
+      const end = offsets[row + 1]!;
+      key.find(data, start, end);
+      if (!matches(data, key.start, key.end)) continue;
+      visit({
+        revision: block.main(row),
+        key: data.toString('latin1', key.start, key.end),
+        isTombstone,
+        put: () => scanKeyValue(data.subarray(start, end)),
+      });
+    }
+    if (last < block.rowCount) return;
+    await yielder.tick(block.bytes.length);
+  }
+}

@@ -1,0 +1,76 @@
+import { isCbor } from '../objects/cbor.ts';
+import { decryptValue, encryptValue, type EncryptionKey } from './ciphers.ts';
+import type { ObjectLocation } from '../objects/object-key.ts';
+import { resourceNamed } from '../objects/resources.ts';
+
+/** One provider's way to store a value. Only the API server can reach a KMS plugin. */
+export type Transformer = EncryptionKey | 'plain' | 'kms';
+
+/** An entry of `resources` in an EncryptionConfiguration, with one transformer for each key. The first one writes. */
+export interface EncryptionRule {
+  resources: readonly string[];
+  transformers: readonly Transformer[];
+}
+
+export interface Decrypted {
+  plain: Buffer;
+  key: EncryptionKey;
+}
+
+/** How protobuf and JSON of an API server begin. */
+const PLAIN_STARTS = ['k8s\0', '{"'].map((start) => Buffer.from(start));
+
+/** The keys of API servers. The first file is their current one; later files add retired keys, for reading. */
+export class EncryptionConfig {
+  /** One instance for equal keys, so that they can be compared by identity. */
+  readonly #keys = new Map<string, EncryptionKey>();
+  readonly #writers = new Map<string, Transformer>();
+
+  constructor(files: readonly (readonly EncryptionRule[])[]) {
+    for (const [index, rules] of files.entries()) {
+      for (const { resources, transformers } of rules) {
+        const [writer = 'plain'] = transformers.map((one) => this.#intern(one));
+        if (index > 0) continue;
+        const names = resources.map((name) => (name.includes('.') ? name : `${name}.`));
+        for (const name of names) if (!this.#writers.has(name)) this.#writers.set(name, writer);
+      }
+    }
+  }
+
+  #intern(transformer: Transformer): Transformer {
+    if (typeof transformer === 'string') return transformer;
+    const id = `${transformer.provider}:${transformer.secret.toString('hex')}:${transformer.name}`;
+    if (!this.#keys.has(id)) this.#keys.set(id, transformer);
+    return this.#keys.get(id)!;
+  }
+
+  /** Returns how new objects of a kind are stored. Source: transformerFromOverrides in k8s.io/apiserver, encryptionconfig/config.go. */
+  writerOf({ plural, group, kind }: Pick<ObjectLocation, 'plural' | 'group' | 'kind'>): Transformer {
+    const groups = (kind === undefined ? undefined : resourceNamed(plural)?.groups) ?? [group];
+    const names = [...groups.map((one) => `${plural}.${one}`), ...groups.map((one) => `*.${one}`), '*.*'];
+    return names.map((name) => this.#writers.get(name)).find((writer) => writer !== undefined) ?? 'plain';
+  }
+
+  /** Returns undefined for a value that is not encrypted, or that none of the keys decrypts. */
+  decrypt(path: Uint8Array, value: Uint8Array): Decrypted | undefined {
+    for (const key of this.#keys.values()) {
+      const plain = decryptValue(key, path, value);
+      // aescbc has no checksum: one wrong secret in 256 gives valid padding.
+      if (plain !== undefined && looksLikeObject(plain)) return { plain, key };
+    }
+    return undefined;
+  }
+
+  /** Like {@link decrypt}, for callers that need only the bytes. */
+  open(path: Uint8Array, value: Uint8Array): Buffer | undefined {
+    return this.decrypt(path, value)?.plain;
+  }
+
+  encrypt(key: EncryptionKey, path: Uint8Array, plain: Uint8Array): Buffer {
+    return encryptValue(key, path, plain);
+  }
+}
+
+function looksLikeObject(plain: Buffer): boolean {
+  return isCbor(plain) || PLAIN_STARTS.some((start) => start.equals(plain.subarray(0, start.length)));
+}

@@ -1,0 +1,1 @@
+export { isKubernetesError, KubernetesApi, KubernetesError } from './api/kubernetes-api.ts';

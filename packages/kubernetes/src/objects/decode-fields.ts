@@ -1,0 +1,157 @@
+import { ProtoScanner } from '@etcd-ops/core';
+import { messageOfKind, messageType, type FieldType } from './field-types.ts';
+import { decodeSpecialType } from './special-types.ts';
+import type { JsonObject, JsonValue } from './stored-object.ts';
+
+/** The deepest built-in type has 14 levels; only damage goes further. */
+const DEPTH_MAX = 64;
+/** Two bytes can be a field, and an object in memory: bounds what a damaged or hostile value can take. */
+const FIELDS_MAX = 1_000_000;
+const UNKNOWN_FIELDS_NAMED_MAX = 100;
+
+const VARINT = 0;
+const LENGTH_DELIMITED = 2;
+
+interface Decoding {
+  fields: number;
+  unknownFields: string[];
+}
+
+export interface DecodedFields {
+  object: JsonObject;
+  unknownFields: readonly string[];
+}
+
+/** Decodes the message of an object to the JSON that an API server answers. @throws EtcdOpsError, RangeError, Error when it is damaged or of an unknown kind. */
+export function decodeFields(given: { apiVersion: string; kind: string; message: Uint8Array }): DecodedFields {
+  const { apiVersion, kind, message } = given;
+  const type = messageOfKind(apiVersion, kind);
+  if (type === undefined) throw new Error(`the fields of ${apiVersion} ${kind} are not known to this version`);
+  const decoding: Decoding = { fields: 0, unknownFields: [] };
+  const object = decodeMessage(message, type, { decoding, depth: 0, path: '' });
+  return { object: { apiVersion, kind, ...object }, unknownFields: decoding.unknownFields };
+}
+
+interface Place {
+  decoding: Decoding;
+  depth: number;
+  path: string;
+}
+
+function decodeMessage(bytes: Uint8Array, type: string, place: Place): JsonObject {
+  if (place.depth > DEPTH_MAX) throw new RangeError(`its messages are nested more than ${DEPTH_MAX} deep`);
+  const { fields, lastNumber, neverOmitted } = messageType(type);
+  const object: JsonObject = {};
+  const scanner = new ProtoScanner(bytes);
+  while (scanner.nextField()) {
+    if (++place.decoding.fields > FIELDS_MAX) throw new RangeError(`it has more than ${FIELDS_MAX} fields`);
+    const field = fields.get(Math.floor(scanner.tag / 8));
+    const wireType = scanner.tag % 8;
+    if (field === undefined || wireType !== wireTypeOf(field)) keepUnknown(object, { scanner, place, lastNumber });
+    else if (field.isInline) Object.assign(object, decodeMessage(scanner.takeBytes(), field.type, deeper(place)));
+    else readField(object, field, { scanner, place });
+  }
+  for (const name of neverOmitted) object[name] ??= null;
+  return object;
+}
+
+function wireTypeOf({ type, shape }: FieldType): number {
+  return shape !== 'map' && (type === 'i' || type === 'b') ? VARINT : LENGTH_DELIMITED;
+}
+
+function readField(
+  object: JsonObject,
+  field: FieldType,
+  { scanner, place }: { scanner: ProtoScanner; place: Place },
+): void {
+  const { jsonName, shape } = field;
+  const inside = { ...deeper(place), path: `${place.path}.${jsonName}` };
+  if (shape === 'list') listIn(object, jsonName).push(readValue(scanner, field.type, inside));
+  else if (shape === 'map') {
+    const [name, value] = readEntry(scanner.takeBytes(), field.type, inside);
+    const map = (object[jsonName] ??= {}) as JsonObject;
+    // Not an assignment: `__proto__` is a possible label.
+    Object.defineProperty(map, name, { value, enumerable: true, configurable: true, writable: true });
+  } else {
+    const value = readValue(scanner, field.type, inside);
+    if (field.omitsZero && isZero(value)) delete object[jsonName];
+    else object[jsonName] = value;
+  }
+}
+
+function deeper({ decoding, depth, path }: Place): Place {
+  return { decoding, depth: depth + 1, path };
+}
+
+function listIn(object: JsonObject, name: string): JsonValue[] {
+  return (object[name] ??= []) as JsonValue[];
+}
+
+function isZero(value: JsonValue): boolean {
+  return value === '' || value === 0 || value === false || value === null;
+}
+
+function readValue(scanner: ProtoScanner, type: string, place: Place): JsonValue {
+  if (type === 'i' || type === 'b') return readNumber(scanner, type);
+  return readBytes(scanner.takeBytes(), type, place);
+}
+
+function readBytes(bytes: Uint8Array, type: string, place: Place): JsonValue {
+  if (type === 's') return textOf(bytes);
+  if (type === 'B') return base64Of(bytes);
+  const special = decodeSpecialType(type, bytes);
+  return special === undefined ? decodeMessage(bytes, type, place) : special;
+}
+
+function readNumber(scanner: ProtoScanner, type: string): number | bigint | boolean {
+  const value = BigInt.asIntN(64, scanner.takeBigInt());
+  if (type === 'b') return value !== 0n;
+  const number = Number(value);
+  return Number.isSafeInteger(number) ? number : value;
+}
+
+/** An entry of a map is a message of key (1) and value (2); what is missing is empty. */
+function readEntry(bytes: Uint8Array, type: string, place: Place): [name: string, value: JsonValue] {
+  const scanner = new ProtoScanner(bytes);
+  let name = '';
+  let value: JsonValue | undefined;
+  while (scanner.nextField()) {
+    if (scanner.tag === ((1 << 3) | LENGTH_DELIMITED)) name = textOf(scanner.takeBytes());
+    else if (scanner.tag === ((2 << 3) | LENGTH_DELIMITED)) value = readValue(scanner, type, place);
+    else scanner.skip();
+  }
+  return [name, value ?? readBytes(new Uint8Array(), type, place)];
+}
+
+/**
+ * Shown under its number, since nothing may be dropped in silence. Zeros of removed fields say nothing, though: Kubernetes writes every
+ * field that is no pointer, so all objects that were stored before 1.25 have an empty `clusterName`, which was removed then. In a newer
+ * field a zero can be a setting, such as an explicit `false`.
+ */
+function keepUnknown(
+  object: JsonObject,
+  { scanner, place, lastNumber }: { scanner: ProtoScanner; place: Place; lastNumber: number },
+): void {
+  const number = Math.floor(scanner.tag / 8);
+  const value = readUnknown(scanner);
+  if (number <= lastNumber && (value === '' || value === 0)) return;
+  const { unknownFields } = place.decoding;
+  if (unknownFields.length < UNKNOWN_FIELDS_NAMED_MAX) unknownFields.push(`${place.path}.?${number}`.slice(1));
+  listIn(object, `?${number}`).push(value);
+}
+
+function readUnknown(scanner: ProtoScanner): JsonValue {
+  const wireType = scanner.tag % 8;
+  if (wireType === VARINT) return readNumber(scanner, 'i');
+  if (wireType === LENGTH_DELIMITED) return base64Of(scanner.takeBytes());
+  scanner.skip();
+  return null;
+}
+
+function textOf(bytes: Uint8Array): string {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString();
+}
+
+function base64Of(bytes: Uint8Array): string {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('base64');
+}

@@ -1,0 +1,44 @@
+import { ProtoScanner } from '@etcd-ops/core';
+
+/** Begins every value that an API server stores as protobuf (k8s.io/apimachinery, runtime/serializer/protobuf). */
+const MAGIC = Buffer.from('k8s\0');
+/** Longer than any apiVersion and kind. */
+const NAME_BYTES_MAX = 1024;
+
+/** runtime.Unknown: field 1 = { apiVersion: 1, kind: 2 }, 2 = the object's own message. */
+export interface Envelope {
+  apiVersion: string;
+  kind: string;
+  message: Uint8Array;
+}
+
+/** Undefined for values of another form. @throws EtcdOpsError for damaged ones. */
+export function readEnvelope(value: Uint8Array): Envelope | undefined {
+  if (!MAGIC.every((byte, index) => value[index] === byte)) return undefined;
+  const envelope: Envelope = { apiVersion: '', kind: '', message: new Uint8Array() };
+  const outer = new ProtoScanner(value.subarray(MAGIC.length));
+  while (outer.nextField()) {
+    if (outer.tag === TYPE_TAG) readType(outer.takeBytes(), envelope);
+    else if (outer.tag === MESSAGE_TAG) envelope.message = outer.takeBytes();
+    else outer.skip();
+  }
+  return envelope;
+}
+
+const TYPE_TAG = (1 << 3) | 2;
+const MESSAGE_TAG = (2 << 3) | 2;
+const API_VERSION_TAG = (1 << 3) | 2;
+const KIND_TAG = (2 << 3) | 2;
+
+function readType(bytes: Uint8Array, envelope: Envelope): void {
+  const inner = new ProtoScanner(bytes);
+  while (inner.nextField()) {
+    if (inner.tag === API_VERSION_TAG) envelope.apiVersion = nameOf(inner.takeBytes());
+    else if (inner.tag === KIND_TAG) envelope.kind = nameOf(inner.takeBytes());
+    else inner.skip();
+  }
+}
+
+function nameOf(bytes: Uint8Array): string {
+  return Buffer.from(bytes.subarray(0, NAME_BYTES_MAX)).toString();
+}

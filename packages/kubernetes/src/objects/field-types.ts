@@ -1,0 +1,74 @@
+import table from './types.json' with { type: 'json' };
+
+/** A field of a message, as tools/build/kubernetes-types.ts derives it. */
+export interface FieldType {
+  number: number;
+  jsonName: string;
+  /** `s` string, `i` whole number, `b` bool, `B` bytes, else the name of a message: `core.v1.PodSpec`. */
+  type: string;
+  shape: 'one' | 'list' | 'map';
+  /** Its own fields belong to the parent in JSON. */
+  isInline: boolean;
+  /** JSON leaves the zero value out. */
+  omitsZero: boolean;
+}
+
+export interface MessageType {
+  fields: ReadonlyMap<number, FieldType>;
+  /** Highest field number that any release up to the table's has used; higher ones are newer. */
+  lastNumber: number;
+  /** JSON names of the lists and maps that are null in JSON when they have no entries. */
+  neverOmitted: readonly string[];
+}
+
+const GROUPS: Readonly<Record<string, string>> = table.groups;
+const MESSAGES = new Map(Object.entries(table.messages));
+/**
+ * Removed fields with a higher number than all that remained in their message. API servers wrote them in every object, also when empty:
+ * each NetworkPolicy stored by 1.24 to 1.27 has an empty `status`. Source: generated.proto of k8s.io/api, all releases from 1.9 on.
+ */
+const REMOVED_LAST: Readonly<Record<string, number>> = {
+  'core.v1.EphemeralVolumeSource': 2,
+  'core.v1.EventSeries': 3,
+  'events.v1beta1.EventSeries': 3,
+  'extensions.v1beta1.NetworkPolicy': 3,
+  'networking.v1.NetworkPolicy': 3,
+};
+const parsed = new Map<string, MessageType>();
+const FIELD = /^(\d+)([*%]?)(\^?)(\??)(!?)(.+):([\w.]+)$/;
+const SHAPES = { '': 'one', '*': 'list', '%': 'map' } as const;
+
+/** Name of the message of a kind; undefined when this version does not know it. */
+export function messageOfKind(apiVersion: string, kind: string): string | undefined {
+  const group = Object.hasOwn(GROUPS, apiVersion) ? GROUPS[apiVersion] : undefined;
+  const name = `${group}.${kind}`;
+  return MESSAGES.has(name) ? name : undefined;
+}
+
+export function messageType(name: string): MessageType {
+  let message = parsed.get(name);
+  if (message === undefined) {
+    const text = MESSAGES.get(name);
+    if (text === undefined) throw new Error(`no message type ${name}`);
+    const fields = text === '' ? [] : text.split(' ').map((field) => parseField(field, name));
+    const neverOmitted = fields.filter((field) => field.isNullWhenEmpty).map(({ jsonName }) => jsonName);
+    const lastNumber = Math.max(REMOVED_LAST[name] ?? 0, ...fields.map(({ number }) => number));
+    message = { fields: new Map(fields.map((field) => [field.number, field])), lastNumber, neverOmitted };
+    parsed.set(name, message);
+  }
+  return message;
+}
+
+function parseField(text: string, message: string): FieldType & { isNullWhenEmpty: boolean } {
+  const [, number, shape, inline, omits, never, jsonName, type] = FIELD.exec(text)!;
+  const home = message.slice(0, message.lastIndexOf('.'));
+  return {
+    number: Number(number),
+    jsonName: jsonName!,
+    type: type!.startsWith('.') ? home + type : type!,
+    shape: SHAPES[shape as keyof typeof SHAPES],
+    isInline: inline !== '',
+    omitsZero: omits !== '',
+    isNullWhenEmpty: never !== '',
+  };
+}

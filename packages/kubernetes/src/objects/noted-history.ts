@@ -1,0 +1,135 @@
+import type { HistoryEntry, Revision, TimelineInventory } from '@etcd-ops/core';
+import { fieldChanges, type FieldChange } from './field-changes.ts';
+import { loadKubernetes } from './load-kubernetes.ts';
+import { objectFormOf } from './peek-object.ts';
+import type { JsonObject } from './stored-object.ts';
+
+const FIELDS_MAX = 10;
+/** Limit for the last values of objects. Beyond it they are forgotten, and the next change of each has no note. */
+const HELD_BYTES_MAX = 256 * 1024 * 1024;
+/** They change along with the fields that matter. */
+const BYPRODUCTS =
+  /^metadata\.(?:generation$|resourceVersion$|annotations\.kubectl\.kubernetes\.io\/last-applied-conf)/;
+
+/** What a write did to a Kubernetes object. */
+export interface ChangeNote {
+  /** See `managersOf`. */
+  managers?: string[];
+  /** The first fields that differ. Those of a Secret have neither value. */
+  fields?: FieldChange[];
+  moreFields?: number;
+}
+
+export type NotedEntry = HistoryEntry & { note?: ChangeNote | undefined };
+
+type Write = Pick<HistoryEntry, 'key' | 'put'>;
+
+export interface NoteOptions {
+  /** Yields the writes that lead to the state before the first entry. Read only if an object's previous value is needed. */
+  earlier?: (() => AsyncIterable<Write> | Iterable<Write>) | undefined;
+  decrypt?: ((key: Buffer, value: Uint8Array) => Uint8Array) | undefined;
+}
+
+/** Adds a note to each entry of a history that wrote a readable object. Other values are not decoded. */
+export async function* notedHistory(
+  entries: AsyncIterable<HistoryEntry>,
+  options: NoteOptions = {},
+): AsyncGenerator<NotedEntry, void, undefined> {
+  const values = new LastObjects(options.decrypt);
+  let { earlier } = options;
+  let kubernetes: Awaited<ReturnType<typeof loadKubernetes>> | undefined;
+  for await (const entry of entries) {
+    const { key, put } = entry;
+    let before = values.get(key);
+    const after = values.set(entry);
+    if (after === undefined || put === undefined) {
+      yield entry;
+      continue;
+    }
+    if (before === undefined && put.version > 1 && earlier !== undefined) {
+      const past = new LastObjects(options.decrypt);
+      for await (const write of earlier()) past.set(write);
+      earlier = undefined;
+      before = past.get(key);
+      values.fallBackOn(past);
+    }
+    const { readStoredObject, managersOf } = (kubernetes ??= await loadKubernetes());
+    const [old, fresh] = [before, after].map((value) => {
+      const stored = value && readStoredObject(value);
+      return stored !== undefined && 'object' in stored ? stored.object : undefined;
+    });
+    if (fresh === undefined || (old === undefined && put.version > 1)) yield entry;
+    else yield { ...entry, note: noteOf(managersOf(old, fresh), old && changedFields(old, fresh)) };
+  }
+}
+
+/** Returns only the objects that give the state at a revision: the nearest full, and the deltas above it. */
+export function chainTo(timeline: TimelineInventory, revision: Revision): TimelineInventory {
+  const full = timeline.fulls.findLast((one) => one.revision <= revision) ?? timeline.fulls[0];
+  if (full === undefined) return timeline;
+  return { ...timeline, fulls: [full], deltas: timeline.deltas.filter(({ last }) => last > full.revision) };
+}
+
+/** Returns the fields of an object that a write changed, without those that merely follow. */
+export function changedFields(before: JsonObject, after: JsonObject): FieldChange[] {
+  const all = fieldChanges(before, after);
+  const own = all.filter(({ path }) => !BYPRODUCTS.test(path));
+  const isLate = ({ path }: FieldChange): number => Number(/^(?:metadata|status)\b/.test(path));
+  return (own.length === 0 ? all : own)
+    .toSorted((left, right) => isLate(left) - isLate(right))
+    .map((change) =>
+      // The annotations of a Secret may repeat its data.
+      after['kind'] === 'Secret' ? { path: change.path } : change,
+    );
+}
+
+function noteOf(managers: string[], fields: FieldChange[] = []): ChangeNote {
+  return {
+    ...(managers.length === 0 ? {} : { managers }),
+    ...(fields.length === 0 ? {} : { fields: fields.slice(0, FIELDS_MAX) }),
+    ...(fields.length > FIELDS_MAX ? { moreFields: fields.length - FIELDS_MAX } : {}),
+  };
+}
+
+/** The last value of each key that holds an object. */
+class LastObjects {
+  readonly #decrypt: NoteOptions['decrypt'];
+  readonly #values = new Map<string, Buffer>();
+  #bytes = 0;
+
+  constructor(decrypt: NoteOptions['decrypt']) {
+    this.#decrypt = decrypt;
+  }
+
+  get(key: Buffer): Buffer | undefined {
+    return this.#values.size === 0 ? undefined : this.#values.get(key.toString('latin1'));
+  }
+
+  /** Returns the value, if it is a readable object. */
+  set({ key, put }: Write): Buffer | undefined {
+    const plain = put && (this.#decrypt?.(key, put.value) ?? put.value);
+    const view = plain && Buffer.from(plain.buffer, plain.byteOffset, plain.length);
+    const form = view && objectFormOf(view, 0, view.length);
+    // A copy, because a view would hold its whole block.
+    const value = form === undefined || form === 'encrypted' ? undefined : Buffer.from(view!);
+    if (value === undefined && this.#values.size === 0) return undefined;
+    const name = key.toString('latin1');
+    this.#bytes += (value?.length ?? 0) - (this.#values.get(name)?.length ?? 0);
+    if (this.#bytes > HELD_BYTES_MAX) {
+      this.#values.clear();
+      this.#bytes = value?.length ?? 0;
+    }
+    if (value === undefined) this.#values.delete(name);
+    else this.#values.set(name, value);
+    return value;
+  }
+
+  /** A key that was deleted meanwhile gets its old value back, which is harmless: its next write has version 1. */
+  fallBackOn(past: LastObjects): void {
+    for (const [name, value] of past.#values) {
+      if (this.#values.has(name)) continue;
+      this.#values.set(name, value);
+      this.#bytes += value.length;
+    }
+  }
+}

@@ -1,0 +1,72 @@
+import { ProtoScanner } from '@etcd-ops/core';
+import { readEnvelope } from './envelope.ts';
+import { factsOf } from './object-facts.ts';
+import { readStoredObject } from './read-stored-object.ts';
+
+/** The metadata that says why and since when an object goes. */
+export interface ObjectLifecycle {
+  uid: string;
+  ownerUids: string[];
+  hasController: boolean;
+  isBeingDeleted: boolean;
+}
+
+/** Tags of ObjectMeta and OwnerReference. Source: k8s.io/apimachinery, pkg/apis/meta/v1/generated.proto. */
+const METADATA = (1 << 3) | 2;
+const UID = (5 << 3) | 2;
+const DELETION_TIMESTAMP = (9 << 3) | 2;
+const OWNER = (13 << 3) | 2;
+const OWNER_UID = (4 << 3) | 2;
+const OWNER_IS_CONTROLLER = 6 << 3;
+
+/** Reads no more of a protobuf value than its metadata. Returns undefined for an encrypted or unreadable value. */
+export function readLifecycle(value: Uint8Array): ObjectLifecycle | undefined {
+  try {
+    const envelope = readEnvelope(value);
+    if (envelope !== undefined) return readMetadata(envelope.message);
+  } catch {
+    return undefined;
+  }
+  const stored = readStoredObject(value);
+  if (!('object' in stored)) return undefined;
+  const { uid, owners, isBeingDeleted } = factsOf(stored.object);
+  const hasController = owners.some(({ isController }) => isController);
+  return { uid, ownerUids: owners.map((owner) => owner.uid), hasController, isBeingDeleted };
+}
+
+/** Quick enough for every write of a day: JSON and CBOR are decoded only if they contain the name of the field. */
+export function hasDeletionTimestamp(value: Uint8Array): boolean {
+  const bytes = Buffer.from(value.buffer, value.byteOffset, value.length);
+  const mayHave = bytes[3] === 0 || bytes.includes('deletionTimestamp');
+  return mayHave && readLifecycle(value)?.isBeingDeleted === true;
+}
+
+/** Returns the owners of an object for people: `Deployment web`. */
+export function ownersOf(value: Uint8Array): string[] {
+  const stored = readStoredObject(value);
+  return 'object' in stored ? factsOf(stored.object).owners.map(({ kind, name }) => `${kind} ${name}`) : [];
+}
+
+function readMetadata(message: Uint8Array): ObjectLifecycle | undefined {
+  const object = new ProtoScanner(message);
+  if (!object.nextField() || object.tag !== METADATA) return undefined;
+  const lifecycle: ObjectLifecycle = { uid: '', ownerUids: [], hasController: false, isBeingDeleted: false };
+  const metadata = new ProtoScanner(object.takeBytes());
+  while (metadata.nextField()) {
+    if (metadata.tag === UID) lifecycle.uid = Buffer.from(metadata.takeBytes()).toString();
+    else if (metadata.tag === DELETION_TIMESTAMP) lifecycle.isBeingDeleted = metadata.takeBytes().length > 0;
+    else if (metadata.tag === OWNER) readOwner(metadata.takeBytes(), lifecycle);
+    else metadata.skip();
+  }
+  return lifecycle;
+}
+
+function readOwner(bytes: Uint8Array, lifecycle: ObjectLifecycle): void {
+  const owner = new ProtoScanner(bytes);
+  while (owner.nextField()) {
+    if (owner.tag === OWNER_UID) lifecycle.ownerUids.push(Buffer.from(owner.takeBytes()).toString());
+    else if (owner.tag === OWNER_IS_CONTROLLER) {
+      lifecycle.hasController = owner.takeNumber() === 1 || lifecycle.hasController;
+    } else owner.skip();
+  }
+}

@@ -1,0 +1,75 @@
+import { describeError, ProtoScanner } from '@etcd-ops/core';
+import { isCbor, parseCbor } from './cbor.ts';
+import { decodeFields } from './decode-fields.ts';
+import { readEnvelope, type Envelope } from './envelope.ts';
+import { parseJson } from './json-text.ts';
+import { objectIn } from './object-facts.ts';
+import type { EncryptionAtRest, StoredObject } from './stored-object.ts';
+
+/** An API server refuses requests above 3 MiB, and etcd those above --max-request-bytes (1.5 MiB unless raised). */
+const VALUE_BYTES_MAX = 16 * 1024 * 1024;
+const OPENING_BRACE = 0x7b;
+const ENCRYPTED = /^k8s:enc:([^:]+):([^:]+):([^:]*):/;
+/** Longer than provider, version and key name can be. */
+const ENCRYPTION_HEADER_MAX = 1024;
+/** EncryptedObject.keyID, in clear text (k8s.io/apiserver, kmsv2/v2/api.proto). */
+const KEY_ID_TAG = (2 << 3) | 2;
+
+/** Reads the value of a key below the registry. Never throws: what cannot be read is named as such. */
+export function readStoredObject(value: Uint8Array): StoredObject {
+  const encryption = readEncryption(value);
+  if (encryption !== undefined) return { form: 'encrypted', encryption };
+  if (value.length > VALUE_BYTES_MAX) {
+    return { form: 'unreadable', problem: `it has ${value.length} bytes, more than ${VALUE_BYTES_MAX}` };
+  }
+  let envelope: Envelope | undefined;
+  try {
+    envelope = readEnvelope(value);
+    if (envelope === undefined) return readJsonObject(value);
+    return { form: 'protobuf', apiVersion: envelope.apiVersion, kind: envelope.kind, ...decodeFields(envelope) };
+  } catch (error) {
+    return {
+      form: 'unreadable',
+      problem: describeError(error),
+      apiVersion: envelope?.apiVersion,
+      kind: envelope?.kind,
+    };
+  }
+}
+
+/** Undefined for values in plain text. */
+export function readEncryption(value: Uint8Array): EncryptionAtRest | undefined {
+  if (value[0] !== 0x6b || value[3] !== 0x3a) return undefined;
+  const head = Buffer.from(value.buffer, value.byteOffset, Math.min(value.length, ENCRYPTION_HEADER_MAX));
+  const [header = '', provider, version, keyName] = ENCRYPTED.exec(head.toString()) ?? [];
+  if (provider === undefined || version === undefined || keyName === undefined) return undefined;
+  const keyId =
+    provider === 'kms' && version === 'v2' ? readKeyId(value.subarray(Buffer.byteLength(header))) : undefined;
+  return keyId === undefined ? { provider, version, keyName } : { provider, version, keyName, keyId };
+}
+
+function readKeyId(message: Uint8Array): string | undefined {
+  try {
+    const scanner = new ProtoScanner(message);
+    while (scanner.nextField()) {
+      if (scanner.tag === KEY_ID_TAG) return Buffer.from(scanner.takeBytes()).toString();
+      scanner.skip();
+    }
+  } catch {
+    // A damaged value names no key.
+  }
+  return undefined;
+}
+
+function readJsonObject(value: Uint8Array): StoredObject {
+  const form = isCbor(value) ? 'cbor' : 'json';
+  if (form === 'json' && value[0] !== OPENING_BRACE) {
+    return { form: 'unreadable', problem: 'it is neither protobuf nor JSON of an API server' };
+  }
+  const object = objectIn(form === 'cbor' ? parseCbor(value) : parseJson(value));
+  const { apiVersion, kind } = object;
+  if (typeof apiVersion !== 'string' || typeof kind !== 'string') {
+    return { form: 'unreadable', problem: `it is ${form.toUpperCase()} without apiVersion and kind` };
+  }
+  return { form, apiVersion, kind, object, unknownFields: [] };
+}

@@ -1,0 +1,68 @@
+import { ProtoScanner } from '@etcd-ops/core';
+import { parseJson } from './json-text.ts';
+import type { JsonValue } from './stored-object.ts';
+
+/** Types of k8s.io/apimachinery with a JSON form of their own. Undefined: an ordinary message. */
+export function decodeSpecialType(type: string, bytes: Uint8Array): JsonValue | undefined {
+  return Object.hasOwn(SPECIAL_TYPES, type) ? SPECIAL_TYPES[type]!(bytes) : undefined;
+}
+
+const SPECIAL_TYPES: Readonly<Record<string, (bytes: Uint8Array) => JsonValue>> = {
+  'meta.v1.Time': (bytes) => timeOf(bytes, 0),
+  'meta.v1.MicroTime': (bytes) => timeOf(bytes, 6),
+  'resource.Quantity': (bytes) => textOf(scalarsOf(bytes).get(1)),
+  'intstr.IntOrString': (bytes) => {
+    const fields = scalarsOf(bytes);
+    return fields.get(1) === 1n ? textOf(fields.get(3)) : Number(BigInt.asIntN(32, numberOf(fields.get(2))));
+  },
+  'meta.v1.FieldsV1': jsonOf,
+  'runtime.RawExtension': jsonOf,
+  'certificates.v1.ExtraValue': textsOf,
+  'certificates.v1beta1.ExtraValue': textsOf,
+};
+
+/** Seconds (1) and nanoseconds (2) since 1970; an empty message is no time at all. */
+function timeOf(bytes: Uint8Array, decimals: 0 | 6): JsonValue {
+  if (bytes.length === 0) return null;
+  const fields = scalarsOf(bytes);
+  const date = new Date(Number(BigInt.asIntN(64, numberOf(fields.get(1)))) * 1000);
+  if (Number.isNaN(date.getTime())) throw new RangeError('a time in it is out of range');
+  const seconds = date.toISOString().slice(0, -'.000Z'.length);
+  if (decimals === 0) return `${seconds}Z`;
+  const micros = (numberOf(fields.get(2)) / 1000n).toString().padStart(6, '0');
+  return `${seconds}.${micros}Z`;
+}
+
+/** The bytes of field 1 are JSON. */
+function jsonOf(bytes: Uint8Array): JsonValue {
+  const raw = scalarsOf(bytes).get(1);
+  return raw instanceof Uint8Array && raw.length > 0 ? parseJson(raw) : null;
+}
+
+function textsOf(bytes: Uint8Array): JsonValue {
+  const scanner = new ProtoScanner(bytes);
+  const texts: string[] = [];
+  while (scanner.nextField()) texts.push(textOf(scanner.takeBytes()));
+  return texts;
+}
+
+/** By field number; the last of each counts. */
+function scalarsOf(bytes: Uint8Array): Map<number, bigint | Uint8Array> {
+  const scanner = new ProtoScanner(bytes);
+  const fields = new Map<number, bigint | Uint8Array>();
+  while (scanner.nextField()) {
+    const number = Math.floor(scanner.tag / 8);
+    if (scanner.tag % 8 === 0) fields.set(number, scanner.takeBigInt());
+    else if (scanner.tag % 8 === 2) fields.set(number, scanner.takeBytes());
+    else scanner.skip();
+  }
+  return fields;
+}
+
+function numberOf(value: bigint | Uint8Array | undefined): bigint {
+  return typeof value === 'bigint' ? value : 0n;
+}
+
+function textOf(value: bigint | Uint8Array | undefined): string {
+  return value instanceof Uint8Array ? Buffer.from(value.buffer, value.byteOffset, value.length).toString() : '';
+}

@@ -1,0 +1,53 @@
+import { factsOf, fieldAt, objectIn, textIn } from '../objects/object-facts.ts';
+import type { StoredObject } from '../objects/stored-object.ts';
+import type { PastObject } from './read-past.ts';
+import type { ClaimData, ClaimVolume } from './undelete-types.ts';
+
+const CLAIMS_PATH = 'persistentvolumeclaims/';
+
+function volumeNameOf({ stored }: PastObject): string {
+  return 'object' in stored ? textIn(fieldAt(stored.object, 'spec', 'volumeName')) : '';
+}
+
+/** Returns the key of the PersistentVolume of a bound claim. */
+export function volumeKeyOf(claim: PastObject): string | undefined {
+  const { kind, kindPrefix } = claim.location;
+  const name = kind === 'PersistentVolumeClaim' ? volumeNameOf(claim) : '';
+  return name === '' ? undefined : `${kindPrefix.slice(0, -CLAIMS_PATH.length)}persistentvolumes/${name}`;
+}
+
+/**
+ * Tells what became of the data of a past claim.
+ * @param volume the existing PersistentVolume, or `returning` if the plan restores its object.
+ */
+export function judgeClaim(claim: PastObject, volume: StoredObject | 'returning' | undefined): ClaimVolume {
+  const name = volumeNameOf(claim);
+  return {
+    key: claim.key,
+    object: claim.location,
+    volume: name === '' ? undefined : name,
+    data: dataOf(claim, volume),
+  };
+}
+
+/** Follows syncBoundClaim and syncVolume in kubernetes/pkg/controller/volume/persistentvolume/pv_controller.go. */
+function dataOf(claim: PastObject, volume: StoredObject | 'returning' | undefined): ClaimData {
+  if (!('object' in claim.stored)) return 'unknown';
+  if (volumeNameOf(claim) === '') return 'unbound';
+  if (volume === undefined) return 'gone';
+  if (volume === 'returning' || !('object' in volume)) return 'unknown';
+  const holder = objectIn(fieldAt(volume.object, 'spec', 'claimRef'));
+  const { name, namespace } = claim.location;
+  const isOurs =
+    textIn(holder['uid']) === ''
+      ? textIn(holder['name']) === '' || (holder['name'] === name && holder['namespace'] === namespace)
+      : holder['uid'] === factsOf(claim.stored.object).uid;
+  if (!isOurs) return 'taken';
+  const isReleased = ['Released', 'Failed'].includes(textIn(fieldAt(volume.object, 'status', 'phase')));
+  return factsOf(volume.object).isBeingDeleted || (isReleased && !isRetained(volume)) ? 'deleting' : 'kept';
+}
+
+/** True for a volume that outlives its claim. */
+export function isRetained(volume: StoredObject): boolean {
+  return 'object' in volume && fieldAt(volume.object, 'spec', 'persistentVolumeReclaimPolicy') === 'Retain';
+}

@@ -1,0 +1,55 @@
+import { keyAfter, keyBytes, prefixRange } from '@etcd-ops/core';
+import type { ObjectSelection, ObjectSelector } from '../objects/select-objects.ts';
+import { selectionOfObjects } from '../objects/selection-of-objects.ts';
+import type { PastSelection } from './collect-past.ts';
+
+/** The selection of what to restore, as given in a command line or request. */
+export interface PastWords {
+  keys?: readonly string[] | undefined;
+  prefix?: string | undefined;
+  namespaces?: readonly string[] | undefined;
+  kinds?: readonly string[] | undefined;
+  names?: readonly string[] | undefined;
+  /** The keys of the objects that have the wanted labels. */
+  labelled?: ReadonlySet<string> | undefined;
+  registryPrefixes: readonly string[];
+}
+
+/** The selected keys, and how they were selected: the search for their deletion depends on it. */
+export type SelectedPast = PastSelection &
+  (
+    | { by: 'keys'; keys: readonly string[] }
+    | { by: 'prefix'; prefix: string }
+    | {
+        by: 'objects';
+        prefixes: readonly string[];
+        namespaces: readonly string[] | undefined;
+        kinds: readonly string[] | undefined;
+        names: readonly string[] | undefined;
+      }
+  );
+
+/** Returns undefined unless the words select in exactly one way: by keys, by prefix, or as Kubernetes objects. */
+export function selectPast(
+  { keys = [], prefix, namespaces, kinds, names, labelled, registryPrefixes }: PastWords,
+  { selectObjects }: { selectObjects: (selection: ObjectSelection) => ObjectSelector },
+): SelectedPast | undefined {
+  const isByObject = (namespaces ?? kinds ?? names ?? labelled) !== undefined;
+  if ([keys.length > 0, prefix !== undefined, isByObject].filter(Boolean).length !== 1) return undefined;
+  const everything = { registryPrefixes, isSelected: () => true };
+  if (prefix !== undefined) return { ...everything, by: 'prefix', prefix, ranges: [prefixRange(keyBytes(prefix))] };
+  if (!isByObject) {
+    const ranges = keys.map(keyBytes).map((from) => ({ from, to: keyAfter(from) }));
+    return { ...everything, by: 'keys', keys, ranges };
+  }
+  const selector = selectObjects({
+    namespaces,
+    kinds,
+    names,
+    keys: labelled,
+    registryPrefixes,
+    withNamespaceObjects: true,
+  });
+  const { ranges, isSelected = () => true } = selectionOfObjects(selector);
+  return { by: 'objects', prefixes: selector.prefixes, namespaces, kinds, names, registryPrefixes, ranges, isSelected };
+}

@@ -1,0 +1,61 @@
+import { EtcdOpsError } from '@etcd-ops/core';
+
+const MIB = 1024 ** 2;
+
+/** The memory of one plan. Disposing frees it for others. */
+export interface PlanShare extends Disposable {
+  /** @throws EtcdOpsError LIMIT_EXCEEDED when this plan alone takes too much, PLANS_BUSY when it does together with others. */
+  take: (bytes: number) => void;
+}
+
+/** Limits the memory that all plans of a process take at the same time. */
+export class PlanMemory {
+  readonly #bytesMax: number;
+  #taken = 0;
+
+  constructor(bytesMax: number) {
+    this.#bytesMax = bytesMax;
+  }
+
+  begin(): PlanShare {
+    let own = 0;
+    const free = (): void => {
+      this.#taken -= own;
+      own = 0;
+    };
+    return {
+      take: (bytes) => {
+        own += bytes;
+        this.#taken += bytes;
+        if (this.#taken <= this.#bytesMax) return;
+        const error = own > this.#bytesMax ? tooLarge(this.#bytesMax) : busy(this.#bytesMax);
+        // A refused plan ends, and must not make others fail meanwhile.
+        free();
+        throw error;
+      },
+      [Symbol.dispose]: free,
+    };
+  }
+}
+
+/** Plans of a service: a restorer has 768 MiB, and also reads the present values of the selected keys. */
+export const SERVICE_PLANS = new PlanMemory(256 * MIB);
+
+function tooLarge(bytesMax: number): EtcdOpsError {
+  return new EtcdOpsError('LIMIT_EXCEEDED', {
+    message: {
+      en: `The selected keys need more than ${bytesMax / MIB} MiB of memory, the limit for a plan of a service`,
+      zh: `所选的 key 需要超过 ${bytesMax / MIB} MiB 的内存，即服务中单个计划的上限`,
+    },
+    remedy: {
+      en: 'Choose a namespace or a longer prefix, or run `etcd-ops undelete` without --nats where it can read the backups itself.',
+      zh: '请选择一个命名空间或更长的前缀，或在能直接读取备份的地方运行 `etcd-ops undelete`（不带 --nats）。',
+    },
+  });
+}
+
+function busy(bytesMax: number): EtcdOpsError {
+  return new EtcdOpsError('PLANS_BUSY', {
+    message: `Plans of other requests leave too little of the ${bytesMax / MIB} MiB of memory for plans`,
+  });
+}

@@ -1,0 +1,60 @@
+import type { Decrypted, EncryptionConfig } from '../encryption/encryption-config.ts';
+import { locateIn, type ObjectLocation } from '../objects/object-key.ts';
+import { readStoredObject } from '../objects/read-stored-object.ts';
+import type { StoredObject } from '../objects/stored-object.ts';
+import { nameOfKey, type PastKey } from './undelete-types.ts';
+
+/** A value below the registry, decoded. */
+export interface OpenedValue {
+  /** The form `encrypted` remains only for values that no given key decrypts. */
+  stored: StoredObject;
+  decrypted?: Decrypted | undefined;
+}
+
+/**
+ * Why a key was read although it was not selected.
+ * - `implied`: it returns with a selected object if it is missing, and is never reverted.
+ * - `outside`: it belongs to a selected Helm release, but to no namespace. It returns like an implied one.
+ * - `suspected`: it may have gone with a selected owner, but encryption hides that. It is reported if it is missing.
+ * - `doubtful`: an encrypted record of a Helm release that may say `uninstalling`. It is reported if it is missing.
+ * - `context`: it tells something about a selected object.
+ */
+export type PastRole = 'implied' | 'outside' | 'suspected' | 'doubtful' | 'context';
+
+/** A past key in the registry of an API server. */
+export interface PastObject extends PastKey, OpenedValue {
+  location: ObjectLocation;
+  role?: PastRole | undefined;
+}
+
+/** Any past key; the values of objects are decoded. */
+export type ReadPastKey =
+  | PastObject
+  | (PastKey & { location?: undefined; stored?: undefined; role?: PastRole | undefined });
+
+export function readPastKey(
+  key: PastKey,
+  registryPrefixes: readonly string[],
+  encryption?: EncryptionConfig,
+): ReadPastKey {
+  const location = locateIn(nameOfKey(key.key), registryPrefixes);
+  return location === undefined ? key : { ...key, location, ...openValue(key.key, key.value, encryption) };
+}
+
+/** @param key bytes, or as {@link nameOfKey} gives them. */
+export function openValue(key: Buffer | string, value: Buffer, encryption: EncryptionConfig | undefined): OpenedValue {
+  const decrypted = encryption?.decrypt(typeof key === 'string' ? Buffer.from(key, 'latin1') : key, value);
+  return decrypted === undefined
+    ? { stored: readStoredObject(value) }
+    : { stored: readStoredObject(decrypted.plain), decrypted };
+}
+
+/** The bytes of the object, unless it is still encrypted. */
+export function plainValue({ value, decrypted }: Pick<PastObject, 'value' | 'decrypted'>): Buffer {
+  return decrypted?.plain ?? value;
+}
+
+/** Returns the registry prefix that an object lies below. */
+export function rootOf({ kindPrefix }: ObjectLocation, roots: readonly string[]): string {
+  return roots.find((root) => kindPrefix.startsWith(`${root}/`)) ?? '';
+}

@@ -1,0 +1,228 @@
+import { cancelled, EtcdOpsError, retry, systemClock, type Clock } from '@etcd-ops/core';
+import type { ConditionalPut, TargetStore } from './target-store.ts';
+import { nameOfKey, type LiveKey } from './undelete-types.ts';
+import { WritePace } from './write-pace.ts';
+
+/** Half of etcd's default limits of 128 operations and 1.5 MiB per request, so that other writers are not blocked for long. */
+const BATCH_KEYS_MAX = 64;
+const BATCH_BYTES_MAX = 512 * 1024;
+/** Gives an API server's watches and the garbage collector time to see owners before the objects that they own arrive. */
+const STAGE_PAUSE_MS = 1_000;
+const RETRY_DEADLINE_MS = 60_000;
+/** A controller that writes a status without pause could otherwise keep a step going for ever. */
+const REBASES_MAX = 8;
+
+export interface WriteStep extends ConditionalPut {
+  /** Lower stages are written first. */
+  stage: number;
+  /** The value only begins a deletion, so a key that is gone needs no write. */
+  isDeletion?: boolean;
+}
+
+export interface WriteOptions {
+  store: TargetStore;
+  /** TTL that a lease was granted with, in seconds. */
+  ttlOf: (lease: bigint) => number;
+  /** Leases that still exist, and that their keys get again. */
+  liveLeases?: Iterable<bigint> | undefined;
+  /**
+   * Judges a key that another writer has changed since the plan.
+   * @returns a step that keeps this change, `done` if it needs none, or undefined to leave the key alone.
+   */
+  rebase?: ((key: Buffer, today: LiveKey) => WriteStep | 'done' | undefined) | undefined;
+  /** Awaited before each stage but the first, once the earlier ones are written. */
+  beforeStage?: ((stage: number) => Promise<void>) | undefined;
+  signal?: AbortSignal | undefined;
+  onProgress?: ((written: number, bytes: number) => void) | undefined;
+  clock?: Clock;
+}
+
+export interface WriteReport {
+  written: number;
+  /** Keys that another writer changed between the plan and the write. They were not touched. */
+  changedMeanwhile: Buffer[];
+  /** New lease for each old one. */
+  leases: Map<bigint, bigint>;
+}
+
+/**
+ * Writes the steps of a plan in transactions of limited size. Writes a key only if it is still at the revision of the plan, so a concurrent
+ * write is never overwritten. After an interruption, a new plan finds what was written and continues with the rest.
+ */
+export async function writeSteps(steps: readonly WriteStep[], options: WriteOptions): Promise<WriteReport> {
+  const { clock = systemClock, signal } = options;
+  const report: WriteReport = { written: 0, changedMeanwhile: [], leases: new Map() };
+  const writer = new StepWriter(options, report);
+  const pace = new WritePace();
+  // A failed transaction stays in the set, so that the next wait throws its error.
+  const underWay = new Set<Promise<void>>();
+  // It may also fail during a pause, when nothing waits for it: unhandled, that would end the process.
+  const failed: Promise<void>[] = [];
+  let stage = steps[0]?.stage ?? 0;
+  try {
+    for (const batch of batchesOf(steps, pace)) {
+      if (signal?.aborted === true) throw cancelled(signal.reason);
+      const next = batch[0]!.stage;
+      if (next > stage) {
+        await Promise.all(underWay);
+        await clock.sleep(STAGE_PAUSE_MS, signal);
+        await options.beforeStage?.(next);
+      } else {
+        while (underWay.size >= pace.atOnce) await Promise.race(underWay);
+        if (pace.restMs > 0) await clock.sleep(pace.restMs, signal);
+        await Promise.all(failed);
+      }
+      stage = next;
+      const beganMs = performance.now();
+      const writing: Promise<void> = writer.write(batch).then(() => {
+        pace.answered(performance.now() - beganMs);
+        underWay.delete(writing);
+      });
+      underWay.add(writing);
+      writing.catch(() => failed.push(writing));
+    }
+    await Promise.all(underWay);
+    return report;
+  } finally {
+    await Promise.allSettled(underWay);
+  }
+}
+
+/** In order, never across a stage, each as large as the pace allows then. A value above the limit gets a transaction of its own. */
+function* batchesOf(
+  steps: readonly WriteStep[],
+  pace: Pick<WritePace, 'share'>,
+): Generator<WriteStep[], void, undefined> {
+  let batch: WriteStep[] = [];
+  let bytes = 0;
+  for (const step of steps) {
+    const size = step.key.length + (step.value?.length ?? 0);
+    const isFull = batch.length >= BATCH_KEYS_MAX * pace.share || bytes + size > BATCH_BYTES_MAX * pace.share;
+    if (batch.length > 0 && (isFull || step.stage !== batch[0]!.stage)) {
+      yield batch;
+      batch = [];
+      bytes = 0;
+    }
+    batch.push(step);
+    bytes += size;
+  }
+  if (batch.length > 0) yield batch;
+}
+
+class StepWriter {
+  readonly #options: WriteOptions;
+  readonly #report: WriteReport;
+  /** By old lease: several transactions may need the same one at once. */
+  readonly #grants = new Map<bigint, Promise<bigint>>();
+  readonly #rebases = new Map<string, number>();
+
+  constructor(options: WriteOptions, report: WriteReport) {
+    this.#options = options;
+    this.#report = report;
+    for (const lease of options.liveLeases ?? []) this.#grants.set(lease, Promise.resolve(lease));
+  }
+
+  async write(batch: readonly WriteStep[]): Promise<void> {
+    const { signal, clock = systemClock } = this.#options;
+    const outcome = await retry(() => this.#put(batch), { signal, clock, deadlineMs: RETRY_DEADLINE_MS });
+    if (outcome === 'done') return this.#count(batch);
+    if (outcome === 'conflict') return await this.#writeRest(batch);
+    if (batch.length === 1) throw tooLarge(batch[0]!);
+    const half = Math.ceil(batch.length / 2);
+    await this.write(batch.slice(0, half));
+    await this.write(batch.slice(half));
+  }
+
+  async #put(batch: readonly WriteStep[]): Promise<'done' | 'conflict' | 'too-large'> {
+    const puts = await this.#putsOf(batch);
+    const outcome = await this.#options.store.putAll(puts);
+    if (outcome !== 'no-lease') return outcome;
+    // Another transaction may have replaced the lease already.
+    for (const [index, { lease }] of batch.entries()) {
+      if (this.#report.leases.get(lease) === puts[index]!.lease) this.#forgetLease(lease);
+    }
+    throw new EtcdOpsError('ETCD_FAILED', { message: 'A lease ran out before its keys were written' });
+  }
+
+  async #putsOf(batch: readonly WriteStep[]): Promise<ConditionalPut[]> {
+    const puts: ConditionalPut[] = [];
+    for (const { key, value, expectedModRevision, lease } of batch) {
+      puts.push({ key, value, expectedModRevision, lease: await this.#newLease(lease) });
+    }
+    return puts;
+  }
+
+  async #newLease(old: bigint): Promise<bigint> {
+    if (old === 0n) return 0n;
+    let grant = this.#grants.get(old);
+    if (grant === undefined) {
+      grant = this.#options.store.grantLease(this.#options.ttlOf(old));
+      this.#grants.set(old, grant);
+    }
+    try {
+      const granted = await grant;
+      this.#report.leases.set(old, granted);
+      return granted;
+    } catch (error) {
+      if (this.#grants.get(old) === grant) this.#forgetLease(old);
+      throw error;
+    }
+  }
+
+  #forgetLease(old: bigint): void {
+    this.#grants.delete(old);
+    this.#report.leases.delete(old);
+  }
+
+  /**
+   * Called when a key was changed, or when a transaction whose response was lost had been applied. Keys that already have our value are
+   * done, keys that another writer changed stay, and the rest is tried again without them.
+   */
+  async #writeRest(batch: readonly WriteStep[]): Promise<void> {
+    const { store, signal, clock = systemClock } = this.#options;
+    const live = await retry(() => store.read(batch.map(({ key }) => key)), {
+      signal,
+      clock,
+      deadlineMs: RETRY_DEADLINE_MS,
+    });
+    const rest: WriteStep[] = [];
+    const done: WriteStep[] = [];
+    for (const step of batch) {
+      const next = this.#afterConflict(step, live.get(nameOfKey(step.key)));
+      if (next === undefined) this.#report.changedMeanwhile.push(step.key);
+      else if (next === 'done') done.push(step);
+      else rest.push(next);
+    }
+    this.#count(done);
+    if (rest.length > 0) await this.write(rest);
+  }
+
+  #afterConflict(step: WriteStep, today: LiveKey | undefined): WriteStep | 'done' | undefined {
+    if ((today?.modRevision ?? 0) === step.expectedModRevision) return step;
+    if (today === undefined) return step.value === undefined || step.isDeletion === true ? 'done' : undefined;
+    if (step.value?.equals(today.value) === true) return 'done';
+    const name = nameOfKey(step.key);
+    const count = this.#rebases.get(name) ?? 0;
+    this.#rebases.set(name, count + 1);
+    return count < REBASES_MAX ? this.#options.rebase?.(step.key, today) : undefined;
+  }
+
+  #count(batch: readonly WriteStep[]): void {
+    this.#report.written += batch.length;
+    const bytes = batch.reduce((sum, { value }) => sum + (value?.length ?? 0), 0);
+    this.#options.onProgress?.(this.#report.written, bytes);
+  }
+}
+
+function tooLarge({ key, value }: WriteStep): EtcdOpsError {
+  return new EtcdOpsError('LIMIT_EXCEEDED', {
+    message: {
+      en: `etcd refuses the value of ${nameOfKey(key)}: ${value?.length ?? 0} bytes are more than its --max-request-bytes allows`,
+      zh: `etcd 拒绝了 ${nameOfKey(key)} 的值：${value?.length ?? 0} 字节超过了其 --max-request-bytes`,
+    },
+    remedy: {
+      en: 'Start etcd with a higher --max-request-bytes and run the same command again.',
+      zh: '请用更大的 --max-request-bytes 启动 etcd，然后重新执行同一命令。',
+    },
+  });
+}

@@ -1,0 +1,209 @@
+import { mkdtemp, rename, rm, symlink, writeFile } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import type { ClusterSpec } from '@etcd-ops/bus';
+import { EtcdOpsError, makeDirectories } from '@etcd-ops/core';
+import { isKubernetesError, KubernetesApi } from '@etcd-ops/kubernetes/api';
+import { systemClock, type Clock } from '../clock.ts';
+import type { Logger } from '../logger.ts';
+import { parseSecretPath, secretPath, secretsOf, type SecretReference } from './secret-reference.ts';
+import { storeValues, type SecretValues } from './store-secret.ts';
+
+export interface Secret {
+  version: string;
+  values: SecretValues;
+}
+
+/** @throws KubernetesError; 404 is undefined. */
+export type ReadSecret = (reference: SecretReference) => Promise<Secret | undefined>;
+
+export interface SecretFilesOptions {
+  /** Absent: references to Secrets are refused. */
+  directory: string | undefined;
+  logger: Logger;
+  refreshMs?: number | undefined;
+  clock?: Clock;
+  read?: ReadSecret;
+}
+
+interface ResolveOptions {
+  /** Reads the Secret now. */
+  isFresh?: boolean;
+  /** For a Secret that no spec refers to. */
+  isTransient?: boolean;
+  /** For the folder of a store. */
+  provider?: string;
+}
+
+interface Kept {
+  reference: SecretReference;
+  /** Of the files; undefined while there are none. */
+  written?: { version: string; folder: string } | undefined;
+  /** No spec refers to it: it is kept for as long as it exists. */
+  isTransient: boolean;
+  reading?: Promise<void> | undefined;
+}
+
+const REFRESH_MS = 10_000;
+/** A process with a thousand Secrets reads ten a second. */
+const READ_PAUSE_MS = 100;
+
+export async function readSecret(
+  api: KubernetesApi,
+  { namespace, name }: SecretReference,
+): Promise<Secret | undefined> {
+  const path = `/api/v1/namespaces/${namespace}/secrets/${name}`;
+  const found = await api.get<{ metadata: { resourceVersion: string }; data?: Record<string, string> }>(path);
+  if (found === undefined) return undefined;
+  const values = Object.entries(found.data ?? {}).map(([key, value]) => [key, Buffer.from(value, 'base64')] as const);
+  return { version: found.metadata.resourceVersion, values: new Map(values) };
+}
+
+/**
+ * Turns references to Secrets into files, as a kubelet does for a volume. A Secret is read when this process first uses it, and then
+ * again and again: the clients of etcd and of stores notice changed files. The service may read these Secrets only, so it cannot watch
+ * them with one request. While the API server is away, the files stay.
+ */
+export class SecretFiles implements AsyncDisposable {
+  readonly #options: SecretFilesOptions;
+  /** By their place below the root. */
+  readonly #kept = new Map<string, Kept>();
+  #root: Promise<string> | undefined;
+  #api: KubernetesApi | undefined;
+
+  constructor(options: SecretFilesOptions) {
+    this.#options = options;
+  }
+
+  get isEnabled(): boolean {
+    return this.#options.directory !== undefined;
+  }
+
+  /**
+   * Returns the local path for a reference, and any other path as it is.
+   * @throws EtcdOpsError SECRET_UNREADABLE, STORE_CREDENTIALS, CONFIG_INVALID
+   */
+  async resolve(
+    path: string,
+    { isFresh = false, isTransient = false, provider }: ResolveOptions = {},
+  ): Promise<string> {
+    const parsed = parseSecretPath(path);
+    if (parsed === undefined) return path;
+    const reference = { ...parsed, provider };
+    if (!this.isEnabled) {
+      throw new EtcdOpsError('CONFIG_INVALID', {
+        message: {
+          en: `This process reads no Secrets of Kubernetes, and the cluster refers to ${path}`,
+          zh: `此进程不读取 Kubernetes Secret，而集群引用了 ${path}`,
+        },
+        remedy: {
+          en: 'Set ETCD_OPS_SECRETS_DIR for the service; the chart does that with operator.enabled.',
+          zh: '请为该服务设置 ETCD_OPS_SECRETS_DIR；chart 在 operator.enabled 时会自动设置。',
+        },
+      });
+    }
+    const place = placeOf(reference);
+    const kept = this.#kept.get(place) ?? { reference, isTransient };
+    this.#kept.set(place, kept);
+    if (isFresh || kept.written === undefined) await this.#refresh(place, kept);
+    return join(await this.#rootFolder(), place, reference.key ?? '');
+  }
+
+  /** Keeps the files current, and removes those that no cluster refers to, until the signal is aborted. */
+  async run(clusters: () => readonly ClusterSpec[], signal: AbortSignal): Promise<void> {
+    const { clock = systemClock, refreshMs = REFRESH_MS, logger } = this.#options;
+    const pause = (ms: number) => clock.sleep(ms, signal).catch(() => undefined);
+    while (this.isEnabled && !signal.aborted) {
+      await pause(refreshMs);
+      const known = [...this.#kept];
+      if (known.length === 0) continue;
+      const used = new Set(clusters().flatMap((spec) => Object.values(secretsOf(spec)).flat().map(placeOf)));
+      for (const [place, kept] of known) {
+        if (signal.aborted) return;
+        const hadFiles = kept.written !== undefined;
+        try {
+          await (used.has(place) || (kept.isTransient && hadFiles) ? this.#refresh(place, kept) : this.#drop(place));
+        } catch (error) {
+          const isKept = kept.written !== undefined;
+          if (hadFiles && !kept.isTransient) logger.warn({ error, isKept }, 'Could not read a Secret again');
+        }
+        await pause(READ_PAUSE_MS);
+      }
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#api?.[Symbol.dispose]();
+    if (this.#root !== undefined) await rm(await this.#root, { recursive: true, force: true });
+  }
+
+  /** Processes of one pod may share the directory. */
+  #rootFolder(): Promise<string> {
+    const { directory = '' } = this.#options;
+    return (this.#root ??= makeDirectories(directory, 0o700).then(() => mkdtemp(join(directory, 'p'))));
+  }
+
+  #refresh(place: string, kept: Kept): Promise<void> {
+    return (kept.reading ??= this.#readAndWrite(place, kept).finally(() => (kept.reading = undefined)));
+  }
+
+  async #readAndWrite(place: string, kept: Kept): Promise<void> {
+    const { reference } = kept;
+    let secret: Secret | undefined;
+    try {
+      secret = await this.#read(reference);
+    } catch (error) {
+      if (!isKubernetesError(error)) throw error;
+      // The permission was withdrawn: what was read before must not be used either.
+      if (error.status === 403) await this.#removeFiles(kept);
+      throw unreadable(reference, error.message);
+    }
+    if (secret === undefined) {
+      await this.#removeFiles(kept);
+      throw unreadable(reference, 'it does not exist');
+    }
+    const before = kept.written;
+    if (secret.version === before?.version) return;
+    const { namespace, name, key: wanted, provider = '' } = reference;
+    const values = wanted === undefined ? storeValues(provider, secret.values, `${namespace}/${name}`) : secret.values;
+    const link = join(await this.#rootFolder(), place);
+    await makeDirectories(dirname(link));
+    const folder = await mkdtemp(`${link}_`);
+    for (const [key, value] of values) await writeFile(join(folder, key), value, { mode: 0o600 });
+    // One rename changes all files, so that a certificate never stands beside the key of another one.
+    await symlink(basename(folder), `${folder}_link`);
+    await rename(`${folder}_link`, link);
+    kept.written = { version: secret.version, folder };
+    if (before === undefined) return;
+    await rm(before.folder, { recursive: true, force: true });
+    this.#options.logger.info({ reference: secretPath({ namespace, name }) }, 'A Secret has changed');
+  }
+
+  async #read(reference: SecretReference): Promise<Secret | undefined> {
+    const { read } = this.#options;
+    if (read !== undefined) return await read(reference);
+    const api = this.#api ?? (await KubernetesApi.connect());
+    return await readSecret((this.#api ??= api), reference);
+  }
+
+  async #drop(place: string): Promise<void> {
+    const kept = this.#kept.get(place);
+    if (kept === undefined || kept.reading !== undefined) return;
+    await this.#removeFiles(kept);
+    if (kept.written === undefined && kept.reading === undefined) this.#kept.delete(place);
+  }
+
+  async #removeFiles(kept: Kept): Promise<void> {
+    const { written } = kept;
+    kept.written = undefined;
+    // The link stays without its target: removing it could remove one that was made meanwhile.
+    if (written !== undefined) await rm(written.folder, { recursive: true, force: true });
+  }
+}
+
+function placeOf({ namespace, name, key, provider = '' }: SecretReference): string {
+  return join(key === undefined ? `store${provider}` : 'values', namespace, name);
+}
+
+function unreadable({ namespace, name }: SecretReference, why: string): EtcdOpsError {
+  return new EtcdOpsError('SECRET_UNREADABLE', { message: `The Secret ${namespace}/${name} cannot be read: ${why}` });
+}

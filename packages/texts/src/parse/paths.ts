@@ -1,0 +1,49 @@
+import { existsSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { ValueError } from '../usage-error.ts';
+
+/** `~`, `$HOME` and `${HOME}` before the first slash: a shell expands them, but not inside quotes or settings files. */
+const HOME = /^(?:~|\$HOME|\$\{HOME\})(?=\/|$)/;
+/** Another user's home folder, or an unexpanded variable. */
+const UNEXPANDED = /^(?:~[A-Za-z_][\w.-]*|\$\{?[A-Za-z_]\w*\}?)(?=\/|$)/;
+
+/** Parses a path on this host as users write it. */
+export function parsePath(text: string): string {
+  const path = text.replace(/^file:/i, () => 'file:');
+  refuseControl(path);
+  if (path === '') throw new ValueError({ en: 'It must not be empty.', zh: '不能为空。' });
+  if (path.startsWith('file:/')) return pathOfUrl(path);
+  if (/^[a-z][a-z0-9+.-]*:\/\//i.test(path)) {
+    throw new ValueError({ en: 'A path on this host is needed, not a URL.', zh: '需要本机上的路径，而不是 URL。' });
+  }
+  if (HOME.test(path)) return join(homedir(), path.replace(HOME, '.'));
+  const unexpanded = UNEXPANDED.exec(path)?.[0];
+  if (unexpanded === undefined || existsSync(path)) return path;
+  throw new ValueError({
+    en: `${unexpanded} is not replaced here; write the path out, or ./${path} for a folder of that very name.`,
+    zh: `此处不会展开 ${unexpanded}；请写出完整路径；若目录名确实如此，请写 ./${path}。`,
+  });
+}
+
+export function refuseControl(text: string): void {
+  const found = /\p{Cc}/u.exec(text)?.[0];
+  if (found === undefined) return;
+  const code = `U+${found.codePointAt(0)!.toString(16).toUpperCase().padStart(4, '0')}`;
+  throw new ValueError({
+    en: `It holds the control character ${code}, such as a line end or a tab; remove it.`,
+    zh: `其中含有控制字符 ${code}（如换行或制表符）；请删除。`,
+  });
+}
+
+function pathOfUrl(url: string): string {
+  try {
+    return fileURLToPath(url.startsWith('file://') ? url : url.replace('file:', 'file://'));
+  } catch {
+    throw new ValueError({
+      en: 'A file:// URL names a path on this host and no other: file:///var/backups/etcd.',
+      zh: 'file:// 只能指本机路径，如 file:///var/backups/etcd。',
+    });
+  }
+}

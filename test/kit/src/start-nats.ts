@@ -1,0 +1,47 @@
+import { findBinary, freePorts, missingBinary, tempDir } from '@etcd-ops/local-servers';
+import { NatsProcess, type NatsAccess, type TestNats } from './nats-process.ts';
+
+export interface StartNatsOptions {
+  /** `2.9`, `2.10.27`; default the newest found. */
+  version?: string;
+  /** Further lines of the configuration, such as `max_payload: 65536`. */
+  config?: string;
+  access?: NatsAccess;
+}
+
+const START_TRIES_MAX = 5;
+
+/** The oldest that must work (Debian 12), that of Debian 13, and the newest, which tools/test/build-with-go.sh builds. */
+export const NATS_VERSIONS = ['2.9', '2.10', '2.15'] as const;
+
+/** Starts a server, or skips the test with the reason where that version is not installed. */
+export async function natsOrSkip(
+  context: { skip: (reason: string) => never },
+  version: string,
+  options: Omit<StartNatsOptions, 'version'> = {},
+): Promise<TestNats> {
+  if (findBinary('nats-server', version) === undefined) context.skip(missingBinary('nats-server', version));
+  return startNats({ ...options, version });
+}
+
+/** @throws Error when there is no such nats-server: ask `findBinary('nats-server', version)` first and skip. */
+export async function startNats(options: StartNatsOptions = {}): Promise<TestNats> {
+  const binary = findBinary('nats-server', options.version);
+  if (binary === undefined) throw new Error(missingBinary('nats-server', options.version));
+  const dir = tempDir('etcd-ops-nats-');
+  for (let attempt = 1; ; attempt++) {
+    const [port] = await freePorts(1);
+    const { config = '', access = {} } = options;
+    const server = new NatsProcess({ binary, dir, port: port!, config, access });
+    try {
+      await server.start();
+      return server;
+    } catch (error) {
+      // Another process may have taken the port in between.
+      await server.kill();
+      if (attempt < START_TRIES_MAX) continue;
+      await dir.remove();
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,17 @@
+export { AzureServer } from './imitations/azure-server.ts';
+export { FOREIGN_ANSWERS } from './imitations/foreign-answers.ts';
+export { GcsServer } from './imitations/gcs-server.ts';
+export { type OssAccount } from './imitations/oss-access.ts';
+export { ossCrc64 } from './imitations/oss-crc64.ts';
+export { type OssFault } from './imitations/oss-faults.ts';
+export { OssServer } from './imitations/oss-server.ts';
+export { type S3Account } from './imitations/s3-access.ts';
+export { S3Server, type S3ServerOptions } from './imitations/s3-server.ts';
+export { type ServerFaultEffect } from './imitations/server-faults.ts';
+export { SERVICE_NODE_FLAGS, serviceEnvironment } from './service-runtime.ts';
+export { missingAzurite, startAzurite, type LocalAzurite } from './start-azurite.ts';
+export { missingFakeGcs, startFakeGcs, type LocalFakeGcs } from './start-fake-gcs.ts';
+export { missingMinio, startMinio, type LocalMinio, type MinioUser } from './start-minio.ts';
+export { findVersitygw, startVersitygw, type LocalS3Gateway } from './start-versitygw.ts';
+export { skipFor } from './skip-for.ts';
+export { findBuiltFile } from './start-emulator.ts';

@@ -1,0 +1,138 @@
+import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { dirname, join } from 'node:path';
+import { buildPages } from '../../packages/console/src/build-pages.ts';
+import { rolldown, type OutputAsset, type OutputChunk } from 'rolldown';
+
+const ROOT = join(import.meta.dirname, '..', '..');
+
+/** Files that the program starts, or loads by name. */
+const ENTRIES = {
+  main: 'packages/cli/src/bundled.ts',
+  start: 'packages/cli/src/start.ts',
+  'code-cache': 'packages/cli/src/code-cache.ts',
+  'copy-thread': 'packages/core/src/base/file-copy/copy-thread.ts',
+  'scan-thread': 'packages/core/src/operations/moments/scan-thread.ts',
+  'sha256-worker': 'packages/core/src/operations/compact/sha256-worker.ts',
+};
+
+/** The core loads the vendor's SDK with `createRequire`, which no bundler follows. In the bundle it is a `require` that is followed. */
+const OSS_SDK = {
+  file: 'packages/core/src/storage/oss/oss-sdk.ts',
+  written: `createRequire(import.meta.url)('ali-oss')`,
+  followed: `require('ali-oss')`,
+};
+
+/** Modules that every command loads: in one file instead of thirty. They import nothing else from the core. */
+const BASE =
+  /\/packages\/(?:cli\/src\/options\/(?!core-packing|etcd-spec|unknown-names)[a-z-]+|core\/src\/storage\/providers\/providers|texts\/src\/parse\/(?:values|endpoints|paths|places|old-places|service-names)|texts\/src\/(?:language|language-env|localize|layout|usage-error))\.ts$/;
+
+/** Number of bundles kept, for processes that still run from older ones. */
+const KEPT = 5;
+
+/** etcd3 reads these files from `../proto`, relative to its own code. In the bundle that code is in `lib`. */
+const ETCD3_PROTO = 'packages/cli/node_modules/etcd3/proto';
+
+/**
+ * Bundles all sources and libraries into the few files that a command loads. It starts in half the time and needs 30 MB less than with
+ * six hundred modules (docs/DESIGN.md).
+ *
+ * The files are in `<directory>/<name>/lib`, where the name is a hash of their contents: a process that still runs from an older bundle
+ * finds the chunks that it has not loaded yet.
+ *
+ * @returns the name.
+ */
+export async function bundleProgram(directory: string): Promise<string> {
+  const files = await bundledFiles();
+  const name = nameOf(files);
+  const home = join(directory, name);
+  for (const [path, content] of files) writeIfNew(join(home, path), content);
+  sweep(directory, name);
+  return name;
+}
+
+async function bundledFiles(): Promise<Map<string, string>> {
+  await using bundle = await rolldown({
+    cwd: ROOT,
+    input: ENTRIES,
+    platform: 'node',
+    // urllib loads proxy-agent only for a proxy of its own, which etcd-ops never sets. Azure's SDK loads Arrow only for lists in that format.
+    external: [/^node:/, 'apache-arrow', 'proxy-agent'],
+    plugins: [{ name: 'oss-sdk', transform: withOssSdk }],
+    // It does not matter here when one module imports another dynamically and a third one imports it statically.
+    checks: { ineffectiveDynamicImport: false },
+  });
+  const { output } = await bundle.generate({
+    // Only scripts can be loaded with a code cache of all their functions: see packages/cli/src/bundled.ts.
+    format: 'cjs',
+    strict: true,
+    // `import()` in a script makes Node print a warning about an experimental loader.
+    dynamicImportInCjs: false,
+    codeSplitting: { groups: [{ name: 'options', test: BASE }] },
+    entryFileNames: 'lib/[name].js',
+    chunkFileNames: 'lib/[name]-[hash].js',
+    // V8 keeps the source text in memory, with two bytes per character as soon as one character needs them.
+    charset: 'ascii',
+    comments: { legal: true, annotation: false, jsdoc: false },
+  });
+  const files = new Map(output.map((file) => [file.fileName, textOf(file)]));
+  for (const name of readdirSync(join(ROOT, ETCD3_PROTO))) {
+    files.set(`proto/${name}`, readFileSync(join(ROOT, ETCD3_PROTO, name), 'utf8'));
+  }
+  for (const [path, content] of await buildPages()) files.set(`dist/${path}`, content);
+  // The program reads its version from the package.json above the code.
+  const { version } = JSON.parse(readFileSync(join(ROOT, 'packages/service-kit/package.json'), 'utf8')) as {
+    version: string;
+  };
+  return files.set('package.json', `${JSON.stringify({ type: 'commonjs', version })}\n`);
+}
+
+function withOssSdk(code: string, id: string): string | undefined {
+  if (id !== join(ROOT, OSS_SDK.file)) return undefined;
+  if (!code.includes(OSS_SDK.written)) {
+    throw new Error(`${OSS_SDK.file} no longer loads ali-oss as tools/build/bundle.ts expects`);
+  }
+  return code.replace(OSS_SDK.written, OSS_SDK.followed);
+}
+
+function textOf(file: OutputChunk | OutputAsset): string {
+  // `charset` leaves comments as they are, and licences name people.
+  if (file.type === 'chunk') return file.code.replaceAll(/[^\0-\x7f]/g, escaped);
+  return typeof file.source === 'string' ? file.source : Buffer.from(file.source).toString();
+}
+
+function escaped(letter: string): string {
+  return `\\u${letter.charCodeAt(0).toString(16).padStart(4, '0')}`;
+}
+
+function nameOf(files: ReadonlyMap<string, string>): string {
+  const hash = createHash('sha256');
+  const byPath = [...files].toSorted(([left], [right]) => (left < right ? -1 : 1));
+  for (const [path, content] of byPath) hash.update(`${path}\0${content.length}\0${content}`);
+  return hash.digest('hex').slice(0, 16);
+}
+
+/** Unchanged files are not written, because a process may be running from them. */
+function writeIfNew(path: string, content: string): void {
+  try {
+    if (readFileSync(path, 'utf8') === content) return;
+  } catch {
+    mkdirSync(dirname(path), { recursive: true });
+  }
+  writeFileSync(path, content);
+}
+
+function sweep(directory: string, current: string): void {
+  const now = new Date();
+  utimesSync(join(directory, current), now, now);
+  const homes = readdirSync(directory, { withFileTypes: true }).filter((entry) => entry.isDirectory());
+  const madeAt = new Map(homes.map(({ name }) => [name, statSync(join(directory, name)).mtimeMs]));
+  const byAge = [...madeAt].toSorted(([, left], [, right]) => right - left);
+  for (const [name] of byAge.slice(KEPT)) rmSync(join(directory, name), { recursive: true });
+}
+
+if (import.meta.main) {
+  const [directory] = process.argv.slice(2);
+  if (directory === undefined) throw new Error('usage: bundle.ts <directory>');
+  console.log(await bundleProgram(directory));
+}

@@ -1,0 +1,50 @@
+# shellcheck shell=sh
+# Takes Kubernetes, Helm and MinIO from conda-forge for the tests. Sourced after tools/launch/bootstrap.sh by bin/test and bin/chaos.
+# Needs micromamba; without it, or without the channel, those tests are skipped with a reason.
+
+conda_kubernetes_version=1.34.3
+conda_helm_version=3.19.0
+conda_minio_version=2025.01.20.14.49.07
+conda_mc_version=2025.08.13.08.35.41
+
+# fetch_with_micromamba <name> <version> <packages> <programs>: the programs into .tools/built/<name>-<version>/bin. They need nothing else
+# of their environment. False, with the log, when it fails.
+fetch_with_micromamba() {
+  part=$tools/conda.part.$$
+  mkdir -p "$part/tree/bin" "$tools/built"
+  # shellcheck disable=SC2046,SC2086
+  fetch_env micromamba create --yes --quiet --root-prefix "$part/root" --prefix "$part/env" --override-channels --channel conda-forge \
+    --no-deps $(printf "%s=$2 " $3) || return 1
+  for program in $4; do
+    fetch_env cp -L "$part/env/bin/$program" "$part/tree/bin/" || return 1
+  done
+  rm -rf "$tools/built/$1-$2"
+  mv "$part/tree" "$tools/built/$1-$2"
+  rm -rf "$part"
+}
+
+# ensure_from_conda <name> <version> <packages> <programs>
+ensure_from_conda() {
+  [ ! -d "$tools/built/$1-$2" ] || return 0
+  if ! command -v micromamba >/dev/null 2>&1; then
+    say "there is no micromamba to fetch $1 $2 with; tests that need it are skipped"
+    return 0
+  fi
+  lock
+  if [ ! -d "$tools/built/$1-$2" ]; then
+    say "fetching $1 $2 from conda-forge for the tests (one time) ..."
+    fetch_with_micromamba "$@" || say "$1 $2 could not be fetched, tests that need it are skipped: $(cause)"
+  fi
+  unlock
+}
+
+ensure_test_kubernetes() {
+  ensure_from_conda kubernetes "$conda_kubernetes_version" 'kubernetes-server kubernetes-client' 'kube-apiserver kube-controller-manager kubectl'
+  ensure_from_conda helm "$conda_helm_version" kubernetes-helm helm
+}
+
+# MinIO is an S3 server with versions, locks and policies. Its client mc creates the users.
+ensure_test_minio() {
+  ensure_from_conda minio "$conda_minio_version" minio-server minio
+  ensure_from_conda mc "$conda_mc_version" minio-client mc
+}

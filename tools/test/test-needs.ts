@@ -1,0 +1,50 @@
+// vitest list --filesOnly ... | node tools/test/test-needs.ts: prints what bin/test has to fetch for these files, one word a line.
+import { existsSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { importsOf } from '../../test/src/tidy/imports.ts';
+import { kindOfTest } from './test-tiers.ts';
+
+/**
+ * Patterns that show that a test, or a file it imports from its own package, needs a program. `servers` are all versions of etcd and NATS;
+ * the quick tier needs only one of each, which is `server`.
+ */
+const NEEDS = {
+  servers:
+    /\b(?:startEtcd|startNats\w*|startCluster|etcdVersions|distinctEtcdVersions|missingServers|runEtcdctl|runEtcdutl)\b|findBinary\(\s*'(?:etcd|nats-server)'/,
+  age: /'age-keygen'|findBinary\(\s*'age'/,
+  prometheus: /findBinary\(\s*'prom/,
+  shells: /\bfindShell\b/,
+  browser: /\bopenBrowser\b/,
+  kubernetes: /findBinary\(\s*'(?:kube-apiserver|helm)'/,
+  minio: /\bstartMinio\b/,
+  azurite: /\bstartAzurite\b/,
+  gcs: /\bstartFakeGcs\b/,
+} as const;
+export type Need = keyof typeof NEEDS | 'server';
+
+/** Tests with real servers start them through many helpers, so they always need them. The quick tier needs no other program. */
+export function needsOf(tests: readonly string[]): Need[] {
+  const slow = tests.filter((test) => kindOfTest(test).tier === 'slow');
+  const texts = new Map<string, string>();
+  for (const test of slow) collect(test, texts);
+  const hasRealParts = slow.some((test) => kindOfTest(test).name !== 'slow');
+  const needed = (Object.keys(NEEDS) as (keyof typeof NEEDS)[]).filter(
+    (need) => (need === 'servers' && hasRealParts) || [...texts.values()].some((text) => NEEDS[need].test(text)),
+  );
+  return tests.some((test) => kindOfTest(test).name === 'quick') ? ['server', ...needed] : needed;
+}
+
+function collect(path: string, texts: Map<string, string>): void {
+  if (texts.has(path) || !existsSync(path)) return;
+  const text = readFileSync(path, 'utf8');
+  texts.set(path, text);
+  for (const name of importsOf(text)) {
+    if (name.startsWith('.') && name.endsWith('.ts')) collect(join(dirname(path), name), texts);
+  }
+}
+
+if (import.meta.main) {
+  const list = readFileSync(0, 'utf8');
+  const tests = list.split('\n').flatMap((line) => /^(?:\[\w+\] )?(\S.*\.test\.ts)$/.exec(line.trim())?.[1] ?? []);
+  console.log(needsOf(tests).join('\n'));
+}
