@@ -10,7 +10,7 @@ import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { DeltaEncoder, deltaKey, encodeKeyValue, LocalStore, RowBlock, RowBlockBuilder } from '@etcd-ops/core';
-import { loadSummaries } from '@etcd-ops/kubernetes/deletions';
+import { ChangeScanner, KnownRegistries, listDeletions, putSummary, removalsOf } from '@etcd-ops/kubernetes/deletions';
 import { tempDir } from '@etcd-ops/test-kit';
 
 const ROWS_A_DELTA = 8_000;
@@ -53,7 +53,6 @@ function cpuMs(): number {
 }
 
 const deltas = Math.ceil(Number(process.argv[2] ?? 3_000) / 8);
-const tools = await loadSummaries();
 await using scratch = tempDir();
 const store = new LocalStore(scratch.file('store'));
 let scanMs = 0;
@@ -62,16 +61,16 @@ for (let index = 0; index < deltas; index++) {
   const observedMs = Date.now() - DAY_MS + Math.floor((DAY_MS * (index + 1)) / deltas);
   const rows = rowsOfDelta(first, index % Math.ceil(deltas / 24) === 0 ? `shop-${index}` : undefined);
   const begunMs = cpuMs();
-  const scanner = new tools.ChangeScanner({ remembers: false });
+  const scanner = new ChangeScanner({ remembers: false });
   scanner.add(rows, 0, rows.rowCount);
   const times = [first - 1, last].map((revision) => ({ revision, observedMs }));
   const summary = scanner.take(first, last, times);
-  await tools.listDeletions(tools.removalsOf([summary], new tools.KnownRegistries()), {
+  await listDeletions(removalsOf([summary], new KnownRegistries()), {
     ...PLACE,
     times: summary.times,
   });
   const isLast = index === deltas - 1;
-  if (!isLast) await tools.putSummary(store, summary, PLACE);
+  if (!isLast) await putSummary(store, summary, PLACE);
   scanMs += cpuMs() - begunMs;
   const encoder = new DeltaEncoder({ clusterId: 1n, timeline: 1, epoch: '0'.repeat(32), codec: 'none' });
   if (isLast) encoder.addRows(rows);

@@ -21,7 +21,7 @@ import type {
   ValueQuery,
   ValueSearchQuery,
 } from '@etcd-ops/http-api';
-import { fieldChanges, loadKubernetes } from '@etcd-ops/kubernetes/objects';
+import { fieldChanges } from '@etcd-ops/kubernetes/objects';
 import { describeHistory } from './keys/describe-history.ts';
 import { KeptAnswers } from './keys/kept-answers.ts';
 import { hasSameValue } from './keys/key-tree.ts';
@@ -104,10 +104,9 @@ export class LocalReads implements Reads {
 
   async usage(place: MomentPlace, query: UsageQuery): Promise<Usage> {
     const { since, limit } = query;
-    const kubernetes = await loadKubernetes();
     const measure = async (moment: StoredMoment, before: StoredMoment | undefined): Promise<Usage> =>
       await this.#usages.to(JSON.stringify([place.cluster, place.moment, query]), async () => {
-        const level = await usageLevel(moment, query, kubernetes);
+        const level = await usageLevel(moment, query);
         return await measureUsage(moment, before, { level, limit });
       });
     if (since === undefined) return await this.#withBoth(place, undefined, measure);
@@ -124,11 +123,10 @@ export class LocalReads implements Reads {
   }
 
   async value(place: MomentPlace, { key, since }: ValueQuery): Promise<Value> {
-    const kubernetes = await loadKubernetes();
     return await this.#withBoth(place, since, async (then, now) => {
       const [before, after] = await Promise.all([then.get(keyBytes(key)), now?.get(keyBytes(key))]);
-      const value = before === undefined ? undefined : readValue(before, kubernetes);
-      const other = after === undefined ? undefined : readValue(after, kubernetes);
+      const value = before === undefined ? undefined : readValue(before);
+      const other = after === undefined ? undefined : readValue(after);
       return {
         ...(value === undefined ? {} : { value: value.shown }),
         ...(other === undefined ? {} : { since: other.shown }),
@@ -142,7 +140,7 @@ export class LocalReads implements Reads {
     const source = this.#source(cluster);
     const shown = timeline ?? (await source.timeline()).newest?.timeline ?? 0;
     const entries = source.history(keyBytes(key), shown);
-    return await describeHistory(entries, { timeline: shown, before, limit, kubernetes: await loadKubernetes() });
+    return await describeHistory(entries, { timeline: shown, before, limit });
   }
 
   async continuedTimeline(cluster: string, running: RunningKeys): Promise<number | undefined> {

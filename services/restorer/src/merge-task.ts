@@ -13,7 +13,7 @@ import {
   type ObjectStore,
   type Recipients,
 } from '@etcd-ops/core';
-import { loadSummaries } from '@etcd-ops/kubernetes/deletions';
+import { mergeSummaries } from '@etcd-ops/kubernetes/deletions';
 import type { Clock, Logger } from '@etcd-ops/service-kit';
 import type { FailedMerges } from './failed-merges.ts';
 import type { ProofMetrics } from './proof-metrics.ts';
@@ -114,7 +114,7 @@ async function mergeOne(
   try {
     // First, because a window whose deltas are merged is not planned again.
     const window = { ...job, identities, recipients, signal: context.signal };
-    if (summaries !== undefined) await (await loadSummaries()).mergeSummaries(store, summaries, window);
+    if (summaries !== undefined) await mergeSummaries(store, summaries, window);
     const merged = await mergeDeltas(job, { store, scratchDir, identities, recipients, signal: context.signal });
     failed.forget(job);
     if (merged.outcome === 'created') metrics.noteMerged(cluster, merged.bytes);

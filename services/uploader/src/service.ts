@@ -1,8 +1,7 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { loadSummaries } from '@etcd-ops/kubernetes/deletions';
 import { createTaskService, keepSpec, packingOf, type Service, type ServiceContext } from '@etcd-ops/service-kit';
-import { DeletionReview } from './deletions/deletion-review.ts';
+import type { DeletionReview, ReviewOptions } from './deletions/deletion-review.ts';
 import { runDeltaTask } from './delta-task.ts';
 import { runFullTask } from './full-task.ts';
 import { pauseBehindFull } from './full-pause.ts';
@@ -58,8 +57,7 @@ function createDeltaService(context: ServiceContext, settings: UploaderSettings,
       const spec = specOf(context, task.cluster);
       const store = await openStore(spec.store);
       const packing = await packingOf(spec);
-      const tools = await loadSummaries();
-      const review = new DeletionReview({ spec, taskId: task.id, tools, context, store, packing, signal });
+      const review = await startReview({ spec, taskId: task.id, context, store, packing, signal });
       const options = { bus, store, packing, deltaObjectBytesMax, logger, metrics, clock, review, signal };
       const outcome = await runDeltaTask(task, options);
       const alarms = await review.alarms({ isRepeated: attempt > 1 });
@@ -94,8 +92,7 @@ function createFullService(
       await using loan = await etcd.borrow(spec, { signal: taskContext.signal });
       const packing = await packingOf(spec);
       const reviewed = { spec, taskId: task.id, context, store, packing, isCatchUp: true, signal: taskContext.signal };
-      const review =
-        task.after === undefined ? undefined : new DeletionReview({ ...reviewed, tools: await loadSummaries() });
+      const review = task.after === undefined ? undefined : await startReview(reviewed);
       const options = {
         spec,
         bus,
@@ -140,4 +137,10 @@ async function runTogether(loops: readonly Service[], stop: AbortSignal): Promis
     ),
   );
   for (const result of results) if (result.status === 'rejected') throw result.reason;
+}
+
+/** The review needs the tables of Kubernetes, so it is loaded with the first task and does not delay the start. */
+async function startReview(options: ReviewOptions): Promise<DeletionReview> {
+  const { DeletionReview } = await import('./deletions/deletion-review.ts');
+  return new DeletionReview(options);
 }

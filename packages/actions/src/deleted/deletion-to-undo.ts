@@ -1,12 +1,14 @@
 import { EtcdOpsError, keyAfter, prefixRange, type KeyRange } from '@etcd-ops/core';
 import {
-  loadDeletions,
-  loadSummaries,
-  type BackupHistory,
+  commonFolder,
+  DELETION_GAP_MS,
+  findDeletionById,
+  revisionOfId,
+  BackupHistory,
   type DeletedKey,
   type ListedDeletion,
 } from '@etcd-ops/kubernetes/deletions';
-import { loadKubernetes, OPENSHIFT_PREFIXES } from '@etcd-ops/kubernetes/objects';
+import { locateIn, OPENSHIFT_PREFIXES } from '@etcd-ops/kubernetes/objects';
 import { backupsReach, type FoundDeletions, type SearchContext } from '../undelete/search-deletions.ts';
 import { clusterIdsOf } from '../undelete/undelete-backups.ts';
 import { namesMoment, type UndeleteRequest } from '../undelete/undelete-request.ts';
@@ -47,7 +49,7 @@ type FoundById = FoundDeletions & { deletion: ListedDeletion };
 async function mayGoOn({ deletion, history }: FoundById): Promise<boolean> {
   if (deletion.kind !== 'series') return false;
   const [ended, newest] = [await history.timeOf(deletion.lastRevision), await history.timeOf(history.newest)];
-  return ended !== undefined && newest !== undefined && newest.ms - ended.ms <= (await loadSummaries()).DELETION_GAP_MS;
+  return ended !== undefined && newest !== undefined && newest.ms - ended.ms <= DELETION_GAP_MS;
 }
 
 async function findById(
@@ -55,22 +57,17 @@ async function findById(
   context: SearchContext,
   opened: AsyncDisposableStack,
 ): Promise<FoundById> {
-  const [summaries, kubernetes, { BackupHistory: History }] = await Promise.all([
-    loadSummaries(),
-    loadKubernetes(),
-    loadDeletions(),
-  ]);
   const id = request.deletion!.trim().toLowerCase();
-  if (summaries.revisionOfId(id) === undefined) throw unknownId(id);
+  if (revisionOfId(id) === undefined) throw unknownId(id);
   const repository = (await context.backups.repository(true))!;
   const { store, inventory, identities } = repository;
   const { signal } = context;
   const given = givenRegistries(request);
   const options = { identities, signal, timeline: request.timeline, registryPrefixes: given };
-  const found = await summaries.findDeletionById(store, inventory, id, options);
+  const found = await findDeletionById(store, inventory, id, options);
   if (found === undefined) throw unknownId(id);
   const { deletion, timeline } = found;
-  const history = opened.use(new History(store, inventory, { timeline, identities, signal }));
+  const history = opened.use(new BackupHistory(store, inventory, { timeline, identities, signal }));
   const own = [...new Set(deletion.removals.flatMap(({ registry }) => registry ?? []))];
   const isOpenShift = own.some((prefix) => OPENSHIFT_PREFIXES.includes(prefix));
   const registryPrefixes = own.length === 0 ? given : isOpenShift ? OPENSHIFT_PREFIXES : own;
@@ -78,22 +75,22 @@ async function findById(
   const isSelected =
     (await selectedAmong(request, among, { ...context, repository, timeline }))?.isSelected ?? (() => true);
 
-  const { what, name } = nameDeletion(deletion, { ...kubernetes, ...summaries });
+  const { what, name } = nameDeletion(deletion);
   const keys = new Set(deletion.members.map(({ key }) => key));
   // The content of a namespace or definition belongs to its deletion, also where the backups do not show it go yet.
   const isContent = (key: string): boolean => {
-    const object = kubernetes.locateIn(key, registryPrefixes);
+    const object = locateIn(key, registryPrefixes);
     return what === 'namespace' ? object?.namespace === name : `${object?.plural}.${object?.group}` === name;
   };
   const isContainer = what === 'namespace' || what === 'definition';
   const isWanted = (key: string): boolean => (keys.has(key) || (isContainer && isContent(key))) && isSelected(key);
-  const range = rangeOfPrefix(summaries.commonFolder([...keys]));
+  const range = rangeOfPrefix(commonFolder([...keys]));
   const single = (): KeyRange[] => (keys.size > SINGLE_KEYS_MAX ? [range] : [...keys].toSorted().map(rangeOfKey));
   const ranges = isContainer ? registryPrefixes.map((prefix) => rangeOfPrefix(`${prefix}/`)) : single();
   const members = (await withLastValues(deletion, history, range)).filter(({ key }) => isWanted(key));
   const target =
     what === 'keys' || what === 'key'
-      ? deletion.firstKey.slice(0, what === 'key' ? undefined : summaries.commonFolder([...keys]).length)
+      ? deletion.firstKey.slice(0, what === 'key' ? undefined : commonFolder([...keys]).length)
       : name;
   const targetOf = (key: string): string | undefined => (isWanted(key) ? target : undefined);
   return {

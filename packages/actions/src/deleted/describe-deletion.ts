@@ -1,12 +1,7 @@
 import type { DeletedList, ListedDeletionFacts } from '@etcd-ops/bus';
 import { keyText, type PinRecord } from '@etcd-ops/core';
-import {
-  loadSummaries,
-  type ListedDeletion,
-  type Summaries,
-  type SummaryRemoval,
-} from '@etcd-ops/kubernetes/deletions';
-import { loadKubernetes, type Kubernetes } from '@etcd-ops/kubernetes/objects';
+import { commonFolder, type ListedDeletion, type SummaryRemoval } from '@etcd-ops/kubernetes/deletions';
+import { describeLocation } from '@etcd-ops/kubernetes/objects';
 
 const EXAMPLES_MAX = 5;
 const KINDS_MAX = 4;
@@ -23,7 +18,6 @@ export async function describeDeletions(
   shown: readonly ListedDeletion[],
   { all, unread, restorable, pins }: Surroundings,
 ): Promise<ListedDeletionFacts[]> {
-  const tools = { ...(await loadKubernetes()), ...(await loadSummaries()) };
   const newest = new Map<string, SummaryRemoval>();
   for (const one of all.flatMap(({ removals }) => removals)) {
     if (one.removal.began > (newest.get(one.removal.key)?.removal.began ?? 0)) newest.set(one.removal.key, one);
@@ -36,7 +30,7 @@ export async function describeDeletions(
     return {
       id,
       ...(time === undefined ? {} : { [time.isClose ? 'time' : 'before']: new Date(time.ms).toISOString() }),
-      ...nameDeletion(deletion, tools),
+      ...nameDeletion(deletion),
       kind,
       keys: removals.length,
       lasting: lasting.length,
@@ -59,10 +53,9 @@ function stateOf(lasting: readonly SummaryRemoval[], back: number): ListedDeleti
 }
 
 /** Names what was asked for, and not what Kubernetes removed because of it. */
-export function nameDeletion(
-  { removals }: ListedDeletion,
-  { describeLocation, commonFolder }: Pick<Kubernetes & Summaries, 'describeLocation' | 'commonFolder'>,
-): Pick<ListedDeletionFacts, 'what' | 'name' | 'namespace' | 'registryPrefix'> {
+export function nameDeletion({
+  removals,
+}: ListedDeletion): Pick<ListedDeletionFacts, 'what' | 'name' | 'namespace' | 'registryPrefix'> {
   const roots = [...new Set(removals.map(({ root }) => root))];
   const objects = roots.flatMap(({ object }) => object?.location ?? []);
   const [first] = objects;

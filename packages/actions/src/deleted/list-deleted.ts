@@ -1,6 +1,6 @@
 import type { DeletedList, DeletedRequest as DeletedMessage } from '@etcd-ops/bus';
 import { noBackup, restorableRanges, type TimelineInventory } from '@etcd-ops/core';
-import { loadSummaries, type ListedDeletion } from '@etcd-ops/kubernetes/deletions';
+import { deletionsSince, type ListedDeletion } from '@etcd-ops/kubernetes/deletions';
 import type { BackupRepository } from '../undelete/undelete-backups.ts';
 import { describeDeletions } from './describe-deletion.ts';
 import { givenRegistries, selectedAmong } from './select-deleted.ts';
@@ -34,7 +34,6 @@ export async function listDeleted(
   if (timeline === undefined) throw noBackup(inventory, request.timeline);
   const newest = newestOf(timeline);
   const sinceMs = request.since === undefined ? newest.ms - SINCE_MS : Date.parse(request.since);
-  const { deletionsSince } = await loadSummaries();
   const found = await deletionsSince(store, inventory, {
     ...context,
     timeline,

@@ -1,4 +1,4 @@
-import { loadDeletions, type ListedDeletion } from '@etcd-ops/kubernetes/deletions';
+import { scopeOf, type ListedDeletion } from '@etcd-ops/kubernetes/deletions';
 import { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import { repositorySource, type KeySource } from '../selection/key-sources.ts';
 import { requireNamed } from '../selection/require-named.ts';
@@ -44,7 +44,7 @@ export async function selectedAmong(
     sources: { moments: [deleted], history },
     labels: { sources: [history], counts: 'last', decrypt: decryptionOf(encryption) },
   });
-  const { targetOf } = (await loadDeletions()).scopeOf(selected);
+  const { targetOf } = scopeOf(selected);
   return {
     isSelected: (key) => targetOf(key) !== undefined,
     requireFound: () =>

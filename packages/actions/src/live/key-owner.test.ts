@@ -1,5 +1,4 @@
 import { EtcdOpsError, type KeyRange } from '@etcd-ops/core';
-import { loadKubernetes } from '@etcd-ops/kubernetes/objects';
 import { expect, test } from 'vitest';
 import { KeyOwners } from './key-owner.ts';
 import type { LiveEtcd } from './live-etcd.ts';
@@ -36,7 +35,7 @@ function etcdWith(content: Readonly<Record<string, string>>, denied: readonly st
 }
 
 test('keys of an API server are known under any prefix', async () => {
-  const owners = new KeyOwners(etcdWith(CONTENT), await loadKubernetes());
+  const owners = new KeyOwners(etcdWith(CONTENT));
   const ownerOf = async (key: string) => await owners.ownerOf(Buffer.from(key));
   const secret = ['secrets/db', '-n', 'shop'];
   expect(await ownerOf('/other/secrets/shop/db')).toMatchObject({ edit: ['kubectl', 'edit', ...secret] });
@@ -48,7 +47,7 @@ test('keys of an API server are known under any prefix', async () => {
 });
 
 test('a prefix is known to hold keys of an API server, also when others come before them', async () => {
-  const owners = new KeyOwners(etcdWith(CONTENT), await loadKubernetes());
+  const owners = new KeyOwners(etcdWith(CONTENT));
   const ownsSome = async (prefix: string, first: string) =>
     await owners.ownsSome(Buffer.from(prefix), Buffer.from(first));
   expect(await ownsSome('', '/app/config')).toBe(true);
@@ -61,6 +60,6 @@ test('a prefix is known to hold keys of an API server, also when others come bef
 
 test('users may write their own folder without the right to read beside it', async () => {
   const etcd = etcdWith({ '/app/config': 'on' }, ['/namespaces/default']);
-  const owners = new KeyOwners(etcd, await loadKubernetes());
+  const owners = new KeyOwners(etcd);
   expect(await owners.ownerOf(Buffer.from('/app/config'))).toBeUndefined();
 });

@@ -1,6 +1,6 @@
 import { isEtcdOpsError } from '@etcd-ops/core';
 import type { LiveValue } from '@etcd-ops/http-api';
-import { type Kubernetes, OPENSHIFT_PREFIXES, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
+import { describeLocation, locateIn, OPENSHIFT_PREFIXES, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import type { LiveEtcd } from './live-etcd.ts';
 import { OtherRegistries } from './other-registries.ts';
 
@@ -12,13 +12,11 @@ const KNOWN_MS = 60_000;
 /** Tells which keys belong to API servers of Kubernetes. They cache, validate and encode objects, so a raw write can break them. */
 export class KeyOwners {
   readonly #etcd: LiveEtcd;
-  readonly #kubernetes: Kubernetes;
   readonly #others: OtherRegistries;
   #found: { atMs: number; registries: Promise<string[]> } | undefined;
 
-  constructor(etcd: LiveEtcd, kubernetes: Kubernetes) {
+  constructor(etcd: LiveEtcd) {
     this.#etcd = etcd;
-    this.#kubernetes = kubernetes;
     this.#others = new OtherRegistries(etcd);
   }
 
@@ -39,12 +37,12 @@ export class KeyOwners {
     const usual = (await this.registries()).find((one) => name.startsWith(`${one}/`));
     const registry = usual ?? (await this.#others.above(name));
     if (registry === undefined) return undefined;
-    const location = this.#kubernetes.locateIn(name, [registry]);
+    const location = locateIn(name, [registry]);
     // Custom objects are plain JSON, and those whose definition is gone can only be reached here.
     if (location !== undefined && location.kind === undefined && location.group !== '') return undefined;
     if (location?.kind === undefined) return {};
     const { namespace } = location;
-    const object = [this.#kubernetes.describeLocation(location), ...(namespace === undefined ? [] : ['-n', namespace])];
+    const object = [describeLocation(location), ...(namespace === undefined ? [] : ['-n', namespace])];
     return { edit: ['kubectl', 'edit', ...object], delete: ['kubectl', 'delete', ...object] };
   }
 
@@ -58,7 +56,7 @@ export class KeyOwners {
     if (registry === undefined) return false;
     if ((await this.ownerOf(first)) !== undefined) return true;
     // Above the prefix of one kind of custom objects, there may be others.
-    const location = this.#kubernetes.locateIn(firstName, [registry]);
+    const location = locateIn(firstName, [registry]);
     return location === undefined || !name.startsWith(location.kindPrefix);
   }
 

@@ -1,7 +1,6 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { UndeleteDone, UndeleteSummary, LiveMembers, PlanRequest } from '@etcd-ops/http-api';
-import { loadKubernetes } from '@etcd-ops/kubernetes/objects';
-import { loadUndelete } from '@etcd-ops/kubernetes/undelete';
+import { SERVICE_PLANS } from '@etcd-ops/kubernetes/undelete';
 import type { MomentPlace, Reads, RunningKeys } from '@etcd-ops/views';
 import { LiveRefusal } from './live-refusal.ts';
 import { KeyOwners } from './key-owner.ts';
@@ -69,9 +68,8 @@ export class LiveCluster implements Live, AsyncDisposable {
     backups?: OwnBackups,
   ): Promise<LiveCluster> {
     const etcd = new LiveEtcd(options);
-    const kubernetes = await loadKubernetes();
-    const owners = new KeyOwners(etcd, kubernetes);
-    return new LiveCluster(etcd, owners, new LiveKeys(etcd, owners, kubernetes), { flags, repairFlags }, backups);
+    const owners = new KeyOwners(etcd);
+    return new LiveCluster(etcd, owners, new LiveKeys(etcd, owners), { flags, repairFlags }, backups);
   }
 
   async plan(reads: Reads, place: MomentPlace, request: PlanRequest): Promise<UndeleteSummary> {
@@ -93,7 +91,7 @@ export class LiveCluster implements Live, AsyncDisposable {
     const run: RollbackDoor['run'] = async (request, write) => {
       await using opened = new AsyncDisposableStack();
       using cluster = this.#etcd.undeleteTarget();
-      using memory = (await loadUndelete()).SERVICE_PLANS.begin();
+      using memory = SERVICE_PLANS.begin();
       return await runRollback(request, write, { backups: backups.open(name, opened), cluster, memory });
     };
     return { run, seal: SEAL, flags: [...backups.flags(name), ...this.flags] };

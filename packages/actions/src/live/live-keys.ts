@@ -11,7 +11,7 @@ import type {
   TreePage,
   Usage,
 } from '@etcd-ops/http-api';
-import { OPENSHIFT_PREFIXES, REGISTRY_PREFIX, type Kubernetes } from '@etcd-ops/kubernetes/objects';
+import { OPENSHIFT_PREFIXES, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import {
   describeHistory,
   isSecretKey,
@@ -37,15 +37,13 @@ const VERSIONS_MAX = 100;
 export class LiveKeys {
   readonly #etcd: LiveEtcd;
   readonly #owners: KeyOwners;
-  readonly #kubernetes: Kubernetes;
   #outline: { revision: number; objects: Promise<ObjectOutline> } | undefined;
   /** Measurements in progress. */
   readonly #usages = new Map<string, Promise<Usage>>();
 
-  constructor(etcd: LiveEtcd, owners: KeyOwners, kubernetes: Kubernetes) {
+  constructor(etcd: LiveEtcd, owners: KeyOwners) {
     this.#etcd = etcd;
     this.#owners = owners;
-    this.#kubernetes = kubernetes;
   }
 
   async state(): Promise<LiveState> {
@@ -61,12 +59,7 @@ export class LiveKeys {
     if (by === 'object') {
       const at = moment.facts.revision;
       if (this.#outline?.revision !== at) {
-        const objects = outlineObjects(
-          moment,
-          undefined,
-          this.#kubernetes,
-          shownRegistries(await this.#owners.registries()),
-        );
+        const objects = outlineObjects(moment, undefined, shownRegistries(await this.#owners.registries()));
         this.#outline = { revision: at, objects };
         objects.catch(() => (this.#outline = undefined));
       }
@@ -105,7 +98,7 @@ export class LiveKeys {
     const owner = await this.#owners.ownerOf(bytes);
     const facts = { revision: read, ...(owner === undefined ? {} : { owner }) };
     if (pair === undefined) return { ...facts, isHidden: false };
-    const { shown } = readValue(pair, this.#kubernetes);
+    const { shown } = readValue(pair);
     if (reveals || !(isSecretKey(bytes) || shown.kind === 'Secret')) {
       return { ...facts, value: shown, isHidden: false };
     }
@@ -129,7 +122,6 @@ export class LiveKeys {
     const oldest = entries.at(-1);
     const { versions, isSecret = isSecretKey(bytes) } = await describeHistory(oldestFirst(entries), {
       timeline: 0,
-      kubernetes: this.#kubernetes,
     });
     const begins =
       oldest === undefined || oldest.put?.version === 1
@@ -142,7 +134,7 @@ export class LiveKeys {
 
   async #measure(query: LiveUsageQuery): Promise<Usage> {
     const moment = await this.#etcd.moment();
-    return await liveUsage(moment, await usageLevel(moment, query, this.#kubernetes), query.limit);
+    return await liveUsage(moment, await usageLevel(moment, query), query.limit);
   }
 }
 

@@ -24,8 +24,6 @@ function keysOf(sizes: ReadonlyMap<string, number>): MeasurableKeys & { read: nu
   };
 }
 
-const kubernetes = { locateIn: () => undefined };
-
 test('counts every key, and reads a bounded and even part of the values', async () => {
   const large = Array.from({ length: LARGE }, (_, index): [string, number] => [
     `large/${String(index).padStart(5, '0')}`,
@@ -33,7 +31,7 @@ test('counts every key, and reads a bounded and even part of the values', async 
     index < LARGE / 2 ? 100 : 300,
   ]);
   const keys = keysOf(new Map([...large, ['small/a', 50], ['single', 10]]));
-  const level = await usageLevel(keys as never, { by: 'key', node: '' }, kubernetes);
+  const level = await usageLevel(keys as never, { by: 'key', node: '' });
   const { parts, total, isEstimated } = await liveUsage(keys, level, 10);
   expect(parts.map(({ name, keys: count }) => [name, count])).toEqual([
     ['large/', LARGE],
@@ -48,7 +46,7 @@ test('counts every key, and reads a bounded and even part of the values', async 
 test('is exact for a few thousand keys, the largest first', async () => {
   const sizes = new Map(Array.from({ length: 3_000 }, (_, index) => [`jobs/${index}`, index] as const));
   const keys = keysOf(sizes);
-  const level = await usageLevel(keys as never, { by: 'key', node: '' }, kubernetes);
+  const level = await usageLevel(keys as never, { by: 'key', node: '' });
   const usage = await liveUsage(keys, level, 2);
   expect(usage).toMatchObject({ isEstimated: false, more: 2_998, path: [{ name: 'jobs/' }] });
   expect(usage.parts.map(({ key }) => key)).toEqual(['jobs/2999', 'jobs/2998']);
@@ -59,7 +57,7 @@ test('keeps only the folders with the most keys, and sums up the others', async 
   const sizes = new Map(Array.from({ length: folders }, (_, index) => [`f${index}/a`, 100] as const));
   const busy = Array.from({ length: 50 }, (_, index) => [`f777/b${index}`, 100] as const);
   const keys = keysOf(new Map([...sizes, ...busy]));
-  const level = await usageLevel(keys as never, { by: 'key', node: '' }, kubernetes);
+  const level = await usageLevel(keys as never, { by: 'key', node: '' });
   const { groups, rest } = await countKeys(keys, level);
   expect([groups.length + rest.folders, groups.at(-1)?.sample.count]).toEqual([folders, 51]);
   expect(rest.folders).toBeGreaterThan(folders / 3);
@@ -76,6 +74,6 @@ test('estimates folders that are not read from all values that were read', async
   const names = Array.from({ length: 7_000 }, (_, index) => `f${String(index).padStart(4, '0')}/a`);
   // The last value that is read is much larger than the others.
   const keys = keysOf(new Map(names.map((name, index) => [name, index === 5_999 ? 600_000 : 100])));
-  const { total } = await liveUsage(keys, await usageLevel(keys as never, { by: 'key', node: '' }, kubernetes), 10);
+  const { total } = await liveUsage(keys, await usageLevel(keys as never, { by: 'key', node: '' }), 10);
   expect(total.bytes).toBeLessThan(2_000_000);
 });

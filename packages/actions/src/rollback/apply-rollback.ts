@@ -1,6 +1,6 @@
 import { EtcdOpsError, keyText } from '@etcd-ops/core';
-import { loadRollback, type RollbackStep } from '@etcd-ops/kubernetes/rollback';
-import { loadUndelete, type UndeleteStep } from '@etcd-ops/kubernetes/undelete';
+import { hasSameContent, rebaseStep, type RollbackStep } from '@etcd-ops/kubernetes/rollback';
+import { openValue, reserveNodePorts, writeSteps, type UndeleteStep } from '@etcd-ops/kubernetes/undelete';
 import { assertWritable, ttlsOf, writeProgress } from '../undelete/apply-undelete.ts';
 import { collectorPause } from '../undelete/await-collector.ts';
 import { isRecreatedByControllers, readBack } from '../undelete/read-back.ts';
@@ -27,10 +27,6 @@ export async function applyRollback(plan: RollbackPlan, context: RollbackContext
   const undo = pins && undoPointOf(pins);
   if (undo !== undefined) onProgress?.({ phase: 'pinned', undo });
 
-  const [{ reserveNodePorts, writeSteps }, { hasSameContent, openValue, rebaseStep }] = [
-    await loadUndelete(),
-    await loadRollback(),
-  ];
   const puts = steps.filter(isPut);
   const byKey = new Map(steps.map((step) => [step.key, step]));
   const toWrite = (step: RollbackStep) => ({ ...step, isDeletion: step.action === 'delete' });

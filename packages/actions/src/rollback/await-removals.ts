@@ -1,7 +1,7 @@
 import { keyText, retry, systemClock } from '@etcd-ops/core';
-import { loadDeletions } from '@etcd-ops/kubernetes/deletions';
-import { loadRollback, type RollbackRemoval } from '@etcd-ops/kubernetes/rollback';
-import type { LiveKey } from '@etcd-ops/kubernetes/undelete';
+import { awaitedBy, readLifecycle } from '@etcd-ops/kubernetes/objects';
+import type { RollbackRemoval } from '@etcd-ops/kubernetes/rollback';
+import { openValue, type LiveKey } from '@etcd-ops/kubernetes/undelete';
 import { plannedKeys, type PlannedScope } from './planned-keys.ts';
 import type { RollbackContext } from './rollback-request.ts';
 import type { RollbackResult } from './rollback-result.ts';
@@ -22,7 +22,6 @@ export async function awaitRemovals(
   context: RollbackContext,
 ): Promise<RemovalsOutcome> {
   const { cluster, encryption, signal, onProgress } = context;
-  const [{ awaitedBy, openValue }, { readLifecycle }] = [await loadRollback(), await loadDeletions()];
   const isSameLife = ({ key, object, today: planned }: RollbackRemoval, today: LiveKey): boolean => {
     if (object === undefined) return false;
     const [then, now] = [planned, today].map(({ value }) => readLifecycle(encryption?.open(key, value) ?? value)?.uid);

@@ -1,7 +1,7 @@
 import { asText } from '@etcd-ops/core';
 import type { JsonObject } from '@etcd-ops/kubernetes/objects';
-import { loadRollback, type RollbackStep } from '@etcd-ops/kubernetes/rollback';
-import type { UndeleteOptions } from '@etcd-ops/kubernetes/undelete';
+import { contentOf, ownerNamesOf, type RollbackStep } from '@etcd-ops/kubernetes/rollback';
+import { openValue, type UndeleteOptions } from '@etcd-ops/kubernetes/undelete';
 import { isSecretKey, isSecretValue } from '@etcd-ops/views';
 import { diffLines, linesOfText } from '../diffs/diff-lines.ts';
 
@@ -30,7 +30,7 @@ export async function diffOfStep(
     });
     return excerptOf(diffLines(now!, then!));
   }
-  const [{ contentOf, openValue, ownerNamesOf }, { stringify }] = [await loadRollback(), await import('yaml')];
+  const { stringify } = await import('yaml');
   const [now, then] = values.map((one): JsonObject | undefined => {
     const { stored } = openValue(key, one, encryption);
     if (!('object' in stored)) return undefined;

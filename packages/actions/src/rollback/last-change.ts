@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { EtcdOpsError, isEtcdOpsError, keyText, type Moment } from '@etcd-ops/core';
-import { loadDeletions } from '@etcd-ops/kubernetes/deletions';
-import { loadKubernetes } from '@etcd-ops/kubernetes/objects';
-import { loadRollback } from '@etcd-ops/kubernetes/rollback';
+import { hasDeletionTimestamp, locateIn } from '@etcd-ops/kubernetes/objects';
+import { contentOf } from '@etcd-ops/kubernetes/rollback';
+import { openValue } from '@etcd-ops/kubernetes/undelete';
 import { SelectionError } from '../selection/selection-error.ts';
 import { awaitBackups } from './await-backups.ts';
 import { liveVersions, type KeyScope } from './key-scope.ts';
@@ -61,8 +61,7 @@ async function samenessOf(
   { encryption }: RollbackContext,
 ): Promise<(left: Uint8Array, right: Uint8Array) => boolean> {
   const sameBytes = (left: Uint8Array, right: Uint8Array): boolean => Buffer.compare(left, right) === 0;
-  if ((await loadKubernetes()).locateIn(key.toString('latin1'), registryPrefixes) === undefined) return sameBytes;
-  const [{ contentOf, openValue }, { hasDeletionTimestamp }] = [await loadRollback(), await loadDeletions()];
+  if (locateIn(key.toString('latin1'), registryPrefixes) === undefined) return sameBytes;
   const meaningOf = (value: Uint8Array): unknown => {
     const { stored, decrypted } = openValue(key, Buffer.from(value), encryption);
     return 'object' in stored

@@ -1,8 +1,14 @@
 import { createHash } from 'node:crypto';
 import { keyBytes, keyText } from '@etcd-ops/core';
-import { loadKubernetes } from '@etcd-ops/kubernetes/objects';
-import { GUARDED, loadRollback, type RollbackRemoval, type RollbackStep } from '@etcd-ops/kubernetes/rollback';
-import type { LeftOutKey } from '@etcd-ops/kubernetes/undelete';
+import { awaitedBy, formatJson } from '@etcd-ops/kubernetes/objects';
+import {
+  contentOf,
+  GUARDED,
+  planRollback as planSteps,
+  type RollbackRemoval,
+  type RollbackStep,
+} from '@etcd-ops/kubernetes/rollback';
+import { isProtectedKey, openValue, type LeftOutKey } from '@etcd-ops/kubernetes/undelete';
 import { momentSource } from '../selection/key-sources.ts';
 import { requireNamed } from '../selection/require-named.ts';
 import { SelectionError } from '../selection/selection-error.ts';
@@ -34,7 +40,6 @@ export interface RollbackPlan extends PlannedScope, Pick<RollbackSides, 'past' |
  */
 export async function planRollback(request: RollbackRequest, context: RollbackContext): Promise<RollbackPlan> {
   checkRollbackRequest(request);
-  const { isProtectedKey } = await loadRollback();
   const forbidden = [...(request.keys ?? []), request.prefix ?? ''].find((key) =>
     isProtectedKey(keyBytes(key).toString('latin1')),
   );
@@ -53,9 +58,14 @@ export async function planRollback(request: RollbackRequest, context: RollbackCo
     isRelease: release !== undefined,
     isNamed: (kind ?? keys) !== undefined,
   };
-  const plan = await (
-    await loadRollback()
-  ).planRollback({ past: past.keys, selected: live, moment: past.moment, store, options, nowMs: Date.now() });
+  const plan = await planSteps({
+    past: past.keys,
+    selected: live,
+    moment: past.moment,
+    store,
+    options,
+    nowMs: Date.now(),
+  });
 
   const scopeKeysMax = live.size + plan.steps.filter(({ today }) => today === undefined).length;
   // The writer keeps up with the status of an object, but to revert a heartbeat would be in vain.
@@ -103,7 +113,6 @@ async function describeChanges(
   for (const lease of new Set(leaseUnknownTtlSeconds === undefined ? steps.map((step) => step.lease) : [])) {
     if (lease !== 0n && !past.leaseTtls.has(lease) && (await cluster.keys.grantedTtl(lease)) === 0) guessed.add(lease);
   }
-  const { awaitedBy, openValue } = await loadRollback();
   const describeRemoval = (removal: RollbackRemoval): RollbackChange => {
     const { key, object, today, guard, goesWith, isPending } = removal;
     const stored = object && openValue(key, today.value, encryption).stored;
@@ -145,7 +154,6 @@ async function describeChanges(
  * a plan. Other keys are told by their revisions, as for undelete.
  */
 async function hashOf({ steps, removals }: Writes, revision: number, { encryption }: RollbackContext): Promise<string> {
-  const [{ contentOf, openValue }, { formatJson }] = [await loadRollback(), await loadKubernetes()];
   const hash = createHash('sha256').update(`rollback to ${revision}`);
   const add = (...parts: (string | Buffer)[]): void => {
     for (const part of parts) hash.update(` ${part.length} `).update(part);

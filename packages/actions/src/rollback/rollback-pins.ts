@@ -7,8 +7,9 @@ import {
   removePin,
   type PinRecord,
 } from '@etcd-ops/core';
-import { loadKubernetes } from '@etcd-ops/kubernetes/objects';
-import { loadRollback } from '@etcd-ops/kubernetes/rollback';
+import { locateIn } from '@etcd-ops/kubernetes/objects';
+import { isRestless } from '@etcd-ops/kubernetes/rollback';
+import { isProtectedKey } from '@etcd-ops/kubernetes/undelete';
 import type { BackupRepository } from '../undelete/undelete-backups.ts';
 import { awaitBackups, endOfBackups } from './await-backups.ts';
 import { liveVersions, versionsIn, type KeyScope, type KeyVersions } from './key-scope.ts';
@@ -151,7 +152,6 @@ async function backedUpPresent(
 /** Without the events and heartbeats of Kubernetes, which never rest, unless the request rolls them back. */
 async function lastingPart(scope: KeyScope, { generated, kind, keys }: RollbackRequest): Promise<KeyScope> {
   if (generated === true || (kind ?? keys) !== undefined) return scope;
-  const [{ isProtectedKey, isRestless }, { locateIn }] = [await loadRollback(), await loadKubernetes()];
   const isLasting = (name: string): boolean => {
     const object = locateIn(name, scope.registryPrefixes);
     return !isProtectedKey(name) && (object === undefined || !isRestless(object));

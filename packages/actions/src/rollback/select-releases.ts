@@ -1,7 +1,7 @@
 import type { Moment } from '@etcd-ops/core';
-import { loadKubernetes, type ObjectLocation } from '@etcd-ops/kubernetes/objects';
-import { loadRollback } from '@etcd-ops/kubernetes/rollback';
-import type { LeftOutKey } from '@etcd-ops/kubernetes/undelete';
+import { locateIn, releaseOf, releaseRecordOf, type ObjectLocation } from '@etcd-ops/kubernetes/objects';
+import { isRestless } from '@etcd-ops/kubernetes/rollback';
+import { openValue, type LeftOutKey } from '@etcd-ops/kubernetes/undelete';
 import { liveVersions, readNamed, versionsIn, type KeyScope } from './key-scope.ts';
 import type { RollbackContext, RollbackRequest } from './rollback-request.ts';
 
@@ -25,10 +25,6 @@ export async function withReleases(scope: KeyScope, request: RollbackRequest, se
   const { namespace: namespaces, release, kind, objectName, selector } = request;
   if (namespaces === undefined || (kind ?? objectName ?? selector) !== undefined) return { scope, unknown: [] };
   const { moment, cluster, encryption, isSameHistory } = search;
-  const [{ isRestless, openValue, releaseOf, releaseRecordOf }, { locateIn }] = [
-    await loadRollback(),
-    await loadKubernetes(),
-  ];
   const locate = (name: string): ObjectLocation | undefined => locateIn(name, scope.registryPrefixes);
   const isHome = ({ namespace }: ObjectLocation): boolean => namespace !== undefined && namespaces.includes(namespace);
   const isCandidate = (object: ObjectLocation | undefined): boolean => {

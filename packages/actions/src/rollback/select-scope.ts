@@ -1,6 +1,6 @@
 import { keyBytes, type Moment } from '@etcd-ops/core';
-import { isStoredNamespace, loadKubernetes, NAMESPACE_KEY } from '@etcd-ops/kubernetes/objects';
-import { loadUndelete } from '@etcd-ops/kubernetes/undelete';
+import { isStoredNamespace, locateIn, NAMESPACE_KEY, selectObjects } from '@etcd-ops/kubernetes/objects';
+import { findRegistries } from '@etcd-ops/kubernetes/undelete';
 import { momentSource } from '../selection/key-sources.ts';
 import { decryptionOf, selectionOf } from '../undelete/search-deletions.ts';
 import type { KeyScope } from './key-scope.ts';
@@ -21,7 +21,6 @@ export async function selectScope(
   context: RollbackContext,
 ): Promise<SelectedScope> {
   const { cluster, encryption } = context;
-  const { findRegistries } = await loadUndelete();
   const live = momentSource(async () => await cluster.moment((await cluster.head()).revision, 0));
   const selected = await selectionOf(request, async () => await findRegistries(await open()), {
     sources: { moments: [momentSource(open), live] },
@@ -32,7 +31,6 @@ export async function selectScope(
     return { prefixes: [], keys: [...new Set(selected.keys)].map(keyBytes), registryPrefixes };
   }
   if (selected.by === 'prefix') return { prefixes: [keyBytes(selected.prefix)], keys: [], registryPrefixes };
-  const { locateIn, selectObjects } = await loadKubernetes();
   const { namespaces, kinds, names } = selected;
   // `-n shop --kind cm` must neither revert nor delete the namespace itself.
   const isNarrowed = namespaces !== undefined && (kinds ?? names ?? request.selector) !== undefined;

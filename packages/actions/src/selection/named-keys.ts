@@ -8,7 +8,7 @@ import {
   type EtcdOpsError,
   type KeySelection,
 } from '@etcd-ops/core';
-import { loadKubernetes, selectionOfObjects, type ObjectSelection } from '@etcd-ops/kubernetes/objects';
+import { selectionOfObjects, type ObjectSelection } from '@etcd-ops/kubernetes/objects';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { allOf, isInAny, type KeySource, type KeySources } from './key-sources.ts';
 import { requireRegistry } from './require-registry.ts';
@@ -133,7 +133,7 @@ function namedKey(written: string): Named {
 }
 
 async function namedObjects({ namespaces, kinds, names, registryPrefixes }: ObjectSelection): Promise<Named[]> {
-  const { parseKindWord, selectObjects, describeLocation } = await loadKubernetes();
+  const { parseKindWord, selectObjects, describeLocation } = await import('@etcd-ops/kubernetes/objects');
   const selectionOf = (objects: ObjectSelection): KeySelection =>
     selectionOfObjects(selectObjects({ ...objects, registryPrefixes }));
   const everything = selectObjects({ registryPrefixes });

@@ -1,6 +1,5 @@
 import {
   isStoredNamespace,
-  loadKubernetes,
   prefixesOfCluster,
   REGISTRY_WITNESS,
   selectionOfObjects,
@@ -17,7 +16,7 @@ export async function requireRegistry(
   registryPrefixes: readonly string[] | undefined,
   sources: readonly KeySource[],
 ): Promise<void> {
-  const { selectObjects } = await loadKubernetes();
+  const { selectObjects } = await import('@etcd-ops/kubernetes/objects');
   if (await isInAny(sources, selectionOfObjects(selectObjects({ kinds: ['namespaces'], registryPrefixes })))) return;
   const given = registryPrefixes?.map((prefix) => prefix.replace(/\/$/, '')) ?? [];
   const clusters = [...(await registriesIn(sources))].map(prefixesOfCluster);

@@ -1,5 +1,16 @@
 import { nearestName } from '@etcd-ops/core';
-import { loadKubernetes, selectionOfObjects, type KindWord, type Kubernetes } from '@etcd-ops/kubernetes/objects';
+import {
+  builtInKind,
+  builtInSpellings,
+  isOfGroup,
+  KINDS_OF_ALL,
+  parseKindWord,
+  pluralsOf,
+  readStoredObject,
+  selectionOfObjects,
+  selectObjects,
+  type KindWord,
+} from '@etcd-ops/kubernetes/objects';
 import { z } from 'zod';
 import { allOf, type FoundKey, type KeySource, type KeySources } from './key-sources.ts';
 import { didYouMean, SelectionError } from './selection-error.ts';
@@ -29,25 +40,24 @@ export async function resolveKinds(
   kinds: readonly string[],
   { sources, registryPrefixes }: { sources: KeySources; registryPrefixes: readonly string[] | undefined },
 ): Promise<string[]> {
-  const kubernetes = await loadKubernetes();
   const unread = allOf(sources);
   const known = new Map<string, CustomKind>();
-  const readNext = async (): Promise<void> => await addKinds(known, unread.shift()!, { kubernetes, registryPrefixes });
+  const readNext = async (): Promise<void> => await addKinds(known, unread.shift()!, registryPrefixes);
   const resolved: string[] = [];
   for (const written of kinds) {
-    const word = kubernetes.parseKindWord(written);
+    const word = parseKindWord(written);
     const named = (kind: string): string => (word.name === undefined ? kind : `${kind}/${word.name}`);
     const custom = (): string[] =>
-      [...known.values()].filter((kind) => isMeant(kind, word, kubernetes)).map((kind) => named(wordOf(kind)));
+      [...known.values()].filter((kind) => isMeant(kind, word)).map((kind) => named(wordOf(kind)));
     if (word.name === '' || word.name?.includes('/') === true) throw notAPair(written);
-    if (kubernetes.builtInKind(word) !== undefined) {
+    if (builtInKind(word) !== undefined) {
       resolved.push(written);
     } else if (word.resource === 'all' && word.group === undefined) {
       if (known.size === 0 && unread.length > 0) await readNext();
-      resolved.push(...kubernetes.KINDS_OF_ALL.map(named), ...custom());
+      resolved.push(...KINDS_OF_ALL.map(named), ...custom());
     } else {
       while (custom().length === 0 && unread.length > 0) await readNext();
-      if (custom().length === 0) throw unknownKind(written, word, [...known.values()], kubernetes);
+      if (custom().length === 0) throw unknownKind(written, word, [...known.values()]);
       resolved.push(...custom());
     }
   }
@@ -58,9 +68,9 @@ export async function resolveKinds(
 async function addKinds(
   known: Map<string, CustomKind>,
   source: KeySource,
-  { kubernetes, registryPrefixes }: { kubernetes: Kubernetes; registryPrefixes: readonly string[] | undefined },
+  registryPrefixes: readonly string[] | undefined,
 ): Promise<void> {
-  const selector = kubernetes.selectObjects({ registryPrefixes });
+  const selector = selectObjects({ registryPrefixes });
   const seen = new Set<string>();
   const definitions = new Map<string, FoundKey>();
   const isSelected = (key: string): boolean => {
@@ -79,9 +89,9 @@ async function addKinds(
     seen.add(kindPrefix);
   }
   for (const [name, { value }] of definitions) {
-    const stored = kubernetes.readStoredObject((await value()) ?? new Uint8Array());
+    const stored = readStoredObject((await value()) ?? new Uint8Array());
     // A definition is named `plural.group`, so an encrypted one still tells that much.
-    const { resource: plural, group = '' } = kubernetes.parseKindWord(name);
+    const { resource: plural, group = '' } = parseKindWord(name);
     const names = definitionSchema.safeParse('object' in stored ? stored.object : undefined).data?.spec.names;
     const others = names === undefined ? [] : [names.kind.toLowerCase(), names.singular, ...names.shortNames];
     known.set(name, { plural, group, names: others.filter(Boolean), categories: names?.categories ?? [] });
@@ -92,18 +102,14 @@ function wordOf({ plural, group }: Pick<CustomKind, 'plural' | 'group'>): string
   return group === '' ? plural : `${plural}.${group}`;
 }
 
-function isMeant(kind: CustomKind, { resource, group }: KindWord, { isOfGroup, pluralsOf }: Kubernetes): boolean {
+function isMeant(kind: CustomKind, { resource, group }: KindWord): boolean {
   if (group === undefined && kind.categories.includes(resource)) return true;
   return isOfGroup(kind.group, group) && (kind.names.includes(resource) || pluralsOf(resource).includes(kind.plural));
 }
 
-function unknownKind(written: string, word: KindWord, custom: readonly CustomKind[], kubernetes: Kubernetes): Error {
+function unknownKind(written: string, word: KindWord, custom: readonly CustomKind[]): Error {
   const [kind = written] = written.split('/', 1);
-  const spellings = [
-    ...kubernetes.builtInSpellings(),
-    ...custom.flatMap(({ plural, names }) => [plural, ...names]),
-    'all',
-  ];
+  const spellings = [...builtInSpellings(), ...custom.flatMap(({ plural, names }) => [plural, ...names]), 'all'];
   const nearest = nearestName(word.resource, spellings);
   return new SelectionError(
     {

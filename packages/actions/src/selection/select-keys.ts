@@ -1,8 +1,7 @@
 import { keyAfter, keyBytes, prefixRange, type KeySelection } from '@etcd-ops/core';
-import { loadKubernetes, selectionOfObjects, type ObjectSelection } from '@etcd-ops/kubernetes/objects';
+import { selectionOfObjects, type ObjectSelection } from '@etcd-ops/kubernetes/objects';
 import type { LocalizedText } from '@etcd-ops/texts';
 import type { KeySources } from './key-sources.ts';
-import { resolveKinds } from './resolve-kinds.ts';
 import { labelledKeys, type LabelContext } from './select-labels.ts';
 import { SelectionError } from './selection-error.ts';
 
@@ -45,7 +44,7 @@ export async function selectKeys(request: KeysRequest, context: SelectContext): 
   refuseContradictions(request);
   if (namesObjects(request)) {
     const objects = await selectObjectWords(request, context);
-    return { ...selectionOfObjects((await loadKubernetes()).selectObjects(objects)), objects };
+    return { ...(await keysOfObjects(objects)), objects };
   }
   if (prefix !== undefined) return { ranges: [prefixRange(keyBytes(prefix))] };
   if (key === undefined) return { ranges: [{}] };
@@ -64,10 +63,12 @@ export async function selectObjectWords(
 ): Promise<ObjectSelection> {
   const { namespace: namespaces, registryPrefix: registryPrefixes, selector } = request;
   const { kind: written, objectName: names } = request;
+  // The tables of Kubernetes are loaded only now, because a read of plain keys does not need them.
+  const { resolveKinds } = await import('./resolve-kinds.ts');
   const kinds = written && (await resolveKinds(written, { sources, registryPrefixes }));
   const objects = { namespaces, kinds, names, registryPrefixes };
   if (selector === undefined) return objects;
-  const candidates = selectionOfObjects((await loadKubernetes()).selectObjects(objects));
+  const candidates = await keysOfObjects(objects);
   const keys = await labelledKeys(selector, candidates, { sources: sources.moments, counts: 'any', ...labels });
   return { ...objects, keys };
 }
@@ -113,4 +114,9 @@ export function wrongKeys(message: LocalizedText): SelectionError {
     en: 'Write KEY, or --prefix P for all keys with that prefix; --prefix "" is every key.',
     zh: '请写 KEY；或用 --prefix P 读取以此开头的所有 key，--prefix "" 表示全部。',
   });
+}
+
+async function keysOfObjects(objects: ObjectSelection): Promise<KeySelection> {
+  const { selectObjects } = await import('@etcd-ops/kubernetes/objects');
+  return selectionOfObjects(selectObjects(objects));
 }

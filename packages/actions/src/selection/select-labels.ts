@@ -1,5 +1,4 @@
 import type { KeySelection } from '@etcd-ops/core';
-import { loadKubernetes } from '@etcd-ops/kubernetes/objects';
 import { formatCount } from '@etcd-ops/texts';
 import type { KeySource } from './key-sources.ts';
 import { SelectionError } from './selection-error.ts';
@@ -21,7 +20,7 @@ export async function labelledKeys(
   selection: KeySelection,
   { sources, counts, decrypt = (_, value) => value }: LabelContext,
 ): Promise<Set<string>> {
-  const { parseLabelSelector, readStoredObject } = await loadKubernetes();
+  const { parseLabelSelector, readStoredObject } = await import('@etcd-ops/kubernetes/objects');
   const matches = parseLabelSelector(selector);
   if (matches === undefined) {
     throw new SelectionError(

@@ -1,4 +1,4 @@
-import { loadEncryption, type EncryptionConfig, type RulesFault } from '@etcd-ops/kubernetes/encryption';
+import type { EncryptionConfig, RulesFault } from '@etcd-ops/kubernetes/encryption';
 import { UsageError, type LocalizedText } from '@etcd-ops/texts';
 import { NoPlainValue, plainValue } from './plain-value.ts';
 import { readYaml } from './read-yaml.ts';
@@ -17,7 +17,7 @@ const REMEDY: LocalizedText = {
  */
 export async function readEncryptionConfig(paths: readonly string[] = []): Promise<EncryptionConfig | undefined> {
   if (paths.length === 0) return undefined;
-  const { EncryptionConfig, readEncryptionRules } = await loadEncryption();
+  const { EncryptionConfig, readEncryptionRules } = await import('@etcd-ops/kubernetes/encryption');
   const files = [];
   for (const path of paths) {
     const rules = readEncryptionRules(await readDocument(path));

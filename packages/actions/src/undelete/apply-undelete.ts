@@ -1,5 +1,5 @@
 import { EtcdOpsError, keyText } from '@etcd-ops/core';
-import { loadUndelete, type UndeleteOptions } from '@etcd-ops/kubernetes/undelete';
+import { reserveNodePorts, writeSteps, type UndeleteOptions } from '@etcd-ops/kubernetes/undelete';
 import { collectorPause } from './await-collector.ts';
 import type { UndeletePlan } from './undelete-plan.ts';
 import { isRecreatedByControllers, readBack } from './read-back.ts';
@@ -27,7 +27,6 @@ export async function applyUndelete(
   const { request, past, steps } = plan;
   const { store } = cluster;
   const onWritten = writeProgress(steps, onProgress);
-  const { reserveNodePorts, writeSteps } = await loadUndelete();
   await reserveNodePorts(steps, { store, registryPrefixes: past.registryPrefixes, encryption });
   const beforeStage = await collectorPause(steps, { encryption, signal, onProgress });
   const report = await writeSteps(steps, {

@@ -1,4 +1,4 @@
-import { loadKubernetes } from '@etcd-ops/kubernetes/objects';
+import { locateIn } from '@etcd-ops/kubernetes/objects';
 import { expect, test } from 'vitest';
 import { collectorPause } from './await-collector.ts';
 
@@ -7,7 +7,6 @@ const [TOP, MIDDLE, LEAF] = ['a.io/widgets/shop/top', 'a.io/widgets/shop/middle'
 
 /** Each object is a stage, and is owned by the one before it, except by a definition. Returns the stages that had to wait. */
 async function delayed(paths: readonly string[]): Promise<number[]> {
-  const { locateIn } = await loadKubernetes();
   const steps = paths.map((path, stage) => {
     const owner = paths[stage - 1] ?? DEFINITION;
     const metadata = { name: 'x', uid: path, ownerReferences: owner === DEFINITION ? [] : [{ uid: owner }] };

@@ -1,6 +1,6 @@
 import { systemClock, type Clock } from '@etcd-ops/core';
-import { loadDeletions } from '@etcd-ops/kubernetes/deletions';
-import { loadUndelete, type UndeleteOptions, type UndeleteStep } from '@etcd-ops/kubernetes/undelete';
+import { readLifecycle } from '@etcd-ops/kubernetes/objects';
+import { definitionKeyOf, type UndeleteOptions, type UndeleteStep } from '@etcd-ops/kubernetes/undelete';
 import type { OnUndeleteProgress } from './undelete-result.ts';
 
 /**
@@ -45,7 +45,6 @@ async function firstEndangeredStage(steps: readonly Step[], encryption: Context[
       .map(({ key }) => key.toString('latin1')),
   );
   if (newKinds.size === 0) return Infinity;
-  const [{ readLifecycle }, { definitionKeyOf }] = await Promise.all([loadDeletions(), loadUndelete()]);
   const objects = steps.flatMap(({ key, value, object, stage }) => {
     const lifecycle = readLifecycle(encryption?.open(key, value) ?? value);
     if (object === undefined || lifecycle === undefined) return [];

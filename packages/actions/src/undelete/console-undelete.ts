@@ -8,7 +8,7 @@ import type {
   UndeleteOrder,
   UndeleteSummary,
 } from '@etcd-ops/http-api';
-import { loadUndelete, type TargetStore } from '@etcd-ops/kubernetes/undelete';
+import { SERVICE_PLANS, type TargetStore } from '@etcd-ops/kubernetes/undelete';
 import { parseMomentId, type LocalPasts, type MomentPlace, type Reads } from '@etcd-ops/views';
 import { applyUndelete } from './apply-undelete.ts';
 import { confirmedPlan, planOutdated } from './confirm-plan.ts';
@@ -142,13 +142,13 @@ export async function withPast<Result>(pasts: Reads['pasts'], asked: Asked, use:
   if (pasts.kind === 'local') return await withLocalPast(pasts, asked, use);
   const { place, body } = asked;
   const past = await receivePast((await pasts.past(place, body)) as SentPast);
-  using memory = (await loadUndelete()).SERVICE_PLANS.begin();
+  using memory = SERVICE_PLANS.begin();
   for (const { key, value } of past.keys) memory.take(key.length + value.length);
   return await use({ past, flags: pasts.flags(place.cluster) });
 }
 
 async function withLocalPast<Result>(pasts: LocalPasts, { place, body }: Asked, use: UsePast<Result>): Promise<Result> {
-  using memory = (await loadUndelete()).SERVICE_PLANS.begin();
+  using memory = SERVICE_PLANS.begin();
   return await pasts.use(place, body.now, async ({ moment, later, source }) => {
     await using held = new AsyncDisposableStack();
     const open = async ({ revision = moment.facts.revision, timeline }: MomentPoint): Promise<Moment> =>

@@ -1,7 +1,8 @@
 import { keyBytes, keyText } from '@etcd-ops/core';
-import { loadKubernetes, type ObjectLocation } from '@etcd-ops/kubernetes/objects';
+import { selectObjects, type ObjectLocation } from '@etcd-ops/kubernetes/objects';
 import {
-  loadUndelete,
+  gatherEvidence,
+  planUndelete as planSteps,
   type TargetStore,
   type UndeleteOptions,
   type UndeletePlan as CorePlan,
@@ -28,15 +29,14 @@ export async function planUndelete(
   past: Past,
   { cluster, encryption, signal }: PlanContext,
 ): Promise<UndeletePlan> {
-  const core = await loadUndelete();
   const { store } = cluster;
   const { registryPrefixes, moment } = past;
   // Before the keys are read: whatever changes later has a higher revision.
   const head = 'head' in cluster ? await cluster.head() : undefined;
   const options = { ...optionsOf(request, registryPrefixes), encryption };
   const { keys, ...moved } = await relocate(request, past, store, options);
-  const gathered = await core.gatherEvidence(keys, { store, registryPrefixes, encryption, moment });
-  const plan = core.planUndelete({ past: keys, ...gathered, options });
+  const gathered = await gatherEvidence(keys, { store, registryPrefixes, encryption, moment });
+  const plan = planSteps({ past: keys, ...gathered, options });
   const reverts = plan.steps.filter(({ action }) => action === 'revert');
   const busy = new Set(head === undefined ? [] : await keysThatChange(reverts, { store, signal }));
   const steps = plan.steps.filter((step) => !busy.has(step));
@@ -104,7 +104,6 @@ export async function namesNotFound(
     const live = await store.read(absent);
     return absent.filter((key) => !live.has(key.toString('latin1'))).map(keyText);
   }
-  const { selectObjects } = await loadKubernetes();
   const each = (words: readonly string[] | undefined): (string[] | undefined)[] =>
     words?.map((word) => [word]) ?? [undefined];
   const { kinds: written = request.kind } = past;

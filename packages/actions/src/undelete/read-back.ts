@@ -1,6 +1,6 @@
 import { keyText, retry, systemClock } from '@etcd-ops/core';
-import { loadDeletions } from '@etcd-ops/kubernetes/deletions';
-import { isDefaultAccount } from '@etcd-ops/kubernetes/objects';
+import { containerKeys } from '@etcd-ops/kubernetes/deletions';
+import { hasDeletionTimestamp, isDefaultAccount, ownersOf, readLifecycle } from '@etcd-ops/kubernetes/objects';
 import type { TargetStore, UndeleteOptions, UndeleteStep } from '@etcd-ops/kubernetes/undelete';
 import type { Past } from './read-past.ts';
 import type { TargetCluster } from './target-cluster.ts';
@@ -27,7 +27,6 @@ export async function readBack(
   steps: readonly UndeleteStep[],
   { cluster, past, encryption, signal, store = cluster.store, isOverwritten = () => false }: ReadBackContext,
 ): Promise<Pick<UndeleteResult, 'verified' | 'vanished' | 'changedAgain'>> {
-  const { readLifecycle } = await loadDeletions();
   // Controllers write to objects all the time; another uid means that ours was deleted. An encrypted value tells neither.
   const isGoing = ({ key, value }: UndeleteStep, today: Buffer): boolean => {
     const [ours, theirs] = [value, today].map((one) => readLifecycle(encryption?.open(key, one) ?? one));
@@ -60,7 +59,6 @@ async function explain(
   gone: readonly UndeleteStep[],
   { cluster, past, encryption }: Omit<ReadBackContext, 'signal'>,
 ): Promise<VanishedKey[]> {
-  const { containerKeys, hasDeletionTimestamp, ownersOf } = await loadDeletions();
   const containersOf = ({ object }: UndeleteStep): string[] =>
     object === undefined ? [] : containerKeys(object, past.registryPrefixes);
   const live = await cluster.store.read(

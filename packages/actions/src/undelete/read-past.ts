@@ -1,14 +1,21 @@
 import { EtcdOpsError, keyAfter, keyText, type Moment, type MomentFacts } from '@etcd-ops/core';
 import {
-  loadDeletions,
+  BackupHistory as History,
+  beforeHiddenUninstalls,
   type BackupHistory,
   type DeletedKey,
   type Deletion,
   type RevisionTime,
   type TargetDeletions,
 } from '@etcd-ops/kubernetes/deletions';
-import { loadKubernetes } from '@etcd-ops/kubernetes/objects';
-import { loadUndelete, type PastSelection, type ReadPastKey } from '@etcd-ops/kubernetes/undelete';
+import { hasDeletionTimestamp, locateIn } from '@etcd-ops/kubernetes/objects';
+import {
+  collectPast,
+  findRegistries,
+  selectPast,
+  type PastSelection,
+  type ReadPastKey,
+} from '@etcd-ops/kubernetes/undelete';
 import { deletionToUndo } from '../deleted/deletion-to-undo.ts';
 import { momentSource } from '../selection/key-sources.ts';
 import {
@@ -89,7 +96,6 @@ export function assertHasKeys({ keys, moment }: Past): void {
 
 async function readNamedMoment(request: UndeleteRequest, context: ReadPastContext): Promise<Past> {
   const { backups, encryption } = context;
-  const { findRegistries } = await loadUndelete();
   const moment = await backups.open(request);
   const selected = await selectionOf(request, () => findRegistries(moment), {
     sources: { moments: [momentSource(() => Promise.resolve(moment))] },
@@ -114,9 +120,8 @@ export async function readSelected(
 ): Promise<Past> {
   await using opened = new AsyncDisposableStack();
   const { revision, timeline, observedMs } = moment.facts;
-  const keys = await (await loadUndelete()).collectPast(moment, selection, { memory, encryption, keepsDeleting });
+  const keys = await collectPast(moment, selection, { memory, encryption, keepsDeleting });
   const repository = await backups.repository(false);
-  const { BackupHistory: History } = await loadDeletions();
   const history =
     repository &&
     opened.use(
@@ -201,12 +206,11 @@ class DeletedKeysReader {
       return await this.#addWhole(revision, { ...selected, isSelected });
     }
     if (selected.by !== 'objects') return;
-    const [{ selectPast }, kubernetes] = [await loadUndelete(), await loadKubernetes()];
     const { registryPrefixes } = selected;
     for (const member of members) {
-      const object = kubernetes.locateIn(member.key, registryPrefixes);
+      const object = locateIn(member.key, registryPrefixes);
       if (object?.kind !== 'Namespace') continue;
-      const content = selectPast({ namespaces: [object.name], registryPrefixes }, kubernetes)!;
+      const content = selectPast({ namespaces: [object.name], registryPrefixes })!;
       await this.#addWhole(member.revision, content, 'implied');
     }
   }
@@ -226,7 +230,6 @@ class DeletedKeysReader {
 
   /** Replaces the encrypted records of Helm releases by those from before `helm uninstall` marked them. */
   async undoUninstalls(deletion: Deletion, moment: Moment): Promise<void> {
-    const { beforeHiddenUninstalls } = await loadDeletions();
     const timeOf = (revision: number) => this.#found.history.timeOf(revision);
     const { registryPrefixes } = this.#found.selected;
     const context = { keys: this.keys, moment, registryPrefixes, timeOf };
@@ -236,7 +239,6 @@ class DeletedKeysReader {
   }
 
   async #addWhole(revision: number, selection: PastSelection, role?: ReadPastKey['role']): Promise<void> {
-    const { hasDeletionTimestamp } = await loadDeletions();
     const moment = await this.momentAt(revision);
     const isLive = revision > this.#found.history.newest && this.#found.selected.by === 'objects';
     const collected = await this.#collect(moment, isLive ? await keyByKey(moment, selection) : selection);
@@ -271,7 +273,7 @@ class DeletedKeysReader {
 
   async #collect(moment: Moment, selection: PastSelection): Promise<ReadPastKey[]> {
     const { memory, encryption, cluster } = this.#context;
-    const keys = await (await loadUndelete()).collectPast(moment, selection, { memory, encryption });
+    const keys = await collectPast(moment, selection, { memory, encryption });
     const leases = leasesOf(keys, this.#request);
     const { history, repository } = this.#found;
     const askCluster = async (): Promise<void> => {

@@ -1,5 +1,11 @@
 import { keyBytes } from '@etcd-ops/core';
-import { loadUndelete, type Relocated, type TargetStore, type UndeleteOptions } from '@etcd-ops/kubernetes/undelete';
+import {
+  belowPrefix,
+  intoNamespace,
+  type Relocated,
+  type TargetStore,
+  type UndeleteOptions,
+} from '@etcd-ops/kubernetes/undelete';
 import { SelectionError } from '../selection/selection-error.ts';
 import type { Past } from './read-past.ts';
 import type { UndeleteRequest } from './undelete-request.ts';
@@ -53,7 +59,6 @@ export async function relocate(
   checkDestination(request);
   assertNoKubeTarget(request);
   const { prefix = '', toPrefix, toNamespace } = request;
-  const { belowPrefix, intoNamespace } = await loadUndelete();
   if (toNamespace !== undefined) return intoNamespace(past.keys, toNamespace, { ...options, nowMs: Date.now() });
   if (toPrefix === undefined) return { keys: past.keys, leftOut: [] };
   return await belowPrefix(past.keys, {

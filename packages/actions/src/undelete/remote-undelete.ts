@@ -1,6 +1,6 @@
 import { readPages, undeleteAnswerSchema, type Bus, type MomentDescription } from '@etcd-ops/bus';
 import { EtcdOpsError, keyBytes } from '@etcd-ops/core';
-import { loadKubernetes, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
+import { locateIn, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import type { z } from 'zod';
 import { describeKey } from './plan-undelete.ts';
 import type { UndeleteRequest } from './undelete-request.ts';
@@ -81,7 +81,6 @@ export async function askRestorer<Page extends PlanPage>(
 
 /** Returns a function that adds kind, namespace and name to an entry with the key of an object. */
 export async function keyDescriber(registryPrefixes: readonly string[]) {
-  const { locateIn } = await loadKubernetes();
   return <Entry extends { key: string }>(entry: Entry) => {
     const key = keyBytes(entry.key);
     return { ...describeKey({ key, object: locateIn(key.toString('latin1'), registryPrefixes) }), ...entry };

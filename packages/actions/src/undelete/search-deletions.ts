@@ -1,12 +1,15 @@
 import { EtcdOpsError, keyText, systemClock } from '@etcd-ops/core';
 import {
-  loadDeletions,
+  BackupHistory as History,
+  findDeletions,
+  goesByItself,
+  noDeletion,
+  scopeOf,
   type BackupHistory,
   type DeletionScope,
   type TargetDeletions,
 } from '@etcd-ops/kubernetes/deletions';
-import { loadKubernetes } from '@etcd-ops/kubernetes/objects';
-import { loadUndelete, type SelectedPast, type UndeleteOptions } from '@etcd-ops/kubernetes/undelete';
+import { selectPast, settleRegistries, type SelectedPast, type UndeleteOptions } from '@etcd-ops/kubernetes/undelete';
 import { describeFailureIn } from '../failures/describe-failure.ts';
 import { momentSource, repositorySource } from '../selection/key-sources.ts';
 import { requireNamed } from '../selection/require-named.ts';
@@ -58,7 +61,7 @@ export async function searchDeletions(
   const { history, repository, byTarget } = found;
   if (unsettled?.missing !== undefined) throw deletedAfterBackups(unsettled.missing, history.newest);
   if (byTarget.size > 0) return found;
-  const none = (await loadDeletions()).noDeletion(wordsOf(request), repository.inventory, history.timeline.timeline);
+  const none = noDeletion(wordsOf(request), repository.inventory, history.timeline.timeline);
   throw await withSuggestion(none, found, context.signal);
 }
 
@@ -79,7 +82,6 @@ async function searchOnce(
   }: SearchContext & { head: { clusterId: string; revision: number } | undefined },
   opened: AsyncDisposableStack,
 ): Promise<Search> {
-  const { BackupHistory: History, findDeletions, scopeOf } = await loadDeletions();
   const repository = (await backups.repository(true))!;
   const { store, inventory, identities } = repository;
   const history = opened.use(new History(store, inventory, { timeline: request.timeline, identities, signal }));
@@ -123,7 +125,6 @@ export async function selectionOf(
   find: () => Promise<string[]>,
   context: SelectContext,
 ): Promise<SelectedPast> {
-  const [{ selectPast, settleRegistries }, kubernetes] = [await loadUndelete(), await loadKubernetes()];
   const words = wordsOf(request);
   if (
     [request.keys, request.prefix, namesObjects(request) || undefined].filter((way) => way !== undefined).length !== 1
@@ -139,7 +140,7 @@ export async function selectionOf(
   const objects = namesObjects(request)
     ? await selectObjectWords({ ...request, registryPrefix: registryPrefixes }, context)
     : undefined;
-  return selectPast({ ...words, kinds: objects?.kinds, labelled: objects?.keys, registryPrefixes }, kubernetes)!;
+  return selectPast({ ...words, kinds: objects?.kinds, labelled: objects?.keys, registryPrefixes })!;
 }
 
 export function decryptionOf(encryption: UndeleteOptions['encryption']): LabelContext['decrypt'] {
@@ -174,7 +175,6 @@ async function firstMissing(
   { history, selected, scope }: FoundDeletions,
   { backups, cluster }: { backups: UndeleteBackups; cluster: TargetCluster },
 ): Promise<Buffer | undefined> {
-  const { goesByItself } = await loadDeletions();
   const moment = await backups.open({ revision: history.newest, timeline: history.timeline.timeline });
   const keys: Buffer[] = [];
   for (const range of selected.ranges) {

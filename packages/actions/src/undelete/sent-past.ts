@@ -1,6 +1,6 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
-import { loadUndelete, type ReadPastKey } from '@etcd-ops/kubernetes/undelete';
+import { readPastKey, type ReadPastKey } from '@etcd-ops/kubernetes/undelete';
 import type { Past } from './read-past.ts';
 
 /** The answer is in memory three times while a restorer encodes it. */
@@ -53,7 +53,6 @@ export function sendPast({ moment, keys, leaseTtls, registryPrefixes, clusterIds
 
 /** Decodes it. Its moment has only the keys that were sent. */
 export async function receivePast(sent: SentPast): Promise<Past> {
-  const { readPastKey } = await loadUndelete();
   const { registryPrefixes = [REGISTRY_PREFIX], clusterIds = [], time } = sent;
   const keys = sent.keys.map(({ key, value, modRevision, createRevision, lease, role }): ReadPastKey => {
     const pair = {

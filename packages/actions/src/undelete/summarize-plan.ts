@@ -1,6 +1,6 @@
 import { keyBytes, keyText } from '@etcd-ops/core';
 import type { UndeleteDone, UndeleteSummary } from '@etcd-ops/http-api';
-import { loadKubernetes, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
+import { describeLocation, locateIn, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import { missingOf } from './shortfall.ts';
 import type { UndeleteResult } from './undelete-result.ts';
 
@@ -11,7 +11,6 @@ const DIFFERENT_MAX = 100;
 export async function namerOf({
   registryPrefixes = [REGISTRY_PREFIX],
 }: Pick<UndeleteResult, 'registryPrefixes'>): Promise<(key: string) => string> {
-  const { locateIn, describeLocation } = await loadKubernetes();
   return (key) => {
     const object = locateIn(key, registryPrefixes);
     return object === undefined ? key : describeLocation(object);

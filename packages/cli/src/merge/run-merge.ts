@@ -10,7 +10,6 @@ import {
   type MergeJob,
   makeScratch,
 } from '@etcd-ops/core';
-import { loadSummaries } from '@etcd-ops/kubernetes/deletions';
 import { formatBytes, formatCount, formatDuration, ownText, renderTable, revisionRange } from '@etcd-ops/texts';
 import { parseDuration } from '@etcd-ops/texts/parse';
 import { identitiesOf, packingOf, type IdentityOptions, type PackingOptions } from '../options/packing-options.ts';
@@ -64,7 +63,8 @@ export async function runMerge(options: MergeOptions): Promise<void> {
     for (const job of jobs) {
       const onBytes = (done: number): void => line.update('merge', before + done, total);
       if (summaries !== undefined) {
-        await (await loadSummaries()).mergeSummaries(store, summaries, { ...job, identities, recipients, signal });
+        const { mergeSummaries } = await import('@etcd-ops/kubernetes/deletions');
+        await mergeSummaries(store, summaries, { ...job, identities, recipients, signal });
       }
       merged.push(await mergeDeltas(job, { store, scratchDir: scratch.path, identities, ...packing, signal, onBytes }));
       before += job.bytes;

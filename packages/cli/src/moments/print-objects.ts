@@ -1,5 +1,5 @@
 import { keyText, type KeyValue } from '@etcd-ops/core';
-import type { JsonObject, Kubernetes } from '@etcd-ops/kubernetes/objects';
+import { formatJson, readStoredObject, type JsonObject } from '@etcd-ops/kubernetes/objects';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { renderYaml } from '../output/render-object.ts';
 import type { PairPrinter } from './print-pairs.ts';
@@ -9,11 +9,7 @@ import { metadataOf, withoutManagers } from './shown-object.ts';
  * Prints Kubernetes objects as `kubectl get -o yaml` and `-o json` do: consecutive documents, or a List. Reports values that are not
  * objects or are encrypted at rest to `tell`, and leaves them out.
  */
-export function objectPrinter(
-  format: 'yaml' | 'json',
-  { readStoredObject, formatJson }: Kubernetes,
-  tell: (text: LocalizedText) => void,
-): PairPrinter {
+export function objectPrinter(format: 'yaml' | 'json', tell: (text: LocalizedText) => void): PairPrinter {
   let shown = 0;
   const isJson = format === 'json';
   return {

@@ -1,6 +1,5 @@
 import { diffLines, linesOfText } from '@etcd-ops/actions';
 import { asText } from '@etcd-ops/core';
-import { loadKubernetes } from '@etcd-ops/kubernetes/objects';
 import { forTerminal } from './shown-bytes.ts';
 import { withoutManagers } from './shown-object.ts';
 
@@ -30,7 +29,7 @@ async function objectLines(value: Uint8Array | undefined): Promise<string[] | un
   }
   // Loaded only for objects: most values are none, and the start of a command counts.
   const [{ readStoredObject }, { renderYaml }] = await Promise.all([
-    loadKubernetes(),
+    import('@etcd-ops/kubernetes/objects'),
     import('../output/render-object.ts'),
   ]);
   const stored = readStoredObject(value);

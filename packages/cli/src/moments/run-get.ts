@@ -1,6 +1,5 @@
 import { momentSource, namesObjects, type KeysRequest } from '@etcd-ops/actions';
 import { selectedMoment, type KeyValue, type Moment, type StoredMoment } from '@etcd-ops/core';
-import { loadKubernetes, type Kubernetes } from '@etcd-ops/kubernetes/objects';
 import { ByteOutput } from '../output/byte-output.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { say } from '../output/say.ts';
@@ -34,7 +33,7 @@ export async function runGet(options: GetOptions, words: readonly string[]): Pro
   if (options.countOnly && options.output === 'simple') await output.write(`${await countKeys(source)}\n`);
   else {
     const isObjects = options.output === 'yaml' || namesObjects(request);
-    const plain = await printerOf(options, isObjects ? await loadKubernetes() : undefined);
+    const plain = await printerOf(options, isObjects);
     const printer: PairPrinter =
       decryption === undefined
         ? plain
@@ -108,11 +107,11 @@ async function openLive(options: GetOptions, signal: AbortSignal): Promise<Momen
 }
 
 /** yaml always prints objects; json does so only if the keys were selected as objects. */
-async function printerOf(options: GetOptions, kubernetes: Kubernetes | undefined): Promise<PairPrinter> {
+async function printerOf(options: GetOptions, isObjects: boolean): Promise<PairPrinter> {
   const { output } = options;
-  if (kubernetes !== undefined && (output === 'yaml' || output === 'json')) {
+  if (isObjects && (output === 'yaml' || output === 'json')) {
     const { objectPrinter } = await import('./print-objects.ts');
-    return objectPrinter(output, kubernetes, say);
+    return objectPrinter(output, say);
   }
   const format = output === 'yaml' ? 'simple' : output;
   return pairPrinter(format, { ...options, isTerminal: process.stdout.isTTY });

@@ -1,6 +1,5 @@
 import { isInAny, namesObjects, SelectionError, type KeySource } from '@etcd-ops/actions';
 import { keyAfter, keyBytes, prefixRange } from '@etcd-ops/core';
-import { loadKubernetes } from '@etcd-ops/kubernetes/objects';
 import type { KubernetesOptions } from '../options/kubernetes-options.ts';
 import { say } from '../output/say.ts';
 import type { SelectionOptions } from './key-selection.ts';
@@ -78,7 +77,7 @@ function withObjects<Options extends WordOptions>(options: Options, words: reado
 
 /** A word like `pods` stays a key wherever such a key exists, or no API server keeps its objects. */
 async function meansObjects(word: string, { registryPrefix }: WordOptions, moment: KeySource): Promise<boolean> {
-  const { builtInKind, parseKindWord, selectObjects } = await loadKubernetes();
+  const { builtInKind, parseKindWord, selectObjects } = await import('@etcd-ops/kubernetes/objects');
   if (!word.split(',').every((kind) => kind === 'all' || builtInKind(parseKindWord(kind)) !== undefined)) return false;
   const { prefixes } = selectObjects({ kinds: ['namespaces'], registryPrefixes: registryPrefix });
   const key = keyBytes(word);

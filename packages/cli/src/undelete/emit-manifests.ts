@@ -1,7 +1,7 @@
 import { EtcdOpsError, keyText } from '@etcd-ops/core';
-import { loadKubernetes } from '@etcd-ops/kubernetes/objects';
+import { describeLocation } from '@etcd-ops/kubernetes/objects';
 import {
-  loadUndelete,
+  planManifests,
   type ManifestCaveat,
   type ManifestNote,
   type ManifestOmission,
@@ -57,7 +57,6 @@ const CAVEATS: Readonly<Record<ManifestCaveat, LocalizedText>> = {
  * @throws EtcdOpsError UNDELETE_INCOMPLETE, after printing, when an object could not be read.
  */
 export async function emitManifests(past: readonly ReadPastKey[], options: { generated: boolean }): Promise<void> {
-  const [{ planManifests }, { describeLocation }] = await Promise.all([loadUndelete(), loadKubernetes()]);
   const { manifests, omitted, caveats } = planManifests(past, options);
   const language = terminalLanguage();
   const lineOf = ({ key, object, detail }: ManifestNote<string>): string => {

@@ -5,8 +5,8 @@ import {
   type ReportedDeletion,
   type UndeleteResult,
 } from '@etcd-ops/actions';
-import { loadKubernetes, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
-import { loadUndelete, type LeftOutReason } from '@etcd-ops/kubernetes/undelete';
+import { locateIn, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
+import { keyNameOf, type LeftOutReason } from '@etcd-ops/kubernetes/undelete';
 import { formatAgo, formatCount, formatTime, oneLine, renderTable, type Language } from '@etcd-ops/texts';
 import { UNDELETE_TEXTS, type UndeleteTexts } from './undelete-texts.ts';
 
@@ -40,7 +40,6 @@ export interface Report extends ReportStyle {
 
 export async function reportOf(about: PastDescription, style: ReportStyle): Promise<Report> {
   const nameOf = await namerOf(about);
-  const { locateIn } = await loadKubernetes();
   const fullNameOf = (key: string): string => {
     const namespace = locateIn(key, about.registryPrefixes ?? [REGISTRY_PREFIX])?.namespace;
     return namespace === undefined ? nameOf(key) : `${nameOf(key)} -n ${namespace}`;
@@ -205,7 +204,6 @@ function eachKey(leftOut: readonly LeftOut[], report: Report): string[] {
 }
 
 async function hintLines(leftOut: readonly LeftOut[], texts: UndeleteTexts): Promise<string[]> {
-  const { keyNameOf } = await loadUndelete();
   const riskOf = ({ reason, detail }: LeftOut): string | undefined =>
     reason === 'encryption-key' && detail !== undefined ? `${reason}=${keyNameOf(detail)}` : RISKS[reason];
   const reasons = new Set(leftOut.map(({ reason }) => reason as LeftOutReason));

@@ -1,5 +1,12 @@
 import { EtcdKeys, liveCluster, openEtcd3 } from '@etcd-ops/etcd-client';
-import { loadUndelete, type TargetStore, type UndeleteOptions, type UndeletePlan } from '@etcd-ops/kubernetes/undelete';
+import {
+  gatherEvidence,
+  planUndelete,
+  writeSteps,
+  type TargetStore,
+  type UndeleteOptions,
+  type UndeletePlan,
+} from '@etcd-ops/kubernetes/undelete';
 import { etcdVersions, faultProxy, startEtcd, type TestEtcd } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 
@@ -20,7 +27,6 @@ interface Past {
 }
 
 async function planFor(past: readonly Past[], store: TargetStore, options = OPTIONS): Promise<UndeletePlan> {
-  const { gatherEvidence, planUndelete } = await loadUndelete();
   const keys = past.map(({ key, value, lease = 0n }) => ({
     key: Buffer.from(key),
     value: Buffer.from(value as string),
@@ -52,7 +58,6 @@ describe.each(etcdVersions())('undelete into etcd %s', (version) => {
   });
 
   test('a write between plan and step is never overwritten, and all other keys are restored', async () => {
-    const { writeSteps } = await loadUndelete();
     const past = many('race/', 300);
     const client = await openEtcd3({ endpoints: etcd.endpoints });
     await client.put('race/1').value(past[1]!.value);
@@ -89,7 +94,6 @@ describe.each(etcdVersions())('undelete into etcd %s', (version) => {
   });
 
   test('changed keys are reverted on request, if they are still at the planned revision', async () => {
-    const { writeSteps } = await loadUndelete();
     await keys.putAll([{ key: Buffer.from('revert/a'), value: Buffer.from('new'), expectedModRevision: 0, lease: 0n }]);
     const past = [{ key: 'revert/a', value: 'old' }];
     const plan = await planFor(past, store, { ...OPTIONS, overwrite: true });
@@ -106,7 +110,6 @@ describe.each(etcdVersions())('undelete into etcd %s', (version) => {
   });
 
   test('keys of one lease share a new lease with the same TTL', async () => {
-    const { writeSteps } = await loadUndelete();
     const past = [
       { key: 'lease/a', value: '1', lease: 77n },
       { key: 'lease/b', value: '2', lease: 77n },
@@ -121,7 +124,6 @@ describe.each(etcdVersions())('undelete into etcd %s', (version) => {
   });
 
   test('each key is written once despite lost responses and a network failure', async () => {
-    const { writeSteps } = await loadUndelete();
     await using proxy = await faultProxy(etcd.endpoint);
     using behind = new EtcdKeys({ endpoints: [proxy.url] }, { timeoutMs: 2_000 });
     const shaky = liveCluster(behind);
@@ -147,14 +149,12 @@ describe.each(etcdVersions())('undelete into etcd %s', (version) => {
   });
 
   test('large values, binary keys, and the limits of the server', async () => {
-    const { writeSteps } = await loadUndelete();
     const past = [
       { key: 'large/a', value: Buffer.alloc(1_400_000, 'a') },
       ...Array.from({ length: 9 }, (_, index) => ({ key: `large/b${index}`, value: Buffer.alloc(300_000, 'b') })),
     ];
     const binary = { key: Buffer.from([0x6c, 0x00, 0xff]), value: Buffer.from([0, 1, 255]), modRevision: 1, lease: 0n };
     const plan = await planFor(past, store);
-    const { planUndelete, gatherEvidence } = await loadUndelete();
     const gathered = await gatherEvidence([binary], { store, registryPrefixes: ['/registry'] });
     const steps = [...plan.steps, ...planUndelete({ past: [binary], ...gathered, options: OPTIONS }).steps];
     expect(await writeSteps(steps, { store, ttlOf: () => TTL_SECONDS })).toMatchObject({ written: 11 });
@@ -167,7 +167,6 @@ describe.each(etcdVersions())('undelete into etcd %s', (version) => {
   });
 
   test('10,000 keys', async () => {
-    const { writeSteps } = await loadUndelete();
     const past = many('many/', 10_000);
     const plan = await planFor(past, store);
     expect(await writeSteps(plan.steps, { store, ttlOf: () => TTL_SECONDS })).toMatchObject({ written: 10_000 });

@@ -2,7 +2,6 @@ import { compactStore } from '@etcd-ops/core';
 import { rowsOfHistory, Scratch, TestRepository, writeModelStore, type Operation } from '@etcd-ops/core/testing';
 import { afterAll, describe, expect, test } from 'vitest';
 import type { JsonObject } from '../objects/stored-object.ts';
-import { selectObjects } from '../objects/select-objects.ts';
 import { settleRegistries } from '../undelete/find-registries.ts';
 import { selectPast, type PastWords } from '../undelete/past-selection.ts';
 import { BackupHistory } from './backup-history.ts';
@@ -54,7 +53,7 @@ async function recorded(events: readonly Event[], { hasTimes = true } = {}) {
   return async (words: Partial<PastWords>, options?: FindOptions) => {
     await using history = new BackupHistory(repository.store, inventory);
     const registryPrefixes = await settleRegistries(words, () => history.registries());
-    const scope = scopeOf(selectPast({ ...words, registryPrefixes }, { selectObjects })!);
+    const scope = scopeOf(selectPast({ ...words, registryPrefixes })!);
     const found = [...(await findDeletions(history, scope, options))].map(
       ([target, { newest, earlier, expiredSince }]) => {
         const keys = newest.members.map(({ key }) => key).toSorted();

@@ -1,11 +1,8 @@
+export { BackupHistory } from './backup-history.ts';
 export { findBeforeDelete, type BeforeDelete } from './before-delete.ts';
-export { terminatingInPlan, terminatingNamespaces } from './terminating-namespaces.ts';
-export { loadDeletions } from './load-deletions.ts';
-export { loadSummaries, type Summaries } from './load-summaries.ts';
-export type { ChangeSummary, KeyEvent, KeyWrite } from './change-summary.ts';
-export type { ListedDeletion } from './list-deletions.ts';
-export type { SummaryRemoval } from './summary-removals.ts';
-export type { BackupHistory } from './backup-history.ts';
+export { ChangeScanner, isObjectValue, writeOf } from './change-scanner.ts';
+export { CREATION_BYTES, type ChangeSummary, type KeyEvent, type KeyWrite } from './change-summary.ts';
+export { scopeOf } from './deletion-scope.ts';
 export {
   DELETION_KINDS,
   type DeletedKey,
@@ -16,3 +13,16 @@ export {
   type RevisionTime,
   type TargetDeletions,
 } from './deletion-types.ts';
+export { findDeletions } from './find-deletions.ts';
+export { beforeHiddenUninstalls } from './hidden-uninstalls.ts';
+export { createdAmong, hashOfKey } from './key-creations.ts';
+export { KnownRegistries } from './known-registries.ts';
+export { commonFolder, isContainer, listDeletions, revisionOfId, type ListedDeletion } from './list-deletions.ts';
+export { mergeSummaries } from './merge-summaries.ts';
+export { noDeletion } from './no-deletion.ts';
+export { containerKeys, goesByItself, isRoutineObject, isTransient } from './read-removals.ts';
+export { deletionsSince, findDeletionById } from './recent-deletions.ts';
+export { DELETION_GAP_MS } from './revision-times.ts';
+export { putSummary } from './stored-summaries.ts';
+export { isForeign, removalsOf, type SummaryRemoval } from './summary-removals.ts';
+export { terminatingInPlan, terminatingNamespaces } from './terminating-namespaces.ts';

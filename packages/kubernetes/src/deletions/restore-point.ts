@@ -1,5 +1,4 @@
 import { EtcdOpsError, KeyHash, KeyTable, type Inventory, type ObjectStore, type Revision } from '@etcd-ops/core';
-import { selectObjects } from '../objects/select-objects.ts';
 import { settleRegistries } from '../undelete/find-registries.ts';
 import { selectPast, type PastWords } from '../undelete/past-selection.ts';
 import { BackupHistory } from './backup-history.ts';
@@ -24,7 +23,7 @@ export async function findRestorePoint(
   };
   await using history = new BackupHistory(store, inventory, { ...options, timeline });
   const registryPrefixes = await settleRegistries(words, () => history.registries());
-  const selected = selectPast({ ...words, registryPrefixes }, { selectObjects });
+  const selected = selectPast({ ...words, registryPrefixes });
   if (selected === undefined || [key, prefix, namespace].includes('')) {
     throw new EtcdOpsError('USAGE', {
       message: {

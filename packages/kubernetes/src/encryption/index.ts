@@ -1,3 +1,2 @@
-export type { EncryptionConfig, EncryptionRule } from './encryption-config.ts';
-export type { RulesFault } from './encryption-rules.ts';
-export { loadEncryption } from './load-encryption.ts';
+export { EncryptionConfig, type EncryptionRule } from './encryption-config.ts';
+export { readEncryptionRules, type RulesFault } from './encryption-rules.ts';

@@ -1,11 +1,17 @@
+export { awaitedBy } from './begin-deletion.ts';
+export { cleanManifest } from './clean-manifest.ts';
 export { isDefaultAccount } from './default-account.ts';
-export { loadKubernetes, type Kubernetes } from './load-kubernetes.ts';
-export type { JsonObject, JsonValue } from './stored-object.ts';
-export type { KindWord } from './kind-words.ts';
-export type { ObjectSelection } from './select-objects.ts';
-export type { ObjectLocation } from './object-key.ts';
 export { fieldChanges } from './field-changes.ts';
+export { managersOf } from './field-managers.ts';
+export { releaseOf, releaseRecordOf } from './helm-release.ts';
+export { formatJson, parseJson } from './json-text.ts';
+export { builtInKind, isOfGroup, KINDS_OF_ALL, parseKindWord, type KindWord } from './kind-words.ts';
+export { parseLabelSelector } from './label-selector.ts';
 export { changedFields, chainTo, notedHistory, type ChangeNote, type NotedEntry } from './noted-history.ts';
+export { factsOf, fieldAt, objectIn, textIn } from './object-facts.ts';
+export { describeLocation, locateIn, locateObject, type ObjectLocation } from './object-key.ts';
+export { hasDeletionTimestamp, ownersOf, readLifecycle } from './object-lifecycle.ts';
+export { readStoredObject } from './read-stored-object.ts';
 export {
   isStoredNamespace,
   NAMESPACE_KEY,
@@ -14,4 +20,7 @@ export {
   REGISTRY_PREFIX,
   REGISTRY_WITNESS,
 } from './registry-prefixes.ts';
+export { builtInSpellings, pluralsOf } from './resources.ts';
+export { selectObjects, type ObjectSelection } from './select-objects.ts';
 export { selectionOfObjects } from './selection-of-objects.ts';
+export type { JsonObject, JsonValue } from './stored-object.ts';

@@ -1,6 +1,6 @@
 import type { HistoryEntry, Revision, TimelineInventory } from '@etcd-ops/core';
 import { fieldChanges, type FieldChange } from './field-changes.ts';
-import { loadKubernetes } from './load-kubernetes.ts';
+import { managersOf } from './field-managers.ts';
 import { objectFormOf } from './peek-object.ts';
 import type { JsonObject } from './stored-object.ts';
 
@@ -37,7 +37,6 @@ export async function* notedHistory(
 ): AsyncGenerator<NotedEntry, void, undefined> {
   const values = new LastObjects(options.decrypt);
   let { earlier } = options;
-  let kubernetes: Awaited<ReturnType<typeof loadKubernetes>> | undefined;
   for await (const entry of entries) {
     const { key, put } = entry;
     let before = values.get(key);
@@ -53,7 +52,8 @@ export async function* notedHistory(
       before = past.get(key);
       values.fallBackOn(past);
     }
-    const { readStoredObject, managersOf } = (kubernetes ??= await loadKubernetes());
+    // The tables of all kinds are loaded with the first object, because most histories have none.
+    const { readStoredObject } = await import('./read-stored-object.ts');
     const [old, fresh] = [before, after].map((value) => {
       const stored = value && readStoredObject(value);
       return stored !== undefined && 'object' in stored ? stored.object : undefined;

@@ -1,4 +1,6 @@
-export { loadRollback } from './load-rollback.ts';
+export { contentOf, hasSameContent, ownerNamesOf } from './object-content.ts';
+export { planRollback } from './plan-rollback.ts';
+export { rebaseStep } from './rebase-step.ts';
 export {
   GUARDED,
   type Guarded,
@@ -6,3 +8,4 @@ export {
   type RollbackStep,
   type RollbackSteps,
 } from './rollback-types.ts';
+export { isRestless } from './untouched-keys.ts';

@@ -1,9 +1,19 @@
+export { keyNameOf, NO_EVIDENCE } from './cluster-evidence.ts';
+export { collectPast, type PastSelection } from './collect-past.ts';
+export { definitionKeyOf } from './definitions.ts';
+export { findRegistries, settleRegistries } from './find-registries.ts';
+export { gatherEvidence } from './gather-evidence.ts';
+export { selectPast, type PastWords, type SelectedPast } from './past-selection.ts';
+export { planManifests, type ManifestCaveat, type ManifestNote, type ManifestOmission } from './plan-manifests.ts';
+export { SERVICE_PLANS } from './plan-memory.ts';
+export { planUndelete } from './plan-undelete.ts';
+export { oldUidOf, oldVolumeOf, portableObjects, type PortableObject } from './portable-objects.ts';
+export { isProtectedKey } from './protected-keys.ts';
+export { openValue, readPastKey, type ReadPastKey } from './read-past.ts';
+export { belowPrefix, intoNamespace, type Relocated } from './relocate-past.ts';
+export { reserveNodePorts } from './reserve-node-ports.ts';
+export { resolveOwners } from './resolve-owners.ts';
 export type { TargetStore } from './target-store.ts';
-export { loadUndelete } from './load-undelete.ts';
-export type { PastSelection } from './collect-past.ts';
-export type { PastWords, SelectedPast } from './past-selection.ts';
-export type { ManifestCaveat, ManifestNote, ManifestOmission } from './plan-manifests.ts';
-export type { ReadPastKey } from './read-past.ts';
 export {
   ACCEPTABLE,
   CLAIM_DATA,
@@ -20,7 +30,5 @@ export {
   type UndeletePlan,
   type UndeleteStep,
 } from './undelete-types.ts';
-export type { WriteReport } from './write-steps.ts';
-export { loadPortable } from './load-portable.ts';
-export type { PortableObject } from './portable-objects.ts';
-export type { Relocated } from './relocate-past.ts';
+export { byNeed } from './write-order.ts';
+export { writeSteps, type WriteReport } from './write-steps.ts';

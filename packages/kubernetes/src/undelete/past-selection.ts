@@ -1,5 +1,5 @@
 import { keyAfter, keyBytes, prefixRange } from '@etcd-ops/core';
-import type { ObjectSelection, ObjectSelector } from '../objects/select-objects.ts';
+import { selectObjects } from '../objects/select-objects.ts';
 import { selectionOfObjects } from '../objects/selection-of-objects.ts';
 import type { PastSelection } from './collect-past.ts';
 
@@ -30,10 +30,15 @@ export type SelectedPast = PastSelection &
   );
 
 /** Returns undefined unless the words select in exactly one way: by keys, by prefix, or as Kubernetes objects. */
-export function selectPast(
-  { keys = [], prefix, namespaces, kinds, names, labelled, registryPrefixes }: PastWords,
-  { selectObjects }: { selectObjects: (selection: ObjectSelection) => ObjectSelector },
-): SelectedPast | undefined {
+export function selectPast({
+  keys = [],
+  prefix,
+  namespaces,
+  kinds,
+  names,
+  labelled,
+  registryPrefixes,
+}: PastWords): SelectedPast | undefined {
   const isByObject = (namespaces ?? kinds ?? names ?? labelled) !== undefined;
   if ([keys.length > 0, prefix !== undefined, isByObject].filter(Boolean).length !== 1) return undefined;
   const everything = { registryPrefixes, isSelected: () => true };

@@ -1,12 +1,6 @@
 import type { HistoryEntry } from '@etcd-ops/core';
 import type { History } from '@etcd-ops/http-api';
-import {
-  changedFields,
-  fieldChanges,
-  type JsonObject,
-  type JsonValue,
-  type Kubernetes,
-} from '@etcd-ops/kubernetes/objects';
+import { changedFields, fieldChanges, managersOf, type JsonObject, type JsonValue } from '@etcd-ops/kubernetes/objects';
 import { isoTime } from '../sources/cluster-source.ts';
 import { readValue } from './show-value.ts';
 
@@ -15,7 +9,6 @@ const CHANGES_SHOWN = 5;
 
 interface HistoryPage {
   timeline: number;
-  kubernetes: Kubernetes;
   /** Only versions below this revision. */
   before?: number | undefined;
   limit?: number | undefined;
@@ -27,7 +20,7 @@ interface HistoryPage {
  */
 export async function describeHistory(
   entries: AsyncIterable<HistoryEntry>,
-  { timeline, kubernetes, before = Infinity, limit = VERSIONS_DEFAULT }: HistoryPage,
+  { timeline, before = Infinity, limit = VERSIONS_DEFAULT }: HistoryPage,
 ): Promise<History> {
   const kept: HistoryEntry[] = [];
   let count = 0;
@@ -40,14 +33,14 @@ export async function describeHistory(
   let previous: JsonValue | undefined;
   let isSecret = false;
   for (const { revision, put, storedBytes, reachedMs, isTimeClose } of kept) {
-    const { fields, shown } = put === undefined ? { fields: undefined } : readValue(put, kubernetes);
+    const { fields, shown } = put === undefined ? { fields: undefined } : readValue(put);
     isSecret ||= shown?.kind === 'Secret';
     const isChange = put !== undefined && put.createRevision !== revision;
     const [old, object] = [
       isChange ? objectOf(previous) : undefined,
       shown?.kind === undefined ? undefined : objectOf(fields),
     ];
-    const managers = object === undefined || (isChange && old === undefined) ? [] : kubernetes.managersOf(old, object);
+    const managers = object === undefined || (isChange && old === undefined) ? [] : managersOf(old, object);
     // Only those who may read a Secret get its history, so its values are not left out.
     const isPlain = old === undefined || object === undefined || isSecret;
     const changes =

@@ -22,7 +22,7 @@ const moment = {
 } as unknown as StoredMoment;
 
 test('sums up folders with all that is below them, and shows the largest parts', async () => {
-  const level = await usageLevel(moment, { by: 'key', node: '' }, { locateIn: () => undefined });
+  const level = await usageLevel(moment, { by: 'key', node: '' });
   const { parts, total, more } = await measureUsage(moment, undefined, { level, limit: 2 });
   expect(parts.map(({ name, keys, bytes }) => [name, keys, bytes])).toEqual([
     ['b', 1, 10],

@@ -1,6 +1,5 @@
 import type { Moment } from '@etcd-ops/core';
 import type { TreePage, TreeQuery } from '@etcd-ops/http-api';
-import { loadKubernetes } from '@etcd-ops/kubernetes/objects';
 import { KeptAnswers } from './kept-answers.ts';
 import { endOfFolder, keyTree } from './key-tree.ts';
 import {
@@ -44,19 +43,15 @@ export class MomentTrees {
     moments: readonly [Moment, Moment | undefined],
     { isQuick, ...options }: { node: string; limit: number; after: Buffer | undefined; isQuick: boolean },
   ): Promise<TreePage> {
-    const kubernetes = await loadKubernetes();
     const [then, now] = moments;
     if (isListOfObjects(options.node)) return await objectTree(then, new Map(), { ...options, now });
     const registries = await registriesOf(then);
     if (!isQuick || this.#outlines.has(name)) {
-      const outline = await this.#outlines.to(
-        name,
-        async () => await outlineObjects(then, now, kubernetes, registries),
-      );
+      const outline = await this.#outlines.to(name, async () => await outlineObjects(then, now, registries));
       return await objectTree(then, outline, { ...options, now });
     }
     const read: ReadPage = async (one, other) =>
-      await objectTree(one, await outlineObjects(one, other, kubernetes, registries), { ...options, now: other });
-    return await quickTree(moments, read, { endOfFolder: (key) => endOfKind(key, kubernetes, registries) });
+      await objectTree(one, await outlineObjects(one, other, registries), { ...options, now: other });
+    return await quickTree(moments, read, { endOfFolder: (key) => endOfKind(key, registries) });
   }
 }

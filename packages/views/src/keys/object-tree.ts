@@ -1,7 +1,7 @@
 import { prefixRange, type KeyRange, type Moment } from '@etcd-ops/core';
 import type { TreeItem, TreePage } from '@etcd-ops/http-api';
-import { type Kubernetes, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
-import { loadUndelete } from '@etcd-ops/kubernetes/undelete';
+import { locateIn, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
+import { findRegistries, settleRegistries } from '@etcd-ops/kubernetes/undelete';
 import { countedChanges, keyTree, NO_COUNTS, type Counts, type TreeOptions } from './key-tree.ts';
 import { onceForFolder } from './once-for-folder.ts';
 
@@ -10,7 +10,6 @@ const REGISTRIES = new WeakMap<Moment, Promise<string[]>>();
 /** Returns the prefixes of the objects in a moment. Of several Kubernetes clusters in one etcd, only the one below the default is shown. */
 export function registriesOf(moment: Moment): Promise<string[]> {
   const find = async (): Promise<string[]> => {
-    const { findRegistries, settleRegistries } = await loadUndelete();
     const found = await findRegistries(moment);
     return await settleRegistries({}, async () => (found.length === 1 ? found : []));
   };
@@ -33,7 +32,6 @@ export type ObjectOutline = ReadonlyMap<string, ReadonlyMap<string, Kind>>;
 export async function outlineObjects(
   then: Moment,
   now: Moment | undefined,
-  { locateIn }: Pick<Kubernetes, 'locateIn'>,
   registries: readonly string[] = [REGISTRY_PREFIX],
 ): Promise<ObjectOutline> {
   const outline = new Map<string, Map<string, Kind>>();
@@ -82,11 +80,7 @@ export function isListOfObjects(node: string): boolean {
 }
 
 /** Returns the first key after the objects of the same kind and namespace; undefined for a key that is no object. */
-export function endOfKind(
-  key: Buffer,
-  { locateIn }: Pick<Kubernetes, 'locateIn'>,
-  registries: readonly string[],
-): Uint8Array | undefined {
+export function endOfKind(key: Buffer, registries: readonly string[]): Uint8Array | undefined {
   const location = locateIn(key.toString('latin1'), registries);
   if (location === undefined) return undefined;
   const { kindPrefix, namespace } = location;

@@ -1,6 +1,5 @@
 import { keyAfter, keyBytes, keyText, type KeyValue, type Moment } from '@etcd-ops/core';
 import type { SearchPage, SearchQuery, ValueSearchQuery } from '@etcd-ops/http-api';
-import { loadKubernetes } from '@etcd-ops/kubernetes/objects';
 import { isSecretKey, isSecretValue } from './secret-keys.ts';
 import { readValue } from './show-value.ts';
 
@@ -36,7 +35,6 @@ function unescaped(text: string): Buffer {
 export async function searchValues(moment: Pick<Moment, 'range'>, query: ValueSearchQuery): Promise<SearchPage> {
   // Lower case may have another length, so places in it are not those in the value.
   const wanted = new RegExp(query.text.replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`), 'i');
-  const kubernetes = await loadKubernetes();
   const excerpts: NonNullable<SearchPage['excerpts']> = [];
   const matches = (pair: KeyValue): boolean => {
     if (!query.secrets && isSecretKey(pair.key)) return false;
@@ -44,7 +42,7 @@ export async function searchValues(moment: Pick<Moment, 'range'>, query: ValueSe
     const found = wanted.exec(text);
     if (found === null) return false;
     // A copy of a Secret may have any key.
-    if (isSecretKey(pair.key) || readValue(pair, kubernetes).shown.kind === 'Secret') return query.secrets;
+    if (isSecretKey(pair.key) || readValue(pair).shown.kind === 'Secret') return query.secrets;
     if (isSecretValue(pair.value)) return true;
     const [start, end] = [found.index, found.index + found[0].length];
     excerpts.push({

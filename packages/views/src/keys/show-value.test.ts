@@ -1,10 +1,8 @@
 import type { HistoryEntry, KeyValue } from '@etcd-ops/core';
-import { loadKubernetes } from '@etcd-ops/kubernetes/objects';
 import { expect, test } from 'vitest';
 import { describeHistory } from './describe-history.ts';
 import { readValue } from './show-value.ts';
 
-const kubernetes = await loadKubernetes();
 const key = Buffer.from('config');
 const pairOf = (text: string, revision = 2): KeyValue => ({
   key,
@@ -22,23 +20,20 @@ async function* versionsOf(texts: readonly string[]): AsyncGenerator<HistoryEntr
 }
 
 test('numbers are shown as they are written, and a change of their form is a change', async () => {
-  const { json, yaml } = readValue(
-    pairOf('{"a":1.0,"b":[1e3,-0,2.5,12345678901234567890],"c":"1.0"}'),
-    kubernetes,
-  ).shown;
+  const { json, yaml } = readValue(pairOf('{"a":1.0,"b":[1e3,-0,2.5,12345678901234567890],"c":"1.0"}')).shown;
   expect(json!.replaceAll(/\s/g, '')).toBe('{"a":1.0,"b":[1e3,-0,2.5,12345678901234567890],"c":"1.0"}');
   expect(yaml).toBe('a: 1.0\nb:\n  - 1e3\n  - -0\n  - 2.5\n  - 12345678901234567890\nc: "1.0"\n');
-  const { versions } = await describeHistory(versionsOf(['{"a":1.0}', '{"a":1}']), { timeline: 1, kubernetes });
+  const { versions } = await describeHistory(versionsOf(['{"a":1.0}', '{"a":1}']), { timeline: 1 });
   expect(versions[0]!.changes).toEqual([{ path: 'a', before: '1.0', after: '1' }]);
 });
 
 test('a long history comes in pages, of which the oldest version has its changes, too', async () => {
   const texts = Array.from({ length: 1_700 }, (_, index) => `{"n":${index}}`);
-  const page = await describeHistory(versionsOf(texts), { timeline: 1, kubernetes, before: 1_000, limit: 2 });
+  const page = await describeHistory(versionsOf(texts), { timeline: 1, before: 1_000, limit: 2 });
   expect(page).toMatchObject({
     older: 996,
     versions: [{ revision: 999 }, { revision: 998, changes: [{ before: '995', after: '996' }] }],
   });
-  const last = await describeHistory(versionsOf(texts), { timeline: 1, kubernetes, before: 4, limit: 2 });
+  const last = await describeHistory(versionsOf(texts), { timeline: 1, before: 4, limit: 2 });
   expect(last).toMatchObject({ older: 0, versions: [{ revision: 3 }, { action: 'created' }] });
 });

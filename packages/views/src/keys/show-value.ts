@@ -1,6 +1,6 @@
 import { asText, type KeyValue } from '@etcd-ops/core';
 import type { ShownValue } from '@etcd-ops/http-api';
-import type { JsonValue, Kubernetes } from '@etcd-ops/kubernetes/objects';
+import { formatJson, parseJson, readStoredObject, type JsonValue } from '@etcd-ops/kubernetes/objects';
 import { formatYaml, withWrittenNumbers } from './written-json.ts';
 
 const TEXT_BYTES_MAX = 1_000_000;
@@ -15,10 +15,10 @@ export interface ReadValue {
   fields: JsonValue | undefined;
 }
 
-export function readValue(pair: KeyValue, kubernetes: Kubernetes): ReadValue {
+export function readValue(pair: KeyValue): ReadValue {
   const { value, lease, modRevision, createRevision, version } = pair;
   const isCut = value.length > TEXT_BYTES_MAX;
-  const { fields: parsed, ...form } = formOf(value, kubernetes);
+  const { fields: parsed, ...form } = formOf(value);
   const isJson = parsed !== undefined && form.stored === 'json';
   const fields = isJson ? withWrittenNumbers(parsed, Buffer.from(value).toString()) : parsed;
   const text = shownText(isCut ? withoutCutCharacter(value.subarray(0, TEXT_BYTES_MAX)) : value);
@@ -37,7 +37,7 @@ export function readValue(pair: KeyValue, kubernetes: Kubernetes): ReadValue {
       ...(fields === undefined
         ? {}
         : {
-            json: kubernetes.formatJson(fields, 2),
+            json: formatJson(fields, 2),
             yaml: formatYaml(fields),
           }),
       hex: Buffer.from(value.subarray(0, HEX_BYTES_MAX)).toString('hex'),
@@ -57,7 +57,7 @@ interface Form {
   fields?: JsonValue;
 }
 
-function formOf(value: Uint8Array, { readStoredObject, parseJson }: Kubernetes): Form {
+function formOf(value: Uint8Array): Form {
   if (value.length > TEXT_BYTES_MAX) return {};
   const head = Buffer.from(value.subarray(0, OBJECT_PREFIX.length)).toString('latin1');
   if (head.startsWith('k8s') || head.startsWith('{') || head.startsWith(CBOR_PREFIX)) {

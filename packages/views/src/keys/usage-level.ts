@@ -1,6 +1,6 @@
 import { EtcdOpsError, prefixRange, type KeyRange, type Moment } from '@etcd-ops/core';
 import type { Usage, UsagePart, UsageQuery } from '@etcd-ops/http-api';
-import { type Kubernetes, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
+import { locateIn, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import { childOf, itemOf } from './key-tree.ts';
 import { onceForFolder } from './once-for-folder.ts';
 
@@ -26,13 +26,9 @@ export interface UsageLevel {
 type Level = Pick<UsageQuery, 'by' | 'node'>;
 
 /** @throws EtcdOpsError USAGE for a `node` that is not from an answer. */
-export async function usageLevel(
-  moment: Pick<Moment, 'keys'>,
-  { by, node }: Level,
-  { locateIn }: Pick<Kubernetes, 'locateIn'>,
-): Promise<UsageLevel> {
+export async function usageLevel(moment: Pick<Moment, 'keys'>, { by, node }: Level): Promise<UsageLevel> {
   if (by === 'key') return levelOfFolder(await deepestFolder(moment, Buffer.from(node, 'base64url')));
-  return levelOfObjects(by, namesIn(node), locateIn);
+  return levelOfObjects(by, namesIn(node));
 }
 
 function levelOfFolder(prefix: Buffer): UsageLevel {
@@ -83,15 +79,11 @@ function pathOf(prefix: Buffer): Usage['path'] {
   return path;
 }
 
-function levelOfObjects(
-  by: 'kind' | 'namespace',
-  [first, second]: readonly string[],
-  locateIn: Kubernetes['locateIn'],
-): UsageLevel {
+function levelOfObjects(by: 'kind' | 'namespace', [first, second]: readonly string[]): UsageLevel {
   const path = [first, second]
     .filter((name) => name !== undefined)
     .map((name, index, names) => ({
-      name: (by === 'kind') === (index === 0) ? kindName(name, locateIn) : name,
+      name: (by === 'kind') === (index === 0) ? kindName(name) : name,
       node: JSON.stringify(names.slice(0, index + 1)),
     }));
   if (first !== undefined && second !== undefined) {
@@ -121,7 +113,7 @@ function levelOfObjects(
       if (known !== undefined) return known;
       const isKind = own === kindPrefix;
       const describe = (): PartName => ({
-        name: isKind ? kindName(own, locateIn) : own,
+        name: isKind ? kindName(own) : own,
         node: JSON.stringify(first === undefined ? [own] : [first, own]),
       });
       const part = { isKey: false, describe };
@@ -134,7 +126,7 @@ function levelOfObjects(
 /** Name of the part with all keys that belong to no object; the only one without `node` and `key`. */
 const OTHERS = '…';
 
-function kindName(kindPrefix: string, locateIn: Kubernetes['locateIn']): string {
+function kindName(kindPrefix: string): string {
   const { plural = kindPrefix, group = '', kind } = locateIn(`${kindPrefix}x`, [REGISTRY_PREFIX]) ?? {};
   return kind === undefined && group !== '' ? `${plural}.${group}` : plural;
 }

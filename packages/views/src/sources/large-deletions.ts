@@ -7,7 +7,7 @@ import {
   isEtcdOpsError,
 } from '@etcd-ops/core';
 import type { Activity, Selection } from '@etcd-ops/http-api';
-import { loadSummaries, type ListedDeletion, type Summaries } from '@etcd-ops/kubernetes/deletions';
+import { commonFolder, deletionsSince, isContainer, type ListedDeletion } from '@etcd-ops/kubernetes/deletions';
 
 type Timeline = Inventory['timelines'][number];
 type Burst = Activity['bursts'][number];
@@ -35,11 +35,10 @@ export async function largeDeletions(
   { fromMs, toMs }: { fromMs: number; toMs: number },
   reading: Reading,
 ): Promise<Burst[]> {
-  const summaries = await loadSummaries();
   const found: { deletion: ListedDeletion; timeline: Timeline }[] = [];
   for (const timeline of timelines) {
     const wanted = { timeline: upTo(timeline, toMs + LOOK_AHEAD_MS), identities: reading.identities, sinceMs: fromMs };
-    const { deletions } = await summaries.deletionsSince(reading.store, inventory, wanted).catch((error: unknown) => {
+    const { deletions } = await deletionsSince(reading.store, inventory, wanted).catch((error: unknown) => {
       // The bars of a long range are still of use, and a shorter one has the labels.
       if (isEtcdOpsError(error, 'LIMIT_EXCEEDED')) return { deletions: [] };
       throw error;
@@ -49,7 +48,7 @@ export async function largeDeletions(
     }
   }
   const isLarge = ({ removals }: ListedDeletion): boolean =>
-    removals.length >= KEYS_MIN || summaries.isContainer(removals[0]!.root.object?.location);
+    removals.length >= KEYS_MIN || isContainer(removals[0]!.root.object?.location);
   const largest = found
     .filter(({ deletion }) => found.length <= FEW_DELETIONS || isLarge(deletion))
     .toSorted((left, right) => right.deletion.removals.length - left.deletion.removals.length)
@@ -62,7 +61,7 @@ export async function largeDeletions(
         time: new Date(beganMs).toISOString(),
         seconds: Math.max(0, endedMs - beganMs) / 1_000,
         deletes: deletion.removals.length,
-        ...nameOf(deletion, summaries),
+        ...nameOf(deletion),
         before: { timeline: timeline.timeline, revision: deletion.revision },
       };
     }),
@@ -82,10 +81,7 @@ function upTo(timeline: Timeline, timeMs: number): Timeline {
   };
 }
 
-function nameOf(
-  { removals }: ListedDeletion,
-  { commonFolder, isContainer }: Summaries,
-): Pick<Burst, 'under' | 'namespace' | 'select'> {
+function nameOf({ removals }: ListedDeletion): Pick<Burst, 'under' | 'namespace' | 'select'> {
   const asText = (key: string): string => keyText(Buffer.from(key, 'latin1'));
   const { root } = removals[0]!;
   const { kind, name, namespace: own } = root.object?.location ?? {};

@@ -2,7 +2,6 @@ import { gzipSync } from 'node:zlib';
 import { PlanSeal } from '@etcd-ops/actions';
 import type { Bus, LiveRequest } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { loadKubernetes } from '@etcd-ops/kubernetes/objects';
 import { noResponders } from '@etcd-ops/test-kit';
 import type { Reads } from '@etcd-ops/views';
 import { expect, test } from 'vitest';
@@ -34,7 +33,6 @@ test('restorers that stop answering are restarting, not without credentials', as
 });
 
 test('a plan for a cluster without a credential always has the same refusal', async () => {
-  await loadKubernetes();
   const json = gzipSync(JSON.stringify({ refused: 'NO_CREDENTIAL' })).toString('base64');
   const request = async (subject: string): Promise<object> => {
     if (subject === 'etcdops.undelete') throw new EtcdOpsError('ETCD_AUTH', { message: 'no credential' });

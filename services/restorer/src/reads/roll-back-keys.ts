@@ -9,7 +9,7 @@ import {
   type RollbackResult,
 } from '@etcd-ops/actions';
 import type { RollbackRequest } from '@etcd-ops/bus';
-import { loadUndelete } from '@etcd-ops/kubernetes/undelete';
+import { SERVICE_PLANS } from '@etcd-ops/kubernetes/undelete';
 import { specOf } from '../accept-request.ts';
 import { audited } from './audited-change.ts';
 import { describeMoment, type ReadContext } from './read-context.ts';
@@ -31,7 +31,7 @@ async function planAndWrite(message: RollbackRequest, context: ReadContext & Wri
   const { signal, ops, logger } = context;
   using cluster = new TargetCluster(await writerAccessOf(specOf(context.service, name), context), signal);
   using opened = new DisposableStack();
-  using memory = (await loadUndelete()).SERVICE_PLANS.begin();
+  using memory = SERVICE_PLANS.begin();
   const onProgress = (progress: RollbackProgress): void =>
     context.onProgress(progress.phase === 'write' ? progress : { phase: progress.phase, bytesDone: 0, bytesTotal: 0 });
   const acting = { backups: requestedBackups(message, context, opened), cluster, memory, signal, onProgress };

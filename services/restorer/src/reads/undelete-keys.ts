@@ -17,7 +17,7 @@ import {
 } from '@etcd-ops/actions';
 import type { Bus, UndeleteRequest } from '@etcd-ops/bus';
 import { KubernetesApi } from '@etcd-ops/kubernetes/api';
-import { loadUndelete } from '@etcd-ops/kubernetes/undelete';
+import { SERVICE_PLANS } from '@etcd-ops/kubernetes/undelete';
 import type { Logger } from '@etcd-ops/service-kit';
 import { specOf } from '../accept-request.ts';
 import { audited } from './audited-change.ts';
@@ -61,7 +61,7 @@ async function planAndWrite(request: UndeleteRequest, context: UndeleteContext):
     opened,
     onProgress,
   });
-  using memory = (await loadUndelete()).SERVICE_PLANS.begin();
+  using memory = SERVICE_PLANS.begin();
   const backups = requestedBackups(request, context, opened);
   const past = await readPast(request, { backups, ...door.reads, memory, signal, onProgress });
   assertHasKeys(past);

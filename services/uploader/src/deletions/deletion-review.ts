@@ -16,7 +16,7 @@ import {
   type Packing,
   type RowBlock,
 } from '@etcd-ops/core';
-import type { ChangeSummary, Summaries } from '@etcd-ops/kubernetes/deletions';
+import { ChangeScanner, putSummary, type ChangeSummary } from '@etcd-ops/kubernetes/deletions';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { askCluster } from './cluster-past.ts';
 import { joinAlarms, noteUndeleted, raiseAlarms } from './raise-alarms.ts';
@@ -28,7 +28,6 @@ const WRITES_MAX = 5;
 export interface ReviewOptions {
   spec: ClusterSpec;
   taskId: string;
-  tools: Summaries;
   context: Pick<ServiceContext, 'bus' | 'etcd' | 'logger' | 'clock'>;
   store: ObjectStore;
   packing: Packing;
@@ -40,13 +39,13 @@ export interface ReviewOptions {
 /** Looks for deletions in the rows of a task: stores their summaries, and raises alarms. Its failures never fail a backup. */
 export class DeletionReview {
   readonly #options: ReviewOptions;
-  readonly #scanner: InstanceType<Summaries['ChangeScanner']>;
+  readonly #scanner: ChangeScanner;
   #times: { revision: number; observedMs: number }[] = [];
   #watch: DeletionWatch | undefined;
 
   constructor(options: ReviewOptions) {
     this.#options = options;
-    this.#scanner = new options.tools.ChangeScanner({ remembers: false, eventsMax: EVENTS_MAX, setsQueuesApart: true });
+    this.#scanner = new ChangeScanner({ remembers: false, eventsMax: EVENTS_MAX, setsQueuesApart: true });
   }
 
   /** Forgets rows that went into no delta. */
@@ -88,7 +87,7 @@ export class DeletionReview {
   }
 
   async #review(facts: FinishedDelta['facts']): Promise<void> {
-    const { spec, tools, context, store, taskId, isCatchUp = false, signal } = this.#options;
+    const { spec, context, store, taskId, isCatchUp = false, signal } = this.#options;
     const { timeline, firstRevision: first, lastRevision: last, lastObservedMs: observedMs, clusterId } = facts;
     const stored = await this.#read();
     const before = watchBefore((isCatchUp ? this.#watch : undefined) ?? stored?.value, timeline, first);
@@ -102,12 +101,12 @@ export class DeletionReview {
     const settings = { ...ALARM_DEFAULTS, ...spec.deletionAlarm };
     await using cluster = askCluster(spec, context, { clusterId, signal });
     const { logger, clock } = context;
-    const { watch, summary, accidents } = await reviewChanges(before, delta, { tools, cluster, settings, clock });
+    const { watch, summary, accidents } = await reviewChanges(before, delta, { cluster, settings, clock });
     if (summary !== undefined) await this.#store(summary, timeline);
-    const raising = { cluster: spec.name, taskId, settings, tools, store, logger, nowMs: clock.now(), signal };
+    const raising = { cluster: spec.name, taskId, settings, store, logger, nowMs: clock.now(), signal };
     const raised = await raiseAlarms(watch, accidents, raising);
     const { unreported: _, ...rest } = watch;
-    this.#watch = { ...rest, ...raised, alarms: noteUndeleted(raised.alarms, delta, tools) };
+    this.#watch = { ...rest, ...raised, alarms: noteUndeleted(raised.alarms, delta) };
     const fresh = raised.alarms.filter((one) => !before.alarms.includes(one));
     for (const { alarm } of fresh) {
       const { id: deletion, what, name, keys, pin } = alarm;
@@ -134,9 +133,9 @@ export class DeletionReview {
 
   /** Without its summary, readers read the deltas; the alarm must not depend on it. */
   async #store(summary: ChangeSummary, timeline: number): Promise<void> {
-    const { spec, tools, store, packing, context, signal } = this.#options;
+    const { spec, store, packing, context, signal } = this.#options;
     try {
-      await tools.putSummary(store, summary, { cluster: spec.name, timeline, recipients: packing.recipients, signal });
+      await putSummary(store, summary, { cluster: spec.name, timeline, recipients: packing.recipients, signal });
     } catch (error) {
       if (isEtcdOpsError(error, 'CANCELLED')) throw error;
       context.logger.warn(

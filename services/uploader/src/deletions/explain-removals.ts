@@ -1,5 +1,15 @@
-import type { KeyEvent, KeyWrite, Summaries } from '@etcd-ops/kubernetes/deletions';
-import type { ObjectLocation } from '@etcd-ops/kubernetes/objects';
+import {
+  containerKeys,
+  isContainer,
+  isForeign,
+  isObjectValue,
+  isRoutineObject,
+  writeOf,
+  type KeyEvent,
+  type KeyWrite,
+  type KnownRegistries,
+} from '@etcd-ops/kubernetes/deletions';
+import { locateObject, type ObjectLocation } from '@etcd-ops/kubernetes/objects';
 import type { ClusterPast } from './cluster-past.ts';
 
 /** Requests for one delta. Beyond them, the keys of a folder are taken to be like those that were read. */
@@ -8,9 +18,8 @@ const KEYS_A_REQUEST = 32;
 const LEASES_ASKED_MAX = 16;
 
 export interface ExplainContext {
-  tools: Summaries;
   cluster: ClusterPast;
-  registries: InstanceType<Summaries['KnownRegistries']>;
+  registries: KnownRegistries;
   /** Keys of the namespaces and definitions that were being deleted before the delta. */
   terminating: readonly string[];
 }
@@ -53,7 +62,7 @@ export async function explainRemovals(events: readonly KeyEvent[], context: Expl
   };
 }
 
-function unexplained(events: readonly KeyEvent[], { tools, registries, terminating }: ExplainContext): Unexplained[] {
+function unexplained(events: readonly KeyEvent[], { registries, terminating }: ExplainContext): Unexplained[] {
   const containers = new Set(terminating);
   const written = new Set<string>();
   const found: Unexplained[] = [];
@@ -63,20 +72,19 @@ function unexplained(events: readonly KeyEvent[], { tools, registries, terminati
     if (write === undefined) written.delete(key);
     else written.add(key);
     const registry = registries.of(key);
-    const location = registry === undefined ? undefined : tools.locateObject(key, registry);
-    if (registry === undefined || location === undefined || tools.isForeign(location)) {
+    const location = registry === undefined ? undefined : locateObject(key, registry);
+    if (registry === undefined || location === undefined || isForeign(location)) {
       if (write !== undefined) continue;
       const last = found.at(-1);
       if (last?.location === undefined && last?.events[0]!.revision === revision) last.events.push(event);
       else found.push({ folder: folderOf(key), events: [event] });
-    } else if (tools.isContainer(location)) {
+    } else if (isContainer(location)) {
       // Only its first deletionTimestamp is the beginning of a deletion.
       if (!isKnown) found.push({ folder: key, events: [event], location });
       if (write === undefined) containers.delete(key);
       else if (write.lifecycle !== undefined) containers.add(key);
-    } else if (write === undefined && !isKnown && !tools.isRoutineObject(location, false)) {
-      const isContent =
-        containers.size > 0 && tools.containerKeys(location, [registry]).some((one) => containers.has(one));
+    } else if (write === undefined && !isKnown && !isRoutineObject(location, false)) {
+      const isContent = containers.size > 0 && containerKeys(location, [registry]).some((one) => containers.has(one));
       if (!isContent) found.push({ folder: location.kindPrefix, events: [event], location });
     }
   }
@@ -108,7 +116,7 @@ function sample(all: readonly Unexplained[]): Unexplained[] {
 /** Returns the write before each event that the cluster still has. */
 async function readWrites(
   events: readonly KeyEvent[],
-  { tools, cluster, registries }: ExplainContext,
+  { cluster, registries }: ExplainContext,
 ): Promise<Map<KeyEvent, KeyEvent>> {
   const writes = new Map<KeyEvent, KeyEvent>();
   // A compacted revision fails its whole request, so the oldest ones share one.
@@ -119,9 +127,9 @@ async function readWrites(
     for (const [index, event] of batch.entries()) {
       const found = answers?.[index];
       if (found === undefined) continue;
-      if (tools.isObjectValue(found.value)) registries.learn(event.key);
+      if (isObjectValue(found.value)) registries.learn(event.key);
       const hiddenBytes = event.hiddenBytes && found.value.length;
-      writes.set(event, { revision: found.modRevision, key: event.key, write: tools.writeOf(found), hiddenBytes });
+      writes.set(event, { revision: found.modRevision, key: event.key, write: writeOf(found), hiddenBytes });
     }
   }
   return writes;

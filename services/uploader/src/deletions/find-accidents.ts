@@ -1,5 +1,11 @@
 import type { AlarmSettings, DeletionAlarm, DeletionWatch } from '@etcd-ops/bus';
-import type { ChangeSummary, ListedDeletion, Summaries, SummaryRemoval } from '@etcd-ops/kubernetes/deletions';
+import {
+  DELETION_GAP_MS,
+  isContainer,
+  type ChangeSummary,
+  type ListedDeletion,
+  type SummaryRemoval,
+} from '@etcd-ops/kubernetes/deletions';
 import type { ClusterPast } from './cluster-past.ts';
 
 /** Deletions below a prefix add up while they follow each other within this time, and for at most that long. */
@@ -24,7 +30,6 @@ export interface Accident extends Pick<DeletionAlarm, 'id' | 'what' | 'name' | '
 }
 
 export interface AccidentContext {
-  tools: Summaries;
   cluster: ClusterPast;
   settings: AlarmSettings;
   times: ChangeSummary['times'];
@@ -78,7 +83,6 @@ class AccidentFinder {
   }
 
   async judge(deletion: ListedDeletion): Promise<Accident | undefined> {
-    const { isContainer } = this.#context.tools;
     const isContent = ({ root, removal }: SummaryRemoval): boolean =>
       root !== removal && isContainer(root.object?.location);
     const own = deletion.removals.filter((one) => !isContent(one) && !this.#isIgnored(one));
@@ -93,8 +97,8 @@ class AccidentFinder {
   }
 
   memory(): Omit<Memory, 'revision'> {
-    const { observedMs, tools } = this.#context;
-    const open = [...this.#open.values()].filter(({ lastMs }) => observedMs - lastMs <= tools.DELETION_GAP_MS);
+    const { observedMs } = this.#context;
+    const open = [...this.#open.values()].filter(({ lastMs }) => observedMs - lastMs <= DELETION_GAP_MS);
     const tallies = [...this.#tallies.values()].filter(({ lastMs }) => observedMs - lastMs <= TALLY_GAP_MS);
     return {
       open: open.toSorted((left, right) => Number(right.isRaised) - Number(left.isRaised)).slice(0, OPEN_MAX),
@@ -141,11 +145,11 @@ class AccidentFinder {
 
   /** Returns the deletion that this one continues from the delta before, or else begins one. */
   #continue({ area, id, revision, time }: ListedDeletion, lastRevision: number): Open {
-    const { times, observedMs, tools } = this.#context;
+    const { times, observedMs } = this.#context;
     const lastMs = times.get(lastRevision)?.ms ?? observedMs;
     const atMs = time?.ms ?? lastMs;
     const before = this.#areasSeen.has(area) ? undefined : this.#open.get(area);
-    const goesOn = before !== undefined && atMs - before.lastMs <= tools.DELETION_GAP_MS;
+    const goesOn = before !== undefined && atMs - before.lastMs <= DELETION_GAP_MS;
     const open = goesOn ? { ...before, lastMs } : { area, id, revision, atMs, lastMs, isRaised: false };
     this.#areasSeen.add(area);
     this.#open.set(area, open);
@@ -208,7 +212,7 @@ class AccidentFinder {
 
   #isIgnored({ removal: { key, object } }: SummaryRemoval): boolean {
     const location = object?.location;
-    const names = [key, this.#context.tools.isContainer(location) ? location?.name : location?.namespace];
+    const names = [key, isContainer(location) ? location?.name : location?.namespace];
     return this.#ignored.some((parts) => names.some((name) => name !== undefined && matches(name, parts)));
   }
 }

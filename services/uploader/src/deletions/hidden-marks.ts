@@ -1,5 +1,5 @@
 import type { DeletionWatch } from '@etcd-ops/bus';
-import type { ChangeSummary, KeyEvent, Summaries } from '@etcd-ops/kubernetes/deletions';
+import { createdAmong, hashOfKey, type ChangeSummary, type KeyEvent } from '@etcd-ops/kubernetes/deletions';
 import { namespaceOfStandardObject } from './standard-objects.ts';
 
 /**
@@ -44,7 +44,7 @@ export interface HiddenMarks {
 export function findHiddenMarks(
   { suspects: known = [], terminating }: DeletionWatch,
   { changes, observedMs }: { changes: ChangeSummary; observedMs: number },
-  { earlier, tools }: { earlier: readonly KeyEvent[]; tools: Summaries },
+  { earlier }: { earlier: readonly KeyEvent[] },
 ): HiddenMarks {
   if (known.length === 0 && changes.events.every(({ hiddenBytes }) => hiddenBytes === undefined)) {
     return { marks: [], suspects: [] };
@@ -101,7 +101,7 @@ export function findHiddenMarks(
     }
     const namespaceKey = namespaceOfStandardObject(key);
     const namespace = namespaceKey === undefined ? undefined : recent(namespaceKey, atMs);
-    if (namespace !== undefined && tools.createdAmong([tools.hashOfKey(key)], changes, revision).size === 0) {
+    if (namespace !== undefined && createdAmong([hashOfKey(key)], changes, revision).size === 0) {
       reveal(namespace);
     }
   };

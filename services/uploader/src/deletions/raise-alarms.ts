@@ -8,7 +8,7 @@ import {
   readRetentionRecords,
   type ObjectStore,
 } from '@etcd-ops/core';
-import type { ChangeSummary, Summaries } from '@etcd-ops/kubernetes/deletions';
+import { createdAmong, hashOfKey, type ChangeSummary } from '@etcd-ops/kubernetes/deletions';
 import type { Logger } from '@etcd-ops/service-kit';
 import type { Accident } from './find-accidents.ts';
 
@@ -23,7 +23,6 @@ export interface RaiseContext {
   cluster: string;
   taskId: string;
   settings: AlarmSettings;
-  tools: Summaries;
   store: ObjectStore;
   logger: Logger;
   nowMs: number;
@@ -38,7 +37,7 @@ export async function raiseAlarms(
   accidents: readonly Accident[],
   context: RaiseContext,
 ): Promise<Alarms> {
-  const { settings, nowMs, taskId, tools } = context;
+  const { settings, nowMs, taskId } = context;
   const alarms = watch.alarms.filter(({ raisedMs }) => nowMs - raisedMs < DAY_MS);
   let unreported =
     watch.unreported !== undefined && nowMs - watch.unreported.lastMs < DAY_MS ? watch.unreported : undefined;
@@ -54,7 +53,7 @@ export async function raiseAlarms(
       ...(await pinBefore(accident, watch.timeline, context)),
       ...(room === 1 ? { isLastOfHour: true } : {}),
     };
-    alarms.push({ alarm, raisedMs: nowMs, taskId, awaited: accident.witnesses.map(tools.hashOfKey) });
+    alarms.push({ alarm, raisedMs: nowMs, taskId, awaited: accident.witnesses.map(hashOfKey) });
   }
   return { alarms: alarms.slice(-REMEMBERED_MAX), ...(unreported && { unreported }) };
 }
@@ -72,21 +71,20 @@ export function joinAlarms(own: Alarms['alarms'], others: Alarms['alarms'], nowM
 export function noteUndeleted(
   alarms: DeletionWatch['alarms'],
   { changes, timeline, observedMs }: { changes: ChangeSummary; timeline: number; observedMs: number },
-  tools: Summaries,
 ): DeletionWatch['alarms'] {
   // An alarm stays for a day, and nearly no delta creates one of its keys.
   const allAwaited = alarms.flatMap(({ awaited }) => awaited);
-  if (tools.createdAmong(allAwaited, changes, 0).size === 0) return alarms;
+  if (createdAmong(allAwaited, changes, 0).size === 0) return alarms;
   const events = changes.events
     .concat(changes.ofQueues ?? [])
     .toSorted((left, right) => left.revision - right.revision);
   const removed = new Map(
-    events.flatMap(({ key, revision, write }) => (write ? [] : [[tools.hashOfKey(key), revision] as const])),
+    events.flatMap(({ key, revision, write }) => (write ? [] : [[hashOfKey(key), revision] as const])),
   );
   return alarms.map((one) => {
     if (one.awaited.length === 0 || one.alarm.timeline !== timeline) return one;
     const isBack = (hash: string): boolean =>
-      tools.createdAmong([hash], changes, removed.get(hash) ?? one.alarm.revision).size > 0;
+      createdAmong([hash], changes, removed.get(hash) ?? one.alarm.revision).size > 0;
     const awaited = one.awaited.filter((hash) => !isBack(hash));
     const back = awaited.length === 0 ? { backAt: new Date(observedMs).toISOString() } : {};
     return { ...one, awaited, alarm: { ...one.alarm, ...back } };

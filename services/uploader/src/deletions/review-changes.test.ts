@@ -1,6 +1,6 @@
 import { ALARM_DEFAULTS, deletionWatchSchema, standingAlarms } from '@etcd-ops/bus';
 import { LocalStore, readInventory } from '@etcd-ops/core';
-import { loadSummaries, type ListedDeletion } from '@etcd-ops/kubernetes/deletions';
+import { deletionsSince, mergeSummaries, type ListedDeletion } from '@etcd-ops/kubernetes/deletions';
 import { createLogger } from '@etcd-ops/service-kit';
 import { tempDir } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
@@ -259,7 +259,6 @@ describe('an encrypted namespace', () => {
     cluster.delete(namespace);
     await cluster.pass(10_000);
     const inventory = await readInventory(store, 'prod');
-    const { deletionsSince } = await loadSummaries();
     const { deletions } = await deletionsSince(store, inventory, { timeline: inventory.timelines[0]!, sinceMs: 0 });
     expect(deletions.map(({ id, removals }) => [id, removals.length])).toEqual(
       cluster.accidents.map(({ id }) => [id, 3]),
@@ -386,11 +385,10 @@ test('the list is the same from summaries, merged or damaged, and from deltas al
   cluster.write({ key: '/config/7' });
   await cluster.pass(10_000);
 
-  const tools = await loadSummaries();
   const list = async (options: { withSummaries: boolean; withRoutine?: boolean }) => {
     const inventory = await readInventory(store, 'prod');
     const read = options.withSummaries ? inventory : { ...inventory, summaries: [] };
-    const found = await tools.deletionsSince(store, read, {
+    const found = await deletionsSince(store, read, {
       ...options,
       timeline: inventory.timelines[0]!,
       sinceMs: 0,
@@ -418,7 +416,7 @@ test('the list is the same from summaries, merged or damaged, and from deltas al
 
   const { summaries } = await readInventory(store, 'prod');
   const window = { cluster: 'prod', timeline: 1, first: 1, last: cluster.revision };
-  expect(await tools.mergeSummaries(store, summaries, window)).toBe(1);
+  expect(await mergeSummaries(store, summaries, window)).toBe(1);
   await store.delete(summaries!.map(({ key }) => key));
   expect(await list({ withSummaries: true })).toEqual(summarized);
   const [merged] = (await readInventory(store, 'prod')).summaries!;
@@ -435,7 +433,6 @@ test('alarms beyond the limit of an hour are only counted, and one without a pin
     cluster: 'prod',
     taskId: 'a',
     settings: ALARM_DEFAULTS,
-    tools: await loadSummaries(),
     store: new LocalStore(scratch.file('store')),
     logger: createLogger({ level: 'error', name: 'test' }),
     nowMs: cluster.nowMs,

@@ -1,11 +1,16 @@
 import type { AlarmSettings, DeletionWatch } from '@etcd-ops/bus';
 import type { Clock } from '@etcd-ops/core';
-import type {
-  ChangeSummary,
-  KeyEvent,
-  ListedDeletion,
-  Summaries,
-  SummaryRemoval,
+import {
+  CREATION_BYTES,
+  isContainer,
+  isTransient,
+  KnownRegistries,
+  listDeletions,
+  removalsOf,
+  type ChangeSummary,
+  type KeyEvent,
+  type ListedDeletion,
+  type SummaryRemoval,
 } from '@etcd-ops/kubernetes/deletions';
 import type { ClusterPast } from './cluster-past.ts';
 import { confirmSuspects } from './confirm-suspects.ts';
@@ -24,7 +29,6 @@ const TERMINATING_MAX = 100;
 export const EVENTS_MAX = 20_000;
 
 export interface ReviewContext {
-  tools: Summaries;
   cluster: ClusterPast;
   settings: AlarmSettings;
   clock: Pick<Clock, 'now' | 'sleep'>;
@@ -70,24 +74,23 @@ export async function reviewChanges(
   delta: ReviewedDelta,
   context: ReviewContext,
 ): Promise<Review> {
-  const { tools, cluster, settings } = context;
+  const { cluster, settings } = context;
   const { timeline, changes, observedMs } = delta;
-  const registries = new tools.KnownRegistries([...before.registries, ...changes.registries]);
+  const registries = new KnownRegistries([...before.registries, ...changes.registries]);
   const keys = before.terminating.map(({ key }) => key);
   const relevant = withoutExpiredEvents(before, changes.events, registries.learned);
   const { writes, ownedKinds } = await explainRemovals(relevant, {
-    tools,
     cluster,
     registries,
     terminating: keys,
   });
-  const hidden = await confirmSuspects(findHiddenMarks(before, delta, { earlier: writes, tools }), context);
+  const hidden = await confirmSuspects(findHiddenMarks(before, delta, { earlier: writes }), context);
   const events = [...hidden.marks.map(markOf), ...writes, ...relevant];
   const times = hidden.marks.length === 0 ? changes.times : new Map(changes.times);
   for (const { revision, atMs: ms } of hidden.marks) times.set(revision, { ms, earliestMs: ms, isClose: true });
   const marks = events.length === 0 ? [] : before.terminating.map(markOf);
-  const removals = tools.removalsOf([{ ...changes, events: [...marks, ...events] }], registries);
-  const deletions = await tools.listDeletions(removals, { timeline, times });
+  const removals = removalsOf([{ ...changes, events: [...marks, ...events] }], registries);
+  const deletions = await listDeletions(removals, { timeline, times });
   const revealed = new Set(hidden.marks.map(({ key }) => key));
   const { omitted } = changes;
   const { accidents, open, tallies } = settings.enabled
@@ -97,13 +100,12 @@ export async function reviewChanges(
   const hasCascade = deletions.some(({ isRoutine, removals: own }) => !isRoutine && own.some(isNewObject));
   const cascadeUntilMs = hasCascade ? observedMs + CASCADE_MS : before.cascadeUntilMs;
   const kept = keptEvents(events, deletions, {
-    tools,
     isCascade: before.observedMs < cascadeUntilMs && cascadeUntilMs > 0,
   });
   const { pending: _pending, suspects: _suspects, ...rest } = before;
-  const { summary, pending } = summarize(before, delta, { ...kept, times, registries: registries.learned, tools });
+  const { summary, pending } = summarize(before, delta, { ...kept, times, registries: registries.learned });
   const terminating = removals
-    .filter(({ removal }) => tools.isContainer(removal.object?.location) && removal.ended === undefined)
+    .filter(({ removal }) => isContainer(removal.object?.location) && removal.ended === undefined)
     .map(({ removal }) => ({ key: removal.key, revision: removal.began }))
     .toSorted((left, right) => left.revision - right.revision);
   const watch = {
@@ -152,7 +154,7 @@ interface Kept {
 function keptEvents(
   events: readonly KeyEvent[],
   deletions: readonly ListedDeletion[],
-  { tools, isCascade }: { tools: Summaries; isCascade: boolean },
+  { isCascade }: { isCascade: boolean },
 ): Kept {
   if (deletions.every(({ isRoutine }) => !isRoutine)) return { events: [...events], hidesMore: false };
   const routine = new Set<string>();
@@ -160,7 +162,7 @@ function keptEvents(
   let hidesMore = false;
   for (const { isRoutine, removals } of deletions) {
     for (const { key, object } of removals.map(({ removal }) => removal)) {
-      const mayFollow = isCascade && object !== undefined && !tools.isTransient(object.location);
+      const mayFollow = isCascade && object !== undefined && !isTransient(object.location);
       (isRoutine && !mayFollow ? routine : commanded).add(key);
       hidesMore ||= isRoutine && (object === undefined || !object.isRoutine || object.location.plural === 'jobs');
     }
@@ -171,13 +173,7 @@ function keptEvents(
 function summarize(
   { pending: earlier }: DeletionWatch,
   { changes, bytes }: ReviewedDelta,
-  {
-    events: reviewed,
-    hidesMore,
-    times: all,
-    registries,
-    tools,
-  }: Kept & Pick<ChangeSummary, 'times' | 'registries'> & { tools: Summaries },
+  { events: reviewed, hidesMore, times: all, registries }: Kept & Pick<ChangeSummary, 'times' | 'registries'>,
 ): { summary?: ChangeSummary; pending?: DeletionWatch['pending'] } {
   // Readers read the deltas instead.
   if (changes.omitted !== undefined) return {};
@@ -188,7 +184,7 @@ function summarize(
   const isDue =
     size.deltas >= PENDING_DELTAS_MAX ||
     size.bytes >= PENDING_BYTES_MAX ||
-    creations.length > PENDING_CREATIONS_MAX * tools.CREATION_BYTES;
+    creations.length > PENDING_CREATIONS_MAX * CREATION_BYTES;
   if (!isDue && !hidesMore && events.length === 0) {
     return { pending: { first, ...size, creations: creations.toString('base64') } };
   }

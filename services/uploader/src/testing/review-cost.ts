@@ -5,7 +5,6 @@
  *     review-cost.ts ENDPOINT FOLDER CLUSTER FIRST-LAST...
  */
 import { LocalStore, openStoredDelta, readInventory, RowBlock, STORED_PLAIN } from '@etcd-ops/core';
-import { loadSummaries } from '@etcd-ops/kubernetes/deletions';
 import { DeletionReview } from '../deletions/deletion-review.ts';
 import { World } from './world.ts';
 
@@ -18,7 +17,7 @@ const ranges = texts.map((text) => {
 await using world = await World.open([endpoint]);
 const { spec, context, store } = world;
 const { signal } = new AbortController();
-const options = { spec, context, store, signal, packing: STORED_PLAIN, tools: await loadSummaries() };
+const options = { spec, context, store, signal, packing: STORED_PLAIN };
 const source = new LocalStore(folder);
 for (const entry of (await readInventory(source, cluster)).timelines[0]!.deltas) {
   const delta = await openStoredDelta(source, entry, { isWhole: true });

@@ -8,7 +8,7 @@ import {
   type KeyValue,
   type ObjectStore,
 } from '@etcd-ops/core';
-import { loadSummaries, type ChangeSummary } from '@etcd-ops/kubernetes/deletions';
+import { ChangeScanner, putSummary, type ChangeSummary } from '@etcd-ops/kubernetes/deletions';
 import type { ClusterPast } from '../deletions/cluster-past.ts';
 import type { Accident } from '../deletions/find-accidents.ts';
 import { EVENTS_MAX, reviewChanges, watchBefore, type ReviewContext } from '../deletions/review-changes.ts';
@@ -99,15 +99,14 @@ export class SimulatedCluster {
     const times = this.#times;
     if (times.length === 0) return;
     this.#times = [];
-    const tools = await loadSummaries();
     const rows = RowBlock.parse(this.#rows.take());
     const [first, { revision: last, observedMs }] = [times[0]!.revision, times.at(-1)!];
     const before = watchBefore(this.watch, 1, first);
-    const scanner = new tools.ChangeScanner({ remembers: false, eventsMax: this.eventsMax, setsQueuesApart: true });
+    const scanner = new ChangeScanner({ remembers: false, eventsMax: this.eventsMax, setsQueuesApart: true });
     scanner.add(rows, 0, rows.rowCount);
     const changes = scanner.take(first, last, [{ revision: first - 1, observedMs: before.observedMs }, ...times]);
     const delta = { timeline: 1, changes, bytes: rows.bytes.length, observedMs };
-    const context = { tools, cluster: this.#past(), settings: this.#settings, clock: this.#reviewClock() };
+    const context = { cluster: this.#past(), settings: this.#settings, clock: this.#reviewClock() };
     const review = await reviewChanges(before, delta, context);
     // As between two uploaders.
     this.watch = JSON.parse(JSON.stringify(review.watch)) as DeletionWatch;
@@ -119,7 +118,7 @@ export class SimulatedCluster {
     for (const time of times) encoder.addTime(time.revision, time.observedMs);
     const place = { cluster: 'prod', timeline: 1 };
     await this.#store.put(deltaKey({ ...place, first, last, lastObservedMs: observedMs }), encoder.finish().bytes);
-    if (review.summary !== undefined) await tools.putSummary(this.#store, review.summary, place);
+    if (review.summary !== undefined) await putSummary(this.#store, review.summary, place);
   }
 
   #reviewClock(): ReviewContext['clock'] {

@@ -1,7 +1,7 @@
 import { cancelled, keyText, systemClock } from '@etcd-ops/core';
 import { isKubernetesError } from '@etcd-ops/kubernetes/api';
-import { isDefaultAccount, type JsonObject } from '@etcd-ops/kubernetes/objects';
-import { loadPortable, type LeftOutKey } from '@etcd-ops/kubernetes/undelete';
+import { factsOf, isDefaultAccount, objectIn, textIn, type JsonObject } from '@etcd-ops/kubernetes/objects';
+import { oldUidOf, type LeftOutKey } from '@etcd-ops/kubernetes/undelete';
 import { assertWritable } from '../apply-undelete.ts';
 import { describeKey } from '../plan-undelete.ts';
 import type { UndeleteResult, VanishedKey } from '../undelete-result.ts';
@@ -23,7 +23,7 @@ const SETTLED_MS = 3_000;
 export async function applyThroughApi(plan: ApiPlan, context: ApiContext): Promise<UndeleteResult> {
   assertWritable(plan);
   const { steps, result } = plan;
-  const writer = new ApiWriter(plan, context, await loadPortable());
+  const writer = new ApiWriter(plan, context);
   // The objects of one kind do not depend on each other.
   for (const group of Map.groupBy(steps, ({ stage, location }) => `${stage} ${location.kindPrefix}`).values()) {
     await eachOf(group, (step) => writer.write(step));
@@ -53,15 +53,13 @@ class ApiWriter {
   readonly ownerless: LeftOutKey[] = [];
   readonly #plan: ApiPlan;
   readonly #context: ApiContext;
-  readonly #core: Awaited<ReturnType<typeof loadPortable>>;
   readonly #uids: Map<string, string>;
   /** Groups whose definitions were created just now. */
   readonly #newGroups = new Set<string>();
 
-  constructor(plan: ApiPlan, context: ApiContext, core: Awaited<ReturnType<typeof loadPortable>>) {
+  constructor(plan: ApiPlan, context: ApiContext) {
     this.#plan = plan;
     this.#context = context;
-    this.#core = core;
     this.#uids = new Map(plan.uids);
   }
 
@@ -77,7 +75,7 @@ class ApiWriter {
       );
       if (served === undefined) return void this.changedMeanwhile.push(keyText(key));
       this.written.set(step, served.metadata.uid);
-      this.#uids.set(this.#core.oldUidOf(step), served.metadata.uid);
+      this.#uids.set(oldUidOf(step), served.metadata.uid);
       if (location.kind === 'CustomResourceDefinition') {
         this.#newGroups.add(location.name.slice(location.name.indexOf('.') + 1));
       }
@@ -97,7 +95,6 @@ class ApiWriter {
 
   /** Fills in the new uids of its owners. Undefined: none of them exists, so Kubernetes would delete it. */
   #withOwners({ key, location, manifest, ownerReferences, isOrphaned }: ApiStep): JsonObject | undefined {
-    const { objectIn, textIn } = this.#core;
     const owners = ownerReferences.flatMap((owner) => {
       const uid = this.#uids.get(textIn(owner['uid']));
       return uid === undefined ? [] : [{ ...owner, uid }];
@@ -124,7 +121,7 @@ class ApiWriter {
       const path = objectPath('v1', {
         plural: 'persistentvolumes',
         namespace: undefined,
-        name: this.#core.textIn(volume.metadata['name']),
+        name: textIn(volume.metadata['name']),
       });
       // It stays reserved for a claim of this name. The revision makes this fail if another claim has taken it.
       const { resourceVersion } = volume.metadata;
@@ -147,7 +144,7 @@ class ApiWriter {
 
   /** Keeps uid, owners and finalizers. The API server refuses it if the object has changed since it was read. */
   async #replace(step: ApiStep, today: ServedObject): Promise<ServedObject> {
-    const { labels = {}, annotations = {} } = this.#core.objectIn(step.manifest['metadata']);
+    const { labels = {}, annotations = {} } = objectIn(step.manifest['metadata']);
     return await this.#context.api.replace(this.#pathOf(step), {
       ...step.manifest,
       metadata: { ...today.metadata, labels, annotations },
@@ -172,7 +169,7 @@ class ApiWriter {
     await eachOf([...this.written], async ([step, uid]) => {
       try {
         const served = await this.#patiently(step, () => api.get<ServedObject>(this.#pathOf(step)));
-        if (served?.metadata.uid === uid && !this.#core.factsOf(served).isBeingDeleted) return;
+        if (served?.metadata.uid === uid && !factsOf(served).isBeingDeleted) return;
         vanished.push({ key: keyText(step.key), reason: step.ownerReferences.length > 0 ? 'owner' : 'deleted' });
       } catch (error) {
         const { status, message } = refusalIn(error);
@@ -184,7 +181,7 @@ class ApiWriter {
   }
 
   #versionOf({ manifest }: ApiStep): string {
-    return this.#core.textIn(manifest['apiVersion']);
+    return textIn(manifest['apiVersion']);
   }
 
   #pathOf(step: ApiStep): string {

@@ -1,10 +1,16 @@
 import { createHash } from 'node:crypto';
 import { keyBytes } from '@etcd-ops/core';
 import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
-import { loadDeletions } from '@etcd-ops/kubernetes/deletions';
+import { factsOf, fieldAt, objectIn, readLifecycle, textIn } from '@etcd-ops/kubernetes/objects';
 import {
-  loadPortable,
-  loadUndelete,
+  byNeed,
+  definitionKeyOf,
+  NO_EVIDENCE,
+  oldUidOf,
+  oldVolumeOf,
+  portableObjects,
+  readPastKey,
+  resolveOwners,
   type ClaimVolume,
   type LeftOutKey,
   type PortableObject,
@@ -46,7 +52,6 @@ export interface ApiPlan {
   confirmation: string;
 }
 
-type Portable = Awaited<ReturnType<typeof loadPortable>>;
 type Wanted = Pick<ApiStep, keyof PortableObject | 'today' | 'volume'>;
 
 /**
@@ -56,7 +61,7 @@ type Wanted = Pick<ApiStep, keyof PortableObject | 'today' | 'volume'>;
 export async function planThroughApi(request: UndeleteRequest, past: Past, context: ApiContext): Promise<ApiPlan> {
   checkDestination(request);
   try {
-    return await new ApiPlanner(request, past, context, await loadPortable()).plan();
+    return await new ApiPlanner(request, past, context).plan();
   } catch (error) {
     throw refusalIn(error);
   }
@@ -66,23 +71,20 @@ class ApiPlanner {
   readonly #request: UndeleteRequest;
   readonly #past: Past;
   readonly #context: ApiContext;
-  readonly #core: Portable;
   readonly #uids = new Map<string, string>();
   readonly #present: Buffer[] = [];
   readonly #leftOut: LeftOutKey[] = [];
   readonly #claims: ClaimVolume[] = [];
   readonly #terminating = new Set<string>();
 
-  constructor(request: UndeleteRequest, past: Past, context: ApiContext, core: Portable) {
+  constructor(request: UndeleteRequest, past: Past, context: ApiContext) {
     this.#request = request;
     this.#past = past;
     this.#context = context;
-    this.#core = core;
   }
 
   async plan(): Promise<ApiPlan> {
     const [request, past] = [this.#request, this.#past];
-    const { portableObjects, resolveOwners, byNeed, NO_EVIDENCE, factsOf } = this.#core;
     const generated = wantsGenerated(request);
     const { objects, leftOut } = portableObjects(past.keys, { generated, toNamespace: request.toNamespace });
     const definitions = portableObjects(await this.#definitionsOf(objects), { generated }).objects;
@@ -157,8 +159,7 @@ class ApiPlanner {
   /** Another cluster may lack the definitions of custom resources. They are created if they are missing, without their other resources. */
   async #definitionsOf(objects: readonly PortableObject[]): Promise<ReadPastKey[]> {
     const { moment, registryPrefixes } = this.#past;
-    const { readPastKey } = await loadUndelete();
-    const names = new Set(objects.flatMap(({ location }) => this.#core.definitionKeyOf(location) ?? []));
+    const names = new Set(objects.flatMap(({ location }) => definitionKeyOf(location) ?? []));
     for (const { key } of objects) names.delete(key.toString('latin1'));
     const definitions: ReadPastKey[] = [];
     for (const key of [...names].map(keyBytes)) {
@@ -173,7 +174,6 @@ class ApiPlanner {
   async #consider(one: PortableObject): Promise<Wanted[]> {
     this.#context.signal?.throwIfAborted();
     const { key, location, manifest, source } = one;
-    const { factsOf, oldUidOf, textIn } = this.#core;
     const isImplied =
       source.role !== undefined || (location.kind === 'Namespace' && this.#request.toNamespace !== undefined);
     let today: ServedObject | undefined;
@@ -208,10 +208,8 @@ class ApiPlanner {
 
   /** True for an existing claim that should have its old volume, and has another one. */
   async #lacksItsDisk(one: PortableObject, today: ServedObject): Promise<boolean> {
-    const volume = this.#core.oldVolumeOf(one);
-    return (
-      volume !== undefined && this.#core.fieldAt(today, 'spec', 'volumeName') !== volume && !(await this.#isCopy())
-    );
+    const volume = oldVolumeOf(one);
+    return volume !== undefined && fieldAt(today, 'spec', 'volumeName') !== volume && !(await this.#isCopy());
   }
 
   /** A copy is expected to start without data. The uid of the namespace kube-system tells clusters apart. */
@@ -220,7 +218,7 @@ class ApiPlanner {
     const { api, encryption } = this.#context;
     const key = Buffer.from(`${this.#past.registryPrefixes[0]}/namespaces/kube-system`);
     const value = (await this.#past.moment.get(key))?.value;
-    const then = value && (await loadDeletions()).readLifecycle(encryption?.open(key, value) ?? value);
+    const then = value && readLifecycle(encryption?.open(key, value) ?? value);
     const now = await api
       .get<ServedObject>('/api/v1/namespaces/kube-system')
       .catch((error: unknown) => void refusalIn(error));
@@ -233,7 +231,6 @@ class ApiPlanner {
    * @returns the volume, if it must be freed first.
    */
   async #settleClaim(claim: PortableObject): Promise<ServedObject | undefined> {
-    const { oldVolumeOf, oldUidOf, objectIn, fieldAt, factsOf, textIn } = this.#core;
     const name = oldVolumeOf(claim);
     if (name === undefined) return undefined;
     const { key, location: object, manifest } = claim;
@@ -271,7 +268,6 @@ class ApiPlanner {
 
   /** An owner that is not restored counts if the cluster has an object of its kind and name. */
   async #findOtherOwners(wanted: readonly Wanted[]): Promise<void> {
-    const { factsOf, oldUidOf } = this.#core;
     const returning = new Set(wanted.map(oldUidOf));
     const others = new Map(
       wanted.flatMap(({ ownerReferences, location }) =>

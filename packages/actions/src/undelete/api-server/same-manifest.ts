@@ -1,9 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
-import { loadKubernetes, type JsonObject, type JsonValue } from '@etcd-ops/kubernetes/objects';
+import { cleanManifest, type JsonObject, type JsonValue } from '@etcd-ops/kubernetes/objects';
 
 /** Whether an object that an API server has is what a manifest says, apart from what controllers add. */
 export async function isAsManifest(served: JsonObject, manifest: JsonObject): Promise<boolean> {
-  const { cleanManifest } = await loadKubernetes();
   const [left, right] = [served, manifest].map((object) => {
     const { metadata, spec, ...rest } = cleanManifest(object) as Record<'metadata' | 'spec', JsonObject | undefined>;
     const { finalizers: _finalizers, ...names } = metadata ?? {};
