@@ -9,10 +9,11 @@ export interface WatchPeek extends WatchResponseFacts {
 
 /**
  * Skips the events of a WatchResponse by their lengths; only the last one is decoded.
+ * @param begun The facts of the earlier parts of the same response.
  * @throws EtcdOpsError ETCD_FAILED when the bytes are malformed.
  */
-export function peekWatchResponse(message: Buffer): WatchPeek {
-  const facts = emptyFacts();
+export function peekWatchResponse(message: Buffer, begun = emptyFacts()): WatchPeek {
+  const facts = { ...begun, eventCount: 0 };
   const reader = new ByteReader(message);
   let lastStart = 0;
   let lastEnd = 0;

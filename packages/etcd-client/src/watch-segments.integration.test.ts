@@ -38,12 +38,12 @@ const BACKLOG = {
 /** Reads the whole store in segments of this shape, and compares it with the database file. */
 async function watchAll(
   member: EtcdMember,
-  { fragment = false, pausing = false, ...limits }: Partial<SegmentLimits> & { fragment?: boolean; pausing?: boolean },
+  { partBytes, pausing = false, ...limits }: Partial<SegmentLimits> & { partBytes?: number; pausing?: boolean },
 ): Promise<WatchRows> {
   const { revision } = await member.linearizableRead();
   const watched = new WatchRows();
   const segments = { ...LIMITS, ...limits };
-  const options = { startRevision: 1, headRevision: revision, fragment, segments, sink: watched };
+  const options = { startRevision: 1, headRevision: revision, partBytes, segments, sink: watched };
   const watch = member.watchSegments(options);
   const timer = pausing ? setInterval(() => (watch.pause(), setTimeout(() => watch.resume(), 5)), 10) : undefined;
   watched.onBatch = () => watched.lastComplete >= revision && watch.cancel();
@@ -67,21 +67,14 @@ describe.each(etcdVersions())('a segmented watch on etcd %s', (version) => {
     await watchAll(member, { segmentRevisions: 10, tailRevisions: 0 });
   });
 
-  test('delivers the same rows when etcd splits its responses', async () => {
+  test('delivers the same rows when it splits the responses', async () => {
     await using etcd = await startEtcd({ version });
     using member = new EtcdMember(etcd.endpoint, { endpoints: [] });
-    // No large transactions: etcd's cost for fragments grows with the square of their events, and each segment receives its whole backlog
-    // until it is cancelled.
     await hardLoad({ endpoints: etcd.endpoints, ...BACKLOG, txnOpsMax: 20 });
     await writeRevisionToCut(etcd.endpoints);
-    // etcd does not split a batch that is ready before its `created` was sent, which happens on a busy machine.
-    let splits = 0;
-    for (let attempt = 0; attempt < 5 && splits === 0; attempt++) {
-      const watched = await watchAll(member, { segmentRevisions: 80, segmentsMax: 100, fragment: true });
-      splits = watched.incompleteBatches;
-    }
-    expect(splits).toBeGreaterThan(0);
-    await watchAll(member, { segmentRevisions: 110, segmentsMax: 16, pausing: true, fragment: true });
+    const watched = await watchAll(member, { segmentRevisions: 80, segmentsMax: 100, partBytes: 50_000 });
+    expect(watched.incompleteBatches).toBeGreaterThan(0);
+    await watchAll(member, { segmentRevisions: 110, segmentsMax: 16, pausing: true, partBytes: 50_000, bytesMax: 1 });
   });
 
   test('continues live after its last segment, under load', async () => {

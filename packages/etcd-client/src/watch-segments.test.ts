@@ -12,11 +12,16 @@ beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] 
 afterEach(() => void vi.useRealTimers());
 
 const header = new ByteWriter().integer(1, 7n).integer(2, 8n).integer(3, HEAD).finish();
+const head = (id: number) => new ByteWriter().message(1, header).integer(2, id).finish();
 const created = (id: number) => new ByteWriter().message(1, header).integer(2, id).integer(3, true).finish();
 
 /** Returns the rows of one segment: a key `a` written at each revision. */
 function rows(id: number, first: number, last: number): Buffer {
-  const response = new ByteWriter().message(1, header).integer(2, id);
+  return Buffer.concat([head(id), events(first, last)]);
+}
+
+function events(first: number, last: number): Buffer {
+  const response = new ByteWriter();
   for (let main = first; main <= last; main++) {
     const kv = new ByteWriter().bytes(1, 'a').integer(2, 2).integer(3, main).integer(4, main).finish();
     response.message(11, new ByteWriter().message(2, kv).finish());
@@ -47,20 +52,20 @@ async function open() {
   const mains: number[] = [];
   const sink = {
     created: () => undefined,
-    progress: () => undefined,
-    batch: vi.fn<() => void>(),
+    progress: vi.fn<() => void>(),
+    batch: vi.fn<(complete: boolean) => void>(),
     row: (main: number) => void mains.push(main),
   };
   const segments = { segmentRevisions: 2, segmentsMax: 2, bytesMax: 2 ** 20, tailRevisions: 1 };
   const watch = new SegmentedWatch(
     connection,
-    { startRevision: 2, headRevision: HEAD, fragment: true, segments, sink },
+    { startRevision: 2, headRevision: HEAD, segments, sink },
     () => undefined,
   );
   await vi.waitFor(() => expect(call.readNext).toHaveBeenCalled());
-  const hear = (message: Buffer): void => {
+  const hear = (message: Buffer, isPart = false): void => {
     call.receivedBytes += message.length;
-    say.onMessage(message, false);
+    say.onMessage(message, isPart);
   };
   return { watch, call, hear, sink, mains };
 }
@@ -101,4 +106,21 @@ test('a pause does not count as silence of etcd', async () => {
   await vi.waitFor(() => expect(mains).toEqual([2, 3, 4, 5]));
   watch.cancel();
   expect(await watch.closed).toEqual({ kind: 'aborted' });
+});
+
+test('the parts of a response belong to the segment that its first part names', async () => {
+  const { watch, hear, sink, mains } = await open();
+  hear(created(1));
+  hear(created(2));
+  // The first event is larger than a part, so the fields before it arrive alone.
+  hear(head(2), true);
+  hear(events(4, 4), true);
+  hear(events(5, 5));
+  hear(rows(1, 2, 3), true);
+  // Only this part, which lies beyond its segment, shows that revision 3 is complete.
+  hear(events(4, 5));
+  await vi.waitFor(() => expect(mains).toEqual([2, 3, 4, 5]));
+  expect(sink.batch.mock.calls.map(([complete]) => complete)).toEqual([false, true, false, true]);
+  expect(sink.progress).not.toHaveBeenCalled();
+  watch.cancel();
 });

@@ -11,7 +11,7 @@ import { encodeWatchCancel, encodeWatchCreate } from './wire/requests.ts';
 import type { ResponseHeader } from './wire/responses.ts';
 import { WatchScanner } from './wire/watch-scanner.ts';
 
-export interface SegmentedWatchOptions extends WatchOptions {
+export interface SegmentedWatchOptions extends Omit<WatchOptions, 'fragment' | 'range'> {
   /** The store's revision as last known; responses contain newer ones. */
   headRevision: number;
   segments: SegmentLimits;
@@ -23,8 +23,7 @@ const NOTHING = Buffer.alloc(0);
  * A watch that starts far behind. etcd serves one watch id 1,000 revisions per tick (100 ms) and reads the whole backlog again for each
  * tick, under its store lock. So the backlog is requested as many short segments, each with its own id on ONE stream (which rules out a
  * fork inside it). They arrive in few ticks, are put in order here, and the last id stays open as the tail. The sink receives what a plain
- * watch from the same revision would deliver. With `fragment`, ids are created one at a time, because etcd ignores it for a batch that is
- * ready before its `created` was sent. Without it, all are created at once: the more of them one tick serves, the fewer ticks are needed.
+ * watch from the same revision would deliver. All ids are created at once: the more of them one tick serves, the fewer ticks are needed.
  */
 export class SegmentedWatch {
   /** Settles when the watch has ended, for whatever reason; never rejects. */
@@ -35,11 +34,15 @@ export class SegmentedWatch {
   readonly #queue: SegmentQueue;
   readonly #scanner: WatchScanner;
   readonly #clip = { first: 0, last: 0, rows: 0 };
+  /** Of a response whose last part is still to come. */
+  #begun: WatchPeek | undefined;
   #resolve!: (end: WatchEnd) => void;
   #call: MessageCall | undefined;
   #silenceTimer: NodeJS.Timeout | undefined;
   readonly #creating = new Set<number>();
   #created = false;
+  /** The sink waits for the rest of a revision. */
+  #isSplit = false;
   #paused = false;
   #reading = false;
   #delivering = false;
@@ -82,7 +85,8 @@ export class SegmentedWatch {
       if (this.#ended) return;
       this.#call = this.#connection.stream(WATCH_METHOD, token, {
         ...REQUIRE_LEADER,
-        onMessage: (message) => this.#onMessage(message),
+        partBytes: this.#options.partBytes,
+        onMessage: (message, isPart) => this.#onMessage(message, isPart),
         onEnd: (outcome) => this.#onEnd(outcome),
       });
       this.#openAndRead();
@@ -122,26 +126,27 @@ export class SegmentedWatch {
   }
 
   #openNext(call: MessageCall): void {
-    const { fragment = false } = this.#options;
     while (this.#mayCreate()) {
       const segment = this.#queue.open();
       if (segment === undefined) break;
       this.#creating.add(segment.watchId);
-      call.send(encodeWatchCreate({ startRevision: segment.first, fragment, watchId: segment.watchId }));
+      call.send(encodeWatchCreate({ startRevision: segment.first, fragment: false, watchId: segment.watchId }));
     }
   }
 
   /** Before the stream is open, it accepts only one message. */
   #mayCreate(): boolean {
-    return this.#creating.size === 0 || (this.#created && this.#options.fragment !== true);
+    return this.#creating.size === 0 || this.#created;
   }
 
-  #onMessage(message: Buffer): void {
+  #onMessage(message: Buffer, isPart: boolean): void {
     if (this.#ended) return;
     this.#reading = false;
     this.#dataArrived();
     try {
-      const peek = peekWatchResponse(message);
+      // etcd writes the fields in the order of their numbers, so the first part names the watch id of all parts.
+      const peek = { ...peekWatchResponse(message, this.#begun), fragment: isPart };
+      this.#begun = isPart ? peek : undefined;
       this.#note(peek);
       if (this.#ended) return;
       // Copied, because it may have to wait for its turn.
@@ -154,7 +159,8 @@ export class SegmentedWatch {
   }
 
   /** Stores the facts of a response other than its rows. */
-  #note({ header, created, canceled, watchId, eventCount, compactRevision, cancelReason }: WatchPeek): void {
+  #note(peek: WatchPeek): void {
+    const { header, created, canceled, watchId, eventCount, compactRevision, cancelReason, fragment } = peek;
     const revision = header?.revision ?? 0;
     if (header !== undefined) this.#onHeader(header);
     this.#queue.headRevision = Math.max(this.#queue.headRevision, revision);
@@ -162,7 +168,7 @@ export class SegmentedWatch {
     if (created && this.#creating.delete(watchId)) {
       if (!this.#created) this.#options.sink.created(revision, header?.clusterId ?? 0n, header?.memberId ?? 0n);
       this.#created = true;
-    } else if (!canceled && eventCount === 0) {
+    } else if (!canceled && eventCount === 0 && !fragment) {
       this.#options.sink.progress(revision);
     }
   }
@@ -205,7 +211,10 @@ export class SegmentedWatch {
     freeBuffer(message);
     // A revision after the segment's last one proves that the segment is complete.
     const complete = !peek.fragment || peek.lastMain > segment.last;
-    if (clip.rows > 0 && !this.#ended) this.#options.sink.batch(complete, peek.header?.revision ?? 0);
+    const endsSplit = complete && this.#isSplit;
+    if ((clip.rows === 0 && !endsSplit) || this.#ended) return;
+    this.#isSplit = !complete;
+    this.#options.sink.batch(complete, peek.header?.revision ?? 0);
   }
 
   #canceled({ compactRevision, reason }: { compactRevision: number; reason: string }): void {

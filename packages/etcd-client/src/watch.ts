@@ -19,17 +19,21 @@ export interface WatchSink extends RowSink {
   progress(headerRevision: number): void;
 }
 
+/** A response has up to a thousand revisions of any size. In parts of this size it takes little memory, and a pause takes effect inside it. */
+export const WATCH_PART_BYTES = 512 * 1024;
+
 export interface WatchOptions {
   /** The first revision to deliver, at least 1. etcd also accepts one above the store's revision, without an error. */
   startRevision: number;
   /** Default: all keys. */
   range?: WatchRange | undefined;
   /**
-   * Lets etcd split large responses: see WatchSink.batch. etcd measures the whole fragment again for each event that it adds
-   * (`sendFragments` in v3rpc/watch.go), which takes it a minute for 2 MB of small rows.
+   * Lets etcd split large responses: see WatchSink.batch. It is meant only for a response that etcd has refused to send (`isTooLargeToSend`).
+   * etcd measures the whole fragment again for each event that it adds (`sendFragments` in v3rpc/watch.go), which takes it a minute for
+   * 2 MB of small rows.
    */
   fragment?: boolean | undefined;
-  /** Splits larger responses on this side while they arrive, with the same effect on the sink. A watch in segments ignores it. */
+  /** Splits larger responses on this side while they arrive, with the same effect on the sink. It costs etcd nothing. */
   partBytes?: number | undefined;
   signal?: AbortSignal | undefined;
   /** Timeout for etcd to accept the watch; default `requestTimeoutMs`. */

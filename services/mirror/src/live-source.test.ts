@@ -72,3 +72,43 @@ test('a call follows a failed watch, because only a failed call changes to anoth
   // The known revision itself: see LiveSource.
   expect(started).toEqual([10]);
 });
+
+test('etcd is asked for fragments only to get past a response that it refused to send', async () => {
+  const stop = new AbortController();
+  const asked: { startRevision: number; fragment: boolean | undefined; isSplitHere: boolean }[] = [];
+  const keys = {
+    watch: ({ startRevision, fragment, partBytes, sink }: WatchOptions) => {
+      const count = asked.push({ startRevision, fragment, isSplitHere: partBytes !== undefined });
+      const { promise: closed, resolve } = Promise.withResolvers();
+      const cancel = () => resolve({ kind: 'aborted' });
+      const message = 'trying to send message larger than max (2200000000 vs. 2147483647)';
+      setImmediate(() => {
+        if (count === 1) return resolve({ kind: 'error', error: new EtcdOpsError('LIMIT_EXCEEDED', { message }) });
+        if (count === 3) {
+          stop.abort();
+          return cancel();
+        }
+        for (const isWhole of [false, true]) {
+          sink.row(11, true, ByteSlice.of(Buffer.from([0x0a, 1, 0x61])), 0n);
+          sink.batch(isWhole, 11);
+        }
+      });
+      return { closed, pause: () => {}, resume: () => {}, cancel };
+    },
+    readTogether: () => Promise.resolve({ clusterId: 0xan, revision: 11 }),
+  } as unknown as EtcdKeys;
+  const clock = { now: () => 0, sleep: () => Promise.resolve() };
+  const changes: number[] = [];
+  await new LiveSource(keys, { mapping, mayBeOther: false, clock }).follow({
+    from: { timeline: 1, clusterId: 'a', revision: 10 },
+    signal: stop.signal,
+    onTtl: () => {},
+    onRevisions: (revisions) => void changes.push(...revisions.map((revision) => revision.changes.length)),
+  });
+  expect(asked).toEqual([
+    { startRevision: 10, fragment: false, isSplitHere: true },
+    { startRevision: 10, fragment: true, isSplitHere: true },
+    { startRevision: 11, fragment: false, isSplitHere: true },
+  ]);
+  expect(changes).toEqual([2]);
+});

@@ -1,5 +1,12 @@
 import { isEtcdOpsError, type Clock } from '@etcd-ops/core';
-import type { EtcdKeys, FoundKey, Watch, WatchEnd } from '@etcd-ops/etcd-client';
+import {
+  isTooLargeToSend,
+  WATCH_PART_BYTES,
+  type EtcdKeys,
+  type FoundKey,
+  type Watch,
+  type WatchEnd,
+} from '@etcd-ops/etcd-client';
 import {
   type Checkpoint,
   FOREGROUND_SHARE,
@@ -84,8 +91,10 @@ export class LiveSource implements ChangeFeed {
   async follow(options: FeedOptions): Promise<'behind' | 'aborted'> {
     const { from, signal } = options;
     const position = { ...from };
+    let fragment = false;
     while (!signal.aborted) {
-      const end = await this.#watch(position, options);
+      const end = await this.#watch(position, options, fragment);
+      fragment = typeof end === 'object' && isTooLargeToSend(end);
       if (end === 'late') return 'behind';
       if (end === 'other') {
         // A member can be behind the others for a moment.
@@ -103,14 +112,19 @@ export class LiveSource implements ChangeFeed {
     return 'aborted';
   }
 
-  /** Makes one watch and moves the position. `other`: the source has another history; `late`: the position has passed an event. */
+  /**
+   * Makes one watch and moves the position. `other`: the source has another history; `late`: the position has passed an event. With
+   * `fragment` it ends as soon as it has moved, because the next large deletion would keep etcd busy for minutes.
+   */
   async #watch(
     position: FeedOptions['from'],
     { signal, onRevisions }: FeedOptions,
+    fragment: boolean,
   ): Promise<WatchEnd | 'other' | 'late'> {
     const { mapping, clock } = this.#options;
     const revisions = new WatchedRevisions(mapping);
     const quiet = new QuietRange();
+    const start = position.revision;
     let cancelled: 'other' | 'late' | undefined;
     const cancel = (why: typeof cancelled): void => {
       cancelled = why;
@@ -124,12 +138,14 @@ export class LiveSource implements ChangeFeed {
       position.revision = gathered.at(-1)?.revision ?? position.revision;
       watch.pause();
       room = Promise.resolve(onRevisions(gathered, Math.max(0, head - position.revision))).then(() => watch.resume());
+      if (fragment && position.revision > start) watch.cancel();
     };
     const watch: Watch = this.#keys.watch({
       // Begins with the known revision, which the writer leaves out. Before etcd 3.4.36 and 3.5.18, a watch from exactly the compacted
       // revision lacks its deletions; from the one before it, etcd refuses.
-      startRevision: Math.max(1, position.revision),
-      fragment: true,
+      startRevision: Math.max(1, start),
+      partBytes: WATCH_PART_BYTES,
+      fragment,
       signal,
       range: watchedRange(mapping.prefix),
       sink: {

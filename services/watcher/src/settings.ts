@@ -25,7 +25,7 @@ export const watcherSettings = z.object({
     'Rows gathered in memory before the watch is paused.',
   ),
   fragmentRowBytesMin: integerSetting({ min: 0, max: 1024 * MIB, default: 4 * KIB }).describe(
-    'Above this mean row size, etcd is asked to split its responses (`fragment`) in a catch-up in segments.',
+    'Accepted, and without effect: etcd is asked for fragments only after it has refused to send a response whole.',
   ),
   plainRevisionsMax: integerSetting({ min: 1, max: 1_000_000, default: 10_000 }).describe(PLAIN),
   plainBytesMax: integerSetting({ min: 1, max: 1024 * MIB, default: 16 * MIB }).describe(PLAIN),

@@ -5,7 +5,7 @@ import type { TlsMaterial } from './tls-files.ts';
 
 /** HTTP/2 stream and session window: 64 KiB (the default) costs a third of the throughput. */
 export const FLOW_CONTROL_WINDOW_BYTES = 4 * 1024 * 1024;
-/** Maximum message size accepted. A larger watch response ends in LIMIT_EXCEEDED: watch again with `fragment`. */
+/** Maximum message size accepted. A larger watch response ends in LIMIT_EXCEEDED: a watch with `partBytes` has no such limit. */
 export const RECEIVE_MESSAGE_BYTES_MAX = 64 * 1024 * 1024;
 /** etcd refuses pings more often than every 5 s (--grpc-keepalive-min-time). */
 export const KEEPALIVE_TIME_MS = 10_000;

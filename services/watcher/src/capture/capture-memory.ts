@@ -3,20 +3,12 @@ import { CaptureLag } from './capture-lag.ts';
 import type { RevisionHole } from './revision-assembler.ts';
 import { TtlBacklog } from '../leases/ttl-backlog.ts';
 
-/** Minimum number of rows before their mean size is used. */
-const ROWS_SEEN_MIN = 1_000;
-/** Maximum number of backlog revisions that etcd puts into one response. */
-const RESPONSE_REVISIONS_MAX = 1_000;
-/**
- * Maximum size of an unsplit response while the row sizes are unknown. Far below the client's receive limit, because a mean does not bound
- * a single response.
- */
-const WHOLE_BYTES_MAX = 8 * 1024 * 1024;
+/** Minimum number of revisions before their mean size is used. */
+const REVISIONS_SEEN_MIN = 1_000;
 
 /** Totals of what a watch has delivered. */
 export interface SeenRows {
   revisionCount: number;
-  rowCount: number;
   rowBytes: number;
 }
 
@@ -27,11 +19,9 @@ export interface SeenRows {
 export class CaptureMemory {
   readonly #raftIndexes = new Map<bigint, bigint>();
   #leases: readonly bigint[] = [];
-  #rowCount = 0;
   #rowBytes = 0;
   #revisionCount = 0;
   #revisionBytesHint: number | undefined;
-  #fragmentAlways = false;
   #hole: RevisionHole | undefined;
   /** For status requests. */
   readonly lag = new CaptureLag();
@@ -42,6 +32,8 @@ export class CaptureMemory {
   stream: StreamConnection | undefined;
   /** The newest store revision that etcd reported, to any caller. */
   headRevision = 0;
+  /** etcd ended the last watch because it could not send a response whole, so the next one asks for fragments. */
+  needsFragments = false;
 
   /** Leases that a session saw but did not query in time: the next session does. */
   keepLeases(ids: readonly bigint[]): void {
@@ -69,9 +61,8 @@ export class CaptureMemory {
     this.headRevision = 0;
   }
 
-  rememberRows({ revisionCount, rowCount, rowBytes }: SeenRows): void {
+  rememberRows({ revisionCount, rowBytes }: SeenRows): void {
     this.#revisionCount += revisionCount;
-    this.#rowCount += rowCount;
     this.#rowBytes += rowBytes;
   }
 
@@ -82,25 +73,8 @@ export class CaptureMemory {
 
   /** Mean row bytes per revision; undefined when unknown. */
   get revisionBytes(): number | undefined {
-    if (this.#revisionCount < ROWS_SEEN_MIN) return this.#revisionBytesHint;
+    if (this.#revisionCount < REVISIONS_SEEN_MIN) return this.#revisionBytesHint;
     return this.#rowBytes / this.#revisionCount;
-  }
-
-  /** A response exceeded the client's receive limit: from now on etcd has to split them. */
-  alwaysFragment(): void {
-    this.#fragmentAlways = true;
-  }
-
-  /**
-   * Returns true when etcd should split responses. Splitting bounds their size, but its cost grows with the square of the events in a
-   * fragment, so the deletion of a large prefix would arrive minutes late. A plain watch splits responses itself. Segments wait in memory
-   * as whole responses: for them it is requested where rows are large; while the row size is unknown, where the backlog is large.
-   */
-  wantsFragments(rowBytesMin: number, segments?: { revisionsBehind: number; revisionBytes: number }): boolean {
-    if (this.#fragmentAlways) return true;
-    if (segments === undefined) return false;
-    if (this.#rowCount >= ROWS_SEEN_MIN) return this.#rowBytes / this.#rowCount >= rowBytesMin;
-    return Math.min(segments.revisionsBehind, RESPONSE_REVISIONS_MAX) * segments.revisionBytes > WHOLE_BYTES_MAX;
   }
 
   /** A revision that is missing for the second time will not arrive any more. */

@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import { ByteSlice, encodeRevisionKey, RevisionDigest } from '@etcd-ops/core';
+import { ByteSlice, encodeRevisionKey, EtcdOpsError, RevisionDigest } from '@etcd-ops/core';
 import type { EtcdMember, WatchEnd, WatchOptions, WatchSink } from '@etcd-ops/etcd-client';
 import { createLogger, createMetrics, systemClock, type Clock, type ServiceContext } from '@etcd-ops/service-kit';
 import { ManualClock } from '@etcd-ops/test-kit';
@@ -53,13 +53,14 @@ async function deliver(from: number, sink: WatchSink): Promise<void> {
 function openWatch(
   member: EtcdMember,
   { anchor, recorded, segments }: { anchor: number; recorded: string | null; segments?: WatchInSegments | undefined },
+  memory = { needsFragments: false },
 ): CaptureWatch {
   const limits = { segmentRevisions: 1_000, segmentsMax: 4, bytesMax: 1_000_000, tailRevisions: 1_000 };
   return new CaptureWatch({
     member,
     anchor,
     recorded,
-    fragment: false,
+    memory,
     stalledMsMax: 10_000,
     ...(segments === undefined ? {} : { segments: { headRevision: segments.headRevision, limits } }),
     limits: { frameBytesTarget: 1_000, gatheredBytesMax: 100_000 },
@@ -73,7 +74,7 @@ function openWatch(
 describe('a watch begins at the last captured revision itself, not after it', () => {
   it.each([
     ['plain', undefined],
-    ['in segments', { headRevision: HEAD, segmentsMax: 4, revisionBytes: 100 }],
+    ['in segments', { headRevision: HEAD, segmentsMax: 4 }],
   ])('%s: its rows are compared, and the later ones are collected', async (_, segments) => {
     const { member, started } = memberOf();
     const watch = openWatch(member, { anchor: L, recorded: digestOf(L), segments });
@@ -87,6 +88,46 @@ describe('a watch begins at the last captured revision itself, not after it', ()
   it('of a cluster that was restored without our knowledge: other rows are detected', async () => {
     const watch = openWatch(memberOf().member, { anchor: L, recorded: digestOf(L + 1) });
     expect(await watch.overlap.settled).toBe('other');
+  });
+});
+
+describe('etcd is asked for fragments', () => {
+  const segments = { headRevision: HEAD, segmentsMax: 4 };
+
+  /** Opens one watch for each text, which etcd ends with that text, and a last one that is served. */
+  async function watchAfter(...failures: string[]) {
+    const asked: boolean[] = [];
+    const memory = { needsFragments: false };
+    const watch = ({ startRevision, fragment = false, sink }: WatchOptions) => {
+      const message = failures[asked.push(fragment) - 1];
+      const { promise: closed, resolve } = Promise.withResolvers<WatchEnd>();
+      if (message === undefined) void deliver(startRevision, sink);
+      else resolve({ kind: 'error', error: new EtcdOpsError('LIMIT_EXCEEDED', { message }) });
+      return { closed, cancel: () => resolve({ kind: 'aborted' }) };
+    };
+    const member = { watch, watchSegments: watch } as unknown as EtcdMember;
+    const open = () => openWatch(member, { anchor: L, recorded: digestOf(L), segments }, memory);
+    for (const _ of failures) await open().closed;
+    const served = open();
+    await served.overlap.settled;
+    return { asked, served, memory };
+  }
+
+  it('only until the response that it refused to send has arrived', async () => {
+    const { asked, served, memory } = await watchAfter(
+      'trying to send message larger than max (2200000000 vs. 2147483647)',
+    );
+    expect(asked).toEqual([false, true]);
+    await served.closed;
+    expect(served.givenUp).toBe('fragments');
+    expect(served.gatherer.take()).toMatchObject({ first: L + 1 });
+    expect(memory.needsFragments).toBe(false);
+  });
+
+  it('not after a limit of this side', async () => {
+    const { asked, served } = await watchAfter('a message of 70000000 bytes is larger than max (67108864)');
+    expect(asked).toEqual([false, false]);
+    expect(served.givenUp).toBeUndefined();
   });
 });
 

@@ -1,5 +1,15 @@
 import type { ByteSlice, Revision } from '@etcd-ops/core';
-import type { EtcdMember, SegmentLimits, SegmentedWatch, Watch, WatchEnd, WatchSink } from '@etcd-ops/etcd-client';
+import {
+  isTooLargeToSend,
+  WATCH_PART_BYTES,
+  type EtcdMember,
+  type SegmentLimits,
+  type SegmentedWatch,
+  type Watch,
+  type WatchEnd,
+  type WatchSink,
+} from '@etcd-ops/etcd-client';
+import type { CaptureMemory } from './capture-memory.ts';
 import { FrameGatherer, type FrameLimits } from './frame-gatherer.ts';
 import type { LeaseTracker } from '../leases/lease-tracker.ts';
 import { OverlapCheck } from './overlap-check.ts';
@@ -12,7 +22,7 @@ export interface CaptureWatchOptions {
   /** The digest recorded for the anchor. */
   recorded: string | null;
   limits: FrameLimits;
-  fragment: boolean;
+  memory: Pick<CaptureMemory, 'needsFragments'>;
   /** Catches up in segments, to `headRevision` and beyond. */
   segments?: { headRevision: Revision; limits: SegmentLimits };
   /** A watch that is paused for this long is cancelled. */
@@ -23,11 +33,8 @@ export interface CaptureWatchOptions {
   signal: AbortSignal;
 }
 
-/** A response has up to a thousand revisions of any size. In parts it takes little memory, and a pause takes effect inside it. */
-const PART_BYTES = 512 * 1024;
-
-/** Why this side ended a watch, so that the next session chooses again how to catch up; `hole`: where it continues. */
-export type GivenUp = 'stalled' | 'behind' | 'hole';
+/** Why this side ended a watch, so that the next session chooses again how to catch up; `hole`: where it continues; `fragments`: they are no longer needed. */
+export type GivenUp = 'stalled' | 'behind' | 'hole' | 'fragments';
 
 /** One watch over the whole key space, from etcd's responses to frames of whole revisions. */
 export class CaptureWatch implements WatchSink {
@@ -39,6 +46,8 @@ export class CaptureWatch implements WatchSink {
   readonly closed: Promise<WatchEnd>;
   readonly #leases: LeaseTracker;
   readonly #watch: Watch | SegmentedWatch;
+  readonly #memory: CaptureWatchOptions['memory'];
+  readonly #isFragmented: boolean;
   readonly #stalledMsMax: number;
   #stallTimer: NodeJS.Timeout | undefined;
   #givenUp: GivenUp | undefined;
@@ -49,14 +58,15 @@ export class CaptureWatch implements WatchSink {
   #end: WatchEnd | undefined;
   /** The newest store revision that etcd reported. */
   headRevision = 0;
-  rowCount = 0;
   rowBytes = 0;
 
   constructor(options: CaptureWatchOptions) {
-    const { member, anchor, recorded, limits, fragment, segments, now, signal } = options;
+    const { member, anchor, recorded, limits, memory, segments, now, signal } = options;
     this.member = member;
     this.#stalledMsMax = options.stalledMsMax;
     this.#leases = options.leases;
+    this.#memory = memory;
+    this.#isFragmented = memory.needsFragments;
     this.overlap = new OverlapCheck(anchor, recorded);
     this.gatherer = new FrameGatherer({
       ...limits,
@@ -64,10 +74,10 @@ export class CaptureWatch implements WatchSink {
       onPressure: (pause) => this.#press(pause, options.onPressure),
     });
     this.assembler = new RevisionAssembler(anchor, this.gatherer);
-    const common = { startRevision: anchor, fragment, signal, sink: this };
+    const common = { startRevision: anchor, partBytes: WATCH_PART_BYTES, signal, sink: this };
     this.#watch =
-      segments === undefined
-        ? member.watch({ ...common, partBytes: PART_BYTES })
+      segments === undefined || this.#isFragmented
+        ? member.watch({ ...common, fragment: this.#isFragmented })
         : member.watchSegments({ ...common, headRevision: segments.headRevision, segments: segments.limits });
     this.closed = this.#watch.closed.then((end) => this.#close(end));
   }
@@ -108,7 +118,6 @@ export class CaptureWatch implements WatchSink {
     }
     if (this.overlap.outcome === undefined && this.overlap.takes(main, tombstone, value)) return;
     this.assembler.row(main, tombstone, value);
-    this.rowCount++;
     this.rowBytes += value.length;
     if (tombstone) this.#leases.tombstone();
     else if (lease !== 0n) this.#leases.sight(lease, main);
@@ -127,6 +136,9 @@ export class CaptureWatch implements WatchSink {
     this.assembler.endBatch(complete);
     this.gatherer.endBatch();
     if (this.assembler.hole !== undefined) this.#watch.cancel();
+    const hasMoved = complete && this.assembler.lastCompleted > this.overlap.anchor;
+    // The refused response has arrived. With fragments, the next large deletion would keep etcd busy for minutes.
+    if (this.#isFragmented && hasMoved) this.giveUp('fragments');
   }
 
   progress(headerRevision: number): void {
@@ -146,6 +158,7 @@ export class CaptureWatch implements WatchSink {
   #close(end: WatchEnd): WatchEnd {
     if (this.#end === undefined) {
       this.#end = end;
+      this.#memory.needsFragments = isTooLargeToSend(end);
       clearTimeout(this.#stallTimer);
       this.assembler.cut();
       this.gatherer.wake();

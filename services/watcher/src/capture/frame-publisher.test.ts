@@ -68,7 +68,7 @@ function world(
     anchor: 5,
     recorded: null,
     limits: { frameBytesTarget: 1_000, gatheredBytesMax: 100_000 },
-    fragment: false,
+    memory: { needsFragments: false },
     stalledMsMax: 10_000,
     leases,
     now: Date.now,

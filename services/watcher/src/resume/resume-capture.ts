@@ -50,10 +50,7 @@ async function watchFrom(
 ): Promise<OpenWatch | NewHistory> {
   const { context, settings, telemetry, signal } = tools;
   const { timeline, revision, digest, source } = point;
-  const segments =
-    way.way === 'segments'
-      ? { headRevision, segmentsMax: way.segmentsMax, revisionBytes: way.revisionBytes }
-      : undefined;
+  const segments = way.way === 'segments' ? { headRevision, segmentsMax: way.segmentsMax } : undefined;
   const watch = tools.openWatch(revision, digest, segments);
   const settled = await settleAnchor(watch, digest, { ...settings, clock: context.clock, headRevision, signal });
   if (settled.decision === 'fork') return fork(point, settled.evidence, tools);

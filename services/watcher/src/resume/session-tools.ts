@@ -39,7 +39,6 @@ export type Tools<Name extends keyof SessionTools> = Pick<SessionTools, Name>;
 export interface WatchInSegments {
   headRevision: Revision;
   segmentsMax: number;
-  revisionBytes: number;
 }
 
 /** An open watch whose anchor is settled, and L. */

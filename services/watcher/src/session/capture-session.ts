@@ -1,5 +1,5 @@
 import { EventWriter, type ClusterSpec, type FullTask } from '@etcd-ops/bus';
-import { describeError, isEtcdOpsError, storedQuota, type WriterFacts } from '@etcd-ops/core';
+import { describeError, storedQuota, type WriterFacts } from '@etcd-ops/core';
 import {
   findCompactRevision,
   listMembers,
@@ -90,9 +90,6 @@ export async function runCaptureSession(options: SessionOptions): Promise<Publis
       if (gap === undefined) return end;
       next = { cause: 'gap', timeline: open.point.timeline, after: revision, ...gap };
     }
-  } catch (error) {
-    if (isEtcdOpsError(error, 'LIMIT_EXCEEDED')) options.memory.alwaysFragment();
-    throw error;
   } finally {
     watch?.cancel();
     leaveLeases({ ...options, leases });
@@ -189,10 +186,10 @@ async function capture(
   } finally {
     gauge.stop();
     await durability.stop();
-    const { rowCount, rowBytes } = watch;
+    const { rowBytes } = watch;
     const revisionCount = watch.assembler.lastCompleted - open.point.revision;
     memory.capturedRevision = publisher.point.revision;
-    memory.rememberRows({ revisionCount, rowCount, rowBytes });
+    memory.rememberRows({ revisionCount, rowBytes });
     await facts.end({ isWatched: tools.signal.aborted });
   }
 }
@@ -217,17 +214,13 @@ function createWatch(
   { anchor, recorded, segments }: { anchor: number; recorded: string | null; segments: WatchInSegments | undefined },
 ): CaptureWatch {
   const { segmentRevisions, segmentsWaitingBytesMax: bytesMax } = settings;
-  const backlog = segments && {
-    revisionsBehind: segments.headRevision - anchor,
-    revisionBytes: segments.revisionBytes,
-  };
   let pausedAtMs = 0;
   return new CaptureWatch({
     member,
     anchor,
     recorded,
     limits: settings,
-    fragment: memory.wantsFragments(settings.fragmentRowBytesMin, backlog),
+    memory,
     ...(segments === undefined
       ? {}
       : {
