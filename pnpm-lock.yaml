@@ -310,9 +310,6 @@ importers:
       '@etcd-ops/texts':
         specifier: workspace:*
         version: link:../texts
-      '@etcd-ops/views':
-        specifier: workspace:*
-        version: link:../views
       '@grpc/grpc-js':
         specifier: 'catalog:'
         version: 1.14.7
@@ -815,28 +812,6 @@ importers:
         specifier: 'catalog:'
         version: 5.1.0(@opentelemetry/api@1.10.0)(@types/node@24.10.1)(vite@8.4.2(@types/node@24.10.1)(yaml@2.9.1))
 
-  packages/views:
-    dependencies:
-      '@etcd-ops/core':
-        specifier: workspace:*
-        version: link:../core
-      '@etcd-ops/http-api':
-        specifier: workspace:*
-        version: link:../http-api
-      '@etcd-ops/kubernetes':
-        specifier: workspace:*
-        version: link:../kubernetes
-      yaml:
-        specifier: 'catalog:'
-        version: 2.9.1
-    devDependencies:
-      '@types/node':
-        specifier: 'catalog:'
-        version: 24.10.1
-      vitest:
-        specifier: 'catalog:'
-        version: 5.1.0(@opentelemetry/api@1.10.0)(@types/node@24.10.1)(vite@8.4.2(@types/node@24.10.1)(yaml@2.9.1))
-
   services/garbage-collector:
     dependencies:
       '@etcd-ops/bus':
@@ -891,9 +866,6 @@ importers:
       '@etcd-ops/texts':
         specifier: workspace:*
         version: link:../../packages/texts
-      '@etcd-ops/views':
-        specifier: workspace:*
-        version: link:../../packages/views
       '@fastify/cookie':
         specifier: 'catalog:'
         version: 11.1.5
@@ -1072,9 +1044,6 @@ importers:
       '@etcd-ops/texts':
         specifier: workspace:*
         version: link:../../packages/texts
-      '@etcd-ops/views':
-        specifier: workspace:*
-        version: link:../../packages/views
       zod:
         specifier: 'catalog:'
         version: 4.6.7

@@ -116,12 +116,7 @@ export { makeThrowawayCertificate } from './verify/throwaway-certificate.ts';
 export { findEtcds } from './verify/installed-etcd.ts';
 export { rehearseRecovery } from './verify/rehearse-recovery.ts';
 
-// Live keys
-export { LiveCluster, type OwnBackups } from './live/live-cluster.ts';
-export { openLivePages, type LiveHandlers, type WatchedChanges } from './live/live-pages.ts';
-export { LiveRefusal } from './live/live-refusal.ts';
-export { LiveSource } from './live/live-source.ts';
-export type { ChangesEvent, Live } from './live/live.ts';
+// Selections and files of settings
 export { readEncryptionConfig } from './settings/encryption-config-files.ts';
 export {
   historySource,

@@ -6,7 +6,7 @@ export {
   type FileSourceOptions,
   type Reads,
   type RepositorySourceOptions,
-} from '@etcd-ops/views';
+} from '@etcd-ops/actions/browse';
 export { createGateway, type Gateway, type GatewayOptions } from './http/gateway.ts';
 export { listenFor, listenLocally } from './http/listen.ts';
 export { type Audit, type AuditLine } from './http/audit.ts';

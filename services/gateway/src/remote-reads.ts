@@ -23,7 +23,7 @@ import type {
   SnapshotPlan,
   SnapshotState,
 } from '@etcd-ops/http-api';
-import type { MomentPlace, Reads, RemotePasts, RunningKeys, SnapshotChoice } from '@etcd-ops/views';
+import type { MomentPlace, Reads, RemotePasts, RunningKeys, SnapshotChoice } from '@etcd-ops/actions/browse';
 import type { NearbyClusters } from './fleet/nearby-clusters.ts';
 import { commandReach } from './http/fleet-routes.ts';
 import { Refusal } from './http/refusal.ts';

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { explainByVersions, openLivePages, findEtcds, rehearseRecovery } from '@etcd-ops/actions';
+import { explainByVersions, findEtcds, rehearseRecovery } from '@etcd-ops/actions';
+import { openLivePages } from '@etcd-ops/actions/live';
 import {
   serveApi,
   storeOf,

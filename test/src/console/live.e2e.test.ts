@@ -1,5 +1,5 @@
 import { createGateway, listenLocally, LocalReads, type Gateway } from '@etcd-ops/gateway';
-import { LiveCluster, LiveSource } from '@etcd-ops/actions';
+import { LiveCluster, LiveSource } from '@etcd-ops/actions/live';
 import {
   skipFor,
   eventually,

@@ -17,8 +17,7 @@ const belowPackages: Readonly<Record<string, readonly string[]>> = {
   'etcd-client': ['core', 'kubernetes'],
   bus: ['core', 'kubernetes'],
   'service-kit': ['core', 'kubernetes', 'bus', 'etcd-client'],
-  views: ['core', 'kubernetes', 'http-api', 'texts'],
-  actions: ['core', 'kubernetes', 'bus', 'etcd-client', 'service-kit', 'http-api', 'views', 'texts', 'local-servers'],
+  actions: ['core', 'kubernetes', 'bus', 'etcd-client', 'service-kit', 'http-api', 'texts', 'local-servers'],
   console: ['http-api', 'texts'],
 };
 const belowServices = [...(belowPackages['actions'] ?? []), 'actions', 'http-api'];
@@ -131,9 +130,7 @@ export const relativeImportsStayInside: Rule = (files) =>
 export const testsAreFound: Rule = (files) =>
   files
     .filter(({ path }) => /\.(?:test|spec|quick|slow|integration|e2e|chaos)\.[cm]?[jt]sx?$/.test(path))
-    .filter(
-      ({ path }) => !/^(?:(?:(?:packages|services|test)\/[^/]+|test|bench)\/src|tools)\/.+\.test\.ts$/.test(path),
-    )
+    .filter(({ path }) => !/^(?:(?:(?:packages|services|test)\/[^/]+|test|bench)\/src|tools)\/.+\.test\.ts$/.test(path))
     .map(
       ({ path }) =>
         `${path} is never run: tests are src/**/name[.quick|.slow|.integration|.e2e|.chaos].test.ts of a package`,

@@ -1,6 +1,6 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { Deleted, DeletedQuery } from '@etcd-ops/http-api';
-import type { Reads } from '@etcd-ops/views';
+import type { Reads } from '../browse/reads.ts';
 import { listDeleted } from './list-deleted.ts';
 
 /**

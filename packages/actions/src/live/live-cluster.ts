@@ -1,7 +1,8 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { UndeleteDone, UndeleteSummary, LiveMembers, PlanRequest } from '@etcd-ops/http-api';
 import { SERVICE_PLANS } from '@etcd-ops/kubernetes/undelete';
-import type { MomentPlace, Reads, RunningKeys } from '@etcd-ops/views';
+import type { MomentPlace, Reads } from '../browse/reads.ts';
+import type { RunningKeys } from '../browse/sources/continued-timeline.ts';
 import { LiveRefusal } from './live-refusal.ts';
 import { KeyOwners } from './key-owner.ts';
 import { runRollback, type RollbackDoor } from '../rollback/console-rollback.ts';

@@ -12,19 +12,13 @@ import type {
   Usage,
 } from '@etcd-ops/http-api';
 import { OPENSHIFT_PREFIXES, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
-import {
-  describeHistory,
-  isSecretKey,
-  NO_COUNTS,
-  objectTree,
-  outlineObjects,
-  readValue,
-  searchKeys,
-  searchValues,
-  usageLevel,
-  withoutContent,
-  type ObjectOutline,
-} from '@etcd-ops/views';
+import { describeHistory } from '../browse/keys/describe-history.ts';
+import { isSecretKey } from '../browse/keys/secret-keys.ts';
+import { NO_COUNTS } from '../browse/keys/key-tree.ts';
+import { objectTree, outlineObjects, type ObjectOutline } from '../browse/keys/object-tree.ts';
+import { readValue, withoutContent } from '../browse/keys/show-value.ts';
+import { searchKeys, searchValues } from '../browse/keys/search-keys.ts';
+import { usageLevel } from '../browse/keys/usage-level.ts';
 import { deletedVersions } from './deleted-versions.ts';
 import type { KeyOwners } from './key-owner.ts';
 import type { LiveEtcd } from './live-etcd.ts';

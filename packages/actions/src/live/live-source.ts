@@ -1,6 +1,6 @@
 import { EtcdOpsError, type HistoryEntry, type StoredMoment } from '@etcd-ops/core';
 import type { Activity, ActivityQuery, Cluster, Moment, Timeline } from '@etcd-ops/http-api';
-import { type ClusterSource } from '@etcd-ops/views';
+import { type ClusterSource } from '../browse/sources/cluster-source.ts';
 
 /** A cluster without backups: it has no moments, only a present. */
 export class LiveSource implements ClusterSource {

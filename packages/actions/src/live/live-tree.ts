@@ -1,6 +1,6 @@
 import { keyAfter, prefixRange, type KeyRange } from '@etcd-ops/core';
 import type { TreePage } from '@etcd-ops/http-api';
-import { type Child, childOf, endOfChild, itemOf, type TreeOptions } from '@etcd-ops/views';
+import { type Child, childOf, endOfChild, itemOf, type TreeOptions } from '../browse/keys/key-tree.ts';
 
 /** After this many keys of one folder, etcd counts the rest. */
 const READ_OF_FOLDER_MAX = 5_000;

@@ -1,5 +1,5 @@
 import type { KeyRange, KeyValue } from '@etcd-ops/core';
-import { usageLevel } from '@etcd-ops/views';
+import { usageLevel } from '../browse/keys/usage-level.ts';
 import { expect, test } from 'vitest';
 import { countKeys, liveUsage, type MeasurableKeys } from './live-usage.ts';
 

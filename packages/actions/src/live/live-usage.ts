@@ -1,6 +1,6 @@
 import type { KeyRange, KeyValue } from '@etcd-ops/core';
 import type { Usage } from '@etcd-ops/http-api';
-import type { LevelPart, UsageLevel } from '@etcd-ops/views';
+import type { LevelPart, UsageLevel } from '../browse/keys/usage-level.ts';
 import { EvenSample } from './even-sample.ts';
 
 /** Values that are read at most. etcd tells the size of a value only with the value, and reading all would burden it. */

@@ -8,7 +8,7 @@ import {
   type LiveWriteAnswer,
 } from '@etcd-ops/http-api';
 import type { ICompare, IKeyValue, IRequestOp } from 'etcd3';
-import { isSecretKey, isSecretValue } from '@etcd-ops/views';
+import { isSecretKey, isSecretValue } from '../browse/keys/secret-keys.ts';
 import { LiveRefusal } from './live-refusal.ts';
 import type { KeyOwners } from './key-owner.ts';
 import type { LiveEtcd } from './live-etcd.ts';

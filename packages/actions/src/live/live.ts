@@ -1,5 +1,6 @@
 import type { LiveChanges, LiveMembers, PlanRequest, UndeleteDone, UndeleteSummary } from '@etcd-ops/http-api';
-import type { MomentPlace, Reads, RunningKeys } from '@etcd-ops/views';
+import type { MomentPlace, Reads } from '../browse/reads.ts';
+import type { RunningKeys } from '../browse/sources/continued-timeline.ts';
 import type { RollbackDoor } from '../rollback/console-rollback.ts';
 import type { UndeleteWork } from '../undelete/console-undelete.ts';
 import type { LiveKeys } from './live-keys.ts';

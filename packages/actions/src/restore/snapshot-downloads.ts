@@ -1,6 +1,6 @@
 import { sendWarnings } from '@etcd-ops/core';
 import { restoreCommandWords } from '@etcd-ops/texts';
-import type { SnapshotSource, SnapshotWriter, StateId } from '@etcd-ops/views';
+import type { SnapshotSource, SnapshotWriter, StateId } from '../browse/sources/cluster-source.ts';
 import { applyRestoreToFile } from './apply-restore.ts';
 import { planClusterRestore, type PlannedRestore } from './plan-restore.ts';
 import { forecastRestore } from './forecast-restore.ts';

@@ -5,7 +5,7 @@ import type {
   UndeleteDone,
   UndeleteLine,
 } from '@etcd-ops/http-api';
-import type { MomentPlace } from '@etcd-ops/views';
+import type { MomentPlace } from '../browse/reads.ts';
 import { planOutdated } from '../undelete/confirm-plan.ts';
 import { reportProgress, requestOfPage } from '../undelete/console-undelete.ts';
 import type { PlanSeal } from '../undelete/plan-seal.ts';

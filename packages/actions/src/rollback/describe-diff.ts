@@ -2,7 +2,7 @@ import { asText } from '@etcd-ops/core';
 import type { JsonObject } from '@etcd-ops/kubernetes/objects';
 import { contentOf, ownerNamesOf, type RollbackStep } from '@etcd-ops/kubernetes/rollback';
 import { openValue, type UndeleteOptions } from '@etcd-ops/kubernetes/undelete';
-import { isSecretKey, isSecretValue } from '@etcd-ops/views';
+import { isSecretKey, isSecretValue } from '../browse/keys/secret-keys.ts';
 import { diffLines, linesOfText } from '../diffs/diff-lines.ts';
 
 const CONTEXT_LINES = 2;

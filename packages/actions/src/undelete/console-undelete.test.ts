@@ -1,5 +1,6 @@
 import type { Moment } from '@etcd-ops/core';
-import type { ClusterSource, LocalPasts } from '@etcd-ops/views';
+import type { ClusterSource } from '../browse/sources/cluster-source.ts';
+import type { LocalPasts } from '../browse/reads.ts';
 import { expect, test } from 'vitest';
 import { planAgainstBackup } from './console-undelete.ts';
 

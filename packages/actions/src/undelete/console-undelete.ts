@@ -9,7 +9,8 @@ import type {
   UndeleteSummary,
 } from '@etcd-ops/http-api';
 import { SERVICE_PLANS, type TargetStore } from '@etcd-ops/kubernetes/undelete';
-import { parseMomentId, type LocalPasts, type MomentPlace, type Reads } from '@etcd-ops/views';
+import { parseMomentId } from '../browse/sources/cluster-source.ts';
+import { type LocalPasts, type MomentPlace, type Reads } from '../browse/reads.ts';
 import { applyUndelete } from './apply-undelete.ts';
 import { confirmedPlan, planOutdated } from './confirm-plan.ts';
 import { PlanSeal } from './plan-seal.ts';

@@ -1,4 +1,5 @@
-import { backupsInStore, LiveCluster, snapshotDownloads, type Live, type OwnBackups } from '@etcd-ops/actions';
+import { backupsInStore, snapshotDownloads } from '@etcd-ops/actions';
+import { LiveCluster, type Live, type OwnBackups } from '@etcd-ops/actions/live';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { nearestName, openStore, readInventory, type MomentCacheOptions } from '@etcd-ops/core';
 import { LocalReads, RepositorySource, type NearbyClusters } from '@etcd-ops/gateway';

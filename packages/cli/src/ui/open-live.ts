@@ -1,6 +1,6 @@
 import { isEtcdOpsError, type EtcdOpsError } from '@etcd-ops/core';
 import { EtcdCluster, type EtcdAccess } from '@etcd-ops/etcd-client';
-import { LiveCluster, type OwnBackups } from '@etcd-ops/actions';
+import { LiveCluster, type OwnBackups } from '@etcd-ops/actions/live';
 import { accessFromFlags } from '../daemon/etcd-access.ts';
 import { writerAccess } from '../daemon/writer-access.ts';
 import type { SourceOptions } from '../moments/open-source.ts';

@@ -1,6 +1,7 @@
 import { isEtcdOpsError, noBackup, openFileMoment, readInventory, type MomentCacheOptions } from '@etcd-ops/core';
 import { FileSource, LocalReads, RepositorySource, type ClusterSource } from '@etcd-ops/gateway';
-import { LiveSource, snapshotDownloads } from '@etcd-ops/actions';
+import { LiveSource } from '@etcd-ops/actions/live';
+import { snapshotDownloads } from '@etcd-ops/actions';
 import { startHeapCollector } from '@etcd-ops/service-kit';
 import { reportFailure } from '../failure/failure.ts';
 import { momentCacheOf } from '../moments/cache-env.ts';

@@ -1,5 +1,5 @@
-import type { Live } from '@etcd-ops/actions';
-import type { Reads } from '@etcd-ops/views';
+import type { Live } from '@etcd-ops/actions/live';
+import type { Reads } from '@etcd-ops/actions/browse';
 
 /** What a console has of the clusters of a daemon on its own machine, whose certificates and stores it can use itself. */
 export interface NearbyClusters {

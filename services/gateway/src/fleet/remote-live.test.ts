@@ -3,7 +3,7 @@ import { PlanSeal } from '@etcd-ops/actions';
 import type { Bus, LiveRequest } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { noResponders } from '@etcd-ops/test-kit';
-import type { Reads } from '@etcd-ops/views';
+import type { Reads } from '@etcd-ops/actions/browse';
 import { expect, test } from 'vitest';
 import { RemoteLive } from './remote-live.ts';
 

@@ -1,7 +1,7 @@
 import { isNotServed, liveOutcomeSchema, type Bus, type LiveCall } from '@etcd-ops/bus';
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import type { UndeleteDone, UndeleteSummary, LiveMembers, PlanRequest } from '@etcd-ops/http-api';
-import type { MomentPlace, Reads, RunningKeys } from '@etcd-ops/views';
+import type { MomentPlace, Reads, RunningKeys } from '@etcd-ops/actions/browse';
 import type { EventStreamStart } from '../http/event-stream.ts';
 import { isRefusalCode, Refusal } from '../http/refusal.ts';
 import {
@@ -13,12 +13,10 @@ import {
   type RollbackDoor,
   undeleteCommand,
   undeleteOverNats,
-  type ChangesEvent,
-  type Live,
   type PlanSeal,
   type UndeleteWork,
-  type WatchedChanges,
 } from '@etcd-ops/actions';
+import { type ChangesEvent, type Live, type WatchedChanges } from '@etcd-ops/actions/live';
 import { packedAnswer, unpack } from './packed-answer.ts';
 
 /** Room for the subjects and headers of a message. */

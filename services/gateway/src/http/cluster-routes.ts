@@ -21,7 +21,7 @@ import {
   taskStartSchema,
   taskStateSchema,
 } from '@etcd-ops/http-api';
-import type { Reads } from '@etcd-ops/views';
+import type { Reads } from '@etcd-ops/actions/browse';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { afterRestore } from '../fleet/after-restore.ts';
 import { clusterAnswer } from './answers.ts';

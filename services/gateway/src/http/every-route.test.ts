@@ -1,6 +1,6 @@
 import type { Right, Role } from '@etcd-ops/http-api';
 import { tempDir, type TempDir } from '@etcd-ops/test-kit';
-import type { Reads } from '@etcd-ops/views';
+import type { Reads } from '@etcd-ops/actions/browse';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { accessConfigSchema } from '../access/access-config.ts';
 import { FileUsers } from '../access/file-users.ts';

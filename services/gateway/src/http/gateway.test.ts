@@ -1,7 +1,7 @@
 import { gzipSync } from 'node:zlib';
 import type { Bus } from '@etcd-ops/bus';
 import type { LiveState } from '@etcd-ops/http-api';
-import type { Reads } from '@etcd-ops/views';
+import type { Reads } from '@etcd-ops/actions/browse';
 import { expect, test } from 'vitest';
 import type { FleetConnection } from './fleet-routes.ts';
 import { createGateway } from './gateway.ts';

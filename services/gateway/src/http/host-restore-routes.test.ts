@@ -1,5 +1,5 @@
 import type { HostRestorePlan } from '@etcd-ops/http-api';
-import type { Reads } from '@etcd-ops/views';
+import type { Reads } from '@etcd-ops/actions/browse';
 import { expect, test } from 'vitest';
 import type { AuditLine } from './audit.ts';
 import type { FleetConnection } from './fleet-routes.ts';

@@ -5,7 +5,7 @@ import {
   hostRestoreStartSchema,
   taskStartSchema,
 } from '@etcd-ops/http-api';
-import type { Reads } from '@etcd-ops/views';
+import type { Reads } from '@etcd-ops/actions/browse';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { afterRestore } from '../fleet/after-restore.ts';
 import { lineOf } from '../fleet/describe-cluster.ts';

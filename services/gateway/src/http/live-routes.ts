@@ -18,12 +18,12 @@ import {
   usageSchema,
   type LiveState,
 } from '@etcd-ops/http-api';
-import type { Reads } from '@etcd-ops/views';
+import type { Reads } from '@etcd-ops/actions/browse';
 import type { FastifyRequest } from 'fastify';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { clusterAnswer } from './answers.ts';
 import type { Session } from '../access/session.ts';
-import type { Live } from '@etcd-ops/actions';
+import type { Live } from '@etcd-ops/actions/live';
 import { Refusal, type RefusalCode } from './refusal.ts';
 
 /** etcd takes 1.5 MiB by default, which base64 and JSON lengthen. */

@@ -1,4 +1,4 @@
-import { LiveRefusal } from '@etcd-ops/actions';
+import { LiveRefusal } from '@etcd-ops/actions/live';
 import { isEtcdOpsError, type EtcdOpsError } from '@etcd-ops/core';
 import type { Problem } from '@etcd-ops/http-api';
 import type { FastifyError } from 'fastify';

@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { tempDir } from '@etcd-ops/test-kit';
-import type { Reads } from '@etcd-ops/views';
+import type { Reads } from '@etcd-ops/actions/browse';
 import { expect, test } from 'vitest';
 import { accessConfigSchema } from '../access/access-config.ts';
 import type { AuditLine } from './audit.ts';

@@ -28,7 +28,7 @@ import {
 } from '@etcd-ops/http-api';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { z } from 'zod';
-import { isSecretKey, type Reads, withoutContent } from '@etcd-ops/views';
+import { isSecretKey, type Reads, withoutContent } from '@etcd-ops/actions/browse';
 import type { Session } from '../access/session.ts';
 import { acceptsGzip } from './accepts-gzip.ts';
 import { answer } from './answers.ts';

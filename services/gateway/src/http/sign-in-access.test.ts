@@ -1,7 +1,7 @@
 import { stat } from 'node:fs/promises';
 import type { Problem, SessionFacts } from '@etcd-ops/http-api';
 import { freePorts, tempDir } from '@etcd-ops/test-kit';
-import type { Reads } from '@etcd-ops/views';
+import type { Reads } from '@etcd-ops/actions/browse';
 import { expect, test } from 'vitest';
 import { accessConfigSchema, type AccessConfig } from '../access/access-config.ts';
 import { FileUsers } from '../access/file-users.ts';

@@ -6,7 +6,7 @@ import {
   snapshotStateSchema,
   type SnapshotQuery,
 } from '@etcd-ops/http-api';
-import type { MomentPlace, Reads } from '@etcd-ops/views';
+import type { MomentPlace, Reads } from '@etcd-ops/actions/browse';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { z } from 'zod';
 import { answer } from './answers.ts';

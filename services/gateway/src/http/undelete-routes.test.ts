@@ -1,6 +1,6 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { Problem } from '@etcd-ops/http-api';
-import type { Reads, RemotePasts } from '@etcd-ops/views';
+import type { Reads, RemotePasts } from '@etcd-ops/actions/browse';
 import { expect, test } from 'vitest';
 import { createGateway } from './gateway.ts';
 

@@ -9,7 +9,7 @@ import {
   type UndeleteOrder,
   type UndeleteSummary,
 } from '@etcd-ops/http-api';
-import type { MomentPlace, Reads } from '@etcd-ops/views';
+import type { MomentPlace, Reads } from '@etcd-ops/actions/browse';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { answer } from './answers.ts';
 import type { AuditFacts } from './audit.ts';

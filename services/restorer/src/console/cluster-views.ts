@@ -15,7 +15,7 @@ import {
   valueSearchQuerySchema,
 } from '@etcd-ops/http-api';
 import type { ServiceContext } from '@etcd-ops/service-kit';
-import { LocalReads, RepositorySource } from '@etcd-ops/views';
+import { LocalReads, RepositorySource } from '@etcd-ops/actions/browse';
 import type { z } from 'zod';
 import type { IdentitiesAtHand } from '../identities-at-hand.ts';
 import { specOf } from '../accept-request.ts';

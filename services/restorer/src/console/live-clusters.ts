@@ -1,4 +1,4 @@
-import type { LiveHandlers } from '@etcd-ops/actions';
+import type { LiveHandlers } from '@etcd-ops/actions/live';
 import type { LiveCall, LiveOutcome, LiveRequest } from '@etcd-ops/bus';
 import { isEtcdOpsError } from '@etcd-ops/core';
 import type { EtcdAccess } from '@etcd-ops/etcd-client';

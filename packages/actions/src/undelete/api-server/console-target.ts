@@ -1,6 +1,6 @@
 import type { PlanRequest, UndeleteDone, UndeleteSummary } from '@etcd-ops/http-api';
 import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
-import type { MomentPlace, Reads } from '@etcd-ops/views';
+import type { MomentPlace, Reads } from '../../browse/reads.ts';
 import { LiveRefusal } from '../../live/live-refusal.ts';
 import { planOutdated } from '../confirm-plan.ts';
 import { reportProgress, requestOfPage, SEAL, withPast, type UndeleteWork } from '../console-undelete.ts';
