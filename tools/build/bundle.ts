@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, wri
 import { createHash } from 'node:crypto';
 import { dirname, join } from 'node:path';
 import { buildPages } from '../../packages/console/src/build-pages.ts';
-import { rolldown, type OutputAsset, type OutputChunk } from 'rolldown';
+import { rolldown, type OutputAsset, type OutputChunk, type Plugin } from 'rolldown';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 
@@ -58,7 +58,7 @@ async function bundledFiles(): Promise<Map<string, string>> {
     platform: 'node',
     // urllib loads proxy-agent only for a proxy of its own, which etcd-ops never sets. Azure's SDK loads Arrow only for lists in that format.
     external: [/^node:/, 'apache-arrow', 'proxy-agent'],
-    plugins: [{ name: 'oss-sdk', transform: withOssSdk }],
+    plugins: [{ name: 'oss-sdk', transform: withOssSdk }, separateLazyIndexes()],
     // It does not matter here when one module imports another dynamically and a third one imports it statically.
     checks: { ineffectiveDynamicImport: false },
   });
@@ -85,6 +85,25 @@ async function bundledFiles(): Promise<Map<string, string>> {
     version: string;
   };
   return files.set('package.json', `${JSON.stringify({ type: 'commonjs', version })}\n`);
+}
+
+/**
+ * An index that is imported on demand becomes a chunk that needs all of its files, and every static import of that index would load them,
+ * too. So `import()` gets a copy of the index, and static imports still take only the files that they use.
+ */
+function separateLazyIndexes(): Plugin {
+  const mark = '?lazy';
+  return {
+    name: 'separate-lazy-indexes',
+    async resolveDynamicImport(name, importer) {
+      const index = name.startsWith('@etcd-ops/') ? await this.resolve(name, importer) : null;
+      return index && `${index.id}${mark}`;
+    },
+    load: {
+      filter: { id: /\?lazy$/ },
+      handler: (id) => ({ code: readFileSync(id.slice(0, -mark.length), 'utf8'), moduleType: 'ts' }),
+    },
+  };
 }
 
 function withOssSdk(code: string, id: string): string | undefined {
