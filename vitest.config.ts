@@ -34,6 +34,7 @@ const reportDirectory = process.env['ETCD_OPS_TEST_REPORT_DIR'];
 export default defineConfig({
   test: {
     pool: 'forks',
+    globalSetup: ['test/src/fixture/shared-directory.ts'],
     env: {
       // Daemons cannot register there, so a command of one test does not find the cluster of another.
       XDG_STATE_HOME: '/dev/null',

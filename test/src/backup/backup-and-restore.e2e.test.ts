@@ -13,7 +13,7 @@ import {
   type TestEtcd,
 } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { runEtcdOps, startEtcdOps, type CommandResult } from '../fixture/run-etcd-ops.ts';
+import { runCli, startCli, type CliResult } from '../fixture/index.ts';
 
 const WRITES = 40;
 const version = etcdVersions().at(-1);
@@ -29,30 +29,30 @@ describe('a cluster backed up by the daemon', skipFor(reason), () => {
   let etcd: TestEtcd;
   let repository: string[];
   let dump: string;
-  let second: CommandResult;
-  let status: CommandResult;
-  let ended: CommandResult;
+  let second: CliResult;
+  let status: CliResult;
+  let ended: CliResult;
 
   beforeAll(async () => {
     scratch = tempDir();
     etcd = await startEtcd();
     repository = ['--bucket', scratch.file('backups'), '--cluster-name', 'prod'];
-    await using daemon = startEtcdOps(
+    await using daemon = startCli([
       'snapshot',
       ...repository,
       '--endpoints',
       etcd.endpoint,
       '--delta-snapshot-period',
       '300ms',
-    );
+    ]);
     await eventually(async () => (await listed()).fulls > 0);
     for (let index = 0; index < WRITES; index++) await etcd.etcdctl('put', `key-${index % 7}`, `value-${index}`);
     await eventually(async () => (await listed()).to > 1 + WRITES / 2);
     await etcd.etcdctl('put', 'the-last', 'of-all');
     dump = await etcd.etcdctl('get', '', '--from-key', '-w', 'json');
 
-    second = await runEtcdOps('snapshot', ...repository, '--endpoints', etcd.endpoint);
-    status = await runEtcdOps('status', ...repository, '-o', 'json');
+    second = await runCli(['snapshot', ...repository, '--endpoints', etcd.endpoint]);
+    status = await runCli(['status', ...repository, '-o', 'json']);
     daemon.child.kill('SIGTERM');
     ended = await daemon.result;
     await etcd.kill();
@@ -64,13 +64,13 @@ describe('a cluster backed up by the daemon', skipFor(reason), () => {
   });
 
   async function listed(): Promise<{ fulls: number; to: number }> {
-    const { stdout } = await runEtcdOps('list', ...repository, '-o', 'json');
+    const { stdout } = await runCli(['list', ...repository, '-o', 'json']);
     const list = JSON.parse(stdout || '{}') as { restorable?: { to: number }[]; timelines?: { fulls: unknown[] }[] };
     return { fulls: list.timelines?.[0]?.fulls.length ?? 0, to: list.restorable?.at(-1)?.to ?? 0 };
   }
 
-  async function restoreTo(name: string, ...args: string[]): Promise<CommandResult> {
-    return await runEtcdOps('restore', ...repository, '--data-dir', scratch.file(name), ...args);
+  async function restoreTo(name: string, ...args: string[]): Promise<CliResult> {
+    return await runCli(['restore', ...repository, '--data-dir', scratch.file(name), ...args]);
   }
 
   test('SIGTERM ends the daemon with exit code 0', () => {
@@ -166,13 +166,13 @@ describe('a cluster backed up by the daemon', skipFor(reason), () => {
   test('a directory with data is never changed', async () => {
     await using occupied = tempDir();
     writeFileSync(occupied.file('precious'), 'data');
-    const result = await runEtcdOps('restore', ...repository, '--data-dir', occupied.path);
+    const result = await runCli(['restore', ...repository, '--data-dir', occupied.path]);
     expect(result.exitCode).toBe(7);
     expect(readFileSync(occupied.file('precious'), 'utf8')).toBe('data');
   });
 
   test('an empty repository has its own exit code', async () => {
-    const result = await runEtcdOps('list', '--bucket', scratch.file('backups'), '--cluster-name', 'nobody');
+    const result = await runCli(['list', '--bucket', scratch.file('backups'), '--cluster-name', 'nobody']);
     expect(result.exitCode).toBe(6);
     expect(result.stderr).toContain('NO_BACKUP');
   });

@@ -11,7 +11,7 @@ import {
   tempDir,
 } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { runEtcdOps, startEtcdOps } from '../fixture/run-etcd-ops.ts';
+import { runCli, startCli } from '../fixture/index.ts';
 
 const WAIT = { timeoutMs: 120_000 };
 const reason = missingServers();
@@ -73,7 +73,7 @@ test('two destinations, each with its own retention: an unavailable one delays n
   const fulls = async (store: ObjectStore): Promise<string[]> =>
     ((await readInventory(store, 'prod')).timelines[0]?.fulls ?? []).map(({ key }) => key);
 
-  await using daemon = startEtcdOps('up', '--config', file);
+  await using daemon = startCli(['up', '--config', file]);
   await etcd.etcdctl('put', 'key', 'first');
   for (const store of [stores.near, stores.far]) {
     await eventually(async () => (await reach(store)) === 2, WAIT).catch((cause: unknown) => {
@@ -88,7 +88,7 @@ test('two destinations, each with its own retention: an unavailable one delays n
   const before = new Set(await fulls(stores.first));
   await eventually(async () => (await fulls(stores.near)).every((key) => !before.has(key)), WAIT);
   const status = async (): Promise<Told> => {
-    const { stdout } = await runEtcdOps('status', '--nats', nats.url, '-o', 'json');
+    const { stdout } = await runCli(['status', '--nats', nats.url, '-o', 'json']);
     return JSON.parse(stdout || '{"clusters":[]}') as Told;
   };
   await eventually(
@@ -99,7 +99,7 @@ test('two destinations, each with its own retention: an unavailable one delays n
   expect(undescribedPaths('status', told)).toEqual([]);
   expect(told.clusters[0]!.destinations).toMatchObject([{ name: 'near', last: { ok: true } }, { name: 'far' }]);
   expect(told.clusters[0]!.failures.map(({ of }) => of)).toEqual(['copy far']);
-  const table = await runEtcdOps('status', '--nats', nats.url, '--cluster-name', 'prod');
+  const table = await runCli(['status', '--nats', nats.url, '--cluster-name', 'prod']);
   expect(table.stdout).not.toContain('default.bak');
   expect(table.stdout).toMatch(/destination near +copy done .*Local /);
   const missed = await fulls(stores.first);
@@ -128,19 +128,19 @@ test('two destinations, each with its own retention: an unavailable one delays n
     ['near', stores.near],
     ['far', stores.far],
   ] as const) {
-    const listed = await runEtcdOps('list', ...named, name, '-o', 'json');
+    const listed = await runCli(['list', ...named, name, '-o', 'json']);
     expect(listed.exitCode, listed.stderr).toBe(0);
     const { timelines } = JSON.parse(listed.stdout) as { timelines: { fulls: { key: string }[] }[] };
     expect(timelines[0]!.fulls.map(({ key }) => key)).toEqual(await fulls(store));
   }
-  expect((await runEtcdOps('list', ...named, 'moon')).stderr).toContain('it has near, far');
+  expect((await runCli(['list', ...named, 'moon'])).stderr).toContain('it has near, far');
   const hashes: string[] = [];
   for (const [name, place] of Object.entries(places)) {
     const data = scratch.file(`restored-${name}`);
     const args = ['--cluster-name', 'prod', '--revision', '3', '--data-dir', data];
-    const restored = await runEtcdOps('restore', ...place, ...args);
+    const restored = await runCli(['restore', ...place, ...args]);
     expect(restored.exitCode, restored.stderr).toBe(0);
-    const hashed = await runEtcdOps('hash', `${data}/member/snap/db`, '-o', 'json');
+    const hashed = await runCli(['hash', `${data}/member/snap/db`, '-o', 'json']);
     expect(hashed.exitCode, hashed.stderr).toBe(0);
     const { path: _, ...hash } = JSON.parse(hashed.stdout) as { path: string; hash: number; revision: number };
     expect(hash).toMatchObject({ hash: expect.any(Number) as number, revision: 3 });

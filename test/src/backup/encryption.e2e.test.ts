@@ -1,11 +1,11 @@
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { undescribedPaths } from '@etcd-ops/docs';
 import { BoltFile, hashKV, LocalStore, readInventory, type FullEntry } from '@etcd-ops/core';
+import { undescribedPaths } from '@etcd-ops/docs';
 import { skipFor, findBinary, missingBinary, startEtcd, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { expectFailure, runCli, type CliResult } from '../failures/run-cli.ts';
+import { expectFailure, runCli, type CliResult } from '../fixture/index.ts';
 
 /** Keys used only by these tests. */
 const KEYS = {

@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'n
 import { join } from 'node:path';
 import { eventually, freePorts, missingServers, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { runEtcdOps, startEtcdOps, type CommandResult } from '../fixture/run-etcd-ops.ts';
+import { runCli, startCli, type CliResult } from '../fixture/index.ts';
 
 /** Made with `age-keygen` for this test only. */
 const RECIPIENT = 'age1dkz87g2keu3rt4lnx2aga9yjsh7dj7vzqyzczvu074a790d49d5se3pvla';
@@ -24,8 +24,8 @@ test('the files of two control-plane hosts are backed up with the cluster, and r
   mkdirSync(pki, { recursive: true });
   writeFileSync(join(pki, 'ca.key'), SECRET, { mode: 0o600 });
   writeFileSync(scratch.file('files.key'), IDENTITY);
-  const ok = async (...args: string[]): Promise<CommandResult> => {
-    const result = await runEtcdOps(...args, ...where);
+  const ok = async (...args: string[]): Promise<CliResult> => {
+    const result = await runCli([...args, ...where]);
     expect(result.exitCode, result.stderr).toBe(0);
     expect(result.stdout + result.stderr).not.toContain(SECRET);
     return result;
@@ -36,7 +36,7 @@ test('the files of two control-plane hosts are backed up with the cluster, and r
   expect(JSON.parse(stdout)).toMatchObject({ full: { hostFiles: { host: 'cp2', count: 1 } } });
   {
     // It adds its files to a full that another host took.
-    await using daemon = startEtcdOps(...snapshot, ...where, '--files-host', 'cp1');
+    await using daemon = startCli([...snapshot, ...where, '--files-host', 'cp1']);
     await eventually(() => daemon.errors().includes('Stored the files of this host'), { timeoutMs: 120_000 });
     expect(daemon.errors()).not.toContain(SECRET);
   }
@@ -52,8 +52,8 @@ test('the files of two control-plane hosts are backed up with the cluster, and r
 
   const restore = ['restore', '--files-to', scratch.file('restored')];
   const key = ['--identity-file', scratch.file('files.key')];
-  expect((await runEtcdOps(...restore, ...where, '--files-host', 'cp2')).exitCode).toBe(13);
-  expect((await runEtcdOps(...restore, ...where, ...key, '--files-host', 'cp3')).stderr).toContain('only of cp1, cp2');
+  expect((await runCli([...restore, ...where, '--files-host', 'cp2'])).exitCode).toBe(13);
+  expect((await runCli([...restore, ...where, ...key, '--files-host', 'cp3'])).stderr).toContain('only of cp1, cp2');
   expect((await ok(...restore, ...key, '--files-host', 'cp2', '--plan')).stdout).toMatch(/0600 .*ca\.key/);
   await ok(...restore, ...key, '--files-host', 'cp2');
   const restored = scratch.file('restored', pki, 'ca.key');
@@ -71,19 +71,19 @@ test('a file that cannot be backed up raises an alert, and etcd is backed up all
   const where = ['--bucket', scratch.file('bak'), '--cluster-name', 'prod', '--state-dir', scratch.file('state')];
   const files = ['--with-files', scratch.file('kubernetes'), '--files-recipients', RECIPIENT];
   const snapshot = ['snapshot', '--endpoints', etcd.endpoint, ...where, ...files];
-  const once = await runEtcdOps(...snapshot, '--once', '-o', 'json');
+  const once = await runCli([...snapshot, '--once', '-o', 'json']);
   expect(once.exitCode).toBe(12);
   expect(once.stdout).toContain('"revision": 1');
   expect(once.stderr).toContain('--files-exclude');
-  expect((await runEtcdOps(...snapshot, '--once', '--files-exclude', '*.log')).exitCode).toBe(0);
+  expect((await runCli([...snapshot, '--once', '--files-exclude', '*.log'])).exitCode).toBe(0);
 
   const [port] = await freePorts(1);
-  await using daemon = startEtcdOps(...snapshot, '--http', `127.0.0.1:${port}`, '--delta-snapshot-period', '1s');
+  await using daemon = startCli([...snapshot, '--http', `127.0.0.1:${port}`, '--delta-snapshot-period', '1s']);
   await etcd.etcdctl('put', 'key', 'value');
-  await eventually(async () => /restorable +revisions 1 to 2/.test((await runEtcdOps('status', ...where)).stdout), {
+  await eventually(async () => /restorable +revisions 1 to 2/.test((await runCli(['status', ...where])).stdout), {
     timeoutMs: 120_000,
   });
-  expect((await runEtcdOps('status', ...where)).stdout).toMatch(/ERROR +host files.*audit\.log/);
+  expect((await runCli(['status', ...where])).stdout).toMatch(/ERROR +host files.*audit\.log/);
   expect(await (await fetch(`http://127.0.0.1:${port}/metrics`)).text()).toContain(
     'etcdops_host_files_failing{cluster="prod"} 1',
   );

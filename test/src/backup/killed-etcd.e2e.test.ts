@@ -2,7 +2,7 @@ import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { distinctEtcdVersions, missingServers, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { runEtcdOps } from '../fixture/run-etcd-ops.ts';
+import { runCli } from '../fixture/index.ts';
 
 const reason = missingServers();
 
@@ -35,13 +35,13 @@ test.each(reason === undefined ? distinctEtcdVersions() : [])(
         '--from-version',
         version,
       ];
-      const report = await runEtcdOps(...fromFile, '--name', 'm1', '--initial-cluster', 'm1=http://127.0.0.1:2380');
+      const report = await runCli([...fromFile, '--name', 'm1', '--initial-cluster', 'm1=http://127.0.0.1:2380']);
       expect(report.exitCode, report.stderr).toBe(0);
       expect(JSON.parse(report.stdout)).toMatchObject({ revision: 4, rowsAppended: 3 });
       await using again = await startEtcd({ version, dataDir: restored });
       expect(await again.etcdctl('get', 'key', '--print-value-only')).toBe('last\n');
 
-      const ensured = await runEtcdOps(
+      const ensured = await runCli([
         'ensure',
         '--check',
         '--data-dir',
@@ -50,12 +50,12 @@ test.each(reason === undefined ? distinctEtcdVersions() : [])(
         scratch.path,
         '-o',
         'json',
-      );
+      ]);
       expect(JSON.parse(ensured.stdout)).toMatchObject({ action: 'left', found: { revision: 4, databaseRevision: 1 } });
 
       const copied = scratch.file('db');
       copyFileSync(database, copied);
-      const alone = await runEtcdOps('restore', '--from-file', copied, '--skip-hash-check', '--plan', '-o', 'json');
+      const alone = await runCli(['restore', '--from-file', copied, '--skip-hash-check', '--plan', '-o', 'json']);
       expect(JSON.parse(alone.stdout)).toMatchObject({
         revision: 1,
         warnings: expect.arrayContaining([

@@ -1,7 +1,6 @@
 import { createAuthority, eventually, missingOpenssl, missingServers, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { CHINESE, expectChineseFailure, expectFailure, runCli } from '../failures/run-cli.ts';
-import { startEtcdOps } from '../fixture/run-etcd-ops.ts';
+import { CHINESE, expectChineseFailure, expectFailure, runCli, startCli } from '../fixture/index.ts';
 
 /** `bin/etcd-ops` may bundle the sources first. */
 const START_MS_MAX = 180_000;
@@ -25,7 +24,7 @@ test('with one of three members left, and a running daemon, the last state is ba
   const common = ['--bucket', dir.file('bak'), '--cluster-name', 'prod'];
   const certificate = ['--cacert', root.caFile, '--cert', root.certFile, '--key', root.keyFile];
   const all = ['--endpoints', etcd.endpoints.join(',')];
-  await using daemon = startEtcdOps('snapshot', ...common, ...certificate, ...all, '--http', '127.0.0.1:0');
+  await using daemon = startCli(['snapshot', ...common, ...certificate, ...all, '--http', '127.0.0.1:0']);
   await eventually(() => daemon.errors().includes('A full snapshot was stored'), { timeoutMs: START_MS_MAX });
   await Promise.all(etcd.members.slice(0, 2).map((member) => member.kill()));
 

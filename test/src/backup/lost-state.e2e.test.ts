@@ -1,8 +1,7 @@
 import { rename, rm } from 'node:fs/promises';
 import { eventually, missingServers, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { runCli } from '../failures/run-cli.ts';
-import { startEtcdOps } from '../fixture/run-etcd-ops.ts';
+import { runCli, startCli } from '../fixture/index.ts';
 
 /** `bin/etcd-ops` may bundle the sources first. */
 const START_MS_MAX = 180_000;
@@ -14,10 +13,10 @@ test('a daemon whose state directory was removed continues from its backups, and
   await using etcd = await startEtcd();
   const common = ['--bucket', dir.file('bak'), '--cluster-name', 'prod'];
   const stateDir = dir.file('state');
-  await using daemon = startEtcdOps(
+  await using daemon = startCli([
     ...['snapshot', ...common, '--endpoints', etcd.endpoint, '--http', '127.0.0.1:0'],
     ...['--state-dir', stateDir, '--delta-snapshot-period', '1s'],
-  );
+  ]);
   const restorableTo = async (): Promise<number> => {
     const { stdout } = await runCli(['list', ...common, '--output', 'json']);
     const { restorable } = JSON.parse(stdout) as { restorable: { timeline: number; to: number }[] };

@@ -9,7 +9,7 @@ import {
   tempDir,
 } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { runEtcdOps, startEtcdOps, type CommandResult, type RunningCommand } from '../fixture/run-etcd-ops.ts';
+import { runCli, startCli, type CliResult, type RunningCli } from '../fixture/index.ts';
 
 const reason =
   etcdVersions().length === 0
@@ -28,8 +28,8 @@ test('two clusters with one name: the second waits, takes over from a killed dae
   await using two = await startEtcd({ members: second });
   for (let index = 0; index < 8; index++) await one.etcdctl('put', `first${index}`, 'x');
   await two.etcdctl('put', 'second', 'x');
-  const daemon = (name: string, endpoint: string): RunningCommand =>
-    startEtcdOps(
+  const daemon = (name: string, endpoint: string): RunningCli =>
+    startCli([
       'snapshot',
       ...repository,
       '--endpoints',
@@ -38,12 +38,12 @@ test('two clusters with one name: the second waits, takes over from a killed dae
       scratch.file(name),
       '--http',
       '127.0.0.1:0',
-    );
-  const status = (name: string): Promise<CommandResult> =>
-    runEtcdOps('status', ...repository, '--state-dir', scratch.file(name));
+    ]);
+  const status = (name: string): Promise<CliResult> =>
+    runCli(['status', ...repository, '--state-dir', scratch.file(name)]);
   /** The timeline of each full. */
   const fulls = async (): Promise<number[]> => {
-    const { exitCode, stdout } = await runEtcdOps('list', ...repository, '-o', 'json');
+    const { exitCode, stdout } = await runCli(['list', ...repository, '-o', 'json']);
     if (exitCode !== 0) return [];
     const { timelines } = JSON.parse(stdout) as { timelines: { timeline: number; fulls: unknown[] }[] };
     return timelines.flatMap((found) => found.fulls.map(() => found.timeline));
@@ -60,7 +60,7 @@ test('two clusters with one name: the second waits, takes over from a killed dae
     return said.includes('is in use by another daemon') && said;
   });
   expect(waiting).toMatch(/capture +WAITING/);
-  const once = await runEtcdOps(
+  const once = await runCli([
     'snapshot',
     '--once',
     ...repository,
@@ -68,7 +68,7 @@ test('two clusters with one name: the second waits, takes over from a killed dae
     two.endpoint,
     '--state-dir',
     scratch.file('c'),
-  );
+  ]);
   expect(once.exitCode, once.stderr).toBe(9);
   expect(once.stderr).toContain('REPOSITORY_IN_USE');
   expect(await fulls()).toEqual([1]);
@@ -78,20 +78,20 @@ test('two clusters with one name: the second waits, takes over from a killed dae
   await a.result;
   await eventually(async () => (await fulls()).includes(2));
   const { stdout } = await eventually(async () => {
-    const found = await runEtcdOps('check', ...repository, '--no-etcd', '--no-probe');
+    const found = await runCli(['check', ...repository, '--no-etcd', '--no-probe']);
     return /sudden loss.*etcd-ops unpin/.test(found.stdout) && found;
   });
   expect(stdout).toContain('most keys are gone: 1 are left of 8');
-  const across = await runEtcdOps('diff', '5@1', 'latest', ...repository);
+  const across = await runCli(['diff', '5@1', 'latest', ...repository]);
   expect(across.stdout).toMatch(/created.*first7 +\(only in timeline 1\)/);
   expect(across.stderr).toContain('--timeline 1 compares within that timeline alone.');
-  expect((await runEtcdOps('diff', '2', 'latest', '--timeline', '1', ...repository)).stdout).toMatch(/created.*first7/);
+  expect((await runCli(['diff', '2', 'latest', '--timeline', '1', ...repository])).stdout).toMatch(/created.*first7/);
 
   const membersOf = (plan: typeof first): string[] => [
     ...['--name', 'm1', '--initial-cluster', initialClusterOf(plan), '--initial-cluster-token', one.token],
   ];
-  const ensure = (dir: string, plan: typeof first, ...flags: string[]): Promise<CommandResult> =>
-    runEtcdOps('ensure', ...repository, ...membersOf(plan), '--data-dir', scratch.file(dir), '--yes', ...flags);
+  const ensure = (dir: string, plan: typeof first, ...flags: string[]): Promise<CliResult> =>
+    runCli(['ensure', ...repository, ...membersOf(plan), '--data-dir', scratch.file(dir), '--yes', ...flags]);
   const refused = await ensure('lost', first);
   expect(refused.exitCode, refused.stderr).toBe(7);
   expect(refused.stderr).toContain('BACKUP_OF_OTHERS');

@@ -1,7 +1,6 @@
 import { eventually, missingServers, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { runCli } from '../failures/run-cli.ts';
-import { startEtcdOps } from '../fixture/run-etcd-ops.ts';
+import { runCli, startCli } from '../fixture/index.ts';
 
 /** `bin/etcd-ops` may bundle the sources first. */
 const START_MS_MAX = 180_000;
@@ -16,7 +15,7 @@ test('a single backup of the same cluster works beside its daemon, while changes
   const common = [...repository, '--endpoints', etcd.endpoint];
   const own = ['--state-dir', dir.file('daemon')];
   const slow = ['--delta-snapshot-period', '1h', '--http', '127.0.0.1:0'];
-  await using daemon = startEtcdOps('snapshot', ...common, ...own, ...slow);
+  await using daemon = startCli(['snapshot', ...common, ...own, ...slow]);
   await eventually(() => daemon.errors().includes('A full snapshot was stored'), { timeoutMs: START_MS_MAX });
   for (const flags of [
     ['--state-dir', dir.file('other')],

@@ -11,7 +11,7 @@ import {
   tempDir,
 } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { runEtcdOps, startEtcdOps } from '../fixture/run-etcd-ops.ts';
+import { runCli, startCli } from '../fixture/index.ts';
 
 const version = etcdVersions().at(-1);
 const reason =
@@ -35,17 +35,17 @@ test('up backs up the clusters in its file, and follows its changes; an invalid 
     writeFileSync(file, `stateDir: state\n${settings}${defaults}clusters:\n${clusters}\n`);
   };
   const isStored = async (name: string): Promise<boolean> => {
-    const { stdout } = await runEtcdOps('list', '--bucket', bucket, '--cluster-name', name, '-o', 'json');
+    const { stdout } = await runCli(['list', '--bucket', bucket, '--cluster-name', name, '-o', 'json']);
     return stdout.includes('"createdAt"');
   };
 
   write(['one'], ', sedule: x');
-  const wrong = await runEtcdOps('up', '--config', file, '--check');
+  const wrong = await runCli(['up', '--config', file, '--check']);
   expect(wrong.exitCode).toBe(2);
   expect(wrong.stderr).toContain("clusters.yaml, line 4: the cluster one: there is no setting 'snapshots.sedule'");
 
   write(['one']);
-  await using daemon = startEtcdOps('up', '--config', file);
+  await using daemon = startCli(['up', '--config', file]);
   await eventually(() => isStored('one'));
 
   // The daemon detects the change of the file.
@@ -68,7 +68,7 @@ test('up backs up the clusters in its file, and follows its changes; an invalid 
   await etcd.etcdctl('put', 'the-last', 'of-all');
   daemon.child.kill('SIGTERM');
   expect((await daemon.result).exitCode, daemon.errors()).toBe(0);
-  const { stdout } = await runEtcdOps('info', '--bucket', bucket, '--cluster-name', 'three', '-o', 'json');
+  const { stdout } = await runCli(['info', '--bucket', bucket, '--cluster-name', 'three', '-o', 'json']);
   expect(JSON.parse(stdout)).toMatchObject({ kind: 'repository', headRevision: 3 });
 });
 
@@ -82,14 +82,14 @@ test('snapshot --once works with a given NATS, asks a running daemon, and accept
   const endpoints = ['--endpoints', etcd.endpoints.join(','), '--log-level', 'warn', '-o', 'json'];
   const once = ['snapshot', '--once', ...repository, ...endpoints];
 
-  const given = await runEtcdOps(...once, '--nats', nats.url);
+  const given = await runCli([...once, '--nats', nats.url]);
   expect(given.exitCode, given.stderr).toBe(0);
   expect(JSON.parse(given.stdout)).toMatchObject({ cluster: 'prod', full: { revision: 2, timeline: 1 } });
 
   {
-    await using daemon = startEtcdOps('snapshot', ...repository, ...endpoints);
-    await eventually(async () => (await runEtcdOps('status', ...repository)).exitCode === 0);
-    const asked = await runEtcdOps(...once);
+    await using daemon = startCli(['snapshot', ...repository, ...endpoints]);
+    await eventually(async () => (await runCli(['status', ...repository])).exitCode === 0);
+    const asked = await runCli(once);
     expect(asked.exitCode, asked.stderr).toBe(0);
     daemon.child.kill('SIGTERM');
     expect((await daemon.result).exitCode, daemon.errors()).toBe(0);
@@ -97,12 +97,12 @@ test('snapshot --once works with a given NATS, asks a running daemon, and accept
 
   await Promise.all(etcd.members.slice(1).map((member) => member.kill()));
   const timeouts = ['--etcd-connection-timeout', '3s'];
-  const refused = await runEtcdOps(...once, ...timeouts);
+  const refused = await runCli([...once, ...timeouts]);
   expect(refused.exitCode, refused.stderr).toBe(8);
-  const stale = await runEtcdOps(...once, ...timeouts, '--allow-stale');
+  const stale = await runCli([...once, ...timeouts, '--allow-stale']);
   expect(stale.exitCode, stale.stderr).toBe(0);
   expect(stale.stderr).toContain('STALE');
   const { full } = JSON.parse(stale.stdout) as { full: { key: string } };
-  const { stdout } = await runEtcdOps('info', ...repository, full.key, '-o', 'json');
+  const { stdout } = await runCli(['info', ...repository, full.key, '-o', 'json']);
   expect(JSON.parse(stdout)).toMatchObject({ kind: 'full', revision: 2, stale: true });
 });

@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 import { undescribedPaths } from '@etcd-ops/docs';
 import { etcdVersions, eventually, findBinary, missingBinary, tempDir } from '@etcd-ops/test-kit';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { runEtcdOps, startEtcdOps } from '../fixture/run-etcd-ops.ts';
+import { runCli, startCli } from '../fixture/index.ts';
 
 const run = promisify(execFile);
 
@@ -26,7 +26,7 @@ test.for(versions.length === 0 ? [missingBinary('etcd')] : [])('the tests of eac
 
 test.each(oldest)('the demo on etcd %s restores the exact state of the running cluster', async (version) => {
   if (findBinary('nats-server') === undefined) return expect.fail(missingBinary('nats-server'));
-  const { exitCode, stdout, stderr } = await runEtcdOps('demo', '--etcd-version', version, '-o', 'json', '--seed', '7');
+  const { exitCode, stdout, stderr } = await runCli(['demo', '--etcd-version', version, '-o', 'json', '--seed', '7']);
   expect(exitCode, stderr).toBe(0);
   const report = JSON.parse(stdout) as Report;
   expect(undescribedPaths('demo', report)).toEqual([]);
@@ -46,16 +46,16 @@ test.each(oldest)('the demo on etcd %s restores the exact state of the running c
 });
 
 test('a missing etcd version is named, together with the available ones', async () => {
-  const { exitCode, stderr } = await runEtcdOps('demo', '--etcd-version', '9.9');
+  const { exitCode, stderr } = await runCli(['demo', '--etcd-version', '9.9']);
   expect(exitCode).toBe(12);
   expect(stderr).toContain('no etcd 9.9');
 });
 
 test('Ctrl-C leaves no directory and no process', async () => {
   const demoDirectories = ownDemoDirectories();
-  await using demo = startEtcdOps('demo');
+  await using demo = startCli(['demo']);
   await new Promise<void>((resolve) => {
-    demo.child.stdout!.on('data', (text: string) => {
+    demo.child.stdout.on('data', (text: string) => {
       if (text.includes('six services')) resolve();
     });
   });
@@ -69,9 +69,9 @@ test('Ctrl-C leaves no directory and no process', async () => {
 test('--keep suggests commands that work in any directory; Ctrl-C is then a normal end that leaves nothing', async (context) => {
   if (versions.length === 0) context.skip(missingBinary('etcd'));
   const demoDirectories = ownDemoDirectories();
-  await using demo = startEtcdOps('demo', '--keep');
+  await using demo = startCli(['demo', '--keep']);
   let said = '';
-  demo.child.stdout!.on('data', (text: string) => (said += text));
+  demo.child.stdout.on('data', (text: string) => (said += text));
   await eventually(() => said.includes('tail -f') || demo.child.exitCode !== null, { timeoutMs: 300_000 });
   expect(said).toMatch(/^all of it +EQUAL, /m);
   expect(said.match(/^ +equal: .*, takes writes, /gm)).toHaveLength(2);

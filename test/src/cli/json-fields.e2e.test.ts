@@ -1,8 +1,8 @@
 import { join } from 'node:path';
-import { skipFor, missingServers, startEtcd, tempDir, type TempDir, type TestEtcd } from '@etcd-ops/test-kit';
 import { undescribedPaths } from '@etcd-ops/docs';
+import { skipFor, missingServers, startEtcd, tempDir, type TempDir, type TestEtcd } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { runCli } from '../failures/run-cli.ts';
+import { runCli } from '../fixture/index.ts';
 import { recordSnapshots, storeChain } from '../restore/recorded-repository.ts';
 
 const reason = missingServers();

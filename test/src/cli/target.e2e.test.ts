@@ -2,7 +2,6 @@ import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { COMMANDS, runProgram } from '@etcd-ops/cli';
 import {
   skipFor,
-  eventually,
   freePorts,
   missingServers,
   startEtcd,
@@ -11,17 +10,25 @@ import {
   type TempDir,
   type TestEtcd,
 } from '@etcd-ops/test-kit';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { runCli, type CliOptions, type CliResult } from '../failures/run-cli.ts';
+import { describe, expect, test } from 'vitest';
+import {
+  beforeSuite,
+  runCli,
+  runCliOk,
+  startCli,
+  startDaemon,
+  type CliOptions,
+  type CliResult,
+  type Daemon,
+  type RunningCli,
+} from '../fixture/index.ts';
 
 const PASSWORD = 'Marked-7f3a';
-const WAIT = { timeoutMs: 120_000 };
 
 describe('beside a daemon of a cluster with users', skipFor(missingServers()), () => {
   let scratch: TempDir;
   let etcd: TestEtcd;
-  let daemon: Promise<CliResult>;
-  let pid: number;
+  let daemon: Daemon;
   let repository: string[];
 
   /** In an empty folder, as the user of the daemon. */
@@ -35,26 +42,18 @@ describe('beside a daemon of a cluster with users', skipFor(missingServers()), (
   const alone = (env: Record<string, string> = {}): CliOptions => ({ env: { XDG_STATE_HOME: '/dev/null', ...env } });
   const etcdctl = (...args: string[]): Promise<unknown> => etcd.etcdctl('--user', `root:${PASSWORD}`, ...args);
 
-  beforeAll(async () => {
-    scratch = tempDir();
+  beforeSuite(async (owned) => {
+    scratch = owned.use(tempDir());
     mkdirSync(scratch.file('empty'));
-    etcd = await startEtcd();
+    etcd = owned.use(await startEtcd());
     await etcd.etcdctl('user', 'add', `root:${PASSWORD}`);
     await etcd.etcdctl('auth', 'enable');
     await etcdctl('put', '/a', 'one');
     repository = ['--bucket', scratch.file('bak'), '--cluster-name', 'prod'];
     const reach = ['--endpoints', etcd.endpoint, '--user', `root:${PASSWORD}`];
-    daemon = run(['snapshot', ...repository, ...reach, '--delta-snapshot-period', '300ms'], {
-      onStarted: (started) => (pid = started),
-      timeoutMs: 600_000,
-    });
-    await eventually(async () => (await run(['get', '/a', ...repository])).exitCode === 0, WAIT);
-  });
-  afterAll(async () => {
-    process.kill(pid, 'SIGTERM');
-    await daemon;
-    await etcd[Symbol.asyncDispose]();
-    await scratch.remove();
+    const stateDir = scratch.file('bak', '.etcd-ops', 'prod');
+    const env = { XDG_STATE_HOME: scratch.file('state') };
+    daemon = owned.use(await startDaemon([...repository, ...reach], { stateDir, cwd: scratch.file('empty'), env }));
   });
 
   test("in a container of a fleet, NATS is asked and not the image's state directory", async () => {
@@ -100,7 +99,7 @@ describe('beside a daemon of a cluster with users', skipFor(missingServers()), (
   test('undelete names its target first, and writes as the user that is typed', async () => {
     await etcdctl('put', '/b', 'two');
     await etcdctl('del', '/b');
-    await eventually(async () => (await run(['history', '/b', ...repository])).stdout.includes('delete'), WAIT);
+    await daemon.tasks.store(4);
     const { exitCode, stderr } = await run(['undelete', '/b', '--user', `root:${PASSWORD}`, '--yes']);
     expect(exitCode, stderr).toBe(0);
     expect(stderr.split('\n')[1]).toBe(`etcd-ops: Target: etcd at ${etcd.endpoint}`);
@@ -132,10 +131,13 @@ describe('beside a daemon of a cluster with users', skipFor(missingServers()), (
         if ('toEndpoints' in flags) args.push('--to-endpoints', etcd.endpoint, '--to-etcd-username', user);
         if (name === 'snapshot') args.push('--bucket', scratch.file('once'));
         else if ('bucket' in flags) args.push(...repository);
-        let child: number;
-        const stop = (text: string): void =>
-          void (name === 'ui' && /\n +http:/.test(text) && process.kill(child, 'SIGKILL'));
-        const { stdout, stderr } = await run(args, { ...alone(), onStarted: (one) => (child = one), onStdout: stop });
+        const onStarted = (command: RunningCli): void => {
+          command.child.stdout.on(
+            'data',
+            () => name === 'ui' && /\n +http:/.test(command.output()) && command.child.kill('SIGKILL'),
+          );
+        };
+        const { stdout, stderr } = await run(args, { ...alone(), onStarted });
         expect(stderr).not.toMatch(/There is no flag|cannot be read/);
         expect(stdout + stderr).not.toContain(PASSWORD);
       }
@@ -148,26 +150,16 @@ test('status finds a daemon that was given a NATS', skipFor(missingServers()), a
   await using etcd = await startEtcd();
   await using nats = await startNats();
   const options = { cwd: scratch.path, env: { XDG_STATE_HOME: scratch.file('state') } };
-  const started = Promise.withResolvers<number>();
+
   const args = ['snapshot', '--bucket', scratch.file('bak'), '--endpoints', etcd.endpoint, '--nats', nats.url];
-  const daemon = runCli(args, { ...options, onStarted: started.resolve, timeoutMs: 600_000 });
-  try {
-    await eventually(async () => {
-      const { exitCode, stderr } = await runCli(['status'], options);
-      expect(exitCode, stderr).toBe(0);
-    }, WAIT);
-    const second = ['--cluster-name', 'second', '--bucket', scratch.file('bak'), '--endpoints', etcd.endpoint];
-    const added = await runCli(['cluster', 'add', '--nats', nats.url, ...second], options);
-    expect(added.exitCode, added.stderr).toBe(0);
-    await eventually(async () => {
-      const { exitCode, stdout, stderr } = await runCli(['status'], options);
-      expect(exitCode, stderr).toBe(0);
-      expect(stdout).toMatch(/^second\b/m);
-    }, WAIT);
-  } finally {
-    process.kill(await started.promise, 'SIGTERM');
-    await daemon;
-  }
+  await using daemon = startCli(args, options);
+  await daemon.printed('full-stored');
+  await runCliOk(['status'], options);
+  const second = ['--cluster-name', 'second', '--bucket', scratch.file('bak'), '--endpoints', etcd.endpoint];
+  const added = await runCli(['cluster', 'add', '--nats', nats.url, ...second], options);
+  expect(added.exitCode, added.stderr).toBe(0);
+  await daemon.printed(/"cluster":"second".*full-stored|full-stored.*"cluster":"second"/);
+  expect((await runCliOk(['status'], options)).stdout).toMatch(/^second\b/m);
 });
 
 test.each(COMMANDS)('etcd-ops $name shows no password of a call that it refuses', async ({ name }) => {

@@ -26,7 +26,7 @@ import {
   findBinary,
 } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startEtcdOps } from '../fixture/run-etcd-ops.ts';
+import { startCli } from '../fixture/index.ts';
 import { offeredRepair, runCopied } from './offered-commands.ts';
 import { startWithUi, type RunningUi } from './start-ui.ts';
 
@@ -131,13 +131,13 @@ describe('the console of a daemon', skipFor(missingServers() ?? missingOpenssl()
     const adding = promisify(execFile)(COMMAND, ['ui-user', 'add', 'ada', '--role', 'admin'], { cwd: scratch.path });
     adding.child.stdin?.end('correct horse battery\n');
     await adding;
-    await using _ui = startEtcdOps(
+    await using _ui = startCli([
       'ui',
       '--state-dir',
       scratch.file('state'),
       '--access-file',
       scratch.file('access.yaml'),
-    );
+    ]);
     const api = `http://127.0.0.1:${port}/api/v1`;
     await eventually(() => fetch(`${api}/session`), WAIT);
     const body = JSON.stringify({ user: 'ada', password: 'correct horse battery' });

@@ -3,7 +3,7 @@ import type { Timeline, TreePage } from '@etcd-ops/http-api';
 import { skipFor, missingServers, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startEtcdOps } from '../fixture/run-etcd-ops.ts';
+import { startCli } from '../fixture/index.ts';
 import {
   arrowTo,
   builtPages,
@@ -47,10 +47,10 @@ describe('the console in a browser', skipFor(reason), () => {
     await openConsole(browser, { address, gateway }, options);
 
   test('`etcd-ops ui` prints a link that works once, and serves the built pages', async () => {
-    await using command = startEtcdOps('ui', '--bucket', shop.bucket, '--cluster-name', shop.cluster);
+    await using command = startCli(['ui', '--bucket', shop.bucket, '--cluster-name', shop.cluster]);
     const link = await new Promise<string>((resolve, reject) => {
       let printed = '';
-      command.child.stdout!.on('data', (text: string) => {
+      command.child.stdout.on('data', (text: string) => {
         const found = /http:\S+/.exec((printed += text))?.[0];
         if (found !== undefined) resolve(found);
       });

@@ -14,7 +14,7 @@ import {
 } from '@etcd-ops/test-kit';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startEtcdOps, type RunningCommand } from '../fixture/run-etcd-ops.ts';
+import { startCli, type RunningCli } from '../fixture/index.ts';
 import { newPage } from './check-pages.ts';
 import { missingBrowser, openBrowser } from './open-browser.ts';
 
@@ -33,7 +33,7 @@ describe('signing in at a real Dex, through a proxy that removes a path', skipFo
   let browser: Browser;
   let url = '';
   let secretFile = '';
-  let startConsole: () => Promise<RunningCommand>;
+  let startConsole: () => Promise<RunningCli>;
 
   beforeAll(async () => {
     const scratch = opened.use(tempDir());
@@ -75,7 +75,7 @@ describe('signing in at a real Dex, through a proxy that removes a path', skipFo
     const access = { listen: `127.0.0.1:${port}`, url, proxies: ['127.0.0.1'], oidc };
     writeFileSync(scratch.file('access.yaml'), JSON.stringify(access));
     startConsole = async () => {
-      const ui = startEtcdOps('ui', '--endpoints', etcd.endpoint, '--access-file', scratch.file('access.yaml'));
+      const ui = startCli(['ui', '--endpoints', etcd.endpoint, '--access-file', scratch.file('access.yaml')]);
       opened.use(ui);
       await eventually(async () => (await fetch(`${url}/api/v1/session`)).ok, WAIT);
       return ui;

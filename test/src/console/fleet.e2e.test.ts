@@ -13,7 +13,7 @@ import {
 } from '@etcd-ops/test-kit';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startEtcdOps } from '../fixture/run-etcd-ops.ts';
+import { startCli, type RunningCli } from '../fixture/index.ts';
 import { arrowTo, checkPage, pressByKeyboard, tabTo, imageForManual } from './check-pages.ts';
 import { missingBrowser, openBrowser } from './open-browser.ts';
 import { startUi, type RunningUi } from './start-ui.ts';
@@ -27,7 +27,7 @@ describe('the console beside a daemon', skipFor(reason), () => {
   /** An etcd that closes every connection. */
   const broken = createServer((socket) => socket.destroy());
   let browser: Browser;
-  let daemon: ReturnType<typeof startEtcdOps>;
+  let daemon: RunningCli;
   let ui: RunningUi;
 
   beforeAll(async () => {
@@ -53,7 +53,7 @@ describe('the console beside a daemon', skipFor(reason), () => {
         clusters,
       }),
     );
-    daemon = startEtcdOps('up', '--config', config, '--restore-root', scratch.file('restored'));
+    daemon = startCli(['up', '--config', config, '--restore-root', scratch.file('restored')]);
     await eventually(() => existsSync(`${store.bucket}/.etcd-ops/up/nats.json`), WAIT);
     await eventually(() => daemon.errors().includes('A full snapshot was stored'), WAIT);
     ui = await startUi('--bucket', store.bucket);

@@ -16,9 +16,9 @@ import {
 } from '@etcd-ops/test-kit';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { runCli } from '../fixture/index.ts';
 import { findNatsCli } from '../fleet/nats-cli.ts';
 import { startService, type ServiceProcess } from '../fleet/run-services.ts';
-import { runEtcdOps } from '../fixture/run-etcd-ops.ts';
 import { holdingProxy, type HoldingProxy } from '../undelete/holding-proxy.ts';
 import { checkPage, newPage, pressByKeyboard, typeByKeyboard } from './check-pages.ts';
 import { offeredRepair, runCopied } from './offered-commands.ts';
@@ -35,7 +35,7 @@ const LIMITS = '{"requests":100}';
 const WHOLE = `${2 + KEYS / TRANSACTION_KEYS}@1`;
 
 async function succeed(...args: string[]): Promise<void> {
-  const { exitCode, stderr } = await runEtcdOps(...args);
+  const { exitCode, stderr } = await runCli(args);
   if (exitCode !== 0) throw new Error(stderr);
 }
 

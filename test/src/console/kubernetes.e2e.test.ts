@@ -3,9 +3,9 @@ import type { LiveState, LiveValue, Timeline } from '@etcd-ops/http-api';
 import { eventually, findBinary, missingBinary, QUIET_SCHEDULE, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import type { Browser, Page } from 'playwright-core';
 import { expect, test } from 'vitest';
+import { startCli } from '../fixture/index.ts';
 import { namespaceObjects, OVENS } from '../kubernetes/namespace-objects.ts';
 import { findApiServer, NO_API_SERVER, startKubernetes, type TestKubernetes } from '../kubernetes/start-kubernetes.ts';
-import { startEtcdOps } from '../fixture/run-etcd-ops.ts';
 import { checkPage, openInTree, pressByKeyboard, typeByKeyboard } from './check-pages.ts';
 import { runCopied } from './offered-commands.ts';
 import { missingBrowser, openBrowser } from './open-browser.ts';
@@ -35,7 +35,7 @@ test('a namespace of a live Kubernetes comes back by keyboard, and every page fi
   const clusters = [{ name: CLUSTER, endpoints: [etcd.endpoint], store, labels: { team: 'payments'.repeat(6) } }];
   const defaults = { snapshots: { schedule: QUIET_SCHEDULE }, proof: { schedule: QUIET_SCHEDULE } };
   writeFileSync(scratch.file('clusters.yaml'), JSON.stringify({ defaults, clusters }));
-  await using daemon = startEtcdOps('up', '--config', scratch.file('clusters.yaml'), '--restore-root', scratch.path);
+  await using daemon = startCli(['up', '--config', scratch.file('clusters.yaml'), '--restore-root', scratch.path]);
   await eventually(() => daemon.errors().includes('A full snapshot was stored'), WAIT);
   await using ui = await startUi('--bucket', store.bucket, '--allow-writes');
   const stored = async (): Promise<string> => {

@@ -1,10 +1,9 @@
-import { eventually } from '@etcd-ops/test-kit';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
-import { startEtcdOps, type RunningCommand } from '../fixture/run-etcd-ops.ts';
+import { startCli, type RunningCli } from '../fixture/index.ts';
 import { newPage } from './check-pages.ts';
 
 export interface RunningUi extends AsyncDisposable {
-  readonly command: RunningCommand;
+  readonly command: RunningCli;
   errors(): string;
   /** Sends a request to the HTTP API; with a body, a POST. */
   send: (path: string, body?: object) => Promise<Response>;
@@ -21,13 +20,8 @@ export async function startUi(...flags: readonly string[]): Promise<RunningUi> {
 /** Starts a command that prints the link of a console, and opens that. */
 export async function startWithUi(...flags: readonly string[]): Promise<RunningUi> {
   await using opened = new AsyncDisposableStack();
-  const ui = opened.use(startEtcdOps(...flags));
-  let printed = '';
-  ui.child.stdout!.on('data', (text: string) => (printed += text));
-  const linkOf = (): string | undefined => /http:\S+\?\S+/.exec(printed)?.[0];
-  await eventually(() => linkOf() !== undefined || ui.child.exitCode !== null, { timeoutMs: 120_000 });
-  const link = linkOf();
-  if (link === undefined) throw new Error(`etcd-ops ${flags.join(' ')} has ended: ${(await ui.result).stderr}`);
+  const ui = opened.use(startCli(flags));
+  const link = await ui.until(() => /http:\S+\?\S+/.exec(ui.output())?.[0] ?? false);
   const { origin } = new URL(link);
   const cookie = (await fetch(link, { redirect: 'manual' })).headers.get('set-cookie')!.split(';')[0]!;
   const send = async (path: string, body?: object): Promise<Response> =>

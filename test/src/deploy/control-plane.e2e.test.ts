@@ -18,7 +18,7 @@ import {
 } from '@etcd-ops/test-kit';
 import { test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { runCli } from '../failures/run-cli.ts';
+import { runCli } from '../fixture/index.ts';
 import {
   findApiServer,
   NO_API_SERVER,

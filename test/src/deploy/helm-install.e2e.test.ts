@@ -11,7 +11,7 @@ import {
   tempDir,
 } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { runCli } from '../failures/run-cli.ts';
+import { runCli } from '../fixture/index.ts';
 import { startKubernetes, type KubernetesObject, type TestKubernetes } from '../kubernetes/start-kubernetes.ts';
 import { clientsOf, DEPLOY, missingForChart, type Clients } from './helm-release.ts';
 import { PodRunner, type RunningPod } from './run-pods.ts';

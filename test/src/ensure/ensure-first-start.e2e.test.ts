@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { initialClusterOf, missingServers, planMembers, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { runEtcdOps } from '../fixture/run-etcd-ops.ts';
+import { runCli } from '../fixture/index.ts';
 
 test('a member that starts for the first time after the first backup is told the right flag, and gets its data from the others', async (context) => {
   const reason = missingServers();
@@ -15,16 +15,16 @@ test('a member that starts for the first time after the first backup is told the
   await using others = await startEtcd({ ...start, members: members.slice(0, 2) });
   await others.etcdctl('put', 'before', 'x');
   const repository = ['--bucket', scratch.file('backups'), '--cluster-name', 'prod'];
-  const once = await runEtcdOps('snapshot', '--once', '--endpoints', others.endpoint, ...repository);
+  const once = await runCli(['snapshot', '--once', '--endpoints', others.endpoint, ...repository]);
   expect(once.exitCode, once.stderr).toBe(0);
 
   const own = ['--name', last!.name, '--data-dir', last!.dataDir, '--initial-cluster', initialCluster];
   const ensure = ['ensure', ...repository, ...own, '--initial-cluster-token', 'one', '--allow-new', '-o', 'json'];
-  const refused = await runEtcdOps(...ensure);
+  const refused = await runCli(ensure);
   expect(refused.exitCode, refused.stderr).toBe(7);
   const [, told] = /starts for the first time, give (\S+) to ensure/.exec(refused.stderr) ?? [];
   expect(told, refused.stderr).toBe('--initial-cluster-state=existing');
-  const joins = await runEtcdOps(...ensure, told!);
+  const joins = await runCli([...ensure, told!]);
   expect(JSON.parse(joins.stdout)).toMatchObject({ action: 'joins' });
   expect(existsSync(last!.dataDir)).toBe(false);
   // Its own --initial-cluster-state is still `new`, like that of the others.

@@ -24,7 +24,7 @@ import {
   type TempDir,
 } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { runEtcdOps, type CommandResult } from '../fixture/run-etcd-ops.ts';
+import { runCli, type CliResult } from '../fixture/index.ts';
 
 const TOKEN = 'ensured';
 
@@ -40,7 +40,7 @@ describe.for(['3.4', '3.5'])('ensure before etcd %s', (release) => {
   let plan: EtcdMemberPlan;
   let flags: string[];
   let copies = 0;
-  let whileRunning: CommandResult;
+  let whileRunning: CliResult;
 
   /** Data left by SIGKILL of an etcd with 25 writes, 19 of which were backed up. */
   beforeAll(async () => {
@@ -56,7 +56,7 @@ describe.for(['3.4', '3.5'])('ensure before etcd %s', (release) => {
     await etcd.restart();
     for (let index = 0; index < 12; index++) await etcd.etcdctl('put', `key-${index}`, `second-${index}`);
     const once = ['snapshot', '--once', '--endpoints', etcd.endpoint, ...flags.slice(0, 4), '--log-level', 'warn'];
-    const saved = await runEtcdOps(...once);
+    const saved = await runCli(once);
     if (saved.exitCode !== 0) throw new Error(saved.stderr);
     for (let index = 0; index < 6; index++) await etcd.etcdctl('put', `later-${index}`, 'x');
     whileRunning = await ensure(plan.dataDir);
@@ -76,8 +76,8 @@ describe.for(['3.4', '3.5'])('ensure before etcd %s', (release) => {
     return copyData(plan.dataDir, scratch.file(`copy-${copies++}`));
   }
 
-  async function ensure(dataDir: string, ...more: string[]): Promise<CommandResult> {
-    return await runEtcdOps('ensure', '--data-dir', dataDir, ...flags, '-o', 'json', ...more);
+  async function ensure(dataDir: string, ...more: string[]): Promise<CliResult> {
+    return await runCli(['ensure', '--data-dir', dataDir, ...flags, '-o', 'json', ...more]);
   }
 
   async function bootsWith(dataDir: string, expected: Record<string, string | undefined>): Promise<void> {
@@ -232,7 +232,7 @@ describe.for(['3.4', '3.5'])('ensure before etcd %s', (release) => {
   test('a single member that diverged after a restore is not an old disk, however long its log has grown', async (context) => {
     if (reason !== undefined) return context.skip(reason);
     const dataDir = scratch.file('own-way');
-    const restored = await runEtcdOps('restore', '--data-dir', dataDir, ...flags, '--revision', '3');
+    const restored = await runCli(['restore', '--data-dir', dataDir, ...flags, '--revision', '3']);
     expect(restored.exitCode, restored.stderr).toBe(0);
     {
       await using etcd = await startEtcd({ version: version!, members: [{ ...plan, dataDir }], token: TOKEN });

@@ -17,10 +17,10 @@ import {
   expectChineseFailure,
   expectFailure,
   runCli,
+  startCli,
   type CliResult,
   type ExpectedFailure,
-} from './run-cli.ts';
-import { startEtcdOps } from '../fixture/run-etcd-ops.ts';
+} from '../fixture/index.ts';
 
 const reason = missingServers() ?? missingOpenssl();
 
@@ -205,7 +205,7 @@ describe('snapshot', skipFor(reason), () => {
   });
 
   test('a daemon whose etcd is not up yet reports that, waits, and ends on request', async () => {
-    await using daemon = startEtcdOps(
+    await using daemon = startCli([
       'snapshot',
       '--bucket',
       bucket(),
@@ -213,7 +213,7 @@ describe('snapshot', skipFor(reason), () => {
       'waiting',
       '--endpoints',
       '127.0.0.1:1',
-    );
+    ]);
     await eventually(() => daemon.errors().includes('Backing up'));
     expect(daemon.errors()).toContain('cannot be backed up yet');
     daemon.child.kill('SIGTERM');
@@ -236,7 +236,7 @@ describe('snapshot', skipFor(reason), () => {
   test('a killed daemon leaves nothing that blocks the next one', async () => {
     const place = ['--bucket', bucket(), '--cluster-name', 'killed'];
     {
-      await using daemon = startEtcdOps('snapshot', ...place, '--endpoints', plain.endpoint);
+      await using daemon = startCli(['snapshot', ...place, '--endpoints', plain.endpoint]);
       await eventually(() => daemon.errors().includes('Backing up'));
       const second = await runCli(['snapshot', ...place, '--endpoints', plain.endpoint, '--log-level', 'error']);
       expectFailure(second, { code: 'STATE_DIR_LOCKED', exitCode: 12, remedy: /--state-dir/ });
@@ -246,7 +246,7 @@ describe('snapshot', skipFor(reason), () => {
       return result.exitCode === 10 ? result : false;
     });
     expectFailure(status, { code: 'BUS_UNREACHABLE', exitCode: 10 });
-    await using again = startEtcdOps('snapshot', ...place, '--endpoints', plain.endpoint);
+    await using again = startCli(['snapshot', ...place, '--endpoints', plain.endpoint]);
     await eventually(() => again.errors().includes('Backing up'));
     again.child.kill('SIGTERM');
     expect((await again.result).exitCode, again.errors()).toBe(0);

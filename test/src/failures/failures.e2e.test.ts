@@ -23,11 +23,18 @@ import {
   type CliOptions,
   type CliResult,
   type ExpectedFailure,
-} from './run-cli.ts';
+} from '../fixture/index.ts';
 import { recordSnapshots, storeChain } from '../restore/recorded-repository.ts';
 
 const NOBODY = 65_534;
 const isRoot = process.getuid?.() === 0;
+/** Closes both outputs at once, as when a terminal disappears. */
+const CLOSED_OUTPUTS: CliOptions = {
+  onStarted: ({ child }) => {
+    child.stdout.destroy();
+    child.stderr.destroy();
+  },
+};
 const reason = etcdVersions().length === 0 ? missingBinary('etcd') : undefined;
 
 /** A failure of `restore` on a repository of one full and five deltas: its cause, and the expected message. */
@@ -402,28 +409,24 @@ describe('restore', skipFor(reason), () => {
   });
 
   test('a closed terminal does not stop a restore', async () => {
-    const { exitCode } = await restore(['--progress', 'plain'], { closeOutputs: true });
+    const { exitCode } = await restore(['--progress', 'plain'], CLOSED_OUTPUTS);
     expect(exitCode).toBe(0);
     expect(readdirSync(scratch.file('work', 'etcd'))).toEqual(['member']);
   });
 
   test('a reader that closes the pipe after the first line does no harm', async () => {
-    const list = await runCli(['list', '--bucket', files.bucket, '--cluster-name', 'prod'], { closeOutputs: true });
+    const list = await runCli(['list', '--bucket', files.bucket, '--cluster-name', 'prod'], CLOSED_OUTPUTS);
     expect(list.exitCode).toBe(0);
   });
 
   test.each(['SIGHUP', 'SIGINT', 'SIGTERM'] as const)('%s midway leaves all or nothing', async (signal) => {
     let watching: NodeJS.Timeout | undefined;
     const { exitCode } = await restore([], {
-      onStarted: (pid) => {
+      onStarted: ({ child }) => {
         watching = setInterval(() => {
           if (left().length === 0) return;
           clearInterval(watching);
-          try {
-            process.kill(pid, signal);
-          } catch {
-            // It has ended already.
-          }
+          child.kill(signal);
         }, 1);
       },
     });

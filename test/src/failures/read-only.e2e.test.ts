@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { skipFor, missingServers, startEtcd, tempDir, type TempDir, type TestEtcd } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { expectFailure, runCli, type CliResult } from './run-cli.ts';
+import { expectFailure, runCli, type CliResult } from '../fixture/index.ts';
 import { recordSnapshots, storeChain } from '../restore/recorded-repository.ts';
 
 /** Mounts a folder read-only onto itself in a separate mount namespace, and then executes the command. */

@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { FOREIGN_ANSWERS, freePorts, OssServer, S3Server, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { expectFailure, runCli, type CliResult, type ExpectedFailure } from './run-cli.ts';
+import { expectFailure, runCli, type CliResult, type ExpectedFailure } from '../fixture/index.ts';
 
 const keyId = 'AKOFTHETESTS';
 const secret = 'the-secret-of-these-tests';

@@ -1,9 +1,9 @@
 import { rmSync, writeFileSync } from 'node:fs';
-import { undescribedPaths } from '@etcd-ops/docs';
 import { LocalStore, readInventory } from '@etcd-ops/core';
+import { undescribedPaths } from '@etcd-ops/docs';
 import { eventually, missingServers, QUIET_SCHEDULE, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { runEtcdOps, startEtcdOps } from '../fixture/run-etcd-ops.ts';
+import { runCli, startCli } from '../fixture/index.ts';
 
 const reason = missingServers();
 const WAIT = { timeoutMs: 60_000 };
@@ -27,14 +27,14 @@ test("clusters are added, edited and removed while a daemon runs; file and opera
   const revisions = async (name: string): Promise<number[]> =>
     (await readInventory(store, name)).timelines.flatMap(({ fulls }) => fulls.map(({ revision }) => revision));
   const cluster = async (...args: string[]) => {
-    const result = await runEtcdOps('cluster', ...args, '--state-dir', state, '-o', 'json');
+    const result = await runCli(['cluster', ...args, '--state-dir', state, '-o', 'json']);
     expect(result.exitCode, result.stderr).toBe(0);
     expect(undescribedPaths('cluster', JSON.parse(result.stdout))).toEqual([]);
     return { ...result, json: JSON.parse(result.stdout) as Record<string, unknown> };
   };
 
   write(QUIET_SCHEDULE);
-  await using daemon = startEtcdOps('up', '--config', file);
+  await using daemon = startCli(['up', '--config', file]);
   await eventually(async () => (await revisions('first')).length > 0, WAIT);
 
   // Added by flags; an etcd that already belongs to another cluster causes a warning.
@@ -53,7 +53,7 @@ test("clusters are added, edited and removed while a daemon runs; file and opera
   );
   expect(added.json['changes']).toMatchObject([{ cluster: 'second', warnings: [] }]);
   await eventually(async () => (await revisions('second')).length > 0, WAIT);
-  const again = await runEtcdOps('cluster', 'add', ...flags, '--endpoints', second.endpoint, '--state-dir', state);
+  const again = await runCli(['cluster', 'add', ...flags, '--endpoints', second.endpoint, '--state-dir', state]);
   expect(again.exitCode).toBe(2);
   expect(again.stderr).toContain('There is a cluster second already');
 
@@ -63,21 +63,21 @@ test("clusters are added, edited and removed while a daemon runs; file and opera
   const before = (await revisions('second')).length;
   await eventually(async () => (await revisions('second')).length > before, WAIT);
   const late = ['edit', '--cluster-name', 'second', '--state-dir', state, '--set', 'merging.enabled=false'];
-  const conflict = await runEtcdOps('cluster', ...late, '--revision', String(revision));
+  const conflict = await runCli(['cluster', ...late, '--revision', String(revision)]);
   expect(conflict.exitCode, conflict.stderr).toBe(10);
   expect(conflict.stderr).toContain('CLUSTER_SPEC_CHANGED');
   // Two operators change the same spec: the second gets an error that names the conflict.
   const { revision: now } = (await cluster('show', '--cluster-name', 'second')).json;
-  const both = await Promise.all([1, 2].map(() => runEtcdOps('cluster', ...late, '--revision', String(now))));
+  const both = await Promise.all([1, 2].map(() => runCli(['cluster', ...late, '--revision', String(now)])));
   expect(new Set(both.map(({ exitCode }) => exitCode))).toEqual(new Set([0, 10]));
-  const wrong = await runEtcdOps(
+  const wrong = await runCli([
     'cluster',
     ...late,
     '--set',
     'snapshots.schedule=61 * * * *',
     '--set',
     'proof.colour=blue',
-  );
+  ]);
   expect(wrong.exitCode).toBe(2);
   expect(wrong.stderr).toContain('colour');
 
@@ -93,7 +93,7 @@ test("clusters are added, edited and removed while a daemon runs; file and opera
 
   // The members of all clusters are shown, also while one cluster is down.
   await second.kill();
-  const members = await runEtcdOps('members', '--state-dir', state, '-o', 'json');
+  const members = await runCli(['members', '--state-dir', state, '-o', 'json']);
   expect(members.exitCode, members.stderr).toBe(8);
   expect(members.stderr).toContain('second: ');
   expect(undescribedPaths('members', JSON.parse(members.stdout))).toEqual([]);
@@ -105,12 +105,12 @@ test("clusters are added, edited and removed while a daemon runs; file and opera
   });
 
   // Removal is refused without a confirmation; afterwards the services release the cluster, and the backups stay.
-  const unasked = await runEtcdOps('cluster', 'remove', '--cluster-name', 'second', '--state-dir', state);
+  const unasked = await runCli(['cluster', 'remove', '--cluster-name', 'second', '--state-dir', state]);
   expect(unasked.exitCode).toBe(2);
   const removed = await cluster('remove', '--cluster-name', 'second', '--yes');
   expect(removed.json['changes']).toMatchObject([{ action: 'removed', backups: expect.stringContaining(bucket) }]);
   await eventually(async () => {
-    const status = await runEtcdOps('status', '--state-dir', state, '-o', 'json');
+    const status = await runCli(['status', '--state-dir', state, '-o', 'json']);
     return !status.stdout.includes('"cluster": "second"');
   }, WAIT);
   const kept = await revisions('second');
@@ -129,14 +129,14 @@ test("clusters are added, edited and removed while a daemon runs; file and opera
 
   // NATS loses all its data; the fleet is rebuilt from the store.
   rmSync(state, { recursive: true });
-  await using fresh = startEtcdOps('up', '--config', file);
+  await using fresh = startCli(['up', '--config', file]);
   await eventually(() => fresh.errors().includes('Backing up'), WAIT);
   expect((await cluster('list')).json['clusters']).toHaveLength(1);
   const rebuild = ['fleet', 'rebuild', '--from-store', '--bucket', bucket, '--state-dir', state, '-o', 'json'];
-  const planned = await runEtcdOps(...rebuild, '--dry-run');
+  const planned = await runCli([...rebuild, '--dry-run']);
   expect(planned.exitCode, planned.stderr).toBe(0);
   expect(undescribedPaths('fleet', JSON.parse(planned.stdout))).toEqual([]);
-  const unsaid = await runEtcdOps(...rebuild);
+  const unsaid = await runCli(rebuild);
   expect(unsaid.exitCode, unsaid.stderr).toBe(2);
   expect(JSON.parse(planned.stdout)).toMatchObject({
     dryRun: true,
@@ -145,7 +145,7 @@ test("clusters are added, edited and removed while a daemon runs; file and opera
       { cluster: 'second', action: 'add' },
     ],
   });
-  const rebuilt = await runEtcdOps(...rebuild, '--yes');
+  const rebuilt = await runCli([...rebuild, '--yes']);
   expect(rebuilt.exitCode, rebuilt.stderr).toBe(0);
   expect((await cluster('list')).json['clusters']).toMatchObject([
     { name: 'first' },
@@ -160,7 +160,7 @@ test("clusters are added, edited and removed while a daemon runs; file and opera
   // A restart removes no cluster that the file does not name. A cluster that the file names is managed by the file from then on.
   fresh.child.kill('SIGTERM');
   expect((await fresh.result).exitCode, fresh.errors()).toBe(0);
-  await using restarted = startEtcdOps('up', '--config', file);
+  await using restarted = startCli(['up', '--config', file]);
   await eventually(() => restarted.errors().includes('Backing up'), WAIT);
   expect((await cluster('show', '--cluster-name', 'second')).json).toMatchObject({ spec: { managedBy: 'operator' } });
   write('@weekly', `  - { name: second, endpoints: ['${second.endpoint}'] }\n`);

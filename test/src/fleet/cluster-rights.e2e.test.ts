@@ -3,13 +3,13 @@ import { clusterSpecSchema } from '@etcd-ops/bus';
 import { clusterRecordKey, encodeClusterRecord, LocalStore } from '@etcd-ops/core';
 import { findBinary, missingBinary, startNats, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { runEtcdOps } from '../fixture/run-etcd-ops.ts';
+import { runCli } from '../fixture/index.ts';
 
 test('with minimal permissions an operator rebuilds a fleet and changes its clusters; a read-only user cannot', async (context) => {
   if (findBinary('nats-server') === undefined) return context.skip(missingBinary('nats-server'));
   await using scratch = tempDir();
   const dir = scratch.file('nats');
-  expect((await runEtcdOps('nats-config', '--dir', dir, '--auth', 'password')).exitCode).toBe(0);
+  expect((await runCli(['nats-config', '--dir', dir, '--auth', 'password'])).exitCode).toBe(0);
   const passwordOf = (role: string): string => `${dir}/users/${role}/password`;
   await using nats = await startNats({
     config: readFileSync(`${dir}/accounts.conf`, 'utf8'),
@@ -38,7 +38,7 @@ test('with minimal permissions an operator rebuilds a fleet and changes its clus
     specAt: at,
   } as const;
   await store.put(clusterRecordKey('prod'), encodeClusterRecord(record));
-  const cluster = (action: string, ...args: string[]) => runEtcdOps('cluster', action, ...args, ...as('operator'));
+  const cluster = (action: string, ...args: string[]) => runCli(['cluster', action, ...args, ...as('operator')]);
 
   const early = await cluster('add', '--cluster-name', 'new', '--endpoints', '127.0.0.1:1', '--dry-run');
   expect(early.exitCode, early.stderr).toBe(10);
@@ -46,10 +46,10 @@ test('with minimal permissions an operator rebuilds a fleet and changes its clus
   // NATS is empty, so the streams are created as well. The repository was moved.
   const rebuild = ['fleet', 'rebuild', '--from-store', '--bucket', bucket, ...as('operator')];
   const ops = ['--nats-ops-user', 'operator-ops', '--nats-ops-password-file', passwordOf('operator-ops')];
-  const planned = await runEtcdOps(...rebuild, ...ops, '--dry-run');
+  const planned = await runCli([...rebuild, ...ops, '--dry-run']);
   expect(planned.exitCode, planned.stderr).toBe(0);
   expect(planned.stdout).toContain('it stores in Local /moved/away, not where its record was found');
-  const rebuilt = await runEtcdOps(...rebuild, ...ops, '--this-store', '--yes');
+  const rebuilt = await runCli([...rebuild, ...ops, '--this-store', '--yes']);
   expect(rebuilt.exitCode, rebuilt.stderr).toBe(0);
   const shown = await cluster('show', '--cluster-name', 'prod');
   expect(JSON.parse(shown.stdout)).toMatchObject({ spec: { store: { bucket }, managedBy: 'operator' } });
@@ -63,10 +63,10 @@ test('with minimal permissions an operator rebuilds a fleet and changes its clus
   const edited = await cluster('edit', '--cluster-name', 'new', '--set', 'eventBytesMax=2000000');
   expect(edited.exitCode, edited.stderr).toBe(0);
 
-  const seen = await runEtcdOps('cluster', 'list', ...as('observer'));
+  const seen = await runCli(['cluster', 'list', ...as('observer')]);
   expect(seen.exitCode, seen.stderr).toBe(0);
   expect(seen.stdout).toContain('"new"');
-  const looked = await runEtcdOps('cluster', 'remove', '--cluster-name', 'new', '--yes', ...as('observer'));
+  const looked = await runCli(['cluster', 'remove', '--cluster-name', 'new', '--yes', ...as('observer')]);
   expect(looked.exitCode, looked.stdout).not.toBe(0);
   const removed = await cluster('remove', '--cluster-name', 'new', '--yes');
   expect(removed.exitCode, removed.stderr).toBe(0);

@@ -10,7 +10,7 @@ import {
 } from '@etcd-ops/bus';
 import { createNatsOperator, eventually, findBinary, missingBinary, startNats, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { runEtcdOps } from '../fixture/run-etcd-ops.ts';
+import { runCli } from '../fixture/index.ts';
 import { startService } from './run-services.ts';
 
 const SERVICES = ['scheduler', 'watcher', 'uploader', 'garbage-collector', 'maintainer', 'restorer'];
@@ -38,9 +38,9 @@ test('commands and services accept credentials files, with the permissions of de
     JSON.stringify({ defaults: { store }, clusters: [{ name: 'prod', endpoints: ['127.0.0.1:1'] }] }),
   );
   const users = ['--nats', nats.url, '--nats-creds', file('operator')];
-  const applied = await runEtcdOps('apply', '--config', config, ...users, '--nats-ops-creds', file('operator-ops'));
+  const applied = await runCli(['apply', '--config', config, ...users, '--nats-ops-creds', file('operator-ops')]);
   expect(applied.exitCode, applied.stderr).toBe(0);
-  const listed = await runEtcdOps('cluster', 'list', ...users, '-o', 'json');
+  const listed = await runCli(['cluster', 'list', ...users, '-o', 'json']);
   expect(JSON.parse(listed.stdout)).toMatchObject({ clusters: [{ name: 'prod' }] });
 
   await using services = new AsyncDisposableStack();

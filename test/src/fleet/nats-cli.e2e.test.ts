@@ -9,7 +9,7 @@ import {
   tempDir,
 } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { startEtcdOps } from '../fixture/run-etcd-ops.ts';
+import { startCli } from '../fixture/index.ts';
 import { findNatsCli, runNats } from './nats-cli.ts';
 
 const WAIT = { timeoutMs: 60_000, intervalMs: 250 };
@@ -40,9 +40,9 @@ test('the official command line finds the service, sends requests, restores and 
       ],
     }),
   );
-  await using daemon = startEtcdOps(
+  await using daemon = startCli([
     ...['up', '--config', file, '--nats', nats.url, '--state-dir', scratch.file('state'), '--restore-root', root],
-  );
+  ]);
   const cli = { path: path!, url: nats.url, home: scratch.file('home') };
   const ask = async (endpoint: string, request: object): Promise<Record<string, unknown>> => {
     const { text } = await runNats(cli, 'req', '--raw', `etcdops.${endpoint}`, JSON.stringify(request));

@@ -25,9 +25,9 @@ import {
   type CertificateFiles,
 } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { missingPrometheus, startPrometheus } from '../observe/prometheus.ts';
+import { runCli } from '../fixture/index.ts';
 import { prometheusSees } from '../observe/prometheus-sees.ts';
-import { runEtcdOps } from '../fixture/run-etcd-ops.ts';
+import { missingPrometheus, startPrometheus } from '../observe/prometheus.ts';
 import { startService, type ServiceProcess } from './run-services.ts';
 
 const SERVICES = ['scheduler', 'watcher', 'uploader', 'garbage-collector', 'maintainer', 'restorer'];
@@ -52,7 +52,7 @@ test.for([
   if (reason !== undefined) return context.skip(reason);
   await using scratch = tempDir();
   const dir = scratch.file('nats');
-  const made = await runEtcdOps('nats-config', '--dir', dir, '--auth', world.auth);
+  const made = await runCli(['nats-config', '--dir', dir, '--auth', world.auth]);
   expect(made.exitCode, made.stderr).toBe(0);
   const secretFile = (role: string): string => `${dir}/users/${role}/${world.auth === 'nkey' ? 'user.nk' : 'password'}`;
   const secret = (role: string): string => readFileSync(secretFile(role), 'utf8').trim();
@@ -93,7 +93,7 @@ test.for([
       : [`--${prefix}-user`, role, `--${prefix}-password-file`, secretFile(role)];
   const ca = certificates === undefined ? [] : ['--nats-cacert', certificates.caFile];
   const users = [...flags('nats', 'operator'), ...flags('nats-ops', 'operator-ops'), ...ca];
-  const applied = await runEtcdOps('apply', '--config', file, '--nats', nats.url, ...users, '-o', 'json');
+  const applied = await runCli(['apply', '--config', file, '--nats', nats.url, ...users, '-o', 'json']);
   expect(applied.exitCode, applied.stderr).toBe(0);
   expect(JSON.parse(applied.stdout)).toEqual({ added: ['prod'], changed: [], removed: [] });
 

@@ -27,7 +27,7 @@ import { expect, test } from 'vitest';
 import { checkDeltas } from '../chaos/checks/repository-check.ts';
 import { StreamAudit } from '../chaos/checks/stream-audit.ts';
 import { clustersOf } from '../chaos/world/watchers.ts';
-import { runEtcdOps } from '../fixture/run-etcd-ops.ts';
+import { runCli } from '../fixture/index.ts';
 import { startService, type ServiceProcess } from './run-services.ts';
 import { leaderOf, NODES, startNodes, whenReplicasAreCurrent, whenStreamsAreLed } from './three-nodes.ts';
 
@@ -42,7 +42,7 @@ test('three nodes with two accounts: nodes are killed under load, and everything
   if (findBinary('nats-server', VERSION) === undefined) return context.skip(missingBinary('nats-server', VERSION));
   await using scratch = tempDir();
   const dir = scratch.file('nats');
-  const made = await runEtcdOps('nats-config', '--dir', dir, '--node', NODES.join(','));
+  const made = await runCli(['nats-config', '--dir', dir, '--node', NODES.join(',')]);
   expect(made.exitCode, made.stderr).toBe(0);
   const nkey = (role: string): string => `${dir}/users/${role}/user.nk`;
   const nkeySeed = readFileSync(nkey('operator'), 'utf8').trim();
@@ -60,7 +60,7 @@ test('three nodes with two accounts: nodes are killed under load, and everything
   const file = scratch.file('clusters.yaml');
   writeFileSync(file, JSON.stringify({ defaults: { store: { provider: 'Local', bucket } }, clusters: [spec] }));
   const users = ['--nats-nkey', nkey('operator'), '--nats-ops-nkey', nkey('operator-ops')];
-  const apply = () => runEtcdOps('apply', '--config', file, '--nats', nats.urls.join(','), ...users, '--replicas', '3');
+  const apply = () => runCli(['apply', '--config', file, '--nats', nats.urls.join(','), ...users, '--replicas', '3']);
   const applied = await apply();
   expect(applied.exitCode, applied.stderr).toBe(0);
 

@@ -1,4 +1,5 @@
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { undescribedPaths } from '@etcd-ops/docs';
 import {
   skipFor,
   etcdVersions,
@@ -10,9 +11,8 @@ import {
   type TempDir,
   type TestEtcd,
 } from '@etcd-ops/test-kit';
-import { undescribedPaths } from '@etcd-ops/docs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { CHINESE, expectChineseFailure, expectFailure, runCli, type CliResult } from '../failures/run-cli.ts';
+import { CHINESE, expectChineseFailure, expectFailure, runCli, type CliResult } from '../fixture/index.ts';
 import { recordSnapshots, storeChain } from '../restore/recorded-repository.ts';
 
 const reason = etcdVersions().length === 0 ? missingBinary('etcd') : undefined;

@@ -9,8 +9,7 @@ import {
   type TestEtcd,
 } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startEtcdOps, type RunningCommand } from '../fixture/run-etcd-ops.ts';
-import { runCli, type CliResult } from '../failures/run-cli.ts';
+import { runCli, startCli, type CliResult, type RunningCli } from '../fixture/index.ts';
 
 /** Half a year from now, so that no defragmentation begins during the test. */
 const FAR_MONTH = ((new Date().getUTCMonth() + 6) % 12) + 1;
@@ -31,19 +30,19 @@ interface Cluster {
 describe('status', skipFor(reason), () => {
   let scratch: TempDir;
   let etcd: TestEtcd;
-  let daemon: RunningCommand;
+  let daemon: RunningCli;
   let repository: string[];
 
   beforeAll(async () => {
     scratch = tempDir();
     etcd = await startEtcd();
     repository = ['--bucket', scratch.file('bak'), '--cluster-name', 'prod'];
-    daemon = startEtcdOps(
+    daemon = startCli([
       'snapshot',
       ...repository,
       ...['--endpoints', etcd.endpoint, '--delta-snapshot-period', '500ms', '--timezone', 'Asia/Shanghai'],
       ...['--defrag-schedule', `0 0 1 ${FAR_MONTH} *`],
-    );
+    ]);
   });
   afterAll(async () => {
     await daemon?.[Symbol.asyncDispose]();

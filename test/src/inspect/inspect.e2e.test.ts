@@ -1,13 +1,13 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { cp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { undescribedPaths } from '@etcd-ops/docs';
 import { BoltFile, compressBlock, LocalStore, readLeases, readStoreInfo } from '@etcd-ops/core';
+import { undescribedPaths } from '@etcd-ops/docs';
 import { etcdVersions, findBinary, missingBinary, runEtcdutl, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { expectFailure, runCli } from '../failures/run-cli.ts';
-import { recordDeletions, type RecordedDeletions } from './recorded-deletions.ts';
+import { expectFailure, runCli } from '../fixture/index.ts';
 import { putDeltas, putFull } from '../restore/recorded-history.ts';
+import { recordDeletions, type RecordedDeletions } from './recorded-deletions.ts';
 
 const VERSIONS = ['3.4', '3.5'];
 

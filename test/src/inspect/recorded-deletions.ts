@@ -1,5 +1,5 @@
 import { startEtcd, type TempDir } from '@etcd-ops/test-kit';
-import { runCli, type CliResult } from '../failures/run-cli.ts';
+import { runCli, type CliResult } from '../fixture/index.ts';
 
 export interface HashKV {
   hash: number;

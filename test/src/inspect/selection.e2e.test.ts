@@ -10,8 +10,7 @@ import {
   type TestEtcd,
 } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { runCli, type CliResult } from '../failures/run-cli.ts';
-import { startEtcdOps, type RunningCommand } from '../fixture/run-etcd-ops.ts';
+import { runCli, startCli, type CliResult, type RunningCli } from '../fixture/index.ts';
 
 const WAIT = { timeoutMs: 120_000 };
 
@@ -46,7 +45,7 @@ const STORED: readonly [string, string][] = [
 describe('selecting keys and objects', skipFor(missingServers()), () => {
   let scratch: TempDir;
   let etcd: TestEtcd;
-  let daemon: RunningCommand;
+  let daemon: RunningCli;
   let place: string[];
   let fleet: string[];
 
@@ -63,7 +62,7 @@ describe('selecting keys and objects', skipFor(missingServers()), () => {
     etcd = await startEtcd();
     await etcd.etcdctl('put', '/app/limits', 'one');
     place = ['--bucket', scratch.file('bak'), '--cluster-name', 'prod'];
-    daemon = startEtcdOps(
+    daemon = startCli([
       'snapshot',
       ...place,
       '-e',
@@ -72,7 +71,7 @@ describe('selecting keys and objects', skipFor(missingServers()), () => {
       QUIET_SCHEDULE,
       '--delta-snapshot-period',
       '300ms',
-    );
+    ]);
     await eventually(async () => (await run('get /app/limits')).exitCode === 0, WAIT);
     for (const [key, value] of STORED) await etcd.etcdctl('put', `/registry/${key}`, '--', value);
     await etcd.etcdctl('del', '/registry/example.com/mice/shop/gone');

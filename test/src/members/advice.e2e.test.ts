@@ -4,7 +4,7 @@ import { LocalStore, readInventory } from '@etcd-ops/core';
 import { EtcdMember } from '@etcd-ops/etcd-client';
 import { eventually, missingServers, skipFor, startEtcd, tempDir, type TestEtcd } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
-import { expectFailure, runCli } from '../failures/run-cli.ts';
+import { expectFailure, runCli } from '../fixture/index.ts';
 
 /** AlarmRequest: action ACTIVATE (1), alarm CORRUPT (2), no member. */
 const RAISE_CORRUPT = Buffer.from([0x08, 1, 0x18, 2]);

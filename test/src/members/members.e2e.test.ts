@@ -14,7 +14,7 @@ import {
   type TestEtcd,
 } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { expectFailure, runCli, type CliOptions, type CliResult } from '../failures/run-cli.ts';
+import { expectFailure, runCli, startCli, type CliOptions, type CliResult } from '../fixture/index.ts';
 import { runPrintedCommands } from '../recover/printed-commands.ts';
 
 const reason = missingServers();
@@ -81,13 +81,12 @@ describe('a cluster of three members', skipFor(reason), () => {
   });
 
   test('with --watch it shows them again and again, until it is interrupted', async () => {
-    const { promise: started, resolve } = Promise.withResolvers<number>();
-    let lines: string[] = [];
     const watch = ['members', '--watch', '100ms', '-o', 'json', '--endpoints', etcd.endpoint];
-    const run = runCli(watch, { onStarted: resolve, onStdout: (text) => (lines = text.trim().split('\n')) });
-    await eventually(() => lines.length >= 3);
-    process.kill(await started, 'SIGINT');
-    expect(await run).toMatchObject({ exitCode: 0, stderr: '' });
+    await using watching = startCli(watch);
+    await watching.printed(/(?:.*\n){3}/);
+    const { exitCode, stdout, stderr } = await watching.stop('SIGINT');
+    expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' });
+    const lines = stdout.trim().split('\n');
     const shots = lines.map((line) => JSON.parse(line) as Shown & { at: string });
     expect(new Set(shots.map(({ at }) => at)).size).toBe(lines.length);
     for (const shot of shots) {
@@ -157,7 +156,7 @@ describe('a cluster of three members', skipFor(reason), () => {
         options,
       );
     let pid = 0;
-    const first = recover({ onStarted: (id) => (pid = id) });
+    const first = recover({ onStarted: ({ child }) => (pid = child.pid!) });
     await eventually(() => existsSync(scratch.file('state', 'recover-quorum.json')));
     process.kill(pid, 'SIGKILL');
     await first;

@@ -2,7 +2,7 @@ import { rm } from 'node:fs/promises';
 import { EtcdKeys } from '@etcd-ops/etcd-client';
 import { eventually, missingServers, planMembers, startEtcd, tempDir, type TestEtcd } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
-import { CHINESE, expectChineseFailure, expectFailure, runCli, type CliResult } from '../failures/run-cli.ts';
+import { CHINESE, expectChineseFailure, expectFailure, runCli, startCli, type CliResult } from '../fixture/index.ts';
 import { CommandProcess } from './command-process.ts';
 import { readState } from './mirrored-state.ts';
 
@@ -72,10 +72,9 @@ describe('a mirror in trouble', () => {
     const refused = { code: 'USAGE', exitCode: 2, says: /no pattern/, remedy: /Write --prefix \/registry\/\./ };
     expectFailure(await runCli([...flags, '--prefix', '/registry/*']), refused);
     expectChineseFailure(await runCli([...flags, '--prefix', '/registry/*'], { env: CHINESE }), refused);
-    const { stderr, exitCode } = await runCli([...flags, '--prefix', '/registry/', '--to-prefix', '/copy/'], {
-      onStarted: (pid) =>
-        void eventually(async () => (await keysAt(target)).length === 2).then(() => process.kill(pid)),
-    });
+    await using mirror = startCli([...flags, '--prefix', '/registry/', '--to-prefix', '/copy/']);
+    await mirror.until(async () => (await keysAt(target)).length === 2);
+    const { stderr, exitCode } = await mirror.stop();
     expect(exitCode, stderr).toBe(0);
     expect(stderr).toMatch(/"key":"\/registry\/secrets\/shop\/a".*bound to their key/);
   });

@@ -9,7 +9,7 @@ import {
   type TestEtcd,
 } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { expectFailure, runCli, type CliResult } from '../failures/run-cli.ts';
+import { expectFailure, runCli, type CliResult } from '../fixture/index.ts';
 import { CommandProcess } from './command-process.ts';
 import { positionOf, readState } from './mirrored-state.ts';
 

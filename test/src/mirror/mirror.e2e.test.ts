@@ -15,10 +15,10 @@ import {
   type TestEtcd,
 } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { expectFailure, runCli, type CliResult } from '../failures/run-cli.ts';
+import { expectFailure, runCli, type CliResult } from '../fixture/index.ts';
+import { untilStored } from '../restore/busy-load.ts';
 import { CommandProcess } from './command-process.ts';
 import { comparedOf, positionOf, readState } from './mirrored-state.ts';
-import { untilStored } from '../restore/busy-load.ts';
 
 const reason = missingServers();
 

@@ -1,9 +1,9 @@
-import { createServer } from 'node:http';
 import { writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { notificationSchema, type Notification } from '@etcd-ops/bus';
 import { eventually, freePorts, missingServers, QUIET_SCHEDULE, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { startEtcdOps } from '../fixture/run-etcd-ops.ts';
+import { startCli } from '../fixture/index.ts';
 
 const reason = missingServers();
 
@@ -53,7 +53,7 @@ test('a failed full is reported once, to the configured webhook; metrics have th
       `  - { name: prod, endpoints: ['${etcd.endpoint}'], store: { provider: Local, bucket: no-folder/backups } }`,
     ].join('\n'),
   );
-  await using daemon = startEtcdOps('up', '--config', file);
+  await using daemon = startCli(['up', '--config', file]);
   const fulls = () => hook.calls.flatMap(({ happenings }) => happenings).filter(({ taskKind }) => taskKind === 'full');
   await eventually(() => expect(fulls().length, daemon.errors()).toBeGreaterThan(0), { timeoutMs: 120_000 });
   const [first] = fulls();

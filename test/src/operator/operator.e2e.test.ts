@@ -14,7 +14,7 @@ import {
 import { generateIdentity, identityToRecipient } from 'age-encryption';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { missingForChart } from '../deploy/helm-release.ts';
-import { runCli } from '../failures/run-cli.ts';
+import { runCli } from '../fixture/index.ts';
 import { findSecrets, type Seen } from '../secrets/find-secrets.ts';
 import { EtcdNode, MEMBER_HOSTS } from './etcd-node.ts';
 import { ACCOUNT, manifest, OperatorWorld, OWN_NAMESPACE, pathOf, secret, WAIT } from './operator-world.ts';

@@ -20,9 +20,9 @@ import {
   type TempDir,
 } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { CLUSTER, putDeltas, putFull } from '../restore/recorded-history.ts';
+import { runCli } from '../fixture/index.ts';
 import { factsOf, type EtcdFacts } from '../restore/etcd-facts.ts';
-import { runEtcdOps } from '../fixture/run-etcd-ops.ts';
+import { CLUSTER, putDeltas, putFull } from '../restore/recorded-history.ts';
 
 const TOKEN = 'moved';
 const version = etcdVersions().findLast((found) => found.startsWith('3.5.'));
@@ -41,7 +41,7 @@ const etcdbrctl = findEtcdbrctl();
 const NO_ETCDBRCTL = `no etcdbrctl below ${toolsDirectory()}/built; ETCD_OPS_BUILD_PEERS=1 bin/test builds it`;
 
 async function etcdOps(...args: string[]): Promise<Record<string, unknown>> {
-  const { exitCode, stdout, stderr } = await runEtcdOps(...args, '-o', 'json');
+  const { exitCode, stdout, stderr } = await runCli([...args, '-o', 'json']);
   expect(exitCode, stderr).toBe(0);
   return JSON.parse(stdout) as Record<string, unknown>;
 }
@@ -94,7 +94,7 @@ describe('our backups in the format of other tools', () => {
     const to = ['--to-dir', scratch.file(name), '--to-cluster-name', 'etcd.main'];
     const own = ['--bucket', scratch.file('ours'), '--cluster-name', CLUSTER];
     const report = await etcdOps('export', '--layout', layout, ...own, ...to, '--delta-bytes', '100000');
-    const again = await runEtcdOps('export', '--layout', layout, ...own, ...to);
+    const again = await runCli(['export', '--layout', layout, ...own, ...to]);
     expect(again.exitCode, again.stderr).toBe(3);
     return report['keys'] as string[];
   }
@@ -126,12 +126,12 @@ describe('our backups in the format of other tools', () => {
       const sound = readFileSync(path);
       writeFileSync(path, Buffer.from(sound).fill(0, sound.length >> 1, (sound.length >> 1) + 8));
       const [other] = (await planMembers(1, scratch.file(`damaged-${layout}`))) as [EtcdMemberPlan];
-      const refused = await runEtcdOps('restore', ...at, ...memberFlags(other));
+      const refused = await runCli(['restore', ...at, ...memberFlags(other)]);
       expect(refused.exitCode).toBe(4);
       expect(refused.stderr).toContain(keys.at(-1)!);
       expect(refused.stderr).toMatch(/--revision \d+/);
       expect(existsSync(other.dataDir)).toBe(false);
-      const verified = await runEtcdOps('verify', ...at);
+      const verified = await runCli(['verify', ...at]);
       expect(verified.exitCode).toBe(4);
       expect(verified.stdout).toContain(keys.at(-1)!);
       writeFileSync(path, sound);
@@ -168,7 +168,7 @@ describe('our backups in the format of other tools', () => {
     expect((plan['steps'] as { action: string }[]).every(({ action }) => action === 'import')).toBe(true);
     expect(existsSync(join(scratch.file('imported'), 'new'))).toBe(false);
     expect(await etcdOps('import', ...from, ...into, '--cluster-id', 'cdf818194e3a8c32')).toMatchObject({ fulls: 1 });
-    expect((await runEtcdOps('import', ...from, ...into)).exitCode).toBe(3);
+    expect((await runCli(['import', ...from, ...into])).exitCode).toBe(3);
     expect(await etcdOps('verify', '--prove', ...into)).toMatchObject({ verdict: 'sound' });
     const [member] = (await planMembers(1, scratch.file('restored-import'))) as [EtcdMemberPlan];
     await etcdOps('restore', ...into, ...memberFlags(member));
@@ -188,7 +188,7 @@ describe('our backups in the format of other tools', () => {
       restorable: [{ to: source.revision, toTime: '2024-02-02T13:32:07.000Z' }],
     });
     writeFileSync(join(snapshots, 'etcd-snapshot-node1-1706890000'), 'no snapshot');
-    const damaged = await runEtcdOps('import', '--from-files', snapshots, ...into);
+    const damaged = await runCli(['import', '--from-files', snapshots, ...into]);
     expect(damaged.exitCode).toBe(4);
     expect(damaged.stdout + damaged.stderr).toContain('etcd-snapshot-node1-1706890000');
   });
@@ -248,7 +248,7 @@ test("etcdbrctl's backup of a running etcd is restored: every row, lease and Has
   const from = ['--from-dir', dirname(dirname(v2)), '--from-cluster-name', 'etcd.main'];
   await etcdOps('import', ...from, ...into, '--cluster-id', clusterId!);
   await etcd.etcdctl('put', 'after', 'the move');
-  const taken = await runEtcdOps('snapshot', '--once', '--endpoints', etcd.endpoint, ...into, '--log-level', 'warn');
+  const taken = await runCli(['snapshot', '--once', '--endpoints', etcd.endpoint, ...into, '--log-level', 'warn']);
   expect(taken.exitCode, taken.stderr).toBe(0);
   const listed = await etcdOps('list', ...into);
   expect(listed).toMatchObject({ layout: 'native', gaps: [], timelines: [{ timeline: 1 }] });

@@ -10,7 +10,7 @@ import {
   type TestEtcd,
 } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { expectFailure, runCli, type CliOptions, type CliResult } from '../failures/run-cli.ts';
+import { expectFailure, runCli, type CliOptions, type CliResult } from '../fixture/index.ts';
 
 const reason = missingServers();
 
@@ -56,7 +56,7 @@ describe('typed as in the README and the runbooks of the seed', skipFor(reason),
 
   test('etcd-ops snapshot, restore and compact without any flag', async () => {
     let pid = 0;
-    const running = type('etcd-ops snapshot', { onStarted: (started) => (pid = started) });
+    const running = type('etcd-ops snapshot', { onStarted: ({ child }) => (pid = child.pid!) });
     const fulls = (): string[] => {
       const folder = scratch.file('default.bak', 'etcd=2Ebak', 't00000001', 'full');
       const plain = scratch.file('default.bak', 'etcd.bak', 't00000001', 'full');

@@ -35,8 +35,8 @@ import {
   type TempDir,
 } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { runCli, type CliResult } from '../fixture/index.ts';
 import { CLUSTER, putDeltas, putFull } from '../restore/recorded-history.ts';
-import { runEtcdOps, type CommandResult } from '../fixture/run-etcd-ops.ts';
 
 /** The ten faults of the tool that ours replaces, with the numbers that the project gave them: none of them may occur here. */
 const version = etcdVersions().findLast((found) => found.startsWith('3.5.')) ?? etcdVersions().at(-1);
@@ -88,9 +88,9 @@ describe('the ten faults of the seed', skipFor(reason), () => {
     return { bucket, store, flags, after, head: revisionOf(second), deltas };
   }
 
-  async function restored(flags: string[], ...more: string[]): Promise<{ result: CommandResult; db: string }> {
+  async function restored(flags: string[], ...more: string[]): Promise<{ result: CliResult; db: string }> {
     const dataDir = scratch.file(`restored-${copies++}`);
-    const result = await runEtcdOps('restore', ...flags, '--data-dir', dataDir, '-o', 'json', ...more);
+    const result = await runCli(['restore', ...flags, '--data-dir', dataDir, '-o', 'json', ...more]);
     return { result, db: join(dataDir, 'member', 'snap', 'db') };
   }
 
@@ -116,7 +116,7 @@ describe('the ten faults of the seed', skipFor(reason), () => {
     const head = revisionOf(second);
     expect(await hashAt(compacted.db, head, head)).toEqual(await hashAt(second, head, head));
     expect(readdirSync(join(bucket, '.etcd-ops', CLUSTER))).toEqual([]);
-    const again = await runEtcdOps('compact', ...flags);
+    const again = await runCli(['compact', ...flags]);
     expect(again.exitCode, again.stderr).toBe(3);
   });
 
@@ -129,29 +129,13 @@ describe('the ten faults of the seed', skipFor(reason), () => {
     // A file is at the path of the cluster's folder: each write fails.
     writeFileSync(join(bucket, 'blocked'), '');
     const flags = ['--bucket', bucket, '--cluster-name', 'blocked'];
-    const failed = await runEtcdOps(
-      'snapshot',
-      '--once',
-      '--endpoints',
-      etcd.endpoint,
-      ...flags,
-      '--log-level',
-      'error',
-    );
+    const failed = await runCli(['snapshot', '--once', '--endpoints', etcd.endpoint, ...flags, '--log-level', 'error']);
     expect(failed.exitCode, failed.stderr).toBe(9);
     rmSync(join(bucket, 'blocked'));
-    const listed = await runEtcdOps('list', ...flags);
+    const listed = await runCli(['list', ...flags]);
     expect(listed.exitCode, listed.stderr).toBe(6);
     // The next run starts at a point where nothing was lost.
-    const saved = await runEtcdOps(
-      'snapshot',
-      '--once',
-      '--endpoints',
-      etcd.endpoint,
-      ...flags,
-      '--log-level',
-      'error',
-    );
+    const saved = await runCli(['snapshot', '--once', '--endpoints', etcd.endpoint, ...flags, '--log-level', 'error']);
     expect(saved.exitCode, saved.stderr).toBe(0);
     const { result, db } = await restored(flags);
     expect(result.exitCode, result.stderr).toBe(0);
@@ -175,7 +159,7 @@ describe('the ten faults of the seed', skipFor(reason), () => {
 
   test('4: a bucket with many nested folders is listed and restored like any other', async () => {
     const { flags, head } = await repository({ levels: ['data', 'backup', 'of', 'all', 'our.clusters'] });
-    const listed = await runEtcdOps('list', ...flags, '-o', 'json');
+    const listed = await runCli(['list', ...flags, '-o', 'json']);
     expect(JSON.parse(listed.stdout)).toMatchObject({ restorable: [{ to: head }] });
     const { result, db } = await restored(flags);
     expect(result.exitCode, result.stderr).toBe(0);
@@ -242,10 +226,10 @@ describe('the ten faults of the seed', skipFor(reason), () => {
     const cut = await restored(flags);
     expect(cut.result.exitCode, cut.result.stderr).toBe(0);
     expect(revisionOf(cut.db)).toBe(head);
-    const listed = await runEtcdOps('list', ...flags);
+    const listed = await runCli(['list', ...flags]);
     expect(listed.stdout).toContain(`Damaged: ${key}`);
     rmSync(join(bucket, manifestKey(key)));
-    const half = await runEtcdOps('list', ...flags);
+    const half = await runCli(['list', ...flags]);
     expect(half.stdout).toContain(`Incomplete: ${key}`);
     expect((await restored(flags)).result.exitCode).toBe(0);
   });
@@ -266,7 +250,7 @@ describe('the ten faults of the seed', skipFor(reason), () => {
   });
 
   test('10: a flag and its value in one word are detected; our generated files have one word per flag', async () => {
-    const wrong = await runEtcdOps('list', '--cluster-name dev130');
+    const wrong = await runCli(['list', '--cluster-name dev130']);
     expect(wrong.exitCode).toBe(2);
     expect(wrong.stderr).toContain('--cluster-name');
     const { flags } = await repository();
@@ -325,7 +309,7 @@ async function putFullAgain(store: LocalStore, snapshot: string): Promise<string
   return (await readInventory(store, CLUSTER)).timelines[0]!.fulls.at(-1)!.key;
 }
 
-async function runIn(cwd: string, ...args: string[]): Promise<CommandResult> {
+async function runIn(cwd: string, ...args: string[]): Promise<CliResult> {
   const program = join(import.meta.dirname, '..', '..', '..', 'bin', 'etcd-ops');
   const child = spawn(program, args, {
     cwd,

@@ -1,8 +1,8 @@
 import { readdirSync } from 'node:fs';
 import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { undescribedPaths } from '@etcd-ops/docs';
 import { LocalStore, readInventory } from '@etcd-ops/core';
+import { undescribedPaths } from '@etcd-ops/docs';
 import { EtcdMember, type EtcdAccess } from '@etcd-ops/etcd-client';
 import {
   skipFor,
@@ -21,7 +21,7 @@ import {
   type TestNats,
 } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { expectFailure, runCli, type CliOptions, type CliResult } from '../failures/run-cli.ts';
+import { expectFailure, runCli, type CliOptions, type CliResult, type RunningCli } from '../fixture/index.ts';
 import { isWaiting, runPrintedCommands } from './printed-commands.ts';
 import { startRestorer, startSnapshotDaemon } from './processes.ts';
 import { Writer } from './writer.ts';
@@ -108,7 +108,7 @@ describe('three members with TLS and passwords, backed up over NATS, take writes
   /** Kills the command once `isReached`. */
   const killWhen = async (args: readonly string[], isReached: () => Promise<boolean> | boolean): Promise<void> => {
     let pid = 0;
-    const run = recover(args, { onStarted: (id) => (pid = id) });
+    const run = recover(args, { onStarted: ({ child }) => (pid = child.pid!) });
     await eventually(isReached, { timeoutMs: 60_000, intervalMs: 20 });
     process.kill(pid, 'SIGKILL');
     expect((await run).exitCode).toBe(null);
@@ -229,9 +229,10 @@ describe('three members with TLS and passwords, backed up over NATS, take writes
     const { token } = JSON.parse(await record()) as { token: string };
     const made = documentOf(await recover([...again, '-o', 'json']));
     expect(made).toMatchObject({ members: plans.map(({ name }) => ({ name, pool: name })) });
-    let waits = '';
-    const last = recover(again, { onStderr: (text) => (waits = text) });
-    await eventually(() => isWaiting(waits), { timeoutMs: 60_000 });
+    const spawned = Promise.withResolvers<RunningCli>();
+    const last = recover(again, { onStarted: spawned.resolve });
+    const command = await spawned.promise;
+    const waits = await command.until(() => isWaiting(command.errors()) && command.errors());
     expect(waits).toContain(`continuing the interrupted recovery ${token}`);
     runPrintedCommands(waits, scratch);
     await etcd.restart();

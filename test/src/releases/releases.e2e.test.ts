@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { LocalStore, readInventory } from '@etcd-ops/core';
 import { etcdVersions, missingServers, skipFor, startEtcd, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { runCli, startCli } from '../fixture/index.ts';
 import { untilStored } from '../restore/busy-load.ts';
 import { judgeRestored, type LostCluster } from '../restore/judge-restored.ts';
-import { runEtcdOps, startEtcdOps } from '../fixture/run-etcd-ops.ts';
 import type { RecordedRelease } from './record-release.ts';
 
 const FIXTURES = join(import.meta.dirname, 'fixtures');
@@ -30,7 +30,7 @@ describe.for(readdirSync(FIXTURES))('what the release of %s left', skipFor(missi
   afterAll(() => scratch?.remove());
 
   async function succeed(...args: string[]): Promise<string> {
-    const { exitCode, stdout, stderr } = await runEtcdOps(...args);
+    const { exitCode, stdout, stderr } = await runCli(args);
     expect(exitCode, stdout + stderr).toBe(0);
     return stdout;
   }
@@ -48,13 +48,13 @@ describe.for(readdirSync(FIXTURES))('what the release of %s left', skipFor(missi
     const identity = ['--name=m1', `--initial-cluster=${initialCluster}`, `--initial-cluster-token=${token}`];
     await succeed('restore', '--from-file', scratch.file('last.db'), '--data-dir', dataDir, ...identity);
     await using etcd = await startEtcd({ version: version!, dataDir });
-    await using daemon = startEtcdOps(
+    await using daemon = startCli([
       'snapshot',
       ...repository,
       `--state-dir=${scratch.file('state')}`,
       `--endpoints=${etcd.endpoint}`,
       '--delta-snapshot-period=200ms',
-    );
+    ]);
     await etcd.etcdctl('put', 'after', 'the upgrade');
     await untilStored(scratch.file('backups'), cluster, last.revision + 1).catch((cause: unknown) => {
       throw new Error(daemon.errors(), { cause });

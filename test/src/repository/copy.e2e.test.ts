@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { skipFor, etcdVersions, missingBinary, S3Server, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import { undescribedPaths } from '@etcd-ops/docs';
+import { skipFor, etcdVersions, missingBinary, S3Server, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { expectChineseFailure, expectFailure, CHINESE, runCli, type CliResult } from '../failures/run-cli.ts';
+import { CHINESE, expectChineseFailure, expectFailure, runCli, type CliResult } from '../fixture/index.ts';
 import { recordSnapshots, storeChain } from '../restore/recorded-repository.ts';
 
 const reason = etcdVersions().length === 0 ? missingBinary('etcd') : undefined;

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import { rmSync } from 'node:fs';
-import { undescribedPaths } from '@etcd-ops/docs';
 import { deltaKey, encodeManifest, fullKey, LocalStore, manifestKey, readInventory } from '@etcd-ops/core';
+import { undescribedPaths } from '@etcd-ops/docs';
 import { tempDir, type TempDir } from '@etcd-ops/test-kit';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { runCli } from '../failures/run-cli.ts';
+import { runCli } from '../fixture/index.ts';
 
 const START_MS = Date.parse('2026-11-01T00:00:00Z');
 const HOUR_MS = 3_600_000;

@@ -15,8 +15,8 @@ import {
   type GuardedProcess,
 } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
+import { runCli } from '../fixture/index.ts';
 import { factsOf } from './etcd-facts.ts';
-import { runEtcdOps } from '../fixture/run-etcd-ops.ts';
 
 const NAMES = ['infra0', 'infra1', 'infra2'];
 
@@ -75,7 +75,7 @@ describe.for(['3.4', '3.5', '3.7'])('three members for etcd %s', (release) => {
     const members = ['--initial-cluster', peers, '--initial-cluster-token', 'a-token', '--all-members'];
     const files = ['--start-files', scratch.file('start'), '--client-urls', clients];
     const dataDir = ['--data-dir', scratch.file('data', '{name}.etcd')];
-    const restored = await runEtcdOps('restore', ...repository, ...members, ...files, ...dataDir, '-o', 'json');
+    const restored = await runCli(['restore', ...repository, ...members, ...files, ...dataDir, '-o', 'json']);
     expect(restored.exitCode, restored.stderr).toBe(0);
     const report = JSON.parse(restored.stdout) as { revision: number; deltas: number; startFiles: StartFile[] };
     expect(report).toMatchObject({ revision: before.revision, members: NAMES.map((name) => ({ name })) });
@@ -130,7 +130,7 @@ test('a file of etcdctl and a copied db are restored as in the runbooks, with th
   const dataDir = scratch.file('infra0.etcd');
   const places = ['--data-dir', dataDir, '--wal-dir', scratch.file('wal', '{name}')];
   const owner = process.geteuid?.() === 0 ? ['--owner', '4321:1234'] : [];
-  const whole = await runEtcdOps(...restore, ...pki, ...places, ...owner, '-o', 'json');
+  const whole = await runCli([...restore, ...pki, ...places, ...owner, '-o', 'json']);
   expect(whole.exitCode, whole.stderr).toBe(0);
   expect(JSON.parse(whole.stdout)).toMatchObject({
     revision: 3,
@@ -159,10 +159,10 @@ test('a file of etcdctl and a copied db are restored as in the runbooks, with th
     '--data-dir',
     scratch.file('copied'),
   ];
-  const unsaid = await runEtcdOps(...copied);
+  const unsaid = await runCli(copied);
   expect(unsaid.exitCode, unsaid.stderr).toBe(4);
   expect(unsaid.stderr).toContain('--skip-hash-check');
-  const said = await runEtcdOps(...copied, '--skip-hash-check', '--revision', '2', '-o', 'json');
+  const said = await runCli([...copied, '--skip-hash-check', '--revision', '2', '-o', 'json']);
   expect(said.exitCode, said.stderr).toBe(0);
   expect(JSON.parse(said.stdout)).toMatchObject({ revision: 2, full: { cut: true } });
 });
@@ -173,14 +173,14 @@ async function record(version: string, repository: string[]): Promise<{ revision
   const load = { endpoints: etcd.endpoints, valueBytesMax: 20_000, without: ['leaseExpire', 'compact'] } as const;
   const once = ['snapshot', '--once', '--endpoints', etcd.endpoint, ...repository, '--log-level', 'warn'];
   await hardLoad({ ...load, seed: 31, operations: 60 });
-  const first = await runEtcdOps(...once);
+  const first = await runCli(once);
   expect(first.exitCode, first.stderr).toBe(0);
   await hardLoad({ ...load, seed: 32, operations: 120 });
-  const second = await runEtcdOps(...once);
+  const second = await runCli(once);
   expect(second.exitCode, second.stderr).toBe(0);
   const { revision, keys } = await factsOf(etcd, etcd.endpoint);
   // The newest full alone would be enough for a restore, but this test is about the deltas.
-  const { stdout } = await runEtcdOps('list', ...repository, '-o', 'json');
+  const { stdout } = await runCli(['list', ...repository, '-o', 'json']);
   const list = JSON.parse(stdout) as { timelines: { fulls: { key: string }[] }[] };
   const newest = list.timelines[0]!.fulls.at(-1)!.key;
   for (const key of [newest, `${newest}.json`]) rmSync(join(repository[1]!, key));

@@ -1,7 +1,7 @@
 import { Random } from '@etcd-ops/core';
 import { etcdVersions, missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { startEtcdOps } from '../fixture/run-etcd-ops.ts';
+import { startCli } from '../fixture/index.ts';
 import { BusyLoad, storedRevision, untilSampled, untilStored } from './busy-load.ts';
 import { judgeRestored } from './judge-restored.ts';
 
@@ -45,12 +45,12 @@ test.for(versions.length === 0 ? ['of any version'] : versions)(
     const bucket = scratch.file('backups');
     const repository = ['--bucket', bucket, '--cluster-name', CLUSTER];
     await using etcd = await startEtcd({ version, extraFlags: [`--quota-backend-bytes=${quotaBytes}`] });
-    await using daemon = startEtcdOps(
+    await using daemon = startCli([
       'snapshot',
       ...repository,
       `--endpoints=${etcd.endpoint}`,
       '--delta-snapshot-period=200ms',
-    );
+    ]);
     await untilStored(bucket, CLUSTER, 1);
     using load = await BusyLoad.open(etcd.endpoint, random);
     await run(load, random, bucket);

@@ -4,7 +4,7 @@ import { BoltFile, hashKV, LocalStore, readInventory, restoreAround } from '@etc
 import { EtcdMember, openEtcd3 } from '@etcd-ops/etcd-client';
 import { initialClusterOf, planMembers, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect } from 'vitest';
-import { runEtcdOps } from '../fixture/run-etcd-ops.ts';
+import { runCli } from '../fixture/index.ts';
 import type { Checkpoint } from './busy-load.ts';
 
 export interface LostCluster {
@@ -78,14 +78,14 @@ async function restore(
   { revision }: Checkpoint,
   flags: readonly string[],
 ): Promise<Omit<Judged, 'databaseBytes'>> {
-  const { exitCode, stdout, stderr } = await runEtcdOps(
+  const { exitCode, stdout, stderr } = await runCli([
     'restore',
     `--bucket=${bucket}`,
     `--cluster-name=${cluster}`,
     ...flags,
     `--revision=${revision}`,
     '--output=json',
-  );
+  ]);
   expect(exitCode, stderr).toBe(0);
   return JSON.parse(stdout) as Judged;
 }

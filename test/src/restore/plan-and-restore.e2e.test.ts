@@ -1,7 +1,7 @@
 import { Random } from '@etcd-ops/core';
 import { skipFor, etcdVersions, missingBinary, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { runCli } from '../failures/run-cli.ts';
+import { runCli } from '../fixture/index.ts';
 import { recordSnapshots, storeChain } from './recorded-repository.ts';
 
 const SEED = 20_261_120;

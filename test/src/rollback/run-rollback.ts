@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { RollbackResult } from '@etcd-ops/actions';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
-import type { CliOptions, CliResult } from '../failures/run-cli.ts';
+import type { CliOptions, CliResult } from '../fixture/index.ts';
 
 /** Runs `etcd-ops rollback` with these arguments and `--yes -o json`. */
 export type RunRollback = (args: readonly string[], options?: Pick<CliOptions, 'onStarted'>) => Promise<CliResult>;
@@ -33,7 +33,9 @@ export async function killedAtFirstWrite(
   };
   const before = await look();
   const child = { pid: 0, hasEnded: false };
-  const running = run(args, { onStarted: (pid) => (child.pid = pid) }).finally(() => (child.hasEnded = true));
+  const running = run(args, { onStarted: (command) => (child.pid = command.child.pid!) }).finally(
+    () => (child.hasEnded = true),
+  );
   while (!child.hasEnded && (await look()) === before) await delay(25);
   try {
     if (!child.hasEnded) process.kill(child.pid, 'SIGKILL');

@@ -3,8 +3,8 @@ import { dirname, join } from 'node:path';
 import { connectBus, inboxPrefix, type Bus } from '@etcd-ops/bus';
 import { openEtcd3 } from '@etcd-ops/etcd-client';
 import { S3Server, startEtcd, startNats, type TempDir, type TestEtcd, type TestNats } from '@etcd-ops/test-kit';
+import { runCli, type CliResult } from '../fixture/index.ts';
 import { startService, type ServiceProcess } from '../fleet/run-services.ts';
-import { runEtcdOps, type CommandResult } from '../fixture/run-etcd-ops.ts';
 import { splitLogin } from './nats-logins.ts';
 import { recordingProxy, type RecordingProxy } from './recording-proxy.ts';
 import { SecretFiles } from './secret-files.ts';
@@ -167,14 +167,14 @@ export class SecretFleet implements AsyncDisposable {
   }
 
   /** Runs a command that must succeed. */
-  async run(...args: string[]): Promise<CommandResult> {
-    const result = await runEtcdOps(...args);
+  async run(...args: string[]): Promise<CliResult> {
+    const result = await runCli(args);
     if (result.exitCode !== 0) throw new Error(`${args[0]}: ${result.stderr}`);
     return result;
   }
 
   /** Runs a command as the operator of the fleet. */
-  async ask(...args: string[]): Promise<CommandResult> {
+  async ask(...args: string[]): Promise<CliResult> {
     const flags = (prefix: string, user: string): string[] =>
       this.#auth === 'nkey'
         ? [`--${prefix}-nkey`, this.#userFile(user)]

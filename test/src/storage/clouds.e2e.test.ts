@@ -13,7 +13,7 @@ import {
   type TestEtcd,
 } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
-import { runEtcdOps, startEtcdOps } from '../fixture/run-etcd-ops.ts';
+import { runCli, startCli } from '../fixture/index.ts';
 
 interface Emulator extends AsyncDisposable {
   endpoint: string;
@@ -26,7 +26,7 @@ const CLOUDS = [
 ];
 
 async function succeeds(...args: string[]): Promise<string> {
-  const { exitCode, stdout, stderr } = await runEtcdOps(...args);
+  const { exitCode, stdout, stderr } = await runCli(args);
   expect(exitCode, stderr).toBe(0);
   return stdout;
 }
@@ -54,7 +54,7 @@ for (const { name, scheme, missing, start } of CLOUDS) {
       ];
       const direct = at(emulator.endpoint);
       const restorableTo = async (): Promise<number> => {
-        const { stdout } = await runEtcdOps('list', ...direct, '-o', 'json');
+        const { stdout } = await runCli(['list', ...direct, '-o', 'json']);
         return (JSON.parse(stdout || '{}') as { restorable?: { to: number }[] }).restorable?.at(-1)?.to ?? 0;
       };
       // The full is larger than one part.
@@ -70,7 +70,7 @@ for (const { name, scheme, missing, start } of CLOUDS) {
         '--state-dir',
         scratch.file('state'),
       ];
-      await using daemon = startEtcdOps('snapshot', ...at(proxy.url), ...capture);
+      await using daemon = startCli(['snapshot', ...at(proxy.url), ...capture]);
       const before = await stateOf(etcd);
       await eventually(async () => expect(await restorableTo()).toBe(before.revision), { timeoutMs: 120_000 });
       proxy.faults.refuse = true;
@@ -78,7 +78,7 @@ for (const { name, scheme, missing, start } of CLOUDS) {
       await etcd.etcdctl('put', 'during', 'the outage');
       await etcd.etcdctl('del', 'large-3');
       const during = await stateOf(etcd);
-      const refused = await runEtcdOps('list', ...at(proxy.url));
+      const refused = await runCli(['list', ...at(proxy.url)]);
       expect(refused).toMatchObject({ exitCode: 9, stderr: expect.stringContaining('STORE_UNREACHABLE') });
       expect(await restorableTo()).toBe(before.revision);
       proxy.faults.refuse = false;

@@ -17,8 +17,7 @@ import {
   type TestEtcd,
 } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { CHINESE, expectChineseFailure, expectFailure, runCli, type CliResult } from '../failures/run-cli.ts';
-import { startEtcdOps } from '../fixture/run-etcd-ops.ts';
+import { CHINESE, expectChineseFailure, expectFailure, runCli, startCli, type CliResult } from '../fixture/index.ts';
 
 const SET_UP = join(import.meta.dirname, '..', '..', '..', 'deploy', 'buckets');
 const BUCKET = 'etcd-backups';
@@ -96,7 +95,7 @@ describe('a bucket with compliance locks on MinIO', skipFor(missingMinio() ?? mi
       await etcd.etcdctl('put', 'before', 'the full');
       const periods = ['--delta-snapshot-period', '300ms', '--garbage-collection-period', '1s'];
       const reach = ['--endpoints', etcd.endpoint, '--state-dir', scratch.file('state')];
-      await using daemon = startEtcdOps('snapshot', '--extend-locks', ...periods, ...reach, ...place());
+      await using daemon = startCli(['snapshot', '--extend-locks', ...periods, ...reach, ...place()]);
       await eventually(() => daemon.errors().includes('Extended the locks of backups'), PATIENT);
       // A collection that began before the upload of the full extends only older objects.
       const full = (await keys()).find((key) => key.endsWith('.db'))!;

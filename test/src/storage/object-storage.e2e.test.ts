@@ -15,7 +15,7 @@ import {
   type TestEtcd,
 } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { CommandResult } from '../fixture/run-etcd-ops.ts';
+import type { CliResult } from '../fixture/index.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..', '..');
 const BUCKET = 'bak-bucket';
@@ -95,7 +95,7 @@ describe.each(SERVICES)('the commands of the seed README, with $provider', skipF
   let scratch: TempDir;
   let etcd: TestEtcd;
   let storage: Service;
-  let snapshot: CommandResult;
+  let snapshot: CliResult;
   let dump: string;
   const told: string[] = [];
 
@@ -132,7 +132,7 @@ describe.each(SERVICES)('the commands of the seed README, with $provider', skipF
   });
 
   /** Runs a command as typed into a shell, in its own directory, after `export ...=...` of the credentials folder. */
-  function start(command: string): { child: ChildProcess; result: Promise<CommandResult> } {
+  function start(command: string): { child: ChildProcess; result: Promise<CliResult> } {
     const child = spawn('/bin/sh', ['-c', `export ${variable}=${scratch.file('data')}\nexec ${command}`], {
       cwd: scratch.path,
       stdio: ['ignore', 'pipe', 'pipe'],
@@ -152,7 +152,7 @@ describe.each(SERVICES)('the commands of the seed README, with $provider', skipF
     });
     return { child, result };
   }
-  const run = async (command: string): Promise<CommandResult> => await start(command).result;
+  const run = async (command: string): Promise<CliResult> => await start(command).result;
 
   async function restorableTo(): Promise<number> {
     const { stdout } = await run(`./bin/etcd-ops list ${where} -o json`);

@@ -11,7 +11,7 @@ import {
   type TestEtcd,
 } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { expectFailure, runCli, type CliResult } from '../failures/run-cli.ts';
+import { expectFailure, runCli, type CliResult } from '../fixture/index.ts';
 
 const BUCKET = 'etcd-backups';
 const POLICY = join(import.meta.dirname, '..', '..', '..', 'deploy', 'buckets', 'oss-daemon-policy.json');

@@ -10,7 +10,7 @@ import {
   tempDir,
 } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { runEtcdOps, startEtcdOps, type RunningCommand } from '../fixture/run-etcd-ops.ts';
+import { runCli, startCli, type RunningCli } from '../fixture/index.ts';
 
 const reason =
   etcdVersions().length === 0
@@ -49,14 +49,14 @@ test('backups and collections go on after a store has answered nonsense to each 
     ...['--storage-provider', 'S3', '--bucket', 'backups', '--store-endpoint', s3.endpoint],
     ...['--store-credentials-dir', scratch.file('keys'), '--cluster-name', 'prod'],
   ];
-  const backUp = (schedule: string): RunningCommand =>
-    startEtcdOps(
+  const backUp = (schedule: string): RunningCli =>
+    startCli([
       ...['snapshot', ...repository, '--endpoints', etcd.endpoint, '--state-dir', scratch.file('state')],
       ...['--http', '127.0.0.1:0', '--schedule', schedule, '--delta-snapshot-period', '1s'],
       ...['--garbage-collection-policy', 'LimitBased', '--max-backups', '2'],
       ...['--garbage-collection-period', '1s', '--garbage-collection-grace', '0s'],
-    );
-  const stop = async ({ child, result }: RunningCommand): Promise<void> => {
+    ]);
+  const stop = async ({ child, result }: RunningCli): Promise<void> => {
     expect(child.exitCode).toBeNull();
     child.kill('SIGTERM');
     expect((await result).exitCode).toBe(0);
@@ -92,7 +92,7 @@ test('backups and collections go on after a store has answered nonsense to each 
 
   await put();
   const list = async (): Promise<Listed> =>
-    JSON.parse((await runEtcdOps('list', ...repository, '-o', 'json')).stdout) as Listed;
+    JSON.parse((await runCli(['list', ...repository, '-o', 'json'])).stdout) as Listed;
   // Revision 1 is the empty cluster.
   const last = written + 1;
   const listed = await eventually(async () => {
@@ -101,6 +101,6 @@ test('backups and collections go on after a store has answered nonsense to each 
   });
   expect(listed).toMatchObject({ damaged: [], gaps: [], restorable: [{ timeline: 1, to: last }] });
   await stop(daemon);
-  const verified = await runEtcdOps('verify', ...repository);
+  const verified = await runCli(['verify', ...repository]);
   expect(verified.exitCode, verified.stdout + verified.stderr).toBe(0);
 });

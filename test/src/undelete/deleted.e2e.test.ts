@@ -13,8 +13,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { checkPage } from '../console/check-pages.ts';
 import { missingBrowser, openBrowser } from '../console/open-browser.ts';
 import { startUi } from '../console/start-ui.ts';
-import { runCli, type CliResult } from '../failures/run-cli.ts';
-import { startEtcdOps, type RunningCommand } from '../fixture/run-etcd-ops.ts';
+import { runCli, startCli, type CliResult, type RunningCli } from '../fixture/index.ts';
 
 const PATIENCE = { timeoutMs: 180_000 };
 const VALUE = 'a-value-that-no-alarm-has';
@@ -30,7 +29,7 @@ describe('an accident in an encrypted repository', skipFor(missingServers()), ()
   const received: Notification['happenings'] = [];
   let scratch: TempDir;
   let keys: EtcdKeys;
-  let daemon: RunningCommand;
+  let daemon: RunningCli;
   let hook: string;
   let etcdFlags: string[];
   let repository: string[];
@@ -85,7 +84,7 @@ describe('an accident in an encrypted repository', skipFor(missingServers()), ()
     remote = ['--nats', nats.url, '--cluster-name', 'prod'];
     const settings = ['--delta-snapshot-period', '1s', '--encryption-recipients', KEY.recipient, '--nats', nats.url];
     const notify = ['--notify-url', hook, '--notify-on', 'deletion'];
-    daemon = opened.use(startEtcdOps('snapshot', ...etcdFlags, ...local, ...settings, ...notify));
+    daemon = opened.use(startCli(['snapshot', ...etcdFlags, ...local, ...settings, ...notify]));
     await eventually(() => assert(daemon.errors().includes('A full snapshot was stored'), daemon.errors()), PATIENCE);
     await keys.revokeLease(lease);
     await write(CONFIG);

@@ -17,10 +17,9 @@ import {
 } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startUi, type RunningUi } from '../console/start-ui.ts';
-import { CHINESE, expectFailure, runCli, type CliResult } from '../failures/run-cli.ts';
+import { CHINESE, expectFailure, runCli, startCli, type CliResult } from '../fixture/index.ts';
 import { startService } from '../fleet/run-services.ts';
 import { undoArguments } from '../rollback/run-rollback.ts';
-import { startEtcdOps } from '../fixture/run-etcd-ops.ts';
 
 const PATIENCE = { timeoutMs: 180_000 };
 const reason = missingServers();
@@ -290,14 +289,7 @@ describe('undelete through every door', skipFor(reason), () => {
     await write(objectOf(key, 'ConfigMap', { labels: { version: 'new' } }));
     await write(objectOf(namespace, 'Namespace', { deletionTimestamp: '2026-11-20T06:00:00Z' }));
     await backUp();
-    await using command = startEtcdOps(
-      'undelete',
-      key,
-      '--yes',
-      '--cache-dir',
-      scratch.file('cache'),
-      ...doors.command,
-    );
+    await using command = startCli(['undelete', key, '--yes', '--cache-dir', scratch.file('cache'), ...doors.command]);
     await eventually(() => command.errors().includes('waiting until late'), PATIENCE);
     await write([key]);
     await write([namespace]);

@@ -4,9 +4,8 @@ import type { UndeleteResult } from '@etcd-ops/actions';
 import { LocalStore, readInventory } from '@etcd-ops/core';
 import { EtcdKeys } from '@etcd-ops/etcd-client';
 import { eventually, Random, startEtcd, tempDir } from '@etcd-ops/test-kit';
-import { runCli } from '../failures/run-cli.ts';
+import { runCli, startCli } from '../fixture/index.ts';
 import type { RunRollback } from '../rollback/run-rollback.ts';
-import { startEtcdOps } from '../fixture/run-etcd-ops.ts';
 import { causeAccident, LOCK_TTL_SECONDS, type Accident, type AccidentWorld, type Stored } from './accidents.ts';
 import { rollbackRound, type RollbackStory } from './rollback-round.ts';
 
@@ -37,7 +36,7 @@ export async function runUndeleteDrill({ seed, batches, rollbacks, etcdVersion }
   using keys = new EtcdKeys({ endpoints: etcd.endpoints });
   const place = ['--endpoints', etcd.endpoint, '--bucket', scratch.file('store'), '--cluster-name', 'prod'];
   await etcd.etcdctl('put', 'first', 'key');
-  await using _daemon = startEtcdOps(
+  await using _daemon = startCli([
     'snapshot',
     ...place,
     '--delta-snapshot-period',
@@ -46,7 +45,7 @@ export async function runUndeleteDrill({ seed, batches, rollbacks, etcdVersion }
     scratch.file('state'),
     '--http',
     '127.0.0.1:0',
-  );
+  ]);
   const store = new LocalStore(scratch.file('store'));
   const backedUp = async (): Promise<number> => {
     const { revision } = await keys.readTogether([]);

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { eventually, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { runCli } from '../failures/run-cli.ts';
+import { runCli } from '../fixture/index.ts';
 import { namespaceObjects, OVENS } from '../kubernetes/namespace-objects.ts';
 import {
   findApiServer,

@@ -11,7 +11,7 @@ import {
   type TestEtcd,
 } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { expectFailure, runCli, type CliResult } from '../failures/run-cli.ts';
+import { expectFailure, runCli, type CliResult, type RunningCli } from '../fixture/index.ts';
 import { holdingProxy } from './holding-proxy.ts';
 
 const KEYS = 10_000;
@@ -97,13 +97,13 @@ describe('etcd-ops undelete', skipFor(reason), () => {
   });
 
   test('after a kill in the middle, a second call finishes the work', async () => {
-    const { promise: started, resolve } = Promise.withResolvers<number>();
+    const { promise: started, resolve } = Promise.withResolvers<RunningCli>();
     using proxy = await holdingProxy(etcd.endpoint, /order 5\d{3} /);
     const run = undelete(['--prefix', 'shop/', '--yes'], { onStarted: resolve }, proxy.url);
-    const pid = await started;
+    const command = await started;
     const last = Buffer.from(nameOf(KEYS / 5));
     await eventually(async () => proxy.isHolding() && (await keys.read([last])).length === 1);
-    process.kill(pid, 'SIGKILL');
+    await command.stop('SIGKILL');
     expect((await run).exitCode).toBeNull();
     // Transactions that etcd has accepted come before this one.
     await etcd.etcdctl('put', 'after-the-kill', 'written');

@@ -1,8 +1,8 @@
+import { readdir, writeFile } from 'node:fs/promises';
 import { LocalStore, readProofs, type ProofOutcome } from '@etcd-ops/core';
 import { skipFor, distinctEtcdVersions, findBinary, missingServers, startEtcd, tempDir } from '@etcd-ops/test-kit';
-import { readdir, writeFile } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
-import { runCli } from '../failures/run-cli.ts';
+import { runCli } from '../fixture/index.ts';
 
 const QUOTA = '--quota-backend-bytes=40000000';
 const versions = distinctEtcdVersions();

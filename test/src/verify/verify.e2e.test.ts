@@ -1,4 +1,6 @@
+import { cp, readFile, writeFile } from 'node:fs/promises';
 import { BoltFile, encodeManifest, LocalStore, openStore, readInventory, readProofs, RunSummer } from '@etcd-ops/core';
+import { undescribedPaths } from '@etcd-ops/docs';
 import {
   skipFor,
   findVersitygw,
@@ -10,10 +12,8 @@ import {
   type LocalS3Gateway,
   type TempDir,
 } from '@etcd-ops/test-kit';
-import { cp, readFile, writeFile } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { undescribedPaths } from '@etcd-ops/docs';
-import { runCli } from '../failures/run-cli.ts';
+import { runCli } from '../fixture/index.ts';
 import { putFull } from '../restore/recorded-history.ts';
 import { recordSnapshots, storeChain, type RecordedSnapshots } from '../restore/recorded-repository.ts';
 

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parse } from 'yaml';
-import { runCli, type CliResult } from '../../failures/run-cli.ts';
+import { runCli, type CliOptions, type CliResult, type RunningCli } from '../../fixture/index.ts';
 import type { Host } from './host.ts';
 import type { Site } from './site.ts';
 import type { Advice, Verdict } from './verdict.ts';
@@ -148,13 +148,14 @@ export class Operator {
     const whole = [...command, ...known.filter(([flag]) => !command.includes(flag!)).flat()];
     if (!isForHosts) return await this.#run(whole);
     const valueOf = (flag: string): string => whole[whole.indexOf(flag) + 1]!;
-    let printed = '';
+    let recovery: RunningCli | undefined;
     let hasEnded = false;
-    const running = this.#run(whole, { onStderr: (text) => (printed = text) });
+    const running = this.#run(whole, { onStarted: (started) => (recovery = started) });
     void Promise.allSettled([running]).then(() => (hasEnded = true));
     const waiting = new Set(hosts);
     for (let isLast = false; !isLast; await delay(100)) {
       isLast = hasEnded;
+      const printed = recovery?.errors() ?? '';
       for (const host of waiting) {
         const [, toldName] =
           new RegExp(String.raw`On the host of (\S+) \(${new URL(host.peerUrl).host}\)`).exec(printed) ?? [];
@@ -191,7 +192,7 @@ export class Operator {
 
   async #run(
     args: readonly string[],
-    { isQuiet = false, onStderr = () => {} }: { isQuiet?: boolean; onStderr?: (text: string) => void } = {},
+    { isQuiet = false, onStarted = () => {} }: { isQuiet?: boolean } & Pick<CliOptions, 'onStarted'> = {},
   ): Promise<CliResult> {
     const { endpoints, certificate, scratch } = this.#site;
     // As variables, they hold for every printed command, so that none of them can fall back on a default address.
@@ -210,7 +211,7 @@ export class Operator {
     const foreign = args.find((word) => /:\/\/(?!127\.0\.0\.1:)/.test(word));
     if (foreign !== undefined) throw new Error(`the advice names an address that is not of this cluster: ${foreign}`);
     this.transcript.push(`$ etcd-ops ${args.join(' ')}`);
-    const result = await runCli(args, { env, cwd: scratch.path, onStderr, timeoutMs: COMMAND_MS_MAX });
+    const result = await runCli(args, { env, cwd: scratch.path, onStarted, timeoutMs: COMMAND_MS_MAX });
     if (!isQuiet) this.transcript.push(`${result.stdout}${result.stderr}exit code ${result.exitCode}`);
     if (result.exitCode === null) throw new Error(`etcd-ops ${args.join(' ')} did not end`);
     if (/\n\s+at .*:\d+:\d+/.test(result.stderr)) throw new Error(`etcd-ops ${args.join(' ')} crashed`);

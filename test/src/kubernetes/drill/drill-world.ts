@@ -11,7 +11,7 @@ import {
   type TempDir,
 } from '@etcd-ops/test-kit';
 import { plainEnvironment } from '../../chaos/world/chaos-env.ts';
-import { runCli, type CliOptions, type CliResult } from '../../failures/run-cli.ts';
+import { runCli, type CliOptions, type CliResult } from '../../fixture/index.ts';
 import { startKubernetes, type TestKubernetes } from '../start-kubernetes.ts';
 import { listCluster, PATIENCE, settledState, type ClusterState } from './cluster-state.ts';
 import { KmsPlugin } from './kms-plugin.ts';

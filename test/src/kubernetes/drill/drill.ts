@@ -1,6 +1,6 @@
 import { copyFile, writeFile } from 'node:fs/promises';
 import { eventually, findBinary, missingBinary, Random } from '@etcd-ops/test-kit';
-import type { CliResult } from '../../failures/run-cli.ts';
+import type { CliResult } from '../../fixture/index.ts';
 import { findApiServer, NO_API_SERVER } from '../start-kubernetes.ts';
 import { ACCIDENTS, type Accident, type AccidentName } from './accidents.ts';
 import { listCluster } from './cluster-state.ts';

@@ -1,5 +1,5 @@
 import { inspect, isDeepStrictEqual } from 'node:util';
-import type { CliResult } from '../../failures/run-cli.ts';
+import type { CliResult } from '../../fixture/index.ts';
 import type { KubernetesObject } from '../start-kubernetes.ts';
 import { isTracked, lasting, phaseOf, type ClusterState, type Listed } from './cluster-state.ts';
 

@@ -5,7 +5,7 @@ import { inspect, isDeepStrictEqual } from 'node:util';
 import type { RollbackResult } from '@etcd-ops/actions';
 import { EtcdKeys } from '@etcd-ops/etcd-client';
 import { eventually, Random } from '@etcd-ops/test-kit';
-import type { CliResult } from '../../failures/run-cli.ts';
+import type { CliResult } from '../../fixture/index.ts';
 import { killedAtFirstWrite, undoArguments } from '../../rollback/run-rollback.ts';
 import type { KubernetesObject } from '../start-kubernetes.ts';
 import { isTracked, lasting, PATIENCE, type ClusterState, type Listed } from './cluster-state.ts';
