@@ -27,39 +27,6 @@ export type { EnsureRequest } from './ensure/ensure-request.ts';
 export { ensureResultSchema } from './ensure/ensure-result.ts';
 export { planEnsure, type EnsureContext } from './ensure/plan-ensure.ts';
 
-// Health
-export { NO_ANSWER } from './health/advice.ts';
-export { orError } from './health/ask-endpoint.ts';
-export { assessCluster, LAG_ENTRIES_MAX, QUOTA_SHARE_HIGH } from './health/assess-cluster.ts';
-export type { Advice, AssessedMember, Assessment, Fact, MemberState, Problem, WayOut } from './health/assessment.ts';
-export {
-  fragmentationOf,
-  healthResult,
-  lowestQuota,
-  membersResultSchema,
-  roleOf,
-  verdictResult,
-  verdictResultSchema,
-  type Role,
-  type VerdictResult,
-} from './health/health-result.ts';
-export { memberName, type ClusterFacts, type EndpointFacts } from './health/member-facts.ts';
-export {
-  byUrgency,
-  currentEtcd,
-  databaseBytes,
-  isAlmostFull,
-  judgeCluster,
-  restorableMs,
-} from './health/judge-cluster.ts';
-export { accessFailureOf, wayOutOf } from './health/need-facts.ts';
-export { soundMembersForBackup } from './health/backup-members.ts';
-export { urlsFromHere } from './health/member-urls.ts';
-export { MemberReader, readMembers, type HashMode } from './health/read-members.ts';
-export { hashed, sampleCluster, type SampleMember } from './health/testing/sample-members.ts';
-export { describeVotes } from './health/votes.ts';
-export { describeAdvice, describeWayOut, Refusal } from './health/way-out.ts';
-
 // Rollback
 export { diffLines, linesOfText } from './diffs/diff-lines.ts';
 export { applyRollback, assertAllowed } from './rollback/apply-rollback.ts';

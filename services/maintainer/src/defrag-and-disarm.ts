@@ -1,12 +1,7 @@
+import { defragCluster, type DefragOptions, type DefragReport, NOSPACE_RECLAIM_BYTES_MIN } from '@etcd-ops/actions';
+import { readMembers } from '@etcd-ops/actions/health';
 import { isEtcdOpsError } from '@etcd-ops/core';
 import { disarm, type EtcdCluster } from '@etcd-ops/etcd-client';
-import {
-  defragCluster,
-  readMembers,
-  type DefragOptions,
-  type DefragReport,
-  NOSPACE_RECLAIM_BYTES_MIN,
-} from '@etcd-ops/actions';
 
 /**
  * Defragments a cluster, and disarms its NOSPACE alarm if there is room again: from this run, from an earlier one that was interrupted, or

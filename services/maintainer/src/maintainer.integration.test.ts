@@ -1,4 +1,12 @@
 import {
+  defragCluster,
+  type DefragOptions,
+  type DefragReport,
+  readClusterView,
+  reclaimableBytes,
+} from '@etcd-ops/actions';
+import { MemberReader } from '@etcd-ops/actions/health';
+import {
   clusterKey,
   clusterSpecs,
   clusterSpecSchema,
@@ -31,14 +39,6 @@ import {
   type TestEtcd,
 } from '@etcd-ops/test-kit';
 import { describe, expect, it } from 'vitest';
-import {
-  defragCluster,
-  type DefragOptions,
-  type DefragReport,
-  MemberReader,
-  readClusterView,
-  reclaimableBytes,
-} from '@etcd-ops/actions';
 import { defragAndDisarm } from './defrag-and-disarm.ts';
 import { createMaintainerService } from './service.ts';
 

@@ -1,3 +1,5 @@
+import { readClusterView, type MemberView } from '@etcd-ops/actions';
+import { MemberReader } from '@etcd-ops/actions/health';
 import {
   positionKey,
   positions,
@@ -18,7 +20,6 @@ import {
 } from '@etcd-ops/core';
 import type { CallOptions, EtcdCluster, EtcdMember } from '@etcd-ops/etcd-client';
 import type { Clock, Logger, Metrics } from '@etcd-ops/service-kit';
-import { MemberReader, readClusterView, type MemberView } from '@etcd-ops/actions';
 import { compactRevisionOf } from './compact-revision.ts';
 import { compareHistory, type HistoryOutcome } from './compare-history.ts';
 import { planWitness, type WitnessPlan } from './witness-plan.ts';

@@ -1,4 +1,4 @@
-import { sampleCluster, type Assessment } from '@etcd-ops/actions';
+import { sampleCluster, type Assessment } from '@etcd-ops/actions/health';
 import { createMetrics } from '@etcd-ops/service-kit';
 import { expect, test } from 'vitest';
 import { HealthMetrics } from './health-metrics.ts';

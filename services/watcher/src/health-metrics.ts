@@ -1,4 +1,4 @@
-import type { Assessment } from '@etcd-ops/actions';
+import type { Assessment } from '@etcd-ops/actions/health';
 import type { CertificateEnd } from '@etcd-ops/etcd-client';
 import type { Metrics } from '@etcd-ops/service-kit';
 

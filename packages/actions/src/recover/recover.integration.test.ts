@@ -18,16 +18,14 @@ import {
   applyMemberChange,
   applyMemberRecovery,
   applyQuorumRecovery,
-  assessCluster,
   planMemberChange,
   planMemberRecovery,
   planQuorumRecovery,
-  readMembers,
-  soundMembersForBackup,
   type Change,
   type FullWish,
   type MemberContext,
 } from '../index.ts';
+import { assessCluster, readMembers, soundMembersForBackup } from '../health/index.ts';
 
 const versions = distinctEtcdVersions();
 const oldestAndNewest = [...new Set([...versions.slice(0, 1), ...versions.slice(-1)])];

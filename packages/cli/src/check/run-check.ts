@@ -1,3 +1,20 @@
+import {
+  CHECK_LEVELS,
+  fail,
+  ok,
+  skip,
+  type CheckFinding,
+  type CheckLevel,
+  judgeBackups,
+  unknownBackups,
+  judgeEtcd,
+  judgeStore,
+  judgeChanges,
+  judgeProtection,
+  readEtcdFacts,
+  type FoundEtcd,
+  readStoreFacts,
+} from '@etcd-ops/actions/check';
 import { clusterSpecSchema } from '@etcd-ops/bus';
 import {
   EtcdOpsError,
@@ -16,14 +33,7 @@ import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { formatTime, renderTable, terminalLanguage, type Language } from '@etcd-ops/texts';
 import { storeSpec } from '../store/store-spec.ts';
-import { CHECK_LEVELS, fail, ok, skip, type CheckFinding, type CheckLevel } from './check-finding.ts';
-import { judgeBackups, unknownBackups } from './judge-backups.ts';
-import { judgeEtcd } from './judge-etcd.ts';
-import { judgeStore } from './judge-store.ts';
-import { judgeChanges, judgeProtection } from './judge-versions.ts';
-import { readBackupFacts, type FoundBackups } from './backup-facts.ts';
-import { readEtcdFacts, type FoundEtcd } from './etcd-facts.ts';
-import { readStoreFacts } from './store-facts.ts';
+import { readBackupFacts, type FoundBackups } from '@etcd-ops/actions/health';
 import { openGivenStore } from '../store/open-given-store.ts';
 
 const ABOUT_DELETIONS = { id: 'backup.deletion', what: { en: 'deletions', zh: '删除告警' } };

@@ -5,7 +5,6 @@ import {
   ensureResultSchema,
   memberChangeResultSchema,
   memberRecoveryResultSchema,
-  membersResultSchema,
   newClusterResultSchema,
   onHostsResultSchema,
   protectResultSchema,
@@ -15,6 +14,7 @@ import {
   rollbackResultSchema,
   undeleteResultSchema,
 } from '@etcd-ops/actions';
+import { membersResultSchema } from '@etcd-ops/actions/health';
 import { deletedListSchema } from '@etcd-ops/bus';
 import { demoSchema } from '@etcd-ops/demo';
 import { z } from 'zod';

@@ -1,8 +1,8 @@
+import { hashed, sampleCluster } from '@etcd-ops/actions/health';
 import { EtcdOpsError } from '@etcd-ops/core';
+import { displayWidth } from '@etcd-ops/texts';
 import { describe, expect, test } from 'vitest';
 import { reportFailure } from '../failure/failure.ts';
-import { displayWidth } from '@etcd-ops/texts';
-import { hashed, sampleCluster } from '@etcd-ops/actions';
 import { renderMembers } from './render-members.ts';
 import { troubleOf } from './run-members.ts';
 

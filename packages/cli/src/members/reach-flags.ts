@@ -1,4 +1,4 @@
-import { Refusal } from '@etcd-ops/actions';
+import { Refusal } from '@etcd-ops/actions/health';
 import { asOfFlags } from '../options/as-of-option.ts';
 import { etcdFlags } from '../options/etcd-options.ts';
 import { flagsOf, spellings } from '../options/flag-index.ts';

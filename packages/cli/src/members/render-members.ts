@@ -1,7 +1,6 @@
-import { formatBytes, formatCount, type Language, type LocalizedText, oneLine } from '@etcd-ops/texts';
+import { describeFailureIn } from '@etcd-ops/actions';
 import {
   describeAdvice,
-  describeFailureIn,
   describeVotes,
   fragmentationOf,
   memberName,
@@ -9,8 +8,9 @@ import {
   type AssessedMember,
   type Assessment,
   type Role,
-} from '@etcd-ops/actions';
+} from '@etcd-ops/actions/health';
 import type { EtcdOpsError } from '@etcd-ops/core';
+import { formatBytes, formatCount, type Language, type LocalizedText, oneLine } from '@etcd-ops/texts';
 import { renderFoldedTable } from '../output/folded-table.ts';
 
 /** A cluster and its assessment, or why its members cannot be read. */

@@ -7,7 +7,6 @@ import {
   writeStartFiles,
   type Change,
   type FullWish,
-  type HashMode,
   type MemberChangePlan,
   type MemberChangeResult,
   type MemberContext,
@@ -15,6 +14,7 @@ import {
   type StartFiles,
   type TakenFull,
 } from '@etcd-ops/actions';
+import type { HashMode } from '@etcd-ops/actions/health';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { stateDirectory, type OpsOptions } from '@etcd-ops/daemon';
 import { ownText, UsageError, type LocalizedText } from '@etcd-ops/texts';

@@ -1,10 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { EtcdOpsError } from '@etcd-ops/core';
-import { processEnvironment } from '@etcd-ops/service-kit';
+import { describeFailureIn } from '@etcd-ops/actions';
 import {
   accessFailureOf,
   assessCluster,
-  describeFailureIn,
   describeVotes,
   healthResult,
   NO_ANSWER,
@@ -13,7 +11,9 @@ import {
   Refusal,
   wayOutOf,
   type HashMode,
-} from '@etcd-ops/actions';
+} from '@etcd-ops/actions/health';
+import { EtcdOpsError } from '@etcd-ops/core';
+import { processEnvironment } from '@etcd-ops/service-kit';
 import { languageOf } from '@etcd-ops/texts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';

@@ -1,4 +1,5 @@
-import type { HashMode, MemberRecoveryContext, QuorumContext } from '@etcd-ops/actions';
+import type { MemberRecoveryContext, QuorumContext } from '@etcd-ops/actions';
+import type { HashMode } from '@etcd-ops/actions/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { stateDirectory } from '@etcd-ops/daemon';
 import { etcdAccess } from '@etcd-ops/service-kit';

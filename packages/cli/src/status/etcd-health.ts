@@ -6,10 +6,10 @@ import {
   verdictResult,
   type Assessment,
   type VerdictResult,
-} from '@etcd-ops/actions';
+} from '@etcd-ops/actions/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import type { Language } from '@etcd-ops/texts';
 import { etcdAccess } from '@etcd-ops/service-kit';
+import type { Language } from '@etcd-ops/texts';
 
 /** The assessment of a cluster, as far as `status` shows it. */
 export interface EtcdHealth extends Partial<VerdictResult> {

@@ -12,7 +12,7 @@ import {
   type ProvenChain,
   type StoreSpec,
 } from '@etcd-ops/core';
-import { newestSeen } from '../check/newest-seen.ts';
+import { newestSeen } from '@etcd-ops/actions/health';
 import type { AsOfOptions } from '../options/as-of-option.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { storeSpec } from '../store/store-spec.ts';

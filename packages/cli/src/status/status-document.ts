@@ -1,4 +1,4 @@
-import { verdictResultSchema } from '@etcd-ops/actions';
+import { verdictResultSchema } from '@etcd-ops/actions/health';
 import { standingAlarmsSchema } from '@etcd-ops/bus';
 import { z } from 'zod';
 

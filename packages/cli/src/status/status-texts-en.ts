@@ -1,4 +1,4 @@
-import { describeLoss, remedyOfLoss } from '../check/describe-loss.ts';
+import { describeLoss, remedyOfLoss } from '@etcd-ops/actions/check';
 import { formatBytes, formatCount, formatDuration, formatLag, formatNumberOf, formatSpan } from '@etcd-ops/texts';
 import type { StatusTexts } from './status-texts.ts';
 

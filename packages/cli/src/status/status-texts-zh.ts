@@ -1,5 +1,5 @@
 import { formatBytes, formatCount, formatDuration, formatLag, formatSpan } from '@etcd-ops/texts';
-import { describeLossZh, remedyOfLossZh } from '../check/describe-loss.ts';
+import { describeLossZh, remedyOfLossZh } from '@etcd-ops/actions/check';
 import type { StatusTexts } from './status-texts.ts';
 
 /** Consequences of a missing service. */

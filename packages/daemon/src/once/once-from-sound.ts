@@ -1,6 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { soundMembersForBackup } from '@etcd-ops/actions';
+import { soundMembersForBackup } from '@etcd-ops/actions/health';
 import type { ClusterSpec, LastDone } from '@etcd-ops/bus';
 import { openStore } from '@etcd-ops/core';
 import { etcdAccess, recordSpec } from '@etcd-ops/service-kit';

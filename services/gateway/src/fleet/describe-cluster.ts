@@ -1,4 +1,4 @@
-import { currentEtcd } from '@etcd-ops/actions';
+import { currentEtcd } from '@etcd-ops/actions/health';
 import type { FleetLine, MirrorReport, Progress } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { ClusterDetails, ClusterMember, ClusterMirror, ClusterTask } from '@etcd-ops/http-api';

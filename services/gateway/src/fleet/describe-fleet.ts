@@ -1,5 +1,12 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { byUrgency, currentEtcd, databaseBytes, isAlmostFull, judgeCluster, restorableMs } from '@etcd-ops/actions';
+import {
+  byUrgency,
+  currentEtcd,
+  databaseBytes,
+  isAlmostFull,
+  judgeCluster,
+  restorableMs,
+} from '@etcd-ops/actions/health';
 import type { FleetLine } from '@etcd-ops/bus';
 import { EtcdOpsError, ERROR_CODES, type ErrorCode } from '@etcd-ops/core';
 import { CLUSTER_STATES, type DescribedFailure, type Fleet, type FleetCluster } from '@etcd-ops/http-api';

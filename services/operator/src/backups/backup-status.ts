@@ -1,4 +1,4 @@
-import { judgeCluster } from '@etcd-ops/actions';
+import { judgeCluster } from '@etcd-ops/actions/health';
 import type { FleetLine, ListAnswer } from '@etcd-ops/bus';
 import type { ClusterState } from '@etcd-ops/http-api';
 import { clusterOfBackup } from '@etcd-ops/service-kit';

@@ -1,4 +1,4 @@
-import { sampleCluster } from '@etcd-ops/actions';
+import { sampleCluster } from '@etcd-ops/actions/health';
 import { expect, test } from 'vitest';
 import { describeEtcd, withLastAnswers } from './health-follower.ts';
 

@@ -1,6 +1,6 @@
+import { assessCluster, lowestQuota, readMembers, urlsFromHere, type Assessment } from '@etcd-ops/actions/health';
 import type { ClusterSpec, EtcdFacts } from '@etcd-ops/bus';
 import { describeError } from '@etcd-ops/core';
-import { assessCluster, lowestQuota, readMembers, urlsFromHere, type Assessment } from '@etcd-ops/actions';
 import { certificateEnds, peerCertificateEnds, type CertificateEnd } from '@etcd-ops/etcd-client';
 import type { Logger, ServiceContext } from '@etcd-ops/service-kit';
 import type { HealthMetrics } from '../health-metrics.ts';

@@ -1,12 +1,8 @@
-import {
-  accessFailureOf,
-  describeWayOut,
-  LAG_ENTRIES_MAX,
-  wayOutOf,
-  type Assessment,
-  type EndpointFacts,
-  type Problem,
-} from '@etcd-ops/actions';
+import { accessFailureOf, wayOutOf } from '../health/need-facts.ts';
+import { describeWayOut } from '../health/way-out.ts';
+import { LAG_ENTRIES_MAX } from '../health/assess-cluster.ts';
+import { type Assessment, type Problem } from '../health/assessment.ts';
+import { type EndpointFacts } from '../health/member-facts.ts';
 import type { EtcdOpsError } from '@etcd-ops/core';
 import type { MissingRight } from '@etcd-ops/etcd-client';
 import { formatBytes, formatCount, type LocalizedText } from '@etcd-ops/texts';

@@ -15,7 +15,7 @@ import {
   type ProvenChain,
   type TimelineInventory,
 } from '@etcd-ops/core';
-import type { BackupFacts } from './judge-backups.ts';
+import type { BackupFacts } from '../check/judge-backups.ts';
 import { misnamedDeltas } from './misnamed-deltas.ts';
 import { newestSeen, splitByDate } from './newest-seen.ts';
 

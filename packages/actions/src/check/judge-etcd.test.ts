@@ -1,4 +1,5 @@
-import { assessCluster, hashed, sampleCluster, type SampleMember } from '@etcd-ops/actions';
+import { assessCluster } from '../health/assess-cluster.ts';
+import { hashed, sampleCluster, type SampleMember } from '../health/testing/sample-members.ts';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
 import type { CheckLevel } from './check-finding.ts';

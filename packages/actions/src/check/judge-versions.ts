@@ -1,4 +1,5 @@
-import { ALLOW_VERSIONS, describeChanges } from '@etcd-ops/actions';
+import { ALLOW_VERSIONS } from '../versions/explain-by-versions.ts';
+import { describeChanges } from '../versions/describe-changes.ts';
 import type { ProtectedRange, Protection, VersionsView } from '@etcd-ops/core';
 import { formatCount, formatTime, type LocalizedText } from '@etcd-ops/texts';
 import { fail, ok, skip, warn, type CheckFinding } from './check-finding.ts';

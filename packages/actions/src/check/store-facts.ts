@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { dirname } from 'node:path';
 import { readDiskRoom, clusterPrefix, type ObjectStore, type StoreSpec } from '@etcd-ops/core';
 import type { ProbeFacts, StoreFacts } from './judge-store.ts';
-import { orError } from '@etcd-ops/actions';
+import { orError } from '../health/ask-endpoint.ts';
 
 export interface LookOptions {
   cluster: string;

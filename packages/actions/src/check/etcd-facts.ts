@@ -1,4 +1,7 @@
-import { assessCluster, MemberReader, orError, type ClusterFacts, type EndpointFacts } from '@etcd-ops/actions';
+import { assessCluster } from '../health/assess-cluster.ts';
+import { MemberReader } from '../health/read-members.ts';
+import { orError } from '../health/ask-endpoint.ts';
+import { type ClusterFacts, type EndpointFacts } from '../health/member-facts.ts';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { isEtcdOpsError, type EtcdOpsError } from '@etcd-ops/core';
 import { EtcdCluster, EtcdMember, type EtcdAccess, getFromEtcd, type EtcdTlsAccess } from '@etcd-ops/etcd-client';

@@ -1,4 +1,4 @@
-import { describeFailureIn, failureLine } from '@etcd-ops/actions';
+import { describeFailureIn, failureLine } from '../failures/describe-failure.ts';
 import type { ErrorCode, EtcdOpsError } from '@etcd-ops/core';
 import type { Language, LocalizedText } from '@etcd-ops/texts';
 
