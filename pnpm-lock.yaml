@@ -686,12 +686,18 @@ importers:
       '@etcd-ops/kubernetes':
         specifier: workspace:*
         version: link:../kubernetes
+      '@etcd-ops/texts':
+        specifier: workspace:*
+        version: link:../texts
       '@grpc/grpc-js':
         specifier: 'catalog:'
         version: 1.14.7
       etcd3:
         specifier: 'catalog:'
         version: 1.1.2
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
     devDependencies:
       '@etcd-ops/test-kit':
         specifier: workspace:*
@@ -770,6 +776,9 @@ importers:
       '@etcd-ops/kubernetes':
         specifier: workspace:*
         version: link:../kubernetes
+      '@etcd-ops/texts':
+        specifier: workspace:*
+        version: link:../texts
       node-cron:
         specifier: 'catalog:'
         version: 4.6.0
@@ -779,6 +788,9 @@ importers:
       prom-client:
         specifier: 'catalog:'
         version: 15.1.3
+      yaml:
+        specifier: 'catalog:'
+        version: 2.9.1
       zod:
         specifier: 'catalog:'
         version: 4.6.7

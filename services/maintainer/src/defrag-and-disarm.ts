@@ -1,4 +1,9 @@
-import { defragCluster, type DefragOptions, type DefragReport, NOSPACE_RECLAIM_BYTES_MIN } from '@etcd-ops/actions';
+import {
+  defragCluster,
+  type DefragOptions,
+  type DefragReport,
+  NOSPACE_RECLAIM_BYTES_MIN,
+} from '@etcd-ops/actions/defrag';
 import { readMembers } from '@etcd-ops/actions/health';
 import { isEtcdOpsError } from '@etcd-ops/core';
 import { disarm, type EtcdCluster } from '@etcd-ops/etcd-client';

@@ -1,10 +1,10 @@
 import {
   defragCluster,
-  type DefragOptions,
-  type DefragReport,
   readClusterView,
   reclaimableBytes,
-} from '@etcd-ops/actions';
+  type DefragOptions,
+  type DefragReport,
+} from '@etcd-ops/actions/defrag';
 import { MemberReader } from '@etcd-ops/actions/health';
 import {
   clusterKey,

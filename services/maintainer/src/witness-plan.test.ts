@@ -1,5 +1,5 @@
+import type { MemberView } from '@etcd-ops/actions/defrag';
 import { describe, expect, it } from 'vitest';
-import type { MemberView } from '@etcd-ops/actions';
 import { keepsHashes, planWitness, type WitnessPlanInput } from './witness-plan.ts';
 
 function member(index: number, version = '3.5.16', changes: Partial<MemberView> = {}): MemberView {

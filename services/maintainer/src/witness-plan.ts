@@ -1,4 +1,4 @@
-import type { MemberView } from '@etcd-ops/actions';
+import type { MemberView } from '@etcd-ops/actions/defrag';
 
 /** Which members may be asked for a hash now. */
 export type WitnessPlan =

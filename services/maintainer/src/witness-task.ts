@@ -1,4 +1,4 @@
-import { readClusterView, type MemberView } from '@etcd-ops/actions';
+import { readClusterView, type MemberView } from '@etcd-ops/actions/defrag';
 import { MemberReader } from '@etcd-ops/actions/health';
 import {
   positionKey,

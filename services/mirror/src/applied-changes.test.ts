@@ -1,5 +1,5 @@
+import { KeyMapping, skipsOn } from '@etcd-ops/etcd-client/mirror-records';
 import { expect, test } from 'vitest';
-import { KeyMapping, skipsOn } from '@etcd-ops/actions';
 import { withLastChanges, withoutSkipped } from './applied-changes.ts';
 import type { SourceChange, SourceRevision } from './source-revision.ts';
 

@@ -1,5 +1,5 @@
 import { keyBytes } from '@etcd-ops/core';
-import { atTarget, type KeyMapping, type Skip, startsWith } from '@etcd-ops/actions';
+import { atTarget, type KeyMapping, type Skip, startsWith } from '@etcd-ops/etcd-client/mirror-records';
 import type { SourceRevision } from './source-revision.ts';
 
 /** Returns a revision without the changes that an operator wants to skip. */

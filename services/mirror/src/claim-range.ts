@@ -1,15 +1,15 @@
+import { mirrorIsPromoted } from '@etcd-ops/actions/mirror';
 import { EtcdOpsError, keyText } from '@etcd-ops/core';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
 import {
   type Checkpoint,
   decodeCheckpoint,
   isRepairOrdered,
-  mirrorIsPromoted,
   KeyMapping,
   MIRRORS_PREFIX,
   type MirrorTarget,
   nameOfCheckpoint,
-} from '@etcd-ops/actions';
+} from '@etcd-ops/etcd-client/mirror-records';
 
 export interface ClaimOptions {
   name: string;

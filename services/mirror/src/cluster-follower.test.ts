@@ -1,10 +1,10 @@
 import { EtcdOpsError } from '@etcd-ops/core';
+import type { SourceState } from '@etcd-ops/etcd-client/mirror-records';
 import type { Logger } from '@etcd-ops/service-kit';
 import { expect, test } from 'vitest';
 import { ClusterFollower } from './cluster-follower.ts';
 import type { CopyWholeOptions } from './copy-whole.ts';
 import type { LiveSource } from './live-source.ts';
-import type { SourceState } from '@etcd-ops/actions';
 
 /** Copies of a source that compacts the revision being copied a number of times. */
 function world(compactions: number) {

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { type CompareOptions, compareSides, type Difference, KeyMapping } from '@etcd-ops/actions';
+import { type CompareOptions, compareSides, type Difference, KeyMapping } from '@etcd-ops/etcd-client/mirror-records';
 import { writeDifferences } from './copy-state.ts';
 
 test('a comparison that fails ends only after its writes', async () => {

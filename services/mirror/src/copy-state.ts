@@ -1,4 +1,4 @@
-import type { Difference } from '@etcd-ops/actions';
+import type { Difference } from '@etcd-ops/etcd-client/mirror-records';
 import { LIMITS_DEFAULT, sizeOf, type TransactionLimits } from './plan-transaction.ts';
 
 export interface WriteDifferencesOptions {

@@ -1,7 +1,14 @@
+import {
+  liesAhead,
+  mayHaveSkipped,
+  type MirrorTarget,
+  type Skip,
+  skipsOn,
+  type SourceState,
+} from '@etcd-ops/etcd-client/mirror-records';
 import type { Logger } from '@etcd-ops/service-kit';
 import type { ComparisonNeed } from './comparison-need.ts';
 import type { MirrorMetrics } from './metrics.ts';
-import { liesAhead, mayHaveSkipped, type MirrorTarget, type Skip, skipsOn, type SourceState } from '@etcd-ops/actions';
 import type { StateCopier } from './state-copier.ts';
 
 export interface CopyWholeOptions {

@@ -1,9 +1,9 @@
 import type { Bus } from '@etcd-ops/bus';
 import { RowBlockBuilder } from '@etcd-ops/core';
 import type { EtcdKeys, KeyWrite } from '@etcd-ops/etcd-client';
+import { KeyMapping, MirrorTarget } from '@etcd-ops/etcd-client/mirror-records';
 import { expect, test } from 'vitest';
 import { eventFeed } from './follow-events.ts';
-import { KeyMapping, MirrorTarget } from '@etcd-ops/actions';
 
 const CLUSTER_ID = 'cdf8';
 const CHECKPOINT_KEY = Buffer.from('/etcd-ops/mirror/prod/checkpoint');

@@ -1,5 +1,5 @@
 import { decodeHeaders, EventAssembler, eventsStream, eventsSubject, followStream, type Bus } from '@etcd-ops/bus';
-import type { KeyMapping, MirrorTarget } from '@etcd-ops/actions';
+import type { KeyMapping, MirrorTarget } from '@etcd-ops/etcd-client/mirror-records';
 import type { ChangeFeed, FeedOptions } from './live-follower.ts';
 import { RevisionReader } from './source-revision.ts';
 import { noteTtls } from './source-ttls.ts';

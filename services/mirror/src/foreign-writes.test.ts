@@ -1,8 +1,8 @@
 import { ByteSlice, systemClock } from '@etcd-ops/core';
 import type { EtcdKeys, WatchOptions, WatchSink } from '@etcd-ops/etcd-client';
+import { KeyMapping } from '@etcd-ops/etcd-client/mirror-records';
 import { expect, test } from 'vitest';
 import { ForeignWrites } from './foreign-writes.ts';
-import { KeyMapping } from '@etcd-ops/actions';
 
 /** Returns the sink of its watch, too. */
 function start(): { writes: ForeignWrites; put: (revision: number, key: string) => void } {

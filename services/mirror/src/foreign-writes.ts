@@ -1,6 +1,6 @@
 import { scanKeyValue, type Clock } from '@etcd-ops/core';
 import type { EtcdKeys, Watch } from '@etcd-ops/etcd-client';
-import { watchedRange, type KeyMapping } from '@etcd-ops/actions';
+import { watchedRange, type KeyMapping } from '@etcd-ops/etcd-client/mirror-records';
 
 const REOPEN_MS = 1_000;
 const PROGRESS_MS = 20;

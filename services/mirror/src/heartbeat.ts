@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
-import { signOfLifePrefix, type SignOfLife } from '@etcd-ops/actions';
 import { describeError, type Clock } from '@etcd-ops/core';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
+import { signOfLifePrefix, type SignOfLife } from '@etcd-ops/etcd-client/mirror-records';
 
 /** A killed mirror counts as running for at most this long. */
 const TTL_SECONDS = 10;

@@ -1,7 +1,7 @@
 import { systemClock } from '@etcd-ops/core';
 import type { EtcdKeys, KeyWrite } from '@etcd-ops/etcd-client';
+import { KeyMapping, MirrorTarget, type ReadableState } from '@etcd-ops/etcd-client/mirror-records';
 import { expect, test } from 'vitest';
-import { KeyMapping, MirrorTarget, type ReadableState } from '@etcd-ops/actions';
 import { MirrorLeases } from './mirror-leases.ts';
 import { RevisionWriter } from './revision-writer.ts';
 import type { SourceRevision } from './source-revision.ts';

@@ -1,7 +1,7 @@
 import { ByteSlice, EtcdOpsError, systemClock } from '@etcd-ops/core';
 import type { EtcdKeys, WatchOptions } from '@etcd-ops/etcd-client';
+import { type Checkpoint, KeyMapping } from '@etcd-ops/etcd-client/mirror-records';
 import { expect, test } from 'vitest';
-import { type Checkpoint, KeyMapping } from '@etcd-ops/actions';
 import { LiveSource } from './live-source.ts';
 
 const mapping = new KeyMapping('', '');

@@ -14,7 +14,7 @@ import {
   paced,
   type SourceState,
   watchedRange,
-} from '@etcd-ops/actions';
+} from '@etcd-ops/etcd-client/mirror-records';
 import type { ChangeFeed, FeedOptions } from './live-follower.ts';
 import { PROGRESS_MS, QuietRange } from './quiet-range.ts';
 import type { SourceRevision } from './source-revision.ts';

@@ -1,9 +1,9 @@
 import { systemClock, type Clock } from '@etcd-ops/core';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
+import type { MirrorTarget } from '@etcd-ops/etcd-client/mirror-records';
 import { ManualClock } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { MirrorLeases } from './mirror-leases.ts';
-import type { MirrorTarget } from '@etcd-ops/actions';
 
 function leasesOf(alive: Set<bigint>, records: Record<string, string> = {}, clock: Clock = systemClock): MirrorLeases {
   let granted = 0n;

@@ -1,6 +1,12 @@
 import { retry, type Clock, type RetryFailure } from '@etcd-ops/core';
 import type { EtcdKeys, KeyWrite } from '@etcd-ops/etcd-client';
-import { type LeaseRecord, type MirrorTarget, readLeaseRecords, recordKey, recordOf } from '@etcd-ops/actions';
+import {
+  type LeaseRecord,
+  type MirrorTarget,
+  readLeaseRecords,
+  recordKey,
+  recordOf,
+} from '@etcd-ops/etcd-client/mirror-records';
 
 /** Renews this often within a TTL. */
 const RENEWALS_PER_TTL = 3;

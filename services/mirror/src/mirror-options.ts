@@ -1,8 +1,8 @@
-import type { Clock } from '@etcd-ops/core';
 import type { Bus } from '@etcd-ops/bus';
+import type { Clock } from '@etcd-ops/core';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
+import type { KeyMapping } from '@etcd-ops/etcd-client/mirror-records';
 import type { Logger } from '@etcd-ops/service-kit';
-import type { KeyMapping } from '@etcd-ops/actions';
 import type { Heartbeat } from './heartbeat.ts';
 import type { LiveSource } from './live-source.ts';
 import type { MirrorMetrics } from './metrics.ts';

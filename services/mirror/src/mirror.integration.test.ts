@@ -1,9 +1,9 @@
 import { systemClock } from '@etcd-ops/core';
 import { EtcdKeys } from '@etcd-ops/etcd-client';
+import { KeyMapping, MirrorTarget, type Orders, readLeaseRecords } from '@etcd-ops/etcd-client/mirror-records';
 import { createMetrics, type Logger } from '@etcd-ops/service-kit';
 import { skipFor, eventually, faultProxy, missingServers, startEtcd, type TestEtcd } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { KeyMapping, MirrorTarget, type Orders, readLeaseRecords } from '@etcd-ops/actions';
 import { LiveSource } from './live-source.ts';
 import { createMirrorMetrics } from './metrics.ts';
 import { Mirror } from './mirror.ts';

@@ -1,8 +1,14 @@
 import { ByteSlice, EtcdOpsError, systemClock, type RestoreTarget } from '@etcd-ops/core';
 import type { EtcdKeys, KeyWrite, WatchOptions } from '@etcd-ops/etcd-client';
+import {
+  checkpointKey,
+  KeyMapping,
+  MirrorTarget,
+  type NewCheckpoint,
+  type Skip,
+} from '@etcd-ops/etcd-client/mirror-records';
 import type { Logger } from '@etcd-ops/service-kit';
 import { expect, test } from 'vitest';
-import { checkpointKey, KeyMapping, MirrorTarget, type NewCheckpoint, type Skip } from '@etcd-ops/actions';
 import { claimRange } from './claim-range.ts';
 import { LiveSource } from './live-source.ts';
 import type { MirrorMetrics } from './metrics.ts';

@@ -1,5 +1,5 @@
-import { isEtcdOpsError, retry, type RestoreTarget } from '@etcd-ops/core';
 import type { Bus } from '@etcd-ops/bus';
+import { isEtcdOpsError, retry, type RestoreTarget } from '@etcd-ops/core';
 import {
   type Checkpoint,
   endNotStored,
@@ -11,7 +11,7 @@ import {
   mustUndoPart,
   type NewCheckpoint,
   skipsOn,
-} from '@etcd-ops/actions';
+} from '@etcd-ops/etcd-client/mirror-records';
 import { claimRange, paused, refuseOccupied, refuseOther } from './claim-range.ts';
 import { ClusterFollower } from './cluster-follower.ts';
 import { ComparisonNeed } from './comparison-need.ts';

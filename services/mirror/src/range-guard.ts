@@ -1,7 +1,7 @@
 import { keyText, type Clock } from '@etcd-ops/core';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
+import { isRepairOrdered, type KeyMapping, type MirrorTarget } from '@etcd-ops/etcd-client/mirror-records';
 import type { Logger } from '@etcd-ops/service-kit';
-import { isRepairOrdered, type KeyMapping, type MirrorTarget } from '@etcd-ops/actions';
 import { checkpointGone, rangeChanged } from './claim-range.ts';
 import { ForeignWrites } from './foreign-writes.ts';
 import type { MirrorMetrics } from './metrics.ts';

@@ -1,7 +1,13 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
+import {
+  checkpointKey,
+  KeyMapping,
+  MirrorTarget,
+  type ReadableState,
+  type SourceState,
+} from '@etcd-ops/etcd-client/mirror-records';
 import { expect, test } from 'vitest';
-import { checkpointKey, KeyMapping, MirrorTarget, type ReadableState, type SourceState } from '@etcd-ops/actions';
 import { refuseSource } from './refuse-source.ts';
 
 /** Create revision by key. */

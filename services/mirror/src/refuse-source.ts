@@ -7,7 +7,7 @@ import {
   type MirrorTarget,
   type ReadableState,
   type SourceState,
-} from '@etcd-ops/actions';
+} from '@etcd-ops/etcd-client/mirror-records';
 
 /** Number of the target's keys that are looked up at the source. */
 const COMPARED_KEYS = 100;

@@ -6,7 +6,7 @@ import {
   type MirrorTarget,
   orderedState,
   skipsOn,
-} from '@etcd-ops/actions';
+} from '@etcd-ops/etcd-client/mirror-records';
 import type { ComparisonNeed } from './comparison-need.ts';
 import { copyWhole, type CopyWholeOptions } from './copy-whole.ts';
 import type { RepositorySource, SourcePoint } from './repository-source.ts';

@@ -13,7 +13,7 @@ import {
   type RestorePlan,
   type RestoreTarget,
 } from '@etcd-ops/core';
-import type { KeyMapping, MirrorTarget, SourceState } from '@etcd-ops/actions';
+import type { KeyMapping, MirrorTarget, SourceState } from '@etcd-ops/etcd-client/mirror-records';
 import { RevisionReader, type SourceRevision } from './source-revision.ts';
 import { noteTtls } from './source-ttls.ts';
 

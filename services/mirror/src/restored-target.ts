@@ -1,7 +1,13 @@
 import { createHash } from 'node:crypto';
 import type { RestoredStore, RestorePlan } from '@etcd-ops/core';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
-import { checkpointKey, encodeRecord, MIRRORS_PREFIX, type MirrorTarget, recordOf } from '@etcd-ops/actions';
+import {
+  checkpointKey,
+  encodeRecord,
+  MIRRORS_PREFIX,
+  type MirrorTarget,
+  recordOf,
+} from '@etcd-ops/etcd-client/mirror-records';
 
 /** Of the ID of a mirror. */
 const ID_DIGITS = 16;

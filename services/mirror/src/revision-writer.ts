@@ -1,6 +1,6 @@
 import type { Clock } from '@etcd-ops/core';
 import type { KeyWrite } from '@etcd-ops/etcd-client';
-import { type KeyMapping, type MirrorTarget, type Skip, tooLarge } from '@etcd-ops/actions';
+import { type KeyMapping, type MirrorTarget, type Skip, tooLarge } from '@etcd-ops/etcd-client/mirror-records';
 import type { MirrorLeases } from './mirror-leases.ts';
 import {
   LIMITS_DEFAULT,

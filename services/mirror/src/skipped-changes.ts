@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import { comparePages, type Difference } from '@etcd-ops/actions';
+import { comparePages, type Difference } from '@etcd-ops/etcd-client/mirror-records';
 
 type Comparison = Pick<Parameters<typeof comparePages>[0], 'moment' | 'keys' | 'mapping' | 'signal'>;
 

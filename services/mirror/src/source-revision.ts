@@ -1,5 +1,5 @@
 import { scanKeyValue, type RowBlock } from '@etcd-ops/core';
-import { isReserved, type KeyMapping, type MirrorTarget } from '@etcd-ops/actions';
+import { isReserved, type KeyMapping, type MirrorTarget } from '@etcd-ops/etcd-client/mirror-records';
 import { copiesItself } from './refuse-source.ts';
 
 /** One row of the source: a put, or, without a value, a deletion. */

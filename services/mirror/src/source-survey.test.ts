@@ -1,4 +1,4 @@
-import { KeyMapping } from '@etcd-ops/actions';
+import { KeyMapping } from '@etcd-ops/etcd-client/mirror-records';
 import type { Logger } from '@etcd-ops/service-kit';
 import { expect, test } from 'vitest';
 import { SourceSurvey } from './source-survey.ts';

@@ -1,5 +1,5 @@
-import { refusePattern, type KeyMapping, type ReadableState } from '@etcd-ops/actions';
 import { keyText, prefixRange } from '@etcd-ops/core';
+import { refusePattern, type KeyMapping, type ReadableState } from '@etcd-ops/etcd-client/mirror-records';
 import type { Logger } from '@etcd-ops/service-kit';
 
 /**

@@ -1,6 +1,6 @@
 import type { Clock, LeaseRecord } from '@etcd-ops/core';
+import type { ReadableState } from '@etcd-ops/etcd-client/mirror-records';
 import type { Logger } from '@etcd-ops/service-kit';
-import type { ReadableState } from '@etcd-ops/actions';
 
 /** Time for a watcher's question about the TTL of a new lease. All changes wait for it; a later answer moves the keys to another lease. */
 const TTL_WAIT_MS = 500;

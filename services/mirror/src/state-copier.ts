@@ -11,7 +11,7 @@ import {
   type ReadableState,
   type SourceState,
   tooLarge,
-} from '@etcd-ops/actions';
+} from '@etcd-ops/etcd-client/mirror-records';
 import { CopyPace } from './copy-pace.ts';
 import { writeDifferences } from './copy-state.ts';
 import type { MirrorLeases } from './mirror-leases.ts';

@@ -1,5 +1,5 @@
 import { scanKeyValue, type ByteSlice } from '@etcd-ops/core';
-import type { KeyMapping } from '@etcd-ops/actions';
+import type { KeyMapping } from '@etcd-ops/etcd-client/mirror-records';
 import type { SourceRevision } from './source-revision.ts';
 
 /** Groups the events of a watch by revision. */

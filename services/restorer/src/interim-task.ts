@@ -1,4 +1,4 @@
-import { storeCompacted } from '@etcd-ops/actions';
+import { storeCompacted } from '@etcd-ops/actions/compact';
 import type { ClusterSpec, TaskContext, TaskOutcome } from '@etcd-ops/bus';
 import {
   describeError,

@@ -1,8 +1,8 @@
+import { describeChosen, forecastRestore, planClusterRestore } from '@etcd-ops/actions/restore';
 import { storeOf, type PlanAnswer, type PlanRequest } from '@etcd-ops/bus';
 import { type Identities, readInventory, sendWarnings, refuseOccupied } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { checkedTask, specOf } from './accept-request.ts';
-import { describeChosen, forecastRestore, planClusterRestore } from '@etcd-ops/actions';
 import { settleRequest } from './restore-request.ts';
 import type { RestorerSettings } from './settings.ts';
 

@@ -1,3 +1,4 @@
+import { settleChanges } from '@etcd-ops/actions/restore';
 import {
   restoreOptionsShape,
   type RestoreRequest,
@@ -8,7 +9,6 @@ import {
   versionOfRestore,
 } from '@etcd-ops/bus';
 import { durationMs, EtcdOpsError, type LocalizedText, parseInitialCluster } from '@etcd-ops/core';
-import { settleChanges } from '@etcd-ops/actions';
 
 /** Member name for a request without members: etcd's own default. */
 const DEFAULT_MEMBER = 'default';

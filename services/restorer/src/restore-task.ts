@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { applyClusterRestore, describeChosen, planClusterRestore } from '@etcd-ops/actions/restore';
 import type { RestoreTask, TaskContext, TaskOutcome } from '@etcd-ops/bus';
 import {
   finishKilledRestore,
@@ -13,7 +14,6 @@ import {
   type ObjectStore,
   type RestoreAroundReport,
 } from '@etcd-ops/core';
-import { applyClusterRestore, describeChosen, planClusterRestore } from '@etcd-ops/actions';
 import { withPinnedTargets, type Target } from './pinned-targets.ts';
 
 const SNAPSHOT_NAME = 'snapshot.db';

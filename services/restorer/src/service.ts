@@ -1,6 +1,7 @@
 import { join } from 'node:path';
-import { explainByVersions, findEtcds, rehearseRecovery } from '@etcd-ops/actions';
 import { openLivePages } from '@etcd-ops/actions/live';
+import { findEtcds, rehearseRecovery } from '@etcd-ops/actions/verify';
+import { explainByVersions } from '@etcd-ops/actions/versions';
 import {
   serveApi,
   storeOf,

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { writeFile, cp } from 'node:fs/promises';
+import { snapshotDownloads } from '@etcd-ops/actions/restore';
 import { LocalStore, openFileMoment, readInventory, createPin } from '@etcd-ops/core';
 import { RepositorySource } from '@etcd-ops/gateway';
 import type {
@@ -20,7 +21,6 @@ import type {
 } from '@etcd-ops/http-api';
 import { skipFor, eventually, missingServers, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { snapshotDownloads } from '@etcd-ops/actions';
 import { putDeltas } from '../restore/recorded-history.ts';
 import { consoleGateway, snapshotSource } from './console-gateway.ts';
 import { MARKUP, RIGHT_TO_LEFT, shopRepository, type ShopRepository } from './shop-repository.ts';

@@ -1,3 +1,4 @@
+import { snapshotDownloads } from '@etcd-ops/actions/restore';
 import { LocalStore, openFileMoment, readInventory, type MomentCacheOptions } from '@etcd-ops/core';
 import {
   createGateway,
@@ -9,7 +10,6 @@ import {
   type SignInOptions,
 } from '@etcd-ops/gateway';
 import type { TempDir } from '@etcd-ops/test-kit';
-import { snapshotDownloads } from '@etcd-ops/actions';
 import type { ShopRepository } from './shop-repository.ts';
 
 /** The server of `etcd-ops ui` in this process, over the repository and its snapshot file. */

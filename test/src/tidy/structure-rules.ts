@@ -14,9 +14,9 @@ const belowPackages: Readonly<Record<string, readonly string[]>> = {
   'http-api': [],
   texts: ['core'],
   kubernetes: ['core'],
-  'etcd-client': ['core', 'kubernetes'],
+  'etcd-client': ['core', 'kubernetes', 'texts'],
   bus: ['core', 'kubernetes'],
-  'service-kit': ['core', 'kubernetes', 'bus', 'etcd-client'],
+  'service-kit': ['core', 'kubernetes', 'texts', 'bus', 'etcd-client'],
   actions: ['core', 'kubernetes', 'bus', 'etcd-client', 'service-kit', 'http-api', 'texts', 'local-servers'],
   console: ['http-api', 'texts'],
 };

@@ -1,6 +1,6 @@
-import { describeFailureIn, failureLine } from '../failures/describe-failure.ts';
 import type { ErrorCode, EtcdOpsError } from '@etcd-ops/core';
 import type { Language, LocalizedText } from '@etcd-ops/texts';
+import { describeFailureIn, failureLine } from '@etcd-ops/texts/failures';
 
 /** `skip`: could not be checked; it is reported but does not affect the result. */
 export const CHECK_LEVELS = ['ok', 'skip', 'warn', 'fail'] as const;

@@ -1,5 +1,5 @@
 import type { LocalizedText } from '@etcd-ops/texts';
-import { failureLine } from '../failures/describe-failure.ts';
+import { failureLine } from '@etcd-ops/texts/failures';
 import {
   type MANUAL_STEPS,
   PROBLEMS,

@@ -1,5 +1,5 @@
 import { memberWords } from '@etcd-ops/etcd-client';
-import { failureLine } from '../failures/describe-failure.ts';
+import { failureLine } from '@etcd-ops/texts/failures';
 import { adviceFor } from './advice.ts';
 import type { AssessedMember, Assessment, Fact, MemberState } from './assessment.ts';
 import { hashRange } from './hash-members.ts';

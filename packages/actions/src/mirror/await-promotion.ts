@@ -1,7 +1,7 @@
 import { EtcdOpsError, systemClock } from '@etcd-ops/core';
+import { hasReachedEnd } from '@etcd-ops/etcd-client/mirror-records';
 import type { LocalizedText } from '@etcd-ops/texts';
 import type { LoadedMirror } from './mirror-context.ts';
-import { hasReachedEnd } from './records/promotion.ts';
 
 const POLL_MS = 200;
 /** A running mirror reads its orders every second. */

@@ -1,9 +1,7 @@
 import { EtcdOpsError, isEtcdOpsError, keyText, retry } from '@etcd-ops/core';
+import { compareSides, KeyMapping, readLeaseRecords } from '@etcd-ops/etcd-client/mirror-records';
 import { loadBegunMirror, type MirrorContext } from './mirror-context.ts';
 import type { MirrorComparison } from './mirror-result.ts';
-import { compareSides } from './records/compare-sides.ts';
-import { KeyMapping } from './records/key-mapping.ts';
-import { readLeaseRecords } from './records/lease-records.ts';
 
 /** A revision is in the backups after the next delta. */
 const STORED_POLL_MS = 1_000;

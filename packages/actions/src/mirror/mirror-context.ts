@@ -1,10 +1,13 @@
 import { EtcdOpsError, type Inventory, type RestorePlan, type RestoreTarget } from '@etcd-ops/core';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
+import {
+  MIRRORS_PREFIX,
+  MirrorTarget,
+  type Checkpoint,
+  type Orders,
+  type ReadableState,
+} from '@etcd-ops/etcd-client/mirror-records';
 import type { LocalizedText } from '@etcd-ops/texts';
-import type { Checkpoint, Orders } from './records/checkpoint.ts';
-import { MIRRORS_PREFIX } from './records/key-mapping.ts';
-import type { ReadableState } from './records/source-state.ts';
-import { MirrorTarget } from './records/target.ts';
 
 /** Orders are written while the mirror only reads them, so a conflict can come only from another operator. */
 const ORDER_TRIES_MAX = 5;

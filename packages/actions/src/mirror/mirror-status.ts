@@ -1,10 +1,7 @@
 import { systemClock } from '@etcd-ops/core';
+import { readCompared, readLeaseRecords, readSignsOfLife, type Checkpoint } from '@etcd-ops/etcd-client/mirror-records';
 import { loadMirror, sourceHead, type LoadedMirror, type MirrorContext } from './mirror-context.ts';
 import type { MirrorPosition, MirrorStatus } from './mirror-result.ts';
-import type { Checkpoint } from './records/checkpoint.ts';
-import { readCompared } from './records/compared-record.ts';
-import { readLeaseRecords } from './records/lease-records.ts';
-import { readSignsOfLife } from './records/sign-of-life.ts';
 
 export async function readMirrorStatus(context: MirrorContext): Promise<MirrorStatus> {
   const { keys, name } = context;

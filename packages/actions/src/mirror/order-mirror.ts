@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { EtcdOpsError } from '@etcd-ops/core';
+import type { Orders } from '@etcd-ops/etcd-client/mirror-records';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { changeOrders, loadBegunMirror, type LoadedMirror, type MirrorContext } from './mirror-context.ts';
 import type { MirrorOrder } from './mirror-request.ts';
@@ -8,7 +9,6 @@ import { readMirrorStatus } from './mirror-status.ts';
 import { orderSkips } from './order-skip.ts';
 import { planSkips, type SkipPlan } from './plan-skips.ts';
 import { clientChanges, planPromotion, promote, type PromotionPlan } from './promote-mirror.ts';
-import type { Orders } from './records/checkpoint.ts';
 
 /** An order whose revisions have their timelines. `take-back` resumes a promoted mirror. */
 export type MirrorOrderPlan = { kind: 'pause' | 'resume' | 'take-back' | 'repair' } | SkipPlan | PromotionPlan;

@@ -1,8 +1,7 @@
 import type { EtcdKeys, KeyWrite } from '@etcd-ops/etcd-client';
+import { MirrorTarget, type Checkpoint, type Skip } from '@etcd-ops/etcd-client/mirror-records';
 import { expect, test } from 'vitest';
 import { orderSkips } from './order-skip.ts';
-import type { Checkpoint, Skip } from './records/checkpoint.ts';
-import { MirrorTarget } from './records/target.ts';
 
 const CHECKPOINT: Checkpoint = {
   version: 1,

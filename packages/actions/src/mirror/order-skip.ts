@@ -1,8 +1,7 @@
 import { EtcdOpsError } from '@etcd-ops/core';
+import { SKIPS_MAX, type Checkpoint, type MirrorTarget, type Skip } from '@etcd-ops/etcd-client/mirror-records';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { changeOrders } from './mirror-context.ts';
-import { SKIPS_MAX, type Checkpoint, type Skip } from './records/checkpoint.ts';
-import type { MirrorTarget } from './records/target.ts';
 
 /**
  * Tells the mirror to leave out changes. Returns what to tell the operator when the target may have all or a part of one already.

@@ -1,7 +1,7 @@
+import type { Checkpoint } from '@etcd-ops/etcd-client/mirror-records';
 import { expect, test } from 'vitest';
 import type { StoredTimeline } from './mirror-context.ts';
 import { skipOfDeletions, skipOfRevision, type Way } from './plan-skips.ts';
-import type { Checkpoint } from './records/checkpoint.ts';
 
 /** The mirror is at revision 10 of timeline 1. */
 const checkpoint = { source: { timeline: 1 }, revision: 10 } as Checkpoint;

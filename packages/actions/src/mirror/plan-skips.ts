@@ -1,4 +1,12 @@
 import { chooseDeltas, EtcdOpsError, keyBytes, systemClock } from '@etcd-ops/core';
+import {
+  atTarget,
+  isRepairOrdered,
+  KeyMapping,
+  refusePattern,
+  type Checkpoint,
+  type Skip,
+} from '@etcd-ops/etcd-client/mirror-records';
 import type { LocalizedText } from '@etcd-ops/texts';
 import {
   hasBegun,
@@ -10,9 +18,6 @@ import {
 } from './mirror-context.ts';
 import type { MirrorOrder, NamedRevision } from './mirror-request.ts';
 import { requireAhead } from './order-skip.ts';
-import { isRepairOrdered, type Checkpoint, type Skip } from './records/checkpoint.ts';
-import { KeyMapping, refusePattern } from './records/key-mapping.ts';
-import { atTarget } from './records/skips.ts';
 
 export interface SkipPlan {
   kind: 'skip';

@@ -1,12 +1,10 @@
 import { EtcdOpsError, systemClock } from '@etcd-ops/core';
+import { KeyMapping, readLeaseRecords, type Orders } from '@etcd-ops/etcd-client/mirror-records';
 import { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import { awaitPromotion } from './await-promotion.ts';
 import { changeOrders, hasBegun, sourceHead, storedTimelines, type LoadedMirror } from './mirror-context.ts';
 import type { MirrorOrder } from './mirror-request.ts';
 import type { ClientChanges } from './mirror-result.ts';
-import type { Orders } from './records/checkpoint.ts';
-import { KeyMapping } from './records/key-mapping.ts';
-import { readLeaseRecords } from './records/lease-records.ts';
 
 const STORED_POLL_MS = 1_000;
 /** Every Kubernetes has this key. */

@@ -1,7 +1,7 @@
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { EtcdMember, type EtcdAccess } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
-import { describeFailure, describeFailureIn } from '../failures/describe-failure.ts';
+import { describeFailure, describeFailureIn } from '@etcd-ops/texts/failures';
 import { orError } from '../health/ask-endpoint.ts';
 import { listeningAddresses } from '../health/ask-peers.ts';
 import { assessCluster } from '../health/assess-cluster.ts';

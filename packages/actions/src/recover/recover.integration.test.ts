@@ -14,18 +14,15 @@ import {
   type TestEtcd,
 } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
-import {
-  applyMemberChange,
-  applyMemberRecovery,
-  applyQuorumRecovery,
-  planMemberChange,
-  planMemberRecovery,
-  planQuorumRecovery,
-  type Change,
-  type FullWish,
-  type MemberContext,
-} from '../index.ts';
-import { assessCluster, readMembers, soundMembersForBackup } from '../health/index.ts';
+import { assessCluster } from '../health/assess-cluster.ts';
+import { soundMembersForBackup } from '../health/backup-members.ts';
+import { readMembers } from '../health/read-members.ts';
+import { applyMemberChange, planMemberChange } from '../members/change-members.ts';
+import type { FullWish, MemberContext } from '../members/member-context.ts';
+import type { Change } from '../members/members-request.ts';
+import { planQuorumRecovery } from './plan-quorum.ts';
+import { applyMemberRecovery, planMemberRecovery } from './recover-member.ts';
+import { applyQuorumRecovery } from './recover-quorum.ts';
 
 const versions = distinctEtcdVersions();
 const oldestAndNewest = [...new Set([...versions.slice(0, 1), ...versions.slice(-1)])];

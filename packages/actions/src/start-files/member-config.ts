@@ -1,8 +1,8 @@
 import { readFileSync, statSync } from 'node:fs';
 import { parseEnv } from 'node:util';
 import { decodeLines, describeError } from '@etcd-ops/core';
+import { readYaml } from '@etcd-ops/service-kit/settings-files';
 import { systemErrorZh, UsageError, type LocalizedText } from '@etcd-ops/texts';
-import { readYaml } from '../settings/read-yaml.ts';
 import { durationText, ETCD_SETTINGS, typedValue } from './etcd-settings.ts';
 
 const FILE_BYTES_MAX = 1024 * 1024;

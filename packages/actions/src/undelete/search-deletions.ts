@@ -10,7 +10,7 @@ import {
   type TargetDeletions,
 } from '@etcd-ops/kubernetes/deletions';
 import { selectPast, settleRegistries, type SelectedPast, type UndeleteOptions } from '@etcd-ops/kubernetes/undelete';
-import { describeFailureIn } from '../failures/describe-failure.ts';
+import { describeFailureIn } from '@etcd-ops/texts/failures';
 import { momentSource, repositorySource } from '../selection/key-sources.ts';
 import { requireNamed } from '../selection/require-named.ts';
 import { namesObjects, selectObjectWords, type SelectContext } from '../selection/select-keys.ts';

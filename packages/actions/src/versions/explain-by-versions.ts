@@ -1,6 +1,6 @@
 import { EtcdOpsError, isEtcdOpsError, lookBehind, type ErrorCode, type ObjectStore } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
-import { describeFailureIn } from '../failures/describe-failure.ts';
+import { describeFailureIn } from '@etcd-ops/texts/failures';
 import { describeChanges } from './describe-changes.ts';
 
 /** What a reader meets when objects were deleted or replaced. */

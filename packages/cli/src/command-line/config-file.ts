@@ -1,12 +1,13 @@
 import { basename } from 'node:path';
+import { refuseEtcdConfig, withEtcdConfigRefused } from '@etcd-ops/actions/start-files';
 import { readValue } from '@etcd-ops/core';
+import { readSettingsText, readYaml, type YamlFault } from '@etcd-ops/service-kit/settings-files';
 import { type LocalizedText, UsageError, type UsageProblem, ValueError } from '@etcd-ops/texts';
+import { isMap, isScalar, isSeq, type LineCounter, type Pair, type Scalar, type YAMLMap } from 'yaml';
 import { type Command, variableName } from '../options/define-command.ts';
 import { flagsOf, type NamedFlag, settingsByName } from '../options/flag-index.ts';
 import { type FileValue, notPossible } from '../options/resolve-options.ts';
 import { didYouMean, unknownKey } from '../options/unknown-names.ts';
-import { isMap, isScalar, isSeq, type LineCounter, type Pair, type Scalar, type YAMLMap } from 'yaml';
-import { refuseEtcdConfig, withEtcdConfigRefused, readSettingsText, readYaml, type YamlFault } from '@etcd-ops/actions';
 
 const FILE_BYTES_MAX = 1024 * 1024;
 

@@ -1,20 +1,16 @@
+import { rollbackResultSchema, undeleteResultSchema } from '@etcd-ops/actions';
+import { ensureResultSchema } from '@etcd-ops/actions/ensure';
+import { membersResultSchema } from '@etcd-ops/actions/health';
+import { memberChangeResultSchema } from '@etcd-ops/actions/members';
+import { mirrorComparisonSchema, mirroredSchema, mirrorStatusSchema } from '@etcd-ops/actions/mirror';
 import {
-  mirrorComparisonSchema,
-  mirroredSchema,
-  mirrorStatusSchema,
-  ensureResultSchema,
-  memberChangeResultSchema,
   memberRecoveryResultSchema,
   newClusterResultSchema,
   onHostsResultSchema,
-  protectResultSchema,
   spaceResultSchema,
-  restorePlanSchema,
-  restoreResultSchema,
-  rollbackResultSchema,
-  undeleteResultSchema,
-} from '@etcd-ops/actions';
-import { membersResultSchema } from '@etcd-ops/actions/health';
+} from '@etcd-ops/actions/recover';
+import { restorePlanSchema, restoreResultSchema } from '@etcd-ops/actions/restore';
+import { protectResultSchema } from '@etcd-ops/actions/versions';
 import { deletedListSchema } from '@etcd-ops/bus';
 import { demoSchema } from '@etcd-ops/demo';
 import { z } from 'zod';

@@ -1,4 +1,5 @@
 import { tmpdir } from 'node:os';
+import { planCompaction, storeCompacted, type HistoryOptions } from '@etcd-ops/actions/compact';
 import {
   completeHostFiles,
   EtcdOpsError,
@@ -9,15 +10,14 @@ import {
   type Warning,
 } from '@etcd-ops/core';
 import { stateDirectory } from '@etcd-ops/daemon';
+import { formatBytes, formatDuration, renderTable, terminalLanguage } from '@etcd-ops/texts';
 import { identitiesOf, packingOf, type IdentityOptions, type PackingOptions } from '../options/packing-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ownWarnings } from '../output/own-warnings.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
-import { formatBytes, formatDuration, renderTable, terminalLanguage } from '@etcd-ops/texts';
 import { storeSpec } from '../store/store-spec.ts';
-import { planCompaction, storeCompacted, type HistoryOptions } from '@etcd-ops/actions';
 import { COMPACT_TEXTS } from './compact-texts.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 

@@ -1,4 +1,4 @@
-import { ensureResult, type Ensured } from '@etcd-ops/actions';
+import { ensureResult, type Ensured } from '@etcd-ops/actions/ensure';
 import { Warning, type DataDirFacts } from '@etcd-ops/core';
 import { formatCount, ownText, type LocalizedText } from '@etcd-ops/texts';
 import { emitFacts, emitJson, type FactRow } from '../output/emit.ts';

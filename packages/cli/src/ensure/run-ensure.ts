@@ -1,4 +1,4 @@
-import { applyEnsure, planEnsure, type EnsureContext, type EnsureRequest } from '@etcd-ops/actions';
+import { applyEnsure, planEnsure, type EnsureContext, type EnsureRequest } from '@etcd-ops/actions/ensure';
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { AdoptingOptions } from '../options/layout-options.ts';
 import type { ChangeOptions } from '../options/moment-options.ts';

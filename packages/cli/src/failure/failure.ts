@@ -1,6 +1,6 @@
 import { ERROR_CODES, EtcdOpsError } from '@etcd-ops/core';
 import { FAILURES_ZH, type Language, UsageError, type UsageProblem } from '@etcd-ops/texts';
-import { describeFailureIn, describeFailure, type FailureDescription } from '@etcd-ops/actions';
+import { describeFailureIn, describeFailure, type FailureDescription } from '@etcd-ops/texts/failures';
 
 const UNEXPECTED_EXIT_CODE = 1;
 

@@ -1,4 +1,4 @@
-import { explainByVersions, mayLieInVersions } from '@etcd-ops/actions';
+import { explainByVersions, mayLieInVersions } from '@etcd-ops/actions/versions';
 import type { ChosenStoreOptions } from '../store/chosen-store.ts';
 
 /** Adds to a failure about missing or damaged backups what the versions of the command's bucket show. */

@@ -1,4 +1,4 @@
-import type { FullWish, TakenFull } from '@etcd-ops/actions';
+import type { FullWish, TakenFull } from '@etcd-ops/actions/members';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { backupFirst, type BackupFirstOptions } from '@etcd-ops/daemon';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';

@@ -7,7 +7,6 @@ import {
   type ClusterSpec,
 } from '@etcd-ops/bus';
 import { EtcdOpsError, retry } from '@etcd-ops/core';
-import { backupOfCluster } from '@etcd-ops/service-kit';
 import {
   applyClusters,
   type ClusterChanges,
@@ -18,8 +17,9 @@ import {
   type OpsOptions,
   readFleetFile,
 } from '@etcd-ops/daemon';
-import { describeFailure } from '@etcd-ops/actions';
+import { backupOfCluster } from '@etcd-ops/service-kit';
 import { numberOf, ownText } from '@etcd-ops/texts';
+import { describeFailure } from '@etcd-ops/texts/failures';
 import { emitJson, emitText } from '../output/emit.ts';
 import { say } from '../output/say.ts';
 import { reportCheck } from '../up/check-fleet.ts';

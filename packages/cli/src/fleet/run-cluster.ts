@@ -17,10 +17,10 @@ import {
   specOf,
   type StoredSpec,
 } from '@etcd-ops/daemon';
-import { readSettingsText } from '@etcd-ops/actions';
+import { readSettingsText } from '@etcd-ops/service-kit/settings-files';
+import { type LocalizedText, ownText, UsageError } from '@etcd-ops/texts';
 import { clusterFromOptions, type ClusterOptions } from '../daemon/cluster-from-options.ts';
 import { withEtcdctlVariables } from '../daemon/etcdctl-variables.ts';
-import { type LocalizedText, ownText, UsageError } from '@etcd-ops/texts';
 import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { renderClusters, renderSpec } from './render-clusters.ts';

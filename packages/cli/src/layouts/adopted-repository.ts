@@ -1,4 +1,4 @@
-import { adoptRepository, type AdoptedRepository } from '@etcd-ops/actions';
+import { adoptRepository, type AdoptedRepository } from '@etcd-ops/actions/restore';
 import type { AdoptScope, ForeignRepository, ObjectStore } from '@etcd-ops/core';
 import { withProgress, type ProgressMode } from '../output/progress-line.ts';
 

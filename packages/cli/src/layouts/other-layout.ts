@@ -1,4 +1,3 @@
-import { describeFailureIn } from '@etcd-ops/actions';
 import {
   EtcdOpsError,
   isEtcdOpsError,
@@ -8,9 +7,10 @@ import {
   type ForeignRepository,
   type ObjectStore,
 } from '@etcd-ops/core';
+import { formatTime, fullsAndDeltas, restoreCommandWords, visibleShellWord, type LocalizedText } from '@etcd-ops/texts';
+import { describeFailureIn } from '@etcd-ops/texts/failures';
 import { flagWords } from '../options/flag-words.ts';
 import { repositoryFlags, type RepositoryOptions } from '../options/repository-options.ts';
-import { formatTime, fullsAndDeltas, restoreCommandWords, visibleShellWord, type LocalizedText } from '@etcd-ops/texts';
 
 export const LAYOUT_NAMES: Record<ForeignLayout, LocalizedText> = {
   seed: { en: 'the older etcd-ops', zh: '旧版 etcd-ops' },

@@ -1,6 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { fileName, hostCommands, settingsNotes, writeStartFiles, type MemberEvent } from '@etcd-ops/actions';
+import type { MemberEvent } from '@etcd-ops/actions/members';
+import { hostCommands } from '@etcd-ops/actions/recover';
+import { fileName, settingsNotes, writeStartFiles } from '@etcd-ops/actions/start-files';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { shellLine } from '@etcd-ops/texts';
 import { say, tell } from '../output/say.ts';

@@ -1,4 +1,4 @@
-import { recoverySteps, type MemberRecoveryPlan } from '@etcd-ops/actions';
+import { recoverySteps, type MemberRecoveryPlan } from '@etcd-ops/actions/recover';
 import { expect, test } from 'vitest';
 import { planLines } from './plan-lines.ts';
 

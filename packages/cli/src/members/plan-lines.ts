@@ -1,4 +1,5 @@
-import type { MemberChangeResult, MemberRecoveryPlan } from '@etcd-ops/actions';
+import type { MemberChangeResult } from '@etcd-ops/actions/members';
+import type { MemberRecoveryPlan } from '@etcd-ops/actions/recover';
 import type { LocalizedText } from '@etcd-ops/texts';
 
 type Step = MemberRecoveryPlan['steps'][number] | MemberChangeResult['steps'][number]['step'];

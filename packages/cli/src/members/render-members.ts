@@ -1,4 +1,3 @@
-import { describeFailureIn } from '@etcd-ops/actions';
 import {
   describeAdvice,
   describeVotes,
@@ -11,6 +10,7 @@ import {
 } from '@etcd-ops/actions/health';
 import type { EtcdOpsError } from '@etcd-ops/core';
 import { formatBytes, formatCount, type Language, type LocalizedText, oneLine } from '@etcd-ops/texts';
+import { describeFailureIn } from '@etcd-ops/texts/failures';
 import { renderFoldedTable } from '../output/folded-table.ts';
 
 /** A cluster and its assessment, or why its members cannot be read. */

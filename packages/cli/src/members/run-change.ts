@@ -1,20 +1,22 @@
+import type { HashMode } from '@etcd-ops/actions/health';
 import {
   applyMemberChange,
   memberChangeResult,
   planMemberChange,
-  renderEnvironment,
-  settingsNotes,
-  writeStartFiles,
   type Change,
   type FullWish,
   type MemberChangePlan,
   type MemberChangeResult,
   type MemberContext,
+  type TakenFull,
+} from '@etcd-ops/actions/members';
+import {
+  renderEnvironment,
+  settingsNotes,
+  writeStartFiles,
   type MemberStart,
   type StartFiles,
-  type TakenFull,
-} from '@etcd-ops/actions';
-import type { HashMode } from '@etcd-ops/actions/health';
+} from '@etcd-ops/actions/start-files';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { stateDirectory, type OpsOptions } from '@etcd-ops/daemon';
 import { ownText, UsageError, type LocalizedText } from '@etcd-ops/texts';

@@ -1,5 +1,4 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { describeFailureIn } from '@etcd-ops/actions';
 import {
   accessFailureOf,
   assessCluster,
@@ -15,6 +14,7 @@ import {
 import { EtcdOpsError } from '@etcd-ops/core';
 import { processEnvironment } from '@etcd-ops/service-kit';
 import { languageOf } from '@etcd-ops/texts';
+import { describeFailureIn } from '@etcd-ops/texts/failures';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { findTargets, type Target, type TargetOptions } from './members-targets.ts';

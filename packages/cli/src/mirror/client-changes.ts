@@ -1,4 +1,4 @@
-import type { ClientChanges } from '@etcd-ops/actions';
+import type { ClientChanges } from '@etcd-ops/actions/mirror';
 import type { Language } from '@etcd-ops/texts';
 
 /** A line for each change. */

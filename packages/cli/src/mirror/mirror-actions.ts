@@ -5,7 +5,7 @@ import {
   planMirrorOrder,
   readMirrorStatus,
   type MirrorContext,
-} from '@etcd-ops/actions';
+} from '@etcd-ops/actions/mirror';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { formatNumberOf, terminalLanguage } from '@etcd-ops/texts';
 import type { MirrorAction } from '../options/mirror-options.ts';

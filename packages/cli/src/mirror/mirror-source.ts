@@ -1,8 +1,9 @@
-import { FOREGROUND_SHARE, type MirrorSource } from '@etcd-ops/actions';
+import type { MirrorSource } from '@etcd-ops/actions/mirror';
 import { lastEvent } from '@etcd-ops/bus';
 import { systemClock } from '@etcd-ops/core';
-import { ComparedCluster, LiveSource, RepositorySource } from '@etcd-ops/mirror';
 import { stateDirectory } from '@etcd-ops/daemon';
+import { FOREGROUND_SHARE } from '@etcd-ops/etcd-client/mirror-records';
+import { ComparedCluster, LiveSource, RepositorySource } from '@etcd-ops/mirror';
 import { openRepository } from '../moments/open-repository.ts';
 import type { ProgressLine } from '../output/progress-line.ts';
 import { backupsOf } from './backups-of.ts';

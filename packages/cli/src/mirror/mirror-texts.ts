@@ -1,4 +1,4 @@
-import type { MirrorStatus } from '@etcd-ops/actions';
+import type { MirrorStatus } from '@etcd-ops/actions/mirror';
 import { formatCount, formatNumberOf, type Language } from '@etcd-ops/texts';
 
 const EN = {

@@ -1,9 +1,9 @@
 import { EtcdKeys } from '@etcd-ops/etcd-client';
-import { KeyMapping } from '@etcd-ops/actions';
+import { KeyMapping } from '@etcd-ops/etcd-client/mirror-records';
+import { UsageError } from '@etcd-ops/texts';
 import { accessFromFlags } from '../daemon/etcd-access.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import type { MirrorFlags, TargetEtcdOptions } from '../options/mirror-options.ts';
-import { UsageError } from '@etcd-ops/texts';
 
 interface OpenEtcd extends AsyncDisposable {
   keys: EtcdKeys;

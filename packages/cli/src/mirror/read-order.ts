@@ -1,4 +1,5 @@
-import { SKIPS_MAX, type MirrorOrder, type NamedRevision } from '@etcd-ops/actions';
+import type { MirrorOrder, NamedRevision } from '@etcd-ops/actions/mirror';
+import { SKIPS_MAX } from '@etcd-ops/etcd-client/mirror-records';
 import { UsageError, type LocalizedText } from '@etcd-ops/texts';
 import type { MirrorAction } from '../options/mirror-options.ts';
 import type { MirrorCommandOptions } from './mirror-command-options.ts';

@@ -1,8 +1,8 @@
 import { lastEvent, mirrorKey, mirrorReports, type Bus, type MirrorReport } from '@etcd-ops/bus';
 import { isEtcdOpsError, systemClock } from '@etcd-ops/core';
-import { readCompared, type Checkpoint } from '@etcd-ops/actions';
-import type { MirrorMetrics } from '@etcd-ops/mirror';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
+import { readCompared, type Checkpoint } from '@etcd-ops/etcd-client/mirror-records';
+import type { MirrorMetrics } from '@etcd-ops/mirror';
 import type { Logger } from '@etcd-ops/service-kit';
 
 const REPORT_MS = 5_000;

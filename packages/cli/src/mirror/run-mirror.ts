@@ -1,5 +1,6 @@
 import { systemClock } from '@etcd-ops/core';
-import { BACKGROUND_SHARE } from '@etcd-ops/actions';
+import { stateDirectory } from '@etcd-ops/daemon';
+import { BACKGROUND_SHARE } from '@etcd-ops/etcd-client/mirror-records';
 import {
   ComparedCluster,
   createMirrorMetrics,
@@ -12,7 +13,6 @@ import {
 } from '@etcd-ops/mirror';
 import { createLogger, createMetrics, startHealthServer, type Service } from '@etcd-ops/service-kit';
 import { parseAddress } from '../daemon/run-snapshot.ts';
-import { stateDirectory } from '@etcd-ops/daemon';
 import { openRepository } from '../moments/open-repository.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { ProgressLine } from '../output/progress-line.ts';

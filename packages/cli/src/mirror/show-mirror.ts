@@ -1,5 +1,6 @@
-import { mirrorPosition, type Checkpoint, type MirrorComparison, type MirrorStatus } from '@etcd-ops/actions';
+import { mirrorPosition, type MirrorComparison, type MirrorStatus } from '@etcd-ops/actions/mirror';
 import { systemClock } from '@etcd-ops/core';
+import type { Checkpoint } from '@etcd-ops/etcd-client/mirror-records';
 import {
   formatAgo,
   formatCount,

@@ -1,4 +1,5 @@
-import { deletedObjectsOf, namesObjects, wrongKeys, type KeysRequest } from '@etcd-ops/actions';
+import { namesObjects, wrongKeys, type KeysRequest } from '@etcd-ops/actions';
+import { deletedObjectsOf } from '@etcd-ops/actions/restore';
 import type { MomentOptions } from '../options/moment-options.ts';
 
 export interface SelectionOptions {

@@ -1,3 +1,4 @@
+import { beforeDeleteInFile, settleMoment } from '@etcd-ops/actions/restore';
 import {
   openFileMoment,
   openMoment,
@@ -5,7 +6,6 @@ import {
   type MomentCacheOptions,
   type StoredMoment,
 } from '@etcd-ops/core';
-import { beforeDeleteInFile, settleMoment } from '@etcd-ops/actions';
 import { readLayout } from '../layouts/read-layout.ts';
 import type { DestinationOptions } from '../options/destination-option.ts';
 import type { CacheOptions, FileSourceOptions } from '../options/keys-options.ts';

@@ -1,4 +1,9 @@
-import { applyMemberRecovery, memberRecoveryResult, planMemberRecovery, recoverySteps } from '@etcd-ops/actions';
+import {
+  applyMemberRecovery,
+  memberRecoveryResult,
+  planMemberRecovery,
+  recoverySteps,
+} from '@etcd-ops/actions/recover';
 import { ownText, UsageError } from '@etcd-ops/texts';
 import { refuseExistingFiles } from '../members/member-events.ts';
 import { planLines } from '../members/plan-lines.ts';

@@ -1,9 +1,9 @@
+import { clusterIdOf, readRecord, writeRecord, type QuorumRecord } from '@etcd-ops/actions/recover';
 import { EtcdStandIn, tempDir } from '@etcd-ops/test-kit';
 import { expect, test, vi } from 'vitest';
 import { readCommandLine } from '../command-line/command-line.ts';
 import { recoverCommand } from '../commands/recover.ts';
 import type { RecoverOptions } from './run-recover.ts';
-import { clusterIdOf, readRecord, writeRecord, type QuorumRecord } from '@etcd-ops/actions';
 import { runRecoverQuorum } from './run-quorum.ts';
 
 test('once the new cluster runs, the same command compares its members and ends the recovery', async () => {

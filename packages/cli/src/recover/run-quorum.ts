@@ -1,7 +1,6 @@
 import {
   applyQuorumRecovery,
   awaitNewCluster,
-  forecastRestore,
   hostStepsOf,
   onHostsResult,
   planQuorumRecovery,
@@ -9,7 +8,8 @@ import {
   type QuorumContext,
   type QuorumPlan,
   type QuorumRecord,
-} from '@etcd-ops/actions';
+} from '@etcd-ops/actions/recover';
+import { forecastRestore } from '@etcd-ops/actions/restore';
 import { connectRequests } from '@etcd-ops/daemon';
 import { formatCount } from '@etcd-ops/texts';
 import { wantedHistoryOf } from '../options/history-options.ts';

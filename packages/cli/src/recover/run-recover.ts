@@ -1,5 +1,5 @@
-import type { MemberRecoveryContext, QuorumContext } from '@etcd-ops/actions';
 import type { HashMode } from '@etcd-ops/actions/health';
+import type { MemberRecoveryContext, QuorumContext } from '@etcd-ops/actions/recover';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { stateDirectory } from '@etcd-ops/daemon';
 import { etcdAccess } from '@etcd-ops/service-kit';

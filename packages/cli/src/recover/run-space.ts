@@ -1,4 +1,4 @@
-import { applySpaceRecovery, planSpaceRecovery, spaceResult, type SpaceResult } from '@etcd-ops/actions';
+import { applySpaceRecovery, planSpaceRecovery, spaceResult, type SpaceResult } from '@etcd-ops/actions/recover';
 import { formatBytes, formatCount, ownText, renderTable } from '@etcd-ops/texts';
 import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';

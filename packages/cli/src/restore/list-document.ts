@@ -1,4 +1,4 @@
-import { protectionSchema } from '@etcd-ops/actions';
+import { protectionSchema } from '@etcd-ops/actions/versions';
 import { z } from 'zod';
 import { listedPinSchema, rangeSchema } from '../retention/retention-documents.ts';
 

@@ -2,12 +2,12 @@ import { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { giveTo, parseOwner, type AccountFiles } from '@etcd-ops/actions/restore';
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import { readCommandLine } from '../command-line/command-line.ts';
 import { restoreCommand } from '../commands/restore.ts';
 import type { RestoreOptions } from './restore-options.ts';
 import { runRestore } from './run-restore.ts';
-import { giveTo, parseOwner, type AccountFiles } from '@etcd-ops/actions';
 
 let directory: string;
 let files: AccountFiles;

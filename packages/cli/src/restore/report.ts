@@ -7,8 +7,8 @@ import {
   type ForecastRestore,
   type MemberPlan,
   type PlannedRestore,
-  type StartFiles,
-} from '@etcd-ops/actions';
+} from '@etcd-ops/actions/restore';
+import type { StartFiles } from '@etcd-ops/actions/start-files';
 import {
   type DatabaseOutcome,
   type RestoreAroundReport,

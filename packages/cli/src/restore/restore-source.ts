@@ -1,4 +1,9 @@
-import { planClusterRestore, type PlannedRestore, type RestoreBackups, type RestoreWish } from '@etcd-ops/actions';
+import {
+  planClusterRestore,
+  type PlannedRestore,
+  type RestoreBackups,
+  type RestoreWish,
+} from '@etcd-ops/actions/restore';
 import type { EtcdTarget, RestoreTarget } from '@etcd-ops/core';
 import type { BeforeDelete } from '@etcd-ops/kubernetes/deletions';
 import { orOtherLayout } from '../layouts/other-layout.ts';

@@ -1,3 +1,5 @@
+import { formerNameLines } from '@etcd-ops/actions/restore';
+import { protectionDocument } from '@etcd-ops/actions/versions';
 import {
   describeFulls,
   gaps,
@@ -17,10 +19,6 @@ import {
   type PinRecord,
   type TimelineInventory,
 } from '@etcd-ops/core';
-import { describeOther, findForeign, LAYOUT_NAMES, otherLayoutLine } from '../layouts/other-layout.ts';
-import { readLayout } from '../layouts/read-layout.ts';
-import type { LayoutOptions } from '../options/layout-options.ts';
-import { emitJson, emitText } from '../output/emit.ts';
 import {
   formatBytes,
   formatCount,
@@ -31,10 +29,13 @@ import {
   ownText,
   renderTable,
 } from '@etcd-ops/texts';
+import { describeOther, findForeign, LAYOUT_NAMES, otherLayoutLine } from '../layouts/other-layout.ts';
+import { readLayout } from '../layouts/read-layout.ts';
+import type { LayoutOptions } from '../options/layout-options.ts';
+import { emitJson, emitText } from '../output/emit.ts';
 import type { ChosenStoreOptions } from '../store/chosen-store.ts';
 import { describeProofs, proofLines } from './describe-proofs.ts';
 import { protectionLines } from '../retention/render-protection.ts';
-import { formerNameLines, protectionDocument } from '@etcd-ops/actions';
 import { ownWarnings } from '../output/own-warnings.ts';
 
 const SHOWN_MAX = 20;

@@ -8,7 +8,7 @@ import {
   parseOwner,
   planMemberDirectories,
   type PlannedRestore,
-} from '@etcd-ops/actions';
+} from '@etcd-ops/actions/restore';
 import { type RestoreOptions as CoreRestoreOptions, type RestorePlan, sameRevisionHint, Warning } from '@etcd-ops/core';
 import { restoreFlagWords, shellLine } from '@etcd-ops/texts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';

@@ -1,15 +1,14 @@
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import type { MemberPlan, PlannedRestore } from '@etcd-ops/actions/restore';
 import {
   settingsNotes,
   fileName,
-  type MemberPlan,
   type MemberStart,
-  type PlannedRestore,
   planStart,
   type StartFiles,
   writeStartFiles,
-} from '@etcd-ops/actions';
-import { existsSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+} from '@etcd-ops/actions/start-files';
 import { EtcdOpsError, type MemberSettings } from '@etcd-ops/core';
 import { say } from '../output/say.ts';
 import type { RestoreOptions } from './restore-options.ts';

@@ -1,9 +1,9 @@
+import { settleChanges, type StateChanges } from '@etcd-ops/actions/restore';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { settleChanges, type StateChanges } from '@etcd-ops/actions';
+import { UsageError } from '@etcd-ops/texts';
 import { describe, expect, test } from 'vitest';
 import { restoreCommand } from '../commands/restore.ts';
 import { readCommandLine } from '../command-line/command-line.ts';
-import { UsageError } from '@etcd-ops/texts';
 import { describeBeforeDelete } from './before-delete.ts';
 import { wantedChangesOf } from './state-changes.ts';
 

@@ -1,4 +1,4 @@
-import { settleChanges, type SayChange, type WantedChanges } from '@etcd-ops/actions';
+import { settleChanges, type SayChange, type WantedChanges } from '@etcd-ops/actions/restore';
 import type { RestoreChanges } from '@etcd-ops/bus';
 import { flagName } from '../options/define-command.ts';
 import type { ChangeOptions } from '../options/moment-options.ts';

@@ -1,4 +1,10 @@
-import { applyProtect, planProtect, previewProtect, type Protected, type ProtectPlan } from '@etcd-ops/actions';
+import {
+  applyProtect,
+  planProtect,
+  previewProtect,
+  type Protected,
+  type ProtectPlan,
+} from '@etcd-ops/actions/versions';
 import {
   formatCount,
   formatNumberOf,

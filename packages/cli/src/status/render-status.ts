@@ -1,8 +1,8 @@
-import { describeFailureIn } from '@etcd-ops/actions';
 import { QUOTA_SHARE_HIGH } from '@etcd-ops/actions/health';
 import type { LastDone } from '@etcd-ops/bus';
 import { ERROR_CODES, EtcdOpsError, type ErrorCode } from '@etcd-ops/core';
 import { formatAgo, formatAhead, formatTime, type Language, oneLine, renderTable } from '@etcd-ops/texts';
+import { describeFailureIn } from '@etcd-ops/texts/failures';
 import { SERVICES } from '@etcd-ops/texts/parse';
 import { alarmRows } from './alarm-rows.ts';
 import type { RepositoryStatus } from './repository-status.ts';

@@ -1,10 +1,11 @@
-import { backupsInStore, snapshotDownloads } from '@etcd-ops/actions';
+import { backupsInStore } from '@etcd-ops/actions';
 import { LiveCluster, type Live, type OwnBackups } from '@etcd-ops/actions/live';
+import { snapshotDownloads } from '@etcd-ops/actions/restore';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { nearestName, openStore, readInventory, type MomentCacheOptions } from '@etcd-ops/core';
 import { LocalReads, RepositorySource, type NearbyClusters } from '@etcd-ops/gateway';
-import { UsageError } from '@etcd-ops/texts';
 import { etcdAccess } from '@etcd-ops/service-kit';
+import { UsageError } from '@etcd-ops/texts';
 import { momentCacheOf } from '../moments/cache-env.ts';
 import type { ConsoleOptions } from '../options/console-options.ts';
 import { cacheFlags } from '../options/keys-options.ts';

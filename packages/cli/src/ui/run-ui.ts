@@ -1,8 +1,9 @@
+import { LiveSource } from '@etcd-ops/actions/live';
+import { snapshotDownloads } from '@etcd-ops/actions/restore';
 import { isEtcdOpsError, noBackup, openFileMoment, readInventory, type MomentCacheOptions } from '@etcd-ops/core';
 import { FileSource, LocalReads, RepositorySource, type ClusterSource } from '@etcd-ops/gateway';
-import { LiveSource } from '@etcd-ops/actions/live';
-import { snapshotDownloads } from '@etcd-ops/actions';
 import { startHeapCollector } from '@etcd-ops/service-kit';
+import { localize, type LocalizedText, terminalLanguage } from '@etcd-ops/texts';
 import { reportFailure } from '../failure/failure.ts';
 import { momentCacheOf } from '../moments/cache-env.ts';
 import { namesFile, openDatabaseFile } from '../moments/database-file.ts';
@@ -11,7 +12,6 @@ import type { CacheOptions, FileSourceOptions } from '../options/keys-options.ts
 import { repositoryFlags } from '../options/repository-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { ProgressLine } from '../output/progress-line.ts';
-import { localize, type LocalizedText, terminalLanguage } from '@etcd-ops/texts';
 import { openFleet, type FleetOptions } from './open-fleet.ts';
 import { openKubeTarget, type KubeTargetFlags } from './open-kube-target.ts';
 import { openLive, type OpenedLive } from './open-live.ts';

@@ -1,9 +1,9 @@
-import { describeFailure, describeFailureIn } from '@etcd-ops/actions';
 import { consolePages } from '@etcd-ops/console';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { auditLog, openSignIn } from '@etcd-ops/daemon';
 import { createGateway, listenFor, listenLocally, type GatewayOptions } from '@etcd-ops/gateway';
 import { etcdOpsVersion } from '@etcd-ops/service-kit';
+import { describeFailure, describeFailureIn } from '@etcd-ops/texts/failures';
 import { reportFailure } from '../failure/failure.ts';
 
 interface ServedConsole extends Pick<GatewayOptions, 'reads' | 'fleet' | 'live' | 'kubeTarget'> {

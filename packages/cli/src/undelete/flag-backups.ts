@@ -1,4 +1,5 @@
-import { fileAsRepository, type BackupRepository, type UndeleteBackups } from '@etcd-ops/actions';
+import type { BackupRepository, UndeleteBackups } from '@etcd-ops/actions';
+import { fileAsRepository } from '@etcd-ops/actions/restore';
 import { namesFile, openDatabaseFile } from '../moments/database-file.ts';
 import { readLayout } from '../layouts/read-layout.ts';
 import { withoutMoment } from '../moments/flag-sources.ts';

@@ -1,4 +1,4 @@
-import { findEtcds, rehearseRecovery } from '@etcd-ops/actions';
+import { findEtcds, rehearseRecovery } from '@etcd-ops/actions/verify';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, type ObjectStore, type Rehearsal } from '@etcd-ops/core';
 import type { ProgressLine } from '../output/progress-line.ts';

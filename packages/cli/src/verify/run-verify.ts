@@ -1,5 +1,6 @@
 import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
+import type { AdoptedRepository } from '@etcd-ops/actions/restore';
 import {
   EtcdOpsError,
   holdObjects,
@@ -21,6 +22,7 @@ import {
   type VerifyScope,
 } from '@etcd-ops/core';
 import { EtcdCluster } from '@etcd-ops/etcd-client';
+import { formatNumberOf, terminalLanguage } from '@etcd-ops/texts';
 import { accessFromFlags } from '../daemon/etcd-access.ts';
 import { adoptWithProgress } from '../layouts/adopted-repository.ts';
 import { readLayout, type ReadLayout } from '../layouts/read-layout.ts';
@@ -31,8 +33,6 @@ import type { RepositoryOptions } from '../options/repository-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
-import type { AdoptedRepository } from '@etcd-ops/actions';
-import { formatNumberOf, terminalLanguage } from '@etcd-ops/texts';
 import { openRehearsal, type BootOptions } from './open-rehearsal.ts';
 import { renderReport, reportDocument } from './render-report.ts';
 

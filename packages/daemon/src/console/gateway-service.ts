@@ -1,4 +1,5 @@
 import { setFlagsFromString } from 'node:v8';
+import type { Bus } from '@etcd-ops/bus';
 import { consolePages } from '@etcd-ops/console';
 import {
   createGateway,
@@ -10,7 +11,6 @@ import {
   type Gateway,
   type GatewaySettings,
 } from '@etcd-ops/gateway';
-import type { Bus } from '@etcd-ops/bus';
 import {
   etcdOpsVersion,
   retry,
@@ -20,7 +20,7 @@ import {
   type Service,
   type ServiceContext,
 } from '@etcd-ops/service-kit';
-import { describeFailure, describeFailureIn } from '@etcd-ops/actions';
+import { describeFailure, describeFailureIn } from '@etcd-ops/texts/failures';
 import { addWriter } from './add-writer.ts';
 import { auditLog } from './audit-log.ts';
 import { openSignIn } from './open-sign-in.ts';

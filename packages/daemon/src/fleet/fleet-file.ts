@@ -1,11 +1,12 @@
 import { basename, dirname, resolve } from 'node:path';
-import { issueText } from '@etcd-ops/core';
+import { withEtcdConfigRefused } from '@etcd-ops/actions/start-files';
 import { checkClusterSpec, clusterSpecFields, type ClusterSpec } from '@etcd-ops/bus';
+import { issueText } from '@etcd-ops/core';
+import { NoPlainValue, plainValue, readSettingsText, readYaml } from '@etcd-ops/service-kit/settings-files';
+import { type LocalizedText, UsageError, type UsageProblem } from '@etcd-ops/texts';
 import { isNode, type Document, type LineCounter } from 'yaml';
 import type { z } from 'zod';
-import { withEtcdConfigRefused, NoPlainValue, plainValue, readSettingsText, readYaml } from '@etcd-ops/actions';
 import { plainSettings, readWrittenSpec } from './written-spec.ts';
-import { type LocalizedText, UsageError, type UsageProblem } from '@etcd-ops/texts';
 import { isPlain, withFleetDefaults } from './fleet-defaults.ts';
 import { emptyFleetFileSchema, fleetFileSchema, type FleetFile } from './fleet-schema.ts';
 import { resolveSettings } from './resolve-settings.ts';

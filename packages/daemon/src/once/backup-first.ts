@@ -1,4 +1,4 @@
-import type { FullWish, TakenFull } from '@etcd-ops/actions';
+import type { FullWish, TakenFull } from '@etcd-ops/actions/members';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { openStore, placeOfObject, readInventory } from '@etcd-ops/core';
 import { createLogger } from '@etcd-ops/service-kit';

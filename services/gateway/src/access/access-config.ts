@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { dirname, resolve } from 'node:path';
-import { NoPlainValue, plainValue, readSettingsText, readYaml } from '@etcd-ops/actions';
 import { SESSION_AGE_MS_MAX } from '@etcd-ops/bus';
 import { durationMs, EtcdOpsError, issueText, joinTexts, type LocalizedText, rule } from '@etcd-ops/core';
+import { NoPlainValue, plainValue, readSettingsText, readYaml } from '@etcd-ops/service-kit/settings-files';
 import { z } from 'zod';
 import { grantSchema } from './grants.ts';
 

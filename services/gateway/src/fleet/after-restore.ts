@@ -1,5 +1,5 @@
-import { etcdFlags, planStart } from '@etcd-ops/actions';
 import { currentEtcd } from '@etcd-ops/actions/health';
+import { etcdFlags, planStart } from '@etcd-ops/actions/start-files';
 import type { FleetLine } from '@etcd-ops/bus';
 import { isEtcdOpsError, parseInitialCluster } from '@etcd-ops/core';
 import type { RestorePlan } from '@etcd-ops/http-api';

@@ -1,6 +1,6 @@
 import { isEtcdOpsError, type KeyRange, type KeyVersion, type Moment } from '@etcd-ops/core';
 import type { EtcdKeys, FoundKey } from '@etcd-ops/etcd-client';
-import { type Pace, paced, watchedRange } from '@etcd-ops/actions';
+import { type Pace, paced, watchedRange } from '@etcd-ops/etcd-client/mirror-records';
 
 /** Read at one revision: few enough that etcd has not compacted it by the end. */
 const KEYS_AT_ONCE = 50_000;

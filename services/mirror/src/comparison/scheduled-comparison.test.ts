@@ -1,7 +1,5 @@
 import { EtcdOpsError, Random, type KeyRange, type Moment } from '@etcd-ops/core';
 import type { EtcdKeys, KeyWrite } from '@etcd-ops/etcd-client';
-import type { Logger } from '@etcd-ops/service-kit';
-import { expect, test } from 'vitest';
 import {
   checkpointKey,
   type Compared,
@@ -10,7 +8,9 @@ import {
   ordersKey,
   readCompared,
   type Skip,
-} from '@etcd-ops/actions';
+} from '@etcd-ops/etcd-client/mirror-records';
+import type { Logger } from '@etcd-ops/service-kit';
+import { expect, test } from 'vitest';
 import type { ComparedSource } from './compared-source.ts';
 import { ScheduledComparison } from './scheduled-comparison.ts';
 

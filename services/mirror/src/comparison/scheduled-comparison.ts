@@ -8,7 +8,6 @@ import {
   type KeyRange,
 } from '@etcd-ops/core';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
-import type { Logger } from '@etcd-ops/service-kit';
 import {
   BACKGROUND_SHARE,
   type Checkpoint,
@@ -23,7 +22,8 @@ import {
   type Skip,
   skipsOn,
   writeCompared,
-} from '@etcd-ops/actions';
+} from '@etcd-ops/etcd-client/mirror-records';
+import type { Logger } from '@etcd-ops/service-kit';
 import type { MirrorMetrics } from '../metrics.ts';
 import { withoutSkipped } from '../applied-changes.ts';
 import type { ComparedSource, ComparedState } from './compared-source.ts';

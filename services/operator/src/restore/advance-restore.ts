@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { checkRestoredCluster } from '@etcd-ops/actions';
+import { checkRestoredCluster } from '@etcd-ops/actions/verify';
 import { isEtcdOpsError } from '@etcd-ops/core';
 import { isKubernetesError } from '@etcd-ops/kubernetes/api';
 import { describeThrown, timeOf } from '../control/conditions.ts';

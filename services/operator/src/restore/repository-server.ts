@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer } from 'node:https';
 import { pipeline } from 'node:stream/promises';
-import { makeThrowawayCertificate } from '@etcd-ops/actions';
+import { makeThrowawayCertificate } from '@etcd-ops/actions/verify';
 import { failureOf, type ClusterSpec } from '@etcd-ops/bus';
 import { clusterPrefix, EtcdOpsError, isKeyPart, type ObjectStore } from '@etcd-ops/core';
 import { isKubernetesError } from '@etcd-ops/kubernetes/api';

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { applyClusterRestore, giveTo, missingParents, planClusterRestore, type Owner } from '@etcd-ops/actions';
+import { applyClusterRestore, giveTo, missingParents, planClusterRestore, type Owner } from '@etcd-ops/actions/restore';
 import {
   Identities,
   makeDirectories,

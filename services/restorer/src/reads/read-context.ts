@@ -1,3 +1,4 @@
+import { deletedObjectsOf, settleMoment, type RestoreWish } from '@etcd-ops/actions/restore';
 import { storeOf, type GetRequest, type MomentDescription } from '@etcd-ops/bus';
 import {
   EtcdOpsError,
@@ -17,7 +18,6 @@ import type { ServiceContext } from '@etcd-ops/service-kit';
 import { specOf } from '../accept-request.ts';
 import type { IdentitiesAtHand } from '../identities-at-hand.ts';
 import { targetOfRequest } from '../restore-request.ts';
-import { deletedObjectsOf, settleMoment, type RestoreWish } from '@etcd-ops/actions';
 import type { OnProgress, OpenMoments, UsedMoment } from './open-moments.ts';
 
 /** What all reads of a restorer share. */

@@ -1,5 +1,6 @@
-import type { EtcdKeys, KeyWrite } from '@etcd-ops/etcd-client';
 import { expect, test } from 'vitest';
+import type { EtcdKeys } from '../etcd-keys.ts';
+import type { KeyWrite } from '../wire/key-requests.ts';
 import { checkpointKey, encodeRecord, NO_ORDERS, ordersKey, type Checkpoint } from './checkpoint.ts';
 import { MirrorTarget } from './target.ts';
 

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { EtcdOpsError, keyText, retry, type RetryFailure } from '@etcd-ops/core';
-import type { EtcdKeys, KeyWrite } from '@etcd-ops/etcd-client';
+import type { EtcdKeys } from '../etcd-keys.ts';
+import type { KeyWrite } from '../wire/key-requests.ts';
 import {
   checkpointKey,
   decodeCheckpoint,

@@ -1,8 +1,6 @@
 import type { EncryptionConfig, RulesFault } from '@etcd-ops/kubernetes/encryption';
+import { NoPlainValue, plainValue, readSettingsText, readYaml } from '@etcd-ops/service-kit/settings-files';
 import { UsageError, type LocalizedText } from '@etcd-ops/texts';
-import { NoPlainValue, plainValue } from './plain-value.ts';
-import { readYaml } from './read-yaml.ts';
-import { readSettingsText } from './settings-text.ts';
 
 const FILE_BYTES_MAX = 1024 * 1024;
 const REMEDY: LocalizedText = {

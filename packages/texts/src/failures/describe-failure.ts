@@ -1,14 +1,10 @@
 import { describeError, ERROR_CODES, type EtcdOpsError } from '@etcd-ops/core';
-import {
-  FAILURES_ZH,
-  type Language,
-  type LocalizedText,
-  MIRROR_ZH,
-  oneLine,
-  quotedSystemErrorZh,
-  say,
-  systemErrorZh,
-} from '@etcd-ops/texts';
+import { FAILURES_ZH } from './sentences-zh.ts';
+import type { Language, LocalizedText } from '../language.ts';
+import { MIRROR_ZH } from './mirror-sentences-zh.ts';
+import { oneLine } from '../one-line.ts';
+import { quotedSystemErrorZh, systemErrorZh } from '../system-errors-zh.ts';
+import { say } from './sentence.ts';
 
 /** What happened, why, and what to do, in one language. */
 export interface FailureDescription {

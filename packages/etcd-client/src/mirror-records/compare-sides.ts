@@ -1,5 +1,6 @@
 import { prefixRange, systemClock } from '@etcd-ops/core';
-import type { EtcdKeys, FoundKey } from '@etcd-ops/etcd-client';
+import type { EtcdKeys } from '../etcd-keys.ts';
+import type { FoundKey } from '../wire/key-responses.ts';
 import type { KeyMapping } from './key-mapping.ts';
 import { FOREGROUND_SHARE, paced } from './paced-pages.ts';
 import type { ReadableState } from './source-state.ts';

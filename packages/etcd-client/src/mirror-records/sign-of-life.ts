@@ -1,5 +1,5 @@
-import type { EtcdKeys } from '@etcd-ops/etcd-client';
 import { z } from 'zod';
+import type { EtcdKeys } from '../etcd-keys.ts';
 import { MIRRORS_PREFIX } from './key-mapping.ts';
 
 const signSchema = z.object({

@@ -1,5 +1,6 @@
-import type { EtcdKeys, KeyWrite } from '@etcd-ops/etcd-client';
 import { z } from 'zod';
+import type { EtcdKeys } from '../etcd-keys.ts';
+import type { KeyWrite } from '../wire/key-requests.ts';
 import { leasePrefix } from './checkpoint.ts';
 
 const leaseSchema = z.object({ id: z.string(), ttlSeconds: z.number().int().min(1) });

@@ -1,0 +1,2 @@
+export { planCompaction, type HistoryOptions } from './compact-plan.ts';
+export { storeCompacted } from './store-compacted.ts';

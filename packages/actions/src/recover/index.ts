@@ -1,0 +1,22 @@
+export { awaitJob } from './await-job.ts';
+export { hostCommands } from './host-commands.ts';
+export { planQuorumRecovery, type QuorumContext, type QuorumPlan } from './plan-quorum.ts';
+export { clusterIdOf, readRecord, writeRecord, type QuorumRecord } from './quorum-record.ts';
+export {
+  applyMemberRecovery,
+  memberRecoveryResult,
+  planMemberRecovery,
+  type MemberRecoveryContext,
+  type MemberRecoveryPlan,
+} from './recover-member.ts';
+export { applyQuorumRecovery, awaitNewCluster, hostStepsOf, onHostsResult } from './recover-quorum.ts';
+export {
+  memberRecoveryResultSchema,
+  newClusterResultSchema,
+  onHostsResultSchema,
+  spaceResultSchema,
+  type OnHostsResult,
+  type SpaceResult,
+} from './recover-result.ts';
+export { applySpaceRecovery, planSpaceRecovery, spaceResult } from './recover-space.ts';
+export { recoverySteps } from './recovery-order.ts';

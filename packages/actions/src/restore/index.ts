@@ -1,0 +1,16 @@
+export { adoptRepository, type AdoptedRepository } from './adopted-repository.ts';
+export { applyClusterRestore, applyRestoreToFile } from './apply-restore.ts';
+export { type BackupOrigin, describeOrigin } from './backup-origin.ts';
+export { describeChosen } from './chosen.ts';
+export { describeRestore, describeRestorePlan } from './describe-restore.ts';
+export { forecastRestore, type ForecastRestore } from './forecast-restore.ts';
+export { formerNameLines } from './former-name.ts';
+export { type MemberPlan, planMemberDirectories } from './member-directories.ts';
+export { giveMembersTo, giveTo, missingParents, parseOwner, type AccountFiles, type Owner } from './owner.ts';
+export { beforeDeleteInFile, planClusterRestore, type PlannedRestore } from './plan-restore.ts';
+export { type SayChange, settleChanges, type StateChanges, type WantedChanges } from './restore-changes.ts';
+export type { RestoreBackups, RestoreWish } from './restore-request.ts';
+export { restorePlanSchema, restoreResultSchema } from './restore-result.ts';
+export { deletedObjectsOf, settleMoment } from './settle-moment.ts';
+export { snapshotDownloads } from './snapshot-downloads.ts';
+export { FILE_CLUSTER, fileAsRepository } from './snapshot-file.ts';

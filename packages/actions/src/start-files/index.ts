@@ -1,0 +1,7 @@
+export { refuseEtcdConfig, withEtcdConfigRefused } from './etcd-config-problem.ts';
+export { fileName } from './member-file-name.ts';
+export type { MemberStart } from './member-start.ts';
+export { etcdFlags, renderEnvironment } from './render.ts';
+export { settingsNotes } from './settings-notes.ts';
+export { planStart } from './start-plan.ts';
+export { writeStartFiles, type StartFiles } from './write-start-files.ts';

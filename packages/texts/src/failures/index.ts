@@ -1,0 +1,1 @@
+export { describeFailureIn, describeFailure, failureLine, type FailureDescription } from './describe-failure.ts';
