@@ -290,6 +290,7 @@ export {
   type WriterEntry,
 } from './repository/read-writers.ts';
 export { RepositoryClaim, type Kinship, type WriterFacts } from './repository/repository-claim.ts';
+export { authDiffers, laterAuthChange, usersOf, type AuthState, type RestoredUsers } from './repository/auth-state.ts';
 export { areMostKeysLost, isOtherCluster, lostStates, type LostState } from './repository/lost-state.ts';
 export { planRestoreFrom, resolveTime } from './repository/resolve-time.ts';
 export { markedKeys } from './repository/read-retention-records.ts';

@@ -102,7 +102,11 @@ describe.each(etcdVersions())('credentials at etcd %s', (version) => {
     const { member, stale } = await cluster.chooseForSnapshot();
     expect(stale).toBe(false);
     for await (const part of member.snapshot()) expect(part.length).toBeGreaterThan(0);
-    expect(await cluster.authRevision()).toEqual(isOld ? undefined : expect.any(Number));
+    expect(await cluster.authState()).toEqual({
+      authRevision: expect.any(Number),
+      authEnabled: true,
+      isProposal: !isOld,
+    });
     // Changing the reader's role shows that capture does not run as root.
     await asRoot('user', 'revoke-role', 'reader', 'reader');
     await expect(member.linearizableRead()).rejects.toThrow('the user reader may not do this');

@@ -1,4 +1,5 @@
 import { EtcdOpsError, isEtcdOpsError, type ErrorCode } from '@etcd-ops/core';
+import { AuthReader, type AuthAnswer } from './auth-reader.ts';
 import { CONNECT_TIMEOUT_DEFAULT_MS, type EtcdAccess } from './access.ts';
 import { askAll, noMember, OTHERS_MS_MAX, type ConnectOptions } from './ask-members.ts';
 import { askInTurn } from './ask-in-turn.ts';
@@ -41,6 +42,7 @@ export class EtcdCluster implements AsyncDisposable {
   readonly clusterId: bigint;
   readonly access: EtcdAccess;
   readonly #members: readonly EtcdMember[];
+  #authReader: AuthReader | undefined;
 
   private constructor(clusterId: bigint, members: readonly EtcdMember[], access: EtcdAccess) {
     this.clusterId = clusterId;
@@ -187,12 +189,15 @@ export class EtcdCluster implements AsyncDisposable {
   }
 
   /**
-   * Increases with each change of users, roles and passwords. A backup contains these only as of its last full backup. Undefined on etcd
-   * 3.4.
+   * Reads the state of users and roles, which a backup contains only as of its last full.
    * @throws EtcdOpsError ETCD_AUTH without the role `root`.
    */
-  async authRevision(options: CallOptions = {}): Promise<number | undefined> {
-    return (await this.#firstOf((member, callOptions) => member.authStatus(callOptions), options))?.authRevision;
+  async authState(options: CallOptions = {}): Promise<AuthAnswer> {
+    const reader = (this.#authReader ??= new AuthReader(this.access));
+    return await this.#firstOf(
+      async (member, inTime) => await reader.read(member, (await member.status(inTime)).version, inTime),
+      options,
+    );
   }
 
   async #anyMember(options: CallOptions): Promise<EtcdMember> {

@@ -203,7 +203,7 @@ async function recordBeginning(
 
 function summaryOf({ key, manifest }: FullOfTask): Record<string, unknown> {
   const { timeline, revision, compactRevision, storedBytes: bytes, plainBytes, authRevision } = manifest;
-  const { clusterId, keys, leasedKeys, interim } = manifest;
+  const { clusterId, keys, leasedKeys, interim, authEnabled } = manifest;
   return {
     key,
     timeline,
@@ -212,6 +212,7 @@ function summaryOf({ key, manifest }: FullOfTask): Record<string, unknown> {
     bytes,
     plainBytes,
     authRevision,
+    authEnabled,
     clusterId,
     keys,
     leasedKeys,

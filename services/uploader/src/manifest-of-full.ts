@@ -55,6 +55,7 @@ export async function manifestOf({
     ...(recipients === undefined ? {} : { encryption: { format: 'age', recipients: [...recipients.fingerprints] } }),
     ...checksumFields(spooled, stored, packing),
     authRevision: Number(info.authRevision),
+    authEnabled: info.authEnabled,
     ...(source.keys === undefined ? {} : { keys: source.keys }),
     ...(source.leasedKeys === undefined ? {} : { leasedKeys: source.leasedKeys }),
     member: { ...storedQuota(source.member), ...(source.member.settings && { flags: source.member.settings }) },

@@ -38,6 +38,8 @@ const OPENING_MS_MAX = 1_000;
 const RENEWAL_PACE_MS = 1_000;
 /** Interval for work that can wait until all captures are open. */
 const LATER_PERIOD_MS = 250;
+/** Between two checks of users by one watcher: at 333 clusters, each is checked every 7 seconds. */
+const AUTH_PACE_MS = 20;
 
 /** Captures every change of the clusters that this process owns into their event streams. Any number of replicas. */
 export function createWatcherService(context: ServiceContext, settings: WatcherSettings): Service {
@@ -62,6 +64,7 @@ export function createWatcherService(context: ServiceContext, settings: WatcherS
       });
       const slots = new OpeningSlots({ slots: OPENING_MAX, lentMsMax: OPENING_MS_MAX });
       const later = new Pace({ periodMs: LATER_PERIOD_MS, clock });
+      const authPace = new Pace({ periodMs: AUTH_PACE_MS, clock });
       const running = fleet.run(signal);
       const { claimOf, isLast } = claimsOf({ context, settings, fleet, share, signal });
       await runClusterJobs({
@@ -88,7 +91,7 @@ export function createWatcherService(context: ServiceContext, settings: WatcherS
             signal: jobSignal,
             spread: spreadOf(spec.name, { fleet, share, contendMs: settings.ownerContendMs }),
             async whileOwned(ownedSignal, renewNow) {
-              const shared = { context, settings, metrics, slots, later, isLast };
+              const shared = { context, settings, metrics, slots, later, authPace, isLast };
               const capture = new ClusterCapture({ spec, claim, ...shared, onFailure: renewNow });
               captures.set(spec.name, capture);
               expectCapture(metrics, spec.name);

@@ -64,8 +64,8 @@ export const watcherSettings = z.object({
   anchorWaitMsMax: integerSetting({ min: 100, max: 600_000, default: 30_000 }).describe(ANCHOR),
   reconnectDelayMs: integerSetting({ min: 1, max: 60_000, default: 250 }).describe(RECONNECT),
   reconnectDelayMsMax: integerSetting({ min: 1, max: 600_000, default: 5_000 }).describe(RECONNECT),
-  authPollMs: integerSetting({ min: 100, max: 86_400_000, default: 300_000 }).describe(
-    'Interval of checks for changed users and roles; each is a raft proposal on all members.',
+  authPollMs: integerSetting({ min: 100, max: 86_400_000, default: 3_000 }).describe(
+    'Interval of checks for changed users and roles, at most 50 a second in one watcher. After a write, a check is a raft proposal.',
   ),
   fullRequestDelayMs: integerSetting({ min: 10, max: 600_000, default: 2_000 }).describe(
     'Delay before a busy queue is asked again for the full snapshot that a new history needs.',

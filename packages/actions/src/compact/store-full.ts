@@ -15,6 +15,7 @@ import {
   sealDigest,
   seenMsOfSources,
   type Codec,
+  usersOf,
   type FullManifest,
   type ObjectStore,
   type Packing,
@@ -51,6 +52,7 @@ export async function storeFull(options: StoreFullOptions): Promise<{ key: strin
   const { key, createdAtMs } = await freeKey(store, { ...facts, ...encryptionOfPacking(packing) }, beganMs);
   const info = readInfo(path);
   const digest = info.lastRevisionDigest;
+  const authSeenAt = usersOf(base).asOf;
   const manifest: FullManifest = {
     version: 1,
     kind: 'full',
@@ -67,6 +69,8 @@ export async function storeFull(options: StoreFullOptions): Promise<{ key: strin
     ...(recipients === undefined ? {} : { encryption: { format: 'age', recipients: [...recipients.fingerprints] } }),
     ...checksumFields(plain, stored, packing),
     authRevision: Number(info.authRevision),
+    authEnabled: info.authEnabled,
+    ...(authSeenAt === undefined ? {} : { authSeenAt }),
     ...(base.stale === true && plan.deltas.length === 0 ? { stale: true } : {}),
     ...(base.member === undefined ? {} : { member: base.member }),
     cause: 'compact',

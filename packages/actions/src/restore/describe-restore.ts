@@ -1,4 +1,4 @@
-import { writtenLeases, type BuiltReport, type RestoreAroundReport, type SafeBump } from '@etcd-ops/core';
+import { usersOf, writtenLeases, type BuiltReport, type RestoreAroundReport, type SafeBump } from '@etcd-ops/core';
 import type { MemberPlan } from './member-directories.ts';
 import type { PlannedRestore } from './plan-restore.ts';
 import type { RestorePlanDocument, RestoreResultDocument } from './restore-result.ts';
@@ -18,6 +18,7 @@ export function describeRestorePlan(planned: ForecastRestore, members: MemberPla
     bytesToFetch: plan.bytesToFetch,
     expectedDbBytes: plan.expectedDbBytes,
     database: planned.database,
+    users: usersOf(plan.full.manifest),
     beforeDelete,
     bumped,
     safeBump: safeBump && describeSafeBump(safeBump),

@@ -9,6 +9,7 @@ import {
   type ForecastOptions,
   inspectStore,
   type Inventory,
+  laterAuthChange,
   planRestore,
   planRestoreFrom,
   planSafeBump,
@@ -92,11 +93,14 @@ async function inRepository(
     to.kind === 'latest'
       ? await refuseHiddenNewer(store, inventory, found, { only: to.timeline !== undefined, allowOlder, signal })
       : [];
-  const plan = { ...found, warnings: [...formerNameLines(inventory), ...found.warnings, ...hidden] };
+  const writers = await writersOf(store, inventory, signal);
+  const records = writers.map(({ record }) => record);
+  const users = laterAuthChange(found.full, inventory, records);
+  const plan = { ...found, warnings: [...formerNameLines(inventory), ...found.warnings, ...hidden, ...users] };
   return {
     plan,
     beforeDelete,
-    origin: originOf(plan, await writersOf(store, inventory, signal)),
+    origin: originOf(plan, writers),
     captured: inventory,
     readSettings: () => readClusterFacts(store, inventory, plan, { signal }),
     forecast: (options) => forecastDatabase({ ...options, store, inventory, identities, plan }),

@@ -42,6 +42,12 @@ const stateShape = {
   bumped: z.object({ by: z.int(), revision: z.int() }).optional(),
   safeBump: safeBump.optional(),
   database: databaseOutcomeSchema.optional(),
+  users: z
+    .object({
+      asOf: z.string().optional().describe('when the cluster had these users, roles and passwords'),
+      authEnabled: z.boolean().optional().describe('absent: not recorded'),
+    })
+    .optional(),
   warnings: z.array(z.string()),
 };
 

@@ -184,6 +184,7 @@ function entryOf(path: string, { bytes, info }: { bytes: number; info: StoreInfo
       plainSha256: UNKNOWN_SHA256,
       storedBytes: bytes,
       storedSha256: UNKNOWN_SHA256,
+      authEnabled: info.authEnabled,
       cause: 'file',
     },
   };

@@ -12,7 +12,9 @@ import type { StartFiles } from '@etcd-ops/actions/start-files';
 import {
   type DatabaseOutcome,
   type RestoreAroundReport,
+  type RestoredUsers,
   type SafeBump,
+  usersOf,
   writtenLeases,
   type WrittenSnapshot,
 } from '@etcd-ops/core';
@@ -23,6 +25,7 @@ import {
   formatDuration,
   formatNumberOf,
   formatReached,
+  formatTime,
   type LocalizedText,
   ownText,
   revisionOfTimeline,
@@ -54,6 +57,7 @@ export function emitPlan(planned: ForecastRestore, { members }: MemberPlan, outp
     [{ en: 'to fetch', zh: '需读取' }, formatBytes(plan.bytesToFetch)],
     [DATABASE, { en: `about ${size}`, zh: `约 ${size}` }],
     ...outcomeRows(planned.database),
+    usersRow(usersOf(plan.full.manifest)),
     ...unpackedRows(planned.database?.unpackedBytes),
     ...members.map(({ member, dataDir }) => [member, dataDir]),
     ...noteRows(plan.warnings),
@@ -84,6 +88,7 @@ export function emitReport(
     [{ en: 'from', zh: '来源' }, sourceOf(report)],
     [{ en: 'rows appended', zh: '追加的行数' }, formatCount(report.rowsAppended)],
     [{ en: 'leases', zh: '租约' }, leases],
+    usersRow(report.users),
     [DATABASE, formatBytes(report.databaseBytes)],
     ...outcomeRows(report.database),
     [FOR_ETCD, report.target],
@@ -111,6 +116,7 @@ export function emitFile(
     [{ en: 'file', zh: '文件' }, file.path],
     [{ en: 'size', zh: '大小' }, formatBytes(file.bytes)],
     ...outcomeRows(report.database),
+    usersRow(report.users),
     ['sha-256', file.sha256],
     [FOR_ETCD, report.target],
     ...noteRows(report.warnings),
@@ -143,6 +149,20 @@ function stateRows({
   return [
     [REVISION, revisionOfTimeline(revision, timeline)],
     [{ en: 'observed', zh: '对应时间' }, describeObserved(latestObservedMs)],
+  ];
+}
+
+function usersRow({ asOf, authEnabled }: RestoredUsers): FactRow {
+  const time =
+    asOf === undefined
+      ? { en: 'as in the snapshot', zh: '与快照中的相同' }
+      : { en: `as of ${formatTime(asOf)}`, zh: `截至 ${formatTime(asOf)}` };
+  const state = authEnabled
+    ? { en: '; authentication is on', zh: '；已启用认证' }
+    : { en: '; authentication is off', zh: '；未启用认证' };
+  return [
+    { en: 'users', zh: '用户' },
+    authEnabled === undefined ? time : { en: time.en + state.en, zh: time.zh + state.zh },
   ];
 }
 

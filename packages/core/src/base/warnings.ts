@@ -58,6 +58,10 @@ const TEXTS = {
     `Timeline ${others} holds a revision ${revision} too; this is that of timeline ${timeline}, the newest. --timeline names another.`,
   fullCut: ({ full, revision }: { full: number; revision: number }) =>
     `The full of revision ${full} is cut at ${revision}: leases that ended between them are unknown, auth is that of ${full}.`,
+  usersChangedLater: ({ time }: { time: string }) =>
+    `Users, roles or passwords had changed by ${time}, and this state has the earlier ones: repeat those changes after the start.`,
+  authEnabledLater: ({ time }: { time: string }) =>
+    `This state answers WITHOUT A PASSWORD, but the cluster had authentication switched on by ${time}. Check its users after the start, and run \`etcdctl auth enable\`.`,
   newerTimelineEmpty: ({ newer, timeline }: { newer: number; timeline: number }) =>
     `Timeline ${newer} has begun, but holds nothing yet: this is the end of timeline ${timeline}.`,
   newerTimelineTooYoung: ({ newer, timeline }: { newer: number; timeline: number }) =>

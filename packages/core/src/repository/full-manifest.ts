@@ -72,6 +72,9 @@ export const fullManifestSchema = lazily(() =>
        */
       readBack: z.literal(true).exactOptional(),
       authRevision: countField().exactOptional(),
+      authEnabled: z.boolean().exactOptional(),
+      /** Of a compacted full: when the cluster had its users and roles. */
+      authSeenAt: timeField().exactOptional(),
       /** Number of existing keys, as counted by etcd just before the snapshot. */
       keys: countField().exactOptional(),
       /** How many of them were attached to leases, estimated where there are many leases: they expire by themselves. */

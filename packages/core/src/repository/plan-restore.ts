@@ -1,4 +1,5 @@
 import { EtcdOpsError } from '../base/errors.ts';
+import { authDiffers } from './auth-state.ts';
 import { capturedLater, laterWarning, newestNotRestorable } from './captured-later.ts';
 import { chains, rangesOf } from './coverage.ts';
 import { chooseDeltas } from './choose-deltas.ts';
@@ -211,7 +212,7 @@ function planAt(
 function missesAuthChange({ manifest }: FullEntry, leading: readonly { full: FullEntry }[]): boolean {
   if (manifest.interim !== true || isOfCluster({ manifest })) return false;
   const real = leading.findLast(({ full }) => isOfCluster(full))?.full.manifest;
-  return real?.authRevision !== undefined && real.authRevision !== manifest.authRevision;
+  return real !== undefined && authDiffers(real, manifest);
 }
 
 function planSnapshot(inventory: Inventory, key: string): RestorePlan {

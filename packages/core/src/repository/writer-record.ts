@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { decodeDocument, encodeDocument, type DocumentKind } from '../base/checked-json.ts';
 import { decodeClusterName, encodeClusterName } from './cluster-name.ts';
-import { idField, textField, timeField, timelineField } from '../base/document-fields.ts';
+import { countField, idField, textField, timeField, timelineField } from '../base/document-fields.ts';
 import { lazily } from '../base/lazily.ts';
 
 /** Id of a writer: 16 hex digits, the same for all services on one NATS. */
@@ -41,6 +41,10 @@ export const writerRecordSchema = lazily(() =>
         }),
       )
       .max(LIST_MAX)
+      .exactOptional(),
+    /** The newest state of users and roles that the writer saw, and when it first saw it. No full may have that state yet. */
+    auth: z
+      .object({ authRevision: countField().optional(), authEnabled: z.boolean().optional(), since: timeField() })
       .exactOptional(),
     /** The timeline that it writes. */
     timeline: timelineField(),

@@ -1,8 +1,10 @@
 import { fleetId, type ClusterSpec } from '@etcd-ops/bus';
 import {
+  authDiffers,
   describeError,
   isEtcdOpsError,
   RepositoryClaim,
+  type AuthState,
   type Kinship,
   type ListedWriter,
   type WriterFacts,
@@ -39,7 +41,7 @@ interface Beginning {
   timeline: number;
 }
 
-type ClusterFacts = Pick<WriterFacts, 'clusterId' | 'timeline' | 'members'>;
+type ClusterFacts = Pick<WriterFacts, 'clusterId' | 'timeline' | 'members' | 'auth'>;
 
 /** Renewals that may fail before others take the writer for dead. */
 const MISSED_RENEWALS_MAX = 3;
@@ -89,6 +91,25 @@ export class ClusterClaim {
   /** etcd answered. */
   noteSeen(): void {
     this.#seenAtMs = this.#options.context.clock.now();
+  }
+
+  /**
+   * Keeps the state of users and roles in the record, so that a restore can warn of a change that no full has. Never fails.
+   * `isUrgent`: a new state is stored at once, instead of with the next renewal.
+   */
+  async noteAuth(state: AuthState, { isUrgent, signal }: { isUrgent: boolean; signal: AbortSignal }): Promise<void> {
+    const { authRevision, authEnabled } = state;
+    const known = this.#cluster?.auth;
+    if (this.#cluster === undefined || !isNews(state, known)) return;
+    const since = new Date(this.#options.context.clock.now()).toISOString();
+    const auth = {
+      ...(authRevision === undefined ? {} : { authRevision }),
+      ...(authEnabled === undefined ? {} : { authEnabled }),
+      since,
+    };
+    this.#cluster = { ...this.#cluster, auth };
+    // `keep` repeats the renewal, and reports its failure.
+    if (isUrgent && this.isHeld) await this.#renew(signal).catch(() => undefined);
   }
 
   /** A session has looked at the repository. `listed`: the writer records there. */
@@ -238,7 +259,13 @@ export class ClusterClaim {
 async function recall(claim: RepositoryClaim, signal: AbortSignal): Promise<ClusterFacts | undefined> {
   const own = await claim.own(signal);
   if (own?.state !== 'writes') return undefined;
-  return { clusterId: own.clusterId, timeline: own.timeline, ...membersOf(own.members) };
+  const { clusterId, timeline, members, auth } = own;
+  return { clusterId, timeline, ...membersOf(members), ...(auth && { auth }) };
+}
+
+function isNews(state: AuthState, known: AuthState | undefined): boolean {
+  if (known === undefined || authDiffers(known, state)) return true;
+  return known.authRevision === undefined && state.authRevision !== undefined;
 }
 
 function membersOf(members: WriterFacts['members']): Pick<ClusterFacts, 'members'> {

@@ -1,29 +1,35 @@
 import { lastDone, lastDoneKey, type ClusterSpec } from '@etcd-ops/bus';
-import { describeError, isEtcdOpsError } from '@etcd-ops/core';
-import type { ServiceContext } from '@etcd-ops/service-kit';
+import { authDiffers, describeError, isEtcdOpsError, readInventory, type AuthState } from '@etcd-ops/core';
+import type { Pace, ServiceContext } from '@etcd-ops/service-kit';
+import { z } from 'zod';
 import { requestFull } from '../capture/full-request.ts';
 import type { CaptureTelemetry } from '../metrics.ts';
+import type { ClusterClaim } from '../resume/cluster-claim.ts';
 
 export interface AuthFollowerOptions {
   spec: ClusterSpec;
   context: ServiceContext;
   telemetry: CaptureTelemetry;
   settings: { authPollMs: number; fullRequestDelayMs: number };
+  /** Limits the checks of all clusters of this watcher. */
+  authPace: Pace;
+  claim: Pick<ClusterClaim, 'noteAuth'>;
   signal: AbortSignal;
 }
 
-export interface AuthState {
-  /** Auth revision of the running cluster; undefined where it is not available (etcd 3.4). */
-  current: number | undefined;
-  /** Auth revision in the file of the newest full; undefined when there is none, or the file does not contain it. */
-  recorded: number | undefined;
-  /** Auth revision for which a full has already been requested here. */
-  askedFor: number | undefined;
-}
+/** On etcd 3.4 a query reads all metrics, so it takes this many intervals. */
+const POLLS_PER_METRICS = 3;
+/** A refused query is a raft proposal and a line in etcd's log, too. */
+const POLLS_PER_REFUSAL = 20;
+/** Users that keep changing get a full at most this often, and a full that failed is requested again after this time. */
+const FULL_PAUSE_MS_MAX = 300_000;
 
-/** Deltas contain no users, roles and passwords, so a change of them requires one full. */
-export function authFullIsDue({ current, recorded, askedFor }: AuthState): boolean {
-  return current !== undefined && recorded !== undefined && current !== recorded && current !== askedFor;
+const authStateSchema = z.object({ authRevision: z.number(), authEnabled: z.boolean().optional() });
+
+/** Deltas contain no users, roles and passwords, so a change of them requires a full. */
+export function authFullIsDue(current: AuthState, recorded: AuthState): boolean {
+  // Versions before 0.4 did not record the switch, so their full may be from before `auth enable`.
+  return authDiffers(current, recorded) || (current.authEnabled === true && recorded.authEnabled === undefined);
 }
 
 export interface LogPosition {
@@ -31,45 +37,70 @@ export interface LogPosition {
   raftIndex: bigint;
 }
 
-interface AuthAnswer extends LogPosition {
-  authRevision: number | undefined;
+/** True when the only raft entry since the answer is that of the query itself. An idle cluster should stay idle. */
+export function isCurrent(answered: LogPosition & { isProposal: boolean }, now: LogPosition): boolean {
+  const entryCount = now.raftIndex - answered.raftIndex;
+  return now.memberId === answered.memberId && entryCount >= 0n && entryCount <= (answered.isProposal ? 1n : 0n);
+}
+
+/** Decides when a state that no full has gets one: at once after a quiet time, and with growing pauses while users keep changing. */
+export class AuthFullPauses {
+  readonly #firstMs: number;
+  #last: { state: AuthState; atMs: number; pauseMs: number } | undefined;
+
+  constructor(firstMs: number) {
+    this.#firstMs = firstMs;
+  }
+
+  /** Counts a request if it returns true. */
+  admits(state: AuthState, nowMs: number): boolean {
+    const last = this.#last;
+    const waitedMs = nowMs - (last?.atMs ?? -Infinity);
+    if (last !== undefined && state.authEnabled === last.state.authEnabled) {
+      if (waitedMs < (authDiffers(state, last.state) ? last.pauseMs : FULL_PAUSE_MS_MAX)) return false;
+    }
+    const isSeries = last !== undefined && waitedMs < Math.min(4 * last.pauseMs, 2 * FULL_PAUSE_MS_MAX);
+    const pauseMs = isSeries ? Math.min(2 * last.pauseMs, FULL_PAUSE_MS_MAX) : this.#firstMs;
+    this.#last = { state, atMs: nowMs, pauseMs };
+    return true;
+  }
 }
 
 /**
- * True when the only raft entry since the answer is that of the query itself. The query is a proposal on all members, and an idle cluster
- * should stay idle.
+ * Requests a full snapshot when users, roles or the switch of authentication differ from those of the newest full. Runs beside the capture.
+ * An idle cluster costs one Status in each interval. Without the role `root` it warns once, and changes of users reach the backup only with
+ * the scheduled fulls.
  */
-export function isCurrent(answered: LogPosition, { memberId, raftIndex }: LogPosition): boolean {
-  const entryCount = raftIndex - answered.raftIndex;
-  return memberId === answered.memberId && entryCount >= 0n && entryCount <= 1n;
-}
-
-/**
- * Requests a full snapshot when the auth revision differs from that of the newest full. Runs beside the capture. Without the role `root` it
- * warns once, and changes of users reach the backup only with the scheduled fulls.
- */
-export async function followAuth({ spec, context, telemetry, settings, signal }: AuthFollowerOptions): Promise<void> {
+export async function followAuth(options: AuthFollowerOptions): Promise<void> {
+  const { spec, context, telemetry, settings, authPace, claim, signal } = options;
   const { clock, bus, etcd } = context;
-  const done = lastDone(bus);
-  let askedFor: number | undefined;
-  let answer: AuthAnswer | undefined;
+  const pauses = new AuthFullPauses(settings.authPollMs);
+  let answer: (AuthState & Parameters<typeof isCurrent>[0]) | undefined;
+  /** The state of the newest full, as last read. */
+  let recorded: AuthState | undefined;
+  let polls = 1;
   let said = false;
   while (!signal.aborted) {
-    await clock.sleep(settings.authPollMs, signal).catch(() => undefined);
-    if (signal.aborted) return;
     try {
+      await clock.sleep(polls * settings.authPollMs, signal);
+      polls = 1;
+      await authPace.turn(signal);
       await using loan = await etcd.borrow(spec, { signal });
       const { memberId, raftIndex } = await loan.cluster.anyStatus({ signal });
       if (answer === undefined || !isCurrent(answer, { memberId, raftIndex })) {
-        answer = { memberId, raftIndex, authRevision: await loan.cluster.authRevision({ signal }) };
+        answer = { memberId, raftIndex, ...(await loan.cluster.authState({ signal })) };
+        if (!answer.isProposal) polls = POLLS_PER_METRICS;
       }
-      const current = answer.authRevision;
-      const last = (await done.get(lastDoneKey('full', spec.name)))?.value.summary['authRevision'];
-      const recorded = typeof last === 'number' ? last : undefined;
-      if (!authFullIsDue({ current, recorded, askedFor })) continue;
-      telemetry.logger.info({ authRevision: current, recorded }, 'Users or roles changed; requesting a full snapshot');
+      if (recorded === undefined || authFullIsDue(answer, recorded)) recorded = await readRecorded(recorded, options);
+      const isDue = recorded !== undefined && authFullIsDue(answer, recorded);
+      await claim.noteAuth(answer, { isUrgent: isDue, signal });
+      if (!isDue || !pauses.admits(answer, clock.now())) continue;
+      const { authRevision, authEnabled } = answer;
+      telemetry.logger.info(
+        { authRevision, authEnabled, recorded: recorded!.authRevision },
+        'Users or roles changed; requesting a full snapshot',
+      );
       await requestFull({ bus, cause: 'auth-change', telemetry, clock, delayMs: settings.fullRequestDelayMs, signal });
-      askedFor = current;
     } catch (error) {
       if (signal.aborted) return;
       // Outages are reported by the capture. A missing right does not appear by itself, but an operator may grant it.
@@ -77,6 +108,22 @@ export async function followAuth({ spec, context, telemetry, settings, signal }:
       const level = missesRight && !said ? 'warn' : 'debug';
       said ||= missesRight;
       telemetry.logger[level]({ reason: describeError(error) }, 'Could not check for changes to users and roles');
+      if (!missesRight) continue;
+      polls = POLLS_PER_REFUSAL;
+      // Only a cluster with authentication refuses.
+      await claim.noteAuth({ authEnabled: true }, { isUrgent: true, signal });
     }
   }
+}
+
+/** Returns undefined before the first full, which will have the users. The record of a failed task tells nothing of the newest full. */
+async function readRecorded(
+  known: AuthState | undefined,
+  { spec, context, signal }: AuthFollowerOptions,
+): Promise<AuthState | undefined> {
+  const done = (await lastDone(context.bus).get(lastDoneKey('full', spec.name)))?.value;
+  const recorded = authStateSchema.safeParse(done?.summary).data ?? known;
+  if (recorded !== undefined || done === undefined) return recorded;
+  const { timelines } = await readInventory(await context.openStore(spec.store), spec.name, { signal });
+  return timelines.flatMap(({ fulls }) => fulls).at(-1)?.manifest ?? {};
 }

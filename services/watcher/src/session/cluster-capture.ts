@@ -22,6 +22,7 @@ export interface ClusterCaptureOptions {
   /** Shared by all captures of a process. */
   slots: OpeningSlots;
   later: Pace;
+  authPace: Pace;
   claim: ClusterClaim;
   /** Returns true when the whole service stops, and no other watcher takes over. */
   isLast: () => boolean;
@@ -87,11 +88,11 @@ export class ClusterCapture {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const { spec, context, settings, claim, isLast } = this.#options;
+    const { spec, context, claim, isLast } = this.#options;
     const stop = new AbortController();
     const beside = AbortSignal.any([signal, stop.signal]);
     const keeping = claim.keep(beside);
-    const auth = followAuth({ spec, context, telemetry: this.#telemetry, settings, signal: beside });
+    const auth = followAuth({ ...this.#options, telemetry: this.#telemetry, signal: beside });
     const { logger, metrics } = this.#telemetry;
     const onFacts = (facts: EtcdFacts): void => void (this.#etcd = facts);
     const onDiverged = (endpoints: readonly string[]): void => this.#avoid(endpoints);

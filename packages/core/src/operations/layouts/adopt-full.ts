@@ -148,6 +148,7 @@ async function storeFull(
     ...(recipients === undefined ? {} : { encryption: { format: 'age', recipients: [...recipients.fingerprints] } }),
     ...checksumFields(plain, stored, packing),
     authRevision: Number(info.authRevision),
+    authEnabled: info.authEnabled,
     cause: 'import',
     taskId: importIdOf(foreignKey),
   };

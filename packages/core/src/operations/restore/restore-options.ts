@@ -8,6 +8,7 @@ import type { LowerFile } from '../../formats/bolt/lower-file.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
 import type { Revision } from '../../formats/rows/revision.ts';
 import type { DeltaEntry, Inventory, LeaseEntry } from '../../repository/inventory.ts';
+import type { RestoredUsers } from '../../repository/auth-state.ts';
 import type { RestorePlan } from '../../repository/plan-restore.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import type { WantedReceipt } from '../../formats/datadir/receipt.ts';
@@ -123,6 +124,7 @@ export interface RestoreReport {
   databaseBytes: number;
   database: DatabaseOutcome;
   leases: { kept: number; fromDeltas: number; unknown: bigint[] };
+  users: RestoredUsers;
   /** Revision of the store after the bump, which is also its compact revision. */
   bumped?: { by: number; revision: Revision };
   hashKv?: { hash: number; revision: Revision; compactRevision: Revision };

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { usersOf } from '../../repository/auth-state.ts';
 import { mkdir, rm } from 'node:fs/promises';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import { encodeRaftFiles, writeRaftFiles } from '../../formats/datadir/raft-files.ts';
@@ -102,6 +103,7 @@ async function buildMembers(
     databaseBytes,
     database,
     leases: { kept: leases.kept, fromDeltas: leases.fromDeltas, unknown: leases.unknown },
+    users: usersOf(full.manifest),
     ...(hash === undefined ? {} : { hashKv: hash }),
     ...bumpOf(options, settings),
     warnings: [...plan.warnings, ...warnings],

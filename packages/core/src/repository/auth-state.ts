@@ -1,0 +1,49 @@
+import { Warning } from '../base/warnings.ts';
+import type { FullManifest } from './full-manifest.ts';
+import type { FullEntry, Inventory } from './inventory.ts';
+import type { WriterRecord } from './writer-record.ts';
+
+/**
+ * The state of etcd's users, roles and passwords, which only fulls contain. `auth enable` does not raise the revision (etcd
+ * server/auth/store.go, AuthEnable), so both fields count. An absent field is unknown.
+ */
+export interface AuthState {
+  authRevision?: number | undefined;
+  authEnabled?: boolean | undefined;
+}
+
+/** The users and roles of a restored cluster. */
+export interface RestoredUsers {
+  /** When the cluster had them. Absent: unknown. */
+  asOf?: string;
+  /** Absent: the manifest does not record it. */
+  authEnabled?: boolean;
+}
+
+/** Whether two states are known to differ. */
+export function authDiffers(left: AuthState, right: AuthState): boolean {
+  return (['authRevision', 'authEnabled'] as const).some(
+    (field) => left[field] !== undefined && right[field] !== undefined && left[field] !== right[field],
+  );
+}
+
+/** A compacted full has the users of the full that it was made from. The time of a file is only that of its last copy. */
+export function usersOf({ cause, createdAt, authSeenAt, authEnabled }: FullManifest): RestoredUsers {
+  const asOf = cause === 'compact' || cause === 'file' ? authSeenAt : createdAt;
+  return { ...(asOf === undefined ? {} : { asOf }), ...(authEnabled === undefined ? {} : { authEnabled }) };
+}
+
+/** Warns if a later full of the timeline, or the daemon that captured it, saw other users than those of this full. */
+export function laterAuthChange(full: FullEntry, inventory: Inventory, writers: readonly WriterRecord[]): Warning[] {
+  const { timeline, manifest } = full;
+  const fulls = inventory.timelines.find((one) => one.timeline === timeline)?.fulls ?? [];
+  const changes = [
+    ...fulls.map((other) => ({ ...other.manifest, since: usersOf(other.manifest).asOf ?? '' })),
+    ...writers.flatMap((writer) => (writer.timeline === timeline ? (writer.auth ?? []) : [])),
+  ]
+    .filter((seen) => seen.since > (usersOf(manifest).asOf ?? manifest.seenAt ?? '') && authDiffers(manifest, seen))
+    .toSorted((left, right) => left.since.localeCompare(right.since));
+  const enabled = manifest.authEnabled === false ? changes.find(({ authEnabled }) => authEnabled === true) : undefined;
+  if (enabled !== undefined) return [new Warning('authEnabledLater', { time: enabled.since })];
+  return changes.slice(0, 1).map(({ since }) => new Warning('usersChangedLater', { time: since }));
+}
