@@ -44,7 +44,7 @@ test('begins again only once, and not for a request that is refused at once', as
 
 test('names what to use for snapshot files', async () => {
   const { reads } = readsOf([]);
-  const wanted = [{ cluster: 'prod', moment: '2@1' }, { isWatched: true }] as const;
+  const wanted = [{ cluster: 'prod', moment: '2@1' }, { safeBump: true }] as const;
   for (const refused of [reads.planSnapshot(...wanted), reads.snapshot(...wanted), reads.openSnapshot(...wanted)]) {
     const refusal: unknown = await refused.catch((error: unknown) => error);
     expect(refusal).toMatchObject({ code: 'FILE_OF_RESTORER', facts: { status: 404 } });

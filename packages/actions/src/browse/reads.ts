@@ -31,7 +31,7 @@ import type { RunningKeys } from './sources/continued-timeline.ts';
 
 export interface SnapshotChoice {
   /** Revisions continue above all that clients may have seen. */
-  isWatched: boolean;
+  safeBump: boolean;
 }
 
 /** Opens moments for undelete in this process. */

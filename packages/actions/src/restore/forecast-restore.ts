@@ -27,11 +27,11 @@ export async function forecastRestore(
   { isExact = false, tempDir, members = [], signal }: ForecastRestoreOptions = {},
 ): Promise<ForecastRestore> {
   const { plan, changes, wish, bumped } = planned;
-  const { keepHistory, onlyPrefixes, quotaBytes } = changes;
+  const { keepHistory, onlyPrefix, quotaBackendBytes } = changes;
   const options = {
     keepHistory,
-    onlyPrefixes,
-    quotaBytes,
+    onlyPrefix,
+    quotaBackendBytes,
     bumpRevision: bumped?.by,
     skipHashCheck: wish.skipHashCheck ?? false,
     signal,

@@ -1,6 +1,11 @@
 import { resolve } from 'node:path';
-import { checkMemberSpecs, parseInitialCluster, type MemberSpec, type RestoreMember } from '@etcd-ops/core';
-import { usageFailure } from '../failures/usage-failure.ts';
+import {
+  checkMemberSpecs,
+  EtcdOpsError,
+  parseInitialCluster,
+  type MemberSpec,
+  type RestoreMember,
+} from '@etcd-ops/core';
 import { fileName } from '../start-files/member-file-name.ts';
 
 /** etcd's documentation advises against more than seven members: they make a cluster slower, not safer. */
@@ -38,22 +43,22 @@ export function planMemberDirectories(options: MemberOptions): MemberPlan {
     return { initialCluster, token, members: [memberAt(spec, options, { several: false })] };
   }
   if (options.initialAdvertisePeerUrls !== undefined) {
-    throw usageFailure(
-      {
+    throw new EtcdOpsError('USAGE', {
+      message: {
         en: '--initial-advertise-peer-urls belongs to one member, but --all-members restores all of them',
         zh: '--initial-advertise-peer-urls 只适用于单个成员，而 --all-members 会恢复所有成员',
       },
-      { en: 'Omit it.', zh: '请去掉 --initial-advertise-peer-urls。' },
-    );
+      remedy: { en: 'Omit it.', zh: '请去掉 --initial-advertise-peer-urls。' },
+    });
   }
   if (initialCluster.length > ALL_MEMBERS_MAX) {
-    throw usageFailure(
-      {
+    throw new EtcdOpsError('USAGE', {
+      message: {
         en: `--initial-cluster names ${initialCluster.length} members, and --all-members makes at most ${ALL_MEMBERS_MAX}`,
         zh: `--initial-cluster 列出了 ${initialCluster.length} 个成员，而 --all-members 最多恢复 ${ALL_MEMBERS_MAX} 个`,
       },
-      { en: 'Restore the members one by one with --name.', zh: '请用 --name 逐个恢复成员。' },
-    );
+      remedy: { en: 'Restore the members one by one with --name.', zh: '请用 --name 逐个恢复成员。' },
+    });
   }
   const members = initialCluster.map((spec) => memberAt(spec, options, { several: true }));
   refuseShared(members);
@@ -64,16 +69,16 @@ function refuseShared(members: MemberPlan['members']): void {
   for (const [index, { dataDir, member }] of members.entries()) {
     const other = members.slice(0, index).find((one) => one.dataDir === dataDir);
     if (other === undefined) continue;
-    throw usageFailure(
-      {
+    throw new EtcdOpsError('USAGE', {
+      message: {
         en: `The members ${other.member} and ${member} would share the directory ${dataDir}`,
         zh: `成员 ${other.member} 与 ${member} 会使用同一个目录 ${dataDir}`,
       },
-      {
+      remedy: {
         en: 'Restore them one by one, each with --name and its own --data-dir.',
         zh: '请逐个恢复，并分别指定 --name 和各自的 --data-dir。',
       },
-    );
+    });
   }
 }
 
@@ -103,25 +108,25 @@ function ownMember(initialCluster: readonly MemberSpec[], options: MemberOptions
   const own = initialCluster.find((member) => member.name === options.name);
   if (own === undefined) {
     const names = initialCluster.map(({ name }) => name).join(', ');
-    throw usageFailure(
-      {
+    throw new EtcdOpsError('USAGE', {
+      message: {
         en: `The member '${options.name}' is not in --initial-cluster, which names ${names}`,
         zh: `--initial-cluster 中没有成员 '${options.name}'，只有 ${names}`,
       },
-      {
+      remedy: {
         en: 'Give --name and --initial-cluster that fit together: --name m1 --initial-cluster m1=http://10.0.0.1:2380',
         zh: '请让 --name 与 --initial-cluster 一致：--name m1 --initial-cluster m1=http://10.0.0.1:2380',
       },
-    );
+    });
   }
   if (options.initialAdvertisePeerUrls === undefined) return own;
   const [advertised] = checkMemberSpecs([{ name: own.name, peerUrls: options.initialAdvertisePeerUrls }]);
   if (own.peerUrls.join() === advertised!.peerUrls.join()) return own;
-  throw usageFailure(
-    {
+  throw new EtcdOpsError('USAGE', {
+    message: {
       en: `--initial-cluster names ${own.peerUrls.join(' ')} for ${own.name}, but --initial-advertise-peer-urls says ${advertised!.peerUrls.join(' ')}`,
       zh: `--initial-cluster 中 ${own.name} 的地址是 ${own.peerUrls.join(' ')}，而 --initial-advertise-peer-urls 是 ${advertised!.peerUrls.join(' ')}`,
     },
-    { en: 'Give the same URLs in both.', zh: '请在两处填写相同的 URL。' },
-  );
+    remedy: { en: 'Give the same URLs in both.', zh: '请在两处填写相同的 URL。' },
+  });
 }

@@ -3,7 +3,6 @@ import { lchown, readdir } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
-import { usageFailure } from '../failures/usage-failure.ts';
 
 export interface Owner {
   uid: number;
@@ -135,9 +134,12 @@ function requireRights({ uid, gid }: Owner, text: string): void {
 }
 
 function usage(message: LocalizedText): EtcdOpsError {
-  return usageFailure(message, {
-    en: 'Give names that exist on this host, or numbers: --owner 998:996',
-    zh: '请使用本机已有的名称，或数字 ID：--owner 998:996',
+  return new EtcdOpsError('USAGE', {
+    message,
+    remedy: {
+      en: 'Give names that exist on this host, or numbers: --owner 998:996',
+      zh: '请使用本机已有的名称，或数字 ID：--owner 998:996',
+    },
   });
 }
 

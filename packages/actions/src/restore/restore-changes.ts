@@ -1,8 +1,7 @@
 import type { RestoreChanges } from '@etcd-ops/bus';
-import { DEFAULT_QUOTA_BYTES, durationMs, keyBytes, type RestoreOptions } from '@etcd-ops/core';
+import { DEFAULT_QUOTA_BYTES, durationMs, EtcdOpsError, keyBytes, type RestoreOptions } from '@etcd-ops/core';
 import { localize, ValueError } from '@etcd-ops/texts';
 import { parseHistory } from '@etcd-ops/texts/parse';
-import { usageFailure } from '../failures/usage-failure.ts';
 
 /** `leaseUnknownTtl` is `leaseUnknownTtlSeconds` in the syntax of the flag, as requests over NATS may have it. */
 export type WantedChanges = { [Name in keyof RestoreChanges]?: RestoreChanges[Name] | undefined } & {
@@ -12,7 +11,13 @@ export type WantedChanges = { [Name in keyof RestoreChanges]?: RestoreChanges[Na
 /** The same changes as options of the engine. */
 export type StateChanges = Pick<
   RestoreOptions,
-  'bumpRevision' | 'leases' | 'leaseUnknownTtlSeconds' | 'dropAlarms' | 'keepHistory' | 'onlyPrefixes' | 'quotaBytes'
+  | 'bumpRevision'
+  | 'leases'
+  | 'leaseUnknownTtlSeconds'
+  | 'clearAlarms'
+  | 'keepHistory'
+  | 'onlyPrefix'
+  | 'quotaBackendBytes'
 > & {
   safeBump: boolean;
 };
@@ -35,7 +40,7 @@ export function settleChanges(wanted: WantedChanges, say: SayChange = asField): 
     // Part of every bump.
     markCompacted: {},
     safeBump: { safeBump: wanted.safeBump ?? false },
-    clearAlarms: { dropAlarms: wanted.clearAlarms ?? false },
+    clearAlarms: { clearAlarms: wanted.clearAlarms ?? false },
     keepHistory: history(wanted, say),
     onlyPrefix: prefixes(wanted, say),
     quotaBackendBytes: quota(wanted),
@@ -50,38 +55,38 @@ function bump(
   // 0 means none, as in etcdutl.
   const by = bumpRevision === 0 ? undefined : bumpRevision;
   if (by !== undefined && safeBump) {
-    throw usageFailure(
-      {
+    throw new EtcdOpsError('USAGE', {
+      message: {
         en: `${say('bumpRevision')} and ${say('safeBump')} contradict each other`,
         zh: `${say('bumpRevision')} 与 ${say('safeBump')} 不能同时使用`,
       },
-      REMOVE_ONE,
-    );
+      remedy: REMOVE_ONE,
+    });
   }
   // etcdutl also requires both: with a bump alone, watchers would continue in a history that is not theirs.
   if (by !== undefined && !markCompacted) {
-    throw usageFailure(
-      {
+    throw new EtcdOpsError('USAGE', {
+      message: {
         en: `${say('bumpRevision')} needs ${say('markCompacted')}`,
         zh: `${say('bumpRevision')} 必须与 ${say('markCompacted')} 一起使用`,
       },
-      {
+      remedy: {
         en: `Write ${say('bumpRevision', by)} and ${say('markCompacted')}, or let ${say('safeBump')} choose.`,
         zh: `请同时指定 ${say('bumpRevision', by)} 和 ${say('markCompacted')}，或改用 ${say('safeBump')} 自动计算。`,
       },
-    );
+    });
   }
   if (markCompacted && by === undefined && !safeBump) {
-    throw usageFailure(
-      {
+    throw new EtcdOpsError('USAGE', {
+      message: {
         en: `${say('markCompacted')} has no effect without a raised revision`,
         zh: `不提升 revision 时，${say('markCompacted')} 不起作用`,
       },
-      {
+      remedy: {
         en: `Add ${say('bumpRevision')}, or let ${say('safeBump')} choose it.`,
         zh: `请加上 ${say('bumpRevision')}，或用 ${say('safeBump')} 自动计算。`,
       },
-    );
+    });
   }
   return by;
 }
@@ -89,33 +94,33 @@ function bump(
 function unknownTtl(wanted: WantedChanges, say: SayChange): Pick<StateChanges, 'leaseUnknownTtlSeconds'> {
   const { leases, leaseUnknownTtl, leaseUnknownTtlSeconds } = wanted;
   if (leaseUnknownTtl !== undefined && leaseUnknownTtlSeconds !== undefined) {
-    throw usageFailure(
-      {
+    throw new EtcdOpsError('USAGE', {
+      message: {
         en: 'leaseUnknownTtl and leaseUnknownTtlSeconds are the same',
         zh: 'leaseUnknownTtl 与 leaseUnknownTtlSeconds 是同一项设置',
       },
-      REMOVE_ONE,
-    );
+      remedy: REMOVE_ONE,
+    });
   }
   const seconds = leaseUnknownTtl === undefined ? leaseUnknownTtlSeconds : durationMs(leaseUnknownTtl)! / 1000;
   if (seconds === undefined) return {};
   if (leases === 'drop') {
-    throw usageFailure(
-      {
+    throw new EtcdOpsError('USAGE', {
+      message: {
         en: `${say('leases', 'drop')} and ${say('leaseUnknownTtl')} contradict each other`,
         zh: `${say('leases', 'drop')} 与 ${say('leaseUnknownTtl')} 不能同时使用`,
       },
-      REMOVE_ONE,
-    );
+      remedy: REMOVE_ONE,
+    });
   }
   if (seconds < 1 || !Number.isInteger(seconds)) {
-    throw usageFailure(
-      {
+    throw new EtcdOpsError('USAGE', {
+      message: {
         en: `${say('leaseUnknownTtl', `${seconds}s`)} is not possible`,
         zh: `${say('leaseUnknownTtl', `${seconds}s`)} 无效`,
       },
-      { en: 'etcd counts TTLs in whole seconds, from 1s on.', zh: 'etcd 的 TTL 必须是整数秒，最小为 1s。' },
-    );
+      remedy: { en: 'etcd counts TTLs in whole seconds, from 1s on.', zh: 'etcd 的 TTL 必须是整数秒，最小为 1s。' },
+    });
   }
   return { leaseUnknownTtlSeconds: seconds };
 }
@@ -126,41 +131,47 @@ function history({ keepHistory }: WantedChanges, say: SayChange): Pick<StateChan
     return { keepHistory: parseHistory(String(keepHistory)) };
   } catch (error) {
     if (!(error instanceof ValueError)) throw error;
-    throw usageFailure(
-      { en: `${say('keepHistory', keepHistory)} is not possible`, zh: `${say('keepHistory', keepHistory)} 无效` },
-      { en: error.message, zh: localize(error.said, 'zh') },
-    );
+    throw new EtcdOpsError('USAGE', {
+      message: {
+        en: `${say('keepHistory', keepHistory)} is not possible`,
+        zh: `${say('keepHistory', keepHistory)} 无效`,
+      },
+      remedy: { en: error.message, zh: localize(error.said, 'zh') },
+    });
   }
 }
 
 function prefixes(
   { onlyPrefix, keepHistory = 'none' }: WantedChanges,
   say: SayChange,
-): Pick<StateChanges, 'onlyPrefixes'> {
+): Pick<StateChanges, 'onlyPrefix'> {
   if (onlyPrefix === undefined) return {};
   if (onlyPrefix.includes('')) {
-    throw usageFailure(
-      { en: `${say('onlyPrefix')} is empty`, zh: `${say('onlyPrefix')} 为空` },
-      { en: 'Name a prefix, or leave it out to restore all keys.', zh: '请指定前缀；若要恢复全部 key，请去掉该参数。' },
-    );
+    throw new EtcdOpsError('USAGE', {
+      message: { en: `${say('onlyPrefix')} is empty`, zh: `${say('onlyPrefix')} 为空` },
+      remedy: {
+        en: 'Name a prefix, or leave it out to restore all keys.',
+        zh: '请指定前缀；若要恢复全部 key，请去掉该参数。',
+      },
+    });
   }
   if (history({ keepHistory }, say).keepHistory?.kind !== 'none') {
-    throw usageFailure(
-      {
+    throw new EtcdOpsError('USAGE', {
+      message: {
         en: `${say('onlyPrefix')} and ${say('keepHistory', keepHistory)} contradict each other`,
         zh: `${say('onlyPrefix')} 与 ${say('keepHistory', keepHistory)} 不能同时使用`,
       },
-      {
+      remedy: {
         en: 'A part of the keys is restored without history; remove one of them.',
         zh: '只恢复部分 key 时不保留历史；请去掉其中一个。',
       },
-    );
+    });
   }
-  return { onlyPrefixes: onlyPrefix.map(keyBytes) };
+  return { onlyPrefix: onlyPrefix.map(keyBytes) };
 }
 
 /** Source: etcd server/storage/quota.go, NewBackendQuota. */
-function quota({ quotaBackendBytes: bytes }: WantedChanges): Pick<StateChanges, 'quotaBytes'> {
+function quota({ quotaBackendBytes: bytes }: WantedChanges): Pick<StateChanges, 'quotaBackendBytes'> {
   if (bytes === undefined) return {};
-  return { quotaBytes: bytes < 0 ? Infinity : bytes === 0 ? DEFAULT_QUOTA_BYTES : bytes };
+  return { quotaBackendBytes: bytes < 0 ? Infinity : bytes === 0 ? DEFAULT_QUOTA_BYTES : bytes };
 }

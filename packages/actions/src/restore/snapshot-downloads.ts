@@ -7,9 +7,9 @@ import { forecastRestore } from './forecast-restore.ts';
 
 /** The console's downloads of snapshot files: the same as `etcd-ops restore --to-file`. */
 export const snapshotDownloads: SnapshotWriter = {
-  async plan(state, isWatched, source) {
+  async plan(state, safeBump, source) {
     const { name, flags, restoreMs } = source;
-    await using planned = await planState(state, isWatched, source);
+    await using planned = await planState(state, safeBump, source);
     const { plan, bumped, database } = await forecastRestore(planned);
     return {
       deltas: plan.deltas.length,
@@ -19,13 +19,13 @@ export const snapshotDownloads: SnapshotWriter = {
       ...(restoreMs === undefined ? {} : { estimatedSeconds: Math.ceil(restoreMs / 1_000) }),
       ...(bumped === undefined ? {} : { continuesAt: bumped.revision }),
       ...sendWarnings(plan.warnings),
-      command: restoreCommandWords(flags, { ...state, safeBump: isWatched, toFile: `${name}-${state.revision}.db` }),
-      commandStart: restoreCommandWords(flags, { ...state, safeBump: isWatched }),
+      command: restoreCommandWords(flags, { ...state, safeBump, toFile: `${name}-${state.revision}.db` }),
+      commandStart: restoreCommandWords(flags, { ...state, safeBump }),
     };
   },
 
   async write(path, state, options) {
-    await using planned = await planState(state, options.isWatched, options);
+    await using planned = await planState(state, options.safeBump, options);
     const { file } = await applyRestoreToFile(planned, path, options);
     return { bytes: file.bytes };
   },

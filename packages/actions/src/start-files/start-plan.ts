@@ -1,6 +1,5 @@
 import { EtcdOpsError, parseInitialCluster, type MemberSettings, type MemberSpec } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
-import { usageFailure } from '../failures/usage-failure.ts';
 import { carrySettings, isSecure } from './carry-settings.ts';
 import { readMemberConfig, type MemberConfig } from './member-config.ts';
 import type { MemberStart, PlannedStart, TlsFiles } from './member-start.ts';
@@ -146,5 +145,5 @@ const REMEDY = 'Name the client URL of every member: --client-urls m1=https://10
 const REMEDY_ZH = '请给出每个成员的客户端 URL：--client-urls m1=https://10.0.0.1:2379,m2=https://10.0.0.2:2379';
 
 function usage(message: LocalizedText): EtcdOpsError {
-  return usageFailure(message, { en: REMEDY, zh: REMEDY_ZH });
+  return new EtcdOpsError('USAGE', { message, remedy: { en: REMEDY, zh: REMEDY_ZH } });
 }

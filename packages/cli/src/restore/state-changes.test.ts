@@ -15,12 +15,12 @@ async function changesOf(...line: string[]): Promise<StateChanges> {
 
 describe('changes to the restored state', () => {
   test.each([
-    { line: [], is: { bumpRevision: undefined, safeBump: false, leases: 'renew', dropAlarms: false } },
+    { line: [], is: { bumpRevision: undefined, safeBump: false, leases: 'renew', clearAlarms: false } },
     { line: ['--bump-revision', '5', '--mark-compacted'], is: { bumpRevision: 5 } },
     { line: ['--bump-revision', '0'], is: { bumpRevision: undefined } },
     { line: ['--safe-bump'], is: { safeBump: true, bumpRevision: undefined } },
     { line: ['--safe-bump', '--mark-compacted'], is: { safeBump: true } },
-    { line: ['--leases', 'drop', '--clear-alarms'], is: { leases: 'drop', dropAlarms: true } },
+    { line: ['--leases', 'drop', '--clear-alarms'], is: { leases: 'drop', clearAlarms: true } },
     { line: ['--keep-history', '2h'], is: { keepHistory: { kind: 'duration', ms: 7_200_000 } } },
     { line: ['--auto-compaction-retention', '1'], is: { keepHistory: { kind: 'duration', ms: 3_600_000 } } },
     {
@@ -28,9 +28,9 @@ describe('changes to the restored state', () => {
       is: { keepHistory: { kind: 'revisions', count: 9 } },
     },
     { line: ['--auto-compaction-retention', '30m', '--keep-history', 'all'], is: { keepHistory: { kind: 'all' } } },
-    { line: ['--embedded-etcd-quota-bytes', '8589934592'], is: { quotaBytes: 2 ** 33 } },
-    { line: ['--quota-backend-bytes', '0'], is: { quotaBytes: 2 ** 31 } },
-    { line: ['--quota-backend-bytes=-1'], is: { quotaBytes: Infinity } },
+    { line: ['--embedded-etcd-quota-bytes', '8589934592'], is: { quotaBackendBytes: 2 ** 33 } },
+    { line: ['--quota-backend-bytes', '0'], is: { quotaBackendBytes: 2 ** 31 } },
+    { line: ['--quota-backend-bytes=-1'], is: { quotaBackendBytes: Infinity } },
     { line: ['--lease-unknown-ttl', '1m30s'], is: { leaseUnknownTtlSeconds: 90 } },
   ])('$line', async ({ line, is }) => {
     expect(await changesOf(...line)).toMatchObject(is);

@@ -89,7 +89,7 @@ export async function runVerify(given: VerifyOptions): Promise<void> {
       clusterHashes,
       identities,
       rehearse,
-      quotaBytes: options.quotaBackendBytes,
+      quotaBackendBytes: options.quotaBackendBytes,
       signal,
       scratchDir: scratch.path,
       witnessesMax: options.witnesses,

@@ -8,7 +8,7 @@ export function hostPlanRequest(
   order: HostRestoreOrder,
   { member, pool, dataDir }: RestoreHost,
 ): object {
-  const { revision, timeline, isWatched, initialCluster } = order;
+  const { revision, timeline, isWatched: safeBump, initialCluster } = order;
   return {
     cluster,
     pool,
@@ -17,7 +17,7 @@ export function hostPlanRequest(
     dataDirs: [{ member, dataDir }],
     ...(revision === undefined ? {} : { revision }),
     ...(timeline === undefined ? {} : { timeline }),
-    ...(isWatched ? { safeBump: true } : {}),
+    ...(safeBump ? { safeBump } : {}),
   };
 }
 

@@ -12,7 +12,7 @@ export function newClusterToken(): string {
 
 /** The request to a restorer for the choices on the page. */
 export function restoreRequest(cluster: string, order: RestoreOrder): RestoreRequest {
-  const { revision, timeline, members, asFile, isWatched, token = newClusterToken() } = order;
+  const { revision, timeline, members, asFile, isWatched: safeBump, token = newClusterToken() } = order;
   return {
     cluster,
     token,
@@ -23,7 +23,7 @@ export function restoreRequest(cluster: string, order: RestoreOrder): RestoreReq
     dataDirs: members.map(({ name, dataDir }) => ({ member: name, dataDir })),
     ...(asFile === undefined ? {} : { snapshotFile: asFile }),
     // Watching clients would miss changes if revisions began again below those they remember. It also marks the old ones compacted.
-    ...(isWatched ? { safeBump: true } : {}),
+    ...(safeBump ? { safeBump } : {}),
   };
 }
 

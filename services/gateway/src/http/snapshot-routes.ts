@@ -24,7 +24,7 @@ interface Asked {
 
 /** Routes that give a moment as a snapshot file. It has all values, also those of Secrets. */
 export function snapshotRoutes(reads: Reads): FastifyPluginAsyncZod {
-  const wanted = ({ params, query }: Asked) => [params, { isWatched: query.watched === 'true' }] as const;
+  const wanted = ({ params, query }: Asked) => [params, { safeBump: query.watched === 'true' }] as const;
   return async (app) => {
     const asked = { params: momentPathSchema, querystring: snapshotQuerySchema };
     app.get(

@@ -29,7 +29,7 @@ export interface OpenOptions {
 
 export interface SnapshotOptions extends Pick<OpenOptions, 'signal' | 'onProgress'> {
   /** Revisions continue above all that clients may have seen. */
-  isWatched: boolean;
+  safeBump: boolean;
 }
 
 export interface SnapshotSource {
@@ -44,7 +44,7 @@ export interface SnapshotSource {
 
 /** Writes states of a repository as snapshot files; the restore action implements it. */
 export interface SnapshotWriter {
-  plan(state: StateId, isWatched: boolean, source: SnapshotSource): Promise<SnapshotPlan>;
+  plan(state: StateId, safeBump: boolean, source: SnapshotSource): Promise<SnapshotPlan>;
   write(path: string, state: StateId, options: SnapshotOptions & SnapshotSource): Promise<{ bytes: number }>;
 }
 
@@ -53,7 +53,7 @@ export interface ClusterSource {
   readonly facts: Cluster;
   /** Writes states as snapshot files. */
   readonly snapshots?: {
-    plan(state: StateId, isWatched: boolean): Promise<SnapshotPlan>;
+    plan(state: StateId, safeBump: boolean): Promise<SnapshotPlan>;
     write(path: string, state: StateId, options: SnapshotOptions): Promise<{ bytes: number }>;
   };
   /** Flags with which a command reads the same source: `--bucket`, `/backups`, ... */

@@ -66,9 +66,9 @@ export class RepositorySource implements ClusterSource {
     const writer = options.snapshotWriter;
     if (writer === undefined) return;
     this.snapshots = {
-      plan: async (state, isWatched) => {
+      plan: async (state, safeBump) => {
         const [source, { restoreMs }] = await Promise.all([this.#snapshotSource(), this.#proofs()]);
-        return await writer.plan(state, isWatched, { ...source, restoreMs });
+        return await writer.plan(state, safeBump, { ...source, restoreMs });
       },
       write: async (path, state, wanted) =>
         await writer.write(path, state, { ...wanted, ...(await this.#snapshotSource()) }),

@@ -10,7 +10,7 @@ const write = async (path: string): Promise<{ bytes: number }> => {
   return { bytes: 8 };
 };
 const source = { facts: { name: 'prod' }, snapshots: { write } } as unknown as ClusterSource;
-const wanted = { source, moment: '5@1', isWatched: false };
+const wanted = { source, moment: '5@1', safeBump: false };
 
 test('keeps a file for an hour after the last answer about it', async () => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });

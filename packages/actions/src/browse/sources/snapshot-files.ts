@@ -11,7 +11,7 @@ export interface WantedSnapshot {
   /** `48210377@2` */
   moment: string;
   /** Its revisions continue above all that clients may have seen. */
-  isWatched: boolean;
+  safeBump: boolean;
 }
 
 interface SnapshotFile {
@@ -49,8 +49,8 @@ export class SnapshotFiles implements AsyncDisposable {
   }
 
   /** Tells size and time, before anything is written. */
-  async plan({ source, moment, isWatched }: WantedSnapshot): Promise<SnapshotPlan> {
-    return await snapshotsOf(source).plan(parseMomentId(moment), isWatched);
+  async plan({ source, moment, safeBump }: WantedSnapshot): Promise<SnapshotPlan> {
+    return await snapshotsOf(source).plan(parseMomentId(moment), safeBump);
   }
 
   /** Begins to write the file unless it exists, and returns how far it is. A failure is thrown once; the next call tries again. */
@@ -89,7 +89,7 @@ export class SnapshotFiles implements AsyncDisposable {
     await this.#scratch?.[Symbol.asyncDispose]();
   }
 
-  #begin(name: string, { source, moment, isWatched }: WantedSnapshot): Entry {
+  #begin(name: string, { source, moment, safeBump }: WantedSnapshot): Entry {
     const progress = { phase: 'wait', bytesDone: 0, bytesTotal: 0 };
     const before = this.#queue;
     const write = async (): Promise<SnapshotFile> => {
@@ -98,7 +98,7 @@ export class SnapshotFiles implements AsyncDisposable {
       this.#scratch ??= await new MomentCache(this.#cache).scratch();
       const path = join(this.#scratch.path, `${++this.#count}.db`);
       const { bytes } = await snapshotsOf(source).write(path, parseMomentId(moment), {
-        isWatched,
+        safeBump,
         signal: this.#cancel.signal,
         onProgress: (phase, bytesDone, bytesTotal) => Object.assign(progress, { phase, bytesDone, bytesTotal }),
       });
@@ -141,8 +141,8 @@ function snapshotsOf({ snapshots, facts }: ClusterSource): NonNullable<ClusterSo
   });
 }
 
-function nameOf({ source, moment, isWatched }: WantedSnapshot): string {
-  return JSON.stringify([source.facts.name, moment, isWatched]);
+function nameOf({ source, moment, safeBump }: WantedSnapshot): string {
+  return JSON.stringify([source.facts.name, moment, safeBump]);
 }
 
 /** `prod-48210377.db` */

@@ -67,15 +67,15 @@ export function WhichMoment(props: {
 }
 
 /** Whether clients remember revisions, which decides where the restored ones continue. */
-export function WhoWatches(props: { isWatched: boolean; setIsWatched: (isWatched: boolean) => void }): ReactNode {
-  const { isWatched, setIsWatched } = props;
+export function WhoWatches(props: { safeBump: boolean; setSafeBump: (safeBump: boolean) => void }): ReactNode {
+  const { safeBump, setSafeBump } = props;
   const texts = useRestoreTexts();
   return (
     <Question title={texts.who}>
-      <Choice name="who" isChosen={isWatched} onChoose={() => setIsWatched(true)} title={texts.watched}>
+      <Choice name="who" isChosen={safeBump} onChoose={() => setSafeBump(true)} title={texts.watched}>
         {texts.watchedWhy}
       </Choice>
-      <Choice name="who" isChosen={!isWatched} onChoose={() => setIsWatched(false)} title={texts.unwatched}>
+      <Choice name="who" isChosen={!safeBump} onChoose={() => setSafeBump(false)} title={texts.unwatched}>
         {texts.unwatchedWhy}
       </Choice>
     </Question>

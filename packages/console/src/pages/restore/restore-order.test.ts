@@ -9,7 +9,7 @@ const member = (name: string, isLearner = false): ClusterMember => ({
   isLearner,
   peerUrl: `https://${name}:2380`,
 });
-const answers = { moment: undefined, root: '/restored/prod/', isWatched: true } as const;
+const answers = { moment: undefined, root: '/restored/prod/', safeBump: true } as const;
 
 test('a whole cluster has a directory for each voter', () => {
   expect(orderOf({ ...answers, wanted: 'all' }, votersOf([member('a'), member('b'), member('l', true)]))).toEqual({

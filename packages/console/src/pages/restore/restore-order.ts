@@ -11,7 +11,7 @@ export interface Answers {
   root: string;
   /** Name of the directory for a snapshot file: it must be a new one. */
   fileFolder?: string;
-  isWatched: boolean;
+  safeBump: boolean;
 }
 
 export interface Peer {
@@ -45,7 +45,7 @@ export function readPeers(text: string): Peer[] | undefined {
 
 /** @param peers The members of the whole cluster. */
 export function orderOf(
-  { wanted, moment, root, fileFolder = 'snapshot', isWatched }: Answers,
+  { wanted, moment, root, fileFolder = 'snapshot', safeBump }: Answers,
   peers: readonly Peer[],
 ): RestoreOrder {
   const folder = root.replace(/\/+$/, '');
@@ -57,7 +57,7 @@ export function orderOf(
       dataDir: `${folder}/${wanted === 'file' ? fileFolder : name}`,
     })),
     ...(wanted === 'file' ? { asFile: true } : {}),
-    isWatched,
+    isWatched: safeBump,
   };
 }
 

@@ -74,7 +74,7 @@ function Wizard({
   /** The newest moment when its file was begun: a later one would begin another file. */
   const [begun, setBegun] = useState<Point>();
   const downloaded = isDownload ? (isNewest ? (begun ?? newest) : moment) : undefined;
-  const [isWatched, setIsWatched] = useKept('isWatched', true);
+  const [safeBump, setSafeBump] = useKept('safeBump', true);
   const { data: settings } = useSettings(cluster);
   const [typedRoot, setRoot] = useKept<string | undefined>('root', undefined);
   const root = typedRoot ?? `${settings?.restoreRoots[0] ?? '/restored'}/${cluster}`;
@@ -83,7 +83,7 @@ function Wizard({
   const answers = {
     wanted,
     moment: isNewest ? undefined : moment,
-    isWatched,
+    safeBump,
     fileFolder: `snapshot-${openedAt}`,
     // Directories of an earlier attempt have other data than those of the next one, and must not be mixed with them.
     root: wanted === 'hosts' ? `${root.replace(/\/+$/, '')}/restore-${openedAt}` : root,
@@ -143,14 +143,14 @@ function Wizard({
             <Directories order={order} root={root} onRoot={setRoot} hosts={wanted === 'hosts' ? hosts : undefined} />
           )}
         </Question>
-        <WhoWatches isWatched={isWatched} setIsWatched={setIsWatched} />
+        <WhoWatches safeBump={safeBump} setSafeBump={setSafeBump} />
       </div>
       {downloaded !== undefined ? (
         <Suspense fallback={<Waiting>{texts.planning}</Waiting>}>
           <Happens
             cluster={cluster}
             shown={downloaded}
-            isWatched={isWatched}
+            safeBump={safeBump}
             directories={undefined}
             onBegin={() => setBegun(newest)}
           />

@@ -18,14 +18,14 @@ const REFRESH_MS = 500;
 export function SnapshotFile(props: {
   cluster: string;
   at: string;
-  isWatched: boolean;
+  safeBump: boolean;
   onBegin: () => void;
 }): ReactNode {
-  const { cluster, at, isWatched, onBegin } = props;
+  const { cluster, at, safeBump, onBegin } = props;
   const texts = useRestoreTexts();
   const common = useTexts();
   const { isLimited, note, noteId } = useRoleLimit('read-secrets', cluster);
-  const watched = String(isWatched);
+  const watched = String(safeBump);
   const choice = `${at}/${watched}`;
   /** The choice for which the reader pressed the button. Another one needs another press. */
   const [wanted, setWanted] = useState<string>();

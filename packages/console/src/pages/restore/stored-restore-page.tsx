@@ -33,7 +33,7 @@ export function StoredRestorePage({ place, timeline, moment, peers, answering = 
   const nameOf = useMomentName();
   const [isNewest, setIsNewest] = useKept('isNewest', at === undefined);
   const [isFile, setIsFile] = useKept('isFile', true);
-  const [isWatched, setIsWatched] = useKept('isWatched', true);
+  const [safeBump, setSafeBump] = useKept('safeBump', true);
   const [members, setMembers] = useKept('members', peers ?? 'default=http://localhost:2380');
   const [directory, setDirectory] = useKept('directory', `/srv/restore/${cluster}/{name}`);
   /** The newest moment when its file was begun: a later one would begin another file. */
@@ -72,11 +72,11 @@ export function StoredRestorePage({ place, timeline, moment, peers, answering = 
           )}
         </Question>
         {!isFile && answering.length > 0 && <StillRuns plan={{ answering }} />}
-        <WhoWatches isWatched={isWatched} setIsWatched={setIsWatched} />
+        <WhoWatches safeBump={safeBump} setSafeBump={setSafeBump} />
       </div>
       <Happens
         cluster={cluster}
-        isWatched={isWatched}
+        safeBump={safeBump}
         shown={shown}
         directories={directories}
         onBegin={() => setBegun(newest)}
@@ -93,19 +93,19 @@ function newClusterToken(): string {
 export function Happens(props: {
   cluster: string;
   shown: { revision: number; timeline: number; time?: string | undefined };
-  isWatched: boolean;
+  safeBump: boolean;
   /** Undefined: a snapshot file. */
   directories: { members: string; directory: string; token: string } | undefined;
   /** The reader has the file written. */
   onBegin: () => void;
 }): ReactNode {
-  const { cluster, shown, isWatched, directories, onBegin } = props;
+  const { cluster, shown, safeBump, directories, onBegin } = props;
   const texts = useRestoreTexts();
   const at = `${shown.revision}@${shown.timeline}`;
   const { data, error, refetch } = useQuery({
-    queryKey: ['snapshot-plan', cluster, at, isWatched],
+    queryKey: ['snapshot-plan', cluster, at, safeBump],
     queryFn: async () => {
-      const query = { watched: String(isWatched) };
+      const query = { watched: String(safeBump) };
       // With its moment: until there is a new plan, the old one and its command stay together.
       return { ...shown, ...(await ask<SnapshotPlan>(momentPath(cluster, at, '/snapshot-plan'), query)) };
     },
@@ -121,7 +121,7 @@ export function Happens(props: {
         {data === undefined && error === null && <Waiting>{texts.planning}</Waiting>}
         {data !== undefined && <PlanFacts plan={data} write={directories === undefined ? texts.fileOf : texts.dirOf} />}
         {directories === undefined ? (
-          <SnapshotFile cluster={cluster} at={at} isWatched={isWatched} onBegin={onBegin} />
+          <SnapshotFile cluster={cluster} at={at} safeBump={safeBump} onBegin={onBegin} />
         ) : (
           <p className="soft small">
             {texts.commandHere} {texts.newCluster}

@@ -16,7 +16,7 @@ const before: Record<string, Record<string, string>> = {
   cluster: { clusterVersion: '3.7.0', downgrade: '{}' },
 };
 
-function rewritten(target: EtcdTarget, dropAlarms = false): Record<string, Record<string, string>> {
+function rewritten(target: EtcdTarget, clearAlarms = false): Record<string, Record<string, string>> {
   const after: Record<string, Record<string, string>> = {};
   const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString('latin1');
   const entries = (bucket: string): BucketEntry[] =>
@@ -30,7 +30,7 @@ function rewritten(target: EtcdTarget, dropAlarms = false): Record<string, Recor
     after[name] = Object.fromEntries(rows.map(({ key, value }) => [text(key), text(value)]));
   };
   const leases = [{ key: Buffer.from('12345678'), value: Buffer.from('L') }];
-  rewriteStoreBuckets({ bucketEntries: entries }, { replaceBucket }, { membership, target, leases, dropAlarms });
+  rewriteStoreBuckets({ bucketEntries: entries }, { replaceBucket }, { membership, target, leases, clearAlarms });
   return after;
 }
 

@@ -29,7 +29,7 @@ export interface StoreBucketsOptions {
   /** All rows of the bucket `lease`, ascending. */
   leases: readonly BucketEntry[];
   /** Omits alarms: a NOSPACE alarm in the snapshot would keep the restored cluster read-only. */
-  dropAlarms?: boolean;
+  clearAlarms?: boolean;
 }
 
 /** Keys of the bucket `meta` that are set here; all others (the compact revisions) are kept. */
@@ -37,7 +37,7 @@ const DECIDED_META_KEYS = ['consistent_index', 'term', 'confState'];
 
 /**
  * Gives a store the membership of a new cluster (etcd server/storage/schema): rewrites `meta`, `members`, `members_removed`, `cluster` and
- * `lease`; keeps `auth*`, and `alarm` unless `dropAlarms` is set.
+ * `lease`; keeps `auth*`, and `alarm` unless `clearAlarms` is set.
  */
 export function rewriteStoreBuckets(source: BucketSource, sink: BucketSink, options: StoreBucketsOptions): void {
   const { membership, target } = options;
@@ -49,7 +49,7 @@ export function rewriteStoreBuckets(source: BucketSource, sink: BucketSink, opti
   sink.replaceBucket('members_removed', []);
   sink.replaceBucket('cluster', clusterEntries(source.bucketEntries('cluster'), target));
   sink.replaceBucket('lease', options.leases);
-  if (options.dropAlarms === true) sink.replaceBucket('alarm', []);
+  if (options.clearAlarms === true) sink.replaceBucket('alarm', []);
 }
 
 /** Returns the target for a store written by this etcd version: the same release line, or 3.7 for newer ones. */

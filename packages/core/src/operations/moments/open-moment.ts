@@ -67,7 +67,7 @@ export interface PlannedMoment {
 
 export type RestoreInto = Pick<
   RestoreAroundOptions,
-  'dataDirs' | 'initialCluster' | 'token' | 'quotaBytes' | 'isDurable' | 'signal' | 'onProgress' | 'onLower'
+  'dataDirs' | 'initialCluster' | 'token' | 'quotaBackendBytes' | 'isDurable' | 'signal' | 'onProgress' | 'onLower'
 >;
 
 /** Membership for the restore; no etcd ever starts from it. */
@@ -216,7 +216,7 @@ async function restoreMoment(
     initialCluster: [{ name: MEMBER, peerUrls: [PEER_URL] }],
     token: MEMBER,
     // No etcd starts from it, so only the size of the cluster's file bounds its history.
-    quotaBytes: Infinity,
+    quotaBackendBytes: Infinity,
     isDurable: false,
     signal,
     onProgress: (phase, done, total) => onProgress?.(phase, done, total),

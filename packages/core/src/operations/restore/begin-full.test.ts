@@ -27,7 +27,7 @@ async function restoreLarge(options: Partial<RestoreAroundOptions> = {}): Promis
     token: 't',
     isDurable: false,
     // With a known quota, a chain of this length is appended.
-    quotaBytes: 2 ** 31,
+    quotaBackendBytes: 2 ** 31,
     initialCluster: [{ name: 'a', peerUrls: ['http://a:2380'] }],
     ...options,
   });

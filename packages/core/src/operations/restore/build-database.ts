@@ -78,13 +78,13 @@ export async function writeStoreBuckets(
   }
   const rows = leaseRows(leases, facts, settings);
   const source = { bucketEntries: (name: string) => storedEntries(writer, name, settings.bumpedRevision) };
-  const { dropAlarms = false } = options;
-  if (!dropAlarms && facts.info.alarms.length > 0) warnings.push(alarmWarning(facts.info));
+  const { clearAlarms = false } = options;
+  if (!clearAlarms && facts.info.alarms.length > 0) warnings.push(alarmWarning(facts.info));
   rewriteStoreBuckets(source, writer, {
     membership: settings.membership,
     target: settings.target,
     leases: rows,
-    dropAlarms,
+    clearAlarms,
   });
   if (settings.leases === 'drop' && leases.ttlSeconds.size > 0) {
     warnings.push(new Warning('leasesDropped', { count: leases.ttlSeconds.size }));

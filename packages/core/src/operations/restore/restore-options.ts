@@ -45,9 +45,9 @@ export interface RestoreOptions {
   /** Default: as the cluster had it. */
   keepHistory?: KeepHistory | undefined;
   /** Leaves out all keys that have none of these prefixes, and all history. */
-  onlyPrefixes?: readonly Uint8Array[] | undefined;
+  onlyPrefix?: readonly Uint8Array[] | undefined;
   /** The quota that etcd will be started with; Infinity: none. Default: the recorded one, or etcd's default. */
-  quotaBytes?: number | undefined;
+  quotaBackendBytes?: number | undefined;
   /** Keys to decrypt objects; without them, a plan that needs one fails with IDENTITY_MISSING. */
   identities?: Identities | undefined;
   /** The members whose directories are created here; the others are restored on their own hosts. */
@@ -76,7 +76,7 @@ export interface RestoreOptions {
   /** Writes these keys in one more revision. All members of the cluster MUST get the same; excludes `bumpRevision`. */
   lastKeys?: ((restored: RestoredStore) => readonly { key: Uint8Array; value: Uint8Array }[]) | undefined;
   /** Drop alarms: NOSPACE would keep the new cluster read-only. */
-  dropAlarms?: boolean;
+  clearAlarms?: boolean;
   /** Number of deltas fetched ahead; default: 4. */
   fetchersMax?: number;
   /** Check the full against its manifest; default: true. Deltas are always checked. */

@@ -154,7 +154,7 @@ async function buildDatabase(
     return fileBytes;
   });
   const database = outcomeOf(bytes, compaction, history.limits, options);
-  const prefixes = options.onlyPrefixes?.map(keyText);
+  const prefixes = options.onlyPrefix?.map(keyText);
   if (prefixes !== undefined) {
     warnings.push(new Warning('onlyPrefixes', { prefixes, count: compaction!.survivors.length }));
   }

@@ -10,7 +10,7 @@ import type { ChainTarget, VerifyScope } from './verify-scope.ts';
 /** What a rehearsal needs to restore as an operator would. */
 export interface RehearsedRestore extends Pick<
   RestoreOptions,
-  'store' | 'plan' | 'identities' | 'quotaBytes' | 'signal'
+  'store' | 'plan' | 'identities' | 'quotaBackendBytes' | 'signal'
 > {
   inventory: Inventory;
   /** Private; a rehearsal removes what it writes there. */

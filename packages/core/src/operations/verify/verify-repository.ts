@@ -44,7 +44,7 @@ export interface VerifyOptions {
   /** With `prove`: starts an etcd on a restore of the last state in the scope. Without it, only the size of that restore is judged. */
   rehearse?: Rehearsal | undefined;
   /** The quota to judge by, instead of the recorded one. */
-  quotaBytes?: number | undefined;
+  quotaBackendBytes?: number | undefined;
   worker?: string | undefined;
   signal?: AbortSignal | undefined;
   onProgress?: ((phase: string, bytesDone: number, bytesTotal: number) => void) | undefined;
@@ -274,8 +274,8 @@ class Verification {
   }
 
   async #proveOutcome(chain: ProofRecord, plan: RestorePlan): Promise<ProofRecord> {
-    const { store, inventory, identities, quotaBytes, scratchDir, signal, onProgress, rehearse } = this.#options;
-    const restore = { store, inventory, plan, identities, quotaBytes, scratchDir, signal, onProgress };
+    const { store, inventory, identities, quotaBackendBytes, scratchDir, signal, onProgress, rehearse } = this.#options;
+    const restore = { store, inventory, plan, identities, quotaBackendBytes, scratchDir, signal, onProgress };
     let record = chain;
     await this.#judging(plan.full, async () => {
       const outcome = await proveOutcome(restore, rehearse);

@@ -32,7 +32,7 @@ interface ChooserOptions {
   /** `unreadBytes` lacks the rows of the full: they are only measured, until `endSurvey`. */
   isSurvey?: boolean;
   /** Other keys do not survive. Rows above the compaction are not filtered, so the limits must leave no history. */
-  onlyPrefixes?: readonly Uint8Array[] | undefined;
+  onlyPrefix?: readonly Uint8Array[] | undefined;
 }
 
 /**
@@ -44,7 +44,7 @@ export class CompactionChooser {
   readonly #limits: HistoryLimits;
   readonly #sizes: ChainSizes;
   readonly #keepsTombstones: boolean;
-  readonly #onlyPrefixes: ChooserOptions['onlyPrefixes'];
+  readonly #onlyPrefix: ChooserOptions['onlyPrefix'];
   readonly #live = new LiveRows();
   readonly #key = new UserKey();
   readonly #read = { rows: 0, bytes: 0 };
@@ -59,13 +59,13 @@ export class CompactionChooser {
   constructor(
     limits: HistoryLimits,
     sizes: ChainSizes,
-    { keepsTombstones, onlyPrefixes, isSurvey = false }: ChooserOptions,
+    { keepsTombstones, onlyPrefix, isSurvey = false }: ChooserOptions,
   ) {
     this.#isSurvey = isSurvey;
     this.#limits = limits;
     this.#sizes = { ...sizes };
-    this.#keepsTombstones = keepsTombstones && onlyPrefixes === undefined;
-    this.#onlyPrefixes = onlyPrefixes;
+    this.#keepsTombstones = keepsTombstones && onlyPrefix === undefined;
+    this.#onlyPrefix = onlyPrefix;
   }
 
   /** Call before each row. Returns the compaction once it is found: no further row is needed. */
@@ -89,7 +89,7 @@ export class CompactionChooser {
     this.#key.find(buffer, start, end);
     this.#read.rows++;
     this.#read.bytes += entryBytes;
-    if (this.#onlyPrefixes?.some((prefix) => this.#key.startsWith(buffer, prefix)) === false) return;
+    if (this.#onlyPrefix?.some((prefix) => this.#key.startsWith(buffer, prefix)) === false) return;
     if (position !== undefined) return this.#live.put(buffer, this.#key, position, entryBytes);
     this.#live.delete(buffer, this.#key);
     if (!this.#keepsTombstones) return;

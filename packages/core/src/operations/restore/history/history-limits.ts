@@ -33,8 +33,8 @@ export type HistoryOptions = Pick<
   | 'inventory'
   | 'identities'
   | 'keepHistory'
-  | 'onlyPrefixes'
-  | 'quotaBytes'
+  | 'onlyPrefix'
+  | 'quotaBackendBytes'
   | 'bumpRevision'
   | 'isLayered'
   | 'signal'
@@ -85,9 +85,9 @@ export function roomOf({ quotaBytes = Infinity }: Quota): number {
  * @throws EtcdOpsError USAGE, STORE_FAILED, CANCELLED.
  */
 export async function readHistoryLimits(options: HistoryOptions): Promise<HistoryLimits> {
-  const { store, plan, inventory, signal, onlyPrefixes } = options;
+  const { store, plan, inventory, signal, onlyPrefix } = options;
   const keepHistory: KeepHistory =
-    onlyPrefixes === undefined ? (options.keepHistory ?? { kind: 'cluster' }) : { kind: 'none' };
+    onlyPrefix === undefined ? (options.keepHistory ?? { kind: 'cluster' }) : { kind: 'none' };
   const facts =
     inventory === undefined
       ? describeQuota(plan.full.manifest.member?.quotaBytes)
@@ -97,7 +97,7 @@ export async function readHistoryLimits(options: HistoryOptions): Promise<Histor
   const { compactRevision, plainBytes } = plan.full.manifest;
   const lowest = Math.min(await requestedRevision(keepHistory, options), plan.revision);
   // Revision 1 is the empty store: no row is older.
-  const dropsNothing = onlyPrefixes === undefined && lowest <= Math.max(compactRevision, 1);
+  const dropsNothing = onlyPrefix === undefined && lowest <= Math.max(compactRevision, 1);
   const appendedBytesMax = keepHistory.kind === 'needed' ? toleratedBytes(plainBytes) : 0;
   return {
     ...quota,
@@ -146,11 +146,14 @@ function sizesOfCluster({ plan, isLayered }: HistoryOptions, { dbSizeBytes }: Cl
   return { isGuessed, roomBytes, clusterBytes: bytes, toleratedBytes: tolerated, appendedBytesMax };
 }
 
-function quotaOf({ quotaBytes: given }: HistoryOptions, facts: ClusterFacts): Quota {
+function quotaOf({ quotaBackendBytes: given }: HistoryOptions, facts: ClusterFacts): Quota {
   if (given !== undefined) {
     if (!(given > 0)) {
       throw new EtcdOpsError('USAGE', {
-        message: { en: `quotaBytes must be above 0, not ${given}`, zh: `quotaBytes 必须大于 0，而不是 ${given}` },
+        message: {
+          en: `quotaBackendBytes must be above 0, not ${given}`,
+          zh: `quotaBackendBytes 必须大于 0，而不是 ${given}`,
+        },
       });
     }
     return { quotaBytes: given === Infinity ? undefined : given, quotaSource: 'given' };

@@ -177,9 +177,9 @@ describe('without such facts', () => {
     ['within a given quota', 301, 510, 20e6],
     ['of a hundredth of its size', 301, 303, undefined],
     ['of a tiny database', 11, 180, undefined],
-  ])('appends a short chain %s to its full', async (_, fullRevision, revision, quotaBytes) => {
+  ])('appends a short chain %s to its full', async (_, fullRevision, revision, quotaBackendBytes) => {
     const repository = await repositoryOfRows(scratch, busy.slice(0, revision), { fullRevision });
-    const report = await restored(repository, { restoreTo: { kind: 'revision', revision }, quotaBytes });
+    const report = await restored(repository, { restoreTo: { kind: 'revision', revision }, quotaBackendBytes });
     expect(report).toMatchObject({ compactRevision: -1, rowsAppended: revision - fullRevision, warnings: [] });
     const full = readFileSync(repository.store.localPath(report.full.key)!).subarray(8_192, -32);
     expect(
@@ -286,9 +286,9 @@ describe('on request', () => {
 
   test('history above the quota is restored with a warning, and live keys above it name the flag', async () => {
     const repository = await repositoryOfRows(scratch, busy, BUSY);
-    const all = await restored(repository, { keepHistory: { kind: 'all' }, quotaBytes: 10e6 });
+    const all = await restored(repository, { keepHistory: { kind: 'all' }, quotaBackendBytes: 10e6 });
     expect(all.warnings.map(String)).toEqual([expect.stringMatching(/exceeds the quota of 10 MB.*--keep-history/)]);
-    const live = await restored(repository, { quotaBytes: 800_000 });
+    const live = await restored(repository, { quotaBackendBytes: 800_000 });
     expect(live.database).toMatchObject({ overQuota: 'live-keys', compactRevision: 1_001 });
     expect(live.warnings.at(-1)!.text).toMatch(/live keys alone take 1 MB.*--quota-backend-bytes=2097152/);
   });
@@ -324,10 +324,10 @@ test('the forecast counts a full that has to be unpacked beside the database', a
 test('the forecast agrees with the restore', async () => {
   const repository = await repositoryOfRows(scratch, busy, { ...BUSY, codec: 'zstd' });
   const inventory = await repository.inventory();
-  for (const [revision, quotaBytes] of [[302], [400], [1_001], [1_001, 3e6], [1_001, 800_000]] as const) {
+  for (const [revision, quotaBackendBytes] of [[302], [400], [1_001], [1_001, 3e6], [1_001, 800_000]] as const) {
     const restoreTo = { kind: 'revision', revision } as const;
-    const request = { store: repository.store, inventory, plan: planRestore(inventory, restoreTo), quotaBytes };
-    const report = await restored(repository, { restoreTo, quotaBytes });
+    const request = { store: repository.store, inventory, plan: planRestore(inventory, restoreTo), quotaBackendBytes };
+    const report = await restored(repository, { restoreTo, quotaBackendBytes });
     const exact = await forecastDatabase({ ...request, exact: {} });
     const { bytes, liveBytes: _, ...decided } = report.database;
     expect(exact).toMatchObject(decided);
@@ -380,15 +380,15 @@ test.each(Array.from({ length: 24 }, (_, seed) => seed))('random chain %i equals
   const revision = random.integer(fullCompactRevision, last);
   const restoreTo = { kind: 'revision', revision } as const;
   const all = await restored(repository, { restoreTo, keepHistory: { kind: 'all' } });
-  const quotaBytes = Math.ceil(all.databaseBytes * random.fraction()) + 1;
+  const quotaBackendBytes = Math.ceil(all.databaseBytes * random.fraction()) + 1;
   const count = random.integer(0, revision - fullCompactRevision);
-  const wish = seed % 2 === 0 ? { quotaBytes } : { keepHistory: { kind: 'revisions', count } as const };
+  const wish = seed % 2 === 0 ? { quotaBackendBytes } : { keepHistory: { kind: 'revisions', count } as const };
   const report = await restored(repository, { restoreTo, ...wish });
   const { compactRevision, keptBy } = report.database;
   const isAppended = 'keepHistory' in wish && compactRevision === fullCompactRevision;
-  const hasNoRoom = 'quotaBytes' in wish && compactRevision === revision;
+  const hasNoRoom = 'quotaBackendBytes' in wish && compactRevision === revision;
   if ('keepHistory' in wish) expect(compactRevision).toBe(revision - count);
-  else if (!hasNoRoom) expect(report.databaseBytes, keptBy).toBeLessThanOrEqual(quotaBytes * 0.9);
+  else if (!hasNoRoom) expect(report.databaseBytes, keptBy).toBeLessThanOrEqual(quotaBackendBytes * 0.9);
   using file = BoltFile.open(report.path);
   // Where even the live keys are too many, the deletions of the last revision go as well.
   const isStripped = hasNoRoom && !scannedEntries(file.bucket('key')!).some(({ key }) => key.length === 18);

@@ -32,7 +32,7 @@ export interface Chain {
 
 /**
  * The first pass of a restore that drops history: reads the chain up to the compaction that it chooses, and writes nothing.
- * @throws DamagedObjectError naming the full or the delta; EtcdOpsError USAGE when `onlyPrefixes` leaves no key.
+ * @throws DamagedObjectError naming the full or the delta; EtcdOpsError USAGE when `onlyPrefix` leaves no key.
  */
 export async function scanChain(chain: Chain, limits: HistoryLimits, options: HistoryOptions): Promise<Compaction> {
   let compaction: Compaction;
@@ -44,9 +44,9 @@ export async function scanChain(chain: Chain, limits: HistoryLimits, options: Hi
   }
   // The end of the chain can show that its early history fits after all, and those rows name leases that have ended.
   if (compaction.revision < (chain.deltas.leases?.ledger.forgottenUpTo ?? -1)) chain.deltas.restart();
-  const { plan, onlyPrefixes } = options;
-  if (onlyPrefixes === undefined || compaction.survivors.length > 0) return compaction;
-  const names = onlyPrefixes.map(keyText).join(', ');
+  const { plan, onlyPrefix } = options;
+  if (onlyPrefix === undefined || compaction.survivors.length > 0) return compaction;
+  const names = onlyPrefix.map(keyText).join(', ');
   throw new EtcdOpsError('USAGE', {
     message: {
       en: `At revision ${plan.revision} no key began with ${names}`,
@@ -80,11 +80,11 @@ async function chooseCompaction(chain: Chain, limits: HistoryLimits, options: Hi
 async function chooseInFull(
   { full, leaves, deltaBytes }: Chain,
   limits: HistoryLimits,
-  { plan, onlyPrefixes }: HistoryOptions,
+  { plan, onlyPrefix }: HistoryOptions,
   yielder: Yielder,
 ): Promise<{ chooser: CompactionChooser; found: Compaction | undefined }> {
   const span = { after: limits.lowest, to: plan.revision };
-  const rules = { keepsTombstones: keepsTombstonesAtCompaction(plan.full.manifest.etcdVersion), onlyPrefixes };
+  const rules = { keepsTombstones: keepsTombstonesAtCompaction(plan.full.manifest.etcdVersion), onlyPrefix };
   let sizes = { unreadBytes: deltaBytes, otherBytes: bytesOfOtherBuckets(full) };
   // Behind so many changes the compaction seldom lies in the full, so one reading both measures it and takes its rows.
   if (deltaBytes > limits.clusterBytes / 2) {
