@@ -261,6 +261,9 @@ importers:
       '@etcd-ops/test-servers':
         specifier: workspace:*
         version: link:../test/servers
+      '@etcd-ops/texts':
+        specifier: workspace:*
+        version: link:../packages/texts
       '@etcd-ops/watcher':
         specifier: workspace:*
         version: link:../services/watcher

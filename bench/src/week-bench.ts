@@ -14,6 +14,7 @@ import { join } from 'node:path';
 import { parseArgs, parseEnv } from 'node:util';
 import { measureSizes } from './week/measure-sizes.ts';
 import { DAY_MS, HOUR_MS, simulate, type Size, type Stored } from './week/simulate-week.ts';
+import { RECOMMENDED } from '@etcd-ops/texts/parse';
 
 const CHANGES_A_DAY_BYTES = 3e9;
 /** Beyond the week, so that retention is at work. */
@@ -29,8 +30,8 @@ const { values } = parseArgs({
 });
 const root = join(import.meta.dirname, '..', '..');
 const settings = parseEnv(await readFile(join(root, 'deploy/systemd/snapshot.env'), 'utf8')) as Record<string, string>;
-const windowDays = Number(/^(\d+)d$/.exec(settings['ETCD_OPS_POINT_IN_TIME_WINDOW'] ?? '')?.[1]);
-assert(settings['ETCD_OPS_SCHEDULE'] === '@daily' && windowDays > 0, 'the simulation knows daily fulls and whole days');
+const windowDays = RECOMMENDED.pointInTimeWindowDays;
+assert(settings['ETCD_OPS_PRESET'] === 'recommended', 'the simulation knows only the settings of the preset');
 const scratch = await mkdtemp(join(values.scratch, 'etcd-ops-bench-'));
 try {
   const sizes = await measureSizes({ root, scratch, settings, changingBytes: Number(values['changing-bytes']) });
@@ -38,7 +39,7 @@ try {
   console.log(`full ${describeSize(full)}, interim full ${sizes.interim ? describeSize(interim) : 'none'}`);
   console.log(`changes ${describeSize(changes)}, etcdctl snapshot save with gzip ${megabytes(gzipBytes)}`);
   const storedBytes = (CHANGES_A_DAY_BYTES * changes.storedBytes) / changes.plainBytes;
-  const retention = { maxBackups: Number(settings['ETCD_OPS_MAX_BACKUPS']), pointInTimeWindowMs: windowDays * DAY_MS };
+  const retention = { maxBackups: RECOMMENDED.maxBackups, pointInTimeWindowMs: windowDays * DAY_MS };
   const ours = simulate(
     { fullEveryMs: DAY_MS, retention, full, interim, changes: { plainBytes: CHANGES_A_DAY_BYTES, storedBytes } },
     DAYS,

@@ -30,3 +30,4 @@ export { specOf, type ListedSpec, type StoredSpec, readSpecs } from './fleet/rea
 export { stateDirectory } from './run/state-directory.ts';
 export { HostFilesBackup, type StoredHostFiles } from './run/host-files.ts';
 export { runWhenElected } from './run/stand-by.ts';
+export { announceDefaultStorage } from './run/storage-estimate.ts';

@@ -75,6 +75,15 @@ test('the chart renders the manifests of deploy/kubernetes, and refuses wrong va
   expect(argsWith({ 'keep-daily': 30 })).toContain('--delta-retention=with-base');
   expect(argsWith({ 'keep-daily': 30, 'point-in-time-window': '3d' }).join()).not.toMatch(/with-base|10d/);
 
+  const byPreset = render({ preset: 'recommended', controlPlane: { store: keys, flags: { 'max-backups': 30 } } });
+  const presetArgs = podOf(byPreset[1]!).containers[0]!.args;
+  expect(presetArgs).toEqual(expect.arrayContaining(['--preset=recommended', '--max-backups=30']));
+  expect(presetArgs.join()).not.toMatch(/--schedule|window|with-base/);
+  const fleetByPreset = render({ preset: 'recommended', store: { bucket: 'backups', existingSecret: 'mine' } });
+  const [presetFile] = fleetByPreset.flatMap(({ data }) => data?.['clusters.yaml'] ?? []);
+  expect(presetFile).toContain('preset: recommended');
+  expect(presetFile).not.toContain('retention');
+
   const probesWith = (http: string): unknown[] => {
     const [container] = podOf(render({ controlPlane: { store: keys, flags: { http } } })[1]!).containers;
     return Object.entries(container!).flatMap(([name, probe]) => (name.endsWith('Probe') ? [probe] : []));

@@ -47,7 +47,7 @@ test('it is installed, backs up the etcd of the host, is upgraded and purged, an
   const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { version: string };
   expect(life.stdout.split('\n')).toEqual([
     `version: etcd-ops ${version}`,
-    'new: 3 settings',
+    'new: ETCD_OPS_PRESET=recommended',
     'user: etcd-ops',
     'manual: /usr/share/man/man1/etcd-ops-snapshot.1.gz',
     'units: ',

@@ -59,7 +59,7 @@ count_backups() { etcd-ops list --bucket /var/lib/etcd-ops/backups -o json 2>/de
 
 dpkg --install /tmp/etcd-ops.deb >&2
 echo "version: $(etcd-ops version)"
-echo "new: $(grep -c -E '^ETCD_OPS_.*=(@daily|zstd|7d)$' /etc/etcd-ops/snapshot.env) settings"
+echo "new: $(grep '^ETCD_OPS_' /etc/etcd-ops/snapshot.env)"
 echo "user: $(id -un etcd-ops)"
 echo "manual: $(man -w etcd-ops-snapshot 2>&1)"
 echo "units: $(systemd-analyze verify --man=no $units/etcd-ops-snapshot.service $units/etcd-ops-up.service $units/etcd-ops@watcher.service 2>&1 | grep etcd-ops)"

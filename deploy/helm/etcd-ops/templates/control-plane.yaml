@@ -11,15 +11,18 @@
 {{- /* The manifest's provider is S3. */}}
 {{- $implied := include "etcd-ops.providerOfKeys" $values.store }}
 {{- $isOther := or $implied (regexMatch "^(?i)(az|azure|azblob|gs|gcs)://" (toString $values.flags.bucket)) }}
+{{- $preset := $values.flags.preset | default $top.Values.preset | default "none" }}
+{{- $ofPreset := ternary (list) (list "schedule" "enable-compression" "compression-policy" "point-in-time-window") (eq $preset "none") }}
 {{- range $container.args }}
 {{- $flag := regexReplaceAll "^--([^=]+).*$" . "${1}" }}
-{{- if not (or (hasKey $values.flags $flag) (and $isOther (eq $flag "storage-provider"))) }}{{ $args = append $args . }}{{ end }}
+{{- if not (or (hasKey $values.flags $flag) (has $flag $ofPreset) (and $isOther (eq $flag "storage-provider"))) }}{{ $args = append $args . }}{{ end }}
 {{- end }}
 {{- if and $implied (not (hasKey $values.flags "storage-provider")) }}{{ $args = append $args (printf "--storage-provider=%s" $implied) }}{{ end }}
+{{- if and $ofPreset (not (hasKey $values.flags "preset")) }}{{ $args = append $args (printf "--preset=%s" $preset) }}{{ end }}
 {{- with $values.store.account }}{{ $args = append $args (printf "--store-account=%s" .) }}{{ end }}
 {{- /* A window alone drops the deltas before it, which a schedule or a rule of the values kept without one. */}}
 {{- $named := keys $values.flags | join " " }}
-{{- if and (regexMatch "(^| )(schedule|max-backups|garbage-collection-policy|keep-(last|hourly|daily|weekly|monthly|yearly|within))( |$)" $named) (not (regexMatch "point-in-time-window|delta-retention" $named)) }}
+{{- if and (not $ofPreset) (regexMatch "(^| )(schedule|max-backups|garbage-collection-policy|keep-(last|hourly|daily|weekly|monthly|yearly|within))( |$)" $named) (not (regexMatch "point-in-time-window|delta-retention" $named)) }}
 {{- $args = append $args "--delta-retention=with-base" }}
 {{- end }}
 {{- range $name, $value := $values.flags }}

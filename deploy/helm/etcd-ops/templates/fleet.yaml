@@ -11,8 +11,9 @@
 {{- fail (printf "fleet.nats: the fleet uses %s; set url to keep it, or bundled to choose another" $running) }}
 {{- end }}
 {{- $config := deepCopy $values.config }}
+{{- if ne (.Values.preset | default "none") "none" }}{{ $config = merge $config (dict "preset" .Values.preset) }}{{ end }}
 {{- /* Only adds to what 240 fulls keep; beside a retention of the values it could change their meaning. */}}
-{{- if not (contains "retention:" (toYaml $config)) }}
+{{- if and (eq ($config.preset | default "none") "none") (not (contains "retention:" (toYaml $config))) }}
 {{- $config = merge $config (dict "defaults" (dict "retention" (dict "pointInTimeWindowMs" "7d" "deltaRetention" "with-base"))) }}
 {{- end }}
 {{- if and $settings.store (dig "defaults" "store" dict $config) }}{{ fail "name the store either in store, or in fleet.config.defaults.store" }}{{ end }}

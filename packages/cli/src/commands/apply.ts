@@ -2,6 +2,7 @@ import { defineCommand } from '../options/define-command.ts';
 import { boolean, count, duration, file } from '../options/flag.ts';
 import { outputFlags } from '../options/general-flags.ts';
 import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
+import { presetFlags } from '../options/preset-option.ts';
 
 /** `etcd-ops apply`: sets the clusters of a file, for services that run as separate processes. */
 export const applyCommand = defineCommand({
@@ -42,6 +43,7 @@ export const applyCommand = defineCommand({
       en: 'while NATS does not answer, try again for this long',
       zh: 'NATS 无响应时持续重试的时长',
     }),
+    ...presetFlags,
     ...natsFlags,
     ...natsOpsFlags,
     ...outputFlags,

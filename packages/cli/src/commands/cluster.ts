@@ -138,7 +138,7 @@ export const clusterCommand = defineCommand({
           en: 'Adds a cluster, from the flags of `snapshot` or from a file.',
           zh: '按 `snapshot` 的参数或文件添加集群。',
         },
-        flags: ['clusterName', 'endpoints', 'bucket', 'file', 'check', 'dryRun'],
+        flags: ['clusterName', 'endpoints', 'bucket', 'preset', 'file', 'check', 'dryRun'],
       },
       edit: {
         summary: { en: 'change its settings', zh: '修改其设置' },

@@ -87,18 +87,18 @@ export const snapshotCommand = defineCommand({
     ...serviceEndpointFlags,
   },
   help: {
-    flags: ['endpoints', 'bucket', 'clusterName', 'once', 'ui', 'schedule'],
+    flags: ['endpoints', 'bucket', 'clusterName', 'preset', 'once', 'ui'],
     instead: [{ command: 'up', en: 'to back up several clusters in one process', zh: '要在一个进程中备份多个集群' }],
   },
   examples: [
     {
-      command: 'etcd-ops snapshot --bucket /var/backups/etcd --cluster-name prod',
+      command: 'etcd-ops snapshot --preset recommended --bucket /var/backups/etcd --cluster-name prod',
       en: 'the etcd on this host',
       zh: '备份本机的 etcd',
     },
     {
       command:
-        'etcd-ops snapshot --endpoints https://10.0.0.1:2379 --cacert ca.crt --cert client.crt --key client.key --bucket s3://backups --cluster-name prod',
+        'etcd-ops snapshot --preset recommended --endpoints https://10.0.0.1:2379 --cacert ca.crt --cert client.crt --key client.key --bucket s3://backups --cluster-name prod',
       en: 'a cluster with TLS, into S3',
       zh: '把启用 TLS 的集群备份到 S3',
     },

@@ -7,6 +7,7 @@ import { rehearsalFlags } from '../options/rehearsal-options.ts';
 import { restoreRootFlags } from '../options/restore-root-options.ts';
 import { metricsFlags } from '../options/metrics-options.ts';
 import { natsFlags } from '../options/nats-options.ts';
+import { presetFlags } from '../options/preset-option.ts';
 
 /** `etcd-ops up`: runs all services for all clusters of a file. */
 export const upCommand = defineCommand({
@@ -46,6 +47,7 @@ export const upCommand = defineCommand({
       en: 'address for /livez, /readyz and /metrics',
       zh: '/livez、/readyz 和 /metrics 的监听地址',
     }),
+    ...presetFlags,
     ...consoleFlags,
     ...metricsFlags,
     ...identityFlags,
@@ -55,7 +57,7 @@ export const upCommand = defineCommand({
     ...logFlags,
   },
   help: {
-    flags: ['config', 'check', 'ui', 'http'],
+    flags: ['config', 'preset', 'check', 'ui', 'http'],
     instead: [
       {
         command: 'snapshot',
@@ -67,7 +69,7 @@ export const upCommand = defineCommand({
   },
   examples: [
     {
-      command: 'etcd-ops up --config clusters.yaml',
+      command: 'etcd-ops up --config clusters.yaml --preset recommended',
       en: 'back up all clusters of the file',
       zh: '备份文件中的所有集群',
     },

@@ -34,6 +34,24 @@ test('a cluster added by flags gets the same spec as one added by a file', async
   expect([await specOf(clusterCommand, line)]).toEqual(parseClusters(inFile, { name: 'prod.yaml', directory: '/' }));
 });
 
+test('the preset means the same as a flag and in a file of clusters', async () => {
+  const line = ['add', '--cluster-name', 'prod', '--endpoints', 'a:2379', '--bucket', '/b', '--preset', 'recommended'];
+  const inFile = 'preset: recommended\nclusters: [{ name: prod, endpoints: [a:2379], store: { bucket: /b } }]';
+  expect([await specOf(clusterCommand, line)]).toEqual(parseClusters(inFile, { name: 'prod.yaml', directory: '/' }));
+});
+
+test('the preset replaces defaults, but no flag or variable', async () => {
+  expect(await clusterOf('--preset', 'recommended')).toMatchObject({
+    snapshots: { schedule: '@daily', codec: 'zstd' },
+    retention: { maxBackups: 7, pointInTimeWindowMs: 7 * 86_400_000 },
+  });
+  const environment = { ETCD_OPS_PRESET: 'recommended', ETCD_OPS_MAX_BACKUPS: '240' };
+  expect(await readCommandLine(snapshotCommand, ['--no-enable-compression'], environment)).toMatchObject({
+    options: { schedule: '@daily', enableCompression: false, maxBackups: 240 },
+  });
+  expect(await clusterOf('--preset', 'none')).toEqual(await clusterOf());
+});
+
 test('invalid schedules are reported with their flags before anything starts', async () => {
   expect((await clusterOf('--schedule', '@every 30s', '--timezone', 'Asia/Shanghai')).timezone).toBe('Asia/Shanghai');
   const wrong = clusterOf('--schedule', '61 * * * *', '--defrag-schedule', '@sometimes');

@@ -16,6 +16,7 @@ import type { RehearsalOptions } from '../options/rehearsal-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
 import {
+  announceDefaultStorage,
   checkEtcd,
   type Daemon,
   HostFilesAlert,
@@ -95,6 +96,7 @@ export async function runSnapshot(options: SnapshotOptions, beside = ALONE): Pro
   if (waitsFor !== undefined) {
     logger.warn({ error: waitsFor }, 'etcd cannot be backed up yet; the daemon starts and retries until it can');
   }
+  using _announcement = announceDefaultStorage([cluster], logger);
   const alert = new HostFilesAlert(cluster.name, stateDir);
   // An earlier daemon may have left one.
   await alert.clear();

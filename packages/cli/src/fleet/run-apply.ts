@@ -24,9 +24,11 @@ import { emitJson, emitText } from '../output/emit.ts';
 import { say } from '../output/say.ts';
 import { reportCheck } from '../up/check-fleet.ts';
 import { natsOfFile } from '../up/run-up.ts';
+import type { PresetName } from '@etcd-ops/texts/parse';
 
 export interface ApplyOptions extends NatsOptions, OpsOptions {
   config: string;
+  preset?: PresetName;
   replicas: number;
   prune: boolean;
   /** Also create the streams of a console. */
@@ -40,7 +42,7 @@ export interface ApplyOptions extends NatsOptions, OpsOptions {
 /** Creates the streams and buckets of a fleet on NATS, and publishes its set of clusters to the services. */
 export async function runApply(options: ApplyOptions): Promise<void> {
   // An empty list only creates the streams. With --prune it would end all backups, which is more likely a mistake.
-  const fleet = await readFleetFile(options.config, { mayBeEmpty: !options.prune });
+  const fleet = await readFleetFile(options.config, { mayBeEmpty: !options.prune, preset: options.preset });
   if (options.check) return await reportCheck(fleet, options.output);
   let told = '';
   // Every step may be repeated, so one that a busy server did not answer in time starts all again.

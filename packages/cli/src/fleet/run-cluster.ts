@@ -26,6 +26,7 @@ import { emitJson, emitText } from '../output/emit.ts';
 import { renderClusters, renderSpec } from './render-clusters.ts';
 import { say } from '../output/say.ts';
 import { withEnglishWarnings } from '../output/own-warnings.ts';
+import type { PresetName } from '@etcd-ops/texts/parse';
 
 export type ClusterAction = 'add' | 'edit' | 'remove' | 'list' | 'show';
 
@@ -88,7 +89,8 @@ export async function runCluster(options: ClusterCommandOptions, action: Cluster
 
 async function wantedOf(options: ClusterCommandOptions): Promise<ClusterSpec[]> {
   const labels = labelsOf(options.label);
-  const specs = options.file === undefined ? [await clusterOf(options)] : await readClusters(options.file);
+  const specs =
+    options.file === undefined ? [await clusterOf(options)] : await readClusters(options.file, options.preset);
   for (const { encryption } of specs) if (encryption !== undefined) await readRecipients(encryption);
   return specs.map((spec) =>
     checkSpec({
@@ -111,7 +113,7 @@ function safeUser({ etcdUsername, etcdPasswordFile }: ClusterCommandOptions): { 
   return { etcdUsername: etcdUsername.split(':', 1)[0]! };
 }
 
-async function readClusters(path: string): Promise<ClusterSpec[]> {
+async function readClusters(path: string, preset?: PresetName): Promise<ClusterSpec[]> {
   const text = await readSettingsText(path, {
     code: 'CONFIG_INVALID',
     bytesMax: FILE_BYTES_MAX,
@@ -121,8 +123,8 @@ async function readClusters(path: string): Promise<ClusterSpec[]> {
       zh: '请用 --file 指定单个集群的文件，或 `up` 所用的多集群文件；- 表示标准输入。',
     },
   });
-  if (path === '-') return parseClusters(text, { name: 'standard input', directory: '.' });
-  return parseClusters(text, { name: basename(path), directory: dirname(resolve(path)) });
+  if (path === '-') return parseClusters(text, { name: 'standard input', directory: '.', preset });
+  return parseClusters(text, { name: basename(path), directory: dirname(resolve(path)), preset });
 }
 
 function nameOf({ clusterName }: ClusterCommandOptions, action: ClusterAction): string {

@@ -89,10 +89,10 @@ const TOPICS: Readonly<Record<TopicName, Topic>> = {
   },
   retention: {
     text: {
-      en: 'A full is a complete snapshot, and deltas hold every change between two fulls. A moment can be restored while a full before it and the deltas up to it are kept. `etcd-ops gc plan` shows what a set of rules would remove.',
-      zh: '全量备份是完整的快照，增量备份保存两次全量之间的每一次变更。只要某个时刻之前的全量备份及其后的增量都还在，就能恢复到该时刻。`etcd-ops gc plan` 可显示一组规则将删除什么。',
+      en: '--preset recommended suits most clusters: it stands for --schedule @daily --enable-compression --compression-policy zstd --point-in-time-window 7d --max-backups 7. Without it, 240 uncompressed fulls are kept. A full is a complete snapshot, and deltas hold every change between two fulls. A moment can be restored while a full before it and the deltas up to it are kept. `etcd-ops gc plan` shows what a set of rules would remove.',
+      zh: '--preset recommended 适合大多数集群，相当于 --schedule @daily --enable-compression --compression-policy zstd --point-in-time-window 7d --max-backups 7。不使用它时会保留 240 个未压缩的全量备份。全量备份是完整的快照，增量备份保存两次全量之间的每一次变更。只要某个时刻之前的全量备份及其后的增量都还在，就能恢复到该时刻。`etcd-ops gc plan` 可显示一组规则将删除什么。',
     },
-    flags: { schedule: scheduleFlags.schedule, ...retentionFlags, ...lockFlags },
+    flags: { ...retentionFlags, schedule: scheduleFlags.schedule, ...lockFlags },
   },
   encryption: {
     text: {

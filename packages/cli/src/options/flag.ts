@@ -55,6 +55,8 @@ export interface FlagSpec extends LocalizedText {
   readonly settingNames?: readonly string[];
   /** Value when none follows: `--flag` at the end of the line or before another flag. */
   readonly bare?: string;
+  /** Values of other options, by the value of this flag. They replace the defaults, and yield to every other source. */
+  readonly implies?: Readonly<Record<string, Readonly<Record<string, string>>>>;
   /** A second short form, for users of etcdctl. */
   readonly otherShort?: string;
 }

@@ -40,7 +40,7 @@ export interface ResolvedOptions {
   readonly problems: readonly UsageProblem[];
 }
 
-/** The first source with a value takes precedence: flag, environment, configuration file, default. */
+/** The first source with a value takes precedence: flag, environment, configuration file, preset, default. */
 export function resolveOptions({ flags, ...sources }: OptionSources): ResolvedOptions {
   const options: Record<string, unknown> = {};
   const used = new Map<string, UsedFlag>();
@@ -69,7 +69,19 @@ export function resolveOptions({ flags, ...sources }: OptionSources): ResolvedOp
       problems.push(notPossible(source.origin, source.texts, error));
     }
   }
+  Object.assign(options, impliedOptions(flags, options, used));
   return { options, used, problems: [...problems, ...conflicts(used)] };
+}
+
+/** Returns the values that a preset gives to those flags of the command that no other source sets. */
+function impliedOptions(
+  flags: readonly NamedFlag[],
+  options: ResolvedOptions['options'],
+  used: ResolvedOptions['used'],
+): Record<string, unknown> {
+  const implied = new Map(flags.flatMap(({ key, flag }) => Object.entries(flag.implies?.[String(options[key])] ?? {})));
+  const open = flags.filter(({ key }) => implied.has(key) && !used.has(key));
+  return Object.fromEntries(open.map(({ key, flag }) => [key, flag.parse(implied.get(key)!)]));
 }
 
 /** Describes a value that its flag refuses. */

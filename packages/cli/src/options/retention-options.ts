@@ -1,6 +1,7 @@
 import type { ClusterSpecInput } from '@etcd-ops/bus';
 import type { OptionsOf } from './define-command.ts';
 import { boolean, choice, count, duration, text } from './flag.ts';
+import { presetFlags } from './preset-option.ts';
 
 // The names of the core's policies, repeated here so that help and completion need not load the core.
 const POLICIES = ['LimitBased', 'KeepAlways', 'Exponential', 'KeepRules'] as const;
@@ -16,6 +17,7 @@ function keep(period: { en: string; zh: string }) {
 
 /** Retention flags of the daemon and of `gc`. */
 export const retentionFlags = {
+  ...presetFlags,
   garbageCollectionPolicy: choice(POLICIES, {
     section: 'retention',
     value: 'policy',

@@ -9,6 +9,7 @@ import {
   type MetricsCompat,
 } from '@etcd-ops/service-kit';
 import {
+  announceDefaultStorage,
   changedSettings,
   type Daemon,
   type Fleet,
@@ -25,11 +26,13 @@ import { identitiesAtStart } from '../daemon/identities-at-start.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 import { UsageError } from '@etcd-ops/texts';
 import { reportCheck } from './check-fleet.ts';
+import type { PresetName } from '@etcd-ops/texts/parse';
 
 const LOOK_PERIOD_MS = 1_000;
 
 export interface UpOptions extends RehearsalOptions, IdentityOptions, NatsOptions {
   config: string;
+  preset?: PresetName;
   stateDir?: string;
   http?: string;
   restoreRoot?: string[];
@@ -40,7 +43,7 @@ export interface UpOptions extends RehearsalOptions, IdentityOptions, NatsOption
 
 /** Runs all services for all clusters of a file until a signal arrives. SIGHUP, or a change of the file, applies it again. */
 export async function runUp(options: UpOptions, beside = ALONE): Promise<void> {
-  const fleet = await readFleetFile(options.config);
+  const fleet = await readFleetFile(options.config, options);
   const { settings, clusters } = fleet;
   if (options.check) {
     await reportCheck(fleet);
@@ -56,6 +59,7 @@ export async function runUp(options: UpOptions, beside = ALONE): Promise<void> {
     stream: process.stderr,
   });
   for (const cluster of clusters) warnOfPlainText(cluster, logger);
+  using _announcement = announceDefaultStorage(clusters, logger);
   const keys = keysOf(options, fleet);
   await identitiesAtStart(keys, logger);
   const stateDir = options.stateDir ?? settings.stateDir ?? defaultStateDir(fleet);
@@ -77,6 +81,7 @@ export async function runUp(options: UpOptions, beside = ALONE): Promise<void> {
   using _following = followFile(options.config, {
     daemon,
     logger,
+    preset: options.preset,
     needRestart: (found) => changedSettings(settings, found, givenByFlag(options)),
   });
   const names = fleet.clusters.map(({ name }) => name);
@@ -124,6 +129,7 @@ function givenByFlag(options: UpOptions): string[] {
 interface Followed {
   daemon: Daemon;
   logger: Logger;
+  preset: PresetName | undefined;
   /** Returns the names of settings that differ from those at the start. */
   needRestart: (found: Fleet['settings']) => string[];
 }
@@ -148,9 +154,9 @@ function followFile(path: string, followed: Followed): Disposable {
   };
 }
 
-async function reload(path: string, cause: string, { daemon, logger, needRestart }: Followed): Promise<void> {
+async function reload(path: string, cause: string, { daemon, logger, preset, needRestart }: Followed): Promise<void> {
   try {
-    const { clusters, settings } = await readFleetFile(path);
+    const { clusters, settings } = await readFleetFile(path, { preset });
     const changed = needRestart(settings);
     if (changed.length > 0) logger.warn({ cause, settings: changed }, 'Changed settings need a restart to take effect');
     const changes = await daemon.apply(clusters);

@@ -1,15 +1,29 @@
+import { type PresetName, RECOMMENDED } from '@etcd-ops/texts/parse';
+
 /**
  * Defaults for many clusters. The scheduler takes a full as soon as the deltas would make a restore slow, so the schedule only limits the
  * age of the newest full; the scheduler spreads the fulls of a fleet over time.
  */
 const FLEET_DEFAULTS: Record<string, unknown> = { version: 1, snapshots: { schedule: '@daily' } };
 
-/** Returns the spec of a new cluster in the fleet; `defaults` are those of its file. */
+const PRESETS: Readonly<Record<PresetName, Record<string, unknown>>> = {
+  recommended: {
+    snapshots: { schedule: RECOMMENDED.schedule, codec: RECOMMENDED.codec },
+    retention: {
+      pointInTimeWindowMs: RECOMMENDED.pointInTimeWindowDays * 86_400_000,
+      maxBackups: RECOMMENDED.maxBackups,
+    },
+  },
+  none: {},
+};
+
+/** Returns the spec of a new cluster in the fleet; `defaults` and `preset` are those of its file. */
 export function withFleetDefaults(
   written: Record<string, unknown>,
   defaults: Record<string, unknown> = {},
+  preset: PresetName = 'none',
 ): Record<string, unknown> {
-  return merge(merge(FLEET_DEFAULTS, defaults), written);
+  return [PRESETS[preset], defaults, written].reduce(merge, FLEET_DEFAULTS);
 }
 
 /** Merges two objects by key; values of `above` take precedence, and a list replaces a list. */

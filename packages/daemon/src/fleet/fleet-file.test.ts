@@ -251,3 +251,21 @@ test('a value in an unknown notation is refused with a description of valid ones
   ]);
   expect(problems(`clusters: [{ name: ${'集'.repeat(40)} }]`)).toContainEqual(expect.stringMatching(/is too long/));
 });
+
+test('the preset yields to the defaults and to a cluster, and that of the command line replaces it', () => {
+  const text = `
+preset: Recommended
+defaults: { store: { bucket: /backups }, retention: { maxBackups: 30 } }
+clusters:
+  - { name: a, endpoints: [a:2379] }
+  - { name: b, endpoints: [b:2379], snapshots: { schedule: '@hourly' } }
+`;
+  const retention = { maxBackups: 30, pointInTimeWindowMs: 7 * 86_400_000 };
+  expect(parseFleet(text, { name: 'f', directory: '/' }).clusters).toMatchObject([
+    { snapshots: { schedule: '@daily', codec: 'zstd' }, retention },
+    { snapshots: { schedule: '@hourly', codec: 'zstd' }, retention },
+  ]);
+  const [plain] = parseFleet(text, { name: 'f', directory: '/', preset: 'none' }).clusters;
+  expect(plain!.snapshots.codec).toBe('none');
+  expect(plain!.retention).not.toHaveProperty('pointInTimeWindowMs');
+});

@@ -11,6 +11,7 @@ import { isPlain, withFleetDefaults } from './fleet-defaults.ts';
 import { emptyFleetFileSchema, fleetFileSchema, type FleetFile } from './fleet-schema.ts';
 import { resolveSettings } from './resolve-settings.ts';
 import { resolveSpec } from './resolve-spec.ts';
+import type { PresetName } from '@etcd-ops/texts/parse';
 
 const SECOND_DOCUMENT = {
   problem: { en: 'a second document begins here, after ---', zh: '--- 之后出现了第二个文档' },
@@ -28,17 +29,21 @@ const CORRECT = {
 const fileSpecSchema = clusterSpecFields.omit({ managedBy: true }).check(checkClusterSpec);
 
 export interface Fleet {
-  settings: Omit<FleetFile, 'clusters' | 'defaults'>;
+  settings: Omit<FleetFile, 'clusters' | 'defaults' | 'preset'>;
   clusters: ClusterSpec[];
 }
 
 type Path = readonly PropertyKey[];
 
 /**
- * Reads the clusters of a YAML file. Relative paths in it start at its folder. `mayBeEmpty` accepts `clusters: []`.
+ * Reads the clusters of a YAML file. Relative paths in it start at its folder. `mayBeEmpty` accepts `clusters: []`, and `preset`
+ * replaces that of the file.
  * @throws UsageError listing every mistake with its line and remedy; EtcdOpsError CONFIG_INVALID when it cannot be read.
  */
-export async function readFleetFile(path: string, { mayBeEmpty = false } = {}): Promise<Fleet> {
+export async function readFleetFile(
+  path: string,
+  { mayBeEmpty = false, preset }: { mayBeEmpty?: boolean; preset?: PresetName | undefined } = {},
+): Promise<Fleet> {
   const text = await readSettingsText(path, {
     code: 'CONFIG_INVALID',
     bytesMax: FILE_BYTES_MAX,
@@ -46,7 +51,7 @@ export async function readFleetFile(path: string, { mayBeEmpty = false } = {}): 
     remedy: { en: 'Name the file of the clusters with --config.', zh: '请用 --config 指定集群配置文件。' },
   });
   const name = basename(path);
-  const place = { name, directory: dirname(resolve(path)) };
+  const place = { name, directory: dirname(resolve(path)), preset };
   return withEtcdConfigRefused(name, text, () => readerOf(text, place).read({ mayBeEmpty }));
 }
 
@@ -68,6 +73,8 @@ interface Place {
   name: string;
   /** Base folder of relative paths. */
   directory: string;
+  /** The preset of the command line, which comes before that of the file. */
+  preset?: PresetName | undefined;
 }
 
 function readerOf(text: string, place: Place): FleetReader {
@@ -134,8 +141,10 @@ class FleetReader {
     const parsed = schema.safeParse(value);
     // Clusters are checked even if another setting is wrong, so that all mistakes are reported together.
     if (!parsed.success) this.#addIssues(parsed.error.issues, []);
-    const { clusters: written, defaults, ...settings } = parsed.data ?? clustersAlone(value);
-    const clusters = written.flatMap((cluster, index) => this.#cluster(cluster, defaults, ['clusters', index]));
+    const { clusters: written, defaults, preset, ...settings } = parsed.data ?? clustersAlone(value);
+    const clusters = written.flatMap((cluster, index) =>
+      this.#cluster(cluster, { defaults, preset }, ['clusters', index]),
+    );
     this.#addTwins(written);
     if (this.#problems.length > 0) throw wrongFile(this.#place.name, this.#problems);
     return { settings: resolveSettings(settings, this.#place.directory), clusters };
@@ -145,7 +154,7 @@ class FleetReader {
     if (this.#has(['clusters'])) return this.read().clusters;
     const value = this.#plain();
     if (isPlain(value)) {
-      const clusters = this.#cluster(value, {}, []);
+      const clusters = this.#cluster(value, { defaults: {} }, []);
       if (this.#problems.length === 0) return clusters;
     } else {
       this.#add(
@@ -169,8 +178,12 @@ class FleetReader {
     }
   }
 
-  #cluster(written: Record<string, unknown>, defaults: Record<string, unknown>, prefix: Path): ClusterSpec[] {
-    const merged = withFleetDefaults(written, defaults);
+  #cluster(
+    written: Record<string, unknown>,
+    { defaults, preset }: { defaults: Record<string, unknown>; preset?: PresetName | undefined },
+    prefix: Path,
+  ): ClusterSpec[] {
+    const merged = withFleetDefaults(written, defaults, this.#place.preset ?? preset);
     const read = readWrittenSpec(fileSpecSchema, merged, { directory: this.#place.directory, isNew: true });
     if (read.spec !== undefined) return [resolveSpec(read.spec, this.#place.directory)];
     this.#addIssues(read.issues, prefix, { written, defaults });

@@ -1,6 +1,7 @@
 import { notificationsSchema } from '@etcd-ops/scheduler';
 import { METRICS_COMPAT } from '@etcd-ops/service-kit';
 import { z } from 'zod';
+import { PRESET_NAMES } from '@etcd-ops/texts/parse';
 
 const pathSchema = z.string().min(1).max(4096);
 const clustersSchema = z.array(z.record(z.string(), z.unknown())).max(10_000);
@@ -35,6 +36,8 @@ export const fleetFileSchema = z.strictObject({
       keyFile: pathSchema.exactOptional(),
     })
     .exactOptional(),
+  /** Settings that apply where neither `defaults` nor a cluster names others. */
+  preset: z.enum(PRESET_NAMES).exactOptional(),
   /** Defaults for every cluster, merged by key. */
   defaults: z.record(z.string(), z.unknown()).default({}),
   clusters: clustersSchema.min(1),

@@ -113,6 +113,11 @@ export const PROCESS_EVENTS = {
     'The connection to etcd is not encrypted: write https:// or give --cacert, --cert and --key',
     'Keys and values are readable on the network.',
   ],
+  'default-storage': [
+    'info',
+    'The defaults keep 240 uncompressed fulls and all changes between them; --preset recommended stores far less',
+    '`willStore` and `fullsBytes` estimate the fulls from the present size of the databases.',
+  ],
   'backing-up': ['info', 'Backing up'],
   'standing-by': ['info', 'Standing by: another daemon backs up this cluster'],
   'taking-over': ['info', 'No other daemon backs up this cluster; taking over'],

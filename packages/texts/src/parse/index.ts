@@ -17,3 +17,4 @@ export {
   parseWord,
 } from './values.ts';
 export { historyOfAutoCompaction, parseHistory, parseQuota } from './history.ts';
+export { PRESET_NAMES, type PresetName, RECOMMENDED } from './presets.ts';

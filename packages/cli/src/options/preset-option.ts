@@ -1,0 +1,21 @@
+import { PRESET_NAMES, RECOMMENDED } from '@etcd-ops/texts/parse';
+import { choice } from './flag.ts';
+
+/** For the commands that set how backups are taken or kept. */
+export const presetFlags = {
+  preset: choice(PRESET_NAMES, {
+    section: 'retention',
+    value: 'name',
+    implies: {
+      recommended: {
+        schedule: RECOMMENDED.schedule,
+        enableCompression: 'true',
+        compressionPolicy: RECOMMENDED.codec,
+        pointInTimeWindow: `${RECOMMENDED.pointInTimeWindowDays}d`,
+        maxBackups: String(RECOMMENDED.maxBackups),
+      },
+    },
+    en: 'recommended: a full each day with zstd, and every moment of a week; other settings override it',
+    zh: 'recommended：每天一次 zstd 压缩的全量备份，一周内任意时刻可恢复；其他设置优先',
+  }),
+};

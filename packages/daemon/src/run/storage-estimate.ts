@@ -1,0 +1,54 @@
+import type { ClusterSpec } from '@etcd-ops/bus';
+import { policyNameOf } from '@etcd-ops/core';
+import { EtcdCluster } from '@etcd-ops/etcd-client';
+import { etcdAccess, type Logger } from '@etcd-ops/service-kit';
+import { formatBytes } from '@etcd-ops/texts';
+
+const DEFAULT_FULLS = 240;
+/** A large fleet is not asked for its sizes, because that would open a second connection to every cluster at once. */
+const MEASURED_CLUSTERS_MAX = 16;
+const TIMEOUT_MS = 5_000;
+
+/**
+ * Logs how much the clusters will store that keep the default of 240 uncompressed fulls, and names the preset. It asks etcd in the
+ * background, so that the daemon starts at once; disposing of the result cancels that.
+ */
+export function announceDefaultStorage(clusters: readonly ClusterSpec[], logger: Logger): Disposable {
+  const cancel = new AbortController();
+  const affected = clusters.filter(keepsDefaultFulls);
+  const announce = async (): Promise<void> => {
+    const measured = affected.length <= MEASURED_CLUSTERS_MAX ? affected : [];
+    const sizes = await Promise.all(measured.map((cluster) => databaseBytes(cluster, cancel.signal)));
+    if (cancel.signal.aborted) return;
+    logger.info(
+      { clusters: affected.length, ...estimateStorage(sizes) },
+      'The defaults keep 240 uncompressed fulls and all changes between them; --preset recommended stores far less',
+    );
+  };
+  if (affected.length > 0) void announce();
+  return { [Symbol.dispose]: () => cancel.abort() };
+}
+
+export function keepsDefaultFulls({ snapshots, retention }: ClusterSpec): boolean {
+  const isDefaultPolicy = policyNameOf(retention) === 'LimitBased' && retention.maxBackups === DEFAULT_FULLS;
+  return snapshots.codec === 'none' && isDefaultPolicy;
+}
+
+/** Gives a figure only if the size of every database is known. */
+export function estimateStorage(sizes: readonly (number | undefined)[]): { willStore: string; fullsBytes?: number } {
+  const known = sizes.filter((size) => size !== undefined);
+  if (known.length === 0 || known.length < sizes.length) return { willStore: `${DEFAULT_FULLS} times each database` };
+  const fullsBytes = DEFAULT_FULLS * known.reduce((sum, size) => sum + size, 0);
+  return { willStore: `at least ${formatBytes(fullsBytes)}`, fullsBytes };
+}
+
+async function databaseBytes(spec: ClusterSpec, signal: AbortSignal): Promise<number | undefined> {
+  try {
+    const access = { ...etcdAccess(spec), connectTimeoutMs: TIMEOUT_MS, requestTimeoutMs: TIMEOUT_MS };
+    await using cluster = await EtcdCluster.connect(access, { signal, othersMsMax: 0 });
+    return (await cluster.anyStatus({ signal, timeoutMs: TIMEOUT_MS })).dbBytes;
+  } catch {
+    // The backup itself reports an etcd that cannot be reached.
+    return undefined;
+  }
+}
