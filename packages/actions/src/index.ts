@@ -5,10 +5,10 @@
 
 // Rollback
 export { diffLines, linesOfText } from './diffs/diff-lines.ts';
-export { applyRollback, assertAllowed } from './rollback/apply-rollback.ts';
+export { applyRollback, assertAllowed } from './rollback/write-changes.ts';
 export { planRollbackForPage, rollBackForPage, type RollbackDoor } from './rollback/console-rollback.ts';
-export { confirmedRollback, planRollback, type RollbackPlan } from './rollback/plan-rollback.ts';
-export { rollbackOverNats } from './rollback/remote-rollback.ts';
+export { confirmedRollback, planRollback, type RollbackPlan } from './rollback/plan-changes.ts';
+export { rollbackOverNats } from './rollback/ask-restorers.ts';
 export { rollbackCommand, undoRequestOf, withUndoCommand } from './rollback/rollback-command.ts';
 export { checkRollbackRequest, type RollbackContext, type RollbackRequest } from './rollback/rollback-request.ts';
 export {
@@ -23,7 +23,7 @@ export { rollbackShortfall, unequalOf } from './rollback/rollback-shortfall.ts';
 export { applyThroughApi } from './undelete/api-server/apply-through-api.ts';
 export { planThroughApi } from './undelete/api-server/plan-through-api.ts';
 export { assertNoKubeTarget, checkDestination } from './undelete/relocate.ts';
-export { applyUndelete, assertWritable } from './undelete/apply-undelete.ts';
+export { applyUndelete, assertWritable } from './undelete/write-to-etcd.ts';
 export { predatesNamespace, withoutTerminating } from './undelete/await-namespaces.ts';
 export { confirmedPlan, planOutdated } from './undelete/confirm-plan.ts';
 export {
@@ -35,11 +35,11 @@ export {
 } from './undelete/console-undelete.ts';
 export { KubeTarget } from './undelete/api-server/console-target.ts';
 export { PlanSeal } from './undelete/plan-seal.ts';
-export { planUndelete } from './undelete/plan-undelete.ts';
+export { planUndelete } from './undelete/plan-in-etcd.ts';
 export { assertHasKeys, describePast, readPast, type Past, type PastDescription } from './undelete/read-past.ts';
-export { undeleteOverNats, type RemoteContext } from './undelete/remote-undelete.ts';
-export { isHarmless, missingOf, shortfallOf } from './undelete/shortfall.ts';
-export { namerOf, summarizeOutcome, summarizePlan } from './undelete/summarize-plan.ts';
+export { undeleteOverNats, type RemoteContext } from './undelete/ask-restorers.ts';
+export { isHarmless, missingOf, shortfallOf } from './undelete/missing-keys.ts';
+export { namerOf, summarizeOutcome, summarizePlan } from './browse/undelete/summarize-plan.ts';
 export { backupsInStore } from './undelete/backups-in-store.ts';
 export { TargetCluster } from './undelete/target-cluster.ts';
 export type { BackupRepository, UndeleteBackups } from './undelete/undelete-backups.ts';

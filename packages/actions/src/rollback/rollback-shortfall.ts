@@ -1,5 +1,5 @@
 import type { EtcdOpsError } from '@etcd-ops/core';
-import { incomplete, missingOf } from '../undelete/shortfall.ts';
+import { incomplete, missingOf } from '../undelete/missing-keys.ts';
 import type { RollbackResult } from './rollback-result.ts';
 
 /** Returns the keys and names that are not as they were at the moment, although that was asked for. */

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { EtcdOpsError, keyText } from '@etcd-ops/core';
 import { keepsChanging, type GuardedKey } from './changing-keys.ts';
-import type { IncompleteCode } from './shortfall.ts';
+import type { IncompleteCode } from './missing-keys.ts';
 import type { UndeletePlan } from './undelete-plan.ts';
 import type { TargetCluster } from './target-cluster.ts';
 

@@ -11,13 +11,13 @@ import type {
 import { SERVICE_PLANS, type TargetStore } from '@etcd-ops/kubernetes/undelete';
 import { parseMomentId } from '../browse/sources/cluster-source.ts';
 import { type LocalPasts, type MomentPlace, type Reads } from '../browse/reads.ts';
-import { applyUndelete } from './apply-undelete.ts';
+import { applyUndelete } from './write-to-etcd.ts';
 import { confirmedPlan, planOutdated } from './confirm-plan.ts';
 import { PlanSeal } from './plan-seal.ts';
-import { planUndelete } from './plan-undelete.ts';
+import { planUndelete } from './plan-in-etcd.ts';
 import { readPast, type Past } from './read-past.ts';
 import { receivePast, sendPast, type SentPast } from './sent-past.ts';
-import { summarizeOutcome, summarizePlan } from './summarize-plan.ts';
+import { summarizeOutcome, summarizePlan } from '../browse/undelete/summarize-plan.ts';
 import type { TargetCluster } from './target-cluster.ts';
 import { undeleteCommand } from './undelete-command.ts';
 import type { MomentPoint, UndeleteRequest } from './undelete-request.ts';

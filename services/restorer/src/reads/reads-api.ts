@@ -28,7 +28,7 @@ import type { ReadPart } from './read-parts.ts';
 import type { ReadName, ReadSessions } from './read-sessions.ts';
 import { readUsage } from './read-usage.ts';
 import { rollBackKeys } from './roll-back-keys.ts';
-import { undeleteKeys, type WritingContext } from './undelete-keys.ts';
+import { undeleteKeys, type WritingContext } from './answer-undo.ts';
 
 const pageAnswerSchema = z.discriminatedUnion('read', [
   getAnswerSchema,

@@ -14,7 +14,7 @@ import { specOf } from '../accept-request.ts';
 import { audited } from './audited-change.ts';
 import { describeMoment, type ReadContext } from './read-context.ts';
 import type { ReadPart } from './read-parts.ts';
-import { bare, listedParts, requestedBackups, type WritingContext } from './undelete-keys.ts';
+import { bare, listedParts, requestedBackups, type WritingContext } from './answer-undo.ts';
 import { writerAccessOf } from './writer-access.ts';
 
 /** Implements `etcdops.rollback`: yields the plan and, with `write`, the result. */

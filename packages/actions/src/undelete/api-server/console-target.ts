@@ -4,7 +4,7 @@ import type { MomentPlace, Reads } from '../../browse/reads.ts';
 import { LiveRefusal } from '../../live/live-refusal.ts';
 import { planOutdated } from '../confirm-plan.ts';
 import { reportProgress, requestOfPage, SEAL, withPast, type UndeleteWork } from '../console-undelete.ts';
-import { summarizeOutcome, summarizePlan } from '../summarize-plan.ts';
+import { summarizeOutcome, summarizePlan } from '../../browse/undelete/summarize-plan.ts';
 import { undeleteCommand } from '../undelete-command.ts';
 import type { UndeleteProgress } from '../undelete-result.ts';
 import { applyThroughApi } from './apply-through-api.ts';

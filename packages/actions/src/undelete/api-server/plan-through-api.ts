@@ -17,7 +17,7 @@ import {
   type ReadPastKey,
   type UndeleteOptions,
 } from '@etcd-ops/kubernetes/undelete';
-import { describeGuards, describeKey, namesNotFound } from '../plan-undelete.ts';
+import { describeGuards, describeKey, namesNotFound } from '../plan-in-etcd.ts';
 import { describePast, type Past } from '../read-past.ts';
 import { checkDestination } from '../relocate.ts';
 import { wantsGenerated, type UndeleteRequest } from '../undelete-request.ts';

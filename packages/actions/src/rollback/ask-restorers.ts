@@ -1,5 +1,5 @@
 import { rollbackAnswerSchema, type MomentDescription } from '@etcd-ops/bus';
-import { askRestorer, keyDescriber, type RemoteContext } from '../undelete/remote-undelete.ts';
+import { askRestorer, keyDescriber, type RemoteContext } from '../undelete/ask-restorers.ts';
 import type { RollbackRequest } from './rollback-request.ts';
 import type { RollbackResult } from './rollback-result.ts';
 

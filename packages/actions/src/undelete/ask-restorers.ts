@@ -2,7 +2,7 @@ import { readPages, undeleteAnswerSchema, type Bus, type MomentDescription } fro
 import { EtcdOpsError, keyBytes } from '@etcd-ops/core';
 import { locateIn, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import type { z } from 'zod';
-import { describeKey } from './plan-undelete.ts';
+import { describeKey } from './plan-in-etcd.ts';
 import type { UndeleteRequest } from './undelete-request.ts';
 import type { OnUndeleteProgress, UndeleteResult } from './undelete-result.ts';
 

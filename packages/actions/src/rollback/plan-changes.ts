@@ -14,7 +14,7 @@ import { requireNamed } from '../selection/require-named.ts';
 import { SelectionError } from '../selection/selection-error.ts';
 import { keysThatChange } from '../undelete/changing-keys.ts';
 import { confirmationFrom, heartbeatsSince } from '../undelete/confirm-plan.ts';
-import { describeGuards, describeKey, namesNotFound } from '../undelete/plan-undelete.ts';
+import { describeGuards, describeKey, namesNotFound } from '../undelete/plan-in-etcd.ts';
 import { describePast } from '../undelete/read-past.ts';
 import { selectionOf } from '../undelete/search-deletions.ts';
 import { LEASE_UNKNOWN_TTL_SECONDS, optionsOf } from '../undelete/undelete-request.ts';

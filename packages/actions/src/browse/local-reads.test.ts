@@ -1,8 +1,8 @@
 import type { Moment } from '@etcd-ops/core';
-import type { ClusterSource } from '../browse/sources/cluster-source.ts';
-import type { LocalPasts } from '../browse/reads.ts';
+import type { ClusterSource } from './sources/cluster-source.ts';
+import type { LocalPasts } from './reads.ts';
 import { expect, test } from 'vitest';
-import { planAgainstBackup } from './console-undelete.ts';
+import { planAgainstBackup } from '../undelete/console-undelete.ts';
 
 /** The keys share one value, which takes no more memory than one. */
 const VALUE = Buffer.alloc(64 * 1024 ** 2);

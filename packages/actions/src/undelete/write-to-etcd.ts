@@ -3,7 +3,7 @@ import { reserveNodePorts, writeSteps, type UndeleteOptions } from '@etcd-ops/ku
 import { collectorPause } from './await-collector.ts';
 import type { UndeletePlan } from './undelete-plan.ts';
 import { isRecreatedByControllers, readBack } from './read-back.ts';
-import type { IncompleteCode } from './shortfall.ts';
+import type { IncompleteCode } from './missing-keys.ts';
 import type { TargetCluster } from './target-cluster.ts';
 import { LEASE_UNKNOWN_TTL_SECONDS, type UndeleteRequest } from './undelete-request.ts';
 import type { OnUndeleteProgress, UndeleteResult } from './undelete-result.ts';

@@ -1,11 +1,11 @@
 import { EtcdOpsError, keyText } from '@etcd-ops/core';
 import { hasSameContent, rebaseStep, type RollbackStep } from '@etcd-ops/kubernetes/rollback';
 import { openValue, reserveNodePorts, writeSteps, type UndeleteStep } from '@etcd-ops/kubernetes/undelete';
-import { assertWritable, ttlsOf, writeProgress } from '../undelete/apply-undelete.ts';
+import { assertWritable, ttlsOf, writeProgress } from '../undelete/write-to-etcd.ts';
 import { collectorPause } from '../undelete/await-collector.ts';
 import { isRecreatedByControllers, readBack } from '../undelete/read-back.ts';
 import { awaitRemovals } from './await-removals.ts';
-import type { RollbackPlan } from './plan-rollback.ts';
+import type { RollbackPlan } from './plan-changes.ts';
 import { plannedKeys } from './planned-keys.ts';
 import { pinPresent, releaseTarget, undoPointOf } from './rollback-pins.ts';
 import { waitMsOf, type RollbackContext } from './rollback-request.ts';

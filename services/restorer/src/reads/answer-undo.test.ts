@@ -1,7 +1,7 @@
 import type { Bus } from '@etcd-ops/bus';
 import { createLogger } from '@etcd-ops/service-kit';
 import { expect, test } from 'vitest';
-import { recorded } from './undelete-keys.ts';
+import { recorded } from './answer-undo.ts';
 
 test('the audit trail names the user who had keys written back', async () => {
   const lines: unknown[] = [];

@@ -1,8 +1,8 @@
 import { keyBytes, keyText } from '@etcd-ops/core';
 import type { UndeleteDone, UndeleteSummary } from '@etcd-ops/http-api';
 import { describeLocation, locateIn, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
-import { missingOf } from './shortfall.ts';
-import type { UndeleteResult } from './undelete-result.ts';
+import { missingOf } from '../../undelete/missing-keys.ts';
+import type { UndeleteResult } from '../../undelete/undelete-result.ts';
 
 const EXAMPLES_MAX = 12;
 const DIFFERENT_MAX = 100;
