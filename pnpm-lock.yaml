@@ -717,6 +717,9 @@ importers:
 
   packages/http-api:
     dependencies:
+      '@etcd-ops/bus':
+        specifier: workspace:*
+        version: link:../bus
       zod:
         specifier: 'catalog:'
         version: 4.6.7

@@ -129,7 +129,7 @@ export {
   type HistoryAnswer,
   type HistoryRequest,
 } from './messages/history-api.ts';
-export { type MomentDescription } from './messages/read-api.ts';
+export { readMomentShape, type MomentDescription } from './messages/read-api.ts';
 export {
   deletedAnswerSchema,
   deletedListSchema,
@@ -169,8 +169,12 @@ export { planAnswerSchema, planRequestSchema, type PlanAnswer, type PlanRequest 
 export {
   kubeTargetSchema,
   undeleteAnswerSchema,
+  undeleteOptionsShape,
   undeleteRequestSchema,
+  undoSelectionShape,
   type UndeleteRequest,
+  type UndeleteRequestOptions,
+  type UndoRequestOptions,
 } from './messages/undelete-api.ts';
 export { recordChange } from './tasks/record-change.ts';
 export { type MirrorReport } from './messages/mirror-report.ts';
@@ -248,8 +252,10 @@ export {
 export { isDefiniteRefusal } from './bus-error.ts';
 export {
   rollbackAnswerSchema,
+  rollbackOptionsShape,
   rollbackReportShape,
   rollbackRequestSchema,
   type RollbackRequest,
+  type RollbackRequestOptions,
 } from './messages/rollback-api.ts';
 export { undeleteReportShape } from './messages/undelete-report.ts';

@@ -1,38 +1,26 @@
 import { z } from 'zod';
-import { selectionSchema } from './moments.ts';
+import { rollbackOptionsShape, rollbackRequestSchema } from '@etcd-ops/bus';
 import { planRequestSchema, undeleteOrderSchema, undeleteSummarySchema } from './values.ts';
 
-const guardedSchema = z.enum(['claims', 'volumes', 'namespaces', 'definitions', 'encrypted']);
+const guardedSchema = rollbackOptionsShape.keep.unwrap().element;
 export type GuardedDeletion = z.infer<typeof guardedSchema>;
 
-const { generated, orphans, leasedKeys, registryPrefix } = planRequestSchema.shape;
+const { select, registryPrefix } = planRequestSchema.shape;
+const { release, lastChange } = rollbackRequestSchema.shape;
 
 export const rollbackPlanRequestSchema = z.strictObject({
-  select: selectionSchema,
-  release: z.string().min(1).max(253).exactOptional().describe('Only this Helm release of the selected namespace'),
-  lastChange: z
-    .boolean()
-    .exactOptional()
-    .describe('Undoes the newest change of the one key; the moment of the path is ignored'),
-  keep: z.array(guardedSchema).max(10).exactOptional().describe('Does not delete these, nor what they would go with'),
-  generated,
-  orphans,
-  leasedKeys,
+  select: select.refine(({ deletion }) => deletion === undefined, 'A deletion is undone by undelete'),
+  release: release.describe('Only this Helm release of the selected namespace'),
+  lastChange: lastChange.describe('Undoes the newest change of the one key; the moment of the path is ignored'),
   registryPrefix,
+  ...rollbackOptionsShape,
 });
 export type RollbackPlanRequest = z.infer<typeof rollbackPlanRequestSchema>;
 
-export const rollbackOrderSchema = rollbackPlanRequestSchema.extend({
-  plan: undeleteOrderSchema.shape.plan,
-  allowDelete: z
-    .array(guardedSchema)
-    .max(10)
-    .exactOptional()
-    .describe('Confirms the deletions that the plan lists in `confirm`'),
-});
+export const rollbackOrderSchema = rollbackPlanRequestSchema.extend({ plan: undeleteOrderSchema.shape.plan });
 export type RollbackOrder = z.infer<typeof rollbackOrderSchema>;
 
-const { equal, leftOut, command, plan, terminating, notFound } = undeleteSummarySchema.shape;
+const { equal, leftOut, command, plan, terminating, notFound, otherCluster } = undeleteSummarySchema.shape;
 
 export const rollbackSummarySchema = z.object({
   counts: z.object({ create: z.int(), revert: z.int(), delete: z.int() }),
@@ -57,10 +45,11 @@ export const rollbackSummarySchema = z.object({
   leftOut,
   terminating,
   notFound,
+  otherCluster,
   continues: z.boolean().describe('It finishes an interrupted rollback'),
   unpinnable: z
     .boolean()
-    .describe('The backups cannot keep the present of this cluster, so only the command can write, with --no-pin'),
+    .describe('The backups cannot keep the present of this cluster, so writing needs `withoutPin`'),
   command,
   plan: plan.unwrap().describe('Confirms this plan'),
 });

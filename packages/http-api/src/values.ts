@@ -1,6 +1,6 @@
 import { z } from 'zod';
+import { undeleteOptionsShape, undeleteRequestSchema, undoSelectionShape } from '@etcd-ops/bus';
 import { keySchema, momentIdSchema, problemSchema, revisionSchema, timeSchema } from './common.ts';
-import { selectionSchema } from './moments.ts';
 
 const secretsSchema = z
   .literal('hide')
@@ -76,36 +76,30 @@ export const historySchema = z.object({
 });
 export type History = z.infer<typeof historySchema>;
 
+const { registryPrefix, ...selectionShape } = undoSelectionShape;
+
+/** Selects keys with the fields of `etcdops.undelete`. The items of a tree have `key`, `kinds` and one `namespace`, which are taken, too. */
+export const requestSelectionSchema = z
+  .strictObject({
+    ...selectionShape,
+    namespace: z.union([z.string().min(1).max(253), selectionShape.namespace.unwrap()]).exactOptional(),
+    selector: selectionShape.selector.describe('Labels, as for `kubectl -l`; needs the right to read values'),
+    key: keySchema.exactOptional().describe('Instead of `keys`'),
+    kinds: selectionShape.kind.describe('Instead of `kind`'),
+    deletion: undeleteRequestSchema.shape.deletion.describe('Its id, for undelete; the other fields narrow it'),
+  })
+  .refine(({ key, keys, prefix, namespace, kind, kinds, objectName, selector, deletion }) => {
+    const ways = [key, keys, prefix, namespace ?? kind ?? kinds ?? objectName ?? selector].filter(
+      (way) => way !== undefined,
+    );
+    return (ways.length === 1 || (ways.length === 0 && deletion !== undefined)) && !(kind && kinds);
+  }, 'Select keys, a prefix or objects in one way, or name a deletion');
+
 export const planRequestSchema = z.strictObject({
-  select: selectionSchema,
+  select: requestSelectionSchema,
   now: momentIdSchema.exactOptional().describe('The state that it is compared with; absent: the running cluster'),
-  overwrite: z.boolean().default(false),
-  generated: z.boolean().exactOptional().describe('Includes what controllers recreate'),
-  orphans: z.boolean().exactOptional().describe('Writes objects whose owner is gone without their ownerReferences'),
-  leasedKeys: z.enum(['renew', 'leave-out']).exactOptional(),
-  toPrefix: z
-    .string()
-    .min(1)
-    .max(4_096)
-    .exactOptional()
-    .describe('Restores below this prefix: it replaces the selected one, or is put before each key'),
-  toNamespace: z
-    .string()
-    .min(1)
-    .max(63)
-    .exactOptional()
-    .describe('Restores the objects into this namespace, as new objects'),
-  kubeTarget: z
-    .string()
-    .regex(/^[A-Za-z0-9][\w.-]{0,62}$/)
-    .exactOptional()
-    .describe('Restores through this API server of the restorers or the console instead of etcd'),
-  registryPrefix: z
-    .array(z.string().min(1).max(1_024))
-    .min(1)
-    .max(100)
-    .exactOptional()
-    .describe('Default: as found in the data'),
+  registryPrefix: registryPrefix.describe('Default: as found in the data'),
+  ...undeleteOptionsShape,
 });
 export type PlanRequest = z.infer<typeof planRequestSchema>;
 
@@ -159,7 +153,6 @@ export const undeleteOrderSchema = planRequestSchema.omit({ now: true }).extend(
     .string()
     .regex(/^[\w-]{64,100}$/)
     .describe('Of the plan that was confirmed: nothing is written if the cluster gives another one by now'),
-  allowOtherCluster: z.boolean().exactOptional(),
 });
 export type UndeleteOrder = z.infer<typeof undeleteOrderSchema>;
 

@@ -26,3 +26,4 @@ export { type FleetConnection } from './http/fleet-routes.ts';
 export { gatewaySettings, type GatewaySettings } from './settings.ts';
 export { RemoteReads } from './remote-reads.ts';
 export { type DescribeFailure } from './http/problems.ts';
+export type { KubeTarget } from './undo/kube-target.ts';

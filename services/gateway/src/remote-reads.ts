@@ -5,11 +5,14 @@ import type {
   ActivityQuery,
   UndeleteSummary,
   Cluster,
+  Deleted,
+  DeletedQuery,
   FindMomentQuery,
   History,
   HistoryQuery,
   Moment,
   Opening,
+  PlanRequest,
   SearchPage,
   SearchQuery,
   Timeline,
@@ -23,7 +26,8 @@ import type {
   SnapshotPlan,
   SnapshotState,
 } from '@etcd-ops/http-api';
-import type { MomentPlace, Reads, RemotePasts, RunningKeys, SnapshotChoice } from '@etcd-ops/actions/browse';
+import type { MomentPlace, Reads, PageBackups, RunningKeys, SnapshotChoice } from '@etcd-ops/actions/browse';
+import { receivePast, type SentPast } from '@etcd-ops/actions/undelete';
 import type { NearbyClusters } from './fleet/nearby-clusters.ts';
 import { commandReach } from './http/fleet-routes.ts';
 import { Refusal } from './http/refusal.ts';
@@ -45,21 +49,6 @@ export class RemoteReads implements Reads {
   readonly #options: RemoteReadsOptions;
   /** By cluster: the restorer that has its moments open. */
   readonly #readers = new Map<string, string>();
-
-  readonly pasts: RemotePasts = {
-    kind: 'remote',
-    deleted: async (cluster, query) => await this.#ask({ cluster, view: 'deleted', query }),
-    past: async (place, { select, generated, registryPrefix }) =>
-      await this.#ask({ ...place, view: 'past', query: { select, generated, registryPrefix } }),
-    plan: async (place, request) => {
-      // Restorers do not read the live cluster for this plan; their newest backup is seconds old.
-      const now = request.now ?? (await this.#newest(place.cluster));
-      const plan = await this.#ask<UndeleteSummary>({ ...place, view: 'plan', query: { ...request, now } });
-
-      return { ...plan, command: [...plan.command, ...commandReach(this.#options, place.cluster).flags] };
-    },
-    flags: (cluster) => ['--cluster-name', cluster, ...commandReach(this.#options, cluster).flags],
-  };
 
   constructor(options: RemoteReadsOptions) {
     this.#options = options;
@@ -126,6 +115,27 @@ export class RemoteReads implements Reads {
     const { capture, durable } = clusters.find((line) => line.cluster === cluster) ?? {};
     const isBehind = (await running.revision()) < (durable?.revision ?? 0);
     return isBehind ? undefined : (capture?.timeline ?? durable?.timeline);
+  }
+
+  async deleted(cluster: string, query: DeletedQuery): Promise<Deleted> {
+    return await this.#ask({ cluster, view: 'deleted', query });
+  }
+
+  async planAgainstBackup(place: MomentPlace, request: PlanRequest): Promise<UndeleteSummary> {
+    // The newest backup of a fleet is only seconds behind the running cluster.
+    const now = request.now ?? (await this.#newest(place.cluster));
+    const plan = await this.#ask<UndeleteSummary>({ ...place, view: 'plan', query: { ...request, now } });
+    return { ...plan, command: [...plan.command, ...commandReach(this.#options, place.cluster).flags] };
+  }
+
+  async withBackups<Result>(
+    place: MomentPlace,
+    { select, generated, registryPrefix }: PlanRequest,
+    use: (opened: PageBackups) => Promise<Result>,
+  ): Promise<Result> {
+    const sent = await this.#ask<SentPast>({ ...place, view: 'past', query: { select, generated, registryPrefix } });
+    const flags = ['--cluster-name', place.cluster, ...commandReach(this.#options, place.cluster).flags];
+    return await use({ backups: receivePast(sent), flags });
   }
 
   async planSnapshot(place: MomentPlace, choice: SnapshotChoice): Promise<SnapshotPlan> {

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { RollbackResult } from '@etcd-ops/actions';
+import type { RollbackResult } from '@etcd-ops/actions/rollback';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
 import type { CliOptions, CliResult } from '../fixture/index.ts';
 

@@ -11,12 +11,12 @@ const scope = '@etcd-ops/';
 const belowPackages: Readonly<Record<string, readonly string[]>> = {
   core: [],
   'local-servers': [],
-  'http-api': [],
   texts: ['core'],
   kubernetes: ['core'],
   'etcd-client': ['core', 'kubernetes', 'texts'],
   bus: ['core', 'kubernetes'],
   'service-kit': ['core', 'kubernetes', 'texts', 'bus', 'etcd-client'],
+  'http-api': ['bus'],
   actions: ['core', 'kubernetes', 'bus', 'etcd-client', 'service-kit', 'http-api', 'texts', 'local-servers'],
   console: ['http-api', 'texts'],
 };

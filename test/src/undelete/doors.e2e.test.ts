@@ -1,6 +1,8 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { summarizePlan, type RollbackResult, type UndeleteResult } from '@etcd-ops/actions';
+import { summarizePlan } from '@etcd-ops/actions/browse';
+import { type RollbackResult } from '@etcd-ops/actions/rollback';
+import { type UndeleteResult } from '@etcd-ops/actions/undelete';
 import { LocalStore, readInventory, readRetentionRecords } from '@etcd-ops/core';
 import { undescribedPaths } from '@etcd-ops/docs';
 import { EtcdKeys } from '@etcd-ops/etcd-client';
@@ -137,6 +139,11 @@ describe('undelete through every door', skipFor(reason), () => {
   test.each([
     { args: ['-n', 'shop'], body: { select: { namespace: 'shop' } }, written: [SHOP, SETTINGS, ROUTE] },
     { args: ['-n', 'ops', '--orphans'], body: { select: { namespace: 'ops' }, orphans: true }, written: [ORPHAN] },
+    {
+      args: ['-n', 'shop', '-l', 'app=web', '--accept', 'address', '--lease-unknown-ttl', '9s'],
+      body: { select: { namespace: ['shop'], selector: 'app=web' }, accept: ['address'], leaseUnknownTtlSeconds: 9 },
+      written: [SHOP, SETTINGS],
+    },
     { args: ['--prefix', '/app/'], body: { select: { prefix: '/app/' } }, written: ['/app/a', '/app/b'] },
     { args: ['/app/b', '/app/a'], body: { select: { keys: ['/app/b', '/app/a'] } }, written: ['/app/a', '/app/b'] },
   ])('equal plans for $args', async ({ args, body, written }) => {
@@ -144,7 +151,7 @@ describe('undelete through every door', skipFor(reason), () => {
     expect(plan.returns.map(({ key }) => key)).toEqual(written);
     for (const ui of consoles) {
       const summary = await ui.ask<UndeleteSummary>(`clusters/prod/moments/${plan.revision}@1/plan`, body);
-      expect(summary).toMatchObject(await summarizePlan(plan));
+      expect(summary).toMatchObject(summarizePlan(plan));
     }
   });
 
@@ -153,7 +160,7 @@ describe('undelete through every door', skipFor(reason), () => {
       select: { namespace: 'shop' },
     });
     const plan = JSON.parse(await succeed([...command.slice(1), '--plan', '-o', 'json'])) as UndeleteResult;
-    expect(summary).toMatchObject({ ...(await summarizePlan(plan)), returns: 3 });
+    expect(summary).toMatchObject({ ...summarizePlan(plan), returns: 3 });
   });
 
   test('the console lists the namespaces below both prefixes', async () => {
@@ -303,7 +310,7 @@ describe('undelete through every door', skipFor(reason), () => {
     await etcd.etcdctl('lease', 'revoke', lease);
     await backUp();
     const undelete = ['undelete', '/locks/one', '--yes'];
-    expect(await summarizePlan(await plansOf(['/locks/one']))).toMatchObject({ guessedTtl: { keys: 1, seconds: 60 } });
+    expect(summarizePlan(await plansOf(['/locks/one']))).toMatchObject({ guessedTtl: { keys: 1, seconds: 60 } });
     const { exitCode, stdout } = await run([...undelete, ...doors.command]);
     expect([exitCode, stdout]).toEqual([8, expect.stringContaining('60 s is a guess')]);
     await write(['/locks/one']);

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { RollbackResult } from '@etcd-ops/actions';
+import type { RollbackResult } from '@etcd-ops/actions/rollback';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
 import type { Random } from '@etcd-ops/test-kit';
 import { killedAtFirstWrite, undoArguments, type RunRollback } from '../rollback/run-rollback.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import type { UndeleteResult } from '@etcd-ops/actions';
+import type { UndeleteResult } from '@etcd-ops/actions/undelete';
 import { LocalStore, readInventory } from '@etcd-ops/core';
 import { EtcdKeys } from '@etcd-ops/etcd-client';
 import { eventually, Random, startEtcd, tempDir } from '@etcd-ops/test-kit';

@@ -167,11 +167,21 @@ spec:
                         type: string
                         minLength: 1
                         maxLength: 253
+                    selector:
+                      description: Selects Kubernetes objects with these labels, as `kubectl -l` does.
+                      type: string
+                      minLength: 1
+                      maxLength: 4096
                     registryPrefix:
                       description: The API server's `--etcd-prefix`.
                       type: string
                       minLength: 1
                       maxLength: 1024
+                    deletion:
+                      description: Undoes the deletion with this id, which an alarm names. A selection narrows it.
+                      type: string
+                      minLength: 1
+                      maxLength: 64
                     from:
                       description: "Default: just before the newest deletion of what is selected."
                       type: object
@@ -204,12 +214,47 @@ spec:
                       x-kubernetes-validations:
                         - rule: "((has(self.revision) ? 1 : 0) + (has(self.time) ? 1 : 0) + (has(self.beforeDelete) ? 1 : 0) + (has(self.beforeDeletePrefix) ? 1 : 0)) <= 1"
                           message: name one moment
+                    toPrefix:
+                      description: Restores below this prefix, which replaces the selected one or is put before each key.
+                      type: string
+                      minLength: 1
+                      maxLength: 262144
+                    toNamespace:
+                      description: Restores the objects of one namespace into this one, as new objects.
+                      type: string
+                      minLength: 1
+                      maxLength: 63
                     overwrite:
                       description: Also reverts keys that exist with another value.
                       type: boolean
+                    generated:
+                      description: Includes what controllers recreate.
+                      type: boolean
+                    orphans:
+                      description: Writes objects whose owner is gone without their ownerReferences.
+                      type: boolean
+                    accept:
+                      description: "Writes despite these risks: `encryption-key=<name>`, `api-version` or `address`."
+                      maxItems: 100
+                      type: array
+                      items:
+                        type: string
+                        pattern: ^((encryption-key|api-version|address)|encryption-key=[\s\S]{1,})$
+                    leasedKeys:
+                      description: Keys that had a lease get a new one, which is the default, or are left out.
+                      type: string
+                      enum:
+                        - renew
+                        - leave-out
+                    leaseUnknownTtlSeconds:
+                      description: The TTL of a lease whose own TTL is in no backup.
+                      type: integer
+                      minimum: 1
+                      maximum: 9000000000
+                      format: int64
                   x-kubernetes-validations:
-                    - rule: "((has(self.keys) ? 1 : 0) + (has(self.prefix) ? 1 : 0) + (has(self.namespaces) ? 1 : 0) + (has(self.kinds) ? 1 : 0) + (has(self.names) ? 1 : 0)) > 0"
-                      message: select keys, a prefix, namespaces, kinds or names
+                    - rule: "((has(self.keys) ? 1 : 0) + (has(self.prefix) ? 1 : 0) + (has(self.namespaces) ? 1 : 0) + (has(self.kinds) ? 1 : 0) + (has(self.names) ? 1 : 0) + (has(self.selector) ? 1 : 0) + (has(self.deletion) ? 1 : 0)) > 0"
+                      message: select keys, a prefix, namespaces, kinds or names, or name a deletion
                 rollback:
                   description: Makes a part of the running etcd equal to a past moment.
                   type: object
@@ -255,6 +300,11 @@ spec:
                         type: string
                         minLength: 1
                         maxLength: 253
+                    selector:
+                      description: Selects Kubernetes objects with these labels, as `kubectl -l` does.
+                      type: string
+                      minLength: 1
+                      maxLength: 4096
                     registryPrefix:
                       description: The API server's `--etcd-prefix`.
                       type: string
@@ -296,9 +346,34 @@ spec:
                       x-kubernetes-validations:
                         - rule: "((has(self.revision) ? 1 : 0) + (has(self.time) ? 1 : 0) + (has(self.beforeDelete) ? 1 : 0) + (has(self.beforeDeletePrefix) ? 1 : 0)) <= 1"
                           message: name one moment
+                    generated:
+                      description: Includes what controllers recreate.
+                      type: boolean
+                    orphans:
+                      description: Writes objects whose owner is gone without their ownerReferences.
+                      type: boolean
+                    accept:
+                      description: "Writes despite these risks: `encryption-key=<name>`, `api-version` or `address`."
+                      maxItems: 100
+                      type: array
+                      items:
+                        type: string
+                        pattern: ^((encryption-key|api-version|address)|encryption-key=[\s\S]{1,})$
+                    leasedKeys:
+                      description: Keys that had a lease get a new one, which is the default, or are left out.
+                      type: string
+                      enum:
+                        - renew
+                        - leave-out
+                    leaseUnknownTtlSeconds:
+                      description: The TTL of a lease whose own TTL is in no backup.
+                      type: integer
+                      minimum: 1
+                      maximum: 9000000000
+                      format: int64
                     allowDelete:
                       description: Allows deletions that may take data with them.
-                      maxItems: 5
+                      maxItems: 100
                       type: array
                       items:
                         type: string
@@ -308,10 +383,37 @@ spec:
                           - namespaces
                           - definitions
                           - encrypted
+                    keep:
+                      description: Does not delete these, nor what they would go with.
+                      maxItems: 100
+                      type: array
+                      items:
+                        type: string
+                        enum:
+                          - claims
+                          - volumes
+                          - namespaces
+                          - definitions
+                          - encrypted
+                    withoutPin:
+                      description: Writes without pinning the present, so it cannot be undone.
+                      type: boolean
+                    pinSeconds:
+                      description: "How long the present stays pinned. Default: 7 days."
+                      type: integer
+                      minimum: 1
+                      maximum: 9000000000
+                      format: int64
+                    waitSeconds:
+                      description: "The limit of each wait, for the backups and for finalizers. Default: 120."
+                      type: integer
+                      minimum: 0
+                      maximum: 86400
+                      format: int64
                   required:
                     - to
                   x-kubernetes-validations:
-                    - rule: "((has(self.keys) ? 1 : 0) + (has(self.prefix) ? 1 : 0) + (has(self.namespaces) ? 1 : 0) + (has(self.kinds) ? 1 : 0) + (has(self.names) ? 1 : 0)) > 0"
+                    - rule: "((has(self.keys) ? 1 : 0) + (has(self.prefix) ? 1 : 0) + (has(self.namespaces) ? 1 : 0) + (has(self.kinds) ? 1 : 0) + (has(self.names) ? 1 : 0) + (has(self.selector) ? 1 : 0)) > 0"
                       message: select keys, a prefix, namespaces, kinds or names
                     - rule: has(self.to.revision) || has(self.to.time) || has(self.to.beforeDelete) || has(self.to.beforeDeletePrefix)
                       message: name the moment in to

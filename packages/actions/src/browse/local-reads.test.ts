@@ -1,15 +1,14 @@
-import type { Moment } from '@etcd-ops/core';
-import type { ClusterSource } from './sources/cluster-source.ts';
-import type { LocalPasts } from './reads.ts';
+import type { Moment, MomentCacheOptions } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
-import { planAgainstBackup } from '../undelete/console-undelete.ts';
+import { LocalReads } from './local-reads.ts';
+import type { ClusterSource } from './sources/cluster-source.ts';
 
 /** The keys share one value, which takes no more memory than one. */
 const VALUE = Buffer.alloc(64 * 1024 ** 2);
 
 async function planKeys(count: number): Promise<unknown> {
   const moment = {
-    facts: { revision: 5, observedMs: 0 },
+    facts: { revision: 5, observedMs: 0, warnings: [] },
     async *range({ to }: { to?: Uint8Array }) {
       // Everything is selected; the plan also looks for objects of Kubernetes, and there are none.
       if (to !== undefined) return;
@@ -20,14 +19,9 @@ async function planKeys(count: number): Promise<unknown> {
     async *keys() {},
     get: async () => undefined,
   } as unknown as Moment;
-  const source = { flags: [] } as unknown as ClusterSource;
-  const pasts: LocalPasts = {
-    kind: 'local',
-    source: () => source,
-    use: (_place, _later, read) => read({ moment, later: moment, source }),
-  };
-  const body = { select: { prefix: '' }, overwrite: false, now: '5@1' };
-  return await planAgainstBackup({ pasts }, { cluster: 'prod', moment: '5@1' }, body);
+  const source = { facts: { name: 'prod' }, flags: [], open: async () => moment } as unknown as ClusterSource;
+  const reads = new LocalReads([source], {} as MomentCacheOptions);
+  return await reads.planAgainstBackup({ cluster: 'prod', moment: '5@1' }, { select: { prefix: '' }, now: '5@1' });
 }
 
 test('refuses plans that would take most of the memory of a restorer, alone or together', async () => {

@@ -3,11 +3,14 @@ import type {
   Activity,
   ActivityQuery,
   Cluster,
+  Deleted,
+  DeletedQuery,
   FindMomentQuery,
   History,
   HistoryQuery,
   Moment,
   Opening,
+  PlanRequest,
   SearchPage,
   SearchQuery,
   SnapshotPlan,
@@ -15,6 +18,7 @@ import type {
   Timeline,
   TreePage,
   TreeQuery,
+  UndeleteSummary,
   Usage,
   UsageQuery,
   Value,
@@ -22,6 +26,7 @@ import type {
   ValueSearchQuery,
 } from '@etcd-ops/http-api';
 import { fieldChanges } from '@etcd-ops/kubernetes/objects';
+import { SERVICE_PLANS } from '@etcd-ops/kubernetes/undelete';
 import { describeHistory } from './keys/describe-history.ts';
 import { KeptAnswers } from './keys/kept-answers.ts';
 import { hasSameValue } from './keys/key-tree.ts';
@@ -32,10 +37,18 @@ import { OpenedMoments } from './keys/opened-moments.ts';
 import { searchKeys, searchValues } from './keys/search-keys.ts';
 import { readValue } from './keys/show-value.ts';
 import { usageLevel } from './keys/usage-level.ts';
-import type { LocalPasts, MomentPlace, Reads, SnapshotChoice } from './reads.ts';
-import { isoTime, type ClusterSource } from './sources/cluster-source.ts';
+import type { MomentPlace, PageBackups, Reads, SnapshotChoice } from './reads.ts';
+import { isoTime, momentId, type ClusterSource } from './sources/cluster-source.ts';
 import { continuedTimeline, type RunningKeys } from './sources/continued-timeline.ts';
 import { SnapshotFiles, type WantedSnapshot } from './sources/snapshot-files.ts';
+import { listDeleted } from '../deleted/list-deleted.ts';
+import { readPast } from '../undelete/read-past.ts';
+import { sendPast, type SentPast } from '../undelete/sent-past.ts';
+import type { BackupRepository, UndeleteBackups } from '../undelete/undelete-backups.ts';
+import { undeleteCommand } from '../undelete/undelete-command.ts';
+import { planUndelete } from '../undelete/undelete.ts';
+import { undeleteRequestAt } from './undelete/page-request.ts';
+import { summarizePlan } from './undelete/summarize-plan.ts';
 
 const USAGES_KEPT = 32;
 
@@ -46,13 +59,6 @@ export class LocalReads implements Reads {
   readonly #snapshots: SnapshotFiles;
   readonly #trees = new MomentTrees();
   readonly #usages = new KeptAnswers<Usage>(USAGES_KEPT);
-
-  readonly pasts: LocalPasts = {
-    kind: 'local',
-    source: (cluster) => this.#source(cluster),
-    use: async (place, now, read) =>
-      await this.#withBoth(place, now, (moment, later) => read({ moment, later, source: this.#source(place.cluster) })),
-  };
 
   constructor(sources: readonly ClusterSource[], cache: MomentCacheOptions) {
     this.#sources = new Map(sources.map((source) => [source.facts.name, source]));
@@ -147,6 +153,65 @@ export class LocalReads implements Reads {
     return await continuedTimeline(this.#source(cluster), running);
   }
 
+  async deleted(cluster: string, { routine, namespace, ...query }: DeletedQuery): Promise<Deleted> {
+    const request = {
+      ...query,
+      routine: routine === 'show',
+      ...(namespace !== undefined && { namespace: [namespace] }),
+    };
+    return await listDeleted(request, await ownRepository(this.#source(cluster)), {});
+  }
+
+  async planAgainstBackup(place: MomentPlace, body: PlanRequest): Promise<UndeleteSummary> {
+    const { now } = body;
+    if (now === undefined) {
+      throw new EtcdOpsError('USAGE', {
+        message: { en: 'The plan needs `now`: a later moment', zh: '生成计划需要 `now`：一个更晚的时刻' },
+      });
+    }
+    const request = undeleteRequestAt(place, body);
+    using memory = SERVICE_PLANS.begin();
+    return await this.#moments.use(this.#source(place.cluster), now, (moment) =>
+      this.withBackups(place, body, async ({ backups, flags }) => {
+        const target = { kind: 'backup' as const, moment };
+        const { result } = await planUndelete(request, { backups, target, memory, allowsEmpty: true });
+        return {
+          ...summarizePlan(result),
+          comparedWith: { revision: moment.facts.revision, ...isoTime(moment.facts.observedMs) },
+          command: undeleteCommand({ ...request, registryPrefix: result.registryPrefixes! }, flags),
+        };
+      }),
+    );
+  }
+
+  async withBackups<Result>(
+    place: MomentPlace,
+    _body: PlanRequest,
+    use: (opened: PageBackups & { backups: UndeleteBackups }) => Promise<Result>,
+  ): Promise<Result> {
+    const source = this.#source(place.cluster);
+    return await this.#moments.use(source, place.moment, async (moment) => {
+      await using held = new AsyncDisposableStack();
+      const backups: UndeleteBackups = {
+        // Keys that were edited during a deletion come from later moments than that of the page.
+        open: async ({ revision = moment.facts.revision, timeline = 0 }) =>
+          revision === moment.facts.revision
+            ? moment
+            : await this.#hold(source, momentId({ revision, timeline }), held),
+        repository: async (isForSearch) => await (isForSearch ? ownRepository(source) : source.repository?.()),
+      };
+      return await use({ backups, flags: source.flags });
+    });
+  }
+
+  /** Returns the selected keys with their values, for a console that reaches the running cluster but not the backups. */
+  async keysToUndelete(place: MomentPlace, body: PlanRequest): Promise<SentPast> {
+    using memory = SERVICE_PLANS.begin();
+    return await this.withBackups(place, body, async ({ backups }) =>
+      sendPast(await readPast(undeleteRequestAt(place, body), { backups, memory })),
+    );
+  }
+
   async planSnapshot(place: MomentPlace, choice: SnapshotChoice): Promise<SnapshotPlan> {
     return await this.#snapshots.plan(this.#wanted(place, choice));
   }
@@ -180,6 +245,22 @@ export class LocalReads implements Reads {
     });
   }
 
+  /** Opens a moment, and keeps it open until `held` is disposed. */
+  async #hold(source: ClusterSource, id: string, held: AsyncDisposableStack): Promise<StoredMoment> {
+    const [opened, released] = [Promise.withResolvers<StoredMoment>(), Promise.withResolvers<void>()];
+    const use = this.#moments
+      .use(source, id, async (moment) => {
+        opened.resolve(moment);
+        await released.promise;
+      })
+      .catch(opened.reject);
+    held.defer(async () => {
+      released.resolve();
+      await use;
+    });
+    return await opened.promise;
+  }
+
   /** Opens the later moment first, because its database usually contains the earlier one. */
   async #withBoth<Result>(
     { cluster, moment }: MomentPlace,
@@ -196,4 +277,20 @@ export class LocalReads implements Reads {
       async (now) => await this.#moments.use(source, moment, async (then) => await read(then, now)),
     );
   }
+}
+
+/** @throws EtcdOpsError USAGE for a file or the backups of another tool, in which the console does not search for deletions. */
+async function ownRepository(source: ClusterSource): Promise<BackupRepository> {
+  const repository = await source.repository?.();
+  if (repository !== undefined) return repository;
+  throw new EtcdOpsError('USAGE', {
+    message: {
+      en: 'The console lists deletions only from a repository of etcd-ops',
+      zh: '控制台只能列出 etcd-ops 仓库中的删除记录',
+    },
+    remedy: {
+      en: 'For the backups of another tool, run `etcd-ops deleted`.',
+      zh: '其他工具的备份请使用 `etcd-ops deleted`。',
+    },
+  });
 }

@@ -1,5 +1,4 @@
 import type { Readable } from 'node:stream';
-import type { Moment as OpenedMoment } from '@etcd-ops/core';
 import type {
   Activity,
   ActivityQuery,
@@ -26,37 +25,21 @@ import type {
   ValueQuery,
   ValueSearchQuery,
 } from '@etcd-ops/http-api';
-import type { ClusterSource } from './sources/cluster-source.ts';
 import type { RunningKeys } from './sources/continued-timeline.ts';
+import type { Past } from '../undelete/read-past.ts';
+import type { UndeleteBackups } from '../undelete/undelete-backups.ts';
 
 export interface SnapshotChoice {
   /** Revisions continue above all that clients may have seen. */
   safeBump: boolean;
 }
 
-/** Opens moments for undelete in this process. */
-export interface LocalPasts {
-  kind: 'local';
-  /** @throws EtcdOpsError NO_BACKUP */
-  source(cluster: string): ClusterSource;
-  /** Keeps the moment, and a later one, open until `read` has ended. */
-  use<Result>(
-    place: MomentPlace,
-    later: string | undefined,
-    read: (opened: { moment: OpenedMoment; later: OpenedMoment | undefined; source: ClusterSource }) => Promise<Result>,
-  ): Promise<Result>;
-}
-
-/** Asks the restorers of a fleet, which have the backups. */
-export interface RemotePasts {
-  kind: 'remote';
-  deleted(cluster: string, query: DeletedQuery): Promise<Deleted>;
-  /** Returns the selected keys with their values. */
-  past(place: MomentPlace, request: PlanRequest): Promise<unknown>;
-  /** Compares the moment with a later one, by default the newest. */
-  plan(place: MomentPlace, request: PlanRequest): Promise<UndeleteSummary>;
-  /** With which a command reaches the backups of a cluster. */
-  flags(cluster: string): string[];
+/** What an undelete of a page reads. */
+export interface PageBackups {
+  /** The backups, or the selected keys that a restorer has read from them. */
+  backups: UndeleteBackups | Past;
+  /** The flags with which a command reaches the same backups. */
+  flags: readonly string[];
 }
 
 /** A moment of a cluster, such as `48210377@2`. */
@@ -88,7 +71,15 @@ export interface Reads extends AsyncDisposable {
   history(cluster: string, query: HistoryQuery): Promise<History>;
   /** The timeline that the running cluster continues; undefined: none of the backups. */
   continuedTimeline(cluster: string, running: RunningKeys): Promise<number | undefined>;
-  readonly pasts: LocalPasts | RemotePasts;
+  deleted(cluster: string, query: DeletedQuery): Promise<Deleted>;
+  /** Plans an undelete without the running cluster, against the later moment that `now` names. A fleet takes its newest by default. */
+  planAgainstBackup(place: MomentPlace, request: PlanRequest): Promise<UndeleteSummary>;
+  /** Keeps the backups that an undelete needs open while `use` runs. */
+  withBackups<Result>(
+    place: MomentPlace,
+    request: PlanRequest,
+    use: (opened: PageBackups) => Promise<Result>,
+  ): Promise<Result>;
   planSnapshot(place: MomentPlace, choice: SnapshotChoice): Promise<SnapshotPlan>;
   /** Begins to write the moment as a snapshot file, and returns the progress. */
   snapshot(place: MomentPlace, choice: SnapshotChoice): Promise<SnapshotState>;

@@ -1,5 +1,5 @@
-export { LiveCluster, type OwnBackups } from './live-cluster.ts';
+export { LiveCluster } from './live-cluster.ts';
 export { openLivePages, type LiveHandlers, type WatchedChanges } from './live-pages.ts';
 export { LiveRefusal } from './live-refusal.ts';
 export { LiveSource } from './live-source.ts';
-export type { ChangesEvent, Live } from './live.ts';
+export type { ChangesEvent, Live, OwnBackups, UndoAccess } from './live.ts';

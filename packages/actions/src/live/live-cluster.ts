@@ -1,14 +1,8 @@
-import { EtcdOpsError } from '@etcd-ops/core';
-import type { UndeleteDone, UndeleteSummary, LiveMembers, PlanRequest } from '@etcd-ops/http-api';
-import { SERVICE_PLANS } from '@etcd-ops/kubernetes/undelete';
-import type { MomentPlace, Reads } from '../browse/reads.ts';
+import type { LiveMembers } from '@etcd-ops/http-api';
 import type { RunningKeys } from '../browse/sources/continued-timeline.ts';
 import { LiveRefusal } from './live-refusal.ts';
 import { KeyOwners } from './key-owner.ts';
-import { runRollback, type RollbackDoor } from '../rollback/console-rollback.ts';
-import type { UndeleteBackups } from '../undelete/undelete-backups.ts';
-import { planForPage, SEAL, undeleteForPage, type UndeleteWork } from '../undelete/console-undelete.ts';
-import type { ChangesEvent, Live, WatchStart } from './live.ts';
+import type { ChangesEvent, Live, OwnBackups, UndoAccess, WatchStart } from './live.ts';
 import { LiveEtcd, type LiveEtcdOptions } from './live-etcd.ts';
 import { LiveKeys } from './live-keys.ts';
 import { LeaseAdmin } from './live-leases.ts';
@@ -16,14 +10,6 @@ import { liveMembers } from './live-members.ts';
 import { UserAdmin } from './live-users.ts';
 import { watchKeys } from './live-watch.ts';
 import { LiveWrites } from './live-writes.ts';
-
-/** How this process reaches the backups of a cluster itself. A rollback needs that, because it pins the present. */
-export interface OwnBackups {
-  /** @param opened Closes what a request has opened. */
-  open(cluster: string, opened: AsyncDisposableStack): UndeleteBackups;
-  /** With which a command reaches them. */
-  flags(cluster: string): string[];
-}
 
 export interface LiveClusterOptions extends LiveEtcdOptions {
   /** With which `recover` and `members` reach the cluster and its store. They take a backup before a change. */
@@ -73,29 +59,10 @@ export class LiveCluster implements Live, AsyncDisposable {
     return new LiveCluster(etcd, owners, new LiveKeys(etcd, owners), { flags, repairFlags }, backups);
   }
 
-  async plan(reads: Reads, place: MomentPlace, request: PlanRequest): Promise<UndeleteSummary> {
-    using cluster = this.#etcd.undeleteTarget();
-    const plan = await planForPage(reads, { place, body: request, cluster });
-    return { ...plan, command: [...plan.command, ...this.flags] };
-  }
-
-  async undelete(reads: Reads, work: UndeleteWork): Promise<UndeleteDone> {
-    if (!this.#etcd.canWrite) throw new LiveRefusal('WRITES_OFF');
-    using cluster = this.#etcd.undeleteTarget();
-    return await undeleteForPage(reads, work, cluster);
-  }
-
-  rollbackDoor(name: string, writer?: object): RollbackDoor {
+  async undoAccess(opened: AsyncDisposableStack, writer?: object): Promise<UndoAccess> {
     if (writer !== undefined && !this.#etcd.canWrite) throw new LiveRefusal('WRITES_OFF');
-    const backups = this.#backups;
-    if (backups === undefined) throw noOwnBackups();
-    const run: RollbackDoor['run'] = async (request, write) => {
-      await using opened = new AsyncDisposableStack();
-      using cluster = this.#etcd.undeleteTarget();
-      using memory = SERVICE_PLANS.begin();
-      return await runRollback(request, write, { backups: backups.open(name, opened), cluster, memory });
-    };
-    return { run, seal: SEAL, flags: [...backups.flags(name), ...this.flags] };
+    const cluster = opened.use(this.#etcd.undeleteTarget());
+    return { cluster, backups: this.#backups, flags: this.flags, revision: (await cluster.head()).revision };
   }
 
   get running(): RunningKeys {
@@ -116,17 +83,4 @@ export class LiveCluster implements Live, AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#etcd[Symbol.asyncDispose]();
   }
-}
-
-function noOwnBackups(): EtcdOpsError {
-  return new EtcdOpsError('USAGE', {
-    message: {
-      en: 'This console reaches the cluster itself, but its backups only through restorers, so it cannot roll back',
-      zh: '此控制台直接连接集群，却只能通过 restorer 读取备份，因此无法回滚',
-    },
-    remedy: {
-      en: 'Start it without --endpoints, so that the restorers write; or run `etcd-ops rollback`.',
-      zh: '请在启动时去掉 --endpoints，由 restorer 写入；或运行 `etcd-ops rollback`。',
-    },
-  });
 }

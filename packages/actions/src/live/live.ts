@@ -1,12 +1,12 @@
-import type { LiveChanges, LiveMembers, PlanRequest, UndeleteDone, UndeleteSummary } from '@etcd-ops/http-api';
-import type { MomentPlace, Reads } from '../browse/reads.ts';
+import type { LiveChanges, LiveMembers } from '@etcd-ops/http-api';
 import type { RunningKeys } from '../browse/sources/continued-timeline.ts';
-import type { RollbackDoor } from '../rollback/console-rollback.ts';
-import type { UndeleteWork } from '../undelete/console-undelete.ts';
 import type { LiveKeys } from './live-keys.ts';
 import type { LeaseAdmin } from './live-leases.ts';
 import type { UserAdmin } from './live-users.ts';
 import type { LiveWrites } from './live-writes.ts';
+import type { Restorers } from '../reads/restorers.ts';
+import type { TargetCluster } from '../undelete/target-cluster.ts';
+import type { UndeleteBackups } from '../undelete/undelete-backups.ts';
 
 /** The members of a class that others may call. */
 type PublicOf<Class> = Pick<Class, keyof Class>;
@@ -36,10 +36,24 @@ export interface Live {
   watch(start: WatchStart): AsyncIterable<ChangesEvent>;
   /** For comparisons with its backups. */
   readonly running: RunningKeys;
-  /** Compares keys of a moment with the cluster; writes nothing. */
-  plan(reads: Reads, place: MomentPlace, request: PlanRequest): Promise<UndeleteSummary>;
-  /** Writes keys of a moment into the cluster, as planned. */
-  undelete(reads: Reads, work: UndeleteWork): Promise<UndeleteDone>;
-  /** @param writer Given when the rollback is to be written; `user` is for the audit trail of a fleet. */
-  rollbackDoor(cluster: string, writer?: { user: string | undefined }): RollbackDoor;
+  /**
+   * Returns how undelete and rollback reach the cluster, until `opened` is disposed.
+   * @param writer Is given for a request that writes. The audit trail of a fleet names its user.
+   */
+  undoAccess(opened: AsyncDisposableStack, writer?: { user: string | undefined }): Promise<UndoAccess>;
 }
+
+/** How this process reaches the backups of a cluster itself. A rollback needs that, because it pins the present. */
+export interface OwnBackups {
+  /** @param opened Closes what a request has opened. */
+  open(cluster: string, opened: AsyncDisposableStack): UndeleteBackups;
+  /** Returns the flags with which a command reaches the same backups. */
+  flags(cluster: string): string[];
+}
+
+export type UndoAccess = {
+  /** The revision that the cluster has now. */
+  revision: number;
+  /** The flags with which a command reaches the cluster in the same way. */
+  flags: readonly string[];
+} & ({ restorers: Restorers } | { cluster: TargetCluster; backups: OwnBackups | undefined });

@@ -1,28 +1,19 @@
-import { rollbackAnswerSchema, type MomentDescription } from '@etcd-ops/bus';
-import { askRestorer, keyDescriber, type RemoteContext } from '../undelete/ask-restorers.ts';
+import { rollbackAnswerSchema } from '@etcd-ops/bus';
+import { askRestorers } from '../undelete/ask-restorers.ts';
+import type { RemoteUndoContext, UndoPlan } from '../undelete/undo-sequence.ts';
 import type { RollbackRequest } from './rollback-request.ts';
 import type { RollbackResult } from './rollback-result.ts';
 
-export interface RemoteRollback {
-  moment: MomentDescription;
-  result: RollbackResult;
-  /** For `write`. */
-  confirmation: string;
-}
-
-/** Has a restorer plan a request, and with `write` apply it, with the restorer's own credential for etcd. */
-export async function rollbackOverNats(request: RollbackRequest, context: RemoteContext): Promise<RemoteRollback> {
-  const answer = await askRestorer('rollback', request, rollbackAnswerSchema, context);
-  const { moment, plan: confirmation, present = 0, changes, leftOut, changedMeanwhile, ...rest } = answer;
-  const described = await keyDescriber(rest.registryPrefixes ?? []);
-  const result: RollbackResult = {
-    revision: moment.revision,
-    timeline: moment.timeline,
-    ...rest,
-    changes: changes.map(described),
-    present,
-    leftOut: leftOut.map(described),
-    ...(context.write === undefined ? {} : { changedMeanwhile: changedMeanwhile.map(({ key }) => key) }),
-  };
-  return { moment, result, confirmation };
+/** Has a restorer plan a request, and with a confirmation write it. The restorer goes on writing if this process ends. */
+export async function rollbackOverNats(
+  request: RollbackRequest,
+  context: RemoteUndoContext<RollbackResult>,
+  write?: string,
+): Promise<UndoPlan<RollbackRequest, RollbackResult>> {
+  const { fields, withObject, ...plan } = await askRestorers('rollback', rollbackAnswerSchema, {
+    ...context,
+    request,
+    write,
+  });
+  return { ...plan, request, result: { ...fields, changes: fields.changes.map(withObject) } };
 }

@@ -1,6 +1,6 @@
 import { chains, systemClock } from '@etcd-ops/core';
 import type { BackupRepository } from '../undelete/undelete-backups.ts';
-import { waitMsOf, type RollbackContext, type RollbackRequest } from './rollback-request.ts';
+import { waitMsOf, type LocalRollbackContext, type RollbackRequest } from './rollback-request.ts';
 
 const POLL_MS = 500;
 /** Without deltas, only a daemon that has just started can be at work: this is a little more than its default period. */
@@ -31,7 +31,7 @@ export function endOfBackups({ inventory }: BackupRepository): BackupsEnd {
 export async function awaitBackups(
   revision: number,
   request: RollbackRequest,
-  context: RollbackContext,
+  context: LocalRollbackContext,
 ): Promise<BackupsEnd> {
   const { backups, signal, onProgress } = context;
   const look = async (): Promise<BackupsEnd> => endOfBackups((await backups.repository(true))!);

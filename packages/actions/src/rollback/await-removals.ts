@@ -3,7 +3,7 @@ import { awaitedBy, readLifecycle } from '@etcd-ops/kubernetes/objects';
 import type { RollbackRemoval } from '@etcd-ops/kubernetes/rollback';
 import { openValue, type LiveKey } from '@etcd-ops/kubernetes/undelete';
 import { plannedKeys, type PlannedScope } from './planned-keys.ts';
-import type { RollbackContext } from './rollback-request.ts';
+import type { LocalRollbackContext } from './rollback-request.ts';
 import type { RollbackResult } from './rollback-result.ts';
 
 const POLL_MS = 500;
@@ -19,7 +19,7 @@ export interface RemovalsOutcome {
 export async function awaitRemovals(
   removals: readonly RollbackRemoval[],
   { waitMs, planned: among }: { waitMs: number; planned: PlannedScope },
-  context: RollbackContext,
+  context: LocalRollbackContext,
 ): Promise<RemovalsOutcome> {
   const { cluster, encryption, signal, onProgress } = context;
   const isSameLife = ({ key, object, today: planned }: RollbackRemoval, today: LiveKey): boolean => {

@@ -3,7 +3,7 @@ import type { JsonObject } from '@etcd-ops/kubernetes/objects';
 import { contentOf, ownerNamesOf, type RollbackStep } from '@etcd-ops/kubernetes/rollback';
 import { openValue, type UndeleteOptions } from '@etcd-ops/kubernetes/undelete';
 import { isSecretKey, isSecretValue } from '../browse/keys/secret-keys.ts';
-import { diffLines, linesOfText } from '../diffs/diff-lines.ts';
+import { diffLines, linesOfText } from '../reads/diff-lines.ts';
 
 const CONTEXT_LINES = 2;
 const LINES_MAX = 60;

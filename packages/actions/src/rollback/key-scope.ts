@@ -1,7 +1,7 @@
 import { EtcdOpsError, keyAfter, prefixRange, type Moment } from '@etcd-ops/core';
 import type { LiveKey, PastSelection } from '@etcd-ops/kubernetes/undelete';
 import type { TargetCluster } from '../undelete/target-cluster.ts';
-import type { RollbackContext } from './rollback-request.ts';
+import type { LocalRollbackContext } from './rollback-request.ts';
 
 /** As for the keys of the moment: all values are held in memory. */
 const LIVE_BYTES_MAX = 1024 ** 3;
@@ -63,7 +63,10 @@ export async function liveVersions({ keys }: TargetCluster, scope: KeyScope, rev
  * Reads the selected keys of the running cluster.
  * @throws EtcdOpsError LIMIT_EXCEEDED or PLANS_BUSY when they do not fit into memory.
  */
-export async function readLive(scope: KeyScope, { cluster, memory }: RollbackContext): Promise<Map<string, LiveKey>> {
+export async function readLive(
+  scope: KeyScope,
+  { cluster, memory }: LocalRollbackContext,
+): Promise<Map<string, LiveKey>> {
   const live = new Map<string, LiveKey>();
   let bytes = 0;
   const add = (page: ReadonlyMap<string, LiveKey>): void => {

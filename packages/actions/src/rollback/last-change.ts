@@ -6,7 +6,7 @@ import { openValue } from '@etcd-ops/kubernetes/undelete';
 import { SelectionError } from '../selection/selection-error.ts';
 import { awaitBackups } from './await-backups.ts';
 import { liveVersions, type KeyScope } from './key-scope.ts';
-import type { RollbackContext, RollbackRequest } from './rollback-request.ts';
+import type { LocalRollbackContext, RollbackRequest } from './rollback-request.ts';
 
 /** Writes of a status that are passed over before the search gives up. */
 const WRITES_MAX = 20_000;
@@ -24,7 +24,7 @@ interface Version {
 export async function beforeLastChange(
   scope: KeyScope,
   request: RollbackRequest,
-  context: RollbackContext,
+  context: LocalRollbackContext,
 ): Promise<number | undefined> {
   const names = namesOneKey(request) ? [...(await liveVersions(context.cluster, scope)).keys()] : undefined;
   if (names === undefined || names.length > 1) throw notOneKey(names);
@@ -58,7 +58,7 @@ function namesOneKey({ keys, kind, objectName }: RollbackRequest): boolean {
 async function samenessOf(
   key: Buffer,
   { registryPrefixes }: KeyScope,
-  { encryption }: RollbackContext,
+  { encryption }: LocalRollbackContext,
 ): Promise<(left: Uint8Array, right: Uint8Array) => boolean> {
   const sameBytes = (left: Uint8Array, right: Uint8Array): boolean => Buffer.compare(left, right) === 0;
   if (locateIn(key.toString('latin1'), registryPrefixes) === undefined) return sameBytes;
@@ -75,7 +75,7 @@ async function samenessOf(
 function versionReader(
   key: Buffer,
   request: RollbackRequest,
-  context: RollbackContext,
+  context: LocalRollbackContext,
 ): (revision: number) => Promise<Version | undefined> {
   let moment: Moment | undefined;
   return async (revision) => {

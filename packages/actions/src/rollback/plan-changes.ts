@@ -13,24 +13,23 @@ import { momentSource } from '../selection/key-sources.ts';
 import { requireNamed } from '../selection/require-named.ts';
 import { SelectionError } from '../selection/selection-error.ts';
 import { keysThatChange } from '../undelete/changing-keys.ts';
-import { confirmationFrom, heartbeatsSince } from '../undelete/confirm-plan.ts';
+import { confirmationFrom, stepsOfBusyKeys } from '../undelete/confirm-plan.ts';
 import { describeGuards, describeKey, namesNotFound } from '../undelete/plan-in-etcd.ts';
 import { describePast } from '../undelete/read-past.ts';
 import { selectionOf } from '../undelete/search-deletions.ts';
-import { LEASE_UNKNOWN_TTL_SECONDS, optionsOf } from '../undelete/undelete-request.ts';
+import { LEASE_UNKNOWN_TTL_SECONDS, plannerOptions } from '../undelete/undelete-request.ts';
 import { diffOfStep } from './describe-diff.ts';
 import { plannedKeys, type PlannedScope } from './planned-keys.ts';
 import { readRollback, type RollbackSides } from './read-rollback.ts';
-import { checkRollbackRequest, type RollbackContext, type RollbackRequest } from './rollback-request.ts';
+import type { LocalRollbackContext, RollbackRequest } from './rollback-request.ts';
 import type { RollbackChange, RollbackResult } from './rollback-result.ts';
 
-export interface RollbackPlan extends PlannedScope, Pick<RollbackSides, 'past' | 'unfinished'> {
+export interface PlannedChanges extends PlannedScope, Pick<RollbackSides, 'past' | 'unfinished'> {
   request: RollbackRequest;
   steps: readonly RollbackStep[];
   removals: readonly RollbackRemoval[];
-  /** What front doors show. */
   result: RollbackResult;
-  /** Identifies the plan for a client that confirms it in a second request; see `confirmedRollback`. */
+  /** Identifies the plan for a client that approves it in a second request. */
   confirmation: string;
 }
 
@@ -38,8 +37,7 @@ export interface RollbackPlan extends PlannedScope, Pick<RollbackSides, 'past' |
  * Compares a moment with the cluster; writes nothing.
  * @throws SelectionError; what opening a moment throws; ETCD_...
  */
-export async function planRollback(request: RollbackRequest, context: RollbackContext): Promise<RollbackPlan> {
-  checkRollbackRequest(request);
+export async function planChanges(request: RollbackRequest, context: LocalRollbackContext): Promise<PlannedChanges> {
   const forbidden = [...(request.keys ?? []), request.prefix ?? ''].find((key) =>
     isProtectedKey(keyBytes(key).toString('latin1')),
   );
@@ -52,7 +50,7 @@ export async function planRollback(request: RollbackRequest, context: RollbackCo
   }
   const { keep = [], release, kind, keys } = request;
   const options = {
-    ...optionsOf(request, past.registryPrefixes),
+    ...plannerOptions(request, past.registryPrefixes),
     encryption,
     keep,
     isRelease: release !== undefined,
@@ -97,7 +95,7 @@ export async function planRollback(request: RollbackRequest, context: RollbackCo
   return { request, scope, scopeKeysMax, past, unfinished, steps, removals, result, confirmation };
 }
 
-type Writes = Pick<RollbackPlan, 'steps' | 'removals'>;
+type Writes = Pick<PlannedChanges, 'steps' | 'removals'>;
 
 function without({ steps, removals }: Writes, skipped: readonly RollbackStep[]): Writes {
   const keys = new Set(skipped.map(({ key }) => key));
@@ -105,9 +103,9 @@ function without({ steps, removals }: Writes, skipped: readonly RollbackStep[]):
 }
 
 async function describeChanges(
-  { steps, removals, past }: Writes & Pick<RollbackPlan, 'past'>,
+  { steps, removals, past }: Writes & Pick<PlannedChanges, 'past'>,
   { diffs = 0, leaseUnknownTtlSeconds }: RollbackRequest,
-  { encryption, cluster }: RollbackContext,
+  { encryption, cluster }: LocalRollbackContext,
 ): Promise<RollbackChange[]> {
   const guessed = new Set<bigint>();
   for (const lease of new Set(leaseUnknownTtlSeconds === undefined ? steps.map((step) => step.lease) : [])) {
@@ -153,7 +151,11 @@ async function describeChanges(
  * Covers the moment, what is created, and the present content of each object that is reverted or deleted. So a new status does not outdate
  * a plan. Other keys are told by their revisions, as for undelete.
  */
-async function hashOf({ steps, removals }: Writes, revision: number, { encryption }: RollbackContext): Promise<string> {
+async function hashOf(
+  { steps, removals }: Writes,
+  revision: number,
+  { encryption }: LocalRollbackContext,
+): Promise<string> {
   const hash = createHash('sha256').update(`rollback to ${revision}`);
   const add = (...parts: (string | Buffer)[]): void => {
     for (const part of parts) hash.update(` ${part.length} `).update(part);
@@ -170,16 +172,16 @@ async function hashOf({ steps, removals }: Writes, revision: number, { encryptio
 }
 
 /**
- * Checks that a plan made just now is the one that a client has confirmed, and returns it without the heartbeats that went on meanwhile.
- * @throws EtcdOpsError ROLLBACK_INCOMPLETE when it is another one.
+ * Returns the plan without keys that changed while the user was reading it, such as leader leases.
+ * @throws EtcdOpsError ROLLBACK_INCOMPLETE when it differs from the approved plan in any other way.
  */
-export async function confirmedRollback(
-  plan: RollbackPlan,
+export async function withoutBusyChanges(
+  plan: PlannedChanges,
   confirmation: string,
-  { cluster }: Pick<RollbackContext, 'cluster'>,
-): Promise<RollbackPlan> {
+  { cluster }: Pick<LocalRollbackContext, 'cluster'>,
+): Promise<PlannedChanges> {
   const plain = plan.steps.filter(({ object }) => object === undefined);
-  const skipped = await heartbeatsSince({ ...plan, steps: plain }, confirmation, cluster, 'ROLLBACK_INCOMPLETE');
+  const skipped = await stepsOfBusyKeys({ ...plan, steps: plain }, confirmation, cluster, 'ROLLBACK_INCOMPLETE');
   const keys = new Set(skipped.map(({ key }) => keyText(key)));
   const { changes, leftOut } = plan.result;
   const result = {
@@ -203,8 +205,8 @@ function neverWritten(key: string): SelectionError {
 /** Suggests the nearest name of the moment, where one is misspelt. */
 async function nothingSelected(
   request: RollbackRequest,
-  { moment, registryPrefixes }: RollbackPlan['past'],
-  { backups }: RollbackContext,
+  { moment, registryPrefixes }: PlannedChanges['past'],
+  { backups }: LocalRollbackContext,
 ): Promise<SelectionError> {
   const { revision, timeline } = moment.facts;
   const source = momentSource(() => backups.open(timeline === undefined ? { revision } : { revision, timeline }));

@@ -9,7 +9,7 @@ import { awaitBackups, endOfBackups, type BackupsEnd } from './await-backups.ts'
 import { pastSelectionOf, readLive, type KeyScope } from './key-scope.ts';
 import { beforeLastChange } from './last-change.ts';
 import { unfinishedRollback, type RollbackPins } from './rollback-pins.ts';
-import type { RollbackContext, RollbackRequest } from './rollback-request.ts';
+import type { LocalRollbackContext, RollbackRequest } from './rollback-request.ts';
 import { selectScope, withLiveRegistries } from './select-scope.ts';
 import { withReleases } from './select-releases.ts';
 
@@ -28,7 +28,7 @@ export interface RollbackSides {
 }
 
 /** Reads the selected keys at the moment and in the running cluster. */
-export async function readRollback(request: RollbackRequest, context: RollbackContext): Promise<RollbackSides> {
+export async function readRollback(request: RollbackRequest, context: LocalRollbackContext): Promise<RollbackSides> {
   const { backups, cluster } = context;
   const head = { ...(await cluster.head()), seenMs: performance.now() };
   const repository = await backups.repository(false);
@@ -55,7 +55,7 @@ async function readLastChange(
   request: RollbackRequest,
   followed: BackupsEnd,
   begun: number | undefined,
-  context: RollbackContext,
+  context: LocalRollbackContext,
 ): Promise<Keys> {
   const { backups } = context;
   const { timeline } = followed;
@@ -84,7 +84,7 @@ async function readAt(
   moment: Moment,
   request: RollbackRequest,
   followed: BackupsEnd | undefined,
-  context: RollbackContext,
+  context: LocalRollbackContext,
 ): Promise<Keys> {
   const selected = await selectScope(request, async () => moment, context);
   const isSameHistory = followed !== undefined && followed.timeline === moment.facts.timeline;
@@ -101,7 +101,7 @@ async function openNamed(
   request: RollbackRequest,
   followed: BackupsEnd | undefined,
   head: number,
-  context: RollbackContext,
+  context: LocalRollbackContext,
 ): Promise<Moment> {
   const { revision, time, timeline } = request;
   const isBehind =
@@ -122,7 +122,7 @@ async function openNamed(
 async function beforeDeletion(
   request: RollbackRequest,
   revision: number | undefined,
-  context: RollbackContext,
+  context: LocalRollbackContext,
 ): Promise<Past | undefined> {
   try {
     const past = await readPast(request, context);

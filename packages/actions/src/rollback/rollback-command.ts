@@ -1,45 +1,28 @@
+import { readMomentShape, rollbackOptionsShape, undoSelectionShape } from '@etcd-ops/bus';
 import { shellLine } from '@etcd-ops/texts';
-import {
-  CHOICES,
-  flag,
-  list,
-  renderFields,
-  SELECTION,
-  toggle,
-  type WordsOfFields,
-} from '../undelete/undelete-command.ts';
+import { IRREGULAR_FLAGS, wordsOfFields, type IrregularFlags } from '../undelete/undelete-command.ts';
 import { selectionFieldsOf, type RollbackRequest } from './rollback-request.ts';
 import type { RollbackResult } from './rollback-result.ts';
 
-const ROLLBACK_SELECTION = { ...SELECTION, release: flag('--release') };
-
-/** A field of the request that is in neither table fails to compile. */
-const ROLLBACK_CHOICES: WordsOfFields<
-  RollbackRequest,
-  Exclude<keyof RollbackRequest, keyof typeof ROLLBACK_SELECTION>
-> = {
-  ...CHOICES,
-  lastChange: toggle('--last-change'),
-  timeText: () => [],
-  allowDelete: list('--allow-delete'),
-  keep: list('--keep'),
-  withoutPin: toggle('--no-pin'),
+const IRREGULAR: IrregularFlags<RollbackRequest> = {
+  ...IRREGULAR_FLAGS,
+  withoutPin: (isOn) => (isOn ? ['--no-pin'] : []),
   pinSeconds: (seconds) => ['--pin-for', `${seconds}s`],
   waitSeconds: (seconds) => ['--wait', `${seconds}s`],
-  diffs: () => [],
 };
 
 /**
  * Returns the words of the command that makes this request.
- * @param flags With which it reaches the backups and the cluster.
+ * @param flags The flags with which the command reaches the backups and the cluster.
  */
 export function rollbackCommand(request: RollbackRequest, flags: readonly string[]): string[] {
+  const words = (...fields: string[]): string[] => wordsOfFields(request, fields, IRREGULAR);
   return [
     'etcd-ops',
     'rollback',
-    ...renderFields(request, ROLLBACK_SELECTION),
+    ...words(...Object.keys(undoSelectionShape), 'release'),
     ...flags,
-    ...renderFields(request, ROLLBACK_CHOICES),
+    ...words(...Object.keys(readMomentShape), 'lastChange', ...Object.keys(rollbackOptionsShape)),
   ];
 }
 

@@ -13,7 +13,7 @@ import { isProtectedKey } from '@etcd-ops/kubernetes/undelete';
 import type { BackupRepository } from '../undelete/undelete-backups.ts';
 import { awaitBackups, endOfBackups } from './await-backups.ts';
 import { liveVersions, versionsIn, type KeyScope, type KeyVersions } from './key-scope.ts';
-import { selectionFieldsOf, type RollbackContext, type RollbackRequest } from './rollback-request.ts';
+import { selectionFieldsOf, type LocalRollbackContext, type RollbackRequest } from './rollback-request.ts';
 import type { UndoPoint } from './rollback-result.ts';
 
 const PIN_SECONDS = 7 * 86_400;
@@ -85,7 +85,7 @@ export interface Pinning {
  */
 export async function pinPresent(
   { request, scope, moment, unfinished }: Pinning,
-  context: RollbackContext,
+  context: LocalRollbackContext,
 ): Promise<RollbackPins> {
   const point = await backedUpPresent(request, scope, context);
   const { store, inventory, identities } = (await context.backups.repository(false))!;
@@ -114,7 +114,10 @@ export function undoPointOf({ present: { revision, timeline, id, until } }: Roll
 }
 
 /** Marks the rollback as finished. */
-export async function releaseTarget({ target }: RollbackPins, { backups, signal }: RollbackContext): Promise<void> {
+export async function releaseTarget(
+  { target }: RollbackPins,
+  { backups, signal }: LocalRollbackContext,
+): Promise<void> {
   const { store } = (await backups.repository(false))!;
   try {
     await removePin(store, { cluster: target.cluster, id: target.id, signal });
@@ -128,7 +131,7 @@ export async function releaseTarget({ target }: RollbackPins, { backups, signal 
 async function backedUpPresent(
   request: RollbackRequest,
   scope: KeyScope,
-  context: RollbackContext,
+  context: LocalRollbackContext,
 ): Promise<{ revision: number; timeline: number }> {
   const { backups, cluster } = context;
   const lasting = await lastingPart(scope, request);

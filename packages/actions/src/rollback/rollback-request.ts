@@ -4,20 +4,20 @@ import { SelectionError } from '../selection/selection-error.ts';
 import type { TargetCluster } from '../undelete/target-cluster.ts';
 import type { UndeleteBackups } from '../undelete/undelete-backups.ts';
 import { namesMoment } from '../undelete/undelete-request.ts';
-import type { OnRollbackProgress } from './rollback-result.ts';
+import type { UndoContext } from '../undelete/undo-sequence.ts';
+import type { RollbackResult } from './rollback-result.ts';
 
 /** What to roll back, to when, and how. Its schema is `rollbackRequestSchema` of the bus, without the fields of the envelope. */
 export type RollbackRequest = Omit<RollbackMessage, 'cluster' | 'write' | 'user'>;
 
-export interface RollbackContext {
+/** What a rollback needs in the process that reaches the backups and the cluster. */
+export interface LocalRollbackContext extends UndoContext<RollbackResult> {
   backups: UndeleteBackups;
   cluster: TargetCluster;
   /** The keys of the API server. */
   encryption?: UndeleteOptions['encryption'];
   /** For a process that also serves other requests. */
   memory?: { take: (bytes: number) => void } | undefined;
-  signal?: AbortSignal | undefined;
-  onProgress?: OnRollbackProgress | undefined;
 }
 
 const SELECTION_FIELDS = ['keys', 'prefix', 'namespace', 'kind', 'objectName', 'selector', 'release'] as const;

@@ -1,6 +1,8 @@
 import { rollbackReportShape } from '@etcd-ops/bus';
 import { z } from 'zod';
-import { objectShape, undeleteResultSchema, type UndeleteProgress } from '../undelete/undelete-result.ts';
+import type { EtcdOpsError } from '@etcd-ops/core';
+import { objectShape, undeleteResultSchema } from '../undelete/undelete-result.ts';
+import { incompleteFailure, missingKeys } from '../undelete/missing-keys.ts';
 
 const { timeline, present, leftOut, changedMeanwhile } = undeleteResultSchema.shape;
 
@@ -18,10 +20,13 @@ export type RollbackResult = z.infer<typeof rollbackResultSchema>;
 export type RollbackChange = RollbackResult['changes'][number];
 export type UndoPoint = NonNullable<RollbackResult['undo']>;
 
-export type RollbackProgress =
-  | UndeleteProgress
-  /** Nothing is written before this. */
-  | { phase: 'pinned'; undo: UndoPoint }
-  | { phase: 'await-deletions'; keys: number };
+/** Returns the keys and names that should be as they were at the moment, and are not. */
+export function keysNotRolledBack({ changes, remaining = [], ...result }: RollbackResult): string[] {
+  const returns = changes.flatMap(({ action, ...change }) => (action === 'delete' ? [] : [{ ...change, action }]));
+  return [...missingKeys({ ...result, returns }), ...remaining.map(({ key }) => key)];
+}
 
-export type OnRollbackProgress = (progress: RollbackProgress) => void;
+/** Returns the failure with which a run ends if something is not as it was at the moment. */
+export function rollbackFailure(result: RollbackResult): EtcdOpsError | undefined {
+  return incompleteFailure(keysNotRolledBack(result), 'ROLLBACK_INCOMPLETE');
+}

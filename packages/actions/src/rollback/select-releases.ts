@@ -3,7 +3,7 @@ import { locateIn, releaseOf, releaseRecordOf, type ObjectLocation } from '@etcd
 import { isRestless } from '@etcd-ops/kubernetes/rollback';
 import { openValue, type LeftOutKey } from '@etcd-ops/kubernetes/undelete';
 import { liveVersions, readNamed, versionsIn, type KeyScope } from './key-scope.ts';
-import type { RollbackContext, RollbackRequest } from './rollback-request.ts';
+import type { LocalRollbackContext, RollbackRequest } from './rollback-request.ts';
 
 export interface ReleaseScope {
   scope: KeyScope;
@@ -11,7 +11,7 @@ export interface ReleaseScope {
   unknown: LeftOutKey[];
 }
 
-interface Search extends RollbackContext {
+interface Search extends LocalRollbackContext {
   moment: Moment;
   /** The moment is of this cluster's own history, so a key with the same revision has the same value. */
   isSameHistory: boolean;

@@ -4,7 +4,7 @@ import { findRegistries } from '@etcd-ops/kubernetes/undelete';
 import { momentSource } from '../selection/key-sources.ts';
 import { decryptionOf, selectionOf } from '../undelete/search-deletions.ts';
 import type { KeyScope } from './key-scope.ts';
-import type { RollbackContext, RollbackRequest } from './rollback-request.ts';
+import type { LocalRollbackContext, RollbackRequest } from './rollback-request.ts';
 
 export interface SelectedScope extends KeyScope {
   /** The kinds of the request, with the short names of custom resources written out. */
@@ -18,7 +18,7 @@ export interface SelectedScope extends KeyScope {
 export async function selectScope(
   request: RollbackRequest,
   open: () => Promise<Moment>,
-  context: RollbackContext,
+  context: LocalRollbackContext,
 ): Promise<SelectedScope> {
   const { cluster, encryption } = context;
   const live = momentSource(async () => await cluster.moment((await cluster.head()).revision, 0));

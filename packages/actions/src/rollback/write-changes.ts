@@ -5,18 +5,17 @@ import { assertWritable, ttlsOf, writeProgress } from '../undelete/write-to-etcd
 import { collectorPause } from '../undelete/await-collector.ts';
 import { isRecreatedByControllers, readBack } from '../undelete/read-back.ts';
 import { awaitRemovals } from './await-removals.ts';
-import type { RollbackPlan } from './plan-changes.ts';
+import type { PlannedChanges } from './plan-changes.ts';
 import { plannedKeys } from './planned-keys.ts';
 import { pinPresent, releaseTarget, undoPointOf } from './rollback-pins.ts';
-import { waitMsOf, type RollbackContext } from './rollback-request.ts';
+import { waitMsOf, type LocalRollbackContext } from './rollback-request.ts';
 import type { RollbackResult } from './rollback-result.ts';
 
 /**
- * Pins the present, writes a plan, and reads back what has held. `rollbackShortfall` says whether the result is all that was asked for.
- * @throws EtcdOpsError as `assertAllowed` and `pinPresent` with nothing written, and ETCD_... with some keys written.
+ * Pins the present, writes a plan, and reads back what has held.
+ * @throws EtcdOpsError as `pinPresent` with nothing written, and ETCD_... with some keys written.
  */
-export async function applyRollback(plan: RollbackPlan, context: RollbackContext): Promise<RollbackResult> {
-  assertAllowed(plan);
+export async function writeChanges(plan: PlannedChanges, context: LocalRollbackContext): Promise<RollbackResult> {
   const { request, scope, past, steps, removals, unfinished } = plan;
   const { cluster, encryption, signal, onProgress } = context;
   const { store } = cluster;
@@ -83,7 +82,7 @@ function isPut(step: RollbackStep): step is RollbackStep & UndeleteStep {
 }
 
 /** A key goes back to a lease that its holder still renews; with a new one, it would expire. Another TTL shows that the id was granted again. */
-async function leasesThatLive({ steps, past }: RollbackPlan, { cluster }: RollbackContext): Promise<bigint[]> {
+async function leasesThatLive({ steps, past }: PlannedChanges, { cluster }: LocalRollbackContext): Promise<bigint[]> {
   const attached = new Set(steps.flatMap(({ lease, today }) => (lease === today?.lease ? [lease] : [])));
   const alive: bigint[] = [];
   for (const lease of new Set(steps.map((step) => step.lease))) {
@@ -95,7 +94,7 @@ async function leasesThatLive({ steps, past }: RollbackPlan, { cluster }: Rollba
 }
 
 /** @throws EtcdOpsError as `assertWritable`; USAGE for a deletion that is not confirmed, and for a present that cannot be pinned. */
-export function assertAllowed({ request, result }: Pick<RollbackPlan, 'request' | 'result'>): void {
+export function assertAllowed({ request, result }: Pick<PlannedChanges, 'request' | 'result'>): void {
   assertWritable({ request, result }, 'ROLLBACK_INCOMPLETE');
   if (result.unpinnable === true && request.withoutPin !== true) {
     throw new EtcdOpsError('USAGE', {

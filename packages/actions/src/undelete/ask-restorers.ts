@@ -1,62 +1,46 @@
-import { readPages, undeleteAnswerSchema, type Bus, type MomentDescription } from '@etcd-ops/bus';
+import { readPages, undeleteAnswerSchema } from '@etcd-ops/bus';
 import { EtcdOpsError, keyBytes } from '@etcd-ops/core';
 import { locateIn, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import type { z } from 'zod';
 import { describeKey } from './plan-in-etcd.ts';
 import type { UndeleteRequest } from './undelete-request.ts';
-import type { OnUndeleteProgress, UndeleteResult } from './undelete-result.ts';
+import type { UndeleteResult } from './undelete-result.ts';
+import type { RemoteUndoContext, UndoPlan } from './undo-sequence.ts';
 
-export interface RemoteUndelete {
-  moment: MomentDescription;
-  result: UndeleteResult;
-  confirmation: string;
-  /** What `kubeTarget` may name. */
-  kubeTargets?: string[] | undefined;
+type Answer = z.infer<typeof undeleteAnswerSchema>;
+type SharedPage = Pick<
+  Answer,
+  'moment' | 'plan' | 'next' | 'progress' | 'present' | 'leftOut' | 'changedMeanwhile' | 'registryPrefixes'
+> & { read: string };
+
+/** Has a restorer plan a request, and with a confirmation write it. The restorer goes on writing if this process ends. */
+export async function undeleteOverNats(
+  request: UndeleteRequest,
+  context: RemoteUndoContext<UndeleteResult>,
+  write?: string,
+): Promise<UndoPlan<UndeleteRequest, UndeleteResult>> {
+  const { fields, withObject, ...plan } = await askRestorers('undelete', undeleteAnswerSchema, {
+    ...context,
+    request,
+    write,
+  });
+  const { kubeTargets, ...result } = fields;
+  const returns = result.returns.map((entry) => ({ ...withObject(entry), orphaned: entry.orphaned ?? false }));
+  return { ...plan, request, kubeTargets, result: { ...result, returns } };
 }
 
-export interface RemoteContext {
-  /** Connection of a user who may order writes to live clusters. */
-  bus: Bus;
-  cluster: string;
-  /** The `confirmation` of an earlier answer: the restorer writes that plan, and goes on if this process ends. */
-  write?: string | undefined;
-  /** For the audit trail. */
-  user?: string | undefined;
-  signal?: AbortSignal | undefined;
-  onOpening?: ((phase: string, bytesDone: number, bytesTotal: number) => void) | undefined;
-  onProgress?: OnUndeleteProgress | undefined;
+interface Asking extends Pick<RemoteUndoContext<never>, 'restorers' | 'signal' | 'onProgress'> {
+  request: Pick<UndeleteRequest, 'registryPrefix'>;
+  write: string | undefined;
 }
 
-/** Has a restorer plan a request, and with `write` apply it, with the restorer's own credential for etcd. */
-export async function undeleteOverNats(request: UndeleteRequest, context: RemoteContext): Promise<RemoteUndelete> {
-  const answer = await askRestorer('undelete', request, undeleteAnswerSchema, context);
-  const { moment, plan: confirmation, kubeTargets, present = 0, returns, leftOut, changedMeanwhile, ...rest } = answer;
-  // Restorers of 0.2 use the prefixes of the request, and do not name them.
-  const registryPrefixes = rest.registryPrefixes ?? request.registryPrefix ?? [REGISTRY_PREFIX];
-  const described = await keyDescriber(registryPrefixes);
-  const result: UndeleteResult = {
-    revision: moment.revision,
-    timeline: moment.timeline,
-    ...rest,
-    registryPrefixes,
-    returns: returns.map((entry) => ({ ...described(entry), orphaned: entry.orphaned ?? false })),
-    present,
-    leftOut: leftOut.map(described),
-    ...(context.write === undefined ? {} : { changedMeanwhile: changedMeanwhile.map(({ key }) => key) }),
-  };
-  return { moment, result, confirmation, kubeTargets };
-}
-
-type PlanPage = Pick<z.infer<typeof undeleteAnswerSchema>, 'moment' | 'plan' | 'next' | 'progress'> & { read: string };
-
-/** Sends a request that is answered with a plan, and returns the fields of all its pages. */
-export async function askRestorer<Page extends PlanPage>(
+/** Sends a request that is answered with a plan. In `fields`, what undelete and rollback share has the form of their results. */
+export async function askRestorers<Page extends SharedPage>(
   endpoint: 'undelete' | 'rollback',
-  request: object,
   schema: z.ZodType<Page>,
-  context: RemoteContext,
+  { request, write, restorers, signal, onProgress }: Asking,
 ) {
-  const { bus, cluster, write, user, signal, onOpening, onProgress } = context;
+  const { bus, cluster, user, onOpening, onAnswer } = restorers;
   const pages = readPages(
     bus,
     endpoint,
@@ -72,22 +56,38 @@ export async function askRestorer<Page extends PlanPage>(
       },
     },
   );
-  const { read: _read, next: _next, progress: _progress, moment, plan, ...answer } = await joined(pages);
+  const {
+    read: _read,
+    next: _next,
+    progress: _progress,
+    moment,
+    plan,
+    ...answer
+  } = await joined(pages).finally(onAnswer);
   if (moment === undefined || plan === undefined) {
     throw new EtcdOpsError('BUS_MESSAGE_INVALID', { message: 'The answer has no plan' });
   }
-  return { ...answer, moment, plan };
-}
-
-/** Returns a function that adds kind, namespace and name to an entry with the key of an object. */
-export async function keyDescriber(registryPrefixes: readonly string[]) {
-  return <Entry extends { key: string }>(entry: Entry) => {
+  const { present = 0, leftOut, changedMeanwhile, registryPrefixes: named, ...own } = answer;
+  // Restorers of 0.2 use the prefixes of the request, and do not name them.
+  const registryPrefixes = named ?? request.registryPrefix ?? [REGISTRY_PREFIX];
+  // An answer has only the keys. The kinds, namespaces and names of objects follow from them.
+  const withObject = <Entry extends { key: string }>(entry: Entry) => {
     const key = keyBytes(entry.key);
     return { ...describeKey({ key, object: locateIn(key.toString('latin1'), registryPrefixes) }), ...entry };
   };
+  const fields = {
+    revision: moment.revision,
+    timeline: moment.timeline,
+    ...own,
+    registryPrefixes,
+    present,
+    leftOut: leftOut.map(withObject),
+    ...(write === undefined ? {} : { changedMeanwhile: changedMeanwhile.map(({ key }) => key) }),
+  };
+  return { moment, confirmation: plan, fields, withObject };
 }
 
-/** Lists continue from page to page; every other field is on one of them. */
+/** Lists continue from page to page. Every other field is on one of the pages. */
 async function joined<Page extends object>(pages: AsyncIterable<Page>): Promise<Page> {
   const fields: Record<string, unknown> = {};
   for await (const page of pages) {

@@ -1,17 +1,20 @@
 import { createHash } from 'node:crypto';
-import { EtcdOpsError, keyText } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError, keyText } from '@etcd-ops/core';
 import { keepsChanging, type GuardedKey } from './changing-keys.ts';
 import type { IncompleteCode } from './missing-keys.ts';
-import type { UndeletePlan } from './undelete-plan.ts';
+import type { EtcdPlan } from './etcd-plan.ts';
 import type { TargetCluster } from './target-cluster.ts';
 
 /** A confirmation has 64 hex digits: a hash, then the cluster's revision when the plan was made. */
 const HASH_DIGITS = 48;
 const REVISION_DIGITS = 16;
 
-/** Keys to overwrite are not hashed, because one heartbeat among them would outdate every plan. The revision tells which have changed. */
+/**
+ * The present values of the keys to overwrite are not hashed, because one key that is renewed every few seconds would outdate every plan.
+ * The revision in the confirmation tells which of them have changed since.
+ */
 export function confirmationOf(
-  { request, past, steps }: Pick<UndeletePlan, 'request' | 'past' | 'steps'>,
+  { request, past, steps }: Pick<EtcdPlan, 'request' | 'past' | 'steps'>,
   liveRevision: number,
 ): string {
   const { overwrite = false, orphans = false, accept = [] } = request;
@@ -32,10 +35,10 @@ export function confirmationFrom(digest: string, liveRevision: number): string {
 }
 
 /**
- * Returns the steps of a plan made just now whose keys were written since a client saw the plan, and keep changing.
+ * Compares a plan that was made just now with the approved one. Returns the steps whose keys another writer keeps changing.
  * @throws EtcdOpsError `code` when the plan differs in any other way.
  */
-export async function heartbeatsSince<Step extends GuardedKey>(
+export async function stepsOfBusyKeys<Step extends GuardedKey>(
   plan: { steps: readonly Step[]; confirmation: string; result: { revision: number } },
   confirmation: string,
   cluster: TargetCluster,
@@ -51,15 +54,11 @@ export async function heartbeatsSince<Step extends GuardedKey>(
 }
 
 /**
- * Checks that a plan made just now is the one that a client has confirmed, and returns it without the heartbeats that went on meanwhile.
- * @throws EtcdOpsError UNDELETE_INCOMPLETE when it is another one.
+ * Returns the plan without keys that changed while the user was reading it, such as leader leases.
+ * @throws EtcdOpsError UNDELETE_INCOMPLETE when it differs from the approved plan in any other way.
  */
-export async function confirmedPlan(
-  plan: UndeletePlan,
-  confirmation: string,
-  cluster: TargetCluster,
-): Promise<UndeletePlan> {
-  const changed = new Set(await heartbeatsSince(plan, confirmation, cluster));
+export async function withoutBusyKeys(plan: EtcdPlan, confirmation: string, cluster: TargetCluster): Promise<EtcdPlan> {
+  const changed = new Set(await stepsOfBusyKeys(plan, confirmation, cluster));
   const skipped = new Set([...changed].map(({ key }) => keyText(key)));
   const { returns, leftOut } = plan.result;
   const busy = returns
@@ -79,5 +78,12 @@ export function planOutdated(code: IncompleteCode = 'UNDELETE_INCOMPLETE'): Etcd
       zh: '制定计划后集群已发生变化；未写入任何内容',
     },
     remedy: { en: 'Ask for the plan again, and confirm that one.', zh: '请重新获取计划并确认。' },
+    facts: { plan: 'outdated' },
   });
+}
+
+/** Whether nothing was written because the cluster no longer gives the approved plan. Restorers of 0.3 say so only by the code. */
+export function isPlanOutdated(error: unknown): error is EtcdOpsError {
+  if (isEtcdOpsError(error, 'UNDELETE_INCOMPLETE')) return true;
+  return isEtcdOpsError(error, 'ROLLBACK_INCOMPLETE') && error.facts['plan'] === 'outdated';
 }

@@ -25,7 +25,7 @@ export function isHarmless({ reason }: { reason: string }): boolean {
 }
 
 /** Returns the keys and names that were asked for and are not back as they were. */
-export function missingOf({
+export function missingKeys({
   returns,
   leftOut,
   notFound = [],
@@ -49,11 +49,11 @@ export function missingOf({
 }
 
 /** Returns the failure with which a run ends if something that was asked for is not back. */
-export function shortfallOf(result: UndeleteResult): EtcdOpsError | undefined {
-  return incomplete(missingOf(result), 'UNDELETE_INCOMPLETE');
+export function undeleteFailure(result: UndeleteResult): EtcdOpsError | undefined {
+  return incompleteFailure(missingKeys(result), 'UNDELETE_INCOMPLETE');
 }
 
-export function incomplete(missing: readonly string[], code: IncompleteCode): EtcdOpsError | undefined {
+export function incompleteFailure(missing: readonly string[], code: IncompleteCode): EtcdOpsError | undefined {
   if (missing.length === 0) return undefined;
   const more = missing.length > NAMED_MAX ? ` and ${missing.length - NAMED_MAX} more` : '';
   return new EtcdOpsError(code, {

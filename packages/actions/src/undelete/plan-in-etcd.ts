@@ -12,11 +12,11 @@ import { confirmationOf } from './confirm-plan.ts';
 import { describePast, type Past } from './read-past.ts';
 import { relocate } from './relocate.ts';
 import type { TargetCluster } from './target-cluster.ts';
-import type { UndeletePlan } from './undelete-plan.ts';
-import { LEASE_UNKNOWN_TTL_SECONDS, optionsOf, type UndeleteRequest } from './undelete-request.ts';
+import { LEASE_UNKNOWN_TTL_SECONDS, plannerOptions, type UndeleteRequest } from './undelete-request.ts';
 import type { UndeleteResult } from './undelete-result.ts';
+import type { EtcdPlan } from './etcd-plan.ts';
 
-export interface PlanContext {
+interface PlanContext {
   /** The live cluster, or for a plan that is only shown a later moment. */
   cluster: TargetCluster | { store: TargetStore };
   encryption?: UndeleteOptions['encryption'];
@@ -24,16 +24,16 @@ export interface PlanContext {
 }
 
 /** Compares the past with the cluster; writes nothing. */
-export async function planUndelete(
+export async function planInEtcd(
   request: UndeleteRequest,
   past: Past,
   { cluster, encryption, signal }: PlanContext,
-): Promise<UndeletePlan> {
+): Promise<EtcdPlan> {
   const { store } = cluster;
   const { registryPrefixes, moment } = past;
   // Before the keys are read: whatever changes later has a higher revision.
   const head = 'head' in cluster ? await cluster.head() : undefined;
-  const options = { ...optionsOf(request, registryPrefixes), encryption };
+  const options = { ...plannerOptions(request, registryPrefixes), encryption };
   const { keys, ...moved } = await relocate(request, past, store, options);
   const gathered = await gatherEvidence(keys, { store, registryPrefixes, encryption, moment });
   const plan = planSteps({ past: keys, ...gathered, options });

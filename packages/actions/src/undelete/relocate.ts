@@ -13,7 +13,7 @@ import type { UndeleteRequest } from './undelete-request.ts';
 /** A label of RFC 1123, as Kubernetes demands of a namespace. */
 const NAMESPACE_NAME = /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/;
 
-/** @throws SelectionError for a place that is none. */
+/** @throws SelectionError for an empty prefix, an invalid name of a namespace, or two destinations at once. */
 export function checkDestination({ toPrefix, toNamespace, kubeTarget }: UndeleteRequest): void {
   if (toPrefix === '' || (toPrefix !== undefined && (toNamespace ?? kubeTarget) !== undefined)) {
     throw new SelectionError(
@@ -34,7 +34,7 @@ export function checkDestination({ toPrefix, toNamespace, kubeTarget }: Undelete
   );
 }
 
-/** @throws SelectionError: a door that lacks the Kubernetes target must not write to etcd instead. */
+/** @throws SelectionError for a request that names a Kubernetes target, because it must not be written to etcd instead. */
 export function assertNoKubeTarget({ kubeTarget }: UndeleteRequest): void {
   if (kubeTarget === undefined) return;
   throw new SelectionError(
@@ -56,8 +56,6 @@ export async function relocate(
   store: TargetStore,
   options: UndeleteOptions,
 ): Promise<Relocated> {
-  checkDestination(request);
-  assertNoKubeTarget(request);
   const { prefix = '', toPrefix, toNamespace } = request;
   if (toNamespace !== undefined) return intoNamespace(past.keys, toNamespace, { ...options, nowMs: Date.now() });
   if (toPrefix === undefined) return { keys: past.keys, leftOut: [] };

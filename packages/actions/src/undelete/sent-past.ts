@@ -52,7 +52,7 @@ export function sendPast({ moment, keys, leaseTtls, registryPrefixes, clusterIds
 }
 
 /** Decodes it. Its moment has only the keys that were sent. */
-export async function receivePast(sent: SentPast): Promise<Past> {
+export function receivePast(sent: SentPast): Past {
   const { registryPrefixes = [REGISTRY_PREFIX], clusterIds = [], time } = sent;
   const keys = sent.keys.map(({ key, value, modRevision, createRevision, lease, role }): ReadPastKey => {
     const pair = {

@@ -1,71 +1,56 @@
+import { readMomentShape, undeleteOptionsShape, undoSelectionShape } from '@etcd-ops/bus';
 import { asHex, keyBytes } from '@etcd-ops/core';
 import { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import type { UndeleteRequest } from './undelete-request.ts';
 
-type Words<Value> = (value: Value) => string[];
-
-export const flag =
-  (name: string): Words<string | number> =>
-  (value) => [name, String(value)];
-export const list =
-  (name: string): Words<readonly string[]> =>
-  (values) =>
-    values.length === 0 ? [] : [name, values.join(',')];
-export const toggle =
-  (name: string): Words<boolean> =>
-  (isOn) =>
-    isOn ? [name] : [];
+/** For the fields whose flags do not follow from their names, a function returns the words. */
+export type IrregularFlags<Request> = { [Field in keyof Request]?: (value: Required<Request>[Field]) => string[] };
 
 /** Writes a key that begins like a flag as bytes (`\x2d...`). */
-const asWord = (key: string): string => (key.startsWith('-') ? asHex(keyBytes(key)) : key);
+const keyWord = (key: string): string => (key.startsWith('-') ? asHex(keyBytes(key)) : key);
 
-export type WordsOfFields<Request, Name extends keyof Request> = { [Field in Name]: Words<Required<Request>[Field]> };
-
-export const SELECTION = {
-  keys: (keys) => keys.map(asWord),
-  prefix: (prefix) => ['--prefix', asWord(prefix)],
-  namespace: list('--namespace'),
-  kind: list('--kind'),
-  objectName: list('--object-name'),
-  selector: flag('--selector'),
-  registryPrefix: (prefixes) => (prefixes.join() === REGISTRY_PREFIX ? [] : list('--registry-prefix')(prefixes)),
-} satisfies Partial<WordsOfFields<UndeleteRequest, keyof UndeleteRequest>>;
-
-/** A field of the request that is in neither table fails to compile. */
-export const CHOICES: WordsOfFields<UndeleteRequest, Exclude<keyof UndeleteRequest, keyof typeof SELECTION>> = {
-  deletion: flag('--deletion'),
-  revision: flag('--revision'),
-  time: flag('--time'),
-  snapshot: flag('--snapshot'),
-  beforeDelete: (key) => ['--before-delete', asWord(key)],
-  beforeDeletePrefix: (prefix) => ['--before-delete-prefix', asWord(prefix)],
-  beforeDeleteNamespace: flag('--before-delete-namespace'),
-  timeline: flag('--timeline'),
-  allowOlder: toggle('--allow-older'),
-  destination: flag('--destination'),
-  toPrefix: (prefix) => ['--to-prefix', asWord(prefix)],
-  toNamespace: flag('--to-namespace'),
-  kubeTarget: flag('--kube-target'),
-  overwrite: toggle('--overwrite'),
-  generated: toggle('--generated'),
-  orphans: toggle('--orphans'),
-  accept: list('--accept'),
-  leasedKeys: flag('--leased-keys'),
+export const IRREGULAR_FLAGS: IrregularFlags<UndeleteRequest> = {
+  keys: (keys) => keys.map(keyWord),
+  prefix: (prefix) => ['--prefix', keyWord(prefix)],
+  registryPrefix: (prefixes) => (prefixes.join() === REGISTRY_PREFIX ? [] : regularFlag('registryPrefix', prefixes)),
+  beforeDelete: (key) => ['--before-delete', keyWord(key)],
+  beforeDeletePrefix: (prefix) => ['--before-delete-prefix', keyWord(prefix)],
+  toPrefix: (prefix) => ['--to-prefix', keyWord(prefix)],
   leaseUnknownTtlSeconds: (seconds) => ['--lease-unknown-ttl', `${seconds}s`],
-  allowOtherCluster: toggle('--allow-other-cluster'),
 };
 
 /**
  * Returns the words of the command that makes this request.
- * @param flags With which it reaches the backups.
+ * @param flags The flags with which the command reaches the backups and the cluster.
  */
 export function undeleteCommand(request: UndeleteRequest, flags: readonly string[]): string[] {
-  return ['etcd-ops', 'undelete', ...renderFields(request, SELECTION), ...flags, ...renderFields(request, CHOICES)];
+  const words = (...fields: string[]): string[] => wordsOfFields(request, fields, IRREGULAR_FLAGS);
+  return [
+    'etcd-ops',
+    'undelete',
+    ...words(...Object.keys(undoSelectionShape)),
+    ...flags,
+    ...words('deletion', ...Object.keys(readMomentShape), ...Object.keys(undeleteOptionsShape)),
+  ];
 }
 
-export function renderFields(request: object, table: object): string[] {
-  return Object.entries(table).flatMap(([field, words]: [string, Words<unknown>]) => {
-    const value = (request as Record<string, unknown>)[field];
-    return value === undefined ? [] : words(value);
+/** Returns these fields of a request as flags, in the given order. */
+export function wordsOfFields<Request>(
+  request: Request,
+  fields: readonly string[],
+  irregular: IrregularFlags<Request>,
+): string[] {
+  return fields.flatMap((name) => {
+    const field = name as keyof Request;
+    const value = (request as Required<Request>)[field];
+    return value === undefined ? [] : (irregular[field]?.(value) ?? regularFlag(name, value));
   });
+}
+
+/** `toNamespace: 'a'` is `--to-namespace a`, a switch has no value, and a list has commas. */
+function regularFlag(field: string, value: unknown): string[] {
+  const flag = `--${field.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+  if (typeof value === 'boolean') return value ? [flag] : [];
+  const values = [value].flat();
+  return values.length === 0 ? [] : [flag, values.join(',')];
 }

@@ -1,4 +1,4 @@
-import type { UndeleteRequest as UndeleteMessage } from '@etcd-ops/bus';
+import type { UndeleteRequest as UndeleteMessage, UndeleteRequestOptions } from '@etcd-ops/bus';
 import { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import type { PastWords, UndeleteOptions } from '@etcd-ops/kubernetes/undelete';
 
@@ -36,9 +36,25 @@ export function wordsOf({ keys, prefix, namespace, kind, objectName, registryPre
   return { keys, prefix, namespaces: namespace, kinds: kind, names: objectName, registryPrefixes };
 }
 
-export function optionsOf(request: UndeleteRequest, registryPrefixes: readonly string[]): UndeleteOptions {
-  const { overwrite = false, orphans = false, leasedKeys: leases = 'renew', accept = [] } = request;
-  return { overwrite, orphans, leases, accept, registryPrefixes, generated: wantsGenerated(request) };
+/** The action itself uses these options. It passes every other one on to the planner. */
+type OwnOption = 'toPrefix' | 'toNamespace' | 'kubeTarget' | 'leaseUnknownTtlSeconds' | 'allowOtherCluster';
+
+export function plannerOptions(request: UndeleteRequest, registryPrefixes: readonly string[]): UndeleteOptions {
+  // The type demands every option, so that a new one cannot be accepted and then dropped.
+  const options: Required<Pick<UndeleteOptions, Exclude<keyof UndeleteRequestOptions, OwnOption>>> = {
+    overwrite: request.overwrite ?? false,
+    generated: wantsGenerated(request),
+    orphans: request.orphans ?? false,
+    accept: request.accept ?? [],
+    leasedKeys: request.leasedKeys ?? 'renew',
+  };
+  return { ...options, registryPrefixes };
+}
+
+/** Returns the named fields that are set. Switches that are off are left out, because older restorers refuse fields that they do not know. */
+export function requestFields(source: object, names = Object.keys(source)): UndeleteRequest {
+  const fields = names.map((name) => [name, (source as Record<string, unknown>)[name]] as const);
+  return Object.fromEntries(fields.filter(([, value]) => value !== undefined && value !== false));
 }
 
 /** Kinds and keys that are named are undeleted even if a controller generates them; `all` names none. */

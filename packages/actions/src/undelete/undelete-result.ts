@@ -1,4 +1,5 @@
-import { undeleteReportShape } from '@etcd-ops/bus';
+import { undeleteReportShape, type rollbackReportShape } from '@etcd-ops/bus';
+import { describeLocation, locateIn, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import { z } from 'zod';
 
 export const objectShape = {
@@ -26,13 +27,28 @@ export type UndeleteResult = z.infer<typeof undeleteResultSchema>;
 export type ReportedDeletion = NonNullable<UndeleteResult['deletions']>[number];
 export type VanishedKey = NonNullable<UndeleteResult['vanished']>[number];
 
+/** The progress of an undelete or a rollback. */
 export type UndeleteProgress =
-  /** The cluster has deleted keys that the backups do not show yet. */
+  /** The cluster has changes that the backups do not show yet. */
   | { phase: 'await-backups' }
   | { phase: 'await-namespaces'; namespaces: readonly string[] }
+  /** A rollback has pinned the present. It writes nothing before this. */
+  | { phase: 'pinned'; undo: z.infer<typeof rollbackReportShape.undo> }
   /** Kubernetes' garbage collector has to learn of a restored kind. */
   | { phase: 'await-collector' }
   | { phase: 'write'; keysDone: number; keysTotal: number; bytesDone: number; bytesTotal: number }
-  | { phase: 'read-back' };
+  | { phase: 'read-back' }
+  /** A rollback waits until Kubernetes has removed the objects that it deleted. */
+  | { phase: 'await-deletions'; keys: number };
 
 export type OnUndeleteProgress = (progress: UndeleteProgress) => void;
+
+/** Returns a function that names a key as kubectl names its object, `deployments/web`, or else by itself. */
+export function keyNamer({
+  registryPrefixes = [REGISTRY_PREFIX],
+}: Pick<UndeleteResult, 'registryPrefixes'>): (key: string) => string {
+  return (key) => {
+    const object = locateIn(key, registryPrefixes);
+    return object === undefined ? key : describeLocation(object);
+  };
+}

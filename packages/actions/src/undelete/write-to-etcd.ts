@@ -1,14 +1,14 @@
 import { EtcdOpsError, keyText } from '@etcd-ops/core';
 import { reserveNodePorts, writeSteps, type UndeleteOptions } from '@etcd-ops/kubernetes/undelete';
 import { collectorPause } from './await-collector.ts';
-import type { UndeletePlan } from './undelete-plan.ts';
+import type { EtcdPlan } from './etcd-plan.ts';
 import { isRecreatedByControllers, readBack } from './read-back.ts';
 import type { IncompleteCode } from './missing-keys.ts';
 import type { TargetCluster } from './target-cluster.ts';
 import { LEASE_UNKNOWN_TTL_SECONDS, type UndeleteRequest } from './undelete-request.ts';
 import type { OnUndeleteProgress, UndeleteResult } from './undelete-result.ts';
 
-export interface ApplyContext {
+interface WriteContext {
   cluster: TargetCluster;
   encryption?: UndeleteOptions['encryption'];
   signal?: AbortSignal | undefined;
@@ -16,14 +16,13 @@ export interface ApplyContext {
 }
 
 /**
- * Writes a plan, and reads back what has stayed. `shortfallOf` says whether the result is all that was asked for.
- * @throws EtcdOpsError as `assertWritable`, and ETCD_... with some keys written.
+ * Writes a plan, and reads back what has stayed.
+ * @throws EtcdOpsError ETCD_... with some keys written.
  */
-export async function applyUndelete(
-  plan: UndeletePlan,
-  { cluster, encryption, signal, onProgress }: ApplyContext,
+export async function writeToEtcd(
+  plan: EtcdPlan,
+  { cluster, encryption, signal, onProgress }: WriteContext,
 ): Promise<UndeleteResult> {
-  assertWritable(plan);
   const { request, past, steps } = plan;
   const { store } = cluster;
   const onWritten = writeProgress(steps, onProgress);
@@ -65,7 +64,7 @@ export function writeProgress(
   return onWritten;
 }
 
-export function ttlsOf(request: UndeleteRequest, past: UndeletePlan['past']): (lease: bigint) => number {
+export function ttlsOf(request: UndeleteRequest, past: EtcdPlan['past']): (lease: bigint) => number {
   return (lease) => past.leaseTtls.get(lease) ?? request.leaseUnknownTtlSeconds ?? LEASE_UNKNOWN_TTL_SECONDS;
 }
 

@@ -1,30 +1,37 @@
 import { GUARDED } from '@etcd-ops/kubernetes/rollback';
 import { z } from 'zod';
-import { keysShape, keyTextSchema, momentFactsSchema, readMomentShape } from './read-api.ts';
-import { isoTimeSchema, revisionSchema, timelineSchema } from './task-base.ts';
-import { undeleteAnswerSchema, undeleteRequestSchema } from './undelete-api.ts';
+import { keyTextSchema, momentFactsSchema, readMomentShape } from './read-api.ts';
+import { isoTimeSchema, nameSchema, revisionSchema, timelineSchema } from './task-base.ts';
+import { undeleteAnswerSchema, undoOptionsShape, undoSelectionShape, writeShape } from './undelete-api.ts';
 import { undeleteReportShape } from './undelete-report.ts';
 
-const { key: _key, ...selectionShape } = keysShape;
-const {
-  cluster,
-  keys,
-  generated,
-  orphans,
-  accept,
-  leasedKeys,
-  leaseUnknownTtlSeconds,
-  allowOtherCluster,
-  write,
-  user,
-} = undeleteRequestSchema.shape;
 const guardedSchema = z.array(z.enum(GUARDED));
+
+/** The options of a rollback. The command, NATS, HTTP and the operator's tasks all take them from here. */
+export const rollbackOptionsShape = {
+  ...undoOptionsShape,
+  allowDelete: guardedSchema.max(100).exactOptional().describe('Allows deletions that may take data with them.'),
+  keep: guardedSchema.max(100).exactOptional().describe('Does not delete these, nor what they would go with.'),
+  withoutPin: z.boolean().exactOptional().describe('Writes without pinning the present, so it cannot be undone.'),
+  pinSeconds: z
+    .int()
+    .min(1)
+    .max(9_000_000_000)
+    .exactOptional()
+    .describe('How long the present stays pinned. Default: 7 days.'),
+  waitSeconds: z
+    .int()
+    .min(0)
+    .max(86_400)
+    .exactOptional()
+    .describe('The limit of each wait, for the backups and for finalizers. Default: 120.'),
+};
+export type RollbackRequestOptions = z.infer<z.ZodObject<typeof rollbackOptionsShape>>;
 
 /** `etcdops.rollback`: plans how to make keys equal to a past moment, and writes that when the plan is confirmed. */
 export const rollbackRequestSchema = z.strictObject({
-  cluster,
-  keys,
-  ...selectionShape,
+  cluster: nameSchema,
+  ...undoSelectionShape,
   /** A Helm release of the one `namespace`. */
   release: z.string().min(1).max(253).exactOptional(),
   ...readMomentShape,
@@ -32,26 +39,10 @@ export const rollbackRequestSchema = z.strictObject({
   lastChange: z.boolean().exactOptional(),
   /** What the user typed for `time`. An interrupted rollback to `10m` goes on to the same revision, although `time` has moved. */
   timeText: z.string().min(1).max(200).exactOptional(),
-  generated,
-  orphans,
-  accept,
-  leasedKeys,
-  leaseUnknownTtlSeconds,
-  allowOtherCluster,
-  /** Confirms the deletions that the plan lists in `confirm`. */
-  allowDelete: guardedSchema.exactOptional(),
-  /** Does not delete these, nor what they would go with. */
-  keep: guardedSchema.exactOptional(),
-  /** Writes although the present cannot be pinned. */
-  withoutPin: z.boolean().exactOptional(),
-  /** How long the present stays pinned; default: 7 days. */
-  pinSeconds: z.number().int().min(1).max(9_000_000_000).exactOptional(),
-  /** Limit of each wait, for the backups and for finalizers; default: 120. */
-  waitSeconds: z.number().int().min(0).max(86_400).exactOptional(),
+  ...rollbackOptionsShape,
   /** Number of changes that get a diff; default: none. Diffs contain values, except those of Secrets. */
   diffs: z.number().int().min(0).max(1_000_000).exactOptional(),
-  write,
-  user,
+  ...writeShape,
 });
 export type RollbackRequest = z.infer<typeof rollbackRequestSchema>;
 

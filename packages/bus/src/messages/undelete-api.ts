@@ -10,34 +10,77 @@ const { key: _key, ...selectionShape } = keysShape;
 /** The name of a kubeconfig that restorers have; never a path. */
 export const kubeTargetSchema = z.string().regex(/^[A-Za-z0-9][\w.-]{0,62}$/);
 
+/** Selects the keys of an undelete or a rollback. */
+export const undoSelectionShape = {
+  keys: z.array(keyTextSchema.min(1)).min(1).max(1_000).exactOptional(),
+  ...selectionShape,
+};
+
+const riskSchema = z.union([z.enum(ACCEPTABLE), z.templateLiteral(['encryption-key=', z.string().min(1)])]);
+
+/** The options that undelete and rollback share. */
+export const undoOptionsShape = {
+  generated: z.boolean().exactOptional().describe('Includes what controllers recreate.'),
+  orphans: z.boolean().exactOptional().describe('Writes objects whose owner is gone without their ownerReferences.'),
+  accept: z
+    // The template makes one pattern of the union, because a CustomResourceDefinition cannot have alternatives.
+    .array(z.templateLiteral([riskSchema]))
+    .max(100)
+    .exactOptional()
+    .describe('Writes despite these risks: `encryption-key=<name>`, `api-version` or `address`.'),
+  leasedKeys: z
+    .enum(['renew', 'leave-out'])
+    .exactOptional()
+    .describe('Keys that had a lease get a new one, which is the default, or are left out.'),
+  leaseUnknownTtlSeconds: z
+    .int()
+    .min(1)
+    .max(9_000_000_000)
+    .exactOptional()
+    .describe('The TTL of a lease whose own TTL is in no backup.'),
+  allowOtherCluster: z.boolean().exactOptional().describe('Writes although the backups are of another cluster.'),
+};
+export type UndoRequestOptions = z.infer<z.ZodObject<typeof undoOptionsShape>>;
+
+/** The options of an undelete, named like its flags. The command, NATS, HTTP and the operator's tasks all take them from here. */
+export const undeleteOptionsShape = {
+  toPrefix: keyTextSchema
+    .min(1)
+    .exactOptional()
+    .describe('Restores below this prefix, which replaces the selected one or is put before each key.'),
+  toNamespace: z
+    .string()
+    .min(1)
+    .max(63)
+    .exactOptional()
+    .describe('Restores the objects of one namespace into this one, as new objects.'),
+  kubeTarget: kubeTargetSchema
+    .exactOptional()
+    .describe(
+      'Restores through the API server of this name, which the restorers or the console have, instead of etcd.',
+    ),
+  overwrite: z.boolean().exactOptional().describe('Also reverts keys that exist with another value.'),
+  ...undoOptionsShape,
+};
+export type UndeleteRequestOptions = z.infer<z.ZodObject<typeof undeleteOptionsShape>>;
+
+/** The fields with which a client has a plan written. */
+export const writeShape = {
+  /** The `plan` of an earlier answer: writes it, if the cluster still gives the same plan. Without it, nothing is written. */
+  write: digestSchema.unwrap().exactOptional(),
+  /** The audit trail names this user. The restorer does not check it. */
+  user: z.string().min(1).max(4_096).exactOptional(),
+};
+
 /** `etcdops.undelete`: plans which keys to undelete in the live cluster, and writes them when the plan is confirmed. */
 export const undeleteRequestSchema = z.strictObject({
   cluster: nameSchema,
-  keys: z.array(keyTextSchema.min(1)).min(1).max(1_000).exactOptional(),
-  ...selectionShape,
+  ...undoSelectionShape,
   ...readMomentShape,
   /** The id of a deletion, instead of a moment. A selection then narrows it. */
   deletion: deletionIdSchema.exactOptional(),
-  /** Restores the keys below this prefix instead: it replaces `prefix`, or is put before each key. */
-  toPrefix: keyTextSchema.min(1).exactOptional(),
-  /** Restores the objects of one namespace into this one, as new objects. */
-  toNamespace: z.string().min(1).max(63).exactOptional(),
-  /** Restores through the API server of the restorers' file `<name>.kubeconfig` instead of etcd. */
-  kubeTarget: kubeTargetSchema.exactOptional(),
-  overwrite: z.boolean().exactOptional(),
-  generated: z.boolean().exactOptional(),
-  orphans: z.boolean().exactOptional(),
-  accept: z
-    .array(z.union([z.enum(ACCEPTABLE), z.templateLiteral(['encryption-key=', z.string().min(1)])]))
-    .exactOptional(),
-  leasedKeys: z.enum(['renew', 'leave-out']).exactOptional(),
-  leaseUnknownTtlSeconds: z.number().int().min(1).max(9_000_000_000).exactOptional(),
-  /** Writes although the backups are of another cluster. */
-  allowOtherCluster: z.boolean().exactOptional(),
-  /** The `plan` of an earlier answer: writes it, if the cluster still gives the same plan. Without it, nothing is written. */
-  write: digestSchema.unwrap().exactOptional(),
-  /** Who has it written, for the audit trail, as the sender says. */
-  user: z.string().min(1).max(4_096).exactOptional(),
+  ...undeleteOptionsShape,
+  ...writeShape,
 });
 export type UndeleteRequest = z.infer<typeof undeleteRequestSchema>;
 

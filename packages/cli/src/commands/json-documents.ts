@@ -1,4 +1,5 @@
-import { rollbackResultSchema, undeleteResultSchema } from '@etcd-ops/actions';
+import { rollbackResultSchema } from '@etcd-ops/actions/rollback';
+import { undeleteResultSchema } from '@etcd-ops/actions/undelete';
 import { ensureResultSchema } from '@etcd-ops/actions/ensure';
 import { membersResultSchema } from '@etcd-ops/actions/health';
 import { memberChangeResultSchema } from '@etcd-ops/actions/members';

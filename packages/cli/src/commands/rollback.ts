@@ -1,6 +1,9 @@
-import { defineCommand } from '../options/define-command.ts';
+import type { RollbackRequestOptions } from '@etcd-ops/bus';
+import { defineCommand, type FlagsFor } from '../options/define-command.ts';
 import { boolean, choice, duration, list, text } from '../options/flag.ts';
 import { liveWriteFlags } from '../options/live-write-options.ts';
+import type { ConvertedRollbackOption } from '../rollback/rollback-options.ts';
+import type { ConvertedOption } from '../undelete/undelete-options.ts';
 
 const { time } = liveWriteFlags;
 
@@ -88,7 +91,7 @@ export const rollbackCommand = defineCommand({
     }),
     ...liveWriteFlags,
     time: { ...time, textOption: 'timeText' },
-  },
+  } satisfies FlagsFor<Omit<RollbackRequestOptions, ConvertedOption | ConvertedRollbackOption>>,
   help: {
     about: {
       en: 'Makes a part of the running cluster equal to a past moment: it restores what was deleted, reverts what was changed, and deletes what was created. It shows a plan, asks first, and prints the command that undoes it.',

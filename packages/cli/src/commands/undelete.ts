@@ -1,6 +1,8 @@
-import { defineCommand } from '../options/define-command.ts';
+import type { UndeleteRequestOptions } from '@etcd-ops/bus';
+import { defineCommand, type FlagsFor } from '../options/define-command.ts';
 import { boolean, choice, duration, file, text } from '../options/flag.ts';
 import { liveWriteFlags } from '../options/live-write-options.ts';
+import type { ConvertedOption } from '../undelete/undelete-options.ts';
 
 /** `etcd-ops undelete`: writes deleted keys and objects back to the live cluster. */
 export const undeleteCommand = defineCommand({
@@ -88,7 +90,7 @@ export const undeleteCommand = defineCommand({
       zh: '计划的输出格式；yaml 输出可供 `kubectl apply` 或 Git 仓库使用的清单，不做任何写入',
     }),
     ...liveWriteFlags,
-  },
+  } satisfies FlagsFor<Omit<UndeleteRequestOptions, ConvertedOption>>,
   help: {
     about: {
       en: 'Writes deleted keys back into the running cluster, as they were just before the deletion. It shows a plan and asks first. Keys that exist now stay as they are.',

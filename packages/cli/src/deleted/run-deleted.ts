@@ -1,4 +1,5 @@
-import { deletedOverNats, listDeleted, readEncryptionConfig, type DeletedRequest } from '@etcd-ops/actions';
+import { deletedOverNats, listDeleted, type DeletedRequest } from '@etcd-ops/actions/deleted';
+import { readEncryptionConfig } from '@etcd-ops/actions/selection';
 import type { DeletedList } from '@etcd-ops/bus';
 import { DamagedObjectError } from '@etcd-ops/core';
 import { terminalLanguage } from '@etcd-ops/texts';

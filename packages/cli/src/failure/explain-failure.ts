@@ -1,6 +1,6 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { SelectionError } from '@etcd-ops/actions';
+import { SelectionError } from '@etcd-ops/actions/selection';
 import { UsageError, visibleShellWord } from '@etcd-ops/texts';
 import { decodeClusterName, EtcdOpsError, isEtcdOpsError, isKeyPart, nearestName } from '@etcd-ops/core';
 import { isRepository } from '@etcd-ops/texts/parse';

@@ -1,4 +1,4 @@
-import { readEncryptionConfig } from '@etcd-ops/actions';
+import { readEncryptionConfig } from '@etcd-ops/actions/selection';
 import { keyText, type KeyValue } from '@etcd-ops/core';
 import type { EncryptionConfig } from '@etcd-ops/kubernetes/encryption';
 import { formatCount, formatNumberOf, UsageError } from '@etcd-ops/texts';

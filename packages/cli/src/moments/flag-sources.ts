@@ -1,4 +1,4 @@
-import { historySource, momentSource, repositorySource, type KeySource } from '@etcd-ops/actions';
+import { historySource, momentSource, repositorySource, type KeySource } from '@etcd-ops/actions/selection';
 import { historyOfFile } from '@etcd-ops/core';
 import { ProgressLine } from '../output/progress-line.ts';
 import { namesFile, openDatabaseFile, type DatabaseFileOptions } from './database-file.ts';

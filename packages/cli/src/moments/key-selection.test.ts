@@ -1,4 +1,4 @@
-import { selectKeys } from '@etcd-ops/actions';
+import { selectKeys } from '@etcd-ops/actions/selection';
 import { describe, expect, test } from 'vitest';
 import { getCommand } from '../commands/get.ts';
 import { readCommandLine } from '../command-line/command-line.ts';

@@ -1,4 +1,4 @@
-import { namesObjects, wrongKeys, type KeysRequest } from '@etcd-ops/actions';
+import { namesObjects, wrongKeys, type KeysRequest } from '@etcd-ops/actions/selection';
 import { deletedObjectsOf } from '@etcd-ops/actions/restore';
 import type { MomentOptions } from '../options/moment-options.ts';
 

@@ -1,4 +1,4 @@
-import type { KeysRequest } from '@etcd-ops/actions';
+import type { KeysRequest } from '@etcd-ops/actions/selection';
 import { getAnswerSchema, joinEntries, readPages, type GetAnswer } from '@etcd-ops/bus';
 import { EtcdOpsError, keyBytes, type KeyValue, type MomentFacts, type MomentKey } from '@etcd-ops/core';
 import type { GetOptions } from './get-options.ts';

@@ -1,4 +1,4 @@
-import { namesObjects, type KeysRequest } from '@etcd-ops/actions';
+import { namesObjects, type KeysRequest } from '@etcd-ops/actions/selection';
 import type { Bus, MomentDescription } from '@etcd-ops/bus';
 import { EtcdOpsError, type MomentFacts } from '@etcd-ops/core';
 import { inboxRole, natsAccess, requestOptions } from '@etcd-ops/daemon';
@@ -8,6 +8,7 @@ import type { RemoteReadOptions } from '../options/nats-options.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
 import { say } from '../output/say.ts';
 import type { MomentWord } from '@etcd-ops/texts/parse';
+import type { Restorers } from '@etcd-ops/actions/reads';
 
 export interface RemoteOptions extends RemoteReadOptions {
   clusterName: string;
@@ -49,6 +50,17 @@ export async function connectReader(options: RemoteOptions): Promise<RemoteReade
       await bus.close();
     },
   };
+}
+
+/** Connects to the restorers that --nats names, until `opened` is disposed. */
+export async function connectRestorers(options: RemoteOptions, opened: AsyncDisposableStack): Promise<Restorers> {
+  const { bus, onProgress, clearProgress } = opened.use(await connectReader(options));
+  return { bus, cluster: options.clusterName, onOpening: onProgress, onAnswer: clearProgress };
+}
+
+/** Prints the warnings of a moment that a restorer has opened. */
+export function sayWarnings(moment: Pick<MomentDescription, 'warnings' | 'warningFacts'>): void {
+  for (const warning of sentWarningsIn(terminalLanguage(), moment)) process.stderr.write(`etcd-ops: ${warning}\n`);
 }
 
 /** The fields of a request that select keys. */

@@ -1,4 +1,4 @@
-import { diffLines, linesOfText } from '@etcd-ops/actions';
+import { diffLines, linesOfText } from '@etcd-ops/actions/reads';
 import { asText } from '@etcd-ops/core';
 import { forTerminal } from './shown-bytes.ts';
 import { withoutManagers } from './shown-object.ts';

@@ -1,4 +1,4 @@
-import { momentSource, namesObjects, type KeySource, type KeysRequest } from '@etcd-ops/actions';
+import { momentSource, namesObjects, type KeySource, type KeysRequest } from '@etcd-ops/actions/selection';
 import {
   compareMoments,
   compareStates,

@@ -1,4 +1,4 @@
-import { momentSource, namesObjects, type KeysRequest } from '@etcd-ops/actions';
+import { momentSource, namesObjects, type KeysRequest } from '@etcd-ops/actions/selection';
 import { selectedMoment, type KeyValue, type Moment, type StoredMoment } from '@etcd-ops/core';
 import { ByteOutput } from '../output/byte-output.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';

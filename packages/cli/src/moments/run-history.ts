@@ -1,4 +1,4 @@
-import type { KeysRequest } from '@etcd-ops/actions';
+import type { KeysRequest } from '@etcd-ops/actions/selection';
 import {
   EtcdOpsError,
   historyOfFile,

@@ -1,4 +1,4 @@
-import { momentSource, type KeySources, type KeysRequest } from '@etcd-ops/actions';
+import { momentSource, type KeySources, type KeysRequest } from '@etcd-ops/actions/selection';
 import {
   EtcdOpsError,
   keyText,

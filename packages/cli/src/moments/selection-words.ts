@@ -1,4 +1,4 @@
-import { isInAny, namesObjects, SelectionError, type KeySource } from '@etcd-ops/actions';
+import { isInAny, namesObjects, SelectionError, type KeySource } from '@etcd-ops/actions/selection';
 import { keyAfter, keyBytes, prefixRange } from '@etcd-ops/core';
 import type { KubernetesOptions } from '../options/kubernetes-options.ts';
 import { say } from '../output/say.ts';

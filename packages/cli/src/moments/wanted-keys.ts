@@ -6,7 +6,7 @@ import {
   wrongKeys,
   type KeysRequest,
   type SelectContext,
-} from '@etcd-ops/actions';
+} from '@etcd-ops/actions/selection';
 import type { KeySelection } from '@etcd-ops/core';
 import type { EncryptionAtRestOptions } from '../options/kubernetes-options.ts';
 import { say } from '../output/say.ts';

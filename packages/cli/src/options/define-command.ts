@@ -12,6 +12,9 @@ export type OptionsOf<F extends Flags> = { [Key in RequiredKeys<F>]: ValueOf<F[K
   [Key in Exclude<keyof F, RequiredKeys<F>>]?: Exclude<ValueOf<F[Key]>, undefined>;
 };
 
+/** Flags that have one of the same name and type for each of these options. */
+export type FlagsFor<Options> = Flags & { readonly [Name in keyof Options]-?: Flag<Options[Name] | undefined> };
+
 export interface ArgumentSpec extends LocalizedText {
   readonly name: string;
   readonly required: boolean;

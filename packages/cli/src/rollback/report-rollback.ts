@@ -1,4 +1,4 @@
-import type { RollbackChange, RollbackResult } from '@etcd-ops/actions';
+import type { RollbackChange, RollbackResult } from '@etcd-ops/actions/rollback';
 import { formatCount, formatTime } from '@etcd-ops/texts';
 import {
   failureRows,
@@ -17,8 +17,8 @@ import { ROLLBACK_TEXTS } from './rollback-texts.ts';
 const ROWS_MAX = 40;
 const ACTIONS = ['create', 'revert', 'delete'] as const;
 
-export async function renderRollbackPlan(result: RollbackResult, style: ReportStyle): Promise<string> {
-  const report = await rollbackReportOf(result, style);
+export function renderRollbackPlan(result: RollbackResult, style: ReportStyle): string {
+  const report = rollbackReportOf(result, style);
   const texts = ROLLBACK_TEXTS[style.language];
   const { revision, continues, unpinnable, changes, present, leftOut } = result;
   const counts = ACTIONS.map((wanted) => changes.filter(({ action }) => action === wanted).length);
@@ -31,15 +31,15 @@ export async function renderRollbackPlan(result: RollbackResult, style: ReportSt
     changeLines(changes, report),
     diffLines(changes, report),
     guessedTtlLines(changes, report),
-    ...(await guardParagraphs(result, report)),
+    ...guardParagraphs(result, report),
     changes.some(({ leased }) => leased === true) ? [texts.leasedHint] : [],
     guardLines(result, report),
     [texts.total(counts, present, leftOut.length)],
   ]);
 }
 
-export async function renderRollbackOutcome(result: RollbackResult, style: ReportStyle): Promise<string> {
-  const report = await rollbackReportOf(result, style);
+export function renderRollbackOutcome(result: RollbackResult, style: ReportStyle): string {
+  const report = rollbackReportOf(result, style);
   const texts = ROLLBACK_TEXTS[style.language];
   const { changes, verified = 0, remaining = [], undo } = result;
   const rows = [
@@ -55,8 +55,8 @@ export async function renderRollbackOutcome(result: RollbackResult, style: Repor
 }
 
 /** Of the hints, those for flags that rollback lacks are left out. */
-async function rollbackReportOf(result: RollbackResult, style: ReportStyle): Promise<Report> {
-  const report = await reportOf(result, style);
+function rollbackReportOf(result: RollbackResult, style: ReportStyle): Report {
+  const report = reportOf(result, style);
   const { generated: _generated, ...hints } = report.texts.hints;
   return { ...report, texts: { ...report.texts, hints } };
 }

@@ -1,15 +1,20 @@
-import { checkRollbackRequest, type MomentPoint, type RollbackRequest } from '@etcd-ops/actions';
+import { checkRollbackRequest, type RollbackRequest } from '@etcd-ops/actions/rollback';
+import { requestFields, type MomentPoint } from '@etcd-ops/actions/undelete';
+import { rollbackOptionsShape, type RollbackRequestOptions } from '@etcd-ops/bus';
 import { GUARDED, type Guarded } from '@etcd-ops/kubernetes/rollback';
-import { UsageError } from '@etcd-ops/texts';
-import { given, momentFields } from '../moments/remote-reads.ts';
-import { riskOf, type UndeleteCommandOptions } from '../undelete/undelete-options.ts';
+import {
+  sharedRequestOf,
+  unknownValue,
+  wholeSeconds,
+  type ConvertedOption,
+  type UndoCommandOptions,
+} from '../undelete/undelete-options.ts';
 
-type Shared = Omit<
-  UndeleteCommandOptions,
-  'overwrite' | 'output' | 'toPrefix' | 'toNamespace' | 'kubeconfig' | 'context'
->;
+/** The values of these options are converted. Every other option is the value of the flag with its name. */
+export type ConvertedRollbackOption = 'allowDelete' | 'keep' | 'withoutPin' | 'pinSeconds' | 'waitSeconds';
 
-export interface RollbackCommandOptions extends Shared {
+export interface RollbackCommandOptions
+  extends UndoCommandOptions, Omit<RollbackRequestOptions, ConvertedOption | ConvertedRollbackOption> {
   lastChange: boolean;
   timeText?: string;
   release?: string;
@@ -20,11 +25,11 @@ export interface RollbackCommandOptions extends Shared {
   output: 'table' | 'json';
 }
 
-/** Reverts that get a diff without --show-all. */
+/** This many reverted keys get a diff without --show-all. */
 const DIFFS = 40;
 const ALL_DIFFS = 1_000_000;
 const WAIT_SECONDS_MAX = 86_400;
-/** What people call them for kubectl. */
+/** The flags also take the names that kubectl has for these kinds. */
 const SPELLINGS: Readonly<Record<Guarded, RegExp>> = {
   claims: /^(claim|pvc|persistentvolumeclaim)s?$/i,
   volumes: /^(volume|pv|persistentvolume)s?$/i,
@@ -35,35 +40,19 @@ const SPELLINGS: Readonly<Record<Guarded, RegExp>> = {
 
 /** @throws UsageError, SelectionError */
 export function rollbackRequestOf(options: RollbackCommandOptions, words: readonly string[]): RollbackRequest {
-  const { prefix, namespace, kind, objectName, selector, release, registryPrefix, destination, leasedKeys, timeText } =
-    options;
-  const secondsOf = (ms: number): number => Math.max(1, Math.ceil(ms / 1_000));
-  const fields = {
-    keys: words.length === 0 ? undefined : [...words],
-    prefix,
-    namespace,
-    kind,
-    objectName,
-    selector,
-    release,
-    registryPrefix,
-    destination,
-    lastChange: options.lastChange || undefined,
-    timeText,
-    generated: options.generated || undefined,
-    orphans: options.orphans || undefined,
-    allowOtherCluster: options.allowOtherCluster || undefined,
-    accept: options.accept?.map(riskOf),
-    allowDelete: options.allowDelete?.map((word) => guardedOf(word, '--allow-delete')),
-    keep: options.keep?.map((word) => guardedOf(word, '--keep')),
-    withoutPin: !options.pin || undefined,
-    pinSeconds: secondsOf(options.pinFor),
+  const converted = {
+    allowDelete: options.allowDelete?.map((word) => parseGuarded(word, '--allow-delete')),
+    keep: options.keep?.map((word) => parseGuarded(word, '--keep')),
+    withoutPin: !options.pin,
+    pinSeconds: wholeSeconds(options.pinFor),
     waitSeconds: Math.min(WAIT_SECONDS_MAX, Math.ceil(options.wait / 1_000)),
+  } satisfies Record<ConvertedRollbackOption, unknown>;
+  const request = {
+    ...sharedRequestOf(options, words, ['release', 'lastChange', 'timeText', ...Object.keys(rollbackOptionsShape)]),
+    ...requestFields(converted),
+    ...ownDeletion(options, words),
     diffs: options.showAll ? ALL_DIFFS : DIFFS,
-    leasedKeys,
-    leaseUnknownTtlSeconds: options.leaseUnknownTtl === undefined ? undefined : secondsOf(options.leaseUnknownTtl),
-  } satisfies Record<Exclude<keyof RollbackRequest, keyof MomentPoint>, unknown>;
-  const request = { ...given(fields), ...momentFields(options), ...ownDeletion(options, words) };
+  };
   checkRollbackRequest(request);
   return request;
 }
@@ -79,14 +68,8 @@ export function ownDeletion(
   return namespace.length === 1 ? { beforeDeleteNamespace: namespace[0]! } : {};
 }
 
-function guardedOf(word: string, flag: string): Guarded {
+function parseGuarded(word: string, flag: string): Guarded {
   const found = GUARDED.find((one) => SPELLINGS[one].test(word));
-  if (found !== undefined) return found;
-  const known = GUARDED.join(', ');
-  throw new UsageError([
-    {
-      message: { en: `${flag} has no value "${word}"`, zh: `${flag} 不支持 "${word}"` },
-      remedy: { en: `It takes ${known}.`, zh: `可用的值：${known}。` },
-    },
-  ]);
+  if (found === undefined) throw unknownValue(flag, word, GUARDED);
+  return found;
 }

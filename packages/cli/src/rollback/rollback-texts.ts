@@ -38,7 +38,6 @@ const EN = {
     `${formatCount(created!)} to restore, ${formatCount(reverted!)} to revert, ${formatCount(deleted!)} to delete; ${formatCount(present)} already equal, ${formatCount(leftOut)} left out.`,
   question: (changes: number, deleted: number, target: string) =>
     `${keys(changes)} of ${target} will be changed${deleted === 0 ? '' : `, ${formatCount(deleted)} of them deleted`}.`,
-  awaitDeletions: (count: number) => `waiting until Kubernetes has removed ${formatNumberOf(count, 'object')}`,
   verified: (planned: number, held: number) =>
     `${formatCount(held)} of ${formatNumberOf(planned, 'change')} held when read back.`,
   remaining: (names: string) => (names === '' ? 'not removed yet' : `not removed yet: it waits for ${names}`),
@@ -75,7 +74,6 @@ const ZH: typeof EN = {
     `将恢复 ${formatCount(created!)} 个，还原 ${formatCount(reverted!)} 个，删除 ${formatCount(deleted!)} 个；${formatCount(present)} 个已一致，${formatCount(leftOut)} 个不改动。`,
   question: (changes, deleted, target) =>
     `将改动 ${target} 的 ${formatCount(changes)} 个 key${deleted === 0 ? '' : `，其中删除 ${formatCount(deleted)} 个`}。`,
-  awaitDeletions: (count) => `正在等待 Kubernetes 删除 ${formatCount(count)} 个对象`,
   verified: (planned, held) => `共 ${formatCount(planned)} 项改动，回读时 ${formatCount(held)} 项已生效。`,
   remaining: (names) => (names === '' ? '尚未删除' : `尚未删除：正在等待 ${names}`),
   pinned: (revision, until) => `回滚前的状态（revision ${revision}）已固定至 ${until}。撤销本次回滚：`,

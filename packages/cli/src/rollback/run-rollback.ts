@@ -1,31 +1,43 @@
+import { readEncryptionConfig } from '@etcd-ops/actions/selection';
 import {
   applyRollback,
   assertAllowed,
   planRollback,
-  readEncryptionConfig,
-  rollbackOverNats,
-  rollbackShortfall,
-  TargetCluster,
+  rollbackFailure,
   withUndoCommand,
-  type RollbackProgress,
+  type RollbackContext,
+  type RollbackPlan,
   type RollbackRequest,
   type RollbackResult,
-} from '@etcd-ops/actions';
+} from '@etcd-ops/actions/rollback';
+import { TargetCluster, type UndeleteProgress } from '@etcd-ops/actions/undelete';
 import { inEachLanguage, terminalLanguage } from '@etcd-ops/texts';
 import { writerAccess } from '../daemon/writer-access.ts';
 import { historyOfFlags } from '../moments/flag-sources.ts';
 import { settleWords } from '../moments/selection-words.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { confirm } from '../output/confirm.ts';
-import { askOtherCluster, canAsk, onProgress, requireWriter } from '../undelete/door-steps.ts';
 import { backupsOfFlags } from '../undelete/flag-backups.ts';
-import { natsDoor, planAndWrite, type Door, type Run } from '../undelete/write-door.ts';
+import {
+  askOtherCluster,
+  canAsk,
+  commandContext,
+  openRestorers,
+  planAndApply,
+  requireWriter,
+  sayProgress,
+} from '../undelete/plan-and-apply.ts';
 import { reachFlagsOf } from './reach-flags.ts';
 import { renderRollbackOutcome, renderRollbackPlan } from './report-rollback.ts';
 import { ownDeletion, rollbackRequestOf, type RollbackCommandOptions } from './rollback-options.ts';
 import { ROLLBACK_TEXTS } from './rollback-texts.ts';
 
-type RollbackRun = Run<RollbackCommandOptions, RollbackRequest>;
+interface RollbackRun {
+  options: RollbackCommandOptions;
+  request: RollbackRequest;
+  opened: AsyncDisposableStack;
+  signal: AbortSignal;
+}
 
 /** Shows the plan, asks for confirmation, and reports the outcome with the command that undoes it. */
 export async function runRollback(typed: RollbackCommandOptions, words: readonly string[]): Promise<void> {
@@ -36,19 +48,20 @@ export async function runRollback(typed: RollbackCommandOptions, words: readonly
   const { options, keys } = await settleWords(typed, words, history);
   const request = rollbackRequestOf(options, keys);
   const run = { options, request, opened, signal };
-  const door = await (options.nats === undefined ? localDoor(run) : natsDoor(run, rollbackOverNats));
-  await planAndWrite(door, run, {
+  const { context, target } = await openContext(run);
+  await planAndApply(options, {
+    plan: () => planRollback(request, context),
     renderPlan: renderRollbackPlan,
     hasWork: ({ changes, continues }) => changes.length > 0 || continues !== undefined,
-    confirmed: (result) => confirmed(result, door.target, run),
-    completed: (result) => withUndoCommand(result, request, reachFlagsOf(options)),
+    confirm: (result) => askToWrite(result, target, run),
+    apply: (plan) => applyWithUndoCommand(plan, context, run),
     renderOutcome: renderRollbackOutcome,
-    shortfallOf: rollbackShortfall,
+    failure: rollbackFailure,
   });
 }
 
 /** Each kind of guarded deletion has a question of its own, which --yes does not answer. */
-async function confirmed(
+async function askToWrite(
   result: RollbackResult,
   target: string,
   { options, request }: RollbackRun,
@@ -79,41 +92,43 @@ async function confirmed(
   return allowed;
 }
 
-async function localDoor({
+/** Returns what the action needs, and the name of the place that it writes to. */
+async function openContext({
   options,
   request,
   opened,
   signal,
-}: RollbackRun): Promise<Door<RollbackRequest, RollbackResult>> {
-  const texts = ROLLBACK_TEXTS[terminalLanguage()];
+}: RollbackRun): Promise<{ context: RollbackContext; target: string }> {
+  const shared = commandContext(options, signal);
+  if (options.nats !== undefined) {
+    return { context: { ...shared, restorers: await openRestorers(options, opened) }, target: options.clusterName };
+  }
   const encryption = await readEncryptionConfig(options.encryptionConfig);
   const access = opened.use(await writerAccess(options)).value;
   const cluster = opened.use(new TargetCluster(access, signal));
-  let undo: RollbackResult['undo'];
-  const report = (progress: RollbackProgress): void => {
-    if (progress.phase === 'pinned') ({ undo } = progress);
-    else if (progress.phase === 'await-deletions') {
-      process.stderr.write(`etcd-ops: ${texts.awaitDeletions(progress.keys)}\n`);
-    } else onProgress(progress);
-  };
   const { beforeDelete, ...others } = options;
   const source = beforeDelete === '' ? { ...others, ...ownDeletion(options, request.keys ?? []) } : options;
-  const context = { backups: backupsOfFlags(source, opened, signal), cluster, encryption, signal, onProgress: report };
-  return {
-    target: access.endpoints.join(', '),
-    plan: async () => {
-      const plan = await planRollback(request, context);
-      const apply = async (allowed: RollbackRequest): Promise<RollbackResult> => {
-        try {
-          return await applyRollback({ ...plan, request: allowed }, context);
-        } catch (error) {
-          const command =
-            undo && withUndoCommand({ ...plan.result, undo }, request, reachFlagsOf(options)).undo.command;
-          if (command !== undefined) process.stderr.write(`etcd-ops: ${texts.interrupted}\n  ${command}\n`);
-          throw error;
-        }
-      };
-      return { result: plan.result, apply };
-    },
+  const backups = backupsOfFlags(source, opened, signal);
+  return { context: { ...shared, backups, cluster, encryption }, target: access.endpoints.join(', ') };
+}
+
+/** Adds the command that undoes the rollback to its result. If the rollback fails half way, that command is printed. */
+async function applyWithUndoCommand(
+  plan: RollbackPlan,
+  context: RollbackContext,
+  { options, request }: RollbackRun,
+): Promise<RollbackResult> {
+  const flags = reachFlagsOf(options);
+  let command: string | undefined;
+  const onProgress = (progress: UndeleteProgress): void => {
+    if (progress.phase !== 'pinned') return sayProgress(progress);
+    ({ command } = withUndoCommand({ ...plan.result, undo: progress.undo }, request, flags).undo);
   };
+  try {
+    return withUndoCommand((await applyRollback(plan, { ...context, onProgress })).result, request, flags);
+  } catch (error) {
+    const { interrupted } = ROLLBACK_TEXTS[terminalLanguage()];
+    if (command !== undefined) process.stderr.write(`etcd-ops: ${interrupted}\n  ${command}\n`);
+    throw error;
+  }
 }

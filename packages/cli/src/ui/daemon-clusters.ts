@@ -1,4 +1,4 @@
-import { backupsInStore } from '@etcd-ops/actions';
+import { backupsInStore } from '@etcd-ops/actions/undelete';
 import { LiveCluster, type Live, type OwnBackups } from '@etcd-ops/actions/live';
 import { snapshotDownloads } from '@etcd-ops/actions/restore';
 import type { ClusterSpec } from '@etcd-ops/bus';

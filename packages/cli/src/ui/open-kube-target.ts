@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { KubeTarget } from '@etcd-ops/actions';
+import type { KubeTarget } from '@etcd-ops/gateway';
 import { KubernetesApi } from '@etcd-ops/kubernetes/api';
 import { UsageError } from '@etcd-ops/texts';
 import { mayWrite, type LiveOptions } from './open-live.ts';
@@ -29,9 +29,9 @@ export async function openKubeTarget(
     ]);
   }
   const api = opened.use(await KubernetesApi.fromFile(kubeconfig, context));
-  return new KubeTarget({
+  return {
     api,
     flags: ['--kubeconfig', resolve(kubeconfig), '--context', api.context],
     mayWrite: (cluster) => writeClusters?.includes(cluster) ?? mayWrite(options),
-  });
+  };
 }

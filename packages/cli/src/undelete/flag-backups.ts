@@ -1,4 +1,4 @@
-import type { BackupRepository, UndeleteBackups } from '@etcd-ops/actions';
+import type { BackupRepository, UndeleteBackups } from '@etcd-ops/actions/undelete';
 import { fileAsRepository } from '@etcd-ops/actions/restore';
 import { namesFile, openDatabaseFile } from '../moments/database-file.ts';
 import { readLayout } from '../layouts/read-layout.ts';

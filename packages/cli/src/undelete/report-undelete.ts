@@ -1,10 +1,10 @@
 import {
   isHarmless,
-  namerOf,
+  keyNamer,
   type PastDescription,
   type ReportedDeletion,
   type UndeleteResult,
-} from '@etcd-ops/actions';
+} from '@etcd-ops/actions/undelete';
 import { locateIn, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import { keyNameOf, type LeftOutReason } from '@etcd-ops/kubernetes/undelete';
 import { formatAgo, formatCount, formatTime, oneLine, renderTable, type Language } from '@etcd-ops/texts';
@@ -38,8 +38,8 @@ export interface Report extends ReportStyle {
   fullNameOf: (key: string) => string;
 }
 
-export async function reportOf(about: PastDescription, style: ReportStyle): Promise<Report> {
-  const nameOf = await namerOf(about);
+export function reportOf(about: PastDescription, style: ReportStyle): Report {
+  const nameOf = keyNamer(about);
   const fullNameOf = (key: string): string => {
     const namespace = locateIn(key, about.registryPrefixes ?? [REGISTRY_PREFIX])?.namespace;
     return namespace === undefined ? nameOf(key) : `${nameOf(key)} -n ${namespace}`;
@@ -48,8 +48,8 @@ export async function reportOf(about: PastDescription, style: ReportStyle): Prom
 }
 
 /** Says which moment it is, how long ago, and why this one. */
-export async function renderMoment(about: PastDescription, style: ReportStyle): Promise<string> {
-  const report = await reportOf(about, style);
+export function renderMoment(about: PastDescription, style: ReportStyle): string {
+  const report = reportOf(about, style);
   const { texts, showAll } = report;
   const { deletions, registryPrefixes = [REGISTRY_PREFIX] } = about;
   const shown = showAll ? (deletions ?? []) : (deletions?.slice(0, DELETIONS_MAX) ?? []);
@@ -86,22 +86,22 @@ export function when(
   return (time === undefined ? texts.atLatest : texts.at)(formatTime(known), formatAgo(known, nowMs, language));
 }
 
-export async function renderPlan(result: UndeleteResult, style: ReportStyle): Promise<string> {
-  const report = await reportOf(result, style);
+export function renderPlan(result: UndeleteResult, style: ReportStyle): string {
+  const report = reportOf(result, style);
   const { texts } = report;
   const { returns, present, leftOut } = result;
   return paragraphs([
-    [await renderMoment(result, style)],
+    [renderMoment(result, style)],
     warningLines(result, report),
     stepLines(returns, report),
     guessedTtlLines(returns, report),
-    ...(await guardParagraphs(result, report)),
+    ...guardParagraphs(result, report),
     [texts.total(returns.length, present, leftOut.length)],
   ]);
 }
 
-export async function renderOutcome(result: UndeleteResult, style: ReportStyle): Promise<string> {
-  const report = await reportOf(result, style);
+export function renderOutcome(result: UndeleteResult, style: ReportStyle): string {
+  const report = reportOf(result, style);
   const { texts } = report;
   const { written = 0, verified, leftOut } = result;
   const rows = failureRows(result, report);
@@ -134,7 +134,7 @@ export function warningLines({ otherCluster, terminating, notFound }: Guards, { 
 }
 
 /** Says what is left out and why, and what became of the data of claims. */
-export async function guardParagraphs(result: Guards, report: Report): Promise<string[][]> {
+export function guardParagraphs(result: Guards, report: Report): string[][] {
   const [{ leftOut }, { texts }] = [result, report];
   return [
     harmlessLines(leftOut.filter(isHarmless), report),
@@ -142,7 +142,7 @@ export async function guardParagraphs(result: Guards, report: Report): Promise<s
       leftOut.filter((one) => !isHarmless(one)),
       report,
     ),
-    await hintLines(leftOut, texts),
+    hintLines(leftOut, texts),
     claimLines(result, report),
   ];
 }
@@ -203,7 +203,7 @@ function eachKey(leftOut: readonly LeftOut[], report: Report): string[] {
   return tableLines([texts.headings.key, texts.headings.because], rows, report);
 }
 
-async function hintLines(leftOut: readonly LeftOut[], texts: UndeleteTexts): Promise<string[]> {
+function hintLines(leftOut: readonly LeftOut[], texts: UndeleteTexts): string[] {
   const riskOf = ({ reason, detail }: LeftOut): string | undefined =>
     reason === 'encryption-key' && detail !== undefined ? `${reason}=${keyNameOf(detail)}` : RISKS[reason];
   const reasons = new Set(leftOut.map(({ reason }) => reason as LeftOutReason));

@@ -1,23 +1,19 @@
+import { readEncryptionConfig } from '@etcd-ops/actions/selection';
 import {
-  applyThroughApi,
   applyUndelete,
   assertHasKeys,
   assertNoKubeTarget,
   assertWritable,
-  checkDestination,
   describePast,
-  planThroughApi,
   planUndelete,
-  predatesNamespace,
-  readEncryptionConfig,
   readPast,
-  shortfallOf,
   TargetCluster,
-  undeleteOverNats,
+  undeleteFailure,
   wantsGenerated,
+  type UndeleteContext,
   type UndeleteRequest,
   type UndeleteResult,
-} from '@etcd-ops/actions';
+} from '@etcd-ops/actions/undelete';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { inEachLanguage, terminalLanguage } from '@etcd-ops/texts';
 import { writerAccess } from '../daemon/writer-access.ts';
@@ -25,16 +21,19 @@ import { historyOfFlags } from '../moments/flag-sources.ts';
 import { settleWords } from '../moments/selection-words.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { confirm } from '../output/confirm.ts';
-import { askOtherCluster, onProgress, requireWriter } from './door-steps.ts';
 import { emitManifests } from './emit-manifests.ts';
 import { backupsOfFlags } from './flag-backups.ts';
+import { askOtherCluster, commandContext, openRestorers, planAndApply, requireWriter } from './plan-and-apply.ts';
 import { renderMoment, renderOutcome, renderPlan } from './report-undelete.ts';
-import { requestOf, type UndeleteCommandOptions } from './undelete-options.ts';
+import { undeleteRequestOf, type UndeleteCommandOptions } from './undelete-options.ts';
 import { UNDELETE_TEXTS } from './undelete-texts.ts';
-import { natsDoor, planAndWrite, type Door, type Run } from './write-door.ts';
 
-type UndeleteRun = Run<UndeleteCommandOptions, UndeleteRequest>;
-type UndeleteDoor = Door<UndeleteRequest, UndeleteResult>;
+interface UndeleteRun {
+  options: UndeleteCommandOptions;
+  request: UndeleteRequest;
+  opened: AsyncDisposableStack;
+  signal: AbortSignal;
+}
 
 /** Shows the plan, asks for confirmation, and reports what is back. */
 export async function runUndelete(typed: UndeleteCommandOptions, words: readonly string[]): Promise<void> {
@@ -43,8 +42,7 @@ export async function runUndelete(typed: UndeleteCommandOptions, words: readonly
   // A deleted key is in no newer moment, so the history tells whether `deploy` was ever a key.
   const history = typed.nats === undefined ? historyOfFlags(typed, { opened, signal: cancel.signal }) : undefined;
   const { options, keys } = await settleWords(typed, words, history);
-  const request = requestOf(options, keys);
-  checkDestination(request);
+  const request = undeleteRequestOf(options, keys);
   if (options.kubeconfig !== undefined && options.nats !== undefined) throw neverSent();
   if (options.nats === undefined) assertNoKubeTarget(request);
   if (options.context !== undefined && options.kubeconfig === undefined) {
@@ -58,25 +56,42 @@ export async function runUndelete(typed: UndeleteCommandOptions, words: readonly
   }
   const run = { options, request, opened, signal: cancel.signal };
   if (options.output === 'yaml') return await printManifests(run);
-  const door = await doorOf(run);
-  await planAndWrite(door, run, {
+  const { context, target } = await openContext(run);
+  await planAndApply(options, {
+    plan: () => planUndelete(request, context),
     renderPlan,
     hasWork: ({ returns }) => returns.length > 0,
-    confirmed: (result) => confirmed(result, door.target, run),
+    confirm: (result) => askToWrite(result, target, run),
+    apply: async (plan) => (await applyUndelete(plan, context)).result,
     renderOutcome,
-    shortfallOf,
+    failure: undeleteFailure,
   });
 }
 
-async function doorOf(run: UndeleteRun): Promise<UndeleteDoor> {
-  const { kubeconfig, nats, kubeTarget } = run.options;
-  if (kubeconfig !== undefined) return await apiDoor(run);
-  if (nats === undefined) return await localDoor(run);
-  const door = await natsDoor(run, undeleteOverNats);
-  return { ...door, target: kubeTarget ?? door.target };
+/** Returns what the action needs, and the name of the place that it writes to. */
+async function openContext({
+  options,
+  opened,
+  signal,
+}: UndeleteRun): Promise<{ context: UndeleteContext; target: string }> {
+  const shared = commandContext(options, signal);
+  if (options.nats !== undefined) {
+    const restorers = await openRestorers(options, opened);
+    return { context: { ...shared, restorers }, target: options.kubeTarget ?? options.clusterName };
+  }
+  const encryption = await readEncryptionConfig(options.encryptionConfig);
+  const local = { ...shared, encryption, backups: backupsOfFlags(options, opened, signal) };
+  if (options.kubeconfig !== undefined) {
+    const { KubernetesApi } = await import('@etcd-ops/kubernetes/api');
+    const api = opened.use(await KubernetesApi.fromFile(options.kubeconfig, options.context));
+    return { context: { ...local, target: { kind: 'api-server', api } }, target: api.server };
+  }
+  const access = opened.use(await writerAccess(options)).value;
+  const cluster = opened.use(new TargetCluster(access, signal));
+  return { context: { ...local, target: { kind: 'etcd', cluster } }, target: access.endpoints.join(', ') };
 }
 
-async function confirmed(
+async function askToWrite(
   result: UndeleteResult,
   target: string,
   { options, request }: UndeleteRun,
@@ -89,44 +104,6 @@ async function confirmed(
   const what = inEachLanguage((language) => UNDELETE_TEXTS[language].question(returns.length, reverted, target));
   await confirm({ what, yes: options.yes });
   return allowed;
-}
-
-async function localDoor({ options, request, opened, signal }: UndeleteRun): Promise<UndeleteDoor> {
-  const encryption = await readEncryptionConfig(options.encryptionConfig);
-  const access = opened.use(await writerAccess(options)).value;
-  const cluster = opened.use(new TargetCluster(access, signal));
-  const context = { backups: backupsOfFlags(options, opened, signal), cluster, encryption, signal, onProgress };
-  let past = await readPast(request, context);
-  assertHasKeys(past);
-  let isEarly = false;
-  return {
-    target: access.endpoints.join(', '),
-    plan: async () => {
-      let plan = await planUndelete(request, past, context);
-      if (isEarly && plan.result.terminating === undefined) {
-        past = await readPast(request, context);
-        plan = await planUndelete(request, past, context);
-      }
-      isEarly = predatesNamespace(plan.result);
-      return { result: plan.result, apply: (allowed) => applyUndelete({ ...plan, request: allowed }, context) };
-    },
-  };
-}
-
-async function apiDoor({ options, request, opened, signal }: UndeleteRun): Promise<UndeleteDoor> {
-  const { KubernetesApi } = await import('@etcd-ops/kubernetes/api');
-  const api = opened.use(await KubernetesApi.fromFile(options.kubeconfig!, options.context));
-  const encryption = await readEncryptionConfig(options.encryptionConfig);
-  const context = { api, backups: backupsOfFlags(options, opened, signal), encryption, signal, onProgress };
-  const past = await readPast(request, context);
-  assertHasKeys(past);
-  return {
-    target: api.server,
-    plan: async () => {
-      const plan = await planThroughApi(request, past, context);
-      return { result: plan.result, apply: () => applyThroughApi(plan, context) };
-    },
-  };
 }
 
 function neverSent(): EtcdOpsError {
@@ -165,6 +142,6 @@ async function printManifests({ options, request, opened, signal }: UndeleteRun)
   const past = await readPast(request, { backups: backupsOfFlags(options, opened, signal), encryption, signal });
   assertHasKeys(past);
   const style = { language: terminalLanguage(), showAll: options.showAll, nowMs: Date.now() };
-  process.stderr.write(`${await renderMoment(describePast(past), style)}\n`);
+  process.stderr.write(`${renderMoment(describePast(past), style)}\n`);
   await emitManifests(past.keys, { generated: wantsGenerated(request) });
 }

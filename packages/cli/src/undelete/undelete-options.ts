@@ -1,77 +1,87 @@
-import type { MomentPoint, UndeleteRequest } from '@etcd-ops/actions';
+import { requestFields, type UndeleteRequest } from '@etcd-ops/actions/undelete';
+import { undeleteOptionsShape, type UndeleteRequestOptions, type UndoRequestOptions } from '@etcd-ops/bus';
 import { ACCEPTABLE, isAcceptedRisk, type AcceptedRisk } from '@etcd-ops/kubernetes/undelete';
 import { UsageError } from '@etcd-ops/texts';
 import type { SourceOptions } from '../moments/open-source.ts';
-import { given, momentFields } from '../moments/remote-reads.ts';
+import { momentFields } from '../moments/remote-reads.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import type { EncryptionAtRestOptions, KubernetesOptions } from '../options/kubernetes-options.ts';
 import type { RemoteReadOptions } from '../options/nats-options.ts';
 
-export interface UndeleteCommandOptions
-  extends SourceOptions, KubernetesOptions, EncryptionAtRestOptions, RemoteReadOptions, Partial<EtcdOptions> {
+/** The values of these options are converted. Every other option is the value of the flag with its name. */
+export type ConvertedOption = 'accept' | 'leaseUnknownTtlSeconds';
+
+/** The flags that `undelete` and `rollback` share. */
+export interface UndoCommandOptions
+  extends
+    Omit<UndoRequestOptions, ConvertedOption>,
+    SourceOptions,
+    KubernetesOptions,
+    EncryptionAtRestOptions,
+    RemoteReadOptions,
+    Partial<EtcdOptions> {
   prefix?: string;
-  deletion?: string;
   plan: boolean;
-  overwrite: boolean;
-  toPrefix?: string;
-  toNamespace?: string;
-  kubeconfig?: string;
-  context?: string;
-  kubeTarget?: string;
-  generated: boolean;
-  orphans: boolean;
   accept?: string[];
-  allowOtherCluster: boolean;
   showAll: boolean;
-  leasedKeys: 'renew' | 'leave-out';
   leaseUnknownTtl?: number;
   wait: number;
-  output: 'table' | 'json' | 'yaml';
   writeUsername?: string;
   writePasswordFile?: string;
   yes: boolean;
 }
 
-/**
- * Returns the request of a command line. Switches that are off are left out, because older restorers refuse fields that they do not know.
- * @throws UsageError
- */
-export function requestOf(options: UndeleteCommandOptions, words: readonly string[]): UndeleteRequest {
-  const { namespace, kind, objectName, selector, registryPrefix, destination, leasedKeys } = options;
-  const { prefix, deletion, leaseUnknownTtl: ttlMs } = options;
-  const keys = words.length === 0 ? undefined : [...words];
-  const ways = [keys, prefix, namespace ?? kind ?? objectName ?? selector].filter((way) => way !== undefined).length;
-  if (ways > 1 || (ways === 0 && deletion === undefined)) throw ambiguous();
-  const request = {
-    deletion,
-    keys,
-    prefix,
-    namespace,
-    kind,
-    objectName,
-    selector,
-    registryPrefix,
-    destination,
-    toPrefix: options.toPrefix,
-    toNamespace: options.toNamespace,
-    kubeTarget: options.kubeTarget,
-    overwrite: options.overwrite || undefined,
-    generated: options.generated || undefined,
-    orphans: options.orphans || undefined,
-    allowOtherCluster: options.allowOtherCluster || undefined,
-    accept: options.accept?.map(riskOf),
-    leasedKeys,
-    leaseUnknownTtlSeconds: ttlMs === undefined ? undefined : Math.max(1, Math.ceil(ttlMs / 1_000)),
-  } satisfies Record<Exclude<keyof UndeleteRequest, keyof MomentPoint>, unknown>;
-  return { ...given(request), ...momentFields(options) };
+export interface UndeleteCommandOptions extends UndoCommandOptions, Omit<UndeleteRequestOptions, ConvertedOption> {
+  deletion?: string;
+  kubeconfig?: string;
+  context?: string;
+  output: 'table' | 'json' | 'yaml';
 }
 
-export function riskOf(word: string): AcceptedRisk {
+/**
+ * Returns the request of a command line.
+ * @throws UsageError
+ */
+export function undeleteRequestOf(options: UndeleteCommandOptions, words: readonly string[]): UndeleteRequest {
+  const { prefix, namespace, kind, objectName, selector, deletion } = options;
+  const ways = [words[0], prefix, namespace ?? kind ?? objectName ?? selector].filter((way) => way !== undefined);
+  if (ways.length > 1 || (ways.length === 0 && deletion === undefined)) throw ambiguous();
+  return sharedRequestOf(options, words, ['deletion', ...Object.keys(undeleteOptionsShape)]);
+}
+
+/**
+ * Returns the selection, the moment and the options of a command line.
+ * @param fields The further fields of the request that are the values of flags with the same names.
+ */
+export function sharedRequestOf(
+  options: UndoCommandOptions,
+  words: readonly string[],
+  fields: readonly string[],
+): UndeleteRequest {
+  const { leaseUnknownTtl } = options;
+  const converted = {
+    keys: words.length === 0 ? undefined : [...words],
+    accept: options.accept?.map(parseRisk),
+    leaseUnknownTtlSeconds: leaseUnknownTtl === undefined ? undefined : wholeSeconds(leaseUnknownTtl),
+  } satisfies Record<ConvertedOption | 'keys', unknown>;
+  const selecting = ['keys', 'prefix', 'namespace', 'kind', 'objectName', 'selector', 'registryPrefix', 'destination'];
+  return { ...requestFields({ ...options, ...converted }, [...selecting, ...fields]), ...momentFields(options) };
+}
+
+export function wholeSeconds(ms: number): number {
+  return Math.max(1, Math.ceil(ms / 1_000));
+}
+
+function parseRisk(word: string): AcceptedRisk {
   if (isAcceptedRisk(word)) return word;
-  const known = ACCEPTABLE.join(', ');
-  throw new UsageError([
+  throw unknownValue('--accept', word, ACCEPTABLE);
+}
+
+export function unknownValue(flag: string, word: string, values: readonly string[]): UsageError {
+  const known = values.join(', ');
+  return new UsageError([
     {
-      message: { en: `--accept has no value "${word}"`, zh: `--accept 不支持 "${word}"` },
+      message: { en: `${flag} has no value "${word}"`, zh: `${flag} 不支持 "${word}"` },
       remedy: { en: `It takes ${known}.`, zh: `可用的值：${known}。` },
     },
   ]);

@@ -1,4 +1,4 @@
-import type { ReportedDeletion, UndeleteResult } from '@etcd-ops/actions';
+import type { ReportedDeletion, UndeleteResult } from '@etcd-ops/actions/undelete';
 import { LEFT_OUT, type ClaimData, type LeftOutReason } from '@etcd-ops/kubernetes/undelete';
 import { formatCount, formatNumberOf, type Language } from '@etcd-ops/texts';
 
@@ -92,6 +92,7 @@ const EN = {
   awaitCollector: 'waiting a minute until the garbage collector knows the restored kind: it would delete resources',
   awaitNamespaces: (names: string) =>
     `waiting until ${names} is deleted: until then, Kubernetes deletes what is written`,
+  awaitDeletions: (count: number) => `waiting until Kubernetes has removed ${formatNumberOf(count, 'object')}`,
   written: (count: number) => `${keys(count)} written.`,
   verified: (written: number, there: number) =>
     `${keys(written)} written, ${formatCount(there)} still there when read back.`,
@@ -218,6 +219,7 @@ const ZH: typeof EN = {
   awaitBackups: '正在等待备份追上集群的最新变更',
   awaitCollector: '等待约一分钟，直到垃圾回收器得知恢复的资源类型：否则它会删除这些资源',
   awaitNamespaces: (names) => `正在等待 ${names} 删除完成：在此之前，Kubernetes 会删除写入的对象`,
+  awaitDeletions: (count) => `正在等待 Kubernetes 删除 ${formatCount(count)} 个对象`,
   written: (count) => `已写入 ${formatCount(count)} 个 key。`,
   verified: (written, there) => `已写入 ${formatCount(written)} 个 key，回读时 ${formatCount(there)} 个仍然存在。`,
   changedMeanwhile: '未写入：期间被其他写入者修改',

@@ -13,7 +13,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 const OPTIONS: UndeleteOptions = {
   overwrite: false,
   orphans: false,
-  leases: 'renew',
+  leasedKeys: 'renew',
   generated: false,
   accept: [],
   registryPrefixes: ['/registry'],

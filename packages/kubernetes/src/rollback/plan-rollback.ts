@@ -88,14 +88,14 @@ class RollbackPlanner {
   #planOldKey({ key, value, lease }: PastKey, today: LiveKey | undefined): void {
     const hasLease = [lease, today?.lease ?? 0n].map((one) => one !== 0n);
     if (today?.value.equals(value) === true && hasLease[0] === hasLease[1]) this.#plan.present.push(key);
-    else if (hasLease.includes(true) && this.#input.options.leases === 'leave-out') this.#leaveLeased(key);
+    else if (hasLease.includes(true) && this.#input.options.leasedKeys === 'leave-out') this.#leaveLeased(key);
     else {
       this.#plan.steps.push({ ...stepOf(key, today), action: today === undefined ? 'create' : 'revert', value, lease });
     }
   }
 
   #planNewKey(key: Buffer, today: LiveKey): void {
-    if (today.lease !== 0n && this.#input.options.leases === 'leave-out') return this.#leaveLeased(key);
+    if (today.lease !== 0n && this.#input.options.leasedKeys === 'leave-out') return this.#leaveLeased(key);
     this.#plan.removals.push({ key, object: undefined, today });
     this.#plan.steps.push(stepOf(key, today));
   }

@@ -53,7 +53,10 @@ describe('any keys', () => {
   test('keys with a lease return with a new one, or are left out', () => {
     const leased = [pastKey('a', '1', 5n)];
     expect(plan(leased).steps).toMatchObject([{ lease: 5n }]);
-    expect(plan(leased, { options: { leases: 'leave-out' } }).shown).toEqual({ steps: [], leftOut: { a: 'lease' } });
+    expect(plan(leased, { options: { leasedKeys: 'leave-out' } }).shown).toEqual({
+      steps: [],
+      leftOut: { a: 'lease' },
+    });
   });
 });
 

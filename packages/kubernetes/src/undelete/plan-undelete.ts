@@ -99,7 +99,7 @@ class Planner {
     const today = live.get(nameOfKey(past.key));
     if (today?.value.equals(past.value) === true) this.#plan.present.push(past.key);
     else if (today !== undefined && !options.overwrite) this.#leaveOut(past, { reason: 'changed' });
-    else if (past.lease !== 0n && options.leases === 'leave-out') this.#leaveOut(past, { reason: 'lease' });
+    else if (past.lease !== 0n && options.leasedKeys === 'leave-out') this.#leaveOut(past, { reason: 'lease' });
     else this.#plan.steps.push(stepOf(past, today));
   }
 
@@ -138,7 +138,7 @@ class Planner {
     if (unwanted !== undefined) return { reason: unwanted };
     const compared = today === undefined ? { plain: plainValue(past) } : compare(past, today, options);
     if (compared === 'present' || 'reason' in compared) return compared;
-    if (past.lease !== 0n && options.leases === 'leave-out') return { reason: 'lease' };
+    if (past.lease !== 0n && options.leasedKeys === 'leave-out') return { reason: 'lease' };
     const place = this.#containers.placeOf(past, evidence);
     if ('reason' in place) return place;
     if (isBeingDeleted(past.stored)) return { reason: 'deleted-then' };

@@ -144,7 +144,7 @@ export interface UndeleteOptions {
   /** Restore objects whose owner is gone without their ownerReferences. */
   orphans: boolean;
   /** Keys that had a lease: restore them with a new lease, or leave them out. */
-  leases: 'renew' | 'leave-out';
+  leasedKeys: 'renew' | 'leave-out';
   /** Also restore events, and objects that controllers create. */
   generated: boolean;
   accept: readonly AcceptedRisk[];

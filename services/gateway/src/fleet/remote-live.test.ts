@@ -1,10 +1,9 @@
 import { gzipSync } from 'node:zlib';
-import { PlanSeal } from '@etcd-ops/actions';
 import type { Bus, LiveRequest } from '@etcd-ops/bus';
-import { EtcdOpsError } from '@etcd-ops/core';
 import { noResponders } from '@etcd-ops/test-kit';
-import type { Reads } from '@etcd-ops/actions/browse';
+import { undeleteRequestAt } from '@etcd-ops/actions/browse';
 import { expect, test } from 'vitest';
+import { applyUndelete } from '@etcd-ops/actions/undelete';
 import { RemoteLive } from './remote-live.ts';
 
 const STATE = { state: 'live', revision: 7 };
@@ -16,7 +15,7 @@ function liveWith(outcomeOf: (request: LiveRequest) => object): () => RemoteLive
     return { string: () => JSON.stringify({ read: 'view', parts: [{ json }] }) };
   };
   const writer = { maxPayloadBytes: 1_000_000, nc: { request } } as unknown as Bus;
-  return () => new RemoteLive('prod', { writer, seal: new PlanSeal('one'), flags: [] });
+  return () => new RemoteLive('prod', { writer, flags: [] });
 }
 
 test('restorers that stop answering are restarting, not without credentials', async () => {
@@ -32,29 +31,22 @@ test('restorers that stop answering are restarting, not without credentials', as
   await expect(live().keys.state()).rejects.toMatchObject({ code: 'BUS_UNREACHABLE' });
 });
 
-test('a plan for a cluster without a credential always has the same refusal', async () => {
-  const json = gzipSync(JSON.stringify({ refused: 'NO_CREDENTIAL' })).toString('base64');
-  const request = async (subject: string): Promise<object> => {
-    if (subject === 'etcdops.undelete') throw new EtcdOpsError('ETCD_AUTH', { message: 'no credential' });
-    // The restorer refuses both requests, and the other answer would come first.
-    await new Promise((resolve) => setTimeout(resolve, 100));
-    return { string: () => JSON.stringify({ read: 'view', parts: [{ json }] }) };
-  };
-  const writer = { maxPayloadBytes: 1_000_000, nc: { request } } as unknown as Bus;
-  const live = new RemoteLive('prod', { writer, seal: new PlanSeal('one'), flags: [] });
-  const plan = live.plan({} as Reads, { cluster: 'prod', moment: '5@1' }, { select: { prefix: '' }, overwrite: false });
-  await expect(plan).rejects.toMatchObject({ code: 'NO_CREDENTIAL' });
+test('a plan for a cluster without a credential is refused before it is asked for', async () => {
+  const access = liveWith(() => ({ refused: 'NO_CREDENTIAL' }))().undoAccess(new AsyncDisposableStack());
+  await expect(access).rejects.toMatchObject({ code: 'NO_CREDENTIAL' });
 });
 
 test('keys are undeleted in the name of the user', async () => {
-  const asked: unknown[] = [];
+  const access = await liveWith(() => ({ answer: STATE }))().undoAccess(new AsyncDisposableStack(), { user: 'ada' });
+  const { restorers } = access as Extract<typeof access, { restorers: object }>;
+  const [asked, write] = [[] as unknown[], 'ab'.repeat(32)];
   const request = async (_subject: string, body: string): Promise<object> => {
     asked.push(JSON.parse(body));
     const moment = { cluster: 'prod', timeline: 1, revision: 5, compactRevision: 1, warnings: [] };
     const answer = {
       read: 'undelete',
       moment,
-      plan: 'ab'.repeat(32),
+      plan: write,
       returns: [],
       leftOut: [],
       changedMeanwhile: [],
@@ -62,17 +54,12 @@ test('keys are undeleted in the name of the user', async () => {
     };
     return { string: () => JSON.stringify(answer) };
   };
-  const seal = new PlanSeal('one');
-  const writer = { maxPayloadBytes: 1_000_000, nc: { request } } as unknown as Bus;
-  const live = new RemoteLive('prod', { writer, seal, flags: [] });
-  const write = 'ab'.repeat(32);
-  const done = await live.undelete({} as Reads, {
-    place: { cluster: 'prod', moment: '5@1' },
-    request: { select: { prefix: 'a' }, overwrite: false, plan: seal.close(write) },
-    user: 'ada',
-    onProgress: () => undefined,
-  });
-  expect(done).toMatchObject({ written: 1 });
+  const body = { select: { prefix: 'a' }, overwrite: false, plan: 'sealed' };
+  const { result } = await applyUndelete(
+    { request: undeleteRequestAt({ cluster: 'prod', moment: '5@1' }, body), confirmation: write },
+    { restorers: { ...restorers, bus: { nc: { request } } as unknown as Bus } },
+  );
+  expect(result).toMatchObject({ written: 1 });
   expect(asked).toEqual([{ cluster: 'prod', revision: 5, timeline: 1, prefix: 'a', write, user: 'ada' }]);
 });
 

@@ -1,22 +1,10 @@
 import { isNotServed, liveOutcomeSchema, type Bus, type LiveCall } from '@etcd-ops/bus';
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
-import type { UndeleteDone, UndeleteSummary, LiveMembers, PlanRequest } from '@etcd-ops/http-api';
-import type { MomentPlace, Reads, RunningKeys } from '@etcd-ops/actions/browse';
+import type { LiveMembers } from '@etcd-ops/http-api';
+import type { RunningKeys } from '@etcd-ops/actions/browse';
 import type { EventStreamStart } from '../http/event-stream.ts';
 import { isRefusalCode, Refusal } from '../http/refusal.ts';
-import {
-  reportProgress,
-  requestOfPage,
-  summarizeOutcome,
-  summarizePlan,
-  rollbackOverNats,
-  type RollbackDoor,
-  undeleteCommand,
-  undeleteOverNats,
-  type PlanSeal,
-  type UndeleteWork,
-} from '@etcd-ops/actions';
-import { type ChangesEvent, type Live, type WatchedChanges } from '@etcd-ops/actions/live';
+import type { ChangesEvent, Live, WatchedChanges, UndoAccess } from '@etcd-ops/actions/live';
 import { packedAnswer, unpack } from './packed-answer.ts';
 
 /** Room for the subjects and headers of a message. */
@@ -27,7 +15,6 @@ const answered = new WeakSet<Bus>();
 export interface RemoteLiveOptions {
   /** Connection of a user who may order writes to live clusters. */
   writer: Bus;
-  seal: PlanSeal;
   /** Flags with which a command reaches the same NATS. */
   flags: readonly string[];
 }
@@ -106,52 +93,14 @@ export class RemoteLive implements Live {
     readAt: () => Promise.reject(new Error('Restorers do not read single keys at old revisions')),
   };
 
-  async plan(_reads: Reads, place: MomentPlace, request: PlanRequest): Promise<UndeleteSummary> {
-    // First, because it says clearly what is missing when the restorers have no credential.
-    const revision = await this.#revision();
-    const { writer: bus, seal, flags } = this.#options;
-    const asked = requestOfPage(place, request);
-    const { result, confirmation, kubeTargets } = await undeleteOverNats(asked, { bus, cluster: place.cluster });
-    const found = result.registryPrefixes === undefined ? {} : { registryPrefix: result.registryPrefixes };
+  async undoAccess(_opened: AsyncDisposableStack, writer?: { user: string | undefined }): Promise<UndoAccess> {
+    const { writer: bus, flags } = this.#options;
     return {
-      ...(await summarizePlan(result)),
-      comparedWith: { revision, time: new Date().toISOString() },
-      command: undeleteCommand({ ...asked, ...found }, ['--cluster-name', place.cluster, ...flags]),
-      plan: seal.close(confirmation),
-      ...(kubeTargets && { kubeTargets }),
+      // This request also says clearly what is missing when the restorers have no credential.
+      revision: await this.#revision(),
+      restorers: { bus, cluster: this.#cluster, user: writer?.user },
+      flags: ['--cluster-name', this.#cluster, ...flags],
     };
-  }
-
-  async undelete(_reads: Reads, { place, request, user, onProgress }: UndeleteWork): Promise<UndeleteDone> {
-    const { writer: bus, seal } = this.#options;
-    const write = seal.open(request.plan);
-    if (write === undefined) throw new Refusal('PLAN_OUTDATED');
-    // Begins the answer, and with it the audit: the restorer writes also if this process ends.
-    onProgress({ state: 'opening' });
-    const { result } = await undeleteOverNats(requestOfPage(place, request), {
-      bus,
-      cluster: place.cluster,
-      write,
-      user,
-      onProgress: (progress) => reportProgress(progress, onProgress),
-    });
-    return summarizeOutcome(result);
-  }
-
-  rollbackDoor(cluster: string, writer?: { user: string | undefined }): RollbackDoor {
-    const { writer: bus, seal, flags } = this.#options;
-    const run: RollbackDoor['run'] = async (request, write) => {
-      // First, because it says clearly what is missing when the restorers have no credential.
-      await this.#revision();
-      return await rollbackOverNats(request, {
-        bus,
-        cluster,
-        write: write?.confirmation,
-        user: writer?.user,
-        onProgress: write?.onProgress,
-      });
-    };
-    return { run, seal, flags: ['--cluster-name', cluster, ...flags] };
   }
 
   async #revision(): Promise<number> {

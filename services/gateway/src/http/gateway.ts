@@ -5,7 +5,6 @@ import fastify, { type FastifyInstance, type FastifyRequest } from 'fastify';
 import { serializerCompiler, validatorCompiler } from 'fastify-type-provider-zod';
 import type { Reads } from '@etcd-ops/actions/browse';
 import { ClusterLabels } from '../fleet/cluster-labels.ts';
-import { PlanSeal, type KubeTarget } from '@etcd-ops/actions';
 import { RemoteLive } from '../fleet/remote-live.ts';
 import type { LiveCluster } from '@etcd-ops/actions/live';
 import { RunningTasks } from '../fleet/running-tasks.ts';
@@ -33,6 +32,8 @@ import { servePages } from './serve-pages.ts';
 import { sessionRoutes } from './session-routes.ts';
 import { snapshotRoutes } from './snapshot-routes.ts';
 import { SignInAccess, type SignInOptions } from './sign-in-access.ts';
+import type { KubeTarget } from '../undo/kube-target.ts';
+import { PlanSeal } from '../undo/plan-seal.ts';
 
 export interface GatewayOptions {
   reads: Reads;
@@ -80,7 +81,8 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
     signIn === undefined
       ? links
       : opened.use(await SignInAccess.open({ labelsOf: (cluster) => labels?.of(cluster), ...signIn }));
-  const live = liveClusters(own, fleet, access.secret);
+  const live = liveClusters(own, fleet);
+  const seal = new PlanSeal(access.secret ?? randomBytes(SECRET_BYTES).toString('hex'));
   const base = basePathOf(signIn?.config.url);
   const app = await createApp(signIn?.config, { opened, onFailure: options.onCertificateFailure });
   app.decorateRequest('problemOf', function (this: FastifyRequest, error: unknown) {
@@ -122,10 +124,10 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
   const trail = fleet === undefined || signIn === undefined ? recent : storedActions(fleet.bus);
   await app.register(auditRoutes(trail), { prefix: '/api/v1' });
   await app.register(snapshotRoutes(reads), { prefix: '/api/v1/clusters/:cluster/moments/:moment' });
-  await app.register(undeleteRoutes(reads, live, options.kubeTarget), {
+  await app.register(undeleteRoutes({ reads, clusters: live, seal, kubeTarget: options.kubeTarget }), {
     prefix: '/api/v1/clusters/:cluster/moments/:moment',
   });
-  await app.register(rollbackRoutes(live), { prefix: '/api/v1/clusters/:cluster/moments/:moment' });
+  await app.register(rollbackRoutes(live, seal), { prefix: '/api/v1/clusters/:cluster/moments/:moment' });
   if (fleet !== undefined) {
     const ofFleet = { ...fleet, reads, describeFailure, running: opened.use(new RunningTasks(fleet.bus)) };
     await app.register(taskRoutes(ofFleet), { prefix: '/api/v1' });
@@ -155,16 +157,11 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
  * Clusters of a fleet that this process does not connect to are reached through its restorers, if that was allowed. The connection for it
  * may be added to `fleet` later.
  */
-function liveClusters(
-  own: ReadonlyMap<string, LiveCluster>,
-  fleet: FleetConnection | undefined,
-  secret = randomBytes(SECRET_BYTES).toString('hex'),
-): LiveClusters {
+function liveClusters(own: ReadonlyMap<string, LiveCluster>, fleet: FleetConnection | undefined): LiveClusters {
   const { flags = [], absence = 'CLUSTER_NOT_REACHED' } = fleet ?? {};
-  const seal = new PlanSeal(secret);
   const remote = (cluster: string): RemoteLive | undefined => {
     const writer = fleet?.writer;
-    return writer === undefined ? undefined : new RemoteLive(cluster, { writer, seal, flags });
+    return writer === undefined ? undefined : new RemoteLive(cluster, { writer, flags });
   };
   return {
     get: (cluster) => own.get(cluster) ?? fleet?.nearby?.live(cluster) ?? remote(cluster),

@@ -1,19 +1,35 @@
-import { planRollbackForPage, rollBackForPage } from '@etcd-ops/actions';
+import { undeleteRequestAt, type MomentPlace } from '@etcd-ops/actions/browse';
+import {
+  applyRollback,
+  keysNotRolledBack,
+  planRollback,
+  rollbackCommand,
+  undoRequestOf,
+  type RollbackContext,
+  type RollbackRequest,
+} from '@etcd-ops/actions/rollback';
+import { EtcdOpsError } from '@etcd-ops/core';
 import {
   momentPathSchema,
   problemSchema,
   rollbackOrderSchema,
   rollbackPlanRequestSchema,
   rollbackSummarySchema,
+  type RollbackPlanRequest,
 } from '@etcd-ops/http-api';
+import { SERVICE_PLANS } from '@etcd-ops/kubernetes/undelete';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
+import type { PlanSeal } from '../undo/plan-seal.ts';
+import { progressLines, summarizeOutcome } from '../undo/summarize-outcome.ts';
+import { CHANGES_MAX, summarizeRollback } from '../undo/summarize-rollback.ts';
 import { answer } from './answers.ts';
 import { liveIn, type LiveClusters } from './live-routes.ts';
 import { answerWithProgress, PROGRESS } from './progress-lines.ts';
 import { refuseFor } from './refusal.ts';
+import { auditFacts, checkSelector, openConfirmation } from './undo-requests.ts';
 
-/** Routes of a moment that make keys of the live cluster equal to it. */
-export function rollbackRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
+/** Routes of a moment that make keys of the running cluster equal to it. */
+export function rollbackRoutes(clusters: LiveClusters, seal: PlanSeal): FastifyPluginAsyncZod {
   return async (app) => {
     app.post(
       '/rollback-plan',
@@ -26,10 +42,19 @@ export function rollbackRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
         },
       },
       async ({ params, body, session }) => {
-        const door = liveIn(clusters, params).rollbackDoor(params.cluster);
-        return await planRollbackForPage(door, { place: params, body, withDiffs: session.can('read', params.cluster) })
+        checkSelector(body.select, session, params.cluster);
+        await using opened = new AsyncDisposableStack();
+        const { context, flags } = await openContext(clusters, params, { opened });
+        const request = rollbackRequestAt(params, body);
+        const diffs = session.can('read', params.cluster) ? CHANGES_MAX : 0;
+        const plan = await planRollback({ ...request, diffs }, context)
           .catch(refuseFor('LIMIT_EXCEEDED', 'PLAN_TOO_LARGE'))
           .catch(refuseFor('PLANS_BUSY', 'PLANS_BUSY'));
+        return {
+          ...summarizeRollback(plan),
+          command: rollbackCommand({ ...request, registryPrefix: plan.result.registryPrefixes! }, flags),
+          plan: seal.close(plan.confirmation),
+        };
       },
     );
     app.post(
@@ -43,16 +68,65 @@ export function rollbackRoutes(clusters: LiveClusters): FastifyPluginAsyncZod {
           response: { 200: PROGRESS, default: problemSchema },
         },
       },
-      async (request, reply) => {
-        const { params, body, session } = request;
-        const { select, release, allowDelete = [] } = body;
-        const facts = { ...select, ...(release && { release }), allowDelete: allowDelete.join(',') };
-        await answerWithProgress(request, reply, facts, (onProgress) => {
-          const door = liveIn(clusters, params).rollbackDoor(params.cluster, { user: session.user });
-          return rollBackForPage(door, { place: params, body, onProgress });
+      async (asked, reply) => {
+        const { params, body, session } = asked;
+        const facts = { ...auditFacts(body), allowDelete: body.allowDelete?.join(',') ?? '' };
+        await answerWithProgress(asked, reply, facts, async (send) => {
+          await using opened = new AsyncDisposableStack();
+          const { context, flags } = await openContext(clusters, params, { opened, writer: { user: session.user } });
+          const request = rollbackRequestAt(params, body);
+          const confirmation = openConfirmation(seal, body.plan);
+          // The first line begins the answer, and with it the audit. The pin may have to wait for the next delta.
+          send({ state: 'opening' });
+          const onProgress = progressLines(send);
+          const { result } = await applyRollback({ request, confirmation }, { ...context, onProgress });
+          const undo = undoRequestOf(request, result);
+          return {
+            ...summarizeOutcome(result, keysNotRolledBack(result)),
+            remaining: result.remaining?.map(({ key }) => key) ?? [],
+            ...(undo && {
+              undo: { moment: `${undo.revision}@${undo.timeline}`, command: rollbackCommand(undo, flags) },
+            }),
+          };
         });
         return await reply;
       },
     );
   };
+}
+
+function rollbackRequestAt(place: MomentPlace, body: RollbackPlanRequest): RollbackRequest {
+  const request: RollbackRequest = undeleteRequestAt(place, body);
+  // The newest change of a key names its own moment.
+  const { revision: _revision, timeline: _timeline, ...withoutMoment } = request;
+  return body.lastChange === true ? withoutMoment : request;
+}
+
+/** Also returns the flags with which a command reaches the same backups and the same cluster. */
+async function openContext(
+  clusters: LiveClusters,
+  place: MomentPlace,
+  { opened, writer }: { opened: AsyncDisposableStack; writer?: { user: string | undefined } },
+): Promise<{ context: RollbackContext; flags: readonly string[] }> {
+  const access = await liveIn(clusters, place).undoAccess(opened, writer);
+  if ('restorers' in access) return { context: { restorers: access.restorers }, flags: access.flags };
+  const { cluster, backups, flags } = access;
+  if (backups === undefined) throw noOwnBackups();
+  return {
+    context: { cluster, backups: backups.open(place.cluster, opened), memory: opened.use(SERVICE_PLANS.begin()) },
+    flags: [...backups.flags(place.cluster), ...flags],
+  };
+}
+
+function noOwnBackups(): EtcdOpsError {
+  return new EtcdOpsError('USAGE', {
+    message: {
+      en: 'This console reaches the cluster itself, but its backups only through restorers, so it cannot roll back',
+      zh: '此控制台直接连接集群，却只能通过 restorer 读取备份，因此无法回滚',
+    },
+    remedy: {
+      en: 'Start it without --endpoints, so that the restorers write; or run `etcd-ops rollback`.',
+      zh: '请在启动时去掉 --endpoints，由 restorer 写入；或运行 `etcd-ops rollback`。',
+    },
+  });
 }

@@ -1,4 +1,3 @@
-import { deletedForPage } from '@etcd-ops/actions';
 import { keyBytes } from '@etcd-ops/core';
 import {
   activityQuerySchema,
@@ -220,7 +219,7 @@ function deletedRoutes(reads: Reads): FastifyPluginAsyncZod {
           querystring: deletedQuerySchema,
         },
       },
-      async ({ params, query }) => await deletedForPage(reads, params.cluster, query),
+      async ({ params, query }) => await reads.deleted(params.cluster, query),
     );
   };
 }

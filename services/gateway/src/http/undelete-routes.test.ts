@@ -1,6 +1,6 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { Problem } from '@etcd-ops/http-api';
-import type { Reads, RemotePasts } from '@etcd-ops/actions/browse';
+import type { Reads } from '@etcd-ops/actions/browse';
 import { expect, test } from 'vitest';
 import { createGateway } from './gateway.ts';
 
@@ -8,11 +8,11 @@ const HOST = { host: '127.0.0.1' };
 const SELECT = { select: { prefix: '' }, overwrite: false };
 
 /** Sends a request to a console that reaches no running cluster, as that of a fleet. */
-async function ask(pasts: Partial<RemotePasts>, path: string, payload: object): Promise<Problem> {
+async function ask(reads: Partial<Reads>, path: string, payload: object): Promise<Problem> {
   await using gateway = await createGateway({
     version: '0.0.0',
     onFault: () => undefined,
-    reads: { [Symbol.asyncDispose]: async () => undefined, pasts: { kind: 'remote', ...pasts } } as unknown as Reads,
+    reads: { [Symbol.asyncDispose]: async () => undefined, ...reads } as unknown as Reads,
     describeFailure: (_language, { message, remedy }) => ({ message, why: message, remedy }),
   });
   const { headers } = await gateway.app.inject({ url: gateway.newLink(), headers: HOST });
@@ -25,7 +25,7 @@ test('tells what to do when the keys are too large for a plan', async () => {
   const plan = async (): Promise<never> => {
     throw new EtcdOpsError('LIMIT_EXCEEDED', { message: 'too much' });
   };
-  const problem = await ask({ plan }, '/plan', { ...SELECT, now: '9@1' });
+  const problem = await ask({ planAgainstBackup: plan }, '/plan', { ...SELECT, now: '9@1' });
   expect(problem).toMatchObject({ status: 422, code: 'PLAN_TOO_LARGE' });
   expect(problem.remedy).toContain('longer prefix, or run `etcd-ops undelete`');
 });
@@ -34,18 +34,21 @@ test('tells to try again while plans of others take the memory', async () => {
   const plan = async (): Promise<never> => {
     throw new EtcdOpsError('PLANS_BUSY', { message: 'others' });
   };
-  const problem = await ask({ plan }, '/plan', { ...SELECT, now: '9@1' });
+  const problem = await ask({ planAgainstBackup: plan }, '/plan', { ...SELECT, now: '9@1' });
   expect(problem).toMatchObject({ status: 503, code: 'PLANS_BUSY' });
   expect(problem.remedy).toContain('Try again in a minute');
 });
 
 test('a fleet plans against its newest backup, and names the command that undeletes keys', async () => {
   const asked: unknown[] = [];
-  const plan = async (...[, request]: Parameters<RemotePasts['plan']>): Promise<never> => {
+  const plan = async (...[, request]: Parameters<Reads['planAgainstBackup']>): Promise<never> => {
     asked.push(request);
     throw new EtcdOpsError('USAGE', { message: { en: 'the test ends here', zh: '测试到此结束' } });
   };
-  expect(await ask({ plan }, '/plan', SELECT)).toMatchObject({ code: 'USAGE', title: 'the test ends here' });
+  expect(await ask({ planAgainstBackup: plan }, '/plan', SELECT)).toMatchObject({
+    code: 'USAGE',
+    title: 'the test ends here',
+  });
   expect(asked).toEqual([SELECT]);
   const problem = await ask({}, '/return', { ...SELECT, plan: '0'.repeat(64) });
   expect(problem).toMatchObject({ status: 404, code: 'CLUSTER_NOT_REACHED' });

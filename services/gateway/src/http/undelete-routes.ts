@@ -1,56 +1,67 @@
-import { planAgainstBackup, type KubeTarget } from '@etcd-ops/actions';
+import { summarizePlan, undeleteRequestAt, type MomentPlace, type Reads } from '@etcd-ops/actions/browse';
 import {
-  undeleteSummarySchema,
-  undeleteOrderSchema,
+  applyUndelete,
+  missingKeys,
+  planUndelete,
+  undeleteCommand,
+  type UndeleteContext,
+  type UndeleteTarget,
+} from '@etcd-ops/actions/undelete';
+import {
   momentPathSchema,
   planRequestSchema,
   problemSchema,
+  undeleteOrderSchema,
+  undeleteSummarySchema,
   type PlanRequest,
+  type UndeleteDone,
+  type UndeleteLine,
   type UndeleteOrder,
   type UndeleteSummary,
 } from '@etcd-ops/http-api';
-import type { MomentPlace, Reads } from '@etcd-ops/actions/browse';
+import { SERVICE_PLANS } from '@etcd-ops/kubernetes/undelete';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
+import { kubeTargetName, type KubeTarget } from '../undo/kube-target.ts';
+import type { PlanSeal } from '../undo/plan-seal.ts';
+import { progressLines, summarizeOutcome } from '../undo/summarize-outcome.ts';
 import { answer } from './answers.ts';
-import type { AuditFacts } from './audit.ts';
 import { liveIn, type LiveClusters } from './live-routes.ts';
 import { answerWithProgress, PROGRESS } from './progress-lines.ts';
-import { refuseFor } from './refusal.ts';
+import { Refusal, refuseFor } from './refusal.ts';
+import { auditFacts, checkSelector, openConfirmation } from './undo-requests.ts';
 
-/** Routes of a moment that undelete its keys in the live cluster, or through an API server. */
-export function undeleteRoutes(reads: Reads, clusters: LiveClusters, own?: KubeTarget): FastifyPluginAsyncZod {
-  const targetOf = ({ kubeTarget }: Pick<PlanRequest, 'kubeTarget'>): KubeTarget | undefined =>
-    kubeTarget === own?.name ? own : undefined;
-  const planOf = async (place: MomentPlace, body: PlanRequest): Promise<UndeleteSummary> => {
-    const door = targetOf(body) ?? (body.now === undefined ? clusters.get(place.cluster) : undefined);
-    if (door !== undefined) return await door.plan(reads, place, body);
-    // Without a running cluster, a fleet compares with the newest backup.
-    const summary = await planAgainstBackup(reads, place, body);
-    return { ...summary, command: [...summary.command, ...(clusters.flagsOf?.(place.cluster) ?? [])] };
-  };
+export interface UndeleteServices {
+  reads: Reads;
+  clusters: LiveClusters;
+  seal: PlanSeal;
+  kubeTarget?: KubeTarget | undefined;
+}
+
+/** Routes of a moment that undelete its keys in the running cluster, or through an API server. */
+export function undeleteRoutes(services: UndeleteServices): FastifyPluginAsyncZod {
+  const { clusters, kubeTarget } = services;
   return async (app) => {
-    const ofMoment = { params: momentPathSchema };
     app.post(
       '/plan',
       {
         config: { needs: 'see' },
         schema: {
           ...answer('What undelete would write; writes nothing', undeleteSummarySchema),
-          ...ofMoment,
+          params: momentPathSchema,
           body: planRequestSchema,
         },
       },
-      async ({ params, body }) => {
-        const summary = await planOf(params, body)
+      async ({ params, body, session }) => {
+        checkSelector(body.select, session, params.cluster);
+        const summary = await plan(services, params, body)
           .catch(refuseFor('LIMIT_EXCEEDED', 'PLAN_TOO_LARGE'))
           .catch(refuseFor('PLANS_BUSY', 'PLANS_BUSY'));
-        const isOwnTarget = own !== undefined && body.kubeTarget === own.name;
-        const commandUses = isOwnTarget ? ('kubeconfig' as const) : clusters.commandUses?.(params.cluster);
+        const commandUses = chosenKubeTarget(services, body) ? 'kubeconfig' : clusters.commandUses?.(params.cluster);
         return {
           ...summary,
-          ...(commandUses === undefined ? {} : { commandUses }),
-          ...(own === undefined ? {} : { kubeTargets: [own.name] }),
-        };
+          ...(commandUses && { commandUses }),
+          ...(kubeTarget && { kubeTargets: [kubeTargetName(kubeTarget)] }),
+        } satisfies UndeleteSummary;
       },
     );
     app.post(
@@ -59,20 +70,15 @@ export function undeleteRoutes(reads: Reads, clusters: LiveClusters, own?: KubeT
         config: { needs: 'write' },
         schema: {
           summary: 'Writes keys of the moment into the running cluster, as planned',
-          ...ofMoment,
+          params: momentPathSchema,
           body: undeleteOrderSchema,
           response: { 200: PROGRESS, default: problemSchema },
         },
       },
       async (request, reply) => {
-        const { params, body } = request;
-        await answerWithProgress(request, reply, factsOf(body), (onProgress) =>
-          (targetOf(body) ?? liveIn(clusters, params)).undelete(reads, {
-            place: params,
-            request: body,
-            user: request.session.user,
-            onProgress,
-          }),
+        const { params: place, body, session } = request;
+        await answerWithProgress(request, reply, auditFacts(body), (send) =>
+          apply(services, { place, body, writer: { user: session.user } }, send),
         );
         return await reply;
       },
@@ -80,12 +86,93 @@ export function undeleteRoutes(reads: Reads, clusters: LiveClusters, own?: KubeT
   };
 }
 
-function factsOf({ select, overwrite, toPrefix, toNamespace, kubeTarget }: UndeleteOrder): AuditFacts {
-  return {
-    ...select,
-    overwrite: String(overwrite),
-    ...(toPrefix && { toPrefix }),
-    ...(toNamespace && { toNamespace }),
-    ...(kubeTarget && { kubeTarget }),
-  };
+async function plan(services: UndeleteServices, place: MomentPlace, body: PlanRequest): Promise<UndeleteSummary> {
+  const { reads, clusters, seal } = services;
+  const kubeTarget = chosenKubeTarget(services, body);
+  if (kubeTarget === undefined && (body.now !== undefined || clusters.get(place.cluster) === undefined)) {
+    const summary = await reads.planAgainstBackup(place, body);
+    return { ...summary, command: [...summary.command, ...(clusters.flagsOf?.(place.cluster) ?? [])] };
+  }
+  return await withContext(services, { place, body }, async ({ context, flags, revision }) => {
+    const asked = undeleteRequestAt(place, body);
+    const { result, confirmation, kubeTargets } = await planUndelete(asked, context);
+    // The command reaches this console's API server by its kubeconfig.
+    const { kubeTarget: _name, ...withoutTarget } = asked;
+    const request = kubeTarget === undefined ? asked : withoutTarget;
+    return {
+      ...summarizePlan(result),
+      // An API server has no revision of its own.
+      comparedWith: { revision: revision ?? result.revision, time: new Date().toISOString() },
+      command: undeleteCommand({ ...request, registryPrefix: result.registryPrefixes! }, flags),
+      ...(kubeTarget?.mayWrite(place.cluster) !== false && { plan: seal.close(confirmation) }),
+      ...(kubeTargets && { kubeTargets }),
+    };
+  });
+}
+
+async function apply(
+  services: UndeleteServices,
+  asked: Asked & { body: UndeleteOrder },
+  send: (line: UndeleteLine) => void,
+): Promise<UndeleteDone> {
+  const { place, body } = asked;
+  return await withContext(services, asked, async ({ context }) => {
+    const approved = {
+      request: undeleteRequestAt(place, body),
+      confirmation: openConfirmation(services.seal, body.plan),
+    };
+    // The first line begins the answer, and with it the audit. A restorer writes even if this process ends.
+    if ('restorers' in context) send({ state: 'opening' });
+    const { result } = await applyUndelete(approved, {
+      ...context,
+      onProgress: progressLines(send),
+      audit: (_planned, write) => {
+        send({ state: 'opening' });
+        return write();
+      },
+    });
+    return summarizeOutcome(result, missingKeys(result));
+  });
+}
+
+interface Asked {
+  place: MomentPlace;
+  body: PlanRequest;
+  /** The request is to be written, in the name of this user. */
+  writer?: { user: string | undefined };
+}
+
+interface Reached {
+  context: UndeleteContext;
+  /** The flags with which a command reaches the same backups and the same target. */
+  flags: readonly string[];
+  /** The revision of the running cluster before the plan. */
+  revision?: number | undefined;
+}
+
+/** Holds the backups and the target of a request while `use` runs. */
+async function withContext<Result>(
+  services: UndeleteServices,
+  { place, body, writer }: Asked,
+  use: (reached: Reached) => Promise<Result>,
+): Promise<Result> {
+  await using opened = new AsyncDisposableStack();
+  const here = (target: UndeleteTarget, flags: readonly string[], revision?: number): Promise<Result> =>
+    services.reads.withBackups(place, body, async ({ backups, flags: ofBackups }) => {
+      const context = { backups, target, memory: opened.use(SERVICE_PLANS.begin()), allowsEmpty: true };
+      return await use({ context, flags: [...ofBackups, ...flags], revision });
+    });
+  const kubeTarget = chosenKubeTarget(services, body);
+  if (kubeTarget !== undefined) {
+    if (writer !== undefined && !kubeTarget.mayWrite(place.cluster)) throw new Refusal('WRITES_OFF');
+    return await here({ kind: 'api-server', api: kubeTarget.api }, kubeTarget.flags);
+  }
+  const access = await liveIn(services.clusters, place).undoAccess(opened, writer);
+  const { flags, revision } = access;
+  if ('restorers' in access) return await use({ context: { restorers: access.restorers }, flags, revision });
+  return await here({ kind: 'etcd', cluster: access.cluster }, flags, revision);
+}
+
+function chosenKubeTarget({ kubeTarget }: UndeleteServices, body: PlanRequest): KubeTarget | undefined {
+  return kubeTarget !== undefined && body.kubeTarget === kubeTargetName(kubeTarget) ? kubeTarget : undefined;
 }

@@ -1,4 +1,4 @@
-import { GUARDED } from '@etcd-ops/kubernetes/rollback';
+import { rollbackOptionsShape, undeleteOptionsShape, undeleteRequestSchema, undoSelectionShape } from '@etcd-ops/bus';
 import { z } from 'zod';
 import {
   conditionsSchema,
@@ -40,37 +40,42 @@ const selectionShape = {
   namespaces: wordsSchema.optional().describe('Selects Kubernetes objects in these namespaces.'),
   kinds: wordsSchema.optional().describe('Selects Kubernetes objects of these kinds.'),
   names: wordsSchema.optional().describe('Selects Kubernetes objects with these names.'),
+  selector: undoSelectionShape.selector.describe('Selects Kubernetes objects with these labels, as `kubectl -l` does.'),
   registryPrefix: z.string().min(1).max(1024).optional().describe("The API server's `--etcd-prefix`."),
 };
-const SELECTS = [
-  `${countOf('keys', 'prefix', 'namespaces', 'kinds', 'names')} > 0`,
-  'select keys, a prefix, namespaces, kinds or names',
-] as const;
+const SELECTING = ['keys', 'prefix', 'namespaces', 'kinds', 'names', 'selector'];
+const SELECT = 'select keys, a prefix, namespaces, kinds or names';
+
+// A task writes only to the etcd of its own backup, so it has no option that leads to another cluster.
+const { kubeTarget: _kubeTarget, allowOtherCluster: _undeleteElsewhere, ...undeleteOptions } = undeleteOptionsShape;
+const { allowOtherCluster: _rollBackElsewhere, ...rollbackOptions } = rollbackOptionsShape;
 
 const undeleteSchema = z
   .object({
     ...selectionShape,
+    deletion: undeleteRequestSchema.shape.deletion.describe(
+      'Undoes the deletion with this id, which an alarm names. A selection narrows it.',
+    ),
     from: momentSchema.optional().describe('Default: just before the newest deletion of what is selected.'),
-    overwrite: z.boolean().optional().describe('Also reverts keys that exist with another value.'),
+    ...undeleteOptions,
   })
-  .meta(rules(SELECTS));
+  .meta(rules([`${countOf(...SELECTING, 'deletion')} > 0`, `${SELECT}, or name a deletion`]));
 
 const rollbackSchema = z
   .object({
     ...selectionShape,
     release: z.string().min(1).max(253).optional().describe('Selects a Helm release of the one namespace.'),
     to: momentSchema,
-    allowDelete: z
-      .array(z.enum(GUARDED))
-      .max(GUARDED.length)
-      .optional()
-      .describe('Allows deletions that may take data with them.'),
+    ...rollbackOptions,
   })
   .meta(
-    rules(SELECTS, [
-      'has(self.to.revision) || has(self.to.time) || has(self.to.beforeDelete) || has(self.to.beforeDeletePrefix)',
-      'name the moment in to',
-    ]),
+    rules(
+      [`${countOf(...SELECTING)} > 0`, SELECT],
+      [
+        'has(self.to.revision) || has(self.to.time) || has(self.to.beforeDelete) || has(self.to.beforeDeletePrefix)',
+        'name the moment in to',
+      ],
+    ),
   );
 
 const restoreSchema = z.object({

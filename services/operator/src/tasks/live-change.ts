@@ -1,6 +1,7 @@
-import { isHarmless, type RemoteContext } from '@etcd-ops/actions';
+import type { Restorers } from '@etcd-ops/actions/reads';
+import { isHarmless, isPlanOutdated, type UndeleteProgress } from '@etcd-ops/actions/undelete';
 import { doneSubject, lastResult } from '@etcd-ops/bus';
-import { isEtcdOpsError, type EtcdOpsError } from '@etcd-ops/core';
+import type { EtcdOpsError } from '@etcd-ops/core';
 import { describeThrown } from '../control/conditions.ts';
 import type { TaskSpec, TaskStatus } from '../resources/etcd-task.ts';
 import { storeWaitingChanges } from './moments.ts';
@@ -21,17 +22,24 @@ export interface LiveAnswer {
   warnings: readonly string[];
   /** Why the plan cannot be written as it is. */
   obstacle?: string | undefined;
-  /** What was asked for, and is not so afterwards. */
-  shortfall: EtcdOpsError | undefined;
+  /** Says what was asked for and is not so afterwards. */
+  failure: EtcdOpsError | undefined;
   written?: number | undefined;
   /** The pinned state before the first write. */
   undo?: { revision: number; pin: string } | undefined;
 }
 
+interface RemoteContext {
+  restorers: Restorers;
+  signal: AbortSignal;
+  onProgress: (progress: UndeleteProgress) => void;
+}
+
 /** A kind of task that a restorer plans and writes in the running etcd. */
 export interface LiveChange {
   kind: Parameters<typeof doneSubject>[0];
-  ask: (spec: TaskSpec, context: RemoteContext) => Promise<LiveAnswer>;
+  /** Plans the task, or writes the plan that has the confirmation `approved`. */
+  ask: (spec: TaskSpec, context: RemoteContext, approved: string | undefined) => Promise<LiveAnswer>;
 }
 
 /** Plans, waits for the approval, and writes. The restorer writes only the approved plan: when etcd has changed, a new one is shown. */
@@ -51,22 +59,22 @@ export async function advanceLiveChange(run: TaskRun, change: LiveChange): Promi
   try {
     answer = await ask(run, change, run.status.plan?.confirmation);
   } catch (error) {
-    if (!isEtcdOpsError(error, 'UNDELETE_INCOMPLETE')) throw error;
+    if (!isPlanOutdated(error)) throw error;
     if (await finishIfRecorded(run, change)) return undefined;
     return await plan(run, change, 'etcd has changed since the approved plan was made, so this is a new one. ', error);
   }
-  return await finishWritten(run, answer, answer.shortfall && describeThrown(answer.shortfall));
+  return await finishWritten(run, answer, answer.failure && describeThrown(answer.failure));
 }
 
 async function plan(run: TaskRun, change: LiveChange, why: string, refusal?: EtcdOpsError): Promise<undefined> {
   await storeWaitingChanges(run);
   const answer = await ask(run, change, undefined);
-  const { confirmation, timeline, revision, changes, leftOut, warnings, obstacle, shortfall } = answer;
+  const { confirmation, timeline, revision, changes, leftOut, warnings, obstacle, failure } = answer;
   if (obstacle !== undefined) return await run.finish('Failed', obstacle);
   // The same plan again: its refusal had another cause than a change.
   if (refusal !== undefined && confirmation === run.status.plan?.confirmation) throw refusal;
   if (changes.length === 0) {
-    if (shortfall !== undefined) return await run.finish('Failed', describeThrown(shortfall));
+    if (failure !== undefined) return await run.finish('Failed', describeThrown(failure));
     return await run.finish('Succeeded', `Nothing is left to write for revision ${revision}.`, {
       timeline,
       revision,
@@ -89,7 +97,7 @@ async function plan(run: TaskRun, change: LiveChange, why: string, refusal?: Etc
   );
 }
 
-async function ask(run: TaskRun, change: LiveChange, write: string | undefined): Promise<LiveAnswer> {
+async function ask(run: TaskRun, change: LiveChange, approved: string | undefined): Promise<LiveAnswer> {
   const { context, signal } = run.operator;
   let showing: Promise<void> | undefined;
   const onProgress: RemoteContext['onProgress'] = (progress) => {
@@ -99,9 +107,9 @@ async function ask(run: TaskRun, change: LiveChange, write: string | undefined):
       .catch(() => undefined)
       .finally(() => (showing = undefined));
   };
-  const remote = { bus: context.ops, cluster: run.cluster().name, write, user: userOf(run), signal, onProgress };
+  const restorers = { bus: context.ops, cluster: run.cluster().name, user: userOf(run) };
   try {
-    return await withWriterSecret(run, () => change.ask(run.task.spec, remote));
+    return await withWriterSecret(run, () => change.ask(run.task.spec, { restorers, signal, onProgress }, approved));
   } finally {
     await showing;
   }
@@ -126,13 +134,13 @@ async function finishIfRecorded(run: TaskRun, { kind }: LiveChange): Promise<boo
 async function finishWritten(
   run: TaskRun,
   { timeline, revision, written = 0, undo }: Pick<LiveAnswer, 'timeline' | 'revision' | 'written' | 'undo'>,
-  shortfall: string | undefined,
+  failure: string | undefined,
 ): Promise<undefined> {
   const result: TaskStatus['result'] = { timeline, revision, keys: written, pin: undo?.pin };
   const undoing = undo === undefined ? '' : ` A rollback to revision ${undo.revision} undoes this.`;
-  const outcome = shortfall ?? `They are as at revision ${revision}.`;
+  const outcome = failure ?? `They are as at revision ${revision}.`;
   return await run.finish(
-    shortfall === undefined ? 'Succeeded' : 'Failed',
+    failure === undefined ? 'Succeeded' : 'Failed',
     `Keys written: ${written}. ${outcome}${undoing}`,
     result,
   );

@@ -1,19 +1,17 @@
-import { rollbackOverNats, rollbackShortfall } from '@etcd-ops/actions';
+import { applyRollback, planRollback, rollbackFailure } from '@etcd-ops/actions/rollback';
 import type { LiveChange } from './live-change.ts';
 import { momentFields } from './moments.ts';
-import { obstacleOf, selectionFields } from './undelete-task.ts';
+import { obstacleOf, requestOfTask } from './undelete-task.ts';
 
 export const ROLLBACK: LiveChange = {
   kind: 'rollback',
-  async ask({ rollback }, context) {
-    const { to, release, allowDelete } = rollback!;
-    const request = {
-      ...selectionFields(rollback!),
-      ...momentFields(to),
-      ...(release === undefined ? {} : { release }),
-      ...(allowDelete === undefined ? {} : { allowDelete }),
-    };
-    const { moment, result, confirmation } = await rollbackOverNats(request, context);
+  async ask({ rollback }, context, approved) {
+    const { to, ...spec } = rollback!;
+    const { allowDelete } = spec;
+    const request = { ...requestOfTask(spec), ...momentFields(to) };
+    const { moment, result, confirmation } = await (approved === undefined
+      ? planRollback(request, context)
+      : applyRollback({ request, confirmation: approved }, context));
     const { changes, leftOut, written, undo, confirm = [] } = result;
     const unconfirmed = confirm.filter((word) => allowDelete?.includes(word) !== true);
     const guarded = changes
@@ -28,7 +26,7 @@ export const ROLLBACK: LiveChange = {
       leftOut,
       warnings: moment.warnings,
       obstacle: obstacleOf(result) ?? (unconfirmed.length === 0 ? undefined : unallowed),
-      shortfall: rollbackShortfall(result),
+      failure: rollbackFailure(result),
       written,
       undo,
     };

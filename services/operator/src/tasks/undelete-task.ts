@@ -1,13 +1,24 @@
-import { shortfallOf, undeleteOverNats, type UndeleteRequest } from '@etcd-ops/actions';
+import {
+  applyUndelete,
+  planUndelete,
+  requestFields,
+  undeleteFailure,
+  type UndeleteRequest,
+} from '@etcd-ops/actions/undelete';
 import type { TaskSpec } from '../resources/etcd-task.ts';
 import type { LiveChange } from './live-change.ts';
 import { momentFields } from './moments.ts';
 
-/** Returns a selection as the fields of a request. */
-export function selectionFields(selection: NonNullable<TaskSpec['undelete']>): UndeleteRequest {
-  const { keys, prefix, namespaces: namespace, kinds: kind, names: objectName, registryPrefix } = selection;
-  const fields = { keys, prefix, namespace, kind, objectName, registryPrefix: registryPrefix && [registryPrefix] };
-  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
+/** Returns the selection and the options of a task as a request. Only the lists of objects and the registry have other names there. */
+export function requestOfTask(spec: Omit<NonNullable<TaskSpec['undelete']>, 'from'>): UndeleteRequest {
+  const { namespaces, kinds, names, registryPrefix, ...fields } = spec;
+  return requestFields({
+    ...fields,
+    namespace: namespaces,
+    kind: kinds,
+    objectName: names,
+    registryPrefix: registryPrefix && [registryPrefix],
+  });
 }
 
 /** Returns why no plan can be written in this etcd, whatever is approved. */
@@ -19,10 +30,11 @@ export function obstacleOf({ otherCluster }: { otherCluster?: { backups: string;
 
 export const UNDELETE: LiveChange = {
   kind: 'undelete',
-  async ask({ undelete = {} }, context) {
-    const { from, overwrite = false } = undelete;
-    const request = { ...selectionFields(undelete), ...momentFields(from), overwrite };
-    const { moment, result, confirmation } = await undeleteOverNats(request, context);
+  async ask({ undelete: { from, ...spec } = {} }, context, approved) {
+    const request = { ...requestOfTask(spec), ...momentFields(from) };
+    const { moment, result, confirmation } = await (approved === undefined
+      ? planUndelete(request, context)
+      : applyUndelete({ request, confirmation: approved }, context));
     const { returns: changes, leftOut, written, terminating = [] } = result;
     return {
       confirmation,
@@ -32,7 +44,7 @@ export const UNDELETE: LiveChange = {
       leftOut,
       warnings: [...moment.warnings, ...terminating.map((name) => `the namespace ${name} is still being deleted`)],
       obstacle: obstacleOf(result),
-      shortfall: shortfallOf(result),
+      failure: undeleteFailure(result),
       written,
     };
   },

@@ -1,4 +1,3 @@
-import { deletedForPage, pastForPage, planAgainstBackup } from '@etcd-ops/actions';
 import type { ViewName, ViewRequest } from '@etcd-ops/bus';
 import { EtcdOpsError, issueText, type MomentCacheOptions, readInventory, retentionPolicyOf } from '@etcd-ops/core';
 import {
@@ -87,7 +86,7 @@ const READS: Readonly<Record<ViewName, (reads: LocalReads, place: Place) => Prom
   activity: async (reads, { cluster, query }) => await reads.activity(cluster, parse(activityQuerySchema, query)),
   findMoment: async (reads, { cluster, query }) => await reads.findMoment(cluster, parse(findMomentQuerySchema, query)),
   history: async (reads, { cluster, query }) => await reads.history(cluster, parse(historyQuerySchema, query)),
-  deleted: async (reads, { cluster, query }) => await deletedForPage(reads, cluster, parse(deletedQuerySchema, query)),
+  deleted: async (reads, { cluster, query }) => await reads.deleted(cluster, parse(deletedQuerySchema, query)),
   open: async (reads, place) => await reads.open(momentOf(place)),
   tree: async (reads, place) => await reads.tree(momentOf(place), parse(treeQuerySchema, place.query)),
   usage: async (reads, place) => await reads.usage(momentOf(place), parse(usageQuerySchema, place.query)),
@@ -95,8 +94,8 @@ const READS: Readonly<Record<ViewName, (reads: LocalReads, place: Place) => Prom
   searchValues: async (reads, place) =>
     await reads.searchValues(momentOf(place), parse(valueSearchQuerySchema, place.query)),
   value: async (reads, place) => await reads.value(momentOf(place), parse(valueQuerySchema, place.query)),
-  plan: async (reads, place) => await planAgainstBackup(reads, momentOf(place), parse(planRequestSchema, place.query)),
-  past: async (reads, place) => await pastForPage(reads.pasts, momentOf(place), parse(planRequestSchema, place.query)),
+  plan: async (reads, place) => await reads.planAgainstBackup(momentOf(place), parse(planRequestSchema, place.query)),
+  past: async (reads, place) => await reads.keysToUndelete(momentOf(place), parse(planRequestSchema, place.query)),
 };
 
 function momentOf({ cluster, moment }: Place): { cluster: string; moment: string } {

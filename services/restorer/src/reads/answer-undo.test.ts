@@ -1,16 +1,32 @@
-import type { Bus } from '@etcd-ops/bus';
-import { createLogger } from '@etcd-ops/service-kit';
+import { undeleteAnswerSchema, type Bus } from '@etcd-ops/bus';
 import { expect, test } from 'vitest';
-import { recorded } from './answer-undo.ts';
+import { answerParts } from './answer-undo.ts';
+import { audited } from './audited-change.ts';
+import { pagesOf } from './read-parts.ts';
 
-test('the audit trail names the user who had keys written back', async () => {
-  const lines: unknown[] = [];
-  const publish = async (_subject: string, line: string): Promise<void> => void lines.push(JSON.parse(line));
+const PLANNED = { revision: 5, timeline: 1, returns: [], present: 0, leftOut: [] };
+
+test('the audit trail names the user who had keys written back, and all options', async () => {
+  const lines: { summary: object }[] = [];
+  const publish = async (_subject: string, line: string): Promise<void> => void lines.push(JSON.parse(line) as never);
   const ops = { js: { publish }, requestTimeoutMs: 1 } as unknown as Bus;
-  const planned = { revision: 5, timeline: 1, returns: [], present: 0, leftOut: [] };
-  const request = { cluster: 'prod', prefix: 'a', user: 'ada' };
-  const write = async () => ({ ...planned, written: 2 });
-  const logger = createLogger({ level: 'silent', name: 'test' });
-  await recorded(write, { request, planned }, { ops, logger });
-  expect(lines).toMatchObject([{ kind: 'undelete', ok: true, summary: { prefix: 'a', written: 2, user: 'ada' } }]);
+  const message = { cluster: 'prod', prefix: 'a', overwrite: true, user: 'ada', write: 'confirmation' };
+  const write = async () => ({ ...PLANNED, written: 2 });
+  await audited(ops, { kind: 'undelete', message, planned: PLANNED, keys: 2, write, missing: () => [] });
+  expect(lines).toMatchObject([
+    { kind: 'undelete', ok: true, summary: { prefix: 'a', overwrite: true, revision: 5, written: 2, user: 'ada' } },
+  ]);
+  expect(lines[0]!.summary).not.toHaveProperty('write');
+});
+
+test('a key that another writer has overwritten after the undelete gives a valid answer', async () => {
+  const moment = { cluster: '', timeline: 1, revision: 5, compactRevision: 1, warnings: [] };
+  const result = { ...PLANNED, written: 2, verified: 0, changedMeanwhile: ['a'], changedAgain: [{ key: 'b' }] };
+  const parts = answerParts('prod', { moment, confirmation: 'ab'.repeat(32), result });
+  const { value: page } = await pagesOf(ReadableStream.from(parts), 100_000).next();
+  expect(undeleteAnswerSchema.parse({ read: 'undelete', ...page })).toMatchObject({
+    moment: { cluster: 'prod' },
+    changedMeanwhile: [{ key: 'a' }],
+    changedAgain: [{ key: 'b' }],
+  });
 });

@@ -10,18 +10,23 @@ interface Outcome {
 
 interface Change<Report> {
   kind: 'undelete' | 'rollback';
-  cluster: string;
-  /** The user, the selection and the moment. */
-  about: object;
+  /** The request. Its selection, its options and its user are recorded. */
+  message: { cluster: string; write?: string };
+  planned: { revision: number; timeline?: number | undefined };
+  /** The number of keys that the plan changes. */
+  keys: number;
   write: () => Promise<Report>;
-  missingOf: (report: Report) => readonly string[];
+  /** Returns the keys that were asked for and are not as they were. */
+  missing: (report: Report) => readonly string[];
 }
 
 /** Writes to a running cluster, and adds a line to the audit trail, also after a failure. The line has counts, never a value. */
 export async function audited<Report extends Outcome>(
   ops: Bus,
-  { kind, cluster, about, write, missingOf }: Change<Report>,
+  { kind, message, planned, keys, write, missing }: Change<Report>,
 ): Promise<{ id: string; report: Report }> {
+  const { cluster, write: _confirmation, ...request } = message;
+  const about = { ...request, revision: planned.revision, timeline: planned.timeline, planned: keys };
   const startedAt = new Date().toISOString();
   const id = randomUUID();
   const record = async (ok: boolean, outcome: object, failure?: unknown): Promise<void> =>
@@ -51,7 +56,7 @@ export async function audited<Report extends Outcome>(
     written,
     changedMeanwhile: changedMeanwhile.length,
     verified,
-    missing: missingOf(report).length,
+    missing: missing(report).length,
     undo,
   });
   return { id, report };

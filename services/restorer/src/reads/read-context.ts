@@ -1,20 +1,19 @@
 import { deletedObjectsOf, settleMoment, type RestoreWish } from '@etcd-ops/actions/restore';
-import { storeOf, type GetRequest, type MomentDescription } from '@etcd-ops/bus';
+import { storeOf, type GetRequest } from '@etcd-ops/bus';
 import {
   EtcdOpsError,
   type Identities,
   type Inventory,
   type MomentCacheOptions,
-  type MomentFacts,
   type ObjectStore,
   openMoment,
   planRestoreFrom,
   readInventory,
   type RestorePlan,
   type RestoreTarget,
-  sendWarnings,
 } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
+import type { UndeleteBackups } from '@etcd-ops/actions/undelete';
 import { specOf } from '../accept-request.ts';
 import type { IdentitiesAtHand } from '../identities-at-hand.ts';
 import { targetOfRequest } from '../restore-request.ts';
@@ -120,16 +119,16 @@ export async function openPlanned(
   return await moments.use(JSON.stringify(name), open, onProgress);
 }
 
-/** The facts of a moment as answers contain them. */
-export function describeMoment(facts: MomentFacts): MomentDescription {
-  const { cluster = '', timeline = 1, revision, compactRevision, observedMs, databaseBytes, warnings } = facts;
+/** @param opened Closes the moments when the request has ended. */
+export function requestedBackups(
+  request: { cluster: string; destination?: string },
+  context: ReadContext,
+  opened: DisposableStack,
+): UndeleteBackups {
+  let listed: ReadRepository | undefined;
+  const list = async (): Promise<ReadRepository> => (listed = await openRepository(request, context));
   return {
-    cluster,
-    timeline,
-    revision,
-    compactRevision,
-    ...sendWarnings(warnings),
-    ...(observedMs === undefined ? {} : { reached: new Date(observedMs).toISOString() }),
-    ...(databaseBytes === undefined ? {} : { databaseBytes }),
+    repository: async (isForSearch) => (isForSearch ? undefined : listed) ?? (await list()),
+    open: async (point) => opened.use(await openRequested(listed ?? (await list()), point, context)).moment,
   };
 }

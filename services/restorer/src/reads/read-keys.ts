@@ -1,6 +1,7 @@
 import type { GetRequest } from '@etcd-ops/bus';
 import { keyText, selectedMoment, type KeyValue, type MomentKey } from '@etcd-ops/core';
-import { describeMoment, openRepository, openRequested, type ReadContext } from './read-context.ts';
+import { describeMoment } from '@etcd-ops/actions/reads';
+import { openRepository, openRequested, type ReadContext } from './read-context.ts';
 import type { ListedPart, ReadPart } from './read-parts.ts';
 import { requestedKeys } from './requested-keys.ts';
 

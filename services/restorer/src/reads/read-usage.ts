@@ -1,7 +1,8 @@
 import type { UsageRequest } from '@etcd-ops/bus';
 import { keyText, reportUsage, selectedMoment, type UsageTotals } from '@etcd-ops/core';
 import { momentOfWord } from './moment-of-word.ts';
-import { describeMoment, openRepository, openRequested, type ReadContext } from './read-context.ts';
+import { describeMoment } from '@etcd-ops/actions/reads';
+import { openRepository, openRequested, type ReadContext } from './read-context.ts';
 import type { ReadPart } from './read-parts.ts';
 import { requestedKeys } from './requested-keys.ts';
 

@@ -1,4 +1,4 @@
-import { listDeleted } from '@etcd-ops/actions';
+import { listDeleted } from '@etcd-ops/actions/deleted';
 import {
   apiEndpoint,
   deletedAnswerSchema,
@@ -27,8 +27,7 @@ import { readKeys } from './read-keys.ts';
 import type { ReadPart } from './read-parts.ts';
 import type { ReadName, ReadSessions } from './read-sessions.ts';
 import { readUsage } from './read-usage.ts';
-import { rollBackKeys } from './roll-back-keys.ts';
-import { undeleteKeys, type WritingContext } from './answer-undo.ts';
+import { answerRollback, answerUndelete, type WritingContext } from './answer-undo.ts';
 
 const pageAnswerSchema = z.discriminatedUnion('read', [
   getAnswerSchema,
@@ -107,7 +106,7 @@ export function createUndeleteApi(sessions: ReadSessions, writing: WritingContex
     description: 'Undeletes keys in the live cluster',
     request: undeleteRequestSchema,
     answer: undeleteAnswerSchema,
-    read: (request, context) => undeleteKeys(request, { ...context, ...writing }),
+    read: (request, context) => allAtOnce(() => answerUndelete(request, { ...context, ...writing })),
   });
 }
 
@@ -118,8 +117,13 @@ export function createRollbackApi(sessions: ReadSessions, writing: WritingContex
     description: 'Makes keys of the live cluster equal to a past moment',
     request: rollbackRequestSchema,
     answer: rollbackAnswerSchema,
-    read: (request, context) => rollBackKeys(request, { ...context, ...writing }),
+    read: (request, context) => allAtOnce(() => answerRollback(request, { ...context, ...writing })),
   });
+}
+
+/** A client may take a minute for each page. The whole answer is made first, so that the values of a plan are not held that long. */
+async function* allAtOnce(answer: () => Promise<ReadPart[]>): AsyncGenerator<ReadPart, void, undefined> {
+  yield* await answer();
 }
 
 interface ReadEndpoint<Request> {

@@ -1,4 +1,10 @@
-import { momentSource, repositorySource, selectKeys, type KeysRequest, type SelectedKeys } from '@etcd-ops/actions';
+import {
+  momentSource,
+  repositorySource,
+  selectKeys,
+  type KeysRequest,
+  type SelectedKeys,
+} from '@etcd-ops/actions/selection';
 import { EtcdOpsError, type LocalizedText, makeScratch } from '@etcd-ops/core';
 import { openRequested, type MomentRequest, type ReadContext, type ReadRepository } from './read-context.ts';
 

@@ -1,4 +1,4 @@
-import { undeleteCommand } from '@etcd-ops/actions';
+import { undeleteCommand } from '@etcd-ops/actions/undelete';
 import type { AlarmSettings, DeletionAlarm, DeletionWatch } from '@etcd-ops/bus';
 import {
   createPin,

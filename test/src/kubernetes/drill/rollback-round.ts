@@ -2,7 +2,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { inspect, isDeepStrictEqual } from 'node:util';
-import type { RollbackResult } from '@etcd-ops/actions';
+import type { RollbackResult } from '@etcd-ops/actions/rollback';
 import { EtcdKeys } from '@etcd-ops/etcd-client';
 import { eventually, Random } from '@etcd-ops/test-kit';
 import type { CliResult } from '../../fixture/index.ts';

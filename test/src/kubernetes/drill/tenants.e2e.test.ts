@@ -1,4 +1,5 @@
-import type { RollbackResult, UndeleteResult } from '@etcd-ops/actions';
+import type { RollbackResult } from '@etcd-ops/actions/rollback';
+import type { UndeleteResult } from '@etcd-ops/actions/undelete';
 import { EtcdKeys } from '@etcd-ops/etcd-client';
 import type { UndeleteSummary } from '@etcd-ops/http-api';
 import { eventually, Random, skipFor } from '@etcd-ops/test-kit';

@@ -1,28 +1,14 @@
 import { keyBytes, keyText } from '@etcd-ops/core';
-import type { UndeleteDone, UndeleteSummary } from '@etcd-ops/http-api';
-import { describeLocation, locateIn, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
-import { missingOf } from '../../undelete/missing-keys.ts';
-import type { UndeleteResult } from '../../undelete/undelete-result.ts';
+import type { UndeleteSummary } from '@etcd-ops/http-api';
+import { keyNamer, type UndeleteResult } from '../../undelete/undelete-result.ts';
 
 const EXAMPLES_MAX = 12;
 const DIFFERENT_MAX = 100;
 
-/** Returns a function that names a key as kubectl names its object, `deployments/web`, or else by itself. */
-export async function namerOf({
-  registryPrefixes = [REGISTRY_PREFIX],
-}: Pick<UndeleteResult, 'registryPrefixes'>): Promise<(key: string) => string> {
-  return (key) => {
-    const object = locateIn(key, registryPrefixes);
-    return object === undefined ? key : describeLocation(object);
-  };
-}
-
 /** Sums up a plan for the pages. */
-export async function summarizePlan(
-  result: UndeleteResult,
-): Promise<Omit<UndeleteSummary, 'comparedWith' | 'command'>> {
+export function summarizePlan(result: UndeleteResult): Omit<UndeleteSummary, 'comparedWith' | 'command'> {
   const { returns, leftOut, present, terminating, otherCluster, notFound, claims = [] } = result;
-  const nameOf = await namerOf(result);
+  const nameOf = keyNamer(result);
   const examplesOf = (entries: readonly { key: string }[]): string[] =>
     entries.slice(0, EXAMPLES_MAX).map(({ key }) => nameOf(key));
   const counts = (steps: typeof returns): { returns: number; overwritten: number } => {
@@ -53,20 +39,6 @@ export async function summarizePlan(
     ...(terminating === undefined ? {} : { terminating }),
     ...(otherCluster === undefined ? {} : { otherCluster }),
     ...(notFound === undefined ? {} : { notFound }),
-  };
-}
-
-/** Returns the last line of the answer to a write. */
-export function summarizeOutcome(result: UndeleteResult): UndeleteDone {
-  const { written = 0, changedMeanwhile = [], changedAgain = [], verified, vanished = [], refused, leftOut } = result;
-  const busy = leftOut.filter(({ reason }) => reason === 'busy');
-  return {
-    state: 'done',
-    written,
-    changedMeanwhile: [...changedMeanwhile, ...[...busy, ...changedAgain].map(({ key }) => key)],
-    ...(refused && { refused }),
-    // Restorers of 0.2 do not read back.
-    ...(verified === undefined ? {} : { verified, vanished, missing: missingOf(result).length }),
   };
 }
 

@@ -2,7 +2,6 @@ import { cancelled, keyText, systemClock } from '@etcd-ops/core';
 import { isKubernetesError } from '@etcd-ops/kubernetes/api';
 import { factsOf, isDefaultAccount, objectIn, textIn, type JsonObject } from '@etcd-ops/kubernetes/objects';
 import { oldUidOf, type LeftOutKey } from '@etcd-ops/kubernetes/undelete';
-import { assertWritable } from '../write-to-etcd.ts';
 import { describeKey } from '../plan-in-etcd.ts';
 import type { UndeleteResult, VanishedKey } from '../undelete-result.ts';
 import { collectionPath, eachOf, objectPath, refusalIn, type ServedObject } from './object-paths.ts';
@@ -18,10 +17,9 @@ const SETTLED_MS = 3_000;
 /**
  * Creates the objects of a plan through the API server, owners first, and reads them back. An object that admission refuses is reported,
  * and the others go on.
- * @throws EtcdOpsError as `assertWritable`, and KUBERNETES_FAILED with some objects created.
+ * @throws EtcdOpsError KUBERNETES_FAILED with some objects created.
  */
 export async function applyThroughApi(plan: ApiPlan, context: ApiContext): Promise<UndeleteResult> {
-  assertWritable(plan);
   const { steps, result } = plan;
   const writer = new ApiWriter(plan, context);
   // The objects of one kind do not depend on each other.

@@ -19,7 +19,6 @@ import {
 } from '@etcd-ops/kubernetes/undelete';
 import { describeGuards, describeKey, namesNotFound } from '../plan-in-etcd.ts';
 import { describePast, type Past } from '../read-past.ts';
-import { checkDestination } from '../relocate.ts';
 import { wantsGenerated, type UndeleteRequest } from '../undelete-request.ts';
 import type { OnUndeleteProgress, UndeleteResult } from '../undelete-result.ts';
 import { eachOf, findOwner, objectPath, refusalIn, type ServedObject } from './object-paths.ts';
@@ -59,7 +58,6 @@ type Wanted = Pick<ApiStep, keyof PortableObject | 'today' | 'volume'>;
  * @throws EtcdOpsError KUBERNETES_FAILED; SelectionError
  */
 export async function planThroughApi(request: UndeleteRequest, past: Past, context: ApiContext): Promise<ApiPlan> {
-  checkDestination(request);
   try {
     return await new ApiPlanner(request, past, context).plan();
   } catch (error) {

@@ -6,7 +6,7 @@ import { nameOfKey, type LiveKey, type UndeleteOptions } from '../undelete-types
 export const OPTIONS: UndeleteOptions = {
   overwrite: false,
   orphans: false,
-  leases: 'renew',
+  leasedKeys: 'renew',
   generated: false,
   accept: [],
   registryPrefixes: ['/registry'],

@@ -3,12 +3,12 @@ import type { Past } from './read-past.ts';
 import type { UndeleteRequest } from './undelete-request.ts';
 import type { UndeleteResult } from './undelete-result.ts';
 
-export interface UndeletePlan {
+/** The writes of an undelete that goes directly to etcd. */
+export interface EtcdPlan {
   request: UndeleteRequest;
   past: Past;
   steps: readonly UndeleteStep[];
-  /** What front doors show. */
   result: UndeleteResult;
-  /** Identifies the plan for a client that confirms it in a second request; see `confirmedPlan`. */
+  /** Identifies the plan for a client that approves it in a second request. */
   confirmation: string;
 }

@@ -1,0 +1,21 @@
+import type { PlanRequest } from '@etcd-ops/http-api';
+import { requestFields, type UndeleteRequest } from '../../undelete/undelete-request.ts';
+import type { MomentPlace } from '../reads.ts';
+import { parseMomentId } from '../sources/cluster-source.ts';
+
+/** Returns the request of a page, which names the moment in its address and the keys in `select`. All options keep their names. */
+export function undeleteRequestAt(place: MomentPlace, body: PlanRequest & { plan?: string }): UndeleteRequest {
+  const { select, now: _now, plan: _plan, ...options } = body;
+  const { key, keys = key === undefined ? undefined : [key], kinds, kind = kinds, namespace, ...selection } = select;
+  const { revision, timeline } = parseMomentId(place.moment);
+  return requestFields({
+    ...selection,
+    keys,
+    kind,
+    namespace: typeof namespace === 'string' ? [namespace] : namespace,
+    // A deletion names its own moment, and a file has no timelines.
+    revision: selection.deletion === undefined ? revision : undefined,
+    timeline: timeline === 0 ? undefined : timeline,
+    ...options,
+  });
+}

@@ -1,0 +1,2 @@
+export { listDeleted, type DeletedRequest } from './list-deleted.ts';
+export { deletedOverNats } from './remote-deleted.ts';

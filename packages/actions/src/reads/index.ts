@@ -1,0 +1,2 @@
+export { describeMoment, type Restorers } from './restorers.ts';
+export { diffLines, linesOfText } from './diff-lines.ts';

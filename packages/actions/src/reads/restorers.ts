@@ -1,0 +1,28 @@
+import type { Bus, MomentDescription } from '@etcd-ops/bus';
+import { sendWarnings, type MomentFacts } from '@etcd-ops/core';
+
+/** The restorers of a fleet. They run an action with their own access to the backups and to etcd. */
+export interface Restorers {
+  bus: Bus;
+  cluster: string;
+  /** The restorer names this user in the audit trail of a write. */
+  user?: string | undefined;
+  /** Is called while the restorer opens the backups. */
+  onOpening?: ((phase: string, bytesDone: number, bytesTotal: number) => void) | undefined;
+  /** Is called when the restorer has answered, so that a caller can remove its display of the progress. */
+  onAnswer?: (() => void) | undefined;
+}
+
+/** Returns the facts of a moment in the form that the answers of restorers have. */
+export function describeMoment(facts: MomentFacts): MomentDescription {
+  const { cluster = '', timeline = 1, revision, compactRevision, observedMs, databaseBytes, warnings } = facts;
+  return {
+    cluster,
+    timeline,
+    revision,
+    compactRevision,
+    ...sendWarnings(warnings),
+    ...(observedMs === undefined ? {} : { reached: new Date(observedMs).toISOString() }),
+    ...(databaseBytes === undefined ? {} : { databaseBytes }),
+  };
+}

@@ -1,0 +1,30 @@
+export {
+  applyUndelete,
+  planUndelete,
+  type UndeleteContext,
+  type UndeletePlan,
+  type UndeleteTarget,
+} from './undelete.ts';
+export type { ApprovedRequest, UndoPlan } from './undo-sequence.ts';
+export { requestFields, wantsGenerated, type MomentPoint, type UndeleteRequest } from './undelete-request.ts';
+export {
+  keyNamer,
+  undeleteResultSchema,
+  type ReportedDeletion,
+  type UndeleteProgress,
+  type UndeleteResult,
+} from './undelete-result.ts';
+export { isPlanOutdated } from './confirm-plan.ts';
+export { isHarmless, missingKeys, undeleteFailure } from './missing-keys.ts';
+export { assertNoKubeTarget } from './relocate.ts';
+export { assertWritable } from './write-to-etcd.ts';
+export { undeleteCommand } from './undelete-command.ts';
+
+// These give the action its backups and its cluster.
+export { backupsInStore } from './backups-in-store.ts';
+export { TargetCluster } from './target-cluster.ts';
+export type { BackupRepository, UndeleteBackups } from './undelete-backups.ts';
+
+// These read the selected keys without a cluster: for manifests, and for a console that does not reach the backups.
+export { assertHasKeys, describePast, readPast, type PastDescription } from './read-past.ts';
+export { receivePast, type SentPast } from './sent-past.ts';

@@ -1,0 +1,167 @@
+import { prefixRange, type Moment } from '@etcd-ops/core';
+import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
+import type { TargetStore } from '@etcd-ops/kubernetes/undelete';
+import { describeMoment } from '../reads/restorers.ts';
+import { applyThroughApi } from './api-server/apply-through-api.ts';
+import { planThroughApi } from './api-server/plan-through-api.ts';
+import { undeleteOverNats } from './ask-restorers.ts';
+import { planOutdated, withoutBusyKeys } from './confirm-plan.ts';
+import { planInEtcd } from './plan-in-etcd.ts';
+import { type EtcdPlan } from './etcd-plan.ts';
+import { assertHasKeys, readPast, type Past, type ReadPastContext } from './read-past.ts';
+import { assertNoKubeTarget, checkDestination } from './relocate.ts';
+import type { TargetCluster } from './target-cluster.ts';
+import type { UndeleteBackups } from './undelete-backups.ts';
+import type { UndeleteRequest } from './undelete-request.ts';
+import type { UndeleteResult } from './undelete-result.ts';
+import {
+  applyUndo,
+  planUndo,
+  type ApprovedRequest,
+  type HeldPlan,
+  type RemoteUndoContext,
+  type UndoContext,
+  type UndoPlan,
+  type UndoSteps,
+} from './undo-sequence.ts';
+import { assertWritable, writeToEtcd } from './write-to-etcd.ts';
+
+/** What the keys of the backups are compared with, and written to. */
+export type UndeleteTarget =
+  | { kind: 'etcd'; cluster: TargetCluster }
+  | { kind: 'api-server'; api: KubernetesApi }
+  /** A later backup stands in for a cluster that cannot be reached. Such a plan is only shown. */
+  | { kind: 'backup'; moment: Moment };
+
+interface LocalContext extends UndoContext<UndeleteResult>, Pick<ReadPastContext, 'encryption' | 'memory'> {
+  /** The backups, or the selected keys that another process has read from them. */
+  backups: UndeleteBackups | Past;
+  target: UndeleteTarget;
+  /** A moment without any selected key gives an empty plan, and no error. */
+  allowsEmpty?: boolean;
+}
+
+export type UndeleteContext = LocalContext | RemoteUndoContext<UndeleteResult>;
+export type UndeletePlan = UndoPlan<UndeleteRequest, UndeleteResult>;
+type Held = HeldPlan<UndeleteRequest, UndeleteResult>;
+
+const STEPS: UndoSteps<UndeleteRequest, UndeleteResult, LocalContext> = {
+  check: checkDestination,
+  planner,
+  askRestorers: undeleteOverNats,
+  assertAllowed: assertWritable,
+};
+
+/**
+ * Finds the selected keys in the backups, and compares them with the target. It writes nothing.
+ * @throws SelectionError; EtcdOpsError of the backups and of the target.
+ */
+export async function planUndelete(request: UndeleteRequest, context: UndeleteContext): Promise<UndeletePlan> {
+  return await planUndo(STEPS, request, context);
+}
+
+/**
+ * Writes a plan, and reads the keys back. `undeleteFailure` tells whether the result is all that was asked for.
+ * @throws EtcdOpsError UNDELETE_INCOMPLETE or ETCD_WRONG_CLUSTER before anything is written; errors of the target with some keys written.
+ */
+export async function applyUndelete(
+  plan: UndeletePlan | ApprovedRequest<UndeleteRequest>,
+  context: UndeleteContext,
+): Promise<UndeletePlan> {
+  return await applyUndo(STEPS, plan, context);
+}
+
+function planner(request: UndeleteRequest, context: LocalContext): () => Promise<Held> {
+  if (context.target.kind !== 'api-server') assertNoKubeTarget(request);
+  let past: Past | undefined;
+  let mustReadAgain = false;
+  return async () => {
+    past ??= await readKeys(request, context);
+    let plan = await compare(request, past, context);
+    if (mustReadAgain && plan.result.terminating === undefined) {
+      past = await readKeys(request, context);
+      plan = await compare(request, past, context);
+    }
+    mustReadAgain = predatesNamespace(plan.result);
+    return plan;
+  };
+}
+
+async function readKeys(request: UndeleteRequest, context: LocalContext): Promise<Past> {
+  const { backups, target, memory, allowsEmpty = false } = context;
+  const cluster = target.kind === 'etcd' ? target.cluster : undefined;
+  const past = 'keys' in backups ? backups : await readPast(request, { ...context, backups, cluster });
+  if (past === backups) for (const { key, value } of past.keys) memory?.take(key.length + value.length);
+  if (!allowsEmpty) assertHasKeys(past);
+  return past;
+}
+
+/**
+ * Whether a plan that waits for a namespace undoes an earlier deletion than that of the namespace. The selected objects had not gone yet
+ * when it was made, so their newest deletion must be searched again afterwards.
+ */
+function predatesNamespace({ terminating = [], deletions = [] }: UndeleteResult): boolean {
+  const isOfNamespace = (key: string): boolean => terminating.some((name) => key.endsWith(`/namespaces/${name}`));
+  return terminating.length > 0 && deletions.some(({ firstKey }) => !isOfNamespace(firstKey));
+}
+
+async function compare(request: UndeleteRequest, past: Past, context: LocalContext): Promise<Held> {
+  const { target, encryption, signal, onProgress } = context;
+  const moment = describeMoment(past.moment.facts);
+  if (target.kind === 'api-server') {
+    const writing = { api: target.api, encryption, signal, onProgress };
+    const plan = await planThroughApi(request, past, writing);
+    const { result, confirmation } = plan;
+    const held: Held = {
+      request,
+      moment,
+      result,
+      confirmation,
+      asApproved: async (approved) => (approved === confirmation ? held : Promise.reject(planOutdated())),
+      write: () => applyThroughApi(plan, writing),
+    };
+    return held;
+  }
+  const cluster = (): TargetCluster => {
+    if (target.kind === 'backup') throw new TypeError('a plan against a backup cannot be written');
+    return target.cluster;
+  };
+  const hold = (plan: EtcdPlan): Held => ({
+    request,
+    moment,
+    result: plan.result,
+    confirmation: plan.confirmation,
+    asApproved: async (approved) => hold(await withoutBusyKeys(plan, approved, cluster())),
+    write: () => writeToEtcd(plan, { cluster: cluster(), encryption, signal, onProgress }),
+  });
+  const compared = target.kind === 'etcd' ? target.cluster : { store: readOnlyStore(target.moment) };
+  return hold(await planInEtcd(request, past, { cluster: compared, encryption, signal }));
+}
+
+/** Gives a moment the interface of a running cluster. */
+function readOnlyStore(moment: Moment): TargetStore {
+  const refuse = (): never => {
+    throw new TypeError('a plan writes nothing');
+  };
+  const entry = (pair: { key: Uint8Array; value: Uint8Array; modRevision: number; lease: bigint }) =>
+    [
+      Buffer.from(pair.key).toString('latin1'),
+      { value: Buffer.from(pair.value), modRevision: pair.modRevision, lease: pair.lease },
+    ] as const;
+  return {
+    read: async (keys) => {
+      const found = await Promise.all(keys.map(async (key) => await moment.get(key)));
+      return new Map(found.filter((pair) => pair !== undefined).map(entry));
+    },
+    scan: async function* (prefix) {
+      for await (const pair of moment.range(prefixRange(prefix))) yield new Map([entry(pair)]);
+    },
+    names: async (prefix) => {
+      const names: Buffer[] = [];
+      for await (const { key } of moment.keys(prefixRange(prefix))) names.push(key);
+      return names;
+    },
+    putAll: refuse,
+    grantLease: refuse,
+  };
+}

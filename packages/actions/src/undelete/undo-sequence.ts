@@ -1,0 +1,104 @@
+import type { MomentDescription } from '@etcd-ops/bus';
+import { systemClock } from '@etcd-ops/core';
+import type { Restorers } from '../reads/restorers.ts';
+import type { OnUndeleteProgress, UndeleteResult } from './undelete-result.ts';
+
+/** A namespace that is being deleted is checked this often. */
+const NAMESPACE_PERIOD_MS = 2_000;
+
+/** A request whose plan a user has approved, possibly in another process. */
+export interface ApprovedRequest<Request> {
+  request: Request;
+  /** Identifies the plan that was shown. */
+  confirmation: string;
+}
+
+/** The plan of an undelete or a rollback. After `apply`, its result also says what was written and read back. */
+export interface UndoPlan<Request, Result> extends ApprovedRequest<Request> {
+  result: Result;
+  moment: MomentDescription;
+  /** The restorers that made the plan have kubeconfigs of these names. */
+  kubeTargets?: string[] | undefined;
+}
+
+/** A plan that this process has made, and whose values it still holds. */
+export interface HeldPlan<Request, Result> extends UndoPlan<Request, Result> {
+  /**
+   * Returns the plan without keys that changed while the user was reading it, such as leader leases.
+   * @throws EtcdOpsError when it differs from the approved plan in any other way.
+   */
+  asApproved: (confirmation: string) => Promise<HeldPlan<Request, Result>>;
+  write: () => Promise<Result>;
+}
+
+export interface UndoContext<Result> {
+  signal?: AbortSignal | undefined;
+  onProgress?: OnUndeleteProgress | undefined;
+  /** How long a plan waits for namespaces that are still being deleted. By default it does not wait. */
+  namespaceWaitMs?: number | undefined;
+  /** Wraps the writing in this process, after all checks have passed, so that a service can record it. */
+  audit?: ((planned: Result, write: () => Promise<Result>) => Promise<Result>) | undefined;
+}
+
+export type RemoteUndoContext<Result> = UndoContext<Result> & { restorers: Restorers };
+
+/** The steps in which undelete and rollback differ. */
+export interface UndoSteps<Request, Result, Local> {
+  /** Refuses a request that contradicts itself. */
+  check: (request: Request) => void;
+  /** Returns a function that compares the backups with the cluster in this process. It is called again while a namespace is awaited. */
+  planner: (request: Request, context: Local) => () => Promise<HeldPlan<Request, Result>>;
+  /** Has a restorer plan the request, and with a confirmation write it. */
+  askRestorers: (
+    request: Request,
+    context: RemoteUndoContext<Result>,
+    confirmation?: string,
+  ) => Promise<UndoPlan<Request, Result>>;
+  /** Refuses to write a plan that needs a permission which the request does not give. */
+  assertAllowed: (plan: { request: Request; result: Result }) => void;
+}
+
+type Waiting = Pick<UndeleteResult, 'terminating'>;
+
+/** Plans again until no selected namespace is being deleted, because Kubernetes would delete what is written into it. */
+export async function planUndo<Request, Result extends Waiting, Local extends UndoContext<Result>>(
+  steps: UndoSteps<Request, Result, Local>,
+  request: Request,
+  context: Local | RemoteUndoContext<Result>,
+): Promise<UndoPlan<Request, Result>> {
+  steps.check(request);
+  const { namespaceWaitMs = 0, signal, onProgress } = context;
+  const planNow = isRemote(context) ? () => steps.askRestorers(request, context) : steps.planner(request, context);
+  const endsMs = Date.now() + namespaceWaitMs;
+  let plan: UndoPlan<Request, Result> = await planNow();
+  const namespaces = plan.result.terminating;
+  if (namespaces !== undefined && namespaceWaitMs > 0) onProgress?.({ phase: 'await-namespaces', namespaces });
+  while (plan.result.terminating !== undefined && Date.now() < endsMs) {
+    await systemClock.sleep(NAMESPACE_PERIOD_MS, signal);
+    plan = await planNow();
+  }
+  return plan;
+}
+
+/**
+ * Writes a plan, whose request may have been given further permissions. A plan that this process does not hold is made again, and is written
+ * only if it equals the approved one.
+ */
+export async function applyUndo<Request, Result extends Waiting, Local extends UndoContext<Result>>(
+  steps: UndoSteps<Request, Result, Local>,
+  approved: ApprovedRequest<Request> | HeldPlan<Request, Result>,
+  context: Local | RemoteUndoContext<Result>,
+): Promise<UndoPlan<Request, Result>> {
+  const { request, confirmation } = approved;
+  steps.check(request);
+  if (isRemote(context)) return await steps.askRestorers(request, context, confirmation);
+  const current = 'write' in approved ? approved : await steps.planner(request, context)();
+  steps.assertAllowed({ request, result: current.result });
+  const plan = current === approved ? current : await current.asApproved(confirmation);
+  const result = await (context.audit?.(plan.result, plan.write) ?? plan.write());
+  return { request, confirmation: current.confirmation, moment: current.moment, result };
+}
+
+function isRemote<Result>(context: UndoContext<Result>): context is RemoteUndoContext<Result> {
+  return 'restorers' in context;
+}

@@ -1,0 +1,123 @@
+import type { Restorers } from '@etcd-ops/actions/reads';
+import type { UndeleteProgress, UndeleteResult, UndoPlan } from '@etcd-ops/actions/undelete';
+import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import { inEachLanguage, terminalLanguage } from '@etcd-ops/texts';
+import { connectRestorers, sayWarnings, type RemoteOptions } from '../moments/remote-reads.ts';
+import type { EncryptionAtRestOptions } from '../options/kubernetes-options.ts';
+import { confirm } from '../output/confirm.ts';
+import { emitJson, emitText } from '../output/emit.ts';
+import type { ReportStyle } from './report-undelete.ts';
+import type { UndoCommandOptions } from './undelete-options.ts';
+import { UNDELETE_TEXTS } from './undelete-texts.ts';
+
+/** The steps in which the commands `undelete` and `rollback` differ. */
+interface Steps<Request, Result> {
+  plan: () => Promise<UndoPlan<Request, Result>>;
+  renderPlan: (result: Result, style: ReportStyle) => string;
+  hasWork: (result: Result) => boolean;
+  /** Asks the user, and returns the request with the permissions that were given. */
+  confirm: (result: Result) => Promise<Request>;
+  apply: (plan: UndoPlan<Request, Result>) => Promise<Result>;
+  renderOutcome: (result: Result, style: ReportStyle) => string;
+  failure: (result: Result) => Error | undefined;
+}
+
+/** Shows the plan, asks for confirmation, writes, and reports. It throws if something is not as it was asked for. */
+export async function planAndApply<Request, Result extends Pick<UndeleteResult, 'terminating'>>(
+  options: UndoCommandOptions & { output: string },
+  steps: Steps<Request, Result>,
+): Promise<void> {
+  const explain = (error: unknown): never => {
+    throw options.nats !== undefined && isEtcdOpsError(error, 'BUS_UNREACHABLE') ? notServed(error) : error;
+  };
+  const plan = await steps.plan().catch(explain);
+  // The warnings of a local moment were printed when it was opened.
+  if (options.nats !== undefined) sayWarnings(plan.moment);
+  let { result } = plan;
+  const style = { language: terminalLanguage(), showAll: options.showAll, nowMs: Date.now() };
+  if (options.output === 'table') emitText(steps.renderPlan(result, style));
+  if (!options.plan && (steps.hasWork(result) || result.terminating !== undefined)) {
+    result = await steps.apply({ ...plan, request: await steps.confirm(result) }).catch(explain);
+    if (options.output === 'table') emitText(steps.renderOutcome(result, style));
+  }
+  if (options.output === 'json') emitJson(result);
+  const failure = options.plan ? undefined : steps.failure(result);
+  if (failure !== undefined) throw failure;
+}
+
+/** Returns the part of an action's context that does not depend on where the action runs. */
+export function commandContext({ plan, wait }: UndoCommandOptions, signal: AbortSignal) {
+  return { signal, onProgress: sayProgress, namespaceWaitMs: plan ? 0 : wait };
+}
+
+export function sayProgress(progress: UndeleteProgress): void {
+  const texts = UNDELETE_TEXTS[terminalLanguage()];
+  const say = (line: string): void => void process.stderr.write(`etcd-ops: ${line}\n`);
+  if (progress.phase === 'await-backups') say(texts.awaitBackups);
+  if (progress.phase === 'await-collector') say(texts.awaitCollector);
+  if (progress.phase === 'await-namespaces') say(texts.awaitNamespaces(progress.namespaces.join(', ')));
+  if (progress.phase === 'await-deletions') say(texts.awaitDeletions(progress.keys));
+}
+
+/** Connects to the restorers of --nats, which then plan and write. */
+export async function openRestorers(
+  options: RemoteOptions & EncryptionAtRestOptions,
+  opened: AsyncDisposableStack,
+): Promise<Restorers> {
+  if (options.encryptionConfig === undefined) return await connectRestorers(options, opened);
+  throw new EtcdOpsError('USAGE', {
+    message: {
+      en: 'The keys of --encryption-config are never sent to restorers',
+      zh: '--encryption-config 中的密钥不会发送给 restorer',
+    },
+    remedy: {
+      en: 'Leave --nats away, and name the repository and the endpoints.',
+      zh: '请去掉 --nats，直接指定备份仓库和 endpoint。',
+    },
+  });
+}
+
+/** Whether the user can be asked the questions that --yes does not answer. */
+export function canAsk({ yes }: { yes: boolean }): boolean {
+  return !yes && process.stdin.isTTY && process.stderr.isTTY;
+}
+
+/** Asks whether the backups may be written into another cluster than their own, and returns the request with the answer. */
+export async function askOtherCluster<Request extends { allowOtherCluster?: boolean }>(
+  request: Request,
+  { otherCluster }: Pick<UndeleteResult, 'otherCluster'>,
+  options: { yes: boolean },
+): Promise<Request> {
+  if (otherCluster === undefined || request.allowOtherCluster === true || !canAsk(options)) return request;
+  await confirm({
+    what: inEachLanguage((language) => UNDELETE_TEXTS[language].otherCluster(otherCluster.backups, otherCluster.live)),
+    yes: false,
+  });
+  return { ...request, allowOtherCluster: true };
+}
+
+/** @throws EtcdOpsError ETCD_AUTH when only the user of the backups is named, who may read but not write. */
+export function requireWriter({ writeUsername, etcdUsername }: UndoCommandOptions): void {
+  if (etcdUsername === undefined || writeUsername !== undefined) return;
+  throw new EtcdOpsError('ETCD_AUTH', {
+    message: {
+      en: `The user ${etcdUsername} of the backups has read permission only; nothing was written`,
+      zh: `备份所用的用户 ${etcdUsername} 只有读权限；未写入任何内容`,
+    },
+    remedy: {
+      en: 'Name a user that may write these keys with --write-username and --write-password-file.',
+      zh: '请用 --write-username 与 --write-password-file 指定有权写入这些 key 的用户。',
+    },
+  });
+}
+
+function notServed(cause: EtcdOpsError): EtcdOpsError {
+  return new EtcdOpsError('BUS_UNREACHABLE', {
+    message: cause.message,
+    remedy: {
+      en: 'Restorers write to clusters only with ETCD_OPS_UNDELETE_AUTH_DIR, and only for operators (operator-ops).',
+      zh: 'restorer 只有设置了 ETCD_OPS_UNDELETE_AUTH_DIR 才会写入集群，且只接受运维人员（operator-ops）的请求。',
+    },
+    cause,
+  });
+}

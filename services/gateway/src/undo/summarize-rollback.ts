@@ -1,0 +1,40 @@
+import type { RollbackPlan } from '@etcd-ops/actions/rollback';
+import { keyNamer } from '@etcd-ops/actions/undelete';
+import type { RollbackSummary } from '@etcd-ops/http-api';
+
+/** A summary lists this many changes of each action. */
+export const CHANGES_MAX = 100;
+const EXAMPLES_MAX = 12;
+
+/** Sums up the plan of a rollback for the pages. */
+export function summarizeRollback({ request, result }: RollbackPlan): Omit<RollbackSummary, 'command' | 'plan'> {
+  const { changes, confirm = [], terminating, notFound, otherCluster } = result;
+  const shortName = keyNamer(result);
+  const hasOneNamespace = request.namespace?.length === 1;
+  const fullName = ({ key, namespace }: { key: string; namespace?: string | undefined }): string =>
+    namespace === undefined || hasOneNamespace ? shortName(key) : `${shortName(key)} -n ${namespace}`;
+  const sample = (entries: readonly { key: string }[]) => ({
+    keys: entries.length,
+    examples: entries.slice(0, EXAMPLES_MAX).map(fullName),
+  });
+  const { create = [], revert = [], delete: deleted = [] } = Object.groupBy(changes, ({ action }) => action);
+  return {
+    counts: { create: create.length, revert: revert.length, delete: deleted.length },
+    revision: result.revision,
+    equal: result.present,
+    changes: [deleted, revert, create]
+      .flatMap((ofAction) => ofAction.slice(0, CHANGES_MAX))
+      .map((one) => ({ name: fullName(one), action: one.action, ...(one.diff && { diff: one.diff }) })),
+    leased: changes.filter(({ leased }) => leased === true).length,
+    confirm: confirm.map((kind) => ({ kind, ...sample(changes.filter(({ guard }) => guard === kind)) })),
+    leftOut: [...Map.groupBy(result.leftOut, ({ reason }) => reason)].map(([reason, entries]) => ({
+      reason,
+      ...sample(entries),
+    })),
+    ...(terminating && { terminating }),
+    ...(notFound && { notFound }),
+    ...(otherCluster && { otherCluster }),
+    continues: result.continues !== undefined,
+    unpinnable: result.unpinnable === true,
+  };
+}
