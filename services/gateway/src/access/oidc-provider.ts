@@ -1,4 +1,5 @@
-import type { Configuration, ClientAuth } from 'openid-client';
+import { proxiedFetch } from '@etcd-ops/core';
+import type { Configuration, ClientAuth, CustomFetch } from 'openid-client';
 import { z } from 'zod';
 import { readSecretFile, type OidcConfig } from './access-config.ts';
 import type { Grant } from './grants.ts';
@@ -133,7 +134,7 @@ export class OidcProvider {
   }
 
   async #discover(way: ClientAuthWay): Promise<Configuration> {
-    const { discovery, None, ClientSecretBasic, ClientSecretPost, allowInsecureRequests } =
+    const { discovery, None, ClientSecretBasic, ClientSecretPost, allowInsecureRequests, customFetch } =
       await import('openid-client');
     const { issuer, clientId, clientSecretFile } = this.#config;
     const secret = clientSecretFile === undefined ? undefined : await readSecretFile(clientSecretFile);
@@ -149,7 +150,11 @@ export class OidcProvider {
       {},
       secret === undefined ? None() : authenticate,
       // Without TLS only on this machine.
-      { timeout: TIMEOUT_S, ...(LOOPBACK.test(issuer) ? { execute: [allowInsecureRequests] } : {}) },
+      {
+        timeout: TIMEOUT_S,
+        [customFetch]: proxiedFetch as CustomFetch,
+        ...(LOOPBACK.test(issuer) ? { execute: [allowInsecureRequests] } : {}),
+      },
     );
   }
 }

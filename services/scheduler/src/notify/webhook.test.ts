@@ -7,7 +7,7 @@ import { json } from 'node:stream/consumers';
 import type { Notification } from '@etcd-ops/bus';
 import { systemClock, type Clock } from '@etcd-ops/service-kit';
 import { tempDir } from '@etcd-ops/test-kit';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { chatFormatOf } from './chat-formats.ts';
 import { eventsWanted, notificationsSchema } from './notification-settings.ts';
 import { Webhook } from './webhook.ts';
@@ -113,12 +113,27 @@ test('a secret for a format without signatures is refused', async () => {
   await expect(chat.send('hello')).rejects.toMatchObject({ code: 'CONFIG_INVALID' });
 });
 
-test('a port that fetch never connects to is named as the cause', async () => {
-  const settings = notificationsSchema.parse({ webhook: { url: 'http://127.0.0.1:10080/send?access_token=t0ken' } });
-  const sent = new Webhook(settings.webhook!, settings, systemClock).send(notificationOf(['hello']), signal);
-  await expect(sent).rejects.toMatchObject({
-    message: 'The webhook needs another port: Node.js blocks HTTP requests to port 10080',
+test('a webhook is reached through the proxy of the environment', async () => {
+  const asked: string[] = [];
+  const proxy = createServer((request, response) => void response.end(String(asked.push(request.url!))));
+  proxy.on('connect', (request, socket) => socket.end(`HTTP/1.1 403 Refused ${asked.push(request.url!)}\r\n\r\n`));
+  await once(proxy.listen(0, '127.0.0.1'), 'listening');
+  await using _ = proxy;
+  for (const name of ['http_proxy', 'https_proxy']) {
+    vi.stubEnv(name, `127.0.0.1:${(proxy.address() as AddressInfo).port}`);
+  }
+  vi.stubEnv('no_proxy', 'other.invalid');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const send = async (url: string): Promise<void> => {
+    const settings = notificationsSchema.parse({ webhook: { url } });
+    await new Webhook(settings.webhook!, settings, systemClock).send(notificationOf(['hello']), signal);
+  };
+  // Node's own fetch refuses this port.
+  await send('http://chat.invalid:10080/send');
+  await expect(send('https://chat.invalid/send?access_token=t0ken')).rejects.toMatchObject({
+    message: 'The webhook does not answer: ERR_PROXY_TUNNEL',
   });
+  expect(asked).toEqual(['http://chat.invalid:10080/send', 'chat.invalid:443']);
 });
 
 test('only the hosts of the services have their formats', () => {

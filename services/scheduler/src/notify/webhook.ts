@@ -1,5 +1,5 @@
 import type { Notification } from '@etcd-ops/bus';
-import { decodeLines, EtcdOpsError, type LocalizedText, readBounded, readValue } from '@etcd-ops/core';
+import { decodeLines, EtcdOpsError, type LocalizedText, proxiedFetch, readBounded, readValue } from '@etcd-ops/core';
 import type { Clock } from '@etcd-ops/service-kit';
 import { chatFormatOf, CHATS, type ChatFormat } from './chat-formats.ts';
 import { chatMessages } from './chat-messages.ts';
@@ -54,23 +54,15 @@ export class Webhook {
     let response: Response;
     let answer = '';
     try {
-      response = await fetch(url, {
+      response = await proxiedFetch(url, {
         method: 'POST',
         headers,
         body: JSON.stringify(body),
-        // A redirect could send the headers to another host.
-        redirect: 'manual',
         signal: AbortSignal.any([signal, AbortSignal.timeout(this.#settings.timeoutMs)]),
       });
       if (chat === undefined) await response.body?.cancel();
       else answer = await beginningOf(response);
     } catch (error) {
-      if (isBlockedPort(error)) {
-        throw new DeliveryError(
-          `The webhook needs another port: Node.js blocks HTTP requests to port ${url.port}`,
-          true,
-        );
-      }
       throw new DeliveryError(`The webhook does not answer: ${reasonOf(error)}`, true);
     }
     const { status } = response;
@@ -79,11 +71,6 @@ export class Webhook {
     const isPassing = status >= 500 || status === 408 || status === 429;
     throw new DeliveryError(`The webhook answers ${status}`, isPassing, chat && status === 429 ? askedMs : undefined);
   }
-}
-
-/** `fetch` refuses ports such as 6000 and 10080 (Fetch standard, "Port blocking") with an error that has no code. */
-function isBlockedPort(error: unknown): boolean {
-  return error instanceof Error && error.cause instanceof Error && error.cause.message === 'bad port';
 }
 
 async function beginningOf({ body }: Response): Promise<string> {

@@ -8,7 +8,7 @@ export function tokenCredential(
   identity: Extract<AzureIdentity, { kind: 'workload' | 'sdk' }>,
   http: StoreHttp,
 ): TokenCredential {
-  if (identity.kind === 'sdk') return new DefaultAzureCredential();
+  if (identity.kind === 'sdk') return new DefaultAzureCredential({ httpClient: clientOf(http) });
   const { tenantId, clientId, tokenFile, authorityHost } = identity;
   return new WorkloadIdentityCredential({
     tenantId,
@@ -34,7 +34,8 @@ function clientOf(http: StoreHttp): HttpClient {
         headers: request.headers.toJSON(),
         body: typeof body === 'string' ? body : undefined,
       };
-      const response = await http.send(sent, undefined);
+      // The chain gives its question to the metadata service a short limit, because most machines have none.
+      const response = await http.send(sent, request.timeout > 0 ? AbortSignal.timeout(request.timeout) : undefined);
       const headers = Object.entries(response.headers).map(([name, value]) => [name, String(value)] as const);
       return {
         request,

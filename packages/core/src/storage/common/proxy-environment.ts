@@ -17,10 +17,12 @@ export function proxyEnvironment(endpoint: string, env: Environment): Record<str
   return { [name]: /^[a-z][a-z0-9+.-]*:\/\//i.test(proxy) ? proxy : `http://${proxy}` };
 }
 
-/** Addresses of this machine never use a proxy, which would treat them as its own. */
+/** Addresses of this machine and of its link, such as a cloud's metadata service, never use a proxy, which would treat them as its own. */
 function isDirect({ hostname, port, protocol }: URL, noProxy: string): boolean {
   const host = hostname.replaceAll(/[[\]]/g, '').toLowerCase();
-  if (host === 'localhost' || host.endsWith('.localhost') || isWithin(host, ['127.0.0.0/8', '::1'])) return true;
+  if (host === 'localhost' || host.endsWith('.localhost') || isWithin(host, ['127.0.0.0/8', '::1', '169.254.0.0/16'])) {
+    return true;
+  }
   const hostPort = port === '' ? (protocol === 'https:' ? '443' : '80') : port;
   const entries = noProxy
     .toLowerCase()

@@ -3,8 +3,9 @@ import {
   GoogleAuth,
   JWT,
   UserRefreshClient,
-  type ExternalAccountClientOptions,
+  type IdentityPoolClientOptions,
 } from 'google-auth-library';
+import { proxiedFetch } from '../common/proxied-fetch.ts';
 import type { GcsIdentity } from './gcs-settings.ts';
 
 /** What the identity may do is decided by its roles. The scopes of storage alone cannot be exchanged for a service account's token. */
@@ -17,13 +18,27 @@ export interface TokenSource {
 }
 
 export function tokenSource(identity: Exclude<GcsIdentity, 'anonymous'>): TokenSource {
-  const clientOptions = { transporterOptions: { timeout: TOKEN_TIMEOUT_MS } };
+  // `noProxy` switches off the rules of the library, and `proxiedFetch` applies ours.
+  const clientOptions = {
+    transporterOptions: {
+      timeout: TOKEN_TIMEOUT_MS,
+      fetchImplementation: proxiedFetch as typeof fetch,
+      noProxy: [/./],
+    },
+  };
   // Without a project the library would run gcloud to find one, and storage needs none.
   if (identity === 'sdk') return new GoogleAuth({ scopes: SCOPES, projectId: 'unused', clientOptions });
   switch (identity.type) {
     case 'external_account': {
-      const options = { ...identity, ...clientOptions, scopes: SCOPES } as unknown as ExternalAccountClientOptions;
-      return ExternalAccountClient.fromJSON(options)!;
+      const options = { ...identity, ...clientOptions, scopes: SCOPES } as unknown as IdentityPoolClientOptions;
+      // Only the library's own transport shows a client certificate.
+      if (options.credential_source?.certificate !== undefined) {
+        options.transporterOptions = { timeout: TOKEN_TIMEOUT_MS };
+      }
+      const client = ExternalAccountClient.fromJSON(options)!;
+      // The exchange of tokens has a transport of its own, which no option reaches (baseexternalclient.ts, 11.4).
+      client['stsCredential']['transporter'] = client.transporter;
+      return client;
     }
     case 'authorized_user': {
       const client = new UserRefreshClient(clientOptions);

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { decodeLines, readBounded } from '../../base/text-file.ts';
+import { proxiedFetch } from '../common/proxied-fetch.ts';
 import type { OssCredentials, OssCredentialSource } from './oss-credentials.ts';
 
 const METADATA_URL = 'http://100.100.100.200';
@@ -124,10 +125,9 @@ export function oidcRoleSource({
       let answer: Response;
       let text: string;
       try {
-        answer = await fetch(url, {
+        answer = await proxiedFetch(url, {
           method: 'POST',
           body,
-          redirect: 'error',
           signal: AbortSignal.timeout(STS_TIMEOUT_MS),
         });
         text = await answer.text();

@@ -6,6 +6,7 @@ import { refuseWrongAnswers } from './s3-defined-answers.ts';
 import { isAmazon, type S3Place } from './s3-places.ts';
 import { leaveLargeBodiesUnsigned } from './s3-unsigned-payload.ts';
 import type { S3Identity, S3Settings, S3CustomerKey } from './s3-settings.ts';
+import { proxyEnvironment, type Environment } from '../common/proxy-environment.ts';
 import type { S3StoreSpec } from '../common/store-spec.ts';
 
 /** Requests for the data or metadata of an object. S3 refuses each of them without the key with which the object was written. */
@@ -41,6 +42,7 @@ export interface S3ClientOptions {
   spec: S3StoreSpec;
   settings: S3Settings;
   place: S3Place;
+  environment: Environment;
   /** Called before requests, so that changed files take effect at once. */
   identity: () => Promise<S3Identity>;
   /** Called with the `Date` and `Server` headers of each answer. */
@@ -48,9 +50,17 @@ export interface S3ClientOptions {
 }
 
 /** Creates an SDK client that sends each request once, logs nothing and trusts the configured certificates. */
-export function createS3Client({ spec, settings, place, identity, onServer }: S3ClientOptions): S3Client {
+export function createS3Client({ spec, settings, place, environment, identity, onServer }: S3ClientOptions): S3Client {
   const checksums = uploadChecksums(spec, place);
   const { endpoint, proxyEnv } = place;
+  const tls = tlsOf(settings);
+  const handlerOf = (through: S3Place['proxyEnv']) => ({
+    connectionTimeout: CONNECT_TIMEOUT_MS,
+    socketTimeout: spec.requestTimeoutMs ?? REQUEST_TIMEOUT_MS_DEFAULT,
+    httpAgent: { keepAlive: true, maxSockets: SOCKETS_MAX, proxyEnv: through },
+    httpsAgent: { keepAlive: true, maxSockets: SOCKETS_MAX, proxyEnv: through, ...tls },
+  });
+  const tokenClient = { requestHandler: handlerOf(tokenProxyOf(settings, place, environment)) };
   const config: S3ClientConfig = {
     maxAttempts: 1,
     followRegionRedirects: false,
@@ -61,16 +71,11 @@ export function createS3Client({ spec, settings, place, identity, onServer }: S3
     // Servers and proxies that ignore the header would delay each part by six seconds, and the SDK would not use our CA for such requests.
     expectContinueHeader: false,
     logger: SILENT,
-    requestHandler: {
-      connectionTimeout: CONNECT_TIMEOUT_MS,
-      socketTimeout: spec.requestTimeoutMs ?? REQUEST_TIMEOUT_MS_DEFAULT,
-      httpAgent: { keepAlive: true, maxSockets: SOCKETS_MAX, proxyEnv },
-      httpsAgent: { keepAlive: true, maxSockets: SOCKETS_MAX, proxyEnv, ...tlsOf(settings) },
-    },
+    requestHandler: handlerOf(proxyEnv),
     // Values from the environment and profiles are already in the settings.
     ...(endpoint === undefined ? { ignoreConfiguredEndpointUrls: true } : { endpoint }),
     ...(settings.region === undefined ? {} : { region: settings.region }),
-    ...credentialsOf(settings, identity),
+    ...credentialsOf(settings, identity, tokenClient),
   };
   const client = new S3Client(config);
   useChecksums(client, checksums);
@@ -100,12 +105,29 @@ function tlsOf({ ca, insecureSkipVerify }: S3Settings): {
   };
 }
 
-function credentialsOf(settings: S3Settings, identity: () => Promise<S3Identity>): S3ClientConfig {
+/**
+ * The SDK would reach STS in the same way as the bucket, although NO_PROXY often names only a private endpoint of S3. Where the proxy has
+ * failed for the bucket, STS is asked without it, too.
+ */
+function tokenProxyOf({ region = 'us-east-1' }: S3Settings, place: S3Place, env: Environment): S3Place['proxyEnv'] {
+  const isProxied = (proxyEnv: object): boolean => Object.keys(proxyEnv).length > 0;
+  const bucket = place.endpoint ?? `https://s3.${region}.amazonaws.com`;
+  if (!isProxied(place.proxyEnv) && isProxied(proxyEnvironment(bucket, env))) return {};
+  const sts = env['AWS_ENDPOINT_URL_STS'] || env['AWS_ENDPOINT_URL'] || `https://sts.${region}.amazonaws.com`;
+  return URL.canParse(sts) ? proxyEnvironment(sts, env) : place.proxyEnv;
+}
+
+function credentialsOf(
+  settings: S3Settings,
+  identity: () => Promise<S3Identity>,
+  clientConfig: Pick<S3ClientConfig, 'requestHandler'>,
+): S3ClientConfig & { clientConfig?: object } {
   const { identity: first } = settings;
-  if (first.kind === 'sdk') return first.profile === undefined ? {} : { profile: first.profile };
+  // The SDK passes its whole configuration to its chain of credentials, which reads `clientConfig`.
+  if (first.kind === 'sdk') return { clientConfig, ...(first.profile === undefined ? {} : { profile: first.profile }) };
   if (first.kind === 'role') {
     const { roleArn, tokenFile: webIdentityTokenFile } = first;
-    return { credentials: fromTokenFile({ roleArn, webIdentityTokenFile, roleSessionName: 'etcd-ops' }) };
+    return { credentials: fromTokenFile({ roleArn, webIdentityTokenFile, roleSessionName: 'etcd-ops', clientConfig }) };
   }
   return {
     credentials: async () => {

@@ -120,6 +120,7 @@ export class S3Connection {
         spec: this.#spec,
         settings,
         place,
+        environment: this.#environment,
         identity: async () => {
           const now = await this.#source.read();
           this.#rememberSecrets(now);

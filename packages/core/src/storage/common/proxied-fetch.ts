@@ -1,0 +1,44 @@
+import { Agent as HttpAgent, request as httpRequest, type IncomingMessage } from 'node:http';
+import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
+import { Readable } from 'node:stream';
+import { setVariables } from './machine-env.ts';
+import { proxyEnvironment } from './proxy-environment.ts';
+
+const STATUSES_WITHOUT_BODY = [204, 205, 304];
+/** An abort does not close a connection that waits for the proxy's tunnel, so this limit of silence does. */
+const SILENCE_MS_MAX = 120_000;
+
+/**
+ * Works like `fetch`, by the proxy rules of the stores: Node's own `fetch` ignores the variables. It follows no redirection, and keeps no
+ * connection.
+ */
+export async function proxiedFetch(input: string | URL, init: RequestInit = {}): Promise<Response> {
+  const asked = new Request(input, init);
+  const { url, method } = asked;
+  const signal = init.signal ?? asked.signal;
+  const body = asked.body === null ? undefined : Buffer.from(await asked.arrayBuffer());
+  signal.throwIfAborted();
+  const headers = {
+    accept: '*/*',
+    'user-agent': 'etcd-ops',
+    ...Object.fromEntries(asked.headers),
+    'accept-encoding': 'identity',
+  };
+  const [send, Agent] = url.startsWith('https:') ? [httpsRequest, HttpsAgent] : [httpRequest, HttpAgent];
+  const agent = new Agent({ proxyEnv: proxyEnvironment(url, setVariables()), timeout: SILENCE_MS_MAX });
+  const answer = await new Promise<IncomingMessage>((resolve, reject) => {
+    const abort = (): void => reject(signal.reason as Error);
+    signal.addEventListener('abort', abort, { once: true });
+    send(url, { method, headers, agent, signal }, resolve)
+      .on('error', reject)
+      .once('close', () => signal.removeEventListener('abort', abort))
+      .end(body);
+  });
+  const { statusCode: status = 0, headersDistinct } = answer;
+  const hasBody = !STATUSES_WITHOUT_BODY.includes(status);
+  if (!hasBody) answer.resume();
+  const pairs = Object.entries(headersDistinct).flatMap(([name, values = []]) =>
+    values.map((value): [string, string] => [name, value]),
+  );
+  return new Response(hasBody ? (Readable.toWeb(answer) as ReadableStream) : null, { status, headers: pairs });
+}
