@@ -85,14 +85,19 @@ export async function collectGarbage(options: CollectOptions): Promise<CollectRe
   const watched = onRemoved === undefined ? {} : { onRemoved };
   const done = await applyCollection(collection, { ...settings, sweep, ...watched });
   // Proofs and witnesses of removed snapshots: small, and not part of any backup.
-  await removeObsoleteEvidence(store, collection.inventory, { signal });
-  await removeOldWriters(store, writers, now());
+  await Promise.all([
+    removeObsoleteEvidence(store, collection.inventory, { nowMs: now(), signal }),
+    removeOldWriters(store, writers, now()),
+  ]);
   return reportOf(collection, done);
 }
 
 function reportOf({ plan, stage, losses }: Collection, done: CollectionReport | undefined): CollectReport {
   const removed = done?.removed ?? stage.remove;
-  const problems = (done?.refused ?? []).map(({ key, problem }) => ({ key, problem }));
+  const problems = [...(done?.refused ?? []), ...(done?.recordsRefused ?? [])].map(({ key, problem }) => ({
+    key,
+    problem,
+  }));
   return {
     dryRun: done === undefined,
     kept: summarize(plan.keep),

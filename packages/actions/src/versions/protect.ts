@@ -49,7 +49,7 @@ export interface Protected {
 }
 
 /**
- * Finds the locks that end too early. Only reads.
+ * Finds the locks that end too early. It only reads, except for a hold where the bucket does not show its default period.
  * @throws EtcdOpsError USAGE, NO_BACKUP; those of planning a restore to the point, and of the store.
  */
 export async function planProtect(request: ProtectRequest, context: ProtectContext): Promise<ProtectPlan> {
@@ -85,7 +85,7 @@ export async function previewProtect(plan: ProtectPlan, context: ProtectContext)
 }
 
 async function resultOf(
-  { inventory, point, changes, sufficient }: ProtectPlan,
+  { inventory, point, changes, sufficient, incomplete }: ProtectPlan,
   report: LockReport | undefined,
   { store, signal }: ProtectContext,
 ): Promise<Protected> {
@@ -108,5 +108,5 @@ async function resultOf(
     untried: report?.untried ?? 0,
     protection: protectionDocument(protection),
   };
-  return { result, protection, failure: report && lockFailure(report) };
+  return { result, protection, failure: report === undefined ? incomplete : lockFailure(report) };
 }

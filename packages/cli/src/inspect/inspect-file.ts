@@ -215,6 +215,7 @@ async function inspectDelta(path: string, recognised: RecognisedFile, context: I
 function inspectDocument(path: string, bytes: number): Part {
   const content = readBounded(path, bytes);
   const [, record] = /"kind":\s*"(\w+)"/.exec(content.toString('utf8')) ?? [];
+  if (record === 'ended') return { kind: 'ended record' };
   if (record !== undefined && record in RECORDS) {
     const { kind, ...facts } = RECORDS[record as keyof typeof RECORDS](content);
     return { kind: `${kind} record`, facts };

@@ -91,7 +91,7 @@ export function emitPlan(collection: Collection, { settings, output }: GcContext
 
 export function emitApplied(collection: Collection, report: CollectionReport, { settings, output }: GcContext): void {
   const { inventory, stage, losses } = collection;
-  const problems = report.refused.map(({ key, problem }) => ({ key, problem }));
+  const problems = [...report.refused, ...report.recordsRefused].map(({ key, problem }) => ({ key, problem }));
   if (output === 'json') {
     emitJson({
       cluster: inventory.cluster,

@@ -55,9 +55,14 @@ export async function runGc(options: GcOptions, action: 'plan' | 'apply'): Promi
   }
   const report = await applyCollection(collection, collecting);
   emitApplied(collection, report, { settings, output: options.output });
-  const [refused] = report.refused;
+  const refusals = [...report.refused, ...report.recordsRefused];
+  // As the service does. Summaries name deleted keys, so they must not outlast their backups.
+  await removeObsoleteEvidence(store, collection.inventory, { signal: cancel.signal }).catch((error: unknown) => {
+    if (refusals.length === 0) throw error;
+  });
+  const [refused] = refusals;
   if (refused !== undefined) {
-    const others = report.refused.length + report.untried - 1;
+    const others = refusals.length + report.untried - 1;
     throw new EtcdOpsError('STORE_FAILED', {
       message: {
         en: `The store refused to delete ${refused.key}${others === 0 ? '' : ` and ${others} more`}: ${refused.problem}`,
@@ -69,8 +74,6 @@ export async function runGc(options: GcOptions, action: 'plan' | 'apply'): Promi
       },
     });
   }
-  // As the service does. Summaries name deleted keys, so they must not outlast their backups.
-  await removeObsoleteEvidence(store, collection.inventory, { signal: cancel.signal });
 }
 
 /** @throws EtcdOpsError CONFIG_INVALID naming the flag. */

@@ -1,6 +1,7 @@
 import { describeError, isEtcdOpsError } from '../base/errors.ts';
 import type { ObjectInfo, ObjectStore } from '../storage/common/object-store.ts';
 import { DOCUMENT_BYTES_MAX } from '../base/checked-json.ts';
+import { ENDED_RECORD } from './end-record.ts';
 import { clusterPrefix, parseObjectKey } from './object-key.ts';
 import type { RetentionRecordKind } from './retention-key.ts';
 import { inPresentFolder } from './renamed-folder.ts';
@@ -27,6 +28,8 @@ export interface RetentionRecords {
   marks: StoredRecord<MarkRecord>[];
   /** Records that cannot be read: for a pin it is then unknown what it keeps. */
   damaged: { key: string; kind: RetentionRecordKind; reason: string; modifiedAtMs: number }[];
+  /** Records that have ended, and that the store could not delete yet (see `endRecord`). */
+  ended?: ObjectInfo[];
 }
 
 type Reading = { signal?: AbortSignal | undefined };
@@ -52,11 +55,20 @@ export async function readListedRecords(
   options: Reading = {},
 ): Promise<RetentionRecords> {
   const records: RetentionRecords = { pins: [], holds: [], marks: [], damaged: [] };
-  for (const { key, modifiedAtMs } of listed) {
+  for (const info of listed) {
+    const { key, modifiedAtMs } = info;
     const kind = parseObjectKey(key)?.kind;
     if (kind !== 'pin' && kind !== 'hold' && kind !== 'mark') continue;
     try {
-      const bytes = await store.get(key, { bytesMax: DOCUMENT_BYTES_MAX, ...withSignal(options) });
+      // A locked container keeps thousands of ended holds. A pin is always read, because it must not be lost to a damage of that size.
+      const isEnded = kind !== 'pin' && info.bytes === ENDED_RECORD.length;
+      const bytes = isEnded
+        ? ENDED_RECORD
+        : await store.get(key, { bytesMax: DOCUMENT_BYTES_MAX, ...withSignal(options) });
+      if (bytes.equals(ENDED_RECORD)) {
+        (records.ended ??= []).push(info);
+        continue;
+      }
       const found = { key, modifiedAtMs };
       if (kind === 'pin') records.pins.push({ ...found, record: inPresentFolder(key, decodePin(bytes)) });
       if (kind === 'hold') records.holds.push({ ...found, record: inPresentFolder(key, decodeHold(bytes)) });

@@ -2,6 +2,7 @@ import { placeOfPids, processStart } from '../base/process-start.ts';
 import { isEtcdOpsError } from '../base/errors.ts';
 import type { ObjectInfo, ObjectStore } from '../storage/common/object-store.ts';
 import { DOCUMENT_BYTES_MAX } from '../base/checked-json.ts';
+import { deleteUnlessLocked } from './end-record.ts';
 import {
   decodeWriter,
   encodeWriter,
@@ -150,6 +151,10 @@ export async function removeOldWriters(
     .toSorted((left, right) => right.modifiedAtMs - left.modifiedAtMs)
     .slice(RECORDS_KEPT)
     .filter(({ modifiedAtMs }) => nowMs - modifiedAtMs > RECORD_AGE_MS_MAX);
-  if (old.length > 0) await store.delete(old.map(({ key }) => key));
+  await deleteUnlessLocked(
+    store,
+    old.map(({ key }) => key),
+    nowMs,
+  );
   return old.length;
 }

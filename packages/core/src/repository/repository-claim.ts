@@ -238,7 +238,7 @@ export class RepositoryClaim {
     this.#writtenAtMs = this.#monotonicMs();
     const undone =
       before.state === 'claims' ? store.delete([key]) : store.put(key, encodeWriter({ ...before, state: 'ended' }));
-    // Without permission to delete, the record expires.
+    // A claim that may not be deleted, or that is locked, expires.
     await undone.catch(() => undefined);
   }
 

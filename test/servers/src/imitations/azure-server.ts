@@ -32,6 +32,8 @@ const OPERATIONS: Readonly<Record<string, string>> = {
 export class AzureServer extends StorageServer<AzureRequest> {
   readonly objects = new VersionedObjects();
   pageSize = 5000;
+  /** Whether a container of an account with versioning also has version-level immutability. */
+  allowsVersionLocks = true;
   /** Staged blocks, and those of the last commit, by key and id. */
   readonly #blocks = new Map<string, Map<string, Buffer>>();
 
@@ -39,6 +41,11 @@ export class AzureServer extends StorageServer<AzureRequest> {
     const server = new AzureServer(options);
     await server.listen();
     return server;
+  }
+
+  /** Source: "List Blobs", Remarks: with a hierarchical namespace, `/` has the lowest sort order in a recursive listing. */
+  useHierarchicalNamespace(): void {
+    this.objects.sortKey = (key) => key.replaceAll('/', '\0');
   }
 
   protected parse({ method = '', url = '', headers }: IncomingMessage): AzureRequest {
@@ -104,7 +111,8 @@ export class AzureServer extends StorageServer<AzureRequest> {
         return this.#read(request);
       case 'DeleteBlob':
         this.#find(request);
-        if (this.objects.isProtected(key, nowMs)) throw refusal(409, 'BlobImmutableDueToPolicy');
+        // Unlike S3 and Google, versioning does not help. Source: "Version-level WORM policies for immutable blob data", Scenarios.
+        if (this.objects.isLocked(key, nowMs)) throw refusal(409, 'BlobImmutableDueToPolicy');
         this.objects.delete(key, nowMs);
         return emptyAnswer(202);
       case 'SetImmutabilityPolicy': {
@@ -117,9 +125,11 @@ export class AzureServer extends StorageServer<AzureRequest> {
         return emptyAnswer(200);
       }
       case 'ListBlobs':
-        return this.#list(query);
+        return query.has('delimiter') ? this.#listLevel(query) : this.#list(query);
       case 'GetContainerProperties':
-        return emptyAnswer(200, { 'x-ms-immutable-storage-with-versioning-enabled': `${this.objects.keepsVersions}` });
+        return emptyAnswer(200, {
+          'x-ms-immutable-storage-with-versioning-enabled': `${this.objects.keepsVersions && this.allowsVersionLocks}`,
+        });
       default:
         throw refusal(400, 'UnsupportedHttpVerb');
     }
@@ -136,7 +146,7 @@ export class AzureServer extends StorageServer<AzureRequest> {
     if (headers['if-none-match'] === '*' && this.objects.find(key) !== undefined) {
       throw refusal(409, 'BlobAlreadyExists');
     }
-    if (this.objects.isProtected(key, nowMs)) throw refusal(409, 'BlobImmutableDueToPolicy');
+    if (this.objects.isIrreplaceable(key, nowMs)) throw refusal(409, 'BlobImmutableDueToPolicy');
     this.#blocks.delete(key);
     const version = this.objects.write({ key, ...content }, nowMs);
     return emptyAnswer(201, {
@@ -163,6 +173,21 @@ export class AzureServer extends StorageServer<AzureRequest> {
       }),
     };
     return { ...part, headers };
+  }
+
+  /** Lists the folders directly below the prefix. The blobs beside them are left out, because no caller reads them. */
+  #listLevel(query: URLSearchParams): StorageAnswer {
+    const prefix = query.get('prefix') ?? '';
+    const { versions } = this.objects.page({ prefix, from: '', withVersions: false, size: Infinity, token: null });
+    const all = new Set(versions.map(({ key }) => key.slice(0, key.indexOf('/', prefix.length) + 1)));
+    all.delete('');
+    const start = Number(query.get('marker'));
+    const end = start + this.pageSize;
+    const folders = [...all].slice(start, end).map((name) => `<BlobPrefix>${element('Name', name)}</BlobPrefix>`);
+    return xmlAnswer('EnumerationResults', [
+      `<Blobs>${folders.join('')}</Blobs>`,
+      end < all.size ? element('NextMarker', end) : '<NextMarker />',
+    ]);
   }
 
   #list(query: URLSearchParams): StorageAnswer {

@@ -168,7 +168,9 @@ export class GcsServer extends StorageServer<GcsRequest> {
   }
 
   #refuseProtected(key: string, nowMs: number): void {
-    if (this.objects.isProtected(key, nowMs)) throw new StorageRefusal(403, 'retentionPolicyNotMet', 'It is retained.');
+    if (this.objects.isIrreplaceable(key, nowMs)) {
+      throw new StorageRefusal(403, 'retentionPolicyNotMet', 'It is retained.');
+    }
   }
 
   #write(key: string, body: Buffer, { stated, nowMs }: { stated: string | undefined; nowMs: number }): StoredVersion {

@@ -10,10 +10,15 @@ export interface StoredVersion {
   checksum?: string | undefined;
 }
 
+const DAY_MS = 86_400_000;
+
 /** The objects of a bucket of Azure or Google, which both keep versions without delete markers. */
 export class VersionedObjects {
-  /** Without versioning, a lock prevents deletion and replacement. */
   keepsVersions = false;
+  /** The lock that each new version gets. */
+  defaultLock: { days: number; isLocked: boolean } | undefined;
+  /** Listings are in the order of this text. */
+  sortKey = (key: string): string => key;
   readonly #versions = new Map<string, StoredVersion[]>();
   #lastUs = 0;
 
@@ -24,14 +29,23 @@ export class VersionedObjects {
       ?.find((one) => (createdAtUs === undefined ? one.endedAtMs === undefined : one.createdAtUs === createdAtUs));
   }
 
-  isProtected(key: string, nowMs: number): boolean {
-    return !this.keepsVersions && (this.find(key)?.lock?.untilMs ?? 0) > nowMs;
+  isLocked(key: string, nowMs: number): boolean {
+    return (this.find(key)?.lock?.untilMs ?? 0) > nowMs;
+  }
+
+  /** With versioning, both services let a new version take the place of a locked one. */
+  isIrreplaceable(key: string, nowMs: number): boolean {
+    return !this.keepsVersions && this.isLocked(key, nowMs);
   }
 
   write(object: Pick<StoredVersion, 'key' | 'body' | 'checksum'>, nowMs: number): StoredVersion {
     this.delete(object.key, nowMs);
     this.#lastUs = Math.max(this.#lastUs + 1, nowMs * 1000);
-    const version = { ...object, createdAtUs: this.#lastUs };
+    const lock = this.defaultLock && {
+      untilMs: nowMs + this.defaultLock.days * DAY_MS,
+      isLocked: this.defaultLock.isLocked,
+    };
+    const version = { ...object, createdAtUs: this.#lastUs, ...(lock && { lock }) };
     this.#versions.set(object.key, [...(this.#versions.get(object.key) ?? []), version]);
     return version;
   }
@@ -48,11 +62,12 @@ export class VersionedObjects {
     next: string | undefined;
   } {
     const [from, fromUs] = query.token === null ? [query.from, 0] : (JSON.parse(atob(query.token)) as [string, number]);
+    const { sortKey } = this;
     const all = [...this.#versions.keys()]
-      .filter((key) => key.startsWith(query.prefix) && key >= from)
-      .toSorted()
+      .filter((key) => key.startsWith(query.prefix) && sortKey(key) >= sortKey(from))
+      .toSorted((left, right) => (sortKey(left) < sortKey(right) ? -1 : 1))
       .flatMap((key) => this.#versions.get(key)!)
-      .filter(({ key, createdAtUs }) => key > from || createdAtUs >= fromUs)
+      .filter(({ key, createdAtUs }) => key !== from || createdAtUs >= fromUs)
       .filter(({ endedAtMs }) => query.withVersions || endedAtMs === undefined);
     const following = all[query.size];
     return {

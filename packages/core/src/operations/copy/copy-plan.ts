@@ -119,7 +119,11 @@ function addTimeline(planner: CopyPlanner, { fulls, deltas, leases }: CopiedTime
 }
 
 /** Records of the timelines and of the cluster, proofs, witnesses and facts of what is copied, and pins. */
-function documentsOf({ source }: CopySides, timelines: readonly CopiedTimeline[], options: CopyPlanOptions): string[] {
+function documentsOf(
+  { source, target }: CopySides,
+  timelines: readonly CopiedTimeline[],
+  options: CopyPlanOptions,
+): string[] {
   const { cluster, retention } = source.inventory;
   const copiedTimelines = new Set(timelines.map(({ timeline }) => timeline));
   const copiedFulls = new Set(timelines.flatMap(({ fulls }) => fulls).map(fullId));
@@ -127,6 +131,8 @@ function documentsOf({ source }: CopySides, timelines: readonly CopiedTimeline[]
     ({ record }) => record.until === undefined || Date.parse(record.until) > options.nowMs,
   );
   const livePins = new Set(options.pins && options.scope.kind === 'all' ? pins.map(({ key }) => key) : []);
+  // A pin that was ended at the target keeps its key there until its lock is over.
+  for (const { key } of target.inventory.retention?.ended ?? []) livePins.delete(key);
   const wanted = [...source.objects.keys()].filter((key) => {
     const parsed = parseObjectKey(key);
     if (parsed?.kind === 'proof') return copiedFulls.has(fullId(parsed));

@@ -111,8 +111,8 @@ async function mergeIn(scratch: string, job: MergeJob, options: MergeOptions): P
     const known = { spoolDir, writtenSha256: facts.sha256 };
     await checkDeltaObject({ store, entry: stored, ...known, identities: options.identities, claims: [], signal });
   } catch (error) {
-    // Delete a damaged result, because it would replace its inputs.
-    if (error instanceof DamagedObjectError) await store.delete([key]);
+    // Delete a damaged result, because it would replace its inputs. If the store keeps it locked, the damage is still what has to be reported.
+    if (error instanceof DamagedObjectError) await store.delete([key]).catch(() => undefined);
     throw error;
   }
   return { ...sum, outcome: 'created', bytes: stored.bytes };

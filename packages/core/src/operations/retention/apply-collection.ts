@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import { isEtcdOpsError } from '../../base/errors.ts';
+import { describeError, isEtcdOpsError } from '../../base/errors.ts';
+import { endRecord, isLockedNow } from '../../repository/end-record.ts';
 import { clusterPrefix } from '../../repository/object-key.ts';
 import { markedKeys, readRetentionRecords, type RetentionRecords } from '../../repository/read-retention-records.ts';
 import { retentionRecordId, retentionRecordKey } from '../../repository/retention-key.ts';
@@ -12,6 +13,8 @@ import { liveHolds, stageRemoval } from './stage-removal.ts';
 
 /** Holds and pins are read again after this many removals. */
 const REMOVALS_BETWEEN_LOOKS = 200;
+/** Locks end in the order of writing. After this many ended records that stay, the younger ones are not tried. */
+const STAYING_RECORDS_MAX = 5;
 
 export interface CollectionReport {
   marked: RetentionDecision[];
@@ -25,6 +28,8 @@ export interface CollectionReport {
   swept: number;
   /** Expired and released pins, and expired holds, that were removed. */
   recordsRemoved: number;
+  /** Pins, holds and marks that the store refused to change for another reason than their lock. The next run tries them again. */
+  recordsRefused: { key: string; problem: string }[];
 }
 
 export interface ApplyCollectionOptions extends CollectionOptions {
@@ -55,6 +60,7 @@ export async function applyCollection(
     pinnedMeanwhile: false,
     swept: 0,
     recordsRemoved: 0,
+    recordsRefused: [],
   };
   await writeMarks(store, cluster, collection.stage.mark, options.now());
   if (collection.stage.remove.length > 0 || (options.graceMs === 0 && report.marked.length > 0)) {
@@ -64,7 +70,10 @@ export async function applyCollection(
   const nowMs = options.now();
   const records = await readRetentionRecords(store, cluster, { signal });
   await tidyMarks(collection, records, options, report);
-  report.recordsRemoved = await removeEndedRecords(records, { nowMs, released: collection.releasedPins }, store);
+  for (const key of expiredRecords(records, { nowMs, released: collection.releasedPins })) {
+    if (await tryRecord(key, () => endRecord(store, key), options, report)) report.recordsRemoved++;
+  }
+  await deleteEndedRecords(records, options, report);
   report.swept = await (options.sweep ?? (async () => await sweepStore(options)))();
   signal?.throwIfAborted();
   return report;
@@ -148,7 +157,7 @@ async function tidyMarks(
     const keys = markedKeys(mark);
     const left = keys.filter((key) => wanted.has(key));
     if (left.length === 0) {
-      await store.delete([mark.key]);
+      await tryRecord(mark.key, () => endRecord(store, mark.key), options, report);
       continue;
     }
     const refused = left.filter((key) => refusedKeys.has(key));
@@ -160,29 +169,59 @@ async function tidyMarks(
       before.set(key, { key: key.slice(prefix.length), at, times: (before.get(key)?.times ?? 0) + 1 });
     }
     const noted = [...before].filter(([key]) => wanted.has(key)).map(([, one]) => one);
-    await putMark(store, mark.key, {
+    const record = {
       ...mark.record,
       keys: left.map((key) => key.slice(prefix.length)),
       ...(noted.length === 0 ? {} : { refused: noted }),
-    });
+    };
+    await tryRecord(mark.key, () => putMark(store, mark.key, record), options, report);
   }
-  for (const { key, kind } of records.damaged) if (kind === 'mark') await store.delete([key]);
+  for (const { key, kind } of records.damaged) {
+    if (kind === 'mark') await tryRecord(key, () => endRecord(store, key), options, report);
+  }
 }
 
-/** Removes expired and released pins, and expired holds. Uses records read just now, because the removals may have taken longer than a hold lasts. */
-async function removeEndedRecords(
+/** Finds expired and released pins, and expired holds. Uses records read just now, because the removals may have taken longer than a hold lasts. */
+function expiredRecords(
   records: RetentionRecords,
   { nowMs, released }: { nowMs: number; released: readonly string[] },
-  store: ObjectStore,
-): Promise<number> {
+): string[] {
   const pins = new Set(livePins(records, nowMs));
   const holds = new Set(liveHolds(records, nowMs));
-  const ended = [
+  return [
     ...records.pins.filter((pin) => !pins.has(pin) || released.includes(pin.key)),
     ...records.holds.filter(({ record }) => !holds.has(record)),
   ].map(({ key }) => key);
-  for (const key of ended) await store.delete([key]);
-  return ended.length;
+}
+
+async function deleteEndedRecords(
+  { ended = [] }: RetentionRecords,
+  options: ApplyCollectionOptions,
+  report: CollectionReport,
+): Promise<void> {
+  let staying = 0;
+  for (const { key } of ended.toSorted((left, right) => left.modifiedAtMs - right.modifiedAtMs)) {
+    options.signal?.throwIfAborted();
+    const isGone = await tryRecord(key, () => options.store.delete([key]), options, report);
+    if (!isGone && ++staying === STAYING_RECORDS_MAX) return;
+  }
+}
+
+/** Makes one change of a record, and returns whether the store accepted it. A refusal does not stop the collection. */
+async function tryRecord(
+  key: string,
+  change: () => Promise<void>,
+  { store, now }: ApplyCollectionOptions,
+  report: CollectionReport,
+): Promise<boolean> {
+  try {
+    await change();
+    return true;
+  } catch (error) {
+    if (!isEtcdOpsError(error, 'STORE_DENIED') && !isEtcdOpsError(error, 'STORE_REFUSED')) throw error;
+    if (!(await isLockedNow(store, key, now()))) report.recordsRefused.push({ key, problem: describeError(error) });
+    return false;
+  }
 }
 
 /** A store that does not allow the sweep must not prevent the collection. */

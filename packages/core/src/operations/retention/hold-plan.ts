@@ -5,7 +5,7 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { holdObjects, type Hold } from './hold.ts';
 import { distinctWarnings } from '../../base/warnings.ts';
 
-export interface HeldPlan extends Hold {
+export interface HeldPlan extends Omit<Hold, 'key'> {
   readonly plan: RestorePlan;
 }
 

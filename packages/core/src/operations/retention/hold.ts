@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 import { describeError } from '../../base/errors.ts';
+import { endRecord } from '../../repository/end-record.ts';
 import { retentionRecordId, retentionRecordKey } from '../../repository/retention-key.ts';
 import { encodeHold, type HoldRecord } from '../../repository/retention-records.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
@@ -21,6 +22,7 @@ export interface HoldOptions {
 }
 
 export interface Hold extends AsyncDisposable {
+  readonly key: string;
   /** Why the store did not accept the hold: then only the grace period protects what is read. */
   readonly problem: string | undefined;
 }
@@ -51,7 +53,7 @@ export async function holdObjects(store: ObjectStore, options: HoldOptions): Pro
   try {
     await store.put(key, body);
   } catch (error) {
-    return { problem: describeError(error), [Symbol.asyncDispose]: async () => undefined };
+    return { key, problem: describeError(error), [Symbol.asyncDispose]: async () => undefined };
   }
   let renewal: Promise<unknown> = Promise.resolve();
   const timer = setInterval(() => {
@@ -60,12 +62,13 @@ export async function holdObjects(store: ObjectStore, options: HoldOptions): Pro
   }, ttlMs / RENEWALS);
   timer.unref();
   return {
+    key,
     problem: undefined,
     [Symbol.asyncDispose]: async () => {
       clearInterval(timer);
       await renewal;
       // Without permission to delete, the hold expires.
-      await store.delete([key]).catch(() => undefined);
+      await endRecord(store, key).catch(() => undefined);
     },
   };
 }

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { EtcdOpsError } from '../../base/errors.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
+import { endRecord } from '../../repository/end-record.ts';
 import type { Inventory } from '../../repository/inventory.ts';
 import { readInventory } from '../../repository/read-inventory.ts';
 import { planRestore, type RestorePlan, type RestoreTarget } from '../../repository/plan-restore.ts';
@@ -75,7 +76,7 @@ export async function createPin(store: ObjectStore, options: PinOptions): Promis
     const warning = new Warning('pinnedWhileMarked', { count: marked });
     return { record, plan, warnings: marked === 0 ? planned.warnings : [...planned.warnings, warning] };
   } catch (error) {
-    await store.delete([key]).catch(() => undefined);
+    await endRecord(store, key).catch(() => undefined);
     throw error;
   }
 }
@@ -125,7 +126,7 @@ export async function removePin(
     });
   }
   const key = found[0]!;
-  await store.delete([key]);
+  await endRecord(store, key);
   const record = pins.find((pin) => pin.key === key)?.record;
   return record === undefined ? { id: idOf(key) } : { id: idOf(key), record };
 }

@@ -1,3 +1,4 @@
+import { deleteUnlessLocked } from '../../repository/end-record.ts';
 import { factsOfRestorable } from '../../repository/cluster-facts.ts';
 import { lowestRevision, rangesOf } from '../../repository/coverage.ts';
 import type { FactsEntry } from '../../repository/facts-record.ts';
@@ -75,19 +76,19 @@ function obsoleteFacts(inventory: Inventory): FactsEntry[] {
 }
 
 /**
- * Removes them; returns their number.
+ * Removes them, except those that are still locked; returns their number.
  * @throws EtcdOpsError STORE_FAILED, CANCELLED.
  */
 export async function removeObsoleteEvidence(
   store: ObjectStore,
   inventory: Inventory,
-  options: { signal?: AbortSignal | undefined } = {},
+  options: { nowMs?: number; signal?: AbortSignal | undefined } = {},
 ): Promise<number> {
   const [proofs, witnesses] = await Promise.all([
     listProofs(store, inventory.cluster, options),
     listWitnesses(store, inventory.cluster, options),
   ]);
   const keys = obsoleteEvidence(inventory, proofs, witnesses);
-  if (keys.length > 0) await store.delete(keys);
+  await deleteUnlessLocked(store, keys, options.nowMs ?? Date.now());
   return keys.length;
 }

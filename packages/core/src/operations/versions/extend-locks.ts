@@ -5,6 +5,7 @@ import { clusterRecordKey, timelineRecordKey } from '../../repository/object-key
 import { planRestore, type RestorePlan } from '../../repository/plan-restore.ts';
 import { plannedLeases } from '../../repository/planned-leases.ts';
 import type { BucketFacts, LockExtension, ObjectLock, ObjectStore } from '../../storage/common/object-store.ts';
+import { observeDefaultLock } from './default-lock.ts';
 import {
   chainParts,
   endOf,
@@ -28,6 +29,8 @@ export interface LockPlan {
   changes: LockChange[];
   /** Needed objects that are locked long enough. */
   sufficient: number;
+  /** Set when the bucket's default period is unknown, so that the plan leaves out the newest state and the pins. */
+  incomplete?: EtcdOpsError;
 }
 
 export interface LockPlanOptions {
@@ -53,8 +56,12 @@ type Wants = Map<string, { neededMs: number; setMs: number }>;
  */
 export async function planLocks(store: ObjectStore, inventory: Inventory, options: LockPlanOptions): Promise<LockPlan> {
   const { nowMs, point, signal } = options;
-  const bucket = (await store.bucketFacts?.(signal === undefined ? {} : { signal }))?.objectLock;
-  if (store.extendLock === undefined || bucket?.enabled === false) throw notLockable(store);
+  const shown = (await store.bucketFacts?.(signal === undefined ? {} : { signal }))?.objectLock;
+  if (store.extendLock === undefined || shown?.enabled === false) throw notLockable(store);
+  const isDefaultWanted = point?.untilMs === undefined && (shown === undefined || shown.isDefaultUnknown === true);
+  const observed = isDefaultWanted ? await observeDefaultLock(store, inventory, nowMs) : undefined;
+  const bucket = observed === undefined ? shown : { enabled: true, ...observed };
+  const isDefaultUnknown = isDefaultWanted && observed === undefined;
   const parts = point === undefined ? chainParts(inventory) : [];
   const locks = await readObjectLocks(store, parts.flatMap(keysOfPart), signal);
   const wants: Wants = new Map();
@@ -65,7 +72,7 @@ export async function planLocks(store: ObjectStore, inventory: Inventory, option
     if (defaultMs !== undefined) wantKeptPoints(wants, inventory, { nowMs, defaultMs });
   } else {
     const untilMs = point.untilMs ?? defaultMs;
-    if (untilMs === undefined) throw noTime(store);
+    if (untilMs === undefined) throw noTime(store, isDefaultUnknown);
     const setMs = Math.ceil(untilMs / 1000) * 1000;
     for (const key of keysOfPlan(inventory, point.plan)) wants.set(key, { neededMs: untilMs, setMs });
   }
@@ -74,7 +81,8 @@ export async function planLocks(store: ObjectStore, inventory: Inventory, option
   if (wants.has(record) && (await store.stat(record)) === undefined) wants.delete(record);
   const unread = [...wants.keys()].filter((key) => !locks.has(key));
   for (const [key, lock] of await readObjectLocks(store, unread, signal)) locks.set(key, lock);
-  return changesOf(wants, locks, { ...options, store, bucket });
+  const plan = changesOf(wants, locks, { ...options, store, bucket });
+  return isDefaultUnknown ? { ...plan, incomplete: unknownPeriod(store) } : plan;
 }
 
 function want(wants: Wants, keys: readonly string[], neededMs: number): void {
@@ -153,6 +161,8 @@ export interface LockReport {
   failed: { key: string; error: EtcdOpsError }[];
   /** Not tried, because the store had refused several. */
   untried: number;
+  /** See `LockPlan`. */
+  incomplete?: EtcdOpsError;
 }
 
 /** A missing permission refuses every request; a few of them tell enough. */
@@ -164,10 +174,10 @@ const FAILURES_MAX = 20;
  */
 export async function extendLocks(
   store: ObjectStore,
-  { changes }: LockPlan,
+  { changes, incomplete }: LockPlan,
   { signal, onProgress }: { signal?: AbortSignal | undefined; onProgress?: ((done: number) => void) | undefined } = {},
 ): Promise<LockReport> {
-  const report: LockReport = { extended: [], failed: [], untried: 0 };
+  const report: LockReport = { extended: [], failed: [], untried: 0, ...(incomplete && { incomplete }) };
   const extend = (change: LockChange) => async (): Promise<void> => {
     if (report.failed.length >= FAILURES_MAX) return void report.untried++;
     const error = await extendOne(store, change);
@@ -204,9 +214,9 @@ function asFailure(error: unknown): EtcdOpsError {
 }
 
 /** Describes the failures of a report in one error; undefined when there are none. */
-export function lockFailure({ failed, untried }: LockReport): EtcdOpsError | undefined {
+export function lockFailure({ failed, untried, incomplete }: LockReport): EtcdOpsError | undefined {
   const [first] = failed;
-  if (first === undefined) return undefined;
+  if (first === undefined) return incomplete;
   const count = failed.length + untried;
   return new EtcdOpsError(first.error.code, {
     message: {
@@ -244,9 +254,24 @@ function lockedByBucket({ description }: ObjectStore): EtcdOpsError {
   });
 }
 
-function noTime({ description }: ObjectStore): EtcdOpsError {
+function unknownPeriod({ description }: ObjectStore): EtcdOpsError {
+  return new EtcdOpsError('STORE_REFUSED', {
+    message: {
+      en: `The newest state and the pins are not kept locked: ${description} does not show its default period of locks, and no new object shows one`,
+      zh: `最新状态和固定点未能保持锁定：${description} 不显示其默认锁定时长，新对象上也看不到锁定`,
+    },
+    remedy: {
+      en: 'Give the bucket a default period, and let the credentials write objects and read their locks. `protect --until` needs no default.',
+      zh: '请为 bucket 设置默认锁定时长，并允许凭证写入对象和读取其锁定。`protect --until` 不需要默认值。',
+    },
+  });
+}
+
+function noTime({ description }: ObjectStore, isUnknown: boolean): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
-    message: { en: `${description} has no default time for locks`, zh: `${description} 没有默认的锁定时长` },
+    message: isUnknown
+      ? { en: `${description} does not show a default time for locks`, zh: `${description} 不显示默认的锁定时长` }
+      : { en: `${description} has no default time for locks`, zh: `${description} 没有默认的锁定时长` },
     remedy: { en: 'Give --until.', zh: '请指定 --until。' },
   });
 }

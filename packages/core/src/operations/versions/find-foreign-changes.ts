@@ -1,5 +1,6 @@
 import { isEtcdOpsError } from '../../base/errors.ts';
 import { runBounded } from '../../base/run-bounded.ts';
+import { ENDED_RECORD } from '../../repository/end-record.ts';
 import { clusterPrefix, manifestKey, parseObjectKey, type ParsedKey } from '../../repository/object-key.ts';
 import type { BucketFacts, ObjectStore, StoreVersions } from '../../storage/common/object-store.ts';
 import {
@@ -53,6 +54,8 @@ const DELETED_BY_MARK: ReadonlySet<ParsedKey['kind']> = new Set([
 ]);
 /** Records that etcd-ops writes again and again. All other objects are written once. */
 const REWRITTEN: ReadonlySet<ParsedKey['kind']> = new Set(['cluster', 'writer', 'hold', 'mark']);
+/** Replacing one of these by `ENDED_RECORD` is the same as deleting it. */
+const ENDED_IN_PLACE: ReadonlySet<ParsedKey['kind']> = new Set(['pin', 'hold', 'mark']);
 const READS_PARALLEL = 16;
 
 interface History extends KeyHistory {
@@ -113,6 +116,7 @@ interface Evidence {
 
 async function judgeHistory(history: History, evidence: Evidence): Promise<ForeignChange | undefined> {
   const { key, parsed, versions } = history;
+  if (ENDED_IN_PLACE.has(parsed.kind) && versions.at(-1)!.bytes === ENDED_RECORD.length) return undefined;
   const replacedAtMs = await (REWRITTEN.has(parsed.kind) ? spoiledRecord : spoiledObject)(history, evidence);
   const deletions = DELETED_BY_MARK.has(parsed.kind) ? deletionTimes(versions) : [];
   // What retention has removed is missed by nobody, whatever happened to it before.

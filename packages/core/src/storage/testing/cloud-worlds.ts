@@ -15,8 +15,8 @@ export interface CloudWorld<Server extends AzureServer | GcsServer> extends Asyn
   open(spec?: Partial<Omit<SpecOf<'GCS'>, 'provider'>>, options?: OpenStoreOptions): Promise<ObjectStore>;
 }
 
-export async function azureWorld(): Promise<CloudWorld<AzureServer>> {
-  const [server, directory] = [await AzureServer.start(), tempDir()];
+export async function azureWorld(clock = Date.now): Promise<CloudWorld<AzureServer>> {
+  const [server, directory] = [await AzureServer.start({ clock }), tempDir()];
   const file = directory.file('azure.json');
   await writeFile(file, JSON.stringify({ storageAccount: 'account', storageKey: AZURE_KEY }));
   return worldOf(server, directory, {

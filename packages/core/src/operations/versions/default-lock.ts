@@ -1,0 +1,39 @@
+import { isEtcdOpsError } from '../../base/errors.ts';
+import type { Inventory } from '../../repository/inventory.ts';
+import type { BucketFacts, ObjectInfo, ObjectStore } from '../../storage/common/object-store.ts';
+import { holdObjects } from '../retention/hold.ts';
+
+const DAY_MS = 86_400_000;
+
+type DefaultLock = Pick<NonNullable<BucketFacts['objectLock']>, 'defaultDays' | 'defaultMode'>;
+
+/**
+ * Finds the lock that a bucket gives each new object, for a store that does not show this setting. Backups cannot tell it, because their
+ * locks are extended. A record of the last day can, and where there is none, a hold is written for the purpose.
+ * @returns undefined when new objects show no lock, or none can be written.
+ * @throws EtcdOpsError STORE_..., CANCELLED.
+ */
+export async function observeDefaultLock(
+  store: ObjectStore,
+  { cluster, writers = [], retention }: Inventory,
+  nowMs: number,
+): Promise<DefaultLock | undefined> {
+  const [newest] = [...writers, ...(retention?.ended ?? [])].toSorted((a, b) => b.modifiedAtMs - a.modifiedAtMs);
+  if (newest !== undefined && nowMs - newest.modifiedAtMs < DAY_MS) return await lockSinceUpload(store, newest);
+  await using hold = await holdObjects(store, { cluster, purpose: 'protect', now: () => nowMs });
+  const written = hold.problem === undefined ? await store.stat(hold.key) : undefined;
+  return written && (await lockSinceUpload(store, written));
+}
+
+async function lockSinceUpload(
+  store: ObjectStore,
+  { key, modifiedAtMs }: ObjectInfo,
+): Promise<DefaultLock | undefined> {
+  const lock = await store.objectLock?.(key).catch((error: unknown) => {
+    if (!isEtcdOpsError(error, 'STORE_DENIED')) throw error;
+  });
+  if (lock?.retainUntilMs === undefined) return undefined;
+  // The record may have been renewed since it was listed, and its times have whole seconds.
+  const days = (lock.retainUntilMs - modifiedAtMs) / DAY_MS;
+  return { defaultDays: Math.round(days) || days, ...(lock.mode === undefined ? {} : { defaultMode: lock.mode }) };
+}
