@@ -116,6 +116,7 @@ export {
 export { STORE_OPERATIONS, type RequestName, type StoreMeter } from './storage/common/store-meter.ts';
 export { STORE_PROVIDERS, type StoreProvider } from './storage/providers/providers.ts';
 export { folderView } from './storage/common/folder-view.ts';
+export { listFolders } from './storage/common/list-folders.ts';
 export { proxiedFetch } from './storage/common/proxied-fetch.ts';
 export { proxyEnvironment } from './storage/common/proxy-environment.ts';
 export { storeAsOf } from './storage/common/store-as-of.ts';

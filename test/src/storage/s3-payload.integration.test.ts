@@ -119,6 +119,14 @@ describe('S3 over TLS', skipFor(noOpenssl), () => {
     expect(signed()).toEqual([true, true, true]);
   });
 
+  test('an endpoint with http:// is told to use https://', async () => {
+    const store = await open({ ...account, endpoint: server.endpoint.replace('https', 'http') });
+    await expect(store.stat('a')).rejects.toMatchObject({
+      code: 'STORE_TLS',
+      remedy: `Give --store-endpoint ${server.endpoint}.`,
+    });
+  });
+
   test(
     'a real server stores unsigned bodies',
     skipFor(findVersitygw() === undefined ? 'no versitygw: ETCD_OPS_TEST_BUILD=1 builds it' : undefined),

@@ -6,6 +6,7 @@ import {
   decodeClusterRecord,
   describeError,
   isEtcdOpsError,
+  listFolders,
   type EtcdOpsError,
   type ObjectStore,
 } from '@etcd-ops/core';
@@ -31,34 +32,13 @@ export interface StoredConfiguration {
  */
 export async function readStoredSpecs(store: ObjectStore): Promise<StoredConfiguration[]> {
   const found: StoredConfiguration[] = [];
-  for await (const folder of folders(store)) {
+  for (const folder of await listFolders(store, '')) {
     const cluster = decodeClusterName(folder);
     if (cluster === undefined) continue;
     const read = await readStoredSpec(store, cluster);
     if (read !== undefined) found.push(read);
   }
   return found.toSorted((left, right) => (left.cluster < right.cluster ? -1 : 1));
-}
-
-/** Lists the first parts of all keys, with one request per folder, regardless of its size. */
-async function* folders(store: ObjectStore): AsyncGenerator<string> {
-  let after: string | undefined;
-  for (;;) {
-    let folder: string | undefined;
-    for await (const { key } of store.list('', after === undefined ? {} : { after })) {
-      folder = key.includes('/') ? key.slice(0, key.indexOf('/')) : undefined;
-      // '0' follows '/' in byte order, so this sorts after every key of the folder.
-      after = folder === undefined ? key : `${folder}0`;
-      break;
-    }
-    if (folder !== undefined) yield folder;
-    else if (after === undefined || !(await hasMore(store, after))) return;
-  }
-}
-
-async function hasMore(store: ObjectStore, after: string): Promise<boolean> {
-  for await (const _ of store.list('', { after })) return true;
-  return false;
 }
 
 /**

@@ -5,6 +5,7 @@ import { FOREIGN_ANSWERS, type AzureServer, type GcsServer, type ServerFaultEffe
 import { afterAll, afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { collect } from './common/collect.ts';
 import type { ObjectStore } from './common/object-store.ts';
+import { storeAsOf } from './common/store-as-of.ts';
 import { azureWorld, gcsWorld, hurriedClock, type CloudWorld } from './testing/cloud-worlds.ts';
 import { describeLocks, describeVersions } from './testing/versions-conformance.ts';
 
@@ -130,6 +131,20 @@ describe.for(CLOUDS)('$name, imitated', (cloud) => {
         () => other.delete(['a']),
       ];
       for (const call of calls) await expect(call()).rejects.toMatchObject({ code: 'STORE_NO_BUCKET' });
+    });
+
+    test('the present does not pass for the past where the bucket does not tell that it has no versioning', async () => {
+      await store.put('a', Buffer.from('first'));
+      await store.put('a', Buffer.from('second'));
+      const open = async (): Promise<ObjectStore> => {
+        fail('bucket', { kind: 'refuse', status: 403, code: 'forbidden' });
+        if ('allowsVersionLocks' in world.server) world.server.allowsVersionLocks = false;
+        return await storeAsOf(await world.open(), Date.now());
+      };
+      await expect(open()).rejects.toMatchObject({ code: 'CONFIG_INVALID' });
+      world.server.objects.keepsVersions = true;
+      await store.delete(['a']);
+      await expect(open()).resolves.toMatchObject({ asOfMs: expect.any(Number) });
     });
 
     test('a store that is gone is unreachable', async () => {

@@ -47,6 +47,7 @@ export function meteredStore(inner: ObjectStore, meter: StoreMeter): ObjectStore
     list: (prefix, options) => timer.iterate<ObjectInfo>('list', inner.list(prefix, options), () => 0),
     delete: async (keys) => await timer.run('delete', async () => await inner.delete(keys)),
     versions: inner.versions,
+    folders: inner.folders,
   };
   addOptional(store, inner, timer);
   return store;

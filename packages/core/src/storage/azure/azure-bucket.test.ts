@@ -2,6 +2,8 @@ import { writeFile } from 'node:fs/promises';
 import { AzureServer } from '@etcd-ops/test-servers';
 import { expect, test } from 'vitest';
 import { describeError } from '../../base/errors.ts';
+import { listFolders } from '../common/list-folders.ts';
+import { storeAsOf } from '../common/store-as-of.ts';
 import { azureWorld } from '../testing/cloud-worlds.ts';
 import { parseBlobs } from './azure-list.ts';
 
@@ -74,4 +76,28 @@ test('a list leaves out directories, and is not taken from the list of container
   });
   expect(parse('<Blobs /><NextMarker>more</NextMarker>')).toEqual({ objects: [], next: 'more' });
   expect(() => parse('<Containers /><NextMarker />')).toThrow('a list without blobs');
+});
+
+test('every folder is found in an account with a hierarchical namespace, which does not list in byte order', async () => {
+  await using world = await azureWorld();
+  world.server.useHierarchicalNamespace();
+  world.server.pageSize = 2;
+  const store = await world.open({ prefix: 'fleet' });
+  for (const key of ['prod/a', 'prod/b', 'prod/c', 'prod-eu/a', 'prod.us/a', 'readme', 'stage/a']) {
+    world.server.objects.write({ key: `fleet/${key}`, body: Buffer.from('x') }, 1);
+  }
+  expect((await listFolders(store, '')).toSorted()).toEqual(['prod', 'prod-eu', 'prod.us', 'stage']);
+});
+
+test('the id of a version shows a reader that the account has versioning', async () => {
+  await using world = await azureWorld();
+  Object.assign(world.server, { allowsVersionLocks: false }).objects.keepsVersions = true;
+  world.server.objects.write({ key: 'a', body: Buffer.from('x') }, 1);
+  expect((await (await storeAsOf(await world.open(), 2)).get('a')).toString()).toBe('x');
+});
+
+test('the remedy for broken JSON shows the fields of Azure', async () => {
+  await using world = await azureWorld();
+  await writeFile(world.directory.file('azure.json'), '{"storageAccount": ');
+  await expect(world.open()).rejects.toMatchObject({ remedy: expect.stringContaining('"storageKey"') });
 });

@@ -16,7 +16,7 @@ import type {
   RequestOptions,
 } from '../remote/remote-bucket.ts';
 import type { AzureConnection } from './azure-connection.ts';
-import { NO_VERSION, parseBlobs, parseBlobVersions } from './azure-list.ts';
+import { NO_VERSION, parseBlobs, parseBlobVersions, parseFolders } from './azure-list.ts';
 import type { AzureSpec } from './azure-settings.ts';
 
 const MEBIBYTE = 1024 * 1024;
@@ -127,6 +127,14 @@ export class AzureBucket implements RemoteBucket {
   async listPage(prefix: string, options: ListOptions): ReturnType<RemoteBucket['listPage']> {
     const page = await this.#list(`Listing ${prefix}`, rangeOf(prefix, options), options, parseBlobs);
     return { ...page, objects: page.objects.filter(({ key }) => key !== options.after) };
+  }
+
+  /** An account with a hierarchical namespace lists `prod/` before `prod-eu/`, against the byte order. Source: "List Blobs", Remarks. */
+  async listFoldersPage(prefix: string, options: ListOptions): Promise<ReturnType<typeof parseFolders>> {
+    return await this.#connection.call(
+      (container) => container.listBlobsByHierarchy('/', { prefix }).byPage(pageAt(options)).next(),
+      { action: `Listing ${prefix}`, signal: options.signal, statuses: [200], read: parseFolders },
+    );
   }
 
   async listVersionsPage(prefix: string, options: ListOptions): Promise<ReturnType<typeof parseBlobVersions>> {
@@ -257,17 +265,20 @@ export class AzureBucket implements RemoteBucket {
   async #list<Page>(
     action: string,
     query: ContainerListBlobsOptions,
-    { signal, next }: ListOptions,
+    options: ListOptions,
     read: (answer: HttpAnswer) => Page,
   ): Promise<Page> {
-    const page = { maxPageSize: PAGE_BLOBS, ...(next === undefined ? {} : { continuationToken: next }) };
-    return await this.#connection.call((container) => container.listBlobsFlat(query).byPage(page).next(), {
+    return await this.#connection.call((container) => container.listBlobsFlat(query).byPage(pageAt(options)).next(), {
       action,
-      signal,
+      signal: options.signal,
       statuses: [200],
       read,
     });
   }
+}
+
+function pageAt({ next }: ListOptions): { maxPageSize: number; continuationToken?: string } {
+  return { maxPageSize: PAGE_BLOBS, ...(next === undefined ? {} : { continuationToken: next }) };
 }
 
 /** `startFrom` includes the name itself, and a marker takes its place on further pages. */

@@ -18,7 +18,17 @@ export function parseBlobVersions(answer: WireAnswer): { versions: RemoteVersion
   return { versions: blobs.map(versionOf), next };
 }
 
-function pageOf(answer: WireAnswer): { blobs: string[]; next: string | undefined } {
+/** Parses a page of List Blobs with a delimiter. */
+export function parseFolders(answer: WireAnswer): { folders: string[]; next: string | undefined } {
+  const { text, next } = pageOf(answer);
+  const folders = text.split('<BlobPrefix>').slice(1);
+  return {
+    folders: folders.flatMap((folder) => /^\s*<Name>([^<]*)/.exec(folder)?.[1] ?? []).map(decodeEntities),
+    next,
+  };
+}
+
+function pageOf(answer: WireAnswer): { text: string; blobs: string[]; next: string | undefined } {
   const { body } = answer;
   if (rootElement(body) !== 'EnumerationResults') {
     throw new WrongAnswer(`${describeAnswer(answer)} instead of EnumerationResults`);
@@ -32,7 +42,7 @@ function pageOf(answer: WireAnswer): { blobs: string[]; next: string | undefined
   const blobs = entries.filter(
     (blob) => element(blob, 'ResourceType') !== 'directory' && !blob.includes('<Name Encoded="true"'),
   );
-  return { blobs, next: next === undefined || next === '' ? undefined : decodeEntities(next) };
+  return { text, blobs, next: next === undefined || next === '' ? undefined : decodeEntities(next) };
 }
 
 function objectOf(blob: string): ObjectInfo {

@@ -7,6 +7,11 @@ import { CredentialFiles, type CredentialPlace, type CredentialValues } from '..
 import type { Environment } from '../common/proxy-environment.ts';
 import type { SpecOf } from '../common/store-spec.ts';
 
+const JSON_REMEDY = {
+  en: 'Write one object, as {"storageAccount": "...", "storageKey": "..."}. docs/operations/azure.md has the other fields.',
+  zh: '请写成一个对象，如 {"storageAccount": "...", "storageKey": "..."}。其他字段见 docs/operations/azure.zh.md。',
+};
+
 export type AzureSpec = SpecOf<'ABS'>;
 
 export type AzureIdentity =
@@ -116,13 +121,13 @@ function placeOf({ credentials }: AzureSpec, environment: Environment): Credenti
 
 /** A folder of Gardener may hold one JSON file instead of a file for each value. */
 async function credentialFiles(place: CredentialPlace | undefined): Promise<CredentialFiles | undefined> {
-  if (place === undefined || 'file' in place) return place && new CredentialFiles(place);
+  if (place === undefined || 'file' in place) return place && new CredentialFiles(place, JSON_REMEDY);
   // A folder that cannot be read is reported when its values are.
   const names = await readdir(place.directory).catch((): string[] => []);
   const json = names.includes('storageAccount')
     ? undefined
     : names.toSorted().find((name) => /^[^.].*\.json$/.test(name));
-  return new CredentialFiles(json === undefined ? place : { file: join(place.directory, json) });
+  return new CredentialFiles(json === undefined ? place : { file: join(place.directory, json) }, JSON_REMEDY);
 }
 
 async function valuesOfFiles(files: CredentialFiles): Promise<CredentialValues> {

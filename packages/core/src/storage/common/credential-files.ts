@@ -1,6 +1,7 @@
 import { readdir, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
+import type { LocalizedText } from '../../base/localized-text.ts';
 import { decodeLines, NotTextError, readBounded, TEXT_REMEDY } from '../../base/text-file.ts';
 import { credentialValue, withoutBase64 } from './credential-value.ts';
 import { systemErrorCode } from './local-errors.ts';
@@ -8,6 +9,10 @@ import { systemErrorCode } from './local-errors.ts';
 /** Maximum file size. The largest files among credentials are certificate bundles. */
 const FILE_BYTES_MAX = 1024 * 1024;
 const FILES_MAX = 100;
+const ACCESS_KEY_REMEDY: LocalizedText = {
+  en: 'Write one object, as {"accessKeyID": "...", ...}. A configuration of the SDK is read with --store-profile instead.',
+  zh: '请写成一个对象，如 {"accessKeyID": "...", ...}。SDK 的配置文件请改用 --store-profile 读取。',
+};
 
 /** Values under the names used by the older etcd-ops and gardener's tools: `accessKeyID`, `region`, ... */
 export type CredentialValues = Readonly<Record<string, string>>;
@@ -18,9 +23,12 @@ export type CredentialPlace = { directory: string } | { file: string };
 /** Reads credentials from files, and again when one of them has changed, so that rotating keys needs no restart. */
 export class CredentialFiles {
   readonly #place: CredentialPlace;
+  readonly #jsonRemedy: LocalizedText;
   #known: { version: string; values: CredentialValues } | undefined;
 
-  constructor(place: CredentialPlace) {
+  /** @param jsonRemedy Shows the provider's fields to someone whose file is no JSON object. */
+  constructor(place: CredentialPlace, jsonRemedy = ACCESS_KEY_REMEDY) {
+    this.#jsonRemedy = jsonRemedy;
     this.#place = place;
   }
 
@@ -36,7 +44,9 @@ export class CredentialFiles {
       const version = await versionOf(paths);
       if (this.#known?.version !== version) {
         const values =
-          'directory' in this.#place ? await readFolder(paths) : parseJson(this.path, await readText(paths[0]!));
+          'directory' in this.#place
+            ? await readFolder(paths)
+            : parseJson(this.path, await readText(paths[0]!), this.#jsonRemedy);
         this.#known = { version, values: withoutBase64(values) };
       }
       return this.#known.values;
@@ -141,14 +151,14 @@ async function readText(path: string): Promise<string> {
  * Numbers and booleans are converted to text; nested values are ignored. The parser's own error is dropped, because it would quote the
  * file.
  */
-function parseJson(path: string, text: string): CredentialValues {
+function parseJson(path: string, text: string, remedy: LocalizedText): CredentialValues {
   let parsed: unknown;
   try {
     parsed = JSON.parse(text);
   } catch {
-    throw notJson(path, 'not JSON');
+    throw notJson(path, 'not JSON', remedy);
   }
-  if (typeof parsed !== 'object' || parsed === null) throw notJson(path, 'no JSON object');
+  if (typeof parsed !== 'object' || parsed === null) throw notJson(path, 'no JSON object', remedy);
   const values: Record<string, string> = {};
   for (const [name, value] of Object.entries(parsed)) {
     if (['string', 'number', 'boolean'].includes(typeof value)) values[name] = credentialValue(name, String(value));
@@ -156,14 +166,8 @@ function parseJson(path: string, text: string): CredentialValues {
   return values;
 }
 
-function notJson(path: string, what: string): EtcdOpsError {
-  return new EtcdOpsError('STORE_CREDENTIALS', {
-    message: `The credentials file ${path} is ${what}`,
-    remedy: {
-      en: 'Write one object, as {"accessKeyID": "...", ...}. A configuration of the SDK is read with --store-profile instead.',
-      zh: '请写成一个对象，如 {"accessKeyID": "...", ...}。SDK 的配置文件请改用 --store-profile 读取。',
-    },
-  });
+function notJson(path: string, what: string, remedy: LocalizedText): EtcdOpsError {
+  return new EtcdOpsError('STORE_CREDENTIALS', { message: `The credentials file ${path} is ${what}`, remedy });
 }
 
 /** Returns the path from the system's error if it has one: in a folder, a single file may be unreadable for this user. */

@@ -1,4 +1,4 @@
-import { EtcdOpsError } from '../../base/errors.ts';
+import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
 import { collect } from './collect.ts';
 import { assertPrefix } from './key-rules.ts';
 import type {
@@ -23,19 +23,43 @@ const GET_BYTES_MAX_DEFAULT = 64 * 1024 * 1024;
  */
 export async function storeAsOf(store: ObjectStore, timeMs: number): Promise<ObjectStore> {
   const { versions } = store;
-  if (versions !== undefined && (await store.bucketFacts?.())?.versioning !== 'off') {
+  const versioning = versions === undefined ? 'off' : (await store.bucketFacts?.())?.versioning;
+  if (
+    versions !== undefined &&
+    versioning !== 'off' &&
+    (versioning !== undefined || (await showsVersioning(versions)))
+  ) {
     return new PastStore(store, versions, timeMs);
   }
   throw new EtcdOpsError('CONFIG_INVALID', {
     message: {
-      en: `--store-as-of needs a bucket with versioning, and ${store.description} keeps no versions`,
-      zh: `--store-as-of 需要已开启版本控制的 bucket，而 ${store.description} 不保留版本`,
+      en: `--store-as-of needs a bucket with versioning, and ${store.description} ${versioning === 'off' ? 'keeps' : 'shows'} no versions`,
+      zh: `--store-as-of 需要已开启版本控制的 bucket，而 ${store.description} ${versioning === 'off' ? '不保留版本' : '中看不到任何版本'}`,
     },
     remedy: {
       en: 'Leave it out. For the keys of etcd at an earlier time, give --time.',
       zh: '请去掉该参数。若要查看 etcd 在较早时刻的数据，请使用 --time。',
     },
   });
+}
+
+/**
+ * Looks for proof of versioning in a bucket that does not tell the setting: Azure never does, and a reader's credentials may not allow the
+ * question. Without versioning, S3, OSS and Azure list the id `null`, and Google lists the number that every object has.
+ */
+async function showsVersioning(versions: StoreVersions): Promise<boolean> {
+  try {
+    for await (const history of versions.list('')) {
+      if (history.versions.some(({ isCurrent, versionId }) => !isCurrent || !/^(?:null|\d+)$/.test(versionId))) {
+        return true;
+      }
+    }
+    return false;
+  } catch (error) {
+    // Credentials that are limited to the folder of one cluster must still be able to rescue it.
+    if (isEtcdOpsError(error, 'STORE_DENIED')) return true;
+    throw error;
+  }
 }
 
 class PastStore implements ObjectStore {

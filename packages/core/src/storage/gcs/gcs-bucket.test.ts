@@ -105,3 +105,16 @@ test.for([
   }
   expect(world.server.count('bucket')).toBe(1);
 });
+
+test.for(['orgPolicyConstraintFailed', 'conditionNotMet'])(
+  'a 412 %s does not pass for an object that exists',
+  async (code) => {
+    const effect = { kind: 'refuse', status: 412, code, message: 'Request violates a constraint.' } as const;
+    world.server.faults.add({ operation: 'insert', effect });
+    await expect((await world.open()).put('a', Buffer.from('x'), { ifAbsent: true })).rejects.toMatchObject({
+      code: 'STORE_REFUSED',
+      message: expect.stringContaining(code),
+      cause: { message: expect.stringContaining('violates a constraint') },
+    });
+  },
+);

@@ -4,7 +4,7 @@ import { describeError, isEtcdOpsError } from '../../base/errors.ts';
 import type { BucketFacts, LockExtension, ObjectLock, VersionChoice } from '../common/object-store.ts';
 import { describeAnswer, WrongAnswer } from '../common/wrong-answer.ts';
 import { deleteEach, deletionsAtOnce } from '../remote/delete-each.ts';
-import { headerOf, type HttpAnswer } from '../remote/http-connection.ts';
+import { headerOf, type HttpAnswer, type Refusal } from '../remote/http-connection.ts';
 import {
   downloadOf,
   emptyRead,
@@ -89,7 +89,7 @@ export class GcsBucket implements RemoteBucket {
     const boundary = randomUUID();
     const metadata = JSON.stringify({ name: key, crc32c: checksumBytes(crc32c(content)).toString('base64') });
     const head = `--${boundary}\r\nContent-Type: ${JSON_TYPE}\r\n\r\n${metadata}\r\n--${boundary}\r\nContent-Type: ${CONTENT_TYPE}\r\n\r\n`;
-    const outcome = await this.#connection.call<'created' | 'exists' | 'no bucket'>(
+    const outcome = await this.#connection.call<'created' | 'no bucket' | Refusal>(
       {
         method: 'POST',
         path: `/upload${this.#path}/o`,
@@ -100,9 +100,11 @@ export class GcsBucket implements RemoteBucket {
       {
         action: `Writing ${key}`,
         signal,
-        statuses: [200],
-        refusals: { notFound: 'no bucket', ...(ifAbsent ? { conditionNotMet: 'exists' } : {}) },
+        statuses: ifAbsent ? [200, 412] : [200],
+        refusals: { notFound: 'no bucket' },
         read: (answer) => {
+          const refusal = answer.status === 412 ? this.#connection.refusalOf(answer) : undefined;
+          if (refusal !== undefined) return refusal;
           const { bytes } = objectOf(resourceOf(answer, 'object'));
           if (bytes !== content.length) {
             throw new WrongAnswer(`an object of ${bytes} instead of ${content.length} bytes`);
@@ -111,7 +113,10 @@ export class GcsBucket implements RemoteBucket {
         },
       },
     );
-    return this.#inBucket(`Writing ${key}`, outcome);
+    if (typeof outcome === 'string') return this.#inBucket<'created'>(`Writing ${key}`, outcome);
+    // A policy of the organisation or the bucket refuses with 412 too. Source: "HTTP status and error codes for JSON".
+    if ((await this.stat(key, { signal })) !== undefined) return 'exists';
+    throw this.#connection.http.failure(`Writing ${key}`, { ...outcome, status: 412 });
   }
 
   async read(

@@ -63,7 +63,7 @@ export class GcsConnection implements Dialect {
       return { reason: 'authError', detail };
     }
     if (status === 404) return { reason: /bucket does not exist/i.test(detail) ? 'NoSuchBucket' : 'notFound', detail };
-    return { reason: status === 412 ? 'conditionNotMet' : (error?.errors?.[0]?.reason ?? `HTTP ${status}`), detail };
+    return { reason: error?.errors?.[0]?.reason ?? `HTTP ${status}`, detail };
   }
 
   async #authorization(identity: GcsIdentity, action: string): Promise<Record<string, string>> {

@@ -40,6 +40,9 @@ export function aroundEachRequest(inner: RemoteBucket, around: AroundRequest): R
           appendUpload: (piece, options) =>
             run('uploadPart', options, () => inner.appendUpload!(piece, options), piece.bytes),
         }),
+    ...(inner.listFoldersPage === undefined
+      ? {}
+      : { listFoldersPage: (prefix, options) => run('list', options, () => inner.listFoldersPage!(prefix, options)) }),
     ...(inner.listUploads === undefined
       ? {}
       : {

@@ -4,6 +4,7 @@ import { Semaphore } from '../common/semaphore.ts';
 import type { OpenStoreOptions } from '../common/store-meter.ts';
 import { Bandwidth } from './bandwidth.ts';
 import { aroundEachRequest } from './each-request.ts';
+import { detectingTls } from './plain-to-tls.ts';
 import type { RemoteBucket } from './remote-bucket.ts';
 import { RemoteStore } from './remote-store.ts';
 import { retryingBucket } from './retrying-bucket.ts';
@@ -27,7 +28,7 @@ export function remoteStoreOf(
   options: OpenStoreOptions = {},
 ): ObjectStore {
   const { clock = systemClock, random = Math.random, meter, firstAnswerMs = Infinity } = options;
-  const limited = limitedBucket(bucket, {
+  const limited = limitedBucket(detectingTls(bucket, spec.endpoint), {
     clock,
     requestsInFlightMax: spec.requestsInFlightMax ?? REQUESTS_IN_FLIGHT_MAX_DEFAULT,
     bytesPerSecondMax: spec.bytesPerSecondMax,

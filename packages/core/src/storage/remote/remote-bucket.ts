@@ -84,7 +84,7 @@ export interface RequestOptions {
  * `RemoteStore` turns it into an ObjectStore.
  *
  * - Each call MUST send exactly one request: no retries, no paging, no splitting. Retries, parts, pages and key rules are handled outside
- *   the adapter. The exceptions are a batch of deletions (`deleteEach`), and a `stat` that a read needs to learn a size or a cause.
+ *   the adapter. The exceptions are a batch of deletions (`deleteEach`), and a `stat` that a read or a refused put needs to learn a size or a cause.
  * - An adapter has either `uploadPart` and `completeUpload`, or `appendUpload`.
  * - Keys are complete keys in the bucket. `prefix` is '' or ends in `/`.
  * - `versionId` is passed only to an adapter that has `listVersionsPage`, and never names a delete marker.
@@ -122,6 +122,11 @@ export interface RemoteBucket {
     prefix: string,
     options: RequestOptions & { after?: string | undefined; next?: string | undefined },
   ): Promise<{ objects: ObjectInfo[]; next?: string | undefined }>;
+  /** Present where `listPage` may not keep the byte order between folders. Lists one page of the folders directly below `prefix`, each ending in `/`. */
+  listFoldersPage?(
+    prefix: string,
+    options: RequestOptions & { next?: string | undefined },
+  ): Promise<{ folders: string[]; next?: string | undefined }>;
   /**
    * Deletes at most `limits.deleteKeysMax` keys.
    * @returns the keys that could not be deleted, with the server's reasons; missing keys are no failure.

@@ -149,8 +149,8 @@ function outOfOrder(bucket: RemoteBucket, key: string, last: string): EtcdOpsErr
   return new EtcdOpsError('STORE_REFUSED', {
     message: `${bucket.description} lists ${JSON.stringify(key)} after ${JSON.stringify(last)}, not in the order of bytes`,
     remedy: {
-      en: 'Use a bucket that lists in order (a general purpose bucket, no directory bucket).',
-      zh: '请使用按顺序列出对象的 bucket（通用 bucket，而非目录 bucket）。',
+      en: 'Use a bucket that lists in order (on S3 no directory bucket; on Azure no hierarchical namespace), or name the folder of one cluster.',
+      zh: '请使用按顺序列出对象的 bucket（S3 上不是目录 bucket，Azure 上没有分层命名空间），或指定单个集群的目录。',
     },
   });
 }

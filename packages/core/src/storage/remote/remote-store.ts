@@ -1,6 +1,6 @@
 import { open, rm, type FileHandle } from 'node:fs/promises';
 import { EtcdOpsError } from '../../base/errors.ts';
-import { assertKey, assertPrefix } from '../common/key-rules.ts';
+import { assertKey, assertPrefix, isKey } from '../common/key-rules.ts';
 import { storeError, throwIfAborted } from '../common/local-errors.ts';
 import { ConditionalPuts } from './conditional-puts.ts';
 import { partBytesFor, uploadInParts } from './multipart-upload.ts';
@@ -42,6 +42,7 @@ export interface RemoteStoreOptions {
 /** Implements ObjectStore on a remote bucket: adds key rules, ranges, parts and pages to its single requests. */
 export class RemoteStore implements ObjectStore {
   readonly versions: StoreVersions | undefined;
+  readonly folders: ObjectStore['folders'];
   readonly #bucket: RemoteBucket;
   readonly #options: RemoteStoreOptions;
   readonly #conditionalPuts: ConditionalPuts;
@@ -52,6 +53,7 @@ export class RemoteStore implements ObjectStore {
     this.#options = options;
     this.#conditionalPuts = new ConditionalPuts(bucket);
     this.versions = bucket.listVersionsPage === undefined ? undefined : remoteVersions(bucket, options.prefix);
+    this.folders = bucket.listFoldersPage === undefined ? undefined : async (prefix) => await this.#folders(prefix);
   }
 
   get description(): string {
@@ -163,6 +165,19 @@ export class RemoteStore implements ObjectStore {
   close(): Promise<void> {
     this.#bucket.close();
     return Promise.resolve();
+  }
+
+  async #folders(prefix: string): Promise<string[]> {
+    assertPrefix(prefix);
+    const whole = this.#options.prefix + prefix;
+    const names: string[] = [];
+    let next: string | undefined;
+    do {
+      const page = await this.#bucket.listFoldersPage!(whole, { next });
+      names.push(...page.folders.map((folder) => folder.slice(whole.length, -1)));
+      next = page.next;
+    } while (next !== undefined);
+    return names.filter((name) => isKey(name));
   }
 
   /** Uploads a small object in one piece, a large one in parts. */

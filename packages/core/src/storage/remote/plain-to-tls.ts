@@ -1,0 +1,53 @@
+import { once } from 'node:events';
+import { connect } from 'node:tls';
+import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
+import { setVariables } from '../common/machine-env.ts';
+import { proxyEnvironment } from '../common/proxy-environment.ts';
+import { aroundEachRequest } from './each-request.ts';
+import type { RemoteBucket } from './remote-bucket.ts';
+
+const HANDSHAKE_MS_MAX = 2_000;
+/** A server with TLS answers a plain request with a page of its own, with an empty 400, or by closing the connection. */
+const SYMPTOMS = ['STORE_FAILED', 'STORE_REFUSED', 'STORE_UNREACHABLE'] as const;
+
+/** Names the cause when an endpoint with `http://` leads to a server with TLS. It tries one handshake, after the first request has failed. */
+export function detectingTls(inner: RemoteBucket, endpoint: string | undefined): RemoteBucket {
+  if (endpoint?.startsWith('http://') !== true || !URL.canParse(endpoint)) return inner;
+  if (Object.keys(proxyEnvironment(endpoint, setVariables())).length > 0) return inner;
+  let isTls: Promise<boolean> | false | undefined;
+  return aroundEachRequest(inner, async (_, send) => {
+    try {
+      const result = await send();
+      isTls = false;
+      return result;
+    } catch (error) {
+      if (!SYMPTOMS.some((code) => isEtcdOpsError(error, code))) throw error;
+      if (!(await (isTls ??= shakesHands(new URL(endpoint))))) throw error;
+      const secure = endpoint.replace('http://', 'https://');
+      throw new EtcdOpsError('STORE_TLS', {
+        message: {
+          en: `${inner.description} speaks TLS, not plain HTTP`,
+          zh: `${inner.description} 使用 TLS，而不是明文 HTTP`,
+        },
+        remedy: { en: `Give --store-endpoint ${secure}.`, zh: `请使用 --store-endpoint ${secure}。` },
+      });
+    }
+  });
+}
+
+/** Nothing is sent after the handshake, so the certificate need not be trusted. */
+async function shakesHands({ hostname, port }: URL): Promise<boolean> {
+  const socket = connect({
+    host: hostname.replaceAll(/[[\]]/g, ''),
+    port: Number(port || 80),
+    rejectUnauthorized: false,
+  });
+  try {
+    await once(socket, 'secureConnect', { signal: AbortSignal.timeout(HANDSHAKE_MS_MAX) });
+    return true;
+  } catch {
+    return false;
+  } finally {
+    socket.destroy();
+  }
+}
