@@ -40,7 +40,8 @@ export async function takeSnapshot(
   { spec, etcd, spoolBytesMax, logger, clock, context: { signal, progress } }: TakeSnapshotOptions,
 ): Promise<{ source: SnapshotSource; spooled: SpooledSnapshot }> {
   const allowStale = spec.snapshots.allowStale === true;
-  const among = allowStale ? undefined : await soundEndpoints(etcd, { cluster: spec.name, logger, signal });
+  const captured = spec.snapshots.deltaPeriodMs > 0 ? anchor?.revision : undefined;
+  const among = allowStale ? undefined : await soundEndpoints(etcd, { cluster: spec.name, captured, logger, signal });
   const { member, status, headRevision, stale } = await etcd.chooseForSnapshot({ signal, allowStale, among });
   const { clusterId, memberId, version, dbBytes } = status;
   if (stale) {
@@ -83,9 +84,14 @@ export async function takeSnapshot(
  */
 async function soundEndpoints(
   etcd: EtcdCluster,
-  { cluster, logger, signal }: { cluster: string; logger: Logger; signal: AbortSignal },
+  {
+    cluster,
+    captured,
+    logger,
+    signal,
+  }: { cluster: string; captured: number | undefined; logger: Logger; signal: AbortSignal },
 ): Promise<string[] | undefined> {
-  const sound = await soundMembersForBackup(etcd, { hash: 'auto', signal });
+  const sound = await soundMembersForBackup(etcd, { hash: 'auto', captured, signal });
   if (sound === undefined) return undefined;
   const { reason } = sound;
   const endpoints = sound.endpoints.filter((url) => etcd.members().some(({ endpoint }) => endpoint === url));

@@ -39,6 +39,7 @@ const ROUNDS: readonly Round[] = [
       { kind: 'expired', members: ['m2'] },
     ],
   },
+  { ...usual, version: newest, size: 3, faults: [{ kind: 'forced', members: ['m1'] }] },
   { ...usual, version: newest, size: 1, faults: [{ kind: 'alarm', members: [] }] },
 ];
 

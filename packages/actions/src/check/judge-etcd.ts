@@ -1,4 +1,4 @@
-import { accessFailureOf, wayOutOf } from '../health/need-facts.ts';
+import { accessFailureOf, splitRefusal, wayOutOf } from '../health/need-facts.ts';
 import { describeWayOut } from '../health/way-out.ts';
 import { LAG_ENTRIES_MAX } from '../health/assess-cluster.ts';
 import { type Assessment, type Problem } from '../health/assessment.ts';
@@ -67,6 +67,10 @@ function judgeQuorum(cluster: Assessment): CheckFinding {
   const about = { id: 'etcd.quorum', what: { en: 'quorum', zh: '法定人数' } };
   const { quorum, facts, members } = cluster;
   const heads = [...facts.endpoints, ...members].flatMap(({ readRevision }) => readRevision ?? []);
+  if (facts.sides !== undefined) {
+    const { message: why } = splitRefusal(facts.sides).details;
+    return fail({ ...about, why, remedy: remedyFor(cluster, 'split'), code: 'ETCD_WRONG_CLUSTER' });
+  }
   if (quorum.value === 'yes' && facts.failure?.code !== 'ETCD_WRONG_CLUSTER') {
     const head = formatCount(Math.max(...heads));
     const why = { en: `a linearizable read succeeds, at revision ${head}`, zh: `一致性读成功，revision ${head}` };
@@ -140,11 +144,17 @@ function judgeLag(cluster: Assessment): CheckFinding {
 function judgeMembers(cluster: Assessment): CheckFinding {
   const about = { id: 'etcd.members', what: { en: 'members', zh: '成员' } };
   const { members, listed, facts, advice } = cluster;
+  if (facts.sides !== undefined) return skip({ ...about, why: listed.reason });
   if (listed.value !== 'yes') {
     const why = { en: `their list cannot be read: ${listed.reason.en}`, zh: listed.reason.zh };
     // The only list that fails in this way is that of a proxy.
     if (facts.failure !== undefined || facts.listFailure?.code !== 'ETCD_FAILED') return skip({ ...about, why });
     return warn({ ...about, why, remedy: remedyFor(cluster, 'not-listed'), code: 'ETCD_FAILED' });
+  }
+  const outsider = advice.find(({ problem }) => problem === 'member-removed' || problem === 'member-foreign');
+  if (outsider !== undefined) {
+    const why = { en: outsider.message.en.slice(0, -1), zh: outsider.message.zh.slice(0, -1) };
+    return warn({ ...about, why, remedy: describeWayOut(outsider), code: 'ETCD_WRONG_CLUSTER' });
   }
   const answered = new Set(facts.endpoints.map(({ status }) => status?.memberId));
   const isBalanced = members.some(({ isShared }) => isShared === true);
@@ -178,7 +188,7 @@ function judgeData(cluster: Assessment): CheckFinding {
   const { value, reason } = cluster.equal;
   const about = { id: 'etcd.data', what: { en: 'data of the members', zh: '各成员的数据' } };
   if (value === 'yes') return ok({ ...about, why: reason });
-  if (value === 'unknown') {
+  if (value === 'unknown' || cluster.facts.sides !== undefined) {
     return skip({ ...about, why: { en: `not compared: ${reason.en}`, zh: `未比较：${reason.zh}` } });
   }
   const why = { en: `it differs: ${reason.en}`, zh: `不一致：${reason.zh}` };

@@ -9,18 +9,22 @@ import {
   type Problem,
   type WayOut,
 } from './assessment.ts';
-import { isAccessFailure, isAhead } from './member-facts.ts';
+import { isAccessFailure, isAhead, memberName } from './member-facts.ts';
+import { rejoinWords, splitAdvice } from './split-advice.ts';
 
 type Assessed = Omit<Assessment, 'advice'>;
 
 /** Returns a diagnosis for each problem, in the order in which they can be solved. Pure. */
 export function adviceFor(cluster: Assessed): Advice[] {
+  if (cluster.facts.sides !== undefined) return [splitAdvice(cluster.facts.sides)];
   const hasQuorum = cluster.quorum.value === 'yes';
   const found = [
     accessAdvice(cluster),
     hasQuorum ? listAdvice(cluster) : quorumAdvice(cluster),
     // Without a quorum, no member can be changed, and no alarm disarmed.
-    ...(hasQuorum ? [...memberAdvice(cluster), ...dataAdvice(cluster), spaceAdvice(cluster)] : []),
+    ...(hasQuorum
+      ? [...outsiderAdvice(cluster), ...memberAdvice(cluster), ...dataAdvice(cluster), spaceAdvice(cluster)]
+      : []),
   ].filter((advice) => advice !== undefined);
   return found.toSorted((left, right) => PROBLEMS.indexOf(left.problem) - PROBLEMS.indexOf(right.problem));
 }
@@ -111,6 +115,58 @@ function fixNetwork({ en, zh }: LocalizedText): NonNullable<WayOut['manual']> {
   );
 }
 
+/** Advice on what runs at the cluster's addresses without being one of its members, and on endpoints that lead to none. */
+function outsiderAdvice({ facts: { removed = [], endpoints }, members, listed }: Assessed): Advice[] {
+  const stop = (name: string): NonNullable<WayOut['manual']> =>
+    manual('stop-members', `Stop etcd on the host of ${name}.`, `请停止 ${name} 主机上的 etcd。`);
+  const advice = removed.map((member): Advice => {
+    const name = memberName(member);
+    return {
+      problem: 'member-removed',
+      members: [name],
+      message: {
+        en: `${name} was removed from the cluster, but still runs at ${member.endpoint}, where clients can read its old data.`,
+        zh: `${name} 已从集群中移除，但仍在 ${member.endpoint} 上运行，客户端可能从那里读到旧数据。`,
+      },
+      manual: stop(name),
+      command: runCommand(rejoinWords([member], members), 'To let it join again', '若要让其重新加入'),
+    };
+  });
+  for (const { word, otherClusterId, peerUrls } of members) {
+    if (otherClusterId === undefined) continue;
+    const [id, urls] = [otherClusterId.toString(16), peerUrls.join(', ')];
+    advice.push({
+      problem: 'member-foreign',
+      members: [word],
+      message: {
+        en: `The etcd at ${urls} is not the member ${word}: it runs as the cluster ${id}, as after a start without data and with --initial-cluster-state new.`,
+        zh: `${urls} 上的 etcd 不是成员 ${word}：它属于集群 ${id}，通常是因为在没有数据时以 --initial-cluster-state new 启动。`,
+      },
+      command: runCommand(['recover', 'member', word], 'Get its settings, and let it join', '获取其设置并让其加入'),
+    });
+  }
+  // While a member is missing, such an endpoint may be its address.
+  const isComplete = listed.value === 'yes' && members.every(({ status }) => status !== undefined);
+  const unused = endpoints.filter(
+    ({ status, failure }) => status === undefined && failure?.code === 'ETCD_UNREACHABLE',
+  );
+  if (!isComplete || unused.length === 0) return advice;
+  const urls = unused
+    .map(({ endpoint }) => endpoint)
+    .toSorted()
+    .join(', ');
+  const message = {
+    en: `Nothing answers at ${urls}, and no member of the cluster is missing.`,
+    zh: `${urls} 没有响应，而集群的成员并无缺失。`,
+  };
+  const drop = manual(
+    'drop-endpoints',
+    'If that was a member that has been removed, take it out of the endpoints, or add it again with `etcd-ops members add`.',
+    '若那是已被移除的成员，请将其从 endpoints 中去掉，或用 `etcd-ops members add` 重新添加。',
+  );
+  return [...advice, { problem: 'endpoint-unused', members: [], message, manual: drop }];
+}
+
 function memberAdvice({ members }: Assessed): (Advice | undefined)[] {
   const about = (
     problem: Problem,
@@ -118,7 +174,8 @@ function memberAdvice({ members }: Assessed): (Advice | undefined)[] {
     say: (who: ReturnType<typeof named>) => Omit<Advice, 'problem' | 'members'>,
   ): Advice | undefined =>
     some.length === 0 ? undefined : { problem, members: named(some).words, ...say(named(some)) };
-  const inState = (state: AssessedMember['state']): AssessedMember[] => members.filter((one) => one.state === state);
+  const inState = (state: AssessedMember['state']): AssessedMember[] =>
+    members.filter((one) => one.state === state && one.otherClusterId === undefined);
   const isJoining = ({ isLearner, state, sound }: AssessedMember): boolean =>
     isLearner && (state === 'healthy' || state === 'unreachable') && sound.value !== 'no';
   const lost = inState('lost');

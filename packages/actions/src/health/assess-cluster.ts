@@ -4,6 +4,7 @@ import { adviceFor } from './advice.ts';
 import type { AssessedMember, Assessment, Fact, MemberState } from './assessment.ts';
 import { hashRange } from './hash-members.ts';
 import { isAccessFailure, revisionsDiffer, type ClusterFacts, type MemberFacts } from './member-facts.ts';
+import { describeSplit } from './split-advice.ts';
 import { countVotes } from './votes.ts';
 
 interface Comparison {
@@ -29,12 +30,17 @@ export function assessCluster(facts: ClusterFacts): Assessment {
   const dated = (judged: Judged): Fact => ({ ...judged, atMs: facts.atMs });
   const wordOf = memberWords(facts.members);
   const quorum = judgeQuorum(facts);
-  const comparison = compareMembers(facts.members);
+  const { sides } = facts;
+  // The side with more members is no majority that could call the other one damaged.
+  const comparison = compareMembers(sides === undefined ? facts.members : []);
   // Members are asked at different moments, so a follower may be ahead of the leader's answer.
-  const newest = Math.max(0, ...facts.members.map(({ status }) => Number(status?.raftIndex ?? 0)));
+  const newestBeside = (member: MemberFacts): number => {
+    const peers = sides?.find((side) => side.members.includes(member))?.members ?? facts.members;
+    return Math.max(0, ...peers.map(({ status }) => Number(status?.raftIndex ?? 0)));
+  };
   const members = facts.members.map((member): AssessedMember => {
     const { id, status, quotaBytes } = member;
-    const lag = status === undefined ? undefined : Math.max(0, newest - Number(status.raftAppliedIndex));
+    const lag = status === undefined ? undefined : Math.max(0, newestBeside(member) - Number(status.raftAppliedIndex));
     // Member id 0 means all members: etcd's periodic check finds a difference, but not which member is damaged.
     const alarms = facts.alarms.filter(({ memberId }) => memberId === id || memberId === 0n).map(({ kind }) => kind);
     return {
@@ -60,6 +66,7 @@ export function assessCluster(facts: ClusterFacts): Assessment {
     equal: dated(judgeEqual(members, comparison, facts)),
     room: dated(judgeRoom(members, facts)),
     writable: dated(judgeWrites(facts, quorum)),
+    ...(sides && splitVerdict(dated({ value: 'no', reason: describeSplit(sides) }))),
   };
   return { ...assessed, advice: adviceFor(assessed) };
 }
@@ -68,6 +75,11 @@ const yes = (en: string, zh: string): Judged => ({ value: 'yes', reason: { en, z
 const no = (en: string, zh: string): Judged => ({ value: 'no', reason: { en, zh } });
 const unknown = (en: string, zh: string): Judged => ({ value: 'unknown', reason: { en, zh } });
 const NOT_LISTED = unknown('the members are not known', '成员列表未知');
+
+/** What is true of each side alone is not true of the cluster. */
+function splitVerdict(split: Fact): Pick<Assessment, 'listed' | 'leader' | 'equal' | 'writable'> {
+  return { listed: split, leader: split, equal: split, writable: { ...split, value: 'unknown' } };
+}
 
 function judgeList({ listFailure }: ClusterFacts): Judged {
   if (listFailure === undefined) return yes('a member has listed them', '已从成员处获得列表');
@@ -112,6 +124,7 @@ function stateOf(member: MemberFacts, hasQuorum: boolean, lag = 0): MemberState 
   const { name, status, failure, isConnected, isLearner } = member;
   if (status === undefined) {
     if (name === '') return 'unstarted';
+    if (member.otherClusterId !== undefined) return 'lost';
     return (isConnected ?? !isStopped(member)) ? 'unreachable' : 'lost';
   }
   if (isAccessFailure(failure)) return 'unreachable';
@@ -131,6 +144,7 @@ function judgeLeader({ endpoints, members }: ClusterFacts, quorum: Judged): Judg
 }
 
 function judgeData(member: MemberFacts, { sound, majority, diverged }: Comparison, facts: ClusterFacts): Judged {
+  if (facts.sides !== undefined) return unknown('the members have split', '成员已分裂');
   if (diverged.includes(member)) {
     const other = majority.find((one) => revisionsDiffer(member, one));
     if (other === undefined) return no('its HashKV differs from that of the majority', '其 HashKV 与多数成员不同');

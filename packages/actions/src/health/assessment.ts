@@ -75,10 +75,13 @@ export interface Votes {
 }
 
 export const PROBLEMS = [
+  'split',
   'access',
   'no-quorum',
   'quorum-unknown',
   'not-listed',
+  'member-removed',
+  'member-foreign',
   'members-differ',
   'learner',
   'member-unstarted',
@@ -90,6 +93,7 @@ export const PROBLEMS = [
   'member-unreachable',
   'no-space',
   'almost-full',
+  'endpoint-unused',
 ] as const;
 export type Problem = (typeof PROBLEMS)[number];
 
@@ -100,6 +104,9 @@ export const MANUAL_STEPS = [
   'check-hosts',
   'fix-network',
   'choose-data',
+  'choose-side',
+  'stop-members',
+  'drop-endpoints',
   'wait',
 ] as const;
 
@@ -109,6 +116,8 @@ export interface WayOut {
   manual?: { id: (typeof MANUAL_STEPS)[number]; text: LocalizedText };
   /** `words` follow `etcd-ops`; `lead` is the sentence before them. */
   command?: { lead: LocalizedText; words: string[] };
+  /** The ways among which a person chooses. Each has a command for the time after etcd was stopped on some members. */
+  choices?: { stop: string[]; lead: LocalizedText; words: string[] }[];
 }
 
 export interface Advice extends WayOut {

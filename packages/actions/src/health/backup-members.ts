@@ -4,8 +4,10 @@ import { GIVE_ENDPOINTS } from './advice.ts';
 import { orError } from './ask-endpoint.ts';
 import { assessCluster } from './assess-cluster.ts';
 import type { Assessment } from './assessment.ts';
-import { wayOutOf } from './need-facts.ts';
+import type { Side } from './member-facts.ts';
+import { splitRefusal, wayOutOf } from './need-facts.ts';
 import { readMembers, type HashMode } from './read-members.ts';
+import { describeSplit } from './split-advice.ts';
 import { Refusal } from './way-out.ts';
 
 /** A member that is slower than this is left out of the comparison: it must not delay every backup. */
@@ -19,18 +21,28 @@ export interface SoundMembers {
 
 /**
  * Compares the members before a backup. Returns undefined unless they differ: the backup itself reports a cluster that does not answer.
- * @throws EtcdOpsError as `soundEndpoints`.
+ * @param options.captured The revision that a watcher has captured last.
+ * @throws EtcdOpsError as `soundEndpoints`; ETCD_WRONG_CLUSTER for members that have split, unless a watcher follows one side.
  */
 export async function soundMembersForBackup(
   source: EtcdAccess | EtcdCluster,
-  options: { hash: HashMode; signal: AbortSignal },
+  { captured, ...options }: { hash: HashMode; signal: AbortSignal; captured?: number | undefined },
 ): Promise<SoundMembers | undefined> {
   const look = { ...options, timeoutMs: LOOK_MS, electionMs: 0, quotas: false, isMajorityEnough: true } as const;
-  const facts = await orError(async () => await readMembers(source, look));
+  const facts = await orError(async () => await readMembers(source, { ...look, split: 'sides' }));
   if (isEtcdOpsError(facts)) return undefined;
+  if (facts.sides !== undefined) return capturedSide(facts.sides, captured);
   const cluster = assessCluster(facts);
   const endpoints = soundEndpoints(cluster);
   return endpoints && { endpoints, reason: cluster.equal.reason.en };
+}
+
+/** The captured side is the nearest one at or above that revision. The check of the snapshot refuses it if it has other rows. */
+function capturedSide(sides: readonly Side[], captured = Infinity): SoundMembers {
+  const [side] = sides.filter(({ revision }) => revision >= captured).toSorted((a, b) => a.revision - b.revision);
+  if (side === undefined) throw splitRefusal(sides);
+  const endpoints = side.members.flatMap(({ endpoint, isLearner }) => (isLearner ? [] : (endpoint ?? [])));
+  return { endpoints, reason: describeSplit(sides).en };
 }
 
 /**

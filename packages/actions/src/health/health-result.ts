@@ -10,6 +10,7 @@ import {
   type Assessment,
   type Fact,
 } from './assessment.ts';
+import { memberName } from './member-facts.ts';
 import { isHealthy } from './votes.ts';
 
 const factSchema = z.object({
@@ -28,6 +29,26 @@ export const verdictResultSchema = z.object({
     room: factSchema.describe('no alarm NOSPACE, and every member is below 80 % of its quota'),
     writable: factSchema.describe('a quorum, and no alarm'),
   }),
+  sides: z
+    .array(
+      z.object({
+        clusterId: z.string(),
+        members: z.array(z.string()),
+        revision: z.int(),
+        hasQuorum: z.boolean(),
+        writes: z
+          .object({
+            since: z.int().describe('the last shared revision'),
+            isExact: z.boolean().describe('false: they parted at or before it'),
+            revisions: z.int(),
+            keys: z.array(z.string()).describe('the first ones'),
+            hasMoreKeys: z.boolean(),
+          })
+          .optional(),
+      }),
+    )
+    .optional()
+    .describe('only when the members have split into several clusters'),
   advice: z
     .array(
       z.object({
@@ -42,6 +63,10 @@ export const verdictResultSchema = z.object({
           .array(z.string())
           .optional()
           .describe('the words after etcd-ops; beside manual: if that is impossible'),
+        choices: z
+          .array(z.object({ stop: z.array(z.string()), command: z.array(z.string()) }))
+          .optional()
+          .describe('of a split, for each side to keep: the members to stop, and the command that follows'),
       }),
     )
     .describe('the most urgent first; empty when all is well'),
@@ -124,12 +149,20 @@ export function verdictResult(cluster: Assessment, options: ResultOptions): Verd
       room: fact(cluster.room),
       writable: fact(cluster.writable),
     },
-    advice: cluster.advice.map(({ problem, members, message, manual, command }) => ({
+    sides: cluster.facts.sides?.map(({ clusterId, members, revision, hasQuorum, writes }) => ({
+      clusterId: clusterId.toString(16),
+      members: members.map(memberName),
+      revision,
+      hasQuorum,
+      writes,
+    })),
+    advice: cluster.advice.map(({ problem, members, message, manual, command, choices }) => ({
       problem,
       members,
       message: message[language],
       manual: manual && { id: manual.id, text: manual.text[language] },
       command: command && [...command.words, ...flags],
+      choices: choices?.map(({ stop, words }) => ({ stop, command: [...words, ...flags] })),
     })),
   };
 }

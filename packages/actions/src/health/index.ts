@@ -24,3 +24,4 @@ export { describeVotes } from './votes.ts';
 export { describeAdvice, describeWayOut, Refusal } from './way-out.ts';
 export { readBackupFacts, type FoundBackups } from './backup-facts.ts';
 export { newestSeen } from './newest-seen.ts';
+export { splitSentences } from './split-advice.ts';

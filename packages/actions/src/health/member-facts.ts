@@ -26,10 +26,36 @@ export interface MemberFacts extends MemberInfo, Partial<Omit<EndpointFacts, 'is
   isConnected?: boolean;
   /** For a member without a status: how its peer URL answers a connection from here. */
   peer?: PeerAnswer;
+  /** For a member without a status: the etcd at its peer URL belongs to this other cluster. */
+  otherClusterId?: bigint;
   quotaBytes?: number;
   hash?: HashKv;
   /** Why it gave no hash when it was asked. */
   hashFailure?: EtcdOpsError;
+}
+
+/** One of the clusters into which the members have split. */
+export interface Side {
+  clusterId: bigint;
+  /** Its members, without those that answer on another side. */
+  members: MemberFacts[];
+  /** Its whole member list. */
+  listed: readonly MemberInfo[];
+  revision: number;
+  hasQuorum: boolean;
+  /** Absent: the histories were not compared. */
+  writes?: SideWrites;
+}
+
+/** What one side of a split has written alone. */
+export interface SideWrites {
+  /** The last revision that all sides share. Unless `isExact`, they parted at or before it. */
+  since: number;
+  isExact: boolean;
+  revisions: number;
+  /** The first keys, as text. */
+  keys: string[];
+  hasMoreKeys: boolean;
 }
 
 /** The observations of one look at a cluster. `assessCluster` says what they mean. */
@@ -44,6 +70,10 @@ export interface ClusterFacts {
   alarms: EtcdAlarm[];
   /** The members were asked for their HashKV. */
   isHashed: boolean;
+  /** Set when the members form several clusters. `members` then has those of all sides. */
+  sides?: Side[];
+  /** Members that answer at a given endpoint, although the cluster has removed them. */
+  removed?: MemberFacts[];
   listFailure?: EtcdOpsError;
   /** Set when no endpoint gave a status, or they belong to different clusters. */
   failure?: EtcdOpsError;

@@ -1,13 +1,21 @@
 import type { ErrorCode, EtcdOpsError } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import type { Assessment, Problem, WayOut } from './assessment.ts';
-import { isAccessFailure } from './member-facts.ts';
+import { isAccessFailure, type Side } from './member-facts.ts';
+import { splitAdvice } from './split-advice.ts';
 import { describeVotes } from './votes.ts';
 import { Refusal } from './way-out.ts';
 
 /** Returns the way out of the most urgent of these problems that the cluster has. */
 export function wayOutOf({ advice }: Assessment, ...problems: Problem[]): WayOut {
   return advice.find(({ problem }) => problems.includes(problem)) ?? {};
+}
+
+/** The failure of every action on members that have split: none may pick a side. */
+export function splitRefusal(sides: readonly Side[]): Refusal {
+  const wayOut = splitAdvice(sides);
+  const { en, zh } = wayOut.message;
+  return new Refusal('ETCD_WRONG_CLUSTER', { message: { en: en.slice(0, -1), zh: zh.slice(0, -1) }, wayOut });
 }
 
 /** Returns the certificate or login that a given endpoint has refused. */

@@ -12,10 +12,13 @@ import {
   type MemberInfo,
 } from '@etcd-ops/etcd-client';
 import { askEndpoint, orError, type Link } from './ask-endpoint.ts';
-import { askAddresses, hangs } from './ask-peers.ts';
+import { askAddresses, clusterOfPeer, hangs } from './ask-peers.ts';
+import { byName, findSides, ranked, type FoundSides } from './find-sides.ts';
 import { withHashes } from './hash-members.ts';
-import { memberName, type ClusterFacts, type MemberFacts } from './member-facts.ts';
+import type { ClusterFacts, MemberFacts, Side } from './member-facts.ts';
 import { isAmong, ownClientUrls, urlsFromHere, usableUrls } from './member-urls.ts';
+import { splitRefusal } from './need-facts.ts';
+import { readSideWrites } from './side-writes.ts';
 
 /** `auto`: only databases that are hashed quickly. */
 export const HASH_MODES = ['auto', 'always', 'never'] as const;
@@ -37,6 +40,11 @@ export interface LookOptions {
   hash: HashMode;
   /** For a backup: the leader is hashed only if the others do not settle it. A lone member has nothing to be compared with. */
   isMajorityEnough?: boolean;
+  /**
+   * For callers that show members that have split, instead of failing. `sides` leaves out what each side wrote, which takes a watch of
+   * their histories.
+   */
+  split?: 'sides' | 'writes';
 }
 
 /** Long enough for a busy member, and short enough for an interactive command. */
@@ -52,7 +60,7 @@ const DIALS_PER_MEMBER = 8;
 
 /**
  * Reads the member list and queries each member, also those missing in the given endpoints.
- * @throws EtcdOpsError when no endpoint answers.
+ * @throws EtcdOpsError as `MemberReader.read`.
  */
 export async function readMembers(
   access: EtcdAccess | EtcdCluster,
@@ -99,9 +107,10 @@ export class MemberReader implements Disposable {
     throw new EtcdOpsError('ETCD_UNREACHABLE', { message: `The member ${id.toString(16)} does not answer here` });
   }
 
-  /** @throws EtcdOpsError when no endpoint answers, or they belong to different clusters. */
+  /** @throws EtcdOpsError when no endpoint answers, they belong to different clusters, or the members have split. */
   async read(options: LookOptions): Promise<ClusterFacts> {
     const facts = await this.look(options);
+    if (facts.sides !== undefined && options.split === undefined) throw splitRefusal(facts.sides);
     if (facts.failure !== undefined) throw facts.failure;
     return facts;
   }
@@ -110,7 +119,7 @@ export class MemberReader implements Disposable {
    * As `read`, with the failure among the facts.
    * @throws EtcdOpsError CONFIG_INVALID, ETCD_TLS for files that cannot be read, CANCELLED.
    */
-  async look({ signal, hash, isMajorityEnough = false }: LookOptions): Promise<ClusterFacts> {
+  async look({ signal, hash, isMajorityEnough = false, split }: LookOptions): Promise<ClusterFacts> {
     const atMs = Date.now();
     const call = { signal, timeoutMs: this.#timeoutMs };
     const urls = [...new Set(this.#access.endpoints)];
@@ -120,17 +129,22 @@ export class MemberReader implements Disposable {
       });
     }
     const given = await Promise.all(urls.map((url) => this.#at(url)).map((client) => this.#ask(client, call)));
-    const failure = failureOf(given);
-    if (failure === undefined) this.#expect(given.find(({ facts }) => facts.status !== undefined)!);
-    const list = failure?.code === 'ETCD_WRONG_CLUSTER' ? failure : await listOf(given, call);
-    const found = isEtcdOpsError(list) ? [] : await this.#observe(list, given, call);
+    const endpoints = given.map(({ facts }) => facts);
+    const ordered = ranked(given);
+    const failure = failureOf(ordered);
+    if (failure === undefined) this.#expect(ordered.find(({ facts }) => facts.status !== undefined)!);
+    const list = failure?.code === 'ETCD_WRONG_CLUSTER' ? failure : await listOf(ordered, call);
+    const links = isEtcdOpsError(list) ? new Map<bigint, Link>() : await this.#locate(list, ordered, call);
+    const asked = [...new Set([...given, ...links.values()])];
+    const { sides, removed } = await findSides(asked, isEtcdOpsError(list) ? [] : list, call);
+    if (sides.length > 0) return { atMs, endpoints, ...(await splitFacts(sides, split !== 'sides', call)) };
+    const found = isEtcdOpsError(list) ? [] : await this.#observe(list, { given, links }, call);
     const clusterId = this.#clusterId ?? 0n;
     const isSmall = found.every(({ status }) => (status?.dbInUseBytes ?? 0) <= HASHED_BYTES_MAX);
     const isHashed = (hash === 'always' || (hash === 'auto' && isSmall)) && !(isMajorityEnough && found.length === 1);
     const members = isHashed
       ? await withHashes(found, { clients: this.#clients, access: this.#access, clusterId, signal, isMajorityEnough })
       : found;
-    const endpoints = given.map(({ facts }) => facts);
     const answers = [...members, ...endpoints].filter(({ status }) => status !== undefined);
     // A member that is cut off still names alarms that have ended.
     const current = answers.filter(({ readRevision }) => readRevision !== undefined);
@@ -138,18 +152,20 @@ export class MemberReader implements Disposable {
       atMs,
       clusterId,
       endpoints,
-      members: members.toSorted((left, right) =>
-        memberName(left).localeCompare(memberName(right), 'en', { numeric: true }),
-      ),
+      members: members.toSorted(byName),
       alarms: alarmsInStatus((current.length > 0 ? current : answers).map(({ status }) => status!)),
       isHashed,
+      ...(removed.length === 0 ? {} : { removed }),
       ...(isEtcdOpsError(list) ? { listFailure: list } : {}),
       ...(failure === undefined ? {} : { failure }),
     };
   }
 
-  async #observe(list: readonly MemberInfo[], given: readonly Link[], call: CallOptions): Promise<MemberFacts[]> {
-    const links = await this.#locate(list, given, call);
+  async #observe(
+    list: readonly MemberInfo[],
+    { given, links }: { given: readonly Link[]; links: ReadonlyMap<bigint, Link> },
+    call: CallOptions,
+  ): Promise<MemberFacts[]> {
     this.#clients = new Map(
       [...links].flatMap(([id, { client, facts }]) => (facts.status === undefined ? [] : [[id, client] as const])),
     );
@@ -238,7 +254,7 @@ export class MemberReader implements Disposable {
   async #explain(
     { id, peerUrls }: MemberInfo,
     connected: Promise<bigint[] | undefined>,
-  ): Promise<Pick<MemberFacts, 'peer' | 'isConnected'>> {
+  ): Promise<Pick<MemberFacts, 'peer' | 'isConnected' | 'otherClusterId'>> {
     const [answers, ids] = await Promise.all([askAddresses(urlsFromHere(peerUrls, this.#access.endpoints)), connected]);
     const peer = (['listens', 'silent', 'refuses'] as const).find((one) => [...answers.values()].includes(one));
     const isConnected = ids?.includes(id);
@@ -247,7 +263,12 @@ export class MemberReader implements Disposable {
     if (isConnected === true && url !== undefined && (await hangs(url, this.#access.tls, this.#timeoutMs))) {
       return { peer: 'silent' };
     }
-    return { ...(peer === undefined ? {} : { peer }), ...(isConnected === undefined ? {} : { isConnected }) };
+    const other = url === undefined || isConnected === true ? undefined : await clusterOfPeer(url, this.#access.tls);
+    return {
+      ...(peer === undefined ? {} : { peer }),
+      ...(isConnected === undefined ? {} : { isConnected }),
+      ...(other === undefined || other.clusterId === this.#clusterId ? {} : { otherClusterId: other.clusterId }),
+    };
   }
 
   async #readAgain(member: MemberFacts, call: CallOptions): Promise<Pick<MemberFacts, 'laterRevision'>> {
@@ -289,6 +310,19 @@ export class MemberReader implements Disposable {
   }
 }
 
+async function splitFacts(
+  found: FoundSides['sides'],
+  isCompared: boolean,
+  call: CallOptions,
+): Promise<Omit<ClusterFacts, 'atMs' | 'endpoints'>> {
+  const heads = found.map(({ client, side }) => ({ client, revision: side.revision }));
+  const writes = isCompared ? await readSideWrites(heads, call) : undefined;
+  const sides = found.map(({ side }, index): Side => ({ ...side, ...(writes && { writes: writes[index]! }) }));
+  const members = sides.flatMap((side) => side.members).toSorted(byName);
+  const alarms = alarmsInStatus(members.flatMap(({ status }) => status ?? []));
+  return { clusterId: sides[0]!.clusterId, members, alarms, isHashed: false, sides };
+}
+
 function failureOf(given: readonly Link[]): EtcdOpsError | undefined {
   const all = given.map(({ facts }) => facts);
   const reached = all.flatMap(({ endpoint, status }) => (status === undefined ? [] : [{ endpoint, status }]));
@@ -306,11 +340,10 @@ function failureOf(given: readonly Link[]): EtcdOpsError | undefined {
   });
 }
 
-/** The list of a member that has just served a consistent read is current; that of one that is cut off may be old. */
+/** @param given As `ranked` orders them. */
 async function listOf(given: readonly Link[], call: CallOptions): Promise<MemberInfo[] | EtcdOpsError> {
-  const served = given.filter(({ facts }) => facts.readRevision !== undefined);
   const failures: EtcdOpsError[] = [];
-  for (const { client } of new Set([...served, ...given.filter(({ facts }) => facts.status !== undefined)])) {
+  for (const { client } of given.filter(({ facts }) => (facts.readRevision ?? facts.status) !== undefined)) {
     const list = await orError(async () => await listMembers(client, call));
     if (!isEtcdOpsError(list)) return list;
     failures.push(list);

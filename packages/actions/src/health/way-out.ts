@@ -6,12 +6,14 @@ import type { Advice, WayOut } from './assessment.ts';
  * Renders what to do.
  * @param flags Words with which the user has reached the cluster and its backups; the command gets them, too.
  */
-export function describeWayOut({ manual, command }: WayOut, flags: readonly string[] = []): LocalizedText {
-  const line = command === undefined ? '' : `\`${shellLine(['etcd-ops', ...command.words, ...flags])}\``;
-  return {
-    en: [manual?.text.en, command && `${command.lead.en}: ${line}.`].filter(Boolean).join(' '),
-    zh: [manual?.text.zh, command && `${command.lead.zh}：${line}。`].filter(Boolean).join(''),
-  };
+export function describeWayOut(wayOut: WayOut, flags: readonly string[] = []): LocalizedText {
+  const { manual, command, choices = [] } = wayOut;
+  const commands = [...choices, ...(command === undefined ? [] : [command])].map(({ lead, words }) => {
+    const line = `\`${shellLine(['etcd-ops', ...words, ...flags])}\``;
+    return { en: `${lead.en}: ${line}.`, zh: `${lead.zh}：${line}。` };
+  });
+  const sentences = [...(manual === undefined ? [] : [manual.text]), ...commands];
+  return { en: sentences.map(({ en }) => en).join(' '), zh: sentences.map(({ zh }) => zh).join('') };
 }
 
 export function describeAdvice(advice: Advice, flags: readonly string[] = []): LocalizedText {

@@ -8,7 +8,7 @@ import { describeAdvice } from '../health/way-out.ts';
 
 /** Assesses the cluster for the console. The page asks every few seconds, so the members are compared by revision only. */
 export async function liveMembers(access: EtcdAccess, flags: readonly string[]): Promise<LiveMembers> {
-  return describeMembers(assessCluster(await readMembers(access, { hash: 'never' })), flags);
+  return describeMembers(assessCluster(await readMembers(access, { hash: 'never', split: 'sides' })), flags);
 }
 
 /** @param flags With which a repair reaches the cluster. */

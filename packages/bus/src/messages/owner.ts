@@ -35,6 +35,11 @@ const etcdFactsSchema = z.object({
   alarms: z.array(z.object({ kind: z.string().max(64), member: z.string().max(200).exactOptional() })).max(64),
   /** The lowest quota of the members. */
   quotaBytes: z.number().int().min(0).exactOptional(),
+  /** The names of the members on each side, when they have split into several clusters. */
+  sides: z
+    .array(z.array(z.string().max(200)).max(64))
+    .max(64)
+    .exactOptional(),
   /** Facts of the assessment, each `yes`, `no` or `unknown`. Absent from watchers up to 0.2. */
   verdict: z
     .object({

@@ -4,6 +4,7 @@ import {
   fragmentationOf,
   memberName,
   roleOf,
+  splitSentences,
   type AssessedMember,
   type Assessment,
   type Role,
@@ -129,6 +130,8 @@ function troublesOf(member: AssessedMember, language: Language): string[] {
 
 function notesOf(cluster: Assessment, flags: readonly string[] | undefined): LocalizedText[] {
   const { equal, facts, advice, members } = cluster;
+  // The failure that follows the table has the commands.
+  if (facts.sides !== undefined) return splitSentences(facts.sides);
   const { en, zh } = equal.reason;
   const hasFailed =
     facts.isHashed && equal.value === 'unknown' && members.some(({ hash, hashFailure }) => hash ?? hashFailure);

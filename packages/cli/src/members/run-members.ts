@@ -42,6 +42,7 @@ export async function runMembers(options: MembersOptions): Promise<void> {
   const quotas = new Map<string, number | undefined>();
   // Hashing every few seconds would slow the members down.
   const hash = options.watch !== undefined && options.hash === 'auto' ? 'never' : options.hash;
+  const split = options.watch === undefined ? 'writes' : 'sides';
   const read = async (): Promise<NamedCluster[]> =>
     await readAll(found.targets, async (target) => {
       const { cluster, access, problem } = target;
@@ -50,7 +51,7 @@ export async function runMembers(options: MembersOptions): Promise<void> {
           ? new EtcdOpsError('CONFIG_INVALID', {
               message: { en: problem ?? 'Its configuration cannot be read', zh: '无法读取该集群的配置' },
             })
-          : await orError(async () => await readMembers(access, { signal, hash, quotas }));
+          : await orError(async () => await readMembers(access, { signal, hash, quotas, split }));
       const named = cluster === undefined ? {} : { cluster };
       const isNamed = cluster === undefined || options.clusterName !== undefined;
       const flags = [...reachFlags(), ...(isNamed ? [] : ['--cluster-name', cluster])];
@@ -135,6 +136,11 @@ export function troubleOf(
     });
   };
   if (assessment === undefined) return named(failure);
+  const { sides } = assessment.facts;
+  if (sides !== undefined) {
+    const wayOut = wayOutOf(assessment, 'split');
+    return named(new Refusal('ETCD_WRONG_CLUSTER', { message: assessment.equal.reason, wayOut, facts }, flags));
+  }
   const refused = accessFailureOf(assessment);
   if (refused !== undefined) return named(refused);
   const { quorum, equal, members } = assessment;

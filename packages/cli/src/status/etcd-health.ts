@@ -28,7 +28,7 @@ const SHOWN_ELSEWHERE = ['no-space', 'almost-full', 'corrupt-alarm'];
 
 /** Queries the cluster itself; returns undefined when it does not respond in time. */
 export async function readEtcdHealth(spec: ClusterSpec, language: Language = 'en'): Promise<EtcdHealth | undefined> {
-  const look = { hash: 'never', timeoutMs: TIMEOUT_MS, electionMs: 0, isGivenOnly: true } as const;
+  const look = { hash: 'never', timeoutMs: TIMEOUT_MS, electionMs: 0, isGivenOnly: true, split: 'writes' } as const;
   const facts = await readMembers(etcdAccess(spec), look).catch(() => undefined);
   return facts && describeHealth(assessCluster(facts), language);
 }

@@ -104,6 +104,7 @@ export class ClusterCapture {
       signal: beside,
       onFacts,
       onDiverged,
+      watched: () => this.#watched?.endpoint,
     });
     try {
       await this.#sessions(signal);

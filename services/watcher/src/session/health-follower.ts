@@ -1,4 +1,11 @@
-import { assessCluster, lowestQuota, readMembers, urlsFromHere, type Assessment } from '@etcd-ops/actions/health';
+import {
+  assessCluster,
+  lowestQuota,
+  memberName,
+  readMembers,
+  urlsFromHere,
+  type Assessment,
+} from '@etcd-ops/actions/health';
 import type { ClusterSpec, EtcdFacts } from '@etcd-ops/bus';
 import { describeError } from '@etcd-ops/core';
 import { certificateEnds, peerCertificateEnds, type CertificateEnd } from '@etcd-ops/etcd-client';
@@ -26,6 +33,8 @@ export interface HealthFollowerOptions {
   onFacts: (facts: EtcdFacts) => void;
   /** Gets the endpoints of the members whose data is not that of the majority, after each look. */
   onDiverged: (endpoints: string[]) => void;
+  /** Returns the endpoint that the capture uses. */
+  watched: () => string | undefined;
 }
 
 /** Asks every member for its state, beside the capture: for the pages, commands and metrics that show the cluster. */
@@ -56,12 +65,12 @@ export async function followHealth(options: HealthFollowerOptions): Promise<void
         quotas.clear();
         quotasAtMs = clock.now();
       }
-      const look = { signal, hash: 'never', timeoutMs: TIMEOUT_MS, isGivenOnly: true, quotas } as const;
+      const look = { signal, hash: 'never', timeoutMs: TIMEOUT_MS, isGivenOnly: true, quotas, split: 'sides' } as const;
       const cluster = assessCluster({ ...(await readMembers(loan.cluster, look)), atMs: clock.now() });
       metrics.assessed(spec.name, cluster);
       facts = withLastAnswers(describeEtcd(cluster), facts);
       onFacts(facts);
-      onDiverged(cluster.members.flatMap(({ sound, endpoint }) => (sound.value === 'no' ? (endpoint ?? []) : [])));
+      onDiverged(divergedEndpoints(cluster, options.watched()));
       if (clock.now() - peersAtMs >= PEER_CERTIFICATES_MS) {
         peersAtMs = clock.now();
         const access = await etcd.accessOf(spec);
@@ -82,6 +91,13 @@ export async function followHealth(options: HealthFollowerOptions): Promise<void
       pauseMs = TROUBLE_LOOK_MS;
     }
   }
+}
+
+/** When the members have split, the capture stays with its side: a person chooses the one to keep. */
+export function divergedEndpoints({ members, facts }: Assessment, watched: string | undefined): string[] {
+  const others = facts.sides?.filter((side) => !side.members.some(({ endpoint }) => endpoint === watched));
+  const diverged = others?.flatMap((side) => side.members) ?? members.filter(({ sound }) => sound.value === 'no');
+  return diverged.flatMap(({ endpoint }) => endpoint ?? []);
 }
 
 /** Adds to each silent member when it last answered. */
@@ -130,6 +146,7 @@ export function describeEtcd(cluster: Assessment): EtcdFacts {
     ),
     alarms,
     ...lowestQuota(cluster),
+    ...(facts.sides && { sides: facts.sides.map((side) => side.members.map(memberName)) }),
     verdict: { quorum: quorum.value, equal: equal.value, room: room.value, voters: cluster.votes.voters },
   };
 }

@@ -5,7 +5,13 @@ const OF_MEMBERS = ['killed', 'wiped', 'frozen', 'isolated', 'unreachable', 'dam
 /** Faults of the cluster, and of the way to it. `alarm`: CORRUPT is raised, although all data is equal. */
 const OF_CLUSTER = ['full', 'alarm', 'balancer', 'proxy', 'client-expired'] as const;
 export const FAULT_KINDS = [...OF_MEMBERS, ...OF_CLUSTER] as const;
-export type FaultKind = (typeof FAULT_KINDS)[number];
+/**
+ * Mistakes by hand, each of one member. `forced`: started with --force-new-cluster, out of reach of the others. `removed`: taken out of the
+ * cluster while it is cut off, so it runs on. `rejoined`: added anew, and started with the state `new`. `alone`: wiped, and started with the
+ * state `new` as its only member.
+ */
+export const MISTAKES = ['forced', 'removed', 'rejoined', 'alone'] as const;
+export type FaultKind = (typeof FAULT_KINDS)[number] | (typeof MISTAKES)[number];
 
 export interface Fault {
   kind: FaultKind;
@@ -19,7 +25,7 @@ export interface Round {
   faults: Fault[];
   /** The member that leads when the faults begin. */
   leader: string;
-  /** Whether connections to an unreachable member are dropped, or refused. */
+  /** Whether connections to an unreachable member are dropped, or refused; and whether the operator keeps a forced cluster. */
   isDropping: boolean;
   /** Whether the operator tries to bring hosts back where the advice leaves a choice, or gives them up. */
   repairsHosts: boolean;
@@ -35,9 +41,12 @@ const NOT_TOGETHER: readonly (readonly FaultKind[])[] = [
   ['proxy', 'client-expired'],
 ];
 
+const MISTAKE_SHARE = 0.2;
+
 /** Draws a cluster and one or two faults. The same seed and versions give the same round. */
 export function drawRound(seed: number, versions: readonly string[]): Round {
   const random = new Random(seed);
+  if (random.fraction() < MISTAKE_SHARE) return drawMistake(random.integer(0, 2 ** 31), versions);
   const size = random.pick([1, 3, 3, 3, 5, 5]);
   const names = memberNames(size);
   const untouched = [...names];
@@ -64,6 +73,22 @@ export function drawRound(seed: number, versions: readonly string[]): Round {
   const leader = random.pick(struck.length > 0 && random.fraction() < 0.5 ? struck : names);
   const [isDropping, repairsHosts] = [random.fraction() < 0.5, random.fraction() < 0.3];
   return { version: random.pick(versions), size, faults, leader, isDropping, repairsHosts };
+}
+
+/** Draws a mistake by hand. A cluster of five may have lost another member, too, which leaves it a quorum. */
+export function drawMistake(seed: number, versions: readonly string[]): Round {
+  const random = new Random(seed);
+  const size = random.pick([3, 3, 5]);
+  const names = memberNames(size);
+  const member = random.pick(names);
+  // Each four rounds in a row have all of them.
+  const faults: Fault[] = [{ kind: MISTAKES[seed % MISTAKES.length]!, members: [member] }];
+  if (size === 5 && random.fraction() < 0.5) {
+    const other = random.pick(names.filter((name) => name !== member));
+    faults.push({ kind: random.pick(['killed', 'wiped'] as const), members: [other] });
+  }
+  const [isDropping, repairsHosts] = [random.fraction() < 0.5, random.fraction() < 0.3];
+  return { version: random.pick(versions), size, faults, leader: random.pick(names), isDropping, repairsHosts };
 }
 
 /** Draws until a majority is gone for good, which only one round in twenty has by chance. */

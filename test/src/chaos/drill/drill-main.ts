@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
 import { etcdVersions } from '@etcd-ops/test-kit';
 import { chaosSeed } from '../world/chaos-env.ts';
-import { describeRound, drawLostQuorum, drawRound } from './draw-round.ts';
+import { describeRound, drawLostQuorum, drawMistake, drawRound } from './draw-round.ts';
 import { FirstData } from './first-data.ts';
 import { runRound } from './run-round.ts';
 
@@ -14,19 +14,21 @@ const { values } = parseArgs({
     etcd: { type: 'string' },
     parallel: { type: 'string', default: '4' },
     'lost-quorum': { type: 'boolean', default: false },
+    'by-hand': { type: 'boolean', default: false },
     verbose: { type: 'boolean', default: false },
   },
 });
 const seed = values.seed === undefined ? chaosSeed() % 100_000 : Number(values.seed);
 const versions = values.etcd === undefined ? etcdVersions({ withBuilt: true }) : [values.etcd];
 const numbers = Array.from({ length: Number(values.rounds) }, (_, index) => Number(values.round) + index).values();
+const draw = values['lost-quorum'] ? drawLostQuorum : values['by-hand'] ? drawMistake : drawRound;
 const ends = { healthy: 0, person: 0, failed: 0 };
 
 await using data = new FirstData();
 
 async function work(): Promise<void> {
   for (const number of numbers) {
-    const round = (values['lost-quorum'] ? drawLostQuorum : drawRound)(seed * 10_000 + number, versions);
+    const round = draw(seed * 10_000 + number, versions);
     const begunMs = performance.now();
     const { end, findings, steps, transcript } = await runRound(round, data);
     ends[end]++;

@@ -12,6 +12,8 @@ interface Answers {
   'maintenance/status': { leader?: string; raftAppliedIndex?: string; isLearner?: boolean };
   'maintenance/alarm': { alarms?: { alarm: string }[] };
   'maintenance/transfer-leadership': object;
+  'cluster/member/add': object;
+  'cluster/member/remove': object;
   'cluster/member/list': { members: { ID: string; name?: string; peerURLs: string[]; isLearner?: boolean }[] };
 }
 

@@ -42,6 +42,8 @@ export class Host {
   hasFirstDisk = true;
   isFrozen = false;
   isIsolated = false;
+  /** Whether its etcd was started with the id of another cluster. */
+  isForeign = false;
   /** What happens to connections of clients. */
   clients: 'pass' | 'refused' | 'dropped' = 'pass';
   readonly #options: HostOptions;
@@ -93,11 +95,13 @@ export class Host {
     return this.#process?.log() ?? '';
   }
 
-  async start(): Promise<void> {
+  async start(...flags: string[]): Promise<void> {
     if (this.isRunning) return;
     await mkdir(this.dataDir, { recursive: true, mode: 0o700 });
     const binary = findBinary('etcd', this.#options.version)!;
-    const started = await spawnGuarded(binary, this.#flags(), { env: { ...plainEnvironment(), GOMAXPROCS: '1' } });
+    const started = await spawnGuarded(binary, [...this.#flags(), ...flags], {
+      env: { ...plainEnvironment(), GOMAXPROCS: '1' },
+    });
     this.#process = started;
     // A relay in front of a stopped etcd would look like a running one.
     void started.exited.then(() => this.#process === started && this.#closeRelays());
@@ -121,6 +125,7 @@ export class Host {
   async replaceData(from?: string): Promise<void> {
     await this.kill();
     this.hasFirstDisk = false;
+    this.isForeign = false;
     const member = join(this.dataDir, 'member');
     if (this.hasData) await rename(member, `${member}.lost-${++this.#moved}`);
     if (from !== undefined) await cp(join(from, 'member'), member, { recursive: true });

@@ -6,6 +6,7 @@ import { parse } from 'yaml';
 import { runCli, type CliOptions, type CliResult, type RunningCli } from '../../fixture/index.ts';
 import type { Host } from './host.ts';
 import type { Site } from './site.ts';
+import { settledTruth } from './truth.ts';
 import type { Advice, Verdict } from './verdict.ts';
 
 const COMMAND_MS_MAX = 300_000;
@@ -33,16 +34,18 @@ export class Operator {
 
   /** Returns whether a backup was stored. */
   async backUp(): Promise<boolean> {
-    return (await this.#run(['snapshot', '--once', '--log-level', 'warn'])).exitCode === 0;
+    return (await this.run(['snapshot', '--once', '--log-level', 'warn'])).exitCode === 0;
   }
 
-  async look(tries = 3): Promise<Report> {
-    const { stdout, stderr } = await this.#run(['members', '-o', 'json'], { isQuiet: true });
+  async look({ tries = 3, flags = [] }: { tries?: number; flags?: string[] } = {}): Promise<Report> {
+    const { stdout, stderr } = await this.run(['members', '-o', 'json', ...flags], { isQuiet: true });
     const [verdict] = stdout === '' ? [] : ((JSON.parse(stdout) as { clusters?: Verdict[] }).clusters ?? []);
     if (verdict === undefined) {
-      const told = await this.#run(['members']);
+      const told = await this.run(['members', ...flags]);
       // On a busy machine, the first call can have run out of time.
-      return told.stdout === '' || tries === 1 ? { failure: told.stderr } : await this.look(tries - 1);
+      return told.stdout === '' || tries === 1
+        ? { failure: told.stderr }
+        : await this.look({ tries: tries - 1, flags });
     }
     const facts = Object.entries(verdict.verdict).flatMap(([name, { value }]) => (value ? `${name} ${value}` : []));
     const states = verdict.members.map(({ name, state, sound }) => `${name} ${state}, sound ${sound.value}`);
@@ -60,6 +63,16 @@ export class Operator {
     if (command === undefined) return false;
     await this.#repair(command);
     return true;
+  }
+
+  /** Stops the other side of a split, repairs the network, and lets its members join. */
+  async keepSide({ stop, command }: NonNullable<Advice['choices']>[number]): Promise<void> {
+    const site = this.#site;
+    this.#note(`by hand: stop ${stop.join('+')}`);
+    await Promise.all(stop.map((name) => site.host(name)!.kill()));
+    for (const host of site.hosts) await site.reconnect(host);
+    await settledTruth(site);
+    await this.#repair(command);
   }
 
   /** The same for the message of a command that failed. */
@@ -128,7 +141,7 @@ export class Operator {
   async #runWithHosts(command: readonly string[]): Promise<CliResult> {
     const { hosts, scratch } = this.#site;
     const [name, action] = command;
-    if (name !== 'recover' && name !== 'members') return await this.#run(command);
+    if (name !== 'recover' && name !== 'members') return await this.run(command);
     const isForHosts = name === 'recover' && action !== 'space';
     const named = hosts.filter((host) => command.includes(host.name));
     const clientUrls = (named.length === 0 ? hosts : named).map((host) => `${host.name}=${host.clientUrl}`);
@@ -146,11 +159,11 @@ export class Operator {
     ];
     // A printed command repeats the flags of the one that printed it.
     const whole = [...command, ...known.filter(([flag]) => !command.includes(flag!)).flat()];
-    if (!isForHosts) return await this.#run(whole);
+    if (!isForHosts) return await this.run(whole);
     const valueOf = (flag: string): string => whole[whole.indexOf(flag) + 1]!;
     let recovery: RunningCli | undefined;
     let hasEnded = false;
-    const running = this.#run(whole, { onStarted: (started) => (recovery = started) });
+    const running = this.run(whole, { onStarted: (started) => (recovery = started) });
     void Promise.allSettled([running]).then(() => (hasEnded = true));
     const waiting = new Set(hosts);
     for (let isLast = false; !isLast; await delay(100)) {
@@ -190,7 +203,7 @@ export class Operator {
     await host.start();
   }
 
-  async #run(
+  async run(
     args: readonly string[],
     { isQuiet = false, onStarted = () => {} }: { isQuiet?: boolean } & Pick<CliOptions, 'onStarted'> = {},
   ): Promise<CliResult> {

@@ -5,6 +5,7 @@ import { eventually } from '@etcd-ops/test-kit';
 import { hasFault, struckBy, type Round } from './draw-round.ts';
 import { readAll, servingCluster } from './etcd-gateway.ts';
 import type { FirstData } from './first-data.ts';
+import { judgeMistake } from './judge-mistake.ts';
 import { Operator, type Report } from './operator.ts';
 import { Site } from './site.ts';
 import { hasFirstPairs, settledTruth, type Truth } from './truth.ts';
@@ -46,6 +47,7 @@ export async function runRound(round: Round, data: FirstData): Promise<RoundResu
     await eventually(() => writes.next());
     await site.strike();
     const beforeFaults = writes.acknowledged.length;
+    await judgeMistake(site, operator, findings);
     writes.start();
     end = await followAdvice(site, operator, findings);
     await writes[Symbol.asyncDispose]();

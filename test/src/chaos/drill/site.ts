@@ -15,6 +15,7 @@ import { hasFault, memberNames, struckBy, type Round } from './draw-round.ts';
 import { ask, put, servingCluster } from './etcd-gateway.ts';
 import type { FirstData } from './first-data.ts';
 import { Host, PORTS_OF_HOST } from './host.ts';
+import { makeMistakes } from './mistakes.ts';
 import { Relay } from './relay.ts';
 
 const QUOTA_BYTES = 4 * 1024 * 1024;
@@ -56,7 +57,10 @@ export class Site implements AsyncDisposable {
           ports: ports.splice(0, PORTS_OF_HOST),
           flags: hasFault(round, 'full') ? [`--quota-backend-bytes=${QUOTA_BYTES}`] : [],
           certificate: this.#authority?.issue(name),
-          hasRelays: { clients: struckBy(round, 'unreachable').includes(name), peers: hasFault(round, 'isolated') },
+          hasRelays: {
+            clients: struckBy(round, 'unreachable').includes(name),
+            peers: hasFault(round, 'isolated', 'forced', 'removed'),
+          },
           isIsolated: (peerUrl) => this.hosts.some((host) => host.peerUrl === peerUrl && host.isIsolated),
         }),
     );
@@ -112,6 +116,7 @@ export class Site implements AsyncDisposable {
     if (hasFault(round, 'full')) await this.#fill();
     if (hasFault(round, 'alarm')) await this.#raiseCorrupt();
     await this.#awaitSameIndex();
+    await makeMistakes(this);
     const expired = this.#authority?.issue('expired', { expired: true });
     if (hasFault(round, 'client-expired')) this.certificate = expired;
     for (const host of struck('expired')) {

@@ -31,7 +31,7 @@ export async function settledTruth(site: Site): Promise<Truth> {
 }
 
 async function observe(site: Site): Promise<Truth> {
-  const awake = site.hosts.filter(({ isAwake }) => isAwake);
+  const awake = site.hosts.filter(({ isAwake, isForeign }) => isAwake && !isForeign);
   // An etcd that starts without a quorum accepts connections, and answers none.
   const statuses = await Promise.all(
     awake.map(({ directUrl }) => ask(directUrl, 'maintenance/status', {}, 2_000).catch(() => undefined)),
@@ -66,6 +66,7 @@ async function observe(site: Site): Promise<Truth> {
 }
 
 async function isSound(site: Site, host: Host): Promise<boolean | undefined> {
+  if (host.isForeign) return undefined;
   const found = host.isAwake ? await readAll(host.directUrl, 2_000).catch(() => undefined) : undefined;
   // A member that has just joined is empty until the leader's database arrives.
   if (found !== undefined && found.pairs.size > 0) return hasFirstPairs(found.pairs);

@@ -10,12 +10,14 @@ export interface Advice {
   message: string;
   manual?: { id: string; text: string };
   command?: string[];
+  choices?: { stop: string[]; command: string[] }[];
 }
 
 /** What the drill reads of `members -o json`. */
 export interface Verdict {
   verdict: Record<'quorum' | 'leader' | 'equal' | 'room' | 'writable', Fact>;
   members: { name: string; peerUrls: string[]; state: string; isHealthy: boolean; sound: Fact }[];
+  sides?: { members: string[]; writes?: { keys: string[] } }[];
   advice: Advice[];
 }
 

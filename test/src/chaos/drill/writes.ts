@@ -24,7 +24,7 @@ export class Writes implements AsyncDisposable {
 
   /** Tries one write through the next member. Returns whether it was acknowledged. */
   async next(): Promise<boolean> {
-    const awake = this.#hosts.filter(({ isAwake }) => isAwake);
+    const awake = this.#hosts.filter(({ isAwake, isForeign }) => isAwake && !isForeign);
     const host = awake[++this.#count % awake.length];
     const key = `written/${this.#count}`;
     const header = host && (await put(host.directUrl, key, 'v', PUT_MS_MAX).catch(() => undefined));

@@ -1,0 +1,139 @@
+import { isEtcdOpsError } from '@etcd-ops/core';
+import { listMembers, type CallOptions, type EtcdMember, type MemberInfo } from '@etcd-ops/etcd-client';
+import { orError, type Link } from './ask-endpoint.ts';
+import { memberName, type MemberFacts, type Side } from './member-facts.ts';
+import { isAmong } from './member-urls.ts';
+
+/** A connection, with the member list that its member has. */
+export interface ListingLink extends Link {
+  list: readonly MemberInfo[];
+}
+
+export interface FoundSides {
+  /** Empty unless the members form several clusters. */
+  sides: { side: Side; client: EtcdMember }[];
+  /** Members that still run, although the cluster no longer lists them. */
+  removed: MemberFacts[];
+}
+
+/**
+ * Orders connections by how current their members are, so that no verdict depends on the order of the endpoints. A member that has just
+ * served a consistent read comes first, because one that is cut off may have an old member list.
+ */
+export function ranked<One extends Pick<Link, 'facts'>>(links: readonly One[]): One[] {
+  const rank = ({ facts: { status, readRevision } }: One): number[] => [
+    Number(readRevision !== undefined),
+    Number(status?.raftTerm ?? -1),
+    Number(status?.raftAppliedIndex ?? -1),
+  ];
+  return links.toSorted((left, right) => {
+    const [first, second] = [rank(left), rank(right)];
+    const difference = second.map((value, index) => value - first[index]!).find((value) => value !== 0);
+    return difference ?? left.facts.endpoint.localeCompare(right.facts.endpoint);
+  });
+}
+
+/**
+ * Finds out whether the members that answer are one cluster. `--force-new-cluster` keeps the cluster id, so only their member lists tell.
+ * Asks nothing while all are listed and follow one leader.
+ */
+export async function findSides(
+  links: readonly Link[],
+  list: readonly MemberInfo[],
+  call: CallOptions,
+): Promise<FoundSides> {
+  const answering = ranked(links).filter(({ facts }) => facts.status !== undefined && facts.isMixed !== true);
+  const leaders = new Set(answering.filter(hasServed).map(({ facts }) => facts.status!.leaderId));
+  if (leaders.size <= 1 && answering.every((link) => isListed(link, list))) return { sides: [], removed: [] };
+  const listing = await Promise.all(
+    answering.map(async (link) => {
+      const own = await orError(async () => await listMembers(link.client, call));
+      return isEtcdOpsError(own) ? [] : [{ ...link, list: own }];
+    }),
+  );
+  // A member that was removed a moment ago has served a read, too, but it serves no second one.
+  const confirmed = await Promise.all(
+    listing.flat().map(async (link): Promise<ListingLink> => {
+      if (!hasServed(link)) return link;
+      const { readRevision: _, ...unserved } = link.facts;
+      const read = await orError(async () => await link.client.linearizableRead(call));
+      return isEtcdOpsError(read) ? { ...link, facts: unserved } : link;
+    }),
+  );
+  return sidesOf(confirmed);
+}
+
+/** Groups members that list each other. Pure. */
+export function sidesOf(links: readonly ListingLink[]): FoundSides {
+  const groups: ListingLink[][] = [];
+  for (const link of ranked(links)) {
+    const group = groups.find(
+      ([first]) => isSameId(first!, link) && isListed(link, first!.list) && isListed(first!, link.list),
+    );
+    if (group === undefined) groups.push([link]);
+    else group.push(link);
+  }
+  const firsts = groups.map(([first]) => first!);
+  const [main] = firsts;
+  if (main === undefined) return { sides: [], removed: [] };
+  // Clusters with different ids are a split only where one runs at the address of a member of the other.
+  const isRival = (one: ListingLink, other: ListingLink): boolean =>
+    isSameId(one, other) ? one !== other && hasServed(one) && hasServed(other) : sharesAddress(one.list, other.list);
+  const split = groups.filter(([first]) => firsts.some((other) => isRival(first!, other)));
+  if (split.length > 0) {
+    const sides = split.map((group) => ({ side: sideOf(group, split), client: group[0]!.client }));
+    return {
+      sides: sides.toSorted((left, right) => byName(left.side.members[0]!, right.side.members[0]!)),
+      removed: [],
+    };
+  }
+  const outside = links.filter((link) => hasServed(main) && isSameId(link, main) && !isListed(link, main.list));
+  const removed = outside.flatMap(({ list, facts }) =>
+    list.filter(({ id }) => id === facts.status!.memberId).map((info) => ({ ...info, ...facts })),
+  );
+  return { sides: [], removed: [...new Map(removed.map((one) => [one.id, one])).values()].toSorted(byName) };
+}
+
+/** A side still lists the members that have left it. They belong to the side on which they answer. */
+function sideOf(group: readonly ListingLink[], all: readonly (readonly ListingLink[])[]): Side {
+  const [link] = group as [ListingLink];
+  const others = all.filter((other) => other !== group).flat();
+  const isElsewhere = (info: MemberInfo): boolean =>
+    others.some(({ list, facts }) =>
+      list.some((own) => own.id === facts.status!.memberId && (own.id === info.id || sharesAddress([own], [info]))),
+    );
+  const members = link.list.flatMap((info): MemberFacts[] => {
+    const own = group.find(({ facts }) => facts.status!.memberId === info.id);
+    return own === undefined && isElsewhere(info) ? [] : [{ ...info, ...own?.facts }];
+  });
+  const { status, readRevision } = link.facts;
+  return {
+    clusterId: status!.clusterId,
+    members: members.toSorted(byName),
+    listed: link.list,
+    revision: readRevision ?? status!.revision,
+    hasQuorum: readRevision !== undefined,
+  };
+}
+
+function sharesAddress(some: readonly MemberInfo[], others: readonly MemberInfo[]): boolean {
+  // Unrelated clusters share etcd's default peer URL.
+  const urls = others.flatMap(({ peerUrls }) => peerUrls).filter((url) => url !== 'http://localhost:2380');
+  return some.some(({ peerUrls }) => peerUrls.some((url) => isAmong(url, urls)));
+}
+
+function hasServed({ facts }: Link): boolean {
+  return facts.readRevision !== undefined;
+}
+
+function isListed({ facts }: Link, list: readonly MemberInfo[]): boolean {
+  return list.some(({ id }) => id === facts.status!.memberId);
+}
+
+function isSameId(one: Link, other: Link): boolean {
+  return one.facts.status!.clusterId === other.facts.status!.clusterId;
+}
+
+export function byName(left: MemberInfo, right: MemberInfo): number {
+  return memberName(left).localeCompare(memberName(right), 'en', { numeric: true });
+}

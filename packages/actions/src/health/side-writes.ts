@@ -1,0 +1,101 @@
+import { createHash, type Hash } from 'node:crypto';
+import { isEtcdOpsError, keyText, scanKeyValue } from '@etcd-ops/core';
+import { findCompactRevision, type CallOptions, type EtcdMember, type WatchSink } from '@etcd-ops/etcd-client';
+import { orError } from './ask-endpoint.ts';
+import type { SideWrites } from './member-facts.ts';
+
+/** Revisions that are compared, counted down from the newest one of the side that has fewest. */
+const COMPARED_REVISIONS_MAX = 10_000;
+const READ_BYTES_MAX = 64 * 1024 * 1024;
+const KEYS_NAMED_MAX = 5;
+
+/** The rows of one revision. */
+export interface RevisionRows {
+  digest: string;
+  keys: string[];
+}
+
+/**
+ * Reads the newest revisions of each side of a split, and finds what each has written since they parted.
+ * @returns undefined if a side does not show its history: it has no quorum, or the user may not watch all keys.
+ */
+export async function readSideWrites(
+  sides: readonly { client: EtcdMember; revision: number }[],
+  call: CallOptions,
+): Promise<SideWrites[] | undefined> {
+  const histories = await orError(async () => {
+    const compactions = await Promise.all(sides.map(({ client }) => findCompactRevision(client, -1, call)));
+    const lowest = Math.min(...sides.map(({ revision }) => revision));
+    const compacted = Math.max(1, ...compactions.map(({ compactRevision }) => compactRevision));
+    const after = Math.max(compacted, lowest - COMPARED_REVISIONS_MAX);
+    const read = sides.map(({ client, revision }) => readRevisions(client, { after, to: revision }, call));
+    return { after, rows: await Promise.all(read) };
+  });
+  if (isEtcdOpsError(histories)) return undefined;
+  const { after, rows } = histories;
+  return compareSides(
+    after,
+    sides.map(({ revision }, index) => ({ revision, rows: rows[index]! })),
+  );
+}
+
+/**
+ * Finds the first revision at which the sides differ. Pure.
+ * @param after The rows of each side begin with the next revision, and may end before its newest.
+ */
+export function compareSides(
+  after: number,
+  sides: readonly { revision: number; rows: readonly RevisionRows[] }[],
+): SideWrites[] | undefined {
+  let shared = 0;
+  const isShared = (digest: string | undefined): boolean =>
+    digest !== undefined && sides.every(({ rows }) => rows[shared]?.digest === digest);
+  while (isShared(sides[0]!.rows[shared]?.digest)) shared++;
+  const since = after + shared;
+  if (sides.some(({ revision, rows }) => revision > since && rows.length <= shared)) return undefined;
+  return sides.map(({ revision, rows }) => {
+    const keys = [...new Set(rows.slice(shared).flatMap((one) => one.keys))];
+    const isExact = shared > 0 || after === 1;
+    return {
+      since,
+      isExact,
+      revisions: Math.max(0, revision - since),
+      keys: keys.slice(0, KEYS_NAMED_MAX),
+      hasMoreKeys: keys.length > KEYS_NAMED_MAX || !isExact || after + rows.length < revision,
+    };
+  });
+}
+
+/** Returns the complete revisions that arrive within the limits of time and size. */
+async function readRevisions(
+  client: EtcdMember,
+  { after, to }: { after: number; to: number },
+  { signal, timeoutMs = 5_000 }: CallOptions,
+): Promise<RevisionRows[]> {
+  if (to <= after) return [];
+  const read: { hash: Hash; keys: string[] }[] = [];
+  const stop = new AbortController();
+  let [complete, bytesRead] = [0, 0];
+  const sink: WatchSink = {
+    created: () => undefined,
+    progress: () => undefined,
+    row: (revision, _isTombstone, { bytes, start, end }) => {
+      if (revision > to) return;
+      const row = bytes.subarray(start, end);
+      const own = (read[revision - after - 1] ??= { hash: createHash('sha256'), keys: [] });
+      own.hash.update(row);
+      if (own.keys.length <= KEYS_NAMED_MAX) own.keys.push(keyText(Buffer.from(scanKeyValue(row).key)));
+      bytesRead += row.length;
+    },
+    batch: (isComplete) => {
+      if (isComplete) complete = read.length;
+      if (after + complete >= to || bytesRead > READ_BYTES_MAX) stop.abort();
+    },
+  };
+  const limits = [stop.signal, AbortSignal.timeout(timeoutMs), ...(signal === undefined ? [] : [signal])];
+  await client.watch({ startRevision: after + 1, sink, signal: AbortSignal.any(limits) }).closed;
+  return Array.from(read.slice(0, complete), (one) => ({
+    digest: one?.hash.digest('hex') ?? '',
+    keys: one?.keys ?? [],
+  }));
+}

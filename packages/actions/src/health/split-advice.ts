@@ -1,0 +1,95 @@
+import type { MemberInfo } from '@etcd-ops/etcd-client';
+import { formatCount, type LocalizedText } from '@etcd-ops/texts';
+import type { Advice, WayOut } from './assessment.ts';
+import { memberName, type Side } from './member-facts.ts';
+import { isAmong } from './member-urls.ts';
+
+/** Names the clusters that the members form. */
+export function describeSplit(sides: readonly Side[]): LocalizedText {
+  const names = sides.map(({ members }) => members.map(memberName).join('+'));
+  const isOneId = new Set(sides.map(({ clusterId }) => clusterId)).size === 1;
+  const count = sides.length === 2 ? 'two' : String(sides.length);
+  return {
+    en: `The members have split into ${count} clusters ${isOneId ? 'with one id' : 'with different ids'}: ${names.join(' and ')}`,
+    zh: `成员已分裂为 ${sides.length} 个 ID ${isOneId ? '相同' : '不同'}的集群：${names.join(' 和 ')}`,
+  };
+}
+
+/** Returns a sentence that names the split, and one about each side. */
+export function splitSentences(sides: readonly Side[]): LocalizedText[] {
+  const { en, zh } = describeSplit(sides);
+  return [{ en: `${en}.`, zh: `${zh}。` }, ...sides.map(describeSide)];
+}
+
+/** Neither a majority of members nor the higher revision shows which writes matter, so each side is offered alike. */
+export function splitAdvice(sides: readonly Side[]): Advice {
+  const sentences = splitSentences(sides);
+  return {
+    problem: 'split',
+    members: sides.flatMap(({ members }) => members.map(memberName)),
+    message: { en: sentences.map(({ en }) => en).join(' '), zh: sentences.map(({ zh }) => zh).join('') },
+    manual: {
+      id: 'choose-side',
+      text: {
+        en: 'Only you can decide which side to keep. Save the writes of the other side first, with `etcdctl snapshot save` at its endpoint.',
+        zh: '保留哪一方只能由你决定。请先在另一方的 endpoint 上用 `etcdctl snapshot save` 保存其写入。',
+      },
+    },
+    choices: sides.map((side) => choiceOf(side, sides)),
+  };
+}
+
+function describeSide({ members, revision, hasQuorum, writes }: Side): LocalizedText {
+  const name = members.map(memberName).join('+');
+  const head = formatCount(revision);
+  const state = hasQuorum
+    ? { en: `${name} takes writes, is at revision ${head}`, zh: `${name} 可以写入，revision 为 ${head}` }
+    : { en: `${name} has no quorum, is at revision ${head}`, zh: `${name} 不足法定人数，revision 为 ${head}` };
+  if (writes === undefined) return { en: `${state.en.replace(', is', ' and is')}.`, zh: `${state.zh}。` };
+  const [since, count] = [formatCount(writes.since), formatCount(writes.revisions)];
+  const parted = writes.isExact
+    ? { en: `since the last shared revision ${since}`, zh: `自最后一个共同的 revision ${since} 以来` }
+    : {
+        en: `since revision ${since}, before which nothing was compared`,
+        zh: `自 revision ${since} 以来（更早的未比较）`,
+      };
+  if (writes.revisions === 0) {
+    return { en: `${state.en}, and has written nothing ${parted.en}.`, zh: `${state.zh}，${parted.zh}没有写入。` };
+  }
+  const keys = [...writes.keys, ...(writes.hasMoreKeys ? ['...'] : [])].join(', ');
+  return {
+    en: `${state.en}, and has written ${count} ${writes.revisions === 1 ? 'revision' : 'revisions'} ${parted.en} (${keys}).`,
+    zh: `${state.zh}，${parted.zh}写入了 ${count} 个 revision（${keys}）。`,
+  };
+}
+
+function choiceOf(kept: Side, sides: readonly Side[]): NonNullable<WayOut['choices']>[number] {
+  const others = sides.filter((side) => side !== kept).flatMap(({ members }) => members);
+  const [name, stop] = [kept.members.map(memberName).join('+'), others.map(memberName)];
+  return {
+    stop,
+    lead: {
+      en: `To keep ${name}, stop etcd on ${stop.join(', ')}, and run`,
+      zh: `若保留 ${name}，请停止 ${stop.join('、')} 上的 etcd，然后执行`,
+    },
+    words: kept.hasQuorum ? rejoinWords(others, kept.listed) : ['recover', 'quorum'],
+  };
+}
+
+/** Returns the command that lets members join a cluster. It needs the addresses of those that the cluster does not list. */
+export function rejoinWords(members: readonly MemberInfo[], listed: readonly MemberInfo[]): string[] {
+  const entryOf = ({ peerUrls }: MemberInfo): MemberInfo | undefined =>
+    listed.find((one) => one.peerUrls.some((url) => isAmong(url, peerUrls)));
+  const unlisted = members.filter((member) => entryOf(member) === undefined);
+  const flag = (name: string, field: 'peerUrls' | 'clientUrls'): string[] => {
+    const urls = unlisted.flatMap((member) => member[field].map((url) => `${memberName(member)}=${url}`));
+    return urls.length === 0 ? [] : [name, urls.join(',')];
+  };
+  return [
+    'recover',
+    'member',
+    ...members.map((member) => memberName(entryOf(member) ?? member)),
+    ...flag('--peer-urls', 'peerUrls'),
+    ...flag('--client-urls', 'clientUrls'),
+  ];
+}
