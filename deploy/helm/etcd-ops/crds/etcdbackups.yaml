@@ -244,7 +244,7 @@ spec:
                   description: How often changes are stored; `0s` stores only fulls.
                   type: string
                   maxLength: 32
-                  pattern: ^(0s?|([0-9]+(\.[0-9]+)?(ms|s|m|h|d))+)$
+                  pattern: ^(0|([0-9]+(\.[0-9]+)? ?(ms|s|m|h|d|w|(sec|second|min|minute|hour|day|week)s?) ?|[0-9]{1,3} ?(mo|y|(month|year)s?) ?)+)$
                 timezone:
                   default: UTC
                   description: The time zone of schedules and retention.
@@ -266,12 +266,12 @@ spec:
                       description: Every revision younger than this stays restorable.
                       type: string
                       maxLength: 32
-                      pattern: ^(0s?|([0-9]+(\.[0-9]+)?(ms|s|m|h|d))+)$
+                      pattern: ^(0|([0-9]+(\.[0-9]+)? ?(ms|s|m|h|d|w|(sec|second|min|minute|hour|day|week)s?) ?|[0-9]{1,3} ?(mo|y|(month|year)s?) ?)+)$
                     keepWithin:
                       description: Keeps every full younger than this.
                       type: string
                       maxLength: 32
-                      pattern: ^(0s?|([0-9]+(\.[0-9]+)?(ms|s|m|h|d))+)$
+                      pattern: ^(0|([0-9]+(\.[0-9]+)? ?(ms|s|m|h|d|w|(sec|second|min|minute|hour|day|week)s?) ?|[0-9]{1,3} ?(mo|y|(month|year)s?) ?)+)$
                     keepLast:
                       description: Keeps this number of the newest fulls.
                       type: integer
@@ -327,7 +327,7 @@ spec:
                         keep:
                           type: string
                           maxLength: 32
-                          pattern: ^(0s?|([0-9]+(\.[0-9]+)?(ms|s|m|h|d))+)$
+                          pattern: ^(0|([0-9]+(\.[0-9]+)? ?(ms|s|m|h|d|w|(sec|second|min|minute|hour|day|week)s?) ?|[0-9]{1,3} ?(mo|y|(month|year)s?) ?)+)$
                         keepRevisions:
                           type: integer
                           minimum: 1

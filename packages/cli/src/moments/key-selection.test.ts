@@ -74,3 +74,14 @@ test('a prefix that a second one replaces is named', async () => {
     notes: ['--prefix /a has no effect: only the last one counts.'],
   });
 });
+
+test.each([['deploy, svc'], ['deploy，svc'], ['deploy、svc'], ['deploy,', 'svc'], ['--kind', 'deploy，svc']])(
+  'the kinds may be typed as %s',
+  async (...words) => {
+    const read = await readCommandLine(getCommand, [...words, '-n', 'shop'], {});
+    if (read.kind === 'help') throw new Error('help was asked for');
+    const given = read.argument === undefined ? [] : [read.argument, ...read.more];
+    const { options } = await settleWords(read.options as WordOptions & Record<string, unknown>, given, undefined);
+    expect(options['kind']).toEqual(['deploy', 'svc']);
+  },
+);

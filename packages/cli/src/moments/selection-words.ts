@@ -3,6 +3,7 @@ import { keyAfter, keyBytes, prefixRange } from '@etcd-ops/core';
 import type { KubernetesOptions } from '../options/kubernetes-options.ts';
 import { say } from '../output/say.ts';
 import type { SelectionOptions } from './key-selection.ts';
+import { parseList } from '@etcd-ops/texts/parse';
 
 export interface WordOptions extends SelectionOptions, KubernetesOptions {}
 
@@ -39,7 +40,14 @@ export async function settleWords<Options extends WordOptions>(
       zh: `${first} 在此不是 key，按 kubectl 的写法理解`,
     });
   }
-  return { options: withObjects(options, words), keys: [] };
+  return { options: withObjects(options, joinedAtCommas(words)), keys: [] };
+}
+
+/** A shell splits `deploy, svc` into two words. */
+function joinedAtCommas(words: readonly string[]): string[] {
+  const joined: string[] = [];
+  for (const word of words) joined.push(/[,，、]$/.test(joined.at(-1) ?? '') ? `${joined.pop()}${word}` : word);
+  return joined;
 }
 
 /** `KEY --prefix`, `KEY --prefix=true` and `KEY --prefix=false`. Without a key, `true` is a prefix like any other. */
@@ -67,7 +75,7 @@ function withObjects<Options extends WordOptions>(options: Options, words: reado
   if (pairs.length === words.length && options.kind === undefined) return { ...options, kind: pairs };
   if (pairs.length === 0 && options.kind !== undefined) return { ...options, ...objectName(words) };
   if (pairs.length === 0) {
-    return { ...options, kind: words[0]!.split(',').filter(Boolean), ...objectName(words.slice(1)) };
+    return { ...options, kind: parseList(words[0]!), ...objectName(words.slice(1)) };
   }
   throw new SelectionError(
     { en: `${pairs[0]} has a kind, and another kind is given as well`, zh: `${pairs[0]} 已含类型，却又另外给出了类型` },
@@ -78,7 +86,7 @@ function withObjects<Options extends WordOptions>(options: Options, words: reado
 /** A word like `pods` stays a key wherever such a key exists, or no API server keeps its objects. */
 async function meansObjects(word: string, { registryPrefix }: WordOptions, moment: KeySource): Promise<boolean> {
   const { builtInKind, parseKindWord, selectObjects } = await import('@etcd-ops/kubernetes/objects');
-  if (!word.split(',').every((kind) => kind === 'all' || builtInKind(parseKindWord(kind)) !== undefined)) return false;
+  if (!parseList(word).every((kind) => kind === 'all' || builtInKind(parseKindWord(kind)) !== undefined)) return false;
   const { prefixes } = selectObjects({ kinds: ['namespaces'], registryPrefixes: registryPrefix });
   const key = keyBytes(word);
   return (

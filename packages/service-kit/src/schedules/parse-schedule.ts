@@ -2,11 +2,12 @@ import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, isEtcdOpsError, type LocalizedText } from '@etcd-ops/core';
 import { cronSchedule } from './cron-schedule.ts';
 import { periodSchedule, type Schedule } from './schedule.ts';
+import { ValueError } from '@etcd-ops/texts';
+import { parseDuration } from '@etcd-ops/texts/parse';
 
 /** Cron has a resolution of one second; periods above a year are taken for mistakes. */
 const PERIOD_MS_MIN = 1_000;
 const PERIOD_MS_MAX = 366 * 86_400_000;
-const UNITS_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
 /** Named schedules of github.com/robfig/cron, which Go tools accept, with their expressions. */
 const NAMED: Readonly<Record<string, string>> = {
@@ -105,16 +106,23 @@ export function isTimezone(name: string): boolean {
 }
 
 function parsePeriod(written: string, text: string): number {
-  const parts = [...written.matchAll(/(\d+(?:\.\d+)?)(ms|s|m|h|d)/g)];
-  const whole = parts.map(([part]) => part).join('') === written;
-  const periodMs = parts.reduce((sum, [, count, unit]) => sum + Number(count) * UNITS_MS[unit!]!, 0);
-  if (!whole || !Number.isInteger(periodMs) || periodMs < PERIOD_MS_MIN || periodMs > PERIOD_MS_MAX) {
+  const periodMs = durationOrZero(written);
+  if (!Number.isInteger(periodMs) || periodMs < PERIOD_MS_MIN || periodMs > PERIOD_MS_MAX) {
     throw invalid(text, {
       en: '@every needs a duration from 1s to a year, as 30s, 20m or 1h30m',
       zh: '@every 需要 1s 到一年之间的时长，如 30s、20m 或 1h30m',
     });
   }
   return periodMs;
+}
+
+function durationOrZero(written: string): number {
+  try {
+    return parseDuration(written);
+  } catch (error) {
+    if (error instanceof ValueError) return 0;
+    throw error;
+  }
 }
 
 function invalid(text: string, reason: LocalizedText): EtcdOpsError {

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { parseEndpoints } from './endpoints.ts';
 import { parsePath } from './paths.ts';
 import { ValueError } from '../usage-error.ts';
-import { parseBytes, parseClusterName, parseCount, parseDuration } from './values.ts';
+import { parseBytes, parseClusterName, parseCount, parseDuration, parseList } from './values.ts';
 
 test.each([
   ['10s', 10_000],
@@ -14,13 +14,29 @@ test.each([
   ['2d', 172_800_000],
   ['5分钟', 300_000],
   ['500 ms', 500],
+  ['1w', 7 * 86_400_000],
+  ['1mo', 30 * 86_400_000],
+  ['1y', 365 * 86_400_000],
+  ['两周', 14 * 86_400_000],
+  ['3日', 3 * 86_400_000],
+  ['2时', 7_200_000],
+  ['PT1M', 60_000],
   ['0', 0],
 ])('the duration %s', (text, ms) => {
   expect(parseDuration(text)).toBe(ms);
 });
 
-test.each(['10', '1M', '10s and more', '-1s', '1 fortnight', ''])('%j is not a duration', (text) => {
+test.each(['10', '10s and more', '-1s', '-P1D', '1 fortnight', ''])('%j is not a duration', (text) => {
   expect(() => parseDuration(text)).toThrow(/looks like 10s/);
+});
+
+test('a capital M is refused, because it may mean minutes or months', () => {
+  expect(() => parseDuration('1M')).toThrow(/ambiguous/);
+});
+
+test('a list takes Chinese commas, except inside Chinese names', () => {
+  expect(parseList('deploy， svc、cm,')).toEqual(['deploy', 'svc', 'cm']);
+  expect(parseList('/备份、旧,/新')).toEqual(['/备份、旧', '/新']);
 });
 
 test('sizes and counts', () => {

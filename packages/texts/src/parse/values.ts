@@ -1,7 +1,9 @@
 import { refuseControl } from './paths.ts';
 import { ValueError } from '../usage-error.ts';
+import { plainWords } from './times/plain-words.ts';
+import { parseSpan, refuseCapitalM } from './times/spans.ts';
+import { DAY_MS } from './times/zones.ts';
 
-const DURATION_UNITS_MS: Record<string, number> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 const BYTE_UNITS: Record<string, number> = {
   '': 1,
   k: 1e3,
@@ -14,29 +16,25 @@ const BYTE_UNITS: Record<string, number> = {
   ti: 1024 ** 4,
 };
 
-const DURATION_WORDS: readonly (readonly [RegExp, string])[] = [
-  [/^(?:ms|msecs?|millis|milliseconds?|毫秒)$/, 'ms'],
-  [/^(?:s|secs?|seconds?|秒)$/, 's'],
-  [/^(?:m|mins?|minutes?|分钟?)$/, 'm'],
-  [/^(?:h|hrs?|hours?|小时|时)$/, 'h'],
-  [/^(?:d|days?|天|日)$/, 'd'],
-];
-const DURATION_PART = /(\d+(?:\.\d+)?)\s*([a-z]+|[毫分小]?[秒钟时天日]|分)/gu;
-
-/** Parses `10s`, `1m30s`, `500ms`, `0`: Go's notation, as in etcd's own tools, also with blanks and whole words. Returns milliseconds. */
+/**
+ * Parses `10s`, `1m30s`, `0`, `2 weeks`: Go's notation, as in etcd's own tools, and all that a time before now can be written as. A month
+ * has 30 days and a year 365, because a duration has no date to count from. Returns milliseconds.
+ */
 export function parseDuration(text: string): number {
   if (text === '0') return 0;
-  // Keep an upper-case `M`, which could mean months.
-  const plain = /\dM(?![a-z])/.test(text) ? text : text.toLowerCase();
-  const parts = [...plain.matchAll(DURATION_PART)].map(([, count, word]) => ({
-    count: Number(count),
-    unitMs: DURATION_UNITS_MS[DURATION_WORDS.find(([pattern]) => pattern.test(word!))?.[1] ?? ''],
-  }));
-  const isWhole = plain.replaceAll(DURATION_PART, '').trim() === '' && parts.length > 0;
-  if (!isWhole || parts.some(({ unitMs }) => unitMs === undefined)) {
-    throw new ValueError({ en: 'A duration looks like 10s, 1m30s or 500ms.', zh: '时长写作 10s、1m30s 或 500ms。' });
+  refuseCapitalM(text);
+  // In a time these words belong to a date or a clock, so only a duration takes them as units.
+  const plain = plainWords(text)
+    .replaceAll(/(?<=\d ?)日/g, '天')
+    .replaceAll(/(?<=\d ?)时/g, '小时');
+  const span = plain.startsWith('-') ? undefined : parseSpan(plain);
+  if (span === undefined) {
+    throw new ValueError({
+      en: 'A duration looks like 10s, 1m30s, 12h, 7d, 2w or 1mo.',
+      zh: '时长写作 10s、1m30s、12h、7d、2w 或 1mo。',
+    });
   }
-  return parts.reduce((sum, { count, unitMs }) => sum + count * unitMs!, 0);
+  return span.ms + (Math.floor(span.months / 12) * 365 + (span.months % 12) * 30) * DAY_MS;
 }
 
 /** Parses `10485760`, `10MB`, `10 Mi`. Returns bytes. */
@@ -90,10 +88,10 @@ export function parseClusterName(text: string): string {
   });
 }
 
-/** Parses a comma-separated list. */
+/** Parses a comma-separated list. The commas of a Chinese keyboard separate, too, unless they may be part of a Chinese name. */
 export function parseList(text: string): string[] {
   return text
-    .split(',')
+    .split(/^[ -~\s，、]*$/.test(text) ? /[,，、]/ : ',')
     .map((part) => part.trim())
     .filter((part) => part !== '');
 }

@@ -44,7 +44,9 @@ export type SecretValue = z.infer<ReturnType<typeof secretValueSchema>>;
 export const durationSchema = z
   .string()
   .max(32)
-  .regex(/^(0s?|([0-9]+(\.[0-9]+)?(ms|s|m|h|d))+)$/);
+  .regex(
+    /^(0|([0-9]+(\.[0-9]+)? ?(ms|s|m|h|d|w|(sec|second|min|minute|hour|day|week)s?) ?|[0-9]{1,3} ?(mo|y|(month|year)s?) ?)+)$/,
+  );
 export const timeSchema = z.iso.datetime({ offset: true });
 export const countSchema = z.int().min(0);
 export const revisionSchema = z.int().min(1);

@@ -8,7 +8,7 @@ interface Span {
 }
 
 const UNITS: readonly (readonly [RegExp, Span])[] = [
-  [/^(?:ms|msecs?|milliseconds?|毫秒)$/, { ms: 1, months: 0 }],
+  [/^(?:ms|msecs?|millis|milliseconds?|毫秒)$/, { ms: 1, months: 0 }],
   [/^(?:s|secs?|seconds?|秒钟?)$/, { ms: 1_000, months: 0 }],
   [/^(?:m|mins?|minutes?|分钟?)$/, { ms: MINUTE_MS, months: 0 }],
   [/^刻钟$/, { ms: 15 * MINUTE_MS, months: 0 }],
@@ -46,7 +46,8 @@ export function refuseCapitalM(typed: string): void {
   });
 }
 
-function parseSpan(written: string): Span | undefined {
+/** Parses a length of time in the spelling of `plainWords`. */
+export function parseSpan(written: string): Span | undefined {
   const text = written
     .replace(ISO_DURATION, '$1$2$3$4$5')
     .replace(/\bhalf (?:an? )?(?=[a-z])/, '0.5 ')
