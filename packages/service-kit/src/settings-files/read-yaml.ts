@@ -1,6 +1,8 @@
 import {
+  Lexer,
   LineCounter,
   parseDocument,
+  Parser,
   type Document,
   type DocumentOptions,
   type ParseOptions,
@@ -22,11 +24,20 @@ export interface ReadYaml {
   faults: YamlFault[];
 }
 
+/** Settings are less than ten levels deep. The library builds a document recursively, so far more would overflow the stack. */
+const DEPTH_MAX = 100;
+
 /** Parses all YAML that users write. */
 export function readYaml(source: string, options: ParseOptions & DocumentOptions & SchemaOptions): ReadYaml {
   const lines = new LineCounter();
   const text = ordinaryYaml(source);
-  const document = parseDocument(text, { ...options, lineCounter: lines });
+  const deepLine = firstLineTooDeep(text);
+  if (deepLine !== undefined) {
+    const problem = { en: `it is nested more than ${DEPTH_MAX} levels deep`, zh: `嵌套超过 ${DEPTH_MAX} 层` };
+    return { document: parseDocument(''), lines, faults: [{ line: deepLine, code: 'TOO_DEEP', problem }] };
+  }
+  // Pretty errors quote their line, which takes seconds if a long line has thousands of them.
+  const document = parseDocument(text, { ...options, lineCounter: lines, prettyErrors: false });
   const written = text.split('\n');
   const faults = new Map<number, YamlFault>();
   for (const { code, message, pos } of document.errors) {
@@ -36,7 +47,17 @@ export function readYaml(source: string, options: ParseOptions & DocumentOptions
   return { document, lines, faults: [...faults.values()] };
 }
 
+function firstLineTooDeep(text: string): number | undefined {
+  const parser = new Parser();
+  for (const token of new Lexer().lex(text)) {
+    // The parser advances only while its results are read.
+    Array.from(parser.next(token));
+    if (parser.stack.length > DEPTH_MAX) return text.slice(0, parser.offset - 1).split('\n').length;
+  }
+  return undefined;
+}
+
 function faultText(message: string, line: string): LocalizedText {
-  const problem = message.split('\n')[0]!.replace(/ at line \d+, column \d+:?$/, '');
+  const problem = message.split('\n')[0]!;
   return likelyMistake(line) ?? { en: problem, zh: problem };
 }
