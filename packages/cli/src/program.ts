@@ -49,7 +49,8 @@ async function dispatch(args: readonly string[], context: ProgramContext): Promi
     return await printHelp([first, line.detail === 'all' ? '--help-all' : (line.action ?? '--help')], context);
   }
   const said = note === undefined ? [] : [localize(note, languageOf(context.environment))];
-  for (const told of [...said, ...line.notes]) context.stderr.write(`etcd-ops: ${told}\n`);
+  const mask = secretMask(args, context.environment);
+  for (const told of [...said, ...line.notes]) context.stderr.write(`etcd-ops: ${mask(told)}\n`);
   await using target = await targetOf(command, line, context);
   try {
     await command.run(target.options, line.argument, line.more);

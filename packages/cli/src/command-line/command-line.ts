@@ -1,10 +1,11 @@
-import { languageOf, UsageError, type UsageProblem } from '@etcd-ops/texts';
+import { languageOf, type LocalizedText, UsageError, type UsageProblem } from '@etcd-ops/texts';
 import type { Command } from '../options/define-command.ts';
 import { flagsOf, type NamedFlag, readsConfigFile } from '../options/flag-index.ts';
 import { type HelpDetail, readArguments, type ReadArguments } from '../options/read-arguments.ts';
 import { type OptionSources, resolveOptions, type ResolvedOptions, variablesOf } from '../options/resolve-options.ts';
 import { understoodTime } from '../options/understood-time.ts';
 import type { ConfigFile } from './config-file.ts';
+import { findRepeatedValues } from '../options/repeated-values.ts';
 
 /**
  * Variables without a flag: set by bin/etcd-ops, the path of a nats-server, and settings of services. Images and environment files set them
@@ -67,12 +68,17 @@ export async function readCommandLine(
   const resolved = resolveOptions({ ...sources, file });
   problems.push(...resolved.problems);
   problems.push(...(command.check?.({ ...sources, file, options: resolved.options, argument }) ?? []));
+  const repeated = findRepeatedValues(read.given);
+  problems.push(...repeated.problems);
+  const warnings: LocalizedText[] = [];
   if (resolved.used.size > 0) {
     const [{ settlePlaces }, { encodeClusterName }] = await Promise.all([
       import('../options/settle-places.ts'),
       import('./core-values.ts'),
     ]);
-    problems.push(...settlePlaces(resolved, encodeClusterName));
+    const places = settlePlaces(resolved, encodeClusterName);
+    problems.push(...places.problems);
+    warnings.push(...places.warnings);
   }
   if (problems.length > 0) throw new UsageError(problems);
   if (readsConfigFile(command)) delete resolved.options['config'];
@@ -85,7 +91,7 @@ export async function readCommandLine(
     notes: [
       ...(config?.warning === undefined ? [] : [config.warning[languageOf(environment)]]),
       ...notesOf(resolved, environment),
-      ...replacedKeys(read, environment),
+      ...[...warnings, ...repeated.notes].map((note) => note[languageOf(environment)]),
       ...(await misspeltVariables(environment, flags)),
     ],
   };
@@ -163,19 +169,6 @@ function notesOf({ options, used }: ResolvedOptions, environment: Environment): 
     if (flag.warning === undefined || options[key] === false) return [];
     return [language === 'zh' ? `注意 ${origin}：${flag.warning.zh}。` : `Beware of ${origin}: ${flag.warning.en}.`];
   });
-}
-
-/** The last value of a flag counts, but two prefixes or two label selectors look as if both did. */
-function replacedKeys({ given }: ReadArguments, environment: Environment): string[] {
-  const selecting = given.filter(
-    ({ named: { key, flag } }) => flag.lineOnly === true && /^(?:prefix|selector)$/.test(key),
-  );
-  const replaced = selecting.filter((one) => selecting.findLast(({ named }) => named === one.named)!.text !== one.text);
-  return replaced.map(({ spelling, text }) =>
-    languageOf(environment) === 'zh'
-      ? `${spelling} ${text} 不起作用：只有最后一个生效。`
-      : `${spelling} ${text} has no effect: only the last one counts.`,
-  );
 }
 
 /** Finds variables that look like typing errors. Others may belong to a service or to the scripts of etcd-ops, and are ignored. */

@@ -44,6 +44,7 @@ export const mirrorCommand = defineCommand({
     }),
     ...mirrorFlags,
     deletionsBelow: text({
+      notRepeatable: true,
       value: 'prefix',
       form: 'verbatim',
       lineOnly: true,

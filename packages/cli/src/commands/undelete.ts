@@ -22,6 +22,7 @@ export const undeleteCommand = defineCommand({
   },
   flags: {
     deletion: text({
+      notRepeatable: true,
       value: 'id',
       en: 'undo this deletion, as `etcd-ops deleted` or an alarm names it; a selection narrows it',
       zh: '撤销这一次删除，ID 来自 `etcd-ops deleted` 或告警；可再指定 key 或对象以缩小范围',

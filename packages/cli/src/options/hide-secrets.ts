@@ -38,6 +38,11 @@ export function withoutUserinfo(text: string): string {
   return text.replaceAll(/(?<=\w:\/\/)[^\s/,]*@/g, '');
 }
 
+/** Masks the signature of a SAS or presigned URL, and the key in a connection string of Azure. */
+function withoutSignatures(text: string): string {
+  return text.replaceAll(/(?<=(?:[?&？＆](?:sig|signature|x-amz-signature)|\bAccountKey)[=＝])[^\s&;"'\\]+/gi, MASK);
+}
+
 /**
  * Returns a function that masks the passwords of a call in the text of its failure. Messages repeat the values that they refuse, also those
  * of unknown and misplaced flags, so this goes by the names of flags and variables and not by a command.
@@ -66,6 +71,6 @@ export function secretMask(
   return (text) =>
     masks.reduce(
       (rest, { secret, shown }) => rest.replaceAll(inJson(secret), () => inJson(shown)).replaceAll(secret, () => shown),
-      withoutUserinfo(text),
+      withoutSignatures(withoutUserinfo(text)),
     );
 }

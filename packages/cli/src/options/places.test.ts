@@ -19,6 +19,26 @@ test.each([
   ['file:///var/b', undefined, { provider: 'Local', bucket: '/var/b' }],
   ['~/b', undefined, { provider: 'Local', bucket: join(homedir(), 'b') }],
   ['./s3:/backups', undefined, { provider: 'Local', bucket: './s3:/backups' }],
+  ['s3：//etcd-backups', undefined, { provider: 'S3', bucket: 'etcd-backups' }],
+  ['ｇｓ：／／ｅｔｃｄ', undefined, { provider: 'GCS', bucket: 'etcd' }],
+  ['oss：、、etcd、prod', undefined, { provider: 'OSS', bucket: 'etcd', folder: 'prod' }],
+  ['s3//etcd', undefined, { provider: 'S3', bucket: 'etcd' }],
+  ['s3;//etcd', undefined, { provider: 'S3', bucket: 'etcd' }],
+  [
+    'az://acme.blob.core.windows.net/etcd/a',
+    undefined,
+    { provider: 'ABS', account: 'acme', bucket: 'etcd', folder: 'a' },
+  ],
+  [
+    'acme.blob.core.chinacloudapi.cn/etcd',
+    'ABS',
+    { provider: 'ABS', account: 'acme', endpoint: 'https://acme.blob.core.chinacloudapi.cn', bucket: 'etcd' },
+  ],
+  ['s3.example.com/etcd', 'S3', { provider: 'S3', bucket: 's3.example.com', folder: 'etcd' }],
+  ['etcd.example.com/daily', undefined, { provider: 'Local', bucket: 'etcd.example.com/daily' }],
+  ['备份：ｅｔｃｄ', undefined, { provider: 'Local', bucket: '备份：ｅｔｃｄ' }],
+  ['./storage.googleapis.com/b', undefined, { provider: 'Local', bucket: './storage.googleapis.com/b' }],
+  ['storage.googleapis.com/b', 'Local', { provider: 'Local', bucket: 'storage.googleapis.com/b' }],
   ['a:b', undefined, { provider: 'Local', bucket: 'a:b' }],
 ] as const)('%s with the provider %s', (text, provider, place) => {
   expect(parsePlace(text, provider)).toEqual(place);
@@ -26,7 +46,20 @@ test.each([
 
 test.each([
   ['s3://b', 'Local', /is a place of the provider S3, and the provider is set to Local/],
-  ['s3:///b?x', undefined, /names no bucket/],
+  ['s3:///b?x', undefined, /holds no query/],
+  ['s3：//etcd', 'Local', /is a place of the provider S3/],
+  ['az://acme.blob.core.windows.net', undefined, /write az:\/\/acme.blob.core.windows.net\/bucket/],
+  ['acme.blob.core.windows.net/etcd', undefined, 'write az://acme.blob.core.windows.net/etcd.'],
+  ['arn:aws:s3:::etcd-backups', undefined, 'write s3://etcd-backups.'],
+  ['arn:aws:s3:::etcd-backups', 'S3', 'write s3://etcd-backups.'],
+  ['etcd.s3.eu-west-1.amazonaws.com/prod', undefined, 'write s3://etcd/prod.'],
+  ['s3:s3.amazonaws.com/etcd', undefined, 'write s3://etcd.'],
+  ['https://storage.googleapis.com/etcd', undefined, 'write gs://etcd.'],
+  ['etcd.oss-cn-hangzhou.aliyuncs.com', undefined, 'write oss://etcd.'],
+  ['10.0.0.5:9000/etcd', undefined, /the address as the endpoint/],
+  ['s3://minio:9000/etcd', undefined, /the address as the endpoint/],
+  ['minio.example.com/etcd', undefined, /the address as the endpoint/],
+  ['backup@nas:/srv/etcd', undefined, /a folder of another host/],
   ['s3://', undefined, /names no bucket/],
   ['az://', undefined, /write az:\/\/bucket/],
   ['swift://b', undefined, /swift:\/\/ is a store that etcd-ops cannot reach/],
@@ -64,6 +97,25 @@ describe('on the command line', () => {
     });
   });
 
+  test('the host of an Azure account sets the account, and must not contradict it', async () => {
+    const line = ['--bucket', 'az://acme.blob.core.windows.net/etcd'];
+    expect(await optionsOf(snapshotCommand, line)).toMatchObject({ storeAccount: 'acme', bucket: 'etcd' });
+    expect(await remedyOf(snapshotCommand, [...line, '--store-account', 'other'])).toContain('is set to other');
+  });
+
+  test.each([
+    'az://c/main?sv=1&sig=SECRET',
+    'az：//c/main？sv=1&sig=SECRET',
+    'https://acme.blob.core.windows.net/c?sv=1&sig=SECRET',
+    'acme.blob.core.windows.net/c?sv=1&sig=SECRET',
+    's3://id:SECRET/x@etcd',
+    'DefaultEndpointsProtocol=https;AccountName=acme;AccountKey=SECRET',
+  ])('%s is refused without repeating its secret', async (bucket) => {
+    const said = await remedyOf(snapshotCommand, ['--bucket', bucket]);
+    expect(said).toContain('holds no query');
+    expect(said).not.toContain('SECRET');
+  });
+
   test('a URL that contradicts the given provider is refused', async () => {
     expect(await remedyOf(snapshotCommand, ['--bucket', 's3://b', '--storage-provider', 'Local'])).toMatch(
       /--bucket is "s3:\/\/b", which is not possible \| .*the provider is set to Local/,
@@ -83,6 +135,19 @@ describe('a folder whose literal name an earlier version used', () => {
       expect(oldBucket(written, now, dir.path)?.remedy.en).toContain(`Use them with --bucket ./${written}.`);
     }
   });
+
+  test.each(['s3：//etcd', 'arn:aws:s3:::etcd', 'acme.blob.core.windows.net/etcd'])(
+    'stays in use with a warning if it is named %s',
+    async (written) => {
+      await using dir = tempDir();
+      repository(join(dir.path, written));
+      expect(parsePlace(written, undefined, dir.path)).toMatchObject({
+        provider: 'Local',
+        bucket: written,
+        warning: { en: expect.stringContaining('not off-site') },
+      });
+    },
+  );
 
   test('must be renamed when its name contains a line end', async () => {
     await using dir = tempDir();

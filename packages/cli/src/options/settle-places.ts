@@ -1,23 +1,24 @@
 import { join, resolve } from 'node:path';
 import type { encodeClusterName } from '@etcd-ops/core';
 import type { StoreProvider } from '@etcd-ops/core/providers';
-import { oldBucket, oldRepository, parsePlace } from '@etcd-ops/texts/parse';
+import { oldBucket, oldRepository, parsePlace, type Place } from '@etcd-ops/texts/parse';
 import { notPossible, type ResolvedOptions } from './resolve-options.ts';
-import { type UsageProblem, ValueError } from '@etcd-ops/texts';
+import { type LocalizedText, type UsageProblem, ValueError } from '@etcd-ops/texts';
 
 /** Options that together describe a location; a second store has separate ones. */
 const PLACES = [
-  { bucket: 'bucket', provider: 'storageProvider', folder: 'storeFolder' },
-  { bucket: 'toBucket', provider: 'toStorageProvider', folder: 'toStoreFolder' },
-  { bucket: 'fromBucket', provider: 'fromStorageProvider', folder: 'fromStoreFolder' },
+  { bucket: 'bucket', provider: 'storageProvider', folder: 'storeFolder', store: 'store' },
+  { bucket: 'toBucket', provider: 'toStorageProvider', folder: 'toStoreFolder', store: 'toStore' },
+  { bucket: 'fromBucket', provider: 'fromStorageProvider', folder: 'fromStoreFolder', store: 'fromStore' },
 ] as const;
 
-/** Splits a location given as one text into provider, bucket and folder, and stores them in `options`; returns the mistakes. */
+/** Splits a location given as one text into provider, bucket and folder, and stores them in `options`. */
 export function settlePlaces(
   { options, used }: Pick<ResolvedOptions, 'options' | 'used'>,
   encode: typeof encodeClusterName,
-): UsageProblem[] {
+): { problems: UsageProblem[]; warnings: LocalizedText[] } {
   const problems: UsageProblem[] = [];
+  const warnings: LocalizedText[] = [];
   for (const keys of PLACES) {
     const given = used.get(keys.bucket);
     const text = options[keys.bucket];
@@ -26,7 +27,10 @@ export function settlePlaces(
     const isOwn = keys.provider in options;
     const named = isOwn ? used.get(keys.provider) && options[keys.provider] : options['storageProvider'];
     try {
-      const { provider, bucket, folder } = parsePlace(text, named as StoreProvider | undefined);
+      const place = parsePlace(text, named as StoreProvider | undefined);
+      const { provider, bucket, folder, warning } = place;
+      if (warning !== undefined) warnings.push(warning);
+      settleAccount(options, place, isOwn ? keys.store : 'store');
       const old = oldBucket(given.written, provider === 'Local' ? resolve(bucket) : undefined);
       if (old !== undefined && (named === undefined || named === 'Local')) problems.push(old);
       options[keys.bucket] = bucket;
@@ -40,7 +44,21 @@ export function settlePlaces(
     }
   }
   const repository = problems.length === 0 ? oldName({ options, used }, encode) : undefined;
-  return repository === undefined ? problems : [...problems, repository];
+  return { problems: repository === undefined ? problems : [...problems, repository], warnings };
+}
+
+/** `store` begins the names of the options for that store. @throws ValueError if they name another account. */
+function settleAccount(options: ResolvedOptions['options'], { account, endpoint }: Place, store: string): void {
+  if (account === undefined) return;
+  const given = options[`${store}Account`];
+  if (typeof given === 'string' && given !== account) {
+    throw new ValueError({
+      en: `It names the account ${account}, but the account is set to ${given}; correct one of them.`,
+      zh: `其中的账户是 ${account}，而账户已设为 ${given}；请更正其中之一。`,
+    });
+  }
+  options[`${store}Account`] = account;
+  if (endpoint !== undefined) options[`${store}Endpoint`] ??= endpoint;
 }
 
 function oldName(

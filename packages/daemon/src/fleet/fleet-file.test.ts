@@ -269,3 +269,22 @@ clusters:
   expect(plain!.snapshots.codec).toBe('none');
   expect(plain!.retention).not.toHaveProperty('pointInTimeWindowMs');
 });
+
+test.each([
+  { bucket: 'swift://backups', says: 'cannot reach' },
+  { bucket: 'arn:aws:s3:::backups', says: 'write s3://backups' },
+  { bucket: 's3://b', says: 'too short' },
+])('the location $bucket is one mistake', ({ bucket, says }) => {
+  const text = `clusters: [{ name: a, endpoints: [a:2379], store: { bucket: '${bucket}' } }]`;
+  expect(() => parseFleet(text, { name: 'f', directory: '/' })).toThrow(
+    expect.objectContaining({
+      problems: [expect.objectContaining({ message: expect.objectContaining({ en: expect.stringContaining(says) }) })],
+    }),
+  );
+});
+
+test.each(['[', '{a: ', '- ', '? '])('100,000 levels of "%s" are refused at the limit of nesting', (level) => {
+  expect(() => parseFleet(`clusters:\n ${level.repeat(100_000)}`, { name: 'f', directory: '/' })).toThrow(
+    'f, line 2: it is nested more than 100 levels deep',
+  );
+});

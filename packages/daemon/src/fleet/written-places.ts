@@ -29,13 +29,13 @@ export function withPlaces(written: unknown, directory: string): { value: unknow
 
 function placeOf(
   written: string,
-  { provider: given, prefix }: Record<string, unknown>,
+  { provider: given, prefix, account: givenAccount, endpoint: givenEndpoint }: Record<string, unknown>,
   directory: string,
 ): Record<string, unknown> {
   const known = STORE_PROVIDERS.find((one) => one.toLowerCase() === String(given).trim().toLowerCase());
   // An invalid provider is reported as a separate mistake.
   if (given !== undefined && known === undefined) return { bucket: written };
-  const { provider, bucket, folder } = parsePlace(readValue(written, 'word'), known);
+  const { provider, bucket, folder, account, endpoint } = parsePlace(readValue(written, 'word'), known, directory);
   const old = provider === 'Local' ? oldBucket(written, resolve(directory, bucket), directory) : undefined;
   if (old !== undefined) {
     const { message, remedy } = old;
@@ -47,5 +47,12 @@ function placeOf(
       zh: `${written} 中包含 bucket 内的目录，prefix 也是；请只保留一个。`,
     });
   }
-  return { provider, bucket, ...(folder === undefined ? {} : { prefix: folder }) };
+  if (account !== undefined && (givenAccount ?? account) !== account) {
+    throw new ValueError({
+      en: `${written} names the account ${account}, and account names another; keep one of them.`,
+      zh: `${written} 中的账户是 ${account}，而 account 指定了另一个；请只保留一个。`,
+    });
+  }
+  const fields = { provider, bucket, prefix: folder, account, endpoint: givenEndpoint ?? endpoint };
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
 }

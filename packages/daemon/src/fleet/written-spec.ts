@@ -36,7 +36,9 @@ export function readWrittenSpec(
   const faults = [...places.faults, ...others];
   const read = readSpecOrFaults(schema, value);
   if (faults.length === 0) return read;
-  const reported = new Set(faults.map(({ path }) => path.join('.')));
+  // A location that was refused leaves its store without a provider, which is no mistake of its own.
+  const providers = places.faults.map(({ path }) => [...path.slice(0, -1), 'provider']);
+  const reported = new Set([...faults.map(({ path }) => path), ...providers].map((path) => path.join('.')));
   const isUnreported = ({ path }: { path: Path }): boolean => !reported.has(path.join('.'));
   const { issues, schedules } = read.spec === undefined ? read : { issues: [], schedules: [] };
   return { issues: issues.filter(isUnreported), schedules: [...faults, ...schedules.filter(isUnreported)] };

@@ -8,6 +8,11 @@ export function isRepository(path: string): boolean {
   return namesIn(path).some((name) => /^(?:t\d{8}|Backup-\d{8}|v2)$/.test(name));
 }
 
+/** Returns whether a folder is a local bucket with backups. */
+export function holdsRepositories(folder: string): boolean {
+  return namesIn(folder).some((name) => isRepository(join(folder, name)));
+}
+
 function namesIn(folder: string): string[] {
   try {
     return readdirSync(folder);
@@ -29,7 +34,7 @@ export interface OldPlace {
  */
 export function oldBucket(written: string, now: string | undefined, directory = '.'): OldPlace | undefined {
   const old = resolve(directory, written);
-  if (old === now || !namesIn(old).some((name) => isRepository(join(old, name)))) return undefined;
+  if (old === now || !holdsRepositories(old)) return undefined;
   const typed = written.startsWith('/') ? written : `./${written}`;
   return {
     message: {

@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import {
   providerOf,
   REMOTE_PROVIDER_NAMES,
@@ -7,6 +8,9 @@ import {
 } from '@etcd-ops/core/providers';
 import { refuseControl, parsePath } from './paths.ts';
 import { ValueError } from '../usage-error.ts';
+import type { LocalizedText } from '../language.ts';
+import { holdsRepositories } from './old-places.ts';
+import { azureAccount, intendedLocation, isServerAddress, isStoreAddress } from './store-addresses.ts';
 
 /** Location of repositories, parsed from one text. */
 export interface Place {
@@ -15,57 +19,152 @@ export interface Place {
   bucket: string;
   /** A folder inside the bucket. */
   folder?: string;
+  /** The storage account and the endpoint, where the text has the host name of an Azure account. */
+  account?: string;
+  endpoint?: string;
+  /** Says that a text which looks like a store was taken for a local folder. */
+  warning?: LocalizedText;
 }
 
 const URL_PARTS = /^([a-z][a-z0-9+.-]*):(\/*)(.*)$/is;
 /** Schemes of unsupported stores. Only these are refused, so that a folder may still be called `a:b`. */
 const OTHERS =
   /^(?:abfss?|wasbs?|swift|b2|cos|obs|oos|minio|r2|sftp|ftp|ssh|rest|rclone|nfs|smb|hdfs|webdavs?|https?)$/;
+/** A scheme whose colon was left out or mistyped: `s3//b`, `s3;//b`. */
+const MISTYPED_SCHEME = /^([a-z][a-z0-9]*)(?: *; *| +: *|: +)?\/\//i;
+/** The secret part of a SAS URL, a presigned URL or a connection string of Azure. */
+const SECRET = /(?:[?&](?:sig|signature|x-amz-signature)|(?:^|;)(?:AccountKey|SharedAccessSignature))=/i;
+/** A folder on another host, as scp and rsync write it. */
+const OTHER_HOST = /^(?:[\w.-]+@[\w.-]+|[\w-]+(?:\.[\w-]+)+):[/~]|^\\\\\w/;
 
 /**
  * Parses a location as users write it: a folder, the name of a bucket, `bucket/folder`, `s3://bucket/folder`, `oss://...`, `file:///...`.
- * `provider`: the provider given separately, if any.
+ * A text that looks like a store never becomes a new local folder, because backups that are meant to be off-site would stay on this host.
+ * @param provider The provider given separately, if any.
+ * @param directory Where relative paths start.
  * @throws ValueError when the two contradict each other, or the store is not supported.
  */
-export function parsePlace(text: string, provider: StoreProvider | undefined): Place {
+export function parsePlace(text: string, provider: StoreProvider | undefined, directory = '.'): Place {
   refuseControl(text);
-  const [, written = '', slashes = '', rest = ''] = URL_PARTS.exec(text) ?? [];
+  const plain = inOrdinaryWidth(text);
+  const isLocal = provider === undefined || provider === 'Local';
+  const isMistyped =
+    !hasScheme(text) &&
+    (hasScheme(plain) ||
+      SECRET.test(plain) ||
+      (provider !== 'Local' && isStoreAddress(plain)) ||
+      (provider === undefined && (isServerAddress(plain) || OTHER_HOST.test(plain))));
+  // Earlier versions took such a text for a folder, and its backups stay in use.
+  if (isMistyped && isLocal && holdsRepositories(resolve(directory, text))) {
+    return { provider: 'Local', bucket: text, warning: takenForFolder(text) };
+  }
+  if (SECRET.test(plain)) throw holdsCredentials();
+  if (hasScheme(plain)) return placeOfUrl(/^file:/i.test(text) ? text : plain, provider);
+  if (provider === 'ABS' && azureAccount(plain.split('/', 1)[0]!) !== undefined) return bucketOf(provider, plain);
+  if (isMistyped) throw OTHER_HOST.test(plain) ? otherHost(text) : notABucket(plain, isLocal ? text : undefined);
+  return isLocal ? { provider: 'Local', bucket: parsePath(text) } : bucketOf(provider, plain);
+}
+
+/** Chinese keyboards write `s3：//` or `s3：、、`, and a full stop as `。`. */
+function inOrdinaryWidth(text: string): string {
+  return text
+    .normalize('NFKC')
+    .replaceAll(/[\u00AD\u200B-\u200F\u2060\uFEFF]/g, '')
+    .replaceAll(/[\u2010-\u2015\u2212]/g, '-')
+    .replaceAll('、', '/')
+    .replaceAll('。', '.')
+    .replace(MISTYPED_SCHEME, (written, scheme: string) => (hasScheme(`${scheme}:`) ? `${scheme}://` : written));
+}
+
+function hasScheme(text: string): boolean {
+  const [, written = '', slashes = ''] = URL_PARTS.exec(text) ?? [];
   const scheme = written.toLowerCase();
-  const found = providerOfScheme(scheme);
-  if (found === undefined && (OTHERS.test(scheme) || slashes.length > 1)) throw unreachable(scheme, text);
-  const named = found ?? provider ?? 'Local';
-  if (provider !== undefined && provider !== named) throw contradiction(text, named, provider);
-  if (named === 'Local') return { provider: 'Local', bucket: parsePath(text) };
-  return bucketOf(named, found === undefined ? text : rest, text);
+  return providerOfScheme(scheme) !== undefined || OTHERS.test(scheme) || slashes.length > 1;
+}
+
+function placeOfUrl(url: string, provider: StoreProvider | undefined): Place {
+  const [, written = '', , rest = ''] = URL_PARTS.exec(url)!;
+  const scheme = written.toLowerCase();
+  const named = providerOfScheme(scheme);
+  if (named === undefined) throw /^https?$/.test(scheme) ? notABucket(rest) : unreachable(scheme, url);
+  if (named === 'Local' && (provider ?? named) === named) return { provider: 'Local', bucket: parsePath(url) };
+  if (named === 'Local' || (provider ?? named) !== named) throw contradiction(url, named, provider!);
+  return bucketOf(named, rest);
 }
 
 function providerOfScheme(scheme: string): StoreProvider | undefined {
   return scheme === 'file' ? 'Local' : REMOTE_PROVIDER_NAMES.find((name) => providerOf(name).schemes.includes(scheme));
 }
 
-function bucketOf(provider: RemoteProviderName, path: string, text: string): Place {
-  const [bucket = '', ...folders] = path.split('/').filter((part) => part !== '');
-  if (bucket === '' || /[?#@]/.test(path)) {
+function bucketOf(provider: RemoteProviderName, path: string): Place {
+  if (/[?#@]/.test(path)) throw holdsCredentials();
+  const parts = path.split('/').filter((part) => part !== '');
+  const azure = provider === 'ABS' ? azureAccount(parts[0] ?? '') : undefined;
+  if (azure === undefined && (isStoreAddress(path) || /^[^/]*:\d/.test(path))) throw notABucket(path);
+  const [bucket, ...folders] = azure === undefined ? parts : parts.slice(1);
+  if (bucket === undefined) {
+    const start = `${schemeOf(provider)}${parts.map((host) => `${host}/`).join('')}`;
     throw new ValueError({
-      en: `${text} names no bucket; write ${schemeOf(provider)}bucket/folder.`,
-      zh: `${text} 中没有 bucket 名称；请写 ${schemeOf(provider)}bucket/folder。`,
+      en: `It names no bucket; write ${start}bucket/folder.`,
+      zh: `其中没有 bucket 名称；请写 ${start}bucket/folder。`,
     });
   }
-  return { provider, bucket, ...(folders.length === 0 ? {} : { folder: folders.join('/') }) };
+  return { provider, bucket, ...azure, ...(folders.length === 0 ? {} : { folder: folders.join('/') }) };
+}
+
+function holdsCredentials(): ValueError {
+  const said = {
+    en: 'A location holds no query (?...), fragment or credentials: write only the bucket and a folder. Give a SAS token in AZURE_STORAGE_SAS_TOKEN, and keys in the variables of the cloud or in a file of credentials.',
+    zh: '存储位置不能包含查询参数（?...）、片段或凭证：请只写 bucket 与目录。SAS 令牌请通过 AZURE_STORAGE_SAS_TOKEN 给出，密钥请通过该云的环境变量或凭证文件给出。',
+  };
+  return new ValueError(said, { isSecret: true });
+}
+
+/** `folder`: the text as written, if a local folder can have that name. */
+function notABucket(address: string, folder?: string): ValueError {
+  if (/[?#@]/.test(address)) return holdsCredentials();
+  const intended = intendedLocation(address);
+  const forms = REMOTE_PROVIDER_NAMES.map((name) => `${schemeOf(name)}bucket/folder`);
+  const write =
+    intended === undefined
+      ? {
+          en: `${forms.join(' or ')}, and the address as the endpoint of the store`,
+          zh: `${forms.join(' 或 ')}，并把地址写为存储的 endpoint`,
+        }
+      : { en: intended, zh: intended };
+  const local = folder === undefined ? { en: '', zh: '' } : forFolder(folder);
+  return new ValueError({
+    en: `This is the address of a store, and a bucket is needed: write ${write.en}.${local.en}`,
+    zh: `这是对象存储的地址，而此处需要 bucket：请写 ${write.zh}。${local.zh}`,
+  });
+}
+
+function otherHost(text: string): ValueError {
+  const local = forFolder(text);
+  return new ValueError({
+    en: `This is a folder of another host; mount it, and name the mount point.${local.en}`,
+    zh: `这是另一台主机上的目录；请先挂载，再给出挂载点。${local.zh}`,
+  });
 }
 
 function unreachable(scheme: string, text: string): ValueError {
   const schemes = REMOTE_PROVIDER_NAMES.map(schemeOf);
-  if (/^https?$/.test(scheme)) {
-    return new ValueError({
-      en: `This is the address of a store, and a bucket is needed: write ${schemes.map((one) => `${one}bucket/folder`).join(' or ')}, and the address as the endpoint of the store.`,
-      zh: `这是对象存储的地址，而此处需要 bucket：请写 ${schemes.map((one) => `${one}bucket/folder`).join(' 或 ')}，并把地址写为存储的 endpoint。`,
-    });
-  }
+  const local = forFolder(text);
   return new ValueError({
-    en: `${scheme}:// is a store that etcd-ops cannot reach; it has ${schemes.join(', ')} and folders of this host. For a folder of that very name, write ./${text}.`,
-    zh: `etcd-ops 无法访问 ${scheme}://；支持 ${schemes.join('、')} 与本机目录。若目录名确实如此，请写 ./${text}。`,
+    en: `${scheme}:// is a store that etcd-ops cannot reach; it has ${schemes.join(', ')} and folders of this host.${local.en}`,
+    zh: `etcd-ops 无法访问 ${scheme}://；支持 ${schemes.join('、')} 与本机目录。${local.zh}`,
   });
+}
+
+function forFolder(text: string): LocalizedText {
+  return { en: ` For a folder of that very name, write ./${text}.`, zh: `若目录名确实如此，请写 ./${text}。` };
+}
+
+function takenForFolder(text: string): LocalizedText {
+  return {
+    en: `${text} looks like a store, but is a folder of this host that holds backups, so they are not off-site. Write ./${text} to confirm that, or move them with \`etcd-ops copy\`.`,
+    zh: `${text} 看起来像对象存储，实际却是本机上存有备份的目录，因此这些备份不在异地。如确需如此，请写 ./${text}；否则请用 \`etcd-ops copy\` 迁移。`,
+  };
 }
 
 function contradiction(text: string, named: StoreProvider, provider: StoreProvider): ValueError {

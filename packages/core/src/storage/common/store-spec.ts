@@ -21,13 +21,22 @@ export const PARTS_IN_FLIGHT_MAX_DEFAULT = 5;
 const pathSchema = lazily(() => z.string().min(1).max(4096));
 const positiveInteger = lazily(() => z.number().int().min(1).max(Number.MAX_SAFE_INTEGER));
 const bucketNameSchema = lazily(() =>
-  z.string().regex(
-    /^[A-Za-z0-9][A-Za-z0-9._-]{1,254}$/,
-    rule({
-      en: 'the name of a bucket: letters, digits, dots and dashes',
-      zh: 'bucket 名称只能包含字母、数字、点和短横线',
-    }),
-  ),
+  z
+    .string()
+    .refine((name) => name.length > 1, {
+      abort: true,
+      ...rule({
+        en: 'the name of the bucket is too short: stores ask for at least 3 characters',
+        zh: 'bucket 名称太短：对象存储要求至少 3 个字符',
+      }),
+    })
+    .regex(
+      /^[A-Za-z0-9][A-Za-z0-9._-]{1,254}$/,
+      rule({
+        en: 'the name of a bucket: letters, digits, dots and dashes',
+        zh: 'bucket 名称只能包含字母、数字、点和短横线',
+      }),
+    ),
 );
 const prefixSchema = lazily(() =>
   z
