@@ -90,6 +90,9 @@ catalogs:
     age-encryption:
       specifier: 0.3.1
       version: 0.3.1
+    ajv:
+      specifier: 8.20.0
+      version: 8.20.0
     ali-oss:
       specifier: 6.23.0
       version: 6.23.0
@@ -1361,6 +1364,9 @@ importers:
       '@types/node':
         specifier: 'catalog:'
         version: 24.10.1
+      ajv:
+        specifier: 'catalog:'
+        version: 8.20.0
       vitest:
         specifier: 'catalog:'
         version: 5.1.0(@opentelemetry/api@1.10.0)(@types/node@24.10.1)(vite@8.4.2(@types/node@24.10.1)(yaml@2.9.1))

@@ -35,6 +35,7 @@ catalog:
   '@types/react-dom': 19.3.0
   '@types/tar-stream': 3.1.5
   age-encryption: 0.3.1
+  ajv: 8.20.0
   ali-oss: 6.23.0
   axe-core: 4.14.1
   cborg: 6.1.5

@@ -31,3 +31,4 @@ export { stateDirectory } from './run/state-directory.ts';
 export { HostFilesBackup, type StoredHostFiles } from './run/host-files.ts';
 export { runWhenElected } from './run/stand-by.ts';
 export { announceDefaultStorage } from './run/storage-estimate.ts';
+export { fleetFileSchema } from './fleet/fleet-schema.ts';

@@ -11,13 +11,13 @@ const HEAD = `# Commands
 
 Flags with their defaults, and JSON fields. \`etcd-ops COMMAND -h\` shows examples and the common flags on one screen, and \`--help-all\` shows all flags and exit codes. \`etcd-ops help all\` lists the commands, and the topics for shared flags, such as \`etcd-ops help storage\`.
 
-**Flags** are written \`--flag value\` or \`--flag=value\`; switches \`--flag\`, \`--flag=false\` or \`--no-flag\`. Lists are comma separated and may be repeated. Durations: \`10s\`, \`1m30s\`; sizes: \`10485760\`, \`10MB\`, \`10Mi\`; times: \`10m\`, \`yesterday 14:00\`, \`2026-11-20T06:00:00Z\` ([all forms, and how a cluster is found](operations/naming.md)).
+**Flags** are written \`--flag value\` or \`--flag=value\`; switches \`--flag\`, \`--flag=false\` or \`--no-flag\`. Lists are comma separated and may be repeated. Of any other flag the last value counts, and a note names a path, key or name that it replaces; a second selection for \`undelete\` or \`rollback\` is refused. Durations: \`10s\`, \`1m30s\`, \`7d\`, \`2w\`, \`1mo\` (30 days), \`1y\` (365 days); sizes: \`10485760\`, \`10MB\`, \`10Mi\`; times: \`10m\`, \`yesterday 14:00\`, \`2026-11-20T06:00:00Z\` ([all forms, and how a cluster is found](operations/naming.md)).
 
 **etcdctl's spelling** works for \`snapshot restore FILE\` (\`restore --from-file FILE\`) and \`snapshot status FILE\` (\`inspect FILE\`); flags that only etcdctl has are reported.
 
-**Values.** Spaces, quotes and line ends around a value are removed, except for passwords and keys. Text files may be UTF-8 or UTF-16; other encodings are refused. \`~\` is the home folder, also in variables and files. \`--bucket\` takes a folder, a bucket name, or a URL that also selects the provider: \`s3://bucket/folder\`, \`oss://bucket/folder\`, \`file:///folder\`.
+**Values.** Spaces, quotes and line ends around a value are removed, except for passwords and keys. Text files may be UTF-8 or UTF-16; other encodings are refused. \`~\` is the home folder, also in variables and files. \`--bucket\` takes a folder, a bucket name, or a URL that also selects the provider: \`s3://bucket/folder\`, \`oss://bucket/folder\`, \`az://container/folder\`, \`gs://bucket/folder\`, \`file:///folder\`. A text that looks like a store, such as a cloud's host name or an ARN, is refused with the URL to write, unless a folder of that name holds backups already.
 
-**Sources.** A flag overrides its variable (of \`--data-dir\`: \`ETCD_OPS_DATA_DIR\`), the variable the configuration file, the file the default. \`--config\` or \`ETCD_OPS_CONFIG\` names the YAML file. Its keys are flag names, for every command or below the name of one:
+**Sources.** A flag overrides its variable (of \`--data-dir\`: \`ETCD_OPS_DATA_DIR\`), the variable the configuration file, the file \`--preset\`, and that the default. \`--config\` or \`ETCD_OPS_CONFIG\` names the YAML file. Its keys are flag names, for every command or below the name of one:
 
 \`\`\`yaml
 bucket: /var/backups/etcd
@@ -26,7 +26,7 @@ snapshot:
   max-backups: 480
 \`\`\`
 
-Passwords and \`--yes\` are not allowed in it. Unknown keys and flags are refused with the nearest valid name.
+Passwords and \`--yes\` are not allowed in it. Unknown keys and flags are refused with the nearest valid name. [Editors can complete and check the file](operations/naming.md#settings-in-an-editor).
 
 Without any etcd setting, \`ETCDCTL_ENDPOINTS\`, \`ETCDCTL_CACERT\`, \`ETCDCTL_CERT\`, \`ETCDCTL_KEY\`, \`ETCDCTL_USER\` and \`ETCDCTL_PASSWORD\` apply, with a note on standard error, unless the repository holds backups of a cluster at other endpoints. That needs the store at the start; flags and \`ETCD_OPS_\` variables do not.
 

@@ -13,6 +13,7 @@ import { metricsPage } from './metrics-page.ts';
 import { natsFiles, natsSecretNames } from './nats-files.ts';
 import { prometheusRule } from './prometheus-rule.ts';
 import { settingsPage } from './settings-page.ts';
+import { settingsSchemas } from './settings-schemas.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..', '..');
 const DOCS = join(ROOT, 'docs');
@@ -33,6 +34,12 @@ for (const [name, text] of Object.entries(dashboardFiles())) {
   const path = join(ROOT, 'deploy', 'grafana', 'dashboards', name);
   // Formatting alone is no change, so the formatted file stays.
   if (!isDeepStrictEqual(JSON.parse(readFileSync(path, 'utf8')), JSON.parse(text))) writeFileSync(path, text);
+}
+for (const [name, schema] of Object.entries(settingsSchemas(COMMANDS))) {
+  const path = join(ROOT, 'deploy', 'schemas', name);
+  if (!isDeepStrictEqual(JSON.parse(readFileSync(path, 'utf8')), schema)) {
+    writeFileSync(path, `${JSON.stringify(schema)}\n`);
+  }
 }
 for (const [name, text] of Object.entries(definitionFiles())) {
   writeFileSync(join(ROOT, 'deploy', 'helm', 'etcd-ops', 'crds', name), text);
