@@ -1,16 +1,13 @@
 export { fullsAndDeltas, numberOf, revisionOfTimeline, revisionRange } from './counts.ts';
 export { changeLine } from './change-line.ts';
 export { deletionInWords, type NamedDeletion } from './deletions.ts';
-export { MIRROR_ZH } from './failures/mirror-sentences-zh.ts';
-export { say } from './failures/sentence.ts';
-export { FAILURES_ZH } from './failures/sentences-zh.ts';
 export { ownText, terminalLanguage } from './language-env.ts';
 export { languageOf, type LocalizedText, type Language } from './language.ts';
 export { displayWidth, wrap, type TwoColumnRow, twoColumns } from './layout.ts';
-export { inEachLanguage, localize } from './localize.ts';
+export { COLON, COMMA, inEachLanguage, localize } from './localize.ts';
 export { oneLine } from './one-line.ts';
 export { dataDirWords, restoreCommandWords, restoreFlagWords } from './restore-command.ts';
-export { quotedSystemErrorZh, systemErrorZh } from './system-errors-zh.ts';
+export { systemErrorZh } from './system-errors-zh.ts';
 export { formatCount, formatDuration, formatBytes, renderTable, formatNumberOf } from './table.ts';
 export { UsageError, type UsageProblem, ValueError } from './usage-error.ts';
 export { sentWarningsIn, warningIn } from './warnings-zh.ts';

@@ -9,3 +9,6 @@ export function localize(text: string | LocalizedText, language: Language): stri
 export function inEachLanguage(write: (language: Language) => string): LocalizedText {
   return { en: write('en'), zh: write('zh') };
 }
+
+export const COLON: LocalizedText = { en: ': ', zh: '：' };
+export const COMMA: LocalizedText = { en: ', ', zh: '，' };

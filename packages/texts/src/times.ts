@@ -26,16 +26,16 @@ export function isInFuture(timeMs: number, nowMs: number): boolean {
 export function formatAgo(iso: string, nowMs: number, language: Language = 'en'): string {
   if (isInFuture(Date.parse(iso), nowMs)) {
     const ahead = formatSpan(Date.parse(iso) - nowMs, language);
-    return language === 'zh' ? `在未来 ${ahead}，时钟有误` : `${ahead} IN THE FUTURE`;
+    return { en: `${ahead} IN THE FUTURE`, zh: `在未来 ${ahead}，时钟有误` }[language];
   }
   const span = formatSpan(nowMs - Date.parse(iso), language);
-  return language === 'zh' ? `${span}前` : `${span} ago`;
+  return { en: `${span} ago`, zh: `${span}前` }[language];
 }
 
 /** `in 34 s`. */
 export function formatAhead(iso: string, nowMs: number, language: Language = 'en'): string {
   const span = formatSpan(Date.parse(iso) - nowMs, language);
-  return language === 'zh' ? `${span}后` : `in ${span}`;
+  return { en: `in ${span}`, zh: `${span}后` }[language];
 }
 
 const UNITS: Readonly<Record<Language, readonly [string, string, string, string]>> = {

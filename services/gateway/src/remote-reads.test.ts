@@ -48,6 +48,6 @@ test('names what to use for snapshot files', async () => {
   for (const refused of [reads.planSnapshot(...wanted), reads.snapshot(...wanted), reads.openSnapshot(...wanted)]) {
     const refusal: unknown = await refused.catch((error: unknown) => error);
     expect(refusal).toMatchObject({ code: 'FILE_OF_RESTORER', facts: { status: 404 } });
-    expect((refusal as Refusal).facts.en.remedy).toMatch(/restore page .*`etcd-ops restore --to-file`/);
+    expect((refusal as Refusal).facts.remedy.en).toMatch(/restore page .*`etcd-ops restore --to-file`/);
   }
 });

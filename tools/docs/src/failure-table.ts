@@ -1,6 +1,7 @@
 import { ERROR_CODES, type ErrorCode } from '@etcd-ops/core';
+import { generalTexts } from '@etcd-ops/texts/failures';
 import { EXIT_CODES } from '@etcd-ops/cli';
-import { FAILURES_ZH, say, type Language, type LocalizedText } from '@etcd-ops/texts';
+import { COLON, type Language, type LocalizedText } from '@etcd-ops/texts';
 
 const BEGIN = '<!-- made by tools/docs/src/write-docs.ts -->';
 const END = '<!-- end of what is made -->';
@@ -20,15 +21,16 @@ export function failureTables(language: Language = 'en'): string {
     const rows = codes
       .filter((code) => String(ERROR_CODES[code].exit) === exitCode)
       .map((code) => rowOf(code, language));
-    const title = `## ${exitCode}${language === 'zh' ? '：' : ': '}${meaning[language]}`;
+    const title = `## ${exitCode}${COLON[language]}${meaning[language]}`;
     return [title, ...(rows.length === 0 ? [] : ['', HEADINGS[language], '|---|---|---|', ...rows])].join('\n');
   });
   return [BEGIN, ...sections, END].join('\n\n');
 }
 
 function rowOf(code: ErrorCode, language: Language): string {
-  const { cause, remedy, retriable } = ERROR_CODES[code];
-  const texts = language === 'zh' ? [FAILURES_ZH[code].why, say(FAILURES_ZH[code].remedy, {})] : [cause, remedy];
+  const { retriable } = ERROR_CODES[code];
+  const { why, remedy } = generalTexts(code);
+  const texts = [why[language], remedy[language]];
   return `| \`${code}\`${retriable ? ' ↻' : ''} | ${texts.map((text) => text.replaceAll('|', '\\|')).join(' | ')} |`;
 }
 

@@ -6,7 +6,7 @@ import {
   type RestorePlan,
   type WriterEntry,
 } from '@etcd-ops/core';
-import { formatTime, type Language } from '@etcd-ops/texts';
+import { COMMA, formatTime, type Language } from '@etcd-ops/texts';
 
 /** Origin of the data in a backup, for users to check before they start etcd on it. */
 export interface BackupOrigin {
@@ -60,15 +60,17 @@ export function describeOrigin(
   { clusterId, members = [], host, lastSeen }: BackupOrigin,
   language: Language = 'en',
 ): string {
-  const zh = language === 'zh';
-  // 0: an import without a known id.
+  // An import has the id 0 if its cluster is not known.
   const parts = [
-    clusterId === '0' ? (zh ? '未知集群' : 'an unknown cluster') : `${zh ? '集群' : 'cluster'} ${clusterId}`,
+    clusterId === '0'
+      ? { en: 'an unknown cluster', zh: '未知集群' }
+      : { en: `cluster ${clusterId}`, zh: `集群 ${clusterId}` },
   ];
-  if (members.length > 0) parts.push(zh ? `成员 ${members.join('、')}` : `members ${members.join(', ')}`);
+  if (members.length > 0) parts.push({ en: `members ${members.join(', ')}`, zh: `成员 ${members.join('、')}` });
   if (lastSeen !== undefined) {
-    const from = host === undefined ? '' : zh ? `（主机 ${host}）` : ` from the host ${host}`;
-    parts.push(`${zh ? '最后见于' : 'last seen'} ${formatTime(lastSeen)}${from}`);
+    const time = formatTime(lastSeen);
+    const from = host === undefined ? { en: '', zh: '' } : { en: ` from the host ${host}`, zh: `（主机 ${host}）` };
+    parts.push({ en: `last seen ${time}${from.en}`, zh: `最后见于 ${time}${from.zh}` });
   }
-  return parts.join(zh ? '，' : ', ');
+  return parts.map((part) => part[language]).join(COMMA[language]);
 }

@@ -51,11 +51,11 @@ export async function withEtcdctlVariables<Options extends Reach & ChosenStoreOp
   const store = await openGivenStore(storeSpec(options), options.destination === undefined ? options : {});
   try {
     const { used, reason } = await fitting(store, options, found);
-    const isChinese = languageOf(environment) === 'zh';
     const taken = namesOf(Object.keys(used));
     const left = namesOf(Object.keys(found).filter((key) => !(key in used)));
     if (taken !== '') tell(usedSentence(taken, environment));
-    if (left !== '') tell(isChinese ? `未使用 ${left}：${reason.zh}` : `Not used: ${left}; ${reason.en}`);
+    const unused = { en: `Not used: ${left}; ${reason.en}`, zh: `未使用 ${left}：${reason.zh}` };
+    if (left !== '') tell(unused[languageOf(environment)]);
     return { ...options, ...used };
   } finally {
     await store.close?.();
@@ -82,7 +82,7 @@ export function etcdctlOptions(options: Reach, environment: NonNullable<EtcdctlC
 }
 
 function usedSentence(names: string, environment: NonNullable<EtcdctlContext['environment']>): string {
-  return languageOf(environment) === 'zh' ? `访问 etcd 使用环境变量 ${names}` : `Used to reach etcd: ${names}`;
+  return { en: `Used to reach etcd: ${names}`, zh: `访问 etcd 使用环境变量 ${names}` }[languageOf(environment)];
 }
 
 function variablesFor(

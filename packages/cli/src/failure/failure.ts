@@ -1,8 +1,11 @@
 import { ERROR_CODES, EtcdOpsError } from '@etcd-ops/core';
-import { FAILURES_ZH, type Language, UsageError, type UsageProblem } from '@etcd-ops/texts';
-import { describeFailureIn, describeFailure, type FailureDescription } from '@etcd-ops/texts/failures';
+import { UsageError, type Language, type UsageProblem } from '@etcd-ops/texts';
+import { describeFailure, generalTexts, type FailureDescription } from '@etcd-ops/texts/failures';
+import { FAILURE_TEXTS } from './failure-texts.ts';
 
 const UNEXPECTED_EXIT_CODE = 1;
+/** Programs read the fields of a JSON document, so these do not change with the user's language. */
+const DOCUMENT_LANGUAGE: Language = 'en';
 
 export interface FailureAudience {
   language: Language;
@@ -33,18 +36,20 @@ export function reportFailure(
     output.write(`${JSON.stringify({ error: document })}\n`);
     return document.exitCode;
   }
-  const zh = audience.language === 'zh';
+  const { language } = audience;
+  const texts = FAILURE_TEXTS[language];
   if (error instanceof UsageError) {
-    output.write(zh ? usageTextZh(error.problems) : usageText(error.problems));
+    output.write(usageText(error.problems, language));
     return ERROR_CODES.USAGE.exit;
   }
   if (!(error instanceof EtcdOpsError)) {
-    output.write(zh ? unexpectedTextZh(error) : unexpectedText(error));
+    const lines = [texts.why(stackOf(error)), texts.remedy(texts.unexpectedRemedy)];
+    output.write(report(texts.unexpected, [...lines, texts.end('unexpected', UNEXPECTED_EXIT_CODE)]));
     return UNEXPECTED_EXIT_CODE;
   }
-  const english = describeFailure(error);
-  const told = describeFailureIn(audience.language, error);
-  output.write(told === undefined ? failureText(error, english) : failureTextZh(error, { told, english }));
+  const { message, why, remedy } = describeFailure(error, language);
+  const lines = [texts.why(why), texts.remedy(remedy), ...texts.original(originalText(error))];
+  output.write(report(message, [...lines, texts.end(error.code, error.exitCode)]));
   return error.exitCode;
 }
 
@@ -69,59 +74,35 @@ function noWorkingDirectory(): UsageError {
   ]);
 }
 
-function failureText({ code, exitCode }: EtcdOpsError, { message, why, remedy }: FailureDescription): string {
-  return `etcd-ops: ${message}\n  why: ${why}\n  do:  ${remedy}\n  (${code}, exit code ${exitCode})\n`;
+function report(message: string, lines: readonly string[]): string {
+  return `etcd-ops: ${message}\n${lines.map((line) => `  ${line}\n`).join('')}`;
 }
 
-/** Appends the original message: it contains details for which the translation has no parameters, and it is the text to search for. */
-function failureTextZh(
-  { code, exitCode }: EtcdOpsError,
-  { told, english }: { told: FailureDescription; english: FailureDescription },
-): string {
-  const own = english.remedy === ERROR_CODES[code].remedy ? '' : ` ${english.remedy}`;
-  const detail = `${/[.!?]$/.test(english.message) || own === '' ? english.message : `${english.message}.`}${own}`;
-  return `etcd-ops: ${told.message}\n  原因：${told.why}\n  处理：${told.remedy}\n  详情：${detail}\n  (${code}，退出码 ${exitCode})\n`;
+/** The message as it was thrown, followed by its remedy unless that is the general one of its code. */
+function originalText(error: EtcdOpsError): string {
+  const { message, remedy } = describeFailure(error);
+  if (remedy === ERROR_CODES[error.code].remedy) return message;
+  return `${/[.!?]$/.test(message) ? message : `${message}.`} ${remedy}`;
 }
 
 /** Returns the mistakes of a command line in one language. */
 function mistakesIn(problems: readonly UsageProblem[], language: Language): { message: string; remedy: string }[] {
-  const general = language === 'zh' ? String(FAILURES_ZH.USAGE.remedy) : ERROR_CODES.USAGE.remedy;
-  return problems.map(({ message, remedy }) => ({
+  return problems.map(({ message, remedy = generalTexts('USAGE').remedy }) => ({
     message: message[language],
-    remedy: remedy === undefined ? general : remedy[language],
+    remedy: remedy[language],
   }));
 }
 
-function usageText(problems: readonly UsageProblem[]): string {
-  const { cause, exit } = ERROR_CODES.USAGE;
-  const all = mistakesIn(problems, 'en');
-  const end = `  (USAGE, exit code ${exit})\n`;
+function usageText(problems: readonly UsageProblem[], language: Language): string {
+  const texts = FAILURE_TEXTS[language];
+  const all = mistakesIn(problems, language);
+  const end = texts.end('USAGE', ERROR_CODES.USAGE.exit);
   const [only] = all;
   if (all.length === 1 && only !== undefined) {
-    return `etcd-ops: ${only.message}\n  why: ${cause}\n  do:  ${only.remedy}\n${end}`;
+    return report(only.message, [texts.why(generalTexts('USAGE').why[language]), texts.remedy(only.remedy), end]);
   }
-  const lines = all.map(({ message, remedy }) => `  - ${message}\n    do: ${remedy}\n`);
-  return `etcd-ops: ${all.length} settings are wrong\n${lines.join('')}${end}`;
-}
-
-function usageTextZh(problems: readonly UsageProblem[]): string {
-  const all = mistakesIn(problems, 'zh');
-  const end = `  (USAGE，退出码 ${ERROR_CODES.USAGE.exit})\n`;
-  const [only] = all;
-  if (all.length === 1 && only !== undefined) {
-    return `etcd-ops: ${only.message}\n  原因：${FAILURES_ZH.USAGE.why}\n  处理：${only.remedy}\n${end}`;
-  }
-  const lines = all.map(({ message, remedy }) => `  - ${message}\n    处理：${remedy}\n`);
-  return `etcd-ops: 有 ${all.length} 处设置有误\n${lines.join('')}${end}`;
-}
-
-/** Reports a bug, with the stack trace for its developers. */
-function unexpectedText(error: unknown): string {
-  return `etcd-ops: An unexpected error occurred\n  why: ${stackOf(error)}\n  do:  Run it again; if it recurs, report these lines. Nothing that was stored has been changed.\n  (unexpected, exit code ${UNEXPECTED_EXIT_CODE})\n`;
-}
-
-function unexpectedTextZh(error: unknown): string {
-  return `etcd-ops: 发生了 etcd-ops 未预料的错误\n  原因：${stackOf(error)}\n  处理：请重试；若反复出现，请反馈以上内容。已保存的内容未被改动。\n  (unexpected，退出码 ${UNEXPECTED_EXIT_CODE})\n`;
+  const lines = all.flatMap(({ message, remedy }) => [`- ${message}`, `  ${texts.remedyInList(remedy)}`]);
+  return report(texts.mistakes(all.length), [...lines, end]);
 }
 
 function stackOf(error: unknown): string {
@@ -144,38 +125,33 @@ function failureDocument(error: unknown, language: Language): FailureDocument {
     };
   }
   const { code, exitCode, retriable } = error;
-  const localized = describeFailureIn(language, error);
-  return {
-    code,
-    exitCode,
-    ...describeFailure(error),
-    retriable,
-    ...(localized === undefined ? {} : { localized: { language, ...localized } }),
-  };
+  const described = (one: Language): FailureDescription => describeFailure(error, one);
+  return { code, exitCode, ...described(DOCUMENT_LANGUAGE), retriable, ...localizedField(described, language) };
 }
 
 function usageDocument(problems: readonly UsageProblem[], language: Language): FailureDocument {
-  const { exit, cause, remedy } = ERROR_CODES.USAGE;
-  const english = mistakesIn(problems, 'en');
-  const local = mistakesIn(problems, language);
-  const all = (list: readonly { message: string }[]): string => list.map(({ message }) => message).join('; ');
+  const { why, remedy } = generalTexts('USAGE');
+  const described = (one: Language): FailureDescription => {
+    const mistakes = mistakesIn(problems, one);
+    return {
+      message: mistakes.map(({ message }) => message).join('; '),
+      why: why[one],
+      remedy: mistakes.length === 1 ? mistakes[0]!.remedy : remedy[one],
+    };
+  };
   return {
     code: 'USAGE',
-    exitCode: exit,
-    message: all(english),
-    why: cause,
-    remedy: english.length === 1 ? english[0]!.remedy : remedy,
+    exitCode: ERROR_CODES.USAGE.exit,
+    ...described(DOCUMENT_LANGUAGE),
     retriable: false,
-    problems: english,
-    ...(language === 'en'
-      ? {}
-      : {
-          localized: {
-            language,
-            message: all(local),
-            why: FAILURES_ZH.USAGE.why,
-            remedy: local.length === 1 ? local[0]!.remedy : String(FAILURES_ZH.USAGE.remedy),
-          },
-        }),
+    problems: mistakesIn(problems, DOCUMENT_LANGUAGE),
+    ...localizedField(described, language),
   };
+}
+
+function localizedField(
+  described: (language: Language) => FailureDescription,
+  language: Language,
+): Pick<FailureDocument, 'localized'> {
+  return language === DOCUMENT_LANGUAGE ? {} : { localized: { language, ...described(language) } };
 }

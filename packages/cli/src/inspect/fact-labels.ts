@@ -1,4 +1,4 @@
-import { formatBytes, formatCount, ownText, terminalLanguage } from '@etcd-ops/texts';
+import { formatBytes, formatCount, ownText } from '@etcd-ops/texts';
 import type { z } from 'zod';
 import type { INSPECT_DOCUMENTS } from './inspect-documents.ts';
 
@@ -119,7 +119,7 @@ export function factLabel(name: string): string {
 }
 
 export function kindLabel(kind: string): string {
-  return terminalLanguage() === 'zh' ? (KINDS_ZH[kind] ?? kind) : kind;
+  return ownText({ en: kind, zh: KINDS_ZH[kind] ?? kind });
 }
 
 export function factValue(name: string, value: unknown): string {

@@ -10,7 +10,7 @@ import {
   type Role,
 } from '@etcd-ops/actions/health';
 import type { EtcdOpsError } from '@etcd-ops/core';
-import { formatBytes, formatCount, type Language, type LocalizedText, oneLine } from '@etcd-ops/texts';
+import { COLON, formatBytes, formatCount, oneLine, type Language, type LocalizedText } from '@etcd-ops/texts';
 import { describeFailureIn } from '@etcd-ops/texts/failures';
 import { renderFoldedTable } from '../output/folded-table.ts';
 
@@ -75,7 +75,7 @@ export function renderMembers(
     if (assessment === undefined) return [];
     const said = notesOf(assessment, flags).map((note) => note[language]);
     if (cluster === undefined) return said;
-    return said.length === 1 ? [] : said.map((note) => `${cluster}${language === 'zh' ? '：' : ': '}${note}`);
+    return said.length === 1 ? [] : said.map((note) => `${cluster}${COLON[language]}${note}`);
   });
   return [...(rows.length === 0 ? [] : [table]), ...(notes.length === 0 ? [] : [notes.join('\n')])].join('\n\n');
 }

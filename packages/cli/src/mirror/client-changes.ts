@@ -3,41 +3,31 @@ import type { Language } from '@etcd-ops/texts';
 
 /** A line for each change. */
 export function describeChanges(changes: ClientChanges, language: Language): string {
-  return (language === 'zh' ? linesZh(changes) : linesEn(changes)).join('\n');
-}
-
-function linesEn(changes: ClientChanges): string[] {
   const { endpoints, prefix, toPrefix, sourceRevision, watchFrom, leases, leaseSecondsMin, isKubernetes } = changes;
-  return [
-    'The mirror has ended. Change in the clients:',
-    `- endpoints: ${endpoints.join(',')}`,
-    ...(toPrefix === undefined ? [] : [`- keys: what began with "${prefix}" begins with "${toPrefix}"`]),
-    `- revisions: they differ between the two. Clients that keep one must read again; watch from ${watchFrom}, which follows revision ${sourceRevision} of the source`,
-    ...(leases === 0
-      ? []
-      : [
-          `- leases (${leases}): they have new IDs, and nothing renews them now. The first one runs out within ${leaseSecondsMin} s, with its keys: their clients must register again`,
-        ]),
+  const lines = [
+    { en: 'The mirror has ended. Change in the clients:', zh: '镜像已结束。客户端需要更改：' },
+    { en: `- endpoints: ${endpoints.join(',')}`, zh: `- endpoints：${endpoints.join(',')}` },
+    toPrefix !== undefined && {
+      en: `- keys: what began with "${prefix}" begins with "${toPrefix}"`,
+      zh: `- key：原先以 "${prefix}" 开头的，现以 "${toPrefix}" 开头`,
+    },
+    {
+      en: `- revisions: they differ between the two. Clients that keep one must read again; watch from ${watchFrom}, which follows revision ${sourceRevision} of the source`,
+      zh: `- revision：两边的 revision 不同。保存了 revision 的客户端必须重新读取；请从 ${watchFrom} 开始 watch，它紧接源的 revision ${sourceRevision}`,
+    },
+    leases > 0 && {
+      en: `- leases (${leases}): they have new IDs, and nothing renews them now. The first one runs out within ${leaseSecondsMin} s, with its keys: their clients must register again`,
+      zh: `- 租约：${leases} 个租约的 ID 已改变，且不再续期：最早的将在 ${leaseSecondsMin} 秒内连同其 key 一起过期。相关客户端必须重新注册`,
+    },
     isKubernetes
-      ? '- KUBERNETES: do not point an API server to this etcd. Its watches would miss changes, because revisions differ: restore a backup with --safe-bump instead'
-      : '- For Kubernetes, restore a backup with --safe-bump instead.',
+      ? {
+          en: '- KUBERNETES: do not point an API server to this etcd. Its watches would miss changes, because revisions differ: restore a backup with --safe-bump instead',
+          zh: '- Kubernetes：请勿将 API server 指向此 etcd。两边的 revision 不同，其 watch 会漏掉变更：请改用 --safe-bump 恢复备份',
+        }
+      : {
+          en: '- For Kubernetes, restore a backup with --safe-bump instead.',
+          zh: '- 若用于 Kubernetes，请改用 --safe-bump 恢复备份。',
+        },
   ];
-}
-
-function linesZh(changes: ClientChanges): string[] {
-  const { endpoints, prefix, toPrefix, sourceRevision, watchFrom, leases, leaseSecondsMin, isKubernetes } = changes;
-  return [
-    '镜像已结束。客户端需要更改：',
-    `- endpoints：${endpoints.join(',')}`,
-    ...(toPrefix === undefined ? [] : [`- key：原先以 "${prefix}" 开头的，现以 "${toPrefix}" 开头`]),
-    `- revision：两边的 revision 不同。保存了 revision 的客户端必须重新读取；请从 ${watchFrom} 开始 watch，它紧接源的 revision ${sourceRevision}`,
-    ...(leases === 0
-      ? []
-      : [
-          `- 租约：${leases} 个租约的 ID 已改变，且不再续期：最早的将在 ${leaseSecondsMin} 秒内连同其 key 一起过期。相关客户端必须重新注册`,
-        ]),
-    isKubernetes
-      ? '- Kubernetes：请勿将 API server 指向此 etcd。两边的 revision 不同，其 watch 会漏掉变更：请改用 --safe-bump 恢复备份'
-      : '- 若用于 Kubernetes，请改用 --safe-bump 恢复备份。',
-  ];
+  return lines.flatMap((line) => (line === false ? [] : line[language])).join('\n');
 }

@@ -1,4 +1,4 @@
-import { describeError, ERROR_CODES, type EtcdOpsError } from '@etcd-ops/core';
+import { describeError, ERROR_CODES, type ErrorCode, type EtcdOpsError } from '@etcd-ops/core';
 import { FAILURES_ZH } from './sentences-zh.ts';
 import type { Language, LocalizedText } from '../language.ts';
 import { MIRROR_ZH } from './mirror-sentences-zh.ts';
@@ -13,31 +13,49 @@ export interface FailureDescription {
   remedy: string;
 }
 
-/** Describes a failure in English, the language of all thrown messages. */
-export function describeFailure(error: EtcdOpsError): FailureDescription {
-  return {
-    message: oneLine(error.message),
-    why: oneLine(reasonOf(error) ?? ERROR_CODES[error.code].cause),
-    remedy: sentence(oneLine(error.remedy)),
-  };
+/** The same in both languages. */
+export type FailureTexts = Readonly<Record<keyof FailureDescription, LocalizedText>>;
+
+export function failureInLanguage({ message, why, remedy }: FailureTexts, language: Language): FailureDescription {
+  return { message: message[language], why: why[language], remedy: remedy[language] };
 }
 
-/** Describes a failure by its code and facts, after the name of the cluster in a fleet (`ofCluster`); returns undefined for English. */
-export function describeFailureIn(language: Language, error: EtcdOpsError): FailureDescription | undefined {
-  if (language === 'en') return undefined;
+export function describeFailure(error: EtcdOpsError, language: Language = 'en'): FailureDescription {
+  return failureInLanguage(failureTexts(error), language);
+}
+
+/** The English texts are those that were thrown. The Chinese ones come from the code and the facts, unless the error brings its own. */
+export function failureTexts(error: EtcdOpsError): FailureTexts {
   const { what, why, remedy } = MIRROR_ZH[error.facts['ofMirror'] ?? ''] ?? FAILURES_ZH[error.code];
   const system = systemReason(error);
   const { ofCluster, messageZh, remedyZh } = error.facts;
   return {
-    message: `${ofCluster === undefined ? '' : `${ofCluster}：`}${messageZh ?? say(what, error.facts)}`,
-    why: system === undefined ? why : `${why.replace(/。$/, '')}：${system}。`,
-    remedy: String(remedyZh ?? say(remedy, error.facts)),
+    message: {
+      en: oneLine(error.message),
+      zh: `${ofCluster === undefined ? '' : `${ofCluster}：`}${messageZh ?? say(what, error.facts)}`,
+    },
+    why: {
+      en: oneLine(reasonOf(error) ?? ERROR_CODES[error.code].cause),
+      zh: system === undefined ? why : `${why.replace(/。$/, '')}：${system}。`,
+    },
+    remedy: { en: sentence(oneLine(error.remedy)), zh: String(remedyZh ?? say(remedy, error.facts)) },
   };
+}
+
+/** The cause and the remedy that all failures of a code share. */
+export function generalTexts(code: ErrorCode): Omit<FailureTexts, 'message'> {
+  const [{ cause, remedy }, translated] = [ERROR_CODES[code], FAILURES_ZH[code]];
+  return { why: { en: cause, zh: translated.why }, remedy: { en: remedy, zh: say(translated.remedy, {}) } };
+}
+
+/** Like `describeFailure`, but returns undefined for English. */
+export function describeFailureIn(language: Language, error: EtcdOpsError): FailureDescription | undefined {
+  return language === 'en' ? undefined : describeFailure(error, language);
 }
 
 /** The message in both languages, for a line of a report. Details that have no translation follow in English. */
 export function failureLine(error: EtcdOpsError): LocalizedText {
-  const { message } = describeFailureIn('zh', error)!;
+  const message = failureTexts(error).message.zh;
   if (error.facts['messageZh'] !== undefined) return { en: error.message, zh: message };
   const system = systemReason(error) ?? quotedSystemErrorZh(error.message);
   return { en: error.message, zh: system === undefined ? `${message}（${error.message}）` : `${message}，${system}` };

@@ -1,1 +1,10 @@
-export { describeFailureIn, describeFailure, failureLine, type FailureDescription } from './describe-failure.ts';
+export {
+  describeFailure,
+  describeFailureIn,
+  failureInLanguage,
+  failureLine,
+  failureTexts,
+  generalTexts,
+  type FailureDescription,
+  type FailureTexts,
+} from './describe-failure.ts';

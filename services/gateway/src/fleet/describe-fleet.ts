@@ -1,4 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { FailureDescription } from '@etcd-ops/texts/failures';
 import {
   byUrgency,
   currentEtcd,
@@ -11,7 +12,6 @@ import type { FleetLine } from '@etcd-ops/bus';
 import { EtcdOpsError, ERROR_CODES, type ErrorCode } from '@etcd-ops/core';
 import { CLUSTER_STATES, type DescribedFailure, type Fleet, type FleetCluster } from '@etcd-ops/http-api';
 import { nextTicks } from '@etcd-ops/service-kit/schedules';
-import type { FailureDescription } from '../http/failure-description.ts';
 import type { FleetLinesAnswer } from './fleet-lines.ts';
 
 interface Known {

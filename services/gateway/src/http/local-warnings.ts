@@ -6,8 +6,7 @@ import { languageOf } from './problems.ts';
 /** Translates the warnings of all answers, which are about a moment, or contain one. */
 export function translateWarnings(app: FastifyInstance): void {
   app.addHook('preSerialization', async ({ headers }, _reply, payload) => {
-    const language = languageOf(headers['accept-language']);
-    return language === 'en' ? payload : translated(payload, language);
+    return translated(payload, languageOf(headers['accept-language']));
   });
 }
 

@@ -1,9 +1,10 @@
 import { LiveRefusal } from '@etcd-ops/actions/live';
+import type { Language } from '@etcd-ops/texts';
+import { failureInLanguage, type FailureDescription } from '@etcd-ops/texts/failures';
 import { isEtcdOpsError, type EtcdOpsError } from '@etcd-ops/core';
 import type { Problem } from '@etcd-ops/http-api';
 import type { FastifyError } from 'fastify';
 import { Refusal } from './refusal.ts';
-import type { Language, FailureDescription } from './failure-description.ts';
 
 export type DescribeFailure = (language: Language, error: EtcdOpsError) => FailureDescription;
 
@@ -32,7 +33,7 @@ export function problemOf(error: unknown, language: Language, describe: Describe
     return problem('USAGE', statusCode, { message: title[language], why: message, remedy: remedy[language] });
   }
   const refusal = error instanceof Refusal ? error : new Refusal('FAULT');
-  const described = problem(refusal.code, refusal.facts.status, refusal.facts[language]);
+  const described = problem(refusal.code, refusal.facts.status, failureInLanguage(refusal.facts, language));
   return refusal.needs === undefined ? described : { ...described, needs: refusal.needs };
 }
 

@@ -1,9 +1,9 @@
 import { isEtcdOpsError, type ErrorCode } from '@etcd-ops/core';
+import type { FailureTexts } from '@etcd-ops/texts/failures';
 import type { Right } from '@etcd-ops/http-api';
 import { ACCESS_REFUSALS } from './access-refusals.ts';
-import type { Language, FailureDescription } from './failure-description.ts';
 
-interface RefusalFacts extends Readonly<Record<Language, FailureDescription>> {
+interface RefusalFacts extends FailureTexts {
   status: number;
 }
 
@@ -12,218 +12,164 @@ const REFUSALS = {
   ...ACCESS_REFUSALS,
   LINK_NEEDED: {
     status: 401,
-    en: {
-      message: 'This browser has no access yet',
-      why: 'It has not opened a link of this console, or the link was used before.',
-      remedy:
-        'Press Enter where `etcd-ops ui` runs, and open the new link. Beside a daemon, start `etcd-ops ui` for one.',
+    message: { en: 'This browser has no access yet', zh: '此浏览器尚无访问权限' },
+    why: {
+      en: 'It has not opened a link of this console, or the link was used before.',
+      zh: '尚未打开本控制台的链接，或该链接已被使用。',
     },
-    zh: {
-      message: '此浏览器尚无访问权限',
-      why: '尚未打开本控制台的链接，或该链接已被使用。',
-      remedy: '在运行 `etcd-ops ui` 的终端按回车键，然后打开新链接。若有守护进程，可另行启动 `etcd-ops ui` 获取链接。',
+    remedy: {
+      en: 'Press Enter where `etcd-ops ui` runs, and open the new link. Beside a daemon, start `etcd-ops ui` for one.',
+      zh: '在运行 `etcd-ops ui` 的终端按回车键，然后打开新链接。若有守护进程，可另行启动 `etcd-ops ui` 获取链接。',
     },
   },
   OTHER_PAGE: {
     status: 403,
-    en: {
-      message: 'This request does not come from the console',
-      why: 'Another page sent it, or it names this machine by something other than 127.0.0.1 or localhost.',
-      remedy: 'Paste the link that `etcd-ops ui` printed into the address bar.',
+    message: { en: 'This request does not come from the console', zh: '该请求并非来自控制台' },
+    why: {
+      en: 'Another page sent it, or it names this machine by something other than 127.0.0.1 or localhost.',
+      zh: '请求由其他页面发出，或未使用 127.0.0.1 或 localhost 访问本机。',
     },
-    zh: {
-      message: '该请求并非来自控制台',
-      why: '请求由其他页面发出，或未使用 127.0.0.1 或 localhost 访问本机。',
-      remedy: '请将 `etcd-ops ui` 输出的链接粘贴到地址栏。',
+    remedy: {
+      en: 'Paste the link that `etcd-ops ui` printed into the address bar.',
+      zh: '请将 `etcd-ops ui` 输出的链接粘贴到地址栏。',
     },
   },
   TOO_MANY_STREAMS: {
     status: 429,
-    en: {
-      message: 'Too many live views are open',
-      why: 'Each session may have a limited number of them.',
-      remedy: 'Close other tabs of the console, then reload this page.',
-    },
-    zh: {
-      message: '打开的实时视图过多',
-      why: '每个会话的实时视图数量有限。',
-      remedy: '请关闭控制台的其他标签页，然后刷新本页。',
+    message: { en: 'Too many live views are open', zh: '打开的实时视图过多' },
+    why: { en: 'Each session may have a limited number of them.', zh: '每个会话的实时视图数量有限。' },
+    remedy: {
+      en: 'Close other tabs of the console, then reload this page.',
+      zh: '请关闭控制台的其他标签页，然后刷新本页。',
     },
   },
   NOT_FOUND: {
     status: 404,
-    en: {
-      message: 'There is nothing at this address',
-      why: 'No page and no function of the API has it.',
-      remedy: '/api/v1/openapi.json lists the API.',
-    },
-    zh: { message: '该地址没有内容', why: '没有对应的页面或 API。', remedy: 'API 列表见 /api/v1/openapi.json。' },
+    message: { en: 'There is nothing at this address', zh: '该地址没有内容' },
+    why: { en: 'No page and no function of the API has it.', zh: '没有对应的页面或 API。' },
+    remedy: { en: '/api/v1/openapi.json lists the API.', zh: 'API 列表见 /api/v1/openapi.json。' },
   },
   CLUSTER_NOT_REACHED: {
     status: 404,
-    en: {
-      message: 'This console does not reach the running cluster',
-      why: 'It has only the backups of this cluster.',
-      remedy:
-        'Run `etcd-ops undelete` to undelete keys. To see the running cluster here, start `etcd-ops ui` with --endpoints, and among several clusters with --cluster-name; to change it, also with --allow-writes.',
-    },
-    zh: {
-      message: '此控制台无法访问运行中的集群',
-      why: '它只能读取该集群的备份。',
-      remedy:
-        '找回 key 请运行 `etcd-ops undelete`。如需在此查看运行中的集群，请在启动 `etcd-ops ui` 时指定 --endpoints（有多个集群时另加 --cluster-name）；如需修改，另加 --allow-writes。',
+    message: { en: 'This console does not reach the running cluster', zh: '此控制台无法访问运行中的集群' },
+    why: { en: 'It has only the backups of this cluster.', zh: '它只能读取该集群的备份。' },
+    remedy: {
+      en: 'Run `etcd-ops undelete` to undelete keys. To see the running cluster here, start `etcd-ops ui` with --endpoints, and among several clusters with --cluster-name; to change it, also with --allow-writes.',
+      zh: '找回 key 请运行 `etcd-ops undelete`。如需在此查看运行中的集群，请在启动 `etcd-ops ui` 时指定 --endpoints（有多个集群时另加 --cluster-name）；如需修改，另加 --allow-writes。',
     },
   },
   WRITER_MISSING: {
     status: 404,
-    en: {
-      message: 'This console reaches only the backups of this cluster',
-      why: 'The console of a fleet reads and changes running clusters only if that was allowed.',
-      remedy:
-        'Run `etcd-ops undelete` to undelete keys. To do it here, give the service `gateway` the NATS user `gateway-writer` (ETCD_OPS_GATEWAY_WRITER_NKEY_FILE), and the restorers credentials of etcd (ETCD_OPS_UNDELETE_AUTH_DIR). If `gateway` has that user already, its log says why NATS does not accept it.',
+    message: { en: 'This console reaches only the backups of this cluster', zh: '此控制台只能访问该集群的备份' },
+    why: {
+      en: 'The console of a fleet reads and changes running clusters only if that was allowed.',
+      zh: '多集群控制台仅在获得授权后才能读取和修改运行中的集群。',
     },
-    zh: {
-      message: '此控制台只能访问该集群的备份',
-      why: '多集群控制台仅在获得授权后才能读取和修改运行中的集群。',
-      remedy:
-        '找回 key 请运行 `etcd-ops undelete`。如需在此操作，请为服务 `gateway` 配置 NATS 用户 `gateway-writer`（ETCD_OPS_GATEWAY_WRITER_NKEY_FILE），并为 restorer 提供 etcd 凭据（ETCD_OPS_UNDELETE_AUTH_DIR）。若已配置该用户，请在其日志中查看 NATS 拒绝的原因。',
+    remedy: {
+      en: 'Run `etcd-ops undelete` to undelete keys. To do it here, give the service `gateway` the NATS user `gateway-writer` (ETCD_OPS_GATEWAY_WRITER_NKEY_FILE), and the restorers credentials of etcd (ETCD_OPS_UNDELETE_AUTH_DIR). If `gateway` has that user already, its log says why NATS does not accept it.',
+      zh: '找回 key 请运行 `etcd-ops undelete`。如需在此操作，请为服务 `gateway` 配置 NATS 用户 `gateway-writer`（ETCD_OPS_GATEWAY_WRITER_NKEY_FILE），并为 restorer 提供 etcd 凭据（ETCD_OPS_UNDELETE_AUTH_DIR）。若已配置该用户，请在其日志中查看 NATS 拒绝的原因。',
     },
   },
   NO_CREDENTIAL: {
     status: 404,
-    en: {
-      message: 'The restorers have no credential for this running cluster',
-      why: 'They read and change only clusters that have a directory in ETCD_OPS_UNDELETE_AUTH_DIR.',
-      remedy:
-        'Put `endpoints` and, where etcd needs them, `username`, `password`, `ca.crt`, `tls.crt` and `tls.key` into a directory with the name of the cluster there.',
+    message: { en: 'The restorers have no credential for this running cluster', zh: 'restorer 没有该运行中集群的凭据' },
+    why: {
+      en: 'They read and change only clusters that have a directory in ETCD_OPS_UNDELETE_AUTH_DIR.',
+      zh: '它们只读取和修改在 ETCD_OPS_UNDELETE_AUTH_DIR 中有对应目录的集群。',
     },
-    zh: {
-      message: 'restorer 没有该运行中集群的凭据',
-      why: '它们只读取和修改在 ETCD_OPS_UNDELETE_AUTH_DIR 中有对应目录的集群。',
-      remedy:
-        '请在其中以集群名创建目录，放入 `endpoints`，以及 etcd 需要的 `username`、`password`、`ca.crt`、`tls.crt` 和 `tls.key`。',
+    remedy: {
+      en: 'Put `endpoints` and, where etcd needs them, `username`, `password`, `ca.crt`, `tls.crt` and `tls.key` into a directory with the name of the cluster there.',
+      zh: '请在其中以集群名创建目录，放入 `endpoints`，以及 etcd 需要的 `username`、`password`、`ca.crt`、`tls.crt` 和 `tls.key`。',
     },
   },
   FILE_OF_RESTORER: {
     status: 404,
-    en: {
-      message: 'The console of a fleet writes no snapshot files',
-      why: 'A restorer writes them, into its own directories.',
-      remedy:
-        'Choose a snapshot file on the restore page (POST /api/v1/clusters/{cluster}/restores), or run `etcd-ops restore --to-file`.',
-    },
-    zh: {
-      message: '多集群控制台不生成快照文件',
-      why: '快照文件由 restorer 写入其自己的目录。',
-      remedy:
-        '请在恢复页面选择快照文件（POST /api/v1/clusters/{cluster}/restores），或运行 `etcd-ops restore --to-file`。',
+    message: { en: 'The console of a fleet writes no snapshot files', zh: '多集群控制台不生成快照文件' },
+    why: { en: 'A restorer writes them, into its own directories.', zh: '快照文件由 restorer 写入其自己的目录。' },
+    remedy: {
+      en: 'Choose a snapshot file on the restore page (POST /api/v1/clusters/{cluster}/restores), or run `etcd-ops restore --to-file`.',
+      zh: '请在恢复页面选择快照文件（POST /api/v1/clusters/{cluster}/restores），或运行 `etcd-ops restore --to-file`。',
     },
   },
   WRITES_OFF: {
     status: 403,
-    en: {
-      message: 'This console cannot write to the cluster',
-      why: 'It was started without permission to write.',
-      remedy:
-        'Start `etcd-ops ui` with --allow-writes, or with --write-username. `up --ui` and `snapshot --ui` take the same flags, and --write-clusters.',
-    },
-    zh: {
-      message: '此控制台不能写入集群',
-      why: '启动时未允许写入。',
-      remedy:
-        '启动 `etcd-ops ui` 时加上 --allow-writes 或 --write-username。`up --ui` 和 `snapshot --ui` 接受同样的参数，以及 --write-clusters。',
+    message: { en: 'This console cannot write to the cluster', zh: '此控制台不能写入集群' },
+    why: { en: 'It was started without permission to write.', zh: '启动时未允许写入。' },
+    remedy: {
+      en: 'Start `etcd-ops ui` with --allow-writes, or with --write-username. `up --ui` and `snapshot --ui` take the same flags, and --write-clusters.',
+      zh: '启动 `etcd-ops ui` 时加上 --allow-writes 或 --write-username。`up --ui` 和 `snapshot --ui` 接受同样的参数，以及 --write-clusters。',
     },
   },
   KEY_OWNED: {
     status: 409,
-    en: {
-      message: 'This key belongs to the API server of Kubernetes',
-      why: 'It caches, checks and encodes its objects; a write past it can break them.',
-      remedy: 'Change the object with kubectl.',
+    message: { en: 'This key belongs to the API server of Kubernetes', zh: '此 key 属于 Kubernetes API server' },
+    why: {
+      en: 'It caches, checks and encodes its objects; a write past it can break them.',
+      zh: 'API server 会缓存、校验并编码其对象；绕过它写入可能损坏对象。',
     },
-    zh: {
-      message: '此 key 属于 Kubernetes API server',
-      why: 'API server 会缓存、校验并编码其对象；绕过它写入可能损坏对象。',
-      remedy: '请用 kubectl 修改该对象。',
-    },
+    remedy: { en: 'Change the object with kubectl.', zh: '请用 kubectl 修改该对象。' },
   },
   PLAN_OUTDATED: {
     status: 409,
-    en: {
-      message: 'The cluster has changed since the plan was made; nothing was written',
-      why: 'Another writer changed some of these keys, or their namespace is still being deleted.',
-      remedy: 'Look at the new plan, and confirm that one.',
+    message: {
+      en: 'The cluster has changed since the plan was made; nothing was written',
+      zh: '制定计划后集群已发生变化；未写入任何内容',
     },
-    zh: {
-      message: '制定计划后集群已发生变化；未写入任何内容',
-      why: '其他写入者修改了其中的 key，或其命名空间仍在删除中。',
-      remedy: '请查看新的计划并重新确认。',
+    why: {
+      en: 'Another writer changed some of these keys, or their namespace is still being deleted.',
+      zh: '其他写入者修改了其中的 key，或其命名空间仍在删除中。',
     },
+    remedy: { en: 'Look at the new plan, and confirm that one.', zh: '请查看新的计划并重新确认。' },
   },
   LEASE_CHANGED: {
     status: 409,
-    en: {
-      message: 'The lease has another number of keys now; nothing was deleted',
-      why: 'Keys were added to it or removed from it since it was shown.',
-      remedy: 'Look at its keys, and revoke it again.',
+    message: {
+      en: 'The lease has another number of keys now; nothing was deleted',
+      zh: '租约的 key 数量已变化；未删除任何内容',
     },
-    zh: {
-      message: '租约的 key 数量已变化；未删除任何内容',
-      why: '显示之后，有 key 加入或离开了该租约。',
-      remedy: '请查看其 key，然后重新撤销。',
+    why: {
+      en: 'Keys were added to it or removed from it since it was shown.',
+      zh: '显示之后，有 key 加入或离开了该租约。',
     },
+    remedy: { en: 'Look at its keys, and revoke it again.', zh: '请查看其 key，然后重新撤销。' },
   },
   PLAN_TOO_LARGE: {
     status: 422,
-    en: {
-      message: 'These keys are too many or too large for one plan',
-      why: 'A plan holds them in memory, and may take 256 MiB of it here.',
-      remedy:
-        'Choose a namespace or a longer prefix, or run `etcd-ops undelete` without --nats where it can read the backups itself.',
+    message: { en: 'These keys are too many or too large for one plan', zh: '所选 key 过多或过大，无法放入一个计划' },
+    why: {
+      en: 'A plan holds them in memory, and may take 256 MiB of it here.',
+      zh: '计划需将其全部放入内存，此处上限为 256 MiB。',
     },
-    zh: {
-      message: '所选 key 过多或过大，无法放入一个计划',
-      why: '计划需将其全部放入内存，此处上限为 256 MiB。',
-      remedy: '请选择一个命名空间或更长的前缀，或在能直接读取备份的机器上运行 `etcd-ops undelete`（不加 --nats）。',
+    remedy: {
+      en: 'Choose a namespace or a longer prefix, or run `etcd-ops undelete` without --nats where it can read the backups itself.',
+      zh: '请选择一个命名空间或更长的前缀，或在能直接读取备份的机器上运行 `etcd-ops undelete`（不加 --nats）。',
     },
   },
   PLANS_BUSY: {
     status: 503,
-    en: {
-      message: 'There is not enough memory for this plan at the moment',
-      why: 'Plans of other requests hold it, which may take 256 MiB together.',
-      remedy: 'Try again in a minute, or select fewer keys.',
+    message: { en: 'There is not enough memory for this plan at the moment', zh: '暂时没有足够的内存来制定此计划' },
+    why: {
+      en: 'Plans of other requests hold it, which may take 256 MiB together.',
+      zh: '其他请求的计划正占用内存，所有计划合计上限为 256 MiB。',
     },
-    zh: {
-      message: '暂时没有足够的内存来制定此计划',
-      why: '其他请求的计划正占用内存，所有计划合计上限为 256 MiB。',
-      remedy: '请一分钟后重试，或选择更少的 key。',
-    },
+    remedy: { en: 'Try again in a minute, or select fewer keys.', zh: '请一分钟后重试，或选择更少的 key。' },
   },
   SNAPSHOT_GONE: {
     status: 404,
-    en: {
-      message: 'The snapshot file does not exist any more',
-      why: 'The console keeps such a file for an hour, and only the last ones.',
-      remedy: 'Have it written again.',
+    message: { en: 'The snapshot file does not exist any more', zh: '快照文件已不存在' },
+    why: {
+      en: 'The console keeps such a file for an hour, and only the last ones.',
+      zh: '控制台仅保留最近的快照文件，最长一小时。',
     },
-    zh: {
-      message: '快照文件已不存在',
-      why: '控制台仅保留最近的快照文件，最长一小时。',
-      remedy: '请重新生成该文件。',
-    },
+    remedy: { en: 'Have it written again.', zh: '请重新生成该文件。' },
   },
   FAULT: {
     status: 500,
-    en: {
-      message: 'The request failed',
-      why: 'This is a fault of etcd-ops.',
-      remedy: 'The terminal where `etcd-ops ui` runs shows the cause; please report it.',
-    },
-    zh: {
-      message: '请求失败',
-      why: '这是 etcd-ops 的程序错误。',
-      remedy: '原因显示在运行 `etcd-ops ui` 的终端中，请报告该问题。',
+    message: { en: 'The request failed', zh: '请求失败' },
+    why: { en: 'This is a fault of etcd-ops.', zh: '这是 etcd-ops 的程序错误。' },
+    remedy: {
+      en: 'The terminal where `etcd-ops ui` runs shows the cause; please report it.',
+      zh: '原因显示在运行 `etcd-ops ui` 的终端中，请报告该问题。',
     },
   },
 } as const satisfies Record<string, RefusalFacts>;
@@ -240,7 +186,7 @@ export class Refusal extends Error {
   readonly needs: Right | undefined;
 
   constructor(code: RefusalCode, needs?: Right) {
-    super(REFUSALS[code].en.message);
+    super(REFUSALS[code].message.en);
     this.code = code;
     this.needs = needs;
   }

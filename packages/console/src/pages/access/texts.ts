@@ -1,5 +1,5 @@
 import type { Right } from '@etcd-ops/http-api';
-import { usePreferences } from '../base/preferences.ts';
+import { textsHook } from '../base/preferences.ts';
 
 /** The lowest role with each right. */
 const ROLES: Readonly<Record<Right, string>> = {
@@ -60,6 +60,4 @@ const ZH: typeof EN = {
   signOutEverywhere: '在所有设备上退出登录',
 };
 
-export function useAccessTexts(): typeof EN {
-  return usePreferences().language === 'zh' ? ZH : EN;
-}
+export const useAccessTexts = textsHook({ en: EN, zh: ZH });

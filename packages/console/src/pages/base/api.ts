@@ -1,7 +1,5 @@
 import type { Problem } from '@etcd-ops/http-api';
-import { BROWSER_LANGUAGE, preferences } from './preferences.ts';
-import { TEXTS_EN } from './texts-en.ts';
-import { TEXTS_ZH } from './texts-zh.ts';
+import { BROWSER_LANGUAGE, preferences, TEXTS } from './preferences.ts';
 
 /** A failure described by the server. */
 export class ApiProblem extends Error {
@@ -64,7 +62,7 @@ export async function failureOf(answer: Response): Promise<Error> {
   }
   const { status } = answer;
   if (status >= 500) return new TypeError(`HTTP ${status}`);
-  const { refusedByProxy } = preferences().language === 'zh' ? TEXTS_ZH : TEXTS_EN;
+  const { refusedByProxy } = TEXTS[preferences().language];
   return new ApiProblem({ type: 'about:blank', status, code: `HTTP ${status}`, ...refusedByProxy(status) });
 }
 

@@ -12,6 +12,10 @@ interface Preferences {
   shortcuts: boolean;
 }
 
+/** The values of the attribute `lang`. */
+export const LANGUAGE_TAGS: Readonly<Record<Language, string>> = { en: 'en', zh: 'zh-CN' };
+export const TEXTS: Readonly<Record<Language, Texts>> = { en: TEXTS_EN, zh: TEXTS_ZH };
+
 const NAME = 'etcd-ops';
 /** The first one that the pages have, as the server chooses it from the header of a request. */
 export const BROWSER_LANGUAGE: Language =
@@ -36,7 +40,7 @@ function read(): Preferences {
 
 function apply(): void {
   const { documentElement } = document;
-  documentElement.lang = current.language === 'zh' ? 'zh-CN' : 'en';
+  documentElement.lang = LANGUAGE_TAGS[current.language];
   if (current.theme === undefined) delete documentElement.dataset['theme'];
   else documentElement.dataset['theme'] = current.theme;
 }
@@ -61,9 +65,12 @@ export function usePreferences(): Preferences {
   return useSyncExternalStore(subscribe, preferences);
 }
 
-export function useTexts(): Texts {
-  return usePreferences().language === 'zh' ? TEXTS_ZH : TEXTS_EN;
+/** Returns the hook that gives a page its texts in the reader's language. */
+export function textsHook<Table>(tables: Readonly<Record<Language, Table>>): () => Table {
+  return () => tables[usePreferences().language];
 }
+
+export const useTexts = textsHook(TEXTS);
 
 export function isDark({ theme }: Preferences): boolean {
   return theme === undefined ? matchMedia('(prefers-color-scheme: dark)').matches : theme === 'dark';

@@ -44,7 +44,8 @@ export function zoneName(timeMs: number): string {
 export function longTime(timeMs: number, language: Language): string {
   const options = { weekday: 'long', day: 'numeric', month: 'long' } as const;
   const day = new Date(timeMs).toLocaleDateString(LOCALES[language], options);
-  return `${day}${language === 'zh' ? ' ' : ', '}${clockTime(timeMs)}`;
+  const clock = clockTime(timeMs);
+  return { en: `${day}, ${clock}`, zh: `${day} ${clock}` }[language];
 }
 
 /** `02:58`. */
@@ -57,7 +58,7 @@ export function clockTime(timeMs: number): string {
 export function dayTime(timeMs: number, language: Language): string {
   const time = new Date(timeMs);
   const [day, month] = [time.getDate(), time.getMonth()];
-  return language === 'zh' ? `${month + 1}月${day}日` : `${day} ${MONTHS[month]}`;
+  return { en: `${day} ${MONTHS[month]}`, zh: `${month + 1}月${day}日` }[language];
 }
 
 /** `2026-12-20 02:58:40`, in the reader's zone: the format for input. */

@@ -1,4 +1,4 @@
-import { usePreferences } from '../base/preferences.ts';
+import { textsHook } from '../base/preferences.ts';
 import { TASK_NAMES } from './task-names.ts';
 
 const EN = {
@@ -138,6 +138,4 @@ const ZH: ClusterTexts = {
   origin: '来源',
 };
 
-export function useClusterTexts(): ClusterTexts {
-  return usePreferences().language === 'zh' ? ZH : EN;
-}
+export const useClusterTexts = textsHook({ en: EN, zh: ZH });

@@ -1,4 +1,4 @@
-import { usePreferences } from '../base/preferences.ts';
+import { textsHook } from '../base/preferences.ts';
 
 const EN = {
   title: 'Deleted',
@@ -63,6 +63,4 @@ const ZH: typeof EN = {
   deletion: (id) => `删除记录 ${id}`,
 };
 
-export function useDeletedTexts(): typeof EN {
-  return usePreferences().language === 'zh' ? ZH : EN;
-}
+export const useDeletedTexts = textsHook({ en: EN, zh: ZH });

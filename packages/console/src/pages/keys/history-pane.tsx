@@ -1,5 +1,5 @@
 import type { History } from '@etcd-ops/http-api';
-import { changeLine } from '@etcd-ops/texts';
+import { changeLine, COMMA } from '@etcd-ops/texts';
 import type { ReactNode } from 'react';
 import { go, hrefOf, type ClusterPlace } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
@@ -90,7 +90,7 @@ export function VersionRow(props: {
         <span>
           {[saidOf(version, texts), changeLine({ managers: version.managers }, language)]
             .filter(Boolean)
-            .join(language === 'zh' ? '，' : ', ')}
+            .join(COMMA[language])}
         </span>
       </button>
       {isCurrent && changed !== undefined && <a href={changed}>{texts.whatItChanged}</a>}

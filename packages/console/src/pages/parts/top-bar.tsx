@@ -3,7 +3,7 @@ import type { ReactNode } from 'react';
 import { AccountButton } from '../access/account-button.tsx';
 import { useKnownSession } from '../access/session.ts';
 import { go, hrefOf, isPlanPage, type Place } from '../base/place.ts';
-import { isDark, prefer, usePreferences, useTexts } from '../base/preferences.ts';
+import { isDark, LANGUAGE_TAGS, prefer, usePreferences, useTexts } from '../base/preferences.ts';
 import { useDeletedTexts } from '../deleted/deleted-texts.ts';
 import { useFleetTexts } from '../fleet/use-fleet-texts.ts';
 import { useRestoreTexts } from '../restore/restore-texts.ts';
@@ -11,6 +11,8 @@ import icon from '../icon.svg';
 import type { Choice } from './find-choices.ts';
 import { Find } from './find.tsx';
 import { Icon } from './icon.tsx';
+
+const OTHER_LANGUAGE = { en: 'zh', zh: 'en' } as const;
 
 const STORED_PAGES = ['timeline', 'keys', 'usage'] as const;
 const LIVE_PAGES = ['watch', 'leases', 'users', 'members'] as const;
@@ -109,8 +111,8 @@ function Tools({ onShortcuts, children }: { onShortcuts: () => void; children: R
       </button>
       <button
         type="button"
-        lang={preferences.language === 'en' ? 'zh-CN' : 'en'}
-        onClick={() => prefer({ language: preferences.language === 'en' ? 'zh' : 'en' })}
+        lang={LANGUAGE_TAGS[OTHER_LANGUAGE[preferences.language]]}
+        onClick={() => prefer({ language: OTHER_LANGUAGE[preferences.language] })}
       >
         {texts.otherLanguage}
       </button>

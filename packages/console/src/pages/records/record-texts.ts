@@ -1,4 +1,4 @@
-import { usePreferences } from '../base/preferences.ts';
+import { textsHook } from '../base/preferences.ts';
 
 const EN = {
   tasksTitle: (running: number, failed: number) =>
@@ -85,6 +85,4 @@ const ZH: typeof EN = {
   },
 };
 
-export function useRecordTexts(): typeof EN {
-  return usePreferences().language === 'zh' ? ZH : EN;
-}
+export const useRecordTexts = textsHook({ en: EN, zh: ZH });

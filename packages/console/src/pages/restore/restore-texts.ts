@@ -1,4 +1,4 @@
-import { usePreferences } from '../base/preferences.ts';
+import { textsHook } from '../base/preferences.ts';
 
 const EN = {
   restore: 'Restore',
@@ -169,6 +169,4 @@ const ZH: RestoreTexts = {
   isRunning: '该集群正在恢复，进度见时间线页面。',
 };
 
-export function useRestoreTexts(): RestoreTexts {
-  return usePreferences().language === 'zh' ? ZH : EN;
-}
+export const useRestoreTexts = textsHook({ en: EN, zh: ZH });

@@ -1,5 +1,5 @@
 import type { GuardedDeletion } from '@etcd-ops/http-api';
-import { usePreferences } from '../base/preferences.ts';
+import { textsHook } from '../base/preferences.ts';
 
 const keys = (value: number): string => `${value.toLocaleString('en')} ${value === 1 ? 'key' : 'keys'}`;
 
@@ -86,6 +86,4 @@ const ZH: typeof EN = {
   undoCommand: '撤销它的命令',
 };
 
-export function useRollbackTexts(): typeof EN {
-  return usePreferences().language === 'zh' ? ZH : EN;
-}
+export const useRollbackTexts = textsHook({ en: EN, zh: ZH });

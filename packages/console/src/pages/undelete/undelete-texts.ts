@@ -1,4 +1,4 @@
-import { usePreferences } from '../base/preferences.ts';
+import { textsHook } from '../base/preferences.ts';
 
 const keys = (value: number): string => `${value.toLocaleString('en')} ${value === 1 ? 'key' : 'keys'}`;
 
@@ -88,6 +88,4 @@ const ZH: UndeleteTexts = {
   lost: '连接已断开。请重新比较，以查看已写入的内容。',
 };
 
-export function useUndeleteTexts(): UndeleteTexts {
-  return usePreferences().language === 'zh' ? ZH : EN;
-}
+export const useUndeleteTexts = textsHook({ en: EN, zh: ZH });

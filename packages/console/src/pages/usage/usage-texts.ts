@@ -1,4 +1,4 @@
-import { usePreferences } from '../base/preferences.ts';
+import { textsHook } from '../base/preferences.ts';
 
 const count = (value: number, one: string): string => `${value.toLocaleString('en')} ${value === 1 ? one : `${one}s`}`;
 
@@ -65,6 +65,4 @@ const ZH: UsageTexts = {
   changeMap: '面积表示变化量，斜线部分表示变小。',
 };
 
-export function useUsageTexts(): UsageTexts {
-  return usePreferences().language === 'zh' ? ZH : EN;
-}
+export const useUsageTexts = textsHook({ en: EN, zh: ZH });

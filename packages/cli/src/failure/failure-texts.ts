@@ -1,0 +1,36 @@
+import type { Language } from '@etcd-ops/texts';
+
+interface FailureReportTexts {
+  readonly why: (text: string) => string;
+  readonly remedy: (text: string) => string;
+  readonly remedyInList: (text: string) => string;
+  /** A translation is followed by the thrown message, which has more details and is the text to search for. */
+  readonly original: (text: string) => string[];
+  readonly end: (code: string, exitCode: number) => string;
+  readonly mistakes: (count: number) => string;
+  readonly unexpected: string;
+  readonly unexpectedRemedy: string;
+}
+
+export const FAILURE_TEXTS: Readonly<Record<Language, FailureReportTexts>> = {
+  en: {
+    why: (text) => `why: ${text}`,
+    remedy: (text) => `do:  ${text}`,
+    remedyInList: (text) => `do: ${text}`,
+    original: () => [],
+    end: (code, exitCode) => `(${code}, exit code ${exitCode})`,
+    mistakes: (count) => `${count} settings are wrong`,
+    unexpected: 'An unexpected error occurred',
+    unexpectedRemedy: 'Run it again; if it recurs, report these lines. Nothing that was stored has been changed.',
+  },
+  zh: {
+    why: (text) => `原因：${text}`,
+    remedy: (text) => `处理：${text}`,
+    remedyInList: (text) => `处理：${text}`,
+    original: (text) => [`详情：${text}`],
+    end: (code, exitCode) => `(${code}，退出码 ${exitCode})`,
+    mistakes: (count) => `有 ${count} 处设置有误`,
+    unexpected: '发生了 etcd-ops 未预料的错误',
+    unexpectedRemedy: '请重试；若反复出现，请反馈以上内容。已保存的内容未被改动。',
+  },
+};
