@@ -6,7 +6,7 @@ import type { Reporter, SerializedError, TestCase, TestModule, TestSpecification
 const PROGRESS_LINES = 10;
 /** A failure shows the end of the logs of its newest processes. The whole logs stay in their folder. */
 const LOGS_SHOWN = 4;
-const LOG_LINES_SHOWN = 15;
+const LOG_LINES_SHOWN = 10;
 const LOG_COLUMNS_SHOWN = 300;
 
 /** Prints the progress of a run, and each failure as soon as it happens. A test that passes prints nothing. */

@@ -1,62 +1,24 @@
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { Random } from '../../../base/random.ts';
 import { BoltFile } from '../../../formats/bolt/bolt-file.ts';
 import { BoltWriter } from '../../../formats/bolt/bolt-writer.ts';
-import { checkBoltFile } from '../../../formats/bolt/check.ts';
-import { describeEntries, scannedEntries, Scratch } from '../../../formats/bolt/testing/scratch.ts';
-import { readLeases } from '../../../formats/mvcc/leases.ts';
+import { scannedEntries, Scratch } from '../../../formats/bolt/testing/scratch.ts';
 import { readStoreInfo } from '../../../formats/mvcc/store-info.ts';
-import {
-  rowsOfHistory,
-  writeModelStore,
-  type ModelRow,
-  type Operation,
-} from '../../../formats/mvcc/testing/model-store.ts';
+import { rowsOfHistory, writeModelStore } from '../../../formats/mvcc/testing/model-store.ts';
 import { planRestore } from '../../../repository/plan-restore.ts';
 import type { ObjectStore } from '../../../storage/common/object-store.ts';
-import { restoreAround, type RestoreAroundOptions, type RestoreAroundReport } from '../restore-around.ts';
+import type { RestoreAroundOptions } from '../restore-around.ts';
 import { compacted, repositoryOfRows, rewrites } from '../testing/busy-cluster.ts';
+import { expectCompacted, restoreInto, type Restored } from '../testing/expect-compacted.ts';
 import { TestRepository } from '../testing/repository-of.ts';
 import { forecastDatabase } from './forecast-database.ts';
 
 const scratch = new Scratch();
 afterAll(() => scratch[Symbol.dispose]());
 
-type Restored = RestoreAroundReport & { path: string };
-
-async function restored(repository: TestRepository, options: Partial<RestoreAroundOptions> = {}): Promise<Restored> {
-  const dataDir = scratch.file();
-  const report = await restoreAround({
-    store: repository.store,
-    inventory: await repository.inventory(),
-    restoreTo: { kind: 'latest' },
-    dataDirs: [{ member: 'default', dataDir }],
-    initialCluster: [{ name: 'default', peerUrls: ['http://localhost:2380'] }],
-    token: 'token',
-    isDurable: false,
-    ...options,
-  });
-  return { ...report, path: join(dataDir, 'member', 'snap', 'db') };
-}
-
-/** The file is sound, and holds exactly the rows that etcd has after the reported compaction. */
-async function expectCompacted(report: Restored, rows: readonly ModelRow[], keepsTombstones = true): Promise<void> {
-  const { revision, compactRevision, database } = report;
-  using file = BoltFile.open(report.path);
-  await checkBoltFile(file);
-  expect(readStoreInfo(file)).toMatchObject({
-    revision,
-    finishedCompact: compactRevision,
-    scheduledCompact: compactRevision,
-  });
-  const expected = compacted(rows, report, { keepsTombstones });
-  const found = scannedEntries(file.bucket('key')!);
-  expect(describeEntries(found)).toEqual(describeEntries(expected));
-  expect(found.every(({ value }, index) => value.equals(expected[index]!.value))).toBe(true);
-  expect(database).toMatchObject({ bytes: statSync(report.path).size, compactRevision });
-}
+const restored = (repository: TestRepository, options?: Partial<RestoreAroundOptions>): Promise<Restored> =>
+  restoreInto(scratch.file(), repository, options);
 
 const idsOf = ({ warnings }: Pick<Restored, 'warnings'>): string[] => warnings.map(({ id }) => id);
 
@@ -337,63 +299,4 @@ test('the forecast agrees with the restore', async () => {
       expect(Math.abs((await forecastDatabase(request)).bytes / bytes - 1)).toBeLessThan(0.15);
     }
   }
-});
-
-function randomRows(random: Random): ModelRow[] {
-  const sizes = random.pick([
-    [0, 300],
-    [800, 1_500],
-    [2_040, 2_060],
-    [4_000, 4_200],
-    [0, 70_000],
-  ] as const);
-  const operation = (key: number): Operation =>
-    random.integer(0, 3) === 0
-      ? { key: `k${key}`, deleted: true }
-      : { key: `k${key}`, valueBytes: random.integer(sizes[0], sizes[1]), lease: BigInt(random.integer(0, 5)) };
-  const transaction = (): Operation[] => {
-    const first = random.integer(0, 60);
-    return Array.from({ length: random.pick([1, 1, 2, 12]) }, (_, index) => operation(first + index));
-  };
-  return rowsOfHistory(Array.from({ length: 150 }, transaction));
-}
-
-test.each(Array.from({ length: 24 }, (_, seed) => seed))('random chain %i equals the model', async (seed) => {
-  const random = new Random(seed);
-  const rows = randomRows(random);
-  const last = rows.at(-1)!.main;
-  const fullRevision = random.integer(2, last);
-  const fullCompactRevision = random.integer(1, fullRevision);
-  const deltas: [number, number][] = [];
-  for (let reached = fullRevision; reached < last; reached = deltas.at(-1)![1]) {
-    deltas.push([Math.max(2, reached + 1 - random.pick([0, 0, 9])), Math.min(last, reached + random.integer(1, 40))]);
-  }
-  const etcdVersion = random.pick(['3.4.23', '3.6.1']);
-  const shape = {
-    fullRevision,
-    fullCompactRevision,
-    deltas,
-    etcdVersion,
-    codec: random.pick(['none', 'zstd'] as const),
-  };
-  const repository = await repositoryOfRows(scratch, rows, shape);
-  const revision = random.integer(fullCompactRevision, last);
-  const restoreTo = { kind: 'revision', revision } as const;
-  const all = await restored(repository, { restoreTo, keepHistory: { kind: 'all' } });
-  const quotaBackendBytes = Math.ceil(all.databaseBytes * random.fraction()) + 1;
-  const count = random.integer(0, revision - fullCompactRevision);
-  const wish = seed % 2 === 0 ? { quotaBackendBytes } : { keepHistory: { kind: 'revisions', count } as const };
-  const report = await restored(repository, { restoreTo, ...wish });
-  const { compactRevision, keptBy } = report.database;
-  const isAppended = 'keepHistory' in wish && compactRevision === fullCompactRevision;
-  const hasNoRoom = 'quotaBackendBytes' in wish && compactRevision === revision;
-  if ('keepHistory' in wish) expect(compactRevision).toBe(revision - count);
-  else if (!hasNoRoom) expect(report.databaseBytes, keptBy).toBeLessThanOrEqual(quotaBackendBytes * 0.9);
-  using file = BoltFile.open(report.path);
-  // Where even the live keys are too many, the deletions of the last revision go as well.
-  const isStripped = hasNoRoom && !scannedEntries(file.bucket('key')!).some(({ key }) => key.length === 18);
-  await expectCompacted(report, rows, isAppended || (etcdVersion !== '3.4.23' && !isStripped));
-  const leases = readLeases(file);
-  const live = compacted(rows, { revision, compactRevision: revision }).filter(({ main }) => main > fullRevision);
-  expect(live.filter(({ lease }) => lease !== 0n && !leases.has(lease))).toEqual([]);
 });

@@ -1,11 +1,10 @@
 import { execFileSync } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { LocalStore, readInventory } from '@etcd-ops/core';
 import { etcdVersions, missingServers, skipFor, startEtcd, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { runCli, startCli } from '../fixture/index.ts';
-import { untilStored } from '../restore/busy-load.ts';
+import { Keys, Repository, runCliOk, startDaemon } from '../fixture/index.ts';
 import { judgeRestored, type LostCluster } from '../restore/judge-restored.ts';
 import type { RecordedRelease } from './record-release.ts';
 
@@ -29,40 +28,30 @@ describe.for(readdirSync(FIXTURES))('what the release of %s left', skipFor(missi
   });
   afterAll(() => scratch?.remove());
 
-  async function succeed(...args: string[]): Promise<string> {
-    const { exitCode, stdout, stderr } = await runCli(args);
-    expect(exitCode, stdout + stderr).toBe(0);
-    return stdout;
-  }
-
   test('is restored small, equal and writable, and the dropped history is named', async () => {
     const at = recorded.stored.at(-1)!;
     const judged = await judgeRestored(lost, at);
-    expect(judged.databaseBytes).toBeLessThan(4_100_000);
-    expect(judged.warnings).toEqual([expect.stringContaining(`before revision ${judged.compactRevision} is left out`)]);
+    // Since 0.3, backups record where the cluster had compacted, so a restore drops only what the cluster had dropped.
+    const hasFacts = existsSync(scratch.file('backups', recorded.cluster, 't00000001', 'facts'));
+    const leftOut = expect.stringContaining(`before revision ${judged.compactRevision} is left out`) as string;
+    expect(judged.databaseBytes).toBeLessThan(hasFacts ? at.databaseBytes : 4_100_000);
+    expect(judged.warnings).toEqual(hasFacts ? [] : [leftOut]);
   });
 
   test('is continued by the daemon in the same timeline, from the same state directory', async () => {
     const { cluster, initialCluster, token, last } = recorded;
     const dataDir = scratch.file('data');
     const identity = ['--name=m1', `--initial-cluster=${initialCluster}`, `--initial-cluster-token=${token}`];
-    await succeed('restore', '--from-file', scratch.file('last.db'), '--data-dir', dataDir, ...identity);
+    await runCliOk(['restore', '--from-file', scratch.file('last.db'), '--data-dir', dataDir, ...identity]);
     await using etcd = await startEtcd({ version: version!, dataDir });
-    await using daemon = startCli([
-      'snapshot',
-      ...repository,
-      `--state-dir=${scratch.file('state')}`,
-      `--endpoints=${etcd.endpoint}`,
-      '--delta-snapshot-period=200ms',
-    ]);
-    await etcd.etcdctl('put', 'after', 'the upgrade');
-    await untilStored(scratch.file('backups'), cluster, last.revision + 1).catch((cause: unknown) => {
-      throw new Error(daemon.errors(), { cause });
-    });
-    daemon.child.kill('SIGTERM');
-    expect((await daemon.result).exitCode).toBe(0);
+    const stateDir = scratch.file('state');
+    const flags = [...repository, `--state-dir=${stateDir}`, `--endpoints=${etcd.endpoint}`];
+    await using daemon = await startDaemon(flags, { stateDir, cluster });
+    await daemon.tasks.store(await new Keys(etcd).put('after', 'the upgrade'));
+    expect(await new Repository(scratch.file('backups'), cluster).head()).toBe(last.revision + 1);
+    expect((await daemon.stop()).exitCode).toBe(0);
     expect((await readInventory(new LocalStore(scratch.file('backups')), cluster)).timelines).toHaveLength(1);
     await judgeRestored(lost, last);
-    await succeed('verify', ...repository);
+    await runCliOk(['verify', ...repository]);
   });
 });

@@ -1,0 +1,47 @@
+import { missingServers, skipFor, startEtcd } from '@etcd-ops/test-kit';
+import { describe, expect, test } from 'vitest';
+import { expectFailure, Keys, startKnownCluster, valuesAt } from '../fixture/index.ts';
+
+describe('undelete', skipFor(missingServers()), () => {
+  test('writes nothing without consent, and then only what is still missing', async () => {
+    await using cluster = await startKnownCluster();
+    const { keys, moments, run } = cluster;
+    const revision = await keys.put('/jobs/2', 'created again by its owner');
+    const undelete = ['undelete', '--prefix', '/jobs/'];
+    expect((await run([...undelete, '--plan'])).stdout).toContain('/jobs/3');
+    expectFailure(await run(undelete), { code: 'USAGE', exitCode: 2, remedy: /--yes/ });
+    expect(await keys.revision()).toBe(revision);
+
+    const others = await keys.list('/config/');
+    expect((await run([...undelete, '--yes'])).exitCode).toBe(0);
+    const before = valuesAt(moments.beforeDeletions, '/jobs/');
+    expect(await keys.values('/jobs/')).toEqual({ ...before, '/jobs/2': 'created again by its owner' });
+    expect(await keys.list('/config/')).toEqual(others);
+
+    expect((await run([...undelete, '--overwrite', '--yes'])).exitCode).toBe(0);
+    expect(await keys.values('/jobs/')).toEqual(before);
+  });
+
+  test('brings back a namespace that `deleted` lists, without the mark of its deletion', async () => {
+    await using cluster = await startKnownCluster();
+    const { keys, moments, repository, run } = cluster;
+    const { stdout } = await repository.run(['deleted']);
+    const [id] = /\b\d+-[\da-f]{4}\b/.exec(stdout.split('\n').find((line) => line.includes('shop')) ?? '') ?? [stdout];
+    const result = await run(['undelete', '--deletion', id, '--yes']);
+    expect(result.exitCode, result.stderr).toBe(0);
+    expect(await keys.values('/registry/')).toEqual(valuesAt(moments.beforeDeletions, '/registry/'));
+  });
+
+  test('refuses another cluster, and a name that never existed', async () => {
+    await using cluster = await startKnownCluster();
+    await using other = await startEtcd();
+    const elsewhere = ['undelete', '--prefix', '/jobs/', '--yes', '--endpoints', other.endpoint];
+    expectFailure(await cluster.repository.run(elsewhere), {
+      code: 'ETCD_WRONG_CLUSTER',
+      exitCode: 8,
+      remedy: /--allow-other-cluster/,
+    });
+    expect(await new Keys(other).revision()).toBe(1);
+    expect((await cluster.run(['undelete', '/never', '--yes'])).exitCode).not.toBe(0);
+  });
+});
