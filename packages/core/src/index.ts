@@ -117,8 +117,7 @@ export { STORE_OPERATIONS, type RequestName, type StoreMeter } from './storage/c
 export { STORE_PROVIDERS, type StoreProvider } from './storage/providers/providers.ts';
 export { folderView } from './storage/common/folder-view.ts';
 export { listFolders } from './storage/common/list-folders.ts';
-export { proxiedFetch } from './storage/common/proxied-fetch.ts';
-export { proxyEnvironment } from './storage/common/proxy-environment.ts';
+export { proxiedFetch, proxyOf } from './storage/common/proxied-fetch.ts';
 export { storeAsOf } from './storage/common/store-as-of.ts';
 export {
   extendLocks,

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { EtcdOpsError } from '@etcd-ops/core';
+import { useProxyOfEnvironment } from '@etcd-ops/kubernetes/api';
 import { UsageError } from '@etcd-ops/texts';
 import {
   ApiException,
@@ -59,6 +60,7 @@ function connect(): CoreV1Api {
   if (server === undefined || server === NO_CONFIGURATION) {
     throw noCluster({ en: 'No Kubernetes cluster is configured', zh: '未配置 Kubernetes 集群' });
   }
+  useProxyOfEnvironment(config);
   return config.makeApiClient(CoreV1Api);
 }
 

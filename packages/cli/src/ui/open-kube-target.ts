@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import type { KubeTarget } from '@etcd-ops/gateway';
-import { KubernetesApi } from '@etcd-ops/kubernetes/api';
+import { openKubeconfig } from '@etcd-ops/service-kit/kubeconfig';
 import { UsageError } from '@etcd-ops/texts';
 import { mayWrite, type LiveOptions } from './open-live.ts';
 
@@ -28,7 +28,7 @@ export async function openKubeTarget(
       },
     ]);
   }
-  const api = opened.use(await KubernetesApi.fromFile(kubeconfig, context));
+  const api = opened.use(await openKubeconfig(kubeconfig, { context, isAttended: true }));
   return {
     api,
     flags: ['--kubeconfig', resolve(kubeconfig), '--context', api.context],

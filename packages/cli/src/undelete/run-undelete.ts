@@ -82,8 +82,10 @@ async function openContext({
   const encryption = await readEncryptionConfig(options.encryptionConfig);
   const local = { ...shared, encryption, backups: backupsOfFlags(options, opened, signal) };
   if (options.kubeconfig !== undefined) {
-    const { KubernetesApi } = await import('@etcd-ops/kubernetes/api');
-    const api = opened.use(await KubernetesApi.fromFile(options.kubeconfig, options.context));
+    const { openKubeconfig } = await import('@etcd-ops/service-kit/kubeconfig');
+    const api = opened.use(
+      await openKubeconfig(options.kubeconfig, { context: options.context, isAttended: true, signal }),
+    );
     return { context: { ...local, target: { kind: 'api-server', api } }, target: api.server };
   }
   const access = opened.use(await writerAccess(options)).value;

@@ -1,14 +1,22 @@
+import { Agent as PlainAgent, request as plainRequest } from 'node:http';
 import { Agent, request, type RequestOptions } from 'node:https';
 import { text } from 'node:stream/consumers';
-import { EtcdOpsError, type LocalizedText } from '@etcd-ops/core';
+import { EtcdOpsError, systemClock } from '@etcd-ops/core';
 import type { KubeConfig, KubernetesListObject, KubernetesObject, ListWatch } from '@kubernetes/client-node';
 import type * as clientLibrary from './client-library.ts';
+import type { PluginOptions } from './exec-plugin.ts';
+import { KubeUser } from './kube-user.ts';
+import type { KubeContext } from './kubeconfig.ts';
+import { useProxyOfEnvironment } from './use-proxy.ts';
 
 const TIMEOUT_MS = 15_000;
 const SOCKETS_MAX = 16;
 /** What the library assumes when it finds neither a kubeconfig nor a service account. */
 const ASSUMED_SERVER = 'http://localhost:8080';
 const FIELD_MANAGER = 'etcd-ops';
+/** client-go repeats a request as often when the server asks it to wait (`checkWait` in rest/with_retry.go). */
+const RETRIES_MAX = 10;
+const RETRY_AFTER_MS_MAX = 30_000;
 
 /** A refusal of the API server, or with status 0 no answer. */
 export class KubernetesError extends Error {
@@ -27,19 +35,37 @@ export function isKubernetesError(error: unknown, ...statuses: number[]): error 
 
 type Library = typeof clientLibrary;
 
+interface Answer {
+  status: number;
+  text: string;
+  retryAfter: string | undefined;
+}
+
 /**
  * Requests to the API server, with the configuration and credentials of the client library. The library's own requests open a TLS
  * connection each (`createDispatcher` in its config.ts, 2.0), so these go through one agent that keeps them open.
- * All methods throw KubernetesError.
+ * All methods throw KubernetesError, or the EtcdOpsError of a credential that cannot be had.
  */
 export class KubernetesApi implements Disposable {
   readonly #library: Library;
   readonly #config: KubeConfig;
-  readonly #agent = new Agent({ keepAlive: true, maxSockets: SOCKETS_MAX, timeout: 60_000 });
+  readonly #agent: PlainAgent;
+  /** Set for a context of a kubeconfig. */
+  readonly #session: { user: KubeUser; signal: AbortSignal | undefined } | undefined;
 
-  private constructor(library: Library, config: KubeConfig) {
+  private constructor(
+    library: Library,
+    config: KubeConfig,
+    session?: { user: KubeUser; signal: AbortSignal | undefined },
+  ) {
     this.#library = library;
     this.#config = config;
+    this.#session = session;
+    useProxyOfEnvironment(config);
+    const { server, proxyUrl = '' } = config.getCurrentCluster()!;
+    const proxyEnv = proxyUrl.startsWith('http') ? { http_proxy: proxyUrl, https_proxy: proxyUrl } : {};
+    const options = { keepAlive: true, maxSockets: SOCKETS_MAX, timeout: 60_000, proxyEnv };
+    this.#agent = isPlain(server) ? new PlainAgent(options) : new Agent(options);
   }
 
   /** Uses KUBECONFIG, the user's kubeconfig or the pod's service account. @throws EtcdOpsError CONFIG_INVALID without any. */
@@ -59,46 +85,24 @@ export class KubernetesApi implements Disposable {
     return new KubernetesApi(library, config);
   }
 
-  /** Uses one context of a kubeconfig, by default its current one. @throws EtcdOpsError CONFIG_INVALID */
-  static async fromFile(path: string, context?: string): Promise<KubernetesApi> {
+  /**
+   * Uses one context of a kubeconfig. Requests are repeated while the API server sheds load, which those of `connect` must not be, because
+   * the renewal of a lease has a deadline.
+   */
+  static async open(context: KubeContext, options: PluginOptions): Promise<KubernetesApi> {
     const library = await import('./client-library.ts');
     const config = new library.KubeConfig();
-    const invalid = (problem: LocalizedText, remedy: LocalizedText): EtcdOpsError =>
-      new EtcdOpsError('CONFIG_INVALID', {
-        message: { en: `The kubeconfig ${path} ${problem.en}`, zh: `kubeconfig ${path} ${problem.zh}` },
-        remedy,
-      });
-    try {
-      config.loadFromFile(path);
-    } catch (error) {
-      // The parser's error would quote the file, with its credentials.
-      const { code } = error as NodeJS.ErrnoException;
-      throw invalid(
-        {
-          en: `cannot be read: ${code ?? 'it is no valid kubeconfig'}`,
-          zh: `无法读取：${code ?? '它不是有效的 kubeconfig'}`,
-        },
-        {
-          en: 'Name a file with which `kubectl --kubeconfig` works.',
-          zh: '请指定 `kubectl --kubeconfig` 可以使用的文件。',
-        },
-      );
-    }
-    if (context !== undefined) config.setCurrentContext(context);
-    if (config.getCurrentCluster()?.server.startsWith('https://') !== true) {
-      const known = config.getContexts().map(({ name }) => name);
-      throw invalid(
-        {
-          en: `names no API server with https for the context "${config.getCurrentContext() ?? ''}"`,
-          zh: `没有为 context "${config.getCurrentContext() ?? ''}" 指定 https 的 API 服务器`,
-        },
-        {
-          en: `Choose one with --context; it has ${known.join(', ') || 'none'}.`,
-          zh: `请用 --context 选择；现有：${known.join('、') || '无'}。`,
-        },
-      );
-    }
-    return new KubernetesApi(library, config);
+    const { name, cluster } = context;
+    const { exec: _exec, token: _token, 'token-file': _file, as: _as, ...user } = context.user;
+    config.loadFromString(
+      JSON.stringify({
+        'current-context': name,
+        contexts: [{ name, context: { cluster: 'chosen', user: 'chosen' } }],
+        clusters: [{ name: 'chosen', cluster }],
+        users: [{ name: 'chosen', user }],
+      }),
+    );
+    return new KubernetesApi(library, config, { user: new KubeUser(context, options), signal: options.signal });
   }
 
   get context(): string {
@@ -155,23 +159,50 @@ export class KubernetesApi implements Disposable {
   }
 
   async #send<T>(method: string, path: string, body?: object, type = 'application/json'): Promise<T> {
-    const { server, proxyUrl } = this.#config.getCurrentCluster()!;
-    const options: RequestOptions = { method, headers: { 'content-type': type, 'user-agent': FIELD_MANAGER } };
     const content = body === undefined ? '' : JSON.stringify(body, exactNumbers);
-    let answer: { status: number; text: string };
-    try {
-      // For each request, because tokens of service accounts are rotated.
-      await this.#config.applyToHTTPSOptions(options);
-      if (proxyUrl === undefined) options.agent = this.#agent;
-      answer = await exchange(server + path, { ...options, signal: AbortSignal.timeout(TIMEOUT_MS) }, content);
-    } catch (error) {
-      const cause = error instanceof Error ? error.message : String(error);
-      throw new KubernetesError(0, `The API server does not answer: ${cause}`);
+    let answer = await this.#ask({ method, path, type, content });
+    for (let retries = 0; this.#session !== undefined && retries < RETRIES_MAX; retries++) {
+      const waitMs = askedWaitMs(answer);
+      if (waitMs === undefined) break;
+      await systemClock.sleep(waitMs, this.#session.signal);
+      answer = await this.#ask({ method, path, type, content });
     }
+    if (answer.status === 401) this.#session?.user.refused();
     const parsed = parse(answer.text);
     if (answer.status < 300 && parsed !== undefined) return parsed as T;
     throw new KubernetesError(answer.status, parsed?.message ?? `The API server answered with status ${answer.status}`);
   }
+
+  async #ask({ method, path, type, content }: Record<'method' | 'path' | 'type' | 'content', string>): Promise<Answer> {
+    const { server, proxyUrl = '' } = this.#config.getCurrentCluster()!;
+    const options: RequestOptions = { method, headers: { 'content-type': type, 'user-agent': FIELD_MANAGER } };
+    try {
+      // Like kubectl, it sends no credential without TLS. They are asked for each time, because tokens are rotated.
+      if (!isPlain(server)) {
+        await this.#config.applyToHTTPSOptions(options);
+        await this.#session?.user.authorize(options);
+      }
+      // Only the agent of the library speaks SOCKS.
+      if (!proxyUrl.startsWith('socks')) options.agent = this.#agent;
+      return await exchange(server + path, { ...options, signal: AbortSignal.timeout(TIMEOUT_MS) }, content);
+    } catch (error) {
+      if (error instanceof EtcdOpsError) throw error;
+      // The message of a failed tunnel has the address of the proxy, with its password.
+      const cause = (error instanceof Error ? error.message : String(error)).replaceAll(/\/\/[^\s/]*@/g, '//');
+      throw new KubernetesError(0, `The API server does not answer: ${cause}`);
+    }
+  }
+}
+
+function isPlain(url: string): boolean {
+  return url.startsWith('http:');
+}
+
+/** Returns undefined unless the server asks for the request again. A gateway's 429 may name no time. */
+function askedWaitMs({ status, retryAfter = '' }: Answer): number | undefined {
+  const askedMs = /^\d+$/.test(retryAfter) ? Math.min(Number(retryAfter) * 1000, RETRY_AFTER_MS_MAX) : undefined;
+  if (status === 429) return askedMs ?? 1000;
+  return status >= 500 ? askedMs : undefined;
 }
 
 /** Stored objects have whole numbers beyond 2^53 as bigint. */
@@ -180,10 +211,11 @@ function exactNumbers(_name: string, value: unknown): unknown {
   return typeof value === 'bigint' ? rawJSON(value.toString()) : value;
 }
 
-function exchange(url: string, options: RequestOptions, content: string): Promise<{ status: number; text: string }> {
+function exchange(url: string, options: RequestOptions, content: string): Promise<Answer> {
   return new Promise((resolve, reject) => {
-    const sent = request(url, options, (response) => {
-      text(response).then((whole) => resolve({ status: response.statusCode ?? 0, text: whole }), reject);
+    const sent = (isPlain(url) ? plainRequest : request)(url, options, (response) => {
+      const { statusCode: status = 0, headers } = response;
+      text(response).then((whole) => resolve({ status, text: whole, retryAfter: headers['retry-after'] }), reject);
     });
     sent.setHeader('content-length', Buffer.byteLength(content));
     sent.on('error', reject).end(content);

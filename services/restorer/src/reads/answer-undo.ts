@@ -10,7 +10,7 @@ import {
   type UndoPlan,
 } from '@etcd-ops/actions/undelete';
 import type { Bus, RollbackRequest, UndeleteRequest } from '@etcd-ops/bus';
-import { KubernetesApi } from '@etcd-ops/kubernetes/api';
+import { openKubeconfig } from '@etcd-ops/service-kit/kubeconfig';
 import { SERVICE_PLANS } from '@etcd-ops/kubernetes/undelete';
 import type { Logger } from '@etcd-ops/service-kit';
 import { specOf } from '../accept-request.ts';
@@ -76,7 +76,10 @@ async function openTarget(
 ): Promise<UndeleteTarget> {
   if (kubeTarget === undefined) return { kind: 'etcd', cluster: opened.use(await openCluster(cluster, context)) };
   const kubeconfig = await kubeconfigOf(kubeTarget, cluster, context.credentials);
-  return { kind: 'api-server', api: opened.use(await KubernetesApi.fromFile(kubeconfig)) };
+  return {
+    kind: 'api-server',
+    api: opened.use(await openKubeconfig(kubeconfig, { isAttended: false, signal: context.signal })),
+  };
 }
 
 async function openCluster(cluster: string, context: Context): Promise<TargetCluster> {

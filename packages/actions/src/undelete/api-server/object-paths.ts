@@ -54,6 +54,18 @@ export function refusalIn(error: unknown): KubernetesError {
   });
 }
 
+/**
+ * Works like `refusalIn`, for the reads of a plan.
+ * @throws EtcdOpsError KUBERNETES_FAILED also when the API server still sheds load: that says nothing about the object, so a plan without
+ * it would be wrong.
+ */
+export function refusalInPlan(error: unknown): KubernetesError {
+  if (!isKubernetesError(error, 429)) return refusalIn(error);
+  throw new EtcdOpsError('KUBERNETES_FAILED', {
+    message: { en: 'The API server keeps answering that it has too many requests', zh: 'API server 持续答复请求过多' },
+  });
+}
+
 /** Works on a few items at a time. After a failure it begins no more, and throws when those under way have ended. */
 export async function eachOf<Item>(items: readonly Item[], work: (item: Item) => Promise<void>): Promise<void> {
   const queue = items.toReversed();

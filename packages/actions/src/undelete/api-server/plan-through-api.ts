@@ -21,7 +21,7 @@ import { describeGuards, describeKey, namesNotFound } from '../plan-in-etcd.ts';
 import { describePast, type Past } from '../read-past.ts';
 import { wantsGenerated, type UndeleteRequest } from '../undelete-request.ts';
 import type { OnUndeleteProgress, UndeleteResult } from '../undelete-result.ts';
-import { eachOf, findOwner, objectPath, refusalIn, type ServedObject } from './object-paths.ts';
+import { eachOf, findOwner, objectPath, refusalInPlan, type ServedObject } from './object-paths.ts';
 import { isAsManifest } from './same-manifest.ts';
 
 export interface ApiContext {
@@ -61,7 +61,7 @@ export async function planThroughApi(request: UndeleteRequest, past: Past, conte
   try {
     return await new ApiPlanner(request, past, context).plan();
   } catch (error) {
-    throw refusalIn(error);
+    throw refusalInPlan(error);
   }
 }
 
@@ -181,7 +181,7 @@ class ApiPlanner {
         today = await this.#context.api.get(objectPath(textIn(manifest['apiVersion']), location));
       }
     } catch (error) {
-      const { status, message } = refusalIn(error);
+      const { status, message } = refusalInPlan(error);
       // The administrator of a namespace may read neither namespaces nor definitions. If one is missing, its objects are refused.
       const isContainer = location.kind === 'Namespace' || location.kind === 'CustomResourceDefinition';
       return status === 403 && isContainer && (isImplied || location.kind === 'Namespace')
@@ -219,7 +219,7 @@ class ApiPlanner {
     const then = value && readLifecycle(encryption?.open(key, value) ?? value);
     const now = await api
       .get<ServedObject>('/api/v1/namespaces/kube-system')
-      .catch((error: unknown) => void refusalIn(error));
+      .catch((error: unknown) => void refusalInPlan(error));
     return then !== undefined && now !== undefined && then.uid !== now.metadata.uid;
   }
 
@@ -251,7 +251,7 @@ class ApiPlanner {
         objectPath('v1', { plural: 'persistentvolumes', namespace: undefined, name }),
       );
     } catch (error) {
-      refusalIn(error);
+      refusalInPlan(error);
       return note('unknown');
     }
     if (volume === undefined || factsOf(volume).isBeingDeleted) return note((await this.#isCopy()) ? 'empty' : 'gone');
@@ -277,7 +277,7 @@ class ApiPlanner {
     await eachOf([...others.values()], async ({ owner, namespace }) => {
       if (returning.has(owner.uid) || this.#uids.has(owner.uid)) return;
       const found = await findOwner(this.#context.api, owner, namespace).catch(
-        (error: unknown) => void refusalIn(error),
+        (error: unknown) => void refusalInPlan(error),
       );
       if (found !== undefined && !factsOf(found).isBeingDeleted) this.#uids.set(owner.uid, found.metadata.uid);
     });

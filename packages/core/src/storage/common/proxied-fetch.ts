@@ -42,3 +42,8 @@ export async function proxiedFetch(input: string | URL, init: RequestInit = {}):
   );
   return new Response(hasBody ? (Readable.toWeb(answer) as ReadableStream) : null, { status, headers: pairs });
 }
+
+/** Returns the proxy that the variables of this process name for an address; undefined where it is reached directly. */
+export function proxyOf(url: string): string | undefined {
+  return Object.values(proxyEnvironment(url, setVariables()))[0];
+}

@@ -1,0 +1,143 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { isatty } from 'node:tty';
+import { EtcdOpsError, readBounded, type LocalizedText } from '@etcd-ops/core';
+import { z } from 'zod';
+import type { ExecConfig, KubeContext } from './kubeconfig.ts';
+
+const OUTPUT_BYTES_MAX = 1024 * 1024;
+const STDERR_SHOWN_MAX = 500;
+/** A person may take as long as they like. Without one, a plugin that waits for a login would hold its request for ever. */
+const UNATTENDED_MS_MAX = 60_000;
+/** The cluster's extension of this name is meant for the plugin. */
+const EXTENSION = 'client.authentication.k8s.io/exec';
+
+const outputSchema = z.object({
+  status: z.object({
+    token: z.string().nullish(),
+    clientCertificateData: z.string().nullish(),
+    clientKeyData: z.string().nullish(),
+    expirationTimestamp: z.string().nullish(),
+  }),
+});
+
+export type PluginCredential = z.output<typeof outputSchema>['status'];
+
+export interface PluginOptions {
+  /** A person started this process: the plugin may write to its standard error, and read from its terminal. */
+  isAttended: boolean;
+  /** These are the variables of this process. */
+  environment: NodeJS.ProcessEnv;
+  signal?: AbortSignal | undefined;
+}
+
+/**
+ * Runs the credential plugin of a kubeconfig as client-go does (`plugin/pkg/client/auth/exec/exec.go`). The client library gives a plugin
+ * neither KUBERNETES_EXEC_INFO nor the terminal, and starts it once for each waiting request.
+ */
+export class ExecPlugin {
+  readonly #exec: ExecConfig;
+  readonly #cluster: KubeContext['cluster'];
+  readonly #options: PluginOptions;
+  #known: PluginCredential | undefined;
+  #running: Promise<PluginCredential> | undefined;
+
+  constructor(exec: ExecConfig, cluster: KubeContext['cluster'], options: PluginOptions) {
+    this.#exec = exec;
+    this.#cluster = cluster;
+    this.#options = options;
+  }
+
+  /** @throws EtcdOpsError KUBERNETES_FAILED, CANCELLED. */
+  async credential(): Promise<PluginCredential> {
+    const hasExpired = Date.parse(this.#known?.expirationTimestamp ?? '') <= Date.now();
+    if (this.#known !== undefined && !hasExpired) return this.#known;
+    this.#running ??= this.#run().finally(() => (this.#running = undefined));
+    return (this.#known = await this.#running);
+  }
+
+  /** The API server has refused the credential, so the next request runs the plugin again. */
+  forget(): void {
+    this.#known = undefined;
+  }
+
+  async #run(): Promise<PluginCredential> {
+    const { interactiveMode, apiVersion = 'client.authentication.k8s.io/v1beta1', provideClusterInfo } = this.#exec;
+    const interactive = interactiveMode !== 'Never' && this.#options.isAttended && isatty(0);
+    if (interactiveMode === 'Always' && !interactive) {
+      throw this.#failure({
+        en: 'needs a terminal (interactiveMode: Always)',
+        zh: '需要终端（interactiveMode: Always）',
+      });
+    }
+    const spec = { interactive, cluster: provideClusterInfo ? await clusterInfo(this.#cluster) : undefined };
+    const output = await this.#output(JSON.stringify({ kind: 'ExecCredential', apiVersion, spec }), interactive);
+    const status = statusIn(output);
+    if (status?.token || (status?.clientCertificateData && status.clientKeyData)) return status;
+    throw this.#failure({
+      en: 'printed no ExecCredential with a token, or with a certificate and its key',
+      zh: '没有输出带有 token 或证书及其私钥的 ExecCredential',
+    });
+  }
+
+  async #output(info: string, interactive: boolean): Promise<string> {
+    const { command, args, env, installHint = '' } = this.#exec;
+    const { isAttended, environment, signal } = this.#options;
+    const own = Object.fromEntries(env.map(({ name, value = '' }) => [name, value]));
+    const child = spawn(command, args, {
+      env: { ...environment, ...own, KUBERNETES_EXEC_INFO: info },
+      stdio: [interactive ? 'inherit' : 'ignore', 'pipe', isAttended ? 'inherit' : 'pipe'],
+      ...(isAttended ? {} : { timeout: UNATTENDED_MS_MAX }),
+      ...(signal && { signal }),
+    });
+    let [output, said] = ['', ''];
+    child.stdout!.setEncoding('utf8').on('data', (chunk: string) => {
+      if (output.length > OUTPUT_BYTES_MAX) child.kill();
+      else output += chunk;
+    });
+    child.stderr?.setEncoding('utf8').on('data', (chunk: string) => (said = (said + chunk).slice(-STDERR_SHOWN_MAX)));
+    // A program that the plugin has started may keep the pipes open after the plugin was killed.
+    child.once('exit', (code) => code === null && child.stdio.forEach((stream) => stream?.destroy()));
+    const [code, killedBy] = (await once(child, 'close').catch((error: unknown) => {
+      if (signal?.aborted === true) throw new EtcdOpsError('CANCELLED', { message: `${command} was cancelled` });
+      const { code: reason } = error as NodeJS.ErrnoException;
+      const hint = installHint === '' ? '' : `. ${installHint.trim()}`;
+      throw this.#failure({ en: `cannot be started (${reason})${hint}`, zh: `无法启动（${reason}）${hint}` });
+    })) as [number | null, string | null];
+    if (code === 0) return output;
+    const end = `${code ?? killedBy}${said.trim() === '' ? '' : `: ${said.trim()}`}`;
+    throw this.#failure({ en: `ended with ${end}`, zh: `异常结束：${end}` });
+  }
+
+  #failure({ en, zh }: LocalizedText): EtcdOpsError {
+    const { command } = this.#exec;
+    return new EtcdOpsError('KUBERNETES_FAILED', {
+      message: {
+        en: `The credential plugin ${command} of the kubeconfig ${en}`,
+        zh: `kubeconfig 的凭证插件 ${command} ${zh}`,
+      },
+    });
+  }
+}
+
+async function clusterInfo(cluster: KubeContext['cluster']): Promise<object> {
+  const file = cluster['certificate-authority'];
+  return {
+    server: cluster.server,
+    'tls-server-name': cluster['tls-server-name'],
+    'insecure-skip-tls-verify': cluster['insecure-skip-tls-verify'] || undefined,
+    'certificate-authority-data':
+      cluster['certificate-authority-data'] ?? (file && (await readBounded(file, OUTPUT_BYTES_MAX)).toString('base64')),
+    'proxy-url': cluster['proxy-url'],
+    config: cluster.extensions.find(({ name }) => name === EXTENSION)?.extension ?? null,
+  };
+}
+
+/** The parser's error is dropped, because it would quote the token. */
+function statusIn(output: string): PluginCredential | undefined {
+  try {
+    return outputSchema.parse(JSON.parse(output)).status;
+  } catch {
+    return undefined;
+  }
+}

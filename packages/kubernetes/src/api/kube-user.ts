@@ -1,0 +1,75 @@
+import type { OutgoingHttpHeaders } from 'node:http';
+import type { RequestOptions } from 'node:https';
+import { decodeLines, EtcdOpsError, readBounded } from '@etcd-ops/core';
+import { ExecPlugin, type PluginOptions } from './exec-plugin.ts';
+import { KUBECONFIG_REMEDY, type KubeContext } from './kubeconfig.ts';
+
+const TOKEN_BYTES_MAX = 1024 * 1024;
+
+/** Adds to a request what client-go takes from the user of a kubeconfig, and the client library leaves out. */
+export class KubeUser {
+  readonly #user: KubeContext['user'];
+  readonly #plugin: ExecPlugin | undefined;
+
+  constructor({ cluster, user }: KubeContext, options: PluginOptions) {
+    this.#user = user;
+    // client-go runs no plugin for a user who has another credential.
+    const other =
+      user.token ?? user.tokenFile ?? user.username ?? user['client-certificate'] ?? user['client-certificate-data'];
+    this.#plugin = user.exec && other === undefined ? new ExecPlugin(user.exec, cluster, options) : undefined;
+  }
+
+  /** @throws EtcdOpsError CONFIG_INVALID, KUBERNETES_FAILED, CANCELLED. */
+  async authorize(options: RequestOptions): Promise<void> {
+    const credential = await this.#plugin?.credential();
+    const { clientCertificateData: cert, clientKeyData: key } = credential ?? {};
+    if (cert && key) Object.assign(options, { cert, key });
+    const token = credential?.token || (await this.#token());
+    const authorization = token === undefined ? {} : { Authorization: `Bearer ${token}` };
+    options.headers = { ...(options.headers as OutgoingHttpHeaders), ...authorization, ...this.#impersonation() };
+  }
+
+  /** The API server has answered 401. */
+  refused(): void {
+    this.#plugin?.forget();
+  }
+
+  /** The file is read for each request, because its token is rotated. It takes precedence over `token`. */
+  async #token(): Promise<string | undefined> {
+    const { token, tokenFile } = this.#user;
+    if (tokenFile === undefined) return token;
+    try {
+      return decodeLines(await readBounded(tokenFile, TOKEN_BYTES_MAX)).trim();
+    } catch (cause) {
+      if (token !== undefined) return token;
+      throw new EtcdOpsError('CONFIG_INVALID', {
+        message: {
+          en: `The tokenFile ${tokenFile} of the kubeconfig cannot be read`,
+          zh: `无法读取 kubeconfig 的 tokenFile ${tokenFile}`,
+        },
+        remedy: KUBECONFIG_REMEDY,
+        cause,
+      });
+    }
+  }
+
+  /** Each group and each extra value is a header of its own. Source: "Authenticating", User impersonation. */
+  #impersonation(): OutgoingHttpHeaders {
+    const { as, 'as-uid': uid, 'as-groups': groups, 'as-user-extra': extra } = this.#user;
+    if (as === undefined) return {};
+    const extras = Object.entries(extra ?? {}).map(
+      ([name, values]) => [`Impersonate-Extra-${encodeURIComponent(name)}`, values] as const,
+    );
+    const all = [
+      ['Impersonate-User', [as]],
+      ['Impersonate-Uid', uid === undefined ? [] : [uid]],
+      ['Impersonate-Group', groups],
+      ...extras,
+    ] as const;
+    // Node sends each character of a header as one byte.
+    const utf8 = (value: string): string => Buffer.from(value).toString('latin1');
+    return Object.fromEntries(
+      all.filter(([, values]) => values.length > 0).map(([name, values]) => [name, values.map(utf8)]),
+    );
+  }
+}

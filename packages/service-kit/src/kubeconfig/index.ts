@@ -1,0 +1,1 @@
+export { openKubeconfig } from './open-kubeconfig.ts';
