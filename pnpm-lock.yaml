@@ -99,6 +99,9 @@ catalogs:
     axe-core:
       specifier: 4.14.1
       version: 4.14.1
+    bcryptjs:
+      specifier: 3.0.3
+      version: 3.0.3
     cborg:
       specifier: 6.1.5
       version: 6.1.5
@@ -545,6 +548,9 @@ importers:
       ali-oss:
         specifier: 'catalog:'
         version: 6.23.0
+      bcryptjs:
+        specifier: 'catalog:'
+        version: 3.0.3
       google-auth-library:
         specifier: 'catalog:'
         version: 11.4.1
@@ -2663,6 +2669,10 @@ packages:
 
   base64-js@1.5.1:
     resolution: {integrity: sha512-AKpaYlHn8t4SVbOHCy+b5+KKgvR4vrsD8vbvrbiQJps7fKDTkjkDry6ji0rUJjC0kzbNePLwzxq8iypo41qeWA==}
+
+  bcryptjs@3.0.3:
+    resolution: {integrity: sha512-GlF5wPWnSa/X5LKM1o0wz0suXIINz1iHRLvTS+sLyi7XPbe5ycmYI3DlZqVGZZtDgl4DmasFg7gOB3JYbphV5g==}
+    hasBin: true
 
   bignumber.js@9.3.1:
     resolution: {integrity: sha512-Ko0uX15oIUS7wJ3Rb30Fs6SkVbLmPBAKdlm7q9+ak9bbIeFf0MwuBsQV6z7+X768/cHsfg+WlysDWJcmthjsjQ==}
@@ -5302,6 +5312,8 @@ snapshots:
       bare-path: 3.1.3
 
   base64-js@1.5.1: {}
+
+  bcryptjs@3.0.3: {}
 
   bignumber.js@9.3.1: {}
 

@@ -38,6 +38,7 @@ catalog:
   ajv: 8.20.0
   ali-oss: 6.23.0
   axe-core: 4.14.1
+  bcryptjs: 3.0.3
   cborg: 6.1.5
   diff: 9.0.0
   etcd3: 1.1.2

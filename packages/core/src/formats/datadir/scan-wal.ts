@@ -70,7 +70,7 @@ export async function scanWal(
       if (!(error instanceof ProtoError)) throw error;
       const rule = error.message;
       if (!isLast || !isTorn(source, offset, error)) {
-        throw new EtcdOpsError('WAL_DAMAGED', { message: `${path}: at byte ${offset}: ${rule}`, cause: error });
+        throw new EtcdOpsError('WAL_DAMAGED', { message: `${path}: at byte ${offset}: ${rule}` });
       }
       scan.torn = { path, offset, rule };
     }
@@ -86,8 +86,11 @@ interface Frame {
   bytes: number;
 }
 
-/** Returns the record at `offset` with its padding; undefined where the zeros begin. */
-function readFrame(source: ByteSource, offset: number): Frame | undefined {
+/**
+ * Returns the record at `offset` with its padding; undefined where the zeros begin.
+ * @throws ProtoError when its length is impossible.
+ */
+export function readFrame(source: ByteSource, offset: number): Frame | undefined {
   if (source.bytes - offset < WAL_LENGTH_FIELD_BYTES) return undefined;
   const lengthField = source.read(offset, WAL_LENGTH_FIELD_BYTES).readBigUInt64LE();
   if (lengthField === 0n) return undefined;

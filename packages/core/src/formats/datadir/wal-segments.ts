@@ -11,12 +11,9 @@ export interface WalSegment {
   firstIndex: number;
 }
 
-/**
- * Lists the segments of a write-ahead log in order. Other files (`0.tmp`, `.broken`) are ignored, as etcd does.
- * @throws EtcdOpsError WAL_DAMAGED when a segment is missing between two others.
- */
-export function listWalSegments(walDir: string): WalSegment[] {
-  const segments = readdirSync(walDir)
+/** Finds the segments of a write-ahead log, in order. Other files (`0.tmp`, `.broken`) are ignored, as etcd does. */
+export function findWalSegments(walDir: string): WalSegment[] {
+  return readdirSync(walDir)
     .toSorted()
     .flatMap((name): WalSegment[] => {
       const match = SEGMENT_NAME.exec(name);
@@ -24,6 +21,14 @@ export function listWalSegments(walDir: string): WalSegment[] {
       const firstIndex = Number(BigInt(`0x${match[2]}`));
       return [{ path: join(walDir, name), sequence: BigInt(`0x${match[1]}`), firstIndex }];
     });
+}
+
+/**
+ * Lists the segments of a write-ahead log that must be complete.
+ * @throws EtcdOpsError WAL_DAMAGED when a segment is missing between two others.
+ */
+export function listWalSegments(walDir: string): WalSegment[] {
+  const segments = findWalSegments(walDir);
   for (const [position, segment] of segments.entries()) {
     const before = segments[position - 1];
     if (before !== undefined && segment.sequence !== before.sequence + 1n) {
@@ -31,4 +36,10 @@ export function listWalSegments(walDir: string): WalSegment[] {
     }
   }
   return segments;
+}
+
+/** Returns the segments from the one that holds an entry. Each begins with the running CRC and the identity, so older ones are not needed. */
+export function segmentsFrom(segments: readonly WalSegment[], index: number): WalSegment[] {
+  const position = segments.findLastIndex(({ firstIndex }) => firstIndex <= index);
+  return segments.slice(Math.max(0, position));
 }

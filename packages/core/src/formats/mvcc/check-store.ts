@@ -1,8 +1,12 @@
 import { crc32c } from '../../base/crc32c.ts';
+import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
 import { checkBoltFile } from '../bolt/check.ts';
 import type { BoltFile } from '../bolt/bolt-file.ts';
+import type { LeafView } from '../bolt/page.ts';
 import { hashEntries } from './hash-kv.ts';
-import { ROW_BUCKET } from './store-info.ts';
+import { scanKeyValue } from './key-value.ts';
+import { isTombstoneRow, rowMain } from './row-key.ts';
+import { readStoreRevisions, ROW_BUCKET } from './store-info.ts';
 
 /**
  * Checks all pages of a database as `checkBoltFile` does and hashes all its rows, in one pass.
@@ -13,15 +17,65 @@ export async function checkAndHashRows(
   file: BoltFile,
   options: { signal?: AbortSignal | undefined } = {},
 ): Promise<number> {
-  const rows = file.bucket(ROW_BUCKET);
   let hash = crc32c(Buffer.from(ROW_BUCKET));
+  await checkPages(file, options.signal, (leaf) => (hash = hashEntries(leaf, 0, leaf.count, hash)));
+  return hash;
+}
+
+/**
+ * Checks all pages and rows of a database in one pass. bbolt has no checksums, so a changed byte inside a value goes unnoticed.
+ * @throws EtcdOpsError BOLT_DAMAGED, MVCC_DAMAGED, CANCELLED
+ */
+export async function checkPagesAndRows(file: BoltFile, signal: AbortSignal | undefined): Promise<void> {
+  // etcd writes rows for every revision, and only a compaction removes them. The first write has revision 2.
+  let previous = Math.max(readStoreRevisions(file).compactRevision, 1);
+  await checkPages(file, signal, (leaf) => {
+    for (let entry = 0; entry < leaf.count; entry++) {
+      checkRow(leaf, entry);
+      const revision = rowMain(leaf, entry);
+      if (revision > previous + 1) throw damagedRow(leaf, entry, `follows revision ${previous}`);
+      previous = Math.max(previous, revision);
+    }
+  });
+}
+
+/** @throws EtcdOpsError MVCC_DAMAGED unless the row holds a key of its revision. */
+export function checkRow(leaf: LeafView, entry: number): void {
+  const value = leaf.value(entry);
+  // Rows written by --bump-revision have no value.
+  if (value.length === 0) return;
+  let row;
+  try {
+    row = scanKeyValue(value);
+  } catch (error) {
+    if (!isEtcdOpsError(error, 'MVCC_DAMAGED')) throw error;
+    throw damagedRow(leaf, entry, `has no mvccpb.KeyValue for a value: ${error.message}`);
+  }
+  if (row.key.length === 0) throw damagedRow(leaf, entry, 'names no key');
+  if (!isTombstoneRow(leaf, entry) && row.modRevision !== rowMain(leaf, entry)) {
+    throw damagedRow(leaf, entry, `says that it is of ${row.modRevision}`);
+  }
+}
+
+function damagedRow(leaf: LeafView, entry: number, rule: string): EtcdOpsError {
+  return new EtcdOpsError('MVCC_DAMAGED', {
+    message: `Bucket key, page ${leaf.id}, entry ${entry}: the row of revision ${rowMain(leaf, entry)} ${rule}`,
+  });
+}
+
+/** Checks all pages, and passes each leaf of rows to `onRows` in order. */
+async function checkPages(
+  file: BoltFile,
+  signal: AbortSignal | undefined,
+  onRows: (leaf: LeafView) => void,
+): Promise<void> {
+  const rows = file.bucket(ROW_BUCKET);
   await checkBoltFile(file, {
-    signal: options.signal,
+    signal,
     onLeaf: (rootPage, leaf) => {
-      if (rootPage === rows?.rootPage) hash = hashEntries(leaf, 0, leaf.count, hash);
+      if (rootPage === rows?.rootPage) onRows(leaf);
     },
   });
   // The few rows of an inline bucket lie in the page of its parent.
-  if (rows?.rootPage === 0) for (const leaf of rows.leaves()) hash = hashEntries(leaf, 0, leaf.count, hash);
-  return hash;
+  if (rows?.rootPage === 0) for (const leaf of rows.leaves()) onRows(leaf);
 }

@@ -2,16 +2,18 @@ import { lstatSync, readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describeError, isEtcdOpsError, type EtcdOpsError } from '../../base/errors.ts';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
-import { checkBoltFile } from '../../formats/bolt/check.ts';
+import { checkPagesAndRows } from '../../formats/mvcc/check-store.ts';
 import { digestOfRevision, readStoreInfo, type StoreInfo } from '../../formats/mvcc/store-info.ts';
 import type { Revision } from '../../formats/rows/revision.ts';
 import { RECEIPT_NAME } from '../../formats/datadir/receipt.ts';
 import { occupies } from '../../formats/datadir/broken-name.ts';
-import { replayLog } from '../replay/replay-log.ts';
+import { matchLog } from '../replay/match-log.ts';
+import { replayLog, type ReplayedLog } from '../replay/replay-log.ts';
 import { findLockHolder } from './file-locks.ts';
 import { listSnapFiles, type SnapFile } from './snap-files.ts';
 import { scanWal, type WalSummary } from '../../formats/datadir/scan-wal.ts';
-import { listWalSegments, type WalSegment } from '../../formats/datadir/wal-segments.ts';
+import { salvageWal } from '../../formats/datadir/salvage-wal.ts';
+import { listWalSegments, segmentsFrom, type WalSegment } from '../../formats/datadir/wal-segments.ts';
 import { Warning } from '../../base/warnings.ts';
 
 /** Facts about a valid data directory. */
@@ -26,6 +28,10 @@ export interface DataDirFacts {
   consistentIndex: bigint;
   /** Log entries that the database does not have yet: each may add a revision. */
   entriesAhead: number;
+  /** Changes of users and roles among those entries; 0 when the log was not applied. */
+  authChangesAhead: number;
+  /** The term with which the log ends, which may be that of a snapshot from the leader. */
+  lastTerm: number;
   members: number;
   databaseBytes: number;
   walBytes: number;
@@ -50,7 +56,7 @@ export interface InspectOptions {
   walDir?: string | undefined;
   /** Release line of the etcd that will start (`3.7`); default: the one recorded in the database. */
   etcdVersion?: string | undefined;
-  /** Also read every page of the database; default: true. */
+  /** Also read every page of the database, and compare its newest rows with the log; default: true. */
   checkPages?: boolean;
   /** Apply the log to compute `startRevision`, which may read all rows; default: as `checkPages`. */
   applyLog?: boolean;
@@ -116,7 +122,7 @@ async function inspectMember(
   }
   if (!isFile(databasePath)) throw new Broken(`${databasePath} is missing`);
   using file = BoltFile.open(databasePath);
-  if (options.checkPages !== false) await checkBoltFile(file, { signal: options.signal });
+  if (options.checkPages !== false) await checkPagesAndRows(file, options.signal);
   const info = readStoreInfo(file);
   const start = startOf(wal, snapDir, { info, etcdVersion: options.etcdVersion, warnings });
   const lastIndex = checkLog(wal, start, found.segments);
@@ -131,15 +137,18 @@ async function inspectMember(
   const digest = options.digestOf === undefined ? undefined : digestFrom(file, options.digestOf);
   const entriesAhead = lastIndex - Number(info.consistentIndex);
   const { checkPages = true, applyLog = checkPages, signal } = options;
-  const afterLog = entriesAhead > 0 && applyLog ? await revisionAfterLog(file, found.segments, signal) : undefined;
+  if (checkPages) await compareWithLog(file, { segments: found.segments, info, lastIndex }, signal);
+  const afterLog = entriesAhead > 0 && applyLog ? await replayIfPossible(file, found.segments, signal) : undefined;
   const facts: DataDirFacts = {
     memberId: wal.memberId,
     clusterId: wal.clusterId,
     revision: info.revision,
-    startRevision: entriesAhead === 0 ? info.revision : afterLog,
+    startRevision: entriesAhead === 0 ? info.revision : afterLog?.revision,
     compactRevision: info.compactRevision,
     consistentIndex: info.consistentIndex,
     entriesAhead,
+    authChangesAhead: afterLog?.authChanges ?? 0,
+    lastTerm: Math.max(wal.lastTerm, ...wal.snapshots.map(({ term }) => term)),
     members: countMembers(file),
     databaseBytes: file.fileBytes,
     walBytes: wal.bytes,
@@ -177,14 +186,30 @@ function needsSnapFile(etcdVersion: string | undefined): boolean {
   return major < 3 || (major === 3 && minor < 7);
 }
 
+/** Finds damage with which etcd would start, and silently lack writes that it has acknowledged. */
+async function compareWithLog(
+  file: BoltFile,
+  { segments, info, lastIndex }: { segments: readonly WalSegment[]; info: StoreInfo; lastIndex: number },
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const { runs, commit } = await salvageWal(segmentsFrom(segments, Number(info.consistentIndex)), signal);
+  if (commit > lastIndex) {
+    throw new Broken(`the log breaks off after entry ${lastIndex}, and goes on to the committed entry ${commit}`);
+  }
+  const match = matchLog(file, runs);
+  if (match.kind === 'contradicts') {
+    throw new Broken(`the database does not hold what entry ${match.index} of the log wrote`);
+  }
+}
+
 /** Undefined for a log that this version cannot apply: etcd may be able to. */
-async function revisionAfterLog(
+async function replayIfPossible(
   file: BoltFile,
   segments: readonly WalSegment[],
   signal: AbortSignal | undefined,
-): Promise<Revision | undefined> {
+): Promise<ReplayedLog | undefined> {
   try {
-    return (await replayLog(file, segments, signal)).revision;
+    return await replayLog(file, segments, signal);
   } catch (error) {
     if (!isEtcdOpsError(error) || error.code === 'CANCELLED') throw error;
     return undefined;

@@ -5,7 +5,7 @@ import { checkBoltFile, type BoltCheckReport } from '../../formats/bolt/check.ts
 import type { LeafView } from '../../formats/bolt/page.ts';
 import { checkSnapshotHash } from '../compact/snapshot-hash.ts';
 import { hashKV, type HashKVResult } from '../../formats/mvcc/hash-kv.ts';
-import { scanKeyValue, type KeyValue } from '../../formats/mvcc/key-value.ts';
+import { checkRow } from '../../formats/mvcc/check-store.ts';
 import { readLeases } from '../../formats/mvcc/leases.ts';
 import type { Revision } from '../../formats/rows/revision.ts';
 import { isTombstoneRow, rowMain } from '../../formats/mvcc/row-key.ts';
@@ -94,38 +94,11 @@ async function countRows(file: BoltFile, { signal, onProgress }: InspectStoreOpt
 }
 
 function countRow(leaf: LeafView, entry: number, counts: RowCounts): void {
-  const revision = rowMain(leaf, entry);
-  const value = leaf.value(entry);
-  const tombstone = isTombstoneRow(leaf, entry);
-  const { key, modRevision } = scanRow(leaf, entry);
-  counts.firstRevision ??= revision;
+  checkRow(leaf, entry);
+  counts.firstRevision ??= rowMain(leaf, entry);
   counts.count++;
-  if (tombstone) counts.tombstones++;
-  counts.bytes += leaf.keyLength(entry) + value.length;
-  // Rows written by --bump-revision have no value.
-  if (value.length === 0) return;
-  const rule =
-    key.length === 0
-      ? 'names no key'
-      : !tombstone && modRevision !== revision
-        ? `says that it is of ${modRevision}`
-        : undefined;
-  if (rule === undefined) return;
-  throw new EtcdOpsError('MVCC_DAMAGED', {
-    message: `Bucket key, page ${leaf.id}, entry ${entry}: the row of revision ${revision} ${rule}`,
-  });
-}
-
-function scanRow(leaf: LeafView, entry: number): KeyValue {
-  try {
-    return scanKeyValue(leaf.value(entry));
-  } catch (error) {
-    if (!isEtcdOpsError(error, 'MVCC_DAMAGED')) throw error;
-    const place = `Bucket key, page ${leaf.id}, entry ${entry}`;
-    throw new EtcdOpsError('MVCC_DAMAGED', {
-      message: `${place}: the row of revision ${rowMain(leaf, entry)} has no mvccpb.KeyValue for a value: ${error.message}`,
-    });
-  }
+  if (isTombstoneRow(leaf, entry)) counts.tombstones++;
+  counts.bytes += leaf.keyLength(entry) + leaf.value(entry).length;
 }
 
 /** Source: etcd server/storage/schema/membership.go: the id in hex -> JSON. */

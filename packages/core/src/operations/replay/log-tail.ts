@@ -1,6 +1,6 @@
 import { EtcdOpsError } from '../../base/errors.ts';
 import { scanWal } from '../../formats/datadir/scan-wal.ts';
-import type { WalSegment } from '../../formats/datadir/wal-segments.ts';
+import { segmentsFrom, type WalSegment } from '../../formats/datadir/wal-segments.ts';
 
 /**
  * Maximum size of the entries held in memory. etcd writes its database ten times a second, so a larger tail means an old database copy
@@ -45,15 +45,10 @@ export async function readWholeTail(
   afterIndex: number,
   signal?: AbortSignal,
 ): Promise<{ entries: TypedEntry[]; lastIndex: number }> {
-  // Each segment begins with the running CRC and the identity, so older segments need not be read.
-  const from = Math.max(
-    0,
-    segments.findLastIndex(({ firstIndex }) => firstIndex <= afterIndex + 1),
-  );
   const entries: TypedEntry[] = [];
   let bytes = 0;
   let hole: number | undefined;
-  const { lastIndex = 0 } = await scanWal(segments.slice(from), signal, ({ type, index, data }) => {
+  const { lastIndex = 0 } = await scanWal(segmentsFrom(segments, afterIndex + 1), signal, ({ type, index, data }) => {
     if (index <= afterIndex) {
       entries.length = 0;
       return;

@@ -50,7 +50,10 @@ export interface TxnOp {
 
 export type RequestOp = PutOp | DeleteOp | RangeOp | TxnOp;
 
-/** The request in an ordinary raft entry. `auth`: a change of users, roles or permissions. `none`: does not change the keyspace. */
+/**
+ * The request in an ordinary raft entry. `auth` changes users, roles or permissions, and `field` is its number in InternalRaftRequest. `none`
+ * does not change the keyspace, but may set the version of the cluster.
+ */
 export type RaftRequest = { caller: Caller } & (
   | PutOp
   | DeleteOp
@@ -59,8 +62,8 @@ export type RaftRequest = { caller: Caller } & (
   | { kind: 'grant'; lease: bigint; ttlSeconds: number }
   | { kind: 'revoke'; lease: bigint }
   | { kind: 'alarm'; action: number; memberId: bigint; alarm: number }
-  | { kind: 'auth' }
-  | { kind: 'none' }
+  | { kind: 'auth'; field: number; body: Uint8Array }
+  | { kind: 'none'; clusterVersion?: string }
 );
 
 /** Methods of the v2 API. Their requests are plain etcdserverpb.Request messages with the method in field 2. */
@@ -85,7 +88,7 @@ export function decodeRaftRequest(data: Uint8Array): RaftRequest {
       continue;
     }
     const bytes = scanner.takeBytes();
-    if (field === 2 && V2_METHODS.has(latin1(bytes))) return { caller, kind: 'none' };
+    if (field === 2 && V2_METHODS.has(latin1(bytes))) return { caller, kind: 'none', ...versionOfV2(data) };
     if (field === 100) Object.assign(caller, decodeCaller(bytes));
     else if (field === 4) request = { caller, ...decodePut(bytes) };
     else if (field === 5) request = { caller, ...decodeDelete(bytes) };
@@ -94,14 +97,23 @@ export function decodeRaftRequest(data: Uint8Array): RaftRequest {
     else if (field === 8) request = { caller, ...decodeGrant(bytes) };
     else if (field === 9) request = { caller, kind: 'revoke', lease: signed(numbersOf(bytes)[1]) };
     else if (field === 10) request = { caller, ...decodeAlarm(bytes) };
-    else if (field >= 1000 && field < 1300 && !AUTH_READS.has(field)) request = { caller, kind: 'auth' };
+    else if (field === 1300) request = { caller, kind: 'none', clusterVersion: latin1(bytesOf(bytes)[1]) };
+    else if (field >= 1000 && field < 1300 && !AUTH_READS.has(field)) {
+      request = { caller, kind: 'auth', field, body: bytes };
+    }
   }
   return request;
 }
 
+/** Up to 3.5, etcd sets the version of the cluster as a key of the v2 store. Source: updateClusterVersionV2 in server/etcdserver/server.go. */
+function versionOfV2(data: Uint8Array): { clusterVersion?: string } {
+  const fields = bytesOf(data);
+  return latin1(fields[3]) === '/0/version' ? { clusterVersion: latin1(fields[4]) } : {};
+}
+
 function decodeCaller(bytes: Uint8Array): Caller {
   return {
-    user: Buffer.from(bytesOf(bytes)[2] ?? NOTHING).toString('utf8'),
+    user: latin1(bytesOf(bytes)[2]),
     authRevision: Number(numbersOf(bytes)[3] ?? 0n),
   };
 }
@@ -184,7 +196,7 @@ function decodeAlarm(bytes: Uint8Array): { kind: 'alarm'; action: number; member
 }
 
 /** The varint fields of a message by field number; the last one wins if a number occurs more than once. */
-function numbersOf(bytes: Uint8Array): Record<number, bigint> {
+export function numbersOf(bytes: Uint8Array): Record<number, bigint> {
   const numbers: Record<number, bigint> = {};
   const scanner = new ProtoScanner(bytes);
   while (scanner.nextField()) {
@@ -195,7 +207,7 @@ function numbersOf(bytes: Uint8Array): Record<number, bigint> {
 }
 
 /** The length-delimited fields of a message by field number. */
-function bytesOf(bytes: Uint8Array): Record<number, Uint8Array> {
+export function bytesOf(bytes: Uint8Array): Record<number, Uint8Array> {
   const blobs: Record<number, Uint8Array> = {};
   const scanner = new ProtoScanner(bytes);
   while (scanner.nextField()) {
@@ -205,7 +217,7 @@ function bytesOf(bytes: Uint8Array): Record<number, Uint8Array> {
   return blobs;
 }
 
-function latin1(bytes: Uint8Array = NOTHING): string {
+export function latin1(bytes: Uint8Array = NOTHING): string {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
 }
 

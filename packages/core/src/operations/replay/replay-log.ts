@@ -8,10 +8,10 @@ import { readLeases } from '../../formats/mvcc/leases.ts';
 import type { Revision } from '../../formats/rows/revision.ts';
 import { RowBlock, RowBlockBuilder } from '../../formats/rows/row-block.ts';
 import { readStoreInfo } from '../../formats/mvcc/store-info.ts';
-import { AuthRules } from './auth-rules.ts';
+import { AuthStore } from './auth-store.ts';
 import { Keyspace } from './keyspace.ts';
 import { readLogTail } from './log-tail.ts';
-import { decodeRaftRequest } from './raft-request.ts';
+import { decodeRaftRequest, type RaftRequest } from './raft-request.ts';
 import { RequestApplier, type RowSink } from './request-applier.ts';
 import { WantedKeys } from './wanted-keys.ts';
 
@@ -30,6 +30,8 @@ export interface ReplayedLog {
 
 /** Size of the batches in which rows go to the encoder. */
 const BLOCK_BYTES = 256 * 1024;
+/** Applying a request counts like reading this many bytes when deciding to yield to the event loop. */
+const REQUEST_COST_BYTES = 4096;
 
 /**
  * Applies the log entries that a database lacks, as etcd does when it starts: etcd acknowledges a write once it is in the log, and writes
@@ -47,30 +49,54 @@ export async function replayLog(
   /** The etcd that wrote the log, such as `3.5.16`; default: the release line that the database records. */
   etcdVersion?: string,
 ): Promise<ReplayedLog> {
-  const info = readStoreInfo(file);
-  const { entries } = await readLogTail(segments, Number(info.consistentIndex), signal);
+  const { entries } = await readLogTail(segments, Number(readStoreInfo(file).consistentIndex), signal);
   const requests = entries.map(({ data }) => decodeRaftRequest(data));
-  const rules = AuthRules.read(file);
-  const wanted = new WantedKeys();
-  for (const request of requests) wanted.add(request, rules.isEnabled);
-  const keyspace = await Keyspace.load(file, wanted, signal);
   const rows = new DeltaRows();
-  const applier = new RequestApplier({
-    info,
-    keyspace,
-    rules,
-    leases: readLeases(file).keys(),
-    onRow: rows.add,
-    // The patch release of a cluster version is always 0.
-    etcdVersion: etcdVersion ?? info.clusterVersion?.replace(/\.0$/, ''),
-  });
-  const yielder = new Yielder({ signal });
-  for (const [position, request] of requests.entries()) {
-    applier.apply(request);
-    await yielder.tick(entries[position]!.data.length);
-  }
+  const { applier } = await applyRequests(file, requests, { onRow: rows.add, etcdVersion, signal });
   const { revision, authChanges, doubtfulTxns, leaseRecords } = applier;
   return { revision, entries: entries.length, authChanges, doubtfulTxns, delta: rows.finish(leaseRecords) };
+}
+
+export interface AppliedRequests {
+  applier: RequestApplier;
+  auth: AuthStore;
+  /** The last version of the cluster that the requests set, or else that of the database. */
+  clusterVersion: string | undefined;
+}
+
+/**
+ * Applies requests to the state of a database, which is only read. The new rows go to `onRow`.
+ * @throws EtcdOpsError MVCC_DAMAGED, CANCELLED.
+ */
+export async function applyRequests(
+  file: BoltFile,
+  requests: readonly RaftRequest[],
+  { onRow, etcdVersion, signal }: { onRow: RowSink; etcdVersion?: string | undefined; signal: AbortSignal | undefined },
+): Promise<AppliedRequests> {
+  const info = readStoreInfo(file);
+  const auth = AuthStore.read(file);
+  const mayHaveUsers = auth.isEnabled || requests.some(({ kind }) => kind === 'auth');
+  const wanted = new WantedKeys();
+  let { clusterVersion } = info;
+  for (const request of requests) {
+    wanted.add(request, mayHaveUsers);
+    if (request.kind === 'none') clusterVersion = request.clusterVersion ?? clusterVersion;
+  }
+  const applier = new RequestApplier({
+    info,
+    keyspace: await Keyspace.load(file, wanted, signal),
+    auth,
+    leases: readLeases(file).keys(),
+    onRow,
+    // The patch release of a cluster version is always 0.
+    etcdVersion: etcdVersion ?? clusterVersion?.replace(/\.0$/, ''),
+  });
+  const yielder = new Yielder({ signal });
+  for (const request of requests) {
+    applier.apply(request);
+    if (yielder.due(REQUEST_COST_BYTES)) await yielder.turn();
+  }
+  return { applier, auth, clusterVersion };
 }
 
 /** Builds one delta from rows. It has no cluster id, because it is only read together with its database. */

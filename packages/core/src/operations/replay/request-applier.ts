@@ -2,7 +2,8 @@ import type { KeyValue } from '../../formats/mvcc/key-value.ts';
 import type { LeaseRecord } from '../../formats/mvcc/lease-record.ts';
 import type { Revision } from '../../formats/rows/revision.ts';
 import type { StoreInfo } from '../../formats/mvcc/store-info.ts';
-import type { AuthRules } from './auth-rules.ts';
+import { AuthRules } from './auth-rules.ts';
+import type { AuthStore } from './auth-store.ts';
 import { spanOf } from './key-span.ts';
 import type { Keyspace } from './keyspace.ts';
 import type { Caller, Compare, DeleteOp, PutOp, RaftRequest, RangeOp, RequestOp, TxnOp } from './raft-request.ts';
@@ -21,7 +22,8 @@ const CORRUPT = 2;
 export interface ApplierOptions {
   info: StoreInfo;
   keyspace: Keyspace;
-  rules: AuthRules;
+  /** It is changed by the requests. */
+  auth: AuthStore;
   leases: Iterable<bigint>;
   onRow: RowSink;
   /** The etcd that wrote the log: `3.5.16`, or `3.5` where the patch release is unknown. */
@@ -37,38 +39,48 @@ export class RequestApplier {
   revision: Revision;
   /** Granted and revoked leases: watches do not report them. */
   readonly leaseRecords: LeaseRecord[] = [];
-  /** Number of changes of users, roles or permissions. They are counted, not applied. */
+  /** Number of changes of users, roles or permissions. */
   authChanges = 0;
   /** Transactions that were applied although a later patch release of this etcd refuses them. */
   doubtfulTxns = 0;
-  #compactRevision: Revision;
+  compactRevision: Revision;
   /** Number of rows in the revision being written. */
   #changes = 0;
   readonly #alarms: Set<string>;
   readonly #leases: Set<bigint>;
   readonly #keyspace: Keyspace;
+  readonly #auth: AuthStore;
   readonly #rules: AuthRules;
   readonly #onRow: RowSink;
   readonly #checks: ReturnType<typeof txnChecksOf>;
 
-  constructor({ info, keyspace, rules, leases, onRow, etcdVersion }: ApplierOptions) {
+  constructor({ info, keyspace, auth, leases, onRow, etcdVersion }: ApplierOptions) {
     this.#checks = txnChecksOf(etcdVersion);
     this.revision = info.revision;
-    this.#compactRevision = info.compactRevision;
+    this.compactRevision = info.compactRevision;
     this.#alarms = new Set(
       info.alarms.map(({ memberId, alarm }) => `${memberId} ${alarm === 'CORRUPT' ? CORRUPT : NO_SPACE}`),
     );
     this.#leases = new Set(leases);
     this.#keyspace = keyspace;
-    this.#rules = rules;
+    this.#auth = auth;
+    this.#rules = new AuthRules(auth);
     this.#onRow = onRow;
+  }
+
+  /** The active alarms, with the numbers of etcdserverpb.AlarmType. */
+  get alarms(): { memberId: bigint; alarm: number }[] {
+    return [...this.#alarms].map((active) => {
+      const [memberId, alarm] = active.split(' ');
+      return { memberId: BigInt(memberId!), alarm: Number(alarm) };
+    });
   }
 
   apply(request: RaftRequest): void {
     const { caller } = request;
     if (request.kind === 'alarm') return this.#setAlarm(request);
     if (request.kind === 'auth') {
-      if (this.#rules.isRoot(caller)) this.authChanges++;
+      if (this.#rules.isRoot(caller) && this.#auth.apply(request.field, request.body)) this.authChanges++;
       return;
     }
     if (this.#hasAlarm(CORRUPT)) return;
@@ -86,7 +98,7 @@ export class RequestApplier {
         break;
       case 'compact':
         if (request.revision <= this.revision) {
-          this.#compactRevision = Math.max(this.#compactRevision, request.revision);
+          this.compactRevision = Math.max(this.compactRevision, request.revision);
         }
         return;
       case 'grant':
@@ -148,7 +160,7 @@ export class RequestApplier {
   }
 
   #canRange({ revision }: RangeOp): boolean {
-    return revision === 0 || (revision <= this.revision && revision >= this.#compactRevision);
+    return revision === 0 || (revision <= this.revision && revision >= this.compactRevision);
   }
 
   #canPut({ key, lease, ignoreValue, ignoreLease }: PutOp): boolean {

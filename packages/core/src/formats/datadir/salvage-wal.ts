@@ -1,0 +1,213 @@
+import { crc32c } from '../../base/crc32c.ts';
+import { Yielder } from '../../base/yielding.ts';
+import { fileSource, type ByteSource } from './byte-source.ts';
+import { ProtoError, ProtoMessage } from './proto-reader.ts';
+import { readFrame } from './scan-wal.ts';
+import { WAL_LENGTH_FIELD_BYTES, WAL_RECORD_TYPES } from './wal-format.ts';
+import type { WalSegment } from './wal-segments.ts';
+
+/** An entry whose checksum is right. Its data stays in the segment until `EntryReader` is asked for it. */
+export interface LogEntry {
+  index: number;
+  term: number;
+  /** It holds a request, and neither a change of members nor the empty entry of a new leader. */
+  isRequest: boolean;
+  path: string;
+  /** Position of its frame in the segment. */
+  offset: number;
+  bytes: number;
+}
+
+/** All that can be proved from the segments of a log, however damaged they are. */
+export interface SalvagedWal {
+  clusterId: bigint | undefined;
+  /** Ascending sequences of entries. Inside a run no entry is missing, and none was replaced in a part that cannot be read. */
+  runs: LogEntry[][];
+  /** The highest index that a record shows as committed. */
+  commit: number;
+  /** The log was written by a restore, so it begins with a database that was not empty. */
+  isRestored: boolean;
+  /** Only the zeros that etcd preallocates follow the last record, so nothing suggests that the log went on. */
+  hasCleanEnd: boolean;
+}
+
+interface WalRecord {
+  type: number;
+  crc: number;
+  data: Buffer | undefined;
+  /** Size of its frame. */
+  bytes: number;
+}
+
+/** Frames begin at multiples of this. */
+const FRAME_ALIGNMENT = 8;
+const ZEROS = Buffer.alloc(64 * 1024);
+/** Every record begins with the tag of its type. */
+const TYPE_TAG = 0x08;
+/** Only the entries with which a cluster is founded have this term, because the first election raises it. */
+const BOOTSTRAP_TERM = 1;
+
+/**
+ * Reads every record of a log that its checksum proves, also behind damage. A record holds the running CRC up to itself, so the first record
+ * behind damage cannot be checked, but it lets the next one be checked.
+ */
+export async function salvageWal(segments: readonly WalSegment[], signal?: AbortSignal): Promise<SalvagedWal> {
+  const log = new RunBuilder();
+  const yielder = new Yielder({ signal });
+  let crc: number | undefined;
+  let hasCleanEnd = false;
+  for (const { path } of segments) {
+    using source = fileSource(path);
+    hasCleanEnd = false;
+    for (let offset = 0; offset < source.bytes;) {
+      const record = readRecord(source, offset);
+      if (record === undefined) {
+        const next = skipZeros(source, offset);
+        if (next === source.bytes) break;
+        [crc, hasCleanEnd, offset] = [undefined, false, Math.max(next, offset + FRAME_ALIGNMENT)];
+        log.interrupt();
+        if (yielder.due(FRAME_ALIGNMENT)) await yielder.turn();
+        continue;
+      }
+      const isProved = crc !== undefined && record.crc === (record.data ? crc32c(record.data, crc) >>> 0 : crc);
+      const isRead = isProved && log.add(record, { path, offset });
+      if (!isRead) log.interrupt();
+      crc = record.crc;
+      offset += record.bytes;
+      hasCleanEnd = isRead && offset < source.bytes;
+      if (yielder.due(record.bytes)) await yielder.turn();
+    }
+  }
+  return { ...log.finish(), hasCleanEnd };
+}
+
+/** Reads the data of entries from their segments. */
+export class EntryReader implements Disposable {
+  #open: { path: string; source: ByteSource } | undefined;
+
+  /** Returns a copy of the entry's data. */
+  read({ path, offset }: LogEntry): Buffer {
+    if (this.#open?.path !== path) {
+      this[Symbol.dispose]();
+      this.#open = { path, source: fileSource(path) };
+    }
+    const record = readRecord(this.#open.source, offset);
+    if (record?.data === undefined) throw new Error(`${path} changed while it was read`);
+    return Buffer.from(new ProtoMessage(record.data, [1, 2, 3, 4]).optionalBytes(4) ?? []);
+  }
+
+  [Symbol.dispose](): void {
+    this.#open?.source[Symbol.dispose]();
+    this.#open = undefined;
+  }
+}
+
+/** Returns the record at an offset without checking its CRC, or undefined if the bytes are not a record. */
+function readRecord(source: ByteSource, offset: number): WalRecord | undefined {
+  if (source.bytes - offset <= WAL_LENGTH_FIELD_BYTES) return undefined;
+  // Most offsets in a damaged part fail here, which is much cheaper than an exception.
+  const head = source.read(offset, WAL_LENGTH_FIELD_BYTES + 1);
+  if (head[WAL_LENGTH_FIELD_BYTES] !== TYPE_TAG || head.readUIntLE(4, 3) !== 0) return undefined;
+  try {
+    const frame = readFrame(source, offset);
+    if (frame === undefined) return undefined;
+    const record = new ProtoMessage(frame.record, [1, 2, 3]);
+    return { type: record.number(1), crc: record.number(2), data: record.optionalBytes(3), bytes: frame.bytes };
+  } catch (error) {
+    if (error instanceof ProtoError) return undefined;
+    throw error;
+  }
+}
+
+/** Returns the first possible start of a frame from `offset` on that is not zeros, or the size of the file. */
+function skipZeros(source: ByteSource, offset: number): number {
+  for (let at = offset; at < source.bytes; at += ZEROS.length) {
+    const part = source.read(at, Math.min(ZEROS.length, source.bytes - at));
+    if (part.equals(ZEROS.subarray(0, part.length))) continue;
+    const first = part.findIndex((byte) => byte !== 0);
+    return at + first - (first % FRAME_ALIGNMENT);
+  }
+  return source.bytes;
+}
+
+/** Puts proved records together by the rules of raft, under which a leader of a later term may replace entries that are not committed. */
+class RunBuilder {
+  #runs: LogEntry[][] = [];
+  #clusterId: bigint | undefined;
+  #commit = 0;
+  #isRestored = false;
+  /** The committed index at the point where the sequence of entries was interrupted, until the next entry. */
+  #interruptedAt: number | undefined;
+
+  interrupt(): void {
+    this.#interruptedAt ??= this.#commit;
+  }
+
+  /** Returns false if the record is none of etcd's. */
+  add({ type, data }: WalRecord, place: { path: string; offset: number }): boolean {
+    if (type === WAL_RECORD_TYPES.crc) return true;
+    try {
+      const message = new ProtoMessage(data ?? Buffer.alloc(0), [1, 2, 3, 4]);
+      if (type === WAL_RECORD_TYPES.metadata) this.#clusterId ??= message.varint(2);
+      else if (type === WAL_RECORD_TYPES.hardState) this.#addHardState(message.number(1), message.number(3));
+      else if (type === WAL_RECORD_TYPES.snapshot) this.#addSnapshot(message.number(1), message.number(2));
+      else if (type === WAL_RECORD_TYPES.entry) {
+        const bytes = message.optionalBytes(4)?.length ?? 0;
+        const isRequest = message.number(1) === 0 && bytes > 0;
+        this.#addEntry({ index: message.number(3), term: message.number(2), isRequest, ...place, bytes });
+      } else return false;
+      return true;
+    } catch (error) {
+      if (error instanceof ProtoError) return false;
+      throw error;
+    }
+  }
+
+  finish(): Omit<SalvagedWal, 'hasCleanEnd'> {
+    return { clusterId: this.#clusterId, runs: this.#runs, commit: this.#commit, isRestored: this.#isRestored };
+  }
+
+  get #last(): LogEntry | undefined {
+    return this.#runs.at(-1)?.at(-1);
+  }
+
+  #addHardState(term: number, commit: number): void {
+    this.#seeTerm(term);
+    this.#commit = Math.max(this.#commit, commit);
+  }
+
+  /** A snapshot that is not of this log's own entries came from a leader, and supersedes them. */
+  #addSnapshot(index: number, term: number): void {
+    if (index === 0) return;
+    if (term === BOOTSTRAP_TERM) this.#isRestored = true;
+    const run = this.#runs.at(-1);
+    if (run === undefined || index < run[0]!.index || run[index - run[0]!.index]?.term === term) return;
+    this.interrupt();
+    this.#seeTerm(term);
+  }
+
+  #addEntry(entry: LogEntry): void {
+    const last = this.#last;
+    if (last !== undefined && entry.index > last.index + 1) this.interrupt();
+    const isInterrupted = this.#interruptedAt !== undefined;
+    // One leader never replaces its own entries, so nothing that matters was between these two.
+    const isNext = entry.index - 1 === last?.index && entry.term === last.term;
+    this.#seeTerm(entry.term);
+    this.#interruptedAt = undefined;
+    this.#dropAbove(entry.index - 1);
+    if ((isNext || !isInterrupted) && this.#last?.index === entry.index - 1) this.#runs.at(-1)!.push(entry);
+    else this.#runs.push([entry]);
+  }
+
+  /** A later leader may have replaced the uncommitted entries in the part that cannot be read. */
+  #seeTerm(term: number): void {
+    if (this.#interruptedAt !== undefined && term > (this.#last?.term ?? term)) this.#dropAbove(this.#interruptedAt);
+  }
+
+  #dropAbove(index: number): void {
+    if ((this.#last?.index ?? 0) <= index) return;
+    this.#runs = this.#runs.filter((run) => run[0]!.index <= index);
+    const run = this.#runs.at(-1);
+    if (run !== undefined) run.length = Math.min(run.length, index - run[0]!.index + 1);
+  }
+}

@@ -1,0 +1,43 @@
+import { EntryReader, type SalvagedWal } from '../../formats/datadir/salvage-wal.ts';
+import { writesOf } from '../replay/match-log.ts';
+import { decodeRaftRequest } from '../replay/raft-request.ts';
+
+/** What a damaged directory shows beyond the state that could be proved from it. Indexes are those of the raft log. */
+export interface MissingWrites {
+  /** The state has all entries up to this one. */
+  appliedIndex: number;
+  /** The highest entry of which any file knows. */
+  lastIndex: number;
+  /** The number of entries between the two that cannot be read. */
+  unreadableEntries: number;
+  /** The number of puts, deletions and transactions between the two that can be read, but follow a gap. */
+  unappliedWrites: number;
+  /** The first keys that those name. */
+  keys: string[];
+  /** Whether the log ends regularly at `lastIndex`. Otherwise the member may have acknowledged later writes. */
+  isEndKnown: boolean;
+}
+
+const KEYS_MAX = 100;
+
+export function findMissingWrites(log: SalvagedWal, appliedIndex: number, knownIndex: number): MissingWrites {
+  const logEnd = log.runs.at(-1)?.at(-1)?.index ?? 0;
+  const lastIndex = Math.max(appliedIndex, knownIndex);
+  const later = log.runs.flatMap((run) => run.filter(({ index }) => index > appliedIndex));
+  const keys = new Set<string>();
+  let unappliedWrites = 0;
+  using reader = new EntryReader();
+  for (const entry of later.filter(({ isRequest }) => isRequest)) {
+    const writes = writesOf(decodeRaftRequest(reader.read(entry)));
+    if (writes.length > 0) unappliedWrites++;
+    for (const { key } of writes) if (keys.size < KEYS_MAX) keys.add(Buffer.from(key, 'latin1').toString());
+  }
+  return {
+    appliedIndex,
+    lastIndex,
+    unreadableEntries: lastIndex - appliedIndex - later.length,
+    unappliedWrites,
+    keys: [...keys],
+    isEndKnown: log.hasCleanEnd && logEnd >= lastIndex,
+  };
+}

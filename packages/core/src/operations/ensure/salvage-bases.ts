@@ -1,0 +1,84 @@
+import { readdirSync, statSync } from 'node:fs';
+import { open } from 'node:fs/promises';
+import { join } from 'node:path';
+import { EtcdOpsError } from '../../base/errors.ts';
+import { cloneOrCopy } from '../../base/file-copy/clone-file.ts';
+import { BoltFile } from '../../formats/bolt/bolt-file.ts';
+import { readMetaPages } from '../../formats/bolt/meta.ts';
+import type { LogEntry, SalvagedWal } from '../../formats/datadir/salvage-wal.ts';
+import { checkPagesAndRows } from '../../formats/mvcc/check-store.ts';
+import { readLeases } from '../../formats/mvcc/leases.ts';
+import { readStoreInfo } from '../../formats/mvcc/store-info.ts';
+import { matchLog } from '../replay/match-log.ts';
+
+/** A sound database, and the entries of the log that continue it without a gap. */
+export interface Base {
+  path: string;
+  entries: LogEntry[];
+  /** The position in the log after those entries. etcd 3.4 does not store the term in its database. */
+  end: { index: number; term: number | undefined };
+}
+
+/** etcd stores a database from the leader as `<index>.snap.db`, and defragments into `db.tmp`, before it renames either to `db`. */
+const DATABASE_NAME = /^(?:db|[0-9a-f]{16}\.snap\.db|db\.tmp.*)$/;
+const INDEX_IN_NAME = /^(?:[0-9a-f]{16}-)?([0-9a-f]{16})\.snap(?:\.db|\.broken)?$/;
+
+/** Lists the databases in `member/snap`, `db` first, and the highest entry that the names of raft snapshots show. */
+export function readSnapDir(snapDir: string): { databases: string[]; lastIndex: number } {
+  const names = statSync(snapDir, { throwIfNoEntry: false })?.isDirectory() === true ? readdirSync(snapDir) : [];
+  const others = names.filter((name) => name !== 'db' && DATABASE_NAME.test(name)).toSorted();
+  return {
+    databases: [...(names.includes('db') ? ['db'] : []), ...others.toReversed()].map((name) => join(snapDir, name)),
+    lastIndex: Math.max(0, ...names.map((name) => Number.parseInt(INDEX_IN_NAME.exec(name)?.[1] ?? '0', 16))),
+  };
+}
+
+/**
+ * Checks a database, and finds its place in the log. A backup must be confirmed by the log, because a restored cluster may have the same
+ * id as before, and counts its entries from 1 again.
+ * @throws EtcdOpsError BOLT_DAMAGED, MVCC_DAMAGED, CANCELLED.
+ */
+export async function openBase(
+  path: string,
+  log: SalvagedWal,
+  { isBackup, signal }: { isBackup: boolean; signal: AbortSignal | undefined },
+): Promise<Base> {
+  using file = BoltFile.open(path);
+  const info = readStoreInfo(file);
+  const [index, term] = [Number(info.consistentIndex), Number(info.term ?? 0) || undefined];
+  const refuse = (rule: string): Error => new EtcdOpsError('MVCC_DAMAGED', { message: `${path}: ${rule}` });
+  // etcd creates such a database when it finds none, also in a cluster that did not begin empty.
+  if (index === 0) throw refuse('it has applied no entry');
+  const run = log.runs.find((one) => one[0]!.index <= index + 1 && index <= one.at(-1)!.index) ?? [];
+  const own = run.find((entry) => entry.index === index);
+  const isOtherTerm = own !== undefined && term !== undefined && own.term !== term;
+  if (isBackup && (own === undefined || isOtherTerm)) throw refuse(`the log does not have its last entry, ${index}`);
+  await checkPagesAndRows(file, signal);
+  readLeases(file);
+  // A deposed leader's entries stay in the log until the next leader replaces them, which the damage may have undone.
+  const later = isOtherTerm ? [] : run.filter((entry) => entry.index > index);
+  const entries = (later[0]?.term ?? 0) < (term ?? 0) ? [] : later;
+  const match = matchLog(file, isOtherTerm ? [] : log.runs);
+  if (match.kind === 'contradicts') throw refuse(`it does not hold what entry ${match.index} of the log wrote`);
+  if (isBackup && match.kind === 'unconfirmed') throw refuse('no entry of the log wrote its last revision');
+  return { path, entries, end: entries.at(-1) ?? { index, term: term ?? own?.term } };
+}
+
+/** A log that begins with the foundation of its cluster needs no database: its entries are applied to an empty one. */
+export function entriesFromStart({ runs: [run], isRestored }: SalvagedWal): LogEntry[] | undefined {
+  return run?.[0]!.index === 1 && !isRestored ? run : undefined;
+}
+
+/**
+ * Copies a database as it was before its last commit. bbolt keeps the pages of that state until the next commit, and the older of its two
+ * meta pages leads to them. Returns false if there is no such page.
+ */
+export async function copyPreviousCommit(source: string, target: string, signal?: AbortSignal): Promise<boolean> {
+  await cloneOrCopy(source, target, signal);
+  await using file = await open(target, 'r+');
+  // Only the newer state may be longer than a file that was cut off.
+  const [first, second] = readMetaPages(file.fd, Infinity, source).pages;
+  if (first === undefined || second === undefined) return false;
+  await file.write(Buffer.alloc(first.pageSize), 0, first.pageSize, second.txid > first.txid ? first.pageSize : 0);
+  return true;
+}

@@ -1,0 +1,233 @@
+import type { BoltFile } from '../../formats/bolt/bolt-file.ts';
+import { ProtoWriter } from '../../formats/datadir/proto-writer.ts';
+import type { BucketEntry } from '../../formats/datadir/store-buckets.ts';
+import { ProtoScanner } from '../../formats/mvcc/key-value.ts';
+import { readStoreInfo } from '../../formats/mvcc/store-info.ts';
+import { bytesOf, latin1, numbersOf } from './raft-request.ts';
+
+/** Names and keys are latin1 strings, which sort like their bytes. */
+export interface Permission {
+  /** authpb.Permission.Type: 0 read, 1 write, 2 both. */
+  type: number;
+  key: string;
+  rangeEnd: string;
+}
+
+interface User {
+  /** etcd 3.4 logs a password as it was typed, and hashes it when it applies the request. */
+  password: { hash: Uint8Array } | { typed: string };
+  roles: string[];
+  hasNoPassword: boolean;
+}
+
+const ROOT = 'root';
+/** The default of --bcrypt-cost. */
+const BCRYPT_COST = 10;
+const NO_HASH = { hash: new Uint8Array(0) };
+
+/** The fields of InternalRaftRequest that change users or roles. Source: etcd api/etcdserverpb/raft_internal.proto. */
+const FIELDS = {
+  enable: 1000,
+  disable: 1011,
+  addUser: 1100,
+  deleteUser: 1101,
+  changePassword: 1103,
+  grantRole: 1104,
+  revokeRole: 1105,
+  addRole: 1200,
+  deleteRole: 1201,
+  grantPermission: 1203,
+  revokePermission: 1204,
+};
+
+/** The users and roles of a store, which requests change as they do in etcd. Sources: etcd server/auth/store.go and api/authpb/auth.proto. */
+export class AuthStore {
+  isEnabled = false;
+  /** etcd raises it with every change except `auth enable`. */
+  revision = 1;
+  readonly #users = new Map<string, User>();
+  readonly #roles = new Map<string, Permission[]>();
+
+  /** @throws EtcdOpsError MVCC_DAMAGED */
+  static read(file: BoltFile): AuthStore {
+    const { authEnabled, authRevision } = readStoreInfo(file);
+    const store = new AuthStore();
+    store.isEnabled = authEnabled;
+    store.revision = Math.max(Number(authRevision), 1);
+    for (const role of readMessages(file, 'authRoles')) {
+      store.#roles.set(latin1(role[1]?.[0]), (role[2] ?? []).map(decodePermission));
+    }
+    for (const user of readMessages(file, 'authUsers')) {
+      store.#users.set(latin1(user[1]?.[0]), {
+        password: { hash: user[2]?.[0] ?? NO_HASH.hash },
+        roles: (user[3] ?? []).map((name) => latin1(name)),
+        hasNoPassword: forbidsPassword(user[4]?.[0]),
+      });
+    }
+    return store;
+  }
+
+  hasRootRole(user: string): boolean {
+    return this.#users.get(user)?.roles.includes(ROOT) === true;
+  }
+
+  permissions(user: string): Permission[] {
+    return (this.#users.get(user)?.roles ?? []).flatMap((role) => this.#roles.get(role) ?? []);
+  }
+
+  /** Applies a request of an authorised caller. Returns false if etcd refuses or ignores it. */
+  apply(field: number, body: Uint8Array): boolean {
+    if (field === FIELDS.enable) {
+      if (this.isEnabled || !this.hasRootRole(ROOT)) return false;
+      this.isEnabled = true;
+      return true;
+    }
+    const fields = bytesOf(body);
+    const isChanged =
+      field === FIELDS.disable
+        ? this.#disable()
+        : field < FIELDS.addRole
+          ? this.#changeUser(field, fields)
+          : this.#changeRole(field, fields);
+    if (isChanged) this.revision++;
+    return isChanged;
+  }
+
+  /** Returns the entries of etcd's three buckets, in no order. */
+  async encode(): Promise<Record<'auth' | 'authUsers' | 'authRoles', BucketEntry[]>> {
+    const revision = Buffer.alloc(8);
+    revision.writeBigUInt64BE(BigInt(this.revision));
+    return {
+      auth: [
+        { key: bytes('authEnabled'), value: Buffer.of(Number(this.isEnabled)) },
+        { key: bytes('authRevision'), value: revision },
+      ],
+      authUsers: await Promise.all([...this.#users].map(([name, user]) => encodeUser(name, user))),
+      authRoles: [...this.#roles].map(([name, permissions]) => encodeRole(name, permissions)),
+    };
+  }
+
+  #disable(): boolean {
+    const wasEnabled = this.isEnabled;
+    this.isEnabled = false;
+    return wasEnabled;
+  }
+
+  #changeUser(field: number, fields: Record<number, Uint8Array>): boolean {
+    const [name, role] = [latin1(fields[1]), latin1(fields[2])];
+    const user = this.#users.get(name);
+    const isProtected = this.isEnabled && name === ROOT;
+    if (user === undefined) {
+      if (field !== FIELDS.addUser || name === '') return false;
+      const hasNoPassword = forbidsPassword(fields[3]);
+      const password = hasNoPassword ? NO_HASH : choosePassword(fields[2], fields[4]);
+      this.#users.set(name, { password, roles: [], hasNoPassword });
+      return true;
+    }
+    switch (field) {
+      case FIELDS.deleteUser:
+        return !isProtected && this.#users.delete(name);
+      case FIELDS.changePassword:
+        user.password = user.hasNoPassword ? NO_HASH : choosePassword(fields[2], fields[3]);
+        return true;
+      case FIELDS.grantRole:
+        if ((role !== ROOT && !this.#roles.has(role)) || user.roles.includes(role)) return false;
+        user.roles = [...user.roles, role].sort();
+        return true;
+      case FIELDS.revokeRole:
+        if ((isProtected && role === ROOT) || !user.roles.includes(role)) return false;
+        user.roles = user.roles.filter((one) => one !== role);
+        return true;
+      default:
+        return false;
+    }
+  }
+
+  #changeRole(field: number, fields: Record<number, Uint8Array>): boolean {
+    const name = latin1(fields[1]);
+    const permissions = this.#roles.get(name);
+    if (permissions === undefined) {
+      if (field !== FIELDS.addRole || name === '') return false;
+      this.#roles.set(name, []);
+      return true;
+    }
+    switch (field) {
+      case FIELDS.deleteRole:
+        if (this.isEnabled && name === ROOT) return false;
+        for (const user of this.#users.values()) user.roles = user.roles.filter((one) => one !== name);
+        return this.#roles.delete(name);
+      case FIELDS.grantPermission:
+        return fields[2] !== undefined && grant(permissions, decodePermission(fields[2]));
+      case FIELDS.revokePermission: {
+        const left = permissions.filter((one) => one.key !== latin1(fields[2]) || one.rangeEnd !== latin1(fields[3]));
+        this.#roles.set(name, left);
+        return left.length < permissions.length;
+      }
+      default:
+        return false;
+    }
+  }
+}
+
+/** etcd replaces a permission only if it is the first one with its key, and otherwise adds a second one. */
+function grant(permissions: Permission[], granted: Permission): boolean {
+  const { key, rangeEnd } = granted;
+  if (key === '' || (rangeEnd !== '' && rangeEnd !== '\0' && rangeEnd <= key)) return false;
+  const first = permissions.find((one) => one.key === key);
+  if (first?.rangeEnd === rangeEnd) first.type = granted.type;
+  else permissions.splice(permissions.findLastIndex((one) => one.key <= key) + 1, 0, granted);
+  return true;
+}
+
+function choosePassword(typed: Uint8Array | undefined, base64: Uint8Array | undefined): User['password'] {
+  if (base64 !== undefined) return { hash: Buffer.from(latin1(base64), 'base64') };
+  return { typed: Buffer.from(typed ?? []).toString() };
+}
+
+function forbidsPassword(options: Uint8Array | undefined): boolean {
+  return options !== undefined && numbersOf(options)[1] === 1n;
+}
+
+function decodePermission(message: Uint8Array): Permission {
+  const fields = bytesOf(message);
+  return { type: Number(numbersOf(message)[1] ?? 0n), key: latin1(fields[2]), rangeEnd: latin1(fields[3]) };
+}
+
+async function encodeUser(name: string, { password, roles, hasNoPassword }: User): Promise<BucketEntry> {
+  const hash =
+    'hash' in password ? password.hash : bytes(await (await import('bcryptjs')).hash(password.typed, BCRYPT_COST));
+  const user = new ProtoWriter().bytes(1, bytes(name)).bytes(2, hash);
+  for (const role of roles) user.bytes(3, bytes(role));
+  user.bytes(4, new ProtoWriter().varint(1, Number(hasNoPassword)).finish());
+  return { key: bytes(name), value: user.finish() };
+}
+
+function encodeRole(name: string, permissions: readonly Permission[]): BucketEntry {
+  const role = new ProtoWriter().bytes(1, bytes(name));
+  for (const { type, key, rangeEnd } of permissions) {
+    const permission = new ProtoWriter().varint(1, type).bytes(2, bytes(key));
+    role.bytes(2, (rangeEnd === '' ? permission : permission.bytes(3, bytes(rangeEnd))).finish());
+  }
+  return { key: bytes(name), value: role.finish() };
+}
+
+/** Reads the length-delimited fields of each message in a bucket, by field number. */
+function readMessages(file: BoltFile, bucket: string): Record<number, Uint8Array[]>[] {
+  const messages: Record<number, Uint8Array[]>[] = [];
+  const cursor = file.bucket(bucket)?.cursor();
+  if (cursor === undefined) return messages;
+  for (let found = cursor.first(); found; found = cursor.next()) {
+    const fields: Record<number, Uint8Array[]> = {};
+    const scanner = new ProtoScanner(Buffer.from(cursor.value));
+    while (scanner.nextField()) {
+      if (scanner.tag % 8 === 2) (fields[(scanner.tag - 2) / 8] ??= []).push(scanner.takeBytes());
+      else scanner.skip();
+    }
+    messages.push(fields);
+  }
+  return messages;
+}
+
+function bytes(text: string): Buffer {
+  return Buffer.from(text, 'latin1');
+}

@@ -1,0 +1,105 @@
+import type { BoltFile } from '../../formats/bolt/bolt-file.ts';
+import { EntryReader, type LogEntry } from '../../formats/datadir/salvage-wal.ts';
+import { scanKeyValue } from '../../formats/mvcc/key-value.ts';
+import { readStoreInfo, ROW_BUCKET } from '../../formats/mvcc/store-info.ts';
+import { decodeRevisionKey, encodeRevisionKey, type Revision } from '../../formats/rows/revision.ts';
+import { AuthRules } from './auth-rules.ts';
+import { AuthStore } from './auth-store.ts';
+import { covers, spanOf } from './key-span.ts';
+import { decodeRaftRequest, latin1, type RaftRequest, type RequestOp } from './raft-request.ts';
+
+/**
+ * `contradicts`: the database lacks the write of that entry, or holds other bytes for it. `unconfirmed`: the log has writes, and none of them
+ * gives the newest revision, which is normal only if all of them failed. `fits`: one does, or there is nothing to compare.
+ */
+export type LogMatch = { kind: 'fits' | 'unconfirmed' } | { kind: 'contradicts'; index: number };
+
+interface Row {
+  key: string;
+  /** Undefined for a deletion. */
+  value: Uint8Array | undefined;
+}
+
+/** These limits keep the check before the start of etcd within a fraction of a second. */
+const ENTRIES_MAX = 10_000;
+const BYTES_MAX = 16 * 1024 * 1024;
+const ALIGNMENTS_MAX = 64;
+
+/**
+ * Compares the newest rows of a database with the entries that it claims to have applied. The log has checksums and the database has none,
+ * so this finds pages that never reached the disk, and a database of another log.
+ *
+ * It walks both backwards. A request may have failed, so it follows every possible alignment; a request that cannot have failed ends each
+ * alignment in which it did not write the next revision.
+ */
+export function matchLog(file: BoltFile, runs: readonly (readonly LogEntry[])[]): LogMatch {
+  const info = readStoreInfo(file);
+  const rules = new AuthRules(AuthStore.read(file));
+  const rows = new Map<Revision, Row[]>();
+  const rowsAt = (revision: Revision): Row[] =>
+    rows.get(revision) ?? rows.set(revision, readRows(file, revision)).get(revision)!;
+  // Each alignment is the newest revision that is not explained yet.
+  let alignments = [info.revision];
+  let areRulesKnown = info.alarms.length === 0;
+  let hasWrites = false;
+  for (const { index, data } of newestApplied(runs, Number(info.consistentIndex))) {
+    if (alignments.length > ALIGNMENTS_MAX || alignments.some((revision) => revision <= info.compactRevision)) break;
+    const request = decodeRaftRequest(data);
+    if (request.kind === 'alarm' || request.kind === 'auth') areRulesKnown = false;
+    hasWrites ||= writesOf(request).length > 0;
+    const explained = alignments.filter((revision) => canWrite(request, rowsAt(revision))).map((one) => one - 1);
+    alignments = areRulesKnown && cannotFail(request, rules) ? explained : [...new Set([...alignments, ...explained])];
+    if (alignments.length === 0) return { kind: 'contradicts', index };
+  }
+  return { kind: hasWrites && alignments.every((revision) => revision === info.revision) ? 'unconfirmed' : 'fits' };
+}
+
+/** Returns the puts and deletions of a request, from both branches of a transaction. */
+export function writesOf(request: RaftRequest | RequestOp): Extract<RequestOp, { kind: 'put' | 'delete' }>[] {
+  if (request.kind === 'txn') return [...request.success, ...request.failure].flatMap(writesOf);
+  return request.kind === 'put' || request.kind === 'delete' ? [request] : [];
+}
+
+/** Reads the last requests up to an index, and returns the newest first. */
+function newestApplied(runs: readonly (readonly LogEntry[])[], index: number): { index: number; data: Buffer }[] {
+  const run = runs.find((one) => one[0]!.index <= index && index <= one.at(-1)!.index) ?? [];
+  const end = run.findLastIndex((entry) => entry.index === index) + 1;
+  let start = end;
+  for (let bytes = 0; start > 0 && end - start < ENTRIES_MAX && bytes < BYTES_MAX; start--) {
+    bytes += run[start - 1]!.bytes;
+  }
+  using reader = new EntryReader();
+  const requests = run.slice(start, end).filter(({ isRequest }) => isRequest);
+  return requests.map((entry) => ({ index: entry.index, data: reader.read(entry) })).toReversed();
+}
+
+function cannotFail(request: RaftRequest, rules: AuthRules): boolean {
+  if (request.kind !== 'put' || request.lease !== 0n || request.ignoreValue || request.ignoreLease) return false;
+  const { caller, key, prevKv } = request;
+  return rules.allows(caller, 'write', key) && (!prevKv || rules.allows(caller, 'read', key));
+}
+
+function canWrite(request: RaftRequest, rows: readonly Row[]): boolean {
+  if (rows.length === 0) return false;
+  if (request.kind === 'revoke') return rows.every(({ value }) => value === undefined);
+  const writes = writesOf(request);
+  return rows.every(({ key, value }) =>
+    writes.some((write) =>
+      write.kind === 'delete'
+        ? value === undefined && covers([spanOf(write.key, write.rangeEnd)], spanOf(key, ''))
+        : value !== undefined && write.key === key && (write.ignoreValue || Buffer.compare(write.value, value) === 0),
+    ),
+  );
+}
+
+function readRows(file: BoltFile, revision: Revision): Row[] {
+  const rows: Row[] = [];
+  const cursor = file.bucket(ROW_BUCKET)!.cursor();
+  for (let found = cursor.seek(encodeRevisionKey(revision)); found; found = cursor.next()) {
+    const { main, tombstone } = decodeRevisionKey(cursor.key);
+    if (main !== revision) break;
+    const { key, value } = scanKeyValue(cursor.value);
+    rows.push({ key: latin1(key), value: tombstone ? undefined : Buffer.from(value) });
+  }
+  return rows;
+}
