@@ -85,6 +85,8 @@ export {
   timelineRecordKey,
   type DeltaKeyFacts,
 } from './repository/object-key.ts';
+export { salvageDataDir, type Salvage, type SalvagedState } from './operations/ensure/salvage-data-dir.ts';
+export type { MissingWrites } from './operations/ensure/missing-writes.ts';
 export { inspectDataDir, type DataDirFacts, type DataDirState } from './operations/ensure/inspect-data-dir.ts';
 export { moveAside, type MovedAside } from './operations/ensure/move-aside.ts';
 export { inspectMember, type InspectedMember } from './operations/inspect/inspect-member.ts';
@@ -333,7 +335,8 @@ export {
   type ImportStep,
 } from './operations/layouts/import-snapshots.ts';
 export { type ForeignLayout } from './operations/layouts/snapshot-name.ts';
-export { openZippedFile } from './operations/layouts/zipped-file.ts';
+export { packingOfFile, unpackSnapshot } from './operations/layouts/packed-snapshot.ts';
+export { plainDatabase, type PlainDatabase } from './operations/inspect/plain-database.ts';
 export { asHex, asText, keyBytes, keyText } from './base/key-text.ts';
 export { type KeyChange } from './operations/moments/changes.ts';
 export { keyMatcher } from './operations/moments/key-matcher.ts';

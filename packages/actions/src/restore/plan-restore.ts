@@ -31,7 +31,7 @@ import { formerNameLines } from './former-name.ts';
 import { settleChanges, type StateChanges } from './restore-changes.ts';
 import type { RestoreBackups, RestoreContext, RestoreWish } from './restore-request.ts';
 import { isBeforeDelete, settleMoment } from './settle-moment.ts';
-import { fileAsRepository, planSnapshotFile } from './snapshot-file.ts';
+import { fileAsRepository, planSnapshotFile, unpackIfPacked } from './snapshot-file.ts';
 
 /** Options of the engine that the plan leaves open. */
 export type RunOptions = Omit<RestoreOptions, 'store' | 'plan' | 'receipt'> & Pick<RestoreAroundOptions, 'receipt'>;
@@ -172,8 +172,8 @@ async function inForeign(
 
 async function inFile(
   wish: RestoreWish,
-  { path, etcdVersion, settings }: Backups<'file'>,
-  { signal }: RestoreContext,
+  { etcdVersion, settings, ...file }: Backups<'file'>,
+  { signal, onProgress }: RestoreContext,
 ): Promise<Found> {
   const { to, skipHashCheck = false } = wish;
   if (to.kind === 'time' || to.kind === 'snapshot' || to.timeline !== undefined) {
@@ -200,17 +200,22 @@ async function inFile(
       },
     });
   }
+  await using opened = new AsyncDisposableStack();
+  const unpacked = opened.use(await unpackIfPacked(file.path, { tempDir: file.tempDir, signal, onProgress }));
+  const [path, name] = [unpacked?.path ?? file.path, file.name ?? file.path];
   // Without a hash to verify the bytes, check every page, row and lease, as `inspect` does.
   if (skipHashCheck) await inspectStore(resolve(path), { checkHash: false, signal });
   const beforeDelete = await beforeDeleteInFile(path, to, { skipHashCheck, signal });
   const revision = beforeDelete?.revision ?? (to.kind === 'revision' ? to.revision : undefined);
   const { store, plan, target } = await planSnapshotFile(path, {
+    name,
     revision,
     skipHashCheck,
     etcdVersion,
     settings,
     signal,
   });
+  const kept = opened.move();
   return {
     plan,
     beforeDelete,
@@ -233,7 +238,7 @@ async function inFile(
       });
       return { ...report, ...whole };
     },
-    [Symbol.asyncDispose]: nothing,
+    [Symbol.asyncDispose]: () => kept.disposeAsync(),
   };
 }
 

@@ -21,8 +21,18 @@ export type RestoreBackups =
   /** The repository of another tool. The needed part is converted in `tempDir`. */
   | { kind: 'foreign'; store: ObjectStore; repository: ForeignRepository; tempDir?: string | undefined }
   /** A file of `etcdctl snapshot save`, or with `skipHashCheck` a copied database. */
-  /** `etcdVersion`: the etcd that wrote the log beside the file, such as `3.5.16`. `settings`: of its cluster, which no file tells. */
-  | { kind: 'file'; path: string; etcdVersion?: string | undefined; settings?: MemberSettings | undefined };
+  | {
+      kind: 'file';
+      path: string;
+      /** What plans, reports and messages call a temporary file. */
+      name?: string | undefined;
+      /** Where a compressed file or an archive is unpacked. */
+      tempDir?: string | undefined;
+      /** The etcd that wrote the log beside the file, such as `3.5.16`. */
+      etcdVersion?: string | undefined;
+      /** The settings of its cluster, which no file records. */
+      settings?: MemberSettings | undefined;
+    };
 
 export type OnRestoreProgress = (phase: string, done: number, total: number) => void;
 

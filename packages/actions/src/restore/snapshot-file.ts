@@ -9,6 +9,9 @@ import {
   type FullEntry,
   type MemberSettings,
   type ObjectStore,
+  packingOfFile,
+  plainDatabase,
+  type PlainDatabase,
   readStoreInfo,
   recogniseFile,
   type RestorePlan,
@@ -19,6 +22,7 @@ import {
   Warning,
 } from '@etcd-ops/core';
 import { readLogBeside, type LogBeside } from './log-beside.ts';
+import type { RestoreContext } from './restore-request.ts';
 
 const TRAILER_BYTES = 32;
 /** Replaces the cluster name in plans and reports. */
@@ -38,8 +42,9 @@ export interface SnapshotFile {
  * @throws EtcdOpsError STORE_NOT_FOUND, SNAPSHOT_HASH_MISMATCH, BOLT_DAMAGED, MVCC_DAMAGED, REVISION_NOT_RESTORABLE.
  */
 export async function planSnapshotFile(
-  file: string,
+  given: string,
   options: {
+    name?: string | undefined;
     revision?: number | undefined;
     etcdVersion?: string | undefined;
     settings?: MemberSettings | undefined;
@@ -47,11 +52,12 @@ export async function planSnapshotFile(
     signal: AbortSignal | undefined;
   },
 ): Promise<SnapshotFile> {
-  const path = resolve(file);
+  const path = resolve(given);
+  const file = options.name ?? given;
   const bytes = sizeOf(path);
   const damage = transferDamage(path, file);
   if (damage !== undefined) throw damage;
-  refusePacked(file, path);
+  refuseEncrypted(file, path);
   if (!options.skipHashCheck && bytes % 512 !== TRAILER_BYTES) {
     throw new EtcdOpsError('SNAPSHOT_HASH_MISMATCH', {
       message: {
@@ -80,7 +86,7 @@ export async function planSnapshotFile(
       remedy: { en: 'Omit --revision for its newest state.', zh: '去掉 --revision 即为其最新状态。' },
     });
   }
-  const full = entryOf(path, { bytes, info });
+  const full = { ...entryOf(path, { bytes, info }), key: resolve(file) };
   if (options.settings !== undefined) full.manifest.member = storedQuota(options.settings);
   const unchecked = options.skipHashCheck ? [new Warning('hashNotChecked', {})] : [];
   const deltas = revision > info.revision ? deltasOf(log) : [];
@@ -95,7 +101,7 @@ export async function planSnapshotFile(
     expectedDbBytes: deltas.reduce((sum, delta) => sum + delta.bytes, bytes),
     warnings: [...unchecked, ...(log?.notes ?? [])],
   };
-  return { store: fileStore(path, log), plan, target: targetOfStore(info) };
+  return { store: fileStore({ path, key: full.key }, log), plan, target: targetOfStore(info) };
 }
 
 /** Treats a file as a repository with one full, and the writes that only the log next to it holds as deltas. */
@@ -116,20 +122,25 @@ function deltasOf(log: LogBeside | undefined): DeltaEntry[] {
   return [{ key: log.walDir, timeline, ...range, bytes, modifiedAtMs: 0 }];
 }
 
-/** The file is read in place, so it must be neither compressed nor encrypted. */
-function refusePacked(file: string, path: string): void {
-  const { codec, encryption } = recogniseFile(path);
-  if (codec === 'none' && encryption === undefined) return;
-  const what = encryption === undefined ? `compressed (${codec})` : 'encrypted';
-  const whatZh = encryption === undefined ? `已压缩（${codec}）` : '已加密';
+/** Returns a temporary copy of the snapshot in a compressed file or an archive, and undefined for any other file. */
+export async function unpackIfPacked(
+  path: string,
+  options: Pick<RestoreContext, 'signal' | 'onProgress'> & { tempDir: string | undefined },
+): Promise<PlainDatabase | undefined> {
+  const isPacked = sizeOf(resolve(path)) > 0 && (packingOfFile(path) !== undefined || path.endsWith('.zz'));
+  return isPacked ? await plainDatabase(path, { ...recogniseFile(path), ...options }) : undefined;
+}
+
+function refuseEncrypted(file: string, path: string): void {
+  if (recogniseFile(path).encryption === undefined) return;
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: `${file} is ${what}, and --from-file reads a plain snapshot`,
-      zh: `${file} ${whatZh}，而 --from-file 只能读取未压缩、未加密的快照`,
+      en: `${file} is encrypted, and --from-file reads a plain snapshot`,
+      zh: `${file} 已加密，而 --from-file 只能读取未加密的快照`,
     },
     remedy: {
-      en: 'Unpack it first: `age --decrypt -i key.txt`, then `gzip -dc` or `zstd -dc`; or restore from its repository by --snapshot.',
-      zh: '请先解密、解压：`age --decrypt -i key.txt`，再执行 `gzip -dc` 或 `zstd -dc`；或用 --snapshot 从其备份仓库恢复。',
+      en: 'Decrypt it first with `age --decrypt -i key.txt`, or restore from its repository by --snapshot.',
+      zh: '请先用 `age --decrypt -i key.txt` 解密，或用 --snapshot 从其备份仓库恢复。',
     },
   });
 }
@@ -155,11 +166,10 @@ function readInfo(path: string): StoreInfo {
 }
 
 /** Builds the manifest of the file. Its SHA-256 is unknown, so `verify` must be off; etcd's own hash at the end is checked. */
-function entryOf(path: string, { bytes, info }: { bytes: number; info: StoreInfo }): FullEntry {
+function entryOf(path: string, { bytes, info }: { bytes: number; info: StoreInfo }): Omit<FullEntry, 'key'> {
   const createdAtMs = Math.round(statSync(path).mtimeMs);
   const at = new Date(createdAtMs).toISOString();
   return {
-    key: path,
     timeline: 1,
     revision: info.revision,
     createdAtMs,
@@ -191,7 +201,7 @@ function entryOf(path: string, { bytes, info }: { bytes: number; info: StoreInfo
 }
 
 /** Provides read access to one file and the delta from its log; never writes. */
-function fileStore(path: string, log: LogBeside | undefined): ObjectStore {
+function fileStore({ path, key: fullKey }: { path: string; key: string }, log: LogBeside | undefined): ObjectStore {
   const refuse = (): Promise<never> =>
     Promise.reject(new EtcdOpsError('STORE_FAILED', { message: `${path} is only read` }));
   return {
@@ -209,6 +219,6 @@ function fileStore(path: string, log: LogBeside | undefined): ObjectStore {
     },
     stat: () => Promise.resolve(undefined),
     async *list() {},
-    localPath: (key) => (key === path ? path : undefined),
+    localPath: (key) => (key === fullKey ? path : undefined),
   };
 }

@@ -18,8 +18,8 @@ export const importCommand = defineCommand({
     fromFiles: files({
       completes: 'file',
       conflicts: ['from-dir', 'from-bucket'],
-      en: 'files of `etcdctl snapshot save` or k3s (also .zip), or directories of them; each becomes a full',
-      zh: '`etcdctl snapshot save` 或 k3s 的快照文件（包括 .zip），或其所在目录；每个文件成为一个全量备份',
+      en: 'files of `etcdctl snapshot save` (also in a zip, tar or gzip), or directories of them; each becomes a full',
+      zh: '`etcdctl snapshot save` 的快照文件（可位于 zip、tar 或 gzip 中），或其所在目录；每个文件成为一个全量备份',
     }),
     fromDir: directory({
       conflicts: ['from-bucket'],

@@ -76,8 +76,8 @@ export const restoreCommand = defineCommand({
     maxFetchers: count({ default: 6, en: 'deltas fetched in parallel', zh: '并行获取增量备份的最大数量' }),
     fromFile: file({
       conflicts: ['snapshot', 'time', 'timeline', 'allow-older', 'safe-bump'],
-      en: 'restore a file of `etcdctl snapshot save` instead; with --skip-hash-check also a copied db',
-      zh: '从 `etcdctl snapshot save` 的文件恢复；配合 --skip-hash-check 也可用拷贝的 db 文件',
+      en: 'restore a file of `etcdctl snapshot save` instead, also in a zip, tar or gzip; with --skip-hash-check also a copied db',
+      zh: '从 `etcdctl snapshot save` 的文件恢复（可位于 zip、tar 或 gzip 中）；配合 --skip-hash-check 也可用拷贝的 db 文件',
     }),
     fromVersion: etcdRelease({
       defaultText: { en: 'unknown', zh: '未知' },

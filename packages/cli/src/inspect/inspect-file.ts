@@ -24,13 +24,13 @@ import {
   isEtcdOpsError,
   readSourceFacts,
   type RecognisedFile,
+  plainDatabase,
   recogniseFile,
   transferDamage,
   walSegmentOf,
   Warning,
 } from '@etcd-ops/core';
 import { iso, type InspectContext, type Inspection } from './inspection.ts';
-import { plainDatabase } from './plain-database.ts';
 import { snapFacts, snapWarnings, storeFacts, storeWarnings, walFacts, walWarnings } from './store-facts.ts';
 
 const DOCUMENT_BYTES_MAX = 1024 * 1024;
@@ -102,17 +102,14 @@ async function encryptionFacts(path: string, { encryption, bytes }: RecognisedFi
   return { encryption: { format: encryption, recipients }, timeline, firstRevision, lastRevision, clusterId };
 }
 
-async function inspectFull(
-  path: string,
-  { codec, encryption, bytes }: RecognisedFile,
-  context: InspectContext,
-): Promise<Part> {
-  const damage = codec === 'none' && encryption === undefined ? transferDamage(path) : undefined;
+async function inspectFull(path: string, recognised: RecognisedFile, context: InspectContext): Promise<Part> {
+  const { codec, encryption, archive, bytes } = recognised;
+  const damage = codec === 'none' && (encryption ?? archive) === undefined ? transferDamage(path) : undefined;
   if (damage !== undefined) throw damage;
   const manifest = manifestBeside(path);
   if (manifest !== undefined) await checkStored(path, bytes, manifest, context);
   const plainBytes = manifest?.plainBytes;
-  await using plain = await plainDatabase(path, { ...context, codec, encryption, bytes, plainBytes });
+  await using plain = await plainDatabase(path, { ...context, ...recognised, plainBytes });
   const store = await inspectStore(plain.path, context);
   if (manifest !== undefined) checkRevisions(path, store, manifest);
   const { cluster, timeline, clusterId, memberId, etcdVersion, createdAt } = manifest ?? {};

@@ -6,6 +6,7 @@ import {
   hashKV,
   inspectDataDir,
   readStoreInfo,
+  plainDatabase,
   recogniseFile,
   type HashKVResult,
   type StoreInfo,
@@ -16,7 +17,6 @@ import { emitJson, emitText } from '../output/emit.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
 import { ownText, renderTable } from '@etcd-ops/texts';
 import { asDiskFailure } from './disk-failure.ts';
-import { plainDatabase } from './plain-database.ts';
 
 export interface HashOptions extends IdentityOptions {
   revision?: number;
@@ -51,7 +51,7 @@ async function hashOf(
   const { revision, compactRevision, tempDir } = options;
   const onProgress = (phase: string, done: number, total: number): void => line.update(phase, done, total);
   const identities = await identitiesOf(options);
-  const { kind, codec, encryption, bytes } = recogniseFile(path);
+  const { kind, ...packing } = recogniseFile(path);
   if (kind !== 'database') {
     throw new EtcdOpsError('USAGE', {
       message: {
@@ -61,7 +61,7 @@ async function hashOf(
       remedy: { en: 'Name a full, a copied db or a data directory.', zh: '请指定全量备份、复制出的 db 或数据目录。' },
     });
   }
-  await using plain = await plainDatabase(path, { codec, encryption, identities, bytes, tempDir, signal, onProgress });
+  await using plain = await plainDatabase(path, { ...packing, identities, tempDir, signal, onProgress });
   using database = BoltFile.open(plain.path);
   checkHashRange(path, readStoreInfo(database), { revision, compactRevision });
   onProgress('hash', 0, 0);

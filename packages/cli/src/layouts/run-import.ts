@@ -187,8 +187,8 @@ function emitReport(report: ImportReport, { output, clusterName }: ImportOptions
     },
     cause: new Error('Damaged snapshots are left out; the report names each with its reason.'),
     remedy: {
-      en: 'The others are imported. Keep the source until retention would have removed them; `list` shows which revisions are missing.',
-      zh: '其余均已导入。在保留策略本应删除它们之前，请保留源；`list` 可显示缺少哪些 revision。',
+      en: 'Every sound snapshot is imported. Keep the source until retention would have removed them; `list` shows which revisions are missing.',
+      zh: '所有完好的快照均已导入。在保留策略本应删除它们之前，请保留源；`list` 可显示缺少哪些 revision。',
     },
   });
 }

@@ -1,12 +1,11 @@
-import { createReadStream } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { EtcdOpsError, openZippedFile, type ImportItem, type ImportSource } from '@etcd-ops/core';
+import { EtcdOpsError, packingOfFile, unpackSnapshot, type ImportItem, type ImportSource } from '@etcd-ops/core';
 
 /** k3s appends the Unix time of the snapshot to its name. */
 const K3S_NAME = /-(\d{10})(?:\.zip)?$/;
 /** Files next to snapshots that are none: k3s keeps its records in `.metadata`. */
-const NO_SNAPSHOT = /^\.|\.(?:json|ya?ml|txt|md|sha256|sha256sum|part|tmp)$/i;
+const NO_SNAPSHOT = /^\.|\.(?:json|ya?ml|txt|md|sha256|sha256sum|rkestate|part|tmp)$/i;
 
 /**
  * Lists files of `etcdctl snapshot save` and of k3s as fulls of one timeline, ordered by the time in their names, or else by the file's
@@ -38,19 +37,16 @@ export async function listSnapshotFiles(paths: readonly string[]): Promise<Impor
   return found.toSorted((left, right) => createdMs(left) - createdMs(right));
 }
 
-/** Reads plain files and files in zip archives. */
+/** Reads plain files, and the snapshots in compressed files and archives. */
 export const snapshotFileSource: ImportSource = {
-  localPath: (path) => (path.endsWith('.zip') ? undefined : path),
-  async *stream(path) {
-    yield* path.endsWith('.zip') ? await openZippedFile(path) : createReadStream(path);
-  },
+  localPath: (path) => (packingOfFile(path) === undefined ? path : undefined),
+  stream: (path) => unpackSnapshot(path),
 };
 
 async function itemOf(path: string): Promise<ImportItem> {
   const seconds = K3S_NAME.exec(path)?.[1];
   const createdAtMs = seconds === undefined ? Math.floor((await stat(path)).mtimeMs) : Number(seconds) * 1000;
-  const codec = path.endsWith('.gz') ? 'gzip' : 'none';
-  return { kind: 'full', key: path, timeline: 1, createdAtMs, codec, last: 0 };
+  return { kind: 'full', key: path, timeline: 1, createdAtMs, codec: 'none', last: 0 };
 }
 
 function createdMs(item: ImportItem): number {

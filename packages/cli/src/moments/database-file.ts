@@ -1,6 +1,5 @@
 import { join, resolve } from 'node:path';
-import { EtcdOpsError, inspectDataDir, recogniseFile } from '@etcd-ops/core';
-import { plainDatabase, type PlainDatabase } from '../inspect/plain-database.ts';
+import { EtcdOpsError, inspectDataDir, plainDatabase, recogniseFile, type PlainDatabase } from '@etcd-ops/core';
 import type { FileSourceOptions } from '../options/keys-options.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 import { say } from '../output/say.ts';
@@ -29,9 +28,9 @@ export function namesFile({ fromFile, dataDir }: FileSourceOptions): boolean {
  * @throws EtcdOpsError USAGE, DATA_DIR_IN_USE, DATA_DIR_FOREIGN, STORE_NOT_FOUND, IDENTITY_MISSING.
  */
 export async function openDatabaseFile(options: DatabaseFileOptions, context: Context): Promise<DatabaseFile> {
-  if (options.fromFile === undefined) return await databaseOf(resolve(options.dataDir!), context);
+  if (options.fromFile === undefined) return await databaseOf(resolve(options.dataDir!), options.tempDir, context);
   const path = resolve(options.fromFile);
-  const { kind, codec, encryption, bytes } = recogniseFile(path);
+  const { kind, ...packing } = recogniseFile(path);
   if (kind !== 'database') {
     throw new EtcdOpsError('USAGE', {
       message: {
@@ -46,7 +45,7 @@ export async function openDatabaseFile(options: DatabaseFileOptions, context: Co
   }
   const { tempDir } = options;
   const identities = await identitiesOf(options);
-  const plain = await plainDatabase(path, { ...context, codec, encryption, identities, bytes, tempDir });
+  const plain = await plainDatabase(path, { ...context, ...packing, identities, tempDir });
   return {
     path: plain.path,
     isTemporary: plain.path !== path,
@@ -54,7 +53,7 @@ export async function openDatabaseFile(options: DatabaseFileOptions, context: Co
   };
 }
 
-async function databaseOf(dataDir: string, { signal }: Context): Promise<DatabaseFile> {
+async function databaseOf(dataDir: string, tempDir: string | undefined, { signal }: Context): Promise<DatabaseFile> {
   const state = await inspectDataDir({ dataDir, checkPages: false, signal });
   if (state.kind === 'running') {
     const who = state.pid === undefined ? 'An etcd' : `The process ${state.pid}`;
@@ -80,6 +79,8 @@ async function databaseOf(dataDir: string, { signal }: Context): Promise<Databas
   }
   if (state.kind === 'broken') {
     say({ en: `${dataDir}: ${state.reason}`, zh: `${dataDir} 已损坏：${state.reason}` });
+    const salvaged = await (await import('./salvaged-database.ts')).openSalvaged(dataDir, { tempDir, signal });
+    if (salvaged !== undefined) return { ...salvaged, isTemporary: true };
   } else if (state.facts.entriesAhead > 0) {
     say({
       en: `Not shown: ${state.facts.entriesAhead} entries of the log of ${dataDir} that its database does not have yet`,

@@ -18,8 +18,8 @@ export const adoptingFlags = {
     section: 'repository',
     aliases: ['restore-temp-snapshots-dir', 'restoration-temp-snapshots-dir'],
     defaultText: { en: "the system's", zh: '系统临时目录' },
-    en: "scratch space for converting other tools' backups; needs room for a full and its deltas, emptied afterwards",
-    zh: '转换其他工具备份时的临时目录，需容纳一个全量及其增量；用后清空',
+    en: "scratch space for converting other tools' backups, unpacking a file, or rebuilding a damaged directory; needs room for a full and its deltas, emptied afterwards",
+    zh: '转换其他工具备份、解包文件或重建已损坏目录时的临时目录，需容纳一个全量及其增量；用后清空',
   }),
 };
 

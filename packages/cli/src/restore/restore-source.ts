@@ -41,7 +41,9 @@ export async function planSource(options: SourceOptions, signal: AbortSignal): P
     await withProgress(options.progress, (onProgress) =>
       planClusterRestore(wish, { backups, signal, onProgress, isPreview: options.plan }),
     );
-  if (fromFile !== undefined) return await plan({ kind: 'file', path: fromFile, etcdVersion: options.fromVersion });
+  if (fromFile !== undefined) {
+    return await plan({ kind: 'file', path: fromFile, etcdVersion: options.fromVersion, tempDir: options.tempDir });
+  }
   const backups = await openBackups(options, signal);
   if (backups.kind === 'foreign') return await plan(backups);
   return await orOtherLayout(() => plan(backups), { store: backups.store, options, signal });

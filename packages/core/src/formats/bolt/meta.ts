@@ -54,6 +54,16 @@ export function readMetaPages(descriptor: number, fileBytes: number, path: strin
   return { current, pages: [first, second] };
 }
 
+/** The bytes that hold the start of both meta pages, whatever the page size. */
+export const DATABASE_HEAD_BYTES = PAGE_SIZE_MAX + PAGE_HEADER_BYTES + META_BODY_BYTES;
+
+/** Returns whether the first bytes of a file are those of bbolt. If the first meta page is damaged, the second one identifies it. */
+export function beginsDatabase(head: Buffer): boolean {
+  return [0, 4096, 8192, 16_384, 32_768, 65_536].some(
+    (page) => head.length >= page + PAGE_HEADER_BYTES + 4 && head.readUInt32LE(page + PAGE_HEADER_BYTES) === MAGIC,
+  );
+}
+
 /** A whole meta page of `meta.pageSize` bytes. */
 export function encodeMetaPage(page: 0 | 1, meta: BoltMeta): Buffer {
   const bytes = Buffer.alloc(meta.pageSize);

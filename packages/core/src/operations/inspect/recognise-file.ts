@@ -1,10 +1,12 @@
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { EtcdOpsError } from '../../base/errors.ts';
+import { beginsDatabase, DATABASE_HEAD_BYTES } from '../../formats/bolt/meta.ts';
 import { codecOfSuffix, type Codec } from '../../formats/codec/codec.ts';
 import { AGE_ARMOR_MAGIC, AGE_MAGIC } from '../../formats/encryption/age-header.ts';
 import { HEADER_MAGIC } from '../../formats/delta/delta-format.ts';
 import { LEASE_OBJECT_MAGIC } from '../../formats/lease-object/lease-object.ts';
+import { packingOfFile } from '../layouts/packed-snapshot.ts';
 
 /** `database`: bbolt, with or without the hash that `snapshot save` appends. `document`: JSON of a repository, such as a manifest. */
 export type FileKind = 'database' | 'delta' | 'leases' | 'wal' | 'raft-snapshot' | 'document';
@@ -13,16 +15,13 @@ export interface RecognisedFile {
   kind: FileKind;
   /** Compression of the whole file; only databases are compressed. */
   codec: Codec;
+  /** An archive is taken for a database, because it is read for the snapshot in it. */
+  archive?: 'zip' | 'tar';
   /** An age file; its name shows what it contains. */
   encryption?: 'age';
   bytes: number;
 }
 
-/** bbolt's page sizes; when the first meta page is damaged, the second one identifies the file. */
-const PAGE_SIZES = [0, 4096, 8192, 16_384, 32_768, 65_536];
-const PAGE_HEADER_BYTES = 16;
-const BOLT_MAGIC = 0xed0c_daed;
-const HEAD_BYTES = 65_536 + 64;
 /** A log begins with a CRC record: its length in 8 bytes, then field 1 (type) = 4 and field 2 (the CRC). */
 const WAL_START = Buffer.from('080410', 'hex');
 const NAMES: readonly (readonly [RegExp, FileKind])[] = [
@@ -55,7 +54,12 @@ export function recogniseFile(path: string): RecognisedFile {
     const kind = kindOfName(inside) ?? 'database';
     return { kind, codec: codecOfName(inside) ?? 'none', encryption: 'age', bytes: facts.size };
   }
-  const codec = codecOf(path, head);
+  const packing = packingOfFile(path);
+  if (packing === 'zip' || packing === 'tar') {
+    return { kind: 'database', codec: 'none', archive: packing, bytes: facts.size };
+  }
+  // zlib's first bytes are too common to identify a file.
+  const codec = packing ?? codecOfName(path) ?? 'none';
   const kind = codec === 'none' ? (kindOfBytes(head) ?? kindOfName(path)) : 'database';
   if (kind !== undefined) return { kind, codec, bytes: facts.size };
   const begins = head.length === 0 ? 'it is empty' : `it begins with ${head.subarray(0, 16).toString('hex')}`;
@@ -71,20 +75,11 @@ export function recogniseFile(path: string): RecognisedFile {
 function readHead(path: string, bytes: number): Buffer {
   const descriptor = openSync(path, 'r');
   try {
-    const head = Buffer.alloc(Math.min(bytes, HEAD_BYTES));
+    const head = Buffer.alloc(Math.min(bytes, DATABASE_HEAD_BYTES));
     return head.subarray(0, readSync(descriptor, head, 0, head.length, 0));
   } finally {
     closeSync(descriptor);
   }
-}
-
-/** zlib's first bytes are too common to identify a file. */
-function codecOf(path: string, head: Buffer): Codec {
-  const named = codecOfName(path);
-  if (named !== undefined) return named;
-  if (head.subarray(0, 3).equals(Buffer.from('1f8b08', 'hex'))) return 'gzip';
-  if (head.subarray(0, 4).equals(Buffer.from('28b52ffd', 'hex'))) return 'zstd';
-  return 'none';
 }
 
 function codecOfName(path: string): Codec | undefined {
@@ -100,9 +95,7 @@ function isAge(path: string, head: Buffer): boolean {
 function kindOfBytes(head: Buffer): FileKind | undefined {
   if (head.subarray(0, HEADER_MAGIC.length).equals(HEADER_MAGIC)) return 'delta';
   if (head.subarray(0, LEASE_OBJECT_MAGIC.length).equals(LEASE_OBJECT_MAGIC)) return 'leases';
-  const isMeta = (offset: number): boolean =>
-    head.length >= offset + PAGE_HEADER_BYTES + 4 && head.readUInt32LE(offset + PAGE_HEADER_BYTES) === BOLT_MAGIC;
-  if (PAGE_SIZES.some(isMeta)) return 'database';
+  if (beginsDatabase(head)) return 'database';
   if (head.subarray(8, 8 + WAL_START.length).equals(WAL_START)) return 'wal';
   return head[0] === 0x7b /* { */ ? 'document' : undefined;
 }

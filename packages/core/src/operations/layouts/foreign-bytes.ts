@@ -15,7 +15,7 @@ const CHUNK_BYTES = 512 * 1024;
 const NOTHING = Buffer.alloc(0);
 
 /** Returns a stream that decompresses up to that limit. Its errors are EtcdOpsError OBJECT_DAMAGED. */
-export function foreignDecompressStream(codec: ForeignCodec): Transform {
+export function foreignDecompressStream(codec: ForeignCodec | 'zstd'): Transform {
   return codec === 'lzw' ? new LzwDecompress() : decompressStream(codec, { plainBytesMax: PLAIN_BYTES_MAX });
 }
 

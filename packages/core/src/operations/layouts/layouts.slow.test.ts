@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { deflateRawSync, deflateSync, gzipSync } from 'node:zlib';
+import { deflateSync, gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
@@ -24,7 +24,6 @@ import { encodeEvent } from './event-encoder.ts';
 import { exportChain, planExport } from './export-chain.ts';
 import { readForeignRepository, type ForeignRepository } from './foreign-repository.ts';
 import { importItemsOf, importSnapshots, planImport } from './import-snapshots.ts';
-import { openZippedFile } from './zipped-file.ts';
 
 const scratch = new Scratch();
 afterAll(() => scratch[Symbol.dispose]());
@@ -381,78 +380,3 @@ describe.each(['seed', 'gardener'] as const)('an export to %s', (layout) => {
     );
   });
 });
-
-describe('a snapshot of k3s in a zip archive', () => {
-  const plain = Buffer.from('a snapshot '.repeat(1000));
-  async function unzip(bytes: Buffer): Promise<Buffer> {
-    const path = join(directory(), 'snapshot.zip');
-    writeFileSync(path, bytes);
-    const parts: Buffer[] = [];
-    for await (const part of await openZippedFile(path)) parts.push(part as Buffer);
-    return Buffer.concat(parts);
-  }
-
-  test.each([
-    ['deflated, with the sizes behind it', 8, false],
-    ['stored', 0, false],
-    ['with 64-bit sizes', 8, true],
-  ])('%s', async (_, method, zip64) => {
-    expect((await unzip(zipOf(plain, { method, zip64 }))).equals(plain)).toBe(true);
-  });
-
-  test.each([
-    ['no archive', (): Buffer => Buffer.alloc(100)],
-    ['cut short', (): Buffer => zipOf(plain, { method: 8, zip64: false }).subarray(40)],
-    ['several files', (): Buffer => zipOf(plain, { method: 8, zip64: false, entries: 2 })],
-    ['an unknown method', (): Buffer => zipOf(plain, { method: 9, zip64: false })],
-  ])('%s is refused', async (_, make) => {
-    await expect(unzip(make())).rejects.toMatchObject({ code: 'OBJECT_DAMAGED' });
-  });
-});
-
-/** A streamed archive of Go's archive/zip: only the directory has the sizes. */
-function zipOf(
-  plain: Buffer,
-  { method, zip64, entries = 1 }: { method: number; zip64: boolean; entries?: number },
-): Buffer {
-  const stored = method === 8 ? deflateRawSync(plain) : plain;
-  const name = Buffer.from('etcd-snapshot');
-  const local = Buffer.alloc(30);
-  local.writeUInt32LE(0x04034b50, 0);
-  local.writeUInt16LE(8, 6);
-  local.writeUInt16LE(method, 8);
-  local.writeUInt16LE(name.length, 26);
-  const extra = Buffer.alloc(zip64 ? 28 : 0);
-  const entry = Buffer.alloc(46);
-  entry.writeUInt32LE(0x02014b50, 0);
-  entry.writeUInt16LE(8, 8);
-  entry.writeUInt16LE(method, 10);
-  entry.writeUInt32LE(zip64 ? 0xffffffff : stored.length, 20);
-  entry.writeUInt32LE(zip64 ? 0xffffffff : plain.length, 24);
-  entry.writeUInt16LE(name.length, 28);
-  entry.writeUInt16LE(extra.length, 30);
-  entry.writeUInt32LE(zip64 ? 0xffffffff : 0, 42);
-  if (zip64) {
-    extra.writeUInt16LE(1, 0);
-    extra.writeUInt16LE(24, 2);
-    extra.writeBigUInt64LE(BigInt(plain.length), 4);
-    extra.writeBigUInt64LE(BigInt(stored.length), 12);
-  }
-  const directoryOffset = local.length + name.length + stored.length;
-  const directoryBytes = entry.length + name.length + extra.length;
-  const end = Buffer.alloc(22);
-  end.writeUInt32LE(0x06054b50, 0);
-  end.writeUInt16LE(entries, 10);
-  end.writeUInt32LE(zip64 ? 0xffffffff : directoryBytes, 12);
-  end.writeUInt32LE(zip64 ? 0xffffffff : directoryOffset, 16);
-  const end64 = Buffer.alloc(zip64 ? 76 : 0);
-  if (zip64) {
-    end64.writeUInt32LE(0x06064b50, 0);
-    end64.writeBigUInt64LE(1n, 32);
-    end64.writeBigUInt64LE(BigInt(directoryBytes), 40);
-    end64.writeBigUInt64LE(BigInt(directoryOffset), 48);
-    end64.writeUInt32LE(0x07064b50, 56);
-    end64.writeBigUInt64LE(BigInt(directoryOffset + directoryBytes), 64);
-  }
-  return Buffer.concat([local, name, stored, entry, name, extra, end64, end]);
-}

@@ -1,6 +1,6 @@
 import { open, type FileHandle } from 'node:fs/promises';
 import { createReadStream } from 'node:fs';
-import { pipeline, type Readable } from 'node:stream';
+import { pipeline } from 'node:stream';
 import { createInflateRaw } from 'node:zlib';
 import { EtcdOpsError } from '../../base/errors.ts';
 
@@ -22,51 +22,65 @@ const IN_EXTRA = 0xffffffff;
 const [STORED, DEFLATED] = [0, 8];
 
 interface Entry {
+  name: string;
+  isEncrypted: boolean;
   method: number;
   storedBytes: number;
   offset: number;
+  /** Its size in the central directory. */
+  directoryBytes: number;
 }
 
 /**
- * Opens the only file in a zip archive, which is how k3s compresses its snapshots. Supports archives above 4 GiB. Does not check the CRC,
- * because the content ends with etcd's own SHA-256.
- * @throws EtcdOpsError OBJECT_DAMAGED when it is no archive, or contains anything but one file.
+ * Yields the files of a zip archive that are not empty. Supports archives above 4 GiB. Does not check the CRC, because a snapshot ends with
+ * etcd's own SHA-256.
+ * @throws EtcdOpsError OBJECT_DAMAGED
  */
-export async function openZippedFile(path: string): Promise<Readable> {
-  const { method, storedBytes, offset } = await findEntry(path);
-  if (storedBytes === 0) throw damaged(path, 'its file is empty');
+export async function* zipEntries(path: string): AsyncGenerator<{ name: string; content: AsyncIterable<Buffer> }> {
+  await using file = await open(path, 'r');
+  const { size } = await file.stat();
+  for (let rest = await readDirectory(file, size, path); rest.length > 0;) {
+    const entry = decodeEntry(rest, path);
+    rest = rest.subarray(entry.directoryBytes);
+    if (entry.storedBytes === 0) continue;
+    const local = await readAt(file, entry.offset, LOCAL_BYTES, path);
+    if (local.readUInt32LE(0) !== LOCAL_SIGNATURE) throw damaged(path, `${entry.name} has no header`);
+    const offset = entry.offset + LOCAL_BYTES + local.readUInt16LE(26) + local.readUInt16LE(28);
+    if (offset + entry.storedBytes > size) throw damaged(path, `${entry.name} extends past the end of the archive`);
+    yield { name: entry.name, content: readEntry(path, { ...entry, offset }) };
+  }
+}
+
+async function* readEntry(
+  path: string,
+  { name, isEncrypted, method, storedBytes, offset }: Entry,
+): AsyncGenerator<Buffer> {
+  if (isEncrypted) throw damaged(path, `${name} is encrypted, so unpack it with unzip`);
+  if (method !== STORED && method !== DEFLATED) {
+    throw damaged(path, `${name} is compressed by method ${method}, so unpack it with unzip`);
+  }
   const stored = createReadStream(path, { start: offset, end: offset + storedBytes - 1, highWaterMark: 512 * 1024 });
-  // The pipeline passes an error of the file on to its reader.
-  return method === STORED ? stored : pipeline(stored, createInflateRaw(), () => undefined);
+  try {
+    // The pipeline passes an error of the file on to its reader.
+    yield* method === STORED ? stored : pipeline(stored, createInflateRaw({ chunkSize: 256 * 1024 }), () => undefined);
+  } catch (error) {
+    throw error instanceof Error && !('syscall' in error) ? damaged(path, `${name}: ${error.message}`) : error;
+  }
 }
 
-async function findEntry(path: string): Promise<Entry> {
-  await using file = await openFile(path);
-  const { size } = await file.handle.stat();
-  const directory = await readDirectory(file.handle, size, path);
-  const entry = decodeEntry(directory, path);
-  const local = await readAt(file.handle, entry.offset, LOCAL_BYTES, path);
-  if (local.readUInt32LE(0) !== LOCAL_SIGNATURE) throw damaged(path, 'its file has no header');
-  const offset = entry.offset + LOCAL_BYTES + local.readUInt16LE(26) + local.readUInt16LE(28);
-  if (offset + entry.storedBytes > size) throw damaged(path, 'its file extends past the end of the archive');
-  return { ...entry, offset };
-}
-
-/** Reads the central directory, which must have exactly one entry. */
 async function readDirectory(file: FileHandle, size: number, path: string): Promise<Buffer> {
   const tailBytes = Math.min(size, END_BYTES + COMMENT_BYTES_MAX + LOCATOR_BYTES);
   const tail = await readAt(file, size - tailBytes, tailBytes, path);
   let at = tail.length - END_BYTES;
   while (at >= 0 && tail.readUInt32LE(at) !== END_SIGNATURE) at--;
   if (at < 0) throw damaged(path, 'its end-of-archive record is missing');
-  let [entries, bytes, offset] = [tail.readUInt16LE(at + 10), tail.readUInt32LE(at + 12), tail.readUInt32LE(at + 16)];
+  let [bytes, offset] = [tail.readUInt32LE(at + 12), tail.readUInt32LE(at + 16)];
   const locator = at - LOCATOR_BYTES;
   if (locator >= 0 && tail.readUInt32LE(locator) === END64_LOCATOR_SIGNATURE) {
     const end = await readAt(file, safeUint64(tail, locator + 8, path), END64_BYTES, path);
     if (end.readUInt32LE(0) !== END64_SIGNATURE) throw damaged(path, 'its zip64 end is missing');
-    [entries, bytes, offset] = [32, 40, 48].map((field) => safeUint64(end, field, path)) as [number, number, number];
+    [bytes, offset] = [safeUint64(end, 40, path), safeUint64(end, 48, path)];
   }
-  if (entries !== 1) throw damaged(path, `it holds ${entries} files, and a snapshot is one`);
   if (bytes > DIRECTORY_BYTES_MAX) throw damaged(path, 'its directory is too large');
   return await readAt(file, offset, bytes, path);
 }
@@ -75,9 +89,6 @@ function decodeEntry(directory: Buffer, path: string): Entry {
   if (directory.length < ENTRY_BYTES || directory.readUInt32LE(0) !== ENTRY_SIGNATURE) {
     throw damaged(path, 'its directory is invalid');
   }
-  const method = directory.readUInt16LE(10);
-  if ((directory.readUInt16LE(8) & 1) === 1) throw damaged(path, 'its file is encrypted');
-  if (method !== STORED && method !== DEFLATED) throw damaged(path, `the method ${method} of its file is unknown`);
   const plainBytes = directory.readUInt32LE(24);
   let storedBytes = directory.readUInt32LE(20);
   let offset = directory.readUInt32LE(42);
@@ -94,18 +105,20 @@ function decodeEntry(directory: Buffer, path: string): Entry {
     if (offset === IN_EXTRA) offset = safeUint64(extra, field, path);
     break;
   }
-  return { method, storedBytes, offset };
+  return {
+    name: directory.toString('utf8', ENTRY_BYTES, ENTRY_BYTES + nameBytes),
+    isEncrypted: (directory.readUInt16LE(8) & 1) === 1,
+    method: directory.readUInt16LE(10),
+    storedBytes,
+    offset,
+    directoryBytes: ENTRY_BYTES + nameBytes + directory.readUInt16LE(30) + directory.readUInt16LE(32),
+  };
 }
 
 function safeUint64(bytes: Buffer, offset: number, path: string): number {
   const value = offset + 8 <= bytes.length ? Number(bytes.readBigUInt64LE(offset)) : Number.NaN;
   if (!Number.isSafeInteger(value)) throw damaged(path, 'a number is missing or too large');
   return value;
-}
-
-async function openFile(path: string): Promise<{ handle: FileHandle } & AsyncDisposable> {
-  const handle = await open(path, 'r');
-  return { handle, [Symbol.asyncDispose]: async () => await handle.close() };
 }
 
 async function readAt(file: FileHandle, offset: number, length: number, path: string): Promise<Buffer> {
@@ -116,5 +129,8 @@ async function readAt(file: FileHandle, offset: number, length: number, path: st
 }
 
 function damaged(path: string, rule: string): EtcdOpsError {
-  return new EtcdOpsError('OBJECT_DAMAGED', { message: `${path} is not a usable zip archive: ${rule}` });
+  return new EtcdOpsError('OBJECT_DAMAGED', {
+    message: `${path} is not a usable zip archive: ${rule}`,
+    facts: { path },
+  });
 }

@@ -1,0 +1,153 @@
+import { createReadStream } from 'node:fs';
+import { pipeline, Readable } from 'node:stream';
+import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
+import { beginsDatabase, DATABASE_HEAD_BYTES } from '../../formats/bolt/meta.ts';
+import { fileSource } from '../../formats/datadir/byte-source.ts';
+import { foreignDecompressStream } from './foreign-bytes.ts';
+import { zipEntries } from './zip-entries.ts';
+
+export type Packing = 'zip' | 'tar' | 'gzip' | 'zstd';
+type Bytes = AsyncIterable<Buffer>;
+
+/** Sources: PKWARE's APPNOTE.TXT 4.3.7, the ustar header of POSIX, RFC 1952 and RFC 8878. */
+const SIGNATURES: readonly { packing: Packing; offset: number; bytes: Buffer }[] = [
+  { packing: 'zip', offset: 0, bytes: Buffer.from('504b0304', 'hex') },
+  { packing: 'gzip', offset: 0, bytes: Buffer.from('1f8b08', 'hex') },
+  { packing: 'zstd', offset: 0, bytes: Buffer.from('28b52ffd', 'hex') },
+  { packing: 'tar', offset: 257, bytes: Buffer.from('ustar') },
+];
+const SIGNATURE_BYTES = 512;
+const CHUNK_BYTES = 1024 * 1024;
+const NAMES_SHOWN = 5;
+
+/** Recognises an archive or a compression by the first bytes of a file. */
+export function packingOfFile(path: string): Packing | undefined {
+  using source = fileSource(path);
+  return packingOf(source.read(0, Math.min(source.bytes, SIGNATURE_BYTES)));
+}
+
+function packingOf(head: Buffer): Packing | undefined {
+  return SIGNATURES.find(({ offset, bytes }) => head.subarray(offset, offset + bytes.length).equals(bytes))?.packing;
+}
+
+/**
+ * Yields the snapshot in a file: its own bytes, or those inside a compression or an archive. An archive may hold other files, as that of
+ * RKE1 does, but only one database. That shows at its end, so nothing may be used before the last chunk.
+ * @param content The bytes of the file after a decryption or decompression, if it needs one.
+ * @throws EtcdOpsError OBJECT_DAMAGED
+ */
+export async function* unpackSnapshot(path: string, content?: Bytes): AsyncGenerator<Buffer> {
+  // The directory of a zip archive is at its end, so only a file can be read as one.
+  if (content === undefined && packingOfFile(path) === 'zip') return yield* onlyDatabase(path, zipEntries(path));
+  const { head, bytes } = await decompress(content ?? createReadStream(path, { highWaterMark: CHUNK_BYTES }));
+  yield* packingOf(head) === 'tar' ? onlyDatabase(path, tarEntries(path, bytes)) : bytes;
+}
+
+async function decompress(source: Bytes): Promise<Peeked> {
+  const peeked = await peek(source);
+  const codec = packingOf(peeked.head);
+  if (codec !== 'gzip' && codec !== 'zstd') return peeked;
+  // The pipeline passes an error on to the reader of its last stream.
+  return await peek(pipeline(Readable.from(peeked.bytes), foreignDecompressStream(codec), () => undefined));
+}
+
+async function* onlyDatabase(
+  path: string,
+  entries: AsyncIterable<{ name: string; content: Bytes }>,
+): AsyncGenerator<Buffer> {
+  const names: string[] = [];
+  let found: string | undefined;
+  for await (const { name, content } of entries) {
+    const { head, bytes } = await decompress(content);
+    if (names.length <= NAMES_SHOWN) names.push(name);
+    if (!beginsDatabase(head)) {
+      // A tar archive goes on only when the entry has been read.
+      for await (const _ of bytes);
+      continue;
+    }
+    if (found !== undefined) throw severalSnapshots(path, found, name);
+    found = name;
+    yield* bytes;
+  }
+  if (found === undefined) throw noSnapshot(path, names);
+}
+
+async function* tarEntries(path: string, bytes: Bytes): AsyncGenerator<{ name: string; content: Bytes }> {
+  const { extract } = await import('tar-stream');
+  const archive = extract();
+  const source = Readable.from(bytes);
+  source.on('error', (error) => archive.destroy(error)).pipe(archive);
+  const blame = (cause: unknown): unknown =>
+    isEtcdOpsError(cause) || (cause instanceof Error && 'syscall' in cause)
+      ? cause
+      : new EtcdOpsError('OBJECT_DAMAGED', { message: `${path} is not a usable tar archive`, facts: { path }, cause });
+  const read = async function* (entry: Bytes): AsyncGenerator<Buffer> {
+    try {
+      yield* entry;
+    } catch (error) {
+      throw blame(error);
+    }
+  };
+  try {
+    for await (const entry of archive) {
+      if (entry.header.type === 'file') yield { name: entry.header.name, content: read(entry) };
+      else entry.resume();
+    }
+  } catch (error) {
+    throw blame(error);
+  } finally {
+    source.destroy();
+  }
+}
+
+interface Peeked {
+  head: Buffer;
+  /** All bytes, with those of `head`. */
+  bytes: Bytes;
+}
+
+async function peek(source: Bytes): Promise<Peeked> {
+  const iterator = source[Symbol.asyncIterator]();
+  const chunks: Buffer[] = [];
+  for (let length = 0; length < DATABASE_HEAD_BYTES; length += chunks.at(-1)!.length) {
+    const next = await iterator.next();
+    if (next.done === true) break;
+    chunks.push(next.value);
+  }
+  const head = Buffer.concat(chunks);
+  const all = async function* (): AsyncGenerator<Buffer, void> {
+    try {
+      yield head;
+      for (let next = await iterator.next(); next.done !== true; next = await iterator.next()) yield next.value;
+    } finally {
+      await iterator.return?.();
+    }
+  };
+  return { head, bytes: all() };
+}
+
+function severalSnapshots(path: string, first: string, second: string): EtcdOpsError {
+  return new EtcdOpsError('OBJECT_DAMAGED', {
+    message: {
+      en: `The archive ${path} holds several snapshots, among them ${first} and ${second}: unpack it, and name one`,
+      zh: `归档 ${path} 中有多个快照，其中包括 ${first} 和 ${second}：请先解包，再指定其中一个`,
+    },
+    facts: { path },
+    remedy: { en: 'Unpack it with `unzip` or `tar -xf`.', zh: '请用 `unzip` 或 `tar -xf` 解包。' },
+  });
+}
+
+function noSnapshot(path: string, names: readonly string[]): EtcdOpsError {
+  const shown = [...names.slice(0, NAMES_SHOWN), ...(names.length > NAMES_SHOWN ? ['...'] : [])].join(', ');
+  return new EtcdOpsError('OBJECT_DAMAGED', {
+    message: {
+      en: `No file in the archive ${path} is a snapshot of etcd (${shown})`,
+      zh: `归档 ${path} 中没有任何文件是 etcd 的快照（${shown}）`,
+    },
+    facts: { path },
+    remedy: {
+      en: 'If the snapshot is encrypted or in a further archive, unpack it and name that file.',
+      zh: '若快照已加密或位于内层归档中，请先解包，再指定该文件。',
+    },
+  });
+}
